@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/parents.h"
 
+/* Whether a child that may have been down since SINCE_MS has to wait for checks of ANCESTOR. */
+static bool waits_for(const struct watch *ancestor, int64_t since_ms)
+{
+	return since_ms != INT64_MAX &&
+	       (watch_is_looking(ancestor) || watch_owes_look(ancestor, since_ms));
+}
+
 enum watch_block parents_judge(
 	const struct watch *child, const struct watch *const *ancestors, int n, int *which)
 {
-	bool suspects = watch_suspects_since(child) != INT64_MAX;
+	int64_t since_ms = watch_suspects_since(child);
 	enum watch_block block = BLOCK_NONE;
 
 	for (int i = 0; i < n; i++) {
 		enum watch_block one = BLOCK_NONE;
 		if (ancestors[i]->down)
 			one = BLOCK_PARENT;
-		else if (suspects && watch_is_looking(ancestors[i]))
+		else if (waits_for(ancestors[i], since_ms))
 			one = BLOCK_ASKED;
 		if (one == BLOCK_NONE || one < block)
 			continue;

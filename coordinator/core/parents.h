@@ -6,8 +6,8 @@
  *
  * The child may be found down before its parent. Therefore a monitor that may be down asks for a
  * check of its ancestors at the same time as its own (watch_ask()), and opens no alert while these
- * checks are under way. They are a burst, which always ends. An ancestor that was checked recently
- * enough is not checked again.
+ * checks are under way. They are a burst, which always ends. Only a burst that began no earlier
+ * than the child's own shows that an ancestor works; after such a burst it is not checked again.
  *
  * When the parent has recovered, a down alert of the child needs a new confirmation: q seats that
  * say down in checks which began after the recovery. Alerts of other kinds wait until all votes can

@@ -166,15 +166,19 @@ int64_t watch_suspects_since(const struct watch *w)
 {
 	if (w->down)
 		return w->slot[ALERT_DOWN].open ? INT64_MAX : w->suspected_at_ms;
-	if (w->burst.goal == BURST_DOWN && !w->burst.asked)
+	if (w->burst.goal == BURST_DOWN)
 		return w->suspected_at_ms;
 	return w->agreed_since_ms != 0 ? w->agreed_since_ms : INT64_MAX;
 }
 
+bool watch_owes_look(const struct watch *w, int64_t since_ms)
+{
+	return !w->down && !w->held && w->rule.rounds > 0 && w->looked_at_ms < since_ms;
+}
+
 bool watch_ask(struct watch *w, int64_t since_ms)
 {
-	if (w->down || w->held || w->asked || w->rule.rounds == 0 || w->burst.goal != BURST_NONE ||
-		w->looked_at_ms >= since_ms)
+	if (watch_is_looking(w) || !watch_owes_look(w, since_ms))
 		return false;
 	w->asked = true;
 	return true;

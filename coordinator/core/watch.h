@@ -327,8 +327,11 @@ void watch_block(struct watch *w, enum watch_block block, int64_t now_ms);
 /* Since when W has needed to know the state of its parents, because it may be down and has no
  * alert. INT64_MAX: it does not need to know. */
 int64_t watch_suspects_since(const struct watch *w);
-/* Asks for a burst of W, unless it is down, was checked after SINCE_MS, or has no bursts. Returns
- * whether the caller has to call watch_tick(). */
+/* Whether a burst of W still has to show that it worked after SINCE_MS. This is not so if W is
+ * down, was checked since then, or can have no burst. */
+bool watch_owes_look(const struct watch *w, int64_t since_ms);
+/* Asks for such a burst of W, unless one is under way. Returns whether the caller has to call
+ * watch_tick(). */
 bool watch_ask(struct watch *w, int64_t since_ms);
 /* Whether a burst that is under way, or asked for, will show if W is down. */
 bool watch_is_looking(const struct watch *w);

@@ -136,6 +136,9 @@ static void ask_parents(struct watched_monitor *wd)
 	for (int i = 0; i < wd->n_ancestors; i++)
 		if (asked[i])
 			verdicts_evaluate(wd->ancestor[i]);
+	/* A child that turned out to work asks no parent, so no parent's answer would release it. */
+	if (wd->w->block == BLOCK_ASKED && watch_suspects_since(wd->w) == INT64_MAX)
+		verdicts_evaluate(wd);
 }
 
 static void tell_children(struct watched_monitor *wd)

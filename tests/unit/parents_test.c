@@ -48,6 +48,33 @@ static void test_judge(void **state)
 	kit_clear(&b);
 }
 
+/* The parent may have failed after a burst that began before the child's own. */
+static void test_older_burst_is_no_answer(void **state)
+{
+	struct kit child, parent;
+	bool asked;
+
+	(void)state;
+	kit_start_up(&child);
+	kit_start_up(&parent);
+	const struct watch *ancestor = parent.w;
+	parent.now_ms += 20000;
+	assert_string_equal(kit_says(&parent, 1, 0, 'D'), "burst 1+2");
+	child.now_ms = parent.now_ms += 200;
+	assert_string_equal(kit_says(&child, 1, 0, 'D'), "burst 1+2");
+	kit_all(&parent, 1, "DUU");
+	assert_false(watch_is_looking(parent.w));
+	assert_int_equal(parents_judge(child.w, &ancestor, 1, NULL), BLOCK_ASKED);
+
+	parents_ask(child.w, &parent.w, 1, &asked);
+	assert_true(asked);
+	assert_string_equal(kit_tick(&parent, parent.now_ms), "burst 3+2");
+	kit_all(&parent, 3, "DUU");
+	assert_int_equal(parents_judge(child.w, &ancestor, 1, NULL), BLOCK_NONE);
+	kit_clear(&child);
+	kit_clear(&parent);
+}
+
 static void test_suspects_since(void **state)
 {
 	struct kit k;
@@ -96,7 +123,7 @@ static void test_ask(void **state)
 	int64_t asked_ms = k.now_ms;
 	assert_string_equal(kit_tick(&k, asked_ms), "burst 1+2");
 	assert_true(watch_is_looking(k.w));
-	assert_true(watch_suspects_since(k.w) == INT64_MAX); /* nobody said down */
+	assert_int_equal(watch_suspects_since(k.w), asked_ms); /* the burst may find it down */
 	assert_false(watch_ask(k.w, k.now_ms));
 	k.now_ms += 200;
 	assert_string_equal(kit_all(&k, 1, "UUU"), "");
@@ -362,6 +389,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_judge),
+		cmocka_unit_test(test_older_burst_is_no_answer),
 		cmocka_unit_test(test_suspects_since),
 		cmocka_unit_test(test_ask),
 		cmocka_unit_test(test_ask_refused),
