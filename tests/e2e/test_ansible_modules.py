@@ -4,7 +4,7 @@ import importlib.util
 import os
 import subprocess
 
-from lab import BUILD, ROOT, check, equal, free_port, write
+from lab import BUILD, ROOT, Lab, check, equal, free_port, write
 from playbook import local
 
 MONITOR, PROBE, QUORUM = "quorate.quorate.monitor", "quorate.quorate.probe", "quorate.quorate.quorum"
@@ -103,7 +103,7 @@ test_ansible_monitor.seconds = 10
 
 
 def test_ansible_probe(lab):
-    """The modules probe and quorum: a registered probe gets a join string once, or anew when asked; drained, moved, removed; and waiting."""
+    """The module probe: a registered probe gets a join string once, or anew when asked; it is drained; nobody waits for it for ever."""
     c, socket, door, _ = coordinator_and_ways(lab)
     tokyo = {"name": "tokyo-1", "region": "tokyo", **socket}
     tasks = [(PROBE, {**tokyo, "create_region": True}), (PROBE, {**tokyo, **door, "api_key_file": None}), (PROBE, {**tokyo, "state": "drained"}),
@@ -120,13 +120,24 @@ def test_ansible_probe(lab):
     check(results[0]["join"].startswith("quorate-join-1:") and "join" not in results[1], "a join string for the new probe only")
     says(results[5], "did you mean 'tokyo'")
     says(results[7], "tokyo-1", "does not vote after 1 s", "never came")
+    joined = join(lab, results[6]["join"])
+    check("10.9.8.7:443" in joined, f"the address that was asked for is not where it joins: {joined}")
+
+
+test_ansible_probe.seconds = 20
+
+
+def test_ansible_quorum(lab: Lab) -> None:
+    """The modules probe and quorum wait for votes, and name those that are missing after a probe was removed; a probe is moved."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    tokyo = {"name": "tokyo-1", "region": "tokyo", **socket}
+    lab.regions(c, ["tokyo"])
+    lab.probe(c, "tokyo-1", "tokyo")
     again = lab.probe(c, "osaka-1", "tokyo").start()
     lab.wait_connected(c, again)
     lab.monitor(c, "web", "tcp", f"127.0.0.1:{c.port}", quorum={"seats": 1, "rounds": 0})
     lab.monitor(c, "disabled", "tcp", "127.0.0.1:1", enabled=False)
     c.api.must("POST", f"/api/v1/monitors/{lab.monitor(c, 'paused', 'tcp', '127.0.0.1:1')}/pause", {})
-    joined = join(lab, results[6]["join"])
-    check("10.9.8.7:443" in joined, f"the address that was asked for is not where it joins: {joined}")
     results = local(lab, [
         (QUORUM, {**socket, "wait": 30}), (PROBE, {"name": "osaka-1", "region": "tokyo", "wait": 20, **socket}),
         (PROBE, {"name": "osaka-1", "state": "absent", **socket}), (PROBE, {"name": "osaka-1", "state": "absent", **socket}),
@@ -140,4 +151,4 @@ def test_ansible_probe(lab):
     equal([(p["name"], p["region"]) for p in c.api.items("/api/v1/probes")], [("tokyo-1", "kyoto")], "what is left")
 
 
-test_ansible_probe.seconds = 20
+test_ansible_quorum.seconds = 20
