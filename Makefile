@@ -3,7 +3,7 @@
 #   make            build build/quorate-coordinator, build/quorate-probe and build/quorate
 #   make demo       the main job, shown step by step (DEMO_EXIT=1: end by itself; URL=https://… adds yours)
 #   make check      all tests that take minutes: unit, property, scenarios, fuzz corpora, end to end, lint
-#   make check-services  the tests that need mail servers, directories and databases, which are unpacked first
+#   make check-services  the tests that need a browser, mail servers, directories or databases, which are fetched first
 #   make check-all  both, and the long runs too
 #   make check-chroot  demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 #   make unit       unit and property tests only          (T=name: one of them)
@@ -55,7 +55,7 @@ PACKAGES_BUILD := gcc libc6-dev pkg-config libnanomsg-dev libcurl4-openssl-dev l
 	libjansson-dev libevent-dev libsqlite3-dev libyaml-dev libpcre2-dev zlib1g-dev uthash-dev libsystemd-dev libglib2.0-dev libpq-dev \
 	ca-certificates tzdata
 PACKAGES_DEMO  := python3 openssl
-PACKAGES_TEST  := $(PACKAGES_DEMO) python3-jsonschema python3-fastjsonschema python3-icalendar libcmocka-dev procps curl bind9-dnsutils iproute2 iputils-ping nftables iptables sqlite3 strace systemd clang \
+PACKAGES_TEST  := $(PACKAGES_DEMO) python3-jsonschema python3-fastjsonschema python3-icalendar libcmocka-dev procps curl jq bind9-dnsutils iproute2 iputils-ping nftables iptables sqlite3 strace systemd clang \
 	libclang-rt-14-dev clang-format clang-tidy cppcheck mypy python3-typeshed python3-flake8 man-db ansible-core ansible-lint
 PACKAGES_LONG  := $(if $(filter x86_64,$(shell uname -m)),user-mode-linux kmod)
 PACKAGES_COUNT := qemu-system-x86
@@ -246,7 +246,7 @@ released: | build/.deps
 e2e: all $(if $(filter --services,$(E2E_SET))$(findstring postgresql,$(TEST)),$(addprefix $(BUILD)/tests/unit/store_,conformance_test postgres_test)) | $(TEST_DEPS) $(if $(findstring long,$(TEST)$(E2E_SET)),build/.deps-long) \
 	$(if $(filter --services,$(E2E_SET))$(findstring starttls,$(TEST))$(findstring postgresql,$(TEST))$(findstring cluster,$(TEST)),build/peers-servers/.done) \
 	$(if $(filter --services,$(E2E_SET))$(filter client,$(TEST)),build/client/.done) \
-	$(if $(filter --services,$(E2E_SET))$(findstring dashboard,$(TEST)),build/.deps-browser build/web/.packages) \
+	$(if $(filter --services,$(E2E_SET))$(findstring dashboard,$(TEST))$(filter ack_link ack_digest,$(TEST)),build/.deps-browser build/web/.packages) \
 	$(if $(filter released,$(MAKECMDGOALS)),,$(if $(TEST)$(filter --services --alone,$(E2E_SET)),$(findstring released,$(TEST)),released)) # a goal of its own: tests wait for it
 	$(Q)BUILD=$(BUILD) /usr/bin/python3 tests/e2e/run.py $(if $(TEST),$(TEST),$(E2E_SET))
 cluster:

@@ -336,6 +336,7 @@ class Lab:
     def __init__(self, folder=None, keep=False):
         self.dir = folder or os.environ.get("QUORATE_LAB_DIR") or tempfile.mkdtemp(prefix="quorate-", dir="/tmp")
         self.keep = keep
+        self.in_make_check = False  # the runner of the tests sets it
         self.children, self.closers, self.secrets = [], [], set()
         for sub in ("log", "sanitizer"):
             os.makedirs(os.path.join(self.dir, sub), exist_ok=True)

@@ -66,7 +66,9 @@ def run_here(file, name):
     laboratory.watcher = Watcher()
     try:
         with Lab() as lab:
-            tests_of(file)[name](lab)
+            tests = tests_of(file)
+            lab.in_make_check = name in choose(tests, set())
+            tests[name](lab)
     except Skip as e:
         print(f"    {e}")
         return 3

@@ -174,3 +174,4 @@ routes:
 test_ack_link.seconds = 60
 test_ack_customers.seconds = 40
 test_ack_digest.seconds = 90
+test_ack_link.services = test_ack_digest.services = True
