@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -24,6 +25,7 @@
 #define OWN_TIME_SECOND_NS INT64_C(1000000000)
 #define OWN_TIME_LOOK_NS   200000 /* the kernel is asked at most so often */
 #define OWN_TIME_SLOWEST   4 /* a second takes at most so many of the kernel's: tests have to end */
+#define OWN_TIME_WALL_S    1000000000 /* a later instant is one of the wall clock */
 
 int clock_gettime(clockid_t id, struct timespec *out);
 
@@ -104,6 +106,12 @@ static int own_time_of_kernel(clockid_t id, struct timespec *out)
 	return libc(id, out);
 }
 
+static struct timespec own_time_spec(int64_t ns)
+{
+	return (struct timespec){
+		.tv_sec = ns / OWN_TIME_SECOND_NS, .tv_nsec = ns % OWN_TIME_SECOND_NS};
+}
+
 int clock_gettime(clockid_t id, struct timespec *out)
 {
 	int rc = own_time_of_kernel(id, out);
@@ -112,10 +120,20 @@ int clock_gettime(clockid_t id, struct timespec *out)
 		return rc;
 	int64_t now_ns = out->tv_sec * OWN_TIME_SECOND_NS + out->tv_nsec;
 	own_time_look(now_ns);
-	now_ns = own_time_never_back(now_ns - own_time_waited_ns);
-	*out = (struct timespec){
-		.tv_sec = now_ns / OWN_TIME_SECOND_NS, .tv_nsec = now_ns % OWN_TIME_SECOND_NS};
+	*out = own_time_spec(own_time_never_back(now_ns - own_time_waited_ns));
 	return 0;
+}
+
+/* The kernel's clock is ahead of this one. A thread that gave it a deadline of this clock would wake
+ * at once, again and again, and keep a processor busy. */
+int pthread_cond_timedwait(
+	pthread_cond_t *cond, pthread_mutex_t *lock, const struct timespec *until)
+{
+	if (until->tv_sec >= OWN_TIME_WALL_S)
+		return pthread_cond_clockwait(cond, lock, CLOCK_REALTIME, until);
+	struct timespec later = own_time_spec(
+		until->tv_sec * OWN_TIME_SECOND_NS + until->tv_nsec + own_time_waited_ns);
+	return pthread_cond_clockwait(cond, lock, CLOCK_MONOTONIC, &later);
 }
 
 #endif

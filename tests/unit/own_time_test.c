@@ -71,6 +71,20 @@ static void goes_on_while_it_sleeps(void **state)
 	assert_true(clock_now_us() >= began_us + 20000);
 }
 
+static void a_thread_sleeps_until_its_deadline(void **state)
+{
+	pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	pthread_cond_t never = PTHREAD_COND_INITIALIZER;
+
+	stands_still_while_it_waits(state);
+	int64_t kernel_began_us = kernels_us();
+	struct timespec until = own_time_spec((clock_now_us() + 10000) * 1000);
+	pthread_mutex_lock(&lock);
+	assert_int_equal(pthread_cond_timedwait(&never, &lock, &until), ETIMEDOUT);
+	pthread_mutex_unlock(&lock);
+	assert_true(kernels_us() - kernel_began_us >= 9000);
+}
+
 static void never_goes_back(void **state)
 {
 	int64_t before_us = clock_now_us(), until_us = clock_spent_us() + 20000;
@@ -88,6 +102,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stands_still_while_it_waits),
 		cmocka_unit_test(goes_on_while_it_sleeps),
+		cmocka_unit_test(a_thread_sleeps_until_its_deadline),
 		cmocka_unit_test(never_goes_back),
 	};
 
