@@ -149,6 +149,7 @@ def main():
             jobs = max(1, int(argv.pop(0)))
         else:
             sys.exit(__doc__.strip())
+    sys.stdout.reconfigure(line_buffering=True, write_through=False)  # whole lines, since other runners write to the same pipe
     tests = find_tests()
     unknown = [n for n in argv if n not in tests]
     if unknown:
