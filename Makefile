@@ -102,7 +102,7 @@ PROGRAMS  := $(addprefix $(BUILD)/,quorate-coordinator quorate-probe quorate)
 obj        = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 LIBS      := $(BUILD)/libcli.a $(BUILD)/libcoordinator.a $(BUILD)/libcore.a $(BUILD)/libprobe.a $(BUILD)/libproto.a
 
-.PHONY: all demo check check-parts check-services check-all unit sim fleet leases cluster cluster-mutants year released e2e bench-detect bench-load fuzz fuzz-run fuzz-replay lint format pages deps test-programs install clean help bench bench-checks bench-coordinator check-chroot \
+.PHONY: all demo check check-parts check-deps check-services check-all unit sim fleet leases cluster cluster-mutants year released e2e bench-detect bench-load fuzz fuzz-run fuzz-replay lint format pages deps test-programs install clean help bench bench-checks bench-coordinator check-chroot \
 	deb packages release images containers e2e-ansible install-system
 all: $(PROGRAMS)
 
@@ -264,13 +264,19 @@ check:
 # End-to-end tests mostly wait, so the others run meanwhile, as many at once as there are processors. Those that need a quiet
 # machine come last. What waits most comes first, and the linters fill the gaps.
 check-parts: export E2E_SET := --beside
-check-parts: all | $(TEST_DEPS)
+check-parts: check-deps all
 	+$(Q)$(MAKE) --no-print-directory released e2e & e2e=$$! failed=0; \
+		$(MAKE) --no-print-directory packages & packages=$$!; \
 		$(MAKE) --no-print-directory test-programs && \
-			$(MAKE) --no-print-directory --keep-going unit packages lint sim fuzz-replay || failed=1; \
+			$(MAKE) --no-print-directory --keep-going unit lint sim fuzz-replay || failed=1; \
+		wait $$packages || failed=1; \
 		wait $$e2e || failed=1; \
 		$(MAKE) --no-print-directory E2E_SET=--alone e2e || failed=1; \
 		$(MAKE) --no-print-directory E2E_SET=--alone packages || failed=1; exit $$failed
+# One run of apt installs what the tests need while the programs are compiled, so that the machine does not change under a test.
+check-deps:
+	$(Q)sh tests/deps.sh $(PACKAGES_TEST) $(PACKAGES_RELEASE)
+	+$(Q)$(MAKE) --no-print-directory deps build/.deps-release
 check-services:
 	+$(Q)bash tests/summary.sh check-services $(MAKE) --no-print-directory SANITIZE=address E2E_SET=--services e2e
 check-all: check

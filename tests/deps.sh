@@ -3,8 +3,9 @@
 set -eu
 exec 9>build/.apt.lock && flock 9 # make may want several sets at once; apt does one thing at a time
 missing=
+installed=$(dpkg-query -W -f '${db:Status-Abbrev}${Package},' "$@" 2>/dev/null) || true # it fails if it does not know one of them
 for p in "$@"; do
-    case $(dpkg-query -W -f '${db:Status-Abbrev}' "$p" 2>/dev/null) in ii*) ;; *) missing="$missing $p" ;; esac
+    case $installed in *"ii $p,"*) ;; *) missing="$missing $p" ;; esac
 done
 [ -n "$missing" ] || exit 0
 sudo=

@@ -19,6 +19,8 @@ sources=$(printf '%s\n' "$@" | grep '\.c$')
 LINT_CFLAGS="-std=c11 -D_GNU_SOURCE -DQUORATE_VERSION=\"0\" -Iinclude -I. $(pkg-config --cflags \
     nanomsg libcurl libcares libssl jansson libevent sqlite3 yaml-0.1 libsystemd glib-2.0 libpq)"
 export LINT_CFLAGS LINT_NODES
+# The analyzers walk through much memory, which is faster in huge pages.
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 
 format() { # names the files; `make format` and `git diff` show the rest
     printf '%s\n' "$@" | xargs -P2 -n50 clang-format --dry-run -Werror >$stamps/format 2>&1 && return 0

@@ -258,6 +258,8 @@ class Machine:
         write(root + "/etc/ssl/certs/ca-certificates.crt", read(self.world.ca))
         if self.packages:
             self.copy_package_state(root + "/var/lib/dpkg")
+            os.makedirs(root + "/var/lib/man-db")  # without its file auto-update, apt does not index all man pages of the machine
+            os.setxattr(root + "/var/lib/man-db", "trusted.overlay.opaque", b"y")
         else:
             self.install(root)
 
