@@ -23,6 +23,8 @@ typedef void (*alert_event_fn)(void *arg, int64_t sequence, const json_t *event)
  * by sequence). */
 struct alert_listener *alerts_listen(struct alerts *a, alert_event_fn fn, void *arg);
 void alerts_unlisten(struct alerts *a, struct alert_listener *l);
+/* Whether listeners have got events that store_query_events() may not find yet. */
+bool alerts_ahead_of_store(const struct alerts *a);
 
 /* ---- for the verdicts: what happened to one monitor or probe */
 

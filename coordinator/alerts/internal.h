@@ -44,6 +44,7 @@ struct alerts {
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
+	bool ahead_of_store; /* the last event was published without a commit */
 };
 
 /* ---- document.c */

@@ -33,6 +33,7 @@ static void publish(struct publication *p, int64_t sequence)
 {
 	struct alert_listener *l, *next;
 
+	p->alerts->ahead_of_store = sequence == 0;
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, p->event);
 	notify_release(p->alerts->notify, p->posting);
@@ -130,6 +131,11 @@ void alerts_unlisten(struct alerts *a, struct alert_listener *l)
 {
 	DL_DELETE(a->listeners, l);
 	free(l);
+}
+
+bool alerts_ahead_of_store(const struct alerts *a)
+{
+	return a->ahead_of_store;
 }
 
 void alerts_publish_end(struct alerts *a)

@@ -3,7 +3,8 @@
  * GET /api/v1/alerts/stream: alert events as server-sent events (HTML standard, section 9.2), from
  * now on, or after Last-Event-ID without a gap and without a repeat: first listen and keep what
  * comes, then replay the store page by page until it has no more, then send what was kept, then go
- * live. An event's id is its sequence.
+ * live. An event's id is its sequence. While the store cannot commit, events are sent without an
+ * id; a reader that comes back meanwhile gets a second replay when the store has them.
  *
  * GET /api/v1/stream has the same events, and every BEAT_MS one more, "beat": {"at", "judged_at": when monitors were last judged,
  * "mark": a text that changes with the state of any monitor or probe; for customers there is none}. A page in a browser does not
@@ -44,7 +45,9 @@ struct follower {
 	int64_t sent; /* sequence of the last event sent; not the client's word, which may be of
 			  another store */
 	bool replaying, querying;
-	json_t *kept; /* [[sequence, event]] that came during the replay */
+	bool has_gap;  /* the reader came back after events that the store did not have yet */
+	bool outdated; /* the store may have got these events after the present query */
+	json_t *kept;  /* [[sequence, event]] that came during the replay */
 	/* Of the first one in the list: the newest event, as text for all who see everything. */
 	json_t *written;
 	char *text;
@@ -175,11 +178,24 @@ static void send_kept(struct follower *f)
 	f->replaying = false;
 }
 
+/* The store commits in order, so an event with a number shows that it has all earlier ones. */
+static void fill_gap(struct follower *f)
+{
+	f->has_gap = false;
+	f->replaying = true;
+	f->outdated = f->querying;
+	json_array_clear(f->kept);
+	if (!f->querying)
+		timer_set(&f->wait, 0);
+}
+
 static void event_cb(void *arg, int64_t sequence, const json_t *event)
 {
 	struct follower *f = arg;
 
-	if (!f->replaying)
+	if (f->has_gap && sequence != 0)
+		fill_gap(f);
+	else if (!f->replaying)
 		send_event(f, sequence, event);
 	else if (json_array_size(f->kept) < KEPT_MAX)
 		json_array_append_new(f->kept,
@@ -198,6 +214,7 @@ static void replay(void *arg)
 		return;
 	}
 	f->querying = true;
+	f->outdated = false;
 	store_query_events(f->coordinator->store, f->after, REPLAY_PAGE, replay_cb, f);
 }
 
@@ -225,7 +242,7 @@ static void replay_cb(void *arg, enum store_error error, const json_t *list)
 		f->after = json_integer_value(json_object_get(row, "sequence"));
 		send_event(f, f->after, json_object_get(row, "document"));
 	}
-	if (json_array_size(list) > 0 || json_array_size(f->kept) == KEPT_MAX) {
+	if (json_array_size(list) > 0 || f->outdated || json_array_size(f->kept) == KEPT_MAX) {
 		if (json_array_size(f->kept) == KEPT_MAX) /* later ones were left to the store */
 			json_array_clear(f->kept);
 		timer_set(&f->wait, 0);
@@ -309,6 +326,7 @@ static void follow(struct api_request *r, bool beats)
 	if (last == UNSET)
 		return;
 	f->after = last;
+	f->has_gap = alerts_ahead_of_store(c->alerts);
 	f->replaying = true;
 	replay(f);
 }

@@ -192,9 +192,11 @@ def test_disk_full(lab):
     opened = receiver.wait("the alert in spite of the full disk", 20, type="alert.opened")
     stream.wait("the alert", lambda e: e[2]["data"].get("id") == opened.alert["id"], 5)
     equal(coordinator.state(monitor), "down", "the verdict")
+    returned = Stream(coordinator, last_id=stream.events[-1][0])
 
     os.unlink(hog)
     wait_for(lambda: readiness(coordinator) == "ok" or None, "/readyz to be well again", 20)
+    returned.wait("the alert that was told while this reader was away", lambda e: e[2]["data"].get("id") == opened.alert["id"])
     wait_for(lambda: coordinator.alerts(state="open"), "the alert in the store", 10)
     wait_for(lambda: os.path.exists(reserve), "the reserve to be made again", 15)
     coordinator.kill()
