@@ -90,14 +90,14 @@ static void follow(struct lasting *l, bool found, int64_t interval_ms, int64_t n
 void quarantine_follow(
 	struct organization_case *c, const struct organization_tally *found, int64_t now_ms)
 {
-	bool accuses = 2 * found->against > found->networks;
-	bool wide = accuses && found->against >= QUARANTINE_LEAST;
+	bool disputes = 2 * found->against > found->networks;
+	bool wide = disputes && found->against >= QUARANTINE_LEAST;
 
 	c->organization = found->organization;
 	c->heard_ms = now_ms;
-	if (accuses)
+	if (disputes)
 		c->network = found->network;
-	follow(&c->accuses, accuses, found->interval_ms, now_ms);
+	follow(&c->disputes, disputes, found->interval_ms, now_ms);
 	follow(&c->wide, wide, found->interval_ms, now_ms);
 	if (!c->wide.on || c->organization == QUARANTINE_CANARIES)
 		c->own_since_ms = 0;
@@ -107,12 +107,12 @@ void quarantine_follow(
 
 void quarantine_rest(struct organization_case *c)
 {
-	c->accuses.turning_ms = c->wide.turning_ms = 0;
+	c->disputes.turning_ms = c->wide.turning_ms = 0;
 }
 
 bool quarantine_is_idle(const struct organization_case *c)
 {
-	return !c->accuses.on && !c->wide.on && c->accuses.turning_ms == 0;
+	return !c->disputes.on && !c->wide.on && c->disputes.turning_ms == 0;
 }
 
 bool quarantine_is_lapsed(const struct organization_case *c, int64_t now_ms)
@@ -127,7 +127,7 @@ bool quarantine_is_lapsed(const struct organization_case *c, int64_t now_ms)
 static bool is_repeat(const struct organization_case *c, size_t i)
 {
 	for (size_t j = 0; j < i; j++)
-		if (c[j].accuses.on && c[j].organization != QUARANTINE_CANARIES && !c[j].wide.on &&
+		if (c[j].disputes.on && c[j].organization != QUARANTINE_CANARIES && !c[j].wide.on &&
 			c[j].network == c[i].network)
 			return true;
 	return false;
@@ -135,24 +135,24 @@ static bool is_repeat(const struct organization_case *c, size_t i)
 
 bool quarantine_everywhere(const struct organization_case *c, size_t n, int organizations)
 {
-	int accusers = 0, networks = 0;
+	int disputing = 0, networks = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!c[i].accuses.on)
+		if (!c[i].disputes.on)
 			continue;
 		if (c[i].organization == QUARANTINE_CANARIES) {
 			if (c[i].wide.on)
 				return true;
 			continue;
 		}
-		accusers++;
+		disputing++;
 		if (c[i].wide.on)
 			networks += QUARANTINE_LEAST;
 		else if (!is_repeat(c, i))
 			networks++;
 	}
-	return accusers >= QUARANTINE_LEAST && networks >= QUARANTINE_LEAST &&
-	       2 * accusers > organizations;
+	return disputing >= QUARANTINE_LEAST && networks >= QUARANTINE_LEAST &&
+	       2 * disputing > organizations;
 }
 
 /* ---- which voters of one monitor are excluded */

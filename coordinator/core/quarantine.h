@@ -4,16 +4,16 @@
  *
  * The evidence is what a probe says about monitors on which the other probes have decided. It
  * counts once for each organization and network of targets, by the majority of the monitors there.
- * An organization accuses the probe when more than half of its networks contradict the probe during
+ * An organization disputes the probe when more than half of its networks contradict the probe during
  * QUARANTINE_ROUNDS of its longest interval (which counts as QUARANTINE_INTERVAL_MAX_MS at most).
- * The accusation ends after QUARANTINE_CALM_ROUNDS of agreement. The operator's canaries count as
+ * The dispute ends after QUARANTINE_CALM_ROUNDS of agreement. The operator's canaries count as
  * an organization of their own.
  *
  * The votes of the probe do not count
- *   everywhere           when the canaries accuse it in QUARANTINE_LEAST networks; or when at least
- *                        QUARANTINE_LEAST organizations accuse it, in as many networks, and they
+ *   everywhere           when the canaries dispute it in QUARANTINE_LEAST networks; or when at least
+ *                        QUARANTINE_LEAST organizations dispute it, in as many networks, and they
  *                        are more than half of all organizations that it checks for
- *   for an organization  otherwise, when that organization accuses it in QUARANTINE_LEAST networks
+ *   for an organization  otherwise, when that organization disputes it in QUARANTINE_LEAST networks
  *
  * So no organization can silence a probe for others: it has one voice, however many monitors it
  * has. A monitor never loses more than one seat in this way, nor more than (n - 1) / 3 of its
@@ -71,8 +71,8 @@ struct lasting {
 /* The case of one organization against a probe. A zeroed struct is no case. */
 struct organization_case {
 	uint64_t organization, network;
-	/* `wide`: it accuses the probe in QUARANTINE_LEAST networks or more */
-	struct lasting accuses, wide;
+	/* `wide`: it disputes the probe in QUARANTINE_LEAST networks or more */
+	struct lasting disputes, wide;
 	/* Since when the votes do not count for this organization's own monitors; 0: they count. */
 	int64_t own_since_ms;
 	int64_t heard_ms; /* when evidence last arrived */
@@ -83,7 +83,7 @@ void quarantine_follow(
 	struct organization_case *c, const struct organization_tally *found, int64_t now_ms);
 /* Restarts the timers of C, because a time in which nothing was observed must not count. */
 void quarantine_rest(struct organization_case *c);
-/* Whether C can be dropped: there is no accusation, and none is about to begin. */
+/* Whether C can be dropped: there is no dispute, and none is about to begin. */
 bool quarantine_is_idle(const struct organization_case *c);
 /* Whether C has had no evidence for a day: the probe does not check for that organization any
  * more. */

@@ -87,17 +87,17 @@ static uint64_t network_seen_by(const struct watched_monitor *wd, uint32_t key)
 	return i < 0 ? 0 : wd->evidence[i].network;
 }
 
-/* The network of the target, as seen by a voter other than ACCUSED that agrees with the quorum. If
+/* The network of the target, as seen by a voter other than DISSENTER that agrees with the quorum. If
  * there is none, it is the hash of the target's name. */
 static uint64_t network_of(const struct watched_monitor *wd, const struct monitor *m,
-	const enum stance *stance, int accused)
+	const enum stance *stance, int dissenter)
 {
 	char host[MONITOR_HOST_SIZE];
 	uint64_t network = 0;
 	int port;
 
 	for (int i = 0; i < wd->w->n_voters && !network; i++)
-		if (i != accused && stance[i] == STANCE_AGREES)
+		if (i != dissenter && stance[i] == STANCE_AGREES)
 			network = network_seen_by(wd, wd->w->voter[i].key);
 	if (network)
 		return network;
@@ -232,7 +232,7 @@ static uint64_t summary(const struct quarantine_case *q, bool all)
 		const struct organization_case *c = &q->cases[i];
 		uint64_t bits = c->own_since_ms != 0;
 		if (all)
-			bits |= (uint64_t)c->accuses.on << 1 | (uint64_t)c->wide.on << 2;
+			bits |= (uint64_t)c->disputes.on << 1 | (uint64_t)c->wide.on << 2;
 		sum += bits * (c->organization | 8);
 	}
 	return sum;

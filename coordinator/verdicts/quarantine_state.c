@@ -127,7 +127,7 @@ static json_t *case_json(const struct organization_case *c, const char *organiza
 
 	snprintf(network, sizeof(network), "%016" PRIx64, c->network);
 	return json_pack("{s:s, s:s, s:b, s:b, s:o}", "organization", organization, "network",
-		network, "accuses", c->accuses.on, "wide", c->wide.on, "own_since",
+		network, "accuses", c->disputes.on, "wide", c->wide.on, "own_since",
 		since_json(c->own_since_ms));
 }
 
@@ -202,7 +202,7 @@ static void load_case(struct quarantine_case *q, const json_t *document)
 	*c = (struct organization_case){
 		.organization = quarantine_organization(organization),
 		.network = strtoull(network, NULL, 16),
-		.accuses.on = json_is_true(json_object_get(document, "accuses")),
+		.disputes.on = json_is_true(json_object_get(document, "accuses")),
 		.wide.on = json_is_true(json_object_get(document, "wide")),
 		.own_since_ms = since_of(document, "own_since"),
 		.heard_ms = clock_now_ms(),

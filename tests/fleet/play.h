@@ -28,7 +28,7 @@ struct notes {
 	/* For each network: how many of its monitors a probe votes on, and how many contradict
 	 * it. */
 	uint8_t (*heard)[PROBES], (*against)[PROBES];
-	struct evidence *evidence; /* for the court */
+	struct evidence *evidence; /* for the decisions about quarantine */
 	int n_evidence, room;
 };
 

@@ -39,9 +39,9 @@ static int32_t turns_at(const struct lasting *l)
 
 static int32_t case_due(const struct organization_case *one)
 {
-	int32_t accuses = turns_at(&one->accuses), wide = turns_at(&one->wide);
+	int32_t disputes = turns_at(&one->disputes), wide = turns_at(&one->wide);
 
-	return accuses < wide ? accuses : wide;
+	return disputes < wide ? disputes : wide;
 }
 
 /* The next session in which a quarantine is old enough for other probes to get the seats. */

@@ -96,17 +96,17 @@ static bool hear(struct all_cases *all, struct contradiction *t, size_t n, int64
 	return quarantine_everywhere(all->cases, ORGS + 1, (int)organizations);
 }
 
-static int accusers_but(const struct all_cases *all, uint64_t tenant)
+static int disputing_but(const struct all_cases *all, uint64_t tenant)
 {
-	int accusers = 0;
+	int disputing = 0;
 
 	for (uint64_t i = 1; i <= ORGS; i++)
-		accusers += i != tenant && all->cases[i].accuses.on;
-	return accusers;
+		disputing += i != tenant && all->cases[i].disputes.on;
+	return disputing;
 }
 
 /* The evidence of one organization does not change the case of another, and leads to a quarantine
- * everywhere only if at least two others accuse the probe, too. */
+ * everywhere only if at least two others dispute the probe, too. */
 static void test_one_tenant_mutes_nobody_for_others(void **state)
 {
 	struct rng r = {seed};
@@ -135,7 +135,7 @@ static void test_one_tenant_mutes_nobody_for_others(void **state)
 				without.cases[i].network = with.cases[i].network;
 			assert_memory_equal(&with, &without, sizeof(with));
 			if (everywhere)
-				assert_true(accusers_but(&with, tenant) >= 2);
+				assert_true(disputing_but(&with, tenant) >= 2);
 			seen_everywhere += everywhere;
 		}
 	}

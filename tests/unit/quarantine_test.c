@@ -109,10 +109,10 @@ static void test_has_to_last(void **state)
 	quarantine_follow(&c, &three, NOW_MS);
 	assert_false(quarantine_is_idle(&c));
 	quarantine_follow(&c, &three, NOW_MS + long_ms - 1);
-	assert_false(c.accuses.on);
+	assert_false(c.disputes.on);
 	assert_int_equal(c.own_since_ms, 0);
 	quarantine_follow(&c, &three, NOW_MS + long_ms);
-	assert_true(c.accuses.on && c.wide.on);
+	assert_true(c.disputes.on && c.wide.on);
 	assert_int_equal(c.own_since_ms, NOW_MS + long_ms);
 	assert_int_equal(c.network, 7);
 	assert_int_equal(c.organization, 1);
@@ -152,13 +152,13 @@ static void test_starts_over(void **state)
 	assert_true(quarantine_is_idle(&c));
 	quarantine_follow(&c, &three, NOW_MS + 2000);
 	quarantine_follow(&c, &three, NOW_MS + long_ms);
-	assert_false(c.accuses.on);
+	assert_false(c.disputes.on);
 	quarantine_rest(&c);
 	assert_true(quarantine_is_idle(&c));
 	quarantine_follow(&c, &three, NOW_MS + long_ms + 2000);
-	assert_false(c.accuses.on || c.wide.on);
+	assert_false(c.disputes.on || c.wide.on);
 	quarantine_follow(&c, &three, NOW_MS + 2 * long_ms + 2000);
-	assert_true(c.accuses.on && c.wide.on);
+	assert_true(c.disputes.on && c.wide.on);
 }
 
 static void test_two_networks_accuse_but_exclude_nothing(void **state)
@@ -169,7 +169,7 @@ static void test_two_networks_accuse_but_exclude_nothing(void **state)
 	(void)state;
 	quarantine_follow(&c, &two, NOW_MS);
 	quarantine_follow(&c, &two, NOW_MS + long_ms);
-	assert_true(c.accuses.on);
+	assert_true(c.disputes.on);
 	assert_false(quarantine_is_idle(&c));
 	assert_int_equal(c.own_since_ms, 0);
 	quarantine_follow(&c, &three, NOW_MS + long_ms + 1); /* being wide has to last as well */
@@ -194,7 +194,7 @@ static void test_canaries_have_no_monitors_of_their_own(void **state)
 /* ---- the decision */
 
 /* Reads cases, for example "a1 B2 c-": organization (a capital: in many networks) and network; '-'
- * means no accusation, and '0' the canaries. */
+ * means no dispute, and '0' the canaries. */
 static size_t cases_of(const char *text, struct organization_case *out)
 {
 	size_t n = 0;
@@ -205,7 +205,7 @@ static size_t cases_of(const char *text, struct organization_case *out)
 			.organization = canary ? QUARANTINE_CANARIES
 					       : (uint64_t)(tolower(text[0]) - 'a' + 1),
 			.network = (uint64_t)text[1],
-			.accuses.on = text[1] != '-',
+			.disputes.on = text[1] != '-',
 			.wide.on = isupper((unsigned char)text[0]) != 0,
 		};
 	}

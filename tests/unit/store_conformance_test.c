@@ -911,7 +911,7 @@ static void state_waits_out_a_full_disk_in_order(void **state)
 	assert_objects(f, STORE_REGION, "");
 	b = store_batch_new(f->store);
 	add_result(b, 1, 1, 1, 71, "{}");
-	assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK); /* the lanes are apart */
+	assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK); /* the queues are apart */
 	store_inject_fault(f->store, QUEUE_STATE, 0);
 	memset(f->answers, 0, sizeof(f->answers));
 	fixture_wait_count(f, &f->health_good[0], 1);
