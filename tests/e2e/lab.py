@@ -111,6 +111,18 @@ def write(path, text, mode=0o644):
     return path
 
 
+def preserve(work: str, test: str) -> str:
+    """Copies the WORK folder of a TEST that failed (without sockets) to where the next run does not look; the copy's path."""
+    kept = os.path.join(ROOT, "build/e2e-failed", test, os.path.basename(work))
+    special = lambda folder, names: [n for n in names if not os.path.isfile(os.path.join(folder, n)) and
+                                     not os.path.isdir(os.path.join(folder, n))]
+    try:
+        shutil.copytree(work, kept, ignore=special)
+    except OSError as e:
+        return f"lost ({e})"
+    return os.path.relpath(kept, ROOT)
+
+
 class Child:
     """A program that we started. Its output is one log file over all its starts."""
 
@@ -422,17 +434,6 @@ class Lab:
                 found += [f"a secret ({s[:6]}…) is on {child.name}'s command line" for s in self.secrets if s in line]
         return found
 
-    def preserve(self):
-        """Copies the work folder (without sockets) to where the next run does not look; the copy's path."""
-        kept = os.path.join(ROOT, "build/e2e-failed", os.environ.get("QUORATE_LAB_TEST", ""), os.path.basename(self.dir))
-        special = lambda folder, names: [n for n in names if not os.path.isfile(os.path.join(folder, n)) and
-                                         not os.path.isdir(os.path.join(folder, n))]
-        try:
-            shutil.copytree(self.dir, kept, ignore=special)
-        except OSError as e:
-            return f"lost ({e})"
-        return os.path.relpath(kept, ROOT)
-
     def close(self, failed=False):
         problems = self.leaks() + (list(watcher.complaints) if watcher else [])
         for closer in reversed(self.closers):
@@ -446,7 +447,7 @@ class Lab:
                 problems.append(str(e))
         problems = self.sanitizer_reports() + problems
         if (failed or problems) and not self.keep:
-            print(f"    logs: {self.preserve()}")
+            print(f"    logs: {preserve(self.dir, os.environ.get('QUORATE_LAB_TEST', ''))}")
         if not self.keep:
             shutil.rmtree(self.dir, ignore_errors=True)
         if problems and not failed:

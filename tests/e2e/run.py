@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs end-to-end tests: run.py [--long | --services] [--beside | --alone] [--jobs N] [NAME ...]
+"""Runs end-to-end tests: run.py [--long | --services] [--beside | --alone] [--jobs N] [NAME ... | list]
 
 Without names: the default set; --long: the long ones too; --services: those that need mail servers or databases, and no others;
 those apart, which need more than a build, by name only. Tests that need a quiet machine (test_NAME.alone) run one after the
@@ -103,6 +103,7 @@ def run_child(command, file, name, timeout):
         code, out = done.returncode, done.stdout
     except subprocess.TimeoutExpired as e:
         code, out = 1, f"{(e.stdout or b'').decode(errors='replace')}    not done after {timeout} s\n"
+        out += f"    logs: {laboratory.preserve(folder, name)}\n"
     finally:
         shutil.rmtree(folder, ignore_errors=True)
     out, _, processor = out.partition(PROCESSOR)
@@ -151,10 +152,13 @@ def main():
             sys.exit(__doc__.strip())
     sys.stdout.reconfigure(line_buffering=True, write_through=False)  # whole lines, since other runners write to the same pipe
     tests = find_tests()
+    if argv == ["list"]:
+        for name, test in tests.items():
+            print(f"  {name:26}{' (long)' if getattr(test, 'long', 0) else '':8}{test.__doc__.splitlines()[0]}")
+        return 0
     unknown = [n for n in argv if n not in tests]
     if unknown:
-        listing = "\n".join(f"  {n:26}{' (long)' if getattr(t, 'long', 0) else '':8}{t.__doc__.splitlines()[0]}" for n, t in tests.items())
-        sys.exit(f"no such test: {', '.join(unknown)}\n\n{__doc__.strip()}\n\nTests:\n{listing}")
+        sys.exit(f"no such test: {', '.join(unknown)}; `make e2e TEST=list` names all of them")
     names = [n for n in argv or choose(tests, options) if has_its_time(tests[n], options)]
     if not jobs:  # they wait more than they work, which browsers and databases do less
         jobs = (2 if any(getattr(tests[n], "services", False) for n in names) else 3) * (os.cpu_count() or 1)
