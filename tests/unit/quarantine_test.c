@@ -161,7 +161,7 @@ static void test_starts_over(void **state)
 	assert_true(c.disputes.on && c.wide.on);
 }
 
-static void test_two_networks_accuse_but_exclude_nothing(void **state)
+static void test_two_networks_dispute_but_exclude_nothing(void **state)
 {
 	const int64_t long_ms = QUARANTINE_ROUNDS * MINUTE_MS;
 	struct organization_case c = {0};
@@ -318,7 +318,7 @@ int main(void)
 		cmocka_unit_test(test_has_to_last),
 		cmocka_unit_test(test_lapses_without_evidence),
 		cmocka_unit_test(test_starts_over),
-		cmocka_unit_test(test_two_networks_accuse_but_exclude_nothing),
+		cmocka_unit_test(test_two_networks_dispute_but_exclude_nothing),
 		cmocka_unit_test(test_canaries_have_no_monitors_of_their_own),
 		cmocka_unit_test(test_decision),
 		cmocka_unit_test(test_what_an_electorate_can_spare),
