@@ -97,7 +97,7 @@ def silent(port, source):
 def is_closed(s):
     s.settimeout(0.5)
     try:
-        return s.recv(1) == b""
+        return s.recv(4096) == b""
     except TimeoutError:
         return False
     except OSError:
