@@ -92,9 +92,9 @@ static void the_ceiling_holds_and_the_queue_is_fair(void **state)
 {
 	(void)state;
 	open_with(3, 100000, 100000);
+	int64_t began_us = clock_now_us();
 	for (int i = 0; i < 12; i++)
 		batch_add(&batch, silent_check(100), i);
-	int64_t began_us = clock_now_us();
 	loop_run(kit.loop);
 	int64_t took_us = clock_now_us() - began_us;
 	for (int i = 0; i < 12; i++) {
@@ -195,8 +195,8 @@ static void too_long_a_wait_is_an_overload(void **state)
 	batch_add(&batch, m, 1); /* takes the only place */
 	m = silent_check(700);
 	m.interval_ms = 200; /* half of it is 100 ms */
-	batch_add(&batch, m, 2);
 	int64_t began_us = clock_now_us();
+	batch_add(&batch, m, 2);
 	loop_run(kit.loop);
 	assert_int_equal(batch.rounds[0], 2);
 	assert_int_equal(batch.reasons[0], REASON_INTERNAL_OVERLOAD);
