@@ -86,8 +86,6 @@ step "size of folders" folders
 step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
 step "headers compile alone" headers "$@"
 step "clang-format" format "$@"
-step "cppcheck" cppcheck_all
-step "clang-tidy" tidy
 step "names of libraries" symbols
 step "calls between folders" calls
 step "Python" /usr/bin/python3 -m flake8
@@ -97,5 +95,8 @@ step "man pages" man_pages
 step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'
 step "figures of the README" python3 tests/bench/page.py --check
 step "ansible collection" sh tests/ansible.sh
+# These two come last, since they can use all processors when the other tests have ended.
+step "cppcheck" cppcheck_all
+step "clang-tidy" tidy
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

@@ -37,10 +37,11 @@ def customer_key(lab: Lab, coordinator: Coordinator, organization: str, role: st
 
 def move_in(lab: Lab, coordinator: Coordinator, port: int) -> None:
     """Each customer's file of the other system is imported and applied, as a source of its own."""
-    for customer in range(CUSTOMERS):
-        name = f"c{customer}"
+    names = [f"c{customer}" for customer in range(CUSTOMERS)]
+    for customer, name in enumerate(names):
         write(lab.file(f"{name}.json"), mackerel(customer, port))
         quorate(lab, coordinator, "import", "mackerel", f"{name}.json", "--org", name, "-o", f"{name}.yml", "--report", f"{name}.txt")
+    for name in names:  # after all imports, since the checks cost processor time from now on
         said = quorate(lab, coordinator, "apply", "-f", f"{name}.yml", "--source", name)
         check(f"{EACH} created" in said, f"{name}: {said[-300:]}")
 
