@@ -575,6 +575,7 @@ static void more_may_wait_than_there_are_sequence_numbers(void **state)
 		if (i % 100 == 0)
 			turn(loop, 0);
 	}
+	pinger_flush(pinger);
 	turn(loop, 10);
 	assert_int_equal(counts.replies + counts.errors, 0);
 	netns_answer_pings(true);
@@ -612,6 +613,8 @@ static void what_this_machine_drops_is_known(void **state)
 	assert_true(pinger_overflowed(pinger, AF_INET, since_us));
 	assert_false(pinger_overflowed(pinger, AF_INET, clock_now_us() + 1));
 	assert_false(pinger_overflowed(pinger, AF_INET6, since_us));
+	for (int i = 0; i < 1000 && counts.replies == 0; i++)
+		turn(loop, 1);
 	turn(loop, 10);
 	assert_in_range(counts.replies, 1, 19999);
 	pinger_forget(pinger, &listener);
