@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Chromium as a person uses it, driven through chromedriver (W3C WebDriver)."""
 import base64
+import contextlib
 import json
 import os
 import re
@@ -16,16 +17,23 @@ ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the name that the standard gi
 # Nothing of the browser's own may ask for hosts outside.
 ARGUMENTS = ["--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--disable-quic", "--no-first-run", "--disable-background-networking",
              "--disable-component-update", "--disable-sync", "--force-color-profile=srgb", "--hide-scrollbars"]
+# Each answer reaches the page this much later, as over a real network. A test that forgets to wait for one then fails at once, and not
+# only on a busy machine.
+LATENCY_MS = int(os.environ.get("BROWSER_LATENCY_MS", 100))
 
 
 class Driver(Child):
     ends = (0, -signal.SIGKILL, -signal.SIGTERM)
 
 
+class Replaced(Failure):
+    """The page has replaced an element since it was found, so the command had no effect."""
+
+
 class Browser:
     """One window. Texts are those that a person sees."""
 
-    def __init__(self, lab: Lab, width: int = 1440, height: int = 900, language: str = "en") -> None:
+    def __init__(self, lab: Lab, width: int = 1440, height: int = 900, language: str = "en", latency_ms: int = LATENCY_MS) -> None:
         if lab.in_make_check:
             raise Failure("make check installs no browser: this test needs test_NAME.services = True")
         port = free_port()
@@ -40,6 +48,9 @@ class Browser:
         self.session, self.counting = "", False
         self.session = "/session/" + self.call("POST", "/session", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
         lab.closers.append(self.close)
+        if latency_ms:
+            self.debug("Network.enable")
+            self.debug("Network.emulateNetworkConditions", offline=False, latency=latency_ms, downloadThroughput=-1, uploadThroughput=-1)
 
     def _answers(self) -> bool:
         try:
@@ -56,7 +67,8 @@ class Browser:
                 return json.load(answer)["value"]
         except urllib.error.HTTPError as e:
             value = json.load(e)["value"]
-            raise Failure(f"chromium: {path}: {value['error']}: {value['message'][:500]}") from None
+            kind = Replaced if value["error"] == "stale element reference" else Failure
+            raise kind(f"chromium: {path}: {value['error']}: {value['message'][:500]}") from None
 
     def close(self) -> None:
         if self.driver.alive():
@@ -80,17 +92,27 @@ class Browser:
         except Failure as e:
             raise Failure(f"{e}; the page has {self.text()[:600]!r}") from None
 
-    def _element(self, selector: str) -> str:
-        """The address of the first element that SELECTOR finds, as soon as there is one."""
-        query = {"using": "css selector", "value": selector}
-        found = wait_for(lambda: self.call("POST", f"{self.session}/elements", query), f"{selector} in the page", 30, asserts=False)
-        return f"{self.session}/element/{found[0][ELEMENT]}"
+    def wait_run(self, what: str, script: str, *arguments: Any) -> None:
+        """Runs SCRIPT until it returns true. A script that finds an element and uses it leaves the page no time to change in between."""
+        wait_for(lambda: self.run(script, *arguments), what, 60, asserts=False)
+
+    def _use(self, selector: str, command: str, body: dict[str, Any]) -> None:
+        """Gives COMMAND to the first element that SELECTOR finds, as soon as there is one that is not disabled."""
+        def used() -> bool:
+            found = self.run("const x = document.querySelector(arguments[0]); return x && !x.disabled ? x : null", selector)
+            if found:
+                with contextlib.suppress(Replaced):
+                    self.call("POST", f"{self.session}/element/{found[ELEMENT]}/{command}", body)
+                    return True
+            return False
+
+        wait_for(used, f"{selector} in the page", 30, asserts=False)
 
     def click(self, selector: str) -> None:
-        self.call("POST", self._element(selector) + "/click")
+        self._use(selector, "click", {})
 
     def type(self, selector: str, text: str) -> None:
-        self.call("POST", self._element(selector) + "/value", {"text": text})
+        self._use(selector, "value", {"text": text})
 
     def press(self, key: str) -> None:
         """A key, wherever the focus is."""
@@ -154,17 +176,27 @@ class Browser:
 
 def open_details(browser: Browser, words: str) -> None:
     """The form behind the button WORDS."""
-    browser.run("""[...document.querySelectorAll('summary')].find((x) => x.textContent === arguments[0]).click()""", words)
+    browser.wait_run(f"the form {words!r}", """const found = [...document.querySelectorAll('summary')].find((x) => x.textContent === arguments[0]);
+        found?.click(); return Boolean(found)""", words)
 
 
-def press(browser: Browser, words: str, within: str = "main") -> None:
-    """The first button with these WORDS."""
-    found = """return [...document.querySelectorAll(arguments[0] + ' button')].find((x) => x.textContent === arguments[1] && x.checkVisibility())"""
-    wait_for(lambda: browser.run(found, within, words), f"the button {words!r}", 60, asserts=False)
-    browser.run(found.replace("return ", "") + ".click()", within, words)
+def press(browser: Browser, words: str, within: str = "main", row: str = "") -> None:
+    """The first button with these WORDS; with ROW, the one in the row of a table that begins with this text."""
+    browser.wait_run(f"the button {words!r} {row}".strip(), """const [within, words, row] = arguments;
+        const found = [...document.querySelectorAll(within + ' button')].find((x) =>
+            x.textContent === words && x.checkVisibility() && !x.disabled && (!row || x.closest('tr')?.textContent.startsWith(row)));
+        found?.click(); return Boolean(found)""", within, words, row)
+
+
+def remove_row(browser: Browser, within: str, row: str) -> None:
+    """Presses the button that removes ROW, and confirms its question."""
+    for words in ("Remove", "Remove: really?"):
+        press(browser, words, within, row)
 
 
 def fill(browser: Browser, label: str, value: str) -> None:
-    browser.run("""const label = [...document.querySelectorAll('label')].find((x) => x.textContent === arguments[0] && x.checkVisibility());
+    """Writes VALUE into the first field with this LABEL."""
+    browser.wait_run(f"the field {label!r}", """const label = [...document.querySelectorAll('label')].find((x) => x.textContent === arguments[0] && x.checkVisibility());
+        if (!label) return false;
         const field = document.getElementById(label.htmlFor); field.value = arguments[1];
-        field.dispatchEvent(new Event(field.matches('select') ? 'change' : 'input', { bubbles: true }))""", label, value)
+        field.dispatchEvent(new Event(field.matches('select') ? 'change' : 'input', { bubbles: true })); return true""", label, value)

@@ -95,6 +95,13 @@ def log_in(lab: Lab, coordinator: Coordinator, browser: Browser) -> None:
     said = lab.cli(coordinator, "dashboard")
     equal(said.returncode, 0, f"the exit status of quorate dashboard, which says {said.stderr!r}")
     browser.open(said.stdout.strip())
+    browser.wait_run("the log-in", "return Boolean(document.querySelector('header nav'))")  # to leave the page sooner would cancel it
+
+
+def speak(browser: Browser, language: str) -> None:
+    """Changes the language of the page, which has to load its words first."""
+    browser.run("document.querySelector(`header button[lang=${arguments[0]}]`)?.click()", language)  # only the other language has a button
+    browser.wait_run(f"the page in {language}", "return document.documentElement.lang === arguments[0]", language)
 
 
 # Each width has both themes and both languages, and so has each theme both languages.
@@ -107,17 +114,16 @@ def look(browser: Browser, name: str) -> None:
     screen."""
     os.makedirs(PICTURES, exist_ok=True)
     language = browser.run("return document.documentElement.lang")
-    speak = "document.querySelector(`header button[lang=${arguments[0]}]`)?.click()"  # there is a button for the other language only
     for width, theme, words in VIEWS:
         browser.resize(width)
-        browser.run(speak, words)
+        speak(browser, words)
         browser.run("scrollTo(0, 0)")
         browser.run("document.documentElement.dataset.theme = arguments[0]", theme)
         browser.picture(os.path.join(PICTURES, f"{name}-{width}-{theme}-{words}.png"))
         equal(browser.faults(), [], f"what axe finds: {name}, {width} px, {theme}, {words}")
         wide = browser.run("return document.documentElement.scrollWidth")
         check(wide <= width, f"{name} in {words} is {wide} px wide in a window of {width}")
-    browser.run(speak, language)
+    speak(browser, language)
     browser.resize(1440)
     equal(browser.messages(), [], f"what the browser complains about: {name}")
 
@@ -225,7 +231,9 @@ def test_dashboard_customer(lab: Lab) -> None:
         said = browser.text()
         check("foreign-shop" not in said and "nordwind" not in said, f"{path} shows something foreign: {said}")
     browser.open(f"{coordinator.conf['url']}/?lang=ja")
+    browser.run("window.loggedIn = true")
     browser.click("header button[title]")  # which logs out
+    browser.wait_run("the page to be loaded again", "return !window.loggedIn")
     browser.type("#key", lab.secret(keys["nordwind"]))
     browser.click("form button")
     browser.wait_text("h1", "foreign-shop が停止しています", 60)

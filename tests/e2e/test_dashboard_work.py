@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """What people do in the dashboard by day: change monitors, read reports, and look after channels and keys."""
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, open_details, press, remove_row
 from lab import Lab, check, equal, wait_for
 from peers import Receiver, Site
 from test_dashboard import log_in, look
@@ -85,9 +85,7 @@ def test_dashboard_office(lab: Lab) -> None:
     lab.secret(browser.text("form code"))
     made = next(k for k in coordinator.api.items(f"{V1}/keys") if k["name"] == "night shift")
     equal(made["role"], "responder", "the role of the key")
-    row = "[...document.querySelectorAll('[aria-labelledby=keys] tr')].find((x) => x.textContent.includes('night shift'))"
-    for _ in range(2):  # the button asks once more
-        browser.run(f"{row}.querySelector('button').click()")
+    remove_row(browser, "[aria-labelledby=keys]", "night shift")
     wait_for(lambda: all(k["name"] != "night shift" for k in coordinator.api.items(f"{V1}/keys")), "the removal of the key", 60)
     check(browser.messages() == [], "the browser complains about nothing")
 

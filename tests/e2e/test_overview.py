@@ -135,7 +135,7 @@ def test_overview_many(lab: Lab) -> None:
     rows, and the heap has 40 MB."""
     coordinator = lab.coordinator(quotas={"monitors": 20000}).start()
     every = register_many(coordinator)
-    browser = Browser(lab)
+    browser = Browser(lab, latency_ms=0)  # the delay would add to what is measured
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "customer-69", 120)
     served = processor_s(coordinator.pid)
@@ -169,7 +169,7 @@ def test_overview_hour(lab: Lab) -> None:
     """The heap of an overview of 10,000 monitors has less than 40 MB after an hour in which a fifth of them changed again and again."""
     coordinator = lab.coordinator(quotas={"monitors": 20000}).start()
     every = register_many(coordinator)
-    browser = Browser(lab)
+    browser = Browser(lab, latency_ms=0)  # the delay would add to what is measured
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "customer-69", 120)
     heaps, rounds, began = [heap_mb(browser)], 0, time.monotonic()

@@ -2,7 +2,7 @@
 """Routes and groups of an organization are written in the dashboard."""
 from typing import Any
 
-from browser import Browser, fill, press
+from browser import Browser, fill, press, remove_row
 from lab import Lab, check, equal, wait_for
 from test_dashboard import log_in, look
 
@@ -67,8 +67,8 @@ def test_routes_written(lab: Lab) -> None:
 
     browser.click(f"{routes} button[aria-label='Move shop up']")
     wait_for(lambda: [r["name"] for r in stored()["routes"]] == ["shop", "rest"], "the new order", 60)
-    browser.run(f"""const remove = () => [...document.querySelectorAll('{routes} tbody tr')].find((x) => x.textContent.startsWith('team')).querySelector('button:last-of-type').click();
-        remove(); setTimeout(remove, 50)""")
+    browser.wait_text(f"{routes} tbody tr", "shop", 60)  # the page has the new revision, without which a change is refused
+    remove_row(browser, routes, "team")
     browser.wait_text(routes, "no group 'team'", 60)
     equal(len(stored()["groups"]), 1, "groups, of which a route needs one")
 
