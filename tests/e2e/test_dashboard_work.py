@@ -6,6 +6,18 @@ from peers import Receiver, Site
 from test_dashboard import log_in, look
 
 V1 = "/api/v1"
+# Lets the page ask for an address again, and holds the answers back in window.held. Nothing else is read from then on, so nothing corrects them.
+HOLD_ANSWERS = """const [path] = arguments, real = fetch;
+    Object.assign(window, { held: [], asked: 0 });
+    window.fetch = async (url, options) => {
+        if (options.method !== 'GET') return real(url, options);
+        if (!url.startsWith(path)) return window.asked ? new Promise(() => {}) : real(url, options);
+        window.asked++;
+        const answer = await real(url, options), value = await answer.json();
+        answer.json = async () => value;
+        return new Promise((done) => window.held.push(() => done(answer)));
+    };
+    dispatchEvent(new Event('visibilitychange'))"""
 
 
 def test_dashboard_actions(lab: Lab) -> None:
@@ -45,6 +57,25 @@ def test_dashboard_actions(lab: Lab) -> None:
     lab.wait_state(coordinator, shop, "maintenance", 60)
     press(browser, "End the maintenance")
     wait_for(lambda: coordinator.state(shop) != "maintenance", "the end of the maintenance", 60)
+
+
+def test_dashboard_late_answer(lab: Lab) -> None:
+    """An alert stays acknowledged on its page when an answer from before the click arrives after it."""
+    coordinator = lab.coordinator().start()
+    lab.trio(coordinator)
+    lab.wait_settled(coordinator)
+    lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
+    case = wait_for(lambda: coordinator.alerts(kind="down"), "the alert", 90)[0]["case"]
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    browser.click(".problems .case")
+    browser.wait_text("form button.main", "I am on it", 60)
+    browser.run(HOLD_ANSWERS, f"{V1}/alerts/{case}")
+    browser.wait_run("an answer that is held back", "return window.held.length > 0 && window.asked === window.held.length")
+    browser.click("form button.main")
+    browser.wait_text(".timeline", "first admin is on it", 60)
+    browser.run("for (const arrive of window.held) arrive(); return new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
+    check("first admin is on it" in browser.text(".timeline"), f"the alert after the late answer: {browser.text('main')}")
 
 
 def test_dashboard_office(lab: Lab) -> None:
@@ -124,7 +155,7 @@ def test_dashboard_begin(lab: Lab) -> None:
     browser.wait_text("body", "There is news at 15:00.", 60)
 
 
-for test in (test_dashboard_actions, test_dashboard_office, test_dashboard_begin):
+for test in (test_dashboard_actions, test_dashboard_late_answer, test_dashboard_office, test_dashboard_begin):
     test.services = True
     test.seconds = 60
     test.limit = 400  # a browser on a busy machine

@@ -203,7 +203,7 @@ function Head({ a }) {
 export function Alert({ id }) {
   const {
     value: a,
-    set,
+    replace,
     error,
   } = useAnswer(
     /** @returns {Promise<Document>} */ () => get(`/alerts/${encodeURIComponent(id)}?lang=${lang.value}`),
@@ -221,10 +221,10 @@ export function Alert({ id }) {
       <Head a={a} />
       <div class="split">
         <section aria-labelledby="line">
-          {a.state === 'open' && <Actions a={a} changed={set} />}
+          {a.state === 'open' && <Actions a={a} changed={replace} />}
           <h2 id="line">{t('timeline')}</h2>
           <Timeline a={a} />
-          {a.state !== 'open' && <Actions a={a} changed={set} />}
+          {a.state !== 'open' && <Actions a={a} changed={replace} />}
         </section>
         <Evidence a={a} />
       </div>
