@@ -342,6 +342,7 @@ static void read_again(struct program *p)
 	coordinator_conf_clear(&p->c.conf);
 	p->c.conf = conf;
 	log_info("config.reloaded file=%s", log_quote(p->options.config));
+	log_set_level((enum log_level)conf.log_level);
 }
 
 /* Where coordinators share the database, this takes until it is this one's turn. 1: the program was told to end meanwhile. */

@@ -9,6 +9,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/log_switch.h"
 #include "proto/base/loop.h"
 #include "proto/base/service.h"
 
@@ -88,15 +89,18 @@ static void wait_for_turn(struct standby *s)
 {
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
 	struct watch_signal watch[ARRAY_LEN(signals)];
+	struct log_switch log_switch;
 	struct service service;
 
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
 		watch_signal_start(&watch[i], s->c->loop, signals[i], on_signal, s);
+	log_switch_start(&log_switch, s->c->loop, &s->c->conf.log_level);
 	signals_keep(false);
 	service_start(&service, s->c->loop, on_status, s);
 	loop_run(s->c->loop);
 	signals_keep(true); /* for the coordinator that works now, which watches them again */
 	service_stop(&service);
+	log_switch_stop(&log_switch);
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
 		watch_signal_stop(&watch[i]);
 }

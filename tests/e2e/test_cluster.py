@@ -248,6 +248,21 @@ def test_cluster_stops(lab: Lab) -> None:
     equal(first.stop(), 0, "the end of a coordinator that stands by")
 
 
+def test_cluster_log_level(lab: Lab) -> None:
+    """A coordinator that stands by changes its log level by signals and by a reload, and goes on standing by."""
+    pair = Pair(lab)
+    first, second = pair.all
+    for number, level in ((signal.SIGUSR1, "debug"), (signal.SIGUSR2, "configured")):
+        second.signal(number)
+        wait_for(lambda: f"log.level level={level}" in second.text(), f"the answer to {number.name}", 30)
+    second.configure(log_level="warning")
+    second.signal(signal.SIGHUP)
+    wait_for(lambda: "config.reloaded" in second.text(), "the reload", 30)
+    equal(first.stop(), 0, "the end of the first")
+    wait_for(lambda: second.api.answers() and second.api.get("/api/v1/monitors").status == 200, "the second to take over", 60)
+    check("coordinator.started" not in second.text(), "the second logs no information at the level 'warning'")
+
+
 class Patient(Receiver):
     """Lets its clients wait while `answers` is not set."""
 
@@ -311,7 +326,7 @@ def test_cluster_drains(lab: Lab) -> None:
 
 
 for test in (test_cluster_fails_over, test_cluster_hangs, test_cluster_any_door, test_cluster_database_restarts, test_cluster_grows, test_cluster_stops,
-             test_cluster_drains, test_cluster_released_probes):
+             test_cluster_log_level, test_cluster_drains, test_cluster_released_probes):
     test.services = True  # type: ignore[attr-defined]
     test.seconds = 60  # type: ignore[attr-defined]
     test.limit = 300  # type: ignore[attr-defined]
