@@ -87,6 +87,8 @@ int helper_main(int argc, char *const *argv)
 	signal(SIGHUP, SIG_IGN); /* the probe reads its file again; nothing of it is known here */
 	signal(SIGINT, SIG_IGN); /* the probe ends first, and with it all that is here */
 	signal(SIGTERM, SIG_IGN);
+	signal(SIGUSR1, SIG_IGN); /* these two change the probe's log level */
+	signal(SIGUSR2, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);
 	prctl(PR_SET_NAME, "quorate-helper");
 	close_range(HELPER_SOCKET + 1, ~0U, 0);

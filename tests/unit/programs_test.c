@@ -294,39 +294,55 @@ static void test_bounded(void **state UNUSED)
 	assert_in_range(running_most, 0, 3);
 }
 
+static bool is_our_helper(const char *pid)
+{
+	char path[300];
+	int parent = 0;
+	snprintf(path, sizeof(path), "/proc/%s/stat", pid);
+	FILE *f = fopen(path, "re");
+	if (f == NULL)
+		return false;
+	bool named = fscanf(f, "%*d (quorate-helper) %*c %d", &parent) == 1;
+	fclose(f);
+	return named && parent == getpid();
+}
+
+/* Fails unless this process has exactly one helper. */
+static pid_t helper_pid(void)
+{
+	DIR *proc = opendir("/proc");
+	const struct dirent *entry;
+	int pid = 0, found = 0;
+	while ((entry = readdir(proc)) != NULL)
+		if (atoi(entry->d_name) > 0 && is_our_helper(entry->d_name)) {
+			pid = atoi(entry->d_name);
+			found++;
+		}
+	closedir(proc);
+	assert_int_equal(found, 1);
+	return pid;
+}
+
+/* systemctl kill sends the signals that are meant for the probe to all processes of its unit. */
+static void test_helper_ignores_signals(void **state UNUSED)
+{
+	static const int signals[] = {SIGHUP, SIGINT, SIGTERM, SIGUSR1, SIGUSR2};
+	free(run_script("true", LIMIT_MS).output);
+	pid_t helper = helper_pid();
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++) {
+		assert_int_equal(kill(helper, signals[i]), 0);
+		free(run_script("true", LIMIT_MS).output);
+		assert_int_equal(helper_pid(), helper);
+	}
+}
+
 /* If the helper is gone, the next program gets another one. */
 static void test_helper_ends(void **state UNUSED)
 {
-	char name[64], path[300];
-	int killed = 0;
 	siginfo_t how;
-	DIR *proc = opendir("/proc");
-	const struct dirent *entry;
-	while ((entry = readdir(proc)) != NULL) {
-		snprintf(path, sizeof(path), "/proc/%s/comm", entry->d_name);
-		FILE *f = entry->d_name[0] >= '1' && entry->d_name[0] <= '9' ? fopen(path, "re")
-									     : NULL;
-		struct stat is;
-		if (f != NULL && fgets(name, sizeof(name), f) != NULL &&
-			strcmp(name, "quorate-helper\n") == 0 && fstat(fileno(f), &is) == 0 &&
-			is.st_uid == getuid()) {
-			int pid = atoi(entry->d_name);
-			snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-			FILE *stat_file = fopen(path, "re");
-			int parent = 0;
-			if (stat_file != NULL &&
-				fscanf(stat_file, "%*d %*s %*c %d", &parent) == 1 &&
-				parent == getpid())
-				killed += kill(pid, SIGKILL) == 0 &&
-					  waitid(P_PID, (id_t)pid, &how, WEXITED | WNOWAIT) == 0;
-			if (stat_file != NULL)
-				fclose(stat_file);
-		}
-		if (f != NULL)
-			fclose(f);
-	}
-	closedir(proc);
-	assert_int_equal(killed, 1);
+	pid_t helper = helper_pid();
+	assert_int_equal(kill(helper, SIGKILL), 0);
+	assert_int_equal(waitid(P_PID, (id_t)helper, &how, WEXITED | WNOWAIT), 0);
 	struct outcome o = run_script("echo again", LIMIT_MS);
 	assert_string_equal(o.output, "again\n");
 	free(o.output);
@@ -387,6 +403,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(test_secrets),
 		cmocka_unit_test(test_stop),
 		cmocka_unit_test(test_bounded),
+		cmocka_unit_test(test_helper_ignores_signals),
 		cmocka_unit_test(test_helper_ends),
 	};
 
