@@ -30,7 +30,7 @@ void report_receipt(struct link_held *held, enum receipt_status status, const ch
 
 /*
  * Whether SEQUENCE is new; marks it as known. Numbers below the window count as new: results that
- * old do not vote, and the store's key drops repeated ones.
+ * old do not vote, and the store counts a repeated one once.
  */
 static bool window_take(struct member *m, int64_t sequence)
 {
@@ -55,7 +55,7 @@ static bool window_take(struct member *m, int64_t sequence)
 
 /*
  * Returns false when the store's queue is full. A repeated result does not vote again, but is
- * given to the store again, which drops it by its key: the first receipt may have been lost, or
+ * given to the store again, which counts it once: the first receipt may have been lost, or
  * the first commit have failed.
  */
 static bool take_result(struct fleet *f, struct member *m, const struct probe *probe,

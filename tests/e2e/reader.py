@@ -46,6 +46,7 @@ set -eu
 action=$1; shift
 [ "$1" = --now ] && shift
 [ "$action" = kill ] && signal=$2 && shift 2
+[ "$1" = --kill-whom=main ] && shift
 unit=$1 pid=/run/$1.pid
 runs() { grep -q '^State:.[^Z]' /proc/$(cat $pid)/status 2>/dev/null; }
 stop() { [ ! -e $pid ] || { kill $(cat $pid); while runs; do sleep 0.05; done; rm $pid; }; }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The tables of both databases, as a list of steps. A step that was released is never changed. A change of the schema is a
- * new step at the end, and the text of the old schema goes into tests/unit/store_sqlite_test.c. PRAGMA user_version has the
+ * new step at the end, and the text of the new schema goes into tests/unit/store_sqlite_test.c. PRAGMA user_version has the
  * number of steps that were applied.
  */
 #include "coordinator/store/sqlite/sqlite.h"
