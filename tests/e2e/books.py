@@ -10,12 +10,13 @@ from __future__ import annotations
 import re
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from databases import Databases
 from follower import Event
 from lab import Lab, Probe, check
 from peers import Receiver
+from probe_run import Run
 from test_spool import spooled
 
 CLAIMED = "3"  # OUTBOX_CLAIMED
@@ -30,7 +31,7 @@ CREATE TABLE books.gone(at timestamptz NOT NULL DEFAULT clock_timestamp(), boot 
 CREATE TABLE books.written(at timestamptz NOT NULL DEFAULT clock_timestamp(), writer text NOT NULL, place text, owner uuid, what text, id text,
     state text);
 CREATE TABLE books.twin(at timestamptz NOT NULL DEFAULT clock_timestamp(), monitor text, kind text);
-CREATE TABLE books.result(source bigint NOT NULL, sequence bigint NOT NULL);
+CREATE TABLE books.result(source bigint NOT NULL, sequence bigint NOT NULL, ended_ms bigint NOT NULL);
 
 CREATE FUNCTION books.take() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     INSERT INTO books.owner(boot, place) VALUES(NEW.owner, (SELECT split_part(address, ':', 1) FROM quorate.run WHERE boot = NEW.owner));
@@ -62,7 +63,7 @@ CREATE CONSTRAINT TRIGGER books AFTER INSERT OR UPDATE ON quorate.event DEFERRAB
 CREATE CONSTRAINT TRIGGER books AFTER INSERT OR UPDATE ON quorate.alert DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION books.write();
 
 CREATE FUNCTION books.store() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-    INSERT INTO books.result VALUES(NEW.source, NEW.sequence);
+    INSERT INTO books.result VALUES(NEW.source, NEW.sequence, NEW.started_wall_ms + (NEW.document::json->>'duration_ms')::bigint);
     RETURN NULL; END $$;
 CREATE TRIGGER books AFTER INSERT ON quorate.result FOR EACH ROW EXECUTE FUNCTION books.store();
 """
@@ -163,15 +164,23 @@ class Books:
         if late and max(late.values()) > IN_FLIGHT:
             yield f"{max(late.values())} messages came from a coordinator that was replaced"
 
-    def check_results(self, probes: list[Probe]) -> int:
-        """After the end of PROBES: what they do not keep any more was acknowledged, and has to be stored. How many results there are."""
-        stored: dict[str, set[int]] = {}
-        for boot, sequence in self.databases.primary.ask("SELECT DISTINCT s.boot, r.sequence FROM books.result r JOIN quorate.source s ON s.id = r.source"):
-            stored.setdefault(boot.replace("-", "").upper(), set()).add(int(sequence))
+    def check_results(self, probes: list[Probe], kills: Sequence[tuple[Probe, float]]) -> int:
+        """After the end of PROBES: each of their results is stored or still kept by its probe. Returns how many results there are.
+        KILLS: which probe was killed at which time of the wall clock."""
+        runs = self.stored_results()
         for probe in probes:
             for boot, kept in spooled(probe).items():
-                stored.setdefault(boot, set()).update(kept)
-        for boot, numbers in stored.items():
-            missing = set(range(1, max(numbers) + 1)) - numbers
-            check(not missing, f"{len(missing)} of {max(numbers)} results of the boot {boot} were acknowledged and are not stored: {sorted(missing)[:10]}")
-        return sum(map(len, stored.values()))
+                runs.setdefault((probe.name, boot), Run()).add_spooled(kept)
+        for (name, boot), run in runs.items():
+            lost = run.lost([at for probe, at in kills if probe.name == name])
+            check(not lost, f"{len(lost)} results of {name}, boot {boot}, were acknowledged and are not stored: {lost[:10]}")
+        return sum(len(run.numbers) for run in runs.values())
+
+    def stored_results(self) -> dict[tuple[str, str], Run]:
+        """The results that were ever stored, by the name and the boot of their probe."""
+        runs: dict[tuple[str, str], Run] = {}
+        for name, boot, sequence, ended_ms in self.databases.primary.ask(
+                "SELECT p.name, s.boot, r.sequence, r.ended_ms FROM books.result r JOIN quorate.source s ON s.id = r.source "
+                "JOIN quorate.object p ON p.id = s.probe"):
+            runs.setdefault((name, boot.replace("-", "").upper()), Run()).add_stored(int(sequence), int(ended_ms) / 1000)
+        return runs

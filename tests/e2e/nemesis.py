@@ -84,6 +84,7 @@ class Harms:
         self.cures: list[tuple[float, Child | Receiver, Callable[[], object]]] = []
         self.count: dict[str, int] = {}
         self.away: list[tuple[float, float]] = []  # from when until when nobody could judge, or send
+        self.kills: list[tuple[Probe, float]] = []  # which probe was killed when, by the wall clock
 
     def harm(self, name: str, who: Child | Receiver, seconds: float, harm: Callable[[], object], cure: Callable[[], object]) -> None:
         harm()
@@ -100,6 +101,7 @@ class Harms:
             return
         probe = self.dice.choice([p for p in probes if p not in ill])
         if self.dice.random() < 0.5:
+            self.kills.append((probe, time.time()))
             self.harm("kill a probe", probe, self.dice.uniform(0.2, 8), probe.kill, probe.start)
         else:
             self.harm("stop a probe", probe, self.dice.uniform(0.2, 8), probe.freeze, probe.thaw)

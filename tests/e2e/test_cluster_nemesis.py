@@ -74,7 +74,7 @@ class Play:
         self._judge_leases(nemesis)
         for probe in self.stage.probes:
             probe.stop()
-        results = self.books.check_results(self.stage.probes)
+        results = self.books.check_results(self.stage.probes, nemesis.kills if nemesis else [])
         turns = sum(len(s.happened) for s in self.sites)
         check(turns >= SITES, f"only {turns} outages and recoveries")
         print(f"    {turns} outages and recoveries, the slowest reported after {max(s.slowest for s in self.sites):.1f} s; "
