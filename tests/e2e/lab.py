@@ -408,6 +408,10 @@ class Lab:
     def wait_state(self, coordinator, monitor, state, timeout=20):
         wait_for(lambda: coordinator.state(monitor) == state or None, f"monitor {monitor} to be {state}", timeout)
 
+    def wait_all_votes(self, coordinator: Coordinator, monitor: str, timeout: float = 20) -> None:
+        """Until the vote of every seat counts. A monitor is "up" earlier than that, as soon as a quorum says so."""
+        wait_for(lambda: {v["fate"] for v in coordinator.explain(monitor)["votes"]} == {"counted"}, f"all votes on monitor {monitor}", timeout)
+
     def wait_settled(self, coordinator, timeout=40):
         """Until the coordinator opens and closes alerts again after its start."""
         wait_for(lambda: coordinator.status()["hold"] is False, "the end of the hold after the coordinator's start", timeout)

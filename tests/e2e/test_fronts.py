@@ -150,6 +150,7 @@ def through(lab, make):
 
     # a reload: no link ends, no vote is missing
     lab.wait_settled(coordinator)
+    lab.wait_all_votes(coordinator, monitor)
     before = coordinator.status()
     front.reload()
     deadline, oldest = time.monotonic() + 6, 0
