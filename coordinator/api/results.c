@@ -2,6 +2,7 @@
 /* The raw results of one monitor, as their probes sent them, the newest first; and what the job of a heartbeat has reported. */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/door/join.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/jobs/jobs.h"
@@ -9,6 +10,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define CURSOR_SIZE 48
@@ -117,12 +119,23 @@ void handle_monitor_results(struct api_request *r)
 
 /* ---- heartbeats */
 
+/*
+ * The URL at which jobs report, owned by the caller. With single sign-on, `url` leads to a proxy that
+ * asks for a login and shows a certificate of its own, so jobs go to the door.
+ */
+static char *url_for_jobs(const struct coordinator *c)
+{
+	if (c->conf.sign_on.socket && c->join)
+		return mem_printf("https://%s", join_place_address(c->join));
+	return mem_strdup(c->conf.url);
+}
+
 /* The keys of the door, now and next, as curl compares them, if no authority vouches for its certificate. */
-static json_t *pins_json(const struct coordinator *c)
+static json_t *pins_json(const struct coordinator *c, const char *url)
 {
 	char *pins[DOOR_PINS];
 
-	if (door_public_pin(c->door) || strncmp(c->conf.url, "https://", 8) != 0 ||
+	if (door_public_pin(c->door) || strncmp(url, "https://", 8) != 0 ||
 		door_pins(c->door, pins) == 0)
 		return json_null();
 	return json_sprintf("%s;%s", pins[0], pins[1]);
@@ -130,15 +143,17 @@ static json_t *pins_json(const struct coordinator *c)
 
 static void describe(struct api_request *r, const struct id *monitor)
 {
-	json_t *job = jobs_describe(r->coordinator->jobs, monitor);
+	char *url = url_for_jobs(r->coordinator);
+	json_t *job = jobs_describe(r->coordinator->jobs, monitor, url);
 
 	if (job) {
-		json_object_set_new(job, "pins", pins_json(r->coordinator));
+		json_object_set_new(job, "pins", pins_json(r->coordinator, url));
 		api_reply_json(r, 200, job);
-		return;
+	} else {
+		api_problem(r, 409, "no-heartbeat",
+			"this monitor is no heartbeat: probes check it, and no job reports", NULL);
 	}
-	api_problem(r, 409, "no-heartbeat",
-		"this monitor is no heartbeat: probes check it, and no job reports", NULL);
+	free(url);
 }
 
 void handle_heartbeat_get(struct api_request *r)

@@ -52,6 +52,11 @@ struct join_place *join_place_new(
 	return place;
 }
 
+const char *join_place_address(const struct join_place *place)
+{
+	return place->addresses.item[0];
+}
+
 static void clear_strings(struct strings *list)
 {
 	for (size_t i = 0; i < list->n; i++)

@@ -23,7 +23,10 @@ struct join_place;
 struct join_place *join_place_new(
 	const struct strings *addresses, const char *url, int port, const struct strings *pins);
 void join_place_free(struct join_place *place); /* NULL does no harm */
-struct join_who {                               /* borrowed */
+/* The first address of the door as HOST:PORT, borrowed. */
+const char *join_place_address(const struct join_place *place);
+
+struct join_who { /* borrowed */
 	const char *probe;
 	const char *organization; /* NULL: shared */
 	const char *secret;

@@ -17,7 +17,7 @@ static json_t *number_or_null(int64_t n)
 	return n == UNSET ? json_null() : json_integer(n);
 }
 
-json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor)
+json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const char *base_url)
 {
 	char words[RESULT_DETAIL_MAX_BYTES + 1], *address;
 	const struct heartbeat *h;
@@ -27,7 +27,7 @@ json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor)
 	if (!h)
 		return NULL;
 	const struct job *job = &h->record.job;
-	address = mem_printf("%s/beat/%s", jobs->c->conf.url, h->record.token);
+	address = mem_printf("%s/beat/%s", base_url, h->record.token);
 	out = json_pack("{s:s, s:s, s:s, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:s?}", "address",
 		address, "state", job_state_names[job->state], "words",
 		job_words(job, &h->schedule, words, sizeof(words)), "running", job->running,

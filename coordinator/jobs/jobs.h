@@ -40,8 +40,9 @@ enum job_answer {
 MUST_CHECK enum job_answer jobs_report(
 	struct jobs *jobs, const struct job_report *report, store_done_fn done, void *arg);
 
-/* Describes the heartbeat MONITOR, with its address, as a new reference; NULL: it is none. */
-json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor);
+/* Describes the heartbeat MONITOR, as a new reference; NULL: it is none. Its address begins with
+ * BASE_URL. */
+json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const char *base_url);
 /* Gives it another address; DONE as above. -1: it is no heartbeat. */
 MUST_CHECK int jobs_renew(
 	struct jobs *jobs, const struct id *monitor, store_done_fn done, void *arg);

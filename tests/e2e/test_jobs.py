@@ -60,6 +60,16 @@ def test_job_reports(lab: Lab) -> None:
     check("heartbeat.failed" in str(c.api.must("GET", f"{V1}/monitors/backup/history?step=1m")), "the history")
 
 
+def test_job_with_sign_on(lab: Lab) -> None:
+    """With single sign-on a job reports to the door, since `url` is a proxy that wants a login and has another certificate."""
+    place = f"127.0.0.1:{free_port()}"
+    os.mkdir(lab.file("sign-on"), 0o750)
+    c = lab.coordinator(door={"listen": place, "addresses": [place]}, url=f"https://127.0.0.1:{free_port()}",
+                        single_sign_on={"socket": lab.file("sign-on", "socket")}).start()
+    equal(curl(add(lab, c, "backup", "1d")), "OK\n", "the answer to a report")
+    lab.wait_state(c, "backup", "up")
+
+
 def test_job_is_missing(lab: Lab) -> None:
     """A job that does not report, or does not end, raises an alert; not during maintenance or a pause, and not because the coordinator was away."""
     c = start(lab)
