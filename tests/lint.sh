@@ -9,10 +9,15 @@ stamps=build/lint
 mkdir -p $stamps/cppcheck
 
 passed=0 failed=0
+NOT_BUILT=77 # the exit status of a step that needs built programs and finds none
 step() { # NAME COMMAND…
-    name=$1; shift
-    if out=$("$@" 2>&1); then passed=$((passed + 1)); echo "  ok    $name"
-    else failed=$((failed + 1)); printf '%s\n' "$out"; echo "  FAIL  $name"; fi
+    name=$1 status=0; shift
+    out=$("$@" 2>&1) || status=$?
+    case $status in
+    0) passed=$((passed + 1)); echo "  ok    $name" ;;
+    "$NOT_BUILT") echo "  SKIP  $name: nothing is built yet" ;;
+    *) failed=$((failed + 1)); printf '%s\n' "$out"; echo "  FAIL  $name" ;;
+    esac
 }
 
 sources=$(printf '%s\n' "$@" | grep '\.c$')
@@ -58,7 +63,7 @@ built() { find build -maxdepth 3 -path build/released -prune -o -name "$1" -type
 symbols() {
     program=$(built quorate-coordinator)
     probe=$(built quorate-probe)
-    [ -n "$program$probe" ] || { echo "nothing is built yet: not checked" >&3; return 0; }
+    [ -n "$program$probe" ] || return $NOT_BUILT
     # shellcheck disable=SC2046,SC2086
     nm -D --defined-only $(ldd $program $probe | sed -n 's/.*=> \(\/[^ ]*\).*/\1/p' | grep -v san.so | sort -u) 2>/dev/null |
         awk 'NF == 3 && $2 ~ /[TDBR]/ { sub(/@.*/, "", $3); print $3 }' | sort -u >$stamps/theirs
@@ -71,10 +76,9 @@ symbols() {
 calls() {
     sh tests/calls_test.sh || return 1
     program=$(built quorate-coordinator)
-    [ -n "$program" ] || { echo "nothing is built yet: not checked" >&3; return 0; }
+    [ -n "$program" ] || return $NOT_BUILT
     sh tests/calls.sh "$(dirname "$program")/obj"
 }
-exec 3>&1
 
 folders() { # a folder with more files is no place where people find something; proto/base is a library of small parts
     find include proto probe coordinator -type d ! -path proto/base | while read -r folder; do
