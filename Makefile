@@ -62,7 +62,7 @@ PACKAGES_COUNT := qemu-system-x86
 PACKAGES_DEB   := debhelper dpkg-dev fakeroot rsync
 PACKAGES_RELEASE := $(PACKAGES_DEB) lintian systemd gpg gpg-agent ansible-core
 PACKAGES_IMAGES := buildah mmdebstrap
-PACKAGES_HOSTS := mmdebstrap systemd-container openssh-client ansible-core
+PACKAGES_HOSTS := mmdebstrap systemd-container openssh-client ansible-core dpkg-dev gpg gpg-agent
 PACKAGES_BROWSER := chromium chromium-driver
 PACKAGES_ARM64 := gcc-aarch64-linux-gnu qemu-user-static
 DEPS_.deps-demo = $(PACKAGES_DEMO)
@@ -367,7 +367,7 @@ e2e-ansible: deb | build/.deps-hosts build/peers/.done build/peers-servers/.done
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
-	$(Q)/usr/bin/python3 tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move
+	$(Q)/usr/bin/python3 tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time
 images: deb | build/.deps-images
 	$(Q)sh ansible/containers/images.sh $(VERSION) $(ARCH)
 containers: images | $(TEST_DEPS)

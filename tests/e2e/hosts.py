@@ -67,6 +67,11 @@ class Host:
             write(f"{self.root}/etc/ssh/ssh_host_ed25519_key{end}", read(self.lab.file("ssh-host" + end)), 0o600)
         write(self.root + "/etc/hosts", f"127.0.0.1 localhost\n127.0.1.1 {self.name}\n::1 localhost\n")
 
+    def put(self, path: str, text: str, mode: int = 0o644) -> None:
+        """Writes a file of the host, and makes its folder."""
+        os.makedirs(os.path.dirname(self.root + path), exist_ok=True)
+        write(self.root + path, text, mode)
+
     def start(self):
         self.child.start()
         return self

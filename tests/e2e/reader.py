@@ -27,8 +27,8 @@ OTHERS = {"prometheus": 992}  # users of other programs
 ELSEWHERE = {
     "make": "the laboratory is part of `make check`; tests/chroot.sh runs `make demo` and `make check` in an empty Debian",
     "apt": "needs the built packages: `make packages` runs the same page with them",
-    "apt-get": "installs what the controller needs; `make deps` does that here",
-    "ansible-galaxy": "`make e2e-ansible` runs the collection on real hosts",
+    "apt-get": "needs a package repository: `make e2e-ansible` runs these commands",
+    "ansible-galaxy": "`make e2e-ansible` runs these commands against real hosts",
     "ansible-playbook": "the same as ansible-galaxy",
     "ansible-vault": "the same as ansible-galaxy",
     "docker": "no engine for containers runs in the laboratory; `make containers` runs the same services from their images",
@@ -36,7 +36,7 @@ ELSEWHERE = {
     "npm": "the laboratory has no way to its registry; test_client does the same with packages that make has fetched",
     "npx": "the same as npm",
     "editor": "is for people",
-    "journalctl": "there is no journal without systemd",
+    "journalctl": "there is no journal without systemd: `make e2e-ansible` runs it on a real host",
 }
 
 # In place of systemd: the units' programs as their users, started, stopped and told to read their configuration again.

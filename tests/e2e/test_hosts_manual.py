@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: MIT
+"""The manual's commands that need systemd, its journal or a package repository, run as they stand on real hosts: `make e2e-ansible`.
+
+test_pages.py runs the same pages within `make check`, where a script stands in for systemctl.
+"""
+import glob
+import json
+import os
+import shlex
+import shutil
+import time
+
+from hosts import Host
+from lab import ROOT, Lab, check, equal, read, wait_for
+from peers import Network, Nginx, certificates, run, server
+from published import debian_packages, release
+from test_pages import COORDINATOR, PAGES, PIN, blocks
+
+HERE = "10.77.0.1"
+NAMES = ("coordinator.example.net", "packages.example.net", "shop.example.com")
+ONLY_ON_HOSTS = ("systemctl ", "journalctl ", "apt install ", "apt-get update ")
+
+
+class Reader:
+    """Somebody with three bare hosts, who pastes the blocks of the pages into their shells."""
+
+    def __init__(self, lab: Lab) -> None:
+        network = Network(lab)
+        run("sysctl", "-qw", "net.ipv4.ip_forward=1")
+        self.ca, *self.tls = certificates(lab, names=",".join("DNS:" + name for name in NAMES))
+        self.coordinator, self.probe, self.other = (Host(lab, network, name) for name in ("coordinator", "tokyo-1", "other"))
+        self.pasted: set[str] = set()
+        debian = debian_packages(lab)
+        for host in (self.coordinator, self.probe, self.other):
+            self._furnish(host, debian)
+            host.start()
+        os.chmod(lab.dir, 0o711)
+        pages = f'location /quorate/ {{ alias {release(lab)}/apt/; }} location / {{ return 200 "welcome\\n"; }}'
+        Nginx(lab, "world", [server(f"{HERE}:443", pages, self.tls)]).start((HERE, 443))
+        for host in (self.coordinator, self.probe, self.other):
+            host.wait_booted().sh("apt-get update")
+
+    def _furnish(self, host: Host, debian: str) -> None:
+        shutil.copytree(debian, host.root + "/srv/debian")
+        host.put("/etc/apt/sources.list", "deb [trusted=yes] file:/srv/debian ./\n")
+        host.put("/usr/local/share/ca-certificates/laboratory.crt", read(self.ca))
+        host.put("/etc/hosts", read(host.root + "/etc/hosts") + f"{self.coordinator.address} {NAMES[0]}\n{HERE} {' '.join(NAMES[1:])}\n")
+
+    def paste(self, host: Host, page: str, words: str, user: str = "root") -> str:
+        """Runs the block of PAGE that has WORDS in the home of USER, who answers "y" to apt's question. Returns what it printed."""
+        script = block(page, "sh", words)
+        self.pasted.add(script)
+        return host.sh(f"echo y | runuser -l {user} -c {shlex.quote('bash -e -c ' + shlex.quote(script))} 2>&1")
+
+    def wait_voting(self) -> None:
+        wait_for(lambda: " voting " in self.coordinator.sh("quorate probe list"), "the probe to vote", 40)
+
+
+def block(page: str, language: str, words: str) -> str:
+    found = [text for _, kind, text in blocks(page) if kind == language and words in text]
+    equal(len(found), 1, f"blocks of {page} with {words!r}")
+    return found[0]
+
+
+def bring_packages(host: Host, folder: str) -> None:
+    os.makedirs(host.root + folder, exist_ok=True)
+    for path in glob.glob(os.path.join(ROOT, "build/deb/*.deb")):
+        shutil.copy(path, host.root + folder)
+
+
+def stage_install(r: Reader) -> None:
+    """README.md: the packages, the coordinator's address, and a probe that joins and votes"""
+    bring_packages(r.coordinator, "/home/admin/build/deb")
+    r.paste(r.coordinator, "README.md", "apt install ./build", "admin")
+    r.coordinator.put(COORDINATOR, block("README.md", "yaml", "door:"))
+    r.paste(r.coordinator, "README.md", "region add tokyo", "admin")
+    bring_packages(r.probe, "/home/admin")
+    shutil.copy(r.coordinator.root + "/home/admin/tokyo-1.join", r.probe.root + "/home/admin")
+    r.paste(r.probe, "README.md", "quorate-probe join", "admin")
+    r.wait_voting()
+
+
+def stage_repository(r: Reader) -> None:
+    """docs/operate.md: the probe's package from a repository"""
+    r.other.sh("apt-get install -y curl ca-certificates")
+    r.paste(r.other, "docs/operate.md", "/etc/apt/keyrings")
+    check(r.other.pid("quorate-probe"), "the probe's unit runs")
+
+
+def stage_logs(r: Reader) -> None:
+    """docs/operate.md: the journal selects by event, and the signal turns debug lines on"""
+    host, before = r.coordinator, r.coordinator.pid("quorate-coordinator")
+    check("probe.joined" not in r.paste(host, "docs/operate.md", "journalctl"), "other events are left out")
+    joined = host.sh("journalctl -q -u quorate-coordinator QUORATE_EVENT=probe.joined").splitlines()
+    check(joined and all("tokyo-1" in line for line in joined), f"the entries of one event: {joined}")
+    wait_for(lambda: host.sh("quorate status >/dev/null; journalctl -q -u quorate-coordinator PRIORITY=7"), "a debug line")
+    host.sh("systemctl kill -s USR2 --kill-whom=main quorate-coordinator")
+    equal(host.pid("quorate-coordinator"), before, "the coordinator's process after the signals")
+
+
+def stage_admin_key(r: Reader) -> None:
+    """docs/operate.md: a new admin key"""
+    path = r.coordinator.root + "/var/lib/quorate-coordinator/admin.key"
+    before = read(path)
+    r.paste(r.coordinator, "docs/operate.md", "admin.key")
+    check(read(path) not in ("", before), "the file has another key")
+    r.wait_voting()
+
+
+def stage_sign_on(r: Reader) -> None:
+    """docs/dashboard.md: the socket for a proxy"""
+    host = r.coordinator
+    host.put(COORDINATOR, read(host.root + COORDINATOR) + block("docs/dashboard.md", "yaml", "single_sign_on:"))
+    r.paste(host, "docs/dashboard.md", "single-sign-on.conf", "admin")
+    writable = "runuser -u {} -- test -w /run/quorate-sign-on/socket && echo yes"
+    equal([host.sh(writable.format(user), ok=False) for user in ("www-data", "nobody")], ["yes", ""], "who may open the socket")
+
+
+def stage_discover(r: Reader) -> None:
+    """docs/monitors.md: the unit that keeps monitors for an inventory"""
+    host = r.coordinator
+    pin = json.loads(host.sh("quorate door show -o json"))["pin"]
+    host.put("/etc/quorate/discover.yml", block("docs/monitors.md", "yaml", "file_sd").replace(PIN, pin))
+    host.put("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
+    r.paste(host, "docs/monitors.md", "enable --now quorate-discover")
+    wait_for(lambda: "web shop.example.com" in host.sh("quorate monitor list"), "the monitor that was discovered")
+
+
+def stage_heartbeat(r: Reader) -> None:
+    """docs/monitors.md: a unit reports its success and its failure"""
+    host = r.coordinator
+    host.sh("apt-get install -y curl && mkdir /etc/cron.d")  # the host has no cron
+    for words in ("--heartbeat '30 3", "--script", "OnSuccess="):
+        r.paste(host, "docs/monitors.md", words)
+    for program, state in (("true", " up "), ("false", " down ")):
+        host.put("/etc/systemd/system/backup.service", f"[Service]\nType=oneshot\nExecStart=/bin/{program}\n")
+        host.sh("systemctl daemon-reload; systemctl start backup", ok=False)
+        wait_for(lambda: state in host.sh("quorate monitor list | grep 'database backup'"), f"the heartbeat to be{state}", 40)
+
+
+def stage_certificate(r: Reader) -> None:
+    """docs/remote.md: a certificate of the operator's is in use after a reload"""
+    host = r.coordinator
+    os.makedirs(host.root + "/etc/letsencrypt/renewal-hooks/deploy")
+    for path, name in zip(r.tls, ("fullchain.pem", "privkey.pem")):
+        host.put(f"/etc/letsencrypt/live/{NAMES[0]}/{name}", read(path), 0o600)
+    host.put(COORDINATOR, block("docs/remote.md", "yaml", "fullchain.pem"))
+    r.paste(host, "docs/remote.md", "renewal-hooks")
+    wait_for(lambda: r.other.sh(f"curl -fs https://{NAMES[0]}:7443/api/v1/openapi.json | head -c 9", ok=False), "a client to accept it", 20)
+
+
+def stage_restore(r: Reader) -> None:
+    """docs/operate.md: a backup is restored on another host"""
+    r.coordinator.sh("systemctl start quorate-coordinator-backup; systemctl disable --now quorate-coordinator-backup.timer")
+    r.paste(r.coordinator, "docs/operate.md", "quorate-coordinator backup /var")
+    shutil.copytree(r.coordinator.root + "/var/backups", r.other.root + "/var/backups", dirs_exist_ok=True)
+    r.other.sh("apt-get install -y quorate quorate-coordinator")
+    remaining = r.paste(r.other, "docs/operate.md", "quorate-coordinator restore").split("\n- ")
+    r.other.sh(" && ".join(remaining[-2:]))
+    check("database backup" in r.other.sh("quorate monitor list"), "the monitors are on the other host")
+
+
+def stage_port_443(r: Reader) -> None:
+    """docs/operate.md: the drop-in lets the door listen on port 443"""
+    host = r.coordinator
+    host.put(COORDINATOR, block("README.md", "yaml", "door:").replace(":7443", ":443"))
+    r.paste(host, "docs/operate.md", "port-443.conf")
+    check("quorate-coord" in host.sh("ss -Hltnp sport :443"), "the coordinator listens there")
+
+
+def test_hosts_follow_manual(lab: Lab) -> None:
+    """Each block of the manual with systemctl, journalctl or apt does what its page says."""
+    reader = Reader(lab)
+    for name, stage in list(globals().items()):
+        if name.startswith("stage_"):
+            began = time.monotonic()
+            stage(reader)
+            print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
+    equal([f"{page}:{line}" for page in PAGES for line, language, text in blocks(page)
+           if language == "sh" and any(words in text for words in ONLY_ON_HOSTS) and text not in reader.pasted], [], "blocks that no stage has run")
+
+
+test_hosts_follow_manual.long = 900
+test_hosts_follow_manual.apart = True
