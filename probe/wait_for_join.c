@@ -55,6 +55,12 @@ bool wait_for_join_is_over(const struct probe_conf *conf)
 
 /* ---- joining with the string in join_file */
 
+/* A file that cannot be read is not missing: `join` gets it, and says what is wrong with it. */
+static bool is_missing(const char *path)
+{
+	return access(path, F_OK) == -1 && errno == ENOENT;
+}
+
 static void start_join(struct waiting *w)
 {
 	bool has_conf = access(w->path, F_OK) == 0;
@@ -102,7 +108,7 @@ static void look_cb(void *arg)
 		return;
 	}
 	if (!joining && w->join_file && clock_now_ms() >= w->again_at_ms &&
-		access(w->join_file, R_OK) == 0)
+		!is_missing(w->join_file))
 		start_join(w);
 	timer_set(&w->look, LOOK_MS);
 }

@@ -117,6 +117,15 @@ def test_join_by_itself(lab: Lab) -> None:
 test_join_by_itself.seconds = 8
 
 
+def test_join_file_unreadable(lab: Lab) -> None:
+    """A probe that waits for a file says why it cannot read it."""
+    p, file = Joined(lab, "tokyo-1"), lab.file("line")
+    os.symlink(file, file)  # root may read any file, but not a link to itself
+    p.argv += ["--wait", "--file", file]
+    p.start()
+    wait_for(lambda: f"{file}: Too many levels of symbolic links" in p.text(), "the reason in the log")
+
+
 def test_join(lab):
     """Probes join with one line each and vote; a line works once, in time, for its probe; secrets stay where they belong."""
     c = door_coordinator(lab)
