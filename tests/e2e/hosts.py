@@ -3,6 +3,7 @@
 
 A host is the tree of tests/hosttree.sh below an overlay, booted by systemd-nspawn: fresh at each start, gone with the test.
 """
+import contextlib
 import os
 import re
 import signal
@@ -125,8 +126,8 @@ class Host:
             except subprocess.TimeoutExpired:
                 self.child.kill()
         subprocess.run(["umount", "-l", self.root], capture_output=True)
-        for folder, _, _ in os.walk(self.cgroup, topdown=False):
-            try:
-                os.rmdir(folder)
-            except OSError:
-                pass
+        # Where the machine also has the legacy hierarchy, systemd-nspawn makes a cgroup of the same name there.
+        for cgroup in (self.cgroup, os.path.join("/sys/fs/cgroup/systemd", os.path.basename(self.cgroup))):
+            for folder, _, _ in os.walk(cgroup, topdown=False):
+                with contextlib.suppress(OSError):
+                    os.rmdir(folder)
