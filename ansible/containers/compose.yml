@@ -4,6 +4,7 @@
 name: quorate
 
 x-program: &program
+  pull_policy: never # the images are built or loaded here: no registry has them
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
