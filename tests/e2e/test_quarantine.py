@@ -117,6 +117,7 @@ def test_quarantine(lab):
     court.lose(range(1, 8))
     wait_for(lambda: standing(coordinator, "mars-1") == "quarantined" and told(), "it to lie again", 30)
     case = alerts(state="open")[0]["case"]
+    lab.regions(coordinator, ["saturn"])  # the answer comes after the commit, so the quarantine, which was written earlier, is stored too
     coordinator.kill()
     court.clock.set(0)  # six minutes on the wall: that is how long its sentence has lasted
     coordinator.start()
