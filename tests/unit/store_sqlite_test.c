@@ -92,6 +92,7 @@ static sqlite3 *open_file(const char *path)
 {
 	sqlite3 *db;
 	assert_int_equal(sqlite3_open(path, &db), SQLITE_OK);
+	sqlite3_busy_timeout(db, 30000); /* the threads of the store may hold a lock just now */
 	return db;
 }
 
