@@ -22,7 +22,7 @@ static void found_cb(void *arg, const struct sockaddr *address)
 {
 	struct seen *s = arg;
 	char one[NET_ADDRESS_SIZE];
-	strcat(strcat(s->text, net_format(address, one)), " ");
+	strcat(strcat(strcat(s->text, "<"), net_format(address, one)), ">");
 	if (++s->n == s->wanted)
 		loop_stop(s->loop);
 }
@@ -49,7 +49,12 @@ static void each_address_is_told(void **state)
 		coordinator_addresses_new(seen.loop, resolver, &addresses, found_cb, &seen);
 	assert_int_equal(seen.n, 0); /* from the loop only */
 	loop_run(seen.loop);
-	assert_string_equal(seen.text, "192.0.2.7 2001:db8::7 ::1 127.0.0.1 ");
+	/* Each address has a query of its own, and these end in any order. */
+	assert_int_equal(seen.n, 4);
+	assert_non_null(strstr(seen.text, "<192.0.2.7>"));
+	assert_non_null(strstr(seen.text, "<2001:db8::7>"));
+	assert_non_null(strstr(seen.text, "<::1>"));
+	assert_non_null(strstr(seen.text, "<127.0.0.1>"));
 	coordinator_addresses_free(w);
 	timer_clear(&guard);
 	resolver_free(resolver);
