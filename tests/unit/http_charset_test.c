@@ -162,7 +162,7 @@ static int64_t decode_us(const char *label, const char *data, size_t n, struct b
 	return least_us;
 }
 
-#define TRIES 10 /* of the whole, which other work on the machine disturbs more easily */
+#define TRIES 10 /* of both sizes, since other work changes the speed of the processor */
 
 /* The time grows with the size: 8 times the same data takes 8 times as long, and not 64 times. With more data than this,
  * AddressSanitizer would need most of the time: at each call of iconv it looks at all bytes that are left. */
@@ -186,8 +186,8 @@ static void any_bytes_are_borne(void **state UNUSED)
 			int64_t part_us = decode_us(labels[i], data, n / 8, &out);
 			int64_t whole_us = decode_us(labels[i], data, n, &out);
 			for (int tries = 1; tries < TRIES && whole_us > 24 * part_us; tries++) {
-				int64_t again_us = decode_us(labels[i], data, n, &out);
-				whole_us = again_us < whole_us ? again_us : whole_us;
+				part_us = decode_us(labels[i], data, n / 8, &out);
+				whole_us = decode_us(labels[i], data, n, &out);
 			}
 			buf_clear(&out);
 			if (whole_us > 24 * part_us)
