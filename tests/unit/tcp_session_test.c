@@ -2,6 +2,7 @@
 /* What is said on connections, with scripted servers: dialogues of tcp checks, STARTTLS, TLS, and checks of type
  * tls. */
 #include "tests/unit/check_kit.h"
+#include "tests/unit/own_time.h"
 #include "tests/unit/tls_kit.h"
 
 #include <openssl/x509.h>
