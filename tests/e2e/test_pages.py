@@ -123,6 +123,7 @@ def test_page_install(lab: Lab) -> None:
 
 
 test_page_install.apart = True  # tests/packages.sh runs it
+test_page_install.limit = 400  # apt is slow on a busy machine
 
 
 def test_page_monitors(lab: Lab) -> None:

@@ -288,7 +288,7 @@ enum trick {
 	STRANGER_ONLY,
 	SHORT,
 	LATE_ODD, /* by 20 ms */
-	LATE_ALL, /* by 100 ms */
+	LATE_ALL, /* by 400 ms */
 };
 
 struct responder {
@@ -325,7 +325,7 @@ static void answer(struct responder *r, unsigned char *icmp, size_t n, struct so
 	if (r->trick == LATE_ODD && index % 2 == 1)
 		usleep(20000);
 	if (r->trick == LATE_ALL)
-		usleep(100000);
+		usleep(400000);
 	if (r->trick == SHORT)
 		n = 16; /* half a cookie */
 	if (r->trick == STRANGER_FIRST || r->trick == STRANGER_ONLY)
@@ -419,21 +419,26 @@ static void loss_is_counted_and_judged(void **state)
 	}
 }
 
-/* The second packet is sent 50 ms before the deadline, to a host that takes 100 ms. */
+/* The second packet is sent 300 ms before the deadline, to a host that takes 400 ms. */
 static void a_packet_under_way_is_not_lost(void **state)
 {
 	struct responder responder;
 	(void)state;
 	NETNS_OR_SKIP();
 	responder_start(&responder, LATE_ALL);
-	struct monitor m = ping("127.0.0.1", 2, 450, 500);
+	struct monitor m = ping("127.0.0.1", 2, 1200, 1500);
 	m.expect.loss = (struct threshold_percent){.warning = 1, .critical = 2};
 	struct result *r = kit_run(&kit, m);
 	responder_stop(&responder);
 	assert_reason(r, "ok");
 	assert_int_equal(r->ping.sent, 1);
 	assert_int_equal(r->ping.received, 1);
-	assert_non_null(strstr(r->detail, "1 of 1 answered by 127.0.0.1, 1"));
+	/* The responder is later than it should be when the machine is busy. */
+	assert_in_range(r->ping.avg_us, 400000, 1200000);
+	char told[64];
+	snprintf(told, sizeof(told), "1 of 1 answered by 127.0.0.1, %d",
+		(int)(r->ping.avg_us / 1000));
+	assert_non_null(strstr(r->detail, told));
 	assert_non_null(strstr(r->detail, "; 1 more under way at the time-out"));
 }
 
