@@ -434,7 +434,7 @@ static void a_packet_under_way_is_not_lost(void **state)
 	assert_int_equal(r->ping.sent, 1);
 	assert_int_equal(r->ping.received, 1);
 	/* The responder is later than it should be when the machine is busy. */
-	assert_in_range(r->ping.avg_us, 400000, 1200000);
+	assert_in_range(r->ping.avg_us, 400000, 799999);
 	char told[64];
 	snprintf(told, sizeof(told), "1 of 1 answered by 127.0.0.1, %d",
 		(int)(r->ping.avg_us / 1000));
