@@ -19,7 +19,7 @@ def test_mass_grouped(lab):
     monitors = [lab.monitor(coordinator, name, "http", f"{site.url}{name[5:]}", organization="acme") for name in sorted(names)]
     for monitor in monitors:
         lab.wait_state(coordinator, monitor, "up", timeout=30)
-        lab.wait_all_votes(coordinator, monitor)  # with two probes, the outage would not be seen within a short enough time
+        lab.wait_all_votes(coordinator, monitor)  # with two probes the monitors go down too far apart, and fewer are held back
     lab.wait_settled(coordinator)
 
     def singles(receiver, end):
