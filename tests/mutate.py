@@ -12,7 +12,7 @@ told apart: killed by its time. With --laws: only the property tests run, until 
 which. All mutants are tried, or with --seconds those that the time allows, in a random order: a fair sample. Needs gcc
 and cmocka, nothing else; works in a folder of its own, in memory where there is /dev/shm.
 """
-import argparse, concurrent.futures, filecmp, glob, json, os, random, re, shutil, subprocess, sys, tempfile, threading, time
+import argparse, concurrent.futures, filecmp, glob, json, math, os, random, re, shutil, signal, subprocess, sys, tempfile, threading, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 CORE = sorted(os.path.relpath(f, ROOT) for f in glob.glob(ROOT + "/coordinator/core/*.c"))
@@ -35,7 +35,8 @@ PROP = [t for t in TESTS if t.startswith("prop/")]
 FIRST = {"burst.c": ["unit/agreement_test", "unit/back_off_test", "unit/suspicion_test"], "trends.c": ["unit/flapping_test"],
          "alerting.c": ["unit/thresholds_test", "unit/parents_test", "unit/maintenance_now_test", "unit/mass_flip_test"],
          "tolerance.c": ["prop/quorum_prop"], "watch.c": ["unit/seating_test", "unit/maintenance_now_test"]}
-# A test that takes this much longer than without the mutant does not end.
+# A test that takes this much longer than without the mutant does not end. These are processor times: by the clock, other work
+# on the machine would make a mutant count as noticed.
 ENDLESS_SECONDS, ENDLESS_FACTOR = 2, 10
 
 SWAPS = [(r"<=", ["<"]), (r">=", [">"]), (r"(?<![<>=!-])<(?![<=])", ["<="]), (r"(?<![<>=!-])>(?![>=])", [">="]),
@@ -86,6 +87,12 @@ def mutants_of(path):
     return out
 
 
+def children_seconds() -> float:
+    """The processor time of all programs that have ended so far."""
+    times = os.times()
+    return times.children_user + times.children_system
+
+
 class Bench:
     """Every test, built once against a library of the core; a mutant is that library with one object replaced."""
 
@@ -131,24 +138,24 @@ class Bench:
     def run(self, name, seed, tag):
         """None: it passes; else why not."""
         arguments = sorted(glob.glob(ROOT + "/tests/sim/*.scn")) if name == "sim" else []
-        limit = ENDLESS_SECONDS + ENDLESS_FACTOR * self.seconds.get(name, 30)
-        try:
-            done = subprocess.run([self.program(name), *arguments], capture_output=True, timeout=limit, text=True, errors="replace",
-                                  env=dict(os.environ, SEED=str(seed), LD_LIBRARY_PATH="%s/%s" % (self.folder, tag)))
-        except subprocess.TimeoutExpired:
+        limit = math.ceil(ENDLESS_SECONDS + ENDLESS_FACTOR * self.seconds.get(name, 30))
+        done = subprocess.run(["prlimit", "--core=0", "--cpu=%d:%d" % (limit, limit + 1), self.program(name), *arguments],
+                              capture_output=True, text=True, errors="replace",
+                              env=dict(os.environ, SEED=str(seed), LD_LIBRARY_PATH="%s/%s" % (self.folder, tag)))
+        if done.returncode == -signal.SIGXCPU:
             return "timeout"
         if done.returncode == 0:
             return None
         return " ".join(sorted(set(re.findall(r"\[  FAILED  \] (test_\w+)", done.stdout + done.stderr)))) or "crash"
 
     def rehearse(self, names, seed):
-        """Unmutated, everything passes; how long does it take?"""
+        """Unmutated, everything passes; how much processor time does it take?"""
         for name in names:
-            began = time.monotonic()
+            began = children_seconds()
             why = self.run(name, seed, "core")
             if why:
                 sys.exit("%s fails without any mutant: %s" % (name, why))
-            self.seconds[name] = time.monotonic() - began
+            self.seconds[name] = children_seconds() - began
 
 
 def order(bench, path):
