@@ -33,6 +33,20 @@ class Delivery:
         return f"<{self.type} {self.alert.get('kind')} {self.alert.get('case')} {self.id} -> {self.answered}>"
 
 
+def without_promotions(deliveries: list[Delivery]) -> list[Delivery]:
+    """DELIVERIES without the messages that turn a regional alert into a down alert. With checks every second, an outage opens as
+    a regional alert when the second vote comes three seconds after the first, as it may while probes look for their coordinator."""
+    regional, others = set(), []
+    for d in deliveries:
+        if d.type == "alert.opened" and d.alert["kind"] == "regional":
+            regional.add(d.alert["id"])
+        if d.type == "alert.changed" and d.alert["kind"] == "down" and d.alert["id"] in regional:
+            regional.remove(d.alert["id"])
+        else:
+            others.append(d)
+    return others
+
+
 class Receiver:
     """A webhook's other end. Checks every signature (Standard Webhooks 1.0.0); `answer` is the status it gives."""
 

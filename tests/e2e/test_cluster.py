@@ -11,7 +11,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
 from lab import Coordinator, Lab, Probe, check, equal, free_port, read, wait_for
-from peers import Receiver, Site
+from peers import Receiver, Site, without_promotions
 from postgresql import Postgresql
 from released import NOW, Released, joined, versions
 from test_join import Joined, add
@@ -105,7 +105,7 @@ def test_cluster_fails_over(lab: Lab) -> None:
     receiver.wait("the end of the second alert", 30, count=2, type="alert.closed")
     pair.stand_by(second)
 
-    told = Counter((d.type, d.alert["monitor"]["name"]) for d in receiver.messages())
+    told = Counter((d.type, d.alert["monitor"]["name"]) for d in without_promotions(receiver.messages()))
     equal(told, Counter({(t, m): 1 for t in ("alert.opened", "alert.closed") for m in monitors}), "what was told, by the keys of messages")
     equal([a["state"] for a in first.alerts()], ["closed", "closed"], "the alerts in the end")
     repeated = Counter(d.id for d in receiver.deliveries)
@@ -129,7 +129,8 @@ def test_cluster_released_probes(lab: Lab) -> None:
         receiver.wait("the alert", 30, type="alert.opened")
         shop.up()
         receiver.wait("its end", 60, type="alert.closed")
-        equal(Counter(d.type for d in receiver.messages()), Counter({"alert.opened": 1, "alert.closed": 1}), "what was told")
+        told = Counter(d.type for d in without_promotions(receiver.messages()))
+        equal(told, Counter({"alert.opened": 1, "alert.closed": 1}), "what was told")
 
 
 class Hung:
@@ -207,7 +208,8 @@ def test_cluster_database_restarts(lab: Lab) -> None:
     receiver.wait("the alert", 60, type="alert.opened")
     site.up()
     receiver.wait("its end", 60, type="alert.closed")
-    equal([d.type for d in receiver.deliveries if d.type.startswith("alert.")], ["alert.opened", "alert.closed"], "all messages about it")
+    told = [d.type for d in without_promotions(receiver.deliveries) if d.type.startswith("alert.")]
+    equal(told, ["alert.opened", "alert.closed"], "all messages about it")
     check(first.alive() and second.alive() and "coordinator.started" not in second.text(), "the second one stands by all the time")
 
 

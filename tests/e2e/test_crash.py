@@ -7,7 +7,7 @@ import subprocess
 import time
 
 from lab import Skip, check, equal, stays, wait_for
-from peers import Receiver, Site, Stream
+from peers import Receiver, Site, Stream, without_promotions
 
 
 def kill_rounds(lab, rounds):
@@ -47,7 +47,7 @@ def kill_rounds(lab, rounds):
         check(probe.alive(), f"{probe.name} runs")
     equal({d.alert["monitor"]["id"] for d in receiver.messages()} - set(toggled), set(), f"alerts about monitors that were always up (seed {seed})")
     for monitor in toggled:
-        messages = [d for d in receiver.messages() if d.alert["monitor"]["id"] == monitor]
+        messages = of(receiver, monitor)
         equal([d.type for d in messages], expected[monitor], f"all transitions of {registered[monitor]} (seed {seed})")
         ids = [d.alert["id"] for d in messages]
         equal(len(set(ids)), (len(ids) + 1) // 2, "one alert per outage")
@@ -76,7 +76,7 @@ def no_result_is_missing(coordinator, probes):
 
 
 def of(receiver, monitor):
-    return [d for d in receiver.messages() if (d.alert.get("monitor") or {}).get("id") == monitor]
+    return [d for d in without_promotions(receiver.messages()) if (d.alert.get("monitor") or {}).get("id") == monitor]
 
 
 def wait_for_instant(seconds):

@@ -10,7 +10,7 @@ from collections import Counter
 from typing import Any
 
 from lab import Child, Lab, check, equal, free_port, read, wait_for, write
-from peers import Receiver, Site
+from peers import Receiver, Site, without_promotions
 from postgresql import NOBODY, PROGRAMS
 from test_grpc import etcd
 from test_starttls import Servers
@@ -101,7 +101,8 @@ def test_postgresql_patroni(lab: Lab) -> None:
     for site in (shop, blog):
         site.up()
     receiver.wait("the ends", 60, count=2, type="alert.closed")
-    equal(Counter(d.type for d in receiver.messages() if d.type.startswith("alert.")), Counter({"alert.opened": 2, "alert.closed": 2}), "what was told")
+    types = Counter(d.type for d in without_promotions(receiver.messages()) if d.type.startswith("alert."))
+    equal(types, Counter({"alert.opened": 2, "alert.closed": 2}), "what was told")
     equal(second.sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'quorate'"), "f", "the tables are in the database quorate, not in postgres")
 
 

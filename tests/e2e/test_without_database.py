@@ -4,7 +4,7 @@ import time
 from collections import Counter
 
 from lab import Lab, check, equal, wait_for
-from peers import Receiver, Site
+from peers import Receiver, Site, without_promotions
 from postgresql import Way
 from test_cluster import Pair, judged, works
 
@@ -38,7 +38,7 @@ def without_database(lab: Lab, patience_ms: int, away_s: float) -> None:
     shop.up()
     wait_for(lambda: len(first.api.must("GET", f"{V1}/alerts?state=open")["items"]) == 1, "the end of the first outage", 60)
     wait_for(lambda: time.monotonic() - began >= away_s, "the time without the database", away_s + 10)
-    equal({d.type for d in receiver.deliveries}, {"alert.opened", "coordinator.degraded"}, "what is told without the database")
+    equal({d.type for d in without_promotions(receiver.deliveries)}, {"alert.opened", "coordinator.degraded"}, "what is told without the database")
 
     pair.server.start()
     receiver.wait("the end of the outage", 60, type="alert.closed")
