@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TIMEOUT_MS 8000  /* shorter than the shortest interval, so that one request is under way */
+#define TIMEOUT_MS 8000  /* shorter than the shortest interval, so that no request is left out */
 #define WORKED_MS  30000 /* the coordinator does not work if this is longer ago */
 
 struct heartbeat {
@@ -142,11 +142,11 @@ static void beat(void *arg)
 	struct heartbeats *h = b->all;
 
 	timer_set(&b->timer, b->every_ms);
-	if (clock_now_ms() - h->worked(h->arg) <= WORKED_MS)
-		request(b);
-	else
+	if (clock_now_ms() - h->worked(h->arg) > WORKED_MS)
 		note(b, mem_strdup("withheld, because monitors are not judged or the store does "
 				   "not answer"));
+	else if (!b->easy) /* a service has one request at a time */
+		request(b);
 }
 
 /* ---- all of them */

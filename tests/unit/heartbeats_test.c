@@ -8,13 +8,17 @@ struct service {
 	struct stage *s;
 	struct heartbeats *h;
 	int64_t worked_at_ms;
+	int beats; /* how often a request was due */
 	struct heartbeat_facts facts;
 	const char *problem; /* wanted; NULL: none */
 };
 
 static int64_t worked_at_ms(void *arg)
 {
-	return ((struct service *)arg)->worked_at_ms;
+	struct service *w = arg;
+
+	w->beats++;
+	return w->worked_at_ms;
 }
 
 static void take_facts(void *arg, const struct heartbeat_facts *facts)
@@ -77,8 +81,8 @@ static void a_coordinator_that_does_not_work_says_nothing(void **state)
 	wait_problem(&w, "withheld");
 	n = w.s->receiver.n;
 	w.worked_at_ms = clock_now_ms();
+	wait_requests(w.s, n + 1);
 	wait_problem(&w, NULL);
-	assert_true(w.s->receiver.n > n);
 	heartbeats_free(w.h);
 }
 
@@ -111,6 +115,24 @@ static void answers_are_not_read(void **state)
 	heartbeats_free(w.h);
 }
 
+static bool has_five_beats(void *arg)
+{
+	return ((struct service *)arg)->beats >= 5;
+}
+
+/* A second request would take the place of the first, which nobody could end any more. LeakSanitizer notices that, too. */
+static void one_request_is_under_way_at_a_time(void **state)
+{
+	struct service w;
+
+	SCRIPT((struct stage *)*state, SILENCE);
+	open_service(&w, state, 20);
+	wait_requests(w.s, 1);
+	fixture_wait(w.s->f, has_five_beats, &w);
+	assert_int_equal(w.s->receiver.n, 1);
+	heartbeats_free(w.h);
+}
+
 static void urls_are_checked(void **state UNUSED)
 {
 	static const struct {
@@ -140,6 +162,7 @@ int main(void)
 		TEST(a_coordinator_that_does_not_work_says_nothing),
 		TEST(a_service_that_fails_is_named),
 		TEST(answers_are_not_read),
+		TEST(one_request_is_under_way_at_a_time),
 		cmocka_unit_test(urls_are_checked),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
