@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* dns checks against scripted name servers: what is asked, what is believed, what is judged. */
 #include "tests/unit/dns_kit.h"
+#include "tests/unit/own_time.h"
 
 #include "probe/checks/dns_message.h"
 #include "probe/net/net.h"

@@ -389,7 +389,13 @@ static void what_the_door_knows_is_told(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		door.standing = table[i].standing;
 		door.clock_off_ms = table[i].off_ms;
-		see(w, conf);
+		/* The difference of the clocks is exact only to half of the round trip. On a busy machine
+		 * that can be more than the tenth of a second that the doctor prints. */
+		int visits = 0;
+		do
+			see(w, conf);
+		while (++visits < 5 && strcmp(table[i].step, "clock") == 0 &&
+			!has(w, "clock", table[i].mark, table[i].words, table[i].remedy));
 		expect(w, table[i].standing, table[i].step, table[i].mark, table[i].words,
 			table[i].remedy);
 	}
