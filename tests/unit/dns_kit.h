@@ -197,19 +197,30 @@ static void *name_server_main(void *arg)
 	return NULL;
 }
 
+/* Finds a port for both TCP and UDP. One that is free for TCP may be another program's for UDP. */
+static void name_server_bind(struct name_server *s)
+{
+	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	s->udp = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	for (int tries = 0; tries < 100; tries++) {
+		s->tcp = peer_listen(&s->port);
+		a.sin_port = htons((uint16_t)s->port);
+		if (bind(s->udp, (struct sockaddr *)&a, sizeof(a)) == 0)
+			return;
+		close(s->tcp);
+	}
+	fail_msg("no port is free for both TCP and UDP");
+}
+
 /* WITH_TCP false: connections are refused. */
 UNUSED static void name_server_start(struct name_server *s,
 	bool (*answer)(struct name_server *, const char *, const unsigned char *, size_t, bool,
 		struct reply *),
 	bool with_tcp)
 {
-	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	memset(s, 0, sizeof(*s));
 	s->answer = answer;
-	s->tcp = peer_listen(&s->port);
-	a.sin_port = htons((uint16_t)s->port);
-	s->udp = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	assert_int_equal(bind(s->udp, (struct sockaddr *)&a, sizeof(a)), 0);
+	name_server_bind(s);
 	if (!with_tcp) {
 		close(s->tcp);
 		s->tcp = -1;
