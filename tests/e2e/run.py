@@ -63,6 +63,8 @@ def run_here(file, name):
     """Runs one test in this process: the exit status."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") == "1":
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        # libfaketime names its shared memory after a process id, which tests have in common. A killed PostgreSQL leaves files there.
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=1777", "tmpfs", "/dev/shm"], capture_output=True)
     laboratory.watcher = Watcher()
     try:
         with Lab() as lab:
