@@ -4,7 +4,7 @@
  * 0.1 of the coordinator had an operator's certificate asks an authority, and so does one whose file
  * says `ca`. Before the handshake nobody can tell them from the others. So the door notes the network
  * of a probe that has turned its own certificate down, and shows it the operator's at its next
- * attempt, which follows within a second.
+ * attempt, which follows at once (within a second, for a probe of version 0.1).
  */
 #include "coordinator/door/internal.h"
 

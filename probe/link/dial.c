@@ -271,6 +271,12 @@ void dial_facts(const struct dial *d, struct dial_facts *out)
 	snprintf(out->address, sizeof out->address, "%s", address ? address : "");
 }
 
+bool dial_distrusts(const struct dial *d)
+{
+	return d->code == CURLE_SSL_PINNEDPUBKEYNOTMATCH ||
+	       d->code == CURLE_PEER_FAILED_VERIFICATION;
+}
+
 int dial_fd(const struct dial *d)
 {
 	curl_socket_t fd = CURL_SOCKET_BAD;

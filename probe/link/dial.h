@@ -46,6 +46,8 @@ typedef void (*dial_done_fn)(void *arg, const char *error);
 struct dial *dial_start(struct curl_loop *cl, const struct dial_config *config, const char *address,
 	dial_done_fn done, void *arg);
 void dial_free(struct dial *d); /* closes the connection; accepts NULL */
+/* Whether the attempt failed because of the server's certificate or key. To be called after DONE. */
+bool dial_distrusts(const struct dial *d);
 /* The descriptor to watch. TLS buffers data, so after a readable event call dial_recv() until it
  * returns 0. */
 int dial_fd(const struct dial *d);

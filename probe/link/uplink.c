@@ -73,6 +73,11 @@ int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uin
 		*t = (struct uplink_turn){.address = t->address};
 		return agent_backoff_ms(0, random);
 	}
+	/* The door now has its other certificate ready for our network (coordinator/door/doubts.c). During
+	 * a pause, another probe of this network might make it change back. */
+	t->second_try = end == UPLINK_DISTRUSTED && !t->second_try;
+	if (t->second_try)
+		return 0;
 	t->address = (t->address + 1) % n;
 	t->tried++;
 	t->standby |= end == UPLINK_STANDBY;
@@ -252,7 +257,7 @@ static void on_dialled(void *arg, const char *error)
 {
 	struct uplink *u = arg;
 	if (error) {
-		give_up(u, UPLINK_FAILED, error);
+		give_up(u, dial_distrusts(u->dial) ? UPLINK_DISTRUSTED : UPLINK_FAILED, error);
 		return;
 	}
 	tell_address(u);

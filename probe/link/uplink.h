@@ -35,16 +35,18 @@ void uplink_cut(struct uplink *u);
 
 /* State of the attempts to connect. */
 struct uplink_turn {
-	size_t address; /* index of the address to dial */
-	size_t tried;   /* addresses tried in this round */
-	int rounds;     /* rounds without success since the last good connection */
-	bool standby;   /* a coordinator of this round stands by */
-	int standbys;   /* rounds with one, since the last good connection */
+	size_t address;  /* index of the address to dial */
+	size_t tried;    /* addresses tried in this round */
+	int rounds;      /* rounds without success since the last good connection */
+	bool standby;    /* a coordinator of this round stands by */
+	int standbys;    /* rounds with one, since the last good connection */
+	bool second_try; /* the address is dialled again, to be shown its other certificate */
 };
 
 enum uplink_end {
-	UPLINK_FAILED,  /* there was no connection, or it did not last */
-	UPLINK_REFUSED, /* the coordinator refused, so somebody has to change something first */
+	UPLINK_FAILED,     /* there was no connection, or it did not last */
+	UPLINK_DISTRUSTED, /* the probe turned the certificate down */
+	UPLINK_REFUSED,    /* the coordinator refused, so somebody has to change something first */
 	UPLINK_STANDBY, /* the coordinator stands by: another one works, or it will take over soon */
 	UPLINK_LOST     /* a good connection was lost */
 };
@@ -56,7 +58,7 @@ size_t uplink_address(const struct uplink *u);
 
 /* Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
  * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator stands
- * by. RANDOM is any number. */
+ * by. An address whose certificate was turned down is tried twice in a round. RANDOM is any number. */
 int64_t uplink_next_ms(struct uplink_turn *t, size_t n, enum uplink_end end, uint64_t random);
 
 #endif

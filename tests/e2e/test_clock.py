@@ -211,6 +211,8 @@ def test_certificate_changed(lab):
     wait_for(lambda: "none of the pinned" in by_one.text(), "the probe that does not know the key to say so")
     system.shows(first)
     system.votes(by_ca, by_both, by_one)
+    wait_for(lambda: links() == 6, "both links of each probe", 40)
+    stays(lambda: links() == 6, "links that last, so that the probes' pauses are short again", 2)
     system.shows(expired)
     system.restart()
     system.votes(by_both, by_one)  # a pin looks at the key, not at dates

@@ -508,6 +508,23 @@ static void the_next_address_is_tried_at_once(void **state)
 	assert_int_equal(w->door.stream, LINK_ORDERS);
 }
 
+static bool failures_n(struct world *w, long n)
+{
+	return count(log_text(w), "uplink.failed") >= n;
+}
+
+/* Both addresses lead to one door. Each is logged once, so the second line follows the third connection. */
+static void a_certificate_that_is_turned_down_gets_a_second_try(void **state)
+{
+	struct world *w = *state;
+	start(w, DOOR_HOLD);
+	configure(w, OTHER); /* before the first dial, which the loop makes */
+	w->addresses[1] = w->door.address;
+	w->conf.addresses.n = 2;
+	wait_for(w, failures_n, 2);
+	assert_true(w->door.accepts >= 3);
+}
+
 /* ---- slow readers; a raw client in nanomsg's place */
 
 static int greet(struct world *w)
@@ -648,6 +665,10 @@ static void the_schedule_of_attempts(void **state)
 			{UPLINK_FAILED, UPLINK_REFUSED, UPLINK_FAILED, UPLINK_FAILED, UPLINK_FAILED,
 				UPLINK_LOST},
 			{0, 1000, 0, 0, 2000, 0}, {1, 2, 0, 1, 2, 2}},
+		{2, /* each address has a second try with its other certificate */
+			{UPLINK_DISTRUSTED, UPLINK_DISTRUSTED, UPLINK_DISTRUSTED, UPLINK_FAILED,
+				UPLINK_DISTRUSTED, UPLINK_LOST},
+			{0, 0, 0, 300, 0, 0}, {0, 1, 1, 0, 0, 0}},
 		{2, /* the first coordinator is gone, and the second one has not taken over yet */
 			{UPLINK_STANDBY, UPLINK_FAILED, UPLINK_STANDBY, UPLINK_FAILED,
 				UPLINK_STANDBY, UPLINK_FAILED},
@@ -729,6 +750,7 @@ int main(void)
 		WORLD_TEST(a_door_that_says_nothing_is_left),
 		WORLD_TEST(the_local_socket_goes_with_the_connection),
 		WORLD_TEST(the_next_address_is_tried_at_once),
+		WORLD_TEST(a_certificate_that_is_turned_down_gets_a_second_try),
 		WORLD_TEST(a_slow_coordinator_stops_the_sender),
 		WORLD_TEST(a_slow_local_reader_stops_the_coordinator),
 		WORLD_TEST(a_stranger_on_the_local_socket_is_dropped),
