@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <sys/syscall.h>
 
 #define DAY_MS (PKI_DAY * 1000)
 
@@ -140,6 +141,17 @@ static void the_same_over_time(void **state)
 	pki_free(&via);
 }
 
+static time_t stopped_wall_s; /* where the wall clock stands still; 0: it runs */
+
+/* Takes the place of libc's function, so that two answers are about the same second on a slow machine, too. */
+int clock_gettime(clockid_t id, struct timespec *out)
+{
+	if (id != CLOCK_REALTIME || stopped_wall_s == 0)
+		return (int)syscall(SYS_clock_gettime, id, out);
+	*out = (struct timespec){.tv_sec = stopped_wall_s};
+	return 0;
+}
+
 /* To the second, on both sides of both ends of the chain's dates. */
 static void the_same_at_the_edges(void **state)
 {
@@ -150,15 +162,16 @@ static void the_same_at_the_edges(void **state)
 		cert_wall_ms(X509_get0_notAfter(leaf.x509))};
 	trust(&ca, NULL);
 	two_open(&t);
+	stopped_wall_s = (time_t)(clock_wall_ms() / 1000);
 	for (size_t i = 0; i < ARRAY_LEN(ends); i++)
 		for (int64_t s = -4; s <= 4; s++) {
 			two_at(&t, 0);
 			must_agree(&t, &leaf, NULL, "a.test", "ok ");
-			/* in the middle of a second, so that the time that this takes is no matter */
 			two_at(&t, ends[i] + s * 1000 + 300 - clock_wall_ms());
 			bool inside = i == 0 ? s >= 0 : s < 0;
 			must_agree(&t, &leaf, NULL, "a.test", inside ? "ok " : "tls.");
 		}
+	stopped_wall_s = 0;
 	two_close(&t);
 	pki_free(&leaf);
 }
