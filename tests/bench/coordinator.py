@@ -53,6 +53,11 @@ def memory_mb(pid: int, what: str = "VmRSS") -> float:
         return next(int(line.split()[1]) / 1024 for line in file if line.startswith(what))
 
 
+def rounded(seconds: float) -> str:
+    """Two significant digits, and no exponent from 100 s on."""
+    return f"{seconds:.2g}" if seconds < 99 else f"{seconds:.0f}"
+
+
 class Turns:
     """The turns of the coordinator's loop, which preload/turns.c writes down."""
 
@@ -131,7 +136,7 @@ class Bench:
         return seconds_of(self.c.pid)
 
     def tell_time(self, what: str, loop: float, began: float) -> None:
-        self.tell(what, f"{loop:.2g} s ({time.monotonic() - began:.2g} s)")
+        self.tell(what, f"{rounded(loop)} s ({rounded(time.monotonic() - began)} s)")
 
     def tell_longest_turn(self, during: str) -> None:
         self.tell(f"longest turn of the loop: {during}", f"{self.turns.take_longest_ms():.0f} ms")
