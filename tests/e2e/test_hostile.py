@@ -17,7 +17,6 @@ PROGRAM = os.path.join(BUILD, "quorate-probe")
 LATE_MS = 250       # past a case's deadline
 GROWTH_KIB = 2048   # of memory, by one case
 ERROR_US = 5000     # of others' start and duration, in 99 of 100
-STOLEN = 0.01       # of the processors' time: if the host of a virtual machine takes more, 99 of 100 cannot be in time
 PER_SECOND = 250    # checks started, one after the other
 FIRST = ["chrt", "--fifo", "1"]
 RESULTS_BYTES = 1 << 20  # of the pipe: the program does not wait until this test, which has no priority, has read its results
@@ -101,12 +100,6 @@ def resident_kib(process):
     return int(found[1]) if found else 0
 
 
-def processor_ticks() -> tuple[int, int]:
-    """The processors' time since the machine started: all of it, and what its host gave to other virtual machines (steal)."""
-    ticks = [int(word) for word in read("/proc/stat").split()[1:9]]
-    return sum(ticks), ticks[7]
-
-
 def percentile(values, share):
     return sorted(values)[min(len(values) - 1, int(len(values) * share))]
 
@@ -181,19 +174,15 @@ def disturbed_us(h, well):
 def undisturbed(h):
     """Among checks of a good server: the cases that were wrong. Memory and the others' times are judged where they mean something."""
     well = neighbours(h, 1500 + PER_SECOND)
-    before = processor_ticks()
     for _ in range(5):  # what else runs on this machine may disturb now and then; a target would always
         wrong, grown_kib, ours_us = disturbed_us(h, well)
         if not h.first or ours_us <= ERROR_US:
             break
     check(grown_kib <= 4 * GROWTH_KIB, f"memory grew by {grown_kib} KiB in all")
-    passed, stolen = (now - then for now, then in zip(processor_ticks(), before))
-    if not h.first:
-        print("    the times of others were not judged: that needs real-time priority")
-    elif ours_us > ERROR_US and stolen > STOLEN * passed:
-        print(f"    the times of others were not judged: this machine's host took {stolen / passed:.0%} of the processors' time")
-    else:
+    if h.first:
         check(ours_us <= ERROR_US, f"others were disturbed by {ours_us} us, {ERROR_US} allowed")
+    else:
+        print("    the times of others were not judged: that needs real-time priority")
     strangers = [what for name, what in wrong.items() if name not in h.cases]
     check(not strangers, "; ".join(strangers))
     return wrong
