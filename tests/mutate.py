@@ -253,7 +253,7 @@ def main():
     p.add_argument("--seconds", type=int, default=0, help="try only what this time allows")
     p.add_argument("--seed", type=int, default=1)
     p.add_argument("--laws", action="store_true")
-    p.add_argument("-j", type=int, default=1)
+    p.add_argument("-j", type=int, default=os.cpu_count(), help="so many mutants at once; without it, one for each processor")
     p.add_argument("files", nargs="*")
     args = p.parse_args()
     mutants = wanted(args.files)
