@@ -43,6 +43,7 @@ struct kit {
 	struct engine *engine;
 	struct result result;
 	int done;
+	int64_t starting_us; /* how long kit_run() took to start the last check */
 };
 
 UNUSED static void kit_allow(struct kit *k, const char *cidr)
@@ -120,7 +121,9 @@ UNUSED static struct result *kit_run(struct kit *k, struct monitor take)
 {
 	struct job *job = job_new(&take, 7);
 	int before = k->done;
+	int64_t before_us = clock_now_us();
 	engine_run(k->engine, job, 3, kit_done_cb, k);
+	k->starting_us = clock_now_us() - before_us;
 	assert_int_equal(k->done, before); /* never before engine_run() returned */
 	job_unref(job);
 	loop_run(k->loop);

@@ -163,7 +163,8 @@ static void silence_is_a_timeout(void **state)
 	struct result *r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_OPEN, 300));
 	assert_reason(r, "tcp.timeout");
 	assert_true(r->duration_ms >= 290 && r->duration_ms < 1000);
-	assert_true(r->phases.connect_us >= 290000);
+	/* The time-out runs from the start of the check, and the connection begins a little later. */
+	assert_true(kit.starting_us + r->phases.connect_us >= 299000);
 	assert_non_null(r->address);
 	assert_non_null(strstr(r->detail, "no answer from 127.0.0.1:"));
 	r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_CLOSED, 300));
