@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* udp checks against scripted servers: what is sent, which answers count, and what silence and
  * refusals mean. */
+#include "tests/unit/own_time.h"
 #include "tests/unit/udp_kit.h"
 
 #define MONITOR(server, timeout_ms) monitor_of((server)->port, timeout_ms)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The engine: ceilings, pacing, order, refusals, the one end of every check. */
 #include "tests/unit/check_kit.h"
+#include "tests/unit/own_time.h"
 
 #include "probe/engine/memory.h"
 #include "proto/base/utf8.h"

@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "tests/unit/own_time.h"
 
 #include <stdio.h>
 #include <stdlib.h>
