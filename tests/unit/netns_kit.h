@@ -93,6 +93,8 @@ UNUSED static void netns_enter(void)
 		">/proc/sys/net/ipv6/conf/all/forwarding\n"
 		"echo 0 >/proc/sys/net/ipv4/icmp_ratelimit; echo 0 "
 		">/proc/sys/net/ipv6/icmp/ratelimit\n"
+		/* Errors within the mask pass further limits, even if the rate has none. */
+		"echo 0 >/proc/sys/net/ipv4/icmp_ratemask; echo >/proc/sys/net/ipv6/icmp/ratemask\n"
 		"ip route add unreachable 198.18.6.0/24; ip route add prohibit 198.18.7.0/24\n"
 		"ip route add blackhole 198.18.8.0/24; ip -6 route add unreachable "
 		"2001:db8:6::/64\n"
