@@ -2,9 +2,14 @@
 # Runs each test program given, and says which failed. They wait more than they work, so twice as many run at once as there are
 # processors. A program that ran no test is a failure.
 set -eu
+# Runs a program in a network of its own where this machine allows that: a port that a test found free then stays free.
+apart() {
+    # shellcheck disable=SC2016
+    if unshare --net ip link set lo up 2>/dev/null; then unshare --net sh -c 'ip link set lo up && exec "$0"' "$1"; else "$1"; fi
+}
 if [ "$1" = --one ]; then
     out=$2 t=$3 began=$(date +%s%N)
-    if "$t" >"$out/${t##*/}" 2>&1; then
+    if apart "$t" >"$out/${t##*/}" 2>&1; then
         took=$((($(date +%s%N) - began) / 100000000)) # tenths of a second
         n=$(sed -n 's/.*\[  PASSED  \] \([0-9]*\) test.*/\1/p' "$out/${t##*/}" | tail -1)
         [ "${n:-0}" -gt 0 ] || { printf '  NONE  %s ran no test\n' "${t##*/}"; exit 0; }

@@ -414,7 +414,9 @@ static void people_get_a_line_each(void **state)
 	assert_non_null(strstr(text, "\n                   -> name in allow:"));
 	assert_non_null(strstr(text, "\n\nthis machine\n"));
 	assert_non_null(strstr(text, "\n  FAIL  report     "));
-	assert_non_null(strstr(text, "\n2 failures, 1 warning\n"));
+	bool offline = strstr(text, "\n  warn  address    this machine has none but those of its");
+	assert_non_null(
+		strstr(text, offline ? "\n2 failures, 2 warnings\n" : "\n2 failures, 1 warning\n"));
 	assert_null(strchr(text, '\033'));
 	assert_int_equal(w->status, DOCTOR_BROKEN);
 	free(text);
