@@ -7,6 +7,8 @@ import random
 import re
 import subprocess
 import sys
+import time
+from collections.abc import Iterator
 
 import hostile
 import hostile_names
@@ -18,6 +20,9 @@ LATE_MS = 250       # past a case's deadline
 GROWTH_KIB = 2048   # of memory, by one case
 ERROR_US = 5000     # of others' start and duration, in 99 of 100
 PER_SECOND = 250    # checks started, one after the other
+ATTEMPTS = 5        # to measure the others' times
+STOLEN_S = 0.08     # 1 % of a measurement: a host that takes so much can delay 1 of 100 checks
+HOST_WAIT_S = 300   # for a host that takes less
 FIRST = ["chrt", "--fifo", "1"]
 RESULTS_BYTES = 1 << 20  # of the pipe: the program does not wait until this test, which has no priority, has read its results
 NAMESPACES = os.environ.get("QUORATE_LAB_NAMESPACES") == "1"
@@ -171,10 +176,29 @@ def disturbed_us(h, well):
     return wrong, grown_kib, max(start_us, more_us)
 
 
+def stolen_s() -> float:
+    """For how long the host of this virtual machine has kept its processors from running. No priority helps against that."""
+    return int(read("/proc/stat").split()[8]) / os.sysconf("SC_CLK_TCK")
+
+
+def attempts() -> Iterator[None]:
+    """Yields once for each measurement. What else runs on this machine may disturb one now and then; a target would disturb all. A measurement
+    that failed while the host interrupted the machine is repeated, until the host is quiet or the time is over."""
+    left, end = ATTEMPTS, time.monotonic() + HOST_WAIT_S
+    while left > 0:
+        before_s = stolen_s()
+        yield
+        taken_s = stolen_s() - before_s
+        if taken_s > STOLEN_S and time.monotonic() < end:
+            print(f"    the host took the processors away for {taken_s:.2f} s")
+        else:
+            left -= 1
+
+
 def undisturbed(h):
     """Among checks of a good server: the cases that were wrong. Memory and the others' times are judged where they mean something."""
     well = neighbours(h, 1500 + PER_SECOND)
-    for _ in range(5):  # what else runs on this machine may disturb now and then; a target would always
+    for _ in attempts():
         wrong, grown_kib, ours_us = disturbed_us(h, well)
         if not h.first or ours_us <= ERROR_US:
             break
@@ -206,6 +230,7 @@ def test_hostile(lab):
 
 test_hostile.alone = True  # a case has so many seconds, and the times of others are measured
 test_hostile.seconds = 14
+test_hostile.limit = 120 + HOST_WAIT_S
 
 
 def test_hostile_alone(lab):
