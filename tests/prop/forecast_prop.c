@@ -3,7 +3,8 @@
  * Laws of forecasts, on random numbers:
  *
  * - A count reaches its limit where the straight line does, and never outside of the month.
- * - The line of a drift is found exactly, also when every fifth day is wrong.
+ * - The line of a drift is found exactly. When every fifth day is wrong, the forecast is still in the future.
+ * - Points with noise give what the definition in forecast.h says.
  * - What opens an alert keeps it open: nothing is told and taken back by turns.
  */
 #include <stdarg.h>
@@ -76,6 +77,77 @@ static void drifts_are_found(void **state)
 	}
 }
 
+static int by_value(const void *a, const void *b)
+{
+	double x = *(const double *)a, y = *(const double *)b;
+	return (x > y) - (x < y);
+}
+
+static double median_of(double *value, size_t n)
+{
+	qsort(value, n, sizeof(*value), by_value);
+	return (value[(n - 1) / 2] + value[n / 2]) / 2;
+}
+
+/* The slope as forecast.h defines it; 0: too few slopes rise. */
+static double defined_slope(const struct forecast_point *p, size_t n)
+{
+	double slope[FORECAST_POINTS_MAX * FORECAST_POINTS_MAX];
+	size_t all = 0, rising = 0;
+
+	for (size_t a = 0; a < n; a++)
+		for (size_t b = 0; b < n; b++) {
+			if (p[a].at_s >= p[b].at_s)
+				continue;
+			slope[all++] = (p[b].value - p[a].value) / (double)(p[b].at_s - p[a].at_s);
+			rising += p[b].value > p[a].value;
+		}
+	return (double)rising >= 0.75 * (double)all ? median_of(slope, all) : 0;
+}
+
+static double defined_level(const struct forecast_point *p, size_t n, double slope, int64_t now_s)
+{
+	double level[FORECAST_POINTS_MAX];
+
+	for (size_t i = 0; i < n; i++)
+		level[i] = p[i].value + slope * (double)(now_s - p[i].at_s);
+	return median_of(level, n);
+}
+
+/* Whole values, so that some are equal. Some points are of the same instant, or a second apart. */
+static size_t noisy_points(struct forecast_point *p)
+{
+	int n = FORECAST_POINTS_MIN + rng_below(&rng, 8), noise = 1 + rng_below(&rng, 20);
+	int64_t at_s = 0;
+
+	for (int i = 0; i < n; i++) {
+		at_s += i % 4 == 3 ? rng_below(&rng, 2) : DAY_S;
+		p[i] = (struct forecast_point){at_s, i + rng_below(&rng, noise)};
+	}
+	return (size_t)n;
+}
+
+static void drifts_follow_their_definition(void **state)
+{
+	const int64_t now_s = 20 * DAY_S;
+	int found = 0;
+
+	(void)state;
+	for (int i = 0; i < RUNS / 10; i++) {
+		struct forecast_point p[FORECAST_POINTS_MAX];
+		size_t n = noisy_points(p);
+		double slope = defined_slope(p, n);
+		double limit = defined_level(p, n, slope, now_s) + slope * 30 * DAY_S;
+		if (slope == 0) {
+			assert_true(forecast_drift(p, n, 50, now_s) == FORECAST_NEVER);
+			continue;
+		}
+		assert_in_range(forecast_drift(p, n, limit, now_s), 50 * DAY_S - 1, 50 * DAY_S + 1);
+		found++;
+	}
+	assert_in_range(found, RUNS / 100, RUNS / 10 - RUNS / 100);
+}
+
 static void an_alert_stays_open(void **state)
 {
 	int opened = 0;
@@ -107,6 +179,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(counts_are_straight_lines),
 		cmocka_unit_test(drifts_are_found),
+		cmocka_unit_test(drifts_follow_their_definition),
 		cmocka_unit_test(an_alert_stays_open),
 	};
 

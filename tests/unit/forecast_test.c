@@ -117,12 +117,66 @@ static void a_certificate_is_renewed_in_time(void **state)
 	}
 }
 
+/* On day 28 the response time reaches 800 in 32 days, the count reaches 20 in 10 days, and the certificate has 21 days left in 5. */
+static struct forecast_facts facts_of_day_28(void)
+{
+	struct forecast_facts facts = {.certificate_from_s = -36 * DAY_S,
+		.certificate_to_s = 54 * DAY_S,
+		.n_responses = 28,
+		.value = 10,
+		.month_from_s = 18 * DAY_S,
+		.month_to_s = 49 * DAY_S};
+
+	for (int day = 1; day <= 28; day++)
+		facts.response[day - 1] = (struct forecast_point){day * DAY_S, rising(day)};
+	return facts;
+}
+
+static void the_first_threshold_is_told(void **state)
+{
+	static const struct {
+		const char *what;
+		struct forecast_rule rule;
+		bool open;
+		int of, in_d; /* -1: nothing is told */
+	} cases[] = {
+		{"no thresholds", {40 * DAY_S, -1, 0, NAN}, false, -1, -1},
+		{"all three", {40 * DAY_S, 21, 800, 20}, false, FORECAST_CERTIFICATE, 5},
+		{"the end of the certificate", {40 * DAY_S, 0, 0, NAN}, false, FORECAST_CERTIFICATE,
+			26},
+		{"no certificate", {40 * DAY_S, -1, 800, 20}, false, FORECAST_VALUE, 10},
+		{"two on the same day", {40 * DAY_S, 16, 0, 20}, false, FORECAST_CERTIFICATE, 10},
+		{"the response time", {40 * DAY_S, -1, 800, NAN}, false, FORECAST_RESPONSE, 32},
+		{"just within the time", {10 * DAY_S, -1, 0, 20}, false, FORECAST_VALUE, 10},
+		{"a second beyond it", {10 * DAY_S - 1, -1, 0, 20}, false, -1, -1},
+		{"an open one holds longer", {4 * DAY_S, 21, 0, NAN}, true, FORECAST_CERTIFICATE,
+			5},
+		{"but only by a quarter", {4 * DAY_S - 1, 21, 0, NAN}, true, -1, -1},
+		{"after the end of the month", {40 * DAY_S, -1, 0, 31.5}, false, -1, -1},
+		{"an open one holds near its limit", {40 * DAY_S, -1, 0, 31.5}, true,
+			FORECAST_VALUE, 20},
+		{"of the response time, too", {24 * DAY_S, -1, 800, NAN}, true, FORECAST_RESPONSE,
+			29},
+	};
+	const struct forecast_facts facts = facts_of_day_28();
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct forecast f;
+		bool told = forecast_find(&cases[i].rule, &facts, cases[i].open, 28 * DAY_S, &f);
+		int of = told ? (int)f.of : -1, in_d = told ? (int)(f.at_s / DAY_S - 28) : -1;
+		if (of != cases[i].of || in_d != cases[i].in_d)
+			fail_msg("%s: %d in %d days", cases[i].what, of, in_d);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_count_reaches_its_commitment),
 		cmocka_unit_test(a_drift_is_no_noise),
 		cmocka_unit_test(a_certificate_is_renewed_in_time),
+		cmocka_unit_test(the_first_threshold_is_told),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
