@@ -54,9 +54,11 @@ def part(page: str, table: str) -> tuple[int, int]:
 
 
 def pretty(value: str | float) -> str:
-    """A number with three digits that count; a text as it is."""
+    """A number with three digits that count; a whole number and a text as they are."""
     if isinstance(value, str):
         return value
+    if isinstance(value, int):
+        return f"{value:,}"
     return f"{value:,.0f}" if value == 0 or value >= 100 else f"{value:.1f}" if value >= 10 else f"{value:.2f}" if value >= 1 else f"{value:.2g}"
 
 
