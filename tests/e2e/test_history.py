@@ -93,7 +93,9 @@ def test_history_command(lab: Lab) -> None:
     done = lab.cli(c, "history", "shop", "--from", "2h")
     check(done.returncode == 0 and all(w in done.stdout for w in ("REGION", "P95", REGIONS["tokyo"], "STATE", "not_watched")), done.stdout + done.stderr)
     equal(json.loads(lab.cli(c, "-o", "json", "history", "shop", "--from", "90d").stdout)["step"], "7d", "the step for 90 days")
-    for argv, words in ((("--step", "90m"), "whole hours"), (("--step", "1m", "--from", "7d"), "10081 steps"), (("--phase", "tsl"), "did you mean 'tls'"),
+    week = ("--from", "2024-01-01T00:00:30Z", "--to", "2024-01-08T00:00:30Z")  # a week until now has one step less at a full minute
+    for argv, words in ((("--step", "90m"), "whole hours"), (("--step", "1m", *week), "10081 steps"), (("--phase", "tsl"), "did you mean 'tls'"),
+                        (("--step", "1m", "--from", "7d"), "accepted: at most 1500"),
                         (("--from", "soon"), "accepted: a time"), (("--from", "1h", "--to", "2h"), "not before")):
         refused = lab.cli(c, "history", "shop", *argv)
         check(refused.returncode != 0 and words in refused.stderr, f"{argv}: {refused.stderr}")
