@@ -160,11 +160,16 @@ static void silence_is_a_timeout(void **state)
 	struct silent s;
 	(void)state;
 	silent_open(&s);
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_OPEN, 300));
+	struct result *r;
+	int attempts = 0;
+	do /* a busy machine can delay the start now and then; a slow start would always */
+		r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_OPEN, 300));
+	while (++attempts < 5 && kit.starting_us > 9000);
 	assert_reason(r, "tcp.timeout");
 	assert_true(r->duration_ms >= 290 && r->duration_ms < 1000);
 	/* The time-out runs from the start of the check, and the connection begins a little later. */
 	assert_true(kit.starting_us + r->phases.connect_us >= 299000);
+	assert_true(r->phases.connect_us >= 290000);
 	assert_non_null(r->address);
 	assert_non_null(strstr(r->detail, "no answer from 127.0.0.1:"));
 	r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_CLOSED, 300));
