@@ -71,7 +71,7 @@
 
 #include <stddef.h>
 
-/* The settings of the monitor that matter here. rule_of() makes them (see rule.h). */
+/* The settings of the monitor that matter here. rule_of() makes them. */
 struct watch_rule {
 	struct quorum_rule quorum;
 	int64_t revision; /* of the monitor: votes about another one do not count */
