@@ -91,8 +91,9 @@ static bool judged_by_dates(const struct result *r)
 static void look_for_jump(struct daemon *d)
 {
 	int64_t gap_ms;
+	struct clock_pair at = clock_read_both();
 	enum clock_jump_kind kind =
-		clock_jump_look(&d->clock_jump, clock_now_ms(), clock_wall_ms(), &gap_ms);
+		clock_jump_look(&d->clock_jump, at.now_us / 1000, at.wall_us / 1000, &gap_ms);
 	if (kind == CLOCK_JUMP_NONE)
 		return;
 	log_warning("probe.tilt kind=%s gap_ms=%" PRId64, clock_jump_names[kind], gap_ms);
@@ -503,7 +504,8 @@ static void watch(struct daemon *d)
 	log_switch_start(&d->log_switch, d->loop, &d->conf.log_level);
 	timer_init(&d->tick, d->loop, tick_cb, d);
 	timer_init(&d->stop, d->loop, stop_now, d);
-	clock_jump_init(&d->clock_jump, clock_now_ms(), clock_wall_ms());
+	struct clock_pair at = clock_read_both();
+	clock_jump_init(&d->clock_jump, at.now_us / 1000, at.wall_us / 1000);
 	timer_set(&d->tick, CLOCK_JUMP_TICK_MS);
 	service_start(&d->service, d->loop, status_cb, d);
 }

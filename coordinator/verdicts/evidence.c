@@ -14,11 +14,6 @@
 
 #define REFUSALS_MAX 20
 
-int64_t wall_of(int64_t at_ms)
-{
-	return clock_wall_ms() - (clock_now_ms() - at_ms);
-}
-
 json_t *evidence_monitor(const struct monitor *m)
 {
 	char id[ID_TEXT_SIZE];
@@ -84,8 +79,8 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 		vote->present ? json_string(verdict_names[vote->verdict]) : json_null());
 	json_object_set_new(out, "reason",
 		vote->present ? json_string(reason_code((enum reason)vote->reason)) : json_null());
-	json_object_set_new(
-		out, "at", vote->present ? json_time(wall_of(vote->started_at_ms)) : json_null());
+	json_object_set_new(out, "at",
+		vote->present ? json_time(clock_to_wall_ms(vote->started_at_ms)) : json_null());
 	json_object_set_new(out, "age_ms",
 		vote->present ? json_integer(now_ms - vote->ended_at_ms) : json_null());
 	json_object_set_new(out, "fate", json_string(fate_names[fate]));
@@ -325,7 +320,7 @@ static json_t *explain_silence(
 	if (first_ms == INT64_MAX)
 		return json_null();
 	return json_pack("{s:s, s:o, s:o}", "to", decision_names[then], "at",
-		json_time(wall_of(first_ms)), "words",
+		json_time(clock_to_wall_ms(first_ms)), "words",
 		json_sprintf("without any newer result it is %s in %d s", decision_words[then],
 			(int)((first_ms - now_ms + 999) / 1000)));
 }

@@ -392,6 +392,5 @@ json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *te
 /* In words: "11 of 75 checks failed in 15m", "changed 6 times between up and down in 1h". */
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
-int64_t wall_of(int64_t at_ms); /* converts a monotonic instant to the wall clock */
 
 #endif

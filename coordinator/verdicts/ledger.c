@@ -128,7 +128,8 @@ static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state
 	if (mt && now_s - mt->window.from_wall_ms / 1000 < RECENTLY_S)
 		from_s = mt->window.from_wall_ms / 1000;
 	else if (state != LEDGER_MAINTENANCE && wd->w->decided_at_ms == now_ms)
-		from_s = wall_of(wd->w->down ? wd->w->down_since_ms : first_up_ms(wd->w)) / 1000;
+		from_s = clock_to_wall_ms(wd->w->down ? wd->w->down_since_ms : first_up_ms(wd->w)) /
+			 1000;
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
 	return from_s < now_s ? from_s : now_s;

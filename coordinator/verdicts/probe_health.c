@@ -175,8 +175,9 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 		.probe = of_probe,
 		.reason_code = code,
 		.reason_text = text,
-		.started_wall_ms = action->fault == FAULT_LOST ? wall_of(s->health.heard_at_ms)
-							       : clock_wall_ms(),
+		.started_wall_ms = action->fault == FAULT_LOST
+					   ? clock_to_wall_ms(s->health.heard_at_ms)
+					   : clock_wall_ms(),
 		.monitors = s->undetermined,
 	};
 

@@ -92,7 +92,7 @@ static json_t *explain_one(const struct watched_monitor *wd, int i, const struct
 		s->facts.dissents > 0 ? "contradicts the quorum" : "contradicted the quorum lately";
 
 	return json_pack("{s:s, s:s, s:o, s:b, s:b, s:o}", "probe", probe->name, "region",
-		probe->region, "since", json_time(wall_of(since_ms)), "set_aside",
+		probe->region, "since", json_time(clock_to_wall_ms(since_ms)), "set_aside",
 		excluded != EXCLUDED_NOT, "replaced", excluded == EXCLUDED_REPLACED, "words",
 		json_sprintf(
 			"%s (%s) %s: %s", probe->name, probe->region, what, outcome_words(wd, i)));
@@ -118,7 +118,7 @@ json_t *quarantine_explain(const struct watched_monitor *wd)
 
 static json_t *since_json(int64_t at_ms)
 {
-	return at_ms ? json_time(wall_of(at_ms)) : json_null();
+	return at_ms ? json_time(clock_to_wall_ms(at_ms)) : json_null();
 }
 
 static json_t *case_json(const struct organization_case *c, const char *organization)
@@ -185,7 +185,7 @@ static int64_t since_of(const json_t *document, const char *member)
 
 	if (!text || time_parse(text, &wall_ms) == -1)
 		return 0;
-	at_ms = clock_now_ms() - (clock_wall_ms() - wall_ms);
+	at_ms = clock_from_wall_ms(wall_ms);
 	return at_ms ? at_ms : -1;
 }
 

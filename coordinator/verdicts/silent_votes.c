@@ -71,7 +71,8 @@ static void load_vote(struct watched_monitor *wd, const json_t *stored)
 	const struct probe *probe = name ? registry_probe(wd->v->c->registry, name) : NULL;
 	const json_t *said = json_object_get(stored, "last_said"),
 		     *crossed = json_object_get(stored, "crossed");
-	int64_t now_ms = clock_now_ms(), now_wall_ms = clock_wall_ms(), at_wall_ms;
+	struct clock_pair now = clock_read_both();
+	int64_t now_ms = now.now_us / 1000, now_wall_ms = now.wall_us / 1000, at_wall_ms;
 	struct vote vote = {.present = true};
 
 	vote.verdict = index_of(verdict_names, said ? said : json_object_get(stored, "verdict"));

@@ -512,7 +512,7 @@ static void restore_alert(void *arg, enum alert_kind kind, const struct id *subj
 		return;
 	if (!opened || time_parse(opened, &opened_wall_ms) == -1)
 		opened_wall_ms = clock_wall_ms();
-	watch_restore(wd->w, kind, severity, clock_now_ms() - (clock_wall_ms() - opened_wall_ms));
+	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
 	silent_votes_load(wd, document);
 	if (kind == ALERT_DOWN)
 		wd->state_since_wall_ms = opened_wall_ms;

@@ -59,7 +59,7 @@ static void hold_maintenance(
 	char until[TIME_TEXT_SIZE];
 
 	if (wd->maintained) {
-		h->until_ms = clock_now_ms() + wd->maintained_until_wall_ms - clock_wall_ms();
+		h->until_ms = clock_from_wall_ms(wd->maintained_until_wall_ms);
 		h->words = mem_printf("no alert opens before %s, when its maintenance ends; then "
 				      "it is looked at once more, and what is wrong is told",
 			time_format(wd->maintained_until_wall_ms, until));
@@ -248,10 +248,10 @@ json_t *wait_reasons_explain(struct watched_monitor *wd, int64_t now_ms)
 		rows[i].tell(wd, now_ms, &h);
 		if (!h.words)
 			continue;
-		json_array_append_new(
-			out, json_pack("{s:s, s:o, s:s}", "why", rows[i].why, "until",
-				     h.until_ms ? json_time(wall_of(h.until_ms)) : json_null(),
-				     "words", h.words));
+		json_array_append_new(out,
+			json_pack("{s:s, s:o, s:s}", "why", rows[i].why, "until",
+				h.until_ms ? json_time(clock_to_wall_ms(h.until_ms)) : json_null(),
+				"words", h.words));
 		free(h.words);
 	}
 	return out;

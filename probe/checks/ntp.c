@@ -39,11 +39,13 @@ struct comparison {
 
 static struct comparison compare(const struct ntp_state *s, const struct ntp_answer *a)
 {
-	int64_t took_us = clock_now_us() - s->exchange.asked_at_us, now_us = clock_wall_us();
+	struct clock_pair at = clock_read_both();
+	int64_t took_us = at.now_us - s->exchange.asked_at_us;
 	int64_t way_us = took_us - (a->sent_wall_us - a->received_wall_us);
 	struct comparison c;
 
-	c.ahead_us = (a->received_wall_us - (now_us - took_us) + a->sent_wall_us - now_us) / 2;
+	c.ahead_us =
+		(a->received_wall_us - (at.wall_us - took_us) + a->sent_wall_us - at.wall_us) / 2;
 	c.error_us = way_us > 0 ? way_us / 2 : 0;
 	c.others_us = c.ahead_us - 1000 * certs_clock_offset_ms(engine_certs(s->check->engine));
 	return c;

@@ -107,10 +107,11 @@ static void end_introduction(struct visit *v)
 
 static void take_facts(struct visit *v, const struct preface_facts *facts)
 {
-	int64_t now_us = clock_now_us(), wall_ms = clock_wall_ms();
-	v->rtt_ms = (now_us - v->asked_at_us + 999) / 1000;
+	struct clock_pair at = clock_read_both();
+	int64_t took_us = at.now_us - v->asked_at_us;
+	v->rtt_ms = (took_us + 999) / 1000;
 	v->now_wall_ms = facts->now_wall_ms;
-	v->offset_ms = wall_ms - (now_us - v->asked_at_us) / 2000 - facts->now_wall_ms;
+	v->offset_ms = at.wall_us / 1000 - took_us / 2000 - facts->now_wall_ms;
 	snprintf(v->standing, sizeof v->standing, "%s", facts->standing ? facts->standing : "");
 }
 

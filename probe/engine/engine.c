@@ -170,11 +170,10 @@ static void trace_begin(const struct check *check)
  * reading is older than 10 ms, which nobody notices in a result. */
 static int64_t wall_ms(struct engine *engine, int64_t now_us)
 {
-	if (engine->wall_at_us == 0 || now_us - engine->wall_at_us > WALL_AGE_US) {
-		engine->wall_at_us = now_us;
-		engine->wall_us = clock_wall_us();
-	}
-	return (engine->wall_us + now_us - engine->wall_at_us) / 1000;
+	struct clock_pair *last = &engine->clocks;
+	if (last->now_us == 0 || now_us - last->now_us > WALL_AGE_US)
+		*last = clock_read_both();
+	return (last->wall_us + now_us - last->now_us) / 1000;
 }
 
 static void begin_one(struct run *run, int64_t now_us)

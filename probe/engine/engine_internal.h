@@ -6,6 +6,7 @@
 #include "probe/engine/engine.h"
 #include "probe/engine/lag.h"
 #include "probe/engine/pace.h"
+#include "proto/base/clock.h"
 
 #include <stddef.h>
 
@@ -86,7 +87,7 @@ struct engine {
 	struct lag lag;
 
 	/* The last reading of the wall clock, and the monotonic instant at which it was read. */
-	int64_t wall_us, wall_at_us;
+	struct clock_pair clocks;
 
 	engine_trace_fn trace; /* see engine_trace(); NULL: nobody wants the steps */
 	void *trace_arg;

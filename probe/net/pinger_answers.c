@@ -120,7 +120,7 @@ static struct ping_slot *waiting_at(
 
 /* ---- replies */
 
-static int64_t round_trip_us(struct msghdr *m, const struct ping_instant *at, int64_t sent_at_us)
+static int64_t round_trip_us(struct msghdr *m, const struct clock_pair *at, int64_t sent_at_us)
 {
 	int64_t longest_us = at->now_us - sent_at_us;
 	for (struct cmsghdr *k = CMSG_FIRSTHDR(m); k != NULL; k = CMSG_NXTHDR(m, k)) {
@@ -147,7 +147,7 @@ static bool came_from_there(
 				  : went_to(slot, m->msg_name);
 }
 
-void pinger_take_reply(struct channel *c, struct msghdr *m, size_t n, const struct ping_instant *at)
+void pinger_take_reply(struct channel *c, struct msghdr *m, size_t n, const struct clock_pair *at)
 {
 	struct icmp_echo echo;
 	if (icmp_parse(c->family, is_framed(c), m->msg_iov->iov_base, n, &echo) != 0 ||
@@ -178,7 +178,7 @@ static int read_replies(struct channel *c)
 		return errno == EAGAIN || errno == EBADF || errno == ENOTSOCK || errno == EINVAL
 			       ? 0
 			       : -1;
-	struct ping_instant at = {.now_us = clock_now_us(), .wall_us = clock_wall_us()};
+	struct clock_pair at = clock_read_both();
 	for (int i = 0; i < n; i++) {
 		struct msghdr *m = &in->message[i].msg_hdr;
 		pinger_take_reply(c, m, in->message[i].msg_len, &at);

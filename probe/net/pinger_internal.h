@@ -4,6 +4,7 @@
 #define QUORATE_PROBE_PINGER_INTERNAL_H
 
 #include "probe/net/pinger.h"
+#include "proto/base/clock.h"
 
 #include <netinet/in.h>
 #include <stdint.h>
@@ -103,11 +104,8 @@ void pinger_read(void *channel, int fd, int what);
 void pinger_read_errors(struct channel *channel);
 /* Handles one reply, or one entry of the error queue, of N bytes, read at the instant AT. The bytes
  * come from the network; the fuzzer calls this, too. */
-struct ping_instant {
-	int64_t now_us, wall_us;
-};
 void pinger_take_reply(
-	struct channel *channel, struct msghdr *m, size_t n, const struct ping_instant *at);
+	struct channel *channel, struct msghdr *m, size_t n, const struct clock_pair *at);
 void pinger_take_error(struct channel *channel, struct msghdr *m, size_t n);
 
 #endif

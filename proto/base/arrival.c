@@ -48,8 +48,9 @@ static int64_t read_stamp_us(struct msghdr *m)
 	if (c == NULL || c->cmsg_level != SOL_SOCKET || c->cmsg_type != SCM_TIMESTAMPNS)
 		return 0;
 	memcpy(&stamp, CMSG_DATA(c), sizeof(stamp));
-	return arrival_instant_us(clock_now_us(), clock_wall_us(),
-		(int64_t)stamp.tv_sec * 1000000 + stamp.tv_nsec / 1000);
+	struct clock_pair at = clock_read_both();
+	return arrival_instant_us(
+		at.now_us, at.wall_us, (int64_t)stamp.tv_sec * 1000000 + stamp.tv_nsec / 1000);
 }
 
 int64_t arrival_newest_us(int fd, size_t *bytes)

@@ -6,12 +6,17 @@
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 /* From 0001-01-01 to the end of 9999, since a year has four digits. */
 #define WALL_MIN_MS (-62135596800000)
 #define WALL_MAX_MS 253402300799999
+
+/* Reading both clocks takes less than a microsecond, unless the program is interrupted. */
+#define PAIR_APART_MAX_US 100
+#define PAIR_TRIES        4
 
 static int64_t now_us(clockid_t id)
 {
@@ -49,6 +54,38 @@ int64_t clock_wall_ms(void)
 int64_t clock_wall_us(void)
 {
 	return now_us(CLOCK_REALTIME);
+}
+
+/* A second reading of the wall clock shows whether there was an interruption. The pair keeps the
+ * first reading, so that the remaining error never makes a round trip shorter than it was. */
+struct clock_pair clock_read_both(void)
+{
+	struct clock_pair pair;
+
+	for (int i = 0; i < PAIR_TRIES; i++) {
+		pair.wall_us = clock_wall_us();
+		pair.now_us = clock_now_us();
+		if (llabs(clock_wall_us() - pair.wall_us) <= PAIR_APART_MAX_US)
+			break;
+	}
+	return pair;
+}
+
+static int64_t wall_ahead_ms(void)
+{
+	struct clock_pair pair = clock_read_both();
+
+	return pair.wall_us / 1000 - pair.now_us / 1000;
+}
+
+int64_t clock_to_wall_ms(int64_t at_ms)
+{
+	return at_ms + wall_ahead_ms();
+}
+
+int64_t clock_from_wall_ms(int64_t wall_ms)
+{
+	return wall_ms - wall_ahead_ms();
 }
 
 static void put_digits(char *to, int n, int value)

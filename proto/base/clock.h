@@ -20,6 +20,17 @@ int64_t clock_spent_us(void);
 int64_t clock_wall_ms(void); /* CLOCK_REALTIME since the Unix epoch */
 int64_t clock_wall_us(void);
 
+/* One instant by the monotonic clock and by the wall clock. */
+struct clock_pair {
+	int64_t now_us, wall_us;
+};
+/* Reads both clocks, for converting times from one to the other. Two separate calls are not enough:
+ * if the program loses its processor between them, each converted time is wrong by that long. */
+struct clock_pair clock_read_both(void);
+int64_t clock_to_wall_ms(int64_t at_ms);
+/* The result is negative for a time before the start of this machine. */
+int64_t clock_from_wall_ms(int64_t wall_ms);
+
 #define TIME_TEXT_SIZE 25 /* "2026-11-21T18:30:49.310Z" and NUL */
 /* Writes RFC 3339 in UTC with milliseconds. Returns TEXT. */
 char *time_format(int64_t wall_ms, char text[TIME_TEXT_SIZE]);

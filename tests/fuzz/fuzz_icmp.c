@@ -90,7 +90,7 @@ static bool is_packet(const struct channel *c, const uint8_t *p, size_t n, int i
 
 static void as_reply(struct channel *c, struct msghdr *m, size_t n, bool other)
 {
-	const struct ping_instant at = {.now_us = READ_AT_US, .wall_us = 5000};
+	const struct clock_pair at = {.now_us = READ_AT_US, .wall_us = 5000};
 	uint8_t *p = m->msg_iov->iov_base;
 	if (c->raw && c->family == AF_INET && n >= 16) { /* its header says who sent it */
 		memcpy(p + 12, &((struct sockaddr_in *)m->msg_name)->sin_addr, 4);

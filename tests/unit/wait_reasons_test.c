@@ -193,8 +193,8 @@ static void check_until(const json_t *until, int64_t until_ms)
 		assert_in_range(told_wall_ms - YEAR_2100 + 1000, 0, 2000);
 		return;
 	}
-	assert_in_range(
-		told_wall_ms - wall_of(until_ms) + 1000, 0, 2000); /* two looks at the clock */
+	assert_in_range(told_wall_ms - clock_to_wall_ms(until_ms) + 1000, 0,
+		2000); /* two looks at the clock */
 }
 
 static void test_each_alone(void **state UNUSED)
