@@ -7,9 +7,11 @@
 #include "coordinator/api/openapi.h"
 
 #include "coordinator/api/handlers.h"
+#include "proto/base/aside.h"
 #include "proto/base/mem.h"
 
 #include <ctype.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -256,7 +258,52 @@ json_t *openapi_document(const struct route *routes, size_t n)
 		"key", "type", "http", "scheme", "bearer", "description", "An API key, qk_….");
 }
 
+/* ---- the request
+ *
+ * Anybody may ask for the document, without a key, and writing it would hold the loop. It never
+ * changes while the program runs, so a thread writes it at the first request, and the text is kept.
+ */
+
+static char *_Atomic document_text; /* NULL: it is not written yet */
+
+static void write_text(void)
+{
+	json_t *document = openapi_document(api_routes, api_routes_n);
+	char *text = json_dumps(document, JSON_COMPACT);
+
+	ensure(text);
+	json_decref(document);
+	document_text = mem_printf("%s\n", text);
+	free(text);
+}
+
+/* Several requests may come before the text is there. Their threads wait for the first one. */
+static void write_text_once(void *arg UNUSED)
+{
+	static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+	ensure(pthread_once(&once, write_text) == 0);
+}
+
+static void answer(void *arg)
+{
+	struct api_request *r = arg;
+
+	r->context_free = NULL; /* the thread has ended */
+	api_reply_text(r, 200, "application/json", document_text);
+}
+
+static void wait_for_thread(void *aside)
+{
+	aside_finish(aside);
+}
+
 void handle_openapi(struct api_request *r)
 {
-	api_reply_json(r, 200, openapi_document(api_routes, api_routes_n));
+	if (document_text) {
+		answer(r);
+		return;
+	}
+	r->context = aside_start(r->coordinator->loop, write_text_once, answer, r);
+	r->context_free = wait_for_thread;
 }
