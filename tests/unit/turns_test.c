@@ -31,6 +31,17 @@
 #endif
 #define ANSWER_WAIT_S 300
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/asan_interface.h>
+
+/* ASan keeps freed memory in a quarantine. When that is full, one call of free() empties a tenth of it,
+ * which takes 30 ms or more and would count as work of the loop. This quarantine never becomes full. */
+const char *__asan_default_options(void)
+{
+	return "quarantine_size_mb=2048";
+}
+#endif
+
 static int monitors = MONITORS;
 static char key[KEY_TEXT_SIZE];
 
@@ -309,6 +320,7 @@ static int setup(void **state)
 {
 	struct world *w = world_new(1000, 64);
 
+	failures = 0;
 	if (getenv("TURNS_MONITORS"))
 		monitors = atoi(getenv("TURNS_MONITORS"));
 	make_key(w, NULL);
