@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/store/pack/bits.h"
 #include "coordinator/store/pack/pack.h"
 #include "proto/base/clock.h"
 #include "tests/prop/rng.h"
@@ -119,11 +120,25 @@ static void damaged_bytes_do_no_harm(void **state)
 	assert_in_range(refused, 20, 150);
 }
 
+/* In a damaged pack, a column may ask for more digits than any number has. Random damage rarely finds this. */
+static void too_large_numbers_are_refused(void **state)
+{
+	uint8_t bytes[] = {0xbf, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
+	struct bits_in in = {.byte = bytes, .end = 8 * sizeof(bytes)};
+
+	(void)state;
+	assert_int_equal(bits_take_rice(&in, 62), INT64_MAX); /* 1, and then 62 ones */
+	bytes[0] = 0xdf;                                      /* 2, and then 62 ones */
+	in.at = 0;
+	assert_int_equal(bits_take_rice(&in, 62), -1);
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(nothing_is_lost),
 		cmocka_unit_test(damaged_bytes_do_no_harm),
+		cmocka_unit_test(too_large_numbers_are_refused),
 	};
 
 	rng.state = rng_seed(argc, argv);

@@ -37,10 +37,10 @@ static bool take_bit(struct bits_in *in)
 	return bit;
 }
 
-/* Appends COUNT binary digits to N. -1: there are fewer. */
+/* Appends COUNT binary digits, at most 62, to N. -1: there are fewer, or the number becomes too large. */
 static int64_t take(struct bits_in *in, int64_t n, size_t count)
 {
-	if (in->end - in->at < count)
+	if (in->end - in->at < count || n > INT64_MAX >> count)
 		return -1;
 	for (; count > 0; count--)
 		n = 2 * n + take_bit(in);
