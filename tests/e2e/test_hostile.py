@@ -20,6 +20,9 @@ LATE_MS = 250       # past a case's deadline
 GROWTH_KIB = 2048   # of memory, by one case
 ERROR_US = 5000     # of others' start and duration, in 99 of 100
 PER_SECOND = 250    # checks started, one after the other
+# Good checks before the first case. PER_SECOND of them start in one burst, which is 70 ms of work on a slow processor and delays the next ones.
+WARM_UP = PER_SECOND + 50
+JUDGED = 1500       # good checks between the cases
 ATTEMPTS = 5        # to measure the others' times
 STOLEN_S = 0.08     # 1 % of a measurement: a host that takes so much can delay 1 of 100 checks
 HOST_WAIT_S = 300   # for a host that takes less
@@ -121,7 +124,7 @@ def errors(results):
     """Of those that are well: how late each began (us), and how much longer than the usual it took. After a first burst of PER_SECOND, one begins
     every so often, whatever became of those before."""
     began = sorted(((datetime.datetime.fromisoformat(r["started_at"].replace("Z", "+00:00")).timestamp() * 1e6, r) for r in results), key=lambda b: b[0])
-    due = [(at - i * 1e6 / PER_SECOND, r) for i, (at, r) in enumerate(began) if i >= PER_SECOND]
+    due = [(at - i * 1e6 / PER_SECOND, r) for i, (at, r) in enumerate(began) if i >= WARM_UP]
     first = min(at for at, _ in due)
     well = [(at - first, r) for at, r in due if r["name"].startswith("neighbour")]
     usual = {kind: percentile([r["phases"]["total_us"] for _, r in well if r["type"] == kind], 0.5) for kind in ("tcp", "http")}
@@ -133,7 +136,7 @@ def among_others(h, well):
     """The cases between checks of a good server, in one process: those that were wrong, and the figures."""
     cases = [c.monitor(h.ports) for c in h.cases.values() if not c.alone]
     random.Random(1).shuffle(cases)
-    first, rest = well[:PER_SECOND], well[PER_SECOND:]
+    first, rest = well[:WARM_UP], well[WARM_UP:]
     share = [rest[i * len(rest) // len(cases):(i + 1) * len(rest) // len(cases)] for i in range(len(cases))]
     order = first + [m for case, others in zip(cases, share) for m in (case, *others)]
     process, results = h.check(order, 2000, per_second=PER_SECOND)
@@ -197,7 +200,7 @@ def attempts() -> Iterator[None]:
 
 def undisturbed(h):
     """Among checks of a good server: the cases that were wrong. Memory and the others' times are judged where they mean something."""
-    well = neighbours(h, 1500 + PER_SECOND)
+    well = neighbours(h, WARM_UP + JUDGED)
     for _ in attempts():
         wrong, grown_kib, ours_us = disturbed_us(h, well)
         if not h.first or ours_us <= ERROR_US:
