@@ -28,6 +28,7 @@ sys.pycache_prefix, sys.dont_write_bytecode = os.path.join(os.path.dirname(os.pa
 import lab as laboratory
 from contract import Watcher
 from lab import Counter, Failure, Lab, Skip
+from time_limit import run_within
 
 PROCESSOR = "\0processor_s="  # the last that a test's process says
 
@@ -100,8 +101,7 @@ def run_child(command, file, name, timeout):
     env = {**os.environ, "QUORATE_LAB_NAMESPACES": "1" if command else "0", "QUORATE_LAB_DIR": folder, "QUORATE_LAB_TEST": name}
     argv = [*command, sys.executable, os.path.join(HERE, "run.py"), "--here", file, name]
     try:
-        done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              timeout=timeout, errors="replace")
+        done = run_within(timeout, argv, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
         code, out = done.returncode, done.stdout
     except subprocess.TimeoutExpired as e:
         code, out = 1, f"{(e.stdout or b'').decode(errors='replace')}    not done after {timeout} s\n"
