@@ -13,17 +13,31 @@ struct curl_handles {
 	int n;
 };
 
+/* After each transfer libcurl walks through its whole cache of addresses. In a common cache, that
+ * would be every host of the last minute. So each transfer starts with an empty cache of its own. */
+static void forget_addresses(struct curl_handle *handle)
+{
+	CURLSH *old = handle->addresses;
+	handle->addresses = curl_share_init();
+	ensure(handle->addresses != NULL);
+	curl_share_setopt(handle->addresses, CURLSHOPT_SHARE, CURL_LOCK_DATA_DNS);
+	curl_easy_setopt(handle->easy, CURLOPT_SHARE, handle->addresses);
+	curl_share_cleanup(old);
+}
+
 struct curl_handle *curl_handle_new(void)
 {
 	struct curl_handle *handle = mem_alloc(sizeof(*handle));
 	handle->easy = curl_easy_init();
 	ensure(handle->easy != NULL);
+	forget_addresses(handle);
 	return handle;
 }
 
 void curl_handle_free(struct curl_handle *handle)
 {
 	curl_easy_cleanup(handle->easy);
+	curl_share_cleanup(handle->addresses);
 	free(handle);
 }
 
@@ -48,8 +62,10 @@ struct curl_handle *curl_handles_take(struct curl_handles *handles)
 
 void curl_handles_keep(struct curl_handles *handles, struct curl_handle *handle)
 {
-	if (handles->n < KEPT_MAX)
-		handles->kept[handles->n++] = handle;
-	else
+	if (handles->n == KEPT_MAX) {
 		curl_handle_free(handle);
+		return;
+	}
+	forget_addresses(handle);
+	handles->kept[handles->n++] = handle;
 }

@@ -16,7 +16,8 @@
  * transfer only has to change its `owner`. */
 struct curl_handle {
 	CURL *easy;
-	void *owner; /* whose transfer it is */
+	CURLSH *addresses; /* owned: libcurl's cache of addresses, for this transfer only */
+	void *owner;       /* whose transfer it is */
 };
 
 struct curl_handles;

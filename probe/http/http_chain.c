@@ -371,6 +371,8 @@ static void share(struct http_chain *chain)
 	chain->shared = curl_share_init();
 	ensure(chain->shared != NULL);
 	curl_share_setopt(chain->shared, CURLSHOPT_SHARE, CURL_LOCK_DATA_COOKIE);
+	/* A handle has one share only, so this one also replaces its own cache of addresses. */
+	curl_share_setopt(chain->shared, CURLSHOPT_SHARE, CURL_LOCK_DATA_DNS);
 	if (chain->keeps_connections)
 		curl_share_setopt(chain->shared, CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);
 }

@@ -343,7 +343,7 @@ static void set_trace(struct http_hop *hop)
 	curl_easy_setopt(hop->easy, CURLOPT_DEBUGDATA, hop);
 }
 
-/* "+" makes the entry expire in libcurl's cache. Each hop replaces it, so an old entry is never
+/* The hops of a chain may share libcurl's cache. Each hop replaces the entry, so an old one is never
  * used. */
 void http_hop_pin(
 	struct http_hop *hop, const char *host, int port, const struct addresses *permitted)

@@ -3,6 +3,7 @@
 #include "tests/unit/check_kit.h"
 
 #include "probe/engine/curl_handles.h"
+#include "proto/curl_loop.h"
 
 #define OK      "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n"
 #define BODY_OK "\r\nok"
@@ -212,6 +213,67 @@ static void many_at_a_time(void **state UNUSED)
 	curl_handles_free(NULL);
 }
 
+/* ---- addresses */
+
+static int note_look_up(void *resolver UNUSED, void *reserved UNUSED, void *arg)
+{
+	*(bool *)arg = true;
+	return 0;
+}
+
+static void stop_loop(void *arg UNUSED, CURL *easy UNUSED, CURLcode code)
+{
+	assert_int_equal(code, CURLE_OK);
+	loop_stop(kit.loop);
+}
+
+/* Asks the peer with EASY, beside the checks. Returns whether libcurl had its address in a cache. */
+static bool knows_the_peer(CURL *easy)
+{
+	char url[64];
+	bool looked_up = false;
+	snprintf(url, sizeof(url), "http://127.0.0.1:%d/", peer.port);
+	curl_easy_setopt(easy, CURLOPT_URL, url);
+	curl_easy_setopt(easy, CURLOPT_PROXY, "");
+	curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
+	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+	curl_easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, note_look_up);
+	curl_easy_setopt(easy, CURLOPT_RESOLVER_START_DATA, &looked_up);
+	curl_loop_start(engine_curl(kit.engine), easy, stop_loop, NULL);
+	loop_run(kit.loop);
+	return !looked_up;
+}
+
+/* Each address in the common cache would make every later check slower. */
+static void checks_leave_no_address_behind(void **state UNUSED)
+{
+	CURL *easy = curl_easy_init();
+	struct monitor m = plain();
+	with_cookies(&m);
+	script.answer = "HTTP/1.1 302 Found\r\nLocation: /again\r\nSet-Cookie: a=b\r\n"
+			"Connection: close\r\nContent-Length: 0\r\n\r\n";
+	(void)kit_run(&kit, m);
+	assert_non_null(strstr(script.request, "Cookie: a=b"));
+	script.answer = OK BODY_OK;
+	assert_reason(kit_run(&kit, plain()), "ok");
+	assert_false(knows_the_peer(easy));
+	assert_true(knows_the_peer(easy));
+	curl_easy_cleanup(easy);
+}
+
+static void a_kept_handle_forgets_addresses(void **state UNUSED)
+{
+	struct curl_handles *handles = curl_handles_new();
+	struct curl_handle *handle = curl_handle_new();
+	assert_false(knows_the_peer(handle->easy));
+	assert_true(knows_the_peer(handle->easy));
+	curl_handles_keep(handles, handle);
+	assert_ptr_equal(curl_handles_take(handles), handle);
+	assert_false(knows_the_peer(handle->easy));
+	curl_handle_free(handle);
+	curl_handles_free(handles);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -219,6 +281,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(nothing_is_repeated),
 		TEST(many_at_a_time),
+		TEST(checks_leave_no_address_behind),
+		TEST(a_kept_handle_forgets_addresses),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
