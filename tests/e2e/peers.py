@@ -18,6 +18,7 @@ import socket
 import subprocess
 import threading
 import time
+import weakref
 
 from lab import PEERS, Child, Failure, Skip, free_port, wait_for, write
 
@@ -521,6 +522,7 @@ class Relay:
 
     def __init__(self, lab, port, site=None):
         self.target, self.is_cut, self.pairs = port, False, {}
+        self.far_ends, self.answers_pass = weakref.WeakSet(), False
         self.port = free_port()
         bind = lambda: socket.create_server(("127.0.0.1", self.port), backlog=64)
         self.listener = in_namespace(site.holder.pid, bind) if site else bind()
@@ -529,8 +531,12 @@ class Relay:
         lab.closers.append(self.close)
         threading.Thread(target=self._run, daemon=True).start()
 
-    def cut(self):
-        self.is_cut = True
+    def cut(self, answers_pass: bool = False) -> None:
+        """With ANSWERS_PASS, what the server sends still arrives."""
+        self.answers_pass, self.is_cut = answers_pass, True
+
+    def _passes(self, end: socket.socket) -> bool:
+        return not self.is_cut or (self.answers_pass and end in self.far_ends)
 
     def heal(self):
         """As after a reboot of the router: what was open is reset, new connections pass."""
@@ -551,7 +557,7 @@ class Relay:
 
     def _run(self):
         while not self.closed:
-            watch = [] if self.is_cut else [s for s in [self.listener, *self.pairs] if s.fileno() >= 0]
+            watch = [s for s in [self.listener, *self.pairs] if s.fileno() >= 0 and self._passes(s)]
             try:
                 ready, _, _ = select.select(watch, [], [], 0.02)
             except (OSError, ValueError):
@@ -562,6 +568,7 @@ class Relay:
                         near = s.accept()[0]
                         try:
                             far = socket.create_connection(("127.0.0.1", self.target), timeout=1)
+                            self.far_ends.add(far)
                         except OSError:
                             near.close()
                             continue

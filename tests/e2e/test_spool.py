@@ -80,9 +80,10 @@ class Wired:
         link = {"report": self.wires[0].url, "orders": self.wires[1].url}
         self.probe = lab.probe(coordinator, city + "-1", region, link=link, **conf).start()
 
-    def cut(self):
-        for wire in self.wires:
-            wire.cut()
+    def cut(self, receipts_pass: bool = False) -> None:
+        report, orders = self.wires
+        report.cut(receipts_pass)
+        orders.cut()
 
     def heal(self):
         for wire in self.wires:
@@ -236,9 +237,9 @@ def test_probe_disk_full(lab):
             except OSError:
                 pass
 
-    def cut(seconds):
+    def cut(seconds, receipts_pass=False):
         """The link is away for so long; back, until nothing waits any more."""
-        wired.cut()
+        wired.cut(receipts_pass)
         began = time.monotonic()
         wait_for(lambda: time.monotonic() - began >= seconds, "the end of the cut", seconds + 5, asserts=False)
         files = spool_files(probe)
@@ -264,7 +265,8 @@ def test_probe_disk_full(lab):
     equal(fact("dropped"), 0, "dropped results")
     stays(lambda: oldest_vote_ms(coordinator, ids[0]) < 2000, "votes go on with a full disk", 3)
 
-    cut(25)
+    # The count can only be exact if no receipt is lost: a probe that drops a result cannot know that it was stored.
+    cut(25, receipts_pass=True)
     wait_for(lambda: fact("dropped"), "25 s do not fit in memory", 10)
     upto += 25 * len(ids)
     # The probe may still be counting when it first says that it has dropped some.
