@@ -255,5 +255,9 @@ enum reason exchange_expired(struct exchange *x)
 		return REASON_DNS_TIMEOUT;
 	}
 	mem_set(&x->check->result.address, x->at);
+	/* On a busy machine the deadline may come before the end of the address's turn. Silence is
+	 * for the client to judge then, too. */
+	if (x->accepts_silence)
+		on_turn_over(x);
 	return REASON_UDP_NO_ANSWER;
 }

@@ -61,7 +61,8 @@ void exchange_start(struct exchange *x, struct check *check, const char *host, i
 /* Asks no more, and waits for WAIT_US at most for another answer of this address. */
 void exchange_finish_within(struct exchange *x, int64_t wait_us);
 void exchange_stop(struct exchange *x);
-/* To be called at the deadline. Returns the reason for the present phase. */
+/* To be called at the deadline. Returns the reason for the present phase, unless it has let the
+ * client end the check. */
 enum reason exchange_expired(struct exchange *x);
 
 #endif

@@ -4,6 +4,8 @@
 #include "tests/unit/own_time.h"
 #include "tests/unit/udp_kit.h"
 
+#include <sys/syscall.h>
+
 #define MONITOR(server, timeout_ms) monitor_of((server)->port, timeout_ms)
 
 static struct kit kit;
@@ -126,6 +128,32 @@ static void silence_is_no_answer(void **state)
 	udp_server_stop(&s);
 }
 
+static int64_t connect_delay_ms;
+
+/* Replaces libc's function, to play a probe that loses its processor while it opens its socket. */
+int connect(int fd, __CONST_SOCKADDR_ARG to, socklen_t n)
+{
+	int64_t until_ms = clock_now_ms() + connect_delay_ms;
+	while (clock_now_ms() < until_ms)
+		;
+	return (int)syscall(SYS_connect, fd, to.__sockaddr__, n);
+}
+
+static void a_delayed_probe_accepts_silence(void **state)
+{
+	struct udp_server s;
+	(void)state;
+	udp_server_start(&s, mute, NULL);
+	struct monitor m = MONITOR(&s, 300);
+	m.expect.silence = true;
+	connect_delay_ms = 20;
+	const struct result *r = kit_run(&kit, m);
+	connect_delay_ms = 0;
+	udp_server_stop(&s);
+	assert_reason(r, "ok");
+	assert_non_null(strstr(r->detail, "refuses nothing"));
+}
+
 static void a_refusal_is_told_from_silence(void **state)
 {
 	(void)state;
@@ -224,6 +252,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(escapes_become_bytes, setup, teardown),
 		cmocka_unit_test_setup_teardown(lost_datagrams_are_repeated, setup, teardown),
 		cmocka_unit_test_setup_teardown(silence_is_no_answer, setup, teardown),
+		cmocka_unit_test_setup_teardown(a_delayed_probe_accepts_silence, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_refusal_is_told_from_silence, setup, teardown),
 		cmocka_unit_test_setup_teardown(answers_are_judged, setup, teardown),
 		cmocka_unit_test_setup_teardown(
