@@ -239,8 +239,12 @@ def test_probe_disk_full(lab):
 
     def cut(seconds, receipts_pass=False):
         """The link is away for so long; back, until nothing waits any more."""
+        silences = probe.text().count("agent.silence")
         wired.cut(receipts_pass)
         began = time.monotonic()
+        if receipts_pass:  # until the probe has missed one: from then on, nothing passes in either direction
+            wait_for(lambda: probe.text().count("agent.silence") > silences, "the probe to notice the cut", seconds)
+            wired.cut()
         wait_for(lambda: time.monotonic() - began >= seconds, "the end of the cut", seconds + 5, asserts=False)
         files = spool_files(probe)
         wired.heal()
