@@ -130,6 +130,24 @@ static void a_commit_whose_answer_is_lost_is_made_once(void **state)
 	store_batch_free(c);
 }
 
+/* The session ends before it has learnt its statements. The number in the table node is then still that of the commit before. */
+static void a_commit_that_never_left_is_made_again(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	char why[WHY_SIZE] = "";
+	struct store_batch *first = event_batch("a"), *second = event_batch("b");
+	assert_int_equal(postgres_backend.commit(s, QUEUE_STATE, first, why), 0);
+	assert_int_equal(number(s, "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity "
+				   "WHERE application_name LIKE '% state writer'"),
+		1);
+	s->writer[QUEUE_STATE].prepared = false; /* as in a session that was just opened again */
+	assert_int_equal(postgres_backend.commit(s, QUEUE_STATE, second, why), 0);
+	assert_int_equal(number(s, "SELECT count(*) FROM event"), 2);
+	assert_int_equal(second->sequence, 2);
+	store_batch_free(first);
+	store_batch_free(second);
+}
+
 /* The batch was given back as not committed, and comes again beside a new one. */
 static void a_batch_that_comes_again_is_not_committed_twice(void **state)
 {
@@ -138,10 +156,12 @@ static void a_batch_that_comes_again_is_not_committed_twice(void **state)
 	struct store_batch *again = event_batch("again"), *other = event_batch("new");
 	assert_int_equal(postgres_backend.commit(s, QUEUE_STATE, again, why), 0);
 	again->attempt = s->attempt;
+	again->sequence = 0; /* its answer was never read */
 	pg_close(&s->writer[QUEUE_STATE]);
 	again->next = other;
 	assert_int_equal(postgres_backend.commit(s, QUEUE_STATE, again, why), 0);
 	assert_int_equal(again->error, STORE_OK);
+	assert_int_equal(again->sequence, 1);
 	assert_int_equal(other->sequence, 2);
 	assert_int_equal(number(s, "SELECT count(*) FROM event"), 2);
 	store_batch_free(again);
@@ -487,6 +507,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
 			a_commit_whose_answer_is_lost_is_made_once, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_commit_that_never_left_is_made_again, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_batch_that_comes_again_is_not_committed_twice, setup, teardown),
 		cmocka_unit_test_setup_teardown(

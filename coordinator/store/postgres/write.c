@@ -42,7 +42,7 @@ static int send_all(struct postgres_store *s, const struct store_batch *first)
 		if (takes_part(b))
 			rc = send_batch(s, b);
 	(void)pg_add_id(&args, &s->boot);
-	(void)pg_add_int(&args, ++s->attempt);
+	(void)pg_add_int(&args, s->attempt);
 	(void)pg_add_int(&args, s->node);
 	return rc == 0 && pg_send(session, "SELECT settle($3::int, $1, $2)", &args) == 0
 		       ? pg_sent(session)
@@ -72,6 +72,8 @@ static enum pg_end fly(struct postgres_store *s, struct store_batch *first, char
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	enum pg_end end = PG_DONE;
 
+	/* This comes first: a flight that never leaves must not have the number of the last one that was committed. */
+	s->attempt++;
 	if (postgres_prepare(session, why) == -1 || pg_begin(session, why) == -1 ||
 		send_all(s, first) == -1) {
 		pg_lose(session, why);
@@ -90,31 +92,6 @@ static enum pg_end fly(struct postgres_store *s, struct store_batch *first, char
 
 /* ---- after a connection was lost */
 
-/* The numbers of the last events of all batches in a transaction whose answers were lost. LAST_EVENT is that of the transaction. */
-static void number_batches(struct store_batch *first, int64_t last_event)
-{
-	int64_t events = 0, before;
-
-	for (const struct store_batch *b = first; b; b = b->next)
-		for (size_t i = 0; takes_part(b) && i < b->n_ops; i++)
-			events += b->ops[i].kind == OP_EVENT;
-	before = last_event - events;
-	for (struct store_batch *b = first; b; b = b->next) {
-		b->sequence = 0;
-		for (size_t i = 0; takes_part(b) && i < b->n_ops; i++)
-			if (b->ops[i].kind == OP_EVENT)
-				b->sequence = ++before;
-	}
-}
-
-/* Batches of the attempt that was committed after all take part no more; the others may be sent again. */
-static void judge_attempts(struct store_batch *first, int64_t committed)
-{
-	for (struct store_batch *b = first; b; b = b->next)
-		if (b->attempt != COMMITTED)
-			b->attempt = b->attempt && b->attempt == committed ? COMMITTED : 0;
-}
-
 static void note_attempt(struct store_batch *first, int64_t attempt)
 {
 	for (struct store_batch *b = first; b; b = b->next)
@@ -122,39 +99,68 @@ static void note_attempt(struct store_batch *first, int64_t attempt)
 			b->attempt = attempt;
 }
 
+static bool was_in(const struct store_batch *b, int64_t attempt)
+{
+	return b->attempt != 0 && b->attempt == attempt;
+}
+
+static int64_t count_events(const struct store_batch *b)
+{
+	int64_t events = 0;
+
+	for (size_t i = 0; i < b->n_ops; i++)
+		events += b->ops[i].kind == OP_EVENT;
+	return events;
+}
+
+/* Gives each batch of the COMMITTED attempt the number of its last event, since the answers were lost. LAST_EVENT is that of the transaction. */
+static void number_batches(struct store_batch *first, int64_t committed, int64_t last_event)
+{
+	int64_t sequence = last_event;
+
+	for (const struct store_batch *b = first; b; b = b->next)
+		sequence -= was_in(b, committed) ? count_events(b) : 0;
+	for (struct store_batch *b = first; b; b = b->next)
+		if (was_in(b, committed)) {
+			sequence += count_events(b);
+			b->sequence = count_events(b) ? sequence : 0;
+		}
+}
+
+/* Opens the session again. Batches of an attempt that was committed after all take part no more; the others are sent again. */
+static int come_back(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
+{
+	int64_t committed, last_event;
+
+	if (postgres_return(s, &committed, &last_event, why) == -1)
+		return -1;
+	number_batches(first, committed, last_event);
+	for (struct store_batch *b = first; b; b = b->next)
+		if (b->attempt != COMMITTED)
+			b->attempt = was_in(b, committed) ? COMMITTED : 0;
+	return 0;
+}
+
 /* ---- commit */
 
 static int commit_state(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
-	struct pg_session *session = &s->writer[QUEUE_STATE];
-	int64_t committed = 0, last_event = 0;
-	int tries = 0;
-
 	for (struct store_batch *b = first; b; b = b->next)
 		b->error = STORE_OK;
-	if (!session->conn && postgres_return(s, &committed, &last_event, why) == -1)
-		return -1;
-	judge_attempts(first, committed);
-	for (;;) {
+	for (int losses = 0; losses < TRIES_MAX;) {
+		if (!s->writer[QUEUE_STATE].conn && come_back(s, first, why) == -1)
+			return -1;
 		enum pg_end end = fly(s, first, why);
-		if (end == PG_DONE)
-			return 0;
 		if (end == PG_REPLACED)
 			postgres_end_replaced();
-		if (end == PG_FAILED)
-			return -1;
-		if (end == PG_REFUSED)
-			continue;
-		if (++tries == TRIES_MAX ||
-			postgres_return(s, &committed, &last_event, why) == -1) {
+		if (end == PG_DONE || end == PG_FAILED)
+			return end == PG_DONE ? 0 : -1;
+		if (end == PG_LOST) {
 			note_attempt(first, s->attempt);
-			return -1;
-		}
-		if (committed == s->attempt) {
-			number_batches(first, last_event);
-			return 0;
+			losses++;
 		}
 	}
+	return -1;
 }
 
 int postgres_commit(
