@@ -6,10 +6,10 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/http/packed.h"
 #include "coordinator/api/overview/attention.h"
+#include "coordinator/api/overview/row.h"
 #include "coordinator/api/overview/versions.h"
 
 #include "coordinator/explain/audience.h"
-#include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -24,6 +24,7 @@ struct overview {
 	struct packed packed;
 	struct reading reading;
 	struct id last; /* the monitor that was looked at last */
+	struct buf row; /* the text of one monitor; its memory serves all of them */
 	int64_t total;
 	const char *before; /* what stands before the next entry: nothing, or a comma */
 	json_t *alerts;     /* all that are open */
@@ -40,15 +41,21 @@ static void release(void *arg)
 	if (o->reading.versions)
 		reading_end(&o->reading, false, revision);
 	packed_clear(&o->packed);
+	buf_clear(&o->row);
 	json_decref(o->alerts);
 	free(o);
 }
 
-static void add_entry(struct overview *o, json_t *take)
+static void begin_entry(struct overview *o)
 {
 	packed_add(&o->packed, o->before);
-	packed_add_json(&o->packed, take);
 	o->before = ",";
+}
+
+static void add_entry(struct overview *o, json_t *take)
+{
+	begin_entry(o);
+	packed_add_json(&o->packed, take);
 }
 
 /* Begins the next part of the answer, which STEP writes. */
@@ -61,66 +68,20 @@ static void go_on(struct overview *o, const char *text, bool (*step)(void *arg))
 
 /* ---- monitors */
 
-struct row {
-	const struct monitor *m;
-	enum monitor_state state;
-	int64_t since_wall_ms;
-};
-
-static uint64_t mix(uint64_t hash, uint64_t more)
-{
-	return (hash ^ more) * UINT64_C(0x9e3779b97f4a7c15) + (hash >> 29);
-}
-
-/* Of everything that row_json() shows. */
-static uint64_t row_hash(const struct row *row)
-{
-	const struct monitor *m = row->m;
-	uint64_t hash = mix((uint64_t)row->state, (uint64_t)row->since_wall_ms);
-
-	hash = mix(hash, hash_text(m->name));
-	hash = mix(hash, hash_text(m->organization));
-	hash = mix(hash, hash_text(m->target));
-	hash = mix(hash, m->service ? hash_text(m->service) : 0);
-	for (size_t i = 0; i < m->labels.n; i++) {
-		hash = mix(hash, hash_text(m->labels.item[i].name));
-		hash = mix(hash, hash_text(m->labels.item[i].value));
-	}
-	return mix(hash, (uint64_t)m->type);
-}
-
-static json_t *row_json(const struct row *row)
-{
-	const struct monitor *m = row->m;
-	char id[ID_TEXT_SIZE];
-	json_t *out = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:o}", "id", id_format(&m->id, id),
-		"name", m->name, "organization", m->organization, "type", check_kind_names[m->type],
-		"target", m->target, "state", monitor_state_names[row->state], "since",
-		json_time(row->since_wall_ms));
-
-	if (m->service)
-		json_object_set_new(out, "service", json_string(m->service));
-	if (m->labels.n == 0)
-		return out;
-	json_t *labels = json_object();
-	for (size_t i = 0; i < m->labels.n; i++)
-		json_object_set_new(
-			labels, m->labels.item[i].name, json_string(m->labels.item[i].value));
-	json_object_set_new(out, "labels", labels);
-	return out;
-}
-
 static void add_monitor(struct overview *o, const struct monitor *m)
 {
-	struct row row = {.m = m};
+	struct overview_row row = {.m = m};
 
 	if (!registry_sees(o->r->scope, m->organization))
 		return;
 	row.state = verdicts_state(o->r->coordinator->verdicts, &m->id, &row.since_wall_ms);
 	o->total++;
 	attention_consider(&o->attention, &m->id, row.state, row.since_wall_ms);
-	if (reading_wants(&o->reading, &m->id, row_hash(&row)))
-		add_entry(o, row_json(&row));
+	if (!reading_wants(&o->reading, &m->id, overview_row_hash(&row)))
+		return;
+	overview_row_write(&row, &o->row);
+	begin_entry(o);
+	packed_add(&o->packed, buf_text(&o->row));
 }
 
 /* ---- alerts */
@@ -246,6 +207,7 @@ void handle_overview(struct api_request *r)
 	r->context = o;
 	r->context_free = release;
 	packed_begin(&o->packed, r);
+	buf_init(&o->row, SIZE_MAX / 2);
 	reading_begin(
 		&o->reading, versions_of(&c->overviews, r->scope, now_ms), api_query(r, "since"));
 	snprintf(text, sizeof(text),

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MIT
+/* A row is written as text at once. An object of jansson for each of ten thousand monitors would take most of the time of an overview. */
+#include "coordinator/api/overview/row.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static uint64_t mix(uint64_t hash, uint64_t more)
+{
+	return (hash ^ more) * UINT64_C(0x9e3779b97f4a7c15) + (hash >> 29);
+}
+
+uint64_t overview_row_hash(const struct overview_row *row)
+{
+	const struct monitor *m = row->m;
+	uint64_t hash = mix((uint64_t)row->state, (uint64_t)row->since_wall_ms);
+
+	hash = mix(hash, hash_text(m->name));
+	hash = mix(hash, hash_text(m->organization));
+	hash = mix(hash, hash_text(m->target));
+	hash = mix(hash, m->service ? hash_text(m->service) : 0);
+	for (size_t i = 0; i < m->labels.n; i++) {
+		hash = mix(hash, hash_text(m->labels.item[i].name));
+		hash = mix(hash, hash_text(m->labels.item[i].value));
+	}
+	return mix(hash, (uint64_t)m->type);
+}
+
+static void put(struct buf *out, const char *text)
+{
+	ensure(buf_add(out, text, strlen(text)) == 0);
+}
+
+static bool needs_escapes(const char *text)
+{
+	while ((unsigned char)*text >= ' ' && *text != '"' && *text != '\\')
+		text++;
+	return *text != '\0';
+}
+
+static void put_escaped(struct buf *out, const char *text)
+{
+	json_t *string = json_string(text);
+	char *quoted = json_dumps(string, JSON_ENCODE_ANY);
+
+	ensure(quoted);
+	put(out, quoted);
+	free(quoted);
+	json_decref(string);
+}
+
+/* Writes BEFORE as it is, and TEXT as a JSON string. */
+static void put_string(struct buf *out, const char *before, const char *text)
+{
+	put(out, before);
+	if (needs_escapes(text)) {
+		put_escaped(out, text);
+		return;
+	}
+	put(out, "\"");
+	put(out, text);
+	put(out, "\"");
+}
+
+static void put_labels(struct buf *out, const struct monitor *m)
+{
+	for (size_t i = 0; i < m->labels.n; i++) {
+		put_string(out, i == 0 ? ",\"labels\":{" : ",", m->labels.item[i].name);
+		put_string(out, ":", m->labels.item[i].value);
+	}
+	if (m->labels.n > 0)
+		put(out, "}");
+}
+
+void overview_row_write(const struct overview_row *row, struct buf *out)
+{
+	const struct monitor *m = row->m;
+	char id[ID_TEXT_SIZE], since[TIME_TEXT_SIZE];
+
+	buf_reset(out);
+	put_string(out, "{\"id\":", id_format(&m->id, id));
+	put_string(out, ",\"name\":", m->name);
+	put_string(out, ",\"organization\":", m->organization);
+	put_string(out, ",\"type\":", check_kind_names[m->type]);
+	put_string(out, ",\"target\":", m->target);
+	put_string(out, ",\"state\":", monitor_state_names[row->state]);
+	if (row->since_wall_ms == UNSET)
+		put(out, ",\"since\":null");
+	else
+		put_string(out, ",\"since\":", time_format(row->since_wall_ms, since));
+	if (m->service)
+		put_string(out, ",\"service\":", m->service);
+	put_labels(out, m);
+	put(out, "}");
+}
