@@ -98,4 +98,5 @@ def test_provider(lab: Lab) -> None:
 
 
 test_provider.seconds = 40
+test_provider.alone = True  # 250 checks a second need more processor time than a test gets among all others
 test_provider.limit = 400  # on a busy machine
