@@ -507,11 +507,18 @@ static void test_streams_are_counted(void **state UNUSED)
 		client_close(&more[i]);
 }
 
+/* A heartbeat drops a slow reader, too. Without it, only the events of the test do. */
+static void stop_heartbeats(void)
+{
+	api->setup.heartbeat_ms = INT32_MAX;
+}
+
 static void test_slow_reader_is_dropped(void **state UNUSED)
 {
 	char *data = mem_alloc(60001);
 	int sent = 0, small = 4096;
 
+	stop_heartbeats();
 	memset(data, 'x', 60000);
 	setsockopt(c.fd, SOL_SOCKET, SO_RCVBUF, &small, sizeof(small));
 	client_say(&c, "GET /stream HTTP/1.1\r\nHost: t\r\n\r\n");
@@ -536,6 +543,7 @@ static void test_streams_share_their_memory(void **state UNUSED)
 	struct client quick;
 	int sent = 0;
 
+	stop_heartbeats();
 	memset(data, 'x', 10000);
 	api->setup.backlogs_max_bytes = 50000; /* the single one would bear 100,000 */
 	setsockopt(c.fd, SOL_SOCKET, SO_RCVBUF, &(int){4096}, sizeof(int));
