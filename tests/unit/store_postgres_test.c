@@ -197,6 +197,36 @@ static void add_results(
 	store_batch_free(b);
 }
 
+static void take_setting(void *is_on, const PGresult *row)
+{
+	*(bool *)is_on = strcmp(pg_text(row, 0), "on") == 0;
+}
+
+/* Probes forget the results that were acknowledged. PGOPTIONS stands for the default of the database. */
+static void results_wait_for_the_standby_whatever_the_default_is(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	char why[WHY_SIZE] = "";
+	bool is_on = false;
+	setenv("PGOPTIONS", "-c synchronous_commit=off", 1);
+	add_results(s, 1, 3, BEGIN_S, 0, 1);
+	unsetenv("PGOPTIONS");
+	assert_int_equal(pg_ask(&s->writer[QUEUE_RESULTS], "SHOW synchronous_commit", NULL,
+				 take_setting, &is_on, why),
+		PG_DONE);
+	assert_true(is_on);
+}
+
+/* The test sets the mark that the server's warning would set, since this server has no standby. */
+static void results_that_the_standby_may_lack_are_written_again(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	add_results(s, 1, 3, BEGIN_S, 0, 1);
+	s->writer[QUEUE_RESULTS].not_replicated = true;
+	add_results(s, 1, 3, BEGIN_S, 1, 1);
+	assert_int_equal(number(s, "SELECT count(*) FROM result WHERE sequence = 1"), 2);
+}
+
 /* The counts of all steps, and in how many steps. */
 static int64_t count(struct postgres_store *s, int monitor, int64_t step_s, size_t *steps)
 {
@@ -511,6 +541,10 @@ int main(void)
 			a_commit_that_never_left_is_made_again, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_batch_that_comes_again_is_not_committed_twice, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			results_wait_for_the_standby_whatever_the_default_is, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			results_that_the_standby_may_lack_are_written_again, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			results_are_the_same_before_and_after_packing, setup, teardown),
 		cmocka_unit_test_setup_teardown(what_a_probe_repeats_counts_once, setup, teardown),

@@ -143,8 +143,8 @@ static void take_standby(void *why, const PGresult *row)
 
 /* ---- open, close */
 
-/* State is safe on the standby, too, when its commit returns, whatever the default of the database is. */
-#define SETUP_STATE                                                                                \
+/* State and results are safe on the standby, too, when their commit returns, whatever the default of the database is. */
+#define SETUP_WRITER                                                                               \
 	"SELECT set_config('synchronous_commit', 'on', false) "                                    \
 	"WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write')"
 #define SETUP_READER "SET default_transaction_read_only = on"
@@ -174,9 +174,9 @@ static struct postgres_store *new_store(const struct store_place *place)
 	s->place.address = mem_printf("postgresql:%s", place->location);
 	s->opener = (struct pg_session){.place = at, .part = "start", .may_open = true};
 	s->writer[QUEUE_STATE] =
-		(struct pg_session){.place = at, .part = "state writer", .setup = SETUP_STATE};
-	s->writer[QUEUE_RESULTS] =
-		(struct pg_session){.place = at, .part = "results writer", .may_open = true};
+		(struct pg_session){.place = at, .part = "state writer", .setup = SETUP_WRITER};
+	s->writer[QUEUE_RESULTS] = (struct pg_session){
+		.place = at, .part = "results writer", .setup = SETUP_WRITER, .may_open = true};
 	s->reader[QUEUE_STATE] = (struct pg_session){
 		.place = at, .part = "state reader", .setup = SETUP_READER, .may_open = true};
 	s->reader[QUEUE_RESULTS] = (struct pg_session){

@@ -205,7 +205,7 @@ static int commit_once(
 			rows.data, rows.size_bytes, why) != PG_DONE)
 		rc = -1;
 	buf_clear(&rows);
-	return rc;
+	return pg_replicated(session, why) ? rc : -1;
 }
 
 /* A session that was idle while the server was restarted is noticed by its next commit, which is made once more. */

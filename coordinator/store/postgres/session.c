@@ -83,6 +83,11 @@ static bool lose(struct pg_session *s, const char *message, char why[WHY_SIZE])
 	return false;
 }
 
+bool pg_replicated(struct pg_session *s, char why[WHY_SIZE])
+{
+	return !s->not_replicated || lose(s, "the server has not waited for its standby", why);
+}
+
 /* Waits until the next result is complete, and sends what has not left yet meanwhile. False: the session was closed. */
 static bool await(struct pg_session *s, char why[WHY_SIZE])
 {
@@ -267,11 +272,8 @@ enum pg_end pg_land(struct pg_session *s, enum pg_end end, char why[WHY_SIZE])
 		return end;
 	if (end != PG_DONE)
 		return give_up(s, end);
-	if (s->not_replicated) {
-		snprintf(why, WHY_SIZE, "the server has not waited for its standby");
-		pg_close(s);
+	if (!pg_replicated(s, why))
 		return PG_LOST;
-	}
 	/* Everything is committed. If the session is of no use any more, the next statement needs another one. */
 	if (take_results(s, NULL, NULL, why) != PG_LOST && !libpq.PQexitPipelineMode(s->conn))
 		pg_close(s);

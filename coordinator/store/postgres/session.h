@@ -41,6 +41,8 @@ MUST_CHECK int pg_open(struct pg_session *s, char why[WHY_SIZE]);
 void pg_close(struct pg_session *s);
 /* Closes a session in which something could not be sent, and puts the reason into WHY if it is empty. */
 void pg_lose(struct pg_session *s, char why[WHY_SIZE]);
+/* False and WHY: the server has ended a commit of S without its standby, so a failover may forget it. The session is closed then. */
+MUST_CHECK bool pg_replicated(struct pg_session *s, char why[WHY_SIZE]);
 
 /* ---- parameters of a statement. Texts and ids are borrowed until the statement is sent. The struct has pointers into itself: it is never copied. */
 #define PG_ARGS_MAX 14
