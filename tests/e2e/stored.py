@@ -229,4 +229,12 @@ def open_state(state: State, programs: Programs) -> None:
     opened = next(a for a in state.documents["alert list"]["items"] if a["monitor"]["name"] == "shop")
     closed = receiver.wait("the end of the open alert", type="alert.closed", case=opened["case"], closed_by=None).alert
     equal(sorted(set(opened) - set(closed)), [], "members that a message about an alert has no more")
-    equal(sorted(set(state.metrics) - set(state.scrape())), [], "metrics that are gone")
+    wait_for_metrics(state)
+
+
+def wait_for_metrics(state: State) -> None:
+    """All metrics of the version that wrote STATE are there. Those of a type of check appear with its first new result."""
+    there: list[str] = []
+    for metric in state.metrics:
+        if metric not in there:
+            there = wait_for(lambda: metric in (now := state.scrape()) and now, f"the metric {metric}")
