@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from lab import REGIONS, ROOT, Coordinator, Lab, check, equal, free_port, read, used_ports, wait_for, write
+from lab import REGIONS, ROOT, Coordinator, Failure, Lab, check, equal, free_port, read, used_ports, wait_for, write
 from peers import Receiver, Site, run
 from released import Programs, Released, joined
 from test_clock import WallClock
@@ -229,12 +229,7 @@ def open_state(state: State, programs: Programs) -> None:
     opened = next(a for a in state.documents["alert list"]["items"] if a["monitor"]["name"] == "shop")
     closed = receiver.wait("the end of the open alert", type="alert.closed", case=opened["case"], closed_by=None).alert
     equal(sorted(set(opened) - set(closed)), [], "members that a message about an alert has no more")
-    wait_for_metrics(state)
-
-
-def wait_for_metrics(state: State) -> None:
-    """All metrics of the version that wrote STATE are there. Those of a type of check appear with its first new result."""
-    there: list[str] = []
-    for metric in state.metrics:
-        if metric not in there:
-            there = wait_for(lambda: metric in (now := state.scrape()) and now, f"the metric {metric}")
+    gone = lambda: sorted(set(state.metrics) - set(state.scrape()))
+    with contextlib.suppress(Failure):  # the comparison below names what is missing
+        wait_for(lambda: not gone(), "the metrics that appear with the first new result of their type of check")
+    equal(gone(), [], "metrics that are gone")
