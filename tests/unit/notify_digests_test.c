@@ -192,23 +192,39 @@ static void programs_get_each(void **state)
 	assert_int_equal(s->receiver.n, N + 2);
 }
 
+static bool has_answers(void *arg)
+{
+	struct stage *s = arg;
+
+	return has_requests(s) && s->notify->channels->pace.in_flight == 0;
+}
+
+/* The wait of the times `idle` is over, and later failures are tried again at once. */
+static void try_again(struct stage *s)
+{
+	notify_set_times(s->notify, &patient);
+	s->notify->channels->pace.again_at_ms = 0;
+	channel_send(s->notify->channels);
+}
+
 /* While the receiver fails, two messages are tried; the others come as one as soon as it works again. */
 static void an_outage_of_the_receiver_causes_no_flood(void **state)
 {
 	struct stage *s = *state;
 
 	digest(s);
-	notify_set_times(s->notify, &patient);
+	notify_set_times(s->notify, &idle);
 	SCRIPT(s, ERROR500, ERROR500, ERROR500, OK200);
-	for (int i = 1; i <= 3; i++) {
-		open_many(s, i, i);
-		wait_requests(s, i);
+	for (s->n_requests = 1; s->n_requests <= 2; s->n_requests++) {
+		open_many(s, s->n_requests, s->n_requests);
+		fixture_wait(s->f, has_answers, s);
 	}
-	open_many(s, 4, N);
+	open_many(s, 3, N);
+	try_again(s);
 	fixture_wait(s->f, has_ended, s);
 	assert_counts(s, 0, N, 3, 0);
 	json_decref(request_body(s, s->receiver.n - 1, "alerts.digest"));
-	assert_in_range(s->receiver.n, 6, 7);
+	assert_int_equal(s->receiver.n, 6);
 	assert_int_equal(stored_pending(s), 0);
 }
 
