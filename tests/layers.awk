@@ -46,7 +46,6 @@ BEGIN {
 	allow_probe("dialogue", "")
 	allow_probe("http", "net tls engine")
 	may["probe/http", "proto/tls"] = 1
-	allow_probe("checks", "net tls engine dialogue http")
 	may["probe/conf", "proto/proxy"] = may["probe/link", "proto/proxy"] = 1
 	may["coordinator", "proto/proxy"] = may["coordinator/notify", "proto/proxy"] = may["coordinator/notify/channels", "proto/proxy"] = 1
 	allow_probe("programs", "")
