@@ -16,9 +16,9 @@
 /* ?NAME= as a whole number; FALLBACK when absent. */
 bool query_int(struct api_request *r, const char *name, int64_t min, int64_t max, int64_t fallback,
 	int64_t *out);
-/* ?NAME= as one of NAMES (NULL-ended); -1 when absent. */
-/* RFC 3339. */
+/* ?NAME= as a time in the format of RFC 3339; FALLBACK when absent. */
 bool query_time(struct api_request *r, const char *name, int64_t fallback, int64_t *out_wall_ms);
+/* ?NAME= as one of NAMES (NULL-ended); -1 when absent. */
 bool query_enum(struct api_request *r, const char *name, const char *const *names, int *out);
 /* ?NAME=true or false; false when absent. */
 bool query_bool(struct api_request *r, const char *name, bool *out);

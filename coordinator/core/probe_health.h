@@ -14,7 +14,7 @@
  * quarantine begins, ends or changes its extent. It closes when all faults are over: a dissent when
  * the probe has agreed for dissent_after_ms, and twins TAKEOVERS_MS after the last take-over. Its
  * severity is UNKNOWN while monitors are undetermined because of this probe. A drained probe is
- * expected to leave, so being lost or dissenting is no fault of it.
+ * expected to leave, so twins are the only fault that it can have.
  */
 #ifndef QUORATE_CORE_PROBE_HEALTH_H
 #define QUORATE_CORE_PROBE_HEALTH_H
