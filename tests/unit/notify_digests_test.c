@@ -192,13 +192,6 @@ static void programs_get_each(void **state)
 	assert_int_equal(s->receiver.n, N + 2);
 }
 
-static bool has_answers(void *arg)
-{
-	struct stage *s = arg;
-
-	return has_requests(s) && s->notify->channels->pace.in_flight == 0;
-}
-
 /* The wait of the times `idle` is over, and later failures are tried again at once. */
 static void try_again(struct stage *s)
 {
@@ -215,9 +208,9 @@ static void an_outage_of_the_receiver_causes_no_flood(void **state)
 	digest(s);
 	notify_set_times(s->notify, &idle);
 	SCRIPT(s, ERROR500, ERROR500, ERROR500, OK200);
-	for (s->n_requests = 1; s->n_requests <= 2; s->n_requests++) {
-		open_many(s, s->n_requests, s->n_requests);
-		fixture_wait(s->f, has_answers, s);
+	for (int i = 1; i <= 2; i++) {
+		open_many(s, i, i);
+		wait_answers(s, i);
 	}
 	open_many(s, 3, N);
 	try_again(s);

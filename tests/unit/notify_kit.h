@@ -389,6 +389,22 @@ static inline void wait_requests(struct stage *s, int n)
 	fixture_wait(s->f, has_requests, s);
 }
 
+static inline bool has_answers(void *arg)
+{
+	struct stage *s = arg;
+	const struct channel *c = s->notify->channels;
+	while (c && c->pace.in_flight == 0)
+		c = c->next;
+	return !c && has_requests(s);
+}
+
+/* Waits until the receiver has N requests, and the outbox has read the answers to them. */
+static inline void wait_answers(struct stage *s, int n)
+{
+	s->n_requests = n;
+	fixture_wait(s->f, has_answers, s);
+}
+
 static inline void assert_counts(struct stage *s, int pending, int sent, int failed, int dead)
 {
 	struct notify_counts counts;

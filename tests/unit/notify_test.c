@@ -306,7 +306,7 @@ static void a_receiver_that_asks_for_a_pause_gets_it(void **state)
 	struct stage *s = *state;
 	SCRIPT(s, BUSY429, BUSY503, OK200);
 	send_one(s, 1, 1);
-	wait_requests(s, 1);
+	wait_answers(s, 1);
 	send_one(s, 2, 2);
 	fixture_wait(s->f, has_ended, s);
 	assert_int_equal(s->receiver.n, 4);
@@ -580,10 +580,10 @@ static void a_renamed_channel_sends_what_waited_for_its_old_name(void **state)
 	send_one(s, 1, 1);
 	send_one(s, 1, 2);
 	send_one(s, 2, 3);
-	wait_requests(s, 2);
+	wait_answers(s, 2);
 	notify_configure(s->notify, &s->channel[1], 1);
 	send_one(s, 1, 4);
-	wait_requests(s, 3);
+	wait_answers(s, 3);
 	assert_unconfigured(s, "chat", 3);
 	s->channel[1].formerly = (struct strings){names, 1};
 	notify_configure(s->notify, &s->channel[1], 1);
@@ -685,7 +685,7 @@ static void what_finds_no_room_is_a_dead_letter_and_can_be_sent_again(void **sta
 	for (int i = 1; i <= 4; i++)
 		send_one(s, i, i);
 	assert_counts(s, 2, 0, 0, 2);
-	wait_requests(s, 2);
+	wait_answers(s, 2);
 	assert_int_equal(treat_dead(s, DEAD_SEND, "chat", NULL), 0);
 	assert_counts(s, 2, 0, 2, 2);
 	set_room_for(s, 3);
