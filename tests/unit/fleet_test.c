@@ -94,41 +94,54 @@ static void on_health(void *arg, enum store_part part, const char *detail)
 
 /* ---- the world */
 
-static void add_objects(struct world *w)
+static void add_first_probe(struct world *w)
 {
 	json_t *region = json_pack("{s:s}", "name", "tokyo");
 	json_t *probe = json_pack("{s:s, s:s}", "name", "tokyo-1", "region", "tokyo");
-	json_t *monitors = json_pack("[{s:s, s:s, s:{s:i}}]", "name", "shop", "tcp",
-		"shop.example:443", "quorum", "seats", 1);
 	struct problems p = {0};
-	struct plan *plan;
 
 	assert_int_equal(registry_add_region(w->c.registry, region, &p, on_done, w), 0);
 	wait_for(w);
 	assert_int_equal(
 		registry_add_probe(w->c.registry, probe, false, w->token, &p, on_done, w), 0);
 	wait_for(w);
+	json_decref(region);
+	json_decref(probe);
+}
+
+static void add_shop(struct world *w)
+{
+	json_t *monitors = json_pack("[{s:s, s:s, s:{s:i}}]", "name", "shop", "tcp",
+		"shop.example:443", "quorum", "seats", 1);
+	struct problems p = {0};
+	struct plan *plan;
+
 	assert_int_equal(registry_plan(w->c.registry, monitors, NULL, "", &plan, &p), 0);
 	assert_int_equal(registry_commit(w->c.registry, plan, on_done, w), 0);
 	wait_for(w);
-	json_decref(region);
-	json_decref(probe);
 	json_decref(monitors);
 }
 
-static int setup(void **state)
+static int setup_without_monitor(void **state)
 {
 	struct world *w = mem_alloc(sizeof(*w));
 	struct coordinator *c = &w->c;
 
 	kit_open_parts(c, w->dir, "memory:", NULL, on_health, w);
 	timer_init(&w->patience, c->loop, out_of_patience, w);
-	add_objects(w);
+	add_first_probe(w);
 	assert_int_equal(link_client_open(&w->link, c->loop, c->conf.report_address,
 				 c->conf.orders_address, on_reply, w),
 		0);
 	w->boot = id_new();
 	*state = w;
+	return 0;
+}
+
+static int setup(void **state)
+{
+	setup_without_monitor(state);
+	add_shop(*state);
 	return 0;
 }
 
@@ -179,14 +192,19 @@ static const struct message *say_hello(struct world *w, const char *name, const 
 	return reply;
 }
 
-static void join(struct world *w)
+static void join_as(struct world *w, const char *name, const char *token)
 {
-	const struct message *reply = say_hello(w, "tokyo-1", w->token);
+	const struct message *reply = say_hello(w, name, token);
 
 	assert_int_equal(reply->type, MESSAGE_WELCOME);
 	assert_int_equal(strlen(reply->u.welcome.session), SESSION_TEXT_SIZE - 1);
 	strcpy(w->session, reply->u.welcome.session);
 	w->probe_id = reply->u.welcome.probe_id;
+}
+
+static void join(struct world *w)
+{
+	join_as(w, "tokyo-1", w->token);
 }
 
 static const struct message *say_report(
@@ -729,20 +747,27 @@ static void test_a_removed_probe_leaves_no_vote(void **state)
 	assert_int_equal(say_report(w, w->session, &r, 1)->u.receipt.status, RECEIPT_STALE_SESSION);
 }
 
-/* Who was never asked for a monitor cannot fill its history; who was, until a moment ago, can. */
+/*
+ * A probe that was never asked for a monitor cannot fill its history; one that was asked until a
+ * moment ago can. Random ids decide which probe gets the seat, so both join before the monitor
+ * exists: a probe that joined later could take the seat over in the middle of the test.
+ */
 static void test_results_are_taken_for_assigned_monitors_only(void **state)
 {
 	struct world *w = *state;
-	struct result r = make_result(w, 1, VERDICT_DOWN, REASON_TCP_REFUSED);
-	char other[TOKEN_TEXT_SIZE];
+	char second_token[TOKEN_TEXT_SIZE];
+	const char *names[] = {"tokyo-1", "tokyo-2"}, *tokens[] = {w->token, second_token};
 	struct fleet_counts counts;
 
-	join(w);
-	wait_voter(w, "tokyo-1");
-	register_probe(w, "tokyo-2", false, other);
-	const struct message *reply = say_hello(w, "tokyo-2", other);
-	assert_int_equal(reply->type, MESSAGE_WELCOME);
-	strcpy(w->session, reply->u.welcome.session);
+	register_probe(w, names[1], false, second_token);
+	join_as(w, names[0], tokens[0]);
+	join_as(w, names[1], tokens[1]);
+	add_shop(w);
+	int voter = strcmp(voter_of(w), names[1]) == 0, stranger = !voter;
+	assert_string_equal(voter_of(w), names[voter]);
+
+	struct result r = make_result(w, 1, VERDICT_DOWN, REASON_TCP_REFUSED);
+	join_as(w, names[stranger], tokens[stranger]);
 	for (int i = 0; i < 2; i++) { /* fresh, and of an earlier boot */
 		assert_int_equal(
 			say_report(w, w->session, &r, 1)->u.receipt.status, RECEIPT_STORED);
@@ -756,9 +781,9 @@ static void test_results_are_taken_for_assigned_monitors_only(void **state)
 	assert_int_equal(w->n_stored, 0);
 	assert_string_equal(fate_of(w), "absent");
 
-	join(w); /* as tokyo-1, whose seat is taken away */
-	drain(w, "tokyo-1", true);
-	wait_voter(w, "tokyo-2");
+	join_as(w, names[voter], tokens[voter]);
+	drain(w, names[voter], true);
+	wait_voter(w, names[stranger]);
 	r = make_result(w, 2, VERDICT_DOWN, REASON_TCP_REFUSED);
 	say_report(w, w->session, &r, 1);
 	store_query_results(w->c.store, &(struct result_filter){.monitor = r.monitor, .limit = 10},
@@ -825,7 +850,8 @@ int main(void)
 		TEST(test_a_probe_that_was_not_heard_does_not_vote),
 		TEST(test_drain_moves_the_seat_and_undrain_leaves_it),
 		TEST(test_a_removed_probe_leaves_no_vote),
-		TEST(test_results_are_taken_for_assigned_monitors_only),
+		cmocka_unit_test_setup_teardown(test_results_are_taken_for_assigned_monitors_only,
+			setup_without_monitor, teardown),
 		TEST(test_a_probe_above_its_limits_is_held_back),
 	};
 
