@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Targets that mean harm, each by itself and among the checks of others: the right reason, in time, and nobody else is disturbed."""
+import contextlib
 import datetime
 import json
 import os
@@ -184,6 +185,20 @@ def stolen_s() -> float:
     return int(read("/proc/stat").split()[8]) / os.sysconf("SC_CLK_TCK")
 
 
+@contextlib.contextmanager
+def processors_awake() -> Iterator[None]:
+    """Keeps each processor at work with a loop that gives way to every other process. The host of a virtual machine gives an idle processor to
+    other guests, and a busy host needs many milliseconds to give it back: that delay would count as the probe's."""
+    loops = [subprocess.Popen(["taskset", "--cpu-list", str(number), "chrt", "--idle", "0", "sh", "-c", "while kill -0 $PPID; do :; done"])
+             for number in os.sched_getaffinity(0)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
 def attempts() -> Iterator[None]:
     """Yields once for each measurement. What else runs on this machine may disturb one now and then; a target would disturb all. A measurement
     that failed while the host interrupted the machine is repeated, until the host is quiet or the time is over."""
@@ -202,7 +217,8 @@ def undisturbed(h):
     """Among checks of a good server: the cases that were wrong. Memory and the others' times are judged where they mean something."""
     well = neighbours(h, WARM_UP + JUDGED)
     for _ in attempts():
-        wrong, grown_kib, ours_us = disturbed_us(h, well)
+        with processors_awake():
+            wrong, grown_kib, ours_us = disturbed_us(h, well)
         if not h.first or ours_us <= ERROR_US:
             break
     check(grown_kib <= 4 * GROWTH_KIB, f"memory grew by {grown_kib} KiB in all")
