@@ -55,7 +55,7 @@
 
 struct options {
 	const char *config;
-	bool config_given, check_config, new_admin_key;
+	bool config_needed, check_config, new_admin_key;
 };
 
 struct program {
@@ -112,7 +112,7 @@ static void parse_options(int argc, char **argv, struct options *o)
 		switch (option) {
 		case 'c':
 			o->config = optarg;
-			o->config_given = true;
+			o->config_needed = true;
 			break;
 		case 'C':
 			o->check_config = true;
@@ -139,6 +139,14 @@ static void parse_options(int argc, char **argv, struct options *o)
 		nearest_hint(near, hint));
 	usage(stderr);
 	exit(2);
+}
+
+/* The default file may be missing, but not disappear: a reload would then apply the defaults, and prune by their retention. */
+static int load_conf(struct options *o, struct coordinator_conf *conf)
+{
+	if (access(o->config, F_OK) == 0)
+		o->config_needed = true;
+	return coordinator_conf_load(o->config, !o->config_needed, conf);
 }
 
 /* ---- the store's health */
@@ -228,7 +236,7 @@ static void reload(struct program *p)
 {
 	struct coordinator_conf *old = &p->c.conf, conf;
 
-	if (coordinator_conf_load(p->options.config, !p->options.config_given, &conf) == -1) {
+	if (load_conf(&p->options, &conf) == -1) {
 		log_error("config.refused file=%s msg=\"the configuration in force stays\"",
 			log_quote(p->options.config));
 		return;
@@ -334,7 +342,7 @@ static void read_again(struct program *p)
 {
 	struct coordinator_conf conf;
 
-	if (coordinator_conf_load(p->options.config, !p->options.config_given, &conf) == -1) {
+	if (load_conf(&p->options, &conf) == -1) {
 		log_error("config.refused file=%s msg=\"the configuration in force stays\"",
 			log_quote(p->options.config));
 		return;
@@ -517,7 +525,7 @@ int main(int argc, char **argv)
 	if (argc > 1 && backup_is_command(argv[1]))
 		return backup_main(argc - 1, argv + 1);
 	parse_options(argc, argv, &p.options);
-	if (coordinator_conf_load(p.options.config, !p.options.config_given, &p.c.conf) == -1)
+	if (load_conf(&p.options, &p.c.conf) == -1)
 		return 1;
 	if (p.options.check_config) {
 		printf("%s: the configuration is fine\n", p.options.config);

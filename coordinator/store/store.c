@@ -13,9 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RETENTION_AGE_MS     (INT64_C(7) * 86400000)
-#define RETENTION_SIZE_BYTES (INT64_C(4) << 30)
-
 struct store {
 	const struct backend_ops *ops;
 	void *backend;
@@ -38,7 +35,8 @@ static const struct {
 	{"memory:", &memory_backend},
 };
 
-const char *const store_part_names[STORE_PART_COUNT] = {"state", "results", "disk", "speed"};
+const char *const store_part_names[STORE_PART_COUNT] = {
+	"state", "results", "disk", "speed", "history"};
 
 /* ---- notices */
 
@@ -53,6 +51,17 @@ static void tell_health(struct store *store, enum store_part part, const char *d
 		store->health(store->arg, part, detail);
 }
 
+static void follow_damage(struct store *store, bool damaged)
+{
+	if (damaged == store->results.damaged)
+		return;
+	store->results.damaged = damaged;
+	tell_health(store, STORE_PART_HISTORY,
+		damaged ? "results.db was damaged, so earlier results and their history are lost; "
+			  "to clear this warning, remove results.damaged* from the store's folder"
+			: NULL);
+}
+
 static void deliver_disk(struct store *store, const struct notice *n)
 {
 	bool moved = n->level != store->level;
@@ -62,6 +71,7 @@ static void deliver_disk(struct store *store, const struct notice *n)
 	store->results.used_bytes = n->results.used_bytes;
 	store->results.rollups_bytes = n->results.rollups_bytes;
 	store->results.oldest_wall_ms = n->results.oldest_wall_ms;
+	follow_damage(store, n->results.damaged);
 	if (!moved)
 		return;
 	char *sentence = disk_sentence(n->level, &n->space);
@@ -179,7 +189,6 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	store->arg = arg;
 	store->waker = loop_waker_new(loop, run_notices, store);
 	store->worker = worker_start(ops, backend, wake_loop, store->waker);
-	store_set_retention(store, RETENTION_AGE_MS, RETENTION_SIZE_BYTES);
 	*out = store;
 	return 0;
 }

@@ -51,15 +51,17 @@ enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };
 enum store_mode { STORE_OR_FAIL, STORE_EVENTUALLY };
 
 /* The store calls this when commits of state or of results begin to fail, when the disk reaches another level
- * (disk_levels.h), and when more results come than can be written. DETAIL is NULL when the part works again. */
+ * (disk_levels.h), when more results come than can be written, and when it has lost its history to a damaged file. DETAIL
+ * is NULL when the part works again. */
 enum store_part {
 	STORE_PART_STATE,
 	STORE_PART_RESULTS,
 	STORE_PART_DISK,
 	STORE_PART_SPEED,
+	STORE_PART_HISTORY,
 	STORE_PART_COUNT
 };
-extern const char *const store_part_names[]; /* "state", "results", "disk", "speed" */
+extern const char *const store_part_names[]; /* "state", "results", "disk", "speed", "history" */
 typedef void (*store_health_fn)(void *arg, enum store_part part, const char *detail);
 
 /*
@@ -71,7 +73,7 @@ MUST_CHECK int store_open(struct store **out, struct loop *loop, const char *loc
 /* Commits the batches that wait, for at most a second, and ends the threads. No callback is called any more. */
 void store_close(struct store *store);
 /* Raw results are removed when they were stored more than AGE_MS ago, and the oldest ones when results take more than
- * SIZE_BYTES on disk. Before the first call: 7 days, 4 GiB. */
+ * SIZE_BYTES on disk. There is no default: before the first call, the store removes nothing and sums up nothing. */
 void store_set_retention(struct store *store, int64_t age_ms, int64_t size_bytes);
 
 /* The room on the disk when it was last measured. total_bytes is 0 before the first time, and if there is no disk. */
@@ -86,7 +88,8 @@ struct results_room {
 	int64_t used_bytes; /* 0: not measured yet, or there is no disk */
 	int64_t rollups_bytes; /* about the room of the summed-up history, which the limit does not concern */
 	int64_t oldest_wall_ms; /* when the oldest result came, within 10 s; 0: there is none */
-	struct retention limit;
+	bool damaged; /* a damaged file of results was put aside, and the operator has not removed it yet */
+	struct retention limit; /* zero before store_set_retention() */
 };
 struct results_room store_results_room(const struct store *store);
 

@@ -4,7 +4,7 @@
  * batches that may wait (STORE_EVENTUALLY) stay at the head of the queue, in their order, and are tried again every second.
  * The others are dropped, and their callbacks are called at once.
  *
- * The lock protects inbox, retention, prune_at_ms, stop_at_ms and stopping. All else belongs to the thread.
+ * The lock protects inbox, retention, has_retention, prune_at_ms, stop_at_ms and stopping. All else belongs to the thread.
  */
 #include "coordinator/store/writer.h"
 
@@ -30,6 +30,7 @@ struct writer {
 	pthread_cond_t written;
 	struct batches inbox;
 	struct retention retention;
+	bool has_retention; /* nothing is removed before the configured retention is set */
 	int64_t prune_at_ms, stop_at_ms;
 	bool stopping;
 	struct write_queue queue;
@@ -200,7 +201,7 @@ static void measure(struct writer *w)
 /* While commits fail, rows are removed only if the disk is full: this helps then. */
 static bool may_prune(const struct writer *w)
 {
-	return !w->queue.degraded || w->level >= DISK_SHRINK;
+	return w->has_retention && (!w->queue.degraded || w->level >= DISK_SHRINK);
 }
 
 /* Returns whether there is more to do soon. */
@@ -288,8 +289,6 @@ struct writer *writer_start(const struct writer_place *place)
 {
 	struct writer *w = mem_alloc(sizeof(*w));
 	w->at = *place;
-	w->retention = (struct retention){INT64_MAX, INT64_MAX};
-	w->prune_at_ms = clock_now_ms() + PRUNE_PERIOD_MS;
 	if (place->queue != QUEUE_RESULTS)
 		w->space_at_ms = INT64_MAX;
 	batches_init(&w->inbox);
@@ -313,6 +312,7 @@ void writer_set_retention(struct writer *w, const struct retention *keep)
 {
 	pthread_mutex_lock(&w->lock);
 	w->retention = *keep;
+	w->has_retention = true;
 	w->prune_at_ms = clock_now_ms();
 	pthread_cond_signal(&w->written);
 	pthread_mutex_unlock(&w->lock);

@@ -164,6 +164,7 @@ static inline void fixture_open(struct fixture *f)
 {
 	const struct store_place place = {.location = f->location, .key_file = f->key_file};
 	assert_int_equal(store_open_at(&f->store, f->loop, &place, fixture_on_health, f), 0);
+	store_set_retention(f->store, INT64_C(7) * 86400000, INT64_C(4) << 30);
 }
 
 static inline void fixture_close(struct fixture *f)

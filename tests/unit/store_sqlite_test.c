@@ -572,6 +572,60 @@ static void damaged_results_are_put_aside_damaged_state_stops(void **state)
 	fixture_open(f);
 }
 
+static void remove_files(const struct fixture *f, const char *const *names)
+{
+	for (; *names; names++)
+		assert_int_equal(unlink(path_in(f, *names)), 0);
+}
+
+static void a_lost_state_is_not_a_new_installation(void **state)
+{
+	struct fixture *f = *state;
+	struct stat st;
+	fixture_close(f);
+	assert_int_equal(truncate(path_in(f, "state.db"), 0), 0);
+	write_bytes(path_in(f, "state.db-wal"), 0, "the log ", 10);
+	assert_refused(f->folder, "state.db is empty, but results.db shows");
+	assert_int_equal(stat(path_in(f, "state.db-wal"), &st), 0);
+	assert_true(st.st_size >= 80);
+
+	remove_files(f, (const char *[]){"state.db", "state.db-wal", "state.db-shm", NULL});
+	assert_refused(f->folder, "state.db is missing");
+	assert_refused(f->folder, "to start a new installation");
+	assert_int_equal(access(path_in(f, "state.db"), F_OK), -1);
+
+	/* What is left of a young database without its log: a header, and no tables. */
+	sqlite3 *db = open_file(path_in(f, "state.db"));
+	run_sql(db, "PRAGMA journal_mode=WAL");
+	sqlite3_close(db);
+	assert_refused(f->folder, "state.db is empty");
+	assert_refused(f->folder, "state.db is empty"); /* the refusal has not made it valid */
+	fixture_remove_folder(f->folder);
+	fixture_open(f);
+}
+
+/* The files of a first start, in the order in which it creates them. */
+static void an_interrupted_first_start_goes_on(void **state)
+{
+	static const char *const files[] = {"lock", "state.key", "state.db"};
+	struct fixture *f = *state;
+	for (size_t made = 0; made <= ARRAY_LEN(files) + 1; made++) {
+		fixture_close(f);
+		fixture_remove_folder(f->folder);
+		assert_int_equal(mkdir(f->folder, 0700), 0);
+		for (size_t i = 0; i < made && i < ARRAY_LEN(files); i++)
+			assert_int_equal(close(creat(path_in(f, files[i]), 0600)), 0);
+		if (made > ARRAY_LEN(files)) {
+			sqlite3 *db = open_file(path_in(f, "state.db"));
+			run_sql(db, "PRAGMA journal_mode=WAL");
+			sqlite3_close(db);
+		}
+		fixture_open(f);
+		assert_int_equal(
+			fixture_commit(f, store_batch_new(f->store), STORE_OR_FAIL), STORE_OK);
+	}
+}
+
 /* ---- retention */
 
 #define DAY_MS INT64_C(86400000)
@@ -737,6 +791,26 @@ static void the_worker_prunes_when_retention_is_set(void **state)
 	assert_int_equal(count_results(f), 1);
 	store_set_retention(f->store, -60000, INT64_MAX); /* older than in a minute from now: all */
 	fixture_wait(f, no_results, f);
+}
+
+/* A writer prunes after each commit if that is due, so it has had its chance when the second commit returns. */
+static void nothing_is_pruned_before_retention_is_set(void **state)
+{
+	struct fixture *f = *state;
+	struct store_batch *b = store_batch_new(f->store);
+	add_result(b, 1, "{}");
+	assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK);
+	fixture_close(f);
+	sqlite3 *db = open_file(path_in(f, "results.db"));
+	run_sql(db, "UPDATE received SET wall_ms = wall_ms - 3000 * 86400000");
+	sqlite3_close(db);
+	assert_int_equal(store_open(&f->store, f->loop, f->location, NULL, NULL), 0);
+	for (int i = 2; i <= 3; i++) {
+		b = store_batch_new(f->store);
+		add_result(b, i, "{}");
+		assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK);
+	}
+	assert_int_equal(count_results(f), 3);
 }
 
 static bool no_results_queued(void *arg)
@@ -1053,6 +1127,12 @@ int main(int argc, char **argv)
 		cmocka_unit_test(every_older_version_is_brought_forward),
 		cmocka_unit_test(a_step_that_fails_leaves_the_old_version),
 		cmocka_unit_test(what_is_newer_or_foreign_is_refused),
+		cmocka_unit_test_setup_teardown(
+			a_lost_state_is_not_a_new_installation, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			an_interrupted_first_start_goes_on, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			nothing_is_pruned_before_retention_is_set, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			released_schemas_open_with_their_content, setup, teardown),
 		cmocka_unit_test_setup_teardown(

@@ -96,6 +96,10 @@ static sqlite3 *open_whole(
 	*version = sqlite_version(db, schema, why);
 	if (*version == -1)
 		goto bad;
+	if (*version == 0 && schema == &sqlite_state_schema) {
+		snprintf(why, WHY_SIZE, "state.db is empty");
+		goto bad;
+	}
 	if (sqlite3_prepare_v2(db, "PRAGMA integrity_check(1)", -1, &stmt, NULL) == SQLITE_OK &&
 		sqlite3_step(stmt) == SQLITE_ROW)
 		found = (const char *)sqlite3_column_text(stmt, 0);

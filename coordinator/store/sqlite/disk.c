@@ -76,6 +76,7 @@ void sqlite_measure_results(void *backend, struct results_room *out)
 	struct sqlite_store *s = backend;
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 
+	out->damaged = sqlite_file_bytes(s, RESULTS_DAMAGED) != -1;
 	out->rollups_bytes = sqlite_rollup_bytes(db);
 	out->used_bytes = sqlite_used_bytes(db) - out->rollups_bytes;
 	out->oldest_wall_ms = sqlite_number(db,

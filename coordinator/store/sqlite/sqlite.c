@@ -5,7 +5,8 @@
  * Invariants: one process per folder (an flock); commit returns 0 only after SQLite's COMMIT did;
  * after any failure the connection is outside of a transaction again. results.db may be lost
  * without harm to state.db: a damaged one is put aside at the start. A damaged state.db stops the
- * start.
+ * start, and so does a lost one. results.db is created only after state.db is safe on the disk, so
+ * a first start that was interrupted is never taken for a loss.
  */
 #include "coordinator/store/sqlite/archive.h"
 #include "coordinator/store/sqlite/sqlite.h"
@@ -58,6 +59,16 @@ int64_t sqlite_number(sqlite3 *db, const char *sql)
 		n = sqlite3_column_int64(stmt, 0);
 	sqlite3_finalize(stmt);
 	return n;
+}
+
+int64_t sqlite_file_bytes(const struct sqlite_store *s, const char *name)
+{
+	char *path = mem_printf("%s/%s", s->folder, name);
+	struct stat st;
+	int rc = stat(path, &st);
+
+	free(path);
+	return rc == -1 ? -1 : st.st_size;
 }
 
 /* ---- opening */
@@ -132,10 +143,50 @@ static int lock_folder(struct sqlite_store *s, char why[WHY_SIZE])
 	return -1;
 }
 
+/* A file that exists only where a state.db was complete once; NULL: there is none. */
+static const char *sign_of_use(const struct sqlite_store *s)
+{
+	static const char *const later[] = {"results.db", RESULTS_DAMAGED, "reserve"};
+
+	for (size_t i = 0; i < ARRAY_LEN(later); i++)
+		if (sqlite_file_bytes(s, later[i]) != -1)
+			return later[i];
+	/* The store "memory:" leaves admin.key, too, but no state.key. */
+	if (sqlite_file_bytes(s, "admin.key") > 0 && sqlite_file_bytes(s, "state.key") > 0)
+		return "admin.key";
+	return NULL;
+}
+
+/* Decides whether a state.db that is missing or empty, as CONDITION says, is that of a new installation. */
+static int check_new(const struct sqlite_store *s, const char *condition, char why[WHY_SIZE])
+{
+	const char *sign = sign_of_use(s);
+
+	if (!sign)
+		return 0;
+	snprintf(why, WHY_SIZE,
+		"state.db is %s, but %s shows that this folder was in use: restore a backup "
+		"(quorate-coordinator restore --replace BACKUP), or move all files out of the "
+		"folder to start a new installation",
+		condition, sign);
+	return -1;
+}
+
+/* Runs before any file is created or opened: SQLite deletes the log of an empty database, which may be all that is left. */
+static int check_state_file(const struct sqlite_store *s, char why[WHY_SIZE])
+{
+	int64_t size_bytes = sqlite_file_bytes(s, "state.db");
+
+	return size_bytes > 0 ? 0 : check_new(s, size_bytes == 0 ? "empty" : "missing", why);
+}
+
 /* Copies state.db before its schema is changed, so that an operator can go back to the older version. */
 static int keep_old(struct sqlite_store *s, sqlite3 *db, char why[WHY_SIZE])
 {
 	int version = sqlite_version(db, &sqlite_state_schema, why);
+	if (version ==
+		0) /* no tables: the first start was interrupted, or the log that had them is lost */
+		return check_new(s, "empty", why);
 	if (version == -1 || version == sqlite_state_schema.n_steps)
 		return version == -1 ? -1 : 0;
 	char *from = mem_printf("%s/state.db", s->folder);
@@ -217,14 +268,14 @@ static bool is_damage(int rc)
 	return (rc & 0xff) == SQLITE_CORRUPT || (rc & 0xff) == SQLITE_NOTADB;
 }
 
-/* Renames a damaged results.db, so that the coordinator can start without the old results. */
-static int put_results_aside(struct sqlite_store *s, char why[WHY_SIZE])
+/* Renames a damaged results.db to NAME, so that the coordinator can start without the old results. */
+static int put_results_aside(struct sqlite_store *s, const char *name, char why[WHY_SIZE])
 {
 	static const char *const suffix[] = {"", "-wal", "-shm"};
 	close_queue(s, QUEUE_RESULTS);
 	for (size_t i = 0; i < ARRAY_LEN(suffix); i++) {
 		char *from = mem_printf("%s/results.db%s", s->folder, suffix[i]);
-		char *to = mem_printf("%s/results.damaged%s", s->folder, suffix[i]);
+		char *to = mem_printf("%s/%s%s", s->folder, name, suffix[i]);
 		int rc = rename(from, to);
 		if (rc == -1 && errno != ENOENT)
 			snprintf(why, WHY_SIZE, "%s: %s", from, strerrordesc_np(errno));
@@ -243,9 +294,11 @@ static int open_results(struct sqlite_store *s, char why[WHY_SIZE])
 	char damage[WHY_SIZE];
 	int rc = open_queue(s, QUEUE_RESULTS, why);
 	if (is_damage(rc)) {
-		snprintf(
-			damage, sizeof(damage), "%.200s; it was put aside as results.damaged", why);
-		if (put_results_aside(s, why) == -1)
+		char name[32] = RESULTS_DAMAGED;
+		for (int i = 2; sqlite_file_bytes(s, name) != -1; i++) /* an earlier one stays */
+			snprintf(name, sizeof(name), RESULTS_DAMAGED ".%d", i);
+		snprintf(damage, sizeof(damage), "%.200s; it was put aside as %s", why, name);
+		if (put_results_aside(s, name, why) == -1)
 			return -1;
 		rc = open_queue(s, QUEUE_RESULTS, why);
 		if (rc == SQLITE_OK)
@@ -374,13 +427,19 @@ static void sync_folder(const char *folder)
 /* Refuses a folder into which a backup was restored only in part. */
 static int check_restored(const struct sqlite_store *s, char why[WHY_SIZE])
 {
-	char *path = mem_printf("%s/" RESTORE_MARK, s->folder);
-	int found = access(path, F_OK);
-	free(path);
-	if (found == -1)
+	if (sqlite_file_bytes(s, RESTORE_MARK) == -1)
 		return 0;
 	snprintf(why, WHY_SIZE, "a restore into %s did not end: run it again", s->folder);
 	return -1;
+}
+
+static int open_files(struct sqlite_store *s, char why[WHY_SIZE])
+{
+	if (check_restored(s, why) == -1 || check_state_file(s, why) == -1 ||
+		open_key(s, why) == -1 || open_state(s, why) == -1 || check_key(s, why) == -1)
+		return -1;
+	sync_folder(s->folder); /* results.db must not survive a power cut that state.db does not */
+	return open_results(s, why);
 }
 
 static int sqlite_open(void **out, const struct store_place *place, char why[WHY_SIZE])
@@ -394,8 +453,7 @@ static int sqlite_open(void **out, const struct store_place *place, char why[WHY
 	s->folder = mem_strdup(place->location);
 	s->lock_fd = -1;
 	if (make_folder(s->folder, why) == -1 || lock_folder(s, why) == -1 ||
-		check_restored(s, why) == -1 || open_key(s, why) == -1 ||
-		open_state(s, why) == -1 || check_key(s, why) == -1 || open_results(s, why) == -1) {
+		open_files(s, why) == -1) {
 		sqlite_close(s);
 		return -1;
 	}

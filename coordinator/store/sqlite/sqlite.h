@@ -46,6 +46,7 @@ MUST_CHECK int sqlite_migrate(sqlite3 *db, const struct sqlite_schema *schema, c
 void sqlite_index_results(sqlite3 *db);
 
 /* ---- sqlite.c */
+#define RESULTS_DAMAGED "results.damaged" /* the name of a results.db that was put aside */
 enum { RESULT_IDENT_FIND, RESULT_IDENT_ADD, RESULT_ADD, RESULT_STATEMENT_COUNT };
 enum {
 	ROLL_OF_MONITOR,
@@ -92,6 +93,8 @@ struct sqlite_store {
 	/* of the readers */
 	sqlite3 *reader[QUEUE_COUNT];
 };
+/* The size of the file NAME in the folder of the store; -1: there is no such file. */
+int64_t sqlite_file_bytes(const struct sqlite_store *s, const char *name);
 /* A connection for reading only; NULL on failure. */
 sqlite3 *sqlite_open_reader(const struct sqlite_store *s, enum queue_kind queue);
 /* Puts a sentence about the last error of DB into WHY. */
