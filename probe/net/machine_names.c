@@ -31,6 +31,22 @@ static bool parse_server(char *word, int port, struct name_server *out)
 	return percent == NULL || out->address.ss_family == AF_INET6;
 }
 
+bool name_server_parse(const char *text, struct name_server *out)
+{
+	char host[NET_HOST_SIZE];
+	int port;
+	if (net_split_target(text, host, &port) == -1) {
+		port = NAME_SERVER_PORT;
+		if (snprintf(host, sizeof host, "%s", text) >= (int)sizeof host)
+			return false;
+	}
+	size_t n = strlen(host);
+	bool bracketed = n > 2 && host[0] == '[' && host[n - 1] == ']';
+	host[n - bracketed] = '\0';
+	return parse_server(host + bracketed, port, out) && !strpbrk(out->interface, ":[]") &&
+	       (!bracketed || out->address.ss_family == AF_INET6);
+}
+
 static int read_line(char *line, int port, struct name_server *out, int room)
 {
 	char *rest, *word = strtok_r(line, BLANKS, &rest);

@@ -12,6 +12,7 @@
 #include <stdbool.h>
 
 #define NAME_SERVERS_MAX 16
+#define NAME_SERVER_PORT 53
 
 struct name_server {
 	struct sockaddr_storage address; /* has the port, but not the interface */
@@ -20,6 +21,9 @@ struct name_server {
 	char interface[IF_NAMESIZE];
 };
 
+/* Reads an item of `name_servers` in probe.yml: an address as in resolv.conf, ADDRESS:PORT or
+ * [ADDRESS]:PORT. Returns false for anything else, also for a host name. */
+bool name_server_parse(const char *text, struct name_server *out);
 /* Reads the name servers that the file at PATH lists, and gives them PORT. When it lists none or
  * cannot be read, the server is 127.0.0.1, as for libc. Returns their number, at least 1. */
 int name_servers_read(const char *path, int port, struct name_server out[NAME_SERVERS_MAX]);

@@ -18,6 +18,7 @@
  */
 #include "probe/net/resolver.h"
 
+#include "probe/net/machine_names.h"
 #include "probe/net/net.h"
 #include "probe/net/resolver_channel.h"
 #include "proto/base/log.h"
@@ -29,18 +30,17 @@
 #include <sys/stat.h>
 #include <utlist.h>
 
-#define TRIES         3
 #define SHORT_WAIT_MS 50
 #define LONG_WAIT_MS  2000 /* a question that was lost is repeated after 1.5 s */
-#define DNS_PORT      53
 #define HOSTS_PATH    "/etc/hosts"
 
-/* The name servers of one version of resolv.conf, with the channels that ask them. */
+/* One list of name servers, with the channels that query them. */
 struct config {
 	struct config *next;
 	struct name_server server[NAME_SERVERS_MAX];
+	struct sockaddr_storage address[NAME_SERVERS_MAX]; /* with the scopes that they had then */
 	int n_servers;
-	struct channel exact, failover;
+	struct channel *exact, *failover;
 	int questions; /* number of questions that the channels have not answered yet */
 };
 
@@ -48,6 +48,8 @@ struct resolver {
 	struct loop *loop;
 	char *path; /* path of resolv.conf */
 	int port;
+	struct name_server configured[NAME_SERVERS_MAX]; /* replace those of resolv.conf */
+	int n_configured;
 	struct config *config;  /* used for new queries */
 	struct config *retired; /* former ones, which still have open questions */
 	struct timer sweep;     /* frees retired configurations without open questions */
@@ -58,7 +60,7 @@ struct resolver {
 /* The question for the addresses of one family. */
 struct question {
 	struct resolver_query *query;
-	int family; /* AF_INET, AF_INET6 */
+	struct channel_query sent;
 	bool asked, answered;
 	enum reason reason; /* valid once the question is answered */
 	enum reason
@@ -87,20 +89,23 @@ static void config_free(struct config *config)
 {
 	if (config == NULL)
 		return;
-	channel_close(&config->exact);
-	channel_close(&config->failover);
+	channel_free(config->exact);
+	channel_free(config->failover);
 	free(config);
 }
 
 static struct config *config_new(struct resolver *r)
 {
 	struct config *c = mem_alloc(sizeof(*c));
-	int flags = ARES_FLAG_NOSEARCH;
-	c->n_servers = name_servers_read(r->path, r->port, c->server);
-	if (channel_open(&c->exact, r->loop, r->path, c->server, c->n_servers,
-		    flags | ARES_FLAG_NOCHECKRESP, TRIES) == 0 &&
-		channel_open(&c->failover, r->loop, r->path, c->server, c->n_servers, flags, 1) ==
-			0)
+	c->n_servers = r->n_configured;
+	memcpy(c->server, r->configured, sizeof c->server);
+	if (c->n_servers == 0)
+		c->n_servers = name_servers_read(r->path, r->port, c->server);
+	for (int i = 0; i < c->n_servers; i++)
+		name_server_locate(&c->server[i], &c->address[i]);
+	c->exact = channel_new(r->loop, CHANNEL_EXACT, r->path, c->address, c->n_servers);
+	c->failover = channel_new(r->loop, CHANNEL_FAILOVER, r->path, c->address, c->n_servers);
+	if (c->exact != NULL && c->failover != NULL)
 		return c;
 	config_free(c);
 	return NULL;
@@ -126,74 +131,73 @@ static bool same_file(const struct stat *a, const struct stat *b)
 	       a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
 }
 
-static void reread_if_changed(struct resolver *r)
+/* Whether the interface of a link-local server was created, or created again, after C was made. */
+static bool has_new_interface(const struct config *c)
 {
-	struct stat now;
-	if (stat(r->path, &now) == -1)
-		memset(&now, 0, sizeof(now));
-	if (same_file(&now, &r->seen))
-		return;
+	struct sockaddr_storage now;
+	for (int i = 0; i < c->n_servers; i++) {
+		name_server_locate(&c->server[i], &now);
+		if (memcmp(&now, &c->address[i], net_length((struct sockaddr *)&now)) != 0)
+			return true;
+	}
+	return false;
+}
+
+static void replace_config(struct resolver *r)
+{
 	struct config *fresh = config_new(r);
-	r->seen = now;
 	if (fresh == NULL)
 		return; /* the reason is logged, and the old one still works */
-	log_info("resolver.reread file=%s servers=%d", log_quote(r->path), fresh->n_servers);
 	r->config->next = r->retired;
 	r->retired = r->config;
 	r->config = fresh;
 	timer_set(&r->sweep, 0);
 }
 
-int resolver_servers(const struct resolver *r, struct sockaddr_storage *out, int max)
+static void reread_if_changed(struct resolver *r)
 {
+	struct stat now;
+	if (stat(r->path, &now) == -1)
+		memset(&now, 0, sizeof(now));
+	if (same_file(&now, &r->seen) && !has_new_interface(r->config))
+		return;
+	r->seen = now;
+	replace_config(r);
+	log_info("resolver.reread file=%s servers=%d", log_quote(r->path), r->config->n_servers);
+}
+
+void resolver_set_servers(struct resolver *r, const struct strings *servers)
+{
+	if (servers->n == 0 && r->n_configured == 0)
+		return;
+	ensure(servers->n <= NAME_SERVERS_MAX);
+	r->n_configured = (int)servers->n;
+	for (size_t i = 0; i < servers->n; i++)
+		ensure(name_server_parse(servers->item[i], &r->configured[i]));
+	replace_config(r);
+}
+
+int resolver_servers(struct resolver *r, struct sockaddr_storage *out, int max)
+{
+	reread_if_changed(r);
 	int n = r->config->n_servers < max ? r->config->n_servers : max;
-	for (int i = 0; i < n; i++)
-		name_server_locate(&r->config->server[i], &out[i]);
+	memcpy(out, r->config->address, (size_t)n * sizeof *out);
 	return n;
+}
+
+int64_t resolver_failover_ms(const struct resolver *r)
+{
+	return (int64_t)(r->config->n_servers - 1) * CHANNEL_FIRST_TRY_MS;
 }
 
 /* ---- what an answer means */
 
-static enum reason reason_of(int status)
-{
-	switch (status) {
-	case ARES_SUCCESS:
-		return REASON_OK;
-	case ARES_ENOTFOUND:
-	case ARES_EBADNAME:
-		return REASON_DNS_NXDOMAIN;
-	case ARES_ENODATA:
-		return REASON_DNS_NO_ADDRESS;
-	case ARES_EREFUSED:
-		return REASON_DNS_REFUSED;
-	case ARES_ESERVFAIL:
-		return REASON_DNS_SERVFAIL;
-	case ARES_ENOTIMP:
-		return REASON_DNS_RCODE;
-	case ARES_ETIMEOUT:
-		return REASON_DNS_TIMEOUT;
-	case ARES_EBADRESP:
-	case ARES_EFORMERR:
-	case ARES_EOF: /* of a TCP connection */
-		return REASON_DNS_BAD_RESPONSE;
-	case ARES_ENOMEM:
-		return REASON_INTERNAL_RESOURCES;
-	case ARES_ECONNREFUSED: /* no name server could be asked */
-		return net_out_of_fds() ? REASON_INTERNAL_RESOURCES : REASON_DNS_UNREACHABLE;
-	default: /* a mistake in the call (EBADQUERY, EBADFAMILY, ENOTINITIALIZED, …) */
-		return REASON_INTERNAL_ERROR;
-	}
-}
-
 /* Whether this machine has no route to any of its name servers. */
 static bool has_no_way_out(const struct config *config)
 {
-	for (int i = 0; i < config->n_servers; i++) {
-		struct sockaddr_storage server;
-		name_server_locate(&config->server[i], &server);
-		if (net_has_route((struct sockaddr *)&server))
+	for (int i = 0; i < config->n_servers; i++)
+		if (net_has_route((const struct sockaddr *)&config->address[i]))
 			return false;
-	}
 	return true;
 }
 
@@ -282,36 +286,19 @@ static void tell(void *arg)
 
 /* ---- asking */
 
-static void on_answer(void *arg, int status, int timeouts, struct ares_addrinfo *info);
-
 static void ask(struct question *q, struct channel *channel)
 {
 	q->asked = true;
 	q->query->config->questions++;
-	channel_ask(channel, q->query->host, q->family, on_answer, q);
+	channel_query(channel, &q->sent);
 }
 
-static void add_address(struct resolver_query *q, const struct sockaddr *address)
+static void add_addresses(struct resolver_query *q, const struct addresses *found)
 {
 	if (q->found == NULL)
 		q->found = mem_alloc(sizeof(*q->found));
-	addresses_add(q->found, address);
-}
-
-/* Adds the addresses in INFO, which is taken, to the query. Returns whether there was any. */
-static bool take_addresses(struct question *q, struct ares_addrinfo *info)
-{
-	bool any = false;
-	if (info == NULL)
-		return false;
-	for (const struct ares_addrinfo_node *n = info->nodes; n != NULL; n = n->ai_next) {
-		if (n->ai_family != q->family)
-			continue;
-		add_address(q->query, n->ai_addr);
-		any = true;
-	}
-	ares_freeaddrinfo(info);
-	return any;
+	for (int i = 0; i < found->n; i++)
+		addresses_add(q->found, (const struct sockaddr *)&found->item[i]);
 }
 
 static void answered(struct resolver_query *q)
@@ -323,22 +310,20 @@ static void answered(struct resolver_query *q)
 		timer_set(&q->timer, ms);
 }
 
-static void on_answer(void *arg, int status, int timeouts UNUSED, struct ares_addrinfo *info)
+static void on_answer(void *arg, enum reason reason, const struct addresses *found)
 {
 	struct question *q = arg;
 	struct config *config = q->query->config;
 	struct resolver *r = q->query->resolver;
 	config->questions--;
-	bool any = take_addresses(q, info);
-	/* resolver_free() is at work, and frees the query itself. */
-	if (status == ARES_EDESTRUCTION)
-		return;
-	q->reason = status == ARES_SUCCESS && !any ? REASON_DNS_NO_ADDRESS : reason_of(status);
+	if (found != NULL)
+		add_addresses(q->query, found);
+	q->reason = reason;
 	if (q->reason == REASON_DNS_UNREACHABLE && has_no_way_out(config))
 		q->reason = REASON_INTERNAL_NETWORK;
 	if (is_of_server(q->reason) && q->first_reason == REASON_OK && config->n_servers > 1) {
 		q->first_reason = q->reason;
-		ask(q, &config->failover);
+		ask(q, config->failover);
 		return;
 	}
 	if (q->reason != REASON_OK && q->first_reason != REASON_OK)
@@ -390,8 +375,8 @@ struct resolver_query *resolver_find(struct resolver *r, const char *host,
 	struct addresses known;
 	q->resolver = r;
 	q->host = mem_strdup(host);
-	q->v4 = (struct question){.query = q, .family = AF_INET};
-	q->v6 = (struct question){.query = q, .family = AF_INET6};
+	q->v4 = (struct question){.query = q, .sent = {q->host, AF_INET, on_answer, &q->v4}};
+	q->v6 = (struct question){.query = q, .sent = {q->host, AF_INET6, on_answer, &q->v6}};
 	q->done = done;
 	q->arg = arg;
 	timer_init(&q->timer, r->loop, tell, q);
@@ -399,15 +384,14 @@ struct resolver_query *resolver_find(struct resolver *r, const char *host,
 	q->in_call = true;
 	if (resolver_literal(host, family, &q->v4.reason, &known) ||
 		hosts_find(HOSTS_PATH, host, families[family], &known)) {
-		for (int i = 0; i < known.n; i++)
-			add_address(q, (struct sockaddr *)&known.item[i]);
+		add_addresses(q, &known);
 	} else {
 		reread_if_changed(r);
 		q->config = r->config;
 		if (family != FAMILY_IPV6)
-			ask(&q->v4, &q->config->exact);
+			ask(&q->v4, q->config->exact);
 		if (family != FAMILY_IPV4)
-			ask(&q->v6, &q->config->exact);
+			ask(&q->v6, q->config->exact);
 	}
 	q->in_call = false;
 	if (wait_ms(q) >= 0)
@@ -423,16 +407,10 @@ void resolver_cancel(struct resolver_query *query)
 
 struct resolver *resolver_new_with(struct loop *loop, const char *resolv_conf, int port)
 {
-	static bool ready;
-	if (!ready && ares_library_init(ARES_LIB_INIT_ALL) != ARES_SUCCESS) {
-		log_error("resolver.init_failed");
-		return NULL;
-	}
-	ready = true;
 	struct resolver *r = mem_alloc(sizeof(*r));
 	r->loop = loop;
 	r->path = mem_strdup(resolv_conf);
-	r->port = port != 0 ? port : DNS_PORT;
+	r->port = port != 0 ? port : NAME_SERVER_PORT;
 	timer_init(&r->sweep, loop, sweep, r);
 	if (stat(r->path, &r->seen) == -1)
 		memset(&r->seen, 0, sizeof(r->seen));

@@ -19,8 +19,13 @@ struct resolver *resolver_new(struct loop *loop); /* returns NULL after logging 
 struct resolver *resolver_new_with(struct loop *loop, const char *resolv_conf, int port);
 void resolver_free(struct resolver *resolver);
 
+/* Uses SERVERS instead of the name servers of resolv.conf; an empty list returns to those. Each item
+ * has to be valid by name_server_parse(). */
+void resolver_set_servers(struct resolver *resolver, const struct strings *servers);
 /* Writes the name servers with their ports to OUT, at most MAX. Returns their number. */
-int resolver_servers(const struct resolver *resolver, struct sockaddr_storage *out, int max);
+int resolver_servers(struct resolver *resolver, struct sockaddr_storage *out, int max);
+/* How long a query takes to reach the last name server when all others are silent. */
+int64_t resolver_failover_ms(const struct resolver *resolver);
 
 /* Answers for a literal address (with or without brackets) and for "localhost", for which no name
  * server is asked. Returns false when HOST is neither. */

@@ -1,39 +1,43 @@
 // SPDX-License-Identifier: MIT
 /*
- * Four habits of c-ares 1.18 would be wrong for a probe. They are corrected in the functions that
- * c-ares calls to open and use its sockets:
- *
- * - c-ares ignores the interface of a link-local name server (fe80::1%eth0). So it is given the
- * number of a server in place of its port, and connect_socket() looks up the true address.
- * - All questions to one server share a socket. When the first question is refused by an ICMP
- * error, the kernel reports that at the next send(), and the first question waits for its time-out.
- * So send_parts() sends again after such an error. The refusal of the second packet is then read
- * from the socket and ends all questions to that server.
- * - c-ares asks 127.0.0.1 when it cannot read the configured name server. So resolv.conf is read in
- * machine_names.c.
- * - c-ares goes through all addresses that it has whenever it adds one. 4,000 of them, which fit into an
- * answer over TCP, would hold up the probe for 30 ms. So receive() lets c-ares see 255 records at most.
+ * The only file that uses c-ares. The library gets the true addresses and ports of the servers, and
+ * reads their responses unchanged. Its interface changed between Debian 12 (1.18) and 1.34, so the
+ * calls that differ come in two versions; `make check-next` tests the newer one.
  */
 #include "probe/net/resolver_channel.h"
 
+#include "probe/net/address_records.h"
+#include "probe/net/machine_names.h"
 #include "probe/net/net.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
+#include <ares.h>
+#include <arpa/inet.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define FIRST_TRY_MS 1500 /* doubled by c-ares with every round over the servers */
+#define EXACT_TRIES 3
+
+#define CARES_AT_LEAST(major, minor) (ARES_VERSION >= ((major) << 16 | (minor) << 8))
 
 struct channel_socket {
 	struct channel_socket *next;
 	struct watch_fd watch;
 	struct channel *channel;
-	/* Of the message that comes over TCP: its size, and how much of it has come. Both include the two bytes that tell the size. */
-	size_t size_bytes, have_bytes;
-	bool has_many; /* it has more than 255 answers */
+};
+
+struct channel {
+	struct loop *loop;
+	const struct sockaddr_storage *servers; /* borrowed */
+	int n_servers;
+	int last_server; /* index of the server that the last socket was connected to */
+	ares_channel ares;
+	struct timer timer;             /* calls c-ares when it has to retry, or to give up */
+	struct channel_socket *sockets; /* the sockets that c-ares has opened */
 };
 
 /* ---- time and readiness */
@@ -92,7 +96,29 @@ static void on_wanted(void *arg, ares_socket_t fd, int readable, int writable)
 		(readable != 0 ? WATCH_READ : 0) | (writable != 0 ? WATCH_WRITE : 0));
 }
 
-/* ---- sockets */
+/* ---- servers */
+
+#if CARES_AT_LEAST(1, 34)
+
+static int set_servers(struct channel *c)
+{
+	char list[NAME_SERVERS_MAX * (NET_ADDRESS_SIZE + 1)] = "", *end = list;
+	for (int i = 0; i < c->n_servers; i++) {
+		const struct sockaddr_in6 *v6 = (const void *)&c->servers[i];
+		struct sockaddr_storage bare = c->servers[i];
+		char address[NET_ADDRESS_SIZE], interface[IF_NAMESIZE];
+		bool scoped = bare.ss_family == AF_INET6 && v6->sin6_scope_id != 0;
+		if (scoped)
+			((struct sockaddr_in6 *)(void *)&bare)->sin6_scope_id = 0;
+		end = stpcpy(stpcpy(end, i > 0 ? "," : ""),
+			net_format((struct sockaddr *)&bare, address));
+		if (scoped && if_indextoname(v6->sin6_scope_id, interface) != NULL)
+			end = stpcpy(stpcpy(end, "%"), interface);
+	}
+	return ares_set_servers_ports_csv(c->ares, list);
+}
+
+#else /* Older versions need socket functions for the two cases that are explained below. */
 
 static ares_socket_t open_socket(int family, int type, int protocol, void *arg UNUSED)
 {
@@ -104,56 +130,31 @@ static int close_socket(ares_socket_t fd, void *arg UNUSED)
 	return close(fd);
 }
 
+/* The list of servers cannot hold the interface of a link-local address (fe80::1%eth0), so it is
+ * added here. Servers that differ only in their interface take turns. */
 static int connect_socket(
-	ares_socket_t fd, const struct sockaddr *numbered, ares_socklen_t size UNUSED, void *arg)
+	ares_socket_t fd, const struct sockaddr *to, ares_socklen_t size_bytes, void *arg)
 {
 	struct channel *c = arg;
-	struct sockaddr_storage to;
-	name_server_locate(&c->servers[net_port(numbered) - 1], &to);
-	return connect(fd, (struct sockaddr *)&to, net_length((struct sockaddr *)&to));
-}
-
-static struct channel_socket *find_socket(const struct channel *c, int fd)
-{
-	struct channel_socket *s = c->sockets;
-	while (s != NULL && s->watch.fd != fd)
-		s = s->next;
-	return s;
-}
-
-/* The next byte of a message over TCP: its size, the head with the number of answers, or anything else. */
-static void limit_answers(struct channel_socket *s, unsigned char *byte)
-{
-	switch (s->have_bytes++) {
-	case 0:
-		s->size_bytes = (size_t)*byte << 8;
-		break;
-	case 1:
-		s->size_bytes += 2 + (size_t)*byte;
-		break;
-	case 8:
-		s->has_many = *byte != 0;
-		*byte = 0;
-		break;
-	case 9:
-		*byte = s->has_many ? 255 : *byte;
-		break;
+	for (int i = 0; i < c->n_servers; i++) {
+		c->last_server = (c->last_server + 1) % c->n_servers;
+		const struct sockaddr *server = (const void *)&c->servers[c->last_server];
+		if (net_same_host(server, to) && net_port(server) == net_port(to))
+			return connect(fd, server, net_length(server));
 	}
-	if (s->have_bytes >= 2 && s->have_bytes >= s->size_bytes)
-		s->have_bytes = 0;
+	return connect(fd, to, size_bytes);
 }
 
-/* c-ares asks who has sent a datagram, and nothing of that kind about a stream. */
 static ares_ssize_t receive(ares_socket_t fd, void *data, size_t size_bytes, int flags,
-	struct sockaddr *from, ares_socklen_t *from_bytes, void *arg)
+	struct sockaddr *from, ares_socklen_t *from_bytes, void *arg UNUSED)
 {
-	ssize_t n = recvfrom(fd, data, size_bytes, flags, from, from_bytes);
-	struct channel_socket *s = from == NULL && n > 0 ? find_socket(arg, fd) : NULL;
-	for (ssize_t i = 0; s != NULL && i < n; i++)
-		limit_answers(s, (unsigned char *)data + i);
-	return n;
+	return recvfrom(fd, data, size_bytes, flags, from, from_bytes);
 }
 
+/* All queries to one server share a socket. The kernel reports the ICMP error of one query at the
+ * next send(), which c-ares takes for a failure of the second query alone: the first would wait for
+ * its timeout. The repeated datagram causes another error, which c-ares reads from the socket and
+ * applies to all queries. a_refusal_is_told_at_once in resolver_test.c fails if that changes. */
 static ares_ssize_t send_parts(ares_socket_t fd, const struct iovec *part, int n, void *arg UNUSED)
 {
 	struct msghdr message = {
@@ -162,76 +163,194 @@ static ares_ssize_t send_parts(ares_socket_t fd, const struct iovec *part, int n
 	return sent == -1 && errno == ECONNREFUSED ? sendmsg(fd, &message, MSG_NOSIGNAL) : sent;
 }
 
-/* ---- the channel */
-
-/* Tells c-ares the servers, with the number of each (from 1) in place of its port. */
-static int set_servers(ares_channel ares, const struct name_server *servers, int n)
-{
-	struct ares_addr_port_node node[NAME_SERVERS_MAX] = {{0}};
-	for (int i = 0; i < n; i++) {
-		const struct sockaddr_storage *a = &servers[i].address;
-		node[i].next = i + 1 < n ? &node[i + 1] : NULL;
-		node[i].family = a->ss_family;
-		node[i].udp_port = node[i].tcp_port = i + 1;
-		if (a->ss_family == AF_INET)
-			node[i].addr.addr4 =
-				((const struct sockaddr_in *)(const void *)a)->sin_addr;
-		else
-			memcpy(&node[i].addr.addr6,
-				&((const struct sockaddr_in6 *)(const void *)a)->sin6_addr, 16);
-	}
-	return ares_set_servers_ports(ares, node);
-}
-
-int channel_open(struct channel *c, struct loop *loop, const char *path,
-	const struct name_server *servers, int n_servers, int flags, int tries)
+static int set_servers(struct channel *c)
 {
 	static const struct ares_socket_functions sockets = {
 		open_socket, close_socket, connect_socket, receive, send_parts};
-	struct ares_options o = {.flags = flags,
-		.timeout = FIRST_TRY_MS,
-		.tries = tries,
-		/* c-ares must ask name servers only: /etc/hosts was read before. */
-		.lookups = (char[]){"b"},
+	struct ares_addr_port_node node[NAME_SERVERS_MAX] = {{0}};
+	for (int i = 0; i < c->n_servers; i++) {
+		const union net_address *a = (const void *)&c->servers[i];
+		node[i].next = i + 1 < c->n_servers ? &node[i + 1] : NULL;
+		node[i].family = a->any.sa_family;
+		node[i].udp_port = node[i].tcp_port = net_port(&a->any);
+		if (a->any.sa_family == AF_INET)
+			node[i].addr.addr4 = a->v4.sin_addr;
+		else
+			memcpy(&node[i].addr.addr6, &a->v6.sin6_addr, sizeof a->v6.sin6_addr);
+	}
+	c->last_server = c->n_servers - 1;
+	ares_set_socket_functions(c->ares, &sockets, c);
+	return ares_set_servers_ports(c->ares, node);
+}
+
+#endif
+
+/* ---- queries */
+
+static enum reason reason_of(int status)
+{
+	switch (status) {
+	case ARES_SUCCESS:
+	case ARES_ENODATA:
+		return REASON_DNS_NO_ADDRESS;
+	case ARES_ENOTFOUND:
+	case ARES_EBADNAME:
+		return REASON_DNS_NXDOMAIN;
+	case ARES_EREFUSED:
+		return REASON_DNS_REFUSED;
+	case ARES_ESERVFAIL:
+		return REASON_DNS_SERVFAIL;
+	case ARES_ENOTIMP:
+		return REASON_DNS_RCODE;
+	case ARES_ETIMEOUT:
+		return REASON_DNS_TIMEOUT;
+	case ARES_EBADRESP:
+	case ARES_EFORMERR:
+	case ARES_EOF: /* of a TCP connection */
+		return REASON_DNS_BAD_RESPONSE;
+	case ARES_ENOMEM:
+		return REASON_INTERNAL_RESOURCES;
+	case ARES_ECONNREFUSED: /* no name server could be reached */
+		return net_out_of_fds() ? REASON_INTERNAL_RESOURCES : REASON_DNS_UNREACHABLE;
+	default: /* a mistake in the call (EBADQUERY, EBADFAMILY, ENOTINITIALIZED, …) */
+		return REASON_INTERNAL_ERROR;
+	}
+}
+
+static void complete(struct channel_query *q, int status, const struct addresses *found)
+{
+	if (status == ARES_SUCCESS && found->n > 0)
+		q->done(q->arg, REASON_OK, found);
+	else
+		q->done(q->arg, reason_of(status), NULL);
+}
+
+#if CARES_AT_LEAST(1, 28)
+
+static void add_record(struct address_records *records, const ares_dns_rr_t *rr)
+{
+	const char *owner = ares_dns_rr_get_name(rr);
+	ares_dns_rec_type_t type = ares_dns_rr_get_type(rr);
+	if (ares_dns_rr_get_class(rr) != ARES_CLASS_IN)
+		return;
+	if (type == ARES_REC_TYPE_CNAME)
+		address_records_add_alias(
+			records, owner, ares_dns_rr_get_str(rr, ARES_RR_CNAME_CNAME));
+	else if (type == ARES_REC_TYPE_A)
+		address_records_add_address(
+			records, owner, AF_INET, ares_dns_rr_get_addr(rr, ARES_RR_A_ADDR));
+	else if (type == ARES_REC_TYPE_AAAA)
+		address_records_add_address(
+			records, owner, AF_INET6, ares_dns_rr_get_addr6(rr, ARES_RR_AAAA_ADDR));
+}
+
+static void on_response(
+	void *arg, ares_status_t status, size_t timeouts UNUSED, const ares_dns_record_t *response)
+{
+	struct channel_query *q = arg;
+	struct address_records records;
+	if (status == ARES_EDESTRUCTION)
+		return;
+	address_records_init(&records, q->host, q->family);
+	size_t n =
+		status == ARES_SUCCESS ? ares_dns_record_rr_cnt(response, ARES_SECTION_ANSWER) : 0;
+	for (size_t i = 0; i < n; i++)
+		add_record(
+			&records, ares_dns_record_rr_get_const(response, ARES_SECTION_ANSWER, i));
+	complete(q, (int)status, &records.found);
+}
+
+static void send_query(struct channel *c, struct channel_query *q)
+{
+	ares_query_dnsrec(c->ares, q->host, ARES_CLASS_IN,
+		q->family == AF_INET ? ARES_REC_TYPE_A : ARES_REC_TYPE_AAAA, on_response, q, NULL);
+}
+
+#else
+
+static void on_response(
+	void *arg, int status, int timeouts UNUSED, unsigned char *response, int size_bytes)
+{
+	struct channel_query *q = arg;
+	struct address_records records;
+	if (status == ARES_EDESTRUCTION)
+		return;
+	address_records_init(&records, q->host, q->family);
+	if (status == ARES_SUCCESS &&
+		address_records_add_message(&records, response, (size_t)size_bytes) == -1)
+		status = ARES_EBADRESP;
+	complete(q, status, &records.found);
+}
+
+static void send_query(struct channel *c, struct channel_query *q)
+{
+	ares_query(c->ares, q->host, ns_c_in, q->family == AF_INET ? ns_t_a : ns_t_aaaa,
+		on_response, q);
+}
+
+#endif
+
+void channel_query(struct channel *c, struct channel_query *query)
+{
+	send_query(c, query);
+	rearm(c);
+}
+
+/* ---- the channel */
+
+static int init_library(void)
+{
+	static int status = ARES_ENOTINITIALIZED;
+	if (status != ARES_SUCCESS)
+		status = ares_library_init(ARES_LIB_INIT_ALL);
+	return status;
+}
+
+static int init_ares(struct channel *c, enum channel_kind kind, const char *path)
+{
+	struct ares_options o = {.flags = kind == CHANNEL_EXACT ? ARES_FLAG_NOCHECKRESP : 0,
+		.timeout = CHANNEL_FIRST_TRY_MS,
+		.tries = kind == CHANNEL_EXACT ? EXACT_TRIES : 1,
 		.sock_state_cb = on_wanted,
 		.sock_state_cb_data = c,
 		.resolvconf_path = (char *)(uintptr_t)path};
-	/* An empty list of search domains, since ares_getaddrinfo() searches in spite of
-	 * ARES_FLAG_NOSEARCH. */
 	int mask = ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_SOCK_STATE_CB |
-		   ARES_OPT_RESOLVCONF | ARES_OPT_DOMAINS | ARES_OPT_LOOKUPS;
-	int rc = ares_init_options(&c->ares, &o, mask);
-	if (rc == ARES_SUCCESS && (rc = set_servers(c->ares, servers, n_servers)) != ARES_SUCCESS)
+		   ARES_OPT_RESOLVCONF;
+#ifdef ARES_OPT_QUERY_CACHE
+	/* A TTL of 0 disables the cache: each check has to notice when its name stops resolving. */
+	mask |= ARES_OPT_QUERY_CACHE;
+#endif
+	int status = init_library();
+	if (status == ARES_SUCCESS)
+		status = ares_init_options(&c->ares, &o, mask);
+	if (status == ARES_SUCCESS && (status = set_servers(c)) != ARES_SUCCESS)
 		ares_destroy(c->ares);
-	if (rc != ARES_SUCCESS) {
-		log_error("resolver.open file=%s error=%s", log_quote(path),
-			log_quote(ares_strerror(rc)));
-		return -1;
-	}
-	c->loop = loop;
-	c->servers = servers;
-	ares_set_socket_functions(c->ares, &sockets, c);
-	timer_init(&c->timer, loop, on_timer, c);
-	c->open = true;
-	return 0;
+	return status;
 }
 
-void channel_close(struct channel *c)
+struct channel *channel_new(struct loop *loop, enum channel_kind kind, const char *path,
+	const struct sockaddr_storage *servers, int n_servers)
 {
-	if (!c->open)
+	struct channel *c = mem_alloc(sizeof *c);
+	*c = (struct channel){.loop = loop, .servers = servers, .n_servers = n_servers};
+	int status = init_ares(c, kind, path);
+	if (status != ARES_SUCCESS) {
+		log_error("resolver.open file=%s error=%s", log_quote(path),
+			log_quote(ares_strerror(status)));
+		free(c);
+		return NULL;
+	}
+	timer_init(&c->timer, loop, on_timer, c);
+	return c;
+}
+
+void channel_free(struct channel *c)
+{
+	if (c == NULL)
 		return;
 	ares_destroy(c->ares);
 	while (c->sockets != NULL)
 		forget_socket(&c->sockets);
 	timer_clear(&c->timer);
-	c->open = false;
-}
-
-void channel_ask(
-	struct channel *c, const char *host, int family, ares_addrinfo_callback done, void *arg)
-{
-	struct ares_addrinfo_hints hints = {
-		.ai_family = family, .ai_socktype = SOCK_STREAM, .ai_flags = ARES_AI_NOSORT};
-	ares_getaddrinfo(c->ares, host, NULL, &hints, done, arg);
-	rearm(c);
+	free(c);
 }

@@ -1,38 +1,44 @@
 // SPDX-License-Identifier: MIT
 /*
- * A channel of c-ares on the event loop. It asks a list of name servers for the addresses of a
+ * A channel of c-ares on the event loop. It queries a list of name servers for the addresses of a
  * host, one address family at a time. Only resolver.c uses it.
  */
 #ifndef QUORATE_PROBE_RESOLVER_CHANNEL_H
 #define QUORATE_PROBE_RESOLVER_CHANNEL_H
 
-#include "probe/net/machine_names.h"
+#include "probe/net/addresses.h"
 #include "proto/base/loop.h"
 #include "quorate/attr.h"
+#include "quorate/reason.h"
 
-#include <ares.h>
+/* The timeout of the first attempt at one server. c-ares doubles it with each round over the servers. */
+#define CHANNEL_FIRST_TRY_MS 1500
 
-struct channel_socket;
+struct channel;
 
-struct channel {
-	struct loop *loop;
-	const struct name_server *servers; /* borrowed */
-	ares_channel ares;
-	/* Calls c-ares when it has to repeat a question, or to give up. */
-	struct timer timer;
-	struct channel_socket *sockets; /* the sockets that c-ares has opened */
-	bool open;
+enum channel_kind {
+	/* Reports SERVFAIL, REFUSED and NOTIMP as they are, and retries after a timeout. */
+	CHANNEL_EXACT,
+	/* Tries each server once, and moves on to the next one after these response codes. */
+	CHANNEL_FAILOVER
 };
 
-/* Opens C. FLAGS and TRIES have the meaning of c-ares' options. PATH is resolv.conf, whose other
- * options c-ares reads. Returns 0, or -1 after logging why. */
-MUST_CHECK int channel_open(struct channel *c, struct loop *loop, const char *path,
-	const struct name_server *servers, int n_servers, int flags, int tries);
-/* Ends open questions with ARES_EDESTRUCTION. C may be one that was never opened. */
-void channel_close(struct channel *c);
-/* Asks for HOST's addresses of FAMILY (AF_INET, AF_INET6). DONE comes exactly once, maybe before this
- * returns. */
-void channel_ask(
-	struct channel *c, const char *host, int family, ares_addrinfo_callback done, void *arg);
+/* The caller owns this struct, and keeps it until DONE is called or the channel is freed. */
+struct channel_query {
+	const char *host; /* borrowed; always an absolute name */
+	int family;       /* AF_INET or AF_INET6 */
+	/* FOUND has at least one address if REASON is REASON_OK, and is NULL otherwise. */
+	void (*done)(void *arg, enum reason reason, const struct addresses *found);
+	void *arg;
+};
+
+/* SERVERS, which have their ports and scopes, are borrowed. PATH is resolv.conf, whose options
+ * c-ares reads. Returns NULL after logging why. */
+struct channel *channel_new(struct loop *loop, enum channel_kind kind, const char *path,
+	const struct sockaddr_storage *servers, int n_servers);
+/* Drops the open queries without calling them. NULL is allowed. */
+void channel_free(struct channel *c);
+/* Starts QUERY. Its DONE is called exactly once, possibly before this function returns. */
+void channel_query(struct channel *c, struct channel_query *query);
 
 #endif

@@ -2,6 +2,7 @@
 /* Bytes of a name server as an answer: the first byte is the kind of record that was asked for, the rest
  * the message; its id and example.com are what was asked. */
 #include "probe/checks/dns_message.h"
+#include "probe/net/address_records.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -21,6 +22,17 @@ static void check_answer(const struct dns_answer *a)
 	ensure(n <= DNS_RECORDS_MAX * 4 * 65536UL);
 	ensure(a->ttl_min_s <= a->ttl_max_s && a->ttl_max_s <= 0x7fffffff);
 	ensure(strlen(a->owner) < DNS_NAME_SIZE);
+}
+
+/* The same bytes as the response to a look-up of addresses. */
+static void read_addresses(const uint8_t *message, size_t size_bytes, int family)
+{
+	struct address_records records;
+	address_records_init(&records, "example.com", family);
+	if (address_records_add_message(&records, message, size_bytes) == -1)
+		return;
+	for (int i = 0; i < records.found.n; i++)
+		ensure(records.found.item[i].ss_family == family);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
@@ -43,6 +55,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		check_answer(&a);
 	ensure(parsed != DNS_BAD || why);
 	dns_answer_clear(&a);
+	read_addresses(copy, size_bytes - 1, AF_INET);
+	read_addresses(copy, size_bytes - 1, AF_INET6);
 	free(copy);
 	return 0;
 }

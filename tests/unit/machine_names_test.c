@@ -62,6 +62,32 @@ static void name_servers_are_read(void **state)
 	assert_int_equal(name_servers_read(path, 53, server), NAME_SERVERS_MAX);
 }
 
+static void configured_servers_are_parsed(void **state)
+{
+	static const struct {
+		const char *text, *address, *interface; /* address NULL: refused */
+	} cases[] = {{"192.0.2.1", "192.0.2.1:53", ""}, {"192.0.2.1:5353", "192.0.2.1:5353", ""},
+		{"2001:db8::1", "[2001:db8::1]:53", ""}, {"[2001:db8::1]", "[2001:db8::1]:53", ""},
+		{"[2001:db8::1]:54", "[2001:db8::1]:54", ""},
+		{"fe80::1%eth0", "[fe80::1]:53", "eth0"},
+		{"[fe80::1%eth0]:54", "[fe80::1]:54", "eth0"}, {"", NULL, NULL},
+		{"ns.example.com", NULL, NULL}, {"192.0.2.1:0", NULL, NULL},
+		{"192.0.2.1:65536", NULL, NULL}, {"192.0.2.1:", NULL, NULL},
+		{"[192.0.2.1]:53", NULL, NULL}, {"fe80::1%eth0:54", NULL, NULL}};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct name_server server;
+		char text[NET_ADDRESS_SIZE];
+		if (name_server_parse(cases[i].text, &server) != (cases[i].address != NULL))
+			fail_msg("'%s'", cases[i].text);
+		if (cases[i].address == NULL)
+			continue;
+		assert_string_equal(
+			net_format((struct sockaddr *)&server.address, text), cases[i].address);
+		assert_string_equal(server.interface, cases[i].interface);
+	}
+}
+
 static void hosts_have_fixed_addresses(void **state)
 {
 	static const struct {
@@ -129,6 +155,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(name_servers_are_read),
+		cmocka_unit_test(configured_servers_are_parsed),
 		cmocka_unit_test(hosts_have_fixed_addresses),
 		cmocka_unit_test(a_link_local_server_is_asked),
 	};

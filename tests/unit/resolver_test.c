@@ -171,17 +171,68 @@ static void names_are_absolute(void **state)
 	assert_string_equal(reason_code(find(loop, resolver, "v4.test", FAMILY_AUTO).reason), "ok");
 }
 
+/* One of many look-ups that run at the same time. */
+struct one_of_many {
+	struct found *all;
+	enum reason reason;
+	char first[NET_ADDRESS_SIZE];
+	int n;
+};
+
+static void on_one_found(void *arg, enum reason reason, const struct addresses *addresses)
+{
+	struct one_of_many *one = arg;
+	one->reason = reason;
+	one->n = addresses->n;
+	if (addresses->n > 0)
+		net_format((const struct sockaddr *)&addresses->item[0], one->first);
+	on_found(one->all, reason, addresses);
+}
+
 static void many_at_once(void **state)
 {
-	struct found f = {.loop = loop, .wanted = 300};
+	static const struct {
+		const char *host, *reason, *first;
+		int n;
+	} kinds[] = {{"v4.test", "ok", "192.0.2.1", 1}, {"v6.test", "ok", "2001:db8::1", 1},
+		{"gone.test", "dns.nxdomain", "", 0}, {"192.0.2.7", "ok", "192.0.2.7", 1}};
+	static struct one_of_many one[300];
+	struct found all = {.loop = loop, .wanted = ARRAY_LEN(one)};
 	(void)state;
-	for (int i = 0; i < 100; i++) {
-		resolver_find(resolver, "both.test", FAMILY_AUTO, on_found, &f);
-		resolver_find(resolver, "gone.test", FAMILY_AUTO, on_found, &f);
-		resolver_find(resolver, "192.0.2.1", FAMILY_AUTO, on_found, &f);
+	for (size_t i = 0; i < ARRAY_LEN(one); i++) {
+		one[i].all = &all;
+		resolver_find(resolver, kinds[i % 4].host, FAMILY_AUTO, on_one_found, &one[i]);
 	}
 	loop_run(loop);
-	assert_int_equal(f.calls, 300);
+	for (size_t i = 0; i < ARRAY_LEN(one); i++) {
+		assert_string_equal(reason_code(one[i].reason), kinds[i % 4].reason);
+		assert_string_equal(one[i].first, kinds[i % 4].first);
+		assert_int_equal(one[i].n, kinds[i % 4].n);
+	}
+}
+
+static const char *first_address_of(const char *host)
+{
+	static char text[NET_ADDRESS_SIZE];
+	struct found f = find(loop, resolver, host, FAMILY_AUTO);
+	assert_int_equal(f.reason, REASON_OK);
+	return net_format((struct sockaddr *)&f.addresses.item[0], text);
+}
+
+static void configured_servers_replace_those_of_the_file(void **state)
+{
+	struct dns other;
+	char server[NET_ADDRESS_SIZE];
+	(void)state;
+	dns_start_at(&other, other_names, "127.0.0.2", 0);
+	snprintf(server, sizeof server, "127.0.0.2:%d", other.port);
+	resolver_set_servers(resolver, &(struct strings){.item = (char *[]){server}, .n = 1});
+	assert_string_equal(first_address_of("v4.test"), "192.0.2.99");
+	dns_write_conf(&dns, "# changed\nnameserver 127.0.0.1\n");
+	assert_string_equal(first_address_of("v4.test"), "192.0.2.99");
+	resolver_set_servers(resolver, &(struct strings){0});
+	assert_string_equal(first_address_of("v4.test"), "192.0.2.1");
+	dns_stop(&other);
 }
 
 static void cancelled_queries_stay_silent(void **state)
@@ -281,6 +332,7 @@ int main(void)
 		TEST(literals_never_leave_the_machine),
 		TEST(names_are_absolute),
 		TEST(many_at_once),
+		TEST(configured_servers_replace_those_of_the_file),
 		TEST(cancelled_queries_stay_silent),
 		TEST(resolv_conf_is_read_again),
 		TEST(the_next_server_is_asked),
