@@ -8,6 +8,7 @@
 
 #include <openssl/core_dispatch.h>
 #include <openssl/core_names.h>
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/provider.h>
 
@@ -114,7 +115,9 @@ static int init(const OSSL_CORE_HANDLE *handle UNUSED, const OSSL_DISPATCH *in U
 		{OSSL_FUNC_PROVIDER_QUERY_OPERATION, (void (*)(void))query},
 		{OSSL_FUNC_PROVIDER_GET_CAPABILITIES, (void (*)(void))get_capabilities}, {0, NULL}};
 	*out = functions;
-	*ctx = OSSL_PROVIDER_get0_provider_ctx(base); /* its implementations get what is theirs */
+	/* Undocumented: the default provider's implementations work under another provider that passes their
+	 * context on. Test: openssl_trim_test.c. */
+	*ctx = OSSL_PROVIDER_get0_provider_ctx(base);
 	return 1;
 }
 
@@ -134,6 +137,12 @@ static bool is_plain(void)
 	return OSSL_PROVIDER_available(NULL, "default") == 1 &&
 	       EVP_default_properties_is_fips_enabled(NULL) == 0 &&
 	       OSSL_PROVIDER_do_all(NULL, count_other, &others) == 1 && others == 0;
+}
+
+/* Later versions cache the decoders, and have groups and keys that the lists above would hide. */
+static bool is_version_3_0(void)
+{
+	return OPENSSL_version_major() == 3 && OPENSSL_version_minor() == 0;
 }
 
 static bool make(void)
@@ -158,7 +167,7 @@ static bool make(void)
 
 bool openssl_trim_use(void)
 {
-	if (lean == NULL && (!is_plain() || !make()))
+	if (lean == NULL && (!is_version_3_0() || !is_plain() || !make()))
 		return false;
 	OSSL_LIB_CTX_set0_default(lean);
 	return true;

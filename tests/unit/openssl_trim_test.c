@@ -15,12 +15,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Not where another provider, or FIPS, is set up on this machine. */
-static void need_lean(void)
+/* Only OpenSSL 3.0 is trimmed. What a client sends and reads is tested with every version. */
+static bool trim(void)
 {
-	if (!openssl_trim_use())
-		skip();
-	assert_true(openssl_trim_use()); /* the second call does no harm */
+	bool expected = OPENSSL_version_major() == 3 && OPENSSL_version_minor() == 0;
+	assert_int_equal(openssl_trim_use(), expected);
+	assert_int_equal(openssl_trim_use(), expected); /* the second call does no harm */
+	return expected;
 }
 
 /* ---- the first thing that a client says */
@@ -30,7 +31,22 @@ struct hello {
 	int n;
 };
 
-/* Random, session id and key share are new each time: their lengths stay. */
+/* Zeroes the keys in the extension key_share (RFC 8446, section 4.2.8). */
+static void clear_key_shares(struct hello *h)
+{
+#define U16(at) (h->data[at] << 8 | h->data[(at) + 1])
+	int at = 76;           /* behind the session id */
+	at += 2 + U16(at);     /* cipher suites */
+	at += 1 + h->data[at]; /* compression methods */
+	for (at += 2; at < h->n && U16(at) != TLSEXT_TYPE_key_share;)
+		at += 4 + U16(at + 2);
+	assert_true(at < h->n);
+	int end = at + 4 + U16(at + 2);
+	for (at += 6; at < end; at += 4 + U16(at + 2))
+		memset(h->data + at + 4, 0, (size_t)U16(at + 2));
+}
+
+/* Random, session id and key shares are new each time: their lengths stay. */
 static void hello_of(struct hello *out)
 {
 	SSL_CTX *ctx = SSL_CTX_new(TLS_client_method());
@@ -44,7 +60,7 @@ static void hello_of(struct hello *out)
 	out->n = BIO_read(sent, out->data, sizeof(out->data));
 	assert_true(out->n > 150);
 	memset(out->data + 11, 0, 65);
-	memset(out->data + out->n - 32, 0, 32);
+	clear_key_shares(out);
 	SSL_free(ssl);
 	SSL_CTX_free(ctx);
 	ERR_clear_error();
@@ -61,7 +77,7 @@ static void it_says_the_same(void **state)
 	struct hello lean, plain;
 	pthread_t thread;
 	(void)state;
-	need_lean();
+	(void)trim();
 	hello_of(&lean);
 	assert_int_equal(pthread_create(&thread, NULL, plain_hello, &plain), 0);
 	pthread_join(thread, NULL);
@@ -99,7 +115,7 @@ static void it_reads_the_keys_of_certificates(void **state)
 {
 	static const char *const kinds[] = {"RSA", "P-256", "P-384", "P-521", "ED25519", "ED448"};
 	(void)state;
-	need_lean();
+	(void)trim();
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
 		pthread_t thread;
 		void *made;
@@ -119,7 +135,10 @@ static void what_it_offers_is_few(void **state)
 {
 	int no_cache, n = 0;
 	(void)state;
-	need_lean();
+	if (!trim()) {
+		assert_false(OSSL_PROVIDER_available(NULL, "quorate"));
+		return;
+	}
 	assert_true(OSSL_PROVIDER_available(NULL, "quorate"));
 	assert_false(OSSL_PROVIDER_available(NULL, "default"));
 	OSSL_PROVIDER *p = OSSL_PROVIDER_load(NULL, "quorate");
