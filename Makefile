@@ -53,7 +53,7 @@ VERSION  := $(shell sed -n 's/^## \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md | head -1
 
 PACKAGES_BUILD := gcc libc6-dev pkg-config libnanomsg-dev libcurl4-openssl-dev libc-ares-dev libssl-dev \
 	libjansson-dev libevent-dev libsqlite3-dev libyaml-dev libpcre2-dev zlib1g-dev uthash-dev libsystemd-dev libglib2.0-dev libpq-dev \
-	ca-certificates tzdata
+	libidn2-dev libbrotli-dev libzstd-dev ca-certificates tzdata
 PACKAGES_DEMO  := python3 openssl
 PACKAGES_TEST  := $(PACKAGES_DEMO) python3-jsonschema python3-fastjsonschema python3-icalendar libcmocka-dev procps curl jq bind9-dnsutils iproute2 iputils-ping nftables iptables sqlite3 strace systemd clang \
 	libclang-rt-14-dev clang-format clang-tidy cppcheck mypy python3-typeshed python3-flake8 man-db ansible-core ansible-lint
@@ -75,7 +75,8 @@ DEPS_.deps-images = $(PACKAGES_IMAGES)
 DEPS_.deps-arm64 = $(PACKAGES_ARM64)
 DEPS_.deps-browser = $(PACKAGES_BROWSER)
 DEPS_.deps-hosts = $(PACKAGES_DEMO) python3-jsonschema python3-fastjsonschema procps iproute2 nftables $(PACKAGES_HOSTS)
-PKGS := nanomsg libcurl libcares libssl libcrypto jansson libevent libevent_openssl libevent_pthreads sqlite3 yaml-0.1 libpcre2-8 zlib libsystemd glib-2.0
+PKGS := nanomsg libcurl libcares libssl libcrypto jansson libevent libevent_openssl libevent_pthreads sqlite3 yaml-0.1 libpcre2-8 zlib libsystemd glib-2.0 \
+	libidn2 libbrotlidec libzstd
 
 comma  := ,
 WARN   := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual \

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* The conversion is libcurl's, which has libidn2 for it. */
+/* The conversion is libidn2's. libcurl offers it too, but only if it was built with that library. */
 #include "proto/host_name.h"
 
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 
-#include <curl/curl.h>
+#include <idn2.h>
 
-#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,32 +20,24 @@ bool host_name_is_international(const char *host, size_t n)
 	return false;
 }
 
-/* libcurl takes texts to be in the locale's encoding; ours are UTF-8 whatever it is. */
-static CURLUcode get_punycode(CURLU *url, char **out)
+/* Names that IDNA 2008 does not have, such as those with emoji, get the conversion of IDNA 2003. */
+static bool convert(const char *label, char **out)
 {
-	static locale_t utf8;
-	if (utf8 == (locale_t)0)
-		utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
-	locale_t old = utf8 != (locale_t)0 ? uselocale(utf8) : (locale_t)0;
-	CURLUcode code = curl_url_get(url, CURLUPART_HOST, out, CURLU_PUNYCODE);
-	if (old != (locale_t)0)
-		uselocale(old);
-	return code;
+	return idn2_to_ascii_8z(label, out, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) == IDN2_OK ||
+	       idn2_to_ascii_8z(label, out, IDN2_TRANSITIONAL) == IDN2_OK;
 }
 
 static int add_label(struct buf *out, const char *label, size_t n)
 {
+	/* libidn2 passes other ASCII characters on, also those that delimit the parts of a URL. */
+	static const char accepted[] = "abcdefghijklmnopqrstuvwxyz0123456789-._";
 	if (!host_name_is_international(label, n))
 		return buf_add(out, label, n);
 	char *copy = mem_strndup(label, n), *converted = NULL;
-	CURLU *url = curl_url();
-	ensure(url != NULL);
-	int rc = curl_url_set(url, CURLUPART_HOST, copy, 0) == CURLUE_OK &&
-				 get_punycode(url, &converted) == CURLUE_OK
+	int rc = convert(copy, &converted) && converted[strspn(converted, accepted)] == '\0'
 			 ? buf_add(out, converted, strlen(converted))
 			 : -1;
-	curl_free(converted);
-	curl_url_cleanup(url);
+	idn2_free(converted);
 	free(copy);
 	return rc;
 }

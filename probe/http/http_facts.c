@@ -121,6 +121,9 @@ void http_hop_keep_facts(struct http_hop *hop, int64_t ended_at_us)
 
 /* ---- libcurl's errors */
 
+/* CURLE_TOO_LARGE of libcurl 8.6. A program may run with a newer library than its headers came from. */
+#define CODE_TOO_LARGE 100
+
 CURLcode http_hop_settle_body(struct http_hop *hop, CURLcode code)
 {
 	if (hop->talk_ended && (code == CURLE_WRITE_ERROR || code == CURLE_ABORTED_BY_CALLBACK))
@@ -131,7 +134,6 @@ CURLcode http_hop_settle_body(struct http_hop *hop, CURLcode code)
 		hop->body.total_bytes = total;
 		return CURLE_OK;
 	}
-	hop->unreadable = hop->headers_ended && http_coding_failed(hop, code);
 	return hop->unreadable ? CURLE_OK : code;
 }
 
@@ -178,7 +180,7 @@ bool http_hop_tls_failed(const struct http_hop *hop, CURLcode code)
 	       (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR || code == CURLE_GOT_NOTHING);
 }
 
-enum reason http_hop_reason(const struct http_hop *hop, CURLcode code)
+static enum reason reason_of_code(const struct http_hop *hop, CURLcode code)
 {
 	switch (code) {
 	case CURLE_OK:
@@ -208,8 +210,9 @@ enum reason http_hop_reason(const struct http_hop *hop, CURLcode code)
 	case CURLE_PARTIAL_FILE:
 		return REASON_TCP_CLOSED_EARLY;
 	case CURLE_RECV_ERROR:
-		/* libcurl has no error code for this. */
-		if (strstr(hop->error, "chunked-encoding") != NULL)
+		/* Undocumented: libcurl has no error code for this, only a message. Test:
+		 * hostile_peers_end_in_time in check_http_test.c. */
+		if (strstr(hop->error, "chunk") != NULL)
 			return REASON_HTTP_MALFORMED;
 		return reason_of_errno(
 			hop, hop->status != UNSET ? REASON_TCP_CLOSED_EARLY : REASON_HTTP_PROTOCOL);
@@ -243,10 +246,35 @@ enum reason http_hop_reason(const struct http_hop *hop, CURLcode code)
 	case CURLE_SSL_ENGINE_NOTFOUND:
 	case CURLE_SSL_ENGINE_SETFAILED:
 	case CURLE_UNKNOWN_OPTION:
+	case CURLE_RECURSIVE_API_CALL:
+	case CURLE_UNRECOVERABLE_POLL:
 		return REASON_INTERNAL_ERROR;
 	default: /* HTTP/2 and its streams; the detail has libcurl's message */
 		return REASON_HTTP_PROTOCOL;
 	}
+}
+
+enum reason http_hop_reason(const struct http_hop *hop, CURLcode code)
+{
+	if ((int)code == CODE_TOO_LARGE)
+		return REASON_HTTP_TOO_LARGE;
+	if ((int)code > CODE_TOO_LARGE) /* of a future version: it may not be about the target */
+		return REASON_INTERNAL_ERROR;
+	return reason_of_code(hop, code);
+}
+
+const char *http_hop_library_fault(const struct http_hop *hop, CURLcode code)
+{
+	if (hop->reused)
+		return NULL;
+	if (hop->opened_at_us == 0)
+		return "libcurl ended the request before it opened a socket";
+	bool tls_ran = code == CURLE_SSL_CONNECT_ERROR || code == CURLE_PEER_FAILED_VERIFICATION;
+	if (hop->https &&
+		(hop->address[0] != '\0' ? hop->cert.verify && !hop->cert.seen
+					 : tls_ran && hop->tls_at_us == 0 && hop->proxy == NULL))
+		return "libcurl bypassed the probe's certificate verification";
+	return NULL;
 }
 
 void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out, size_t room)

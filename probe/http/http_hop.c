@@ -64,13 +64,21 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 {
 	struct http_hop *hop = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
-	hop->went_well = code == CURLE_OK;
+	hop->went_well = code == CURLE_OK && hop->headers_ended;
 	code = http_hop_settle_body(hop, code);
 	http_hop_keep_facts(hop, ended_at(hop, code));
 	enum reason reason = http_hop_reason(hop, code);
 	if (hop->refused) {
 		snprintf(detail, sizeof(detail), "%s must not be contacted", hop->tried);
 		http_hop_finish(hop, REASON_DNS_FORBIDDEN_ADDRESS, detail);
+		return;
+	}
+	const char *fault = http_hop_library_fault(hop, code);
+	if (fault != NULL && http_proxy_reason(hop, reason) == reason &&
+		reason_class(reason) != REASON_CLASS_INTERNAL) {
+		snprintf(detail, sizeof(detail), "%s%s%.150s", fault,
+			hop->error[0] != '\0' ? ": " : "", hop->error);
+		http_hop_finish(hop, REASON_INTERNAL_ERROR, detail);
 		return;
 	}
 	if (code != CURLE_OK && http_hop_tls_failed(hop, code)) {
@@ -142,10 +150,16 @@ static int connected(void *arg, char *ip, char *local_ip UNUSED, int port, int l
 		net_format((struct sockaddr *)&to, hop->address);
 	}
 	see_reuse(hop);
+	if (http_hop_library_fault(hop, CURLE_OK) != NULL)
+		return CURL_PREREQFUNC_ABORT; /* credentials must not go to an unverified server */
 	if (hop->https && !hop->reused &&
 		curl_easy_getinfo(hop->easy, CURLINFO_TLS_SSL_PTR, &tls) == CURLE_OK &&
-		tls != NULL && tls->internals != NULL)
+		tls != NULL && tls->internals != NULL) {
 		cert_check_connected(&hop->cert, tls->internals);
+		/* Many servers close without close_notify, which browsers accept and libcurl 8 does not. HTTP's own
+		 * framing still shows a truncated body. */
+		SSL_set_options(tls->internals, SSL_OP_IGNORE_UNEXPECTED_EOF);
+	}
 	if (hop->https) {
 		timer_set(&hop->long_wait, LONG_WAIT_MS);
 		hop->guard.fd = http_socket_only(hop);
@@ -200,7 +214,6 @@ static size_t count_header(char *data, size_t size, size_t n, void *arg)
 		hop->first_at_us = hop->guard.came_at_us;
 	hop->header_bytes += size * n;
 	hop->header_lines++;
-	http_coding_header(hop, data, size * n);
 	hop->headers_ended = !begins && (hop->headers_ended || size * n <= 2 /* an empty line */);
 	if (hop->headers_ended && size * n <= 2 && hop->request.talk != NULL)
 		http_talk_headers_ended(hop);
@@ -218,6 +231,11 @@ static long long body_max(const struct http_hop *hop)
 	return (long long)engine_limits(hop->check->engine)->body_max_bytes;
 }
 
+static long long wire_max(const struct http_hop *hop)
+{
+	return 2 * body_max(hop) + WIRE_BYTES_MORE;
+}
+
 static size_t take_body(char *data, size_t size, size_t count, void *arg)
 {
 	struct http_hop *hop = hop_of(arg);
@@ -226,14 +244,23 @@ static size_t take_body(char *data, size_t size, size_t count, void *arg)
 		return CURL_WRITEFUNC_PAUSE; /* the same piece comes again */
 	if (hop->talks)
 		return http_talk_take(hop, data, n) ? n : 0;
-	if (hop->body.bytes == 0 && n > 0) {
+	if (hop->body.bytes == 0 && hop->decoder == NULL && n > 0) {
 		check_trace(hop->check, "the body begins");
 		curl_easy_getinfo(hop->easy, CURLINFO_CONTENT_TYPE, &hop->body.type);
 	}
-	if (http_body_take(&hop->body, data, n) == 0)
+	switch (http_coding_take(hop, data, n, (size_t)wire_max(hop))) {
+	case HTTP_DECODER_OK:
 		return n;
-	check_trace(hop->check, "the body is larger than %lld bytes: its rest is not read",
-		body_max(hop));
+	case HTTP_DECODER_TOO_LARGE:
+		return too_large(hop, "a layer of the compressed body has", wire_max(hop), "bytes");
+	case HTTP_DECODER_INVALID:
+		hop->unreadable = true;
+		break;
+	case HTTP_DECODER_STOPPED:
+		check_trace(hop->check, "the body is larger than %lld bytes: its rest is not read",
+			body_max(hop));
+		break;
+	}
 	return 0; /* ends the transfer */
 }
 
@@ -246,7 +273,7 @@ static int count_wire(void *arg, curl_off_t dltotal UNUSED, curl_off_t dlnow UNU
 	curl_off_t ultotal UNUSED, curl_off_t ulnow UNUSED)
 {
 	struct http_hop *hop = hop_of(arg);
-	long long max = 2 * body_max(hop) + WIRE_BYTES_MORE;
+	long long max = wire_max(hop);
 	if (++hop->turns % WIRE_TURNS != 0) /* a short answer is complete before this */
 		return 0;
 	if (http_socket_received(hop) <= max)
@@ -532,6 +559,8 @@ void http_hop_clear(struct http_hop *hop)
 		explicit_bzero(hop->own_authorization, strlen(hop->own_authorization));
 	mem_set(&hop->own_authorization, NULL);
 	mem_set(&hop->own_body, NULL);
+	http_decoder_free(hop->decoder);
+	hop->decoder = NULL;
 	http_body_clear(&hop->body);
 	free(hop->proxy_addresses);
 	hop->proxy_addresses = NULL;

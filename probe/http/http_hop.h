@@ -11,6 +11,7 @@
 #include "probe/engine/check.h"
 #include "probe/engine/curl_handles.h"
 #include "probe/http/http_body.h"
+#include "probe/http/http_decoder.h"
 #include "probe/http/http_talk.h"
 #include "probe/net/net.h"
 #include "probe/net/resolver.h"
@@ -98,11 +99,12 @@ struct http_hop {
 	unsigned turns; /* how often libcurl has reported its progress */
 	/* Pieces of the body that libcurl has delivered in one turn of the loop, and that turn. */
 	uint32_t pieces, pieces_turn;
-	char too_large[96];        /* what is too large; "": nothing */
-	bool unfolds;              /* a compressed body is decompressed */
-	bool unreadable;           /* the body could not be decompressed; `error` says why */
-	int socket_errno, fds[2];  /* fds: -1: there is no such socket */
-	long long received_before; /* bytes of earlier answers on the same connection */
+	char too_large[96];           /* what is too large; "": nothing */
+	bool unfolds;                 /* a compressed body is decompressed */
+	bool unreadable;              /* the body could not be decompressed */
+	struct http_decoder *decoder; /* NULL: the body is taken as it arrives */
+	int socket_errno, fds[2];     /* fds: -1: there is no such socket */
+	long long received_before;    /* bytes of earlier answers on the same connection */
 	int64_t fd_opened_at_us[2];
 	char tried[NET_ADDRESS_SIZE];
 	char error[CURL_ERROR_SIZE];
@@ -138,13 +140,10 @@ MUST_CHECK int http_request_prepare(struct http_hop *hop);
 
 /* ---- http_coding.c */
 
-/* Tells libcurl whether to decompress the body. ASKED: the request asks for a compressed one. */
-void http_coding_prepare(struct http_hop *hop, bool asked);
-/* Examines one header of the answer. */
-void http_coding_header(struct http_hop *hop, const char *line, size_t n);
-/* Whether CODE means that the body could not be decompressed. The second function writes a sentence
- * about it. */
-bool http_coding_failed(const struct http_hop *hop, CURLcode code);
+/* Passes received DATA to the hop's body, decompressed if necessary. See http_decoder_new() for the limit. */
+enum http_decoder_state http_coding_take(
+	struct http_hop *hop, const char *data, size_t n, size_t nested_max_bytes);
+/* Writes why the body is `unreadable`. */
 void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES]);
 /* Whether the body was kept in its compressed form. */
 bool http_coding_is_folded(const struct http_hop *hop);
@@ -162,6 +161,9 @@ const char *http_header_value(const struct curl_header *header);
  * body: it was only read in part, or could not be decompressed. */
 CURLcode http_hop_settle_body(struct http_hop *hop, CURLcode code);
 enum reason http_hop_reason(const struct http_hop *hop, CURLcode code);
+/* Says how libcurl departed from what it was told; NULL: it did not. Such a transfer shows nothing about the target and
+ * is no vote: after a library update, all probes would have the same wrong result. */
+const char *http_hop_library_fault(const struct http_hop *hop, CURLcode code);
 /* ---- http_proxy.c */
 enum reason http_proxy_reason(const struct http_hop *hop, enum reason reason);
 void http_proxy_explain(const struct http_hop *hop, enum reason reason, char *out, size_t room);

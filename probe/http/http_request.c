@@ -38,13 +38,10 @@ static void header_add(struct http_hop *hop, const char *name, const char *value
 	free(line);
 }
 
-/* The headers of most requests. All of them share one list, which libcurl only reads. A header
- * without a value prevents libcurl from sending its own one. */
-static char user_agent[] = "User-Agent: " HTTP_USER_AGENT, no_cache[] = "Cache-Control: no-cache",
-	    no_encoding[] = "Accept-Encoding:";
+/* The headers of most requests. All of them share one list, which libcurl only reads. */
+static char user_agent[] = "User-Agent: " HTTP_USER_AGENT, no_cache[] = "Cache-Control: no-cache";
 static struct curl_slist last_usual = {.data = no_cache};
 static struct curl_slist usual = {.data = user_agent, .next = &last_usual};
-static struct curl_slist usual_of_readers = {.data = no_encoding, .next = &usual};
 
 static const struct pairs *headers_of(const struct http_hop *hop)
 {
@@ -61,8 +58,8 @@ static bool asks_for_compression(const struct http_hop *hop)
 static int set_headers(struct http_hop *hop)
 {
 	const struct pairs *own = headers_of(hop);
-	if (!asks_for_compression(hop) && header_find(own, "Accept-Encoding") == NULL)
-		hop->headers = curl_slist_append(hop->headers, no_encoding);
+	if (asks_for_compression(hop))
+		header_add(hop, "Accept-Encoding", "gzip, deflate");
 	for (size_t i = 0; i < own->n; i++) {
 		const struct pair *h = &own->item[i];
 		if (h->value == NULL || strpbrk(h->name, "\r\n:; ") != NULL ||
@@ -145,8 +142,8 @@ bool http_request_is_usual(const struct http_hop *hop)
 int http_request_prepare(struct http_hop *hop)
 {
 	set_version(hop);
-	http_coding_prepare(hop, asks_for_compression(hop));
-	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, hop->unfolds ? &usual_of_readers : &usual);
+	hop->unfolds = asks_for_compression(hop) || http_body_reads(&hop->body);
+	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, &usual);
 	if (hop->usual)
 		return 0;
 	set_method(hop);

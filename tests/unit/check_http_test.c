@@ -3,9 +3,11 @@
  * peers. */
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
+#include "probe/engine/curl_handles.h"
 #include "quorate/contact.h"
 
 #include <linux/sockios.h>
+#include <openssl/ssl.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
 
@@ -861,6 +863,76 @@ static void tls_to_no_tls(void **state)
 	peer_stop(&p);
 }
 
+/* Sends the response in ARG over TLS, and closes the connection without close_notify. */
+static void close_tls_abruptly(int fd, void *arg)
+{
+	char path[128], request[4096];
+	SSL_CTX *ctx = SSL_CTX_new(TLS_server_method());
+	snprintf(path, sizeof(path), "%s/site.test.crt", nginx.dir);
+	SSL_CTX_use_certificate_file(ctx, path, SSL_FILETYPE_PEM);
+	snprintf(path, sizeof(path), "%s/site.test.key", nginx.dir);
+	SSL_CTX_use_PrivateKey_file(ctx, path, SSL_FILETYPE_PEM);
+	SSL *ssl = SSL_new(ctx);
+	SSL_set_fd(ssl, fd);
+	if (SSL_accept(ssl) == 1 && SSL_read(ssl, request, sizeof(request)) > 0)
+		SSL_write(ssl, arg, (int)strlen(arg));
+	SSL_free(ssl);
+	SSL_CTX_free(ctx);
+}
+
+static void close_notify_is_not_needed(void **state)
+{
+	static struct {
+		char response[64];
+		const char *reason;
+	} cases[] = {{"HTTP/1.1 200 OK\r\n\r\nall", "ok"},
+		{"HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nhalf", "tcp.closed_early"}};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct peer p;
+		peer_start(&p, close_tls_abruptly, cases[i].response);
+		assert_reason(
+			kit_run(&kit, http("https", "site.test", p.port, "/")), cases[i].reason);
+		peer_stop(&p);
+	}
+}
+
+/* The handle that the next check will use. Options that are set here stand for a libcurl that behaves differently. */
+static CURL *next_handle(void)
+{
+	assert_reason(get("/"), "ok");
+	struct curl_handles *handles = engine_http_handles(kit.engine);
+	struct curl_handle *handle = curl_handles_take(handles);
+	assert_non_null(handle);
+	curl_handles_keep(handles, handle);
+	return handle->easy;
+}
+
+static void assert_no_vote(const char *scheme, const char *host, int port, const char *detail)
+{
+	struct result *r = kit_run(&kit, http(scheme, host, port, "/"));
+	assert_reason(r, "internal.error");
+	assert_int_equal(r->verdict, VERDICT_NONE);
+	assert_non_null(strstr(r->detail, detail));
+}
+
+static void a_fault_of_libcurl_is_no_vote(void **state)
+{
+	(void)state;
+	curl_easy_setopt(next_handle(), CURLOPT_PROTOCOLS_STR, "https");
+	assert_no_vote("http", "site.test", http_port, "before it opened a socket");
+
+	/* libcurl trusts no CA by itself: every site would be down. */
+	curl_easy_setopt(next_handle(), CURLOPT_SSL_CTX_FUNCTION, (curl_ssl_ctx_callback)NULL);
+	assert_no_vote("https", "site.test", https_port, "bypassed");
+
+	/* With a CA, it compares no names: a site with a wrong certificate would be up. */
+	CURL *easy = next_handle();
+	curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, (curl_ssl_ctx_callback)NULL);
+	curl_easy_setopt(easy, CURLOPT_CAINFO, getenv("SSL_CERT_FILE"));
+	assert_no_vote("https", "wrong.test", https_port, "bypassed");
+}
+
 static void no_descriptors_is_our_own_failure(void **state)
 {
 	struct rlimit old, none;
@@ -905,6 +977,8 @@ int main(void)
 		TEST(a_bomb_is_stopped_while_it_unfolds),
 		TEST(a_needle_across_pieces_is_found),
 		TEST(tls_to_no_tls),
+		TEST(close_notify_is_not_needed),
+		TEST(a_fault_of_libcurl_is_no_vote),
 		TEST(no_descriptors_is_our_own_failure),
 	};
 	return cmocka_run_group_tests(tests, group_setup, group_teardown);

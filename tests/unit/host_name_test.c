@@ -26,6 +26,7 @@ static void names_become_ascii(void **state UNUSED)
 		{"_dmarc.日本語.example.", "_dmarc.xn--wgv71a119e.example."},
 		{"*.日本語.example", "*.xn--wgv71a119e.example"},
 		{"xn--wgv71a119e.example", "xn--wgv71a119e.example"},
+		{"i❤.example", "xn--i-7iq.example"}, {"é@x.example", NULL}, {"é／x.example", NULL},
 		{"a..b", "a..b"}, /* others judge what they know */
 		{"", ""}, {"caf\xe9.example", NULL},
 		{"\xe2\x80\xae.example", NULL}, /* a sign that turns the direction of writing */

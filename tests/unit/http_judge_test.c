@@ -10,6 +10,8 @@
 
 #include <math.h>
 
+#include <curl/curlver.h>
+
 static struct kit kit;
 static struct nginx nginx;
 static struct dns dns;
@@ -456,7 +458,10 @@ static void versions_are_asked_for_and_judged(void **state UNUSED)
 			},
 		plain[] = {
 			{"/text", "expect: {http_version: 1.1}", "ok", NULL},
-			{"/text", "request: {http_version: 2}", "http.no_response", NULL},
+			/* libcurl 7.88 does not tell an invalid HTTP/2 response from none */
+			{"/text", "request: {http_version: 2}",
+				LIBCURL_VERSION_MAJOR < 8 ? "http.no_response" : "http.protocol",
+				NULL},
 		};
 	check_cases("https", tls_port, tls, ARRAY_LEN(tls));
 	assert_null(kit.result.http_version);
