@@ -4,7 +4,8 @@
 #   make demo       the main job, shown step by step (DEMO_EXIT=1: end by itself; URL=https://… adds yours)
 #   make check      all tests that take minutes: unit, property, scenarios, fuzz corpora, end to end, lint
 #   make check-services  the tests that need a browser, mail servers, directories or databases, which are fetched first
-#   make check-all  both, and the long runs too
+#   make check-all  both, check-next, and the long runs too
+#   make check-next the tests of the checks with the newest c-ares, libcurl and OpenSSL, in build/next/ (needs micromamba)
 #   make check-chroot  demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
 #   make unit       unit and property tests only          (T=name: one of them)
 #   make sim        scenarios on virtual time             (T=name: one of them)
@@ -103,7 +104,7 @@ PROGRAMS  := $(addprefix $(BUILD)/,quorate-coordinator quorate-probe quorate)
 obj        = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 LIBS      := $(BUILD)/libcli.a $(BUILD)/libcoordinator.a $(BUILD)/libcore.a $(BUILD)/libprobe.a $(BUILD)/libproto.a
 
-.PHONY: all demo check check-parts check-deps check-services check-all unit sim fleet leases cluster cluster-mutants year released e2e bench-detect bench-load fuzz fuzz-run fuzz-replay lint format pages deps test-programs install clean help bench bench-checks bench-coordinator check-chroot \
+.PHONY: all demo check check-parts check-deps check-services check-next check-all unit sim fleet leases cluster cluster-mutants year released e2e bench-detect bench-load fuzz fuzz-run fuzz-replay lint format pages deps test-programs install clean help bench bench-checks bench-coordinator check-chroot \
 	deb packages release images containers e2e-ansible install-system
 all: $(PROGRAMS)
 
@@ -280,7 +281,10 @@ check-deps:
 	+$(Q)$(MAKE) --no-print-directory deps build/.deps-release
 check-services:
 	+$(Q)bash tests/summary.sh check-services $(MAKE) --no-print-directory SANITIZE=address E2E_SET=--services e2e
+check-next: | $(TEST_DEPS)
+	+$(Q)MAKE="$(MAKE)" sh tests/next.sh
 check-all: check
+	$(Q)$(MAKE) --no-print-directory check-next
 	$(Q)$(MAKE) --no-print-directory check-services
 	$(Q)$(MAKE) --no-print-directory SANITIZE=address cluster RUNS=30
 	$(Q)$(MAKE) --no-print-directory cluster-mutants

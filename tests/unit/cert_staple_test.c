@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "probe/tls/certs.h"
+#include "probe/tls/certs_internal.h"
 #include "proto/base/log.h"
 #include "quorate/monitor.h"
 #include "tests/unit/tls_kit.h"
@@ -105,6 +106,24 @@ static bool ask(struct certs *certs, struct staple *staple, int version, struct 
 	return done;
 }
 
+/* From OpenSSL 3.6 on, the test's server sends no staple that is malformed or about another certificate. These
+ * are therefore also given to the parser directly. */
+#define UNSUITABLE_IS (OPENSSL_VERSION_PREREQ(3, 6) ? UNSET : OCSP_INVALID)
+
+static int status_without_handshake(const struct staple *staple)
+{
+	struct certificate facts = CERTIFICATE_NONE;
+	X509_STORE *store = X509_STORE_new();
+	STACK_OF(X509) *chain = sk_X509_new_null();
+	X509_STORE_add_cert(store, ca.x509);
+	sk_X509_push(chain, leaf.x509);
+	sk_X509_push(chain, via.x509);
+	cert_staple(staple->der, staple->n, leaf.x509, chain, store, &facts.ocsp);
+	sk_X509_free(chain);
+	X509_STORE_free(store);
+	return facts.ocsp.status;
+}
+
 enum by { ISSUER, STRANGER, ROOT };
 
 static const struct {
@@ -140,9 +159,11 @@ static void each_is_told(void **state)
 		bool verify = i % 4 < 2, revoked = staples[k].told == OCSP_REVOKED;
 		cert_check_init(&check, "a.test", verify);
 		bool done = ask(certs, &staple, versions[i % 2], &check);
-		if (check.facts.ocsp.status != staples[k].told)
+		int expected = staples[k].other_subject ? UNSUITABLE_IS : staples[k].told;
+		assert_int_equal(status_without_handshake(&staple), staples[k].told);
+		if (check.facts.ocsp.status != expected)
 			fail_msg("staple %zu (%zu): %d instead of %d", k, i,
-				check.facts.ocsp.status, staples[k].told);
+				check.facts.ocsp.status, expected);
 		assert_int_equal(done, !verify || !revoked);
 		assert_int_equal(check.reason, revoked ? REASON_TLS_REVOKED : REASON_OK);
 		if (check.facts.ocsp.status == OCSP_GOOD)
@@ -206,7 +227,8 @@ static void garbage_is_no_staple(void **state)
 		cert_check_init(&check, "a.test", true);
 		assert_true(ask(certs, &garbage[i], TLS1_3_VERSION, &check));
 		assert_int_equal(check.reason, REASON_OK);
-		assert_int_equal(check.facts.ocsp.status, OCSP_INVALID);
+		assert_int_equal(status_without_handshake(&garbage[i]), OCSP_INVALID);
+		assert_int_equal(check.facts.ocsp.status, i == 0 ? OCSP_INVALID : UNSUITABLE_IS);
 		assert_int_equal(check.facts.ocsp.this_update_wall_ms, UNSET);
 		cert_check_clear(&check);
 	}
