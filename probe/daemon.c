@@ -8,6 +8,7 @@
 
 #include "probe/link/agent.h"
 #include "probe/selftest/anchors.h"
+#include "probe/selftest/resolver_guard.h"
 #include "probe/conf/bounds.h"
 #include "probe/tls/certs.h"
 #include "probe/engine/check.h"
@@ -60,6 +61,7 @@ struct daemon {
 		*coordinator_addresses; /* NULL: the coordinator is on this machine */
 	struct uplinks *uplinks;        /* NULL: the coordinator is on this machine */
 	struct agent *agent;
+	struct resolver_guard *resolver_guard;
 	struct anchors *anchors;
 	struct clock_jump clock_jump;
 	int64_t memory_limit_bytes; /* the memory limit of this process */
@@ -88,6 +90,13 @@ static bool judged_by_dates(const struct result *r)
 	       r->severity[THRESHOLD_CERTIFICATE] != SEVERITY_NONE;
 }
 
+/* Delivers the results that wait for a self-test. */
+static void flush_held(struct daemon *d)
+{
+	resolver_guard_flush(d->resolver_guard);
+	anchors_flush(d->anchors);
+}
+
 static void look_for_jump(struct daemon *d)
 {
 	int64_t gap_ms;
@@ -98,7 +107,7 @@ static void look_for_jump(struct daemon *d)
 		return;
 	log_warning("probe.tilt kind=%s gap_ms=%" PRId64, clock_jump_names[kind], gap_ms);
 	if (kind == CLOCK_JUMP_CLOCK && gap_ms > 0) {
-		anchors_flush(d->anchors);
+		flush_held(d);
 		agent_age(d->agent, gap_ms);
 	}
 }
@@ -147,6 +156,15 @@ static void judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int fail
 	agent_add(d->agent, r, ended_at_ms);
 }
 
+static void guarded_cb(
+	void *arg, struct job *job, struct result *r, int64_t ended_at_ms, const char *fault)
+{
+	struct daemon *d = arg;
+	if (fault != NULL)
+		discard_vote(r, REASON_INTERNAL_SELF_TEST, fault);
+	anchors_take(d->anchors, job, r, ended_at_ms);
+}
+
 static void self_test_cb(void *arg)
 {
 	struct daemon *d = arg;
@@ -162,9 +180,9 @@ static void done_cb(void *arg, struct job *job, struct result *result)
 	if (result->verdict == VERDICT_UP)
 		/* Good results would need twice the space in the store with these certificates. */
 		cert_chain_clear(&result->certificate);
-	anchors_take(d->anchors, job, result, now_ms);
+	resolver_guard_take(d->resolver_guard, job, result, now_ms);
 	if (d->stopping)
-		anchors_flush(d->anchors);
+		flush_held(d);
 }
 
 /* ---- starts */
@@ -361,6 +379,7 @@ static void reload(struct daemon *d)
 	limits.memory_bytes = memory_for_checks(
 		d->memory_limit_bytes, d->schedule ? schedule_count(d->schedule) : 0);
 	engine_set_limits(d->engine, &limits);
+	resolver_set_servers(engine_resolver(d->engine), &d->conf.name_servers);
 	programs_set(d->programs, &d->conf.programs, d->conf.programs_at_once);
 	if (d->schedule)
 		schedule_set_min_interval(d->schedule, d->conf.min_interval_ms);
@@ -393,7 +412,7 @@ static void stop_cb(void *arg, int signal)
 	schedule_free(d->schedule);
 	d->schedule = NULL;
 	timer_set(&d->stop, STOP_MS);
-	anchors_flush(d->anchors);
+	flush_held(d);
 	agent_drain(d->agent, stop_now, d);
 }
 
@@ -435,6 +454,8 @@ static int open_parts(struct daemon *d)
 	d->engine = engine_new(d->loop, &d->policy, &limits);
 	if (!d->engine)
 		return -1;
+	resolver_set_servers(engine_resolver(d->engine), &d->conf.name_servers);
+	d->resolver_guard = resolver_guard_new(d->loop, engine_resolver(d->engine), guarded_cb, d);
 	engine_on_late(d->engine, late_cb, d);
 	d->tracer = tracer_new(d->loop, d->engine, traced_cb, d);
 	engine_set_proxies(d->engine, &d->conf.proxies);
@@ -478,6 +499,7 @@ static void close_parts(struct daemon *d)
 	schedule_free(d->schedule);
 	coordinator_addresses_free(d->coordinator_addresses);
 	tracer_free(d->tracer);
+	resolver_guard_free(d->resolver_guard);
 	engine_free(d->engine);
 	programs_free(d->programs);
 	anchors_free(d->anchors);

@@ -51,7 +51,7 @@ BEGIN {
 	allow_probe("programs", "")
 	allow_probe("checks", "net tls engine dialogue http programs")
 	may["probe/checks", "proto/tls"] = 1
-	allow_probe("selftest", "engine")
+	allow_probe("selftest", "net engine")
 	allow_probe("conf", "net engine programs selftest")
 	allow_probe("link", "net engine conf")
 	allow_probe("commands", "net tls engine programs selftest conf link")

@@ -5,6 +5,7 @@
  */
 #include "probe/commands/check_command_internal.h"
 
+#include "probe/net/resolver.h"
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -170,6 +171,7 @@ static int check_all(struct check_command *o)
 	o->engine = engine_new(o->loop, &o->policy, &limits);
 	if (o->engine == NULL)
 		return check_command_complain(o, "the checks could not be set up, see above");
+	resolver_set_servers(engine_resolver(o->engine), &o->conf.name_servers);
 	engine_set_proxies(o->engine, &o->conf.proxies);
 	o->programs = bounds_open_programs(&o->conf, o->loop);
 	engine_set_programs(o->engine, o->programs);

@@ -118,6 +118,7 @@ static void clear(struct doctor *d)
 	doctor_dns_free(d);
 	doctor_anchors_free(d);
 	resolver_free(d->resolver);
+	resolver_free(d->checks_resolver);
 	curl_loop_free(d->cl);
 	loop_free(d->loop);
 	token_free(d->token);
@@ -134,9 +135,9 @@ int doctor_run(const struct doctor_options *options, FILE *out)
 	log_set_level(LOG_LEVEL_ERROR); /* the doctor itself reports what others would log */
 	d.loop = loop_new();
 	d.cl = curl_loop_new(d.loop);
-	d.resolver = resolver_new_with(d.loop,
-		options->resolv_conf ? options->resolv_conf : "/etc/resolv.conf",
-		options->dns_port);
+	const char *resolv_conf = options->resolv_conf ? options->resolv_conf : "/etc/resolv.conf";
+	d.resolver = resolver_new_with(d.loop, resolv_conf, options->dns_port);
+	d.checks_resolver = resolver_new_with(d.loop, resolv_conf, options->dns_port);
 	run_steps(&d, false, out);
 	fflush(out);
 	/* The loop must not end before all tasks have begun, since some end at once. */

@@ -49,6 +49,7 @@ void doctor_anchors_begin(struct doctor *d)
 	all->engine = engine_new(d->loop, &all->policy, &limits);
 	if (!all->engine)
 		return;
+	resolver_set_servers(engine_resolver(all->engine), &d->conf.name_servers);
 	engine_set_proxies(all->engine, &d->conf.proxies);
 	for (size_t i = 0; i < d->conf.anchors.n; i++) {
 		struct doctor_anchor *a = &all->anchor[all->n++];

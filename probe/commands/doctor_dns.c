@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Asks each name server of resolv.conf by itself. c-ares, which the checks use, only says that one
- * of them has answered. The question is one that every resolver can answer.
+ * Queries each name server by itself, with a question that every resolver can answer: c-ares, which
+ * the checks use, only says that one of them has responded. Then sends the control query, which shows
+ * whether they reach the rest of the DNS.
  */
 #include "probe/commands/doctor_internal.h"
 
+#include "probe/net/machine_names.h"
 #include "probe/net/net.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -15,9 +17,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define SERVERS_MAX 8
-#define RESEND_MS   1000
-#define TRIES       4 /* with RESEND_MS this takes 4 s at most */
+#define RESEND_MS 1000
+#define TRIES     4 /* with RESEND_MS this takes 4 s at most */
 
 struct dns_server {
 	struct doctor *d;
@@ -81,7 +82,8 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 	s->d = d;
 	s->took_us = -1;
 	struct sockaddr_storage named = s->address;
-	if (!d->options->dns_port) /* the usual port is not shown */
+	if (net_port((struct sockaddr *)&named) ==
+		NAME_SERVER_PORT) /* the usual port is not shown */
 		net_set_port((struct sockaddr *)&named, 0);
 	net_format((struct sockaddr *)&named, s->name);
 	timer_init(&s->again, d->loop, ask, s);
@@ -101,12 +103,24 @@ static void begin_one(struct doctor *d, struct dns_server *s)
 	ask(s);
 }
 
+static void on_control(void *arg, const struct control_outcome *outcome)
+{
+	struct doctor *d = arg;
+	d->control_outcome = *outcome;
+	doctor_done(d);
+}
+
 void doctor_dns_begin(struct doctor *d)
 {
-	struct sockaddr_storage address[SERVERS_MAX];
-	if (!d->resolver)
+	struct sockaddr_storage address[NAME_SERVERS_MAX];
+	control_query_init(&d->control, d->loop, on_control, d);
+	if (!d->checks_resolver)
 		return;
-	d->n_servers = resolver_servers(d->resolver, address, SERVERS_MAX);
+	resolver_set_servers(d->checks_resolver, &d->conf.name_servers);
+	d->pending++;
+	d->control_outcome.reason = REASON_DNS_TIMEOUT;
+	control_query_start(&d->control, d->checks_resolver);
+	d->n_servers = resolver_servers(d->checks_resolver, address, NAME_SERVERS_MAX);
 	d->servers = mem_array((size_t)d->n_servers, sizeof *d->servers);
 	for (int i = 0; i < d->n_servers; i++) {
 		d->servers[i].address = address[i];
@@ -120,6 +134,7 @@ void doctor_dns_free(struct doctor *d)
 		end(&d->servers[i]);
 		timer_clear(&d->servers[i].again);
 	}
+	control_query_clear(&d->control);
 	free(d->servers);
 	d->servers = NULL;
 	d->n_servers = 0;
@@ -136,7 +151,9 @@ static void tell_one(struct doctor *d, const struct dns_server *s, bool another)
 {
 	static const char *const codes[] = {
 		"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
-	const char *file = d->options->resolv_conf ? d->options->resolv_conf : "/etc/resolv.conf";
+	const char *file = d->conf.name_servers.n    ? "name_servers"
+			   : d->options->resolv_conf ? d->options->resolv_conf
+						     : "/etc/resolv.conf";
 	if (answers_well(s)) {
 		doctor_say(d, MARK_OK, "dns", "%s answers, in %.1f ms", s->name,
 			(double)s->took_us / 1000);
@@ -159,6 +176,26 @@ static void tell_one(struct doctor *d, const struct dns_server *s, bool another)
 			"%s has to name a server that answers: checks of names fail without", file);
 }
 
+static void report_control(struct doctor *d)
+{
+	const struct control_outcome *c = &d->control_outcome;
+	if (c->reason == REASON_OK) {
+		doctor_say(d, MARK_OK, "control",
+			"the control query for a random name was resolved in %lld ms",
+			(long long)c->took_ms);
+	} else if (c->reason == REASON_DNS_REFUSED) {
+		doctor_say(d, MARK_NOTE, "control",
+			"the control query for a random name was refused: only internal names "
+			"resolve");
+	} else {
+		doctor_say(d, MARK_WARN, "control",
+			"the control query for a random name failed with %s",
+			reason_code(c->reason));
+		doctor_advise(d,
+			"check the resolver's upstream: until then, failed look-ups are no votes");
+	}
+}
+
 void doctor_dns_report(struct doctor *d)
 {
 	int good = 0;
@@ -166,6 +203,8 @@ void doctor_dns_report(struct doctor *d)
 		good += answers_well(&d->servers[i]);
 	for (int i = 0; i < d->n_servers; i++)
 		tell_one(d, &d->servers[i], good > 0);
+	if (d->checks_resolver)
+		report_control(d);
 }
 
 enum reach doctor_dns_ipv6(const struct doctor *d, const char **address)

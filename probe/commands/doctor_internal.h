@@ -8,6 +8,7 @@
 #include "probe/commands/doctor.h"
 #include "probe/link/preface_exchange.h"
 #include "probe/net/resolver.h"
+#include "probe/selftest/control_query.h"
 #include "proto/curl_loop.h"
 
 #include <sys/types.h>
@@ -54,7 +55,10 @@ struct doctor {
 
 	struct loop *loop;
 	struct curl_loop *cl;
-	struct resolver *resolver;
+	struct resolver *resolver;        /* by resolv.conf, as the link to the coordinator */
+	struct resolver *checks_resolver; /* by `name_servers`, if the file has them */
+	struct control_query control;
+	struct control_outcome control_outcome;
 	struct visit *visits;
 	size_t n_visits;
 	struct dns_server *servers;
@@ -101,8 +105,8 @@ struct visit {
 	int port;
 	bool literal;
 
-	struct resolver_query *query; /* uses the same resolver as checks */
-	bool resolved;                /* `reason` and `addresses` are valid */
+	struct resolver_query *query;
+	bool resolved; /* `reason` and `addresses` are valid */
 	enum reason reason;
 	struct addresses addresses;
 

@@ -4,6 +4,7 @@
 
 #include "probe/programs/program.h"
 #include "probe/selftest/anchor.h"
+#include "probe/net/machine_names.h"
 #include "probe/net/net.h"
 #include "proto/fence.h"
 #include "proto/base/log.h"
@@ -164,6 +165,8 @@ static const struct field conf_fields[] = {
 	{.name = "proxies", .type = FIELD_PAIRS, .offset = offsetof(struct probe_conf, proxies), .max = PROXIES_MAX,
 	 .check = check_proxies,
 	 .doc = "HTTP proxies that monitors may name (request.proxy), as NAME: http://HOST:PORT; no others are used by checks."},
+	{.name = "name_servers", .type = FIELD_STRINGS, .offset = offsetof(struct probe_conf, name_servers), .max = NAME_SERVERS_MAX,
+	 .doc = "Name servers for checks, as ADDRESS, ADDRESS:PORT or [IPV6]:PORT, tried in turn; default: those of /etc/resolv.conf."},
 	{.name = "anchors", .type = FIELD_LIST, .offset = offsetof(struct probe_conf, anchors), .sub = &anchor_schema,
 	 .max = ANCHORS_MAX,
 	 .doc = "What this probe tests its own network with: ping: HOST, tcp: HOST:PORT or http: URL, three or more per address family."},
@@ -212,11 +215,27 @@ static void check_program_names(
 	}
 }
 
-/* Checks the names of programs, and that the proxies of the anchors are configured. */
+static void check_name_servers(
+	const struct probe_conf *c, const char *path, struct problems *problems)
+{
+	struct name_server server;
+	char name[40];
+	for (size_t i = 0; i < c->name_servers.n; i++) {
+		snprintf(name, sizeof name, "name_servers[%zu]", i);
+		if (!name_server_parse(c->name_servers.item[i], &server))
+			problems_add_at(problems, path, name,
+				"'%s' is not the address of a name server; accepted: ADDRESS, "
+				"ADDRESS:PORT or [IPV6]:PORT",
+				c->name_servers.item[i]);
+	}
+}
+
+/* Checks the names of programs, the name servers, and that the proxies of the anchors are configured. */
 static void check_conf(const void *object, const char *path, struct problems *problems)
 {
 	const struct probe_conf *c = object;
 	check_program_names(c, path, problems);
+	check_name_servers(c, path, problems);
 	const struct anchor *anchor = c->anchors.item;
 	char name[40];
 	for (size_t i = 0; i < c->anchors.n; i++) {

@@ -33,6 +33,7 @@ struct probe_conf {
 	struct strings allow; /* networks (CIDR) that are allowed besides public addresses */
 	struct strings types; /* check types that the probe runs; default: all */
 	struct strings ports, methods, organizations; /* each: none means all */
+	struct strings name_servers;                  /* for checks; none: those of resolv.conf */
 	struct list anchors;  /* of struct anchor, probe/selftest/anchor.h */
 	struct pairs proxies; /* proxies for checks: name -> http://HOST:PORT */
 	struct list programs; /* of struct program, probe/programs/program.h */

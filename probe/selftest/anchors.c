@@ -2,6 +2,7 @@
 #include "probe/selftest/anchors.h"
 
 #include "probe/selftest/anchor.h"
+#include "probe/selftest/held.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -11,19 +12,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <utlist.h>
 
 struct slot {
 	struct job *job;
 	char name[MONITOR_HOST_SIZE]; /* "" for an address */
 	bool seen;                    /* its check of this round has ended */
-};
-
-struct held {
-	struct held *prev, *next;
-	struct job *job;
-	struct result result;
-	int64_t ended_at_ms;
 };
 
 struct anchors {
@@ -37,42 +30,23 @@ struct anchors {
 	struct timer next;
 	int64_t round;       /* number of the last round; results of earlier rounds are ignored */
 	int64_t began_at_ms; /* start of the last round; INT64_MIN: there was none */
-	int64_t gap_ms;      /* time from one round to the next while results wait */
 	bool judges, running;
-	struct held *held;
-	int n_held;
+	struct held held;
 };
 
 /* ---- results that wait */
 
-static void judged(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms)
+static void judged(void *arg, struct job *job, struct result *take, int64_t ended_at_ms)
 {
+	struct anchors *a = arg;
 	int64_t began_at_ms = ended_at_ms - take->duration_ms;
 	a->hooks.judged(a->hooks.arg, take, ended_at_ms,
 		self_test_spoils(&a->state, job->monitor, take, began_at_ms));
 }
 
-static void let_go(struct anchors *a, struct held *h)
-{
-	DL_DELETE(a->held, h);
-	a->n_held--;
-	judged(a, h->job, &h->result, h->ended_at_ms);
-	job_unref(h->job);
-	free(h);
-}
-
-/* Delivers the waiting results whose checks had ended by UNTIL_MS. */
-static void let_go_until(struct anchors *a, int64_t until_ms)
-{
-	struct held *h, *next;
-	DL_FOREACH_SAFE (a->held, h, next)
-		if (h->ended_at_ms <= until_ms)
-			let_go(a, h);
-}
-
 void anchors_flush(struct anchors *a)
 {
-	let_go_until(a, INT64_MAX);
+	held_release(&a->held, INT64_MAX);
 }
 
 static void plan(struct anchors *a)
@@ -81,29 +55,19 @@ static void plan(struct anchors *a)
 	if (!a->judges || a->running)
 		return;
 	if (a->began_at_ms != INT64_MIN)
-		at_ms = a->began_at_ms + (a->held ? a->gap_ms : ANCHORS_EVERY_MS);
+		at_ms = a->began_at_ms + (a->held.n > 0 ? a->held.gap_ms : ANCHORS_EVERY_MS);
 	timer_set(&a->next, at_ms > now_ms ? at_ms - now_ms : 0);
 }
 
 void anchors_take(struct anchors *a, struct job *job, struct result *take, int64_t ended_at_ms)
 {
-	/* a vote is late after half of the interval, so the next round comes well before. */
-	int64_t gap_ms = job->monitor->interval_ms / 10;
 	bool known = self_test_spoils(
 			     &a->state, job->monitor, take, ended_at_ms - take->duration_ms) >= 0;
 	if (!a->judges || known || take->verdict != VERDICT_DOWN) {
 		judged(a, job, take, ended_at_ms);
 		return;
 	}
-	if (!a->held || gap_ms < a->gap_ms)
-		a->gap_ms = gap_ms < ANCHORS_GAP_MS ? gap_ms : ANCHORS_GAP_MS;
-	if (a->n_held == ANCHORS_HELD_MAX)
-		let_go(a, a->held);
-	struct held *h = mem_alloc(sizeof *h);
-	*h = (struct held){.job = job_ref(job), .result = *take, .ended_at_ms = ended_at_ms};
-	*take = (struct result){0};
-	DL_APPEND(a->held, h);
-	a->n_held++;
+	held_add(&a->held, job, take, ended_at_ms);
 	plan(a);
 }
 
@@ -132,7 +96,7 @@ static void round_over(struct anchors *a)
 	a->running = false;
 	bool changed = self_test_round(&a->state, a->anchor, a->n, a->began_at_ms);
 	log_change(a, &before);
-	let_go_until(a, a->began_at_ms);
+	held_release(&a->held, a->began_at_ms);
 	plan(a);
 	if (changed)
 		a->hooks.changed(a->hooks.arg);
@@ -188,6 +152,7 @@ struct anchors *anchors_new(
 	a->loop = loop;
 	a->engine = engine;
 	a->hooks = *hooks;
+	a->held = (struct held){.release = judged, .arg = a};
 	a->state = SELF_TEST_NEW;
 	a->began_at_ms = INT64_MIN;
 	timer_init(&a->next, loop, begin_round, a);
@@ -237,16 +202,10 @@ const struct self_test_state *anchors_state(const struct anchors *a)
 
 void anchors_free(struct anchors *a)
 {
-	struct held *h, *next;
 	if (a == NULL)
 		return;
 	clear(a);
 	timer_clear(&a->next);
-	DL_FOREACH_SAFE (a->held, h, next) {
-		DL_DELETE(a->held, h);
-		job_unref(h->job);
-		result_clear(&h->result);
-		free(h);
-	}
+	held_clear(&a->held);
 	free(a);
 }

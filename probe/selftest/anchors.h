@@ -11,10 +11,6 @@
 #include "probe/selftest/self_test.h"
 
 #define ANCHORS_EVERY_MS 10000
-/* Time between two rounds while results wait; shorter for short intervals. */
-#define ANCHORS_GAP_MS 1000
-/* Results that may wait; beyond that the oldest is delivered without a round. */
-#define ANCHORS_HELD_MAX 2000
 
 struct anchors;
 

@@ -246,6 +246,11 @@ static bool is_of_our_resolver(const struct monitor *m, const struct result *r)
 	return is_of_dns(r) && !(m->request.server && r->address);
 }
 
+bool self_test_suspects_resolver(const struct monitor *m, const struct result *r)
+{
+	return r->verdict != VERDICT_NONE && is_of_our_resolver(m, r) && is_of_resolver(r);
+}
+
 int self_test_spoils(const struct self_test_state *s, const struct monitor *m,
 	const struct result *r, int64_t began_at_ms)
 {

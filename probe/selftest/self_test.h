@@ -66,6 +66,8 @@ bool self_test_round(
 	struct self_test_state *s, const struct seen_anchor *anchor, int n, int64_t began_at_ms);
 /* The worst state of all parts. */
 enum self_test self_test_sum(const struct self_test_state *s);
+/* Whether R, the result of a check of M, is a vote that a fault of this probe's resolver could explain. */
+bool self_test_suspects_resolver(const struct monitor *m, const struct result *r);
 /* The failed part because of which R is no vote; -1: R counts. R is the result of a check of M that
  * began at BEGAN_AT_MS. */
 int self_test_spoils(const struct self_test_state *s, const struct monitor *m,

@@ -9,6 +9,7 @@
 
 #include "probe/selftest/anchor.h"
 #include "probe/selftest/anchors.h"
+#include "probe/selftest/held.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
@@ -47,7 +48,7 @@ const struct check_type *check_type_find(enum check_kind kind)
 
 /* ---- the stage */
 
-#define JUDGED_MAX (ANCHORS_HELD_MAX + 10)
+#define JUDGED_MAX (HELD_MAX + 10)
 
 struct stage {
 	struct loop *loop;
@@ -349,13 +350,13 @@ static void the_oldest_goes_when_too_many_wait(void **state)
 	struct stage *s = *state;
 
 	configure(s, 3);
-	for (int i = 0; i < ANCHORS_HELD_MAX; i++)
+	for (int i = 0; i < HELD_MAX; i++)
 		take(s, i, VERDICT_DOWN);
 	assert_int_equal(s->n_judged, 0);
-	take(s, ANCHORS_HELD_MAX, VERDICT_DOWN);
+	take(s, HELD_MAX, VERDICT_DOWN);
 	assert_judged(s, 1, 0, -1);
 	anchors_flush(s->anchors);
-	assert_judged(s, 1 + ANCHORS_HELD_MAX, ANCHORS_HELD_MAX, -1);
+	assert_judged(s, 1 + HELD_MAX, HELD_MAX, -1);
 }
 
 static void without_anchors_nothing_waits_any_more(void **state)

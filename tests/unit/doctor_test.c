@@ -285,6 +285,27 @@ static void name_servers_are_judged(void **state)
 	}
 }
 
+static void the_control_query_is_shown(void **state)
+{
+	static const struct {
+		int code;
+		const char *mark, *words, *remedy;
+	} table[] = {{3, "ok", "was resolved", NULL}, {5, "note", "was refused", NULL},
+		{2, "warn", "dns.servfail", "upstream"}};
+	struct world *w = *state;
+	char conf[80];
+	/* Nobody listens at the server of resolv.conf, so only `name_servers` can give these results. */
+	put(w->resolv, "nameserver 127.0.0.2\n", 0644);
+	snprintf(conf, sizeof conf, "name: tokyo-1\nname_servers: [\"127.0.0.1:%d\"]\n",
+		w->dns_port);
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		w->dns.code = table[i].code;
+		see(w, conf);
+		expect(w, table[i].words, "control", table[i].mark, table[i].words,
+			table[i].remedy);
+	}
+}
+
 /* ---- a coordinator on this machine */
 
 static void drop_cb(void *arg UNUSED, enum link_stream stream UNUSED, struct link_held *held,
@@ -434,6 +455,7 @@ int main(void)
 		WORLD(configurations_are_judged),
 		WORLD(the_state_folder_is_judged),
 		WORLD(name_servers_are_judged),
+		WORLD(the_control_query_is_shown),
 		WORLD(the_local_link_is_greeted),
 		WORLD(doors_are_judged),
 		WORLD(what_the_door_knows_is_told),
