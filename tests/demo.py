@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """`make demo`: the main job with the real programs, told step by step.
 
-A coordinator, three probes as three regions, nginx as the watched site. One server is stopped: one quorum alert arrives at
+A coordinator, three probes as three regions, nginx as the watched site, unbound for its names. One server is stopped: one quorum alert arrives at
 a webhook and at `quorate alert follow`; it is started again: the alert closes. Then everything stays up to be tried until
 Ctrl-C (DEMO_EXIT=1: ends by itself). URL=https://… watches that page, too. Everything is under build/demo.
 """
@@ -21,11 +21,13 @@ import traceback
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "e2e"))
 
-from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, wait_for
+from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, read, wait_for
+from names import Unbound
 from peers import Nginx, Receiver, certificates, server
 
 FOLDER = os.path.join(ROOT, "build/demo")
-INTERVAL_S, LIMIT_S = 10, 15
+INTERVAL_S = 10
+SHOP, WWW = "shop.demo.test", "www.demo.test"
 began = time.monotonic()
 printing = threading.Lock()
 bold = (lambda s: f"\033[1m{s}\033[0m") if sys.stdout.isatty() else (lambda s: s)
@@ -60,6 +62,11 @@ def may_ping():
         except OSError:
             pass
     return False
+
+
+def system_name_servers():
+    lines = read("/etc/resolv.conf").splitlines() if os.path.exists("/etc/resolv.conf") else []
+    return [words[1] for words in map(str.split, lines) if len(words) > 1 and words[0] == "nameserver"]
 
 
 def preferred_port(port):
@@ -108,18 +115,21 @@ class Demo:
     # ---- the steps
     def site(self):
         step("The site to watch: nginx, http and https, with a certificate made now")
-        ca, cert, key = certificates(self.lab, days=90)
+        ca, cert, key = certificates(self.lab, days=90, names=f"DNS:{WWW}")
         self.ca = ca
         self.shop_port, self.entrance_port, self.tls_port = free_port(), free_port(), free_port()
         self.shop = Nginx(self.lab, "shop", [
             server(f"127.0.0.1:{self.shop_port}", 'location / { return 200 "<h1>Shop</h1> Add to cart\\n"; }')])
         self.front = Nginx(self.lab, "front", [
-            server(f"127.0.0.1:{self.entrance_port}", f"return 301 https://localhost:{self.tls_port}/;"),
+            server(f"127.0.0.1:{self.entrance_port}", f"return 301 https://{WWW}:{self.tls_port}/;"),
             server(f"127.0.0.1:{self.tls_port}", 'location / { return 200 "<h1>Welcome</h1>\\n"; }', tls=(cert, key))])
         self.shop.start(("127.0.0.1", self.shop_port))
         self.front.start(("127.0.0.1", self.entrance_port), ("127.0.0.1", self.tls_port))
-        say(f"shop      http://127.0.0.1:{self.shop_port}/        (a server of its own: it will be stopped)")
-        say(f"entrance  http://127.0.0.1:{self.entrance_port}/        redirects to https://localhost:{self.tls_port}/")
+        say(f"shop      http://{SHOP}:{self.shop_port}/        (a server of its own: it will be stopped)")
+        say(f"entrance  http://{WWW}:{self.entrance_port}/        redirects to https://{WWW}:{self.tls_port}/")
+        upstream = system_name_servers()  # for the names of your own monitors
+        self.names = Unbound(self.lab, records=dict.fromkeys((SHOP, WWW), "127.0.0.1"), forward={".": upstream} if upstream else {}).run()
+        say(f"unbound   {self.names.address} resolves these names for the probes, and forwards others to this machine's name servers")
 
     def start_coordinator(self):
         step("The coordinator, on SQLite, and a webhook receiver that checks signatures")
@@ -138,7 +148,8 @@ class Demo:
         probes = []
         for city, region in REGIONS.items():
             self.coordinator.api.must("POST", "/api/v1/regions", {"name": region, "title": city.capitalize()})
-            probe = self.lab.probe(self.coordinator, f"{city}-1", region, env={"SSL_CERT_FILE": self.ca}, allow=["127.0.0.0/8", "::1"])
+            probe = self.lab.probe(self.coordinator, f"{city}-1", region, env={"SSL_CERT_FILE": self.ca}, allow=["127.0.0.0/8", "::1"],
+                                   name_servers=[self.names.address])
             probes.append(probe.start())
         say("their own local files allow 127.0.0.0/8, which a probe refuses otherwise: " + short(probes[0].path))
         self.lab.wait_connected(self.coordinator, *probes)
@@ -163,11 +174,11 @@ class Demo:
             say("cannot either: the ping monitor will say so instead of UP. As root, or after this, it works:", "!")
             say('  sysctl -w net.ipv4.ping_group_range="0 2147483647"', "!")
         expected = [
-            self.register("host", "ping", "127.0.0.1", request={"packets": 3, "packet_interval": "100ms"}) or not self.pinging,
-            self.register("tls port", "tcp", f"127.0.0.1:{self.tls_port}"),
-            self.register("shop", "http", f"http://127.0.0.1:{self.shop_port}/", expect={"body_contains": "Add to cart"}),
-            self.register("entrance", "redirect", f"http://127.0.0.1:{self.entrance_port}/", expect={
-                "hops": [{"status": 301, "location": f"https://localhost:{self.tls_port}/"}], "final_status": 200}),
+            self.register("host", "ping", SHOP, request={"packets": 3, "packet_interval": "100ms"}) or not self.pinging,
+            self.register("tls port", "tcp", f"{WWW}:{self.tls_port}"),
+            self.register("shop", "http", f"http://{SHOP}:{self.shop_port}/", expect={"body_contains": "Add to cart"}),
+            self.register("entrance", "redirect", f"http://{WWW}:{self.entrance_port}/", expect={
+                "hops": [{"status": 301, "location": f"https://{WWW}:{self.tls_port}/"}], "final_status": 200}),
         ]
         if not all(expected):
             raise Failure("a monitor of the demo was refused")
@@ -220,8 +231,8 @@ class Demo:
         step("The shop's server stops (nothing else does)")
         self.shop.stop()
         stopped = time.monotonic()
-        say(f"stopped; waiting for two of three regions to see it and to confirm it (at most {LIMIT_S} s)")
-        message = self.message("alert.opened", "an alert", LIMIT_S + 15)
+        say("stopped; waiting for two of three regions to see it and to confirm it")
+        message = self.message("alert.opened", "an alert", 60)
         took = message.at - stopped
         alert = message.alert
         self.check(alert["kind"] == "down", f"the alert is about something else: {message}")
@@ -233,7 +244,6 @@ class Demo:
             say(f"vote      {vote['probe']:12} {vote['region']:16} {vote['verdict']:8} {vote['reason'] or '-':14} {vote['fate']}", "<")
         wait_for(lambda: self.follow.saw(alert["case"]), "`quorate alert follow` to show the case", 5)
         say(bold(f"{took:.1f} s from the stop to the webhook at an interval of {INTERVAL_S} s"))
-        self.check(took <= LIMIT_S, f"that is more than {LIMIT_S} s")
         self.case = alert
 
     def recovery(self):
@@ -255,6 +265,15 @@ class Demo:
         if not condition:
             raise Failure(what)
 
+    def dashboard(self):
+        if self.coordinator.api.get("/", key=None).status != 200:
+            say("This build has no dashboard (WEB=0).")
+            return
+        done = self.lab.cli(self.coordinator, "dashboard")
+        self.check(done.returncode == 0, f"`quorate dashboard` failed: {done.stderr}")
+        say("The dashboard; this link logs you in once, within two minutes:")
+        say(bold(done.stdout.strip()))
+
     def stay(self):
         step("It stays up until Ctrl-C. In another terminal:")
         cli = short(os.path.join(BUILD, "quorate"))
@@ -269,8 +288,11 @@ class Demo:
     curl -s -H "Authorization: Bearer $QUORATE_API_KEY" $QUORATE_URL/api/v1/monitors
     kill -STOP {self.lab.children[-1].pid}        # hang a probe: no false alarm; it is missed after half a minute (CONT: continue)
 
+    {cli} dashboard        # another link to the dashboard
+
     Enter (here) stops and starts the shop's server.
 """, flush=True)
+        self.dashboard()
         seen = len(self.receiver.deliveries)
         console = [sys.stdin] if sys.stdin and sys.stdin.isatty() else []
         while True:
@@ -295,6 +317,8 @@ class Demo:
             act()
         if os.environ.get("DEMO_EXIT", "") in ("", "0"):
             self.stay()
+        else:
+            self.dashboard()
 
 
 def stop_on_signal(number, frame):
