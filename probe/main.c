@@ -10,6 +10,7 @@
 #include "probe/commands/check_command.h"
 #include "probe/conf/token.h"
 #include "probe/programs/helper.h"
+#include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
 #include "proto/base/args.h"
 #include "proto/base/yaml.h"
@@ -203,6 +204,8 @@ static int run(const struct options *o, struct probe_conf *conf)
 	char why[TOKEN_WHY_SIZE];
 	if (o->join)
 		return join_run(conf, &o->joining);
+	if (o->check_only)
+		placeholder_warn(stderr, o->path, &conf->anchors);
 	if (o->wait && !wait_for_join_is_over(conf)) {
 		if (o->check_only) {
 			printf("%s: ok; this machine has not joined yet\n", o->path);

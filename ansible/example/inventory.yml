@@ -1,6 +1,7 @@
 ---
 # A fleet: one coordinator, and probes in three regions. Regions are groups; what holds for a region stands there once.
 # Anchors are hosts near the region that always answer. A probe votes only while two thirds of its anchors do.
+# Those below are placeholders that never respond: replace them with your own before you uncomment them.
 all:
   vars:
     ansible_user: admin
@@ -22,16 +23,16 @@ all:
           vars:
             quorate_probe_region: tokyo
             quorate_probe_provider: example-cloud
-            quorate_probe_settings:
-              anchors: [ping: 192.0.2.1, tcp: "192.0.2.53:53", http: "https://status.example.com/"]
+            # quorate_probe_settings:
+            #   anchors: [ping: 192.0.2.1, tcp: "192.0.2.53:53", http: "https://status.example.com/"]
         frankfurt:
           hosts:
             frankfurt-1.example.net:
           vars:
             quorate_probe_region: frankfurt
             quorate_probe_provider: another-cloud
-            quorate_probe_settings:
-              anchors: [ping: 198.51.100.1, tcp: "198.51.100.53:53", http: "https://status.example.org/"]
+            # quorate_probe_settings:
+            #   anchors: [ping: 198.51.100.1, tcp: "198.51.100.53:53", http: "https://status.example.org/"]
         office:
           hosts:
             office-1.example.net:
@@ -39,8 +40,8 @@ all:
             quorate_probe_region: office
             quorate_probe_proxy: http://proxy.example.net:3128      # its only way out
             quorate_probe_allow_addresses: [10.20.0.0/16]           # beyond public addresses
-            quorate_probe_settings:
-              anchors: [ping: 10.20.0.1, tcp: "10.20.0.53:53", {http: "https://status.example.com/", proxy: office}]
-              proxies: {office: "http://proxy.example.net:3128"}
+            # quorate_probe_settings:
+            #   anchors: [ping: 10.20.0.1, tcp: "10.20.0.53:53", {http: "https://status.example.com/", proxy: office}]
+            #   proxies: {office: "http://proxy.example.net:3128"}
     quorate_cli:
       hosts: {}
