@@ -116,7 +116,7 @@ OBJECT(faulty_probe) = {
 	{"id", "id", NULL},
 	{"name", "text", NULL},
 	{"region", "text", "* for several probes."},
-	{"fault", "text", "What is wrong with it: lost, dissent, twins, flood, quarantine; sight: several at once."},
+	{"fault", "text", "What is wrong with it: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; quorum: too few vote to confirm an outage."},
 	END};
 OBJECT(past_act) = {{"what", "text", "acknowledged, closed or reopened."}, {"at", "time", NULL}, {"by", "text", NULL}, END};
 OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", NULL}, END};
@@ -498,7 +498,7 @@ OBJECT(door_state) = {
 	{"ended", "{integer}", "Connections by the reason of their end."},
 	END};
 OBJECT(status) = {
-	{"status", "text", "ok, starting, or degraded: and a part."},
+	{"status", "text", "ok, starting, or degraded: and a part (store, quorum)."},
 	{"version", "text", NULL},
 	{"started_at?", "time", NULL},
 	{"monitors", "{integer}", "How many are in which state, and in all."},

@@ -34,7 +34,9 @@ static const struct member result_more[] = {
 	{NULL, NULL, NULL}};
 static const struct member probe_more[] = {
 	{"standing", "standing", "How it is doing."},
+	{"excluded_because", "text|null", "With the standing excluded: the reason why its results are not votes, such as internal.self_test."},
 	{"heard_at", "time|null", "When it was last heard."},
+	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
 	{"software", "text|null", "Its version."},
 	{"monitors?", "integer", "How many it checks."},
 	{"results?", "integer", "How many results it has sent."},

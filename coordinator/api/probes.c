@@ -22,7 +22,8 @@ static json_t *announced_json(const struct probe *probe)
 static json_t *shared_json(json_t *whole)
 {
 	static const char *const shown[] = {"id", "name", "region", "provider", "drained",
-		"standing", "heard_at", "software", "self_test", "created_at", "joined_at"};
+		"standing", "excluded_because", "heard_at", "software", "self_test", "created_at",
+		"joined_at"};
 	json_t *out = json_object();
 
 	for (size_t i = 0; i < ARRAY_LEN(shown); i++)
@@ -39,6 +40,9 @@ static json_t *probe_json(struct coordinator *c, const struct probe *probe)
 	fleet_facts(c->fleet, probe, &facts);
 	json_object_set_new(out, "drained", json_boolean(probe->drained));
 	json_object_set_new(out, "standing", json_string(standing_names[facts.standing]));
+	json_set_text(out, "excluded_because",
+		facts.obstacle == REASON_OK ? NULL : reason_code(facts.obstacle));
+	json_object_set_new(out, "session_age_ms", json_integer(facts.session_age_ms));
 	json_object_set_new(out, "heard_at", json_time(facts.heard_wall_ms));
 	json_set_text(out, "software", facts.software);
 	json_object_set_new(out, "monitors", json_integer(facts.monitors));

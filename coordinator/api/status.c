@@ -191,6 +191,8 @@ void handle_status(struct api_request *r)
 		status = "starting";
 	else if (!store_works(c))
 		status = "degraded: store";
+	else if (counts.blind > 0)
+		status = "degraded: quorum";
 	api_reply_json(r, 200,
 		json_pack("{s:s, s:s, s:o, s:o, s:o, s:b, s:o, s:{s:I}, s:b, s:I, s:o, s:{s:s?}, "
 			  "s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",

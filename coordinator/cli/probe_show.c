@@ -44,12 +44,12 @@ static void print_limits(struct cli *cli, const json_t *probe)
 static void print_self_test(struct cli *cli, const json_t *probe)
 {
 	const char *state = value_text(probe, "self_test", "not_judged");
-	const char *words = strcmp(state, "failed") == 0
-				    ? "failed: its anchors do not answer, its votes are left out"
-			    : strcmp(state, "ok") == 0
-				    ? "ok"
-				    : "not judged: fewer than three anchors of an address "
-				      "family in its probe.yml, or none could be asked yet";
+	const char *words =
+		strcmp(state, "failed") == 0 ? "failed: its anchors or name servers do not "
+					       "respond; run 'quorate-probe doctor' on it"
+		: strcmp(state, "ok") == 0   ? "ok"
+					     : "not judged: fewer than three anchors of an address "
+					       "family in its probe.yml, or none could be asked yet";
 
 	evidence_line(cli, "self-test", words);
 }
@@ -121,6 +121,7 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	evidence_line(cli, "region", value_text(probe, "region", NULL));
 	evidence_line(cli, "serves", value_text(probe, "organization", "all organizations"));
 	evidence_line(cli, "standing", value_text(probe, "standing", NULL));
+	evidence_line(cli, "because", value_text(probe, "excluded_because", NULL));
 	snprintf(line, sizeof(line), "%s", text_ago(text, value_text(probe, "heard_at", NULL)));
 	evidence_line(cli, "heard", line);
 	evidence_line(cli, "software", value_text(probe, "software", "-"));

@@ -136,7 +136,7 @@ static void print_margin(struct cli *cli, const json_t *status)
 	}
 	if (blind > 0) {
 		snprintf(line, sizeof(line),
-			"%" PRId64 " monitor%s cannot be judged: too few probes answer", blind,
+			"%" PRId64 " monitor%s cannot be judged: too few probes vote", blind,
 			blind == 1 ? "" : "s");
 		evidence_line(cli, none > 0 ? "" : "margin", line);
 	}
@@ -180,8 +180,8 @@ static void print_page(struct cli *cli, const json_t *status)
 {
 	static const char *const states[] = {
 		"down", "undetermined", "degraded", "up", "pending", "maintenance", "paused", NULL};
-	static const char *const standings[] = {"voting", "lost", "quarantined", "twins", "drained",
-		"revoked", "never-seen", "private", NULL};
+	static const char *const standings[] = {"voting", "excluded", "lost", "quarantined",
+		"twins", "drained", "revoked", "never-seen", "private", NULL};
 	json_t *alerts;
 	char line[64];
 

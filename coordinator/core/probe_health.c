@@ -9,15 +9,18 @@
 #include <stddef.h>
 
 const char *const probe_fault_names[] = {
-	"none", "lost", "dissent", "twins", "flood", "quarantine", NULL};
+	"none", "lost", "dissent", "twins", "flood", "quarantine", "excluded", NULL};
 
 void probe_health_init(struct probe_health *c, int64_t now_ms)
 {
-	*c = (struct probe_health){.heard_at_ms = now_ms, .excused_at_ms = INT64_MIN};
+	*c = (struct probe_health){
+		.heard_at_ms = now_ms, .heard_since_ms = now_ms, .excused_at_ms = INT64_MIN};
 }
 
 void probe_health_heard(struct probe_health *c, int64_t now_ms)
 {
+	if (now_ms - c->heard_at_ms >= PROBE_LOST_MS)
+		c->heard_since_ms = now_ms;
 	if (now_ms > c->heard_at_ms)
 		c->heard_at_ms = now_ms;
 }
@@ -86,11 +89,31 @@ static bool dissents(struct probe_health *c, const struct probe_health_facts *f,
 	return c->fault == FAULT_DISSENT && now_ms - c->agree_since_ms < f->dissent_after_ms;
 }
 
+static bool exclusion_is_due(
+	const struct probe_health *c, const struct probe_health_facts *f, int64_t now_ms)
+{
+	return f->excluded && (c->fault == FAULT_EXCLUDED || f->undetermined > 0 ||
+				      now_ms - c->excluded_since_ms >= PROBE_EXCLUDED_MS);
+}
+
+/* An exclusion explains missing votes before its alert opens. Otherwise each of the probe's monitors
+ * would open an alert of its own a moment earlier. */
+enum suspect probe_health_suspect(const struct probe_health *c)
+{
+	if (c->slot.open && c->fault != FAULT_LOST && c->fault != FAULT_EXCLUDED)
+		return SUSPECT_WRONG;
+	return c->slot.open || c->excluded_since_ms != 0 ? SUSPECT_SILENT : SUSPECT_NOT;
+}
+
 struct probe_health_action probe_health_tick(
 	struct probe_health *c, const struct probe_health_facts *facts, int64_t now_ms)
 {
 	struct probe_health_action action = {ALERT_STEP_NONE, c->slot.severity, c->fault};
 
+	if (!facts->excluded || facts->drained)
+		c->excluded_since_ms = 0;
+	else if (c->excluded_since_ms == 0)
+		c->excluded_since_ms = now_ms;
 	if (facts->held) {
 		c->dissent_since_ms = c->agree_since_ms = 0;
 		return action;
@@ -107,8 +130,10 @@ struct probe_health_action probe_health_tick(
 		c->fault = FAULT_QUARANTINE;
 	else if (dissent)
 		c->fault = FAULT_DISSENT;
+	else if (facts->floods)
+		c->fault = FAULT_FLOOD;
 	else
-		c->fault = facts->floods ? FAULT_FLOOD : FAULT_NONE;
+		c->fault = exclusion_is_due(c, facts, now_ms) ? FAULT_EXCLUDED : FAULT_NONE;
 
 	struct alert_signal signal = {.clear = true};
 	if (c->fault != FAULT_NONE)
@@ -116,6 +141,7 @@ struct probe_health_action probe_health_tick(
 	action.step = alert_step(&c->slot, &signal, 0, now_ms);
 	if (action.step == ALERT_STEP_NONE && c->fault != FAULT_NONE &&
 		((c->fault == FAULT_QUARANTINE) != (before == FAULT_QUARANTINE) ||
+			(c->fault == FAULT_EXCLUDED) != (before == FAULT_EXCLUDED) ||
 			(c->fault == FAULT_QUARANTINE && facts->quarantine_changed)))
 		action.step = ALERT_STEP_CHANGE;
 	action.severity = c->slot.severity;

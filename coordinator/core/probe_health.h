@@ -9,9 +9,11 @@
  *   dissent      it has contradicted the quorum on at least two monitors, and on more than half of
  *                its monitors, for dissent_after_ms
  *   flood        it sends more than it may, as the caller says
+ *   excluded     it is connected, but has not voted (see participation.h) for PROBE_EXCLUDED_MS, or
+ *                for less if a monitor is undetermined because of that
  *
  * A probe has at most one alert, which is about its most important fault. The alert changes when a
- * quarantine begins, ends or changes its extent. It closes when all faults are over: a dissent when
+ * quarantine or an exclusion begins or ends, or a quarantine changes its extent. It closes when all faults are over: a dissent when
  * the probe has agreed for dissent_after_ms, and twins TAKEOVERS_MS after the last take-over. Its
  * severity is UNKNOWN while monitors are undetermined because of this probe. A drained probe is
  * expected to leave, so twins are the only fault that it can have.
@@ -24,9 +26,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define PROBE_LOST_MS 30000
-#define TAKEOVERS_MAX 3
-#define TAKEOVERS_MS  300000
+#define PROBE_LOST_MS     30000
+#define PROBE_EXCLUDED_MS 120000
+#define TAKEOVERS_MAX     3
+#define TAKEOVERS_MS      300000
 
 enum probe_fault {
 	FAULT_NONE,
@@ -34,13 +37,24 @@ enum probe_fault {
 	FAULT_DISSENT,
 	FAULT_TWINS,
 	FAULT_FLOOD,
-	FAULT_QUARANTINE
+	FAULT_QUARANTINE,
+	FAULT_EXCLUDED
 };
-extern const char *const probe_fault_names[]; /* none lost dissent twins flood quarantine */
+/* none lost dissent twins flood quarantine excluded */
+extern const char *const probe_fault_names[];
+
+/* What a fault of a probe explains. */
+enum suspect {
+	SUSPECT_NOT,    /* nothing, since it has no fault */
+	SUSPECT_SILENT, /* why its votes are missing; its earlier votes are credible */
+	SUSPECT_WRONG   /* why its votes are missing, and also what they say */
+};
 
 struct probe_health {
 	/* When its last message arrived; at first: when the coordinator started. */
 	int64_t heard_at_ms;
+	int64_t heard_since_ms;    /* since when messages have arrived without a long gap */
+	int64_t excluded_since_ms; /* 0: it votes */
 	int64_t excused_at_ms;    /* silence before this instant does not count against the probe */
 	int64_t dissent_since_ms; /* 0: it does not dissent */
 	int64_t agree_since_ms;   /* 0: it dissents */
@@ -60,7 +74,8 @@ struct probe_health_facts {
 	bool quarantined; /* its votes do not count, at least for some organizations */
 	/* The organizations for which its votes do not count have changed since the last tick. */
 	bool quarantine_changed;
-	bool floods; /* it has sent more than its limits allow for a long time */
+	bool excluded; /* it is connected, but does not vote */
+	bool floods;   /* it has sent more than its limits allow for a long time */
 };
 
 struct probe_health_action {
@@ -85,6 +100,8 @@ bool probe_health_token_is_shared(const struct probe_health *c, int64_t now_ms);
  * quarantine. If it is not, it counts as dissenting until it has agreed for long enough. */
 void probe_health_restore(struct probe_health *c, enum probe_fault fault, enum severity severity,
 	int64_t opened_at_ms);
+/* What the state of the probe explains in the watches in which it votes. */
+enum suspect probe_health_suspect(const struct probe_health *c);
 struct probe_health_action probe_health_tick(
 	struct probe_health *c, const struct probe_health_facts *facts, int64_t now_ms);
 

@@ -67,6 +67,7 @@
 
 #include "coordinator/core/alert.h"
 #include "coordinator/core/failures.h"
+#include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
 
 #include <stddef.h>
@@ -111,13 +112,6 @@ struct burst {
 	int64_t started_at_ms;
 	/* When the result of each round became certain, whatever is missing; 0: it is not. */
 	int64_t settled_at_ms[ROUNDS_MAX];
-};
-
-/* What an open alert about a probe explains. */
-enum suspect {
-	SUSPECT_NOT,    /* nothing, since there is no such alert */
-	SUSPECT_SILENT, /* why its votes are missing; its earlier votes are credible */
-	SUSPECT_WRONG   /* why its votes are missing, and also what they say */
 };
 
 /* One voter: a probe on a seat, and what it has said. */

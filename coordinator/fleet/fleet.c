@@ -17,8 +17,8 @@
 #define BURSTS_MAX     500
 #define REPHASE_MS     3600000
 
-const char *const standing_names[] = {
-	"never-seen", "voting", "lost", "drained", "twins", "revoked", "quarantined", NULL};
+const char *const standing_names[] = {"never-seen", "voting", "lost", "drained", "twins", "revoked",
+	"quarantined", "excluded", NULL};
 
 struct member *fleet_find(const struct fleet *f, uint32_t key)
 {
@@ -442,8 +442,10 @@ static enum standing standing_of(const struct fleet *f, const struct probe *p)
 	/* After a start of the coordinator a probe is not voting before it has been heard. */
 	if (fault == FAULT_LOST || !m || !m->seen)
 		return STANDING_LOST;
-	return verdicts_quarantined(f->c->verdicts, p->key) ? STANDING_QUARANTINED
-							    : STANDING_VOTING;
+	if (verdicts_quarantined(f->c->verdicts, p->key))
+		return STANDING_QUARANTINED;
+	return verdicts_obstacle(f->c->verdicts, p->key) == REASON_OK ? STANDING_VOTING
+								      : STANDING_EXCLUDED;
 }
 
 void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_facts *out)
@@ -460,6 +462,9 @@ void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_fact
 	if (!m->seen)
 		return;
 	out->heard_wall_ms = m->heard_wall_ms;
+	out->session_age_ms = m->reported_at_ms - m->opened_at_ms;
+	if (out->standing == STANDING_EXCLUDED)
+		out->obstacle = verdicts_obstacle(f->c->verdicts, p->key);
 	out->software = m->hello.software;
 	out->loop_lag_us = m->loop_lag_us;
 	out->spooled = m->spooled;

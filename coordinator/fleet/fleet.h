@@ -19,15 +19,18 @@ enum standing {
 	STANDING_TWINS,       /* its token is used twice: nobody is let in with it */
 	STANDING_REVOKED,     /* it has no token any more */
 	STANDING_QUARANTINED, /* its votes are set aside everywhere */
+	STANDING_EXCLUDED,    /* it is connected, but its results are not votes */
 	STANDING_COUNT
 };
-/* never-seen voting lost drained twins revoked quarantined */
+/* never-seen voting lost drained twins revoked quarantined excluded */
 extern const char *const standing_names[];
 
 struct fleet_facts { /* of one probe, for people */
 	enum standing standing;
-	int64_t heard_wall_ms; /* UNSET: never */
-	const char *software;  /* borrowed; NULL: never seen */
+	enum reason obstacle;   /* why it is excluded; REASON_OK in any other standing */
+	int64_t session_age_ms; /* age of its last session at its last report */
+	int64_t heard_wall_ms;  /* UNSET: never */
+	const char *software;   /* borrowed; NULL: never seen */
 	int64_t loop_lag_us, spooled, dropped;
 	const char *spool_error;  /* borrowed; NULL: the probe can keep results on its disk */
 	enum self_test self_test; /* by its anchors */

@@ -65,6 +65,7 @@ struct member {
 	bool seen;         /* the probe has opened a session since the coordinator started */
 	int looked_around; /* how often it had to, see fleet_look_around() */
 	int64_t heard_wall_ms;
+	int64_t opened_at_ms, reported_at_ms; /* the last session, and the last report in it */
 	int64_t loop_lag_us, spooled, dropped, results;
 	char *spool_error;
 	enum self_test self_test;

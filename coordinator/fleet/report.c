@@ -172,11 +172,13 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	}
 	timer_set(&m->silence, SESSION_SILENT_MS);
 	m->heard_wall_ms = clock_wall_ms();
+	m->reported_at_ms = clock_now_ms();
 	m->loop_lag_us = report->loop_lag_us;
 	m->spooled = report->spooled;
 	m->dropped = report->dropped;
 	note_spool(m, probe, report->spool_error);
 	note_self_test(m, probe, (enum self_test)report->self_test);
+	verdicts_self_test(f->c->verdicts, probe, m->self_test == SELF_FAILED);
 	if (report->pins_kept && m->pins_told)
 		registry_probe_pinned(f->c->registry, probe, m->pins_told);
 	verdicts_heard(f->c->verdicts, probe);

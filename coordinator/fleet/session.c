@@ -93,6 +93,7 @@ static void begin_session(struct member *m, struct hello *take)
 	HASH_ADD(hh_session, m->fleet->sessions, session_index, SESSION_INDEX_BYTES, m);
 	m->fleet->counts.sessions++;
 	m->seen = true;
+	m->opened_at_ms = m->reported_at_ms = clock_now_ms();
 	m->looked_around = m->fleet->look_around;
 	m->reset = m->snapshot = true;
 	timer_set(&m->silence, SESSION_SILENT_MS);

@@ -16,6 +16,8 @@
 #include "coordinator/core/mass_flip.h"
 #include "coordinator/core/quarantine.h"
 #include "coordinator/core/mass_silence.h"
+#include "coordinator/core/participation.h"
+#include "coordinator/core/quorum_loss.h"
 #include "coordinator/core/watch.h"
 #include "proto/base/chore.h"
 
@@ -23,6 +25,7 @@
 struct evidence {
 	char *text;       /* NULL: there is none */
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
+	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
 };
 
 /* A mass flip, as messages about it describe it. */
@@ -48,6 +51,13 @@ struct watched_monitor {
 		seats[VOTERS_MAX]; /* in the order of the watch's voters, then the shadows */
 	int n_seated;              /* voters, without the shadows */
 	int n_seats;
+	int64_t seated_at_ms; /* when the voters or the monitor last changed */
+	bool by_name;         /* its checks need the probe's resolver */
+
+	/* The keys of the probes that cannot reach the target: changed by unreachable.c. */
+	uint32_t *unreachable;
+	size_t n_unreachable;
+	int64_t unreachable_since_ms;
 
 	/* Results and evaluation: changed by verdicts.c. */
 	struct evidence *evidence; /* the newest result of each voter, in their order */
@@ -55,7 +65,8 @@ struct watched_monitor {
 	bool ready;                /* waits in the queue verdicts.ready */
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
-	int margin; /* tolerance_margin() at the last session */
+	int margin;        /* tolerance_margin() at the last session */
+	bool lacks_quorum; /* quorum_loss_add() at the last session */
 
 	/* Actions of the watch: noted by carry_out.c. */
 	int64_t state_since_wall_ms;
@@ -108,7 +119,11 @@ struct probe_record {
 	struct probe_health_facts facts, gathered; /* of the last session, and of the running one */
 	int64_t scheduled_per_1000_s,              /* rate of its scheduled checks */
 		gathered_per_1000_s;
-	json_t *undetermined; /* names of the monitors in facts.undetermined; NULL: none */
+	struct participation participation;
+	bool self_test_failed; /* as its last report says */
+	enum reason obstacle;  /* why it is excluded, by the last session; REASON_OK: it votes */
+	enum reason last_obstacle; /* the same, kept for the message that closes the alert */
+	json_t *undetermined;      /* names of the monitors in facts.undetermined; NULL: none */
 	enum mark { UNMARKED, MARKED, MARKED_AGAIN } mark; /* see probe_health_mark() */
 	UT_hash_handle hh;
 };
@@ -170,6 +185,10 @@ struct verdicts {
 	struct mass_silence silence;
 	int n_unseen;   /* monitors that are undetermined because of the mass silence */
 	json_t *unseen; /* their names; NULL: none */
+
+	struct alert_slot quorum_loss;
+	struct quorum_loss_facts without_quorum; /* collected anew in each session */
+	json_t *without_quorum_names;            /* NULL: none */
 
 	bool started;
 	/* The monitors that have parents, and those that are ancestors of others. */
@@ -265,6 +284,18 @@ json_t *parents_explain(struct watched_monitor *wd);
 void mass_silence_session(struct verdicts *v, bool held, int64_t now_ms);
 /* Whether the alert is about a mass silence. */
 bool mass_silence_is_subject(const struct id *subject);
+
+/* ---- quorum_loss.c */
+/* To be called once a second, after the facts were gathered. */
+void quorum_loss_session(struct verdicts *v, bool held, int64_t now_ms);
+/* Whether the alert is about monitors without a quorum. */
+bool quorum_loss_is_subject(const struct id *subject);
+
+/* ---- unreachable.c */
+/* Unseats the voters of WD that lack the address family of its target, and lets them try again after
+ * some time. To be called once a second. */
+void unreachable_judge(struct watched_monitor *wd, int64_t now_ms);
+bool unreachable_has(const struct watched_monitor *wd, uint32_t key);
 
 /* ---- quarantine.c */
 /* All evidence against one probe. */

@@ -24,21 +24,38 @@ static void clear_facts(struct verdicts *v, bool held)
 	HASH_ITER (hh, v->probes, s, next) {
 		s->gathered = (struct probe_health_facts){.held = held};
 		s->gathered_per_1000_s = 0;
+		s->participation = (struct participation){0};
 		json_decref(s->undetermined);
 		s->undetermined = NULL;
 	}
 	json_decref(v->unseen);
 	v->unseen = NULL;
 	v->n_unseen = 0;
+	v->without_quorum = (struct quorum_loss_facts){0};
+	json_decref(v->without_quorum_names);
+	v->without_quorum_names = NULL;
+}
+
+static void add_name(json_t **names, const struct monitor *m)
+{
+	if (!*names)
+		*names = json_array();
+	if (json_array_size(*names) < LISTED_MAX)
+		json_array_append_new(*names, json_string(m->name));
 }
 
 static void list(json_t **names, int *n, const struct monitor *m)
 {
 	(*n)++;
-	if (!*names)
-		*names = json_array();
-	if (json_array_size(*names) < LISTED_MAX)
-		json_array_append_new(*names, json_string(m->name));
+	add_name(names, m);
+}
+
+static void gather_participation(struct probe_record *s, const struct watched_monitor *wd, int i)
+{
+	int64_t since_ms = s->health.heard_since_ms;
+
+	participation_add(&s->participation, wd->w, i, wd->by_name,
+		since_ms > wd->seated_at_ms ? since_ms : wd->seated_at_ms, s->health.heard_at_ms);
 }
 
 static void gather(struct watched_monitor *wd)
@@ -47,14 +64,20 @@ static void gather(struct watched_monitor *wd)
 	enum stance stance[VOTERS_MAX];
 	struct tally tally;
 
+	unreachable_judge(wd, wd->v->session_at_ms);
 	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
 	wd->margin = tolerance_margin(&wd->w->rule.quorum, &tally);
+	wd->lacks_quorum = quorum_loss_add(
+		&wd->v->without_quorum, wd->w, wd->margin, wd->seated_at_ms, wd->v->session_at_ms);
+	if (wd->lacks_quorum)
+		add_name(&wd->v->without_quorum_names, &entry->m);
 	bool unseen = false;
 	for (int i = 0; i < wd->w->n_voters; i++) {
 		struct probe_record *s = verdicts_record(wd->v, wd->w->voter[i].key);
 		if (!s)
 			continue;
 		s->gathered.monitors++;
+		gather_participation(s, wd, i);
 		s->gathered_per_1000_s += 1000000 / wd->w->rule.interval_ms;
 		s->gathered.dissents += stance[i] == STANCE_DISSENTS;
 		if (wd->w->rule.interval_ms > s->gathered.dissent_after_ms)
@@ -74,10 +97,9 @@ enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
 	const struct probe *probe = registry_probe_by_key(v->c->registry, key);
 	bool never_joined = probe && probe->joined_wall_ms == UNSET;
 
-	if (s && s->health.slot.open && s->health.fault != FAULT_LOST)
-		return SUSPECT_WRONG;
-	return never_joined || (s && (s->health.slot.open || s->in_mass_silence)) ? SUSPECT_SILENT
-										  : SUSPECT_NOT;
+	if (s && probe_health_suspect(&s->health) != SUSPECT_NOT)
+		return probe_health_suspect(&s->health);
+	return never_joined || (s && s->in_mass_silence) ? SUSPECT_SILENT : SUSPECT_NOT;
 }
 
 /* Whether the votes of a probe are excluded. When two programs share a token, neither's votes
@@ -148,6 +170,13 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 			"token used twice: two programs say that they are probe %s (%s); both are "
 			"shut out. 'quorate probe token %s' makes a new token",
 			probe->name, probe->region, probe->name);
+	else if (fault == FAULT_EXCLUDED)
+		snprintf(text, room,
+			"probe %s (%s) is connected, but its results are not votes: %s; "
+			"run 'quorate-probe doctor' on it",
+			probe->name, probe->region,
+			s->last_obstacle == REASON_OK ? "it was excluded"
+						      : reason_text_en(s->last_obstacle));
 	else if (fault == FAULT_FLOOD)
 		snprintf(text, room,
 			"probe %s (%s) sends more than its limits allow, and is held back; "
@@ -158,6 +187,13 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 		snprintf(text, room,
 			"probe %s (%s) contradicts the quorum on %d of its %d monitors%s",
 			probe->name, probe->region, s->facts.dissents, s->facts.monitors, where);
+}
+
+static int64_t started_at_ms(const struct probe_health *h, enum probe_fault fault, int64_t now_ms)
+{
+	if (fault == FAULT_LOST)
+		return h->heard_at_ms;
+	return fault == FAULT_EXCLUDED && h->excluded_since_ms != 0 ? h->excluded_since_ms : now_ms;
 }
 
 static void carry_out(struct verdicts *v, struct probe_record *s, const struct probe *probe,
@@ -175,9 +211,8 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 		.probe = of_probe,
 		.reason_code = code,
 		.reason_text = text,
-		.started_wall_ms = action->fault == FAULT_LOST
-					   ? clock_to_wall_ms(s->health.heard_at_ms)
-					   : clock_wall_ms(),
+		.started_wall_ms =
+			clock_to_wall_ms(started_at_ms(&s->health, action->fault, now_ms)),
 		.monitors = s->undetermined,
 	};
 
@@ -216,6 +251,7 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 {
 	const struct probe *probe = registry_probe_by_key(v->c->registry, s->key);
 	enum probe_fault before = s->health.fault;
+	enum suspect suspected = probe_health_suspect(&s->health);
 
 	if (!probe)
 		return false;
@@ -228,10 +264,15 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 	s->facts.quarantined = quarantine_lasts(s);
 	s->facts.quarantine_changed = s->quarantine && s->quarantine->changed;
 	s->facts.floods = v->hooks.floods(v->hooks.arg, s->key);
+	s->obstacle = participation_obstacle(
+		&s->participation, s->self_test_failed, s->health.heard_at_ms);
+	s->facts.excluded = s->obstacle != REASON_OK;
+	if (s->facts.excluded)
+		s->last_obstacle = s->obstacle;
 	struct probe_health_action action = probe_health_tick(&s->health, &s->facts, now_ms);
 	if (action.step != ALERT_STEP_NONE)
 		carry_out(v, s, probe, &action, now_ms);
-	if (s->health.fault != before)
+	if (s->health.fault != before || probe_health_suspect(&s->health) != suspected)
 		probe_health_mark(v, s->key);
 	bool reseat = (before == FAULT_TWINS) != (s->health.fault == FAULT_TWINS);
 	return update_availability(s, now_ms) || reseat;
@@ -250,6 +291,7 @@ static void judge_all(struct verdicts *v)
 	bool reseat = quarantine_judge(v, now_ms);
 
 	mass_silence_session(v, is_held(v), now_ms);
+	quorum_loss_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		reseat |= judge(v, s, now_ms);
 	if (reseat && !timer_is_set(&v->reseat))
@@ -298,6 +340,10 @@ static void restore(void *arg, enum alert_kind kind, const struct id *subject,
 		return;
 	if (mass_silence_is_subject(subject)) {
 		mass_silence_restore(&v->silence, severity, clock_now_ms());
+		return;
+	}
+	if (quorum_loss_is_subject(subject)) {
+		quorum_loss_restore(&v->quorum_loss, clock_now_ms());
 		return;
 	}
 	while ((probe = registry_next_probe(v->c->registry, probe)) &&

@@ -10,7 +10,9 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/monitor.h"
 
+#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,6 +40,30 @@ static size_t collect(const struct verdicts *v, const struct monitor *m, struct 
 	}
 	*out = list;
 	return n;
+}
+
+/* Removes the candidates that cannot reach the target, and returns how many remain. If none can
+ * reach it, all remain: their results say why, and show when that changes. */
+static size_t keep_reaching(const struct watched_monitor *wd, struct candidate *c, size_t n)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		if (!unreachable_has(wd, c[i].key))
+			c[kept++] = c[i];
+	}
+	return kept > 0 ? kept : n;
+}
+
+static bool is_by_name(const struct monitor *m)
+{
+	char host[MONITOR_HOST_SIZE];
+	struct in6_addr address;
+	int port;
+
+	monitor_destination(m, host, &port);
+	return host[0] && inet_pton(AF_INET, host, &address) != 1 &&
+	       inet_pton(AF_INET6, host, &address) != 1;
 }
 
 static const struct assigned *seat_of(const struct assigned *seats, int n, uint32_t key)
@@ -106,11 +132,16 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	struct watch_rule rule;
 
 	memcpy(old, wd->seats, sizeof(old));
+	if (revised) {
+		wd->by_name = is_by_name(m);
+		wd->n_unreachable = 0;
+	}
 	if (registry_is_checked(entry) && check_traits(m->type)->witnessed) {
 		seats[0].key = verdicts_witness_probe.key;
 		n = n_seats = 1;
 	} else if (registry_is_checked(entry)) {
 		size_t n_candidates = collect(wd->v, m, &candidates);
+		n_candidates = keep_reaching(wd, candidates, n_candidates);
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
 			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);
 		n = quarantine_reseat(wd->v, m, candidates, n_candidates, seats, n, n_seats);
@@ -120,6 +151,7 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 		return;
 	memcpy(wd->seats, seats, sizeof(seats));
 	wd->n_seats = n_seats;
+	wd->seated_at_ms = clock_now_ms();
 	for (wd->n_seated = 0; wd->n_seated < n && !seats[wd->n_seated].shadow;)
 		wd->n_seated++;
 	rule_of(m, n_seats, &rule);

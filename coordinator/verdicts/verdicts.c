@@ -149,6 +149,7 @@ static void watched_free(struct watched_monitor *wd)
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
 		free(wd->evidence[i].text);
 	free(wd->evidence);
+	free(wd->unreachable);
 	free(wd->w);
 	free(wd);
 }
@@ -323,6 +324,20 @@ void verdicts_heard(struct verdicts *v, const struct probe *probe)
 	reseat_soon(v);
 }
 
+void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed)
+{
+	verdicts_record(v, probe->key)->self_test_failed = failed;
+}
+
+enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key)
+{
+	const struct probe_record *s = verdicts_record(v, probe_key);
+
+	if (!s)
+		return REASON_OK;
+	return s->self_test_failed ? REASON_INTERNAL_SELF_TEST : s->obstacle;
+}
+
 void verdicts_capable(struct verdicts *v, const struct probe *probe)
 {
 	(void)probe;
@@ -351,7 +366,8 @@ enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 	const struct probe_record *s = verdicts_record(v, probe_key);
 
 	/* The mass silence is not the probe's fault, but no message arrives from it. */
-	if (s && s->in_mass_silence && s->health.fault == FAULT_NONE)
+	if (s && s->in_mass_silence &&
+		(s->health.fault == FAULT_NONE || s->health.fault == FAULT_EXCLUDED))
 		return FAULT_LOST;
 	return s ? s->health.fault : FAULT_NONE;
 }
@@ -362,6 +378,9 @@ static void keep_evidence(
 	struct evidence *place = &wd->evidence[watch_find(wd->w, key)];
 
 	place->network = quarantine_network(r->address);
+	place->family = !r->address               ? FAMILY_AUTO
+			: strchr(r->address, ':') ? FAMILY_IPV6
+						  : FAMILY_IPV4;
 	mem_set(&place->text, text);
 }
 
@@ -561,6 +580,7 @@ void verdicts_free(struct verdicts *v)
 	HASH_ITER (hh, v->probes, s, s_next)
 		record_free(v, s);
 	json_decref(v->unseen);
+	json_decref(v->without_quorum_names);
 	bursts_clear(v);
 	mass_flips_clear(v);
 	timer_clear(&v->session);
@@ -578,7 +598,7 @@ static void count_margin(const struct watched_monitor *wd, struct verdict_counts
 {
 	if (wd->w->state == STATE_PENDING)
 		return;
-	out->blind += wd->margin < 0;
+	out->blind += wd->lacks_quorum;
 	out->margin_0 += wd->margin == 0;
 	out->margin_1 += wd->margin == 1;
 	out->margin_more += wd->margin > 1;

@@ -45,6 +45,8 @@ void verdicts_start(struct verdicts *v);
 enum vote_outcome { VOTE_TAKEN, VOTE_LATE, VOTE_NOT_ASSIGNED };
 /* A message from PROBE has arrived. */
 void verdicts_heard(struct verdicts *v, const struct probe *probe);
+/* The report of PROBE says whether its self-test has FAILED. */
+void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed);
 /* The abilities of PROBE have become known, or have changed. */
 void verdicts_capable(struct verdicts *v, const struct probe *probe);
 /* Takes a RESULT that has just arrived from PROBE. TEXT is its JSON, which is kept as evidence. A
@@ -72,6 +74,9 @@ bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key);
  * it is a part; or FAULT_NONE. */
 enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key);
 
+/* Why the probe does not vote although it is connected (see core/participation.h); REASON_OK: it
+ * votes. */
+enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key);
 /* Whether the votes of the probe do not count anywhere. */
 bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key);
 

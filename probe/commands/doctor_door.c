@@ -390,6 +390,8 @@ static void tell_standing(const struct visit *v)
 			"accepted; but the coordinator does not hear this probe any more",
 			"start it: systemctl restart quorate-probe; its log: journalctl -u "
 			"quorate-probe"},
+		{"excluded", MARK_WARN, "accepted; but the results of this probe are not votes",
+			"on the coordinator, quorate probe show %s gives the reason"},
 		{"twins", MARK_FAIL, "two programs use this token, so that neither is believed",
 			"on the coordinator: quorate probe token %s; here: quorate-probe join; and "
 			"find "

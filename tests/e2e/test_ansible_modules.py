@@ -3,6 +3,7 @@
 import importlib.util
 import os
 import subprocess
+from socket import create_server
 
 from lab import BUILD, ROOT, Lab, check, equal, free_port, write
 from playbook import local
@@ -125,6 +126,21 @@ def test_ansible_probe(lab):
 
 
 test_ansible_probe.seconds = 20
+
+
+def test_ansible_self_test(lab: Lab) -> None:
+    """The module probe waits for the first self-test of a probe that has just started, and fails if that does."""
+    c, socket, _, _ = coordinator_and_ways(lab)
+    lab.regions(c, ["tokyo"])
+    with create_server(("127.0.0.1", 0)) as silent:  # each anchor needs its whole timeout
+        anchors = [{"http": f"http://127.0.0.1:{silent.getsockname()[1]}/{n}"} for n in range(3)]
+        lab.probe(c, "tokyo-1", "tokyo", anchors=anchors).start()
+        results = local(lab, [(PROBE, {"name": "tokyo-1", "region": "tokyo", "wait": 5, **socket})])
+    equal(outcome(results), ["failed"], "the wait")
+    says(results[0], "its results are not votes (internal.self_test)")
+
+
+test_ansible_self_test.seconds = 15  # type: ignore[attr-defined]
 
 
 def test_ansible_quorum(lab: Lab) -> None:

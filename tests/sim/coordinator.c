@@ -6,6 +6,8 @@
  */
 #include "tests/sim/world_parts.h"
 
+#include "coordinator/core/tolerance.h"
+
 #include "coordinator/core/parents.h"
 
 #include <stdlib.h>
@@ -237,9 +239,9 @@ void coordinator_tell(struct world *wo, int monitor, int probe)
 
 static enum suspect suspect_of(const struct sim_probe *p)
 {
-	if (p->health.slot.open && p->health.fault != FAULT_LOST)
-		return SUSPECT_WRONG;
-	return p->health.slot.open || p->in_mass_silence ? SUSPECT_SILENT : SUSPECT_NOT;
+	enum suspect suspect = probe_health_suspect(&p->health);
+
+	return suspect == SUSPECT_NOT && p->in_mass_silence ? SUSPECT_SILENT : suspect;
 }
 
 static struct watch *seat_watch(struct world *wo, struct sim_monitor *mo)
@@ -298,6 +300,7 @@ void coordinator_seat(struct world *wo, int monitor, bool revised)
 	for (mo->n_seated = 0; mo->n_seated < mo->n_voters && !mo->seats[mo->n_seated].shadow;)
 		mo->n_seated++;
 	mo->w = seat_watch(wo, mo);
+	mo->seated_at_ms = wo->now_ms;
 	record_seats(wo, monitor);
 	quarantine_apply(wo, monitor);
 	for (int i = 0; i < mo->n_voters; i++)
@@ -317,6 +320,8 @@ void coordinator_seat(struct world *wo, int monitor, bool revised)
 static struct probe_health_facts facts_of(struct world *wo, int probe)
 {
 	struct probe_health_facts f = {.held = wo->now_ms < wo->hold_from_ms + HOLD_MS};
+	const struct probe_health *h = &wo->probe[probe].health;
+	struct participation part = {0};
 	enum stance stance[VOTERS_MAX];
 	struct tally tally;
 
@@ -326,6 +331,9 @@ static struct probe_health_facts facts_of(struct world *wo, int probe)
 		if (voter < 0)
 			continue;
 		f.monitors++;
+		participation_add(&part, mo->w, voter, true,
+			h->heard_since_ms > mo->seated_at_ms ? h->heard_since_ms : mo->seated_at_ms,
+			h->heard_at_ms);
 		watch_stances(mo->w, wo->now_ms, stance, &tally);
 		f.dissents += stance[voter] == STANCE_DISSENTS;
 		f.undetermined += mo->undetermined_explained && mo->w->voter[voter].suspect &&
@@ -333,6 +341,7 @@ static struct probe_health_facts facts_of(struct world *wo, int probe)
 		if (mo->m->interval_ms > f.dissent_after_ms)
 			f.dissent_after_ms = mo->m->interval_ms;
 	}
+	f.excluded = participation_obstacle(&part, false, h->heard_at_ms) != REASON_OK;
 	return f;
 }
 
@@ -358,12 +367,13 @@ static bool hear_probe(struct world *wo, int probe)
 		coordinator_mark(wo, probe);
 	facts.quarantined = p->quarantined;
 	enum probe_fault before = p->health.fault;
+	enum suspect suspected = suspect_of(p);
 	struct probe_health_action a = probe_health_tick(&p->health, &facts, wo->now_ms);
 	bool available = wo->now_ms - p->health.heard_at_ms <= GONE_MS;
 	bool changed = available != p->available || change == QUARANTINE_RESEATS;
 
 	p->available = available;
-	if (p->health.fault != before)
+	if (p->health.fault != before || suspect_of(p) != suspected)
 		coordinator_mark(wo, probe);
 	if (a.step == ALERT_STEP_NONE)
 		return changed;
@@ -393,11 +403,31 @@ static void reseat_all(struct world *wo)
 	}
 }
 
+static void judge_quorums(struct world *wo)
+{
+	struct quorum_loss_facts facts = {.mass_silence = wo->silence.lost};
+	struct tally tally;
+
+	for (int i = 0; i < wo->s->n_monitors; i++) {
+		const struct sim_monitor *mo = &wo->monitor[i];
+		watch_explain(mo->w, wo->now_ms, NULL, &tally);
+		quorum_loss_add(&facts, mo->w, tolerance_margin(&mo->w->rule.quorum, &tally),
+			mo->seated_at_ms, wo->now_ms);
+	}
+	enum alert_step step = quorum_loss_tick(
+		&wo->quorum_loss, &facts, wo->now_ms < wo->hold_from_ms + HOLD_MS, wo->now_ms);
+	if (step == ALERT_STEP_OPEN)
+		record_open(wo, ALERT_PROBE, SCN_ALL, SCN_QUORUM, wo->quorum_loss.severity);
+	else if (step == ALERT_STEP_CLOSE)
+		record_close(wo, ALERT_PROBE, SCN_ALL, SCN_QUORUM, false);
+}
+
 void coordinator_judge_probes(struct world *wo)
 {
 	bool changed = false;
 
 	mass_silence_look(wo);
+	judge_quorums(wo);
 	for (int i = 0; i < wo->s->probes; i++)
 		changed |= hear_probe(wo, i);
 	if (changed)
@@ -438,6 +468,8 @@ static void restore(struct world *wo)
 			continue;
 		if (r->kind == ALERT_PROBE && r->probe == SCN_ALL)
 			mass_silence_restore(&wo->silence, r->severity, wo->now_ms);
+		else if (r->kind == ALERT_PROBE && r->probe == SCN_QUORUM)
+			quorum_loss_restore(&wo->quorum_loss, wo->now_ms);
 		else if (r->kind == ALERT_PROBE)
 			probe_health_restore(&wo->probe[r->probe].health,
 				fault_of(&wo->probe[r->probe]), r->severity, wo->now_ms);
@@ -453,6 +485,7 @@ void coordinator_start(struct world *wo)
 	wo->coordinator_up = true;
 	wo->probe_health_at_ms = wo->now_ms + PROBE_HEALTH_MS;
 	wo->silence = (struct mass_silence){0};
+	wo->quorum_loss = (struct alert_slot){0};
 	for (int i = 0; i < wo->s->probes; i++) {
 		probe_health_init(&wo->probe[i].health, wo->now_ms);
 		quarantine_restart(wo, i);

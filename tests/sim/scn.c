@@ -198,10 +198,10 @@ static void read_at_probe(struct reader *r, struct scn_step *step)
 {
 	static const char *const words[] = {"sees", "lies", "flaps", "honest", "cut", "back",
 		"stop", "cont", "blind", "sighted", "excluded", "included", "deaf", "hears", "link",
-		"clock", "busy", "idle", NULL};
+		"clock", "busy", "idle", "fails", "passes", NULL};
 	static const enum scn_what whats[] = {AT_SIGHT, AT_LIES, AT_FLAPS, AT_HONEST, AT_CUT,
 		AT_BACK, AT_STOP, AT_CONT, AT_BLIND, AT_SIGHTED, AT_EXCLUDED, AT_INCLUDED, AT_DEAF,
-		AT_HEARS, AT_LINK, AT_CLOCK, AT_BUSY, AT_IDLE};
+		AT_HEARS, AT_LINK, AT_CLOCK, AT_BUSY, AT_IDLE, AT_FAILS, AT_PASSES};
 
 	step->probe = reader_probe(r);
 	step->what = whats[reader_one_of(r, words, reader_next(r))];

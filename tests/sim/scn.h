@@ -22,6 +22,7 @@
  *   at 10m probe 2 lies VIEW                         about everything
  *   at 10m probe 2 flaps|honest
  *   at 10m probe 2 cut|back|stop|cont|blind|sighted|excluded|included
+ *   at 10m probe 2 fails|passes                      its self-test
  *   at 10m probe 2 link 300ms                        slow: each way
  *   at 10m probe 2 clock ahead|back 1h               its wall clock jumps
  *   at 10m probe 2 busy|idle                         cannot keep its schedule
@@ -31,7 +32,7 @@
  *   at 10m coordinator restart [for 20s]
  *   at 10m coordinator hold 20s
  *
- * what is expected (KINDS: down|regional|...; SUBJECT: a monitor, or "of probe 2"):
+ * what is expected (KINDS: down|regional|...; SUBJECT: a monitor, "of probe 2", or "of quorum"):
  *
  *   expect no alert KINDS [SUBJECT]
  *   expect exactly|at least|at most N alert KINDS [SUBJECT] [open at 20m]
@@ -62,6 +63,7 @@
 #define SCN_EXPECTS_MAX  60
 #define SCN_PARENTS_MAX  4
 #define SCN_ORGS_MAX     10
+#define SCN_QUORUM       (-2) /* in place of a probe: the alert about monitors without a quorum */
 #define SCN_ALL          (-1) /* every probe, every monitor */
 
 struct scn_monitor {
@@ -102,6 +104,8 @@ enum scn_what {
 	AT_CONT,
 	AT_BLIND,
 	AT_SIGHTED,
+	AT_FAILS,
+	AT_PASSES,
 	AT_EXCLUDED,
 	AT_INCLUDED,
 	AT_LINK,  /* probe, duration */

@@ -56,6 +56,10 @@ static void take_probe_step(struct world *wo, const struct scn_step *step)
 	case AT_SIGHTED:
 		p->blind = step->what == AT_BLIND;
 		break;
+	case AT_FAILS:
+	case AT_PASSES:
+		p->fails_self_test = step->what == AT_FAILS;
+		break;
 	case AT_LINK:
 		p->link_ms = step->duration_ms;
 		break;

@@ -131,6 +131,9 @@ static struct scn_view look(struct world *wo, int monitor, int probe)
 	const struct sim_pair *pair = &wo->pair[monitor][probe];
 
 	p->checks++;
+	if (p->fails_self_test)
+		return (struct scn_view){
+			.verdict = VERDICT_NONE, .reason = REASON_INTERNAL_SELF_TEST};
 	if (p->blind)
 		return (struct scn_view){
 			.verdict = VERDICT_NONE, .reason = REASON_INTERNAL_RESOURCES};

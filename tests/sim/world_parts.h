@@ -8,6 +8,8 @@
 #include "coordinator/core/assign.h"
 #include "coordinator/core/mass_flip.h"
 #include "coordinator/core/mass_silence.h"
+#include "coordinator/core/participation.h"
+#include "coordinator/core/quorum_loss.h"
 #include "probe/clock_jump.h"
 
 #define EPOCH_MS        1000000000
@@ -56,6 +58,7 @@ struct sim_probe {
 	struct probe_health health;
 	struct organization_case cases[SCN_ORGS_MAX]; /* by organization */
 	int64_t everywhere_since_ms;
+	bool fails_self_test;
 	bool quarantined, in_mass_silence;
 	int ripe; /* number of quarantines that are so old that other probes get the seats */
 	struct clock_jump clock_jump;
@@ -83,7 +86,7 @@ struct sim_monitor {
 	struct assigned seats[VOTERS_MAX];
 	int n_voters, n_seated, n_seats; /* the shadows follow after the n_seated voters */
 	bool seated[SCN_PROBES_MAX];     /* the seats as recorded last */
-	int64_t next_ms, hold_until_ms;
+	int64_t seated_at_ms, next_ms, hold_until_ms;
 	int64_t maintenance_until_ms; /* a maintenance continues over a restart */
 	bool undetermined_explained;
 	struct scn_vote { /* what each probe had said when an alert was last stored */
@@ -106,6 +109,7 @@ struct world {
 	int64_t hold_from_ms, probe_health_at_ms;
 	struct mass_flip flip;
 	struct mass_silence silence;
+	struct alert_slot quorum_loss;
 	bool mass; /* a mass flip is under way */
 	struct sim_probe probe[SCN_PROBES_MAX];
 	struct sim_monitor monitor[SCN_MONITORS_MAX];

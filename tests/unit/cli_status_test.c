@@ -61,7 +61,7 @@ static void a_narrow_margin_is_told(void **state UNUSED)
 		{STATUS_WITH("{}", ",\"margin\":{\"blind\":0,\"none\":1}"),
 			"1 monitor could not be judged if one more probe fell silent\n"},
 		{STATUS_WITH("{}", ",\"margin\":{\"blind\":2,\"none\":0}"),
-			"2 monitors cannot be judged: too few probes answer\n"},
+			"2 monitors cannot be judged: too few probes vote\n"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {

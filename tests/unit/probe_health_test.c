@@ -296,7 +296,8 @@ static void test_heard_never_goes_back(void **state)
 	assert_string_equal(probe_fault_names[FAULT_TWINS], "twins");
 	assert_string_equal(probe_fault_names[FAULT_FLOOD], "flood");
 	assert_string_equal(probe_fault_names[FAULT_QUARANTINE], "quarantine");
-	assert_null(probe_fault_names[FAULT_QUARANTINE + 1]);
+	assert_string_equal(probe_fault_names[FAULT_EXCLUDED], "excluded");
+	assert_null(probe_fault_names[FAULT_EXCLUDED + 1]);
 }
 
 /* A flood does not make votes wrong, so each other fault is more important. */

@@ -21,7 +21,7 @@ const source = readdirSync(folder)
 const asked = [...source.matchAll(/\bt\('([\w-]+)'/g)].map((m) => m[1]);
 // Texts whose names come from the API: kinds of alerts, reasons and self-tests of probes, turns; states, severities and standings; what was changed.
 const named =
-  /^(k|r|st|turn|p|s|v)_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|acknowledged|secret)$/;
+  /^(k|r|st|turn|p|s|v)_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|excluded|acknowledged|secret)$/;
 
 /** @type {string[]} */
 const problems = [];

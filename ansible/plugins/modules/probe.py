@@ -64,6 +64,7 @@ options:
   wait:
     description:
       - How many seconds to wait until the probe votes. C(0) does not wait.
+      - A probe that has just connected must still vote after its first self-test. That takes about 10 s, even if this time is shorter.
     type: int
     default: 0
   anew:
@@ -140,7 +141,10 @@ REASONS = {
     "silent": "nothing has come from it since it was changed; its log says why (journalctl -u quorate-probe)",
     "drained": "it is drained",
     "twins": "two programs use its token",
+    "excluded": "it is connected, but its results are not votes",
 }
+SELF_TEST_MS = 9000  # a report this long after connecting has the result of the first self-test
+SELF_TEST_PATIENCE_S = 25  # a probe reports at least every 10 s
 
 
 def differs(found, wanted):
@@ -206,10 +210,13 @@ def wait_voting(client, module):
         standing = found["standing"] if found else "not registered"
         if standing == "voting" and heard and found["heard_at"] == heard:
             standing = "silent"  # the coordinator takes it for lost only after a while
-        if standing == "voting":
+        if standing == "voting" and found.get("session_age_ms", SELF_TEST_MS) >= SELF_TEST_MS:
             return found
-        if time.monotonic() >= deadline:
-            raise ApiError("does not vote after %d s: %s" % (module.params["wait"], REASONS.get(standing, standing)))
+        if time.monotonic() >= deadline + (SELF_TEST_PATIENCE_S if standing == "voting" else 0):
+            why = REASONS.get("silent" if standing == "voting" else standing, standing)
+            if standing == "excluded":
+                why += " (%s)" % found["excluded_because"]
+            raise ApiError("does not vote after %d s: %s" % (module.params["wait"], why))
         time.sleep(0.2)
 
 

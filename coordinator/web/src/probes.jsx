@@ -15,11 +15,13 @@ const SIGN = {
   revoked: 'paused',
   twins: 'degraded',
   quarantined: 'degraded',
+  excluded: 'down',
 };
 /** The command that helps; %s is the name of the probe. @type {Record<string, string>} */
 const REMEDY = {
   lost: 'quorate-probe doctor',
   'never-seen': 'quorate-probe doctor',
+  excluded: 'quorate-probe doctor',
   drained: 'quorate probe undrain %s',
   revoked: 'quorate probe token %s',
   twins: 'quorate probe token %s',
