@@ -7,7 +7,7 @@ build=build/next
 prefix=$PWD/$build/prefix
 libraries="c-ares libcurl openssl"
 units='check_* resolver* machine_names http_* cert* client_certificate openssl_trim tls_guard dual_stack rebinding
-    tcp_session starttls host_name'
+    tcp_session starttls host_name uplink'
 
 install_libraries() {
     if ! command -v micromamba >/dev/null; then
@@ -60,5 +60,5 @@ assert_linked
 failed=0
 # shellcheck disable=SC2086
 sh tests/run.sh $programs || failed=1
-next e2e TEST=path_by_name || failed=1
+next e2e TEST="path_by_name websocket grpc journey_check doctor_faults" || failed=1
 exit $failed
