@@ -83,6 +83,7 @@ static const char *version_name(long version)
 	}
 }
 
+/* libcurl 7.88 leaves the CR in an empty value. */
 const char *http_header_value(const struct curl_header *header)
 {
 	return strcmp(header->value, "\r") == 0 ? "" : header->value;
@@ -180,6 +181,8 @@ bool http_hop_tls_failed(const struct http_hop *hop, CURLcode code)
 	       (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR || code == CURLE_GOT_NOTHING);
 }
 
+/* Undocumented: which code and message libcurl gives for which invalid response. Test: hostile_peers_end_in_time in
+ * check_http_test.c. */
 static enum reason reason_of_code(const struct http_hop *hop, CURLcode code)
 {
 	switch (code) {
@@ -210,8 +213,7 @@ static enum reason reason_of_code(const struct http_hop *hop, CURLcode code)
 	case CURLE_PARTIAL_FILE:
 		return REASON_TCP_CLOSED_EARLY;
 	case CURLE_RECV_ERROR:
-		/* Undocumented: libcurl has no error code for this, only a message. Test:
-		 * hostile_peers_end_in_time in check_http_test.c. */
+		/* libcurl has no error code for this, only a message. */
 		if (strstr(hop->error, "chunk") != NULL)
 			return REASON_HTTP_MALFORMED;
 		return reason_of_errno(

@@ -350,7 +350,8 @@ static void set_source(struct http_hop *hop)
 	curl_easy_setopt(hop->easy, CURLOPT_INTERFACE, text);
 }
 
-/* Prints libcurl's messages about failed attempts. Everything else has its own messages. */
+/* Prints libcurl's messages about failed attempts. Everything else has its own messages. Undocumented:
+ * their text. Test: steps_come_in_their_order in check_command_test.c. */
 static int trace_attempt(CURL *easy UNUSED, curl_infotype type, char *text, size_t n, void *arg)
 {
 	static const char failed[] = "connect to ";

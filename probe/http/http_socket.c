@@ -55,7 +55,8 @@ static curl_socket_t open_socket(
 }
 
 /* Ends a pause of the transfer, which makes libcurl look at it at once. This is only possible outside of
- * its callbacks. Before the connection is open there is no pause, so one has to begin first. */
+ * its callbacks. Before the connection is open there is no pause, so one has to begin first.
+ * Undocumented: that a pause and its end have this effect at any stage. Test: grpc in tests/e2e. */
 static void go_on(void *arg)
 {
 	struct http_hop *hop = arg;

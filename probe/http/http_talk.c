@@ -42,6 +42,8 @@ static size_t send_more(char *out, size_t size, size_t n, void *arg)
 	return CURL_READFUNC_ABORT;
 }
 
+/* Undocumented: after the status 101, libcurl continues an upload of unknown size and passes received bytes on as
+ * the body. Test: websocket in tests/e2e. */
 void http_talk_prepare(struct http_hop *hop)
 {
 	curl_easy_setopt(hop->easy, CURLOPT_UPLOAD, 1L);

@@ -203,7 +203,7 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 }
 
 /* Finds the variable from which libcurl has taken the proxy. libcurl mentions it only in its debug
- * output. */
+ * output, whose text is undocumented. Test: doctor_faults in tests/e2e. */
 static int on_debug(CURL *easy UNUSED, curl_infotype type, char *text, size_t size, void *arg)
 {
 	static const char says[] = "Uses proxy env variable ";

@@ -69,6 +69,8 @@ static void make_method(void)
 	BIO_meth_set_create(method, guard_create);
 }
 
+/* Undocumented: the read BIO can be replaced in this callback, the only one that has the SSL before libcurl's first
+ * read. Test: a_turn_has_its_share in tls_guard_test.c. */
 static void on_info(const SSL *ssl, int where, int ret UNUSED)
 {
 	struct tls_guard *guard = SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), index_of_guard);

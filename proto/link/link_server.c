@@ -54,7 +54,8 @@ struct link_held {
 	UT_hash_handle hh;
 };
 
-/* The pipe's key inside CONTROL: a cmsghdr, the size of the header, the header. Returns 0 or -1. */
+/* The pipe's key inside CONTROL: a cmsghdr, the size of the header, the header. Returns 0 or -1.
+ * Undocumented: this layout. Test: held_requests_are_answered_in_any_order in link_test.c. */
 static int pipe_of(void *control, uint32_t *pipe)
 {
 	struct nn_msghdr hdr = {.msg_control = control,

@@ -7,7 +7,8 @@
  * evhttp tells nobody about a new connection. But it asks accept_cb() for the connection's
  * bufferevent, and makes its connection the argument of that bufferevent's callbacks; attend_cb(),
  * which runs before any event of the new socket can, reads it there and sets the close callback.
- * From then on a conn lives exactly as long as evhttp's connection.
+ * From then on a conn lives exactly as long as evhttp's connection. That argument is undocumented,
+ * and so are the timeout below and replace_page(). Test: api_test.c.
  *
  * A connection is never freed by us: a timeout event on its bufferevent makes evhttp do it, which
  * keeps a request that is still with its handler alive (its answer then goes nowhere).
