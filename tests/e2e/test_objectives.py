@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: MIT
 """Service level objectives with real programs: an outage spends the error budget, people are told, and the figures are those of the report."""
+import calendar
 import time
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, wait_for, write
 from peers import Receiver, Site
+from test_clock import WallClock
 
 V1 = "/api/v1"
+# The budget is a share of the rest of the month, so the programs run on a fixed date. On this one it is about 4 s.
+MONTH, START = "2027-01", calendar.timegm((2027, 1, 27, 12, 0, 0))
 OBJECTIVES = """
 organization: default
 objectives:
@@ -23,16 +27,15 @@ def standing(c: Coordinator, name: str) -> dict[str, Any]:
 
 def report(c: Coordinator, service: str) -> dict[str, Any]:
     """What the report of this month says of the service."""
-    month = time.strftime("%Y-%m", time.gmtime())
-    items = c.api.items(f"{V1}/reports/availability?month={month}&by=service")
+    items = c.api.items(f"{V1}/reports/availability?month={MONTH}&by=service")
     return next(i for i in items if i["name"] == service)
 
 
 def test_objectives(lab: Lab) -> None:
     """An outage burns the budget: the alert is routed, acknowledged and explained, survives a kill -9, and closes with an exclusion."""
-    receiver = Receiver(lab)
-    c = lab.coordinator(channels=[receiver.channel]).start()
-    lab.trio(c)
+    receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))
+    c = lab.coordinator(channels=[receiver.channel], prefix=clock.prefix).start()
+    lab.trio(c, prefix=clock.prefix)
     shop, calm = Site(lab, "shop"), Site(lab, "calm")
     ids = {"shop": lab.monitor(c, "shop", "http", shop.url, service="checkout"), "calm": lab.monitor(c, "calm", "http", calm.url)}
     for monitor in ids.values():
@@ -61,6 +64,7 @@ def test_objectives(lab: Lab) -> None:
     equal((alert["severity"], alert["objective"]["name"], alert["monitor"]), ("critical", "checkout", None), "what it is about")
     told = wait_for(lambda: receiver.messages(type="alert.opened", kind="objective"), "the message")[0].json
     check("checkout has spent its error budget too fast since" in told["text"], f"in words: {told['text']}")
+    wait_for(lambda: "error budget of the month is spent" in run("objective", "show", "checkout"), "the budget to be spent", 60)
     shop.up()
     lab.wait_state(c, ids["shop"], "up")
 
@@ -84,8 +88,7 @@ def test_objectives(lab: Lab) -> None:
     equal(spent, report(c, "checkout")["seconds"]["down"], "what was spent before is read from the ledger")
     equal([a["case"] for a in c.alerts(kind="objective", state="acknowledged")], [case], "the alert goes on")
 
-    month = time.strftime("%Y-%m", time.gmtime())
-    run_at = ["report", "exclude", "shop", "--from", f"{month}-01T00:00:00Z", "--for", "31d", "--reason", "power cut"]
+    run_at = ["report", "exclude", "shop", "--from", f"{MONTH}-01T00:00:00Z", "--for", "31d", "--reason", "power cut"]
     equal(lab.cli(c, *run_at).returncode, 0, "the exclusion")
     wait_for(lambda: c.alerts(kind="objective", state="closed"), "the alert to close, since the outage does not count", 60)
     equal(lab.cli(c, "objective", "remove", "checkout").returncode, 0, "the removal")
