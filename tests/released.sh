@@ -51,7 +51,9 @@ package() { # VERSION COMMIT FOLDER
     echo "  MAKE  $3/packages"
     rm -rf "$3/source" "$3/ansible" "$3/packages"
     unpack "$2" "$3/source"
-    sh "$3/source/ansible/debian/build.sh" "$(dpkg --print-architecture)" "$1" >"$3/log" 2>&1 || { tail -20 "$3/log" >&2; return 1; }
+    # The commit's own Makefile knows its scripts, and the version that operators saw: 0.1.1 calls itself 0.1.0.
+    "${MAKE:-make}" -C "$3/source" SANITIZE= CI= ARCH="$(dpkg --print-architecture)" deb >"$3/log" 2>&1 ||
+        { tail -20 "$3/log" >&2; return 1; }
     mv "$3/source/ansible" "$3/ansible"
     mkdir "$3/source/packages"
     mv "$3"/source/build/deb/*.deb "$3/source/packages"

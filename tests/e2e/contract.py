@@ -124,12 +124,16 @@ class Watcher:
 
     def __init__(self) -> None:
         self.contracts: dict[int | str, Contract] = {}  # by port, and by the path of a socket
+        self.programs: dict[int, str] = {}  # by port: the program whose document is in force
         self.complaints: dict[str, None] = {}  # each once, in their order
 
     def started(self, coordinator: "Coordinator") -> None:
         places = (coordinator.port, coordinator.conf["api"]["socket"])
-        if places[0] in self.contracts:
+        if self.programs.get(coordinator.port) == coordinator.argv[0]:
             return
+        self.programs[coordinator.port] = coordinator.argv[0]
+        for place in places:  # after an upgrade, the document of the earlier version does not apply
+            self.contracts.pop(place, None)
         answer = coordinator.api.get("/api/v1/openapi.json", key=None)
         document = answer.json
         if "operationId" in document["paths"]["/healthz"]["get"]:  # the first release described less

@@ -6,8 +6,10 @@ import re
 import shlex
 import subprocess
 import time
+from collections.abc import Callable
+from typing import Any
 
-from lab import BUILD, REGIONS, ROOT, Child, Coordinator, Lab, Skip, equal, read, wait_for
+from lab import BUILD, REGIONS, ROOT, Child, Coordinator, Failure, Lab, Skip, equal, read, wait_for
 from test_join import Joined
 
 
@@ -41,11 +43,28 @@ class Released(Programs):
         if os.path.exists(missing):
             raise Skip(read(missing).strip())
 
+    def offers(self, program: str) -> dict[str, dict[str, Any]]:
+        """What PROGRAM of this version offered."""
+        found: dict[str, dict[str, Any]] = json.loads(read(os.path.join(self.interface, program + ".json")))
+        return found
+
 
 def versions() -> list[str]:
     """The names of all released versions, the oldest first."""
     lines = read(os.path.join(ROOT, "tests/released")).splitlines()
     return [line.split()[0] for line in lines if line and not line.startswith("#")]
+
+
+def each_version(lab: Lab, test: Callable[[Lab, str], None]) -> None:
+    """Runs TEST for every released version, each in a lab of its own."""
+    os.chmod(lab.dir, 0o711)  # servers that run as nobody have their files below it
+    for version in versions():
+        with Lab(lab.file(version)) as own:
+            try:
+                test(own, version)
+            except Failure:
+                print(f"    with version {version}:")
+                raise
 
 
 def joined(lab: Lab, coordinator: Coordinator, command: Programs, probes: Programs) -> list[Joined]:
@@ -63,6 +82,12 @@ def joined(lab: Lab, coordinator: Coordinator, command: Programs, probes: Progra
     return out
 
 
+def certificate() -> str:
+    """A new certificate with its private key, as PEM."""
+    return subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-subj", "/CN=monitor", "-keyout", "-"],
+                          capture_output=True, text=True, check=True).stdout
+
+
 # ---- every command with every option
 
 def commands(released: Released, **words: str) -> list[tuple[list[str], str]]:
@@ -70,16 +95,16 @@ def commands(released: Released, **words: str) -> list[tuple[list[str], str]]:
     out = []
     for line in read(os.path.join(released.interface, "commands")).splitlines():
         if line and not line.startswith("#"):
-            command, _, input = line.partition(" <<< ")
             for name, word in words.items():
-                command = command.replace("{" + name + "}", word)
+                line = line.replace("{" + name + "}", word)
+            command, _, input = line.partition(" <<< ")
             out.append((shlex.split(command), input))
     return out
 
 
 def named(argv: list[str], offers: dict[str, dict[str, str]]) -> set[str]:
     """The members of OFFERS, the list of what `quorate` offers, that a command line uses."""
-    command = next((c for n in (2, 1) if (c := " ".join(["quorate", *argv[:n]])) in offers), "quorate")
+    command = next((c for n in (2, 1) if (c := " ".join(["quorate", *argv[:n]])) in offers and " -" not in c), "quorate")
     known = [n for n in offers if re.fullmatch(f"({command}|quorate) --[a-z0-9-]+", n)]
     words = {word.split("=")[0] for word in argv}
     return {command, *(n for n in known if n.split()[-1] in words or "-" + offers[n].get("letter", "-") in words)}
@@ -87,15 +112,16 @@ def named(argv: list[str], offers: dict[str, dict[str, str]]) -> set[str]:
 
 def tour(lab: Lab, released: Released, programs: Programs, coordinator: Coordinator, case: str) -> None:
     """Runs every command of RELEASED with PROGRAMS, while CASE is an open alert of the monitor shop."""
-    with open(os.path.join(released.interface, "quorate.json")) as f:
-        offers = json.load(f)
+    offers = released.offers("quorate")
     folder, used, first = lab.file("tour"), set(), ""
     os.makedirs(folder)
     soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3600))
-    for argv, input in commands(released, case=case, folder=folder, state=coordinator.dir, url=coordinator.conf["url"], soon=soon):
+    for argv, input in commands(released, case=case, folder=folder, state=coordinator.dir, url=coordinator.conf["url"], soon=soon,
+                                key=coordinator.api.key, pem=certificate(), interface=released.interface):
+        status = int(argv.pop(0)[1:]) if argv[0].startswith("!") else 3 if "--exit-code" in argv else 0
         argv = [word.replace("{id}", first) for word in argv]
         done = programs.quorate(lab, coordinator, *argv, input=input)
-        equal(done.returncode, 3 if "--exit-code" in argv else 0, f"quorate {shlex.join(argv)}: {done.stdout}{done.stderr}")
+        equal(done.returncode, status, f"quorate {shlex.join(argv)}: {done.stdout}{done.stderr}")
         first = (done.stdout.split() or [""])[0]
         used |= named(argv, offers)
     equal(sorted(set(offers) - used - {"quorate"}), [], "commands and options that were left out")

@@ -160,7 +160,7 @@ def undelivered(coordinator: Coordinator) -> list[tuple[str, str]]:
     """Key and body of each message that waits in state.db of a coordinator that does not run."""
     path = next(p for p in coordinator.databases() if p.endswith("state.db"))
     with contextlib.closing(sqlite3.connect(path)) as db:
-        return db.execute("SELECT key, body FROM message WHERE state = 0 ORDER BY sequence").fetchall()
+        return db.execute("SELECT key, body FROM message WHERE state IN (0, 3) ORDER BY sequence").fetchall()  # pending, or being sent
 
 
 def arrived(state: State) -> dict[str, set[int]]:
@@ -215,8 +215,8 @@ def open_state(state: State, programs: Programs) -> None:
     coordinator.start()
     equal(list(lacks(state.documents, state.look(programs), "")), [], "what is missing or changed")
     wait_for(lambda: len(receiver.deliveries) >= seen + len(state.messages), "the messages that waited", 20)
-    # The text for people is added when a message is sent.
-    bodies = {d.id: {name: value for name, value in d.json.items() if name != "text"} for d in receiver.deliveries[seen:]}
+    # The text for people is added when a message is sent, and so is the mark of one that may have arrived before.
+    bodies = {d.id: {name: value for name, value in d.json.items() if name not in ("text", "repeated")} for d in receiver.deliveries[seen:]}
     equal([(key, bodies.get(key)) for key, _ in state.messages], [(key, json.loads(body)) for key, body in state.messages], "their keys and bodies")
     for probe in state.probes:
         programs.run(probe)

@@ -5,7 +5,7 @@ import os
 from fleet import Fleet
 from lab import Lab, equal
 from playbook import install
-from released import Released, versions
+from released import Released, each_version
 
 
 def deploy(fleet: Fleet, released: Released) -> None:
@@ -28,9 +28,8 @@ def upgrade(fleet: Fleet) -> None:
     fleet.check_versions("0.1.0+1")
 
 
-def test_ansible_released(lab: Lab) -> None:
-    """A fleet of the released packages is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
-    released = Released(versions()[0])
+def upgrade_during_outage(lab: Lab, version: str) -> None:
+    released = Released(version)
     fleet = Fleet(lab)
     deploy(fleet, released)
     fleet.coordinator.sh("quorate monitor pause 'way out'")
@@ -44,5 +43,10 @@ def test_ansible_released(lab: Lab) -> None:
           [(t, opened.alert["case"]) for t in ("alert.opened", "alert.closed")], "all messages")
 
 
-test_ansible_released.long = 1800  # type: ignore[attr-defined]
+def test_ansible_released(lab: Lab) -> None:
+    """A fleet of each released version is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
+    each_version(lab, upgrade_during_outage)
+
+
+test_ansible_released.long = 3600  # type: ignore[attr-defined]
 test_ansible_released.apart = True  # type: ignore[attr-defined]

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from lab import Coordinator, Lab, Probe, check, equal, free_port, read, wait_for
 from peers import Receiver, Site, without_promotions
 from postgresql import Postgresql
-from released import NOW, Released, joined, versions
+from released import NOW, Released, each_version, joined
 from test_join import Joined, add
 from test_postgresql import coordinator_on
 
@@ -114,7 +114,7 @@ def test_cluster_fails_over(lab: Lab) -> None:
 
 def test_cluster_released_probes(lab: Lab) -> None:
     """Probes of each released version find the coordinator that took over, and the outage of that moment is told once."""
-    for version in versions():
+    def test(lab: Lab, version: str) -> None:
         receiver, shop = Receiver(lab, f"ops-{version}"), Site(lab, f"shop-{version}")
         pair = Pair(lab, channels=[receiver.channel])
         lab.regions(pair.first)
@@ -131,6 +131,8 @@ def test_cluster_released_probes(lab: Lab) -> None:
         receiver.wait("its end", 60, type="alert.closed")
         told = Counter(d.type for d in without_promotions(receiver.messages()))
         equal(told, Counter({"alert.opened": 1, "alert.closed": 1}), "what was told")
+
+    each_version(lab, test)
 
 
 class Hung:

@@ -9,7 +9,7 @@ import subprocess
 
 from lab import ROOT, Lab, check, equal, free_port, read, wait_for, write
 from peers import Receiver, Site
-from released import NOW, Programs, Released, joined, tour, versions
+from released import NOW, Programs, Released, certificate, each_version, joined, tour
 from stored import load_state, open_state, save_state, state_sample, write_state
 
 
@@ -20,7 +20,7 @@ NEW_CHECKS = {"udp": "127.0.0.1:9", "ntp": "127.0.0.1", "grpc": "127.0.0.1:9", "
 def side_by_side(lab: Lab, released: Released, coordinators: Programs, others: Programs) -> None:
     """A coordinator of one version, probes and command line of another: an outage is alerted and closed, and every command works."""
     port, receiver, site = free_port(), Receiver(lab), Site(lab)
-    coordinator = lab.coordinator(channels=[receiver.channel], door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]})
+    coordinator = lab.coordinator(channels=[{**receiver.channel, "name": "automation"}], door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]})
     coordinators.run(coordinator)
     coordinator.start()
     lab.regions(coordinator)
@@ -40,31 +40,31 @@ def side_by_side(lab: Lab, released: Released, coordinators: Programs, others: P
 
 def test_released_probes(lab: Lab) -> None:
     """Probes and the command line of each released version at the current coordinator."""
-    for version in versions():
-        released = Released(version)
-        side_by_side(lab, released, NOW, released)
+    each_version(lab, lambda lab, version: side_by_side(lab, Released(version), NOW, Released(version)))
 
 
 def test_released_coordinator(lab: Lab) -> None:
     """Current probes and the current command line at the coordinator of each released version."""
-    for version in versions():
-        released = Released(version)
-        side_by_side(lab, released, released, NOW)
+    each_version(lab, lambda lab, version: side_by_side(lab, Released(version), Released(version), NOW))
 
 
 def test_released_probes_new_checks(lab: Lab) -> None:
-    """Where all probes are of a released version, a newer type of check is refused, and the answer says that they are too old."""
-    for version in versions():
+    """Where all probes are of a released version, only the types of check that are newer than they are refused, with that reason."""
+    def test(lab: Lab, version: str) -> None:
         port = free_port()
         coordinator = lab.coordinator(door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]}).start()
         lab.regions(coordinator)
-        joined(lab, coordinator, NOW, Released(version))
+        released = Released(version)
+        joined(lab, coordinator, NOW, released)
+        known = released.offers("quorate-coordinator")["monitors.yml type"]["names"]
         wait_for(lambda: all(p["standing"] == "voting" for p in coordinator.api.items("/api/v1/probes")), "three probes")
         for kind, target in NEW_CHECKS.items():
             answer = coordinator.api.call("POST", "/api/v1/monitors", {"name": kind, "type": kind, "target": target, "interval": "10s"})
-            equal(answer.status, 422, f"the status for {kind}")
-            check(f"is too old for checks of type {kind}" in answer.json["detail"] and "probe.yml" not in answer.json["detail"], answer.json["detail"])
-        coordinator.stop()
+            equal(answer.status, 201 if kind in known else 422, f"the status for {kind}")
+            if kind not in known:
+                check(f"is too old for checks of type {kind}" in answer.json["detail"] and "probe.yml" not in answer.json["detail"], answer.json["detail"])
+
+    each_version(lab, test)
 
 
 def check_files(lab: Lab, folder: str, programs: Programs) -> None:
@@ -83,28 +83,29 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
     coordinator.api.must("POST", "/api/v1/regions", {"name": "paris", "sets": ["europe"]})
     monitors = os.path.join(folder, "monitors.yml")
     for secret in set(re.findall(r"{secret: ([^}]+)}", read(monitors))):
-        equal(programs.quorate(lab, coordinator, "secret", "set", secret, input="invented").returncode, 0, f"secret {secret}")
+        value = certificate() if secret.endswith("certificate") else "invented"
+        equal(programs.quorate(lab, coordinator, "secret", "set", secret, input=value).returncode, 0, f"secret {secret}")
     done = programs.quorate(lab, coordinator, "apply", "--dry-run", "-f", monitors)
     created = re.findall(r"(?m)^\+ create +(.*)", done.stdout)
-    equal((done.returncode, created), (0, re.findall("- name: (.*)", read(monitors))), f"monitors.yml: {done.stdout}{done.stderr}")
+    equal((done.returncode, created), (0, re.findall("(?m)^  - name: (.*)", read(monitors))), f"monitors.yml: {done.stdout}{done.stderr}")
 
 
 def test_released_files(lab: Lab) -> None:
     """Configuration and monitors of each released version, with every key that it had, are accepted as they stand."""
-    for version in versions():
-        check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW)
+    each_version(lab, lambda lab, version: check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW))
 
 
 def test_released_state(lab: Lab) -> None:
     """What a released coordinator and its probes stored is opened whole: all objects, alerts, undelivered messages and results."""
-    for version in versions():
+    def test(lab: Lab, version: str) -> None:
         state, sample = write_state(lab, Released(version)), state_sample(version)
-        if os.environ.get("RELEASED") and not os.path.exists(sample):
+        if os.environ.get("RELEASED") == version and not os.path.exists(sample):
             save_state(state, sample)
         open_state(state, NOW)
+
+    each_version(lab, test)
 
 
 def test_released_sample(lab: Lab) -> None:
     """The same of what lies in tests/released-interface, for which no old program is needed."""
-    for version in versions():
-        open_state(load_state(lab, state_sample(version)), NOW)
+    each_version(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))

@@ -2,7 +2,7 @@
 /*
  * Files that released versions read, with every key that they knew: tests/released-interface/VERSION/FILE. The current
  * programs have to accept them, and what they decode has to be what the released version decoded, which FILE.json says. With
- * RELEASED=write the current version's is written first.
+ * RELEASED=VERSION that version's is written first.
  */
 #ifndef TESTS_UNIT_RELEASED_FILES_KIT_H
 #define TESTS_UNIT_RELEASED_FILES_KIT_H
@@ -71,6 +71,15 @@ static bool means_the_same(json_t *old, const json_t *now)
 
 /* ---- one file */
 
+static bool is_being_recorded(const char *folder)
+{
+	const char *version = getenv("RELEASED");
+	char *own = mem_printf(RELEASED "%s/", version ? version : "");
+	bool same = strcmp(folder, own) == 0;
+	free(own);
+	return same;
+}
+
 static size_t check_sample(const char *folder, void *arg)
 {
 	const struct sample *s = arg;
@@ -79,7 +88,7 @@ static size_t check_sample(const char *folder, void *arg)
 	size_t i, broken;
 	json_array_foreach (objects, i, object)
 		json_array_append_new(now, s->decode(object));
-	if (getenv("RELEASED") && strstr(folder, QUORATE_VERSION))
+	if (is_being_recorded(folder))
 		assert_int_equal(json_dump_file(now, meant, JSON_INDENT(1)), 0);
 	json_t *offered = load_released(folder, s->program), *old = load_released(folder, s->file);
 	broken = sample_lacks(s->file, offered, objects);

@@ -2,8 +2,8 @@
 /*
  * What a program offers, as one JSON object: a member for each command, option, key, field and route, with what is
  * accepted there. tests/released-interface/VERSION/PROGRAM.json has what each released version offered. The current
- * program has to offer all of it, for ever. With RELEASED=write (tests/released-interface/make.sh) the current version's
- * is written first.
+ * program has to offer all of it, for ever. With RELEASED=VERSION (tests/released-interface/make.sh) the list of
+ * these sources is first written as that of VERSION.
  */
 #ifndef TESTS_UNIT_RELEASED_KIT_H
 #define TESTS_UNIT_RELEASED_KIT_H
@@ -283,9 +283,9 @@ static size_t offers_broken(json_t *old, json_t *now, bool tell)
 /* ---- the lists */
 
 /* One member on each line, so that differences can be read. */
-static void offers_write(const char *program, json_t *offers)
+static void offers_write(const char *version, const char *program, json_t *offers)
 {
-	char *path = mem_printf(RELEASED QUORATE_VERSION "/%s.json", program);
+	char *path = mem_printf(RELEASED "%s/%s.json", version, program);
 	const char *name, *before = "{";
 	json_t *value;
 	FILE *file = fopen(path, "w");
@@ -343,8 +343,9 @@ static size_t compare_offers(const char *folder, void *arg)
 static void offers_check(const char *program, json_t *list)
 {
 	struct offers now = {program, list};
-	if (getenv("RELEASED"))
-		offers_write(program, list);
+	const char *version = getenv("RELEASED");
+	if (version)
+		offers_write(version, program, list);
 	each_release(compare_offers, &now);
 }
 

@@ -1,0 +1,234 @@
+# SPDX-License-Identifier: MIT
+"""Samples of what a released coordinator stored for organizations, routing, objectives and status pages: as SQLite files, as a
+backup, and as a dump of PostgreSQL. They are in tests/released-interface, so no old program is needed.
+
+With RELEASED=VERSION (tests/released-interface/make.sh) that version first writes the samples that it lacks. The monitors are
+heartbeats, which need no probes; stored.py has the state of probes.
+"""
+import calendar
+import contextlib
+import json
+import os
+import sqlite3
+import time
+from collections.abc import Callable
+from typing import Any
+
+from lab import ROOT, Lab, check, equal, read, used_ports, wait_for, write
+from peers import Receiver, run
+from postgresql import Postgresql
+from released import NOW, Programs, Released, each_version
+from stored import lacks, without
+from test_clock import WallClock
+
+V1 = "/api/v1"
+HOUR_S = 3600
+WRITTEN_AT = calendar.timegm((2026, 12, 15, 12, 0, 0))  # by the programs' clock, whatever the date is
+PEOPLE = ("chat", "yuki", "ken")
+FILE = """
+organization: acme
+monitors:
+  - {name: taken, heartbeat: 30d, service: shop}
+  - {name: waiting, heartbeat: 30d, service: shop}
+  - {name: steady, heartbeat: 30d, service: office, labels: {team: office}}
+  - {name: former, heartbeat: 30d}
+channels:
+  - {name: chat, webhook: {secret: acme/chat}, secret: {secret: acme/key}}
+  - {name: yuki, webhook: {secret: acme/yuki}, secret: {secret: acme/key}}
+  - {name: ken, webhook: {secret: acme/ken}, secret: {secret: acme/key}}
+groups:
+  - {name: team, members: [yuki, ken]}
+rotas:
+  - {name: oncall, members: [yuki, ken], from: 2026-12-14, turn: 1w, at: "09:00"}
+routes:
+  - {name: shop, services: [shop], to: [chat], then: [{after: 1h, to: [oncall]}]}
+  - {name: night, labels: {team: office}, every: day, at: "18:00", for: 15h, zone: Asia/Tokyo, severities: [critical], to: [team], reminders: false}
+  - {name: rest, default: true, to: [chat], after: 5m, recoveries: false}
+"""
+COMMANDS = (
+    "rota take oncall ken --for 12h --org acme",
+    "monitor remove former",
+    "maintenance add steady --every sunday --at 02:00 --zone Asia/Tokyo --for 2h --reason disks --announce Disks",
+    "objective add office --service office --org acme --target 99.9%",
+    "report exclude steady --from 2026-12-03T02:00:00Z --for 2h --reason power",
+    "status-page add acme --org acme --component Shop=service:shop --component Office=monitor:steady",
+    "status-page notice acme Bookings Investigating",
+)
+# Commands whose output has to stay, and the members in it that are about the moment.
+SHOWN = {
+    "org show acme": (), "channel list": (), "route list": (), "rota list": (), "secret list": (), "maintenance list": (),
+    "rota show oncall --org acme --from 2026-12-14T00:00:00Z --to 2027-01-14T00:00:00Z": (),
+    "objective list": ("standing",), "report excluded": (), "status-page show acme": (), "monitor list": ("since",), "alert list": (),
+    "audit --org acme": (),
+}
+
+
+class Installation:
+    """A coordinator on a fixed date, and the receivers of its organization."""
+
+    def __init__(self, lab: Lab, ports: dict[str, int], **conf: Any) -> None:
+        """PORTS are those of the receivers that a sample names; empty: any."""
+        used_ports.update(ports.values())
+        self.lab, self.clock, self.programs = lab, WallClock(lab, "fixed"), NOW
+        self.receivers = {name: Receiver(lab, name, start=False) for name in PEOPLE}
+        for name, receiver in self.receivers.items():
+            receiver.port = ports.get(name, receiver.port)
+            receiver.start()
+        self.coordinator = lab.coordinator(prefix=self.clock.prefix, url="http://127.0.0.1:9", **conf,
+                                           receivers={"allow": ["127.0.0.1/32"], "ports": [r.port for r in self.receivers.values()]})
+
+    def start(self, programs: Programs, after_s: int) -> None:
+        self.programs = programs
+        self.clock.set(WRITTEN_AT + after_s - round(time.time()))
+        programs.run(self.coordinator)
+        self.lab.wait_settled(self.coordinator.start(60))
+
+    def stop(self) -> None:
+        equal(self.coordinator.stop(), 0, "the coordinator ends")
+
+    def quorate(self, *argv: str, input: str = "") -> str:
+        done = self.programs.quorate(self.lab, self.coordinator, *argv, input=input)
+        equal(done.returncode, 0, f"quorate {' '.join(argv)}: {done.stdout}{done.stderr}")
+        return done.stdout
+
+    def administer(self, programs: Programs, command: str, *argv: str) -> None:
+        run(os.path.join(programs.folder, "quorate-coordinator"), command, "-c", self.coordinator.path, *argv)
+
+    def get(self, address: str) -> int:
+        """The status of a request to ADDRESS, a URL with a secret in its path."""
+        return int(self.coordinator.api.get("/" + address.split("/", 3)[3], key=None).status)
+
+    def documents(self) -> dict[str, Any]:
+        out = {c: without(json.loads(self.quorate("-o", "json", *c.split())), names) for c, names in SHOWN.items()}
+        out["results"] = without(self.coordinator.api.items(f"{V1}/monitors/steady/results"), ("row",))
+        return out
+
+
+# ---- writing
+
+def fill(site: Installation, released: Released, ask: Callable[[str, str], list[Any]]) -> dict[str, Any]:
+    """Lets RELEASED store one of everything, and returns what a later version has to find. ASK(FILE, SQL) queries the store."""
+    c, chat = site.coordinator, site.receivers["chat"]
+    site.start(released, -6 * HOUR_S)
+    site.quorate(*"org add acme --title ACME --zone Asia/Tokyo --contact it@acme.example.com --quota monitors=500".split())
+    for name, value in (*((r.name, r.url) for r in site.receivers.values()), ("key", chat.secret)):
+        site.quorate("secret", "set", f"acme/{name}", input=value)
+    site.quorate("apply", "-f", "-", input=FILE)
+    jobs = {name: c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["address"] for name in ("taken", "waiting", "steady")}
+    for name, address in jobs.items():
+        equal(site.get(address), 200, f"a report of {name}")
+        site.lab.wait_state(c, name, "up")
+    wait_for(lambda: len(ask("results.db", "SELECT 1 FROM result")) >= len(jobs), "the results")
+    site.stop()
+
+    site.start(released, 0)
+    wait_for(lambda: ask("results.db", "SELECT 1 FROM pack"), "the results of past hours to be packed", 90)
+    for command in COMMANDS:
+        site.quorate(*command.split())
+    feed = site.quorate(*"rota feed oncall --org acme".split()).split()[0]
+    for name in ("taken", "waiting"):
+        equal(site.get(jobs[name] + "/fail"), 200, f"a failure of {name}")
+    chat.wait("both alerts", type="alert.opened", count=2)
+    cases = {alert["monitor"]["name"]: alert["case"] for alert in c.alerts()}
+    chat.answer = 503
+    site.quorate("alert", "ack", cases["taken"], "--comment", "on it")
+    wait_for(lambda: chat.deliveries[-1].answered == 503, "a message that has to wait")
+    documents = site.documents()
+    check(documents["results"], "packed results are listed")
+    site.stop()
+    return {"ports": {r.name: r.port for r in site.receivers.values()}, "documents": documents, "jobs": jobs, "feed": feed, "cases": cases,
+            "waits": chat.deliveries[-1].id}
+
+
+def save(lab: Lab, facts: dict[str, Any], sample: str, *names: str) -> None:
+    write(lab.file("facts.json"), json.dumps(facts))
+    run("tar", "-C", lab.dir, "--exclude=reserve", "--exclude=*.sock", "--exclude=*-shm", "--owner=0", "--group=0", "-cJf", sample,
+        "facts.json", "coordinator", *names)
+
+
+def write_sqlite(lab: Lab, released: Released, sample: str) -> None:
+    site = Installation(lab, {})
+
+    def ask(file: str, sql: str) -> list[Any]:
+        with contextlib.closing(sqlite3.connect(os.path.join(site.coordinator.dir, "store", file))) as db:
+            return db.execute(sql).fetchall()
+
+    facts = fill(site, released, ask)
+    site.administer(released, "backup", lab.file("backup"))
+    save(lab, facts, sample, "backup")
+
+
+def write_postgresql(lab: Lab, released: Released, sample: str) -> None:
+    server = Postgresql(lab).start()
+    site = Installation(lab, {}, store=server.address, store_password_file=server.password_file)
+    facts = fill(site, released, lambda _, sql: server.ask(sql))
+    write(lab.file("dump.sql"), server.run("pg_dump", "-h", server.folder, "-U", "quorate", "postgres"))
+    save(lab, facts, sample, "dump.sql")
+
+
+# ---- reading
+
+def each_sample(lab: Lab, name: str, writer: Callable[[Lab, Released, str], None], test: Callable[[Lab, dict[str, Any]], None]) -> None:
+    """Runs TEST with the facts of each version's sample NAME, which is unpacked into its lab."""
+    def of_version(lab: Lab, version: str) -> None:
+        if version == "0.1.0":  # it had none of these objects
+            return
+        sample = os.path.join(ROOT, "tests/released-interface", version, name)
+        if os.environ.get("RELEASED") == version and not os.path.exists(sample):
+            with Lab(lab.file("writing")) as own:
+                writer(own, Released(version), sample)
+        run("tar", "-C", lab.dir, "--no-same-owner", "-xJf", sample)
+        test(lab, json.loads(read(lab.file("facts.json"))))
+
+    each_version(lab, of_version)
+
+
+def goes_on(site: Installation, facts: dict[str, Any]) -> None:
+    """Everything is there, the pending message arrives, the escalation continues, and the addresses with secrets still work."""
+    chat, yuki, ken = (site.receivers[name] for name in PEOPLE)
+    site.start(NOW, 600)
+    equal(list(lacks(facts["documents"], site.documents(), "")), [], "what is missing or changed")
+    equal(chat.wait("the pending message", 60, state="acknowledged").id, facts["waits"], "its idempotency key")
+    equal(site.get(facts["feed"]), 200, "the rota's calendar")
+    equal(ken.deliveries, [], "escalations before their time")
+    site.stop()
+
+    site.start(NOW, HOUR_S + 600)
+    ken.wait("the escalation, at the person who took over", 60, case=facts["cases"]["waiting"])
+    for name, case in facts["cases"].items():
+        equal(site.get(facts["jobs"][name]), 200, f"a report of {name}")
+        chat.wait(f"the recovery of {name}", type="alert.closed", case=case)
+    wait_for(lambda: site.coordinator.status()["outbox"]["pending"] == 0, "all messages")
+    equal({d.alert["case"] for d in ken.deliveries}, {facts["cases"]["waiting"]}, "alerts that were escalated")
+    equal(yuki.deliveries, [], "messages to the person who was replaced")
+
+
+def test_released_objects(lab: Lab) -> None:
+    """Organizations, routes, rotas, objectives, status pages, packed results and a pending escalation in SQLite are opened whole."""
+    each_sample(lab, "objects.tar.xz", write_sqlite, lambda lab, facts: goes_on(Installation(lab, facts["ports"]), facts))
+
+
+def test_released_objects_backup(lab: Lab) -> None:
+    """The same, from the released version's backup."""
+    def test(lab: Lab, facts: dict[str, Any]) -> None:
+        os.rename(lab.file("coordinator"), lab.file("unused"))
+        site = Installation(lab, facts["ports"])
+        site.administer(NOW, "restore", lab.file("backup"))
+        goes_on(site, facts)
+
+    each_sample(lab, "objects.tar.xz", write_sqlite, test)
+
+
+def test_released_objects_postgresql(lab: Lab) -> None:
+    """The same, from a dump of the released version's PostgreSQL database."""
+    def test(lab: Lab, facts: dict[str, Any]) -> None:
+        server = Postgresql(lab).start()
+        dump = write(os.path.join(server.folder, "dump.sql"), read(lab.file("dump.sql")), 0o644)
+        server.run("psql", "-Xq", "-v", "ON_ERROR_STOP=1", "-h", server.folder, "-U", "quorate", "-d", "postgres", "-f", dump)
+        goes_on(Installation(lab, facts["ports"], store=server.address, store_password_file=server.password_file), facts)
+
+    each_sample(lab, "objects-postgresql.tar.xz", write_postgresql, test)
+
+
+test_released_objects_postgresql.services = True  # type: ignore[attr-defined]
+test_released_objects_postgresql.limit = 300  # type: ignore[attr-defined]
