@@ -398,6 +398,10 @@ static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct
 
 	if (is_repeated(wd, key, r))
 		return false;
+	/* A probe holds such a result while its self-test times out. The result can decide nothing,
+	 * but it shows why the probe does not vote. */
+	if (r->verdict == VERDICT_NONE && r->reason == REASON_INTERNAL_SELF_TEST)
+		return r->age_ms > watch_fresh_ms(&wd->w->rule);
 	return r->age_ms > (half_ms < 10000 ? half_ms : 10000);
 }
 
