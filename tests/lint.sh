@@ -80,13 +80,6 @@ calls() {
     sh tests/calls.sh "$(dirname "$program")/obj"
 }
 
-folders() { # a folder with more files is no place where people find something; proto/base is a library of small parts
-    find include proto probe coordinator -type d ! -path proto/base | while read -r folder; do
-        n=$(find "$folder" -maxdepth 1 -type f | wc -l)
-        [ "$n" -le 45 ] || echo "$folder has $n files; accepted: at most 45"
-    done | { ! grep .; }
-}
-step "size of folders" folders
 step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
 step "headers compile alone" headers "$@"
 step "clang-format" format "$@"

@@ -4,6 +4,7 @@
  * only reads from the coordinator and changes nothing.
  */
 #include "coordinator/cli/cli.h"
+#include "coordinator/core/rule.h"
 #include "coordinator/cli/print/evidence.h"
 #include "coordinator/cli/rehearsal/ahead.h"
 #include "coordinator/cli/rehearsal/history.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Translates the settings of a monitor into the rule of its watch. */
-#include "coordinator/core/watch.h"
+#include "coordinator/core/rule.h"
 
 /* Returns a bit for each threshold whose critical severity counts as down. */
 static unsigned counts_as_down(const struct monitor *m)

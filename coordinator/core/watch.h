@@ -360,8 +360,4 @@ enum stance { STANCE_NONE, STANCE_AGREES, STANCE_DISSENTS };
 void watch_stances(
 	const struct watch *w, int64_t now_ms, enum stance *stances, struct tally *tally);
 
-/* Writes the rule of monitor M with N_SEATS seats to RULE. N_SEATS is 0 when no probe may check
- * M. In rule.c. */
-void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule);
-
 #endif

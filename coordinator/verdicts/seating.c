@@ -6,6 +6,7 @@
  * probe checks is the coordinator itself.
  */
 #include "coordinator/core/watch.h"
+#include "coordinator/core/rule.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/core/watch.h"
+#include "coordinator/core/rule.h"
 #include "quorate/attr.h"
 
 static const struct monitor usual = {.type = CHECK_HTTP,

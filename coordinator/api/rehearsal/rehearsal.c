@@ -4,6 +4,7 @@
  * stand still.
  */
 #include "coordinator/api/rehearsal/rehearsal.h"
+#include "coordinator/core/rule.h"
 #include "coordinator/api/rehearsal/votes.h"
 
 #include "coordinator/core/watch.h"

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: MIT
+/*
+ * On-call schedules. Rotas are registered with the other receivers of an organization (receivers.c). This file has the shifts that
+ * follow from them, and the changes that people make by themselves: a take-over, and a new address for the calendar.
+ */
+#include "coordinator/api/handlers.h"
+
+#include "coordinator/explain/json.h"
+#include "coordinator/links/links.h"
+#include "coordinator/registry/receivers.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DAY_MS           INT64_C(86400000)
+#define SHOWN_MS         (28 * DAY_MS)
+#define KEPT_MS          (31 * DAY_MS) /* exceptions that ended longer ago are forgotten */
+#define TAKE_OVER_MAX_MS (366 * DAY_MS)
+
+/* ---- somebody takes over */
+
+struct take_over {
+	char *who;
+	int64_t from_wall_ms, to_wall_ms, for_ms;
+};
+
+#define OF(member) offsetof(struct take_over, member)
+static const struct field take_over_fields[] = {
+	{.name = "who",
+		.type = FIELD_STRING,
+		.offset = OF(who),
+		.flags = FIELD_REQUIRED,
+		.min = 1,
+		.max = 64,
+		.doc = "The channel or group that is on call instead."},
+	{.name = "from",
+		.type = FIELD_TIME,
+		.offset = OF(from_wall_ms),
+		.doc = "When this begins; the default is now."},
+	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .doc = "When it ends."},
+	{.name = "for",
+		.type = FIELD_DURATION,
+		.offset = OF(for_ms),
+		.min = 60000,
+		.max = TAKE_OVER_MAX_MS,
+		.doc = "Or how long it lasts."},
+};
+const struct schema take_over_schema = {.name = "take_over",
+	.fields = take_over_fields,
+	.n_fields = ARRAY_LEN(take_over_fields),
+	.size_bytes = sizeof(struct take_over)};
+
+/* ---- finding */
+
+struct found {
+	const struct receivers *receivers;
+	const struct rota *rota;
+};
+
+/* The rota that the address names: ORGANIZATION/NAME, or one of the caller's own organization. False after answering 404. */
+static bool find_rota(struct api_request *r, struct found *out)
+{
+	const char *name = r->params[0], *slash = strchr(name, '/'), *scope = caller_scope(r);
+	char *owner = slash                  ? mem_strndup(name, (size_t)(slash - name))
+		      : scope_is_wide(scope) ? mem_strdup(ORGANIZATION_DEFAULT)
+					     : mem_strdup(scope);
+	*out = (struct found){NULL, NULL};
+	if (registry_owns(scope, owner))
+		out->receivers = registry_receivers(r->coordinator->registry, owner);
+	out->rota = rota_find(out->receivers, slash ? slash + 1 : name);
+	free(owner);
+	if (!out->rota)
+		reply_not_found(r, "rota");
+	return out->rota != NULL;
+}
+
+/* ---- showing */
+
+static json_t *shift_json(const struct rota_shift *s)
+{
+	return json_pack("{s:s, s:o, s:o}", "who", s->who, "from", json_time(s->from_wall_ms), "to",
+		json_time(s->to_wall_ms));
+}
+
+static json_t *rota_json(const struct found *f)
+{
+	const char *zone = rota_zone(f->rota, f->receivers);
+	struct rota_shift now = rota_at(f->rota, zone, clock_wall_ms()),
+			  next = rota_at(f->rota, zone, now.to_wall_ms);
+	json_t *out = schema_encode(&rota_schema, SCHEMA_FULL, f->rota);
+	json_object_set_new(out, "zone", json_string(zone));
+	json_object_set_new(out, "organization", json_string(f->receivers->organization));
+	json_object_set_new(out, "on_call", shift_json(&now));
+	json_object_set_new(out, "next", shift_json(&next));
+	return out;
+}
+
+void handle_rotas_list(struct api_request *r)
+{
+	struct registry *registry = r->coordinator->registry;
+	json_t *items = json_array();
+	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(registry, rc));) {
+		if (!registry_owns(caller_scope(r), rc->organization))
+			continue;
+		const struct receivers *zoned = registry_receivers(registry, rc->organization);
+		for (size_t i = 0; i < rc->rotas.n; i++) {
+			const struct found f = {zoned, (const struct rota *)rc->rotas.item + i};
+			json_array_append_new(items, rota_json(&f));
+		}
+	}
+	reply_list(r, items, NULL);
+}
+
+/* With its turns between ?from and ?to. */
+void handle_rota_get(struct api_request *r)
+{
+	int64_t from_wall_ms, to_wall_ms, limit;
+	struct found f;
+	if (!query_int(r, "limit", 1, PAGE_MAX, PAGE_DEFAULT, &limit) ||
+		!query_time(r, "from", clock_wall_ms(), &from_wall_ms) ||
+		!query_time(r, "to", from_wall_ms + SHOWN_MS, &to_wall_ms) || !find_rota(r, &f))
+		return;
+	const char *zone = rota_zone(f.rota, f.receivers);
+	json_t *out = rota_json(&f), *shifts = json_array();
+	for (int64_t at_ms = from_wall_ms;
+		at_ms < to_wall_ms && json_array_size(shifts) < (size_t)limit;) {
+		struct rota_shift s = rota_at(f.rota, zone, at_ms);
+		json_array_append_new(shifts, shift_json(&s));
+		at_ms = s.to_wall_ms;
+	}
+	json_object_set_new(out, "shifts", shifts);
+	api_reply_json(r, 200, out);
+}
+
+/* ---- changing */
+
+/* When T ends; -1 after a problem. */
+static int64_t end_of(const struct take_over *t, int64_t from_wall_ms, struct problems *p)
+{
+	int64_t to_wall_ms = t->for_ms != UNSET ? from_wall_ms + t->for_ms : t->to_wall_ms;
+	if ((t->for_ms == UNSET) == (t->to_wall_ms == UNSET))
+		problems_add(p, "to", "accepted: either to or for");
+	else if (to_wall_ms <= from_wall_ms)
+		problems_add(p, "to", "must be later than 'from'");
+	else if (to_wall_ms <= clock_wall_ms())
+		problems_add(p, "to", "is over already; accepted: a time that is to come");
+	else
+		return to_wall_ms;
+	return -1;
+}
+
+static void taken_over_cb(void *arg, enum store_error error, const struct id *id UNUSED)
+{
+	struct api_request *r = arg;
+	struct found f;
+	if (error != STORE_OK)
+		reply_store_error(r);
+	else if (find_rota(r, &f))
+		api_reply_json(r, 200, rota_json(&f));
+}
+
+/* LIST without the exceptions that ended long ago. */
+static void forget_old(json_t *list)
+{
+	int64_t before_wall_ms = clock_wall_ms() - KEPT_MS, to_wall_ms;
+	for (size_t i = json_array_size(list); i-- > 0;) {
+		const char *to = json_string_value(json_object_get(json_array_get(list, i), "to"));
+		if (to && time_parse(to, &to_wall_ms) == 0 && to_wall_ms < before_wall_ms)
+			json_array_remove(list, i);
+	}
+}
+
+/* The document of the organization with EXCEPTION (taken) in its rota; a new reference. */
+static json_t *with_exception(const struct found *f, json_t *exception)
+{
+	json_t *document = schema_encode(&receivers_schema, SCHEMA_FULL, f->receivers);
+	size_t number = (size_t)(f->rota - (const struct rota *)f->receivers->rotas.item);
+	json_t *rota = json_array_get(json_object_get(document, "rotas"), number),
+	       *list = json_object_get(rota, "exceptions");
+	if (!list) {
+		list = json_array();
+		json_object_set_new(rota, "exceptions", list);
+	}
+	forget_old(list);
+	json_array_append_new(list, exception);
+	json_object_del(document, "id");
+	json_object_del(document, "organization");
+	return document;
+}
+
+static void add_exception(
+	struct api_request *r, const struct found *f, const struct take_over *t, struct problems *p)
+{
+	int64_t from_wall_ms = t->from_wall_ms == UNSET ? clock_wall_ms() : t->from_wall_ms,
+		to_wall_ms = end_of(t, from_wall_ms, p);
+	if (p->total)
+		return;
+	json_t *document =
+		with_exception(f, json_pack("{s:s, s:o, s:o}", "who", t->who, "from",
+					  json_time(from_wall_ms), "to", json_time(to_wall_ms)));
+	(void)!registry_set_receivers(r->coordinator->registry, f->receivers->organization,
+		document, false, p, taken_over_cb, r);
+	json_decref(document);
+}
+
+void handle_rota_take_over(struct api_request *r)
+{
+	struct problems problems = {0};
+	struct take_over t;
+	struct found f;
+	if (!find_rota(r, &f))
+		return;
+	if (schema_decode(&take_over_schema, SCHEMA_STRICT, r->body, &t, &problems) == 0)
+		add_exception(r, &f, &t, &problems);
+	if (problems.total)
+		reply_invalid(r, &problems);
+	schema_clear(&take_over_schema, &t);
+}
+
+/* ---- the calendar */
+
+struct new_feed {
+	char secret[LINK_SECRET_SIZE];
+};
+
+static void feed_cb(void *arg, enum store_error error)
+{
+	struct api_request *r = arg;
+	const struct new_feed *feed = r->context;
+	if (error != STORE_OK)
+		reply_store_error(r);
+	else
+		api_reply_json(r, 201,
+			json_pack("{s:o}", "url",
+				json_sprintf("%s/calendar/%s.ics", r->coordinator->conf.url,
+					feed->secret)));
+}
+
+/* The address that the rota had before ends. */
+void handle_rota_feed(struct api_request *r)
+{
+	struct coordinator *c = r->coordinator;
+	struct found f;
+	if (!find_rota(r, &f))
+		return;
+	json_t *details = json_pack(
+		"{s:s, s:s}", "organization", f.receivers->organization, "rota", f.rota->name);
+	const struct link_use use = {"calendar", details, UNSET};
+	struct store_batch *b = store_batch_new(c->store);
+	struct new_feed *feed = mem_alloc(sizeof(*feed));
+	r->context = feed;
+	r->context_free = free;
+	links_remove(c->links, b, "calendar", details);
+	if (links_add(c->links, b, &use, feed->secret)) {
+		store_submit(c->store, b, STORE_OR_FAIL, feed_cb, r);
+	} else {
+		store_batch_free(b);
+		api_problem(r, 503, "links", "there are too many links now; try again later", NULL);
+	}
+	json_decref(details);
+}
