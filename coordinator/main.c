@@ -5,6 +5,7 @@
  * and ends the process with status 1 (2: usage).
  */
 #include "coordinator/admin.h"
+#include "proto/base/nearest.h"
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/door/door.h"
 #include "coordinator/door/join.h"

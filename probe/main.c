@@ -3,6 +3,7 @@
  * doctor_run(). The command `check` has its own options, so all its words go to
  * check_command_main(). See quorate-probe(8). */
 #include "probe/conf/conf.h"
+#include "proto/base/nearest.h"
 #include "probe/daemon.h"
 #include "probe/commands/doctor.h"
 #include "probe/commands/join.h"

@@ -101,21 +101,6 @@ int fence_check_methods(const void *value, const char **why)
 	return 0;
 }
 
-static bool is_organization(const char *name)
-{
-	size_t n = strlen(name);
-	return n >= 1 && n <= ORGANIZATION_MAX_BYTES && !strchr("._-", name[0]) &&
-	       strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789._-") == n;
-}
-
-int organization_check(const void *value, const char **why)
-{
-	const char *name = *(char *const *)value;
-	*why = "a name of an organization: lower-case letters, digits, '.', '_' and '-', beginning "
-	       "with a letter or digit";
-	return !name || is_organization(name) ? 0 : -1;
-}
-
 int fence_check_organizations(const void *value, const char **why)
 {
 	const struct strings *names = value;

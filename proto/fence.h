@@ -68,9 +68,5 @@ int fence_check_methods(const void *value, const char **why);
 int fence_check_organizations(const void *value, const char **why);
 /* Ports as people write them, numbers and ranges ([443, 8000-8099]), into a struct strings. */
 extern const struct field_custom fence_ports_custom;
-/* A rule of one text: the name of an organization. */
-int organization_check(const void *value, const char **why);
-#define ORGANIZATION_DEFAULT   "default"
-#define ORGANIZATION_MAX_BYTES 64
 
 #endif

@@ -4,7 +4,6 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/fence.h"
 #include "proto/monitor.h"
 
 #include <stdlib.h>

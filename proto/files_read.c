@@ -5,6 +5,7 @@
  */
 #include "proto/files_internal.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor.h"

@@ -2,6 +2,7 @@
 /* Rules for the steps of a journey: which values they may use, and which of their fields exclude each other. */
 #include "proto/journey.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/date_text.h"
 #include "proto/base/mem.h"
 #include "proto/base/slot.h"

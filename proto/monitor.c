@@ -5,7 +5,6 @@
  * and without SCHEMA_WIRE.
  */
 #include "proto/base/mem.h"
-#include "proto/fence.h"
 #include "proto/monitor_internal.h"
 #include "quorate/duration.h"
 
@@ -345,6 +344,21 @@ bool monitor_same_check(const struct monitor *a, const struct monitor *b)
 	json_decref(x);
 	json_decref(y);
 	return same;
+}
+
+static bool is_organization(const char *name)
+{
+	size_t n = strlen(name);
+	return n >= 1 && n <= ORGANIZATION_MAX_BYTES && !strchr("._-", name[0]) &&
+	       strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789._-") == n;
+}
+
+int organization_check(const void *value, const char **why)
+{
+	const char *name = *(char *const *)value;
+	*why = "a name of an organization: lower-case letters, digits, '.', '_' and '-', beginning "
+	       "with a letter or digit";
+	return !name || is_organization(name) ? 0 : -1;
 }
 
 const char *monitor_organization(const struct monitor *m)

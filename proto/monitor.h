@@ -39,6 +39,12 @@ void monitor_clear(struct monitor *m);
 void monitor_drop_report(json_t *object);
 /* Whether NAME can be that of a program that probes run. */
 bool program_name_is(const char *name);
+/* Field types that results share with monitors. */
+extern const struct field_custom number_custom, reason_custom, severity_custom;
+/* A rule of one text: the name of an organization. */
+int organization_check(const void *value, const char **why);
+#define ORGANIZATION_DEFAULT   "default"
+#define ORGANIZATION_MAX_BYTES 64
 /* The name of the organization that M belongs to. */
 const char *monitor_organization(const struct monitor *m);
 /* Whether A and B differ in anything that a check or a verdict could notice (so that the revision

@@ -14,11 +14,10 @@
 #define WITNESS_INTERVAL_MS   60000 /* how often the coordinator says again what it knows */
 #define CONFIRM_MAX_MS        60000 /* from the first to the last round of a burst */
 
-extern const struct field_custom status_custom, down_custom, up_custom, follow_custom,
-	severity_custom, reason_custom;
+extern const struct field_custom status_custom, down_custom, up_custom, follow_custom;
 
 /* Of HTTP; monitor_http.c */
-extern const struct field_custom number_custom, scalar_custom;
+extern const struct field_custom scalar_custom;
 extern const struct schema auth_schema, json_rule_schema, header_rule_schema, value_schema;
 json_t *json_rule_word(const char *text);
 json_t *header_rule_word(const char *text);

@@ -5,7 +5,6 @@
  * people; the wire form carries them.
  */
 #include "proto/base/pattern.h"
-#include "proto/fence.h"
 #include "proto/monitor_internal.h"
 
 // clang-format off

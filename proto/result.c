@@ -3,7 +3,7 @@
  * here. */
 #include "proto/result_text.h"
 
-#include "proto/monitor_internal.h"
+#include "proto/monitor.h"
 
 #include "proto/base/mem.h"
 #include "proto/wire/wire.h"

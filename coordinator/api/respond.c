@@ -2,6 +2,7 @@
 /* Functions that all resources share: reading query parameters, refusals, lists. */
 #include "coordinator/api/handlers.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/clock.h"
 
 #include <errno.h>

@@ -2,10 +2,11 @@
 /* quorate import: the monitors of another system as a file that `quorate apply` reads. It needs no
  * coordinator. coordinator/cli/import/ has the formats. */
 #include "coordinator/cli/cli.h"
+#include "proto/base/nearest.h"
 #include "coordinator/cli/import/import.h"
 #include "proto/base/mem.h"
 #include "proto/base/yaml.h"
-#include "proto/fence.h"
+#include "proto/monitor.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* quorate key: API keys. A secret is shown once, when the key is made, and is never an argument. */
 #include "coordinator/cli/cli.h"
+#include "proto/base/nearest.h"
 #include "coordinator/cli/client/client.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"

@@ -4,6 +4,7 @@
  * only reads from the coordinator and changes nothing.
  */
 #include "coordinator/cli/cli.h"
+#include "proto/base/nearest.h"
 #include "coordinator/core/rule.h"
 #include "coordinator/cli/print/evidence.h"
 #include "coordinator/cli/rehearsal/ahead.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/bulletin_template.h"
 
+#include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin_words.h"
 #include "coordinator/template/mustache.h"
 #include "proto/base/clock.h"

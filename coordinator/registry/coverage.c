@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/coverage.h"
 
+#include "proto/base/nearest.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
 #include "proto/base/mem.h"

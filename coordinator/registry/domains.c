@@ -4,6 +4,7 @@
  * registered probes that may check it. Who is alive has no say in any of it.
  */
 #include "coordinator/registry/internal.h"
+#include "proto/base/nearest.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,6 +2,7 @@
 /* What somebody probably meant by a name that nothing has. */
 #include "coordinator/registry/internal.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

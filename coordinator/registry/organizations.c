@@ -5,6 +5,7 @@
  * the first registered one on, a name that is not known is refused: it is a typing error then.
  */
 #include "coordinator/registry/internal.h"
+#include "proto/base/nearest.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"

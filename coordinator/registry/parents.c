@@ -4,6 +4,7 @@
  * within the organization; one that is removed later is no parent any more, and holds nothing back.
  */
 #include "coordinator/registry/internal.h"
+#include "proto/base/nearest.h"
 #include "coordinator/registry/names.h"
 
 #include "proto/base/mem.h"

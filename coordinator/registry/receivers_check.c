@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What has to hold between the channels, groups and routes of an organization. */
 #include "coordinator/registry/internal.h"
+#include "proto/base/nearest.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 

@@ -3,6 +3,7 @@
  * probe's configuration, which limits them. */
 #include "probe/commands/check_command_internal.h"
 
+#include "proto/base/nearest.h"
 #include "probe/conf/join_state.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"

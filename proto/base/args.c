@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "proto/base/args.h"
 
-#include "proto/base/schema.h"
+#include "proto/base/nearest.h"
 #include "proto/base/text.h"
 
 #include <getopt.h>

@@ -215,12 +215,5 @@ const char *secret_name_short(const char *name);
 
 /* Returns the JSON Schema (2020-12, as in OpenAPI 3.1) of the object, a new reference. */
 json_t *schema_describe(const struct schema *schema);
-/* Returns the candidate that is most similar to NAME, or NULL. At most a third of its letters (at
- * least one) may be changed, missing, superfluous or swapped with their neighbour. */
-const char *nearest_name(const char *name, const char *const *candidates, size_t n);
-#define HINT_SIZE 96
-/* Writes the end of a sentence to OUT: ", did you mean 'NEAR'?", or nothing when NEAR is NULL.
- * Returns OUT. */
-const char *nearest_hint(const char *near, char out[HINT_SIZE]);
 
 #endif

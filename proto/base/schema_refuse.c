@@ -4,6 +4,7 @@
  * of a secret is never shown.
  */
 #include "proto/base/login.h"
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/schema_internal.h"
 #include "proto/base/utf8.h"

@@ -2,6 +2,7 @@
 /* Decodes fields that are a single JSON value. All functions return 0, or -1 after adding a
  * problem. */
 #include "proto/base/clock.h"
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/schema_internal.h"
 #include "quorate/duration.h"

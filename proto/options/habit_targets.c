@@ -2,6 +2,7 @@
 /* Types and targets by the names that they have elsewhere: "icmp", "mx", "tcp://db:5432", "ping https://…". */
 #include "proto/options/habits_internal.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 
 #include <ctype.h>

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/base/mem.h"
+#include "proto/base/nearest.h"
 #include "proto/base/schema.h"
 #include "proto/base/yaml.h"
 #include "quorate/id.h"

@@ -5,7 +5,7 @@
 #include "coordinator/cli/discover/template.h"
 #include "proto/base/mem.h"
 #include "proto/base/yaml.h"
-#include "proto/fence.h"
+#include "proto/monitor.h"
 #include "quorate/limits.h"
 
 #include <stdlib.h>

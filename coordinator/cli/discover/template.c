@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/cli/discover/template.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/monitor.h"
 

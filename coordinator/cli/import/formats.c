@@ -2,6 +2,7 @@
 /* The table of formats, and the order in which an import happens. */
 #include "coordinator/cli/import/import_internal.h"
 
+#include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/fill.h"
 
+#include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
