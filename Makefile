@@ -93,10 +93,10 @@ ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(LINKER) $(LDFLAG
 
 PROTO_SRC := $(wildcard proto/*/*.c proto/*.c)
 PROBE_SRC := $(filter-out probe/main.c,$(wildcard probe/*.c probe/*/*.c))
-CORE_SRC  := $(wildcard coordinator/core/*.c coordinator/forecasts/*.c)
-COORD_SRC := $(filter-out coordinator/main.c coordinator/core/% coordinator/forecasts/% coordinator/cli/%,$(wildcard coordinator/*.c coordinator/*/*.c \
+CORE_SRC  := $(wildcard coordinator/core/*.c)
+COORD_SRC := $(filter-out coordinator/main.c coordinator/core/%,$(wildcard coordinator/*.c coordinator/*/*.c \
 	coordinator/*/*/*.c))
-CLI_SRC   := $(filter-out coordinator/cli/main.c,$(wildcard coordinator/cli/*.c coordinator/cli/*/*.c))
+CLI_SRC   := $(filter-out cli/main.c,$(wildcard cli/*.c cli/*/*.c))
 WEB_SRC   := $(if $(filter 0,$(WEB)),build/web/none.c,build/web/files.c)
 UNIT      := $(patsubst tests/%.c,%,$(wildcard tests/unit/*.c tests/prop/*.c))
 FUZZ      := $(patsubst tests/fuzz/%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
@@ -156,7 +156,7 @@ build/web/files.c: $(wildcard coordinator/web/*.* coordinator/web/src/*)
 	$(Q)rm -rf $(@D)/src && cp -r coordinator/web/. $(@D) && cd $(@D) && node build.mjs $(@F)
 build/web/none.c:
 	@mkdir -p $(@D)
-	@printf '%s\n' '#include "coordinator/pages/pages.h"' 'const struct web_file web_files[1] = {{0}};' 'const size_t web_files_n = 0;' >$@
+	@printf '%s\n' '#include "coordinator/api/pages/pages.h"' 'const struct web_file web_files[1] = {{0}};' 'const size_t web_files_n = 0;' >$@
 build/peers-bench/.done: tests/peers.sh | build/.deps-demo
 	$(Q)sh tests/peers.sh bench
 	@touch $@
@@ -200,7 +200,7 @@ $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c) $(BUILD)/libcoordin
 	$(call link,$^)
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(BUILD)/libprobe.a $(BUILD)/libproto.a
 	$(call link,$^)
-$(BUILD)/quorate: $(call obj,coordinator/cli/main.c) $(BUILD)/libcli.a $(BUILD)/libcore.a $(BUILD)/libproto.a
+$(BUILD)/quorate: $(call obj,cli/main.c) $(BUILD)/libcli.a $(call obj,coordinator/explain/forecast_facts.c) $(BUILD)/libcore.a $(BUILD)/libproto.a
 	$(call link,$^)
 $(addprefix $(BUILD)/tests/,$(UNIT)): $(BUILD)/tests/%: $(BUILD)/obj/tests/%.o $(LIBS)
 	@mkdir -p $(@D)
@@ -323,7 +323,7 @@ $(BUILD)/tests/bench/%: $(BUILD)/obj/tests/bench/%.o $(LIBS)
 	@mkdir -p $(@D)
 	$(call link,$< -Wl$(comma)--start-group $(LIBS) -Wl$(comma)--end-group)
 
-SOURCES = $(wildcard include/quorate/*.h proto/*/*.[ch] proto/*.[ch] probe/*.[ch] probe/*/*.[ch] coordinator/*.[ch] \
+SOURCES = $(wildcard include/quorate/*.h proto/*/*.[ch] proto/*.[ch] probe/*.[ch] probe/*/*.[ch] cli/*.[ch] cli/*/*.[ch] coordinator/*.[ch] \
 	coordinator/*/*.[ch] coordinator/*/*/*.[ch] tests/unit/*.[ch] tests/prop/*.[ch] tests/sim/*.[ch] tests/fleet/*.[ch] tests/lease/*.[ch] tests/fuzz/*.[ch] tests/bench/*.[ch])
 lint: | build/.deps-test build/web/.packages
 	$(Q)sh tests/lint.sh $(SOURCES)
@@ -342,39 +342,39 @@ check-chroot:
 
 install: all
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/bin $(BUILD)/quorate $(BUILD)/quorate-probe $(BUILD)/quorate-coordinator
-	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate coordinator/cli/discover/discover-aws
-	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 coordinator/cli/quorate.1
-	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man5 proto/quorate-monitors.5
-	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man8 probe/quorate-probe.8 coordinator/quorate-coordinator.8
+	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate cli/discover/discover-aws
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 docs/man/quorate.1
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man5 docs/man/quorate-monitors.5
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man8 docs/man/quorate-probe.8 docs/man/quorate-coordinator.8
 # What the packages bring besides: units, their users and folders, examples of configuration
 install-system:
-	install -D -m 644 -t $(DESTDIR)/lib/systemd/system probe/quorate-probe.service $(wildcard coordinator/*.service coordinator/*.timer coordinator/cli/*/*.service)
-	install -D -m 644 probe/quorate-probe.sysctl $(DESTDIR)/usr/lib/sysctl.d/50-quorate-probe.conf
-	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe probe/raw-ping.conf probe/proxy-password.conf
-	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-coordinator coordinator/port-443.conf coordinator/credentials.conf \
-		coordinator/single-sign-on.conf $(wildcard ansible/monitoring/*)
-	install -D -m 644 probe/probe.yml.example $(DESTDIR)/usr/share/quorate-probe/probe.yml
-	install -D -m 644 coordinator/coordinator.yml.example $(DESTDIR)/usr/share/quorate-coordinator/coordinator.yml
-	for p in probe/quorate-probe coordinator/quorate-coordinator; do \
-		install -D -m 644 $$p.sysusers $(DESTDIR)/usr/lib/sysusers.d/$${p#*/}.conf && \
-		install -D -m 644 $$p.tmpfiles $(DESTDIR)/usr/lib/tmpfiles.d/$${p#*/}.conf || exit 1; \
+	install -D -m 644 -t $(DESTDIR)/lib/systemd/system $(wildcard packaging/systemd/*.service packaging/systemd/*.timer)
+	install -D -m 644 packaging/systemd/quorate-probe.sysctl $(DESTDIR)/usr/lib/sysctl.d/50-quorate-probe.conf
+	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe packaging/systemd/raw-ping.conf packaging/systemd/proxy-password.conf
+	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-coordinator packaging/systemd/port-443.conf packaging/systemd/credentials.conf \
+		packaging/systemd/single-sign-on.conf $(wildcard packaging/monitoring/*)
+	install -D -m 644 packaging/examples/probe.yml.example $(DESTDIR)/usr/share/quorate-probe/probe.yml
+	install -D -m 644 packaging/examples/coordinator.yml.example $(DESTDIR)/usr/share/quorate-coordinator/coordinator.yml
+	for p in packaging/systemd/quorate-probe packaging/systemd/quorate-coordinator; do \
+		install -D -m 644 $$p.sysusers $(DESTDIR)/usr/lib/sysusers.d/$${p##*/}.conf && \
+		install -D -m 644 $$p.tmpfiles $(DESTDIR)/usr/lib/tmpfiles.d/$${p##*/}.conf || exit 1; \
 	done
 
 ARCH ?= $(shell dpkg --print-architecture)
 deb: $(filter %files.c,$(WEB_SRC)) | build/.deps-deb $(if $(filter arm64,$(ARCH)),build/.deps-arm64)
-	$(Q)sh ansible/debian/build.sh $(ARCH) $(VERSION) $(filter %-dev,$(PACKAGES_BUILD))
+	$(Q)sh packaging/debian/build.sh $(ARCH) $(VERSION) $(filter %-dev,$(PACKAGES_BUILD))
 ARCHES ?= amd64 arm64
 release: | build/.deps-release
-	$(Q)sh ansible/release/notes.sh $(VERSION) <CHANGELOG.md >build/NOTES.md
+	$(Q)sh packaging/release/notes.sh $(VERSION) <CHANGELOG.md >build/NOTES.md
 	+$(Q)for arch in $(ARCHES); do $(MAKE) --no-print-directory deb ARCH=$$arch || exit 1; done
-	$(Q)sh ansible/release/release.sh $(VERSION) build/NOTES.md $(KEY)
+	$(Q)sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
 e2e-ansible: deb | build/.deps-hosts build/peers/.done build/peers-servers/.done
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
 	$(Q)/usr/bin/python3 tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time
 images: deb | build/.deps-images
-	$(Q)sh ansible/containers/images.sh $(VERSION) $(ARCH)
+	$(Q)sh packaging/containers/images.sh $(VERSION) $(ARCH)
 containers: images | $(TEST_DEPS)
 	$(Q)/usr/bin/python3 tests/e2e/run.py containers
 packages: $(if $(filter --alone,$(E2E_SET)),,deb) released | build/.deps-release $(TEST_DEPS)

@@ -15,8 +15,4 @@ tags:
 dependencies: {}
 repository: '@HOMEPAGE@'
 build_ignore:
-  - containers
-  - debian
-  - monitoring
-  - release
   - .ansible-lint

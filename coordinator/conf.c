@@ -9,7 +9,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/secret.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 #include "proto/fence.h"
 #include "proto/joinstring.h"
 #include "proto/link/link.h"

@@ -5,7 +5,7 @@
 
 #include "coordinator/core/allowance.h"
 #include "coordinator/registry/quota.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/policy.h"
 #include "proto/proxy/proxy.h"
 

@@ -29,7 +29,7 @@
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
 #include "proto/base/service.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 #include "proto/base/journal.h"
 
 #include <arpa/inet.h>

@@ -14,7 +14,7 @@
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
 #include "proto/base/args.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 #include "proto/options/private_args.h"
 
 #include <getopt.h>

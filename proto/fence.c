@@ -3,8 +3,8 @@
 #include "proto/fence.h"
 
 #include "proto/base/mem.h"
-#include "proto/journey.h"
-#include "proto/monitor.h"
+#include "proto/monitor/journey.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 
 #include <arpa/inet.h>

@@ -7,7 +7,7 @@
 #ifndef QUORATE_PROTO_FENCE_H
 #define QUORATE_PROTO_FENCE_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/policy.h"
 #include "quorate/monitor.h"
 

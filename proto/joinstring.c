@@ -4,7 +4,7 @@
 
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/pin.h"
 #include "quorate/limits.h"
 

@@ -11,7 +11,7 @@
 #ifndef QUORATE_PROTO_JOINSTRING_H
 #define QUORATE_PROTO_JOINSTRING_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #define JOIN_STRING_PREFIX    "quorate-join-1:"
 #define JOIN_STRING_MAX_BYTES 4096

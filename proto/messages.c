@@ -9,8 +9,8 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/joinstring.h"
-#include "proto/monitor.h"
-#include "proto/wire/wire.h"
+#include "proto/monitor/monitor.h"
+#include "proto/schema/wire.h"
 
 #include <stdlib.h>
 #include <string.h>

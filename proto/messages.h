@@ -10,7 +10,7 @@
 #ifndef QUORATE_PROTO_MESSAGES_H
 #define QUORATE_PROTO_MESSAGES_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/fence.h"
 #include "proto/trace.h"
 #include "quorate/monitor.h"

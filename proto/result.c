@@ -3,10 +3,10 @@
  * here. */
 #include "proto/result_text.h"
 
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include "proto/base/mem.h"
-#include "proto/wire/wire.h"
+#include "proto/schema/wire.h"
 
 #include <math.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #ifndef QUORATE_PROTO_TRACE_H
 #define QUORATE_PROTO_TRACE_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "quorate/monitor.h"
 #include "quorate/trace.h"
 

@@ -22,7 +22,7 @@ if [ "${1:-}" = --packages ]; then
 fi
 stamp=build/lint/ansible
 mkdir -p build/lint
-sum=$(find ansible tests/ansible.sh -type f ! -path 'ansible/debian/*' ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)
+sum=$(find ansible tests/ansible.sh -type f ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)
 [ "$(cat $stamp 2>/dev/null)" = "$sum" ] && exit 0
 
 quiet() { # runs it; what it says is shown when it fails

@@ -10,7 +10,7 @@ plug='^(check_type_find|sqlite_backend|postgres_backend)$'
 
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U).
 names() {
-    (cd "$objects" && find probe coordinator proto -name '*.o' ! -name main.o -exec nm -A -g "$2" {} +) |
+    (cd "$objects" && find probe coordinator cli proto -name '*.o' ! -name main.o -exec nm -A -g "$2" {} +) |
         awk -v plug="$plug" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) } $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
 }
 dir=$(mktemp -d)
@@ -18,10 +18,11 @@ trap 'rm -rf "$dir"' EXIT
 names "$dir/defined" --defined-only
 names "$dir/needed" --undefined-only
 
-awk 'NR == FNR { home[$2] = home[$2] " " $1; next }
+awk 'function top(folder) { sub(/\/.*/, "", folder); return folder }
+    NR == FNR { home[$2] = home[$2] " " $1; next }
     { n = split(home[$2], at, " "); mine = 0
       for (i = 1; i <= n; i++) if (at[i] == $1) mine = 1
-      for (i = 1; i <= n && !mine; i++) if (substr(at[i], 1, 5) == substr($1, 1, 5) || at[i] ~ /^proto/) print $1, at[i] }' \
+      for (i = 1; i <= n && !mine; i++) if (top(at[i]) == top($1) || at[i] ~ /^proto/) print $1, at[i] }' \
     "$dir/defined" "$dir/needed" | sort -u >"$dir/calls"
 [ -s "$dir/calls" ] || { echo "calls.sh: no objects below $objects"; exit 1; }
 failed=0
@@ -33,8 +34,8 @@ fi
 
 # The libraries are made of: proto, probe, core, coordinator (all its other folders), cli.
 twice=$(awk '{ library = $1; sub(/^proto\/.*/, "proto", library); sub(/^probe\/.*/, "probe", library)
-    sub(/^coordinator\/cli\/.*/, "coordinator/cli", library)
-    if (library ~ /^coordinator/ && library !~ /\/(core|cli)$/) library = "coordinator"
+    sub(/^cli\/.*/, "cli", library)
+    if (library ~ /^coordinator/ && library !~ /\/core$/) library = "coordinator"
     if (!(($2, library) in seen)) { seen[$2, library] = 1; if (++n[$2] == 2) print $2 } }' "$dir/defined")
 [ -z "$twice" ] || { failed=1; echo "Two libraries define these names:" $twice; }
 exit $failed

@@ -21,6 +21,7 @@ expect() { # SENTENCE: what calls.sh has to say of the objects; no SENTENCE: it 
     fi
 }
 
+mkdir cli
 object proto/base/ground.o 'int ground(void) { return 1; }'
 object probe/net/low.o 'int ground(void); int low(void) { return ground(); }'
 object probe/engine/high.o 'int low(void); int high(void) { return low(); }'
@@ -29,5 +30,5 @@ expect ''
 object probe/net/back.o 'int high(void); int back(void) { return high(); }'
 expect 'call each other in a circle'
 rm probe/net/back.o
-object coordinator/cli/core.o 'int core(void) { return 2; }'
+object cli/core.o 'int core(void) { return 2; }'
 expect 'Two libraries define these names: core'

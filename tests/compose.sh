@@ -85,16 +85,16 @@ export SITE
 
 prepare
 steps=$(awk '/^```$/ && on { exit } on; /^```sh$/ { on = 1 }' docs/containers.md | sed '/quorate \(dashboard\|alert follow\)/d; s/ *#.*//; s|https://shop.example.com/|http://'$SITE'/|')
-[[ $steps == "cd ansible/containers"*"up --detach"*"$SITE"* ]] || { echo "tests/compose.sh: docs/containers.md has other steps" >&2; exit 1; }
+[[ $steps == "cd packaging/containers"*"up --detach"*"$SITE"* ]] || { echo "tests/compose.sh: docs/containers.md has other steps" >&2; exit 1; }
 began=$SECONDS
 git clone -q . "$HERE/clone"
-cd "$HERE/clone/ansible/containers"
+cd "$HERE/clone/packaging/containers"
 serve
 docker compose build >"$HERE/log" 2>&1 || { tail -20 "$HERE/log"; exit 1; }
 kill $!
 echo "the images were built after $((SECONDS - began)) s"
 # shellcheck disable=SC2016
-unshare --net bash -euc 'first_alert "$1"' "$0" "${steps#cd ansible/containers}" >"$HERE/log" 2>&1 || { tail -20 "$HERE/log"; exit 1; }
+unshare --net bash -euc 'first_alert "$1"' "$0" "${steps#cd packaging/containers}" >"$HERE/log" 2>&1 || { tail -20 "$HERE/log"; exit 1; }
 grep '^decision' "$HERE/log"
 echo "Compose: the first alert after $((SECONDS - began)) s"
 [ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"containers, Compose": {"first alert after": "%s s", "processor time": "–", "load": %s}}}\n' \

@@ -9,112 +9,85 @@ function fault(text) {
 
 # The folder whose rules FILE follows; files of the tests have none.
 function layer_of(file) {
-	if (file !~ /^(include|proto|probe|coordinator)\//) return ""
+	if (file !~ /^(include|proto|probe|coordinator|cli)\//) return ""
 	if (file ~ /^include\//) return "include"
 	sub(/\/[^\/]*$/, "", file)
 	return file
 }
 
-# What FOLDER may include of the project besides itself; names are separated by blanks.
-function allow(folder, others, i, n, name) {
-	known[folder] = 1
-	may[folder, folder] = may[folder, "include/quorate"] = 1
+# FOLDER may include itself, include/quorate and OTHERS. These are below the same top-level folder, unless they begin with "/".
+# The folders of the programs may also include the common part of proto/, except for the core, which is pure.
+function allow(folder, others, i, n, name, top) {
+	known[folder] = may[folder, folder] = may[folder, "include/quorate"] = 1
+	top = folder; sub(/\/.*/, "", top)
+	if (top != "include" && top != "proto" && folder != "coordinator/core") others = others " /proto /proto/base /proto/schema /proto/monitor"
 	n = split(others, name, " ")
-	for (i = 1; i <= n; i++) may[folder, name[i]] = 1
+	for (i = 1; i <= n; i++) may[folder, name[i] ~ /^\// ? substr(name[i], 2) : top "/" name[i]] = 1
 }
-function allow_probe(folder, others) { allow("probe/" folder, "proto proto/base " prefixed("probe/", others)) }
-function allow_coordinator(folder, others) { allow("coordinator/" folder, "proto proto/base " prefixed("coordinator/", others)) }
-function prefixed(before, names, i, n, name, all) {
-	n = split(names, name, " ")
-	for (i = 1; i <= n; i++) all = all " " before name[i]
-	return all
+
+# Whether NAME is a header by which a folder hands its context to the parts below it.
+function is_context(name) {
+	if (name ~ /^coordinator\/(coordinator|conf)\.h$/) return layer ~ /^coordinator\// && layer != "coordinator/core"
+	return name == "coordinator/api/api.h" && layer ~ /^coordinator\/api\//
 }
 
 BEGIN {
+	# One row for each folder. A row names only folders that are above it in this table.
 	allow("include", "")
+
 	allow("proto/base", "")
-	allow("proto/wire", "proto/base")
-	allow("proto/tls", "proto/base")
-	allow("proto/link", "proto/base")
-	allow("proto/proxy", "proto/base")
-	allow("proto", "proto/base proto/wire proto/tls proto/proxy")
-	allow("proto/options", "proto proto/base") # of command lines
+	allow("proto/schema", "base")
+	allow("proto/monitor", "base schema")
+	allow("proto/proxy", "base")
+	allow("proto", "base schema monitor proxy")
+	allow("proto/link", "base schema")
+	allow("proto/options", "base schema monitor")
 
-	allow_probe("net", "")
-	allow_probe("tls", "net")
-	allow_probe("engine", "net tls")
-	allow_probe("dialogue", "")
-	allow_probe("http", "net tls engine")
-	may["probe/http", "proto/tls"] = 1
-	may["probe/conf", "proto/proxy"] = may["probe/link", "proto/proxy"] = 1
-	may["coordinator", "proto/proxy"] = may["coordinator/notify", "proto/proxy"] = may["coordinator/notify/channels", "proto/proxy"] = 1
-	allow_probe("programs", "")
-	allow_probe("checks", "net tls engine dialogue http programs")
-	may["probe/checks", "proto/tls"] = 1
-	allow_probe("selftest", "net engine")
-	allow_probe("conf", "net engine programs selftest")
-	allow_probe("link", "net engine conf")
-	allow_probe("commands", "net tls engine programs selftest conf link")
-	may["probe/commands", "proto/options"] = 1
-	allow("probe", "proto proto/base proto/options" prefixed("probe/", "net tls engine checks programs selftest conf link commands"))
+	allow("probe/net", "")
+	allow("probe/tls", "net")
+	allow("probe/engine", "net tls")
+	allow("probe/programs", "")
+	allow("probe/selftest", "net engine")
+	allow("probe/conf", "/proto/proxy /proto/link net engine programs selftest")
+	allow("probe/link", "/proto/proxy /proto/link net engine conf")
+	allow("probe/commands", "/proto/link /proto/options net engine programs selftest conf link")
+	allow("probe", "/proto/options tls engine programs selftest conf link commands")
+	allow("probe/dialogue", "")
+	allow("probe/http", "net tls engine")
+	allow("probe/checks", "net tls engine programs dialogue http")
 
-	allow("coordinator/core", "") # pure: not even proto/
-	allow_coordinator("store/pack", "")
-	allow_coordinator("store", "store/pack")
-	allow_coordinator("store/sqlite", "core store store/pack")
-	allow_coordinator("store/postgres", "core store store/pack store/sqlite")
-	allow_coordinator("cluster", "core store store/postgres")
-	allow_coordinator("calendar", "")
-	allow_coordinator("registry", "store calendar")
-	allow_coordinator("ledger", "core store registry")
-	allow_coordinator("template", "") # pure
-	allow_coordinator("explain", "core registry template")
-	allow_coordinator("notify/digest", "") # pure
-	allow_coordinator("notify", "store registry notify/digest")
-	allow_coordinator("notify/channels", "notify explain")
-	allow_coordinator("alerts", "core store registry explain notify")
-	allow_coordinator("forecasts", "core")
-	allow_coordinator("verdicts", "core forecasts store calendar registry explain alerts")
-	allow_coordinator("objectives", "core store calendar registry ledger explain alerts verdicts")
-	allow_coordinator("statuspages", "core store calendar registry ledger explain alerts verdicts")
-	allow_coordinator("fleet", "core store registry verdicts")
-	allow_coordinator("jobs", "calendar core store registry explain verdicts")
-	may["coordinator/store", "proto/wire"] = may["coordinator/notify", "proto/wire"] = 1
-	may["coordinator/api", "coordinator/jobs"] = may["coordinator", "coordinator/jobs"] = 1
-	allow_coordinator("door", "registry fleet")
-	allow_coordinator("api/http", "registry api")
-	allow_coordinator("pages", "registry api api/http")
-	allow_coordinator("api/metrics", "core store registry notify alerts verdicts fleet api api/http")
-	allow_coordinator("api", "core store calendar registry ledger explain notify alerts verdicts objectives fleet door api/http api/metrics pages statuspages")
-	allow_coordinator("api/beats", "registry jobs api")
-	allow_coordinator("api/coordinators", "cluster store store/postgres core registry explain notify verdicts api")
-	may["coordinator", "coordinator/api/coordinators"] = 1
-	allow_coordinator("api/overview", "core store registry explain alerts verdicts api api/http")
-	may["coordinator/api", "coordinator/api/overview"] = may["coordinator", "coordinator/api/overview"] = 1
-	allow_coordinator("api/rehearsal", "core store registry explain api")
-	may["coordinator/api", "coordinator/api/rehearsal"] = 1
-	allow_coordinator("links", "store")
-	# what people reach by an address with a secret
-	n = split("/notify /api /api/http /pages", part, " ")
-	may["coordinator", "coordinator/links"] = 1
-	for (i = 1; i <= n; i++) may["coordinator" part[i], "coordinator/links"] = 1
-	n = split("store calendar explain alerts", part, " ")
-	for (i = 1; i <= n; i++) may["coordinator/pages", "coordinator/" part[i]] = 1
-	may["coordinator/api/http", "coordinator/store"] = 1
-	allow_coordinator("cli/import", "")
-	allow_coordinator("cli/runner", "")
-	allow_coordinator("cli/discover", "cli/runner")
-	allow_coordinator("cli/client", "")
-	allow_coordinator("cli/rehearsal", "core forecasts cli/client")
-	allow_coordinator("cli/print", "cli cli/client")
-	allow_coordinator("cli", "core cli/client cli/print cli/import cli/runner cli/discover cli/rehearsal")
-	may["coordinator/cli", "proto/options"] = 1
-	allow_coordinator("backup", "store store/sqlite store/postgres")
-	allow("coordinator", "proto proto/base" prefixed("coordinator/", "core store registry explain notify alerts verdicts objectives statuspages fleet door api backup cluster"))
-	n = split("probe probe/link probe/conf probe/commands coordinator coordinator/door coordinator/fleet", part, " ")
-	for (i = 1; i <= n; i++) may[part[i], "proto/link"] = 1
-	# the names of the coordinator's parts, and its configuration: for every part but the pure ones
-	shared = "^coordinator/(coordinator|conf)\\.h$"
+	allow("coordinator/core", "")
+	allow("coordinator/calendar", "")
+	allow("coordinator/store/pack", "")
+	allow("coordinator/store", "store/pack")
+	allow("coordinator/registry", "calendar store")
+	allow("coordinator/explain", "core registry")
+	allow("coordinator/notify/digest", "")
+	allow("coordinator/notify", "store registry notify/digest")
+	allow("coordinator/alerts", "core store registry explain notify")
+	allow("coordinator/api/http", "registry")
+	allow("coordinator/api/pages", "registry explain api/http")
+	allow("coordinator/verdicts", "core calendar store registry explain alerts")
+	allow("coordinator/fleet", "/proto/link core registry verdicts")
+	allow("coordinator/door", "/proto/link registry fleet")
+	allow("coordinator/store/sqlite", "store/pack store")
+	allow("coordinator/store/postgres", "core store/pack store store/sqlite")
+	allow("coordinator/cluster", "core store notify alerts verdicts fleet door store/postgres")
+	allow("coordinator/jobs", "calendar registry explain verdicts")
+	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
+	allow("coordinator/statuspages", "core calendar store registry explain alerts verdicts reports")
+	allow("coordinator/api", "core calendar store registry explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")
+	allow("coordinator/api/overview", "explain api/http verdicts api")
+	allow("coordinator/backup", "store/sqlite store/postgres")
+	allow("coordinator", "/proto/proxy /proto/link core store registry notify alerts verdicts fleet door cluster jobs reports statuspages api api/overview backup")
+	allow("coordinator/api/metrics", "api/http api")
+	allow("coordinator/notify/channels", "explain notify")
+
+	allow("cli/client", "")
+	allow("cli/import", "")
+	allow("cli/commands", "/proto/options /coordinator/core /coordinator/explain client import")
+	allow("cli", "/proto/options commands")
+	allow("cli/discover", "commands")
 
 	# each outside library has one door: included name -> files
 	n = 0
@@ -122,16 +95,16 @@ BEGIN {
 	door[++n] = "^ares";     at[n] = "^probe/net/resolver"
 	door[++n] = "^sqlite3";  at[n] = "^coordinator/store/sqlite"
 	door[++n] = "^libpq";    at[n] = "^coordinator/store/postgres"
-	door[++n] = "^yaml\\.h"; at[n] = "^proto/base/yaml"
+	door[++n] = "^yaml\\.h"; at[n] = "^proto/schema/yaml"
 	door[++n] = "^pcre2";    at[n] = "^proto/base/pattern"
 	door[++n] = "^zlib";     at[n] = "^(proto/base/gzip|probe/http/http_decoder)"
 	door[++n] = "^(brotli/|zstd)"; at[n] = "^probe/http/http_decoder"
-	door[++n] = "^idn2";     at[n] = "^proto/host_name"
+	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify|cli)/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/notify/|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
-	door[++n] = "^openssl/"; at[n] = "^(proto/(tls/)?[^/]*|probe/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
-	door[++n] = "^jansson";  at[n] = "^(proto|probe|coordinator/([^c]|c[^o]|co[^r]))"
+	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
+	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
 	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names)"
 	doors = n
 	# the only headers of the system that pure code needs
@@ -147,7 +120,7 @@ layer == "" { next }
 	folder = name; sub(/\/[^\/]*$/, "", folder); sub(/^quorate$/, "include/quorate", folder)
 	if (!(layer in known))
 		fault(layer "/ has no row in the table of tests/layers.awk")
-	else if (!((layer, folder) in may) && !(name ~ shared && layer ~ /^coordinator\// && layer !~ /\/(core|cli|cli\/client|cli\/print|cli\/import|cli\/discover|cli\/rehearsal)$/))
+	else if (!((layer, folder) in may) && !is_context(name))
 		fault("\"" name "\" must not be included by " layer "/")
 	if (name ~ /(_|\/)internal\.h$/) {
 		own = FILENAME; sub(/[^\/]*$/, "", own)

@@ -7,8 +7,8 @@ trap 'rm -rf "$dir"' EXIT
 cd "$dir"
 mkdir -p include/quorate proto/base proto/link coordinator/notify/channels
 for folder in net tls engine checks selftest conf link commands; do mkdir -p probe/$folder; done
-for folder in core store registry explain alerts verdicts fleet door api cli; do mkdir -p coordinator/$folder; done
-mkdir coordinator/new
+for folder in core store registry explain alerts verdicts fleet door api; do mkdir -p coordinator/$folder; done
+mkdir -p coordinator/new cli/commands cli/client
 
 # expect FILE SENTENCE LINE: a file with LINE in it is told as SENTENCE; no SENTENCE: it passes
 expect() {
@@ -64,7 +64,8 @@ up coordinator alerts verdicts
 up coordinator verdicts fleet
 up coordinator fleet door
 up coordinator door api
-up coordinator core cli
+up cli client commands
+expect cli/commands/x.c 'must not be included by cli/commands/' '#include "coordinator/coordinator.h"'
 
 expect coordinator/store/memory.c 'its door is' '#include <sqlite3.h>'
 expect coordinator/api/alerts.c 'its door is' '#include <event2/http.h>'

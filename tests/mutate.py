@@ -17,7 +17,7 @@ import argparse, concurrent.futures, filecmp, glob, json, math, os, random, re, 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 CORE = sorted(os.path.relpath(f, ROOT) for f in glob.glob(ROOT + "/coordinator/core/*.c"))
 BESIDES = ["proto/base/%s.c" % n for n in ("verdict", "reason", "duration", "mem", "log", "clock", "utf8", "id", "check_kind")] + [
-    "probe/clock_jump.c", "coordinator/cli/print/csv.c"]  # ledger_test has the tests of CSV, too
+    "probe/clock_jump.c", "cli/commands/csv.c"]  # ledger_test has the tests of CSV, too
 GCC = ["/usr/bin/gcc", "-pipe", "-std=c11", "-D_GNU_SOURCE", "-I" + ROOT + "/include", "-I" + ROOT, "-w", "-fPIC"]
 ASAN = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 
@@ -25,7 +25,7 @@ ASAN = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 def of_the_core(source):
     """Whether a test needs nothing but the core."""
     included = re.findall(r'^#include "(.*)"', open(source).read(), re.M)
-    return all(re.match(r"coordinator/(core/|cli/print/csv)|quorate/|tests/(unit/(watch_kit|ballots)|prop/rng)\.h", i) for i in included) and \
+    return all(re.match(r"coordinator/core/|cli/commands/csv|quorate/|tests/(unit/(watch_kit|ballots)|prop/rng)\.h", i) for i in included) and \
         any("core/" in i or "watch_kit" in i or "ballots" in i for i in included)
 
 

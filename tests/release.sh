@@ -15,13 +15,13 @@ version=$(dpkg-deb -f build/deb/quorate_*_"$arch".deb Version)
 
 # ---- notes: of one version, and none while there are lines without a version
 changelog='# C\n\n%s\n\n- new\n\n## [2.0]\n\n- two\n\n## [1.0]\n\n- one\n'
-[ "$(printf "$changelog" '## [3.0]' | sh ansible/release/notes.sh 2.0)" = "- two" ] || fail "notes of another version"
-! printf "$changelog" '## Unreleased' | sh ansible/release/notes.sh 2.0 2>/dev/null || fail "lines without a version were accepted"
-! printf "$changelog" '## [3.0]' | sh ansible/release/notes.sh 4.0 2>/dev/null || fail "a version without notes was accepted"
+[ "$(printf "$changelog" '## [3.0]' | sh packaging/release/notes.sh 2.0)" = "- two" ] || fail "notes of another version"
+! printf "$changelog" '## Unreleased' | sh packaging/release/notes.sh 2.0 2>/dev/null || fail "lines without a version were accepted"
+! printf "$changelog" '## [3.0]' | sh packaging/release/notes.sh 4.0 2>/dev/null || fail "a version without notes was accepted"
 
 # ---- two releases differ in their signatures only
 echo "- a note" >"$dir/notes"
-for n in 1 2; do RELEASE=$dir/$n sh ansible/release/release.sh "$version" "$dir/notes" >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"; done
+for n in 1 2; do RELEASE=$dir/$n sh packaging/release/release.sh "$version" "$dir/notes" >"$dir/log" 2>&1 || fail "$(cat "$dir/log")"; done
 diff -r -x '*.asc' -x '*.gpg' -x InRelease -x SHA256SUMS "$dir/1" "$dir/2" || fail "two releases differ"
 (cd "$dir/1" && gpg --verify SHA256SUMS.asc SHA256SUMS 2>/dev/null && sha256sum --quiet -c SHA256SUMS) || fail "the checksums"
 

@@ -4,7 +4,7 @@
  * of the alert since no API key was asked for, and says how to see it.
  */
 #include "coordinator/api/handlers.h"
-#include "coordinator/pages/pages.h"
+#include "coordinator/api/pages/pages.h"
 
 #include "proto/base/mem.h"
 

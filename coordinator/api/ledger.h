@@ -4,7 +4,7 @@
 #define QUORATE_API_LEDGER_H
 
 #include "coordinator/api/handlers.h"
-#include "coordinator/ledger/reading.h"
+#include "coordinator/reports/ledger_reading.h"
 
 /* Lets R keep L while the store is read, before listing_start(). `clear` of L has to be set. */
 void ledger_keep(struct listing *l, struct api_request *r);

@@ -5,7 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include "proto/files.h"
+#include "proto/monitor/files.h"
 
 static const json_t *defaults_of(struct registry *registry, const char *organization)
 {

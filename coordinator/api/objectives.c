@@ -2,7 +2,7 @@
 /* Service level objectives: defined, listed with what is left of their error budgets, changed, removed. */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/objectives/objectives.h"
+#include "coordinator/reports/objectives.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/openapi.h"
-#include "coordinator/pages/pages.h"
+#include "coordinator/api/pages/pages.h"
 
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/maintenance.h"

@@ -7,7 +7,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/ledger.h"
 #include "coordinator/api/http/server.h"
-#include "coordinator/pages/pages.h"
+#include "coordinator/api/pages/pages.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "quorate/limits.h"
 

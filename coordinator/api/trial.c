@@ -4,7 +4,7 @@
  * of a registered one at this moment. The answer comes when all of them have answered, or when they have had the time for it.
  */
 #include "coordinator/api/handlers.h"
-#include "coordinator/api/rehearsal/rehearsal.h"
+#include "coordinator/api/rehearsal.h"
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"

@@ -2,7 +2,7 @@
 #include "coordinator/backup/machine_files.h"
 
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -13,7 +13,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdio.h>
 #include <stdlib.h>

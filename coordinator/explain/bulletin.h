@@ -7,7 +7,7 @@
 #ifndef QUORATE_BULLETIN_H
 #define QUORATE_BULLETIN_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdbool.h>
 

@@ -4,7 +4,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 
 #include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin_words.h"
-#include "coordinator/template/mustache.h"
+#include "coordinator/explain/mustache.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Texts that operators and organizations write for their receivers, as templates (coordinator/template/mustache.h). A template
+ * Texts that operators and organizations write for their receivers, as templates (coordinator/explain/mustache.h). A template
  * gets its values from a bulletin, so it sees exactly what the audience of the channel may see.
  */
 #ifndef QUORATE_BULLETIN_TEMPLATE_H

@@ -5,7 +5,7 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/result_text.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #define QUORATE_JOBS_RECORD_H
 
 #include "coordinator/jobs/job.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 /* 20 random bytes in hexadecimal. */
 #define JOB_TOKEN_BYTES   20

@@ -8,7 +8,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
-#include "coordinator/links/links.h"
+#include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

@@ -7,7 +7,7 @@
 #define QUORATE_NOTIFY_HEARTBEATS_H
 
 #include "proto/base/loop.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/curl_loop.h"
 
 /* A service, as configured in coordinator.yml (heartbeats: [...]). */

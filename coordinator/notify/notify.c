@@ -8,7 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/wire/wire.h"
+#include "proto/schema/wire.h"
 
 #include <inttypes.h>
 #include <stdio.h>

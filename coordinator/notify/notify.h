@@ -10,7 +10,7 @@
 
 #include "coordinator/store/store.h"
 #include "proto/base/loop.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/curl_loop.h"
 #include "proto/policy.h"
 

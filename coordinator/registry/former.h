@@ -3,7 +3,7 @@
 #ifndef QUORATE_REGISTRY_FORMER_H
 #define QUORATE_REGISTRY_FORMER_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "quorate/monitor.h"
 
 struct store_batch;

@@ -14,7 +14,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/fence.h"
-#include "proto/files.h"
+#include "proto/monitor/files.h"
 
 #include <stdlib.h>
 #include <string.h>

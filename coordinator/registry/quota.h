@@ -3,7 +3,7 @@
 #ifndef QUORATE_REGISTRY_QUOTA_H
 #define QUORATE_REGISTRY_QUOTA_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdint.h>
 

@@ -9,10 +9,10 @@
 
 #include "coordinator/registry/quota.h"
 #include "coordinator/store/store.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/fence.h"
 #include "proto/joinstring.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <uthash.h>
 

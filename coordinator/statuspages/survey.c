@@ -6,7 +6,7 @@
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
-#include "coordinator/ledger/reading.h"
+#include "coordinator/reports/ledger_reading.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -6,7 +6,7 @@
 #include "coordinator/store/backend.h"
 
 #include "proto/base/mem.h"
-#include "proto/wire/wire.h"
+#include "proto/schema/wire.h"
 
 #include <stdlib.h>
 #include <string.h>

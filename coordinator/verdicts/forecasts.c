@@ -6,7 +6,7 @@
  * Between two rounds there is a pause of ROUND_MS, or longer where a round takes long: it gets a hundredth of a processor at most.
  */
 #include "coordinator/calendar/month.h"
-#include "coordinator/forecasts/facts.h"
+#include "coordinator/explain/forecast_facts.h"
 #include "coordinator/store/history.h"
 #include "coordinator/verdicts/internal.h"
 

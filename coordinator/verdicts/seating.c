@@ -11,7 +11,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>

@@ -32,7 +32,7 @@ const { outputFiles } = await build({
   jsx: 'automatic',
   jsxImportSource: 'preact',
   legalComments: 'none',
-  // Their licence (MIT) is in ansible/debian/copyright.
+  // Their licence (MIT) is in packaging/debian/copyright.
   banner: { js: '/* Contains preact, (c) Jason Miller, and @preact/signals, (c) Preact Team: MIT licence. */' },
 });
 
@@ -67,7 +67,7 @@ const rows = files.map(
 writeFileSync(
   process.argv[2],
   `/* Made by coordinator/web/build.mjs. */
-#include "coordinator/pages/pages.h"
+#include "coordinator/api/pages/pages.h"
 
 ${arrays.join('')}
 const struct web_file web_files[] = {

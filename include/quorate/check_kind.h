@@ -2,7 +2,7 @@
 /*
  * The types of checks: the one table of what the programs have to know of each. How a type looks at
  * its target is the probe's business (probe/checks/); which options it has stands beside each option
- * (proto/monitor_schema.c).
+ * (proto/monitor/monitor_schema.c).
  *
  * A new type is one row, at the end: the number of a type is a bit in other tables, and probes of the
  * first releases run the first four types without announcing them (CHECK_KINDS_UNANNOUNCED). Types that

@@ -2,7 +2,7 @@
 /*
  * A monitor: what is checked, from where, and what is expected. The same struct is what the API and
  * monitors.yml describe, what the store keeps (as JSON) and what a probe receives.
- * proto/monitor.h holds the one table of its fields: bounds, defaults, documentation, decoder,
+ * proto/monitor/monitor.h holds the one table of its fields: bounds, defaults, documentation, decoder,
  * encoder.
  *
  * A number that was not given is UNSET (-1), a text NULL, an enum -1. All pointers are owned by the

@@ -3,7 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -18,7 +18,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/journey.h"
+#include "proto/monitor/journey.h"
 
 #include <math.h>
 #include <stdio.h>

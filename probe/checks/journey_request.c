@@ -4,7 +4,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/slot.h"
 #include "proto/base/utf8.h"
-#include "proto/journey.h"
+#include "proto/monitor/journey.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -20,7 +20,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <math.h>
 #include <stdio.h>

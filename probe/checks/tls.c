@@ -7,7 +7,7 @@
 #include "probe/engine/check.h"
 #include "probe/checks/connect.h"
 #include "probe/checks/tcp_session.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 struct tls_state {
 	struct check *check;

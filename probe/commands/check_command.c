@@ -9,7 +9,7 @@
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <errno.h>
 #include <langinfo.h>

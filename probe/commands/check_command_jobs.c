@@ -9,8 +9,8 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
-#include "proto/files.h"
-#include "proto/monitor.h"
+#include "proto/monitor/files.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

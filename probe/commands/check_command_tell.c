@@ -11,7 +11,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <inttypes.h>
 #include <math.h>

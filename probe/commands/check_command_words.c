@@ -5,7 +5,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
 

@@ -4,7 +4,7 @@
 #ifndef QUORATE_PROBE_CONF_H
 #define QUORATE_PROBE_CONF_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "quorate/list.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "probe/conf/join_state.h"
 
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/joinstring.h"
 #include "quorate/limits.h"
 

@@ -10,7 +10,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>

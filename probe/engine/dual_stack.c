@@ -3,7 +3,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -28,7 +28,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>

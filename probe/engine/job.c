@@ -7,7 +7,7 @@
 #include "probe/engine/packed.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

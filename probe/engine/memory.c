@@ -2,7 +2,7 @@
 #include "probe/engine/memory.h"
 
 #include "probe/engine/check.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <errno.h>
 #include <inttypes.h>

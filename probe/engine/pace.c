@@ -4,7 +4,7 @@
 #include "probe/engine/pace.h"
 
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <ctype.h>
 #include <stdlib.h>

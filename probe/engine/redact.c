@@ -9,7 +9,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
 
 #include <ctype.h>

@@ -2,7 +2,7 @@
 #include "probe/engine/unsupported.h"
 
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 int unsupported_read(const json_t *in, struct monitor *out)
 {

@@ -7,7 +7,7 @@
 #ifndef QUORATE_PROBE_UNSUPPORTED_H
 #define QUORATE_PROBE_UNSUPPORTED_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "quorate/monitor.h"
 
 /* Reads identity and schedule of IN into OUT, whose target is a placeholder. Returns 0, or -1 when

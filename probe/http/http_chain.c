@@ -7,7 +7,7 @@
 #include "proto/base/login.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "probe/http/http_token.h"
 
 #include <stdio.h>

@@ -17,7 +17,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
-#include "proto/tls/client_certificate.h"
+#include "proto/monitor/client_certificate.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "probe/engine/packed.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 
 #include "quorate/limits.h"
 #include "proto/base/mem.h"
-#include "proto/host_name.h"
+#include "proto/monitor/host_name.h"
 
 #include <ctype.h>
 #include <stdlib.h>

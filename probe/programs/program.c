@@ -8,7 +8,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdio.h>
 #include <stdlib.h>

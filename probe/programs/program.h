@@ -6,7 +6,7 @@
 #ifndef QUORATE_PROBE_PROGRAM_H
 #define QUORATE_PROBE_PROGRAM_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "quorate/limits.h"
 #include "quorate/list.h"
 

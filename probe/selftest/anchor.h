@@ -8,7 +8,7 @@
 
 #include "probe/engine/check.h"
 #include "probe/selftest/self_test.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #define ANCHOR_TIMEOUT_MS 3000
 

@@ -6,7 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #include "probe/selftest/held.h"
 
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <utlist.h>

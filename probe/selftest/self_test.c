@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/selftest/self_test.h"
 
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <string.h>
 #include <strings.h>

@@ -13,7 +13,7 @@
 #ifndef QUORATE_PROTO_PREFACE_H
 #define QUORATE_PROTO_PREFACE_H
 
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 #include "proto/link/link.h"
 
 #define PREFACE_VERSION   1

@@ -4,7 +4,7 @@
 #define QUORATE_PROTO_HABITS_INTERNAL_H
 
 #include "proto/options/habits.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 struct habits {
 	enum habits_of program;

@@ -2,8 +2,8 @@
 #include "proto/options/monitor_options.h"
 
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
-#include "proto/monitor.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/monitor.h"
 
 #include <ctype.h>
 #include <errno.h>

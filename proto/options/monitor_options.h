@@ -15,7 +15,7 @@
 #define QUORATE_PROTO_MONITOR_OPTIONS_H
 
 #include "proto/base/args.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 struct monitor_options;
 

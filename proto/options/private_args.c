@@ -2,7 +2,7 @@
 #include "proto/options/private_args.h"
 
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
 
 #include <stdbool.h>

@@ -14,7 +14,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <jansson.h>
 

@@ -11,7 +11,7 @@ from typing import Any
 from lab import PEERS, ROOT, Child, Coordinator, Lab, check, free_port, wait_for, write
 
 PROGRAMS = PEERS.replace("build/peers", "build/peers-monitoring")
-RULES = os.path.join(ROOT, "ansible/monitoring/prometheus-rules.yml")
+RULES = os.path.join(ROOT, "packaging/monitoring/prometheus-rules.yml")
 
 
 def promtool(*argv: str) -> str:

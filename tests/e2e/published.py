@@ -14,7 +14,7 @@ def release(lab: Lab) -> str:
     folder, keys = lab.file("release"), lab.file("gnupg")
     os.makedirs(keys, 0o700)
     script = ("gpg --batch --quiet --passphrase '' --quick-gen-key 'A test <test@quorate.example>' ed25519 sign never\n"
-              'sh ansible/release/release.sh "$(dpkg-deb -f build/deb/quorate_*_"$(dpkg --print-architecture)".deb Version)" "$1"\n'
+              'sh packaging/release/release.sh "$(dpkg-deb -f build/deb/quorate_*_"$(dpkg --print-architecture)".deb Version)" "$1"\n'
               "gpgconf --kill all")
     done = subprocess.run(["sh", "-ec", script, "sh", write(lab.file("notes"), "- a note\n")], cwd=ROOT, capture_output=True, text=True,
                           env={**lab.env, "GNUPGHOME": keys, "RELEASE": folder})

@@ -280,8 +280,8 @@ class Machine:
         for program, drop_ins in (("coordinator", ("port-443.conf", "credentials.conf", "single-sign-on.conf")), ("probe", ("raw-ping.conf", "proxy-password.conf"))):
             os.makedirs(f"{root}/usr/share/quorate-{program}")
             for name in drop_ins:
-                shutil.copy(os.path.join(ROOT, program, name), f"{root}/usr/share/quorate-{program}")
-        shutil.copy(os.path.join(ROOT, "coordinator/coordinator.yml.example"), root + "/usr/share/quorate-coordinator/coordinator.yml")
+                shutil.copy(os.path.join(ROOT, "packaging/systemd", name), f"{root}/usr/share/quorate-{program}")
+        shutil.copy(os.path.join(ROOT, "packaging/examples/coordinator.yml.example"), root + "/usr/share/quorate-coordinator/coordinator.yml")
         os.makedirs(root + "/usr/lib/nagios/plugins")
         shutil.copy(os.path.join(PEERS, "../root/usr/lib/nagios/plugins/check_ssh"), root + "/usr/lib/nagios/plugins")
         os.makedirs(root + "/etc/quorate")
@@ -293,7 +293,7 @@ class Machine:
         line = "".join(f"{name}:x:{number}:{number}::/nonexistent:/usr/sbin/nologin\n" for name, number in {**ACCOUNTS, **OTHERS}.items())
         write(root + "/etc/passwd", read("/etc/passwd") + line)
         write(root + "/etc/group", read("/etc/group") + "".join(f"{name}:x:{number}:\n" for name, number in ACCOUNTS.items()))
-        shutil.copy(os.path.join(ROOT, "coordinator/coordinator.yml.example"), root + "/etc/quorate/coordinator.yml")
+        shutil.copy(os.path.join(ROOT, "packaging/examples/coordinator.yml.example"), root + "/etc/quorate/coordinator.yml")
         write(root + "/etc/quorate/probe.yml", "allow: [10.77.0.0/16]\nper_destination: 100\n")
 
     def sh(self, script: str, what: str, typed: str = "", timeout: float = 60) -> str:

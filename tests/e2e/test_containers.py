@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The images of ansible/containers, and what is started with them: the Compose file as it stands, and the manifest for Kubernetes."""
+"""The images of packaging/containers, and what is started with them: the Compose file as it stands, and the manifest for Kubernetes."""
 import glob
 import os
 import stat
@@ -12,7 +12,7 @@ from lab import ROOT, Child, Lab, Skip, check, equal, free_port, read, wait_for,
 from peers import Nginx, run, server
 from test_doctor import name_server
 
-FOLDER = os.path.join(ROOT, "ansible/containers")
+FOLDER = os.path.join(ROOT, "packaging/containers")
 LARGEST = {"quorate-probe": 55_000_000, "quorate-coordinator": 65_000_000}  # bytes of files
 
 

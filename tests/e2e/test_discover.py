@@ -306,7 +306,7 @@ def test_discover_aws(lab: Lab) -> None:
     """The program for instances of AWS, with a mock in place of `aws`: tags choose and become labels, and it says so when `aws` is missing."""
     coordinator = lab.coordinator().start()
     lab.regions(coordinator, ["tokyo"])
-    program = ["/bin/sh", os.path.join(ROOT, "coordinator/cli/discover/discover-aws"), "--tag", "monitor=yes", "--tag", "team", "--label", "team",
+    program = ["/bin/sh", os.path.join(ROOT, "cli/discover/discover-aws"), "--tag", "monitor=yes", "--tag", "team", "--label", "team",
                "--", "--region", "eu-central-1"]
     d = Discovery(lab, coordinator, file_sd=None, program=program, template={"name": "{label name}", "ping": "{host}", "service": "{label team}"})
     usual = lab.env["PATH"]

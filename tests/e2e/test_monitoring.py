@@ -13,7 +13,7 @@ from prometheus import RULES, Prometheus, promtool
 from test_link import with_door
 
 UNIT_TESTS = os.path.join(ROOT, "tests/e2e/prometheus-rules-test.yml")
-DASHBOARD = os.path.join(ROOT, "ansible/monitoring/grafana-dashboard.json")
+DASHBOARD = os.path.join(ROOT, "packaging/monitoring/grafana-dashboard.json")
 
 
 def rules() -> list[dict[str, Any]]:

@@ -307,7 +307,7 @@ def test_page_man(lab: Lab) -> None:
     write(os.path.join(m.home, MONITORS), next(text for _, _, text in blocks("docs/monitors.md") if text.startswith("# monitors.yml")))
     for name in ("token.txt", "shop-token.txt"):
         write(os.path.join(m.home, name), "a token\n", 0o600)
-    for page, begin, end in (("coordinator/cli/quorate.1", ".Sh EXAMPLES\n.Bd -literal -offset indent\n", ".Ed"), ("probe/quorate-probe.8", ".SS Examples\n.nf\n", ".fi")):
+    for page, begin, end in (("docs/man/quorate.1", ".Sh EXAMPLES\n.Bd -literal -offset indent\n", ".Ed"), ("docs/man/quorate-probe.8", ".SS Examples\n.nf\n", ".fi")):
         examples = read(os.path.join(ROOT, page)).partition(begin)[2].partition(end)[0].replace("\\-", "-")
         check(examples.count("\n") > 4, f"examples in {page}")
         m.sh(examples, page)

@@ -7,7 +7,7 @@
 #include "probe/tls/certs_internal.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <openssl/err.h>
 #include <stdint.h>

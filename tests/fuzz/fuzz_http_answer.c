@@ -13,7 +13,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/messages.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Any bytes as a file of each system that `quorate import` knows: an error with a sentence, or monitors that `quorate apply` accepts. */
-#include "coordinator/cli/import/import.h"
+#include "cli/import/import.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdint.h>
 #include <stdlib.h>

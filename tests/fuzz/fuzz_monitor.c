@@ -4,7 +4,7 @@
  * the same after being encoded. The same for results.
  */
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "probe/engine/redact.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
 
 #include <stdint.h>

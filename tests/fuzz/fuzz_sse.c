@@ -3,7 +3,7 @@
  * The command line's reader of server-sent events. Law: however the connection cuts the bytes, the
  * events are the same. The first byte of the input says where it is cut.
  */
-#include "coordinator/cli/client/sse.h"
+#include "cli/client/sse.h"
 #include "proto/base/mem.h"
 
 #include <stdint.h>

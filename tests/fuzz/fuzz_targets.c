@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Any bytes as the answer of a source: targets and their monitors, or a sentence that names the place. No value of a target
  * adds an option to a monitor. */
-#include "coordinator/cli/discover/monitors.h"
+#include "cli/discover/monitors.h"
 #include "proto/base/mem.h"
 
 #include <stdint.h>

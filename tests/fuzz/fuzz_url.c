@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Two lines, a URL and a text that is read relative to it, into http_url.c and proto/target.c. Normal
+ * Two lines, a URL and a text that is read relative to it, into http_url.c and proto/monitor/target.c. Normal
  * forms stay as they are, host and port survive being taken apart and put together, what was meant
  * for one host is told to no other, and where a check of an accepted target goes is known
  * beforehand. (fuzz_redirect has fixed bases, and all of the input as the text.)
  */
 #include "probe/http/http_hop.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
-#include "proto/monitor_internal.h"
+#include "proto/monitor/monitor.h"
+#include "proto/monitor/monitor_internal.h"
 
 #include <stdint.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Any bytes as a YAML file: a document or an error with a sentence, and a place for every path that is asked for. */
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -3,15 +3,15 @@
  * Laws of the messages, on random ones:
  *   what is encoded decodes to the same values (numbers compared one by one, texts by the second
  * encoding); damaged bytes are refused with a sentence, or decode to a message that keeps the first
- * law. Reports and results, which proto/wire reads and writes as text, are the same as by way of a tree
+ * law. Reports and results, which wire.h reads and writes as text, are the same as by way of a tree
  * of JSON values. The seed is printed; SEED=n or the first argument repeats a run.
  */
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/messages.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/result_text.h"
-#include "proto/wire/wire.h"
+#include "proto/schema/wire.h"
 
 #include <inttypes.h>
 #include <stdio.h>

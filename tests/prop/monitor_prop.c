@@ -13,9 +13,9 @@
 
 #include "proto/base/pattern.h"
 #include "proto/base/mem.h"
-#include "proto/base/schema_internal.h"
+#include "proto/schema/schema_internal.h"
 #include "proto/fence.h"
-#include "proto/monitor_internal.h"
+#include "proto/monitor/monitor_internal.h"
 
 #include <math.h>
 #include <stdio.h>

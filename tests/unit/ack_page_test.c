@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/pages/ack_page.h"
+#include "coordinator/api/pages/ack_page.h"
 #include "quorate/attr.h"
 
 #include <stdlib.h>

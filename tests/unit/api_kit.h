@@ -14,13 +14,13 @@
 
 #include "tests/unit/api_client.h"
 
-#include "coordinator/links/links.h"
+#include "coordinator/registry/links.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/http/router.h"
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/fleet/trial.h"
 #include "coordinator/jobs/jobs.h"
-#include "coordinator/objectives/objectives.h"
+#include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/log.h"
 #include "proto/pin.h"

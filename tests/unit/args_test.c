@@ -156,7 +156,7 @@ static void exit_statuses(void **state UNUSED)
 
 static char *read_man_page(void)
 {
-	FILE *file = fopen("coordinator/cli/quorate.1", "r");
+	FILE *file = fopen("docs/man/quorate.1", "r");
 	char *text = calloc(1, 1 << 17);
 
 	assert_non_null(file);

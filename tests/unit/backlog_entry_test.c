@@ -8,7 +8,7 @@
 
 #include "probe/link/backlog.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #define NOW_MS INT64_C(1000000)
 

@@ -9,8 +9,8 @@
 #include "probe/conf/bounds.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
-#include "proto/monitor.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/monitor.h"
 
 #include <string.h>
 

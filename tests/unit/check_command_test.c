@@ -5,7 +5,7 @@
 #include "tests/unit/pki.h"
 
 #include "probe/commands/check_command.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #define SECRET "S3cr3t-abcdefgh"
 
@@ -462,7 +462,7 @@ static void help_of_a_type_is_its_own(void **state UNUSED)
 static void the_man_page_agrees(void **state UNUSED)
 {
 	static char page[1 << 17];
-	FILE *f = fopen("probe/quorate-probe.8", "r");
+	FILE *f = fopen("docs/man/quorate-probe.8", "r");
 	struct ran r = run("--help");
 	char *save = NULL;
 	int n = 0;

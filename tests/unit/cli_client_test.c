@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tests/unit/cli_kit.h"
 
-#include "coordinator/cli/client/client.h"
+#include "cli/client/client.h"
 #include "proto/base/mem.h"
 #include "proto/joinstring.h"
 

@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/cli.h"
+#include "cli/commands/cli.h"
 
 #include <arpa/inet.h>
 #include <locale.h>

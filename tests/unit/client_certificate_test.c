@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "proto/tls/client_certificate.h"
+#include "proto/monitor/client_certificate.h"
 #include "tests/unit/pki.h"
 
 #include <openssl/pem.h>

@@ -11,7 +11,7 @@
 #include "coordinator/door/door.h"
 #include "coordinator/door/join.h"
 #include "coordinator/fleet/fleet.h"
-#include "coordinator/objectives/objectives.h"
+#include "coordinator/reports/objectives.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "coordinator/notify/notify.h"

@@ -19,7 +19,7 @@ static char *page;
 
 static int read_page(void **state UNUSED)
 {
-	FILE *file = fopen("coordinator/quorate-coordinator.8", "r");
+	FILE *file = fopen("docs/man/quorate-coordinator.8", "r");
 
 	page = calloc(1, 1 << 17);
 	if (!file || fread(page, 1, (1 << 17) - 1, file) == 0)

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/discover/plan.h"
+#include "cli/discover/plan.h"
 #include "quorate/attr.h"
 #include "quorate/monitor.h"
 

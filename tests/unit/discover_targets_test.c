@@ -6,11 +6,11 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/discover/conf.h"
-#include "coordinator/cli/discover/monitors.h"
-#include "coordinator/cli/discover/template.h"
+#include "cli/discover/conf.h"
+#include "cli/discover/monitors.h"
+#include "cli/discover/template.h"
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,9 +6,9 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 #include "proto/fence.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <string.h>
 

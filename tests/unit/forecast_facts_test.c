@@ -6,8 +6,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/forecasts/facts.h"
-#include "proto/monitor.h"
+#include "coordinator/explain/forecast_facts.h"
+#include "proto/monitor/monitor.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -7,9 +7,9 @@
 #include <cmocka.h>
 
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
-#include "proto/host_name.h"
-#include "proto/monitor.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/host_name.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

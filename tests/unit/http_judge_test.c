@@ -6,7 +6,7 @@
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
 
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <math.h>
 

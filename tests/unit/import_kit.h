@@ -6,7 +6,7 @@
 
 #include "tests/unit/cli_kit.h"
 
-#include "proto/files.h"
+#include "proto/monitor/files.h"
 
 struct import_case {
 	const char *input;

@@ -3,7 +3,7 @@
  * results go. */
 #include "tests/unit/import_kit.h"
 
-#include "coordinator/cli/import/import.h"
+#include "cli/import/import.h"
 
 #include <sys/stat.h>
 
@@ -134,7 +134,7 @@ static void formats_are_suggested(void **state UNUSED)
 	ran_free(&r);
 	r = run("import", "nagios", "x");
 	struct ran help = run("import", "--help");
-	char *manual = content_of("coordinator/cli/quorate.1");
+	char *manual = content_of("docs/man/quorate.1");
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++) {
 		char heading[64];
 		snprintf(heading, sizeof(heading), "\n.It Cm %s\n", formats[i]);

@@ -11,7 +11,7 @@
 #include "probe/engine/packed.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <malloc.h>
 #include <stdlib.h>

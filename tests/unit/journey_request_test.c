@@ -8,7 +8,7 @@
 
 #include "probe/checks/journey_request.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

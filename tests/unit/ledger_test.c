@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "coordinator/core/ledger.h"
-#include "coordinator/cli/print/csv.h"
+#include "cli/commands/csv.h"
 #include "quorate/attr.h"
 
 #include <stdio.h>

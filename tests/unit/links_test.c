@@ -2,7 +2,7 @@
 /* Links with a secret: what the store has of them, when they end, and that a secret is good for one thing only. */
 #include "tests/unit/store_fixture.h"
 
-#include "coordinator/links/links.h"
+#include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"

@@ -8,9 +8,9 @@
 
 #include "tests/unit/page_kit.h"
 
-#include "proto/base/schema_internal.h"
+#include "proto/schema/schema_internal.h"
 #include "proto/messages.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/reason.h"
 
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
 #include "proto/options/private_args.h"
 

@@ -8,8 +8,8 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
-#include "proto/monitor.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>

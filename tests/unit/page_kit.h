@@ -4,7 +4,7 @@
 #define TESTS_UNIT_PAGE_KIT_H
 
 #include "proto/base/mem.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -10,12 +10,12 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/cli.h"
-#include "coordinator/cli/discover/conf.h"
+#include "cli/commands/cli.h"
+#include "cli/discover/conf.h"
 #include "proto/base/buf.h"
-#include "proto/base/schema_internal.h"
+#include "proto/schema/schema_internal.h"
 #include "proto/base/utf8.h"
-#include "proto/monitor_internal.h"
+#include "proto/monitor/monitor_internal.h"
 #include "proto/options/monitor_options.h"
 #include "quorate/reason.h"
 #include "tests/unit/page_kit.h"
@@ -463,19 +463,19 @@ static const struct part {
 		markdown_monitor},
 	{"docs/protocol.md", "<!-- made from the code: reasons -->\n", "<!-- end -->\n",
 		markdown_reasons},
-	{"proto/quorate-monitors.5", ".\\\" made from the code: kinds\n", ".\\\" end\n", man_kinds},
-	{"proto/quorate-monitors.5", ".\\\" made from the code: options\n", ".\\\" end\n",
+	{"docs/man/quorate-monitors.5", ".\\\" made from the code: kinds\n", ".\\\" end\n",
+		man_kinds},
+	{"docs/man/quorate-monitors.5", ".\\\" made from the code: options\n", ".\\\" end\n",
 		man_monitor},
-	{"proto/quorate-monitors.5", ".\\\" made from the code: reasons\n", ".\\\" end\n",
+	{"docs/man/quorate-monitors.5", ".\\\" made from the code: reasons\n", ".\\\" end\n",
 		man_reasons},
-	{"probe/quorate-probe.8", ".\\\" made from the code: options of the check\n", ".\\\" end\n",
-		man_check_options},
-	{"coordinator/cli/quorate.1", ".\\\" made from the code: options of monitor add\n",
-		".\\\" end\n", mdoc_monitor_add},
-	{"coordinator/cli/quorate.1", ".\\\" made from the code: discover.yml\n", ".\\\" end\n",
+	{"docs/man/quorate-probe.8", ".\\\" made from the code: options of the check\n",
+		".\\\" end\n", man_check_options},
+	{"docs/man/quorate.1", ".\\\" made from the code: options of monitor add\n", ".\\\" end\n",
+		mdoc_monitor_add},
+	{"docs/man/quorate.1", ".\\\" made from the code: discover.yml\n", ".\\\" end\n",
 		mdoc_discovery},
-	{"coordinator/cli/quorate.1", ".\\\" made from the code: sources\n", ".\\\" end\n",
-		mdoc_sources},
+	{"docs/man/quorate.1", ".\\\" made from the code: sources\n", ".\\\" end\n", mdoc_sources},
 };
 
 static void write_page(const char *path, const char *text)

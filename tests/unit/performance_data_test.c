@@ -8,7 +8,7 @@
 
 #include "probe/programs/performance_data.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/attr.h"
 
 #include <math.h>

@@ -11,7 +11,7 @@
 #include "quorate/monitor.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -209,7 +209,7 @@ static void keys_are_listed(const char *page, const struct schema *schema, const
 static void the_man_page_lists_every_key(void **state)
 {
 	(void)state;
-	FILE *f = fopen("probe/quorate-probe.8", "r");
+	FILE *f = fopen("docs/man/quorate-probe.8", "r");
 	if (!f) {
 		fail_msg("run from the top of the repository");
 		return;

@@ -9,7 +9,7 @@
 
 #include "probe/engine/redact.h"
 #include "proto/base/mem.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdio.h>
 #include <stdlib.h>

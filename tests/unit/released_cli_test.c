@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/cli.h"
+#include "cli/commands/cli.h"
 #include "tests/unit/released_kit.h"
 
 static void offer_options(json_t *offers, const char *command, const struct cli_option *options)

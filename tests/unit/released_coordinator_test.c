@@ -11,9 +11,9 @@
 #include "coordinator/api/openapi.h"
 #include "coordinator/conf.h"
 #include "coordinator/registry/maintenance.h"
-#include "proto/files.h"
+#include "proto/monitor/files.h"
 #include "proto/messages.h"
-#include "proto/monitor.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/reason.h"
 #include "tests/unit/released_files_kit.h"
 

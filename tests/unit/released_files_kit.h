@@ -7,7 +7,7 @@
 #ifndef TESTS_UNIT_RELEASED_FILES_KIT_H
 #define TESTS_UNIT_RELEASED_FILES_KIT_H
 
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 #include "tests/unit/released_kit.h"
 
 struct sample {

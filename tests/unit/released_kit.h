@@ -9,7 +9,7 @@
 #define TESTS_UNIT_RELEASED_KIT_H
 
 #include "proto/base/mem.h"
-#include "proto/base/schema_internal.h"
+#include "proto/schema/schema_internal.h"
 #include "quorate/check_kind.h"
 
 #include <glob.h>

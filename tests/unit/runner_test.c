@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/cli/runner/runner.h"
+#include "cli/commands/runner.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/base/mem.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdio.h>
 #include <stdlib.h>

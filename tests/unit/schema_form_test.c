@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "proto/base/mem.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -9,8 +9,8 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/nearest.h"
-#include "proto/base/schema.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/schema.h"
+#include "proto/schema/yaml.h"
 #include "quorate/id.h"
 
 #include <stdlib.h>

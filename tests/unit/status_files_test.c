@@ -9,7 +9,7 @@
 #include "coordinator/statuspages/files.h"
 #include "coordinator/statuspages/markup.h"
 #include "proto/base/mem.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -13,7 +13,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/objectives/objectives.h"
+#include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
 #include "door_world.h"
 

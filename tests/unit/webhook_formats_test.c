@@ -242,7 +242,7 @@ static void mistakes_are_named(void **state UNUSED)
 static void the_manual_lists_all_names(void **state UNUSED)
 {
 	static char page[200000];
-	FILE *file = fopen("coordinator/quorate-coordinator.8", "r");
+	FILE *file = fopen("docs/man/quorate-coordinator.8", "r");
 	assert_non_null(file);
 	page[fread(page, 1, sizeof(page) - 1, file)] = '\0';
 	fclose(file);

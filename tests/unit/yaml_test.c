@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/base/buf.h"
-#include "proto/base/yaml.h"
+#include "proto/schema/yaml.h"
 
 #include <stdlib.h>
 #include <string.h>

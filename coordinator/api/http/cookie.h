@@ -7,7 +7,7 @@
 #ifndef QUORATE_API_COOKIE_H
 #define QUORATE_API_COOKIE_H
 
-#include "coordinator/links/links.h"
+#include "coordinator/registry/links.h"
 #include "coordinator/registry/registry.h"
 
 #define COOKIE_MS        (INT64_C(12) * 3600000)

@@ -4,7 +4,7 @@
 #define QUORATE_NOTIFY_OWN_REQUEST_H
 
 #include "coordinator/notify/channels/fill.h"
-#include "proto/base/schema.h"
+#include "proto/schema/schema.h"
 
 #include <curl/curl.h>
 

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Which certificate of the coordinator is believed. Without a pin and without a CA of the user's it
+ * is the system's authorities that decide; nothing here ever switches the verification off for an
+ * answer. A server that is not believed is named by its pin, so that a person can compare it.
+ */
+#include "cli/client/client_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <openssl/ssl.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- what the user says */
+
+/* PINS as curl writes them, separated by ";". Returns 0, or -1 after saying what is wrong. */
+static int check_pins(const struct client *c, const char *pins, const char *from)
+{
+	char *copy = mem_strdup(pins), *rest = copy, *one;
+
+	while ((one = strsep(&rest, ";")) && pin_is(one))
+		;
+	if (one)
+		client_say(c,
+			"%s: '%s' is no pin; accepted: sha256// and 44 characters, as "
+			"'quorate door show' prints it",
+			from, one);
+	free(copy);
+	return one ? -1 : 0;
+}
+
+static const char *variable(const char *name)
+{
+	const char *value = getenv(name);
+
+	return value && *value ? value : NULL;
+}
+
+int client_take_trust(struct client *c, const struct client_options *options)
+{
+	const char *pin = options->pin ? options->pin : variable("QUORATE_PIN");
+	const char *ca = options->ca ? options->ca : variable("QUORATE_CA");
+
+	if ((options->pin || options->ca) && !client_has_tls(c)) {
+		client_say(c, "%s proves who answers at https://, but %s has no TLS",
+			options->pin ? "--pin" : "--ca", c->url);
+		return -1;
+	}
+	const char *from = options->pin ? "--pin" : "QUORATE_PIN";
+	if (!pin && !ca) {
+		from = "the login";
+		pin = c->login.pin;
+		ca = c->login.ca;
+	}
+	c->pins = mem_strdup(pin);
+	c->ca = mem_strdup(ca);
+	return pin ? check_pins(c, pin, from) : 0;
+}
+
+/* ---- a connection */
+
+/*
+ * Only looks at the certificate: whether it is believed is for libcurl to decide. OpenSSL calls it
+ * for each certificate of the chain.
+ */
+static int look_at_certificate(int believed, X509_STORE_CTX *store)
+{
+	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+	struct client *c = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+	X509 *certificate = X509_STORE_CTX_get0_cert(store);
+
+	if (certificate)
+		pin_of_key(X509_get0_pubkey(certificate), c->seen_pin);
+	return believed;
+}
+
+static CURLcode on_ssl_ctx(CURL *curl UNUSED, void *context, void *arg)
+{
+	SSL_CTX_set_app_data(context, arg);
+	SSL_CTX_set_verify(context, SSL_CTX_get_verify_mode(context), look_at_certificate);
+	return CURLE_OK;
+}
+
+/* A pin alone is the whole proof; with a CA both are asked for. */
+void client_set_trust(struct client *c)
+{
+	bool verify = !c->pins || c->ca;
+
+	if (c->pins)
+		curl_easy_setopt(c->curl, CURLOPT_PINNEDPUBLICKEY, c->pins);
+	if (c->ca) {
+		curl_easy_setopt(c->curl, CURLOPT_CAINFO, c->ca);
+		curl_easy_setopt(c->curl, CURLOPT_CAPATH, NULL);
+	}
+	curl_easy_setopt(c->curl, CURLOPT_SSL_VERIFYPEER, verify ? 1L : 0L);
+	curl_easy_setopt(c->curl, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
+	curl_easy_setopt(c->curl, CURLOPT_SSL_CTX_FUNCTION, on_ssl_ctx);
+	curl_easy_setopt(c->curl, CURLOPT_SSL_CTX_DATA, c);
+}
+
+/* ---- what was wrong with the certificate */
+
+static void say_how_to_accept(const struct client *c)
+{
+	text_printf(c->err,
+		"Its key is  %s\n"
+		"Compare this with what 'quorate door show' prints on the coordinator's machine.\n"
+		"If both are the same, accept it:\n"
+		"  quorate login %s --pin '%s'\n",
+		c->seen_pin, c->url, c->seen_pin);
+}
+
+bool client_say_distrust(struct client *c, CURLcode code, const char *curl_says)
+{
+	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
+		client_say(c,
+			"the key of %s is not the pinned one: it was changed ('quorate door "
+			"rotate'), or somebody else answers",
+			c->url);
+	else if (code == CURLE_PEER_FAILED_VERIFICATION)
+		client_say(c, "the certificate of %s is not trusted: %s", c->url, curl_says);
+	else
+		return false;
+	if (c->seen_pin[0])
+		say_how_to_accept(c);
+	return true;
+}

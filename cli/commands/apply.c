@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: MIT
+/* quorate apply: gives the monitors and receivers in files to the coordinator, all or none of them; and then the status pages. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/receivers.h"
+#include "proto/monitor/files.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct counts {
+	int created, updated, unchanged, removed;
+};
+
+static void print_change(struct cli *cli, const json_t *change)
+{
+	char *from = value_words(value_at(change, "from")),
+	     *to = value_words(value_at(change, "to"));
+
+	fputs("      ", cli->out);
+	text_print(cli->out, value_text(change, "path", "?"));
+	fputs(": ", cli->out);
+	text_print_cut(cli->out, from, 200);
+	fputs(" → ", cli->out);
+	text_print_cut(cli->out, to, 200);
+	fputc('\n', cli->out);
+	free(from);
+	free(to);
+}
+
+/* Says what the quorum of a monitor means, if the monitor is new or its quorum changes. */
+static void print_rule(struct cli *cli, const json_t *item, bool is_new)
+{
+	const char *words = value_text(item, "rule.words", NULL), *path;
+	const json_t *change;
+	bool told = is_new;
+	size_t i;
+
+	json_array_foreach (value_at(item, "changes"), i, change) {
+		path = value_text(change, "path", "");
+		told = told || strncmp(path, "quorum", 6) == 0 || strcmp(path, "regions") == 0;
+	}
+	if (!words || !told)
+		return;
+	fputs("      quorum: ", cli->out);
+	text_print_wrapped(cli->out, words, 80, 14);
+	fputc('\n', cli->out);
+}
+
+/* Whether the monitors belong to several organizations. */
+static bool are_mixed(const json_t *items)
+{
+	const char *first = value_text(json_array_get(items, 0), "organization", "");
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach (items, i, item)
+		if (strcmp(value_text(item, "organization", ""), first) != 0)
+			return true;
+	return false;
+}
+
+static void print_item(struct cli *cli, const json_t *item, bool mixed, struct counts *counts)
+{
+	const char *kind = value_text(item, "kind", "?");
+	const char *mark = "?";
+	enum style style = STYLE_PLAIN;
+	json_t *change;
+	size_t i;
+
+	if (strcmp(kind, "create") == 0) {
+		mark = "+ create     ";
+		style = STYLE_GOOD;
+		counts->created++;
+	} else if (strcmp(kind, "update") == 0) {
+		mark = "~ update     ";
+		style = STYLE_WARNING;
+		counts->updated++;
+	} else if (strcmp(kind, "unchanged") == 0) {
+		mark = "= unchanged  ";
+		style = STYLE_FAINT;
+		counts->unchanged++;
+	} else if (strcmp(kind, "remove") == 0) {
+		mark = "- remove     ";
+		style = STYLE_BAD;
+		counts->removed++;
+	}
+	style_print(cli->out, cli->color, style, mark);
+	if (mixed && strcmp(value_text(item, "organization", "default"), "default") != 0) {
+		text_print(cli->out, value_text(item, "organization", ""));
+		fputc('/', cli->out);
+	}
+	text_print(cli->out, value_text(item, "name", "?"));
+	fputc('\n', cli->out);
+	json_array_foreach (value_at(item, "changes"), i, change)
+		print_change(cli, change);
+	print_rule(cli, item, strcmp(kind, "create") == 0);
+}
+
+static void print_plan(struct cli *cli, const json_t *answer, bool dry_run)
+{
+	bool mixed = are_mixed(value_at(answer, "items"));
+	struct counts n = {0};
+	json_t *item;
+	size_t i;
+
+	json_array_foreach (value_at(answer, "items"), i, item)
+		print_item(cli, item, mixed, &n);
+	fprintf(cli->out,
+		dry_run ? "%d to create, %d to update, %d unchanged"
+			: "%d created, %d updated, %d unchanged",
+		n.created, n.updated, n.unchanged);
+	if (n.removed > 0)
+		fprintf(cli->out, dry_run ? ", %d to remove" : ", %d removed", n.removed);
+	fputs(dry_run ? "; a dry run: nothing was changed\n" : "\n", cli->out);
+}
+
+/* Prints the problems that the coordinator reports, with their places in the files. */
+static int print_refusal(struct cli *cli, struct client *client, struct files *files, int status,
+	const json_t *answer)
+{
+	const json_t *errors = value_at(answer, "errors"), *error;
+	size_t i;
+
+	if ((status != 422 && status != 400) || json_array_size(errors) == 0) {
+		client_print_problem(client, status, answer);
+		return CLI_FAILED;
+	}
+	json_array_foreach (errors, i, error)
+		files_complain(
+			files, value_text(error, "path", ""), value_text(error, "message", "?"));
+	files_print_complaints(files, cli->err);
+	cli_note(cli, "quorate: the coordinator refused this; nothing was changed");
+	return CLI_FAILED;
+}
+
+/* Adds what the command line says about the source. Returns -1 after saying what is wrong. */
+static int add_source(struct cli *cli, const struct args *args, json_t *body)
+{
+	const char *source = args_value(args, "source"), *max = args_value(args, "prune-max");
+	char *end = NULL;
+	long n = max ? strtol(max, &end, 10) : 0;
+
+	if (max && (end == max || *end || n < 0)) {
+		(void)cli_usage(cli, "--prune-max: '%s' is not accepted; accepted: a number", max);
+		return -1;
+	}
+	if (!source && (max || args_has(args, "prune"))) {
+		(void)cli_usage(cli, "apply --prune: of which source? --source NAME");
+		return -1;
+	}
+	if (source)
+		json_object_set_new(body, "source", json_string(source));
+	if (args_has(args, "prune"))
+		json_object_set_new(body, "prune", json_true());
+	if (max)
+		json_object_set_new(body, "prune_max", json_integer(n));
+	return 0;
+}
+
+static int apply_monitors(
+	struct cli *cli, struct client *client, const struct args *args, struct files *files)
+{
+	bool dry_run = args_has(args, "dry-run");
+	json_t *body, *answer = NULL, *item;
+	int status, result = CLI_FAILED;
+	size_t i;
+
+	body = json_pack("{s:O, s:b}", "monitors", files_monitors(files), "dry_run", dry_run);
+	if (add_source(cli, args, body) == -1) {
+		json_decref(body);
+		return CLI_USAGE;
+	}
+	status = client_request(client, "POST", "/api/v1/apply", body, &answer);
+	if (status >= 200 && status <= 299) {
+		result = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			print_plan(cli, answer, dry_run);
+		json_array_foreach (value_at(answer, "items"), i, item)
+			cli_print_warnings(cli, value_text(item, "name", "?"), item);
+	} else if (status != -1) {
+		result = print_refusal(cli, client, files, status, answer);
+	}
+	json_decref(body);
+	json_decref(answer);
+	return result;
+}
+
+/* The receivers are checked first, so that nothing is changed if either they or the monitors are refused. Objectives may name
+ * monitors that the same files bring, so they are checked first only where there are none of them. */
+static int apply(struct cli *cli, const struct args *args, struct files *files)
+{
+	struct client *client = cli_client(cli);
+	bool dry_run = args_has(args, "dry-run"),
+	     has_receivers = json_array_size(files_receivers(files)) > 0,
+	     has_pages = json_array_size(files_status_pages(files)) > 0,
+	     has_monitors =
+		     json_array_size(files_monitors(files)) > 0 || (!has_receivers && !has_pages);
+	int status = client ? CLI_OK : CLI_FAILED;
+
+	if (status == CLI_OK && has_receivers)
+		status = receivers_apply(cli, client, files, true, !dry_run);
+	if (status == CLI_OK && has_receivers && !has_monitors)
+		status = objectives_apply(cli, client, files, true, !dry_run);
+	if (status == CLI_OK && has_monitors)
+		status = apply_monitors(cli, client, args, files);
+	if (status == CLI_OK && has_receivers && !dry_run)
+		status = receivers_apply(cli, client, files, false, cli->json);
+	if (status == CLI_OK && has_receivers && !dry_run)
+		status = objectives_apply(cli, client, files, false, cli->json);
+	if (status == CLI_OK && has_pages) /* they name monitors, which have to be there */
+		status = status_pages_apply(cli, client, files, dry_run);
+	return status;
+}
+
+static void read_files(struct files *files, const struct args *args)
+{
+	const char *path;
+
+	for (int i = 0; (path = args_nth(args, "file", i)); i++)
+		files_add(files, path);
+	for (int i = 0; i < args->n_operands; i++) // what a shell makes of -f and a pattern
+		files_add(files, args->operand[i]);
+	files_check(files);
+}
+
+int command_apply(struct cli *cli, const struct args *args)
+{
+	struct files *files;
+	int status;
+
+	if (!args_has(args, "file") && args->n_operands == 0)
+		return cli_usage(cli,
+			"apply: which file? quorate apply -f FILE; '-f -' reads standard input");
+	files = files_new();
+	read_files(files, args);
+	if (files_complaints(files) > 0) {
+		files_print_complaints(files, cli->err);
+		cli_note(cli, "quorate: nothing was sent");
+		status = CLI_USAGE;
+	} else {
+		status = apply(cli, args, files);
+	}
+	files_free(files);
+	return status;
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+/* quorate audit: who changed what. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define LIST_DEFAULT  50
+#define VALUE_COLUMNS 60 /* of a value in a line; -o json shows it whole */
+
+static void print_value(struct cli *cli, const json_t *value)
+{
+	char *text = value && !json_is_null(value)
+			     ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY)
+			     : NULL;
+
+	text_print_cut(cli->out, text ? text : "none", VALUE_COLUMNS);
+	free(text);
+}
+
+/* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that came or went as a whole. */
+static void print_changes(struct cli *cli, const json_t *entry)
+{
+	json_t *change;
+	size_t i;
+
+	json_array_foreach (value_at(entry, "changes"), i, change) {
+		const char *path = value_text(change, "path", "");
+		if (!*path)
+			continue;
+		fputs("      ", cli->out);
+		text_print(cli->out, path);
+		fputs(": ", cli->out);
+		print_value(cli, json_object_get(change, "from"));
+		fputs(" → ", cli->out);
+		print_value(cli, json_object_get(change, "to"));
+		fputc('\n', cli->out);
+	}
+}
+
+/* "2026-12-23 18:30:49 UTC  laptop  changed monitor acme/shop" */
+static void print_entry(struct cli *cli, const json_t *entry)
+{
+	const char *organization = value_text(entry, "organization", NULL);
+	char at[TEXT_SIZE];
+
+	text_printf(cli->out, "%s  %s  %s %s ", text_local(at, value_text(entry, "at", NULL)),
+		value_text(entry, "by", "?"), value_text(entry, "verb", "?"),
+		value_text(entry, "what", "?"));
+	if (organization && strcmp(value_text(entry, "what", ""), "monitor") == 0)
+		text_printf(cli->out, "%s/", organization);
+	text_print(cli->out, value_text(entry, "name", "-"));
+	fputc('\n', cli->out);
+	print_changes(cli, entry);
+}
+
+int command_audit(struct cli *cli, const struct args *args)
+{
+	const char *limit = args_value(args, "limit");
+	long max = limit ? strtol(limit, NULL, 10) : LIST_DEFAULT;
+	struct client *client;
+	json_t *list, *entry;
+	struct buf path;
+	size_t i;
+
+	if (max < 1 || max > 100000)
+		return cli_usage(cli,
+			"--limit: '%s' is not accepted; accepted: a number from 1 to 100000",
+			limit);
+	client = cli_client(cli);
+	buf_init(&path, 8192);
+	ensure(buf_printf(&path, "/api/v1/audit?limit=%ld", max < 500 ? max : 500) == 0);
+	client_add_query(&path, "monitor", args_value(args, "monitor"));
+	client_add_query(&path, "organization", args_value(args, "org"));
+	int failed = !client || client_list(client, buf_text(&path), (size_t)max, &list) == -1;
+	buf_clear(&path);
+	if (failed)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, list);
+	else
+		json_array_foreach (value_at(list, "items"), i, entry)
+			print_entry(cli, entry);
+	json_decref(list);
+	return CLI_OK;
+}

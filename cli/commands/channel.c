@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: MIT
+/* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/text.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TEMPLATE_MAX_BYTES 65536 /* as the coordinator accepts */
+
+static void print_answer(struct cli *cli, const json_t *answer)
+{
+	const char *problem = value_text(answer, "problem", NULL);
+
+	if (problem)
+		text_printf(cli->err, "%s: not delivered: %s\n", value_text(answer, "channel", "?"),
+			problem);
+	else
+		cli_note(cli, "%s: the receiver took the test message.",
+			value_text(answer, "channel", "?"));
+}
+
+int command_channel_test(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/channels/%s/test", args->operand[0]);
+	json_t *answer = NULL;
+	int status = CLI_FAILED;
+
+	if (client && client_call(client, "POST", path, NULL, &answer) == 0) {
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			print_answer(cli, answer);
+		if (json_is_true(value_at(answer, "delivered")))
+			status = CLI_OK;
+	}
+	json_decref(answer);
+	free(path);
+	return status;
+}
+
+/* ---- templates */
+
+/* Sets MEMBER of OUT to the content of the file PATH. NULL: nothing happens. */
+static bool add_file(struct cli *cli, json_t *out, const char *member, const char *path)
+{
+	static char text[TEMPLATE_MAX_BYTES + 1];
+	FILE *file = path ? fopen(path, "re") : NULL;
+	size_t n;
+	if (!path)
+		return true;
+	if (!file) {
+		text_printf(cli->err, "%s: %s\n", path, strerror(errno));
+		return false;
+	}
+	n = fread(text, 1, sizeof(text), file);
+	(void)fclose(file);
+	if (n == sizeof(text)) {
+		text_printf(cli->err, "%s is too long for a template; accepted: 64 KiB\n", path);
+		return false;
+	}
+	if (json_object_set_new(out, member, json_stringn(text, n)) == 0)
+		return true;
+	text_printf(cli->err, "%s is no text; accepted: UTF-8\n", path);
+	return false;
+}
+
+static json_t *make_request(struct cli *cli, const struct args *args)
+{
+	static const char *const plain[][2] = {{"channel", "channel"}, {"subject", "subject"},
+		{"lang", "language"}, {"audience", "audience"}};
+	json_t *out = json_object();
+	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
+		if (args_value(args, plain[i][0]))
+			json_object_set_new(
+				out, plain[i][1], json_string(args_value(args, plain[i][0])));
+	if (add_file(cli, out, "text", args_value(args, "text")) &&
+		add_file(cli, out, "html", args_value(args, "html")))
+		return out;
+	json_decref(out);
+	return NULL;
+}
+
+static void print_texts(struct cli *cli, const json_t *answer)
+{
+	const char *html = value_text(answer, "html", NULL);
+	text_printf(cli->out, "Subject: %s\n\n", value_text(answer, "subject", ""));
+	text_printf(cli->out, "%s\n", value_text(answer, "text", ""));
+	if (html)
+		text_printf(cli->out, "\n%s\n", html);
+}
+
+int command_template_preview(struct cli *cli, const struct args *args)
+{
+	const char *case_id = args_value(args, "case");
+	json_t *request = NULL, *answer = NULL;
+	struct client *client;
+	int status = CLI_FAILED;
+	char *path;
+	if (!case_id) {
+		text_printf(cli->err, "--case is missing: the alert to show, for example K7F-2QX; "
+				      "'quorate alert list' has some\n");
+		return CLI_USAGE;
+	}
+	client = cli_client(cli);
+	path = client_path("/api/v1/alerts/%s/preview", case_id);
+	if (client && (request = make_request(cli, args)) &&
+		client_call(client, "POST", path, request, &answer) == 0) {
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			print_texts(cli, answer);
+	}
+	json_decref(answer);
+	json_decref(request);
+	free(path);
+	return status;
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/cli.h"
+
+#include "cli/client/client.h"
+#include "proto/base/clock.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+__attribute__((format(printf, 2, 0))) static void say(
+	struct cli *cli, const char *format, va_list ap)
+{
+	fputs("quorate: ", cli->err);
+	text_vprintf(cli->err, format, ap);
+	fputc('\n', cli->err);
+}
+
+int cli_fail(struct cli *cli, const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	say(cli, format, ap);
+	va_end(ap);
+	return CLI_FAILED;
+}
+
+int cli_usage(struct cli *cli, const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	say(cli, format, ap);
+	va_end(ap);
+	return CLI_USAGE;
+}
+
+void cli_note(struct cli *cli, const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	text_vprintf(cli->err, format, ap);
+	va_end(ap);
+	fputc('\n', cli->err);
+}
+
+struct client *cli_client(struct cli *cli)
+{
+	if (!cli->client)
+		cli->client = client_open(&cli->connection, cli->err);
+	return cli->client;
+}
+
+int cli_print_json(struct cli *cli, const json_t *document)
+{
+	text_print_json(cli->out, document, JSON_INDENT(2));
+	fputc('\n', cli->out);
+	return CLI_OK;
+}
+
+int cli_print_secret(struct cli *cli, const char *secret, const char *save)
+{
+	FILE *file;
+	int fd;
+
+	if (!save) {
+		text_print(cli->out, secret);
+		fputc('\n', cli->out);
+		return CLI_OK;
+	}
+	fd = open(save, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	file = fd == -1 ? NULL : fdopen(fd, "w");
+	if (!file) {
+		cli_fail(cli,
+			"cannot make %s: %s; here is the secret, which is told only this once:",
+			save, strerror(errno));
+		fprintf(cli->out, "%s\n", secret);
+		return CLI_FAILED;
+	}
+	fprintf(file, "%s\n", secret);
+	if (fclose(file) == EOF)
+		return cli_fail(cli, "cannot write %s: %s", save, strerror(errno));
+	return CLI_OK;
+}
+
+bool cli_read_instant(
+	struct cli *cli, const struct args *args, const char *name, int64_t ago_ms, int64_t *out)
+{
+	const char *text = args_value(args, name);
+	int64_t ms;
+
+	*out = clock_wall_ms() - ago_ms;
+	if (!text || time_parse(text, out) == 0)
+		return true;
+	if (duration_parse(text, &ms) == 0) {
+		*out = clock_wall_ms() - ms;
+		return true;
+	}
+	cli_usage(cli,
+		"--%s: '%s' is not accepted; accepted: a time such as 2026-11-21T18:30:00Z, or how "
+		"long ago, such as 7d",
+		name, text);
+	return false;
+}
+
+void cli_print_warnings(struct cli *cli, const char *name, const json_t *object)
+{
+	json_t *warning;
+	size_t i;
+
+	json_array_foreach (json_object_get(object, "warnings"), i, warning) {
+		fputs("quorate: warning: ", cli->err);
+		text_print(cli->err, name ? name : "");
+		fputs(name ? ": " : "", cli->err);
+		text_print(cli->err, value_text(warning, "path", ""));
+		fputs(": ", cli->err);
+		text_print(cli->err, value_text(warning, "message", "?"));
+		fputc('\n', cli->err);
+	}
+}

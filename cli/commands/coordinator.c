@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: MIT
+/* quorate coordinator: the coordinators that share a database, and handing over from one to another. */
+#include "cli/commands/cli.h"
+#include "proto/base/clock.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#define PATH    "/api/v1/coordinators"
+#define WAIT_MS 60000 /* one with very many monitors needs some seconds to take over */
+#define LOOK_US 100000
+
+static void add_row(struct table *t, const json_t *one)
+{
+	char since[TEXT_SIZE], heard[TEXT_SIZE];
+	bool works = json_is_true(value_at(one, "works"));
+
+	table_add(t, value_text(one, "address", NULL));
+	table_add(t, value_text(one, "version", NULL));
+	table_add_styled(t, works ? STYLE_GOOD : STYLE_PLAIN, works ? "works" : "stands by");
+	table_add(t, text_ago(since, value_text(one, "since", NULL)));
+	table_add(t, text_ago(heard, value_text(one, "heard_at", NULL)));
+	table_add(t, value_text(one, "obstacle", NULL));
+}
+
+int command_coordinator_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {
+		"ADDRESS", "VERSION", "STATE", "SINCE", "HEARD", "CANNOT TAKE OVER", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list, *one;
+	size_t i;
+
+	if (!client || client_list(client, PATH, 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, one)
+			add_row(t, one);
+		table_print(t, cli->out, cli->color, 0);
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+/* Whether the coordinator at ADDRESS works now. While nobody does, there is no answer. */
+static bool works(struct client *client, const char *address)
+{
+	json_t *list = NULL, *one;
+	bool found = false;
+	size_t i;
+
+	if (client_request(client, "GET", PATH, NULL, &list) == 200)
+		json_array_foreach (value_at(list, "items"), i, one)
+			found |= json_is_true(value_at(one, "works")) &&
+				 strcmp(value_text(one, "address", ""), address) == 0;
+	json_decref(list);
+	return found;
+}
+
+/* What goes wrong meanwhile is of no interest, so it is written nowhere. */
+static bool await(struct cli *cli, const char *address)
+{
+	FILE *nowhere = fopen("/dev/null", "we");
+	struct client *client = nowhere ? client_open(&cli->connection, nowhere) : NULL;
+	int64_t until_ms = clock_now_ms() + WAIT_MS;
+	bool found = false;
+
+	while (client && !(found = works(client, address)) && clock_now_ms() < until_ms)
+		usleep(LOOK_US);
+	if (client)
+		client_close(client);
+	if (nowhere)
+		fclose(nowhere);
+	return found;
+}
+
+int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
+{
+	struct client *client = cli_client(cli);
+	json_t *answer = NULL;
+	int status = CLI_FAILED;
+
+	if (!client || client_call(client, "POST", PATH "/drain", NULL, &answer) == -1)
+		return CLI_FAILED;
+	const char *successor = value_text(answer, "successor", "?");
+	if (!await(cli, successor)) {
+		cli_fail(cli,
+			"%s was given the work, and does not say yet that it works; see 'quorate "
+			"coordinator list'",
+			successor);
+	} else {
+		if (cli->json)
+			cli_print_json(cli, answer);
+		cli_note(cli, "%s works now. The other one stands by.", successor);
+		status = CLI_OK;
+	}
+	json_decref(answer);
+	return status;
+}

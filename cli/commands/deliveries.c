@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MIT
+/* What became of the messages about an alert, below the alert. */
+#include "cli/commands/cli.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* "alert.opened" -> "opened" */
+static const char *short_type(const char *type)
+{
+	const char *dot = strchr(type, '.');
+	return dot ? dot + 1 : type;
+}
+
+void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert)
+{
+	static const char *const headers[] = {
+		"CHANNEL", "MESSAGE", "STATE", ">FAILED", "WHEN", "PROBLEM", NULL};
+	char *path = client_path("/api/v1/alerts/%s/deliveries", alert), ago[TEXT_SIZE];
+	json_t *answer = NULL, *one;
+	struct table *t;
+	size_t i;
+	/* Older coordinators do not know it. */
+	if (client_request(client, "GET", path, NULL, &answer) == 200 &&
+		json_array_size(value_at(answer, "items")) > 0) {
+		t = table_new(headers);
+		json_array_foreach (value_at(answer, "items"), i, one) {
+			table_add(t, value_text(one, "channel", NULL));
+			table_add(t, short_type(value_text(one, "event", "?")));
+			table_add(t, value_text(one, "state", NULL));
+			table_add(t, value_text(one, "attempts", NULL));
+			table_add(t, text_ago(ago, value_text(one, "at", NULL)));
+			table_add(t, value_text(one, "error", NULL));
+		}
+		fputs("\nMessages\n", cli->out);
+		table_print(t, cli->out, cli->color, 2);
+	}
+	json_decref(answer);
+	free(path);
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+/* Parts of the pages about alerts and monitors: lines with labels, votes, and what probes found. */
+#ifndef QUORATE_CLI_EVIDENCE_H
+#define QUORATE_CLI_EVIDENCE_H
+
+#include "cli/commands/cli.h"
+#include "proto/base/text.h"
+
+/* Prints "label      TEXT", wrapped. Prints nothing when TEXT is NULL or empty. */
+void evidence_line(struct cli *cli, const char *label, const char *text);
+/* Prints the members of an object as "name: value", one on each line. */
+void evidence_members(struct cli *cli, const char *label, const json_t *object);
+/* Prints a list of texts, or of objects with a name, one on each line. */
+void evidence_list(struct cli *cli, const char *label, const json_t *list);
+/* Prints the "quorum" of an alert in words. */
+void evidence_print_quorum(struct cli *cli, const json_t *quorum);
+/* Prints the "observed" of an alert: address, status, headers, certificate, redirects, excerpt. */
+void evidence_print_observed(struct cli *cli, const json_t *observed);
+/* Prints votes as a table with their age and fate. */
+/* The paths to the target, side by side, from a probe that fails and from one that does not. */
+void evidence_print_paths(struct cli *cli, const json_t *paths);
+void evidence_print_votes(struct cli *cli, const json_t *votes);
+/* Prints alerts as a table. */
+void evidence_alerts(struct cli *cli, const json_t *alerts);
+/* Writes for how long an alert has been open, or was. Returns TEXT. */
+char *alert_lasted(const json_t *alert, char text[TEXT_SIZE]);
+
+#endif

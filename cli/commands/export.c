@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+/* quorate export: the monitors as a file that `quorate apply` reads. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/text.h"
+#include "proto/base/mem.h"
+#include "proto/schema/yaml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* What the coordinator adds to what was registered. */
+static const char *const added[] = {
+	"id", "revision", "state", "since", "pause", "maintenance", "domain", "source"};
+
+/* M as people write it: the name first, and the target behind the type ("http: https://…"). */
+static json_t *written(json_t *m)
+{
+	json_t *out = json_pack("{s:O}", "name", json_object_get(m, "name"));
+	const char *type = value_text(m, "type", NULL);
+
+	ensure(out);
+	if (strcmp(value_text(m, "organization", "default"), "default") == 0)
+		json_object_del(m, "organization");
+	for (size_t i = 0; i < ARRAY_LEN(added); i++)
+		json_object_del(m, added[i]);
+	if (type && json_object_get(m, "target")) {
+		json_object_set(out, type, json_object_get(m, "target"));
+		json_object_del(m, "target");
+		json_object_del(m, "type");
+	}
+	json_object_update_missing(out, m);
+	return out;
+}
+
+struct entry {
+	json_t *monitor;
+};
+
+static int by_place(const void *a, const void *b)
+{
+	const json_t *x = ((const struct entry *)a)->monitor,
+		     *y = ((const struct entry *)b)->monitor;
+	int order = strcmp(value_text(x, "organization", ""), value_text(y, "organization", ""));
+
+	return order ? order : strcmp(value_text(x, "name", ""), value_text(y, "name", ""));
+}
+
+/* By organization and name, so that two exports differ only where monitors do. */
+static json_t *sorted(const json_t *items, const char *organization)
+{
+	size_t n = 0, room = json_array_size(items), i;
+	struct entry *each = mem_array(room + 1, sizeof(*each));
+	json_t *m, *out = json_array();
+
+	json_array_foreach (items, i, m)
+		if (!organization ||
+			strcmp(value_text(m, "organization", "default"), organization) == 0)
+			each[n++].monitor = written(m);
+	qsort(each, n, sizeof(*each), by_place);
+	for (i = 0; i < n; i++)
+		json_array_append_new(out, each[i].monitor);
+	free(each);
+	return out;
+}
+
+int command_export(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	json_t *list, *file;
+
+	if (!client || client_list(client, "/api/v1/monitors", 0, &list) == -1)
+		return CLI_FAILED;
+	file = json_pack(
+		"{s:o}", "monitors", sorted(value_at(list, "items"), args_value(args, "org")));
+	if (cli->json)
+		cli_print_json(cli, file);
+	else
+		yaml_write(file, cli->out);
+	json_decref(file);
+	json_decref(list);
+	return CLI_OK;
+}

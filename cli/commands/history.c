@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MIT
+/* quorate history: verdicts and response times of a monitor in steps, and the states that it was in. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/buf.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define DAY_MS      INT64_C(86400000)
+#define ROWS_WANTED 60
+
+/* The shortest of the usual steps that gives few rows for LENGTH_MS. */
+static const char *usual_step(int64_t length_ms)
+{
+	static const char *const steps[] = {"1m", "5m", "1h", "6h", "1d", "7d"};
+	size_t i = 0;
+	int64_t ms;
+
+	while (i + 1 < ARRAY_LEN(steps) && duration_parse(steps[i], &ms) == 0 &&
+		length_ms > ms * ROWS_WANTED)
+		i++;
+	return steps[i];
+}
+
+static void add_time(struct table *t, const json_t *step, const char *name)
+{
+	const json_t *us = json_object_get(step, name);
+
+	if (json_is_integer(us))
+		table_printf(t, "%.1f ms", (double)json_integer_value(us) / 1000);
+	else
+		table_add(t, NULL);
+}
+
+/* For example "0.52 (0.5 to 0.61)". */
+static void add_measure(struct table *t, const json_t *step)
+{
+	char average[32], least[32], most[32];
+
+	if (!json_is_number(value_at(step, "average"))) {
+		table_add(t, NULL);
+		return;
+	}
+	table_printf(t, "%s (%s to %s)",
+		text_double(average, json_number_value(value_at(step, "average"))),
+		text_double(least, json_number_value(value_at(step, "min"))),
+		text_double(most, json_number_value(value_at(step, "max"))));
+}
+
+/* For example "tcp.timeout: 3, http.status: 1"; NULL: there are none. */
+static void add_reasons(struct table *t, const json_t *reasons)
+{
+	struct buf line;
+	const char *code;
+	json_t *n;
+
+	buf_init(&line, 400);
+	json_object_foreach ((json_t *)(uintptr_t)reasons, code, n)
+		if (buf_printf(&line, "%s%s: %" PRId64, line.size_bytes ? ", " : "", code,
+			    (int64_t)json_integer_value(n)) == -1)
+			break;
+	table_add(t, line.size_bytes ? buf_text(&line) : NULL);
+	buf_clear(&line);
+}
+
+/* MEASURE NULL: no value was asked for. */
+static void print_steps(struct cli *cli, const json_t *steps, const char *measure)
+{
+	static const char *const plain[] = {
+		"FROM", "REGION", "VERDICT", ">CHECKS", ">P50", ">P95", "REASONS", NULL};
+	const char *const measured[] = {
+		"FROM", "REGION", "VERDICT", ">CHECKS", ">P50", ">P95", measure, "REASONS", NULL};
+	struct table *t = table_new(measure ? measured : plain);
+	char text[TEXT_SIZE];
+	const json_t *step;
+	size_t i;
+
+	json_array_foreach ((json_t *)(uintptr_t)steps, i, step) {
+		const char *verdict = value_text(step, "verdict", "?");
+		table_add(t, text_local(text, value_text(step, "from", NULL)));
+		table_add(t, value_text(step, "region", NULL));
+		table_add_styled(t, style_of(verdict), verdict);
+		table_printf(t, "%" PRId64, value_int(step, "count", 0));
+		add_time(t, step, "p50_us");
+		add_time(t, step, "p95_us");
+		if (measure)
+			add_measure(t, step);
+		add_reasons(t, value_at(step, "reasons"));
+	}
+	table_print(t, cli->out, cli->color, 0);
+}
+
+static void print_states(struct cli *cli, const json_t *states)
+{
+	static const char *const headers[] = {"FROM", "STATE", ">FOR", "ALERT", NULL};
+	struct table *t = table_new(headers);
+	char text[TEXT_SIZE];
+	const json_t *state;
+	size_t i;
+
+	json_array_foreach ((json_t *)(uintptr_t)states, i, state) {
+		const char *name = value_text(state, "state", "?");
+		table_add(t, text_local(text, value_text(state, "from", NULL)));
+		table_add_styled(t, style_of(name), name);
+		table_add(t, text_duration(text, value_int(state, "seconds", 0) * 1000));
+		table_add(t, value_text(state, "case", NULL));
+	}
+	table_print(t, cli->out, cli->color, 0);
+}
+
+int command_history(struct cli *cli, const struct args *args)
+{
+	const char *step = args_value(args, "step"), *measure = args_value(args, "measure");
+	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE], *path;
+	int64_t from_wall_ms, to_wall_ms;
+	struct client *client;
+	json_t *history;
+
+	if (!cli_read_instant(cli, args, "from", DAY_MS, &from_wall_ms) ||
+		!cli_read_instant(cli, args, "to", 0, &to_wall_ms))
+		return CLI_USAGE;
+	if (from_wall_ms >= to_wall_ms)
+		return cli_usage(cli, "--from is not before --to");
+	path = client_path("/api/v1/monitors/%s/history?from=%s&to=%s&step=%s&phase=%s",
+		args->operand[0], time_format(from_wall_ms, from), time_format(to_wall_ms, to),
+		step ? step : usual_step(to_wall_ms - from_wall_ms),
+		args_value(args, "phase") ? args_value(args, "phase") : "response");
+	if (measure) {
+		char *more = client_path("&measure=%s", measure),
+		     *longer = mem_printf("%s%s", path, more);
+		free(more);
+		free(path);
+		path = longer;
+	}
+	client = cli_client(cli);
+	int failed = !client || client_call(client, "GET", path, NULL, &history) == -1;
+	free(path);
+	if (failed)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, history);
+	} else {
+		print_steps(cli, value_at(history, "steps"), measure);
+		fputc('\n', cli->out);
+		print_states(cli, value_at(history, "states"));
+	}
+	json_decref(history);
+	return CLI_OK;
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: MIT
+/* quorate import: the monitors of another system as a file that `quorate apply` reads. It needs no
+ * coordinator. cli/import/ has the formats. */
+#include "cli/commands/cli.h"
+#include "proto/base/nearest.h"
+#include "cli/import/import.h"
+#include "proto/base/mem.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/monitor.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* On a terminal a list of monitors ends after so many. */
+#define NAMES_MAX 10
+
+/* Closes FILE. Returns CLI_OK, or the exit status after saying what is wrong. */
+static int close_file(struct cli *cli, FILE *file, const char *path)
+{
+	bool failed = ferror(file) != 0;
+
+	if (fclose(file) == EOF || failed)
+		return cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
+	return CLI_OK;
+}
+
+/* The name of the I-th file: monitors.yml, monitors-2.yml … The caller frees it. */
+static char *part_path(const char *path, size_t i)
+{
+	const char *slash = strrchr(path, '/'), *dot = strrchr(path, '.');
+	size_t stem = dot && dot > (slash ? slash + 1 : path) ? (size_t)(dot - path) : strlen(path);
+
+	return i == 0 ? mem_strdup(path)
+		      : mem_printf("%.*s-%zu%s", (int)stem, path, i + 1, path + stem);
+}
+
+static void print_monitors(struct cli *cli, const struct import *im, size_t i)
+{
+	json_t *file = import_part(im, i);
+
+	if (cli->json)
+		cli_print_json(cli, file);
+	else
+		yaml_write(file, cli->out);
+	json_decref(file);
+}
+
+static int write_part(struct cli *cli, const struct import *im, const char *path, size_t i)
+{
+	FILE *out = fopen(path, "we"), *before = cli->out;
+
+	if (!out)
+		return cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
+	cli->out = out;
+	print_monitors(cli, im, i);
+	cli->out = before;
+	return close_file(cli, out, path);
+}
+
+static int write_monitors(struct cli *cli, const struct import *im, const char *path)
+{
+	int status = CLI_OK;
+
+	if (!path && import_parts(im) > 1)
+		return cli_usage(cli,
+			"import: %zu files are needed, since 'quorate apply' takes 4 MiB at once: "
+			"-o FILE",
+			import_parts(im));
+	if (!path)
+		print_monitors(cli, im, 0);
+	for (size_t i = 0; path && i < import_parts(im) && status == CLI_OK; i++) {
+		char *part = part_path(path, i);
+		status = write_part(cli, im, part, i);
+		free(part);
+	}
+	return status;
+}
+
+static int write_report(
+	struct cli *cli, const struct import *im, const char *path, const char *secrets)
+{
+	FILE *out = path ? fopen(path, "we") : cli->err;
+
+	if (!out)
+		return cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
+	import_print_report(im, out, path ? 0 : NAMES_MAX, secrets);
+	return path ? close_file(cli, out, path) : CLI_OK;
+}
+
+/* A new file, so that nobody can have opened it before. */
+static int write_secrets(struct cli *cli, const struct import *im, const char *path)
+{
+	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	FILE *out = fd == -1 ? NULL : fdopen(fd, "w");
+
+	if (!out)
+		return cli_fail(cli, "cannot make %s: %s; accepted: the name of a new file", path,
+			strerror(errno));
+	import_print_secrets(im, out);
+	return close_file(cli, out, path);
+}
+
+static int write_all(struct cli *cli, const struct import *im, const struct args *args)
+{
+	const char *monitors = args_value(args, "save"), *secrets = args_value(args, "secrets");
+	int status = CLI_OK;
+
+	/* For all other commands -o is the form of the output. */
+	if (monitors && strcmp(monitors, "json") == 0) {
+		cli->json = true;
+		monitors = NULL;
+	}
+	if (secrets)
+		status = write_secrets(cli, im, secrets);
+	if (status == CLI_OK)
+		status = write_monitors(cli, im, monitors);
+	if (status == CLI_OK)
+		status = write_report(cli, im, args_value(args, "report"), secrets);
+	return status;
+}
+
+static int refuse_format(struct cli *cli, const char *format)
+{
+	char hint[HINT_SIZE];
+
+	cli_usage(cli, "import: '%s' is no format%s; accepted:", format,
+		nearest_hint(import_nearest_format(format), hint));
+	import_print_formats(cli->err);
+	return CLI_USAGE;
+}
+
+int command_import(struct cli *cli, const struct args *args)
+{
+	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
+	const struct import_options options = {
+		.organization = organization, .zone = args_value(args, "zone")};
+	struct import *im;
+	int status = CLI_OK;
+
+	if (organization && organization_check(&organization, &why) == -1)
+		return cli_usage(cli, "import: --org: accepted: %s", why);
+	im = import_new(format, &options);
+	if (!im)
+		return refuse_format(cli, format);
+	for (int i = 1; i < args->n_operands && status == CLI_OK; i++)
+		if (import_read(im, args->operand[i], cli->err) == -1)
+			status = CLI_USAGE;
+	if (status == CLI_OK && import_convert(im, cli->err) == -1)
+		status = CLI_USAGE;
+	if (status == CLI_OK)
+		status = write_all(cli, im, args);
+	else
+		cli_note(cli, "quorate: nothing was written");
+	import_free(im);
+	return status;
+}

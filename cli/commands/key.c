@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: MIT
+/* quorate key: API keys. A secret is shown once, when the key is made, and is never an argument. */
+#include "cli/commands/cli.h"
+#include "proto/base/nearest.h"
+#include "cli/client/client.h"
+#include "proto/base/clock.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "proto/base/mem.h"
+#include "proto/schema/schema.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NAMES_MAX 1024 /* number of names among which a similar one is searched */
+
+/* Adds all values of OPTION to BODY as MEMBER; none: nothing. */
+static void add_all(json_t *body, const char *member, const struct args *args, const char *option)
+{
+	json_t *list = json_array();
+	const char *text;
+
+	for (int i = 0; (text = args_nth(args, option, i)); i++)
+		json_array_append_new(list, json_string(text));
+	if (json_array_size(list) > 0)
+		json_object_set(body, member, list);
+	json_decref(list);
+}
+
+/* "90d" from now on, or a time as it is. */
+static json_t *end_json(const char *text)
+{
+	char at[TIME_TEXT_SIZE];
+	int64_t valid_ms;
+
+	if (duration_parse(text, &valid_ms) == -1)
+		return json_string(text);
+	return json_string(time_format(clock_wall_ms() + valid_ms, at));
+}
+
+static json_t *request(const struct args *args)
+{
+	json_t *body = json_pack("{s:s, s:s*, s:s*, s:s*, s:s*}", "name", args->operand[0], "role",
+		args_value(args, "role"), "owner", args_value(args, "owner"), "purpose",
+		args_value(args, "purpose"), "user", args_value(args, "user"));
+
+	/* An older coordinator knows keys of one organization only. */
+	if (args_nth(args, "org", 1))
+		add_all(body, "organizations", args, "org");
+	else if (args_value(args, "org"))
+		json_object_set_new(body, "organization", json_string(args_value(args, "org")));
+	add_all(body, "networks", args, "network");
+	if (args_value(args, "expires"))
+		json_object_set_new(body, "expires_at", end_json(args_value(args, "expires")));
+	return body;
+}
+
+int command_key_add(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	const char *save = args_value(args, "save"), *secret;
+	json_t *body = request(args), *answer = NULL;
+	int status = CLI_FAILED;
+
+	if (!client || client_call(client, "POST", "/api/v1/keys", body, &answer) == -1)
+		goto out;
+	secret = value_text(answer, "secret", value_text(answer, "key", NULL));
+	if (!secret) {
+		status = cli_fail(cli, "the coordinator's answer has no key in it");
+	} else if (cli->json && !save) {
+		status = cli_print_json(cli, answer);
+	} else {
+		status = cli_print_secret(cli, secret, save);
+		if (status == CLI_OK)
+			cli_note(cli,
+				"This is the only time that the key can be seen%s%s. Its role is "
+				"%s.",
+				save ? "; it is in " : "", save ? save : "",
+				value_text(answer, "role", "viewer"));
+	}
+out:
+	json_decref(body);
+	json_decref(answer);
+	return status;
+}
+
+/* "acme", "3 organizations", "all" */
+static void add_sees(struct table *t, const json_t *key)
+{
+	size_t n = json_array_size(value_at(key, "organizations"));
+	char *several = mem_printf("%zu organizations", n);
+
+	table_add(t, n > 1 ? several : value_text(key, "organization", "all"));
+	free(several);
+}
+
+int command_key_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {
+		"NAME", "ROLE", "SEES", "OWNER", "USED", "EXPIRES", "ID", NULL};
+	struct client *client = cli_client(cli);
+	char text[TEXT_SIZE];
+	json_t *list, *key;
+	size_t i;
+
+	if (!client || client_list(client, "/api/v1/keys", 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, key) {
+			table_add(t, value_text(key, "name", NULL));
+			table_add(t, value_text(key, "role", NULL));
+			add_sees(t, key);
+			table_add(t, value_text(key, "owner", "-"));
+			table_add(t, text_ago(text, value_text(key, "used_at", NULL)));
+			table_add(t, text_ago(text, value_text(key, "expires_at", NULL)));
+			table_add(t, value_text(key, "id", NULL));
+		}
+		table_print(t, cli->out, cli->color, 0);
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+/* Finds the id of a key by its id or name. A name is accepted only if a single key has it. Returns
+ * a new text, or NULL after saying why. */
+static char *find_id(struct cli *cli, struct client *client, const char *name)
+{
+	const char *near, *names[NAMES_MAX];
+	json_t *list, *key;
+	char *found = NULL;
+	int matches = 0;
+	size_t i;
+
+	if (client_list(client, "/api/v1/keys", 0, &list) == -1)
+		return NULL;
+	json_array_foreach (value_at(list, "items"), i, key) {
+		const char *id = value_text(key, "id", "");
+		if (i < NAMES_MAX)
+			names[i] = value_text(key, "name", "");
+		if (strcmp(id, name) != 0 && strcmp(value_text(key, "name", ""), name) != 0)
+			continue;
+		mem_set(&found, id);
+		matches++;
+	}
+	near = matches ? NULL : nearest_name(name, names, i < NAMES_MAX ? i : NAMES_MAX);
+	if (near)
+		cli_fail(cli, "there is no key '%s'; did you mean '%s'?", name, near);
+	else if (matches == 0)
+		cli_fail(cli, "there is no key '%s'; 'quorate key list' shows what there is", name);
+	json_decref(list); /* the list owns the names */
+	if (matches < 2)
+		return found;
+	free(found);
+	cli_fail(cli, "%d keys are named '%s'; say which by its id ('quorate key list')", matches,
+		name);
+	return NULL;
+}
+
+int command_key_remove(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *id = client ? find_id(cli, client, args->operand[0]) : NULL, *path;
+	json_t *answer = NULL;
+	int failed;
+
+	if (!id)
+		return CLI_FAILED;
+	path = client_path("/api/v1/keys/%s", id);
+	failed = client_call(client, "DELETE", path, NULL, &answer) == -1;
+	if (!failed)
+		cli_note(cli, "Key %s is removed.", args->operand[0]);
+	json_decref(answer);
+	free(path);
+	free(id);
+	return failed ? CLI_FAILED : CLI_OK;
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: MIT
+/*
+ * quorate login, logout and dashboard. The coordinator's certificate is judged before the key is read, and both
+ * are tried before they are saved. The key is never an argument.
+ */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/client/login_file.h"
+#include "proto/base/input.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KEY_ROOM 512
+
+/* Whether PATH of the coordinator can be had with OPTIONS. *OUT: the client, closed by the caller. */
+static int try(struct cli *cli, const struct client_options *options, const char *path,
+	struct client **out)
+{
+	json_t *answer = NULL;
+	int rc = -1;
+
+	*out = client_open(options, cli->err);
+	if (*out)
+		rc = client_call(*out, "GET", path, NULL, &answer);
+	json_decref(answer);
+	return rc;
+}
+
+static int save(struct cli *cli, struct client *client)
+{
+	char *path;
+
+	if (client_save(client) == -1)
+		return CLI_FAILED;
+	path = login_path();
+	cli_note(cli, "Logged in to %s. Address and key are in %s.", client_url(client), path);
+	free(path);
+	return CLI_OK;
+}
+
+/* With the key that KEY holds, or that options name. */
+static int log_in(struct cli *cli, struct client_options *options)
+{
+	struct client *client;
+	int status = CLI_FAILED;
+
+	if (try(cli, options, "/api/v1/status", &client) == 0)
+		status = save(cli, client);
+	client_close(client);
+	return status;
+}
+
+/* The key on standard input, in KEY. Returns CLI_OK, or another status after saying what is wrong. */
+static int read_key(struct cli *cli, char key[KEY_ROOM])
+{
+	ssize_t n = cli_read_secret(cli, "API key", key, KEY_ROOM - 1);
+	const char *why;
+
+	if (n == -1)
+		return cli_fail(
+			cli, "cannot read the key from standard input: %s", strerror(errno));
+	n = input_decode_secret(key, (size_t)n, KEY_ROOM, &why);
+	if (n == -1)
+		return cli_usage(cli, "login: the key on standard input is %s", why);
+	if (n == 0)
+		return cli_usage(cli, "login: there is no key on standard input; 'quorate key add "
+				      "NAME' makes one");
+	return CLI_OK;
+}
+
+int command_login(struct cli *cli, const struct args *args)
+{
+	struct client_options options = cli->connection;
+	struct client *stranger;
+	char key[KEY_ROOM] = "";
+	int status = CLI_OK;
+
+	if (args->n_operands > 1)
+		return cli_usage(cli,
+			"login: the key does not belong on the command line, where others can "
+			"read it, but on standard input: quorate login URL <FILE");
+	options.url = args->operand[0];
+	options.key = key;
+	int known = try(cli, &options, "/healthz", &stranger);
+	client_close(stranger);
+	if (known == -1)
+		return CLI_FAILED;
+	if (options.key_file)
+		options.key = NULL;
+	else
+		status = read_key(cli, key);
+	if (status == CLI_OK)
+		status = log_in(cli, &options);
+	explicit_bzero(key, sizeof(key));
+	return status;
+}
+
+int command_logout(struct cli *cli, const struct args *args UNUSED)
+{
+	enum login_found found = login_remove(cli->err);
+
+	if (found == LOGIN_DAMAGED)
+		return CLI_FAILED;
+	cli_note(cli, found == LOGIN_ABSENT ? "You were not logged in."
+					    : "Logged out. The key itself is still valid: 'quorate "
+					      "key remove' ends it.");
+	return CLI_OK;
+}
+
+int command_dashboard(struct cli *cli, const struct args *args UNUSED)
+{
+	struct client *client = cli_client(cli);
+	json_t *link = NULL;
+
+	if (!client || client_call(client, "POST", "/api/v1/session/link", NULL, &link) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, link);
+	} else {
+		text_printf(cli->out, "%s\n", value_text(link, "url", ""));
+		cli_note(cli,
+			"Open this address in a browser within two minutes. It logs you in, once.");
+	}
+	json_decref(link);
+	return CLI_OK;
+}

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: MIT
+/* quorate monitor list, show, heartbeat, pause and remove. monitor_add.c has the many options of add. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/evidence.h"
+#include "cli/commands/job_script.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Whether the list needs a column for organizations. */
+static bool has_organizations(const json_t *items)
+{
+	size_t i;
+	json_t *m;
+
+	json_array_foreach ((json_t *)(uintptr_t)items, i, m)
+		if (strcmp(value_text(m, "organization", "default"), "default") != 0)
+			return true;
+	return false;
+}
+
+static void add_row(struct table *t, const json_t *m, bool organizations)
+{
+	const char *state =
+		json_is_false(value_at(m, "enabled")) ? "paused" : value_text(m, "state", NULL);
+	const char *until = value_text(m, "pause.until", value_text(m, "maintenance.until", NULL));
+	char text[TEXT_SIZE], *words;
+
+	if (organizations)
+		table_add(t, value_text(m, "organization", "default"));
+	table_add(t, value_text(m, "name", NULL));
+	words = until ? mem_printf("%s, ends %s", state ? state : "?", text_ago(text, until))
+		      : NULL;
+	table_add_styled(t, style_of(state), words ? words : state);
+	free(words);
+	table_add(t, text_ago(text, value_text(m, "since", value_text(m, "state_since", NULL))));
+	table_add(t, value_text(m, "type", NULL));
+	table_add(t, value_text(m, "target", NULL));
+	table_add(t, value_text(m, "interval", NULL));
+	table_add(t, value_text(m, "service", NULL));
+}
+
+int command_monitor_list(struct cli *cli, const struct args *args)
+{
+	static const char *const headers[] = {"ORGANIZATION", "NAME", "STATE", "SINCE", "TYPE",
+		"TARGET", "INTERVAL", "SERVICE", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list, *m;
+	/* People also see the defaults. Programs get what was registered. */
+	char *path = monitor_filter_path(args, !cli->json);
+	int failed = !client || client_list(client, path, 0, &list) == -1;
+	size_t i;
+
+	free(path);
+	if (failed)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		bool organizations = has_organizations(value_at(list, "items"));
+		struct table *t = table_new(organizations ? headers : headers + 1);
+		json_array_foreach (value_at(list, "items"), i, m)
+			add_row(t, m, organizations);
+		table_print(t, cli->out, cli->color, 0);
+		bool none = json_array_size(value_at(list, "items")) == 0;
+		if (none && monitor_filter_given(args))
+			cli_note(cli, "No monitor matches.");
+		else if (none)
+			cli_note(cli, "No monitor is registered yet: quorate monitor add NAME "
+				      "--http URL, or quorate apply -f FILE");
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+/* Prints a line for each value, such as "expect.status: [2xx]", with the names that files use. */
+static void print_leaves(struct cli *cli, const char *path, const json_t *value)
+{
+	const char *name;
+	json_t *member;
+
+	if (!json_is_object(value)) {
+		char *words = value_words(value), *label = mem_printf("%s: ", path);
+		text_print(cli->out, label);
+		text_print_wrapped(cli->out, words, 80, 4);
+		fputc('\n', cli->out);
+		free(label);
+		free(words);
+		return;
+	}
+	json_object_foreach ((json_t *)(uintptr_t)value, name, member) {
+		char *inner = *path ? mem_printf("%s.%s", path, name) : mem_strdup(name);
+		print_leaves(cli, inner, member);
+		free(inner);
+	}
+}
+
+int command_monitor_show(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *plain = client_path("/api/v1/monitors/%s", args->operand[0]);
+	char *path =
+		mem_printf("%s%s", plain, args_has(args, "effective") ? "?effective=true" : "");
+	json_t *m = NULL;
+	int failed = !client || client_call(client, "GET", path, NULL, &m) == -1;
+
+	if (!failed && cli->json)
+		cli_print_json(cli, m);
+	else if (!failed)
+		print_leaves(cli, "", m);
+	json_decref(m);
+	free(path);
+	free(plain);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- heartbeats */
+
+static void print_moment(struct cli *cli, const char *name, const json_t *job, const char *member)
+{
+	const char *at = value_text(job, member, NULL);
+	char local[TEXT_SIZE], ago[TEXT_SIZE], text[2 * TEXT_SIZE + 4];
+
+	if (!at)
+		return;
+	snprintf(text, sizeof(text), "%s (%s)", text_local(local, at), text_ago(ago, at));
+	evidence_line(cli, name, text);
+}
+
+static void print_lines(FILE *out, const char *text)
+{
+	for (size_t n; *text; text += n + (text[n] == '\n')) {
+		n = strcspn(text, "\n");
+		text_printf(out, "  %.*s\n", (int)n, text);
+	}
+}
+
+static void print_heartbeat(struct cli *cli, const json_t *job)
+{
+	evidence_line(cli, "address", value_text(job, "address", NULL));
+	evidence_line(cli, "pins", value_text(job, "pins", NULL));
+	evidence_line(cli, "state", value_text(job, "state", NULL));
+	evidence_line(cli, "last", value_text(job, "words", NULL));
+	print_moment(cli, "started", job, "started_at");
+	print_moment(cli, "ended", job, "ended_at");
+	print_moment(cli, "due", job, "due_at");
+	print_moment(cli, "alert", job, "alert_at");
+	print_lines(cli->out, value_text(job, "output", ""));
+}
+
+int command_monitor_heartbeat(struct cli *cli, const struct args *args)
+{
+	bool renew = args_has(args, "new-address");
+	struct client *client = cli_client(cli);
+	char *path = client_path(
+		renew ? "/api/v1/monitors/%s/heartbeat/address" : "/api/v1/monitors/%s/heartbeat",
+		args->operand[0]);
+	json_t *job = NULL;
+	int failed = !client || client_call(client, renew ? "POST" : "GET", path, NULL, &job) == -1;
+
+	if (!failed && cli->json)
+		cli_print_json(cli, job);
+	else if (!failed && args_has(args, "script"))
+		job_script_print(cli->out, job);
+	else if (!failed)
+		print_heartbeat(cli, job);
+	json_decref(job);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- pause, resume, remove */
+
+static int change(
+	struct cli *cli, const char *format, const char *name, const json_t *body, json_t **answer)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path(format, name);
+	int failed = !client || client_call(client, "POST", path, body, answer) == -1;
+
+	if (!failed && cli->json)
+		cli_print_json(cli, *answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+static int pause_one(
+	struct cli *cli, const struct args *args, const char *monitor, const char *name UNUSED)
+{
+	const char *duration = args_value(args, "for"), *reason = args_value(args, "reason");
+	json_t *body = json_pack("{s:s*, s:s*}", "for", duration, "reason", reason);
+	json_t *m = NULL;
+	const char *until;
+	char local[TEXT_SIZE], ago[TEXT_SIZE];
+	int status;
+
+	if (!body)
+		return cli_usage(cli, "--for or --reason is not accepted; accepted: UTF-8 text");
+	status = change(cli, "/api/v1/monitors/%s/pause", monitor, body, &m);
+	until = value_text(m, "pause.until", NULL);
+	if (status == CLI_OK && !cli->json && until)
+		cli_note(cli, "Monitor %s is paused until %s (%s).", value_text(m, "name", "?"),
+			text_local(local, until), text_ago(ago, until));
+	else if (status == CLI_OK && !cli->json)
+		cli_note(cli, "Monitor %s is paused until you resume it.",
+			value_text(m, "name", "?"));
+	json_decref(m);
+	json_decref(body);
+	return status;
+}
+
+int command_monitor_pause(struct cli *cli, const struct args *args)
+{
+	return monitor_each(cli, args, "paused", pause_one);
+}
+
+static int resume_one(struct cli *cli, const struct args *args UNUSED, const char *monitor,
+	const char *name UNUSED)
+{
+	json_t *m = NULL;
+	int status = change(cli, "/api/v1/monitors/%s/resume", monitor, NULL, &m);
+
+	if (status == CLI_OK && !cli->json)
+		cli_note(cli, "Monitor %s is checked%s.", value_text(m, "name", "?"),
+			json_is_false(value_at(m, "enabled")) ? " when it is enabled in its "
+								"definition"
+							      : " again");
+	json_decref(m);
+	return status;
+}
+
+int command_monitor_resume(struct cli *cli, const struct args *args)
+{
+	return monitor_each(cli, args, "checked again", resume_one);
+}
+
+static int remove_one(
+	struct cli *cli, const struct args *args UNUSED, const char *monitor, const char *name)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/monitors/%s", monitor);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+
+	if (!failed)
+		cli_note(cli, "Monitor %s is removed.", name);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+int command_monitor_remove(struct cli *cli, const struct args *args)
+{
+	return monitor_each(cli, args, "removed", remove_one);
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: MIT
+/* quorate objective: service level objectives, and what is left of their error budgets. Files for `apply` may have some, too. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/receivers.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- one objective */
+
+/* "99.9% of the time in a month, for shop, blog; of acme" */
+static char *words_of(const json_t *o)
+{
+	const char *period = value_text(o, "period", "month");
+	char *whom = cli_coverage_words(o);
+	char *out = mem_printf("%s of the time in %s, for %s", value_text(o, "target", "?"),
+		strcmp(period, "month") == 0 ? "a month" : period, whom);
+
+	free(whom);
+	return out;
+}
+
+int command_objective_add(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_coverage(cli, args), *monitors, *answer = NULL;
+	struct client *client;
+	int status = CLI_FAILED;
+
+	if (!body)
+		return CLI_USAGE;
+	/* The first operand is the name, and the others are monitors. */
+	monitors = json_object_get(body, "monitors");
+	json_object_set(body, "name", json_array_get(monitors, 0));
+	json_array_remove(monitors, 0);
+	if (json_array_size(monitors) == 0)
+		json_object_del(body, "monitors");
+	if (args_has(args, "target"))
+		json_object_set_new(body, "target", json_string(args_value(args, "target")));
+	if (args_has(args, "period"))
+		json_object_set_new(body, "period", json_string(args_value(args, "period")));
+	client = cli_client(cli);
+	if (client && client_call(client, "POST", "/api/v1/objectives", body, &answer) == 0) {
+		char *words = words_of(answer);
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
+			value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
+		free(words);
+	}
+	json_decref(answer);
+	json_decref(body);
+	return status;
+}
+
+static void print_paces(struct cli *cli, const json_t *standing)
+{
+	static const char *const headers[] = {
+		"IN THE LAST", ">BUDGET SPENT", ">TOO MUCH", "ALERT", NULL};
+	struct table *t = table_new(headers);
+	const json_t *pace;
+	size_t i;
+
+	json_array_foreach (value_at(standing, "paces"), i, pace) {
+		table_add(t, value_text(pace, "window", NULL));
+		table_printf(t, "%.1f %%", json_number_value(value_at(pace, "spent")));
+		table_printf(t, "%s %%", value_text(pace, "limit", "?"));
+		table_add(t, value_text(pace, "severity", NULL));
+	}
+	table_print(t, cli->out, cli->color, 0);
+}
+
+int command_objective_show(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/objectives/%s", args->operand[0]);
+	json_t *o = NULL;
+	int failed = !client || client_call(client, "GET", path, NULL, &o) == -1;
+
+	if (!failed && cli->json) {
+		cli_print_json(cli, o);
+	} else if (!failed) {
+		const json_t *standing = value_at(o, "standing");
+		char *words = words_of(o);
+		style_print(cli->out, cli->color, STYLE_BOLD, value_text(o, "name", "?"));
+		text_printf(cli->out, ": %s\n", words);
+		text_printf(cli->out, "%s\n",
+			value_text(standing, "sentence", "It is being counted; ask again."));
+		if (value_text(standing, "alert", NULL))
+			text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
+				value_text(standing, "alert", "?"),
+				value_text(standing, "alert", "?"));
+		fputc('\n', cli->out);
+		print_paces(cli, standing);
+		free(words);
+	}
+	json_decref(o);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- the list */
+
+static void add_row(struct table *t, const json_t *o)
+{
+	const json_t *available = value_at(o, "standing.available"),
+		     *left = value_at(o, "standing.budget.left");
+	int64_t left_s = value_int(o, "standing.budget.left_seconds", 0);
+	char *whom = cli_coverage_words(o), text[TEXT_SIZE];
+
+	table_add(t, value_text(o, "name", NULL));
+	table_add(t, whom);
+	free(whom);
+	table_add(t, value_text(o, "target", NULL));
+	table_add(t, value_text(o, "period", NULL));
+	if (!left) {
+		table_add(t, "is counted");
+		table_add(t, NULL);
+		table_add(t, NULL);
+	} else {
+		if (json_is_number(available))
+			table_printf(t, "%.3f %%", json_number_value(available));
+		else
+			table_add(t, "no figure");
+		table_add_styled(t, left_s < 0 ? STYLE_BAD : STYLE_PLAIN,
+			left_s < 0 ? "none" : text_duration(text, left_s * 1000));
+		table_printf(t, "%.1f %%", left_s < 0 ? 0 : json_number_value(left));
+	}
+	table_add_styled(t, STYLE_BAD, value_text(o, "standing.alert", NULL));
+}
+
+int command_objective_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {"NAME", "FOR", ">TARGET", "PERIOD", ">AVAILABLE",
+		">BUDGET LEFT", ">OF IT", "ALERT", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list, *o;
+	size_t i;
+
+	if (!client || client_list(client, "/api/v1/objectives", 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, o)
+			add_row(t, o);
+		table_print(t, cli->out, cli->color, 0);
+		if (json_array_size(value_at(list, "items")) == 0)
+			cli_note(cli, "There are no objectives: quorate objective add NAME MONITOR "
+				      "--target 99.9%%");
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+int command_objective_remove(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/objectives/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+
+	if (!failed)
+		cli_note(cli, "Objective %s is removed.", args->operand[0]);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- files */
+
+/* What is there before and after, without what is counted. */
+static bool same(const json_t *before, const json_t *after)
+{
+	json_t *a = json_copy((json_t *)(uintptr_t)before),
+	       *b = json_copy((json_t *)(uintptr_t)after);
+	bool equal;
+
+	json_object_del(a, "standing");
+	json_object_del(b, "standing");
+	equal = json_equal(a, b);
+	json_decref(a);
+	json_decref(b);
+	return equal;
+}
+
+/* Prints what the coordinator refuses of the I-th objective of ENTRY, with its place in the files. */
+static void print_refusal(
+	struct cli *cli, struct files *files, const json_t *entry, size_t i, const json_t *answer)
+{
+	const json_t *error;
+	size_t k;
+
+	json_array_foreach (value_at(answer, "errors"), k, error) {
+		char *path = mem_printf("objectives[%zu]%s%s", i,
+			*value_text(error, "path", "") ? "." : "", value_text(error, "path", ""));
+		files_complain_receivers(files, entry, path, value_text(error, "message", "?"));
+		free(path);
+	}
+	files_print_complaints(files, cli->err);
+}
+
+static int apply_one(struct cli *cli, struct client *client, struct files *files,
+	const json_t *entry, size_t i, bool dry_run, bool quiet)
+{
+	json_t *o = json_array_get(value_at(entry, "objectives"), i), *before = NULL, *after = NULL;
+	const char *organization =
+			   value_text(o, "organization", value_text(entry, "organization", NULL)),
+		   *name = value_text(o, "name", "");
+	char *full = organization ? mem_printf("%s/%s", organization, name) : mem_strdup(name);
+	char *path = client_path("/api/v1/objectives/%s", full),
+	     *dry = mem_printf("%s?dry_run=true", path);
+	int was = client_request(client, "GET", path, NULL, &before),
+	    status =
+		    was == -1 ? -1 : client_request(client, "PUT", dry_run ? dry : path, o, &after);
+	bool done = status >= 200 && status <= 299;
+
+	if (!done && json_array_size(value_at(after, "errors")) > 0)
+		print_refusal(cli, files, entry, i, after);
+	else if (!done && status != -1)
+		client_print_problem(client, status, after);
+	if (done && !quiet)
+		text_printf(cli->out, "%sobjective %s/%s\n",
+			was == 404            ? "+ create     "
+			: same(before, after) ? "= unchanged  "
+					      : "~ update     ",
+			value_text(after, "organization", "?"), name);
+	json_decref(before);
+	json_decref(after);
+	free(full);
+	free(path);
+	free(dry);
+	return done ? CLI_OK : CLI_FAILED;
+}
+
+int objectives_apply(
+	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet)
+{
+	const json_t *entry;
+	size_t i, k;
+	int status = CLI_OK;
+
+	json_array_foreach (files_receivers(files), i, entry)
+		for (k = 0; k < json_array_size(value_at(entry, "objectives")); k++)
+			if (status == CLI_OK)
+				status = apply_one(cli, client, files, entry, k, dry_run, quiet);
+	return status;
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: MIT
+/* quorate org: organizations, whose monitors are apart from each other. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "proto/schema/yaml.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Sets MEMBER of BODY to the value of OPTION, if it was given; an empty one takes the member away. */
+static void set_text(json_t *body, const char *member, const struct args *args, const char *option)
+{
+	const char *text = args_value(args, option);
+
+	if (text && !*text)
+		json_object_del(body, member);
+	else if (text)
+		json_object_set_new(body, member, json_string(text));
+}
+
+static void set_contacts(json_t *body, const struct args *args)
+{
+	json_t *contacts = json_array();
+	const char *text;
+
+	for (int i = 0; (text = args_nth(args, "contact", i)); i++)
+		if (*text)
+			json_array_append_new(contacts, json_string(text));
+	if (args_value(args, "contact"))
+		json_object_set(body, "contacts", contacts);
+	json_decref(contacts);
+}
+
+/* NAME=NUMBER; without a number, the quota for all organizations holds again. The coordinator knows the names. */
+static int set_quota(struct cli *cli, json_t *body, const char *text)
+{
+	const char *equal = strchr(text, '=');
+	char *name, *end;
+	json_t *quotas;
+	long long n;
+
+	if (!equal)
+		return cli_usage(
+			cli, "--quota: '%s' is not NAME=NUMBER; for example monitors=500", text);
+	n = strtoll(equal + 1, &end, 10);
+	if (*end)
+		return cli_usage(cli, "--quota: '%s' is not a whole number", equal + 1);
+	if (!json_object_get(body, "quotas"))
+		json_object_set_new(body, "quotas", json_object());
+	quotas = json_object_get(body, "quotas");
+	name = mem_strndup(text, (size_t)(equal - text));
+	if (equal[1])
+		json_object_set_new(quotas, name, json_integer(n));
+	else
+		json_object_del(quotas, name);
+	free(name);
+	return 0;
+}
+
+static int set_defaults(struct cli *cli, json_t *body, const char *path)
+{
+	struct yaml_doc *doc;
+	struct yaml_error error;
+	const json_t *inner;
+
+	if (!path)
+		return 0;
+	if (!*path) {
+		json_object_del(body, "defaults");
+		return 0;
+	}
+	if (yaml_load_file(path, &doc, &error) == -1)
+		return cli_usage(cli, "%s:%d: %s", path, error.line, error.message);
+	inner = json_object_get(yaml_root(doc), "defaults");
+	json_object_set(body, "defaults", inner ? (json_t *)(uintptr_t)inner : yaml_root(doc));
+	yaml_doc_free(doc);
+	return 0;
+}
+
+/* Adds what the options say to BODY. Returns -1 after saying what is wrong. */
+static int read_options(struct cli *cli, const struct args *args, json_t *body)
+{
+	const char *text;
+
+	set_text(body, "title", args, "title");
+	set_text(body, "language", args, "language");
+	set_text(body, "time_zone", args, "zone");
+	set_contacts(body, args);
+	if (args_value(args, "people-days"))
+		json_object_set_new(
+			body, "people_days", json_integer(atoll(args_value(args, "people-days"))));
+	for (int i = 0; (text = args_nth(args, "quota", i)); i++)
+		if (set_quota(cli, body, text) != 0)
+			return -1;
+	return set_defaults(cli, body, args_value(args, "defaults")) == 0 ? 0 : -1;
+}
+
+int command_org_add(struct cli *cli, const struct args *args)
+{
+	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
+	struct client *client;
+	int status = CLI_FAILED;
+
+	if (read_options(cli, args, body) == -1) {
+		json_decref(body);
+		return CLI_USAGE;
+	}
+	client = cli_client(cli);
+	if (client && client_call(client, "POST", "/api/v1/organizations", body, &answer) == 0) {
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			cli_note(cli, "Organization %s is registered.", args->operand[0]);
+	}
+	json_decref(answer);
+	json_decref(body);
+	return status;
+}
+
+int command_org_set(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
+	json_t *body = NULL, *answer = NULL;
+	int status = CLI_FAILED;
+
+	if (!client || client_call(client, "GET", path, NULL, &body) == -1)
+		goto out;
+	status = CLI_USAGE;
+	if (read_options(cli, args, body) == -1)
+		goto out;
+	status = CLI_FAILED;
+	if (client_call(client, "PUT", path, body, &answer) == -1)
+		goto out;
+	status = CLI_OK;
+	if (cli->json)
+		cli_print_json(cli, answer);
+	else
+		cli_note(cli, "Organization %s is changed.", args->operand[0]);
+out:
+	json_decref(answer);
+	json_decref(body);
+	free(path);
+	return status;
+}
+
+/* "2 down", or "all up" */
+static void add_worst(struct table *t, const json_t *organization)
+{
+	const char *state = value_text(organization, "worst.state", NULL);
+	char *text;
+
+	if (!state) {
+		table_add(t, NULL);
+		return;
+	}
+	text = strcmp(state, "up") == 0
+		       ? mem_strdup("all up")
+		       : mem_printf("%" PRId64 " %s", value_int(organization, "worst.monitors", 0),
+				 state);
+	table_add(t, text);
+	free(text);
+}
+
+/* "143", or "143, before 120" with the highest number of the month before. */
+static void add_monitors(struct table *t, const json_t *organization)
+{
+	const json_t *months = value_at(organization, "months");
+	size_t n = json_array_size(months);
+	int64_t now = value_int(organization, "monitors", 0),
+		before = n > 1 ? value_int(json_array_get(months, n - 2), "monitors", 0) : now;
+	char *text = before == now ? mem_printf("%" PRId64, now)
+				   : mem_printf("%" PRId64 ", before %" PRId64, now, before);
+
+	table_add(t, text);
+	free(text);
+}
+
+static void add_keys(struct table *t, const json_t *organization)
+{
+	int64_t keys = value_int(organization, "keys", 0),
+		unused = value_int(organization, "unused_keys", 0);
+	char *text = unused > 0 ? mem_printf("%" PRId64 ", %" PRId64 " unused", keys, unused)
+				: mem_printf("%" PRId64, keys);
+
+	table_add(t, text);
+	free(text);
+}
+
+int command_org_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {
+		"NAME", "TITLE", "WORST", "SINCE", "MONITORS", "PROBES", "KEYS", NULL};
+	struct client *client = cli_client(cli);
+	char text[TEXT_SIZE];
+	json_t *list, *o;
+	size_t i;
+
+	if (!client || client_list(client, "/api/v1/organizations", 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, o) {
+			table_add(t, value_text(o, "name", NULL));
+			table_add(t, value_text(o, "title", NULL));
+			add_worst(t, o);
+			table_add(t, text_ago(text, value_text(o, "worst.since", NULL)));
+			add_monitors(t, o);
+			table_add(t, value_text(o, "probes", "0"));
+			add_keys(t, o);
+		}
+		table_print(t, cli->out, cli->color, 0);
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+int command_org_show(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "GET", path, NULL, &answer) == -1;
+
+	if (!failed && cli->json)
+		cli_print_json(cli, answer);
+	else if (!failed)
+		yaml_write(answer, cli->out);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+int command_org_remove(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+
+	if (!failed)
+		cli_note(cli, "Organization %s is removed.", args->operand[0]);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}

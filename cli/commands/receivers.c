@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/receivers.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "proto/schema/yaml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const lists[] = {"channels", "groups", "routes", "rotas"};
+
+/* ---- the document */
+
+/* What ORGANIZATION has (NULL: the one that the key is for, else "default"); a new reference. NULL after saying what is wrong. */
+static json_t *fetch(struct client *client, const char *organization)
+{
+	char *path = organization ? client_path("/api/v1/receivers/%s", organization)
+				  : mem_strdup("/api/v1/receivers");
+	json_t *answer = NULL, *out = NULL;
+	if (client_call(client, "GET", path, NULL, &answer) == 0)
+		out = json_incref(
+			organization ? answer : json_array_get(value_at(answer, "items"), 0));
+	json_decref(answer);
+	free(path);
+	return out;
+}
+
+static size_t find(const json_t *list, const char *name)
+{
+	size_t i = 0;
+	while (i < json_array_size(list) &&
+		strcmp(value_text(json_array_get(list, i), "name", ""), name) != 0)
+		i++;
+	return i;
+}
+
+/* Puts ITEM at the place of the one in LIST with its name, or at the end. */
+static void put(json_t *list, json_t *item)
+{
+	size_t i = find(list, value_text(item, "name", ""));
+	if (i < json_array_size(list))
+		json_array_set(list, i, item);
+	else
+		json_array_append(list, item);
+}
+
+/* Replaces what the organization of DOCUMENT has. Returns the HTTP status, -1: there was no answer. */
+static int store(struct client *client, const json_t *document, bool dry_run, json_t **answer)
+{
+	char *path =
+		client_path(dry_run ? "/api/v1/receivers/%s?dry_run=true" : "/api/v1/receivers/%s",
+			value_text(document, "organization", ""));
+	int status = client_request(client, "PUT", path, document, answer);
+	free(path);
+	return status;
+}
+
+/* ---- files */
+
+/* ENTRY is first in each list, so that its places are those of the complaints; what has other names follows. */
+static json_t *merged(const json_t *entry, const json_t *present)
+{
+	json_t *out =
+		json_pack("{s:O, s:O}", "organization", json_object_get(present, "organization"),
+			"revision", json_object_get(present, "revision"));
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++) {
+		const json_t *own = value_at(entry, lists[k]);
+		json_t *list = json_copy((json_t *)(uintptr_t)own), *item;
+		size_t i;
+		json_array_foreach (value_at(present, lists[k]), i, item)
+			if (find(own, value_text(item, "name", "")) == json_array_size(own))
+				json_array_append(list, item);
+		json_object_set_new(out, lists[k], list);
+	}
+	return out;
+}
+
+/* Prints what has become of the items of ENTRY: BEFORE is what there was, and AFTER what there is. */
+static void print_changes(
+	struct cli *cli, const json_t *entry, const json_t *before, const json_t *after)
+{
+	const json_t *item;
+	size_t i;
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+		json_array_foreach (value_at(entry, lists[k]), i, item) {
+			const char *name = value_text(item, "name", "?");
+			const json_t *old = value_at(before, lists[k]),
+				     *now = value_at(after, lists[k]);
+			const json_t *was = json_array_get(old, find(old, name)),
+				     *is = json_array_get(now, find(now, name));
+			fprintf(cli->out, "%s %.*s %s/",
+				!was ? "+ create     "
+				: json_equal((json_t *)(uintptr_t)was, (json_t *)(uintptr_t)is)
+					? "= unchanged  "
+					: "~ update     ",
+				(int)strlen(lists[k]) - 1, lists[k],
+				value_text(after, "organization", "?"));
+			text_print(cli->out, name);
+			fputc('\n', cli->out);
+		}
+}
+
+/* Prints what the coordinator refuses, with the places in the files. */
+static void print_refusal(struct cli *cli, struct client *client, struct files *files,
+	const json_t *entry, int status, const json_t *answer)
+{
+	const json_t *errors = value_at(answer, "errors"), *error;
+	size_t i;
+	if (json_array_size(errors) == 0) {
+		client_print_problem(client, status, answer);
+		return;
+	}
+	json_array_foreach (errors, i, error)
+		files_complain_receivers(files, entry, value_text(error, "path", ""),
+			value_text(error, "message", "?"));
+	files_print_complaints(files, cli->err);
+}
+
+static int apply_entry(struct cli *cli, struct client *client, struct files *files,
+	const json_t *entry, bool dry_run, bool quiet)
+{
+	json_t *before = fetch(client, value_text(entry, "organization", NULL)), *answer = NULL;
+	json_t *wanted = before ? merged(entry, before) : NULL;
+	int status = wanted ? store(client, wanted, dry_run, &answer) : -1;
+	bool done = status >= 200 && status <= 299;
+	if (status != -1 && !done)
+		print_refusal(cli, client, files, entry, status, answer);
+	if (done && !quiet)
+		print_changes(cli, entry, before, answer);
+	json_decref(before);
+	json_decref(wanted);
+	json_decref(answer);
+	return done ? CLI_OK : CLI_FAILED;
+}
+
+/* The files may have nothing but objectives of the organization. */
+static bool has_any(const json_t *entry)
+{
+	size_t n = 0;
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+		n += json_array_size(value_at(entry, lists[k]));
+	return n > 0;
+}
+
+int receivers_apply(
+	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet)
+{
+	const json_t *entry;
+	size_t i;
+	int status = CLI_OK;
+	json_array_foreach (files_receivers(files), i, entry)
+		if (status == CLI_OK && has_any(entry))
+			status = apply_entry(cli, client, files, entry, dry_run, quiet);
+	return status;
+}
+
+/* ---- one item */
+
+/* Adds ITEM to the list LIST, or (ITEM NULL) removes NAME from it. */
+static int change(
+	struct cli *cli, const struct args *args, const char *list, const char *name, json_t *item)
+{
+	struct client *client = cli_client(cli);
+	json_t *document = client ? fetch(client, args_value(args, "org")) : NULL, *answer = NULL;
+	json_t *items = json_object_get(document, list);
+	size_t i = find(items, name);
+	int status, result = CLI_FAILED;
+	if (!document)
+		goto out;
+	if (!item && i == json_array_size(items)) {
+		cli_fail(cli, "organization '%s' has no %.*s '%s'",
+			value_text(document, "organization", "?"), (int)strlen(list) - 1, list,
+			name);
+		goto out;
+	}
+	if (item)
+		put(items, item);
+	else
+		json_array_remove(items, i);
+	status = store(client, document, false, &answer);
+	if (status >= 200 && status <= 299)
+		result = cli->json ? cli_print_json(cli, answer) : CLI_OK;
+	else if (status != -1)
+		client_print_problem(client, status, answer);
+	if (result == CLI_OK && !cli->json)
+		cli_note(cli, "%.*s %s/%s is %s.", (int)strlen(list) - 1, list,
+			value_text(document, "organization", "?"), name, item ? "kept" : "removed");
+out:
+	json_decref(document);
+	json_decref(answer);
+	return result;
+}
+
+/* Sets the member that WORD, "KEY=VALUE", means. The value is read as in a file. Returns -1 after saying what is wrong. */
+static int set_member(struct cli *cli, json_t *item, const char *word)
+{
+	const char *equals = strchr(word, '=');
+	struct yaml_error error;
+	struct yaml_doc *doc;
+	if (!equals || equals == word) {
+		(void)cli_usage(cli, "'%s' is not accepted; accepted: KEY=VALUE", word);
+		return -1;
+	}
+	if (yaml_load_text(word, equals + 1, strlen(equals + 1), &doc, &error) == -1) {
+		(void)cli_usage(cli, "'%s' is not accepted: %s", word, error.message);
+		return -1;
+	}
+	char *key = mem_strndup(word, (size_t)(equals - word));
+	json_object_set(item, key, yaml_root(doc));
+	free(key);
+	yaml_doc_free(doc);
+	return 0;
+}
+
+static int add(struct cli *cli, const struct args *args, const char *list)
+{
+	json_t *item = json_pack("{s:s}", "name", args->operand[0]);
+	int result = CLI_USAGE;
+	for (int i = 1; i < args->n_operands; i++)
+		if (set_member(cli, item, args->operand[i]) == -1)
+			goto out;
+	result = change(cli, args, list, args->operand[0], item);
+out:
+	json_decref(item);
+	return result;
+}
+
+int command_channel_add(struct cli *cli, const struct args *args)
+{
+	return add(cli, args, "channels");
+}
+
+int command_channel_remove(struct cli *cli, const struct args *args)
+{
+	return change(cli, args, "channels", args->operand[0], NULL);
+}
+
+int command_route_add(struct cli *cli, const struct args *args)
+{
+	return add(cli, args, "routes");
+}
+
+int command_route_remove(struct cli *cli, const struct args *args)
+{
+	return change(cli, args, "routes", args->operand[0], NULL);
+}
+
+int command_rota_add(struct cli *cli, const struct args *args)
+{
+	return add(cli, args, "rotas");
+}
+
+int command_rota_remove(struct cli *cli, const struct args *args)
+{
+	return change(cli, args, "rotas", args->operand[0], NULL);
+}
+
+int command_group_add(struct cli *cli, const struct args *args)
+{
+	json_t *members = json_array(), *item;
+	for (int i = 1; i < args->n_operands; i++)
+		json_array_append_new(members, json_string(args->operand[i]));
+	item = json_pack("{s:s, s:o}", "name", args->operand[0], "members", members);
+	int result = change(cli, args, "groups", args->operand[0], item);
+	json_decref(item);
+	return result;
+}
+
+int command_group_remove(struct cli *cli, const struct args *args)
+{
+	return change(cli, args, "groups", args->operand[0], NULL);
+}
+
+/* ---- lists */
+
+/* Adds the items of LIST to T, each with its keys in words. */
+static void add_rows(struct table *t, const json_t *document, const char *list)
+{
+	const json_t *item;
+	size_t i;
+	json_array_foreach (value_at(document, list), i, item) {
+		json_t *rest = json_copy((json_t *)(uintptr_t)item);
+		json_object_del(rest, "name");
+		char *words = json_dumps(rest, JSON_COMPACT | JSON_ENCODE_ANY);
+		table_printf(t, "%s/%s", value_text(document, "organization", "?"),
+			value_text(item, "name", "?"));
+		table_add(t, words);
+		free(words);
+		json_decref(rest);
+	}
+}
+
+static int print_lists(struct cli *cli, const char *first, const char *second)
+{
+	static const char *const headers[] = {"NAME", "KEYS", NULL};
+	struct client *client = cli_client(cli);
+	json_t *answer, *document;
+	struct table *t;
+	size_t i;
+	if (!client || client_list(client, "/api/v1/receivers", 0, &answer) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, answer);
+		json_decref(answer);
+		return CLI_OK;
+	}
+	t = table_new(headers);
+	json_array_foreach (value_at(answer, "items"), i, document) {
+		add_rows(t, document, first);
+		if (second)
+			add_rows(t, document, second);
+	}
+	table_print(t, cli->out, cli->color, 0);
+	json_decref(answer);
+	return CLI_OK;
+}
+
+int command_channel_list(struct cli *cli, const struct args *args UNUSED)
+{
+	return print_lists(cli, "channels", "groups");
+}
+
+int command_route_list(struct cli *cli, const struct args *args UNUSED)
+{
+	return print_lists(cli, "routes", NULL);
+}

@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: MIT
+/*
+ * quorate rehearse: shows which alerts another policy would have raised for the stored results. It
+ * only reads from the coordinator and changes nothing.
+ */
+#include "cli/commands/cli.h"
+#include "proto/base/nearest.h"
+#include "coordinator/core/rule.h"
+#include "cli/commands/evidence.h"
+#include "cli/commands/rehearse_ahead.h"
+#include "cli/commands/rehearse_history.h"
+#include "coordinator/core/watch.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FROM_DEFAULT_MS (INT64_C(7) * 86400000)
+
+struct rehearsal {
+	struct cli *cli;
+	struct client *client;
+	struct yaml_doc *policy; /* NULL: each monitor has its own policy */
+	json_t *probes;
+	int64_t from_wall_ms, to_wall_ms;
+	/* The monitor that is being rehearsed: */
+	const char *name;
+	json_t *actual; /* alerts that were really raised */
+	json_t *alerts; /* alerts that the policy would have raised, of all monitors */
+	int raised, really;
+};
+
+/* ---- the options */
+
+/* Checks that a policy has only those parts of a monitor that the coordinator evaluates. */
+static void check_members(const json_t *policy, struct problems *problems)
+{
+	static const char *const members[] = {"quorum", "alert", "expect"};
+	json_t *value, *inner;
+	const char *name, *member, *near;
+	char hint[HINT_SIZE];
+
+	json_object_foreach ((json_t *)(uintptr_t)policy, name, value) {
+		if (strcmp(name, "quorum") == 0 || strcmp(name, "alert") == 0)
+			continue;
+		if (strcmp(name, "expect") != 0) {
+			near = nearest_name(name, members, ARRAY_LEN(members));
+			problems_add(problems, name,
+				"is not rehearsed%s; accepted: quorum, alert, and "
+				"expect.failures",
+				nearest_hint(near, hint));
+			continue;
+		}
+		json_object_foreach (value, member, inner)
+			if (strcmp(member, "failures") != 0)
+				problems_add(problems, "expect",
+					"'%s' was judged by the probes, then; accepted: failures",
+					member);
+	}
+}
+
+/* Returns the relevant parts of MONITOR. Those that POLICY has replace its own. */
+static json_t *merged(const json_t *monitor, const json_t *policy)
+{
+	static const char *const parts[] = {
+		"name", "type", "target", "interval", "timeout", "quorum", "alert", "expect"};
+	json_t *out = json_object(), *value, *mine;
+	const char *name;
+
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (json_object_get(monitor, parts[i]))
+			json_object_set_new(
+				out, parts[i], json_deep_copy(json_object_get(monitor, parts[i])));
+	json_object_foreach ((json_t *)(uintptr_t)policy, name, value) {
+		mine = json_object_get(out, name);
+		if (json_is_object(mine) && json_is_object(value))
+			json_object_update(mine, value);
+		else
+			json_object_set(out, name, value);
+	}
+	return out;
+}
+
+/* Decodes MONITOR with the policy. Returns false after saying on ERR what is wrong. */
+static bool decode_policy(struct rehearsal *re, const json_t *monitor, struct monitor *out)
+{
+	const json_t *policy = re->policy ? yaml_root(re->policy) : NULL;
+	struct problems problems = {0};
+	json_t *whole;
+
+	if (policy && !json_is_object(policy))
+		problems_add(&problems, "", "is no object; accepted: quorum, alert, expect");
+	else if (policy)
+		check_members(policy, &problems);
+	whole = merged(monitor, problems.total > 0 ? NULL : policy);
+	if (problems.total == 0)
+		(void)!monitor_decode(whole, 0, "", out, &problems);
+	json_decref(whole);
+	if (problems.total == 0)
+		return true;
+	if (re->policy)
+		yaml_print_problems(re->policy, &problems, re->cli->err);
+	else
+		cli_fail(re->cli, "monitor '%s': %s: %s", re->name, problems.item[0].path,
+			problems.item[0].message);
+	monitor_clear(out);
+	return false;
+}
+
+/* ---- comparison with the real alerts */
+
+static int64_t instant_of(const json_t *alert, const char *member, int64_t otherwise)
+{
+	int64_t at_ms;
+
+	if (time_parse(value_text(alert, member, ""), &at_ms) == -1)
+		return otherwise;
+	return at_ms;
+}
+
+/* Finds the real alert of the same kind that was open at the same time; NULL: there was none. */
+static const json_t *counterpart(const struct rehearsal *re, enum alert_kind kind,
+	int64_t opened_at_ms, int64_t closed_at_ms)
+{
+	json_t *one;
+	size_t i;
+
+	json_array_foreach (value_at(re->actual, "items"), i, one) {
+		if (strcmp(value_text(one, "kind", ""), alert_kind_names[kind]) == 0 &&
+			instant_of(one, "opened_at", 0) < closed_at_ms &&
+			instant_of(one, "closed_at", INT64_MAX) > opened_at_ms)
+			return one;
+	}
+	return NULL;
+}
+
+static json_t *instant_json(int64_t at_ms)
+{
+	char text[TIME_TEXT_SIZE];
+
+	return at_ms == INT64_MAX ? json_null() : json_string(time_format(at_ms, text));
+}
+
+static void take_alert(void *arg, const struct rehearsal_alert *a)
+{
+	struct rehearsal *re = arg;
+	const json_t *real = counterpart(re, a->kind, a->opened_at_ms, a->closed_at_ms);
+
+	re->raised++;
+	json_array_append_new(re->alerts,
+		json_pack("{s:s, s:s, s:s, s:o, s:o, s:{s:s, s:s}, s:i, s:s?}", "monitor", re->name,
+			"kind", alert_kind_names[a->kind], "severity", severity_names[a->severity],
+			"opened_at", instant_json(a->opened_at_ms), "closed_at",
+			instant_json(a->closed_at_ms), "reason", "code",
+			reason_code((enum reason)a->reason), "text",
+			reason_text_en((enum reason)a->reason), "rounds", a->rounds, "really",
+			real ? value_text(real, "case", NULL) : NULL));
+}
+
+static void take_forecast(void *arg, const struct ahead_alert *a)
+{
+	struct rehearsal *re = arg;
+	const json_t *real = counterpart(re, ALERT_FORECAST, a->opened_at_ms, a->closed_at_ms);
+
+	re->raised++;
+	json_array_append_new(re->alerts,
+		json_pack("{s:s, s:s, s:s, s:o, s:o, s:{s:s, s:s}, s:i, s:s?}", "monitor", re->name,
+			"kind", alert_kind_names[ALERT_FORECAST], "severity",
+			severity_names[SEVERITY_WARNING], "opened_at",
+			instant_json(a->opened_at_ms), "closed_at", instant_json(a->closed_at_ms),
+			"reason", "code", a->code, "text", a->text, "rounds", 0, "really",
+			real ? value_text(real, "case", NULL) : NULL));
+}
+
+/* Counts the real alerts of the monitor in this time. */
+static void count_real(struct rehearsal *re)
+{
+	json_t *one;
+	size_t i;
+
+	json_array_foreach (value_at(re->actual, "items"), i, one)
+		re->really += instant_of(one, "opened_at", 0) <= re->to_wall_ms &&
+			      instant_of(one, "closed_at", INT64_MAX) >= re->from_wall_ms;
+}
+
+/* ---- one monitor */
+
+static void note_history(
+	struct rehearsal *re, const struct history *h, const struct monitor *m, int seats)
+{
+	if (h->n == 0)
+		cli_note(re->cli, "%s: no results of this time are stored.", re->name);
+	else if (seats < m->quorum.seats)
+		cli_note(re->cli,
+			"%s: its results came from %d %s; the policy asks for %lld seats, %d are "
+			"played.",
+			re->name, h->domains, h->domains == 1 ? "place" : "places",
+			(long long)m->quorum.seats, seats);
+	if (h->late > 0)
+		cli_note(re->cli, "%s: %lld results came too late to vote, and do not vote here.",
+			re->name, (long long)h->late);
+}
+
+static int play(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
+{
+	struct history h;
+	struct watch_rule rule;
+	struct id id;
+
+	if (id_parse(value_text(monitor, "id", ""), &id) == -1 ||
+		history_fetch(re->client, monitor, re->probes, re->from_wall_ms, re->to_wall_ms,
+			&h) == -1)
+		return CLI_FAILED;
+	int seats = history_seat(&h, &id, (int)m->quorum.seats);
+	note_history(re, &h, m, seats);
+	if (h.n > 0) {
+		rule_of(m, seats, &rule);
+		rehearsal_play(&rule, (int)m->quorum.per_seat, h.votes, h.n,
+			h.votes[h.n - 1].ended_at_ms, take_alert, re);
+	}
+	int status = ahead_play(
+		re->client, m, &id, &h, re->from_wall_ms, re->to_wall_ms, take_forecast, re);
+	count_real(re);
+	history_clear(&h);
+	return status == 0 ? CLI_OK : CLI_FAILED;
+}
+
+static int rehearse_one(struct rehearsal *re, const char *name)
+{
+	char *path = client_path("/api/v1/monitors/%s?effective=true", name), *alerts;
+	json_t *monitor = NULL;
+	struct monitor m = {0};
+	int status = client_call(re->client, "GET", path, NULL, &monitor);
+
+	free(path);
+	if (status == -1)
+		return CLI_FAILED;
+	re->name = value_text(monitor, "name", name);
+	alerts = client_path("/api/v1/alerts?limit=500&monitor=%s", value_text(monitor, "id", ""));
+	status = CLI_FAILED;
+	if (client_list(re->client, alerts, 0, &re->actual) == 0) {
+		status = CLI_USAGE;
+		if (decode_policy(re, monitor, &m)) {
+			status = play(re, monitor, &m);
+			monitor_clear(&m);
+		}
+		json_decref(re->actual);
+	}
+	free(alerts);
+	json_decref(monitor);
+	return status;
+}
+
+/* ---- for people */
+
+static void add_row(struct table *t, const json_t *a)
+{
+	char local[TEXT_SIZE], lasted[TEXT_SIZE];
+
+	table_add_styled(t, STYLE_BOLD, value_text(a, "monitor", NULL));
+	table_add(t, value_text(a, "kind", NULL));
+	table_add_styled(
+		t, style_of(value_text(a, "severity", "")), value_text(a, "severity", NULL));
+	table_add(t, text_local(local, value_text(a, "opened_at", NULL)));
+	if (value_text(a, "closed_at", NULL))
+		table_add(t, text_duration(lasted, instant_of(a, "closed_at", 0) -
+							   instant_of(a, "opened_at", 0)));
+	else
+		table_add(t, "open");
+	table_add(t, value_text(a, "reason.code", NULL));
+	table_add(t, value_text(a, "really", "no alert"));
+}
+
+static void print_rehearsal(struct rehearsal *re)
+{
+	static const char *const headers[] = {
+		"MONITOR", "KIND", "SEVERITY", "WOULD OPEN", "LASTED", "REASON", "REALLY", NULL};
+	struct table *t = table_new(headers);
+	json_t *one;
+	size_t i;
+
+	json_array_foreach (re->alerts, i, one)
+		add_row(t, one);
+	table_print(t, re->cli->out, re->cli->color, 0);
+	cli_note(re->cli, "%d %s under this policy; %d really.", re->raised,
+		re->raised == 1 ? "alert" : "alerts", re->really);
+}
+
+static int rehearse_all(struct rehearsal *re, const struct args *args)
+{
+	json_t *probes = NULL;
+	int status = CLI_OK;
+
+	if (client_list(re->client, "/api/v1/probes", 0, &probes) == -1)
+		return CLI_FAILED;
+	re->probes = value_at(probes, "items");
+	re->alerts = json_array();
+	for (int i = 0; i < args->n_operands && status == CLI_OK; i++)
+		status = rehearse_one(re, args->operand[i]);
+	if (status == CLI_OK && re->cli->json) {
+		json_t *all = json_pack("{s:O, s:i}", "alerts", re->alerts, "really", re->really);
+		cli_print_json(re->cli, all);
+		json_decref(all);
+	} else if (status == CLI_OK) {
+		print_rehearsal(re);
+	}
+	json_decref(re->alerts);
+	json_decref(probes);
+	return status;
+}
+
+int command_rehearse(struct cli *cli, const struct args *args)
+{
+	struct rehearsal re = {.cli = cli};
+	const char *file = args_value(args, "policy");
+	struct yaml_error error;
+	int status;
+
+	if (!cli_read_instant(cli, args, "from", FROM_DEFAULT_MS, &re.from_wall_ms) ||
+		!cli_read_instant(cli, args, "to", 0, &re.to_wall_ms))
+		return CLI_USAGE;
+	if (re.from_wall_ms >= re.to_wall_ms)
+		return cli_usage(cli, "--from is not before --to");
+	if (file && yaml_load_file(file, &re.policy, &error) == -1) {
+		yaml_print_error(&error, cli->err);
+		return CLI_USAGE;
+	}
+	re.client = cli_client(cli);
+	status = re.client ? rehearse_all(&re, args) : CLI_FAILED;
+	yaml_doc_free(re.policy);
+	return status;
+}

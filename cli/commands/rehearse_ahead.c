@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/rehearse_ahead.h"
+
+#include "coordinator/explain/forecast_facts.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HOUR_MS INT64_C(3600000)
+#define DAY_MS  (24 * HOUR_MS)
+#define OLD_MS  (2 * DAY_MS) /* an older result says nothing of now */
+
+struct play {
+	const struct monitor *m;
+	const struct history *h;
+	const json_t *days;
+	struct forecast_rule rule;
+	struct ahead_alert alert; /* the open one; opened_at_ms 0: there is none */
+	char *text;
+	char code[32];
+	ahead_fn fn;
+	void *arg;
+};
+
+/* The steps of the history, from FORECAST_DAYS before FROM. */
+static int fetch_days(struct client *client, const struct id *id, int64_t from_wall_ms,
+	int64_t to_wall_ms, json_t **out)
+{
+	char text[ID_TEXT_SIZE], from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
+	int64_t first_ms = from_wall_ms - from_wall_ms % DAY_MS - FORECAST_DAYS * DAY_MS;
+	char *path = client_path("/api/v1/monitors/%s/history?from=%s&to=%s&step=1d",
+		id_format(id, text), time_format(first_ms, from), time_format(to_wall_ms, to));
+	int status = client_call(client, "GET", path, NULL, out);
+
+	free(path);
+	return status;
+}
+
+/* Finds the UTC month that NOW_MS is in. */
+static void find_month(int64_t now_ms, struct forecast_facts *f)
+{
+	char text[TIME_TEXT_SIZE];
+	int64_t from_ms, to_ms;
+	int year, month;
+
+	if (sscanf(time_format(now_ms, text), "%4d-%2d", &year, &month) != 2)
+		return;
+	snprintf(text, sizeof(text), "%04d-%02d-01T00:00:00Z", year % 10000, month % 100);
+	if (time_parse(text, &from_ms) == -1)
+		return;
+	year += month / 12;
+	month = month % 12 + 1;
+	snprintf(text, sizeof(text), "%04d-%02d-01T00:00:00Z", year % 10000, month % 100);
+	if (time_parse(text, &to_ms) == -1)
+		return;
+	f->month_from_s = from_ms / 1000;
+	f->month_to_s = to_ms / 1000;
+}
+
+/* What the newest result before NOW_MS said. */
+static void take_sample(const struct history *h, int64_t now_ms, struct forecast_facts *f)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < h->n_samples; i++) { /* the newest is the first */
+		const struct history_sample *s = &h->samples[i];
+		if (s->at_ms > now_ms)
+			continue;
+		if (now_ms - s->at_ms < OLD_MS)
+			json_array_append(list, s->result);
+		break;
+	}
+	forecast_take_results(f, list);
+	json_decref(list);
+}
+
+static void end(struct play *p, int64_t closed_at_ms)
+{
+	p->alert.closed_at_ms = closed_at_ms;
+	if (p->alert.opened_at_ms != 0)
+		p->fn(p->arg, &p->alert);
+	p->alert.opened_at_ms = 0;
+	free(p->text);
+	p->text = NULL;
+}
+
+static void look(struct play *p, int64_t now_ms)
+{
+	struct forecast_facts facts = {.n_responses = 0};
+	struct forecast found;
+	char day[TIME_TEXT_SIZE];
+	bool open = p->alert.opened_at_ms != 0;
+
+	take_sample(p->h, now_ms, &facts);
+	forecast_take_history(&facts, p->days, now_ms / 1000);
+	find_month(now_ms, &facts);
+	if (!forecast_find(&p->rule, &facts, open, now_ms / 1000, &found)) {
+		end(p, now_ms);
+		return;
+	}
+	if (open)
+		return;
+	time_format(found.at_s * 1000, day);
+	day[10] = '\0'; /* the date alone */
+	p->text = forecast_words(p->m, &facts, &found, day);
+	snprintf(p->code, sizeof(p->code), "forecast.%s", forecast_of_names[found.of]);
+	p->alert = (struct ahead_alert){.opened_at_ms = now_ms, .code = p->code, .text = p->text};
+}
+
+int ahead_play(struct client *client, const struct monitor *m, const struct id *id,
+	const struct history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn, void *arg)
+{
+	struct play p = {.m = m, .h = h, .fn = fn, .arg = arg};
+	json_t *answer = NULL;
+
+	if (!forecast_rule_of(m, &p.rule))
+		return 0;
+	if (fetch_days(client, id, from_wall_ms, to_wall_ms, &answer) == -1)
+		return -1;
+	p.days = value_at(answer, "steps");
+	for (int64_t now_ms = from_wall_ms; now_ms <= to_wall_ms; now_ms += HOUR_MS)
+		look(&p, now_ms);
+	end(&p, INT64_MAX);
+	json_decref(answer);
+	return 0;
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: MIT
+/* quorate report: what the ledger says about a month, and the times that do not count. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/csv.h"
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* The members of `seconds`, in the order of the CSV file. */
+static const char *const states[] = {"up", "degraded", "down", "down_unseen", "undetermined",
+	"maintenance", "paused", "not_watched", "excluded"};
+
+/* ---- CSV */
+
+static void print_csv_line(FILE *out, const json_t *item)
+{
+	static const char *const texts[] = {"organization", "name", "time_zone", "from", "to"};
+	static const char *const numbers[] = {"monitors", "available", "observed"};
+
+	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+		csv_text(out, value_text(item, texts[i], NULL));
+		fputc(',', out);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(numbers); i++)
+		fprintf(out, "%s,", value_text(item, numbers[i], ""));
+	for (size_t i = 0; i < ARRAY_LEN(states); i++)
+		fprintf(out, "%" PRId64 ",",
+			value_int(json_object_get(item, "seconds"), states[i], 0));
+	csv_text(out, value_text(item, "removed_at", NULL));
+	fputs("\r\n", out);
+}
+
+static void print_csv(FILE *out, const json_t *list)
+{
+	const json_t *item;
+	size_t i;
+
+	fputs("organization,name,time_zone,from,to,monitors,available_percent,observed_percent",
+		out);
+	for (i = 0; i < ARRAY_LEN(states); i++)
+		fprintf(out, ",%s_seconds", states[i]);
+	fputs(",removed_at\r\n", out);
+	json_array_foreach (value_at(list, "items"), i, item)
+		print_csv_line(out, item);
+}
+
+/* ---- the table */
+
+static void add_percent(struct table *t, const json_t *value, const char *before)
+{
+	if (json_is_number(value))
+		table_printf(t, "%s%.3f %%", before, json_number_value(value));
+	else
+		table_add(t, "no figure");
+}
+
+static void add_time(struct table *t, const json_t *item, const char *state)
+{
+	int64_t seconds = value_int(json_object_get(item, "seconds"), state, 0);
+	char text[TEXT_SIZE];
+
+	table_add(t, seconds > 0 ? text_duration(text, seconds * 1000) : NULL);
+}
+
+static void add_row(struct table *t, const json_t *item)
+{
+	static const char *const shown[] = {
+		"down", "undetermined", "maintenance", "paused", "not_watched", "excluded"};
+	const json_t *observed = json_object_get(item, "observed");
+
+	const char *name = value_text(item, "name", NULL);
+
+	if (value_text(item, "removed_at", NULL))
+		table_printf(t, "%s (removed)", name);
+	else
+		table_add(t, name);
+	table_add(t, value_text(item, "organization", NULL));
+	add_percent(t, json_object_get(item, "available"), "");
+	add_percent(t, observed, json_number_value(observed) < 100 ? "only " : "");
+	for (size_t i = 0; i < ARRAY_LEN(shown); i++)
+		add_time(t, item, shown[i]);
+}
+
+static void print_table(struct cli *cli, const json_t *list)
+{
+	static const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED", ">DOWN",
+		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT WATCHED", ">EXCLUDED", NULL};
+	struct table *t = table_new(headers);
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach (value_at(list, "items"), i, item)
+		add_row(t, item);
+	table_print(t, cli->out, cli->color, 0);
+}
+
+int command_report_availability(struct cli *cli, const struct args *args)
+{
+	const char *by = args_value(args, "by");
+	struct client *client = cli_client(cli);
+	struct buf path;
+	json_t *list;
+	char *first = client_path("/api/v1/reports/availability?by=%s", by ? by : "monitor");
+
+	buf_init(&path, 8192);
+	ensure(buf_printf(&path, "%s", first) == 0);
+	free(first);
+	client_add_query(&path, "month", args_value(args, "month"));
+	client_add_query(&path, "organization", args_value(args, "org"));
+	int failed = !client || client_call(client, "GET", buf_text(&path), NULL, &list) == -1;
+	buf_clear(&path);
+	if (failed)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, list);
+	else if (args_has(args, "csv"))
+		print_csv(cli->out, list);
+	else
+		print_table(cli, list);
+	json_decref(list);
+	return CLI_OK;
+}
+
+/* ---- times that do not count */
+
+int command_report_exclude(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_coverage(cli, args), *answer = NULL;
+	struct client *client = body ? cli_client(cli) : NULL;
+	int status = body ? CLI_FAILED : CLI_USAGE;
+
+	if (client && client_call(client, "POST", "/api/v1/exclusions", body, &answer) == 0) {
+		char *words = cli_coverage_words(answer);
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
+		cli_note(cli,
+			"Reports leave out this time of %s. 'quorate report include ID' takes it "
+			"back.",
+			words);
+		free(words);
+	}
+	json_decref(answer);
+	json_decref(body);
+	return status;
+}
+
+static void add_exclusion(struct table *t, const json_t *exclusion)
+{
+	char *words = cli_coverage_words(exclusion), from[TEXT_SIZE], to[TEXT_SIZE];
+
+	table_add(t, value_text(exclusion, "id", NULL));
+	table_add(t, words);
+	table_add(t, text_local(from, value_text(exclusion, "from", NULL)));
+	table_add(t, text_local(to, value_text(exclusion, "to", NULL)));
+	table_add(t, value_text(exclusion, "by", NULL));
+	table_add(t, value_text(exclusion, "reason", NULL));
+	free(words);
+}
+
+int command_report_excluded(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {"ID", "FOR", "FROM", "TO", "BY", "REASON", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list, *exclusion;
+	size_t i;
+
+	if (!client || client_list(client, "/api/v1/exclusions", 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, exclusion)
+			add_exclusion(t, exclusion);
+		table_print(t, cli->out, cli->color, 0);
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+int command_report_include(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/exclusions/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+
+	if (!failed)
+		cli_note(cli, "The time counts in reports again.");
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: MIT
+/* Whom alerts reach. quorate route explain: who would be told of an alert about a monitor, and when. quorate rota: who is on call.
+ * Routes and rotas themselves are registered in receivers.c. */
+#include "cli/commands/cli.h"
+#include "proto/base/buf.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* "at once", or "after 5m, if it is still open". */
+static void add_time(struct table *t, const char *opens, const char *told)
+{
+	int64_t from_wall_ms = 0, to_wall_ms = 0;
+	char text[DURATION_TEXT_SIZE];
+	if (time_parse(opens, &from_wall_ms) == -1 || time_parse(told, &to_wall_ms) == -1 ||
+		to_wall_ms <= from_wall_ms)
+		table_add(t, "at once");
+	else
+		table_printf(t, "after %s, if it is still open",
+			duration_format(to_wall_ms - from_wall_ms, text));
+}
+
+/* "yuki, until 2026-12-28 09:00:00 JST (oncall)", if a rota leads there. */
+static void add_on_call(struct table *t, const json_t *told)
+{
+	const char *rota = value_text(told, "rota", NULL);
+	char until[TEXT_SIZE];
+	if (rota)
+		table_printf(t, "%s, until %s (%s)", value_text(told, "on_call.who", "?"),
+			text_local(until, value_text(told, "on_call.to", "")), rota);
+	else
+		table_add(t, NULL);
+}
+
+static void print_told(struct cli *cli, const json_t *answer)
+{
+	static const char *const headers[] = {
+		"CHANNEL", "WHEN", "ROUTE", "RECOVERY", "REMINDERS", "ON CALL", NULL};
+	const json_t *one;
+	struct table *t = table_new(headers);
+	size_t i;
+	fputs("A ", cli->out);
+	text_print(cli->out, value_text(answer, "severity", "?"));
+	fprintf(cli->out, " alert (%s) about ", value_text(answer, "kind", "?"));
+	text_print(cli->out, value_text(answer, "monitor", "?"));
+	fputs(json_array_size(value_at(answer, "receivers")) > 0 ? " would go to:\n"
+								 : " would go to no channel.\n",
+		cli->out);
+	json_array_foreach (value_at(answer, "receivers"), i, one) {
+		table_add(t, value_text(one, "channel", NULL));
+		add_time(t, value_text(answer, "at", ""), value_text(one, "at", ""));
+		table_add(t, value_text(one, "route", NULL));
+		table_add(t, json_is_true(value_at(one, "recoveries")) ? "yes" : "no");
+		table_add(t, json_is_true(value_at(one, "reminders")) ? "yes" : "no");
+		add_on_call(t, one);
+	}
+	table_print(t, cli->out, cli->color, 2);
+}
+
+int command_route_explain(struct cli *cli, const struct args *args)
+{
+	const char *kind = args_value(args, "kind");
+	struct client *client = cli_client(cli);
+	char *base = client_path(
+		"/api/v1/monitors/%s/receivers?kind=%s", args->operand[0], kind ? kind : "down");
+	json_t *answer = NULL;
+	int status = CLI_FAILED;
+	struct buf path;
+	buf_init(&path, 4096);
+	ensure(buf_printf(&path, "%s", base) == 0);
+	client_add_query(&path, "severity", args_value(args, "severity"));
+	client_add_query(&path, "at", args_value(args, "at"));
+	if (client && client_call(client, "GET", buf_text(&path), NULL, &answer) == 0) {
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			print_told(cli, answer);
+	}
+	json_decref(answer);
+	buf_clear(&path);
+	free(base);
+	return status;
+}
+
+/* ---- rotas */
+
+#define SHIFTS_MAX 100
+
+/* The path of the rota that ARGS names, of the organization of --org; with REST behind it. The caller frees it. */
+static char *path_of(const struct args *args, const char *rest)
+{
+	const char *org = args_value(args, "org");
+	char *name = org ? mem_printf("%s/%s", org, args->operand[0])
+			 : mem_strdup(args->operand[0]),
+	     *path = client_path("/api/v1/rotas/%s", name), *out = mem_printf("%s%s", path, rest);
+	free(path);
+	free(name);
+	return out;
+}
+
+static void add_local_time(struct table *t, const json_t *object, const char *member)
+{
+	char text[TEXT_SIZE];
+	table_add(t, text_local(text, value_text(object, member, "")));
+}
+
+/* ---- lists */
+
+int command_rota_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {"NAME", "ON CALL", "UNTIL", "THEN", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list;
+	const json_t *one;
+	size_t i;
+	if (!client || client_list(client, "/api/v1/rotas", 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+		json_decref(list);
+		return CLI_OK;
+	}
+	struct table *t = table_new(headers);
+	json_array_foreach (value_at(list, "items"), i, one) {
+		table_printf(t, "%s/%s", value_text(one, "organization", "?"),
+			value_text(one, "name", "?"));
+		table_add(t, value_text(one, "on_call.who", NULL));
+		add_local_time(t, value_at(one, "on_call"), "to");
+		table_add(t, value_text(one, "next.who", NULL));
+	}
+	table_print(t, cli->out, cli->color, 0);
+	if (json_array_size(value_at(list, "items")) == 0)
+		cli_note(cli, "There is no rota: quorate rota add oncall 'members=[yuki, ken]' "
+			      "from=2026-01-05");
+	json_decref(list);
+	return CLI_OK;
+}
+
+static void print_shifts(struct cli *cli, const json_t *rota)
+{
+	static const char *const headers[] = {"FROM", "TO", "ON CALL", NULL};
+	struct table *t = table_new(headers);
+	const json_t *one;
+	size_t i;
+	json_array_foreach (value_at(rota, "shifts"), i, one) {
+		add_local_time(t, one, "from");
+		add_local_time(t, one, "to");
+		table_add(t, value_text(one, "who", NULL));
+	}
+	table_print(t, cli->out, cli->color, 0);
+}
+
+int command_rota_show(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *base = path_of(args, "");
+	json_t *answer = NULL;
+	struct buf path;
+	int status = CLI_FAILED;
+	buf_init(&path, 4096);
+	ensure(buf_printf(&path, "%s?limit=%d", base, SHIFTS_MAX) == 0);
+	client_add_query(&path, "from", args_value(args, "from"));
+	client_add_query(&path, "to", args_value(args, "to"));
+	if (client && client_call(client, "GET", buf_text(&path), NULL, &answer) == 0) {
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, answer);
+		else
+			print_shifts(cli, answer);
+	}
+	json_decref(answer);
+	buf_clear(&path);
+	free(base);
+	return status;
+}
+
+/* ---- changes */
+
+int command_rota_take(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = path_of(args, "/exceptions"), until[TEXT_SIZE];
+	json_t *body = json_pack("{s:s, s:s*, s:s*, s:s*}", "who", args->operand[1], "from",
+		       args_value(args, "from"), "to", args_value(args, "to"), "for",
+		       args_value(args, "for")),
+	       *answer = NULL;
+	int status = CLI_FAILED;
+	if (!body)
+		status = cli_usage(cli, "the arguments are not accepted; accepted: UTF-8 text");
+	else if (client && client_call(client, "POST", path, body, &answer) == 0) {
+		status = cli->json ? cli_print_json(cli, answer) : CLI_OK;
+		if (!cli->json)
+			cli_note(cli, "%s takes over. On call now: %s, until %s.", args->operand[1],
+				value_text(answer, "on_call.who", "?"),
+				text_local(until, value_text(answer, "on_call.to", "")));
+	}
+	json_decref(answer);
+	json_decref(body);
+	free(path);
+	return status;
+}
+
+int command_rota_feed(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = path_of(args, "/feed");
+	json_t *answer = NULL;
+	int status = CLI_FAILED;
+	if (client && client_call(client, "POST", path, NULL, &answer) == 0) {
+		status = CLI_OK;
+		if (cli->json) {
+			cli_print_json(cli, answer);
+		} else {
+			fprintf(cli->out, "%s\n", value_text(answer, "url", ""));
+			cli_note(cli, "Whoever has this address can read the calendar. Its last "
+				      "address does not work any more.");
+		}
+	}
+	json_decref(answer);
+	free(path);
+	return status;
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/site.h"
+
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define FILE_MAX_BYTES ((size_t)1024 * 1024)
+
+static int complain(FILE *err, const char *path)
+{
+	fprintf(err, "quorate: cannot write %s: %s\n", path, strerror(errno));
+	return -1;
+}
+
+/* The text has another name until it is on the disk. */
+static int write_file(const char *path, const char *text)
+{
+	char *part = mem_printf("%s.new", path);
+	FILE *file = fopen(part, "we");
+	int rc = -1;
+
+	if (file) {
+		rc = fputs(text, file) == EOF || fflush(file) == EOF || fsync(fileno(file)) == -1;
+		rc = fclose(file) == EOF || rc ? -1 : rename(part, path);
+	}
+	free(part);
+	return rc;
+}
+
+int site_write(const char *folder, const json_t *files, FILE *err)
+{
+	const char *name;
+	json_t *text;
+	int rc = 0;
+
+	if (mkdir(folder, 0755) == -1 && errno != EEXIST)
+		return complain(err, folder);
+	json_object_foreach ((json_t *)(uintptr_t)files, name, text) {
+		char *path = mem_printf("%s/%s", folder, name);
+		if (strchr(name, '/') ||
+			!json_is_string(text)) /* no coordinator of ours says that */
+			rc = (errno = EINVAL, complain(err, path));
+		else if (write_file(path, json_string_value(text)) == -1)
+			rc = complain(err, path);
+		free(path);
+	}
+	return rc;
+}
+
+/* ---- old files */
+
+static char *read_file(const char *path)
+{
+	FILE *file = fopen(path, "re");
+	char *text = file ? mem_alloc(FILE_MAX_BYTES + 1) : NULL;
+
+	if (file) {
+		text[fread(text, 1, FILE_MAX_BYTES, file)] = '\0';
+		fclose(file);
+	}
+	return text;
+}
+
+/* The style in the file knows the class `stale`. */
+static int mark(const char *path, const char *plain, const char *stale)
+{
+	char *text = read_file(path), *at = text ? strstr(text, plain) : NULL, *marked;
+	int marks = 0;
+
+	if (at) {
+		marked = mem_printf("%.*s%s%s", (int)(at - text), text, stale, at + strlen(plain));
+		marks = write_file(path, marked) == 0;
+		free(marked);
+	}
+	free(text);
+	return marks;
+}
+
+int site_grow_old(const char *folder, int64_t age_ms, int64_t now_wall_ms)
+{
+	static const char *const marks[][3] = {{"index.html", "<body>", "<body class=stale>"},
+		{"badge.svg", "<svg xmlns", "<svg class=\"stale\" xmlns"}};
+	int n = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++) {
+		char *path = mem_printf("%s/%s", folder, marks[i][0]);
+		struct stat st;
+		if (stat(path, &st) == 0 && now_wall_ms - st.st_mtim.tv_sec * 1000 > age_ms)
+			n += mark(path, marks[i][1], marks[i][2]);
+		free(path);
+	}
+	return n;
+}

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: MIT
+/* quorate status: the state of monitors, probes and coordinator on one page. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/evidence.h"
+#include "proto/base/table.h"
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+#include "quorate/verdict.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define GIB (double)(INT64_C(1) << 30)
+
+static void print_headline(struct cli *cli, const json_t *status)
+{
+	const char *word = value_text(status, "status", "?");
+	char ago[TEXT_SIZE];
+
+	text_printf(cli->out, "quorate %s at ", value_text(status, "version", "?"));
+	text_print(cli->out, client_url(cli->client));
+	fputs(": ", cli->out);
+	style_print(
+		cli->out, cli->color, strcmp(word, "ok") == 0 ? STYLE_GOOD : STYLE_WARNING, word);
+	text_printf(cli->out, ", started %s\n\n",
+		text_ago(ago, value_text(status, "started_at", NULL)));
+}
+
+/* Prints, for example, "12: 10 up, 2 down", in the order of NAMES, without zeros. */
+static void print_counts(
+	struct cli *cli, const char *label, const json_t *counts, const char *const *names)
+{
+	const char *separator = ": ";
+	struct buf line;
+
+	buf_init(&line, 4096);
+	if (buf_printf(&line, "%" PRId64, value_int(counts, "total", 0)) == -1)
+		return;
+	for (; *names; names++) {
+		int64_t n = value_int(counts, *names, 0);
+		if (n > 0 && buf_printf(&line, "%s%" PRId64 " %s", separator, n, *names) == 0)
+			separator = ", ";
+	}
+	evidence_line(cli, label, buf_text(&line));
+	buf_clear(&line);
+}
+
+/* Prints, for example, "chat: HTTP status 500; began 3m ago, 12 waiting". */
+static void print_channels(struct cli *cli, const json_t *channels)
+{
+	json_t *channel;
+	size_t i;
+
+	json_array_foreach ((json_t *)(uintptr_t)channels, i, channel) {
+		const char *problem = value_text(channel, "problem", NULL);
+		char *line, ago[TEXT_SIZE];
+
+		if (!problem)
+			continue;
+		line = mem_printf("%s: %s; began %s, %" PRId64 " waiting%s",
+			value_text(channel, "name", "?"), problem,
+			text_ago(ago, value_text(channel, "since", NULL)),
+			value_int(channel, "pending", 0),
+			json_is_true(value_at(channel, "stopped")) ? "; stopped until a reload"
+								   : "");
+		evidence_line(cli, "channel", line);
+		free(line);
+	}
+}
+
+static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
+{
+	const json_t *heartbeat;
+	size_t i;
+
+	json_array_foreach ((json_t *)(uintptr_t)heartbeats, i, heartbeat) {
+		char *line = mem_printf("%s: %s", value_text(heartbeat, "host", "?"),
+			value_text(heartbeat, "problem", ""));
+		if (value_text(heartbeat, "problem", NULL))
+			evidence_line(cli, "heartbeat", line);
+		free(line);
+	}
+}
+
+/* Prints what needs the attention of an operator. */
+static void print_troubles(struct cli *cli, const json_t *status)
+{
+	int64_t dead = value_int(status, "outbox.dead", 0),
+		pending = value_int(status, "outbox.pending", 0);
+	char line[200];
+
+	if (json_is_true(value_at(status, "held")) || json_is_true(value_at(status, "hold")))
+		evidence_line(cli, "hold",
+			"just started: no alert is opened or closed until enough was heard");
+	if (json_is_true(value_at(status, "verdicts.mass_flip")))
+		evidence_line(cli, "mass flip",
+			"very many monitors turned within a minute: each is looked at once more, "
+			"ten "
+			"seconds later or more, before it is told");
+	if (json_is_false(value_at(status, "store.ok"))) {
+		evidence_line(cli, "store", value_text(status, "store.problem", NULL));
+		evidence_line(cli, "results", value_text(status, "store.results_problem", NULL));
+	}
+	evidence_line(cli, "disk", value_text(status, "store.disk_problem", NULL));
+	evidence_line(cli, "overload", value_text(status, "store.speed_problem", NULL));
+	evidence_line(cli, "history", value_text(status, "store.history_problem", NULL));
+	evidence_line(cli, "backup", value_text(status, "backup.problem", NULL));
+	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));
+	if (json_is_true(value_at(status, "standby.from_memory")))
+		evidence_line(cli, "database",
+			"it does not answer: new outages are reported from memory, and all other "
+			"messages wait");
+	if (pending > 0 || dead > 0) {
+		snprintf(line, sizeof(line),
+			"%" PRId64 " waiting to be delivered, %" PRId64 " given up", pending, dead);
+		evidence_line(cli, "messages", line);
+	}
+	print_channels(cli, value_at(status, "outbox.channels"));
+	print_heartbeats(cli, value_at(status, "heartbeats"));
+}
+
+/* Prints how many monitors could not confirm an outage if one more seat were silent. */
+static void print_margin(struct cli *cli, const json_t *status)
+{
+	int64_t none = value_int(status, "margin.none", 0),
+		blind = value_int(status, "margin.blind", 0);
+	char line[200];
+
+	if (none > 0) {
+		snprintf(line, sizeof(line),
+			"%" PRId64 " monitor%s could not be judged if one more probe fell silent",
+			none, none == 1 ? "" : "s");
+		evidence_line(cli, "margin", line);
+	}
+	if (blind > 0) {
+		snprintf(line, sizeof(line),
+			"%" PRId64 " monitor%s cannot be judged: too few probes vote", blind,
+			blind == 1 ? "" : "s");
+		evidence_line(cli, none > 0 ? "" : "margin", line);
+	}
+}
+
+static void print_door(struct cli *cli, const json_t *status)
+{
+	char line[200];
+
+	if (!json_is_object(value_at(status, "door")))
+		return;
+	snprintf(line, sizeof(line),
+		"%" PRId64 " links, %" PRId64 " API clients, %" PRId64 " strangers; %" PRId64
+		" turned away as unauthorized",
+		value_int(status, "door.links", 0), value_int(status, "door.api", 0),
+		value_int(status, "door.strangers", 0),
+		value_int(status, "door.ended.unauthorized", 0));
+	evidence_line(cli, "door", line);
+	if (value_text(status, "door.certificate_problem", NULL))
+		evidence_line(
+			cli, "certificate", value_text(status, "door.certificate_problem", NULL));
+}
+
+/* Prints, for example, "1.2 of 4.0 GiB; the oldest result came 3d ago, the limit is 7 days". */
+static void print_history(struct cli *cli, const json_t *results)
+{
+	const char *oldest = value_text(results, "oldest_at", NULL);
+	char line[200], ago[TEXT_SIZE];
+
+	if (!oldest)
+		return;
+	snprintf(line, sizeof(line),
+		"%.1f of %.1f GiB; the oldest result came %s, the limit is %" PRId64 " days",
+		(double)value_int(results, "used_bytes", 0) / GIB,
+		(double)value_int(results, "limit_bytes", 0) / GIB, text_ago(ago, oldest),
+		value_int(results, "limit_days", 0));
+	evidence_line(cli, "history", line);
+}
+
+static void print_page(struct cli *cli, const json_t *status)
+{
+	static const char *const states[] = {
+		"down", "undetermined", "degraded", "up", "pending", "maintenance", "paused", NULL};
+	static const char *const standings[] = {"voting", "excluded", "lost", "quarantined",
+		"twins", "drained", "revoked", "never-seen", "private", NULL};
+	json_t *alerts;
+	char line[64];
+
+	print_headline(cli, status);
+	print_counts(cli, "monitors", value_at(status, "monitors"), states);
+	print_margin(cli, status);
+	print_counts(cli, "probes", value_at(status, "probes"), standings);
+	snprintf(line, sizeof(line), "%" PRId64 " open", value_int(status, "alerts.open", 0));
+	evidence_line(cli, "alerts", line);
+	print_door(cli, status);
+	print_history(cli, value_at(status, "store.results"));
+	print_troubles(cli, status);
+	if (value_int(status, "alerts.open", 0) > 0 &&
+		client_list(cli->client, "/api/v1/alerts?state=open", 20, &alerts) == 0) {
+		fputc('\n', cli->out);
+		evidence_alerts(cli, value_at(alerts, "items"));
+		json_decref(alerts);
+	}
+}
+
+int command_status(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	json_t *status;
+	int64_t down;
+
+	if (!client || client_call(client, "GET", "/api/v1/status", NULL, &status) == -1)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, status);
+	else
+		print_page(cli, status);
+	down = value_int(status, "monitors.down", 0);
+	json_decref(status);
+	return args_has(args, "exit-code") && down > 0 ? CLI_DOWN : CLI_OK;
+}

@@ -1,0 +1,427 @@
+// SPDX-License-Identifier: MIT
+/* quorate status-page: what customers see of their services, and what people write beside it. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "cli/commands/site.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "proto/schema/yaml.h"
+#include "proto/monitor/files.h"
+
+#include <dirent.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PAGES    "/api/v1/status-pages"
+#define OLD_MS   300000
+#define A_SYNTAX "accepted: NAME=service:SERVICE, NAME=monitor:MONITOR or NAME=label:NAME=VALUE"
+
+/* ---- components */
+
+/* The component NAME of LIST, which is made if it is missing. Borrowed. */
+static json_t *component_of(json_t *list, const char *name)
+{
+	json_t *component;
+	size_t i;
+
+	json_array_foreach (list, i, component)
+		if (text_same(value_text(component, "name", NULL), name))
+			return component;
+	component = json_pack("{s:s}", "name", name);
+	json_array_append_new(list, component);
+	return component;
+}
+
+/* Adds VALUE to the list MEMBER of COMPONENT, or NAME=VALUE to its labels. */
+static bool add_part(json_t *component, const char *kind, const char *value)
+{
+	bool is_label = strcmp(kind, "label") == 0;
+	const char *member = is_label                       ? "labels"
+			     : strcmp(kind, "service") == 0 ? "services"
+			     : strcmp(kind, "monitor") == 0 ? "monitors"
+							    : NULL,
+		   *equal = strchr(value, '=');
+	char *name;
+
+	if (!member || !*value || (is_label && !equal))
+		return false;
+	if (!json_object_get(component, member))
+		json_object_set_new(component, member, is_label ? json_object() : json_array());
+	if (!is_label)
+		return json_array_append_new(
+			       json_object_get(component, member), json_string(value)) == 0;
+	name = mem_strndup(value, (size_t)(equal - value));
+	json_object_set_new(json_object_get(component, member), name, json_string(equal + 1));
+	free(name);
+	return true;
+}
+
+/* TEXT: "Booking form=monitor:form". Returns -1 after saying what is accepted. */
+static int add_component(struct cli *cli, json_t *list, const char *text)
+{
+	const char *equal = strchr(text, '='), *colon = equal ? strchr(equal, ':') : NULL;
+	char *name, *kind;
+	bool fine;
+
+	if (!colon || equal == text) {
+		(void)cli_usage(cli, "--component: '%s' is not accepted; " A_SYNTAX, text);
+		return -1;
+	}
+	name = mem_strndup(text, (size_t)(equal - text));
+	kind = mem_strndup(equal + 1, (size_t)(colon - equal - 1));
+	fine = add_part(component_of(list, name), kind, colon + 1);
+	free(name);
+	free(kind);
+	if (!fine)
+		(void)cli_usage(cli, "--component: '%s' is not accepted; " A_SYNTAX, text);
+	return fine ? 0 : -1;
+}
+
+/* ---- settings */
+
+/* Sets MEMBER of BODY to the value of OPTION, if it was given; an empty one takes the member away. */
+static void set_text(json_t *body, const char *member, const struct args *args, const char *option)
+{
+	const char *text = args_value(args, option);
+
+	if (text && !*text)
+		json_object_del(body, member);
+	else if (text)
+		json_object_set_new(body, member, json_string(text));
+}
+
+/* Adds what the options say to BODY. Returns -1 after saying what is wrong. */
+static int read_options(struct cli *cli, const struct args *args, json_t *body)
+{
+	json_t *components = json_array();
+	const char *text;
+	int rc = 0;
+
+	set_text(body, "title", args, "title");
+	set_text(body, "host", args, "host");
+	set_text(body, "organization", args, "org");
+	if (args_has(args, "private") || args_has(args, "public"))
+		json_object_set_new(body, "private", json_boolean(args_has(args, "private")));
+	for (int i = 0; rc == 0 && (text = args_nth(args, "component", i)); i++)
+		rc = add_component(cli, components, text);
+	if (json_array_size(components) > 0)
+		json_object_set(body, "components", components);
+	json_decref(components);
+	return rc;
+}
+
+/* Says which components have no monitor: a wrong word, most likely. */
+static void tell_empty(struct cli *cli, const json_t *page)
+{
+	const json_t *component;
+	size_t i;
+
+	json_array_foreach (value_at(page, "components"), i, component)
+		if (value_int(component, "covers", 1) == 0)
+			cli_note(cli,
+				"quorate: warning: '%s' has no monitor; the page says that it is "
+				"not watched",
+				value_text(component, "name", "?"));
+}
+
+static int show_made(struct cli *cli, const json_t *page)
+{
+	if (cli->json)
+		return cli_print_json(cli, page);
+	text_printf(cli->out, "%s\n", value_text(page, "url", "?"));
+	tell_empty(cli, page);
+	return CLI_OK;
+}
+
+int command_status_page_add(struct cli *cli, const struct args *args)
+{
+	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
+	int status = read_options(cli, args, body) == -1 ? CLI_USAGE : CLI_FAILED;
+	struct client *client = status == CLI_FAILED ? cli_client(cli) : NULL;
+
+	if (client && client_call(client, "POST", PAGES, body, &answer) == 0)
+		status = show_made(cli, answer);
+	json_decref(answer);
+	json_decref(body);
+	return status;
+}
+
+int command_status_page_set(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path(PAGES "/%s", args->operand[0]),
+	     *address = client_path(PAGES "/%s/address", args->operand[0]);
+	json_t *body = NULL, *answer = NULL;
+	int status = CLI_FAILED;
+
+	if (!client || client_call(client, "GET", path, NULL, &body) == -1)
+		goto out;
+	if (read_options(cli, args, body) == -1) {
+		status = CLI_USAGE;
+		goto out;
+	}
+	if (client_call(client, "PUT", path, body, &answer) == -1)
+		goto out;
+	if (args_has(args, "new-address")) {
+		json_decref(answer);
+		answer = NULL;
+		if (client_call(client, "POST", address, NULL, &answer) == -1)
+			goto out;
+	}
+	status = show_made(cli, answer);
+out:
+	json_decref(answer);
+	json_decref(body);
+	free(path);
+	free(address);
+	return status;
+}
+
+/* ---- looking */
+
+static int count_open(const json_t *page)
+{
+	const json_t *notice;
+	int open = 0;
+	size_t i;
+
+	json_array_foreach (value_at(page, "notices"), i, notice)
+		open += !json_object_get(notice, "ended_at");
+	return open;
+}
+
+int command_status_page_list(struct cli *cli, const struct args *args UNUSED)
+{
+	static const char *const headers[] = {
+		"NAME", "ORG", ">COMPONENTS", ">NOTICES", "URL", NULL};
+	struct client *client = cli_client(cli);
+	json_t *list, *page;
+	size_t i;
+
+	if (!client || client_list(client, PAGES, 0, &list) == -1)
+		return CLI_FAILED;
+	if (cli->json) {
+		cli_print_json(cli, list);
+	} else {
+		struct table *t = table_new(headers);
+		json_array_foreach (value_at(list, "items"), i, page) {
+			table_add(t, value_text(page, "name", NULL));
+			table_add(t, value_text(page, "organization", NULL));
+			table_printf(t, "%zu", json_array_size(value_at(page, "components")));
+			table_printf(t, "%d", count_open(page));
+			table_add(t, value_text(page, "url", NULL));
+		}
+		table_print(t, cli->out, cli->color, 0);
+	}
+	json_decref(list);
+	return CLI_OK;
+}
+
+int command_status_page_show(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path(PAGES "/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "GET", path, NULL, &answer) == -1;
+
+	if (!failed && cli->json)
+		cli_print_json(cli, answer);
+	else if (!failed)
+		yaml_write(answer, cli->out);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+int command_status_page_remove(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path(PAGES "/%s", args->operand[0]);
+	json_t *answer = NULL;
+	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+
+	if (!failed)
+		cli_note(cli, "Status page %s is removed.", args->operand[0]);
+	json_decref(answer);
+	free(path);
+	return failed ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- notices */
+
+/* The id of the newest notice with TITLE on PAGE; NULL: there is none. */
+static const char *notice_id(const json_t *page, const char *title)
+{
+	const json_t *notice;
+	const char *id = NULL;
+	size_t i;
+
+	json_array_foreach (value_at(page, "notices"), i, notice)
+		if (text_same(value_text(notice, "title", NULL), title))
+			id = value_text(notice, "id", NULL);
+	return id;
+}
+
+static int remove_notice(struct cli *cli, struct client *client, const struct args *args)
+{
+	char *path = client_path(PAGES "/%s", args->operand[0]);
+	json_t *page = NULL, *answer = NULL;
+	int status = CLI_FAILED;
+	const char *id;
+
+	if (client_call(client, "GET", path, NULL, &page) == -1)
+		goto out;
+	id = notice_id(page, args->operand[1]);
+	if (!id) {
+		cli_fail(cli, "status page '%s' has no notice '%s'", args->operand[0],
+			args->operand[1]);
+		goto out;
+	}
+	free(path);
+	path = client_path(PAGES "/%s/notices/%s", args->operand[0], id);
+	if (client_call(client, "DELETE", path, NULL, &answer) == 0) {
+		cli_note(cli, "The notice is removed.");
+		status = CLI_OK;
+	}
+out:
+	json_decref(page);
+	json_decref(answer);
+	free(path);
+	return status;
+}
+
+int command_status_page_notice(struct cli *cli, const struct args *args)
+{
+	struct client *client;
+	json_t *body, *answer = NULL;
+	char *path;
+	int status = CLI_FAILED;
+
+	if (args->n_operands < 3 && !args_has(args, "remove"))
+		return cli_usage(cli, "status-page notice: what should customers read? quorate "
+				      "status-page notice PAGE TITLE TEXT");
+	client = cli_client(cli);
+	if (!client)
+		return CLI_FAILED;
+	if (args_has(args, "remove"))
+		return remove_notice(cli, client, args);
+	body = json_pack("{s:s, s:s, s:b}", "title", args->operand[1], "text", args->operand[2],
+		"ended", args_has(args, "end"));
+	if (!body)
+		return cli_usage(cli, "the notice is not accepted; accepted: UTF-8 text");
+	path = client_path(PAGES "/%s/notices", args->operand[0]);
+	if (client_call(client, "POST", path, body, &answer) == 0)
+		status = show_made(cli, answer);
+	json_decref(answer);
+	json_decref(body);
+	free(path);
+	return status;
+}
+
+/* ---- another host */
+
+static int export_page(struct client *client, const char *name, const char *folder, FILE *err)
+{
+	char *path = client_path(PAGES "/%s/files", name);
+	json_t *files = NULL;
+	int rc = client_call(client, "GET", path, NULL, &files);
+
+	if (rc == 0)
+		rc = site_write(folder, files, err);
+	json_decref(files);
+	free(path);
+	return rc;
+}
+
+/* Nobody finds a private page by chance, so it is written only if somebody names it. */
+static int export_all(struct cli *cli, struct client *client, const char *folder)
+{
+	json_t *list = NULL, *page;
+	size_t i;
+	int rc = client_list(client, PAGES, 0, &list);
+
+	if (rc == 0)
+		rc = site_write(folder, NULL, cli->err);
+	json_array_foreach (value_at(list, "items"), i, page) {
+		const char *name = value_text(page, "name", "?");
+		char *own = mem_printf("%s/%s", folder, name);
+		if (!json_is_true(value_at(page, "private")) &&
+			export_page(client, name, own, cli->err) == -1)
+			rc = -1;
+		free(own);
+	}
+	json_decref(list);
+	return rc;
+}
+
+/* The pages that were exported to FOLDER before, one in it or several below it, must not stay green. */
+static void grow_old(struct cli *cli, const char *folder)
+{
+	int64_t now_wall_ms = clock_wall_ms();
+	int n = site_grow_old(folder, OLD_MS, now_wall_ms);
+	struct dirent **entry = NULL;
+	int found = scandir(folder, &entry, NULL, NULL);
+
+	for (int i = 0; i < found; i++) {
+		char *own = mem_printf("%s/%s", folder, entry[i]->d_name);
+		if (entry[i]->d_name[0] != '.')
+			n += site_grow_old(own, OLD_MS, now_wall_ms);
+		free(own);
+		free(entry[i]);
+	}
+	free(entry);
+	if (n > 0)
+		cli_note(cli,
+			"Files that were exported more than five minutes ago say now that they "
+			"are old.");
+}
+
+int command_status_page_export(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	const char *folder = args->operand[0],
+		   *name = args->n_operands > 1 ? args->operand[1] : NULL;
+	int rc = !client ? -1
+		 : name  ? export_page(client, name, folder, cli->err)
+			 : export_all(cli, client, folder);
+
+	if (rc == -1)
+		grow_old(cli, folder);
+	return rc == -1 ? CLI_FAILED : CLI_OK;
+}
+
+/* ---- files */
+
+int status_pages_apply(struct cli *cli, struct client *client, struct files *files, bool dry_run)
+{
+	const json_t *entry, *errors, *error;
+	int status = CLI_OK;
+	size_t i, k;
+
+	json_array_foreach (files_status_pages(files), i, entry) {
+		const json_t *page = value_at(entry, "page");
+		const char *name = value_text(page, "name", "");
+		char *path = client_path(PAGES "/%s", name);
+		json_t *answer = NULL;
+		int code = dry_run ? 200 : client_request(client, "PUT", path, page, &answer);
+		errors = value_at(answer, "errors");
+		if (code >= 200 && code <= 299 && !cli->json)
+			text_printf(cli->out, "status page %s %s\n", name,
+				dry_run ? "would be set" : "is set");
+		else if (code != -1 && json_array_size(errors) == 0 && code > 299)
+			client_print_problem(client, code, answer);
+		json_array_foreach (errors, k, error)
+			files_complain_status_page(files, entry, value_text(error, "path", ""),
+				value_text(error, "message", "?"));
+		if (code < 200 || code > 299)
+			status = CLI_FAILED;
+		tell_empty(cli, answer);
+		json_decref(answer);
+		free(path);
+	}
+	if (status != CLI_OK)
+		files_print_complaints(files, cli->err);
+	return status;
+}

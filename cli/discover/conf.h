@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: MIT
+/* discover.yml: from where monitors come, and how a target becomes one. */
+#ifndef QUORATE_DISCOVER_CONF_H
+#define QUORATE_DISCOVER_CONF_H
+
+#include "proto/schema/schema.h"
+
+#include <jansson.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define DISCOVER_TARGETS_MAX 20000     /* of one source, whatever its file allows */
+#define DISCOVER_BYTES_MAX   (4 << 20) /* of all texts of one source */
+
+struct discover_source {
+	char *name;
+	/* Exactly one of these three is set. */
+	struct strings file_sd; /* patterns of file names */
+	char *http_sd;          /* a URL */
+	struct strings program; /* its path or name, and its arguments */
+
+	char *token_file; /* of http_sd; NULL: no token is sent */
+	int64_t interval_ms, timeout_ms;
+	int64_t max_targets;
+	double max_loss; /* percent of the source's monitors that may disappear at once */
+	int64_t remove_after_ms;
+	char *organization; /* NULL: the key's, else `default` */
+	json_t *template;   /* a monitor with placeholders */
+};
+
+struct discover_conf {
+	char *url, *key_file, *pin, *ca; /* of the coordinator, as on the command line; NULL */
+	struct list sources;             /* of struct discover_source */
+};
+extern const struct schema discover_conf_schema;
+
+/* Reads the file PATH. -1 after saying on ERR what is wrong, each mistake with its place. */
+MUST_CHECK int discover_conf_load(const char *path, struct discover_conf *out, FILE *err);
+void discover_conf_clear(struct discover_conf *conf);
+
+#endif

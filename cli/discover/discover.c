@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: MIT
+/*
+ * quorate discover: reads sources of targets, such as the files of Prometheus, and keeps a monitor for
+ * each target. Once, or for ever as a service.
+ */
+#include "cli/discover/discover.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/rand.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#define CONF_FILE    "/etc/quorate/discover.yml"
+#define RETRY_MAX_MS 15000 /* after a failure, unless the interval is shorter */
+
+struct discovery {
+	struct look_options options;
+	struct talk talk;
+	struct discover_conf conf;
+	struct watched_source *sources;
+	size_t n;
+};
+
+/* ---- once */
+
+static void print_counts(struct cli *cli, const char *name, const struct look_counts *c)
+{
+	fprintf(cli->out,
+		"%s: %" PRId64
+		" targets; %d created, %d updated, %d resumed, %d paused, %d removed",
+		name, c->targets, c->created, c->updated, c->resumed, c->paused, c->removed);
+	if (c->refused)
+		fprintf(cli->out, ", %d refused", c->refused);
+	fputc('\n', cli->out);
+}
+
+static json_t *counts_json(const char *name, const struct look_counts *c, bool worked)
+{
+	return json_pack("{s:s, s:b, s:I, s:i, s:i, s:i, s:i, s:i, s:i}", "source", name, "worked",
+		worked, "targets", (json_int_t)c->targets, "created", c->created, "updated",
+		c->updated, "resumed", c->resumed, "paused", c->paused, "removed", c->removed,
+		"refused", c->refused);
+}
+
+/* A source that fails does not keep the others from being read. */
+static int look_once(struct discovery *d)
+{
+	struct cli *cli = d->options.cli;
+	json_t *all = json_array();
+	struct look_counts counts;
+	int status = CLI_OK;
+
+	for (size_t i = 0; i < d->n; i++) {
+		const char *name = d->sources[i].conf->name;
+		bool worked = discover_look(&d->sources[i], &d->options, &counts) == 0;
+
+		status = worked ? status : CLI_FAILED;
+		json_array_append_new(all, counts_json(name, &counts, worked));
+		if (!cli->json)
+			print_counts(cli, name, &counts);
+	}
+	if (cli->json)
+		cli_print_json(cli, all);
+	else if (d->options.dry_run)
+		fputs("a dry run: nothing was changed\n", cli->out);
+	json_decref(all);
+	return status;
+}
+
+/* ---- for ever */
+
+static void sleep_until(int64_t at_ms)
+{
+	int64_t ms = at_ms - clock_now_ms();
+	struct timespec pause = {.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000};
+
+	if (ms > 0)
+		nanosleep(&pause, NULL);
+}
+
+/* Several such programs do not ask at the same moment for long. */
+static int64_t next_look_at_ms(const struct watched_source *source, bool worked)
+{
+	int64_t ms = source->conf->interval_ms;
+
+	ms = worked || ms < RETRY_MAX_MS ? ms : RETRY_MAX_MS;
+	return clock_now_ms() + ms - (int64_t)rand_below((uint64_t)ms / 10 + 1);
+}
+
+static NORETURN void look_for_ever(struct discovery *d)
+{
+	struct look_counts counts;
+
+	log_info("discover.started sources=%zu coordinator=%s", d->n,
+		log_quote(client_url(d->talk.client)));
+	for (;;) {
+		struct watched_source *next = &d->sources[0];
+
+		for (size_t i = 1; i < d->n; i++)
+			if (d->sources[i].next_at_ms < next->next_at_ms)
+				next = &d->sources[i];
+		sleep_until(next->next_at_ms);
+		bool worked = discover_look(next, &d->options, &counts) == 0;
+		next->next_at_ms = next_look_at_ms(next, worked);
+	}
+}
+
+/* ---- the command */
+
+static void take(const char **setting, const char *value)
+{
+	*setting = *setting ? *setting : value;
+}
+
+/* The command line goes before the file, and the file before the environment. */
+static int connect_to(struct discovery *d)
+{
+	struct client_options to = d->options.cli->connection;
+
+	take(&to.url, d->conf.url);
+	take(&to.key_file, d->conf.key_file);
+	take(&to.pin, d->conf.pin);
+	take(&to.ca, d->conf.ca);
+	d->talk.patient = d->options.once;
+	return talk_open(&d->talk, &to, d->options.cli->err);
+}
+
+/* Leaves out the sources that ONLY does not name. */
+static int choose_sources(struct discovery *d, const char *only)
+{
+	const struct discover_source *all = d->conf.sources.item;
+
+	d->sources = mem_array(d->conf.sources.n + 1, sizeof(*d->sources));
+	for (size_t i = 0; i < d->conf.sources.n; i++)
+		if (!only || strcmp(all[i].name, only) == 0)
+			d->sources[d->n++].conf = &all[i];
+	return d->n > 0 ? CLI_OK
+			: cli_usage(d->options.cli, "--only: the file has no source '%s'", only);
+}
+
+static void clear(struct discovery *d)
+{
+	for (size_t i = 0; i < d->n; i++)
+		watched_source_clear(&d->sources[i]);
+	free(d->sources);
+	talk_close(&d->talk);
+	discover_conf_clear(&d->conf);
+}
+
+int command_discover(struct cli *cli, const struct args *args)
+{
+	const char *path = args_value(args, "config") ? args_value(args, "config") : CONF_FILE;
+	struct discovery d = {.options = {.cli = cli,
+				      .once = args_has(args, "once"),
+				      .dry_run = args_has(args, "dry-run"),
+				      .any_loss = args_has(args, "any-loss")}};
+	int status;
+
+	if (!d.options.once && (d.options.dry_run || d.options.any_loss))
+		return cli_usage(cli, "discover: --dry-run and --any-loss go with --once");
+	if (discover_conf_load(path, &d.conf, cli->err) == -1)
+		return CLI_USAGE;
+	d.options.talk = &d.talk;
+	status = choose_sources(&d, args_value(args, "only"));
+	if (status == CLI_OK && connect_to(&d) == -1)
+		status = CLI_FAILED;
+	if (status == CLI_OK && !d.options.once)
+		look_for_ever(&d);
+	if (status == CLI_OK)
+		status = look_once(&d);
+	clear(&d);
+	return status;
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: MIT
+/*
+ * One look at one source: reads its targets, compares their monitors with those of the coordinator,
+ * and carries out the difference. The monitors of a source have the source "discover/NAME"; the
+ * coordinator refuses to change any others.
+ *
+ * A pause with the reason of gone_reason() says since when a target is missing. A pause with another
+ * reason is somebody's own, and stays.
+ */
+#include "cli/discover/discover.h"
+
+#include "cli/discover/monitors.h"
+#include "cli/discover/plan.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define ALL_AGAIN_MS     INT64_C(3600000) /* somebody may have changed monitors by hand */
+#define REFUSED_AGAIN_MS INT64_C(300000)  /* or what a refusal came from */
+
+void watched_source_clear(struct watched_source *source)
+{
+	look_forget_sent(source);
+	reader_forget(&source->memory);
+}
+
+/* ---- monitors whose targets come and go */
+
+static const char *gone_reason(const struct look *look, char text[128])
+{
+	snprintf(text, 128, "its target is not in %s any more", look->name);
+	return text;
+}
+
+static void read_known(struct look *look)
+{
+	const json_t *items = value_at(look->list, "items"), *item;
+	const char *owner = look->source->conf->organization;
+	char reason[128];
+	size_t i;
+
+	gone_reason(look, reason);
+	look->known = mem_array(json_array_size(items) + 1, sizeof(*look->known));
+	json_array_foreach (items, i, item) {
+		const json_t *pause = json_object_get(item, "pause");
+		bool ours = strcmp(value_text(pause, "reason", ""), reason) == 0;
+		struct known_monitor *known = &look->known[look->n_known++];
+
+		*known = (struct known_monitor){
+			.id = json_string_value(json_object_get(item, "id")),
+			.name = json_string_value(json_object_get(item, "name")),
+			.external_id = json_string_value(json_object_get(item, "external_id")),
+			.gone_wall_ms = UNSET,
+			.held = pause && !ours};
+		if (ours && time_parse(value_text(pause, "at", ""), &known->gone_wall_ms) == -1)
+			known->gone_wall_ms = look->now_wall_ms;
+		known->moved = owner && strcmp(value_text(item, "organization", owner), owner) != 0;
+	}
+}
+
+/* One monitor. Somebody may have removed it meanwhile, which is no problem. */
+static int carry_out(
+	struct look *look, const struct known_monitor *known, char why[DISCOVER_WHY_SIZE])
+{
+	static const struct {
+		const char *method, *suffix;
+	} requests[] = {[STEP_RESUME] = {"POST", "/resume"},
+		[STEP_PAUSE] = {"POST", "/pause"},
+		[STEP_REMOVE] = {"DELETE", ""}};
+	char *path = mem_printf("/api/v1/monitors/%s%s", known->id, requests[known->step].suffix);
+	char reason[128];
+	json_t *body = known->step == STEP_PAUSE
+			       ? json_pack("{s:s}", "reason", gone_reason(look, reason))
+			       : NULL,
+	       *answer = NULL;
+	int status = look->options->dry_run
+			     ? 200
+			     : talk_request(look->options->talk, requests[known->step].method, path,
+				       body, &answer, why);
+
+	json_decref(answer);
+	json_decref(body);
+	free(path);
+	return (status >= 200 && status <= 299) || status == 404 ? 0 : -1;
+}
+
+static int take_steps(struct look *look, enum discover_step step, int *count, const char *mark,
+	char why[DISCOVER_WHY_SIZE])
+{
+	for (size_t i = 0; i < look->n_known; i++) {
+		if (look->known[i].step != step)
+			continue;
+		if (carry_out(look, &look->known[i], why) == -1)
+			return -1;
+		(*count)++;
+		look_show(look, step == STEP_RESUME ? STYLE_GOOD : STYLE_BAD, mark,
+			look->known[i].name);
+	}
+	return 0;
+}
+
+/* What is removed makes room in the quota for what is new. A monitor whose target is back is watched
+ * even if its new options are refused. */
+static int change_all(struct look *look, char why[DISCOVER_WHY_SIZE])
+{
+	struct look_counts *c = look->counts;
+
+	if (take_steps(look, STEP_REMOVE, &c->removed, "- remove     ", why) == -1)
+		return -1;
+	if (take_steps(look, STEP_RESUME, &c->resumed, "> resume     ", why) == -1)
+		return -1;
+	if (look_apply(look, why) == -1)
+		return -1;
+	return take_steps(look, STEP_PAUSE, &c->paused, "! pause      ", why);
+}
+
+static int decide(struct look *look, char why[DISCOVER_WHY_SIZE])
+{
+	const struct discover_source *conf = look->source->conf;
+	const struct plan_limits limits = {.max_loss = conf->max_loss,
+		.remove_after_ms = conf->remove_after_ms,
+		.any_loss = look->options->any_loss};
+	struct plan_loss loss;
+
+	look->wanted = mem_array(look->made.n + 1, sizeof(*look->wanted));
+	for (size_t i = 0; i < look->made.n; i++)
+		look->wanted[i] = (struct wanted_monitor){made_text(&look->made.item[i], "name"),
+			made_text(&look->made.item[i], "external_id"), NULL};
+	plan_match(look->known, look->n_known, look->wanted, look->made.n);
+	loss = plan_steps(look->known, look->n_known, &limits, look->now_wall_ms);
+	if (!loss.refused)
+		return 0;
+	snprintf(why, DISCOVER_WHY_SIZE,
+		"%zu of %zu monitors have lost their targets at once, so nothing was changed; "
+		"accepted: max_loss, %g %%; "
+		"if it is true: quorate discover --once --any-loss",
+		loss.lost, loss.of, conf->max_loss);
+	return -1;
+}
+
+/* ---- the look */
+
+/* When a removal is due although the source stays as it is. */
+static void note_next_removal(struct look *look)
+{
+	int64_t wait_ms = INT64_MAX, at_ms = clock_now_ms();
+
+	for (size_t i = 0; i < look->n_known; i++) {
+		const struct known_monitor *known = &look->known[i];
+		int64_t gone_ms =
+			known->step == STEP_PAUSE ? 0 : look->now_wall_ms - known->gone_wall_ms;
+		int64_t left_ms = look->source->conf->remove_after_ms - gone_ms;
+
+		if (known->step != STEP_PAUSE &&
+			(known->step != STEP_KEEP || known->gone_wall_ms == UNSET))
+			continue;
+		wait_ms = left_ms < wait_ms ? left_ms : wait_ms;
+	}
+	look->source->next_removal_at_ms = wait_ms == INT64_MAX ? INT64_MAX : at_ms + wait_ms;
+}
+
+static int compare(struct look *look, const struct texts *texts, char why[DISCOVER_WHY_SIZE])
+{
+	struct targets targets;
+	int result = targets_parse(texts, (size_t)look->source->conf->max_targets, &targets, why);
+
+	look->counts->targets = (int64_t)targets.n;
+	if (result == 0 && targets.n == 0)
+		result = reader_fail(
+			why, "there is no target, so nothing was changed; accepted: at least one");
+	if (result == 0)
+		monitors_make(look->source->conf, &targets, &look->made, look_refuse_target, look);
+	targets_clear(&targets);
+	if (result == -1)
+		return -1;
+	look->list = talk_monitors(look->options->talk, look->name, why);
+	if (!look->list)
+		return -1;
+	/* The coordinator wrote down when targets disappeared, so its clock says how long ago that was. */
+	look->now_wall_ms = client_wall_ms(look->options->talk->client);
+	if (look->now_wall_ms == -1)
+		look->now_wall_ms = clock_wall_ms();
+	read_known(look);
+	if (decide(look, why) == -1 || change_all(look, why) == -1)
+		return -1;
+	note_next_removal(look);
+	return 0;
+}
+
+/* Whether the source says the same as when everything was last done, and no removal is due. */
+static bool has_nothing_to_do(struct watched_source *s, uint64_t digest)
+{
+	int64_t now_ms = clock_now_ms();
+
+	if (now_ms >= s->all_again_at_ms) {
+		look_forget_sent(s);
+		s->all_again_at_ms = now_ms + ALL_AGAIN_MS;
+		return false;
+	}
+	return digest == s->digest && now_ms < s->next_removal_at_ms &&
+	       now_ms < s->refused_again_at_ms;
+}
+
+/* Compares everything, and notes when this is to be done again. */
+static int compare_and_note(
+	struct look *look, const struct texts *texts, uint64_t digest, char why[DISCOVER_WHY_SIZE])
+{
+	struct watched_source *s = look->source;
+	int result;
+
+	look->again = digest == s->digest;
+	result = compare(look, texts, why);
+	/* What was refused will be refused at the next look, too; any other failure may have passed by then. */
+	s->digest = result == 0 || look->hopeless ? digest : 0;
+	s->refused_again_at_ms =
+		look->counts->refused ? clock_now_ms() + REFUSED_AGAIN_MS : INT64_MAX;
+	return result;
+}
+
+int discover_look(struct watched_source *source, const struct look_options *options,
+	struct look_counts *counts)
+{
+	struct look look = {.source = source, .options = options, .counts = counts};
+	char why[DISCOVER_WHY_SIZE] = "";
+	struct texts texts = {0};
+	int result = reader_read(source->conf, &source->memory, &texts, why);
+	uint64_t digest = texts_digest(&texts);
+	bool idle = result == 0 && has_nothing_to_do(source, digest);
+
+	*counts = (struct look_counts){0};
+	snprintf(look.name, sizeof(look.name), "discover/%s", source->conf->name);
+	if (result == 0 && !idle)
+		result = compare_and_note(&look, &texts, digest, why);
+	if (result == -1)
+		look_report(&look, why);
+	else if (!idle || source->refused_again_at_ms == INT64_MAX)
+		look_report_success(&look);
+	monitors_clear(&look.made);
+	json_decref(look.list);
+	free(look.wanted);
+	free(look.known);
+	texts_clear(&texts);
+	return result == 0 && counts->refused == 0 ? 0 : -1;
+}

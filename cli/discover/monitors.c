@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: MIT
+#include "cli/discover/monitors.h"
+
+#include "cli/discover/template.h"
+#include "proto/base/mem.h"
+#include "proto/monitor/monitor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
+
+const char *made_text(const struct made_monitor *made, const char *member)
+{
+	return json_string_value(json_object_get(made->monitor, member));
+}
+
+/* An address that is too long for an id is represented by a number. */
+static json_t *external_id_of(const struct discover_source *source, const char *address)
+{
+	char id[NAME_MAX_BYTES + 1];
+
+	if (snprintf(id, sizeof(id), "discover/%s/%s", source->name, address) > NAME_MAX_BYTES)
+		snprintf(id, sizeof(id), "discover/%s/#%016" PRIx64, source->name,
+			hash_text(address));
+	return json_string(id);
+}
+
+static json_t *make(const struct discover_source *source, const struct target *target)
+{
+	json_t *monitor = template_fill(source->template, target);
+
+	if (!json_is_string(json_object_get(monitor, "name")))
+		json_object_set_new(monitor, "name", json_string(target->address));
+	if (!json_is_string(json_object_get(monitor, "external_id")))
+		json_object_set_new(
+			monitor, "external_id", external_id_of(source, target->address));
+	if (source->organization)
+		json_object_set_new(monitor, "organization", json_string(source->organization));
+	return monitor;
+}
+
+/* Decodes the monitor as the coordinator will. */
+static bool check(const struct made_monitor *made, made_complain_fn complain, void *arg)
+{
+	struct problems problems = {0};
+	char why[DISCOVER_WHY_SIZE];
+	struct monitor m;
+	bool valid = monitor_decode(made->monitor, SCHEMA_STRICT, "", &m, &problems) == 0;
+
+	monitor_clear(&m);
+	if (valid)
+		return true;
+	snprintf(why, sizeof(why), "%s: %s", problems.item[0].path, problems.item[0].message);
+	complain(arg, made_text(made, "name"), why);
+	return false;
+}
+
+struct seen {
+	const char *external_id;
+	const json_t *monitor;
+	UT_hash_handle hh;
+};
+
+void monitors_make(const struct discover_source *source, const struct targets *targets,
+	struct made_monitors *out, made_complain_fn complain, void *arg)
+{
+	struct seen *room = mem_array(targets->n + 1, sizeof(*room)), *index = NULL, *earlier;
+
+	*out = (struct made_monitors){.item = mem_array(targets->n + 1, sizeof(*out->item))};
+	for (size_t i = 0; i < targets->n; i++) {
+		struct made_monitor *made = &out->item[out->n];
+		const char *external_id;
+
+		made->monitor = make(source, &targets->item[i]);
+		external_id = made_text(made, "external_id");
+		HASH_FIND_STR(index, external_id, earlier);
+		if (earlier) {
+			if (!json_equal(earlier->monitor, made->monitor))
+				complain(arg, made_text(made, "name"),
+					"two targets have the same external_id but different "
+					"options; a label in the "
+					"template's external_id can tell them apart");
+			json_decref(made->monitor);
+			continue;
+		}
+		room[out->n] = (struct seen){.external_id = external_id, .monitor = made->monitor};
+		HASH_ADD_KEYPTR(
+			hh, index, room[out->n].external_id, strlen(external_id), &room[out->n]);
+		made->valid = check(made, complain, arg);
+		out->n++;
+	}
+	HASH_CLEAR(hh, index);
+	free(room);
+}
+
+void monitors_clear(struct made_monitors *made)
+{
+	for (size_t i = 0; i < made->n; i++)
+		json_decref(made->item[i].monitor);
+	free(made->item);
+	*made = (struct made_monitors){0};
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+#include "cli/discover/plan.h"
+
+#include "proto/base/mem.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+#include <uthash.h>
+
+/* Finds a known monitor by a text of it. */
+struct entry {
+	const char *text;
+	struct known_monitor *known;
+	UT_hash_handle hh;
+};
+
+static void add_entry(
+	struct entry **index, struct entry *entry, const char *text, struct known_monitor *known)
+{
+	*entry = (struct entry){.text = text, .known = known};
+	HASH_ADD_KEYPTR(hh, *index, text, strlen(text), entry);
+}
+
+static struct known_monitor *find_entry(struct entry *index, const char *text)
+{
+	struct entry *found = NULL;
+
+	if (text)
+		HASH_FIND_STR(index, text, found);
+	return found ? found->known : NULL;
+}
+
+static void match_by_external_id(struct known_monitor *known, size_t n_known, struct entry *room,
+	struct wanted_monitor *wanted, size_t n_wanted)
+{
+	struct entry *index = NULL;
+
+	for (size_t i = 0; i < n_known; i++)
+		if (known[i].external_id && !known[i].moved)
+			add_entry(&index, &room[i], known[i].external_id, &known[i]);
+	for (size_t i = 0; i < n_wanted; i++) {
+		struct known_monitor *found = find_entry(index, wanted[i].external_id);
+
+		wanted[i].known = found;
+		if (found)
+			found->wanted = true;
+	}
+	HASH_CLEAR(hh, index);
+}
+
+static void match_by_name(struct known_monitor *known, size_t n_known, struct entry *room,
+	struct wanted_monitor *wanted, size_t n_wanted)
+{
+	struct entry *index = NULL;
+
+	for (size_t i = 0; i < n_known; i++)
+		if (!known[i].wanted && !known[i].moved)
+			add_entry(&index, &room[i], known[i].name, &known[i]);
+	for (size_t i = 0; i < n_wanted; i++) {
+		struct known_monitor *found =
+			wanted[i].known ? NULL : find_entry(index, wanted[i].name);
+
+		if (!found || found->wanted)
+			continue;
+		wanted[i].known = found;
+		found->wanted = true;
+	}
+	HASH_CLEAR(hh, index);
+}
+
+void plan_match(
+	struct known_monitor *known, size_t n_known, struct wanted_monitor *wanted, size_t n_wanted)
+{
+	struct entry *room = mem_array(n_known + 1, sizeof(*room));
+
+	for (size_t i = 0; i < n_known; i++)
+		known[i].wanted = false;
+	match_by_external_id(known, n_known, room, wanted, n_wanted);
+	match_by_name(known, n_known, room, wanted, n_wanted);
+	free(room);
+}
+
+static enum discover_step step_of(
+	const struct known_monitor *known, int64_t remove_after_ms, int64_t now_wall_ms)
+{
+	bool gone = known->gone_wall_ms != UNSET;
+
+	if (known->wanted)
+		return gone ? STEP_RESUME : STEP_KEEP;
+	if (known->held)
+		return STEP_KEEP;
+	if (!gone)
+		return STEP_PAUSE;
+	return now_wall_ms - known->gone_wall_ms >= remove_after_ms ? STEP_REMOVE : STEP_KEEP;
+}
+
+struct plan_loss plan_steps(struct known_monitor *known, size_t n, const struct plan_limits *limits,
+	int64_t now_wall_ms)
+{
+	struct plan_loss loss = {0};
+
+	for (size_t i = 0; i < n; i++) {
+		known[i].step = step_of(&known[i], limits->remove_after_ms, now_wall_ms);
+		loss.lost += known[i].step == STEP_PAUSE;
+		loss.of += known[i].gone_wall_ms == UNSET;
+	}
+	loss.refused = !limits->any_loss && loss.lost > 1 &&
+		       100.0 * (double)loss.lost > limits->max_loss * (double)loss.of;
+	for (size_t i = 0; i < n && loss.refused; i++)
+		known[i].step = STEP_KEEP;
+	return loss;
+}

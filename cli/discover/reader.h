@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+/* Reads a source: its files, its URL, or what its program prints. Every way has a limit of bytes and
+ * of time, and fails as a whole. */
+#ifndef QUORATE_DISCOVER_READER_H
+#define QUORATE_DISCOVER_READER_H
+
+#include "cli/discover/conf.h"
+#include "cli/discover/targets.h"
+
+/* The last answer of a URL. The server sends another one only if its content has changed. */
+struct reader_memory {
+	char *etag; /* NULL: the server gave none */
+	char *body;
+};
+void reader_forget(struct reader_memory *memory);
+
+/* Reads SOURCE into OUT, which is empty. Returns 0, or -1 and WHY. OUT must be cleared in both cases. */
+MUST_CHECK int reader_read(const struct discover_source *source, struct reader_memory *memory,
+	struct texts *out, char why[DISCOVER_WHY_SIZE]);
+
+/* The three ways. */
+MUST_CHECK int reader_files(
+	const struct discover_source *source, struct texts *out, char why[DISCOVER_WHY_SIZE]);
+MUST_CHECK int reader_http(const struct discover_source *source, struct reader_memory *memory,
+	struct texts *out, char why[DISCOVER_WHY_SIZE]);
+MUST_CHECK int reader_program(
+	const struct discover_source *source, struct texts *out, char why[DISCOVER_WHY_SIZE]);
+
+/* Writes the sentence to WHY. Returns -1. */
+PRINTF_LIKE(2, 3) int reader_fail(char why[DISCOVER_WHY_SIZE], const char *format, ...);
+/* The same when there are too many bytes. */
+int reader_too_large(char why[DISCOVER_WHY_SIZE], const char *name);
+
+#endif

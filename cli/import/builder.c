@@ -1,0 +1,384 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Makes one monitor after the other. The lines of the report wait until the monitor is complete,
+ * because the schema may still refuse an option: then its line says so.
+ */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/base/utf8.h"
+#include "proto/monitor/monitor.h"
+#include "quorate/limits.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define REFUSALS_MAX 32
+
+void import_begin(struct import *im, const json_t *source, const char *item)
+{
+	char *safe = import_without_keys(*item ? item : "?");
+
+	ensure(!im->monitor && !im->item);
+	im->item = json_string(safe);
+	free(safe);
+	im->source = source;
+	im->monitor = json_object();
+	im->n_found++;
+}
+
+static void end(struct import *im)
+{
+	for (size_t i = 0; i < im->n_lines; i++) {
+		struct import_line *l = &im->line[i];
+		import_report_add(im->report, l->fate, l->field, l->to, l->words, im->item);
+		free(l->field);
+		free(l->to);
+		free(l->words);
+	}
+	im->n_lines = 0;
+	json_decref(im->monitor);
+	json_decref(im->item);
+	im->monitor = im->item = NULL;
+	im->source = NULL;
+	free(im->refused);
+	free(im->refused_field);
+	im->refused = im->refused_field = NULL;
+}
+
+/* ---- options by their paths */
+
+/* Copies the first step of PATH into KEY. Returns what follows it: a path, or "". */
+static const char *first_step(const char *path, char key[128])
+{
+	size_t n = strcspn(path, ".["), kept = n < 127 ? n : 127;
+
+	memcpy(key, path, kept);
+	key[kept] = '\0';
+	return path + n + (path[n] == '.');
+}
+
+void import_set(struct import *im, const char *path, json_t *value)
+{
+	json_t *object = im->monitor, *inner;
+	char key[128];
+	const char *rest = first_step(path, key);
+
+	for (; *rest; rest = first_step(rest, key)) {
+		inner = json_object_get(object, key);
+		if (!inner) {
+			inner = json_object();
+			json_object_set_new(object, key, inner);
+		}
+		object = inner;
+	}
+	ensure(value);
+	json_object_set_new(object, key, value);
+}
+
+json_t *import_get(const struct import *im, const char *path)
+{
+	json_t *value = im->monitor;
+	char key[128];
+
+	while (value && *path) {
+		path = first_step(path, key);
+		value = json_object_get(value, key);
+	}
+	return value;
+}
+
+/* Removes the option PATH below OBJECT, and the objects that are empty then. If PATH is missing, the
+ * nearest object that should have it goes, since it makes no sense without it: but none that has all
+ * options of a request, or all expectations. An item of a list takes the whole list with it. Returns
+ * false if nothing was removed. */
+static bool remove_option(json_t *object, const char *path, int depth)
+{
+	char key[128];
+	const char *rest = first_step(path, key);
+	json_t *inner = json_object_get(object, key);
+
+	if (!inner)
+		return false;
+	if (json_is_object(inner) && *rest && *rest != '[') {
+		bool removed = remove_option(inner, rest, depth + 1);
+		if (removed ? json_object_size(inner) > 0 : depth == 0)
+			return removed;
+	}
+	json_object_del(object, key);
+	return true;
+}
+
+/* ---- the report */
+
+/* WORDS are taken. */
+static void add_line(
+	struct import *im, enum import_fate fate, const char *field, const char *to, char *words)
+{
+	if (im->n_lines == im->lines_room) {
+		im->lines_room = im->lines_room * 2 + 32;
+		im->line = mem_resize(im->line, im->lines_room, sizeof(*im->line));
+	}
+	im->line[im->n_lines++] = (struct import_line){
+		.fate = fate, .field = mem_strdup(field), .to = mem_strdup(to), .words = words};
+}
+
+void import_say(struct import *im, enum import_fate fate, const char *field, const char *to,
+	const char *format, ...)
+{
+	va_list args;
+	char *words;
+
+	va_start(args, format);
+	ensure(vasprintf(&words, format, args) != -1);
+	va_end(args);
+	add_line(im, fate, field, to, words);
+}
+
+void import_map(struct import *im, const char *field, const char *path, json_t *value)
+{
+	import_set(im, path, value);
+	add_line(im, IMPORT_MAPPED, field, path, mem_strdup(""));
+}
+
+void import_refuse(struct import *im, const char *field, const char *why)
+{
+	if (im->refused)
+		return;
+	im->refused = mem_strdup(why);
+	im->refused_field = mem_strdup(field);
+}
+
+void import_command(struct import *im, char *line)
+{
+	im->command = mem_resize(im->command, im->n_commands + 1, sizeof(*im->command));
+	im->command[im->n_commands++] = line;
+}
+
+/* ---- the end of a monitor */
+
+/* Replaces all lines by the one that says why there is no monitor. */
+static void report_refusal(struct import *im)
+{
+	for (size_t i = 0; i < im->n_lines; i++) {
+		free(im->line[i].field);
+		free(im->line[i].to);
+		free(im->line[i].words);
+	}
+	im->n_lines = 0;
+	import_say(im, IMPORT_IMPOSSIBLE, im->refused_field, NULL, "%s", im->refused);
+}
+
+/* Whether one of two paths leads to the other, or to something inside of it. */
+static bool paths_meet(const char *a, const char *b)
+{
+	size_t n = 0;
+
+	while (a[n] && a[n] == b[n])
+		n++;
+	return (!a[n] && (!b[n] || strchr(".[", b[n]))) || (!b[n] && strchr(".[", a[n]));
+}
+
+/* The field that the option PATH came from. */
+static struct import_line *line_of(struct import *im, const char *path)
+{
+	for (size_t i = 0; i < im->n_lines; i++)
+		if (im->line[i].to && im->line[i].fate != IMPORT_IMPOSSIBLE &&
+			paths_meet(im->line[i].to, path))
+			return &im->line[i];
+	return NULL;
+}
+
+static bool is_essential(const char *path)
+{
+	return !*path || strcmp(path, "name") == 0 || strcmp(path, "type") == 0 ||
+	       strcmp(path, "target") == 0 || check_kind_find(path) != -1;
+}
+
+/* The option PATH was removed for the reason MESSAGE. All fields that led to options which are not there
+ * any more had no effect. */
+static void report_removal(struct import *im, const char *path, const char *message)
+{
+	bool told = false;
+
+	for (size_t i = 0; i < im->n_lines; i++) {
+		struct import_line *line = &im->line[i];
+		if (!line->to || line->fate == IMPORT_IMPOSSIBLE || import_get(im, line->to))
+			continue;
+		free(line->words);
+		line->words = mem_strdup(message);
+		line->fate = IMPORT_IMPOSSIBLE;
+		told = true;
+	}
+	if (!told)
+		import_say(im, IMPORT_IMPOSSIBLE, path, path, "%s", message);
+}
+
+/* Leaves out the option that P is about, or the whole monitor if it cannot be without it. */
+static void give_up_option(struct import *im, const struct problem *p)
+{
+	const struct import_line *line = line_of(im, p->path);
+	char *message;
+
+	if (is_essential(p->path) || !remove_option(im->monitor, p->path, 0)) {
+		message = mem_printf("the monitor is left out: %s%s%s", p->path,
+			*p->path ? ": " : "", p->message);
+		import_refuse(im, line ? line->field : p->path, message);
+		free(message);
+	} else {
+		report_removal(im, p->path, p->message);
+	}
+}
+
+/* Removes options until the schema accepts the monitor. */
+static void satisfy_schema(struct import *im)
+{
+	for (int i = 0; !im->refused; i++) {
+		json_t *complete = json_copy(im->monitor);
+		struct problems problems = {0};
+		struct monitor m;
+		json_object_update_missing(complete, im->defaults);
+		int refused = monitor_decode(complete, SCHEMA_STRICT, "", &m, &problems);
+		monitor_clear(&m);
+		json_decref(complete);
+		if (refused == 0)
+			return;
+		if (i < REFUSALS_MAX)
+			give_up_option(im, &problems.item[0]);
+		else
+			import_refuse(im, problems.item[0].path, problems.item[0].message);
+	}
+}
+
+/* TEXT as the schema wants a name: one line of limited length. The caller frees it. */
+static char *proper_name(const char *text)
+{
+	char *name = mem_strndup(text, NAME_MAX_BYTES);
+
+	utf8_trim(name);
+	return utf8_replace_controls(name, ' ');
+}
+
+char *import_unique(json_t *used, const char *text, size_t max_bytes)
+{
+	json_t *next = json_object_get(used, text);
+	json_int_t n = json_integer_value(next);
+	char *name = mem_strdup(text);
+
+	/* Each text keeps its next number, so that thousands of equal ones are no long search. */
+	while (json_object_get(used, name)) {
+		char number[24];
+		size_t keep = max_bytes -
+			      (size_t)snprintf(number, sizeof(number), "-%lld", (long long)++n);
+		free(name);
+		name = mem_strndup(text, keep);
+		utf8_trim(name);
+		char *numbered = mem_printf("%s%s", name, number);
+		free(name);
+		name = numbered;
+	}
+	if (next)
+		json_object_set_new(used, text, json_integer(n));
+	json_object_set_new(used, name, json_integer(1));
+	return name;
+}
+
+/* Gives the monitor a name that no other one has. */
+static void settle_name(struct import *im)
+{
+	const char *own = value_text(im->monitor, "name", ""),
+		   *given = *own ? own : json_string_value(im->item);
+	char *proper = proper_name(given), *name = import_unique(im->names, proper, NAME_MAX_BYTES);
+	struct import_line *line = line_of(im, "name");
+
+	if (line && strcmp(name, given) != 0) {
+		line->fate = IMPORT_APPROXIMATED;
+		free(line->words);
+		line->words = mem_strdup(strcmp(name, proper) == 0
+						 ? "a name is one line of at most 128 bytes"
+						 : "another monitor has the same name: this one "
+						   "has a number behind it");
+	}
+	import_set(im, "name", json_string(name));
+	free(proper);
+	free(name);
+}
+
+/* An external_id names one monitor only. */
+static void settle_external_id(struct import *im)
+{
+	const char *id = value_text(im->monitor, "external_id", NULL);
+	struct import_line *line = line_of(im, "external_id");
+
+	if (!id)
+		return;
+	if (!json_object_get(im->external_ids, id)) {
+		json_object_set_new(im->external_ids, id, json_null());
+		return;
+	}
+	json_object_del(im->monitor, "external_id");
+	if (line) {
+		line->fate = IMPORT_IMPOSSIBLE;
+		free(line->words);
+		line->words = mem_strdup("another monitor in these files has the same one");
+	}
+}
+
+/* The monitor as people write it: the name first, then what is checked, then the rest. */
+static json_t *in_order(json_t *monitor)
+{
+	static const char *const first[] = {"external_id", "enabled", "interval", "timeout",
+		"service", "labels", "memo", "parents", "alert"};
+	json_t *out = json_object(), *value;
+
+	json_object_set(out, "name", json_object_get(monitor, "name"));
+	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++)
+		if ((value = json_object_get(monitor, check_kind_names[kind])))
+			json_object_set(out, check_kind_names[kind], value);
+	for (size_t i = 0; i < ARRAY_LEN(first); i++)
+		if ((value = json_object_get(monitor, first[i])))
+			json_object_set(out, first[i], value);
+	json_object_update_missing(out, monitor);
+	return out;
+}
+
+/* Texts for people may have URLs with a password in them. */
+static void remove_keys(json_t *object)
+{
+	const char *name;
+	json_t *value;
+	void *next;
+
+	json_object_foreach_safe(object, next, name, value)
+	{
+		if (!json_is_string(value) || !strstr(json_string_value(value), "://"))
+			continue;
+		char *safe = import_without_keys(json_string_value(value));
+		json_object_set_new(object, name, json_string(safe));
+		free(safe);
+	}
+}
+
+void import_end(struct import *im)
+{
+	remove_keys(im->monitor);
+	remove_keys(json_object_get(im->monitor, "labels"));
+	if (!im->refused) {
+		settle_name(im);
+		settle_external_id(im);
+		satisfy_schema(im);
+	}
+	if (im->refused)
+		report_refusal(im);
+	else
+		json_array_append_new(im->monitors, in_order(im->monitor));
+	end(im);
+}
+
+void import_end_other(struct import *im)
+{
+	im->n_found--;
+	end(im);
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: MIT
+/* Walks through the members of an object of the input, so that none is forgotten. */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+bool import_is_empty(const json_t *value)
+{
+	return !value || json_is_null(value) ||
+	       (json_is_string(value) && !*json_string_value(value)) ||
+	       (json_is_array(value) && json_array_size(value) == 0) ||
+	       (json_is_object(value) && json_object_size(value) == 0);
+}
+
+json_t *import_duration(const json_t *value, double unit_ms)
+{
+	double ms = json_number_value(value) * unit_ms;
+	char text[DURATION_TEXT_SIZE];
+
+	if (!json_is_number(value) || !(ms >= 0.5) || ms > 1e15)
+		return NULL;
+	return json_string(duration_format((int64_t)llround(ms), text));
+}
+
+static bool is_texts(const json_t *value)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (value, i, one)
+		if (!json_is_string(one))
+			return false;
+	return json_is_array(value);
+}
+
+/* Returns a new reference, or NULL if VALUE does not have the type of AS. */
+static json_t *converted(const json_t *value, enum import_as as)
+{
+	json_t *same = (json_t *)(uintptr_t)value;
+
+	switch (as) {
+	case AS_TEXT: /* YAML reads a name such as 2024 as a number */
+		return json_is_string(value)   ? json_incref(same)
+		       : json_is_number(value) ? json_string(value_text(value, "", ""))
+					       : NULL;
+	case AS_LIST:
+		return json_is_string(value) ? json_pack("[O]", value) : NULL;
+	case AS_TEXTS:
+		return is_texts(value) ? json_incref(same) : NULL;
+	case AS_FLAG:
+		return json_is_boolean(value) ? json_incref(same) : NULL;
+	case AS_NUMBER:
+		if (!json_is_number(value) || fabs(json_number_value(value)) > 1e15)
+			return NULL;
+		return json_integer(llround(json_number_value(value)));
+	case AS_MS:
+		return import_duration(value, 1);
+	case AS_SECONDS:
+		return import_duration(value, 1000);
+	case AS_MINUTES:
+		return import_duration(value, 60000);
+	}
+	return NULL;
+}
+
+static const char *accepted(enum import_as as)
+{
+	return as == AS_TEXT || as == AS_LIST ? "a text"
+	       : as == AS_TEXTS               ? "a list of texts"
+	       : as == AS_FLAG                ? "true or false"
+	       : as == AS_NUMBER              ? "a number"
+					      : "a number above 0";
+}
+
+void import_needless(struct import *im, const char *field, const json_t *value UNUSED)
+{
+	import_say(im, IMPORT_MAPPED, field, NULL,
+		"has no use here, and changes no check and no alert");
+}
+
+void import_beside(struct import *im, const char *field, const json_t *value UNUSED)
+{
+	import_say(im, IMPORT_MAPPED, field, NULL, "read together with another field");
+}
+
+static bool is_zero(const json_t *value)
+{
+	return json_is_number(value) && json_number_value(value) == 0;
+}
+
+/* Cuts a text that is longer than the option may be. Returns what VALUE becomes, a new reference. */
+static json_t *cut(json_t *value, size_t max_bytes, bool *shorter)
+{
+	const char *text = json_string_value(value);
+
+	*shorter = max_bytes > 0 && text && strlen(text) > max_bytes;
+	if (!*shorter)
+		return value;
+	while (((unsigned char)text[max_bytes] & 0xc0) == 0x80) /* inside of a character */
+		max_bytes--;
+	json_t *out = json_stringn(text, max_bytes);
+	json_decref(value);
+	return out;
+}
+
+static void map_field(
+	struct import *im, const char *field, const json_t *value, const struct import_field *row)
+{
+	json_t *to = converted(value, row->as);
+	bool shorter;
+
+	if (!to) {
+		bool unset = row->as >= AS_MS && is_zero(value);
+		import_say(im, unset ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field, row->to,
+			unset ? "0: not set" : "not the value that it should be; expected: %s",
+			accepted(row->as));
+		return;
+	}
+	to = cut(to, row->max_bytes, &shorter);
+	if (!shorter) {
+		import_map(im, field, row->to, to);
+		return;
+	}
+	import_set(im, row->to, to);
+	import_say(im, IMPORT_APPROXIMATED, field, row->to, "cut after %zu bytes", row->max_bytes);
+}
+
+static void take_field(
+	struct import *im, const char *field, const json_t *value, const struct import_field *row)
+{
+	if (row->take)
+		row->take(im, field, value);
+	else if (import_is_empty(value))
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	else if (row->to)
+		map_field(im, field, value, row);
+	else
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "%s", row->why);
+}
+
+void import_fields(struct import *im, const json_t *object, const char *prefix,
+	const struct import_field *table)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach ((json_t *)(uintptr_t)object, name, value) {
+		const struct import_field *row = table;
+		char *field = mem_printf("%s%s", prefix, name);
+		size_t before = im->n_lines;
+		while (row->name && strcmp(row->name, name) != 0)
+			row++;
+		if (row->name)
+			take_field(im, field, value, row);
+		else
+			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+				"this field is not known here; its value was not used");
+		if (im->n_lines == before && !im->refused) /* each field has its line */
+			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+				"not the kind of value that it should be");
+		free(field);
+	}
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: MIT
+/* When Gatus tells people, and when it does not: thresholds of failures in a row, and windows. */
+#include "cli/import/gatus_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FAILURES  3 /* the defaults of Gatus */
+#define SUCCESSES 2
+
+/* The smallest values of all alerts that are enabled: the first to be told. */
+struct thresholds {
+	int64_t failures, successes, remind_ms;
+	int alerts;
+};
+
+static int64_t smaller(int64_t a, int64_t b)
+{
+	return a == 0 || (b > 0 && b < a) ? b : a;
+}
+
+/* The value NAME of an alert, or of the defaults for its type. */
+static const json_t *value_of(const json_t *alert, const json_t *alerting, const char *name)
+{
+	const json_t *own = json_object_get(alert, name),
+		     *provider = json_object_get(alerting, value_text(alert, "type", ""));
+
+	return own ? own : json_object_get(json_object_get(provider, "default-alert"), name);
+}
+
+static void add_alert(struct thresholds *t, const json_t *alert, const json_t *alerting)
+{
+	const json_t *failures = value_of(alert, alerting, "failure-threshold"),
+		     *successes = value_of(alert, alerting, "success-threshold"),
+		     *remind = value_of(alert, alerting, "minimum-reminder-interval");
+	int64_t ms;
+
+	if (json_is_false(value_of(alert, alerting, "enabled")))
+		return;
+	t->alerts++;
+	t->failures = smaller(t->failures,
+		json_integer_value(failures) > 0 ? json_integer_value(failures) : FAILURES);
+	t->successes = smaller(t->successes,
+		json_integer_value(successes) > 0 ? json_integer_value(successes) : SUCCESSES);
+	if (json_is_string(remind) && duration_parse(json_string_value(remind), &ms) == 0)
+		t->remind_ms = smaller(t->remind_ms, ms);
+}
+
+static void set_duration(struct import *im, const char *path, int64_t ms)
+{
+	char text[DURATION_TEXT_SIZE];
+
+	if (ms > 0)
+		import_set(im, path, json_string(duration_format(ms, text)));
+}
+
+void gatus_alerts(
+	struct import *im, const char *field, const json_t *alerts, const json_t *alerting)
+{
+	struct thresholds t = {0};
+	const json_t *alert;
+	int64_t interval_ms = 60000;
+	size_t i;
+
+	json_array_foreach (alerts, i, alert) {
+		const char *description = value_text(alert, "description", "");
+		add_alert(&t, alert, alerting);
+		if (*description && !import_get(im, "memo"))
+			import_set(im, "memo", json_string(description));
+	}
+	if (t.alerts == 0) {
+		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+			"none: Gatus tells nobody. quorate tells every channel, unless the monitor "
+			"is in "
+			"maintenance");
+		return;
+	}
+	if (duration_parse(value_text(im->source, "interval", "60s"), &interval_ms) == -1)
+		interval_ms = 60000;
+	set_duration(im, "alert.after", (t.failures - 1) * interval_ms);
+	set_duration(im, "alert.recovered_after", (t.successes - 1) * interval_ms);
+	set_duration(im, "alert.remind", t.remind_ms);
+	import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
+		"%lld failures in a row, and %lld successes: the quorum confirms both within "
+		"seconds, and "
+		"the alert opens and closes when they have lasted as long as so many intervals",
+		(long long)t.failures, (long long)t.successes);
+	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL,
+		"channels are webhooks in coordinator.yml, and get the alerts of all monitors");
+}
+
+void gatus_window(struct import *im, const char *field, const json_t *window, const char *monitor)
+{
+	char *days = import_weekdays(json_object_get(window, "every"));
+	json_t *monitors = monitor ? json_pack("[s]", monitor) : json_array();
+
+	if (json_is_false(json_object_get(window, "enabled")) ||
+		!json_object_get(window, "start")) {
+		import_say(im, IMPORT_MAPPED, field, NULL, "not enabled");
+	} else {
+		import_window(im, &(struct import_window){.monitors = monitors,
+					  .every = *days ? days : "day",
+					  .at = value_text(window, "start", "00:00"),
+					  .length = value_text(window, "duration", "1h"),
+					  .zone = value_text(window, "timezone", "UTC")});
+		import_say(im, IMPORT_MAPPED, field, NULL, "in a command below");
+	}
+	json_decref(monitors);
+	free(days);
+}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: MIT
+/*
+ * What the importers of all formats share. An importer walks through the objects of its input. For
+ * each monitor it calls import_begin(), says for every field what becomes of it, and calls
+ * import_end(), which lets the schema of monitors judge the result. So no importer can write what
+ * `quorate apply` refuses, and no field is left out without a line in the report.
+ */
+#ifndef QUORATE_CLI_IMPORT_INTERNAL_H
+#define QUORATE_CLI_IMPORT_INTERNAL_H
+
+#include "cli/import/import.h"
+#include "proto/schema/schema.h"
+
+#include <stdint.h>
+
+enum import_fate {
+	IMPORT_IMPOSSIBLE,   /* quorate has no counterpart */
+	IMPORT_APPROXIMATED, /* the monitor does almost the same */
+	IMPORT_MAPPED        /* the monitor does the same */
+};
+#define IMPORT_FATES 3
+
+/* ---- formats.c */
+struct import_document {
+	char *name; /* of the file */
+	json_t *root;
+	const char *kind; /* what import_format.recognize said */
+};
+
+struct import_format {
+	const char *name;  /* on the command line */
+	const char *title; /* for people: "Mackerel" */
+	const char *reads; /* its files, in words */
+	/* The kind of file that ROOT is, a text in static memory; NULL: none of this format. */
+	const char *(*recognize)(const json_t *root);
+	/* Converts the documents. Returns NULL, or a sentence that says what is missing. */
+	const char *(*convert)(struct import *im);
+};
+extern const struct import_format import_mackerel, import_blackbox, import_gatus, import_kuma,
+	import_zabbix;
+
+/* The next document of KIND (NULL: any) from *AT on, borrowed, or NULL. Begin with *AT = 0. */
+const json_t *import_document(const struct import *im, size_t *at, const char *kind);
+
+/* ---- read.c */
+/* Returns the content of a file, a new reference, or NULL after saying to ERR what is wrong. */
+json_t *import_load(const char *path, FILE *err);
+/* The same of SIZE bytes in memory. */
+json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err);
+
+/* ---- window.c: maintenance, for which `quorate maintenance add` is run after `quorate apply` */
+struct import_window {
+	const char *reason;
+	json_t *monitors, *services; /* lists of texts; both empty: all monitors */
+	int64_t start_s;             /* Unix time of the first window */
+	int64_t minutes;
+	const char *every; /* as --every takes it; NULL: once */
+	/* Of systems that know no first window: "23:00", and how long it is, "1h". NULL: start_s and
+	 * minutes say it. */
+	const char *at, *length;
+	const char *zone; /* NULL: that of the other system */
+	int64_t until_s;  /* no window begins then or later; 0: never */
+};
+/* The time START_S in the zone of the other system, or in UTC. */
+struct tm;
+void import_local_time(const struct import *im, int64_t start_s, struct tm *out);
+/* Adds the command for W. */
+void import_window(struct import *im, const struct import_window *w);
+/* Days of the week, [Monday, Thursday], as --every takes them. The caller frees them. */
+char *import_weekdays(const json_t *days);
+/* TEXT as one word of a shell. The caller frees it. */
+char *import_shell_word(const char *text);
+
+/* ---- report.c: what became of the fields, grouped by equal sentences */
+struct import_report;
+struct import_report *import_report_new(void);
+void import_report_free(struct import_report *r);
+/* Adds that FIELD of the monitor ITEM (a JSON text) became TO (may be NULL). WORDS may be "". */
+void import_report_add(struct import_report *r, enum import_fate fate, const char *field,
+	const char *to, const char *words, json_t *item);
+void import_report_print(const struct import_report *r, FILE *out, int names_max);
+
+/* ---- secrets.c */
+struct import_secret {
+	char *name, *value;
+	char *use; /* "Authorization of shop front" */
+};
+
+/* What import_end() will add to the report about the monitor that is being made. */
+struct import_line {
+	enum import_fate fate;
+	char *field, *to, *words;
+};
+
+struct import {
+	const struct import_format *format;
+	struct import_options options;
+	struct import_document *document;
+	size_t n_documents;
+
+	json_t *defaults; /* options of every monitor that does not say otherwise: no objects */
+	json_t *monitors;
+	size_t *part; /* the end of each file in `monitors` */
+	size_t n_parts;
+	json_t *names, *external_ids; /* those in use */
+	size_t n_found;
+	struct import_report *report;
+	json_t *notes;  /* what an importer remembers from one document to the next */
+	char **command; /* to run after `quorate apply` */
+	size_t n_commands;
+
+	struct import_secret *secret;
+	size_t n_secrets;
+	json_t *secret_of_value, *secret_names;
+
+	/* The monitor that is being made. */
+	json_t *item;         /* its name for the report, a text */
+	const json_t *source; /* borrowed: the object that it is made from */
+	json_t *monitor;
+	struct import_line *line;
+	size_t n_lines, lines_room;
+	char *refused; /* why there will be no monitor; NULL: there will be one */
+	char *refused_field;
+};
+
+/* ---- builder.c */
+/* Begins a monitor, or another object that the report names: ITEM is its name for people. */
+void import_begin(struct import *im, const json_t *source, const char *item);
+/* Sets the option PATH ("expect.follow"). VALUE is taken. */
+void import_set(struct import *im, const char *path, json_t *value);
+/* The option PATH as it is so far, borrowed, or NULL. */
+json_t *import_get(const struct import *im, const char *path);
+/* Says what became of FIELD. TO: the option, or NULL. The words never have a value that may be a
+ * credential. */
+void import_say(struct import *im, enum import_fate fate, const char *field, const char *to,
+	const char *format, ...) PRINTF_LIKE(5, 6);
+/* Sets an option, and says that it means the same. */
+void import_map(struct import *im, const char *field, const char *path, json_t *value);
+/* No monitor comes of this object: FIELD is the reason, WHY says it. */
+void import_refuse(struct import *im, const char *field, const char *why);
+/* Adds the monitor without the options that the schema refuses, or reports why there is none. */
+void import_end(struct import *im);
+/* TEXT, or with a number behind it ("shop-2") if USED has it already; USED has the result then. The
+ * caller frees it. */
+char *import_unique(json_t *used, const char *text, size_t max_bytes);
+/* Ends an object that is no monitor. */
+void import_end_other(struct import *im);
+/* Adds a command to run after `quorate apply`. LINE is taken. */
+void import_command(struct import *im, char *line);
+
+/* ---- fields.c: tables of fields */
+enum import_as {
+	AS_TEXT,    /* a text; empty: not set */
+	AS_LIST,    /* a text as a list of one */
+	AS_TEXTS,   /* a list of texts */
+	AS_FLAG,    /* true or false */
+	AS_NUMBER,  /* an integer */
+	AS_MS,      /* a duration in milliseconds */
+	AS_SECONDS, /* in seconds; 0: not set */
+	AS_MINUTES  /* in minutes; 0: not set */
+};
+
+struct import_field {
+	const char *name;
+	/* Says what becomes of the value, at least once. NULL: `to` or `why` do. */
+	void (*take)(struct import *im, const char *field, const json_t *value);
+	const char *to; /* the option that means the same */
+	enum import_as as;
+	size_t max_bytes; /* of a text; 0: as the schema has it */
+	const char *why;  /* there is no such option */
+};
+
+/* Says what becomes of each member of OBJECT. TABLE ends with name NULL. PREFIX ("client.") stands
+ * before the names in the report. */
+void import_fields(struct import *im, const json_t *object, const char *prefix,
+	const struct import_field *table);
+/* For fields that only the other system itself needs: its ids, colours and pages. */
+void import_needless(struct import *im, const char *field, const json_t *value);
+/* For fields that are read when another one is. */
+void import_beside(struct import *im, const char *field, const json_t *value);
+/* Rows of a table for such fields. */
+#define IMPORT_BESIDE(field)                                                                       \
+	{                                                                                          \
+		.name = (field), .take = import_beside                                             \
+	}
+#define IMPORT_NEEDLESS(field)                                                                     \
+	{                                                                                          \
+		.name = (field), .take = import_needless                                           \
+	}
+/* VALUE as a duration, a new reference: UNIT_MS is what 1 means. NULL: it is no positive number. */
+json_t *import_duration(const json_t *value, double unit_ms);
+/* Whether VALUE says nothing: null, "", [] or {}. */
+bool import_is_empty(const json_t *value);
+
+/* ---- secrets.c */
+/* Keeps a credential. WHAT it is ("Authorization") becomes a part of its name. Equal values have one
+ * name. Returns {"secret": NAME}, a new reference, or NULL if no secret may have this value. */
+json_t *import_secret(struct import *im, const char *what, const char *value);
+/* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that is
+ * wrongly taken for one does no harm; a parameter would pause its monitor. */
+bool import_is_credential(const char *name, const char *value, bool in_url);
+/* Whether TEXT has a word that stands before credentials ("password"), and whether it looks like one by
+ * itself. */
+bool import_names_secret(const char *text);
+bool import_is_secret(const char *value);
+
+/* ---- request.c: parts of HTTP requests, with their credentials taken out */
+/* A copy of TEXT, which is for people, without the credentials in URLs that it has. The caller frees
+ * it. */
+char *import_without_keys(const char *text);
+/* Calls import_header() for each member of an object of texts. */
+void import_headers(struct import *im, const char *field, const json_t *value);
+/* For systems that look at a certificate's end only when they are told to, in FIELD: without thresholds
+ * quorate would do it always. */
+void import_no_certificate_days(struct import *im, const char *field);
+/* Sets target and type http from URL, and request.auth if the URL has a password. */
+void import_url(struct import *im, const char *field, const char *url);
+/* A method, in letters of any case. GET is what a check uses without the option. */
+void import_method(struct import *im, const char *field, const json_t *value);
+/* Whether certificates need not be valid. */
+void import_insecure(struct import *im, const char *field, const json_t *value);
+void import_header(struct import *im, const char *field, const char *name, const char *value);
+void import_body(struct import *im, const char *field, const char *body);
+void import_login(struct import *im, const char *field, const char *user, const char *password);
+
+#endif

@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: MIT
+/* URLs, headers, bodies and log-ins of HTTP requests, with their credentials taken out. */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/base/utf8.h"
+#include "quorate/limits.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define IN_PLACE_OF_KEY "PUT-THE-KEY-HERE"
+
+/* Whether TEXT is UTF-8. The escapes of a URL can be any bytes. */
+static bool is_text(const char *text)
+{
+	size_t left = strlen(text), n;
+
+	for (; left > 0; text += n, left -= n)
+		if ((n = utf8_length(text, left)) == 0)
+			return false;
+	return true;
+}
+
+/* ---- log-in */
+
+static char *base64(const char *text)
+{
+	static const char digits[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	size_t n = strlen(text), at = 0;
+	char *out = mem_alloc((n + 2) / 3 * 4 + 1);
+
+	for (size_t i = 0; i < n; i += 3) {
+		unsigned bits = 0;
+		for (size_t j = 0; j < 3; j++)
+			bits = bits << 8 | (i + j < n ? (unsigned char)text[i + j] : 0u);
+		for (size_t j = 0; j < 4; j++)
+			out[at++] = j > n - i ? '=' : digits[bits >> (18 - 6 * j) & 63];
+	}
+	return out;
+}
+
+static bool has_login(const struct import *im)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (import_get(im, "request.headers"), name, value)
+		if (strcasecmp(name, "Authorization") == 0)
+			return true;
+	return import_get(im, "request.auth") != NULL;
+}
+
+/* As a header, which also suits passwords that are too short for a secret of their own, and keys
+ * that stand in place of the user. */
+static void login_by_header(
+	struct import *im, const char *field, const char *user, const char *password)
+{
+	char *pair = mem_printf("%s:%s", user, password), *code = base64(pair),
+	     *value = mem_printf("Basic %s", code);
+
+	import_header(im, field, "Authorization", value);
+	free(pair);
+	free(code);
+	free(value);
+}
+
+/* Whether USER can stand in request.auth: a short line without a colon that is no key itself. */
+static bool is_user(const char *user)
+{
+	return *user && strlen(user) <= AUTH_USER_MAX_BYTES && !strchr(user, ':') &&
+	       !utf8_has_control(user) && is_text(user) && !import_is_secret(user);
+}
+
+void import_login(struct import *im, const char *field, const char *user, const char *password)
+{
+	json_t *secret = NULL;
+
+	if (!*user && !*password) {
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+		return;
+	}
+	if (has_login(im)) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "there is another log-in already");
+		return;
+	}
+	if (is_user(user) && is_text(password))
+		secret = import_secret(im, "password", password);
+	if (!secret)
+		login_by_header(im, field, user, password);
+	else
+		import_map(im, field, "request.auth",
+			json_pack("{s:s, s:o}", "user", user, "password", secret));
+}
+
+/* ---- URLs */
+
+/* N bytes of TEXT with %XX as characters. The caller frees it. */
+static char *unescaped(const char *text, size_t n)
+{
+	char *out = mem_alloc(n + 1), *to = out;
+
+	for (size_t i = 0; i < n; i++) {
+		char digits[3] = "";
+		if (text[i] == '%' && i + 2 < n && isxdigit((unsigned char)text[i + 1]) &&
+			isxdigit((unsigned char)text[i + 2])) {
+			memcpy(digits, text + i + 1, 2);
+			*to = (char)strtol(digits, NULL, 16);
+			i += 2;
+		} else {
+			*to = text[i];
+		}
+		to += *to != '\0';
+	}
+	*to = '\0';
+	return out;
+}
+
+/* Takes "user:password@", the N bytes at TEXT, out of a URL. */
+static void take_userinfo(struct import *im, const char *field, const char *text, size_t n)
+{
+	const char *colon = memchr(text, ':', n);
+	size_t user_bytes = colon ? (size_t)(colon - text) : n;
+	char *user = unescaped(text, user_bytes),
+	     *password = colon ? unescaped(colon + 1, n - user_bytes - 1) : mem_strdup("");
+
+	import_login(im, field, user, password);
+	free(user);
+	free(password);
+}
+
+/* Copies the parameters of a URL, which end at END, and puts words in place of those that are
+ * credentials. Returns the end of what was written, and in *HIDDEN the name of such a parameter; the
+ * caller frees it. */
+static char *copy_query(char *to, const char *query, const char *end, char **hidden)
+{
+	while (query < end) {
+		size_t left = (size_t)(end - query), n = strcspn(query + 1, "&#") + 1,
+		       name = strcspn(query, "=");
+
+		n = n < left ? n : left;
+		char *key = name < n ? unescaped(query + 1, name - 1) : NULL,
+		     *value = name < n ? unescaped(query + name + 1, n - name - 1) : NULL;
+		if (*query != '#' && value && import_is_credential(key, value, true)) {
+			to = mempcpy(to, query, name + 1);
+			to = stpcpy(to, IN_PLACE_OF_KEY);
+			free(*hidden);
+			*hidden = mem_strdup(key);
+		} else {
+			to = mempcpy(to, query, n);
+		}
+		free(key);
+		free(value);
+		query += n;
+	}
+	*to = '\0';
+	return to;
+}
+
+/* Room for a copy of TEXT with other words in place of its credentials. */
+static char *room_for(const char *text)
+{
+	size_t n = 1;
+
+	for (const char *c = text; *c; c++)
+		n += *c == '&' || *c == '?';
+	return mem_alloc(strlen(text) + n * sizeof(IN_PLACE_OF_KEY) + 1);
+}
+
+char *import_without_keys(const char *text)
+{
+	char *out = room_for(text), *to = out, *hidden = NULL;
+
+	for (const char *scheme; (scheme = strstr(text, "://")); text = scheme) {
+		const char *host = scheme + 3, *end = host + strcspn(host, " \t\r\n\"'<>");
+		const char *path = host + strcspn(host, "/?# \t\r\n\"'<>"),
+			   *at = memrchr(host, '@', (size_t)(path - host));
+		const char *query = memchr(path, '?', (size_t)(end - path));
+		to = mempcpy(to, text, (size_t)(host - text));
+		host = at ? at + 1 : host;
+		query = query ? query : end;
+		to = mempcpy(to, host, (size_t)(query - host));
+		to = copy_query(to, query, end, &hidden);
+		scheme = end;
+	}
+	strcpy(to, text);
+	free(hidden);
+	return out;
+}
+
+void import_url(struct import *im, const char *field, const char *url)
+{
+	const char *scheme = strstr(url, "://"), *host = scheme ? scheme + 3 : url;
+	size_t host_bytes = strcspn(host, "/?#");
+	const char *at = memrchr(host, '@', host_bytes), *query;
+	char *clean, *to, *hidden = NULL;
+
+	to = clean = room_for(url);
+	to = mempcpy(to, url, (size_t)(host - url));
+	if (at) {
+		take_userinfo(im, field, host, (size_t)(at - host));
+		host = at + 1;
+	}
+	query = host + strcspn(host, "?#");
+	to = mempcpy(to, host, (size_t)(query - host));
+	copy_query(
+		to, query, query + strcspn(query, "#"), &hidden); /* what follows is never sent */
+	import_map(im, field, "http", json_string(clean));
+	if (hidden) {
+		import_set(im, "enabled", json_false());
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the parameter '%s' is a credential, and a URL cannot name a secret. The "
+			"monitor "
+			"is paused (enabled: false), with " IN_PLACE_OF_KEY
+			" in its URL: send the key "
+			"in a header if the site accepts that",
+			hidden);
+	}
+	free(hidden);
+	free(clean);
+}
+
+void import_no_certificate_days(struct import *im, const char *field)
+{
+	const char *url = value_text(im->monitor, "http", "");
+
+	if ((*url && strncasecmp(url, "https://", 8) != 0) ||
+		import_get(im, "expect.certificate_days"))
+		return;
+	import_set(im, "expect.certificate_days", json_object());
+	import_say(im, IMPORT_MAPPED, field, "expect.certificate_days",
+		"not set: {}, no alert before a certificate ends. Without this line quorate warns "
+		"21 and 7 "
+		"days before");
+}
+
+void import_insecure(struct import *im, const char *field, const json_t *value)
+{
+	if (json_is_true(value))
+		import_map(im, field, "request.verify", json_false());
+	else
+		import_say(im, IMPORT_MAPPED, field, NULL, "false: certificates are verified");
+}
+
+/* ---- method, headers and body */
+
+void import_method(struct import *im, const char *field, const json_t *value)
+{
+	char method[16];
+	size_t n = 0;
+
+	for (const char *c = json_string_value(value); c && *c && n + 1 < sizeof(method); c++)
+		method[n++] = (char)toupper((unsigned char)*c);
+	method[n] = '\0';
+	if (n == 0 || strcmp(method, "GET") == 0)
+		import_say(im, IMPORT_MAPPED, field, NULL, "GET, as without the option");
+	else
+		import_map(im, field, "request.method", json_string(method));
+}
+
+/* Why quorate cannot send this header, or NULL. */
+static const char *header_problem(const json_t *headers, const char *name, const char *value)
+{
+	static const char *const own[] = {"Connection", "Content-Length", "Transfer-Encoding"};
+	static const char token[] = "!#$%&'*+-.^_`|~0123456789"
+				    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+	const char *other;
+	json_t *unused;
+
+	for (size_t i = 0; i < ARRAY_LEN(own); i++)
+		if (strcasecmp(name, own[i]) == 0)
+			return "the check sets this header itself";
+	if (!*name || name[strspn(name, token)] || utf8_has_control(value))
+		return "not a header: a name of letters, digits and -, and a value of one line";
+	json_object_foreach ((json_t *)(uintptr_t)headers, other, unused)
+		if (strcasecmp(name, other) == 0)
+			return "a header with the same name is there already; quorate sends one of "
+			       "each";
+	return NULL;
+}
+
+/* Whether a header is a credential. These names never are, whatever their values look like. */
+static bool is_secret_header(const char *name, const char *value)
+{
+	static const char *const plain[] = {"Accept", "Accept-Charset", "Accept-Encoding",
+		"Accept-Language", "Cache-Control", "Content-Type", "Host", "Origin", "Pragma",
+		"Range", "Referer", "User-Agent", "X-Forwarded-For", "X-Forwarded-Host",
+		"X-Forwarded-Proto"};
+
+	for (size_t i = 0; i < ARRAY_LEN(plain); i++)
+		if (strcasecmp(name, plain[i]) == 0)
+			return false;
+	return import_is_credential(name, value, false);
+}
+
+void import_header(struct import *im, const char *field, const char *name, const char *value)
+{
+	json_t *headers = import_get(im, "request.headers"), *to;
+	const char *problem = header_problem(headers, name, value);
+
+	if (!problem && strcasecmp(name, "Authorization") == 0 && has_login(im))
+		problem = "there is another log-in already";
+
+	if (problem) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "%s: %s", name, problem);
+		return;
+	}
+	to = is_secret_header(name, value) ? import_secret(im, name, value) : json_string(value);
+	if (!to) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"%s: a credential, which can be a secret of %d to %d bytes only", name,
+			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
+		return;
+	}
+	if (!headers) {
+		headers = json_object();
+		import_set(im, "request.headers", headers);
+	}
+	json_object_set_new(headers, name, to);
+	import_say(im, IMPORT_MAPPED, field, "request.headers", "%s", "");
+}
+
+void import_headers(struct import *im, const char *field, const json_t *value)
+{
+	const char *name;
+	json_t *text;
+
+	if (import_is_empty(value))
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	else if (!json_is_object(value))
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: names and their values");
+	json_object_foreach ((json_t *)(uintptr_t)value, name, text) {
+		char *words = json_is_string(text) ? NULL : value_words(text); /* a number */
+		import_header(im, field, name, words ? words : json_string_value(text));
+		free(words);
+	}
+}
+
+void import_body(struct import *im, const char *field, const char *body)
+{
+	bool secret = import_names_secret(body) || import_is_secret(body);
+	json_t *to = secret ? import_secret(im, "body", body) : json_string(body);
+
+	if (to)
+		import_map(im, field, "request.body", to);
+	else
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the body has a credential, and a secret has %d to %d bytes",
+			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Credentials of the input. Monitors get {secret: NAME}, and the values go nowhere but into the
+ * script that import_print_secrets() writes.
+ */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/limits.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A name may have 64 bytes, with the number behind it. */
+#define PART_MAX   56
+#define NUMBER_MAX 8
+#define LONG_BYTES 12 /* no word or number that people would choose */
+
+/* ---- what looks like a credential */
+
+static bool is_word_of(const char *text, const char *const *words)
+{
+	while (*words && strcasecmp(text, *words) != 0)
+		words++;
+	return *words != NULL;
+}
+
+bool import_names_secret(const char *text)
+{
+	static const char *const parts[] = {"authoriz", "authent", "auth-", "auth_", "-auth",
+		"_auth", "token", "secret", "passw", "pwd", "passphrase", "apikey", "api-key",
+		"api_key", "api.key", "credential", "session", "cookie", "signature", "jwt",
+		"private"};
+	static const char *const words[] = {"auth", "sig", "pass", "pw", NULL};
+
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (strcasestr(text, parts[i]))
+			return true;
+	return is_word_of(text, words);
+}
+
+/* Names that credentials have, and other things as well: "?code=jp", "?key=name". */
+static bool may_name_secret(const char *name)
+{
+	static const char *const words[] = {"key", "sign", "code", "sid", NULL};
+	size_t n = strlen(name);
+
+	return is_word_of(name, words) ||
+	       (n > 4 && strchr("-_.", name[n - 4]) && strcasecmp(name + n - 3, "key") == 0);
+}
+
+/* Whether TEXT has 24 letters and digits in a row, with both among them: a key, or a hash. */
+static bool has_long_run(const char *text)
+{
+	size_t run = 0;
+	bool digit = false, letter = false;
+
+	for (; *text; text++) {
+		bool is_digit = isdigit((unsigned char)*text),
+		     is_letter = isalpha((unsigned char)*text);
+		if (!is_digit && !is_letter) {
+			run = 0;
+			digit = letter = false;
+			continue;
+		}
+		digit |= is_digit;
+		letter |= is_letter;
+		if (++run >= 24 && digit && letter)
+			return true;
+	}
+	return false;
+}
+
+bool import_is_secret(const char *value)
+{
+	static const char *const beginnings[] = {"Bearer ", "Basic ", "Digest ", "Token ", "eyJ",
+		"sk-", "sk_", "ghp_", "gho_", "github_pat_", "glpat-", "xox", "AKIA"};
+
+	for (size_t i = 0; i < ARRAY_LEN(beginnings); i++)
+		if (strncmp(value, beginnings[i], strlen(beginnings[i])) == 0)
+			return true;
+	return has_long_run(value);
+}
+
+bool import_is_credential(const char *name, const char *value, bool in_url)
+{
+	size_t n = strlen(value), least = in_url ? LONG_BYTES : SECRET_VALUE_MIN_BYTES;
+
+	return n >= SECRET_VALUE_MIN_BYTES &&
+	       (import_names_secret(name) || import_is_secret(value) ||
+		       (n >= least && may_name_secret(name)));
+}
+
+/* ---- names */
+
+/* Adds the letters and digits of TEXT to NAME, with "-" in place of everything between them. */
+static void add_part(char *name, const char *text)
+{
+	size_t n = strlen(name);
+	bool gap = n > 0;
+
+	for (; *text && n + 2 < PART_MAX; text++) {
+		if (!isalnum((unsigned char)*text) || (unsigned char)*text > 127) {
+			gap = n > 0;
+			continue;
+		}
+		if (gap)
+			name[n++] = '-';
+		gap = false;
+		name[n++] = (char)tolower((unsigned char)*text);
+	}
+	name[n] = '\0';
+}
+
+/* A name that no other secret has: "shop-front-authorization". The caller frees it. */
+static char *new_name(struct import *im, const char *what)
+{
+	const char *organization = im->options.organization;
+	char part[PART_MAX] = "", *name, *unique;
+
+	add_part(part, json_string_value(im->item));
+	if (strlen(part) > PART_MAX / 2)
+		part[PART_MAX / 2] = '\0';
+	if (!*part) /* the name has no letters of ASCII */
+		add_part(part, im->format->name);
+	add_part(part, what);
+	name = mem_printf(
+		"%s%s%s", organization ? organization : "", organization ? "/" : "", part);
+	unique = import_unique(im->secret_names, name, strlen(name) + NUMBER_MAX);
+	free(name);
+	return unique;
+}
+
+json_t *import_secret(struct import *im, const char *what, const char *value)
+{
+	json_t *known = json_object_get(im->secret_of_value, value);
+	size_t size = strlen(value);
+	struct import_secret *s;
+
+	if (size < SECRET_VALUE_MIN_BYTES || size > SECRET_VALUE_MAX_BYTES)
+		return NULL;
+	if (!known) {
+		im->secret = mem_resize(im->secret, im->n_secrets + 1, sizeof(*im->secret));
+		s = &im->secret[im->n_secrets++];
+		*s = (struct import_secret){.name = new_name(im, what),
+			.value = mem_strdup(value),
+			.use = mem_printf("%s of %s", what, json_string_value(im->item))};
+		known = json_string(s->name);
+		json_object_set_new(im->secret_of_value, value, known);
+	}
+	return json_pack("{s:O}", "secret", known);
+}
+
+size_t import_secrets(const struct import *im)
+{
+	return im->n_secrets;
+}
+
+/* ---- the script */
+
+/* Whether the value was a variable of the other system, which the file does not have. */
+static bool is_unknown(const char *value)
+{
+	return strstr(value, "{$") || strstr(value, "${");
+}
+
+void import_print_secrets(const struct import *im, FILE *out)
+{
+	fputs("# Credentials in the clear. Run this file with sh, and then remove it.\nset -eu\n",
+		out);
+	for (size_t i = 0; i < im->n_secrets; i++) {
+		/* printf is a part of the shell, so the value is no argument that others can see. */
+		char *word = import_shell_word(im->secret[i].value);
+		if (is_unknown(im->secret[i].value))
+			fprintf(out, "# its value is not in the imported files: ");
+		fprintf(out, "printf '%%s\\n' %s | quorate secret set %s\n", word,
+			im->secret[i].name);
+		explicit_bzero(word, strlen(word));
+		free(word);
+	}
+}

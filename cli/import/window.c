@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MIT
+/* Maintenance windows. They are no part of a file of monitors, so they become commands. */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+char *import_shell_word(const char *text)
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				    "0123456789-_.,:/@%+=";
+	char *out, *to;
+
+	if (*text && *text != '-' && !text[strspn(text, plain)])
+		return mem_strdup(text);
+	to = out = mem_alloc(strlen(text) * 4 + 3);
+	*to++ = '\'';
+	for (; *text; text++)
+		if (*text == '\'') /* ends the quotes, adds the character, and begins them again */
+			to = stpcpy(to, "'\\''");
+		else
+			*to++ = *text;
+	*to = '\'';
+	return out;
+}
+
+void import_local_time(const struct import *im, int64_t start_s, struct tm *out)
+{
+	char *before = mem_strdup(getenv("TZ"));
+	time_t at = (time_t)start_s;
+
+	setenv("TZ", im->options.zone ? im->options.zone : "UTC", 1);
+	tzset();
+	if (!localtime_r(&at, out))
+		*out = (struct tm){.tm_mday = 1};
+	if (before)
+		setenv("TZ", before, 1);
+	else
+		unsetenv("TZ");
+	tzset();
+	free(before);
+}
+
+/* Adds " OPTION WORD" to *LINE. */
+static void add_word(char **line, const char *option, const char *text)
+{
+	char *word = import_shell_word(text), *longer;
+
+	longer = mem_printf("%s %s%s%s", *line, option, *option ? " " : "", word);
+	free(*line);
+	free(word);
+	*line = longer;
+}
+
+static void add_time(char **line, const char *option, int64_t at_s)
+{
+	char text[TIME_TEXT_SIZE];
+
+	time_format(at_s * 1000, text);
+	strcpy(text + strlen("2026-12-24T02:00:00"), "Z"); /* without milliseconds */
+	add_word(line, option, text);
+}
+
+static void add_scope(const struct import *im, const struct import_window *w, char **line)
+{
+	const char *organization = im->options.organization;
+	bool all = json_array_size(w->monitors) + json_array_size(w->services) == 0;
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (w->monitors, i, one)
+		add_word(line, "", json_string_value(one));
+	json_array_foreach (w->services, i, one)
+		add_word(line, "--service", json_string_value(one));
+	if (organization || all)
+		add_word(line, "--org", organization ? organization : "default");
+}
+
+char *import_weekdays(const json_t *days)
+{
+	char *out = mem_strdup(""), *longer;
+	const json_t *day;
+	size_t i;
+
+	json_array_foreach (days, i, day) {
+		longer = mem_printf("%s%s%s", out, i > 0 ? "," : "",
+			json_string_value(day) ? json_string_value(day) : "");
+		free(out);
+		out = longer;
+	}
+	for (char *c = out; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	return out;
+}
+
+static void add_recurrence(const struct import *im, const struct import_window *w, char **line)
+{
+	const char *zone = w->zone ? w->zone : im->options.zone;
+	char at[8];
+	struct tm local;
+
+	import_local_time(im, w->start_s, &local);
+	strftime(at, sizeof(at), "%H:%M", &local);
+	add_word(line, "--every", w->every);
+	add_word(line, "--at", w->at ? w->at : at);
+	if (zone)
+		add_word(line, "--zone", zone);
+	if (w->until_s > 0)
+		add_time(line, "--to", w->until_s);
+}
+
+void import_window(struct import *im, const struct import_window *w)
+{
+	char *line = mem_strdup("quorate maintenance add"), minutes[32];
+
+	add_scope(im, w, &line);
+	if (!w->at)
+		add_time(&line, "--from", w->start_s);
+	if (w->every)
+		add_recurrence(im, w, &line);
+	snprintf(minutes, sizeof(minutes), "%lldm", (long long)w->minutes);
+	add_word(&line, "--for", w->length ? w->length : minutes);
+	if (w->reason && *w->reason)
+		add_word(&line, "--reason", w->reason);
+	import_command(im, line);
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Zabbix: hosts with their web scenarios and simple checks, exported as YAML or JSON. An export of hosts
+ * does not have what comes from templates, so templates may be given, too.
+ */
+#include "cli/import/zabbix_internal.h"
+
+#include "proto/base/text.h"
+
+#include <string.h>
+
+/* The templates that HOST is linked to, as far as they are in the files; a new reference. */
+static json_t *templates_of(const struct import *im, const json_t *host)
+{
+	json_t *found = json_array();
+	const json_t *root, *link, *template;
+	size_t at = 0, i, j;
+
+	while ((root = import_document(im, &at, "zabbix_export"))) {
+		json_array_foreach (value_at(root, "zabbix_export.templates"), i, template)
+			json_array_foreach (json_object_get(host, "templates"), j, link)
+				if (text_same(value_text(link, "name", "?"),
+					    value_text(template, "template", "")))
+					json_array_append(found, (json_t *)(uintptr_t) template);
+	}
+	return found;
+}
+
+static void convert_checks(struct import *im, const char *host, const json_t *of)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (json_object_get(of, "httptests"), i, one)
+		zabbix_scenario(im, host, one);
+	json_array_foreach (json_object_get(of, "items"), i, one)
+		zabbix_item(im, host, one);
+}
+
+/* ---- fields of a host */
+
+static void take_templates(struct import *im, const char *field, const json_t *value)
+{
+	json_t *found = templates_of(im, im->source);
+	size_t missing = json_array_size(value) - json_array_size(found);
+
+	json_decref(found);
+	if (missing == 0)
+		import_say(im, IMPORT_MAPPED, field, NULL,
+			"the checks of its templates are the host's");
+	else
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"templates that are in none of the files: %zu. Export them as YAML, and "
+			"name "
+			"that file, too",
+			missing);
+}
+
+static const struct import_field host_fields[] = {
+	IMPORT_BESIDE("host"),
+	IMPORT_BESIDE("name"),
+	IMPORT_BESIDE("interfaces"),
+	IMPORT_BESIDE("macros"),
+	{.name = "templates", .take = take_templates},
+	IMPORT_BESIDE("items"),
+	IMPORT_BESIDE("httptests"),
+	IMPORT_BESIDE("status"),
+	{.name = "discovery_rules", .why = "monitors are in files; a program can write them"},
+	{.name = "proxy", .why = "regions say from where a monitor is checked"},
+	IMPORT_NEEDLESS("description"),
+	IMPORT_NEEDLESS("groups"),
+	IMPORT_NEEDLESS("tags"),
+	IMPORT_NEEDLESS("inventory_mode"),
+	IMPORT_NEEDLESS("inventory"),
+	IMPORT_NEEDLESS("valuemaps"),
+	{0},
+};
+
+static void convert_host(struct import *im, const json_t *host)
+{
+	const char *name = value_text(host, "name", value_text(host, "host", "?"));
+	json_t *templates = templates_of(im, host);
+	const json_t *template;
+	size_t i, before = json_array_size(im->monitors);
+
+	import_begin(im, host, name);
+	import_fields(im, host, "hosts.", host_fields);
+	import_end_other(im);
+	zabbix_set_macros(im, host, templates);
+	convert_checks(im, name, host);
+	json_array_foreach (templates, i, template)
+		convert_checks(im, name, template);
+	json_decref(templates);
+	if (text_same(value_text(host, "status", ""), "DISABLED"))
+		for (i = before; i < json_array_size(im->monitors); i++)
+			json_object_set_new(
+				json_array_get(im->monitors, i), "enabled", json_false());
+}
+
+/* ---- the whole file */
+
+static const struct import_field root_fields[] = {
+	IMPORT_NEEDLESS("version"),
+	IMPORT_NEEDLESS("date"),
+	IMPORT_NEEDLESS("groups"),
+	IMPORT_NEEDLESS("host_groups"),
+	IMPORT_NEEDLESS("template_groups"),
+	IMPORT_NEEDLESS("graphs"),
+	IMPORT_NEEDLESS("images"),
+	IMPORT_NEEDLESS("maps"),
+	IMPORT_NEEDLESS("dashboards"),
+	IMPORT_BESIDE("hosts"),
+	IMPORT_BESIDE("templates"),
+	{.name = "triggers",
+		.why = "an alert opens when the quorum says down; thresholds are in expect"},
+	{.name = "media_types", .why = "channels are webhooks in coordinator.yml"},
+	{0},
+};
+
+static const char *recognize(const json_t *root)
+{
+	return json_is_object(json_object_get(root, "zabbix_export")) ? "zabbix_export" : NULL;
+}
+
+/* Checks of templates are those of the hosts that use them. */
+static void report_template(struct import *im, const json_t *template)
+{
+	const char *name = value_text(template, "template", "?");
+	const json_t *root, *host, *link;
+	size_t at = 0, i, j;
+	bool used = false;
+
+	while ((root = import_document(im, &at, "zabbix_export")))
+		json_array_foreach (value_at(root, "zabbix_export.hosts"), i, host)
+			json_array_foreach (json_object_get(host, "templates"), j, link)
+				used = used || text_same(value_text(link, "name", ""), name);
+	import_begin(im, template, name);
+	if (!used)
+		import_say(im, IMPORT_IMPOSSIBLE, "templates", NULL,
+			"no host in these files uses this template: export hosts, too");
+	import_end_other(im);
+}
+
+static const char *convert(struct import *im)
+{
+	const json_t *root, *host, *template;
+	size_t at = 0, i;
+
+	while ((root = import_document(im, &at, "zabbix_export"))) {
+		const json_t *export = json_object_get(root, "zabbix_export");
+		import_begin(im, export, "the export");
+		import_fields(im, export, "", root_fields);
+		import_end_other(im);
+		json_array_foreach (json_object_get(export, "hosts"), i, host)
+			convert_host(im, host);
+		json_array_foreach (json_object_get(export, "templates"), i, template)
+			report_template(im, template);
+	}
+	return im->n_found > 0
+		       ? NULL
+		       : "no check of a host is here; accepted: an export of hosts, and of the "
+			 "templates that they use";
+}
+
+const struct import_format import_zabbix = {
+	.name = "zabbix",
+	.title = "Zabbix",
+	.reads = "hosts exported as YAML or JSON, with the templates that they use",
+	.recognize = recognize,
+	.convert = convert,
+};

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The links in messages that acknowledge an alert. Opening one changes nothing, because programs that look for harmful mails open
+ * links, too: a person has to press the button, which sends a form. The address is the permission, so it is sent to no other site.
+ */
+#include "coordinator/api/pages/ack_page.h"
+#include "coordinator/api/pages/pages.h"
+
+#include "coordinator/registry/links.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void context_free(void *context)
+{
+	json_decref(context);
+}
+
+/* Answers with PAGE, of which only what it is about is set. The link's details are the request's context. */
+static void reply_html(struct api_request *r, struct ack_page *page)
+{
+	const json_t *details = r->context;
+	bool found = page->alert || page->list;
+	const char *accept = api_header(r, "Accept");
+	if (!found && !(accept && strstr(accept, "text/html"))) {
+		api_problem(r, 404, "not-found", "there is no such link, or it has ended", NULL);
+		return;
+	}
+	page->language = api_prefers_japanese(r) ? BULLETIN_JAPANESE : BULLETIN_ENGLISH;
+	page->by = value_text(details, "by", "");
+	page->customer = json_is_true(json_object_get(details, "customer"));
+	char *html = ack_page_html(page);
+	api_set_header(r, "Content-Security-Policy", ack_page_policy());
+	api_set_header(r, "Referrer-Policy", "no-referrer");
+	api_reply_text(r, found ? 200 : 404, "text/html; charset=utf-8", html);
+	free(html);
+}
+
+/* Answers with the page about ALERT; NULL: there is none for this link. */
+static void reply_page(struct api_request *r, const json_t *alert)
+{
+	reply_html(r, &(struct ack_page){.alert = alert});
+}
+
+/* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
+static void reply_list(struct api_request *r, const json_t *cases)
+{
+	struct ack_page page = {.secret = r->params[0]};
+	json_t *list = json_array();
+	const json_t *one;
+	size_t i;
+	json_array_foreach (cases, i, one) {
+		json_t *alert = alerts_find(r->coordinator->alerts, json_string_value(one));
+		if (alert && strcmp(value_text(alert, "state", ""), "closed") != 0)
+			json_array_append(list, alert);
+		else
+			page.over++;
+		json_decref(alert);
+	}
+	page.list = list;
+	reply_html(r, &page);
+	json_decref(list);
+}
+
+static void found_cb(void *arg, enum store_error error, const json_t *list)
+{
+	if (error == STORE_FAILED || !list)
+		api_problem(arg, 503, "store", "the store cannot be read now", NULL);
+	else
+		reply_page(arg, json_array_get(list, 0));
+}
+
+/* Keeps the details of the link as the request's context. Returns false after answering. */
+static bool knows_link(struct api_request *r)
+{
+	json_t *details = links_find(r->coordinator->links, "ack", r->params[0]);
+	if (!details) {
+		reply_page(r, NULL);
+		return false;
+	}
+	r->context = details;
+	r->context_free = context_free;
+	return true;
+}
+
+void handle_ack_page(struct api_request *r)
+{
+	if (!knows_link(r))
+		return;
+	const json_t *cases = json_object_get(r->context, "cases");
+	if (cases) {
+		reply_list(r, cases);
+		return;
+	}
+	const char *id = value_text(r->context, "alert", "");
+	json_t *alert = alerts_find(r->coordinator->alerts, id);
+	if (alert)
+		reply_page(r, alert);
+	else
+		store_query_alert(r->coordinator->store, id, found_cb, r);
+	json_decref(alert);
+}
+
+/* The page says what has become of the alert, also when somebody else was faster. */
+static void show_result(struct api_request *r)
+{
+	char *path = mem_printf("/ack/%s", r->params[0]);
+	api_set_header(r, "Location", path);
+	api_set_header(r, "Referrer-Policy", "no-referrer");
+	api_reply_empty(r, 303);
+	free(path);
+}
+
+static void acted_cb(void *arg, enum store_error error)
+{
+	if (error == STORE_FAILED)
+		api_problem(arg, 503, "store", "the change was not stored; try again", NULL);
+	else
+		show_result(arg);
+}
+
+static void acknowledge(struct api_request *r, const char *id_or_case)
+{
+	char why[ALERT_WHY_SIZE];
+	json_t *alert = NULL;
+	const struct alert_act act = {
+		.verb = VERB_ACKNOWLEDGE, .by = value_text(r->context, "by", "?")};
+	if (alerts_act(r->coordinator->alerts, id_or_case, &act, &alert, why, acted_cb, r) !=
+		ALERT_ACTED)
+		show_result(r);
+	json_decref(alert);
+}
+
+void handle_ack(struct api_request *r)
+{
+	if (knows_link(r))
+		acknowledge(r, value_text(r->context, "alert", ""));
+}
+
+/* Whether the link of R is about the alert CASE_ID, alone or among others. */
+static bool is_about(const struct api_request *r, const char *case_id)
+{
+	const json_t *one;
+	size_t i;
+	json_array_foreach (json_object_get(r->context, "cases"), i, one)
+		if (strcmp(json_string_value(one), case_id) == 0)
+			return true;
+	json_t *alert = alerts_find(r->coordinator->alerts, case_id);
+	bool same = alert && strcmp(value_text(alert, "id", ""),
+				     value_text(r->context, "alert", "none")) == 0;
+	json_decref(alert);
+	return same;
+}
+
+void handle_ack_one(struct api_request *r)
+{
+	if (!knows_link(r))
+		return;
+	if (is_about(r, r->params[1]))
+		acknowledge(r, r->params[1]);
+	else
+		reply_page(r, NULL);
+}

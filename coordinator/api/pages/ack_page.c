@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/api/pages/ack_page.h"
+
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/attr.h"
+
+#include <openssl/evp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PAGE_MAX_BYTES (3u << 20)
+
+#define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
+
+enum phrase {
+	TITLE,   /* of the browser's window */
+	UNKNOWN, /* the headline if there is no such link */
+	UNKNOWN_WHY,
+	BUTTON,
+	BUTTON_MEANS,
+	BY_YOU,
+	BY_OTHER,
+	BY_SOMEBODY,
+	OVER,
+	MORE,
+	LIST_OPEN, /* the headline of a list, if somebody is needed, and if not */
+	LIST_DONE,
+	LIST_MEANS,
+	LIST_OVER,
+	PHRASES
+};
+
+// clang-format off
+static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
+	[TITLE] = {"Alert", "アラート"},
+	[UNKNOWN] = {"This link does not work any more", "このリンクは無効です"},
+	[UNKNOWN_WHY] = {"It is older than 14 days, or was not copied as a whole. Nothing was changed.",
+		"14日以上前のリンクか、途中で切れたリンクです。何も変更されていません。"},
+	[BUTTON] = {"I am on it", "対応を始める"},
+	[BUTTON_MEANS] = {"This acknowledges the alert {case}: the others learn that you take care of it, and nobody else is called.",
+		"アラート{case}を「対応中」にします。ほかの担当者に通知され、以後の呼び出しは止まります。"},
+	[BY_YOU] = {"You are on it, since {at}.", "あなたが対応中です（{at}から）。"},
+	[BY_OTHER] = {"{who} is on it, since {at}. You need not do anything.", "{who}が対応中です（{at}から）。あなたの対応は不要です。"},
+	[BY_SOMEBODY] = {"Somebody is on it, since {at}. You need not do anything.", "担当者が対応中です（{at}から）。あなたの対応は不要です。"},
+	[OVER] = {"The alert is over. You need not do anything.", "このアラートは終了しました。対応は不要です。"},
+	[MORE] = {"All details (needs a log-in)", "詳細（ログインが必要です）"},
+	[LIST_OPEN] = {"These alerts need somebody", "対応が必要なアラートがあります"},
+	[LIST_DONE] = {"None of these alerts needs anybody any more", "対応が必要なアラートはもうありません"},
+	[LIST_MEANS] = {"Each button acknowledges one alert: the others learn that you take care of it, and nobody else is called for it.",
+		"ボタンを押したアラートだけを「対応中」にします。ほかの担当者に通知され、そのアラートの呼び出しは止まります。"},
+	[LIST_OVER] = {"Alerts that are over: {n}", "終了したアラート: {n}件"},
+};
+// clang-format on
+
+static const char style[] =
+	"body{margin:0 auto;padding:20px;max-width:36em;font:17px/1.5 sans-serif;background:#fff;"
+	"color:#1c2024}"
+	"h1,h2{margin:0 0 16px;padding:12px 16px;font-size:20px;border-left:6px solid;"
+	"overflow-wrap:anywhere}h2{margin-top:36px;font-size:17px}"
+	"dl{margin:20px 0}dt{color:#60646c}dd{margin:0 0 10px;overflow-wrap:anywhere;white-space:"
+	"pre-line}"
+	"button{width:100%;min-height:56px;border:0;border-radius:8px;font:600 19px "
+	"sans-serif;background:#0b62c4;color:#fff}"
+	"a{color:#0b62c4}"
+	".bad{border-color:#d13415;background:#fdeeea}.good{border-color:#2b8a3e;background:"
+	"#e9f6ec}.neutral{border-color:#60646c;background:#f0f0f3}"
+	"@media(prefers-color-scheme:dark){body{background:#17181a;color:#edeef0}dt{color:#b0b4ba}"
+	"a{color:#7cb8ff}.bad{background:#4a1d14}.good{background:#183d22}.neutral{background:"
+	"#2e3035}}";
+
+static const char *const moods[] = {"bad", "good", "neutral"};
+
+const char *ack_page_policy(void)
+{
+	static char policy[256];
+	unsigned char digest[EVP_MAX_MD_SIZE], base64[64];
+	unsigned size = 0;
+	if (policy[0])
+		return policy;
+	ensure(EVP_Digest(style, sizeof(style) - 1, digest, &size, EVP_sha256(), NULL) == 1);
+	EVP_EncodeBlock(base64, digest, (int)size);
+	snprintf(policy, sizeof(policy),
+		"default-src 'none'; style-src 'sha256-%s'; form-action 'self'; base-uri 'none'; "
+		"frame-ancestors 'none'",
+		base64);
+	return policy;
+}
+
+/* ---- pieces */
+
+/* Adds TEXT so that nothing in it is markup. */
+static void put_text(struct buf *out, const char *text)
+{
+	for (; *text; text++) {
+		const char *escaped = *text == '&'   ? "&amp;"
+				      : *text == '<' ? "&lt;"
+				      : *text == '>' ? "&gt;"
+				      : *text == '"' ? "&quot;"
+						     : NULL;
+		ensure(buf_add(out, escaped ? escaped : text, escaped ? strlen(escaped) : 1) == 0);
+	}
+}
+
+/* What takes the places {at}, {who}, {case} and {n} in phrases. */
+struct filling {
+	const char *at, *who, *case_id, *n;
+};
+
+static const struct filling nothing;
+
+static void put_phrase(struct buf *out, const char *phrase, const struct filling *f)
+{
+	const struct {
+		const char *name, *text;
+	} places[] = {{"{at}", f->at}, {"{who}", f->who}, {"{case}", f->case_id}, {"{n}", f->n}};
+	put(out, "<p>");
+	while (*phrase) {
+		size_t n = strcspn(phrase, "{"), i = 0;
+		put(out, "%.*s", (int)n, phrase);
+		phrase += n;
+		while (*phrase && strncmp(phrase, places[i].name, strlen(places[i].name)) != 0)
+			ensure(++i < ARRAY_LEN(places));
+		if (*phrase) {
+			ensure(places[i].text);
+			put_text(out, places[i].text);
+			phrase += strlen(places[i].name);
+		}
+	}
+	put(out, "</p>\n");
+}
+
+static void put_head(struct buf *out, const struct ack_page *page, const char *mood)
+{
+	put(out,
+		"<!DOCTYPE html>\n<html lang=\"%s\"><head><meta charset=\"utf-8\">"
+		"<meta name=\"viewport\" content=\"width=device-width\">"
+		"<meta name=\"color-scheme\" content=\"light dark\">"
+		"<meta name=\"robots\" content=\"noindex\"><title>%s</title>\n<style>%s</style>"
+		"</head>\n<body><main><h1 class=\"%s\">",
+		bulletin_languages[page->language], phrases[TITLE][page->language], style, mood);
+}
+
+/* Adds the first rows of B, MOST at most. */
+static void put_rows(struct buf *out, const struct bulletin *b, size_t most)
+{
+	put(out, "<dl>\n");
+	for (size_t i = 0; i < b->n && i < most; i++) {
+		put(out, "<dt>%s</dt><dd>", b->row[i].label);
+		put_text(out, b->row[i].text);
+		put(out, "</dd>\n");
+	}
+	put(out, "</dl>\n");
+}
+
+/* ---- what the person can do, or need not do any more */
+
+static bool is_in_state(const json_t *alert, const char *state)
+{
+	return strcmp(value_text(alert, "state", ""), state) == 0;
+}
+
+static void put_who(struct buf *out, const struct ack_page *page, const json_t *alert)
+{
+	const char *by = value_text(alert, "acknowledged_by", "?");
+	enum phrase phrase = strcmp(by, page->by) == 0 ? BY_YOU
+			     : page->customer          ? BY_SOMEBODY
+						       : BY_OTHER;
+	char at[TEXT_SIZE];
+	text_local(at, value_text(alert, "acknowledged_at", ""));
+	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
+}
+
+static void put_form(struct buf *out, const struct ack_page *page)
+{
+	const struct filling f = {.case_id = value_text(page->alert, "case", "?")};
+	put(out,
+		"<form method=\"post\"><button name=\"confirm\" value=\"yes\">%s</button></form>\n",
+		phrases[BUTTON][page->language]);
+	put_phrase(out, phrases[BUTTON_MEANS][page->language], &f);
+}
+
+/* ALERT in words, as channels get it. */
+static struct bulletin *describe(const struct ack_page *page, const json_t *alert)
+{
+	const struct bulletin_style how = {.language = (int)page->language,
+		.audience = page->customer ? BULLETIN_FOR_CUSTOMERS : BULLETIN_FOR_OPERATORS};
+	json_t *message = json_pack("{s:s, s:O}", "type",
+		is_in_state(alert, "closed") ? "alert.closed" : "alert.opened", "data", alert);
+	char *body = json_dumps(message, JSON_COMPACT);
+	ensure(body);
+	struct bulletin *b = bulletin_new(body, &how);
+	free(body);
+	json_decref(message);
+	return b;
+}
+
+static void put_alert(struct buf *out, const struct ack_page *page, const struct bulletin *b)
+{
+	put_head(out, page, moods[b->mood]);
+	put_text(out, b->headline);
+	put(out, "</h1>\n");
+	if (is_in_state(page->alert, "open"))
+		put_form(out, page);
+	else if (is_in_state(page->alert, "closed"))
+		put_phrase(out, phrases[OVER][page->language], &nothing);
+	else
+		put_who(out, page, page->alert);
+	put_rows(out, b, b->n);
+	if (b->url) {
+		put(out, "<p><a href=\"");
+		put_text(out, b->url);
+		put(out, "\">%s</a></p>\n", phrases[MORE][page->language]);
+	}
+}
+
+/* ---- the alerts of a digest */
+
+#define ROWS_OF_ITEM 2 /* the target and the reason */
+
+/* The form has an address of its own, which acknowledges this alert. */
+static void put_item(struct buf *out, const struct ack_page *page, const json_t *alert)
+{
+	struct bulletin *b = describe(page, alert);
+	put(out, "<h2 class=\"%s\">",
+		moods[is_in_state(alert, "open") ? b->mood : BULLETIN_NEUTRAL]);
+	put_text(out, b->headline);
+	put(out, "</h2>\n");
+	if (is_in_state(alert, "open"))
+		put(out,
+			"<form method=\"post\" action=\"/ack/%s/%s\"><button name=\"confirm\" "
+			"value=\"yes\">%s</button></form>\n",
+			page->secret, value_text(alert, "case", "?"),
+			phrases[BUTTON][page->language]);
+	else
+		put_who(out, page, alert);
+	put_rows(out, b, ROWS_OF_ITEM);
+	bulletin_free(b);
+}
+
+/* Adds the alerts that are in STATE. */
+static void put_items(struct buf *out, const struct ack_page *page, const char *state)
+{
+	const json_t *alert;
+	size_t i;
+	json_array_foreach (page->list, i, alert)
+		if (is_in_state(alert, state))
+			put_item(out, page, alert);
+}
+
+/* Those that need somebody come first. */
+static void put_list(struct buf *out, const struct ack_page *page)
+{
+	const json_t *alert;
+	bool needed = false;
+	char n[24];
+	size_t i;
+	json_array_foreach (page->list, i, alert)
+		needed = needed || is_in_state(alert, "open");
+	put_head(out, page, moods[needed ? BULLETIN_BAD : BULLETIN_GOOD]);
+	put(out, "%s</h1>\n", phrases[needed ? LIST_OPEN : LIST_DONE][page->language]);
+	if (needed)
+		put_phrase(out, phrases[LIST_MEANS][page->language], &nothing);
+	put_items(out, page, "open");
+	put_items(out, page, "acknowledged");
+	snprintf(n, sizeof(n), "%zu", page->over);
+	if (page->over > 0)
+		put_phrase(out, phrases[LIST_OVER][page->language], &(struct filling){.n = n});
+}
+
+char *ack_page_html(const struct ack_page *page)
+{
+	struct bulletin *b = page->alert ? describe(page, page->alert) : NULL;
+	struct buf out;
+	buf_init(&out, PAGE_MAX_BYTES);
+	if (b) {
+		put_alert(&out, page, b);
+	} else if (page->list) {
+		put_list(&out, page);
+	} else {
+		put_head(&out, page, "neutral");
+		put(&out, "%s</h1>\n", phrases[UNKNOWN][page->language]);
+		put_phrase(&out, phrases[UNKNOWN_WHY][page->language], &nothing);
+	}
+	put(&out, "</main></body></html>\n");
+	bulletin_free(b);
+	return buf_take(&out);
+}

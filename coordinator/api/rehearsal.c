@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Reads the results of a monitor, page by page, and plays them in a thread, because a week of them takes longer than the loop may
+ * stand still.
+ */
+#include "coordinator/api/rehearsal.h"
+#include "coordinator/core/rule.h"
+#include "coordinator/api/rehearsal_votes.h"
+
+#include "coordinator/core/watch.h"
+#include "coordinator/explain/json.h"
+#include "proto/base/aside.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "quorate/reason.h"
+
+#include <stdlib.h>
+
+#define PAGE       1000
+#define ALERTS_MAX 200
+#define BACK_MS    (INT64_C(7) * 86400000)
+
+struct rehearsing {
+	struct api_request *r;
+	struct plan *plan;
+	struct result_filter filter;
+	struct played_votes votes;
+	struct watch_rule rule;
+	struct aside *aside; /* NULL: it does not play */
+	struct rehearsal_alert alerts[ALERTS_MAX];
+	int n_alerts; /* also those beyond ALERTS_MAX */
+};
+
+static void release(void *arg)
+{
+	struct rehearsing *re = arg;
+
+	if (re->aside)
+		aside_finish(re->aside);
+	played_votes_clear(&re->votes);
+	registry_plan_free(re->plan);
+	free(re);
+}
+
+/* ---- in the thread */
+
+static void take_alert(void *arg, const struct rehearsal_alert *alert)
+{
+	struct rehearsing *re = arg;
+
+	if (re->n_alerts < ALERTS_MAX)
+		re->alerts[re->n_alerts] = *alert;
+	re->n_alerts++;
+}
+
+static void play(void *arg)
+{
+	struct rehearsing *re = arg;
+
+	rehearsal_play(&re->rule, 1, re->votes.votes, re->votes.n,
+		re->votes.votes[re->votes.n - 1].ended_at_ms, take_alert, re);
+}
+
+/* ---- the answer */
+
+static json_t *alert_json(const struct rehearsal_alert *a)
+{
+	return json_pack("{s:s, s:s, s:o, s:o, s:s, s:s}", "kind", alert_kind_names[a->kind],
+		"severity", severity_names[a->severity], "opened_at", json_time(a->opened_at_ms),
+		"closed_at",
+		a->closed_at_ms == INT64_MAX ? json_null() : json_time(a->closed_at_ms), "reason",
+		reason_code((enum reason)a->reason), "text",
+		reason_text_en((enum reason)a->reason));
+}
+
+static void answer(void *arg)
+{
+	struct rehearsing *re = arg;
+	json_t *alerts = json_array();
+	int64_t from_ms = re->votes.n ? re->votes.votes[0].started_at_ms : clock_wall_ms();
+
+	re->aside = NULL;
+	for (int i = 0; i < re->n_alerts && i < ALERTS_MAX; i++)
+		json_array_append_new(alerts, alert_json(&re->alerts[i]));
+	api_reply_json(re->r, 200,
+		json_pack("{s:o, s:I, s:i, s:o}", "from", json_time(from_ms), "votes",
+			(json_int_t)re->votes.n, "total", re->n_alerts, "alerts", alerts));
+}
+
+static void begin(struct rehearsing *re)
+{
+	const struct monitor *m = &re->plan->item[0].m;
+	int seats = played_votes_seat(&re->votes, re->r->coordinator->registry, m);
+
+	if (re->votes.n == 0) {
+		answer(re);
+		return;
+	}
+	rule_of(m, seats, &re->rule);
+	re->aside = aside_start(re->r->coordinator->loop, play, answer, re);
+}
+
+static void results_cb(void *arg, enum store_error error, const json_t *list)
+{
+	struct rehearsing *re = arg;
+	json_t *row = NULL;
+	size_t i;
+
+	if (error == STORE_FAILED || !list) {
+		api_problem(re->r, 503, "store", "the store cannot be read now", NULL);
+		return;
+	}
+	api_still_working(re->r);
+	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+		played_votes_add(&re->votes, &re->plan->item[0].m, row);
+	if (json_array_size(list) < PAGE || re->votes.n >= PLAYED_VOTES_MAX) {
+		begin(re);
+		return;
+	}
+	row = json_array_get(list, PAGE - 1);
+	re->filter.after_started_wall_ms =
+		json_integer_value(json_object_get(row, "started_wall_ms"));
+	re->filter.after_row = json_integer_value(json_object_get(row, "row"));
+	store_query_results(re->r->coordinator->store, &re->filter, results_cb, re);
+}
+
+void rehearsal_answer(struct api_request *r, struct plan *take, const struct id *stored)
+{
+	struct rehearsing *re = mem_alloc(sizeof(*re));
+
+	re->r = r;
+	re->plan = take;
+	re->filter = (struct result_filter){
+		.monitor = *stored, .from_wall_ms = clock_wall_ms() - BACK_MS, .limit = PAGE};
+	r->context = re;
+	r->context_free = release;
+	store_query_results(r->coordinator->store, &re->filter, results_cb, re);
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/api/rehearsal_votes.h"
+
+#include "coordinator/core/assign.h"
+#include "proto/base/mem.h"
+#include "quorate/reason.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *text_of(const json_t *object, const char *name)
+{
+	const char *text = json_string_value(json_object_get(object, name));
+
+	return text ? text : "";
+}
+
+static int index_of(const char *const *names, const char *text, int otherwise)
+{
+	for (int i = 0; names[i]; i++)
+		if (strcmp(names[i], text) == 0)
+			return i;
+	return otherwise;
+}
+
+/* 0: there is no room for another one. */
+static uint32_t key_of(struct played_votes *p, const json_t *row)
+{
+	struct id id;
+
+	if (id_parse(text_of(row, "probe"), &id) == -1)
+		return 0;
+	for (size_t i = 0; i < p->n_probes; i++)
+		if (id_equal(&p->probes[i], &id))
+			return (uint32_t)i + 1;
+	if (p->n_probes == PLAYED_PROBES_MAX)
+		return 0;
+	p->probes[p->n_probes++] = id;
+	return (uint32_t)p->n_probes;
+}
+
+/* ---- judging anew */
+
+static uint8_t judge_time(const struct threshold_ms *limits, int64_t took_ms)
+{
+	if (limits->critical_ms != UNSET && took_ms >= limits->critical_ms)
+		return SEVERITY_CRITICAL;
+	return limits->warning_ms != UNSET && took_ms >= limits->warning_ms ? SEVERITY_WARNING
+									    : SEVERITY_NONE;
+}
+
+static uint8_t judge_days(const struct threshold_days *limits, const json_t *certificate)
+{
+	const json_t *days = json_object_get(certificate, "days");
+	int64_t left = json_integer_value(days);
+
+	if (!days)
+		return SEVERITY_NONE;
+	if (limits->critical_days != UNSET && left <= limits->critical_days)
+		return SEVERITY_CRITICAL;
+	return limits->warning_days != UNSET && left <= limits->warning_days ? SEVERITY_WARNING
+									     : SEVERITY_NONE;
+}
+
+static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_t *result)
+{
+	const json_t *said = json_object_get(result, "severity");
+	bool crossed = false;
+
+	for (int t = 0; t < THRESHOLD_COUNT; t++)
+		v->severity[t] = (uint8_t)index_of(
+			severity_names, text_of(said, alert_kind_names[ALERT_SLOW + t]), 0);
+	if (m->expect.average_over_ms <= 0)
+		v->severity[THRESHOLD_SLOW] =
+			judge_time(&m->expect.response_time, v->ended_at_ms - v->started_at_ms);
+	v->severity[THRESHOLD_CERTIFICATE] =
+		judge_days(&m->expect.certificate_days, json_object_get(result, "certificate"));
+	for (int t = 0; t < THRESHOLD_COUNT; t++)
+		crossed |= v->severity[t] != SEVERITY_NONE;
+	if (v->reason == REASON_SLOW_RESPONSE || v->reason == REASON_TLS_EXPIRES_SOON)
+		v->reason = REASON_OK;
+	if (v->reason == REASON_OK)
+		v->verdict = crossed ? VERDICT_WARNING : VERDICT_UP;
+}
+
+/* ---- votes */
+
+static struct rehearsal_vote *room_for_one(struct played_votes *p)
+{
+	if (p->n == p->room) {
+		p->room = p->room ? 2 * p->room : 1024;
+		p->votes = mem_resize(p->votes, p->room, sizeof(*p->votes));
+	}
+	return &p->votes[p->n++];
+}
+
+static void add(
+	struct played_votes *p, const struct monitor *m, const json_t *row, const json_t *result)
+{
+	int64_t started_ms = json_integer_value(json_object_get(row, "started_wall_ms"));
+	enum reason reason = reason_find(text_of(result, "reason"));
+	uint32_t key = key_of(p, row);
+	struct rehearsal_vote *v;
+
+	if (key == 0)
+		return;
+	v = room_for_one(p);
+	*v = (struct rehearsal_vote){.started_at_ms = started_ms,
+		.ended_at_ms =
+			started_ms + json_integer_value(json_object_get(result, "duration_ms")),
+		.round = json_integer_value(json_object_get(result, "round")),
+		.key = key,
+		.verdict = index_of(verdict_names, text_of(result, "verdict"), VERDICT_NONE),
+		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason};
+	if (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING)
+		judge(v, m, result);
+}
+
+void played_votes_add(struct played_votes *p, const struct monitor *m, const json_t *row)
+{
+	const json_t *document = json_object_get(row, "document");
+	json_t *result = json_is_string(document) ? json_loads(json_string_value(document), 0, NULL)
+						  : json_incref((json_t *)(uintptr_t)document);
+
+	if (result && !json_is_true(json_object_get(row, "late")) && p->n < PLAYED_VOTES_MAX)
+		add(p, m, row, result);
+	json_decref(result);
+}
+
+/* ---- seats */
+
+static int by_end(const void *a, const void *b)
+{
+	const struct rehearsal_vote *x = a, *y = b;
+
+	return (x->ended_at_ms > y->ended_at_ms) - (x->ended_at_ms < y->ended_at_ms);
+}
+
+/* A probe that was removed has a failure domain of its own. */
+static uint64_t domain_of(struct registry *registry, const struct id *id, enum failure_domain level)
+{
+	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
+		if (id_equal(&p->id, id))
+			return registry_domain(registry, p, level);
+	return id_hash(id);
+}
+
+static int seat_of(const struct candidate *c, const struct assigned *seats, int n, uint64_t domain)
+{
+	for (int i = 0; i < n; i++)
+		if (c[seats[i].key - 1].domain == domain)
+			return seats[i].seat;
+	return -1;
+}
+
+int played_votes_seat(struct played_votes *p, struct registry *registry, const struct monitor *m)
+{
+	struct candidate c[PLAYED_PROBES_MAX];
+	struct assigned seats[VOTERS_MAX];
+	size_t kept = 0;
+	int n, n_seats;
+
+	for (size_t i = 0; i < p->n_probes; i++)
+		c[i] = (struct candidate){.key = (uint32_t)i + 1,
+			.hash = id_hash(&p->probes[i]),
+			.domain =
+				domain_of(registry, &p->probes[i], (enum failure_domain)m->domain),
+			.available = true};
+	n = assign_seats(
+		id_hash(&m->id), c, p->n_probes, (int)m->quorum.seats, 1, NULL, 0, seats, &n_seats);
+	for (size_t i = 0; i < p->n; i++) {
+		p->votes[i].seat = seat_of(c, seats, n, c[p->votes[i].key - 1].domain);
+		if (p->votes[i].seat >= 0)
+			p->votes[kept++] = p->votes[i];
+	}
+	p->n = kept;
+	if (p->n > 0)
+		qsort(p->votes, p->n, sizeof(*p->votes), by_end);
+	return n_seats;
+}
+
+void played_votes_clear(struct played_votes *p)
+{
+	free(p->votes);
+	*p = (struct played_votes){0};
+}

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/cluster/stand_by.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/cluster/cluster.h"
+#include "coordinator/cluster/partner.h"
+#include "coordinator/door/door.h"
+#include "coordinator/door/handover.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/log_switch.h"
+#include "proto/base/loop.h"
+#include "proto/base/service.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+#define WATCH_MS 5000
+#define ALONE_MS 60000 /* a restart does not take so long */
+
+struct standby {
+	struct coordinator *c;
+	struct partner *partner;  /* the coordinator that works */
+	struct handover handover; /* to that one */
+	int door_keys;            /* with which the door was opened, see cluster_door_keys() */
+	enum turn turn;
+};
+
+static void on_signal(void *arg, int signal_number)
+{
+	struct standby *s = arg;
+
+	if (signal_number != SIGHUP)
+		log_info("coordinator.stopping signal=%d", signal_number);
+	s->turn = signal_number == SIGHUP ? TURN_RELOADS : TURN_ENDS;
+	loop_stop(s->c->loop);
+}
+
+/* The door needs the keys that the coordinator that works has put into the database. */
+static void follow_door_keys(struct standby *s)
+{
+	struct coordinator *c = s->c;
+	int keys = cluster_door_keys(c->cluster);
+
+	if (keys == s->door_keys)
+		return;
+	s->door_keys = keys;
+	if (c->door) {
+		(void)door_reload(c->door, &c->conf);
+	} else if (door_open_standby(&c->door, c, &s->handover) == -1) {
+		s->turn = TURN_FAILED;
+		loop_stop(c->loop);
+	}
+}
+
+static void on_changed(void *arg)
+{
+	struct standby *s = arg;
+
+	partner_set(s->partner, cluster_working_address(s->c->cluster));
+	if (cluster_works(s->c->cluster))
+		loop_stop(s->c->loop);
+	else
+		follow_door_keys(s);
+}
+
+static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
+{
+	const struct standby *s = arg;
+	const char *working = cluster_working_address(s->c->cluster);
+
+	snprintf(text, SERVICE_STATUS_SIZE, "stands by%s%.200s", working[0] ? "; working: " : "",
+		working);
+}
+
+void signals_keep(bool keep)
+{
+	static const int signals[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2};
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
+		sigaddset(&set, signals[i]);
+	sigprocmask(keep ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
+}
+
+static void wait_for_turn(struct standby *s)
+{
+	static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
+	struct watch_signal watch[ARRAY_LEN(signals)];
+	struct log_switch log_switch;
+	struct service service;
+
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
+		watch_signal_start(&watch[i], s->c->loop, signals[i], on_signal, s);
+	log_switch_start(&log_switch, s->c->loop, &s->c->conf.log_level);
+	signals_keep(false);
+	service_start(&service, s->c->loop, on_status, s);
+	loop_run(s->c->loop);
+	signals_keep(true); /* for the coordinator that works now, which watches them again */
+	service_stop(&service);
+	log_switch_stop(&log_switch);
+	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
+		watch_signal_stop(&watch[i]);
+}
+
+enum turn stand_by(struct coordinator *c, const struct store_place *place)
+{
+	struct standby s = {.c = c, .partner = partner_new(c->loop)};
+	const struct cluster_setup setup = {.loop = c->loop,
+		.place = place,
+		.address = c->conf.cluster_address,
+		.folder = c->conf.state_dir,
+		.changed = on_changed,
+		.arg = &s};
+
+	s.handover = (struct handover){partner_find, s.partner};
+	if (cluster_start(&c->cluster, &setup) == 0) {
+		c->cluster_secret = cluster_secret(c->cluster);
+		wait_for_turn(&s);
+		cluster_forget(c->cluster);
+	} else {
+		s.turn = TURN_FAILED;
+	}
+	door_close(c->door);
+	c->door = NULL;
+	partner_free(s.partner);
+	if (s.turn != TURN_WORKS) {
+		cluster_stop(c->cluster);
+		c->cluster = NULL;
+		c->cluster_secret = NULL;
+	}
+	return s.turn;
+}
+
+/* ---- while this coordinator works */
+
+static void look_for_others(void *arg)
+{
+	struct standby_watch *w = arg;
+	struct coordinator *c = w->c;
+	int64_t now_ms = clock_now_ms();
+
+	if (cluster_others(c->cluster) > 0)
+		w->seen_at_ms = now_ms;
+	bool alone = now_ms - w->seen_at_ms >= ALONE_MS;
+	timer_set(&w->timer, WATCH_MS);
+	if (alone == !!c->standby_problem)
+		return;
+	c->standby_problem =
+		alone ? "no other coordinator stands by: nobody would take over" : NULL;
+	alerts_announce(c->alerts, alone ? "coordinator.degraded" : "coordinator.recovered",
+		json_pack("{s:s, s:s?}", "standby", "missing", "detail", c->standby_problem));
+}
+
+void standby_watch_start(struct standby_watch *w, struct coordinator *c)
+{
+	*w = (struct standby_watch){.c = c, .seen_at_ms = clock_now_ms()};
+	timer_init(&w->timer, c->loop, look_for_others, w);
+	if (!c->cluster)
+		return;
+	timer_set(&w->timer, WATCH_MS);
+	cluster_watch_loop(c->cluster, c->loop);
+}
+
+void standby_watch_stop(struct standby_watch *w)
+{
+	timer_clear(&w->timer);
+	if (w->c->cluster)
+		cluster_unwatch_loop(w->c->cluster);
+}

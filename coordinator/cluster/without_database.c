@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/cluster/without_database.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/cluster/cluster.h"
+#include "coordinator/fleet/fleet.h"
+#include "coordinator/notify/notify.h"
+#include "coordinator/verdicts/verdicts.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+
+#include <stdlib.h>
+
+#define LOOK_MS 500
+/* The message about an outage from just before may still have waited. */
+#define BEFORE_MS 60000
+/* For tests, which need not wait for so long: the time after which outages are told. */
+#define TEST_SETTING "QUORATE_TEST_WITHOUT_DATABASE_MS"
+
+/* When the database was last seen to work: its answer to a beat, and none of the commits that have failed since. */
+static int64_t answered_at_ms(struct without_database *w, int64_t now_ms)
+{
+	int64_t at_ms = now_ms - (clock_boot_ms() - cluster_answered_at_ms(w->c->cluster));
+
+	if (!w->c->store_problem[STORE_PART_STATE])
+		w->commits_fail_since_ms = 0;
+	else if (!w->commits_fail_since_ms)
+		w->commits_fail_since_ms = now_ms;
+	return w->commits_fail_since_ms && w->commits_fail_since_ms < at_ms
+		       ? w->commits_fail_since_ms
+		       : at_ms;
+}
+
+static void consider(void *arg, const struct id *monitor, const char *alert)
+{
+	const struct without_database *w = arg;
+	const struct coordinator *c = w->c;
+
+	if (notify_has_news(c->notify, alert) &&
+		verdicts_confirm_down(c->verdicts, monitor, w->away.since_ms + w->rules.tell_ms))
+		notify_tell_from_memory(c->notify, alert);
+}
+
+static void note(struct without_database *w, bool tells)
+{
+	struct coordinator *c = w->c;
+
+	if (tells == c->tells_from_memory)
+		return;
+	c->tells_from_memory = tells;
+	if (tells)
+		log_warning("coordinator.without_database msg=\"new outages are told from memory; "
+			    "all other messages wait\"");
+	else
+		log_info("coordinator.with_database");
+}
+
+static void look(void *arg)
+{
+	struct without_database *w = arg;
+	struct coordinator *c = w->c;
+	struct fleet_counts fleet;
+	int64_t now_ms = clock_now_ms();
+	struct away_steps steps = away_step(&w->away, &w->rules, answered_at_ms(w, now_ms), now_ms);
+
+	timer_set(&w->timer, LOOK_MS);
+	if (steps.ask)
+		fleet_look_around(c->fleet);
+	note(w, steps.tell && c->conf.without_database == WITHOUT_DATABASE_REPORT);
+	if (!c->tells_from_memory)
+		return;
+	fleet_counts(c->fleet, &fleet);
+	if (fleet.sessions > 0) /* otherwise another coordinator works */
+		notify_tell_from_memory(c->notify, "");
+	alerts_each_outage(c->alerts, w->away.since_ms - BEFORE_MS, consider, w);
+}
+
+void without_database_start(struct without_database *w, struct coordinator *c)
+{
+	const char *test = getenv(TEST_SETTING);
+
+	*w = (struct without_database){.c = c, .rules = away_rules_standard};
+	if (test && atoi(test) > 0)
+		w->rules.tell_ms = atoi(test);
+	timer_init(&w->timer, c->loop, look, w);
+	if (c->cluster)
+		timer_set(&w->timer, LOOK_MS);
+}
+
+void without_database_stop(struct without_database *w)
+{
+	timer_clear(&w->timer);
+}

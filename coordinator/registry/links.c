@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: MIT
+/* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt and need not be slow. */
+#include "coordinator/registry/links.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/rand.h"
+#include "proto/base/text.h"
+#include "quorate/monitor.h"
+
+#include <openssl/evp.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
+
+#define LINKS_MAX  50000
+#define HASH_BYTES 32
+#define HASH_SIZE  (2 * HASH_BYTES + 1)
+/* Links that have ended are removed in small steps. */
+#define SWEEP_MS      INT64_C(60000)
+#define SWEEP_MORE_MS INT64_C(100)
+#define SWEEP_MAX     500
+
+struct link {
+	char hash[HASH_SIZE];
+	struct id id; /* in the store */
+	int64_t until_wall_ms;
+	char *what, *details; /* the latter as JSON text, which takes less room than values */
+	UT_hash_handle hh;    /* by hash */
+};
+
+struct links {
+	struct store *store;
+	struct link *all;
+	struct timer sweep;
+};
+
+static void hash_secret(const char *secret, char out[HASH_SIZE])
+{
+	unsigned char digest[EVP_MAX_MD_SIZE];
+	unsigned size = 0;
+	ensure(EVP_Digest(secret, strlen(secret), digest, &size, EVP_sha256(), NULL) == 1 &&
+		size == HASH_BYTES);
+	for (unsigned i = 0; i < size; i++)
+		snprintf(out + (size_t)2 * i, 3, "%02x", digest[i]);
+}
+
+/* ---- coming and going */
+
+static void forget(struct links *links, struct link *link)
+{
+	HASH_DEL(links->all, link);
+	free(link->what);
+	free(link->details);
+	free(link);
+}
+
+static struct link *insert(
+	struct links *links, const char *hash, const struct id *id, const struct link_use *use)
+{
+	struct link *link;
+	HASH_FIND_STR(links->all, hash, link);
+	if (link)
+		forget(links, link);
+	link = mem_alloc(sizeof(*link));
+	snprintf(link->hash, sizeof(link->hash), "%s", hash);
+	link->id = *id;
+	link->until_wall_ms = use->until_wall_ms;
+	link->what = mem_strdup(use->what);
+	link->details = json_dumps(use->details, JSON_COMPACT | JSON_SORT_KEYS);
+	ensure(link->details);
+	HASH_ADD_STR(links->all, hash, link);
+	return link;
+}
+
+void links_note(
+	struct links *links, struct store_batch *b, const struct link_use *use, const char *secret)
+{
+	char hash[HASH_SIZE];
+	struct id id = id_new();
+	hash_secret(secret, hash);
+	(void)insert(links, hash, &id, use);
+	json_t *document = json_pack("{s:s, s:s, s:O, s:I}", "hash", hash, "what", use->what,
+		"details", use->details, "until", (json_int_t)use->until_wall_ms);
+	ensure(document);
+	store_put(b, STORE_LINK, &id, use->what, document);
+	json_decref(document);
+}
+
+bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
+	char secret[LINK_SECRET_SIZE])
+{
+	if (HASH_COUNT(links->all) >= LINKS_MAX) {
+		if (log_ratelimit("links.full", 60000) >= 0)
+			log_warning("links.full links=%d", LINKS_MAX);
+		return false;
+	}
+	rand_hex(secret, LINK_SECRET_BYTES);
+	links_note(links, b, use, secret);
+	return true;
+}
+
+void links_remove(
+	struct links *links, struct store_batch *b, const char *what, const json_t *details)
+{
+	char *text = json_dumps(details, JSON_COMPACT | JSON_SORT_KEYS);
+	struct link *link, *next;
+	ensure(text);
+	HASH_ITER (hh, links->all, link, next) {
+		if (strcmp(link->what, what) != 0 || strcmp(link->details, text) != 0)
+			continue;
+		store_remove(b, STORE_LINK, &link->id);
+		forget(links, link);
+	}
+	free(text);
+}
+
+/* ---- finding */
+
+static bool has_ended(const struct link *link, int64_t wall_ms)
+{
+	return link->until_wall_ms != UNSET && link->until_wall_ms <= wall_ms;
+}
+
+json_t *links_find(const struct links *links, const char *what, const char *secret)
+{
+	struct link *link;
+	char hash[HASH_SIZE];
+	hash_secret(secret, hash);
+	HASH_FIND_STR(links->all, hash, link);
+	if (!link || strcmp(link->what, what) != 0 || has_ended(link, clock_wall_ms()))
+		return NULL;
+	return json_loads(link->details, 0, NULL);
+}
+
+/* ---- the end of links */
+
+static void sweep(void *arg)
+{
+	struct links *links = arg;
+	struct store_batch *b = store_batch_new(links->store);
+	struct link *link, *next;
+	int64_t wall_ms = clock_wall_ms();
+	int n = 0;
+	HASH_ITER (hh, links->all, link, next) {
+		if (n == SWEEP_MAX || !has_ended(link, wall_ms))
+			continue;
+		store_remove(b, STORE_LINK, &link->id);
+		forget(links, link);
+		n++;
+	}
+	if (n > 0)
+		store_submit(links->store, b, STORE_EVENTUALLY, NULL, NULL);
+	else
+		store_batch_free(b);
+	timer_set(&links->sweep, n == SWEEP_MAX ? SWEEP_MORE_MS : SWEEP_MS);
+}
+
+/* ---- opening */
+
+static void load(void *arg, const struct id *id, const json_t *document)
+{
+	const char *hash = value_text(document, "hash", "");
+	const struct link_use use = {.what = value_text(document, "what", ""),
+		.details = json_object_get(document, "details"),
+		.until_wall_ms = value_int(document, "until", 0)};
+	if (strlen(hash) == HASH_SIZE - 1 && json_is_object(use.details))
+		(void)insert(arg, hash, id, &use);
+}
+
+struct links *links_open(struct loop *loop, struct store *store)
+{
+	struct links *links = mem_alloc(sizeof(*links));
+	links->store = store;
+	timer_init(&links->sweep, loop, sweep, links);
+	if (store_each(store, STORE_LINK, load, links) == -1) {
+		log_error("links.open error=\"the links cannot be read\"");
+		links_close(links);
+		return NULL;
+	}
+	timer_set(&links->sweep, SWEEP_MS);
+	return links;
+}
+
+void links_close(struct links *links)
+{
+	struct link *link, *next;
+	if (!links)
+		return;
+	HASH_ITER (hh, links->all, link, next)
+		forget(links, link);
+	timer_clear(&links->sweep);
+	free(links);
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/reports/ledger_reading.h"
+
+#include "coordinator/registry/exclusions.h"
+#include "proto/base/mem.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define ROWS_AT_ONCE 500
+
+void ledger_append(struct ledger_reading *g, const struct span *span)
+{
+	if (g->n == g->room) {
+		g->room = g->room ? 2 * g->room : 16;
+		g->span = mem_resize(g->span, g->room, sizeof(*g->span));
+	}
+	g->span[g->n++] = *span;
+}
+
+static void take_row(struct ledger_reading *g, const json_t *row)
+{
+	const json_t *to = json_object_get(row, "to");
+	const char *alert_case = json_string_value(json_object_get(row, "case"));
+	int state = (int)json_integer_value(json_object_get(row, "state"));
+	struct span span = {.from_s = json_integer_value(json_object_get(row, "from")),
+		.to_s = json_is_null(to) ? g->now_s : json_integer_value(to),
+		.state = (enum ledger_state)state};
+
+	if (state <= LEDGER_NOT_WATCHED || state >= LEDGER_EXCLUDED)
+		return;
+	snprintf(span.alert_case, sizeof(span.alert_case), "%s", alert_case ? alert_case : "");
+	ledger_append(g, &span);
+}
+
+static void resolve(struct ledger_reading *g)
+{
+	struct span *resolved = mem_array(2 * g->n + 1, sizeof(*resolved));
+
+	g->room = 2 * g->n + 1;
+	g->n = ledger_resolve(g->span, g->n, resolved);
+	free(g->span);
+	g->span = resolved;
+}
+
+static void rows_cb(void *arg, enum store_error error, const json_t *list)
+{
+	struct ledger_reading *g = arg;
+	size_t i, n = json_array_size(list);
+	json_t *row;
+
+	if (error == STORE_FAILED || !list) {
+		g->failed(g->arg);
+		return;
+	}
+	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+		take_row(g, row);
+	if (n == ROWS_AT_ONCE) {
+		g->filter.after =
+			json_integer_value(json_object_get(json_array_get(list, n - 1), "number"));
+		store_query_spans(g->store, &g->filter, rows_cb, g);
+		return;
+	}
+	resolve(g);
+	g->done(g->arg);
+}
+
+void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t from_s, int64_t to_s)
+{
+	g->n = 0;
+	g->filter = (struct span_filter){.monitor = *monitor,
+		.from_wall_s = from_s,
+		.to_wall_s = to_s,
+		.limit = ROWS_AT_ONCE};
+	store_query_spans(g->store, &g->filter, rows_cb, g);
+}
+
+void ledger_exclude(struct ledger_reading *g, struct registry *registry, const struct monitor *m,
+	int64_t from_s, int64_t to_s)
+{
+	size_t n = g->n;
+
+	for (struct exclusion *e = NULL; (e = registry_next_exclusion(registry, e));) {
+		struct span span = {
+			e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
+		if (span.from_s < to_s && span.to_s > from_s && coverage_has(&e->about, m))
+			ledger_append(g, &span);
+	}
+	if (g->n > n)
+		resolve(g);
+}
+
+void ledger_clear(struct ledger_reading *g)
+{
+	free(g->span);
+}

@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A count looks at each monitor, a few in one step, and adds it to the objectives that cover it. Between two counts there is a
+ * pause of LOOK_MS, or longer where counting takes long: it gets a hundredth of a processor at most.
+ */
+#include "coordinator/reports/objectives_internal.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/calendar/month.h"
+#include "coordinator/coordinator.h"
+#include "coordinator/verdicts/verdicts.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+
+#define LOOK_MS    10000
+#define PAUSE_PART 100 /* the pause is so many times as long as the count */
+#define AT_ONCE    20  /* monitors in one step */
+#define DAY_S      INT64_C(86400)
+
+/* ---- standings */
+
+static struct standing *standing_of(const struct objectives *os, const struct id *objective)
+{
+	struct standing *s;
+
+	HASH_FIND(hh, os->standings, objective, sizeof(*objective), s);
+	return s;
+}
+
+static struct standing *make_standing(struct objectives *os, const struct id *objective)
+{
+	struct standing *s = standing_of(os, objective);
+
+	if (s)
+		return s;
+	s = mem_alloc(sizeof(*s));
+	s->objective = *objective;
+	HASH_ADD(hh, os->standings, objective, sizeof(s->objective), s);
+	return s;
+}
+
+static void drop_standing(struct objectives *os, struct standing *s)
+{
+	HASH_DEL(os->standings, s);
+	free(s);
+}
+
+/* Nothing is known, and nothing is followed, while there are no objectives. */
+static void forget_all(struct objectives *os)
+{
+	struct standing *s, *s_next;
+	struct timeline *t, *t_next;
+
+	HASH_ITER (hh, os->standings, s, s_next)
+		drop_standing(os, s);
+	HASH_ITER (hh, os->timelines, t, t_next)
+		objectives_drop_timeline(&os->timelines, t);
+	HASH_ITER (hh, os->formers, t, t_next)
+		objectives_drop_timeline(&os->formers, t);
+	os->formers_state = FORMERS_UNKNOWN;
+	os->last_former = (struct id){0};
+}
+
+/* ---- one count */
+
+static struct objective_period period_of(struct objectives *os, const struct objective *o)
+{
+	struct registry *r = os->c->registry;
+	const char *zone = registry_time_zone(r, o->about.organization);
+	struct window month = {0};
+
+	if (o->period != RANGE_MONTH)
+		return (struct objective_period){
+			.from_s = os->now_s - (o->period == RANGE_28_DAYS ? 28 : 30) * DAY_S,
+			.now_s = os->now_s};
+	if (!month_around(zone, os->now_s * 1000, &month))
+		ensure(month_around("UTC", os->now_s * 1000, &month));
+	return (struct objective_period){.from_s = month.from_wall_ms / 1000,
+		.now_s = os->now_s,
+		.to_s = month.to_wall_ms / 1000};
+}
+
+/* Adds M, whose timeline is T (NULL: the one that it has, if an objective covers it), to the objectives that cover it. */
+static void look(struct objectives *os, const struct monitor *m, struct timeline *t, bool ended)
+{
+	struct registry *r = os->c->registry;
+	bool ready = false;
+
+	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+		struct standing *s = standing_of(os, &o->id);
+		if (!s || !coverage_has(&o->about, m))
+			continue;
+		if (!t)
+			t = objectives_timeline(&os->timelines, &m->id);
+		if (!t->known) {
+			if (t->count != os->count)
+				objectives_miss(os, &m->id);
+			t->count = os->count;
+			s->next.unknown++;
+			continue;
+		}
+		if (!ready) {
+			timeline_trim(t, os->now_s - HORIZON_S);
+			timeline_spans(t, os->now_s, &os->spans);
+			ledger_exclude(&os->spans, r, m, os->now_s - HORIZON_S, os->now_s);
+			t->count = os->count;
+			ready = true;
+		}
+		objective_add(&s->next.sums, os->spans.span, os->spans.n, &s->next.period, ended);
+		s->next.monitors += !t->former;
+	}
+}
+
+static void look_at_former(struct objectives *os, struct timeline *t)
+{
+	const struct former_monitor *f = t->former;
+	const struct monitor m = {.id = t->monitor,
+		.organization = f->organization,
+		.service = f->service,
+		.labels = f->labels};
+
+	if (f->removed_wall_ms / 1000 < os->now_s - HORIZON_S)
+		objectives_drop_timeline(&os->formers, t);
+	else if (t->count != os->count) /* else it was removed during this count */
+		look(os, &m, t, true);
+}
+
+/* While the ledgers of some monitors are not known, an objective that was counted before goes on without them: they are new to it.
+ * The first count of an objective has to be whole. */
+static void finish(struct objectives *os)
+{
+	struct registry *r = os->c->registry;
+
+	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+		struct standing *s = standing_of(os, &o->id);
+		if (!s || (s->next.unknown > 0 && !s->counted))
+			continue;
+		s->counted = true;
+		s->at_wall_s = os->now_s;
+		s->monitors = s->next.monitors;
+		s->period = s->next.period;
+		s->sums = s->next.sums;
+		objective_judge(os, o, s);
+	}
+	os->counts = false;
+	if (os->n_missing > 0) {
+		objectives_read(os);
+		return;
+	}
+	int64_t pause_ms = os->work.total_us * PAUSE_PART / 1000;
+	timer_set(&os->timer, os->again ? 0 : pause_ms > LOOK_MS ? pause_ms : LOOK_MS);
+}
+
+static bool step(void *arg)
+{
+	struct objectives *os = arg;
+	const struct registered *entry;
+
+	for (int i = 0; i < AT_ONCE; i++) {
+		entry = registry_next_monitor(os->c->registry, &os->last);
+		if (!entry)
+			break;
+		os->last = entry->m.id;
+		look(os, &entry->m, NULL, !registry_is_checked(entry));
+		if (i == AT_ONCE - 1)
+			return true;
+	}
+	for (int i = 0; i < AT_ONCE && os->former; i++) {
+		struct timeline *t = os->former;
+		os->former = t->hh.next;
+		look_at_former(os, t);
+	}
+	if (os->former)
+		return true;
+	finish(os);
+	return false;
+}
+
+static void begin(void *arg)
+{
+	struct objectives *os = arg;
+	struct registry *r = os->c->registry;
+
+	os->again = false;
+	if (!registry_next_objective(r, NULL)) {
+		forget_all(os);
+		return;
+	}
+	if (os->formers_state != FORMERS_KNOWN) {
+		objectives_read(os);
+		return;
+	}
+	os->now_s = clock_wall_ms() / 1000;
+	os->last = (struct id){0};
+	os->former = os->formers;
+	os->count++;
+	os->counts = true;
+	os->work = (struct stopwatch){0};
+	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+		struct standing *s = make_standing(os, &o->id);
+		memset(&s->next, 0, sizeof(s->next));
+		s->next.period = period_of(os, o);
+	}
+	chore_start(&os->chore, os->c->loop, step, os);
+	os->chore.watch = &os->work;
+}
+
+void objectives_count(struct objectives *os)
+{
+	os->again = true;
+	if (!os->counts && !os->reads)
+		timer_set(&os->timer, 0);
+}
+
+/* ---- what the others tell */
+
+static void on_objective(struct objectives *os, const struct objective *o)
+{
+	struct standing *s = standing_of(os, &o->id);
+
+	if (s) {
+		s->counted = false;
+		s->next.unknown++; /* what the running count has so far is of no use */
+	}
+	objectives_count(os);
+}
+
+static void on_registry(void *arg, enum registry_change change, void *object)
+{
+	struct objectives *os = arg;
+
+	if (change == CHANGED_OBJECTIVE) {
+		on_objective(os, object);
+	} else if (change == REMOVED_OBJECTIVE) {
+		const struct objective *o = object;
+		struct standing *s = standing_of(os, &o->id);
+		alerts_withdraw(
+			os->c->alerts, ALERT_OBJECTIVE, &o->id, "the objective was removed");
+		if (s)
+			drop_standing(os, s);
+		objectives_count(os);
+	} else if (change == REMOVED_MONITOR) {
+		objectives_lose(os, &((struct registered *)object)->m);
+	}
+}
+
+static void on_ledger(void *arg, const struct id *monitor, int64_t from_s, enum ledger_state state)
+{
+	struct objectives *os = arg;
+	struct timeline *t = NULL;
+
+	if (monitor) {
+		HASH_FIND(hh, os->timelines, monitor, sizeof(*monitor), t);
+		if (t)
+			timeline_add(t, from_s, state);
+		return;
+	}
+	for (t = os->timelines; t; t = t->hh.next)
+		timeline_add(t, from_s, state);
+}
+
+/* ---- start and end */
+
+static void restore(void *arg, enum alert_kind kind, const struct id *subject,
+	enum severity severity, const json_t *document UNUSED)
+{
+	struct objectives *os = arg;
+
+	if (kind != ALERT_OBJECTIVE)
+		return;
+	if (!registry_objective(os->c->registry, subject)) {
+		alerts_withdraw(os->c->alerts, kind, subject, "the objective was removed");
+		return;
+	}
+	make_standing(os, subject)->slot = (struct alert_slot){.open = true, .severity = severity};
+}
+
+struct objectives *objectives_new(struct coordinator *c)
+{
+	struct objectives *os = mem_alloc(sizeof(*os));
+
+	os->c = c;
+	timer_init(&os->timer, c->loop, begin, os);
+	alerts_each_lasting(c->alerts, restore, os);
+	registry_listen(c->registry, on_registry, os);
+	verdicts_follow_ledger(c->verdicts, on_ledger, os);
+	objectives_count(os);
+	return os;
+}
+
+void objectives_free(struct objectives *os)
+{
+	if (!os)
+		return;
+	verdicts_follow_ledger(os->c->verdicts, NULL, NULL);
+	chore_stop(&os->chore);
+	timer_clear(&os->timer);
+	forget_all(os);
+	ledger_clear(&os->spans);
+	ledger_clear(&os->reading);
+	free(os->missing);
+	free(os);
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: MIT
+/* What an objective says: to the API, and in its alert. */
+#include "coordinator/reports/objectives_internal.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/coordinator.h"
+#include "coordinator/explain/json.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const periods[] = {
+	[RANGE_MONTH] = "the month", [RANGE_28_DAYS] = "28 days", [RANGE_30_DAYS] = "30 days"};
+
+/* PART of WHOLE in percent, to three digits, rounded down. */
+static double percent(int64_t part, int64_t whole)
+{
+	int64_t thousandths = whole > 0 ? part * AVAILABILITY_WHOLE / whole : 0;
+
+	if (part < 0 && whole > 0 && part * AVAILABILITY_WHOLE % whole != 0)
+		thousandths--;
+	return (double)thousandths / 1000;
+}
+
+static int64_t left_s(const struct budget *b)
+{
+	return b->whole_s - b->spent_s;
+}
+
+/* "26m 30s of downtime" */
+static char *downtime(char text[TEXT_SIZE], int64_t seconds)
+{
+	if (seconds == 0)
+		return strcpy(text, "0 s");
+	return text_duration(text, (seconds < 0 ? -seconds : seconds) * 1000);
+}
+
+/* What is left of the budget, as a sentence. The caller frees it. */
+static char *say_budget(const struct objective *o, const struct standing *s)
+{
+	struct budget b = objective_budget(&s->sums, objective_target(o));
+	char whole[TEXT_SIZE], spent[TEXT_SIZE], left[TEXT_SIZE];
+	const char *together = s->monitors > 1 ? " of all monitors together" : "";
+
+	downtime(whole, b.whole_s);
+	downtime(spent, b.spent_s);
+	downtime(left, left_s(&b));
+	if (left_s(&b) < 0)
+		return mem_printf(
+			"The error budget of %s is spent: it is %s of downtime%s, and there "
+			"were %s, which is %s too much.",
+			periods[o->period], whole, together, spent, left);
+	return mem_printf(
+		"The error budget of %s is %s of downtime%s; %s are spent, and %s (%.1f %%) "
+		"are left.",
+		periods[o->period], whole, together, spent, left, percent(left_s(&b), b.whole_s));
+}
+
+static char *say_share(const struct objective *o, const struct standing *s)
+{
+	int64_t share = availability_share(&s->sums.period);
+
+	if (share < 0)
+		return mem_printf("Nothing was observed yet; the objective is %g %%.", o->target);
+	return mem_printf("%.3f %% of the observed time was available, and the objective is %g %%.",
+		(double)share / 1000, o->target);
+}
+
+/* ---- the API */
+
+static json_t *paces_json(const struct standing *s, const struct budget *b)
+{
+	json_t *out = json_array();
+	char window[TEXT_SIZE];
+
+	for (int i = 0; i < PACE_COUNT; i++) {
+		const struct pace *pace = &objective_paces[i];
+		snprintf(window, sizeof(window), "%lldh", (long long)pace->long_s / 3600);
+		json_array_append_new(
+			out, json_pack("{s:s, s:i, s:f, s:s}", "window", window, "limit",
+				     pace->percent, "spent", percent(s->sums.long_s[i], b->whole_s),
+				     "severity", severity_names[pace->severity]));
+	}
+	return out;
+}
+
+static json_t *budget_json(const struct budget *b)
+{
+	return json_pack("{s:I, s:I, s:I, s:f}", "seconds", (json_int_t)b->whole_s, "spent_seconds",
+		(json_int_t)b->spent_s, "left_seconds", (json_int_t)left_s(b), "left",
+		percent(left_s(b), b->whole_s));
+}
+
+static json_t *share_json(int64_t share)
+{
+	return share < 0 ? json_null() : json_real((double)share / 1000);
+}
+
+json_t *objectives_describe(const struct objectives *os, const struct objective *o)
+{
+	const struct objective_period *period;
+	const struct standing *s;
+	struct budget b;
+
+	HASH_FIND(hh, os->standings, &o->id, sizeof(o->id), s);
+	if (!s || !s->counted)
+		return json_null();
+	period = &s->period;
+	b = objective_budget(&s->sums, objective_target(o));
+	char *share = say_share(o, s), *budget = say_budget(o, s);
+	json_t *out = json_pack("{s:o, s:o, s:o, s:I, s:o, s:o, s:o, s:o, s:s?, s:o}", "at",
+		json_time(s->at_wall_s * 1000), "from", json_time(period->from_s * 1000), "to",
+		json_time((period->to_s ? period->to_s : period->now_s) * 1000), "monitors",
+		(json_int_t)s->monitors, "available",
+		share_json(availability_share(&s->sums.period)), "observed",
+		share_json(availability_observed(&s->sums.period)), "budget", budget_json(&b),
+		"paces", paces_json(s, &b), "alert",
+		alerts_case(os->c->alerts, ALERT_OBJECTIVE, &o->id), "sentence",
+		json_sprintf("%s %s", share, budget));
+	free(share);
+	free(budget);
+	return out;
+}
+
+/* ---- the alert */
+
+static json_t *strings_json(const struct strings *list)
+{
+	json_t *out = json_array();
+
+	for (size_t i = 0; i < list->n; i++)
+		json_array_append_new(out, json_string(list->item[i]));
+	return out;
+}
+
+static json_t *labels_json(const struct pairs *labels)
+{
+	json_t *out = json_object();
+
+	for (size_t i = 0; i < labels->n; i++)
+		json_object_set_new(out, labels->item[i].name, json_string(labels->item[i].value));
+	return out;
+}
+
+/* "3m 10s of downtime in the last hour: that is …", without the end of the sentence. The caller frees it. */
+static char *say_pace(const struct objective *o, const struct standing *s, int i)
+{
+	static const char *const windows[PACE_COUNT] = {"hour", "6 hours", "3 days"};
+	struct budget b = objective_budget(&s->sums, objective_target(o));
+	char spent[TEXT_SIZE], left[TEXT_SIZE] = "nothing";
+
+	downtime(spent, s->sums.long_s[i]);
+	if (left_s(&b) > 0)
+		downtime(left, left_s(&b));
+	return mem_printf(
+		"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, "
+		"and %d %% is too much in this time; %s of the budget is left",
+		spent, windows[i], percent(s->sums.long_s[i], b.whole_s), periods[o->period],
+		objective_paces[i].percent, left);
+}
+
+static void tell(struct objectives *os, const struct objective *o, const struct standing *s,
+	enum alert_step step, int pace)
+{
+	char id[ID_TEXT_SIZE], *text = say_pace(o, s, pace);
+	json_t *labels = labels_json(&o->about.labels),
+	       *about = json_pack("{s:s, s:s, s:f, s:s, s:o}", "id", id_format(&o->id, id), "name",
+		       o->name, "target", o->target, "period", objective_range_names[o->period],
+		       "services", strings_json(&o->about.services));
+	struct alert_facts facts = {.kind = ALERT_OBJECTIVE,
+		.severity = s->slot.severity,
+		.subject = o->id,
+		.organization = o->about.organization,
+		.objective = about,
+		.labels = labels,
+		.reason_code = "objective.burn",
+		.reason_text = text,
+		.started_wall_ms = step == ALERT_STEP_OPEN ? s->at_wall_s * 1000 : UNSET};
+
+	if (step == ALERT_STEP_OPEN)
+		(void)alerts_raise(os->c->alerts, &facts);
+	else
+		alerts_change(os->c->alerts, &facts);
+	json_decref(about);
+	json_decref(labels);
+	free(text);
+}
+
+void objective_judge(struct objectives *os, const struct objective *o, struct standing *s)
+{
+	int pace = objective_burns(&s->sums, objective_target(o));
+	struct alert_signal signal = {.clear = true,
+		.severity = pace < PACE_COUNT ? objective_paces[pace].severity : SEVERITY_NONE};
+	enum alert_step step = alert_step(&s->slot, &signal, 0, s->at_wall_s * 1000);
+
+	if (step == ALERT_STEP_CLOSE)
+		alerts_resolve(os->c->alerts,
+			&(struct alert_facts){.kind = ALERT_OBJECTIVE, .subject = o->id});
+	else if (step != ALERT_STEP_NONE)
+		tell(os, o, s, step, pace);
+}

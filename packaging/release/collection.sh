@@ -1,0 +1,21 @@
+#!/bin/sh
+# usage: collection.sh FOLDER     packs the Ansible collection into FOLDER: with its licence, and with the pages that its own page links
+# to. The date of all files is SOURCE_DATE_EPOCH.
+set -eu
+export LC_ALL=C.UTF-8
+cd "$(dirname "$0")/../.."
+out=$(realpath "$1")
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+rsync -a --exclude=__pycache__ ansible/ "$dir/ansible/"
+cp LICENSE "$dir/ansible/"
+sh packaging/release/contact.sh <ansible/galaxy.yml >"$dir/ansible/galaxy.yml"
+python3 packaging/release/pages.py "$dir/ansible"
+ansible-galaxy collection build --force --output-path "$dir" "$dir/ansible" >/dev/null
+# Galaxy's archive has the time at which it was made.
+archive=$(cd "$dir" && ls ./*.tar.gz)
+mkdir "$dir/packed"
+tar -x -f "$dir/$archive" -C "$dir/packed"
+python3 packaging/release/order.py "$dir/packed"
+cd "$dir/packed"
+tar -c --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner -- * | gzip -9n >"$out/$archive"

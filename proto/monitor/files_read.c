@@ -1,0 +1,397 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Reads folders, files and their documents, and finds the monitors in them: what people write, and what
+ * `quorate monitor show` and `quorate monitor list` print as JSON.
+ */
+#include "proto/monitor/files_internal.h"
+
+#include "proto/base/nearest.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+
+/* ---- monitors and their defaults */
+
+static const struct field *find_field(const struct schema *schema, const char *name)
+{
+	for (size_t i = 0; schema && i < schema->n_fields; i++)
+		if (strcmp(schema->fields[i].name, name) == 0)
+			return &schema->fields[i];
+	return NULL;
+}
+
+/*
+ * OWN over DEFAULTS, objects deeply. Defaults that this kind of check does not have are left out (a
+ * default for certificates does not spoil a ping); a null takes a default away. A new reference.
+ */
+static json_t *merge(
+	const json_t *defaults, const json_t *own, const struct schema *schema, int kind)
+{
+	json_t *merged = own ? json_copy((json_t *)(uintptr_t)own) : json_object(), *value;
+	const char *name;
+
+	json_object_foreach ((json_t *)(uintptr_t)defaults, name, value) {
+		const struct field *field = find_field(schema, name);
+		json_t *mine = json_object_get(merged, name);
+		if (field && field->variants && kind >= 0 && !(field->variants & 1u << kind))
+			continue;
+		if (json_is_object(value) && (!mine || json_is_object(mine)))
+			json_object_set_new(
+				merged, name, merge(value, mine, field ? field->sub : NULL, kind));
+		else if (!mine)
+			json_object_set(merged, name, value);
+		else if (json_is_null(mine))
+			json_object_del(merged, name);
+	}
+	return merged;
+}
+
+static int kind_of(const json_t *defaults, const json_t *monitor)
+{
+	const char *form = files_short_form(monitor);
+	const char *type =
+		form ? form : value_text(monitor, "type", value_text(defaults, "type", ""));
+
+	return check_kind_find(type);
+}
+
+/* Takes the defaults about TLS away from COMPLETE, which has none: such options are for other monitors of the file. */
+static void drop_tls(json_t *complete, const json_t *own)
+{
+	static const char *const about_tls[][2] = {{"request", "server_name"}, {"request", "alpn"},
+		{"expect", "certificate_days"}, {"expect", "tls_version"}, {"expect", "issuer"},
+		{"expect", "fingerprint"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(about_tls); i++)
+		if (!json_object_get(json_object_get(own, about_tls[i][0]), about_tls[i][1]))
+			json_object_del(
+				json_object_get(complete, about_tls[i][0]), about_tls[i][1]);
+}
+
+json_t *files_complete(const json_t *defaults, const json_t *monitor)
+{
+	int kind = kind_of(defaults, monitor);
+	json_t *complete = merge(defaults, monitor, &monitor_schema, kind);
+
+	if (files_short_form(monitor) && !json_object_get(monitor, "type"))
+		json_object_del(complete, "type");
+	/* A general interval is not meant for questions to registries. */
+	if (kind == CHECK_REGISTRATION && !json_object_get(monitor, "interval"))
+		json_object_del(complete, "interval");
+	if (defaults && kind >= 0 && check_traits(kind)->tls == TLS_WHEN_ASKED &&
+		!monitor_asks_for_tls(json_object_get(complete, "request")))
+		drop_tls(complete, monitor);
+	return complete;
+}
+
+/* BASE: where the monitor stands in the document FILE. */
+static void add_monitor(
+	struct files *f, size_t file, const char *base, const json_t *defaults, json_t *monitor)
+{
+	json_t *complete = files_complete(defaults, monitor);
+
+	monitor_drop_report(complete);
+	json_array_append_new(f->monitors, complete);
+	f->origin = mem_resize(f->origin, f->n_origins + 1, sizeof(*f->origin));
+	f->origin[f->n_origins++] =
+		(struct origin){.file = file, .base = mem_strdup(base), .written = monitor};
+}
+
+static void add_list(
+	struct files *f, size_t file, const char *name, const json_t *defaults, const json_t *list)
+{
+	json_t *monitor;
+	size_t i;
+
+	json_array_foreach (list, i, monitor) {
+		char base[64];
+		snprintf(base, sizeof(base), "%s[%zu]", name, i);
+		if (json_is_object(monitor))
+			add_monitor(f, file, base, defaults, monitor);
+		else
+			files_complain_at(f, file, base,
+				"accepted: a monitor, an object with 'name' and what is checked "
+				"('http: URL')");
+	}
+}
+
+/*
+ * ---- the channels, groups, routes, rotas and objectives of organizations. Several documents may have some for the same one: they are put together,
+ * and each keeps its place for complaints.
+ */
+
+static const char *const lists[] = {"channels", "groups", "routes", "rotas", "objectives"};
+
+bool files_is_receivers(const char *member)
+{
+	size_t i = 0;
+	while (i < ARRAY_LEN(lists) && strcmp(lists[i], member) != 0)
+		i++;
+	return i < ARRAY_LEN(lists);
+}
+
+/* {"organization", "channels", "groups", "routes", "rotas", "objectives", "places"} of ORGANIZATION (NULL: the files name none), borrowed. */
+static json_t *entry_for(struct files *f, const char *organization)
+{
+	json_t *entry;
+	size_t i;
+	json_array_foreach (f->receivers, i, entry) {
+		const char *own = value_text(entry, "organization", NULL);
+		if (own == organization || (own && organization && strcmp(own, organization) == 0))
+			return entry;
+	}
+	entry = json_pack("{s:s?, s:{}}", "organization", organization, "places");
+	for (i = 0; i < ARRAY_LEN(lists); i++) {
+		json_object_set_new(entry, lists[i], json_array());
+		json_object_set_new(json_object_get(entry, "places"), lists[i], json_array());
+	}
+	json_array_append_new(f->receivers, entry);
+	return entry;
+}
+
+void files_take_receivers(struct files *f, size_t file, const json_t *root)
+{
+	json_t *entry = NULL, *one;
+	size_t i;
+	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
+		json_array_foreach (json_object_get(root, lists[k]), i, one) {
+			if (!entry)
+				entry = entry_for(f, value_text(root, "organization", NULL));
+			json_array_append(json_object_get(entry, lists[k]), one);
+			json_array_append_new(
+				json_object_get(json_object_get(entry, "places"), lists[k]),
+				json_pack("[I, I]", (json_int_t)file, (json_int_t)i));
+		}
+}
+
+json_t *files_receivers(const struct files *f)
+{
+	return f->receivers;
+}
+
+void files_complain_receivers(
+	struct files *f, const json_t *receivers, const char *path, const char *message)
+{
+	size_t name_bytes = strcspn(path, "["), rest = strcspn(path, "]");
+	char *list = mem_strndup(path, name_bytes);
+	const json_t *place =
+		path[name_bytes]
+			? json_array_get(
+				  json_object_get(json_object_get(receivers, "places"), list),
+				  strtoul(path + name_bytes + 1, NULL, 10))
+			: NULL;
+	if (place) {
+		char *at = mem_printf("%s[%d]%s", list,
+			(int)json_integer_value(json_array_get(place, 1)), path + rest + 1);
+		files_complain_at(
+			f, (size_t)json_integer_value(json_array_get(place, 0)), at, message);
+		free(at);
+	} else {
+		files_complain_of(f, 0, "", 0, 0, path, message);
+	}
+	free(list);
+}
+
+/* ---- status pages: each belongs to the organization of its document, if it names no other */
+
+static void take_status_pages(struct files *f, size_t file, const json_t *root)
+{
+	json_t *page;
+	size_t i;
+
+	json_array_foreach (json_object_get(root, "status_pages"), i, page) {
+		json_t *whole = json_copy(page);
+		if (json_object_get(root, "organization") && json_is_object(whole) &&
+			!json_object_get(whole, "organization"))
+			json_object_set(
+				whole, "organization", json_object_get(root, "organization"));
+		json_array_append_new(
+			f->status_pages, json_pack("{s:o, s:I, s:I}", "page", whole, "file",
+						 (json_int_t)file, "index", (json_int_t)i));
+		if (!json_is_string(json_object_get(page, "name"))) {
+			char *at = mem_printf("status_pages[%zu]", i);
+			files_complain_at(f, file, at, "accepted: an object with a 'name'");
+			free(at);
+		}
+	}
+}
+
+json_t *files_status_pages(const struct files *f)
+{
+	return f->status_pages;
+}
+
+void files_complain_status_page(
+	struct files *f, const json_t *entry, const char *path, const char *message)
+{
+	char *at = mem_printf(
+		"status_pages[%d]%s%s", (int)value_int(entry, "index", 0), *path ? "." : "", path);
+
+	files_complain_at(f, (size_t)value_int(entry, "file", 0), at, message);
+	free(at);
+}
+
+/* ---- documents */
+
+static void check_top(struct files *f, size_t file, const json_t *root)
+{
+	static const char *const names[] = {"organization", "defaults", "monitors", "channels",
+		"groups", "routes", "rotas", "objectives", "status_pages"};
+	const char *name;
+	bool has_others = false;
+	json_t *value;
+
+	json_object_foreach ((json_t *)(uintptr_t)root, name, value) {
+		const char *near = nearest_name(name, names, ARRAY_LEN(names));
+		char *message = NULL;
+		has_others |= files_is_receivers(name) || strcmp(name, "status_pages") == 0;
+		if (near && strcmp(near, name) == 0 && json_is_null(value))
+			continue; /* all of it is commented out */
+		if (strcmp(name, "organization") == 0   ? json_is_string(value)
+			: strcmp(name, "defaults") == 0 ? json_is_object(value)
+			: strcmp(name, "monitors") == 0 || strcmp(name, "status_pages") == 0 ||
+					files_is_receivers(name)
+				? json_is_array(value)
+				: false)
+			continue;
+		if (near && strcmp(near, name) == 0)
+			message = mem_printf(
+				"accepted: %s", near == names[0]   ? "a name"
+						: near == names[1] ? "an object of options"
+						: near == names[2] ? "a list of monitors"
+								   : "a list");
+		else if (near)
+			message = mem_printf("unknown option; did you mean '%s'?", near);
+		else
+			message = mem_strdup(
+				"unknown option; accepted: organization, defaults, monitors, "
+				"channels, groups, routes, rotas, objectives, status_pages");
+		files_complain_at(f, file, name, message);
+		free(message);
+	}
+	if (!has_others && !json_is_array(json_object_get(root, "monitors")) &&
+		(!json_object_get(root, "monitors") ||
+			json_is_null(json_object_get(root, "monitors"))))
+		files_complain_at(f, file, "", "'monitors' is missing: a list of monitors");
+}
+
+static void take_organization(struct files *f, const json_t *root)
+{
+	const char *organization = value_text(root, "organization", NULL);
+
+	if (f->organization && organization && strcmp(f->organization, organization) != 0)
+		f->organizations_differ = true;
+	else if (organization)
+		mem_set(&f->organization, organization);
+}
+
+/* Whether ROOT is a monitor by itself, as `quorate monitor show -o json` prints one. */
+static bool is_monitor(const struct files *f, const json_t *root)
+{
+	return !json_object_get(root, "monitors") &&
+	       (f->one || json_object_get(root, "name") || json_object_get(root, "target") ||
+		       files_short_form(root));
+}
+
+static void add_document(void *arg, struct yaml_doc *doc)
+{
+	struct files *f = arg;
+	json_t *root = yaml_root(doc), *items = json_object_get(root, "items");
+	size_t file = f->n++;
+
+	f->doc = mem_resize(f->doc, f->n, sizeof(struct yaml_doc *));
+	f->doc[file] = doc;
+	if (json_is_array(root)) {
+		add_list(f, file, "", NULL, root);
+	} else if (json_is_array(items) && !json_object_get(root, "monitors")) {
+		add_list(f, file, "items", NULL, items); /* quorate monitor list -o json */
+	} else if (!json_is_object(root)) {
+		files_complain_at(
+			f, file, "", "accepted: an object with 'monitors' (and 'defaults') in it");
+	} else if (is_monitor(f, root)) {
+		add_monitor(f, file, "", NULL, root);
+	} else {
+		check_top(f, file, root);
+		take_organization(f, root);
+		files_take_receivers(f, file, root);
+		take_status_pages(f, file, root);
+		add_list(f, file, "monitors", json_object_get(root, "defaults"),
+			json_object_get(root, "monitors"));
+	}
+}
+
+static void add_file(struct files *f, const char *path)
+{
+	struct yaml_error error;
+
+	if (yaml_load_each(path, add_document, f, &error) == -1)
+		files_complain_of(f, f->n, error.file[0] ? error.file : path, error.line,
+			error.column, "", error.message);
+}
+
+/* ---- folders */
+
+/* Hidden files are not the user's: editors and other systems leave them behind. */
+static int is_of_monitors(const struct dirent *entry)
+{
+	static const char *const ends[] = {".yml", ".yaml", ".json"};
+	const char *dot = strrchr(entry->d_name, '.');
+
+	for (size_t i = 0; dot && entry->d_name[0] != '.' && i < ARRAY_LEN(ends); i++)
+		if (strcasecmp(dot, ends[i]) == 0)
+			return 1;
+	return 0;
+}
+
+static void add_folder(struct files *f, const char *folder)
+{
+	size_t length = strlen(folder);
+	const char *slash = folder[length - 1] == '/' ? "" : "/";
+	struct dirent **entry = NULL;
+	int n = scandir(folder, &entry, is_of_monitors, versionsort);
+
+	if (n == -1)
+		files_complain_of(f, f->n, folder, 0, 0, "", strerrordesc_np(errno));
+	if (n == 0)
+		files_complain_of(f, f->n, folder, 0, 0, "",
+			"no file of monitors is in this folder; accepted: names that end in .yml, "
+			".yaml or .json");
+	for (int i = 0; i < n; i++) {
+		char *path = mem_printf("%s%s%s", folder, slash, entry[i]->d_name);
+		add_file(f, path);
+		free(path);
+		free(entry[i]);
+	}
+	free(entry);
+}
+
+void files_add(struct files *f, const char *path)
+{
+	struct stat st;
+
+	if (strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode))
+		add_folder(f, path);
+	else
+		add_file(f, path);
+}
+
+void files_add_one(struct files *f, const char *path)
+{
+	char message[128];
+
+	f->one = true;
+	files_add(f, path);
+	if (f->n_complaints > 0 || f->n_origins == 1)
+		return;
+	snprintf(message, sizeof(message),
+		"%zu monitors are here; accepted: one ('quorate apply -f' registers many)",
+		f->n_origins);
+	files_complain_of(f, 0, path, 0, 0, "", message);
+}

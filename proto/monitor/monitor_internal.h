@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+/* What the files of the monitor's table share; private to them. */
+#ifndef QUORATE_PROTO_MONITOR_INTERNAL_H
+#define QUORATE_PROTO_MONITOR_INTERNAL_H
+
+#include "proto/monitor/monitor.h"
+
+#define FOLLOW_DEFAULT        5 /* of "follow: true" */
+#define CERTIFICATE_WARNING   21
+#define CERTIFICATE_CRITICAL  7
+#define REGISTRATION_WARNING  30
+#define REGISTRATION_CRITICAL 7
+#define TIMEOUT_DEFAULT_MS    10000
+#define WITNESS_INTERVAL_MS   60000 /* how often the coordinator says again what it knows */
+#define CONFIRM_MAX_MS        60000 /* from the first to the last round of a burst */
+
+extern const struct field_custom status_custom, down_custom, up_custom, follow_custom;
+
+/* Of HTTP; monitor_http.c */
+extern const struct field_custom scalar_custom;
+extern const struct schema auth_schema, json_rule_schema, header_rule_schema, value_schema;
+json_t *json_rule_word(const char *text);
+json_t *header_rule_word(const char *text);
+
+/* Rules over several fields (struct schema's check). */
+void monitor_check(const void *object, const char *path, struct problems *problems);
+void thresholds_ms_check(const void *object, const char *path, struct problems *problems);
+void thresholds_days_check(const void *object, const char *path, struct problems *problems);
+void thresholds_percent_check(const void *object, const char *path, struct problems *problems);
+void ttl_check(const void *object, const char *path, struct problems *problems);
+void failures_check(const void *object, const char *path, struct problems *problems);
+/* ---- verdict_rules.c: over the whole monitor */
+void verdict_check(const struct monitor *m, const char *path, struct problems *problems);
+
+void tls_versions_check(const void *object, const char *path, struct problems *problems);
+void dialogue_step_check(const void *object, const char *path, struct problems *problems);
+/* Of a look-up and its answers: a part of monitor_check(). */
+void dns_check(const struct monitor *m, const char *path, struct problems *problems);
+/* Of a connection, its TLS and its dialogue: a part of monitor_check(). */
+void connection_check(const struct monitor *m, const char *path, struct problems *problems);
+
+/* Of a datagram: a part of monitor_check(). */
+void datagram_check(const struct monitor *m, const char *path, struct problems *problems);
+
+/* monitor_rules_http.c */
+void thresholds_above_check(const void *object, const char *path, struct problems *problems);
+void thresholds_below_check(const void *object, const char *path, struct problems *problems);
+void value_check(const void *object, const char *path, struct problems *problems);
+void json_rule_check(const void *object, const char *path, struct problems *problems);
+void header_rule_check(const void *object, const char *path, struct problems *problems);
+void auth_check(const void *object, const char *path, struct problems *problems);
+void http_check(const struct monitor *m, const char *path, struct problems *problems);
+
+/* Names of headers that should better be secrets; ended by NULL. */
+extern const char *const credential_headers[];
+
+/* ---- journey_schema.c, journey_rules.c */
+extern const struct schema journey_step_schema;
+/* Finds the secrets that the steps of M name in their JSON. */
+void journey_settle(struct monitor *m);
+void saved_value_check(const void *object, const char *path, struct problems *problems);
+void journey_step_check(const void *object, const char *path, struct problems *problems);
+void journey_check(const struct monitor *m, const char *path, struct problems *problems);
+/* Adds the name of its step to each of PROBLEMS from FROM on that is about one. IN is the monitor as it was written. */
+void journey_name_problems(struct problems *problems, size_t from, const json_t *in);
+
+/* Rules of one field (struct field's check). */
+int saved_name_check(const void *value, const char **why);    /* char * */
+int step_url_check(const void *value, const char **why);      /* char * */
+int changes_check(const void *value, const char **why);       /* int64_t: of flapping */
+int parents_check(const void *value, const char **why);       /* struct strings */
+int line_check(const void *value, const char **why);          /* char *: one line */
+int regions_check(const void *value, const char **why);       /* struct strings */
+int headers_check(const void *value, const char **why);       /* struct pairs */
+int url_check(const void *value, const char **why);           /* char * */
+int source_check(const void *value, const char **why);        /* char *: a literal address */
+int host_check(const void *value, const char **why);          /* char *: a host name */
+int alpn_check(const void *value, const char **why);          /* struct strings */
+int fingerprint_check(const void *value, const char **why);   /* char * */
+int target_host_check(const void *value, const char **why);   /* char *: a host name or address */
+int arguments_check(const void *value, const char **why);     /* struct pairs */
+int server_check(const void *value, const char **why);        /* char *: host, host:port */
+int rcode_check(const void *value, const char **why);         /* struct strings */
+int pointer_check(const void *value, const char **why);       /* char *: a JSON Pointer */
+int patterns_check(const void *value, const char **why);      /* struct strings */
+int regexes_check(const void *value, const char **why);       /* struct strings */
+int token_check(const void *value, const char **why);         /* char *: a header's name */
+int connect_to_check(const void *value, const char **why);    /* char *: host:port */
+int foreign_hosts_check(const void *value, const char **why); /* struct strings */
+
+/* What is wrong with TARGET as one of FORM, as a part of a sentence ("has no host"); NULL: nothing.
+ * DEFAULT_PORT: of TARGET_HOST_PORT; 0: the port has to be there. */
+const char *target_problem(enum target_form form, int default_port, const char *target);
+/* Writes the host names in M as the DNS has them (host_name.h). */
+void monitor_hosts_to_ascii(struct monitor *m);
+
+/* Whether a monitor of KIND with METHOD changes something at the target: no bursts unless asked
+ * for. */
+bool method_changes(int kind, int method);
+/* The same of all requests of M. */
+bool monitor_changes_target(const struct monitor *m);
+
+#endif

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+/* For files that read or write the fields of a table one by one. Others have schema.h. */
+#ifndef QUORATE_BASE_SCHEMA_FIELD_H
+#define QUORATE_BASE_SCHEMA_FIELD_H
+
+#include "proto/schema/schema.h"
+
+size_t field_max(const struct field *f); /* the limit of a text or list */
+/* Whether a number has bounds, that is, min and max are not both 0. */
+bool field_bounded(const struct field *f);
+
+/* A single value of any type, without its limits to other fields. The first function returns NULL when the value is not
+ * set, the second one 0, or -1 after adding a problem. */
+json_t *schema_encode_value(const struct field *f, unsigned flags, const void *in);
+MUST_CHECK int schema_decode_value(const struct field *f, unsigned flags, const json_t *in,
+	void *out, struct problems *problems);
+
+static inline void *field_at(const struct field *f, void *object)
+{
+	return (char *)object + f->offset;
+}
+
+static inline const void *field_in(const struct field *f, const void *object)
+{
+	return (const char *)object + f->offset;
+}
+
+#endif

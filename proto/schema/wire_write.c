@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: MIT
+/* Writes an object as text. Members that the reader would set to the same value anyway are written first and then
+ * taken back, since their text shows best that they are the default. */
+#include "proto/schema/wire.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/schema/schema_field.h"
+#include "proto/schema/pen.h"
+#include "quorate/id.h"
+
+#include <string.h>
+
+static int write_object(struct pen *pen, const struct schema *schema, const void *in);
+
+/* The length of TEXT if it can be written as it is; otherwise -1. */
+static ssize_t plain_length(const char *text)
+{
+	const char *at = text;
+
+	for (; *at != '\0'; at++)
+		if (!wire_is_plain(*at))
+			return -1;
+	return at - text;
+}
+
+/* Any type, by way of a JSON value. Returns -1 if it is not set. */
+static int write_tree(struct pen *pen, const struct field *f, const void *in)
+{
+	json_t *value = schema_encode_value(f, SCHEMA_WIRE, in);
+
+	if (value == NULL)
+		return -1;
+	ensure(json_dump_callback(value, pen_chunk, pen, JSON_COMPACT | JSON_ENCODE_ANY) == 0);
+	json_decref(value);
+	return 0;
+}
+
+static int write_text(struct pen *pen, const struct field *f, const void *in)
+{
+	const char *text = *(char *const *)in;
+	ssize_t n = text == NULL ? -1 : plain_length(text);
+
+	if (n == -1)
+		return write_tree(pen, f, in);
+	pen_quoted(pen, text, (size_t)n);
+	return 0;
+}
+
+static int write_list(struct pen *pen, const struct schema *sub, const struct list *in)
+{
+	pen_put(pen, "[", 1);
+	for (size_t i = 0; i < in->n; i++) {
+		if (i > 0)
+			pen_put(pen, ",", 1);
+		write_object(pen, sub, (const char *)in->item + i * sub->size_bytes);
+	}
+	pen_put(pen, "]", 1);
+	return 0;
+}
+
+static int write_time(struct pen *pen, int64_t wall_ms)
+{
+	char text[TIME_TEXT_SIZE];
+
+	if (wall_ms == -1)
+		return -1;
+	pen_quoted(pen, time_format(wall_ms, text), TIME_TEXT_SIZE - 1);
+	return 0;
+}
+
+static int write_id(struct pen *pen, const struct id *id)
+{
+	char text[ID_TEXT_SIZE];
+
+	if (id_is_zero(id))
+		return -1;
+	pen_quoted(pen, id_format(id, text), ID_TEXT_SIZE - 1);
+	return 0;
+}
+
+static int write_enum(struct pen *pen, const struct field *f, int value)
+{
+	if (value < 0)
+		return -1;
+	pen_quoted(pen, f->names[value], strlen(f->names[value]));
+	return 0;
+}
+
+/* Returns -1 if the value is not set. */
+static int write_value(struct pen *pen, const struct field *f, const void *in)
+{
+	switch (f->type) {
+	case FIELD_INT:
+		if (*(const int64_t *)in == -1 && (f->flags & FIELD_REQUIRED) == 0)
+			return -1;
+		pen_number(pen, *(const int64_t *)in);
+		return 0;
+	case FIELD_STRING:
+		return write_text(pen, f, in);
+	case FIELD_ENUM:
+		return write_enum(pen, f, *(const int *)in);
+	case FIELD_TIME:
+		return write_time(pen, *(const int64_t *)in);
+	case FIELD_ID:
+		return write_id(pen, in);
+	case FIELD_LIST:
+		return write_list(pen, f->sub, in);
+	case FIELD_OBJECT:
+		return write_object(pen, f->sub, in);
+	default:
+		return write_tree(pen, f, in);
+	}
+}
+
+/* Whether it is clear from the value alone that F is left out. Most members of a result are. */
+static bool is_unset(const struct field *f, const void *in)
+{
+	if ((f->flags & FIELD_REQUIRED) != 0 || f->fallback != NULL)
+		return false;
+	switch (f->type) {
+	case FIELD_INT:
+	case FIELD_TIME:
+		return *(const int64_t *)in == -1;
+	case FIELD_STRING:
+		return *(char *const *)in == NULL;
+	case FIELD_STRINGS:
+		return ((const struct strings *)in)->n == 0;
+	case FIELD_LIST:
+		return ((const struct list *)in)->n == 0;
+	default:
+		return false;
+	}
+}
+
+static bool same_text(const char *text, size_t size_bytes, const char *other)
+{
+	return strlen(other) == size_bytes && memcmp(text, other, size_bytes) == 0;
+}
+
+/* Whether a reader that misses F would set the value that was written as TEXT. */
+static bool is_default(const struct field *f, const char *text, size_t size_bytes)
+{
+	if ((f->flags & FIELD_REQUIRED) != 0)
+		return false;
+	if (f->fallback != NULL)
+		return same_text(text, size_bytes, f->fallback);
+	return f->type != FIELD_CUSTOM &&
+	       (same_text(text, size_bytes, "{}") || same_text(text, size_bytes, "[]") ||
+		       same_text(text, size_bytes, "false"));
+}
+
+static int write_object(struct pen *pen, const struct schema *schema, const void *in)
+{
+	struct buf *b = pen->out;
+	bool first = true;
+
+	ensure(schema->selector == NULL && schema->form == NULL);
+	pen_put(pen, "{", 1);
+	for (size_t i = 0; i < schema->n_fields; i++) {
+		const struct field *f = &schema->fields[i];
+		size_t before = b->size_bytes, value_at;
+
+		if (is_unset(f, field_in(f, in)))
+			continue;
+		if (!first)
+			pen_put(pen, ",", 1);
+		pen_quoted(pen, f->name, strlen(f->name));
+		pen_put(pen, ":", 1);
+		value_at = b->size_bytes;
+		if (write_value(pen, f, field_in(f, in)) == -1 ||
+			is_default(f, b->data + value_at, b->size_bytes - value_at))
+			b->size_bytes = before;
+		else
+			first = false;
+	}
+	pen_put(pen, "}", 1);
+	return 0;
+}
+
+int wire_write(struct buf *out, const struct schema *schema, const void *object)
+{
+	struct pen pen = {.out = out};
+
+	write_object(&pen, schema, object);
+	return pen.full || buf_add(out, "", 0) == -1 ? -1 : 0; /* the latter ends the text */
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Reads YAML files, and therefore JSON, as json_t. The place of every value is kept, so an error
+ * message can name file, line and column. This is a safe subset of YAML: there are no tags;
+ * duplicate keys are errors; plain scalars follow the core schema of YAML 1.2 (true/false, null,
+ * integers, floats; "yes" and "on" are texts). Anchors, aliases and merge keys work. Limits: 4 MiB,
+ * depth 32, and 200,000 values, or 100,000 in a file with aliases, including the repeated ones.
+ */
+#ifndef QUORATE_BASE_YAML_H
+#define QUORATE_BASE_YAML_H
+
+#include "proto/schema/schema.h"
+
+#include <stdio.h>
+
+struct yaml_doc;
+
+struct yaml_error {
+	char file[256];
+	int line, column; /* from 1; 0: the whole file */
+	char message[320];
+};
+
+/* Reads a file ("-": standard input) or a text with one document. Returns 0 and *OUT, which the
+ * caller frees, or -1 and *ERROR. An empty document is an empty object. In a file, top-level
+ * members that begin with "x-" are left out: they exist only for their anchors. */
+MUST_CHECK int yaml_load_file(const char *path, struct yaml_doc **out, struct yaml_error *error);
+MUST_CHECK int yaml_load_text(const char *name, const char *text, size_t size_bytes,
+	struct yaml_doc **out, struct yaml_error *error);
+/* Like yaml_load_file(), for a file with one or more documents. TAKE becomes the owner of each one.
+ * If there is a mistake, it still gets the documents before it. */
+typedef void (*yaml_take_fn)(void *arg, struct yaml_doc *take);
+MUST_CHECK int yaml_load_each(
+	const char *path, yaml_take_fn take, void *arg, struct yaml_error *error);
+void yaml_doc_free(
+	struct yaml_doc *doc); /* called yaml_doc_free, because libyaml has a yaml_free */
+
+/* The value of the whole document, borrowed. */
+json_t *yaml_root(struct yaml_doc *doc);
+const char *yaml_name(const struct yaml_doc *doc);
+/* The place of the value at PATH ("monitors[3].expect.status"). If it is missing, that of the
+ * nearest parent that exists. */
+void yaml_position(const struct yaml_doc *doc, const char *path, int *line, int *column);
+/* Prints "FILE:LINE:COLUMN: MESSAGE". */
+void yaml_print_error(const struct yaml_error *error, FILE *out);
+/* Prints "FILE:LINE:COLUMN: PATH: MESSAGE" for each problem, sorted by place. */
+void yaml_print_problems(const struct yaml_doc *doc, const struct problems *problems, FILE *out);
+
+/* Writes VALUE so that it is read as the same again. */
+void yaml_write(const json_t *value, FILE *out);
+
+/*
+ * Reads the configuration file PATH into OBJECT, which SCHEMA describes. With MISSING_OK a missing
+ * file results in the defaults. On failure prints every problem to standard error, clears OBJECT
+ * and returns -1.
+ */
+MUST_CHECK int conf_load(
+	const char *path, bool missing_ok, const struct schema *schema, void *object);
+/* Like conf_load(), but prints the problems to OUT. */
+MUST_CHECK int conf_load_to(
+	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out);
+
+#endif
