@@ -40,7 +40,7 @@ struct config {
 	struct name_server server[NAME_SERVERS_MAX];
 	struct sockaddr_storage address[NAME_SERVERS_MAX]; /* with the scopes that they had then */
 	int n_servers;
-	struct channel *exact, *failover;
+	struct resolver_channel *exact, *failover;
 	int questions; /* number of questions that the channels have not answered yet */
 };
 
@@ -60,7 +60,7 @@ struct resolver {
 /* The question for the addresses of one family. */
 struct question {
 	struct resolver_query *query;
-	struct channel_query sent;
+	struct resolver_channel_query sent;
 	bool asked, answered;
 	enum reason reason; /* valid once the question is answered */
 	enum reason
@@ -89,8 +89,8 @@ static void config_free(struct config *config)
 {
 	if (config == NULL)
 		return;
-	channel_free(config->exact);
-	channel_free(config->failover);
+	resolver_channel_free(config->exact);
+	resolver_channel_free(config->failover);
 	free(config);
 }
 
@@ -103,8 +103,9 @@ static struct config *config_new(struct resolver *r)
 		c->n_servers = name_servers_read(r->path, r->port, c->server);
 	for (int i = 0; i < c->n_servers; i++)
 		name_server_locate(&c->server[i], &c->address[i]);
-	c->exact = channel_new(r->loop, CHANNEL_EXACT, r->path, c->address, c->n_servers);
-	c->failover = channel_new(r->loop, CHANNEL_FAILOVER, r->path, c->address, c->n_servers);
+	c->exact = resolver_channel_new(r->loop, CHANNEL_EXACT, r->path, c->address, c->n_servers);
+	c->failover =
+		resolver_channel_new(r->loop, CHANNEL_FAILOVER, r->path, c->address, c->n_servers);
 	if (c->exact != NULL && c->failover != NULL)
 		return c;
 	config_free(c);
@@ -286,11 +287,11 @@ static void tell(void *arg)
 
 /* ---- asking */
 
-static void ask(struct question *q, struct channel *channel)
+static void ask(struct question *q, struct resolver_channel *channel)
 {
 	q->asked = true;
 	q->query->config->questions++;
-	channel_query(channel, &q->sent);
+	resolver_channel_query(channel, &q->sent);
 }
 
 static void add_addresses(struct resolver_query *q, const struct addresses *found)

@@ -27,10 +27,10 @@
 struct channel_socket {
 	struct channel_socket *next;
 	struct watch_fd watch;
-	struct channel *channel;
+	struct resolver_channel *channel;
 };
 
-struct channel {
+struct resolver_channel {
 	struct loop *loop;
 	const struct sockaddr_storage *servers; /* borrowed */
 	int n_servers;
@@ -42,7 +42,7 @@ struct channel {
 
 /* ---- time and readiness */
 
-static void rearm(struct channel *c)
+static void rearm(struct resolver_channel *c)
 {
 	struct timeval left;
 	if (ares_timeout(c->ares, NULL, &left) == NULL)
@@ -54,7 +54,7 @@ static void rearm(struct channel *c)
 static void on_ready(void *arg, int fd, int what)
 {
 	struct channel_socket *s = arg;
-	struct channel *c = s->channel; /* S may be freed during the call */
+	struct resolver_channel *c = s->channel; /* S may be freed during the call */
 	ares_process_fd(c->ares, (what & WATCH_READ) != 0 ? fd : ARES_SOCKET_BAD,
 		(what & WATCH_WRITE) != 0 ? fd : ARES_SOCKET_BAD);
 	rearm(c);
@@ -62,7 +62,7 @@ static void on_ready(void *arg, int fd, int what)
 
 static void on_timer(void *arg)
 {
-	struct channel *c = arg;
+	struct resolver_channel *c = arg;
 	ares_process_fd(c->ares, ARES_SOCKET_BAD, ARES_SOCKET_BAD);
 	rearm(c);
 }
@@ -78,7 +78,7 @@ static void forget_socket(struct channel_socket **at)
 /* c-ares wants to know when FD is readable or writable; neither: it is about to close FD. */
 static void on_wanted(void *arg, ares_socket_t fd, int readable, int writable)
 {
-	struct channel *c = arg;
+	struct resolver_channel *c = arg;
 	struct channel_socket **at = &c->sockets;
 	while (*at != NULL && (*at)->watch.fd != fd)
 		at = &(*at)->next;
@@ -100,7 +100,7 @@ static void on_wanted(void *arg, ares_socket_t fd, int readable, int writable)
 
 #if CARES_AT_LEAST(1, 34)
 
-static int set_servers(struct channel *c)
+static int set_servers(struct resolver_channel *c)
 {
 	char list[NAME_SERVERS_MAX * (NET_ADDRESS_SIZE + 1)] = "", *end = list;
 	for (int i = 0; i < c->n_servers; i++) {
@@ -135,7 +135,7 @@ static int close_socket(ares_socket_t fd, void *arg UNUSED)
 static int connect_socket(
 	ares_socket_t fd, const struct sockaddr *to, ares_socklen_t size_bytes, void *arg)
 {
-	struct channel *c = arg;
+	struct resolver_channel *c = arg;
 	for (int i = 0; i < c->n_servers; i++) {
 		c->last_server = (c->last_server + 1) % c->n_servers;
 		const struct sockaddr *server = (const void *)&c->servers[c->last_server];
@@ -163,7 +163,7 @@ static ares_ssize_t send_parts(ares_socket_t fd, const struct iovec *part, int n
 	return sent == -1 && errno == ECONNREFUSED ? sendmsg(fd, &message, MSG_NOSIGNAL) : sent;
 }
 
-static int set_servers(struct channel *c)
+static int set_servers(struct resolver_channel *c)
 {
 	static const struct ares_socket_functions sockets = {
 		open_socket, close_socket, connect_socket, receive, send_parts};
@@ -217,7 +217,7 @@ static enum reason reason_of(int status)
 	}
 }
 
-static void complete(struct channel_query *q, int status, const struct addresses *found)
+static void complete(struct resolver_channel_query *q, int status, const struct addresses *found)
 {
 	if (status == ARES_SUCCESS && found->n > 0)
 		q->done(q->arg, REASON_OK, found);
@@ -247,7 +247,7 @@ static void add_record(struct address_records *records, const ares_dns_rr_t *rr)
 static void on_response(
 	void *arg, ares_status_t status, size_t timeouts UNUSED, const ares_dns_record_t *response)
 {
-	struct channel_query *q = arg;
+	struct resolver_channel_query *q = arg;
 	struct address_records records;
 	if (status == ARES_EDESTRUCTION)
 		return;
@@ -260,7 +260,7 @@ static void on_response(
 	complete(q, (int)status, &records.found);
 }
 
-static void send_query(struct channel *c, struct channel_query *q)
+static void send_query(struct resolver_channel *c, struct resolver_channel_query *q)
 {
 	ares_query_dnsrec(c->ares, q->host, ARES_CLASS_IN,
 		q->family == AF_INET ? ARES_REC_TYPE_A : ARES_REC_TYPE_AAAA, on_response, q, NULL);
@@ -271,7 +271,7 @@ static void send_query(struct channel *c, struct channel_query *q)
 static void on_response(
 	void *arg, int status, int timeouts UNUSED, unsigned char *response, int size_bytes)
 {
-	struct channel_query *q = arg;
+	struct resolver_channel_query *q = arg;
 	struct address_records records;
 	if (status == ARES_EDESTRUCTION)
 		return;
@@ -282,7 +282,7 @@ static void on_response(
 	complete(q, status, &records.found);
 }
 
-static void send_query(struct channel *c, struct channel_query *q)
+static void send_query(struct resolver_channel *c, struct resolver_channel_query *q)
 {
 	ares_query(c->ares, q->host, ns_c_in, q->family == AF_INET ? ns_t_a : ns_t_aaaa,
 		on_response, q);
@@ -290,7 +290,7 @@ static void send_query(struct channel *c, struct channel_query *q)
 
 #endif
 
-void channel_query(struct channel *c, struct channel_query *query)
+void resolver_channel_query(struct resolver_channel *c, struct resolver_channel_query *query)
 {
 	send_query(c, query);
 	rearm(c);
@@ -306,7 +306,7 @@ static int init_library(void)
 	return status;
 }
 
-static int init_ares(struct channel *c, enum channel_kind kind, const char *path)
+static int init_ares(struct resolver_channel *c, enum resolver_channel_kind kind, const char *path)
 {
 	struct ares_options o = {.flags = kind == CHANNEL_EXACT ? ARES_FLAG_NOCHECKRESP : 0,
 		.timeout = CHANNEL_FIRST_TRY_MS,
@@ -328,11 +328,11 @@ static int init_ares(struct channel *c, enum channel_kind kind, const char *path
 	return status;
 }
 
-struct channel *channel_new(struct loop *loop, enum channel_kind kind, const char *path,
-	const struct sockaddr_storage *servers, int n_servers)
+struct resolver_channel *resolver_channel_new(struct loop *loop, enum resolver_channel_kind kind,
+	const char *path, const struct sockaddr_storage *servers, int n_servers)
 {
-	struct channel *c = mem_alloc(sizeof *c);
-	*c = (struct channel){.loop = loop, .servers = servers, .n_servers = n_servers};
+	struct resolver_channel *c = mem_alloc(sizeof *c);
+	*c = (struct resolver_channel){.loop = loop, .servers = servers, .n_servers = n_servers};
 	int status = init_ares(c, kind, path);
 	if (status != ARES_SUCCESS) {
 		log_error("resolver.open file=%s error=%s", log_quote(path),
@@ -344,7 +344,7 @@ struct channel *channel_new(struct loop *loop, enum channel_kind kind, const cha
 	return c;
 }
 
-void channel_free(struct channel *c)
+void resolver_channel_free(struct resolver_channel *c)
 {
 	if (c == NULL)
 		return;

@@ -14,9 +14,9 @@
 /* The timeout of the first attempt at one server. c-ares doubles it with each round over the servers. */
 #define CHANNEL_FIRST_TRY_MS 1500
 
-struct channel;
+struct resolver_channel;
 
-enum channel_kind {
+enum resolver_channel_kind {
 	/* Reports SERVFAIL, REFUSED and NOTIMP as they are, and retries after a timeout. */
 	CHANNEL_EXACT,
 	/* Tries each server once, and moves on to the next one after these response codes. */
@@ -24,7 +24,7 @@ enum channel_kind {
 };
 
 /* The caller owns this struct, and keeps it until DONE is called or the channel is freed. */
-struct channel_query {
+struct resolver_channel_query {
 	const char *host; /* borrowed; always an absolute name */
 	int family;       /* AF_INET or AF_INET6 */
 	/* FOUND has at least one address if REASON is REASON_OK, and is NULL otherwise. */
@@ -34,11 +34,11 @@ struct channel_query {
 
 /* SERVERS, which have their ports and scopes, are borrowed. PATH is resolv.conf, whose options
  * c-ares reads. Returns NULL after logging why. */
-struct channel *channel_new(struct loop *loop, enum channel_kind kind, const char *path,
-	const struct sockaddr_storage *servers, int n_servers);
+struct resolver_channel *resolver_channel_new(struct loop *loop, enum resolver_channel_kind kind,
+	const char *path, const struct sockaddr_storage *servers, int n_servers);
 /* Drops the open queries without calling them. NULL is allowed. */
-void channel_free(struct channel *c);
+void resolver_channel_free(struct resolver_channel *c);
 /* Starts QUERY. Its DONE is called exactly once, possibly before this function returns. */
-void channel_query(struct channel *c, struct channel_query *query);
+void resolver_channel_query(struct resolver_channel *c, struct resolver_channel_query *query);
 
 #endif
