@@ -59,6 +59,6 @@ next --keep-going all $programs
 assert_linked
 failed=0
 # shellcheck disable=SC2086
-sh tests/run.sh $programs || failed=1
+bash tests/run.sh $programs || failed=1
 next e2e TEST="path_by_name websocket grpc journey_check doctor_faults" || failed=1
 exit $failed

@@ -1,35 +1,51 @@
-#!/bin/sh
-# Runs each test program given, and says which failed. They wait more than they work, so twice as many run at once as there are
-# processors. A program that ran no test is a failure.
+#!/bin/bash
+# usage: run.sh PROGRAM…     runs test programs, and says which failed. A program that ran no test has failed.
+# They wait more than they work, so twice as many run at once as there are processors; with BOUNDS=1, one at a time.
 set -eu
+LIMIT_S=600 # catches a hang, and says nothing about speed
+
 # Runs a program in a network of its own where this machine allows that: a port that a test found free then stays free.
-apart() {
+isolated() {
+    local in_namespace=()
     # shellcheck disable=SC2016
-    if unshare --net ip link set lo up 2>/dev/null; then unshare --net sh -c 'ip link set lo up && exec "$0"' "$1"; else "$1"; fi
+    ! unshare --net ip link set lo up 2>/dev/null || in_namespace=(unshare --net sh -c 'ip link set lo up && exec "$0"')
+    timeout --verbose --kill-after=10 $LIMIT_S "${in_namespace[@]}" "$1"
 }
-if [ "$1" = --one ]; then
-    out=$2 t=$3 began=$(date +%s%N)
-    if apart "$t" >"$out/${t##*/}" 2>&1; then
-        took=$((($(date +%s%N) - began) / 100000000)) # tenths of a second
-        n=$(sed -n 's/.*\[  PASSED  \] \([0-9]*\) test.*/\1/p' "$out/${t##*/}" | tail -1)
-        [ "${n:-0}" -gt 0 ] || { printf '  NONE  %s ran no test\n' "${t##*/}"; exit 0; }
-        skipped=$(sed -n 's/.*\[  SKIPPED \] \([0-9]*\) test.*/\1/p' "$out/${t##*/}" | tail -1)
-        printf '  ok    %-24s %s tests%s %5d.%d s\n' "${t##*/}" "$n" "${skipped:+, $skipped SKIPPED on this machine}" \
-            $((took / 10)) $((took % 10))
-        [ -z "$skipped" ] || echo "$skipped" >"$out/${t##*/}.skipped"
-        echo "$n" >"$out/${t##*/}.passed"
-    else
-        { cat "$out/${t##*/}"; printf '  FAIL  %s\n' "$t"; } >"$out/${t##*/}.report" 2>&1
-        cat "$out/${t##*/}.report" # at once: reports of programs that run at the same time stay apart
-    fi
-    exit 0
+
+run_one() { # FOLDER PROGRAM: writes the report to FOLDER first, so that those of programs that end together stay apart
+    local name=${2##*/} status=0 TIMEFORMAT='%1U %1S %1R'
+    local log=$1/$name
+    { time isolated "$2" >"$log" 2>&1 || status=$?; } 2>"$log.time"
+    local passed took
+    passed=$(sed -n 's/.*\[  PASSED  \] \([0-9]*\) test.*/\1/p' "$log" | awk '{ n += $1 } END { print n + 0 }')
+    took=$(tail -1 "$log.time" | awk '{ printf "%6.1f s CPU %6.1f s", $1 + $2, $3 }')
+    {
+        sed -n "s|.*\[  SKIPPED \] \([^ ]*\)$|  SKIP  $name/\1|p" "$log" | sort -u
+        if [ $status != 0 ]; then
+            cat "$log"
+            printf '  FAIL  %-28s %s\n' "$name" "$took"
+        elif [ "$passed" = 0 ]; then
+            printf '  FAIL  %-28s ran no test\n' "$name"
+        else
+            [ -z "${BOUNDS:-}" ] || grep '^bound: ' "$log" || true
+            printf '  ok    %-28s %s\n' "$name" "$took"
+            echo "$passed" >"$log.passed"
+        fi
+    } >"$log.report"
+    cat "$log.report"
+}
+
+if [ "${1:-}" = --one ]; then
+    run_one "$2" "$3"
+    exit
 fi
+[ $# -gt 0 ] || { echo "run.sh: no such test program; T is the name of a file in tests/unit or tests/prop, without .c" >&2; exit 2; }
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
-printf '%s\n' "$@" | xargs -P $((2 * $(nproc))) -n 1 sh "$0" --one "$out"
+jobs=$((2 * $(nproc)))
+[ -z "${BOUNDS:-}" ] || jobs=1
+printf '%s\n' "$@" | LC_NUMERIC=C xargs -P $jobs -n 1 bash "$0" --one "$out"
 passed=$(cat "$out"/*.passed 2>/dev/null | awk '{ n += $1 } END { print n + 0 }')
-skipped=$(cat "$out"/*.skipped 2>/dev/null | awk '{ n += $1 } END { print n + 0 }')
 failed=$(($# - $(find "$out" -name '*.passed' | wc -l)))
-[ "$skipped" = 0 ] || echo "$skipped skipped: this machine cannot run them"
 echo "$passed passed, $failed failed"
-[ "$failed" = 0 ] && [ "$passed" -gt 0 ]
+[ "$failed" = 0 ]

@@ -2,7 +2,7 @@
 # usage: packages.sh FOLDER     (by make) fetches into FOLDER what builds and checks the dashboard, and copies the list of it to
 # FOLDER/.packages when all is there. Node.js may come from elsewhere than Debian.
 set -eu
-command -v npm >/dev/null || sh tests/deps.sh nodejs npm
+sh packaging/deps.sh nodejs npm
 mkdir -p "$1"
 cp coordinator/web/package.json coordinator/web/package-lock.json "$1"
 echo "  NPM   what builds the dashboard"

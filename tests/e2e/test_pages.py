@@ -324,7 +324,7 @@ def help_of(program: str, words: tuple[str, ...], shown: dict[tuple[str, tuple[s
 
 def test_page_words(lab: Lab) -> None:
     """Each command that a page names within a sentence exists, and knows the options that stand there; so does each target of make."""
-    targets = set(re.findall(r"(?m)^([a-z0-9-]+):", read(os.path.join(ROOT, "Makefile"))))
+    targets = set(re.findall(r"(?m)^([a-z0-9-]+):", "".join(map(read, glob.glob(ROOT + "/Makefile") + glob.glob(ROOT + "/*/*.mk") + glob.glob(ROOT + "/*/*/*.mk")))))
     seen = 0
     for page in PAGES:
         prose = re.sub(r"(?ms)^```.*?^```", "", read(os.path.join(ROOT, page)))

@@ -19,7 +19,7 @@ struct nginx {
 static const char *nginx_program(void)
 {
 	static const char program[] = "build/peers/bin/nginx";
-	if (access(program, X_OK) != 0 && system("sh tests/peers.sh >&2") != 0)
+	if (access(program, X_OK) != 0 && system("sh tests/peers.sh basic >&2") != 0)
 		fail_msg("tests/peers.sh failed");
 	return program;
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MIT
+// needs: postgresql
 /*
  * What only the store on PostgreSQL has: answers that are lost on their way, and results that are packed by the hour. QUORATE_TEST_POSTGRESQL is the
  * address of a database that the tests empty; without it, they are skipped.

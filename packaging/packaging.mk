@@ -1,0 +1,51 @@
+##
+## Packaging:
+## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
+## make release         what is published, in build/release/: a signed package repository, the Ansible collection, notes, a bill of
+##                      materials and checksums (KEY=…: the gpg key that signs; ARCHES=amd64: without arm64)
+## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
+## make containers      the images, and a test of the Compose file's services (needs root)
+## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; half an hour)
+
+PACKAGES_deb     := debhelper dpkg-dev fakeroot rsync
+PACKAGES_arm64   := gcc-aarch64-linux-gnu qemu-user-static
+PACKAGES_release := $(PACKAGES_deb) lintian systemd gpg gpg-agent ansible-core
+PACKAGES_images  := buildah mmdebstrap
+PACKAGES_hosts   := $(PACKAGES_e2e) mmdebstrap systemd-container openssh-client dpkg-dev gpg gpg-agent
+ARCH   ?= $(shell dpkg --print-architecture)
+ARCHES ?= amd64 arm64
+
+.PHONY: install-system deb release images containers packages e2e-ansible
+
+# What the packages bring besides `make install`: units, their users and directories, examples of configuration.
+systemd = $(addprefix packaging/systemd/,$(1))
+install-system:
+	install -D -m 644 -t $(DESTDIR)/lib/systemd/system $(wildcard $(call systemd,*.service *.timer))
+	install -D -m 644 $(call systemd,quorate-probe.sysctl) $(DESTDIR)/usr/lib/sysctl.d/50-quorate-probe.conf
+	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe $(call systemd,raw-ping.conf proxy-password.conf)
+	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-coordinator $(call systemd,port-443.conf credentials.conf single-sign-on.conf) \
+		$(wildcard packaging/monitoring/*)
+	for p in probe coordinator; do \
+		install -D -m 644 packaging/examples/$$p.yml.example $(DESTDIR)/usr/share/quorate-$$p/$$p.yml && \
+		install -D -m 644 packaging/systemd/quorate-$$p.sysusers $(DESTDIR)/usr/lib/sysusers.d/quorate-$$p.conf && \
+		install -D -m 644 packaging/systemd/quorate-$$p.tmpfiles $(DESTDIR)/usr/lib/tmpfiles.d/quorate-$$p.conf || exit 1; \
+	done
+
+deb: $(filter %files.c,$(WEB_SRC)) | build/deps/deb $(if $(filter arm64,$(ARCH)),build/deps/arm64)
+	$(Q)sh packaging/debian/build.sh $(ARCH) $(VERSION) $(filter %-dev,$(PACKAGES_build))
+release: | build/deps/release
+	$(Q)sh packaging/release/notes.sh $(VERSION) <CHANGELOG.md >build/NOTES.md
+	+$(Q)for arch in $(ARCHES); do $(MAKE) deb ARCH=$$arch || exit 1; done
+	$(Q)sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
+images: deb | build/deps/images
+	$(Q)sh packaging/containers/images.sh $(VERSION) $(ARCH)
+
+packages: deb released | build/deps/release build/deps/e2e $(addprefix build/deps/peers-,basic more monitoring)
+	$(Q)bash tests/summary.sh $@ tests/packages.sh $(ARCH) $(PACKAGE_TESTS)
+containers: images | build/deps/e2e $(addprefix build/deps/peers-,basic more)
+	$(Q)$(PYTHON) tests/e2e/run.py containers
+e2e-ansible: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
+	$(Q)sh tests/hosttree.sh
+	$(Q)sh tests/ansible.sh --packages
+	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time

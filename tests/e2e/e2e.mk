@@ -1,0 +1,34 @@
+## make e2e             end-to-end tests (TEST="name …": these; TEST=list names all)
+## make cluster         two coordinators and nine probes on a database with a standby, under a nemesis
+##                      (SEED=7; SECONDS=3600; RUNS=30: each with a seed of its own; HARMS="kill stop": only these faults)
+## make cluster-mutants shows that the nemesis finds deliberate mistakes
+## make released        the programs of the versions in tests/released, in build/released/
+
+PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping nftables iptables sqlite3 strace systemd \
+	man-db ansible-core
+PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
+PACKAGES_browser := chromium chromium-driver
+
+.PHONY: e2e released cluster cluster-mutants
+
+e2e: all | build/deps/e2e build/deps/peers-basic build/deps/peers-more build/deps/peers-monitoring build/deps/peers-servers
+	$(Q)BUILD=$(BUILD) $(PYTHON) tests/e2e/run.py $(or $(TEST),$(filter --services --long,--$(SET)))
+
+released: | build/deps/build
+	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
+
+# The packages of a generated client. Node.js may come from elsewhere than Debian.
+build/client/.done: tests/client/package-lock.json
+	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/client/package.json $< $(@D)
+	$(Q)npm ci --prefix $(@D) --silent --ignore-scripts --no-audit --no-fund && touch $@
+
+cluster:
+	+$(Q)SEED=$(SEED) NEMESIS_SECONDS=$(SECONDS) $(MAKE) e2e TEST="$(patsubst %,cluster_nemesis,$(shell seq $(or $(RUNS),1)))"
+
+# The changed copies of the sources are linked before the libraries, which have the originals.
+MUTANTS := without_fences wall_clocks beats_wait all_sessions nobody
+$(BUILD)/mutants/%/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) tests/e2e/mutants.py
+	$(Q)$(PYTHON) tests/e2e/mutants.py $* $(@D)
+	$(call link,$(ALL_CFLAGS) $(LIBPQ_CFLAGS) $(@D)/*.c $(filter %.o %.a,$^))
+cluster-mutants: $(MUTANTS:%=$(BUILD)/mutants/%/quorate-coordinator)
+	+$(Q)$(MAKE) e2e TEST="$(addprefix cluster_,$(MUTANTS))"

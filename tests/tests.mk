@@ -1,0 +1,124 @@
+##
+## More tests (tests/README.md); .ci/run runs make check and the first four:
+## make lint            include rules, format, analyzers, Python, JavaScript, pages (LINT=quick: without the slow analyzers)
+## make check-e2e       the end-to-end and unit tests that need root, namespaces or more servers
+## make check-services  the tests that need a browser, mail servers, directories or databases
+## make packages        the Debian packages and their tests (PACKAGE_TESTS=name: these end-to-end tests, confined as by their units)
+## make check-next      the tests of the checks with the newest c-ares, libcurl and OpenSSL (needs micromamba)
+## make check-all       all of these, the long tests, fuzzing, and new random seeds: hours
+## make check-chroot    demo and check from a clone in an empty Debian 12 root (needs root, debootstrap)
+## make unit            unit and property tests (T=name: one of them)
+## make sim             scenarios on virtual time (T=name: one of them)
+## make fleet           10,000 monitors through a simulated month: false alerts, missed outages (FLEET="-m 500 -d 1": less)
+## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
+## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
+## make fuzz            every fuzz target for FUZZ_SECONDS (T=name: one of them)
+## make format          apply clang-format, and the dashboard's formatter
+## make pages           write the parts of the manual that are generated from tables in the code
+
+PACKAGES_check := $(PACKAGES_demo) libcmocka-dev python3-jsonschema python3-fastjsonschema curl
+PACKAGES_lint  := clang clang-format clang-tidy cppcheck mypy python3-typeshed python3-flake8 python3-icalendar man-db ansible-core ansible-lint \
+	$(PACKAGES_check)
+PACKAGES_fuzz  := clang libclang-rt-14-dev
+
+# A test program that needs more than `make check` provides says so in a line of its head: "// needs: namespaces".
+UNIT_SRC    := $(wildcard tests/unit/*.c tests/prop/*.c)
+program      = $(patsubst %.c,$(BUILD)/%,$(1))
+needing      = $(call program,$(shell grep -lE '^// needs:.*$(1)' $(UNIT_SRC)))
+UNIT        := $(call program,$(UNIT_SRC))
+UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
+FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
+SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease)
+SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch])
+
+.PHONY: check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
+	fleet year leases fuzz fuzz-run fuzz-replay lint format pages
+
+# ---- test programs
+# One shared library saves linking 300 programs after each edit. A test replaces a function of it by defining the same name.
+SHARED := $(BUILD)/libquorate-test.so
+$(SHARED): $(call obj,$(foreach part,$(PARTS),$(SRC_$(part))) build/web/none.c)
+	$(call link,$^,-shared -Wl$(comma)-soname$(comma)$(@F))
+USE_SHARED = $(SHARED) -Wl,-rpath,$(abspath $(BUILD))
+STATIC    := $(call obj,build/web/none.c) $(call lib,$(PARTS))
+USE_STATIC = -Wl,--start-group $(STATIC) -Wl,--end-group
+
+$(call obj,$(UNIT_SRC)): | build/deps/check
+# Code that only calls the code under test needs no optimization.
+$(call obj,$(wildcard tests/unit/*.c tests/fuzz/*.c)): private CFLAGS += $(if $(SANITIZE),-O0)
+$(call obj,tests/unit/store_postgres_test.c): OWN_CFLAGS = $(LIBPQ_CFLAGS)
+$(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
+	$(call link,$< $(USE_SHARED) -lcmocka)
+$(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
+	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
+# The replay of the corpora and libFuzzer differ only in who calls the target.
+ifeq ($(SANITIZE),fuzzer)
+$(FUZZ): $(BUILD)/tests/%: $(BUILD)/obj/tests/fuzz/%.o $(STATIC)
+	$(call link,$< -fsanitize=fuzzer $(USE_STATIC))
+else
+$(FUZZ): $(BUILD)/tests/%: $(BUILD)/obj/tests/fuzz/%.o $(call obj,tests/fuzz/replay.c) | $(SHARED)
+	$(call link,$^ $(USE_SHARED))
+endif
+test-programs: $(UNIT) $(FUZZ) $(SIMULATORS)
+
+# ---- single kinds of tests
+unit: $(if $(T),$(filter %/$(T),$(UNIT)),$(UNIT_PLAIN)) | all $(SHARED) build/deps/peers-basic
+	$(Q)bash tests/run.sh $^
+unit-namespaces: $(call needing,namespaces) | $(SHARED) build/deps/peers-basic build/deps/e2e
+	$(Q)bash tests/run.sh $^
+LIMIT := timeout --kill-after=10 600
+sim: $(SIMULATORS)
+	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 500 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 40 -d 2)
+	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" "-d 0.1 -t" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
+	$(Q)$(LIMIT) $< tests/sim/$(or $(T),*).scn
+fuzz-replay: $(FUZZ) | $(SHARED)
+	$(Q)passed=0 failed=0; for t in $^; do \
+		if $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); echo "  FAIL  $$t"; fi; \
+	done; echo "$$passed passed, $$failed failed"; [ $$failed = 0 ]
+fuzz: | build/deps/fuzz
+	+$(Q)$(MAKE) CC=clang SANITIZE=fuzzer fuzz-run
+fuzz-run: $(if $(T),$(BUILD)/tests/$(T),$(FUZZ))
+	$(Q)sh tests/fuzz/run.sh $(or $(FUZZ_SECONDS),60) $^
+# These three are meant for a build without SANITIZE.
+fleet: $(BUILD)/tests/fleet
+	$(Q)$(if $(FLEET),,$(MEASURED)) $< $(FLEET)
+leases: $(BUILD)/tests/lease
+	$(Q)$(if $(LEASES),$< $(LEASES),seq 100 | xargs -P $(shell nproc) -n 1 $< -d 30 -s)
+year: $(BUILD)/tests/unit/store_year_test | $(SHARED)
+	$(Q)YEAR_MONITORS=$(or $(YEAR_MONITORS),1000) $<
+
+# ---- suites: they run under ASan and UBSan, and end with a summary
+suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
+# End-to-end tests mostly wait, so they run in the background while the other tests are compiled and run.
+beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
+check-parts: all | build/deps/check build/deps/peers-basic
+	+$(call beside_e2e,check,unit sim fuzz-replay)
+check-e2e:
+	+$(call suite,check-e2e-parts)
+check-e2e-parts:
+	+$(Q)$(MAKE) unit-namespaces; failed=$$?; $(MAKE) e2e SET=e2e && exit $$failed
+check-services:
+	+$(call suite,e2e SET=services)
+check-next: | build/deps/check build/deps/peers-basic
+	+$(Q)MAKE="$(MAKE)" sh tests/next.sh
+check-chroot:
+	$(Q)tests/chroot.sh
+# FULL=1 gives the tests their largest cases. Each line runs even if an earlier one has failed.
+check-all: export FULL := 1
+check-all: export SEED := $(or $(SEED),$(shell date +%s))
+check-all:
+	+$(Q)echo "SEED=$$SEED"; failed=; for goal in check check-e2e check-services check-next packages "lint LINT_NODES=225000" \
+		"SANITIZE=address cluster RUNS=30" cluster-mutants "CC=clang CI=true all test-programs" "SANITIZE=address e2e SET=long" \
+		"packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers "fleet MEASURED=" year fuzz; do \
+		$(MAKE) $$goal || failed="$$failed\n  make $$goal"; \
+	done; [ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
+
+# ---- the sources
+lint: | build/deps/lint build/web/.packages
+	+$(Q)$(MAKE) SANITIZE=address all
+	$(Q)bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
+format:
+	$(Q)clang-format -i $(SOURCES)
+	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write
+pages: $(BUILD)/tests/unit/pages_test | $(SHARED)
+	$(Q)PAGES=write $<
