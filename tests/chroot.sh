@@ -2,7 +2,7 @@
 # What a newcomer does, in an empty Debian 12 root with only git, make and apt: a fresh clone of the current commit,
 # the demo, the tests, and everything a second time (which has to install and rebuild nothing).
 #
-#   make check-chroot            or  sh tests/chroot.sh [TARGET …]; default: demo again check deps
+#   make check-chroot            or  sh tests/chroot.sh [TARGET …]; default: demo again check
 #
 # Needs root and debootstrap. The mirror is the one of this machine's apt. The empty root is kept as build/chroot/base.tar;
 # the one that was used is removed, KEEP=1 leaves it. Mounts and processes are in namespaces of their own and end with it.
@@ -15,7 +15,7 @@ command -v debootstrap >/dev/null || { echo "tests/chroot.sh: needs debootstrap 
 if [ -z "${QUORATE_CHROOT_INSIDE:-}" ]; then
     QUORATE_CHROOT_INSIDE=1 exec unshare --mount --pid --fork --kill-child -- "$0" "$@"
 fi
-[ $# -gt 0 ] || set -- demo again check deps
+[ $# -gt 0 ] || set -- demo again check
 
 say() { printf '\n==== %s\n' "$*"; }
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # usage: lint.sh SOURCE…   include layers, format, clang-tidy, cppcheck, Python, man pages, links. Says what is wrong, exits 1.
+# LINT=quick leaves out clang-tidy, cppcheck and ansible-lint. The objects in BUILD (default: build/address) have to be current.
 # LINT_NODES is how far clang-tidy's analyzer looks into each function. The default is for every day; `make check-all` lets it
 # look as far as clang does by itself.
 set -eu
@@ -9,13 +10,12 @@ stamps=build/lint
 mkdir -p $stamps/cppcheck
 
 passed=0 failed=0
-NOT_BUILT=77 # the exit status of a step that needs built programs and finds none
+BUILD=${BUILD:-build/address}
 step() { # NAME COMMAND…
-    name=$1 status=0; shift
+    name=$1 status=0 began=$(date +%s); shift
     out=$("$@" 2>&1) || status=$?
     case $status in
-    0) passed=$((passed + 1)); echo "  ok    $name" ;;
-    "$NOT_BUILT") echo "  SKIP  $name: nothing is built yet" ;;
+    0) passed=$((passed + 1)); echo "  ok    $name ($(($(date +%s) - began)) s)" ;;
     *) failed=$((failed + 1)); printf '%s\n' "$out"; echo "  FAIL  $name" ;;
     esac
 }
@@ -55,45 +55,35 @@ man_pages() {
     done
 }
 
-# The path of a program of any build of these sources; released versions are other sources.
-built() { find build -maxdepth 3 -path build/released -prune -o -name "$1" -type f -print | head -1; }
-
 # A global of ours with the name of a library's would be called by that library instead of its own (libyaml exports a
-# yaml_free, found the hard way). Needs built programs.
+# yaml_free, found the hard way).
 symbols() {
-    program=$(built quorate-coordinator)
-    probe=$(built quorate-probe)
-    [ -n "$program$probe" ] || return $NOT_BUILT
     # shellcheck disable=SC2046,SC2086
-    nm -D --defined-only $(ldd $program $probe | sed -n 's/.*=> \(\/[^ ]*\).*/\1/p' | grep -v san.so | sort -u) 2>/dev/null |
+    nm -D --defined-only $(ldd $BUILD/quorate-coordinator $BUILD/quorate-probe | sed -n 's/.*=> \(\/[^ ]*\).*/\1/p' | grep -v san.so | sort -u) 2>/dev/null |
         awk 'NF == 3 && $2 ~ /[TDBR]/ { sub(/@.*/, "", $3); print $3 }' | sort -u >$stamps/theirs
-    # shellcheck disable=SC2046
-    nm -g --defined-only $(ls "$(dirname "${program:-$probe}")"/lib*.a) 2>/dev/null |
+    nm -g --defined-only "$BUILD"/lib*.a 2>/dev/null |
         awk 'NF == 3 && $3 !~ /^_/ { print $3 }' | sort -u >$stamps/ours
     both=$(comm -12 $stamps/ours $stamps/theirs)
     [ -z "$both" ] || { echo "these names are a library's too: $both"; return 1; }
 }
-calls() {
-    sh tests/calls_test.sh || return 1
-    program=$(built quorate-coordinator)
-    [ -n "$program" ] || return $NOT_BUILT
-    sh tests/calls.sh "$(dirname "$program")/obj"
-}
+calls() { sh tests/calls_test.sh && sh tests/calls.sh "$BUILD/obj"; }
 
 step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
 step "headers compile alone" headers "$@"
 step "clang-format" format "$@"
 step "names of libraries" symbols
 step "calls between folders" calls
+step "make without apt; uninstall" env BUILD="$BUILD" sh tests/make_test.sh
 step "Python" /usr/bin/python3 -m flake8
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
 step "dashboard" sh tests/web/check.sh
 step "man pages" man_pages
 step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'
 step "figures of the README" python3 tests/bench/page.py --check
-step "ansible collection" sh tests/ansible.sh
-# These two come last, since they can use all processors when the other tests have ended.
-step "cppcheck" cppcheck_all
-step "clang-tidy" tidy
+if [ "${LINT:-}" != quick ]; then
+    step "ansible collection" sh tests/ansible.sh
+    step "cppcheck" cppcheck_all
+    step "clang-tidy" tidy
+fi
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

@@ -13,6 +13,7 @@
 ## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
 ## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
 ## make fuzz            every fuzz target for FUZZ_SECONDS (T=name: one of them)
+## make deps            install what the build and make check need, so that another user can run them
 ## make format          apply clang-format, and the dashboard's formatter
 ## make pages           write the parts of the manual that are generated from tables in the code
 
@@ -31,8 +32,10 @@ FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/
 SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch])
 
-.PHONY: check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
+.PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
 	fleet year leases fuzz fuzz-run fuzz-replay lint format pages
+
+deps: build/deps/build build/deps/check
 
 # ---- test programs
 # One shared library saves linking 300 programs after each edit. A test replaces a function of it by defining the same name.
@@ -115,8 +118,8 @@ check-all:
 
 # ---- the sources
 lint: | build/deps/lint build/web/.packages
-	+$(Q)$(MAKE) SANITIZE=address all
-	$(Q)bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
+	+$(Q)$(MAKE) SANITIZE=address BUILD=build/address all
+	$(Q)BUILD=build/address bash tests/summary.sh $@ sh tests/lint.sh $(SOURCES)
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write

@@ -1,0 +1,64 @@
+# Each job prepares a Debian 12 container and calls .ci/run, so that it can be repeated on any machine.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+
+permissions:
+  contents: read
+
+jobs:
+  check-as-user:
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    # Without privileges, the container allows no namespaces.
+    container: debian:12
+    strategy:
+      matrix:
+        cc: [gcc, clang]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make clang libclang-rt-14-dev
+      - uses: actions/checkout@v4
+      - run: make deps && make clean && useradd --create-home tester && chown -R tester .
+      - run: runuser -u tester -- env CC=${{ matrix.cc }} .ci/run check
+
+  suite:
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --privileged # network, mount and process namespaces
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lint, check-e2e, check-services, packages]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the tests build released versions from the history
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run ${{ matrix.job }}
+
+  # A library update reaches all probes at once, so it has to be noticed on the day that it is published.
+  nightly:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: debian:12
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git make
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$PWD"
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run check-all

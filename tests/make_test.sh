@@ -1,0 +1,24 @@
+#!/bin/sh
+# Shows that the build's dependencies are found without apt and dpkg, that missing ones are named, and that `make uninstall` removes
+# what `make install` wrote. Needs the programs in BUILD. Prints nothing when all is well.
+set -eu
+root=$(cd "$(dirname "$0")/.." && pwd)
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+fail() { echo "make_test: $1"; exit 1; }
+
+mkdir "$dir/bin"
+for program in sh mkdir flock pkg-config; do ln -s "$(command -v $program)" "$dir/bin"; done
+# shellcheck disable=SC2016
+packages=$(cd "$root" && make -s --eval='print: ; @echo $(PACKAGES_build)' print)
+# shellcheck disable=SC2086
+without_apt() { (cd "$dir" && env PATH="$dir/bin" CC=/usr/bin/cc "$@" sh "$root/packaging/deps.sh" $packages 2>&1); }
+out=$(without_apt) || fail "without apt: $out"
+! out=$(without_apt PKG_CONFIG_LIBDIR="$dir" PKG_CONFIG_PATH=) || fail "missing libraries were not noticed"
+case $out in *"has no apt"*"libnanomsg-dev (pkg-config module nanomsg)"*) ;; *) fail "missing libraries are not named: $out" ;; esac
+
+in_destination() { (cd "$root" && make -s -o all BUILD="$BUILD" DESTDIR="$dir/root" "$1"); }
+in_destination install
+[ -x "$dir/root/usr/local/bin/quorate-probe" ] && [ -s "$dir/root/usr/local/share/man/man5/quorate-monitors.5" ] || fail "install lacks files"
+in_destination uninstall
+[ -z "$(find "$dir/root" -type f)" ] || fail "uninstall left: $(find "$dir/root" -type f)"
