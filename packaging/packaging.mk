@@ -15,7 +15,7 @@ PACKAGES_hosts   := $(PACKAGES_e2e) mmdebstrap systemd-container openssh-client 
 ARCH   ?= $(shell dpkg --print-architecture)
 ARCHES ?= amd64 arm64
 
-.PHONY: install-system deb release images containers packages e2e-ansible
+.PHONY: install-system deb release images containers packages hosts e2e-ansible
 
 # What the packages bring besides `make install`: units, their users and directories, examples of configuration.
 systemd = $(addprefix packaging/systemd/,$(1))
@@ -44,8 +44,9 @@ packages: deb released | build/deps/release build/deps/e2e $(addprefix build/dep
 	$(Q)bash tests/summary.sh $@ tests/packages.sh $(ARCH) $(PACKAGE_TESTS)
 containers: images | build/deps/e2e $(addprefix build/deps/peers-,basic more)
 	$(Q)$(PYTHON) tests/e2e/run.py containers
-e2e-ansible: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
+hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
+e2e-ansible: hosts
 	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time

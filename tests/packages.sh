@@ -1,12 +1,9 @@
 #!/bin/bash
-# usage: packages.sh [--beside|--alone] ARCH [E2E-TEST…|all]      (by `make packages`; ARCH is this machine's or arm64)
+# usage: packages.sh ARCH [E2E-TEST…|all]      (by `make packages`; ARCH is this machine's or arm64)
 # What users get: the packages that lie in build/deb/, their units, what they would make on a machine, and the programs in
-# them, run under what their units forbid (for arm64: under qemu). Without test names, a few that go everywhere. With --beside,
-# other tests may run meanwhile; what needs a quiet machine is left to a second run, with --alone.
+# them, run under what their units forbid (for arm64: under qemu). Without test names, a few that go everywhere.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-set_of_tests=
-case $1 in --*) set_of_tests=$1; shift ;; esac
 arch=$1; shift
 native=$(dpkg --print-architecture)
 dir=$(mktemp -d /tmp/quorate-packages.XXXXXX)
@@ -156,23 +153,21 @@ cage() { # that it would be noticed: what the unit denies kills
 }
 
 exec 3>&1
-if [ "$set_of_tests" != --alone ]; then
-    [ "$arch" != "$native" ] || step "release" tests/release.sh
-    step "lintian" lintian_clean
-    step "contents" contents
-    step "what the probe pulls in" depends
-    step "units" verify
-    step "exposure of the probe: at most 1.5" exposure quorate-probe 15
-    step "exposure of the coordinator: at most 1.2" exposure quorate-coordinator 12
-    step "exposure of the backup: at most 3" exposure quorate-coordinator-backup 30
-    step "exposure of the discovery: at most 1.5" exposure quorate-discover 15
-    step "exposure with the example drop-ins: at most 1.5" drop_ins
-    if [ "$(id -u)" = 0 ]; then step "users and folders" users_and_folders; else skip "users and folders: needs root"; fi
-    step "versions" versions
-    step "configuration as installed" configuration
-    [ "$arch" != "$native" ] || step "the cage" cage
-fi
+[ "$arch" != "$native" ] || step "release" tests/release.sh
+step "lintian" lintian_clean
+step "contents" contents
+step "what the probe pulls in" depends
+step "units" verify
+step "exposure of the probe: at most 1.5" exposure quorate-probe 15
+step "exposure of the coordinator: at most 1.2" exposure quorate-coordinator 12
+step "exposure of the backup: at most 3" exposure quorate-coordinator-backup 30
+step "exposure of the discovery: at most 1.5" exposure quorate-discover 15
+step "exposure with the example drop-ins: at most 1.5" drop_ins
+if [ "$(id -u)" = 0 ]; then step "users and folders" users_and_folders; else skip "users and folders: needs root"; fi
+step "versions" versions
+step "configuration as installed" configuration
+[ "$arch" != "$native" ] || step "the cage" cage
 [ $# -gt 0 ] || { [ "$arch" = "$native" ] && set -- join path hostile discover_program discover_service page_install; } || set -- join path
-[ "$*" != all ] || set --
-BUILD=$programs /usr/bin/python3 tests/e2e/run.py $set_of_tests "$@" || failed=1
+e2e() { BUILD=$programs /usr/bin/python3 tests/e2e/run.py "$@" || failed=1; }
+if [ "$*" = all ]; then e2e --set check; e2e --set e2e; else e2e "$@"; fi
 [ $failed = 0 ]

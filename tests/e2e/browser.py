@@ -34,8 +34,7 @@ class Browser:
     """One window. Texts are those that a person sees."""
 
     def __init__(self, lab: Lab, width: int = 1440, height: int = 900, language: str = "en", latency_ms: int = LATENCY_MS) -> None:
-        if lab.in_make_check:
-            raise Failure("make check installs no browser: this test needs test_NAME.services = True")
+        lab.declares("browser")
         port = free_port()
         self.base = f"http://127.0.0.1:{port}"
         self.driver = Driver(lab, "chromedriver", ["chromedriver", f"--port={port}"]).start()

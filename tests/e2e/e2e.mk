@@ -1,4 +1,4 @@
-## make e2e             end-to-end tests (TEST="name …": these; TEST=list names all)
+## make e2e             end-to-end tests (SET=check, e2e, services, long or bounds; TEST="name …": these; TEST=list names all)
 ## make cluster         two coordinators and nine probes on a database with a standby, under a nemesis
 ##                      (SEED=7; SECONDS=3600; RUNS=30: each with a seed of its own; HARMS="kill stop": only these faults)
 ## make cluster-mutants shows that the nemesis finds deliberate mistakes
@@ -9,10 +9,14 @@ PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils
 PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
 PACKAGES_browser := chromium chromium-driver
 
-.PHONY: e2e released cluster cluster-mutants
+.PHONY: e2e released cluster mutants cluster-mutants
 
-e2e: all | build/deps/e2e build/deps/peers-basic build/deps/peers-more build/deps/peers-monitoring build/deps/peers-servers
-	$(Q)BUILD=$(BUILD) $(PYTHON) tests/e2e/run.py $(or $(TEST),$(filter --services --long,--$(SET)))
+# Each test declares its needs, and tests/e2e/needs.py has the targets that provide them.
+RUN_E2E = BUILD=$(BUILD) WEB=$(WEB) $(PYTHON) tests/e2e/run.py
+CHOSEN  = $(or $(TEST),--set $(or $(SET),check))
+e2e: all | build/deps/check
+	+$(Q)targets=$$($(RUN_E2E) --prerequisites $(CHOSEN)) && { [ -z "$$targets" ] || $(MAKE) --silent $$targets; }
+	$(Q)$(RUN_E2E) $(CHOSEN)
 
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
@@ -30,5 +34,6 @@ MUTANTS := without_fences wall_clocks beats_wait all_sessions nobody
 $(BUILD)/mutants/%/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call lib,coordinator core proto) tests/e2e/mutants.py
 	$(Q)$(PYTHON) tests/e2e/mutants.py $* $(@D)
 	$(call link,$(ALL_CFLAGS) $(LIBPQ_CFLAGS) $(@D)/*.c $(filter %.o %.a,$^))
-cluster-mutants: $(MUTANTS:%=$(BUILD)/mutants/%/quorate-coordinator)
+mutants: $(MUTANTS:%=$(BUILD)/mutants/%/quorate-coordinator)
+cluster-mutants:
 	+$(Q)$(MAKE) e2e TEST="$(addprefix cluster_,$(MUTANTS))"

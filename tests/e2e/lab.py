@@ -29,6 +29,7 @@ watcher: "Watcher | None" = None
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BUILD = os.path.join(ROOT, os.environ.get("BUILD", "build"))
 PEERS = os.path.join(ROOT, "build/peers/bin")
+BOUND = "    bound: "  # begins the line of a Lab.bound()
 REGIONS = {"tokyo": "ap-northeast-1", "frankfurt": "eu-central-1", "virginia": "us-east-1"}
 
 
@@ -348,7 +349,8 @@ class Lab:
     def __init__(self, folder=None, keep=False):
         self.dir = folder or os.environ.get("QUORATE_LAB_DIR") or tempfile.mkdtemp(prefix="quorate-", dir="/tmp")
         self.keep = keep
-        self.in_make_check = False  # the runner of the tests sets it
+        self.needs = None  # what the test has declared; the runner of the tests sets it
+        self.exceeded = []
         self.children, self.closers, self.secrets = [], [], set()
         for sub in ("log", "sanitizer"):
             os.makedirs(os.path.join(self.dir, sub), exist_ok=True)
@@ -371,6 +373,20 @@ class Lab:
 
     def file(self, *parts):
         return os.path.join(self.dir, *parts)
+
+    def declares(self, need: str) -> None:
+        """Fails in a test that uses something without having declared the NEED for it."""
+        if self.needs is not None and need not in self.needs:
+            raise Failure(f'this test has to declare @needs("{need}")')
+
+    def bound(self, what: str, value: float, *, at_most: float) -> None:
+        """Records a VALUE that depends on the speed of the machine. Only with BOUNDS=1 (`make bench-bounds`) is one above AT_MOST a
+        failure, at the end of the test, so that all of its figures are shown."""
+        if self.needs is None or "by_name" not in self.needs:
+            self.declares("idle")
+        print(f"{BOUND}{what}: {value:g} (at most {at_most:g}){'' if value <= at_most else ', exceeded'}", flush=True)
+        if not value <= at_most and os.environ.get("BOUNDS") == "1":
+            self.exceeded.append(f"{what}: {value:g} is more than {at_most:g}")
 
     # ---- the system
     def coordinator(self, **options):
@@ -439,7 +455,7 @@ class Lab:
         return found
 
     def close(self, failed=False):
-        problems = self.leaks() + (list(watcher.complaints) if watcher else [])
+        problems = self.exceeded + self.leaks() + (list(watcher.complaints) if watcher else [])
         for closer in reversed(self.closers):
             closer()
         for child in reversed(self.children):

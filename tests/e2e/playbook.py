@@ -7,7 +7,6 @@ import shutil
 import subprocess
 
 from lab import ROOT, Failure, Skip, read, write
-from time_limit import run_within
 
 
 def environment(lab, **more):
@@ -27,7 +26,7 @@ def local(lab, tasks, *options, **variables):
     path = write(lab.file("book.yml"), json.dumps(book), 0o600)
     callbacks = os.path.join(ROOT, "tests/e2e/callbacks")
     env = environment(lab, ANSIBLE_STDOUT_CALLBACK="results", ANSIBLE_CALLBACK_PLUGINS=callbacks)
-    done = run_within(100, ["ansible-playbook", path, *options], env=env, stdout=subprocess.PIPE, stderr=subprocess.PIPE, cwd=lab.dir)
+    done = subprocess.run(["ansible-playbook", path, *options], env=env, capture_output=True, text=True, cwd=lab.dir, timeout=400)
     try:
         return json.loads(done.stdout[done.stdout.index("[{"):])
     except ValueError:

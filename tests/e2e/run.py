@@ -1,13 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs end-to-end tests: run.py [--long | --services] [--beside | --alone] [--jobs N] [NAME ... | list]
+"""Runs end-to-end tests: run.py [--prerequisites] [--jobs N] {--set check|e2e|services|long|bounds | NAME ... | list}
 
-Without names: the default set; --long: the long ones too; --services: those that need mail servers or databases, and no others;
-those apart, which need more than a build, by name only. Tests that need a quiet machine (test_NAME.alone) run one after the
-other when all others have ended. --beside leaves them out and --alone runs nothing else, for a make that has more to run
-meanwhile. Each test is a function test_NAME in tests/e2e/test_*.py, and runs in a process of its own, in namespaces of its own
-(network, mounts, processes) where this machine allows that, so that nothing it starts can outlive it or meet another test's. The
-work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
+Each test is a function test_NAME in tests/e2e/test_*.py that declares what it needs (needs.py). It runs in a process of its own,
+in namespaces of its own (network, mounts, processes) where this machine allows that, so that nothing it starts can outlive it or
+meet another test's. The work folders of failed tests are kept in build/e2e-failed/NAME until that test runs again.
+--prerequisites prints the targets that make has to build for the tests, and runs none.
 """
 import importlib
 import os
@@ -28,7 +26,7 @@ sys.pycache_prefix, sys.dont_write_bytecode = os.path.join(os.path.dirname(os.pa
 import lab as laboratory
 from contract import Watcher
 from lab import Counter, Failure, Lab, Skip
-from time_limit import run_within
+from needs import SETS, Declaration
 
 PROCESSOR = "\0processor_s="  # the last that a test's process says
 
@@ -40,8 +38,14 @@ def tests_of(file: str) -> dict[str, Callable[[Lab], None]]:
         if name.startswith("test_") and callable(value) and value.__module__ == module.__name__:
             if not value.__doc__:
                 sys.exit(f"{file}: {name} has no docstring that says what it shows")
+            if not hasattr(value, "declared"):
+                sys.exit(f"{file}: {name} does not declare what it needs: put @needs(…) before it")
             tests[name[5:]] = value
     return tests
+
+
+def declared(test: Callable[[Lab], None]) -> Declaration:
+    return getattr(test, "declared")
 
 
 def find_tests() -> dict[str, Callable[[Lab], None]]:
@@ -68,10 +72,13 @@ def run_here(file, name):
         subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=1777", "tmpfs", "/dev/shm"], capture_output=True)
     laboratory.watcher = Watcher()
     try:
+        test = tests_of(file)[name]
+        missing = declared(test).missing()
+        if missing:
+            raise Skip(f"needs {'; '.join(missing)}")
         with Lab() as lab:
-            tests = tests_of(file)
-            lab.in_make_check = name in choose(tests, set())
-            tests[name](lab)
+            lab.needs = declared(test).needs
+            test(lab)
     except Skip as e:
         print(f"    {e}")
         return 3
@@ -101,7 +108,8 @@ def run_child(command, file, name, timeout):
     env = {**os.environ, "QUORATE_LAB_NAMESPACES": "1" if command else "0", "QUORATE_LAB_DIR": folder, "QUORATE_LAB_TEST": name}
     argv = [*command, sys.executable, os.path.join(HERE, "run.py"), "--here", file, name]
     try:
-        done = run_within(timeout, argv, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace")
+        done = subprocess.run(argv, timeout=timeout, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              errors="replace")
         code, out = done.returncode, done.stdout
     except subprocess.TimeoutExpired as e:
         code, out = 1, f"{(e.stdout or b'').decode(errors='replace')}    not done after {timeout} s\n"
@@ -112,67 +120,71 @@ def run_child(command, file, name, timeout):
     return name, code, out, time.monotonic() - began, float(processor or 0)
 
 
-def has_its_time(test: Callable[[Lab], None], options: set[str]) -> bool:
-    """Whether other programs of the machine are as the test needs them: --beside says that they are at work, --alone that they rest."""
-    return ("--beside" not in options) if getattr(test, "alone", False) else ("--alone" not in options)
-
-
-def choose(tests: dict[str, Callable[[Lab], None]], options: set[str]) -> list[str]:
-    """The names of the tests that run when none is asked for by its name."""
-    def wanted(test: Callable[[Lab], None]) -> bool:
-        has = lambda what: bool(getattr(test, what, False))
-        return not has("apart") and has("services") == ("--services" in options) and (not has("long") or "--long" in options)
-    return [name for name, test in tests.items() if wanted(test) for _ in range(getattr(test, "times", 1))]
-
-
 def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int) -> Iterator[tuple[str, int, str, float, float]]:
-    """Name, exit status, output, seconds and processor time of each test, as they end: first those that bear company, then the others."""
+    """Name, exit status, output, seconds and processor time of each test, as they end."""
     import concurrent.futures  # takes a third of the time that a test needs to start, and only this process uses it
     command = isolation()
-    alone = lambda name: bool(getattr(tests[name], "alone", False))
-    limit = lambda name: getattr(tests[name], "long", 0) or getattr(tests[name], "limit", 120)
-    file = lambda name: tests[name].__module__ + ".py"
-    for some, at_once in ([n for n in names if not alone(n)], jobs), ([n for n in names if alone(n)], 1):
-        with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
-            futures = [pool.submit(run_child, command, file(n), n, limit(n)) for n in some]
-            yield from (future.result() for future in concurrent.futures.as_completed(futures))
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit) for n in names]
+        yield from (future.result() for future in concurrent.futures.as_completed(futures))
+
+
+def jobs_for(tests: list[Declaration]) -> int:
+    """Tests wait more than they work, which browsers and databases do less. Times are judged with nothing else running."""
+    if os.environ.get("BOUNDS") == "1":
+        return 1
+    return (2 if any("services" in test.sets() for test in tests) else 3) * (os.cpu_count() or 1)
 
 
 def main():
-    argv, jobs, options = sys.argv[1:], 0, set()
+    argv, jobs, chosen_set, only_prerequisites = sys.argv[1:], 0, None, False
     if argv[:1] == ["--here"]:
         code = run_here(*argv[1:])
         print(end=f"{PROCESSOR}{processor_s():.2f}", flush=True)
         return code
     while argv and argv[0].startswith("-"):
         option = argv.pop(0)
-        if option in ("--long", "--services", "--beside", "--alone"):
-            options.add(option)
+        if option == "--prerequisites":
+            only_prerequisites = True
+        elif option == "--set" and argv:
+            chosen_set = argv.pop(0)
+            if chosen_set not in SETS:
+                sys.exit(f"no set {chosen_set!r}; accepted: {', '.join(SETS)}")
         elif option == "--jobs" and argv and argv[0].isdigit():
             jobs = max(1, int(argv.pop(0)))
         else:
             sys.exit(__doc__.strip())
+    if bool(argv) == bool(chosen_set):
+        sys.exit(__doc__.strip())
     sys.stdout.reconfigure(line_buffering=True, write_through=False)  # whole lines, since other runners write to the same pipe
     tests = find_tests()
     if argv == ["list"]:
-        for name, test in tests.items():
-            print(f"  {name:26}{' (long)' if getattr(test, 'long', 0) else '':8}{test.__doc__.splitlines()[0]}")
+        for name, test in {} if only_prerequisites else tests.items():
+            print(f"  {name:32}{','.join(declared(test).sets()) or '-':16}{test.__doc__.splitlines()[0]}")
         return 0
     unknown = [n for n in argv if n not in tests]
     if unknown:
         sys.exit(f"no such test: {', '.join(unknown)}; `make e2e TEST=list` names all of them")
-    names = [n for n in argv or choose(tests, options) if has_its_time(tests[n], options)]
-    if not jobs:  # they wait more than they work, which browsers and databases do less
-        jobs = (2 if any(getattr(tests[n], "services", False) for n in names) else 3) * (os.cpu_count() or 1)
-    names.sort(key=lambda n: -getattr(tests[n], "seconds", 0))  # the longest first: the cores end together
+    names = argv or [n for n, test in tests.items() if chosen_set in declared(test).sets() for _ in range(declared(test).times)]
+    if only_prerequisites:
+        print(*sorted({target for n in names for target in declared(tests[n]).prerequisites()}))
+        return 0
+    if chosen_set == "bounds":
+        os.environ["BOUNDS"] = "1"
+    names.sort(key=lambda n: -declared(tests[n]).seconds)  # the longest first: the cores end together
     for name in names:
-        shutil.rmtree(os.path.join(os.path.dirname(os.path.dirname(HERE)), "build/e2e-failed", name), ignore_errors=True)
+        shutil.rmtree(os.path.join(laboratory.ROOT, "build/e2e-failed", name), ignore_errors=True)
     counts = {0: 0, 3: 0}
-    for name, code, out, seconds, processor in run_all(tests, names, jobs):
+    for name, code, out, seconds, processor in run_all(tests, names, jobs or jobs_for([declared(tests[n]) for n in names])):
         counts[code] = counts.get(code, 0) + 1
-        print(f"  {'ok' if code == 0 else 'SKIP' if code == 3 else 'FAIL':4}  {name:28} {processor:6.1f} s CPU {seconds:6.1f} s", flush=True)
-        if out.strip() and (code or argv):  # what was measured, for whoever asks for a test by name
-            print(out.rstrip(), flush=True)
+        if code == 3:
+            print(f"  SKIP  {name:28} {' '.join(out.split())}")
+            continue
+        print(f"  {'FAIL' if code else 'ok':4}  {name:28} {processor:6.1f} s CPU {seconds:6.1f} s")
+        # What was measured is for whoever asks for a test by name; bounds are always shown.
+        shown = [line for line in out.rstrip().splitlines() if code or argv or line.startswith(laboratory.BOUND)]
+        if shown:
+            print("\n".join(shown))
     failed = len(names) - counts[0] - counts[3]
     if counts[3]:
         print(f"{counts[3]} skipped: this machine cannot run them")

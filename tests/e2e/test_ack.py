@@ -6,6 +6,7 @@ import sqlite3
 
 from browser import Browser
 from lab import ROOT, Coordinator, Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 
 PICTURES = os.path.join(ROOT, "build/ack")  # for people who want to see the page
@@ -43,6 +44,7 @@ def look(browser: Browser, name: str) -> None:
     check(wide <= 390, f"{name} is {wide} px wide on a phone")
 
 
+@needs("browser", seconds=60)
 def test_ack_link(lab: Lab) -> None:
     """A person acknowledges an alert on a phone; a scanner that opens the link does not; a second person learns who was faster, and that it is over."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")
@@ -92,6 +94,7 @@ def test_ack_link(lab: Lab) -> None:
     check(not any(link.rsplit("/", 1)[1] in stored for link in (hers, his)), "the store has no secret of a link")
 
 
+@needs("browser", seconds=90)
 def test_ack_digest(lab: Lab) -> None:
     """The link of a digest leads to its alerts: each has a button that acknowledges this one alone. A scanner and a wrong case change nothing."""
     yuki, secret = Receiver(lab, "yuki"), Receiver(lab, "customer")
@@ -139,6 +142,7 @@ def test_ack_digest(lab: Lab) -> None:
     browser.wait_text("main", "Alerts that are over: 2")
 
 
+@needs(seconds=40)
 def test_ack_customers(lab: Lab) -> None:
     """Customers get such a link only if the route says so, and their page names nobody. An invented link does nothing."""
     told, silent = Receiver(lab, "told"), Receiver(lab, "silent")
@@ -169,9 +173,3 @@ routes:
     invented = "/ack/" + "0" * 32
     equal([c.api.call(method, invented, raw=raw, key=None, headers=FORM).status for method, raw in (("GET", None), ("POST", b"confirm=yes"))],
           [404, 404], "an invented link")
-
-
-test_ack_link.seconds = 60
-test_ack_customers.seconds = 40
-test_ack_digest.seconds = 90
-test_ack_link.services = test_ack_digest.services = True

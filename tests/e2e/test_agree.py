@@ -6,6 +6,7 @@ import subprocess
 
 import agree
 from lab import Skip, check, equal, free_port, write
+from needs import needs
 from peers import Nginx
 from test_hostile import NAMESPACES, Hostile
 
@@ -81,6 +82,7 @@ def look(h, rows, at_once):
         return disagreements(rows, [found[r.name] for r in rows], list(others))
 
 
+@needs("netns", "peers", seconds=12)
 def test_agree(lab):
     """At least 100 verdicts beside independent tools on the same targets; whatever differs is explained, and whatever is explained still differs."""
     if not NAMESPACES:
@@ -98,6 +100,3 @@ def test_agree(lab):
         wrong = look(h, list(wrong), 1)
     print(f"    {len(rows)} verdicts, {sum(not r.why for r in rows)} agree, {sum(bool(r.why) for r in rows)} differ as explained")
     check(not wrong, "\n      ".join(wrong.values()))
-
-
-test_agree.seconds = 12

@@ -6,6 +6,7 @@ import urllib.request
 from typing import Any
 
 from lab import PEERS, Child, Failure, Lab, check, equal, free_port, stays, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 
 RESOLVE_SECONDS = 4  # Alertmanager ends an alert that was not repeated for so long
@@ -49,6 +50,7 @@ class Alertmanager(Child):
         return found
 
 
+@needs("netns", "peers", seconds=25)
 def test_alertmanager(lab: Lab) -> None:
     """An alert lasts in Alertmanager as long as the outage does, although Alertmanager is killed and forgets it; then it is resolved."""
     people, site = Receiver(lab, "people"), Site(lab)
@@ -81,6 +83,3 @@ def test_alertmanager(lab: Lab) -> None:
         return [d.json["status"] for d in people.deliveries if d.json["groupLabels"] == {"alertname": "down"}]
     wait_for(lambda: told()[-1:] == ["resolved"], "Alertmanager's message about the end")
     equal(told().count("resolved"), 1, f"one end, and none before; all messages: {told()}")
-
-
-test_alertmanager.seconds = 25

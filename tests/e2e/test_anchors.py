@@ -3,6 +3,7 @@ import json
 import signal
 
 from lab import check, equal, free_port, stays, wait_for, write
+from needs import needs
 from peers import Network, Site, Taker
 from test_link import dialler, votes_of, with_door
 
@@ -15,6 +16,7 @@ def reload(probe, **changes):
     wait_for(lambda: probe.text().count("read again") > before, "the probe to read its file again")
 
 
+@needs("netns", seconds=35)
 def test_anchors(lab):
     """Blind but for the coordinator, a probe with three anchors loses its votes before it raises anything; without them it raises a
     regional alert; one anchor of three that fails changes nothing, and what is really down is still told."""
@@ -77,6 +79,3 @@ def test_anchors(lab):
     wait_for(lambda: vote()[1:] == ("excluded", "self_test"), "with them again it is left out", 20)
     site.heal()
     wait_for(lambda: vote() == ("up", "counted", None) and self_test() == "ok" and not regional(), "the probe to see again", 40)
-
-
-test_anchors.seconds = 35

@@ -6,6 +6,7 @@ import time
 
 from fleet import Fleet
 from lab import check, equal, read, wait_for, write
+from needs import needs
 
 BACKUPS = "/var/backups/quorate-coordinator"
 PENDING_MAX_S = 5  # after the coordinator's restart, until its probes are back and have said what they saw last
@@ -180,6 +181,7 @@ def stage_remove(fleet):
     equal(fleet.coordinator.files() ^ fleet.before["coordinator"][0], set(), "files of the coordinator that differ")
 
 
+@needs("netns", "root", "peers", "hosts", "by_name", limit=10800)
 def test_ansible(lab):
     """Bare Debian hosts become a coordinator and probes in three regions, serve, are upgraded, and are bare again."""
     began = time.monotonic()
@@ -191,7 +193,3 @@ def test_ansible(lab):
             began = time.monotonic()
             stage(fleet)
             print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
-
-
-test_ansible.long = 5400
-test_ansible.apart = True

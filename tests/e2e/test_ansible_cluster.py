@@ -8,6 +8,7 @@ from typing import Any
 from fleet import HERE, Fleet
 from hosts import Host
 from lab import Lab, check, equal, wait_for, write
+from needs import needs
 from postgresql import Postgresql
 
 
@@ -84,6 +85,7 @@ def upgrade(fleet: Pair) -> None:
     fleet.wait_states("up")
 
 
+@needs("netns", "root", "peers", "servers", "hosts", "by_name", limit=3600)
 def test_ansible_cluster(lab: Lab) -> None:
     """One run makes two coordinators of bare hosts. Either may be killed without losing an alert, and both are upgraded without a message."""
     fleet = Pair(lab)
@@ -99,6 +101,7 @@ def test_ansible_cluster(lab: Lab) -> None:
     upgrade(fleet)
 
 
+@needs("netns", "root", "peers", "servers", "hosts", "by_name", limit=3600)
 def test_ansible_move(lab: Lab) -> None:
     """A coordinator that has worked with SQLite gets a second one: it takes everything along. Without the store in the inventory, the play stops."""
     fleet = Pair(lab)
@@ -123,8 +126,3 @@ def test_ansible_move(lab: Lab) -> None:
     recap = fleet.play("site", log="back")
     check(recap.code != 0 and "Set quorate_coordinator_store again" in recap.text, f"it would forget its state: {recap.text[-2000:]}")
     equal(fleet.working(), "coordinator-1", "the coordinator that works afterwards")
-
-
-for test in (test_ansible_cluster, test_ansible_move):
-    test.long = 1800  # type: ignore[attr-defined]
-    test.apart = True  # type: ignore[attr-defined]

@@ -6,6 +6,7 @@ import subprocess
 from socket import create_server
 
 from lab import BUILD, ROOT, Lab, check, equal, free_port, write
+from needs import needs
 from playbook import local
 
 MONITOR, PROBE, QUORUM = "quorate.quorate.monitor", "quorate.quorate.probe", "quorate.quorate.quorum"
@@ -50,6 +51,7 @@ E: Sub-process /usr/bin/dpkg returned an error code (1)
 """
 
 
+@needs()
 def test_ansible_apt_words(lab):
     """When apt fails, dpkg's own message is shown, and apt's when dpkg said nothing."""
     spec = importlib.util.spec_from_file_location("deb", os.path.join(ROOT, "ansible/plugins/module_utils/deb.py"))
@@ -61,6 +63,7 @@ def test_ansible_apt_words(lab):
     equal(deb.last_words("first\nlast\n", 1), "last", "a program without errors")
 
 
+@needs(seconds=10)
 def test_ansible_monitor(lab):
     """The module monitor: creates, changes and removes, each once; check mode changes nothing; diffs have no secrets; refusals name the option."""
     c, socket, door, loopback = coordinator_and_ways(lab)
@@ -100,9 +103,7 @@ def test_ansible_monitor(lab):
     equal([m["name"] for m in c.api.items("/api/v1/monitors")], ["the database"], "what is left")
 
 
-test_ansible_monitor.seconds = 10
-
-
+@needs(seconds=20)
 def test_ansible_probe(lab):
     """The module probe: a registered probe gets a join string once, or anew when asked; it is drained; nobody waits for it for ever."""
     c, socket, door, _ = coordinator_and_ways(lab)
@@ -125,9 +126,7 @@ def test_ansible_probe(lab):
     check("10.9.8.7:443" in joined, f"the address that was asked for is not where it joins: {joined}")
 
 
-test_ansible_probe.seconds = 20
-
-
+@needs(seconds=15)
 def test_ansible_self_test(lab: Lab) -> None:
     """The module probe waits for the first self-test of a probe that has just started, and fails if that does."""
     c, socket, _, _ = coordinator_and_ways(lab)
@@ -140,9 +139,7 @@ def test_ansible_self_test(lab: Lab) -> None:
     says(results[0], "its results are not votes (internal.self_test)")
 
 
-test_ansible_self_test.seconds = 15  # type: ignore[attr-defined]
-
-
+@needs(seconds=20)
 def test_ansible_quorum(lab: Lab) -> None:
     """The modules probe and quorum wait for votes, and name those that are missing after a probe was removed; a probe is moved."""
     c, socket, _, _ = coordinator_and_ways(lab)
@@ -165,6 +162,3 @@ def test_ansible_quorum(lab: Lab) -> None:
     says(results[4], "votes are missing", "web (0 of 1 seats vote, 1 are needed)")
     lab.secret(results[7]["join"])
     equal([(p["name"], p["region"]) for p in c.api.items("/api/v1/probes")], [("tokyo-1", "kyoto")], "what is left")
-
-
-test_ansible_quorum.seconds = 20

@@ -6,6 +6,7 @@ import subprocess
 
 from fleet import MONITORS, PROXY_PASSWORD, Fleet
 from lab import ROOT, Lab, check, equal, read, write
+from needs import needs
 from peers import run
 from playbook import Recap, as_user
 from published import release
@@ -47,6 +48,7 @@ class Controller:
         return Recap(done.returncode, done.stdout)
 
 
+@needs("netns", "root", "peers", "hosts", "by_name", limit=4800)
 def test_ansible_first_time(lab: Lab) -> None:
     """ansible/README.md: the first run makes a fleet, a secret from a vault signs its messages, and a release has the same example."""
     first_time, from_release, secrets = (text for _, language, text in blocks("ansible/README.md") if language == "sh")
@@ -66,7 +68,3 @@ def test_ansible_first_time(lab: Lab) -> None:
     run("rm", "-r", lab.file(".ansible/collections"))
     controller.paste(from_release, published)
     equal(read(os.path.join(published, "fleet/inventory.yml")), read(os.path.join(ROOT, "ansible/example/inventory.yml")), "the example")
-
-
-test_ansible_first_time.long = 2400
-test_ansible_first_time.apart = True

@@ -4,6 +4,7 @@ import os
 
 from fleet import Fleet
 from lab import Lab, equal
+from needs import needs
 from playbook import install
 from released import Released, each_version
 
@@ -43,10 +44,7 @@ def upgrade_during_outage(lab: Lab, version: str) -> None:
           [(t, opened.alert["case"]) for t in ("alert.opened", "alert.closed")], "all messages")
 
 
+@needs("netns", "root", "peers", "released", "hosts", "by_name", limit=7200)
 def test_ansible_released(lab: Lab) -> None:
     """A fleet of each released version is upgraded during an outage: its alert goes on, and ends with the outage. What was set stays set."""
     each_version(lab, upgrade_during_outage)
-
-
-test_ansible_released.long = 3600  # type: ignore[attr-defined]
-test_ansible_released.apart = True  # type: ignore[attr-defined]

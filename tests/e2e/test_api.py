@@ -6,6 +6,7 @@ import socket
 import threading
 
 from lab import Api, Lab, check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site, Stream
 
 GOOD = {"name": "shop", "type": "http", "target": "https://shop.example.com/"}
@@ -79,6 +80,7 @@ def problem(answer, status, what):
     return document
 
 
+@needs(check=True, seconds=6)
 def test_bad_input(lab):
     """Every kind of bad input is a 4xx that names field and value, and nothing is stored."""
     coordinator = lab.coordinator().start()
@@ -116,6 +118,7 @@ def test_bad_input(lab):
     equal(len(api.items("/api/v1/regions")), 3, "regions stored")
 
 
+@needs(check=True, seconds=5)
 def test_keys(lab):
     """Missing, wrong and too weak keys; the unix socket; health without a key; nothing secret in answers."""
     coordinator = lab.coordinator().start()
@@ -154,6 +157,7 @@ def test_keys(lab):
     check(re.search(r"^quorate_\w+(\{.*\})? [0-9.e+-]+$", api.get("/metrics").body.decode(), re.M), "metrics in Prometheus' form")
 
 
+@needs(check=True)
 def test_hostile_http(lab):
     """Requests that no honest client makes: cut, endless, smuggled, huge; the next honest one is answered."""
     coordinator = lab.coordinator().start()
@@ -182,6 +186,7 @@ def test_hostile_http(lab):
     check(coordinator.alive(), "the coordinator runs")
 
 
+@needs(check=True, seconds=35)
 def test_stream_resumes(lab):
     """A follower that comes back with Last-Event-ID misses nothing and sees nothing twice, also over a kill -9."""
     site = Site(lab)
@@ -214,6 +219,7 @@ def test_stream_resumes(lab):
         check(answer is None or answer.status in (400, 422), f"Last-Event-ID {last}: {answer}")
 
 
+@needs(seconds=20)
 def test_stream_survives_slow_readers(lab):
     """Fifty followers that never read do not disturb the others."""
     site = Site(lab)
@@ -237,6 +243,7 @@ def test_stream_survives_slow_readers(lab):
     stream.wait("the close", lambda e: e[1] == "alert.closed")
 
 
+@needs(seconds=8)
 def test_apply_at_once(lab: Lab) -> None:
     """Files that are applied while others change monitors are taken as they were sent, or the answer is that somebody else was faster."""
     coordinator = lab.coordinator().start()
@@ -265,7 +272,3 @@ def test_apply_at_once(lab: Lab) -> None:
     other.join()
     equal([s for s in statuses if s[0] not in (200, 409)], [], "answers")
     check(any(s[0] == 200 for s in statuses), "some are applied")
-
-
-for test, seconds in ((test_stream_resumes, 35), (test_stream_survives_slow_readers, 20), (test_bad_input, 6), (test_keys, 5), (test_apply_at_once, 8)):
-    test.seconds = seconds

@@ -7,6 +7,7 @@ import stat
 import subprocess
 
 from lab import BUILD, REGIONS, Skip, check, equal
+from needs import needs
 from peers import Receiver, Site
 from test_link import dialler, with_door
 
@@ -25,6 +26,7 @@ def events(folder):
         return db.execute("SELECT sequence, type FROM event ORDER BY sequence").fetchall()
 
 
+@needs(check=True, seconds=40)
 def test_backup_restore(lab):
     """A backup of the running coordinator, restored on a new machine: probes are back without joining, the open alert is the same, and what comes next is new to every receiver."""
     receiver = Receiver(lab)
@@ -74,6 +76,7 @@ def test_backup_restore(lab):
     check("coordinator.restored" in [t for _, t in events(os.path.join(new.dir, "store"))], "the event of the restore")
 
 
+@needs(seconds=10)
 def test_restore_interrupted(lab):
     """A restore that ends half-way keeps the coordinator from starting on half a state, and is finished by running it again; a damaged backup changes nothing."""
     coordinator = lab.coordinator().start()
@@ -112,6 +115,7 @@ def test_restore_interrupted(lab):
     check(os.path.exists(os.path.join(store, "before-restore", "state.db")), "what was there is kept")
 
 
+@needs(seconds=5)
 def test_backup_without_keys(lab):
     """A backup without keys holds no key and no configuration, says so, and is restored only beside the right key."""
     coordinator = lab.coordinator().start()
@@ -134,6 +138,7 @@ def test_backup_without_keys(lab):
     equal({r["name"] for r in elsewhere.api.items("/api/v1/regions")}, set(REGIONS.values()), "regions")
 
 
+@needs(seconds=25)
 def test_backup_several(lab):
     """Regular backups: the newest are kept, and a failure reaches the channels and `quorate status` until the next success."""
     receiver = Receiver(lab)
@@ -163,6 +168,7 @@ def test_backup_several(lab):
     equal(problem(), None, "the status after it")
 
 
+@needs("root")
 def test_backup_link(lab):
     """The nightly backup runs as root in a folder of the coordinator's: it follows no link that the coordinator could have made."""
     if os.geteuid():
@@ -173,7 +179,3 @@ def test_backup_link(lab):
     run(coordinator, "backup", lab.file("one"))
     os.lchown(link, 990, 990)
     check("door.crt is a link that root has not made" in run(coordinator, "backup", lab.file("two"), status=1), "a foreign link")
-
-
-for test, seconds in ((test_backup_several, 25), (test_backup_restore, 40), (test_restore_interrupted, 10), (test_backup_without_keys, 5)):
-    test.seconds = seconds

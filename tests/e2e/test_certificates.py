@@ -7,6 +7,7 @@ import subprocess
 import threading
 
 from lab import Child, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Nginx, port_open, server
 from test_check import Checks
 from test_clock import faketime
@@ -111,6 +112,7 @@ def rows(bank):
     ]
 
 
+@needs("peers", seconds=8)
 def test_certificates(lab):
     """Reasons of 23 servers, with s_client beside them; facts with and without verification; the chain and the staple in the table."""
     bank = Bank(lab)
@@ -142,9 +144,7 @@ def test_certificates(lab):
         s.stop()
 
 
-test_certificates.seconds = 8
-
-
+@needs("peers", seconds=2)
 def test_certificates_nginx(lab):
     """nginx: the incomplete chain that browsers forgive, and a client certificate that it asks for in HTTP's words."""
     bank = Bank(lab)
@@ -164,9 +164,6 @@ def test_certificates_nginx(lab):
     r, = c.result(f"https://localhost:{ports[2]}/", status=2)
     equal(r["status"], 400, "without a client certificate")
     check("; it asked for a client certificate" in r["detail"], f"the detail: {r['detail']}")
-
-
-test_certificates_nginx.seconds = 2
 
 
 class OldServer:
@@ -204,6 +201,7 @@ class OldServer:
         lib.gnutls_deinit(session)
 
 
+@needs("peers", seconds=2)
 def test_certificates_old_server(lab):
     """A server without secure renegotiation, which browsers open, is up; OpenSSL 3 refuses it unless it is told not to."""
     bank = Bank(lab)
@@ -216,6 +214,3 @@ def test_certificates_old_server(lab):
         r, = c.result(*target, status=0)
         equal((r["reason"], r["certificate"]["tls_version"]), ("ok", "TLSv1.2"), f"{target}: {r}")
     s.listener.close()
-
-
-test_certificates_old_server.seconds = 2

@@ -10,6 +10,7 @@ from email.message import Message
 from typing import Any
 
 from lab import Lab, equal, free_port, wait_for
+from needs import needs
 from peers import Site
 
 CARD = "application/vnd.microsoft.card.adaptive"
@@ -120,6 +121,7 @@ class Chats:
         return all(any(word in text for text in texts) for texts in self.taken.values())
 
 
+@needs(seconds=50)
 def test_chats(lab: Lab) -> None:
     """Slack, Mattermost, Discord, Teams, PagerDuty, LINE and Chatwork take the message about an outage with a long memo, and the others, most in a digest."""
     chats, shop, pages = Chats(lab), Site(lab, "shop"), Site(lab, "pages")
@@ -139,6 +141,3 @@ def test_chats(lab: Lab) -> None:
     pages.down()
     wait_for(lambda: chats.has("number 3") or None, "the digest in each chat", 60)
     equal(chats.refused, [], "messages that a chat does not take")
-
-
-test_chats.seconds = 50

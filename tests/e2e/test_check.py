@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from lab import BUILD, PEERS, check, equal, free_port, write
+from needs import needs
 from peers import Nginx, certificates, server
 
 PROGRAM = os.path.join(BUILD, "quorate-probe")
@@ -70,6 +71,7 @@ def sites(lab):
     return http, https
 
 
+@needs(seconds=4)
 def test_check_command(lab):
     """URLs, redirects, certificates, ports and pings; a file; exit statuses; the address policy; people, NDJSON, interrupted runs."""
     http, https = sites(lab)
@@ -160,9 +162,7 @@ def test_check_command(lab):
         equal((p.returncode, p.stderr.read()), (0, ""), "exit status and words at the end")
 
 
-test_check_command.seconds = 4
-
-
+@needs("peers", seconds=2)
 def test_check_plugin(lab):
     """-o nagios beside Debian's check_http and check_tcp on the same servers: states, labels, units, thresholds, and the form of it all."""
     http, https = sites(lab)
@@ -199,6 +199,3 @@ def test_check_plugin(lab):
         {"name": "it's | open", "tcp": f"localhost:{http}"}, {"name": "closed", "tcp": f"localhost:{closed}"}]}))
     mine = c.plugin("-f", path, status=2)
     check({"it's _ open::time", "it's _ open::time_connect"} <= set(mine), f"labels of several: {mine}")
-
-
-test_check_plugin.seconds = 2

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 from lab import ROOT, Coordinator, Failure, Lab, check, equal, free_port, write
+from needs import needs
 from test_pages import blocks
 
 SOURCES = os.path.join(ROOT, "tests/client")
@@ -31,6 +32,7 @@ def generate(lab: Lab, coordinator: Coordinator) -> str:
     return folder
 
 
+@needs("client", seconds=15)
 def test_client(lab: Lab) -> None:
     """A generated client, the manual's example too, compiles strictly; it registers, lists, explains, acknowledges and removes."""
     if not os.path.isdir(PACKAGES):
@@ -49,8 +51,3 @@ def test_client(lab: Lab) -> None:
     check("DOWN" in found.pop("sentence"), said)
     equal(found, {"found": [True], "said": ["tcp.refused"] * 3, "state": "acknowledged", "comments": ["seen by a program"], "removed": 204, "gone": 404},
           "what the program saw")
-
-
-test_client.services = True
-test_client.seconds = 15
-test_client.limit = 400  # a compiler on a busy machine

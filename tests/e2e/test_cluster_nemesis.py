@@ -11,6 +11,7 @@ from books import Books
 from faults import HARMS, HARMS_LONG, Nemesis
 from follower import Follower
 from lab import Lab, check, equal
+from needs import needs
 from nemesis import Harms, Site, choose_seed, is_over, look
 from peers import Network, Receiver
 from stage import HERE, Stage
@@ -94,6 +95,7 @@ class Play:
                   f"{place} {what} at {until - true_time - self.stage.began:.1f} s, and was not harmed: {'; '.join(map(str, harms)) or 'nothing was'}")
 
 
+@needs("netns", "root", "peers", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_cluster_calm(lab: Lab) -> None:
     """Nothing is harmed: each outage is told once, and nobody takes over."""
     play = Play(lab)
@@ -101,16 +103,10 @@ def test_cluster_calm(lab: Lab) -> None:
     play.judge()
 
 
+@needs("netns", "root", "peers", "servers", seconds=120, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0), times=3)
 def test_cluster_nemesis(lab: Lab) -> None:
     """Coordinators, database, roads and clocks are harmed at random (SEED=…)."""
     play, seconds = Play(lab), float(os.environ.get("NEMESIS_SECONDS") or 75)
     nemesis = Nemesis(play.dice, play.stage, HARMS if seconds < LONG_S else HARMS_LONG)
     play.go(nemesis, seconds)
     play.judge(nemesis)
-
-
-for test in (test_cluster_calm, test_cluster_nemesis):
-    test.seconds = 120
-    test.limit = 400 + float(os.environ.get("NEMESIS_SECONDS") or 0)
-    test.services = True
-test_cluster_nemesis.times = 3

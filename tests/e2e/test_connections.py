@@ -8,6 +8,7 @@ import subprocess
 import threading
 
 from lab import BUILD, PEERS, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Nginx, Receiver, certificates, server
 
 
@@ -45,6 +46,7 @@ class Mail(socketserver.ThreadingTCPServer):
             self.wfile.write(text.encode() + b"\r\n")
 
 
+@needs(seconds=15)
 def test_connections(lab):
     """A dialogue, STARTTLS and a certificate on any port are UP by quorum; the mail server turns people away: one alert that shows what it said."""
     ca, cert, key = certificates(lab)
@@ -82,9 +84,7 @@ def test_connections(lab):
     mail.shutdown()
 
 
-test_connections.seconds = 15
-
-
+@needs("peers", seconds=5)
 def test_connections_beside_check_tcp(lab):
     """What Debian's check_tcp says of a dialogue, a closed port and a certificate's days is what `quorate-probe check` says."""
     ca, cert, key = certificates(lab, days=20)
@@ -118,6 +118,3 @@ def test_connections_beside_check_tcp(lab):
         equal(ours(*own)[0], status, f"quorate-probe check {own}: {ours(*own)}")
         equal(theirs(*other)[0], status, f"check_tcp {other}: {theirs(*other)}")
     mail.shutdown()
-
-
-test_connections_beside_check_tcp.seconds = 5

@@ -9,6 +9,7 @@ from typing import Any
 import yaml
 from containers import Image, Service
 from lab import ROOT, Child, Lab, Skip, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Nginx, run, server
 from test_doctor import name_server
 
@@ -88,6 +89,7 @@ class Composed:
         return any(line.split()[:1] == [name] and "voting" in line for line in self.quorate("probe", "list").splitlines())
 
 
+@needs("netns", "root", "images", "by_name", seconds=60)
 def test_containers(lab: Lab) -> None:
     """The images are small and without privileges; the services of the Compose file start in its order and raise an alert; a pod's probe joins."""
     name_server(lab)
@@ -155,8 +157,3 @@ def pod(lab: Lab, composed: Composed) -> None:
     equal(child.stop(), 0, "its exit code")
     child.start()
     wait_for(lambda: child.text().count("new=open") == 2, "its session after a restart", 20)
-
-
-test_containers.seconds = 60
-test_containers.limit = 300
-test_containers.apart = True  # make images, and then make e2e TEST=containers

@@ -8,6 +8,7 @@ import secrets
 import lab as laboratory
 from contract import Contract
 from lab import Coordinator, Lab, Probe, check, equal, free_port, wait_for
+from needs import needs
 from peers import Receiver, Site, Stream
 
 V1 = "/api/v1"
@@ -231,6 +232,7 @@ def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) ->
         probe.thaw()
 
 
+@needs(seconds=25)
 def test_contract_operations(lab: Lab) -> None:
     """Every operation of openapi.json is asked for once and succeeds, and all answers are as it says."""
     c, receiver, chat, contract, probes = start(lab)
@@ -249,6 +251,7 @@ def test_contract_operations(lab: Lab) -> None:
     equal(list(laboratory.watcher.complaints), [], "answers that openapi.json does not describe")
 
 
+@needs(check=True)
 def test_contract_parameters(lab: Lab) -> None:
     """A parameter accepts the values that openapi.json lists for it, and no others: the refusal names the same ones."""
     c, _, _, contract, _ = start(lab)
@@ -268,6 +271,7 @@ def test_contract_parameters(lab: Lab) -> None:
     check(seen > 10, f"{seen} parameters have a list of values")
 
 
+@needs(check=True)
 def test_contract_watcher(lab: Lab) -> None:
     """Comparing answers finds a member too many, one too few, a wrong type, a wrong value, and a status that is not listed."""
     c = lab.coordinator().start()
@@ -285,6 +289,3 @@ def test_contract_watcher(lab: Lab) -> None:
         ({"started_at": "yesterday"}, 200, "started_at"), ({}, 418, "418")]
     for changes, status, words in cases:
         check(words in complaints(changes, status), f"{changes}, {status}: {complaints(changes, status)!r}")
-
-
-test_contract_operations.seconds = 25

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 from lab import Skip, check, equal, stays, wait_for
+from needs import needs
 from peers import Receiver, Site, Stream, without_promotions
 
 
@@ -84,16 +85,19 @@ def wait_for_instant(seconds):
     time.sleep(seconds)
 
 
+@needs(seconds=80)
 def test_kill_9(lab):
     """Five kill -9 of the coordinator at random instants: every transition delivered once, none invented, databases whole."""
     kill_rounds(lab, 5)
 
 
+@needs("long", seconds=700, limit=3000)
 def test_kill_9_long(lab):
     """Fifty of them."""
     kill_rounds(lab, 50)
 
 
+@needs(check=True, seconds=35)
 def test_receiver_away(lab):
     """A webhook that failed before a kill -9 arrives after it, with the same id."""
     receiver = Receiver(lab)
@@ -158,6 +162,7 @@ def leave_free(folder, percent):
         os.posix_fallocate(f.fileno(), 0, size)
 
 
+@needs("netns", seconds=45)
 def test_disk_full(lab):
     """With a full disk verdicts, webhooks and the stream go on and the operator is told; with room again all is stored."""
     folder = small_disk(lab, 16)
@@ -210,6 +215,7 @@ def test_disk_full(lab):
     stays(lambda: not receiver.problems, "signatures", 0.1)
 
 
+@needs("netns", seconds=60)
 def test_disk_ladder(lab):
     """A disk that fills up: a warning below 15 % free, then the oldest results go, below 3 % none are written and votes count on."""
     folder = small_disk(lab, 64)
@@ -253,9 +259,3 @@ def test_disk_ladder(lab):
     wait_for(lambda: readiness(coordinator) == "ok" or None, "/readyz to be well again", 15)
     wait_for(lambda: any(r["verdict"] == "down" for r in results()) or None, "what the probes kept meanwhile", 30)
     equal([m.type for m in receiver.messages() if m.type.startswith("alert")], ["alert.opened"], "all alerts")
-
-
-for test, seconds, long in ((test_kill_9, 80, 0), (test_kill_9_long, 700, 1500), (test_receiver_away, 35, 0), (test_disk_full, 45, 0), (test_disk_ladder, 60, 0)):
-    test.seconds = seconds
-    if long:
-        test.long = long

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Several customers on one coordinator: files with a source, an export, choices of many monitors, quotas."""
 from lab import Coordinator, Lab, check, equal, write
+from needs import needs
 
 ACME = """
 defaults: {{organization: acme, labels: {{tier: gold}}}}
@@ -26,6 +27,7 @@ def sites(*names: str) -> str:
     return ACME.format("".join(f"  - {{name: {name}, tcp: '192.0.2.1:{i + 1}'}}\n" for i, name in enumerate(names)))
 
 
+@needs(check=True, seconds=5)
 def test_customers(lab: Lab) -> None:
     """A file's monitors go when they leave it; what is exported applies without a change; a filter chooses many monitors; a quota holds."""
     coordinator = lab.coordinator(quotas={"monitors": 4}).start()
@@ -59,6 +61,3 @@ def test_customers(lab: Lab) -> None:
     check("website" in paused and "shop" not in paused, paused)
     said(lab, coordinator, "monitor", "remove", "--org", "default", "--yes")
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["website"], "what is left")
-
-
-test_customers.seconds = 5

@@ -5,6 +5,7 @@ import re
 
 from browser import Browser, fill
 from lab import ROOT, Coordinator, Lab, Response, check, equal, free_port, wait_for
+from needs import needs
 from peers import Site
 
 V1 = "/api/v1"
@@ -25,6 +26,7 @@ def begin_session(lab: Lab, coordinator: Coordinator, proof: dict[str, str], ori
     return lab.secret(cookie)
 
 
+@needs("dashboard")
 def test_dashboard_session(lab: Lab) -> None:
     """A cookie stands for the key: with its role, for pages of this coordinator only, and no longer than the key is there."""
     coordinator = lab.coordinator().start()
@@ -58,6 +60,7 @@ def test_dashboard_session(lab: Lab) -> None:
     equal(call("GET", "/status", cookie=other).status, 401, "a session whose key was removed")
 
 
+@needs("dashboard")
 def test_dashboard_link(lab: Lab) -> None:
     """`quorate dashboard` prints a link that logs in once, with the rights of its key; a newer link takes its place."""
     coordinator = lab.coordinator(url="https://quorate.example:7443").start()
@@ -73,6 +76,7 @@ def test_dashboard_link(lab: Lab) -> None:
     equal((who["name"], who["role"]), ("first admin", "operator"), "who is logged in")
 
 
+@needs("dashboard")
 def test_dashboard_files(lab: Lab) -> None:
     """Browsers get the dashboard at each of its addresses, under its policy; other clients that follow a link in a message get a text."""
     coordinator = lab.coordinator().start()
@@ -128,6 +132,7 @@ def look(browser: Browser, name: str) -> None:
     equal(browser.messages(), [], f"what the browser complains about: {name}")
 
 
+@needs("browser", seconds=60)
 def test_dashboard_night(lab: Lab) -> None:
     """A night shift: log in, register an address, see it up, its site breaks, the alert arrives, take it with two clicks, the site is repaired, the
     alert closes."""
@@ -178,6 +183,7 @@ def test_dashboard_night(lab: Lab) -> None:
     look(browser, "probes")
 
 
+@needs("browser", seconds=60)
 def test_dashboard_cut(lab: Lab) -> None:
     """While the coordinator does not answer, the page says since when and has no colours; it recovers by itself, also from a restart."""
     coordinator = lab.coordinator().start()
@@ -202,6 +208,7 @@ def test_dashboard_cut(lab: Lab) -> None:
     wait_for(lambda: "Stale" not in browser.text(".banner") or None, "the end of the bar after a restart", 90)
 
 
+@needs("browser", seconds=60)
 def test_dashboard_customer(lab: Lab) -> None:
     """A customer's key shows the customer's monitors and nothing foreign on any page; in Japanese, and through the door."""
     place = f"127.0.0.1:{free_port()}"
@@ -238,9 +245,3 @@ def test_dashboard_customer(lab: Lab) -> None:
     browser.click("form button")
     browser.wait_text("h1", "foreign-shop が停止しています", 60)
     check("予約フォーム" not in browser.text(), "the next customer in the same window sees nothing of the last one")
-
-
-for test in (test_dashboard_night, test_dashboard_cut, test_dashboard_customer):
-    test.services = True
-    test.seconds = 60
-    test.limit = 400  # a browser on a busy machine

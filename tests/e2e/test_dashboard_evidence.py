@@ -2,6 +2,7 @@
 """What the dashboard shows of checks that do more than one thing: steps of a journey, values of a program, and the paths to a target."""
 from browser import Browser
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from peers import Network, Taker, certificates, in_namespace
 from shop import Shop, journey
 from test_dashboard import log_in, look
@@ -11,6 +12,7 @@ from test_secrets import set_secret
 from test_traces import TARGET, Behind
 
 
+@needs("browser", seconds=60)
 def test_dashboard_journey(lab: Lab) -> None:
     """A monitor shows the steps of its journey, and an alert the one that failed; a program's values stand beside its limits."""
     shop = Shop(lab, lab.secret("pass word"))
@@ -46,6 +48,7 @@ def test_dashboard_journey(lab: Lab) -> None:
     look(browser, "journey-alert")
 
 
+@needs("netns", "browser", seconds=60)
 def test_dashboard_paths(lab: Lab) -> None:
     """An alert of one region shows how its packets go to the target, beside those of a region that reaches it."""
     network = Network(lab)
@@ -68,9 +71,3 @@ def test_dashboard_paths(lab: Lab) -> None:
     rows = browser.run("return [...document.querySelectorAll('[aria-labelledby=paths] tbody tr')].map((x) => [...x.cells].map((y) => y.innerText.split('\\n')[0]))")
     equal((rows[-1][1], rows[-1][2]), ("no answer", TARGET), f"how both paths end: {rows}")
     look(browser, "paths")
-
-
-for test in (test_dashboard_journey, test_dashboard_paths):
-    test.services = True
-    test.seconds = 60
-    test.limit = 400  # a browser on a busy machine

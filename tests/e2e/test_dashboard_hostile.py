@@ -4,6 +4,7 @@ import subprocess
 
 from browser import Browser
 from lab import Lab, equal, free_port, wait_for
+from needs import needs
 from peers import Nginx, server
 from test_dashboard import log_in
 
@@ -20,6 +21,7 @@ def evil_certificate(lab: Lab) -> list[str]:
     return paths
 
 
+@needs("browser", seconds=60)
 def test_dashboard_hostile(lab: Lab) -> None:
     """Names, memos, comments, bodies and certificates that are elements of a page, or scripts, are shown as they were written, and do nothing."""
     coordinator = lab.coordinator().start()
@@ -50,8 +52,3 @@ def test_dashboard_hostile(lab: Lab) -> None:
     browser.open(f"http://127.0.0.1:{coordinator.port}/monitors/{shop}")
     browser.wait_text(".chain", EVIL, 60)
     equal(browser.messages(), [], "breaches of the page's policy")
-
-
-test_dashboard_hostile.services = True
-test_dashboard_hostile.seconds = 60
-test_dashboard_hostile.limit = 400  # a browser on a busy machine

@@ -2,6 +2,7 @@
 """What people do in the dashboard by day: change monitors, read reports, and look after channels and keys."""
 from browser import Browser, fill, open_details, press, remove_row
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 from test_dashboard import log_in, look
 
@@ -20,6 +21,7 @@ HOLD_ANSWERS = """const [path] = arguments, real = fetch;
     dispatchEvent(new Event('visibilitychange'))"""
 
 
+@needs("browser", seconds=60)
 def test_dashboard_actions(lab: Lab) -> None:
     """On the page of a monitor: check it now, change a threshold and nothing else, pause it, and check it again."""
     coordinator = lab.coordinator().start()
@@ -59,6 +61,7 @@ def test_dashboard_actions(lab: Lab) -> None:
     wait_for(lambda: coordinator.state(shop) != "maintenance", "the end of the maintenance", 60)
 
 
+@needs("browser", seconds=60)
 def test_dashboard_late_answer(lab: Lab) -> None:
     """An alert stays acknowledged on its page when an answer from before the click arrives after it."""
     coordinator = lab.coordinator().start()
@@ -78,6 +81,7 @@ def test_dashboard_late_answer(lab: Lab) -> None:
     check("first admin is on it" in browser.text(".timeline"), f"the alert after the late answer: {browser.text('main')}")
 
 
+@needs("browser", seconds=60)
 def test_dashboard_office(lab: Lab) -> None:
     """The report names the outage with its case; a channel is tested, and a key is made and removed."""
     receiver = Receiver(lab)
@@ -121,6 +125,7 @@ def test_dashboard_office(lab: Lab) -> None:
     check(browser.messages() == [], "the browser complains about nothing")
 
 
+@needs("browser", seconds=60)
 def test_dashboard_begin(lab: Lab) -> None:
     """A new installation says what it lacks: probes, monitors and channels. A status page is made, with a notice for customers."""
     coordinator = lab.coordinator().start()
@@ -153,9 +158,3 @@ def test_dashboard_begin(lab: Lab) -> None:
     look(browser, "settings-begin")
     browser.click(f"{pages} tbody a")
     browser.wait_text("body", "There is news at 15:00.", 60)
-
-
-for test in (test_dashboard_actions, test_dashboard_late_answer, test_dashboard_office, test_dashboard_begin):
-    test.services = True
-    test.seconds = 60
-    test.limit = 400  # a browser on a busy machine

@@ -7,6 +7,7 @@ import socket
 import struct
 
 from lab import PEERS, Child, Lab, check, equal, free_port, wait_for, write
+from needs import needs
 from test_check import Checks
 from test_clock import System, WallClock
 from test_dns import is_up, name_servers
@@ -19,6 +20,7 @@ def as_bytes(data: bytes) -> str:
     return "".join(f"\\x{byte:02x}" for byte in data)
 
 
+@needs("peers", seconds=4)
 def test_udp(lab: Lab) -> None:
     """A datagram that nsd answers, an answer that is not the expected one, a port that nobody uses, and one whose user is silent."""
     authority, _, _ = name_servers(lab)
@@ -47,9 +49,6 @@ def test_udp(lab: Lab) -> None:
         equal(silent.recv(100), b"", "an empty datagram")
 
 
-test_udp.seconds = 4  # type: ignore[attr-defined]
-
-
 def time_server(lab: Lab, name: str, *more: str) -> int:
     """The port of a chronyd that leaves this machine's clock alone, once it answers."""
     port = free_port()
@@ -71,6 +70,7 @@ def time_server(lab: Lab, name: str, *more: str) -> int:
     return port
 
 
+@needs("peers", seconds=12)
 def test_ntp(lab: Lab) -> None:
     """chronyd with a source of time and without one; a probe with a wrong clock calls it down alone, but does not vote where the coordinator knows better."""
     good, lost = time_server(lab, "good", "local stratum 3"), time_server(lab, "lost")
@@ -92,6 +92,3 @@ def test_ntp(lab: Lab) -> None:
     equal(found, [("none", "internal.clock"), ("up", "ok"), ("up", "ok")], "votes about a good server")
     lines = wait_for(lambda: len(found := samples(system.coordinator, "time")) == 9 and found, "three measures of each probe")
     equal(sum('name="offset",unit="s"' in line for line in lines), 3, "the differences as metrics")
-
-
-test_ntp.seconds = 12  # type: ignore[attr-defined]

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MIT
 """What a verdict leads to, with real programs: whose alert waits for whose, and what is told again; a kill -9 between."""
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
+@needs(seconds=30)
 def test_parents(lab):
     """What is behind a router that is down opens no alert, also over kill -9; reminders come; when the router is back, what is still down does."""
     receiver = Receiver(lab)
@@ -49,6 +51,3 @@ def test_parents(lab):
     lab.wait_state(coordinator, shop, "up")
     equal(opened(), ["router", "shop"], "all alerts")
     equal(receiver.problems, [], "signatures")
-
-
-test_parents.seconds = 30

@@ -10,6 +10,7 @@ import threading
 import time
 
 from lab import Skip, check, equal, wait_for
+from needs import needs
 from peers import Receiver
 
 SEATS = 5
@@ -97,6 +98,7 @@ def turn(receiver, event, refusing, swallowing):
     return [s for i, s in took if i < TARGETS], [s for i, s in took if i >= TARGETS]
 
 
+@needs("netns", "long", seconds=1050, limit=3600)
 def test_detection_long(lab):
     """240 targets stop to answer and 240 refuse, at random instants: confirmed by 5 seats at 60 s, half are told within 22 s and
     10 s, 99 % within 30 s and 16 s. When they work again, half of the recoveries are told within 10 s, 99 % within 16 s."""
@@ -138,7 +140,3 @@ def test_detection_long(lab):
     check(quantile(swallowed, 0.5) <= 22 and quantile(swallowed, 0.99) <= 30, "swallowed: half within 22 s, 99 % within 30 s")
     for name, seconds in ("accepted", accepted), ("answered", answered):
         check(quantile(seconds, 0.5) <= 10 and quantile(seconds, 0.99) <= 16, f"{name} again: half within 10 s, 99 % within 16 s")
-
-
-test_detection_long.long = 1800
-test_detection_long.seconds = 1050

@@ -9,6 +9,7 @@ import threading
 from typing import Any
 
 from lab import BUILD, ROOT, Child, Coordinator, Lab, check, equal, read, wait_for, write
+from needs import needs
 from test_clock import WallClock
 
 DAY = 86400
@@ -48,6 +49,7 @@ class Discovery:
         return {m["name"]: m["pause"].get("reason", "?") if "pause" in m else "on" for m in items}
 
 
+@needs("peers", seconds=12)
 def test_discover(lab: Lab) -> None:
     """Targets appear, disappear, return and are removed a week later, over kill -9 of the coordinator; a broken source changes nothing; other monitors stay."""
     clock = WallClock(lab, "coordinator")
@@ -109,6 +111,7 @@ def test_discover(lab: Lab) -> None:
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["mine"], "what is left")
 
 
+@needs()
 def test_discover_at_once(lab: Lab) -> None:
     """Several looks at the same source and other changes at the same time: each monitor is there once, and nobody's change is lost."""
     coordinator = lab.coordinator().start()
@@ -136,6 +139,7 @@ def test_discover_at_once(lab: Lab) -> None:
     equal(sorted(d.monitors()), sorted(names), "the monitors after a crash of the coordinator in between")
 
 
+@needs()
 def test_discover_customers(lab: Lab) -> None:
     """A source's monitors belong to the organization that its file names, or to that of the key; they can move to another one."""
     coordinator = lab.coordinator().start()
@@ -190,6 +194,7 @@ class Inventory:
         self.url = f"http://127.0.0.1:{self.server.server_port}/targets"
 
 
+@needs(seconds=12)
 def test_discover_service(lab: Lab) -> None:
     """The service waits for a coordinator that is away, follows an http_sd source, asks nothing of anybody while all stays the same, and reports a failure once."""
     coordinator = lab.coordinator().start()
@@ -235,6 +240,7 @@ PROGRAMS = {
 }
 
 
+@needs()
 def test_discover_program(lab: Lab) -> None:
     """What a program prints becomes monitors; one that fails, prints too much or does not end changes nothing, and none of its processes stays."""
     coordinator = lab.coordinator().start()
@@ -248,6 +254,7 @@ def test_discover_program(lab: Lab) -> None:
     check("cannot run /no/such/program: No such file" in d.look(code=1), "a program that does not exist")
 
 
+@needs()
 def test_discover_refused(lab: Lab) -> None:
     """A target that is wrong does not keep the others away; if the template is wrong, the coordinator is not asked again and again."""
     coordinator = lab.coordinator().start()
@@ -302,6 +309,7 @@ END
 """
 
 
+@needs()
 def test_discover_aws(lab: Lab) -> None:
     """The program for instances of AWS, with a mock in place of `aws`: tags choose and become labels, and it says so when `aws` is missing."""
     coordinator = lab.coordinator().start()
@@ -318,7 +326,3 @@ def test_discover_aws(lab: Lab) -> None:
     d.look()
     found = {m["name"]: (m["target"], m["service"]) for m in coordinator.api.items("/api/v1/monitors")}
     equal(found, {"web 1": ("192.0.2.1", "ops"), "192.0.2.3": ("192.0.2.3", "web")}, "the monitors")
-
-
-test_discover.seconds = test_discover_service.seconds = 12
-test_discover.limit = test_discover_at_once.limit = 300  # on a busy machine

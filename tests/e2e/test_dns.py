@@ -4,6 +4,7 @@ import os
 import subprocess
 
 from lab import BUILD, PEERS, Child, Failure, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Receiver
 from test_check import PROGRAM, Checks
 
@@ -98,6 +99,7 @@ def is_up(c, port):
                           env=c.env, capture_output=True, timeout=10).returncode == 0
 
 
+@needs("peers", seconds=6)
 def test_dns_servers(lab):
     """Every kind of record, expectations met and not, TCP after truncation, aliases, authority, DNSSEC, failures: nsd and unbound."""
     authority, resolver, _ = name_servers(lab)
@@ -169,9 +171,7 @@ def test_dns_servers(lab):
     equal(values["time"][1:3], ("s", "2.000000"), "the plugin's time")
 
 
-test_dns_servers.seconds = 6
-
-
+@needs("peers", seconds=20)
 def test_dns_path(lab):
     """A dns monitor from its registration to its alert: voted on by three probes, its reason with class, Japanese and metric, its facts."""
     authority, _, nsd = name_servers(lab)
@@ -197,9 +197,7 @@ def test_dns_path(lab):
     receiver.wait("the close", 20, type="alert.closed")
 
 
-test_dns_path.seconds = 20
-
-
+@needs(seconds=1)
 def test_dns_words(lab):
     """What is wrong with a dns check is said: targets, records, answers, servers that may not be asked."""
     c = Checks(lab, allow=["127.0.0.0/8"])
@@ -223,9 +221,7 @@ def test_dns_words(lab):
     check("runs no checks of type dns" in c.run("dns", "example.com", status=3, conf=closed).stdout, "the local file's types")
 
 
-test_dns_words.seconds = 1
-
-
+@needs("rebinding_test", "long", seconds=60, limit=1800)
 def test_rebinding_long(lab):
     """10,000 checks of names that lead elsewhere the next time: none reaches the forbidden listeners (tests/unit/rebinding_test.c)."""
     builds = [os.path.join(folder, "tests", "unit", "rebinding_test") for folder in (BUILD, os.path.join("build", "address"))]
@@ -233,7 +229,3 @@ def test_rebinding_long(lab):
     check(program, f"none of {builds} is built: make SANITIZE=address test-programs")
     done = subprocess.run([program], env={**lab.env, "TRIES": "10000"}, capture_output=True, text=True, timeout=900)
     check(done.returncode == 0 and "10000 tries: 0 reached the forbidden listeners" in done.stdout, done.stdout + done.stderr)
-
-
-test_rebinding_long.long = 900
-test_rebinding_long.seconds = 60

@@ -12,6 +12,7 @@ import threading
 import time
 
 from lab import PEERS, Skip, check, equal, free_port, read, write
+from needs import needs
 from peers import Network, Squid, run
 from test_door import client_context
 from test_join import Joined, add, door_coordinator
@@ -63,6 +64,7 @@ def joined_probe(lab, c, **conf):
     return p
 
 
+@needs("netns", seconds=2)
 def test_doctor(lab):
     """All is well, for people and as JSON; the running probe keeps its session and its vote."""
     name_server(lab)
@@ -106,9 +108,6 @@ def test_doctor(lab):
     c.stop()
     done = quiet()
     check(done.returncode == 2 and done.stdout and all("FAIL" in line or "->" in line for line in done.stdout.splitlines()), f"a failure: {done}")
-
-
-test_doctor.seconds = 2
 
 
 class Interceptor:
@@ -180,6 +179,7 @@ def fake_clock(seconds):
     return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+d}s", "DONT_FAKE_MONOTONIC": "1"}
 
 
+@needs("netns", "root", "peers", seconds=18)
 def test_doctor_faults(lab):
     """Every fault of a table is found by its step, and its remedy is named: ports, black holes, interception, proxies, token, clock, …"""
     network = Network(lab)
@@ -266,9 +266,6 @@ def test_doctor_faults(lab):
     check(slow.result()[1].seconds < 20, f"a black hole took {slow.result()[1].seconds:.0f} s")
 
 
-test_doctor_faults.seconds = 18
-
-
 def expect(case, found, done):
     what, _, _, step, mark, words = case
     text = " ".join(found.get((step, mark), []))
@@ -279,6 +276,7 @@ def expect(case, found, done):
     check(done.returncode >= worst[mark], f"{what}: exit status {done.returncode}")
 
 
+@needs("netns", "long", seconds=20)
 def test_doctor_black_hole(lab):
     """Eight addresses by name and number, the name servers too, and nobody answers: it ends within 30 s and says so of each."""
     site = Network(lab).site("virginia")
@@ -290,7 +288,3 @@ def test_doctor_black_hole(lab):
     found, done = doctor(p, status=2)  # it measures the time, too
     equal([len(found[step, "fail"]) for step in ("dns", "name", "tcp")], [2, 4, 4], f"what fails: {found}")
     print(f"    {done.seconds:.1f} s")
-
-
-test_doctor_black_hole.seconds = 20
-test_doctor_black_hole.long = 60

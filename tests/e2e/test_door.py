@@ -13,6 +13,7 @@ import threading
 import time
 
 from lab import REGIONS, Skip, check, equal, free_port, read, stays, wait_for, write
+from needs import needs
 from peers import Receiver, Site, certificates
 from wire import Wire
 
@@ -197,21 +198,19 @@ def hostile(lab, n):
         check(ended[why] > 0, f"strangers that ended as {why}: {ended}")
 
 
+@needs("idle", seconds=35)
 def test_door_hostile(lab):
     """1,500 strangers of mixed kinds: probes stay connected, an outage is told in time, nothing of the strangers is left behind."""
     hostile(lab, 1500)
 
 
+@needs("long", seconds=120)
 def test_door_hostile_long(lab):
     """Ten thousand of them."""
     hostile(lab, 10000)
 
 
-test_door_hostile.seconds = 35
-test_door_hostile.alone = True  # how soon an outage is told is measured
-test_door_hostile_long.seconds, test_door_hostile_long.long = 120, 300
-
-
+@needs(check=True)
 def test_door_api(lab):
     """The API over the door, pinned; TLS 1.2 and another key are refused; probes that lose their right lose their links at once."""
     coordinator, port = open_door(lab)
@@ -259,6 +258,7 @@ def certificate_seen(port, ca, name="localhost"):
         return None
 
 
+@needs()
 def test_door_certificate(lab):
     """An operator's certificate is for browsers; it is renewed, and breaks, and probes never notice, though they dial again each time."""
     coordinator, port = open_door(lab)
@@ -288,6 +288,7 @@ def test_door_certificate(lab):
     equal(certificate_seen(port, ca), None, "nothing but the door's own certificate is left")
 
 
+@needs("netns", "long", seconds=60)
 def test_door_half_open(lab):
     """The wire is cut without a word: sessions end after three heartbeats and the links with them, on both sides; all come back."""
     coordinator, port = open_door(lab)
@@ -303,7 +304,3 @@ def test_door_half_open(lab):
     finally:
         subprocess.run(["nft", "delete", "table", "inet", "cut"], check=True)
     wait_for(lambda: links(coordinator) == 6, "the links to be back", 70)
-
-
-test_door_half_open.seconds = 60
-test_door_half_open.long = 180

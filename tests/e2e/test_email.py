@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from browser import Browser
 from lab import ROOT, Coordinator, Lab, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Network, Site, Squid
 from test_starttls import Servers
 
@@ -105,6 +106,7 @@ def look(lab: Lab, mails: dict[str, email.message.EmailMessage]) -> None:
         equal(len(seen), 2, f"backgrounds of {name}")
 
 
+@needs("netns", "root", "servers", "browser", seconds=40)
 def test_email(lab: Lab) -> None:
     """An outage and its end are mails of one thread, in Japanese; a wrong password or certificate is reported, and nothing is lost."""
     server, site = MailServer(lab), Site(lab)
@@ -133,6 +135,7 @@ def test_email(lab: Lab) -> None:
     look(lab, {"opened": opened, "closed": closed})
 
 
+@needs("netns", "root", "servers", seconds=40)
 def test_email_refusals(lab: Lab) -> None:
     """`quorate channel test` says what is wrong: the password, the certificate, or that a port does not speak TLS."""
     server = MailServer(lab)
@@ -150,6 +153,7 @@ def test_email_refusals(lab: Lab) -> None:
     equal(lab.cli(c, "channel", "test", good["name"]).returncode, 0, "after the repair")
 
 
+@needs("netns", "root", "peers", "servers", seconds=40)
 def test_email_proxy(lab: Lab) -> None:
     """The mails of an organization pass squid, which gets the mail server's address and not its name. Others see no words of that server."""
     Network(lab)
@@ -173,8 +177,3 @@ def test_email_proxy(lab: Lab) -> None:
     refused = lab.cli(c, "channel", "test", "acme/stranger", timeout=60)
     check("the mail server answered with status 535" in refused.stderr, refused.stderr)
     equal(set(re.findall(r"CONNECT (\S+)", read(squid.access_log))), {f"127.0.0.1:{port}" for port in ports}, "what the proxy was asked for")
-
-
-for test in (test_email, test_email_proxy, test_email_refusals):
-    test.services = True
-    test.seconds = 40

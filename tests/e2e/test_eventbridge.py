@@ -9,6 +9,7 @@ import threading
 from typing import Any
 
 from lab import Lab, check, equal, free_port, wait_for, write
+from needs import needs
 
 ID, REGION = "AKIAIOSFODNN7EXAMPLE", "ap-northeast-1"
 
@@ -69,6 +70,7 @@ class EventBridge:
         return 200, {"FailedEntryCount": 0, "Entries": [{"EventId": "11710aed-b79e-4468-a20b-bb3c0c3b4860"}]}
 
 
+@needs()
 def test_eventbridge(lab: Lab) -> None:
     """An event with the right signature is taken; one that the answer 200 calls failed is reported; a wrong secret stops the channel."""
     secret = lab.secret("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY")

@@ -8,8 +8,10 @@ import subprocess
 import yaml
 
 from lab import BUILD, ROOT, Lab, check, equal, read, write
+from needs import needs
 
 
+@needs()
 def test_example_anchors(lab: Lab) -> None:
     """The example inventory has no active anchors. Uncommented, they are valid, and --check-config warns of the placeholders."""
     text = read(os.path.join(ROOT, "ansible/example/inventory.yml"))

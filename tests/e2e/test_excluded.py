@@ -3,10 +3,12 @@
 import socket
 
 from lab import Lab, check, equal, free_port, wait_for
+from needs import needs
 from peers import Taker
 from test_anchors import reload
 
 
+@needs(seconds=150)
 def test_excluded(lab: Lab) -> None:
     """Three of four probes get anchors that do not respond. The monitor stays up on one vote, but could not go down."""
     coordinator = lab.coordinator().start()
@@ -44,9 +46,7 @@ def test_excluded(lab: Lab) -> None:
     equal((alerts("closed"), coordinator.status()["status"]), (expected, "ok"), "the alerts and the status in the end")
 
 
-test_excluded.seconds, test_excluded.limit = 150, 300  # type: ignore[attr-defined]
-
-
+@needs(seconds=15)
 def test_excluded_resolver(lab: Lab) -> None:
     """A probe whose name server is silent is excluded, although its checks of addresses still count."""
     coordinator = lab.coordinator().start()
@@ -62,6 +62,3 @@ def test_excluded_resolver(lab: Lab) -> None:
                  "the probe to be excluded", 40)
         lab.wait_state(coordinator, by_address, "up", 30)
         equal(coordinator.status()["probes"]["excluded"], 1, "excluded probes")
-
-
-test_excluded_resolver.seconds = 15  # type: ignore[attr-defined]

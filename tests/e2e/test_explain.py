@@ -3,11 +3,13 @@
 import json
 
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
+@needs(check=True, seconds=5)
 def test_explain(lab):
     """A monitor up, down and up again: what would change it; its alert is explained while open and, after a restart, once closed; a customer meets no probe."""
     receiver = Receiver(lab)
@@ -47,6 +49,3 @@ def test_explain(lab):
     seen += [json.dumps(get(f"{path}?audience=customer")) for path in (f"alerts/{case}", f"alerts/{case}/explain", f"monitors/{shop}/explain")]
     for text in seen:
         equal([name for name in probes if name in text], [], f"probes that a customer is shown in: {text}")
-
-
-test_explain.seconds = 5

@@ -3,6 +3,7 @@
 import socket
 
 from lab import check, equal, free_port, wait_for
+from needs import needs
 from peers import Receiver
 
 
@@ -16,6 +17,7 @@ def listen(family, address, port):
     return s
 
 
+@needs(seconds=15)
 def test_families(lab):
     """A service that answers over IPv4 and IPv6 is up; without IPv6 it is down, and the alert's reason and sentence say which family failed."""
     port = free_port()
@@ -37,6 +39,3 @@ def test_families(lab):
     wait_for(lambda: coordinator.state(ping) == "up" or None, "the ping to be up", 5)
     v4.close()
     v6.close()
-
-
-test_families.seconds = 15

@@ -4,6 +4,7 @@ import re
 import time
 
 from lab import check, equal, stays, wait_for
+from needs import needs
 from peers import Network, Receiver, Relay, Site
 
 
@@ -93,11 +94,13 @@ def one_of_three(lab, seconds):
         equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"], f"{name}: all messages")
 
 
+@needs(seconds=75)
 def test_one_of_three(lab):
     """One of three probes killed, SIGSTOPped or cut off: verdicts stand, one probe alert, closed when it is back."""
     one_of_three(lab, 3)
 
 
+@needs("long", seconds=700, limit=1800)
 def test_one_of_three_long(lab):
     """The same for ten minutes."""
     one_of_three(lab, 600)
@@ -120,11 +123,13 @@ def lying(lab, seconds):
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"], "all messages")
 
 
+@needs("netns", seconds=40)
 def test_lying(lab):
     """A probe whose every check fails (its own firewall): verdicts stand, exactly one alert names it."""
     lying(lab, 5)
 
 
+@needs("netns", "long", seconds=650, limit=1800)
 def test_lying_long(lab):
     """The same for ten minutes."""
     lying(lab, 600)
@@ -155,6 +160,7 @@ def two_cut(lab, seconds):
     return system, unknown
 
 
+@needs(seconds=70)
 def test_two_of_three_cut(lab):
     """Two of three cut off: undetermined, never DOWN; both probes' alerts open, and nothing else."""
     system, _ = two_cut(lab, 0)
@@ -164,6 +170,7 @@ def test_two_of_three_cut(lab):
         equal(system.coordinator.state(monitor), "undetermined", "a monitor that one of three sees")
 
 
+@needs("long", seconds=290)
 def test_two_of_three_cut_long(lab):
     """Two of three cut off for long: an alert of severity unknown says that nobody knows."""
     system, unknown = two_cut(lab, 200)
@@ -171,6 +178,7 @@ def test_two_of_three_cut_long(lab):
     stays(lambda: not system.coordinator.alerts(kind="down"), "no DOWN", 60)
 
 
+@needs(seconds=25)
 def test_nonsense(lab):
     """Garbage on the link's ports, and a probe with a wrong token: refused and counted, nobody else notices."""
     import socket
@@ -191,13 +199,7 @@ def test_nonsense(lab):
     equal([p["standing"] for p in c.api.items("/api/v1/probes") if p["name"] == "mallory-1"], ["never-seen"], "a probe with a wrong token")
 
 
-for test, seconds, long in ((test_one_of_three, 75, 0), (test_one_of_three_long, 700, 900), (test_lying, 40, 0), (test_lying_long, 650, 900),
-                            (test_two_of_three_cut, 70, 0), (test_two_of_three_cut_long, 290, 400), (test_nonsense, 25, 0)):
-    test.seconds = seconds
-    if long:
-        test.long = long
-
-
+@needs(seconds=20)
 def test_mass_outage(lab):
     """Sixty monitors of one site go down at once: the first are confirmed by bursts, then the site's budget is used up and
     scheduled checks decide; so many at once are looked at once more. Each is told once, each recovery too."""
@@ -221,6 +223,3 @@ def test_mass_outage(lab):
     system.site.up()
     wait_for(lambda: len(told("alert.closed")) == 60 or None, "the end of every alert", 60)
     equal(len(system.coordinator.alerts(kind="down")), 60, "down alerts in all")
-
-
-test_mass_outage.seconds = 20

@@ -10,6 +10,7 @@ import struct
 import threading
 
 from lab import Probe, check, equal, read, stays, wait_for, write
+from needs import needs
 from peers import Site
 from test_join import Joined, add, door_coordinator, line_of, standing
 
@@ -29,6 +30,7 @@ def refused(coordinator, path, *words, **monitor):
         check(word in error["message"], f"no {word!r} in {error['message']!r}")
 
 
+@needs(seconds=6)
 def test_announced_allow_list(lab):
     """A literal address goes to the probes whose files allow it; one that none allows is refused, also while they are away."""
     site = Site(lab, "inner")
@@ -71,9 +73,6 @@ def test_announced_allow_list(lab):
     refused(c, "type", "runs no checks of type tcp", tcp=target, **there)
 
 
-test_announced_allow_list.seconds = 6
-
-
 def as_key(lab, coordinator, organization, role="editor"):
     """The API as somebody of ORGANIZATION sees it."""
     done = lab.cli(coordinator, "key", "add", organization, "--role", role, "--org", organization)
@@ -82,6 +81,7 @@ def as_key(lab, coordinator, organization, role="editor"):
     return lambda method, path, body=None: coordinator.api.call(method, path, body, headers={"Authorization": f"Bearer {key}"}, key=None)
 
 
+@needs(seconds=6)
 def test_private_probe(lab):
     """A private probe checks its organization's monitors only, knows so itself, never changes that, and others do not see it."""
     site = Site(lab, "site")
@@ -142,9 +142,7 @@ def test_private_probe(lab):
     wait_for(lambda: voters(c, made.json["id"]) == {"tokyo-1"}, "beta's monitor at the shared probe")
 
 
-test_private_probe.seconds = 6
-
-
+@needs(seconds=6)
 def test_probe_revoke(lab):
     """A revoked probe is cut within a second, its votes count no more, others get its seats; a new line lets it in again."""
     site = Site(lab, "site")
@@ -172,8 +170,6 @@ def test_probe_revoke(lab):
     victim.start()
     wait_for(lambda: victim.text().count("new=open") == 2 and standing(c, victim.name) == "voting", "it to be in service again")
 
-
-test_probe_revoke.seconds = 6
 
 # ---- a coordinator that wants more than it may have
 
@@ -236,6 +232,7 @@ class Stolen:
         return {r["monitor"][-2:]: (r.get("reason", "ok"), r.get("detail", "")) for r in list(self.results)}
 
 
+@needs(seconds=5)
 def test_announced_bounds_hold(lab):
     """Orders cannot raise a bound: what the probe's file does not allow, it refuses by itself, and no packet leaves."""
     site, forbidden = Site(lab, "site"), socket.create_server(("127.0.0.1", 0))
@@ -290,6 +287,3 @@ def test_announced_bounds_hold(lab):
     before = len([r for r in stolen.results if r["monitor"].endswith("10")])
     stays(lambda: len([r for r in stolen.results if r["monitor"].endswith("10")]) <= before + 2, "the smallest interval of the file, 2 s", 2.5)
     check(probe.alive(), "the probe lives")
-
-
-test_announced_bounds_hold.seconds = 5

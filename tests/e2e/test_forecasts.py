@@ -7,6 +7,7 @@ import subprocess
 import time
 
 from lab import BUILD, Lab, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Nginx, server
 from test_clock import WallClock
 
@@ -23,6 +24,7 @@ def offset_to_middle() -> int:
     return calendar.timegm((year, month, 15, 12, 0, 0)) - int(time.time())
 
 
+@needs("peers", seconds=60)
 def test_forecasts(lab: Lab) -> None:
     """Traffic counted over a month: rehearsed first, then an alert says on which day it reaches the limit; the URL has today's date."""
     clock = WallClock(lab, "all", offset_to_middle())
@@ -55,6 +57,3 @@ def test_forecasts(lab: Lab) -> None:
     check(f"the value of this month is 12 TB, and will reach 20 TB on {today.replace(day=25)}" in words, words)
     explained = lab.cli(c, "explain", alert["case"]).stdout
     check("will reach 20 TB" in explained, explained)
-
-
-test_forecasts.seconds = 60

@@ -7,6 +7,7 @@ import time
 import uuid
 
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Site
 from wire import Wire, body_of, result
 
@@ -177,15 +178,13 @@ def forged(lab, n):
     check(after["link"]["invalid_messages"] > n / 20, "invalid messages were tried")
 
 
+@needs(seconds=15)
 def test_forged_messages(lab):
     """20,000 forged messages of a program with a valid token: nothing counts but its own results for its own monitor."""
     forged(lab, 20000)
 
 
+@needs("long", seconds=200, limit=2400)
 def test_forged_messages_long(lab):
     """A million of them."""
     forged(lab, 1000000)
-
-
-test_forged_messages.seconds = 15
-test_forged_messages_long.seconds, test_forged_messages_long.long = 200, 1200

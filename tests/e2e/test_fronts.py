@@ -7,6 +7,7 @@ import socket
 import time
 
 from lab import PEERS, ROOT, REGIONS, Child, Failure, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Site, port_open
 from test_door import client_context, links
 from test_join import Joined, add
@@ -175,14 +176,13 @@ def through(lab, make):
     equal(coordinator.status()["started_at"], before["started_at"], "the coordinator's start")
 
 
+@needs("peers", seconds=50)
 def test_front_haproxy(lab):
     """Through HAProxy a probe joins and votes, the API answers, each address counts as its own; its reload loses no vote."""
     through(lab, Haproxy)
 
 
+@needs(seconds=50)
 def test_front_nginx(lab):
     """The same through nginx."""
     through(lab, NginxStream)
-
-
-test_front_haproxy.seconds = test_front_nginx.seconds = 50

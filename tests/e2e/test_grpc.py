@@ -6,6 +6,7 @@ import os
 import signal
 
 from lab import Child, Lab, check, equal, free_port, wait_for
+from needs import needs
 from peers import Nginx, certificates, port_open, server
 from prometheus import PROGRAMS
 from test_check import Checks
@@ -23,6 +24,7 @@ def etcd(lab: Lab, name: str, *more: str, scheme: str = "http") -> int:
     return clients
 
 
+@needs("monitoring", seconds=6)
 def test_grpc(lab: Lab) -> None:
     """etcd is well, with and without TLS; it does not know a service; and a web server speaks no gRPC."""
     _, cert, key = certificates(lab)
@@ -42,6 +44,3 @@ def test_grpc(lab: Lab) -> None:
     check(r["reason"] in ("http.no_response", "http.protocol", "http.malformed"), f"a web server without HTTP/2: {r}")
     r, = c.result("grpc", f"127.0.0.1:{free_port()}", status=2)
     equal(r["reason"], "tcp.refused", "a port that nobody uses")
-
-
-test_grpc.seconds = 6  # type: ignore[attr-defined]

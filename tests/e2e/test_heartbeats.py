@@ -7,6 +7,7 @@ import threading
 import time
 
 from lab import Lab, check, wait_for
+from needs import needs
 
 
 class Service:
@@ -35,6 +36,7 @@ class Service:
         wait_for(lambda: len(self.paths) > n, what, 30)
 
 
+@needs(seconds=45)
 def test_heartbeats(lab: Lab) -> None:
     """Requests come at even intervals, stay away while the program stands still, and a service that refuses them is named."""
     service = Service(lab)
@@ -54,6 +56,3 @@ def test_heartbeats(lab: Lab) -> None:
     coordinator.stop()
     silent = lab.coordinator().start()
     check("nothing would notice the end" in silent.text(), "a coordinator that is not watched says so")
-
-
-test_heartbeats.seconds = 45

@@ -6,6 +6,7 @@ import sqlite3
 from typing import Any
 
 from lab import REGIONS, Coordinator, Lab, check, equal, wait_for
+from needs import needs
 from peers import Site
 from test_clock import WallClock
 
@@ -27,6 +28,7 @@ def rolled_up(c: Coordinator) -> bool:
         return bool(db.execute("SELECT done > 0 AND done = top AND NOT EXISTS (SELECT 1 FROM result WHERE id > done) FROM roll").fetchone()[0])
 
 
+@needs("peers", seconds=40)
 def test_history(lab: Lab) -> None:
     """A history has each result once: before it is summed up, afterwards, and after kill -9; and the states of the monitor."""
     clock, site = WallClock(lab, "coordinator"), Site(lab)
@@ -82,6 +84,7 @@ def test_history(lab: Lab) -> None:
     check(room["used_bytes"] > 0 and room["oldest_at"] and room["limit_days"] == 7, f"the room of results: {room}")
 
 
+@needs(seconds=10)
 def test_history_command(lab: Lab) -> None:
     """`quorate history` shows steps and states; a wrong time, step or phase is refused with what is accepted."""
     c = lab.coordinator().start()
@@ -99,7 +102,3 @@ def test_history_command(lab: Lab) -> None:
                         (("--from", "soon"), "accepted: a time"), (("--from", "1h", "--to", "2h"), "not before")):
         refused = lab.cli(c, "history", "shop", *argv)
         check(refused.returncode != 0 and words in refused.stderr, f"{argv}: {refused.stderr}")
-
-
-test_history.seconds = 40
-test_history_command.seconds = 10

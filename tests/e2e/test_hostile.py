@@ -14,6 +14,7 @@ from collections.abc import Iterator
 import hostile
 import hostile_names
 from lab import BUILD, ROOT, check, equal, free_port, read, write
+from needs import needs
 from peers import Network, Nginx, in_namespace, run, server
 
 PROGRAM = os.path.join(BUILD, "quorate-probe")
@@ -231,6 +232,7 @@ def undisturbed(h):
     return wrong
 
 
+@needs("netns", "idle", seconds=14)
 def test_hostile(lab):
     """More than 60 ways to harm a probe, hundreds of them, among checks of a good server: each ends with its reason and in time; no crash, no leak; and
     (without sanitizers) memory that does not grow, and neighbours that start in time and take as long as ever."""
@@ -247,11 +249,7 @@ def test_hostile(lab):
     check(not wrong, "; ".join(wrong.values()))
 
 
-test_hostile.alone = True  # a case has so many seconds, and the times of others are measured
-test_hostile.seconds = 14
-test_hostile.limit = 120 + HOST_WAIT_S
-
-
+@needs("netns", "by_name", seconds=100)
 def test_hostile_alone(lab):
     """Each case by itself, all in one process: how much its memory grows; 64 MiB of a body of 10 GiB are read; servers that send
     a byte a second are borne for as long as a check may take."""
@@ -278,7 +276,3 @@ def test_hostile_alone(lab):
         check(r["reason"] in ("http.timeout", "tls.timeout") or r["duration_ms"] < 60000, f"{r}")  # a status line of 17 bytes has an end
         check(r["duration_ms"] <= 60000 + LATE_MS, f"{r}")
     check(most_kib - begun_kib <= GROWTH_KIB, f"memory grew by {most_kib - begun_kib} KiB from 64 MiB to the end")
-
-
-test_hostile_alone.apart = True
-test_hostile_alone.seconds = 100

@@ -12,6 +12,7 @@ import time
 
 from hosts import Host
 from lab import ROOT, Lab, check, equal, read, wait_for
+from needs import needs
 from peers import Network, Nginx, certificates, run, server
 from published import debian_packages, release
 from test_pages import COORDINATOR, PAGES, PIN, blocks
@@ -168,6 +169,7 @@ def stage_port_443(r: Reader) -> None:
     check("quorate-coord" in host.sh("ss -Hltnp sport :443"), "the coordinator listens there")
 
 
+@needs("netns", "root", "hosts", "by_name", limit=1800)
 def test_hosts_follow_manual(lab: Lab) -> None:
     """Each block of the manual with systemctl, journalctl or apt does what its page says."""
     reader = Reader(lab)
@@ -178,7 +180,3 @@ def test_hosts_follow_manual(lab: Lab) -> None:
             print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
     equal([f"{page}:{line}" for page in PAGES for line, language, text in blocks(page)
            if language == "sh" and any(words in text for words in ONLY_ON_HOSTS) and text not in reader.pasted], [], "blocks that no stage has run")
-
-
-test_hosts_follow_manual.long = 900
-test_hosts_follow_manual.apart = True

@@ -12,6 +12,7 @@ import urllib.parse
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, free_port, read, wait_for
+from needs import needs
 from peers import Nginx, certificates, server
 
 V1 = "/api/v1"
@@ -47,6 +48,7 @@ def client(lab: Lab, name: str, ca: str | None) -> str:
     return read(pem) + read(key)
 
 
+@needs(seconds=30)
 def test_client_certificate(lab: Lab) -> None:
     """nginx demands a client certificate: the one from the secret store is accepted, another one and none are not, and a broken one is refused."""
     ca, certificate, key = certificates(lab)
@@ -128,6 +130,7 @@ class TokenServer:
         self.url = f"https://localhost:{self.server.server_port}"
 
 
+@needs(seconds=45)
 def test_access_token(lab: Lab) -> None:
     """A check asks for an access token, uses it until it ends or is refused, and never shows it; a wrong secret is named."""
     ca, certificate, key = certificates(lab)
@@ -163,7 +166,3 @@ def test_access_token(lab: Lab) -> None:
     asked, began = service.asked, time.monotonic()
     wait_for(lambda: service.asked >= asked + 2, "tokens that have ended to be replaced", 15)
     check(time.monotonic() - began > 0.5, "one token for each check")
-
-
-test_client_certificate.seconds = 30
-test_access_token.seconds = 45

@@ -4,6 +4,7 @@ import os
 import subprocess
 
 from lab import BUILD, ROOT, Coordinator, Lab, check, equal, free_port, read, write
+from needs import needs
 from peers import Nginx, server
 
 SAMPLES = os.path.join(ROOT, "tests/e2e/imported")
@@ -25,6 +26,7 @@ def after(report: str, title: str) -> str:
     return "\n".join(line.strip() for line in part.splitlines()[1:])
 
 
+@needs(seconds=12)
 def test_import(lab: Lab) -> None:
     """Monitors of Mackerel: imported, their secrets set, applied, checked with the token, in their maintenance; a second import changes nothing."""
     where = f"127.0.0.1:{free_port()}"
@@ -67,6 +69,3 @@ def test_import(lab: Lab) -> None:
     check("2 created" in run(lab, coordinator, "quorate apply -f acme.yml"), "the same monitors for a customer")
     run(lab, coordinator, after(theirs, "After 'quorate apply', run:"))
     equal([m.get("organization") for m in coordinator.api.items("/api/v1/maintenances")].count("acme"), 2, "the customer's maintenances")
-
-
-test_import.seconds = 12

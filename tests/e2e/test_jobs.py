@@ -6,6 +6,7 @@ import time
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, free_port, stays, wait_for, write
+from needs import needs
 
 V1 = "/api/v1"
 
@@ -33,6 +34,7 @@ def curl(job: dict[str, Any], event: str = "", *options: str) -> str:
     return done.stdout if done.returncode == 0 else done.stderr
 
 
+@needs(check=True, seconds=45)
 def test_job_reports(lab: Lab) -> None:
     """A job reports through the door: its failure raises an alert with the exit status and the last output, and its next success ends it."""
     c = start(lab)
@@ -60,6 +62,7 @@ def test_job_reports(lab: Lab) -> None:
     check("heartbeat.failed" in str(c.api.must("GET", f"{V1}/monitors/backup/history?step=1m")), "the history")
 
 
+@needs()
 def test_job_with_sign_on(lab: Lab) -> None:
     """With single sign-on a job reports to the door, since `url` is a proxy that wants a login and has another certificate."""
     place = f"127.0.0.1:{free_port()}"
@@ -70,6 +73,7 @@ def test_job_with_sign_on(lab: Lab) -> None:
     lab.wait_state(c, "backup", "up")
 
 
+@needs(seconds=90)
 def test_job_is_missing(lab: Lab) -> None:
     """A job that does not report, or does not end, raises an alert; not during maintenance or a pause, and not because the coordinator was away."""
     c = start(lab)
@@ -92,6 +96,7 @@ def test_job_is_missing(lab: Lab) -> None:
     wait_for(lambda: c.api.must("GET", f"{V1}/monitors/nightly/heartbeat")["state"] == "missing", "the next report is missed", 20)
 
 
+@needs(seconds=40)
 def test_job_address(lab: Lab) -> None:
     """The address is a secret that can be replaced; wrong reports are refused in words, and many at once are, too."""
     c = start(lab)
@@ -111,6 +116,7 @@ def test_job_address(lab: Lab) -> None:
     check("404" in curl(new), "the address of a heartbeat that was removed")
 
 
+@needs(seconds=40)
 def test_job_script(lab: Lab) -> None:
     """The script that the command line prints runs a job, and reports its start, exit status and output."""
     c = start(lab)
@@ -131,9 +137,3 @@ def test_job_script(lab: Lab) -> None:
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "up", "the state after it")
     equal(run("--report", "fail").returncode, 0, "a single event")
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "failed", "the state after it")
-
-
-test_job_reports.seconds = 45
-test_job_is_missing.seconds = 90
-test_job_address.seconds = 40
-test_job_script.seconds = 40

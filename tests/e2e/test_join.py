@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from lab import BUILD, REGIONS, Child, Lab, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Network, Squid, certificates, run
 
 
@@ -62,6 +63,7 @@ def mode(path):
     return stat.S_IMODE(os.stat(path).st_mode)
 
 
+@needs(seconds=3)
 def test_join_waiting(lab):
     """A probe that a service manager started before anybody joined it waits, says so, and begins by itself; SIGTERM ends it."""
     c = door_coordinator(lab)
@@ -82,9 +84,7 @@ def test_join_waiting(lab):
     equal(p.stop(), 0, "the exit code")
 
 
-test_join_waiting.seconds = 3
-
-
+@needs(seconds=8)
 def test_join_by_itself(lab: Lab) -> None:
     """A probe in a container joins by itself with the line in a file, also when file and coordinator come later; then it needs neither."""
     c = door_coordinator(lab)
@@ -114,9 +114,7 @@ def test_join_by_itself(lab: Lab) -> None:
     equal(p.token(), token, "the token after a restart")
 
 
-test_join_by_itself.seconds = 8
-
-
+@needs()
 def test_join_file_unreadable(lab: Lab) -> None:
     """A probe that waits for a file says why it cannot read it."""
     p, file = Joined(lab, "tokyo-1"), lab.file("line")
@@ -126,6 +124,7 @@ def test_join_file_unreadable(lab: Lab) -> None:
     wait_for(lambda: f"{file}: Too many levels of symbolic links" in p.text(), "the reason in the log")
 
 
+@needs(check=True)
 def test_join(lab):
     """Probes join with one line each and vote; a line works once, in time, for its probe; secrets stay where they belong."""
     c = door_coordinator(lab)
@@ -164,6 +163,7 @@ def test_join(lab):
             check(b"qj_" not in data, f"a secret of a join string is in {name}")
 
 
+@needs(check=True)
 def test_join_refusals(lab):
     """A line that is damaged, expired, for another probe or given as an argument changes nothing, and says why."""
     c = door_coordinator(lab)
@@ -213,6 +213,7 @@ def line_of_nobody(line):
     return "quorate-join-1:" + base64.urlsafe_b64encode(json.dumps(data).encode()).decode().rstrip("=") + "\n"
 
 
+@needs()
 def test_join_interrupted(lab):
     """Stopped after the coordinator said yes and before the token was in its place: the same line again ends it."""
     c = door_coordinator(lab)
@@ -233,6 +234,7 @@ def test_join_interrupted(lab):
     lab.wait_connected(c, p.start())
 
 
+@needs("netns", "root", "peers")
 def test_join_proxy_ca(lab):
     """From a network whose only way out is squid with a password, to a door with an operator's certificate: the probe needs no CA."""
     network = Network(lab)
@@ -255,6 +257,7 @@ def test_join_proxy_ca(lab):
         wait_for(lambda name=name: standing(c, name) == "voting", "the probe to be connected", 15)
 
 
+@needs()
 def test_probe_life(lab):
     """Drained, its seat moves and no alert comes; renewed, it is cut within a second; removed, its votes are gone at once."""
     c = door_coordinator(lab)
@@ -291,6 +294,7 @@ def test_probe_life(lab):
     equal(c.alerts(kind="probe"), [], "probe alerts")
 
 
+@needs(seconds=35)
 def test_token_used_twice(lab):
     """Two programs with one token, over the door: both are shut out and an alert names the probe; a new token ends it."""
     c = door_coordinator(lab)
@@ -319,9 +323,7 @@ def test_token_used_twice(lab):
     wait_for(lambda: c.alerts(kind="probe", state="closed"), "the alert's close", 5)
 
 
-test_token_used_twice.seconds = 35
-
-
+@needs("netns")
 def test_coordinator_is_no_target(lab):
     """Where the coordinator's name leads, no check goes: not by the name, not by its public numbers; others' numbers are free."""
     network = Network(lab)
@@ -349,6 +351,7 @@ def kept_pins(probe):
     return json.loads(read(os.path.join(probe.dir, "coordinator.json")))["pin"]
 
 
+@needs(seconds=8)
 def test_pin_rotation(lab):
     """The door changes its key: connected probes stay, learn the next one, and come in again; so does one that was away once. Missing two takes
     a new join, and log and doctor say so."""
@@ -417,9 +420,6 @@ def test_pin_rotation(lab):
         wait_for(lambda p=p: p.text().count("new=open") > opened[p], f"{p.name} to come in after it")
 
 
-test_pin_rotation.seconds = 8
-
-
 def door(coordinator, lab):
     """Pin, next pin, and the probes that do not know it, as the command line says them."""
     done = lab.cli(coordinator, "door", "show", "-o", "json")
@@ -428,6 +428,7 @@ def door(coordinator, lab):
     return [shown["pin"], shown["next_pin"], shown["unaware"]]
 
 
+@needs(seconds=4)
 def test_pin_rotation_refused(lab):
     """Pins that stand in probe.yml are not ours to change."""
     c = door_coordinator(lab)
@@ -445,6 +446,3 @@ def test_pin_rotation_refused(lab):
     equal(read(os.path.join(p.dir, "coordinator.json")), before, "what joining left")
     done = lab.cli(c, "door", "rotate")
     check(done.returncode == 1 and "tokyo-1" in done.stderr, f"rotating in spite of it: {done}")
-
-
-test_pin_rotation_refused.seconds = 4

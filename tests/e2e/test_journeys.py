@@ -6,6 +6,7 @@ import subprocess
 from typing import Any
 
 from lab import Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Receiver, certificates
 from shop import Shop, journey
 from test_check import Checks
@@ -20,6 +21,7 @@ def run(c: Checks, lab: Lab, monitor: dict[str, Any], status: int, *words: str) 
     return result
 
 
+@needs(seconds=4)
 def test_journey_check(lab: Lab) -> None:
     """All steps share a session and a connection; each failure names its step; no result shows what the shop told in confidence."""
     shop = Shop(lab, lab.secret(SECRET))
@@ -49,9 +51,7 @@ def test_journey_check(lab: Lab) -> None:
     equal([told for told in shop.told | {SECRET} if told in text], [], "what results show of the shop's sessions")
 
 
-test_journey_check.seconds = 4
-
-
+@needs(seconds=25)
 def test_journey_alert(lab: Lab) -> None:
     """Three probes walk through the shop; when its cart breaks, the alert names that step first, and all of them say the same."""
     shop, ops = Shop(lab, lab.secret(SECRET)), Receiver(lab)
@@ -79,6 +79,3 @@ def test_journey_alert(lab: Lab) -> None:
             equal(on_disk(place.dir, told), [], f"files of {place.name} with a secret of the shop")
             check(told not in place.text(), f"a secret of the shop is in the log of {place.name}")
     equal(subprocess.run(["grep", "-rlF", SECRET, os.path.join(lab.dir, "log")], capture_output=True, text=True).stdout, "", "logs with the password")
-
-
-test_journey_alert.seconds = 25

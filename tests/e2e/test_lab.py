@@ -5,9 +5,11 @@ import json
 import threading
 
 from lab import Api, Failure, check, equal, free_port, wait_for
+from needs import needs
 from peers import Network, Receiver, Relay, Site, certificates, in_namespace, Nginx, port_open, server
 
 
+@needs()
 def test_lab_tells_lies_apart(lab):
     """The receiver refuses wrong signatures, the relay can be cut, a namespace's wire can be pulled."""
     receiver = Receiver(lab)
@@ -32,6 +34,7 @@ def test_lab_tells_lies_apart(lab):
     check(not port_open(*site.where), "the site is down")
 
 
+@needs("netns")
 def test_lab_networks(lab):
     """A site behind a wire reaches our nginx over https; unplugged or firewalled it does not."""
     network = Network(lab)

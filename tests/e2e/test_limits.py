@@ -4,6 +4,7 @@ import threading
 import time
 
 from lab import check, equal, free_port, wait_for
+from needs import needs
 from peers import Site
 from wire import Wire, result
 
@@ -105,6 +106,7 @@ def flooded(lab, seconds):
     return coordinator, token, monitor
 
 
+@needs("idle", seconds=20)
 def test_limits_flood(lab):
     """A probe that floods is held to its limits, and cannot come again to be rid of its debt; votes of the others stay fresh."""
     coordinator, token, monitor = flooded(lab, 6)
@@ -119,6 +121,7 @@ def test_limits_flood(lab):
     check('quorate_probe_held_back_seconds_total{probe="osaka-1",region="osaka"} ' in metrics, "a metric")
 
 
+@needs("long", seconds=150)
 def test_limits_flood_long(lab):
     """A flood that lasts becomes a probe alert, which closes when the probe keeps its limits again."""
     coordinator, token, _ = flooded(lab, 50)
@@ -137,6 +140,7 @@ def test_limits_flood_long(lab):
     wait_for(closed, "its close", 70)
 
 
+@needs(seconds=50)
 def test_heartbeat_deadline(lab):
     """Probes whose connections stand and say nothing: session and connections end after three heartbeats, one that says nothing ever too."""
     coordinator = open_door(lab)
@@ -173,9 +177,3 @@ def test_heartbeat_deadline(lab):
             check(False, "a connection still stands")
         except OSError:
             pass
-
-
-test_limits_flood.seconds = 20
-test_limits_flood.alone = True  # the pace of a flood is measured
-test_limits_flood_long.seconds, test_limits_flood_long.long = 150, 300
-test_heartbeat_deadline.seconds = 50

@@ -13,6 +13,7 @@ import urllib.parse
 from typing import Any
 
 from lab import Lab, check, equal, free_port, wait_for, write
+from needs import needs
 
 ROOM, CLIENT, ACCOUNT = "12345a12-b12c-12d3-e123-f0123456789a", "client01", "abcde.serviceaccount@example"
 
@@ -83,6 +84,7 @@ class LineWorks:
         return 201, {}
 
 
+@needs()
 def test_lineworks(lab: Lab) -> None:
     """A token is asked for once, and again when it is not valid any more; a wrong client secret stops the channel."""
     works = LineWorks(lab)

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 from lab import REGIONS, Api, check, equal, free_port, stays, wait_for, write
+from needs import needs
 from peers import Network, Receiver, Site, Squid, Tamper
 
 
@@ -47,6 +48,7 @@ def listening(site):
     return site.run("ss", "-Hltnu").strip()
 
 
+@needs("netns")
 def test_link_read_only(lab):
     """A probe that finds no folder to write to, as in a container without /tmp, says what it needs."""
     coordinator = with_door(lab)
@@ -58,6 +60,7 @@ def test_link_read_only(lab):
     check("RUNTIME_DIRECTORY" in done.stderr and "mount a tmpfs at /tmp" in done.stderr, f"what it says: {done.stderr}")
 
 
+@needs("netns", seconds=15)
 def test_link_tls(lab):
     """Three probes dial the door over TLS 1.3: an outage is seen, alerted and closed; the probe's namespace listens nowhere."""
     network = Network(lab)
@@ -91,9 +94,7 @@ def test_link_tls(lab):
         equal(probe.stop(), 0, f"the end of {probe.name}")
 
 
-test_link_tls.seconds = 15
-
-
+@needs("netns", "root", "peers", seconds=40)
 def test_link_proxy(lab):
     """Probes that reach nothing but squid, with Basic or Digest authentication; proxy and coordinator restart: they are back."""
     network = Network(lab)
@@ -138,13 +139,11 @@ def test_link_proxy(lab):
     equal(listening(site), "", "listening sockets in the probe's namespace")
 
 
-test_link_proxy.seconds = 40
-
-
 def votes_of(coordinator, monitor):
     return {v["probe"]["name"] if isinstance(v["probe"], dict) else v["probe"]: v for v in coordinator.explain(monitor)["votes"]}
 
 
+@needs("netns", seconds=25)
 def test_link_cut(lab):
     """Wires that swallow packets, both ways or one way: those votes become absent, never up or down; all are back after the heal."""
     network = Network(lab)
@@ -185,9 +184,7 @@ def test_link_cut(lab):
     equal(coordinator.alerts(kind="down"), [], "alerts")
 
 
-test_link_cut.seconds = 25
-
-
+@needs(seconds=30)
 def test_link_frozen(lab):
     """A coordinator that stands still (SIGSTOP) for longer than a link waits: the probes notice, dial anew, and are back."""
     coordinator = with_door(lab)
@@ -203,9 +200,7 @@ def test_link_frozen(lab):
     equal(coordinator.alerts(kind="down"), [], "alerts")
 
 
-test_link_frozen.seconds = 30
-
-
+@needs(seconds=45)
 def test_link_frozen_probe(lab):
     """A probe that stands still for as long: its session and connections end; thawed, nothing from before is a vote, and it is back by itself."""
     coordinator = with_door(lab)
@@ -229,9 +224,7 @@ def test_link_frozen_probe(lab):
     equal([a["kind"] for a in coordinator.alerts() if a["kind"] != "probe"], [], "alerts")
 
 
-test_link_frozen_probe.seconds = 45
-
-
+@needs(seconds=40)
 def test_link_tampered(lab):
     """A relay that flips bits, or cuts in the middle: nothing of it is accepted, and the link comes back when it is honest again."""
     coordinator = with_door(lab)
@@ -258,6 +251,3 @@ def test_link_tampered(lab):
     log = coordinator.text()
     check("nonsense" not in log and "malformed" not in log, "no changed byte came as far as a parser")
     equal(coordinator.alerts(kind="down"), [], "alerts")
-
-
-test_link_tampered.seconds = 40

@@ -5,6 +5,7 @@ import threading
 import time
 
 from lab import Failure, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Names, Network, Nginx, Squid, certificates, server
 from test_link import dialler, with_door
 
@@ -198,16 +199,13 @@ def no_listener(lab, seconds, period):
           f"met in the middle of connect(): {watcher.passing}")
 
 
+@needs("netns", "root", "peers", seconds=40)
 def test_no_listener(lab):
     """No listening socket in a probe's namespace while it checks everything, behind a proxy too, and loses its link in many ways."""
     no_listener(lab, 0, 0.2)
 
 
+@needs("netns", "root", "peers", "long", seconds=3700, limit=9000)
 def test_no_listener_hour(lab):
     """The same for an hour, with wires cut in every direction."""
     no_listener(lab, 3600, 2)
-
-
-test_no_listener.seconds = 40
-test_no_listener_hour.seconds = 3700
-test_no_listener_hour.long = 4500

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from lab import ROOT, Coordinator, Lab, check, read, wait_for, write
+from needs import needs
 from test_crash import leave_free, small_disk
 
 sys.path.insert(0, os.path.join(ROOT, "tests/bench"))
@@ -73,6 +74,7 @@ def check_books(coordinator: Coordinator, log: str) -> tuple[int, int]:
     return all_of_them, removed
 
 
+@needs("netns", "played_probes", "by_name", limit=6000)
 def test_load_with_faults(lab: Lab) -> None:
     """100,000 monitors for ten minutes, while the disk fills up, half of the probes leave and return, and the coordinator is killed and restarted:
     each result that was acknowledged is in the history (MONITORS, SECONDS: others)."""
@@ -116,7 +118,3 @@ def test_load_with_faults(lab: Lab) -> None:
     acknowledged, removed = check_books(bench.c, stay.text() + leave.text())
     check(acknowledged > monitors * 3 * seconds / 60 / 2, f"{acknowledged} results were acknowledged")
     print(f"    {acknowledged:,} results were acknowledged, none is missing; the full disk removed {removed:,} of the oldest")
-
-
-test_load_with_faults.apart = True  # make bench-load
-test_load_with_faults.limit = 3000

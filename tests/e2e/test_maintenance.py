@@ -3,11 +3,13 @@
 import json
 
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
 
 
+@needs(seconds=45)
 def test_maintenance(lab):
     """What begins in a window and lasts is told at its end, what ends inside is nobody's, what was open before closes inside; over kill -9."""
     receiver = Receiver(lab)
@@ -86,6 +88,3 @@ def test_maintenance(lab):
     equal((made.status, made.json["covers"], len(ask("GET", "").json["items"])), (201, 0, 1), "its own")
     equal(coordinator.state(ids["timed"]), "down", "a monitor of another organization meanwhile")
     equal(receiver.problems, [], "signatures")
-
-
-test_maintenance.seconds = 45

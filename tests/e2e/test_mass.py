@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: MIT
 """A mass flip told to people and to programs, with real programs, two real receivers and a kill -9 between hold and message."""
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 from test_receivers import keep_secrets, said
 
 N = 30
 
 
+@needs(seconds=40)
 def test_mass_grouped(lab):
     """Thirty monitors flip at once: the channel for people gets one message that names them, the other each alert; a kill -9
     before the message is sent loses none and repeats none; their return is told as one, too."""
@@ -61,15 +63,13 @@ def test_mass_grouped(lab):
     equal((programs.problems, people.problems), ([], []), "what the receivers complain about")
 
 
-test_mass_grouped.seconds = 40
-
-
 def names_in(receiver: Receiver) -> list[str]:
     """The monitors that a channel was told of, in whatever message."""
     single = [d.alert["monitor"]["name"] for d in receiver.messages(type="alert.opened")]
     return sorted(single + [a["monitor"]["name"] for d in receiver.messages(type="alerts.digest") for a in d.json["data"]["alerts"]])
 
 
+@needs(seconds=60)
 def test_mass_digest(lab: Lab) -> None:
     """Monitors that are down when they are registered: people get the first alert at once and the others as one message, and a program
     gets each. Channels of organizations do the same. The link of the message leads to the whole list."""
@@ -95,7 +95,3 @@ def test_mass_digest(lab: Lab) -> None:
         listed = coordinator.api.items(f"/api/v1/alerts{data['url'].partition('/alerts')[2]}")
         equal(sorted(a["case"] for a in listed), sorted(a["case"] for a in data["alerts"]), "the list behind the link")
     equal([r.problems for r in (programs, people, own)], [[], [], []], "what the receivers complain about")
-
-
-test_mass_digest.seconds = 60
-test_mass_digest.limit = 300

@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 from lab import BUILD, Skip, check, free_port, read, wait_for, write
+from needs import needs
 from peers import certificates
 
 LIMIT_KIB = 64 * 1024  # MemoryMax of its unit
@@ -70,6 +71,7 @@ def limited(lab, mebibytes):
     return []
 
 
+@needs("long", seconds=150)
 def test_probe_memory(lab):
     """A probe with 1,000 monitors, as many checks as it may have hanging in TLS and nobody to report to, lives in its unit's 64 MB."""
     if b"asan" in subprocess.run(["ldd", os.path.join(BUILD, "quorate-probe")], capture_output=True).stdout:
@@ -100,7 +102,3 @@ def test_probe_memory(lab):
     print(f"    {anonymous} KiB of its own, {highest} KiB resident at most{', under the limit' if prefix else ''}")
     check(highest <= LIMIT_KIB, f"{highest} KiB")
     c.thaw()
-
-
-test_probe_memory.seconds = 150
-test_probe_memory.long = 400

@@ -8,6 +8,7 @@ from typing import Any
 import yaml
 
 from lab import ROOT, Lab, check, equal, read, wait_for
+from needs import needs
 from peers import Receiver
 from prometheus import RULES, Prometheus, promtool
 from test_link import with_door
@@ -39,6 +40,7 @@ def named(expression: str) -> dict[str, set[str]]:
     return {metric: shared | set(re.findall(r"(\w+)\s*(?:=|!)", matchers)) for metric, matchers in series}
 
 
+@needs("monitoring")
 def test_monitoring_rules(lab: Lab) -> None:
     """promtool accepts the alert rules, and each of them opens an alert in its unit tests, with words that say what to do."""
     promtool("check", "rules", RULES)
@@ -51,6 +53,7 @@ def test_monitoring_rules(lab: Lab) -> None:
         equal(set(rule["annotations"]), {"summary", "description"}, f"the annotations of {rule['alert']}")
 
 
+@needs("monitoring", seconds=40)
 def test_monitoring_metrics(lab: Lab) -> None:
     """Prometheus scrapes a real coordinator: each metric and label in rules, their unit tests and the dashboard exists, each panel
     shows something, and a probe that ends brings its rule to life."""
@@ -75,6 +78,3 @@ def test_monitoring_metrics(lab: Lab) -> None:
     active = lambda: [a for a in prometheus.get("alerts")["alerts"] if a["labels"]["alertname"] == "QuorateProbeNotVoting"]
     alert = wait_for(active, "the alert about a probe that has ended", 60)[0]
     equal(alert["annotations"]["summary"], f"The probe {probes[0].name} in {alert['labels']['region']} does not vote", "its summary")
-
-
-test_monitoring_metrics.seconds = 40

@@ -7,6 +7,7 @@ import subprocess
 
 from lab import BUILD, Coordinator, Lab, check, equal, wait_for, write
 from names import Unbound, serve_names, silent_server
+from needs import needs
 from peers import Receiver, Site
 
 
@@ -19,6 +20,7 @@ def wait_reasons(coordinator: Coordinator, monitor: str, *reasons: str) -> None:
     wait_for(lambda: [vote["reason"] in reasons for vote in votes()] == [True] * 3, f"three results with {' or '.join(reasons)}", 60)
 
 
+@needs(check=True)
 def test_path_by_name(lab: Lab) -> None:
     """A site that is watched by its name goes up, down and up again, with one alert."""
     names, site, receiver = serve_names(lab, ["shop.test"]), Site(lab), Receiver(lab)
@@ -34,6 +36,7 @@ def test_path_by_name(lab: Lab) -> None:
     equal(down_alerts(coordinator), ["shop"], "down alerts")
 
 
+@needs(seconds=25)
 def test_own_resolver_fails(lab: Lab) -> None:
     """Silent name servers of a site are its outage. A resolver that has lost its upstream, or has exited, makes no vote."""
     site = Site(lab)
@@ -65,9 +68,7 @@ def test_own_resolver_fails(lab: Lab) -> None:
     equal(down_alerts(coordinator), ["blog"], "all down alerts")
 
 
-test_own_resolver_fails.seconds = 25
-
-
+@needs()
 def test_name_servers_setting(lab: Lab) -> None:
     """`name_servers` applies to `check`, is reloaded on SIGHUP, and a host name in it is an error."""
     site, empty = Site(lab), Unbound(lab, "empty").run()

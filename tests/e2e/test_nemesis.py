@@ -8,6 +8,7 @@ import time
 from typing import Callable
 
 from lab import Coordinator, Lab, Probe, check, equal, wait_for
+from needs import needs
 from nemesis import Harms, Site, choose_seed, is_over, look
 from peers import Receiver
 
@@ -90,22 +91,19 @@ def play(lab: Lab, seconds: float, addresses: Callable[[int], str]) -> None:
     print(f"    {turns} outages and recoveries, the slowest reported after {max(s.slowest for s in sites):.1f} s; harms: {nemesis.count}")
 
 
+@needs(seconds=90, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_nemesis(lab: Lab) -> None:
     """All sites on one address, while probes, coordinator and receiver are killed and stopped at random (SEED=…)."""
     play(lab, 60, lambda _: "127.0.0.1")
 
 
+@needs(seconds=90, limit=900 + float(os.environ.get("NEMESIS_SECONDS") or 0))
 def test_nemesis_many(lab: Lab) -> None:
     """The same with an address for each site."""
     play(lab, 60, lambda i: f"127.0.1.{i + 1}")
 
 
+@needs("long", limit=8400)
 def test_nemesis_long(lab: Lab) -> None:
     """An hour of it."""
     play(lab, 3600, lambda i: "127.0.0.1" if i % 2 else f"127.0.1.{i + 1}")
-
-
-for test in (test_nemesis, test_nemesis_many):
-    test.seconds = 90
-    test.limit = 180 + float(os.environ.get("NEMESIS_SECONDS") or 60)
-test_nemesis_long.long = 4200

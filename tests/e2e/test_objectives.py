@@ -5,6 +5,7 @@ import time
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 from test_clock import WallClock
 
@@ -31,6 +32,7 @@ def report(c: Coordinator, service: str) -> dict[str, Any]:
     return next(i for i in items if i["name"] == service)
 
 
+@needs("peers", seconds=60)
 def test_objectives(lab: Lab) -> None:
     """An outage burns the budget: the alert is routed, acknowledged and explained, survives a kill -9, and closes with an exclusion."""
     receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))
@@ -93,6 +95,3 @@ def test_objectives(lab: Lab) -> None:
     wait_for(lambda: c.alerts(kind="objective", state="closed"), "the alert to close, since the outage does not count", 60)
     equal(lab.cli(c, "objective", "remove", "checkout").returncode, 0, "the removal")
     equal([o["name"] for o in c.api.items(f"{V1}/objectives")], ["everything"], "what is left")
-
-
-test_objectives.seconds = 60

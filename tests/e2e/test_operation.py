@@ -9,9 +9,11 @@ import subprocess
 import time
 
 from lab import BUILD, Failure, Skip, check, equal, read, wait_for, write
+from needs import needs
 from peers import Network, Receiver, Site, Stream
 
 
+@needs(seconds=8)
 def test_sigterm(lab):
     """SIGTERM ends either program within 2 s with exit code 0, also in the middle of work; files are private."""
     site = Site(lab)
@@ -33,6 +35,7 @@ def test_sigterm(lab):
     check(os.path.exists(os.path.join(coordinator.dir, "admin.key")), "the admin key is there")
 
 
+@needs()
 def test_probe_listens_nowhere(lab):
     """A working probe has no listening socket; the coordinator listens on loopback only."""
     site = Site(lab)
@@ -50,6 +53,7 @@ def test_probe_listens_nowhere(lab):
             check("127.0.0.1:" in line.split()[4], f"listens beyond loopback: {line}")
 
 
+@needs("netns")
 def test_journal(lab):
     """In a real journal each entry has fields to search by; SIGUSR1 turns debug on and SIGUSR2 off again, while it runs."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":
@@ -87,6 +91,7 @@ def test_journal(lab):
         wait_for(lambda: entries(QUORATE_EVENT="log.level", QUORATE_LEVEL="configured", _PID=child.pid), f"{child.name} to log as before")
 
 
+@needs(check=True, seconds=15)
 def test_reconnect(lab):
     """After a restart of the coordinator its probes are back and vote within seconds; monitors and alerts are as they were."""
     site = Site(lab)
@@ -109,6 +114,7 @@ def test_reconnect(lab):
     equal(coordinator.alerts(), [], "alerts")
 
 
+@needs(check=True, seconds=30)
 def test_sighup(lab):
     """SIGHUP: a new channel gets the next alert; a wrong file changes nothing, and the log says where it is wrong."""
     first, second = Receiver(lab, "first"), Receiver(lab, "second")
@@ -139,6 +145,7 @@ def test_sighup(lab):
         check(probe.alive(), f"{probe.name} lives on after SIGHUP")
 
 
+@needs("netns")
 def test_own_addresses(lab):
     """A probe does not check its own machine, at a public address neither, unless its file allows it; SIGHUP looks again."""
     network = Network(lab)
@@ -175,6 +182,7 @@ def refuses(argv, path, text, *words):
         check(word in done.stderr, f"no {word!r} in what is said about {text!r}: {done.stderr}")
 
 
+@needs(check=True, seconds=8)
 def test_bad_configuration(lab):
     """A wrong configuration stops the start and names file:line, the key and what is accepted."""
     path, state = lab.file("wrong.yml"), lab.file("state")
@@ -213,6 +221,7 @@ def test_bad_configuration(lab):
     check(not os.path.exists(state + "/admin.key"), "nothing was made")
 
 
+@needs(check=True)
 def test_apply(lab):
     """`quorate apply --dry-run` shows the difference and changes nothing, apply makes it, a second one changes nothing."""
     coordinator = lab.coordinator().start()
@@ -271,6 +280,7 @@ monitors:
     equal({m["interval"] for m in coordinator.api.items("/api/v1/monitors?effective=true")}, {"1m"}, "intervals")
 
 
+@needs(seconds=30)
 def test_cli(lab):
     """The command line against a live system: add, list, show, explain, status, follow, delete; exit codes."""
     site = Site(lab)
@@ -314,7 +324,3 @@ def test_cli(lab):
     coordinator.stop()
     done = lab.cli(coordinator, "status")
     check(done.returncode in (1, 2) and str(coordinator.port) in done.stderr, f"without a coordinator: {done.returncode} {done.stderr}")
-
-
-for test, seconds in ((test_sigterm, 8), (test_reconnect, 15), (test_sighup, 30), (test_cli, 30), (test_bad_configuration, 8)):
-    test.seconds = seconds

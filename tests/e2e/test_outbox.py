@@ -13,6 +13,7 @@ import time
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, wait_for
+from needs import needs
 from peers import Names, Network, Receiver, Site
 
 
@@ -43,6 +44,7 @@ def outage(lab: Lab, receiver: Receiver, monitors: int, **more: Any) -> tuple[Co
     return coordinator, site
 
 
+@needs("long", seconds=90)
 def test_receiver_one_a_second_long(lab: Lab) -> None:
     """Forty alerts at once reach a receiver that takes one a second within 45 s, and it is not flooded meanwhile."""
     receiver = OneASecond(lab)
@@ -59,6 +61,7 @@ def test_receiver_one_a_second_long(lab: Lab) -> None:
     equal(coordinator.status()["outbox"]["failed_attempts"], 0, "attempts counted as failed")
 
 
+@needs("long", seconds=60)
 def test_receiver_restarts_long(lab: Lab) -> None:
     """An alert that meets a receiver during a restart of 12 s arrives within a minute after its return."""
     receiver = Receiver(lab, start=False)
@@ -85,6 +88,7 @@ def reload(coordinator: Coordinator, **changes: Any) -> None:
     wait_for(lambda: coordinator.text().count("config.reloaded") > seen, "the new configuration", asserts=False)
 
 
+@needs(seconds=15)
 def test_renamed_channel(lab: Lab) -> None:
     """Messages of a channel that was renamed wait; `quorate status` says how to go on, and then they arrive with their old id."""
     receiver = Receiver(lab)
@@ -109,6 +113,7 @@ class SilentNames(Names):
         pass
 
 
+@needs("netns")
 def test_silent_name_server(lab: Lab) -> None:
     """A message whose receiver's name cannot be looked up is given up in time, and the coordinator answers meanwhile."""
     Network(lab)
@@ -127,6 +132,7 @@ def test_silent_name_server(lab: Lab) -> None:
     check(slowest < 2, f"an answer took {slowest:.1f} s")
 
 
+@needs(seconds=25)
 def test_dead_letters(lab: Lab) -> None:
     """Messages for which there is no room are listed, survive a kill -9, and arrive when they are sent again."""
     receiver = Receiver(lab)
@@ -238,17 +244,13 @@ def judge_deliveries(receiver: Receiver, events: list[dict[str, Any]], kills: in
     return again
 
 
+@needs(seconds=15)
 def test_kill_while_alerts_change(lab: Lab) -> None:
     """Fifteen kill -9 while alerts change without a pause: each message arrives, and a repeated one has its old id."""
     kill_while_alerts_change(lab, 15, 10)
 
 
+@needs("long", seconds=600, limit=3600)
 def test_kill_while_alerts_change_long(lab: Lab) -> None:
     """The same with 500 kills, during 1,000 changes and more."""
     kill_while_alerts_change(lab, 500, 1000)
-
-
-test_renamed_channel.seconds, test_dead_letters.seconds, test_kill_while_alerts_change.seconds = 15, 25, 15
-for test, seconds, limit in ((test_receiver_one_a_second_long, 90, 240), (test_receiver_restarts_long, 60, 180),
-                             (test_kill_while_alerts_change_long, 600, 1800)):
-    test.seconds, test.long = seconds, limit

@@ -7,12 +7,14 @@ from typing import Any
 
 from browser import Browser
 from lab import Coordinator, Lab, check, equal, read, wait_for
+from needs import needs
 from peers import Site, Stream
 from test_dashboard import log_in
 
 V1 = "/api/v1"
 
 
+@needs(check=True)
 def test_overview_changes(lab: Lab) -> None:
     """GET /overview lists each change once, says when a monitor is gone, and shows a customer nothing of others."""
     coordinator = lab.coordinator().start()
@@ -47,6 +49,7 @@ def test_overview_changes(lab: Lab) -> None:
     equal(look(own["revision"], key)["revision"], own["revision"], "a customer's revision after a change of somebody else")
 
 
+@needs()
 def test_overview_beat(lab: Lab) -> None:
     """The stream has a beat as data. Its mark changes with the state of a monitor; customers have no mark."""
     coordinator = lab.coordinator().start()
@@ -64,6 +67,7 @@ def test_overview_beat(lab: Lab) -> None:
     stream.close()
 
 
+@needs(seconds=40)
 def test_trial(lab: Lab) -> None:
     """Before a monitor is registered, one probe of each region tries it; nothing stays of that."""
     coordinator = lab.coordinator().start()
@@ -130,6 +134,7 @@ def heap_mb(browser: Browser) -> float:
     return browser.spent()["JSHeapUsedSize"] / 1e6
 
 
+@needs("browser", seconds=100, limit=1000)
 def test_overview_many(lab: Lab) -> None:
     """With 10,000 monitors the overview takes 1.0 s of processor time, a key press in the filter looks at each of them only a few times and draws few
     rows, and the heap has 40 MB."""
@@ -165,6 +170,7 @@ def test_overview_many(lab: Lab) -> None:
     check(served + shown < 1.0 and sorted(called)[-2] < 120000 and max(nodes) < 1000 and heap < 40, words)
 
 
+@needs("browser", "by_name", limit=9000)
 def test_overview_hour(lab: Lab) -> None:
     """The heap of an overview of 10,000 monitors has less than 40 MB after an hour in which a fifth of them changed again and again."""
     coordinator = lab.coordinator(quotas={"monitors": 20000}).start()
@@ -183,11 +189,3 @@ def test_overview_hour(lab: Lab) -> None:
     words = f"heap after {rounds} rounds of 2,000 changes: {[round(h, 1) for h in heaps]} MB, each five minutes"
     print(f"  {words}")
     check(heaps[-1] < 40, words)
-
-
-test_trial.seconds = 40
-test_overview_many.services = True
-test_overview_many.seconds = 100
-test_overview_many.limit = 500
-test_overview_hour.apart = True
-test_overview_hour.limit = 4500

@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterable
 
 from lab import BUILD, ROOT, Child, Lab, Skip, check, equal, read, wait_for, write
+from needs import needs
 from peers import certificates
 from reader import Machine
 
@@ -94,6 +95,7 @@ class Page:
             print(f"    {what}: not read: it is Ansible's")
 
 
+@needs("netns", "root", "peers")
 def test_page_readme(lab: Lab) -> None:
     """README.md: from the coordinator's file to a probe that has joined, and a monitor."""
     m = Machine(lab)
@@ -108,6 +110,7 @@ def follow_readme(m: Machine) -> None:
     wait_for(lambda: " voting " in m.sh("quorate probe list", "the list"), "the probe of the page to vote")
 
 
+@needs("netns", "root", "peers", "deb", "by_name")
 def test_page_install(lab: Lab) -> None:
     """The same with the packages of build/deb, which apt installs as the README says."""
     packages = glob.glob(os.path.join(ROOT, "build/deb/*_amd64.deb"))
@@ -122,10 +125,7 @@ def test_page_install(lab: Lab) -> None:
     equal(set(m.told_elsewhere()), {"make"}, "what the laboratory cannot run")
 
 
-test_page_install.apart = True  # tests/packages.sh runs it
-test_page_install.limit = 400  # apt is slow on a busy machine
-
-
+@needs("netns", "root", "peers", seconds=12)
 def test_page_monitors(lab: Lab) -> None:
     """docs/monitors.md: its files apply, and its commands about secrets and maintenance succeed."""
     m = Machine(lab)
@@ -150,6 +150,7 @@ def test_page_monitors(lab: Lab) -> None:
     equal(m.told_elsewhere(), {}, "what the laboratory cannot run")
 
 
+@needs("netns", "root", "peers", seconds=12)
 def test_page_quorum(lab: Lab) -> None:
     """docs/quorum.md: its policy applies, and another one is rehearsed on stored results."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia", "london", "sydney")  # for the page's five seats
@@ -158,6 +159,7 @@ def test_page_quorum(lab: Lab) -> None:
     Page(m, "docs/quorum.md").follow()
 
 
+@needs("netns", "root", "peers", seconds=18)
 def test_page_alerts(lab: Lab) -> None:
     """docs/alerts.md: its receiver takes a signed message about a real outage, and its commands handle that alert."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
@@ -178,6 +180,7 @@ def test_page_alerts(lab: Lab) -> None:
     wait_for(lambda: receiver.text().count(case) >= 4, "the messages about what was done with the alert")
 
 
+@needs("netns", "root", "peers")
 def test_page_reports(lab: Lab) -> None:
     """docs/reports.md: its commands report a monitor that is up."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
@@ -187,6 +190,7 @@ def test_page_reports(lab: Lab) -> None:
     Page(m, "docs/reports.md").follow()
 
 
+@needs("netns", "root", "peers")
 def test_page_status_pages(lab: Lab) -> None:
     """docs/status-pages.md: its commands and its file make pages, notices and exported files."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
@@ -196,6 +200,7 @@ def test_page_status_pages(lab: Lab) -> None:
     Page(m, "docs/status-pages.md", [("2026-12-24", to_come)]).follow()
 
 
+@needs("netns", "root", "peers")
 def test_page_dashboard(lab: Lab) -> None:
     """docs/dashboard.md: its command prints a link to the coordinator's own address."""
     m = Machine(lab).start("tokyo")
@@ -204,6 +209,7 @@ def test_page_dashboard(lab: Lab) -> None:
     check(link.startswith("https://coordinator.example.net:7443/#link="), f"the link is {link[:50]!r}")
 
 
+@needs("netns", "root", "peers", seconds=12)
 def test_page_probes(lab: Lab) -> None:
     """docs/probes.md: a probe joins as the page says, its checks succeed, and its files are read."""
     m = Machine(lab).start("frankfurt")
@@ -213,6 +219,7 @@ def test_page_probes(lab: Lab) -> None:
     Page(m, "docs/probes.md").follow()
 
 
+@needs("netns", "root", "peers")
 def test_page_network(lab: Lab) -> None:
     """docs/network.md, and its Japanese form: a probe at work has no open port, and its only connections lead to the coordinator."""
     m = Machine(lab).start()
@@ -230,6 +237,7 @@ def test_page_network(lab: Lab) -> None:
     equal(len(drop_ins), 1, "different drop-ins in the two pages")
 
 
+@needs("netns", "root", "peers")
 def test_page_remote(lab: Lab) -> None:
     """docs/remote.md: a login from another machine, curl, and a certificate of the operator's."""
     m = Machine(lab).start("tokyo")
@@ -246,6 +254,7 @@ def test_page_remote(lab: Lab) -> None:
     wait_for(lambda: " voting " in m.sh("quorate probe list", "the list"), "the probe to be back", 20)
 
 
+@needs("netns", "root", "peers")
 def test_page_operate(lab: Lab) -> None:
     """docs/operate.md: backup, the key for Prometheus, drop-ins and logs."""
     m = Machine(lab).start("tokyo")
@@ -261,6 +270,7 @@ def part_of_page(page: str, heading: str) -> list[str]:
     return re.findall(r"(?ms)^```sh\n(.*?)^```", text)
 
 
+@needs("netns", "root", "peers", seconds=20)
 def test_page_restore(lab: Lab) -> None:
     """docs/operate.md, when the coordinator's machine is lost: on a new one its commands, and what they ask for, bring back the door on port 443, the probes and the keys."""
     m = Machine(lab)
@@ -284,6 +294,7 @@ def test_page_restore(lab: Lab) -> None:
     m.sh("quorate monitor list", "the key that was made on the old machine")
 
 
+@needs("netns", "root", "peers")
 def test_page_containers(lab: Lab) -> None:
     """docs/containers.md: its commands for the coordinator; tests/e2e/test_containers.py runs the images."""
     m = Machine(lab).start("tokyo")
@@ -293,6 +304,7 @@ def test_page_containers(lab: Lab) -> None:
     equal(set(m.told_elsewhere()), {"docker", "kubectl"}, "what the laboratory cannot run")
 
 
+@needs("netns", "root", "peers")
 def test_page_ansible(lab: Lab) -> None:
     """ansible/README.md: names the commands that need hosts, and runs the others."""
     m = Machine(lab)
@@ -301,6 +313,7 @@ def test_page_ansible(lab: Lab) -> None:
     equal(set(m.told_elsewhere()), {"make", "apt-get", "editor", "ansible-galaxy", "ansible-playbook", "ansible-vault"}, "what the laboratory cannot run")
 
 
+@needs("netns", "root", "peers", seconds=12)
 def test_page_man(lab: Lab) -> None:
     """The examples of quorate(1) and quorate-probe(8)."""
     m = Machine(lab).start("london", "frankfurt", "virginia")
@@ -322,6 +335,7 @@ def help_of(program: str, words: tuple[str, ...], shown: dict[tuple[str, tuple[s
     return shown[program, words]
 
 
+@needs()
 def test_page_words(lab: Lab) -> None:
     """Each command that a page names within a sentence exists, and knows the options that stand there; so does each target of make."""
     targets = set(re.findall(r"(?m)^([a-z0-9-]+):", "".join(map(read, glob.glob(ROOT + "/Makefile") + glob.glob(ROOT + "/*/*.mk") + glob.glob(ROOT + "/*/*/*.mk")))))
@@ -345,8 +359,3 @@ def test_page_words(lab: Lab) -> None:
                 check(option in (help_of(program, words) or ""), f"{page}: `{code}`: the command does not know {option}")
             seen += 1
     check(seen > 50, f"{seen} commands were found in the sentences")
-
-
-test_page_alerts.seconds = 18
-test_page_restore.seconds = 20
-test_page_quorum.seconds = test_page_monitors.seconds = test_page_man.seconds = test_page_probes.seconds = 12

@@ -7,9 +7,11 @@ from urllib.parse import urlsplit
 from urllib.request import urlopen
 
 from lab import check, equal, free_port, stays, wait_for, write
+from needs import needs
 from peers import Nginx, Receiver, Site, Stream, certificates, server
 
 
+@needs(check=True, seconds=30)
 def test_path(lab):
     """Ping, tcp, http, https and redirect are UP by quorum; the http server stops: one alert with evidence, and its close."""
     ca, cert, key = certificates(lab)
@@ -68,9 +70,7 @@ def test_path(lab):
         equal(coordinator.state(monitor), "up", "the others")
 
 
-test_path.seconds = 30
-
-
+@needs(check=True, seconds=15)
 def test_reasons(lab):
     """What is wrong is said as what it is: status, body, certificate name, redirect loop, port open that must be closed."""
     ca, cert, key = certificates(lab, days=5)
@@ -102,9 +102,7 @@ def test_reasons(lab):
         equal(set(reasons()), {reason}, f"reasons of {name}")
 
 
-test_reasons.seconds = 15
-
-
+@needs(check=True, seconds=20)
 def test_values(lab):
     """What a site tells of itself in JSON: a wrong value is down, a number is a metric and, above its threshold, an alert of kind value."""
     health = lab.file("health.json")
@@ -141,9 +139,7 @@ def test_values(lab):
     equal({v["reason"] for v in coordinator.explain(status)["votes"]}, {"content.json"}, "reasons")
 
 
-test_values.seconds = 20
-
-
+@needs(seconds=10)
 def test_check_proxy(lab):
     """A monitor names a proxy: only probes whose own file has one of that name check it, and through that."""
     port, by = free_port(), free_port()
@@ -165,6 +161,3 @@ def test_check_proxy(lab):
     lab.wait_state(coordinator, id, "up")
     votes = coordinator.explain(id)["votes"]
     equal({v["probe"] for v in votes}, {"inside-0", "inside-1", "inside-2"}, "who votes")
-
-
-test_check_proxy.seconds = 10

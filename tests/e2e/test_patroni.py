@@ -10,6 +10,7 @@ from collections import Counter
 from typing import Any
 
 from lab import Child, Lab, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Receiver, Site, without_promotions
 from postgresql import NOBODY, PROGRAMS
 from test_grpc import etcd
@@ -66,6 +67,7 @@ class Node:
                 pass
 
 
+@needs("netns", "root", "monitoring", "servers", seconds=70)
 def test_postgresql_patroni(lab: Lab) -> None:
     """The machine of the primary is lost while a site is down: Patroni promotes the standby, which has everything, and the coordinator finds it."""
     servers, password = Servers(lab), lab.secret("Sesame-und-Patroni")
@@ -104,8 +106,3 @@ def test_postgresql_patroni(lab: Lab) -> None:
     types = Counter(d.type for d in without_promotions(receiver.messages()) if d.type.startswith("alert."))
     equal(types, Counter({"alert.opened": 2, "alert.closed": 2}), "what was told")
     equal(second.sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'quorate'"), "f", "the tables are in the database quorate, not in postgres")
-
-
-test_postgresql_patroni.services = True  # type: ignore[attr-defined]
-test_postgresql_patroni.seconds = 70  # type: ignore[attr-defined]
-test_postgresql_patroni.limit = 300  # type: ignore[attr-defined]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """What people do with alerts and monitors, with real programs, a real receiver and a kill -9 between."""
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 
 FAST = {"timeout": "100ms", "quorum": {"seats": 3, "rounds": 1}}
@@ -10,6 +11,7 @@ def types(receiver, alert):
     return [m.type for m in receiver.messages(id=alert["id"])]
 
 
+@needs(check=True, seconds=14)
 def test_alert_people(lab):
     """Acknowledge, comment, close by hand, reopen: told once, kept over kill -9; what was closed opens again after it was up once."""
     receiver = Receiver(lab)
@@ -75,9 +77,7 @@ def test_alert_people(lab):
     equal(receiver.problems, [], "signatures")
 
 
-test_alert_people.seconds = 14
-
-
+@needs(seconds=15)
 def test_monitor_pause(lab):
     """A paused monitor is asked by nobody, its alert closes, and the pause ends by itself after a kill -9; then the quorum speaks again."""
     receiver = Receiver(lab)
@@ -121,6 +121,3 @@ def test_monitor_pause(lab):
     run("monitor", "pause", "shop")
     check("checked again" in run("monitor", "resume", "shop"), "resumed by hand")
     equal(receiver.problems, [], "signatures")
-
-
-test_monitor_pause.seconds = 15

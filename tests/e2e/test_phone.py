@@ -8,6 +8,7 @@ import threading
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, free_port, stays, wait_for, write
+from needs import needs
 from peers import Receiver, Site, certificates
 from test_email import reload
 from twilio import Call, Twilio
@@ -34,6 +35,7 @@ def start(lab: Lab, twilio: Twilio, numbers: list[str], *channels: dict[str, Any
     return lab.coordinator(channels=[phone, *channels], door=door).start()
 
 
+@needs()
 def test_phone(lab: Lab) -> None:
     """The third person answers, wants the action, and acknowledges the alert; a request without Twilio's signature does nothing."""
     refused: list[int] = []
@@ -65,6 +67,7 @@ def test_phone(lab: Lab) -> None:
     wait_for(lambda: c.status()["outbox"]["channels"][0]["pending"] == 0, "the end of the message")
 
 
+@needs()
 def test_phone_answered_elsewhere(lab: Lab) -> None:
     """When somebody has acknowledged the alert in another way, nobody else is called."""
     def acknowledge(call: Call) -> None:
@@ -85,6 +88,7 @@ def test_phone_answered_elsewhere(lab: Lab) -> None:
     equal(([call.fields["To"] for call in twilio.calls], twilio.problems), ([ASLEEP], []), "the calls")
 
 
+@needs()
 def test_phone_storm(lab: Lab) -> None:
     """Twelve monitors go down at once: one person is called once, hears of all, and acknowledges all with one key."""
     n, more = 12, "11 more alerts are open."
@@ -114,9 +118,7 @@ def test_phone_storm(lab: Lab) -> None:
     check("Press 1 to acknowledge all of them" in " ".join(twilio.calls[0].heard), f"the menu: {twilio.calls[0].heard[-4:]}")
 
 
-test_phone_storm.limit = 300
-
-
+@needs()
 def test_phone_try(lab: Lab) -> None:
     """A test calls the first number only, and says whether somebody has answered."""
     def listen(call: Call) -> None:
@@ -134,6 +136,7 @@ def test_phone_try(lab: Lab) -> None:
     equal((twilio.calls[0].heard, twilio.problems), (["This is a test of the channel night"], []), "what is said")
 
 
+@needs()
 def test_phone_old_tls(lab: Lab) -> None:
     """Callbacks that know nothing newer than TLS 1.2 pass the door if the operator says so, and only those to the operator's certificate."""
     def listen(call: Call) -> None:
@@ -166,6 +169,7 @@ def test_phone_old_tls(lab: Lab) -> None:
     equal((said.returncode, twilio.problems), (0, []), f"a call: {said.stdout}{said.stderr}")
 
 
+@needs()
 def test_phone_turns(lab: Lab) -> None:
     """A channel has one call at a time, so that the second message does not find the line busy."""
     answered = threading.Event()
@@ -186,6 +190,7 @@ def test_phone_turns(lab: Lab) -> None:
     equal((len(twilio.calls), twilio.problems), (2, []), "the calls")
 
 
+@needs()
 def test_phone_requests(lab: Lab) -> None:
     """What cannot be read as a form is refused, and a call that nobody knows is told to end."""
     c = lab.coordinator().start()

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 
 from lab import BUILD, Coordinator, Lab, check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site
 from postgresql import Postgresql
 from test_crash import of
@@ -14,6 +15,7 @@ def coordinator_on(lab: Lab, server: Postgresql, **options: object) -> Coordinat
     return lab.coordinator(store=server.address, store_password_file=server.password_file, **options)
 
 
+@needs("netns", "root", "servers", "store_tests", seconds=60)
 def test_postgresql_store(lab: Lab) -> None:
     """What every store has to do, on a real PostgreSQL server."""
     server = Postgresql(lab).start()
@@ -24,6 +26,7 @@ def test_postgresql_store(lab: Lab) -> None:
         check("SKIPPED" not in run.stdout + run.stderr, f"{program} ran on PostgreSQL")
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_postgresql_coordinator(lab: Lab) -> None:
     """Alerts, their messages and results survive a kill -9 of the coordinator and a crash of the server, and come once."""
     server = Postgresql(lab).start()
@@ -53,6 +56,7 @@ def test_postgresql_coordinator(lab: Lab) -> None:
     equal([a["state"] for a in events], ["closed"], "the alert in the end")
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_postgresql_has_one_coordinator(lab: Lab) -> None:
     """A second coordinator does not start on the same database, and says which one is there."""
     server = Postgresql(lab).start()
@@ -70,6 +74,7 @@ def test_postgresql_has_one_coordinator(lab: Lab) -> None:
     second.start(60)
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_postgresql_replaced(lab: Lab) -> None:
     """A coordinator that stood still while another one took over its database ends at once when it goes on."""
     server = Postgresql(lab).start()
@@ -88,6 +93,7 @@ def test_postgresql_replaced(lab: Lab) -> None:
     check(second.alive() and second.api.answers(), "the second one goes on")
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_postgresql_import(lab: Lab) -> None:
     """A store on SQLite moves to PostgreSQL with an open alert, results, history and keys; a database in use is refused."""
     server = Postgresql(lab).start()
@@ -123,9 +129,3 @@ def test_postgresql_import(lab: Lab) -> None:
     equal(coordinator.stop(), 0, "the coordinator ends")
     run = subprocess.run(command, env=lab.env, capture_output=True, text=True, timeout=120)
     check(run.returncode == 1 and "the database is not empty" in run.stderr, run.stderr)
-
-
-for test in (test_postgresql_store, test_postgresql_coordinator, test_postgresql_has_one_coordinator, test_postgresql_replaced, test_postgresql_import):
-    test.services = True  # type: ignore[attr-defined]
-    test.seconds = 60  # type: ignore[attr-defined]
-    test.limit = 300  # type: ignore[attr-defined]

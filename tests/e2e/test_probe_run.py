@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The rule by which the cluster's tests tell a broken promise from what kill -9 may lose (probe_run.py)."""
 from lab import Lab, equal
+from needs import needs
 from probe_run import Run
 
 KILLED_AT = 100.0
@@ -14,6 +15,7 @@ def lost(stored: dict[int, float], spooled: tuple[int, ...] = (), kills: tuple[f
     return run.lost(kills)
 
 
+@needs()
 def test_lost_results(lab: Lab) -> None:
     """A missing result counts as lost, unless its probe was killed within a second and before it wrote the spool again."""
     equal(lost({1: 98.0, 3: 99.5}, spooled=(2,)), [], "all are stored or in the spool")

@@ -10,6 +10,7 @@ import threading
 from typing import Any
 
 from lab import ROOT, Coordinator, Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Names, Taker
 
 V1 = "/api/v1"
@@ -71,6 +72,7 @@ def samples(coordinator: Coordinator, monitor: str) -> list[str]:
     return [line for line in scrape if line.startswith("quorate_program_value{") and f'monitor="{monitor}"' in line]
 
 
+@needs("peers", seconds=40)
 def test_programs(lab: Lab) -> None:
     """check_tcp, check_ssh and check_disk vote, alert and recover like any other check; what they measure is in results, history and metrics."""
     c = lab.coordinator().start()
@@ -104,6 +106,7 @@ def test_programs(lab: Lab) -> None:
     wait_for(lambda: not c.alerts(kind="down", state="open"), "the end of the alert", 40)
 
 
+@needs(seconds=20)
 def test_programs_endings(lab: Lab) -> None:
     """Each end of a program has its reason. Only critical, and no end in time, are votes for down; nothing is left of a program."""
     c = lab.coordinator().start()
@@ -135,6 +138,7 @@ def cmdline(pid: str) -> bytes:
         return b""
 
 
+@needs(seconds=20)
 def test_programs_eligible(lab: Lab) -> None:
     """Only probes that have a program run it. A monitor of which nobody has the program is refused, and a probe tells what changes in its file."""
     c = lab.coordinator().start()
@@ -158,6 +162,7 @@ def test_programs_eligible(lab: Lab) -> None:
     wait_for(lambda: "fine, too" in str(votes(c, "fine")), "its vote", 40)
 
 
+@needs("netns", "peers", seconds=10)
 def test_programs_dns(lab: Lab) -> None:
     """check_dns, which starts nslookup, asks a name server of the test."""
     Names(lab, "127.0.0.1")
@@ -168,9 +173,3 @@ def test_programs_dns(lab: Lab) -> None:
         {"name": "dns", "command": [f"{folder}/check_dns", "-H", "{name}", "-s", "{address}"], "arguments": {"name": "[a-z.]+"}}]).start())
     lab.monitor(c, "names", "program", "dns", interval="10s", timeout="10s", request={"host": "127.0.0.1", "arguments": {"name": "www.example.com"}})
     check("returns 127.0.0.1" in wait_reason(c, "names", "ok"), "what check_dns was told")
-
-
-test_programs.seconds = 40
-test_programs_endings.seconds = 20
-test_programs_eligible.seconds = 20
-test_programs_dns.seconds = 10

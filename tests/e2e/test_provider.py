@@ -6,6 +6,7 @@ import subprocess
 import time
 
 from lab import BUILD, Coordinator, Lab, check, equal, free_port, wait_for, write
+from needs import needs
 from peers import Nginx, Site, server
 
 CUSTOMERS, EACH = 70, 72  # 5,040 monitors
@@ -60,6 +61,7 @@ def try_everything(coordinator: Coordinator, stranger: str, monitor: str, case: 
     equal(coordinator.api.call("POST", f"{V1}/maintenances", planned, headers=headers, key=None).status, 422, "a maintenance for it")
 
 
+@needs("idle", seconds=40)
 def test_provider(lab: Lab) -> None:
     """70 customers with 5,040 monitors move in from Mackerel; one follows its outage live while another tries everything on it; the operator prunes,
     exports and applies again without a difference."""
@@ -95,8 +97,3 @@ def test_provider(lab: Lab) -> None:
     overview = quorate(lab, coordinator, "org", "list").splitlines()
     equal(len(overview), 1 + CUSTOMERS, "organizations in the overview")
     check([line for line in overview if line.startswith("c7 ")][0].split()[2:4] == ["1", "down"], "the customer with the outage")
-
-
-test_provider.seconds = 40
-test_provider.alone = True  # 250 checks a second need more processor time than a test gets among all others
-test_provider.limit = 400  # on a busy machine

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Quarantine by the real rule: a probe whose network is ill contradicts everybody else, about the targets of several organizations."""
 from lab import check, equal, wait_for
+from needs import needs
 from peers import Network, Taker, run
 from test_clock import WallClock
 from test_link import NOWHERE, standing, to_door, votes_of, with_door
@@ -60,6 +61,7 @@ COUNTED, SET_ASIDE = ("down", "counted", None), ("down", "excluded", "quarantine
 REPLACED = ("down", "excluded", "quarantine, and another has its seat")
 
 
+@needs("netns", "peers", seconds=60)
 def test_quarantine(lab):
     """A probe that contradicts one organization's targets is set aside for that one, of three for all, and for none of three seats; one
     probe alert; it heals, and counts again; after a restart a liar is still set aside, and after five minutes its seat is another's."""
@@ -130,7 +132,3 @@ def test_quarantine(lab):
     check("and another has its seat meanwhile" in court.said("explain", "initech"), "explain tells of the seat")
     equal([a["case"] for a in alerts(state="open")], [case], "the open alert")
     equal([a["kind"] for a in coordinator.alerts() if a["id"] not in [o["id"] for o in others]], ["probe", "probe"], "all other alerts")
-
-
-test_quarantine.seconds = 60
-test_quarantine.limit = 400  # on a busy machine votes are late, and a probe is set aside for many of them

@@ -8,6 +8,7 @@ import threading
 from typing import Any
 
 from lab import Lab, check, equal, wait_for
+from needs import needs
 
 V1 = "/api/v1"
 # Registries that answer with something else, by the beginning of their path
@@ -64,6 +65,7 @@ class Registry:
                        {"eventAction": "expiration", "eventDate": ends.strftime("%Y-%m-%dT%H:%M:%SZ")}]}
 
 
+@needs(seconds=50)
 def test_domain_expiry(lab: Lab) -> None:
     """Registrations that end soon raise an alert, and so do domains that are held or gone; a registry that fails says nothing about a domain."""
     registry, c = Registry(lab), lab.coordinator().start()
@@ -94,6 +96,3 @@ def test_domain_expiry(lab: Lab) -> None:
     refused = c.api.call("POST", f"{V1}/monitors", {"name": "often", "registration": "far.com", "interval": "5m"})
     check(refused.status == 422 and "too often for a registry" in str(refused.json), f"{refused}")
     equal(len([p for p in registry.requests if p == "/rdap/domain/far.com"]), 1, "how often a registry was asked")
-
-
-test_domain_expiry.seconds = 50

@@ -4,6 +4,7 @@ import os
 import re
 
 from lab import Coordinator, Lab, check, equal, read, wait_for, write
+from needs import needs
 from peers import Names, Network, Receiver, Site, Squid, run
 from test_email import reload
 
@@ -42,6 +43,7 @@ def keep_secrets(lab: Lab, coordinator: Coordinator, receiver: Receiver) -> None
     said(lab, coordinator, "secret", "set", f"acme/{receiver.name}-key", given=receiver.secret + "\n")
 
 
+@needs(check=True)
 def test_receivers(lab: Lab) -> None:
     """An organization's own channels get its alerts by its routes: step by step until somebody acknowledges; others get what they got before."""
     operator, chat, phone = (Receiver(lab, name) for name in ("ops", "chat", "phone"))
@@ -97,6 +99,7 @@ def test_receivers(lab: Lab) -> None:
     check(re.search(r"acme/chat +opened +waiting .*HTTP status 410: the receiver is gone", told), told)
 
 
+@needs()
 def test_receivers_fenced(lab: Lab) -> None:
     """A channel of an organization contacts nothing that the operator does not allow, follows no redirect, and tells of no answer."""
     chat = Receiver(lab, "chat")
@@ -112,6 +115,7 @@ def test_receivers_fenced(lab: Lab) -> None:
     check("acme/chat" in listed and chat.url not in listed, listed)
 
 
+@needs("netns", "root", "peers")
 def test_receivers_proxy(lab: Lab) -> None:
     """Where squid is the only way out, it is asked for the checked address of a receiver and never for its name. The operator's own channels use the environment."""
     Network(lab)

@@ -5,6 +5,7 @@ from typing import Any
 
 from browser import Browser, fill, open_details, press
 from lab import Coordinator, Lab, Response, check, equal, wait_for
+from needs import needs
 from peers import Site
 from test_dashboard import log_in, look
 
@@ -56,6 +57,7 @@ def sentences(refused: Response) -> list[str]:
     return [refused.json["detail"], *(error["message"] for error in refused.json.get("errors", []))]
 
 
+@needs(check=True)
 def test_refusals_japanese(lab: Lab) -> None:
     """Who asks for Japanese gets it for all that the dashboard's forms can send; everybody else reads English as before."""
     coordinator: Coordinator = lab.coordinator().start()
@@ -88,6 +90,7 @@ def mistakes(browser: Browser) -> dict[str, str]:
     return dict(found)
 
 
+@needs("browser", seconds=60)
 def test_refusals_fields(lab: Lab) -> None:
     """In the forms of the dashboard each mistake stands at its field, which gets the focus; what was typed stays, and the mistake goes when the field changes."""
     coordinator = lab.coordinator().start()
@@ -133,8 +136,3 @@ def test_refusals_fields(lab: Lab) -> None:
     press(browser, "保存")
     browser.wait_text(".fields [role=alert]", "ほかの人がこの監視項目を変更しました", 60)
     check(browser.run("return document.querySelector('.fields').firstElementChild.matches('[role=alert]')"), "what is about no field stands at the top")
-
-
-test_refusals_fields.services = True
-test_refusals_fields.seconds = 60
-test_refusals_fields.limit = 400  # a browser on a busy machine

@@ -2,12 +2,14 @@
 """Monitors are registered in the dashboard: from an address, and from the rows of a spreadsheet."""
 from browser import Browser
 from lab import Lab, equal, wait_for
+from needs import needs
 from peers import Site
 from test_dashboard import ENTER, log_in, look
 
 V1 = "/api/v1"
 
 
+@needs("browser", seconds=60)
 def test_registration_address(lab: Lab) -> None:
     """Paste an address, see what each region sees, choose what has to stay true, save, and see it up."""
     coordinator = lab.coordinator().start()
@@ -29,6 +31,7 @@ def test_registration_address(lab: Lab) -> None:
     lab.wait_state(coordinator, saved["id"], "up", 90)
 
 
+@needs("browser", seconds=60)
 def test_registration_rows(lab: Lab) -> None:
     """Rows of a spreadsheet become monitors, all or none; a row without an address, and one that is refused, are named."""
     coordinator = lab.coordinator().start()
@@ -55,9 +58,3 @@ def test_registration_rows(lab: Lab) -> None:
     browser.wait_text(".organizations", "default", 60)
     equal(sorted((m["type"], m["target"]) for m in coordinator.api.items(f"{V1}/monitors")),
           [("http", "https://yoyaku.example.com/"), ("ping", "192.0.2.1"), ("tcp", "mail.example.com:25")], "the monitors")
-
-
-for test in (test_registration_address, test_registration_rows):
-    test.services = True
-    test.seconds = 60
-    test.limit = 400  # a browser on a busy machine

@@ -3,6 +3,7 @@
 import json
 
 from lab import check, equal, wait_for, write
+from needs import needs
 from test_faults import System
 
 
@@ -14,6 +15,7 @@ def rehearse(system, monitor, policy=None, *more):
     return json.loads(done.stdout)["alerts"]
 
 
+@needs(seconds=12)
 def test_rehearse(lab):
     """Under the policy in force the replay finds the alerts that really were; a longer alert.after finds none; a quorum of one
     would have raised what one probe alone saw. What cannot be rehearsed is refused, with its place in the file."""
@@ -49,6 +51,3 @@ def test_rehearse(lab):
     table = lab.cli(c, "rehearse", "page 0").stdout
     check("WOULD OPEN" in table and real[0]["case"] in table, table)
     print("    " + table.replace("\n", "\n    "))
-
-
-test_rehearse.seconds = 12

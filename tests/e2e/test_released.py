@@ -8,6 +8,7 @@ import re
 import subprocess
 
 from lab import ROOT, Lab, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 from released import NOW, Programs, Released, certificate, each_version, joined, tour
 from stored import load_state, open_state, save_state, state_sample, write_state
@@ -38,16 +39,19 @@ def side_by_side(lab: Lab, released: Released, coordinators: Programs, others: P
     equal([p["standing"] for p in coordinator.api.items("/api/v1/probes")], ["voting"] * 3, "the probes in the end")
 
 
+@needs("released")
 def test_released_probes(lab: Lab) -> None:
     """Probes and the command line of each released version at the current coordinator."""
     each_version(lab, lambda lab, version: side_by_side(lab, Released(version), NOW, Released(version)))
 
 
+@needs("released")
 def test_released_coordinator(lab: Lab) -> None:
     """Current probes and the current command line at the coordinator of each released version."""
     each_version(lab, lambda lab, version: side_by_side(lab, Released(version), Released(version), NOW))
 
 
+@needs("released")
 def test_released_probes_new_checks(lab: Lab) -> None:
     """Where all probes are of a released version, only the types of check that are newer than they are refused, with that reason."""
     def test(lab: Lab, version: str) -> None:
@@ -90,11 +94,13 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
     equal((done.returncode, created), (0, re.findall("(?m)^  - name: (.*)", read(monitors))), f"monitors.yml: {done.stdout}{done.stderr}")
 
 
+@needs(check=True)
 def test_released_files(lab: Lab) -> None:
     """Configuration and monitors of each released version, with every key that it had, are accepted as they stand."""
     each_version(lab, lambda lab, version: check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW))
 
 
+@needs("released")
 def test_released_state(lab: Lab) -> None:
     """What a released coordinator and its probes stored is opened whole: all objects, alerts, undelivered messages and results."""
     def test(lab: Lab, version: str) -> None:
@@ -106,6 +112,7 @@ def test_released_state(lab: Lab) -> None:
     each_version(lab, test)
 
 
+@needs(check=True)
 def test_released_sample(lab: Lab) -> None:
     """The same of what lies in tests/released-interface, for which no old program is needed."""
     each_version(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))

@@ -15,6 +15,7 @@ from collections.abc import Callable
 from typing import Any
 
 from lab import ROOT, Lab, check, equal, read, used_ports, wait_for, write
+from needs import needs
 from peers import Receiver, run
 from postgresql import Postgresql
 from released import NOW, Programs, Released, each_version
@@ -203,11 +204,13 @@ def goes_on(site: Installation, facts: dict[str, Any]) -> None:
     equal(yuki.deliveries, [], "messages to the person who was replaced")
 
 
+@needs("peers", "released")
 def test_released_objects(lab: Lab) -> None:
     """Organizations, routes, rotas, objectives, status pages, packed results and a pending escalation in SQLite are opened whole."""
     each_sample(lab, "objects.tar.xz", write_sqlite, lambda lab, facts: goes_on(Installation(lab, facts["ports"]), facts))
 
 
+@needs("peers", "released")
 def test_released_objects_backup(lab: Lab) -> None:
     """The same, from the released version's backup."""
     def test(lab: Lab, facts: dict[str, Any]) -> None:
@@ -219,6 +222,7 @@ def test_released_objects_backup(lab: Lab) -> None:
     each_sample(lab, "objects.tar.xz", write_sqlite, test)
 
 
+@needs("netns", "root", "peers", "servers", "released")
 def test_released_objects_postgresql(lab: Lab) -> None:
     """The same, from a dump of the released version's PostgreSQL database."""
     def test(lab: Lab, facts: dict[str, Any]) -> None:
@@ -228,7 +232,3 @@ def test_released_objects_postgresql(lab: Lab) -> None:
         goes_on(Installation(lab, facts["ports"], store=server.address, store_password_file=server.password_file), facts)
 
     each_sample(lab, "objects-postgresql.tar.xz", write_postgresql, test)
-
-
-test_released_objects_postgresql.services = True  # type: ignore[attr-defined]
-test_released_objects_postgresql.limit = 300  # type: ignore[attr-defined]

@@ -8,6 +8,7 @@ import time
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, wait_for
+from needs import needs
 from peers import Site
 from test_clock import WallClock
 
@@ -40,6 +41,7 @@ def pass_seconds(seconds: float) -> None:
     wait_for(lambda: time.time() > end, "time to pass", seconds + 5)
 
 
+@needs(seconds=60)
 def test_report(lab: Lab) -> None:
     """An outage, a pause, a maintenance and a killed coordinator are in the ledger to the second, and in the report of the month."""
     c = lab.coordinator().start()
@@ -123,9 +125,7 @@ def test_report(lab: Lab) -> None:
     equal([i["monitors"] for i in json.loads(run("-o", "json", *report, "--by", "service"))["items"] if i["name"] == "=checkout"], [1], "its service")
 
 
-test_report.seconds = 60
-
-
+@needs("peers", seconds=30)
 def test_report_clock(lab: Lab) -> None:
     """The coordinator's clock is set an hour forward, and back: an hour that nobody lived is not watched, and nothing older is lost."""
     clock = WallClock(lab, "coordinator")
@@ -142,6 +142,3 @@ def test_report_clock(lab: Lab) -> None:
     again = wait_ledger(c, shop, "up", "not_watched", "up")
     equal(again[0], found[0], "what was known before")
     check(again[1]["seconds"] < 30, f"the time with the wrong clock: {again}")
-
-
-test_report_clock.seconds = 30

@@ -15,6 +15,7 @@ from typing import Any
 from hostile import Peer, close_softly
 from hostile_tls import Pki
 from lab import BUILD, Lab, equal, write
+from needs import needs
 from pki import pem
 
 Serve = Callable[[Peer], None]
@@ -129,6 +130,7 @@ def monitor(lab: Lab, row: Row, scheme: str) -> dict[str, Any]:
     return {"name": row.name, "type": "http", "target": target, "timeout": "10s", **row.options}
 
 
+@needs()
 def test_reported(lab: Lab) -> None:
     """Eleven servers that other tools judged wrongly: each check ends with the right reason."""
     named = Row("has a certificate for each name", PLUGINS + "1510", by_name(lab.dir))

@@ -2,8 +2,8 @@
 """People who are on call in turn: who gets an alert, who takes over, and what a calendar program reads."""
 import datetime
 
-import icalendar  # type: ignore[import]
 from lab import Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 
 NOW = datetime.datetime.now(datetime.timezone.utc)
@@ -23,6 +23,7 @@ routes:
 """
 
 
+@needs(seconds=45)
 def test_rota(lab: Lab) -> None:
     """An alert goes to whoever is on call, also when somebody has taken over. `route explain` says who that is, and a calendar program reads the turns."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")
@@ -62,6 +63,7 @@ def test_rota(lab: Lab) -> None:
         lab.secret(address.rsplit("/", 1)[1].partition(".")[0])
     get = lambda address: c.api.get("/" + address.split("/", 3)[3], key=None)
     equal((get(old).status, get(new).status), (404, 200), "the address that was replaced, and the new one")
+    import icalendar  # type: ignore[import]  # `make check` loads this file, but does not install the module
     calendar = icalendar.Calendar.from_ical(get(new).body)
     equal(str(calendar["X-WR-CALNAME"]), ROTA, "the name of the calendar")
     events = sorted(calendar.walk("VEVENT"), key=lambda event: event["DTSTART"].dt)
@@ -73,6 +75,3 @@ def test_rota(lab: Lab) -> None:
     long = [line for line in get(new).body.split(b"\r\n") if len(line) > 75]
     equal(long, [], "lines that are too long for the standard")
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "the end of all messages")
-
-
-test_rota.seconds = 45

@@ -4,6 +4,7 @@ from typing import Any
 
 from browser import Browser, fill, press, remove_row
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from test_dashboard import log_in, look
 
 V1 = "/api/v1"
@@ -17,6 +18,7 @@ def tick(browser: Browser, legend: str, *names: str, last: bool = False) -> None
                     legend, name, last)
 
 
+@needs("browser", seconds=60)
 def test_routes_written(lab: Lab) -> None:
     """A route is made, and shows who would be told by it; its mistakes stand at their fields; routes change places, and are removed."""
     coordinator = lab.coordinator().start()
@@ -71,8 +73,3 @@ def test_routes_written(lab: Lab) -> None:
     remove_row(browser, routes, "team")
     browser.wait_text(routes, "no group 'team'", 60)
     equal(len(stored()["groups"]), 1, "groups, of which a route needs one")
-
-
-test_routes_written.services = True
-test_routes_written.seconds = 60
-test_routes_written.limit = 400  # a browser on a busy machine

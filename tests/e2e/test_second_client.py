@@ -5,6 +5,7 @@ import signal
 import socket
 
 from lab import REGIONS, ROOT, Child, check, equal, wait_for, write
+from needs import needs
 from test_join import add, door_coordinator
 
 
@@ -22,6 +23,7 @@ class SecondClient(Child):
             return super().start(stdin=line)
 
 
+@needs(check=True, seconds=10)
 def test_second_client(lab):
     """Probes written from the protocol's page alone join, vote up, outlive the coordinator, raise the alert, and are cut when removed."""
     c = door_coordinator(lab)
@@ -55,6 +57,3 @@ def test_second_client(lab):
     wait_for(lambda: c.status()["door"]["links"] == 4, "its connections to end", 1)
     wait_for(lambda: "unauthorized" in probes[0].text(), "it to be told why", 5)
     check([v for v in c.explain(m)["votes"] if v["probe"] == "tokyo" and v["fate"] == "counted"] == [], "its vote counts still")
-
-
-test_second_client.seconds = 10

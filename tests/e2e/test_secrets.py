@@ -6,6 +6,7 @@ import secrets
 import time
 
 from lab import REGIONS, check, equal, free_port, wait_for
+from needs import needs
 from peers import Nginx, Receiver, Stream, server
 
 QUORUM = {"seats": 2, "rounds": 2, "gap": "500ms"}
@@ -59,6 +60,7 @@ def on_disk(folder, text):
     return found
 
 
+@needs(seconds=25)
 def test_secret_reaches_voters_only(lab):
     """A real site lets the voters in; the value is in their memory alone, on no disk, in no log, and survives a restart."""
     old, new = lab.secret(secrets.token_hex(20)), lab.secret(secrets.token_hex(20))
@@ -112,9 +114,7 @@ def test_secret_reaches_voters_only(lab):
     nowhere(new)
 
 
-test_secret_reaches_voters_only.seconds = 25
-
-
+@needs(seconds=20)
 def test_secret_redacted(lab):
     """What a site echoes, in a body or a redirect, is hidden in results, alerts, webhooks, stream and everything that is shown."""
     token, cookie = lab.secret(secrets.token_hex(20)), lab.secret("id=" + secrets.token_hex(12))
@@ -175,6 +175,3 @@ def test_secret_redacted(lab):
     equal(lab.cli(coordinator, "secret", "remove", "default/shop-token").returncode, 0, "removing it when nobody uses it")
     equal(coordinator.api.items("/api/v1/secrets"), [], "secrets that are left")
     stream.close()
-
-
-test_secret_redacted.seconds = 20

@@ -9,6 +9,7 @@ import time
 
 from browser import Browser
 from lab import ROOT, Api, Coordinator, Lab, Response, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Nginx, Site
 
 V1 = "/api/v1"
@@ -57,6 +58,7 @@ class Desk:
         return self.api.call(method, V1 + path, body, key=None, headers={**basic(user), **OWN_PAGE, **headers})
 
 
+@needs()
 def test_sign_on_proxy(lab: Lab) -> None:
     """Who logs in at nginx has the rights of the key for this name; nobody else's word counts, and neither does that of a client."""
     desk = Desk(lab, log_out="/bye")
@@ -83,6 +85,7 @@ def test_sign_on_proxy(lab: Lab) -> None:
     equal(desk.call("bob", "GET", "/session").status, 403, "bob without his key")
 
 
+@needs()
 def test_sign_on_header(lab: Lab) -> None:
     """The header counts on the proxy's socket only, which has the mode and the group that keep others out."""
     desk = Desk(lab)
@@ -124,6 +127,7 @@ def test_sign_on_header(lab: Lab) -> None:
     equal(proxy.call("GET", f"{V1}/session", headers=bob).status, 403, "bob, who was forgotten")
 
 
+@needs("browser", seconds=40)
 def test_sign_on_dashboard(lab: Lab) -> None:
     """The dashboard behind nginx needs no log-in, and shows changes; its log-out leads to the service; a stranger is told what is missing."""
     desk = Desk(lab, log_out="/alerts?bye=1")
@@ -142,8 +146,3 @@ def test_sign_on_dashboard(lab: Lab) -> None:
     browser.open(f"http://127.0.0.1:{desk.port}/")
     browser.wait_text("main", "single sign-on says that you are 'stranger'", 60)
     equal(browser.faults(), [], "what axe finds")
-
-
-test_sign_on_dashboard.services = True
-test_sign_on_dashboard.seconds = 40
-test_sign_on_dashboard.limit = 400  # a browser on a busy machine

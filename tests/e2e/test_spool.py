@@ -12,6 +12,7 @@ import time
 import zlib
 
 from lab import Skip, check, equal, stays, wait_for
+from needs import needs
 from peers import Relay, Site
 
 CITIES = {"tokyo": "ap-northeast-1", "frankfurt": "eu-central-1", "virginia": "us-east-1"}
@@ -156,11 +157,13 @@ def spool_cut(lab, monitors, seconds, results_max):
     equal([p["dropped"] for p in facts(coordinator).values()], [0] * len(wired), "dropped results")
 
 
+@needs(seconds=45)
 def test_spool_cut(lab):
     """Three probes cut off for 20 s: no result is lost, none stored twice, the spool drains, votes stay fresh."""
     spool_cut(lab, 20, 20, 100)
 
 
+@needs("long", seconds=720, limit=2000)
 def test_spool_cut_long(lab):
     """Ten minutes at 10,000 results a minute: drained within a minute, votes under 2 s of age meanwhile."""
     spool_cut(lab, 56, 600, 1000)
@@ -204,16 +207,19 @@ def probe_kill_9(lab, rounds):
     print(f"    {rounds} kills: {sum(map(len, have.values()))} results, {late} late, at most the last {worst:.0f} ms lost")
 
 
+@needs(seconds=40)
 def test_probe_kill_9(lab):
     """kill -9 of a probe with the link up and cut: only the last second of what was not stored is lost, nothing is stored twice."""
     probe_kill_9(lab, 5)
 
 
+@needs("long", seconds=1200, limit=4800)
 def test_probe_kill_9_long(lab):
     """Two hundred of them."""
     probe_kill_9(lab, 200)
 
 
+@needs("netns", seconds=55)
 def test_probe_disk_full(lab):
     """A probe's disk is full: votes go on, what waits is kept in memory and what does not fit is counted; with room the disk is used again."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":
@@ -287,10 +293,3 @@ def test_probe_disk_full(lab):
     print(f"    {len(stored(coordinator)[source])} results stored, {dropped} dropped and counted")
     for monitor in ids:
         lab.wait_state(coordinator, monitor, "up")
-
-
-for test, seconds, long in ((test_probe_disk_full, 55, 0), (test_spool_cut, 45, 0), (test_spool_cut_long, 720, 1000), (test_probe_kill_9, 40, 0),
-                            (test_probe_kill_9_long, 1200, 2400)):
-    test.seconds = seconds
-    if long:
-        test.long = long

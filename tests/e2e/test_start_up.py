@@ -6,6 +6,7 @@ import signal
 import subprocess
 
 from lab import Coordinator, Lab, Skip, check, equal, read, wait_for, write
+from needs import needs
 from peers import Receiver
 from test_backup import run
 
@@ -28,6 +29,7 @@ def remove(folder: str, pattern: str) -> None:
         os.unlink(path)
 
 
+@needs()
 def test_start_up_lost_state(lab: Lab) -> None:
     """Without its state.db the coordinator does not start and makes no backup; both remedies that it names work."""
     c = in_one_folder(lab).start()
@@ -54,6 +56,7 @@ def test_start_up_lost_state(lab: Lab) -> None:
     equal(c.start().api.items("/api/v1/regions"), [], "regions of a new installation")
 
 
+@needs()
 def test_start_up_damaged_results(lab: Lab) -> None:
     """A damaged results.db is sent to the channels, and shows in `status` until the operator removes it."""
     receiver = Receiver(lab)
@@ -80,6 +83,7 @@ def test_start_up_damaged_results(lab: Lab) -> None:
     equal(c.status()["store"]["history_problem"], None, "the problem in the end")
 
 
+@needs("netns")
 def test_start_up_configuration_gone(lab: Lab) -> None:
     """A reload while the default configuration file is missing keeps the retention, and does not apply the default."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":

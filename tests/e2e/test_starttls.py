@@ -7,6 +7,7 @@ import signal
 import subprocess
 
 from lab import BUILD, ROOT, Child, Failure, Skip, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import certificates, port_open
 
 SERVERS = os.path.join(ROOT, "build/peers-servers/root")
@@ -131,6 +132,7 @@ class Servers:
     ALL = (exim, dovecot, vsftpd, prosody, slapd, postgres, mariadb)
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_starttls(lab):
     """Eleven protocols' real servers change to TLS and show their certificate; those without TLS refuse, and say so."""
     servers = Servers(lab)
@@ -152,7 +154,3 @@ def test_starttls(lab):
                     reason = "tcp.service_refused" if protocol == "xmpp-server" else "tls.starttls_refused"
                     equal(found["reason"], reason, f"{protocol} without TLS: {found}")
     equal(len(seen), 11, "protocols")
-
-
-test_starttls.services = True
-test_starttls.seconds = 60

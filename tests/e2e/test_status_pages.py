@@ -14,6 +14,7 @@ import xml.etree.ElementTree as ElementTree
 
 from browser import Browser
 from lab import ROOT, Coordinator, Lab, Response, check, equal, free_port, read, wait_for, write
+from needs import needs
 from peers import Nginx, Site, certificates
 
 V1 = "/api/v1"
@@ -63,6 +64,7 @@ def cli(lab: Lab, coordinator: Coordinator, *words: str) -> str:
     return str(done.stdout.strip())
 
 
+@needs(check=True)
 def test_status_page_outage(lab: Lab) -> None:
     """The page follows the quorum within seconds, in all its forms; a notice stands beside what was measured, and does not change it."""
     coordinator, site = set_up(lab)
@@ -93,6 +95,7 @@ def test_status_page_outage(lab: Lab) -> None:
     equal(len(coordinator.api.must("GET", f"{V1}/status-pages/acme")["notices"][0]["texts"]), 2, "texts of the one notice")
 
 
+@needs()
 def test_status_page_unknown(lab: Lab) -> None:
     """What nobody observes is not green: a paused monitor, a word that fits no monitor, silent probes, and a coordinator that has just started."""
     coordinator, _ = set_up(lab)
@@ -116,6 +119,7 @@ def test_status_page_unknown(lab: Lab) -> None:
     equal(headline(page(coordinator, "acme")), "Not known now: Shop", "the headline after a restart")
 
 
+@needs()
 def test_status_page_private(lab: Lab) -> None:
     """A private page is found by its whole address only, no cache and no log keeps it, and another address takes its place at once."""
     coordinator, _ = set_up(lab, log_level="debug")
@@ -136,6 +140,7 @@ def test_status_page_private(lab: Lab) -> None:
     equal(visit(coordinator, path + "badge.svg").status, 404, "a file at the old address")
 
 
+@needs()
 def test_status_page_host(lab: Lab) -> None:
     """At a host name of its own there is the page and nothing else; only an operator gives one, and never the coordinator's."""
     coordinator, _ = set_up(lab, url="https://quorate.example:7443")
@@ -154,6 +159,7 @@ def test_status_page_host(lab: Lab) -> None:
         equal(at(path), 404, f"{path} at the host of the page")
 
 
+@needs()
 def test_status_page_front(lab: Lab) -> None:
     """Behind nginx, configured as docs/status-pages.md says, with a certificate of the page's own."""
     port, front = free_port(), free_port()
@@ -176,6 +182,7 @@ def test_status_page_front(lab: Lab) -> None:
         equal(headline(answer), "Everything works", "the headline")
 
 
+@needs()
 def test_status_page_rights(lab: Lab) -> None:
     """A customer's key manages the customer's pages and learns of no others; a responder writes notices only."""
     coordinator, _ = set_up(lab)
@@ -194,6 +201,7 @@ def test_status_page_rights(lab: Lab) -> None:
     equal(api.call("DELETE", f"{V1}/organizations/acme").status, 422, "the removal of an organization that has a page")
 
 
+@needs()
 def test_status_page_export(lab: Lab) -> None:
     """The files work on another host; when the coordinator is away, they say that they are old. `quorate apply` makes pages, too."""
     coordinator, _ = set_up(lab)
@@ -232,6 +240,7 @@ def spent_s(coordinator: Coordinator) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
+@needs("idle", seconds=60)
 def test_status_page_crowd(lab: Lab) -> None:
     """A crowd that loads the page over TLS, each visitor with a connection of his own, costs little and delays no alert."""
     port = free_port()
@@ -304,6 +313,7 @@ def look(browser: Browser, name: str) -> None:
     equal(browser.messages(), [], f"what the browser complains about: {name}")
 
 
+@needs("browser", seconds=60)
 def test_status_page_browser(lab: Lab) -> None:
     """The page in Chromium, in both languages and themes: up, with an outage, a notice and planned maintenance; and when it is old."""
     coordinator, site = set_up(lab)
@@ -339,11 +349,3 @@ def test_status_page_browser(lab: Lab) -> None:
     browser.open(f"{url}/?")  # which the browser has not kept
     browser.wait_text("h1", "Shopが利用できません")
     look(browser, "status-ja")
-
-
-test_status_page_crowd.alone = True
-test_status_page_crowd.seconds = 60
-test_status_page_crowd.limit = 300
-test_status_page_browser.services = True
-test_status_page_browser.seconds = 60
-test_status_page_browser.limit = 400  # a browser on a busy machine

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Texts that an organization has written for its own channels."""
 from lab import Lab, check, equal, wait_for, write
+from needs import needs
 from peers import Receiver, Site
 from test_receivers import said
 
@@ -16,6 +17,7 @@ channels:
 """
 
 
+@needs(seconds=20)
 def test_templates(lab: Lab) -> None:
     """A channel of an organization sends its template, in which names stay texts and nothing internal stands; a mistake is refused with
     its place, and a preview shows the same text."""
@@ -43,6 +45,3 @@ def test_templates(lab: Lab) -> None:
     check(f"Subject: {case}" in shown and "停止 重大" in shown, shown)
     check("line 1, column 1" in said(lab, c, "template", "preview", "--case", case, "--subject", "{{x", code=1), "a mistake")
     said(lab, c, "template", "preview", code=2)
-
-
-test_templates.seconds = 20

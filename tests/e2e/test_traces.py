@@ -3,6 +3,7 @@
 from typing import Any
 
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from peers import Network, NetworkSite, Taker, in_namespace, run
 from test_faults import ipc
 
@@ -36,6 +37,7 @@ class Behind:
         self.core.run("nft", f"add rule inet lab way ip saddr {site.address} drop")
 
 
+@needs("netns", seconds=40)
 def test_traces(lab: Lab) -> None:
     """One of three regions cannot reach a site: the alert has its path and that of another one side by side, and the last router on both."""
     network = Network(lab)
@@ -61,6 +63,3 @@ def test_traces(lab: Lab) -> None:
     for words in (lab.cli(c, "explain", "far").stdout, lab.cli(c, "alert", "show", alert["case"]).stdout, lab.cli(c, "explain", alert["case"]).stdout):
         check(f"the last router on both paths is {behind.core.address}" in words and "tokyo-1: DOWN" in words, f"the paths side by side: {words}")
     equal(c.api.get("/api/v1/alerts/" + alert["case"] + "?audience=customer").json.get("paths"), None, "what a customer sees of the network")
-
-
-test_traces.seconds = 40

@@ -5,6 +5,7 @@ import subprocess
 import time
 
 from lab import REGIONS, check, equal, free_port, wait_for
+from needs import needs
 from peers import Network, Receiver, Site, in_namespace
 from test_link import dialler, votes_of, with_door
 from uml import Router
@@ -115,11 +116,13 @@ def slow(lab, seconds, outages):
     check(age < 4, f"a vote is {age:.1f} s old")  # the interval, a report under way, and ours
 
 
+@needs("netns", seconds=40)
 def test_link_slow(lab):
     """300 ms each way: links come up, all votes count, an outage is told and closed in time, nothing else is."""
     slow(lab, 5, 2)
 
 
+@needs("netns", "long", seconds=400, limit=1400)
 def test_link_slow_long(lab):
     """The same for five minutes and ten outages."""
     slow(lab, 300, 10)
@@ -135,11 +138,13 @@ def lossy(lab, seconds, outages):
     check(age < 8, f"a vote is {age:.1f} s old")  # it counts for interval + timeout + 5 s
 
 
+@needs("netns", seconds=40)
 def test_link_lossy(lab):
     """Every fifth packet is lost, in both directions: the same holds, a little slower."""
     lossy(lab, 5, 2)
 
 
+@needs("netns", "long", seconds=400, limit=1400)
 def test_link_lossy_long(lab):
     """The same for five minutes and ten outages."""
     lossy(lab, 300, 10)
@@ -155,19 +160,17 @@ def netem(lab, how, counted_min):
     return far
 
 
+@needs("netns", "uml", "long", seconds=200)
 def test_link_netem_slow_long(lab):
     """netem, 300 ms each way with 50 ms of jitter, which changes the packets' order: links come up, all votes count, verdicts in time."""
     far = netem(lab, "delay 300ms 50ms 25%", 1.0)
     check(min(far.round_trips) > 400, f"round trips of about 600 ms: {far.round_trips}")
 
 
+@needs("netns", "uml", "long", seconds=200)
 def test_link_netem_lossy_long(lab):
     """netem, 20 % lost each way, in bursts: the same, a little slower."""
     netem(lab, "delay 10ms loss 20% 25%", 0.99)
-
-
-for test in (test_link_netem_slow_long, test_link_netem_lossy_long):
-    test.seconds, test.long = 200, 400
 
 
 class Cut:
@@ -200,6 +203,7 @@ class Cut:
             subprocess.run([*self.site.prefix, "ip", "route", "del" if route[0] == "b" else "replace", *route.split()], capture_output=True)
 
 
+@needs("netns", seconds=40)
 def test_link_refused(lab):
     """A firewall that rejects or resets, a black-hole route, a wire pulled out: votes become absent, never up or down; all are back after the heal."""
     network, coordinator = Network(lab), with_door(lab)
@@ -234,6 +238,7 @@ def test_link_refused(lab):
     equal(coordinator.alerts(kind="down"), [], "alerts")
 
 
+@needs("netns", seconds=30)
 def test_link_half_open(lab):
     """Either end dies while its last packets are lost: the other learns of it at the first word, or is replaced; nobody waits for a time-out."""
     network, receiver = Network(lab), Receiver(lab)
@@ -273,10 +278,3 @@ def test_link_half_open(lab):
     print(f"    a new probe votes after {in_place:.1f} s, one that met a new coordinator after {seconds_since(began):.1f} s")
     equal(coordinator.alerts(), [], "alerts")
     equal(receiver.messages(), [], "messages")
-
-
-test_link_slow_long.long = test_link_lossy_long.long = 700
-test_link_slow_long.seconds = test_link_lossy_long.seconds = 400
-test_link_refused.seconds = 40
-test_link_half_open.seconds = 30
-test_link_slow.seconds = test_link_lossy.seconds = 40

@@ -8,6 +8,7 @@ import signal
 import sys
 
 from lab import PEERS, Child, Lab, equal, free_port, wait_for
+from needs import needs
 from peers import Nginx, certificates, port_open, server
 from test_check import Checks
 
@@ -32,6 +33,7 @@ asyncio.run(main())
 UPGRADE = 'proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;'
 
 
+@needs("peers", seconds=4)
 def test_websocket(lab: Lab) -> None:
     """The handshake alone, a message after a greeting, one that does not come; TLS; and a page that is no WebSocket. The server sees a proper end."""
     port, secured = free_port(), free_port()
@@ -57,6 +59,3 @@ def test_websocket(lab: Lab) -> None:
     equal((r["type"], r["reason"]), ("websocket", "websocket.refused"), "a page")
     ends = wait_for(lambda: len(found := re.findall(r"closed with (\d+)", talker.text())) == 5 and found, "the server to see five ends")
     equal(sorted(ends), ["1000", "1000", "1000", "1000", "1006"], "how the server saw them: only the check that timed out says no goodbye")
-
-
-test_websocket.seconds = 4  # type: ignore[attr-defined]

@@ -4,6 +4,7 @@ import time
 from collections import Counter
 
 from lab import Lab, check, equal, wait_for
+from needs import needs
 from peers import Receiver, Site, without_promotions
 from postgresql import Way
 from test_cluster import Pair, judged, works
@@ -54,16 +55,19 @@ def without_database(lab: Lab, patience_ms: int, away_s: float) -> None:
     wait_for(lambda: len(first.api.items(f"{V1}/monitors/{monitors['shop']}/results")) > away_s, "the results that had to wait", 60)
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_cluster_without_database(lab: Lab) -> None:
     """No database: new outages are told from memory, all else waits, and afterwards nothing is told again. With a shorter patience."""
     without_database(lab, 12000, 0)
 
 
+@needs("netns", "root", "servers", "long", seconds=700, limit=2400)
 def test_cluster_ten_minutes(lab: Lab) -> None:
     """The same for ten minutes, with the real times."""
     without_database(lab, 0, 600)
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_cluster_cut_off(lab: Lab) -> None:
     """Only the coordinator that works is cut off from the database: the other one takes over, the probes go there, and an outage is told once."""
     receiver, site = Receiver(lab), Site(lab)
@@ -88,6 +92,7 @@ def test_cluster_cut_off(lab: Lab) -> None:
     wait_for(lambda: not first.alive(), "the end of the first one, which was replaced", 60)
 
 
+@needs("netns", "root", "servers", seconds=60)
 def test_cluster_ends_without_database(lab: Lab) -> None:
     """A coordinator whose database does not answer ends in time when it is told to."""
     pair = Pair(lab, alone=True)
@@ -100,10 +105,3 @@ def test_cluster_ends_without_database(lab: Lab) -> None:
     equal(pair.first.stop(), 0, "its end, within 5 s")
     way.is_cut = False
     wait_for(lambda: not way.pairs, "the end of the sessions at the server, which could not end otherwise", 20)
-
-
-for test in (test_cluster_without_database, test_cluster_cut_off, test_cluster_ends_without_database):
-    test.services = True  # type: ignore[attr-defined]
-    test.seconds = 60  # type: ignore[attr-defined]
-    test.limit = 300  # type: ignore[attr-defined]
-test_cluster_ten_minutes.long, test_cluster_ten_minutes.seconds = 1200, 700  # type: ignore[attr-defined]

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: MIT
+"""What a test can need. Its declaration decides what make builds for it, which set it is in, and where it is skipped."""
+import os
+from collections.abc import Callable
+from typing import NamedTuple, TypeVar
+
+from lab import BUILD, ROOT, read
+
+LIMIT_S = 600  # ends a test that hangs; it says nothing about speed
+SETS = ("check", "e2e", "services", "long", "bounds")
+
+Function = TypeVar("Function", bound=Callable[..., None])
+
+
+class Need(NamedTuple):
+    what: str
+    make: str = ""  # the targets that provide it
+    file: str = ""  # exists once it is provided
+    present: Callable[[], bool] = lambda: True
+
+    def is_met(self) -> bool:
+        return os.path.exists(os.path.join(ROOT, self.file)) and self.present()
+
+
+def is_root() -> bool:
+    """The root of a user namespace cannot become another user."""
+    return os.geteuid() == 0 and read("/proc/self/uid_map").split() == ["0", "0", "4294967295"]
+
+
+def has_dashboard() -> bool:
+    return os.environ.get("WEB") != "0"
+
+
+def built(what: str, *files: str) -> Need:
+    """FILES of the build that is tested."""
+    targets = [os.path.join(os.environ.get("BUILD", "build"), file) for file in files]
+    return Need(what, " ".join(targets), os.path.join(BUILD, files[0]))
+
+
+NEEDS = {
+    "netns": Need("network and mount namespaces", present=lambda: os.environ.get("QUORATE_LAB_NAMESPACES") == "1"),
+    "root": Need("root", present=is_root),
+    "peers": Need("squid, haproxy, nsd, libfaketime and others", "build/deps/peers-more", "build/peers/bin/squid"),
+    "monitoring": Need("Prometheus and etcd", "build/deps/peers-monitoring", "build/peers-monitoring/bin/prometheus"),
+    "servers": Need("mail, directory and database servers", "build/deps/peers-servers", "build/peers-servers/root/usr"),
+    "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),
+    "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
+    "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
+    "uml": Need("User-Mode Linux", "build/deps/long"),
+    "released": Need("the released versions", "released", "build/released"),
+    "deb": Need("the Debian packages", "deb", "build/deb"),
+    "images": Need("the container images", "images", "build/images"),
+    "hosts": Need("the root file system of a bare host", "hosts", "build/hosts/.done"),
+    "mutants": Need("coordinators with deliberate mistakes", "mutants", os.path.join(BUILD, "mutants")),
+    "store_tests": built("the unit tests of the store", "tests/unit/store_conformance_test", "tests/unit/store_postgres_test"),
+    "rebinding_test": built("the unit test of DNS rebinding", "tests/unit/rebinding_test"),
+    "played_probes": built("the benchmark's simulated probes", "tests/bench/played_probes", "tests/bench/turns.so"),
+    # These only choose sets.
+    "idle": Need("an idle machine to judge its Lab.bound() calls: it is in SET=bounds as well"),
+    "long": Need("many minutes: it is in SET=long"),
+    "by_name": Need("a make target of its own: it is in no set"),
+}
+
+
+class Declaration(NamedTuple):
+    needs: tuple[str, ...]
+    check: bool
+    seconds: float
+    limit: float
+    times: int
+
+    def sets(self) -> list[str]:
+        if "by_name" in self.needs:
+            return []
+        if "long" in self.needs:
+            ordinary = "long"
+        elif {"servers", "browser", "client"} & set(self.needs):
+            ordinary = "services"
+        else:
+            ordinary = "check" if self.check else "e2e"
+        return [ordinary, "bounds"] if "idle" in self.needs else [ordinary]
+
+    def prerequisites(self) -> list[str]:
+        """Targets of make. Outside of `make check`, every test may use the small tools in PACKAGES_e2e."""
+        tools = "build/deps/check" if self.check else "build/deps/e2e"
+        return [tools, "build/deps/peers-basic", *(target for need in self.needs for target in NEEDS[need].make.split())]
+
+    def missing(self) -> list[str]:
+        return [NEEDS[need].what for need in self.needs if not NEEDS[need].is_met()]
+
+
+def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = LIMIT_S, times: int = 1) -> Callable[[Function], Function]:
+    """Declares a test that needs NAMES, keys of NEEDS. CHECK puts it into `make check`. SECONDS is about how long it takes (the longest
+    start first), LIMIT is when it counts as hung, and its set runs it TIMES times."""
+    def declare(test: Function) -> Function:
+        unknown = [name for name in names if name not in NEEDS]
+        if unknown:
+            raise SystemExit(f"{test.__module__}.py: {test.__name__}: unknown need {unknown[0]!r}; accepted: {', '.join(NEEDS)}")
+        if check and names:
+            raise SystemExit(f"{test.__module__}.py: {test.__name__}: a test of `make check` cannot need {names[0]!r}")
+        setattr(test, "declared", Declaration(names, check, seconds, limit, times))
+        return test
+    return declare
