@@ -5,6 +5,7 @@ Everything waits for conditions (wait_for), never for time to pass. Whatever a t
 which also looks at what every test must keep: no sanitizer report, no secret in a log or a command line.
 Used by the end-to-end tests and by the demo.
 """
+import errno
 import glob
 import gzip
 import http.client
@@ -29,6 +30,8 @@ watcher: "Watcher | None" = None
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BUILD = os.path.join(ROOT, os.environ.get("BUILD", "build"))
 PEERS = os.path.join(ROOT, "build/peers/bin")
+SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+WAIT_S = 60.0  # a wait only ends what hangs, however busy the machine is
 BOUND = "    bound: "  # begins the line of a Lab.bound()
 REGIONS = {"tokyo": "ap-northeast-1", "frankfurt": "eu-central-1", "virginia": "us-east-1"}
 
@@ -60,8 +63,26 @@ def equal(found, expected, what):
         raise Failure(f"{what}: expected {expected!r}, found {found!r}")
 
 
+def judges_times() -> bool:
+    """Whether the machine is said to be idle, as in `make bench-bounds`."""
+    return os.environ.get("BOUNDS") == "1"
+
+
+def patient(timeout: float) -> float:
+    """How long to wait for what takes at most TIMEOUT seconds on an idle machine."""
+    return timeout if judges_times() else max(timeout, WAIT_S)
+
+
+def choose_seed() -> int:
+    """The seed of a random test, which its output names."""
+    seed = int(os.environ.get("SEED") or 1)
+    print(f"    SEED={seed}")
+    return seed
+
+
 def wait_for(condition, what, timeout=10.0, asserts=True):
-    """Polls CONDITION until it is true and returns its value; fails with WHAT and its last value after TIMEOUT seconds."""
+    """Polls CONDITION until it is true and returns its value; fails with WHAT and its last value after patient(TIMEOUT) seconds."""
+    timeout = patient(timeout)
     began = time.monotonic()
     deadline = began + timeout
     while True:
@@ -84,19 +105,42 @@ def stays(condition, what, seconds):
 
 
 used_ports = set()
+reservations = []
+
+
+def reserve(port: int) -> bool:
+    """Keeps other tests in this network namespace off PORT until this process ends, also while nothing listens there: only one
+    process can hold the name of an abstract socket."""
+    if os.environ.get("QUORATE_LAB_NAMESPACES") == "1":
+        return True
+    holder = socket.socket(socket.AF_UNIX)
+    try:
+        holder.bind(f"\0quorate-test-port-{port}")
+    except OSError as e:
+        holder.close()
+        if e.errno != errno.EADDRINUSE:
+            raise
+        return False
+    reservations.append(holder)
+    return True
+
+
+def is_unused(port: int) -> bool:
+    with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
+        tcp.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            tcp.bind(("127.0.0.1", port))
+            udp.bind(("127.0.0.1", port))
+        except OSError:
+            return False
+    return True
 
 
 def free_port():
-    """A TCP port nobody listens on, below the range from which the kernel takes ports for outgoing connections."""
+    """A port that no program uses and no other test gets, below the range from which the kernel takes ports for outgoing connections."""
     while True:
         port = random.randrange(15000, 32000)
-        with socket.socket() as s:
-            s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            try:
-                s.bind(("127.0.0.1", port))
-            except OSError:
-                continue
-        if port not in used_ports:
+        if port not in used_ports and reserve(port) and is_unused(port):
             used_ports.add(port)
             return port
 
@@ -170,7 +214,8 @@ class Child:
         self.signal(signal.SIGCONT)
 
     def stop(self, timeout=5.0):
-        """SIGTERM; the exit code, or a failure when it takes longer than TIMEOUT seconds."""
+        """SIGTERM; the exit code, or a failure when it takes longer than patient(TIMEOUT) seconds."""
+        timeout = patient(timeout)
         if self.process is None:
             return 0
         if self.alive():
@@ -215,7 +260,7 @@ class Api:
     def __init__(self, port=None, key=None, socket_path=None):
         self.port, self.key, self.socket_path = port, key, socket_path
 
-    def call(self, method, path, body=None, raw=None, headers=None, key="own", timeout=10):
+    def call(self, method, path, body=None, raw=None, headers=None, key="own", timeout=WAIT_S):
         """BODY goes as JSON, RAW as it is. KEY "own": the client's, None: none. Never raises for a status."""
         data = raw if raw is not None else None if body is None else json.dumps(body).encode()
         key = self.key if key == "own" else key
@@ -356,7 +401,7 @@ class Lab:
             os.makedirs(os.path.join(self.dir, sub), exist_ok=True)
         report = os.path.join(self.dir, "sanitizer", "report")
         self.env = {
-            "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": self.dir, "LANG": "C.UTF-8", "RUNTIME_DIRECTORY": self.dir,
+            "PATH": SYSTEM_PATH, "HOME": self.dir, "LANG": "C.UTF-8", "RUNTIME_DIRECTORY": self.dir,
             "ASAN_OPTIONS": f"log_path={report}:exitcode=77", "LSAN_OPTIONS": f"log_path={report}:exitcode=77:print_suppressions=0:suppressions={ROOT}/tests/e2e/leaks.suppress",
             "UBSAN_OPTIONS": f"log_path={report}:print_stacktrace=1:halt_on_error=1",
         }
@@ -385,7 +430,7 @@ class Lab:
         if self.needs is None or "by_name" not in self.needs:
             self.declares("idle")
         print(f"{BOUND}{what}: {value:g} (at most {at_most:g}){'' if value <= at_most else ', exceeded'}", flush=True)
-        if not value <= at_most and os.environ.get("BOUNDS") == "1":
+        if not value <= at_most and judges_times():
             self.exceeded.append(f"{what}: {value:g} is more than {at_most:g}")
 
     # ---- the system
@@ -435,8 +480,8 @@ class Lab:
     def cli(self, coordinator, *argv, timeout=20, **options):
         """Runs `quorate ARGV`: its CompletedProcess."""
         env = {**self.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": coordinator.api.key}
-        return subprocess.run([os.path.join(BUILD, "quorate"), *argv], env=env, capture_output=True, text=True, timeout=timeout,
-                              cwd=ROOT, **options)
+        return subprocess.run([os.path.join(BUILD, "quorate"), *argv], env=env, capture_output=True, text=True,
+                              timeout=patient(timeout), cwd=ROOT, **options)
 
     # ---- the end
     def sanitizer_reports(self):

@@ -56,6 +56,8 @@ def find_tests() -> dict[str, Callable[[Lab], None]]:
 
 def isolation():
     """The command that puts a test into namespaces of its own; empty when this machine does not allow it."""
+    if not shutil.which("unshare"):
+        return []
     user = [] if os.geteuid() == 0 else ["--map-root-user"]
     for propagation in ([], ["--propagation", "unchanged"]):  # a chroot's root is no mount point: "private" fails there
         command = ["unshare", *user, "--net", "--mount", *propagation, "--pid", "--fork", "--kill-child", "--mount-proc", "--"]
@@ -131,12 +133,13 @@ def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int
 
 def jobs_for(tests: list[Declaration]) -> int:
     """Tests wait more than they work, which browsers and databases do less. Times are judged with nothing else running."""
-    if os.environ.get("BOUNDS") == "1":
+    if laboratory.judges_times():
         return 1
     return (2 if any("services" in test.sets() for test in tests) else 3) * (os.cpu_count() or 1)
 
 
 def main():
+    os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}:{laboratory.SYSTEM_PATH}"  # Debian gives only root /usr/sbin
     argv, jobs, chosen_set, only_prerequisites = sys.argv[1:], 0, None, False
     if argv[:1] == ["--here"]:
         code = run_here(*argv[1:])
