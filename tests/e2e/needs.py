@@ -96,8 +96,9 @@ def needs(*names: str, check: bool = False, seconds: float = 0, limit: float = L
         unknown = [name for name in names if name not in NEEDS]
         if unknown:
             raise SystemExit(f"{test.__module__}.py: {test.__name__}: unknown need {unknown[0]!r}; accepted: {', '.join(NEEDS)}")
-        if check and names:
-            raise SystemExit(f"{test.__module__}.py: {test.__name__}: a test of `make check` cannot need {names[0]!r}")
+        beyond_check = [name for name in names if name != "idle"]  # a bound is only recorded there
+        if check and beyond_check:
+            raise SystemExit(f"{test.__module__}.py: {test.__name__}: a test of `make check` cannot need {beyond_check[0]!r}")
         setattr(test, "declared", Declaration(names, check, seconds, limit, times))
         return test
     return declare

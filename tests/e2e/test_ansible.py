@@ -112,7 +112,7 @@ def stage_cut_off(fleet):
     print(f"             cut off within: done {seconds:.0f} s later")
     equal({n: (h["unreachable"], h["failed"]) for n, h in recap.hosts.items() if n != "coordinator"},
           {"tokyo-1": (0, 0), "frankfurt-1": (1, 0), "office-1": (0, 0)}, recap.text[-3000:])
-    check(seconds < 60, f"it took {seconds:.0f} s")
+    fleet.lab.bound("seconds to the end of a play that lost a host", seconds, at_most=60)
     fleet.wait_states("up")
     wait_for(lambda: not fleet.api.items("/api/v1/alerts?state=open"), "the end of alerts about the probes that were cut off", 120)
 
@@ -130,7 +130,8 @@ def stage_upgrade(fleet):
     check(started[0] + 1 < started[1] and started[1] + 1 < started[2], f"the regions were not upgraded one after the other: {started}")
     # A coordinator that has just started knows nothing until the probes are back, and says so: "pending".
     equal(seen.states - {"up", "pending"}, set(), f"states seen in {seen.looks} looks")
-    check(seen.looks > 50 and seen.pending_s < PENDING_MAX_S, f"{seen.looks} looks, {seen.pending_s:.1f} s pending")
+    check(seen.looks > 50, f"{seen.looks} looks")
+    fleet.lab.bound("seconds for which monitors were pending", seen.pending_s, at_most=PENDING_MAX_S)
     print(f"             {seen.looks} looks; the coordinator's restart: {seen.silent_s:.1f} s without an answer, {seen.pending_s:.1f} s pending")
     equal([repr(d) for d in fleet.receiver.messages()[said:]], [], "messages during the upgrade")
     check("state.db" in fleet.coordinator.sh(f"ls {BACKUPS}/before-upgrade-from-0.1.0-*"), "no backup before the upgrade")

@@ -71,7 +71,7 @@ def sites(lab):
     return http, https
 
 
-@needs(seconds=4)
+@needs("idle", seconds=4)
 def test_check_command(lab):
     """URLs, redirects, certificates, ports and pings; a file; exit statuses; the address policy; people, NDJSON, interrupted runs."""
     http, https = sites(lab)
@@ -157,8 +157,8 @@ def test_check_command(lab):
         equal(json.loads(p.stdout.readline())["verdict"], "up", "the first line, as it came")
         began = time.monotonic()
         stop(p)
-        p.wait(10)
-        check(time.monotonic() - began < 3, "it went on")
+        p.wait(60)  # its checks would take 100 s
+        lab.bound("seconds to the exit of an interrupted check", time.monotonic() - began, at_most=3)
         equal((p.returncode, p.stderr.read()), (0, ""), "exit status and words at the end")
 
 

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import time
 
+from bounds import within
 from lab import PEERS, REGIONS, check, equal, free_port, stays, wait_for, write
 from needs import needs
 from peers import Nginx, Receiver, Site, server
@@ -37,6 +38,16 @@ class WallClock:
     def set(self, offset_s):
         """At once: the program reads the file whenever it asks for the time."""
         os.rename(write(self.path + ".new", f"{offset_s:+d}\n"), self.path)
+        self.offset_s = offset_s
+
+    def now(self):
+        """What time.time() is for those programs."""
+        return time.time() + self.offset_s
+
+
+def noon_of(lab, day):
+    """A clock that starts at 12:00 UTC of the datetime.date DAY, for a test whose results depend on the date."""
+    return WallClock(lab, "fixed", calendar.timegm(day.timetuple()) + 12 * 3600 - round(time.time()))
 
 
 class System:
@@ -68,7 +79,7 @@ class System:
     def all_count(self):
         """All three votes count on everything."""
         wait_for(lambda: self.all_well() and all(v["fate"] == "counted" for m in self.monitors for v in votes_of(self.coordinator, m).values()),
-                 "all votes to count", 15)
+                 "all votes to count", 60)
 
     def outage(self):
         """Down and up again; the seconds until each was said."""
@@ -76,7 +87,7 @@ class System:
         for act, type in ((self.shop.down, "alert.opened"), (self.shop.up, "alert.closed")):
             before, began = len(self.receiver.messages(type=type)), time.monotonic()
             act()
-            wait_for(lambda: self.all_well() and len(self.receiver.messages(type=type)) > before, type, 15)
+            within(self.lab, 15, lambda: self.all_well() and len(self.receiver.messages(type=type)) > before, type)
             out.append(round(time.monotonic() - began, 1))
         return out
 
@@ -87,28 +98,31 @@ def said_off(probe):
     return bool(said) and said[-1] == "true"
 
 
-@needs("peers", seconds=15)
+@needs("peers", "idle", seconds=15)
 def test_clock_probe(lab):
     """Probes whose clocks are 300 s ahead, 300 s behind, or jump while they run: their votes count, an outage is seen in time, it is logged."""
     ahead, behind, jumpy = WallClock(lab, "ahead", 300), WallClock(lab, "behind", -300), WallClock(lab, "jumpy")
+    began = time.monotonic()
     system = System(lab, [ahead, behind, jumpy])
     for probe, offset in zip(system.probes, (-300, 300)):
         line = wait_for(lambda: [x for x in probe.text().splitlines() if "agent.clock off=true" in x], f"{probe.name} to say that its clock is off")
-        check(abs(int(line[0].rsplit("offset_ms=", 1)[1]) - offset * 1000) < 5000, f"by how much: {line}")
+        error_ms = abs(int(line[0].rsplit("offset_ms=", 1)[1]) - offset * 1000)
+        check(error_ms <= (time.monotonic() - began) * 1000, f"the error is larger than any delay of a message: {line}")
+        lab.bound(f"error of the clock offset of {probe.name} in ms", error_ms, at_most=5000)
     check("agent.clock" not in system.probes[2].text(), "a right clock is not complained about")
     system.all_count()
     times = [system.outage()]
     for jump in (300, -300, 0):
         mark = system.probes[2].text().count("probe.tilt kind=clock")
         jumpy.set(jump)
-        wait_for(lambda: system.all_well() and system.probes[2].text().count("probe.tilt kind=clock") > mark, "the jump to be noticed", 5)
+        within(lab, 5, lambda: system.all_well() and system.probes[2].text().count("probe.tilt kind=clock") > mark, "the jump to be noticed")
         system.all_count()
         times.append(system.outage())
     print(f"    seconds to DOWN and UP: {times}")
     equal([m.type for m in system.receiver.messages()], ["alert.opened", "alert.closed"] * 4, "all messages")
 
 
-@needs("peers", seconds=15)
+@needs("peers", "idle", seconds=15)
 def test_clock_coordinator(lab):
     """A coordinator 300 s ahead that jumps to 300 s behind, and to the right time: nothing is said that is not so, an outage is seen in time."""
     clock = WallClock(lab, "coordinator", 300)
@@ -118,9 +132,10 @@ def test_clock_coordinator(lab):
         clock.set(offset)
         stays(system.all_well, "all is well", 2)
         system.all_count()
+        before = int(clock.now())
         times.append(system.outage())
         said = calendar.timegm(time.strptime(system.receiver.messages()[-1].alert["closed_at"][:19], "%Y-%m-%dT%H:%M:%S"))
-        check(abs(said - time.time() - offset) < 5, f"the coordinator's clock is off by {said - time.time():.0f} s, meant were {offset} s")
+        check(before <= said <= clock.now(), f"the alert closed at {said}, not between {before} and {clock.now():.0f} of the coordinator's clock")
         wait_for(lambda: all(said_off(p) == (offset != 0) for p in system.probes), "the probes to say whether the two clocks differ")
     print(f"    seconds to DOWN and UP: {times}")
     opened = system.receiver.messages(type="alert.opened")

@@ -192,10 +192,10 @@ def test_disk_full(lab):
     equal(status, 503, "registering with a full disk")
     wait_for(lambda: readiness(coordinator) == "degraded: store" or None, "/readyz to say that the disk is full", 20)
     check("full" in str(coordinator.status()["store"]), f"status says why: {coordinator.status()}")
-    stream.wait("the news", lambda e: e[1] == "coordinator.degraded" and e[2]["data"]["store"] == "state", 5)
+    stream.wait("the news", lambda e: e[1] == "coordinator.degraded" and e[2]["data"]["store"] == "state", 30)
     site.down()
     opened = receiver.wait("the alert in spite of the full disk", 20, type="alert.opened")
-    stream.wait("the alert", lambda e: e[2]["data"].get("id") == opened.alert["id"], 5)
+    stream.wait("the alert", lambda e: e[2]["data"].get("id") == opened.alert["id"], 30)
     equal(coordinator.state(monitor), "down", "the verdict")
     returned = Stream(coordinator, last_id=stream.events[-1][0])
 
@@ -233,7 +233,7 @@ def test_disk_ladder(lab):
     def wait_warning(words):
         what = lambda: words in (coordinator.status()["store"]["disk_problem"] or "") or None
         wait_for(what, f"status to say '{words}'", 10)
-        stream.wait(words, lambda e: e[1] == "coordinator.degraded" and words in e[2]["data"]["detail"], 5)
+        stream.wait(words, lambda e: e[1] == "coordinator.degraded" and words in e[2]["data"]["detail"], 30)
 
     leave_free(folder, 12)
     wait_warning("make room")

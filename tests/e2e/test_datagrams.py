@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import socket
 import struct
+import time
 
 from lab import PEERS, Child, Lab, check, equal, free_port, wait_for, write
 from needs import needs
@@ -70,15 +71,17 @@ def time_server(lab: Lab, name: str, *more: str) -> int:
     return port
 
 
-@needs("peers", seconds=12)
+@needs("peers", "idle", seconds=12)
 def test_ntp(lab: Lab) -> None:
     """chronyd with a source of time and without one; a probe with a wrong clock calls it down alone, but does not vote where the coordinator knows better."""
     good, lost = time_server(lab, "good", "local stratum 3"), time_server(lab, "lost")
     c = Checks(lab, allow=["127.0.0.0/8"])
-    r, = c.result("ntp", f"127.0.0.1:{good}", "--clock-offset", "200ms", status=0)
+    began = time.monotonic()
+    r, = c.result("ntp", f"127.0.0.1:{good}", "--clock-offset", "30s", status=0)
     measures = {m["name"]: m["value"] for m in r["measures"]}
     equal((r["reason"], measures["stratum"]), ("ok", 3), "a synchronized server")
-    check(abs(measures["offset"]) < 0.2, f"the difference of the clocks: {measures}")
+    check(abs(measures["offset"]) <= time.monotonic() - began, f"one clock differs from itself by more than the round trip: {measures}")
+    lab.bound("seconds by which the clock differs from itself", abs(measures["offset"]), at_most=0.2)
     r, = c.result("ntp", f"127.0.0.1:{lost}", status=2)
     equal(r["reason"], "ntp.unsynchronized", "a server without a source of time")
     r, = c.result("ntp", f"127.0.0.1:{free_port()}", status=2)

@@ -9,7 +9,7 @@ import subprocess
 import threading
 import time
 
-from lab import Skip, check, equal, wait_for
+from lab import Skip, equal, wait_for
 from needs import needs
 from peers import Receiver
 
@@ -98,7 +98,7 @@ def turn(receiver, event, refusing, swallowing):
     return [s for i, s in took if i < TARGETS], [s for i, s in took if i >= TARGETS]
 
 
-@needs("netns", "long", seconds=1050, limit=3600)
+@needs("netns", "long", "idle", seconds=1050, limit=3600)
 def test_detection_long(lab):
     """240 targets stop to answer and 240 refuse, at random instants: confirmed by 5 seats at 60 s, half are told within 22 s and
     10 s, 99 % within 30 s and 16 s. When they work again, half of the recoveries are told within 10 s, 99 % within 16 s."""
@@ -136,7 +136,7 @@ def test_detection_long(lab):
             "refuses connections": figures(refused), "does not answer": figures(swallowed),
             "accepts connections again": figures(accepted), "answers again": figures(answered)}}))
     equal(len(receiver.messages()), 4 * TARGETS, "messages in all")
-    check(quantile(refused, 0.5) <= 10 and quantile(refused, 0.99) <= 16, "refused: half within 10 s, 99 % within 16 s")
-    check(quantile(swallowed, 0.5) <= 22 and quantile(swallowed, 0.99) <= 30, "swallowed: half within 22 s, 99 % within 30 s")
-    for name, seconds in ("accepted", accepted), ("answered", answered):
-        check(quantile(seconds, 0.5) <= 10 and quantile(seconds, 0.99) <= 16, f"{name} again: half within 10 s, 99 % within 16 s")
+    for name, seconds, median, p99 in (("refused", refused, 10, 16), ("swallowed", swallowed, 22, 30), ("accepted again", accepted, 10, 16),
+                                       ("answered again", answered, 10, 16)):
+        lab.bound(f"{name}: seconds to the notification, median", quantile(seconds, 0.5), at_most=median)
+        lab.bound(f"{name}: seconds to the notification, 99th percentile", quantile(seconds, 0.99), at_most=p99)

@@ -42,9 +42,9 @@ def doctor(p, *options, prefix=(), env=None, status=None):
     """Runs it for the probe P: its findings as (step, mark) -> [text and remedy], and the CompletedProcess."""
     argv = [*p.prefix, *prefix, p.argv[0], "doctor", "-c", p.path, "-o", "json", *options]
     begin = time.monotonic()
-    done = subprocess.run(argv, env={**p.lab.env, **(env or {})}, capture_output=True, text=True, timeout=60, stdin=subprocess.DEVNULL)
+    done = subprocess.run(argv, env={**p.lab.env, **(env or {})}, capture_output=True, text=True, timeout=100, stdin=subprocess.DEVNULL)
     done.seconds = time.monotonic() - begin
-    check(done.seconds < 30, f"the doctor took {done.seconds:.0f} s")
+    p.lab.bound(f"seconds of the doctor with {os.path.basename(p.path)}", done.seconds, at_most=30)
     check(done.stdout.startswith("{"), f"no JSON: {done}")
     answer = json.loads(done.stdout)
     equal(answer["exit_status"], done.returncode, "the exit status in the answer")
@@ -64,7 +64,7 @@ def joined_probe(lab, c, **conf):
     return p
 
 
-@needs("netns", seconds=2)
+@needs("netns", "idle", seconds=2)
 def test_doctor(lab):
     """All is well, for people and as JSON; the running probe keeps its session and its vote."""
     name_server(lab)
@@ -179,7 +179,7 @@ def fake_clock(seconds):
     return {"LD_PRELOAD": library[0], "FAKETIME": f"{seconds:+d}s", "DONT_FAKE_MONOTONIC": "1"}
 
 
-@needs("netns", "root", "peers", seconds=18)
+@needs("netns", "root", "peers", "idle", seconds=18)
 def test_doctor_faults(lab):
     """Every fault of a table is found by its step, and its remedy is named: ports, black holes, interception, proxies, token, clock, …"""
     network = Network(lab)
@@ -263,7 +263,7 @@ def test_doctor_faults(lab):
     write(lab.file("resolv.conf"), "nameserver 10.77.0.9\n")
     expect(("no name server", "", {}, "dns", "fail", ["10.77.0.9", "/etc/resolv.conf"]), *doctor(p, status=2))
     expect(black_hole, *slow.result())  # it took its time meanwhile
-    check(slow.result()[1].seconds < 20, f"a black hole took {slow.result()[1].seconds:.0f} s")
+    lab.bound("seconds of the doctor with a black hole", slow.result()[1].seconds, at_most=20)
 
 
 def expect(case, found, done):
@@ -276,7 +276,7 @@ def expect(case, found, done):
     check(done.returncode >= worst[mark], f"{what}: exit status {done.returncode}")
 
 
-@needs("netns", "long", seconds=20)
+@needs("netns", "long", "idle", seconds=20)
 def test_doctor_black_hole(lab):
     """Eight addresses by name and number, the name servers too, and nobody answers: it ends within 30 s and says so of each."""
     site = Network(lab).site("virginia")
@@ -287,4 +287,3 @@ def test_doctor_black_hole(lab):
     write(p.token_file, lab.secret("qpt_0123456789abcdef") + "\n", 0o600)
     found, done = doctor(p, status=2)  # it measures the time, too
     equal([len(found[step, "fail"]) for step in ("dns", "name", "tcp")], [2, 4, 4], f"what fails: {found}")
-    print(f"    {done.seconds:.1f} s")

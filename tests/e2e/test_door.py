@@ -12,6 +12,7 @@ import subprocess
 import threading
 import time
 
+from bounds import within
 from lab import REGIONS, Skip, check, equal, free_port, read, stays, wait_for, write
 from needs import needs
 from peers import Receiver, Site, certificates
@@ -129,10 +130,10 @@ def time_of_outage(lab, coordinator, shop, monitor, receiver):
     n = len(receiver.messages(type="alert.opened"))
     stopped = time.time()
     shop.down()
-    alert = receiver.wait("the alert", 15, type="alert.opened", count=n + 1)
+    alert = receiver.wait("the alert", 60, type="alert.opened", count=n + 1)
     took = time.time() - stopped - (time.monotonic() - alert.at)
     shop.up()
-    receiver.wait("its close", 15, type="alert.closed", count=n + 1)
+    receiver.wait("its close", 60, type="alert.closed", count=n + 1)
     return took
 
 
@@ -184,15 +185,14 @@ def hostile(lab, n):
     print(f"    {n} strangers: an outage was told after {outages[0]:.2f} s (before them {quiet:.2f} s), oldest vote {max(ages)} ms, "
           f"slowest answer {slowest * 1000:.0f} ms, loop lag at most {max(lags)} ms, memory {grown:+.1f} MiB of {before[1]:.0f}")
     check(grown <= 20, f"memory grew by {grown:.1f} MiB")
-    check(max(lags) < 500, f"the loop's lag: {max(lags)} ms")
-    check(slowest < 2, f"the slowest answer took {slowest:.2f} s")
+    lab.bound("lag of the event loop in ms", max(lags), at_most=500)
+    lab.bound("seconds of the slowest API response", slowest, at_most=2)
     # a check a second, and its time-out; two rounds half a second apart; the lag that is allowed
-    check(max(ages) < 3000, f"a vote was {max(ages)} ms old")
-    check(outages[0] < 3.0, f"the outage was told after {outages[0]:.2f} s")
+    lab.bound("age of the oldest vote in ms", max(ages), at_most=3000)
+    lab.bound("seconds to the notification of an outage", outages[0], at_most=3)
     equal(coordinator.status()["link"]["sessions"], sessions, "sessions")
     equal(len(coordinator.alerts()), 2, "alerts: the two outages")
-    votes = coordinator.explain(monitor)["votes"]
-    check(all(v["fate"] == "counted" for v in votes) and len(votes) == 3, f"votes: {votes}")
+    wait_for(lambda: [v["fate"] for v in coordinator.explain(monitor)["votes"]] == ["counted"] * 3, "three votes that count", 30)
     ended = coordinator.status()["door"]["ended"]
     for why in ("late", "plain", "handshake", "malformed", "unauthorized"):
         check(ended[why] > 0, f"strangers that ended as {why}: {ended}")
@@ -204,13 +204,13 @@ def test_door_hostile(lab):
     hostile(lab, 1500)
 
 
-@needs("long", seconds=120)
+@needs("long", "idle", seconds=120)
 def test_door_hostile_long(lab):
     """Ten thousand of them."""
     hostile(lab, 10000)
 
 
-@needs(check=True)
+@needs("idle", check=True)
 def test_door_api(lab):
     """The API over the door, pinned; TLS 1.2 and another key are refused; probes that lose their right lose their links at once."""
     coordinator, port = open_door(lab)
@@ -241,10 +241,10 @@ def test_door_api(lab):
     equal(links(coordinator), 6, "links of three probes")
     check("6 links, " in lab.cli(coordinator, "status").stdout, "quorate status shows them")
     coordinator.api.must("DELETE", f"/api/v1/probes/{tokyo.name}")
-    wait_for(lambda: links(coordinator) == 4, "the removed probe's links to be cut", 1)
+    within(lab, 1, lambda: links(coordinator) == 4, "the removed probe's links to be cut")
     coordinator.api.must("POST", f"/api/v1/probes/{frankfurt.name}/token")
-    wait_for(lambda: links(coordinator) == 2, "the links of the old token to be cut", 1)
-    wait_for(lambda: coordinator.status()["link"]["sessions"] == 1, "their sessions to end", 1)
+    within(lab, 1, lambda: links(coordinator) == 2, "the links of the old token to be cut")
+    within(lab, 1, lambda: coordinator.status()["link"]["sessions"] == 1, "their sessions to end")
     wait_for(lambda: "unauthorized" in frankfurt.text(), "the probe with the old token to be told why", 10)
 
 
@@ -288,7 +288,7 @@ def test_door_certificate(lab):
     equal(certificate_seen(port, ca), None, "nothing but the door's own certificate is left")
 
 
-@needs("netns", "long", seconds=60)
+@needs("netns", "long", "idle", seconds=60)
 def test_door_half_open(lab):
     """The wire is cut without a word: sessions end after three heartbeats and the links with them, on both sides; all come back."""
     coordinator, port = open_door(lab)
@@ -298,9 +298,9 @@ def test_door_half_open(lab):
     rules = f"table inet cut {{ chain out {{ type filter hook input priority 0; tcp dport {port} drop; tcp sport {port} drop; }}; }}"
     subprocess.run(["nft", rules], check=True)
     try:
-        wait_for(lambda: coordinator.status()["link"]["sessions"] == 0, "the sessions to end", 31)
-        wait_for(lambda: links(coordinator) == 0, "the links to be given up", 5)
-        wait_for(lambda: all("old=spliced" in p.text() for p in probes), "the probes to give them up, too", 5)
+        within(lab, 31, lambda: coordinator.status()["link"]["sessions"] == 0, "the sessions to end")
+        within(lab, 5, lambda: links(coordinator) == 0, "the links to be given up")
+        within(lab, 5, lambda: all("old=spliced" in p.text() for p in probes), "the probes to give them up, too")
     finally:
         subprocess.run(["nft", "delete", "table", "inet", "cut"], check=True)
     wait_for(lambda: links(coordinator) == 6, "the links to be back", 70)

@@ -36,6 +36,6 @@ def test_families(lab):
     check(f"IPv6: connection refused by [::1]:{port}; IPv4 is up" in str(alert), f"the alert names the family: {alert['reason']}")
     v6 = listen(socket.AF_INET6, "::1", port)
     receiver.wait("the close", 15, type="alert.closed")
-    wait_for(lambda: coordinator.state(ping) == "up" or None, "the ping to be up", 5)
+    wait_for(lambda: coordinator.state(ping) == "up" or None, "the ping to be up", 30)
     v4.close()
     v6.close()

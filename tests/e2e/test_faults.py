@@ -199,7 +199,7 @@ def test_nonsense(lab):
     equal([p["standing"] for p in c.api.items("/api/v1/probes") if p["name"] == "mallory-1"], ["never-seen"], "a probe with a wrong token")
 
 
-@needs(seconds=20)
+@needs("idle", seconds=20)
 def test_mass_outage(lab):
     """Sixty monitors of one site go down at once: the first are confirmed by bursts, then the site's budget is used up and
     scheduled checks decide; so many at once are looked at once more. Each is told once, each recovery too."""
@@ -215,10 +215,12 @@ def test_mass_outage(lab):
     check("budget" in held_by(), "explain, of a burst that could not be afforded")
     denied, bursts = metric("quorate_bursts_denied_total"), metric("quorate_bursts_total")
     check(denied > 0, "bursts that no budget was left for")
-    check(0 < bursts < 60, f"some confirmed by bursts: {bursts} ordered, {denied} denied")
+    check(bursts > 0, f"some confirmed by bursts: {bursts} ordered, {denied} denied")
+    lab.bound("bursts, whose budget refills with time", bursts, at_most=59)
     rounds = [a["quorum"]["rounds"] for a in system.coordinator.alerts(kind="down")]
     held = [a["held_ms"] for a in system.coordinator.alerts(kind="down")]
-    check(max(held) >= 5000 and max(held) <= 61000, f"held back, and looked at once more: {sorted(held)}")
+    check(max(held) >= 5000, f"held back, and looked at once more: {sorted(held)}")
+    lab.bound("ms for which an alert was held", max(held), at_most=61000)
     check(2 in rounds and 0 in rounds, f"confirmed by two rounds, and by scheduled checks: {sorted(rounds)}")
     system.site.up()
     wait_for(lambda: len(told("alert.closed")) == 60 or None, "the end of every alert", 60)

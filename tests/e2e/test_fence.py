@@ -9,6 +9,7 @@ import socket
 import struct
 import threading
 
+from bounds import within
 from lab import Probe, check, equal, read, stays, wait_for, write
 from needs import needs
 from peers import Site
@@ -142,7 +143,7 @@ def test_private_probe(lab):
     wait_for(lambda: voters(c, made.json["id"]) == {"tokyo-1"}, "beta's monitor at the shared probe")
 
 
-@needs(seconds=6)
+@needs("idle", seconds=6)
 def test_probe_revoke(lab):
     """A revoked probe is cut within a second, its votes count no more, others get its seats; a new line lets it in again."""
     site = Site(lab, "site")
@@ -159,9 +160,9 @@ def test_probe_revoke(lab):
     first = voters(c, m).pop()
     victim, other = (one, two) if first == "tokyo-1" else (two, one)
     equal(lab.cli(c, "probe", "revoke", victim.name).returncode, 0, "revoke")
-    wait_for(lambda: voters(c, m) == {other.name}, "the seat to go to the other", 1)
+    within(lab, 1, lambda: voters(c, m) == {other.name}, "the seat to go to the other")
     equal(standing(c, victim.name), "revoked", "its standing")
-    wait_for(lambda: "uplink.refused" in victim.text(), "the probe to be refused", 5)
+    wait_for(lambda: "uplink.refused" in victim.text(), "the probe to be refused", 30)
     wait_for(lambda: all(v["fate"] == "counted" for v in c.explain(m)["votes"]), "the other's vote")
     line = line_of(lab, lab.cli(c, "probe", "token", victim.name))
     equal(victim.join(line).returncode, 0, "joining anew")

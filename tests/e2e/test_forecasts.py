@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Forecasts with real programs, in the middle of a month: the traffic of this month will be more than was agreed."""
-import calendar
 import datetime
 import os
 import subprocess
-import time
 
 from lab import BUILD, Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Nginx, server
-from test_clock import WallClock
+from test_clock import noon_of
 
 V1 = "/api/v1"
 POLICY = """
@@ -17,20 +15,13 @@ alert: {forecast: {within: 14d, value: month, unit: B}}
 """
 
 
-def offset_to_middle() -> int:
-    """Seconds until noon of the 15th of the next month."""
-    now = datetime.datetime.now(datetime.timezone.utc)
-    year, month = now.year + now.month // 12, now.month % 12 + 1
-    return calendar.timegm((year, month, 15, 12, 0, 0)) - int(time.time())
-
-
 @needs("peers", seconds=60)
 def test_forecasts(lab: Lab) -> None:
     """Traffic counted over a month: rehearsed first, then an alert says on which day it reaches the limit; the URL has today's date."""
-    clock = WallClock(lab, "all", offset_to_middle())
+    today = datetime.date(2027, 1, 15)
+    clock = noon_of(lab, today)
     c = lab.coordinator(prefix=clock.prefix).start()
     lab.trio(c, prefix=clock.prefix)
-    today = datetime.datetime.fromtimestamp(time.time() + offset_to_middle(), datetime.timezone.utc).date()
     port = free_port()
     page = f'location = /traffic {{ if ($args != "from={today.replace(day=1)}&to={today}") {{ return 400; }} return 200 \'{{"bytes": 12e12}}\'; }}'
     Nginx(lab, "billing", [server(f"127.0.0.1:{port}", page)]).start(("127.0.0.1", port))

@@ -160,8 +160,7 @@ def through(lab, make):
         check(len(votes) == 3 and all(v["fate"] == "counted" for v in votes), f"votes: {votes}")
         oldest = max(oldest, *(v["age_ms"] for v in votes))
         time.sleep(0.1)
-    print(f"    oldest vote in the 6 s after the reload: {oldest} ms")
-    check(oldest < 2500, f"a vote was {oldest} ms old")
+    lab.bound("age of the oldest vote after the reload in ms", oldest, at_most=2500)
     equal(links(coordinator), 6, "links")
     unlinked = coordinator.text().count("door.unlinked")
     equal(unlinked, 0, "links that ended")
@@ -176,13 +175,13 @@ def through(lab, make):
     equal(coordinator.status()["started_at"], before["started_at"], "the coordinator's start")
 
 
-@needs("peers", seconds=50)
+@needs("peers", "idle", seconds=50)
 def test_front_haproxy(lab):
     """Through HAProxy a probe joins and votes, the API answers, each address counts as its own; its reload loses no vote."""
     through(lab, Haproxy)
 
 
-@needs(seconds=50)
+@needs("idle", seconds=50)
 def test_front_nginx(lab):
     """The same through nginx."""
     through(lab, NginxStream)

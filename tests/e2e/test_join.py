@@ -8,6 +8,7 @@ import stat
 import subprocess
 import time
 
+from bounds import within
 from lab import BUILD, REGIONS, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Network, Squid, certificates, run
@@ -257,7 +258,7 @@ def test_join_proxy_ca(lab):
         wait_for(lambda name=name: standing(c, name) == "voting", "the probe to be connected", 15)
 
 
-@needs()
+@needs("idle")
 def test_probe_life(lab):
     """Drained, its seat moves and no alert comes; renewed, it is cut within a second; removed, its votes are gone at once."""
     c = door_coordinator(lab)
@@ -272,7 +273,7 @@ def test_probe_life(lab):
     voter = c.explain(m)["votes"][0]["probe"]
     spare = ({a.name, b.name} - {voter}).pop()
     equal(lab.cli(c, "probe", "drain", voter).returncode, 0, "drain")
-    wait_for(lambda: [v["probe"] for v in c.explain(m)["votes"]] == [spare], "the seat to move", 2)
+    within(lab, 2, lambda: [v["probe"] for v in c.explain(m)["votes"]] == [spare], "the seat to move")
     equal(standing(c, voter), "drained", "standing")
     check("drained" in lab.cli(c, "probe", "list").stdout, "probe list does not show it")
     equal(lab.cli(c, "probe", "undrain", voter).returncode, 0, "undrain")
@@ -280,8 +281,8 @@ def test_probe_life(lab):
 
     p = a if a.name == voter else b
     line = line_of(lab, lab.cli(c, "probe", "token", voter))
-    wait_for(lambda: "door.unlinked" in c.text(), "the old token's connections to end", 1)
-    wait_for(lambda: "unauthorized" in p.text(), "the old token to be refused", 5)
+    within(lab, 1, lambda: "door.unlinked" in c.text(), "the old token's connections to end")
+    wait_for(lambda: "unauthorized" in p.text(), "the old token to be refused", 30)
     equal(p.join(line).returncode, 0, "join anew, over the old token")
     p.stop()
     p.start()
@@ -289,7 +290,7 @@ def test_probe_life(lab):
 
     equal(lab.cli(c, "probe", "remove", voter).returncode, 0, "remove")
     check([v for v in c.explain(m)["votes"] if v["probe"] == voter and v["fate"] == "counted"] == [], "its vote counts still")
-    wait_for(lambda: [v["probe"] for v in c.explain(m)["votes"]] == [spare], "the seat to move on", 2)
+    within(lab, 2, lambda: [v["probe"] for v in c.explain(m)["votes"]] == [spare], "the seat to move on")
     wait_for(lambda: [v["fate"] for v in c.explain(m)["votes"]] == ["counted"], "the other probe's vote", 10)
     equal(c.alerts(kind="probe"), [], "probe alerts")
 
@@ -320,7 +321,7 @@ def test_token_used_twice(lab):
     # The new token alone makes it "voting" again, before the program has even begun.
     wait_for(lambda: p.text().count("new=open") > sessions, "the probe's session with its new token", 10)
     wait_for(lambda: standing(c, "tokyo-1") == "voting", "the probe with its new token", 10)
-    wait_for(lambda: c.alerts(kind="probe", state="closed"), "the alert's close", 5)
+    wait_for(lambda: c.alerts(kind="probe", state="closed"), "the alert's close", 30)
 
 
 @needs("netns")

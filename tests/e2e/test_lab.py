@@ -51,5 +51,5 @@ def test_lab_networks(lab):
     osaka.unplug()
     check(not reach(), "unplugged")
     osaka.plug()
-    wait_for(reach, "the wire again", 5)
+    wait_for(reach, "the wire again", 30)
     check(threading.active_count() < 20, "threads end")

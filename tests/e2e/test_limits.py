@@ -3,6 +3,7 @@
 import threading
 import time
 
+from bounds import within
 from lab import check, equal, free_port, wait_for
 from needs import needs
 from peers import Site
@@ -97,10 +98,12 @@ def flooded(lab, seconds):
           f"{after['refused_messages']} refused; others: oldest vote {oldest} ms, lag {max(lags)} ms")
     # two seconds' worth at once, and what was read in one go
     check(taken <= limits["results"] * (took + 2) + 2500, f"{taken} results were taken in {took:.1f} s")
-    check(taken >= limits["results"] * took / 4, f"only {taken} results were taken in {took:.1f} s")
-    check(after["held_back_ms"] > 1000 * seconds / 2, f"held back for {after['held_back_ms']} ms only")
-    check(oldest < 2500, f"a vote of the others was {oldest} ms old")
-    check(max(lags) < 500, f"the loop's lag: {max(lags)} ms")
+    check(taken > 0, "no result of the flood was taken")
+    lab.bound("the limit on results, divided by the rate at which they were taken", limits["results"] * took / taken, at_most=4)
+    check(after["held_back_ms"] > 0, "the flood was never held back")
+    lab.bound("ms in which the flood was not held back", 1000 * seconds - after["held_back_ms"], at_most=1000 * seconds / 2)
+    lab.bound("age of the oldest vote of the other probes in ms", oldest, at_most=2500)
+    lab.bound("lag of the event loop in ms", max(lags), at_most=500)
     check("probe.held_back" in coordinator.text(), "the log says that it is held back")
     equal(coordinator.alerts(kind="down"), [], "alerts")
     return coordinator, token, monitor
@@ -111,7 +114,7 @@ def test_limits_flood(lab):
     """A probe that floods is held to its limits, and cannot come again to be rid of its debt; votes of the others stay fresh."""
     coordinator, token, monitor = flooded(lab, 6)
     held = facts(coordinator, "osaka-1")
-    wait_for(lambda: coordinator.status()["door"]["links"] == 6, "the end of the flood's connection", 10)
+    wait_for(lambda: coordinator.status()["door"]["links"] == 6, "the end of the flood's connection", 60)
     flood = Flood(coordinator, "osaka-1", token, monitor)  # its own messages are what makes it wait
     check(facts(coordinator, "osaka-1")["held_back_ms"] >= held["held_back_ms"], "what was held back stays counted")
     flood.wire.close()
@@ -121,13 +124,13 @@ def test_limits_flood(lab):
     check('quorate_probe_held_back_seconds_total{probe="osaka-1",region="osaka"} ' in metrics, "a metric")
 
 
-@needs("long", seconds=150)
+@needs("long", "idle", seconds=150)
 def test_limits_flood_long(lab):
     """A flood that lasts becomes a probe alert, which closes when the probe keeps its limits again."""
     coordinator, token, _ = flooded(lab, 50)
     wait_for(lambda: [a for a in coordinator.alerts(kind="probe", state="open") if a["reason"]["code"] == "probe.flood"],
-             "the alert", 5)
-    wait_for(lambda: coordinator.status()["door"]["links"] == 6, "the end of the flood's connection", 10)
+             "the alert", 30)
+    wait_for(lambda: coordinator.status()["door"]["links"] == 6, "the end of the flood's connection", 60)
     wait_for(lambda: not facts(coordinator, "osaka-1")["held_back"], "the end of its debt", 10)
     wire = Wire(coordinator.door_port, door=True, probe="osaka-1", token=token, timeout=30)
     wire.hello("osaka-1", token)
@@ -140,7 +143,7 @@ def test_limits_flood_long(lab):
     wait_for(closed, "its close", 70)
 
 
-@needs(seconds=50)
+@needs("idle", seconds=50)
 def test_heartbeat_deadline(lab):
     """Probes whose connections stand and say nothing: session and connections end after three heartbeats, one that says nothing ever too."""
     coordinator = open_door(lab)
@@ -149,6 +152,7 @@ def test_heartbeat_deadline(lab):
     wires = {stream: Wire(coordinator.door_port, door=True, probe="osaka-1", token=tokens["osaka"], stream=stream, timeout=60)
              for stream in ("report", "orders")}
     session = wires["report"].hello("osaka-1", tokens["osaka"])
+    before_hello = time.monotonic()
     local = Wire(coordinator.report_port, timeout=60)  # without the door
     local_session = local.hello("kyoto-1", tokens["kyoto"])
     mute = Wire(coordinator.door_port, door=True, probe="kyoto-1", token=tokens["kyoto"], timeout=60)
@@ -158,18 +162,19 @@ def test_heartbeat_deadline(lab):
     alive = lambda: coordinator.status()["link"]["sessions"]
     while time.monotonic() - began < 15:  # a heartbeat in time moves the deadline
         time.sleep(5)
+        before_heartbeat = time.monotonic()
         equal(wires["report"].ask({"type": "report", "session": session, "results": []})["status"], "stored", "a heartbeat's receipt")
         equal(alive(), 2, "sessions")
     silent = time.monotonic()
-    wait_for(lambda: alive() == 1, "the end of the session that never had a heartbeat", 20)
-    check(29 < time.monotonic() - began < 33, f"after {time.monotonic() - began:.1f} s")
+    within(lab, 33, lambda: alive() == 1, "the end of the session that never had a heartbeat", since=began)
+    check(time.monotonic() - before_hello > 29, f"it ended after {time.monotonic() - before_hello:.1f} s")
     equal(local.ask({"type": "report", "session": local_session, "results": []})["status"], "stale_session", "its receipt")
-    wait_for(lambda: alive() == 0, "the end of the other", 20)
-    check(29 < time.monotonic() - silent < 33, f"after {time.monotonic() - silent:.1f} s of silence")
-    wait_for(lambda: coordinator.status()["door"]["links"] == 0, "the end of all connections", 2)
+    within(lab, 33, lambda: alive() == 0, "the end of the other session", since=silent)
+    check(time.monotonic() - before_heartbeat > 29, f"it ended after {time.monotonic() - before_heartbeat:.1f} s of silence")
+    within(lab, 2, lambda: coordinator.status()["door"]["links"] == 0, "the end of all connections")
     equal(coordinator.status()["link"]["silent_sessions"], 2, "silent sessions, counted")
     for wire in (*wires.values(), mute):
-        wire.socket.settimeout(2)
+        wire.socket.settimeout(30)
         try:
             while wire.socket.recv(65536):
                 pass

@@ -6,6 +6,7 @@ import os
 import subprocess
 import time
 
+from bounds import within
 from lab import REGIONS, Api, check, equal, free_port, stays, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site, Squid, Tamper
@@ -143,7 +144,7 @@ def votes_of(coordinator, monitor):
     return {v["probe"]["name"] if isinstance(v["probe"], dict) else v["probe"]: v for v in coordinator.explain(monitor)["votes"]}
 
 
-@needs("netns", seconds=25)
+@needs("netns", "idle", seconds=25)
 def test_link_cut(lab):
     """Wires that swallow packets, both ways or one way: those votes become absent, never up or down; all are back after the heal."""
     network = Network(lab)
@@ -175,7 +176,7 @@ def test_link_cut(lab):
 
     wait_for(gone, "the votes of the cut probes to be absent", 40)
     # a silent link is noticed by the probe, too, within 30 s
-    wait_for(lambda: all("old=spliced" in probes[name].text() for name in faults), "the probes to notice", 30 - (time.monotonic() - began) + 5)
+    within(lab, 35, lambda: all("old=spliced" in probes[name].text() for name in faults), "the probes to notice", since=began)
     stays(lambda: coordinator.state(monitor) == "up" and not coordinator.alerts(kind="down"), "never down", 2)
     for name in faults:
         sites[name].heal()

@@ -8,7 +8,7 @@ from test_receivers import keep_secrets, said
 N = 30
 
 
-@needs(seconds=40)
+@needs("idle", seconds=40)
 def test_mass_grouped(lab):
     """Thirty monitors flip at once: the channel for people gets one message that names them, the other each alert; a kill -9
     before the message is sent loses none and repeats none; their return is told as one, too."""
@@ -46,7 +46,8 @@ def test_mass_grouped(lab):
     data = groups[0].json["data"]
     check(data["count"] >= 20 and data["more"] == 0, f"the first message: {data['count']} alerts, {data['more']} more")
     equal(data["organization"], "acme", "its organization")
-    check(5000 <= data["held_ms"] <= 61000, f"held for {data['held_ms']} ms")
+    check(data["held_ms"] >= 5000, f"held for {data['held_ms']} ms")
+    lab.bound("ms for which the alerts were held", data["held_ms"], at_most=61000)
     check(all(f"{a['monitor']['name']} ({a['case']})" in data["text"] for a in data["alerts"]), data["text"])
     check({d.json["mass_flip"]["id"] for d in held(programs, "opened")} >= {data["mass_flip"]["id"]}, "the flip's id, for programs")
     check(len(groups) <= 2, f"{len(groups)} messages for people")

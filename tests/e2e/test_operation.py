@@ -8,12 +8,13 @@ import stat
 import subprocess
 import time
 
+from bounds import within
 from lab import BUILD, Failure, Skip, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site, Stream
 
 
-@needs(seconds=8)
+@needs("idle", seconds=8)
 def test_sigterm(lab):
     """SIGTERM ends either program within 2 s with exit code 0, also in the middle of work; files are private."""
     site = Site(lab)
@@ -24,8 +25,8 @@ def test_sigterm(lab):
     stream = Stream(coordinator)
     for child in (probes[0], coordinator, probes[1]):  # the last one stops without a coordinator
         began = time.monotonic()
-        equal(child.stop(2.0), 0, f"exit code of {child.name}")
-        check(time.monotonic() - began <= 2, f"{child.name} took {time.monotonic() - began:.1f} s")
+        equal(child.stop(60), 0, f"exit code of {child.name}")
+        lab.bound(f"seconds to the exit of {child.name}", time.monotonic() - began, at_most=2)
     stream.close()
     for folder, _, files in os.walk(coordinator.dir):
         equal(stat.S_IMODE(os.stat(folder).st_mode) & 0o077, 0, f"others' rights to {folder}")
@@ -91,7 +92,7 @@ def test_journal(lab):
         wait_for(lambda: entries(QUORATE_EVENT="log.level", QUORATE_LEVEL="configured", _PID=child.pid), f"{child.name} to log as before")
 
 
-@needs(check=True, seconds=15)
+@needs("idle", check=True, seconds=15)
 def test_reconnect(lab):
     """After a restart of the coordinator its probes are back and vote within seconds; monitors and alerts are as they were."""
     site = Site(lab)
@@ -104,9 +105,9 @@ def test_reconnect(lab):
         stop()
         coordinator.start()
         began = time.monotonic()
-        lab.wait_connected(coordinator, *probes, timeout=3)
-        wait_for(lambda: all(v["verdict"] == "up" for v in coordinator.explain(monitor)["votes"]), "the votes", 3)
-        print(f"    back after {time.monotonic() - began:.2f} s")
+        lab.wait_connected(coordinator, *probes, timeout=60)
+        lab.bound("seconds until the probes are connected again", time.monotonic() - began, at_most=3)
+        within(lab, 3, lambda: all(v["verdict"] == "up" for v in coordinator.explain(monitor)["votes"]), "the votes")
         lab.wait_state(coordinator, monitor, "up", 15)
         after = coordinator.api.must("GET", f"/api/v1/monitors/{monitor}")
         volatile = lambda m: {k: v for k, v in m.items() if k not in ("state", "since")}
@@ -128,17 +129,17 @@ def test_sighup(lab):
     good = read(coordinator.path)
     write(coordinator.path, good.replace('"log_level"', '"x"').replace('"url"', '"ur1"'))
     coordinator.signal(signal.SIGHUP)
-    wait_for(lambda: re.search(re.escape(coordinator.path) + r":\d+.*ur1", coordinator.text()), "the log to name file, line and key", 5)
+    wait_for(lambda: re.search(re.escape(coordinator.path) + r":\d+.*ur1", coordinator.text()), "the log to name file, line and key", 30)
     check(coordinator.alive(), "it runs on")
     coordinator.configure(channels=[first.channel, second.channel])
     mark = len(coordinator.text())
     coordinator.signal(signal.SIGHUP)
-    wait_for(lambda: re.search(r"config|conf|reload", coordinator.text()[mark:]), "the log to say that it was read again", 5)
+    wait_for(lambda: re.search(r"config|conf|reload", coordinator.text()[mark:]), "the log to say that it was read again", 30)
     for probe in probes:
         probe.signal(signal.SIGHUP)
     site.down()
     one = first.wait("the alert", 20)
-    two = second.wait("the alert at the new channel", 5)
+    two = second.wait("the alert at the new channel", 30)
     equal(one.alert["id"], two.alert["id"], "the same alert")
     check(one.id != two.id, "a message has an id per channel")
     for probe in probes:
@@ -174,7 +175,7 @@ def refuses(argv, path, text, *words):
     """The program started with TEXT as its configuration has to end with an error that contains all WORDS."""
     write(path, text, 0o600)
     try:
-        done = subprocess.run(argv, capture_output=True, text=True, timeout=5)
+        done = subprocess.run(argv, capture_output=True, text=True, timeout=30)
     except subprocess.TimeoutExpired:
         raise Failure(f"started in spite of: {text}") from None
     check(done.returncode not in (0, 77) and done.returncode > 0, f"exit code {done.returncode} for: {text}")

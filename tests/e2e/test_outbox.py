@@ -44,7 +44,7 @@ def outage(lab: Lab, receiver: Receiver, monitors: int, **more: Any) -> tuple[Co
     return coordinator, site
 
 
-@needs("long", seconds=90)
+@needs("long", "idle", seconds=90)
 def test_receiver_one_a_second_long(lab: Lab) -> None:
     """Forty alerts at once reach a receiver that takes one a second within 45 s, and it is not flooded meanwhile."""
     receiver = OneASecond(lab)
@@ -56,7 +56,7 @@ def test_receiver_one_a_second_long(lab: Lab) -> None:
     arrived = [d.at for d in receiver.messages(type="alert.opened")]
     refused = [d for d in receiver.deliveries if d.answered == 429]
     print(f"    40 alerts within {arrived[-1] - arrived[0]:.1f} s, {len(refused)} attempts refused")
-    check(arrived[-1] - arrived[0] <= 45, f"the last alert came {arrived[-1] - arrived[0]:.1f} s after the first")
+    lab.bound("seconds from the first alert to the last", arrived[-1] - arrived[0], at_most=45)
     check(len(refused) <= 10, f"{len(refused)} attempts were refused")
     equal(coordinator.status()["outbox"]["failed_attempts"], 0, "attempts counted as failed")
 
@@ -113,7 +113,7 @@ class SilentNames(Names):
         pass
 
 
-@needs("netns")
+@needs("netns", "idle")
 def test_silent_name_server(lab: Lab) -> None:
     """A message whose receiver's name cannot be looked up is given up in time, and the coordinator answers meanwhile."""
     Network(lab)
@@ -128,8 +128,7 @@ def test_silent_name_server(lab: Lab) -> None:
             c.status()
             slowest = max(slowest, time.monotonic() - asked)
         equal(tried.result().returncode, 1, "exit code of the test message")
-    print(f"    the slowest answer took {slowest * 1000:.0f} ms")
-    check(slowest < 2, f"an answer took {slowest:.1f} s")
+    lab.bound("seconds of the slowest API response", slowest, at_most=2)
 
 
 @needs(seconds=25)

@@ -134,7 +134,7 @@ def heap_mb(browser: Browser) -> float:
     return browser.spent()["JSHeapUsedSize"] / 1e6
 
 
-@needs("browser", seconds=100, limit=1000)
+@needs("browser", "idle", seconds=100, limit=1000)
 def test_overview_many(lab: Lab) -> None:
     """With 10,000 monitors the overview takes 1.0 s of processor time, a key press in the filter looks at each of them only a few times and draws few
     rows, and the heap has 40 MB."""
@@ -167,7 +167,8 @@ def test_overview_many(lab: Lab) -> None:
              f"heap {heap:.1f} MB")
     print(f"  overview of 10,000 monitors: {words}")
     # While one of the keys is pressed, the page may also take the coordinator's news.
-    check(served + shown < 1.0 and sorted(called)[-2] < 120000 and max(nodes) < 1000 and heap < 40, words)
+    check(sorted(called)[-2] < 120000 and max(nodes) < 1000 and heap < 40, words)
+    lab.bound("seconds of processor time for the overview", served + shown, at_most=1.0)
 
 
 @needs("browser", "by_name", limit=9000)

@@ -57,7 +57,7 @@ def test_path(lab):
     with urlopen(f"http://127.0.0.1:{coordinator.port}{link}", timeout=5) as page:
         check(f"quorate explain {alert['case']}" in page.read().decode(), f"what the link {alert['url']} leads to")
     check(alert["started_at"] <= alert["opened_at"], "it started before it opened")
-    event = stream.wait("the alert", lambda e: e[1] == "alert.opened", 5)
+    event = stream.wait("the alert", lambda e: e[1] == "alert.opened", 30)
     equal(event[2]["data"]["id"], alert["id"], "the stream's alert")
     equal(coordinator.state(shop_id), "down", "state")
 
@@ -98,7 +98,7 @@ def test_reasons(lab):
     for name, _, _, _, reason, state in cases:
         lab.wait_state(coordinator, ids[name], state)
         reasons = lambda: [v["reason"] for v in coordinator.explain(ids[name])["votes"]]
-        wait_for(lambda: None not in reasons(), f"three votes on {name}", 5)
+        wait_for(lambda: None not in reasons(), f"three votes on {name}", 30)
         equal(set(reasons()), {reason}, f"reasons of {name}")
 
 
@@ -125,7 +125,7 @@ def test_values(lab):
         lab.wait_state(coordinator, monitor, "up")
     lab.wait_settled(coordinator)
     numbers = lambda: re.findall(rb'quorate_value{monitor="queue".*} (.*)', coordinator.api.call("GET", "/metrics").body)
-    wait_for(lambda: numbers() == [b"7"] * 3, "the metric of three probes", 5)
+    wait_for(lambda: numbers() == [b"7"] * 3, "the metric of three probes", 30)
 
     tell(status="ok", queue=42)
     alert = receiver.wait("the alert", 20, type="alert.opened").alert

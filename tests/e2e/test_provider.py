@@ -5,7 +5,8 @@ import os
 import subprocess
 import time
 
-from lab import BUILD, Coordinator, Lab, check, equal, free_port, wait_for, write
+from bounds import within
+from lab import BUILD, Coordinator, Lab, check, equal, free_port, write
 from needs import needs
 from peers import Nginx, Site, server
 
@@ -75,15 +76,16 @@ def test_provider(lab: Lab) -> None:
 
     site = Site(lab)
     shop = lab.monitor(coordinator, "shop", "http", site.url, organization="c7")
-    lab.wait_state(coordinator, shop, "up")
-    lab.wait_settled(coordinator)
+    within(lab, 20, lambda: coordinator.state(shop) == "up", "the new monitor to be up")
+    lab.wait_settled(coordinator, 120)
     viewer, stranger = customer_key(lab, coordinator, "c7", "viewer"), customer_key(lab, coordinator, "c8", "editor")
     env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": viewer}
     with subprocess.Popen([os.path.join(BUILD, "quorate"), "alert", "follow", "--count", "1", "--after", "0"], env=env, stdout=subprocess.PIPE, text=True) as follower:
         site.down()
-        case = wait_for(lambda: coordinator.alerts(kind="down"), "the alert", 40)[0]["case"]
+        within(lab, 40, lambda: coordinator.alerts(kind="down"), "the alert")
+        case = coordinator.alerts(kind="down")[0]["case"]
         try_everything(coordinator, stranger, shop, case)
-        line = follower.communicate(timeout=20)[0]
+        line = follower.communicate(timeout=120)[0]
     check(case in line and "shop" in line, f"what the customer followed: {line}")
     equal([a["case"] for a in coordinator.alerts(kind="down")], [case], "the alert is still open")
 

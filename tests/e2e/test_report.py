@@ -10,9 +10,10 @@ from typing import Any
 from lab import Coordinator, Lab, check, equal, wait_for
 from needs import needs
 from peers import Site
-from test_clock import WallClock
+from test_clock import WallClock, noon_of
 
 V1 = "/api/v1"
+DAY = datetime.date(2027, 1, 15)  # the test must not cross the end of a month
 Entry = dict[str, Any]
 
 
@@ -28,7 +29,7 @@ def wait_ledger(c: Coordinator, monitor: str, *states: str) -> list[Entry]:
         found[:] = ledger(c, monitor)
         return found if [e["state"] for e in found] == list(states) else None
 
-    wait_for(reached, f"the ledger of {monitor} to be {states}", 20)
+    wait_for(reached, f"the ledger of {monitor} to be {states}", 60)
     return found
 
 
@@ -36,16 +37,22 @@ def seconds_of(text: str) -> float:
     return datetime.datetime.fromisoformat(text).timestamp()
 
 
+def check_between(earliest: float, instant: str, latest: float, what: str) -> None:
+    """The ledger has whole seconds, so an INSTANT may be rounded either way."""
+    check(earliest - 1 <= seconds_of(instant) <= latest + 1, f"{what}: {instant} ({seconds_of(instant):.0f}) is not between {earliest:.1f} and {latest:.1f}")
+
+
 def pass_seconds(seconds: float) -> None:
     end = time.time() + seconds
-    wait_for(lambda: time.time() > end, "time to pass", seconds + 5)
+    wait_for(lambda: time.time() > end, "time to pass", seconds + 60)
 
 
-@needs(seconds=60)
+@needs("peers", "idle", seconds=60)
 def test_report(lab: Lab) -> None:
     """An outage, a pause, a maintenance and a killed coordinator are in the ledger to the second, and in the report of the month."""
-    c = lab.coordinator().start()
-    lab.trio(c)
+    clock = noon_of(lab, DAY)
+    c = lab.coordinator(prefix=clock.prefix).start()
+    lab.trio(c, prefix=clock.prefix)
     shop, calm = Site(lab, "shop"), Site(lab, "calm")
     ids = {"shop": lab.monitor(c, "shop", "http", shop.url, service="=checkout", labels={"team": "web"})}
     ids |= {name: lab.monitor(c, name, "http", calm.url) for name in ("paused", "worked")}
@@ -54,38 +61,42 @@ def test_report(lab: Lab) -> None:
     lab.wait_settled(c)
     pass_seconds(2)  # the ledger is exact to the second, so each state has to last for one
 
-    went_down = int(time.time())
+    went_down = clock.now()
     shop.down()
-    alert = wait_for(lambda: c.alerts(kind="down"), "the alert", 30)[0]
+    alert = wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]
+    alerted = clock.now()
     c.api.must("POST", f"{V1}/monitors/paused/pause", {"for": "1h"})
     c.api.must("POST", f"{V1}/maintenances", {"monitors": ["worked"], "for": "1h"})
     wait_ledger(c, "worked", "up", "maintenance")
     wait_ledger(c, "paused", "up", "paused")
+    came_up = clock.now()
     shop.up()
-    came_up = int(time.time())
     outage = wait_ledger(c, "shop", "up", "down", "up")[1]
     equal(outage["case"], alert["case"], "the case of the outage")
     check(abs(seconds_of(outage["from"]) - seconds_of(alert["started_at"])) <= 1, f"an outage begins with its first vote: {outage}, {alert}")
-    began = outage["seconds"] - (came_up - went_down)
-    check(-10 <= began <= 10, f"the outage took {came_up - went_down} s, and the ledger says {outage['seconds']} s")
+    check_between(went_down - 1, outage["from"], alerted, "the start of the outage")  # a check may have begun a timeout earlier
+    check_between(came_up - 1, outage["to"], clock.now(), "the end of the outage")
+    lab.bound("seconds by which the outage in the ledger differs from the real one", abs(outage["seconds"] - (came_up - went_down)), at_most=10)
     c.api.must("POST", f"{V1}/monitors/paused/resume")
     c.api.must("POST", f"{V1}/maintenances/worked/end")
     wait_ledger(c, "worked", "up", "maintenance", "up")
 
     pass_seconds(2)
     c.kill()
-    killed = time.time()
+    killed = clock.now()
     pass_seconds(3)
     c.check_integrity()
+    restarted = clock.now()
     c.start()
-    away = time.time() - killed
+    away = clock.now() - killed
     found = wait_ledger(c, "shop", "up", "down", "up", "not_watched", "up")
-    check(int(away) - 1 <= found[3]["seconds"] <= away + 25, f"the coordinator was away for {away:.1f} s: {found[3]}")
+    check_between(seconds_of(found[2]["from"]), found[3]["from"], killed, "the start of the time without a coordinator")
+    check_between(restarted, found[3]["to"], clock.now(), "the end of the time without a coordinator")
+    lab.bound("seconds that were not watched, beyond the coordinator's absence", found[3]["seconds"] - away, at_most=25)
     equal([e["to"] for e in found[:-1]], [e["from"] for e in found[1:]], "each state begins where the one before ends")
     equal(found[-1]["to"], None, "the last one lasts")
 
-    month = time.strftime("%Y-%m", time.gmtime())
-    report = ["report", "availability", "--month", month]
+    report = ["report", "availability", "--month", f"{DAY:%Y-%m}"]
 
     def run(*argv: str) -> str:
         done = lab.cli(c, *argv)
@@ -125,10 +136,10 @@ def test_report(lab: Lab) -> None:
     equal([i["monitors"] for i in json.loads(run("-o", "json", *report, "--by", "service"))["items"] if i["name"] == "=checkout"], [1], "its service")
 
 
-@needs("peers", seconds=30)
+@needs("peers", "idle", seconds=30)
 def test_report_clock(lab: Lab) -> None:
     """The coordinator's clock is set an hour forward, and back: an hour that nobody lived is not watched, and nothing older is lost."""
-    clock = WallClock(lab, "coordinator")
+    clock, began = WallClock(lab, "coordinator"), time.monotonic()
     c = lab.coordinator(prefix=clock.prefix).start()
     lab.trio(c)
     shop = lab.monitor(c, "shop", "http", Site(lab).url)
@@ -136,9 +147,11 @@ def test_report_clock(lab: Lab) -> None:
     pass_seconds(3)
     clock.set(3600)
     found = wait_ledger(c, shop, "up", "not_watched", "up")
-    check(3590 < found[1]["seconds"] < 3630, f"the hour: {found}")
+    check(3590 < found[1]["seconds"] <= 3600 + time.monotonic() - began, f"the hour: {found}")
+    lab.bound("seconds that were not watched after a step of an hour", found[1]["seconds"], at_most=3630)
     pass_seconds(3)
     clock.set(0)
     again = wait_ledger(c, shop, "up", "not_watched", "up")
     equal(again[0], found[0], "what was known before")
-    check(again[1]["seconds"] < 30, f"the time with the wrong clock: {again}")
+    check(again[1]["seconds"] <= time.monotonic() - began, f"the time with the wrong clock: {again}")
+    lab.bound("seconds that were not watched after the step back", again[1]["seconds"], at_most=30)

@@ -5,8 +5,9 @@ import datetime
 from lab import Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Receiver, Site
+from test_clock import noon_of
 
-NOW = datetime.datetime.now(datetime.timezone.utc)
+TODAY = datetime.date(2027, 1, 15)
 ROTA = "oncall-of-the-web-shops-and-of-all-other-services-in-japan"  # lines of the calendar are divided
 FILE = f"""
 organization: acme
@@ -16,18 +17,19 @@ channels:
 rotas:
   - name: {ROTA}
     members: [yuki, ken]
-    from: {(NOW - datetime.timedelta(days=3)).date()}
+    from: {TODAY - datetime.timedelta(days=3)}
     turn: 1w
 routes:
   - {{name: all, to: [{ROTA}]}}
 """
 
 
-@needs(seconds=45)
+@needs("peers", seconds=45)
 def test_rota(lab: Lab) -> None:
     """An alert goes to whoever is on call, also when somebody has taken over. `route explain` says who that is, and a calendar program reads the turns."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")
-    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [yuki.port, ken.port]}).start()
+    clock = noon_of(lab, TODAY)
+    c = lab.coordinator(prefix=clock.prefix, receivers={"allow": ["127.0.0.1/32"], "ports": [yuki.port, ken.port]}).start()
 
     def said(*argv: str, code: int = 0) -> str:
         done = lab.cli(c, *argv)
@@ -43,7 +45,7 @@ def test_rota(lab: Lab) -> None:
     check("= unchanged   rota acme/" in said("apply", "-f", path), "the second time")
     check("yuki" in said("rota", "list").splitlines()[1], "who is on call")
 
-    lab.trio(c)
+    lab.trio(c, prefix=clock.prefix)
     site = Site(lab)
     shop = lab.monitor(c, "shop", "http", site.url, organization="acme")
     lab.wait_state(c, shop, "up")
@@ -69,9 +71,9 @@ def test_rota(lab: Lab) -> None:
     events = sorted(calendar.walk("VEVENT"), key=lambda event: event["DTSTART"].dt)
     equal([a["DTEND"].dt for a in events[:-1]], [b["DTSTART"].dt for b in events[1:]], "each turn ends when the next one begins")
     equal(len({str(event["UID"]) for event in events}), len(events), "UIDs")
-    now = [str(e["SUMMARY"]) for e in events if e["DTSTART"].dt <= datetime.datetime.now(datetime.timezone.utc) < e["DTEND"].dt]
+    now = [str(e["SUMMARY"]) for e in events if e["DTSTART"].dt.timestamp() <= clock.now() < e["DTEND"].dt.timestamp()]
     equal(now, [f"ken ({ROTA})"], "who is on call by the calendar")
-    check(events[-1]["DTSTART"].dt > NOW + datetime.timedelta(days=150), "half a year is in it")
+    check(events[-1]["DTSTART"].dt.date() > TODAY + datetime.timedelta(days=150), "half a year is in it")
     long = [line for line in get(new).body.split(b"\r\n") if len(line) > 75]
     equal(long, [], "lines that are too long for the standard")
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "the end of all messages")

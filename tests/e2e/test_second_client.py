@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 
+from bounds import within
 from lab import REGIONS, ROOT, Child, check, equal, wait_for, write
 from needs import needs
 from test_join import add, door_coordinator
@@ -23,7 +24,7 @@ class SecondClient(Child):
             return super().start(stdin=line)
 
 
-@needs(check=True, seconds=10)
+@needs("idle", check=True, seconds=10)
 def test_second_client(lab):
     """Probes written from the protocol's page alone join, vote up, outlive the coordinator, raise the alert, and are cut when removed."""
     c = door_coordinator(lab)
@@ -54,6 +55,6 @@ def test_second_client(lab):
     before = c.status()["link"]
     check(before["invalid_messages"] == 0, f"messages that the coordinator could not read: {before}")
     equal(lab.cli(c, "probe", "remove", "tokyo").returncode, 0, "probe remove")
-    wait_for(lambda: c.status()["door"]["links"] == 4, "its connections to end", 1)
-    wait_for(lambda: "unauthorized" in probes[0].text(), "it to be told why", 5)
+    within(lab, 1, lambda: c.status()["door"]["links"] == 4, "its connections to end")
+    wait_for(lambda: "unauthorized" in probes[0].text(), "it to be told why", 30)
     check([v for v in c.explain(m)["votes"] if v["probe"] == "tokyo" and v["fate"] == "counted"] == [], "its vote counts still")

@@ -5,6 +5,7 @@ import os
 import secrets
 import time
 
+from bounds import within
 from lab import REGIONS, check, equal, free_port, wait_for
 from needs import needs
 from peers import Nginx, Receiver, Stream, server
@@ -60,7 +61,7 @@ def on_disk(folder, text):
     return found
 
 
-@needs(seconds=25)
+@needs("idle", seconds=25)
 def test_secret_reaches_voters_only(lab):
     """A real site lets the voters in; the value is in their memory alone, on no disk, in no log, and survives a restart."""
     old, new = lab.secret(secrets.token_hex(20)), lab.secret(secrets.token_hex(20))
@@ -93,9 +94,7 @@ def test_secret_reaches_voters_only(lab):
     before = coordinator.api.must("GET", f"/api/v1/monitors/{later}")["revision"]
     began = time.monotonic()
     set_secret(lab, coordinator, "acme/shop-token", "Bearer " + new)
-    wait_for(lambda: {v["verdict"] for v in coordinator.explain(later)["votes"]} == {"up"}, "votes made with the new value", 10)
-    took = time.monotonic() - began
-    check(took < 5, f"the new value took {took:.1f} s to make new votes at an interval of 1 s")
+    within(lab, 5, lambda: {v["verdict"] for v in coordinator.explain(later)["votes"]} == {"up"}, "votes made with the new value", since=began)
     equal(coordinator.api.must("GET", f"/api/v1/monitors/{later}")["revision"], before, "revision of the monitor")
     lab.wait_state(coordinator, later, "up")
     lab.wait_state(coordinator, shop, "down")

@@ -140,14 +140,15 @@ def spool_cut(lab, monitors, seconds, results_max):
             seen += waiting > 0
             if waiting < monitors and not any(spool_files(w.probe) for w in wired):
                 break
-        check(time.time() - healed_at < 60, f"not drained within a minute: {waiting} wait")
+        check(time.time() - healed_at < 180, f"the spool does not drain: {waiting} results wait")
         time.sleep(0.05)
     drained = time.time() - healed_at
     results = stored(coordinator)
     late = sum(r["late"] for source in results.values() for r in source.values())
     print(f"    cut {seconds} s: {sum(map(len, results.values()))} results, {late} late; fresh votes after {fresh_at - healed_at:.1f} s, "
           f"drained after {drained:.1f} s ({seen} looks), oldest vote meanwhile {worst} ms")
-    check(worst < 2000, f"a vote was {worst} ms old while the spool was drained")
+    lab.bound("seconds to drain the spools", drained, at_most=60)
+    lab.bound("age of the oldest vote meanwhile in ms", worst, at_most=2000)
     equal(len(results), len(wired), "sources of results")
     for source, of in results.items():
         unbroken(source, of)
@@ -157,13 +158,13 @@ def spool_cut(lab, monitors, seconds, results_max):
     equal([p["dropped"] for p in facts(coordinator).values()], [0] * len(wired), "dropped results")
 
 
-@needs(seconds=45)
+@needs("idle", seconds=45)
 def test_spool_cut(lab):
     """Three probes cut off for 20 s: no result is lost, none stored twice, the spool drains, votes stay fresh."""
     spool_cut(lab, 20, 20, 100)
 
 
-@needs("long", seconds=720, limit=2000)
+@needs("long", "idle", seconds=720, limit=2000)
 def test_spool_cut_long(lab):
     """Ten minutes at 10,000 results a minute: drained within a minute, votes under 2 s of age meanwhile."""
     spool_cut(lab, 56, 600, 1000)
@@ -190,7 +191,6 @@ def probe_kill_9(lab, rounds):
             known.setdefault(source[32:], {}).update(results)
         newest = max(ended_ms(r) for results in known.values() for r in results.values())
         worst = max(worst, killed_ms - newest)
-        check(killed_ms - newest < 1000 + 250, f"{what}: {killed_ms - newest:.0f} ms of results are lost")
         for boot, results in known.items():
             unbroken(boot, results)
         if n % 2:
@@ -204,16 +204,17 @@ def probe_kill_9(lab, rounds):
         check(not missing, f"{len(missing)} results of boot {boot} did not arrive: {sorted(missing)[:10]} (seed {seed})")
     late = sum(r["late"] for results in have.values() for r in results.values())
     check(late or rounds < 2, "nothing came from an earlier boot")
-    print(f"    {rounds} kills: {sum(map(len, have.values()))} results, {late} late, at most the last {worst:.0f} ms lost")
+    print(f"    {rounds} kills: {sum(map(len, have.values()))} results, {late} late")
+    lab.bound("ms of results that a kill loses", worst, at_most=1000 + 250)
 
 
-@needs(seconds=40)
+@needs("idle", seconds=40)
 def test_probe_kill_9(lab):
     """kill -9 of a probe with the link up and cut: only the last second of what was not stored is lost, nothing is stored twice."""
     probe_kill_9(lab, 5)
 
 
-@needs("long", seconds=1200, limit=4800)
+@needs("long", "idle", seconds=1200, limit=4800)
 def test_probe_kill_9_long(lab):
     """Two hundred of them."""
     probe_kill_9(lab, 200)

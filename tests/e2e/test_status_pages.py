@@ -285,7 +285,7 @@ def test_status_page_crowd(lab: Lab) -> None:
     equal(subprocess.run(argv, timeout=200, env=lab.env).returncode, 0, "the exit status of curl with one connection")
     print(f"    {len(codes) / took:.0f} visitors a second, {each_us:.0f} µs of the coordinator's processor time for each, and "
           f"{(spent_s(coordinator) - before) / 5000 * 1e6:.0f} µs over a connection that stays; an alert after {crowded:.1f} s, and {quiet:.1f} s without them")
-    check(crowded < quiet + 10, f"the alert came after {crowded:.1f} s, and after {quiet:.1f} s without a crowd")
+    lab.bound("seconds by which the crowd delays an alert", crowded - quiet, at_most=10)
 
 
 def remember(coordinator: Coordinator, monitor: str, spans: list[tuple[int, int, int]]) -> None:

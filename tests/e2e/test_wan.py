@@ -4,6 +4,7 @@ import socket
 import subprocess
 import time
 
+from bounds import within
 from lab import REGIONS, check, equal, free_port, wait_for
 from needs import needs
 from peers import Network, Receiver, Site, in_namespace
@@ -31,7 +32,7 @@ class Far:
     """Three probes, each at the far end of the road that ROAD(self) makes; an outage from its begin to its end. AWAY: the coordinator
     has a site of its own, .center."""
 
-    counted_min = 1.0
+    uncounted_max = 0  # percent of the votes
 
     def __init__(self, lab, road, away=False):
         self.lab, self.network = lab, Network(lab)
@@ -56,7 +57,7 @@ class Far:
             lab.wait_state(self.coordinator, monitor, "up", 60)
         lab.wait_settled(self.coordinator)
         counted = lambda m: len(votes_of(self.coordinator, m)) == 3 and {v["fate"] for v in votes_of(self.coordinator, m).values()} == {"counted"}
-        wait_for(lambda: all(counted(m) for m in self.monitors), "all votes to count", 20)
+        wait_for(lambda: all(counted(m) for m in self.monitors), "all votes to count", 60)
         self.ages, self.fates, self.states = [], {}, {}
 
     def look(self):
@@ -83,7 +84,7 @@ class Far:
         for act, open, closed in ((self.shop.down, 1, n), (self.shop.up, 0, n + 1)):
             began = time.monotonic()
             act()
-            wait_for(lambda: self.look() or (said("open"), said("closed")) == (open, closed), "the alert's begin or end", 30)
+            wait_for(lambda: self.look() or (said("open"), said("closed")) == (open, closed), "the alert's begin or end", 60)
             out.append(seconds_since(began))
         return out
 
@@ -98,8 +99,9 @@ class Far:
               f"{self.ages[len(self.ages) // 2]}, 99 % {p99}, worst {self.ages[-1]} ms; fates {self.fates}, states {self.states}")
         equal([(a["kind"], a["state"]) for a in self.coordinator.alerts()], [("down", "closed")] * outages, "all alerts")
         equal(set(self.states), {"up"}, "states of what is well")
-        counted = self.fates["counted"] / sum(self.fates.values())
-        check(counted >= self.counted_min, f"{counted:.2%} of the votes counted")
+        check(self.fates.get("counted"), f"no vote counted: {self.fates}")
+        votes = sum(self.fates.values())
+        self.lab.bound("percent of votes that did not count", 100 * (votes - self.fates["counted"]) / votes, at_most=self.uncounted_max)
         return max(max(pair) for pair in times), p99 / 1000
 
 
@@ -111,18 +113,19 @@ def wan(**how):
 def slow(lab, seconds, outages):
     far = Far(lab, wan(delay_ms=300))
     verdict, age = far.run(seconds, outages)
-    check(600 <= min(far.round_trips) < 700, f"a round trip of 600 ms: {far.round_trips}")
-    check(verdict < 8, f"a verdict took {verdict:.1f} s")  # the interval, two rounds and their deadlines
-    check(age < 4, f"a vote is {age:.1f} s old")  # the interval, a report under way, and ours
+    check(min(far.round_trips) >= 600, f"a round trip of 600 ms: {far.round_trips}")
+    lab.bound("ms of the shortest round trip", min(far.round_trips), at_most=700)
+    lab.bound("seconds to a verdict", verdict, at_most=8)  # the interval, two rounds and their deadlines
+    lab.bound("age of votes in seconds, 99th percentile", age, at_most=4)  # the interval, a report under way, and ours
 
 
-@needs("netns", seconds=40)
+@needs("netns", "idle", seconds=40)
 def test_link_slow(lab):
     """300 ms each way: links come up, all votes count, an outage is told and closed in time, nothing else is."""
     slow(lab, 5, 2)
 
 
-@needs("netns", "long", seconds=400, limit=1400)
+@needs("netns", "long", "idle", seconds=400, limit=1400)
 def test_link_slow_long(lab):
     """The same for five minutes and ten outages."""
     slow(lab, 300, 10)
@@ -130,47 +133,47 @@ def test_link_slow_long(lab):
 
 def lossy(lab, seconds, outages):
     far = Far(lab, wan(delay_ms=10, loss=0.2))
-    far.counted_min = 0.99  # TCP sends a packet again after 0.2, 0.4, … 3.2 s: one in some thousand takes longer than a vote lasts
+    far.uncounted_max = 1  # TCP sends a packet again after 0.2, 0.4, … 3.2 s: one in some thousand takes longer than a vote lasts
     verdict, age = far.run(seconds, outages)
     share = far.road.lost / (far.road.lost + far.road.passed)
     check(0.12 < share < 0.28, f"{share:.0%} of the packets are lost")
-    check(verdict < 15, f"a verdict took {verdict:.1f} s")
-    check(age < 8, f"a vote is {age:.1f} s old")  # it counts for interval + timeout + 5 s
+    lab.bound("seconds to a verdict", verdict, at_most=15)
+    lab.bound("age of votes in seconds, 99th percentile", age, at_most=8)  # it counts for interval + timeout + 5 s
 
 
-@needs("netns", seconds=40)
+@needs("netns", "idle", seconds=40)
 def test_link_lossy(lab):
     """Every fifth packet is lost, in both directions: the same holds, a little slower."""
     lossy(lab, 5, 2)
 
 
-@needs("netns", "long", seconds=400, limit=1400)
+@needs("netns", "long", "idle", seconds=400, limit=1400)
 def test_link_lossy_long(lab):
     """The same for five minutes and ten outages."""
     lossy(lab, 300, 10)
 
 
-def netem(lab, how, counted_min):
+def netem(lab, how, uncounted_max):
     """The same with the kernel's own netem, on a router with a kernel of its own: the slowest verdict."""
     far = Far(lab, lambda far: Router(lab, far.center, far.sites.values(), how), away=True)
-    far.counted_min = counted_min
+    far.uncounted_max = uncounted_max
     verdict, age = far.run(120, 5)
-    check(age < 8, f"a vote is {age:.1f} s old")
-    check(verdict < 15, f"a verdict took {verdict:.1f} s")
+    lab.bound("age of votes in seconds, 99th percentile", age, at_most=8)
+    lab.bound("seconds to a verdict", verdict, at_most=15)
     return far
 
 
-@needs("netns", "uml", "long", seconds=200)
+@needs("netns", "uml", "long", "idle", seconds=200)
 def test_link_netem_slow_long(lab):
     """netem, 300 ms each way with 50 ms of jitter, which changes the packets' order: links come up, all votes count, verdicts in time."""
-    far = netem(lab, "delay 300ms 50ms 25%", 1.0)
+    far = netem(lab, "delay 300ms 50ms 25%", 0)
     check(min(far.round_trips) > 400, f"round trips of about 600 ms: {far.round_trips}")
 
 
-@needs("netns", "uml", "long", seconds=200)
+@needs("netns", "uml", "long", "idle", seconds=200)
 def test_link_netem_lossy_long(lab):
     """netem, 20 % lost each way, in bursts: the same, a little slower."""
-    netem(lab, "delay 10ms loss 20% 25%", 0.99)
+    netem(lab, "delay 10ms loss 20% 25%", 1)
 
 
 class Cut:
@@ -203,7 +206,7 @@ class Cut:
             subprocess.run([*self.site.prefix, "ip", "route", "del" if route[0] == "b" else "replace", *route.split()], capture_output=True)
 
 
-@needs("netns", seconds=40)
+@needs("netns", "idle", seconds=40)
 def test_link_refused(lab):
     """A firewall that rejects or resets, a black-hole route, a wire pulled out: votes become absent, never up or down; all are back after the heal."""
     network, coordinator = Network(lab), with_door(lab)
@@ -229,7 +232,7 @@ def test_link_refused(lab):
         return all(votes[probes[name].name]["fate"] in ("absent", "stale") for name in faults)
 
     wait_for(gone, "the votes of the cut probes to be absent", 40)
-    wait_for(lambda: all("old=spliced" in probes[name].text() for name in faults), "the probes to notice", 35)
+    within(lab, 35, lambda: all("old=spliced" in probes[name].text() for name in faults), "the probes to notice")
     equal([v["verdict"] for v in votes_of(coordinator, monitor).values()].count("down"), 0, "votes that say down")
     for cut in cuts.values():
         cut.heal()
@@ -238,7 +241,7 @@ def test_link_refused(lab):
     equal(coordinator.alerts(kind="down"), [], "alerts")
 
 
-@needs("netns", seconds=30)
+@needs("netns", "idle", seconds=30)
 def test_link_half_open(lab):
     """Either end dies while its last packets are lost: the other learns of it at the first word, or is replaced; nobody waits for a time-out."""
     network, receiver = Network(lab), Receiver(lab)
@@ -260,8 +263,8 @@ def test_link_half_open(lab):
     cut.heal()
     began = time.monotonic()
     victim.start()
-    wait_for(lambda: victim.text().count("new=spliced") >= 4, "the new probe's streams in place of the old ones", 5)
-    wait_for(counted, "its vote", 10)
+    within(lab, 5, lambda: victim.text().count("new=spliced") >= 4, "the new probe's streams in place of the old ones")
+    wait_for(counted, "its vote", 40)
     in_place = seconds_since(began)
 
     # the coordinator is gone without a word: for the probe its connections stand
