@@ -2,8 +2,8 @@
 # usage: peers.sh SET     fetches the real servers that the demo and the tests talk to, and the tools that ours are compared with.
 # They are Debian's packages, unpacked and never installed, so that none becomes a service of this machine. Needs no root.
 #
-#   basic       nginx and unbound, in build/peers/bin; without apt, those in PATH
-#   more        haproxy, squid, nsd, chronyd, Alertmanager, monitoring plugins and libfaketime, added to build/peers
+#   basic       nginx, unbound and libfaketime, in build/peers; without apt, the system's
+#   more        haproxy, squid, nsd, chronyd, Alertmanager and monitoring plugins, added to build/peers
 #   monitoring  Prometheus, promtool and etcd, in build/peers-monitoring/bin
 #   servers     servers of mail, files, directories and databases, in build/peers-servers/root
 #   bench       what only `make bench` runs, in build/peers-bench/bin
@@ -15,12 +15,12 @@ wrapped= # programs that need unpacked libraries
 case $set in
 basic)
     dir=build/peers linked=sbin/nginx wrapped=sbin/unbound
-    packages="nginx libnginx-mod-stream unbound libpython3.11 libprotobuf-c1 libfstrm0" ;;
+    packages="nginx libnginx-mod-stream unbound libpython3.11 libprotobuf-c1 libfstrm0 libfaketime" ;;
 more)
     dir=build/peers linked="lib/nagios/plugins/check_http lib/nagios/plugins/check_tcp bin/prometheus-alertmanager"
     wrapped="sbin/squid sbin/haproxy sbin/chronyd sbin/nsd bin/ldns-keygen bin/ldns-signzone"
     packages="haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 squid squid-common squid-langpack libecap3 libltdl7
-        libnetfilter-conntrack3 libnfnetlink0 libmnl0 libtdb1 libfaketime monitoring-plugins-basic monitoring-plugins-standard
+        libnetfilter-conntrack3 libnfnetlink0 libmnl0 libtdb1 monitoring-plugins-basic monitoring-plugins-standard
         prometheus-alertmanager chrony nsd libprotobuf-c1 libfstrm0 ldnsutils libldns3 python3-websockets" ;;
 monitoring) packages="prometheus etcd-server" linked="bin/prometheus bin/promtool bin/etcd" ;;
 bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blackbox-exporter bin/fping" ;;
@@ -81,6 +81,9 @@ elif [ "$set" = basic ]; then
     for program in nginx unbound; do
         ln -sf "$(PATH=$PATH:/usr/sbin command -v $program)" "$dir/bin" 2>/dev/null || fail "install $program: it is not in PATH"
     done
+    library=$(find /usr/lib /usr/lib64 /usr/local/lib -maxdepth 3 -name libfaketimeMT.so.1 2>/dev/null | head -1)
+    [ -n "$library" ] || fail "install libfaketime: libfaketimeMT.so.1 is not below /usr/lib, /usr/lib64 or /usr/local/lib"
+    mkdir -p "$dir/root/usr/lib/system" && ln -sfn "${library%/*}" "$dir/root/usr/lib/system/faketime"
 else
     fail "the set '$set' consists of Debian's packages, and this system has no apt"
 fi

@@ -1,6 +1,6 @@
 ## make e2e             end-to-end tests (SET=check, e2e, services, long or bounds; TEST="name …": these; TEST=list names all)
 ## make cluster         two coordinators and nine probes on a database with a standby, under a nemesis
-##                      (SEED=7; SECONDS=3600; RUNS=30: each with a seed of its own; HARMS="kill stop": only these faults)
+##                      (SEED=7; SECONDS=3600; RUNS=30: with consecutive seeds; HARMS="kill stop": only these faults)
 ## make cluster-mutants shows that the nemesis finds deliberate mistakes
 ## make released        the programs of the versions in tests/released, in build/released/
 

@@ -145,6 +145,13 @@ def free_port():
             return port
 
 
+def claim_port(port: int) -> None:
+    """Takes a PORT that stored data names. If another test has drawn it, that one has to end first."""
+    if port not in used_ports:
+        wait_for(lambda: reserve(port), f"port {port}", 300, asserts=False)
+        used_ports.add(port)
+
+
 def read(path):
     with open(path, errors="replace") as f:
         return f.read()

@@ -5,7 +5,6 @@ test_nemesis.py has one coordinator, and test_cluster_nemesis.py two on a databa
 """
 from __future__ import annotations
 
-import os
 import random
 import time
 from collections.abc import Callable
@@ -15,10 +14,6 @@ from peers import Receiver, Taker
 
 FROM_MEMORY_S = 60.0  # the promise: by then a new outage is reported, though the database is away
 IN_TIME_S = 45.0  # from an outage to its message, on a machine that runs other tests, too
-
-
-def choose_seed() -> int:
-    return int(os.environ.get("SEED") or random.randrange(10**6))
 
 
 class Site:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from lab import BUILD, REGIONS, ROOT, Child, Coordinator, Failure, Lab, Skip, equal, read, wait_for
+from lab import BUILD, REGIONS, ROOT, WAIT_S, Child, Coordinator, Failure, Lab, Skip, equal, read, wait_for
 from test_join import Joined
 
 
@@ -26,7 +26,7 @@ class Programs:
 
     def quorate(self, lab: Lab, coordinator: Coordinator, *argv: str, input: str = "") -> subprocess.CompletedProcess[str]:
         env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": coordinator.api.key}
-        return subprocess.run([os.path.join(self.folder, "quorate"), *argv], env=env, input=input, capture_output=True, text=True, timeout=20)
+        return subprocess.run([os.path.join(self.folder, "quorate"), *argv], env=env, input=input, capture_output=True, text=True, timeout=WAIT_S)
 
 
 NOW = Programs(BUILD)

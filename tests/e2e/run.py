@@ -104,10 +104,11 @@ def processor_s() -> float:
     return sum(u.ru_utime + u.ru_stime for u in used)
 
 
-def run_child(command, file, name, timeout):
+def run_child(command, file, name, timeout, seed):
     began = time.monotonic()
     folder = tempfile.mkdtemp(prefix="quorate-", dir="/tmp")  # ours, so that a killed test leaves nothing behind
-    env = {**os.environ, "QUORATE_LAB_NAMESPACES": "1" if command else "0", "QUORATE_LAB_DIR": folder, "QUORATE_LAB_TEST": name}
+    env = {**os.environ, "QUORATE_LAB_NAMESPACES": "1" if command else "0", "QUORATE_LAB_DIR": folder, "QUORATE_LAB_TEST": name,
+           "SEED": str(seed)}
     argv = [*command, sys.executable, os.path.join(HERE, "run.py"), "--here", file, name]
     try:
         done = subprocess.run(argv, timeout=timeout, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
@@ -125,9 +126,10 @@ def run_child(command, file, name, timeout):
 def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int) -> Iterator[tuple[str, int, str, float, float]]:
     """Name, exit status, output, seconds and processor time of each test, as they end."""
     import concurrent.futures  # takes a third of the time that a test needs to start, and only this process uses it
-    command = isolation()
+    command, seed = isolation(), int(os.environ.get("SEED") or 1)  # each repetition of a test gets the next seed
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit) for n in names]
+        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit, seed + names[:i].count(n))
+                   for i, n in enumerate(names)]
         yield from (future.result() for future in concurrent.futures.as_completed(futures))
 
 

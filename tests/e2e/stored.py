@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from lab import REGIONS, ROOT, Coordinator, Failure, Lab, check, equal, free_port, read, used_ports, wait_for, write
+from lab import REGIONS, ROOT, Coordinator, Failure, Lab, check, claim_port, equal, free_port, read, wait_for, write
 from peers import Receiver, Site, run
 from released import Programs, Released, joined
 from test_clock import WallClock
@@ -66,7 +66,8 @@ class State:
 
     def __init__(self, lab: Lab, door: int | None = None, shop: int | None = None, prefix: Sequence[str] = (), **conf: str) -> None:
         """DOOR and SHOP are ports that what was stored names; None: any."""
-        used_ports.update({door, shop} - {None})  # so that nothing else gets them
+        for port in filter(None, (door, shop)):
+            claim_port(port)
         self.lab, self.receiver = lab, Receiver(lab)
         self.shop = Site(lab, "shop", port=shop, rules=f'if ($http_authorization != "{SECRET}") {{ return 403; }}\n    ')
         self.shop.down()

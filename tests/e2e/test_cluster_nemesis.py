@@ -10,9 +10,9 @@ import time
 from books import Books
 from faults import HARMS, HARMS_LONG, Nemesis
 from follower import Follower
-from lab import Lab, check, equal
+from lab import Lab, check, choose_seed, equal
 from needs import needs
-from nemesis import Harms, Site, choose_seed, is_over, look
+from nemesis import Harms, Site, is_over, look
 from peers import Network, Receiver
 from stage import HERE, Stage
 
@@ -35,7 +35,6 @@ class Play:
     def __init__(self, lab: Lab, program: str | None = None) -> None:
         """PROGRAM: another coordinator than the one that was built."""
         self.seed = choose_seed()
-        print(f"    seed {self.seed}")
         self.dice = random.Random(self.seed)
         network = Network(lab)
         self.receiver = Clerk(lab, address=HERE)

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: MIT
 """A program with a valid token that lies about everything it can: who it is, what it was asked for, what it has said before."""
-import os
 import random
 import sqlite3
 import time
 import uuid
 
-from lab import check, equal, wait_for
+from lab import check, choose_seed, equal, wait_for
 from needs import needs
 from peers import Site
 from wire import Wire, body_of, result
@@ -104,8 +103,7 @@ def rows(coordinator):
 
 
 def forged(lab, n):
-    seed = int(os.environ.get("SEED", random.randrange(10 ** 6)))
-    print(f"    SEED={seed}")
+    seed = choose_seed()
     dice = random.Random(seed)
     coordinator = lab.coordinator(limits={"messages": 1000000, "bytes": 1000000000, "results": 1000000}).start()
     shop = Site(lab, "shop")

@@ -5,7 +5,7 @@ import subprocess
 import time
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, free_port, stays, wait_for, write
+from lab import WAIT_S, Coordinator, Lab, check, equal, free_port, stays, wait_for, write
 from needs import needs
 
 V1 = "/api/v1"
@@ -29,8 +29,8 @@ def add(lab: Lab, c: Coordinator, name: str, schedule: str, **expect: str) -> di
 
 def curl(job: dict[str, Any], event: str = "", *options: str) -> str:
     """What people write into a crontab, and its exit status."""
-    done = subprocess.run(["curl", "-fsS", "-m", "10", "--insecure", "--pinnedpubkey", job["pins"], *options, job["address"] + event],
-                          capture_output=True, text=True, timeout=15)
+    done = subprocess.run(["curl", "-fsS", "--insecure", "--pinnedpubkey", job["pins"], *options, job["address"] + event],
+                          capture_output=True, text=True, timeout=WAIT_S)
     return done.stdout if done.returncode == 0 else done.stderr
 
 

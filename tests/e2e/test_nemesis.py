@@ -7,9 +7,9 @@ import random
 import time
 from typing import Callable
 
-from lab import Coordinator, Lab, Probe, check, equal, wait_for
+from lab import Coordinator, Lab, Probe, check, choose_seed, equal, wait_for
 from needs import needs
-from nemesis import Harms, Site, choose_seed, is_over, look
+from nemesis import Harms, Site, is_over, look
 from peers import Receiver
 
 SITES = 16  # fewer than 20: a mass flip would hold the alerts back
@@ -54,7 +54,6 @@ class Nemesis(Harms):
 def play(lab: Lab, seconds: float, addresses: Callable[[int], str]) -> None:
     seed = choose_seed()
     seconds = float(os.environ.get("NEMESIS_SECONDS") or seconds)
-    print(f"    seed {seed}")
     dice = random.Random(seed)
     receiver = Receiver(lab)
     coordinator = lab.coordinator(channels=[receiver.channel]).start()

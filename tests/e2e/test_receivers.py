@@ -2,6 +2,8 @@
 """Channels, groups and routes that an organization has registered itself."""
 import os
 import re
+import time
+from datetime import datetime
 
 from lab import Coordinator, Lab, check, equal, read, wait_for, write
 from needs import needs
@@ -72,8 +74,10 @@ def test_receivers(lab: Lab) -> None:
     check("after 2s, if it is still open" in explained and "acme/phone" in explained and "ops" in explained, explained)
 
     site.down()
-    first, later = (r.wait("the alert", 40, type="alert.opened") for r in (chat, phone))
-    check(later.at - first.at > 1.5, f"the second step came {later.at - first.at:.1f} s after the first")
+    _, later = (r.wait("the alert", 40, type="alert.opened") for r in (chat, phone))
+    # Measured from the opening, since a busy machine can delay the first message by any time.
+    waited = time.time() - (time.monotonic() - later.at) - datetime.fromisoformat(later.alert["opened_at"]).timestamp()
+    check(waited > 1.9, f"the second step came {waited:.1f} s after the alert had opened")
     case = coordinator.alerts(kind="down")[0]["case"]
     said(lab, coordinator, "alert", "ack", case)
     for receiver in (operator, chat, phone):
