@@ -12,14 +12,13 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/link/link.h"
-#include "tests/unit/own_time.h"
+#include "tests/unit/virtual_time.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define GUARD_MS    15000
 #define REPORTS_MAX 600
 #define TOKEN       "token-0123456789abcdef"
 
@@ -38,14 +37,12 @@ struct world {
 	char dir[32], report[64], orders[64];
 	struct loop *loop;
 	struct agent *agent;
-	struct timer guard, tick;
-	bool (*done)(struct world *w, int n);
-	int n;
 
 	/* the coordinator */
 	struct link_server *server;
 	int session; /* number of the open one; 0: none */
 	int hellos, polls;
+	bool reconnecting; /* the probe has not found this server yet */
 	struct hello last_hello;
 	const char *state_dir; /* with it the probe has a spool */
 	bool refuse, nonsense;
@@ -192,14 +189,15 @@ static void request_cb(void *arg, enum link_stream stream, struct link_held *hel
 	else
 		fail_msg("a probe never says %s", message_type_names[m->type]);
 	message_free(m);
-	if (w->done && w->done(w, w->n))
-		loop_stop(w->loop);
+	if (stream == LINK_REPORT)
+		w->reconnecting = false;
 }
 
 static void serve(struct world *w)
 {
 	assert_int_equal(
 		link_server_open(&w->server, w->loop, w->report, w->orders, request_cb, w), 0);
+	w->reconnecting = w->agent != NULL;
 }
 
 static void stop_serving(struct world *w)
@@ -295,30 +293,11 @@ static void start_probe(struct world *w, int64_t results_max)
 
 /* ---- waiting for conditions */
 
-static void guard_cb(void *arg)
+/* Returns the milliseconds that passed. nanomsg reconnects in real time. */
+static int64_t wait_for(struct world *w, bool (*done)(struct world *w, int n), int n)
 {
-	(void)arg;
-	fail_msg("waited %d ms in vain", GUARD_MS);
-}
-
-static void tick_cb(void *arg)
-{
-	struct world *w = arg;
-	if (w->done && w->done(w, w->n))
-		loop_stop(w->loop);
-	timer_set(&w->tick, 5);
-}
-
-static void wait_for(struct world *w, bool (*done)(struct world *w, int n), int n)
-{
-	w->done = done;
-	w->n = n;
-	timer_set(&w->guard, GUARD_MS);
-	timer_set(&w->tick, 0);
-	loop_run(w->loop);
-	timer_stop(&w->guard);
-	timer_stop(&w->tick);
-	w->done = NULL;
+	test_wait(w->loop, !w->reconnecting);
+	return test_advance_until(w->loop, done(w, n));
 }
 
 static bool reports_n(struct world *w, int n)
@@ -366,20 +345,6 @@ static bool in_session(struct world *w, int n)
 	return agent_in_session(w->agent) && w->n_reports > 0;
 }
 
-static int64_t until_at_ms;
-static bool time_is_over(struct world *w, int n)
-{
-	(void)w;
-	(void)n;
-	return clock_now_ms() >= until_at_ms;
-}
-
-static void let_pass(struct world *w, int64_t ms)
-{
-	until_at_ms = clock_now_ms() + ms;
-	wait_for(w, time_is_over, 0);
-}
-
 static void expect_report(struct world *w, int i, const char *expected)
 {
 	char text[256] = "";
@@ -399,8 +364,6 @@ static int set_up(void **state)
 	snprintf(w->report, sizeof w->report, "ipc://%s/report", w->dir);
 	snprintf(w->orders, sizeof w->orders, "ipc://%s/orders", w->dir);
 	w->loop = loop_new();
-	timer_init(&w->guard, w->loop, guard_cb, w);
-	timer_init(&w->tick, w->loop, tick_cb, w);
 	w->status = RECEIPT_STORED;
 	w->poison = -1;
 	*state = w;
@@ -413,8 +376,6 @@ static int tear_down(void **state)
 	agent_close(w->agent);
 	link_server_close(w->server);
 	schema_clear(&hello_schema, &w->last_hello);
-	timer_clear(&w->guard);
-	timer_clear(&w->tick);
 	loop_free(w->loop);
 	unlink(w->report + 6);
 	unlink(w->orders + 6);
@@ -495,7 +456,7 @@ static void pins_that_are_kept_are_said(void **state)
 	wait_for(w, reports_n, 3);
 	assert_int_equal(w->pins_told, 2);
 	assert_true(w->reports[2].pins_kept);
-	assert_true(w->reports[2].at_ms - told_at_ms < 500);
+	assert_int_equal(w->reports[2].at_ms, told_at_ms);
 	wait_for(w, reports_n, 4);
 	assert_false(w->reports[3].pins_kept);
 }
@@ -516,7 +477,7 @@ static void heartbeats_come_when_there_is_nothing_to_say(void **state)
 	wait_for(w, reports_n, 3);
 	assert_int_equal(w->reports[2].n, 0);
 	int64_t between_ms = w->reports[2].at_ms - w->reports[1].at_ms;
-	assert_true(between_ms >= 900 && between_ms < 1500);
+	assert_int_equal(between_ms, 1000);
 }
 
 static void a_failure_leaves_at_once_and_first(void **state)
@@ -525,7 +486,7 @@ static void a_failure_leaves_at_once_and_first(void **state)
 	int64_t began_at_ms = clock_now_ms();
 	add(w, 1, VERDICT_DOWN);
 	wait_for(w, reports_n, 2);
-	assert_true(w->reports[1].at_ms - began_at_ms < 150); /* not the 200 ms of the others */
+	assert_int_equal(w->reports[1].at_ms, began_at_ms); /* not the 200 ms of the others */
 	expect_report(w, 1, "1");
 	w->hold = true;
 	add(w, 2, VERDICT_DOWN);
@@ -546,7 +507,7 @@ static void a_suspicion_leaves_at_once_and_once(void **state)
 	int64_t began_at_ms = clock_now_ms();
 	agent_suspect(w->agent, &s);
 	wait_for(w, reports_n, 2);
-	assert_true(w->reports[1].at_ms - began_at_ms < 150);
+	assert_int_equal(w->reports[1].at_ms, began_at_ms);
 	assert_int_equal(w->reports[1].suspicions, 1);
 	wait_for(w, reports_n, 3);
 	assert_int_equal(w->reports[2].suspicions, 0);
@@ -573,12 +534,12 @@ static void silence_is_told_when_it_lasts(void **state)
 	wait_for(w, reports_n, 2);
 	int64_t began_at_ms = w->reports[1].at_ms;
 	wait_for(w, reports_n, 3);
-	assert_in_range(w->reports[2].at_ms - began_at_ms, 1900, 4000);
+	assert_int_equal(w->reports[2].at_ms - began_at_ms, 2000);
 	wait_for(w, reports_n, 4);
-	assert_true(w->reports[3].at_ms - began_at_ms >= 5900);
+	assert_int_equal(w->reports[3].at_ms - began_at_ms, 2000 + 4000);
 	assert_int_equal(w->silent[LINK_REPORT], 0);
 	wait_for(w, reports_n, 5);
-	assert_true(w->reports[4].at_ms - began_at_ms >= 9000);
+	assert_int_equal(w->reports[4].at_ms - began_at_ms, 2000 + 4000 + 5000);
 	assert_int_equal(w->silent[LINK_REPORT], 1);
 	assert_true(w->silent[LINK_ORDERS] >= 1); /* nobody answers a poll here */
 }
@@ -588,12 +549,12 @@ static void others_wait_for_company(void **state)
 	struct world *w = talking(state);
 	for (int i = 1; i <= 3; i++) {
 		add(w, i, VERDICT_UP);
-		let_pass(w, 20);
+		test_advance(w->loop, 20);
 	}
 	assert_int_equal(w->n_reports, 1);
 	wait_for(w, reports_n, 2);
 	expect_report(w, 1, "3 2 1");
-	assert_true(w->reports[1].age_ms >= 150 && w->reports[1].age_ms < 1000); /* of the oldest */
+	assert_int_equal(w->reports[1].age_ms, 200); /* of the oldest */
 }
 
 static void seen_is_sent_again_and_stored_is_not(void **state)
@@ -668,7 +629,7 @@ static void a_killed_coordinator_loses_nothing(void **state)
 	stop_serving(w);
 	add(w, 2, VERDICT_UP);
 	add(w, 3, VERDICT_DOWN);
-	let_pass(w, 300);
+	test_advance(w->loop, 300);
 	w->hold = false;
 	serve(w);
 	wait_for(w, stored_upto, 3);
@@ -685,7 +646,7 @@ static void a_probe_may_be_first(void **state)
 	struct world *w = *state;
 	start_probe(w, 1000);
 	add(w, 1, VERDICT_UP);
-	let_pass(w, 250);
+	test_advance(w->loop, 250);
 	serve(w);
 	wait_for(w, stored_upto, 1);
 	assert_int_equal(w->hellos, 1);
@@ -716,9 +677,9 @@ static void a_busy_coordinator_is_given_time(void **state)
 	wait_for(w, reports_n, 2);
 	w->status = RECEIPT_STORED;
 	add(w, 2, VERDICT_DOWN); /* a failure does not wait, otherwise */
-	let_pass(w, 3000);
+	test_advance(w->loop, 3999);
 	assert_int_equal(w->n_reports, 2);
-	wait_for(w, stored_upto, 2);
+	assert_int_equal(wait_for(w, stored_upto, 2), 1);
 	expect_report(w, 2, "2 1");
 	assert_int_equal(w->hellos, 1);
 }
@@ -730,10 +691,9 @@ static void a_refusal_is_asked_again(void **state)
 	serve(w);
 	start_probe(w, 1000);
 	wait_for(w, hellos_n, 1);
-	int64_t began_at_ms = clock_now_ms();
 	assert_false(agent_in_session(w->agent));
-	wait_for(w, hellos_n, 2);
-	assert_true(clock_now_ms() - began_at_ms >= 700);
+	int64_t pause_ms = wait_for(w, hellos_n, 2);
+	assert_in_range(pause_ms, 800, 1200); /* 1 s with its jitter */
 	w->refuse = false;
 	wait_for(w, in_session, 0);
 	assert_int_equal(w->hellos, 3);
@@ -745,10 +705,11 @@ static void nonsense_makes_no_storm(void **state)
 	w->nonsense = true;
 	add(w, 1, VERDICT_DOWN);
 	wait_for(w, reports_n, 2);
-	let_pass(w, 500);
+	test_advance(w->loop, 999);
 	assert_int_equal(w->n_reports, 2);
 	w->nonsense = false;
-	wait_for(w, stored_upto, 1);
+	assert_int_equal(wait_for(w, reports_n, 3), 1);
+	expect_report(w, 2, "1");
 	assert_int_equal(w->hellos, 1);
 }
 
@@ -764,7 +725,7 @@ static void a_session_that_never_lasts_makes_no_storm(void **state)
 		wait_for(w, in_session, 0);
 	}
 	int64_t took_ms = clock_now_ms() - began_at_ms;
-	assert_true(took_ms >= 240 + 240 + 800);
+	assert_in_range(took_ms, 240 + 240 + 800, 360 + 360 + 1200);
 }
 
 static void large_results_are_split(void **state)
@@ -862,7 +823,7 @@ static void slow_receipts_make_less_history(void **state)
 	wait_for(w, reports_n, 1);
 	size_t before = w->reports[0].n;
 	assert_true(before > 50 && before < 300);
-	let_pass(w, 800);
+	test_advance(w->loop, 800);
 	w->hold = false;
 	add(w, 1000, VERDICT_DOWN); /* 1: of this boot, live */
 	say_receipt(w, w->held_report, RECEIPT_STORED);
@@ -872,7 +833,7 @@ static void slow_receipts_make_less_history(void **state)
 	int64_t left = 600 - (int64_t)(before + before / 2);
 	assert_int_equal(w->reports[1].spooled, left);
 	wait_for(w, stored_upto, (int)left); /* the rest, without a pause */
-	assert_true(w->reports[w->n_reports - 1].at_ms - w->reports[1].at_ms < 900);
+	assert_int_equal(w->reports[w->n_reports - 1].at_ms, w->reports[1].at_ms);
 	assert_int_equal(w->reports[w->n_reports - 1].spooled, 0);
 }
 
@@ -905,8 +866,7 @@ static void the_clock_is_compared(void **state)
 	struct world *w = talking(state);
 	w->clock_offset_ms = 3600000;
 	wait_for(w, reports_n, 3);
-	int64_t off_ms = agent_clock_offset_ms(w->agent) - 3600000;
-	assert_true(off_ms > -1000 && off_ms < 1000);
+	assert_int_equal(agent_clock_offset_ms(w->agent), 3600000);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

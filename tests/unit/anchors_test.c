@@ -13,6 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
+#include "tests/unit/virtual_time.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -222,10 +223,7 @@ static void assert_judged(const struct stage *s, int n, int64_t name, int spoilt
 /* The clock moves on: what ends now ended after the round that is under way began. */
 static void pass_a_moment(void)
 {
-	int64_t now_ms = clock_now_ms();
-
-	while (clock_now_ms() <= now_ms)
-		;
+	test_spend_us(1000);
 }
 
 /* All was well; result 1 says "down", and a round is under way to see whether that is ours. */

@@ -4,6 +4,7 @@
  * (developer.chatwork.com, "Endpoints").
  */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include "coordinator/notify/channels/chatwork.h"
 
@@ -52,6 +53,7 @@ static void a_full_quota_is_waited_for(void **state)
 	char busy[160];
 	const char *answers[] = {busy, OK200, NULL};
 	use(s, &options);
+	test_advance(s->f->loop, 1000 - clock_wall_ms() % 1000); /* the header has whole seconds */
 	snprintf(busy, sizeof(busy),
 		"HTTP/1.1 429 Too Many Requests\r\nx-ratelimit-reset: %lld\r\nContent-Length: 0\r\n"
 		"Connection: close\r\n\r\n",
@@ -60,7 +62,7 @@ static void a_full_quota_is_waited_for(void **state)
 	send_named(s, "shop");
 	fixture_wait(s->f, has_ended, s);
 	assert_int_equal(s->receiver.n, 2);
-	assert_in_range(s->receiver.request[1].at_ms - s->receiver.request[0].at_ms, 900, 4000);
+	assert_int_equal(s->receiver.request[1].at_ms - s->receiver.request[0].at_ms, 2000);
 	assert_counts(s, 0, 1, 0, 0);
 }
 

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/door_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include "probe/commands/doctor.h"
 #include "proto/base/clock.h"
@@ -410,13 +411,7 @@ static void what_the_door_knows_is_told(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		door.standing = table[i].standing;
 		door.clock_off_ms = table[i].off_ms;
-		/* The difference of the clocks is exact only to half of the round trip. On a busy machine
-		 * that can be more than the tenth of a second that the doctor prints. */
-		int visits = 0;
-		do
-			see(w, conf);
-		while (++visits < 5 && strcmp(table[i].step, "clock") == 0 &&
-			!has(w, "clock", table[i].mark, table[i].words, table[i].remedy));
+		see(w, conf);
 		expect(w, table[i].standing, table[i].step, table[i].mark, table[i].words,
 			table[i].remedy);
 	}

@@ -15,6 +15,7 @@
 #include "proto/link/preface.h"
 
 #include <arpa/inet.h>
+#include <netinet/tcp.h>
 #include <openssl/evp.h>
 #include <openssl/ssl.h>
 #include <poll.h>
@@ -270,7 +271,9 @@ static void *door_main(void *arg)
 		if (fd == -1)
 			continue;
 		d->accepts++;
-		struct timeval patience = {.tv_sec = 3};
+		/* Bytes that the kernel delays would look like silence in virtual time. */
+		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+		struct timeval patience = {.tv_sec = 60};
 		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
 		setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
 		SSL *ssl = SSL_new(d->ctx);

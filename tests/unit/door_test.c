@@ -12,7 +12,6 @@
 #include "coordinator/door/internal.h"
 #include "door_world.h"
 #include "tests/unit/pki.h"
-#include "tests/unit/own_time.h"
 
 #include <sys/stat.h>
 
@@ -111,7 +110,6 @@ static void silence_ends_in_time(void **state)
 {
 	struct world *w = *state;
 	struct client c[4];
-	int64_t begin_ms = clock_now_ms();
 
 	for (int i = 0; i < 4; i++)
 		client_open(&c[i], w, 1);
@@ -119,8 +117,10 @@ static void silence_ends_in_time(void **state)
 	client_tls(&c[2], LINK_ALPN, 0);
 	client_tls(&c[3], LINK_ALPN, 0);
 	client_send(&c[3], "{\"type\"", 7);
-	assert_true(world_wait(w, world_ended(w, DOOR_END_LATE) == 4));
-	assert_in_range(clock_now_ms() - begin_ms, 4900, 12000);
+	test_advance(w->c.loop, 4999);
+	assert_int_equal(world_ended(w, DOOR_END_LATE), 0);
+	test_advance(w->c.loop, 1);
+	assert_int_equal(world_ended(w, DOOR_END_LATE), 4);
 	for (int i = 0; i < 4; i++)
 		client_close(&c[i]);
 	assert_int_equal(world_counts(w).strangers, 0);
@@ -136,13 +136,13 @@ static void slow_prefaces_end_in_time(void **state)
 	client_open(&c, w, 1);
 	client_tls(&c, LINK_ALPN, 0);
 	begin_ms = clock_now_ms();
-	while (!c.closed && clock_now_ms() - begin_ms < WAIT_MAX_MS) {
+	while (!c.closed && clock_now_ms() - begin_ms < 10000) {
 		client_send(&c, " ", 1);
-		for (int64_t next = clock_now_ms() + 50; clock_now_ms() < next && !c.closed;)
-			client_turn(&c);
+		test_advance(w->c.loop, 50);
+		client_turn(&c);
 	}
 	assert_true(c.closed);
-	assert_in_range(clock_now_ms() - begin_ms, 4900, 12000);
+	assert_int_equal(clock_now_ms() - begin_ms, 5000);
 	client_close(&c);
 }
 
@@ -316,8 +316,8 @@ static void a_front_has_to_say_whom_it_brings(void **state)
 	}
 	client_open(&c, w, 2); /* nor has it for ever */
 	client_send(&c, "PROXY TCP4 192.0.2.1", 20);
+	assert_int_equal(test_advance_until(w->c.loop, world_ended(w, DOOR_END_LATE) == 1), 5000);
 	assert_true(client_wait(&c, c.closed));
-	assert_int_equal(world_ended(w, DOOR_END_LATE), 1);
 	client_close(&c);
 }
 
@@ -338,7 +338,7 @@ static int say_join(struct client *c)
 	return atoi(c->in + strlen("HTTP/1.1 "));
 }
 
-/* How many joins were answered until one was refused as one too many. On a busy machine some more are, since the limit recovers with time. */
+/* How many joins were answered until one was refused as one too many. */
 static int joins_until_limited(struct client *c)
 {
 	for (int n = 0; n < 10 * JOIN_BURST; n++) {
@@ -360,14 +360,14 @@ static void the_api_knows_its_clients(void **state)
 	trust_front(w, "127.0.0.4");
 	client_open(&a, w, 2);
 	client_tls(&a, NULL, 0);
-	assert_true(joins_until_limited(&a) >= JOIN_BURST);
+	assert_int_equal(joins_until_limited(&a), JOIN_BURST);
 	client_open(&b, w, 3);
 	client_tls(&b, NULL, 0);
 	assert_int_equal(say_join(&b), 403);
 	client_open(&front, w, 4); /* it brings the first one again */
 	client_send(&front, "PROXY TCP4 127.0.0.2 127.0.0.1 4000 443\r\n", 41);
 	client_tls(&front, NULL, 0);
-	assert_true(joins_until_limited(&front) < JOIN_BURST);
+	assert_int_equal(joins_until_limited(&front), 0);
 	client_close(&a);
 	client_close(&b);
 	client_close(&front);
@@ -495,15 +495,16 @@ static void a_newer_connection_replaces_the_older(void **state)
 
 	client_link(&first, w, LINK_REPORT);
 	client_link(&orders, w, LINK_ORDERS);
+	int64_t linked_at_ms = clock_now_ms();
 	say_hello(&first);
+	test_advance(w->c.loop, linked_at_ms + 1999 - clock_now_ms());
 	client_open(&second, w, 1); /* too soon */
 	client_tls(&second, LINK_ALPN, 0);
 	client_preface(&second, LINK_REPORT, "tokyo-1", w->token, PREFACE_VERSION);
 	assert_true(client_wait(&second, strstr(second.in, "\"busy\"")));
 	client_close(&second);
 	assert_int_equal(sessions(w), 1);
-	for (int64_t later = clock_now_ms() + 2000; clock_now_ms() < later;)
-		client_turn(&first);
+	test_advance(w->c.loop, 1);
 	client_link(&second, w, LINK_REPORT);
 	assert_true(client_wait(&first, first.closed));
 	assert_int_equal(sessions(w), 0);
@@ -522,7 +523,7 @@ static void both_are_cut(struct world *w, struct client *report, struct client *
 
 	assert_true(client_wait(report, report->closed));
 	assert_true(client_wait(orders, orders->closed));
-	assert_true(clock_now_ms() - begin_ms < 1000);
+	assert_int_equal(clock_now_ms(), begin_ms);
 	assert_int_equal(world_ended(w, DOOR_END_CUT), 2);
 	assert_int_equal(sessions(w), 0);
 	client_close(report);

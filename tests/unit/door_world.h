@@ -2,7 +2,7 @@
 /*
  * A coordinator with a door on loopback, on the memory store, and clients of it in the same thread:
  * sockets that do not block, TLS by OpenSSL, the loop turned in between. Every wait is for a
- * condition and ends after WAIT_MAX_MS.
+ * condition, on virtual time.
  */
 #ifndef QUORATE_TESTS_DOOR_WORLD_H
 #define QUORATE_TESTS_DOOR_WORLD_H
@@ -12,21 +12,22 @@
 #include "proto/pin.h"
 #include "proto/link/preface.h"
 #include "tests/unit/coordinator_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <event2/event.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define WAIT_MAX_MS 15000
+/* Virtual time that a condition may take: less than any deadline of the door. */
+#define WAIT_MAX_MS 999
 
 struct world {
 	struct coordinator c;
@@ -36,15 +37,7 @@ struct world {
 
 /* ---- the world */
 
-#define world_wait(w, condition)                                                                   \
-	({                                                                                         \
-		int64_t until_ms_ = clock_now_ms() + WAIT_MAX_MS;                                  \
-		struct pollfd nothing_ = {.fd = -1};                                               \
-		while (event_base_loop(loop_base((w)->c.loop), EVLOOP_NONBLOCK),                   \
-			!(condition) && clock_now_ms() < until_ms_)                                \
-			(void)poll(&nothing_, 1, 1);                                               \
-		(condition);                                                                       \
-	})
+#define world_wait(w, condition) (test_advance_until((w)->c.loop, condition) <= WAIT_MAX_MS)
 
 static inline void world_done(void *arg, enum store_error error, const struct id *id UNUSED)
 {
@@ -148,6 +141,8 @@ static inline void client_open(struct client *c, struct world *w, int from)
 	c->w = w;
 	c->fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	ensure(c->fd != -1 && bind(c->fd, (struct sockaddr *)&mine, sizeof(mine)) == 0);
+	/* Bytes that the kernel delays would look like silence in virtual time. */
+	ensure(setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0);
 	ensure(connect(c->fd, (struct sockaddr *)&theirs, sizeof(theirs)) == 0 ||
 		errno == EINPROGRESS);
 }
@@ -176,11 +171,9 @@ static inline int client_receive(struct client *c, char *to, size_t room)
 
 static inline void client_turn(struct client *c)
 {
-	struct pollfd p = {.fd = c->fd, .events = POLLIN};
 	int n;
 
-	event_base_loop(loop_base(c->w->c.loop), EVLOOP_NONBLOCK);
-	(void)poll(&p, 1, 1);
+	test_turn(c->w->c.loop);
 	while (!c->closed && !c->failed && c->size < sizeof(c->in) - 1) {
 		n = client_receive(c, c->in + c->size, sizeof(c->in) - 1 - c->size);
 		if (n == 0 || (n == -1 && errno != EAGAIN && errno != ENOTCONN))
@@ -192,20 +185,22 @@ static inline void client_turn(struct client *c)
 	}
 }
 
-#define client_wait(c, condition)                                                                  \
-	({                                                                                         \
-		int64_t until_ms_ = clock_now_ms() + WAIT_MAX_MS;                                  \
-		while (client_turn(c), !(condition) && clock_now_ms() < until_ms_)                 \
-			;                                                                          \
-		(condition);                                                                       \
-	})
+#define client_wait(c, condition) world_wait((c)->w, (client_turn(c), (condition)))
+
+/* Continues the handshake. Returns whether it has ended. */
+static inline bool client_handshake(struct client *c)
+{
+	int rc = SSL_connect(c->ssl), error = SSL_get_error(c->ssl, rc);
+
+	ERR_clear_error();
+	c->failed = rc != 1;
+	return error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE &&
+	       !(error == SSL_ERROR_SYSCALL && errno == ENOTCONN);
+}
 
 /* ALPN: "\x09quorate/1", NULL for none; VERSION: the newest that it speaks. */
 static inline void client_tls(struct client *c, const char *alpn, int version)
 {
-	int64_t until_ms = clock_now_ms() + WAIT_MAX_MS;
-	int rc = 0;
-
 	c->context = SSL_CTX_new(TLS_client_method());
 	SSL_CTX_set_max_proto_version(c->context, version);
 	c->ssl = SSL_new(c->context);
@@ -214,17 +209,7 @@ static inline void client_tls(struct client *c, const char *alpn, int version)
 	if (alpn)
 		SSL_set_alpn_protos(c->ssl, (const unsigned char *)alpn, (unsigned)strlen(alpn));
 	SSL_set_fd(c->ssl, c->fd);
-	while (clock_now_ms() < until_ms && (rc = SSL_connect(c->ssl)) != 1) {
-		int error = SSL_get_error(c->ssl, rc);
-		ERR_clear_error();
-		if (error != SSL_ERROR_WANT_READ && error != SSL_ERROR_WANT_WRITE &&
-			!(error == SSL_ERROR_SYSCALL && errno == ENOTCONN))
-			break;
-		struct pollfd p = {.fd = c->fd, .events = POLLIN};
-		event_base_loop(loop_base(c->w->c.loop), EVLOOP_NONBLOCK);
-		(void)poll(&p, 1, 1);
-	}
-	c->failed = rc != 1;
+	assert_true(world_wait(c->w, client_handshake(c)));
 }
 
 #define LINK_ALPN "\x09" PREFACE_ALPN
@@ -242,6 +227,7 @@ static inline void client_send(struct client *c, const void *bytes, size_t size)
 			size -= (size_t)n;
 		} else {
 			ERR_clear_error();
+			test_advance(c->w->c.loop, 1);
 			client_turn(c);
 			if (c->closed)
 				return;

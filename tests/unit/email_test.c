@@ -4,6 +4,7 @@
  * this test answers as a table says; tests/e2e/test_email.py has a real one.
  */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/bound.h"
 
 #include "coordinator/notify/channels/email.h"
 #include "coordinator/notify/channels/mail.h"
@@ -326,7 +327,7 @@ static void a_silent_server_is_left_at_once(void **state)
 	notify_close(s->notify);
 	s->notify = NULL;
 	server_close();
-	assert_in_range(clock_now_ms() - began_at_ms, 0, 900);
+	assert_bound("closing during a transfer, ms", clock_now_ms() - began_at_ms, 900);
 }
 
 int main(void)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The engine: ceilings, pacing, order, refusals, the one end of every check. */
 #include "tests/unit/check_kit.h"
-#include "tests/unit/own_time.h"
+#include "tests/unit/virtual_time.h"
 
 #include "probe/engine/memory.h"
 #include "proto/base/utf8.h"
@@ -94,8 +94,10 @@ static void the_ceiling_holds_and_the_queue_is_fair(void **state)
 	(void)state;
 	open_with(3, 100000, 100000);
 	int64_t began_us = clock_now_us();
-	for (int i = 0; i < 12; i++)
+	for (int i = 0; i < 12; i++) {
 		batch_add(&batch, silent_check(100), i);
+		test_spend_us(1); /* timers of one instant have no order */
+	}
 	loop_run(kit.loop);
 	int64_t took_us = clock_now_us() - began_us;
 	for (int i = 0; i < 12; i++) {
@@ -103,7 +105,7 @@ static void the_ceiling_holds_and_the_queue_is_fair(void **state)
 		assert_int_equal(batch.rounds[i], i); /* first in, first out */
 	}
 	/* four rounds of three: were there no ceiling it would take one */
-	assert_true(took_us >= 395000 && took_us < 2000000);
+	assert_int_equal(took_us, 400000 + 2);
 	assert_true(batch.most_in_flight <= 3);
 	assert_int_equal(engine_in_flight(kit.engine), 0);
 }
@@ -142,9 +144,8 @@ static void starts_per_second_are_spread(void **state)
 	loop_run(kit.loop);
 	for (int i = 0; i < 30; i++)
 		assert_int_equal(batch.reasons[i], REASON_TCP_REFUSED);
-	assert_true(batch.at_us[18] - began_us < 400000);
-	assert_true(batch.at_us[29] - began_us >= 450000);
-	assert_true(batch.at_us[29] - began_us < 2000000);
+	for (int i = 0; i < 30; i++)
+		assert_int_equal(batch.at_us[i] - began_us, i < 20 ? 0 : (i - 19) * 50000);
 }
 
 static void one_destination_does_not_hold_up_the_others(void **state)
@@ -163,9 +164,9 @@ static void one_destination_does_not_hold_up_the_others(void **state)
 	while (batch.rounds[other] != 2)
 		other++;
 	assert_true(other <= 2); /* two of the first destination at most before it */
-	assert_true(batch.at_us[other] - began_us < 400000);
-	assert_true(
-		batch.at_us[4] - began_us >= 990000); /* the fourth waited for two more tokens */
+	assert_int_equal(batch.at_us[other], began_us);
+	/* the fourth waited for two more tokens */
+	assert_int_equal(batch.at_us[4] - began_us, 1000000);
 }
 
 static void different_spellings_are_one_destination(void **state)
@@ -185,7 +186,7 @@ static void different_spellings_are_one_destination(void **state)
 		batch_add(&batch, kit_monitor(CHECK_HTTP, target, 2000), 0);
 	}
 	loop_run(kit.loop);
-	assert_true(batch.at_us[2] - began_us >= 1990000);
+	assert_int_equal(batch.at_us[2] - began_us, 2000000);
 }
 
 static void too_long_a_wait_is_an_overload(void **state)
@@ -201,7 +202,7 @@ static void too_long_a_wait_is_an_overload(void **state)
 	loop_run(kit.loop);
 	assert_int_equal(batch.rounds[0], 2);
 	assert_int_equal(batch.reasons[0], REASON_INTERNAL_OVERLOAD);
-	assert_true(batch.at_us[0] - began_us >= 95000 && batch.at_us[0] - began_us < 500000);
+	assert_int_equal(batch.at_us[0] - began_us, 100000);
 	assert_int_equal(batch.reasons[1], REASON_HTTP_TIMEOUT);
 }
 
@@ -221,7 +222,7 @@ static void a_destination_that_is_full_for_long_is_refused_at_once(void **state)
 		refused += batch.reasons[i] == REASON_INTERNAL_OVERLOAD;
 	/* Round 0 is a scheduled check; the confirmation rounds have a token of their own. */
 	assert_int_equal(refused, 8);
-	assert_true(clock_now_us() - began_us < 400000);
+	assert_int_equal(clock_now_us(), began_us);
 }
 
 static void limits_change_while_it_runs(void **state)
@@ -237,7 +238,8 @@ static void limits_change_while_it_runs(void **state)
 	engine_set_limits(kit.engine, &wider);
 	int64_t began_us = clock_now_us();
 	loop_run(kit.loop);
-	assert_true(clock_now_us() - began_us < 800000); /* one after the other would take 1.2 s */
+	assert_int_equal(
+		clock_now_us() - began_us, 150000); /* one after the other would take 1.2 s */
 }
 
 static void an_unknown_kind_is_said_to_be_one(void **state)
@@ -336,9 +338,9 @@ static void a_late_check_is_told_once(void **state)
 		job_unref(job);
 		loop_run(kit.loop);
 		assert_int_equal(late_n, 1);
-		assert_true(clock_now_us() - began_us >= 2600000 - 2000);
+		assert_int_equal(clock_now_us() - began_us, 2600000);
 	}
-	assert_in_range(late_waited_us, USUAL_TIME_LATE_MIN_US, USUAL_TIME_LATE_MIN_US + 900000);
+	assert_int_equal(late_waited_us, USUAL_TIME_LATE_MIN_US);
 }
 
 static void a_habit_is_learned_from_success(void **state)
@@ -364,12 +366,9 @@ static void a_habit_is_learned_from_success(void **state)
 
 /* ---- results */
 
-static void stall(void *arg)
+static void stall(void *arg UNUSED)
 {
-	int64_t until_us = clock_now_us() + 120000;
-	(void)arg;
-	while (clock_now_us() < until_us)
-		;
+	test_spend_us(120000);
 }
 
 static void a_stalled_loop_shows_in_the_result(void **state)
@@ -380,10 +379,10 @@ static void a_stalled_loop_shows_in_the_result(void **state)
 	timer_init(&t, kit.loop, stall, NULL);
 	timer_set(&t, 60);
 	struct result *r = kit_run(&kit, silent_check(300));
-	assert_true(r->loop_lag_us >= 60000);
+	assert_int_equal(r->loop_lag_us, 80000); /* of the tick that was due at 100 ms */
 	timer_clear(&t);
 	r = kit_run(&kit, tcp_check(free_port())); /* and does not stick */
-	assert_true(r->loop_lag_us < 60000);
+	assert_int_equal(r->loop_lag_us, 0);
 }
 
 static void details_are_clean(void **state)

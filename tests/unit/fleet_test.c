@@ -12,14 +12,14 @@
 #include "coordinator/store/backend.h"
 #include "proto/base/rand.h"
 #include "tests/unit/coordinator_kit.h"
-#include "tests/unit/own_time.h"
+#include "tests/unit/virtual_time.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 10000
+#define PATIENCE_MS 10000 /* virtual time */
 
 struct world {
 	struct coordinator c;
@@ -673,25 +673,12 @@ static const char *voter_of(struct world *w)
 	return name;
 }
 
-static void turn(void *arg)
-{
-	finish(arg);
-}
-
 /* Seats move soon after the change. */
 static void wait_voter(struct world *w, const char *name)
 {
-	struct timer tick;
-	int64_t deadline_ms = clock_now_ms() + PATIENCE_MS;
+	int64_t took_ms = test_advance_until(w->c.loop, strcmp(voter_of(w), name) == 0);
 
-	timer_init(&tick, w->c.loop, turn, w);
-	while (strcmp(voter_of(w), name) != 0) {
-		if (clock_now_ms() > deadline_ms)
-			fail_msg("%s votes instead of %s", voter_of(w), name);
-		timer_set(&tick, 5);
-		wait_for(w);
-	}
-	timer_clear(&tick);
+	assert_in_range(took_ms, 0, PATIENCE_MS);
 }
 
 static void drain(struct world *w, const char *name, bool drained)
@@ -811,11 +798,11 @@ static void test_a_probe_above_its_limits_is_held_back(void **state)
 		r[i] = make_result(w, i + 1, VERDICT_UP, REASON_OK);
 	before_ms = clock_now_ms();
 	say_report(w, w->session, r, 20);
-	assert_true(clock_now_ms() - before_ms < 1000);
+	assert_int_equal(clock_now_ms(), before_ms);
 	say_report(w, w->session, r, 20); /* the next two seconds' */
-	assert_in_range(clock_now_ms() - before_ms, 2000, 4500);
+	assert_int_equal(clock_now_ms() - before_ms, 2000);
 	fleet_facts(w->c.fleet, registry_probe(w->c.registry, "tokyo-1"), &facts);
-	assert_in_range(facts.held_ms, 1200, 2000); /* less what passed between the two */
+	assert_int_equal(facts.held_ms, 2000);
 	assert_int_equal(facts.refused, 0);
 
 	w->c.conf.limits.per_second[ALLOWANCE_RESULTS] = 2;
@@ -826,6 +813,36 @@ static void test_a_probe_above_its_limits_is_held_back(void **state)
 	fleet_facts(w->c.fleet, registry_probe(w->c.registry, "tokyo-1"), &facts);
 	assert_int_equal(facts.refused, 2);
 	assert_int_equal(facts.results, 60);
+}
+
+static int64_t sessions(const struct world *w)
+{
+	struct fleet_counts counts;
+
+	fleet_counts(w->c.fleet, &counts);
+	return counts.sessions;
+}
+
+/* The deadline is three heartbeats, counted from the hello or from the last report. */
+static void test_a_session_without_heartbeats_ends_after_exactly_its_deadline(void **state)
+{
+	struct world *w = *state;
+
+	for (int reports = 0; reports <= 2; reports++) {
+		int64_t heard_at_ms = clock_now_ms();
+		join(w);
+		for (int i = 0; i < reports; i++) {
+			test_advance(w->c.loop, 20000);
+			heard_at_ms = clock_now_ms();
+			say_report(w, w->session, NULL, 0);
+		}
+		test_advance(w->c.loop, heard_at_ms + 29999 - clock_now_ms());
+		assert_int_equal(sessions(w), 1);
+		test_advance(w->c.loop, 1);
+		assert_int_equal(sessions(w), 0);
+		assert_int_equal(say_report(w, w->session, NULL, 0)->u.receipt.status,
+			RECEIPT_STALE_SESSION);
+	}
 }
 
 int main(void)
@@ -852,6 +869,7 @@ int main(void)
 		TEST(test_a_removed_probe_leaves_no_vote),
 		cmocka_unit_test_setup_teardown(test_results_are_taken_for_assigned_monitors_only,
 			setup_without_monitor, teardown),
+		TEST(test_a_session_without_heartbeats_ends_after_exactly_its_deadline),
 		TEST(test_a_probe_above_its_limits_is_held_back),
 	};
 

@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
+#include "tests/unit/virtual_time.h"
 
 #include <pthread.h>
 #include <signal.h>
@@ -63,15 +64,13 @@ static void timers_run_in_order_and_never_early(void **state)
 	timer_init(&a, loop, note_cb, (void *)(uintptr_t) "a");
 	timer_init(&b, loop, note_cb, (void *)(uintptr_t) "b");
 	timer_init(&c, loop, stop_cb, (void *)(uintptr_t) "c");
-	do { /* again if the machine was busy for longer than lies between them */
-		timer_set(&c, 20);
-		timer_set(&b, 10);
-		timer_set_us(&a, 500);
-	} while (a.due_at_us >= b.due_at_us || b.due_at_us >= c.due_at_us);
+	timer_set(&c, 20);
+	timer_set(&b, 10);
+	timer_set_us(&a, 500);
 	assert_true(timer_is_set(&a));
 	loop_run(loop);
 	assert_string_equal(order, "abc");
-	assert_true(clock_now_us() - start_us >= 20000);
+	assert_int_equal(clock_now_us() - start_us, 20000);
 	assert_false(timer_is_set(&a));
 	timer_clear(&a);
 	timer_clear(&b);
@@ -121,23 +120,14 @@ static void an_instant_is_kept(void **state)
 	timer_stop(&gone);
 	loop_run(loop);
 	assert_string_equal(order, "pnf");
-	assert_true(clock_now_us() - now_us >= 30000);
+	assert_int_equal(clock_now_us() - now_us, 30000);
 }
 
 static int again_left;
 
-/* A timer that is set to 0 within one microsecond would be due again and again in the same turn. */
-static void wait_for_the_next_instant(void)
-{
-	int64_t now_us = clock_now_us();
-
-	while (clock_now_us() == now_us)
-		;
-}
-
 static void again_cb(void *arg)
 {
-	wait_for_the_next_instant();
+	test_spend_us(1); /* within one microsecond, it would be due again in the same turn */
 	note('t');
 	if (again_left-- > 0)
 		timer_set(arg, 0);
@@ -181,10 +171,8 @@ static void who_is_always_due_starves_nobody(void **state)
 static void busy_cb(void *arg)
 {
 	struct timer *next = arg;
-	int64_t start_us = clock_now_us();
 
-	while (clock_now_us() - start_us < 15000)
-		;
+	test_spend_us(15000);
 	timer_set(next, 10);
 }
 
@@ -201,13 +189,14 @@ static void late_stop_cb(void *arg)
 static void times_do_not_come_from_a_cache(void **state)
 {
 	struct timer busy, next;
+	int64_t start_us = clock_now_us();
 
 	(void)state;
 	timer_init(&next, loop, late_stop_cb, NULL);
 	timer_init(&busy, loop, busy_cb, &next);
 	timer_set(&busy, 0);
 	loop_run(loop);
-	assert_true(late_stop_us >= next.due_at_us);
+	assert_int_equal(late_stop_us - start_us, 15000 + 10000);
 	timer_clear(&next);
 	timer_clear(&busy);
 }
@@ -225,7 +214,7 @@ static void lag_is_the_worst_lateness_since_it_was_read(void **state)
 	timer_set(&late, 1);
 	loop_run(loop);
 	lag_us = loop_lag_us(loop);
-	assert_in_range(lag_us, 10000, 10000000);
+	assert_int_equal(lag_us, 15000 - 1000);
 	assert_int_equal(loop_lag_us(loop), 0);
 	timer_clear(&next);
 	timer_clear(&late);
@@ -356,7 +345,7 @@ static int turns_left;
 
 static void turn_cb(void *arg)
 {
-	wait_for_the_next_instant();
+	test_spend_us(1); /* within one microsecond, it would be due again in the same turn */
 	if (--turns_left > 0) {
 		timer_set(arg, 0);
 		return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Messages while the database that coordinators share does not answer. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/virtual_time.h"
 
 static bool database_answers; /* the database */
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Which failed look-ups are votes: the rule, and the guard with a scripted name server. */
 #include "tests/unit/check_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include "probe/selftest/resolver_guard.h"
 

@@ -11,14 +11,14 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "tests/unit/own_time.h"
+#include "tests/unit/virtual_time.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define GUARD_MS 10000
-#define RUNS_MAX 200
+#define RUNS_MAX               200
+#define JITTER_MS(interval_ms) ((interval_ms) / 50) /* at most; the first start has none */
 
 struct run {
 	int monitor;
@@ -31,8 +31,6 @@ struct world {
 	struct schedule *schedule;
 	struct run run[RUNS_MAX];
 	int n_runs, n_drops, last_drop;
-	struct timer guard, stop;
-	int wanted;
 };
 
 /* ---- the arithmetic */
@@ -82,12 +80,6 @@ static void jitter_is_bounded_and_does_not_accumulate(void **state)
 
 /* ---- orders */
 
-static void look(struct world *w)
-{
-	if (w->wanted && w->n_runs >= w->wanted)
-		loop_stop(w->loop);
-}
-
 static void run_cb(void *arg, struct job *job, int64_t round)
 {
 	struct world *w = arg;
@@ -100,7 +92,6 @@ static void run_cb(void *arg, struct job *job, int64_t round)
 	if (job->unsupported != NULL)
 		snprintf(w->run[w->n_runs - 1].unsupported, sizeof(w->run[0].unsupported), "%s",
 			job->unsupported);
-	look(w);
 }
 
 static void drop_cb(void *arg, const struct id *monitor)
@@ -110,32 +101,9 @@ static void drop_cb(void *arg, const struct id *monitor)
 	w->last_drop = monitor->byte[15];
 }
 
-static void guard_cb(void *arg)
-{
-	(void)arg;
-	fail_msg("waited %d ms in vain", GUARD_MS);
-}
-
-static void stop_cb(void *arg)
-{
-	loop_stop(((struct world *)arg)->loop);
-}
-
 static void wait_runs(struct world *w, int n)
 {
-	w->wanted = n;
-	if (w->n_runs >= n)
-		return;
-	timer_set(&w->guard, GUARD_MS);
-	loop_run(w->loop);
-	timer_stop(&w->guard);
-}
-
-static void let_pass(struct world *w, int64_t ms)
-{
-	w->wanted = 0;
-	timer_set(&w->stop, ms);
-	loop_run(w->loop);
+	test_advance_until(w->loop, w->n_runs >= n);
 }
 
 static struct id id_of(int monitor)
@@ -189,8 +157,6 @@ static int set_up(void **state)
 	struct world *w = mem_alloc(sizeof *w);
 	w->loop = loop_new();
 	w->schedule = schedule_new(w->loop, 1000, run_cb, drop_cb, w);
-	timer_init(&w->guard, w->loop, guard_cb, w);
-	timer_init(&w->stop, w->loop, stop_cb, w);
 	*state = w;
 	return 0;
 }
@@ -199,17 +165,9 @@ static int tear_down(void **state)
 {
 	struct world *w = *state;
 	schedule_free(w->schedule);
-	timer_clear(&w->guard);
-	timer_clear(&w->stop);
 	loop_free(w->loop);
 	free(w);
 	return 0;
-}
-
-static void near(int64_t value_ms, int64_t expected_ms)
-{
-	if (value_ms < expected_ms - 5 || value_ms > expected_ms + 150)
-		fail_msg("%d ms instead of %d", (int)value_ms, (int)expected_ms);
 }
 
 static void starts_keep_their_phase(void **state)
@@ -220,7 +178,8 @@ static void starts_keep_their_phase(void **state)
 	assert_int_equal(schedule_count(w->schedule), 1);
 	wait_runs(w, 3);
 	for (int i = 0; i < 3; i++) {
-		near(w->run[i].at_ms - began_at_ms, 300 + i * 1000);
+		assert_in_range(w->run[i].at_ms - began_at_ms - i * 1000, 300,
+			300 + (i ? JITTER_MS(1000) : 0));
 		assert_int_equal(w->run[i].round, 0);
 		assert_int_equal(w->run[i].revision, 3);
 	}
@@ -266,11 +225,11 @@ static void a_newer_assignment_sets_the_phase_anew(void **state)
 	struct world *w = *state;
 	int64_t began_at_ms = clock_now_ms();
 	assign(w, 1, 1, 900);
-	let_pass(w, 50);
+	test_advance(w->loop, 50);
 	assign(w, 1, 1, 100);
 	wait_runs(w, 2);
-	near(w->run[0].at_ms - began_at_ms, 150);
-	near(w->run[1].at_ms - began_at_ms, 1150);
+	assert_int_equal(w->run[0].at_ms - began_at_ms, 150);
+	assert_in_range(w->run[1].at_ms - began_at_ms, 1150, 1150 + JITTER_MS(1000));
 	struct orders orders = {0};
 	order(w, &orders, wire(1, 2, "1s"), 9, 50);
 	wait_runs(w, 3);
@@ -286,7 +245,7 @@ static void the_local_smallest_interval_holds(void **state)
 	int64_t began_at_ms = clock_now_ms();
 	assign(w, 1, 1, 0);
 	wait_runs(w, 2);
-	near(w->run[1].at_ms - began_at_ms, 1500);
+	assert_in_range(w->run[1].at_ms - began_at_ms, 1500, 1500 + JITTER_MS(1500));
 }
 
 /* A phase further away than an interval would be a hole. */
@@ -296,7 +255,7 @@ static void the_first_start_is_within_an_interval(void **state)
 	int64_t began_at_ms = clock_now_ms();
 	assign(w, 1, 1, 3600000);
 	wait_runs(w, 1);
-	near(w->run[0].at_ms - began_at_ms, 1000);
+	assert_int_equal(w->run[0].at_ms - began_at_ms, 1000);
 }
 
 static void a_burst_runs_its_rounds_beside_the_schedule(void **state)
@@ -314,9 +273,9 @@ static void a_burst_runs_its_rounds_beside_the_schedule(void **state)
 	} expected[] = {{41, 0}, {42, 200}, {43, 400}, {0, 450}};
 	for (int i = 0; i < 4; i++) {
 		assert_int_equal(w->run[i].round, expected[i].round);
-		near(w->run[i].at_ms - began_at_ms, expected[i].at_ms);
+		assert_int_equal(w->run[i].at_ms - began_at_ms, expected[i].at_ms);
 	}
-	let_pass(w, 300);
+	test_advance(w->loop, 300);
 	assert_int_equal(w->n_runs, 4);
 	burst(w, 1, 1, 44, 1, 200); /* the next one */
 	wait_runs(w, 5);
@@ -330,7 +289,7 @@ static void a_changed_monitor_ends_its_burst(void **state)
 	burst(w, 1, 1, 1, 5, 200);
 	wait_runs(w, 1);
 	assign(w, 1, 2, 900);
-	let_pass(w, 500);
+	test_advance(w->loop, 500);
 	assert_int_equal(w->n_runs, 1);
 }
 
@@ -341,7 +300,7 @@ static void no_burst_is_faster_than_the_floor(void **state)
 	int64_t began_at_ms = clock_now_ms();
 	burst(w, 1, 1, 1, 3, 0);
 	wait_runs(w, 3);
-	near(w->run[2].at_ms - began_at_ms, 200);
+	assert_int_equal(w->run[2].at_ms - began_at_ms, 200);
 }
 
 static void drops_are_told(void **state)
@@ -357,7 +316,7 @@ static void drops_are_told(void **state)
 	assert_int_equal(w->n_drops, 1);
 	assert_int_equal(w->last_drop, 1);
 	assert_int_equal(schedule_count(w->schedule), 1);
-	let_pass(w, 300);
+	test_advance(w->loop, 300);
 	assert_int_equal(w->n_runs, 1);
 	assert_int_equal(w->run[0].monitor, 2);
 }

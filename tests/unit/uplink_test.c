@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/door_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include "probe/link/agent.h"
 #include "probe/link/relay.h"
@@ -19,9 +20,8 @@
 #include <errno.h>
 #include <fcntl.h>
 
-#define GUARD_MS 25000
-#define TOKEN    "token-0123456789abcdef"
-#define OTHER    "sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
+#define TOKEN "token-0123456789abcdef"
+#define OTHER "sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
 
 struct world {
 	char dir[32], path[64], link[80], backend[80], orders[80], ca[64];
@@ -32,9 +32,6 @@ struct world {
 	struct door_address conf;
 	struct dial_config dial;
 	struct uplink *uplink;
-	struct timer guard, tick;
-	bool (*done)(struct world *w, long n);
-	long n;
 
 	/* a dial on its own */
 	struct dial *one;
@@ -55,35 +52,23 @@ struct world {
 
 /* ---- waiting for conditions */
 
-static void guard_cb(void *arg)
-{
-	(void)arg;
-	fail_msg("waited %d ms in vain", GUARD_MS);
-}
-
-static void tick_cb(void *arg)
-{
-	struct world *w = arg;
-	if (w->done(w, w->n))
-		loop_stop(w->loop);
-	else
-		timer_set(&w->tick, 3);
-}
-
+/* The clock stands still. */
 static void wait_for(struct world *w, bool (*done)(struct world *w, long n), long n)
 {
-	w->done = done;
-	w->n = n;
-	timer_set(&w->guard, GUARD_MS);
-	timer_set(&w->tick, 0);
-	loop_run(w->loop);
-	timer_stop(&w->guard);
-	timer_stop(&w->tick);
+	test_wait(w->loop, done(w, n));
 }
 
-static bool time_is_over(struct world *w UNUSED, long n)
+/* Returns the milliseconds that passed. */
+static int64_t advance_to(struct world *w, bool (*done)(struct world *w, long n), long n)
 {
-	return clock_now_ms() >= n;
+	return test_advance_until(w->loop, done(w, n));
+}
+
+/* The door's thread polls the flag in real time. */
+static void cut(struct world *w)
+{
+	w->door.cut = 1;
+	test_wait(w->loop, !w->door.cut);
 }
 
 static bool dial_finished(struct world *w, long n UNUSED)
@@ -119,16 +104,10 @@ static const char *log_text(struct world *w)
 	return text;
 }
 
-static const char *wanted_text;
-static bool log_has(struct world *w, long n UNUSED)
+/* Returns the milliseconds that passed. */
+static int64_t wait_log(struct world *w, const char *text)
 {
-	return strstr(log_text(w), wanted_text) != NULL;
-}
-
-static void wait_log(struct world *w, const char *text)
-{
-	wanted_text = text;
-	wait_for(w, log_has, 0);
+	return test_advance_until(w->loop, strstr(log_text(w), text));
 }
 
 static int count(const char *text, const char *word)
@@ -155,8 +134,6 @@ static int set_up(void **state)
 	w->loop = loop_new();
 	w->cl = curl_loop_new(w->loop);
 	w->dial = (struct dial_config){.coordinator = &w->conf};
-	timer_init(&w->guard, w->loop, guard_cb, w);
-	timer_init(&w->tick, w->loop, tick_cb, w);
 	char log[64];
 	snprintf(log, sizeof log, "%s/log", w->dir);
 	w->log = open(log, O_RDWR | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600);
@@ -177,8 +154,6 @@ static int tear_down(void **state)
 	link_server_close(w->server);
 	door_close(&w->door);
 	curl_loop_free(w->cl);
-	timer_clear(&w->guard);
-	timer_clear(&w->tick);
 	loop_free(w->loop);
 	unlink(w->door.backend);
 	unlink(w->orders + strlen("ipc://"));
@@ -234,7 +209,7 @@ static const char *dial_one(struct world *w)
 	w->finished = false;
 	w->one = dial_start(w->cl, &w->dial, w->addresses[0], dialled_cb, w);
 	assert_false(w->finished);
-	wait_for(w, dial_finished, 0);
+	advance_to(w, dial_finished, 0);
 	dial_free(w->one);
 	w->one = NULL;
 	return w->said;
@@ -326,7 +301,7 @@ static void a_dial_can_be_given_up(void **state)
 	w->one = dial_start(w->cl, &w->dial, w->addresses[0], dialled_cb, w);
 	dial_free(w->one);
 	w->one = NULL;
-	wait_for(w, time_is_over, clock_now_ms() + 50);
+	test_advance(w->loop, DIAL_MS);
 	assert_false(w->finished);
 }
 
@@ -364,7 +339,8 @@ static void ask(struct world *w, size_t size_bytes)
 	unsigned char *data = mem_alloc(size_bytes + 1);
 	for (size_t i = 0; i < size_bytes; i++)
 		data[i] = DOOR_BYTE(i);
-	assert_int_equal(link_client_send(w->client, LINK_REPORT, data, size_bytes, GUARD_MS), 0);
+	assert_int_equal(
+		link_client_send(w->client, LINK_REPORT, data, size_bytes, TEST_GUARD_MS), 0);
 	free(data);
 	wait_for(w, replies_n, w->replies + 1);
 	assert_int_equal(w->last_bytes, size_bytes);
@@ -405,8 +381,8 @@ static void a_cut_is_mended_and_the_request_comes_again(void **state)
 	for (int i = 1; i <= 3; i++) {
 		ask(w, 100);
 		int before = w->door.prefaces;
-		w->door.cut = 1;
-		wait_for(w, prefaces_n, before + 1);
+		cut(w);
+		advance_to(w, prefaces_n, before + 1);
 	}
 	ask(w, 100);
 	wait_for(w, requests_n, 4);
@@ -420,10 +396,11 @@ static void a_silent_coordinator_is_cut_after_its_time(void **state)
 	open_ends(w);
 	start(w, DOOR_SPLICE);
 	ask(w, 100);
+	test_advance(w->loop, 4999);
 	uplink_cut(w->uplink); /* too young */
 	ask(w, 100);
 	assert_int_equal(w->door.prefaces, 1);
-	wait_for(w, time_is_over, clock_now_ms() + 5100);
+	test_advance(w->loop, 1);
 	uplink_cut(w->uplink);
 	uplink_cut(w->uplink);
 	ask(w, 100);
@@ -437,16 +414,16 @@ static void a_refusal_is_said_once_and_asked_again_slowly(void **state)
 {
 	struct world *w = *state;
 	start(w, DOOR_REFUSE);
-	int64_t began_ms = clock_now_ms();
-	wait_for(w, prefaces_n, 2);
-	assert_true(clock_now_ms() - began_ms >= 800); /* 1 s, less 20 % */
-	wait_for(w, prefaces_n, 3);
-	assert_true(clock_now_ms() - began_ms >= 800 + 1600);
+	wait_for(w, prefaces_n, 1);
+	for (int i = 1; i <= 2; i++) { /* 1 s and 2 s, with a jitter of 20 % */
+		int64_t pause_ms = advance_to(w, prefaces_n, i + 1);
+		assert_in_range(pause_ms, i * 800, i * 1200);
+	}
 	assert_false(is_listening(w, 0));
 	assert_int_equal(
 		count(log_text(w), "error=\"refused: unauthorized: no such probe here\""), 1);
 	w->door.act = DOOR_HOLD; /* the operator has done something */
-	wait_for(w, is_listening, 0);
+	advance_to(w, is_listening, 0);
 }
 
 static void a_door_that_talks_nonsense_is_left(void **state)
@@ -470,11 +447,10 @@ static void a_door_that_says_nothing_is_left(void **state)
 {
 	struct world *w = *state;
 	start(w, DOOR_SILENT);
-	int64_t began_ms = clock_now_ms();
-	wait_log(w, "no answer to the preface in time");
-	assert_in_range(clock_now_ms() - began_ms, 9500, 14000);
+	wait_for(w, prefaces_n, 1);
+	assert_int_equal(wait_log(w, "no answer to the preface in time"), 10000);
 	w->door.act = DOOR_HOLD;
-	wait_for(w, is_listening, 0);
+	advance_to(w, is_listening, 0);
 }
 
 static void the_local_socket_goes_with_the_connection(void **state)
@@ -483,8 +459,8 @@ static void the_local_socket_goes_with_the_connection(void **state)
 	start(w, DOOR_HOLD);
 	wait_for(w, is_listening, 0);
 	w->door.act = DOOR_REFUSE;
-	w->door.cut = 1;
-	wait_for(w, prefaces_n, 2);
+	cut(w);
+	advance_to(w, prefaces_n, 2);
 	assert_false(is_listening(w, 0));
 }
 
@@ -521,7 +497,7 @@ static void a_certificate_that_is_turned_down_gets_a_second_try(void **state)
 	configure(w, OTHER); /* before the first dial, which the loop makes */
 	w->addresses[1] = w->door.address;
 	w->conf.addresses.n = 2;
-	wait_for(w, failures_n, 2);
+	advance_to(w, failures_n, 2);
 	assert_true(w->door.accepts >= 3);
 }
 

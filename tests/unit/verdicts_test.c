@@ -8,16 +8,16 @@
 #include <cmocka.h>
 
 #include "coordinator/verdicts/internal.h"
-#include "tests/unit/own_time.h"
 #include "tests/unit/coordinator_kit.h"
 
 #define MONITORS    350
 #define SLICE       100
-#define PATIENCE_MS 20000
+#define PATIENCE_MS 60000
 
 struct world {
 	struct coordinator_kit k;
 	struct timer pulse, patience;
+	int64_t opened_wall_ms;
 	size_t open, wanted, turns; /* alerts; turns that opened any */
 };
 
@@ -25,6 +25,7 @@ static int setup(void **state)
 {
 	struct world *w = mem_alloc(sizeof(*w));
 
+	w->opened_wall_ms = clock_wall_ms();
 	kit_open(&w->k, "memory:", NULL);
 	kit_add_probe(&w->k, 0);
 	kit_add_monitors(&w->k, MONITORS,
@@ -210,7 +211,7 @@ static void test_rounds_are_numbered_by_the_clock(void **state)
 	int64_t now_ms = clock_wall_ms();
 
 	for (const struct watched_monitor *wd = w->k.c.verdicts->watched; wd; wd = wd->hh.next)
-		assert_in_range(wd->w->next_round, now_ms - 60000, now_ms);
+		assert_in_range(wd->w->next_round, w->opened_wall_ms, now_ms);
 }
 
 int main(void)

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "tests/unit/own_time.h"
+#include "tests/unit/virtual_time.h"
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -205,7 +205,7 @@ static void silence_ends_in_time(void **state)
 	int64_t began_ms = clock_now_ms();
 	request(s, "198.51.100.1,198.51.100.2,198.51.100.3", silent);
 	assert_int_equal(s->code, CURLE_OPERATION_TIMEDOUT);
-	assert_in_range(clock_now_ms() - began_ms, TIMEOUT_MS - 100, TIMEOUT_MS + 500);
+	assert_int_equal(clock_now_ms() - began_ms, TIMEOUT_MS);
 	assert_string_equal(
 		buf_text(&s->asked), "198.51.100.1:80 198.51.100.2:80 198.51.100.3:80 ");
 }
