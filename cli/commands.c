@@ -15,8 +15,7 @@ const struct cli_option global_options[] = {
 		"machine's"},
 	{"key-file", 0, "FILE",
 		"the API key is in FILE; default: QUORATE_API_KEY, else QUORATE_API_KEY_FILE, else "
-		"the "
-		"coordinator's admin.key on this machine"},
+		"the coordinator's admin.key on this machine"},
 	{"pin", 0, "PIN",
 		"believe the coordinator that has this key, whatever its certificate says: "
 		"sha256//..., as 'quorate door show' prints it; default: QUORATE_PIN"},
@@ -57,8 +56,7 @@ static const struct cli_option import_options[] = {
 	{"org", 0, "ORG", "the organization that the monitors belong to"},
 	{"zone", 0, "ZONE",
 		"the time zone of the other system, for its maintenance windows: Asia/Tokyo; "
-		"default "
-		"UTC"},
+		"default UTC"},
 	{0},
 };
 
@@ -159,8 +157,7 @@ static const struct cli_option alert_list_options[] = {
 	{"state", 0, "STATE", "open or closed; default: both"},
 	{"kind", 0, "KIND",
 		"only alerts of this kind: down, slow, certificate, loss, value, failures, "
-		"regional, undetermined, flapping, "
-		"probe"},
+		"regional, undetermined, flapping, probe"},
 	{"monitor", 0, "MONITOR", "only alerts of this monitor: its id, external_id or name"},
 	{"digest", 0, "ID", "only alerts that one digest is about: the id in its link"},
 	{"limit", 0, "N", "at most this many, the newest; default 50"},
@@ -257,8 +254,7 @@ static const struct cli_option org_options[] = {
 	{"contact", 0, "TEXT", "whom to ask: a name, an address, a number; may be repeated"},
 	{"people-days", 0, "N",
 		"after how many days comments and names of people go from closed alerts, and "
-		"changes "
-		"from the audit log"},
+		"changes from the audit log"},
 	{"quota", 0, "NAME=N", "its own quota, for example monitors=500; may be repeated"},
 	{"defaults", 0, "FILE",
 		"a YAML file with what holds for its monitors where they say nothing"},
@@ -268,8 +264,7 @@ static const struct cli_option org_options[] = {
 static const struct cli_option key_add_options[] = {
 	{"role", 0, "ROLE",
 		"viewer (reads; the default), responder (also acts on alerts, plans maintenance), "
-		"editor "
-		"(also changes monitors), admin (also manages keys and secrets) or operator "
+		"editor (also changes monitors), admin (also manages keys and secrets) or operator "
 		"(everything)"},
 	{"org", 0, "ORG", "for this organization only; may be repeated; default: for all"},
 	{"owner", 0, "NAME", "who is responsible for it"},
@@ -318,8 +313,7 @@ static const struct cli_option maintenance_add_options[] = {
 	{"for", 0, "DURATION", "or how long it is, for example 2h"},
 	{"every", 0, "DAYS",
 		"again and again: day, monday, ... sunday, days of the month 1 to 31 or last, "
-		"first-sunday, ... "
-		"last-friday; several with commas"},
+		"first-sunday, ... last-friday; several with commas"},
 	{"at", 0, "HH:MM", "with --every: the time of the day"},
 	{"zone", 0, "ZONE", "with --every: the time zone of that time: Asia/Tokyo; default UTC"},
 	{0},
@@ -392,15 +386,13 @@ const struct command commands[] = {
 		"Of a monitor: every vote with its age and its fate, the rule, the decision, what "
 		"would change it, and what is held back until when.\n"
 		"Of an alert, also one that is long closed: the votes with which it opened, "
-		"changed "
-		"and closed, and what happened in between."},
+		"changed and closed, and what happened in between."},
 	{"history", NULL, "MONITOR", 1, 1, history_options, command_history,
 		"What was found in each region, how long it took, and the states of the monitor",
 		"  quorate history shop --from 90d --step 1d\n\n"
 		"VERDICT is the worst of a row. Half of the checks took no longer than P50, and 95 "
-		"% "
-		"no longer than P95. Steps of days are kept for ever, steps of hours for 400 days, "
-		"and finer ones as long as single results."},
+		"% no longer than P95. Steps of days are kept for ever, steps of hours for 400 "
+		"days, and finer ones as long as single results."},
 	{"rehearse", NULL, "MONITOR...", 1, ARGS_MAX, rehearse_options, command_rehearse,
 		"Which alerts another policy would have raised, on the results that are stored",
 		"FILE has quorum, alert or expect.failures as a monitor has them; what it does not "
@@ -422,14 +414,12 @@ const struct command commands[] = {
 		"  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n\n"
 		"FORMAT is mackerel, zabbix, gatus, uptime-kuma or blackbox.\n"
 		"The report says of each field what became of it. No coordinator is needed, and "
-		"nothing is "
-		"changed."},
+		"nothing is changed."},
 	{"discover", NULL, NULL, 0, 0, discover_options, command_discover,
 		"Keep a monitor for each target of files, URLs and programs",
 		"  quorate discover -c discover.yml --once --dry-run\n\n"
 		"Without --once it runs for ever, as the service quorate-discover does. A monitor "
-		"whose "
-		"target disappears is paused, and removed some days later."},
+		"whose target disappears is paused, and removed some days later."},
 	{"monitor", "add", "NAME", 0, 1, monitor_add_options, command_monitor_add,
 		"Register a monitor",
 		"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval "
@@ -543,8 +533,7 @@ const struct command commands[] = {
 		"  quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05 turn=1w "
 		"at=09:00\n\n"
 		"Members are channels or groups, and 'from' is a day on which the first of them "
-		"takes over. Routes "
-		"lead to a rota as they\nlead to a group."},
+		"takes over. Routes lead to a rota as they\nlead to a group."},
 	{"rota", "list", NULL, 0, 0, NULL, command_rota_list, "Who is on call now, and who is next",
 		NULL},
 	{"rota", "show", "NAME", 1, 1, rota_show_options, command_rota_show, "The turns of a rota",
@@ -641,8 +630,7 @@ const struct command commands[] = {
 		"From the first one on, a name of an organization that is not known is refused."},
 	{"org", "list", NULL, 0, 0, NULL, command_org_list,
 		"All organizations: the worst state of a monitor, and how many monitors, probes "
-		"and keys "
-		"there are",
+		"and keys there are",
 		NULL},
 	{"org", "show", "NAME", 1, 1, NULL, command_org_show, "The settings of an organization",
 		NULL},
@@ -663,8 +651,7 @@ const struct command commands[] = {
 	{"status-page", "set", "NAME", 1, 1, status_page_set_options, command_status_page_set,
 		"Change settings of a status page",
 		"An empty value takes a setting away: --host ''. With --component, all components "
-		"are "
-		"replaced."},
+		"are replaced."},
 	{"status-page", "remove", "NAME", 1, 1, NULL, command_status_page_remove,
 		"Remove a status page with its notices", NULL},
 	{"status-page", "notice", "PAGE TITLE [TEXT]", 2, 3, notice_options,
@@ -674,14 +661,12 @@ const struct command commands[] = {
 		"cause.'\n"
 		"  quorate status-page notice acme 'Bookings fail' 'They work again.' --end\n\n"
 		"The text goes to the notice that has this title and is not over. A notice does "
-		"not "
-		"change what was measured."},
+		"not change what was measured."},
 	{"status-page", "export", "DIR [NAME]", 1, 2, NULL, command_status_page_export,
 		"Write the files of status pages for the web server of another host",
 		"With NAME, the page is DIR/index.html; otherwise each public page has a folder "
-		"below "
-		"DIR. Run it every minute: if the coordinator does not answer for five minutes, it "
-		"lets the files say that they are old."},
+		"below DIR. Run it every minute: if the coordinator does not answer for five "
+		"minutes, it lets the files say that they are old."},
 	{"secret", "set", "NAME", 1, 2, NULL, command_secret_set,
 		"Keep a value that monitors name, or change it; read from standard input",
 		"  quorate secret set shop-token <FILE\n\n"
@@ -703,8 +688,7 @@ const struct command commands[] = {
 		"Keep the address of a coordinator and a key, for all later commands",
 		"  quorate login https://coordinator.example.net:7443 <laptop.key\n\n"
 		"The key is read from standard input, or typed; 'quorate key add' makes one. If "
-		"the "
-		"certificate is not known\n"
+		"the certificate is not known\n"
 		"here, the message says how to accept it. Options and environment variables go "
 		"before what is kept."},
 	{"logout", NULL, NULL, 0, 0, NULL, command_logout, "Forget what 'quorate login' has kept",

@@ -150,14 +150,12 @@ static const struct field door_fields[] = {
 		.offset = DOOR(door_listen),
 		.check = check_door_listen,
 		.doc = "Address and port for probes and the API from elsewhere, with TLS. Default: "
-		       "no "
-		       "door."},
+		       "no door."},
 	{.name = "certificate",
 		.type = FIELD_STRING,
 		.offset = DOOR(door_certificate),
 		.doc = "PEM file of the certificate, its chain behind it. Default: made at the "
-		       "first "
-		       "start, in state_dir; probes pin its key."},
+		       "first start, in state_dir; probes pin its key."},
 	{.name = "key",
 		.type = FIELD_STRING,
 		.offset = DOOR(door_key),
@@ -197,8 +195,7 @@ static const struct field door_fields[] = {
 		.names = tls_min_names,
 		.fallback = "\"TLSv1.3\"",
 		.doc = "The oldest version of TLS that clients of the API may speak: TLSv1.3, or "
-		       "TLSv1.2 "
-		       "with door.certificate. Probes always speak TLSv1.3."},
+		       "TLSv1.2 with door.certificate. Probes always speak TLSv1.3."},
 };
 static const struct schema door_schema = {.name = "door",
 	.fields = door_fields,
@@ -240,8 +237,7 @@ static const struct field metrics_fields[] = {
 		.offset = offsetof(struct metrics_conf, labels),
 		.max = LABELS_MAX,
 		.doc = "Labels of monitors that all their metrics have, as label_NAME. Default: "
-		       "only "
-		       "quorate_monitor_info has them."},
+		       "only quorate_monitor_info has them."},
 	{.name = "series",
 		.type = FIELD_INT,
 		.offset = offsetof(struct metrics_conf, series),
@@ -344,8 +340,7 @@ static const struct field sign_on_fields[] = {
 		.max = 100,
 		.check = check_absolute,
 		.doc = "Path of the unix socket for the proxy. The group of its folder may open "
-		       "it. "
-		       "Default: none."},
+		       "it. Default: none."},
 	{.name = "header",
 		.type = FIELD_STRING,
 		.offset = offsetof(struct sign_on_conf, header),
@@ -379,8 +374,7 @@ static const struct field conf_fields[] = {
 		.type = FIELD_STRING,
 		.offset = CONF(store_password_file),
 		.doc = "File with the password of the PostgreSQL server, which others may not "
-		       "read. "
-		       "Default: no password."},
+		       "read. Default: no password."},
 	{.name = "cluster_address",
 		.type = FIELD_STRING,
 		.offset = CONF(cluster_address),
@@ -536,8 +530,7 @@ static void check_conf(const void *object, const char *path, struct problems *pr
 	if (conf->store && has_password(conf->store))
 		problems_add(problems, "store",
 			"has a password; accepted: an address without it, and the password in the "
-			"file "
-			"that store_password_file names");
+			"file that store_password_file names");
 	if (conf->cluster_address &&
 		(!conf->store || !conf->door_listen ||
 			strncmp(conf->store, POSTGRESQL, strlen(POSTGRESQL)) != 0))
@@ -550,8 +543,7 @@ static void check_conf(const void *object, const char *path, struct problems *pr
 	if (conf->door_tls_min != DOOR_TLS_13 && !conf->door_certificate)
 		problems_add(problems, "door.tls_min",
 			"TLSv1.2 is for clients that see door.certificate, which is missing; "
-			"accepted "
-			"without it: TLSv1.3");
+			"accepted without it: TLSv1.3");
 	for (size_t i = 0; i < conf->channels.n; i++)
 		check_channel(&conf->channels, i, problems);
 }

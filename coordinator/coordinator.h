@@ -37,8 +37,8 @@ struct versions;
 struct coordinator {
 	struct loop *loop;            /* events and timers of the main thread */
 	struct coordinator_conf conf; /* coordinator.yml */
-	struct cluster
-		*cluster; /* among the coordinators that share a database; NULL: it works alone */
+	/* among the coordinators that share a database; NULL: it works alone */
+	struct cluster *cluster;
 	struct store *store;           /* the databases, with threads of their own */
 	struct registry *registry;     /* what operators registered: monitors, probes, keys, … */
 	struct links *links;           /* addresses with a secret, which need no API key */

@@ -39,6 +39,7 @@
 #include "proto/base/service.h"
 #include "proto/base/journal.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -50,7 +51,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define DAY_MS         INT64_C(86400000)
 #define MIB            (INT64_C(1) << 20)
 #define DEFAULT_CONFIG "/etc/quorate/coordinator.yml"
 
@@ -362,7 +362,7 @@ static int open_store(struct program *p)
 	struct store_place place = {.location = conf->store,
 		.password_file = conf->store_password_file,
 		.key_file = key_file};
-	enum turn turn = conf->cluster_address ? stand_by(&p->c, &place) : TURN_WORKS;
+	enum stand_by_turn turn = conf->cluster_address ? stand_by(&p->c, &place) : TURN_WORKS;
 	int rc = turn == TURN_ENDS ? 1 : -1;
 
 	if (p->c.cluster)

@@ -57,9 +57,9 @@ struct daemon {
 	struct programs *programs; /* that checks run */
 	struct schedule *schedule;
 	struct tracer *tracer;
-	struct coordinator_addresses
-		*coordinator_addresses; /* NULL: the coordinator is on this machine */
-	struct uplinks *uplinks;        /* NULL: the coordinator is on this machine */
+	/* NULL: the coordinator is on this machine */
+	struct coordinator_addresses *coordinator_addresses;
+	struct uplinks *uplinks; /* NULL: the coordinator is on this machine */
 	struct agent *agent;
 	struct resolver_guard *resolver_guard;
 	struct anchors *anchors;

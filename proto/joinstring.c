@@ -2,6 +2,7 @@
 /* The join string's two layers: base64url (RFC 4648, section 5, no padding) around a JSON object. */
 #include "proto/joinstring.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
@@ -210,10 +211,7 @@ char *join_string_encode(const struct join_string *j)
 	if (size <= JOIN_STRING_MAX_BYTES) {
 		line = mem_alloc(size + 1);
 		memcpy(line, JOIN_STRING_PREFIX, PREFIX_BYTES);
-		EVP_EncodeBlock(
-			(unsigned char *)line + PREFIX_BYTES, (unsigned char *)json, (int)n);
-		line[PREFIX_BYTES + strcspn(line + PREFIX_BYTES, "=")] = '\0';
-		translate(line + PREFIX_BYTES, strlen(line + PREFIX_BYTES), "+/", "-_");
+		base64url_encode(line + PREFIX_BYTES, json, n);
 	}
 	wipe(json);
 	free(json);

@@ -22,8 +22,8 @@
 #define JOIN_TOKEN_MAX_BYTES  256
 
 struct join_string {
-	struct strings
-		addresses;   /* "coordinator.example.net:443", "[2001:db8::1]:443"; tried in turn */
+	/* "coordinator.example.net:443", "[2001:db8::1]:443"; tried in turn */
+	struct strings addresses;
 	struct strings pins; /* "sha256//BASE64" of the coordinator's public key: any of them */
 	char *ca_name;       /* instead of pins: the name in its certificate; NULL: none */
 	char *probe;

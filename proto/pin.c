@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "proto/pin.h"
 
+#include "proto/base/encoding.h"
+
 #include <ctype.h>
 #include <openssl/evp.h>
 #include <openssl/x509.h>
@@ -20,7 +22,7 @@ int pin_of_key(const struct evp_pkey_st *key, char pin[PIN_SIZE])
 	if (!ok)
 		return -1;
 	memcpy(pin, PIN_PREFIX, PREFIX_BYTES);
-	EVP_EncodeBlock((unsigned char *)pin + PREFIX_BYTES, digest, sizeof(digest));
+	base64_encode(pin + PREFIX_BYTES, digest, sizeof(digest));
 	return 0;
 }
 

@@ -39,6 +39,14 @@ headers() { # each header compiles on its own: those that their own source inclu
         [ -e "$source" ] && grep -m1 '^#include' "$source" | grep -q "\"$header\"" || echo "$header"
     done | xargs -P2 -I{} cc $LINT_CFLAGS -Wall -Wextra -fsyntax-only -x c {}
 }
+unique_tags() { # no two headers of the programs define the same struct, union or enum
+    printf '%s\n' "$@" | grep '\.h$' | grep -v '^tests/' | xargs awk '
+        /^(struct|union|enum) [a-z0-9_]+ [{]/ {
+            if ($2 in first) { print FILENAME ":" FNR ": the tag " $2 " is also defined in " first[$2]; faults = 1 }
+            first[$2] = FILENAME
+        }
+        END { exit faults }'
+}
 # shellcheck disable=SC2086
 tidy() { /usr/bin/python3 tests/tidy.py $sources; }
 cppcheck_all() {
@@ -70,6 +78,7 @@ calls() { sh tests/calls_test.sh && sh tests/calls.sh "$BUILD/obj"; }
 
 step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
 step "headers compile alone" headers "$@"
+step "tags of headers are unique" unique_tags "$@"
 step "clang-format" format "$@"
 step "names of libraries" symbols
 step "calls between folders" calls

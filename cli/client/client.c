@@ -227,10 +227,8 @@ static void say_unauthorized(const struct client *c)
 	else
 		client_say(c,
 			"a key is needed: 'quorate login' keeps one; or set QUORATE_API_KEY, or "
-			"name a "
-			"file with --key-file or QUORATE_API_KEY_FILE; "
-			"the first admin key is in admin.key in the coordinator's state folder "
-			"(%s)",
+			"name a file with --key-file or QUORATE_API_KEY_FILE; the first admin key "
+			"is in admin.key in the coordinator's state folder (%s)",
 			CLIENT_KEY_FILE);
 }
 

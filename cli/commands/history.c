@@ -12,7 +12,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define DAY_MS      INT64_C(86400000)
 #define ROWS_WANTED 60
 
 /* The shortest of the usual steps that gives few rows for LENGTH_MS. */

@@ -29,8 +29,7 @@ int command_person_forget(struct cli *cli, const struct args *args)
 	if (!failed)
 		cli_note(cli,
 			"%s is forgotten here. Backups still have the name, and so have the "
-			"receivers of "
-			"messages.",
+			"receivers of messages.",
 			args->operand[0]);
 	json_decref(answer);
 	free(path);

@@ -33,12 +33,10 @@ static void warn_of_loopback(struct cli *cli, const char *line)
 		cli_note(cli,
 			"\nWarning: this line leads to %s, so it works on the coordinator's own "
 			"machine only.\nFor other machines, write into coordinator.yml where "
-			"probes "
-			"reach this one:\n"
+			"probes reach this one:\n"
 			"  door: {addresses: [HOST:PORT]}\n"
 			"then 'systemctl reload quorate-coordinator', and 'quorate probe token' "
-			"for "
-			"another line.",
+			"for another line.",
 			join.addresses.item[0]);
 	join_string_clear(&join);
 }

@@ -191,7 +191,7 @@ static void count_real(struct rehearsal *re)
 /* ---- one monitor */
 
 static void note_history(
-	struct rehearsal *re, const struct history *h, const struct monitor *m, int seats)
+	struct rehearsal *re, const struct rehearsal_history *h, const struct monitor *m, int seats)
 {
 	if (h->n == 0)
 		cli_note(re->cli, "%s: no results of this time are stored.", re->name);
@@ -208,7 +208,7 @@ static void note_history(
 
 static int play(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
 {
-	struct history h;
+	struct rehearsal_history h;
 	struct watch_rule rule;
 	struct id id;
 

@@ -5,17 +5,16 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#define HOUR_MS INT64_C(3600000)
-#define DAY_MS  (24 * HOUR_MS)
-#define OLD_MS  (2 * DAY_MS) /* an older result says nothing of now */
+#define OLD_MS (2 * DAY_MS) /* an older result says nothing of now */
 
 struct play {
 	const struct monitor *m;
-	const struct history *h;
+	const struct rehearsal_history *h;
 	const json_t *days;
 	struct forecast_rule rule;
 	struct ahead_alert alert; /* the open one; opened_at_ms 0: there is none */
@@ -61,7 +60,7 @@ static void find_month(int64_t now_ms, struct forecast_facts *f)
 }
 
 /* What the newest result before NOW_MS said. */
-static void take_sample(const struct history *h, int64_t now_ms, struct forecast_facts *f)
+static void take_sample(const struct rehearsal_history *h, int64_t now_ms, struct forecast_facts *f)
 {
 	json_t *list = json_array();
 
@@ -111,7 +110,8 @@ static void look(struct play *p, int64_t now_ms)
 }
 
 int ahead_play(struct client *client, const struct monitor *m, const struct id *id,
-	const struct history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn, void *arg)
+	const struct rehearsal_history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn,
+	void *arg)
 {
 	struct play p = {.m = m, .h = h, .fn = fn, .arg = arg};
 	json_t *answer = NULL;

@@ -17,6 +17,7 @@ typedef void (*ahead_fn)(void *arg, const struct ahead_alert *alert);
  * are those of UTC. Nothing happens if M does not look ahead. Returns 0, or -1 after saying why on ERR of CLIENT.
  */
 MUST_CHECK int ahead_play(struct client *client, const struct monitor *m, const struct id *id,
-	const struct history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn, void *arg);
+	const struct rehearsal_history *h, int64_t from_wall_ms, int64_t to_wall_ms, ahead_fn fn,
+	void *arg);
 
 #endif

@@ -5,11 +5,10 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define HOUR_MS INT64_C(3600000)
 
 /* ---- probes */
 
@@ -36,8 +35,8 @@ static const char *domain_of(const json_t *monitor, const json_t *result, const 
 	return value_text(result, "region", value_text(result, "probe", "?"));
 }
 
-static uint32_t key_of(
-	struct history *h, const json_t *monitor, const json_t *probes, const json_t *result)
+static uint32_t key_of(struct rehearsal_history *h, const json_t *monitor, const json_t *probes,
+	const json_t *result)
 {
 	const char *name = value_text(result, "probe", "?");
 	struct history_probe *p;
@@ -76,7 +75,7 @@ static void read_severities(const json_t *result, struct rehearsal_vote *v)
 			value_text(severity, alert_kind_names[ALERT_SLOW + t], ""), SEVERITY_NONE);
 }
 
-static struct rehearsal_vote *room_for_one(struct history *h)
+static struct rehearsal_vote *room_for_one(struct rehearsal_history *h)
 {
 	if (h->n == h->room) {
 		h->room = h->room ? 2 * h->room : 1024;
@@ -86,7 +85,7 @@ static struct rehearsal_vote *room_for_one(struct history *h)
 }
 
 /* Results come in pages, the newest first. */
-static void add_sample(struct history *h, const json_t *result, int64_t at_ms)
+static void add_sample(struct rehearsal_history *h, const json_t *result, int64_t at_ms)
 {
 	const struct history_sample *last = h->n_samples ? &h->samples[h->n_samples - 1] : NULL;
 	json_t *certificate = json_object_get(result, "certificate"),
@@ -99,8 +98,8 @@ static void add_sample(struct history *h, const json_t *result, int64_t at_ms)
 		at_ms, json_pack("{s:O*, s:O*}", "certificate", certificate, "value", value)};
 }
 
-static void add_result(
-	struct history *h, const json_t *monitor, const json_t *probes, const json_t *result)
+static void add_result(struct rehearsal_history *h, const json_t *monitor, const json_t *probes,
+	const json_t *result)
 {
 	int64_t started_ms;
 	enum reason reason = reason_find(value_text(result, "reason", ""));
@@ -149,13 +148,13 @@ static char *page_path(
 }
 
 int history_fetch(struct client *client, const json_t *monitor, const json_t *probes,
-	int64_t from_wall_ms, int64_t to_wall_ms, struct history *out)
+	int64_t from_wall_ms, int64_t to_wall_ms, struct rehearsal_history *out)
 {
 	char *cursor = NULL;
 	json_t *page, *result;
 	size_t i;
 
-	*out = (struct history){0};
+	*out = (struct rehearsal_history){0};
 	do {
 		char *path = page_path(monitor, from_wall_ms, to_wall_ms, cursor);
 		int status = client_call(client, "GET", path, NULL, &page);
@@ -175,8 +174,8 @@ int history_fetch(struct client *client, const json_t *monitor, const json_t *pr
 
 /* ---- seats */
 
-static int seat_of_domain(
-	const struct history *h, const struct assigned *seats, int n, const struct history_probe *p)
+static int seat_of_domain(const struct rehearsal_history *h, const struct assigned *seats, int n,
+	const struct history_probe *p)
 {
 	for (int i = 0; i < n; i++)
 		if (strcmp(h->probes[seats[i].key - 1].domain, p->domain) == 0)
@@ -184,7 +183,7 @@ static int seat_of_domain(
 	return -1;
 }
 
-static void drop_unseated(struct history *h)
+static void drop_unseated(struct rehearsal_history *h)
 {
 	size_t kept = 0;
 
@@ -196,7 +195,7 @@ static void drop_unseated(struct history *h)
 	h->n = kept;
 }
 
-int history_seat(struct history *h, const struct id *monitor, int seats)
+int history_seat(struct rehearsal_history *h, const struct id *monitor, int seats)
 {
 	struct candidate *c = mem_array(h->n_probes ? h->n_probes : 1, sizeof(*c));
 	struct assigned assigned[VOTERS_MAX];
@@ -219,12 +218,12 @@ int history_seat(struct history *h, const struct id *monitor, int seats)
 	return n_seats;
 }
 
-void history_clear(struct history *h)
+void history_clear(struct rehearsal_history *h)
 {
 	for (size_t i = 0; i < h->n_samples; i++)
 		json_decref(h->samples[i].result);
 	free(h->samples);
 	free(h->votes);
 	free(h->probes);
-	*h = (struct history){0};
+	*h = (struct rehearsal_history){0};
 }

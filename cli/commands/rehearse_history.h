@@ -20,7 +20,7 @@ struct history_sample {
 	json_t *result; /* {"certificate", "value"}, each only if it was there */
 };
 
-struct history {
+struct rehearsal_history {
 	struct rehearsal_vote *votes; /* sorted by their end */
 	size_t n, room;
 	struct history_probe *probes; /* the index is vote.key - 1 */
@@ -36,10 +36,10 @@ struct history {
  * is the list of probes from the API. Returns 0, or -1 after saying why on ERR of CLIENT.
  */
 MUST_CHECK int history_fetch(struct client *client, const json_t *monitor, const json_t *probes,
-	int64_t from_wall_ms, int64_t to_wall_ms, struct history *out);
+	int64_t from_wall_ms, int64_t to_wall_ms, struct rehearsal_history *out);
 /* Gives SEATS seats to the failure domains, as the coordinator does for MONITOR, and drops the
  * votes of probes without a seat. Returns the number of seats. */
-int history_seat(struct history *h, const struct id *monitor, int seats);
-void history_clear(struct history *h);
+int history_seat(struct rehearsal_history *h, const struct id *monitor, int seats);
+void history_clear(struct rehearsal_history *h);
 
 #endif

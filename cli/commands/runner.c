@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -22,13 +23,12 @@
 
 #define RUNNING_MAX 16   /* programs at a time */
 #define WAITING_MAX 1000 /* events; what is more is not run */
-#define SECOND_MS   1000
 
 const struct runner_limits runner_limits_standard = {3, INT64_C(3600000)};
 
 /* An event for which the program runs, or will run, or has run within the period. */
-struct job {
-	struct job *prev, *next; /* in runner.jobs, in the order of the events */
+struct runner_job {
+	struct runner_job *prev, *next; /* in runner.jobs, in the order of the events */
 	char *subject, *type;
 	char *text; /* NULL: the program was started */
 	pid_t pid;
@@ -44,7 +44,7 @@ struct runner {
 	pthread_t thread;
 	pthread_mutex_t lock; /* for the members below */
 	int wake;             /* an eventfd: the thread has to look at them */
-	struct job *jobs;
+	struct runner_job *jobs;
 	size_t waiting;
 	bool ending;
 };
@@ -102,12 +102,12 @@ static int spawn(const char *program, int input, pid_t *pid)
 
 /* ---- events. The callers have the lock. */
 
-static void say(const struct runner *r, const struct job *job, const char *what)
+static void say(const struct runner *r, const struct runner_job *job, const char *what)
 {
 	r->note(r->arg, job->subject, job->type, what);
 }
 
-static void job_free(struct runner *r, struct job *job)
+static void job_free(struct runner *r, struct runner_job *job)
 {
 	DL_DELETE(r->jobs, job);
 	r->waiting -= job->text != NULL;
@@ -117,7 +117,7 @@ static void job_free(struct runner *r, struct job *job)
 	free(job);
 }
 
-static void start(struct runner *r, struct job *job)
+static void start(struct runner *r, struct runner_job *job)
 {
 	char why[160];
 	int input = make_input(job->text),
@@ -145,16 +145,16 @@ static int count_running(const struct runner *r)
 {
 	int n = 0;
 
-	for (const struct job *job = r->jobs; job; job = job->next)
+	for (const struct runner_job *job = r->jobs; job; job = job->next)
 		n += job->ended != -1;
 	return n;
 }
 
-static enum hindrance find_hindrance(const struct runner *r, const struct job *job)
+static enum hindrance find_hindrance(const struct runner *r, const struct runner_job *job)
 {
 	int runs = 0;
 
-	for (const struct job *other = r->jobs; other != job; other = other->next) {
+	for (const struct runner_job *other = r->jobs; other != job; other = other->next) {
 		bool same = strcmp(other->subject, job->subject) == 0;
 		if (same && (other->text || other->ended != -1))
 			return HINDRANCE_BUSY;
@@ -167,7 +167,7 @@ static enum hindrance find_hindrance(const struct runner *r, const struct job *j
 
 static void start_what_may_run(struct runner *r)
 {
-	struct job *job, *next;
+	struct runner_job *job, *next;
 
 	DL_FOREACH_SAFE (r->jobs, job, next) {
 		enum hindrance hindrance = job->text ? find_hindrance(r, job) : HINDRANCE_BUSY;
@@ -182,7 +182,7 @@ static void start_what_may_run(struct runner *r)
 }
 
 /* Takes note of the end of JOB's program. */
-static void reap(struct runner *r, struct job *job)
+static void reap(struct runner *r, struct runner_job *job)
 {
 	char what[80];
 	int status = 0;
@@ -205,7 +205,7 @@ static void reap(struct runner *r, struct job *job)
 static void forget_old(struct runner *r)
 {
 	int64_t before_ms = clock_now_ms() - r->limits->period_ms;
-	struct job *job, *next;
+	struct runner_job *job, *next;
 
 	DL_FOREACH_SAFE (r->jobs, job, next)
 		if (!job->text && job->ended == -1 && job->started_at_ms < before_ms)
@@ -218,18 +218,18 @@ static void forget_old(struct runner *r)
 static void wait_for_news(struct runner *r)
 {
 	struct pollfd fds[RUNNING_MAX + 1] = {{.fd = r->wake, .events = POLLIN}};
-	struct job *of[RUNNING_MAX + 1] = {NULL};
+	struct runner_job *of[RUNNING_MAX + 1] = {NULL};
 	nfds_t n = 1;
 	eventfd_t count;
 
-	for (struct job *job = r->jobs; job; job = job->next) {
+	for (struct runner_job *job = r->jobs; job; job = job->next) {
 		if (job->ended == -1)
 			continue;
 		of[n] = job;
 		fds[n++] = (struct pollfd){.fd = job->ended, .events = POLLIN};
 	}
 	pthread_mutex_unlock(&r->lock);
-	int ready = poll(fds, n, SECOND_MS);
+	int ready = poll(fds, n, (int)SECOND_MS);
 	pthread_mutex_lock(&r->lock);
 	if (ready <= 0)
 		return;
@@ -241,7 +241,7 @@ static void wait_for_news(struct runner *r)
 
 static bool is_idle(const struct runner *r)
 {
-	for (const struct job *job = r->jobs; job; job = job->next)
+	for (const struct runner_job *job = r->jobs; job; job = job->next)
 		if (job->text || job->ended != -1)
 			return false;
 	return true;
@@ -284,9 +284,9 @@ static void wake(struct runner *r)
 
 void runner_add(struct runner *r, const char *subject, const char *type, const char *text)
 {
-	struct job *job = mem_alloc(sizeof(*job));
+	struct runner_job *job = mem_alloc(sizeof(*job));
 
-	*job = (struct job){.subject = mem_strdup(subject),
+	*job = (struct runner_job){.subject = mem_strdup(subject),
 		.type = mem_strdup(type),
 		.text = mem_strdup(text),
 		.ended = -1};

@@ -34,8 +34,7 @@ static json_t *read_value(struct cli *cli, const char *name)
 		cli_usage(cli, "secret set: the value on standard input is %s", why);
 	else if (n < SECRET_VALUE_MIN_BYTES || n > SECRET_VALUE_MAX_BYTES)
 		cli_usage(cli,
-			"secret set: the value on standard input is %s; accepted: %d to %d "
-			"bytes",
+			"secret set: the value on standard input is %s; accepted: %d to %d bytes",
 			n == 0                       ? "empty"
 			: n < SECRET_VALUE_MIN_BYTES ? "too short"
 						     : "too long",
@@ -74,8 +73,7 @@ int command_secret_set(struct cli *cli, const struct args *args)
 	else if (value_int(answer, "monitors", 0) > 0)
 		cli_note(cli,
 			"Secret %s has a new value; the probes that vote on its monitors (%s) get "
-			"it "
-			"now.",
+			"it now.",
 			name, value_text(answer, "monitors", "?"));
 	else
 		cli_note(cli, "Secret %s is kept. Monitors name it as {secret: %s}.", name, name);

@@ -27,7 +27,7 @@ static json_t *external_id_of(const struct discover_source *source, const char *
 	return json_string(id);
 }
 
-static json_t *make(const struct discover_source *source, const struct target *target)
+static json_t *make(const struct discover_source *source, const struct discovered_target *target)
 {
 	json_t *monitor = template_fill(source->template, target);
 

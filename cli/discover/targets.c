@@ -86,7 +86,7 @@ static int add_target(struct targets *targets, const json_t *address, const json
 		targets->room = targets->room ? 2 * targets->room : 64;
 		targets->item = mem_resize(targets->item, targets->room, sizeof(*targets->item));
 	}
-	targets->item[targets->n++] = (struct target){text, labels};
+	targets->item[targets->n++] = (struct discovered_target){text, labels};
 	return 0;
 }
 

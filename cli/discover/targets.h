@@ -31,12 +31,12 @@ void texts_clear(struct texts *texts);
 /* The same number for the same texts; never 0. */
 uint64_t texts_digest(const struct texts *texts);
 
-struct target {
+struct discovered_target {
 	const char *address;  /* borrowed from `documents` */
 	const json_t *labels; /* the same; NULL: it has none */
 };
 struct targets {
-	struct target *item;
+	struct discovered_target *item;
 	size_t n, room, max;
 	json_t *documents;
 };

@@ -83,7 +83,8 @@ static void add(struct buf *out, const char *text, size_t size_bytes)
 			out); /* nobody wants a text of a megabyte: it is empty, and so is left out */
 }
 
-static void add_label(struct buf *out, const struct target *target, const struct placeholder *p)
+static void add_label(
+	struct buf *out, const struct discovered_target *target, const struct placeholder *p)
 {
 	char *name = mem_strndup(p->name, (size_t)p->name_bytes), *text = NULL;
 	const json_t *value = json_object_get(target->labels, name);
@@ -98,7 +99,8 @@ static void add_label(struct buf *out, const struct target *target, const struct
 	free(name);
 }
 
-static void add_value(struct buf *out, const struct target *target, const struct placeholder *p)
+static void add_value(
+	struct buf *out, const struct discovered_target *target, const struct placeholder *p)
 {
 	const char *host, *port;
 	size_t host_bytes, port_bytes;
@@ -116,7 +118,7 @@ static void add_value(struct buf *out, const struct target *target, const struct
 
 /* ---- filling */
 
-static json_t *fill_text(const char *text, const struct target *target)
+static json_t *fill_text(const char *text, const struct discovered_target *target)
 {
 	struct placeholder p;
 	struct buf out;
@@ -142,7 +144,7 @@ static bool has_become_empty(const json_t *before, const json_t *after)
 	       json_string_length(after) == 0;
 }
 
-json_t *template_fill(const json_t *template, const struct target *target)
+json_t *template_fill(const json_t *template, const struct discovered_target *target)
 {
 	json_t *out, *value, *filled;
 	const char *name;
@@ -237,7 +239,7 @@ static const json_t *value_in(const json_t *template, const char *path)
 }
 
 /* Whether VALUE is the same for every target. */
-static bool is_fixed(const json_t *value, const struct target *sample)
+static bool is_fixed(const json_t *value, const struct discovered_target *sample)
 {
 	json_t *filled = value ? template_fill(value, sample) : NULL;
 	bool fixed = !value || json_equal(value, filled);
@@ -254,8 +256,8 @@ static bool is_about_name(const struct problem *problem)
 }
 
 /* Reports what is wrong with the monitor of an invented target, unless the value comes from the target. */
-static void check_monitor(const json_t *template, const struct target *sample, const char *path,
-	struct problems *problems)
+static void check_monitor(const json_t *template, const struct discovered_target *sample,
+	const char *path, struct problems *problems)
 {
 	json_t *monitor = template_fill(template, sample);
 	struct problems found = {0};
@@ -278,7 +280,7 @@ static void check_monitor(const json_t *template, const struct target *sample, c
 void template_check(const json_t *template, const char *path, struct problems *problems)
 {
 	const struct checking c = {problems, json_object()};
-	const struct target sample = {"host.example:443", c.labels};
+	const struct discovered_target sample = {"host.example:443", c.labels};
 	size_t before = problems->total;
 
 	check_placeholders(&c, template, path);

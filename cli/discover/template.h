@@ -11,7 +11,7 @@
 #include "proto/schema/schema.h"
 
 /* Returns a new reference. A member of the template whose text has become empty is left out. */
-json_t *template_fill(const json_t *template, const struct target *target);
+json_t *template_fill(const json_t *template, const struct discovered_target *target);
 /* Adds a problem for each placeholder that does not exist, and for each option of the monitor that
  * would be wrong for every target. PATH is that of the template. */
 void template_check(const json_t *template, const char *path, struct problems *problems);

@@ -14,7 +14,7 @@
 #include <string.h>
 
 /* A job of Prometheus, as far as it says something about monitors. */
-struct job {
+struct scrape_job {
 	const json_t *config; /* NULL: targets without a configuration of Prometheus */
 	const char *name, *interval, *timeout;
 	const char *module;
@@ -51,7 +51,7 @@ static void add_labels(struct import *im, const json_t *labels)
 		json_decref(kept);
 }
 
-static void add_times(struct import *im, const struct job *job, const json_t *module)
+static void add_times(struct import *im, const struct scrape_job *job, const json_t *module)
 {
 	const char *timeout = value_text(module, "timeout", job->timeout);
 
@@ -63,7 +63,7 @@ static void add_times(struct import *im, const struct job *job, const json_t *mo
 }
 
 static void convert_target(
-	struct import *im, const struct job *job, const char *target, const json_t *labels)
+	struct import *im, const struct scrape_job *job, const char *target, const json_t *labels)
 {
 	const json_t *module = find_module(im, job->module);
 	char *safe = import_without_keys(target);
@@ -89,7 +89,7 @@ static void convert_target(
 }
 
 /* GROUPS: [{targets, labels}] */
-static void convert_groups(struct import *im, const struct job *job, const json_t *groups)
+static void convert_groups(struct import *im, const struct scrape_job *job, const json_t *groups)
 {
 	const json_t *group, *target;
 	size_t i, j;
@@ -97,7 +97,7 @@ static void convert_groups(struct import *im, const struct job *job, const json_
 	json_array_foreach (groups, i, group) {
 		const json_t *targets = json_object_get(group, "targets"),
 			     *labels = json_object_get(group, "labels");
-		struct job own = *job;
+		struct scrape_job own = *job;
 		own.module = value_text(
 			labels, "__param_module", value_text(labels, "module", job->module));
 		json_array_foreach (targets, j, target)
@@ -132,7 +132,7 @@ static bool names_file(const json_t *config, const char *name)
 }
 
 /* The targets in files of file_sd_configs; returns how many files there were. */
-static int convert_files(struct import *im, const struct job *job)
+static int convert_files(struct import *im, const struct scrape_job *job)
 {
 	int n = 0;
 
@@ -199,7 +199,7 @@ static void report_job(struct import *im, const json_t *config)
 
 static void convert_job(struct import *im, const json_t *root, const json_t *config)
 {
-	struct job job = {.config = config,
+	struct scrape_job job = {.config = config,
 		.name = value_text(config, "job_name", ""),
 		.interval = value_text(config, "scrape_interval",
 			value_text(root, "global.scrape_interval", NULL)),
@@ -289,7 +289,8 @@ static const char *recognize(const json_t *root)
 static const char *convert(struct import *im)
 {
 	const json_t *root, *config;
-	struct job alone = {.name = "", .module = "http_2xx"}; /* the exporter's own default */
+	struct scrape_job alone = {
+		.name = "", .module = "http_2xx"}; /* the exporter's own default */
 	bool prometheus = false;
 	size_t at = 0, i;
 
@@ -308,8 +309,7 @@ static const char *convert(struct import *im)
 		report_modules(im);
 	return im->n_found > 0 ? NULL
 			       : "no target is here; accepted: blackbox.yml together with "
-				 "prometheus.yml, or "
-				 "with a file of targets (file_sd_configs)";
+				 "prometheus.yml, or with a file of targets (file_sd_configs)";
 }
 
 const struct import_format import_blackbox = {

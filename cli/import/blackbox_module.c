@@ -258,8 +258,7 @@ static void take_ssl(struct import *im, const char *field, const json_t *value)
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"whether an http:// target ends with TLS is what a monitor of the type "
-			"redirect "
-			"says: final_url");
+			"redirect says: final_url");
 }
 
 #define CEL_WHY "CEL is not known here; expect.json judges single values"

@@ -365,8 +365,7 @@ static void convert_file(struct import *im, const json_t *written)
 	if (missing)
 		import_say(im, IMPORT_IMPOSSIBLE, "$...", NULL,
 			"environment variables that are not set here stay as they are written; run "
-			"the "
-			"import where Gatus has them");
+			"the import where Gatus has them");
 	import_end_other(im);
 	json_array_foreach (json_object_get(root, "endpoints"), i, endpoint)
 		convert_endpoint(im, root, endpoint);

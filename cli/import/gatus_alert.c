@@ -75,8 +75,7 @@ void gatus_alerts(
 	if (t.alerts == 0) {
 		import_say(im, IMPORT_APPROXIMATED, field, NULL,
 			"none: Gatus tells nobody. quorate tells every channel, unless the monitor "
-			"is in "
-			"maintenance");
+			"is in maintenance");
 		return;
 	}
 	if (duration_parse(value_text(im->source, "interval", "60s"), &interval_ms) == -1)

@@ -13,8 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DAY_MS 86400000
-
 struct condition {
 	char left[512], right[1024];
 	const char *operator; /* "==", "!=", "<=", ">=", "<" or ">" */

@@ -51,8 +51,6 @@ json_t *import_part(const struct import *im, size_t i);
  * import_print_secrets() wrote to, or NULL. */
 void import_print_report(
 	const struct import *im, FILE *out, int names_max, const char *secrets_file);
-/* The number of credentials that were found. */
-size_t import_secrets(const struct import *im);
 /* Prints a script for sh that gives all credentials to the coordinator. Only this output has their
  * values. */
 void import_print_secrets(const struct import *im, FILE *out);

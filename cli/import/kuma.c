@@ -88,8 +88,7 @@ static void take_retries(struct import *im, const char *field, const json_t *val
 	set_seconds(im, "alert.after", retries * apart);
 	import_say(im, IMPORT_APPROXIMATED, field, "alert.after",
 		"%.0f retries, %.0f s apart: the quorum confirms an outage within seconds, and the "
-		"alert opens "
-		"when it has lasted as long as the retries",
+		"alert opens when it has lasted as long as the retries",
 		retries, apart);
 }
 
@@ -126,8 +125,7 @@ static void take_notifications(struct import *im, const char *field, const json_
 	if (import_is_empty(value))
 		import_say(im, IMPORT_APPROXIMATED, field, NULL,
 			"none: Uptime Kuma tells nobody. quorate tells every channel, unless the "
-			"monitor is in "
-			"maintenance");
+			"monitor is in maintenance");
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"channels are webhooks in coordinator.yml, and get the alerts of all "
@@ -157,8 +155,7 @@ static void take_upside_down(struct import *im, const char *field, const json_t 
 	else
 		import_refuse(im, field,
 			"the monitor is left out: only a TCP port can be expected to be down "
-			"(expect.port: "
-			"closed)");
+			"(expect.port: closed)");
 }
 
 /* ---- http, keyword, json-query */
@@ -210,8 +207,7 @@ static void take_login(struct import *im, const char *field, const json_t *value
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"accepted: basic and bearer; a check has no client certificate and gets no "
-			"token by "
-			"itself");
+			"token by itself");
 	free(bearer);
 }
 
@@ -467,9 +463,7 @@ static void convert_monitor(struct import *im, const json_t *source)
 	char *field = mem_printf("type: %s", type);
 	import_refuse(im, field,
 		"accepted: http, keyword, json-query, ping, port, dns, grpc-keyword and group. A "
-		"server can be "
-		"checked by its "
-		"port: quorate monitor add NAME --tcp HOST:PORT");
+		"server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
 	free(field);
 	import_end(im);
 }

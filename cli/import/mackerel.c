@@ -75,10 +75,8 @@ static void take_muted(struct import *im, const char *field, const json_t *value
 	import_set(im, "enabled", json_false());
 	import_say(im, IMPORT_APPROXIMATED, field, "enabled",
 		"a muted monitor is checked, and nobody is told. Here it is paused. To have it "
-		"checked "
-		"without alerts, remove 'enabled: false' and run: quorate maintenance start "
-		"MONITOR "
-		"--for 30d");
+		"checked without alerts, remove 'enabled: false' and run: quorate maintenance "
+		"start MONITOR --for 30d");
 }
 
 /* Whether a check of SOURCE may change something on its target. Then quorate does not repeat it at
@@ -114,17 +112,14 @@ static void take_attempts(struct import *im, const char *field, const json_t *va
 	else if (slowly)
 		import_say(im, IMPORT_APPROXIMATED, field, minutes > 0 ? "alert.after" : NULL,
 			"%lld for a method that may change something: the quorum wants two checks, "
-			"a "
-			"minute apart%s",
+			"a minute apart%s",
 			(long long)attempts,
 			minutes > 0 ? ", and the rest of the time is waited" : "");
 	else
 		import_say(im, IMPORT_APPROXIMATED, field, "alert.after",
 			"%lld failures, a minute apart: the quorum confirms an outage within "
-			"seconds, "
-			"and the alert opens when it has lasted %lldm. Alerts about response time "
-			"and "
-			"certificates do not wait",
+			"seconds, and the alert opens when it has lasted %lldm. Alerts about "
+			"response time and certificates do not wait",
 			(long long)attempts, (long long)minutes);
 }
 

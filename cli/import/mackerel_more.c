@@ -48,8 +48,7 @@ static void take_members(struct import *im, const char *field, const json_t *val
 	}
 	import_say(im, IMPORT_APPROXIMATED, field, "labels." LABEL,
 		"the monitors have the group's name as a label, which every message to a webhook "
-		"has "
-		"with it");
+		"has with it");
 	if (alone)
 		import_say(im, IMPORT_IMPOSSIBLE, "monitors.skipDefault", NULL,
 			"a channel gets the alerts of all monitors; its receiver has to choose by "

@@ -2,6 +2,7 @@
 /* URLs, headers, bodies and log-ins of HTTP requests, with their credentials taken out. */
 #include "cli/import/import_internal.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
@@ -27,23 +28,6 @@ static bool is_text(const char *text)
 
 /* ---- log-in */
 
-static char *base64(const char *text)
-{
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	size_t n = strlen(text), at = 0;
-	char *out = mem_alloc((n + 2) / 3 * 4 + 1);
-
-	for (size_t i = 0; i < n; i += 3) {
-		unsigned bits = 0;
-		for (size_t j = 0; j < 3; j++)
-			bits = bits << 8 | (i + j < n ? (unsigned char)text[i + j] : 0u);
-		for (size_t j = 0; j < 4; j++)
-			out[at++] = j > n - i ? '=' : digits[bits >> (18 - 6 * j) & 63];
-	}
-	return out;
-}
-
 static bool has_login(const struct import *im)
 {
 	const char *name;
@@ -60,9 +44,11 @@ static bool has_login(const struct import *im)
 static void login_by_header(
 	struct import *im, const char *field, const char *user, const char *password)
 {
-	char *pair = mem_printf("%s:%s", user, password), *code = base64(pair),
-	     *value = mem_printf("Basic %s", code);
+	char *pair = mem_printf("%s:%s", user, password),
+	     *code = mem_alloc(BASE64_SIZE(strlen(pair)));
 
+	base64_encode(code, pair, strlen(pair));
+	char *value = mem_printf("Basic %s", code);
 	import_header(im, field, "Authorization", value);
 	free(pair);
 	free(code);
@@ -214,8 +200,7 @@ void import_url(struct import *im, const char *field, const char *url)
 		import_set(im, "enabled", json_false());
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"the parameter '%s' is a credential, and a URL cannot name a secret. The "
-			"monitor "
-			"is paused (enabled: false), with " IN_PLACE_OF_KEY
+			"monitor is paused (enabled: false), with " IN_PLACE_OF_KEY
 			" in its URL: send the key "
 			"in a header if the site accepts that",
 			hidden);
@@ -234,8 +219,7 @@ void import_no_certificate_days(struct import *im, const char *field)
 	import_set(im, "expect.certificate_days", json_object());
 	import_say(im, IMPORT_MAPPED, field, "expect.certificate_days",
 		"not set: {}, no alert before a certificate ends. Without this line quorate warns "
-		"21 and 7 "
-		"days before");
+		"21 and 7 days before");
 }
 
 void import_insecure(struct import *im, const char *field, const json_t *value)

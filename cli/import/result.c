@@ -121,8 +121,7 @@ void import_print_report(
 	if (im->n_parts > 1)
 		fprintf(out,
 			"\nThe monitors are in %zu files, because 'quorate apply' takes 4 MiB at "
-			"once. Apply "
-			"one after the other.\n",
+			"once. Apply one after the other.\n",
 			im->n_parts);
 	if (im->n_commands > 0)
 		fputs("\nAfter 'quorate apply', run:\n", out);

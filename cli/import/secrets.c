@@ -153,11 +153,6 @@ json_t *import_secret(struct import *im, const char *what, const char *value)
 	return json_pack("{s:O}", "secret", known);
 }
 
-size_t import_secrets(const struct import *im)
-{
-	return im->n_secrets;
-}
-
 /* ---- the script */
 
 /* Whether the value was a variable of the other system, which the file does not have. */

@@ -51,8 +51,7 @@ static void take_templates(struct import *im, const char *field, const json_t *v
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
 			"templates that are in none of the files: %zu. Export them as YAML, and "
-			"name "
-			"that file, too",
+			"name that file, too",
 			missing);
 }
 

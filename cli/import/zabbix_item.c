@@ -46,8 +46,7 @@ static void make_ping(struct import *im, const char *key)
 	if (json_object_get(im->notes, known)) {
 		import_say(im, IMPORT_MAPPED, "key: icmpping...", NULL,
 			"the host's other ping monitor measures it, too: expect.loss and "
-			"expect.rtt have "
-			"thresholds");
+			"expect.rtt have thresholds");
 		import_refuse(im, "", "");
 	} else {
 		json_object_set_new(im->notes, known, json_true());
@@ -113,8 +112,7 @@ static const struct import_field fields[] = {
 	{.name = "description", .to = "memo"},
 	{.name = "triggers",
 		.why = "an alert opens when the quorum says down. Thresholds are in expect, and "
-		       "alert.after "
-		       "waits as #3 does"},
+		       "alert.after waits as #3 does"},
 	{.name = "preprocessing",
 		.why = "a check has a result, not a value that is calculated with"},
 	{.name = "username", .why = "simple checks of TCP and ping have no log-in"},

@@ -73,8 +73,7 @@ void zabbix_report_macros(struct import *im)
 	if (json_object_get(im->notes, MISSING))
 		import_say(im, IMPORT_IMPOSSIBLE, "{$...}", NULL,
 			"macros that have no value in these files (global and secret ones) stay as "
-			"they are "
-			"written");
+			"they are written");
 	json_object_del(im->notes, MISSING);
 }
 

@@ -265,8 +265,7 @@ static void convert_step(
 	if (several)
 		import_say(im, IMPORT_APPROXIMATED, "httptests.steps", NULL,
 			"each step is a monitor by itself, without the cookies and variables of "
-			"the steps "
-			"before; a monitor of type journey can have them all");
+			"the steps before; a monitor of type journey can have them all");
 	zabbix_report_macros(im);
 	import_end(im);
 	free(whole);

@@ -38,8 +38,8 @@ struct alerts {
 	char *url;                 /* of this coordinator, for links in alerts */
 	struct open_alert *open;   /* by key */
 	struct open_alert *hushed; /* by key */
-	struct open_alert
-		*next_look; /* where alerts_remind() goes on in `open`; NULL: with the first one */
+	/* where alerts_remind() goes on in `open`; NULL: with the first one */
+	struct open_alert *next_look;
 	struct open_alert *cases; /* both, by case id */
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
@@ -64,8 +64,8 @@ struct transition {
 	struct id id;       /* the alert's; zero: of none */
 	const json_t *data; /* the alert's document as it is now */
 	json_t *mass_flip;  /* borrowed; NULL: of none */
-	const struct notify_choice
-		*choice;    /* which channels of organizations get it; NULL: see notify_add() */
+	/* which channels of organizations get it; NULL: see notify_add() */
+	const struct notify_choice *choice;
 	alert_done_fn done; /* NULL: nobody waits for it */
 	void *arg;
 };

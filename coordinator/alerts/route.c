@@ -10,6 +10,7 @@
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,21 +20,16 @@ void alerts_set_registry(struct alerts *a, struct registry *registry)
 	a->registry = registry;
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
-
 static bool is_open(const struct open_alert *alert)
 {
-	const char *state = text_of(alert->document, "state");
+	const char *state = member_text(alert->document, "state");
 	return state && strcmp(state, alert_state_names[ALERT_OPEN]) == 0;
 }
 
 static int64_t due_at(const json_t *one)
 {
 	int64_t wall_ms;
-	const char *at = text_of(one, "at");
+	const char *at = member_text(one, "at");
 	return at && time_parse(at, &wall_ms) == 0 ? wall_ms : INT64_MAX;
 }
 
@@ -44,7 +40,7 @@ static json_t *find(const json_t *list, const char *channel)
 	json_t *one;
 	size_t i;
 	json_array_foreach (list, i, one)
-		if (strcmp(text_of(one, "channel"), channel) == 0)
+		if (strcmp(member_text(one, "channel"), channel) == 0)
 			return one;
 	return NULL;
 }
@@ -69,7 +65,7 @@ static void plan_one(
 
 static void plan(const struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
-	const char *organization = text_of(alert->document, "organization");
+	const char *organization = member_text(alert->document, "organization");
 	const struct receivers *rc =
 		a->registry && organization ? registry_receivers(a->registry, organization) : NULL;
 	json_t *list = json_object_get(alert->document, "receivers");
@@ -119,7 +115,7 @@ void alert_choose(struct alerts *a, struct open_alert *alert, const char *type, 
 			json_object_set_new(one, "told", json_true());
 		if (due || (told && wants(one, type)))
 			out->channels.item[out->channels.n++] =
-				(char *)(uintptr_t)text_of(one, "channel");
+				(char *)(uintptr_t)member_text(one, "channel");
 		if (!told && !due && due_at(one) < alert->escalate_wall_ms)
 			alert->escalate_wall_ms = due_at(one);
 	}

@@ -81,8 +81,7 @@ static void refuse_closed(struct api_request *r, const json_t *alert)
 
 	snprintf(detail, sizeof(detail),
 		"alert %s was closed %s%s (%.80s), and it is over: a new alert opens when it "
-		"begins "
-		"again",
+		"begins again",
 		case_id ? case_id : "", at ? "at " : "just now", at ? at : "", closed_how(alert));
 	api_problem(r, 409, "alert-closed", detail, NULL);
 }

@@ -239,7 +239,7 @@ static void one_cb(void *arg, enum store_error error, const json_t *list)
 
 static void give_alert(struct api_request *r, int how)
 {
-	struct view view;
+	struct api_view view;
 	json_t *open;
 
 	if (!query_view(r, &view))

@@ -128,8 +128,7 @@ static void look(void *arg)
 	} else {
 		snprintf(h->why, sizeof(h->why),
 			"the channel %.200s is still sending a message, so nothing was handed "
-			"over: "
-			"try again later",
+			"over: try again later",
 			channel);
 		give_up(h, 409, "busy");
 	}

@@ -5,7 +5,7 @@
 #include "coordinator/registry/exclusions.h"
 #include "proto/base/mem.h"
 
-static json_t *exclusion_json(struct registry *r, const struct exclusion *e)
+static json_t *exclusion_json(struct registry *r, const struct excluded_period *e)
 {
 	json_t *out = schema_encode(&exclusion_schema, 0, e);
 
@@ -16,7 +16,8 @@ static json_t *exclusion_json(struct registry *r, const struct exclusion *e)
 static bool list_next(struct listing *l)
 {
 	struct registry *registry = l->r->coordinator->registry;
-	struct exclusion *e = id_is_zero(&l->last) ? NULL : registry_exclusion(registry, &l->last);
+	struct excluded_period *e =
+		id_is_zero(&l->last) ? NULL : registry_exclusion(registry, &l->last);
 
 	if (!e && !id_is_zero(&l->last))
 		return false; /* it has just been removed, and what stood behind it is not known */
@@ -38,7 +39,8 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
 	struct registry *registry = r->coordinator->registry;
-	const struct exclusion *e = error == STORE_OK ? registry_exclusion(registry, id) : NULL;
+	const struct excluded_period *e =
+		error == STORE_OK ? registry_exclusion(registry, id) : NULL;
 
 	if (e)
 		api_reply_json(r, 201, exclusion_json(registry, e));
@@ -58,7 +60,7 @@ void handle_exclusions_create(struct api_request *r)
 void handle_exclusion_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
-	const struct exclusion *e = NULL;
+	const struct excluded_period *e = NULL;
 	struct id id;
 
 	if (id_parse(r->params[0], &id) == 0)

@@ -24,10 +24,10 @@ bool query_enum(struct api_request *r, const char *name, const char *const *name
 bool query_bool(struct api_request *r, const char *name, bool *out);
 /* ?audience=operator or customer, ?lang=en or ja: how an alert or an explanation is to be shown. */
 extern const char *const audience_names[];
-struct view {
+struct api_view {
 	bool customer, japanese;
 };
-bool query_view(struct api_request *r, struct view *out);
+bool query_view(struct api_request *r, struct api_view *out);
 /* ?cursor= as an id; zero when absent. */
 void refuse_cursor(struct api_request *r, const char *text);
 bool query_cursor(struct api_request *r, struct id *out);

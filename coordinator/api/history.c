@@ -64,8 +64,7 @@ static bool query_step(struct api_request *r, int64_t *out_s)
 	}
 	snprintf(detail, sizeof(detail),
 		"query parameter step: '%.64s'; accepted: a duration from 1m to 366d, from 1h on "
-		"in "
-		"whole hours",
+		"in whole hours",
 		text);
 	api_problem(r, 400, "bad-query", detail, NULL);
 	return false;

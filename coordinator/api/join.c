@@ -40,8 +40,9 @@ static void refuse(
 static void answer(struct api_request *r, const char *probe, enum join_outcome outcome)
 {
 	switch (outcome) {
+	/* joined_cb */
 	case JOIN_TAKEN:
-		break; /* joined_cb */
+		break;
 	case JOIN_AGAIN:
 		reply_joined(r, probe);
 		break;

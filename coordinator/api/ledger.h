@@ -25,8 +25,8 @@ json_t *ledger_next_entry(struct ledger_walk *w);
 void handle_monitor_ledger(struct api_request *r);
 
 /* ---- history.c */
-extern const char
-	*const history_phase_names[]; /* response resolve connect tls first_byte transfer */
+/* response resolve connect tls first_byte transfer */
+extern const char *const history_phase_names[];
 void handle_monitor_history(struct api_request *r);
 
 /* ---- availability.c */

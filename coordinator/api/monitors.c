@@ -507,7 +507,7 @@ void handle_monitor_delete(struct api_request *r)
 void handle_monitor_explain(struct api_request *r)
 {
 	struct registered *found;
-	struct view view;
+	struct api_view view;
 	json_t *explanation, *shown;
 
 	if (!query_view(r, &view) || !(found = find_monitor(r)))

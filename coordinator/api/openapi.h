@@ -46,13 +46,13 @@ json_t *openapi_parameters(const struct route *route);
  *   result               what the member of this name is in a result
  *   NAME                 an object of openapi_objects.c, written in this place
  */
-struct member {
+struct openapi_member {
 	const char *name, *type, *doc;
 };
 /* An object that only answers have, so that there is no table of fields for it. */
 struct object {
 	const char *name;
-	const struct member *members; /* the last one has no name */
+	const struct openapi_member *members; /* the last one has no name */
 	const char *doc; /* NULL: the object is part of others and has no schema of its own */
 };
 
@@ -60,7 +60,7 @@ struct object {
 json_t *openapi_type(const json_t *schemas, const char *type);
 json_t *openapi_object(const json_t *schemas, const struct object *object);
 /* Adds MEMBERS, which only the server writes, to the schema NAME that a table of fields has made. */
-void openapi_extend(json_t *schemas, const char *name, const struct member *members);
+void openapi_extend(json_t *schemas, const char *name, const struct openapi_member *members);
 
 /* ---- openapi_objects.c */
 const struct object *openapi_find_object(const char *name);            /* or NULL */

@@ -9,7 +9,7 @@
 
 // clang-format off
 
-#define OBJECT(name) static const struct member name[]
+#define OBJECT(name) static const struct openapi_member name[]
 #define END {NULL, NULL, NULL}
 
 OBJECT(mistake) = {{"path", "text", "The member, such as monitors[3].interval; empty: the whole."}, {"message", "text", NULL}, END};

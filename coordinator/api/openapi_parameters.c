@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* NAME: "state"; "listAlerts.state" is the parameter of this operation only, and stands first. */
-static const struct member parameters[] = {
+static const struct openapi_member parameters[] = {
 	/* in the path */
 	{"monitor", "text",
 		"Its id, external_id or name; ORGANIZATION/NAME, with the slash as %2F, where "
@@ -100,8 +100,7 @@ static const struct member parameters[] = {
 	{"calendar", "text", "The secret of the calendar, and .ics."},
 	{"rota", "text",
 		"The name of a rota of the caller's organization; ORGANIZATION/NAME, with the "
-		"slash as %2F, "
-		"for any other."},
+		"slash as %2F, for any other."},
 	{"getRota.from", "time", "The first turn is the one at this time; the default is now."},
 	{"getRota.to", "time",
 		"The last turn begins before this time; the default is four weeks later."},
@@ -121,7 +120,7 @@ static const struct member parameters[] = {
 		"answer is 412 and nothing is changed."},
 };
 
-static const struct member *find(const char *name, size_t size)
+static const struct openapi_member *find(const char *name, size_t size)
 {
 	for (size_t i = 0; i < ARRAY_LEN(parameters); i++)
 		if (strlen(parameters[i].name) == size &&
@@ -135,7 +134,7 @@ static json_t *parameter(
 	const struct route *route, const char *name, size_t size, const char *place)
 {
 	const struct operation *operation = openapi_operation(route);
-	const struct member *row = NULL;
+	const struct openapi_member *row = NULL;
 	char own[128];
 	json_t *out;
 

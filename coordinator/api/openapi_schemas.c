@@ -19,20 +19,20 @@
 
 // clang-format off
 
-static const struct member monitor_more[] = {
+static const struct openapi_member monitor_more[] = {
 	{"state", "monitor_state", NULL},
 	{"since", "time|null", "Since when it is in this state."},
 	{"maintenance?", "maintained", "The maintenance that it is in now; absent in none."},
 	{"rule?", "&rule", NULL},
 	{"warnings?", "[mistake]", "In the answer to a change: what was taken and had better be otherwise."},
 	{NULL, NULL, NULL}};
-static const struct member result_more[] = {
+static const struct openapi_member result_more[] = {
 	{"probe", "text", "Name of the probe; of a removed one, its id."},
 	{"region", "text|null", "Its region; null: the probe is removed."},
 	{"boot?", "id", "The run of the probe in which this was found."},
 	{"late", "boolean", "It came too late to be a vote."},
 	{NULL, NULL, NULL}};
-static const struct member probe_more[] = {
+static const struct openapi_member probe_more[] = {
 	{"standing", "standing", "How it is doing."},
 	{"excluded_because", "text|null", "With the standing excluded: the reason why its results are not votes, such as internal.self_test."},
 	{"heard_at", "time|null", "When it was last heard."},
@@ -51,29 +51,29 @@ static const struct member probe_more[] = {
 	{"token?", "text", "Told once."},
 	{"join?", "text", "Told once, and only when there is a door: the line for quorate-probe join."},
 	{NULL, NULL, NULL}};
-static const struct member key_more[] = {
+static const struct openapi_member key_more[] = {
 	{"secret?", "text", "Told once."},
 	{NULL, NULL, NULL}};
-static const struct member secret_more[] = {
+static const struct openapi_member secret_more[] = {
 	{"monitors", "integer", "How many use it."},
 	{"used_by?", "[text]", "Their names, the first 100; of one secret only."},
 	{NULL, NULL, NULL}};
-static const struct member maintenance_more[] = {
+static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is under way."},
 	{"window", "window|null", "The one under way, else the next; null: all are over."},
 	{"covers", "integer", "How many monitors it is about."},
 	{NULL, NULL, NULL}};
 
-static const struct member exclusion_more[] = {
+static const struct openapi_member exclusion_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
 	{NULL, NULL, NULL}};
 
-static const struct member objective_more[] = {
+static const struct openapi_member objective_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
 	{"standing", "standing_of_objective|null", "How it stands; null: it is being counted."},
 	{NULL, NULL, NULL}};
 
-static const struct member organization_more[] = {
+static const struct openapi_member organization_more[] = {
 	{"registered?", "boolean", "false: it is known from its monitors only."},
 	{"monitors?", "integer", "How many it has, as all below in the list of organizations only."},
 	{"probes?", "integer", NULL},
@@ -83,7 +83,7 @@ static const struct member organization_more[] = {
 	{"worst?", "worst|null", "The worst state of its monitors."},
 	{NULL, NULL, NULL}};
 
-static const struct member rota_more[] = {
+static const struct openapi_member rota_more[] = {
 	{"organization", "text", NULL},
 	{"on_call", "shift", "Who is on call now."},
 	{"next", "shift", "Who is on call then."},
@@ -93,7 +93,7 @@ static const struct member rota_more[] = {
 static const struct {
 	const char *name;
 	const struct schema *fields;
-	const struct member *more; /* NULL: answers have nothing more */
+	const struct openapi_member *more; /* NULL: answers have nothing more */
 	const char *always;        /* of the fields, those that each answer has; NULL: there is no such answer */
 } resources[] = {
 	{"result", &result_schema, result_more, ""},
@@ -162,7 +162,7 @@ static json_t *answer_schema(size_t i)
 	json_t *required = json_array();
 
 	add_words(required, resources[i].always);
-	for (const struct member *m = resources[i].more; m && m->name; m++)
+	for (const struct openapi_member *m = resources[i].more; m && m->name; m++)
 		if (!strchr(m->name, '?'))
 			json_array_append_new(required, json_string(m->name));
 	return json_pack("{s:[o], s:o}", "allOf",

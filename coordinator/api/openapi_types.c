@@ -162,7 +162,7 @@ static json_t *of_result(const json_t *schemas, const char *name)
 	return out;
 }
 
-static json_t *member_type(const json_t *schemas, const struct member *m, const char *name)
+static json_t *member_type(const json_t *schemas, const struct openapi_member *m, const char *name)
 {
 	json_t *out;
 
@@ -179,7 +179,7 @@ static json_t *member_type(const json_t *schemas, const struct member *m, const 
 
 /* Adds M to PROPERTIES, and its name to REQUIRED unless it may be absent. */
 static void add_member(
-	const json_t *schemas, const struct member *m, json_t *properties, json_t *required)
+	const json_t *schemas, const struct openapi_member *m, json_t *properties, json_t *required)
 {
 	size_t n = strcspn(m->name, "?");
 	char *name = mem_printf("%.*s", (int)n, m->name);
@@ -195,7 +195,7 @@ json_t *openapi_object(const json_t *schemas, const struct object *object)
 	json_t *properties = json_object(), *required = json_array();
 	json_t *out = basic_type("any object");
 
-	for (const struct member *m = object->members; m->name; m++)
+	for (const struct openapi_member *m = object->members; m->name; m++)
 		add_member(schemas, m, properties, required);
 	if (object->members->name) {
 		json_object_del(out, "additionalProperties");
@@ -210,13 +210,13 @@ json_t *openapi_object(const json_t *schemas, const struct object *object)
 	return out;
 }
 
-void openapi_extend(json_t *schemas, const char *name, const struct member *members)
+void openapi_extend(json_t *schemas, const char *name, const struct openapi_member *members)
 {
 	json_t *properties = json_object_get(json_object_get(schemas, name), "properties");
 	json_t *ignored = json_array(); /* requests need none of them */
 
 	ensure(properties);
-	for (const struct member *m = members; m->name; m++) {
+	for (const struct openapi_member *m = members; m->name; m++) {
 		add_member(schemas, m, properties, ignored);
 		char *plain = mem_printf("%.*s", (int)strcspn(m->name, "?"), m->name);
 		json_object_set_new(json_object_get(properties, plain), "readOnly", json_true());

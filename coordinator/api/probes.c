@@ -81,7 +81,7 @@ void handle_probes_list(struct api_request *r)
 		fleet_facts(c->fleet, p, &facts);
 		if (registry_sees(caller_scope(r), p->organization) &&
 			(!region || strcmp(p->region, region) == 0) &&
-			(standing < 0 || facts.standing == (enum standing)standing))
+			(standing < 0 || facts.standing == (enum probe_standing)standing))
 			json_array_append_new(items, probe_for(r, p));
 	}
 	reply_list(r, items, NULL);

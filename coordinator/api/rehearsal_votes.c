@@ -3,17 +3,11 @@
 
 #include "coordinator/core/assign.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/reason.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
 
 static int index_of(const char *const *names, const char *text, int otherwise)
 {
@@ -28,7 +22,7 @@ static uint32_t key_of(struct played_votes *p, const json_t *row)
 {
 	struct id id;
 
-	if (id_parse(text_of(row, "probe"), &id) == -1)
+	if (id_parse(member_text_or_empty(row, "probe"), &id) == -1)
 		return 0;
 	for (size_t i = 0; i < p->n_probes; i++)
 		if (id_equal(&p->probes[i], &id))
@@ -68,8 +62,8 @@ static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_
 	bool crossed = false;
 
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
-		v->severity[t] = (uint8_t)index_of(
-			severity_names, text_of(said, alert_kind_names[ALERT_SLOW + t]), 0);
+		v->severity[t] = (uint8_t)index_of(severity_names,
+			member_text_or_empty(said, alert_kind_names[ALERT_SLOW + t]), 0);
 	if (m->expect.average_over_ms <= 0)
 		v->severity[THRESHOLD_SLOW] =
 			judge_time(&m->expect.response_time, v->ended_at_ms - v->started_at_ms);
@@ -98,7 +92,7 @@ static void add(
 	struct played_votes *p, const struct monitor *m, const json_t *row, const json_t *result)
 {
 	int64_t started_ms = json_integer_value(json_object_get(row, "started_wall_ms"));
-	enum reason reason = reason_find(text_of(result, "reason"));
+	enum reason reason = reason_find(member_text_or_empty(result, "reason"));
 	uint32_t key = key_of(p, row);
 	struct rehearsal_vote *v;
 
@@ -110,7 +104,8 @@ static void add(
 			started_ms + json_integer_value(json_object_get(result, "duration_ms")),
 		.round = json_integer_value(json_object_get(result, "round")),
 		.key = key,
-		.verdict = index_of(verdict_names, text_of(result, "verdict"), VERDICT_NONE),
+		.verdict = index_of(
+			verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason};
 	if (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING)
 		judge(v, m, result);

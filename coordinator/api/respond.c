@@ -114,14 +114,14 @@ static bool is_japanese(const struct api_request *r, int asked)
 	return strcmp(language_names[asked >= 0 ? asked : o ? o->language : 0], "ja") == 0;
 }
 
-bool query_view(struct api_request *r, struct view *out)
+bool query_view(struct api_request *r, struct api_view *out)
 {
 	int audience, language;
 
 	if (!query_enum(r, "audience", audience_names, &audience) ||
 		!query_enum(r, "lang", language_names, &language))
 		return false;
-	*out = (struct view){
+	*out = (struct api_view){
 		.customer = audience == 1 || caller_scope(r), .japanese = is_japanese(r, language)};
 	return true;
 }

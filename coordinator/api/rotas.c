@@ -10,12 +10,12 @@
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 #include "quorate/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define DAY_MS           INT64_C(86400000)
 #define SHOWN_MS         (28 * DAY_MS)
 #define KEPT_MS          (31 * DAY_MS) /* exceptions that ended longer ago are forgotten */
 #define TAKE_OVER_MAX_MS (366 * DAY_MS)

@@ -399,8 +399,7 @@ const struct route api_routes[] = {
 		.body_max_bytes = (size_t)1024 * 1024,
 		.body_optional = true,
 		.summary = "What a channel would send about an alert, with its templates or with "
-			   "those of "
-			   "the request. Nothing is sent.",
+			   "those of the request. Nothing is sent.",
 		.takes = "template_preview",
 		.gives = "template_texts",
 		.status = 200},

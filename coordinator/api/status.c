@@ -10,10 +10,9 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/heartbeats.h"
 #include "proto/base/clock.h"
+#include "quorate/duration.h"
 
 #include <string.h>
-
-#define DAY_MS (INT64_C(24) * 3600 * 1000)
 
 void handle_healthz(struct api_request *r)
 {

@@ -284,8 +284,7 @@ static bool has_room(struct api_request *r)
 		return true;
 	snprintf(detail, sizeof(detail),
 		"organization '%.64s' has %lld event streams, which is its quota (quotas.streams "
-		"in "
-		"coordinator.yml)",
+		"in coordinator.yml)",
 		scope, (long long)n);
 	api_set_header(r, "Retry-After", "10");
 	api_problem(r, 503, "too-many-streams", detail, NULL);

@@ -25,8 +25,7 @@ static const struct field preview_fields[] = {
 		.min = 1,
 		.max = 200,
 		.doc = "The channel whose templates, language and audience are used where the "
-		       "request "
-		       "has none."},
+		       "request has none."},
 	{.name = "language",
 		.type = FIELD_ENUM,
 		.offset = OF(style.language),

@@ -6,6 +6,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -16,7 +17,6 @@
 #include <unistd.h>
 
 #define RECORD       "last-backup"
-#define DAY_MS       INT64_C(86400000)
 #define MISSING_MS   (3 * DAY_MS) /* a machine may be off over a weekend */
 #define LOOK_EACH_MS 10000
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/calendar/zone.h"
 
+#include "quorate/duration.h"
+
 #include <ctype.h>
 #include <glib.h>
 #include <stdio.h>
@@ -9,7 +11,6 @@
 
 #define ZONES     "/usr/share/zoneinfo"
 #define ZONE_MAX  64
-#define DAY_S     86400
 #define EPOCH_DAY 719163 /* 1970-01-01 as GDate counts */
 
 struct day day_of(int64_t number)
@@ -18,7 +19,8 @@ struct day day_of(int64_t number)
 
 	g_date_clear(&date, 1);
 	g_date_set_julian(&date, (guint32)(number + EPOCH_DAY));
-	return (struct day){.month = (int)g_date_get_month(&date),
+	return (struct day){.year = g_date_get_year(&date),
+		.month = (int)g_date_get_month(&date),
 		.month_day = g_date_get_day(&date),
 		.month_days =
 			g_date_get_days_in_month(g_date_get_month(&date), g_date_get_year(&date)),
@@ -49,18 +51,17 @@ struct zone *zone_open(const char *name)
 	return access(path, R_OK) == 0 ? (struct zone *)g_time_zone_new_identifier(name) : NULL;
 }
 
+struct zone *zone_or_utc(const char *name)
+{
+	struct zone *zone = name ? zone_open(name) : NULL;
+
+	return zone ? zone : zone_open("UTC");
+}
+
 void zone_close(struct zone *zone)
 {
 	if (zone)
 		g_time_zone_unref((GTimeZone *)zone);
-}
-
-bool zone_is_known(const char *name)
-{
-	struct zone *zone = zone_open(name);
-
-	zone_close(zone);
-	return zone != NULL;
 }
 
 static int64_t floor_div(int64_t a, int64_t b)
@@ -80,6 +81,14 @@ int64_t zone_local_s(struct zone *zone, int64_t wall_ms)
 int64_t zone_day(struct zone *zone, int64_t wall_ms)
 {
 	return floor_div(zone_local_s(zone, wall_ms), DAY_S);
+}
+
+const char *zone_abbreviation(struct zone *zone, int64_t wall_ms)
+{
+	GTimeZone *tz = (GTimeZone *)zone;
+
+	return g_time_zone_get_abbreviation(
+		tz, g_time_zone_find_interval(tz, G_TIME_TYPE_UNIVERSAL, floor_div(wall_ms, 1000)));
 }
 
 static int64_t instant(GTimeZone *zone, int64_t local_s, GTimeType type)

@@ -14,16 +14,20 @@
 struct zone;
 /* NAME: "Asia/Tokyo"; "UTC" is always known. NULL: there is no such zone. */
 struct zone *zone_open(const char *name);
+/* The same, but UTC if NAME is NULL or unknown. */
+struct zone *zone_or_utc(const char *name);
 void zone_close(struct zone *zone);
-bool zone_is_known(const char *name);
 
 /* What the clocks there show at WALL_MS, in seconds since 1970-01-01 00:00; and the day, since 1970-01-01. */
 int64_t zone_local_s(struct zone *zone, int64_t wall_ms);
 int64_t zone_day(struct zone *zone, int64_t wall_ms);
+/* "JST", or "+07" for a zone without letters. Valid while ZONE is open. */
+const char *zone_abbreviation(struct zone *zone, int64_t wall_ms);
 /* The instant at which the clocks there show LOCAL_S. */
 int64_t zone_instant_ms(struct zone *zone, int64_t local_s);
 
 struct day {
+	int year;
 	int month, month_day, month_days, weekday; /* 1 … 12, 1 …, 28 … 31, 0: Monday */
 };
 /* NUMBER: since 1970-01-01. */

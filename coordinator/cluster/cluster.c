@@ -29,8 +29,8 @@
 
 /* What the thread tells the loop. */
 struct news {
-	char address
-		[RUNS_ADDRESS_SIZE]; /* where the coordinator that works is reached; "": this one works, or nobody */
+	/* where the coordinator that works is reached; "": this one works, or nobody */
+	char address[RUNS_ADDRESS_SIZE];
 	char trouble[WHY_SIZE]; /* why there is no answer; "": there is one */
 	int door_keys;          /* how often they have come from the database */
 };
@@ -53,8 +53,8 @@ struct cluster {
 	bool soon; /* the next beat follows at once, since it shows the success of a move */
 	struct news news;
 	struct members members;
-	char heir
-		[RUNS_ADDRESS_SIZE]; /* the coordinator that would get the work; "": there is none */
+	/* the coordinator that would get the work; "": there is none */
+	char heir[RUNS_ADDRESS_SIZE];
 	atomic_bool works;
 	atomic_int others;
 	atomic_llong valid_until_ms, answered_at_ms;

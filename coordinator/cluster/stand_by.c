@@ -24,7 +24,7 @@ struct standby {
 	struct partner *partner;  /* the coordinator that works */
 	struct handover handover; /* to that one */
 	int door_keys;            /* with which the door was opened, see cluster_door_keys() */
-	enum turn turn;
+	enum stand_by_turn turn;
 };
 
 static void on_signal(void *arg, int signal_number)
@@ -105,7 +105,7 @@ static void wait_for_turn(struct standby *s)
 		watch_signal_stop(&watch[i]);
 }
 
-enum turn stand_by(struct coordinator *c, const struct store_place *place)
+enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place)
 {
 	struct standby s = {.c = c, .partner = partner_new(c->loop)};
 	const struct cluster_setup setup = {.loop = c->loop,

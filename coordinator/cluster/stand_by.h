@@ -7,7 +7,7 @@
 #include "coordinator/store/place.h"
 #include "proto/base/loop.h"
 
-enum turn {
+enum stand_by_turn {
 	TURN_WORKS,   /* this coordinator works now */
 	TURN_ENDS,    /* the program was told to end */
 	TURN_RELOADS, /* the configuration is to be read again, and then this function called again */
@@ -17,7 +17,7 @@ enum turn {
  * Joins the coordinators that share the database PLACE, and waits until it is this one's turn. C needs
  * its loop and its configuration; c->cluster is set while this coordinator is among the others.
  */
-MUST_CHECK enum turn stand_by(struct coordinator *c, const struct store_place *place);
+MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place);
 
 /* Signals that come while KEEP is set are handled when it is not set any more: between two turns, nobody watches them. */
 void signals_keep(bool keep);

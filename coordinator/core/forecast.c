@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/forecast.h"
 
+#include "quorate/duration.h"
+
 const char *const forecast_of_names[] = {"certificate", "response", "value"};
 
-#define DAY_S        INT64_C(86400)
 #define COUNT_MIN_S  (2 * DAY_S)
 #define SLOPES_MAX   (FORECAST_POINTS_MAX * (FORECAST_POINTS_MAX - 1) / 2)
 #define FUTURE_MAX_S (366.0 * 86400)

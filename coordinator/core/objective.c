@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/objective.h"
 
-#define MINUTE_S 60
-#define HOUR_S   3600
+#include "quorate/duration.h"
 
-const struct pace objective_paces[PACE_COUNT] = {
+const struct burn_pace objective_paces[PACE_COUNT] = {
 	{HOUR_S, 5 * MINUTE_S, 2, SEVERITY_CRITICAL},
 	{6 * HOUR_S, 30 * MINUTE_S, 5, SEVERITY_CRITICAL},
 	{72 * HOUR_S, 6 * HOUR_S, 10, SEVERITY_WARNING},
@@ -52,18 +51,18 @@ void objective_add(struct objective_sums *sums, const struct span *span, size_t 
 		sums->rest_s += to_come_s(span, n, period);
 }
 
-struct budget objective_budget(const struct objective_sums *sums, int64_t target)
+struct error_budget objective_budget(const struct objective_sums *sums, int64_t target)
 {
 	int64_t all_s = counted_s(&sums->period) + sums->rest_s;
 
-	return (struct budget){
+	return (struct error_budget){
 		.whole_s = all_s * (AVAILABILITY_WHOLE - target) / AVAILABILITY_WHOLE,
 		.spent_s = down_s(&sums->period)};
 }
 
 static bool exceeds(const struct objective_sums *sums, int i, int64_t whole_s)
 {
-	const struct pace *pace = &objective_paces[i];
+	const struct burn_pace *pace = &objective_paces[i];
 	int64_t allowed = whole_s * pace->percent; /* in hundredths of seconds */
 
 	return sums->short_s[i] > 0 && sums->long_s[i] * 100 >= allowed &&

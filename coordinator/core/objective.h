@@ -15,13 +15,13 @@
 #include "quorate/verdict.h"
 
 /* The paces at which a budget must not be spent, the worst one first. */
-struct pace {
+struct burn_pace {
 	int64_t long_s, short_s;
 	int percent; /* of the budget of the whole period, spent within the long window */
 	enum severity severity;
 };
 #define PACE_COUNT 3
-extern const struct pace objective_paces[PACE_COUNT];
+extern const struct burn_pace objective_paces[PACE_COUNT];
 
 struct objective_period {
 	int64_t from_s, now_s;
@@ -41,11 +41,11 @@ void objective_add(struct objective_sums *sums, const struct span *span, size_t 
 	const struct objective_period *period, bool ended);
 
 /* TARGET is in thousandths of a percent, as AVAILABILITY_WHOLE is. */
-struct budget {
+struct error_budget {
 	int64_t whole_s; /* so much downtime the complete period may have */
 	int64_t spent_s;
 };
-struct budget objective_budget(const struct objective_sums *sums, int64_t target);
+struct error_budget objective_budget(const struct objective_sums *sums, int64_t target);
 
 /* The index of the worst pace that is exceeded in both windows. PACE_COUNT: none is. */
 int objective_burns(const struct objective_sums *sums, int64_t target);

@@ -61,8 +61,8 @@ enum fate {
 	FATE_EXCLUDED, /* the voter is excluded, or its probe could not look */
 	FATE_COUNT
 };
-extern const char
-	*const fate_names[]; /* counted same-seat outvoted stale absent outdated excluded */
+/* counted same-seat outvoted stale absent outdated excluded */
+extern const char *const fate_names[];
 
 /* A voter with its vote, as the quorum sees it. Seats are numbered from 0. */
 struct ballot {

@@ -236,8 +236,8 @@ struct door {
 	struct visitor *visitors; /* oldest first */
 	struct door_counts counts;
 	/* Only while the coordinator stands by. */
-	const struct handover
-		*handover; /* where clients of the API are handed over to; NULL: it works */
+	/* where clients of the API are handed over to; NULL: it works */
+	const struct handover *handover;
 	SSL_CTX *partner_tls;
 	struct evconnlistener *local[2]; /* the places of the API */
 };

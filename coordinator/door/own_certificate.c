@@ -8,6 +8,7 @@
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +22,6 @@
 
 #define NEXT_KEY       "door.next.key"
 #define OWN_VALID_DAYS (20 * 366L)
-#define DAY_S          86400L
 
 /* ---- files */
 

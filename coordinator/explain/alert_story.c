@@ -8,17 +8,13 @@
 #include "coordinator/explain/rule_words.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/member.h"
 #include "quorate/verdict.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define WORDS_MAX_BYTES ((size_t)16 * 1024)
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 static int int_of(const json_t *object, const char *name)
 {
@@ -27,7 +23,7 @@ static int int_of(const json_t *object, const char *name)
 
 static bool is(const json_t *object, const char *name, const char *text)
 {
-	const char *value = text_of(object, name);
+	const char *value = member_text(object, name);
 
 	return value && strcmp(value, text) == 0;
 }
@@ -39,7 +35,7 @@ static bool is(const json_t *object, const char *name, const char *text)
 
 static bool is_one_of(const json_t *vote, const json_t *other)
 {
-	const char *a = text_of(vote, "reason"), *b = text_of(other, "reason");
+	const char *a = member_text(vote, "reason"), *b = member_text(other, "reason");
 
 	return a && b && strcmp(a, b) == 0 && is(other, "verdict", "down") &&
 	       is(other, "fate", "counted");
@@ -67,10 +63,10 @@ static void say_who(struct buf *words, const json_t *votes)
 			if (k < i || !is_one_of(vote, other))
 				continue;
 			say(words, "%s%s", between,
-				text_of(other, "probe") ? text_of(other, "probe") : "?");
+				member_text(other, "probe") ? member_text(other, "probe") : "?");
 			between = ", ";
 		}
-		say(words, " (%s)", text_of(vote, "reason"));
+		say(words, " (%s)", member_text(vote, "reason"));
 		between = "; ";
 	}
 }
@@ -79,7 +75,7 @@ static void say_who(struct buf *words, const json_t *votes)
 
 static void say_reason(struct buf *words, const json_t *reason)
 {
-	const char *text = text_of(reason, "text"), *code = text_of(reason, "code");
+	const char *text = member_text(reason, "text"), *code = member_text(reason, "code");
 
 	if (text)
 		say(words, ". Seen: %s", text);
@@ -145,7 +141,7 @@ static void why_threshold(struct buf *words, const json_t *e)
 /* The reason alone says everything. */
 static void why_told(struct buf *words, const json_t *e)
 {
-	const char *text = text_of(json_object_get(e, "reason"), "text");
+	const char *text = member_text(json_object_get(e, "reason"), "text");
 
 	say(words, "%s", text ? text : "no reason is kept");
 }
@@ -167,7 +163,7 @@ static void (*const why[])(struct buf *words, const json_t *e) = {
 
 static void say_why(struct buf *words, const json_t *e)
 {
-	const char *kind = text_of(e, "kind");
+	const char *kind = member_text(e, "kind");
 
 	for (int i = 0; kind && i < ALERT_KIND_COUNT; i++)
 		if (strcmp(kind, alert_kind_names[i]) == 0)
@@ -190,14 +186,15 @@ static void tell_opening(json_t *story, const json_t *alert, const json_t *openi
 
 	buf_init(&words, WORDS_MAX_BYTES);
 	say(&words, "the first check that showed it began");
-	add(story, text_of(alert, "started_at"), &words);
+	add(story, member_text(alert, "started_at"), &words);
 	buf_clear(&words);
 	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "opened: %s %s", text_of(opening, "severity"), text_of(opening, "kind"));
+	say(&words, "opened: %s %s", member_text(opening, "severity"),
+		member_text(opening, "kind"));
 	if (held_ms >= 1000)
 		say(&words, ", after it had been held back for %lld s",
 			(long long)(held_ms / 1000));
-	add(story, text_of(alert, "opened_at"), &words);
+	add(story, member_text(alert, "opened_at"), &words);
 	buf_clear(&words);
 }
 
@@ -206,22 +203,22 @@ static void tell_change(json_t *story, const json_t *alert)
 	struct buf words;
 
 	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "changed, now %s %s, because ", text_of(alert, "severity"),
-		text_of(alert, "kind"));
+	say(&words, "changed, now %s %s, because ", member_text(alert, "severity"),
+		member_text(alert, "kind"));
 	say_why(&words, alert);
-	add(story, text_of(alert, "changed_at"), &words);
+	add(story, member_text(alert, "changed_at"), &words);
 	buf_clear(&words);
 }
 
 static void tell_act(
 	json_t *story, const json_t *alert, const char *at, const char *by, const char *what)
 {
-	const char *who = by ? text_of(alert, by) : NULL;
+	const char *who = by ? member_text(alert, by) : NULL;
 	struct buf words;
 
 	buf_init(&words, WORDS_MAX_BYTES);
 	say(&words, "%s%s%s", what, who ? " by " : "", who ? who : "");
-	add(story, text_of(alert, at), &words);
+	add(story, member_text(alert, at), &words);
 	buf_clear(&words);
 }
 
@@ -241,10 +238,10 @@ static void tell_past_acts(json_t *story, const json_t *alert)
 		struct buf words;
 		buf_init(&words, WORDS_MAX_BYTES);
 		if (is(act, "what", "closed"))
-			say_closed_by(&words, text_of(act, "by"));
+			say_closed_by(&words, member_text(act, "by"));
 		else
-			say(&words, "%s by %s", text_of(act, "what"), text_of(act, "by"));
-		add(story, text_of(act, "at"), &words);
+			say(&words, "%s by %s", member_text(act, "what"), member_text(act, "by"));
+		add(story, member_text(act, "at"), &words);
 		buf_clear(&words);
 	}
 }
@@ -257,8 +254,8 @@ static void tell_comments(json_t *story, const json_t *alert)
 	json_array_foreach (json_object_get(alert, "comments"), i, comment) {
 		struct buf words;
 		buf_init(&words, WORDS_MAX_BYTES);
-		say(&words, "%s: %s", text_of(comment, "by"), text_of(comment, "text"));
-		add(story, text_of(comment, "at"), &words);
+		say(&words, "%s: %s", member_text(comment, "by"), member_text(comment, "text"));
+		add(story, member_text(comment, "at"), &words);
 		buf_clear(&words);
 	}
 }
@@ -273,7 +270,7 @@ static void tell_reminders(json_t *story, const json_t *alert)
 		say(&words, "the reminder was sent");
 	else
 		say(&words, "the last of %d reminders was sent", n);
-	add(story, text_of(alert, "reminded_at"), &words);
+	add(story, member_text(alert, "reminded_at"), &words);
 	buf_clear(&words);
 }
 
@@ -293,7 +290,8 @@ static void say_recovery(struct buf *words, const json_t *alert)
 
 static void tell_close(json_t *story, const json_t *alert)
 {
-	const char *by = text_of(alert, "closed_by"), *because = text_of(alert, "closed_because");
+	const char *by = member_text(alert, "closed_by"),
+		   *because = member_text(alert, "closed_because");
 	struct buf words;
 
 	buf_init(&words, WORDS_MAX_BYTES);
@@ -303,7 +301,7 @@ static void tell_close(json_t *story, const json_t *alert)
 		say(&words, "closed, because %s", because);
 	else
 		say_recovery(&words, alert);
-	add(story, text_of(alert, "closed_at"), &words);
+	add(story, member_text(alert, "closed_at"), &words);
 	buf_clear(&words);
 }
 
@@ -313,7 +311,7 @@ static void sort(json_t *story)
 	for (size_t i = 1; i < json_array_size(story); i++)
 		for (size_t k = i; k > 0; k--) {
 			json_t *a = json_array_get(story, k - 1), *b = json_array_get(story, k);
-			if (strcmp(text_of(a, "at"), text_of(b, "at")) <= 0)
+			if (strcmp(member_text(a, "at"), member_text(b, "at")) <= 0)
 				break;
 			json_incref(a);
 			json_array_set(story, k - 1, b);
@@ -402,7 +400,7 @@ void alert_keep_opening(json_t *alert)
 json_t *alert_story(const json_t *alert)
 {
 	json_t *kept = json_object_get(alert, "opening"), *story = json_array(), *opening;
-	bool changed = text_of(alert, "changed_at") != NULL;
+	bool changed = member_text(alert, "changed_at") != NULL;
 	struct buf words;
 
 	opening = kept ? json_incref(kept) : evidence_of(alert, "opened_at");

@@ -5,6 +5,7 @@
  */
 #include "coordinator/explain/audience.h"
 
+#include "proto/base/member.h"
 #include "quorate/attr.h"
 #include "quorate/reason.h"
 #include "quorate/verdict.h"
@@ -18,11 +19,6 @@ struct shown {
 	/* Makes the customer's form of VALUE, a member of WHOLE. NULL leaves it out. */
 	json_t *(*make)(const json_t *value, const json_t *whole);
 };
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 static json_t *show(const json_t *whole, const struct shown *table);
 
@@ -93,12 +89,12 @@ static json_t *tell(const json_t *text, const char *code)
 
 static json_t *reason_text(const json_t *text, const json_t *reason)
 {
-	return tell(text, text_of(reason, "code"));
+	return tell(text, member_text(reason, "code"));
 }
 
 static json_t *finding_detail(const json_t *text, const json_t *finding)
 {
-	return tell(text, text_of(finding, "reason"));
+	return tell(text, member_text(finding, "reason"));
 }
 
 static const struct shown reason_shown[] = {{.name = "code"}, {.name = "text", .make = reason_text},
@@ -122,7 +118,7 @@ static const struct shown observed_shown[] = {{.name = "status"}, {.name = "valu
 
 static json_t *probe_anonymous(const json_t *probe UNUSED, const json_t *vote)
 {
-	const char *region = text_of(vote, "region");
+	const char *region = member_text(vote, "region");
 
 	return region ? json_sprintf("a probe in %s", region) : json_string("a probe");
 }
@@ -130,7 +126,7 @@ static json_t *probe_anonymous(const json_t *probe UNUSED, const json_t *vote)
 /* Customers are not told why a probe's vote was set aside. */
 static json_t *unless_excluded(const json_t *value, const json_t *vote)
 {
-	const char *fate = text_of(vote, "fate");
+	const char *fate = member_text(vote, "fate");
 
 	return fate && strcmp(fate, "excluded") == 0 ? json_null() : json_deep_copy(value);
 }
@@ -188,7 +184,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 
 json_t *audience_alert(const json_t *alert)
 {
-	const char *kind = text_of(alert, "kind");
+	const char *kind = member_text(alert, "kind");
 
 	if (kind && strcmp(kind, alert_kind_names[ALERT_PROBE]) == 0)
 		return NULL;
@@ -210,7 +206,7 @@ static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 	size_t i;
 
 	json_array_foreach (list, i, one) {
-		const char *why = text_of(one, "why");
+		const char *why = member_text(one, "why");
 		for (size_t k = 0; why && k < ARRAY_LEN(tellable_holds); k++)
 			if (strcmp(why, tellable_holds[k]) == 0)
 				json_array_append_new(out, json_deep_copy(one));
@@ -221,7 +217,7 @@ static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 /* The sentence already names the person and the reason. */
 static json_t *sentence(const json_t *text, const json_t *explanation)
 {
-	const char *state = text_of(explanation, "state");
+	const char *state = member_text(explanation, "state");
 
 	if (state && strcmp(state, monitor_state_names[STATE_PAUSED]) == 0)
 		return json_string("PAUSED: nobody checks it.");

@@ -3,16 +3,12 @@
 #include "coordinator/explain/audience.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/attr.h"
 #include "quorate/reason.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static const char *text_in(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 /*
  * Puts JA, the sentence for the reason with this CODE, in the place of the member NAME. The first line that a program wrote stays
@@ -20,7 +16,7 @@ static const char *text_in(const json_t *object, const char *name)
  */
 static void translate(json_t *object, const char *name, const char *code, const char *ja)
 {
-	const char *old = text_in(object, name), *end = old ? strstr(old, "': ") : NULL;
+	const char *old = member_text(object, name), *end = old ? strstr(old, "': ") : NULL;
 	char *text;
 
 	if (old && code && strncmp(code, "program.", 8) == 0)
@@ -48,7 +44,7 @@ static char *count_answers(const char *detail)
 /* When all is well, most details are values. These are sentences. */
 static void say_success(json_t *object)
 {
-	const char *detail = text_in(object, "detail");
+	const char *detail = member_text(object, "detail");
 	char *answers = detail ? count_answers(detail) : NULL;
 	const char *ja = answers;
 
@@ -81,7 +77,7 @@ static void say_wait(json_t *object)
 		{"told_by_probes", "原因となったプローブのアラートで通知しています"},
 		// clang-format on
 	};
-	const char *why = text_in(object, "why"), *until = text_in(object, "until");
+	const char *why = member_text(object, "why"), *until = member_text(object, "until");
 
 	for (size_t i = 0; why && json_object_get(object, "words") && i < ARRAY_LEN(reasons); i++) {
 		if (strcmp(why, reasons[i][0]) != 0)
@@ -97,12 +93,12 @@ static void say_wait(json_t *object)
 /* An alert's reason has a sentence; a vote has a code only. */
 static void say_in_japanese(json_t *object)
 {
-	const char *ja = text_in(object, "ja"), *code = text_in(object, "reason");
+	const char *ja = member_text(object, "ja"), *code = member_text(object, "reason");
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
 	say_wait(object);
 	if (ja && json_object_get(object, "text"))
-		translate(object, "text", text_in(object, "code"), ja);
+		translate(object, "text", member_text(object, "code"), ja);
 	if (reason == REASON_OK)
 		say_success(object);
 	else if (reason != REASON_COUNT)

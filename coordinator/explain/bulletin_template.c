@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/bulletin_template.h"
 
+#include "proto/base/html.h"
 #include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin_words.h"
 #include "coordinator/explain/mustache.h"
@@ -240,18 +241,7 @@ static int put_plain(struct buf *out, const char *value)
 
 static int put_html(struct buf *out, const char *value)
 {
-	int result = 0;
-	for (; *value && result == 0; value++) {
-		const char *escaped = *value == '&'    ? "&amp;"
-				      : *value == '<'  ? "&lt;"
-				      : *value == '>'  ? "&gt;"
-				      : *value == '"'  ? "&quot;"
-				      : *value == '\'' ? "&#39;"
-				      : *value == '\n' ? "<br>"
-						       : NULL;
-		result = escaped ? buf_add(out, escaped, strlen(escaped)) : buf_add(out, value, 1);
-	}
-	return result;
+	return html_escape(out, value, HTML_APOSTROPHES | HTML_LINE_BREAKS);
 }
 
 static int put_marked(struct buf *out, const char *value)

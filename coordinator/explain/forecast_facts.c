@@ -4,13 +4,13 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define DAY_S      INT64_C(86400)
 #define MIDDLE_MAX 64 /* of more values, the first ones say enough */
 
 /* ---- the rule */

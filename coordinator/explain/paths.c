@@ -2,17 +2,13 @@
 #include "coordinator/explain/paths.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
 const char *const path_finding_names[] = {"reached", "common", "apart", "silent", "unclear", NULL};
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 static size_t length(const json_t *path)
 {
@@ -22,7 +18,7 @@ static size_t length(const json_t *path)
 /* Of the router at PLACE, from 1; NULL: it did not answer. */
 static const char *address_at(const json_t *path, size_t place)
 {
-	return text_of(json_array_get(json_object_get(path, "hops"), place - 1), "address");
+	return member_text(json_array_get(json_object_get(path, "hops"), place - 1), "address");
 }
 
 static bool reaches(const json_t *path)
@@ -75,7 +71,7 @@ static const char *finding_of(const json_t *failing, const json_t *passing)
 /* How far packets of the failing probe get beyond COMMON, which may be NULL. The caller frees it. */
 static char *end_of(const json_t *failing, const char *common)
 {
-	const char *last = last_router(failing, NULL), *probe = text_of(failing, "probe");
+	const char *last = last_router(failing, NULL), *probe = member_text(failing, "probe");
 
 	if (common != NULL && strcmp(common, last) == 0)
 		return mem_printf("behind it, nobody answers %s", probe);
@@ -85,7 +81,7 @@ static char *end_of(const json_t *failing, const char *common)
 
 static char *words_of(const char *finding, const json_t *failing, const json_t *passing)
 {
-	const char *a = text_of(failing, "probe"), *b = text_of(passing, "probe"), *common;
+	const char *a = member_text(failing, "probe"), *b = member_text(passing, "probe"), *common;
 	char *end, *words;
 
 	if (failing == NULL)

@@ -14,8 +14,7 @@ const char *rule_words(const struct quorum_rule *rule, char words[RULE_WORDS_SIZ
 	else
 		snprintf(words, RULE_WORDS_SIZE,
 			"DOWN when %d of %d seats say down, UP when %d say up; tolerates %d lying "
-			"of "
-			"%d; %s%d with a broken path and %d silent",
+			"of %d; %s%d with a broken path and %d silent",
 			rule->down, rule->seats, rule->up, most.lying, rule->seats,
 			most.lying > 0 ? "with none lying, " : "", most.broken, most.silent);
 	return words;

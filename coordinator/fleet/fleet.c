@@ -426,7 +426,7 @@ void fleet_disconnected(struct fleet *f, uint32_t probe_key)
 
 /* ---- for people */
 
-static enum standing standing_of(const struct fleet *f, const struct probe *p)
+static enum probe_standing standing_of(const struct fleet *f, const struct probe *p)
 {
 	enum probe_fault fault = verdicts_fault(f->c->verdicts, p->key);
 	const struct member *m = fleet_find(f, p->key);

@@ -11,7 +11,7 @@
 #include "proto/link/link.h"
 #include "proto/messages.h"
 
-enum standing {
+enum probe_standing {
 	STANDING_NEVER_SEEN,
 	STANDING_VOTING,
 	STANDING_LOST,
@@ -26,7 +26,7 @@ enum standing {
 extern const char *const standing_names[];
 
 struct fleet_facts { /* of one probe, for people */
-	enum standing standing;
+	enum probe_standing standing;
 	enum reason obstacle;   /* why it is excluded; REASON_OK in any other standing */
 	int64_t session_age_ms; /* age of its last session at its last report */
 	int64_t heard_wall_ms;  /* UNSET: never */

@@ -50,8 +50,8 @@ struct member {
 	struct timer answer; /* answers the held request at the latest */
 	char *token_hash;    /* of the token that opened the last session */
 	struct id boot;      /* the probe's process that opened the last session */
-	struct id past
-		[PAST_BOOTS]; /* its processes before that one: if one returns, two share a token */
+	/* its processes before that one: if one returns, two share a token */
+	struct id past[PAST_BOOTS];
 	unsigned next_past;
 	struct list bursts;  /* of struct burst_order */
 	int64_t burst_at_ms; /* of the oldest in bursts */
@@ -88,8 +88,8 @@ struct member {
 /* A report whose receipt waits until the store has committed the results. */
 struct receiving {
 	struct fleet *fleet;
-	struct link_held
-		*held;   /* the probe's request; NULL: it was answered with "seen" meanwhile */
+	/* the probe's request; NULL: it was answered with "seen" meanwhile */
+	struct link_held *held;
 	bool incomplete; /* the store's queue had no room for some of the results */
 	bool committed;  /* the store is done; the receipt waits for hold_until_ms only */
 	enum receipt_status status;

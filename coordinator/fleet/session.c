@@ -137,8 +137,7 @@ static bool has_twins(struct fleet *f, struct member *m, const struct probe *pro
 		m); /* their connections may stay, since nothing that comes on them is believed */
 	refuse(held, "twins",
 		"another program uses this probe's token too, so that neither is believed; "
-		"'quorate "
-		"probe token NAME' makes a new one",
+		"'quorate probe token NAME' makes a new one",
 		hello);
 	return true;
 }
@@ -171,8 +170,7 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	if (!probe || !registry_token_fits(probe, hello->token)) {
 		refuse(held, "unauthorized",
 			"no probe of this name is registered with this token; 'quorate probe add "
-			"NAME' registers one, "
-			"'quorate probe token NAME' makes a new token",
+			"NAME' registers one, 'quorate probe token NAME' makes a new token",
 			hello);
 		return;
 	}

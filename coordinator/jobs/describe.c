@@ -26,7 +26,7 @@ json_t *jobs_describe(const struct jobs *jobs, const struct id *monitor, const c
 	HASH_FIND(hh, jobs->all, monitor, sizeof(*monitor), h);
 	if (!h)
 		return NULL;
-	const struct job *job = &h->record.job;
+	const struct heartbeat_job *job = &h->record.job;
 	address = mem_printf("%s/beat/%s", base_url, h->record.token);
 	out = json_pack("{s:s, s:s, s:s, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:s?}", "address",
 		address, "state", job_state_names[job->state], "words",

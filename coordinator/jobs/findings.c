@@ -41,7 +41,7 @@ static void keep(struct heartbeat *h, const struct result *r, const char *text)
 void finding_tell(struct heartbeat *h)
 {
 	const struct registered *entry = registry_monitor(h->jobs->c->registry, &h->id);
-	const struct job *job = &h->record.job;
+	const struct heartbeat_job *job = &h->record.job;
 	char words[RESULT_DETAIL_MAX_BYTES + 1];
 	struct result r;
 	char *text;

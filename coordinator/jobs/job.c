@@ -11,9 +11,9 @@
 
 const char *const job_state_names[] = {"new", "up", "failed", "missing", "too_long", NULL};
 
-void job_init(struct job *job, int64_t now_wall_ms)
+void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 {
-	*job = (struct job){.state = JOB_NEW,
+	*job = (struct heartbeat_job){.state = JOB_NEW,
 		.since_wall_ms = now_wall_ms + JOB_NEW_MS,
 		.started_wall_ms = UNSET,
 		.ended_wall_ms = UNSET,
@@ -21,7 +21,7 @@ void job_init(struct job *job, int64_t now_wall_ms)
 		.exit_status = UNSET};
 }
 
-static void end(struct job *job, const struct schedule *s, bool well, int64_t now_wall_ms)
+static void end(struct heartbeat_job *job, const struct schedule *s, bool well, int64_t now_wall_ms)
 {
 	job->ran_ms = job->running ? now_wall_ms - job->started_wall_ms : UNSET;
 	if (job->ran_ms < 0) /* the clock was put back */
@@ -32,8 +32,8 @@ static void end(struct job *job, const struct schedule *s, bool well, int64_t no
 	job->state = well ? JOB_UP : JOB_FAILED;
 }
 
-void job_take(struct job *job, const struct schedule *s, enum job_event event, int64_t exit_status,
-	int64_t now_wall_ms)
+void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_event event,
+	int64_t exit_status, int64_t now_wall_ms)
 {
 	if (event == JOB_STARTED) {
 		job->running = true;
@@ -45,7 +45,7 @@ void job_take(struct job *job, const struct schedule *s, enum job_event event, i
 		now_wall_ms);
 }
 
-int64_t job_due(const struct job *job, const struct schedule *s)
+int64_t job_due(const struct heartbeat_job *job, const struct schedule *s)
 {
 	return schedule_next(s, job->since_wall_ms);
 }
@@ -56,12 +56,12 @@ static int64_t later(int64_t at_wall_ms, int64_t by_ms)
 }
 
 /* How long a job may run that has started. */
-static int64_t run_time_ms(const struct job *job, const struct schedule *s)
+static int64_t run_time_ms(const struct heartbeat_job *job, const struct schedule *s)
 {
 	return s->run_time_ms != UNSET ? s->run_time_ms : schedule_grace_ms(s, job_due(job, s));
 }
 
-int64_t job_deadline(const struct job *job, const struct schedule *s)
+int64_t job_deadline(const struct heartbeat_job *job, const struct schedule *s)
 {
 	int64_t due_wall_ms;
 
@@ -73,13 +73,13 @@ int64_t job_deadline(const struct job *job, const struct schedule *s)
 	return later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
 }
 
-void job_tick(struct job *job, const struct schedule *s, int64_t now_wall_ms)
+void job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms)
 {
 	if (now_wall_ms >= job_deadline(job, s))
 		job->state = job->running ? JOB_TOO_LONG : JOB_MISSING;
 }
 
-void job_excuse(struct job *job, const struct schedule *s, int64_t until_wall_ms)
+void job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
 {
 	int64_t due_wall_ms = job_due(job, s), first_wall_ms = due_wall_ms - EARLY_MS;
 
@@ -104,7 +104,7 @@ static const char *span(int64_t ms, char text[DURATION_TEXT_SIZE])
 	return duration_format(ms < 1000 ? ms : ms / 1000 * 1000, text);
 }
 
-static void ended_words(const struct job *job, char *text, size_t room)
+static void ended_words(const struct heartbeat_job *job, char *text, size_t room)
 {
 	char ran[DURATION_TEXT_SIZE] = "", status[48] = "the job reported a failure";
 
@@ -117,7 +117,8 @@ static void ended_words(const struct job *job, char *text, size_t room)
 	snprintf(text, room, "%s%s%s", status, ran[0] ? " after " : "", ran);
 }
 
-static void missing_words(const struct job *job, const struct schedule *s, char *text, size_t room)
+static void missing_words(
+	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room)
 {
 	char due[TIME_TEXT_SIZE], last[TIME_TEXT_SIZE];
 
@@ -129,7 +130,8 @@ static void missing_words(const struct job *job, const struct schedule *s, char 
 			time_format(job->ended_wall_ms, last));
 }
 
-const char *job_words(const struct job *job, const struct schedule *s, char *text, size_t room)
+const char *job_words(
+	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room)
 {
 	char started[TIME_TEXT_SIZE], within[DURATION_TEXT_SIZE];
 

@@ -28,7 +28,7 @@ extern const char *const job_state_names[]; /* new up failed missing too_long */
 /* A heartbeat that was registered a moment ago needs no report yet: its job has to be changed first. */
 #define JOB_NEW_MS INT64_C(3600000)
 
-struct job {
+struct heartbeat_job {
 	int state;             /* enum job_state */
 	int64_t since_wall_ms; /* the next report is the first one that is due after this */
 	bool running;          /* a start was reported, and no end since */
@@ -39,20 +39,21 @@ struct job {
 
 enum job_event { JOB_STARTED, JOB_SUCCEEDED, JOB_ENDED_BADLY, JOB_EXITED };
 
-void job_init(struct job *job, int64_t now_wall_ms);
+void job_init(struct heartbeat_job *job, int64_t now_wall_ms);
 /* EXIT_STATUS is that of JOB_EXITED. */
-void job_take(struct job *job, const struct schedule *s, enum job_event event, int64_t exit_status,
-	int64_t now_wall_ms);
+void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_event event,
+	int64_t exit_status, int64_t now_wall_ms);
 /* When the next report is due; INT64_MAX: never. */
-int64_t job_due(const struct job *job, const struct schedule *s);
+int64_t job_due(const struct heartbeat_job *job, const struct schedule *s);
 /* When silence becomes an alert; INT64_MAX: there is one already. */
-int64_t job_deadline(const struct job *job, const struct schedule *s);
+int64_t job_deadline(const struct heartbeat_job *job, const struct schedule *s);
 /* Notes that time has passed. */
-void job_tick(struct job *job, const struct schedule *s, int64_t now_wall_ms);
+void job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms);
 /* Reports may have been lost until UNTIL_WALL_MS. What was due before, or a run that had not ended, is not waited for any
  * more. To be called before job_tick() learns of the time that has passed. */
-void job_excuse(struct job *job, const struct schedule *s, int64_t until_wall_ms);
+void job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
 /* Writes what is known, as a sentence without its end. Returns TEXT. */
-const char *job_words(const struct job *job, const struct schedule *s, char *text, size_t room);
+const char *job_words(
+	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room);
 
 #endif

@@ -85,7 +85,7 @@ static void tick(void *arg)
 {
 	struct heartbeat *h = arg;
 	struct jobs *jobs = h->jobs;
-	struct job *job = &h->record.job;
+	struct heartbeat_job *job = &h->record.job;
 	int before = job->state;
 	int64_t since_wall_ms = job->since_wall_ms;
 
@@ -278,7 +278,7 @@ static bool allow(struct heartbeat *h)
 static void take(struct heartbeat *h, const struct job_report *report)
 {
 	char *output = report->output ? output_keep(report->output, report->output_bytes) : NULL;
-	struct job *job = &h->record.job;
+	struct heartbeat_job *job = &h->record.job;
 
 	if (output || (!report->output_only && report->event != JOB_STARTED)) {
 		free(h->record.output);

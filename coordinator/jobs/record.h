@@ -13,7 +13,7 @@
 
 struct job_record {
 	char *token; /* the secret part of its address */
-	struct job job;
+	struct heartbeat_job job;
 	char *output; /* the end of what the job has written, as it was reported last; NULL */
 };
 extern const struct schema job_record_schema;

@@ -4,7 +4,6 @@
 #include "quorate/attr.h"
 #include "quorate/duration.h"
 
-#define DAY_S 86400
 #define DAYS_AHEAD                                                                                 \
 	(8 * 366 + 1) /* from one 29th of February to the next, where a century lies between them */
 #define GRACE_MAX_MS INT64_C(3600000)

@@ -62,7 +62,7 @@ static json_t *newest_document(const struct bundle *b, const char *case_id)
 		i++;
 	if (i == b->n)
 		return NULL;
-	const struct message *m = b->queue[i]->first;
+	const struct queued_message *m = b->queue[i]->first;
 	for (size_t k = 1; k < b->queue[i]->bundled; k++)
 		m = m->next;
 	json_t *body = json_loads(m->content->text, 0, NULL),

@@ -106,7 +106,7 @@ static struct bundle *find_gathering(const struct channel *c, const char *topic)
 bool bundle_gather(struct delivery_queue *queue)
 {
 	struct channel *c = queue->channel;
-	const struct message *head = queue->first;
+	const struct queued_message *head = queue->first;
 	struct bundle *b;
 
 	if (channel_window_ms(c) > 0)
@@ -144,7 +144,7 @@ static void on_committed(void *arg, enum store_error error UNUSED)
 /* Only one message came: it is sent as usual. */
 static void go_alone(struct bundle *b)
 {
-	struct message *m = b->queue[0]->first;
+	struct queued_message *m = b->queue[0]->first;
 
 	free(m->topic);
 	m->topic = NULL;
@@ -164,7 +164,7 @@ static void note_messages(struct bundle *b, struct store_batch *batch)
 {
 	for (size_t i = 0; i < b->n; i++) {
 		struct delivery_queue *queue = b->queue[i];
-		const struct message *m = queue->first;
+		const struct queued_message *m = queue->first;
 
 		if (b->digest)
 			queue->bundled = delivery_queue_count_ready(queue);
@@ -201,7 +201,7 @@ void bundle_commit(void *arg)
 	store_submit(store, batch, STORE_EVENTUALLY, on_committed, b);
 }
 
-void bundle_restore(struct message *m, const struct id *id)
+void bundle_restore(struct queued_message *m, const struct id *id)
 {
 	struct delivery_queue *queue = m->queue;
 	struct channel *c = queue->channel;
@@ -251,7 +251,7 @@ static char *mass_text(const struct bundle *b)
 	bool repeated = false;
 
 	for (size_t i = 0; i < b->n; i++) {
-		const struct message *m = b->queue[i]->first;
+		const struct queued_message *m = b->queue[i]->first;
 
 		body[i] = m->content->text;
 		held_ms = m->held_ms > held_ms ? m->held_ms : held_ms;

@@ -51,8 +51,8 @@ static inline bool channel_may_contact(const struct policy *policy, const struct
 /* A message on its way out. */
 struct outgoing {
 	const char *key; /* the same at each attempt; borrowed until start returned */
-	const char *
-		body; /* JSON text as Standard Webhooks have it; borrowed until the delivery ends */
+	/* JSON text as Standard Webhooks have it; borrowed until the delivery ends */
+	const char *body;
 	int64_t timeout_ms; /* of the attempt */
 };
 
@@ -63,8 +63,8 @@ struct channel_tools {
 	/* What channels of organizations may contact; a type that connects without `curl` has to ask it for each address. NULL:
 	 * the channel is the operator's, and may contact everything. */
 	const struct policy *policy;
-	const struct proxy *
-		proxy; /* on the way to the receivers of organizations; NULL, or without an address: none */
+	/* on the way to the receivers of organizations; NULL, or without an address: none */
+	const struct proxy *proxy;
 	/* Whether the alert with the id ALERT is open, and not acknowledged. */
 	bool (*needs_people)(void *arg, const char *alert);
 	void *arg;

@@ -92,9 +92,8 @@ static const struct field channel_conf_fields[] = {
 		.names = mass_flip_styles,
 		.fallback = "\"each\"",
 		.doc = "For channels without digests: how they are told what a mass flip held "
-		       "back. "
-		       "Each alert by itself; or grouped: one message per organization that names "
-		       "the monitors and their cases."},
+		       "back. Each alert by itself; or grouped: one message per organization that "
+		       "names the monitors and their cases."},
 	{.name = "digest",
 		.type = FIELD_DURATION,
 		.offset = CONF(digest_ms),

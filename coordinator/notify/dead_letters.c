@@ -8,6 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -47,16 +48,11 @@ static void end(struct treatment *t, enum store_error error)
 	treatment_free(t);
 }
 
-static const char *text_of(const json_t *letter, const char *member)
-{
-	return json_string_value(json_object_get(letter, member));
-}
-
 static void load(struct notify *n, const json_t *letter, int64_t now_wall_ms)
 {
-	const struct store_message m = {.channel = text_of(letter, "channel"),
-		.key = text_of(letter, "key"),
-		.body = text_of(letter, "body"),
+	const struct store_message m = {.channel = member_text(letter, "channel"),
+		.key = member_text(letter, "key"),
+		.body = member_text(letter, "body"),
 		.created_wall_ms = now_wall_ms,
 		.waits_since_wall_ms = now_wall_ms};
 	message_load(n, &m);
@@ -87,8 +83,8 @@ static void on_committed(void *arg, enum store_error error)
 /* Whether LETTER can be sent again: its text is known, and its channel is there and has room beside MORE_BYTES. */
 static bool can_go(const struct notify *n, const json_t *letter, int64_t more_bytes)
 {
-	const struct channel *c = channel_find(n, text_of(letter, "channel"));
-	const char *body = text_of(letter, "body");
+	const struct channel *c = channel_find(n, member_text(letter, "channel"));
+	const char *body = member_text(letter, "body");
 	return c && c->conf && body[0] == '{' && !channel_refuses(c, body, more_bytes);
 }
 
@@ -99,11 +95,11 @@ static void choose(struct treatment *t, struct store_batch *b, const json_t *lis
 	int64_t size_bytes = 0;
 	size_t i;
 	json_array_foreach (list, i, letter) {
-		const char *key = text_of(letter, "key");
+		const char *key = member_text(letter, "key");
 		mem_set(&t->last, key);
 		if (t->verb == DEAD_SEND && !can_go(t->notify, letter, size_bytes))
 			continue;
-		size_bytes += message_size(text_of(letter, "body"));
+		size_bytes += message_size(member_text(letter, "body"));
 		if (t->verb == DEAD_SEND)
 			store_revive_message(b, key, clock_wall_ms());
 		else

@@ -62,7 +62,7 @@ void delivery_queue_move(struct delivery_queue *queue, enum queue_state state)
 
 void delivery_queue_schedule(struct delivery_queue *queue)
 {
-	const struct message *head = queue->first;
+	const struct queued_message *head = queue->first;
 	if (queue->state != QUEUE_IDLE || !head || head->posting ||
 		(queue->bundle && !bundle_leads(queue)))
 		return;
@@ -81,7 +81,7 @@ void delivery_queue_go_on(struct delivery_queue *queue)
 size_t delivery_queue_count_ready(const struct delivery_queue *queue)
 {
 	size_t n = 0;
-	for (const struct message *m = queue->first; m && !m->posting; m = m->next)
+	for (const struct queued_message *m = queue->first; m && !m->posting; m = m->next)
 		n++;
 	return n;
 }
@@ -129,17 +129,17 @@ int64_t message_size(const char *body)
 	return (int64_t)strlen(body) + ROW_BYTES;
 }
 
-static void count_pending(struct channel *c, const struct message *m, int sign)
+static void count_pending(struct channel *c, const struct queued_message *m, int sign)
 {
 	c->pending += sign;
 	c->pending_bytes += sign * m->size_bytes;
 }
 
-struct message *message_add(struct channel *c, const char *alert, const struct store_message *from,
-	struct content *content, struct notify_posting *posting)
+struct queued_message *message_add(struct channel *c, const char *alert,
+	const struct store_message *from, struct content *content, struct notify_posting *posting)
 {
 	struct notify *n = c->notify;
-	struct message *m = mem_alloc(sizeof(*m));
+	struct queued_message *m = mem_alloc(sizeof(*m));
 	m->number = ++n->last_number;
 	m->key = mem_strdup(from->key);
 	m->repeated = from->claimed;
@@ -160,7 +160,7 @@ struct message *message_add(struct channel *c, const char *alert, const struct s
 	return m;
 }
 
-static void message_free(struct message *m)
+static void message_free(struct queued_message *m)
 {
 	if (m->posting)
 		LL_DELETE2(m->posting->first, m, next_posted);
@@ -174,7 +174,7 @@ static void message_free(struct message *m)
 
 void message_drop(struct delivery_queue *queue)
 {
-	struct message *m = queue->first;
+	struct queued_message *m = queue->first;
 	ensure(m);
 	queue->first = m->next;
 	if (!queue->first)
@@ -188,7 +188,7 @@ void message_end(struct store_batch *b, struct delivery_queue *queue, const char
 {
 	struct channel *c = queue->channel;
 	struct notify *n = c->notify;
-	const struct message *m = queue->first;
+	const struct queued_message *m = queue->first;
 	store_mark_message(b, m->key, error ? OUTBOX_DEAD : OUTBOX_SENT, m->attempts, error);
 	if (error) {
 		n->counts.dead++;
@@ -203,7 +203,8 @@ void message_end(struct store_batch *b, struct delivery_queue *queue, const char
 /* ---- another channel takes them over */
 
 /* Puts M into QUEUE by its number, at AT or later. */
-static void insert_message(struct delivery_queue *queue, struct message **at, struct message *m)
+static void insert_message(
+	struct delivery_queue *queue, struct queued_message **at, struct queued_message *m)
 {
 	while (*at && (*at)->number < m->number)
 		at = &(*at)->next;
@@ -215,10 +216,10 @@ static void insert_message(struct delivery_queue *queue, struct message **at, st
 }
 
 /* The first place that other messages may take: behind those that may be on their way. */
-static struct message **first_place(struct delivery_queue *queue)
+static struct queued_message **first_place(struct delivery_queue *queue)
 {
 	size_t taken = queue->bundle ? queue->bundled : queue->state == QUEUE_SENDING;
-	struct message **at = &queue->first;
+	struct queued_message **at = &queue->first;
 	for (; taken > 0 && *at; taken--)
 		at = &(*at)->next;
 	return at;
@@ -226,7 +227,7 @@ static struct message **first_place(struct delivery_queue *queue)
 
 void delivery_queue_sort_head(struct delivery_queue *queue)
 {
-	struct message *head = queue->first;
+	struct queued_message *head = queue->first;
 	if (queue->bundle || !head->next || head->number < head->next->number)
 		return;
 	queue->first = head->next;
@@ -236,7 +237,7 @@ void delivery_queue_sort_head(struct delivery_queue *queue)
 void delivery_queue_hand_over(struct delivery_queue *queue, struct channel *to)
 {
 	struct delivery_queue *target = delivery_queue_get(to, queue->alert);
-	for (struct message *m; (m = queue->first);) {
+	for (struct queued_message *m; (m = queue->first);) {
 		queue->first = m->next;
 		count_pending(queue->channel, m, -1);
 		insert_message(target, first_place(target), m);

@@ -140,7 +140,7 @@ static bool stands_out(void *arg, const struct common_trait *trait)
  * own. Returns how many items these are. */
 static size_t add_items(struct digest_item *items, const struct delivery_queue *queue)
 {
-	const struct message *m = queue->first;
+	const struct queued_message *m = queue->first;
 	size_t n = 0;
 	for (size_t k = 0; k < queue->bundled; k++, m = m->next) {
 		if (k == 0 || queue->alert[0] == '\0')

@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* Whether M is of one of the types that are told from memory. Each text begins with its type. */
-static bool is_news(const struct message *m)
+static bool is_news(const struct queued_message *m)
 {
 	static const char *const beginnings[] = {"{\"type\":\"alert.opened\"",
 		"{\"type\":\"alert.changed\"", "{\"type\":\"coordinator.degraded\""};
@@ -17,7 +17,7 @@ static bool is_news(const struct message *m)
 }
 
 /* The news about ALERT that waits for C; NULL: there is none. */
-static struct message *find_news(const struct channel *c, const char *alert)
+static struct queued_message *find_news(const struct channel *c, const char *alert)
 {
 	struct delivery_queue *queue;
 
@@ -39,7 +39,7 @@ bool notify_has_news(const struct notify *n, const char *alert)
 void notify_tell_from_memory(struct notify *n, const char *alert)
 {
 	for (const struct channel *c = n->channels; c; c = c->next) {
-		struct message *m = find_news(c, alert);
+		struct queued_message *m = find_news(c, alert);
 		if (m)
 			m->from_memory = true;
 	}

@@ -90,7 +90,7 @@ static const char *alert_of(const json_t *body)
 }
 
 /* Sets the members of M that decide with which other messages it can be told. BODY is the text of M. */
-static void describe(struct message *m, const json_t *body)
+static void describe(struct queued_message *m, const json_t *body)
 {
 	const json_t *data = json_object_get(body, "data");
 	const char *type = json_string_value(json_object_get(body, "type")),
@@ -157,7 +157,7 @@ struct notify_posting *notify_add(struct notify *n, struct store_batch *b, const
 
 void notify_release(struct notify *n, struct notify_posting *posting)
 {
-	for (struct message *m = posting->first, *next; m; m = next) {
+	for (struct queued_message *m = posting->first, *next; m; m = next) {
 		next = m->next_posted;
 		m->posting = NULL;
 		if (m == m->queue->first)
@@ -184,7 +184,8 @@ void message_load(struct notify *n, const struct store_message *from)
 {
 	struct channel *c = channel_get(n, from->channel);
 	json_t *body = json_loads(from->body, 0, NULL);
-	struct message *m = message_add(c, alert_of(body), from, load_content(n, from, body), NULL);
+	struct queued_message *m =
+		message_add(c, alert_of(body), from, load_content(n, from, body), NULL);
 	describe(m, body);
 	json_decref(body);
 	digests_resume(c);

@@ -20,8 +20,8 @@ enum mass_flip_style { MASS_FLIPS_EACH, MASS_FLIPS_GROUPED };
 /* A channel as configured in coordinator.yml (channels: [...]). */
 struct channel_conf {
 	char *name;
-	struct schema_form
-		to; /* the options of the channel's type, for example the URL and secret of a webhook */
+	/* the options of the channel's type, for example the URL and secret of a webhook */
+	struct schema_form to;
 	struct strings kinds;         /* the kinds of alerts that the channel wants; empty: all */
 	struct strings organizations; /* whose alerts the channel wants; empty: those of all */
 	struct strings formerly;      /* earlier names of the channel, whose messages it sends */
@@ -46,8 +46,8 @@ struct notify_setup {
 	struct registry *registry;
 	const struct policy *policy; /* the addresses and ports that those may contact */
 	const struct proxy *proxy;   /* on the way there; NULL, or without an address: none */
-	struct links *
-		links; /* where messages for people have links that acknowledge alerts; NULL: they have none */
+	/* where messages for people have links that acknowledge alerts; NULL: they have none */
+	struct links *links;
 	const char *url; /* of this coordinator, for these links */
 	/* Whether messages may be sent now. While it says no, they wait, and so they do when the store cannot note that they are being
 	 * sent: another coordinator might send them, too. NULL: always. */
@@ -109,8 +109,8 @@ void notify_set_open_alerts(struct notify *notify, notify_open_alerts_fn fn, voi
 /* The condition of a channel. Texts are borrowed. */
 struct channel_facts {
 	const char *name;
-	const char
-		*type; /* NULL: the channel is not configured any more, and messages wait for it */
+	/* NULL: the channel is not configured any more, and messages wait for it */
+	const char *type;
 	int64_t pending;
 	const char *trouble; /* why nothing can be delivered; NULL: nothing is known to be wrong */
 	int64_t trouble_ms;  /* how long the trouble has lasted */

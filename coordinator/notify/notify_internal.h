@@ -11,7 +11,7 @@
 /* The messages of one event, until the event is committed. notify_add() makes it, and notify_release() frees it. */
 struct notify_posting {
 	struct notify_posting *prev, *next; /* in notify.postings */
-	struct message *first;              /* the list goes on with next_posted */
+	struct queued_message *first;       /* the list goes on with next_posted */
 };
 
 /* What an event says. Its messages to all channels share it, so that thousands of events do not need memory for each channel. */
@@ -22,17 +22,17 @@ struct content {
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
-struct message {
-	int64_t number;       /* messages are sent in this order, after a restart, too */
-	struct message *next; /* the next message of the same alert on the same channel */
-	struct notify_posting *
-		posting; /* the message waits for the commit of its event; NULL: it does not wait */
-	struct message *next_posted;  /* the next message of the same event */
-	struct delivery_queue *queue; /* the queue that it stands in */
-	char *key;                    /* the idempotency key */
-	struct content *content;      /* the text as sent */
-	int64_t size_bytes;           /* the room that the message takes on disk, about */
-	int64_t attempts;             /* failed ones, also those of earlier runs */
+struct queued_message {
+	int64_t number;              /* messages are sent in this order, after a restart, too */
+	struct queued_message *next; /* the next message of the same alert on the same channel */
+	/* the message waits for the commit of its event; NULL: it does not wait */
+	struct notify_posting *posting;
+	struct queued_message *next_posted; /* the next message of the same event */
+	struct delivery_queue *queue;       /* the queue that it stands in */
+	char *key;                          /* the idempotency key */
+	struct content *content;            /* the text as sent */
+	int64_t size_bytes;                 /* the room that the message takes on disk, about */
+	int64_t attempts;                   /* failed ones, also those of earlier runs */
 	int refusals;          /* attempts that failed while the receiver accepted other messages */
 	char *error;           /* why the last attempt of this run failed; NULL: none has failed */
 	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
@@ -54,19 +54,19 @@ enum queue_state {
 
 /* The messages of one alert on one channel, in their order. Only the first one is ever being sent. */
 struct delivery_queue {
-	UT_hash_handle hh;            /* in channel.queues, by alert */
-	struct channel *channel;      /* the channel that the messages go to */
-	struct message *first, **end; /* the messages */
+	UT_hash_handle hh;                   /* in channel.queues, by alert */
+	struct channel *channel;             /* the channel that the messages go to */
+	struct queued_message *first, **end; /* the messages */
 	enum queue_state state;
 	struct delivery_queue *prev,
 		*next;      /* in channel.ready or channel.again, when the state says so */
 	struct timer timer; /* runs in the state ALONE */
-	struct bundle *
-		bundle; /* the bundle that the first message goes out with; NULL: the message goes out by itself */
+	/* the bundle that the first message goes out with; NULL: the message goes out by itself */
+	struct bundle *bundle;
 	size_t bundled;      /* how many of the first messages go out with it */
 	struct claim *claim; /* SENDING: the commit of the claim is awaited; NULL: it is done */
-	struct delivery *
-		sending; /* SENDING: the attempt with the first message, or with the bundle that the queue leads */
+	/* SENDING: the attempt with the first message, or with the bundle that the queue leads */
+	struct delivery *sending;
 	char *linked; /* the text with its link, while it is being sent; NULL: it has none */
 	char alert[ID_TEXT_SIZE]; /* the alert's id; "": messages that are about no alert */
 };
@@ -77,8 +77,8 @@ struct delivery_queue {
  * it: this queue is scheduled, sends and tries again for all of them. All messages of a bundle end together.
  */
 struct bundle {
-	struct channel
-		*channel; /* NULL: the channel is gone, and only the end of the commit is awaited */
+	/* NULL: the channel is gone, and only the end of the commit is awaited */
+	struct channel *channel;
 	struct bundle *prev, *next; /* in channel.bundles */
 	char *topic;                /* what it gathers; NULL: it gathers no more */
 	bool digest; /* it gathers, or has gathered, all that comes within a window (digests.c) */
@@ -100,8 +100,8 @@ struct bundle {
 struct channel {
 	struct channel *next; /* in notify.channels */
 	struct notify *notify;
-	const struct channel_type *
-		type; /* of the last configuration that had the channel; NULL: none had it since the start */
+	/* of the last configuration that had the channel; NULL: none had it since the start */
+	const struct channel_type *type;
 	const struct channel_conf *conf; /* NULL: the channel is not configured any more */
 	/* An organization has the channel, but it cannot be used as it is. Its messages wait until this is repaired. */
 	bool unusable;
@@ -117,12 +117,12 @@ struct channel {
 	int64_t counted_until; /* a person on the phone has been told how many messages up to this number wait; 0: nobody */
 	int64_t pending,
 		pending_bytes; /* the messages that wait, and the room that they take on disk, about */
-	char trouble
-		[CHANNEL_WHY_SIZE]; /* why nothing can be delivered; "": nothing is known to be wrong */
+	/* why nothing can be delivered; "": nothing is known to be wrong */
+	char trouble[CHANNEL_WHY_SIZE];
 	int64_t trouble_since_ms;
 	bool trouble_told; /* the operator has got a message about the trouble */
-	struct repeating
-		*repeating; /* sends open alerts again; NULL: the receiver remembers them */
+	/* sends open alerts again; NULL: the receiver remembers them */
+	struct repeating *repeating;
 };
 
 /* How long a bundle gathers: until no message came for QUIET_MS, and MAX_MS in all. */
@@ -133,8 +133,8 @@ struct gather_times {
 /* How patient the outbox is. */
 struct outbox_times {
 	const struct pace_waits *again; /* waits between attempts to reach a receiver that fails */
-	const struct pace_waits *
-		alone; /* waits between attempts with a message that is refused while others are accepted */
+	/* waits between attempts with a message that is refused while others are accepted */
+	const struct pace_waits *alone;
 	int64_t give_up_ms; /* a message that has waited for so long becomes a dead letter */
 	int64_t look_ms;    /* how often the outbox looks for such messages */
 	int64_t tell_ms;    /* the operator gets a message about trouble that lasts for so long */
@@ -158,8 +158,8 @@ struct notify {
 	int64_t last_number;    /* of the newest message */
 	int64_t room_bytes;     /* for the waiting messages of each channel */
 	struct claim *claims;   /* all claims whose commits are awaited (sending.c) */
-	struct treatment
-		*treatment;   /* dead letters that are being sent again or removed; NULL: none */
+	/* dead letters that are being sent again or removed; NULL: none */
+	struct treatment *treatment;
 	struct trial *trials; /* test messages that are on their way */
 	const struct outbox_times *times;
 	struct gather_times gather;
@@ -245,8 +245,8 @@ char *message_mark(const char *body, const char *name);
 char *message_repeat(const char *body);
 /* Makes a message about ALERT ("" for none) and puts it at the end of its queue, which is not scheduled yet. CONTENT is that of
  * the text of FROM. The message waits for POSTING, which may be NULL. */
-struct message *message_add(struct channel *c, const char *alert, const struct store_message *from,
-	struct content *content, struct notify_posting *posting);
+struct queued_message *message_add(struct channel *c, const char *alert,
+	const struct store_message *from, struct content *content, struct notify_posting *posting);
 /* Ends the head of QUEUE, which was sent (ERROR NULL) or is given up, and notes this in B. Every message ends here. */
 void message_end(struct store_batch *b, struct delivery_queue *queue, const char *error);
 /* Frees the head of QUEUE; the store is not changed. */
@@ -295,7 +295,7 @@ const char *ack_link_body(struct delivery_queue *queue);
 /* Puts the head of QUEUE into a bundle that gathers, if it can be told together with others. Returns whether it did. */
 bool bundle_gather(struct delivery_queue *queue);
 /* Puts M, the newest message of its queue, back into the bundle ID, to which it belonged when the last run ended. */
-void bundle_restore(struct message *m, const struct id *id);
+void bundle_restore(struct queued_message *m, const struct id *id);
 /* Whether QUEUE, whose head is in a bundle, sends this bundle. */
 bool bundle_leads(const struct delivery_queue *queue);
 /* The message of the bundle that QUEUE leads; borrowed. */

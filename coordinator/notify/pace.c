@@ -2,12 +2,12 @@
 #include "coordinator/notify/pace.h"
 
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
-#define SECOND        INT64_C(1000)
-#define LEARNED_MS    (60 * SECOND) /* for how long a pace that was learned holds */
+#define LEARNED_MS    (60 * SECOND_MS) /* for how long a pace that was learned holds */
 #define DOUBLINGS_MAX 5 /* of a second, for pauses whose length the receiver leaves to us */
 
-static const int64_t again_ms[] = {5 * SECOND, 10 * SECOND, 20 * SECOND, 30 * SECOND};
+static const int64_t again_ms[] = {5 * SECOND_MS, 10 * SECOND_MS, 20 * SECOND_MS, 30 * SECOND_MS};
 const struct pace_waits pace_again = {again_ms, ARRAY_LEN(again_ms)};
 
 int64_t pace_wait_ms(const struct pace_waits *waits, int failures)
@@ -93,7 +93,7 @@ void pace_paused(struct pace *p, int64_t pause_ms, int64_t now_ms)
 	p->in_flight--;
 	p->pauses++;
 	if (pause_ms <= 0)
-		pause_ms = SECOND << doublings;
+		pause_ms = SECOND_MS << doublings;
 	learn(p, now_ms + pause_ms, now_ms);
 	p->pause_until_ms = later(p->pause_until_ms, now_ms + pause_ms);
 }

@@ -23,8 +23,8 @@ struct pace_waits {
 	const int64_t *ms;
 	size_t n;
 };
-extern const struct pace_waits
-	pace_again; /* 5, 10, 20, 30 s: a receiver that restarts is soon back */
+/* 5, 10, 20, 30 s: a receiver that restarts is soon back */
+extern const struct pace_waits pace_again;
 int64_t pace_wait_ms(const struct pace_waits *waits, int failures);
 
 struct pace {

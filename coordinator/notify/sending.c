@@ -11,29 +11,27 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 
-#define SECOND INT64_C(1000)
-#define MINUTE (60 * SECOND)
-#define HOUR   (60 * MINUTE)
-
 /* A receiver may ask for a pause. One that is longer than this counts as trouble of the channel. */
-#define PAUSE_USUAL_MS MINUTE
+#define PAUSE_USUAL_MS MINUTE_MS
 /* When other coordinators may send as well, and this one must not at the moment, it looks again after this time. */
 #define NOT_NOW_MS 500
 
-static const int64_t alone_ms[] = {5 * SECOND, 30 * SECOND, 5 * MINUTE, 30 * MINUTE, 2 * HOUR};
+static const int64_t alone_ms[] = {
+	5 * SECOND_MS, 30 * SECOND_MS, 5 * MINUTE_MS, 30 * MINUTE_MS, 2 * HOUR_MS};
 static const struct pace_waits alone = {alone_ms, ARRAY_LEN(alone_ms)};
 const struct outbox_times outbox_times_standard = {
 	.again = &pace_again,
 	.alone = &alone,
-	.give_up_ms = 72 * HOUR,
-	.look_ms = MINUTE,
-	.tell_ms = 5 * MINUTE,
+	.give_up_ms = 72 * HOUR_MS,
+	.look_ms = MINUTE_MS,
+	.tell_ms = 5 * MINUTE_MS,
 };
 
 /* ---- a channel's trouble */
@@ -96,7 +94,7 @@ static void mark_messages(
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
 	for (size_t i = 0; i < n; i++) {
-		const struct message *m = sent[i]->first;
+		const struct queued_message *m = sent[i]->first;
 		for (size_t k = count_sent(sent[i]); k > 0; k--, m = m->next)
 			store_mark_message(b, m->key, state, m->attempts, m->error);
 	}
@@ -132,7 +130,7 @@ static void end_messages(struct delivery_queue *queue, const char *error)
 
 static void note_failure(struct delivery_queue *queue, const char *error)
 {
-	struct message *m = queue->first;
+	struct queued_message *m = queue->first;
 	for (size_t k = count_sent(queue); k > 0; k--, m = m->next) {
 		m->attempts++;
 		mem_set(&m->error, error);
@@ -143,7 +141,7 @@ static void note_failure(struct delivery_queue *queue, const char *error)
  * before this one. */
 static void fail_messages(struct delivery_queue *queue, const char *error, bool well)
 {
-	struct message *head = queue->first;
+	struct queued_message *head = queue->first;
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
 	for (size_t i = 0; i < n; i++)
@@ -243,8 +241,8 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 struct claim {
 	struct notify *notify;
 	struct claim *prev, *next; /* in notify.claims */
-	struct delivery_queue
-		*queue; /* the queue that waits for the commit; NULL: it waits no more */
+	/* the queue that waits for the commit; NULL: it waits no more */
+	struct delivery_queue *queue;
 };
 
 static struct claim *claim_new(struct delivery_queue *queue)

@@ -110,7 +110,7 @@ static void describe_maintenance(const struct change *change, struct subject *s)
 
 static void describe_exclusion(const struct change *change, struct subject *s)
 {
-	const struct exclusion *e = registry_exclusion(change->registry, &change->id);
+	const struct excluded_period *e = registry_exclusion(change->registry, &change->id);
 
 	s->old = e;
 	e = e ? e : s->now;

@@ -9,12 +9,12 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define MONTHS_KEPT 24
-#define DAY_MS      (24 * INT64_C(3600000))
 #define JUMP_LEAST  20 /* monitors; a jump is also at least half of them */
 
 /* The document: {"months": {"2026-12": [MONITORS, PROBES]}, "counted_at": ..., "monitors": those at the beginning of the day}. */

@@ -12,7 +12,7 @@
 #define REASON_MAX       500
 #define EXCLUSION_MAX_MS (INT64_C(366) * 86400000)
 
-#define OF(member) offsetof(struct exclusion, member)
+#define OF(member) offsetof(struct excluded_period, member)
 static const struct field fields[] = {
 	{.name = "id",
 		.type = FIELD_ID,
@@ -53,33 +53,34 @@ static const struct field fields[] = {
 const struct schema exclusion_schema = {.name = "exclusion",
 	.fields = fields,
 	.n_fields = ARRAY_LEN(fields),
-	.size_bytes = offsetof(struct exclusion, hh)};
+	.size_bytes = offsetof(struct excluded_period, hh)};
 
 /* ---- the table */
 
-struct exclusion *registry_exclusion(struct registry *r, const struct id *id)
+struct excluded_period *registry_exclusion(struct registry *r, const struct id *id)
 {
-	struct exclusion *e;
+	struct excluded_period *e;
 
 	HASH_FIND(hh, r->exclusions, id, sizeof(*id), e);
 	return e;
 }
 
-struct exclusion *registry_next_exclusion(struct registry *r, const struct exclusion *after)
+struct excluded_period *registry_next_exclusion(
+	struct registry *r, const struct excluded_period *after)
 {
 	return after ? after->hh.next : r->exclusions;
 }
 
-void registry_insert_exclusion(struct registry *r, struct exclusion *take)
+void registry_insert_exclusion(struct registry *r, struct excluded_period *take)
 {
-	struct exclusion *e = mem_alloc(sizeof(*e));
+	struct excluded_period *e = mem_alloc(sizeof(*e));
 
 	memcpy(e, take, exclusion_schema.size_bytes);
 	memset(take, 0, sizeof(*take));
 	HASH_ADD(hh, r->exclusions, id, sizeof(e->id), e);
 }
 
-void registry_forget_exclusion(struct registry *r, struct exclusion *e)
+void registry_forget_exclusion(struct registry *r, struct excluded_period *e)
 {
 	HASH_DELETE(hh, r->exclusions, e);
 	schema_clear(&exclusion_schema, e);
@@ -100,7 +101,8 @@ static void drop_exclusion(struct change *change)
 	free(change->object);
 }
 
-static void check(struct registry *r, struct exclusion *e, const char *scope, struct problems *p)
+static void check(
+	struct registry *r, struct excluded_period *e, const char *scope, struct problems *p)
 {
 	coverage_check(r, &e->about, scope, p);
 	if ((e->to_wall_ms == UNSET) == (e->for_ms == UNSET))
@@ -118,7 +120,7 @@ static void check(struct registry *r, struct exclusion *e, const char *scope, st
 int registry_add_exclusion(struct registry *r, const json_t *in, const char *scope, const char *by,
 	struct problems *p, registry_done_fn done, void *arg)
 {
-	struct exclusion *e = mem_alloc(sizeof(*e));
+	struct excluded_period *e = mem_alloc(sizeof(*e));
 	struct store_batch *b;
 	struct change *change;
 	json_t *doc;

@@ -10,7 +10,7 @@
 
 #define EXCLUSIONS_MAX 10000
 
-struct exclusion {
+struct excluded_period {
 	struct id id;
 	struct coverage about;
 	int64_t from_wall_ms, to_wall_ms;
@@ -23,9 +23,10 @@ struct exclusion {
 extern const struct schema exclusion_schema;
 
 /* Borrowed until the loop turns; NULL: there is none. */
-struct exclusion *registry_exclusion(struct registry *r, const struct id *id);
+struct excluded_period *registry_exclusion(struct registry *r, const struct id *id);
 /* In the order of their making; NULL: the first. */
-struct exclusion *registry_next_exclusion(struct registry *r, const struct exclusion *after);
+struct excluded_period *registry_next_exclusion(
+	struct registry *r, const struct excluded_period *after);
 
 /* ---- changing, as in registry.h. IN: as people write it. SCOPE: of its author, see registry_sees(). BY: the name of a key. */
 MUST_CHECK int registry_add_exclusion(struct registry *r, const json_t *in, const char *scope,

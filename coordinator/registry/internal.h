@@ -36,12 +36,12 @@ struct registry {
 	struct loop *loop;             /* for work that is too long for one turn; NULL: none is */
 	struct change *committed;      /* the oldest that is not in memory yet, or not as a whole */
 	struct chore applying;
-	struct api_key *keys;             /* by hash */
-	struct secret *secrets;           /* by name, sorted */
-	struct maintenance *maintenances; /* by id, in the order of their making */
-	struct exclusion *exclusions;     /* the same */
-	struct receivers *receivers;      /* by organization */
-	struct objective *objectives;     /* by id, in the order of their making */
+	struct api_key *keys;               /* by hash */
+	struct secret *secrets;             /* by name, sorted */
+	struct maintenance *maintenances;   /* by id, in the order of their making */
+	struct excluded_period *exclusions; /* the same */
+	struct receivers *receivers;        /* by organization */
+	struct objective *objectives;       /* by id, in the order of their making */
 	int n_pauses;
 	uint32_t last_key;
 	struct listener listener[LISTENERS_MAX];
@@ -152,8 +152,8 @@ struct maintenance *registry_insert_maintenance(struct registry *r, struct maint
 void registry_forget_maintenance(struct registry *r, struct maintenance *mt);
 
 /* ---- exclusions.c */
-void registry_insert_exclusion(struct registry *r, struct exclusion *take);
-void registry_forget_exclusion(struct registry *r, struct exclusion *e);
+void registry_insert_exclusion(struct registry *r, struct excluded_period *take);
+void registry_forget_exclusion(struct registry *r, struct excluded_period *e);
 
 /* ---- objectives.c */
 struct objective;

@@ -3,6 +3,7 @@
 #include "coordinator/registry/links.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -42,8 +43,7 @@ static void hash_secret(const char *secret, char out[HASH_SIZE])
 	unsigned size = 0;
 	ensure(EVP_Digest(secret, strlen(secret), digest, &size, EVP_sha256(), NULL) == 1 &&
 		size == HASH_BYTES);
-	for (unsigned i = 0; i < size; i++)
-		snprintf(out + (size_t)2 * i, 3, "%02x", digest[i]);
+	hex_encode(out, digest, size);
 }
 
 /* ---- coming and going */

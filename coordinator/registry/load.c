@@ -158,8 +158,7 @@ void load_check(struct registry *r, struct load *changes, const struct monitor *
 	if (all > (double)r->per_target && is_customers(m))
 		problems_add(p, path,
 			"%s would be checked more often than %lld times a minute, which is the "
-			"most "
-			"that all monitors together may; a longer interval helps",
+			"most that all monitors together may; a longer interval helps",
 			host, (long long)r->per_target);
 	else if (all > (double)r->per_target)
 		problems_add(p, path,

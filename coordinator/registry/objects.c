@@ -7,6 +7,7 @@
 #include "coordinator/registry/objectives.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -96,8 +97,7 @@ char *registry_secret_hash(const char *secret)
 	char *hex = mem_alloc(2 * sizeof(digest) + 1);
 
 	SHA256((const unsigned char *)secret, strlen(secret), digest);
-	for (size_t i = 0; i < sizeof(digest); i++)
-		snprintf(hex + 2 * i, 3, "%02x", digest[i]);
+	hex_encode(hex, digest, sizeof(digest));
 	return hex;
 }
 
@@ -189,7 +189,7 @@ static void apply_removal(struct change *change)
 	struct registry *r = change->registry;
 	struct api_key *key, *next;
 	struct organization *organization;
-	struct exclusion *exclusion;
+	struct excluded_period *exclusion;
 	struct objective *objective;
 	struct region *region;
 	struct secret *secret;

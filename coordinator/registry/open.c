@@ -110,7 +110,7 @@ static void load_maintenance(void *arg, const struct id *id, const json_t *doc)
 static void load_exclusion(void *arg, const struct id *id, const json_t *doc)
 {
 	struct loading *l = arg;
-	struct exclusion e = {0};
+	struct excluded_period e = {0};
 
 	if (load_object(l, &exclusion_schema, id, doc, &e))
 		registry_insert_exclusion(l->r, &e);

@@ -203,8 +203,7 @@ void registry_check_rename(struct registry *r, const struct monitor *m, struct d
 	registry_path(path, base, "name");
 	problems_add(p, path,
 		"'%.64s' names this monitor as a parent, by its old name '%.64s'; change both in "
-		"one "
-		"request, or name parents by external_id",
+		"one request, or name parents by external_id",
 		p->n < PROBLEMS_MAX ? name_of_dependent(r, marks, m, old->m.name) : "",
 		old->m.name);
 }

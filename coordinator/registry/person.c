@@ -36,7 +36,7 @@ json_t *registry_person(struct registry *r, const char *person)
 	for (struct maintenance *mt = NULL; (mt = registry_next_maintenance(r, mt));)
 		if (text_same(mt->by, person))
 			add(out, "planned the maintenance", mt->reason ? mt->reason : "");
-	for (struct exclusion *e = NULL; (e = registry_next_exclusion(r, e));)
+	for (struct excluded_period *e = NULL; (e = registry_next_exclusion(r, e));)
 		if (text_same(e->by, person))
 			add(out, "took out of the reports", e->reason);
 	for (const struct registered *e = r->monitors; e; e = e->hh.next)
@@ -95,7 +95,7 @@ void registry_forget_person(
 			mem_set(&mt->by, somebody);
 			put(b, STORE_MAINTENANCE, &maintenance_schema, &mt->id, mt->by, mt);
 		}
-	for (struct exclusion *e = NULL; (e = registry_next_exclusion(r, e));)
+	for (struct excluded_period *e = NULL; (e = registry_next_exclusion(r, e));)
 		if (text_same(e->by, person)) {
 			mem_set(&e->by, somebody);
 			put(b, STORE_EXCLUSION, &exclusion_schema, &e->id, e->by, e);

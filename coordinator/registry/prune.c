@@ -39,8 +39,7 @@ void prune_check(
 	if (n > most)
 		problems_add(p, "prune",
 			"%lld of %zu monitors of source '%s' would be removed; accepted: at most "
-			"%lld "
-			"(--prune-max), since a file may be missing",
+			"%lld (--prune-max), since a file may be missing",
 			(long long)n, pruning->seen, source->name, (long long)most);
 }
 

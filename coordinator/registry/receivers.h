@@ -69,8 +69,8 @@ struct receivers {
 	struct list groups, routes,
 		rotas;     /* of struct channel_group, struct alert_route, struct rota */
 	UT_hash_handle hh; /* by organization */
-	const char
-		*zone; /* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
+	/* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
+	const char *zone;
 };
 extern const struct schema receivers_schema;
 

@@ -176,7 +176,7 @@ void registry_close(struct registry *r)
 	struct secret *secret, *secret_next;
 	struct organization *organization, *organization_next;
 	struct maintenance *mt, *mt_next;
-	struct exclusion *exclusion, *exclusion_next;
+	struct excluded_period *exclusion, *exclusion_next;
 	struct receivers *rc, *rc_next;
 	struct objective *objective, *objective_next;
 	struct change *change, *change_next;

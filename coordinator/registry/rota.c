@@ -10,11 +10,11 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define DAY_MS INT64_C(86400000)
 /* Turns of the same person, one after the other, are one turn; but a rota with one person has no end. */
 #define JOINED_MAX 60
 

@@ -4,16 +4,12 @@
 #include "coordinator/registry/names.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 /* ---- which routes match */
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 static bool names_it(const struct strings *list, const char *name)
 {
@@ -27,7 +23,7 @@ static bool has_labels(const json_t *alert, const struct pairs *wanted)
 {
 	const json_t *labels = json_object_get(alert, "labels");
 	for (size_t i = 0; i < wanted->n; i++) {
-		const char *value = text_of(labels, wanted->item[i].name);
+		const char *value = member_text(labels, wanted->item[i].name);
 		if (!value || !name_same(value, wanted->item[i].value))
 			return false;
 	}
@@ -56,13 +52,13 @@ static bool is_of_service(const json_t *alert, const struct strings *wanted)
 	json_array_foreach (services, i, one)
 		if (names_it(wanted, json_string_value(one)))
 			return true;
-	return names_it(wanted, text_of(json_object_get(alert, "monitor"), "service"));
+	return names_it(wanted, member_text(json_object_get(alert, "monitor"), "service"));
 }
 
 static bool matches(const struct alert_route *route, const json_t *alert, int64_t wall_ms)
 {
-	return names_it(&route->kinds, text_of(alert, "kind")) &&
-	       names_it(&route->severities, text_of(alert, "severity")) &&
+	return names_it(&route->kinds, member_text(alert, "kind")) &&
+	       names_it(&route->severities, member_text(alert, "severity")) &&
 	       is_of_service(alert, &route->services) && has_labels(alert, &route->labels) &&
 	       is_time_for(route, wall_ms);
 }
@@ -155,7 +151,7 @@ static void lead_to(struct leading *l, const char *name)
 	const json_t *channel;
 	size_t i;
 	json_array_foreach (l->receivers->channels, i, channel) {
-		const char *own = text_of(channel, "name");
+		const char *own = member_text(channel, "name");
 		if (own && strcmp(own, name) == 0 && wants(channel, l->kind))
 			add_channel(l, own);
 	}
@@ -195,7 +191,7 @@ static void tell_all(struct leading *l)
 	size_t i;
 	json_array_foreach (l->receivers->channels, i, channel)
 		if (wants(channel, l->kind))
-			add_channel(l, text_of(channel, "name"));
+			add_channel(l, member_text(channel, "name"));
 }
 
 static int by_time(const void *a, const void *b)
@@ -210,7 +206,7 @@ void routing_decide(const struct receivers *receivers, const json_t *alert, int6
 	struct routing *out)
 {
 	struct leading l = {.receivers = receivers,
-		.kind = text_of(alert, "kind"),
+		.kind = member_text(alert, "kind"),
 		.wall_ms = wall_ms,
 		.out = out};
 	const struct alert_route *routes = receivers->routes.item;

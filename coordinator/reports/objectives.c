@@ -11,13 +11,13 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 
 #define LOOK_MS    10000
 #define PAUSE_PART 100 /* the pause is so many times as long as the count */
 #define AT_ONCE    20  /* monitors in one step */
-#define DAY_S      INT64_C(86400)
 
 /* ---- standings */
 

@@ -26,7 +26,7 @@ static double percent(int64_t part, int64_t whole)
 	return (double)thousandths / 1000;
 }
 
-static int64_t left_s(const struct budget *b)
+static int64_t left_s(const struct error_budget *b)
 {
 	return b->whole_s - b->spent_s;
 }
@@ -42,7 +42,7 @@ static char *downtime(char text[TEXT_SIZE], int64_t seconds)
 /* What is left of the budget, as a sentence. The caller frees it. */
 static char *say_budget(const struct objective *o, const struct standing *s)
 {
-	struct budget b = objective_budget(&s->sums, objective_target(o));
+	struct error_budget b = objective_budget(&s->sums, objective_target(o));
 	char whole[TEXT_SIZE], spent[TEXT_SIZE], left[TEXT_SIZE];
 	const char *together = s->monitors > 1 ? " of all monitors together" : "";
 
@@ -72,13 +72,13 @@ static char *say_share(const struct objective *o, const struct standing *s)
 
 /* ---- the API */
 
-static json_t *paces_json(const struct standing *s, const struct budget *b)
+static json_t *paces_json(const struct standing *s, const struct error_budget *b)
 {
 	json_t *out = json_array();
 	char window[TEXT_SIZE];
 
 	for (int i = 0; i < PACE_COUNT; i++) {
-		const struct pace *pace = &objective_paces[i];
+		const struct burn_pace *pace = &objective_paces[i];
 		snprintf(window, sizeof(window), "%lldh", (long long)pace->long_s / 3600);
 		json_array_append_new(
 			out, json_pack("{s:s, s:i, s:f, s:s}", "window", window, "limit",
@@ -88,7 +88,7 @@ static json_t *paces_json(const struct standing *s, const struct budget *b)
 	return out;
 }
 
-static json_t *budget_json(const struct budget *b)
+static json_t *budget_json(const struct error_budget *b)
 {
 	return json_pack("{s:I, s:I, s:I, s:f}", "seconds", (json_int_t)b->whole_s, "spent_seconds",
 		(json_int_t)b->spent_s, "left_seconds", (json_int_t)left_s(b), "left",
@@ -104,7 +104,7 @@ json_t *objectives_describe(const struct objectives *os, const struct objective 
 {
 	const struct objective_period *period;
 	const struct standing *s;
-	struct budget b;
+	struct error_budget b;
 
 	HASH_FIND(hh, os->standings, &o->id, sizeof(o->id), s);
 	if (!s || !s->counted)
@@ -150,7 +150,7 @@ static json_t *labels_json(const struct pairs *labels)
 static char *say_pace(const struct objective *o, const struct standing *s, int i)
 {
 	static const char *const windows[PACE_COUNT] = {"hour", "6 hours", "3 days"};
-	struct budget b = objective_budget(&s->sums, objective_target(o));
+	struct error_budget b = objective_budget(&s->sums, objective_target(o));
 	char spent[TEXT_SIZE], left[TEXT_SIZE] = "nothing";
 
 	downtime(spent, s->sums.long_s[i]);

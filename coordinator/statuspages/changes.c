@@ -262,8 +262,7 @@ static void add_note(json_t *document, const struct status_note *note, struct pr
 		notice = begin_notice(notices, note->title);
 	if (json_array_size(json_object_get(notice, "texts")) >= STATUS_TEXTS_MAX)
 		problems_add(p, "text",
-			"the notice has %d texts, which is the most; end it, and begin "
-			"another one",
+			"the notice has %d texts, which is the most; end it, and begin another one",
 			STATUS_TEXTS_MAX);
 	if (p->total)
 		return;

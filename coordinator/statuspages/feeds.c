@@ -247,12 +247,10 @@ void status_badge_write(struct buf *out, const struct view *v)
 	words_time(out, v, v->now_wall_ms);
 	markup_put(out,
 		"</title><style>.o{visibility:hidden;animation:o 0s 300s forwards}.stale "
-		".o,.stale.o{animation-delay:0s}"
-		"@keyframes o{to{visibility:visible}}</style><g font-family=\"Verdana,Noto Sans "
-		"CJK "
-		"JP,sans-serif\" font-size=\"11\" fill=\"#fff\" text-anchor=\"middle\"><path "
-		"fill=\"#33383f\" "
-		"d=\"M0 0h%dv20H0z\"/><text x=\"%d\" y=\"14\" textLength=\"%d\">%s</text>",
+		".o,.stale.o{animation-delay:0s}@keyframes o{to{visibility:visible}}</style><g "
+		"font-family=\"Verdana,Noto Sans CJK JP,sans-serif\" font-size=\"11\" "
+		"fill=\"#fff\" text-anchor=\"middle\"><path fill=\"#33383f\" d=\"M0 "
+		"0h%dv20H0z\"/><text x=\"%d\" y=\"14\" textLength=\"%d\">%s</text>",
 		left, left / 2, left - 12, w->status);
 	markup_put(out,
 		"<path fill=\"%s\" d=\"M%d 0h%dv20H%dz\"/><text x=\"%d\" y=\"14\" "

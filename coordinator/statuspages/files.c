@@ -7,6 +7,7 @@
 #include "coordinator/statuspages/files.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 
@@ -38,7 +39,7 @@ const char *status_page_policy(void)
 
 	if (!policy[0]) {
 		SHA256((const unsigned char *)status_html_style, strlen(status_html_style), digest);
-		EVP_EncodeBlock((unsigned char *)text, digest, sizeof(digest));
+		base64_encode(text, digest, sizeof(digest));
 		snprintf(policy, sizeof(policy),
 			"default-src 'none'; style-src 'sha256-%s'; base-uri 'none'; form-action "
 			"'none'; frame-ancestors 'none'",

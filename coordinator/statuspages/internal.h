@@ -11,7 +11,7 @@
 #define OUTAGES_SHOWN 20
 
 /* A monitor of a page. */
-struct member {
+struct page_member {
 	struct id id;
 	uint32_t components; /* a bit for each component that it is a part of */
 };
@@ -22,7 +22,7 @@ struct past {
 	int64_t until_s;                  /* what came later is not in it */
 	bool known;                       /* false: the ledgers could not be read */
 	int64_t day_wall_ms[STATUS_DAYS]; /* when each day began, today last */
-	struct member *member;
+	struct page_member *member;
 	size_t n_members;
 	int places; /* from so many each monitor is checked at least; 0: there is none */
 	struct past_component {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/statuspages/markup.h"
 
+#include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -20,28 +21,12 @@ static bool is_left_out(uint32_t c)
 	return (utf8_is_unsafe(c) && c != '\n' && c != '\t') || c == 0xfffe || c == 0xffff;
 }
 
-static const char *entity_of(char c)
-{
-	switch (c) {
-	case '&':
-		return "&amp;";
-	case '<':
-		return "&lt;";
-	case '>':
-		return "&gt;";
-	case '"':
-		return "&#34;";
-	default:
-		return NULL;
-	}
-}
-
 void markup_text(struct buf *out, const char *text)
 {
 	uint32_t c;
 
 	for (size_t n; *text; text += n) {
-		const char *entity = entity_of(*text);
+		const char *entity = *text == '"' ? "&#34;" : html_replacement(*text, 0);
 		n = utf8_decode(text, &c);
 		if (entity)
 			markup_put(out, "%s", entity);

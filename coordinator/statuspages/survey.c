@@ -152,7 +152,7 @@ static void add_member(struct survey *g, const struct monitor *m)
 {
 	const struct status_page *page = &g->page->page;
 	const struct status_component *component = page->components.item;
-	struct member member = {.id = m->id};
+	struct page_member member = {.id = m->id};
 	int places;
 
 	for (size_t i = 0; i < page->components.n; i++)

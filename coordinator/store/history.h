@@ -8,10 +8,8 @@
 
 #include "coordinator/store/rollup.h"
 #include "coordinator/store/store.h"
+#include "quorate/duration.h"
 #include "quorate/limits.h"
-
-#define HOUR_S INT64_C(3600)
-#define DAY_S  (24 * HOUR_S)
 
 struct history_filter {
 	struct id monitor;

@@ -13,8 +13,8 @@ struct store_run {
 
 /* Where a store is. Everything is borrowed during the call. */
 struct store_place {
-	const char *
-		location; /* as for store_open(), or "postgresql://" and the rest of an address of PostgreSQL */
+	/* as for store_open(), or "postgresql://" and the rest of an address of PostgreSQL */
+	const char *location;
 	/* With PostgreSQL only. */
 	const char *password_file; /* the password of the address; NULL: none is needed */
 	const char *key_file; /* the key that encrypts documents; it is made with a new database */

@@ -163,8 +163,7 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	const struct backend_ops *ops = find_backend(location, &inside.location);
 	if (!ops) {
 		log_error("store.open location=%s error=\"not a known store; accepted: "
-			  "sqlite:FOLDER, "
-			  "postgresql://ADDRESS, memory:\"",
+			  "sqlite:FOLDER, postgresql://ADDRESS, memory:\"",
 			log_quote(location));
 		return -1;
 	}

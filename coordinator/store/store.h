@@ -114,14 +114,14 @@ struct store_message {
 	int64_t sequence; /* the number of its event; 0: the last event before it in the same batch */
 	const char *channel;
 	const char *key; /* the idempotency key; unique */
-	const char *
-		body; /* the text that is sent; "" in a new message: the text is the document of its event */
+	/* the text that is sent; "" in a new message: the text is the document of its event */
+	const char *body;
 	int64_t created_wall_ms;
 	int64_t attempts;
 	int64_t waits_since_wall_ms; /* the time within which it has to be delivered begins here */
 	const char *last_error;      /* NULL: none */
-	struct id
-		bundle; /* messages with the same id are sent as one; zero: the message is sent by itself */
+	/* messages with the same id are sent as one; zero: the message is sent by itself */
+	struct id bundle;
 	bool claimed; /* read at the start: the message was being sent when the last run ended */
 };
 enum message_state {
@@ -185,8 +185,8 @@ struct store_result {
 	const char *document; /* the result as JSON text */
 };
 void store_add_result(struct store_batch *b,
-	const struct store_result
-		*r); /* a result with the same probe, boot and sequence is stored once */
+	/* a result with the same probe, boot and sequence is stored once */
+	const struct store_result *r);
 
 typedef void (*store_done_fn)(void *arg, enum store_error error);
 /* Takes B and commits it. A batch has results or state, never both. DONE may be NULL. */
@@ -213,11 +213,11 @@ struct alert_filter {
 	int state;              /* 1 open (or acknowledged), 0 closed, -1 any */
 	const char *kind;       /* NULL: any */
 	const char *monitor_id; /* NULL: any */
-	const char *
-		scope; /* organizations, each in its line, one of which the document names; NULL: any */
+	/* organizations, each in its line, one of which the document names; NULL: any */
+	const char *scope;
 	struct id before; /* cursor: ids smaller than this; zero: from the newest */
-	struct id
-		bundle; /* alerts whose messages were sent together, see store_message; zero: any */
+	/* alerts whose messages were sent together, see store_message; zero: any */
+	struct id bundle;
 	int limit;
 };
 /* Answers with the documents of alerts, the newest first. */
@@ -242,8 +242,10 @@ void store_query_results(
 struct dead_filter {
 	const char *channel; /* NULL: any */
 	const char *key;     /* NULL: any */
-	const char *
-		after; /* cursor: only those that come after the message with this key; NULL: from the first */
+	/* cursor: only those that come after the message with this key; NULL: from the first */
+	const char *after;
+	/* the sequence of that message, which keeps the position if the message was removed */
+	int64_t after_sequence;
 	bool oldest_first; /* else the newest is the first */
 	int limit;
 };

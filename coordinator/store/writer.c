@@ -34,8 +34,8 @@ struct writer {
 	int64_t prune_at_ms, stop_at_ms;
 	bool stopping;
 	struct write_queue queue;
-	struct disk_space
-		space; /* on the disk, when it was last measured; the writer of results only */
+	/* on the disk, when it was last measured; the writer of results only */
+	struct disk_space space;
 	enum disk_level level;
 	int64_t space_at_ms;
 	atomic_llong queued;

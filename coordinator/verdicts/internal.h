@@ -47,9 +47,9 @@ struct watched_monitor {
 	struct watch *w; /* what the votes mean; seating.c replaces it when the voters change */
 
 	/* The voters: set by seating.c. */
-	struct assigned
-		seats[VOTERS_MAX]; /* in the order of the watch's voters, then the shadows */
-	int n_seated;              /* voters, without the shadows */
+	/* in the order of the watch's voters, then the shadows */
+	struct assigned seats[VOTERS_MAX];
+	int n_seated; /* voters, without the shadows */
 	int n_seats;
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
 	bool by_name;         /* its checks need the probe's resolver */
@@ -110,8 +110,8 @@ struct probe_record {
 	uint32_t key;
 	struct probe_health health; /* changed through the functions of core/probe_health.h */
 	bool available;             /* false: other probes are preferred for its seats */
-	struct budget budget
-		[BUDGET_PURPOSE_COUNT];     /* for checks beyond the schedule; taken by bursts.c */
+	/* for checks beyond the schedule; taken by bursts.c */
+	struct budget budget[BUDGET_PURPOSE_COUNT];
 	bool in_mass_silence;               /* its silence is explained; set by mass_silence.c */
 	struct quarantine_case *quarantine; /* NULL: no evidence against it; see quarantine.c */
 

@@ -180,8 +180,7 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 	else if (fault == FAULT_FLOOD)
 		snprintf(text, room,
 			"probe %s (%s) sends more than its limits allow, and is held back; "
-			"'limits' "
-			"in the coordinator's configuration sets them",
+			"'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
 	else
 		snprintf(text, room,

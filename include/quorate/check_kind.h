@@ -46,8 +46,8 @@ struct check_traits {
 	enum target_form target;
 	const char *word;    /* the target in a usage line: "HOST:PORT" */
 	const char *accepts; /* what is accepted as a target, as the end of a sentence */
-	const char
-		*purpose; /* what the check is for, as the help of `quorate monitor add` says it */
+	/* what the check is for, as the help of `quorate monitor add` says it */
+	const char *purpose;
 	int default_port; /* of a target or a name server that names none; 0: it has to */
 	enum tls_use tls;
 	enum metrics_group metrics;

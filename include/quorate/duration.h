@@ -8,6 +8,15 @@
 
 #include <stdint.h>
 
+#define SECOND_MS INT64_C(1000)
+#define MINUTE_MS INT64_C(60000)
+#define HOUR_MS   INT64_C(3600000)
+#define DAY_MS    INT64_C(86400000)
+
+#define MINUTE_S INT64_C(60)
+#define HOUR_S   INT64_C(3600)
+#define DAY_S    INT64_C(86400)
+
 #define DURATION_TEXT_SIZE 32
 
 /* Returns 0, or -1 when TEXT is no duration (missing unit, negative, finer than a millisecond, more than 100 years). */

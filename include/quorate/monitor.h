@@ -240,8 +240,8 @@ struct request {
 	char *server_name;   /* of the TLS handshake and the certificate; NULL: the target's host */
 	struct strings alpn; /* one of them must be selected; empty: not asked for */
 	struct list dialogue; /* of struct dialogue_step */
-	struct credential
-		send; /* websocket: a text; udp: with escapes (base/escape.h); none: nothing is in it */
+	/* websocket: a text; udp: with escapes (base/escape.h); none: nothing is in it */
+	struct credential send;
 	char *grpc_service;     /* grpc: whose health is asked for; NULL: the server's */
 	char *directory;        /* registration: URL of the list of registries; NULL: IANA's */
 	char *host;             /* program: the host that it looks at; NULL */
@@ -335,8 +335,8 @@ struct journey_step {
 	struct pairs form;
 	char *json;
 	struct pairs json_secrets;
-	struct expect
-		expect; /* only what step_expect_schema has; the monitor's own is about all steps */
+	/* only what step_expect_schema has; the monitor's own is about all steps */
+	struct expect expect;
 	struct list save; /* of struct saved_value */
 };
 

@@ -22,8 +22,8 @@ struct trace {
 	struct id id; /* of the request */
 	char *address; /* to which the path leads; NULL: the host has none that the probe may contact */
 	bool reached; /* the host itself answered: it is the last hop */
-	struct list
-		hops; /* of struct trace_hop, the nearest first; hops behind the last answer are left out */
+	/* of struct trace_hop, the nearest first; hops behind the last answer are left out */
+	struct list hops;
 	char *error; /* why there is no path, or why it ends early; NULL */
 };
 

@@ -3,6 +3,7 @@
 #include "probe/checks/dns_message.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 
 #include <arpa/inet.h>
@@ -224,15 +225,10 @@ static int put_hex(struct cursor *c)
 
 static int put_base64(struct cursor *c)
 {
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 	while (c->at < c->end) {
 		size_t left = (size_t)(c->end - c->at), n = left < 3 ? left : 3;
-		unsigned v = (unsigned)c->at[0] << 16 | (n > 1 ? (unsigned)c->at[1] << 8 : 0) |
-			     (n > 2 ? c->at[2] : 0);
-		char four[4] = {digits[v >> 18], digits[v >> 12 & 63],
-			n > 1 ? digits[v >> 6 & 63] : '=', n > 2 ? digits[v & 63] : '='};
-		if (buf_add(c->out, four, sizeof(four)) != 0)
+		char four[BASE64_SIZE(3)];
+		if (buf_add(c->out, four, base64_encode(four, c->at, n)) != 0)
 			return -1;
 		c->at += n;
 	}

@@ -18,14 +18,14 @@
  * engine. */
 #define EARLY_US 2000
 
-static void ask_next(struct exchange *x);
+static void ask_next(struct datagram_exchange *x);
 
-static struct sockaddr *current(struct exchange *x)
+static struct sockaddr *current(struct datagram_exchange *x)
 {
 	return &x->address[x->next - 1].any;
 }
 
-static void hang_up(struct exchange *x)
+static void hang_up(struct datagram_exchange *x)
 {
 	timer_stop(&x->turn);
 	timer_stop(&x->repeat);
@@ -38,7 +38,7 @@ static void hang_up(struct exchange *x)
 
 /* ---- failures of one address */
 
-static void failed(struct exchange *x, enum reason reason, const char *detail)
+static void failed(struct datagram_exchange *x, enum reason reason, const char *detail)
 {
 	bool ours = reason_class(reason) == REASON_CLASS_INTERNAL;
 	check_trace(x->check, "%s", detail);
@@ -59,7 +59,7 @@ static void failed(struct exchange *x, enum reason reason, const char *detail)
 }
 
 /* ERROR is the errno of a call, or what a router or the host itself has reported. */
-static void failed_with(struct exchange *x, int error)
+static void failed_with(struct datagram_exchange *x, int error)
 {
 	char by[NET_ADDRESS_SIZE], detail[RESULT_DETAIL_MAX_BYTES];
 	enum reason reason = net_reason(error, current(x)), told;
@@ -78,7 +78,7 @@ static void failed_with(struct exchange *x, int error)
 
 static void on_turn_over(void *arg)
 {
-	struct exchange *x = arg;
+	struct datagram_exchange *x = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (x->check->ended)
 		return;
@@ -91,7 +91,7 @@ static void on_turn_over(void *arg)
 
 static void on_datagram(void *arg, int fd, int what UNUSED)
 {
-	struct exchange *x = arg;
+	struct datagram_exchange *x = arg;
 	unsigned char data[DATAGRAM_BYTES];
 	for (int i = 0; i < DATAGRAMS_MAX && !x->check->ended; i++) {
 		ssize_t n = recv(fd, data, sizeof(data), 0);
@@ -115,7 +115,7 @@ static void on_datagram(void *arg, int fd, int what UNUSED)
 
 static void ask(void *arg)
 {
-	struct exchange *x = arg;
+	struct datagram_exchange *x = arg;
 	size_t n;
 	if (x->check->ended)
 		return;
@@ -133,7 +133,7 @@ static void ask(void *arg)
 }
 
 /* Opens a socket to the current address. Returns false after a failure, which is dealt with. */
-static bool open_socket(struct exchange *x)
+static bool open_socket(struct datagram_exchange *x)
 {
 	struct sockaddr *to = current(x);
 	const char *source = x->check->monitor->request.source;
@@ -155,7 +155,7 @@ static bool open_socket(struct exchange *x)
 	return false;
 }
 
-static void ask_next(struct exchange *x)
+static void ask_next(struct datagram_exchange *x)
 {
 	if (x->next == x->n) {
 		x->client->failed(x->arg, x->reason, x->detail);
@@ -176,7 +176,7 @@ static void ask_next(struct exchange *x)
 	ask(x);
 }
 
-void exchange_finish_within(struct exchange *x, int64_t wait_us)
+void exchange_finish_within(struct datagram_exchange *x, int64_t wait_us)
 {
 	int64_t left_us = check_left_us(x->check) - EARLY_US;
 	x->accepts_silence = true;
@@ -186,7 +186,8 @@ void exchange_finish_within(struct exchange *x, int64_t wait_us)
 
 /* ---- start, stop */
 
-static void found_addresses(struct exchange *x, enum reason reason, const struct addresses *found)
+static void found_addresses(
+	struct datagram_exchange *x, enum reason reason, const struct addresses *found)
 {
 	struct addresses permitted;
 	char detail[RESULT_DETAIL_MAX_BYTES];
@@ -209,13 +210,13 @@ static void found_addresses(struct exchange *x, enum reason reason, const struct
 
 static void on_resolved(void *arg, enum reason reason, const struct addresses *found)
 {
-	struct exchange *x = arg;
+	struct datagram_exchange *x = arg;
 	x->lookup = NULL;
 	x->check->result.phases.resolve_us = clock_now_us() - x->check->started_at_us;
 	found_addresses(x, reason, found);
 }
 
-void exchange_start(struct exchange *x, struct check *check, const char *host, int port,
+void exchange_start(struct datagram_exchange *x, struct check *check, const char *host, int port,
 	const struct exchange_client *client, void *arg)
 {
 	struct addresses found = {.n = 1};
@@ -238,7 +239,7 @@ void exchange_start(struct exchange *x, struct check *check, const char *host, i
 		engine_resolver(check->engine), x->host, check->family, on_resolved, x);
 }
 
-void exchange_stop(struct exchange *x)
+void exchange_stop(struct datagram_exchange *x)
 {
 	if (x->check == NULL)
 		return;
@@ -248,7 +249,7 @@ void exchange_stop(struct exchange *x)
 	timer_clear(&x->repeat);
 }
 
-enum reason exchange_expired(struct exchange *x)
+enum reason exchange_expired(struct datagram_exchange *x)
 {
 	if (x->lookup != NULL) {
 		x->check->result.phases.resolve_us = clock_now_us() - x->check->started_at_us;

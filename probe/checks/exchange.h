@@ -27,7 +27,7 @@ struct exchange_client {
 	void (*failed)(void *arg, enum reason reason, const char *detail);
 };
 
-struct exchange {
+struct datagram_exchange {
 	struct check *check; /* NULL: never started */
 	const struct exchange_client *client;
 	void *arg;
@@ -56,13 +56,13 @@ struct exchange {
 
 /* Begins with X, in which patience_us and accepts_silence may be set, and all else is zero. HOST is
  * copied. May call back before it returns. */
-void exchange_start(struct exchange *x, struct check *check, const char *host, int port,
+void exchange_start(struct datagram_exchange *x, struct check *check, const char *host, int port,
 	const struct exchange_client *client, void *arg);
 /* Asks no more, and waits for WAIT_US at most for another answer of this address. */
-void exchange_finish_within(struct exchange *x, int64_t wait_us);
-void exchange_stop(struct exchange *x);
+void exchange_finish_within(struct datagram_exchange *x, int64_t wait_us);
+void exchange_stop(struct datagram_exchange *x);
 /* To be called at the deadline. Returns the reason for the present phase, unless it has let the
  * client end the check. */
-enum reason exchange_expired(struct exchange *x);
+enum reason exchange_expired(struct datagram_exchange *x);
 
 #endif

@@ -58,8 +58,7 @@ static enum reason make_url(struct journey_request *r, const struct journey_step
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
 		"the URL %.100s leads away from the target's host, which alone may get the "
-		"credentials "
-		"of this step",
+		"credentials of this step",
 		step->url);
 	return REASON_HTTP_REDIRECT_FOREIGN;
 }

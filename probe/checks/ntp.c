@@ -23,7 +23,7 @@
 
 struct ntp_state {
 	struct check *check;
-	struct exchange exchange;
+	struct datagram_exchange exchange;
 	uint64_t cookie; /* of the last question */
 	unsigned char question[NTP_MESSAGE_BYTES];
 };

@@ -8,6 +8,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +16,6 @@
 
 #define DIRECTORY     "https://data.iana.org/rdap/dns.json"
 #define REDIRECTS_MAX 5
-#define DAY_MS        INT64_C(86400000)
 
 struct registration_check {
 	struct check *check;

@@ -28,7 +28,7 @@
 
 struct udp_state {
 	struct check *check;
-	struct exchange exchange;
+	struct datagram_exchange exchange;
 	struct buf send;
 	int judged;
 	/* What was wrong with the first answer; REASON_OK: there was none. */

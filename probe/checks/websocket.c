@@ -13,6 +13,7 @@
 #include "probe/http/http_chain.h"
 #include "probe/http/http_talk.h"
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
@@ -61,7 +62,7 @@ static void make_key(char key[KEY_SIZE])
 	unsigned char bytes[KEY_BYTES];
 	for (size_t i = 0; i < sizeof(bytes); i++)
 		bytes[i] = (unsigned char)rand_below(256);
-	EVP_EncodeBlock((unsigned char *)key, bytes, sizeof(bytes));
+	base64_encode(key, bytes, sizeof(bytes));
 }
 
 /* The only right answer to KEY. It shows that the server knows the protocol. */
@@ -72,7 +73,7 @@ static void accept_of(const char *key, char out[ACCEPT_SIZE])
 	unsigned n = 0;
 	snprintf(text, sizeof(text), "%s" MAGIC, key);
 	ensure(EVP_Digest(text, strlen(text), digest, &n, EVP_sha1(), NULL) == 1);
-	EVP_EncodeBlock((unsigned char *)out, digest, (int)n);
+	base64_encode(out, digest, n);
 }
 
 static void add_header(struct pairs *headers, const char *name, const char *value)

@@ -88,8 +88,7 @@ static int complain_kind(struct check_command *o, const char *word)
 			o, "'%s' is no kind of check; did you mean '%s'?", word, near);
 	if (net_split_target(word, host, &port) == 0)
 		return check_command_complain(o,
-			"'%s': what kind of check? accepted: tcp %s, or a URL such as "
-			"http://%s/",
+			"'%s': what kind of check? accepted: tcp %s, or a URL such as http://%s/",
 			word, word, word);
 	return check_command_complain(o,
 		"'%s': what kind of check? accepted: ping %s, dns %s, tcp HOST:PORT, or a URL such "

@@ -194,8 +194,7 @@ static int read_combination(struct check_command *o)
 	if (o->file != NULL &&
 		(of_check || args_has(&o->args, "ipv4") || args_has(&o->args, "ipv6")))
 		return check_command_complain(o,
-			"--%s: with -f the options of a check stand in the file, as 'request' "
-			"and "
+			"--%s: with -f the options of a check stand in the file, as 'request' and "
 			"'expect' of its monitors",
 			of_check                     ? of_check
 			: args_has(&o->args, "ipv4") ? "ipv4"

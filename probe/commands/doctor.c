@@ -43,7 +43,7 @@ PRINTF_LIKE(1, 0) static char *clean_text(const char *format, va_list arguments)
 	return utf8_replace_controls(utf8_clean(text, strlen(text), sizeof text), '?');
 }
 
-void doctor_say(struct doctor *d, enum mark mark, const char *step, const char *format, ...)
+void doctor_say(struct doctor *d, enum doctor_mark mark, const char *step, const char *format, ...)
 {
 	va_list arguments;
 	d->finding = mem_resize(d->finding, d->n_findings + 1, sizeof *d->finding);

@@ -239,8 +239,7 @@ static bool judge_tls(const struct visit *v)
 			timed_out(v) ? "connected, but no TLS handshake in time" : v->error);
 		doctor_advise(d,
 			"a firewall that looks into TLS may end it: ask for an exception for "
-			"%s:%d; "
-			"or it is not the coordinator's door",
+			"%s:%d; or it is not the coordinator's door",
 			v->host, v->port);
 	}
 	return false;
@@ -270,10 +269,8 @@ static void tell_other_key(const struct visit *v)
 	if (own)
 		doctor_advise(v->d,
 			"it looks like a coordinator's own: was it set up anew, was its key "
-			"changed "
-			"twice while this probe was away, or is it another one? If it is meant: "
-			"'quorate probe token %s' there, "
-			"'quorate-probe join' here",
+			"changed twice while this probe was away, or is it another one? If it is "
+			"meant: 'quorate probe token %s' there, 'quorate-probe join' here",
 			v->d->conf.name);
 	else
 		advise_interception(v, "");
@@ -376,7 +373,7 @@ static void tell_standing(const struct visit *v)
 {
 	static const struct {
 		const char *standing;
-		enum mark mark;
+		enum doctor_mark mark;
 		const char *text, *remedy;
 	} table[] = {
 		{"voting", MARK_OK, "accepted; the coordinator hears this probe, which votes",
@@ -394,8 +391,7 @@ static void tell_standing(const struct visit *v)
 			"on the coordinator, quorate probe show %s gives the reason"},
 		{"twins", MARK_FAIL, "two programs use this token, so that neither is believed",
 			"on the coordinator: quorate probe token %s; here: quorate-probe join; and "
-			"find "
-			"the other one"},
+			"find the other one"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		if (strcmp(v->standing, table[i].standing) != 0)
@@ -438,9 +434,9 @@ static void judge_clock(const struct visit *v)
 	int64_t off_ms = v->offset_ms < 0 ? -v->offset_ms : v->offset_ms;
 	if (v->now_wall_ms < 0)
 		return;
-	enum mark mark = off_ms < CLOCK_FINE_MS   ? MARK_OK
-			 : off_ms <= CLOCK_OFF_MS ? MARK_WARN
-						  : MARK_FAIL;
+	enum doctor_mark mark = off_ms < CLOCK_FINE_MS   ? MARK_OK
+				: off_ms <= CLOCK_OFF_MS ? MARK_WARN
+							 : MARK_FAIL;
 	if (off_ms < 100)
 		doctor_say(v->d, mark, "clock", "the same as the coordinator's (to %.2f s)",
 			((double)off_ms + (double)v->rtt_ms / 2) / 1000);

@@ -13,7 +13,7 @@
 
 #include <sys/types.h>
 
-enum mark {
+enum doctor_mark {
 	MARK_OK,
 	MARK_NOTE, /* a fact that is neither good nor bad */
 	MARK_WARN,
@@ -22,7 +22,7 @@ enum mark {
 };
 
 struct finding {
-	enum mark mark;
+	enum doctor_mark mark;
 	const char *step;    /* static, for example "token" */
 	char *group;         /* for example "configuration" or "coordinator.example.net:443" */
 	char *text, *remedy; /* `remedy` NULL: there is nothing to do */
@@ -68,7 +68,7 @@ struct doctor {
 };
 
 /* Adds a finding. The text may contain data from outside. */
-void doctor_say(struct doctor *d, enum mark mark, const char *step, const char *format, ...)
+void doctor_say(struct doctor *d, enum doctor_mark mark, const char *step, const char *format, ...)
 	PRINTF_LIKE(4, 5);
 /* Adds a remedy to the newest finding. */
 void doctor_advise(struct doctor *d, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -87,8 +87,7 @@ static void look_at_ping(struct doctor *d)
 	if (for_owner && !group_may_ping(d->owner_group)) {
 		doctor_say(d, MARK_NOTE, "ping",
 			"root may send pings, user %s only with CAP_NET_RAW from its service's "
-			"unit, "
-			"which cannot be seen from here",
+			"unit, which cannot be seen from here",
 			d->owner_name);
 	} else if (fd != -1) {
 		doctor_say(d, MARK_OK, "ping", "may be sent, by %s",

@@ -46,7 +46,7 @@ void doctor_tell_text(struct doctor *d, FILE *out)
 	}
 }
 
-static size_t count(const struct doctor *d, enum mark mark)
+static size_t count(const struct doctor *d, enum doctor_mark mark)
 {
 	size_t n = 0;
 	for (size_t i = 0; i < d->n_findings; i++)

@@ -10,6 +10,7 @@
 #include "probe/link/dial.h"
 #include "probe/conf/join_state.h"
 #include "proto/base/buf.h"
+#include "proto/base/encoding.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -53,8 +54,7 @@ static void hash_secret(const char *secret, char out[HASH_SIZE])
 {
 	unsigned char digest[SHA256_DIGEST_LENGTH];
 	SHA256((const unsigned char *)secret, strlen(secret), digest);
-	for (size_t i = 0; i < sizeof digest; i++)
-		snprintf(out + 2 * i, 3, "%02x", digest[i]);
+	hex_encode(out, digest, sizeof digest);
 }
 
 /* ---- the join string */

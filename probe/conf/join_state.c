@@ -181,8 +181,7 @@ static int repin(struct probe_conf *conf, struct join_state *j, const struct str
 	if (!same_strings(&j->pin, known)) {
 		snprintf(why, TOKEN_WHY_SIZE,
 			"coordinator.pin stands in probe.yml: put the coordinator's next key "
-			"there, "
-			"which 'quorate door show' prints");
+			"there, which 'quorate door show' prints");
 		return -1;
 	}
 	if (shared(known, pins) == 0) {

@@ -59,8 +59,7 @@ static int check_text(
 	for (size_t i = 0; i < n; i++) {
 		if (text[i] <= ' ' || text[i] > '~') {
 			snprintf(why, TOKEN_WHY_SIZE,
-				"%s %s: byte %zu is not a printable character; accepted: "
-				"one line",
+				"%s %s: byte %zu is not a printable character; accepted: one line",
 				what, path, i + 1);
 			return -1;
 		}

@@ -40,7 +40,7 @@
 
 /* ---- the state machine */
 
-static bool legal(enum state from, enum state to)
+static bool legal(enum engine_state from, enum engine_state to)
 {
 	static const bool table[N_STATES][N_STATES] = {
 		[STATE_NEW] = {[STATE_PACED] = true,
@@ -67,7 +67,7 @@ static void list_append(struct list_of_runs *list, struct run *run)
 	list->n++;
 }
 
-static void set_state(struct run *run, enum state to)
+static void set_state(struct run *run, enum engine_state to)
 {
 	struct engine *engine = run->check.engine;
 	ensure(legal(run->state, to));

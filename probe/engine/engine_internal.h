@@ -10,7 +10,7 @@
 
 #include <stddef.h>
 
-enum state {
+enum engine_state {
 	STATE_NEW,
 	STATE_PACED,
 	STATE_QUEUED,
@@ -26,7 +26,7 @@ enum state {
  */
 struct run {
 	struct check check; /* has to be the first member: a pointer to it is one to the run */
-	enum state state;
+	enum engine_state state;
 	struct run *next, *prev; /* in the engine's list of this state */
 
 	/* The other half of a check of both address families; NULL: there is none. The IPv4 half goes through

@@ -7,6 +7,7 @@
  */
 #include "probe/engine/redact.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
@@ -171,9 +172,9 @@ static void add_login(struct needles *needles, const struct auth *auth)
 		return;
 	char *login = mem_printf("%s:%s", auth->user, auth->password.value);
 	size_t n = strlen(login);
-	unsigned char *sent = mem_alloc(n / 3 * 4 + 5);
-	EVP_EncodeBlock(sent, (const unsigned char *)login, (int)n);
-	add_needle(needles, (const char *)sent, strlen((const char *)sent), WINDOW);
+	char *sent = mem_alloc(BASE64_SIZE(n));
+	base64_encode(sent, login, n);
+	add_needle(needles, sent, strlen(sent), WINDOW);
 	explicit_bzero(sent, n / 3 * 4 + 5);
 	explicit_bzero(login, n);
 	free(sent);
@@ -197,12 +198,10 @@ static int hex(const char *digits, size_t n)
 {
 	int value = 0;
 	for (size_t i = 0; i < n; i++) {
-		if (!isxdigit((unsigned char)digits[i]))
+		int digit = hex_digit(digits[i]);
+		if (digit == -1)
 			return -1;
-		value = value * 16 +
-			(isdigit((unsigned char)digits[i])
-					? digits[i] - '0'
-					: tolower((unsigned char)digits[i]) - 'a' + 10);
+		value = value * 16 + digit;
 	}
 	return value;
 }

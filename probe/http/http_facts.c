@@ -301,8 +301,7 @@ void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out,
 			/* libcurl also reports this for an answer that violates HTTP/2. */
 			snprintf(out, room,
 				"no valid answer over HTTP/2; request.http_version: 1.1 shows "
-				"whether "
-				"the site answers without it");
+				"whether the site answers without it");
 			break;
 		}
 		/* fall through */

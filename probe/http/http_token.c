@@ -3,6 +3,7 @@
 
 #include "probe/http/http_json.h"
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -48,7 +49,7 @@ static char *login_of(const struct auth *auth)
 	size_t n = strlen(login);
 	char *out = mem_alloc(6 + n / 3 * 4 + 5);
 	memcpy(out, "Basic ", 6);
-	EVP_EncodeBlock((unsigned char *)out + 6, (const unsigned char *)login, (int)n);
+	base64_encode(out + 6, login, n);
 	explicit_bzero(login, n);
 	explicit_bzero(secret, strlen(secret));
 	free(login);

@@ -57,8 +57,8 @@ struct dial_facts {
 	CURLcode code;
 	/* The name (of the proxy, if any) was found; TCP was connected. */
 	bool looked_up, connected;
-	char address
-		[NET_ADDRESS_SIZE]; /* the connected address, without port; of the proxy, if any */
+	/* the connected address, without port; of the proxy, if any */
+	char address[NET_ADDRESS_SIZE];
 	/* Variable of the environment from which the proxy was taken (with `curious`). */
 	char proxy_variable[16];
 	long os_errno;     /* errno of the last attempt to connect */

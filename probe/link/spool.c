@@ -394,7 +394,7 @@ void spool_done(struct spool *s, const struct spool_place *place)
 		if (fd == -1 || !spool_write_all(fd, &stored, 1, (int64_t)r->at + SPOOL_STATE_AT))
 			log_debug("spool.mark errno=%d", errno);
 	}
-	segment_set_state(s, g, place->index, (enum state)r->state, STATE_DONE);
+	segment_set_state(s, g, place->index, (enum spool_state)r->state, STATE_DONE);
 }
 
 /* ---- for people */

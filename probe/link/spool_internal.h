@@ -16,7 +16,7 @@
 #define NAME_SIZE  24
 #define ERROR_SIZE 200
 
-enum state { STATE_HELD, STATE_WAITS, STATE_DONE };
+enum spool_state { STATE_HELD, STATE_WAITS, STATE_DONE };
 
 struct record {
 	uint32_t at;
@@ -60,11 +60,11 @@ bool spool_read_all(int fd, char *data, size_t size_bytes, int64_t at);
 
 struct segment *segment_new(uint64_t number); /* does not belong to a spool yet */
 void segment_free(struct segment *g);
-void segment_note(struct segment *g, size_t at, enum state state); /* adds a record */
-void segment_link(struct spool *s, struct segment *g);             /* becomes the newest segment */
+void segment_note(struct segment *g, size_t at, enum spool_state state); /* adds a record */
+void segment_link(struct spool *s, struct segment *g); /* becomes the newest segment */
 /* When the last record that was not done is done, G is deleted. */
-void segment_set_state(
-	struct spool *s, struct segment *g, uint32_t index, enum state from, enum state to);
+void segment_set_state(struct spool *s, struct segment *g, uint32_t index, enum spool_state from,
+	enum spool_state to);
 /* Drops the oldest segments until there is room for MORE_BYTES, and counts their waiting
  * records. */
 void spool_keep_bound(struct spool *s, int64_t more_bytes);

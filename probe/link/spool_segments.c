@@ -114,7 +114,7 @@ void segment_free(struct segment *g)
 	free(g);
 }
 
-void segment_note(struct segment *g, size_t at, enum state state)
+void segment_note(struct segment *g, size_t at, enum spool_state state)
 {
 	if (g->n == g->room) {
 		g->room = g->room ? g->room * 2 : 256;
@@ -153,8 +153,8 @@ void spool_keep_bound(struct spool *s, int64_t more_bytes)
 	}
 }
 
-void segment_set_state(
-	struct spool *s, struct segment *g, uint32_t index, enum state from, enum state to)
+void segment_set_state(struct spool *s, struct segment *g, uint32_t index, enum spool_state from,
+	enum spool_state to)
 {
 	int waits = (to == STATE_WAITS) - (from == STATE_WAITS);
 	g->record[index].state = (uint8_t)to;

@@ -43,8 +43,7 @@ static int make_folder(struct uplinks *u)
 			return 0;
 	}
 	log_errno("uplinks.folder path=%s msg=\"the probe needs a folder that it may write to, for "
-		  "its "
-		  "sockets: name one in RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
+		  "its sockets: name one in RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
 		log_quote(u->folder));
 	u->folder[0] = 0;
 	return -1;

@@ -36,7 +36,7 @@
 
 static const unsigned char zeros[PING_SIZE_MAX];
 
-static struct channel *channel_of(struct pinger *pinger, int family)
+static struct ping_channel *channel_of(struct pinger *pinger, int family)
 {
 	return family == AF_INET6 ? &pinger->v6 : &pinger->v4;
 }
@@ -75,7 +75,7 @@ struct ping_slot *pinger_slot(const struct ping_slots *slots, uint32_t number)
 	return number < slots->n ? &slots->block[number / BLOCK_SLOTS][number % BLOCK_SLOTS] : NULL;
 }
 
-static uint64_t draw_nonce(struct channel *c)
+static uint64_t draw_nonce(struct ping_channel *c)
 {
 	uint64_t nonce;
 	if (c->random_left == 0) {
@@ -87,7 +87,7 @@ static uint64_t draw_nonce(struct channel *c)
 	return nonce;
 }
 
-static struct ping_slot *slot_take(struct channel *c, struct ping_listener *listener)
+static struct ping_slot *slot_take(struct ping_channel *c, struct ping_listener *listener)
 {
 	struct ping_slot *slot = c->slots.free;
 	if (slot == NULL && !slots_grow(&c->slots))
@@ -110,7 +110,7 @@ struct ping_cookie pinger_cookie(const struct ping_slot *slot)
 		.number = htonl(slot->number), .used = htonl(slot->used), .nonce = slot->nonce};
 }
 
-static void unqueue(struct channel *c, const struct ping_slot *slot)
+static void unqueue(struct ping_channel *c, const struct ping_slot *slot)
 {
 	for (unsigned i = 0; i < c->n_out; i++)
 		if (c->out[i].slot == slot)
@@ -121,7 +121,7 @@ void pinger_forget(struct pinger *pinger, struct ping_listener *listener)
 {
 	struct ping_slot *slot;
 	while ((slot = listener->slots) != NULL) {
-		struct channel *c = slot->v6 ? &pinger->v6 : &pinger->v4;
+		struct ping_channel *c = slot->v6 ? &pinger->v6 : &pinger->v4;
 		listener->slots = slot->next;
 		if (slot->state == SLOT_QUEUED)
 			unqueue(c, slot);
@@ -160,7 +160,7 @@ static uint16_t checksum(const struct head *h)
 
 /* The rest of the payload is zero and does not change the checksum. The kernel computes the
  * checksum of ICMPv6, and on a datagram socket it also sets id and checksum. */
-static void write_head(const struct channel *c, struct out_packet *o)
+static void write_head(const struct ping_channel *c, struct out_packet *o)
 {
 	struct head h = {.type = c->family == AF_INET6 ? ICMP6_ECHO_REQUEST : ICMP_ECHO,
 		.id = htons((uint16_t)c->id),
@@ -183,7 +183,7 @@ static void add_control(struct out_packet *o, int level, int type, const void *d
 }
 
 static void write_control(
-	const struct channel *c, struct out_packet *o, const struct ping_packet *p)
+	const struct ping_channel *c, struct out_packet *o, const struct ping_packet *p)
 {
 	o->control_bytes = 0;
 	if (p->ttl > 0 && c->family == AF_INET6)
@@ -214,7 +214,7 @@ static void write_address(struct out_packet *o, const struct sockaddr *to)
 	}
 }
 
-static int discovery(const struct channel *c, const struct ping_packet *p)
+static int discovery(const struct ping_channel *c, const struct ping_packet *p)
 {
 	/* With PROBE the kernel ignores what it has learned about the path, so each packet tests it
 	 * anew. */
@@ -228,7 +228,7 @@ static int discovery(const struct channel *c, const struct ping_packet *p)
 enum reason pinger_send(
 	struct pinger *pinger, const struct ping_packet *packet, struct ping_listener *listener)
 {
-	struct channel *c = channel_of(pinger, packet->to->sa_family);
+	struct ping_channel *c = channel_of(pinger, packet->to->sa_family);
 	if (c->fd == -1)
 		return REASON_INTERNAL_PERMISSION;
 	if (c->n_out == OUT_BATCH && timer_is_set(&c->flush))
@@ -251,7 +251,7 @@ enum reason pinger_send(
 
 /* ---- sending */
 
-static void set_discovery(struct channel *c, int discover)
+static void set_discovery(struct ping_channel *c, int discover)
 {
 	int level = c->family == AF_INET6 ? IPPROTO_IPV6 : IPPROTO_IP;
 	int option = c->family == AF_INET6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER;
@@ -263,8 +263,8 @@ static void set_discovery(struct channel *c, int discover)
 
 /* Finds the packets from FIRST on that can be sent with one call, and returns their number. Fills
  * MESSAGE with those that are still wanted, and sets *N to their number. */
-static unsigned gather(struct channel *c, unsigned first, unsigned last, struct mmsghdr *message,
-	struct iovec (*iov)[2], unsigned *n)
+static unsigned gather(struct ping_channel *c, unsigned first, unsigned last,
+	struct mmsghdr *message, struct iovec (*iov)[2], unsigned *n)
 {
 	int discover = -1;
 	unsigned i;
@@ -293,7 +293,7 @@ static unsigned gather(struct channel *c, unsigned first, unsigned last, struct 
 }
 
 /* Reports an error of this machine, which knows what a router would have answered. */
-static void refused(struct channel *c, struct out_packet *o, int error)
+static void refused(struct ping_channel *c, struct out_packet *o, int error)
 {
 	struct ping_error told = {.reason = net_reason(error, &o->to.any)};
 	if (error == EMSGSIZE) {
@@ -306,7 +306,7 @@ static void refused(struct channel *c, struct out_packet *o, int error)
 	o->slot = NULL;
 }
 
-static void stamp(struct channel *c, unsigned first, unsigned n, int64_t before_us)
+static void stamp(struct ping_channel *c, unsigned first, unsigned n, int64_t before_us)
 {
 	int64_t took_us = clock_now_us() - before_us, each = took_us * 1024 / n;
 	unsigned k = 0;
@@ -321,7 +321,7 @@ static void stamp(struct channel *c, unsigned first, unsigned n, int64_t before_
 	}
 }
 
-static unsigned next_wanted(const struct channel *c, unsigned i, unsigned last)
+static unsigned next_wanted(const struct ping_channel *c, unsigned i, unsigned last)
 {
 	while (i < last && c->out[i].slot == NULL)
 		i++;
@@ -330,7 +330,7 @@ static unsigned next_wanted(const struct channel *c, unsigned i, unsigned last)
 
 /* Sends the packets from c->out[FIRST] on. Returns the index of the first packet that is left, or
  * -1 when the socket takes no more for now. */
-static int send_some(struct channel *c, unsigned first, unsigned last)
+static int send_some(struct ping_channel *c, unsigned first, unsigned last)
 {
 	struct mmsghdr message[OUT_BATCH];
 	struct iovec iov[OUT_BATCH][2];
@@ -356,7 +356,7 @@ static int send_some(struct channel *c, unsigned first, unsigned last)
 
 static void flush(void *arg)
 {
-	struct channel *c = arg;
+	struct ping_channel *c = arg;
 	unsigned last = c->n_out, first = next_wanted(c, 0, last);
 	timer_stop(&c->flush);
 	while (first < last) {
@@ -381,7 +381,7 @@ void pinger_flush(struct pinger *pinger)
 
 /* ---- sockets */
 
-static void filter_replies(const struct channel *c)
+static void filter_replies(const struct ping_channel *c)
 {
 	if (c->family == AF_INET6) {
 		struct icmp6_filter filter;
@@ -407,7 +407,7 @@ int pinger_socket(int family, bool *raw)
 	return fd;
 }
 
-static void channel_open(struct channel *c, struct loop *loop, int family)
+static void channel_open(struct ping_channel *c, struct loop *loop, int family)
 {
 	int on = 1, bytes = BUFFER_BYTES;
 	uint16_t random;
@@ -434,7 +434,7 @@ static void channel_open(struct channel *c, struct loop *loop, int family)
 	watch_fd_set(&c->watch, WATCH_READ);
 }
 
-static void channel_close(struct channel *c)
+static void channel_close(struct ping_channel *c)
 {
 	for (uint32_t i = 0; i < c->slots.n / BLOCK_SLOTS; i++)
 		free(c->slots.block[i]);
@@ -470,7 +470,7 @@ bool pinger_works(const struct pinger *pinger, int family)
 
 bool pinger_overflowed(struct pinger *pinger, int family, int64_t since_us)
 {
-	struct channel *c = channel_of(pinger, family);
+	struct ping_channel *c = channel_of(pinger, family);
 	uint32_t memory[SK_MEMINFO_VARS] = {0};
 	socklen_t bytes = sizeof(memory);
 	if (c->fd == -1 || getsockopt(c->fd, SOL_SOCKET, SO_MEMINFO, memory, &bytes) == -1)

@@ -42,7 +42,7 @@ struct ping_inbox {
 };
 
 /* Whether messages on this socket begin with their IPv4 header. */
-static bool is_framed(const struct channel *c)
+static bool is_framed(const struct ping_channel *c)
 {
 	return c->raw && c->family == AF_INET;
 }
@@ -54,7 +54,7 @@ static void make_room(struct msghdr *m)
 	m->msg_controllen = STAMP_ROOM;
 }
 
-struct ping_inbox *pinger_inbox_new(const struct channel *c)
+struct ping_inbox *pinger_inbox_new(const struct ping_channel *c)
 {
 	struct ping_inbox *in = mem_alloc(sizeof(*in));
 	for (int i = 0; i < IN_BATCH; i++) {
@@ -83,7 +83,7 @@ static bool went_to(const struct ping_slot *slot, const struct sockaddr *address
 }
 
 /* The slot that ECHO's cookie names, if it still holds the same packet; otherwise NULL. */
-static struct ping_slot *spoken_of(const struct channel *c, const struct icmp_echo *echo)
+static struct ping_slot *spoken_of(const struct ping_channel *c, const struct icmp_echo *echo)
 {
 	uint32_t number, used;
 	memcpy(&number, echo->cookie, 4);
@@ -95,7 +95,7 @@ static struct ping_slot *spoken_of(const struct channel *c, const struct icmp_ec
 }
 
 static bool is_ours(
-	const struct channel *c, const struct icmp_echo *echo, const struct ping_slot *slot)
+	const struct ping_channel *c, const struct icmp_echo *echo, const struct ping_slot *slot)
 {
 	uint64_t nonce; /* the part of the cookie that was not needed to find SLOT */
 	memcpy(&nonce, echo->cookie + 8, sizeof(nonce));
@@ -106,7 +106,7 @@ static bool is_ours(
 /* Finds the slot of a packet by its sequence number and destination, for errors that quote no
  * cookie. */
 static struct ping_slot *waiting_at(
-	const struct channel *c, const struct icmp_echo *echo, const struct sockaddr *to)
+	const struct ping_channel *c, const struct icmp_echo *echo, const struct sockaddr *to)
 {
 	struct ping_slot *slot;
 	if (c->raw && echo->id != c->id) /* a packet of another program */
@@ -147,7 +147,8 @@ static bool came_from_there(
 				  : went_to(slot, m->msg_name);
 }
 
-void pinger_take_reply(struct channel *c, struct msghdr *m, size_t n, const struct clock_pair *at)
+void pinger_take_reply(
+	struct ping_channel *c, struct msghdr *m, size_t n, const struct clock_pair *at)
 {
 	struct icmp_echo echo;
 	if (icmp_parse(c->family, is_framed(c), m->msg_iov->iov_base, n, &echo) != 0 ||
@@ -170,7 +171,7 @@ void pinger_take_reply(struct channel *c, struct msghdr *m, size_t n, const stru
 
 /* Reads one batch. Returns the number of replies, 0 when there was none, or -1 when an error has to
  * be read first. */
-static int read_replies(struct channel *c)
+static int read_replies(struct ping_channel *c)
 {
 	struct ping_inbox *in = c->inbox;
 	int n = recvmmsg(c->fd, in->message, IN_BATCH, MSG_DONTWAIT, NULL);
@@ -207,7 +208,7 @@ static bool error_of(
 	return false;
 }
 
-void pinger_take_error(struct channel *c, struct msghdr *m, size_t n)
+void pinger_take_error(struct ping_channel *c, struct msghdr *m, size_t n)
 {
 	struct icmp_echo echo;
 	struct sock_extended_err error;
@@ -236,7 +237,7 @@ void pinger_take_error(struct channel *c, struct msghdr *m, size_t n)
 		pinger_fail(slot, &told);
 }
 
-void pinger_read_errors(struct channel *c)
+void pinger_read_errors(struct ping_channel *c)
 {
 	for (int left = ERRORS; left > 0; left--) {
 		/* Has room for an IPv4 address, too. */
@@ -264,7 +265,7 @@ void pinger_read_errors(struct channel *c)
  * when an error has to be read before the next reply. */
 void pinger_read(void *arg, int fd UNUSED, int what UNUSED)
 {
-	struct channel *c = arg;
+	struct ping_channel *c = arg;
 	for (int left = READS; left > 0; left--) {
 		int n = read_replies(c);
 		if (n <= 0)

@@ -62,7 +62,7 @@ struct out_packet {
 	} control; /* TTL and source */
 };
 
-struct channel {
+struct ping_channel {
 	struct watch_fd watch;
 	struct timer flush;
 	int family, fd; /* fd is -1 where pings are not allowed */
@@ -82,7 +82,7 @@ struct channel {
 };
 
 struct pinger {
-	struct channel v4, v6;
+	struct ping_channel v4, v6;
 };
 
 /* The cookie of a packet as it is sent: the slot's index, its number of uses, and the random bits.
@@ -98,14 +98,14 @@ struct ping_slot *pinger_slot(const struct ping_slots *slots, uint32_t number);
 void pinger_fail(struct ping_slot *slot, const struct ping_error *error);
 
 /* The caller frees it with free(). */
-struct ping_inbox *pinger_inbox_new(const struct channel *channel);
+struct ping_inbox *pinger_inbox_new(const struct ping_channel *channel);
 /* Reads the replies and errors of both sockets. Callbacks may send new packets. */
 void pinger_read(void *channel, int fd, int what);
-void pinger_read_errors(struct channel *channel);
+void pinger_read_errors(struct ping_channel *channel);
 /* Handles one reply, or one entry of the error queue, of N bytes, read at the instant AT. The bytes
  * come from the network; the fuzzer calls this, too. */
 void pinger_take_reply(
-	struct channel *channel, struct msghdr *m, size_t n, const struct clock_pair *at);
-void pinger_take_error(struct channel *channel, struct msghdr *m, size_t n);
+	struct ping_channel *channel, struct msghdr *m, size_t n, const struct clock_pair *at);
+void pinger_take_error(struct ping_channel *channel, struct msghdr *m, size_t n);
 
 #endif

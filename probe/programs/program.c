@@ -120,8 +120,7 @@ static void check_placeholders(const struct program *p, const char *path, struct
 				pair_find(&p->arguments, name) == NULL)
 				problems_add_at(problems, path, "command",
 					"{%s} is none of arguments; accepted: {host}, {address}, "
-					"and "
-					"names of arguments: {NAME: PATTERN}",
+					"and names of arguments: {NAME: PATTERN}",
 					name);
 }
 

@@ -12,8 +12,8 @@
 
 struct program {
 	char *name;
-	struct strings
-		command; /* the path and its arguments; {NAME} stands for what a monitor fills in */
+	/* the path and its arguments; {NAME} stands for what a monitor fills in */
+	struct strings command;
 	struct pairs arguments; /* what a monitor may fill in: NAME -> the pattern of its values */
 	int64_t timeout_ms;     /* it runs no longer, whatever the monitor says */
 };

@@ -4,6 +4,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "quorate/duration.h"
 #include "quorate/monitor.h"
 
 #include <openssl/evp.h>
@@ -16,7 +17,6 @@
 
 #define NAME_MAX_BYTES_SHOWN 512
 #define CHAINED_MAX_BYTES    160
-#define DAY_MS               86400000
 
 char *cert_name_text(const X509_NAME *name, size_t max_bytes)
 {

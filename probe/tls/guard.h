@@ -18,8 +18,8 @@
 
 /* Embedded; zeroed at first. */
 struct tls_guard {
-	const uint64_t
-		*turn; /* borrowed: another number with every turn; NULL: nothing is waited for */
+	/* borrowed: another number with every turn; NULL: nothing is waited for */
+	const uint64_t *turn;
 	uint64_t seen;
 	size_t taken;       /* in the turn SEEN */
 	bool timed;         /* it matters when bytes come: */

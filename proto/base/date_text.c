@@ -4,13 +4,13 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 
-#define DAY_S      86400
 #define FILLED_MAX 65536
 
 enum form { FORM_DAY, FORM_MONTH, FORM_SECONDS };

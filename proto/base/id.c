@@ -2,6 +2,8 @@
 /* Ids as text and as hash. New ids are made in rand.c. */
 #include "quorate/id.h"
 
+#include "proto/base/encoding.h"
+
 #include <endian.h>
 #include <string.h>
 
@@ -20,17 +22,6 @@ char *id_format(const struct id *id, char text[ID_TEXT_SIZE])
 	return text;
 }
 
-static int hex(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	if (c >= 'a' && c <= 'f')
-		return c - 'a' + 10;
-	if (c >= 'A' && c <= 'F')
-		return c - 'A' + 10;
-	return -1;
-}
-
 int id_parse(const char *text, struct id *out)
 {
 	for (int i = 0; i < 16; i++) {
@@ -40,10 +31,10 @@ int id_parse(const char *text, struct id *out)
 			if (*text++ != '-')
 				return -1;
 		}
-		high = hex(*text);
+		high = hex_digit(*text);
 		if (high == -1)
 			return -1;
-		low = hex(text[1]);
+		low = hex_digit(text[1]);
 		if (low == -1)
 			return -1;
 		out->byte[i] = (uint8_t)(high << 4 | low);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Random numbers from the kernel, ids and tokens. */
+#include "proto/base/encoding.h"
 #include "proto/base/rand.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -67,14 +68,11 @@ struct id id_new(void)
 
 void rand_hex(char *out, size_t size_bytes)
 {
-	static const char digits[] = "0123456789abcdef";
-
 	for (size_t i = 0; i < size_bytes; i++) {
 		unsigned char byte;
 
 		rand_bytes(&byte, 1);
-		out[2 * i] = digits[byte >> 4];
-		out[2 * i + 1] = digits[byte & 15];
+		hex_encode(out + 2 * i, &byte, 1);
 	}
 	out[2 * size_bytes] = '\0';
 }

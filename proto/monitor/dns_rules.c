@@ -137,8 +137,7 @@ static void check_answers(const struct monitor *m, const char *path, struct prob
 	if (n > 0 && !strings_have(&m->expect.rcode, "NOERROR"))
 		problems_add(problems, at,
 			"are only there with the response code NOERROR, which expect.rcode does "
-			"not "
-			"accept");
+			"not accept");
 }
 
 void dns_check(const struct monitor *m, const char *path, struct problems *problems)
@@ -150,7 +149,6 @@ void dns_check(const struct monitor *m, const char *path, struct problems *probl
 	if (m->request.record != RECORD_PTR && address_family_of(m->target) != FAMILY_AUTO)
 		problems_add(problems, at,
 			"'%s' is an address, which only a PTR record belongs to; accepted: a name "
-			"to "
-			"look up, or record: PTR",
+			"to look up, or record: PTR",
 			m->target);
 }

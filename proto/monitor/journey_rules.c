@@ -91,8 +91,7 @@ void saved_value_check(const void *object, const char *path, struct problems *pr
 	if (places == 0 && v->regex == NULL)
 		problems_add(problems, path,
 			"where is the value? accepted: json, header, cookie, or regex for a part "
-			"of the "
-			"body");
+			"of the body");
 }
 
 static bool given(const struct credential *c)

@@ -5,6 +5,7 @@
  * and without SCHEMA_WIRE.
  */
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
 
@@ -68,22 +69,15 @@ static const char *expand_short_form(json_t *monitor, const char *path, struct p
 	return form;
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text == NULL ? "" : text;
-}
-
 /* The type that is given, or -1. */
 static int kind_of(const json_t *monitor)
 {
-	return check_kind_find(text_of(monitor, "type"));
+	return check_kind_find(member_text_or_empty(monitor, "type"));
 }
 
 static int method_of(const json_t *request)
 {
-	const char *method = text_of(request, "method");
+	const char *method = member_text_or_empty(request, "method");
 
 	for (int i = 0; http_method_names[i] != NULL; i++)
 		if (strcmp(method, http_method_names[i]) == 0)
@@ -132,7 +126,7 @@ static bool watches_certificates(const json_t *monitor)
 	case TLS_WHEN_ASKED:
 		return monitor_asks_for_tls(json_object_get(monitor, "request"));
 	case TLS_BY_SCHEME:
-		return strncasecmp(text_of(monitor, "target"), "https://", 8) == 0;
+		return strncasecmp(member_text_or_empty(monitor, "target"), "https://", 8) == 0;
 	case TLS_ALWAYS:
 		return true;
 	}
@@ -160,7 +154,7 @@ static void fill_in_registration(json_t *monitor)
 /* wss:// and https:// are the same connection, so the second one is stored. */
 static void settle_scheme(json_t *monitor)
 {
-	const char *target = text_of(monitor, "target");
+	const char *target = member_text_or_empty(monitor, "target");
 
 	if (strncasecmp(target, "ws://", 5) == 0 || strncasecmp(target, "wss://", 6) == 0)
 		json_object_set_new(monitor, "target", json_sprintf("http%s", target + 2));
@@ -178,7 +172,7 @@ static void fill_in(json_t *monitor)
 	if (kind == CHECK_WEBSOCKET)
 		settle_scheme(monitor);
 	if (!is_given(monitor, "timeout") &&
-		duration_parse(text_of(monitor, "interval"), &interval_ms) == 0 &&
+		duration_parse(member_text_or_empty(monitor, "interval"), &interval_ms) == 0 &&
 		interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_DEFAULT_MS)
 		json_object_set(monitor, "timeout", json_object_get(monitor, "interval"));
 	if (changes_target(monitor) && (inner = own_object(monitor, "quorum")) != NULL &&

@@ -22,17 +22,17 @@ static void decode_object(const struct decoder *d, const struct schema *schema, 
 
 /* Decodes a text inside of a list or object. */
 static char *decode_item(
-	const struct decoder *d, const struct place *at, const json_t *in, const char *path)
+	const struct decoder *d, const struct schema_place *at, const json_t *in, const char *path)
 {
 	const struct field item = {
 		.name = at->f->name, .type = FIELD_STRING, .flags = at->f->flags};
-	const struct place inner = {.f = &item, .in = in, .path = path};
+	const struct schema_place inner = {.f = &item, .in = in, .path = path};
 	char *text = NULL;
 
 	return schema_decode_text(d, &inner, &text) == -1 ? NULL : text;
 }
 
-static int check_count(const struct decoder *d, const struct place *at, size_t n)
+static int check_count(const struct decoder *d, const struct schema_place *at, size_t n)
 {
 	if (n <= field_max(at->f))
 		return 0;
@@ -40,7 +40,8 @@ static int check_count(const struct decoder *d, const struct place *at, size_t n
 	return -1;
 }
 
-static int decode_strings(const struct decoder *d, const struct place *at, struct strings *out)
+static int decode_strings(
+	const struct decoder *d, const struct schema_place *at, struct strings *out)
 {
 	size_t n = json_is_string(at->in) ? 1 : json_array_size(at->in);
 	int error = 0;
@@ -73,7 +74,7 @@ static bool pair_name_ok(const char *name)
 }
 
 static int decode_credential(
-	const struct decoder *d, const struct place *at, struct credential *out)
+	const struct decoder *d, const struct schema_place *at, struct credential *out)
 {
 	const struct scope all = {.mask = UINT32_MAX};
 	size_t before = d->problems->total;
@@ -91,11 +92,11 @@ static int decode_credential(
 }
 
 /* Decodes a text or credential inside of a list or object. */
-static int decode_member(const struct decoder *d, const struct place *at, const json_t *in,
+static int decode_member(const struct decoder *d, const struct schema_place *at, const json_t *in,
 	const char *path, struct credential *out)
 {
 	const struct field item = {.name = at->f->name, .type = FIELD_CREDENTIAL};
-	const struct place inner = {.f = &item, .in = in, .path = path};
+	const struct schema_place inner = {.f = &item, .in = in, .path = path};
 
 	if (at->f->type == FIELD_CREDENTIALS)
 		return decode_credential(d, &inner, out);
@@ -103,7 +104,7 @@ static int decode_member(const struct decoder *d, const struct place *at, const 
 	return out->value == NULL ? -1 : 0;
 }
 
-static int decode_pairs(const struct decoder *d, const struct place *at, struct pairs *out)
+static int decode_pairs(const struct decoder *d, const struct schema_place *at, struct pairs *out)
 {
 	size_t n = json_object_size(at->in);
 	int error = 0;
@@ -138,8 +139,8 @@ static int decode_pairs(const struct decoder *d, const struct place *at, struct 
 	return error;
 }
 
-static int decode_list(const struct decoder *d, const struct place *at, const struct scope *scope,
-	struct list *out)
+static int decode_list(const struct decoder *d, const struct schema_place *at,
+	const struct scope *scope, struct list *out)
 {
 	const struct schema *sub = at->f->sub;
 	size_t n = json_array_size(at->in), before = d->problems->total;
@@ -162,7 +163,7 @@ static int decode_list(const struct decoder *d, const struct place *at, const st
 	return d->problems->total == before ? 0 : -1;
 }
 
-static int decode_custom(const struct decoder *d, const struct place *at, void *out)
+static int decode_custom(const struct decoder *d, const struct schema_place *at, void *out)
 {
 	const char *why = NULL;
 	char found[FOUND_SIZE];
@@ -177,8 +178,8 @@ static int decode_custom(const struct decoder *d, const struct place *at, void *
 	return -1;
 }
 
-static int decode_value(
-	const struct decoder *d, const struct place *at, const struct scope *scope, void *out)
+static int decode_value(const struct decoder *d, const struct schema_place *at,
+	const struct scope *scope, void *out)
 {
 	size_t before = d->problems->total;
 
@@ -206,7 +207,7 @@ int schema_decode_value(const struct field *f, unsigned flags, const json_t *in,
 	struct problems *problems)
 {
 	const struct decoder d = {.flags = flags, .problems = problems};
-	const struct place at = {.f = f, .in = in, .path = f->name};
+	const struct schema_place at = {.f = f, .in = in, .path = f->name};
 	const struct scope all = {.mask = UINT32_MAX};
 
 	return decode_value(&d, &at, &all, out);
@@ -230,7 +231,7 @@ static void set_fallback(const struct field *f, const struct scope *scope, void 
 	if (value != NULL) {
 		struct problems problems; /* large, so it is not zeroed for each field */
 		const struct decoder d = {.flags = SCHEMA_WIRE, .problems = &problems};
-		const struct place at = {.f = f, .in = value, .path = f->name};
+		const struct schema_place at = {.f = f, .in = value, .path = f->name};
 
 		problems.n = problems.total = 0;
 
@@ -239,8 +240,8 @@ static void set_fallback(const struct field *f, const struct scope *scope, void 
 	}
 }
 
-static void decode_field(
-	const struct decoder *d, const struct place *at, const struct scope *scope, void *out)
+static void decode_field(const struct decoder *d, const struct schema_place *at,
+	const struct scope *scope, void *out)
 {
 	char accepts[ACCEPTS_SIZE], found[FOUND_SIZE];
 	const char *why = NULL;
@@ -298,7 +299,8 @@ static void decode_fields(const struct decoder *d, const struct schema *schema,
 	for (size_t i = 0; i < schema->n_fields; i++) {
 		const struct field *f = &schema->fields[i];
 		char inner[PATH_SIZE];
-		const struct place at = {.f = f, .in = json_object_get(in, f->name), .path = inner};
+		const struct schema_place at = {
+			.f = f, .in = json_object_get(in, f->name), .path = inner};
 
 		schema_join_path(inner, path, f->name);
 		decode_field(d, &at, scope, field_at(f, out));
@@ -335,7 +337,7 @@ static void decode_object(const struct decoder *outer, const struct schema *sche
 	struct scope scope, const json_t *in, void *out, const char *path)
 {
 	const struct field self = {.name = schema->name, .type = FIELD_OBJECT, .sub = schema};
-	const struct place whole = {.f = &self, .in = in, .path = path};
+	const struct schema_place whole = {.f = &self, .in = in, .path = path};
 	struct decoder own = *outer;
 	const struct decoder *d = &own;
 	const struct schema *form;

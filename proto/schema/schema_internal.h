@@ -62,7 +62,7 @@ struct decoder {
 };
 
 /* A value that is being decoded, with its field and path. */
-struct place {
+struct schema_place {
 	const struct field *f;
 	const json_t *in;
 	const char *path;
@@ -73,17 +73,17 @@ void schema_join_path(char out[PATH_SIZE], const char *path, const char *name);
 /* Writes, for example, "monitors[2]". */
 void schema_index_path(char out[PATH_SIZE], const char *path, size_t i);
 /* Writes the value as it may be shown: cut, and without control characters. Returns OUT. */
-const char *schema_show(const struct place *at, char out[FOUND_SIZE]);
+const char *schema_show(const struct schema_place *at, char out[FOUND_SIZE]);
 /* Like schema_show(), but without quotes, and also for secrets. So it must not be called for
  * these. */
 const char *schema_show_bare(const json_t *in, char out[FOUND_SIZE]);
 /* Adds a problem. WHY is the middle of the sentence, for example "needs a unit, for example 5s". */
 PRINTF_LIKE(3, 4)
-void schema_refuse(const struct decoder *d, const struct place *at, const char *why, ...);
-void schema_refuse_type(const struct decoder *d, const struct place *at);
+void schema_refuse(const struct decoder *d, const struct schema_place *at, const char *why, ...);
+void schema_refuse_type(const struct decoder *d, const struct schema_place *at);
 /* Adds a problem with a field that exists, but not in the variant of SCOPE. */
 void schema_refuse_variant(
-	const struct decoder *d, const struct place *at, const struct scope *scope);
+	const struct decoder *d, const struct schema_place *at, const struct scope *scope);
 /* Adds a problem for each member of IN that neither SCHEMA nor FORM knows. FORM is the form of the
  * object; NULL: it has none. */
 void schema_refuse_unknown(const struct decoder *d, const struct schema *schema,
@@ -107,7 +107,9 @@ static inline bool field_is_read(const struct decoder *d, const struct field *f)
 
 /* Both decode a single JSON value, the first one a text. They return 0, or -1 after adding a
  * problem. See schema_scalar.c. */
-MUST_CHECK int schema_decode_text(const struct decoder *d, const struct place *at, char **out);
-MUST_CHECK int schema_decode_scalar(const struct decoder *d, const struct place *at, void *out);
+MUST_CHECK int schema_decode_text(
+	const struct decoder *d, const struct schema_place *at, char **out);
+MUST_CHECK int schema_decode_scalar(
+	const struct decoder *d, const struct schema_place *at, void *out);
 
 #endif

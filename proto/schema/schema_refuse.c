@@ -99,7 +99,7 @@ static bool may_be_secret(const struct field *f, const json_t *in)
 	return found;
 }
 
-const char *schema_show(const struct place *at, char out[FOUND_SIZE])
+const char *schema_show(const struct schema_place *at, char out[FOUND_SIZE])
 {
 	if (may_be_secret(at->f, at->in))
 		snprintf(out, FOUND_SIZE, "the value");
@@ -111,7 +111,7 @@ const char *schema_show(const struct place *at, char out[FOUND_SIZE])
 }
 
 /* Writes, for example: "'5' needs a unit, for example 5s; accepted: a duration from 1s to 1d". */
-void schema_refuse(const struct decoder *d, const struct place *at, const char *why, ...)
+void schema_refuse(const struct decoder *d, const struct schema_place *at, const char *why, ...)
 {
 	char found[FOUND_SIZE], accepts[ACCEPTS_SIZE], text[160];
 	va_list args;
@@ -124,7 +124,7 @@ void schema_refuse(const struct decoder *d, const struct place *at, const char *
 		accepts);
 }
 
-void schema_refuse_type(const struct decoder *d, const struct place *at)
+void schema_refuse_type(const struct decoder *d, const struct schema_place *at)
 {
 	bool text = at->f->type == FIELD_STRING || at->f->type == FIELD_CREDENTIAL;
 	bool quotable = text && json_is_number(at->in);
@@ -140,7 +140,7 @@ void schema_refuse_type(const struct decoder *d, const struct place *at)
 
 /* Writes, for example: "not an option of type http, only of: tcp". */
 void schema_refuse_variant(
-	const struct decoder *d, const struct place *at, const struct scope *scope)
+	const struct decoder *d, const struct schema_place *at, const struct scope *scope)
 {
 	const char *const *names = scope->selector->names;
 	char only[96] = "";

@@ -14,7 +14,7 @@
 
 #define EXACT_MAX 9007199254740992.0 /* doubles represent all integers up to this one exactly */
 
-static int decode_bool(const struct decoder *d, const struct place *at, bool *out)
+static int decode_bool(const struct decoder *d, const struct schema_place *at, bool *out)
 {
 	if (!json_is_boolean(at->in)) {
 		schema_refuse_type(d, at);
@@ -24,7 +24,7 @@ static int decode_bool(const struct decoder *d, const struct place *at, bool *ou
 	return 0;
 }
 
-static int check_bounds(const struct decoder *d, const struct place *at, double value)
+static int check_bounds(const struct decoder *d, const struct schema_place *at, double value)
 {
 	bool time = at->f->type == FIELD_DURATION;
 
@@ -36,7 +36,7 @@ static int check_bounds(const struct decoder *d, const struct place *at, double 
 	return -1;
 }
 
-static int decode_int(const struct decoder *d, const struct place *at, int64_t *out)
+static int decode_int(const struct decoder *d, const struct schema_place *at, int64_t *out)
 {
 	double real = json_real_value(at->in); /* spreadsheets write 5.0 for 5 */
 	bool whole = json_is_real(at->in) && fabs(real) < EXACT_MAX && real == floor(real);
@@ -54,7 +54,7 @@ static int decode_int(const struct decoder *d, const struct place *at, int64_t *
 	return 0;
 }
 
-static int decode_number(const struct decoder *d, const struct place *at, double *out)
+static int decode_number(const struct decoder *d, const struct schema_place *at, double *out)
 {
 	if (!json_is_number(at->in)) {
 		schema_refuse_type(d, at);
@@ -64,7 +64,7 @@ static int decode_number(const struct decoder *d, const struct place *at, double
 	return check_bounds(d, at, *out);
 }
 
-static int decode_duration(const struct decoder *d, const struct place *at, int64_t *out)
+static int decode_duration(const struct decoder *d, const struct schema_place *at, int64_t *out)
 {
 	const char *text = json_string_value(at->in);
 	char found[FOUND_SIZE];
@@ -88,7 +88,7 @@ static int decode_duration(const struct decoder *d, const struct place *at, int6
 	return check_bounds(d, at, (double)*out);
 }
 
-static int decode_percent(const struct decoder *d, const struct place *at, double *out)
+static int decode_percent(const struct decoder *d, const struct schema_place *at, double *out)
 {
 	if (json_is_number(at->in))
 		*out = json_number_value(at->in);
@@ -106,7 +106,7 @@ static int decode_percent(const struct decoder *d, const struct place *at, doubl
 	return 0;
 }
 
-int schema_decode_text(const struct decoder *d, const struct place *at, char **out)
+int schema_decode_text(const struct decoder *d, const struct schema_place *at, char **out)
 {
 	size_t n = json_string_length(at->in);
 
@@ -129,7 +129,7 @@ int schema_decode_text(const struct decoder *d, const struct place *at, char **o
 	return 0;
 }
 
-static int decode_enum(const struct decoder *d, const struct place *at, int *out)
+static int decode_enum(const struct decoder *d, const struct schema_place *at, int *out)
 {
 	const char *text = json_string_value(at->in), *near;
 	char number[32];
@@ -157,7 +157,7 @@ static int decode_enum(const struct decoder *d, const struct place *at, int *out
 	return -1;
 }
 
-static int decode_id(const struct decoder *d, const struct place *at, struct id *out)
+static int decode_id(const struct decoder *d, const struct schema_place *at, struct id *out)
 {
 	if (!json_is_string(at->in)) {
 		schema_refuse_type(d, at);
@@ -171,7 +171,7 @@ static int decode_id(const struct decoder *d, const struct place *at, struct id 
 	return 0;
 }
 
-static int decode_time(const struct decoder *d, const struct place *at, int64_t *out)
+static int decode_time(const struct decoder *d, const struct schema_place *at, int64_t *out)
 {
 	if (!json_is_string(at->in)) {
 		schema_refuse_type(d, at);
@@ -185,7 +185,7 @@ static int decode_time(const struct decoder *d, const struct place *at, int64_t 
 	return 0;
 }
 
-int schema_decode_scalar(const struct decoder *d, const struct place *at, void *out)
+int schema_decode_scalar(const struct decoder *d, const struct schema_place *at, void *out)
 {
 	switch (at->f->type) {
 	case FIELD_BOOL:

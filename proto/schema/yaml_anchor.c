@@ -14,7 +14,7 @@ void yaml_set_anchor(
 	struct reader *r, const char *name, json_t *value, const struct mark *mark, size_t nodes)
 {
 	r->anchor = mem_resize(r->anchor, r->n_anchors + 1, sizeof(*r->anchor));
-	r->anchor[r->n_anchors++] = (struct anchor){.name = mem_strdup(name),
+	r->anchor[r->n_anchors++] = (struct anchored_value){.name = mem_strdup(name),
 		.value = json_incref(value),
 		.mark = mark,
 		.nodes = nodes};
@@ -32,7 +32,7 @@ void yaml_forget_anchors(struct reader *r)
 }
 
 /* Finds the last anchor with this name, since a name may be used again. */
-static const struct anchor *find_anchor(const struct reader *r, const char *name)
+static const struct anchored_value *find_anchor(const struct reader *r, const char *name)
 {
 	for (size_t i = r->n_anchors; i > 0; i--)
 		if (strcmp(r->anchor[i - 1].name, name) == 0)
@@ -43,7 +43,7 @@ static const struct anchor *find_anchor(const struct reader *r, const char *name
 int yaml_read_alias(struct reader *r, int depth, json_t **out, struct mark *mark)
 {
 	const char *name = (const char *)r->event.data.alias.anchor;
-	const struct anchor *anchor = find_anchor(r, name);
+	const struct anchored_value *anchor = find_anchor(r, name);
 
 	if (anchor == NULL)
 		return yaml_fail_here(

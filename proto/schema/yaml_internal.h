@@ -29,7 +29,7 @@ struct yaml_doc {
 };
 
 /* A value that aliases can repeat. */
-struct anchor {
+struct anchored_value {
 	char *name;
 	json_t *value; /* owned */
 	const struct mark *mark;
@@ -42,9 +42,9 @@ struct reader {
 	bool has_event;
 	const char *text; /* UTF-8 */
 	size_t size_bytes;
-	bool has_pairs;        /* `text` comes from yaml_hide_pairs() */
-	struct yaml_doc *doc;  /* the document that is being read */
-	struct anchor *anchor; /* the anchors of this document */
+	bool has_pairs;                /* `text` comes from yaml_hide_pairs() */
+	struct yaml_doc *doc;          /* the document that is being read */
+	struct anchored_value *anchor; /* the anchors of this document */
 	size_t n_anchors;
 	bool has_aliases;
 	size_t nodes; /* number of values so far, including repeated ones */

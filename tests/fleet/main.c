@@ -16,6 +16,8 @@
  */
 #include "tests/fleet/fleet.h"
 
+#include "quorate/duration.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +25,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#define DAY_MS    86400000
 #define YEAR_DAYS 365.25
 #define LIAR      4
 

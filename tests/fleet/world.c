@@ -7,14 +7,15 @@
  */
 #include "tests/fleet/fleet.h"
 
+#include "quorate/duration.h"
+
 #include <stdlib.h>
 
 const int64_t fault_ms[FAULT_LENGTHS] = {1000, 10000, 60000, 600000};
 
 enum { KIND_PATH = 1, KIND_REGION_BLIND, KIND_REGION_CUT, KIND_OUTAGE, KIND_HANG, KIND_MONITOR };
 
-#define SHARE(x)  ((uint32_t)((x)*4294967296.0))
-#define MINUTE_MS 60000
+#define SHARE(x) ((uint32_t)((x)*4294967296.0))
 
 /* Outages of a target. The longest begin once in three days; in one of 526 minutes there is one of
  * 1 s, of 10 s, or for the whole minute, in these parts of 19. */

@@ -52,7 +52,7 @@ static void address(int family, bool other, struct sockaddr_storage *out)
 
 static struct ping_listener listener = {.reply = on_reply, .error = on_error};
 
-static void fill(struct channel *c, struct ping_slot *slots, int family)
+static void fill(struct ping_channel *c, struct ping_slot *slots, int family)
 {
 	struct sockaddr_storage to;
 	address(family, false, &to);
@@ -76,7 +76,8 @@ static void fill(struct channel *c, struct ping_slot *slots, int family)
 }
 
 /* Whether N bytes at P are what was sent as packet INDEX (TYPE: of reply, or request). */
-static bool is_packet(const struct channel *c, const uint8_t *p, size_t n, int index, bool quoted)
+static bool is_packet(
+	const struct ping_channel *c, const uint8_t *p, size_t n, int index, bool quoted)
 {
 	struct ping_cookie cookie = pinger_cookie(&c->slots.block[0][index]);
 	if (n < ICMP_HEADER_BYTES || p[6] != 0 || p[7] != index)
@@ -88,7 +89,7 @@ static bool is_packet(const struct channel *c, const uint8_t *p, size_t n, int i
 	return memcmp(p + ICMP_HEADER_BYTES, &cookie, sizeof(cookie)) == 0;
 }
 
-static void as_reply(struct channel *c, struct msghdr *m, size_t n, bool other)
+static void as_reply(struct ping_channel *c, struct msghdr *m, size_t n, bool other)
 {
 	const struct clock_pair at = {.now_us = READ_AT_US, .wall_us = 5000};
 	uint8_t *p = m->msg_iov->iov_base;
@@ -103,7 +104,8 @@ static void as_reply(struct channel *c, struct msghdr *m, size_t n, bool other)
 		ensure(!other && is_packet(c, p + skip, n - skip, answered, false));
 }
 
-static void as_error(struct channel *c, struct msghdr *m, size_t n, bool other, const uint8_t *told)
+static void as_error(
+	struct ping_channel *c, struct msghdr *m, size_t n, bool other, const uint8_t *told)
 {
 	union {
 		struct cmsghdr align;
@@ -131,7 +133,7 @@ static void as_error(struct channel *c, struct msghdr *m, size_t n, bool other, 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
 	static struct ping_slot slots[BLOCK_SLOTS];
-	static struct channel c;
+	static struct ping_channel c;
 	struct sockaddr_storage from;
 	if (size_bytes < 4)
 		return 0;

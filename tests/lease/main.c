@@ -12,12 +12,11 @@
  */
 #include "tests/lease/scenario.h"
 
+#include "quorate/duration.h"
 #include "tests/prop/rng.h"
 
 #include <string.h>
 #include <unistd.h>
-
-#define DAY_MS 86400000
 
 static void usage(void)
 {

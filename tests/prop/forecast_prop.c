@@ -14,12 +14,12 @@
 #include <cmocka.h>
 
 #include "coordinator/core/forecast.h"
+#include "quorate/duration.h"
 #include "tests/prop/rng.h"
 
 #include <math.h>
 
-#define DAY_S INT64_C(86400)
-#define RUNS  20000
+#define RUNS 20000
 
 static struct rng rng;
 

@@ -14,9 +14,9 @@
 
 #include "coordinator/core/objective.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 #include "tests/prop/rng.h"
 
-#define DAY_S    86400
 #define PERIOD_S (28 * DAY_S)
 #define NOW_S    (100 * DAY_S)
 #define SPANS    40
@@ -68,12 +68,13 @@ static void check_windows(const struct objective_sums *sums, const struct span *
 	}
 }
 
-static void check_alert(const struct objective_sums *sums, int64_t target, const struct budget *b)
+static void check_alert(
+	const struct objective_sums *sums, int64_t target, const struct error_budget *b)
 {
 	int pace = objective_burns(sums, target);
 
 	for (int i = 0; i < PACE_COUNT; i++) {
-		const struct pace *p = &objective_paces[i];
+		const struct burn_pace *p = &objective_paces[i];
 		double part = (double)p->percent / 100 * (double)b->whole_s;
 		bool burns = sums->short_s[i] > 0 && (double)sums->long_s[i] >= part - 1e-6 &&
 			     (double)sums->short_s[i] / (double)p->short_s >=
@@ -95,7 +96,7 @@ static void laws(void **state)
 		struct span span[SPANS];
 		size_t n = make_history(span);
 		objective_add(&sums, span, n, &period, true);
-		struct budget b = objective_budget(&sums, target);
+		struct error_budget b = objective_budget(&sums, target);
 		int64_t share = availability_share(&sums.period);
 		assert_int_equal(sums.rest_s, 0);
 		if (share >= 0)

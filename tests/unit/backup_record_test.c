@@ -9,13 +9,12 @@
 #include "coordinator/backup/record.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-#define DAY_MS INT64_C(86400000)
 
 static int64_t day(int n)
 {

@@ -98,7 +98,7 @@ static void placeholders(void **state UNUSED)
 		"{host}", "port", 443, "none");
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const struct target target = {cases[i].address, labels};
+		const struct discovered_target target = {cases[i].address, labels};
 		json_t *template = json_pack("{s:s}", "v", cases[i].template),
 		       *out = template_fill(template, &target);
 		const char *filled = json_string_value(json_object_get(out, "v"));

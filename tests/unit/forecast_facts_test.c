@@ -8,11 +8,10 @@
 
 #include "coordinator/explain/forecast_facts.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
 
 #include <math.h>
 #include <stdlib.h>
-
-#define DAY_S 86400
 
 static json_t *json(const char *text)
 {

@@ -8,10 +8,10 @@
 
 #include "coordinator/core/forecast.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
 #include <math.h>
 
-#define DAY_S 86400
 #define NEVER FORECAST_NEVER
 
 static void a_count_reaches_its_commitment(void **state)

@@ -86,7 +86,7 @@ struct act {
 	char what; /* s: start, 0 … 9: exit status, f: failure, t: only time, x: reports may have been lost until now */
 };
 
-static void play(struct job *job, const struct schedule *s, const struct act *act)
+static void play(struct heartbeat_job *job, const struct schedule *s, const struct act *act)
 {
 	int64_t now = at(act->at);
 
@@ -166,7 +166,7 @@ static void test_stories(void **state UNUSED)
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct schedule s = schedule_of(rows[i].target, NULL, UNSET);
-		struct job job;
+		struct heartbeat_job job;
 		job_init(&job, at(DAY("00:00:00")));
 		for (const struct act *act = rows[i].acts; act->at; act++)
 			play(&job, &s, act);
@@ -179,7 +179,7 @@ static void test_stories(void **state UNUSED)
 static void test_deadline_is_when_it_happens(void **state UNUSED)
 {
 	struct schedule s = schedule_of("30 3 * * *", "Asia/Tokyo", 60000);
-	struct job job;
+	struct heartbeat_job job;
 	int64_t deadline;
 
 	job_init(&job, at(DAY("00:00:00")));
@@ -197,7 +197,7 @@ static void test_deadline_is_when_it_happens(void **state UNUSED)
 static void test_words(void **state UNUSED)
 {
 	struct schedule s = schedule_of("30 3 * * *", NULL, UNSET);
-	struct job job;
+	struct heartbeat_job job;
 	char text[257];
 
 	job_init(&job, at(DAY("00:00:00")));

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TESTS_NOTIFY_KIT_H
 #define QUORATE_TESTS_NOTIFY_KIT_H
 
+#include "quorate/duration.h"
 #include "tests/unit/store_fixture.h"
 
 #include "coordinator/notify/channels/signature.h"
@@ -230,7 +231,6 @@ struct stage {
 /* Failures are tried again at once, and a message lives for a day. */
 static const int64_t quick_ms[] = {10};
 static const struct pace_waits quick = {quick_ms, 1};
-#define DAY_MS INT64_C(86400000)
 static const struct outbox_times patient = {&quick, &quick, DAY_MS, DAY_MS, DAY_MS};
 /* The same, for a fraction of a second only. */
 static const struct outbox_times hasty = {&quick, &quick, 200, 20, DAY_MS};

@@ -738,7 +738,7 @@ static void many_dead_letters_wait_again_in_their_order(void **state)
 	notify_set_room(s->notify, INT64_MAX);
 	assert_int_equal(treat_dead(s, DEAD_SEND, "chat", NULL), N);
 	assert_counts(s, N, 0, 0, 0);
-	const struct message *m = s->notify->channels->queues->first;
+	const struct queued_message *m = s->notify->channels->queues->first;
 	for (int i = 1; i <= N; i++, m = m->next) {
 		char sequence[32];
 		snprintf(sequence, sizeof(sequence), "\"sequence\":%d}", i);

@@ -8,9 +8,8 @@
 
 #include "coordinator/core/objective.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
-#define DAY_S  INT64_C(86400)
-#define HOUR_S INT64_C(3600)
 #define NOW_S  (100 * DAY_S)
 #define TARGET 99900 /* 99.9 % of 30 days leaves 2592 s */
 

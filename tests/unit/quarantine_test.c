@@ -9,12 +9,12 @@
 
 #include "coordinator/core/quarantine.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
 #include <ctype.h>
 #include <string.h>
 
-#define MINUTE_MS 60000
-#define NOW_MS    1000000
+#define NOW_MS 1000000
 
 /* "a1D a1U b2D": organization, network, dissents or agrees. */
 static size_t contradictions_of(const char *text, struct contradiction *out)

@@ -3,8 +3,7 @@
 #include "tests/unit/registry_kit.h"
 
 #include "coordinator/registry/exclusions.h"
-
-#define HOUR_MS INT64_C(3600000)
+#include "quorate/duration.h"
 
 static void two_monitors(struct world *w)
 {
@@ -65,7 +64,7 @@ static void mistakes_are_refused(void **state)
 static void one_stays_until_it_is_taken_back(void **state)
 {
 	struct world *w = *state;
-	struct exclusion *e;
+	struct excluded_period *e;
 	struct problems p;
 	struct id id;
 

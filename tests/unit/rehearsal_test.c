@@ -17,7 +17,7 @@ struct told {
 	int n;
 };
 
-struct history {
+struct rehearsal_history {
 	struct rehearsal_vote vote[VOTES_MAX];
 	size_t n;
 };
@@ -36,8 +36,8 @@ static void tell(void *arg, const struct rehearsal_alert *alert)
 }
 
 /* Checks of one instant, put where their end belongs. */
-static void add_ms(struct history *h, int64_t started_at_ms, int64_t ended_at_ms, int64_t round,
-	const char *letters)
+static void add_ms(struct rehearsal_history *h, int64_t started_at_ms, int64_t ended_at_ms,
+	int64_t round, const char *letters)
 {
 	for (uint32_t i = 0; letters[i]; i++) {
 		size_t at = h->n;
@@ -60,19 +60,21 @@ static void add_ms(struct history *h, int64_t started_at_ms, int64_t ended_at_ms
 }
 
 /* Checks that end at AT_S, after 100 ms. */
-static void add(struct history *h, int64_t at_s, int64_t round, const char *letters)
+static void add(struct rehearsal_history *h, int64_t at_s, int64_t round, const char *letters)
 {
 	add_ms(h, at_s * 1000 - 100, at_s * 1000, round, letters);
 }
 
 /* Every minute from FROM_S to TO_S. */
-static void add_minutes(struct history *h, int64_t from_s, int64_t to_s, const char *letters)
+static void add_minutes(
+	struct rehearsal_history *h, int64_t from_s, int64_t to_s, const char *letters)
 {
 	for (int64_t at_s = from_s; at_s <= to_s; at_s += 60)
 		add(h, at_s, 0, letters);
 }
 
-static struct told rehearse(const struct history *h, const struct watch_rule *rule, int per_seat)
+static struct told rehearse(
+	const struct rehearsal_history *h, const struct watch_rule *rule, int per_seat)
 {
 	struct told told = {.n = 0};
 	struct rehearsal_vote *votes =
@@ -86,7 +88,7 @@ static struct told rehearse(const struct history *h, const struct watch_rule *ru
 }
 
 /* An outage of ten minutes, with the bursts that were run then. */
-static void outage(struct history *h)
+static void outage(struct rehearsal_history *h)
 {
 	add_minutes(h, 1000, 1300, "UUU");
 	add(h, 1360, 0, "DDD");
@@ -101,7 +103,7 @@ static void outage(struct history *h)
 
 static void test_recorded_bursts_confirm(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -119,7 +121,7 @@ static void test_recorded_bursts_confirm(void **state)
 /* A policy of three rounds, or of none: the history has two. */
 static void test_without_recorded_rounds_scheduled_votes_decide(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -141,7 +143,7 @@ static void test_another_quorum_decides_otherwise(void **state)
 		int down;
 		enum alert_kind kind;
 	} table[] = {{2, ALERT_REGIONAL}, {1, ALERT_DOWN}};
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 
 	(void)state;
 	add_minutes(&h, 1000, 1300, "UUU");
@@ -159,7 +161,7 @@ static void test_another_quorum_decides_otherwise(void **state)
 /* A burst is denied and nobody else speaks: the gap alone decides, by the clock. */
 static void test_a_denied_burst_is_followed_at_once(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(1, 1, 1);
 
 	(void)state;
@@ -197,7 +199,7 @@ static void test_only_the_burst_of_that_time_answers(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
-		struct history h = {.n = 0};
+		struct rehearsal_history h = {.n = 0};
 		struct watch_rule rule = kit_rule(3, 2, 2);
 		add_minutes(&h, 1000, 1300, "UUU");
 		add(&h, 1360, 0, "DDD");
@@ -216,7 +218,7 @@ static void test_only_the_burst_of_that_time_answers(void **state)
 /* The monitor's first burst ever, of three rounds: numbers 1, 2 and 3. */
 static void test_rounds_from_the_first(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -234,7 +236,7 @@ static void test_rounds_from_the_first(void **state)
 /* Rounds of then for which there is no burst here are checks as any others: they count as failures. */
 static void test_rounds_without_a_burst_are_checks(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -251,7 +253,7 @@ static void test_rounds_without_a_burst_are_checks(void **state)
 /* One region for minutes, then all: the regional alert goes on as the down one. */
 static void test_a_regional_one_is_promoted(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -270,7 +272,7 @@ static void test_a_regional_one_is_promoted(void **state)
 /* Thresholds were judged by the probes: their alerts are replayed too. Open at the end, beside others. */
 static void test_thresholds(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -293,7 +295,7 @@ static void test_thresholds(void **state)
 /* The gap is over at the instant at which the others say that it works: that is heard first. */
 static void test_votes_before_timers(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -307,7 +309,7 @@ static void test_votes_before_timers(void **state)
 
 static void test_largest_electorate(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(SEATS_MAX, SEATS_MAX, 1);
 	char letters[SEATS_MAX * PER_SEAT_MAX + 1] = {0};
 
@@ -326,7 +328,7 @@ static void test_largest_electorate(void **state)
 /* What comes at the very end counts, and nothing after it. */
 static void test_until_the_end(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -340,7 +342,7 @@ static void test_until_the_end(void **state)
 
 static void test_what_is_open_at_the_end(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -355,7 +357,7 @@ static void test_what_is_open_at_the_end(void **state)
 /* A probe that came for another in its seat: the seat has one vote, as it had then. */
 static void test_a_successor_takes_the_place(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;
@@ -376,7 +378,7 @@ static void test_a_successor_of_the_silent(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(leaver); i++) {
-		struct history h = {.n = 0};
+		struct rehearsal_history h = {.n = 0};
 		struct watch_rule rule = kit_rule(1, 1, 1);
 		rule.rounds = 0;
 		add_minutes(&h, 1000, 1300, "UU");
@@ -395,7 +397,7 @@ static void test_a_successor_of_the_silent(void **state)
  * newcomer follows it, and the third's vote stands. */
 static void test_a_successor_of_the_most_silent(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(1, 1, 1);
 
 	(void)state;
@@ -417,7 +419,7 @@ static void test_a_successor_of_the_most_silent(void **state)
 /* Two voters in each of two seats. */
 static void test_places_in_a_seat(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(2, 2, 1);
 
 	(void)state;
@@ -440,7 +442,7 @@ static void test_places_in_a_seat(void **state)
  * though the back-off would let the next one begin. */
 static void test_a_denied_burst_is_not_ordered_at_once(void **state)
 {
-	struct history h = {.n = 0};
+	struct rehearsal_history h = {.n = 0};
 	struct watch_rule rule = kit_rule(3, 2, 2);
 
 	(void)state;

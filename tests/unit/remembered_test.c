@@ -11,7 +11,7 @@
 
 #include "tests/unit/watch_kit.h"
 
-#define HOUR_MS 3600000
+#include "quorate/duration.h"
 
 /* Five seats, confirmed down by the first three. */
 static void start_down(struct kit *k, int q, int u)

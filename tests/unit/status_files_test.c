@@ -10,12 +10,12 @@
 #include "coordinator/statuspages/markup.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define NOW_MS INT64_C(1798088400000) /* 2026-12-24T05:00:00Z */
-#define DAY_MS INT64_C(86400000)
 
 static struct past past;
 static struct status_text texts[3];

@@ -8,11 +8,11 @@
 #include <cmocka.h>
 
 #include "coordinator/verdicts/internal.h"
+#include "quorate/duration.h"
 #include "tests/unit/coordinator_kit.h"
 #include "tests/unit/verdicts_walks.h"
 
-#define PROBES  3
-#define HOUR_MS INT64_C(3600000)
+#define PROBES 3
 
 struct world {
 	struct coordinator_kit k;

@@ -9,10 +9,9 @@
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
-
-#define HOUR_MS INT64_C(3600000)
 
 static int64_t instant(const char *text)
 {

@@ -10,14 +10,13 @@
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uthash.h>
-
-#define MINUTE_MS 60000
 
 struct account {
 	struct stopwatch busy; /* since minute_ms */

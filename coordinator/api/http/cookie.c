@@ -4,6 +4,7 @@
 #include "coordinator/api/http/cookie.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -30,8 +31,7 @@ static void sign(const struct api_key *key, const char *head, char out[SIGNATURE
 	snprintf(text, sizeof(text), "session %s", head);
 	ensure(HMAC(EVP_sha256(), key->hash, (int)strlen(key->hash), (const unsigned char *)text,
 		strlen(text), digest, &size));
-	for (unsigned i = 0; i < size; i++)
-		snprintf(out + (size_t)2 * i, 3, "%02x", digest[i]);
+	hex_encode(out, digest, size);
 }
 
 void cookie_make(const struct api_key *key, int64_t until_wall_ms, char out[COOKIE_TEXT_SIZE])

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/http/router.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -31,14 +32,6 @@ const char *target_error_text(enum target_error error)
 		return "the address has the same query parameter twice";
 	}
 	return "the address cannot be read";
-}
-
-static int hex_digit(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	c |= 0x20;
-	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
 static bool is_utf8(const char *text)

@@ -108,8 +108,7 @@ int api_listen_tcp(struct api *api, const char *text)
 
 	if (size_bytes == 0) {
 		log_error("api.listen_refused address=%s accepted=\"a loopback address with a "
-			  "port, for example "
-			  "127.0.0.1:7443; until the door has TLS nothing else\"",
+			  "port, for example 127.0.0.1:7443; until the door has TLS nothing else\"",
 			log_quote(text));
 		return -1;
 	}

@@ -2,6 +2,8 @@
 #include "coordinator/api/pages/ack_page.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/encoding.h"
+#include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/attr.h"
@@ -76,12 +78,13 @@ static const char *const moods[] = {"bad", "good", "neutral"};
 const char *ack_page_policy(void)
 {
 	static char policy[256];
-	unsigned char digest[EVP_MAX_MD_SIZE], base64[64];
+	unsigned char digest[EVP_MAX_MD_SIZE];
+	char base64[BASE64_SIZE(EVP_MAX_MD_SIZE)];
 	unsigned size = 0;
 	if (policy[0])
 		return policy;
 	ensure(EVP_Digest(style, sizeof(style) - 1, digest, &size, EVP_sha256(), NULL) == 1);
-	EVP_EncodeBlock(base64, digest, (int)size);
+	base64_encode(base64, digest, size);
 	snprintf(policy, sizeof(policy),
 		"default-src 'none'; style-src 'sha256-%s'; form-action 'self'; base-uri 'none'; "
 		"frame-ancestors 'none'",
@@ -94,14 +97,7 @@ const char *ack_page_policy(void)
 /* Adds TEXT so that nothing in it is markup. */
 static void put_text(struct buf *out, const char *text)
 {
-	for (; *text; text++) {
-		const char *escaped = *text == '&'   ? "&amp;"
-				      : *text == '<' ? "&lt;"
-				      : *text == '>' ? "&gt;"
-				      : *text == '"' ? "&quot;"
-						     : NULL;
-		ensure(buf_add(out, escaped ? escaped : text, escaped ? strlen(escaped) : 1) == 0);
-	}
+	ensure(html_escape(out, text, 0) == 0);
 }
 
 /* What takes the places {at}, {who}, {case} and {n} in phrases. */

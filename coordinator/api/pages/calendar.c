@@ -12,12 +12,12 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#define DAY_MS         INT64_C(86400000)
 #define PAST_MS        (31 * DAY_MS)
 #define FUTURE_MS      (183 * DAY_MS)
 #define LINE_MAX_BYTES 75

@@ -10,14 +10,12 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 #include "quorate/limits.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define MINUTE_MS INT64_C(60000)
-#define DAY_MS    (24 * 60 * MINUTE_MS)
 
 /* ---- its keys in coordinator.yml */
 

@@ -3,6 +3,7 @@
 
 #include "coordinator/explain/bulletin_template.h"
 #include "proto/base/buf.h"
+#include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -18,16 +19,7 @@
 /* Slack acts upon three characters only, since its messages say "mrkdwn": false (docs.slack.dev, "Formatting text"). */
 static const char *escape_slack(char c)
 {
-	switch (c) {
-	case '&':
-		return "&amp;";
-	case '<':
-		return "&lt;";
-	case '>':
-		return "&gt;";
-	default:
-		return NULL;
-	}
+	return c == '"' ? NULL : html_replacement(c, 0);
 }
 
 /* In Markdown a backslash takes the meaning of a character away. It does not help against "@all", which calls everybody:

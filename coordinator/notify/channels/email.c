@@ -80,8 +80,7 @@ static void check_options(const void *object, const char *path, struct problems 
 	if (o->user && o->tls == TLS_NONE)
 		problems_add_at(problems, path, "tls",
 			"none would show the password to others; accepted with user: auto, "
-			"starttls or "
-			"implicit");
+			"starttls or implicit");
 	if (o->password_file &&
 		secret_file_read(o->password_file, password, sizeof(password), why) == -1)
 		problems_add_at(problems, path, "password_file", "%s", why);
@@ -163,8 +162,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = BULLETIN_TEMPLATE_MAX_BYTES,
 		.doc = "A template for the same text as HTML. With text and without html, mails "
-		       "have "
-		       "no HTML."},
+		       "have no HTML."},
 };
 
 static const struct schema options_schema = {.name = "email",

@@ -68,8 +68,7 @@ static const struct field option_fields[] = {
 		.flags = FIELD_REQUIRED,
 		.min = 1,
 		.doc = "The secret access key is in this file, which others must not be able to "
-		       "read "
-		       "(mode 0600)."},
+		       "read (mode 0600)."},
 	{.name = "endpoint",
 		.type = FIELD_STRING,
 		.offset = OPTION(endpoint),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/fill.h"
 
+#include "proto/base/html.h"
 #include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin.h"
 #include "proto/base/buf.h"
@@ -87,19 +88,6 @@ static char *value_of(struct facts *facts, const char *name)
 
 /* ---- places */
 
-static void add_markup(struct buf *out, char c)
-{
-	static const char *const entities[][2] = {
-		{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}, {"'", "&#39;"}};
-	for (size_t i = 0; i < ARRAY_LEN(entities); i++) {
-		if (c != entities[i][0][0])
-			continue;
-		ensure(buf_printf(out, "%s", entities[i][1]) == 0);
-		return;
-	}
-	ensure(buf_add(out, &c, 1) == 0);
-}
-
 static void add_form(struct buf *out, char c)
 {
 	if (isalnum((unsigned char)c) || strchr("-._~", c))
@@ -126,8 +114,8 @@ static void add_value(struct buf *out, char *value, enum fill_place place)
 		ensure(buf_add(out, value, strlen(value)) == 0);
 	for (const char *c = value; *c && place == FILL_FORM; c++)
 		add_form(out, *c);
-	for (const char *c = value; *c && place == FILL_MARKUP; c++)
-		add_markup(out, *c);
+	if (place == FILL_MARKUP)
+		ensure(html_escape(out, value, HTML_APOSTROPHES) == 0);
 	free(value);
 }
 

@@ -7,6 +7,7 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -96,8 +97,7 @@ static char *make_retry_key(const char *key)
 	unsigned char hash[SHA256_DIGEST_LENGTH];
 	char hex[33];
 	SHA256((const unsigned char *)key, strlen(key), hash);
-	for (int i = 0; i < 16; i++)
-		snprintf(hex + 2 * i, 3, "%02x", hash[i]);
+	hex_encode(hex, hash, 16);
 	return mem_printf("X-Line-Retry-Key: %.8s-%.4s-8%.3s-a%.3s-%.12s", hex, hex + 8, hex + 13,
 		hex + 17, hex + 20);
 }

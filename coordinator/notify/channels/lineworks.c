@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/secret_file.h"
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -53,13 +54,11 @@ static const struct field option_fields[] = {
 	TEXT("client_id", client_id, "The client ID of the app in the Developer Console."),
 	TEXT("client_secret_file", client_secret_file,
 		"The client secret of the app is in this file, which others must not be able to "
-		"read "
-		"(mode 0600)."),
+		"read (mode 0600)."),
 	TEXT("service_account", service_account, "The service account of the app."),
 	TEXT("private_key_file", private_key_file,
 		"The private key of the service account is in this file, which others must not be "
-		"able "
-		"to read (mode 0600)."),
+		"able to read (mode 0600)."),
 	URL("api_url", api_url, API_URL, "Where the API of the service is."),
 	URL("auth_url", auth_url, AUTH_URL, "Where access tokens are given."),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
@@ -92,8 +91,8 @@ struct delivery {
 	struct curl_loop *curl;
 	char *url, *body; /* of the message */
 	char *token;      /* SECRET; NULL: there is none yet */
-	struct delivery
-		*request; /* the one that is on its way, for the token or with the message */
+	/* the one that is on its way, for the token or with the message */
+	struct delivery *request;
 	int64_t timeout_ms;
 	delivery_fn done;
 	void *arg;
@@ -163,11 +162,8 @@ static void *lineworks_open(
 /* SIZE_BYTES at DATA as base64url without padding; the caller frees it. */
 static char *encode(const void *data, size_t size_bytes)
 {
-	char *out = mem_alloc(4 * (size_bytes / 3 + 1) + 1);
-	EVP_EncodeBlock((unsigned char *)out, data, (int)size_bytes);
-	for (char *c = out; *c; c++)
-		*c = *c == '+' ? '-' : *c == '/' ? '_' : *c;
-	out[strcspn(out, "=")] = '\0';
+	char *out = mem_alloc(BASE64_SIZE(size_bytes));
+	base64url_encode(out, data, size_bytes);
 	return out;
 }
 

@@ -4,6 +4,7 @@
 #include "coordinator/explain/bulletin_template.h"
 #include "coordinator/notify/channels/mail_html.h"
 #include "proto/base/buf.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -32,8 +33,8 @@ bool mail_is_address(const char *text)
 
 static void put_base64(struct buf *out, const char *data, size_t n)
 {
-	char line[4 * ((LINE_BYTES + 2) / 3) + 1];
-	EVP_EncodeBlock((unsigned char *)line, (const unsigned char *)data, (int)n);
+	char line[BASE64_SIZE(LINE_BYTES)];
+	base64_encode(line, data, n);
 	put(out, "%s", line);
 }
 

@@ -2,6 +2,7 @@
 #include "coordinator/notify/channels/mail_html.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/html.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -20,29 +21,19 @@ static const char style[] =
 	"a{color:#0b62c4}p{color:#60646c}"
 	".button{display:inline-block;padding:10px "
 	"18px;border-radius:6px;background:#0b62c4;color:#fff;text-decoration:none}"
-	".bad{border-color:#d13415;background:#fdeeea}.good{border-color:#2b8a3e;background:#"
-	"e9f6ec}"
+	".bad{border-color:#d13415;background:#fdeeea}"
+	".good{border-color:#2b8a3e;background:#e9f6ec}"
 	".neutral{border-color:#60646c;background:#f0f0f3}"
-	"@media(prefers-color-scheme:dark){body{background:#17181a;color:#edeef0}th,p{color:#"
-	"b0b4ba}"
-	"a{color:#7cb8ff}.button{background:#0b62c4;color:#fff}.bad{background:#4a1d14}.good{"
-	"background:#183d22}.neutral{background:#"
-	"2e3035}}";
+	"@media(prefers-color-scheme:dark){body{background:#17181a;color:#edeef0}"
+	"th,p{color:#b0b4ba}a{color:#7cb8ff}.button{background:#0b62c4;color:#fff}"
+	".bad{background:#4a1d14}.good{background:#183d22}.neutral{background:#2e3035}}";
 
 static const char *const moods[] = {"bad", "good", "neutral"};
 
 /* Adds TEXT so that nothing in it is markup. */
 static void put_text(struct buf *out, const char *text)
 {
-	for (; *text; text++) {
-		const char *escaped = *text == '&'    ? "&amp;"
-				      : *text == '<'  ? "&lt;"
-				      : *text == '>'  ? "&gt;"
-				      : *text == '"'  ? "&quot;"
-				      : *text == '\n' ? "<br>"
-						      : NULL;
-		ensure(buf_add(out, escaped ? escaped : text, escaped ? strlen(escaped) : 1) == 0);
-	}
+	ensure(html_escape(out, text, HTML_LINE_BREAKS) == 0);
 }
 
 static void put_row(struct buf *out, const char *label, const char *text)

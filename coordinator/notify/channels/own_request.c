@@ -113,8 +113,7 @@ static void check_headers(const struct pairs *headers, const char *path, struct 
 		if (!is_header_name(header->name))
 			problems_add_at(problems, path, place,
 				"this header cannot be set; accepted: all names of headers but "
-				"those "
-				"of the transport and of the signature");
+				"those of the transport and of the signature");
 		if (strpbrk(header->value, "\r\n"))
 			problems_add_at(problems, path, place, "a header has one line");
 		check_names(header->value, path, place, problems);

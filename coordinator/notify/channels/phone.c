@@ -11,6 +11,7 @@
 #include "coordinator/notify/channels/secret_file.h"
 #include "coordinator/notify/channels/twilio.h"
 #include "coordinator/notify/channels/webhook.h"
+#include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -96,8 +97,7 @@ static const struct field option_fields[] = {
 		.flags = FIELD_REQUIRED,
 		.min = 1,
 		.doc = "The auth token of the account is in this file, which others must not be "
-		       "able "
-		       "to read (mode 0600)."},
+		       "able to read (mode 0600)."},
 	{.name = "callback_url",
 		.type = FIELD_STRING,
 		.offset = OPTION(callback_url),
@@ -178,8 +178,8 @@ static char *make_authorization(const char *account, const char *token)
 {
 	char *pair = mem_printf("%s:%s", account, token);
 	size_t n = strlen(pair);
-	unsigned char *base64 = mem_alloc(4 * (n / 3 + 1) + 1);
-	EVP_EncodeBlock(base64, (unsigned char *)pair, (int)n);
+	char *base64 = mem_alloc(BASE64_SIZE(n));
+	base64_encode(base64, pair, n);
 	char *out = mem_printf("Authorization: Basic %s", base64);
 	OPENSSL_cleanse(pair, n);
 	free(base64);

@@ -3,6 +3,7 @@
 #include "coordinator/notify/channels/signature.h"
 
 #include "coordinator/notify/channels/secret_file.h"
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 
 #include <openssl/crypto.h>
@@ -98,7 +99,7 @@ char *signature_make(
 		ensure(HMAC(EVP_sha256(), keys->key[i].byte, (int)keys->key[i].size_bytes,
 			(const unsigned char *)content, strlen(content), mac, &n));
 		at += sprintf(at, "%sv1,", i ? " " : "");
-		at += EVP_EncodeBlock((unsigned char *)at, mac, (int)n);
+		at += base64_encode(at, mac, n);
 	}
 	free(content);
 	return out;

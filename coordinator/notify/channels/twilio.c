@@ -2,6 +2,8 @@
 #include "coordinator/notify/channels/twilio.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/encoding.h"
+#include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -55,15 +57,15 @@ static char *fields_of(const json_t *form)
 static bool is_signature_of(
 	const char *token, const char *url, const char *fields, const char *signature)
 {
-	unsigned char mac[EVP_MAX_MD_SIZE], expected[2 * EVP_MAX_MD_SIZE];
+	unsigned char mac[EVP_MAX_MD_SIZE];
+	char expected[BASE64_SIZE(EVP_MAX_MD_SIZE)];
 	unsigned int n = 0;
 	char *content = mem_printf("%s%s", url, fields);
 	ensure(HMAC(EVP_sha1(), token, (int)strlen(token), (const unsigned char *)content,
 		strlen(content), mac, &n));
-	int size = EVP_EncodeBlock(expected, mac, (int)n);
+	size_t size = base64_encode(expected, mac, n);
 	free(content);
-	return strlen(signature) == (size_t)size &&
-	       CRYPTO_memcmp(expected, signature, (size_t)size) == 0;
+	return strlen(signature) == size && CRYPTO_memcmp(expected, signature, size) == 0;
 }
 
 bool twilio_verify(const char *token, const char *url, const json_t *form, const char *signature)
@@ -78,23 +80,11 @@ bool twilio_verify(const char *token, const char *url, const json_t *form, const
 
 /* ---- TwiML */
 
-static void add_escaped(struct buf *out, const char *text)
-{
-	for (; *text; text++) {
-		const char *entity = *text == '&'   ? "&amp;"
-				     : *text == '<' ? "&lt;"
-				     : *text == '>' ? "&gt;"
-				     : *text == '"' ? "&quot;"
-						    : NULL;
-		ensure(entity ? buf_printf(out, "%s", entity) == 0 : buf_add(out, text, 1) == 0);
-	}
-}
-
 static void add_say(struct buf *out, const struct twilio_speech *speech, const char *text)
 {
 	char *cut = utf8_clean(text, strlen(text), SAY_MAX_BYTES);
 	ensure(buf_printf(out, "<Say language=\"%s\">", speech->language) == 0);
-	add_escaped(out, cut);
+	ensure(html_escape(out, cut, 0) == 0);
 	ensure(buf_printf(out, "</Say>") == 0);
 	free(cut);
 }
@@ -103,7 +93,7 @@ static void add_gather(struct buf *out, const struct twilio_speech *speech)
 {
 	ensure(buf_printf(out, "<Gather numDigits=\"1\" timeout=\"%d\" method=\"POST\" action=\"",
 		       KEY_WAIT_S) == 0);
-	add_escaped(out, speech->url);
+	ensure(html_escape(out, speech->url, 0) == 0);
 	ensure(buf_printf(out, "\">") == 0);
 	add_say(out, speech, speech->text);
 	add_say(out, speech, speech->menu);

@@ -32,8 +32,7 @@ static const struct table tables[] = {
 		"2bts"},
 	{"alerts", QUEUE_STATE,
 		"SELECT id, case_id, open, opened_wall_ms, kind, monitor_id, "
-		"json_extract(document, "
-		"'$.organization'), document FROM alert",
+		"json_extract(document, '$.organization'), document FROM alert",
 		"alert", "bt18tttt"},
 	{"events", QUEUE_STATE, "SELECT sequence, type, alert, wall_ms, document FROM event",
 		"event", "8tb8t"},
@@ -49,24 +48,20 @@ static const struct table tables[] = {
 		"span", "b8882t"},
 	{NULL, QUEUE_RESULTS,
 		"SELECT id, substr(key, 1, 16), substr(key, 17, 16), coalesce((SELECT region FROM "
-		"place "
-		"WHERE probe = substr(key, 1, 16)), '') FROM ident WHERE length(key) = 32",
+		"place WHERE probe = substr(key, 1, 16)), '') FROM ident WHERE length(key) = 32",
 		"source", "8bbt"},
 	{NULL, QUEUE_RESULTS, "SELECT number, code FROM reason", "reason", "4t"},
 	{"sums for the history", QUEUE_RESULTS,
 		"SELECT s.monitor, r.daily, r.number, s.region, r.counts FROM rollup r JOIN series "
-		"s "
-		"ON s.id = r.series",
+		"s ON s.id = r.series",
 		"rollup", "b14tb"},
 	{"packs of results", QUEUE_RESULTS,
 		"SELECT p.to_wall_ms / 86400000, m.key, p.from_wall_ms, p.to_wall_ms, p.content "
-		"FROM "
-		"pack p JOIN ident m ON m.id = p.monitor",
+		"FROM pack p JOIN ident m ON m.id = p.monitor",
 		"pack", "4b88b"},
 	{"results that are not packed yet", QUEUE_RESULTS, sqlite_export_results,
 		"result(id, monitor, started_wall_ms, source, sequence, verdict, reason, late, "
-		"document, "
-		"hour)",
+		"document, hour)",
 		"8b888241t"},
 };
 
@@ -232,8 +227,7 @@ static int check_empty(struct pg_session *s, char why[WHY_SIZE])
 	if (used)
 		snprintf(why, WHY_SIZE,
 			"the database is not empty: import before a coordinator has used it, or "
-			"remove its "
-			"schema quorate");
+			"remove its schema quorate");
 	return used ? -1 : 0;
 }
 

@@ -71,12 +71,11 @@ static const char *const person_sql[] = {RENAME("alert", "document"), RENAME("ev
 static const char *const expire_sql[] = {
 	"DELETE FROM audit WHERE organization = $1 AND wall_ms < $2",
 	"UPDATE alert SET document = (SELECT '{' || coalesce(string_agg(to_json(key)::text || ':' "
-	"|| "
-	"value::text, ',' ORDER BY n), '') || '}' FROM json_each(document::json) WITH ORDINALITY "
-	"AS member(key, value, n) WHERE key NOT IN ('comments', 'past_acts', 'acknowledged_by', "
-	"'closed_by', 'reopened_by')) WHERE NOT open AND opened_wall_ms < $2 AND organization = $1 "
-	"AND document::jsonb ?| ARRAY['comments', 'past_acts', 'acknowledged_by', 'closed_by', "
-	"'reopened_by']",
+	"|| value::text, ',' ORDER BY n), '') || '}' FROM json_each(document::json) WITH "
+	"ORDINALITY AS member(key, value, n) WHERE key NOT IN ('comments', 'past_acts', "
+	"'acknowledged_by', 'closed_by', 'reopened_by')) WHERE NOT open AND opened_wall_ms < $2 "
+	"AND organization = $1 AND document::jsonb ?| ARRAY['comments', 'past_acts', "
+	"'acknowledged_by', 'closed_by', 'reopened_by']",
 };
 
 int postgres_prepare(struct pg_session *s, char why[WHY_SIZE])

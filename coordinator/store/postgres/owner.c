@@ -51,24 +51,17 @@ static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_S
 	(void)pg_add_int(&args, s->node ? OWN_LOCK + s->node : 0);
 	enum pg_end end = pg_ask(session,
 		"WITH mine AS MATERIALIZED (SELECT pg_try_advisory_lock(" TEXT(
-			LOCKS) ", $2::int) AS "
-			       "free) "
-			       "SELECT free, format('%s from %s', a.application_name, "
-			       "coalesce(host(a.client_addr), "
-			       "'the database server itself')), a.application_name = $1, "
-			       "CASE WHEN NOT free AND a.application_name = $1 THEN "
-			       "pg_terminate_backend(a.pid) "
-			       "END "
-			       "FROM mine LEFT JOIN (SELECT pid FROM pg_locks WHERE locktype = "
-			       "'advisory' AND "
-			       "granted "
-			       "AND database = (SELECT oid FROM pg_database WHERE datname = "
-			       "current_database()) "
-			       "AND classid = " TEXT(LOCKS) " AND objid = $2::int::oid AND "
-							    "objsubid = 2 AND pid <> "
-							    "pg_backend_pid()) l "
-							    "ON true LEFT JOIN pg_stat_activity a "
-							    "ON a.pid = l.pid",
+			LOCKS) ", $2::int) AS free) SELECT free, format('%s from %s', "
+			       "a.application_name, coalesce(host(a.client_addr), 'the database "
+			       "server itself')), a.application_name = $1, CASE WHEN NOT free AND "
+			       "a.application_name = $1 THEN pg_terminate_backend(a.pid) END FROM "
+			       "mine LEFT JOIN (SELECT pid FROM pg_locks WHERE locktype = "
+			       "'advisory' AND granted AND database = (SELECT oid FROM pg_database "
+			       "WHERE datname = current_database()) AND classid "
+			       "= " TEXT(LOCKS) " AND objid = $2::int::oid AND "
+						"objsubid = 2 AND pid <> "
+						"pg_backend_pid()) l ON true LEFT JOIN "
+						"pg_stat_activity a ON a.pid = l.pid",
 		&args, take_holder, out, why);
 	free(mine);
 	return end == PG_DONE ? 0 : -1;
@@ -120,8 +113,7 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 	/* When the synchronous standby has confirmed this, it also knows that this run has taken over. */
 	if (pg_ask(session,
 		    "UPDATE node SET boot = $1, attempt = 0 WHERE id = $2 AND (id = 0 OR boot = "
-		    "$1) "
-		    "RETURNING true",
+		    "$1) RETURNING true",
 		    &args, take_found, &found, why) != PG_DONE)
 		return -1;
 	if (!found || session->not_replicated)
@@ -176,7 +168,6 @@ int postgres_return(
 void postgres_end_replaced(void)
 {
 	log_error("store.replaced error=\"another coordinator has taken over the database; this "
-		  "one ends, so that nothing is "
-		  "decided or sent twice\"");
+		  "one ends, so that nothing is decided or sent twice\"");
 	_exit(1);
 }

@@ -148,8 +148,7 @@ static enum pg_end read_stored(struct pg_session *s, struct bin *bins, char why[
 		add_bin_key(&args, bin);
 		rc = pg_send(s,
 			"SELECT counts FROM rollup WHERE monitor = $1 AND daily = $2 AND number = "
-			"$3 "
-			"AND region = $4",
+			"$3 AND region = $4",
 			&args);
 	}
 	if (rc == -1 || pg_sent(s) == -1) {
@@ -218,8 +217,7 @@ static int send_progress(struct pg_session *s, const struct progress *p)
 	(void)pg_add_int(&args, p->id);
 	return pg_send(s,
 		"UPDATE packing SET done = $2, monitor = $3, started_wall_ms = $4, id = $5 WHERE "
-		"hour "
-		"= $1",
+		"hour = $1",
 		&args);
 }
 
@@ -321,8 +319,7 @@ bool postgres_roll_up(void *backend, int64_t now_wall_ms)
 	(void)pg_add_int(&args, s->hour_ends_at_ms ? s->hour : now_wall_ms / HOUR_MS);
 	if (pg_ask(session,
 		    "SELECT hour, monitor, started_wall_ms, id FROM packing WHERE NOT done AND "
-		    "hour < $1 "
-		    "ORDER BY hour LIMIT 1",
+		    "hour < $1 ORDER BY hour LIMIT 1",
 		    &args, take_progress, &next, why) != PG_DONE ||
 		next.hour == 0)
 		return false;

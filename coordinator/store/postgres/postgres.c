@@ -34,8 +34,7 @@ static int check_address(const char *address, char why[WHY_SIZE])
 		if (o->val && (strcmp(o->keyword, "password") == 0)) {
 			snprintf(why, WHY_SIZE,
 				"the address must not have a password: put it into a file, and "
-				"name this as "
-				"store_password_file");
+				"name this as store_password_file");
 			rc = -1;
 		}
 	if (wrong)
@@ -100,8 +99,7 @@ static int load_key(struct postgres_store *s, const char *file, bool may_make, c
 	if (fd == -1 && errno == ENOENT)
 		snprintf(why, WHY_SIZE,
 			"%s is missing: copy it from the coordinator that has used this database "
-			"before, or "
-			"from a backup",
+			"before, or from a backup",
 			file);
 	else if (fd == -1)
 		snprintf(why, WHY_SIZE, "%s: %s", file, strerrordesc_np(errno));
@@ -137,8 +135,7 @@ static void take_standby(void *why, const PGresult *row)
 	if (pg_int(row, 0) != 0)
 		snprintf(why, WHY_SIZE,
 			"PostgreSQL has no synchronous standby (synchronous_standby_names is "
-			"empty): if "
-			"its server is lost, so are alerts and changes");
+			"empty): if its server is lost, so are alerts and changes");
 }
 
 /* ---- open, close */

@@ -178,8 +178,9 @@ static void ask(struct statement *st, const struct query *q, char *person[PERSON
 		ask_objects(st, q);
 		break;
 	case QUERY_RESULTS:
+	/* have files of their own */
 	case QUERY_HISTORY:
-		ensure(false); /* have files of their own */
+		ensure(false);
 	}
 }
 

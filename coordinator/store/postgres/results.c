@@ -173,8 +173,7 @@ static int begin_hour(struct postgres_store *s, char why[WHY_SIZE])
 		return 0;
 	if (pg_ask(session,
 		    "SELECT coalesce(max(hour + CASE WHEN done OR id > 0 THEN 1 ELSE 0 END), 0) "
-		    "FROM "
-		    "packing",
+		    "FROM packing",
 		    NULL, take_number, &free_hour, why) != PG_DONE)
 		return -1;
 	free_hour = s->hour + 1 > free_hour && s->hour ? s->hour + 1 : free_hour;

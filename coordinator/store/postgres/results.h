@@ -6,9 +6,8 @@
 #include "coordinator/store/history.h"
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/postgres/postgres.h"
+#include "quorate/duration.h"
 #include "quorate/limits.h"
-
-#define HOUR_MS (HOUR_S * 1000)
 
 /* ---- rows.c: results that are read from their rows */
 struct result_row {

@@ -41,8 +41,7 @@ static bool prune_state(struct postgres_store *s, const struct retention *keep, 
 		"DELETE FROM message WHERE key IN (SELECT key FROM message WHERE state = 1 "
 		"ORDER BY sequence LIMIT $1) AND created_wall_ms < $2 RETURNING 1",
 		"DELETE FROM audit WHERE number IN (SELECT number FROM audit ORDER BY number LIMIT "
-		"$1) "
-		"AND wall_ms < $2 RETURNING 1"};
+		"$1) AND wall_ms < $2 RETURNING 1"};
 	const int64_t kept_ms[] = {keep->age_ms, AUDIT_KEPT_MS};
 	char why[WHY_SIZE];
 	int n = 0;

@@ -3,6 +3,7 @@
 
 #include "coordinator/store/postgres/postgres.h"
 
+#include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 
 #include <openssl/evp.h>
@@ -130,8 +131,7 @@ int runs_beat(struct runs *r, bool raises, const char *obstacle, struct runs_ans
 	(void)pg_add_int(&args, raises);
 	return pg_ask(&r->session,
 		       "WITH me AS (UPDATE run SET beat = beat + $3, obstacle = $2 WHERE boot = $1 "
-		       "RETURNING *) "
-		       "SELECT " RUN_FACTS " FROM me "
+		       "RETURNING *) SELECT " RUN_FACTS " FROM me "
 		       "UNION ALL SELECT " RUN_FACTS " FROM run WHERE boot <> $1 "
 		       "UNION ALL SELECT id, owner, epoch, " SINCE ", NULL, NULL, NULL FROM slot",
 		       &args, take_row, out, why) == PG_DONE
@@ -236,6 +236,5 @@ void runs_secret(const struct runs *r, char secret[RUNS_SECRET_SIZE])
 
 	ensure(HMAC(EVP_sha256(), key->byte, sizeof(key->byte), purpose, sizeof(purpose) - 1, code,
 		NULL));
-	for (int i = 0; i < 32; i++)
-		snprintf(secret + 2 * i, 3, "%02x", code[i]);
+	hex_encode(secret, code, 32);
 }

@@ -30,9 +30,9 @@ const struct store_run *runs_me(const struct runs *runs);
 struct runs_facts {
 	char address[RUNS_ADDRESS_SIZE]; /* where others reach it */
 	char version[RUNS_VERSION_SIZE]; /* of its program */
-	char obstacle
-		[RUNS_OBSTACLE_SIZE]; /* why it could not take over, as it says itself; "": it could */
-	int64_t since_wall_ms;        /* when it joined */
+	/* why it could not take over, as it says itself; "": it could */
+	char obstacle[RUNS_OBSTACLE_SIZE];
+	int64_t since_wall_ms; /* when it joined */
 };
 struct runs_answer {
 	struct lease_table table;

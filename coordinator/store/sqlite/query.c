@@ -148,8 +148,7 @@ static const char *query_sql(const struct query *q, char *sql, size_t size_bytes
 		return "SELECT document FROM alert WHERE case_id = ?1 ORDER BY id DESC LIMIT ?4";
 	case QUERY_EVENTS:
 		return "SELECT sequence, type, document FROM event WHERE sequence > ?2 ORDER BY "
-		       "sequence "
-		       "LIMIT ?4";
+		       "sequence LIMIT ?4";
 	case QUERY_DEAD:
 		dead_sql(q, sql, size_bytes);
 		return sql;
@@ -164,16 +163,16 @@ static const char *query_sql(const struct query *q, char *sql, size_t size_bytes
 		       "AND (to_wall_s IS NULL OR to_wall_s > ?5) ORDER BY number LIMIT ?4";
 	case QUERY_DELIVERIES:
 		return "SELECT m.channel, m.created_wall_ms, m.state, m.attempts, m.last_error, "
-		       "e.type "
-		       "FROM event e JOIN message m ON m.state IN (0, 1, 2, 3) AND m.sequence = "
-		       "e.sequence "
-		       "WHERE e.alert = ?3 ORDER BY e.sequence, m.channel LIMIT ?4";
+		       "e.type FROM event e JOIN message m ON m.state IN (0, 1, 2, 3) AND "
+		       "m.sequence = e.sequence WHERE e.alert = ?3 ORDER BY e.sequence, m.channel "
+		       "LIMIT ?4";
 	case QUERY_OBJECTS:
 		return "SELECT id, document FROM object WHERE kind = ?2 AND id > ?3 ORDER BY id "
 		       "LIMIT ?4";
 	case QUERY_RESULTS:
+	/* have files of their own */
 	case QUERY_HISTORY:
-		break; /* have files of their own */
+		break;
 	}
 	return NULL;
 }

@@ -30,11 +30,10 @@ static void prune_rest(struct sqlite_store *s, const struct retention *keep, int
 	char sql[900];
 	snprintf(sql, sizeof(sql),
 		"DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= "
-		"%lld;"
-		"DELETE FROM ident WHERE NOT EXISTS (SELECT 1 FROM result WHERE source = ident.id) "
-		"AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) "
-		"AND NOT EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) "
-		"AND NOT EXISTS " SQLITE_RESULTS_OF("ident.id", "(SELECT min(id) - 1 FROM result)",
+		"%lld;DELETE FROM ident WHERE NOT EXISTS (SELECT 1 FROM result WHERE source = "
+		"ident.id) AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) AND NOT "
+		"EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) AND NOT "
+		"EXISTS " SQLITE_RESULTS_OF("ident.id", "(SELECT min(id) - 1 FROM result)",
 			"(SELECT max(id) FROM result)", ""),
 		(long long)limit, (long long)limit);
 	if (sqlite_run(db, sql) == SQLITE_OK && sqlite3_changes(db) > 0) /* of the last statement */
@@ -58,8 +57,7 @@ static bool prune_audit(sqlite3 *db, int64_t now_wall_ms)
 	char sql[200];
 	snprintf(sql, sizeof(sql),
 		"DELETE FROM audit WHERE number IN (SELECT number FROM audit ORDER BY number LIMIT "
-		"%d) "
-		"AND wall_ms < %lld",
+		"%d) AND wall_ms < %lld",
 		PRUNE_ROWS, (long long)(now_wall_ms - AUDIT_KEPT_MS));
 	return sqlite_run(db, sql) == SQLITE_OK && sqlite3_changes(db) > 0;
 }

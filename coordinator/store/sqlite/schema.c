@@ -16,20 +16,14 @@ static const char *const state_steps[] = {
 	" kind INTEGER NOT NULL, id BLOB NOT NULL, name TEXT NOT NULL, document BLOB NOT NULL,"
 	" PRIMARY KEY(kind, id)) STRICT;"
 
-	"CREATE TABLE alert("
-	" id BLOB PRIMARY KEY NOT NULL, case_id TEXT COLLATE NOCASE NOT NULL, open INTEGER NOT "
-	"NULL,"
-	" opened_wall_ms INTEGER NOT NULL, kind TEXT NOT NULL, monitor_id TEXT, document TEXT NOT "
-	"NULL)"
-	" STRICT;"
-	"CREATE INDEX alert_case ON alert(case_id);"
-	"CREATE INDEX alert_open ON alert(id) WHERE open = 1;"
-	"CREATE INDEX alert_monitor ON alert(monitor_id, id);"
+	"CREATE TABLE alert( id BLOB PRIMARY KEY NOT NULL, case_id TEXT COLLATE NOCASE NOT NULL, "
+	"open INTEGER NOT NULL, opened_wall_ms INTEGER NOT NULL, kind TEXT NOT NULL, monitor_id "
+	"TEXT, document TEXT NOT NULL) STRICT;CREATE INDEX alert_case ON alert(case_id);CREATE "
+	"INDEX alert_open ON alert(id) WHERE open = 1;CREATE INDEX alert_monitor ON "
+	"alert(monitor_id, id);"
 
-	"CREATE TABLE event("
-	" sequence INTEGER PRIMARY KEY, type TEXT NOT NULL, alert BLOB NOT NULL, wall_ms INTEGER "
-	"NOT NULL,"
-	" document TEXT NOT NULL) STRICT;"
+	"CREATE TABLE event( sequence INTEGER PRIMARY KEY, type TEXT NOT NULL, alert BLOB NOT "
+	"NULL, wall_ms INTEGER NOT NULL, document TEXT NOT NULL) STRICT;"
 
 	"CREATE TABLE message("
 	" key TEXT PRIMARY KEY NOT NULL, sequence INTEGER NOT NULL, channel TEXT NOT NULL,"
@@ -54,11 +48,9 @@ static const char *const state_steps[] = {
 	"UPDATE message SET waits_since_wall_ms = created_wall_ms;",
 
 	/* 5: who changed what. */
-	"CREATE TABLE audit("
-	" number INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER NOT NULL, organization TEXT "
-	"NOT "
-	"NULL, object BLOB NOT NULL, document TEXT NOT NULL) STRICT;"
-	"CREATE INDEX audit_object ON audit(object, number);",
+	"CREATE TABLE audit( number INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER NOT NULL, "
+	"organization TEXT NOT NULL, object BLOB NOT NULL, document TEXT NOT NULL) STRICT;CREATE "
+	"INDEX audit_object ON audit(object, number);",
 
 	/* 6: the ledger of each monitor. A span without an end lasts. `beat` has the time until which all is written. */
 	"CREATE TABLE span("
@@ -95,34 +87,25 @@ static const char *const results_steps[] = {
 
 	/* 2: roll-ups (store/rollup.h) of all results of a monitor in one region, by the hour and by the day since 1970. A place is
 	   the region of a probe, also when it is not registered any more. rollup.c explains `roll`. */
-	"CREATE TABLE series("
-	" id INTEGER PRIMARY KEY AUTOINCREMENT, monitor BLOB NOT NULL, region TEXT NOT NULL,"
-	" UNIQUE(monitor, region)) STRICT;"
-	"CREATE TABLE rollup("
-	" series INTEGER NOT NULL, daily INTEGER NOT NULL, number INTEGER NOT NULL, counts BLOB "
-	"NOT NULL,"
-	" PRIMARY KEY(series, daily, number)) STRICT, WITHOUT ROWID;"
-	"CREATE TABLE reason(number INTEGER PRIMARY KEY, code TEXT UNIQUE NOT NULL) STRICT;"
-	"CREATE TABLE place(probe BLOB PRIMARY KEY NOT NULL, region TEXT NOT NULL) STRICT, WITHOUT "
-	"ROWID;"
-	"CREATE TABLE roll("
-	" id INTEGER PRIMARY KEY CHECK(id = 1), done INTEGER NOT NULL, top INTEGER NOT NULL,"
-	" monitor INTEGER NOT NULL, reached INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT;"
-	"INSERT INTO roll VALUES(1, 0, 0, 0, 0, 0);",
+	"CREATE TABLE series( id INTEGER PRIMARY KEY AUTOINCREMENT, monitor BLOB NOT NULL, region "
+	"TEXT NOT NULL, UNIQUE(monitor, region)) STRICT;CREATE TABLE rollup( series INTEGER NOT "
+	"NULL, daily INTEGER NOT NULL, number INTEGER NOT NULL, counts BLOB NOT NULL, PRIMARY "
+	"KEY(series, daily, number)) STRICT, WITHOUT ROWID;CREATE TABLE reason(number INTEGER "
+	"PRIMARY KEY, code TEXT UNIQUE NOT NULL) STRICT;CREATE TABLE place(probe BLOB PRIMARY KEY "
+	"NOT NULL, region TEXT NOT NULL) STRICT, WITHOUT ROWID;CREATE TABLE roll( id INTEGER "
+	"PRIMARY KEY CHECK(id = 1), done INTEGER NOT NULL, top INTEGER NOT NULL, monitor INTEGER "
+	"NOT NULL, reached INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT;INSERT INTO roll "
+	"VALUES(1, 0, 0, 0, 0, 0);",
 
 	/* 3: packs (store/pack/pack.h) of results of one monitor, and the ranges of sequence numbers that are packed and have no rows any
 	   more. Results are summed up once more, because they are packed then. */
-	"CREATE TABLE pack("
-	" id INTEGER PRIMARY KEY, monitor INTEGER NOT NULL, from_wall_ms INTEGER NOT NULL,"
-	" to_wall_ms INTEGER NOT NULL, last_id INTEGER NOT NULL, n INTEGER NOT NULL,"
-	" content BLOB NOT NULL) STRICT;"
-	"CREATE INDEX pack_monitor ON pack(monitor, to_wall_ms);"
-	"CREATE TABLE packed("
-	" source INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL, last_id INTEGER "
-	"NOT NULL,"
-	" PRIMARY KEY(source, first)) STRICT, WITHOUT ROWID;"
-	"DELETE FROM rollup;"
-	"UPDATE roll SET done = 0, top = 0, monitor = 0, reached = 0, bytes = 0;",
+	"CREATE TABLE pack( id INTEGER PRIMARY KEY, monitor INTEGER NOT NULL, from_wall_ms INTEGER "
+	"NOT NULL, to_wall_ms INTEGER NOT NULL, last_id INTEGER NOT NULL, n INTEGER NOT NULL, "
+	"content BLOB NOT NULL) STRICT;CREATE INDEX pack_monitor ON pack(monitor, "
+	"to_wall_ms);CREATE TABLE packed( source INTEGER NOT NULL, first INTEGER NOT NULL, last "
+	"INTEGER NOT NULL, last_id INTEGER NOT NULL, PRIMARY KEY(source, first)) STRICT, WITHOUT "
+	"ROWID;DELETE FROM rollup;UPDATE roll SET done = 0, top = 0, monitor = 0, reached = 0, "
+	"bytes = 0;",
 
 	/* 4: sqlite_index_results() replaces the index result_monitor, in the background, since that reads all results. */
 	"",
@@ -172,8 +155,7 @@ int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY
 	if (version > schema->n_steps) {
 		snprintf(why, WHY_SIZE,
 			"%s was written by a newer quorate (its schema is %d, this program knows "
-			"up to %d): "
-			"use that version, or restore a backup",
+			"up to %d): use that version, or restore a backup",
 			schema->file, (int)version, schema->n_steps);
 		return -1;
 	}

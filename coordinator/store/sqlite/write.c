@@ -33,16 +33,14 @@ static const char *const write_sql[OP_KIND_COUNT] = {
 	[OP_FORGET] = "DELETE FROM message WHERE key = ?1 AND state = 2",
 	[OP_MOVE] = "UPDATE message SET channel = ?2 WHERE channel = ?1 AND state IN (0, 2, 3)",
 	[OP_AUDIT] =
-		"INSERT INTO audit(wall_ms, organization, object, document) VALUES(?1, ?2, ?3, "
-		"?4)",
+		"INSERT INTO audit(wall_ms, organization, object, document) VALUES(?1, ?2, ?3, ?4)",
 	/* After a clock was set back, a span may end before it has begun: it is empty then. */
 	[OP_SPAN_END] = "UPDATE span SET to_wall_s = max(from_wall_s, ?2) "
 			"WHERE monitor = ?1 AND to_wall_s IS NULL AND state <> ?3",
 	[OP_SPAN_ADD] =
-		"INSERT INTO span SELECT ?1, "
-		"1 + coalesce((SELECT max(number) FROM span WHERE monitor = ?1), 0), "
-		"?2, NULL, ?3, ?4 "
-		"WHERE NOT EXISTS (SELECT 1 FROM span WHERE monitor = ?1 AND to_wall_s IS NULL)",
+		"INSERT INTO span SELECT ?1, 1 + coalesce((SELECT max(number) FROM span WHERE "
+		"monitor = ?1), 0), ?2, NULL, ?3, ?4 WHERE NOT EXISTS (SELECT 1 FROM span WHERE "
+		"monitor = ?1 AND to_wall_s IS NULL)",
 	[OP_SPAN_NAME] = "UPDATE span SET alert_case = ?4 "
 			 "WHERE monitor = ?1 AND to_wall_s IS NULL AND alert_case IS NULL",
 	[OP_BEAT] = "UPDATE beat SET wall_s = ?1",
@@ -187,10 +185,9 @@ static int apply_expire(sqlite3 *db, const struct op *op)
 		"'$.acknowledged_by', '$.closed_by', '$.reopened_by') WHERE open = 0 AND "
 		"opened_wall_ms < ?2 AND json_extract(document, '$.organization') = ?1 AND "
 		"coalesce(json_extract(document, '$.comments'), json_extract(document, "
-		"'$.past_acts'), "
-		"json_extract(document, '$.acknowledged_by'), json_extract(document, "
-		"'$.closed_by'), "
-		"json_extract(document, '$.reopened_by')) NOT NULL"};
+		"'$.past_acts'), json_extract(document, '$.acknowledged_by'), "
+		"json_extract(document, '$.closed_by'), json_extract(document, '$.reopened_by')) "
+		"NOT NULL"};
 	int rc = SQLITE_OK;
 	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(sql); i++) {
 		sqlite3_stmt *stmt = NULL;

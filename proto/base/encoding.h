@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: MIT
+/* Bytes as text: base64 and hexadecimal digits (RFC 4648). */
+#ifndef QUORATE_BASE_ENCODING_H
+#define QUORATE_BASE_ENCODING_H
+
+#include <stddef.h>
+
+/* The room for N bytes in either form of base64, with the NUL. */
+#define BASE64_SIZE(n) (((n) + 2) / 3 * 4 + 1)
+
+/* Each writes a text with a NUL to OUT, and returns its length. base64 has "+", "/" and padding;
+ * base64url has "-", "_" and no padding. */
+size_t base64_encode(char *out, const void *data, size_t size_bytes);
+size_t base64url_encode(char *out, const void *data, size_t size_bytes);
+
+/* Writes two digits in lower case for each byte, and a NUL. */
+void hex_encode(char *out, const void *data, size_t size_bytes);
+/* The value of a hexadecimal digit in either case; -1 for any other character. */
+int hex_digit(char c);
+
+#endif
