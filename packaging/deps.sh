@@ -24,6 +24,7 @@ is_present() {
     gcc) has "${CC:-cc}" || has gcc ;;
     pkg-config | openssl | curl | jq | sqlite3 | npm) has "$1" ;;
     nodejs) has node ;;
+    xz-utils) has xz ;;
     python3) [ -x /usr/bin/python3 ] ;;
     python3-jsonschema | python3-fastjsonschema) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
     libc6-dev) compiles resolv.h ;;

@@ -23,7 +23,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "e2e
 
 from lab import BUILD, REGIONS, ROOT, Failure, Lab, free_port, read, wait_for
 from names import Unbound
-from peers import Nginx, Receiver, certificates, server
+from peers import Nginx, Receiver, certificates, may_ping, server
 
 FOLDER = os.path.join(ROOT, "build/demo")
 INTERVAL_S = 10
@@ -51,17 +51,6 @@ def step(title):
 
 def short(path):
     return os.path.relpath(path, os.getcwd())
-
-
-def may_ping():
-    """Whether this account may send pings: a ping socket, or a raw one (root, CAP_NET_RAW)."""
-    for kind in (socket.SOCK_DGRAM, socket.SOCK_RAW):
-        try:
-            socket.socket(socket.AF_INET, kind, socket.IPPROTO_ICMP).close()
-            return True
-        except OSError:
-            pass
-    return False
 
 
 def system_name_servers():

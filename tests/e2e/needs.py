@@ -40,7 +40,7 @@ def built(what: str, *files: str) -> Need:
 NEEDS = {
     "netns": Need("network and mount namespaces", present=lambda: os.environ.get("QUORATE_LAB_NAMESPACES") == "1"),
     "root": Need("root", present=is_root),
-    "peers": Need("squid, haproxy, nsd, libfaketime and others", "build/deps/peers-more", "build/peers/bin/squid"),
+    "peers": Need("squid, haproxy, nsd, chronyd and others", "build/deps/peers-more", "build/peers/bin/squid"),
     "monitoring": Need("Prometheus and etcd", "build/deps/peers-monitoring", "build/peers-monitoring/bin/prometheus"),
     "servers": Need("mail, directory and database servers", "build/deps/peers-servers", "build/peers-servers/root/usr"),
     "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),

@@ -299,6 +299,17 @@ http_access allow known
         return self
 
 
+def may_ping():
+    """Whether this account may send pings: a ping socket, or a raw one (root, CAP_NET_RAW)."""
+    for kind in (socket.SOCK_DGRAM, socket.SOCK_RAW):
+        try:
+            socket.socket(socket.AF_INET, kind, socket.IPPROTO_ICMP).close()
+            return True
+        except OSError:
+            pass
+    return False
+
+
 def port_open(host, port):
     try:
         socket.create_connection((host, port), timeout=1).close()

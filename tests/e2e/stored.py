@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from lab import REGIONS, ROOT, Coordinator, Failure, Lab, check, claim_port, equal, free_port, read, wait_for, write
-from peers import Receiver, Site, run
+from peers import Receiver, Site, may_ping, run
 from released import Programs, Released, joined
 from test_clock import WallClock
 from test_join import Joined
@@ -230,7 +230,9 @@ def open_state(state: State, programs: Programs) -> None:
     opened = next(a for a in state.documents["alert list"]["items"] if a["monitor"]["name"] == "shop")
     closed = receiver.wait("the end of the open alert", type="alert.closed", case=opened["case"], closed_by=None).alert
     equal(sorted(set(opened) - set(closed)), [], "members that a message about an alert has no more")
-    gone = lambda: sorted(set(state.metrics) - set(state.scrape()))
+    # Probes of an ordinary user usually may not ping. released_state, which runs where they may, compares those metrics.
+    expected = {metric for metric in state.metrics if may_ping() or not metric.startswith(("probe_icmp_", "quorate_ping_"))}
+    gone = lambda: sorted(expected - set(state.scrape()))
     with contextlib.suppress(Failure):  # the comparison below names what is missing
         wait_for(lambda: not gone(), "the metrics that appear with the first new result of their type of check")
     equal(gone(), [], "metrics that are gone")

@@ -6,14 +6,13 @@ import sqlite3
 import subprocess
 import time
 
-from lab import Skip, check, equal, stays, wait_for
+from lab import Skip, check, choose_seed, equal, stays, wait_for
 from needs import needs
 from peers import Receiver, Site, Stream, without_promotions
 
 
 def kill_rounds(lab, rounds):
-    seed = int(os.environ.get("SEED") or random.randrange(10**6))
-    print(f"    seed {seed}")
+    seed = choose_seed()
     dice = random.Random(seed)
     receiver = Receiver(lab)
     coordinator = lab.coordinator(channels=[receiver.channel]).start()

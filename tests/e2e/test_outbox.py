@@ -4,7 +4,6 @@ import concurrent.futures
 import http.client
 import itertools
 import json
-import os
 import random
 import signal
 import sqlite3
@@ -12,7 +11,7 @@ import threading
 import time
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, wait_for
+from lab import Coordinator, Lab, check, choose_seed, equal, wait_for
 from needs import needs
 from peers import Names, Network, Receiver, Site
 
@@ -198,7 +197,7 @@ def name_of(message: dict[str, Any]) -> str:
 
 def kill_while_alerts_change(lab: Lab, kills: int, changes: int) -> None:
     """KILLS times: four alerts are changed as fast as the coordinator takes it, until it is killed."""
-    seed = int(os.environ.get("SEED") or random.randrange(10**6))
+    seed = choose_seed()
     dice, receiver = random.Random(seed), Unhurried(lab)
     coordinator, _ = outage(lab, receiver, 4)
     receiver.wait("the fourth alert", 60, count=4, type="alert.opened")

@@ -13,7 +13,7 @@ from peers import Nginx, Receiver, Site, Stream, certificates, server
 
 @needs(check=True, seconds=30)
 def test_path(lab):
-    """Ping, tcp, http, https and redirect are UP by quorum; the http server stops: one alert with evidence, and its close."""
+    """Tcp, http, https and redirect are UP by quorum; the http server stops: one alert with evidence, and its close."""
     ca, cert, key = certificates(lab)
     shop = Site(lab, "shop")
     tls, entrance = free_port(), free_port()
@@ -27,7 +27,6 @@ def test_path(lab):
     stream = Stream(coordinator)
     shop_id = lab.monitor(coordinator, "shop", "http", shop.url, expect={"body_contains": "shop"}, service="shop", labels={"tier": "gold"})
     others = {
-        "host": lab.monitor(coordinator, "host", "ping", "127.0.0.1", request={"packets": 2, "packet_interval": "50ms"}),
         "port": lab.monitor(coordinator, "port", "tcp", f"127.0.0.1:{tls}"),
         "closed": lab.monitor(coordinator, "closed", "tcp", f"127.0.0.1:{free_port()}", expect={"port": "closed"}),
         "https": lab.monitor(coordinator, "https", "http", f"https://localhost:{tls}/", expect={"certificate_days": {"warning": 30, "critical": 7}}),
@@ -68,6 +67,16 @@ def test_path(lab):
     equal(receiver.problems, [], "signatures")
     for monitor in others.values():
         equal(coordinator.state(monitor), "up", "the others")
+
+
+@needs("netns")
+def test_path_ping(lab):
+    """A ping is UP by quorum. An ordinary user may not ping on Debian, but the root of the test's namespace may."""
+    coordinator = lab.coordinator().start()
+    lab.trio(coordinator)
+    host = lab.monitor(coordinator, "host", "ping", "127.0.0.1", request={"packets": 2, "packet_interval": "50ms"})
+    lab.wait_state(coordinator, host, "up")
+    equal({v["region"] for v in coordinator.explain(host)["votes"]}, {"ap-northeast-1", "eu-central-1", "us-east-1"}, "regions that vote")
 
 
 @needs(check=True, seconds=15)

@@ -81,7 +81,9 @@ def check_files(lab: Lab, folder: str, programs: Programs) -> None:
         text = re.sub("/etc/quorate|/var/lib/quorate-[a-z]+", own, read(os.path.join(folder, name + ".yml")))
         path = write(os.path.join(own, name + ".yml"), text)
         done = subprocess.run([os.path.join(programs.folder, "quorate-" + name), "-c", path, "--check-config"], env=lab.env, capture_output=True, text=True)
-        equal((done.returncode, done.stderr), (0, ""), f"{name}.yml")
+        # The anchors of these files are addresses for documentation, of which later versions warn.
+        complaints = [line for line in done.stderr.splitlines() if not re.search(r"warning: anchors\[\d+\]: .* is reserved for documentation", line)]
+        equal((done.returncode, complaints), (0, []), f"{name}.yml")
     coordinator = programs.run(lab.coordinator()).start()
     lab.regions(coordinator, ["tokyo"])
     coordinator.api.must("POST", "/api/v1/regions", {"name": "paris", "sets": ["europe"]})
@@ -100,7 +102,7 @@ def test_released_files(lab: Lab) -> None:
     each_version(lab, lambda lab, version: check_files(lab, os.path.join(ROOT, "tests/released-interface", version), NOW))
 
 
-@needs("released")
+@needs("netns", "released")
 def test_released_state(lab: Lab) -> None:
     """What a released coordinator and its probes stored is opened whole: all objects, alerts, undelivered messages and results."""
     def test(lab: Lab, version: str) -> None:

@@ -11,7 +11,7 @@ import subprocess
 import time
 import zlib
 
-from lab import Skip, check, equal, stays, wait_for
+from lab import Skip, check, choose_seed, equal, stays, wait_for
 from needs import needs
 from peers import Relay, Site
 
@@ -171,8 +171,7 @@ def test_spool_cut_long(lab):
 
 
 def probe_kill_9(lab, rounds):
-    seed = int(os.environ.get("SEED", random.randrange(10 ** 6)))
-    print(f"    SEED={seed}")
+    seed = choose_seed()
     dice = random.Random(seed)
     coordinator, (wired,) = system(lab, ["tokyo"], 20, results_max=100)
     probe = wired.probe
