@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Digests: people get the first message at once, and then one message in each window, in which nothing is missing. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/bound.h"
+#include "tests/unit/virtual_time.h"
 
 #include "proto/base/text.h"
 
@@ -339,7 +341,7 @@ static void a_storm_is_two_messages(void **state)
 	}
 	for (int i = 1; i <= STORM; i++)
 		notify_release(s->notify, posting[i]);
-	assert_in_range(run_to_end(s), 0, TURN_MAX_MS);
+	assert_bound("longest turn of the loop, ms", run_to_end(s), TURN_MAX_MS);
 	assert_int_equal(s->receiver.n, 4); /* two for each channel */
 	for (int i = 2; i < 4; i++) {
 		body = request_body(s, i, "alerts.digest");
