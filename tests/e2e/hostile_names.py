@@ -295,7 +295,9 @@ OF_LOOKUPS = [  # behaviour, reason of an http check whose name is looked up, re
     ("toomany", "dns.bad_response", "dns.bad_response"), ("toofew", "ok", "dns.bad_response"), ("oddsize", "dns.no_address", "dns.bad_response"),
     ("sizelie", "dns.bad_response", "dns.bad_response"), ("chaos", "dns.no_address", None), ("wrongtype", "dns.no_address", None),
     ("stranger", "dns.no_address", None), ("ttl", "ok", "ok"), ("metadata", "internal.policy", None), ("zero", "internal.policy", None),
-    ("mapped", "internal.policy", None), ("tcphang", "dns.timeout", "dns.truncated"), ("tcpclose", "dns.timeout", "dns.truncated"),
+    ("mapped", "internal.policy", None),
+    # tcpclose is first, since the others leave the resolver's connection blocked for a look-up that follows in the same process.
+    ("tcpclose", "dns.unreachable", "dns.truncated"), ("tcphang", "dns.timeout", "dns.truncated"),
     ("tcpdrip", "dns.timeout", "dns.truncated"), ("tcpflood", "dns.timeout", None), ("tcpgarbage", "dns.timeout", "dns.bad_response"),
 ]
 

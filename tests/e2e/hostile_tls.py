@@ -328,7 +328,6 @@ def h2(*frames, then=None, after=HEADERS):
             peer.send(f)
         if then:
             then(peer)
-        peer.socket.settimeout(2)
         peer.hang()
     return tls(then=serve, protocols=("h2",))
 

@@ -89,7 +89,6 @@ def test_agree(lab):
         raise Skip("needs network namespaces (root, or unprivileged user namespaces)")
     see_it_fail()
     h = Hostile(lab)
-    h.first = []
     h.env.pop("http_proxy"), h.env.pop("https_proxy")
     h.pinged.firewall("ip saddr 10.77.1.2 tcp sport 1-65535 drop")  # what came in is answered by nobody
     rows = agree.Table(h.ports, *site(lab), h.env["SSL_CERT_FILE"]).rows
