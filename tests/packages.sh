@@ -167,7 +167,7 @@ if [ "$(id -u)" = 0 ]; then step "users and folders" users_and_folders; else ski
 step "versions" versions
 step "configuration as installed" configuration
 [ "$arch" != "$native" ] || step "the cage" cage
-[ $# -gt 0 ] || { [ "$arch" = "$native" ] && set -- join path hostile discover_program discover_service page_install; } || set -- join path
+[ $# -gt 0 ] || { [ "$arch" = "$native" ] && set -- join path path_ping hostile discover_program discover_service page_install; } || set -- join path path_ping
 e2e() { BUILD=$programs /usr/bin/python3 tests/e2e/run.py "$@" || failed=1; }
 if [ "$*" = all ]; then e2e --set check; e2e --set e2e; else e2e "$@"; fi
 [ $failed = 0 ]

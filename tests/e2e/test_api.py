@@ -5,7 +5,7 @@ import re
 import socket
 import threading
 
-from lab import Api, Lab, check, equal, wait_for
+from lab import WAIT_S, Api, Lab, check, equal, wait_for
 from needs import needs
 from peers import Receiver, Site, Stream
 
@@ -172,13 +172,13 @@ def test_hostile_http(lab):
         b"POST /api/v1/monitors HTTP/1.1\r\n" + auth + b"Transfer-Encoding: chunked\r\n\r\nffffffff\r\n",
         b"GET /healthz HTTP/1.1\r\nHost: a", b"POST /api/v1/monitors HTTP/1.1\r\n" + auth + b"Content-Length: 100\r\n\r\n{",
     ):
-        s = socket.create_connection(("127.0.0.1", coordinator.port), timeout=5)
+        s = socket.create_connection(("127.0.0.1", coordinator.port), timeout=WAIT_S)
         try:
             s.sendall(data)
         except OSError:
             pass
         idle.append(s)
-    idle += [socket.create_connection(("127.0.0.1", coordinator.port), timeout=5) for _ in range(50)]
+    idle += [socket.create_connection(("127.0.0.1", coordinator.port), timeout=WAIT_S) for _ in range(50)]
     equal(coordinator.api.get("/api/v1/status").status, 200, "an honest request")
     for s in idle:
         s.close()
@@ -215,7 +215,7 @@ def test_stream_resumes(lab):
     check(again[0] > closed[0], "ids only grow")
     equal(len({e[0] for e in later.events}), len(later.events), "no event twice")
     for last in ("x", "-1", "99999999999999999999"):
-        answer = coordinator.api.get("/api/v1/alerts/stream", headers={"Last-Event-ID": last}, timeout=1) if last == "x" else None
+        answer = coordinator.api.get("/api/v1/alerts/stream", headers={"Last-Event-ID": last}, timeout=WAIT_S) if last == "x" else None
         check(answer is None or answer.status in (400, 422), f"Last-Event-ID {last}: {answer}")
 
 
@@ -230,7 +230,7 @@ def test_stream_survives_slow_readers(lab):
     lab.wait_settled(coordinator)
     stuck = []
     for _ in range(50):
-        s = socket.create_connection(("127.0.0.1", coordinator.port), timeout=5)
+        s = socket.create_connection(("127.0.0.1", coordinator.port), timeout=WAIT_S)
         s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
         s.sendall(b"GET /api/v1/alerts/stream HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer " + coordinator.api.key.encode() + b"\r\n\r\n")
         stuck.append(s)

@@ -112,7 +112,7 @@ def rows(bank):
     ]
 
 
-@needs("peers", seconds=8)
+@needs(seconds=8)
 def test_certificates(lab):
     """Reasons of 23 servers, with s_client beside them; facts with and without verification; the chain and the staple in the table."""
     bank = Bank(lab)
@@ -144,7 +144,7 @@ def test_certificates(lab):
         s.stop()
 
 
-@needs("peers", seconds=2)
+@needs(seconds=2)
 def test_certificates_nginx(lab):
     """nginx: the incomplete chain that browsers forgive, and a client certificate that it asks for in HTTP's words."""
     bank = Bank(lab)
@@ -201,7 +201,7 @@ class OldServer:
         lib.gnutls_deinit(session)
 
 
-@needs("peers", seconds=2)
+@needs(seconds=2)
 def test_certificates_old_server(lab):
     """A server without secure renegotiation, which browsers open, is up; OpenSSL 3 refuses it unless it is told not to."""
     bank = Bank(lab)

@@ -71,7 +71,7 @@ def sites(lab):
     return http, https
 
 
-@needs("idle", seconds=4)
+@needs("netns", "idle", seconds=4)
 def test_check_command(lab):
     """URLs, redirects, certificates, ports and pings; a file; exit statuses; the address policy; people, NDJSON, interrupted runs."""
     http, https = sites(lab)
@@ -162,7 +162,7 @@ def test_check_command(lab):
         equal((p.returncode, p.stderr.read()), (0, ""), "exit status and words at the end")
 
 
-@needs("peers", seconds=2)
+@needs("netns", "peers", seconds=2)
 def test_check_plugin(lab):
     """-o nagios beside Debian's check_http and check_tcp on the same servers: states, labels, units, thresholds, and the form of it all."""
     http, https = sites(lab)

@@ -70,7 +70,7 @@ def judged(what: str, since: float, coordinator: Coordinator, monitor: str, stat
     print(f"judged again {time.monotonic() - since:.1f} s after {what}")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_fails_over(lab: Lab) -> None:
     """The coordinator that works is killed, and the next one stopped, while sites go down and up: each alert is told once, with its old key."""
     receiver, shop, blog = Receiver(lab), Site(lab, "shop"), Site(lab, "blog")
@@ -114,7 +114,7 @@ def test_cluster_fails_over(lab: Lab) -> None:
     check(all(n <= 2 for n in repeated.values()), f"messages that were on their way came once more at most: {repeated}")
 
 
-@needs("netns", "root", "servers", "released", seconds=60)
+@needs("netns", "root", "servers", "released", "idle", seconds=60)
 def test_cluster_released_probes(lab: Lab) -> None:
     """Probes of each released version find the coordinator that took over, and the outage of that moment is told once."""
     def test(lab: Lab, version: str) -> None:
@@ -162,7 +162,7 @@ class Hung:
             pass  # it has ended meanwhile
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_hangs(lab: Lab) -> None:
     """The coordinator that works hangs in its main thread: the thread of its lease notices this and ends the program, and the other one takes over."""
     pair = Pair(lab)
@@ -177,7 +177,7 @@ def test_cluster_hangs(lab: Lab) -> None:
     check("cluster.hangs" in first.text(), f"it says why: {first.text()[-500:]}")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_any_door(lab: Lab) -> None:
     """A coordinator that stands by answers the API by the one that works: with its rights, its audit log, and the client's address."""
     pair = Pair(lab)
@@ -221,7 +221,7 @@ def test_cluster_database_restarts(lab: Lab) -> None:
     check(first.alive() and second.alive() and "coordinator.started" not in second.text(), "the second one stands by all the time")
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_grows(lab: Lab) -> None:
     """A probe that joined when there was one coordinator learns the address of the second, and finds it. SIGHUP is no harm to one that stands by."""
     pair = Pair(lab, alone=True)
@@ -247,7 +247,7 @@ def test_cluster_grows(lab: Lab) -> None:
     lab.wait_connected(second, probe, timeout=TAKES_MS / 1000)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_stops(lab: Lab) -> None:
     """The coordinator that works is stopped by its operator: the other one takes over at once."""
     pair = Pair(lab)
@@ -295,7 +295,7 @@ def coordinators(asked: Coordinator) -> dict[str, tuple[bool, str | None]]:
     return {one["address"]: (one["works"], one["obstacle"]) for one in asked.api.items("/api/v1/coordinators")}
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_drains(lab: Lab) -> None:
     """The coordinator that works hands over: its message arrives before that, monitors are judged meanwhile, and nothing is told twice."""
     receiver, shop, blog = Patient(lab), Site(lab, "shop"), Site(lab, "blog")

@@ -35,31 +35,31 @@ def find(lab: Lab, mutant: str, harms: list[str], expected: str) -> None:
     check(any(expected in fault for fault in found), f"{mutant}: this was not found: {expected}")
 
 
-@needs("netns", "root", "peers", "servers", "mutants", "by_name", seconds=120)
+@needs("netns", "root", "servers", "mutants", "by_name", seconds=120)
 def test_cluster_without_fences(lab: Lab) -> None:
     """A coordinator that was replaced goes on, and commits."""
     find(lab, "without_fences", ["cut_from_database", "stop"], "a coordinator that was replaced has committed")
 
 
-@needs("netns", "root", "peers", "servers", "mutants", "by_name", seconds=120)
+@needs("netns", "root", "servers", "mutants", "by_name", seconds=120)
 def test_cluster_wall_clocks(lab: Lab) -> None:
     """Leases are measured with wall clocks: one ends too early."""
     find(lab, "wall_clocks", ["set_clock"], "a coordinator was replaced before its lease had ended")
 
 
-@needs("netns", "root", "peers", "servers", "mutants", "by_name", seconds=120)
+@needs("netns", "root", "servers", "mutants", "by_name", seconds=120)
 def test_cluster_beats_wait(lab: Lab) -> None:
     """Beats wait for the standby of the database, and a coordinator loses its lease with it."""
     find(lab, "beats_wait", ["cut_standby"], "had no lease")
 
 
-@needs("netns", "root", "peers", "servers", "mutants", "by_name", seconds=120)
+@needs("netns", "root", "servers", "mutants", "by_name", seconds=120)
 def test_cluster_all_sessions(lab: Lab) -> None:
     """Whoever takes over ends the sessions of all coordinators."""
     find(lab, "all_sessions", ["kill"], "ended the sessions of a coordinator that was not replaced")
 
 
-@needs("netns", "root", "peers", "servers", "mutants", "by_name", seconds=120)
+@needs("netns", "root", "servers", "mutants", "by_name", seconds=120)
 def test_cluster_nobody(lab: Lab) -> None:
     """The name of a run is that of no run: two of them are not told apart."""
     find(lab, "nobody", ["kill"], "coordinator ended at its start")

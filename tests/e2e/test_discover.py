@@ -49,7 +49,7 @@ class Discovery:
         return {m["name"]: m["pause"].get("reason", "?") if "pause" in m else "on" for m in items}
 
 
-@needs("peers", seconds=12)
+@needs(seconds=12)
 def test_discover(lab: Lab) -> None:
     """Targets appear, disappear, return and are removed a week later, over kill -9 of the coordinator; a broken source changes nothing; other monitors stay."""
     clock = WallClock(lab, "coordinator")

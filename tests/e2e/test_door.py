@@ -13,7 +13,7 @@ import threading
 import time
 
 from bounds import within
-from lab import REGIONS, Skip, check, equal, free_port, read, stays, wait_for, write
+from lab import REGIONS, WAIT_S, Skip, check, equal, free_port, read, stays, wait_for, write
 from needs import needs
 from peers import Receiver, Site, certificates
 from wire import Wire
@@ -217,7 +217,7 @@ def test_door_api(lab):
     door = coordinator.status()["door"]
     url = f"https://127.0.0.1:{port}/api/v1/status"
     plain = client_context()
-    with plain.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=10)) as s:
+    with plain.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=WAIT_S)) as s:
         equal(s.version(), "TLSv1.3", "the version of TLS")
         certificate = s.getpeercert(True)
     key = subprocess.run(["openssl", "x509", "-inform", "DER", "-noout", "-pubkey"], input=certificate, capture_output=True, check=True).stdout
@@ -226,11 +226,11 @@ def test_door_api(lab):
     old = client_context()
     old.maximum_version = ssl.TLSVersion.TLSv1_2
     try:
-        old.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=10))
+        old.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=WAIT_S))
         check(False, "TLS 1.2 was accepted")
     except ssl.SSLError as e:
         check("version" in str(e).lower(), f"refused for its version: {e}")
-    with plain.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=10)) as s:
+    with plain.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=WAIT_S)) as s:
         s.sendall(f"GET /api/v1/status HTTP/1.0\r\nAuthorization: Bearer {coordinator.api.key}\r\n\r\n".encode())
         answer = b""
         while chunk := s.recv(65536):
@@ -252,7 +252,7 @@ def certificate_seen(port, ca, name="localhost"):
     """The serial number of the certificate that a browser accepts; None: it accepts none."""
     context = ssl.create_default_context(cafile=ca)
     try:
-        with context.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=10), server_hostname=name) as s:
+        with context.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=WAIT_S), server_hostname=name) as s:
             return s.getpeercert()["serialNumber"]
     except ssl.SSLCertVerificationError:
         return None

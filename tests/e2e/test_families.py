@@ -17,7 +17,7 @@ def listen(family, address, port):
     return s
 
 
-@needs(seconds=15)
+@needs("netns", seconds=15)
 def test_families(lab):
     """A service that answers over IPv4 and IPv6 is up; without IPv6 it is down, and the alert's reason and sentence say which family failed."""
     port = free_port()

@@ -31,7 +31,7 @@ def refused(coordinator, path, *words, **monitor):
         check(word in error["message"], f"no {word!r} in {error['message']!r}")
 
 
-@needs(seconds=6)
+@needs("netns", seconds=6)
 def test_announced_allow_list(lab):
     """A literal address goes to the probes whose files allow it; one that none allows is refused, also while they are away."""
     site = Site(lab, "inner")
@@ -233,7 +233,7 @@ class Stolen:
         return {r["monitor"][-2:]: (r.get("reason", "ok"), r.get("detail", "")) for r in list(self.results)}
 
 
-@needs(seconds=5)
+@needs("netns", seconds=5)
 def test_announced_bounds_hold(lab):
     """Orders cannot raise a bound: what the probe's file does not allow, it refuses by itself, and no packet leaves."""
     site, forbidden = Site(lab, "site"), socket.create_server(("127.0.0.1", 0))

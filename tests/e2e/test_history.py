@@ -28,7 +28,7 @@ def rolled_up(c: Coordinator) -> bool:
         return bool(db.execute("SELECT done > 0 AND done = top AND NOT EXISTS (SELECT 1 FROM result WHERE id > done) FROM roll").fetchone()[0])
 
 
-@needs("peers", seconds=40)
+@needs(seconds=40)
 def test_history(lab: Lab) -> None:
     """A history has each result once: before it is summed up, afterwards, and after kill -9; and the states of the monitor."""
     clock, site = WallClock(lab, "coordinator"), Site(lab)

@@ -9,7 +9,7 @@ import subprocess
 import time
 
 from bounds import within
-from lab import BUILD, REGIONS, Child, Lab, check, equal, free_port, read, wait_for, write
+from lab import BUILD, REGIONS, WAIT_S, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Network, Squid, certificates, run
 
@@ -35,7 +35,7 @@ class Joined(Child):
     def join(self, line, *options, stdin=True):
         """Runs `quorate-probe join`, the line on standard input: its CompletedProcess."""
         argv = [*self.prefix, self.argv[0], "join", "-c", self.path, *options]
-        done = subprocess.run(argv, env=self.lab.env, input=line if stdin else "", capture_output=True, text=True, timeout=30)
+        done = subprocess.run(argv, env=self.lab.env, input=line if stdin else "", capture_output=True, text=True, timeout=WAIT_S)
         check(not line.strip() or line.strip() not in done.stdout + done.stderr, "the join string was printed again")
         return done
 
@@ -176,7 +176,7 @@ def test_join_refusals(lab):
     done = p.join("", stdin=False)
     check(done.returncode == 2 and "no join string" in done.stderr, f"nothing: {done}")
     done = subprocess.run([p.argv[0], "join", "-c", p.path, "quorate-join-1:e30"], env=lab.env, stdin=subprocess.DEVNULL,
-                          capture_output=True, text=True, timeout=30)
+                          capture_output=True, text=True, timeout=WAIT_S)
     check(done.returncode == 2 and "not an argument" in done.stderr, f"an argument: {done}")
 
     def expired():

@@ -32,7 +32,7 @@ def report(c: Coordinator, service: str) -> dict[str, Any]:
     return next(i for i in items if i["name"] == service)
 
 
-@needs("peers", seconds=60)
+@needs(seconds=60)
 def test_objectives(lab: Lab) -> None:
     """An outage burns the budget: the alert is routed, acknowledged and explained, survives a kill -9, and closes with an exclusion."""
     receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))

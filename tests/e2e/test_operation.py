@@ -9,7 +9,7 @@ import subprocess
 import time
 
 from bounds import within
-from lab import BUILD, Failure, Skip, check, equal, read, wait_for, write
+from lab import BUILD, WAIT_S, Failure, Skip, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site, Stream
 
@@ -36,7 +36,7 @@ def test_sigterm(lab):
     check(os.path.exists(os.path.join(coordinator.dir, "admin.key")), "the admin key is there")
 
 
-@needs()
+@needs("netns")
 def test_probe_listens_nowhere(lab):
     """A working probe has no listening socket; the coordinator listens on loopback only."""
     site = Site(lab)
@@ -175,7 +175,7 @@ def refuses(argv, path, text, *words):
     """The program started with TEXT as its configuration has to end with an error that contains all WORDS."""
     write(path, text, 0o600)
     try:
-        done = subprocess.run(argv, capture_output=True, text=True, timeout=30)
+        done = subprocess.run(argv, capture_output=True, text=True, timeout=WAIT_S)
     except subprocess.TimeoutExpired:
         raise Failure(f"started in spite of: {text}") from None
     check(done.returncode not in (0, 77) and done.returncode > 0, f"exit code {done.returncode} for: {text}")

@@ -6,7 +6,7 @@ import re
 from urllib.parse import urlsplit
 from urllib.request import urlopen
 
-from lab import check, equal, free_port, stays, wait_for, write
+from lab import WAIT_S, check, equal, free_port, stays, wait_for, write
 from needs import needs
 from peers import Nginx, Receiver, Site, Stream, certificates, server
 
@@ -53,7 +53,7 @@ def test_path(lab):
     check(alert["quorum"]["counted"]["down"] >= 2, f"the votes counted: {alert['quorum']}")
     equal(len(alert["votes"]), 3, "its votes")
     link = urlsplit(alert["url"]).path
-    with urlopen(f"http://127.0.0.1:{coordinator.port}{link}", timeout=5) as page:
+    with urlopen(f"http://127.0.0.1:{coordinator.port}{link}", timeout=WAIT_S) as page:
         check(f"quorate explain {alert['case']}" in page.read().decode(), f"what the link {alert['url']} leads to")
     check(alert["started_at"] <= alert["opened_at"], "it started before it opened")
     event = stream.wait("the alert", lambda e: e[1] == "alert.opened", 30)

@@ -61,7 +61,7 @@ COUNTED, SET_ASIDE = ("down", "counted", None), ("down", "excluded", "quarantine
 REPLACED = ("down", "excluded", "quarantine, and another has its seat")
 
 
-@needs("netns", "peers", seconds=60)
+@needs("netns", seconds=60)
 def test_quarantine(lab):
     """A probe that contradicts one organization's targets is set aside for that one, of three for all, and for none of three seats; one
     probe alert; it heals, and counts again; after a restart a liar is still set aside, and after five minutes its seat is another's."""

@@ -204,13 +204,13 @@ def goes_on(site: Installation, facts: dict[str, Any]) -> None:
     equal(yuki.deliveries, [], "messages to the person who was replaced")
 
 
-@needs("peers", "released")
+@needs("released")
 def test_released_objects(lab: Lab) -> None:
     """Organizations, routes, rotas, objectives, status pages, packed results and a pending escalation in SQLite are opened whole."""
     each_sample(lab, "objects.tar.xz", write_sqlite, lambda lab, facts: goes_on(Installation(lab, facts["ports"]), facts))
 
 
-@needs("peers", "released")
+@needs("released")
 def test_released_objects_backup(lab: Lab) -> None:
     """The same, from the released version's backup."""
     def test(lab: Lab, facts: dict[str, Any]) -> None:
@@ -222,7 +222,7 @@ def test_released_objects_backup(lab: Lab) -> None:
     each_sample(lab, "objects.tar.xz", write_sqlite, test)
 
 
-@needs("netns", "root", "peers", "servers", "released")
+@needs("netns", "root", "servers", "released")
 def test_released_objects_postgresql(lab: Lab) -> None:
     """The same, from a dump of the released version's PostgreSQL database."""
     def test(lab: Lab, facts: dict[str, Any]) -> None:

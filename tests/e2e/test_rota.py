@@ -24,7 +24,7 @@ routes:
 """
 
 
-@needs("peers", seconds=45)
+@needs(seconds=45)
 def test_rota(lab: Lab) -> None:
     """An alert goes to whoever is on call, also when somebody has taken over. `route explain` says who that is, and a calendar program reads the turns."""
     yuki, ken = Receiver(lab, "yuki"), Receiver(lab, "ken")

@@ -67,7 +67,7 @@ def test_cluster_ten_minutes(lab: Lab) -> None:
     without_database(lab, 0, 600)
 
 
-@needs("netns", "root", "servers", seconds=60)
+@needs("netns", "root", "servers", "idle", seconds=60)
 def test_cluster_cut_off(lab: Lab) -> None:
     """Only the coordinator that works is cut off from the database: the other one takes over, the probes go there, and an outage is told once."""
     receiver, site = Receiver(lab), Site(lab)
