@@ -9,6 +9,7 @@
  * wrong decision while fewer seats are broken than it tolerates, and none because of faults that
  * are shorter than the gap.
  *
+ *   -s  the seed; default: SEED of the environment, or 1
  *   -l  only faults of 1, 10, 60 or 600 s
  *   -w  only 0 (nobody lies), 1 (a liar, no quarantine) or 2 (a liar, quarantine)
  *   -e  play and evaluate every check (slow)
@@ -327,9 +328,10 @@ static bool read_options(int argc, char **argv, struct fleet_setup *s, bool *com
 
 int main(int argc, char **argv)
 {
+	const char *seed = getenv("SEED");
 	struct fleet_setup s = {.monitors = 10000,
 		.end_ms = 30LL * DAY_MS,
-		.seed = 1,
+		.seed = seed && *seed ? strtoull(seed, NULL, 10) : 1,
 		.workers = (int)sysconf(_SC_NPROCESSORS_ONLN),
 		.path = 0.01,
 		.region = 0.002,

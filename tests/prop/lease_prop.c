@@ -16,10 +16,11 @@
 
 #include "coordinator/core/lease.h"
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include <string.h>
 
-#define RUNS  3000
+#define RUNS  test_size(1000, 3000)
 #define STEPS 60
 
 static uint64_t seed;

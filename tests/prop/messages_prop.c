@@ -4,7 +4,7 @@
  *   what is encoded decodes to the same values (numbers compared one by one, texts by the second
  * encoding); damaged bytes are refused with a sentence, or decode to a message that keeps the first
  * law. Reports and results, which wire.h reads and writes as text, are the same as by way of a tree
- * of JSON values. The seed is printed; SEED=n or the first argument repeats a run.
+ * of JSON values. The seed is printed; it is 1 unless SEED or the first argument gives another.
  */
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -12,13 +12,14 @@
 #include "proto/monitor/monitor.h"
 #include "proto/result_text.h"
 #include "proto/schema/wire.h"
+#include "tests/unit/size.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define RUNS 3000
+#define RUNS test_size(500, 3000)
 
 static uint64_t state;
 
@@ -407,7 +408,7 @@ static void edges(void)
 int main(int argc, char **argv)
 {
 	const char *given = argc > 1 ? argv[1] : getenv("SEED");
-	uint64_t seed = given ? strtoull(given, NULL, 10) : rand_below(UINT32_MAX);
+	uint64_t seed = given && *given ? strtoull(given, NULL, 10) : 1;
 	printf("seed %" PRIu64 "\n", seed);
 	fflush(stdout);
 	state = seed;

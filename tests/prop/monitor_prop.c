@@ -16,6 +16,7 @@
 #include "proto/schema/schema_internal.h"
 #include "proto/fence.h"
 #include "proto/monitor/monitor_internal.h"
+#include "tests/unit/size.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -23,7 +24,7 @@
 #include <string.h>
 #include <time.h>
 
-#define RUNS 1000
+#define RUNS test_size(300, 1000)
 
 static uint64_t state_of_luck;
 
@@ -928,7 +929,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(monitors_come_back), cmocka_unit_test(results_come_back)};
 
-	state_of_luck = seed != NULL ? strtoull(seed, NULL, 0) : (uint64_t)time(NULL);
+	state_of_luck = seed != NULL && *seed ? strtoull(seed, NULL, 0) : 1;
 	print_message("seed %llu\n", (unsigned long long)state_of_luck);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

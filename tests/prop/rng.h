@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* Random numbers for property tests: the same seed gives the same run. The seed is printed, and
- * taken from argv[1] or SEED. */
+ * taken from argv[1] or SEED; it is 1 without them. */
 #ifndef QUORATE_TESTS_RNG_H
 #define QUORATE_TESTS_RNG_H
 
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 struct rng {
 	uint64_t state;
@@ -35,11 +34,9 @@ static inline int64_t rng_ms(struct rng *r, int64_t limit)
 
 static inline uint64_t rng_seed(int argc, char **argv)
 {
-	struct timespec now;
 	const char *text = argc > 1 ? argv[1] : getenv("SEED");
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	uint64_t seed = text ? strtoull(text, NULL, 10) : (uint64_t)now.tv_nsec;
+	uint64_t seed = text && *text ? strtoull(text, NULL, 10) : 1;
 	printf("seed %llu\n", (unsigned long long)seed);
 	fflush(stdout);
 	return seed;

@@ -18,11 +18,12 @@
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "tests/unit/size.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define RUNS       300
+#define RUNS       test_size(100, 300)
 #define HOUR       INT64_C(3600000)
 #define DAY        (24 * HOUR)
 #define MEMBERS    5

@@ -12,8 +12,9 @@
 
 #include "tests/prop/rng.h"
 #include "tests/unit/watch_kit.h"
+#include "tests/unit/size.h"
 
-#define LIVES      1000
+#define LIVES      test_size(400, 1000)
 #define LIFE_STEPS 250
 
 static uint64_t seed;
