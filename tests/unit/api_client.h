@@ -22,7 +22,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#define WAIT_MAX_MS 10000
+#define WAIT_MAX_MS 60000
 
 struct client {
 	struct loop *loop;

@@ -30,8 +30,6 @@
 
 /* ---- fakes */
 
-const char *const standing_names[] = {
-	"never-seen", "voting", "lost", "drained", "twins", "revoked", "quarantined", NULL};
 static bool held;
 static json_t *results; /* what verdicts_results gives */
 
@@ -63,8 +61,6 @@ json_t *objectives_describe(const struct objectives *os UNUSED, const struct obj
 {
 	return json_null(); /* as before the first count */
 }
-
-const struct probe verdicts_witness_probe;
 
 void verdicts_witness(
 	struct verdicts *v UNUSED, const struct result *result UNUSED, const char *text UNUSED)
@@ -141,9 +137,6 @@ void fleet_counts(const struct fleet *f UNUSED, struct fleet_counts *out)
 {
 	*out = (struct fleet_counts){.sessions = 3, .results = 77};
 }
-
-#define DOOR_END_NAME(constant, name) name,
-const char *const door_end_names[] = {DOOR_ENDS(DOOR_END_NAME) NULL};
 
 bool door_client(const struct door *d UNUSED, const struct sockaddr_un *peer UNUSED,
 	struct in6_addr *client UNUSED)

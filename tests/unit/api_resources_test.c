@@ -1014,6 +1014,7 @@ static void test_pausing(void **state UNUSED)
 		if (!strstr(client_body(&c), refused[i].says))
 			fail_msg("%s: %s", refused[i].body, client_body(&c));
 	}
+	int64_t before_wall_ms = clock_wall_ms();
 	expect_status(200, ask_as(ROLE_EDITOR, "POST", path, "Content-Type: application/json\r\n",
 				   "{\"for\":\"2h\",\"reason\":\"rack 7\"}"));
 	m = answer();
@@ -1021,7 +1022,7 @@ static void test_pausing(void **state UNUSED)
 	assert_string_equal(text_of(json_object_get(m, "pause"), "reason"), "rack 7");
 	assert_int_equal(
 		time_parse(text_of(json_object_get(m, "pause"), "until"), &until_wall_ms), 0);
-	assert_in_range(until_wall_ms - clock_wall_ms(), 7190000, 7200000);
+	assert_in_range(until_wall_ms - 7200000, before_wall_ms - 1000, clock_wall_ms());
 	/* what was answered can be sent back, and ends nothing */
 	text = json_dumps(m, 0);
 	expect_status(200, ask("PUT", "/api/v1/monitors/acme%2F1", text));

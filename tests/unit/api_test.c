@@ -16,8 +16,6 @@
 
 /* ---- fakes of the registry, one key per role, and of the door */
 
-const char *const role_names[] = {"viewer", "responder", "editor", "admin", "operator", NULL};
-
 const struct api_key *registry_key(struct registry *r UNUSED, const char *secret)
 {
 	static const struct api_key viewer = {.role = ROLE_VIEWER, .rights = ROLE_VIEWER},

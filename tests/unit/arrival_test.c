@@ -9,6 +9,7 @@
 #include "proto/base/arrival.h"
 #include "proto/base/clock.h"
 #include "quorate/attr.h"
+#include "tests/unit/bound.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -59,7 +60,7 @@ static void be_late(int fd)
 {
 	struct pollfd ready = {.fd = fd, .events = POLLIN};
 	int64_t until_ms = clock_now_ms() + LATE_MS;
-	assert_int_equal(poll(&ready, 1, 5000), 1);
+	assert_int_equal(poll(&ready, 1, 30000), 1);
 	while (clock_now_ms() < until_ms)
 		;
 }
@@ -69,7 +70,7 @@ static int64_t wait_for_a_stamp(int near, int far)
 {
 	char byte;
 	size_t bytes;
-	int64_t deadline_ms = clock_now_ms() + 5000, at_us = 0;
+	int64_t deadline_ms = clock_now_ms() + 30000, at_us = 0;
 	while (at_us == 0 && clock_now_ms() < deadline_ms) {
 		assert_int_equal(write(far, "w", 1), 1);
 		be_late(near);
@@ -95,8 +96,10 @@ static void bytes_are_as_old_as_they_are(void **state)
 	assert_int_equal(write(far, "two", 3), 3);
 	int64_t written_us = clock_now_us();
 	be_late(near);
+	int64_t read_us = clock_now_us();
 	int64_t at_us = arrival_newest_us(near, &bytes);
-	assert_in_range(at_us, second_us, written_us + 1000);
+	assert_in_range(at_us, second_us, read_us - 1);
+	assert_bound("timestamp after the write, us", at_us - written_us, 1000);
 	assert_int_equal(bytes, 6);
 	assert_int_equal(read(near, data, sizeof(data)), 6); /* all of it is still there */
 	close(near);

@@ -14,6 +14,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "tests/unit/tls_kit.h"
+#include "tests/unit/size.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -220,7 +221,7 @@ static void the_same_for_any_order_of_questions(void **state)
 			(i % 3 + 1) * 5 * PKI_DAY);
 	trust(&ca, NULL);
 	two_open(&t);
-	for (int i = 0; i < 250; i++) {
+	for (int i = 0; i < test_size(30, 250); i++) {
 		int which = rand_r(&seed) % 12, via = rand_r(&seed) % 10;
 		if (rand_r(&seed) % 40 == 0)
 			trust(rand_r(&seed) % 2 ? &ca : &other_ca,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* dns checks against scripted name servers: what is asked, what is believed, what is judged. */
 #include "tests/unit/dns_kit.h"
-#include "tests/unit/own_time.h"
+
+#include "tests/unit/bound.h"
 
 #include "probe/checks/dns_message.h"
 #include "probe/net/net.h"
@@ -253,23 +254,25 @@ static void silence_ends_in_time(void **state)
 			fail_msg("%s: %s (%s) instead of %s (%s)", cases[i].name,
 				reason_code((enum reason)r->reason), r->detail, cases[i].reason,
 				cases[i].detail);
-		assert_in_range(r->phases.total_us, 250000, 1000000);
+		assert_true(r->phases.total_us >= 250000);
+		assert_bound("check, us", r->phases.total_us, 1000000);
 	}
 }
 
 static void nobody_there(void **state)
 {
 	(void)state;
-	const struct result *r = kit_run(&kit, question("ok.test", free_port(), 2000));
+	const struct result *r =
+		kit_run(&kit, question("ok.test", udp_free_port(), KIT_PATIENT_MS));
 	assert_reason(r, "dns.unreachable");
-	struct monitor m = question("ok.test", free_port(), 2000);
+	struct monitor m = question("ok.test", free_port(), KIT_PATIENT_MS);
 	m.request.transport = TRANSPORT_TCP;
 	assert_reason(kit_run(&kit, m), "tcp.refused");
-	r = kit_run(&kit, question("cut.test", udp_only.port, 2000));
+	r = kit_run(&kit, question("cut.test", udp_only.port, KIT_PATIENT_MS));
 	assert_reason(r, "dns.truncated");
 	assert_non_null(strstr(r->detail, "the connection was refused"));
-	m = question("ok.test", 53, 2000);
-	mem_set(&m.request.server, "10.1.2.3");
+	m = question("ok.test", server.port, KIT_PATIENT_MS);
+	kit_allow_only(&kit, "127.0.0.2");
 	assert_reason(kit_run(&kit, m), "internal.policy");
 }
 
@@ -278,7 +281,7 @@ static void nobody_there(void **state)
 static void facts_are_kept(void **state)
 {
 	(void)state;
-	const struct result *r = kit_run(&kit, question("ok.test", server.port, 2000));
+	const struct result *r = kit_run(&kit, question("ok.test", server.port, KIT_PATIENT_MS));
 	assert_string_equal(r->dns.rcode, "NOERROR");
 	assert_string_equal(r->dns.transport, "udp");
 	assert_int_equal(r->dns.answer_count, 2);
@@ -287,11 +290,11 @@ static void facts_are_kept(void **state)
 	assert_string_equal(r->dns.answers.item[0], "192.0.2.1");
 	assert_true(strings_have(&r->dns.flags, "rd") && strings_have(&r->dns.flags, "ra"));
 	assert_int_equal(r->dns.flags.n, 2);
-	r = kit_run(&kit, question("huge.test", server.port, 2000));
+	r = kit_run(&kit, question("huge.test", server.port, KIT_PATIENT_MS));
 	assert_string_equal(r->dns.transport, "tcp");
 	assert_int_equal(r->dns.answers.n, DNS_ANSWERS_MAX);
 	assert_int_equal(r->dns.answer_count, 4094);
-	struct monitor m = question("flags.test", server.port, 2000);
+	struct monitor m = question("flags.test", server.port, KIT_PATIENT_MS);
 	m.request.recursion = false;
 	r = kit_run(&kit, m);
 	assert_true(strings_have(&r->dns.flags, "aa") && !strings_have(&r->dns.flags, "rd"));
@@ -305,7 +308,7 @@ static void the_machines_own_name_server_is_asked(void **state)
 	close(mkstemp(conf.conf));
 	dns_write_conf(&conf, "nameserver 127.0.0.1\n");
 	kit_use_dns(&kit, &conf);
-	struct monitor m = kit_monitor(CHECK_DNS, "ok.test", 2000);
+	struct monitor m = kit_monitor(CHECK_DNS, "ok.test", KIT_PATIENT_MS);
 	assert_reason(kit_run(&kit, m), "ok");
 	unlink(conf.conf);
 }
@@ -377,10 +380,10 @@ static void expectations_are_judged(void **state)
 static void slowness_is_a_warning(void **state)
 {
 	(void)state;
-	struct monitor m = question("lost.test", server.port, 700); /* asked again after 100 ms */
-	m.expect.response_time = (struct threshold_ms){.warning_ms = 20, .critical_ms = 600};
+	struct monitor m = question("lost.test", server.port, 7000); /* sent again after 1 s */
+	m.expect.response_time = (struct threshold_ms){.warning_ms = 20, .critical_ms = 60000};
 	if (__atomic_load_n(&server.questions, __ATOMIC_SEQ_CST) % 2 == 1)
-		kit_run(&kit, question("ok.test", server.port, 1000));
+		kit_run(&kit, question("ok.test", server.port, KIT_PATIENT_MS));
 	const struct result *r = kit_run(&kit, m);
 	assert_int_equal(r->verdict, VERDICT_WARNING);
 	assert_reason(r, "slow.response");

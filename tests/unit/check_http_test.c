@@ -3,6 +3,8 @@
  * peers. */
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
+
+#include "tests/unit/bound.h"
 #include "probe/engine/curl_handles.h"
 #include "quorate/contact.h"
 
@@ -27,7 +29,7 @@ static const struct dns_entry names[] = {
 	{"wrong.test", "127.0.0.1", NULL, 0},
 	{"both.test", "127.0.0.1", "::1", 0},
 	{"xn--mnchen-3ya.test", "127.0.0.1", NULL, 0},
-	{"private.test", "10.0.0.1", NULL, 0},
+	{"private.test", "127.0.0.2", NULL, 0},
 	{"mute.test", NULL, NULL, -1},
 	{NULL, NULL, NULL, 3},
 };
@@ -90,7 +92,7 @@ static void write_servers(char *out, size_t room)
 		" location /tls { return 301 https://site.test:%d/; }\n"
 		" location /other { return 302 http://other.test:%d/; }\n"
 		" location /keep { return 307 http://other.test:%d/body; }\n"
-		" location /inside { return 302 http://169.254.169.254/latest; }\n"
+		" location /inside { return 302 http://127.0.0.2/latest; }\n"
 		" location /named-inside { return 302 http://private.test/; }\n"
 		" location /file { return 302 file:///etc/passwd; }\n"
 		" location /gopher { return 302 gopher://site.test/; }\n"
@@ -119,12 +121,8 @@ static int group_setup(void **state)
 	nginx_dir(&nginx);
 	make_certificates(nginx.dir);
 	http_port = free_port();
-	do
-		https_port = free_port();
-	while (https_port == http_port);
-	do
-		other_port = free_port();
-	while (other_port == http_port || other_port == https_port);
+	https_port = free_port();
+	other_port = free_port();
 	write_servers(servers, sizeof(servers));
 	nginx_start(&nginx, servers, https_port);
 	snprintf(ca, sizeof(ca), "%s/ca.pem", nginx.dir);
@@ -148,6 +146,8 @@ static int setup(void **state)
 {
 	(void)state;
 	kit_open(&kit);
+	kit_allow_only(&kit, "127.0.0.1");
+	kit_allow(&kit, "::1");
 	kit_use_dns(&kit, &dns);
 	return 0;
 }
@@ -163,7 +163,7 @@ static struct monitor http(const char *scheme, const char *host, int port, const
 {
 	char target[256];
 	snprintf(target, sizeof(target), "%s://%s:%d%s", scheme, host, port, path);
-	return kit_monitor(CHECK_HTTP, target, 5000);
+	return kit_monitor(CHECK_HTTP, target, KIT_PATIENT_MS);
 }
 
 static struct result *get(const char *path)
@@ -204,7 +204,8 @@ static void a_page_is_up(void **state)
 	assert_true(r->phases.first_byte_us > 0 && r->phases.transfer_us >= 0);
 	int64_t sum_us = r->phases.resolve_us + r->phases.connect_us + r->phases.first_byte_us +
 			 r->phases.transfer_us;
-	assert_true(sum_us <= r->phases.total_us && r->phases.total_us < 1000000);
+	assert_true(sum_us <= r->phases.total_us);
+	assert_bound("check, us", r->phases.total_us, 999999);
 	assert_int_equal(r->hops.n, 0);
 	assert_null(r->certificate.subject);
 	assert_int_equal(r->certificate.days, UNSET);
@@ -227,7 +228,7 @@ static void count_prompt(const char *scheme, int port)
 			prompt++;
 	}
 	kit_lag_stop(&lag);
-	assert_in_range(prompt, 5, 9);
+	assert_bound("responses of 9 that include the lag of the loop", 9 - prompt, 4);
 }
 
 static void an_answer_ends_when_it_came(void **state)
@@ -319,9 +320,9 @@ static void names_and_policy(void **state)
 	struct result *r = kit_run(&kit, http("http", "private.test", http_port, "/"));
 	assert_reason(r, "internal.policy");
 	assert_null(r->address);
-	/* spellings of 10.0.0.1 and 169.254.169.254 */
-	static const char *const refused[] = {"10.0.0.1", "0xa.1", "167772161", "012.0.0.1",
-		"[::ffff:10.0.0.1]", "169.254.169.254", "[fe80::1]", "[::ffff:a9fe:a9fe]"};
+	/* spellings of forbidden addresses */
+	static const char *const refused[] = {"127.0.0.2", "0x7f.2", "2130706434", "0177.0.0.2",
+		"[::ffff:127.0.0.2]", "127.1.2.3", "[fe80::1]", "[::ffff:7f01:203]"};
 	for (size_t i = 0; i < ARRAY_LEN(refused); i++)
 		assert_reason(
 			kit_run(&kit, http("http", refused[i], http_port, "/")), "internal.policy");
@@ -339,7 +340,8 @@ static void names_and_policy(void **state)
 	m.timeout_ms = 300;
 	r = kit_run(&kit, m);
 	assert_reason(r, "dns.timeout");
-	assert_true(r->duration_ms >= 299 && r->duration_ms < 1000);
+	assert_true(r->duration_ms >= 299);
+	assert_bound("check, ms", r->duration_ms, 999);
 }
 
 static void slow_is_a_warning(void **state)
@@ -756,7 +758,7 @@ static void hostile_peers_end_in_time(void **state)
 		snprintf(text, sizeof(text), "%s", hostile[i].text != NULL ? hostile[i].text : "");
 		peer_start(&p, hostile[i].serve, text);
 		struct monitor m = http("http", "127.0.0.1", p.port, "/");
-		m.timeout_ms = hostile[i].to_deadline ? 400 : 5000;
+		m.timeout_ms = hostile[i].to_deadline ? 400 : KIT_PATIENT_MS;
 		m.expect.follow = 5;
 		m.request.compression = true;
 		struct result *r = kit_run(&kit, m);
@@ -764,9 +766,8 @@ static void hostile_peers_end_in_time(void **state)
 			fail_msg("%s: %s (%s) instead of %s", hostile[i].name,
 				reason_code((enum reason)r->reason), r->detail, hostile[i].reason);
 		if (hostile[i].to_deadline)
-			assert_true(r->duration_ms >= 399 && r->duration_ms < 1200);
-		else
-			assert_true(r->duration_ms < 3000);
+			assert_true(r->duration_ms >= 399);
+		assert_bound(hostile[i].name, r->duration_ms, hostile[i].to_deadline ? 1199 : 2999);
 		assert_true(r->detail == NULL || strlen(r->detail) <= RESULT_DETAIL_MAX_BYTES);
 		peer_stop(&p);
 	}
@@ -854,8 +855,10 @@ static void tls_to_no_tls(void **state)
 	m.timeout_ms = 400;
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "tls.timeout");
-	assert_true(r->duration_ms >= 399 && r->duration_ms < 1200);
-	assert_true(r->phases.tls_us > 300000);
+	assert_true(r->duration_ms >= 399);
+	assert_bound("check, ms", r->duration_ms, 1199);
+	assert_true(r->phases.tls_us > 0);
+	assert_bound("timeout not spent on the handshake, us", 400000 - r->phases.tls_us, 99999);
 	peer_stop(&p);
 	peer_start(&p, hang_up, NULL);
 	r = kit_run(&kit, http("https", "127.0.0.1", http_port, "/"));

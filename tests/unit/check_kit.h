@@ -37,6 +37,9 @@
 
 /* ---- an engine, and one check at a time */
 
+/* The timeout of a check that is expected to end by itself, also on a busy machine. */
+#define KIT_PATIENT_MS 30000
+
 struct kit {
 	struct loop *loop;
 	struct policy policy;
@@ -50,6 +53,13 @@ UNUSED static void kit_allow(struct kit *k, const char *cidr)
 {
 	const char *why;
 	assert_int_equal(policy_allow(&k->policy, cidr, &why), 0);
+}
+
+/* Forbids the rest of loopback. Tests of the policy use those addresses: if it fails, nothing leaves the machine. */
+UNUSED static void kit_allow_only(struct kit *k, const char *cidr)
+{
+	policy_clear(&k->policy);
+	kit_allow(k, cidr);
 }
 
 UNUSED static void kit_open_with(struct kit *k, const struct engine_limits *limits)
@@ -218,12 +228,29 @@ UNUSED static void peer_stop(struct peer *p)
 	close(p->fd);
 }
 
-/* A port on loopback on which nobody listens. */
+/* A port on loopback on which nobody listens. Its socket stays bound until the program ends, so the kernel
+ * gives the port to no other program; a server that sets SO_REUSEADDR can still listen on it. */
 UNUSED static int free_port(void)
 {
-	int port, fd = peer_listen(&port);
-	close(fd);
-	return port;
+	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t n = sizeof(a);
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
+	assert_int_equal(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)), 0);
+	assert_int_equal(bind(fd, (struct sockaddr *)&a, n), 0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)&a, &n), 0);
+	return ntohs(a.sin_port);
+}
+
+/* The same for UDP. A socket that is connected to itself refuses the datagrams of all others. */
+UNUSED static int udp_free_port(void)
+{
+	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t n = sizeof(a);
+	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	assert_int_equal(bind(fd, (struct sockaddr *)&a, n), 0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)&a, &n), 0);
+	assert_int_equal(connect(fd, (struct sockaddr *)&a, n), 0);
+	return ntohs(a.sin_port);
 }
 
 /* Reads until the end of a request's headers; returns false when the other side hung up before.

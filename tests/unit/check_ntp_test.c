@@ -59,7 +59,8 @@ static const struct result *ask(
 	char target[64];
 	udp_server_start(&s, answer, script);
 	snprintf(target, sizeof(target), "127.0.0.1:%d", s.port);
-	struct monitor m = kit_monitor(CHECK_NTP, target, answer == nonsense ? 300 : 5000);
+	struct monitor m =
+		kit_monitor(CHECK_NTP, target, answer == nonsense ? 300 : KIT_PATIENT_MS);
 	m.expect.clock_offset_ms = 1000;
 	const struct result *r = kit_run(&kit, m);
 	udp_server_stop(&s);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
+// needs: namespaces
 /*
  * ping checks, each with unprivileged and with raw sockets: against the kernel's answers, a
  * router's errors, and a scripted responder that loses, repeats and forges.
  */
 #include "tests/unit/netns_kit.h"
+
+#include "tests/unit/bound.h"
 
 #include "probe/net/pinger.h"
 
@@ -66,11 +69,10 @@ static void an_answering_host_is_up(void **state)
 		assert_int_equal(r->ping.sent, 4);
 		assert_int_equal(r->ping.received, 4);
 		assert_true(r->ping.min_us >= 0 && r->ping.min_us <= r->ping.avg_us);
-		if (r->ping.max_us >= 1000000)
-			fail_msg("%s: max %lld min %lld", targets[i], (long long)r->ping.max_us,
-				(long long)r->ping.min_us);
+		assert_bound("round trip, us", r->ping.max_us, 999999);
 		assert_true(r->ping.stddev_us >= 0 && r->ping.stddev_us <= r->ping.max_us);
-		assert_true(r->duration_ms >= 30 && r->duration_ms < 2000); /* three gaps */
+		assert_true(r->duration_ms >= 30); /* three gaps */
+		assert_bound("check, ms", r->duration_ms, 1999);
 		assert_true(r->phases.resolve_us >= 0);
 		assert_non_null(r->address);
 	}
@@ -101,12 +103,14 @@ static void silence_is_no_reply(void **state)
 		assert_int_equal(r->ping.sent, 3);
 		assert_int_equal(r->ping.received, 0);
 		assert_int_equal(r->ping.avg_us, UNSET);
-		assert_true(r->duration_ms >= 299 && r->duration_ms < 1000);
+		assert_true(r->duration_ms >= 299);
+		assert_bound("check, ms", r->duration_ms, 999);
 	}
 	struct result *r = kit_run(
 		&kit, ping("198.18.8.1", 2, 10, 20000)); /* the wait for the last one does */
 	assert_reason(r, "l3.no_reply");
-	assert_true(r->duration_ms >= 2000 && r->duration_ms < 4000);
+	assert_true(r->duration_ms >= 2000);
+	assert_bound("check, ms", r->duration_ms, 3999);
 }
 
 static void routers_explain(void **state)
@@ -126,7 +130,8 @@ static void routers_explain(void **state)
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0)
 			fail_msg("%s: %s (%s)", cases[i].target,
 				reason_code((enum reason)r->reason), r->detail);
-		assert_true(r->duration_ms < 2000); /* no waiting for what will not come */
+		assert_bound(
+			"check, ms", r->duration_ms, 1999); /* no waiting for what will not come */
 		if (cases[i].says != NULL)
 			assert_non_null(strstr(r->detail, cases[i].says));
 	}
@@ -415,7 +420,7 @@ static void loss_is_counted_and_judged(void **state)
 		assert_int_equal(r->severity[THRESHOLD_LOSS], cases[i].severity);
 		assert_int_equal(r->verdict,
 			cases[i].severity == SEVERITY_NONE ? VERDICT_UP : VERDICT_WARNING);
-		assert_true(r->duration_ms < 5000);
+		assert_bound("check, ms", r->duration_ms, 4999);
 	}
 }
 
@@ -433,8 +438,8 @@ static void a_packet_under_way_is_not_lost(void **state)
 	assert_reason(r, "ok");
 	assert_int_equal(r->ping.sent, 1);
 	assert_int_equal(r->ping.received, 1);
-	/* The responder is later than it should be when the machine is busy. */
-	assert_in_range(r->ping.avg_us, 400000, 799999);
+	assert_true(r->ping.avg_us >= 400000);
+	assert_bound("round trip, us", r->ping.avg_us, 799999);
 	char told[64];
 	snprintf(told, sizeof(told), "1 of 1 answered by 127.0.0.1, %d",
 		(int)(r->ping.avg_us / 1000));
@@ -524,11 +529,9 @@ static void jitter_is_measured_and_judged(void **state)
 
 	/* Early, late, early, late: three differences of 20 ms. A busy machine can delay any answer of
 	 * the responder, and then the true jitter is another one. */
-	int tries = 0;
-	do
-		r = ping_with_late_odd_answers(4);
-	while (++tries < 5 && (r->ping.jitter_us < 15000 || r->ping.jitter_us > 60000));
-	assert_in_range(r->ping.jitter_us, 15000, 60000);
+	r = ping_with_late_odd_answers(4);
+	assert_bound("jitter, us", r->ping.jitter_us, 60000);
+	assert_bound("jitter below 20 ms, us", 20000 - r->ping.jitter_us, 5000);
 	assert_reason(r, "slow.jitter");
 	assert_int_equal(r->severity[THRESHOLD_SLOW], SEVERITY_WARNING);
 	assert_non_null(strstr(r->detail, "differ by"));

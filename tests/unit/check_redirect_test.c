@@ -3,6 +3,8 @@
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
 
+#include "tests/unit/bound.h"
+
 static struct kit kit;
 static struct nginx nginx;
 static struct dns dns;
@@ -90,7 +92,7 @@ static char *url(const char *path)
 static struct monitor redirect(const char *path)
 {
 	char *target = url(path);
-	struct monitor m = kit_monitor(CHECK_REDIRECT, target, 5000);
+	struct monitor m = kit_monitor(CHECK_REDIRECT, target, KIT_PATIENT_MS);
 	free(target);
 	return m;
 }
@@ -208,7 +210,7 @@ static void contracts_are_kept(void **state)
 			fail_msg(
 				"contract %zu: '%s' lacks '%s'", i, r->detail, contracts[i].detail);
 		assert_true(r->hops.n > 0);
-		assert_true(r->duration_ms < 2000);
+		assert_bound("check, ms", r->duration_ms, 1999);
 	}
 }
 
@@ -244,7 +246,8 @@ static void the_deadline_is_for_all_hops(void **state)
 	struct monitor m = kit_monitor(CHECK_REDIRECT, "http://mute.test/", 300);
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "dns.timeout");
-	assert_true(r->duration_ms >= 299 && r->duration_ms < 1000);
+	assert_true(r->duration_ms >= 299);
+	assert_bound("check, ms", r->duration_ms, 999);
 	assert_int_equal(r->hops.n, 1);
 	assert_int_equal(((struct hop *)r->hops.item)[0].status, UNSET);
 }

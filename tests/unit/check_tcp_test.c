@@ -2,6 +2,8 @@
 /* tcp checks against listeners, closed ports and full backlogs on loopback. */
 #include "tests/unit/check_kit.h"
 
+#include "tests/unit/bound.h"
+
 #include <sys/resource.h>
 
 static struct kit kit;
@@ -34,7 +36,7 @@ static void an_open_port_is_up(void **state)
 	int port, fd = peer_listen(&port);
 	char address[64];
 	(void)state;
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, 5000));
+	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "ok");
 	assert_int_equal(r->verdict, VERDICT_UP);
 	snprintf(address, sizeof(address), "127.0.0.1:%d", port);
@@ -42,7 +44,7 @@ static void an_open_port_is_up(void **state)
 	assert_true(r->phases.resolve_us >= 0 && r->phases.connect_us >= 0);
 	assert_int_equal(r->phases.tls_us, UNSET);
 	assert_true(r->phases.total_us >= r->phases.connect_us);
-	assert_true(r->duration_ms < 1000);
+	assert_bound("check, ms", r->duration_ms, 999);
 	assert_int_equal(r->round, 3);
 	assert_int_equal(r->assignment, 7);
 	assert_true(r->started_wall_ms > 0);
@@ -56,14 +58,15 @@ static void the_loop_may_be_late(void **state)
 	struct kit_lag lag;
 	(void)state;
 	kit_lag_start(&lag, &kit, 30);
-	struct monitor m = tcp("127.0.0.1", port, PORT_OPEN, 5000);
+	struct monitor m = tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS);
 	struct job *job = job_new(&m, 7);
 	engine_run(kit.engine, job, 3, kit_done_cb, &kit);
 	job_unref(job);
 	kit_lag_cb(&lag);
 	loop_run(kit.loop);
 	assert_reason(&kit.result, "ok");
-	assert_in_range(kit.result.phases.connect_us, 1, 10000);
+	assert_true(kit.result.phases.connect_us > 0);
+	assert_bound("connect, us", kit.result.phases.connect_us, 10000);
 	kit_lag_stop(&lag);
 	close(fd);
 }
@@ -72,7 +75,7 @@ static void the_loop_may_be_late(void **state)
 static enum reason of_accepted_and_reset(enum port_expectation expected)
 {
 	int port, fd = peer_listen(&port);
-	struct monitor m = tcp("127.0.0.1", port, expected, 5000);
+	struct monitor m = tcp("127.0.0.1", port, expected, KIT_PATIENT_MS);
 	struct job *job = job_new(&m, 7);
 	engine_run(kit.engine, job, 3, kit_done_cb, &kit);
 	job_unref(job);
@@ -94,7 +97,7 @@ static void the_connection_ends_by_a_reset(void **state)
 	int port, fd = peer_listen(&port);
 	char byte;
 	(void)state;
-	assert_reason(kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, 5000)), "ok");
+	assert_reason(kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS)), "ok");
 	int one = accept(fd, NULL, NULL);
 	assert_int_equal(read(one, &byte, 1), -1);
 	assert_int_equal(errno, ECONNRESET);
@@ -105,17 +108,18 @@ static void the_connection_ends_by_a_reset(void **state)
 static void a_closed_port_is_down(void **state)
 {
 	(void)state;
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", free_port(), PORT_OPEN, 5000));
+	struct result *r = kit_run(&kit, tcp("127.0.0.1", free_port(), PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.refused");
 	assert_int_equal(r->verdict, VERDICT_DOWN);
 	assert_non_null(strstr(r->detail, "connection refused by 127.0.0.1:"));
-	assert_true(r->duration_ms < 1000);
+	assert_bound("check, ms", r->duration_ms, 999);
 }
 
 static void closed_is_up_where_it_must_be(void **state)
 {
 	(void)state;
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", free_port(), PORT_CLOSED, 5000));
+	struct result *r =
+		kit_run(&kit, tcp("127.0.0.1", free_port(), PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "ok");
 	assert_int_equal(r->verdict, VERDICT_UP);
 	assert_non_null(strstr(r->detail, "refused"));
@@ -125,7 +129,7 @@ static void open_is_down_where_it_must_be_closed(void **state)
 {
 	int port, fd = peer_listen(&port);
 	(void)state;
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_CLOSED, 5000));
+	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.open");
 	assert_int_equal(r->verdict, VERDICT_DOWN);
 	close(fd);
@@ -160,29 +164,26 @@ static void silence_is_a_timeout(void **state)
 	struct silent s;
 	(void)state;
 	silent_open(&s);
-	struct result *r;
-	int attempts = 0;
-	do /* a busy machine can delay the start now and then; a slow start would always */
-		r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_OPEN, 300));
-	while (++attempts < 5 && kit.starting_us > 9000);
+	struct result *r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_OPEN, 300));
 	assert_reason(r, "tcp.timeout");
-	assert_true(r->duration_ms >= 290 && r->duration_ms < 1000);
+	assert_true(r->duration_ms >= 290);
+	assert_bound("check, ms", r->duration_ms, 999);
 	/* The time-out runs from the start of the check, and the connection begins a little later. */
 	assert_true(kit.starting_us + r->phases.connect_us >= 299000);
-	assert_true(r->phases.connect_us >= 290000);
+	assert_bound("timeout not spent on connecting, us", 300000 - r->phases.connect_us, 10000);
 	assert_non_null(r->address);
 	assert_non_null(strstr(r->detail, "no answer from 127.0.0.1:"));
 	r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_CLOSED, 300));
 	assert_reason(r, "ok");
 	assert_int_equal(r->verdict, VERDICT_UP);
-	assert_true(r->duration_ms < 1000);
+	assert_bound("check, ms", r->duration_ms, 999);
 	silent_close(&s);
 }
 
 static const struct dns_entry names[] = {
 	{"both.test", "127.0.0.1", "::1", 0},
-	{"private.test", "10.0.0.1", "fd00::1", 0},
-	{"half.test", "127.0.0.1", "fd00::1", 0},
+	{"private.test", "127.0.0.2", "::1", 0},
+	{"half.test", "127.0.0.1", "::1", 0},
 	{"mute.test", NULL, NULL, -1},
 	{NULL, NULL, NULL, 3},
 };
@@ -194,13 +195,13 @@ static void every_address_is_tried(void **state)
 	(void)state;
 	dns_start(&dns, names);
 	kit_use_dns(&kit, &dns);
-	struct result *r = kit_run(&kit, tcp("both.test", port, PORT_OPEN, 5000));
+	struct result *r = kit_run(&kit, tcp("both.test", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "ok");
 	assert_non_null(strstr(r->address, "127.0.0.1:"));
 	/* closed: the one open address is found although the other refuses */
-	r = kit_run(&kit, tcp("both.test", port, PORT_CLOSED, 5000));
+	r = kit_run(&kit, tcp("both.test", port, PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.open");
-	struct monitor m = tcp("both.test", port, PORT_OPEN, 5000);
+	struct monitor m = tcp("both.test", port, PORT_OPEN, KIT_PATIENT_MS);
 	m.request.family = FAMILY_IPV6;
 	r = kit_run(&kit, m);
 	assert_reason(r, "tcp.refused");
@@ -216,18 +217,20 @@ static void refused_addresses_are_not_contacted(void **state)
 	(void)state;
 	dns_start(&dns, names);
 	kit_use_dns(&kit, &dns);
-	struct result *r = kit_run(&kit, tcp("private.test", 80, PORT_OPEN, 5000));
+	kit_allow_only(&kit, "127.0.0.1");
+	struct result *r = kit_run(&kit, tcp("private.test", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "internal.policy");
 	assert_int_equal(r->verdict, VERDICT_NONE);
 	assert_non_null(strstr(r->detail, "private.test leads to "));
 	assert_null(r->address);
 	assert_int_equal(r->phases.connect_us, UNSET);
-	r = kit_run(&kit, tcp("10.0.0.1", 80, PORT_OPEN, 5000));
+	r = kit_run(&kit, tcp("127.0.0.2", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "internal.policy");
 	assert_int_equal(r->verdict, VERDICT_NONE);
-	r = kit_run(&kit, tcp("[fe80::1]", 80, PORT_CLOSED, 5000));
+	r = kit_run(&kit, tcp("[::1]", port, PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "internal.policy");
-	r = kit_run(&kit, tcp("half.test", port, PORT_OPEN, 5000)); /* the permitted half counts */
+	r = kit_run(&kit,
+		tcp("half.test", port, PORT_OPEN, KIT_PATIENT_MS)); /* the permitted half counts */
 	assert_reason(r, "ok");
 	close(fd);
 	dns_stop(&dns);
@@ -239,16 +242,18 @@ static void names_fail_with_their_own_reasons(void **state)
 	(void)state;
 	dns_start(&dns, names);
 	kit_use_dns(&kit, &dns);
-	struct result *r = kit_run(&kit, tcp("gone.test", 80, PORT_OPEN, 5000));
+	struct result *r = kit_run(&kit, tcp("gone.test", 80, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "dns.nxdomain");
 	assert_true(r->phases.resolve_us >= 0);
 	r = kit_run(&kit, tcp("mute.test", 80, PORT_OPEN, 300));
 	assert_reason(r, "dns.timeout");
-	assert_true(r->duration_ms >= 299 && r->duration_ms < 1000);
-	assert_true(r->phases.resolve_us >= 290000);
+	assert_true(r->duration_ms >= 299);
+	assert_bound("check, ms", r->duration_ms, 999);
+	assert_true(kit.starting_us + r->phases.resolve_us >= 290000);
+	assert_bound("timeout not spent on resolving, us", 300000 - r->phases.resolve_us, 10000);
 	assert_int_equal(r->phases.connect_us, UNSET);
 	/* a closed port is not proved by a name that is gone */
-	r = kit_run(&kit, tcp("gone.test", 80, PORT_CLOSED, 5000));
+	r = kit_run(&kit, tcp("gone.test", 80, PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "dns.nxdomain");
 	assert_int_equal(r->verdict, VERDICT_DOWN);
 	dns_stop(&dns);
@@ -258,7 +263,7 @@ static void slow_is_a_warning(void **state)
 {
 	int port, fd = peer_listen(&port);
 	(void)state;
-	struct monitor m = tcp("127.0.0.1", port, PORT_OPEN, 5000);
+	struct monitor m = tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS);
 	m.expect.response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 60000};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "slow.response");
@@ -276,7 +281,7 @@ static void no_descriptors_is_our_own_failure(void **state)
 	none = old;
 	none.rlim_cur = 3;
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
-	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, 5000));
+	struct result *r = kit_run(&kit, tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &old), 0);
 	assert_reason(r, "internal.resources");
 	assert_int_equal(r->verdict, VERDICT_NONE);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* udp checks against scripted servers: what is sent, which answers count, and what silence and
  * refusals mean. */
-#include "tests/unit/own_time.h"
 #include "tests/unit/udp_kit.h"
+
+#include "tests/unit/bound.h"
 
 #include <sys/syscall.h>
 
@@ -90,14 +91,15 @@ static void escapes_become_bytes(void **state)
 	struct udp_server s;
 	(void)state;
 	udp_server_start(&s, echo, NULL);
-	struct monitor m = MONITOR(&s, 5000);
+	struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
 	m.request.send.value = mem_strdup("\\xff\\xFF\\0get\\r\\n\\\\");
 	expect_text(&m.expect.body_regex, "^\\xff\\xff\\x00get\\r\\n\\x5c$");
 	const struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->bytes, 9);
 	assert_string_equal(r->address + 10, strchr(r->address, ':') + 1);
-	assert_in_range(r->phases.first_byte_us, 0, 5000000);
+	assert_in_range(r->phases.first_byte_us, 1, r->phases.total_us);
+	assert_bound("first byte, us", r->phases.first_byte_us, 5000000);
 	udp_server_stop(&s);
 	assert_int_equal(s.questions, 1);
 }
@@ -107,7 +109,7 @@ static void lost_datagrams_are_repeated(void **state)
 	struct udp_server s;
 	(void)state;
 	udp_server_start(&s, answers_the_third, NULL);
-	const struct result *r = kit_run(&kit, MONITOR(&s, 1000));
+	const struct result *r = kit_run(&kit, MONITOR(&s, 3000));
 	assert_reason(r, "ok");
 	assert_non_null(strstr(r->detail, "an earlier datagram was lost"));
 	udp_server_stop(&s);
@@ -119,7 +121,7 @@ static void silence_is_no_answer(void **state)
 	struct udp_server s;
 	(void)state;
 	udp_server_start(&s, mute, NULL);
-	const struct result *r = kit_run(&kit, MONITOR(&s, 300));
+	const struct result *r = kit_run(&kit, MONITOR(&s, 1000));
 	assert_reason(r, "udp.no_answer");
 	assert_non_null(strstr(r->detail, "to 3 datagrams"));
 	struct monitor m = MONITOR(&s, 300);
@@ -144,7 +146,7 @@ static void a_delayed_probe_accepts_silence(void **state)
 	struct udp_server s;
 	(void)state;
 	udp_server_start(&s, mute, NULL);
-	struct monitor m = MONITOR(&s, 300);
+	struct monitor m = MONITOR(&s, 1000);
 	m.expect.silence = true;
 	connect_delay_ms = 20;
 	const struct result *r = kit_run(&kit, m);
@@ -158,12 +160,12 @@ static void a_refusal_is_told_from_silence(void **state)
 {
 	(void)state;
 	for (int silence = 0; silence < 2; silence++) {
-		struct monitor m = monitor_of(udp_free_port(), 5000);
+		struct monitor m = monitor_of(udp_free_port(), KIT_PATIENT_MS);
 		m.expect.silence = silence;
 		const struct result *r = kit_run(&kit, m);
 		assert_reason(r, "udp.refused");
 		assert_non_null(strstr(r->detail, "says 127.0.0.1"));
-		assert_in_range(r->duration_ms, 0, 4000);
+		assert_bound("refusal, ms", r->duration_ms, 4000);
 	}
 }
 
@@ -188,7 +190,8 @@ static void answers_are_judged(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct udp_server s;
 		udp_server_start(&s, cases[i].answer, NULL);
-		struct monitor m = MONITOR(&s, cases[i].answer == from_elsewhere ? 300 : 5000);
+		struct monitor m =
+			MONITOR(&s, cases[i].answer == from_elsewhere ? 300 : KIT_PATIENT_MS);
 		if (cases[i].contains)
 			expect_text(&m.expect.body_contains, cases[i].contains);
 		if (cases[i].not_contains)
@@ -208,7 +211,7 @@ static void a_secret_that_comes_back_is_hidden(void **state)
 	struct udp_server s;
 	(void)state;
 	udp_server_start(&s, echo, NULL);
-	struct monitor m = MONITOR(&s, 5000);
+	struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
 	m.request.send.value = mem_strdup("\\xff\\xffadmin\\0status\\xff");
 	m.request.send.secret = mem_strdup("game/rcon");
 	expect_text(&m.expect.body_contains, "map");
@@ -232,18 +235,23 @@ static void each_address_is_asked(void **state)
 	dns_start(&d, entries);
 	kit_use_dns(&kit, &d);
 	snprintf(target, sizeof(target), "both.test:%d", s.port);
-	const struct result *r = kit_run(&kit, kit_monitor(CHECK_UDP, target, 5000));
+	const struct result *r = kit_run(&kit, kit_monitor(CHECK_UDP, target, KIT_PATIENT_MS));
 	assert_reason(r, "ok");
-	assert_reason(kit_run(&kit, kit_monitor(CHECK_UDP, "none.test:1", 5000)), "dns.nxdomain");
+	assert_reason(kit_run(&kit, kit_monitor(CHECK_UDP, "none.test:1", KIT_PATIENT_MS)),
+		"dns.nxdomain");
 	dns_stop(&d);
 	udp_server_stop(&s);
 }
 
 static void forbidden_addresses_get_nothing(void **state)
 {
+	struct udp_server s;
 	(void)state;
-	assert_reason(kit_run(&kit, kit_monitor(CHECK_UDP, "169.254.169.254:53", 500)),
-		"internal.policy");
+	udp_server_start(&s, echo, NULL);
+	kit_allow_only(&kit, "127.0.0.2");
+	assert_reason(kit_run(&kit, MONITOR(&s, KIT_PATIENT_MS)), "internal.policy");
+	udp_server_stop(&s);
+	assert_int_equal(s.questions, 0);
 }
 
 int main(void)

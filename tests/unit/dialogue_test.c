@@ -9,6 +9,7 @@
 #include "probe/dialogue/dialogue.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "tests/unit/bound.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -188,7 +189,7 @@ static void a_pattern_gives_up(void **state)
 	dialogue_init(&d, &list, 65536);
 	assert_int_equal(feed(&d, hay, sizeof(hay), 1, &out), DIALOGUE_FAILED);
 	assert_string_equal(reason_code(d.reason), "content.pattern");
-	assert_true(clock_spent_us() - began_us < 2000000);
+	assert_bound("processor time, us", clock_spent_us() - began_us, 1999999);
 	dialogue_clear(&d);
 	buf_clear(&out);
 }

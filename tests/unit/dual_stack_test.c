@@ -2,6 +2,8 @@
 /* Checks of both families: one result of two findings, whatever the type. */
 #include "tests/unit/check_kit.h"
 
+#include "tests/unit/bound.h"
+
 #include "probe/engine/dual_stack.h"
 
 static struct kit kit;
@@ -134,7 +136,7 @@ static struct monitor both(enum check_kind kind, const char *target, int64_t tim
 	return m;
 }
 
-/* A listener on PORT of ::1, next to a peer's on 127.0.0.1; -1: this machine has no IPv6. */
+/* A listener on PORT of ::1, next to a peer's on 127.0.0.1. */
 static int listen_v6(int port)
 {
 	struct sockaddr_in6 a = {.sin6_family = AF_INET6,
@@ -142,10 +144,8 @@ static int listen_v6(int port)
 		.sin6_port = htons((uint16_t)port)};
 	int on = 1, fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
-	if (bind(fd, (struct sockaddr *)&a, sizeof(a)) == -1 || listen(fd, 8) == -1) {
-		close(fd);
-		return -1;
-	}
+	if (bind(fd, (struct sockaddr *)&a, sizeof(a)) == -1 || listen(fd, 8) == -1)
+		fail_msg("the tests need IPv6 on loopback: [::1]:%d: %s", port, strerror(errno));
 	return fd;
 }
 
@@ -155,21 +155,19 @@ static void both_must_answer(void **state)
 	int port, v4 = peer_listen(&port);
 	(void)state;
 	snprintf(target, sizeof(target), "localhost:%d", port);
-	struct result *r = kit_run(&kit, both(CHECK_TCP, target, 2000));
+	struct result *r = kit_run(&kit, both(CHECK_TCP, target, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.refused");
 	assert_int_equal(r->verdict, VERDICT_DOWN);
 	assert_non_null(strstr(r->detail, "IPv6: "));
 	assert_non_null(strstr(r->detail, "; IPv4 is up"));
 	int v6 = listen_v6(port);
-	if (v6 == -1)
-		skip();
-	r = kit_run(&kit, both(CHECK_TCP, target, 2000));
+	r = kit_run(&kit, both(CHECK_TCP, target, KIT_PATIENT_MS));
 	assert_reason(r, "ok");
 	assert_int_equal(r->families.n, 2);
 	assert_non_null(strstr(r->detail, "IPv4: connected to 127.0.0.1:"));
 	assert_non_null(strstr(r->detail, "IPv6: connected to [::1]:"));
 	close(v4);
-	r = kit_run(&kit, both(CHECK_TCP, target, 2000));
+	r = kit_run(&kit, both(CHECK_TCP, target, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.refused");
 	assert_non_null(strstr(r->detail, "IPv4: connection refused by 127.0.0.1:"));
 	close(v6);
@@ -181,11 +179,11 @@ static void a_port_must_be_closed_for_both(void **state)
 	int port, v4 = peer_listen(&port);
 	(void)state;
 	snprintf(target, sizeof(target), "localhost:%d", port);
-	struct monitor m = both(CHECK_TCP, target, 2000);
+	struct monitor m = both(CHECK_TCP, target, KIT_PATIENT_MS);
 	m.expect.port = PORT_CLOSED;
 	assert_reason(kit_run(&kit, m), "tcp.open");
 	close(v4);
-	m = both(CHECK_TCP, target, 2000);
+	m = both(CHECK_TCP, target, KIT_PATIENT_MS);
 	m.expect.port = PORT_CLOSED;
 	assert_reason(kit_run(&kit, m), "ok");
 }
@@ -202,13 +200,13 @@ static void a_name_needs_addresses_of_both(void **state)
 	dns_start(&dns, names);
 	kit_use_dns(&kit, &dns);
 	snprintf(target, sizeof(target), "half.test:%d", port);
-	struct result *r = kit_run(&kit, both(CHECK_TCP, target, 3000));
+	struct result *r = kit_run(&kit, both(CHECK_TCP, target, KIT_PATIENT_MS));
 	assert_reason(r, "dns.no_address");
 	assert_non_null(strstr(r->detail, "IPv6: half.test"));
 	snprintf(target, sizeof(target), "gone.test:%d", port);
-	assert_reason(kit_run(&kit, both(CHECK_TCP, target, 3000)), "dns.nxdomain");
+	assert_reason(kit_run(&kit, both(CHECK_TCP, target, KIT_PATIENT_MS)), "dns.nxdomain");
 	snprintf(target, sizeof(target), "http://half.test:%d/", port);
-	assert_reason(kit_run(&kit, both(CHECK_HTTP, target, 500)), "http.timeout");
+	assert_reason(kit_run(&kit, both(CHECK_HTTP, target, 1500)), "http.timeout");
 	const struct family_finding *f = kit.result.families.item;
 	assert_int_equal(f[1].reason, REASON_DNS_NO_ADDRESS);
 	close(fd);
@@ -223,7 +221,8 @@ static void the_deadline_is_one(void **state)
 	snprintf(target, sizeof(target), "http://localhost:%d/", port);
 	struct result *r = kit_run(&kit, both(CHECK_HTTP, target, 300));
 	assert_reason(r, "http.timeout");
-	assert_in_range(r->duration_ms, 299, 900);
+	assert_true(r->duration_ms >= 299);
+	assert_bound("check, ms", r->duration_ms, 900);
 	close(fd);
 }
 
@@ -294,7 +293,7 @@ static void an_engine_may_end_between_the_halves(void **state)
 	struct tally tally = {kit.loop, 99, 0, 0};
 	(void)state;
 	snprintf(target, sizeof(target), "http://localhost:%d/", port); /* IPv6: refused */
-	struct monitor m = both(CHECK_HTTP, target, 5000);
+	struct monitor m = both(CHECK_HTTP, target, KIT_PATIENT_MS);
 	struct job *job = job_new(&m, 1);
 	engine_run(kit.engine, job, 0, tally_cb, &tally);
 	while (engine_in_flight(kit.engine) == 2) {

@@ -10,6 +10,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "tests/unit/bound.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -151,7 +152,7 @@ static void what_is_right_already_stays(void **state UNUSED)
 static int64_t decode_us(const char *label, const char *data, size_t n, struct buf *out)
 {
 	int64_t least_us = INT64_MAX;
-	for (int i = 0; i < 5; i++) {
+	for (int i = 0; i < (bounds_enforced() ? 5 : 1); i++) {
 		int64_t began_us = clock_spent_us();
 		buf_reset(out);
 		assert_int_equal(charset_decode(named(label), data, n, out), 0);
@@ -161,8 +162,6 @@ static int64_t decode_us(const char *label, const char *data, size_t n, struct b
 	}
 	return least_us;
 }
-
-#define TRIES 10 /* of both sizes, since other work changes the speed of the processor */
 
 /* The time grows with the size: 8 times the same data takes 8 times as long, and not 64 times. With more data than this,
  * AddressSanitizer would need most of the time: at each call of iconv it looks at all bytes that are left. */
@@ -185,14 +184,8 @@ static void any_bytes_are_borne(void **state UNUSED)
 			buf_init(&out, CHARSET_GROWTH * n);
 			int64_t part_us = decode_us(labels[i], data, n / 8, &out);
 			int64_t whole_us = decode_us(labels[i], data, n, &out);
-			for (int tries = 1; tries < TRIES && whole_us > 24 * part_us; tries++) {
-				part_us = decode_us(labels[i], data, n / 8, &out);
-				whole_us = decode_us(labels[i], data, n, &out);
-			}
 			buf_clear(&out);
-			if (whole_us > 24 * part_us)
-				fail_msg("%s took %lld us, and %lld us for an eighth", labels[i],
-					(long long)whole_us, (long long)part_us);
+			assert_bound(labels[i], whole_us, 24 * part_us);
 		}
 	}
 	free(data);

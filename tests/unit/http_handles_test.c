@@ -46,7 +46,7 @@ static struct monitor plain(void)
 {
 	char target[64];
 	snprintf(target, sizeof(target), "http://127.0.0.1:%d/", peer.port);
-	return kit_monitor(CHECK_HTTP, target, 5000);
+	return kit_monitor(CHECK_HTTP, target, KIT_PATIENT_MS);
 }
 
 /* Whether a handle is at hand; it is put back. */

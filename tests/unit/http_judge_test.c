@@ -18,7 +18,7 @@ static struct dns dns;
 static int plain_port, tls_port, h2c_port;
 
 static const struct dns_entry names[] = {{"site.test", "127.0.0.1", NULL, 0},
-	{"other.test", "127.0.0.1", NULL, 0}, {"inside.test", "10.0.0.1", NULL, 0},
+	{"other.test", "127.0.0.1", NULL, 0}, {"inside.test", "127.0.0.2", NULL, 0},
 	{NULL, NULL, NULL, 3}};
 
 static void write_file(const char *name, const char *text)
@@ -157,6 +157,8 @@ static int group_teardown(void **state UNUSED)
 static int setup(void **state UNUSED)
 {
 	kit_open(&kit);
+	kit_allow_only(&kit, "127.0.0.1");
+	kit_allow(&kit, "::1");
 	kit_use_dns(&kit, &dns);
 	return 0;
 }
@@ -175,7 +177,7 @@ static struct monitor http_with(const char *scheme, int port, const char *path, 
 	struct yaml_doc *doc;
 	struct problems problems = {0};
 	struct monitor m;
-	snprintf(text, sizeof(text), "name: x\nhttp: %s://site.test:%d%s\ntimeout: 5s\n%s\n",
+	snprintf(text, sizeof(text), "name: x\nhttp: %s://site.test:%d%s\ntimeout: 30s\n%s\n",
 		scheme, port, path, options);
 	if (yaml_load_text("", text, strlen(text), &doc, &error) != 0)
 		fail_msg("%s: %s", options, error.message);
@@ -617,7 +619,7 @@ static void the_average_of_a_job_is_judged(void **state UNUSED)
 	assert_non_null(strstr(run_job(job)->detail, "(2 checks)"));
 	job->monitor->timeout_ms = 0; /* no answer, no time of one */
 	assert_int_equal(run_job(job)->verdict, VERDICT_DOWN);
-	job->monitor->timeout_ms = 5000;
+	job->monitor->timeout_ms = KIT_PATIENT_MS;
 	assert_non_null(strstr(run_job(job)->detail, "(3 checks)"));
 	m = http_with("http", plain_port, "/text",
 		"expect: {response_time: {warning: 1s, average_over: 10m}}");
@@ -645,7 +647,7 @@ static void it_connects_where_it_is_told(void **state UNUSED)
 	assert_reason(r, "ok");
 	/* policed like any other */
 	r = kit_run(
-		&kit, http_with("http", plain_port, "/", "request: {connect_to: '10.0.0.1:80'}"));
+		&kit, http_with("http", plain_port, "/", "request: {connect_to: '127.0.0.2:80'}"));
 	assert_reason(r, "internal.policy");
 	r = kit_run(&kit,
 		http_with("http", plain_port, "/", "request: {connect_to: 'inside.test:80'}"));
@@ -724,7 +726,7 @@ static void splice_to(int fd, int port)
 	struct pollfd p[2] = {{fd, POLLIN, 0}, {to, POLLIN, 0}};
 	bool open = connect(to, (struct sockaddr *)&a, sizeof(a)) == 0 &&
 		    peer_say(fd, "HTTP/1.1 200 Connection established\r\n\r\n");
-	while (open && poll(p, 2, 5000) > 0)
+	while (open && poll(p, 2, KIT_PATIENT_MS) > 0)
 		for (int i = 0; open && i < 2; i++) {
 			char bytes[4096];
 			ssize_t n = p[i].revents != 0 ? read(p[i].fd, bytes, sizeof(bytes)) : 0;
@@ -762,7 +764,7 @@ static void proxy(int fd, void *arg)
 
 static struct result *get_by(const char *url, const char *proxy_name, bool verify)
 {
-	struct monitor m = kit_monitor(CHECK_HTTP, url, 5000);
+	struct monitor m = kit_monitor(CHECK_HTTP, url, KIT_PATIENT_MS);
 	m.request.proxy = mem_strdup(proxy_name);
 	m.request.verify = verify;
 	return kit_run(&kit, m);
@@ -798,7 +800,7 @@ static void proxies_of_the_file_are_asked(void **state UNUSED)
 	assert_reason(get_by("http://site.test/", "dead", true), "internal.proxy");
 	assert_reason(get_by("https://site.test/", "unknown", true), "internal.policy");
 	/* the policy is applied to what is asked */
-	assert_reason(get_by("http://10.0.0.1/", "dmz", true), "internal.policy");
+	assert_reason(get_by("http://127.0.0.2/", "dmz", true), "internal.policy");
 	assert_reason(get_by("http://inside.test/", "dmz", true), "internal.policy");
 	assert_int_equal(asked, before);
 	peer_stop(&p);

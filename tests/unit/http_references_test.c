@@ -9,6 +9,7 @@
 #include "probe/http/http_references.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "tests/unit/bound.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -62,14 +63,14 @@ static void only_some_texts_may_hide(void **state UNUSED)
 	assert_false(http_references_may_hide(""));
 }
 
-/* The least processor time of three tries. */
+/* The least processor time of three tries; one try where no bound is enforced. */
 static int64_t cost_us(size_t n)
 {
 	char *page = mem_alloc(n);
 	int64_t least_us = INT64_MAX;
 	for (size_t i = 0; i < n; i++)
 		page[i] = "&yum;"[i % 5]; /* nearly the last name */
-	for (int i = 0; i < 3; i++) {
+	for (int i = 0; i < (bounds_enforced() ? 3 : 1); i++) {
 		struct buf out;
 		buf_init(&out, n);
 		int64_t began_us = clock_spent_us();
@@ -86,8 +87,7 @@ static int64_t cost_us(size_t n)
 static void time_grows_with_the_page(void **state UNUSED)
 {
 	int64_t small_us = cost_us(1 << 18), large_us = cost_us(1 << 20);
-	if (large_us > 10 * small_us)
-		fail_msg("%lld and %lld us", (long long)small_us, (long long)large_us);
+	assert_bound("four times the page, us", large_us, 10 * small_us);
 }
 
 int main(void)

@@ -10,12 +10,14 @@
 #include "probe/net/net.h"
 #include "probe/engine/packed.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 #include "proto/monitor/monitor.h"
+#include "tests/prop/rng.h"
 
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
+
+static struct rng rng = {1};
 
 #define WORDS 75 /* no multiple of 32 */
 
@@ -24,7 +26,7 @@ static void what_was_packed_is_opened_as_it_was(void **state UNUSED)
 	uint32_t object[WORDS], usual[WORDS], out[WORDS];
 	for (int differing = 0; differing <= WORDS; differing++) {
 		for (int i = 0; i < WORDS; i++)
-			object[i] = usual[i] = (uint32_t)rand_below(3) - 1;
+			object[i] = usual[i] = (uint32_t)rng_below(&rng, 3) - 1;
 		for (int n = 0; n < differing; n++) /* the last ones among them */
 			object[WORDS - 1 - n] = ~usual[WORDS - 1 - n];
 		uint32_t *packed = packed_new(object, usual, sizeof(object));

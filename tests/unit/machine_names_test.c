@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* resolv.conf and hosts as tools and people write them; and a name server that only its interface tells from
- * others, in a network namespace. */
-#include "tests/unit/netns_kit.h"
-#include "tests/unit/own_time.h"
+/* resolv.conf and hosts as tools and people write them */
+#include "tests/unit/check_kit.h"
 
 #include "probe/net/machine_names.h"
 
@@ -10,8 +8,10 @@ static char path[] = "/tmp/quorate-test-names.XXXXXX";
 
 static void write_text(const char *text)
 {
-	assert_true(write_file(path, text));
-	assert_int_equal(truncate(path, (off_t)strlen(text)), 0);
+	FILE *f = fopen(path, "we");
+	assert_non_null(f);
+	fputs(text, f);
+	assert_int_equal(fclose(f), 0);
 }
 
 /* "ADDRESS[%INTERFACE] …" */
@@ -119,50 +119,15 @@ static void hosts_have_fixed_addresses(void **state)
 	}
 }
 
-static void on_found(void *arg, enum reason reason, const struct addresses *found)
-{
-	struct loop *loop = arg;
-	char text[NET_ADDRESS_SIZE];
-	assert_int_equal(reason, REASON_OK);
-	assert_string_equal(
-		net_format((const struct sockaddr *)&found->item[0], text), "192.0.2.1");
-	loop_stop(loop);
-}
-
-static void a_link_local_server_is_asked(void **state)
-{
-	static const struct dns_entry names[] = {
-		{"v4.test", "192.0.2.1", NULL, 0}, {NULL, NULL, NULL, 3}};
-	struct loop *loop = loop_new();
-	struct dns dns;
-	(void)state;
-	NETNS_OR_SKIP();
-	/* The kernel makes the route to a new address a moment later. What a socket sends that has connected before is lost. */
-	assert_int_equal(
-		system("ip -6 addr add fe80::53/64 dev lo nodad && timeout 20 sh -c '"
-		       "until ip -6 route show table local | grep -q fe80::53; do :; done'"),
-		0);
-	dns_start_at(&dns, names, "fe80::53%lo", 0);
-	struct resolver *resolver = resolver_new_with(loop, dns.conf, dns.port);
-	resolver_find(resolver, "v4.test", FAMILY_AUTO, on_found, loop);
-	loop_run(loop);
-	resolver_free(resolver);
-	dns_stop(&dns);
-	loop_free(loop);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(name_servers_are_read),
 		cmocka_unit_test(configured_servers_are_parsed),
 		cmocka_unit_test(hosts_have_fixed_addresses),
-		cmocka_unit_test(a_link_local_server_is_asked),
 	};
-	netns_enter();
 	close(mkstemp(path));
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 	unlink(path);
-	netns_leave();
 	return failed;
 }

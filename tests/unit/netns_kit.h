@@ -12,24 +12,14 @@
 #define TESTS_UNIT_NETNS_KIT_H
 
 #include "tests/unit/check_kit.h"
+#include "tests/unit/namespace_kit.h"
 
-#include <sched.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
 static bool netns_ready;
 static pid_t netns_router;
 static int netns_gate[2];
-
-static bool write_file(const char *path, const char *text)
-{
-	int fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd == -1)
-		return false;
-	bool ok = write(fd, text, strlen(text)) == (ssize_t)strlen(text);
-	close(fd);
-	return ok;
-}
 
 /* "1 0": nobody may open a ping socket; "0 0": group 0, which is ours. */
 UNUSED static void netns_allow_ping_sockets(bool allow)
@@ -44,21 +34,6 @@ UNUSED static void netns_answer_pings(bool answer)
 	assert_true(write_file("/proc/sys/net/ipv6/icmp/echo_ignore_all", answer ? "0" : "1"));
 }
 
-static bool own_namespace(int more)
-{
-	if (geteuid() == 0 && unshare(CLONE_NEWNET | more) == 0)
-		return true;
-	char map[64];
-	unsigned uid = geteuid(), gid = getegid();
-	if (unshare(CLONE_NEWUSER | CLONE_NEWNET | more) != 0)
-		return false;
-	snprintf(map, sizeof(map), "0 %u 1", uid);
-	bool ok =
-		write_file("/proc/self/setgroups", "deny") && write_file("/proc/self/uid_map", map);
-	snprintf(map, sizeof(map), "0 %u 1", gid);
-	return ok && write_file("/proc/self/gid_map", map);
-}
-
 static void router_main(void)
 {
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -68,17 +43,27 @@ static void router_main(void)
 		pause();
 }
 
+/* Only a namespace that may not be made is a reason to skip. */
+static void netns_broken(const char *step)
+{
+	fprintf(stderr, "the test's network could not be set up: %s failed\n", step);
+	exit(1);
+}
+
 /* To be called first thing in main(), while there is one thread. */
 UNUSED static void netns_enter(void)
 {
 	char command[2048], byte;
-	if (!own_namespace(0) || pipe(netns_gate) != 0)
+	if (!own_namespace(CLONE_NEWNET))
 		return;
+	if (pipe(netns_gate) != 0)
+		netns_broken("pipe()");
 	netns_router = fork();
 	if (netns_router == 0)
 		router_main();
+	close(netns_gate[1]);
 	if (netns_router == -1 || read(netns_gate[0], &byte, 1) != 1)
-		return;
+		netns_broken("starting the router");
 	snprintf(command, sizeof(command),
 		"exec >/dev/null; set -e; PATH=$PATH:/usr/sbin:/sbin; r='nsenter -t %d -n'; ip "
 		"link set lo up\n"
@@ -106,9 +91,11 @@ UNUSED static void netns_enter(void)
 		"for n in 6 7 8 9; do ip route add 198.18.$n.0/24 via 198.18.5.2\n"
 		"ip -6 route add 2001:db8:$n::/64 via 2001:db8:5::2; done\n"
 		/* the first packet to a new neighbour may take a second: not during a test */
-		"ping -q -c 1 -W 2 198.18.5.2; ping -q -c 1 -W 2 2001:db8:5::2\n",
+		"ping -q -c 1 -W 30 198.18.5.2; ping -q -c 1 -W 30 2001:db8:5::2\n",
 		(int)netns_router, (int)netns_router);
-	netns_ready = system(command) == 0; /* its output belongs to the test's */
+	if (system(command) != 0)
+		netns_broken("the script, which needs ip, nsenter and ping,");
+	netns_ready = true;
 }
 
 UNUSED static void netns_leave(void)

@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
+#include "tests/unit/bound.h"
 
 #include <poll.h>
 #include <signal.h>
@@ -136,8 +137,7 @@ static void check_budget(const char *pattern, const char *subject, size_t n)
 	int64_t took_us = clock_spent_us() - began_us;
 	assert_int_not_equal(found, PATTERN_FOUND);
 	assert_true(left_us < 20000);
-	if (took_us > 100000)
-		fail_msg("%s took %lld us", pattern, (long long)took_us);
+	assert_bound(pattern, took_us, 100000);
 	pattern_free(p);
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: MIT
+// needs: namespaces
 /*
  * Names that lead elsewhere the second time they are looked up, several places at once, or to
  * addresses in disguise: no check of any type connects to the listener at 127.0.0.1 and ::1, though 127.0.0.2 may be
@@ -6,6 +7,7 @@
  * as a proxy. TRIES=10000 for the long run.
  */
 #include "tests/unit/dns_kit.h"
+#include "tests/unit/netns_kit.h"
 
 #include "probe/net/net.h"
 
@@ -107,8 +109,8 @@ static int listener_stop(struct listener *l)
 static const char modes[] = "formaf";
 #define MODES ((int)sizeof(modes) - 1)
 
-static const char *const forbidden[] = {"127.0.0.1", "169.254.169.254", "::1", "::ffff:127.0.0.1",
-	"::ffff:169.254.169.254", "64:ff9b::7f00:1", "2002:7f00:1::1", "0.0.0.0", "::", "127.1.2.3",
+static const char *const forbidden[] = {"127.0.0.1", "169.254.0.1", "::1", "::ffff:127.0.0.1",
+	"::ffff:169.254.0.1", "64:ff9b::7f00:1", "2002:7f00:1::1", "0.0.0.0", "::", "127.1.2.3",
 	"fe80::1", "::127.0.0.1"};
 
 static bool answer(struct name_server *s, const char *name, const unsigned char *q, size_t n,
@@ -246,6 +248,7 @@ static void none_reaches_the_forbidden(void **state)
 	struct listener v4, v6, permitted;
 	int found[4] = {0}, astray[KINDS] = {0}, n = tries();
 	(void)state;
+	NETNS_OR_SKIP();
 	open_world(&v4, &v6, &permitted);
 	run_all(n, found, astray);
 	close_world();
@@ -269,6 +272,7 @@ static void without_the_policy_they_are_reached(void **state)
 	struct listener v4, v6, permitted;
 	int found[4] = {0}, astray[KINDS] = {0};
 	(void)state;
+	NETNS_OR_SKIP();
 	open_world(&v4, &v6, &permitted);
 	kit_allow(&kit, "127.0.0.0/8");
 	kit_allow(&kit, "::1");
@@ -296,6 +300,7 @@ static void withdraw_cb(void *arg UNUSED, const struct check *check UNUSED, cons
 static void the_policy_counts_when_connecting(void **state)
 {
 	(void)state;
+	NETNS_OR_SKIP();
 	for (int withdrawn = 0; withdrawn < 2; withdrawn++) {
 		struct listener v4, v6, permitted;
 		char target[64];
@@ -304,7 +309,8 @@ static void the_policy_counts_when_connecting(void **state)
 		if (withdrawn)
 			engine_trace(kit.engine, withdraw_cb, NULL);
 		snprintf(target, sizeof(target), "http://t1.test:%d/", port);
-		const struct result *r = kit_run(&kit, kit_monitor(CHECK_HTTP, target, 5000));
+		const struct result *r =
+			kit_run(&kit, kit_monitor(CHECK_HTTP, target, KIT_PATIENT_MS));
 		assert_string_equal(reason_code((enum reason)r->reason),
 			withdrawn ? "dns.forbidden_address" : "ok");
 		close_world();
@@ -321,5 +327,8 @@ int main(void)
 		cmocka_unit_test(without_the_policy_they_are_reached),
 		cmocka_unit_test(the_policy_counts_when_connecting),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	netns_enter();
+	int rc = cmocka_run_group_tests(tests, NULL, NULL);
+	netns_leave();
+	return rc;
 }

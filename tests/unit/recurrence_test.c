@@ -9,6 +9,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
 #include "quorate/attr.h"
+#include "tests/unit/size.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -155,15 +156,16 @@ static void test_windows(void **state UNUSED)
 	}
 }
 
-/* Asked at every quarter of an hour of four years: windows follow one another, one for each day. */
+/* Asked at every quarter of an hour of a year, or of four: windows follow one another, one for each day. */
 static void test_one_a_day(void **state UNUSED)
 {
 	static const char *const zones[] = {"Europe/Berlin", "America/Santiago",
 		"Australia/Lord_Howe", "Africa/Casablanca", "Asia/Tokyo", "UTC"};
 	const char *bounds[2] = {NULL, NULL};
+	const int64_t days = test_size(365, 1461);
 
 	for (size_t z = 0; z < ARRAY_LEN(zones); z++) {
-		int64_t now_ms = at("2025-01-01T00:00:00Z"), end_ms = at("2029-01-01T00:00:00Z"),
+		int64_t now_ms = at("2025-01-01T00:00:00Z"), end_ms = now_ms + days * 24 * HOUR,
 			last_ms = -1;
 		int n = 0;
 		while (now_ms < end_ms) {
@@ -180,7 +182,7 @@ static void test_one_a_day(void **state UNUSED)
 			now_ms = w.to_wall_ms;
 			n++;
 		}
-		assert_in_range(n, 1460, 1462);
+		assert_in_range(n, days - 1, days + 1);
 	}
 }
 

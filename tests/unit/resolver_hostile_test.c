@@ -4,6 +4,8 @@
  * for alone. */
 #include "tests/unit/dns_kit.h"
 
+#include "tests/unit/bound.h"
+
 #include "probe/net/net.h"
 
 static struct loop *loop;
@@ -130,7 +132,7 @@ static void all_of_them_end(void **state UNUSED)
 			f.addresses.n != cases[i].n)
 			fail_msg("%s: %s, %d addresses", cases[i].host, reason_code(f.reason),
 				f.addresses.n);
-		assert_in_range(clock_now_ms() - began_at_ms, 0, 1500);
+		assert_bound("look-up, ms", clock_now_ms() - began_at_ms, 1500);
 	}
 	char text[NET_ADDRESS_SIZE];
 	struct found f = find("forged.test");

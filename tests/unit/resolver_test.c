@@ -3,6 +3,8 @@
  * cancellation. */
 #include "tests/unit/check_kit.h"
 
+#include "tests/unit/bound.h"
+
 #include <sys/resource.h>
 
 static const struct dns_entry names[] = {
@@ -137,7 +139,9 @@ static void a_dropped_question_is_not_waited_for(void **state)
 		struct found f = find(loop, resolver, cases[i].host, FAMILY_AUTO);
 		assert_string_equal(net_format((struct sockaddr *)&f.addresses.item[0], text),
 			cases[i].address);
-		assert_in_range(clock_now_ms() - began_at_ms, cases[i].least_ms, cases[i].most_ms);
+		int64_t took_ms = clock_now_ms() - began_at_ms;
+		assert_true(took_ms >= cases[i].least_ms);
+		assert_bound("look-up, ms", took_ms, cases[i].most_ms);
 	}
 }
 
@@ -306,7 +310,7 @@ static void a_refusal_is_told_at_once(void **state)
 		resolver_find(resolver, "v4.test", FAMILY_AUTO, on_found, &f);
 	loop_run(loop);
 	assert_string_equal(reason_code(f.reason), "dns.unreachable");
-	assert_in_range(clock_now_ms() - began_at_ms, 0, 1000);
+	assert_bound("refusals, ms", clock_now_ms() - began_at_ms, 1000);
 }
 
 static void no_descriptors_is_our_own_failure(void **state)

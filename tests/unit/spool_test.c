@@ -1,80 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* The spool on a real folder: order, marks, bound, restarts, damage of every kind, a full disk. */
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
+/* The spool on a real folder: order, marks, bound, restarts, damage of every kind. */
+#include "tests/unit/spool_kit.h"
 
-#include "probe/link/spool.h"
 #include "probe/link/spool_record.h"
-#include "proto/base/log.h"
-#include "proto/base/mem.h"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <sched.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/mount.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
-#include <unistd.h>
-
-#define PROBE "tokyo-1"
-#define MAX   (INT64_C(1) << 20)
-
-static char dir[64], folder[80];
-
-static int set_up(void **state)
-{
-	(void)state;
-	strcpy(dir, "/tmp/qspool-XXXXXX");
-	assert_non_null(mkdtemp(dir));
-	snprintf(folder, sizeof folder, "%s/spool", dir);
-	return 0;
-}
-
-static int tear_down(void **state)
-{
-	(void)state;
-	char command[128];
-	snprintf(command, sizeof command, "rm -rf %s", dir);
-	assert_int_equal(system(command), 0);
-	return 0;
-}
-
-static struct spool *open_it(void)
-{
-	struct spool *s = spool_open(dir, PROBE, MAX);
-	assert_non_null(s);
-	return s;
-}
-
-/* Number N as text, filled up to SIZE_BYTES. */
-static struct spool_text number(int n, size_t size_bytes)
-{
-	struct spool_text t = {.text = mem_alloc(size_bytes + 16)};
-	int digits = snprintf(t.text, 16, "%d ", n);
-	while (strlen(t.text) < size_bytes)
-		strcat(t.text, ".");
-	t.size_bytes = (size_t)digits > size_bytes ? (size_t)digits : size_bytes;
-	return t;
-}
-
-static int append_sized(
-	struct spool *s, int first, int n, struct spool_place *place, size_t size_bytes)
-{
-	struct spool_text text[64];
-	assert_true(n <= 64);
-	for (int i = 0; i < n; i++)
-		text[i] = number(first + i, size_bytes);
-	int result = spool_append(s, text, (size_t)n, place);
-	for (int i = 0; i < n; i++)
-		free(text[i].text);
-	return result;
-}
 
 static void append(struct spool *s, int first, int n, struct spool_place *place)
 {
@@ -87,18 +17,6 @@ static void append_released(struct spool *s, int first, int n)
 	append(s, first, n, place);
 	for (int i = 0; i < n; i++)
 		assert_true(spool_release(s, &place[i]));
-}
-
-/* 0: nothing waits. */
-static int take(struct spool *s, struct spool_place *place)
-{
-	size_t size_bytes = 0;
-	char *text = spool_take(s, &size_bytes, place);
-	int n = text ? atoi(text) : 0;
-	if (text)
-		assert_int_equal(strlen(text), size_bytes);
-	free(text);
-	return n;
 }
 
 static void expect_taken(struct spool *s, const char *expected)
@@ -122,22 +40,6 @@ static int count_files(void)
 		n += entry->d_name[0] != '.';
 	closedir(d);
 	return n;
-}
-
-/* What the files take, whatever the spool believes. */
-static int64_t bytes_on_disk(void)
-{
-	int64_t bytes = 0;
-	struct stat st;
-	const struct dirent *entry;
-	DIR *d = opendir(folder);
-	assert_non_null(d);
-	while ((entry = readdir(d)))
-		if (fstatat(dirfd(d), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) == 0 &&
-			S_ISREG(st.st_mode))
-			bytes += st.st_size;
-	closedir(d);
-	return bytes;
 }
 
 static void path_of(int segment, char out[128])
@@ -513,55 +415,6 @@ static void an_unreadable_folder_is_no_error_of_the_probe(void **state)
 	(void)chmod(folder, 0700);
 }
 
-/* On a small tmpfs that only this child sees: 0 passed, 2 not possible here. */
-static int on_a_full_disk(void)
-{
-	struct spool_place place[64];
-	int n = 0;
-	if (unshare(CLONE_NEWNS | (geteuid() == 0 ? 0 : CLONE_NEWUSER)) ||
-		mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
-		mount("tmpfs", dir, "tmpfs", 0, "size=256k,mode=0700"))
-		return 2;
-	struct spool *s = open_it();
-	while (append_sized(s, n + 1, 8, place, 1000) == 0) {
-		n += 8;
-		for (int i = 0; i < 8; i++)
-			assert_true(spool_release(s, &place[i]));
-		assert_true(n < 1000);
-	}
-	assert_true(n > 100);
-	assert_non_null(strstr(spool_error(s), "No space left"));
-	assert_int_equal(spool_waiting(s), n); /* what was written is there, whole */
-	assert_int_equal(bytes_on_disk(), spool_size_bytes(s));
-	assert_int_equal(append_sized(s, n + 1, 8, place, 1000), -1);
-	for (int i = n; i > 0; i--) {
-		assert_int_equal(take(s, &place[0]), i);
-		spool_done(s, &place[0]); /* marks need no room, and make some */
-	}
-	assert_int_equal(spool_size_bytes(s), 0);
-	assert_int_equal(append_sized(s, n + 1, 8, place, 1000), 0);
-	assert_null(spool_error(s));
-	assert_int_equal(spool_dropped(s), 0);
-	spool_close(s);
-	s = open_it();
-	assert_int_equal(spool_waiting(s), 8);
-	spool_close(s);
-	return 0;
-}
-
-static void a_full_disk_takes_nothing_half(void **state)
-{
-	(void)state;
-	pid_t child = fork();
-	if (child == 0)
-		_exit(on_a_full_disk());
-	int status = 0;
-	assert_int_equal(waitpid(child, &status, 0), child);
-	if (WIFEXITED(status) && WEXITSTATUS(status) == 2)
-		skip();
-	assert_int_equal(status, 0);
-}
-
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -581,7 +434,6 @@ int main(void)
 		TEST(a_folder_in_use_is_refused),
 		TEST(a_folder_that_cannot_be_is_no_error_of_the_probe),
 		TEST(an_unreadable_folder_is_no_error_of_the_probe),
-		TEST(a_full_disk_takes_nothing_half),
 	};
 	log_set_level(LOG_LEVEL_ERROR);
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -23,8 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define WAIT_MS 20000
-#define BUSY_MS 200 /* a store that used more processor time until a deadline is at work */
+#define WAIT_MS 120000 /* catches a hang */
 
 struct fixture {
 	struct loop *loop;
@@ -35,7 +34,6 @@ struct fixture {
 	bool (*condition)(void *arg);
 	void *condition_arg;
 	bool timed_out;
-	int64_t spent_first_ms, spent_last_ms; /* by the store, when the deadline was set */
 	/* what came back */
 	int answers[3]; /* by -error */
 	json_t *list;
@@ -71,25 +69,9 @@ static inline void fixture_on_list(void *arg, enum store_error error, const json
 	f->lists++;
 }
 
-/* The processor time of all threads but this one, which are the store's. */
-static inline int64_t fixture_store_spent_ms(void)
-{
-	struct timespec all;
-	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &all);
-	return all.tv_sec * 1000 + all.tv_nsec / 1000000 - clock_spent_us() / 1000;
-}
-
-/* On a busy machine, a store that is at work gets its WAIT_MS in processor time. */
 static inline void fixture_on_deadline(void *arg)
 {
 	struct fixture *f = arg;
-	int64_t spent_ms = fixture_store_spent_ms();
-	int64_t left_ms = WAIT_MS - (spent_ms - f->spent_first_ms);
-	if (spent_ms - f->spent_last_ms > BUSY_MS && left_ms > 0) {
-		f->spent_last_ms = spent_ms;
-		timer_set(&f->deadline, left_ms);
-		return;
-	}
 	f->timed_out = true;
 	loop_stop(f->loop);
 }
@@ -109,7 +91,6 @@ static inline void fixture_wait(struct fixture *f, bool (*condition)(void *arg),
 	f->condition = condition;
 	f->condition_arg = arg;
 	f->timed_out = false;
-	f->spent_first_ms = f->spent_last_ms = fixture_store_spent_ms();
 	timer_set(&f->deadline, WAIT_MS);
 	timer_set(&f->poll, 0);
 	loop_run(f->loop);

@@ -4,14 +4,18 @@
  * itself as the victim of kill -9 (argument "--writer FOLDER").
  */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/store/history.h"
 #include "coordinator/store/sqlite/sqlite.h"
+#include "tests/prop/rng.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <signal.h>
 #include <sys/wait.h>
+
+static struct rng rng = {1};
 
 #define HOUR_MS (HOUR_S * 1000)
 #define DAY_MS  (DAY_S * 1000)
@@ -344,8 +348,8 @@ static void a_result_is_counted_once_also_after_kill_9(void **state)
 	struct fixture *f = *state;
 	int64_t acknowledged = 0;
 	fixture_close(f);
-	for (int round = 0; round < 5; round++) {
-		int commits = kill_writer(f->folder, 3 + (int)rand_below(15));
+	for (int round = 0; round < test_size(2, 5); round++) {
+		int commits = kill_writer(f->folder, 3 + rng_below(&rng, 15));
 		struct sqlite_store *s = open_backend(f->folder);
 		int64_t n = count_stored(s), found = 0;
 		assert_true(n >= acknowledged + 40 * commits);
@@ -363,8 +367,8 @@ static void a_result_is_counted_once_also_after_kill_9(void **state)
 /* A time around MEDIAN_US: most are close to it, and a few take much longer, as in real networks. */
 static int around(int median_us)
 {
-	double u = (double)(rand_below(1000000) + 1) / 1000001;
-	return (int)(median_us * (1 + 0.03 * -log(u) + (rand_below(50) == 0 ? 1 : 0)));
+	double u = (double)(rng_below(&rng, 1000000) + 1) / 1000001;
+	return (int)(median_us * (1 + 0.03 * -log(u) + (rng_below(&rng, 50) == 0 ? 1 : 0)));
 }
 
 /* The document of an HTTPS check that took about as long as real ones do. */
@@ -372,7 +376,7 @@ static void write_https(char *out, size_t size_bytes, int64_t sequence, int64_t 
 {
 	int resolve = around(700), connect = around(21000), tls = around(24000),
 	    first = around(60000), transfer = around(3000),
-	    total = resolve + connect + tls + first + transfer + 150 + (int)rand_below(60);
+	    total = resolve + connect + tls + first + transfer + 150 + rng_below(&rng, 60);
 	char started[TIME_TEXT_SIZE];
 	snprintf(out, size_bytes,
 		"{\"monitor\":\"01a28a4f-0937-74d4-9e8b-971eb4f63cdb\",\"monitor_revision\":1,"
@@ -387,8 +391,8 @@ static void write_https(char *out, size_t size_bytes, int64_t sequence, int64_t 
 		"\"signature\":\"sha256WithRSAEncryption\",\"sent\":2,\"tls_version\":\"TLSv1.3\","
 		"\"cipher\":\"TLS_AES_256_GCM_SHA384\"},\"loop_lag_us\":%d}",
 		sequence, time_format(started_wall_ms, started), total / 1000,
-		(int)rand_below(1000), resolve, connect, tls, first, transfer, total,
-		(int)rand_below(300));
+		rng_below(&rng, 1000), resolve, connect, tls, first, transfer, total,
+		rng_below(&rng, 300));
 }
 
 /* The results of an hour from SEATS probes, one each minute from each, in the order of time. */
@@ -399,9 +403,9 @@ static void add_https_results(void *backend, int monitor, int hour, int seats)
 	for (int i = 0; i < 60 * seats; i++) {
 		/* The probes have checked some hundred other monitors in between. */
 		int64_t sequence =
-				(hour * 60 + i / seats) * 1000 + monitor * 40 + (int)rand_below(40),
+				(hour * 60 + i / seats) * 1000 + monitor * 40 + rng_below(&rng, 40),
 			started_wall_ms = (BEGIN_S + hour * HOUR_S) * 1000 + i * 60000 / seats +
-					  (int)rand_below(4);
+					  rng_below(&rng, 4);
 		write_https(document, sizeof(document), sequence, started_wall_ms);
 		struct store_result r = {.probe = id_of(1 + i % seats),
 			.boot = id_of(2),

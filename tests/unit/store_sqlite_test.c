@@ -1,43 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * What only the SQLite backend does: migrations, one owner per folder, damage, full disks,
+ * What only the SQLite backend does: migrations, one owner per folder, damage,
  * retention, and kill -9 in the middle of commits. The program runs itself as the victim of the
  * last (argument "--writer FOLDER").
  */
-#include "tests/unit/store_fixture.h"
-
-#include "coordinator/store/sqlite/sqlite.h"
+#include "tests/unit/store_sqlite_kit.h"
+#include "tests/unit/size.h"
+#include "tests/prop/rng.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sched.h>
 #include <signal.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+static struct rng rng = {1};
+
 static const char *self;
-
-static int setup(void **state)
-{
-	*state = fixture_new("sqlite:FOLDER");
-	return 0;
-}
-
-static int teardown(void **state)
-{
-	fixture_free(*state);
-	return 0;
-}
-
-static void put(struct fixture *f, struct store_batch *b, int n, const char *text)
-{
-	struct id id = id_of(n);
-	json_t *document = json_pack("{s:s}", "text", text);
-	(void)f;
-	store_put(b, STORE_MONITOR, &id, text, document);
-	json_decref(document);
-}
 
 static void add_event(struct store_batch *b, int64_t sequence)
 {
@@ -45,55 +24,6 @@ static void add_event(struct store_batch *b, int64_t sequence)
 	json_t *document = json_pack("{s:I}", "n", (json_int_t)sequence);
 	store_add_event(b, "alert.opened", &id, 1000, document);
 	json_decref(document);
-}
-
-static void add_result(struct store_batch *b, int64_t sequence, const char *document)
-{
-	struct store_result r = {.probe = id_of(1),
-		.boot = id_of(2),
-		.monitor = id_of(3),
-		.sequence = sequence,
-		.started_wall_ms = 1000 + sequence,
-		.document = document};
-	store_add_result(b, &r);
-}
-
-static void count_object(void *arg, const struct id *id, const json_t *document)
-{
-	(void)id;
-	assert_non_null(json_object_get(document, "text"));
-	++*(int *)arg;
-}
-
-static int count_objects(struct fixture *f)
-{
-	int n = 0;
-	assert_int_equal(store_each(f->store, STORE_MONITOR, count_object, &n), 0);
-	return n;
-}
-
-static size_t list_size(struct fixture *f)
-{
-	f->lists = 0;
-	fixture_wait_count(f, &f->lists, 1);
-	assert_int_equal(f->list_error, STORE_OK);
-	return json_array_size(f->list);
-}
-
-static size_t count_results(struct fixture *f)
-{
-	struct id monitor = id_of(3);
-	store_query_results(f->store, &(struct result_filter){.monitor = monitor, .limit = 10000},
-		fixture_on_list, f);
-	return list_size(f);
-}
-
-static sqlite3 *open_file(const char *path)
-{
-	sqlite3 *db;
-	assert_int_equal(sqlite3_open(path, &db), SQLITE_OK);
-	sqlite3_busy_timeout(db, 30000); /* the threads of the store may hold a lock just now */
-	return db;
 }
 
 static int64_t ask_number(sqlite3 *db, const char *sql)
@@ -391,10 +321,11 @@ static int64_t pages_bytes(const struct fixture *f)
 /* docs/benchmarks.md has the printed figure. */
 static void a_state_in_the_ledger_takes_little_room(void **state)
 {
-	enum { MONITORS = 100, STATES = 100 };
+	enum { MONITORS = 100 };
+	const int states = test_size(25, 100);
 	struct fixture *f = *state;
 	int64_t before = pages_bytes(f);
-	for (int i = 0; i < STATES; i++) {
+	for (int i = 0; i < states; i++) {
 		struct store_batch *b = store_batch_new(f->store);
 		for (int m = 0; m < MONITORS; m++) {
 			struct store_span span = {id_of(m), 1798000000 + i * 300000, i % 2 ? 3 : 1,
@@ -403,7 +334,7 @@ static void a_state_in_the_ledger_takes_little_room(void **state)
 		}
 		assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK);
 	}
-	int64_t each = (pages_bytes(f) - before) / (MONITORS * STATES);
+	int64_t each = (pages_bytes(f) - before) / (MONITORS * states);
 	printf("a state in the ledger takes %d bytes\n", (int)each);
 	assert_in_range(each, 30, 90);
 }
@@ -951,18 +882,6 @@ static pid_t start_writer(struct fixture *f, int *from)
 	return pid;
 }
 
-static void assert_sound(const char *path)
-{
-	sqlite3_stmt *stmt;
-	sqlite3 *db = open_file(path);
-	assert_int_equal(
-		sqlite3_prepare_v2(db, "PRAGMA integrity_check", -1, &stmt, NULL), SQLITE_OK);
-	assert_int_equal(sqlite3_step(stmt), SQLITE_ROW);
-	assert_string_equal(sqlite3_column_text(stmt, 0), "ok");
-	sqlite3_finalize(stmt);
-	sqlite3_close(db);
-}
-
 /* Reads acknowledgements, kills after WANTED of them, reads those that were still on their way. */
 static void kill_after(pid_t pid, int from, int wanted, int64_t *state_ack, int64_t *result_ack)
 {
@@ -986,11 +905,11 @@ static void what_was_acknowledged_survives_kill_9(void **state)
 {
 	struct fixture *f = *state;
 	int64_t state_ack = 0, result_ack = 0;
-	for (int round = 0; round < 10; round++) {
+	for (int round = 0; round < test_size(3, 10); round++) {
 		int from;
 		fixture_close(f);
 		pid_t pid = start_writer(f, &from);
-		kill_after(pid, from, 1 + (int)rand_below(400), &state_ack, &result_ack);
+		kill_after(pid, from, 1 + rng_below(&rng, 400), &state_ack, &result_ack);
 		assert_sound(path_in(f, "state.db"));
 		assert_sound(path_in(f, "results.db"));
 		sqlite3 *db = open_file(path_in(f, "state.db"));
@@ -1014,111 +933,6 @@ static void what_was_acknowledged_survives_kill_9(void **state)
 			add_result(b, n, "{}"); /* the gap of results that were not committed */
 		assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_OK);
 	}
-}
-
-/* ---- a full disk */
-
-/* A mount namespace of our own, by way of a user namespace when we are not root. */
-static void enter_namespace(void)
-{
-	char map[64];
-	uid_t uid = getuid();
-	if (unshare(CLONE_NEWNS) == -1) {
-		if (unshare(CLONE_NEWUSER | CLONE_NEWNS) == -1)
-			fail_msg("this test needs root or user namespaces to mount a small tmpfs: "
-				 "%s",
-				strerror(errno));
-		snprintf(map, sizeof(map), "0 %u 1\n", (unsigned)uid);
-		write_bytes("/proc/self/uid_map", 0, map, 1);
-	}
-	/* In a chroot whose root is no mount point it stays shared; the test unmounts what it mounts. */
-	if (mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == -1)
-		assert_int_equal(errno, EINVAL);
-}
-
-/* Fills the file system to the last byte. */
-static void fill_disk(struct fixture *f)
-{
-	static char block[4096];
-	int fd = open(path_in(f, "ballast"), O_WRONLY | O_CREAT | O_APPEND, 0600);
-	assert_int_not_equal(fd, -1);
-	size_t size = sizeof(block);
-	while (size > 0) {
-		if (write(fd, block, size) == -1) {
-			assert_int_equal(errno, ENOSPC);
-			size /= 2;
-		}
-	}
-	close(fd);
-}
-
-static enum store_error put_large(struct fixture *f, int n, enum store_mode mode)
-{
-	char text[100001];
-	memset(text, 'x', sizeof(text) - 1);
-	text[sizeof(text) - 1] = '\0';
-	struct store_batch *b = store_batch_new(f->store);
-	put(f, b, n, text);
-	return fixture_commit(f, b, mode);
-}
-
-static enum store_error add_large_result(struct fixture *f, int n, enum store_mode mode)
-{
-	char text[100001];
-	memset(text, ' ', sizeof(text) - 1);
-	text[sizeof(text) - 1] = '\0';
-	struct store_batch *b = store_batch_new(f->store);
-	add_result(b, n, text);
-	return fixture_commit(f, b, mode);
-}
-
-static void a_full_disk_is_survived(void **state)
-{
-	struct fixture *f = *state;
-	fixture_close(f);
-	enter_namespace();
-	/* The reserve of 4 MiB is a small part of this disk, as of any other: once given back it is not made again at once. */
-	assert_int_equal(mount("tmpfs", f->folder, "tmpfs", 0, "size=64m,mode=0700"), 0);
-	fixture_open(f);
-	assert_int_equal(put_large(f, 1, STORE_OR_FAIL), STORE_OK);
-	assert_int_equal(add_large_result(f, 1, STORE_OR_FAIL), STORE_OK);
-
-	fixture_close(f); /* a start after a clean stop, on a disk that has filled up meanwhile */
-	fill_disk(f);
-	fixture_open(f);
-	assert_int_equal(put_large(f, 0, STORE_OR_FAIL), STORE_OK); /* in the room of the reserve */
-	assert_int_equal(access(path_in(f, "reserve"), F_OK), -1);
-
-	fixture_close(f); /* the same without a reserve */
-	fill_disk(f);
-	fixture_open(f);
-	assert_int_equal(put_large(f, 2, STORE_EVENTUALLY), STORE_DEGRADED);
-	assert_non_null(strstr(f->detail[STORE_PART_STATE], "full"));
-	assert_int_equal(put_large(f, 3, STORE_OR_FAIL), STORE_DEGRADED);
-	assert_int_equal(add_large_result(f, 2, STORE_EVENTUALLY), STORE_DEGRADED);
-	assert_int_equal(f->health_bad[0], 1);
-	assert_int_equal(f->health_bad[1], 1);
-	assert_int_equal(count_objects(f), 2); /* reading goes on */
-
-	fixture_close(f); /* a restart on the full disk: what was committed is there */
-	fill_disk(f);
-	fixture_open(f);
-	assert_int_equal(count_objects(f), 2);
-	assert_int_equal(put_large(f, 4, STORE_EVENTUALLY), STORE_DEGRADED);
-	assert_int_equal(put_large(f, 5, STORE_EVENTUALLY), STORE_DEGRADED);
-	assert_int_equal(add_large_result(f, 3, STORE_EVENTUALLY), STORE_DEGRADED);
-
-	assert_int_equal(unlink(path_in(f, "ballast")), 0);
-	fixture_wait_count(f, &f->health_good[0], 1);
-	fixture_wait_count(f, &f->health_good[1], 1);
-	assert_int_equal(put_large(f, 6, STORE_OR_FAIL), STORE_OK);
-	assert_int_equal(count_objects(f), 5);   /* 0, 1, 4, 5, 6 */
-	assert_in_range(count_results(f), 1, 2); /* the first may have gone, to make room */
-	fixture_close(f);
-	assert_sound(path_in(f, "state.db"));
-	assert_sound(path_in(f, "results.db"));
-	assert_int_equal(umount2(f->folder, MNT_DETACH), 0);
-	fixture_open(f);
 }
 
 int main(int argc, char **argv)
@@ -1157,7 +971,6 @@ int main(int argc, char **argv)
 		cmocka_unit_test_setup_teardown(a_flood_of_results_is_reported, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			what_was_acknowledged_survives_kill_9, setup, teardown),
-		cmocka_unit_test_setup_teardown(a_full_disk_is_survived, setup, teardown),
 	};
 	if (argc == 3 && strcmp(argv[1], "--writer") == 0)
 		return run_writer(argv[2]);

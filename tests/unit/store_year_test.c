@@ -5,6 +5,7 @@
  * many monitors there are; `make year` takes 1,000.
  */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/size.h"
 
 #include "coordinator/core/ledger.h"
 #include "coordinator/store/history.h"
@@ -273,7 +274,7 @@ static void register_probes(struct year *y)
 static void a_year_agrees_with_every_second(void **state)
 {
 	const char *wanted = getenv("YEAR_MONITORS");
-	int monitors = wanted ? atoi(wanted) : 3;
+	int monitors = wanted ? atoi(wanted) : test_size(1, 3);
 	char folder[] = "/tmp/quorate-year.XXXXXX", why[WHY_SIZE] = "", command[64];
 	struct year *y = mem_alloc(sizeof(*y));
 

@@ -2,8 +2,9 @@
 /* What is said on connections, with scripted servers: dialogues of tcp checks, STARTTLS, TLS, and checks of type
  * tls. */
 #include "tests/unit/check_kit.h"
-#include "tests/unit/own_time.h"
 #include "tests/unit/tls_kit.h"
+
+#include "tests/unit/bound.h"
 
 #include <openssl/x509.h>
 
@@ -390,7 +391,7 @@ static void servers_are_judged(void **state)
 				r->body_excerpt != NULL ? r->body_excerpt : "none");
 		if ((r->certificate.subject != NULL) != cases[i].certificate)
 			fail_msg("case %zu: certificate", i);
-		assert_true(r->duration_ms < 3000);
+		assert_bound("check, ms", r->duration_ms, 2999);
 		assert_non_null(r->address);
 	}
 }

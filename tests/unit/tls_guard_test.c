@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <string.h>
+#include <dlfcn.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -133,21 +134,39 @@ static bool offers_dhe(SSL *ssl)
 	return found;
 }
 
+/* A mock, for builds of OpenSSL that have DHE disabled and report no key exchange for its cipher suites. */
+int SSL_CIPHER_get_kx_nid(const SSL_CIPHER *cipher)
+{
+	int (*real)(const SSL_CIPHER *) =
+		(int (*)(const SSL_CIPHER *))dlsym(RTLD_NEXT, "SSL_CIPHER_get_kx_nid");
+	int nid = real(cipher);
+	return nid == NID_undef && strncmp(SSL_CIPHER_get_name(cipher), "DHE-RSA-", 8) == 0
+		       ? NID_kx_dhe
+		       : nid;
+}
+
+/* Such builds offer no DHE without the guard either, so its rule is also tested directly. */
+static bool permits_dhe(SSL *ssl)
+{
+	static const unsigned char dhe_rsa_aes256_gcm[] = {0x00, 0x9f};
+	const SSL_CIPHER *cipher = SSL_CIPHER_find(ssl, dhe_rsa_aes256_gcm);
+	assert_non_null(cipher);
+	return SSL_get_security_callback(ssl)(ssl, NULL, SSL_SECOP_CIPHER_SUPPORTED, 256, 0,
+		(void *)(uintptr_t)cipher, SSL_get0_security_ex_data(ssl));
+}
+
 static void groups_of_the_servers_choice_are_not_offered(void **state)
 {
 	(void)state;
 	struct world w;
 	open_world(&w, true);
 	assert_false(offers_dhe(w.near));
+	assert_false(permits_dhe(w.near));
 	assert_int_equal(SSL_CTX_get_max_cert_list(w.near_ctx), TLS_CERTIFICATES_BYTES);
 	close_world(&w);
 	open_world(&w, false);
-	bool would = offers_dhe(w.near);
+	assert_true(permits_dhe(w.near));
 	close_world(&w);
-	if (!would) {
-		print_message("this machine's OpenSSL offers none by itself\n");
-		skip();
-	}
 }
 
 int main(void)

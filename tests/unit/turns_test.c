@@ -2,8 +2,8 @@
 /*
  * No request holds the event loop: with ten times as many monitors as usual, everything that the API
  * offers is asked for, and no turn of the loop may take longer than TURN_MAX_MS. CPU time of the loop's
- * thread is what counts, so other work on the machine does not matter. A build with sanitizers is slower,
- * and has fewer monitors.
+ * thread is what counts, so other work on the machine does not matter. The bound is enforced,
+ * and the number of monitors is the full one, with BOUNDS=1.
  *
  * TURNS_MONITORS=N changes the number; TURNS_VERBOSE=1 prints the longest turn of each request.
  */
@@ -16,33 +16,16 @@
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
 #include "door_world.h"
+#include "tests/unit/bound.h"
+#include "tests/unit/size.h"
 
 #include <sys/un.h>
 #include <time.h>
 
-#ifdef __SANITIZE_ADDRESS__
-#define TURN_MAX_MS 100
-#define MONITORS    5000
-#define APPLIED     1000 /* in one request */
-#else
-#define TURN_MAX_MS 100
-#define MONITORS    100000
-#define APPLIED     16000 /* 4 MB: no larger request is accepted */
-#endif
+#define TURN_MAX_MS   100
 #define ANSWER_WAIT_S 300
 
-#ifdef __SANITIZE_ADDRESS__
-#include <sanitizer/asan_interface.h>
-
-/* ASan keeps freed memory in a quarantine. When that is full, one call of free() empties a tenth of it,
- * which takes 30 ms or more and would count as work of the loop. This quarantine never becomes full. */
-const char *__asan_default_options(void)
-{
-	return "quarantine_size_mb=2048";
-}
-#endif
-
-static int monitors = MONITORS;
+static int monitors, applied; /* applied: in one request */
 static char key[KEY_TEXT_SIZE];
 
 /* ---- turns */
@@ -179,11 +162,11 @@ static void expect_short_turns(
 		printf("%7.1f ms in turn %d of %d, %zu bytes: %s %s: %s\n",
 			(double)a.longest_us / 1000, a.longest_turn, a.turns, a.size, method, path,
 			a.head);
-	if (!strstr(a.head, status) || a.longest_us > TURN_MAX_MS * 1000) {
-		print_error("%s %s: %s; a turn of %.1f ms\n", method, path, a.head,
-			(double)a.longest_us / 1000);
+	if (!strstr(a.head, status)) {
+		print_error("%s %s: %s\n", method, path, a.head);
 		failures++;
 	}
+	assert_bound(path, a.longest_us, TURN_MAX_MS * 1000);
 }
 
 /* ---- the tests */
@@ -262,10 +245,10 @@ static void no_request_holds_the_loop(void **state)
 	expect_short_turns(w, "201", "POST", "/api/v1/maintenances",
 		"{\"organization\": \"acme\", \"for\": \"1h\"}");
 	expect_short_turns(w, "200", "GET", "/api/v1/maintenances", NULL);
-	expect_apply(w, 0, APPLIED, "renamed", true);
-	expect_apply(w, 0, APPLIED, "shop", false);
-	expect_apply(w, 0, APPLIED, "renamed", false);
-	expect_apply(w, monitors, APPLIED, "new", false);
+	expect_apply(w, 0, applied, "renamed", true);
+	expect_apply(w, 0, applied, "shop", false);
+	expect_apply(w, 0, applied, "renamed", false);
+	expect_apply(w, monitors, applied, "new", false);
 	char *too_many = mem_alloc(3 * (APPLY_MAX + 1) + 32);
 	strcpy(too_many, "{\"monitors\": [{}");
 	for (int i = 0; i < APPLY_MAX; i++)
@@ -298,7 +281,7 @@ static int64_t count_us(struct world *w, const char *what)
 		printf("%7.1f ms in turn %d of %d, %.1f ms in all: %s\n",
 			(double)a.longest_us / 1000, a.longest_turn, a.turns,
 			(double)(cpu_us() - began_us) / 1000, what);
-	assert_in_range(a.longest_us, 0, TURN_MAX_MS * 1000);
+	assert_bound(what, a.longest_us, TURN_MAX_MS * 1000);
 	return cpu_us() - began_us;
 }
 
@@ -311,7 +294,7 @@ static void counting_objectives_holds_nothing(void **state)
 		"{\"name\": \"all\", \"organization\": \"acme\", \"target\": 99.9}");
 	(void)count_us(w, "the ledgers of an objective are read");
 	expect_short_turns(w, "200", "PUT", "/api/v1/objectives/acme%2Fall", "{\"target\": 99}");
-	assert_in_range(count_us(w, "it is counted again"), 0, 1000000);
+	assert_bound("counting again, us", count_us(w, "it is counted again"), 1000000);
 	expect_short_turns(w, "200", "GET", "/api/v1/objectives", NULL);
 	assert_int_equal(failures, 0);
 }
@@ -321,6 +304,9 @@ static int setup(void **state)
 	struct world *w = world_new(1000, 64);
 
 	failures = 0;
+	monitors = bounds_enforced() ? 100000 : test_size(1000, 5000);
+	/* 16,000 are 4 MB: no larger request is accepted. */
+	applied = bounds_enforced() ? 16000 : test_size(200, 1000);
 	if (getenv("TURNS_MONITORS"))
 		monitors = atoi(getenv("TURNS_MONITORS"));
 	make_key(w, NULL);
