@@ -20,7 +20,8 @@ struct treatment {
 	struct notify *notify;
 	enum dead_verb verb;
 	char *channel, *key; /* those that were chosen; NULL: any */
-	char *last;    /* the key of the last dead letter that was looked at; NULL: none yet */
+	char *last; /* the key of the last dead letter that was looked at; NULL: none yet */
+	int64_t last_sequence;
 	json_t *slice; /* those whose change is being committed */
 	bool whole;    /* there are none behind the slice */
 	int64_t n;
@@ -97,6 +98,7 @@ static void choose(struct treatment *t, struct store_batch *b, const json_t *lis
 	json_array_foreach (list, i, letter) {
 		const char *key = member_text(letter, "key");
 		mem_set(&t->last, key);
+		t->last_sequence = json_integer_value(json_object_get(letter, "sequence"));
 		if (t->verb == DEAD_SEND && !can_go(t->notify, letter, size_bytes))
 			continue;
 		size_bytes += message_size(member_text(letter, "body"));
@@ -128,6 +130,7 @@ static void look_on(struct treatment *t)
 	const struct dead_filter f = {.channel = t->channel,
 		.key = t->key,
 		.after = t->last,
+		.after_sequence = t->last_sequence,
 		.oldest_first = true,
 		.limit = SLICE};
 	store_query_dead(t->notify->store, &f, on_list, t);

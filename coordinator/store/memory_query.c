@@ -220,6 +220,20 @@ static bool dead_fits(const struct row *row, const struct query *q)
 	       (!q->key || strcmp(message->key, q->key) == 0);
 }
 
+/* The first of the sorted ROWS that comes after the cursor of Q. */
+static struct row *after_cursor(struct row *rows, const struct query *q)
+{
+	struct row cursor = {.op.u.message = {.sequence = q->after_sequence, .key = q->after_key}};
+	int direction = q->oldest_first ? 1 : -1;
+
+	for (struct row *row = rows; row; row = row->hh.next)
+		if (strcmp(row->op.u.message.key, q->after_key) == 0)
+			return row->hh.next;
+	while (rows && direction * by_message(rows, &cursor) < 0)
+		rows = rows->hh.next;
+	return rows;
+}
+
 static void query_dead(struct memory *m, const struct query *q, json_t *list)
 {
 	if (q->oldest_first)
@@ -227,10 +241,8 @@ static void query_dead(struct memory *m, const struct query *q, json_t *list)
 	else
 		HASH_SORT(m->messages.rows, by_message_newest);
 	struct row *row = m->messages.rows;
-	while (row && q->after_key && strcmp(row->op.u.message.key, q->after_key) != 0)
-		row = row->hh.next;
-	if (row && q->after_key)
-		row = row->hh.next;
+	if (q->after_key)
+		row = after_cursor(row, q);
 	for (; row && !full(list, q); row = row->hh.next) {
 		struct store_message message = row->op.u.message;
 		message.body = message_body(m, &message);

@@ -347,6 +347,7 @@ void store_query_dead(
 	q->text = mem_strdup(filter->channel);
 	q->key = mem_strdup(filter->key);
 	q->after_key = mem_strdup(filter->after);
+	q->after_sequence = filter->after_sequence;
 	q->oldest_first = filter->oldest_first;
 	worker_ask(store->worker, q);
 }

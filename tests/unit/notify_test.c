@@ -748,6 +748,19 @@ static void many_dead_letters_wait_again_in_their_order(void **state)
 	s->hook[0].secret_file = NULL;
 }
 
+/* Each slice begins after a dead letter that the slice before has removed. */
+static void many_dead_letters_are_all_removed(void **state)
+{
+	enum { N = 120 };
+	struct stage *s = *state;
+	notify_set_room(s->notify, 0);
+	for (int i = 1; i <= N; i++)
+		send_one(s, 1, i);
+	assert_int_equal(stored_pending(s), 0); /* waits until all are stored */
+	assert_int_equal(treat_dead(s, DEAD_REMOVE, "chat", NULL), N);
+	assert_counts(s, 0, 0, 0, 0);
+}
+
 static void nothing_is_sent_unsigned_for_want_of_a_secret(void **state)
 {
 	struct stage *s = *state;
@@ -864,6 +877,7 @@ int main(void)
 		STAGED(what_finds_no_room_is_a_dead_letter_and_can_be_sent_again),
 		STAGED(a_dead_letter_is_sent_again_with_its_key),
 		STAGED(many_dead_letters_wait_again_in_their_order),
+		STAGED(many_dead_letters_are_all_removed),
 		STAGED(nothing_is_sent_unsigned_for_want_of_a_secret),
 		STAGED(the_other_channels_are_told_of_one_that_stops),
 		STAGED(configuration_changes_apply_to_the_next_attempt),

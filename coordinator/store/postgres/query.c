@@ -81,11 +81,15 @@ static void ask_dead(struct statement *st, const struct query *q)
 		ADD(st, " AND channel = $%d", pg_add_text(&st->args, q->text));
 	if (q->key)
 		ADD(st, " AND key = $%d", pg_add_text(&st->args, q->key));
-	if (q->after_key)
+	if (q->after_key) {
+		int key = pg_add_text(&st->args, q->after_key);
+		int sequence = pg_add_int(&st->args, q->after_sequence);
+
 		ADD(st,
-			" AND (sequence, key) %s (SELECT sequence, key FROM message WHERE key = "
-			"$%d)",
-			q->oldest_first ? ">" : "<", pg_add_text(&st->args, q->after_key));
+			" AND (sequence, key) %s "
+			"(coalesce((SELECT sequence FROM message WHERE key = $%d), $%d), $%d)",
+			q->oldest_first ? ">" : "<", key, sequence, key);
+	}
 	ADD(st, " ORDER BY sequence %s, key %s", order, order);
 	limit(st, q->limit);
 }

@@ -100,7 +100,7 @@ static void alerts_sql(const struct query *q, char *sql, size_t size_bytes)
 			  "event.sequence = message.sequence WHERE message.bundle = ?6)");
 }
 
-/* Parameters: ?1 is the channel, ?2 the key, ?5 the key of the last message of an earlier answer. */
+/* Parameters: ?1 is the channel, ?2 the key, ?5 and ?6 the key and the sequence of the cursor. */
 static void dead_sql(const struct query *q, char *sql, size_t size_bytes)
 {
 	const char *order = q->oldest_first ? "ASC" : "DESC";
@@ -112,8 +112,9 @@ static void dead_sql(const struct query *q, char *sql, size_t size_bytes)
 		!q->after_key     ? ""
 		: q->oldest_first ? ">"
 				  : "<",
-		q->after_key ? " (SELECT sequence, key FROM message WHERE key = ?5)" : "", order,
-		order);
+		q->after_key ? " (coalesce((SELECT sequence FROM message WHERE key = ?5), ?6), ?5)"
+			     : "",
+		order, order);
 }
 
 static void audit_sql(const struct query *q, char *sql, size_t size_bytes)
@@ -192,8 +193,10 @@ static void query_bind(sqlite3_stmt *stmt, const struct query *q, struct id *id)
 		memset(id, 0, sizeof(*id));
 	if (q->text)
 		bind_text(stmt, 1, q->text);
-	if (q->after_key)
+	if (q->after_key) {
 		bind_text(stmt, 5, q->after_key);
+		(void)sqlite3_bind_int64(stmt, 6, q->after_sequence);
+	}
 	if (q->scope)
 		bind_text(stmt, 5, q->scope);
 	if (q->kind == QUERY_EVENTS || q->kind == QUERY_AUDIT)
