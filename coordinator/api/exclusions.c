@@ -13,26 +13,24 @@ static json_t *exclusion_json(struct registry *r, const struct excluded_period *
 	return out;
 }
 
-static bool list_next(struct listing *l)
+static json_t *list_item(struct listing *l, const struct id *id)
 {
-	struct registry *registry = l->r->coordinator->registry;
-	struct excluded_period *e =
-		id_is_zero(&l->last) ? NULL : registry_exclusion(registry, &l->last);
+	struct coordinator *c = l->r->coordinator;
+	struct excluded_period *e = registry_exclusion(c->registry, id);
 
-	if (!e && !id_is_zero(&l->last))
-		return false; /* it has just been removed, and what stood behind it is not known */
-	e = registry_next_exclusion(registry, e);
-	if (!e)
-		return false;
-	l->last = e->id;
-	if (registry_owns(l->scope, e->about.organization))
-		json_array_append_new(l->items, exclusion_json(registry, e));
-	return true;
+	return e && registry_owns(l->scope, e->about.organization) ? exclusion_json(c->registry, e)
+								   : NULL;
 }
 
 void handle_exclusions_list(struct api_request *r)
 {
-	listing_start(mem_alloc(sizeof(struct listing)), r, list_next);
+	struct buf ids;
+
+	buf_init(&ids, LIST_MAX_BYTES);
+	for (struct excluded_period *e = NULL;
+		(e = registry_next_exclusion(r->coordinator->registry, e));)
+		ensure(buf_add(&ids, &e->id, sizeof(e->id)) == 0);
+	listing_start_ids(r, &ids, list_item);
 }
 
 static void created_cb(void *arg, enum store_error error, const struct id *id)

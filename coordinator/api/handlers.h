@@ -48,12 +48,18 @@ struct listing {
 	char cursor[ID_TEXT_SIZE]; /* of the next page; "": there is none */
 	struct id last;            /* for NEXT: the object that was looked at last */
 	bool (*next)(struct listing *l);
-	void (*clear)(
-		struct listing *l); /* frees what the handler's struct has more; may be NULL */
+	/* frees what the handler's struct has more; may be NULL */
+	void (*clear)(struct listing *l);
 };
+#define LIST_MAX_BYTES (1 << 30) /* larger than any list can be */
 /* Takes L. Calls NEXT, which looks at one object and may add it to `items`, until it returns false. Then the
  * list is the answer. */
 void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct listing *l));
+/* The object ID as an item of the list; NULL if it no longer exists, or is not the caller's. */
+typedef json_t *listing_item_fn(struct listing *l, const struct id *id);
+/* Lists the objects with IDS, an array of struct id, which it takes. Objects may be removed or replaced between
+ * two steps, so no step may depend on the object of the step before. */
+void listing_start_ids(struct api_request *r, struct buf *ids, listing_item_fn *item);
 
 /* 422 with what is wrong; nothing was stored. */
 void reply_invalid(struct api_request *r, const struct problems *problems);

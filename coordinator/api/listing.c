@@ -5,8 +5,7 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-
-#define LIST_MAX_BYTES (1 << 30) /* larger than any list can be */
+#include <string.h>
 
 static void listing_free(void *arg)
 {
@@ -63,4 +62,42 @@ void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct
 	r->context = l;
 	r->context_free = listing_free;
 	api_start_chore(r, &l->chore, listing_step, l);
+}
+
+/* ---- lists of ids */
+
+struct id_listing {
+	struct listing listing;
+	struct buf ids;
+	size_t done_bytes;
+	listing_item_fn *item;
+};
+
+static bool next_id(struct listing *base)
+{
+	struct id_listing *l = (struct id_listing *)base;
+
+	if (l->done_bytes == l->ids.size_bytes)
+		return false;
+	memcpy(&base->last, l->ids.data + l->done_bytes, sizeof(base->last));
+	l->done_bytes += sizeof(base->last);
+	json_t *item = l->item(base, &base->last);
+	if (item)
+		json_array_append_new(base->items, item);
+	return true;
+}
+
+static void clear_ids(struct listing *base)
+{
+	buf_clear(&((struct id_listing *)base)->ids);
+}
+
+void listing_start_ids(struct api_request *r, struct buf *ids, listing_item_fn *item)
+{
+	struct id_listing *l = mem_alloc(sizeof(*l));
+
+	l->ids = *ids;
+	l->item = item;
+	l->listing.clear = clear_ids;
+	listing_start(&l->listing, r, next_id);
 }

@@ -100,26 +100,25 @@ static struct maintenance *find(struct api_request *r, bool by_monitor)
 
 /* ---- the routes */
 
-static bool list_next(struct listing *l)
+static json_t *list_item(struct listing *l, const struct id *id)
 {
-	struct registry *registry = l->r->coordinator->registry;
-	struct maintenance *mt =
-		id_is_zero(&l->last) ? NULL : registry_maintenance(registry, &l->last);
+	struct coordinator *c = l->r->coordinator;
+	struct maintenance *mt = registry_maintenance(c->registry, id);
 
-	if (!mt && !id_is_zero(&l->last))
-		return false; /* it has just been removed, and nobody knows what stood behind it */
-	mt = registry_next_maintenance(registry, mt);
-	if (!mt)
-		return false;
-	l->last = mt->id;
-	if (registry_owns(l->scope, mt->about.organization))
-		json_array_append_new(l->items, maintenance_json(registry, mt));
-	return true;
+	return mt && registry_owns(l->scope, mt->about.organization)
+		       ? maintenance_json(c->registry, mt)
+		       : NULL;
 }
 
 void handle_maintenances_list(struct api_request *r)
 {
-	listing_start(mem_alloc(sizeof(struct listing)), r, list_next);
+	struct buf ids;
+
+	buf_init(&ids, LIST_MAX_BYTES);
+	for (struct maintenance *mt = NULL;
+		(mt = registry_next_maintenance(r->coordinator->registry, mt));)
+		ensure(buf_add(&ids, &mt->id, sizeof(mt->id)) == 0);
+	listing_start_ids(r, &ids, list_item);
 }
 
 void handle_maintenance_get(struct api_request *r)

@@ -17,26 +17,23 @@ static json_t *objective_json(struct coordinator *c, const struct objective *o)
 	return out;
 }
 
-static bool list_next(struct listing *l)
+static json_t *list_item(struct listing *l, const struct id *id)
 {
 	struct coordinator *c = l->r->coordinator;
-	struct objective *o =
-		id_is_zero(&l->last) ? NULL : registry_objective(c->registry, &l->last);
+	struct objective *o = registry_objective(c->registry, id);
 
-	if (!o && !id_is_zero(&l->last))
-		return false; /* it has just been removed, and what stood behind it is not known */
-	o = registry_next_objective(c->registry, o);
-	if (!o)
-		return false;
-	l->last = o->id;
-	if (registry_owns(l->scope, o->about.organization))
-		json_array_append_new(l->items, objective_json(c, o));
-	return true;
+	return o && registry_owns(l->scope, o->about.organization) ? objective_json(c, o) : NULL;
 }
 
 void handle_objectives_list(struct api_request *r)
 {
-	listing_start(mem_alloc(sizeof(struct listing)), r, list_next);
+	struct buf ids;
+
+	buf_init(&ids, LIST_MAX_BYTES);
+	for (struct objective *o = NULL;
+		(o = registry_next_objective(r->coordinator->registry, o));)
+		ensure(buf_add(&ids, &o->id, sizeof(o->id)) == 0);
+	listing_start_ids(r, &ids, list_item);
 }
 
 /* The one that the address names; answers 404 itself. */

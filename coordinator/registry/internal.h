@@ -6,7 +6,7 @@
 #include "coordinator/registry/registry.h"
 #include "proto/base/chore.h"
 
-#define LISTENERS_MAX 8
+#define REGISTRY_LISTENERS_MAX 8
 
 struct listener {
 	registry_listener_fn fn;
@@ -44,7 +44,7 @@ struct registry {
 	struct objective *objectives;       /* by id, in the order of their making */
 	int n_pauses;
 	uint32_t last_key;
-	struct listener listener[LISTENERS_MAX];
+	struct listener listener[REGISTRY_LISTENERS_MAX];
 	int n_listeners;
 	struct change *changes; /* submitted, not yet committed, oldest first */
 	json_t *author;         /* of the next changes, as in struct change */

@@ -223,7 +223,7 @@ void registry_set_per_target(struct registry *r, int64_t per_target)
 
 void registry_listen(struct registry *r, registry_listener_fn fn, void *arg)
 {
-	ensure(r->n_listeners < LISTENERS_MAX);
+	ensure(r->n_listeners < REGISTRY_LISTENERS_MAX);
 	r->listener[r->n_listeners++] = (struct listener){fn, arg};
 }
 

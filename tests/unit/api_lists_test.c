@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: MIT
+/* A list stays complete when the item that was listed last is removed. */
+#include "tests/unit/api_kit.h"
+
+#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/internal.h"
+#include "coordinator/registry/maintenance.h"
+
+/* Chores take turns, so this one runs between any two steps of a listing. */
+struct remover {
+	struct chore chore;
+	void (*forget)(const struct id *id);
+	bool done;
+};
+
+static bool remove_after_first_item(void *arg)
+{
+	struct remover *r = arg;
+
+	for (struct chore *other = loop_chores(co.loop)->first; other; other = other->next) {
+		struct listing *l = other->arg;
+
+		if ((char *)other != (char *)l + offsetof(struct listing, chore) || l->n != 1)
+			continue;
+		r->forget(&l->last);
+		r->done = true;
+	}
+	return !r->done;
+}
+
+/* MEMBERS are those of a new object; UNIQUE is the one that tells the objects apart. */
+static void expect_whole_list(const char *path, const char *unique, const char *members,
+	void (*forget)(const struct id *id))
+{
+	struct remover remover = {.forget = forget};
+
+	expect_status(201, ask("POST", "/api/v1/organizations", "{\"name\": \"acme\"}"));
+	for (int i = 0; i < 3; i++) {
+		char *body = mem_printf(
+			"{\"organization\": \"acme\", \"%s\": \"n%d\", %s}", unique, i, members);
+
+		expect_status(201, ask("POST", path, body));
+		free(body);
+	}
+	chore_start(&remover.chore, co.loop, remove_after_first_item, &remover);
+	size_t listed = count_items(path);
+	chore_stop(&remover.chore);
+	assert_true(remover.done);
+	assert_int_equal(listed, 3);
+	assert_int_equal(count_items(path), 2);
+}
+
+static void forget_exclusion(const struct id *id)
+{
+	registry_forget_exclusion(co.registry, registry_exclusion(co.registry, id));
+}
+
+static void forget_maintenance(const struct id *id)
+{
+	registry_forget_maintenance(co.registry, registry_maintenance(co.registry, id));
+}
+
+static void forget_objective(const struct id *id)
+{
+	registry_forget_objective(co.registry, registry_objective(co.registry, id));
+}
+
+static void exclusions_are_listed_to_the_end(void **state UNUSED)
+{
+	expect_whole_list("/api/v1/exclusions", "reason",
+		"\"from\": \"2020-01-01T00:00:00Z\", \"to\": \"2020-01-01T01:00:00Z\"",
+		forget_exclusion);
+}
+
+static void maintenances_are_listed_to_the_end(void **state UNUSED)
+{
+	expect_whole_list(
+		"/api/v1/maintenances", "announce", "\"for\": \"1h\"", forget_maintenance);
+}
+
+static void objectives_are_listed_to_the_end(void **state UNUSED)
+{
+	expect_whole_list("/api/v1/objectives", "name", "\"target\": 99.9", forget_objective);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			exclusions_are_listed_to_the_end, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			maintenances_are_listed_to_the_end, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			objectives_are_listed_to_the_end, set_up, tear_down),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
