@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What a mass flip held back, on a channel for people: one message, nothing lost, nothing twice. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #define N 25
 
@@ -126,8 +127,10 @@ static void each_organization_and_each_end_by_itself(void **state)
 	group(s);
 	SCRIPT(s, OK200);
 	open_many(s, 1, 3);
+	test_advance(s->f->loop, 1); /* timers of one instant have no order */
 	for (int i = 4; i <= 6; i++)
 		send_mass(s, "alert.opened", i, i, "emca");
+	test_advance(s->f->loop, 1);
 	for (int i = 1; i <= 3; i++) /* behind their openings */
 		send_mass(s, "alert.closed", i, 10 + i, "acme");
 	fixture_wait(s->f, has_ended, s);

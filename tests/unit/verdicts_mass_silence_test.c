@@ -10,6 +10,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "tests/unit/coordinator_kit.h"
 #include "tests/unit/verdicts_walks.h"
+#include "tests/unit/virtual_time.h"
 
 #include <string.h>
 

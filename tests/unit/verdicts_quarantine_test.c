@@ -13,6 +13,7 @@
 #include "coordinator/verdicts/internal.h"
 #include "tests/unit/coordinator_kit.h"
 #include "tests/unit/verdicts_walks.h"
+#include "tests/unit/virtual_time.h"
 
 #include <string.h>
 
@@ -140,6 +141,7 @@ static void hear(struct world *w, const char *name, enum verdict what, const cha
 {
 	const struct registered *entry = monitor(w, name);
 
+	test_spend_us(1000); /* these votes are newer than the previous ones */
 	for (int i = 0; i < PROBES; i++)
 		say(w, i, &entry->m, i == LIAR ? what : VERDICT_UP, address);
 }
@@ -551,7 +553,7 @@ static void test_over_a_restart(void **state)
 	quarantine_save(verdicts(w), liar(w), true);
 	restart(w);
 	assert_true(verdicts_quarantined(verdicts(w), liar(w)->key));
-	assert_in_range(liar(w)->quarantine->everywhere_since_ms, since_ms - 2, since_ms + 2);
+	assert_int_equal(liar(w)->quarantine->everywhere_since_ms, since_ms);
 	assert_int_equal(liar(w)->quarantine->n, 3);
 	assert_in_range(liar(w)->quarantine->cases[0].heard_ms, since_ms, clock_now_ms());
 	assert_int_equal(exclusion(w, "globex 1"), EXCLUDED_QUARANTINE);
