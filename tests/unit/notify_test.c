@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The outbox and the webhook channel: signatures, retries, order, restarts, configuration. */
 #include "tests/unit/notify_kit.h"
+#include "tests/unit/virtual_time.h"
 
 /* ---- tests: pure parts */
 
@@ -311,7 +312,8 @@ static void a_receiver_that_asks_for_a_pause_gets_it(void **state)
 	fixture_wait(s->f, has_ended, s);
 	assert_int_equal(s->receiver.n, 4);
 	for (int i = 1; i < 3; i++)
-		assert_true(s->receiver.request[i].at_ms - s->receiver.request[i - 1].at_ms >= 990);
+		assert_int_equal(
+			s->receiver.request[i].at_ms - s->receiver.request[i - 1].at_ms, 1000);
 	assert_counts(s, 0, 2, 0, 0);
 	assert_null(find_trouble(s).name);
 }

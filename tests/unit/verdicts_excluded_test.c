@@ -11,6 +11,7 @@
 #include "quorate/duration.h"
 #include "tests/unit/coordinator_kit.h"
 #include "tests/unit/verdicts_walks.h"
+#include "tests/unit/virtual_time.h"
 
 #define PROBES 3
 
