@@ -11,6 +11,7 @@
 #include "probe/engine/packed.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "proto/base/rand.h"
 #include "tests/prop/rng.h"
 
 #include <malloc.h>

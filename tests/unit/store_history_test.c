@@ -17,8 +17,6 @@
 
 static struct rng rng = {1};
 
-#define HOUR_MS (HOUR_S * 1000)
-#define DAY_MS  (DAY_S * 1000)
 #define BEGIN_S (INT64_C(1798000000) / DAY_S * DAY_S)
 
 static const char *self;

@@ -19,6 +19,7 @@
 #include "tests/unit/bound.h"
 #include "tests/unit/size.h"
 
+#include <poll.h>
 #include <sys/un.h>
 #include <time.h>
 
