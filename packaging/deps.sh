@@ -26,7 +26,7 @@ is_present() {
     nodejs) has node ;;
     xz-utils) has xz ;;
     python3) [ -x /usr/bin/python3 ] ;;
-    python3-jsonschema | python3-fastjsonschema) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
+    python3-jsonschema | python3-fastjsonschema | python3-yaml) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
     libc6-dev) compiles resolv.h ;;
     uthash-dev) compiles utlist.h ;;
     tzdata) [ -e /usr/share/zoneinfo/Asia/Tokyo ] ;;

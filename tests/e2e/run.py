@@ -11,6 +11,7 @@ import importlib
 import os
 import resource
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -28,6 +29,7 @@ from contract import Watcher
 from lab import Counter, Failure, Lab, Skip
 from needs import SETS, Declaration
 
+CLOSING_S = 120  # for a test at its time limit to stop its programs, before it is killed
 PROCESSOR = "\0processor_s="  # the last that a test's process says
 
 
@@ -66,6 +68,14 @@ def isolation():
     return []
 
 
+def fail_after(limit: float) -> None:
+    """As a failure, a hang names its line, and the test's programs are stopped even without a namespace that ends them."""
+    def fail(*_):
+        raise Failure(f"not done after {limit:g} s")
+    signal.signal(signal.SIGALRM, fail)
+    signal.setitimer(signal.ITIMER_REAL, limit)
+
+
 def run_here(file, name):
     """Runs one test in this process: the exit status."""
     if os.environ.get("QUORATE_LAB_NAMESPACES") == "1":
@@ -78,6 +88,7 @@ def run_here(file, name):
         missing = declared(test).missing()
         if missing:
             raise Skip(f"needs {'; '.join(missing)}")
+        fail_after(declared(test).limit)
         with Lab() as lab:
             lab.needs = declared(test).needs
             test(lab)
@@ -87,7 +98,7 @@ def run_here(file, name):
     except Failure as e:
         where = traceback.extract_tb(e.__traceback__)
         lines = [f"{os.path.basename(f.filename)}:{f.lineno}" for f in where if os.path.basename(f.filename).startswith("test_")]
-        print(f"    {' < '.join(reversed(lines))}: {e}")
+        print(f"    {' < '.join(reversed(lines)) or 'at its end'}: {e}")
         return 1
     except Exception:
         traceback.print_exc(file=sys.stdout)
@@ -128,8 +139,8 @@ def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int
     import concurrent.futures  # takes a third of the time that a test needs to start, and only this process uses it
     command, seed = isolation(), int(os.environ.get("SEED") or 1)  # each repetition of a test gets the next seed
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit, seed + names[:i].count(n))
-                   for i, n in enumerate(names)]
+        futures = [pool.submit(run_child, command, tests[n].__module__ + ".py", n, declared(tests[n]).limit + CLOSING_S,
+                               seed + names[:i].count(n)) for i, n in enumerate(names)]
         yield from (future.result() for future in concurrent.futures.as_completed(futures))
 
 
