@@ -13,6 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 #include "tests/unit/tls_kit.h"
 #include "tests/unit/size.h"
 
@@ -20,8 +21,6 @@
 #include <string.h>
 #include <unistd.h>
 #include <sys/syscall.h>
-
-#define DAY_MS (PKI_DAY * 1000)
 
 static char bundle[64];
 static struct pki_cert ca, other_ca;

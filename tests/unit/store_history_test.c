@@ -3,6 +3,7 @@
  * The history in results.db: each result is counted once, whatever happens, and roll-ups outlive the results. The program runs
  * itself as the victim of kill -9 (argument "--writer FOLDER").
  */
+#include "quorate/duration.h"
 #include "tests/unit/store_fixture.h"
 #include "tests/unit/size.h"
 

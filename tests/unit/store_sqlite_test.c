@@ -4,6 +4,7 @@
  * retention, and kill -9 in the middle of commits. The program runs itself as the victim of the
  * last (argument "--writer FOLDER").
  */
+#include "quorate/duration.h"
 #include "tests/unit/store_sqlite_kit.h"
 #include "tests/unit/size.h"
 #include "tests/prop/rng.h"
@@ -558,8 +559,6 @@ static void an_interrupted_first_start_goes_on(void **state)
 }
 
 /* ---- retention */
-
-#define DAY_MS INT64_C(86400000)
 
 static void *open_backend(struct fixture *f)
 {
