@@ -8,6 +8,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/store/deliveries.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,13 +23,33 @@ static json_t *letter_json(const json_t *letter)
 	return out;
 }
 
+/* A cursor is "SEQUENCE~KEY", so that it stays valid when its dead letter is removed. */
+static char *cursor_of(const json_t *letter)
+{
+	return mem_printf("%" JSON_INTEGER_FORMAT "~%s",
+		json_integer_value(json_object_get(letter, "sequence")),
+		member_text(letter, "key"));
+}
+
+/* Also accepts a key alone, the cursor of version 0.1.1. */
+static void read_cursor(const char *text, struct dead_filter *f)
+{
+	size_t digits = text ? strspn(text, "0123456789") : 0;
+
+	f->after = text;
+	if (digits > 0 && text[digits] == '~') {
+		f->after_sequence = strtoll(text, NULL, 10);
+		f->after = text + digits + 1;
+	}
+}
+
 /* The answer has one dead letter more than was asked for, if there is a next page. */
 static void dead_cb(void *arg, enum store_error error, const json_t *list)
 {
 	struct api_request *r = arg;
 	size_t limit = (size_t)(intptr_t)r->context, i;
 	json_t *items = json_array(), *letter;
-	const char *cursor = NULL;
+	char *cursor = NULL;
 
 	if (error == STORE_FAILED || !list) {
 		json_decref(items);
@@ -39,19 +60,19 @@ static void dead_cb(void *arg, enum store_error error, const json_t *list)
 		if (i < limit)
 			json_array_append_new(items, letter_json(letter));
 	if (json_array_size(list) > limit)
-		cursor =
-			json_string_value(json_object_get(json_array_get(items, limit - 1), "key"));
+		cursor = cursor_of(json_array_get(list, limit - 1));
 	reply_list(r, items, cursor);
+	free(cursor);
 }
 
 void handle_deadletters(struct api_request *r)
 {
-	struct dead_filter f = {
-		.channel = api_query(r, "channel"), .after = api_query(r, "cursor")};
+	struct dead_filter f = {.channel = api_query(r, "channel")};
 	int64_t limit;
 
 	if (!query_int(r, "limit", 1, PAGE_MAX, PAGE_DEFAULT, &limit))
 		return;
+	read_cursor(api_query(r, "cursor"), &f);
 	f.limit = (int)limit + 1;
 	r->context = (void *)(intptr_t)limit;
 	store_query_dead(r->coordinator->store, &f, dead_cb, r);

@@ -83,6 +83,48 @@ static void objectives_are_listed_to_the_end(void **state UNUSED)
 	expect_whole_list("/api/v1/objectives", "name", "\"target\": 99.9", forget_objective);
 }
 
+/* ---- cursors */
+
+static void committed_cb(void *arg UNUSED, enum store_error error)
+{
+	assert_int_equal(error, STORE_OK);
+	pending--;
+}
+
+static void commit(struct store_batch *b)
+{
+	pending++;
+	store_submit(co.store, b, STORE_OR_FAIL, committed_cb, NULL);
+	assert_true(client_wait(&c, pending == 0));
+}
+
+static void dead_letters_continue_after_a_removed_one(void **state UNUSED)
+{
+	static const char *const keys[] = {"c", "a", "b"};
+	struct store_batch *b = store_batch_new(co.store);
+
+	for (int i = 0; i < 3; i++) {
+		const struct store_message m = {
+			.sequence = i + 1, .channel = "ops", .key = keys[i], .body = "{}"};
+
+		store_add_message(b, &m);
+		store_mark_message(b, m.key, OUTBOX_DEAD, 1, "HTTP status 500");
+	}
+	commit(b);
+	expect_status(200, ask("GET", "/api/v1/deadletters?limit=1", NULL));
+	json_t *page = answer();
+	char *next = mem_printf("/api/v1/deadletters?cursor=%s", text_of(page, "next_cursor"));
+
+	b = store_batch_new(co.store);
+	store_forget_message(b, "b");
+	commit(b);
+	assert_int_equal(count_items("/api/v1/deadletters"), 2);
+	assert_int_equal(count_items(next), 2);
+	assert_int_equal(count_items("/api/v1/deadletters?cursor=a"), 1);
+	free(next);
+	json_decref(page);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -92,6 +134,8 @@ int main(void)
 			maintenances_are_listed_to_the_end, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 			objectives_are_listed_to_the_end, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			dead_letters_continue_after_a_removed_one, set_up, tear_down),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -975,7 +975,7 @@ static void test_dead_letters(void **state UNUSED)
 	add_dead_letters(5);
 	assert_int_equal(count_items("/api/v1/deadletters?channel=ops"), 3);
 	expect_status(200, ask("GET", "/api/v1/deadletters?limit=2", NULL));
-	assert_non_null(strstr(client_body(&c), "\"next_cursor\":\"k4\""));
+	assert_non_null(strstr(client_body(&c), "\"next_cursor\":\"4~k4\""));
 	assert_non_null(strstr(client_body(&c), "\"created_at\":\"1970-01-01T00:00:01.000Z\""));
 	expect_status(200, ask("GET", "/api/v1/deadletters?limit=3&cursor=k4", NULL));
 	assert_non_null(strstr(client_body(&c), "\"key\":\"k1\""));

@@ -680,6 +680,10 @@ static void dead_letters_are_found_by_filters(void **state)
 		{{.limit = 2, .after = "4.mail"}, "4.chat 2.mail "},
 		{{.limit = 10, .after = "4.chat", .oldest_first = true}, "4.mail 11.chat "},
 		{{.limit = 10, .after = "1.chat"}, ""},
+		/* after one that was removed */
+		{{.limit = 10, .after = "4.gone", .after_sequence = 4}, "4.chat 2.mail 1.chat "},
+		{{.limit = 10, .after = "4.gone", .after_sequence = 4, .oldest_first = true},
+			"4.mail 11.chat "},
 		{{.limit = 10, .after = "3.chat", .oldest_first = true, .channel = "chat"},
 			"4.chat 11.chat "},
 	};
