@@ -175,7 +175,7 @@ static void add_login(struct needles *needles, const struct auth *auth)
 	char *sent = mem_alloc(BASE64_SIZE(n));
 	base64_encode(sent, login, n);
 	add_needle(needles, sent, strlen(sent), WINDOW);
-	explicit_bzero(sent, n / 3 * 4 + 5);
+	explicit_bzero(sent, BASE64_SIZE(n));
 	explicit_bzero(login, n);
 	free(sent);
 	free(login);
