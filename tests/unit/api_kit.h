@@ -424,7 +424,7 @@ static inline json_t *answer(void)
 	return out;
 }
 
-static const char *text_of(const json_t *object, const char *name)
+UNUSED static const char *text_of(const json_t *object, const char *name)
 {
 	const char *text = json_string_value(json_object_get(object, name));
 

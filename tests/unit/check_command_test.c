@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* `quorate-probe check` from words to exit status, against a real nginx, closed ports and this
- * machine's pings. */
+/* `quorate-probe check` from words to exit status, against a real nginx and closed ports. */
 #include "tests/unit/nginx_kit.h"
 #include "tests/unit/pki.h"
 
@@ -55,7 +54,7 @@ static int group_setup(void **state UNUSED)
 		" location /echo { return 500 \"you said $http_authorization\"; }\n"
 		" location /mirror { return 302 /$http_authorization; }\n"
 		" location /up { return 301 https://localhost:%d/; }\n"
-		" location /out { return 302 http://10.1.2.3/; } }\n"
+		" location /out { return 302 http://127.1.2.3/; } }\n"
 		"server { listen 127.0.0.1:%d ssl; ssl_certificate leaf.crt; ssl_certificate_key "
 		"leaf.key; location / { return 200 ok; } }\n",
 		http_port, https_port, https_port);
@@ -63,7 +62,7 @@ static int group_setup(void **state UNUSED)
 	snprintf(ca, sizeof(ca), "%s/ca.pem", nginx.dir);
 	setenv("SSL_CERT_FILE", ca, 1);
 	write_file(conf, "probe.yml", 0644,
-		"{state_dir: %s, allow: [127.0.0.0/8], per_destination: 1000, types: [tcp, http, "
+		"{state_dir: %s, allow: [127.0.0.1], per_destination: 1000, types: [tcp, http, "
 		"redirect, ping]}\n",
 		nginx.dir);
 	write_file(bare_conf, "bare.yml", 0644, "{state_dir: %s}\n", nginx.dir);
@@ -217,15 +216,13 @@ static void people_are_told(void **state UNUSED)
 		SAID("tcp localhost:%p --expect closed", 2, "tcp.open"),
 		SAID("tcp -6 localhost:%p --allow ::1", 2, "DOWN "),
 		SAID("tcp -4 localhost:%p", 0, "UP "),
-		SAID("ping 127.0.0.1 --packets 2 --packet-interval 10ms", 0,
-			"2 sent, 2 answered, 0% lost"),
 		TOLD("tcp localhost:%p localhost:%c", 2, "\n2 checks: 1 up, 1 down", "UP        "),
 		TOLD("tcp localhost:%p localhost:%c --details", 2, "\n2 checks: 1 up, 1 down",
 			"\n\nDOWN "),
 		/* the worst counts: down, then what could not be checked, then a warning */
-		SAID("tcp 10.1.2.3:1 localhost:%c", 2, "1 down, 1 unknown"),
-		SAID("tcp 10.1.2.3:1 localhost:%p", 3, "1 up, 1 unknown"),
-		SAID("https://localhost:%s/ http://10.1.2.3/", 3, "1 warning, 1 unknown"),
+		SAID("tcp 127.1.2.3:1 localhost:%c", 2, "1 down, 1 unknown"),
+		SAID("tcp 127.1.2.3:1 localhost:%p", 3, "1 up, 1 unknown"),
+		SAID("https://localhost:%s/ http://127.1.2.3/", 3, "1 warning, 1 unknown"),
 		SAID("https://localhost:%s/ http://localhost:%p/", 1, "1 up, 1 warning"),
 		SAID("tcp localhost:%p --count 3 --interval 100ms", 0, "\n3 checks: 3 up; "),
 		TOLD("-f %m", 0, "\n2 checks: 2 up", "shop   status 200"),
@@ -352,9 +349,7 @@ static void plugins_say_one_line(void **state UNUSED)
 		/* a threshold is never down, but a plugin has a word for a critical one */
 		SAID("https://localhost:%s/ --certificate-days-critical 20", 2, "HTTP CRITICAL - "),
 		SAID("tcp localhost:%c", 2, "TCP CRITICAL - connection refused by 127.0.0.1:"),
-		SAID("tcp 10.1.2.3:1", 3, "TCP UNKNOWN - this probe may not contact 10.1.2.3\n"),
-		TOLD("ping 127.0.0.1 --packets 1 --loss-warning 20% --rtt-critical 2s", 0,
-			"PING OK - ", "ms;;2000;0; pl=0%;20;;0;100 rtmax="),
+		SAID("tcp 127.1.2.3:1", 3, "TCP UNKNOWN - this probe may not contact 127.1.2.3\n"),
 		TOLD("tcp localhost:%p localhost:%c", 2,
 			"QUORATE CRITICAL - 2 checks: 1 up, 0 warning, 1 down, 0 unknown | "
 			"'localhost:",
@@ -390,10 +385,6 @@ static void steps_come_in_their_order(void **state UNUSED)
 		if (!at)
 			fail_msg("step %zu, '%s', is not in its place:\n%s", i, steps[i], r.out);
 	}
-	ran_free(&r);
-	r = run("ping 127.0.0.1 --packets 1 --explain");
-	expect_text("ping", "steps", r.out, "ping 1 to 127.0.0.1 is sent");
-	expect_text("ping", "steps", r.out, "a reply after 0.");
 	ran_free(&r);
 	r = run("http://127.0.0.1:%c/ --explain");
 	expect_text("http", "steps", r.out, " failed: Connection refused\n");

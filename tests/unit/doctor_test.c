@@ -431,8 +431,10 @@ static void people_get_a_line_each(void **state)
 	assert_non_null(strstr(text, "\n\nthis machine\n"));
 	assert_non_null(strstr(text, "\n  FAIL  report     "));
 	bool offline = strstr(text, "\n  warn  address    this machine has none but those of its");
-	assert_non_null(
-		strstr(text, offline ? "\n2 failures, 2 warnings\n" : "\n2 failures, 1 warning\n"));
+	bool no_ping = strstr(text, "\n  warn  ping       user ");
+	static const char *const totals[] = {"\n2 failures, 1 warning\n",
+		"\n2 failures, 2 warnings\n", "\n2 failures, 3 warnings\n"};
+	assert_non_null(strstr(text, totals[offline + no_ping]));
 	assert_null(strchr(text, '\033'));
 	assert_int_equal(w->status, DOCTOR_BROKEN);
 	free(text);

@@ -389,6 +389,10 @@ static void details_are_clean(void **state)
 {
 	(void)state;
 	open_with(4, 100000, 100000);
+	static const struct dns_entry no_names[] = {{NULL, NULL, NULL, 3}};
+	struct dns server;
+	dns_start(&server, no_names);
+	kit_use_dns(&kit, &server);
 	char long_name[1024];
 	memset(long_name, 'a', sizeof(long_name) - 1);
 	long_name[sizeof(long_name) - 1] = '\0';
@@ -413,6 +417,7 @@ static void details_are_clean(void **state)
 		assert_null(strchr(r->detail, '?'));
 		assert_int_equal(strlen(utf8_trim(r->detail)), n);
 	}
+	dns_stop(&server);
 }
 
 static void descriptors_bound_the_ceiling(void **state)

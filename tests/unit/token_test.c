@@ -38,6 +38,7 @@ static int tear_down(void **state)
 
 static void fill(const char *text, size_t size_bytes, mode_t mode)
 {
+	(void)chmod(path, 0600); /* the previous case may have left it read-only */
 	FILE *f = fopen(path, "w");
 	assert_non_null(f);
 	assert_int_equal(fwrite(text, 1, size_bytes, f), size_bytes);

@@ -15,13 +15,17 @@
 
 #include "coordinator/reports/objectives.h"
 #include "coordinator/registry/internal.h"
-#include "door_world.h"
+#include "proto/base/rand.h"
 #include "tests/unit/bound.h"
 #include "tests/unit/size.h"
+#include "tests/unit/world_kit.h"
 
+#include <event2/event.h>
 #include <poll.h>
+#include <sys/socket.h>
 #include <sys/un.h>
 #include <time.h>
+#include <unistd.h>
 
 #define TURN_MAX_MS   100
 #define ANSWER_WAIT_S 300
@@ -49,6 +53,19 @@ static int64_t turn_us(struct world *w)
 }
 
 /* ---- a large coordinator */
+
+/* On real time: long work yields by the clock, so it would never yield on virtual time. */
+static inline void world_settle(struct world *w)
+{
+	int64_t until_ms = clock_now_ms() + ANSWER_WAIT_S * 1000;
+
+	while (!w->done && clock_now_ms() < until_ms) {
+		(void)turn_us(w);
+		(void)poll(NULL, 0, 1);
+	}
+	assert_true(w->done);
+	w->done = false;
+}
 
 static json_t *monitor_written(int i, const char *name)
 {
