@@ -1,0 +1,447 @@
+// SPDX-License-Identifier: MIT
+/* Nothing is planned ahead and kept: each run derives the recipients from the present routing. */
+#include "coordinator/core/planner.h"
+
+#include <string.h>
+
+/* The arguments and the result of planner_run(). */
+struct run {
+	const struct planner_alert *alert;
+	const struct planner_routing *routing;
+	struct planner_history *history;
+	struct planner_mark *marks;
+	int64_t now_wall_ms;
+	size_t visit; /* counts the steps, so that a step follows each target once */
+	struct planner_result result;
+};
+
+/* A step on its way to the channels. */
+struct lead {
+	const struct planner_route *route; /* NULL: to an unrouted channel */
+	int64_t at_wall_ms;                /* when it is due */
+	bool due;                          /* the alert is active, and the delay is over */
+	bool repeats;                      /* it is a later step, and carried out in this run */
+	const struct planner_target *rota;
+	const struct planner_span *shift;
+};
+
+static void wake_at(struct run *r, int64_t wall_ms)
+{
+	if (wall_ms > r->now_wall_ms && wall_ms < r->result.next_wall_ms)
+		r->result.next_wall_ms = wall_ms;
+}
+
+/* The span that contains WALL_MS, or else the next one; NULL: there is neither. */
+static const struct planner_span *span_from(const struct planner_spans *spans, int64_t wall_ms)
+{
+	for (size_t i = 0; i < spans->n; i++)
+		if (spans->item[i].to_wall_ms > wall_ms)
+			return &spans->item[i];
+	return NULL;
+}
+
+static const struct planner_span *span_at(const struct planner_spans *spans, int64_t wall_ms)
+{
+	const struct planner_span *span = span_from(spans, wall_ms);
+
+	return span && span->from_wall_ms <= wall_ms ? span : NULL;
+}
+
+static void wake_at_boundary(struct run *r, const struct planner_spans *spans)
+{
+	const struct planner_span *span = span_from(spans, r->now_wall_ms);
+
+	if (!span)
+		return;
+	wake_at(r, span->from_wall_ms);
+	wake_at(r, span->to_wall_ms);
+}
+
+/* ---- whether the alert is active */
+
+static bool covers(const struct planner_cover *cover, const struct planner_alert *alert)
+{
+	return cover->kind == alert->kind && cover->severity >= alert->severity;
+}
+
+/* The state of the alert, after an acknowledgement that no longer covers it has lapsed. */
+static enum alert_state judge_acknowledgement(struct run *r)
+{
+	const struct planner_alert *alert = r->alert;
+	struct planner_cover *cover = &r->history->acknowledged;
+
+	if (alert->state == ALERT_ACKNOWLEDGED && cover->severity == SEVERITY_NONE)
+		*cover = (struct planner_cover){alert->kind, alert->severity};
+	if (alert->state == ALERT_ACKNOWLEDGED && covers(cover, alert))
+		return ALERT_ACKNOWLEDGED;
+	*cover = (struct planner_cover){0};
+	r->result.lapsed = alert->state == ALERT_ACKNOWLEDGED;
+	return r->result.lapsed ? ALERT_OPEN : alert->state;
+}
+
+/* The alert of an objective outlasts its outages, and must not escalate because they have ended. */
+static bool follows_causes(struct run *r)
+{
+	const struct planner_alert *alert = r->alert;
+	struct planner_cover *cover = &r->history->followed;
+
+	if (alert->causes_unhandled == 0 && alert->causes_handled > 0)
+		*cover = (struct planner_cover){alert->kind, alert->severity};
+	if (alert->causes_unhandled > 0 || !covers(cover, alert))
+		*cover = (struct planner_cover){0};
+	return cover->severity != SEVERITY_NONE;
+}
+
+/* ---- time */
+
+static void move_clocks(struct planner_history *h, int64_t by_ms)
+{
+	for (size_t i = 0; i < h->n_clocks; i++)
+		h->clocks[i].zero_wall_ms += by_ms;
+}
+
+static void follow_wall_clock(struct planner_history *h, int64_t now_wall_ms)
+{
+	int64_t back_ms = h->run_wall_ms - now_wall_ms;
+
+	h->run_wall_ms = now_wall_ms;
+	if (back_ms <= 0)
+		return;
+	h->reminded_wall_ms -= back_ms;
+	if (h->stopped_wall_ms == 0)
+		move_clocks(h, -back_ms);
+}
+
+static void start_or_stop_clocks(struct planner_history *h, bool active, int64_t now_wall_ms)
+{
+	if (active && h->stopped_wall_ms != 0) {
+		move_clocks(h, now_wall_ms - h->stopped_wall_ms);
+		h->stopped_wall_ms = 0;
+	} else if (!active && h->stopped_wall_ms == 0) {
+		h->stopped_wall_ms = now_wall_ms;
+	}
+}
+
+/* The instant at which the clocks are read. */
+static int64_t reading_wall_ms(const struct run *r)
+{
+	return r->result.active ? r->now_wall_ms : r->history->stopped_wall_ms;
+}
+
+static void judge_reminder(struct run *r)
+{
+	struct planner_history *h = r->history;
+	int64_t every_ms = r->alert->remind_ms;
+
+	if (!r->result.active || every_ms <= 0)
+		return;
+	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
+		wake_at(r, h->reminded_wall_ms + every_ms);
+	} else if (r->alert->has_news) { /* a recipient gets one message in a run */
+		wake_at(r, r->now_wall_ms + 1);
+	} else {
+		r->result.reminded = true;
+		h->reminded_wall_ms = r->now_wall_ms;
+		wake_at(r, r->now_wall_ms + every_ms);
+	}
+}
+
+/* ---- which routes match */
+
+static bool has_bit(unsigned selector, unsigned value)
+{
+	return selector == 0 || (selector & 1U << value) != 0;
+}
+
+static bool has_service(const struct planner_alert *alert, const struct strings *wanted)
+{
+	for (size_t i = 0; i < alert->services.n; i++)
+		if (strings_have(wanted, alert->services.item[i]))
+			return true;
+	return wanted->n == 0;
+}
+
+static bool has_label(const struct planner_alert *alert, const struct pair *wanted)
+{
+	for (size_t i = 0; i < alert->labels.n; i++)
+		if (strcmp(alert->labels.item[i].name, wanted->name) == 0)
+			return strcmp(alert->labels.item[i].value, wanted->value) == 0;
+	return false;
+}
+
+/* Whether ROUTE matches ALERT during its hours. */
+static bool selects(const struct planner_route *route, const struct planner_alert *alert)
+{
+	for (size_t i = 0; i < route->labels.n; i++)
+		if (!has_label(alert, &route->labels.item[i]))
+			return false;
+	return has_bit(route->kinds, alert->kind) && has_bit(route->severities, alert->severity) &&
+	       has_service(alert, &route->services);
+}
+
+static bool matches(struct run *r, const struct planner_route *route)
+{
+	if (!selects(route, r->alert))
+		return false;
+	if (!route->has_hours)
+		return true;
+	wake_at_boundary(r, &route->hours);
+	return span_at(&route->hours, r->now_wall_ms) != NULL;
+}
+
+/* ---- recipients */
+
+/* The channel that has the name NAME, or else had it; NULL: there is none. */
+static const struct planner_target *find_channel(
+	const struct planner_routing *routing, const char *name)
+{
+	const struct planner_target *successor = NULL;
+
+	for (size_t i = 0; i < routing->n_targets; i++) {
+		const struct planner_target *target = &routing->targets[i];
+		if (target->type != TARGET_CHANNEL)
+			continue;
+		if (strcmp(target->name, name) == 0)
+			return target;
+		if (!successor && strings_have(&target->formerly, name))
+			successor = target;
+	}
+	return successor;
+}
+
+/* Keeps the recipients that have got an opening, under the present names of their channels. */
+static void recall_recipients(struct run *r)
+{
+	struct planner_history *h = r->history;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < r->routing->n_targets; i++)
+		r->marks[i] = (struct planner_mark){0};
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		struct planner_recipient one = h->recipients[i];
+		if (!one.notified)
+			continue;
+		one.target = find_channel(r->routing, one.channel);
+		one.due = MESSAGE_NONE;
+		one.rota = NULL;
+		one.shift = NULL;
+		if (one.target) {
+			struct planner_mark *mark = &r->marks[one.target - r->routing->targets];
+			if (mark->recipient) { /* two channels have become one */
+				mark->recipient->recoveries |= one.recoveries;
+				continue;
+			}
+			mark->recipient = &h->recipients[kept];
+			one.channel = one.target->name;
+		}
+		h->recipients[kept++] = one;
+	}
+	h->n_recipients = kept;
+}
+
+/* A channel that several steps name gets its opening from the earliest one. */
+static void plan_opening(struct run *r, struct planner_recipient *one, const struct lead *lead)
+{
+	int64_t at_wall_ms = lead->due ? r->now_wall_ms : lead->at_wall_ms;
+
+	if (at_wall_ms >= one->at_wall_ms)
+		return;
+	one->at_wall_ms = at_wall_ms;
+	one->route = lead->route ? lead->route->name : NULL;
+	one->rota = lead->rota;
+	one->shift = lead->shift;
+	if (!lead->due)
+		return;
+	one->notified = true;
+	one->due = MESSAGE_OPENING;
+	r->result.stepped = true;
+}
+
+static void reach_channel(struct run *r, size_t index, const struct lead *lead)
+{
+	const struct planner_target *channel = &r->routing->targets[index];
+	const struct planner_route *route = lead->route;
+	struct planner_mark *mark = &r->marks[index];
+	bool reminders = !route || route->reminders;
+
+	if (channel->ignored_kinds & 1U << r->alert->kind)
+		return;
+	if (!mark->recipient) {
+		mark->recipient = &r->history->recipients[r->history->n_recipients++];
+		*mark->recipient = (struct planner_recipient){
+			.channel = channel->name, .target = channel, .at_wall_ms = INT64_MAX};
+	}
+	struct planner_recipient *one = mark->recipient;
+	if (!mark->named)
+		one->reminders = one->customer_links = false;
+	mark->named = true;
+	one->recoveries |= !route || route->recoveries;
+	one->reminders |= reminders;
+	one->customer_links |= route && route->customer_links;
+	if (!one->notified) {
+		plan_opening(r, one, lead);
+	} else if (one->due != MESSAGE_OPENING && lead->due) {
+		r->result.stepped |= lead->repeats;
+		if (lead->repeats || (r->result.reminded && reminders))
+			one->due = MESSAGE_REMINDER;
+	}
+}
+
+static void reach(struct run *r, size_t index, const struct lead *lead);
+
+static void reach_rota(struct run *r, const struct planner_target *rota, struct lead lead)
+{
+	if (lead.due)
+		wake_at_boundary(r, &rota->shifts);
+	lead.rota = rota;
+	lead.shift = span_at(
+		&rota->shifts, lead.at_wall_ms > r->now_wall_ms ? lead.at_wall_ms : r->now_wall_ms);
+	if (lead.shift)
+		reach(r, lead.shift->target, &lead);
+}
+
+/* The depth is bounded by the number of targets, since a step visits each one once. */
+static void reach(struct run *r, size_t index, const struct lead *lead)
+{
+	const struct planner_target *target = &r->routing->targets[index];
+
+	if (r->marks[index].visit == r->visit)
+		return;
+	r->marks[index].visit = r->visit;
+	if (target->type == TARGET_CHANNEL)
+		reach_channel(r, index, lead);
+	else if (target->type == TARGET_ROTA)
+		reach_rota(r, target, *lead);
+	else
+		for (size_t i = 0; i < target->members.n; i++)
+			reach(r, target->members.item[i], lead);
+}
+
+static void reach_unrouted(struct run *r)
+{
+	const struct lead lead = {.at_wall_ms = reading_wall_ms(r), .due = r->result.active};
+
+	for (size_t i = 0; i < r->routing->n_targets; i++) {
+		const struct planner_target *target = &r->routing->targets[i];
+		if (target->type == TARGET_CHANNEL &&
+			(target->unrouted || r->routing->n_routes == 0))
+			reach_channel(r, i, &lead);
+	}
+}
+
+/* ---- routes */
+
+/* Moves the clock of ROUTE to the place N, behind those that this run has used, or starts it there. */
+static struct planner_clock *take_clock(struct run *r, const struct planner_route *route, size_t n)
+{
+	struct planner_history *h = r->history;
+	struct planner_clock clock = {.zero_wall_ms = reading_wall_ms(r), .done_ms = -1};
+	size_t i = n;
+
+	while (i < h->n_clocks && strcmp(h->clocks[i].route, route->name) != 0)
+		i++;
+	if (i < h->n_clocks)
+		clock = h->clocks[i];
+	else
+		h->n_clocks++;
+	if (i != n)
+		h->clocks[i] = h->clocks[n];
+	clock.route = route->name;
+	h->clocks[n] = clock;
+	return &h->clocks[n];
+}
+
+static void follow_route(
+	struct run *r, const struct planner_route *route, struct planner_clock *clock)
+{
+	const struct planner_span *hours = route->has_hours && !route->fallback
+						   ? span_at(&route->hours, r->now_wall_ms)
+						   : NULL;
+	int64_t done_ms = clock->done_ms;
+
+	for (size_t i = 0; i < route->n_steps; i++) {
+		const struct planner_step *step = &route->steps[i];
+		struct lead lead = {
+			.route = route, .at_wall_ms = clock->zero_wall_ms + step->delay_ms};
+		if (hours && r->result.active && lead.at_wall_ms >= hours->to_wall_ms)
+			break;
+		lead.due = r->result.active && lead.at_wall_ms <= r->now_wall_ms;
+		lead.repeats = lead.due && i > 0 && step->delay_ms > done_ms;
+		if (lead.due && step->delay_ms > clock->done_ms)
+			clock->done_ms = step->delay_ms;
+		if (r->result.active)
+			wake_at(r, lead.at_wall_ms);
+		r->visit++;
+		for (size_t k = 0; k < step->to.n; k++)
+			reach(r, step->to.item[k], &lead);
+	}
+}
+
+static void follow_routes(struct run *r)
+{
+	const struct planner_route *routes = r->routing->routes;
+	size_t n = 0;
+
+	for (size_t i = 0; i < r->routing->n_routes; i++)
+		if (!routes[i].fallback && matches(r, &routes[i]))
+			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+	bool matched = n > 0;
+	for (size_t i = 0; i < r->routing->n_routes && !matched; i++)
+		if (routes[i].fallback)
+			follow_route(r, &routes[i], take_clock(r, &routes[i], n++));
+	r->history->n_clocks = n;
+}
+
+/* ---- a run */
+
+static void send_closings(struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients; i++)
+		if (h->recipients[i].recoveries)
+			h->recipients[i].due = MESSAGE_CLOSING;
+}
+
+static void send_updates(struct planner_history *h)
+{
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		struct planner_recipient *one = &h->recipients[i];
+		if (one->notified && one->target && one->due != MESSAGE_OPENING)
+			one->due = MESSAGE_UPDATE;
+	}
+}
+
+struct planner_result planner_run(const struct planner_alert *alert,
+	const struct planner_routing *routing, struct planner_history *history,
+	struct planner_mark *marks, int64_t now_wall_ms)
+{
+	struct run r = {.alert = alert,
+		.routing = routing,
+		.history = history,
+		.marks = marks,
+		.now_wall_ms = now_wall_ms,
+		.result.next_wall_ms = INT64_MAX};
+	enum alert_state before = history->state, state = judge_acknowledgement(&r);
+
+	history->state = state;
+	r.result.follows_causes = follows_causes(&r);
+	r.result.active = state == ALERT_OPEN && !alert->in_maintenance && !r.result.follows_causes;
+	follow_wall_clock(history, now_wall_ms);
+	start_or_stop_clocks(history, r.result.active, now_wall_ms);
+	if (history->reminded_wall_ms == 0 || (state == ALERT_OPEN && before != ALERT_OPEN))
+		history->reminded_wall_ms = now_wall_ms;
+	if (before == ALERT_CLOSED && state != ALERT_CLOSED)
+		history->n_recipients = 0;
+	recall_recipients(&r);
+	if (state == ALERT_CLOSED) {
+		if (before != ALERT_CLOSED)
+			send_closings(history);
+		return r.result;
+	}
+	judge_reminder(&r);
+	reach_unrouted(&r);
+	follow_routes(&r);
+	if (alert->has_news)
+		send_updates(history);
+	r.result.reaches_nobody = history->n_recipients == 0;
+	return r.result;
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Decides who is notified of an alert. Pure: planner_run() takes the alert, the routing, the
+ * history (what each recipient has got) and the time. It updates the history, marks the messages
+ * that are due, and returns when to run again. It has to run after every event of the alert, after
+ * every change of an input, and at that time. Any further run is harmless.
+ *
+ * An alert is *active* while it is open, not acknowledged, not in maintenance, and does not follow
+ * its causes (law 5).
+ *
+ * 1. While an alert is active, every channel that a matching route names now has got an opening,
+ *    once the delay of the step is over. Openings and reminders are sent only while it is active.
+ * 2. A recipient's first message is an opening. Each opening gets exactly one closing, unless all
+ *    routes that have named the recipient say `recoveries: false`. Nothing follows the closing,
+ *    until the alert is reopened. A renamed channel is the same recipient. A removed channel gets
+ *    nothing but its closing.
+ * 3. An acknowledgement covers the kind and the severity that it was given for, and lower
+ *    severities. It lapses when the alert gets worse.
+ * 4. Each route has a clock, which starts at 0 when the route begins to match, and is discarded
+ *    when it ceases to. A route is known by its name. Clocks stand still while the alert is not
+ *    active, and a step of the wall clock backwards takes no time. A step other than the first one
+ *    sends a reminder to those of its channels that have the alert already. Periodic reminders go
+ *    only to channels that a step whose delay is over names now.
+ * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand or
+ *    in maintenance. If the last ones end in that condition, it stays so until it gets worse or has
+ *    a new cause.
+ * 6. An alert that nobody has got, and that no step is going to send, reaches nobody.
+ */
+#ifndef QUORATE_CORE_PLANNER_H
+#define QUORATE_CORE_PLANNER_H
+
+#include "quorate/list.h"
+#include "quorate/verdict.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* ---- the routing of one organization. Everything is borrowed, and texts are compared bytewise. */
+
+/* A period: hours of a route, or a shift of a rota. Lists of them are sorted and do not overlap. */
+struct planner_span {
+	int64_t from_wall_ms, to_wall_ms; /* the latter is not within */
+	size_t target;                    /* of a shift: the channel or group that is on call */
+};
+struct planner_spans {
+	const struct planner_span *item;
+	size_t n;
+};
+
+/* Indexes into planner_routing.targets. */
+struct planner_indexes {
+	const size_t *item;
+	size_t n;
+};
+
+enum planner_target_type { TARGET_CHANNEL, TARGET_GROUP, TARGET_ROTA };
+struct planner_target {
+	enum planner_target_type type;
+	const char *name;
+	struct strings formerly; /* of a channel: its earlier names */
+	unsigned ignored_kinds;  /* of a channel: 1 << kind for each kind that it does not take */
+	bool unrouted; /* of a channel: it gets alerts whatever the routes say (coordinator.yml) */
+	struct planner_indexes members; /* of a group */
+	struct planner_spans shifts;    /* of a rota; outside of them nobody is on call */
+};
+
+struct planner_step {
+	int64_t delay_ms; /* on the clock of the route; not less than that of the step before */
+	struct planner_indexes to;
+};
+
+struct planner_route {
+	const char *name;
+	bool fallback; /* it matches exactly when no route without this flag does */
+	/* Selectors; an empty one matches everything. */
+	unsigned kinds, severities; /* 1 << value for each one */
+	struct strings services;    /* the alert has one of them */
+	struct pairs labels;        /* the alert has all of them */
+	bool has_hours;
+	struct planner_spans hours; /* adjacent periods are joined */
+	const struct planner_step *steps;
+	size_t n_steps;
+	bool recoveries, reminders, customer_links;
+};
+
+/* Without any route, every channel is unrouted. */
+struct planner_routing {
+	const struct planner_target *targets;
+	size_t n_targets;
+	const struct planner_route *routes;
+	size_t n_routes;
+};
+
+/* ---- the alert */
+
+struct planner_alert {
+	enum alert_state state;
+	enum alert_kind kind;
+	enum severity severity;
+	const char *reason; /* its code; NULL: none */
+	struct strings services;
+	struct pairs labels;
+	bool in_maintenance;
+	int64_t remind_ms; /* 0: never */
+	/* The outages that cause the alert of an objective: how many are acknowledged, closed by hand or
+	 * in maintenance, and how many are not. */
+	size_t causes_handled, causes_unhandled;
+	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
+	bool has_news;
+};
+
+/* ---- the history of one alert; all zero before the first run */
+
+enum planner_message {
+	MESSAGE_NONE,
+	MESSAGE_OPENING,
+	MESSAGE_UPDATE, /* the event of this run; it also stands for a reminder of a step */
+	MESSAGE_REMINDER,
+	MESSAGE_CLOSING
+};
+
+struct planner_recipient {
+	/* These members have to be kept between runs, for recipients that are `notified`. */
+	const char *channel;
+	const char *route;  /* that led to the opening, or is going to; NULL: it is unrouted */
+	bool notified;      /* it has got an opening; false: a step is going to send one */
+	int64_t at_wall_ms; /* of the opening; a planned one moves when the clocks start again */
+	bool recoveries, reminders, customer_links;
+	/* These are results of a run. */
+	enum planner_message due;
+	const struct planner_target *target; /* NULL: the channel was removed */
+	const struct planner_target *rota;   /* that leads to a new or planned opening; or NULL */
+	const struct planner_span *shift;    /* of that rota */
+};
+
+struct planner_clock {
+	const char *route;
+	int64_t zero_wall_ms; /* when it would have shown 0, had it never stood still */
+	int64_t done_ms;      /* steps with a delay up to this one are carried out; -1: none is */
+};
+
+/* What an acknowledgement was given for. */
+struct planner_cover {
+	enum alert_kind kind;
+	enum severity severity; /* SEVERITY_NONE: there is no acknowledgement */
+};
+
+/*
+ * A run lets the texts point into the routing, so the caller copies them before that goes. Before a
+ * run, `recipients` has room for n_recipients + n_targets, and `clocks` for n_clocks + n_routes.
+ */
+struct planner_history {
+	struct planner_recipient *recipients;
+	size_t n_recipients;
+	struct planner_clock *clocks; /* of the routes that match, in their order */
+	size_t n_clocks;
+	enum alert_state state;   /* after the last run */
+	int64_t run_wall_ms;      /* of the last run; an earlier one does no harm */
+	int64_t stopped_wall_ms;  /* since when the clocks stand still; 0: they run */
+	int64_t reminded_wall_ms; /* the last periodic reminder, or when the alert became open */
+	struct planner_cover acknowledged;
+	struct planner_cover followed; /* law 5 */
+};
+
+/* ---- a run */
+
+/* Working memory, one for each target. Its content before and after a run means nothing. */
+struct planner_mark {
+	struct planner_recipient *recipient;
+	size_t visit;
+	bool named;
+};
+
+struct planner_result {
+	int64_t next_wall_ms; /* later than now; INT64_MAX: time alone changes nothing */
+	bool active;
+	bool lapsed;   /* law 3: the caller sets the state of the alert to open */
+	bool stepped;  /* an opening, or the reminder of a step, is due */
+	bool reminded; /* the periodic reminder is due, even if no recipient gets it */
+	bool follows_causes;
+	bool reaches_nobody; /* false for a closed alert */
+};
+
+/* NOW_WALL_MS is positive. */
+struct planner_result planner_run(const struct planner_alert *alert,
+	const struct planner_routing *routing, struct planner_history *history,
+	struct planner_mark *marks, int64_t now_wall_ms);
+
+#endif
