@@ -46,6 +46,15 @@ static bool names_file(const char *member)
 	return n > 5 && strcmp(member + n - 5, "_file") == 0;
 }
 
+/* Whether TYPE has the key MEMBER, which names a file, without "_file", too. */
+static bool has_plain_twin(const struct schema *type, const char *member)
+{
+	char *twin = mem_strndup(member, strlen(member) - strlen("_file"));
+	bool found = type && find_field(type, twin);
+	free(twin);
+	return found;
+}
+
 static bool is_secret(const json_t *value)
 {
 	const json_t *one;
@@ -69,10 +78,23 @@ static void check_member(const struct schema *type, const char *member, const js
 	else if (names_file(member))
 		problems_add_at(p, path, member,
 			"names a file of the coordinator's machine, which is for channels in "
-			"coordinator.yml only");
+			"coordinator.yml only%s",
+			has_plain_twin(type, member)
+				? "; accepted: the key without _file, with {secret: NAME}"
+				: "");
 	else if (confidential && !is_secret(value))
 		problems_add_at(p, path, member,
 			"must be a secret: {secret: NAME}; 'quorate secret set NAME' makes it");
+}
+
+static bool has_secret(const json_t *value)
+{
+	const json_t *one;
+	size_t i;
+	json_array_foreach (value, i, one)
+		if (is_secret(one))
+			return true;
+	return is_secret(value);
 }
 
 /* Adds what the decoder has found in CHANNEL with its secrets in place. No value of a secret is shown. */
@@ -81,15 +103,17 @@ static void report(
 {
 	size_t skip = strlen(path) + 1;
 	for (size_t i = 0; i < found->n; i++) {
-		const char *at = found->item[i].path, *member = strlen(at) > skip ? at + skip : "";
+		const char *at = found->item[i].path, *below = strlen(at) > skip ? at + skip : "";
+		char *member = mem_strndup(below, strcspn(below, ".["));
 		const json_t *value = json_object_get(channel, member);
 		const struct field *field =
 			value && type_of(channel) ? find_field(type_of(channel), member) : NULL;
-		if (value && is_secret(value))
+		if (has_secret(value) && (field || find_field(&channel_conf_schema, member)))
 			problems_add(p, at, "the value of its secret does not fit. %s",
 				field && field->doc ? field->doc : "");
 		else
 			problems_add(p, at, "%s", found->item[i].message);
+		free(member);
 	}
 }
 

@@ -5,6 +5,7 @@ import os
 import socket
 import ssl
 import threading
+import urllib.parse
 from typing import Any
 
 from lab import Coordinator, Lab, check, equal, free_port, stays, wait_for, write
@@ -65,6 +66,35 @@ def test_phone(lab: Lab) -> None:
     check(heard[0].startswith("shop <Dial> has been down since ") and "Press 1" in heard[1], f"what is said: {heard}")
     equal((refused, twilio.problems, receiver.problems), ([403], [], []), "wrong signatures, and problems")
     wait_for(lambda: c.status()["outbox"]["channels"][0]["pending"] == 0, "the end of the message")
+
+
+@needs()
+def test_phone_of_organization(lab: Lab) -> None:
+    """A route leads to a rota, whose member is called with the organization's own account and acknowledges by a key."""
+    def act(call: Call) -> None:
+        call.answer()
+        call.press("1")
+        call.end()
+
+    site, twilio, port = Site(lab), Twilio(lab, {AWAKE: act}), free_port()
+    c = lab.coordinator(door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]},
+                        receivers={"allow": ["127.0.0.1/32"], "ports": [urllib.parse.urlsplit(twilio.url).port]}).start()
+    for name, value in (("number", AWAKE), ("twilio", twilio.token)):
+        c.api.must("PUT", f"/api/v1/secrets/{name}", {"value": lab.secret(value)})
+    c.api.must("PUT", "/api/v1/receivers/default", {
+        "channels": [{"name": "aiko", "phone": [{"secret": "number"}], "from": "+815000000000", "account": twilio.account,
+                      "token": {"secret": "twilio"}, "api_url": twilio.url, "callback_url": f"https://127.0.0.1:{port}"}],
+        "rotas": [{"name": "duty", "members": ["aiko"], "from": "2026-01-05"}],
+        "routes": [{"name": "outages", "kinds": ["down"], "to": ["duty"]}]})
+    lab.trio(c)
+    shop = lab.monitor(c, "shop", "http", site.url)
+    lab.wait_state(c, shop, "up")
+    lab.wait_settled(c)
+    site.down()
+    wait_for(lambda: [a.get("acknowledged_by") for a in c.alerts(kind="down")] == ["the phone …0003"], "the acknowledgement", 60)
+    equal(([call.fields["To"] for call in twilio.calls], twilio.problems), ([AWAKE], []), "the calls")
+    shown = "".join(c.api.call("GET", f"/api/v1/{path}").body.decode() for path in ("receivers/default", "audit", "status", "alerts"))
+    check("aiko" in shown and twilio.token not in shown and AWAKE not in shown, "a secret is in a response")
 
 
 @needs()

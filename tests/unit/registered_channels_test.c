@@ -5,8 +5,11 @@
 #include "tests/unit/notify_kit.h"
 #undef request
 
+#include "coordinator/notify/channels/post.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/fence.h"
+
+#include <openssl/pem.h>
 
 struct own_stage {
 	struct fixture *f;
@@ -276,6 +279,8 @@ static void test_refusals(void **state)
 		{"{\"name\": \"x\", \"email\": {\"secret\": \"acme/hook\"}, \"from\": "
 		 "\"b@example.com\", \"server\": \"mail.example.com\"}",
 			"channels[0].email", "the value of its secret does not fit"},
+		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"formerly\": [{\"secret\": \"acme/hook\"}, 1]}",
+			"channels[0].formerly[1]", "the value of its secret does not fit"},
 		{"{\"name\": \"x\"}", "channels[0]", "webhook"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -303,6 +308,137 @@ static void test_files_are_recognized(void **state UNUSED)
 		}
 }
 
+/* ---- all types. A type with a key that none of the samples fits needs one more sample. */
+
+#define SAMPLES_MAX 16
+
+struct samples {
+	char *value[SAMPLES_MAX]; /* the I-th is the value of the secret acme/sI */
+	size_t n;
+};
+
+static char *make_private_key(void)
+{
+	EVP_PKEY *key = EVP_RSA_gen(2048);
+	BIO *out = BIO_new(BIO_s_mem());
+	char *text;
+	assert_int_equal(PEM_write_bio_PrivateKey(out, key, NULL, NULL, 0, NULL, NULL), 1);
+	size_t n = (size_t)BIO_get_mem_data(out, &text);
+	text = mem_strndup(text, n);
+	BIO_free(out);
+	EVP_PKEY_free(key);
+	return text;
+}
+
+/* The addresses come first, so that every key which can name a server names the test's own. */
+static void add_samples(struct own_stage *s, struct samples *out)
+{
+	static const char *const texts[] = {"hidden@example.com", "+819000000003",
+		"AC0123456789abcdef0123456789abcdef", "HIDDEN0123456789ABCDEF0123456789",
+		"hidden-1", "123456:HIDDEN0123456789ABCDEF0123456789abc", "-1001234567890"};
+	out->value[out->n++] = mem_printf("127.0.0.1:%d", s->receiver.port);
+	out->value[out->n++] = mem_printf("http://127.0.0.1:%d/HIDDEN", s->receiver.port);
+	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
+		out->value[out->n++] = mem_strdup(texts[i]);
+	out->value[out->n++] = make_private_key();
+	for (size_t i = 0; i < out->n; i++) {
+		char name[32];
+		snprintf(name, sizeof(name), "acme/s%zu", i);
+		set_secret(s, name, out->value[i]);
+	}
+}
+
+static struct problems problems_of(struct own_stage *s, json_t *channel)
+{
+	struct problems p = {0};
+	json_t *channels = json_pack("[O]", channel);
+	notify_check_channels(s->registry, channels, &p);
+	json_decref(channels);
+	return p;
+}
+
+/* Gives FIELD of CHANNEL its next sample. */
+static void advance(json_t *channel, const struct field *field, size_t n_samples)
+{
+	const char *now =
+		json_string_value(json_object_get(json_object_get(channel, field->name), "secret"));
+	size_t next = now ? strtoul(now + strlen("acme/s"), NULL, 10) + 1 : 0;
+	if (next == n_samples)
+		fail_msg("no sample fits the key %s", field->name);
+	json_object_set_new(channel, field->name,
+		field->type == FIELD_INT
+			? json_integer(field->min)
+			: json_pack("{s:o}", "secret", json_sprintf("acme/s%zu", next)));
+}
+
+/* A channel of TYPE that an organization may register, found by correcting what the errors name. They show no secret. */
+static json_t *make_channel(
+	struct own_stage *s, const struct schema *type, const struct samples *samples)
+{
+	json_t *channel = json_pack("{s:s}", "name", type->name);
+	for (const struct field *f = type->fields; f < type->fields + type->n_fields; f++)
+		if (strcmp(f->name, type->name) == 0 || f->check == post_check_url ||
+			(f->fallback && strstr(f->fallback, "://")))
+			advance(channel, f, samples->n);
+	for (size_t round = 0; round < type->n_fields * samples->n; round++) {
+		struct problems p = problems_of(s, channel);
+		const struct field *f = type->fields;
+		if (p.total == 0)
+			return channel;
+		for (size_t i = 0; i < p.n * samples->n; i++)
+			assert_null(strstr(p.item[i % p.n].message, samples->value[i / p.n]));
+		while (f < type->fields + type->n_fields &&
+			strcmp(p.item[0].path + strlen("channels[0]."), f->name) != 0)
+			f++;
+		if (f == type->fields + type->n_fields || strstr(f->name, "_file"))
+			fail_msg("no organization can have a channel of type %s: %s: %s",
+				type->name, p.item[0].path, p.item[0].message);
+		advance(channel, f, samples->n);
+	}
+	fail_msg("no channel of type %s was found", type->name);
+	return NULL;
+}
+
+/* CHANNEL may name no file, and have no credential in plain text. */
+static void check_refusals(struct own_stage *s, const struct schema *type, json_t *channel)
+{
+	for (const struct field *f = type->fields; f < type->fields + type->n_fields; f++) {
+		bool file = strstr(f->name, "_file");
+		if (!file && !(f->flags & FIELD_SECRET))
+			continue;
+		json_t *changed = json_copy(channel);
+		json_object_set_new(changed, f->name, json_string("plain"));
+		assert_non_null(strstr(problems_of(s, changed).item[0].message,
+			file ? "names a file" : "must be a secret"));
+		json_decref(changed);
+	}
+}
+
+static void test_every_type(void **state)
+{
+	struct own_stage *s = *state;
+	struct samples samples = {0};
+	add_samples(s, &samples);
+	permit(s, NULL, s->receiver.port);
+	for (size_t i = 0; channel_types[i]; i++) {
+		const struct schema *type = channel_types[i]->options;
+		json_t *channel = make_channel(s, type, &samples);
+		check_refusals(s, type, channel);
+		json_t *in = json_pack("{s:[o], s:[{s:s, s:s}]}", "channels", channel, "routes",
+			"name", "all", "to", type->name);
+		char *text = json_dumps(in, 0), *name = mem_printf("acme/%s", type->name);
+		set_receivers(s, "acme", text);
+		if (!strstr(try(s, name), CHANNEL_NOT_PERMITTED))
+			fail_msg("%s is not under the address policy: %s", type->name, s->trouble);
+		free(name);
+		free(text);
+		json_decref(in);
+	}
+	assert_int_equal(s->receiver.n, 0);
+	for (size_t i = 0; i < samples.n; i++)
+		free(samples.value[i]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +449,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_unusable, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_removed, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_refusals, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(test_every_type, open_stage, close_stage),
 		cmocka_unit_test(test_files_are_recognized),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,7 +7,6 @@
 
 #include "coordinator/explain/bulletin_template.h"
 #include "coordinator/notify/channels/mail.h"
-#include "coordinator/notify/channels/secret_file.h"
 #include "coordinator/notify/channels/submission.h"
 #include "proto/base/mem.h"
 
@@ -71,18 +70,15 @@ static void check_options(const void *object, const char *path, struct problems 
 	bulletin_check_style(&o->style, path, problems);
 	bulletin_check_template(o->subject, path, "subject", problems);
 	bulletin_check_template(o->html, path, "html", problems);
-	if (!o->user != !(o->password_file || o->password))
+	if (!o->user != !channel_secret_is_set(&o->password))
 		problems_add_at(problems, path, o->user ? "password_file" : "user",
 			"missing; a log-in needs user and password_file");
-	if (o->password && o->password_file)
-		problems_add_at(problems, path, "password_file",
-			"password is given too; accepted: one of the two");
 	if (o->user && o->tls == TLS_NONE)
 		problems_add_at(problems, path, "tls",
 			"none would show the password to others; accepted with user: auto, "
 			"starttls or implicit");
-	if (o->password_file &&
-		secret_file_read(o->password_file, password, sizeof(password), why) == -1)
+	if (!o->password.value &&
+		channel_secret_read(&o->password, password, sizeof(password), why) == -1)
 		problems_add_at(problems, path, "password_file", "%s", why);
 	explicit_bzero(password, sizeof(password));
 }
@@ -131,18 +127,8 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = 320,
 		.doc = "The name to log in with. Without one there is no log-in."},
-	{.name = "password",
-		.type = FIELD_STRING,
-		.offset = EMAIL(password),
-		.flags = FIELD_SECRET,
-		.min = 1,
-		.max = PASSWORD_MAX_BYTES - 1,
-		.doc = "The password to log in with."},
-	{.name = "password_file",
-		.type = FIELD_STRING,
-		.offset = EMAIL(password_file),
-		.doc = "The password is read from this file, which others must not be able to read "
-		       "(mode 0600)."},
+	CHANNEL_SECRET_FIELDS("password", EMAIL(password), CHANNEL_SECRET_OPTIONAL,
+		PASSWORD_MAX_BYTES - 1, "The password to log in with"),
 	{.name = "ca_file",
 		.type = FIELD_STRING,
 		.offset = EMAIL(ca_file),
@@ -203,15 +189,12 @@ static void *email_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE])
 {
 	struct email *e = mem_alloc(sizeof(*e));
-	const char *file = ((const struct email_options *)options)->password_file;
 	e->options = options;
 	e->policy = tools->policy;
 	e->proxy = tools->proxy;
-	if (e->options->password)
-		snprintf(e->password, sizeof(e->password), "%s", e->options->password);
 	e->loop = tools->loop;
 	e->url = make_url(e->options);
-	if (!file || secret_file_read(file, e->password, sizeof(e->password), why) == 0)
+	if (channel_secret_read(&e->options->password, e->password, sizeof(e->password), why) == 0)
 		return e;
 	email_close(e);
 	return NULL;

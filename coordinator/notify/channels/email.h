@@ -4,14 +4,15 @@
 #define QUORATE_NOTIFY_EMAIL_H
 
 #include "coordinator/explain/bulletin.h"
-#include "coordinator/notify/channel.h"
+#include "coordinator/notify/channels/channel_secret.h"
 
 struct email_options {
 	struct strings email; /* the recipients */
 	char *from, *reply_to;
-	char *server;                          /* HOST or HOST:PORT */
-	int tls;                               /* of email_tls_names */
-	char *user, *password, *password_file; /* one of the passwords; SECRET */
+	char *server; /* HOST or HOST:PORT */
+	int tls;      /* of email_tls_names */
+	char *user;
+	struct channel_secret password;
 	char *ca_file; /* believed instead of the system's authorities; NULL: those */
 	struct bulletin_style style;
 	char *subject, *html; /* templates, as style.text is; NULL: the usual ones */

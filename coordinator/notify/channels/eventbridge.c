@@ -5,7 +5,6 @@
  */
 #include "coordinator/notify/channels/eventbridge.h"
 
-#include "coordinator/notify/channels/secret_file.h"
 #include "coordinator/notify/channels/webhook.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -62,13 +61,8 @@ static const struct field option_fields[] = {
 		.max = 128,
 		.check = check_access_key,
 		.doc = "The id of an access key that may do events:PutEvents."},
-	{.name = "secret_key_file",
-		.type = FIELD_STRING,
-		.offset = OPTION(secret_key_file),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.doc = "The secret access key is in this file, which others must not be able to "
-		       "read (mode 0600)."},
+	CHANNEL_SECRET_FIELDS("secret_key", OPTION(secret_key), CHANNEL_SECRET_REQUIRED,
+		SECRET_MAX_BYTES, "The secret access key"),
 	{.name = "endpoint",
 		.type = FIELD_STRING,
 		.offset = OPTION(endpoint),
@@ -111,7 +105,7 @@ static void *eventbridge_open(
 	e->signer = mem_printf("aws:amz:%s:events", o->region);
 	e->url = o->endpoint ? mem_strdup(o->endpoint)
 			     : mem_printf("https://events.%s.amazonaws.com/", o->region);
-	if (secret_file_read(o->secret_key_file, e->secret, sizeof(e->secret), why) == 0)
+	if (channel_secret_read(&o->secret_key, e->secret, sizeof(e->secret), why) == 0)
 		return e;
 	eventbridge_close(e);
 	return NULL;

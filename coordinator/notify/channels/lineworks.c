@@ -7,9 +7,7 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
-#include "coordinator/notify/channels/secret_file.h"
-#include "proto/base/clock.h"
-#include "proto/base/encoding.h"
+#include "coordinator/notify/channels/jwt.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -17,7 +15,6 @@
 #include <inttypes.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/pem.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
@@ -25,7 +22,6 @@
 #define API_URL          "https://www.worksapis.com/v1.0"
 #define AUTH_URL         "https://auth.worksmobile.com/oauth2/v2.0/token"
 #define SECRET_MAX_BYTES 8192
-#define ASSERTION_S      600 /* how long it may be traded for a token */
 
 /* ---- its keys in coordinator.yml */
 
@@ -52,26 +48,32 @@ static const struct field option_fields[] = {
 		.max = INT64_C(999999999999),
 		.doc = "The id of the bot that posts the messages; it must be in the room."},
 	TEXT("client_id", client_id, "The client ID of the app in the Developer Console."),
-	TEXT("client_secret_file", client_secret_file,
-		"The client secret of the app is in this file, which others must not be able to "
-		"read (mode 0600)."),
+	CHANNEL_SECRET_FIELDS("client_secret", OPTION(client_secret), CHANNEL_SECRET_REQUIRED,
+		SECRET_MAX_BYTES - 1, "The client secret of the app"),
 	TEXT("service_account", service_account, "The service account of the app."),
-	TEXT("private_key_file", private_key_file,
-		"The private key of the service account is in this file, which others must not be "
-		"able to read (mode 0600)."),
+	CHANNEL_SECRET_FIELDS("private_key", OPTION(private_key), CHANNEL_SECRET_REQUIRED,
+		SECRET_MAX_BYTES - 1, "The private RSA key of the service account (PEM)"),
 	URL("api_url", api_url, API_URL, "Where the API of the service is."),
 	URL("auth_url", auth_url, AUTH_URL, "Where access tokens are given."),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
 
-BULLETIN_CHECK(struct lineworks_options)
+static void check_options(const void *object, const char *path, struct problems *problems)
+{
+	const struct lineworks_options *o = object;
+	EVP_PKEY *key = o->private_key.value ? jwt_key_parse(o->private_key.value) : NULL;
+	bulletin_check_style(&o->style, path, problems);
+	if (o->private_key.value && !key)
+		problems_add_at(problems, path, "private_key", "accepted: a private RSA key (PEM)");
+	EVP_PKEY_free(key);
+}
 
 static const struct schema options_schema = {.name = "lineworks",
 	.fields = option_fields,
 	.n_fields = ARRAY_LEN(option_fields),
 	.size_bytes = sizeof(struct lineworks_options),
-	.check = check_style};
+	.check = check_options};
 
 /* ---- a channel */
 
@@ -118,24 +120,18 @@ static void lineworks_close(void *state)
 	free(l);
 }
 
-/* The private key in the file PATH; NULL and WHY: there is none. */
-static EVP_PKEY *read_key(const char *path, char why[CHANNEL_WHY_SIZE])
+/* NULL and WHY: there is no key. */
+static EVP_PKEY *read_key(const struct channel_secret *secret, char why[CHANNEL_WHY_SIZE])
 {
 	char text[SECRET_MAX_BYTES];
-	if (secret_file_read(path, text, sizeof(text), why) == -1)
+	if (channel_secret_read(secret, text, sizeof(text), why) == -1)
 		return NULL;
-	BIO *in = BIO_new_mem_buf(text, -1);
-	static char none[] = ""; /* no password is asked for */
-	EVP_PKEY *key = in ? PEM_read_bio_PrivateKey(in, NULL, NULL, none) : NULL;
-	BIO_free(in);
+	EVP_PKEY *key = jwt_key_parse(text);
 	OPENSSL_cleanse(text, sizeof(text));
-	if (!key || EVP_PKEY_get_base_id(key) != EVP_PKEY_RSA)
+	if (!key)
 		snprintf(why, CHANNEL_WHY_SIZE, "%.100s does not hold a private RSA key (PEM)",
-			path);
-	else
-		return key;
-	EVP_PKEY_free(key);
-	return NULL;
+			secret->file ? secret->file : "private_key");
+	return key;
 }
 
 static void *lineworks_open(
@@ -149,55 +145,12 @@ static void *lineworks_open(
 	ensure(room);
 	l->url = mem_printf("%s/bots/%" PRId64 "/channels/%s/messages", o->api_url, o->bot, room);
 	curl_free(room);
-	l->key = read_key(o->private_key_file, why);
+	l->key = read_key(&o->private_key, why);
 	if (l->key &&
-		secret_file_read(o->client_secret_file, l->secret, sizeof(l->secret), why) == 0)
+		channel_secret_read(&o->client_secret, l->secret, sizeof(l->secret), why) == 0)
 		return l;
 	lineworks_close(l);
 	return NULL;
-}
-
-/* ---- the assertion that is traded for a token (RFC 7523) */
-
-/* SIZE_BYTES at DATA as base64url without padding; the caller frees it. */
-static char *encode(const void *data, size_t size_bytes)
-{
-	char *out = mem_alloc(BASE64_SIZE(size_bytes));
-	base64url_encode(out, data, size_bytes);
-	return out;
-}
-
-static char *sign(EVP_PKEY *key, const char *text)
-{
-	unsigned char signature[1024];
-	size_t n = sizeof(signature);
-	EVP_MD_CTX *context = EVP_MD_CTX_new();
-	ensure(context && EVP_DigestSignInit(context, NULL, EVP_sha256(), NULL, key) == 1 &&
-		EVP_DigestSign(context, signature, &n, (const unsigned char *)text, strlen(text)) ==
-			1);
-	EVP_MD_CTX_free(context);
-	return encode(signature, n);
-}
-
-static char *make_assertion(const struct lineworks *l)
-{
-	static const char head[] = "{\"alg\":\"RS256\",\"typ\":\"JWT\"}";
-	int64_t now_s = clock_wall_ms() / 1000;
-	json_t *claims = json_pack("{s:s, s:s, s:I, s:I}", "iss", l->options->client_id, "sub",
-		l->options->service_account, "iat", (json_int_t)now_s, "exp",
-		(json_int_t)(now_s + ASSERTION_S));
-	char *text = json_dumps(claims, JSON_COMPACT);
-	ensure(text);
-	char *first = encode(head, strlen(head)), *second = encode(text, strlen(text)),
-	     *both = mem_printf("%s.%s", first, second), *third = sign(l->key, both),
-	     *out = mem_printf("%s.%s", both, third);
-	json_decref(claims);
-	free(text);
-	free(first);
-	free(second);
-	free(both);
-	free(third);
-	return out;
 }
 
 /* ---- an attempt */
@@ -296,9 +249,10 @@ static void on_token(void *arg, const struct delivery_result *result)
 static void ask_for_token(struct delivery *d)
 {
 	const struct lineworks *l = d->lineworks;
-	char *assertion = make_assertion(l);
-	struct post_pair form[] = {{"assertion", assertion},
-		{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"},
+	char *assertion =
+		jwt_assertion(l->key, json_pack("{s:s, s:s}", "iss", l->options->client_id, "sub",
+					      l->options->service_account));
+	struct post_pair form[] = {{"assertion", assertion}, {"grant_type", JWT_GRANT_TYPE},
 		{"client_id", l->options->client_id}, {"client_secret", l->secret},
 		{"scope", "bot"}};
 	struct post post = {.url = l->options->auth_url,

@@ -4,13 +4,14 @@
 #define QUORATE_NOTIFY_LINEWORKS_H
 
 #include "coordinator/explain/bulletin.h"
+#include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/post.h"
 
 struct lineworks_options {
 	char *room; /* the id of a message room */
 	int64_t bot;
-	char *client_id, *client_secret_file;
-	char *service_account, *private_key_file;
+	char *client_id, *service_account;
+	struct channel_secret client_secret, private_key;
 	char *api_url, *auth_url;
 	struct bulletin_style style;
 };

@@ -8,7 +8,6 @@
 #include "coordinator/notify/channels/phone.h"
 
 #include "coordinator/notify/channels/phone_words.h"
-#include "coordinator/notify/channels/secret_file.h"
 #include "coordinator/notify/channels/twilio.h"
 #include "coordinator/notify/channels/webhook.h"
 #include "proto/base/encoding.h"
@@ -91,13 +90,8 @@ static const struct field option_fields[] = {
 		.flags = FIELD_REQUIRED,
 		.check = check_account,
 		.doc = "The SID of the Twilio account."},
-	{.name = "token_file",
-		.type = FIELD_STRING,
-		.offset = OPTION(token_file),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.doc = "The auth token of the account is in this file, which others must not be "
-		       "able to read (mode 0600)."},
+	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_REQUIRED, TOKEN_MAX_BYTES,
+		"The auth token of the account"),
 	{.name = "callback_url",
 		.type = FIELD_STRING,
 		.offset = OPTION(callback_url),
@@ -193,7 +187,7 @@ static void *phone_open(
 	const struct phone_options *o = options;
 	struct phone *phone = mem_alloc(sizeof(*phone));
 	phone->refs = 1;
-	if (secret_file_read(o->token_file, phone->token, sizeof(phone->token), why) == -1) {
+	if (channel_secret_read(&o->token, phone->token, sizeof(phone->token), why) == -1) {
 		phone_unref(phone);
 		return NULL;
 	}

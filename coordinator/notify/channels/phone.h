@@ -4,16 +4,17 @@
 #define QUORATE_NOTIFY_PHONE_H
 
 #include "coordinator/explain/bulletin.h"
+#include "coordinator/notify/channels/channel_secret.h"
 #include "coordinator/notify/channels/post.h"
 
 #define PHONE_NUMBERS_MAX 10
 
 struct phone_options {
-	struct strings phone; /* the numbers to call, in this order */
-	char *from;           /* a number of the Twilio account */
-	char *account;        /* its SID */
-	char *token_file;     /* of the account */
-	char *callback_url;   /* the address at which Twilio reaches the coordinator */
+	struct strings phone;        /* the numbers to call, in this order */
+	char *from;                  /* a number of the Twilio account */
+	char *account;               /* its SID */
+	struct channel_secret token; /* of the account */
+	char *callback_url;          /* the address at which Twilio reaches the coordinator */
 	char *api_url;
 	struct bulletin_style style;
 };

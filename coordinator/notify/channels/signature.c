@@ -2,9 +2,9 @@
 /* Keys are wiped when they are no longer needed, and appear in no error text. */
 #include "coordinator/notify/channels/signature.h"
 
-#include "coordinator/notify/channels/secret_file.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
+#include "proto/base/secret.h"
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -77,7 +77,7 @@ int signing_keys_load(const char *secret, const char *secret_file, struct signin
 		snprintf(why, CHANNEL_WHY_SIZE, "the secret is not valid; accepted: %s", accepted);
 		return -1;
 	}
-	if (secret_file_read(secret_file, text, sizeof(text), why) == -1)
+	if (secret_load(secret_file, text, sizeof(text), why, CHANNEL_WHY_SIZE) == -1)
 		return -1;
 	int rc = signing_keys_parse(text, out, &accepted);
 	if (rc == -1)

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+/* The signed assertion that a service account exchanges for an access token (RFC 7523), with RS256. */
+#ifndef QUORATE_NOTIFY_JWT_H
+#define QUORATE_NOTIFY_JWT_H
+
+#include <jansson.h>
+#include <openssl/evp.h>
+
+#define JWT_GRANT_TYPE "urn:ietf:params:oauth:grant-type:jwt-bearer"
+
+/* The private RSA key in PEM, which the caller frees; NULL: PEM has none that can sign. */
+EVP_PKEY *jwt_key_parse(const char *pem);
+/* The assertion with CLAIMS, which are taken, and with the times from now on. KEY is from jwt_key_parse(). The caller wipes and
+ * frees the text. */
+char *jwt_assertion(EVP_PKEY *key, json_t *claims);
+
+#endif
