@@ -14,6 +14,7 @@ static bool first_instant(const char *zone, int year, int month, int64_t *out_wa
 	char *days[] = {first};
 	struct recurrence midnight = {.every = {.item = days, .n = 1},
 		.for_ms = 1,
+		.elapsed = true,
 		.zone = zone,
 		.from_wall_ms = -1,
 		.to_wall_ms = -1};

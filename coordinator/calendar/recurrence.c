@@ -139,6 +139,17 @@ static bool in_bounds(const struct recurrence *r, int64_t from_wall_ms)
 	       (r->to_wall_ms < 0 || from_wall_ms < r->to_wall_ms);
 }
 
+static struct window window_on(const struct recurrence *r, struct zone *zone, int64_t day)
+{
+	int64_t local_s = day * DAY_S + (int64_t)r->minute * 60,
+		from_wall_ms = zone_instant_ms(zone, local_s),
+		by_clock_ms = zone_instant_ms(zone, local_s + r->for_ms / 1000) + r->for_ms % 1000,
+		elapsed_ms = from_wall_ms + r->for_ms;
+	bool by_clock = !r->elapsed || (r->for_ms % DAY_MS == 0 && by_clock_ms > elapsed_ms);
+
+	return (struct window){from_wall_ms, by_clock ? by_clock_ms : elapsed_ms};
+}
+
 bool recurrence_window(const struct recurrence *r, int64_t wall_ms, struct window *out)
 {
 	struct zone *zone = zone_open(r->zone);
@@ -150,12 +161,11 @@ bool recurrence_window(const struct recurrence *r, int64_t wall_ms, struct windo
 		last = zone_day(zone, r->from_wall_ms > wall_ms ? r->from_wall_ms : wall_ms) +
 		       DAYS_AHEAD;
 	for (int64_t day = first; day <= last; day++) {
-		struct window w;
 		if (!is_on(r, day))
 			continue;
-		w.from_wall_ms = zone_instant_ms(zone, day * DAY_S + (int64_t)r->minute * 60);
-		w.to_wall_ms = w.from_wall_ms + r->for_ms;
-		if (w.to_wall_ms <= wall_ms || !in_bounds(r, w.from_wall_ms))
+		struct window w = window_on(r, zone, day);
+		if (w.to_wall_ms <= wall_ms || w.to_wall_ms <= w.from_wall_ms ||
+			!in_bounds(r, w.from_wall_ms))
 			continue;
 		if (found && w.from_wall_ms > wall_ms)
 			break;

@@ -4,9 +4,9 @@
  * system's time zones (package tzdata), which GLib reads: libc's own are those of one zone for the
  * whole process.
  *
- * A window begins at a time of the clock on the wall, and lasts for a time that is measured: where
- * clocks change within it, it is as long as ever. A time that the clocks skip is the first one after
- * it; of a time that comes twice the first is meant. A day that a month does not have is left out.
+ * A window begins at a time of the clock on the wall, and ends at one, so adjacent windows have
+ * no gap and no overlap when clocks change. A time that the clocks skip is the first one after it;
+ * of a time that comes twice the first is meant. A day that a month does not have is left out.
  */
 #ifndef QUORATE_RECURRENCE_H
 #define QUORATE_RECURRENCE_H
@@ -23,6 +23,8 @@ struct recurrence {
 	struct strings every; /* words, see recurrence_check_day */
 	int minute;           /* of the day */
 	int64_t for_ms;
+	/* for_ms is elapsed time instead, as work needs it. Whole days still last until the same time of day, if that is later. */
+	bool elapsed;
 	const char *zone;
 	int64_t from_wall_ms, to_wall_ms; /* windows begin in [from, to); negative: no bound */
 };

@@ -127,6 +127,7 @@ static bool window_at(const struct maintenance *mt, int64_t wall_ms, struct wind
 	r = (struct recurrence){.every = mt->every,
 		.minute = recurrence_minute(mt->at),
 		.for_ms = mt->for_ms,
+		.elapsed = true,
 		.zone = mt->zone ? mt->zone : "UTC",
 		.from_wall_ms = from_wall_ms,
 		.to_wall_ms = mt->to_wall_ms};

@@ -34,6 +34,7 @@ static bool ask(const char *every, const char *minute, int64_t for_ms, const cha
 	struct recurrence r = {.every = {items, 0},
 		.minute = recurrence_minute(minute),
 		.for_ms = for_ms,
+		.elapsed = true,
 		.zone = zone,
 		.from_wall_ms = at(bounds[0]),
 		.to_wall_ms = at(bounds[1])};
@@ -91,6 +92,10 @@ static const struct {
 		"2026-10-25T01:30:00Z", "2026-10-26T01:30:00.000Z", "2026-10-26T02:30:00.000Z"},
 	{"as long as ever, back", "day", "01:00", 4, "Europe/Berlin", {0}, "2026-10-25T01:30:00Z",
 		"2026-10-24T23:00:00.000Z", "2026-10-25T03:00:00.000Z"},
+	{"a whole day has 25 hours", "sunday", "00:00", 24, "Europe/Berlin", {0},
+		"2026-10-25T22:30:00Z", "2026-10-24T22:00:00.000Z", "2026-10-25T23:00:00.000Z"},
+	{"but never 23", "sunday", "00:00", 24, "Europe/Berlin", {0}, "2026-03-29T12:00:00Z",
+		"2026-03-28T23:00:00.000Z", "2026-03-29T23:00:00.000Z"},
 	/* the other hemisphere, half an hour only, and a change at midnight */
 	{"half an hour, back", "day", "01:45", 1, "Australia/Lord_Howe", {0},
 		"2026-04-04T12:00:00Z", "2026-04-04T14:45:00.000Z", "2026-04-04T15:45:00.000Z"},
@@ -186,6 +191,38 @@ static void test_one_a_day(void **state UNUSED)
 	}
 }
 
+/* Hours that divide the day: each instant is in exactly one of them, also if they meet at a time that is skipped or comes twice. */
+static void test_adjacent_hours(void **state UNUSED)
+{
+	static const char *const changes[][2] = {{"Europe/Berlin", "2026-03-28T00:00:00Z"},
+		{"Europe/Berlin", "2026-10-24T00:00:00Z"},
+		{"America/Santiago", "2026-09-05T00:00:00Z"},
+		{"Australia/Lord_Howe", "2026-04-03T12:00:00Z"}};
+	static const int minutes[] = {0, 135, 165, 9 * 60, 18 * 60, 24 * 60};
+	char day[] = "day", *every[] = {day};
+
+	for (size_t c = 0; c < ARRAY_LEN(changes); c++) {
+		void *held = recurrence_hold(changes[c][0]);
+		for (int quarter = 0; quarter < 3 * 96; quarter++) {
+			int64_t now_ms = at(changes[c][1]) + quarter * HOUR / 4;
+			int within = 0;
+			for (size_t i = 0; i + 1 < ARRAY_LEN(minutes); i++) {
+				const struct recurrence r = {.every = {every, 1},
+					.minute = minutes[i],
+					.for_ms = (minutes[i + 1] - minutes[i]) * HOUR / 60,
+					.zone = changes[c][0],
+					.from_wall_ms = -1,
+					.to_wall_ms = -1};
+				struct window w;
+				assert_true(recurrence_window(&r, now_ms, &w));
+				within += w.from_wall_ms <= now_ms;
+			}
+			assert_int_equal(within, 1);
+		}
+		recurrence_let_go(held);
+	}
+}
+
 static void test_words(void **state UNUSED)
 {
 	static const char *const good[] = {"day", "monday", "sunday", "1", "9", "10", "31", "last",
@@ -236,6 +273,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_windows),
 		cmocka_unit_test(test_one_a_day),
+		cmocka_unit_test(test_adjacent_hours),
 		cmocka_unit_test(test_words),
 		cmocka_unit_test(test_zones),
 		cmocka_unit_test(test_minutes),
