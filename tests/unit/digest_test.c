@@ -51,7 +51,9 @@ static void traits_of_an_alert(void **state)
 			{"2001:db8:1:2::3", "2001:db8:1::/48", "CN=R3", NULL, NULL, NULL}},
 		{"{'observed': {'address': '2001:db8::3', 'certificate': {'issuer': 'CN=R3'}}, "
 		 "'reason': {'code': 'tls.expired'}}",
-			{"2001:db8::3", "2001:db8::/48", "CN=R3", NULL, NULL, NULL}},
+			{"2001:db8::3", "2001:db8::/48", "CN=R3", NULL, NULL, NULL,
+				"tls.expired"}},
+		{"{'reason': {'code': 'quorum.flapping'}}", {NULL}},
 		{"{'kind': 'regional', 'votes': ["
 		 "{'region': 'tokyo', 'verdict': 'down', 'fate': 'counted'},"
 		 "{'region': 'paris', 'verdict': 'up', 'fate': 'counted'}]}",

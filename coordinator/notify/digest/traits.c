@@ -4,6 +4,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/attr.h"
+#include "quorate/reason.h"
 #include "quorate/verdict.h"
 
 #include <arpa/inet.h>
@@ -16,7 +17,7 @@
 #define LABELS_COMPARED 6 /* of a host name */
 
 const char *const trait_names[] = {
-	"address", "network", "issuer", "host", "service", "region", NULL};
+	"address", "network", "issuer", "host", "service", "region", "reason", NULL};
 
 /* ---- addresses */
 
@@ -96,7 +97,8 @@ static bool is_about_certificate(const json_t *alert)
 void traits_read(const json_t *alert, struct traits *out)
 {
 	const char *address = value_text(alert, "observed.address", NULL),
-		   *target = value_text(alert, "monitor.target", NULL);
+		   *target = value_text(alert, "monitor.target", NULL),
+		   *reason = value_text(alert, "reason.code", "");
 	*out = (struct traits){{NULL}};
 	if (address) {
 		out->text[TRAIT_ADDRESS] = without_port(address);
@@ -109,6 +111,9 @@ void traits_read(const json_t *alert, struct traits *out)
 		out->text[TRAIT_HOST] = target_host(target);
 	out->text[TRAIT_SERVICE] = mem_strdup(value_text(alert, "monitor.service", NULL));
 	out->text[TRAIT_REGION] = mem_strdup(lone_region(alert));
+	/* Other reasons, such as quorum.flapping, only repeat the kind of the alert. */
+	if (reason_find(reason) != REASON_COUNT)
+		out->text[TRAIT_REASON] = mem_strdup(reason);
 }
 
 void traits_clear(struct traits *t)

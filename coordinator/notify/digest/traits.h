@@ -18,6 +18,7 @@ enum trait {
 	TRAIT_HOST,    /* the end of the target's host name: "example.com" */
 	TRAIT_SERVICE, /* the service of the monitor */
 	TRAIT_REGION,  /* the only region that sees the problem, while others see none */
+	TRAIT_REASON, /* the code of the checks' reason: "dns.timeout"; it says how they fail, not where */
 	TRAIT_COUNT
 };
 extern const char *const trait_names[TRAIT_COUNT + 1];
