@@ -539,9 +539,11 @@ const struct command commands[] = {
 	{"rota", "show", "NAME", 1, 1, rota_show_options, command_rota_show, "The turns of a rota",
 		NULL},
 	{"rota", "take", "NAME WHO", 2, 2, rota_take_options, command_rota_take,
-		"Let somebody take over for a while",
-		"  quorate rota take oncall ken --for 12h\n\n"
-		"To take this back, let the other one take over again."},
+		"Let somebody take over for a while", "  quorate rota take oncall ken --for 12h"},
+	{"rota", "cancel", "NAME WHO", 2, 2, rota_options, command_rota_cancel,
+		"Cancel a take-over",
+		"  quorate rota cancel oncall ken\n\n"
+		"If the person has several take-overs, WHO is the id of one."},
 	{"rota", "feed", "NAME", 1, 1, rota_options, command_rota_feed,
 		"Make a new address at which calendar programs read the rota", NULL},
 	{"rota", "remove", "NAME", 1, 1, receivers_options, command_rota_remove,

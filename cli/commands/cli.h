@@ -172,6 +172,7 @@ int command_rota_add(struct cli *cli, const struct args *args);
 int command_rota_list(struct cli *cli, const struct args *args);
 int command_rota_show(struct cli *cli, const struct args *args);
 int command_rota_take(struct cli *cli, const struct args *args);
+int command_rota_cancel(struct cli *cli, const struct args *args);
 int command_rota_feed(struct cli *cli, const struct args *args);
 int command_rota_remove(struct cli *cli, const struct args *args);
 int command_deadletter_list(struct cli *cli, const struct args *args);

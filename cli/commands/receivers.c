@@ -36,12 +36,31 @@ static size_t find(const json_t *list, const char *name)
 	return i;
 }
 
+/*
+ * A copy of ITEM that replaces PRESENT (may be NULL). The coordinator keeps the take-overs of a rota unless the rota lists exceptions,
+ * so they are added to such a list.
+ */
+static json_t *with_take_overs(const json_t *item, const json_t *present)
+{
+	json_t *out = json_deep_copy(item), *list = json_object_get(out, "exceptions"), *one;
+	size_t i, n = json_array_size(list);
+	json_array_foreach (json_is_array(list) ? value_at(present, "exceptions") : NULL, i, one) {
+		const json_t *id = value_at(one, "id");
+		size_t k = 0;
+		while (k < n && !json_equal(value_at(json_array_get(list, k), "id"), id))
+			k++;
+		if (id && k == n)
+			json_array_append(list, one);
+	}
+	return out;
+}
+
 /* Puts ITEM at the place of the one in LIST with its name, or at the end. */
 static void put(json_t *list, json_t *item)
 {
 	size_t i = find(list, value_text(item, "name", ""));
 	if (i < json_array_size(list))
-		json_array_set(list, i, item);
+		json_array_set_new(list, i, with_take_overs(item, json_array_get(list, i)));
 	else
 		json_array_append(list, item);
 }
@@ -57,6 +76,36 @@ static int store(struct client *client, const json_t *document, bool dry_run, js
 	return status;
 }
 
+/* A changed rota may put somebody else on call, now or next, which its definition does not show. */
+static void note_on_call(
+	struct cli *cli, struct client *client, const json_t *document, const char *rota)
+{
+	char *name = mem_printf("%s/%s", value_text(document, "organization", ""), rota),
+	     *path = client_path("/api/v1/rotas/%s?limit=1", name), until[TEXT_SIZE];
+	json_t *answer = NULL;
+	if (client_call(client, "GET", path, NULL, &answer) == 0)
+		cli_note(cli, "On call in %s: %s, until %s; then %s.", name,
+			value_text(answer, "on_call.who", "?"),
+			text_local(until, value_text(answer, "on_call.to", "")),
+			value_text(answer, "next.who", "?"));
+	json_decref(answer);
+	free(path);
+	free(name);
+}
+
+static void note_changed_rotas(
+	struct cli *cli, struct client *client, const json_t *before, const json_t *after)
+{
+	const json_t *old = value_at(before, "rotas"), *rota;
+	size_t i;
+	json_array_foreach (value_at(after, "rotas"), i, rota) {
+		const char *name = value_text(rota, "name", "");
+		const json_t *was = json_array_get(old, find(old, name));
+		if (was && !json_equal(was, rota))
+			note_on_call(cli, client, after, name);
+	}
+}
+
 /* ---- files */
 
 /* ENTRY is first in each list, so that its places are those of the complaints; what has other names follows. */
@@ -66,10 +115,15 @@ static json_t *merged(const json_t *entry, const json_t *present)
 		json_pack("{s:O, s:O}", "organization", json_object_get(present, "organization"),
 			"revision", json_object_get(present, "revision"));
 	for (size_t k = 0; k < ARRAY_LEN(lists); k++) {
-		const json_t *own = value_at(entry, lists[k]);
-		json_t *list = json_copy((json_t *)(uintptr_t)own), *item;
+		const json_t *own = value_at(entry, lists[k]), *old = value_at(present, lists[k]);
+		json_t *list = json_array(), *item;
 		size_t i;
-		json_array_foreach (value_at(present, lists[k]), i, item)
+		json_array_foreach (own, i, item) {
+			const json_t *was =
+				json_array_get(old, find(old, value_text(item, "name", "")));
+			json_array_append_new(list, with_take_overs(item, was));
+		}
+		json_array_foreach (old, i, item)
 			if (find(own, value_text(item, "name", "")) == json_array_size(own))
 				json_array_append(list, item);
 		json_object_set_new(out, lists[k], list);
@@ -129,6 +183,8 @@ static int apply_entry(struct cli *cli, struct client *client, struct files *fil
 		print_refusal(cli, client, files, entry, status, answer);
 	if (done && !quiet)
 		print_changes(cli, entry, before, answer);
+	if (done && !quiet && !dry_run)
+		note_changed_rotas(cli, client, before, answer);
 	json_decref(before);
 	json_decref(wanted);
 	json_decref(answer);
@@ -164,7 +220,7 @@ static int change(
 {
 	struct client *client = cli_client(cli);
 	json_t *document = client ? fetch(client, args_value(args, "org")) : NULL, *answer = NULL;
-	json_t *items = json_object_get(document, list);
+	json_t *before = json_deep_copy(document), *items = json_object_get(document, list);
 	size_t i = find(items, name);
 	int status, result = CLI_FAILED;
 	if (!document)
@@ -187,7 +243,10 @@ static int change(
 	if (result == CLI_OK && !cli->json)
 		cli_note(cli, "%.*s %s/%s is %s.", (int)strlen(list) - 1, list,
 			value_text(document, "organization", "?"), name, item ? "kept" : "removed");
+	if (result == CLI_OK && !cli->json)
+		note_changed_rotas(cli, client, before, answer);
 out:
+	json_decref(before);
 	json_decref(document);
 	json_decref(answer);
 	return result;

@@ -206,6 +206,86 @@ int command_rota_take(struct cli *cli, const struct args *args)
 	return status;
 }
 
+/* The take-overs of ROTA that have not ended and have WHICH as their person or id; a new reference. */
+static json_t *find_take_overs(const json_t *rota, const char *which, int64_t now_wall_ms)
+{
+	json_t *out = json_array(), *one;
+	int64_t to_wall_ms;
+	size_t i;
+	json_array_foreach (value_at(rota, "exceptions"), i, one) {
+		const char *id = value_text(one, "id", NULL);
+		if (id && time_parse(value_text(one, "to", ""), &to_wall_ms) == 0 &&
+			to_wall_ms > now_wall_ms &&
+			(strcmp(id, which) == 0 || strcmp(value_text(one, "who", ""), which) == 0))
+			json_array_append(out, one);
+	}
+	return out;
+}
+
+static void print_take_overs(struct cli *cli, const json_t *list)
+{
+	static const char *const headers[] = {"ID", "FROM", "TO", NULL};
+	struct table *t = table_new(headers);
+	const json_t *one;
+	size_t i;
+	json_array_foreach (list, i, one) {
+		table_add(t, value_text(one, "id", NULL));
+		add_local_time(t, one, "from");
+		add_local_time(t, one, "to");
+	}
+	table_print(t, cli->err, false, 2);
+}
+
+static int cancel(
+	struct cli *cli, struct client *client, const char *rota_path, const json_t *take_over)
+{
+	char *rest = client_path("/exceptions/%s", value_text(take_over, "id", "")),
+	     *path = mem_printf("%s%s", rota_path, rest), until[TEXT_SIZE];
+	json_t *answer = NULL;
+	int status = CLI_FAILED;
+	if (client_call(client, "DELETE", path, NULL, &answer) == 0) {
+		status = cli->json ? cli_print_json(cli, answer) : CLI_OK;
+		if (!cli->json)
+			cli_note(cli,
+				"The take-over by %s is cancelled. On call now: %s, until %s.",
+				value_text(take_over, "who", "?"),
+				value_text(answer, "on_call.who", "?"),
+				text_local(until, value_text(answer, "on_call.to", "")));
+	}
+	json_decref(answer);
+	free(path);
+	free(rest);
+	return status;
+}
+
+int command_rota_cancel(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	const char *which = args->operand[1];
+	char *path = path_of(args, "");
+	json_t *rota = NULL, *found = NULL;
+	int status = CLI_FAILED;
+	if (!client || client_call(client, "GET", path, NULL, &rota) == -1)
+		goto out;
+	/* The coordinator's time is rounded down to the second, and a take-over that was just cancelled has ended since. */
+	found = find_take_overs(rota, which, client_wall_ms(client) + 999);
+	if (json_array_size(found) == 1) {
+		status = cancel(cli, client, path, json_array_get(found, 0));
+	} else if (json_array_size(found) == 0) {
+		cli_fail(cli,
+			"rota '%s' has no running or future take-over '%s'; an exception from a file is removed in that file",
+			args->operand[0], which);
+	} else {
+		cli_fail(cli, "'%s' has several take-overs; name one by its id:", which);
+		print_take_overs(cli, found);
+	}
+out:
+	json_decref(found);
+	json_decref(rota);
+	free(path);
+	return status;
+}
+
 int command_rota_feed(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);

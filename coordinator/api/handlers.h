@@ -133,6 +133,7 @@ extern const struct schema take_over_schema; /* {"who", "from", "to", "for"} */
 void handle_rotas_list(struct api_request *r);
 void handle_rota_get(struct api_request *r);
 void handle_rota_take_over(struct api_request *r);
+void handle_rota_cancel(struct api_request *r);
 void handle_rota_feed(struct api_request *r);
 
 /* ---- audit.c */

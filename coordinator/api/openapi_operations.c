@@ -128,6 +128,7 @@ const struct operation openapi_operations[] = {
 	{"channels", "GET", API "/rotas", "listRotas", NULL},
 	{"channels", "GET", API "/rotas/{rota}", "getRota", NULL},
 	{"channels", "POST", API "/rotas/{rota}/exceptions", "takeOverRota", "422 503"},
+	{"channels", "DELETE", API "/rotas/{rota}/exceptions/{exception}", "cancelTakeOver", "422 503"},
 	{"channels", "POST", API "/rotas/{rota}/feed", "createRotaFeed", "503"},
 	{"channels", "GET", "/calendar/{calendar}", "getCalendar", NULL},
 	{"channels", "POST", API "/channels/{channel}/test", "testChannel", NULL},

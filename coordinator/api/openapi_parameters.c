@@ -101,6 +101,7 @@ static const struct openapi_member parameters[] = {
 	{"rota", "text",
 		"The name of a rota of the caller's organization; ORGANIZATION/NAME, with the "
 		"slash as %2F, for any other."},
+	{"exception", "id", "The id of the take-over, among the exceptions of the rota."},
 	{"getRota.from", "time", "The first turn is the one at this time; the default is now."},
 	{"getRota.to", "time",
 		"The last turn begins before this time; the default is four weeks later."},

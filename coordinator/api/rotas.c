@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * On-call schedules. Rotas are registered with the other receivers of an organization (receivers.c). This file has the shifts that
- * follow from them, and the changes that people make by themselves: a take-over, and a new address for the calendar.
+ * follow from them, and the changes that people make by themselves: a take-over, its cancellation, and a new address for the calendar.
  */
 #include "coordinator/api/handlers.h"
 
@@ -10,6 +10,7 @@
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/rand.h"
 #include "quorate/duration.h"
 #include "quorate/monitor.h"
 
@@ -173,8 +174,8 @@ static void forget_old(json_t *list)
 	}
 }
 
-/* The document of the organization with EXCEPTION (taken) in its rota; a new reference. */
-static json_t *with_exception(const struct found *f, json_t *exception)
+/* The document of the organization, to be changed; a new reference. *EXCEPTIONS is the list of the rota in it. */
+static json_t *editable(const struct found *f, json_t **exceptions)
 {
 	json_t *document = schema_encode(&receivers_schema, SCHEMA_FULL, f->receivers);
 	size_t number = (size_t)(f->rota - (const struct rota *)f->receivers->rotas.item);
@@ -184,8 +185,7 @@ static json_t *with_exception(const struct found *f, json_t *exception)
 		list = json_array();
 		json_object_set_new(rota, "exceptions", list);
 	}
-	forget_old(list);
-	json_array_append_new(list, exception);
+	*exceptions = list;
 	json_object_del(document, "id");
 	json_object_del(document, "organization");
 	return document;
@@ -198,9 +198,13 @@ static void add_exception(
 		to_wall_ms = end_of(t, from_wall_ms, p);
 	if (p->total)
 		return;
-	json_t *document =
-		with_exception(f, json_pack("{s:s, s:o, s:o}", "who", t->who, "from",
-					  json_time(from_wall_ms), "to", json_time(to_wall_ms)));
+	const struct id id = id_new();
+	char text[ID_TEXT_SIZE];
+	json_t *list, *document = editable(f, &list);
+	forget_old(list);
+	json_array_append_new(list,
+		json_pack("{s:s, s:o, s:o, s:s}", "who", t->who, "from", json_time(from_wall_ms),
+			"to", json_time(to_wall_ms), "id", id_format(&id, text)));
 	(void)!registry_set_receivers(r->coordinator->registry, f->receivers->organization,
 		document, false, p, taken_over_cb, r);
 	json_decref(document);
@@ -218,6 +222,46 @@ void handle_rota_take_over(struct api_request *r)
 	if (problems.total)
 		reply_invalid(r, &problems);
 	schema_clear(&take_over_schema, &t);
+}
+
+/* The take-over with the id TEXT; NULL: there is none, or it has ended. */
+static const struct rota_exception *find_take_over(
+	const struct rota *rota, const char *text, int64_t wall_ms)
+{
+	const struct rota_exception *e = rota->exceptions.item;
+	struct id id;
+	if (id_parse(text, &id) == -1 || id_is_zero(&id))
+		return NULL;
+	for (size_t i = 0; i < rota->exceptions.n; i++)
+		if (id_equal(&e[i].id, &id) && e[i].to_wall_ms > wall_ms)
+			return &e[i];
+	return NULL;
+}
+
+/* A running take-over ends now instead of being removed, so the calendar still shows who was on call. */
+void handle_rota_cancel(struct api_request *r)
+{
+	int64_t now_wall_ms = clock_wall_ms();
+	struct problems problems = {0};
+	struct found f;
+	if (!find_rota(r, &f))
+		return;
+	const struct rota_exception *e = find_take_over(f.rota, r->params[1], now_wall_ms);
+	if (!e) {
+		api_problem(r, 404, "not-found",
+			"the rota has no running or future take-over with this id", NULL);
+		return;
+	}
+	size_t number = (size_t)(e - (const struct rota_exception *)f.rota->exceptions.item);
+	json_t *list, *document = editable(&f, &list);
+	if (e->from_wall_ms < now_wall_ms)
+		json_object_set_new(json_array_get(list, number), "to", json_time(now_wall_ms));
+	else
+		json_array_remove(list, number);
+	if (registry_set_receivers(r->coordinator->registry, f.receivers->organization, document,
+		    false, &problems, taken_over_cb, r) == -1)
+		reply_invalid(r, &problems);
+	json_decref(document);
 }
 
 /* ---- the calendar */

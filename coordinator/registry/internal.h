@@ -168,12 +168,17 @@ bool secret_is_of(const char *name, const char *organization);
 void registry_check_secret(struct registry *r, const char *organization, const char *name,
 	const char *path, struct problems *p);
 
-/* ---- receivers.c, receivers_check.c */
+/* ---- receivers.c, receivers_check.c, rota_change.c */
 struct receivers;
 struct receivers *registry_insert_receivers(struct registry *r, struct receivers *take);
 void registry_forget_receivers(struct registry *r, struct receivers *rc);
 /* Problems of the name for channels that use the secret NAME. */
 void registry_refuse_channel_secret(struct registry *r, const char *name, struct problems *p);
+/* Converts RC, as it was read from the store, to the present format. */
+void receivers_migrate(struct receivers *rc);
+/* Gives the rotas of RC, decoded from IN, the take-overs and running turns that they have in OLD (may be NULL). */
+void rotas_carry_over(
+	struct receivers *rc, const json_t *in, const struct receivers *old, int64_t wall_ms);
 /* Whether the parts of RC, which will be those of ORGANIZATION, fit together. */
 void receivers_check(struct registry *r, const char *organization, const struct receivers *rc,
 	struct problems *p);

@@ -130,8 +130,10 @@ static void load_receivers(void *arg, const struct id *id, const json_t *doc)
 	struct loading *l = arg;
 	struct receivers rc = {0};
 
-	if (load_object(l, &receivers_schema, id, doc, &rc))
-		registry_insert_receivers(l->r, &rc);
+	if (!load_object(l, &receivers_schema, id, doc, &rc))
+		return;
+	receivers_migrate(&rc);
+	registry_insert_receivers(l->r, &rc);
 }
 
 static void load_census(void *arg, const struct id *id, const json_t *doc)

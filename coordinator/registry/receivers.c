@@ -4,6 +4,7 @@
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -13,6 +14,8 @@
 
 #include <stdlib.h>
 #include <string.h>
+
+#define FORMAT 2 /* of stored documents */
 
 /* ---- rules for single fields */
 
@@ -142,14 +145,16 @@ static const struct field route_fields[] = {
 	 .doc = "Only these kinds of alerts."},
 	{.name = "severities", .type = FIELD_STRINGS, .offset = OF(severities), .max = 3, .check = check_severities,
 	 .doc = "Only alerts of these severities: unknown, warning, critical."},
+	{.name = "reasons", .type = FIELD_STRINGS, .offset = OF(reasons), .max = RECEIVERS_MAX,
+	 .doc = "Only alerts that opened for one of these reasons: codes such as dns.timeout, and classes such as dns.*."},
 	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = check_every,
 	 .doc = "Only at certain times, which begin on these days: " RECURRENCE_DAYS "."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 	 .doc = "With every: when the time begins, such as 18:00."},
 	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = 60000, .max = RECURRENCE_FOR_MAX_MS,
-	 .doc = "With every: how long it lasts."},
+	 .doc = "With every: how long it lasts by the local clock, so 18:00 for 15h always ends at 09:00."},
 	{.name = "zone", .type = FIELD_STRING, .offset = OF(zone), .min = 1, .max = 64,
-	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is UTC."},
+	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is the one of the organization."},
 	{.name = "to", .type = FIELD_STRINGS, .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
 	 .doc = "Names of channels, groups and rotas."},
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0, .max = ROUTE_AFTER_MAX_MS, .fallback = "\"0s\"",
@@ -174,6 +179,8 @@ static const struct field receivers_fields[] = {
 	 .max = ORGANIZATION_MAX_BYTES, .doc = "Whose receivers they are."},
 	{.name = "revision", .type = FIELD_INT, .offset = OF(revision), .min = 0, .max = INT64_C(1) << 53,
 	 .doc = "Rises with each change. In a request: the change is refused if this is not the present one."},
+	{.name = "format", .type = FIELD_INT, .offset = OF(format), .flags = FIELD_WIRE, .min = 1, .max = INT32_MAX, .fallback = "1",
+	 .doc = "The version of the stored document."},
 	{.name = "channels", .type = FIELD_CUSTOM, .offset = OF(channels), .custom = &channels_custom,
 	 .doc = "Its channels, with the keys that channels have in coordinator.yml. URLs, addresses and tokens are secrets: "
 		"{\"secret\": NAME}."},
@@ -190,6 +197,30 @@ const struct schema receivers_schema = {.name = "receivers",
 	.fields = receivers_fields,
 	.n_fields = ARRAY_LEN(receivers_fields),
 	.size_bytes = offsetof(struct receivers, hh)};
+
+/*
+ * In format 1, hours without a zone are in UTC, and take-overs have no id. Since they cannot be distinguished from exceptions of a
+ * file, all become take-overs. Their ids are derived, because the document is not written again before its next change.
+ */
+void receivers_migrate(struct receivers *rc)
+{
+	struct alert_route *routes = rc->routes.item;
+	struct rota *rotas = rc->rotas.item;
+	if (rc->format >= FORMAT)
+		return;
+	for (size_t i = 0; i < rc->routes.n; i++)
+		if (routes[i].every.n > 0 && !routes[i].zone)
+			routes[i].zone = mem_strdup("UTC");
+	for (size_t i = 0; i < rc->rotas.n; i++)
+		for (size_t k = 0; k < rotas[i].exceptions.n; k++) {
+			struct rota_exception *e =
+				(struct rota_exception *)rotas[i].exceptions.item + k;
+			e->id = rc->id;
+			e->id.byte[14] ^= (uint8_t)(i + 1);
+			e->id.byte[15] ^= (uint8_t)k;
+		}
+	rc->format = FORMAT;
+}
 
 /* ---- finding */
 
@@ -378,25 +409,36 @@ json_t *receivers_with_rotas(const json_t *in, const struct receivers *old)
 	return out;
 }
 
+int receivers_decode(
+	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p)
+{
+	json_t *whole = receivers_with_rotas(in, old);
+	int result = schema_decode(&receivers_schema, SCHEMA_STRICT, whole, out, p);
+	json_decref(whole);
+	if (result == -1)
+		return -1;
+	if (!out->channels)
+		out->channels = json_array();
+	out->format = FORMAT;
+	rotas_carry_over(out, in, old, clock_wall_ms());
+	return 0;
+}
+
 int registry_set_receivers(struct registry *r, const char *organization, const json_t *in,
 	bool only_check, struct problems *p, registry_done_fn done, void *arg)
 {
 	const struct receivers *old = registry_receivers(r, organization);
 	struct receivers *rc = mem_alloc(sizeof(*rc));
-	json_t *whole = receivers_with_rotas(in, old);
 	const char *why;
 	if (organization_check(&organization, &why) == -1)
 		problems_add(p, "organization", "'%.64s' is not accepted; accepted: %s",
 			organization, why);
 	else
 		registry_check_organization(r, "organization", organization, p);
-	if (schema_decode(&receivers_schema, SCHEMA_STRICT, whole, rc, p) == 0) {
-		if (!rc->channels)
-			rc->channels = json_array();
+	if (receivers_decode(in, old, rc, p) == 0) {
 		check_present(r, rc, old, organization, p);
 		receivers_check(r, organization, rc, p);
 	}
-	json_decref(whole);
 	if (p->total || only_check) {
 		schema_clear(&receivers_schema, rc);
 		free(rc);

@@ -18,6 +18,7 @@
 struct rota_exception {
 	char *who; /* a channel or a group */
 	int64_t from_wall_ms, to_wall_ms;
+	struct id id; /* of a take-over; zero: the exception is part of the rota's definition */
 };
 #define ROTA_EXCEPTIONS_MAX 200
 
@@ -30,6 +31,9 @@ struct rota {
 	char *at;               /* when turns begin: "09:00" */
 	char *zone;             /* of this time; NULL: that of the organization */
 	struct list exceptions; /* of struct rota_exception */
+	/* The members were changed at kept_wall_ms, and the turn of that instant stays with kept_member (NULL: with nobody). */
+	char *kept_member;
+	int64_t kept_wall_ms;
 };
 extern const struct schema rota_schema;
 
@@ -49,11 +53,13 @@ struct alert_route {
 	bool fallback; /* `default`: for alerts that no other route matches */
 	/* What it matches. An empty list matches everything. */
 	struct strings services, kinds, severities;
+	struct strings
+		reasons;     /* codes and "CLASS.*", for the reason at the opening of the alert */
 	struct pairs labels; /* a monitor has to have all of them */
 	/* Alerts of these times only, as in a maintenance; `every` is empty: always. */
 	struct strings every;
-	char *at, *zone;
-	int64_t for_ms;
+	char *at, *zone;   /* zone NULL: that of the organization */
+	int64_t for_ms;    /* by the clock on the wall */
 	struct strings to; /* names of channels, groups and rotas */
 	int64_t after_ms;  /* they are told if the alert is still open after this time */
 	struct list then;  /* of struct route_step */
@@ -65,6 +71,7 @@ struct receivers {
 	struct id id;
 	char *organization;
 	int64_t revision; /* +1 with each change */
+	int64_t format;   /* of the stored document; see receivers_migrate() */
 	json_t *channels; /* a list of objects as in coordinator.yml, with secrets by their names */
 	struct list groups, routes,
 		rotas;     /* of struct channel_group, struct alert_route, struct rota */
@@ -86,6 +93,10 @@ const struct receivers *registry_next_receivers(
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,
 	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg);
 
+/* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): rotas that IN leaves out, take-overs and running turns. The
+ * caller clears OUT, also after a failure. */
+MUST_CHECK int receivers_decode(
+	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
 /* IN, or a copy of it with the rotas of OLD (may be NULL) if IN says nothing about rotas; a new reference. */
 json_t *receivers_with_rotas(const json_t *in, const struct receivers *old);
 

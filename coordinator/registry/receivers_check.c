@@ -3,6 +3,7 @@
 #include "coordinator/registry/internal.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/route_reasons.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/mem.h"
@@ -223,7 +224,7 @@ static void check_hours(const struct alert_route *route, const char *path, struc
 static bool has_conditions(const struct alert_route *route)
 {
 	return route->services.n + route->labels.n + route->kinds.n + route->severities.n +
-		       route->every.n >
+		       route->reasons.n + route->every.n >
 	       0;
 }
 
@@ -255,6 +256,9 @@ static void check_routes(const struct receivers *rc, struct problems *p)
 			snprintf(to, sizeof(to), "%s.then[%zu].to", path, k);
 			check_names_known(rc, &then[k].to, true, to, p);
 		}
+		snprintf(to, sizeof(to), "%s.reasons", path);
+		for (size_t k = 0; k < route->reasons.n; k++)
+			route_reason_check(route->reasons.item[k], true, to, p);
 		check_hours(route, path, p);
 		check_default(rc, i, path, p);
 	}

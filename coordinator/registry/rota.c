@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Rotas: whose turn it is at a given time. Nothing is stored about turns. They follow from the day of the first one, in both
+ * Rotas: whose turn it is at a given time. Turns follow from the day of the first one, in both
  * directions, so that at every time somebody is on call. A hand-over comes at a time of the clock on the wall, so a turn is an hour
- * longer or shorter when clocks change.
+ * longer or shorter when clocks change. Only a turn during which the members were changed is stored (rota_change.c).
  */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
@@ -58,6 +58,8 @@ static const struct field exception_fields[] = {
 	 .doc = "The channel or group that is on call instead."},
 	{.name = "from", .type = FIELD_TIME, .offset = OF(from_wall_ms), .flags = FIELD_REQUIRED, .doc = "When this begins."},
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .flags = FIELD_REQUIRED, .doc = "When it ends."},
+	{.name = "id", .type = FIELD_ID, .offset = OF(id),
+	 .doc = "Of a take-over, made by the coordinator. An exception without one is part of the rota's definition."},
 };
 #undef OF
 static const struct schema exception_schema = {.name = "exception",
@@ -78,7 +80,11 @@ static const struct field rota_fields[] = {
 	{.name = "zone", .type = FIELD_STRING, .offset = OF(zone), .min = 1, .max = 64,
 	 .doc = "The IANA time zone of that time; the default is the one of the organization."},
 	{.name = "exceptions", .type = FIELD_LIST, .offset = OF(exceptions), .sub = &exception_schema, .max = ROTA_EXCEPTIONS_MAX,
-	 .doc = "Who takes over from whom, and when. Of several for the same time, the last one counts."},
+	 .doc = "Who takes over from whom, and when. Of several for the same time, the last one counts. "
+		"In a request: left out, take-overs stay."},
+	{.name = "kept_member", .type = FIELD_STRING, .offset = OF(kept_member), .flags = FIELD_READONLY, .min = 1, .max = 64,
+	 .doc = "Who keeps the turn that was running when the members were changed."},
+	{.name = "kept_at", .type = FIELD_TIME, .offset = OF(kept_wall_ms), .flags = FIELD_READONLY, .doc = "When they were changed."},
 };
 #undef OF
 // clang-format on
@@ -141,6 +147,9 @@ static struct rota_shift piece_at(const struct rota *rota, const char *zone, int
 	struct rota_shift s = {.who = rota->members.item[(n % members + members) % members],
 		.from_wall_ms = turn_begins(rota, zone, n),
 		.to_wall_ms = turn_begins(rota, zone, n + 1)};
+	if (rota->kept_member && s.from_wall_ms <= rota->kept_wall_ms &&
+		rota->kept_wall_ms < s.to_wall_ms)
+		s.who = rota->kept_member;
 	for (size_t i = 0; i < rota->exceptions.n; i++) {
 		cut(&s, wall_ms, e[i].from_wall_ms);
 		cut(&s, wall_ms, e[i].to_wall_ms);

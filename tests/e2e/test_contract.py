@@ -172,7 +172,8 @@ def use_links(lab: Lab, c: Coordinator, chat: Receiver) -> None:
 def use_rotas(lab: Lab, c: Coordinator) -> None:
     must = c.api.must
     must("GET", f"{V1}/rotas")
-    must("POST", f"{V1}/rotas/oncall/exceptions", {"who": "hook", "for": "2h"})
+    taken = must("POST", f"{V1}/rotas/oncall/exceptions", {"who": "hook", "for": "2h"})["exceptions"][0]
+    must("DELETE", f"{V1}/rotas/oncall/exceptions/{taken['id']}")
     must("GET", f"{V1}/rotas/oncall?limit=5")
     path = must("POST", f"{V1}/rotas/oncall/feed")["url"].partition("/calendar/")[2]
     lab.secret(path.partition(".")[0])

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
 """People who are on call in turn: who gets an alert, who takes over, and what a calendar program reads."""
 import datetime
+import re
+from collections.abc import Callable
 
-from lab import Lab, check, equal, wait_for, write
+from lab import Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Receiver, Site
 from test_clock import noon_of
@@ -77,3 +79,53 @@ def test_rota(lab: Lab) -> None:
     long = [line for line in get(new).body.split(b"\r\n") if len(line) > 75]
     equal(long, [], "lines that are too long for the standard")
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "the end of all messages")
+
+
+def with_people(lab: Lab, *names: str) -> tuple[Coordinator, Callable[..., str]]:
+    """A coordinator at noon of TODAY whose organization has channels NAMES, and a function that applies a file or runs a command."""
+    c = lab.coordinator(prefix=noon_of(lab, TODAY).prefix).start()
+    c.api.must("PUT", "/api/v1/secrets/hook", {"value": lab.secret("https://hook.invalid/invented")})
+    c.api.must("PUT", "/api/v1/receivers/default", {"channels": [{"name": name, "webhook": {"secret": "hook"}} for name in names]})
+
+    def run(*argv: str, file: str = "", code: int = 0) -> str:
+        done = lab.cli(c, *(("apply", "-f", write(lab.file("file.yml"), file)) if file else argv))
+        equal(done.returncode, code, f"exit code of quorate {' '.join(argv)}{file}: {done.stdout}{done.stderr}")
+        return str(done.stdout + done.stderr)
+
+    return c, run
+
+
+@needs(seconds=10)
+def test_rota_changes(lab: Lab) -> None:
+    """Applying a file changes neither a running turn nor a take-over. A take-over is cancelled by its person, or by its id."""
+    c, run = with_people(lab, "yuki", "ken", "mai")
+
+    def on_call() -> str:
+        return str(c.api.must("GET", "/api/v1/rotas/oncall")["on_call"]["who"])
+
+    def file(members: str, more: str = "") -> str:
+        return f"rotas: [{{name: oncall, members: [{members}], from: {TODAY - datetime.timedelta(days=17)}{more}}}]"
+
+    run(file=file("yuki, ken"))
+    check("On call in default/oncall: yuki, until " in run(file=file("yuki, ken, mai")), "apply names who is on call")
+    equal(on_call(), "yuki", "who is on call with a new member")
+    run("rota", "take", "oncall", "mai", "--for", "12h")
+    check("= unchanged" in run(file=file("yuki, ken, mai")), "the same file")
+    equal(on_call(), "mai", "who is on call after the same file")
+    holiday = ", exceptions: [{who: ken, from: '2027-03-01T00:00:00Z', to: '2027-03-02T00:00:00Z'}]"
+    run(file=file("yuki, ken, mai", holiday))
+    check("= unchanged" in run(file=file("yuki, ken, mai", holiday)), "the same file with an exception")
+    equal(on_call(), "mai", "who is on call after a file with exceptions of its own")
+    check("removed in that file" in run("rota", "cancel", "oncall", "ken", code=1), "an exception of the file")
+
+    run("rota", "take", "oncall", "mai", "--from", "2027-02-01T00:00:00Z", "--for", "12h")
+    running, future = re.findall(r"[0-9a-f-]{36}", run("rota", "cancel", "oncall", "mai", code=1))
+    run("rota", "cancel", "oncall", future)
+    equal(on_call(), "mai", "who is on call after another take-over was cancelled")
+    check("On call now: yuki" in run("rota", "cancel", "oncall", "mai"), "the running take-over ends")
+    equal(c.api.call("DELETE", f"/api/v1/rotas/oncall/exceptions/{running}").status, 404, "a take-over that has ended")
+    run(file=file("yuki, ken, mai"))
+    equal([e["id"] for e in c.api.must("GET", "/api/v1/rotas/oncall")["exceptions"]], [running], "what is left: the hours that mai had")
+    equal(c.stop(), 0, "the coordinator ends")
+    c.start()
+    equal(on_call(), "yuki", "who is on call after a restart")

@@ -114,6 +114,18 @@ static const struct {
 	 ", \"routes\": [{\"name\": \"all\", \"to\": \"rot\"}], \"rotas\": [{\"name\": "
 	 "\"rota\", \"members\": \"boss\", \"from\": \"2026-01-05\"}]}",
 		"routes[0].to", "did you mean 'rota'?"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"reasons\": [\"tls.*\", \"dns.timout\"]}]}",
+		"routes[0].reasons", "'dns.timout', did you mean 'dns.timeout'?"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"reasons\": \"dsn.*\"}]}",
+		"routes[0].reasons", "did you mean 'dns.*'?"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"reasons\": \"internal.*\"}]}",
+		"routes[0].reasons", "no alert has the reason"},
+	{"{" CHANNELS
+	 ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"default\": true, \"reasons\": \"dns.*\"}]}",
+		"routes[0].default", "has conditions"},
 	{"{\"revision\": 7}", "revision", "the present one is 0"},
 };
 

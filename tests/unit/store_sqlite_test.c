@@ -164,6 +164,7 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	"CREATE TABLE beat(id INTEGER PRIMARY KEY CHECK(id = 1), wall_s INTEGER NOT NULL) STRICT;" \
 	"INSERT INTO beat VALUES(1, 0);"
 #define STATE_7 STATE_6 "CREATE INDEX event_alert ON event(alert, sequence);"
+#define STATE_8 STATE_7 "CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;"
 static const char *const old_state[] = {
 	STATE_1,
 	STATE_2,
@@ -172,7 +173,8 @@ static const char *const old_state[] = {
 	STATE_5,
 	STATE_6,
 	STATE_7,
-	STATE_7 "CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;",
+	STATE_8,
+	STATE_8,
 };
 #define RESULTS_1                                                                                  \
 	"CREATE TABLE ident(id INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE NOT NULL) "      \

@@ -66,6 +66,9 @@ static const char *const state_steps[] = {
 
 	/* 8: the alerts of a digest are found by its id. */
 	"CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;",
+
+	/* 9: documents of receivers have the format 2, which an older program would misread. See receivers_migrate(). */
+	"",
 };
 
 static const char *const results_steps[] = {

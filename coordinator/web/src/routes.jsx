@@ -9,6 +9,7 @@ import { milliseconds } from './history.js';
 import { afterWords, duration, has, t, weekday } from './i18n.js';
 import { Told } from './monitor.jsx';
 import { Do, Table } from './parts.jsx';
+import { TakeOvers } from './rotas.jsx';
 import { monitors } from './store.js';
 import { listOf } from './targets.js';
 /** @import { Group, Receivers, Route, RouteStep, Telling } from './types' */
@@ -43,6 +44,7 @@ const aboutWords = (r) =>
     r.default && t('rest'),
     ...(r.severities ?? []).map((s) => t(s)),
     ...(r.kinds ?? []).map(kindWords),
+    ...(r.reasons ?? []),
     ...(r.services ?? []),
     ...Object.entries(r.labels ?? {}).map(([name, value]) => `${name}=${value}`),
     r.every?.length && `${r.every.map(dayWords).join(', ')} ${r.at} + ${duration(milliseconds(r.for ?? '', 0))}`,
@@ -155,6 +157,7 @@ function RouteForm({ place }) {
         .map((pair) => pair.join('='))
         .join(', '),
     ),
+    [reasons, setReasons] = useState((r.reasons ?? []).join(', ')),
     [services, serve] = useState((r.services ?? []).join(', '));
   /** @param {Partial<Route>} changes */
   const set = (changes) => write({ ...r, ...changes });
@@ -219,6 +222,16 @@ function RouteForm({ place }) {
             error={say('kinds')}
           />
           <Field
+            label={t('route_reasons')}
+            hint="dns.*, tls.expired"
+            value={reasons}
+            write={(value) => {
+              setReasons(value);
+              set({ reasons: listOf(value) });
+            }}
+            error={say('reasons')}
+          />
+          <Field
             label={t('services')}
             hint={t('commas')}
             value={services}
@@ -248,7 +261,7 @@ function RouteForm({ place }) {
             <>
               <Field label={t('from')} type="time" {...text('at')} error={say('at')} />
               <Field label={t('f_for')} hint="14h, 30m" {...text('for')} error={say('for')} />
-              <Field label={t('zone')} hint="Asia/Tokyo" {...text('zone')} error={say('zone')} />
+              <Field label={t('zone')} hint={t('route_zone_hint')} {...text('zone')} error={say('zone')} />
             </>
           )}
           <Choices
@@ -349,6 +362,7 @@ function Own({ receivers, again }) {
           ]}
         />
       )}
+      <TakeOvers receivers={receivers} again={again} />
       {may('editor') && !open && (
         <p class="tools">
           <button type="button" onClick={() => show({ list: 'routes', at: routes.length })}>

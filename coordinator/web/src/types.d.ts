@@ -273,6 +273,7 @@ export interface Route {
   labels?: Record<string, string>;
   kinds?: string[];
   severities?: string[];
+  reasons?: string[];
   every?: string[];
   at?: string;
   for?: string;
@@ -292,7 +293,7 @@ export interface Receivers {
   channels: { name: string }[];
   groups: Group[];
   routes: Route[];
-  rotas: { name: string }[];
+  rotas: { name: string; exceptions?: { who: string; from: string; to: string; id?: string }[] }[];
 }
 export interface AlertHead {
   id: string;

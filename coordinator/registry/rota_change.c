@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The state that a rota keeps when its definition is replaced. A file describes the schedule, and knows neither the take-overs that
+ * people have entered since, nor whose turn is running. Applying it must not change who is on call by accident.
+ */
+#include "coordinator/registry/internal.h"
+#include "coordinator/registry/receivers.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- take-overs */
+
+static bool has_receiver(const struct receivers *rc, const char *name)
+{
+	const struct channel_group *groups = rc->groups.item;
+	const json_t *channel;
+	size_t i;
+	json_array_foreach (rc->channels, i, channel)
+		if (strcmp(member_text(channel, "name"), name) == 0)
+			return true;
+	for (i = 0; i < rc->groups.n; i++)
+		if (strcmp(groups[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* Whether the definition of ROTA has an exception with the person and the times of WANTED. */
+static bool defines(const struct rota *rota, const struct rota_exception *wanted)
+{
+	const struct rota_exception *e = rota->exceptions.item;
+	for (size_t i = 0; i < rota->exceptions.n; i++)
+		if (id_is_zero(&e[i].id) && strcmp(e[i].who, wanted->who) == 0 &&
+			e[i].from_wall_ms == wanted->from_wall_ms &&
+			e[i].to_wall_ms == wanted->to_wall_ms)
+			return true;
+	return false;
+}
+
+static void copy_take_overs(struct rota *rota, const struct rota *old)
+{
+	const struct rota_exception *from = old->exceptions.item;
+	for (size_t i = 0; i < old->exceptions.n; i++) {
+		if (id_is_zero(&from[i].id))
+			continue;
+		struct rota_exception *to =
+			mem_resize(rota->exceptions.item, rota->exceptions.n + 1, sizeof(*to));
+		rota->exceptions.item = to;
+		to += rota->exceptions.n++;
+		*to = from[i];
+		to->who = mem_strdup(from[i].who);
+	}
+}
+
+/*
+ * A take-over that has ended must not prevent the removal of its channel. One that the definition has begun to list belongs to the
+ * definition from now on, so that it goes when the file no longer has it.
+ */
+static void drop_take_overs(
+	struct rota *rota, const struct rota *old, const struct receivers *rc, int64_t wall_ms)
+{
+	struct rota_exception *e = rota->exceptions.item;
+	for (size_t i = rota->exceptions.n; i-- > 0;) {
+		bool orphaned = e[i].to_wall_ms <= wall_ms && !has_receiver(rc, e[i].who),
+		     adopted = defines(rota, &e[i]) && !defines(old, &e[i]);
+		if (id_is_zero(&e[i].id) || !(orphaned || adopted))
+			continue;
+		free(e[i].who);
+		memmove(&e[i], &e[i + 1], (--rota->exceptions.n - i) * sizeof(*e));
+	}
+}
+
+/* ---- the running turn */
+
+static bool same_hand_overs(const struct rota *a, const struct rota *b)
+{
+	return strcmp(a->from, b->from) == 0 && a->turn_ms == b->turn_ms &&
+	       strcmp(a->at, b->at) == 0;
+}
+
+/* Whose turn it is, regardless of exceptions. */
+static const char *member_at(const struct rota *rota, const char *zone, int64_t wall_ms)
+{
+	struct rota turns = *rota;
+	turns.exceptions.n = 0;
+	return rota_at(&turns, zone, wall_ms).who;
+}
+
+static void keep_turn(struct rota *rota, const struct rota *old, const char *zone, int64_t wall_ms)
+{
+	const char *running = member_at(old, zone, wall_ms);
+	if (old->kept_member && strings_have(&rota->members, old->kept_member)) {
+		mem_set(&rota->kept_member, old->kept_member);
+		rota->kept_wall_ms = old->kept_wall_ms;
+	}
+	if (strings_have(&rota->members, running) &&
+		strcmp(member_at(rota, zone, wall_ms), running) != 0) {
+		mem_set(&rota->kept_member, running);
+		rota->kept_wall_ms = wall_ms;
+	}
+}
+
+void rotas_carry_over(
+	struct receivers *rc, const json_t *in, const struct receivers *old, int64_t wall_ms)
+{
+	for (size_t i = 0; i < rc->rotas.n; i++) {
+		struct rota *rota = (struct rota *)rc->rotas.item + i;
+		const struct rota *before = rota_find(old, rota->name);
+		const json_t *written = json_array_get(json_object_get(in, "rotas"), i),
+			     *exceptions = json_object_get(written, "exceptions");
+		if (!before)
+			continue;
+		if (written && !json_is_array(exceptions))
+			copy_take_overs(rota, before);
+		drop_take_overs(rota, before, rc, wall_ms);
+		const char *zone = rota_zone(rota, old);
+		if (rota->members.n > 0 && same_hand_overs(rota, before) &&
+			strcmp(zone, rota_zone(before, old)) == 0)
+			keep_turn(rota, before, zone, wall_ms);
+	}
+}
