@@ -169,6 +169,17 @@ static bool has_label(const struct planner_alert *alert, const struct pair *want
 	return false;
 }
 
+static bool has_reason(const struct planner_alert *alert, const struct strings *wanted)
+{
+	for (size_t i = 0; i < wanted->n && alert->reason; i++) {
+		const char *pattern = wanted->item[i], *star = strchr(pattern, '*');
+		if (star ? strncmp(pattern, alert->reason, (size_t)(star - pattern)) == 0
+			 : strcmp(pattern, alert->reason) == 0)
+			return true;
+	}
+	return wanted->n == 0;
+}
+
 /* Whether ROUTE matches ALERT during its hours. */
 static bool selects(const struct planner_route *route, const struct planner_alert *alert)
 {
@@ -176,7 +187,7 @@ static bool selects(const struct planner_route *route, const struct planner_aler
 		if (!has_label(alert, &route->labels.item[i]))
 			return false;
 	return has_bit(route->kinds, alert->kind) && has_bit(route->severities, alert->severity) &&
-	       has_service(alert, &route->services);
+	       has_service(alert, &route->services) && has_reason(alert, &route->reasons);
 }
 
 static bool matches(struct run *r, const struct planner_route *route)

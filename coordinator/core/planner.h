@@ -77,6 +77,7 @@ struct planner_route {
 	unsigned kinds, severities; /* 1 << value for each one */
 	struct strings services;    /* the alert has one of them */
 	struct pairs labels;        /* the alert has all of them */
+	struct strings reasons;     /* codes, and "CLASS.*" for all codes of a class */
 	bool has_hours;
 	struct planner_spans hours; /* adjacent periods are joined */
 	const struct planner_step *steps;
@@ -98,7 +99,8 @@ struct planner_alert {
 	enum alert_state state;
 	enum alert_kind kind;
 	enum severity severity;
-	const char *reason; /* its code; NULL: none */
+	const char *
+		reason; /* its code at the opening, which a later one does not replace; NULL: none */
 	struct strings services;
 	struct pairs labels;
 	bool in_maintenance;
