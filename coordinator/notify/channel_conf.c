@@ -2,7 +2,7 @@
 /* The keys that channels of all types have in coordinator.yml. Each type has a table of its own keys. */
 #include "coordinator/notify/channel.h"
 
-#include "coordinator/notify/channels/channel_secret.h"
+#include "coordinator/notify/secret_keys.h"
 #include "quorate/limits.h"
 #include "quorate/monitor.h"
 #include "quorate/verdict.h"
@@ -118,7 +118,7 @@ static void check_channel(const void *object, const char *path, struct problems 
 	const struct channel_conf *conf = object;
 	size_t i = 0;
 	if (conf->to.schema)
-		channel_secrets_check(conf->to.schema, conf->to.object, path, problems);
+		secret_keys_check(conf->to.schema, conf->to.object, path, problems);
 	while (channel_types[i] && channel_types[i]->options != conf->to.schema)
 		i++;
 	if (!channel_types[i] || !channel_types[i]->is_single ||
