@@ -72,8 +72,22 @@ static void each_chat_has_its_message(void **state)
 		assert_int_equal(s->receiver.n, i + 1);
 		assert_string_equal(s->receiver.request[i].body, cases[i].body);
 		assert_string_equal(s->receiver.request[i].type, "application/json");
-		assert_string_equal(s->receiver.request[i].path, "/hook/TOKEN0");
+		assert_string_equal(s->receiver.request[i].path, cases[i].type == &discord_channel
+									 ? "/hook/TOKEN0?wait=true"
+									 : "/hook/TOKEN0");
 	}
+}
+
+static void discord_keeps_the_thread_of_a_forum(void **state)
+{
+	struct stage *s = *state;
+	SCRIPT(s, OK200);
+	snprintf(s->url[0], sizeof(s->url[0]), "http://127.0.0.1:%d/hook?thread_id=7",
+		s->receiver.port);
+	use(s, &discord_channel);
+	send_named(s, 1, "down");
+	fixture_wait(s->f, has_ended, s);
+	assert_string_equal(s->receiver.request[0].path, "/hook?thread_id=7&wait=true");
 }
 
 static void each_answer_has_its_meaning(void **state UNUSED)
@@ -208,6 +222,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		STAGED(each_chat_has_its_message),
+		STAGED(discord_keeps_the_thread_of_a_forum),
 		cmocka_unit_test(each_answer_has_its_meaning),
 		STAGED(a_chat_in_trouble_is_asked_again),
 		STAGED(what_is_not_for_customers_is_not_sent),

@@ -19,6 +19,8 @@ struct chat_kind {
 	const struct chat_markup *markup;
 	/* The message with TEXT, which is UTF-8; a new reference. */
 	json_t *(*message)(const char *text);
+	/* Without wait=true in the URL, the chat reports success before it has saved the message. */
+	bool needs_wait;
 };
 
 /* ---- the chats */
@@ -57,10 +59,10 @@ static json_t *teams_message(const char *text)
 		"AdaptiveCard", "version", "1.4", "body", blocks);
 }
 
-static const struct chat_kind slack = {&chat_slack, slack_message},
-			      mattermost = {&chat_markdown, mattermost_message},
-			      discord = {&chat_discord, discord_message},
-			      teams = {&chat_markdown, teams_message};
+static const struct chat_kind slack = {&chat_slack, slack_message, false},
+			      mattermost = {&chat_markdown, mattermost_message, false},
+			      discord = {&chat_discord, discord_message, true},
+			      teams = {&chat_markdown, teams_message, false};
 
 /* ---- their keys in coordinator.yml */
 
@@ -87,7 +89,8 @@ BULLETIN_CHECK(struct chat_options)
 
 CHAT_SCHEMA(slack, "The URL of an incoming webhook of Slack.");
 CHAT_SCHEMA(mattermost, "The URL of an incoming webhook of Mattermost.");
-CHAT_SCHEMA(discord, "The URL of a webhook of Discord.");
+CHAT_SCHEMA(discord,
+	"The URL of a webhook of Discord. For a forum, add ?thread_id= and the id of a post.");
 CHAT_SCHEMA(teams, "The URL of a workflow of Microsoft Teams that posts cards.");
 
 /* ---- a channel */
@@ -150,6 +153,16 @@ void chat_judge(const struct post_answer *answer, struct delivery_result *out)
 	}
 }
 
+/* The caller frees the URL. Parameters of the user, such as thread_id, are kept. */
+static char *make_url(const struct chat *chat)
+{
+	const char *url = chat->options->url;
+	if (!chat->kind->needs_wait || strstr(url, "?wait=") || strstr(url, "&wait="))
+		return mem_strdup(url);
+	size_t n = strcspn(url, "#");
+	return mem_printf("%.*s%cwait=true", (int)n, url, memchr(url, '?', n) ? '&' : '?');
+}
+
 static struct delivery *chat_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
@@ -157,18 +170,20 @@ static struct delivery *chat_start(
 	struct bulletin *bulletin = bulletin_new(m->body, &chat->options->style);
 	if (!bulletin)
 		return NULL;
-	char *text = chat_text(bulletin, chat->kind->markup);
+	char *text = chat_text(bulletin, chat->kind->markup), *url = make_url(chat);
 	json_t *message = chat->kind->message(text);
-	struct post post = {.url = chat->options->url,
+	struct post post = {.url = url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = json_dumps(message, JSON_COMPACT),
 		.timeout_ms = m->timeout_ms,
 		.judge = chat_judge};
 	ensure(post.body);
+	struct delivery *d = post_start(chat->curl, &post, done, arg);
+	free(url);
 	json_decref(message);
 	free(text);
 	bulletin_free(bulletin);
-	return post_start(chat->curl, &post, done, arg);
+	return d;
 }
 
 BULLETIN_HEARS(struct chat_options)
