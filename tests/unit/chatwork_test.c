@@ -66,9 +66,23 @@ static void a_full_quota_is_waited_for(void **state)
 	assert_counts(s, 0, 1, 0, 0);
 }
 
+static void a_room_gets_ten_messages_in_ten_seconds_at_most(void **state UNUSED)
+{
+	struct pace pace;
+	int64_t at_ms = 0;
+	pace_init(&pace, &chatwork_channel.rate, &pace_again);
+	for (int sent = 0; sent < 10; sent++) {
+		pace_began(&pace, at_ms);
+		pace_taken(&pace, at_ms);
+		at_ms = pace_next_at(&pace, false, at_ms);
+	}
+	assert_true(at_ms > 10 * SECOND_MS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_room_gets_ten_messages_in_ten_seconds_at_most),
 		cmocka_unit_test_setup_teardown(a_message_is_a_form, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_full_quota_is_waited_for, setup, teardown),
 	};

@@ -63,6 +63,13 @@ static void a_name_cannot_become_a_command(void **state UNUSED)
 	free(text);
 }
 
+static void japanese_has_a_voice_that_speaks_it(void **state UNUSED)
+{
+	char *text = twilio_say(&(struct twilio_speech){.language = "ja-JP", .text = "障害"});
+	assert_non_null(strstr(text, "<Say language=\"ja-JP\" voice=\"Polly.Mizuki\">障害</Say>"));
+	free(text);
+}
+
 static void people_are_called_for_what_begins(void **state UNUSED)
 {
 	static const struct {
@@ -85,6 +92,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(signatures_are_verified),
 		cmocka_unit_test(a_name_cannot_become_a_command),
+		cmocka_unit_test(japanese_has_a_voice_that_speaks_it),
 		cmocka_unit_test(people_are_called_for_what_begins),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -108,14 +108,14 @@ static struct delivery *chatwork_start(
 	return post_start(c->curl, &post, done, arg);
 }
 
-/* An account may send 300 requests in 5 minutes. */
 BULLETIN_HEARS(struct chatwork_options)
 
+/* A room accepts 10 messages in 10 s, and an account may send 300 requests in 5 minutes. */
 const struct channel_type chatwork_channel = {
 	.options = &options_schema,
 	.for_people = true,
 	.hears = hears,
-	.rate = {.interval_ms = 1000, .burst = 3},
+	.rate = {.interval_ms = 1500, .burst = 3},
 	.open = chatwork_open,
 	.close = chatwork_close,
 	.start = chatwork_start,

@@ -78,7 +78,8 @@ static void *line_open(
 	return line;
 }
 
-/* 409: LINE has accepted the message before. 429 is also what an account gets that has used up its messages of the month. */
+/* 409: LINE has accepted the message before. 429 with "monthly limit" can be temporary: a large broadcast of the same
+ * account reserves messages while it runs. */
 void line_judge(const struct post_answer *answer, struct delivery_result *out)
 {
 	long status = answer->code == CURLE_OK ? answer->status : 0;
@@ -86,7 +87,7 @@ void line_judge(const struct post_answer *answer, struct delivery_result *out)
 	if (status == 409) {
 		*out = (struct delivery_result){.outcome = DELIVERY_DONE};
 	} else if (status == 429 && strstr(answer->text, "monthly limit")) {
-		out->outcome = DELIVERY_DEAD;
+		out->outcome = DELIVERY_FAILED;
 		post_explain(out, "the account has used up its messages of this month");
 	}
 }

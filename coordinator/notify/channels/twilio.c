@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SAY_MAX_BYTES 4000 /* <Say> takes 4,096 characters */
+#define SAY_MAX_BYTES 3000 /* <Say> takes 3,000 characters with a voice of Amazon Polly */
 #define KEY_WAIT_S    10   /* for a key, behind the last word */
 
 /* ---- signatures */
@@ -83,7 +83,9 @@ bool twilio_verify(const char *token, const char *url, const json_t *form, const
 static void add_say(struct buf *out, const struct twilio_speech *speech, const char *text)
 {
 	char *cut = utf8_clean(text, strlen(text), SAY_MAX_BYTES);
-	ensure(buf_printf(out, "<Say language=\"%s\">", speech->language) == 0);
+	/* The default voice has no Japanese, and a voice that does not fit the language can make <Say> fail. */
+	const char *voice = strcmp(speech->language, "ja-JP") == 0 ? " voice=\"Polly.Mizuki\"" : "";
+	ensure(buf_printf(out, "<Say language=\"%s\"%s>", speech->language, voice) == 0);
 	ensure(html_escape(out, cut, 0) == 0);
 	ensure(buf_printf(out, "</Say>") == 0);
 	free(cut);
