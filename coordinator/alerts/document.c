@@ -13,6 +13,8 @@
 
 #include <stdio.h>
 
+#define SUPERSEDED_MAX 16 /* so that a message stays small */
+
 static void set_member(json_t *doc, const char *name, json_t *borrowed)
 {
 	if (borrowed)
@@ -37,10 +39,58 @@ static json_t *reason_document(const struct alert_facts *f)
 	return out;
 }
 
+/* The members of DOC by which a receiver such as Alertmanager may identify the alert; a new reference. */
+static json_t *identity_of(const json_t *doc)
+{
+	static const char *const members[] = {"kind", "severity", "organization", "labels"};
+	static const char *const inner[][2] = {{"monitor", "name"}, {"monitor", "target"},
+		{"monitor", "service"}, {"probe", "name"}, {"probe", "region"},
+		{"objective", "name"}};
+	json_t *out = json_object(), *value;
+
+	for (size_t i = 0; i < ARRAY_LEN(members); i++)
+		if ((value = json_object_get(doc, members[i])))
+			json_object_set(out, members[i], value);
+	for (size_t i = 0; i < ARRAY_LEN(inner); i++) {
+		value = json_object_get(json_object_get(doc, inner[i][0]), inner[i][1]);
+		if (!json_is_string(value))
+			continue;
+		if (!json_object_get(out, inner[i][0]))
+			json_object_set_new(out, inner[i][0], json_object());
+		json_object_set(json_object_get(out, inner[i][0]), inner[i][1], value);
+	}
+	return out;
+}
+
+/* Appends BEFORE to the list "superseded" if DOC has another identity now. The list is replaced, since events share it. */
+static void keep_superseded(json_t *doc, const json_t *before)
+{
+	json_t *now = identity_of(doc), *earlier;
+	bool same = json_equal(now, before);
+	size_t i;
+
+	json_decref(now);
+	if (same)
+		return;
+	json_t *list = json_array(), *entry = json_deep_copy(before);
+	json_array_foreach (json_object_get(doc, "superseded"), i, earlier) {
+		json_t *identity = identity_of(earlier);
+		if (!json_equal(identity, before))
+			json_array_append(list, earlier);
+		json_decref(identity);
+	}
+	if (json_array_size(list) >= SUPERSEDED_MAX)
+		json_array_remove(list, 0);
+	json_object_set_new(entry, "until", json_time(clock_wall_ms()));
+	json_array_append_new(list, entry);
+	json_object_set_new(doc, "superseded", list);
+}
+
 void alert_fill_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
 {
 	json_t *doc = alert->document;
+	json_t *before = json_object_get(doc, "opened_at") ? identity_of(doc) : NULL;
 	char url[512];
 
 	json_object_set_new(doc, "severity", json_string(severity_names[f->severity]));
@@ -72,6 +122,9 @@ void alert_fill_document(
 		json_object_set(doc, "votes", f->votes);
 	else if (!json_object_get(doc, "votes")) /* about a probe: nobody votes on that */
 		json_object_set_new(doc, "votes", json_array());
+	if (before)
+		keep_superseded(doc, before);
+	json_decref(before);
 }
 
 void alert_change_document(
