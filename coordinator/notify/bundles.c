@@ -109,6 +109,8 @@ bool bundle_gather(struct delivery_queue *queue)
 	const struct queued_message *head = queue->first;
 	struct bundle *b;
 
+	if (channel_is_single(c))
+		return false;
 	if (channel_window_ms(c) > 0)
 		return digest_gather(queue);
 	if (!head->topic || head->attempts > 0 || !c->conf ||
@@ -207,6 +209,8 @@ void bundle_restore(struct queued_message *m, const struct id *id)
 	struct channel *c = queue->channel;
 	struct bundle *b = c->bundles;
 
+	if (channel_is_single(c))
+		return;
 	while (b && id_compare(&b->id, id) != 0)
 		b = b->next;
 	if (m != queue->first) {

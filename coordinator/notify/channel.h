@@ -33,6 +33,8 @@ enum delivery_outcome {
 struct delivery_result {
 	enum delivery_outcome outcome;
 	int64_t pause_ms; /* BUSY: the length of the pause; 0: the receiver did not say */
+	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
+	bool unanswered;
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */
 };
 typedef void (*delivery_fn)(void *arg, const struct delivery_result *result);
@@ -83,6 +85,8 @@ struct channel_type {
 	struct pace_rate rate;
 	/* Whether the receivers group alerts themselves, and can only take each by itself. NULL: they can take grouped messages. */
 	bool (*is_single)(const void *options);
+	/* Like is_single, but `digest` and `mass_flips: grouped` cause only a warning, because released versions accepted them. */
+	bool ignores_grouping;
 	/* People read what the receiver gets, so it gets digests unless the configuration says otherwise, and
 	 * links that acknowledge alerts. */
 	bool for_people;
@@ -104,6 +108,9 @@ struct channel_type {
 	 * freed by then. NULL: the message has nothing for this receiver. It counts as delivered, and DONE is not called. */
 	struct delivery *(*start)(
 		void *state, const struct outgoing *m, delivery_fn done, void *arg);
+	/* Runs before a test message, and detects mistakes that the receiver does not report for messages. It behaves like
+	 * start(), and never returns NULL. NULL: the test message is enough. */
+	struct delivery *(*verify)(void *state, int64_t timeout_ms, delivery_fn done, void *arg);
 	/* Ends an attempt without a callback. */
 	void (*cancel)(struct delivery *d);
 	/* For receivers that ask back. OUT is zeroed before the call; D may not end before it returns. NULL: they do not. */

@@ -6,7 +6,9 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "quorate/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -125,6 +127,22 @@ static const struct channel_type *find_type(const struct channel_conf *conf)
 	return channel_types[i];
 }
 
+bool channel_is_single(const struct channel *c)
+{
+	return c->conf && c->type &&
+	       (c->type->ignores_grouping ||
+		       (c->type->is_single && c->type->is_single(c->conf->to.object)));
+}
+
+static void warn_of_grouping(const struct channel *c)
+{
+	if (c->type->ignores_grouping && ((c->conf->digest_ms != UNSET && c->conf->digest_ms > 0) ||
+						 c->conf->mass_flips == MASS_FLIPS_GROUPED))
+		log_warning("notify.not_grouped channel=%s msg=\"digest and mass_flips have no "
+			    "effect: %s takes one alert at a time\"",
+			log_quote(c->name), c->type->options->name);
+}
+
 static void channel_close(struct channel *c)
 {
 	repeating_stop(c);
@@ -145,6 +163,7 @@ static void channel_open(struct channel *c)
 		channel_interrupt(c);
 	in_flight = c->pace.in_flight;
 	c->type = type;
+	warn_of_grouping(c);
 	pace_init(&c->pace, &type->rate, c->notify->times->again);
 	c->pace.in_flight = in_flight;
 	c->state = type->open(c->conf->to.object,

@@ -33,6 +33,9 @@ extern const struct schema channel_conf_schema;
 
 /* The kind of messages about the coordinator itself; the others have the kinds of alerts. */
 #define NOTIFY_KIND_COORDINATOR "coordinator"
+/* The member of DATA that names the failing part in such a message: "channel", "store", "backup" or "standby". With its value it
+ * identifies the problem. NULL: DATA has none of them. */
+const char *notify_part_of(const json_t *data);
 
 struct notify;
 struct registry;
@@ -100,6 +103,10 @@ void notify_each_told(const struct notify *notify, const char *kind, const char 
 typedef void (*notify_trouble_fn)(void *arg, const char *channel, const char *why);
 /* FN is called at once for the channels that have stopped already. */
 void notify_on_trouble(struct notify *notify, notify_trouble_fn fn, void *arg);
+
+/* An earlier run has reported that CHANNEL fails because of WHY. It counts as failing until it delivers a message. */
+void notify_resume_trouble(struct notify *notify, const char *channel, const char *why);
+bool notify_has_trouble(const struct notify *notify, const char *channel);
 
 /* Returns the documents of all open alerts in a new array. The documents go on changing with their alerts, also behind their
  * end. They are sent again to receivers that would forget them. */

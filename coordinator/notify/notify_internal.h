@@ -120,7 +120,9 @@ struct channel {
 	/* why nothing can be delivered; "": nothing is known to be wrong */
 	char trouble[CHANNEL_WHY_SIZE];
 	int64_t trouble_since_ms;
-	bool trouble_told; /* the operator has got a message about the trouble */
+	int rejections; /* messages rejected for good since the receiver last accepted one */
+	int64_t paused_since_ms; /* when the first of the pauses in pace.pauses began */
+	bool trouble_told;       /* the operator has got a message about the trouble */
 	/* sends open alerts again; NULL: the receiver remembers them */
 	struct repeating *repeating;
 };
@@ -193,6 +195,8 @@ void registered_close(struct notify *n);
 /* ---- configure.c */
 /* The organization whose channel C is, as the beginning of its name ("acme/chat"), and its length; NULL: C is the operator's. */
 const char *channel_owner(const struct channel *c, size_t *size_bytes);
+/* Whether the receiver of C tracks each alert from its opening to its end, so that messages cannot be grouped. */
+bool channel_is_single(const struct channel *c);
 /* The same as notify_configure() for the channels of ORGANIZATION; NULL: for those of the operator. */
 void notify_configure_for(struct notify *n, const char *organization,
 	const struct channel_conf *channels, size_t count);
@@ -273,7 +277,9 @@ void channel_send(void *channel);
 void channel_interrupt(struct channel *c);
 /* Notes that C cannot deliver anything because of WHY, or (NULL) that it can. */
 void channel_set_trouble(struct channel *c, const char *why);
-/* Tells the operator of C's trouble, once, when C has stopped or the trouble lasts. */
+/* The receiver of C has accepted a message outside of the outbox. This ends C's trouble, unless messages are still failing. */
+void channel_note_success(struct channel *c);
+/* Reports C's trouble once: when C has stopped, when it keeps rejecting messages, or when the trouble lasts. */
 void channel_tell_trouble(struct channel *c);
 /* Frees the claims whose commits are not awaited any more, because the program ends. */
 void claims_free(struct notify *n);

@@ -106,8 +106,7 @@ static void on_answer(void *arg, const struct delivery_result *result)
 		end_round(r);
 		return;
 	}
-	if (c->state && c->pace.failures == 0)
-		channel_set_trouble(c, NULL);
+	channel_note_success(c);
 	repeat_ends(r);
 	r->sent += r->n;
 	send_slice(r);

@@ -5,6 +5,9 @@
  * While a receiver fails, each new message is tried once. Of the messages that failed, one at a time is tried again. As
  * soon as the receiver accepts a message, all others are sent. A message that fails while the receiver accepts others
  * waits by itself, so that it does not hold up messages about other alerts.
+ *
+ * A rejection may concern one message or all of them: PagerDuty answers 400 for a wrong key, and Mattermost for a deleted
+ * hook. So a channel counts as failing from any rejection until its receiver accepts a message.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -18,8 +21,10 @@
 #include <string.h>
 #include <utlist.h>
 
-/* A receiver may ask for a pause. One that is longer than this counts as trouble of the channel. */
+/* A receiver may ask for pauses. If they add up to more than this without an accepted message, the channel is failing. */
 #define PAUSE_USUAL_MS MINUTE_MS
+/* After this many rejections in a row the channel is reported at once. */
+#define REJECTIONS_MAX 3
 /* When other coordinators may send as well, and this one must not at the moment, it looks again after this time. */
 #define NOT_NOW_MS 500
 
@@ -48,12 +53,15 @@ void channel_tell_trouble(struct channel *c)
 {
 	int64_t lasted_ms = clock_now_ms() - c->trouble_since_ms;
 	if (c->trouble[0] && !c->trouble_told &&
-		(!c->state || lasted_ms >= c->notify->times->tell_ms))
+		(!c->state || c->rejections >= REJECTIONS_MAX ||
+			lasted_ms >= c->notify->times->tell_ms))
 		tell_operator(c, c->trouble);
 }
 
 void channel_set_trouble(struct channel *c, const char *why)
 {
+	if (!why)
+		c->rejections = 0;
 	if (!why && c->trouble[0]) {
 		c->trouble[0] = '\0';
 		log_info("notify.recovered channel=%s", log_quote(c->name));
@@ -69,6 +77,36 @@ void channel_set_trouble(struct channel *c, const char *why)
 	}
 	snprintf(c->trouble, sizeof(c->trouble), "%s", why);
 	channel_tell_trouble(c);
+}
+
+void notify_resume_trouble(struct notify *n, const char *channel, const char *why)
+{
+	struct channel *c = channel_find(n, channel);
+	if (!c || c->trouble[0] || strcmp(c->name, channel) != 0)
+		return;
+	c->trouble_told = true;
+	channel_set_trouble(c, why);
+}
+
+bool notify_has_trouble(const struct notify *n, const char *channel)
+{
+	const struct channel *c = channel_find(n, channel);
+	return c && c->trouble[0] && strcmp(c->name, channel) == 0;
+}
+
+const char *notify_part_of(const json_t *data)
+{
+	static const char *const parts[] = {"channel", "store", "backup", "standby"};
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (json_is_string(json_object_get(data, parts[i])))
+			return parts[i];
+	return NULL;
+}
+
+void channel_note_success(struct channel *c)
+{
+	if (c->state && c->pace.failures == 0)
+		channel_set_trouble(c, NULL);
 }
 
 /* ---- what becomes of messages */
@@ -175,13 +213,12 @@ static void stop_channel(struct channel *c, const char *why)
 
 /* ---- answers */
 
-/* The receiver of a channel may not see every message: a customer is told nothing about probes. */
-static const struct delivery_result nothing_to_say = {.outcome = DELIVERY_DONE};
-
 static void on_busy(struct channel *c, const struct delivery_result *result, int64_t now_ms)
 {
+	if (c->pace.pauses == 0)
+		c->paused_since_ms = now_ms;
 	pace_paused(&c->pace, result->pause_ms, now_ms);
-	if (c->pace.pause_until_ms - now_ms > PAUSE_USUAL_MS)
+	if (c->pace.pause_until_ms - c->paused_since_ms > PAUSE_USUAL_MS)
 		channel_set_trouble(c, result->error);
 }
 
@@ -190,6 +227,28 @@ static void judge_channel(struct channel *c, const char *why)
 {
 	if (c->state)
 		channel_set_trouble(c, why);
+}
+
+/* The receiver has accepted the messages that QUEUE sends, or has rejected them for good. */
+static void on_final(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	bool accepted = result->outcome == DELIVERY_DONE,
+	     rejected = !accepted && !result->unanswered;
+	pace_taken(&c->pace, now_ms);
+	if (accepted)
+		digests_told(c);
+	end_messages(queue, accepted ? NULL : result->error);
+	c->rejections += rejected && c->rejections < REJECTIONS_MAX;
+	judge_channel(c, rejected ? result->error : NULL);
+	wake_all(c);
+}
+
+static bool is_overdue(const struct delivery_queue *queue, int64_t now_ms)
+{
+	return queue->first && !queue->first->posting && queue->state != QUEUE_SENDING &&
+	       now_ms >= queue->first->give_up_at_ms;
 }
 
 static void on_delivery(void *arg, const struct delivery_result *result)
@@ -203,12 +262,7 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 	switch (result->outcome) {
 	case DELIVERY_DONE:
 	case DELIVERY_DEAD:
-		pace_taken(&c->pace, now_ms);
-		if (result->outcome == DELIVERY_DONE && result != &nothing_to_say)
-			digests_told(c);
-		end_messages(queue, result->outcome == DELIVERY_DONE ? NULL : result->error);
-		judge_channel(c, NULL);
-		wake_all(c);
+		on_final(queue, result, now_ms);
 		break;
 	case DELIVERY_FAILED:
 		pace_failed(&c->pace, now_ms);
@@ -227,6 +281,10 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 		stop_channel(c, result->error);
 		break;
 	}
+	/* channel_give_up() skips messages in flight, and against a silent receiver a message is in flight nearly all the time. */
+	if ((result->outcome == DELIVERY_FAILED || result->outcome == DELIVERY_BUSY) &&
+		is_overdue(queue, now_ms))
+		end_messages(queue, result->error);
 	c->notify->counts.failed_attempts +=
 		result->outcome != DELIVERY_DONE && result->outcome != DELIVERY_BUSY;
 	channel_send(c);
@@ -281,13 +339,23 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 	return out;
 }
 
+/* The message has nothing for this receiver. It counts as sent, but shows nothing about the channel's health. */
+static void skip_delivery(struct delivery_queue *queue)
+{
+	struct channel *c = queue->channel;
+	mem_set(&queue->linked, NULL);
+	pace_cancelled(&c->pace);
+	end_messages(queue, NULL);
+	channel_send(c);
+}
+
 static void start_delivery(struct delivery_queue *queue, bool from_memory)
 {
 	struct channel *c = queue->channel;
 	struct outgoing out = next_outgoing(queue, from_memory);
 	queue->sending = c->type->start(c->state, &out, on_delivery, queue);
 	if (!queue->sending)
-		on_delivery(queue, &nothing_to_say);
+		skip_delivery(queue);
 }
 
 bool notify_may_send(const struct notify *n)
@@ -426,12 +494,6 @@ void channel_interrupt(struct channel *c)
 
 /* ---- giving up */
 
-static bool is_overdue(const struct delivery_queue *queue, int64_t now_ms)
-{
-	return queue->first && !queue->first->posting && queue->state != QUEUE_SENDING &&
-	       now_ms >= queue->first->give_up_at_ms;
-}
-
 static void give_up(struct delivery_queue *queue)
 {
 	const struct channel *c = queue->channel;
@@ -456,5 +518,6 @@ void channel_give_up(struct channel *c)
 		if (!queue->bundle && is_overdue(queue, now_ms))
 			give_up(queue);
 	}
+	channel_tell_trouble(c); /* after a rejection, no retry would report it */
 	digests_look(c);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Test messages that an operator sends through a channel. They go to the receiver at once, past the outbox: nothing is
- * stored or tried again, and the answer is reported as it is.
+ * stored or tried again, and the answer is reported as it is. A receiver that would keep the test open as an incident gets a
+ * second message, which ends it.
  */
 #include "coordinator/notify/notify_internal.h"
 
@@ -12,12 +13,17 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+enum trial_step { TRIAL_VERIFY, TRIAL_MESSAGE, TRIAL_ENDING, TRIAL_PASSED };
+
 struct trial {
 	struct trial *prev, *next; /* in notify.trials */
 	struct notify *notify;
 	const struct channel_type *type; /* of the channel when the trial began */
-	struct delivery *delivery;
-	char *key, *body;
+	char *channel;                   /* its name: the channel may be removed meanwhile */
+	char began[TIME_TEXT_SIZE]; /* the timestamp of both messages, which identifies the test */
+	enum trial_step step;
+	struct delivery *delivery; /* of this step */
+	char *body;
 	notify_tried_fn done;
 	void *arg;
 };
@@ -25,7 +31,7 @@ struct trial {
 static void trial_free(struct trial *t)
 {
 	DL_DELETE(t->notify->trials, t);
-	free(t->key);
+	free(t->channel);
 	free(t->body);
 	free(t);
 }
@@ -47,31 +53,82 @@ enum callback_verdict trials_answer(
 	return verdict;
 }
 
-static void on_answer(void *arg, const struct delivery_result *result)
+static void finish(struct trial *t, const char *problem)
 {
-	struct trial *t = arg;
 	notify_tried_fn done = t->done;
-	void *done_arg = t->arg;
+	void *arg = t->arg;
 	trial_free(t);
-	done(done_arg, result->outcome == DELIVERY_DONE ? NULL : result->error);
+	done(arg, problem);
 }
 
-static char *make_body(const char *channel)
+static char *make_body(const struct trial *t)
 {
-	char now[TIME_TEXT_SIZE];
-	json_t *body = json_pack("{s:s, s:s, s:{s:s}}", "type", "channel.test", "timestamp",
-		time_format(clock_wall_ms(), now), "data", "tested", channel);
+	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:o*}}", "type", "channel.test", "timestamp",
+		t->began, "data", "tested", t->channel, "ended",
+		t->step == TRIAL_ENDING ? json_true() : NULL);
 	char *text = json_dumps(body, JSON_COMPACT);
 	ensure(text);
 	json_decref(body);
 	return text;
 }
 
+static void on_answer(void *arg, const struct delivery_result *result);
+
+/* NULL: C does not need this step. */
+static struct delivery *start_step(struct trial *t, const struct channel *c)
+{
+	char id[ID_TEXT_SIZE];
+	if (t->step == TRIAL_VERIFY)
+		return c->type->verify
+			       ? c->type->verify(c->state, c->conf->timeout_ms, on_answer, t)
+			       : NULL;
+	/* A receiver that needs repetitions forgets the test by itself. */
+	if (t->step == TRIAL_ENDING && (!channel_is_single(c) || c->type->repeat_ms))
+		return NULL;
+	struct id event = id_new();
+	char *key = message_key(id_format(&event, id), t->channel);
+	free(t->body);
+	t->body = make_body(t);
+	struct outgoing out = {.key = key, .body = t->body, .timeout_ms = c->conf->timeout_ms};
+	struct delivery *d = c->type->start(c->state, &out, on_answer, t);
+	ensure(d || t->step == TRIAL_ENDING); /* every audience may see a test */
+	free(key);
+	return d;
+}
+
+static void advance(struct trial *t)
+{
+	struct channel *c = channel_find(t->notify, t->channel);
+	if (!c || !c->state || c->type != t->type) {
+		finish(t, "the channel was changed or stopped during the test");
+		return;
+	}
+	for (; t->step != TRIAL_PASSED; t->step++)
+		if ((t->delivery = start_step(t, c)))
+			return;
+	channel_note_success(c);
+	finish(t, NULL);
+}
+
+static void on_answer(void *arg, const struct delivery_result *result)
+{
+	struct trial *t = arg;
+	char why[2 * CHANNEL_WHY_SIZE];
+	t->delivery = NULL;
+	if (result->outcome == DELIVERY_DONE) {
+		t->step++;
+		advance(t);
+		return;
+	}
+	snprintf(why, sizeof(why), "%s%s",
+		t->step == TRIAL_ENDING ? "the test arrived, but could not be resolved: " : "",
+		result->error);
+	finish(t, why);
+}
+
 bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)
 {
 	const struct channel *c = notify_has_channel(n, channel) ? channel_find(n, channel) : NULL;
-	char id[ID_TEXT_SIZE];
-	struct id event = id_new();
 	if (!c)
 		return false;
 	if (!c->state) {
@@ -79,12 +136,13 @@ bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, voi
 		return true;
 	}
 	struct trial *t = mem_alloc(sizeof(*t));
-	*t = (struct trial){.notify = n, .type = c->type, .done = done, .arg = arg};
-	t->key = message_key(id_format(&event, id), channel);
-	t->body = make_body(channel);
+	*t = (struct trial){.notify = n,
+		.type = c->type,
+		.channel = mem_strdup(channel),
+		.done = done,
+		.arg = arg};
+	time_format(clock_wall_ms(), t->began);
 	DL_APPEND(n->trials, t);
-	struct outgoing out = {t->key, t->body, c->conf->timeout_ms};
-	t->delivery = c->type->start(c->state, &out, on_answer, t);
-	ensure(t->delivery); /* every audience may see a test */
+	advance(t);
 	return true;
 }

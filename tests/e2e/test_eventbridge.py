@@ -58,10 +58,14 @@ class EventBridge:
                 and given["Signature"] == signature(self.secret, stamp[:8], text))
 
     def take(self, path: str, headers: dict[str, str], body: bytes) -> tuple[int, dict[str, Any]]:
-        if headers.get("x-amz-target") != "AWSEvents.PutEvents" or headers.get("content-type") != "application/x-amz-json-1.1":
+        operation = headers.get("x-amz-target")
+        if operation not in ("AWSEvents.PutEvents", "AWSEvents.DescribeEventBus") or headers.get("content-type") != "application/x-amz-json-1.1":
             return 400, {"__type": "UnknownOperationException"}
         if not self.is_signed(path, headers, body):
             return 400, {"__type": "InvalidSignatureException"}
+        if operation == "AWSEvents.DescribeEventBus":
+            refusal = {"default": None, "private": "AccessDeniedException"}.get(json.loads(body)["Name"], "ResourceNotFoundException")
+            return (400, {"__type": refusal}) if refusal else (200, {"Name": "default"})
         (entry,) = json.loads(body)["Entries"]
         error = self.answers.pop(0) if self.answers else None
         if error:
@@ -78,13 +82,14 @@ def test_eventbridge(lab: Lab) -> None:
     channel = {"name": "aws", "eventbridge": "default", "region": REGION, "access_key": ID, "endpoint": f"http://127.0.0.1:{bridge.port}/",
                "secret_key_file": write(lab.file("secret"), secret + "\n", 0o600)}
     wrong = {**channel, "name": "wrong", "secret_key_file": write(lab.file("wrong"), secret[1:] + "\n", 0o600)}
-    c = lab.coordinator(channels=[channel, wrong]).start()
+    c = lab.coordinator(channels=[channel, wrong, *({**channel, "name": bus, "eventbridge": bus} for bus in ("typo", "private"))]).start()
     said = lab.cli(c, "channel", "test", "aws")
     equal(said.returncode, 0, f"a test message: {said.stdout}{said.stderr}")
     (entry,) = wait_for(lambda: bridge.entries, "the event")
     equal((entry["Source"], entry["DetailType"], entry["EventBusName"]), ("quorate", "quorate channel.test", "default"), "the event")
     equal(json.loads(entry["Detail"])["data"], {"tested": "aws"}, "its detail")
-    for name, words in (("aws", "ThrottlingException"), ("wrong", "does not accept the access key")):
+    for name, words in (("aws", "ThrottlingException"), ("wrong", "does not accept the access key"), ("typo", "the event bus does not exist")):
         said = lab.cli(c, "channel", "test", name)
         equal(said.returncode, 1, f"the exit status for {name}")
         check(words in said.stdout + said.stderr, f"{name}: {said.stdout}{said.stderr}")
+    equal(lab.cli(c, "channel", "test", "private").returncode, 0, "a test with a key that may not describe the bus")

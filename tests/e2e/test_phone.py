@@ -165,6 +165,14 @@ def test_phone_try(lab: Lab) -> None:
     equal([call.fields["To"] for call in twilio.calls], [AWAKE, AWAKE], "the calls")
     equal((twilio.calls[0].heard, twilio.problems), (["This is a test of the channel night"], []), "what is said")
 
+    def voicemail(call: Call) -> None:
+        call.answer(by="machine_start")
+        call.end()
+
+    twilio.people[AWAKE] = voicemail
+    said = lab.cli(c, "channel", "test", "night")
+    check(said.returncode == 1 and "voicemail" in said.stdout + said.stderr, f"a call that a machine answers: {said.stdout}{said.stderr}")
+
 
 @needs()
 def test_phone_old_tls(lab: Lab) -> None:

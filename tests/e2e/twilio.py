@@ -26,6 +26,7 @@ class Call:
     def __init__(self, twilio: "Twilio", fields: dict[str, str]) -> None:
         self.twilio, self.fields, self.sid = twilio, fields, "CA" + secrets.token_hex(16)
         self.heard: list[str] = []
+        self.documents: list[ET.Element] = []  # the TwiML of each response
         self.action: str | None = None
 
     def request(self, url: str, status: str, **more: str) -> str:
@@ -38,12 +39,14 @@ class Call:
         """Takes TwiML: what is said, and where the next key goes."""
         response = ET.fromstring(answer)
         assert response.tag == "Response", answer
+        self.documents.append(response)
         self.heard += [say.text or "" for say in response.iter("Say")]
         gather = response.find("Gather")
         self.action = gather.get("action") if gather is not None else None
 
-    def answer(self) -> None:
-        self.hear(self.request(self.fields["Url"], "in-progress"))
+    def answer(self, by: str = "human") -> None:
+        detected = {"AnsweredBy": by} if "MachineDetection" in self.fields else {}
+        self.hear(self.request(self.fields["Url"], "in-progress", **detected))
 
     def press(self, key: str) -> None:
         assert self.action, f"nothing waits for a key after {self.heard}"

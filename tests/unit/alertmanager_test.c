@@ -4,6 +4,7 @@
 
 #include "coordinator/conf.h"
 #include "coordinator/notify/channels/alertmanager.h"
+#include "proto/base/text.h"
 
 #define ALERT(more)                                                                                \
 	"\"data\":{\"id\":\"01a2\",\"case\":\"K7F-2QX\",\"kind\":\"down\",\"severity\":"           \
@@ -76,6 +77,22 @@ static void what_is_no_alert_is_not_sent(void **state UNUSED)
 	json_decref(list);
 	assert_null(convert("{\"type\":\"organization.jumped\",\"data\":{}}"));
 	assert_null(convert("{\"type\":\"alerts.opened\",\"data\":{\"alerts\":[{}]}}"));
+}
+
+static void each_problem_of_the_coordinator_has_its_labels_and_start(void **state UNUSED)
+{
+	static const char *const cases[][2] = {{"backup", "regular"}, {"standby", "missing"}};
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		char *body = mem_printf(
+			"{\"type\":\"coordinator.degraded\",\"timestamp\":\"2026-11-21T18:30:53.000Z\",\"data\":{\"%s\":\"%s\"}}",
+			cases[i][0], cases[i][1]);
+		json_t *list = convert(body), *alert = json_array_get(list, 0);
+		assert_string_equal(
+			value_text(json_object_get(alert, "labels"), cases[i][0], ""), cases[i][1]);
+		assert_string_equal(value_text(alert, "startsAt", ""), "2026-11-21T18:30:53.000Z");
+		json_decref(list);
+		free(body);
+	}
 }
 
 /* ---- open alerts are sent again */
@@ -212,6 +229,7 @@ int main(void)
 		cmocka_unit_test(labels_are_the_identity_of_an_alert),
 		cmocka_unit_test(an_alert_ends_when_it_closes_or_gets_other_labels),
 		cmocka_unit_test(what_is_no_alert_is_not_sent),
+		cmocka_unit_test(each_problem_of_the_coordinator_has_its_labels_and_start),
 		STAGED(open_alerts_are_sent_again),
 		STAGED(what_closes_meanwhile_ends_once_more),
 		cmocka_unit_test(it_takes_no_grouped_messages),

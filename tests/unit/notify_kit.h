@@ -232,8 +232,7 @@ struct stage {
 static const int64_t quick_ms[] = {10};
 static const struct pace_waits quick = {quick_ms, 1};
 static const struct outbox_times patient = {&quick, &quick, DAY_MS, DAY_MS, DAY_MS};
-/* The same, for a fraction of a second only. A message in flight does not expire, so the expiry
- * check must not coincide with every retry. */
+/* The same, for a fraction of a second only. */
 static const struct outbox_times hasty = {&quick, &quick, 200, 23, DAY_MS};
 /* What failed is not tried again by itself. */
 static const int64_t never_ms[] = {DAY_MS};

@@ -73,7 +73,8 @@ static void each_format_is_that_of_its_documents(void **state UNUSED)
 		{KEREL, OPENED, "alert.closedAt", "nothing"},
 		{KEREL, CLOSED, "alert.status", "\"ok\""},
 		{KEREL, CLOSED, "alert.isOpen", "false"},
-		{KEREL, CLOSED, "alert.trigger", "\"manual\""},
+		{KEREL, CLOSED, "alert.trigger", "\"manual close\""},
+		{KEREL, OPENED, "alert.createdAt", "1795285852000"},
 		{KEREL, CLOSED, "alert.closedAt", "1795286400"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)

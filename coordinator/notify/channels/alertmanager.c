@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Alertmanager, API v2 (prometheus.io, "Alerts API"). The labels of an alert are its identity, so they have nothing that
- * changes while the alert lasts. What changes stands in the annotations. Alertmanager forgets an alert that is not repeated.
+ * Alertmanager, API v2 (prometheus.io, "Alerts API"). The labels of an alert are its identity, so each set of labels
+ * that was sent needs an end of its own. Alertmanager forgets an alert that is not repeated.
  */
 #include "coordinator/notify/channels/alertmanager.h"
 
@@ -115,7 +115,8 @@ static void add_alert(json_t *list, json_t *labels, const json_t *message, const
 {
 	const json_t *data = json_object_get(message, "data");
 	const char *url = value_text(data, "url", NULL),
-		   *starts_at = value_text(data, "started_at", value_text(data, "opened_at", NULL));
+		   *starts_at = value_text(data, "started_at",
+			   value_text(data, "opened_at", value_text(message, "timestamp", NULL)));
 	json_t *alert =
 		json_pack("{s:o, s:o}", "labels", labels, "annotations", annotations_of(message));
 	if (starts_at)
@@ -127,8 +128,7 @@ static void add_alert(json_t *list, json_t *labels, const json_t *message, const
 	json_array_append_new(list, alert);
 }
 
-/* An alert whose kind or severity has changed has other labels than before. So the alert with the labels of its beginning
- * has ended for Alertmanager. */
+/* An alert that changed under an older version has no list "superseded". Only its first kind and severity are known. */
 static void end_opening(json_t *list, const json_t *data, const json_t *message)
 {
 	const char *kind = value_text(data, "opening.kind", NULL),
@@ -141,15 +141,44 @@ static void end_opening(json_t *list, const json_t *data, const json_t *message)
 		value_text(data, "changed_at", value_text(message, "timestamp", NULL)));
 }
 
+static json_t *present_labels(const json_t *alert)
+{
+	return labels_of(
+		alert, value_text(alert, "kind", "alert"), value_text(alert, "severity", NULL));
+}
+
+/* Ends the labels that the latest change has replaced by PRESENT. The closing ends ALL earlier ones, because a channel need
+ * not have got every change. */
+static void end_superseded(json_t *list, const json_t *present, const json_t *message, bool all)
+{
+	const json_t *superseded = value_at(message, "data.superseded");
+	size_t n = json_array_size(superseded);
+	for (size_t i = all || n == 0 ? 0 : n - 1; i < n; i++) {
+		const json_t *earlier = json_array_get(superseded, i);
+		json_t *labels = present_labels(earlier);
+		if (json_equal(labels, present))
+			json_decref(labels);
+		else
+			add_alert(list, labels, message, value_text(earlier, "until", NULL));
+	}
+}
+
 static void add_document(json_t *list, const json_t *message)
 {
 	const json_t *data = json_object_get(message, "data");
-	if (strcmp(value_text(message, "type", ""), "alert.changed") == 0)
-		end_opening(list, data, message);
-	add_alert(list,
-		labels_of(data, value_text(data, "kind", "alert"),
-			value_text(data, "severity", NULL)),
-		message, value_text(data, "closed_at", NULL));
+	const char *type = value_text(message, "type", ""),
+		   *closed_at = value_text(data, "closed_at", NULL);
+	bool closing = strcmp(type, "alert.closed") == 0;
+	if (closed_at && !closing) /* a comment on an alert that has ended already */
+		return;
+	json_t *labels = present_labels(data);
+	if (closing || strcmp(type, "alert.changed") == 0) {
+		if (json_object_get(data, "superseded"))
+			end_superseded(list, labels, message, closing);
+		else
+			end_opening(list, data, message);
+	}
+	add_alert(list, labels, message, closed_at);
 }
 
 /* All open alerts. Each gets the text of an alert that has just opened or closed. */
@@ -171,13 +200,16 @@ static void add_own(json_t *list, const json_t *message, const char *type)
 {
 	const json_t *data = json_object_get(message, "data");
 	bool test = strcmp(type, "channel.test") == 0,
-	     recovered = strcmp(type, "coordinator.recovered") == 0;
-	int64_t lasts_ms = recovered ? 0 : test ? MINUTE_MS : DAY_MS;
-	char ends_at[TIME_TEXT_SIZE];
+	     ended = strcmp(type, "coordinator.recovered") == 0 ||
+		     json_is_true(json_object_get(data, "ended"));
+	const char *part = notify_part_of(data);
+	char later[TIME_TEXT_SIZE];
+	time_format(clock_wall_ms() + (test ? MINUTE_MS : DAY_MS), later);
 	json_t *labels = labels_of(NULL, test ? "test" : "coordinator", test ? NULL : "warning");
-	set_label(labels, "channel", value_text(data, test ? "tested" : "channel", NULL));
-	set_label(labels, "store", value_text(data, "store", NULL));
-	add_alert(list, labels, message, time_format(clock_wall_ms() + lasts_ms, ends_at));
+	set_label(labels, "channel", value_text(data, "tested", NULL));
+	if (part)
+		set_label(labels, part, value_text(data, part, NULL));
+	add_alert(list, labels, message, ended ? value_text(message, "timestamp", NULL) : later);
 }
 
 json_t *alertmanager_list(const json_t *message)

@@ -174,20 +174,55 @@ static char *make_request(const struct eventbridge *e, const struct outgoing *m)
 	return out;
 }
 
+/* Takes REQUEST, the body for OPERATION. */
+static struct post make_post(
+	const struct eventbridge *e, const char *operation, char *request, int64_t timeout_ms)
+{
+	struct curl_slist *headers =
+		post_header(NULL, mem_strdup("Content-Type: application/x-amz-json-1.1"));
+	return (struct post){.url = e->url,
+		.headers =
+			post_header(headers, mem_printf("X-Amz-Target: AWSEvents.%s", operation)),
+		.body = request,
+		.timeout_ms = timeout_ms,
+		.signer = e->signer,
+		.user = e->options->access_key,
+		.password = e->secret};
+}
+
 static struct delivery *eventbridge_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
 	const struct eventbridge *e = state;
-	struct curl_slist *headers =
-		post_header(NULL, mem_strdup("Content-Type: application/x-amz-json-1.1"));
-	struct post post = {.url = e->url,
-		.headers = post_header(headers, mem_strdup("X-Amz-Target: AWSEvents.PutEvents")),
-		.body = make_request(e, m),
-		.timeout_ms = m->timeout_ms,
-		.judge = judge,
-		.signer = e->signer,
-		.user = e->options->access_key,
-		.password = e->secret};
+	struct post post = make_post(e, "PutEvents", make_request(e, m), m->timeout_ms);
+	post.judge = judge;
+	return post_start(e->curl, &post, done, arg);
+}
+
+/* ---- a test */
+
+/* The key need not have the right to describe the bus. The test event that follows reports every other error. */
+static void judge_bus(const struct post_answer *answer, struct delivery_result *out)
+{
+	if (answer->code != CURLE_OK || answer->status < 400 ||
+		!strstr(answer->text, "ResourceNotFoundException"))
+		return;
+	out->outcome = DELIVERY_GONE;
+	snprintf(out->error, sizeof(out->error),
+		"the event bus does not exist in this account and region");
+}
+
+/* PutEvents reports success for a bus that does not exist, and drops the event. */
+static struct delivery *eventbridge_verify(
+	void *state, int64_t timeout_ms, delivery_fn done, void *arg)
+{
+	const struct eventbridge *e = state;
+	json_t *request = json_pack("{s:s}", "Name", e->options->bus);
+	struct post post =
+		make_post(e, "DescribeEventBus", json_dumps(request, JSON_COMPACT), timeout_ms);
+	ensure(post.body);
+	json_decref(request);
+	post.judge = judge_bus;
 	return post_start(e->curl, &post, done, arg);
 }
 
@@ -196,5 +231,6 @@ const struct channel_type eventbridge_channel = {
 	.open = eventbridge_open,
 	.close = eventbridge_close,
 	.start = eventbridge_start,
+	.verify = eventbridge_verify,
 	.cancel = post_cancel,
 };

@@ -49,28 +49,49 @@ static const struct schema options_schema = {.name = "pagerduty",
 
 /* ---- events */
 
-/* NULL: a pager does not need to know. */
-static const char *action_of(const char *type)
+/*
+ * NULL: PagerDuty gets no event. A trigger after a resolve opens a new incident, so only messages whose incident will be
+ * resolved may trigger: a comment on an acknowledged or closed alert does not.
+ */
+static const char *action_of(const json_t *message)
 {
-	static const char *const actions[][2] = {{"alert.reminder", NULL}, {"alert.action", NULL},
-		{"organization.jumped", NULL}, {"alert.closed", "resolve"},
-		{"alerts.closed", "resolve"}, {"coordinator.recovered", "resolve"},
-		{"alert.acknowledged", "acknowledge"}};
+	static const char *const actions[][2] = {{"alert.opened", "trigger"},
+		{"alert.acknowledged", "acknowledge"}, {"alert.closed", "resolve"},
+		{"coordinator.degraded", "trigger"}, {"coordinator.recovered", "resolve"}};
+	const char *type = value_text(message, "type", "");
 
+	if (strcmp(type, "channel.test") == 0)
+		return json_is_true(value_at(message, "data.ended")) ? "resolve" : "trigger";
+	if (strcmp(type, "alert.changed") == 0)
+		return strcmp(value_text(message, "data.state", "open"), "open") == 0 ? "trigger"
+										      : NULL;
 	for (size_t i = 0; i < ARRAY_LEN(actions); i++)
 		if (strcmp(type, actions[i][0]) == 0)
 			return actions[i][1];
-	return "trigger";
+	return NULL;
 }
 
-/* What the incident is about: an alert, the alerts of an organization, or a part of the coordinator such as "channel-chat". */
-static char *incident_of(const struct bulletin *bulletin, const json_t *data)
+/* The dedup key: that of an alert, of one test, or of a part of the coordinator such as "channel-chat". */
+static char *incident_of(const struct bulletin *bulletin, const json_t *message)
 {
-	const char *name = json_object_iter_key(json_object_iter((json_t *)(uintptr_t)data));
+	const json_t *data = json_object_get(message, "data");
+	const char *part = notify_part_of(data);
 
-	return bulletin->alert ? mem_strdup(bulletin->alert)
-			       : mem_printf("quorate-%s-%.200s", name ? name : "?",
-					 value_text(data, name ? name : "?", "?"));
+	if (bulletin->alert)
+		return mem_strdup(bulletin->alert);
+	if (part)
+		return mem_printf("quorate-%s-%.200s", part, value_text(data, part, ""));
+	return mem_printf("quorate-tested-%.200s-%s", value_text(data, "tested", ""),
+		value_text(message, "timestamp", ""));
+}
+
+/* PagerDuty accepts critical, error, warning and info. It rejects quorate's "unknown". */
+static const char *severity_of(const json_t *data)
+{
+	const char *severity = value_text(data, "severity", "");
+
+	return strcmp(severity, "critical") == 0 || strcmp(severity, "warning") == 0 ? severity
+										     : "error";
 }
 
 /* What people see of the incident. */
@@ -82,8 +103,8 @@ static json_t *payload_of(const struct bulletin *bulletin, const json_t *message
 		utf8_clean(bulletin->headline, strlen(bulletin->headline), SUMMARY_MAX_BYTES);
 	json_t *payload = json_pack("{s:s, s:s, s:s, s:s, s:{s:s}}", "summary", summary, "source",
 		value_text(json_object_get(data, "monitor"), "name", "quorate"), "severity",
-		value_text(data, "severity", "error"), "timestamp",
-		value_text(message, "timestamp", ""), "custom_details", "text", text);
+		severity_of(data), "timestamp", value_text(message, "timestamp", ""),
+		"custom_details", "text", text);
 
 	free(summary);
 	free(text);
@@ -94,11 +115,11 @@ char *pager_event(const struct pager_options *options, const char *body)
 {
 	struct bulletin *bulletin = bulletin_new(body, &options->style);
 	json_t *message = json_loads(body, 0, NULL);
-	const char *action = action_of(value_text(message, "type", "?"));
+	const char *action = action_of(message);
 	char *out = NULL;
 
 	if (bulletin && action) {
-		char *incident = incident_of(bulletin, json_object_get(message, "data"));
+		char *incident = incident_of(bulletin, message);
 		json_t *event = json_pack("{s:s, s:s, s:s}", "routing_key", options->key,
 			"event_action", action, "dedup_key", incident);
 		if (strcmp(action, "trigger") == 0)
@@ -162,6 +183,7 @@ static struct delivery *pager_start(
 /* An integration takes about 120 events a minute. */
 const struct channel_type pagerduty_channel = {
 	.options = &options_schema,
+	.ignores_grouping = true,
 	.rate = {.interval_ms = 500, .burst = 20},
 	.open = pager_open,
 	.close = free,

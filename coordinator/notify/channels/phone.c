@@ -27,7 +27,7 @@
 #define CALLS_PATH      "/api/v1/calls/"
 #define TOKEN_MAX_BYTES 128
 #define SECRET_BYTES    24
-#define RING_S          "25"            /* a voicemail answers after about 30 s */
+#define RING_S          "20" /* Twilio may add 5 s, and a voicemail answers after about 30 s */
 #define TALK_MAX_MS     INT64_C(300000) /* for a call of which nothing is heard any more */
 #define REFUSED_WAIT_MS 1000
 #define ROUNDS          3 /* how often the whole list is called */
@@ -143,6 +143,7 @@ struct delivery {
 	bool nine;                         /* the last key of this call was a 9 */
 	size_t more;             /* how many more alerts the person of this call has heard of */
 	bool test;               /* the first number is called once, and only hears the message */
+	bool placed;             /* Twilio has accepted a call */
 	bool reacted;            /* somebody has pressed a key that counts, or has heard the test */
 	struct delivery *asking; /* the request for a call, while Twilio has not answered */
 	struct timer timer;      /* begins the next call, or ends the delivery */
@@ -236,6 +237,7 @@ static void finish(struct delivery *d, enum delivery_outcome outcome, const char
 	if (error)
 		snprintf(result.error, sizeof(result.error), "%s", error);
 	result.outcome = outcome;
+	result.unanswered = d->placed;
 	delivery_free(d);
 	done(arg, &result);
 }
@@ -263,6 +265,7 @@ static void on_asked(void *arg, const struct delivery_result *result)
 	struct delivery *d = arg;
 	d->asking = NULL;
 	if (result->outcome == DELIVERY_DONE) {
+		d->placed = true;
 		timer_set(&d->timer, TALK_MAX_MS);
 		return;
 	}
@@ -283,10 +286,14 @@ static void ask_for_call(struct delivery *d)
 	d->more = 0;
 	char *url = mem_printf("%s%s", phone->callback_url, d->secret);
 	struct post_pair form[] = {{"To", phone->number[d->calls++ % phone->n]},
-		{"From", phone->from}, {"Url", url}, {"StatusCallback", url}, {"Timeout", RING_S}};
+		{"From", phone->from}, {"Url", url}, {"StatusCallback", url}, {"Timeout", RING_S},
+		{"MachineDetection", "Enable"}};
+	/* Only a test uses the last field. Detection delays the message, and can mistake a person for a machine; an alert needs
+	 * a key anyway. */
+	size_t n_fields = ARRAY_LEN(form) - !d->test;
 	struct post post = {.url = phone->url,
 		.headers = post_header(NULL, mem_strdup(phone->authorization)),
-		.body = post_form(form, ARRAY_LEN(form)),
+		.body = post_form(form, n_fields),
 		.timeout_ms = d->timeout_ms,
 		.judge = judge};
 	d->asking = post_start(phone->tools.curl, &post, on_asked, d);
@@ -378,6 +385,12 @@ static bool is_over(const char *status)
 	return false;
 }
 
+/* The other values are "human" and "unknown". */
+static bool is_machine(const char *answered_by)
+{
+	return strncmp(answered_by, "machine", 7) == 0 || strcmp(answered_by, "fax") == 0;
+}
+
 static char *say(const struct delivery *d, enum phone_phrase phrase, const char *url)
 {
 	enum bulletin_language language = (enum bulletin_language)d->phone->style.language;
@@ -402,7 +415,10 @@ static enum phone_phrase react(
 	const char *keys = value_text(form, "Digits", "");
 	bool over = is_over(value_text(form, "CallStatus", ""));
 	enum phone_phrase phrase = PHONE_ALERT;
-	if (d->test)
+	if (d->test && is_machine(value_text(form, "AnsweredBy", "")))
+		snprintf(d->result.error, sizeof(d->result.error),
+			"a voicemail or a fax has answered");
+	else if (d->test)
 		d->reacted = d->reacted || !over;
 	else if (!over && keys[0])
 		phrase = press(d, keys[0], out);
