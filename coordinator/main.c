@@ -24,6 +24,7 @@
 #include "coordinator/backup/record.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/incidents.h"
 #include "coordinator/cluster/stand_by.h"
 #include "coordinator/status_line.h"
 #include "coordinator/statuspages/statuspages.h"
@@ -60,6 +61,7 @@ struct options {
 };
 
 struct program {
+	struct incidents *incidents;
 	struct coordinator c;
 	struct options options;
 	struct watch_signal term, interrupt, hangup;
@@ -413,6 +415,8 @@ static int open_parts(struct program *p)
 		return -1;
 	notify_set_open_alerts(c->notify, alerts_open_documents, c->alerts);
 	alerts_set_registry(c->alerts, c->registry);
+	if (!(p->incidents = incidents_open(c)))
+		return -1;
 	notify_on_trouble(c->notify, on_channel_trouble, p);
 	if (!(c->verdicts = verdicts_new(c)) || !(c->fleet = fleet_open(c)))
 		return -1;
@@ -464,6 +468,8 @@ static void close_parts(struct program *p)
 		cluster_stop(c->cluster);
 	statuspages_close(c->statuspages);
 	links_close(c->links);
+	incidents_close(p->incidents);
+	p->incidents = NULL;
 	if (c->alerts)
 		alerts_free(c->alerts);
 	if (c->registry)

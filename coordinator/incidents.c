@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/incidents.h"
+
+#include "coordinator/alerts/alerts.h"
+#include "coordinator/cluster/cluster.h"
+#include "coordinator/coordinator.h"
+#include "coordinator/notify/notify.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/rand.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <utlist.h>
+
+/* The parts of a new run get this much time to detect a problem again. */
+#define REVIEW_MS 10000
+
+struct incident {
+	struct incident *prev, *next;
+	struct id id;     /* in the store */
+	json_t *data;     /* of the message that announced it */
+	const char *part; /* static; see notify_part_of() */
+	bool inherited;   /* an earlier run announced it, and this one has not */
+};
+
+struct incidents {
+	struct coordinator *c;
+	struct incident *list;
+	struct alert_listener *listener;
+	struct timer review; /* runs while an incident is inherited */
+};
+
+static struct incident *add(struct incidents *all, const struct id *id, const json_t *data)
+{
+	struct incident *one = mem_alloc(sizeof(*one));
+
+	*one = (struct incident){
+		.id = *id, .data = json_deep_copy(data), .part = notify_part_of(data)};
+	DL_APPEND(all->list, one);
+	return one;
+}
+
+static void drop(struct incidents *all, struct incident *one)
+{
+	DL_DELETE(all->list, one);
+	json_decref(one->data);
+	free(one);
+}
+
+static struct incident *find(const struct incidents *all, const json_t *data)
+{
+	struct incident *one = all->list;
+
+	while (one && !json_equal(json_object_get(one->data, one->part),
+			      json_object_get(data, one->part)))
+		one = one->next;
+	return one;
+}
+
+/* Listeners get an event before the outbox sends it, so an incident is stored before any receiver knows of it. */
+static void on_event(void *arg, int64_t sequence UNUSED, const json_t *event)
+{
+	struct incidents *all = arg;
+	const char *type = value_text(event, "type", "");
+	const json_t *data = json_object_get(event, "data");
+	bool begins = strcmp(type, "coordinator.degraded") == 0;
+
+	if ((!begins && strcmp(type, "coordinator.recovered") != 0) || !notify_part_of(data))
+		return;
+	struct incident *one = find(all, data);
+	if (one)
+		one->inherited = false;
+	if (begins == (one != NULL))
+		return;
+	struct store_batch *b = store_batch_new(all->c->store);
+	if (begins) {
+		char name[ID_TEXT_SIZE];
+		struct id id = id_new();
+		store_put(b, STORE_INCIDENT, &id, id_format(&id, name), add(all, &id, data)->data);
+	} else {
+		store_remove(b, STORE_INCIDENT, &one->id);
+		drop(all, one);
+	}
+	store_submit(all->c->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+static bool lasts(const struct coordinator *c, const struct incident *one)
+{
+	const char *name = value_text(one->data, one->part, "");
+
+	if (strcmp(one->part, "channel") == 0)
+		return notify_has_trouble(c->notify, name);
+	if (strcmp(one->part, "backup") == 0)
+		return c->backup_problem != NULL;
+	if (strcmp(one->part, "standby") == 0)
+		return c->cluster && cluster_others(c->cluster) == 0;
+	for (int part = 0; part < STORE_PART_COUNT; part++)
+		if (strcmp(name, store_part_names[part]) == 0)
+			return c->store_problem[part] != NULL;
+	return false;
+}
+
+static void review(void *arg)
+{
+	struct incidents *all = arg;
+	struct incident *one, *next;
+
+	DL_FOREACH_SAFE (all->list, one, next) {
+		if (!one->inherited)
+			continue;
+		if (lasts(all->c, one)) {
+			timer_set(&all->review, REVIEW_MS);
+			continue;
+		}
+		json_t *data = json_copy(one->data);
+		json_object_set_new(data, "detail", json_null());
+		one->inherited = false;
+		alerts_announce(all->c->alerts, "coordinator.recovered", data);
+	}
+}
+
+/* A channel shows its health only when it has a message to send, so a restart is no evidence that it works. */
+static void load(void *arg, const struct id *id, const json_t *data)
+{
+	struct incidents *all = arg;
+	const char *channel = value_text(data, "channel", NULL);
+
+	if (!notify_part_of(data)) /* a newer version wrote it */
+		return;
+	add(all, id, data)->inherited = true;
+	if (channel)
+		notify_resume_trouble(
+			all->c->notify, channel, value_text(data, "detail", "it failed"));
+	timer_set(&all->review, REVIEW_MS);
+}
+
+struct incidents *incidents_open(struct coordinator *c)
+{
+	struct incidents *all = mem_alloc(sizeof(*all));
+
+	all->c = c;
+	timer_init(&all->review, c->loop, review, all);
+	all->listener = alerts_listen(c->alerts, on_event, all);
+	if (store_each(c->store, STORE_INCIDENT, load, all) == 0)
+		return all;
+	log_error("incidents.unreadable msg=\"the coordinator's open problems cannot be read\"");
+	incidents_close(all);
+	return NULL;
+}
+
+void incidents_close(struct incidents *all)
+{
+	if (!all)
+		return;
+	alerts_unlisten(all->c->alerts, all->listener);
+	timer_clear(&all->review);
+	while (all->list)
+		drop(all, all->list);
+	free(all);
+}
