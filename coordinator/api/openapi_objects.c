@@ -159,7 +159,7 @@ OBJECT(alert) = {
 	{"reopened_by?", "text", NULL},
 	{"past_acts?", "[past_act]", "What people did before it was reopened, the last 20."},
 	{"held_ms?", "integer", "For how long it was held back before it opened."},
-	{"superseded?", "[object]", "The kind, severity, labels and names that it had earlier, each with `until`; the latest 16."},
+	{"superseded?", "[any]", "The kind, severity, labels and names that it had earlier, each with `until`; the latest 16."},
 	{"holds_back?", "[text]", "Monitors that need this one and open no alert of their own meanwhile: their names, the first 50."},
 	{"changed_at?", "time", NULL},
 	{"opening?", "object&evidence", "What it was opened with, once it changed."},
