@@ -15,14 +15,14 @@ RESOLVE_SECONDS = 4  # Alertmanager ends an alert that was not repeated for so l
 class Alertmanager(Child):
     """Debian's Alertmanager, without a cluster. It reports to RECEIVER as it does to people."""
 
-    def __init__(self, lab: Lab, receiver: Receiver) -> None:
+    def __init__(self, lab: Lab, receiver: Receiver, resolve_seconds: int = RESOLVE_SECONDS) -> None:
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         program = os.path.join(PEERS, "prometheus-alertmanager")
         if not os.path.exists(program):
             raise Failure("build/peers/bin/prometheus-alertmanager is missing: run sh tests/peers.sh")
         conf = write(lab.file("alertmanager.yml"), json.dumps({
-            "global": {"resolve_timeout": f"{RESOLVE_SECONDS}s"},
+            "global": {"resolve_timeout": f"{resolve_seconds}s"},
             "route": {"receiver": "people", "group_by": ["alertname"], "group_wait": "100ms", "group_interval": "200ms"},
             "receivers": [{"name": "people", "webhook_configs": [{"url": receiver.url}]}]}))
         # Debian's program reads its templates from /usr/share only, so these are put there, for it alone
@@ -83,3 +83,37 @@ def test_alertmanager(lab: Lab) -> None:
         return [d.json["status"] for d in people.deliveries if d.json["groupLabels"] == {"alertname": "down"}]
     wait_for(lambda: told()[-1:] == ["resolved"], "Alertmanager's message about the end")
     equal(told().count("resolved"), 1, f"one end, and none before; all messages: {told()}")
+
+
+@needs("netns", "peers", seconds=30)
+def test_alertmanager_identities(lab: Lab) -> None:
+    """Every set of labels that was sent is ended, after changes of severity, a restart and a new name: in Alertmanager and in its webhook form."""
+    hook, manager = Receiver(lab, "hook"), Alertmanager(lab, Receiver(lab, "people"), resolve_seconds=3600)
+    manager.up()
+    value = lab.file("value.json")
+    site = Site(lab, rules=f"location = /value {{ alias {value}; open_file_cache off; }}")
+    c = lab.coordinator(channels=[{"name": "am", "alertmanager": manager.url, "kinds": ["value"]},
+                                  {**hook.channel, "format": "alertmanager", "kinds": ["value"]}]).start()
+
+    def expect(n: int, *severities: str) -> None:
+        os.replace(write(value + ".new", json.dumps({"n": n})), value)
+        wait_for(lambda: tuple(a["labels"]["severity"] for a in manager.firing()) == severities, f"only {severities} in Alertmanager", 60)
+
+    expect(1)
+    lab.trio(c)
+    queue = lab.monitor(c, "queue", "http", site.url + "value", labels={"team": "web"},
+                        expect={"value": {"json": "/n", "above": {"warning": 100, "critical": 1000}}})
+    expect(200, "warning")
+    expect(2000, "critical")
+    c.kill()
+    c.start()
+    expect(200, "warning")
+    path = f"/api/v1/monitors/{queue}"
+    c.api.must("PUT", path, {**c.api.must("GET", path), "name": "backlog", "labels": {"team": "data"}})
+    expect(1)
+    equal(lab.cli(c, "channel", "test", "hook").returncode, 0, "a test message")
+
+    def statuses() -> dict[tuple[str, ...], str]:
+        return {tuple(sorted(a["labels"].values())): a["status"] for d in hook.deliveries for a in d.json["alerts"]}
+    wait_for(lambda: set(statuses().values()) == {"resolved"}, "the end of all labels at the webhook")
+    check(len(statuses()) >= 4, f"two severities, the new name and the test: {statuses()}")
