@@ -8,6 +8,7 @@ PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils
 	man-db ansible-core
 PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
 PACKAGES_browser := chromium chromium-driver
+PACKAGES_providers := python3-botocore
 
 .PHONY: e2e released cluster mutants cluster-mutants
 
@@ -21,9 +22,9 @@ e2e: all | build/deps/check
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
 
-# The packages of a generated client. Node.js may come from elsewhere than Debian.
-build/client/.done: tests/client/package-lock.json
-	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/client/package.json $< $(@D)
+# The packages of a generated client, and the SDKs of notification providers. Node.js may come from elsewhere than Debian.
+build/client/.done build/providers/.done: build/%/.done: tests/%/package-lock.json
+	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/$*/package.json $< $(@D)
 	$(Q)npm ci --prefix $(@D) --silent --ignore-scripts --no-audit --no-fund && touch $@
 
 cluster:

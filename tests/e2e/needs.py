@@ -46,6 +46,7 @@ NEEDS = {
     "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),
     "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
+    "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),
     "uml": Need("User-Mode Linux", "build/deps/long"),
     "released": Need("the released versions", "released", "build/released"),
     "deb": Need("the Debian packages", "deb", "build/deb"),
@@ -74,7 +75,7 @@ class Declaration(NamedTuple):
             return []
         if "long" in self.needs:
             ordinary = "long"
-        elif {"servers", "browser", "client"} & set(self.needs):
+        elif {"servers", "browser", "client", "providers"} & set(self.needs):
             ordinary = "services"
         else:
             ordinary = "check" if self.check else "e2e"

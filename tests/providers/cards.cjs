@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: MIT
+// Reads a list of Adaptive Cards from standard input, and prints for each one the errors that Microsoft's library finds.
+const { readFileSync } = require("node:fs");
+const { AdaptiveCard, SerializationContext } = require("adaptivecards");
+
+/**
+ * @param {object} document
+ * @returns {string[]}
+ */
+function errorsOf(document) {
+  const card = new AdaptiveCard();
+  const context = new SerializationContext();
+  card.parse(document, context);
+  const parsing = Array.from({ length: context.eventCount }, (_, i) => context.getEventAt(i));
+  return [...parsing, ...card.validateProperties().validationEvents].map((event) => event.message);
+}
+
+console.log(JSON.stringify(JSON.parse(readFileSync(0, "utf8")).map(errorsOf)));
