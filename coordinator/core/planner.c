@@ -302,7 +302,8 @@ static void reach(struct run *r, size_t index, const struct lead *lead);
 
 static void reach_rota(struct run *r, const struct planner_target *rota, struct lead lead)
 {
-	if (lead.due)
+	/* While the clocks stand still, a hand-over can change whether the alert reaches nobody. */
+	if (lead.due || !r->result.active)
 		wake_at_boundary(r, &rota->shifts);
 	lead.rota = rota;
 	lead.shift = span_at(
