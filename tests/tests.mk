@@ -12,6 +12,7 @@
 ## make fleet           10,000 monitors through a simulated month: false alerts, missed outages (FLEET="-m 500 -d 1": less)
 ## make year            a year of 1,000 monitors in the store, compared with a table of every second (YEAR_MONITORS=10: less)
 ## make leases          12 coordinators and 64 slots through a month of faults, 100 times: an hour (LEASES="-d 1 -n 3": less)
+## make planner         random histories of an alert against the laws of notification, and their mutants (FULL=1: 10,000)
 ## make fuzz            every fuzz target for FUZZ_SECONDS (T=name: one of them)
 ## make deps            install what the build and make check need, so that another user can run them
 ## make format          apply clang-format, and the dashboard's formatter
@@ -29,11 +30,11 @@ needing      = $(call program,$(shell grep -lE '^// needs:.*$(1)' $(UNIT_SRC)))
 UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
-SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease)
+SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease planner)
 SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch])
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
-	fleet year leases fuzz fuzz-run fuzz-replay lint format pages
+	fleet year leases planner fuzz fuzz-run fuzz-replay lint format pages
 
 deps: build/deps/build build/deps/check
 
@@ -54,6 +55,12 @@ $(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
 	$(call link,$< $(USE_SHARED) -lcmocka)
 $(SIMULATORS): $(BUILD)/tests/%: $$(call obj,$$(wildcard tests/$$*/*.c)) $(STATIC)
 	$(call link,$(filter $(BUILD)/obj/tests/%,$^) $(USE_STATIC))
+# All mutants of the planner are in one file. Their mistakes leave code unused, hence -w.
+$(BUILD)/tests/planner: $(BUILD)/obj/tests/planner/mutants.o
+$(BUILD)/obj/tests/planner/mutants.o: tests/planner/planner_mutants.py coordinator/core/planner.c $(BUILD)/.flags | build/deps/check
+	@mkdir -p $(@D)
+	$(Q)$(PYTHON) $< coordinator/core/planner.c >$(BUILD)/planner-mutants.c
+	$(Q)$(CC) $(ALL_CFLAGS) -O0 -w -fno-sanitize=all -MMD -MP -c -o $@ $(BUILD)/planner-mutants.c
 # The replay of the corpora and libFuzzer differ only in who calls the target.
 ifeq ($(SANITIZE),fuzzer)
 $(FUZZ): $(BUILD)/tests/%: $(BUILD)/obj/tests/fuzz/%.o $(STATIC)
@@ -73,7 +80,10 @@ LIMIT := timeout --kill-after=10 600
 sim: $(SIMULATORS)
 	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/fleet -m 500 -d 1 && $(LIMIT) $(BUILD)/tests/fleet -c -m 40 -d 2)
 	$(Q)$(if $(T),,for words in "$(wildcard tests/lease/*.scn)" "-d 0.1" "-d 0.1 -t" -a; do $(LIMIT) $(BUILD)/tests/lease $$words || exit 1; done)
+	$(Q)$(if $(T),,$(LIMIT) $(BUILD)/tests/planner)
 	$(Q)$(LIMIT) $< tests/sim/$(or $(T),*).scn
+planner: $(BUILD)/tests/planner
+	$(Q)$< $(MUTANT)
 fuzz-replay: $(FUZZ) | $(SHARED)
 	$(Q)passed=0 failed=0; for t in $^; do \
 		if $(LIMIT) $$t tests/fuzz/corpus/$${t##*/fuzz_}; then passed=$$((passed + 1)); else failed=$$((failed + 1)); echo "  FAIL  $$t"; fi; \

@@ -1,0 +1,70 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""Planners with one mistake each, which the simulation has to find. `planner_mutants.py PLANNER.c` prints one C file with
+a changed copy of the planner for each of them, and the table of mutants.h. The product itself has no switch for this."""
+import re
+import sys
+
+# For each mutant: the law that it breaks (7: the time of the next run), a text of the planner, and what stands there instead.
+MUTANTS = {
+    "first_member_only": (1, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
+    "shift_of_the_step": (1, "lead.at_wall_ms > r->now_wall_ms ? lead.at_wall_ms : r->now_wall_ms", "lead.at_wall_ms"),
+    "late_step": (1, "lead.at_wall_ms <= r->now_wall_ms", "lead.at_wall_ms < r->now_wall_ms"),
+    "never_default": (1, "bool matched = n > 0;", "bool matched = true;"),
+    "rename_forgets": (2, "successor = target;", "successor = NULL;"),
+    "removed_not_closed": (2, "if (h->recipients[i].recoveries)", "if (h->recipients[i].recoveries && h->recipients[i].target)"),
+    "closes_again": (2, "if (before != ALERT_CLOSED)", "if (before != ALERT_CLOSED || alert->has_news)"),
+    "always_closes": (2, "one->recoveries |= !route || route->recoveries;", "one->recoveries = true;"),
+    "update_comes_first": (2, "if (one->notified && one->target &&", "if (one->target &&"),
+    "reopens_with_update": (2, "history->n_recipients = 0;", "(void)0;"),
+    "covers_any_kind": (3, "cover->kind == alert->kind && ", ""),
+    "covers_any_severity": (3, "cover->severity >= alert->severity", "cover->severity != SEVERITY_NONE"),
+    "lapses_when_better": (3, "cover->severity >= alert->severity", "cover->severity == alert->severity"),
+    "inherits_clock": (3, "{.zero_wall_ms = reading_wall_ms(r),",
+                       "{.zero_wall_ms = h->n_clocks ? h->clocks[0].zero_wall_ms : reading_wall_ms(r),"),
+    "clocks_never_stop": (4, "move_clocks(h, now_wall_ms - h->stopped_wall_ms);", ""),
+    "pages_in_maintenance": (4, " && !alert->in_maintenance", ""),
+    "ignores_clock_step": (4, "move_clocks(h, -back_ms);", "(void)0;"),
+    "hours_never_end": (4, "return span_at(&route->hours, r->now_wall_ms) != NULL;", "return true;"),
+    "reminds_everybody": (4, "one.due = MESSAGE_NONE;",
+                          "one.due = one.target && r->result.active && r->alert->remind_ms && "
+                          "r->now_wall_ms - h->reminded_wall_ms >= r->alert->remind_ms ? MESSAGE_REMINDER : MESSAGE_NONE;"),
+    "never_the_same_again": (4, "if (lead->repeats || (", "if (("),
+    "ignores_causes": (5, " && !r.result.follows_causes", ""),
+    "pages_after_causes": (5, "alert->causes_unhandled > 0 ||", "alert->causes_unhandled > 0 || alert->causes_handled == 0 ||"),
+    "ignores_new_cause": (5, "alert->causes_unhandled > 0 || ", ""),
+    "always_reaches": (6, "history->n_recipients == 0;", "false;"),
+    "a_match_is_enough": (6, "history->n_recipients == 0;", "history->n_recipients == 0 && history->n_clocks == 0;"),
+    "step_after_hours": (6, "lead.at_wall_ms >= hours->to_wall_ms", "lead.at_wall_ms > hours->to_wall_ms"),
+    "sleeps_through_step": (7, "wake_at(r, lead.at_wall_ms);", "wake_at(r, lead.at_wall_ms + 1);"),
+    "sleeps_into_hours": (7, "wake_at_boundary(r, &route->hours);", ""),
+    "sleeps_in_maintenance": (7, "lead.due || !r->result.active", "lead.due"),
+    "sleeps_through_hand_over": (7, "wake_at_boundary(r, &rota->shifts);", "(void)0;"),
+}
+
+
+def mutate(source: str, name: str) -> str:
+    """SOURCE with the mistake NAME. Its functions and types begin with NAME, so that all copies fit into one file."""
+    _, old, new = MUTANTS[name]
+    if source.count(old) != 1:
+        sys.exit(f"{sys.argv[0]}: the planner has {old!r} {source.count(old)} times, not once: change the mutant {name}")
+    functions = "|".join(re.findall(r"^\w[^(\n]*\b(\w+)\(", source, re.M))
+    types = "|".join(re.findall(r"^struct (\w+) \{", source, re.M))
+    text = re.sub(rf"\b({functions})\(", rf"{name}_\1(", source.replace(old, new))
+    return f"planner_fn {name}_planner_run;\n" + re.sub(rf"\bstruct ({types})\b", rf"struct {name}_\1", text)
+
+
+def main(path: str) -> None:
+    with open(path) as f:
+        source = f.read()
+    print('#include "tests/planner/mutants.h"')
+    for name in MUTANTS:
+        print(mutate(source, name))
+    print("const struct mutant mutants[] = {")
+    for name, (law, _, _) in MUTANTS.items():
+        print(f'\t{{"{name}", {law}, {name}_planner_run}},')
+    print("\t{NULL, 0, NULL}};")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])
