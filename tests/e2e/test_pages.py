@@ -74,7 +74,7 @@ class Page:
         elif keys & {"door", "channels", "heartbeats", "quotas", "metrics", "single_sign_on"}:
             path = write(COORDINATOR if self.edits else os.path.join(self.machine.home, "coordinator.yml"), text)
             sh(f"quorate-coordinator -c {path} --check-config", what)
-        elif keys & {"anchors", "coordinator"}:
+        elif keys & {"anchors", "name_servers", "coordinator"}:
             path = write(os.path.join(self.machine.home, "probe.yml"), text)
             sh(f"quorate-probe -c {path} --wait --check-config", what)
         elif keys == {"programs"}:
@@ -298,7 +298,7 @@ def test_page_restore(lab: Lab) -> None:
 def test_page_containers(lab: Lab) -> None:
     """docs/containers.md: its commands for the coordinator; tests/e2e/test_containers.py runs the images."""
     m = Machine(lab).start("tokyo")
-    os.symlink(os.path.join(ROOT, "ansible"), os.path.join(m.home, "ansible"))
+    os.symlink(os.path.join(ROOT, "packaging"), os.path.join(m.home, "packaging"))
     write(os.path.join(m.home, "tokyo-1.join"), "")
     Page(m, "docs/containers.md").follow()
     equal(set(m.told_elsewhere()), {"docker", "kubectl"}, "what the laboratory cannot run")
