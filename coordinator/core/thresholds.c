@@ -51,6 +51,8 @@ static bool is_reason_of(int reason, enum threshold t)
 	case REASON_L3_LOSS:
 		return t == THRESHOLD_LOSS;
 	case REASON_CONTENT_VALUE:
+	case REASON_DOMAIN_EXPIRES:
+	case REASON_PROGRAM_WARNING:
 		return t == THRESHOLD_VALUE;
 	default:
 		return false;

@@ -83,6 +83,29 @@ static void test_threshold_tells_when_and_why(void **state)
 	kit_clear(&k);
 }
 
+/* Several check types use the threshold of values. */
+static void test_value_keeps_the_reason_of_its_check(void **state)
+{
+	static const int reasons[] = {
+		REASON_CONTENT_VALUE, REASON_DOMAIN_EXPIRES, REASON_PROGRAM_WARNING};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(reasons); i++) {
+		struct kit k;
+		kit_start_up(&k);
+		k.now_ms += 20000;
+		struct vote vote = kit_vote(&k, VERDICT_WARNING);
+		vote.reason = reasons[i];
+		vote.severity[THRESHOLD_VALUE] = SEVERITY_WARNING;
+		for (uint32_t key = 1; key <= 2; key++)
+			watch_vote(k.w, key, 0, &vote, k.now_ms, &k.actions);
+		const struct watch_action *open = &k.actions.item[k.actions.n - 1];
+		assert_int_equal(open->kind, ALERT_VALUE);
+		assert_int_equal(open->reason, reasons[i]);
+		kit_clear(&k);
+	}
+}
+
 /* Only votes that count tell since when: a stale one does not, a down vote that was judged does. */
 static void test_threshold_since_the_first_that_counts(void **state)
 {
@@ -192,6 +215,7 @@ int main(void)
 		cmocka_unit_test(test_threshold_just_after_boot),
 		cmocka_unit_test(test_threshold_tells_when_and_why),
 		cmocka_unit_test(test_threshold_since_the_first_that_counts),
+		cmocka_unit_test(test_value_keeps_the_reason_of_its_check),
 		cmocka_unit_test(test_reason),
 		cmocka_unit_test(test_threshold_stays_while_down),
 		cmocka_unit_test(test_degraded),
