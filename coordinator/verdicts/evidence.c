@@ -108,6 +108,38 @@ static void count(const struct watched_monitor *wd, int64_t number, int64_t now_
 	quorum_count(&rule->quorum, &view, ballots, wd->w->n_voters, fates, tally);
 }
 
+/* Whether the votes of round NUMBER, as they count now, give the confirmed state of the monitor. */
+static bool supports(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
+{
+	struct ballot ballots[VOTERS_MAX];
+	enum fate fates[VOTERS_MAX];
+	enum decision decision;
+	struct tally tally;
+
+	count(wd, number, now_ms, ballots, fates, &tally);
+	decision = quorum_decide(&wd->w->rule.quorum, &tally);
+	return decision != DECISION_UNDETERMINED && (decision == DECISION_DOWN) == wd->w->down;
+}
+
+/*
+ * An alert may open or close long after round NUMBER confirmed the state, and the votes of that round are stale by then. So the
+ * newest votes take their place. If these do not give the state either, the round is counted as it was at the confirmation. An
+ * alert whose severity has become unknown rests on the newest votes in any case.
+ */
+static void choose_votes(const struct watched_monitor *wd, int64_t *number, int64_t *now_ms)
+{
+	const struct watch *w = wd->w;
+	bool unknown = w->down && w->slot[ALERT_DOWN].severity == SEVERITY_UNKNOWN;
+	bool overwritten = *number < w->burst.first_round;
+
+	if (*number == 0 || (!unknown && supports(wd, *number, *now_ms)))
+		return;
+	if (unknown || overwritten || supports(wd, 0, *now_ms))
+		*number = 0;
+	else
+		*now_ms = w->decided_at_ms;
+}
+
 json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms)
 {
 	struct ballot ballots[VOTERS_MAX];
@@ -115,6 +147,7 @@ json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t
 	json_t *list = json_array();
 	struct tally tally;
 
+	choose_votes(wd, &number, &now_ms);
 	count(wd, number, now_ms, ballots, fates, &tally);
 	for (int i = 0; i < wd->w->n_voters; i++)
 		json_array_append_new(list, one_vote(wd, i, &ballots[i], fates[i], now_ms));
@@ -135,6 +168,7 @@ json_t *evidence_quorum(
 	enum fate fates[VOTERS_MAX];
 	struct tally tally;
 
+	choose_votes(wd, &number, &now_ms);
 	count(wd, number, now_ms, ballots, fates, &tally);
 	return json_pack("{s:i, s:i, s:i, s:o, s:i, s:I}", "seats", rule->seats, "down", rule->down,
 		"up", rule->up, "counted", json_tally(&tally), "rounds", rounds, "policy_revision",

@@ -62,7 +62,9 @@ struct watched_monitor {
 	/* Results and evaluation: changed by verdicts.c. */
 	struct evidence *evidence; /* the newest result of each voter, in their order */
 	struct timer timer;        /* the next evaluation that no vote causes */
-	bool ready;                /* waits in the queue verdicts.ready */
+	int64_t revised_at_ms; /* when the check of the monitor last changed; 0: not in this run */
+	bool open_when_revised[ALERT_VOTED_COUNT]; /* the alerts that have been open since then */
+	bool ready;                                /* waits in the queue verdicts.ready */
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
 	int margin;        /* tolerance_margin() at the last session */
@@ -414,7 +416,7 @@ void probe_health_withdraw(struct verdicts *v, const struct probe *probe);
 
 /* ---- evidence.c: all functions return new references */
 json_t *evidence_monitor(const struct monitor *m);
-/* The votes of round NUMBER (0: the newest votes) with their fates. */
+/* The votes of round NUMBER (0: the newest votes) with their fates. The newest votes replace a round that has become stale. */
 json_t *evidence_votes(const struct watched_monitor *wd, int64_t number, int64_t now_ms);
 json_t *evidence_quorum(
 	const struct watched_monitor *wd, int64_t number, int rounds, int64_t now_ms);

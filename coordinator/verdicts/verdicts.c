@@ -62,6 +62,26 @@ static bool has_heard_all(const struct watched_monitor *wd, int64_t now_ms)
 	return wd->held_from_ms == wd->v->started_at_ms && watch_heard_all(wd->w, now_ms);
 }
 
+/* If the first checks after a change of the monitor close an alert that was open then, that is no recovery: the target may be as it was. */
+static void withdraw_revised(
+	struct watched_monitor *wd, const struct watch_actions *actions, int64_t now_ms)
+{
+	const struct watch_rule *rule = &wd->w->rule;
+
+	for (int i = 0; i < actions->n; i++) {
+		const struct watch_action *action = &actions->item[i];
+		int64_t within_ms = watch_fresh_ms(rule) +
+				    (action->kind == ALERT_DOWN ? rule->recovered_after_ms : 0);
+
+		if (action->type != WATCH_CLOSE || !wd->open_when_revised[action->kind])
+			continue;
+		wd->open_when_revised[action->kind] = false;
+		if (!action->promoted && now_ms - wd->revised_at_ms <= within_ms)
+			alerts_withdraw(
+				wd->v->c->alerts, action->kind, &wd->id, "the monitor was changed");
+	}
+}
+
 static void evaluate(struct watched_monitor *wd)
 {
 	struct watch_actions actions = {0};
@@ -75,6 +95,7 @@ static void evaluate(struct watched_monitor *wd)
 	next_ms = watch_tick(wd->w, now_ms, &actions);
 	if (wd->w->held)
 		next_ms = wd->hold_until_ms;
+	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
@@ -164,6 +185,15 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 	wd->explained = false;
 }
 
+static void note_revision(struct watched_monitor *wd, const struct monitor *m)
+{
+	if (!wd->w || wd->w->rule.revision == m->revision)
+		return;
+	wd->revised_at_ms = clock_now_ms();
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		wd->open_when_revised[kind] = wd->w->slot[kind].open;
+}
+
 static void monitor_changed(struct verdicts *v, const struct registered *entry)
 {
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
@@ -173,6 +203,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 		wd = watched_new(v, &entry->m);
 	parents_changed(wd);
 	mass_flips_count(wd);
+	note_revision(wd, &entry->m);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
 		withdraw_alerts(wd, "the monitor was paused");
