@@ -89,12 +89,12 @@ json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
 {
 	if (!caller_scope(r))
 		return with_votes(alert);
-	return alert_is_of(alert, caller_scope(r)) ? audience_alert(alert) : NULL;
+	return alert_is_of(alert, caller_scope(r)) ? audience_own_alert(alert) : NULL;
 }
 
 /*
  * Answers with at most LIMIT alerts of LIST, which may hold one more. In that case the cursor is
- * the id of the last one. Customers do not see alerts about probes.
+ * the id of the last one. Customers do not see alerts about shared probes.
  */
 static void reply_page(
 	struct api_request *r, const json_t *list, const struct alert_filter *f, int limit)
@@ -112,7 +112,7 @@ static void reply_page(
 			break;
 		}
 		last = alert;
-		json_t *seen = caller_scope(r) ? audience_alert(alert) : with_votes(alert);
+		json_t *seen = caller_scope(r) ? audience_own_alert(alert) : with_votes(alert);
 		if (seen)
 			json_array_append_new(items, seen);
 	}
@@ -194,11 +194,14 @@ json_t *alert_find_open(struct alerts *alerts, const char *text)
 }
 
 /* How to show the alert that was asked for; packed into the request's context. */
-enum { SHOW_CUSTOMER = 1, SHOW_JAPANESE = 2, SHOW_STORY = 4 };
+enum { SHOW_CUSTOMER = 1, SHOW_JAPANESE = 2, SHOW_STORY = 4, SHOW_OWN = 8 };
 
 static json_t *shown(const json_t *alert, int how)
 {
-	json_t *out = how & SHOW_CUSTOMER ? audience_alert(alert) : with_votes(alert), *before;
+	json_t *out = how & SHOW_OWN        ? audience_own_alert(alert)
+		      : how & SHOW_CUSTOMER ? audience_alert(alert)
+					    : with_votes(alert);
+	json_t *before;
 
 	if (out && (how & SHOW_JAPANESE)) {
 		before = out;
@@ -213,7 +216,7 @@ static json_t *shown(const json_t *alert, int how)
 	return out;
 }
 
-/* For a customer, alerts about probes do not exist. */
+/* For a customer, alerts about shared probes do not exist. */
 static void reply_alert(struct api_request *r, const json_t *alert)
 {
 	json_t *out = alert_is_of(alert, caller_scope(r)) ? shown(alert, (int)(intptr_t)r->context)
@@ -245,6 +248,7 @@ static void give_alert(struct api_request *r, int how)
 	if (!query_view(r, &view))
 		return;
 	how |= (view.customer ? SHOW_CUSTOMER : 0) | (view.japanese ? SHOW_JAPANESE : 0);
+	how |= caller_scope(r) ? SHOW_OWN : 0;
 	r->context = (void *)(intptr_t)how;
 	open = alert_find_open(r->coordinator->alerts, r->params[0]);
 	if (open)

@@ -81,14 +81,12 @@ static void closed_cb(void *arg)
 /* EVENT for a customer: its own alerts, without the operator's side. To be freed; NULL: not at all. */
 static char *text_for_customer(const struct follower *f, const json_t *event)
 {
-	const json_t *alert = json_object_get(event, "data");
-	json_t *seen, *out;
+	json_t *out;
 	char *text;
 
-	if (!alert_is_of(alert, f->scope) || !(seen = audience_alert(alert)))
+	if (!audience_may_read(event, f->scope))
 		return NULL;
-	out = json_copy((json_t *)(uintptr_t)event);
-	json_object_set_new(out, "data", seen);
+	out = audience_event(event);
 	text = json_dumps(out, JSON_COMPACT);
 	json_decref(out);
 	return text;

@@ -69,15 +69,16 @@ const struct schema template_preview_schema = {.name = "template_preview",
 /* ---- the answer */
 
 /* The message about ALERT that channels get when it is as it is now; the caller frees it. */
-static char *make_message(const json_t *alert)
+static char *make_message(const json_t *alert, struct registry *registry)
 {
 	const char *state = value_text(alert, "state", "open");
 	char now[TIME_TEXT_SIZE];
-	json_t *message = json_pack("{s:s, s:s, s:O}", "type",
+	json_t *message = json_pack("{s:s, s:s, s:o}", "type",
 		strcmp(state, "closed") == 0         ? "alert.closed"
 		: strcmp(state, "acknowledged") == 0 ? "alert.acknowledged"
 						     : "alert.opened",
-		"timestamp", time_format(clock_wall_ms(), now), "data", alert);
+		"timestamp", time_format(clock_wall_ms(), now), "data",
+		bulletin_with_zone(alert, registry));
 	char *text = json_dumps(message, JSON_COMPACT);
 	ensure(text);
 	json_decref(message);
@@ -93,7 +94,7 @@ static void forget(void *arg)
 static void answer(struct api_request *r, const json_t *alert)
 {
 	const struct preview *p = r->context;
-	char *message = make_message(alert);
+	char *message = make_message(alert, r->coordinator->registry);
 	struct bulletin *b =
 		alert_is_of(alert, caller_scope(r)) ? bulletin_new(message, &p->style) : NULL;
 	free(message);

@@ -5,12 +5,18 @@
  */
 #include "coordinator/explain/audience.h"
 
+#include "coordinator/registry/registry.h"
+#include "proto/base/clock.h"
 #include "proto/base/member.h"
+#include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/attr.h"
+#include "quorate/duration.h"
 #include "quorate/reason.h"
 #include "quorate/verdict.h"
 
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 struct shown {
@@ -64,7 +70,7 @@ static json_t *show(const json_t *whole, const struct shown *table)
  * between (a resolver, a router, a proxy), so customers get the reason's fixed sentence.
  */
 static const char *const tellable[] = {"ok", "tls.", "http.", "content.", "slow.", "quorum.",
-	"objective.", "forecast.", "ntp.", "grpc.", "websocket."};
+	"objective.", "forecast.", "ntp.", "grpc.", "websocket.", "domain.expires"};
 
 static bool is_tellable(const char *code)
 {
@@ -175,20 +181,156 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "monitor", .inside = monitor_shown}, {.name = "objective"},
 	{.name = "reason", .inside = reason_shown}, {.name = "started_at"}, {.name = "opened_at"},
 	{.name = "changed_at"}, {.name = "acknowledged_at"}, {.name = "closed_at"},
-	{.name = "closed_because"}, {.name = "reopened_at"}, {.name = "reminded_at"},
-	{.name = "reminders"}, {.name = "held_ms"}, {.name = "observed", .inside = observed_shown},
-	{.name = "quorum"}, {.name = "labels"}, {.name = "holds_back"},
-	{.name = "opening", .inside = evidence_shown},
+	{.name = "closed_because"}, {.name = "time_zone"}, {.name = "reopened_at"},
+	{.name = "reminded_at"}, {.name = "reminders"}, {.name = "held_ms"},
+	{.name = "observed", .inside = observed_shown}, {.name = "quorum"}, {.name = "labels"},
+	{.name = "holds_back"}, {.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};
 
+static bool is_about_probe(const json_t *alert)
+{
+	return strcmp(member_text_or_empty(alert, "kind"), alert_kind_names[ALERT_PROBE]) == 0;
+}
+
 json_t *audience_alert(const json_t *alert)
 {
-	const char *kind = member_text(alert, "kind");
+	return is_about_probe(alert) ? NULL : show(alert, alert_shown);
+}
 
-	if (kind && strcmp(kind, alert_kind_names[ALERT_PROBE]) == 0)
+static bool is_about_shared_probe(const json_t *alert)
+{
+	const char *owner = value_text(alert, "organization", ORGANIZATION_DEFAULT);
+
+	return is_about_probe(alert) && strcmp(owner, ORGANIZATION_DEFAULT) == 0;
+}
+
+static void copy_member(json_t *out, const json_t *from, const char *name)
+{
+	const json_t *value = json_object_get(from, name);
+
+	if (value)
+		json_object_set_new(out, name, json_deep_copy(value));
+}
+
+json_t *audience_own_alert(const json_t *alert)
+{
+	json_t *out;
+
+	if (is_about_shared_probe(alert))
 		return NULL;
-	return show(alert, alert_shown);
+	out = show(alert, alert_shown);
+	copy_member(out, alert, "url");
+	copy_member(out, alert, "superseded");
+	copy_member(json_object_get(out, "monitor"), json_object_get(alert, "monitor"), "memo");
+	if (is_about_probe(alert)) {
+		copy_member(out, alert, "probe");
+		copy_member(out, alert, "reason");
+	}
+	return out;
+}
+
+/* ---- events and messages */
+
+static bool has_type(const json_t *event, const char *prefix)
+{
+	return strncmp(member_text_or_empty(event, "type"), prefix, strlen(prefix)) == 0;
+}
+
+/* Whether CHANNEL, a name such as "acme/chat", belongs to an organization in SCOPE. */
+static bool owns_channel(const char *scope, const char *channel)
+{
+	char owner[ORGANIZATION_MAX_BYTES + 1];
+	size_t n = strcspn(channel, "/");
+
+	if (channel[n] != '/' || n >= sizeof(owner))
+		return false;
+	memcpy(owner, channel, n);
+	owner[n] = '\0';
+	return registry_owns(scope, owner);
+}
+
+/* Whether the instant at PATH in DATA is less than a second from WALL_MS. */
+static bool is_near(const json_t *data, const char *path, int64_t wall_ms)
+{
+	int64_t at_ms;
+
+	return time_parse(value_text(data, path, ""), &at_ms) == 0 &&
+	       llabs(at_ms - wall_ms) < SECOND_MS;
+}
+
+/* Each cause of alert.changed leaves its time in the alert. In doubt the event counts as a change. */
+bool audience_is_comment(const json_t *event)
+{
+	const json_t *alert = json_object_get(event, "data"),
+		     *comments = json_object_get(alert, "comments");
+	size_t n = json_array_size(comments);
+	int64_t wall_ms;
+
+	if (!has_type(event, "alert.changed") || n == 0 ||
+		time_parse(member_text_or_empty(event, "timestamp"), &wall_ms) == -1)
+		return false;
+	return is_near(json_array_get(comments, n - 1), "at", wall_ms) &&
+	       !is_near(alert, "changed_at", wall_ms) && !is_near(alert, "reopened_at", wall_ms);
+}
+
+bool audience_may_read(const json_t *event, const char *scope)
+{
+	const json_t *data = json_object_get(event, "data");
+
+	if (has_type(event, "coordinator."))
+		return owns_channel(scope, member_text_or_empty(data, "channel"));
+	return has_type(event, "alert.") && !audience_is_comment(event) &&
+	       registry_owns(scope, member_text(data, "organization")) &&
+	       !is_about_shared_probe(data);
+}
+
+/* An address that alerts have in common may be that of a proxy or a resolver. */
+static json_t *without_addresses(const json_t *traits)
+{
+	json_t *out = json_array(), *one;
+	size_t i;
+
+	json_array_foreach (traits, i, one) {
+		const char *what = member_text_or_empty(one, "what");
+		if (strcmp(what, "address") != 0 && strcmp(what, "network") != 0)
+			json_array_append(out, one);
+	}
+	return out;
+}
+
+json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert))
+{
+	json_t *out = json_copy((json_t *)(uintptr_t)data), *list = json_array(), *alert;
+	const json_t *traits = json_object_get(data, "in_common");
+	size_t i;
+
+	json_array_foreach (json_object_get(data, "alerts"), i, alert) {
+		json_t *shown = view(alert);
+		if (!shown)
+			continue;
+		copy_member(shown, alert, "event");
+		json_array_append_new(list, shown);
+	}
+	json_object_set_new(out, "alerts", list);
+	if (traits)
+		json_object_set_new(out, "in_common", without_addresses(traits));
+	return out;
+}
+
+json_t *audience_event(const json_t *event)
+{
+	const json_t *data = json_object_get(event, "data");
+	json_t *out = json_copy((json_t *)(uintptr_t)event), *shown;
+
+	if (has_type(event, "alert."))
+		shown = audience_own_alert(data);
+	else if (has_type(event, "alerts."))
+		shown = audience_list(data, audience_own_alert);
+	else /* The trouble of the customer's own channel has nothing of the operator's. */
+		return out;
+	json_object_set_new(out, "data", shown ? shown : json_object());
+	return out;
 }
 
 /* ---- explanations */

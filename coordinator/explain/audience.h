@@ -9,11 +9,27 @@
 #define QUORATE_AUDIENCE_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 /* An alert, or the explanation of a monitor (verdicts_explain()), for a customer; new references.
  * NULL for an alert about a probe: that is none of theirs. */
 json_t *audience_alert(const json_t *alert);
 json_t *audience_explanation(const json_t *explanation);
+
+/*
+ * What a customer may read of its own alert, by the API, the event stream and its channels alike; a new reference. This is
+ * audience_alert() with the link and the memo, which the customer's key reads in the monitor, too. Alerts about the
+ * customer's private probes are included. NULL: the alert is about a shared probe.
+ */
+json_t *audience_own_alert(const json_t *alert);
+/* Whether EVENT says only that an alert has a new comment. Customers see no comments. */
+bool audience_is_comment(const json_t *event);
+/* Whether the organizations in SCOPE (registry_owns()) may read EVENT, an event of the stream or a message about one. */
+bool audience_may_read(const json_t *event, const char *scope);
+/* What they may read of such an event, or of a message that lists several; a new reference. */
+json_t *audience_event(const json_t *event);
+/* DATA, that of a message which lists alerts, with each alert reduced by VIEW, and without addresses; a new reference. */
+json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert));
 
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */

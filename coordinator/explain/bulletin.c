@@ -21,6 +21,8 @@
 
 #define TEXT_MAX_BYTES 262144 /* as long as a message of the outbox may be */
 
+static const char *const recovered_tags[BULLETIN_LANGUAGES] = {"[Recovered] ", "[復旧] "};
+
 /* ---- parts of a bulletin */
 
 /* Takes TEXT. Its characters that control a terminal or a mail become blanks; LINES: line breaks stay. */
@@ -77,12 +79,6 @@ static char *subject_of(const struct bulletin *n, const json_t *alert)
 			      : mem_printf("%s of %s", name, organization);
 }
 
-static enum alert_kind kind_of(const json_t *alert)
-{
-	return (enum alert_kind)index_of(
-		alert_kind_names, value_text(alert, "kind", NULL), ALERT_DOWN);
-}
-
 static const char *began_at(const json_t *alert)
 {
 	return value_text(alert, "started_at", value_text(alert, "opened_at", NULL));
@@ -91,9 +87,9 @@ static const char *began_at(const json_t *alert)
 /* "shop front of acme has been down since 2026-11-21 18:30:49 UTC" */
 static char *say_lasts(const struct bulletin *n, const json_t *alert, const char *subject)
 {
-	const char *words = bulletin_kinds[kind_of(alert)].lasts[n->language];
+	const char *words = bulletin_words_of(alert)->lasts[n->language];
 	char since[TEXT_SIZE];
-	text_local(since, began_at(alert));
+	bulletin_time(since, alert, began_at(alert));
 	return is_japanese(n) ? mem_printf("%s%s（%sから）", subject, words, since)
 			      : mem_printf("%s %s since %s", subject, words, since);
 }
@@ -101,11 +97,11 @@ static char *say_lasts(const struct bulletin *n, const json_t *alert, const char
 /* "shop front of acme works again, after 3m 18s" */
 static char *say_over(const struct bulletin *n, const json_t *alert, const char *subject)
 {
-	const char *words = bulletin_kinds[kind_of(alert)].over[n->language],
-		   *from = began_at(alert), *to = value_text(alert, "closed_at", NULL);
+	const char *words = bulletin_words_of(alert)->over[n->language], *from = began_at(alert),
+		   *to = value_text(alert, "closed_at", NULL);
 	int64_t from_ms, to_ms;
 	char lasted[TEXT_SIZE];
-	if (value_text(alert, "closed_because", NULL)) /* nobody saw a recovery */
+	if (bulletin_is_withdrawn(alert))
 		return mem_printf(is_japanese(n) ? "%sのアラートは終了しました"
 						 : "The alert about %s is closed",
 			subject);
@@ -122,6 +118,8 @@ static char *say_event(const struct bulletin *n, const json_t *alert, const char
 	const char *by = value_text(alert, "acknowledged_by", NULL);
 	if (strcmp(type, "alert.reminder") == 0)
 		return mem_strdup(is_japanese(n) ? "再通知: " : "Reminder: ");
+	if (n->comment_only)
+		return mem_strdup(is_japanese(n) ? "コメント: " : "Comment: ");
 	if (strcmp(type, "alert.changed") == 0)
 		return mem_strdup(is_japanese(n) ? "変更: " : "Changed: ");
 	if (strcmp(type, "alert.action") == 0)
@@ -189,13 +187,21 @@ static void add_comment(struct bulletin *n, const json_t *alert, const char *typ
 	free(text);
 }
 
+/* An alert that was closed by hand can still get comments. */
+static bool is_closed(const json_t *alert, const char *type)
+{
+	return strcmp(type, "alert.closed") == 0 ||
+	       strcmp(value_text(alert, "state", ""), alert_state_names[ALERT_CLOSED]) == 0;
+}
+
 static void add_rows(struct bulletin *n, const json_t *alert, const char *type, bool customer)
 {
-	bool closed = strcmp(type, "alert.closed") == 0;
+	bool closed = is_closed(alert, type);
+	const char *because = value_text(alert, "closed_because", NULL);
 	int severity = index_of(severity_names, value_text(alert, "severity", NULL), 0);
 	bulletin_add_row(n, LABEL_TARGET, value_text(alert, "monitor.target", NULL));
-	if (closed && value_text(alert, "closed_because", NULL))
-		bulletin_add_row(n, LABEL_REASON, value_text(alert, "closed_because", NULL));
+	if (closed && because)
+		bulletin_add_row(n, LABEL_REASON, bulletin_closed_because(because, n->language));
 	else
 		add_reason(n, alert, customer);
 	if (!closed)
@@ -216,16 +222,26 @@ static enum bulletin_mood mood_of(const char *type)
 	return strcmp(type, "alert.acknowledged") == 0 ? BULLETIN_NEUTRAL : BULLETIN_BAD;
 }
 
+static const char *subject_tag(const struct bulletin *n, const json_t *alert, const char *type)
+{
+	if (!is_closed(alert, type))
+		return "";
+	if (!bulletin_is_withdrawn(alert))
+		return recovered_tags[n->language];
+	return is_japanese(n) ? "[終了] " : "[Closed] ";
+}
+
 static void describe_alert(struct bulletin *n, const json_t *alert, const char *type, bool customer)
 {
 	char *subject = subject_of(n, alert), *event = say_event(n, alert, type);
-	char *words = strcmp(type, "alert.closed") == 0 ? say_over(n, alert, subject)
-							: say_lasts(n, alert, subject);
+	char *words =
+		is_closed(alert, type) ? say_over(n, alert, subject) : say_lasts(n, alert, subject);
 	const char *case_id = value_text(alert, "case", "?");
-	n->mood = mood_of(type);
+	n->mood = mood_of(is_closed(alert, type) ? "alert.closed" : type);
 	n->headline = mem_printf("%s%s", event, words);
-	n->subject = mem_printf(is_japanese(n) ? "%s: %s（%s）" : "%s: %s (%s)", subject,
-		bulletin_kinds[kind_of(alert)].noun[n->language], case_id);
+	n->subject = mem_printf(is_japanese(n) ? "%s%s: %s（%s）" : "%s%s: %s (%s)",
+		subject_tag(n, alert, type), subject, bulletin_words_of(alert)->noun[n->language],
+		case_id);
 	n->case_id = mem_strdup(value_text(alert, "case", NULL));
 	n->alert = mem_strdup(value_text(alert, "id", NULL));
 	add_rows(n, alert, type, customer);
@@ -298,7 +314,8 @@ static void describe_coordinator(struct bulletin *n, const json_t *data, const c
 	else
 		n->headline = mem_printf("quorate has %s with %s",
 			recovered ? "no problem any more" : "a problem", part);
-	n->subject = mem_printf("quorate: %s", part);
+	n->subject =
+		mem_printf("%squorate: %s", recovered ? recovered_tags[n->language] : "", part);
 	bulletin_add_row(n, LABEL_REASON, value_text(data, "detail", NULL));
 	free(part);
 }
@@ -364,14 +381,7 @@ static json_t *shown_to(const json_t *data, const char *type, bool customer)
 		return audience_alert(data);
 	if (strncmp(type, "alerts.", 7) != 0)
 		return NULL;
-	json_t *copy = json_copy((json_t *)(uintptr_t)data), *list = json_array(), *alert;
-	size_t i;
-	json_array_foreach (json_object_get(data, "alerts"), i, alert) {
-		json_t *shown = audience_alert(alert);
-		json_object_set(shown, "event", json_object_get(alert, "event"));
-		json_array_append_new(list, shown);
-	}
-	json_object_set_new(copy, "alerts", list);
+	json_t *copy = audience_list(data, audience_alert);
 	json_object_del(copy, "url");
 	json_object_del(copy, "notices");
 	return copy;
@@ -384,7 +394,7 @@ bool bulletin_is_for(const json_t *message, const struct bulletin_style *style)
 	if (style->audience != BULLETIN_FOR_CUSTOMERS || strcmp(type, "channel.test") == 0)
 		return true;
 	return strncmp(type, "alerts.", 7) == 0 ||
-	       (strncmp(type, "alert.", 6) == 0 &&
+	       (strncmp(type, "alert.", 6) == 0 && !audience_is_comment(message) &&
 		       strcmp(kind, alert_kind_names[ALERT_PROBE]) != 0);
 }
 
@@ -408,6 +418,7 @@ struct bulletin *bulletin_new(const char *body, const struct bulletin_style *sty
 			n->repeated = bulletin_from_memory[n->language];
 		if (time_parse(value_text(message, "timestamp", ""), &n->wall_ms) == -1)
 			n->wall_ms = clock_wall_ms();
+		n->comment_only = audience_is_comment(message);
 		n->shown = json_incref(data);
 		n->type = mem_strdup(type);
 		bulletin_describe(n, data, type, customer);

@@ -7,6 +7,7 @@
 #ifndef QUORATE_BULLETIN_H
 #define QUORATE_BULLETIN_H
 
+#include "proto/base/text.h"
 #include "proto/schema/schema.h"
 
 #include <stdbool.h>
@@ -61,7 +62,7 @@ struct bulletin {
 	enum bulletin_language language;
 	enum bulletin_mood mood;
 	int64_t wall_ms; /* when it happened */
-	char *subject; /* the same for all messages about an alert, so that mail programs show them as one thread */
+	char *subject; /* the same for all messages about an alert, except for a tag such as [Recovered], which threads ignore (RFC 5256, 2.1) */
 	char *headline;
 	struct bulletin_row row[BULLETIN_ROWS_MAX];
 	size_t n;
@@ -73,6 +74,7 @@ struct bulletin {
 	const char *ack_label; /* static */
 	const char *repeated;  /* says that the message may have come before; NULL: it has not */
 	json_t *shown;         /* what the message says, as far as this audience may see it */
+	bool comment_only;     /* the alert has a new comment, and is unchanged otherwise */
 	char *type;            /* of the message: "alert.opened" */
 	char *own_text; /* what the template of the channel makes of it, with marks around the values; NULL: there is no template for it */
 };
@@ -94,6 +96,12 @@ void bulletin_check_style(
 	{                                                                                          \
 		bulletin_check_style(&((const type *)options)->style, path, problems);             \
 	}
+
+struct registry;
+/* A copy of DATA, an alert or a digest, with the "time_zone" of its organization if that has one. REGISTRY may be NULL. */
+json_t *bulletin_with_zone(const json_t *data, struct registry *registry);
+/* Writes the instant RFC3339 to TEXT in the "time_zone" of DATA, or else in that of this machine, and names the zone. Returns TEXT. */
+char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc3339);
 
 /* Makes the bulletin of BODY, a message of the outbox. NULL: there is nothing in it for this audience. */
 struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style);

@@ -85,12 +85,16 @@ static char *say_headline(const struct bulletin *n, const json_t *data)
 		" alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
 				 *const changed[] = {" alert has news", " alerts have news",
 					 "件のアラートに更新があります"},
+				 *const withdrawn[] = {" alert is closed without recovery",
+					 " alerts are closed without recovery",
+					 "件のアラートが復旧未確認のまま終了しました"},
 				 *const others[] = {" message about quorate",
 					 " messages about quorate", "件のquorateに関する通知"};
 	const char *owner = value_text(data, "organization", ORGANIZATION_DEFAULT);
 	struct group opened = group_in(data, "opened"), closed = group_in(data, "closed");
 	long long n_brief = group_in(data, "brief").alerts,
 		  n_changed = group_in(data, "changed").alerts,
+		  n_withdrawn = group_in(data, "withdrawn").alerts,
 		  n_others = value_int(data, "other_messages", 0);
 	struct buf out;
 	char *of = strcmp(owner, ORGANIZATION_DEFAULT) == 0
@@ -103,6 +107,8 @@ static char *say_headline(const struct bulletin *n, const json_t *data)
 		next_part(&out, is_japanese(n) ? "、" : "; ");
 		say_closed(n, &out, closed, of);
 	}
+	if (n_withdrawn > 0)
+		say_count(n, &out, n_withdrawn, withdrawn);
 	if (n_brief > 0)
 		say_count(n, &out, n_brief, brief);
 	if (n_changed > 0)
@@ -171,17 +177,14 @@ static void put_alert(const struct bulletin *n, struct buf *out, const json_t *a
 		   *owner = value_text(alert, "organization", ORGANIZATION_DEFAULT),
 		   *kind = value_text(alert, "kind", "down"),
 		   *case_id = value_text(alert, "case", "?");
-	int k = 0;
-	while (k < ALERT_KIND_COUNT - 1 && strcmp(alert_kind_names[k], kind) != 0)
-		k++;
 	next_part(out, is_japanese(n) ? "、" : ", ");
 	if (owners && strcmp(owner, ORGANIZATION_DEFAULT) != 0)
 		put(out, "%s/", owner);
-	if (k == ALERT_DOWN)
+	if (strcmp(kind, alert_kind_names[ALERT_DOWN]) == 0)
 		put(out, is_japanese(n) ? "%s（%s）" : "%s (%s)", name, case_id);
 	else
 		put(out, is_japanese(n) ? "%s: %s（%s）" : "%s: %s (%s)", name,
-			bulletin_kinds[k].noun[n->language], case_id);
+			bulletin_words_of(alert)->noun[n->language], case_id);
 }
 
 /* Which alerts of a digest are in a row. */
@@ -195,7 +198,9 @@ static bool is_in(const json_t *alert, const struct part *part)
 {
 	bool critical =
 		strcmp(value_text(alert, "severity", ""), severity_names[SEVERITY_CRITICAL]) == 0;
-	return strcmp(value_text(alert, "event", ""), part->event) == 0 &&
+	const char *group =
+		bulletin_is_withdrawn(alert) ? "withdrawn" : value_text(alert, "event", "");
+	return strcmp(group, part->event) == 0 &&
 	       (part->critical == -1 || part->critical == critical);
 }
 
@@ -247,10 +252,11 @@ void bulletin_describe_digest(struct bulletin *n, const json_t *data, bool custo
 {
 	static const struct part parts[] = {{LABEL_CRITICAL, "opened", 1}, {LABEL_NEW, "opened", 0},
 		{LABEL_CHANGED, "changed", -1}, {LABEL_BRIEF, "brief", -1},
-		{LABEL_CLOSED, "closed", -1}};
+		{LABEL_CLOSED, "closed", -1}, {LABEL_WITHDRAWN, "withdrawn", -1}};
 	bool opened = group_in(data, "opened").alerts > 0,
 	     closed = group_in(data, "closed").alerts + group_in(data, "brief").alerts > 0;
-	n->mood = opened ? BULLETIN_BAD : closed ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
+	bool withdrawn = group_in(data, "withdrawn").alerts > 0;
+	n->mood = opened ? BULLETIN_BAD : closed && !withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
 	n->headline = say_headline(n, data);
 	n->subject = mem_strdup(n->headline);
 	n->url_label = bulletin_labels[LABEL_LIST][n->language];

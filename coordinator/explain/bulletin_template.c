@@ -22,9 +22,10 @@
 const char *const bulletin_names[] = {"headline", "text", "subject", "time", "monitor", "target",
 	"service", "organization", "probe", "kind", "severity", "state", "case", "reason",
 	"reason_code", "regions", "since", "ended", "duration", "by", "comment", "memo", "url",
-	"repeated", "opened", "closed", "acknowledged", "changed", "reminder", "critical", "rows",
-	"rows.label", "rows.text", "alerts", "alerts.monitor", "alerts.case", "alerts.organization",
-	"alerts.kind", "alerts.severity", "alerts.event", "alerts.url", "count", "more", NULL};
+	"repeated", "opened", "closed", "recovered", "acknowledged", "changed", "reminder",
+	"critical", "rows", "rows.label", "rows.text", "alerts", "alerts.monitor", "alerts.case",
+	"alerts.organization", "alerts.kind", "alerts.severity", "alerts.event", "alerts.recovered",
+	"alerts.url", "count", "more", NULL};
 
 static bool is_listed(const char *name)
 {
@@ -95,11 +96,11 @@ static void set(json_t *out, const char *name, const char *text)
 	free(clean);
 }
 
-static void set_time(json_t *out, const char *name, const char *rfc3339)
+static void set_time(const struct bulletin *n, json_t *out, const char *name, const char *rfc3339)
 {
 	char text[TEXT_SIZE];
 	if (rfc3339)
-		set(out, name, text_local(text, rfc3339));
+		set(out, name, bulletin_time(text, n->shown, rfc3339));
 }
 
 static int index_of(const char *const *names, const char *name)
@@ -113,14 +114,18 @@ static int index_of(const char *const *names, const char *name)
 /* Sets the names that an alert has by itself and in a digest. */
 static void set_alert(const struct bulletin *n, json_t *out, const json_t *alert)
 {
-	const char *severity = value_text(alert, "severity", "none"),
-		   *kind = value_text(alert, "kind", "down");
+	const char *severity = value_text(alert, "severity", "none");
+	bool closed = strcmp(n->type, "alert.closed") == 0 ||
+		      strcmp(n->type, "alerts.closed") == 0 ||
+		      strcmp(value_text(alert, "state", ""), alert_state_names[ALERT_CLOSED]) == 0;
 	set(out, "monitor", bulletin_name(alert, NULL));
 	set(out, "case", value_text(alert, "case", NULL));
 	set(out, "organization", value_text(alert, "organization", NULL));
-	set(out, "kind", bulletin_kinds[index_of(alert_kind_names, kind)].noun[n->language]);
+	set(out, "kind", bulletin_words_of(alert)->noun[n->language]);
 	set(out, "severity", bulletin_severities[index_of(severity_names, severity)][n->language]);
 	set(out, "url", value_text(alert, "url", NULL));
+	json_object_set_new(
+		out, "recovered", json_boolean(closed && !bulletin_is_withdrawn(alert)));
 	json_object_set_new(out, "critical",
 		json_boolean(strcmp(severity, severity_names[SEVERITY_CRITICAL]) == 0));
 }
@@ -160,9 +165,9 @@ static void set_details(const struct bulletin *n, json_t *out, const json_t *ale
 	set(out, "by", by);
 	if (memo) /* the only value with several lines */
 		json_object_set_new(out, "memo", json_string(memo));
-	set_time(out, "since",
+	set_time(n, out, "since",
 		value_text(alert, "started_at", value_text(alert, "opened_at", NULL)));
-	set_time(out, "ended", value_text(alert, "closed_at", NULL));
+	set_time(n, out, "ended", value_text(alert, "closed_at", NULL));
 	set_duration(out, alert);
 	if (json_object_get(alert, "labels"))
 		json_object_set(out, "label", json_object_get(alert, "labels"));
@@ -219,7 +224,7 @@ static json_t *make_values(const struct bulletin *n, bool single)
 	set(out, "headline", n->headline);
 	set(out, "subject", n->subject);
 	set(out, "repeated", n->repeated);
-	set_time(out, "time", time_format(n->wall_ms, now));
+	set_time(n, out, "time", time_format(n->wall_ms, now));
 	json_object_set_new(out, "rows", make_rows(n));
 	if (single) {
 		set_alert(n, out, n->shown);

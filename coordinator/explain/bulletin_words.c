@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/explain/bulletin_words.h"
 
+#include "coordinator/calendar/recurrence.h"
+#include "coordinator/registry/registry.h"
+#include "proto/base/clock.h"
 #include "proto/base/text.h"
+#include "quorate/reason.h"
+
+#include <stdio.h>
+#include <string.h>
 
 const char *const bulletin_languages[] = {"en", "ja", NULL};
 const char *const bulletin_audiences[] = {"operator", "customer", NULL};
 
 // clang-format off
-const struct kind_words bulletin_kinds[ALERT_KIND_COUNT] = {
+static const struct kind_words kinds[ALERT_KIND_COUNT] = {
 	[ALERT_DOWN] = {{"has been down", "が停止しています"}, {"works again", "が復旧しました"}, {"down", "停止"}},
 	[ALERT_SLOW] = {{"has been slow", "の応答が遅くなっています"}, {"is fast again", "の応答時間が正常に戻りました"}, {"slow", "応答遅延"}},
 	[ALERT_CERTIFICATE] = {{"has had a problem with its certificate", "の証明書に問題があります"},
@@ -30,6 +37,42 @@ const struct kind_words bulletin_kinds[ALERT_KIND_COUNT] = {
 		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"}},
 };
 
+/* The reasons for which the words of the kind would mislead. */
+static const struct {
+	enum alert_kind kind;
+	enum reason reason;
+	struct kind_words words;
+} reasons[] = {
+	{ALERT_VALUE, REASON_DOMAIN_EXPIRES, {{"has had a domain registration close to expiry", "のドメインの登録期限が近づいています"},
+		{"has a domain registration that is no longer close to expiry", "のドメインの登録期限の問題が解消しました"}, {"domain expires", "ドメインの登録期限"}}},
+	{ALERT_VALUE, REASON_PROGRAM_WARNING, {{"has had a warning from its program", "のプログラムが警告を出しています"},
+		{"has no warning from its program any more", "のプログラムの警告が解消しました"}, {"program warning", "プログラムの警告"}}},
+	{ALERT_SLOW, REASON_SLOW_JITTER, {{"has had too much jitter", "のジッターがしきい値を超えています"},
+		{"has normal jitter again", "のジッターが正常に戻りました"}, {"jitter", "ジッター"}}},
+	{ALERT_DOWN, REASON_TCP_OPEN, {{"has had an open port that must be closed", "の閉じているべきポートが開いています"},
+		{"has its port closed again", "のポートが閉じられました"}, {"open port", "ポート開放"}}},
+	{ALERT_DOWN, REASON_DOMAIN_UNREGISTERED, {{"has had no domain registration", "のドメインが登録されていません"},
+		{"has a domain registration again", "のドメインの登録が確認されました"}, {"domain not registered", "ドメイン未登録"}}},
+	{ALERT_DOWN, REASON_DOMAIN_ON_HOLD, {{"has had its domain on hold", "のドメインがレジストリにより停止されています"},
+		{"has an active domain again", "のドメインの停止が解除されました"}, {"domain on hold", "ドメイン停止"}}},
+	{ALERT_DOWN, REASON_HEARTBEAT_MISSING, {{"has been overdue", "からの報告が期限までに届いていません"},
+		{"works again", "が復旧しました"}, {"overdue", "報告なし"}}},
+	{ALERT_DOWN, REASON_HEARTBEAT_FAILED, {{"has been failing", "のジョブが失敗しています"},
+		{"works again", "が復旧しました"}, {"job failed", "ジョブの失敗"}}},
+	{ALERT_DOWN, REASON_HEARTBEAT_TOO_LONG, {{"has been running for too long", "のジョブが時間内に終了していません"},
+		{"works again", "が復旧しました"}, {"job runs too long", "ジョブの時間超過"}}},
+};
+
+static const char *const closings[][BULLETIN_LANGUAGES] = {
+	{"closed by hand", "手動で終了しました"},
+	{"the monitor was paused", "モニターが一時停止されました"},
+	{"the monitor was deleted", "モニターが削除されました"},
+	{"the monitor was changed", "モニターの設定が変更されました"},
+	{"the monitor does not look ahead any more", "モニターの予測が無効になりました"},
+	{"the probe was removed", "プローブが削除されました"},
+	{"the objective was removed", "目標が削除されました"},
+};
+
 const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_TARGET] = {"Target", "対象"},
 	[LABEL_REASON] = {"Reason", "原因"},
@@ -48,6 +91,7 @@ const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_CHANGED] = {"Changed", "更新"},
 	[LABEL_BRIEF] = {"Opened and closed", "発生・終了"},
 	[LABEL_CLOSED] = {"Over", "終了"},
+	[LABEL_WITHDRAWN] = {"Closed without recovery", "復旧未確認で終了"},
 	[LABEL_NOTICES] = {"About quorate", "quorateについて"},
 	[LABEL_LIST] = {"All of them", "一覧"},
 	[LABEL_ACKNOWLEDGE] = {"Acknowledge", "対応を始める"},
@@ -63,6 +107,56 @@ const char *const bulletin_from_memory[BULLETIN_LANGUAGES] = {
 	"The database of quorate does not answer. This was reported from memory, and may be reported again.",
 	"quorateのデータベースが応答しないため、メモリー上の情報から通知しています。同じ内容が再度届く可能性があります。"};
 // clang-format on
+
+const struct kind_words *bulletin_words_of(const json_t *alert)
+{
+	const char *name = value_text(alert, "kind", "");
+	enum reason reason = reason_find(value_text(alert, "reason.code", ""));
+	enum alert_kind kind = ALERT_DOWN;
+	for (enum alert_kind k = 0; k < ALERT_KIND_COUNT; k++)
+		if (strcmp(alert_kind_names[k], name) == 0)
+			kind = k;
+	for (size_t i = 0; i < ARRAY_LEN(reasons); i++)
+		if (reasons[i].kind == kind && reasons[i].reason == reason)
+			return &reasons[i].words;
+	return &kinds[kind];
+}
+
+bool bulletin_is_withdrawn(const json_t *alert)
+{
+	return value_text(alert, "closed_because", NULL) != NULL;
+}
+
+const char *bulletin_closed_because(const char *because, enum bulletin_language language)
+{
+	for (size_t i = 0; i < ARRAY_LEN(closings); i++)
+		if (strcmp(closings[i][BULLETIN_ENGLISH], because) == 0)
+			return closings[i][language];
+	return because;
+}
+
+json_t *bulletin_with_zone(const json_t *data, struct registry *registry)
+{
+	const char *name = value_text(data, "organization", NULL);
+	const struct organization *o =
+		registry && name ? registry_organization(registry, name) : NULL;
+	json_t *out = json_copy((json_t *)(uintptr_t)data);
+	if (o && o->time_zone)
+		json_object_set_new(out, "time_zone", json_string(o->time_zone));
+	return out;
+}
+
+char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc3339)
+{
+	const char *zone = value_text(data, "time_zone", NULL);
+	int64_t wall_ms;
+	if (!zone || !rfc3339 || time_parse(rfc3339, &wall_ms) == -1)
+		return text_local(text, rfc3339);
+	struct wall_time t = wall_time(zone, wall_ms);
+	snprintf(text, TEXT_SIZE, "%04d-%02d-%02d %02d:%02d:%02d %s", t.year, t.month, t.day,
+		t.hour, t.minute, (int)(wall_ms / 1000 % 60), t.zone);
+	return text;
+}
 
 const char *bulletin_name(const json_t *alert, const char *otherwise)
 {

@@ -13,7 +13,12 @@ struct kind_words {
 	const char *over[BULLETIN_LANGUAGES];  /* it has closed: "works again" */
 	const char *noun[BULLETIN_LANGUAGES];  /* for the subject: "down" */
 };
-extern const struct kind_words bulletin_kinds[ALERT_KIND_COUNT];
+/* The words for the kind of ALERT, or more exact ones for its reason. */
+const struct kind_words *bulletin_words_of(const json_t *alert);
+/* Whether ALERT has closed without a recovery: by hand, or because its monitor was paused, changed or removed. */
+bool bulletin_is_withdrawn(const json_t *alert);
+/* BECAUSE, the "closed_because" of an alert, in LANGUAGE. */
+const char *bulletin_closed_because(const char *because, enum bulletin_language language);
 
 enum bulletin_label {
 	LABEL_TARGET,
@@ -33,6 +38,7 @@ enum bulletin_label {
 	LABEL_CHANGED,
 	LABEL_BRIEF,
 	LABEL_CLOSED,
+	LABEL_WITHDRAWN,
 	LABEL_NOTICES,
 	LABEL_LIST,
 	LABEL_ACKNOWLEDGE,

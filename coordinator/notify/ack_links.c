@@ -8,6 +8,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/notify/channel_view.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -146,16 +147,17 @@ void ack_link_make(struct delivery_queue *queue, struct store_batch *b)
 	json_t *body = json_loads(plain_body(queue), 0, NULL),
 	       *details = choose_alerts(queue, body, customer);
 	if (details)
-		*link = make_link(c, b, details, customer);
+		*link = make_link(c, b, details, customer || channel_view_is_limited(c));
 	json_decref(details);
 	json_decref(body);
 }
 
 const char *ack_link_body(struct delivery_queue *queue)
 {
-	const char *plain = plain_body(queue), *link = *link_of(queue);
+	const char *link = *link_of(queue);
+	char *plain = channel_view_text(queue->channel, plain_body(queue));
 	free(queue->linked);
-	queue->linked = NULL;
+	queue->linked = plain;
 	if (!link)
 		return plain;
 	char *url = mem_printf("%s/ack/%s", queue->channel->notify->url, link);
@@ -166,5 +168,6 @@ const char *ack_link_body(struct delivery_queue *queue)
 	free(quoted);
 	json_decref(text);
 	free(url);
+	free(plain);
 	return queue->linked;
 }

@@ -182,11 +182,60 @@ static void test_japanese(void **state UNUSED)
 	json_decref(x);
 }
 
+static void test_which_events_an_organization_may_read(void **state UNUSED)
+{
+	static const struct {
+		const char *type, *data, *scope;
+		bool readable;
+	} table[] = {
+		{"alert.opened", "{\"organization\":\"acme\",\"kind\":\"down\"}", "acme", true},
+		{"alert.opened", "{\"organization\":\"globex\",\"kind\":\"down\"}", "acme", false},
+		{"alert.opened", "{\"organization\":\"acme\",\"kind\":\"probe\"}", "acme", true},
+		{"alert.opened", "{\"organization\":\"default\",\"kind\":\"probe\"}", "default",
+			false},
+		{"coordinator.degraded", "{\"channel\":\"acme/chat\"}", "acme", true},
+		{"coordinator.degraded", "{\"channel\":\"acme2/chat\"}", "acme", false},
+		{"coordinator.degraded", "{\"channel\":\"acme\"}", "acme", false},
+		{"coordinator.degraded", "{\"store\":\"state\"}", "acme", false},
+		{"organization.jumped", "{\"organization\":\"acme\"}", "acme", false},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *event = json_pack("{s:s, s:o}", "type", table[i].type, "data",
+			json_loads(table[i].data, 0, NULL));
+		assert_int_equal(audience_may_read(event, table[i].scope), table[i].readable);
+		json_decref(event);
+	}
+}
+
+static void test_lists_have_what_single_alerts_have(void **state UNUSED)
+{
+	json_t *alert = json_loads(ALERT("down"), 0, NULL), *own = audience_own_alert(alert);
+	json_t *digest = json_pack("{s:s, s:{s:[O], s:[{s:s, s:s}]}}", "type", "alerts.digest",
+		"data", "alerts", alert, "in_common", "what", "address", "value", "10.9.8.7");
+	json_t *expected = json_pack("{s:s, s:{s:[O], s:[]}}", "type", "alerts.digest", "data",
+		"alerts", own, "in_common");
+	json_t *shown = audience_event(digest), *public = audience_alert(alert);
+
+	assert_true(json_equal(shown, expected));
+	assert_int_equal(json_object_del(own, "url"), 0);
+	assert_int_equal(json_object_del(json_object_get(own, "monitor"), "memo"), 0);
+	assert_true(json_equal(own, public));
+	json_decref(public);
+	json_decref(shown);
+	json_decref(expected);
+	json_decref(digest);
+	json_decref(own);
+	json_decref(alert);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_alert),
 		cmocka_unit_test(test_alert_about_a_probe),
+		cmocka_unit_test(test_which_events_an_organization_may_read),
+		cmocka_unit_test(test_lists_have_what_single_alerts_have),
 		cmocka_unit_test(test_explanation),
 		cmocka_unit_test(test_what_holds_is_told),
 		cmocka_unit_test(test_japanese),

@@ -187,11 +187,101 @@ static void names_stay_in_their_line(void **state UNUSED)
 	bulletin_free(bulletin);
 }
 
+#define ABOUT(type, kind, reason, more)                                                            \
+	"{\"type\":\"alert." type "\",\"timestamp\":\"2026-07-01T12:00:00.002Z\",\"data\":{" more  \
+	"\"case\":\"K\",\"kind\":\"" kind "\",\"monitor\":{\"name\":\"m\"},"                       \
+	"\"reason\":{\"code\":\"" reason "\"},\"started_at\":\"2026-07-01T11:30:49Z\"}}"
+#define PAUSED                                                                                     \
+	ABOUT("closed", "down", "tcp.refused", "\"closed_because\":\"the monitor was paused\",")
+#define COMMENT                                                                                    \
+	"\"comments\":[{\"at\":\"2026-07-01T12:00:00.001Z\",\"by\":\"anna\",\"text\":\"x\"}],"
+
+static void subjects_and_headlines_are_true(void **state UNUSED)
+{
+	static const struct {
+		int language;
+		enum bulletin_mood mood;
+		const char *body, *subject, *text;
+	} table[] = {
+		{EN, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
+			"[Recovered] m: down (K)", "m works again\n"},
+		{JA, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
+			"[復旧] m: 停止（K）", "mが復旧しました\n"},
+		{EN, BULLETIN_GOOD, PAUSED, "[Closed] m: down (K)",
+			"The alert about m is closed\nReason: the monitor was paused\n"},
+		{JA, BULLETIN_GOOD, PAUSED, "[終了] m: 停止（K）",
+			"mのアラートは終了しました\n原因: モニターが一時停止されました\n"},
+		{EN, BULLETIN_GOOD,
+			ABOUT("changed", "down", "tcp.refused",
+				COMMENT
+				"\"state\":\"closed\",\"closed_because\":\"closed by hand\","),
+			"[Closed] m: down (K)", "Comment: The alert about m is closed\n"},
+		{EN, BULLETIN_BAD,
+			ABOUT("opened", "value", "domain.expires", "\"time_zone\":\"Asia/Tokyo\","),
+			"m: domain expires (K)",
+			"m has had a domain registration close to expiry since 2026-07-01 20:30:49 JST\n"},
+		{JA, BULLETIN_BAD,
+			ABOUT("opened", "value", "domain.expires",
+				"\"time_zone\":\"Europe/Berlin\","),
+			"m: ドメインの登録期限（K）",
+			"mのドメインの登録期限が近づいています（2026-07-01 13:30:49 CESTから）\n"},
+		{EN, BULLETIN_BAD,
+			ABOUT("opened", "down", "tcp.open", "\"time_zone\":\"Asia/Bangkok\","),
+			"m: open port (K)",
+			"m has had an open port that must be closed since 2026-07-01 18:30:49 UTC+07\n"},
+		{EN, BULLETIN_BAD, ABOUT("opened", "regional", "tcp.open", ""),
+			"m: down in some regions (K)", "m has been down in some regions since"},
+		{EN, BULLETIN_BAD, ABOUT("opened", "down", "heartbeat.missing", ""),
+			"m: overdue (K)", "m has been overdue since"},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct bulletin *b = bulletin_new(
+			table[i].body, &(struct bulletin_style){.language = table[i].language});
+		char *text = bulletin_text(b);
+		if (strncmp(text, table[i].text, strlen(table[i].text)) != 0)
+			fail_msg("'%s' does not begin with '%s'", text, table[i].text);
+		assert_string_equal(b->subject, table[i].subject);
+		assert_int_equal(b->mood, table[i].mood);
+		free(text);
+		bulletin_free(b);
+	}
+}
+
+static void customers_get_changes_but_no_comments(void **state UNUSED)
+{
+	static const struct {
+		const char *body;
+		bool sent;
+	} table[] = {
+		{ABOUT("changed", "down", "ok", COMMENT), false},
+		{ABOUT("changed", "down", "ok", COMMENT "\"changed_at\":\"2026-07-01T11:59:00Z\","),
+			false},
+		{ABOUT("changed", "down", "ok",
+			 COMMENT "\"changed_at\":\"2026-07-01T12:00:00.002Z\","),
+			true},
+		{ABOUT("changed", "down", "ok",
+			 COMMENT "\"reopened_at\":\"2026-07-01T12:00:00.000Z\","),
+			true},
+		{ABOUT("acknowledged", "down", "ok", COMMENT), true},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *message = json_loads(table[i].body, 0, NULL);
+		assert_int_equal(
+			bulletin_is_for(message, &(struct bulletin_style){.audience = CUSTOMER}),
+			table[i].sent);
+		assert_true(
+			bulletin_is_for(message, &(struct bulletin_style){.audience = OPERATOR}));
+		json_decref(message);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_message_has_its_text),
 		cmocka_unit_test(each_event_says_so),
+		cmocka_unit_test(subjects_and_headlines_are_true),
+		cmocka_unit_test(customers_get_changes_but_no_comments),
 		cmocka_unit_test(names_stay_in_their_line),
 	};
 	setenv("TZ", "UTC", 1);

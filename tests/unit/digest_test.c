@@ -282,6 +282,46 @@ static void probes_and_objectives_have_names(void **state)
 	digest_facts_clear(&facts[1]);
 }
 
+static void a_pause_is_no_recovery(void **state)
+{
+	static const char *const bodies[] = {
+		"{\"type\":\"alert.closed\",\"data\":{\"kind\":\"down\",\"state\":\"closed\",\"case\":\"A\",\"monitor\":{\"name\":\"a\"},"
+		"\"closed_because\":\"the monitor was paused\"}}",
+		"{\"type\":\"alert.closed\",\"data\":{\"kind\":\"down\",\"state\":\"closed\",\"case\":\"B\",\"monitor\":{\"name\":\"b\"}}}"};
+	static char template[] =
+		"{{#alerts}}{{monitor}} {{event}}{{#recovered}} well{{/recovered}};{{/alerts}}";
+	const struct {
+		const struct bulletin_style *style;
+		const char *text;
+	} table[] = {
+		{&customer,
+			"1 monitor works again; 1 alert is closed without recovery\nOver: b (B)\nClosed without recovery: a (A)\n"},
+		{&japanese,
+			"モニター1件が復旧しました、1件のアラートが復旧未確認のまま終了しました\n終了: b（B）\n復旧未確認で終了: a（A）\n"},
+		{&(struct bulletin_style){.text = template}, "b closed well;a closed;"},
+	};
+	struct digest_facts facts[2];
+	struct digest_item items[2];
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		json_t *body = json_loads(bodies[i], 0, NULL);
+		digest_facts_read(body, &facts[i]);
+		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], (int64_t)i};
+		json_decref(body);
+	}
+	char *body = digest_compose(items, 2, &(struct digest_frame){.id = "1"});
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct bulletin *b = bulletin_new(body, table[i].style);
+		char *text = bulletin_text(b);
+		assert_string_equal(text, table[i].text);
+		free(text);
+		bulletin_free(b);
+	}
+	free(body);
+	digest_facts_clear(&facts[0]);
+	digest_facts_clear(&facts[1]);
+}
+
 static void a_long_list_says_how_many_more(void **state)
 {
 	static const struct told many[] = {{"alert.opened", "down", "critical", "acme", 60, NULL},
@@ -306,6 +346,7 @@ int main(void)
 		cmocka_unit_test(the_longest_common_domain),
 		cmocka_unit_test(it_reads_well),
 		cmocka_unit_test(probes_and_objectives_have_names),
+		cmocka_unit_test(a_pause_is_no_recovery),
 		cmocka_unit_test(a_long_list_says_how_many_more),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

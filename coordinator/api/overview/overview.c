@@ -117,7 +117,7 @@ static json_t *shown(const char *scope, const json_t *alert)
 
 	if (!scope)
 		return json_incref((json_t *)(uintptr_t)alert);
-	return registry_owns(scope, owner) ? audience_alert(alert) : NULL;
+	return registry_owns(scope, owner) ? audience_own_alert(alert) : NULL;
 }
 
 static void add_alert(struct overview *o, const json_t *alert)

@@ -47,7 +47,7 @@ static void reply_page(struct api_request *r, const json_t *alert)
 /* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
 static void reply_list(struct api_request *r, const json_t *cases)
 {
-	struct ack_page page = {.secret = r->params[0]};
+	struct ack_page page = {.secret = r->params[0], .registry = r->coordinator->registry};
 	json_t *list = json_array();
 	const json_t *one;
 	size_t i;

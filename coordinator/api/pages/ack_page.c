@@ -165,7 +165,9 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 			     : page->customer          ? BY_SOMEBODY
 						       : BY_OTHER;
 	char at[TEXT_SIZE];
-	text_local(at, value_text(alert, "acknowledged_at", ""));
+	json_t *zoned = bulletin_with_zone(alert, page->registry);
+	bulletin_time(at, zoned, value_text(alert, "acknowledged_at", ""));
+	json_decref(zoned);
 	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
 }
 
@@ -183,8 +185,9 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 {
 	const struct bulletin_style how = {.language = (int)page->language,
 		.audience = page->customer ? BULLETIN_FOR_CUSTOMERS : BULLETIN_FOR_OPERATORS};
-	json_t *message = json_pack("{s:s, s:O}", "type",
-		is_in_state(alert, "closed") ? "alert.closed" : "alert.opened", "data", alert);
+	json_t *message = json_pack("{s:s, s:o}", "type",
+		is_in_state(alert, "closed") ? "alert.closed" : "alert.opened", "data",
+		bulletin_with_zone(alert, page->registry));
 	char *body = json_dumps(message, JSON_COMPACT);
 	ensure(body);
 	struct bulletin *b = bulletin_new(body, &how);

@@ -12,10 +12,11 @@ struct ack_page {
 	const json_t *alert; /* NULL: the link is not known, or has ended; or there is a list */
 	/* The alerts of a digest that are not over; each has a button of its own. NULL: the link is about one alert. */
 	const json_t *list;
-	size_t over;        /* how many alerts of the digest are over */
-	const char *secret; /* that of the link to a list */
-	const char *by;     /* in whose name the link acknowledges */
-	bool customer;      /* the link was sent to a customer, who sees no names of people */
+	size_t over;               /* how many alerts of the digest are over */
+	const char *secret;        /* that of the link to a list */
+	struct registry *registry; /* has the time zones of organizations; may be NULL */
+	const char *by;            /* in whose name the link acknowledges */
+	bool customer; /* the link was sent to a customer, who sees no names of people */
 };
 /* The caller frees the text. */
 char *ack_page_html(const struct ack_page *page);

@@ -41,6 +41,7 @@ void digest_facts_read(const json_t *body, struct digest_facts *out)
 		     : strcmp(type, "alert.closed") == 0 ? DIGEST_CLOSED
 							 : DIGEST_CHANGED;
 	out->down = strcmp(value_text(alert, "kind", ""), alert_kind_names[ALERT_DOWN]) == 0;
+	out->withdrawn = value_text(alert, "closed_because", NULL) != NULL;
 	out->severity = severity_of(alert);
 	snprintf(out->case_id, sizeof(out->case_id), "%s", value_text(alert, "case", ""));
 	out->organization = mem_strdup(value_text(alert, "organization", ""));
@@ -58,14 +59,25 @@ void digest_facts_clear(struct digest_facts *facts)
 /* ---- groups of alerts */
 
 /* What has become of an alert, in the order in which a digest names them. */
-enum group { GROUP_OPENED, GROUP_CHANGED, GROUP_BRIEF, GROUP_CLOSED, GROUP_NOTICE, GROUP_COUNT };
-static const char *const group_names[] = {"opened", "changed", "brief", "closed", NULL};
+enum group {
+	GROUP_OPENED,
+	GROUP_CHANGED,
+	GROUP_BRIEF,
+	GROUP_CLOSED,
+	GROUP_WITHDRAWN,
+	GROUP_NOTICE,
+	GROUP_COUNT
+};
+static const char *const group_names[] = {
+	"opened", "changed", "brief", "closed", "withdrawn", NULL};
 
 static enum group group_of(const struct digest_item *item)
 {
 	bool opened = item->first->event == DIGEST_OPENED;
 	if (item->last->event == DIGEST_NOTICE)
 		return GROUP_NOTICE;
+	if (item->last->withdrawn)
+		return GROUP_WITHDRAWN;
 	if (item->last->event == DIGEST_CLOSED)
 		return opened ? GROUP_BRIEF : GROUP_CLOSED;
 	return opened ? GROUP_OPENED : GROUP_CHANGED;
@@ -138,10 +150,12 @@ static void copy_member(json_t *out, const json_t *from, const char *name)
 static json_t *list_entry(const json_t *alert, enum group group)
 {
 	static const char *const members[] = {"case", "organization", "state", "kind", "severity",
-		"reason", "held_ms", "url"},
+		"reason", "closed_because", "held_ms", "url"},
 				 *const subjects[] = {"monitor", "probe", "objective"},
 				 *const subject[] = {"id", "name", "target"};
-	json_t *entry = json_pack("{s:s}", "event", group_names[group]);
+	/* Programs know one event for the end of an alert; "closed_because" tells the two apart. */
+	json_t *entry = json_pack(
+		"{s:s}", "event", group_names[group == GROUP_WITHDRAWN ? GROUP_CLOSED : group]);
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		copy_member(entry, alert, members[i]);
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {

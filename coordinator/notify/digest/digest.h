@@ -22,6 +22,7 @@ enum digest_event {
 struct digest_facts {
 	enum digest_event event;
 	bool down;            /* the kind of the alert is "down" */
+	bool withdrawn;       /* the alert has closed without a recovery */
 	int severity;         /* enum severity */
 	char case_id[8];      /* "K7F-2QX" */
 	char *organization;   /* whose alert it is; NULL: the message is a notice */

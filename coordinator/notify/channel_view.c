@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/notify/channel_view.h"
+
+#include "coordinator/explain/audience.h"
+#include "coordinator/explain/bulletin.h"
+#include "coordinator/notify/notify_internal.h"
+#include "proto/base/mem.h"
+#include "proto/monitor/monitor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+bool channel_view_is_limited(const struct channel *c)
+{
+	size_t size_bytes;
+	return channel_owner(c, &size_bytes) &&
+	       strncmp(c->name, ORGANIZATION_DEFAULT "/", size_bytes + 1) != 0;
+}
+
+bool channel_view_permits(const struct channel *c, const json_t *body)
+{
+	size_t size_bytes;
+	if (!channel_view_is_limited(c))
+		return true;
+	const char *owner = channel_owner(c, &size_bytes);
+	char *scope = mem_printf("%.*s", (int)size_bytes, owner);
+	bool permitted = audience_may_read(body, scope);
+	free(scope);
+	return permitted;
+}
+
+/* The DATA of a message with its time zone; a new reference. Only the alerts of alerts.open, which has no "count", have times. */
+static json_t *with_zones(const json_t *data, struct registry *registry)
+{
+	json_t *out = bulletin_with_zone(data, registry), *alerts = json_object_get(out, "alerts");
+	for (size_t i = 0; !json_object_get(out, "count") && i < json_array_size(alerts); i++)
+		json_array_set_new(
+			alerts, i, bulletin_with_zone(json_array_get(alerts, i), registry));
+	return out;
+}
+
+char *channel_view_text(const struct channel *c, const char *body)
+{
+	json_t *whole = json_loads(body, 0, NULL);
+	json_t *view = channel_view_is_limited(c) ? audience_event(whole) : json_deep_copy(whole);
+	const json_t *data = json_object_get(view, "data");
+	if (data)
+		json_object_set_new(view, "data", with_zones(data, c->notify->registry));
+	char *text = !view || json_equal(view, whole) ? mem_strdup(body)
+						      : json_dumps(view, JSON_COMPACT);
+	ensure(text);
+	json_decref(view);
+	json_decref(whole);
+	return text;
+}
