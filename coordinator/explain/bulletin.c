@@ -451,6 +451,13 @@ void bulletin_free(struct bulletin *n)
 	free(n);
 }
 
+enum bulletin_mood bulletin_color(const struct bulletin *n)
+{
+	bool withdrawn = bulletin_is_withdrawn(n->shown) ||
+			 value_int(n->shown, "groups.withdrawn.alerts", 0) > 0;
+	return withdrawn && n->mood == BULLETIN_GOOD ? BULLETIN_NEUTRAL : n->mood;
+}
+
 /* Adds the line "LABEL: TEXT". What is longer than a message can be is left out. */
 static void put_line(struct buf *out, const char *label, const char *text)
 {

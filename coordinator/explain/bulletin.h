@@ -106,6 +106,8 @@ char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc333
 /* Makes the bulletin of BODY, a message of the outbox. NULL: there is nothing in it for this audience. */
 struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style);
 void bulletin_free(struct bulletin *bulletin);
+/* The mood that the color of BULLETIN shows. Every closed alert has a good mood, but only a recovery is green. */
+enum bulletin_mood bulletin_color(const struct bulletin *bulletin);
 /* The whole bulletin as lines of plain text; the caller frees it. */
 char *bulletin_text(const struct bulletin *bulletin);
 

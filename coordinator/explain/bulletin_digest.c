@@ -256,7 +256,7 @@ void bulletin_describe_digest(struct bulletin *n, const json_t *data, bool custo
 	bool opened = group_in(data, "opened").alerts > 0,
 	     closed = group_in(data, "closed").alerts + group_in(data, "brief").alerts > 0;
 	bool withdrawn = group_in(data, "withdrawn").alerts > 0;
-	n->mood = opened ? BULLETIN_BAD : closed && !withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
+	n->mood = opened ? BULLETIN_BAD : closed || withdrawn ? BULLETIN_GOOD : BULLETIN_NEUTRAL;
 	n->headline = say_headline(n, data);
 	n->subject = mem_strdup(n->headline);
 	n->url_label = bulletin_labels[LABEL_LIST][n->language];

@@ -6,6 +6,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/notify/channel_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -76,8 +77,10 @@ static char *make_body(struct repeating *r)
 		time_format(clock_wall_ms(), now), "data", "alerts", slice);
 	char *text = json_dumps(body, JSON_COMPACT);
 	ensure(text);
+	char *view = channel_view_text(r->channel, text);
+	free(text);
 	json_decref(body);
-	return text;
+	return view;
 }
 
 /* An alert may have closed while the message said that it is open, and the receiver may have got this message behind the

@@ -1,26 +1,50 @@
 # SPDX-License-Identifier: MIT
 """Messages say what is true, and no more than their readers may know."""
 import copy
+import http.server
 import json
+import threading
 
-from lab import Api, Lab, check, equal, wait_for
+from lab import Api, Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Receiver, Site, Stream
 
 V1 = "/api/v1"
 
 
+def mock_alertmanager(lab: Lab) -> tuple[int, list[str]]:
+    """A mock that keeps each request as it was sent, which a real Alertmanager does not show. Returns its port and the bodies."""
+    bodies: list[str] = []
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            bodies.append(self.rfile.read(int(self.headers["content-length"])).decode())
+            self.send_response(200)
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Handler)
+    threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+    lab.closers.append(server.shutdown)
+    return server.server_port, bodies
+
+
 @needs()
 def test_messages_of_customers(lab: Lab) -> None:
     """The API, the stream and a channel of a customer have the same alert, without the operator's notes; times are in the customer's zone."""
     operator, hook = Receiver(lab, "ops"), Receiver(lab, "hook")
-    coordinator = lab.coordinator(channels=[operator.channel], receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port]}).start()
+    port, repeated = mock_alertmanager(lab)
+    coordinator = lab.coordinator(channels=[operator.channel], receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port, port]}).start()
     must = coordinator.api.must
     equal(lab.cli(coordinator, "org", "add", "acme", "--zone", "Asia/Tokyo").returncode, 0, "exit code of org add")
     customer = copy.copy(coordinator)
     customer.api = Api(coordinator.port, lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "role": "admin", "organization": "acme"})["secret"]))
     customer.api.must("PUT", f"{V1}/secrets/hook", {"value": lab.secret(hook.url)})
-    customer.api.must("PUT", f"{V1}/receivers/acme", {"channels": [{"name": "hook", "webhook": {"secret": "acme/hook"}}]})
+    customer.api.must("PUT", f"{V1}/secrets/am", {"value": f"http://127.0.0.1:{port}"})
+    channels = [{"name": "hook", "webhook": {"secret": "acme/hook"}}, {"name": "am", "alertmanager": {"secret": "acme/am"}, "repeat": "1s"}]
+    customer.api.must("PUT", f"{V1}/receivers/acme", {"channels": channels})
     stream = Stream(customer)
     lab.closers.append(stream.close)
     lab.trio(coordinator)
@@ -38,6 +62,9 @@ def test_messages_of_customers(lab: Lab) -> None:
     equal(sent.alert.pop("time_zone"), "Asia/Tokyo", "the zone in the message")
     equal(sent.alert, customer.api.must("GET", f"{V1}/alerts/{case}"), "the channel and the API")
     equal(sent.alert, stream.wait("the acknowledgement", lambda e: e[2]["type"] == "alert.acknowledged")[2]["data"], "the channel and the stream")
+    before = len(repeated)
+    wait_for(lambda: len(repeated) >= before + 3, "open alerts to be sent again", 30)
+    check(" JST" in repeated[-1] and not any("globex" in body for body in repeated), repeated[-1])
 
 
 @needs()

@@ -207,11 +207,11 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 			"[Recovered] m: down (K)", "m works again\n"},
 		{JA, BULLETIN_GOOD, ABOUT("closed", "down", "tcp.refused", ""),
 			"[復旧] m: 停止（K）", "mが復旧しました\n"},
-		{EN, BULLETIN_GOOD, PAUSED, "[Closed] m: down (K)",
+		{EN, BULLETIN_NEUTRAL, PAUSED, "[Closed] m: down (K)",
 			"The alert about m is closed\nReason: the monitor was paused\n"},
-		{JA, BULLETIN_GOOD, PAUSED, "[終了] m: 停止（K）",
+		{JA, BULLETIN_NEUTRAL, PAUSED, "[終了] m: 停止（K）",
 			"mのアラートは終了しました\n原因: モニターが一時停止されました\n"},
-		{EN, BULLETIN_GOOD,
+		{EN, BULLETIN_NEUTRAL,
 			ABOUT("changed", "down", "tcp.refused",
 				COMMENT
 				"\"state\":\"closed\",\"closed_because\":\"closed by hand\","),
@@ -241,7 +241,7 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 		if (strncmp(text, table[i].text, strlen(table[i].text)) != 0)
 			fail_msg("'%s' does not begin with '%s'", text, table[i].text);
 		assert_string_equal(b->subject, table[i].subject);
-		assert_int_equal(b->mood, table[i].mood);
+		assert_int_equal(bulletin_color(b), table[i].mood);
 		free(text);
 		bulletin_free(b);
 	}

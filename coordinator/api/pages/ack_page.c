@@ -198,7 +198,7 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 
 static void put_alert(struct buf *out, const struct ack_page *page, const struct bulletin *b)
 {
-	put_head(out, page, moods[b->mood]);
+	put_head(out, page, moods[bulletin_color(b)]);
 	put_text(out, b->headline);
 	put(out, "</h1>\n");
 	if (is_in_state(page->alert, "open"))
