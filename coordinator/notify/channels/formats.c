@@ -143,17 +143,20 @@ static json_t *make_mackerel(const char *id, const json_t *message, const struct
 {
 	const json_t *data = json_object_get(message, "data");
 	const char *status = status_of(message, bulletin);
+	/* The channels of customers get no names of people. */
+	bool by_hand = value_text(data, "closed_by", NULL) ||
+		       strcmp(value_text(data, "closed_because", ""), "closed by hand") == 0;
 	int64_t opened_wall_ms;
 	if (json_is_true(
 		    json_object_get(data, "ended"))) /* a test has the status "ok" from the start */
 		return NULL;
-	json_t *alert = json_pack("{s:s, s:s, s:b, s:s, s:s}", "id",
-		bulletin->alert ? bulletin->alert : id, "status", status, "isOpen",
-		strcmp(status, "ok") != 0, "trigger",
-		value_text(data, "closed_by", NULL) ? "manual close" : "monitor", "monitorName",
-		value_text(data, "monitor.name",
-			value_text(data, "probe.name",
-				value_text(data, "objective.name", "quorate"))));
+	json_t *alert =
+		json_pack("{s:s, s:s, s:b, s:s, s:s}", "id", bulletin->alert ? bulletin->alert : id,
+			"status", status, "isOpen", strcmp(status, "ok") != 0, "trigger",
+			by_hand ? "manual close" : "monitor", "monitorName",
+			value_text(data, "monitor.name",
+				value_text(data, "probe.name",
+					value_text(data, "objective.name", "quorate"))));
 	set_text(alert, "url", bulletin->url);
 	set_instant(alert, "openedAt", value_text(data, "opened_at", NULL));
 	if (time_parse(value_text(data, "opened_at", ""), &opened_wall_ms) == 0)
