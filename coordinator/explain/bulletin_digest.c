@@ -5,6 +5,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/reason.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -145,27 +146,55 @@ static const struct trait_words *find_words(const char *what)
 	return NULL;
 }
 
-/* Names the most telling trait only, from which the others usually follow. */
-static void add_common(struct bulletin *n, const json_t *data, bool customer)
+/* Ends the words about ONE, an item of `in_common`. */
+static void put_share(const struct bulletin *n, struct buf *out, const json_t *one)
 {
-	const struct trait_words *words = NULL;
+	put(out, is_japanese(n) ? "（%lld件／%lld件）" : " (%lld of %lld)",
+		(long long)value_int(one, "alerts", 0), (long long)value_int(one, "of", 0));
+}
+
+static void put_reason(const struct bulletin *n, struct buf *out, const json_t *common)
+{
 	const json_t *one;
 	size_t i;
-	json_array_foreach (json_object_get(data, "in_common"), i, one) {
-		words = find_words(value_text(one, "what", ""));
-		if (words && !(words->internal && customer))
-			break;
-		words = NULL;
-	}
-	if (!words)
+	json_array_foreach (common, i, one) {
+		enum reason reason = reason_find(value_text(one, "value", ""));
+		if (strcmp(value_text(one, "what", ""), "reason") != 0 || reason == REASON_COUNT)
+			continue;
+		put(out, "%s", is_japanese(n) ? reason_text_ja(reason) : reason_text_en(reason));
+		put_share(n, out, one);
 		return;
-	char *row =
-		mem_printf(is_japanese(n) ? "%s%s%s（%lld件／%lld件）" : "%s%s%s (%lld of %lld)",
-			words->before[n->language], value_text(one, "value", "?"),
-			words->after[n->language], (long long)value_int(one, "alerts", 0),
-			(long long)value_int(one, "of", 0));
-	bulletin_add_row(n, LABEL_COMMON, row);
-	free(row);
+	}
+}
+
+/* Names the most telling trait only, from which the others usually follow. */
+static void put_trait(
+	const struct bulletin *n, struct buf *out, const json_t *common, bool customer)
+{
+	const json_t *one;
+	size_t i;
+	json_array_foreach (common, i, one) {
+		const struct trait_words *words = find_words(value_text(one, "what", ""));
+		if (!words || (words->internal && customer))
+			continue;
+		next_part(out, is_japanese(n) ? "、" : "; ");
+		put(out, "%s%s%s", words->before[n->language], value_text(one, "value", "?"),
+			words->after[n->language]);
+		put_share(n, out, one);
+		return;
+	}
+}
+
+static void add_common(struct bulletin *n, const json_t *data, bool customer)
+{
+	const json_t *common = json_object_get(data, "in_common");
+	struct buf row;
+	buf_init(&row, TEXT_MAX_BYTES);
+	put_reason(n, &row, common);
+	put_trait(n, &row, common, customer);
+	if (row.size_bytes > 0)
+		bulletin_add_row(n, LABEL_COMMON, buf_text(&row));
+	buf_clear(&row);
 }
 
 /* ---- lists */

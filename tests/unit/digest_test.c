@@ -9,6 +9,7 @@
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/digest/digest.h"
 #include "proto/base/mem.h"
+#include "quorate/reason.h"
 #include "proto/base/text.h"
 #include "quorate/attr.h"
 
@@ -51,8 +52,7 @@ static void traits_of_an_alert(void **state)
 			{"2001:db8:1:2::3", "2001:db8:1::/48", "CN=R3", NULL, NULL, NULL}},
 		{"{'observed': {'address': '2001:db8::3', 'certificate': {'issuer': 'CN=R3'}}, "
 		 "'reason': {'code': 'tls.expired'}}",
-			{"2001:db8::3", "2001:db8::/48", "CN=R3", NULL, NULL, NULL,
-				"tls.expired"}},
+			{"2001:db8::3", "2001:db8::/48", "CN=R3", NULL, NULL, NULL, "tls.expired"}},
 		{"{'reason': {'code': 'quorum.flapping'}}", {NULL}},
 		{"{'kind': 'regional', 'votes': ["
 		 "{'region': 'tokyo', 'verdict': 'down', 'fate': 'counted'},"
@@ -256,6 +256,48 @@ static void it_reads_well(void **state)
 		"All of them: https://q.example/alerts?digest=1\n");
 }
 
+/* The digest of five new alerts at one address, of which TIMEOUTS have the reason dns.timeout, has the line EXPECTED. */
+static void assert_common(size_t timeouts, const struct bulletin_style *style, const char *expected)
+{
+	struct digest_facts facts[5];
+	struct digest_item items[5];
+	char *bodies[5];
+	for (size_t i = 0; i < 5; i++) {
+		json_t *body = json_pack("{s:s, s:{s:s, s:{s:s}, s:{s:s}}}", "type", "alert.opened",
+			"data", "kind", "down", "reason", "code",
+			i < timeouts ? "dns.timeout" : "tcp.refused", "observed", "address",
+			"192.0.2.10");
+		digest_facts_read(body, &facts[i]);
+		bodies[i] = json_dumps(body, 0);
+		items[i] = (struct digest_item){&facts[i], &facts[i], bodies[i], (int64_t)i};
+		json_decref(body);
+	}
+	char *digest = digest_compose(items, 5, &(struct digest_frame){.id = "1"});
+	struct bulletin *b = bulletin_new(digest, style);
+	char *text = bulletin_text(b);
+	if (!strstr(text, expected))
+		fail_msg("%s", text);
+	free(text);
+	bulletin_free(b);
+	free(digest);
+	for (size_t i = 0; i < 5; i++) {
+		digest_facts_clear(&facts[i]);
+		free(bodies[i]);
+	}
+}
+
+static void a_common_reason_comes_first(void **state)
+{
+	(void)state;
+	assert_common(4, &english,
+		"\nIn common: no answer from the name server in time (4 of 5); the address 192.0.2.10 (5 of 5)\n");
+	assert_common(
+		5, &customer, "\nIn common: no answer from the name server in time (5 of 5)\n");
+	assert_common(3, &english, "\nIn common: the address 192.0.2.10 (5 of 5)\n");
+	assert_common(4, &japanese, "（4件／5件）、アドレス192.0.2.10（5件／5件）\n");
+	assert_common(4, &japanese, reason_text_ja(REASON_DNS_TIMEOUT));
+}
+
 /* What an alert is about has a name, whatever it is. */
 static void probes_and_objectives_have_names(void **state)
 {
@@ -345,6 +387,7 @@ int main(void)
 		cmocka_unit_test(most_have_to_have_it),
 		cmocka_unit_test(the_longest_common_domain),
 		cmocka_unit_test(it_reads_well),
+		cmocka_unit_test(a_common_reason_comes_first),
 		cmocka_unit_test(probes_and_objectives_have_names),
 		cmocka_unit_test(a_pause_is_no_recovery),
 		cmocka_unit_test(a_long_list_says_how_many_more),
