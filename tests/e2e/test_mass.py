@@ -92,7 +92,8 @@ def test_mass_digest(lab: Lab) -> None:
         digests = receiver.messages(type="alerts.digest")
         check(1 <= len(digests) <= 2 and len(receiver.messages()) == 1 + len(digests), f"{len(receiver.messages())} messages")
         data = digests[0].json["data"]
-        equal([(one["what"], one["value"]) for one in data["in_common"]][:1], [("address", "127.0.0.1")], "what they have in common")
+        common = ("address", "127.0.0.1") if receiver is people else ("reason", "tcp.refused")  # a customer gets no addresses
+        equal([(one["what"], one["value"]) for one in data["in_common"]][:1], [common], "what they have in common")
         listed = coordinator.api.items(f"/api/v1/alerts{data['url'].partition('/alerts')[2]}")
         equal(sorted(a["case"] for a in listed), sorted(a["case"] for a in data["alerts"]), "the list behind the link")
     equal([r.problems for r in (programs, people, own)], [[], [], []], "what the receivers complain about")
