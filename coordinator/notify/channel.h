@@ -23,7 +23,9 @@
 
 /* What the answer of a receiver means. Each type judges by the documents of its receivers. */
 enum delivery_outcome {
-	DELIVERY_DONE,   /* the receiver has the message */
+	DELIVERY_DONE, /* the receiver has the message */
+	/* the receiver works, and some of its recipients have the message; it is tried again for the others */
+	DELIVERY_PARTIAL,
 	DELIVERY_FAILED, /* the receiver does not work now; the message is tried again */
 	DELIVERY_BUSY,   /* the receiver asks for a pause; this does not count as an attempt */
 	DELIVERY_DEAD,   /* the receiver will never accept this message */
@@ -36,6 +38,8 @@ struct delivery_result {
 	/* DEAD: the channel worked, but people did not react. Any other dead letter makes the channel count as failing. */
 	bool unanswered;
 	char error[CHANNEL_WHY_SIZE]; /* a sentence without secrets; "" when done */
+	/* Which recipients have the message, in one line for people and without secrets; borrowed. NULL: all, or none. */
+	const char *receipts;
 };
 typedef void (*delivery_fn)(void *arg, const struct delivery_result *result);
 
@@ -56,6 +60,8 @@ struct outgoing {
 	/* JSON text as Standard Webhooks have it; borrowed until the delivery ends */
 	const char *body;
 	int64_t timeout_ms; /* of the attempt */
+	const char
+		*receipts; /* of the attempts before; NULL: none; borrowed until start returned */
 };
 
 /* What channels of all types work with. Borrowed; the tools outlive all channels. */

@@ -19,10 +19,19 @@ static void delivery_queue_due(void *arg)
 	delivery_queue_move(arg, QUEUE_READY);
 }
 
-static struct delivery_queue *delivery_queue_get(struct channel *c, const char *alert)
+static void add_to_channel(struct delivery_queue *queue)
+{
+	const char *key = queue->aside ? queue->aside : queue->alert;
+	HASH_ADD_KEYPTR(hh, queue->channel->queues, key, strlen(key), queue);
+}
+
+/* ASIDE: see struct delivery_queue. */
+static struct delivery_queue *delivery_queue_get(
+	struct channel *c, const char *alert, const char *aside)
 {
 	struct delivery_queue *queue;
-	HASH_FIND_STR(c->queues, alert, queue);
+	const char *key = aside ? aside : alert;
+	HASH_FIND_STR(c->queues, key, queue);
 	if (queue)
 		return queue;
 	queue = mem_alloc(sizeof(*queue));
@@ -30,7 +39,8 @@ static struct delivery_queue *delivery_queue_get(struct channel *c, const char *
 	queue->end = &queue->first;
 	snprintf(queue->alert, sizeof(queue->alert), "%s", alert);
 	timer_init(&queue->timer, c->notify->loop, delivery_queue_due, queue);
-	HASH_ADD_STR(c->queues, alert, queue);
+	queue->aside = mem_strdup(aside);
+	add_to_channel(queue);
 	return queue;
 }
 
@@ -40,6 +50,7 @@ void delivery_queue_free(struct delivery_queue *queue)
 	timer_clear(&queue->timer);
 	HASH_DEL(queue->channel->queues, queue);
 	free(queue->linked);
+	free(queue->aside);
 	free(queue);
 }
 
@@ -135,6 +146,20 @@ static void count_pending(struct channel *c, const struct queued_message *m, int
 	c->pending_bytes += sign * m->size_bytes;
 }
 
+/* The queue for FROM. If it has receipts, it stands aside, with the messages about ALERT that were sent together with it. */
+static struct delivery_queue *queue_for(
+	struct channel *c, const char *alert, const struct store_message *from, bool has_receipts)
+{
+	char bundle[ID_TEXT_SIZE], *aside = NULL;
+	if (has_receipts)
+		aside = id_is_zero(&from->bundle)
+				? mem_strdup(from->key)
+				: mem_printf("%s/%s", id_format(&from->bundle, bundle), alert);
+	struct delivery_queue *queue = delivery_queue_get(c, alert, aside);
+	free(aside);
+	return queue;
+}
+
 struct queued_message *message_add(struct channel *c, const char *alert,
 	const struct store_message *from, struct content *content, struct notify_posting *posting)
 {
@@ -152,7 +177,8 @@ struct queued_message *message_add(struct channel *c, const char *alert,
 		m->next_posted = posting->first;
 		posting->first = m;
 	}
-	m->queue = delivery_queue_get(c, alert);
+	m->receipts = from->attempts > 0 ? receipts_find(from->last_error) : NULL;
+	m->queue = queue_for(c, alert, from, m->receipts != NULL);
 	*m->queue->end = m;
 	m->queue->end = &m->next;
 	count_pending(c, m, 1);
@@ -167,6 +193,7 @@ static void message_free(struct queued_message *m)
 	free(m->key);
 	content_unref(m->content);
 	free(m->error);
+	free(m->receipts);
 	free(m->link);
 	free(m->topic);
 	free(m);
@@ -189,7 +216,7 @@ void message_end(struct store_batch *b, struct delivery_queue *queue, const char
 	struct channel *c = queue->channel;
 	struct notify *n = c->notify;
 	const struct queued_message *m = queue->first;
-	store_mark_message(b, m->key, error ? OUTBOX_DEAD : OUTBOX_SENT, m->attempts, error);
+	message_store_state(b, m, error ? OUTBOX_DEAD : OUTBOX_SENT, error);
 	if (error) {
 		n->counts.dead++;
 		log_error("notify.dead channel=%s key=%s attempts=%" PRId64 " error=%s",
@@ -234,9 +261,31 @@ void delivery_queue_sort_head(struct delivery_queue *queue)
 	insert_message(queue, &queue->first, head);
 }
 
+void delivery_queue_set_aside(struct delivery_queue *queue, size_t n)
+{
+	struct queued_message **rest = &queue->first;
+	if (queue->aside)
+		return;
+	HASH_DEL(queue->channel->queues, queue);
+	queue->aside = mem_strdup(queue->first->key);
+	add_to_channel(queue);
+	for (; n > 0; n--)
+		rest = &(*rest)->next;
+	if (!*rest)
+		return;
+	struct delivery_queue *usual = delivery_queue_get(queue->channel, queue->alert, NULL);
+	usual->first = *rest;
+	usual->end = queue->end;
+	*rest = NULL;
+	queue->end = rest;
+	for (struct queued_message *m = usual->first; m; m = m->next)
+		m->queue = usual;
+	delivery_queue_schedule(usual);
+}
+
 void delivery_queue_hand_over(struct delivery_queue *queue, struct channel *to)
 {
-	struct delivery_queue *target = delivery_queue_get(to, queue->alert);
+	struct delivery_queue *target = delivery_queue_get(to, queue->alert, queue->aside);
 	for (struct queued_message *m; (m = queue->first);) {
 		queue->first = m->next;
 		count_pending(queue->channel, m, -1);

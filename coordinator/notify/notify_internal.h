@@ -33,8 +33,9 @@ struct queued_message {
 	struct content *content;            /* the text as sent */
 	int64_t size_bytes;                 /* the room that the message takes on disk, about */
 	int64_t attempts;                   /* failed ones, also those of earlier runs */
-	int refusals;          /* attempts that failed while the receiver accepted other messages */
-	char *error;           /* why the last attempt of this run failed; NULL: none has failed */
+	int refusals;   /* attempts that failed while the receiver accepted other messages */
+	char *error;    /* why the last attempt of this run failed; NULL: none has failed */
+	char *receipts; /* which recipients have the message (receipts.c); NULL: none has it */
 	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
 	int64_t held_ms;       /* how long a mass flip held the alert back */
 	bool from_memory;      /* it may be sent while the database does not answer */
@@ -54,7 +55,7 @@ enum queue_state {
 
 /* The messages of one alert on one channel, in their order. Only the first one is ever being sent. */
 struct delivery_queue {
-	UT_hash_handle hh;                   /* in channel.queues, by alert */
+	UT_hash_handle hh;                   /* in channel.queues, by `alert` or `aside` */
 	struct channel *channel;             /* the channel that the messages go to */
 	struct queued_message *first, **end; /* the messages */
 	enum queue_state state;
@@ -68,6 +69,9 @@ struct delivery_queue {
 	/* SENDING: the attempt with the first message, or with the bundle that the queue leads */
 	struct delivery *sending;
 	char *linked; /* the text with its link, while it is being sent; NULL: it has none */
+	/* The queue has only messages that some recipients have already, and newer ones do not wait for it. This is its
+	 * key then. NULL: it is the usual queue of its alert. */
+	char *aside;
 	char alert[ID_TEXT_SIZE]; /* the alert's id; "": messages that are about no alert */
 };
 
@@ -260,6 +264,8 @@ void delivery_queue_hand_over(struct delivery_queue *queue, struct channel *to);
 /* The head of QUEUE was on its way when earlier messages came from another channel, and has to be sent again: they go
  * first now. */
 void delivery_queue_sort_head(struct delivery_queue *queue);
+/* Lets the messages behind the first N of QUEUE, and all later ones about its alert, go on in another queue. */
+void delivery_queue_set_aside(struct delivery_queue *queue, size_t n);
 /* Changes the state of QUEUE. */
 void delivery_queue_move(struct delivery_queue *queue, enum queue_state state);
 /* Makes an idle queue ready if its head may be sent. */
@@ -267,6 +273,15 @@ void delivery_queue_schedule(struct delivery_queue *queue);
 void delivery_queue_free(struct delivery_queue *queue);
 /* After the end of a head: schedules QUEUE for its next message, or frees the empty queue. */
 void delivery_queue_go_on(struct delivery_queue *queue);
+
+/* ---- receipts.c */
+/* ERROR and RECEIPTS as one text, which the caller frees. NULL: both are NULL. */
+char *receipts_join(const char *error, const char *receipts);
+/* The receipts in such a text (may be NULL), which the caller frees; NULL: it has none. */
+char *receipts_find(const char *stored);
+/* Notes in B that M is in STATE, with ERROR (may be NULL) and its receipts. */
+void message_store_state(struct store_batch *b, const struct queued_message *m,
+	enum message_state state, const char *error);
 
 /* ---- sending.c */
 /* Whether messages may be sent now, and not by another coordinator. */

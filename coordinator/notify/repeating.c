@@ -123,7 +123,8 @@ static void send_slice(struct repeating *r)
 		return;
 	}
 	r->body = make_body(r);
-	struct outgoing out = {"alerts.open", r->body, c->conf->timeout_ms};
+	struct outgoing out = {
+		.key = "alerts.open", .body = r->body, .timeout_ms = c->conf->timeout_ms};
 	r->delivery = r->type->start(c->state, &out, on_answer, r);
 	ensure(r->delivery); /* a type that wants such messages has a use for them */
 }

@@ -134,7 +134,7 @@ static void mark_messages(
 	for (size_t i = 0; i < n; i++) {
 		const struct queued_message *m = sent[i]->first;
 		for (size_t k = count_sent(sent[i]); k > 0; k--, m = m->next)
-			store_mark_message(b, m->key, state, m->attempts, m->error);
+			message_store_state(b, m, state, m->error);
 	}
 }
 
@@ -175,6 +175,25 @@ static void note_failure(struct delivery_queue *queue, const char *error)
 	}
 }
 
+/* The messages that QUEUE sends have reached the recipients that RECEIPTS name. */
+static void note_receipts(struct delivery_queue *queue, const char *receipts)
+{
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	for (size_t i = 0; i < n; i++) {
+		struct queued_message *m = sent[i]->first;
+		for (size_t k = count_sent(sent[i]); k > 0; k--, m = m->next)
+			mem_set(&m->receipts, receipts);
+	}
+}
+
+static void wait_alone(struct delivery_queue *queue)
+{
+	delivery_queue_move(queue, QUEUE_ALONE);
+	timer_set(&queue->timer,
+		pace_wait_ms(queue->channel->notify->times->alone, ++queue->first->refusals));
+}
+
 /* An attempt with the messages that QUEUE sends has failed because of ERROR. WELL: the receiver had accepted the message
  * before this one. */
 static void fail_messages(struct delivery_queue *queue, const char *error, bool well)
@@ -185,13 +204,10 @@ static void fail_messages(struct delivery_queue *queue, const char *error, bool 
 	for (size_t i = 0; i < n; i++)
 		note_failure(sent[i], error);
 	unclaim(queue);
-	if (!well || head->attempts == 1) {
+	if (!well || head->attempts == 1)
 		delivery_queue_move(queue, QUEUE_AGAIN);
-		return;
-	}
-	delivery_queue_move(queue, QUEUE_ALONE);
-	timer_set(&queue->timer,
-		pace_wait_ms(queue->channel->notify->times->alone, ++head->refusals));
+	else
+		wait_alone(queue);
 }
 
 /* The receiver of C has accepted a message, so the messages that had failed before are sent at once. */
@@ -239,9 +255,31 @@ static void on_final(
 	pace_taken(&c->pace, now_ms);
 	if (accepted)
 		digests_told(c);
+	note_receipts(queue, result->receipts);
 	end_messages(queue, accepted ? NULL : result->error);
 	c->rejections += rejected && c->rejections < REJECTIONS_MAX;
 	judge_channel(c, rejected ? result->error : NULL);
+	wake_all(c);
+}
+
+/* Some recipients still wait for the messages that QUEUE sends. The others must get newer messages meanwhile. */
+static void on_partial(
+	struct delivery_queue *queue, const struct delivery_result *result, int64_t now_ms)
+{
+	struct channel *c = queue->channel;
+	size_t n;
+	struct delivery_queue **sent = sent_by(&queue, &n);
+	pace_taken(&c->pace, now_ms);
+	if (!queue->first->receipts)
+		digests_told(c);
+	note_receipts(queue, result->receipts);
+	for (size_t i = 0; i < n; i++) {
+		note_failure(sent[i], result->error);
+		delivery_queue_set_aside(sent[i], count_sent(sent[i]));
+	}
+	unclaim(queue);
+	wait_alone(queue);
+	judge_channel(c, NULL);
 	wake_all(c);
 }
 
@@ -263,6 +301,9 @@ static void on_delivery(void *arg, const struct delivery_result *result)
 	case DELIVERY_DONE:
 	case DELIVERY_DEAD:
 		on_final(queue, result, now_ms);
+		break;
+	case DELIVERY_PARTIAL:
+		on_partial(queue, result, now_ms);
 		break;
 	case DELIVERY_FAILED:
 		pace_failed(&c->pace, now_ms);
@@ -335,6 +376,7 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 		free(queue->linked);
 		out.body = queue->linked = marked;
 	}
+	out.receipts = queue->first->receipts;
 	out.timeout_ms = queue->channel->conf->timeout_ms;
 	return out;
 }

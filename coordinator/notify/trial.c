@@ -113,17 +113,20 @@ static void advance(struct trial *t)
 static void on_answer(void *arg, const struct delivery_result *result)
 {
 	struct trial *t = arg;
-	char why[2 * CHANNEL_WHY_SIZE];
 	t->delivery = NULL;
-	if (result->outcome == DELIVERY_DONE) {
+	if (result->outcome == DELIVERY_DONE && !result->receipts) {
 		t->step++;
 		advance(t);
 		return;
 	}
-	snprintf(why, sizeof(why), "%s%s",
-		t->step == TRIAL_ENDING ? "the test arrived, but could not be resolved: " : "",
-		result->error);
+	char *error = receipts_join(result->error[0] || !result->receipts ? result->error : NULL,
+		     result->receipts),
+	     *why = mem_printf("%s%s",
+		     t->step == TRIAL_ENDING ? "the test arrived, but could not be resolved: " : "",
+		     error);
 	finish(t, why);
+	free(why);
+	free(error);
 }
 
 bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)

@@ -21,8 +21,10 @@ PICTURES = os.path.join(ROOT, "build/email")  # for people who want to see the m
 class MailServer:
     """Postfix with a mailbox for everybody at example.test. It takes mail on one port after STARTTLS, on the other with TLS at once."""
 
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: Lab, mechanisms: str = "plain login", introspection: str | None = None) -> None:
+        """MECHANISMS are those of SASL. Dovecot verifies OAuth tokens at the URL INTROSPECTION."""
         servers = Servers(lab)
+        self.mechanisms, self.introspection = mechanisms, introspection
         self.ca, self.folder = servers.ca, servers.folder("postfix")
         self.ports = {"starttls": free_port(), "tls": free_port()}
         etc = lab.file("etc")
@@ -35,13 +37,17 @@ class MailServer:
             os.chown(os.path.join(self.folder, part), owner, owner)
         self.accounts(servers)
         self.configure(servers)
+        self.refuse({})
         servers.start("postfix", self.ports["starttls"], "/usr/sbin/postfix", "-c", self.folder + "/conf", "start-fg")
 
     def accounts(self, servers: Servers) -> None:
         """Dovecot knows one user, and tells Postfix over a socket."""
+        oauth = write(os.path.join(self.folder, "oauth.conf"), (
+            f"introspection_url = {self.introspection}\nintrospection_mode = post\nactive_attribute = active\nactive_value = true\n"))
+        tokens = f"passdb {{\n  driver = oauth2\n  mechanisms = xoauth2\n  args = {oauth}\n}}\n" if self.introspection else ""
         conf = write(os.path.join(self.folder, "dovecot.conf"), (
             f"base_dir = {self.folder}/run\nprotocols = imap\nlog_path = {self.folder}/dovecot.log\nlisten = 127.0.0.1\nssl = no\n"
-            f"disable_plaintext_auth = no\nauth_mechanisms = plain login\n"
+            f"disable_plaintext_auth = no\nauth_mechanisms = {self.mechanisms}\nauth_failure_delay = 0\n{tokens}"
             f"passdb {{\n  driver = passwd-file\n  args = {self.folder}/users\n}}\nuserdb {{\n  driver = static\n  args = uid=nobody gid=nogroup home=/\n}}\n"
             f"service auth {{\n  unix_listener {self.folder}/auth {{\n    mode = 0666\n  }}\n}}\n"
             f"service imap-login {{\n  inet_listener imap {{\n    port = {(port := free_port())}\n  }}\n  inet_listener imaps {{\n    port = 0\n  }}\n}}\n"))
@@ -54,7 +60,8 @@ class MailServer:
             f"maillog_file_prefixes = {self.folder}\ninet_interfaces = 127.0.0.1\ninet_protocols = ipv4\nmyhostname = mail.example.test\nmydestination =\n"
             f"smtpd_tls_cert_file = {servers.cert}\nsmtpd_tls_key_file = {servers.key}\nsmtpd_tls_security_level = encrypt\n"
             f"smtpd_sasl_auth_enable = yes\nsmtpd_sasl_type = dovecot\nsmtpd_sasl_path = {self.folder}/auth\nsmtpd_tls_auth_only = yes\n"
-            f"proxy_read_maps =\nlocal_recipient_maps =\nsmtpd_relay_restrictions = permit_sasl_authenticated, reject\nsmtpd_recipient_restrictions =\nnotify_classes =\n"
+            f"proxy_read_maps =\nlocal_recipient_maps =\nsmtpd_relay_restrictions = permit_sasl_authenticated, reject\nnotify_classes =\n"
+            f"smtpd_recipient_restrictions = check_recipient_access texthash:{self.folder}/refused\nmax_use = 1\n"
             f"virtual_mailbox_domains = example.test\nvirtual_mailbox_base = {self.folder}/mail\nvirtual_mailbox_maps = static:inbox\n"
             f"virtual_uid_maps = static:65534\nvirtual_gid_maps = static:65534\ndefault_transport = error:nobody is contacted\n"))
         services = (("cleanup", "unix", "n", "0", "cleanup"), ("qmgr", "unix", "n", "1", "qmgr"), ("rewrite", "unix", "-", "-", "trivial-rewrite"),
@@ -65,6 +72,14 @@ class MailServer:
                  f"127.0.0.1:{self.ports['tls']} inet n - n - - smtpd -o smtpd_tls_wrappermode=yes"]
         lines += [f"{name} {kind} {private} {'n' if name == 'virtual' else '-'} n - {most} {program}" for name, kind, private, most, program in services]
         write(os.path.join(self.folder, "conf/master.cf"), "\n".join(lines) + "\n")
+
+    def refuse(self, responses: dict[str, str]) -> None:
+        """The responses to RCPT for some addresses. Each connection has a new process, which reads them."""
+        write(os.path.join(self.folder, "refused"), "".join(f"{address} {text}\n" for address, text in responses.items()))
+
+    def logins(self) -> list[str]:
+        """The SASL mechanism of each accepted mail."""
+        return re.findall(r"client=\S+ sasl_method=([\w-]+)", read(os.path.join(self.folder, "log")))
 
     def mails(self) -> list[email.message.EmailMessage]:
         path = os.path.join(self.folder, "mail/inbox")
@@ -151,6 +166,57 @@ def test_email_refusals(lab: Lab) -> None:
     equal(server.mails(), [], "mails")
     reload(c, channels=[good])
     equal(lab.cli(c, "channel", "test", good["name"]).returncode, 0, "after the repair")
+
+
+@needs("netns", "root", "servers", seconds=40)
+def test_email_mechanisms(lab: Lab) -> None:
+    """A password goes by PLAIN or LOGIN although libcurl would prefer another offer, unless `auth` says otherwise."""
+    server = MailServer(lab, "cram-md5 login")
+    good = channel(lab, server, "starttls")
+    c = lab.coordinator(channels=[{**good, "name": auth, "auth": auth} for auth in ("auto", "cram-md5", "plain")]).start()
+    auto, chosen, missing = (lab.cli(c, "channel", "test", name) for name in ("auto", "cram-md5", "plain"))
+    equal((auto.returncode, chosen.returncode), (0, 0), f"offered mechanisms: {auto.stderr}{chosen.stderr}")
+    check(missing.returncode == 1 and "offers no log-in mechanism" in missing.stderr, missing.stderr)
+    wait_for(lambda: server.logins() == ["LOGIN", "CRAM-MD5"], "the mechanisms in the log of Postfix")
+
+
+@needs("netns", "root", "servers", seconds=40)
+def test_email_other_mechanism(lab: Lab) -> None:
+    """A server that offers neither PLAIN nor LOGIN works without `auth`."""
+    server = MailServer(lab, "cram-md5")
+    c = lab.coordinator(channels=[channel(lab, server, "starttls")]).start()
+    said = lab.cli(c, "channel", "test", "mail-starttls")
+    equal(said.returncode, 0, said.stderr)
+    wait_for(lambda: server.logins() == ["CRAM-MD5"], "the mechanism in the log of Postfix")
+
+
+@needs("netns", "root", "servers", seconds=60)
+def test_email_recipients(lab: Lab) -> None:
+    """A recipient that Postfix defers gets a mail and a digest later, across a restart, and nobody gets one twice."""
+    server, site = MailServer(lab), Site(lab)
+    server.refuse({"boss@example.test": "450 4.2.0 greylisted", "gone@example.test": "550 5.1.1 unknown"})
+    c = lab.coordinator(channels=[channel(lab, server, "starttls", kinds=["down"], digest="30s",
+                                          email=["ops@example.test", "boss@example.test", "gone@example.test"])]).start()
+    said = lab.cli(c, "channel", "test", "mail-starttls")
+    check(said.returncode == 1 and "gone@example.test: rejected (550)" in said.stderr, said.stderr)
+    lab.trio(c)
+    for shop in [lab.monitor(c, f"shop {i}", "http", f"{site.url}{i}") for i in range(3)]:
+        lab.wait_state(c, shop, "up")
+    site.down()
+
+    def shown_for_all(receipts: str) -> bool:
+        return [receipts in lab.cli(c, "alert", "show", a["case"]).stdout for a in c.alerts(kind="down")] == [True] * 3
+
+    def got(name: str) -> list[str]:
+        return sorted(m["Message-ID"] for m in server.mails()[1:] if m["Delivered-To"] == f"{name}@example.test")
+
+    wait_for(lambda: shown_for_all("ops@example.test: delivered, boss@example.test: waiting (450)"), "the first recipient", 120)
+    c.stop()
+    server.refuse({"gone@example.test": "550 5.1.1 unknown"})
+    c.start()
+    wait_for(lambda: shown_for_all("boss@example.test: delivered, gone@example.test: rejected (550)"), "the second recipient", 60)
+    wait_for(lambda: len(got("boss")) == 2, "the mail and the digest")
+    equal(got("ops"), got("boss"), "the mails of both")
 
 
 @needs("netns", "root", "peers", "servers", seconds=40)

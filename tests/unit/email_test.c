@@ -8,6 +8,7 @@
 
 #include "coordinator/notify/channels/email.h"
 #include "coordinator/notify/channels/mail.h"
+#include "coordinator/notify/channels/recipients.h"
 
 #include <openssl/evp.h>
 
@@ -104,6 +105,28 @@ static void names_are_no_markup(void **state UNUSED)
 	free(mail);
 }
 
+static void receipts_are_read_back(void **state UNUSED)
+{
+	static char part[] = "s@example.com"; /* the end of both other addresses */
+	char *three[] = {first, second, part}, *swapped[] = {second, first, part};
+	for (int secret = 0; secret < 2; secret++) {
+		struct recipients r;
+		recipients_init(&r, &(struct strings){three, 3}, secret, NULL);
+		r.item[0] = (struct recipient){first, RECIPIENT_DELIVERED, 250};
+		r.item[1] = (struct recipient){second, RECIPIENT_REJECTED, 550};
+		char *text = recipients_receipts(&r);
+		assert_int_equal(strchr(text, '@') == NULL, secret);
+		recipients_init(&r, &(struct strings){three, 3}, secret, text);
+		char *again = recipients_receipts(&r);
+		assert_string_equal(again, text);
+		assert_int_equal(r.item[2].state, RECIPIENT_WAITING);
+		recipients_init(&r, &(struct strings){swapped, 3}, secret, text);
+		assert_int_equal(r.item[0].state, secret ? RECIPIENT_WAITING : RECIPIENT_REJECTED);
+		free(again);
+		free(text);
+	}
+}
+
 static void only_plain_addresses_are_accepted(void **state UNUSED)
 {
 	static const struct {
@@ -119,12 +142,15 @@ static void only_plain_addresses_are_accepted(void **state UNUSED)
 
 /* ---- the mail server */
 
-#define CUT "" /* the server closes the connection instead of an answer */
+#define LATER "450 later\r\n"
+#define NEVER "550 never\r\n"
+#define CUT   "" /* the server closes the connection instead of an answer */
 
 /* What the server answers; NULL: it agrees. */
 struct script {
-	const char *greeting, *from, *rcpt, *data, *dot;
-	bool mute; /* it does not answer QUIT */
+	const char *greeting, *from, *data, *dot;
+	const char *rcpt, *rcpt_boss; /* for the first and the second recipient */
+	bool mute;                    /* it does not answer QUIT */
 };
 
 struct server {
@@ -134,8 +160,8 @@ struct server {
 	const struct script *script; /* one for each session */
 	struct buf in;
 	bool in_mail;
-	int n_rcpt;
-	char *mail; /* the last one that was taken */
+	char got[32]; /* the initials of the accepted recipients, with a blank after each mail */
+	char *mail;   /* the last one that was taken */
 };
 static struct server server;
 
@@ -173,8 +199,12 @@ static bool on_command(const char *line)
 		return answer(NULL, "250-mail.test\r\n250 SIZE 100000\r\n");
 	if (strncmp(line, "MAIL", 4) == 0)
 		return answer(now()->from, "250 fine\r\n");
-	if (strncmp(line, "RCPT", 4) == 0)
-		return answer(++server.n_rcpt % 2 ? now()->rcpt : NULL, "250 fine\r\n");
+	if (strncmp(line, "RCPT", 4) == 0) {
+		const char *scripted = strstr(line, second) ? now()->rcpt_boss : now()->rcpt;
+		if (!scripted)
+			server.got[strlen(server.got)] = line[strlen("RCPT TO:<")];
+		return answer(scripted, "250 fine\r\n");
+	}
 	if (strncmp(line, "DATA", 4) == 0) {
 		server.in_mail = !now()->data;
 		return answer(now()->data, "354 go on\r\n");
@@ -197,6 +227,7 @@ static bool take_mail(void)
 	server.mail = mem_strndup(buf_text(&server.in), (size_t)(end - buf_text(&server.in)) + 2);
 	server.in_mail = false;
 	server.mails++;
+	server.got[strlen(server.got)] = ' ';
 	buf_reset(&server.in);
 	return answer(now()->dot, "250 queued\r\n");
 }
@@ -258,7 +289,7 @@ static void servers_answers_decide(void **state)
 {
 	static const struct {
 		const char *what;
-		struct script script[3];
+		struct script script[4];
 		int mails, sent, failed, dead;
 	} cases[] = {
 		{"taken", {{0}}, 1, 1, 0, 0},
@@ -266,6 +297,16 @@ static void servers_answers_decide(void **state)
 		{"450 for the sender", {{.from = "450 later\r\n"}, {0}}, 1, 1, 1, 0},
 		{"550 for the sender", {{.from = "550 never\r\n"}, {0}}, 0, 0, 1, 1},
 		{"550 for one recipient", {{.rcpt = "550 no such user\r\n"}, {0}}, 1, 1, 0, 0},
+		{"530 for the sender", {{.from = "530 log in first\r\n"}, {0}}, 1, 1, 1, 0},
+		{"530 for the recipients",
+			{{.rcpt = "530 log in\r\n", .rcpt_boss = "530 log in\r\n"}, {0}}, 1, 1, 1,
+			0},
+		{"450 for one recipient", {{.rcpt = LATER}, {.rcpt = LATER}, {0}}, 2, 1, 2, 0},
+		{"450, then 550 for one", {{.rcpt = LATER}, {.rcpt = NEVER}, {0}}, 1, 1, 1, 0},
+		{"450 for one, 550 for the other",
+			{{.rcpt = LATER, .rcpt_boss = NEVER}, {.rcpt_boss = NEVER}, {0}}, 1, 1, 1,
+			0},
+		{"550 for both", {{.rcpt = NEVER, .rcpt_boss = NEVER}, {0}}, 0, 0, 1, 1},
 		{"452 for the content", {{.dot = "452 full\r\n"}, {0}}, 2, 1, 1, 0},
 		{"554 for the content", {{.dot = "554 spam\r\n"}, {0}}, 1, 0, 1, 1},
 		{"cut behind the final dot", {{.dot = CUT}, {0}}, 2, 1, 1, 0},
@@ -299,6 +340,51 @@ static void servers_answers_decide(void **state)
 		server_close();
 		teardown(state);
 	}
+}
+
+static void note_error(void *arg, const struct store_message *m)
+{
+	mem_set(arg, m->last_error);
+}
+
+static bool has_one_left(void *arg)
+{
+	struct stage *s = arg;
+	struct notify_counts counts;
+	notify_counts(s->notify, &counts);
+	return counts.pending == 1 && counts.sent == 1;
+}
+
+/* A deferred recipient alone gets the mail later, after a restart, too. The next mail of the alert does not wait for that. */
+static void a_deferred_recipient_is_retried_alone(void **state)
+{
+	static const struct script script[] = {{.rcpt_boss = LATER}, {0}, {0}, {0}};
+	struct stage *s = *state;
+	char address[40], *stored = NULL;
+	struct email_options options = {.email = {.item = both, .n = 2},
+		.from = from,
+		.server = address,
+		.tls = 3 /* none */};
+	server_open(s);
+	server.script = script;
+	snprintf(address, sizeof(address), "127.0.0.1:%d", server.port);
+	s->channel[0].to = (struct schema_form){email_channel.options, &options};
+	notify_configure(s->notify, s->channel, 1);
+	notify_set_times(s->notify, &idle);
+	send_one(s, 1, 1);
+	send_one(s, 1, 2);
+	fixture_wait(s->f, has_one_left, s);
+	assert_string_equal(server.got, "o ob ");
+	assert_null(find_trouble(s).trouble);
+	restart(s);
+	assert_int_equal(store_each_pending_message(s->f->store, note_error, &stored), 0);
+	assert_string_equal(stored,
+		"450 later [recipients: ops@example.com: delivered, boss@example.com: waiting (450)]");
+	fixture_wait(s->f, has_ended, s);
+	assert_string_equal(server.got, "o ob b ");
+	assert_non_null(strstr(server.mail, "_1_chat@example.com>\r\n"));
+	free(stored);
+	server_close();
 }
 
 static bool has_called(void *arg UNUSED)
@@ -336,8 +422,11 @@ int main(void)
 		cmocka_unit_test(headers_are_as_promised),
 		cmocka_unit_test(the_body_suits_every_server),
 		cmocka_unit_test(names_are_no_markup),
+		cmocka_unit_test(receipts_are_read_back),
 		cmocka_unit_test(only_plain_addresses_are_accepted),
 		cmocka_unit_test(servers_answers_decide),
+		cmocka_unit_test_setup_teardown(
+			a_deferred_recipient_is_retried_alone, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_silent_server_is_left_at_once, setup, teardown),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

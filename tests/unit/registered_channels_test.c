@@ -363,12 +363,16 @@ static void advance(json_t *channel, const struct field *field, size_t n_samples
 	const char *now =
 		json_string_value(json_object_get(json_object_get(channel, field->name), "secret"));
 	size_t next = now ? strtoul(now + strlen("acme/s"), NULL, 10) + 1 : 0;
+	json_t *value;
 	if (next == n_samples)
 		fail_msg("no sample fits the key %s", field->name);
-	json_object_set_new(channel, field->name,
-		field->type == FIELD_INT
-			? json_integer(field->min)
-			: json_pack("{s:o}", "secret", json_sprintf("acme/s%zu", next)));
+	if (field->type == FIELD_ENUM) /* the first name is the default, which did not fit */
+		value = json_string(field->names[1]);
+	else if (field->type == FIELD_INT)
+		value = json_integer(field->min);
+	else
+		value = json_pack("{s:o}", "secret", json_sprintf("acme/s%zu", next));
+	json_object_set_new(channel, field->name, value);
 }
 
 /* A channel of TYPE that an organization may register, found by correcting what the errors name. They show no secret. */

@@ -7,14 +7,15 @@
 
 #include "coordinator/explain/bulletin_template.h"
 #include "coordinator/notify/channels/mail.h"
+#include "coordinator/notify/channels/post.h"
 #include "coordinator/notify/channels/submission.h"
 #include "proto/base/mem.h"
+#include "quorate/limits.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define RECIPIENTS_MAX     50
 #define PASSWORD_MAX_BYTES 1024
 #define PORT_SUBMISSION    587
 #define PORT_SUBMISSIONS   465
@@ -63,6 +64,31 @@ static int check_server(const void *value, const char **why)
 	return !text || port_of(text) >= 0 ? 0 : -1;
 }
 
+/* The tenant becomes a part of a URL. */
+static int check_tenant(const void *value, const char **why)
+{
+	static const char safe[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
+	const char *text = *(char *const *)value;
+	*why = "the ID or the domain of a tenant, such as example.onmicrosoft.com";
+	return !text || text[strspn(text, safe)] == '\0' ? 0 : -1;
+}
+
+static void check_login(const struct email_options *o, const char *path, struct problems *problems)
+{
+	bool password = channel_secret_is_set(&o->password),
+	     oauth = o->oauth.provider != OAUTH_NONE;
+	if (!o->user != !(password || oauth))
+		problems_add_at(problems, path, o->user ? "password_file" : "user",
+			"missing; a log-in needs user, and password, password_file or oauth");
+	if (password && oauth)
+		problems_add_at(problems, path, "oauth",
+			"a password is given too; accepted: one of the two");
+	if (!password && o->auth != AUTH_AUTO)
+		problems_add_at(problems, path, "auth",
+			"is for a log-in with a password; accepted without one: auto");
+}
+
 static void check_options(const void *object, const char *path, struct problems *problems)
 {
 	const struct email_options *o = object;
@@ -70,9 +96,8 @@ static void check_options(const void *object, const char *path, struct problems 
 	bulletin_check_style(&o->style, path, problems);
 	bulletin_check_template(o->subject, path, "subject", problems);
 	bulletin_check_template(o->html, path, "html", problems);
-	if (!o->user != !channel_secret_is_set(&o->password))
-		problems_add_at(problems, path, o->user ? "password_file" : "user",
-			"missing; a log-in needs user and password_file");
+	check_login(o, path, problems);
+	oauth_check(&o->oauth, path, problems);
 	if (o->user && o->tls == TLS_NONE)
 		problems_add_at(problems, path, "tls",
 			"none would show the password to others; accepted with user: auto, "
@@ -129,6 +154,49 @@ static const struct field option_fields[] = {
 		.doc = "The name to log in with. Without one there is no log-in."},
 	CHANNEL_SECRET_FIELDS("password", EMAIL(password), CHANNEL_SECRET_OPTIONAL,
 		PASSWORD_MAX_BYTES - 1, "The password to log in with"),
+	{.name = "auth",
+		.type = FIELD_ENUM,
+		.offset = EMAIL(auth),
+		.names = submission_auth_names,
+		.fallback = "\"auto\"",
+		.doc = "The SASL mechanism for the password. auto is PLAIN or LOGIN, and another one only if the server offers neither."},
+	{.name = "oauth",
+		.type = FIELD_ENUM,
+		.offset = EMAIL(oauth.provider),
+		.names = oauth_provider_names,
+		.fallback = "\"none\"",
+		.doc = "Logs in with OAuth 2 (XOAUTH2) instead of a password, at Microsoft 365 or Gmail."},
+	{.name = "tenant",
+		.type = FIELD_STRING,
+		.offset = EMAIL(oauth.tenant),
+		.min = 1,
+		.max = 256,
+		.check = check_tenant,
+		.doc = "The ID or the domain of the tenant of Microsoft 365."},
+	{.name = "client_id",
+		.type = FIELD_STRING,
+		.offset = EMAIL(oauth.client_id),
+		.min = 1,
+		.max = 256,
+		.doc = "The client ID of the OAuth application."},
+	CHANNEL_SECRET_FIELDS("client_secret", EMAIL(oauth.client_secret), CHANNEL_SECRET_OPTIONAL,
+		OAUTH_SECRET_MAX_BYTES, "The client secret of the OAuth application"),
+	CHANNEL_SECRET_FIELDS("refresh_token", EMAIL(oauth.refresh_token), CHANNEL_SECRET_OPTIONAL,
+		OAUTH_SECRET_MAX_BYTES, "The refresh token of the Google account"),
+	{.name = "service_account",
+		.type = FIELD_STRING,
+		.offset = EMAIL(oauth.service_account),
+		.min = 1,
+		.max = 256,
+		.doc = "The address of a service account of Google with domain-wide delegation."},
+	CHANNEL_SECRET_FIELDS("private_key", EMAIL(oauth.private_key), CHANNEL_SECRET_OPTIONAL,
+		OAUTH_SECRET_MAX_BYTES, "The private RSA key of the service account (PEM)"),
+	{.name = "auth_url",
+		.type = FIELD_STRING,
+		.offset = EMAIL(oauth.auth_url),
+		.max = URL_MAX_BYTES,
+		.check = post_check_url,
+		.doc = "The token endpoint. Default: that of the provider."},
 	{.name = "ca_file",
 		.type = FIELD_STRING,
 		.offset = EMAIL(ca_file),
@@ -159,20 +227,33 @@ static const struct schema options_schema = {.name = "email",
 
 /* ---- a channel */
 
+/* Deliveries go on when the configuration changes, so they share copies of what they need. The last one frees it. */
 struct email {
-	const struct email_options *options;
-	struct loop *loop;
-	char *url;
-	char password[PASSWORD_MAX_BYTES];
-	const struct policy *policy;
-	const struct proxy *proxy;
+	int refs;
+	const struct email_options *options; /* until the channel is closed */
+	struct channel_tools tools;
+	char *url, *user, *from, *ca_file;
+	char *address[RECIPIENTS_MAX];
+	struct strings to; /* of `address` */
+	bool tls;
+	enum submission_auth auth;
+	char password[PASSWORD_MAX_BYTES]; /* SECRET */
+	struct oauth *oauth;               /* NULL: the log-in needs no token */
 };
 
-static void email_close(void *state)
+static void email_unref(void *state)
 {
 	struct email *e = state;
+	if (--e->refs > 0)
+		return;
 	explicit_bzero(e->password, sizeof(e->password));
+	oauth_free(e->oauth);
+	for (size_t i = 0; i < e->to.n; i++)
+		free(e->address[i]);
 	free(e->url);
+	free(e->user);
+	free(e->from);
+	free(e->ca_file);
 	free(e);
 }
 
@@ -185,48 +266,175 @@ static char *make_url(const struct email_options *o)
 		    : mem_printf("%s://%s:%d", scheme, o->server, PORT_SUBMISSION);
 }
 
+static int read_credentials(struct email *e, char why[CHANNEL_WHY_SIZE])
+{
+	const struct email_options *o = e->options;
+	if (e->auth == AUTH_GSSAPI && e->tools.policy) {
+		snprintf(why, CHANNEL_WHY_SIZE,
+			"auth: gssapi is for channels in coordinator.yml only");
+		return -1;
+	}
+	if (o->oauth.provider == OAUTH_NONE)
+		return channel_secret_read(&o->password, e->password, sizeof(e->password), why);
+	e->oauth = oauth_new(&o->oauth, o->user, why);
+	return e->oauth ? 0 : -1;
+}
+
 static void *email_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE])
 {
+	const struct email_options *o = options;
 	struct email *e = mem_alloc(sizeof(*e));
-	e->options = options;
-	e->policy = tools->policy;
-	e->proxy = tools->proxy;
-	e->loop = tools->loop;
-	e->url = make_url(e->options);
-	if (channel_secret_read(&e->options->password, e->password, sizeof(e->password), why) == 0)
+	*e = (struct email){.refs = 1,
+		.options = o,
+		.tools = *tools,
+		.url = make_url(o),
+		.user = mem_strdup(o->user),
+		.from = mem_strdup(o->from),
+		.ca_file = mem_strdup(o->ca_file),
+		.to = {e->address, o->email.n},
+		.tls = o->tls != TLS_NONE,
+		.auth = (enum submission_auth)o->auth};
+	for (size_t i = 0; i < o->email.n; i++)
+		e->address[i] = mem_strdup(o->email.item[i]);
+	if (read_credentials(e, why) == 0)
 		return e;
-	email_close(e);
+	email_unref(e);
 	return NULL;
 }
 
-static struct delivery *email_start(
-	void *state, const struct outgoing *m, delivery_fn done, void *arg)
+/* ---- an attempt: a token if one is needed, and then the mail */
+
+struct delivery {
+	struct email *email;
+	char *mail;
+	struct recipients to;
+	int64_t timeout_ms;
+	struct delivery *request;     /* for a token; NULL: none is running */
+	struct smtp_session *session; /* NULL: none is running */
+	bool cached;                  /* the session uses a token of an earlier attempt */
+	delivery_fn done;
+	void *arg;
+};
+
+static void delivery_free(struct delivery *d)
 {
-	const struct email *e = state;
-	const struct email_options *o = e->options;
+	if (d->request)
+		post_cancel(d->request);
+	if (d->session)
+		submission_cancel(d->session);
+	email_unref(d->email);
+	free(d->mail);
+	free(d);
+}
+
+/* Receipts are needed once some recipients have the mail, and others have not. */
+static void finish(struct delivery *d, struct delivery_result result)
+{
+	size_t delivered = recipients_count(&d->to, RECIPIENT_DELIVERED);
+	char *receipts = delivered > 0 && delivered < d->to.n ? recipients_receipts(&d->to) : NULL;
+	delivery_fn done = d->done;
+	void *arg = d->arg;
+	result.receipts = receipts;
+	delivery_free(d);
+	done(arg, &result);
+	free(receipts);
+}
+
+static void request_token(struct delivery *d);
+
+/* A cached token may have been revoked, so a new one gets its chance before the channel counts as failing. */
+static void on_submitted(void *arg, const struct delivery_result *result, bool denied)
+{
+	struct delivery *d = arg;
+	d->session = NULL;
+	if (denied && d->email->oauth)
+		oauth_expire(d->email->oauth);
+	if (denied && d->cached)
+		request_token(d);
+	else
+		finish(d, *result);
+}
+
+static void submit(struct delivery *d, const char *token)
+{
+	const struct email *e = d->email;
+	const struct submission s = {.url = e->url,
+		.tls = e->tls,
+		.user = e->user,
+		.password = e->password,
+		.auth = e->auth,
+		.token = token,
+		.ca_file = e->ca_file,
+		.from = e->from,
+		.to = &d->to,
+		.mail = d->mail,
+		.timeout_ms = d->timeout_ms,
+		.policy = e->tools.policy,
+		.proxy = e->tools.proxy};
+	d->session = submission_start(e->tools.loop, &s, on_submitted, d);
+}
+
+static void on_token(void *arg, const struct delivery_result *result)
+{
+	struct delivery *d = arg;
+	d->request = NULL;
+	if (result->outcome == DELIVERY_DONE)
+		submit(d, oauth_newest(d->email->oauth));
+	else
+		finish(d, *result);
+}
+
+static void request_token(struct delivery *d)
+{
+	d->cached = false;
+	d->request =
+		oauth_request(d->email->oauth, d->email->tools.curl, d->timeout_ms, on_token, d);
+}
+
+/* The text of the mail; the caller frees it. NULL: M has nothing for this audience. */
+static char *compose(const struct email_options *o, const struct outgoing *m)
+{
 	struct bulletin *bulletin = bulletin_new(m->body, &o->style);
 	if (!bulletin)
 		return NULL;
-	struct mail mail = {.from = o->from,
+	const struct mail mail = {.from = o->from,
 		.reply_to = o->reply_to,
 		.to = &o->email,
 		.key = m->key,
 		.subject = o->subject,
 		.html = o->html};
-	struct submission s = {.url = e->url,
-		.tls = o->tls != TLS_NONE,
-		.user = o->user,
-		.password = e->password,
-		.ca_file = o->ca_file,
-		.from = o->from,
-		.to = &o->email,
-		.mail = mail_compose(&mail, bulletin),
-		.timeout_ms = m->timeout_ms,
-		.policy = e->policy,
-		.proxy = e->proxy};
+	char *out = mail_compose(&mail, bulletin);
 	bulletin_free(bulletin);
-	return submission_start(e->loop, &s, done, arg);
+	return out;
+}
+
+static struct delivery *email_start(
+	void *state, const struct outgoing *m, delivery_fn done, void *arg)
+{
+	struct email *e = state;
+	struct recipients to;
+	recipients_init(&to, &e->to, e->tools.policy != NULL, m->receipts);
+	/* The recipient that was waiting may have been removed from the channel. */
+	bool nobody = m->receipts && recipients_count(&to, RECIPIENT_WAITING) == 0;
+	char *mail = nobody ? NULL : compose(e->options, m);
+	if (!mail)
+		return NULL;
+	const char *token = e->oauth ? oauth_token(e->oauth) : NULL;
+	struct delivery *d = mem_alloc(sizeof(*d));
+	*d = (struct delivery){.email = e,
+		.mail = mail,
+		.to = to,
+		.timeout_ms = m->timeout_ms,
+		.cached = token != NULL,
+		.done = done,
+		.arg = arg};
+	e->refs++;
+	if (e->oauth && !token)
+		request_token(d);
+	else
+		submit(d, token);
+	return d;
 }
 
 BULLETIN_HEARS(struct email_options)
@@ -236,7 +444,7 @@ const struct channel_type email_channel = {
 	.for_people = true,
 	.hears = hears,
 	.open = email_open,
-	.close = email_close,
+	.close = email_unref,
 	.start = email_start,
-	.cancel = submission_cancel,
+	.cancel = delivery_free,
 };

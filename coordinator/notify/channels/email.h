@@ -5,6 +5,7 @@
 
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/channels/channel_secret.h"
+#include "coordinator/notify/channels/oauth.h"
 
 struct email_options {
 	struct strings email; /* the recipients */
@@ -13,6 +14,8 @@ struct email_options {
 	int tls;      /* of email_tls_names */
 	char *user;
 	struct channel_secret password;
+	int auth; /* enum submission_auth */
+	struct oauth_options oauth;
 	char *ca_file; /* believed instead of the system's authorities; NULL: those */
 	struct bulletin_style style;
 	char *subject, *html; /* templates, as style.text is; NULL: the usual ones */

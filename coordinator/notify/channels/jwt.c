@@ -11,8 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ASSERTION_S  600  /* how long it may be exchanged for a token */
-#define KEY_MAX_BITS 8192 /* signatures are made in the loop */
+#define ASSERTION_S   600 /* how long it may be exchanged for a token */
+#define PEM_MAX_BYTES 8192
+#define KEY_MAX_BITS  8192 /* signatures are made in the loop */
 
 /* SIZE_BYTES at DATA as base64url without padding; the caller frees it. */
 static char *encode(const void *data, size_t size_bytes)
@@ -52,6 +53,19 @@ EVP_PKEY *jwt_key_parse(const char *pem)
 		return NULL;
 	}
 	free(sample);
+	return key;
+}
+
+EVP_PKEY *jwt_key_read(const struct channel_secret *secret, char why[CHANNEL_WHY_SIZE])
+{
+	char text[PEM_MAX_BYTES];
+	if (channel_secret_read(secret, text, sizeof(text), why) == -1)
+		return NULL;
+	EVP_PKEY *key = jwt_key_parse(text);
+	OPENSSL_cleanse(text, sizeof(text));
+	if (!key)
+		snprintf(why, CHANNEL_WHY_SIZE, "%.100s does not hold a private RSA key (PEM)",
+			secret->file ? secret->file : "private_key");
 	return key;
 }
 

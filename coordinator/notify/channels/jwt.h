@@ -3,6 +3,8 @@
 #ifndef QUORATE_NOTIFY_JWT_H
 #define QUORATE_NOTIFY_JWT_H
 
+#include "coordinator/notify/channels/channel_secret.h"
+
 #include <jansson.h>
 #include <openssl/evp.h>
 
@@ -10,6 +12,8 @@
 
 /* The private RSA key in PEM, which the caller frees; NULL: PEM has none that can sign. */
 EVP_PKEY *jwt_key_parse(const char *pem);
+/* The same for the key in SECRET. NULL and WHY: there is none. */
+EVP_PKEY *jwt_key_read(const struct channel_secret *secret, char why[CHANNEL_WHY_SIZE]);
 /* The assertion with CLAIMS, which are taken, and with the times from now on. KEY is from jwt_key_parse(). The caller wipes and
  * frees the text. */
 char *jwt_assertion(EVP_PKEY *key, json_t *claims);

@@ -120,20 +120,6 @@ static void lineworks_close(void *state)
 	free(l);
 }
 
-/* NULL and WHY: there is no key. */
-static EVP_PKEY *read_key(const struct channel_secret *secret, char why[CHANNEL_WHY_SIZE])
-{
-	char text[SECRET_MAX_BYTES];
-	if (channel_secret_read(secret, text, sizeof(text), why) == -1)
-		return NULL;
-	EVP_PKEY *key = jwt_key_parse(text);
-	OPENSSL_cleanse(text, sizeof(text));
-	if (!key)
-		snprintf(why, CHANNEL_WHY_SIZE, "%.100s does not hold a private RSA key (PEM)",
-			secret->file ? secret->file : "private_key");
-	return key;
-}
-
 static void *lineworks_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE])
 {
@@ -145,7 +131,7 @@ static void *lineworks_open(
 	ensure(room);
 	l->url = mem_printf("%s/bots/%" PRId64 "/channels/%s/messages", o->api_url, o->bot, room);
 	curl_free(room);
-	l->key = read_key(&o->private_key, why);
+	l->key = jwt_key_read(&o->private_key, why);
 	if (l->key &&
 		channel_secret_read(&o->client_secret, l->secret, sizeof(l->secret), why) == 0)
 		return l;

@@ -6,7 +6,7 @@
 #include "coordinator/notify/channel.h"
 
 /* The answer of the receiver. */
-#define POST_TEXT_SIZE 4096
+#define POST_TEXT_SIZE 16384 /* an access token may have several kB */
 struct post_answer {
 	CURLcode code; /* CURLE_OK: the receiver has answered, and `status` is set */
 	long status;

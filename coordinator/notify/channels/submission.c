@@ -19,11 +19,33 @@
 
 #define SOCKETS_MAX 16 /* curl tries a few addresses at the same time */
 
+const char *const submission_auth_names[] = {
+	"auto", "plain", "login", "cram-md5", "digest-md5", "ntlm", "gssapi", NULL};
+
+/*
+ * libcurl tries one mechanism, and prefers those that often fail with a plain account, such as GSSAPI at Exchange Server. So
+ * `auto` permits the next group only if the server offers none of the group before. Each list ends with NULL.
+ */
+#define AUTH_USUAL "AUTH=PLAIN;AUTH=LOGIN", "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM"
+static const char *const mechanisms[][4] = {[AUTH_AUTO] = {AUTH_USUAL, "AUTH=GSSAPI"},
+	[AUTH_PLAIN] = {"AUTH=PLAIN"},
+	[AUTH_LOGIN] = {"AUTH=LOGIN"},
+	[AUTH_CRAM_MD5] = {"AUTH=CRAM-MD5"},
+	[AUTH_DIGEST_MD5] = {"AUTH=DIGEST-MD5"},
+	[AUTH_NTLM] = {"AUTH=NTLM"},
+	[AUTH_GSSAPI] = {"AUTH=GSSAPI"}};
+static const char *const mechanisms_without_ticket[] = {AUTH_USUAL, NULL};
+static const char *const mechanisms_for_token[] = {"AUTH=XOAUTH2", NULL};
+
+#define SET(easy, option, value)                                                                   \
+	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
+
 /* The thread alone uses the handles and the members below `stop` until it has ended. */
-struct delivery {
+struct smtp_session {
 	struct aside *aside;
-	delivery_fn done;
+	submission_fn done;
 	void *arg;
+	struct recipients *recipients;
 	CURLM *multi;
 	pthread_mutex_t lock; /* of `sockets`, which are the open ones; -1: none */
 	int sockets[SOCKETS_MAX];
@@ -32,6 +54,11 @@ struct delivery {
 	struct curl_slist *to;
 	char *mail;
 	size_t size_bytes, sent_bytes;
+	const char *const *mechanisms;   /* the group that is permitted, and those after it */
+	bool tried_login;                /* AUTH was sent */
+	bool at_rcpt;                    /* the last command was RCPT */
+	size_t n_rcpt;                   /* how many of them were sent */
+	int rcpt_status[RECIPIENTS_MAX]; /* of the response to each; 0: there is none */
 	CURLcode code;
 	long status, proxy_status;
 	bool fenced; /* the members up to `way` are set, and say what may be contacted */
@@ -44,7 +71,7 @@ struct delivery {
 
 static size_t read_mail(char *out, size_t one, size_t n, void *arg)
 {
-	struct delivery *d = arg;
+	struct smtp_session *d = arg;
 	size_t room = one * n, left = d->size_bytes - d->sent_bytes;
 	if (room > left)
 		room = left;
@@ -53,10 +80,41 @@ static size_t read_mail(char *out, size_t one, size_t n, void *arg)
 	return room;
 }
 
-/* Keeps answers that refuse something, for people: "550 5.1.1 no such user". */
+static bool is_command(const char *data, size_t n, const char *command)
+{
+	return n >= strlen(command) && memcmp(data, command, strlen(command)) == 0;
+}
+
+/* libcurl reports no status for each recipient, so its commands are traced to see what a response belongs to. */
+static int on_trace(CURL *easy UNUSED, curl_infotype type, char *data, size_t n, void *arg)
+{
+	struct smtp_session *d = arg;
+	if (type != CURLINFO_HEADER_OUT)
+		return 0;
+	d->tried_login |= is_command(data, n, "AUTH ");
+	d->at_rcpt = is_command(data, n, "RCPT TO:") && d->n_rcpt < RECIPIENTS_MAX;
+	d->n_rcpt += d->at_rcpt;
+	return 0;
+}
+
+/* The status at the beginning of LINE, which has N bytes; 0: there is none. */
+static int status_of(const char *line, size_t n)
+{
+	int status = 0;
+	for (size_t i = 0; i < 3; i++) {
+		if (i == n || line[i] < '0' || line[i] > '9')
+			return 0;
+		status = 10 * status + line[i] - '0';
+	}
+	return status;
+}
+
+/* Keeps the status for each recipient, and for people the answers that refuse something: "550 5.1.1 no such user". */
 static size_t on_answer(char *line, size_t one, size_t n, void *arg)
 {
-	struct delivery *d = arg;
+	struct smtp_session *d = arg;
+	if (d->at_rcpt)
+		d->rcpt_status[d->n_rcpt - 1] = status_of(line, one * n);
 	if (one * n < 4 || (line[0] != '4' && line[0] != '5'))
 		return one * n;
 	char *clean = utf8_clean(line, one * n, sizeof(d->answer) - 1);
@@ -73,7 +131,7 @@ static size_t on_answer(char *line, size_t one, size_t n, void *arg)
  * When libcurl closes a connection, it says QUIT and waits for the answer, for minutes if there is none. It stops to wait
  * when nothing more can be read. HOW is that of shutdown().
  */
-static void shut_sockets(struct delivery *d, int how)
+static void shut_sockets(struct smtp_session *d, int how)
 {
 	pthread_mutex_lock(&d->lock);
 	for (int i = 0; i < SOCKETS_MAX; i++)
@@ -83,7 +141,7 @@ static void shut_sockets(struct delivery *d, int how)
 }
 
 /* Puts TO into the place of the socket FROM. Returns whether there was one. */
-static bool replace_socket(struct delivery *d, int from, int to)
+static bool replace_socket(struct smtp_session *d, int from, int to)
 {
 	int i = 0;
 	pthread_mutex_lock(&d->lock);
@@ -97,7 +155,7 @@ static bool replace_socket(struct delivery *d, int from, int to)
 
 static curl_socket_t open_socket(void *arg, curlsocktype purpose UNUSED, struct curl_sockaddr *a)
 {
-	struct delivery *d = arg;
+	struct smtp_session *d = arg;
 	if (d->fenced && !way_out_permits(&d->way, &a->addr))
 		return CURL_SOCKET_BAD;
 	int fd = socket(a->family, a->socktype | SOCK_CLOEXEC, a->protocol);
@@ -115,7 +173,7 @@ static int close_socket(void *arg, curl_socket_t fd)
 
 /* ---- the thread */
 
-static CURLcode perform(struct delivery *d)
+static CURLcode perform(struct smtp_session *d)
 {
 	CURLcode code = CURLE_ABORTED_BY_CALLBACK;
 	int running = 1, left;
@@ -132,12 +190,23 @@ static CURLcode perform(struct delivery *d)
 	return code;
 }
 
+static bool has_no_mechanism(const struct smtp_session *d)
+{
+	return d->code == CURLE_LOGIN_DENIED && !d->tried_login;
+}
+
 static void transfer(void *arg)
 {
-	struct delivery *d = arg;
+	struct smtp_session *d = arg;
 	d->code = perform(d);
 	while (d->fenced && !atomic_load(&d->stop) && way_out_goes_on(&d->way, d->easy, &d->code)) {
 		curl_multi_remove_handle(d->multi, d->easy);
+		d->code = perform(d);
+	}
+	while (has_no_mechanism(d) && d->mechanisms[1] && !atomic_load(&d->stop)) {
+		curl_multi_remove_handle(d->multi, d->easy);
+		d->mechanisms++;
+		SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
 		d->code = perform(d);
 	}
 	(void)curl_easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &d->status);
@@ -151,7 +220,7 @@ static void transfer(void *arg)
 
 /* ---- the result */
 
-static void delivery_free(struct delivery *d)
+static void session_free(struct smtp_session *d)
 {
 	policy_clear(&d->policy);
 	proxy_clear(&d->proxy);
@@ -162,27 +231,64 @@ static void delivery_free(struct delivery *d)
 	free(d);
 }
 
+/* Whether STATUS rejects something for good. 530 and its neighbours demand a log-in or TLS (RFC 4954, section 6): then the
+ * channel is misconfigured, and the mail waits. */
+static bool is_final(long status)
+{
+	return status >= 500 && status < 600 && status != 530 && status != 534 && status != 535 &&
+	       status != 538;
+}
+
+/* Notes what has become of each recipient. Returns how many of them the server has refused in this session. */
+static size_t update_recipients(const struct smtp_session *d)
+{
+	struct recipients *r = d->recipients;
+	size_t refused = 0;
+	for (size_t i = 0, k = 0; i < r->n && k < d->n_rcpt; i++) {
+		struct recipient *one = &r->item[i];
+		if (one->state != RECIPIENT_WAITING)
+			continue;
+		one->status = d->rcpt_status[k++];
+		refused += one->status >= 400;
+		if (is_final(one->status))
+			one->state = RECIPIENT_REJECTED;
+		else if (one->status / 100 == 2 && d->code == CURLE_OK)
+			one->state = RECIPIENT_DELIVERED;
+	}
+	return refused;
+}
+
 /*
  * A status 5xx is final if it is about this mail: its sender, its recipients or its content. A server that refuses the
  * greeting, the log-in or TLS is in trouble, or its password is wrong: then the mail waits. A connection that was lost
  * behind the final dot is tried again, although the server may have the mail: the Message-ID is the same.
  */
-enum delivery_outcome submission_judge(CURLcode code, long status, bool whole)
+static enum delivery_outcome judge(const struct smtp_session *d)
 {
-	if (code == CURLE_OK)
-		return DELIVERY_DONE;
-	bool about_mail = code == CURLE_SEND_ERROR || code == CURLE_FILESIZE_EXCEEDED || whole;
-	return about_mail && status >= 500 && status < 600 ? DELIVERY_DEAD : DELIVERY_FAILED;
+	size_t asked = recipients_count(d->recipients, RECIPIENT_WAITING),
+	       refused = update_recipients(d);
+	bool waiting = recipients_count(d->recipients, RECIPIENT_WAITING) > 0;
+	if (d->code == CURLE_OK || refused == asked) {
+		if (recipients_count(d->recipients, RECIPIENT_DELIVERED) > 0)
+			return waiting ? DELIVERY_PARTIAL : DELIVERY_DONE;
+		return waiting ? DELIVERY_FAILED : DELIVERY_DEAD;
+	}
+	bool about_mail = d->code == CURLE_SEND_ERROR || d->code == CURLE_FILESIZE_EXCEEDED ||
+			  d->sent_bytes == d->size_bytes;
+	return about_mail && is_final(d->status) ? DELIVERY_DEAD : DELIVERY_FAILED;
 }
 
 /* Says why the mail was not taken. An organization chooses the server, and what that says may come from inside of a network that
  * is not theirs: they get only its status. */
-static void explain(const struct delivery *d, char out[CHANNEL_WHY_SIZE])
+static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 {
 	if (d->way.refused && !d->way.tried)
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", CHANNEL_NOT_PERMITTED);
 	else if (d->proxy_status >= 300)
 		snprintf(out, CHANNEL_WHY_SIZE, CHANNEL_PROXY_REFUSES, d->proxy_status);
+	else if (has_no_mechanism(d))
+		snprintf(out, CHANNEL_WHY_SIZE,
+			"the mail server offers no log-in mechanism that the keys auth and oauth permit");
 	else if (!d->answer[0])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", curl_easy_strerror(d->code));
 	else if (d->fenced)
@@ -194,33 +300,26 @@ static void explain(const struct delivery *d, char out[CHANNEL_WHY_SIZE])
 
 static void on_end(void *arg)
 {
-	struct delivery *d = arg;
-	struct delivery_result result = {
-		.outcome = submission_judge(d->code, d->status, d->sent_bytes == d->size_bytes)};
-	delivery_fn done = d->done;
+	struct smtp_session *d = arg;
+	struct delivery_result result = {.outcome = judge(d)};
+	bool denied = d->code == CURLE_LOGIN_DENIED && d->tried_login;
+	submission_fn done = d->done;
 	void *done_arg = d->arg;
-	if (d->code == CURLE_OK && d->answer[0])
-		log_warning("notify.recipient_refused answer=%s", log_quote(d->answer));
-	else if (d->code != CURLE_OK)
-		explain(d, result.error);
-	delivery_free(d);
-	done(done_arg, &result);
+	char why[CHANNEL_WHY_SIZE];
+	explain(d, result.outcome == DELIVERY_DONE ? why : result.error);
+	if (result.outcome == DELIVERY_DONE && d->answer[0])
+		log_warning("notify.recipient_refused answer=%s", log_quote(why));
+	session_free(d);
+	done(done_arg, &result, denied);
 }
 
 /* ---- start and end */
-
-#define SET(easy, option, value)                                                                   \
-	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
 
 static void set_server(CURL *easy, const struct submission *s)
 {
 	SET(easy, URL, s->url);
 	SET(easy, PROTOCOLS_STR, "smtp,smtps");
 	SET(easy, USE_SSL, (long)(s->tls ? CURLUSESSL_ALL : CURLUSESSL_NONE));
-	if (s->user) {
-		SET(easy, USERNAME, s->user);
-		SET(easy, PASSWORD, s->password);
-	}
 	if (s->ca_file) {
 		SET(easy, CAINFO, s->ca_file);
 		SET(easy, CAPATH, NULL);
@@ -232,11 +331,31 @@ static void set_server(CURL *easy, const struct submission *s)
 	SET(easy, TIMEOUT_MS, (long)(s->timeout_ms + ANSWER_MS));
 }
 
+static void set_login(struct smtp_session *d, const struct submission *s)
+{
+	if (s->token)
+		d->mechanisms = mechanisms_for_token;
+	else if (s->policy && s->auth == AUTH_AUTO)
+		d->mechanisms = mechanisms_without_ticket;
+	else
+		d->mechanisms = mechanisms[s->auth];
+	if (!s->user)
+		return;
+	SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
+	SET(d->easy, USERNAME, s->user);
+	if (s->token)
+		SET(d->easy, XOAUTH2_BEARER, s->token);
+	else
+		SET(d->easy, PASSWORD, s->password);
+}
+
 /* One recipient that does not exist must not keep the mail from the others. */
-static void set_mail(struct delivery *d, const struct submission *s)
+static void set_mail(struct smtp_session *d, const struct submission *s)
 {
 	for (size_t i = 0; i < s->to->n; i++) {
-		d->to = curl_slist_append(d->to, s->to->item[i]);
+		if (s->to->item[i].state != RECIPIENT_WAITING)
+			continue;
+		d->to = curl_slist_append(d->to, s->to->item[i].address);
 		ensure(d->to);
 	}
 	SET(d->easy, MAIL_FROM, s->from);
@@ -252,6 +371,9 @@ static void set_mail(struct delivery *d, const struct submission *s)
 	SET(d->easy, CLOSESOCKETDATA, d);
 	SET(d->easy, HEADERFUNCTION, on_answer);
 	SET(d->easy, HEADERDATA, d);
+	SET(d->easy, DEBUGFUNCTION, on_trace);
+	SET(d->easy, DEBUGDATA, d);
+	SET(d->easy, VERBOSE, 1L);
 }
 
 static bool permits(void *policy, const struct sockaddr *address)
@@ -260,7 +382,7 @@ static bool permits(void *policy, const struct sockaddr *address)
 }
 
 /* The thread has copies of the rules, because the coordinator may read its configuration again meanwhile. */
-static void set_way(struct delivery *d, const struct submission *s)
+static void set_way(struct smtp_session *d, const struct submission *s)
 {
 	d->fenced = true;
 	policy_copy(&d->policy, s->policy);
@@ -270,13 +392,14 @@ static void set_way(struct delivery *d, const struct submission *s)
 	way_out_start(&d->way, &d->rules, d->easy, s->timeout_ms + ANSWER_MS);
 }
 
-struct delivery *submission_start(
-	struct loop *loop, const struct submission *s, delivery_fn done, void *arg)
+struct smtp_session *submission_start(
+	struct loop *loop, const struct submission *s, submission_fn done, void *arg)
 {
-	struct delivery *d = mem_alloc(sizeof(*d));
+	struct smtp_session *d = mem_alloc(sizeof(*d));
 	d->done = done;
 	d->arg = arg;
-	d->mail = s->mail;
+	d->recipients = s->to;
+	d->mail = mem_strdup(s->mail);
 	d->size_bytes = strlen(s->mail);
 	pthread_mutex_init(&d->lock, NULL);
 	memset(d->sockets, -1, sizeof(d->sockets));
@@ -284,6 +407,7 @@ struct delivery *submission_start(
 	d->multi = curl_multi_init();
 	ensure(d->easy && d->multi);
 	set_server(d->easy, s);
+	set_login(d, s);
 	if (s->policy)
 		set_way(d, s);
 	set_mail(d, s);
@@ -291,11 +415,11 @@ struct delivery *submission_start(
 	return d;
 }
 
-void submission_cancel(struct delivery *d)
+void submission_cancel(struct smtp_session *d)
 {
 	atomic_store(&d->stop, true);
 	curl_multi_wakeup(d->multi);
 	shut_sockets(d, SHUT_RDWR);
 	aside_finish(d->aside);
-	delivery_free(d);
+	session_free(d);
 }

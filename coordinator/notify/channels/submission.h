@@ -7,28 +7,45 @@
 #define QUORATE_NOTIFY_SUBMISSION_H
 
 #include "coordinator/notify/channel.h"
+#include "coordinator/notify/channels/recipients.h"
+
+/* The SASL mechanism for a password. */
+enum submission_auth {
+	AUTH_AUTO,
+	AUTH_PLAIN,
+	AUTH_LOGIN,
+	AUTH_CRAM_MD5,
+	AUTH_DIGEST_MD5,
+	AUTH_NTLM,
+	AUTH_GSSAPI /* uses the Kerberos ticket of the process, which is the operator's */
+};
+extern const char *const submission_auth_names[];
 
 /* All texts are copied. */
 struct submission {
-	const char *url;             /* smtp://… or smtps://… */
-	bool tls;                    /* the connection must be encrypted before anything is said */
-	const char *user, *password; /* NULL: no log-in */
-	const char *ca_file;         /* NULL: the system's authorities */
+	const char *url;  /* smtp://… or smtps://… */
+	bool tls;         /* the connection must be encrypted before anything is said */
+	const char *user; /* NULL: no log-in */
+	const char *password;
+	enum submission_auth auth;
+	const char *token;   /* for XOAUTH2, instead of the password; NULL: there is none */
+	const char *ca_file; /* NULL: the system's authorities */
 	const char *from;
-	const struct strings *to;
-	char *mail;         /* taken */
+	struct recipients
+		*to; /* the mail goes to those that wait; borrowed, and updated at the end */
+	const char *mail;
 	int64_t timeout_ms; /* until the server is ready to take the mail */
 	/* See channel_tools; copied. With a policy, errors have no words of the server. */
 	const struct policy *policy;
 	const struct proxy *proxy;
 };
 
-struct delivery *submission_start(
-	struct loop *loop, const struct submission *s, delivery_fn done, void *arg);
-/* Ends an attempt without a callback. */
-void submission_cancel(struct delivery *d);
+/* RESULT has no receipts. DENIED: the server has rejected the log-in. */
+typedef void (*submission_fn)(void *arg, const struct delivery_result *result, bool denied);
 
-/* What the end of a transfer means. STATUS is that of the server's last answer, 0: none; WHOLE: it had the whole mail. */
-enum delivery_outcome submission_judge(CURLcode code, long status, bool whole);
+struct smtp_session *submission_start(
+	struct loop *loop, const struct submission *s, submission_fn done, void *arg);
+/* Ends an attempt without a callback. */
+void submission_cancel(struct smtp_session *d);
 
 #endif

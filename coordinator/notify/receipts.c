@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Messages that some recipients of a channel have, and others have not. The channel type describes this in receipts, and gets
+ * them back at the next attempt. They are stored with the last error, so they survive a restart, and whoever asks what has
+ * become of the message sees them: "450 try again later [recipients: a@example.com: delivered, b@example.com: waiting (450)]".
+ */
+#include "coordinator/notify/notify_internal.h"
+
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define OPENING "[recipients: "
+
+char *receipts_join(const char *error, const char *receipts)
+{
+	if (!receipts)
+		return mem_strdup(error);
+	return mem_printf("%s%s" OPENING "%s]", error ? error : "", error ? " " : "", receipts);
+}
+
+char *receipts_find(const char *stored)
+{
+	const char *last = NULL;
+	for (const char *at = stored; at && (at = strstr(at, OPENING));)
+		last = at += strlen(OPENING);
+	size_t n = last ? strlen(last) : 0;
+	return n > 1 && last[n - 1] == ']' ? mem_strndup(last, n - 1) : NULL;
+}
+
+void message_store_state(struct store_batch *b, const struct queued_message *m,
+	enum message_state state, const char *error)
+{
+	char *stored = receipts_join(error, m->receipts);
+	store_mark_message(b, m->key, state, m->attempts, stored);
+	free(stored);
+}
