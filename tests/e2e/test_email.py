@@ -140,7 +140,7 @@ def test_email(lab: Lab) -> None:
     mails = wait_for(lambda: len(server.mails()) >= 8 and server.mails(), "its end", 60)
     opened, closed = mails[4], mails[-1]
     equal(opened["References"], closed["References"], "the thread")
-    equal(opened["Subject"], closed["Subject"], "the subject")
+    equal(closed["Subject"], "[復旧] " + opened["Subject"], "the subject of the recovery")
     check(opened["Message-ID"] != closed["Message-ID"], "each mail has an id")
     check(opened["Subject"].startswith("店 <b>: 停止"), f"the subject: {opened['Subject']}")
     text = opened.get_body(("plain",)).get_content()
