@@ -3,6 +3,7 @@
 #include "coordinator/conf.h"
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/notify/notify.h"
+#include "coordinator/notify/secret_keys.h"
 
 #include "coordinator/door/door.h"
 
@@ -574,7 +575,8 @@ static void lead_links_to_door(struct coordinator_conf *conf)
 
 int coordinator_conf_load(const char *path, bool missing_ok, struct coordinator_conf *conf)
 {
-	if (conf_load(path, missing_ok, &coordinator_conf_schema, conf) == -1) {
+	if (conf_load_prepared(path, missing_ok, &coordinator_conf_schema, secret_keys_read_files,
+		    conf) == -1) {
 		schema_clear(&coordinator_conf_schema, conf);
 		return -1;
 	}

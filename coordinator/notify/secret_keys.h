@@ -14,4 +14,8 @@
 void secret_keys_check(const struct schema *type, const void *options, const char *path,
 	struct problems *problems);
 
+/* The key that selects a type can be a credential, too, such as `slack`. Replaces each `slack_file` in the channels of ROOT, the
+ * document of coordinator.yml, by `slack` with the content of the file. */
+void secret_keys_read_files(json_t *root, struct problems *problems);
+
 #endif

@@ -18,26 +18,43 @@ static int decode(const struct yaml_doc *doc, const json_t *root, const struct s
 	return -1;
 }
 
-int conf_load(const char *path, bool missing_ok, const struct schema *schema, void *object)
-{
-	return conf_load_to(path, missing_ok, schema, object, stderr);
-}
-
-int conf_load_to(
-	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out)
+static int load(const char *path, bool missing_ok, const struct schema *schema,
+	conf_prepare_fn prepare, void *object, FILE *out)
 {
 	bool absent = missing_ok && access(path, F_OK) == -1 && errno == ENOENT;
+	struct problems problems = {0};
 	struct yaml_error error;
 	struct yaml_doc *doc;
 	int result = absent ? yaml_load_text(path, "", 0, &doc, &error)
 			    : yaml_load_file(path, &doc, &error);
 
+	memset(object, 0, schema->size_bytes);
 	if (result == -1) {
-		memset(object, 0, schema->size_bytes);
 		yaml_print_error(&error, out);
 		return -1;
 	}
-	result = decode(doc, yaml_root(doc), schema, object, out);
+	if (prepare)
+		prepare(yaml_root(doc), &problems);
+	if (problems.total > 0)
+		yaml_print_problems(doc, &problems, out);
+	result = problems.total > 0 ? -1 : decode(doc, yaml_root(doc), schema, object, out);
 	yaml_doc_free(doc);
 	return result;
+}
+
+int conf_load(const char *path, bool missing_ok, const struct schema *schema, void *object)
+{
+	return load(path, missing_ok, schema, NULL, object, stderr);
+}
+
+int conf_load_to(
+	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out)
+{
+	return load(path, missing_ok, schema, NULL, object, out);
+}
+
+int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
+	conf_prepare_fn prepare, void *object)
+{
+	return load(path, missing_ok, schema, prepare, object, stderr);
 }

@@ -59,5 +59,9 @@ MUST_CHECK int conf_load(
 /* Like conf_load(), but prints the problems to OUT. */
 MUST_CHECK int conf_load_to(
 	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out);
+/* Like conf_load(). PREPARE may change the document before it is decoded; if it adds problems, these are the failure. */
+typedef void (*conf_prepare_fn)(json_t *root, struct problems *problems);
+MUST_CHECK int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
+	conf_prepare_fn prepare, void *object);
 
 #endif
