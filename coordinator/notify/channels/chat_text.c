@@ -1,155 +1,193 @@
 // SPDX-License-Identifier: MIT
+/*
+ * A text is read as a sequence of pieces: a link, or one character. A piece is escaped, measured, and then added wholly or
+ * not at all. Rows and the values in a template take the same path, so no text from a monitor or a target avoids the escaping.
+ */
 #include "coordinator/notify/channels/chat_text.h"
 
 #include "coordinator/explain/bulletin_template.h"
+#include "coordinator/notify/channels/chat_links.h"
 #include "proto/base/buf.h"
-#include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
+#include <ctype.h>
 #include <string.h>
 
-#define ELLIPSIS       "…"
-#define ROW_MIN_CHARS  40 /* no row is cut to less */
-#define TEXT_MAX_BYTES (1u << 20)
-#define BLANKS         " \n"
-
-/* ---- markup */
-
-/* Slack acts upon three characters only, since its messages say "mrkdwn": false (docs.slack.dev, "Formatting text"). */
-static const char *escape_slack(char c)
-{
-	return c == '"' ? NULL : html_replacement(c, 0);
-}
-
-/* In Markdown a backslash takes the meaning of a character away. It does not help against "@all", which calls everybody:
- * there a character without width stands behind the "@". */
-static const char *escape_markdown(char c)
-{
-	static const char *const escaped[] = {
-		"\\\\", "\\`", "\\*", "\\_", "\\[", "\\]", "\\<", "\\>", "\\~", "\\|", "\\#", NULL};
-	if (c == '@')
-		return "@\u200b";
-	for (const char *const *e = escaped; *e; e++)
-		if ((*e)[1] == c)
-			return *e;
-	return NULL;
-}
-
-/* Chatwork acts upon words in brackets, such as [toall], and has no way to take their meaning away. So a character without
- * width stands behind the bracket. */
-static const char *escape_chatwork(char c)
-{
-	return c == '[' ? "[\u200b" : NULL;
-}
-
-static const char *keep(char c UNUSED)
-{
-	return NULL;
-}
-
-/* Slack splits longer messages, and so does Mattermost if its database is an old one. */
-const struct chat_markup chat_slack = {4000, escape_slack, escape_slack},
-			 chat_markdown = {4000, escape_markdown, keep},
-			 chat_discord = {2000, escape_markdown, keep},
-			 chat_chatwork = {4000, escape_chatwork, keep},
-			 chat_plain = {4000, keep, keep}, chat_lineworks = {2000, keep, keep};
-
-/* ---- rows */
+#define ROW_MIN_CHARS  40         /* no row is cut to less */
+#define TEXT_MAX_BYTES (4u << 20) /* the longest message, with every character escaped */
 
 struct writer {
 	const struct chat_markup *markup;
+	json_t *links; /* of chat_links_new() */
 	struct buf out;
-	size_t left_chars; /* in this row */
+	struct buf piece; /* the last one that was read, as the chat gets it */
 };
 
-static size_t count_chars(const char *text)
+static void writer_init(
+	struct writer *w, const struct bulletin *bulletin, const struct chat_markup *markup)
+{
+	*w = (struct writer){.markup = markup, .links = chat_links_new(bulletin)};
+	buf_init(&w->out, TEXT_MAX_BYTES);
+	buf_init(&w->piece, TEXT_MAX_BYTES);
+}
+
+/* Clears W and returns its text, which the caller frees. */
+static char *writer_take(struct writer *w)
+{
+	json_decref(w->links);
+	buf_clear(&w->piece);
+	return buf_take(&w->out);
+}
+
+static void add(struct buf *out, const char *text)
+{
+	ensure(buf_add(out, text, strlen(text)) == 0);
+}
+
+size_t chat_width(const struct chat_markup *markup, const char *text)
 {
 	size_t n = 0;
 	uint32_t c;
-	for (; *text; text += utf8_decode(text, &c))
-		n += (unsigned char)*text >= 0xf0 ? 2 : 1;
+	while (*text) {
+		text += utf8_decode(text, &c);
+		n += markup->width ? markup->width(c) : c > 0xffff ? 2 : 1;
+	}
 	return n;
 }
 
-static void add(struct writer *w, const char *text, size_t size_bytes)
+/* ---- pieces */
+
+struct reader {
+	const char *start, *at;
+	bool marked;   /* the text is the result of a template, with marks around its values */
+	bool in_value; /* the text at `at` is not the template author's */
+};
+
+static struct reader reader_of(const char *text, bool marked)
 {
-	ensure(buf_add(&w->out, text, size_bytes) == 0);
+	return (struct reader){.start = text, .at = text, .marked = marked, .in_value = !marked};
 }
 
-/* The first character of TEXT as the chat wants it, in OUT. Returns its length in TEXT. */
-static size_t escape_one(const struct chat_markup *markup, const char *text, bool link, char out[8])
+/* Skips marks. Returns whether a character follows. */
+static bool has_more(struct reader *r)
+{
+	for (; r->marked && (*r->at == BULLETIN_VALUE || *r->at == BULLETIN_VALUE_END); r->at++)
+		r->in_value = *r->at == BULLETIN_VALUE;
+	return *r->at != '\0';
+}
+
+static void read_char(struct writer *w, struct reader *r, const char *(*escape)(char c))
 {
 	uint32_t c;
-	size_t n = utf8_decode(text, &c);
-	const char *escaped = link ? markup->escape_in_links(*text) : markup->escape(*text);
-	memset(out, 0, 8);
-	memcpy(out, escaped ? escaped : text, escaped ? strlen(escaped) : n);
-	return n;
+	size_t n = utf8_decode(r->at, &c);
+	const char *escaped = escape ? escape(*r->at) : NULL;
+	ensure(buf_add(&w->piece, escaped ? escaped : r->at, escaped ? strlen(escaped) : n) == 0);
+	r->at += n;
 }
 
-static size_t escaped_chars(const struct chat_markup *markup, const char *text, size_t n, bool link)
+static void read_percent_encoded(struct writer *w, struct reader *r)
 {
-	size_t chars = 0;
-	char one[8];
-	for (const char *end = text + n; text < end;) {
-		text += escape_one(markup, text, link, one);
-		chars += count_chars(one);
-	}
-	return chars;
+	ensure(buf_printf(&w->piece, "%%%02X", (unsigned char)*r->at++) == 0);
 }
 
-static bool is_link(const char *word, size_t n)
+/* Reads a permitted link of N bytes. Mattermost finds "@channel" also inside of a URL. */
+static void read_link(struct writer *w, struct reader *r, size_t n)
 {
-	return memmem(word, n, "://", 3) != NULL;
+	for (const char *end = r->at + n; r->at < end;)
+		if (*r->at == '@')
+			read_percent_encoded(w, r);
+		else
+			read_char(w, r, w->markup->escape_in_links);
 }
 
-/* Adds as much of a word as there is room for, but a link wholly or not at all. Returns whether all of it is there. */
-static bool add_word(struct writer *w, const char *word, size_t n)
+/* Reads a URL that the author of a template has begun. The values in it are encoded, so that they cannot end it. */
+static void read_own_link(struct writer *w, struct reader *r)
 {
-	bool link = is_link(word, n);
-	char one[8];
-	if (link && escaped_chars(w->markup, word, n, link) > w->left_chars)
+	while (has_more(r) && (r->in_value || chat_links_is_url_char(*r->at)))
+		if (!r->in_value)
+			read_char(w, r, NULL);
+		else if (*r->at != '@' && chat_links_is_url_char(*r->at))
+			read_char(w, r, w->markup->escape_in_links);
+		else
+			read_percent_encoded(w, r);
+}
+
+static bool is_letter(char c)
+{
+	return isalpha((unsigned char)c) || (unsigned char)c >= 0x80;
+}
+
+/* Whether R is at the colon of "://", or at a dot before what may be a top-level domain. */
+static bool is_in_address(const struct reader *r)
+{
+	const char *c = r->at;
+	if (c == r->start || isspace((unsigned char)c[-1]))
 		return false;
-	for (const char *end = word + n; word < end;) {
-		word += escape_one(w->markup, word, link, one);
-		size_t chars = count_chars(one);
-		if (chars > w->left_chars)
-			return false;
-		w->left_chars -= chars;
-		add(w, one, strlen(one));
+	return strncmp(c, "://", 3) == 0 || (c[0] == '.' && is_letter(c[1]) && is_letter(c[2]));
+}
+
+static void read_value(struct writer *w, struct reader *r)
+{
+	bool in_word = r->at > r->start && isalnum((unsigned char)r->at[-1]);
+	size_t link_bytes = in_word ? 0 : chat_links_match(w->links, r->at);
+	if (link_bytes > 0) {
+		read_link(w, r, link_bytes);
+		return;
 	}
+	bool split = is_in_address(r);
+	read_char(w, r, w->markup->escape);
+	if (split)
+		add(&w->piece, w->markup->separator ? w->markup->separator : "\u200b");
+}
+
+/* Reads the next piece into W. Returns false at the end of the text. */
+static bool read_piece(struct writer *w, struct reader *r)
+{
+	if (!has_more(r))
+		return false;
+	buf_reset(&w->piece);
+	if (r->in_value)
+		read_value(w, r);
+	else if (chat_links_has_scheme(r->at))
+		read_own_link(w, r);
+	else
+		read_char(w, r, NULL);
 	return true;
 }
 
-static size_t text_chars(const struct chat_markup *markup, const char *text)
+/* ---- one text */
+
+static size_t measure(struct writer *w, struct reader r)
 {
 	size_t chars = 0;
-	while (*text) {
-		size_t n = strcspn(text, BLANKS);
-		if (n == 0)
-			n = strspn(text, BLANKS);
-		chars += escaped_chars(markup, text, n, is_link(text, n));
-		text += n;
-	}
+	while (read_piece(w, &r))
+		chars += chat_width(w->markup, buf_text(&w->piece));
 	return chars;
 }
 
-/* Adds TEXT in at most MAX_CHARS, of which the ellipsis is one. */
-static void add_cut(struct writer *w, const char *text, size_t max_chars)
+/* Adds the text of R in at most MAX_CHARS, which include the ellipsis. */
+static void add_cut(struct writer *w, struct reader r, size_t max_chars)
 {
-	bool whole = text_chars(w->markup, text) <= max_chars;
-	w->left_chars = whole ? SIZE_MAX : max_chars - 1;
-	while (*text) {
-		size_t n = strcspn(text, BLANKS);
-		if (n == 0)
-			n = strspn(text, BLANKS);
-		if (!add_word(w, text, n)) {
-			add(w, ELLIPSIS, strlen(ELLIPSIS));
+	const char *ellipsis = w->markup->ellipsis ? w->markup->ellipsis : "…";
+	size_t used = measure(w, r) <= max_chars ? 0 : chat_width(w->markup, ellipsis);
+	while (read_piece(w, &r)) {
+		used += chat_width(w->markup, buf_text(&w->piece));
+		if (used > max_chars) {
+			add(&w->out, ellipsis);
 			return;
 		}
-		text += n;
+		add(&w->out, buf_text(&w->piece));
 	}
+}
+
+char *chat_escape(const struct bulletin *bulletin, const struct chat_markup *markup,
+	const char *text, enum chat_source source)
+{
+	struct writer w;
+	writer_init(&w, bulletin, markup);
+	add_cut(&w, reader_of(text, source == CHAT_TEMPLATE), markup->max_chars);
+	return writer_take(&w);
 }
 
 /* ---- the whole text */
@@ -175,131 +213,66 @@ static void shorten(struct shares *s, size_t max_chars)
 	}
 }
 
-static struct shares share_out(const struct bulletin *bulletin, const struct chat_markup *markup)
+/* The length of the line "LABEL: TEXT" with its line break, where TEXT has CHARS. */
+static size_t row_chars(const struct writer *w, const char *label, size_t chars)
+{
+	return chat_width(w->markup, "\n: ") + chat_width(w->markup, label) + chars;
+}
+
+static size_t link_chars(struct writer *w, const char *label, const char *url)
+{
+	return url ? row_chars(w, label, measure(w, reader_of(url, false))) : 0;
+}
+
+static size_t repeated_chars(const struct writer *w, const struct bulletin *bulletin)
+{
+	const char *text = bulletin->repeated;
+	return text ? chat_width(w->markup, "\n") + chat_width(w->markup, text) : 0;
+}
+
+static struct shares share_out(struct writer *w, const struct bulletin *bulletin)
 {
 	struct shares s = {.n = bulletin->n + 1};
-	s.chars[0] = text_chars(markup, bulletin->headline);
+	s.chars[0] = measure(w, reader_of(bulletin->headline, false));
 	s.total = s.chars[0] + 1;
 	for (size_t i = 0; i < bulletin->n; i++) {
-		s.chars[i + 1] = text_chars(markup, bulletin->row[i].text);
-		s.total += s.chars[i + 1] + count_chars(bulletin->row[i].label) + 3;
+		s.chars[i + 1] = measure(w, reader_of(bulletin->row[i].text, false));
+		s.total += row_chars(w, bulletin->row[i].label, s.chars[i + 1]);
 	}
-	if (bulletin->ack_url)
-		s.total += text_chars(markup, bulletin->ack_url) +
-			   count_chars(bulletin->ack_label) + 3;
-	if (bulletin->url)
-		s.total += text_chars(markup, bulletin->url) + count_chars(bulletin->url_label) + 3;
-	if (bulletin->repeated)
-		s.total += count_chars(bulletin->repeated) + 1;
-	shorten(&s, markup->max_chars);
+	s.total += link_chars(w, bulletin->ack_label, bulletin->ack_url) +
+		   link_chars(w, bulletin->url_label, bulletin->url) + repeated_chars(w, bulletin);
+	shorten(&s, w->markup->max_chars);
 	return s;
 }
 
-static void add_row(struct writer *w, const char *label, const char *text, size_t chars)
+static void add_row(struct writer *w, const char *label, const char *text, size_t max_chars)
 {
 	ensure(buf_printf(&w->out, "\n%s: ", label) == 0);
-	add_cut(w, text, chars);
+	add_cut(w, reader_of(text, false), max_chars);
 }
 
-/* ---- a text of the channel's own */
-
-/* A word of a template's result, in which some parts are values. Only these are escaped: the markup around them is the author's. */
-struct own_word {
-	const char *text;
-	size_t n;
-	bool in_value; /* at its beginning */
-	bool link;
-};
-
-/* Goes through the characters of WORD as the chat gets them, and adds them to W, or only counts them (W NULL), as long as there is
- * room. Returns how many characters were used; *WHOLE: whether that was all. */
-static size_t walk_word(const struct own_word *word, const struct chat_markup *markup,
-	struct writer *w, size_t room_chars, bool *whole)
+static void add_usual_text(struct writer *w, const struct bulletin *bulletin)
 {
-	bool in_value = word->in_value;
-	size_t used = 0, n;
-	char one[8];
-	for (const char *c = word->text, *end = c + word->n; c < end; c += n) {
-		uint32_t decoded;
-		n = utf8_decode(c, &decoded);
-		if (*c == BULLETIN_VALUE || *c == BULLETIN_VALUE_END) {
-			in_value = *c == BULLETIN_VALUE;
-			continue;
-		}
-		memset(one, 0, sizeof(one));
-		if (in_value)
-			(void)escape_one(markup, c, word->link, one);
-		else
-			memcpy(one, c, n);
-		*whole = used + count_chars(one) <= room_chars;
-		if (!*whole)
-			return used;
-		used += count_chars(one);
-		if (w)
-			add(w, one, strlen(one));
-	}
-	*whole = true;
-	return used;
-}
-
-/* Adds TEXT, or as much of it as MAX_CHARS have room for. W NULL: only looks whether it fits. */
-static bool walk_text(
-	const char *text, const struct chat_markup *markup, struct writer *w, size_t max_chars)
-{
-	struct own_word word = {.text = text};
-	bool whole = true;
-	while (*word.text) {
-		word.n = strcspn(word.text, BLANKS);
-		if (word.n == 0)
-			word.n = strspn(word.text, BLANKS);
-		word.link = is_link(word.text, word.n);
-		size_t used = walk_word(&word, markup, NULL, max_chars, &whole);
-		if (whole || !word.link)
-			(void)walk_word(&word, markup, w, max_chars, &whole);
-		if (!whole)
-			return false;
-		max_chars -= used;
-		for (size_t i = 0; i < word.n; i++)
-			if (word.text[i] == BULLETIN_VALUE || word.text[i] == BULLETIN_VALUE_END)
-				word.in_value = word.text[i] == BULLETIN_VALUE;
-		word.text += word.n;
-	}
-	return true;
-}
-
-static char *own_text(const struct bulletin *bulletin, const struct chat_markup *markup)
-{
-	struct writer w = {.markup = markup};
-	const char *repeated = bulletin->repeated;
-	size_t room_chars = markup->max_chars - (repeated ? count_chars(repeated) + 1 : 0);
-	buf_init(&w.out, TEXT_MAX_BYTES);
-	if (walk_text(bulletin->own_text, markup, NULL, room_chars))
-		(void)walk_text(bulletin->own_text, markup, &w, room_chars);
-	else {
-		(void)walk_text(bulletin->own_text, markup, &w, room_chars - 1);
-		add(&w, ELLIPSIS, strlen(ELLIPSIS));
-	}
-	if (repeated && !strstr(buf_text(&w.out), repeated))
-		ensure(buf_printf(&w.out, "\n%s", repeated) == 0);
-	return buf_take(&w.out);
+	struct shares s = share_out(w, bulletin);
+	add_cut(w, reader_of(bulletin->headline, false), s.chars[0]);
+	for (size_t i = 0; i < bulletin->n; i++)
+		add_row(w, bulletin->row[i].label, bulletin->row[i].text, s.chars[i + 1]);
+	if (bulletin->ack_url)
+		add_row(w, bulletin->ack_label, bulletin->ack_url, SIZE_MAX);
+	if (bulletin->url)
+		add_row(w, bulletin->url_label, bulletin->url, SIZE_MAX);
 }
 
 char *chat_text(const struct bulletin *bulletin, const struct chat_markup *markup)
 {
+	struct writer w;
+	writer_init(&w, bulletin, markup);
 	if (bulletin->own_text)
-		return own_text(bulletin, markup);
-	struct shares s = share_out(bulletin, markup);
-	struct writer w = {.markup = markup};
-	buf_init(&w.out, TEXT_MAX_BYTES);
-	add_cut(&w, bulletin->headline, s.chars[0]);
-	for (size_t i = 0; i < bulletin->n; i++)
-		add_row(&w, bulletin->row[i].label, bulletin->row[i].text, s.chars[i + 1]);
-	if (bulletin->ack_url)
-		add_row(&w, bulletin->ack_label, bulletin->ack_url,
-			text_chars(markup, bulletin->ack_url));
-	if (bulletin->url)
-		add_row(&w, bulletin->url_label, bulletin->url, text_chars(markup, bulletin->url));
-	if (bulletin->repeated)
+		add_cut(&w, reader_of(bulletin->own_text, true),
+			markup->max_chars - repeated_chars(&w, bulletin));
+	else
+		add_usual_text(&w, bulletin);
+	if (bulletin->repeated && !strstr(buf_text(&w.out), bulletin->repeated))
 		ensure(buf_printf(&w.out, "\n%s", bulletin->repeated) == 0);
-	return buf_take(&w.out);
+	return writer_take(&w);
 }

@@ -116,7 +116,7 @@ static void put_subject(struct buf *out, const struct mail *mail, const struct b
 /* The text as HTML; the caller frees it. NULL: the channel has a text of its own, and none in HTML. */
 static char *make_html(const struct mail *mail, const struct bulletin *b)
 {
-	char *own = bulletin_fill(b, mail->html, BULLETIN_HTML);
+	char *own = mail_html_fill(b, mail->html);
 	return own || b->own_text ? own : mail_html(b);
 }
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/mail_html.h"
 
+#include "coordinator/explain/bulletin_template.h"
+#include "coordinator/notify/channels/chat_text.h"
 #include "proto/base/buf.h"
 #include "proto/base/html.h"
 #include "proto/base/mem.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define HTML_MAX_BYTES (3u << 20)
@@ -36,10 +39,18 @@ static void put_text(struct buf *out, const char *text)
 	ensure(html_escape(out, text, HTML_LINE_BREAKS) == 0);
 }
 
-static void put_row(struct buf *out, const char *label, const char *text)
+/* Mail programs make links of addresses in the text, as chats do. */
+static void put_value(struct buf *out, const struct bulletin *b, const char *text)
 {
-	put(out, "<tr><th>%s</th><td>", label);
-	put_text(out, text);
+	char *escaped = chat_escape(b, &chat_html, text, CHAT_VALUE);
+	put(out, "%s", escaped);
+	free(escaped);
+}
+
+static void put_row(struct buf *out, const struct bulletin *b, const struct bulletin_row *row)
+{
+	put(out, "<tr><th>%s</th><td>", row->label);
+	put_value(out, b, row->text);
 	put(out, "</td></tr>\n");
 }
 
@@ -60,6 +71,14 @@ static void put_link(struct buf *out, const char *label, const char *url)
 	put(out, "</a></td></tr>\n");
 }
 
+char *mail_html_fill(const struct bulletin *b, const char *template)
+{
+	char *marked = bulletin_fill(b, template, BULLETIN_MARKED),
+	     *html = marked ? chat_escape(b, &chat_html, marked, CHAT_TEMPLATE) : NULL;
+	free(marked);
+	return html;
+}
+
 char *mail_html(const struct bulletin *b)
 {
 	struct buf out;
@@ -71,13 +90,13 @@ char *mail_html(const struct bulletin *b)
 		"dark\"><title></title>\n<style>%s</style>"
 		"</head>\n<body><h1 class=\"%s\">",
 		bulletin_languages[b->language], style, moods[b->mood]);
-	put_text(&out, b->headline);
+	put_value(&out, b, b->headline);
 	put(&out, "</h1>\n");
 	if (b->ack_url)
 		put_button(&out, b->ack_label, b->ack_url);
 	put(&out, "<table role=\"presentation\">\n");
 	for (size_t i = 0; i < b->n; i++)
-		put_row(&out, b->row[i].label, b->row[i].text);
+		put_row(&out, b, &b->row[i]);
 	if (b->url)
 		put_link(&out, b->url_label, b->url);
 	put(&out, "</table>\n");

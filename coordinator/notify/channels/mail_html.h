@@ -7,5 +7,7 @@
 
 /* The caller frees it. */
 char *mail_html(const struct bulletin *bulletin);
+/* The result of the channel's own TEMPLATE, as of bulletin_fill(). */
+char *mail_html_fill(const struct bulletin *bulletin, const char *template);
 
 #endif
