@@ -96,6 +96,8 @@ struct channel_type {
 	/* People read what the receiver gets, so it gets digests unless the configuration says otherwise, and
 	 * links that acknowledge alerts. */
 	bool for_people;
+	/* Each message costs money, so `digest: 0s` is refused. */
+	bool needs_digests;
 	/* Whether the receiver is told of MESSAGE, which has the form of a message as sent. NULL: of everything. */
 	bool (*hears)(const void *options, const json_t *message);
 	/* For receivers that forget an alert which is not repeated: how often all open alerts are sent to them, as a message

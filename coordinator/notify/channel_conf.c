@@ -121,6 +121,9 @@ static void check_channel(const void *object, const char *path, struct problems 
 		secret_keys_check(conf->to.schema, conf->to.object, path, problems);
 	while (channel_types[i] && channel_types[i]->options != conf->to.schema)
 		i++;
+	if (channel_types[i] && channel_types[i]->needs_digests && conf->digest_ms == 0)
+		problems_add_at(problems, path, "digest",
+			"0s would send a paid message for each alert; accepted: 30s to 10m");
 	if (!channel_types[i] || !channel_types[i]->is_single ||
 		!channel_types[i]->is_single(conf->to.object))
 		return;

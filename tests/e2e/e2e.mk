@@ -27,6 +27,12 @@ build/client/.done build/providers/.done: build/%/.done: tests/%/package-lock.js
 	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/$*/package.json $< $(@D)
 	$(Q)npm ci --prefix $(@D) --silent --ignore-scripts --no-audit --no-fund && touch $@
 
+# Debian has no package of the ntfy server.
+build/ntfy/bin/ntfy:
+	$(Q)if command -v micromamba >/dev/null; then \
+		micromamba create --quiet --yes --prefix $(CURDIR)/build/ntfy --override-channels --channel conda-forge ntfy=2.21.0; \
+	else echo "micromamba is not installed, so the test with the server ntfy is skipped" >&2; fi
+
 cluster:
 	+$(Q)SEED=$(SEED) NEMESIS_SECONDS=$(SECONDS) $(MAKE) e2e TEST="$(patsubst %,cluster_nemesis,$(shell seq $(or $(RUNS),1)))"
 

@@ -47,6 +47,7 @@ NEEDS = {
     "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),
+    "ntfy": Need("the server ntfy, which micromamba installs", "build/ntfy/bin/ntfy", "build/ntfy/bin/ntfy"),
     "uml": Need("User-Mode Linux", "build/deps/long"),
     "released": Need("the released versions", "released", "build/released"),
     "deb": Need("the Debian packages", "deb", "build/deb"),
@@ -75,7 +76,7 @@ class Declaration(NamedTuple):
             return []
         if "long" in self.needs:
             ordinary = "long"
-        elif {"servers", "browser", "client", "providers"} & set(self.needs):
+        elif {"servers", "browser", "client", "providers", "ntfy"} & set(self.needs):
             ordinary = "services"
         else:
             ordinary = "check" if self.check else "e2e"

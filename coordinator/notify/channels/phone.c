@@ -9,8 +9,8 @@
 
 #include "coordinator/notify/channels/phone_words.h"
 #include "coordinator/notify/channels/twilio.h"
+#include "coordinator/notify/channels/twilio_account.h"
 #include "coordinator/notify/channels/webhook.h"
-#include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -23,9 +23,7 @@
 #include <string.h>
 #include <utlist.h>
 
-#define API_URL         "https://api.twilio.com/2010-04-01"
 #define CALLS_PATH      "/api/v1/calls/"
-#define TOKEN_MAX_BYTES 128
 #define SECRET_BYTES    24
 #define RING_S          "20" /* Twilio may add 5 s, and a voicemail answers after about 30 s */
 #define TALK_MAX_MS     INT64_C(300000) /* for a call of which nothing is heard any more */
@@ -33,39 +31,6 @@
 #define ROUNDS          3 /* how often the whole list is called */
 
 /* ---- its keys in coordinator.yml */
-
-static bool is_number(const char *text)
-{
-	size_t n = strspn(text + 1, "0123456789");
-	return text[0] == '+' && text[n + 1] == '\0' && n >= 5 && n <= 15;
-}
-
-static int check_number(const void *value, const char **why)
-{
-	const char *text = *(char *const *)value;
-	*why = "a telephone number as +819012345678";
-	return !text || is_number(text) ? 0 : -1;
-}
-
-static int check_numbers(const void *value, const char **why)
-{
-	const struct strings *numbers = value;
-	*why = "telephone numbers as +819012345678";
-	for (size_t i = 0; i < numbers->n; i++)
-		if (!is_number(numbers->item[i]))
-			return -1;
-	return 0;
-}
-
-static int check_account(const void *value, const char **why)
-{
-	const char *text = *(char *const *)value;
-	*why = "the SID of a Twilio account: AC and 32 hexadecimal digits";
-	return !text || (strlen(text) == 34 && strncmp(text, "AC", 2) == 0 &&
-				strspn(text + 2, "0123456789abcdefABCDEF") == 32)
-		       ? 0
-		       : -1;
-}
 
 #define OPTION(member) offsetof(struct phone_options, member)
 
@@ -76,22 +41,22 @@ static const struct field option_fields[] = {
 		.flags = FIELD_REQUIRED,
 		.min = 1,
 		.max = PHONE_NUMBERS_MAX,
-		.check = check_numbers,
+		.check = twilio_check_numbers,
 		.doc = "The telephone numbers to call, one after the other, as +819012345678."},
 	{.name = "from",
 		.type = FIELD_STRING,
 		.offset = OPTION(from),
 		.flags = FIELD_REQUIRED,
-		.check = check_number,
+		.check = twilio_check_number,
 		.doc = "The number of the Twilio account that calls."},
 	{.name = "account",
 		.type = FIELD_STRING,
 		.offset = OPTION(account),
 		.flags = FIELD_REQUIRED,
-		.check = check_account,
+		.check = twilio_check_account,
 		.doc = "The SID of the Twilio account."},
-	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_REQUIRED, TOKEN_MAX_BYTES,
-		"The auth token of the account"),
+	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_REQUIRED,
+		TWILIO_TOKEN_MAX_BYTES, "The auth token of the account"),
 	{.name = "callback_url",
 		.type = FIELD_STRING,
 		.offset = OPTION(callback_url),
@@ -102,7 +67,7 @@ static const struct field option_fields[] = {
 	{.name = "api_url",
 		.type = FIELD_STRING,
 		.offset = OPTION(api_url),
-		.fallback = "\"" API_URL "\"",
+		.fallback = "\"" TWILIO_API_URL "\"",
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
 		.doc = "Where the API of the service is."},
@@ -126,8 +91,8 @@ struct phone {
 	char *number[PHONE_NUMBERS_MAX];
 	size_t n;
 	char *from, *url, *callback_url;
-	char token[TOKEN_MAX_BYTES + 1]; /* SECRET */
-	char *authorization;             /* SECRET: the header for Twilio */
+	char token[TWILIO_TOKEN_MAX_BYTES + 1]; /* SECRET */
+	char *authorization;                    /* SECRET: the header for Twilio */
 	struct bulletin_style style;
 	struct channel_tools tools;
 	struct delivery *deliveries; /* the first one calls, and the others wait for their turn */
@@ -168,20 +133,6 @@ static void phone_unref(struct phone *phone)
 	free(phone);
 }
 
-/* The header for an account that logs in with its SID and its token. */
-static char *make_authorization(const char *account, const char *token)
-{
-	char *pair = mem_printf("%s:%s", account, token);
-	size_t n = strlen(pair);
-	char *base64 = mem_alloc(BASE64_SIZE(n));
-	base64_encode(base64, pair, n);
-	char *out = mem_printf("Authorization: Basic %s", base64);
-	OPENSSL_cleanse(pair, n);
-	free(base64);
-	free(pair);
-	return out;
-}
-
 static void *phone_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE])
 {
@@ -200,7 +151,7 @@ static void *phone_open(
 	while (n > 0 && o->callback_url[n - 1] == '/')
 		n--;
 	phone->callback_url = mem_printf("%.*s" CALLS_PATH, (int)n, o->callback_url);
-	phone->authorization = make_authorization(o->account, phone->token);
+	phone->authorization = twilio_authorization(o->account, phone->token);
 	phone->style = o->style;
 	phone->style.text = mem_strdup(o->style.text);
 	phone->tools = *tools;

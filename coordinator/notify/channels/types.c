@@ -5,10 +5,14 @@
 #include "coordinator/notify/channels/chatwork.h"
 #include "coordinator/notify/channels/email.h"
 #include "coordinator/notify/channels/eventbridge.h"
+#include "coordinator/notify/channels/google_chat.h"
 #include "coordinator/notify/channels/line.h"
 #include "coordinator/notify/channels/lineworks.h"
+#include "coordinator/notify/channels/ntfy.h"
 #include "coordinator/notify/channels/pager.h"
 #include "coordinator/notify/channels/phone.h"
+#include "coordinator/notify/channels/sms.h"
+#include "coordinator/notify/channels/telegram.h"
 #include "coordinator/notify/channels/webhook.h"
 
 const struct channel_type *const channel_types[] = {
@@ -18,11 +22,15 @@ const struct channel_type *const channel_types[] = {
 	&mattermost_channel,
 	&discord_channel,
 	&teams_channel,
+	&google_chat_channel,
+	&telegram_channel,
+	&ntfy_channel,
 	&chatwork_channel,
 	&line_channel,
 	&lineworks_channel,
 	&pagerduty_channel,
 	&phone_channel,
+	&sms_channel,
 	&alertmanager_channel,
 	&eventbridge_channel,
 	NULL,

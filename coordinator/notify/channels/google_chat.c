@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+/* Google Chat, method spaces.messages.create (developers.google.com/workspace/chat). The case is the key of a thread. */
+#include "coordinator/notify/channels/google_chat.h"
+
+#include "coordinator/notify/channels/chat.h"
+#include "coordinator/notify/channels/chat_text.h"
+#include "proto/base/mem.h"
+#include "quorate/limits.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const struct field option_fields[] = {
+	{.name = "google_chat",
+		.type = FIELD_STRING,
+		.offset = offsetof(struct chat_options, url),
+		.flags = FIELD_REQUIRED | FIELD_SECRET,
+		.min = 1,
+		.max = URL_MAX_BYTES,
+		.check = post_check_url,
+		.doc = "The URL of an incoming webhook of Google Chat."},
+	BULLETIN_STYLE_FIELDS(offsetof(struct chat_options, style)),
+	BULLETIN_TEXT_FIELD(offsetof(struct chat_options, style)),
+};
+
+BULLETIN_CHECK(struct chat_options)
+
+static const struct schema options_schema = {.name = "google_chat",
+	.fields = option_fields,
+	.n_fields = ARRAY_LEN(option_fields),
+	.size_bytes = sizeof(struct chat_options),
+	.check = check_style};
+
+struct google_chat {
+	const struct chat_options *options;
+	struct curl_loop *curl;
+};
+
+static void *google_chat_open(
+	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE] UNUSED)
+{
+	struct google_chat *chat = mem_alloc(sizeof(*chat));
+	*chat = (struct google_chat){options, tools->curl};
+	return chat;
+}
+
+/* Without messageReplyOption, Google ignores the key of the thread. The caller frees the URL. */
+static char *make_url(const char *url, bool threaded)
+{
+	size_t n = strcspn(url, "#");
+	if (!threaded || strstr(url, "messageReplyOption="))
+		return mem_strdup(url);
+	return mem_printf("%.*s%cmessageReplyOption=REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD", (int)n,
+		url, memchr(url, '?', n) ? '&' : '?');
+}
+
+static char *make_body(const struct bulletin *bulletin)
+{
+	char *text = chat_text(bulletin, &chat_google);
+	json_t *message = json_pack("{s:s}", "text", text);
+	if (bulletin->case_id)
+		json_object_set_new(
+			message, "thread", json_pack("{s:s}", "threadKey", bulletin->case_id));
+	char *body = json_dumps(message, JSON_COMPACT);
+	ensure(body);
+	json_decref(message);
+	free(text);
+	return body;
+}
+
+static struct delivery *google_chat_start(
+	void *state, const struct outgoing *m, delivery_fn done, void *arg)
+{
+	const struct google_chat *chat = state;
+	struct bulletin *bulletin = bulletin_new(m->body, &chat->options->style);
+	if (!bulletin)
+		return NULL;
+	char *url = make_url(chat->options->url, bulletin->case_id != NULL);
+	struct post post = {.url = url,
+		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
+		.body = make_body(bulletin),
+		.timeout_ms = m->timeout_ms,
+		.judge = chat_judge};
+	struct delivery *d = post_start(chat->curl, &post, done, arg);
+	free(url);
+	bulletin_free(bulletin);
+	return d;
+}
+
+BULLETIN_HEARS(struct chat_options)
+
+/* All webhooks of a space share one request a second. */
+const struct channel_type google_chat_channel = {
+	.options = &options_schema,
+	.for_people = true,
+	.hears = hears,
+	.rate = {.interval_ms = 1000, .burst = 1},
+	.open = google_chat_open,
+	.close = free,
+	.start = google_chat_start,
+	.cancel = post_cancel,
+};

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MIT
+/* A bulletin as an SMS of two segments at most, since each segment is paid for. */
+#ifndef QUORATE_NOTIFY_SMS_TEXT_H
+#define QUORATE_NOTIFY_SMS_TEXT_H
+
+#include "coordinator/explain/bulletin.h"
+
+/* The headline and the case of BULLETIN, or the result of its template. LAST adds that the limit of the day is reached. The
+ * caller frees the text. */
+char *sms_text(const struct bulletin *bulletin, bool last);
+
+#endif

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MIT
+/* The channel type for Telegram, by way of a bot. */
+#ifndef QUORATE_NOTIFY_TELEGRAM_H
+#define QUORATE_NOTIFY_TELEGRAM_H
+
+#include "coordinator/explain/bulletin.h"
+#include "coordinator/notify/channels/post.h"
+
+struct telegram_options {
+	char *token;   /* SECRET: of the bot */
+	char *to;      /* the id of a chat, or the @name of a public one */
+	int64_t topic; /* in a forum; 0 or UNSET: none */
+	char *api_url;
+	struct bulletin_style style;
+};
+
+extern const struct channel_type telegram_channel;
+
+/* The outcome of an attempt, by the documents of the Bot API. */
+void telegram_judge(const struct post_answer *answer, struct delivery_result *out);
+
+#endif

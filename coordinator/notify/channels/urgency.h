@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: MIT
+/* How urgent a message is, for receivers that can be loud or silent. */
+#ifndef QUORATE_NOTIFY_URGENCY_H
+#define QUORATE_NOTIFY_URGENCY_H
+
+#include "coordinator/explain/bulletin.h"
+
+enum urgency {
+	URGENCY_OVER,     /* alerts or a problem of the coordinator have ended */
+	URGENCY_WARNING,  /* warnings, and news of alerts that somebody has acknowledged */
+	URGENCY_NOTICE,   /* a test, or a message about quorate itself */
+	URGENCY_CRITICAL, /* a critical alert needs somebody */
+};
+
+/* A digest is as urgent as its most urgent part. */
+enum urgency urgency_of(const struct bulletin *bulletin);
+
+#endif
