@@ -50,9 +50,9 @@ static void headers_are_as_promised(void **state UNUSED)
 		"Auto-Submitted: auto-generated\r\n"
 		"X-Auto-Response-Suppress: All\r\n"
 		"MIME-Version: 1.0\r\n"
-		"Content-Type: multipart/alternative;\r\n boundary=\"=_0194_mail\"\r\n"
+		"Content-Type: multipart/alternative;\r\n boundary=\"=_quorate\"\r\n"
 		"\r\n"
-		"--=_0194_mail\r\n"
+		"--=_quorate\r\n"
 		"Content-Type: text/plain; charset=utf-8\r\n"
 		"Content-Transfer-Encoding: base64\r\n\r\n";
 	char *mail = compose(opened, BULLETIN_ENGLISH);
@@ -101,6 +101,17 @@ static void names_are_no_markup(void **state UNUSED)
 	assert_non_null(strstr(html, "&lt;b&gt;店&lt;/b&gt;が停止しています"));
 	assert_null(strstr(html, "<b>"));
 	assert_non_null(strstr(html, "<html lang=\"ja\">"));
+	free(html);
+	free(mail);
+}
+
+/* RFC 2046, 4.1.1 */
+static void encoded_text_has_crlf(void **state UNUSED)
+{
+	char *mail = compose(opened, BULLETIN_ENGLISH), *html = html_of(mail);
+	assert_non_null(strchr(html, '\n'));
+	for (const char *c = html; *c; c++)
+		assert_int_equal(*c == '\r', c[1] == '\n');
 	free(html);
 	free(mail);
 }
@@ -422,6 +433,7 @@ int main(void)
 		cmocka_unit_test(headers_are_as_promised),
 		cmocka_unit_test(the_body_suits_every_server),
 		cmocka_unit_test(names_are_no_markup),
+		cmocka_unit_test(encoded_text_has_crlf),
 		cmocka_unit_test(receipts_are_read_back),
 		cmocka_unit_test(only_plain_addresses_are_accepted),
 		cmocka_unit_test(servers_answers_decide),

@@ -17,6 +17,8 @@
 #define LINE_BYTES     57 /* they become 76 characters of base64 */
 #define WORD_BYTES     39 /* of a text in an encoded word, which may have 75 characters */
 
+#define BOUNDARY "=_quorate" /* no text in base64 contains "=_" */
+
 /* A mail is far shorter than the buffer, because the outbox limits its messages. */
 #define put(out, ...) ensure(buf_printf((out), __VA_ARGS__) == 0)
 
@@ -53,14 +55,31 @@ static void put_header(struct buf *out, const char *name, const char *text)
 	} while (*text);
 }
 
-/* A part of the body in base64, whose lines cannot begin with a dot. */
-static void put_part(struct buf *out, const char *boundary, const char *type, const char *text)
+/* TEXT with CRLF as its line breaks, which text has also inside of base64 (RFC 2046, 4.1.1). The caller frees it. */
+static char *with_crlf(const char *text)
 {
+	char *out = mem_alloc(2 * strlen(text) + 1), *end = out;
+	for (; *text; text++) {
+		if (text[0] == '\r' && text[1] == '\n')
+			text++;
+		if (*text == '\r' || *text == '\n')
+			end = stpcpy(end, "\r\n");
+		else
+			*end++ = *text;
+	}
+	return out;
+}
+
+/* A part of the body in base64, whose lines cannot begin with a dot. */
+static void put_part(struct buf *out, const char *type, const char *content)
+{
+	char *lines = with_crlf(content);
+	const char *text = lines;
 	size_t left = strlen(text);
 	put(out,
-		"--%s\r\nContent-Type: %s; charset=utf-8\r\nContent-Transfer-Encoding: "
+		"--" BOUNDARY "\r\nContent-Type: %s; charset=utf-8\r\nContent-Transfer-Encoding: "
 		"base64\r\n\r\n",
-		boundary, type);
+		type);
 	while (left > 0) {
 		size_t n = left < LINE_BYTES ? left : LINE_BYTES;
 		put_base64(out, text, n);
@@ -68,6 +87,7 @@ static void put_part(struct buf *out, const char *boundary, const char *type, co
 		text += n;
 		left -= n;
 	}
+	free(lines);
 }
 
 /* ---- headers */
@@ -122,8 +142,7 @@ static char *make_html(const struct mail *mail, const struct bulletin *b)
 
 char *mail_compose(const struct mail *mail, const struct bulletin *b)
 {
-	char *text = bulletin_text(b), *html = make_html(mail, b),
-	     *boundary = mem_printf("=_%s", mail->key);
+	char *text = bulletin_text(b), *html = make_html(mail, b);
 	struct buf out;
 	buf_init(&out, MAIL_MAX_BYTES);
 	put_date(&out, b->wall_ms);
@@ -135,15 +154,12 @@ char *mail_compose(const struct mail *mail, const struct bulletin *b)
 	put_thread(&out, mail, b);
 	/* Nobody's "out of office" should answer (RFC 3834). */
 	put(&out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
-	put(&out,
-		"MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n "
-		"boundary=\"%s\"\r\n\r\n",
-		boundary);
-	put_part(&out, boundary, "text/plain", text);
+	put(&out, "MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n "
+		  "boundary=\"" BOUNDARY "\"\r\n\r\n");
+	put_part(&out, "text/plain", text);
 	if (html)
-		put_part(&out, boundary, "text/html", html);
-	put(&out, "--%s--\r\n", boundary);
-	free(boundary);
+		put_part(&out, "text/html", html);
+	put(&out, "--" BOUNDARY "--\r\n");
 	free(html);
 	free(text);
 	return buf_take(&out);
