@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import threading
+import urllib.error
 import urllib.parse
 import urllib.request
 from typing import Any, NamedTuple
@@ -54,8 +55,14 @@ class Ntfy:
             return [json.loads(line) for line in response]
 
     def wait(self, topic: str, count: int) -> dict[str, Any]:
-        wait_for(lambda: len(self.messages(topic)) >= count, f"message {count} in ntfy", 60)
-        return self.messages(topic)[count - 1]
+        def arrived() -> list[dict[str, Any]]:
+            try:
+                return self.messages(topic)[count - 1:]
+            except urllib.error.HTTPError as error:
+                equal(error.code, 403, "ntfy's status")  # it sometimes refuses a valid token while another request is running
+                return []
+        message: dict[str, Any] = wait_for(arrived, f"message {count} in ntfy", 60)[0]
+        return message
 
 
 @needs("ntfy", seconds=20)

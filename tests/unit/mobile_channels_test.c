@@ -110,6 +110,17 @@ static void telegram_responses_have_their_meaning(void **state UNUSED)
 	}
 }
 
+static void only_a_wrong_token_stops_ntfy(void **state)
+{
+	struct stage *s = *state;
+	struct lone_channel c;
+	lone_open(&c, s, "ntfy", "\"token\":\"tk_a\"");
+	SCRIPT(s, "HTTP/1.1 403 No\r\nContent-Length: 0\r\nConnection: close\r\n\r\n", DENIED401);
+	assert_int_equal(lone_send(&c, "a", OPENED), DELIVERY_FAILED);
+	assert_int_equal(lone_send(&c, "a", OPENED), DELIVERY_GONE);
+	lone_close(&c);
+}
+
 /* ---- SMS */
 
 static void an_sms_has_two_segments_and_the_case(void **state UNUSED)
@@ -204,6 +215,7 @@ int main(void)
 		cmocka_unit_test(bad_keys_are_explained_without_secrets),
 		cmocka_unit_test(each_message_has_its_urgency),
 		cmocka_unit_test(telegram_responses_have_their_meaning),
+		STAGED(only_a_wrong_token_stops_ntfy),
 		cmocka_unit_test(an_sms_has_two_segments_and_the_case),
 		STAGED(a_refused_number_holds_back_no_other),
 		STAGED(a_retry_skips_the_numbers_that_have_the_message),

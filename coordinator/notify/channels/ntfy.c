@@ -101,6 +101,18 @@ static void *ntfy_open(
 	return NULL;
 }
 
+/* ntfy 2.21 sometimes responds with 403 to a valid token when requests from one address overlap. So this status must not stop
+ * the channel. A wrong token gets 401. */
+static void judge(const struct post_answer *answer, struct delivery_result *out)
+{
+	chat_judge(answer, out);
+	if (answer->code == CURLE_OK && answer->status == 403) {
+		out->outcome = DELIVERY_FAILED;
+		post_error(answer, out);
+		post_explain(out, "the topic requires a token that may write to it");
+	}
+}
+
 static char *make_title(const struct bulletin *bulletin)
 {
 	struct chat_markup markup = chat_ntfy;
@@ -146,7 +158,7 @@ static struct delivery *ntfy_start(
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = make_body(topic, bulletin),
 		.timeout_ms = m->timeout_ms,
-		.judge = chat_judge};
+		.judge = judge};
 	if (ntfy->token[0])
 		post.headers = post_header(
 			post.headers, mem_printf("Authorization: Bearer %s", ntfy->token));
