@@ -7,7 +7,6 @@
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 bool channel_view_is_limited(const struct channel *c)
@@ -15,18 +14,6 @@ bool channel_view_is_limited(const struct channel *c)
 	size_t size_bytes;
 	return channel_owner(c, &size_bytes) &&
 	       strncmp(c->name, ORGANIZATION_DEFAULT "/", size_bytes + 1) != 0;
-}
-
-bool channel_view_permits(const struct channel *c, const json_t *body)
-{
-	size_t size_bytes;
-	if (!channel_view_is_limited(c))
-		return true;
-	const char *owner = channel_owner(c, &size_bytes);
-	char *scope = mem_printf("%.*s", (int)size_bytes, owner);
-	bool permitted = audience_may_read(body, scope);
-	free(scope);
-	return permitted;
 }
 
 /* The DATA of a message with its time zone; a new reference. Only the alerts of alerts.open, which has no "count", have times. */

@@ -89,7 +89,7 @@ char *mail_html(const struct bulletin *b)
 		"<meta name=\"color-scheme\" content=\"light "
 		"dark\"><title></title>\n<style>%s</style>"
 		"</head>\n<body><h1 class=\"%s\">",
-		bulletin_languages[b->language], style, moods[b->mood]);
+		bulletin_languages[b->language], style, moods[bulletin_color(b)]);
 	put_value(&out, b, b->headline);
 	put(&out, "</h1>\n");
 	if (b->ack_url)
