@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """usage: pages.py FOLDER     Puts the manual beside the README.md of the collection in FOLDER, so that its links work without the
 checkout. A link to a file that does not come along becomes plain text."""
+import glob
 import os
 import re
 import shutil
@@ -22,7 +23,7 @@ def rewrite(text: str, target: Callable[[str], str | None]) -> str:
 
 def main(folder: str) -> None:
     """The collection stands in FOLDER; the current folder is the checkout."""
-    pages = {os.path.join("docs", name): os.path.join("docs", name) for name in os.listdir("docs")}
+    pages = {path: path for path in glob.glob("docs/*") if os.path.isfile(path)}
     packed = {**pages, "ansible/README.md": "README.md", "LICENSE": "LICENSE", "ansible/example/inventory.yml": "example/inventory.yml"}
     os.makedirs(os.path.join(folder, "docs"))
     for source in (*pages, "ansible/README.md"):
