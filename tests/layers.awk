@@ -64,7 +64,7 @@ BEGIN {
 	allow("coordinator/explain", "core calendar registry")
 	allow("coordinator/notify/digest", "")
 	allow("coordinator/notify", "store registry explain notify/digest")
-	allow("coordinator/alerts", "core store registry explain notify")
+	allow("coordinator/alerts", "core calendar store registry explain notify")
 	allow("coordinator/api/http", "registry")
 	allow("coordinator/api/pages", "registry explain api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")

@@ -200,6 +200,16 @@ static bool is_about_down(const json_t *alert)
 	       strcmp(kind, "undetermined") == 0;
 }
 
+void cli_print_routing(struct cli *cli, const json_t *alert)
+{
+	if (json_is_true(value_at(alert, "reaches_nobody")))
+		evidence_line(
+			cli, "routing", "it reaches nobody: no route leads to a channel for it");
+	if (json_is_true(value_at(alert, "follows_outages")))
+		evidence_line(cli, "routing",
+			"no escalation: its outages are acknowledged or in maintenance");
+}
+
 static void print_page(struct cli *cli, const json_t *alert)
 {
 	char lasted[TEXT_SIZE], *reason;
@@ -224,6 +234,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	evidence_print_observed(cli, value_at(alert, "observed"));
 	evidence_members(cli, "labels", value_at(alert, "labels"));
 	evidence_list(cli, "monitors", value_at(alert, "monitors"));
+	cli_print_routing(cli, alert);
 	evidence_list(cli, "holds back", value_at(alert, "holds_back"));
 	evidence_line(cli, "page", value_text(alert, "url", NULL));
 	evidence_print_votes(cli, value_at(alert, "votes"));

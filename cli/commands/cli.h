@@ -156,6 +156,8 @@ int command_alert_follow(struct cli *cli, const struct args *args);
 /* ---- print/deliveries.c */
 /* Prints what became of the messages about ALERT; nothing if there are none. */
 void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert);
+/* Says if ALERT reaches nobody, or does not escalate. */
+void cli_print_routing(struct cli *cli, const json_t *alert);
 
 int command_channel_test(struct cli *cli, const struct args *args);
 int command_template_preview(struct cli *cli, const struct args *args);

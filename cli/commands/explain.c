@@ -178,6 +178,7 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 	fputs("\n\n", cli->out);
 	evidence_line(cli, "why", value_text(x, "sentence", NULL));
 	print_words(cli, "what if", value_at(x, "outlook"));
+	cli_print_routing(cli, value_at(x, "alert"));
 	print_story(cli, value_at(x, "story"));
 	print_seat_words(cli, "When it opened", value_at(x, "opening"));
 	print_seat_words(cli, "When it changed last", value_at(x, "latest"));

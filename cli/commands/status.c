@@ -190,6 +190,10 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_counts(cli, "probes", value_at(status, "probes"), standings);
 	snprintf(line, sizeof(line), "%" PRId64 " open", value_int(status, "alerts.open", 0));
 	evidence_line(cli, "alerts", line);
+	snprintf(line, sizeof(line), "%" PRId64 " of them with no channel to notify",
+		value_int(status, "alerts.reach_nobody", 0));
+	if (value_int(status, "alerts.reach_nobody", 0) > 0)
+		evidence_line(cli, "", line);
 	print_door(cli, status);
 	print_history(cli, value_at(status, "store.results"));
 	print_troubles(cli, status);

@@ -108,22 +108,38 @@ static void put_alert(struct store_batch *b, struct open_alert *alert)
 	store_put_alert(b, &alert->id, alert->case_id, strcmp(state, "closed") != 0, opened_wall_ms,
 		alert_kind_names[alert->kind], monitor, alert->document);
 	keep_hush(b, alert);
+	if (!alert->hushed && strcmp(state, "closed") == 0)
+		store_remove(b, STORE_NOTIFIED, &alert->id);
+	else if (alert->history)
+		store_put(b, STORE_NOTIFIED, &alert->id, alert->case_id, alert->history);
 }
 
-static void commit(struct alerts *a, struct open_alert *alert, struct transition *t)
+void alert_save(struct alerts *a, struct open_alert *alert)
 {
 	struct store_batch *b = store_batch_new(a->store);
-	struct notify_choice choice;
 
-	alert_choose(a, alert, t->type, t->wall_ms, &choice);
+	put_alert(b, alert);
+	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+static void publish(struct alerts *a, struct open_alert *alert, struct transition *t)
+{
+	struct store_batch *b = store_batch_new(a->store);
+
 	t->kind = alert_kind_names[alert->kind];
 	t->id = alert->id;
 	t->data = alert->document;
-	t->choice = &choice;
 	put_alert(b, alert);
-	alert->told_wall_ms = 0;
 	alerts_publish(a, b, t);
-	free(choice.channels.item);
+}
+
+static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
+{
+	struct alert_plan plan = alert_plan_event(a, alert, t.wall_ms);
+
+	t.plan = &plan;
+	publish(a, alert, &t);
+	alert_plan_clear(&plan);
 }
 
 void alert_commit(
@@ -131,14 +147,15 @@ void alert_commit(
 {
 	struct transition t = {.type = type, .wall_ms = clock_wall_ms(), .done = done, .arg = arg};
 
-	commit(a, alert, &t);
+	commit(a, alert, t);
 }
 
-void alert_commit_step(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+void alert_commit_plan(struct alerts *a, struct open_alert *alert, const char *type,
+	const struct alert_plan *plan, int64_t wall_ms)
 {
-	struct transition t = {.type = ALERT_ESCALATED, .wall_ms = wall_ms};
+	struct transition t = {.type = type, .wall_ms = wall_ms, .plan = plan};
 
-	commit(a, alert, &t);
+	publish(a, alert, &t);
 }
 
 /* MASS_FLIP is the one that has held the alert back; borrowed, NULL when there is none. */
@@ -147,14 +164,13 @@ static void commit_transition(
 {
 	struct transition t = {.type = type, .wall_ms = clock_wall_ms(), .mass_flip = mass_flip};
 
-	commit(a, alert, &t);
+	commit(a, alert, t);
 }
 
 bool alerts_hold_back(
 	struct alerts *a, enum alert_kind kind, const struct id *subject, const char *name)
 {
 	struct open_alert *alert = find_open(a, kind, subject);
-	struct store_batch *b;
 	json_t *list;
 
 	if (!alert)
@@ -167,9 +183,7 @@ bool alerts_hold_back(
 	if (json_array_size(list) >= HELD_NAMES_MAX)
 		return true;
 	json_array_append_new(list, json_string(name));
-	b = store_batch_new(a->store);
-	put_alert(b, alert);
-	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+	alert_save(a, alert);
 	return true;
 }
 
@@ -183,14 +197,11 @@ static struct open_alert *find_outage(const struct alerts *a, const struct id *s
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 {
 	struct open_alert *alert = find_outage(a, subject);
-	struct store_batch *b;
 
 	if (!alert)
 		return;
 	json_object_set(alert->document, "paths", paths);
-	b = store_batch_new(a->store);
-	put_alert(b, alert);
-	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+	alert_save(a, alert);
 }
 
 json_t *alerts_paths(const struct alerts *a, const struct id *subject)
@@ -244,6 +255,7 @@ static void free_open(struct alerts *a, struct open_alert *alert)
 		take_out(a, alert);
 	HASH_DELETE(hh_case, a->cases, alert);
 	json_decref(alert->document);
+	json_decref(alert->history);
 	free(alert);
 }
 
@@ -275,6 +287,7 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
 		alert_kind_names[kind]);
 	b = store_batch_new(a->store);
 	store_remove(b, STORE_HUSHED, &alert->id);
+	store_remove(b, STORE_NOTIFIED, &alert->id);
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 	free_open(a, alert);
 }
@@ -474,6 +487,44 @@ static void load_hushed(void *arg, const struct id *id, const json_t *document)
 	alert->kept = true;
 }
 
+static void load_history(void *arg, const struct id *id, const json_t *document)
+{
+	char text[ID_TEXT_SIZE];
+
+	json_object_set_new(arg, id_format(id, text), json_deep_copy(document));
+}
+
+/* A history without an alert is left by an earlier release that has closed the alert. */
+static void remove_histories(struct alerts *a, json_t *histories)
+{
+	struct store_batch *b = store_batch_new(a->store);
+	const char *text;
+	json_t *history;
+	struct id id;
+
+	json_object_foreach (histories, text, history)
+		if (id_parse(text, &id) == 0)
+			store_remove(b, STORE_NOTIFIED, &id);
+	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+static int load_histories(struct alerts *a)
+{
+	json_t *histories = json_object();
+	int result = store_each(a->store, STORE_NOTIFIED, load_history, histories);
+	char text[ID_TEXT_SIZE];
+
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
+		alert->history =
+			json_incref(json_object_get(histories, id_format(&alert->id, text)));
+		json_object_del(histories, text);
+	}
+	if (result == 0 && json_object_size(histories) > 0)
+		remove_histories(a, histories);
+	json_decref(histories);
+	return result;
+}
+
 struct alerts *alerts_new(struct store *store, struct notify *notify, const char *url)
 {
 	struct alerts *a = mem_alloc(sizeof(*a));
@@ -485,7 +536,7 @@ struct alerts *alerts_new(struct store *store, struct notify *notify, const char
 	 * The hushed alerts are loaded first, since they pass through the table of the open ones.
 	 */
 	if (store_each(store, STORE_HUSHED, load_hushed, a) == -1 ||
-		store_each_open_alert(store, load_open, a) == -1) {
+		store_each_open_alert(store, load_open, a) == -1 || load_histories(a) == -1) {
 		alerts_free(a);
 		return NULL;
 	}
@@ -500,6 +551,7 @@ void alerts_free(struct alerts *a)
 		free_open(a, alert);
 	HASH_ITER (hh, a->hushed, alert, next)
 		free_open(a, alert);
+	alerts_plan_end(a);
 	alerts_publish_end(a);
 	free(a->url);
 	free(a);
@@ -534,4 +586,13 @@ json_t *alerts_open_documents(void *a)
 size_t alerts_count_open(const struct alerts *a)
 {
 	return HASH_COUNT(a->open);
+}
+
+size_t alerts_count_unreached(const struct alerts *a)
+{
+	size_t n = 0;
+
+	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
+		n += json_is_true(json_object_get(alert->document, "reaches_nobody"));
+	return n;
 }

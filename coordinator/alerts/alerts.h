@@ -49,7 +49,8 @@ struct alert_facts {
 MUST_CHECK struct alerts *alerts_new(
 	struct store *store, struct notify *notify, const char *url); /* NULL after logging why */
 void alerts_free(struct alerts *a);
-/* From now on the channels that organizations have in REGISTRY (borrowed) get their alerts, too. */
+/* From now on the channels that organizations have in REGISTRY (borrowed) get their alerts, too. To be called before the first
+ * event, since it completes alerts that an earlier release has stored. */
 void alerts_set_registry(struct alerts *a, struct registry *registry);
 /* Opens, unless one of this kind and subject is open already. Returns its case id. */
 const char *alerts_raise(struct alerts *a, const struct alert_facts *facts);
@@ -68,12 +69,18 @@ bool alerts_hold_back(
  * regions; no message. The second function finds them again, borrowed; NULL: there are none. */
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths);
 json_t *alerts_paths(const struct alerts *a, const struct id *subject);
-/* How often an alert is to be reminded of; 0: never. Negative: the alert may be over, so nobody is told now. */
-typedef int64_t (*remind_fn)(void *arg, enum alert_kind kind, const struct id *subject);
-/* Sends "alert.reminder" for every alert that is open, not acknowledged, and was told of longer ago
- * than EVERY_MS says, counted on the wall clock, which is WALL_MS now. Looks at a few alerts, and returns whether more are
- * left for the next call. After the last ones it begins anew, which should be about once a second. */
-bool alerts_remind(struct alerts *a, int64_t wall_ms, remind_fn every_ms, void *arg);
+/* What the verdicts know about the subject of an alert. */
+struct alert_condition {
+	bool unconfirmed; /* after a start: the alert may be over, so only its events are sent */
+	bool in_maintenance;
+	int64_t remind_ms; /* 0: never */
+};
+typedef struct alert_condition (*alert_condition_fn)(void *arg, const struct id *subject);
+void alerts_set_conditions(struct alerts *a, alert_condition_fn fn, void *arg); /* FN may be NULL */
+/* Sends what has become due without an event: later steps, reminders, and openings to those whom the routes name now. Reviews a
+ * few alerts, and returns whether more are left for the next call. After the last ones it begins anew, which should be about once a
+ * second. */
+bool alerts_review(struct alerts *a, int64_t wall_ms);
 /* Calls FN for each open alert about a monitor that has been down since SINCE_MS or later. ALERT is its id. */
 void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 	void (*fn)(void *arg, const struct id *monitor, const char *alert), void *arg);
@@ -139,5 +146,7 @@ json_t *alerts_open_list(struct alerts *a);
 /* The same without an order, fast: the list has the documents themselves, which go on changing. A is a struct alerts. */
 json_t *alerts_open_documents(void *a);
 size_t alerts_count_open(const struct alerts *a);
+/* The open alerts that no channel has got or is going to get. */
+size_t alerts_count_unreached(const struct alerts *a);
 
 #endif

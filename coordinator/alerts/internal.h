@@ -4,6 +4,7 @@
 #define QUORATE_ALERTS_INTERNAL_H
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/core/planner.h"
 
 #include <uthash.h>
 
@@ -23,9 +24,11 @@ struct open_alert {
 	bool hushed;
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
-	int64_t told_wall_ms; /* when the last message about it was sent; 0: the document says it */
-	int64_t escalate_wall_ms; /* when the next of its receivers is to be told; 0: the document says it */
-	json_t *document; /* the alert as the API shows it */
+	json_t *history;      /* of the planner, see history.c; NULL: it has not run yet */
+	uint64_t fingerprint;     /* of the inputs of its last run */
+	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
+	int64_t next_wall_ms;     /* when the planner has to run again */
+	json_t *document;         /* the alert as the API shows it */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
 };
@@ -38,9 +41,13 @@ struct alerts {
 	char *url;                 /* of this coordinator, for links in alerts */
 	struct open_alert *open;   /* by key */
 	struct open_alert *hushed; /* by key */
-	/* where alerts_remind() goes on in `open`; NULL: with the first one */
+	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
 	struct open_alert *cases; /* both, by case id */
+	alert_condition_fn condition;
+	void *condition_arg;
+	struct cached_routing *routings; /* by organization */
+	uint64_t n_routings;             /* how many were ever made */
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
@@ -56,33 +63,51 @@ void alert_fill_document(
 void alert_change_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
 
+/* ---- history.c */
+json_t *history_encode(const struct planner_history *h);
+/* STORED may be NULL. The texts are borrowed from it; routing_clear_history() frees the rest. */
+struct planner_history history_decode(const json_t *stored);
+/* Whether NEW need not be stored if OLD is. May change OLD. */
+bool history_same(json_t *old, const json_t *new);
+/* The history of ALERT, which an earlier release has stored as DOCUMENT; a new reference. */
+json_t *history_recover(const json_t *document, const struct planner_alert *alert,
+	const struct planner_routing *routing, int64_t wall_ms);
+/* The index in NAMES of the text that is the member NAME of OBJECT; 0 if it is not there. */
+int alert_enum_in(const json_t *object, const char *name, const char *const *names);
+
+/* ---- plan.c */
+#define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
+/* What a run of the planner has found. */
+struct alert_plan {
+	struct planner_result result;
+	struct strings to[MESSAGE_TYPES]; /* channels; the names are borrowed until the next run */
+	bool changed;                     /* the alert has to be stored */
+};
+/* Runs the planner for an event of ALERT, and updates its document and its history. */
+struct alert_plan alert_plan_event(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
+void alert_plan_clear(struct alert_plan *plan);
+void alerts_plan_end(struct alerts *a);
+
+/* ---- people.c */
+/* ALERT has become worse than what was acknowledged, and is open again. */
+void alert_lapse_acknowledgement(struct open_alert *alert);
+
 /* ---- publish.c */
 struct transition {
-	const char *type;   /* "alert.opened" */
-	int64_t wall_ms;    /* when it happens */
-	const char *kind;   /* as channels choose by */
-	struct id id;       /* the alert's; zero: of none */
-	const json_t *data; /* the alert's document as it is now */
-	json_t *mass_flip;  /* borrowed; NULL: of none */
-	/* which channels of organizations get it; NULL: see notify_add() */
-	const struct notify_choice *choice;
-	alert_done_fn done; /* NULL: nobody waits for it */
+	const char *type;              /* "alert.opened" */
+	int64_t wall_ms;               /* when it happens */
+	const char *kind;              /* as channels choose by */
+	struct id id;                  /* the alert's; zero: of none */
+	const json_t *data;            /* the alert's document as it is now */
+	json_t *mass_flip;             /* borrowed; NULL: of none */
+	const struct alert_plan *plan; /* who gets which message; NULL: see notify_add() */
+	alert_done_fn done;            /* NULL: nobody waits for it */
 	void *arg;
 };
 /* Takes B and commits it together with the event and the messages of T. Listeners get the event after the commit. */
 void alerts_publish(struct alerts *a, struct store_batch *b, const struct transition *t);
 /* Frees the listeners and what is still being committed. */
 void alerts_publish_end(struct alerts *a);
-
-/* ---- route.c */
-/* More channels get an alert that is still open. The stream has events of this type; channels get "alert.opened". */
-#define ALERT_ESCALATED "alert.escalated"
-/* Decides which channels of organizations get an event of TYPE about ALERT, and notes it in the document. The names in OUT are
- * borrowed from there; the list itself is the caller's. */
-void alert_choose(struct alerts *a, struct open_alert *alert, const char *type, int64_t wall_ms,
-	struct notify_choice *out);
-/* Tells those whose time has come by WALL_MS, if ALERT is still open. */
-void alert_escalate(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
 
 /* ---- alerts.c */
 /* Move ALERT from the open alerts to the hushed ones, and back. */
@@ -93,8 +118,10 @@ void alert_log(const struct open_alert *alert, const char *type, const char *fro
 /* Document, event, messages, and whether it is hushed: one transaction. DONE may be NULL. */
 void alert_commit(struct alerts *a, struct open_alert *alert, const char *type, alert_done_fn done,
 	void *arg);
-
-/* The same for an ALERT_ESCALATED at WALL_MS. */
-void alert_commit_step(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
+/* The same for an event that PLAN, the last run of the planner, has caused. */
+void alert_commit_plan(struct alerts *a, struct open_alert *alert, const char *type,
+	const struct alert_plan *plan, int64_t wall_ms);
+/* Stores ALERT without an event. */
+void alert_save(struct alerts *a, struct open_alert *alert);
 
 #endif

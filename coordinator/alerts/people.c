@@ -107,6 +107,14 @@ static void keep_act(struct open_alert *alert, const char *what)
 					    text_in(alert, at), "by", text_in(alert, by)));
 }
 
+void alert_lapse_acknowledgement(struct open_alert *alert)
+{
+	alert_log(alert, "alert.unacknowledged", NULL, NULL);
+	keep_act(alert, "acknowledged");
+	set_state(alert, ALERT_OPEN);
+	set_act(alert, "acknowledged", NULL);
+}
+
 /* ---- comments */
 
 static bool same_text(const json_t *object, const char *name, const char *text)

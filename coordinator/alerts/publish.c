@@ -22,7 +22,8 @@ struct alert_listener {
 /* An event that the store is committing. */
 struct publication {
 	struct alerts *alerts;
-	struct notify_posting *posting; /* to the channels; borrowed until it is released */
+	/* to the channels, for each type of message; borrowed until they are released */
+	struct notify_posting *postings[MESSAGE_TYPES];
 	json_t *event;
 	alert_done_fn done; /* NULL: nobody waits for the commit */
 	void *arg;
@@ -36,7 +37,9 @@ static void publish(struct publication *p, int64_t sequence)
 	p->alerts->ahead_of_store = sequence == 0;
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, p->event);
-	notify_release(p->alerts->notify, p->posting);
+	for (size_t i = 0; i < MESSAGE_TYPES; i++)
+		if (p->postings[i])
+			notify_release(p->alerts->notify, p->postings[i]);
 }
 
 static void publication_done(void *arg, enum store_error error, int64_t sequence)
@@ -56,7 +59,7 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
  * that grow. */
 static json_t *snapshot(const json_t *data)
 {
-	static const char *const growing[] = {"holds_back", "past_acts", "comments", "receivers"};
+	static const char *const growing[] = {"holds_back", "past_acts", "comments"};
 	json_t *out = json_copy((json_t *)(uintptr_t)data);
 
 	for (size_t i = 0; i < ARRAY_LEN(growing); i++) {
@@ -67,16 +70,23 @@ static json_t *snapshot(const json_t *data)
 	return out;
 }
 
-/* EVENT as channels get it, a new reference. Those that are told later have not seen the alert: to them it opens. */
-static json_t *message_of(const struct transition *t, json_t *event)
+/* One event can be a different message for each channel: to those that have not seen the alert, it opens. */
+static void post(
+	struct publication *p, struct store_batch *b, const char *key, const struct transition *t)
 {
-	json_t *out;
+	static const char *const types[MESSAGE_TYPES] = {
+		[MESSAGE_OPENING] = "alert.opened", [MESSAGE_REMINDER] = "alert.reminder"};
 
-	if (!t->choice || !t->choice->only)
-		return json_incref(event);
-	out = json_copy(event);
-	json_object_set_new(out, "type", json_string("alert.opened"));
-	return out;
+	for (size_t i = 0; i < MESSAGE_TYPES; i++) {
+		const struct notify_choice choice = {.channels = t->plan->to[i]};
+		if (choice.channels.n == 0)
+			continue;
+		json_t *message = json_copy(p->event);
+		if (types[i])
+			json_object_set_new(message, "type", json_string(types[i]));
+		p->postings[i] = notify_add(p->alerts->notify, b, key, t->kind, message, &choice);
+		json_decref(message);
+	}
 }
 
 /*
@@ -89,19 +99,23 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct transi
 	char key[ID_TEXT_SIZE];
 	struct publication *p = mem_alloc(sizeof(*p));
 	int64_t wall_ms = t->wall_ms;
-	json_t *message;
 
 	p->alerts = a;
 	p->event = json_pack("{s:s, s:o, s:o}", "type", t->type, "timestamp", json_time(wall_ms),
 		"data", snapshot(t->data));
 	if (t->mass_flip)
 		json_object_set(p->event, "mass_flip", t->mass_flip);
+	if (t->plan && t->plan->result.lapsed)
+		json_object_set_new(p->event, "acknowledgement_lapsed", json_true());
 	p->done = t->done;
 	p->arg = t->arg;
 	store_add_event(b, t->type, &t->id, wall_ms, p->event);
-	message = message_of(t, p->event);
-	p->posting = notify_add(a->notify, b, id_format(&id, key), t->kind, message, t->choice);
-	json_decref(message);
+	id_format(&id, key);
+	if (t->plan)
+		post(p, b, key, t);
+	else
+		p->postings[MESSAGE_UPDATE] =
+			notify_add(a->notify, b, key, t->kind, p->event, NULL);
 	DL_APPEND(a->publications, p);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 }

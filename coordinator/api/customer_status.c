@@ -25,16 +25,20 @@ static void release(void *arg)
 static void finish(const struct customer_status *s)
 {
 	json_t *alerts = alerts_open_list(s->r->coordinator->alerts), *alert;
-	json_int_t open = 0;
+	json_int_t open = 0, unreached = 0;
 	size_t i;
 
-	json_array_foreach (alerts, i, alert)
-		open += alert_is_of(alert, caller_scope(s->r));
+	json_array_foreach (alerts, i, alert) {
+		if (!alert_is_of(alert, caller_scope(s->r)))
+			continue;
+		open++;
+		unreached += json_is_true(json_object_get(alert, "reaches_nobody"));
+	}
 	json_decref(alerts);
 	api_reply_json(s->r, 200,
-		json_pack("{s:s, s:s, s:o, s:{s:I}}", "status", "ok", "version", QUORATE_VERSION,
-			"monitors", monitor_counts_json(&s->counts, s->total), "alerts", "open",
-			open));
+		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}}", "status", "ok", "version",
+			QUORATE_VERSION, "monitors", monitor_counts_json(&s->counts, s->total),
+			"alerts", "open", open, "reach_nobody", unreached));
 }
 
 static bool count_next(void *arg)

@@ -165,6 +165,8 @@ OBJECT(alert) = {
 	{"opening?", "object&evidence", "What it was opened with, once it changed."},
 	{"recovery?", "object&evidence", "The quorum and the votes that closed it."},
 	{"receivers?", "[receiver]", "The channels of its organization that get it."},
+	{"reaches_nobody?", "boolean", "No channel has got it, and no route is going to send it."},
+	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged or in maintenance."},
 	{"reminded_at?", "time", NULL},
 	{"reminders?", "integer", "How many were sent."},
 	{"comments?", "[comment]", "At most 20."},
@@ -181,6 +183,7 @@ OBJECT(event) = {
 	{"timestamp", "time", NULL},
 	{"data", "any object", "Of alert.*: the alert. Of coordinator.*: which part it is, and detail."},
 	{"mass_flip?", "mass_flip", "The many changes at once that held it back."},
+	{"acknowledgement_lapsed?", "boolean", "Of alert.changed: the alert is worse than what was acknowledged, and is open again."},
 	END};
 OBJECT(mass_flip) = {
 	{"id", "id", NULL},
@@ -249,7 +252,8 @@ OBJECT(alert_head) = {
 	{"id", "id", NULL}, {"case", "text", NULL}, {"organization?", "text", NULL}, {"kind", "alert_kind", NULL},
 	{"state", "alert_state", NULL}, {"severity", "severity", NULL}, {"monitor?", "subject|null", NULL},
 	{"probe?", "faulty_probe|null", NULL}, {"objective?", "missed", NULL}, {"reason?", "cause|null", NULL}, {"started_at?", "time|null", NULL},
-	{"opened_at", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL}, END};
+	{"opened_at", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL},
+	{"reaches_nobody?", "boolean", NULL}, {"follows_outages?", "boolean", NULL}, END};
 OBJECT(moment) = {{"at", "time", NULL}, {"words", "text", NULL}, END};
 OBJECT(story) = {
 	{"alert", "alert_head", NULL},
@@ -439,7 +443,7 @@ OBJECT(door) = {
 	END};
 
 OBJECT(margin) = {{"blind", "integer", NULL}, {"none", "integer", NULL}, {"one", "integer", NULL}, {"more", "integer", NULL}, END};
-OBJECT(open_alerts) = {{"open", "integer", NULL}, END};
+OBJECT(open_alerts) = {{"open", "integer", NULL}, {"reach_nobody?", "integer", "How many of them no channel has got or is going to get."}, END};
 OBJECT(results_room) = {
 	{"used_bytes", "integer", "What stored results take on the disk."},
 	{"limit_bytes", "integer", "What they may take: results_gib in coordinator.yml."},

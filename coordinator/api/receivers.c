@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
@@ -121,60 +122,7 @@ void handle_receivers_put(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-/* ---- who would be told */
-
-static json_t *labels_of(const struct monitor *m)
-{
-	json_t *out = json_object();
-	for (size_t i = 0; i < m->labels.n; i++)
-		json_object_set_new(
-			out, m->labels.item[i].name, json_string(m->labels.item[i].value));
-	return out;
-}
-
-static json_t *told_json(
-	const char *channel, const char *route, int64_t at_wall_ms, bool recoveries, bool reminders)
-{
-	return json_pack("{s:s, s:s?, s:o, s:b, s:b}", "channel", channel, "route", route, "at",
-		json_time(at_wall_ms), "recoveries", recoveries, "reminders", reminders);
-}
-
-struct telling {
-	json_t *list;
-	int64_t wall_ms;
-};
-
-static void add_operators(void *arg, const char *channel)
-{
-	const struct telling *t = arg;
-	json_array_append_new(t->list, told_json(channel, NULL, t->wall_ms, true, true));
-}
-
-static void add_rota(json_t *told, const struct routed *one)
-{
-	json_object_set_new(told, "rota", json_string(one->rota));
-	json_object_set_new(told, "on_call",
-		json_pack("{s:s, s:o, s:o}", "who", one->shift.who, "from",
-			json_time(one->shift.from_wall_ms), "to",
-			json_time(one->shift.to_wall_ms)));
-}
-
-static void add_own(struct telling *t, const struct receivers *rc, const json_t *alert)
-{
-	struct routing routing;
-	routing_decide(rc, alert, t->wall_ms, &routing);
-	for (size_t i = 0; i < routing.n; i++) {
-		const struct routed *one = &routing.item[i];
-		char *name = mem_printf("%s/%s", rc->organization, one->channel);
-		json_t *told = told_json(name, one->route, t->wall_ms + one->after_ms,
-			one->recoveries, one->reminders);
-		if (one->rota)
-			add_rota(told, one);
-		json_array_append_new(t->list, told);
-		free(name);
-	}
-	routing_clear(&routing);
-}
+/* ---- who would be notified */
 
 /* The alert that a request asks about. */
 struct question {
@@ -194,28 +142,22 @@ static bool read_question(struct api_request *r, struct question *q)
 	return q->entry != NULL;
 }
 
-/* Answers who is told if the organization of the monitor has RC (NULL: none). */
+/* Responds with who is notified if the organization of the monitor has RC (NULL: none). */
 static void reply_told(struct api_request *r, const struct question *q, const struct receivers *rc)
 {
-	struct telling t = {.list = json_array(), .wall_ms = q->wall_ms};
-	const struct registered *entry = q->entry;
-	const char *kind_name = alert_kind_names[q->kind < 0 ? ALERT_DOWN : q->kind],
-		   *severity_name =
-			   severity_names[q->severity < 0 ? SEVERITY_CRITICAL : q->severity],
-		   *organization = entry->m.organization;
-	json_t *alert =
-		json_pack("{s:s, s:s, s:o, s:{s:s?}}", "kind", kind_name, "severity", severity_name,
-			"labels", labels_of(&entry->m), "monitor", "service", entry->m.service);
-	if (!caller_scope(r))
-		notify_each_told(
-			r->coordinator->notify, kind_name, organization, add_operators, &t);
-	if (rc)
-		add_own(&t, rc, alert);
-	json_decref(alert);
+	const struct monitor *m = &q->entry->m;
+	struct planner_alert alert = {.kind = q->kind < 0 ? ALERT_DOWN : (enum alert_kind)q->kind,
+		.severity = q->severity < 0 ? SEVERITY_CRITICAL : (enum severity)q->severity};
+	struct planner_routing *routing = routing_new(
+		caller_scope(r) ? NULL : r->coordinator->notify, m->organization, rc, q->wall_ms);
+	routing_describe_monitor(&alert, m);
 	api_reply_json(r, 200,
-		json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "monitor", entry->m.name,
-			"organization", organization, "kind", kind_name, "severity", severity_name,
-			"at", json_time(t.wall_ms), "receivers", t.list));
+		json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "monitor", m->name, "organization",
+			m->organization, "kind", alert_kind_names[alert.kind], "severity",
+			severity_names[alert.severity], "at", json_time(q->wall_ms), "receivers",
+			routing_preview(routing, &alert, q->wall_ms)));
+	routing_forget(&alert);
+	routing_free(routing);
 }
 
 void handle_monitor_receivers(struct api_request *r)

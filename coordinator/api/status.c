@@ -193,15 +193,17 @@ void handle_status(struct api_request *r)
 	else if (counts.blind > 0)
 		status = "degraded: quorum";
 	api_reply_json(r, 200,
-		json_pack("{s:s, s:s, s:o, s:o, s:o, s:b, s:o, s:{s:I}, s:b, s:I, s:o, s:{s:s?}, "
-			  "s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
+		json_pack(
+			"{s:s, s:s, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
+			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
 			"status", status, "version", QUORATE_VERSION, "started_at",
 			json_time(c->started_wall_ms), "monitors",
 			monitor_counts_json(&counts, registry_count_monitors(c->registry)),
 			"margin", margin_json(&counts), "sight_lost", counts.sight_lost, "probes",
 			probes_json(c), "alerts", "open", (json_int_t)alerts_count_open(c->alerts),
-			"hold", counts.held, "loop_lag_ms", (json_int_t)(counts.lag_us / 1000),
-			"store", store_json(c), "backup", "problem", c->backup_problem, "standby",
+			"reach_nobody", (json_int_t)alerts_count_unreached(c->alerts), "hold",
+			counts.held, "loop_lag_ms", (json_int_t)(counts.lag_us / 1000), "store",
+			store_json(c), "backup", "problem", c->backup_problem, "standby",
 			standby_json(c), "outbox", outbox_json(c), "heartbeats", heartbeats_json(c),
 			"link", link_json(c), "door", door_json(c), "verdicts", "votes",
 			(json_int_t)counts.votes, "bursts", (json_int_t)counts.bursts,

@@ -297,5 +297,6 @@ void notify_configure_for(struct notify *n, const char *organization,
 
 void notify_configure(struct notify *n, const struct channel_conf *channels, size_t count)
 {
+	n->revision++;
 	notify_configure_for(n, NULL, channels, count);
 }

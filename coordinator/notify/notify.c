@@ -8,7 +8,9 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/schema/wire.h"
+#include "quorate/verdict.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -31,32 +33,29 @@ static bool is_about_sibling(const struct channel *c, const char *about)
 	       strcmp(about, c->name) != 0;
 }
 
-/* Whether C is chosen for BODY. */
-static bool is_chosen(const struct channel *c, const char *kind, const json_t *body,
-	const struct notify_choice *choice)
+static bool takes(const struct channel_conf *conf, const char *kind, const char *organization)
 {
-	size_t size_bytes;
-	const struct strings *kinds = &c->conf->kinds;
-	const json_t *data = json_object_get(body, "data");
-	const char *about = json_string_value(json_object_get(data, "channel")),
-		   *owner = json_string_value(json_object_get(data, "organization"));
-	const struct strings *owners = &c->conf->organizations;
-	if (choice && channel_owner(c, &size_bytes))
-		return strings_have(&choice->channels, c->name);
-	if (choice ? choice->only : channel_owner(c, &size_bytes) && !is_about_sibling(c, about))
-		return false;
-	return (kinds->n == 0 || strings_have(kinds, kind)) &&
-	       (owners->n == 0 || (owner && strings_have(owners, owner))) &&
-	       (!about || strcmp(about, c->name) != 0);
+	return (conf->kinds.n == 0 || strings_have(&conf->kinds, kind)) &&
+	       (conf->organizations.n == 0 ||
+		       (organization && strings_have(&conf->organizations, organization)));
 }
 
-static bool wants(const struct channel *c, const char *kind, const json_t *body,
-	const struct notify_choice *choice)
+static bool hears(const struct channel *c, const json_t *body)
 {
-	if (c->unusable)
-		return choice && strings_have(&choice->channels, c->name);
-	return c->conf && is_chosen(c, kind, body, choice) &&
-	       (!c->type || !c->type->hears || c->type->hears(c->conf->to.object, body));
+	return !c->conf || !c->type || !c->type->hears || c->type->hears(c->conf->to.object, body);
+}
+
+/* Whether C gets BODY, for which the planner has not chosen the channels. */
+static bool wants(const struct channel *c, const char *kind, const json_t *body)
+{
+	size_t size_bytes;
+	const json_t *data = json_object_get(body, "data");
+	const char *about = member_text(data, "channel");
+	if (!c->conf || c->unusable ||
+		(channel_owner(c, &size_bytes) && !is_about_sibling(c, about)))
+		return false;
+	return takes(c->conf, kind, member_text(data, "organization")) &&
+	       (!about || strcmp(about, c->name) != 0) && hears(c, body);
 }
 
 /* Whether C, a channel of an organization, was told of the alert with the document DATA. */
@@ -76,7 +75,7 @@ bool channel_wants(const struct channel *c, const char *kind, const json_t *body
 {
 	size_t size_bytes;
 	return channel_owner(c, &size_bytes) ? was_told(c, json_object_get(body, "data"))
-					     : wants(c, kind, body, NULL);
+					     : wants(c, kind, body);
 }
 
 /* ---- the outbox */
@@ -101,24 +100,16 @@ static void describe(struct queued_message *m, const json_t *body)
 	m->held_ms = json_integer_value(json_object_get(data, "held_ms"));
 }
 
-/* Adds the message M to C and to the batch B. A message that C refuses becomes a dead letter without a text: if it is sent
- * again later, the text is read from its event. */
-static void add_to_channel(struct channel *c, struct store_batch *b, struct notify_posting *posting,
-	const json_t *body, const struct store_message *m, struct content *content)
+/* A dead letter has no text: if it is sent again later, the text is read from its event. */
+static void add_dead(
+	struct notify *n, struct store_batch *b, struct store_message m, const char *why)
 {
-	const char *refusal = channel_refuses(c, m->body, 0);
-	if (!refusal) {
-		store_add_message(b, m);
-		describe(message_add(c, alert_of(body), m, content, posting), body);
-		return;
-	}
-	struct store_message bare = *m;
-	bare.body = "";
-	store_add_message(b, &bare);
-	store_mark_message(b, m->key, OUTBOX_DEAD, 0, refusal);
-	c->notify->counts.dead++;
-	log_error("notify.dead channel=%s key=%s error=%s", log_quote(c->name), log_quote(m->key),
-		log_quote(refusal));
+	m.body = "";
+	store_add_message(b, &m);
+	store_mark_message(b, m.key, OUTBOX_DEAD, 0, why);
+	n->counts.dead++;
+	log_error("notify.dead channel=%s key=%s error=%s", log_quote(m.channel), log_quote(m.key),
+		log_quote(why));
 }
 
 /* BODY as text, with what a digest has to know of it. */
@@ -130,29 +121,54 @@ static struct content *make_content(const json_t *body)
 	return content;
 }
 
+/* One call of notify_add(). */
+struct addition {
+	struct notify *notify;
+	struct store_batch *batch;
+	struct notify_posting *posting;
+	const char *event;
+	const json_t *body;
+	struct content *content; /* made for the first channel */
+};
+
+/* C is the channel NAME; NULL: it was removed. */
+static void add_message(struct addition *a, const char *name, struct channel *c)
+{
+	if (!a->content)
+		a->content = make_content(a->body);
+	char *key = message_key(a->event, name);
+	int64_t now_wall_ms = clock_wall_ms();
+	const struct store_message m = {.channel = name,
+		.key = key,
+		.body = a->content->text,
+		.created_wall_ms = now_wall_ms,
+		.waits_since_wall_ms = now_wall_ms};
+	const char *refusal = c ? channel_refuses(c, m.body, 0)
+				: "the channel was removed while the alert was open";
+	if (refusal) {
+		add_dead(a->notify, a->batch, m, refusal);
+	} else {
+		store_add_message(a->batch, &m);
+		describe(message_add(c, alert_of(a->body), &m, a->content, a->posting), a->body);
+	}
+	free(key);
+}
+
 struct notify_posting *notify_add(struct notify *n, struct store_batch *b, const char *event,
 	const char *kind, const json_t *body, const struct notify_choice *choice)
 {
-	struct notify_posting *posting = mem_alloc(sizeof(*posting));
-	int64_t now_wall_ms = clock_wall_ms();
-	struct content *content = NULL;
-	DL_APPEND(n->postings, posting);
-	for (struct channel *c = n->channels; c; c = c->next) {
-		if (!wants(c, kind, body, choice))
-			continue;
-		if (!content)
-			content = make_content(body);
-		char *key = message_key(event, c->name);
-		struct store_message m = {.channel = c->name,
-			.key = key,
-			.body = content->text,
-			.created_wall_ms = now_wall_ms,
-			.waits_since_wall_ms = now_wall_ms};
-		add_to_channel(c, b, posting, body, &m, content);
-		free(key);
+	struct addition a = {n, b, mem_alloc(sizeof(*a.posting)), event, body, NULL};
+	DL_APPEND(n->postings, a.posting);
+	for (size_t i = 0; choice && i < choice->channels.n; i++) {
+		struct channel *c = channel_find(n, choice->channels.item[i]);
+		if (!c || hears(c, body))
+			add_message(&a, c ? c->name : choice->channels.item[i], c);
 	}
-	content_unref(content);
-	return posting;
+	for (struct channel *c = n->channels; c && !choice; c = c->next)
+		if (wants(c, kind, body))
+			add_message(&a, c->name, c);
+	content_unref(a.content);
+	return a.posting;
 }
 
 void notify_release(struct notify *n, struct notify_posting *posting)
@@ -354,13 +370,29 @@ void notify_each_channel(
 	}
 }
 
-void notify_each_told(const struct notify *n, const char *kind, const char *organization,
-	void (*fn)(void *arg, const char *channel), void *arg)
+static unsigned ignored_kinds_of(const struct channel *c, const char *organization)
 {
-	const struct notify_choice nobody = {.only = false};
-	json_t *body = json_pack("{s:{s:s}}", "data", "organization", organization);
+	unsigned ignored = 0;
+	for (unsigned kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		json_t *body = json_pack("{s:s, s:{s:s, s:s}}", "type", "alert.opened", "data",
+			"kind", alert_kind_names[kind], "organization", organization);
+		if (!wants(c, alert_kind_names[kind], body))
+			ignored |= 1U << kind;
+		json_decref(body);
+	}
+	return ignored;
+}
+
+void notify_each_operator_channel(
+	const struct notify *n, const char *organization, notify_channel_fn fn, void *arg)
+{
+	size_t size_bytes;
 	for (const struct channel *c = n->channels; c; c = c->next)
-		if (wants(c, kind, body, &nobody))
-			fn(arg, c->name);
-	json_decref(body);
+		if (c->conf && !channel_owner(c, &size_bytes))
+			fn(arg, c->conf, ignored_kinds_of(c, organization));
+}
+
+uint64_t notify_revision(const struct notify *n)
+{
+	return n->revision;
 }

@@ -79,15 +79,16 @@ void notify_check_secret(
 
 /* The messages of one event that is being committed. */
 struct notify_posting;
-/* Which channels of organizations get an event, by their whole names, "ORGANIZATION/NAME". */
+/* The channels that get an event; those of organizations are "ORGANIZATION/NAME". The message for one that was removed becomes a
+ * dead letter. */
 struct notify_choice {
 	struct strings channels;
-	bool only; /* no channel of coordinator.yml gets it */
 };
 /*
  * Adds a message for each interested channel to B, the batch that stores the event itself. KEY is a unique name of the
  * event, of letters, digits and '-', by which receivers recognize a repeated message. KIND is the name of the alert's
- * kind, and BODY is the message as sent. Without a CHOICE (NULL), channels of organizations get only what is about another
+ * kind, and BODY is the message as sent. Without a CHOICE (NULL), the operator's channels get what they take,
+ * and channels of organizations get only what is about another
  * channel of theirs. The messages are sent after notify_release(), which is called when the batch is committed, or when the
  * store reports STORE_DEGRADED: an alert does not wait for a broken disk.
  */
@@ -95,9 +96,13 @@ MUST_CHECK struct notify_posting *notify_add(struct notify *notify, struct store
 	const char *key, const char *kind, const json_t *body, const struct notify_choice *choice);
 void notify_release(struct notify *notify, struct notify_posting *taken);
 
-/* Calls FN with each channel of coordinator.yml that gets alerts of KIND about monitors of ORGANIZATION. */
-void notify_each_told(const struct notify *notify, const char *kind, const char *organization,
-	void (*fn)(void *arg, const char *channel), void *arg);
+/* Calls FN with each channel of coordinator.yml. IGNORED_KINDS has 1 << kind for the alerts of ORGANIZATION that it does not take. */
+typedef void (*notify_channel_fn)(
+	void *arg, const struct channel_conf *conf, unsigned ignored_kinds);
+void notify_each_operator_channel(
+	const struct notify *notify, const char *organization, notify_channel_fn fn, void *arg);
+/* Changes with each notify_configure(). */
+uint64_t notify_revision(const struct notify *notify);
 
 /* CHANNEL has delivered nothing for some minutes, or has stopped, because of WHY. WHY is NULL when it works again. */
 typedef void (*notify_trouble_fn)(void *arg, const char *channel, const char *why);

@@ -171,6 +171,7 @@ struct notify {
 	struct gather_times gather;
 	struct timer look; /* runs until the outbox looks for messages that it has to give up */
 	struct notify_counts counts;
+	uint64_t revision;                 /* see notify_revision() */
 	notify_trouble_fn on_trouble;      /* is called with trouble of channels; may be NULL */
 	void *arg;                         /* its argument */
 	notify_open_alerts_fn open_alerts; /* may be NULL */

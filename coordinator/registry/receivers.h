@@ -109,7 +109,7 @@ json_t *registry_fill_channel(struct registry *r, const json_t *channel);
 json_t *registry_fill_channel_with(
 	struct registry *r, const json_t *channel, const char *name, const char *value);
 
-/* ---- routing.c: who is told of an alert, and when. A pure function. */
+/* ---- rota.c */
 
 /* A time in which WHO, a member of a rota, is on call. */
 struct rota_shift {
@@ -122,22 +122,5 @@ struct rota_shift rota_at(const struct rota *rota, const char *zone, int64_t wal
 const struct rota *rota_find(const struct receivers *receivers, const char *name);
 /* The time zone of ROTA, which is one of RECEIVERS. */
 const char *rota_zone(const struct rota *rota, const struct receivers *receivers);
-
-/* One channel that is told. Texts are borrowed from the receivers. */
-struct routed {
-	const char *channel, *route; /* route NULL: there are no routes, so every channel is told */
-	int64_t after_ms;            /* if the alert is still open then */
-	bool recoveries, reminders, customer_links;
-	const char *rota;        /* the rota that leads there; NULL: none does */
-	struct rota_shift shift; /* with a rota: who is on call when the channel is told */
-};
-struct routing {
-	struct routed *item; /* owned; the first to be told stands first */
-	size_t n;
-};
-/* ALERT: the document of an alert, or its "kind", "severity", "labels" and the "service" of its "monitor". */
-void routing_decide(const struct receivers *receivers, const json_t *alert, int64_t wall_ms,
-	struct routing *out);
-void routing_clear(struct routing *routing);
 
 #endif

@@ -46,6 +46,7 @@ enum store_kind {
 	STORE_JOB, /* of a heartbeat: the address and the last reports of its job; has the monitor's id */
 	STORE_LINK,     /* an address with a secret, see registry/links.h */
 	STORE_INCIDENT, /* a problem of the coordinator that was announced and has not ended */
+	STORE_NOTIFIED, /* of an open or hushed alert: who has got what; has the alert's id */
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };

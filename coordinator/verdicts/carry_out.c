@@ -215,31 +215,31 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 	}
 }
 
-/* How often to remind of an alert; 0: never. Nobody is told of it during a maintenance, nor after a
- * start until decisions are made again, since the alert may be over. */
-static int64_t remind_every_ms(void *arg, enum alert_kind kind UNUSED, const struct id *subject)
+struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 {
 	const struct verdicts *v = arg;
-	/* NULL for the alert of a probe. */
+	/* NULL for the alert of a probe or an objective. */
 	const struct watched_monitor *wd = verdicts_find(v, subject);
 	const struct registered *entry = wd ? registry_monitor(v->c->registry, subject) : NULL;
 
-	if (wd && (wd->w->held || wd->maintained))
-		return -1;
-	return entry && entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0;
+	if (!entry)
+		return (struct alert_condition){0};
+	return (struct alert_condition){.unconfirmed = wd->w->held && !wd->maintained,
+		.in_maintenance = wd->maintained,
+		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 
-static bool remind_some(void *arg)
+static bool review_some(void *arg)
 {
 	struct verdicts *v = arg;
 
-	return alerts_remind(v->c->alerts, clock_wall_ms(), remind_every_ms, v);
+	return alerts_review(v->c->alerts, clock_wall_ms());
 }
 
 void carry_out_reminders(struct verdicts *v)
 {
 	if (!v->reminders.waits)
-		chore_start(&v->reminders, v->c->loop, remind_some, v);
+		chore_start(&v->reminders, v->c->loop, review_some, v);
 }
 
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions)

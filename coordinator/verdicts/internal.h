@@ -222,7 +222,9 @@ void walks_stop(struct verdicts *v);
 /* ---- carry_out.c */
 /* Carries out the actions that the watch of WD returned. */
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions);
-/* Sends reminders of alerts that have been open for long. */
+/* The alert_condition_fn of the alerts; ARG is the verdicts. */
+struct alert_condition carry_out_condition(void *arg, const struct id *subject);
+/* Begins a review of the open alerts, which sends later steps and reminders. */
 void carry_out_reminders(struct verdicts *v);
 
 /* ---- traces.c */

@@ -11,7 +11,7 @@
 
 #include "tests/prop/rng.h"
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/alerts/routing.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -152,28 +152,30 @@ static void test_against_model(void **state)
 	for (int run = 0; run < RUNS; run++) {
 		struct model m = random_model(&r);
 		struct receivers rc;
-		struct routing routing;
+		struct planner_history h = {0};
 		int64_t expected_ms[CHANNELS];
 		int service = rng_below(&r, 3);
 		size_t told = 0;
 		make_receivers(&m, &rc);
-		json_t *alert = json_pack("{s:s, s:s, s:{s:s}}", "kind", "down", "severity",
-			"critical", "monitor", "service", services[service]);
+		char *name = (char *)(uintptr_t)services[service];
+		const struct planner_alert alert = {
+			.kind = ALERT_DOWN, .severity = SEVERITY_CRITICAL, .services = {&name, 1}};
+		struct planner_routing *routing = routing_new(NULL, "o", &rc, 1);
 		expect(&m, service, expected_ms);
-		routing_decide(&rc, alert, 0, &routing);
-		for (size_t i = 0; i < routing.n; i++) {
-			assert_int_equal(routing.item[i].after_ms,
-				expected_ms[atoi(routing.item[i].channel + 1)]);
-			assert_true(
-				i == 0 || routing.item[i - 1].after_ms <= routing.item[i].after_ms);
+		(void)routing_run(routing, &alert, &h, 1);
+		for (size_t i = 0; i < h.n_recipients; i++) {
+			const struct planner_recipient *one = &h.recipients[i];
+			assert_int_equal(one->at_wall_ms - 1,
+				expected_ms[atoi(one->channel + strlen("o/n"))]);
+			assert_true(i == 0 || one[-1].at_wall_ms <= one->at_wall_ms);
 		}
 		for (int i = 0; i < CHANNELS; i++)
 			told += expected_ms[i] != INT64_MAX;
 		assert_int_equal(
-			routing.n, told); /* with the times: none is missing or there twice */
-		routing_clear(&routing);
+			h.n_recipients, told); /* with the times: none is missing or there twice */
+		routing_clear_history(&h);
+		routing_free(routing);
 		schema_clear(&receivers_schema, &rc);
-		json_decref(alert);
 	}
 }
 

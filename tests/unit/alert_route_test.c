@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* Which channels of an organization get the events of an alert: at once, later, and after a restart. */
+/* The planner with the registry and the store: which channel gets which message, and when. */
 #include "tests/unit/registry_kit.h"
+#include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -16,7 +18,7 @@ static struct world *world;
 static struct alerts *alerts;
 static struct id monitor_id;
 
-/* ---- the outbox: what it was given since the last look, as "opened acme/chat, closed! …"; '!': not for the operator */
+/* ---- the outbox: what it was given since the last look, as "opened acme/chat; closed …" */
 
 static char told[512];
 
@@ -27,8 +29,8 @@ struct notify_posting *notify_add(struct notify *n UNUSED, struct store_batch *b
 	const char *type = json_string_value(json_object_get(body, "type"));
 	size_t size = strlen(told);
 	assert_non_null(choice);
-	size += (size_t)snprintf(told + size, sizeof(told) - size, "%s%s%s", size ? "; " : "",
-		type + strlen("alert."), choice->only ? "!" : "");
+	size += (size_t)snprintf(told + size, sizeof(told) - size, "%s%s", size ? "; " : "",
+		type + strlen("alert."));
 	for (size_t i = 0; i < choice->channels.n; i++)
 		size += (size_t)snprintf(
 			told + size, sizeof(told) - size, " %s", choice->channels.item[i]);
@@ -39,6 +41,21 @@ void notify_release(struct notify *n UNUSED, struct notify_posting *posting UNUS
 {
 }
 
+static struct channel_conf operator_channel; /* without a name: there is none */
+static uint64_t revision;
+
+void notify_each_operator_channel(const struct notify *n UNUSED, const char *organization UNUSED,
+	notify_channel_fn fn, void *arg)
+{
+	if (operator_channel.name)
+		fn(arg, &operator_channel, 0);
+}
+
+uint64_t notify_revision(const struct notify *n UNUSED)
+{
+	return revision;
+}
+
 #define assert_told(text)                                                                          \
 	do {                                                                                       \
 		assert_string_equal(told, text);                                                   \
@@ -47,11 +64,28 @@ void notify_release(struct notify *n UNUSED, struct notify_posting *posting UNUS
 
 /* ---- the stage */
 
+static struct alert_condition condition; /* of the monitor */
+
+static struct alert_condition condition_of(void *arg UNUSED, const struct id *subject)
+{
+	return id_equal(subject, &monitor_id) ? condition : (struct alert_condition){0};
+}
+
 static void start(void)
 {
-	alerts = alerts_new(world->store, NULL, "http://q");
+	alerts = alerts_new(
+		world->store, (struct notify *)told /* only the fakes get it */, "http://q");
 	assert_non_null(alerts);
 	alerts_set_registry(alerts, world->registry);
+	alerts_set_conditions(alerts, condition_of, NULL);
+}
+
+static void restart(void)
+{
+	test_settle(world->loop);
+	test_advance(world->loop, 1000);
+	alerts_free(alerts);
+	start();
 }
 
 static int open_stage(void **state)
@@ -60,6 +94,8 @@ static int open_stage(void **state)
 	world = *state;
 	monitor_id = id_new();
 	told[0] = '\0';
+	condition = (struct alert_condition){0};
+	operator_channel.name = NULL;
 	start();
 	return 0;
 }
@@ -115,7 +151,8 @@ static void resolve(void)
 
 static void act(const char *case_id, enum alert_verb verb)
 {
-	const struct alert_act what = {.verb = verb, .by = "anna"};
+	const struct alert_act what = {
+		.verb = verb, .by = "anna", .comment = verb == VERB_COMMENT ? "why" : NULL};
 	char why[ALERT_WHY_SIZE];
 	json_t *document;
 	assert_int_equal(
@@ -123,19 +160,24 @@ static void act(const char *case_id, enum alert_verb verb)
 	json_decref(document);
 }
 
-static int64_t every_ms;
-static int64_t every(void *arg UNUSED, enum alert_kind kind UNUSED, const struct id *subject UNUSED)
+static void change(enum severity severity)
 {
-	return every_ms;
+	struct alert_facts facts = facts_of(severity);
+	alerts_change(alerts, &facts);
+	json_decref(facts.monitor);
 }
 
-/* What happens within AFTER_MS from now. */
-static void pass(int64_t after_ms)
+static void pass(int64_t ms)
 {
-	while (alerts_remind(alerts, clock_wall_ms() + after_ms, every, NULL))
+	test_spend_us(ms * 1000);
+	while (alerts_review(alerts, clock_wall_ms()))
 		;
 }
 
+#define CHANNELS              "\"channels\": [{\"name\": \"chat\"}, {\"name\": \"phone\"}]"
+#define ROUTES(list)          "{" CHANNELS ", \"routes\": [" list "]}"
+#define ROUTE(name, to, more) "{\"name\": \"" name "\", \"to\": \"" to "\"" more "}"
+#define THEN(to)              ", \"then\": [{\"after\": \"10m\", \"to\": \"" to "\"}]"
 #define STEPS                                                                                      \
 	"{\"channels\": [{\"name\": \"chat\"}, {\"name\": \"phone\"}, {\"name\": \"boss\"}],"      \
 	"\"routes\": [{\"name\": \"all\", \"to\": \"chat\", \"recoveries\": false, \"then\": ["    \
@@ -143,92 +185,217 @@ static void pass(int64_t after_ms)
 
 /* ---- tests */
 
-static void test_without_receivers(void **state UNUSED)
+static void test_reaches_nobody_until_a_route_matches(void **state UNUSED)
 {
+	receivers(ROUTES(ROUTE("a", "chat", ", \"services\": \"blog\"")));
 	(void)raise_alert(SEVERITY_CRITICAL);
-	resolve();
-	assert_told("opened; closed");
-}
-
-static void test_steps_until_acknowledged(void **state UNUSED)
-{
-	receivers(STEPS);
-	const char *case_id = raise_alert(SEVERITY_CRITICAL);
-	assert_told("opened acme/chat");
-	pass(9 * MINUTE);
-	assert_told("");
-	every_ms = -1; /* it may be over */
-	pass(11 * MINUTE);
-	assert_told("");
-	every_ms = 0;
-	pass(11 * MINUTE);
-	assert_told("opened! acme/phone");
-	pass(12 * MINUTE);
-	assert_told("");
-	act(case_id, VERB_ACKNOWLEDGE);
-	assert_told("acknowledged acme/chat acme/phone");
-	pass(60 * MINUTE);
-	assert_told("");
-	act(case_id, VERB_REOPEN);
-	pass(61 * MINUTE);
-	assert_told("changed acme/chat acme/phone; opened! acme/boss");
-	resolve();
-	assert_told("closed"); /* the route wants no recoveries */
-}
-
-static void test_closed_in_time(void **state UNUSED)
-{
-	receivers(
-		"{\"channels\": [{\"name\": \"chat\"}], \"routes\": [{\"name\": \"late\", \"to\": "
-		"\"chat\", \"after\": \"5m\"}]}");
-	(void)raise_alert(SEVERITY_CRITICAL);
+	assert_int_equal(alerts_count_unreached(alerts), 1);
+	receivers(ROUTES(ROUTE("a", "chat", ", \"after\": \"5m\"")));
+	pass(0);
+	assert_int_equal(alerts_count_unreached(alerts), 0);
 	pass(4 * MINUTE);
 	resolve();
 	pass(6 * MINUTE);
-	assert_told("opened; closed");
+	assert_told("");
 }
 
-static void test_worse(void **state UNUSED)
+static void test_clock_stands_still(void **state UNUSED)
 {
-	struct alert_facts worse = facts_of(SEVERITY_CRITICAL);
-	receivers("{\"channels\": [{\"name\": \"chat\"}, {\"name\": \"phone\"}], \"routes\": ["
-		  "{\"name\": \"a\", \"to\": \"chat\"}, {\"name\": \"b\", \"to\": \"phone\", "
-		  "\"severities\": \"critical\", \"reminders\": false}]}");
-	(void)raise_alert(SEVERITY_WARNING);
+	receivers(STEPS);
+	const char *case_id = raise_alert(SEVERITY_CRITICAL);
+	pass(9 * MINUTE);
 	assert_told("opened acme/chat");
-	alerts_change(alerts, &worse);
-	json_decref(worse.monitor);
-	assert_told("changed acme/chat acme/phone");
-	every_ms = MINUTE;
+	condition.unconfirmed = true;
+	pass(MINUTE);
+	assert_told("");
+	condition.unconfirmed = false;
+	pass(0);
+	assert_told("opened acme/phone");
+	act(case_id, VERB_ACKNOWLEDGE);
+	pass(60 * MINUTE);
+	act(case_id, VERB_REOPEN);
+	assert_told("acknowledged acme/chat acme/phone; changed acme/chat acme/phone");
+	condition.in_maintenance = true;
+	pass(0);
+	restart();
+	pass(60 * MINUTE);
+	condition.in_maintenance = false;
+	pass(0);
+	pass(9 * MINUTE);
+	assert_told("");
+	pass(MINUTE);
+	assert_told("opened acme/boss");
+	resolve();
+	assert_told(""); /* the route wants no recoveries */
+}
+
+static void test_worse_than_acknowledged(void **state UNUSED)
+{
+	receivers(ROUTES(ROUTE("a", "chat", "") "," ROUTE(
+		"b", "phone", ", \"severities\": \"critical\", \"reminders\": false")));
+	act(raise_alert(SEVERITY_WARNING), VERB_ACKNOWLEDGE);
+	assert_told("opened acme/chat; acknowledged acme/chat");
+	restart();
+	change(SEVERITY_CRITICAL);
+	assert_told("opened acme/phone; changed acme/chat");
+	condition.remind_ms = MINUTE;
 	pass(2 * MINUTE);
-	every_ms = 0;
 	assert_told("reminder acme/chat");
 	resolve();
 	assert_told("closed acme/chat acme/phone");
 }
 
-/* The document knows who was told and who will be. */
-static void test_restart(void **state UNUSED)
+static void test_hours_begin(void **state UNUSED)
 {
-	receivers(STEPS);
+	test_spend_us((24 * 60 * MINUTE - clock_wall_ms() % (24 * 60 * MINUTE)) * 1000);
+	receivers(ROUTES(ROUTE("a", "chat",
+		", \"every\": \"day\", \"at\": \"09:00\", \"for\": \"8h\", \"zone\": \"UTC\"")));
+	(void)raise_alert(SEVERITY_CRITICAL);
+	pass(539 * MINUTE);
+	assert_told("");
+	pass(MINUTE);
+	assert_told("opened acme/chat");
+}
+
+#define ROTA(member)                                                                                  \
+	"{" CHANNELS                                                                                  \
+	", \"rotas\": [{\"name\": \"oncall\", \"from\": \"2026-01-05\", \"members\": \"chat\"" member \
+	"}], \"routes\": [" ROUTE("a", "oncall", THEN("oncall")) "]}"
+
+static void test_take_over(void **state UNUSED)
+{
+	condition.remind_ms = 15 * MINUTE;
+	receivers(ROTA(""));
 	(void)raise_alert(SEVERITY_CRITICAL);
 	assert_told("opened acme/chat");
-	receivers(STEPS); /* is committed after the alert */
-	alerts_free(alerts);
-	start();
-	pass(11 * MINUTE);
-	assert_told("opened! acme/phone");
+	receivers(ROTA(
+		", \"exceptions\": [{\"who\": \"phone\", \"from\": \"2001-01-01T00:00:00Z\", \"to\": \"2199-01-01T00:00:00Z\"}]"));
+	pass(0);
+	assert_told("opened acme/phone");
+	pass(10 * MINUTE); /* the second step names the same person */
+	assert_told("reminder acme/phone");
+	pass(5 * MINUTE);
+	assert_told("reminder acme/phone");
 }
+
+static void test_reminders_over_restarts(void **state UNUSED)
+{
+	static char name[] = "ops";
+	char case_id[8];
+	operator_channel.name = name;
+	condition.remind_ms = 10 * MINUTE;
+	snprintf(case_id, sizeof(case_id), "%s", raise_alert(SEVERITY_CRITICAL));
+	pass(10 * MINUTE - 1);
+	assert_told("opened ops");
+	pass(1);
+	pass(0);
+	assert_told("reminder ops");
+	act(case_id, VERB_COMMENT);
+	restart();
+	pass(9 * MINUTE);
+	assert_told("changed ops");
+	pass(30 * MINUTE); /* one for all that were missed */
+	assert_told("reminder ops");
+	act(case_id, VERB_ACKNOWLEDGE);
+	pass(30 * MINUTE);
+	act(case_id, VERB_REOPEN);
+	pass(10 * MINUTE - 1);
+	assert_told("acknowledged ops; changed ops");
+	pass(1);
+	act(case_id, VERB_CLOSE);
+	pass(90 * MINUTE);
+	assert_told("reminder ops; closed ops");
+}
+
+static void test_one_closing_whatever_was_renamed(void **state UNUSED)
+{
+	static char name[] = "ops";
+	receivers("{" CHANNELS "}");
+	const char *case_id = raise_alert(SEVERITY_CRITICAL);
+	assert_told("opened acme/chat acme/phone");
+	receivers("{\"channels\": [{\"name\": \"talk\", \"formerly\": \"chat\"}]}");
+	operator_channel.name = name;
+	revision++;
+	pass(MINUTE);
+	assert_told("opened ops");
+	act(case_id, VERB_CLOSE);
+	assert_told("closed acme/phone acme/talk ops");
+	act(case_id, VERB_COMMENT);
+	resolve();
+	assert_told("");
+}
+
+static void test_objective_follows_its_outage(void **state UNUSED)
+{
+	struct problems p = {0};
+	json_t *in = json(
+		"{\"name\": \"slo\", \"organization\": \"acme\", \"services\": [\"shop\"], \"target\": 99.9}");
+	three_regions(world);
+	commit(world,
+		"{\"monitors\": [{\"name\": \"m\", \"organization\": \"acme\", \"service\": \"shop\", \"tcp\": \"192.0.2.1:9\"}]}");
+	monitor_id = registry_next_monitor(world->registry, NULL)->m.id;
+	assert_int_equal(registry_set_objective(world->registry,
+				 &(struct objective_request){.in = in}, &p, on_done, world),
+		0);
+	json_decref(in);
+	settle(world);
+	receivers(ROUTES(ROUTE("a", "chat", THEN("phone"))));
+	const char *case_id = raise_alert(SEVERITY_CRITICAL);
+	(void)alerts_raise(
+		alerts, &(struct alert_facts){.kind = ALERT_OBJECTIVE,
+				.severity = SEVERITY_CRITICAL,
+				.organization = "acme",
+				.subject = registry_next_objective(world->registry, NULL)->id});
+	act(case_id, VERB_ACKNOWLEDGE);
+	pass(0);
+	pass(60 * MINUTE);
+	resolve();
+	pass(0);
+	pass(60 * MINUTE);
+	assert_told("opened acme/chat; opened acme/chat; acknowledged acme/chat; closed acme/chat");
+	(void)raise_alert(SEVERITY_CRITICAL);
+	pass(0);
+	pass(10 * MINUTE);
+	assert_told("opened acme/chat; opened acme/phone; opened acme/phone");
+}
+
+/* An earlier release has stored "receivers" in the document, and no history. */
+static void test_alert_without_history(void **state UNUSED)
+{
+	static char name[] = "ops";
+	struct id id;
+	operator_channel.name = name;
+	receivers(STEPS);
+	json_t *document = alerts_find(alerts, raise_alert(SEVERITY_CRITICAL));
+	assert_int_equal(id_parse(json_string_value(json_object_get(document, "id")), &id), 0);
+	json_decref(document);
+	pass(11 * MINUTE);
+	assert_told("opened ops acme/chat; opened acme/phone");
+	struct store_batch *b = store_batch_new(world->store);
+	store_remove(b, STORE_NOTIFIED, &id);
+	store_submit(world->store, b, STORE_EVENTUALLY, NULL, NULL);
+	restart();
+	pass(8 * MINUTE);
+	assert_told("");
+	pass(MINUTE);
+	resolve();
+	assert_told("opened acme/boss; closed ops");
+}
+
+#define TEST(fn) cmocka_unit_test_setup_teardown(fn, open_stage, close_stage)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_without_receivers, open_stage, close_stage),
-		cmocka_unit_test_setup_teardown(
-			test_steps_until_acknowledged, open_stage, close_stage),
-		cmocka_unit_test_setup_teardown(test_closed_in_time, open_stage, close_stage),
-		cmocka_unit_test_setup_teardown(test_worse, open_stage, close_stage),
-		cmocka_unit_test_setup_teardown(test_restart, open_stage, close_stage),
+		TEST(test_reaches_nobody_until_a_route_matches),
+		TEST(test_clock_stands_still),
+		TEST(test_worse_than_acknowledged),
+		TEST(test_hours_begin),
+		TEST(test_take_over),
+		TEST(test_reminders_over_restarts),
+		TEST(test_one_closing_whatever_was_renamed),
+		TEST(test_objective_follows_its_outage),
+		TEST(test_alert_without_history),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

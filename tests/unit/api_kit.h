@@ -221,10 +221,17 @@ void notify_check_secret(struct registry *r UNUSED, const char *name UNUSED,
 {
 }
 
-void notify_each_told(const struct notify *n UNUSED, const char *kind UNUSED,
-	const char *organization UNUSED, void (*fn)(void *arg, const char *channel), void *arg)
+void notify_each_operator_channel(const struct notify *n UNUSED, const char *organization UNUSED,
+	notify_channel_fn fn, void *arg)
 {
-	fn(arg, "ops");
+	static char name[] = "ops";
+
+	fn(arg, &(struct channel_conf){.name = name}, 0);
+}
+
+uint64_t notify_revision(const struct notify *n UNUSED)
+{
+	return 0;
 }
 
 void notify_counts(const struct notify *n UNUSED, struct notify_counts *out)

@@ -2,8 +2,9 @@
 /* The channels, groups and routes of an organization: what is refused and why, and who is told of which alert. */
 #include "tests/unit/registry_kit.h"
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/alerts/routing.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 static int try_set(struct world *w, const char *organization, const char *text, struct problems *p)
 {
@@ -147,22 +148,47 @@ static void test_refusals(void **state)
 
 /* ---- who is told */
 
-/* "chat +0 recoveries reminders, boss +600000" */
+static int number_of(const char *const *names, const char *name)
+{
+	int i = 0;
+	while (strcmp(names[i], name) != 0)
+		i++;
+	return i;
+}
+
+/* "chat +0s silent, boss +600s once". ALERT has two labels at most. */
 static char *told(const struct receivers *rc, const char *alert, int64_t wall_ms)
 {
-	struct routing routing;
-	json_t *document = json(alert);
+	struct planner_routing *routing = routing_new(NULL, "acme", rc, wall_ms);
+	json_t *document = json(alert), *value;
+	struct planner_alert about = {
+		.kind = (enum alert_kind)number_of(alert_kind_names, member_text(document, "kind")),
+		.severity = (enum severity)number_of(
+			severity_names, member_text(document, "severity"))};
+	struct pair labels[2];
+	struct monitor m = {.labels.item = labels,
+		.service = (char *)(uintptr_t)member_text(
+			json_object_get(document, "monitor"), "service")};
+	struct planner_history h = {0};
+	const char *name;
 	char *out = mem_strdup("");
-	routing_decide(rc, document, wall_ms, &routing);
-	for (size_t i = 0; i < routing.n; i++) {
-		const struct routed *one = &routing.item[i];
-		char *longer = mem_printf("%s%s%s +%llds%s%s", out, i ? ", " : "", one->channel,
-			(long long)one->after_ms / 1000, one->recoveries ? "" : " silent",
-			one->reminders ? "" : " once");
+	json_object_foreach (json_object_get(document, "labels"), name, value)
+		labels[m.labels.n++] = (struct pair){.name = (char *)(uintptr_t)name,
+			.value = (char *)(uintptr_t)json_string_value(value)};
+	routing_describe_monitor(&about, &m);
+	(void)routing_run(routing, &about, &h, wall_ms);
+	for (size_t i = 0; i < h.n_recipients; i++) {
+		const struct planner_recipient *one = &h.recipients[i];
+		char *longer = mem_printf("%s%s%s +%llds%s%s", out, i ? ", " : "",
+			one->channel + strlen("acme/"),
+			(long long)(one->at_wall_ms - wall_ms) / 1000,
+			one->recoveries ? "" : " silent", one->reminders ? "" : " once");
 		free(out);
 		out = longer;
 	}
-	routing_clear(&routing);
+	routing_clear_history(&h);
+	routing_forget(&about);
+	routing_free(routing);
 	json_decref(document);
 	return out;
 }

@@ -106,7 +106,7 @@ static int close_stage(void **state)
 	return 0;
 }
 
-/* Sends an event of ORGANIZATION to CHANNEL, and to those of coordinator.yml. */
+/* Sends an event of ORGANIZATION to CHANNEL. */
 static void tell(struct own_stage *s, const char *organization, const char *channel)
 {
 	char *names[] = {(char *)(uintptr_t)channel}, key[ID_TEXT_SIZE], text[ID_TEXT_SIZE];

@@ -1,0 +1,425 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Runs the planner (core/planner.h) for the alerts in memory: at each event, and whenever the review
+ * finds that an input has changed or the planner's time has come. The review compares inputs instead
+ * of listening for changes, so no source of changes can be forgotten.
+ */
+#include "coordinator/alerts/internal.h"
+
+#include "coordinator/alerts/routing.h"
+#include "coordinator/explain/json.h"
+#include "coordinator/registry/objectives.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define STRIDE 64 /* so many unchanged alerts take less than a millisecond */
+
+/* The routing of one organization. */
+struct cached_routing {
+	char *organization;
+	struct planner_routing *routing;
+	uint64_t source; /* a fingerprint of what it was made from */
+	uint64_t number; /* unique among all routings */
+	int64_t made_wall_ms;
+	UT_hash_handle hh;
+};
+
+/* ---- fingerprints (FNV-1a) */
+
+#define FINGERPRINT_START UINT64_C(14695981039346656037)
+
+static uint64_t mix(uint64_t sum, const void *bytes, size_t size_bytes)
+{
+	for (size_t i = 0; i < size_bytes; i++)
+		sum = (sum ^ ((const unsigned char *)bytes)[i]) * UINT64_C(1099511628211);
+	return sum;
+}
+
+static uint64_t mix_number(uint64_t sum, uint64_t number)
+{
+	return mix(sum, &number, sizeof(number));
+}
+
+static uint64_t mix_text(uint64_t sum, const char *text)
+{
+	return text ? mix(sum, text, strlen(text) + 1) : mix_number(sum, 0);
+}
+
+static uint64_t mix_labels(uint64_t sum, const struct pairs *labels)
+{
+	for (size_t i = 0; i < labels->n; i++)
+		sum = mix_text(mix_text(sum, labels->item[i].name), labels->item[i].value);
+	return sum;
+}
+
+/* ---- routings */
+
+static uint64_t source_of(const struct alerts *a, const struct receivers *rc)
+{
+	uint64_t sum = mix_number(FINGERPRINT_START, notify_revision(a->notify));
+
+	if (!rc)
+		return sum;
+	sum = mix_number(mix(sum, &rc->id, sizeof(rc->id)), (uint64_t)rc->revision);
+	return mix_text(sum, rc->zone);
+}
+
+static bool is_current(const struct cached_routing *c, int64_t wall_ms)
+{
+	return wall_ms >= c->made_wall_ms && wall_ms - c->made_wall_ms < ROUTING_LIFE_MS;
+}
+
+static void drop_routing(struct alerts *a, struct cached_routing *c)
+{
+	HASH_DEL(a->routings, c);
+	routing_free(c->routing);
+	free(c->organization);
+	free(c);
+}
+
+/* Borrowed until the next call. */
+static const struct cached_routing *routing_of(
+	struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
+{
+	const char *organization = member_text_or_empty(alert->document, "organization");
+	const struct receivers *rc =
+		a->registry ? registry_receivers(a->registry, organization) : NULL;
+	uint64_t source = source_of(a, rc);
+	struct cached_routing *c;
+
+	HASH_FIND_STR(a->routings, organization, c);
+	if (c && c->source == source && is_current(c, wall_ms))
+		return c;
+	if (c)
+		drop_routing(a, c);
+	c = mem_alloc(sizeof(*c));
+	c->organization = mem_strdup(organization);
+	c->routing = routing_new(a->notify, organization, rc, wall_ms);
+	c->source = source;
+	c->number = ++a->n_routings;
+	c->made_wall_ms = wall_ms;
+	HASH_ADD_KEYPTR(hh, a->routings, c->organization, strlen(c->organization), c);
+	return c;
+}
+
+void alerts_plan_end(struct alerts *a)
+{
+	struct cached_routing *c, *next;
+
+	HASH_ITER (hh, a->routings, c, next)
+		drop_routing(a, c);
+}
+
+/* ---- the inputs of one alert */
+
+struct inputs {
+	struct planner_alert alert; /* without services and labels */
+	const struct planner_routing *routing;
+	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
+	bool unconfirmed;
+	uint64_t fingerprint; /* of all that can change without an event of the alert */
+};
+
+static struct alert_condition condition_of(const struct alerts *a, const struct open_alert *alert)
+{
+	return a->condition ? a->condition(a->condition_arg, &alert->subject)
+			    : (struct alert_condition){0};
+}
+
+static const struct monitor *monitor_of(const struct alerts *a, const struct open_alert *alert)
+{
+	const struct registered *entry =
+		a->registry ? registry_monitor(a->registry, &alert->subject) : NULL;
+
+	return entry ? &entry->m : NULL;
+}
+
+static enum alert_state state_of(const struct open_alert *alert)
+{
+	return (enum alert_state)alert_enum_in(alert->document, "state", alert_state_names);
+}
+
+/* One unhandled cause decides, so the count ends there. */
+static void count_causes(const struct alerts *a, const struct open_alert *table,
+	const struct objective *objective, struct planner_alert *out)
+{
+	for (const struct open_alert *one = table; one && out->causes_unhandled == 0;
+		one = one->hh.next) {
+		const struct monitor *m = one->kind == ALERT_DOWN ? monitor_of(a, one) : NULL;
+		if (!m || !coverage_has(&objective->about, m))
+			continue;
+		if (state_of(one) != ALERT_OPEN || condition_of(a, one).in_maintenance)
+			out->causes_handled++;
+		else
+			out->causes_unhandled++;
+	}
+}
+
+static uint64_t fingerprint_of(const struct inputs *in, uint64_t routing)
+{
+	const uint64_t numbers[] = {routing, in->alert.in_maintenance,
+		(uint64_t)in->alert.remind_ms, in->alert.causes_handled > 0,
+		in->alert.causes_unhandled > 0};
+	uint64_t sum = mix(FINGERPRINT_START, numbers, sizeof(numbers));
+
+	return in->monitor ? mix_labels(mix_text(sum, in->monitor->service), &in->monitor->labels)
+			   : sum;
+}
+
+static struct inputs gather(struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
+{
+	const struct cached_routing *cached = routing_of(a, alert, wall_ms);
+	const struct objective *objective =
+		a->registry && alert->kind == ALERT_OBJECTIVE
+			? registry_objective(a->registry, &alert->subject)
+			: NULL;
+	struct alert_condition condition = condition_of(a, alert);
+	struct inputs in = {.routing = cached->routing,
+		.monitor = monitor_of(a, alert),
+		.unconfirmed = condition.unconfirmed,
+		.alert = {.kind = alert->kind,
+			.in_maintenance = condition.in_maintenance,
+			.remind_ms = condition.remind_ms}};
+
+	if (objective) {
+		count_causes(a, a->open, objective, &in.alert);
+		count_causes(a, a->hushed, objective, &in.alert);
+	}
+	in.fingerprint = fingerprint_of(&in, cached->number);
+	return in;
+}
+
+/* The alert of an objective is about all services that the objective covers. */
+static void describe_by_document(struct planner_alert *out, const json_t *document)
+{
+	json_t *list = json_object_get(json_object_get(document, "objective"), "services"),
+	       *object = json_object_get(document, "labels"), *one;
+	const char *service = member_text(json_object_get(document, "monitor"), "service"), *name;
+	struct strings services = {mem_array(json_array_size(list) + 1, sizeof(char *)), 0};
+	struct pairs labels = {mem_array(json_object_size(object) + 1, sizeof(struct pair)), 0};
+	size_t i;
+
+	if (service)
+		services.item[services.n++] = (char *)(uintptr_t)service;
+	json_array_foreach (list, i, one)
+		if (json_is_string(one))
+			services.item[services.n++] = (char *)(uintptr_t)json_string_value(one);
+	json_object_foreach (object, name, one)
+		if (json_is_string(one))
+			labels.item[labels.n++] = (struct pair){.name = (char *)(uintptr_t)name,
+				.value = (char *)(uintptr_t)json_string_value(one)};
+	routing_describe(out, &services, &labels);
+	free(services.item);
+	free(labels.item);
+}
+
+/* Completes IN->alert, which then needs routing_forget(). Routes see the monitor as it is now. */
+static void describe(struct inputs *in, const struct open_alert *alert)
+{
+	const json_t *opening = json_object_get(alert->document, "opening");
+
+	in->alert.state = state_of(alert);
+	in->alert.severity =
+		(enum severity)alert_enum_in(alert->document, "severity", severity_names);
+	in->alert.reason =
+		member_text(json_object_get(opening ? opening : alert->document, "reason"), "code");
+	if (in->monitor)
+		routing_describe_monitor(&in->alert, in->monitor);
+	else
+		describe_by_document(&in->alert, alert->document);
+}
+
+/* ---- the result */
+
+/* Takes VALUE; NULL removes the member. Returns whether the document has changed. */
+static bool show(json_t *document, const char *name, json_t *value)
+{
+	if (!value)
+		return json_object_del(document, name) == 0;
+	bool changed = !json_equal(json_object_get(document, name), value);
+	json_object_set_new(document, name, value);
+	return changed;
+}
+
+/* The recipients that belong to the organization; NULL: there are none. */
+static json_t *own_recipients(const json_t *history)
+{
+	json_t *list = NULL, *one;
+	size_t i;
+
+	json_array_foreach (json_object_get(history, "recipients"), i, one) {
+		if (!strchr(member_text(one, "channel"), '/'))
+			continue;
+		if (!list)
+			list = json_array();
+		json_array_append(list, one);
+	}
+	return list;
+}
+
+static bool show_result(struct open_alert *alert, const struct planner_result *result)
+{
+	bool changed = show(alert->document, "receivers", own_recipients(alert->history));
+
+	if (state_of(alert) == ALERT_CLOSED) /* it keeps the record of its open time */
+		return changed;
+	changed |= show(
+		alert->document, "reaches_nobody", result->reaches_nobody ? json_true() : NULL);
+	changed |= show(
+		alert->document, "follows_outages", result->follows_causes ? json_true() : NULL);
+	return changed;
+}
+
+/* The names are borrowed from STORED, which has the recipients of H in the same order. */
+static void list_messages(
+	struct alert_plan *out, const struct planner_history *h, const json_t *stored)
+{
+	for (size_t i = 0; i < h->n_recipients; i++) {
+		struct strings *to = &out->to[h->recipients[i].due];
+		if (h->recipients[i].due == MESSAGE_NONE)
+			continue;
+		if (!to->item)
+			to->item = mem_array(h->n_recipients, sizeof(*to->item));
+		to->item[to->n++] = (char *)(uintptr_t)member_text(
+			json_array_get(json_object_get(stored, "recipients"), i), "channel");
+	}
+}
+
+static struct alert_plan run(struct open_alert *alert, struct inputs *in, int64_t wall_ms)
+{
+	struct planner_history h = history_decode(alert->history);
+	struct alert_plan plan = {0};
+
+	if (alert->reviewed_wall_ms >
+		h.run_wall_ms) /* so a step of the clock backwards loses no time */
+		h.run_wall_ms = alert->reviewed_wall_ms;
+	alert->reviewed_wall_ms = wall_ms;
+	describe(in, alert);
+	plan.result = routing_run(in->routing, &in->alert, &h, wall_ms);
+	routing_forget(&in->alert);
+	json_t *stored = history_encode(&h);
+	list_messages(&plan, &h, stored);
+	routing_clear_history(&h);
+	plan.changed = !alert->history || !history_same(alert->history, stored);
+	json_decref(alert->history);
+	alert->history = stored;
+	alert->fingerprint = in->fingerprint;
+	alert->next_wall_ms = plan.result.next_wall_ms;
+	if (plan.result.lapsed)
+		alert_lapse_acknowledgement(alert);
+	plan.changed |= show_result(alert, &plan.result);
+	return plan;
+}
+
+struct alert_plan alert_plan_event(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+{
+	struct inputs in = gather(a, alert, wall_ms);
+
+	in.alert.has_news = true;
+	return run(alert, &in, wall_ms);
+}
+
+void alert_plan_clear(struct alert_plan *plan)
+{
+	for (size_t i = 0; i < ARRAY_LEN(plan->to); i++)
+		free(plan->to[i].item);
+}
+
+/* ---- the review */
+
+static void commit_step(
+	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
+{
+	if (plan.result.reminded) /* they belong to the event that follows */
+		plan.to[MESSAGE_REMINDER].n = 0;
+	alert_log(alert, "alert.escalated", NULL, NULL);
+	alert_commit_plan(a, alert, "alert.escalated", &plan, wall_ms);
+}
+
+static void commit_reminder(
+	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
+{
+	json_int_t n = json_integer_value(json_object_get(alert->document, "reminders"));
+
+	plan.to[MESSAGE_OPENING].n = 0;
+	json_object_set_new(alert->document, "reminded_at", json_time(wall_ms));
+	json_object_set_new(alert->document, "reminders", json_integer(n + 1));
+	alert_log(alert, "alert.reminder", NULL, NULL);
+	alert_commit_plan(a, alert, "alert.reminder", &plan, wall_ms);
+}
+
+/* Returns whether this took more than a few lookups. */
+static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+{
+	struct inputs in = gather(a, alert, wall_ms);
+
+	if (in.unconfirmed)
+		return false;
+	if (in.fingerprint == alert->fingerprint && wall_ms >= alert->reviewed_wall_ms &&
+		wall_ms < alert->next_wall_ms) {
+		alert->reviewed_wall_ms = wall_ms;
+		return alert->kind == ALERT_OBJECTIVE;
+	}
+	struct alert_plan plan = run(alert, &in, wall_ms);
+	if (plan.result.stepped)
+		commit_step(a, alert, plan, wall_ms);
+	if (plan.result.reminded)
+		commit_reminder(a, alert, plan, wall_ms);
+	if (plan.changed && !plan.result.stepped && !plan.result.reminded)
+		alert_save(a, alert);
+	alert_plan_clear(&plan);
+	return true;
+}
+
+static void drop_old_routings(struct alerts *a, int64_t wall_ms)
+{
+	struct cached_routing *c, *next;
+
+	HASH_ITER (hh, a->routings, c, next)
+		if (!is_current(c, wall_ms))
+			drop_routing(a, c);
+}
+
+bool alerts_review(struct alerts *a, int64_t wall_ms)
+{
+	struct open_alert *alert = a->next_look ? a->next_look : a->open;
+
+	for (int i = 0; alert && i < STRIDE; i++, alert = a->next_look) {
+		a->next_look = alert->hh.next;
+		if (review(a, alert, wall_ms))
+			break;
+	}
+	if (!a->next_look)
+		drop_old_routings(a, wall_ms);
+	return a->next_look != NULL;
+}
+
+/* ---- the start */
+
+static void recover_history(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+{
+	struct inputs in = gather(a, alert, wall_ms);
+
+	describe(&in, alert);
+	alert->history = history_recover(alert->document, &in.alert, in.routing, wall_ms);
+	routing_forget(&in.alert);
+	alert_save(a, alert);
+}
+
+void alerts_set_registry(struct alerts *a, struct registry *registry)
+{
+	a->registry = registry;
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
+		if (!alert->history)
+			recover_history(a, alert, clock_wall_ms());
+}
+
+void alerts_set_conditions(struct alerts *a, alert_condition_fn fn, void *arg)
+{
+	a->condition = fn;
+	a->condition_arg = arg;
+}

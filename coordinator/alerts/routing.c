@@ -1,0 +1,441 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/routing.h"
+
+#include "coordinator/calendar/recurrence.h"
+#include "coordinator/explain/json.h"
+#include "coordinator/registry/names.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A routing with all the memory that it points to. */
+struct translation {
+	struct planner_routing routing; /* first, see routing_free() */
+	struct planner_target *targets;
+	void **blocks;
+	size_t n_blocks;
+	/* These are used during routing_new() only. */
+	const struct receivers *receivers;
+	json_t *indexes;                  /* of the organization's targets, by their names */
+	int64_t from_wall_ms, to_wall_ms; /* what the periods have to cover */
+};
+
+static void *own(struct translation *t, void *block)
+{
+	if ((t->n_blocks & (t->n_blocks - 1)) == 0)
+		t->blocks = mem_resize(t->blocks, 2 * t->n_blocks + 1, sizeof(*t->blocks));
+	t->blocks[t->n_blocks++] = block;
+	return block;
+}
+
+static void *own_array(struct translation *t, size_t n, size_t size_bytes)
+{
+	return own(t, mem_array(n + 1, size_bytes));
+}
+
+/* ---- names */
+
+/* The planner compares bytes, so names that are the same for people get the same bytes. */
+static char *comparable(const char *name)
+{
+	char *form = name_form(name);
+
+	return form ? form : mem_strdup(name);
+}
+
+static struct strings comparable_strings(const struct strings *list)
+{
+	struct strings out = {mem_array(list->n + 1, sizeof(*out.item)), list->n};
+
+	for (size_t i = 0; i < list->n; i++)
+		out.item[i] = comparable(list->item[i]);
+	return out;
+}
+
+static struct pairs comparable_pairs(const struct pairs *list)
+{
+	struct pairs out = {mem_array(list->n + 1, sizeof(*out.item)), list->n};
+
+	for (size_t i = 0; i < list->n; i++) {
+		out.item[i].name = mem_strdup(list->item[i].name);
+		out.item[i].value = comparable(list->item[i].value);
+	}
+	return out;
+}
+
+static struct strings own_strings(struct translation *t, struct strings list)
+{
+	for (size_t i = 0; i < list.n; i++)
+		own(t, list.item[i]);
+	own(t, list.item);
+	return list;
+}
+
+static struct pairs own_pairs(struct translation *t, struct pairs list)
+{
+	for (size_t i = 0; i < list.n; i++) {
+		own(t, list.item[i].name);
+		own(t, list.item[i].value);
+	}
+	own(t, list.item);
+	return list;
+}
+
+static unsigned bit_of(const char *const *names, const char *name)
+{
+	for (unsigned i = 0; name && names[i]; i++)
+		if (strcmp(names[i], name) == 0)
+			return 1U << i;
+	return 1U << 31; /* no alert has this value */
+}
+
+static unsigned bits_of(const char *const *names, const struct strings *list)
+{
+	unsigned bits = 0;
+
+	for (size_t i = 0; i < list->n; i++)
+		bits |= bit_of(names, list->item[i]);
+	return bits;
+}
+
+static bool find_target(const struct translation *t, const char *name, size_t *index)
+{
+	const json_t *found = json_object_get(t->indexes, name);
+
+	*index = (size_t)json_integer_value(found);
+	return found != NULL;
+}
+
+static struct planner_indexes indexes_of(struct translation *t, const struct strings *names)
+{
+	size_t *item = own_array(t, names->n, sizeof(*item)), n = 0;
+
+	for (size_t i = 0; i < names->n; i++)
+		n += find_target(t, names->item[i], &item[n]);
+	return (struct planner_indexes){item, n};
+}
+
+/* ---- periods */
+
+static struct planner_spans hours_of(struct translation *t, const struct alert_route *route)
+{
+	const char *zone = route->zone ? route->zone : t->receivers->zone;
+	const struct recurrence hours = {.every = route->every,
+		.minute = route->at ? recurrence_minute(route->at) : 0,
+		.for_ms = route->for_ms,
+		.zone = zone ? zone : "UTC",
+		.from_wall_ms = -1,
+		.to_wall_ms = -1};
+	struct planner_span *item = NULL;
+	struct window w = {.to_wall_ms = t->from_wall_ms};
+	size_t n = 0;
+
+	while (w.to_wall_ms <= t->to_wall_ms && recurrence_window(&hours, w.to_wall_ms, &w)) {
+		if (n == 0 || w.from_wall_ms > item[n - 1].to_wall_ms) {
+			item = mem_resize(item, n + 1, sizeof(*item));
+			item[n++] = (struct planner_span){.from_wall_ms = w.from_wall_ms};
+		}
+		item[n - 1].to_wall_ms = w.to_wall_ms;
+	}
+	return (struct planner_spans){own(t, item), n};
+}
+
+static struct planner_spans shifts_of(struct translation *t, const struct rota *rota)
+{
+	struct planner_span *item = NULL;
+	size_t n = 0;
+
+	for (int64_t at_wall_ms = t->from_wall_ms; at_wall_ms <= t->to_wall_ms;) {
+		struct rota_shift s = rota_at(rota, rota_zone(rota, t->receivers), at_wall_ms);
+		item = mem_resize(item, n + 1, sizeof(*item));
+		item[n] = (struct planner_span){.from_wall_ms = n > 0 ? at_wall_ms : s.from_wall_ms,
+			.to_wall_ms = s.to_wall_ms};
+		n += find_target(t, s.who, &item[n].target);
+		at_wall_ms = s.to_wall_ms;
+	}
+	return (struct planner_spans){own(t, item), n};
+}
+
+static int64_t longest_delay_ms(const struct receivers *rc)
+{
+	const struct alert_route *routes = rc->routes.item;
+	int64_t longest_ms = 0;
+
+	for (size_t i = 0; i < rc->routes.n; i++) {
+		const struct route_step *then = routes[i].then.item;
+		int64_t delay_ms = routes[i].after_ms;
+		for (size_t k = 0; k < routes[i].then.n; k++)
+			delay_ms += then[k].after_ms;
+		if (delay_ms > longest_ms)
+			longest_ms = delay_ms;
+	}
+	return longest_ms;
+}
+
+/* ---- targets */
+
+/* The pointer is valid until the next call. */
+static struct planner_target *add_target(
+	struct translation *t, enum planner_target_type type, char *name)
+{
+	size_t n = t->routing.n_targets++;
+
+	t->targets = mem_resize(t->targets, n + 1, sizeof(*t->targets));
+	t->targets[n] = (struct planner_target){.type = type, .name = own(t, name)};
+	return &t->targets[n];
+}
+
+static void add_operator_channel(void *arg, const struct channel_conf *conf, unsigned ignored_kinds)
+{
+	struct translation *t = arg;
+	struct planner_target *target = add_target(t, TARGET_CHANNEL, mem_strdup(conf->name));
+	char **formerly = own_array(t, conf->formerly.n, sizeof(*formerly));
+
+	for (size_t i = 0; i < conf->formerly.n; i++)
+		formerly[i] = own(t, mem_strdup(conf->formerly.item[i]));
+	target->formerly = (struct strings){formerly, conf->formerly.n};
+	target->ignored_kinds = ignored_kinds;
+	target->unrouted = true;
+}
+
+/* A list in a channel may be written as one text. */
+static size_t count_texts(const json_t *list)
+{
+	return json_is_string(list) ? 1 : json_array_size(list);
+}
+
+static const char *text_at(const json_t *list, size_t i)
+{
+	const char *text = json_string_value(json_is_string(list) ? list : json_array_get(list, i));
+
+	return text ? text : "";
+}
+
+static unsigned ignored_kinds_of(const json_t *channel)
+{
+	const json_t *kinds = json_object_get(channel, "kinds");
+	unsigned taken = count_texts(kinds) == 0 ? ~0U : 0;
+
+	for (size_t i = 0; i < count_texts(kinds); i++)
+		taken |= bit_of(alert_kind_names, text_at(kinds, i));
+	if (strcmp(member_text_or_empty(channel, "audience"), "customer") == 0)
+		taken &= ~(1U << ALERT_PROBE);
+	return ~taken;
+}
+
+static struct planner_target *add_named(
+	struct translation *t, enum planner_target_type type, const char *name, char *shown)
+{
+	json_object_set_new(t->indexes, name, json_integer((json_int_t)t->routing.n_targets));
+	return add_target(t, type, shown);
+}
+
+static void add_channel(struct translation *t, const char *organization, const json_t *channel)
+{
+	const char *name = member_text_or_empty(channel, "name");
+	const json_t *names = json_object_get(channel, "formerly");
+	struct planner_target *target =
+		add_named(t, TARGET_CHANNEL, name, mem_printf("%s/%s", organization, name));
+	char **formerly = own_array(t, count_texts(names), sizeof(*formerly));
+
+	for (size_t i = 0; i < count_texts(names); i++)
+		formerly[i] = own(t, mem_printf("%s/%s", organization, text_at(names, i)));
+	target->formerly = (struct strings){formerly, count_texts(names)};
+	target->ignored_kinds = ignored_kinds_of(channel);
+}
+
+static void add_targets(struct translation *t, const char *organization)
+{
+	const struct receivers *rc = t->receivers;
+	const struct channel_group *groups = rc->groups.item;
+	const struct rota *rotas = rc->rotas.item;
+
+	for (size_t i = 0; i < json_array_size(rc->channels); i++)
+		add_channel(t, organization, json_array_get(rc->channels, i));
+	size_t first_group = t->routing.n_targets, first_rota = first_group + rc->groups.n;
+	for (size_t i = 0; i < rc->groups.n; i++)
+		add_named(t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));
+	for (size_t i = 0; i < rc->rotas.n; i++)
+		add_named(t, TARGET_ROTA, rotas[i].name, mem_strdup(rotas[i].name));
+	for (size_t i = 0; i < rc->groups.n; i++)
+		t->targets[first_group + i].members = indexes_of(t, &groups[i].members);
+	for (size_t i = 0; i < rc->rotas.n; i++)
+		t->targets[first_rota + i].shifts = shifts_of(t, &rotas[i]);
+}
+
+/* ---- routes */
+
+static const struct planner_step *steps_of(struct translation *t, const struct alert_route *route)
+{
+	const struct route_step *then = route->then.item;
+	struct planner_step *steps = own_array(t, route->then.n + 1, sizeof(*steps));
+
+	steps[0] = (struct planner_step){route->after_ms, indexes_of(t, &route->to)};
+	for (size_t i = 0; i < route->then.n; i++)
+		steps[i + 1] = (struct planner_step){
+			steps[i].delay_ms + then[i].after_ms, indexes_of(t, &then[i].to)};
+	return steps;
+}
+
+static struct planner_route route_of(struct translation *t, const struct alert_route *route)
+{
+	struct planner_route out = {.name = own(t, mem_strdup(route->name)),
+		.fallback = route->fallback,
+		.kinds = bits_of(alert_kind_names, &route->kinds),
+		.severities = bits_of(severity_names, &route->severities),
+		.has_hours = route->every.n > 0,
+		.n_steps = route->then.n + 1,
+		.recoveries = route->recoveries,
+		.reminders = route->reminders,
+		.customer_links = route->customer_links};
+
+	out.services = own_strings(t, comparable_strings(&route->services));
+	out.reasons = own_strings(t, comparable_strings(&route->reasons));
+	out.labels = own_pairs(t, comparable_pairs(&route->labels));
+	out.steps = steps_of(t, route);
+	if (out.has_hours)
+		out.hours = hours_of(t, route);
+	return out;
+}
+
+static void add_routes(struct translation *t)
+{
+	const struct alert_route *from = t->receivers->routes.item;
+	size_t n = t->receivers->routes.n;
+	struct planner_route *routes = own_array(t, n, sizeof(*routes));
+
+	for (size_t i = 0; i < n; i++)
+		routes[i] = route_of(t, &from[i]);
+	t->routing.routes = routes;
+	t->routing.n_routes = n;
+}
+
+struct planner_routing *routing_new(const struct notify *notify, const char *organization,
+	const struct receivers *receivers, int64_t wall_ms)
+{
+	struct translation *t = mem_alloc(sizeof(*t));
+
+	if (notify)
+		notify_each_operator_channel(notify, organization, add_operator_channel, t);
+	if (receivers) {
+		t->receivers = receivers;
+		t->indexes = json_object();
+		t->from_wall_ms = wall_ms;
+		t->to_wall_ms = wall_ms + ROUTING_LIFE_MS + longest_delay_ms(receivers);
+		add_targets(t, organization);
+		add_routes(t);
+		json_decref(t->indexes);
+	}
+	t->routing.targets = own(t, t->targets);
+	return &t->routing;
+}
+
+void routing_free(struct planner_routing *routing)
+{
+	struct translation *t = (struct translation *)routing;
+
+	if (!t)
+		return;
+	for (size_t i = 0; i < t->n_blocks; i++)
+		free(t->blocks[i]);
+	free(t->blocks);
+	free(t);
+}
+
+/* ---- the alert */
+
+void routing_describe(
+	struct planner_alert *alert, const struct strings *services, const struct pairs *labels)
+{
+	alert->services = comparable_strings(services);
+	alert->labels = comparable_pairs(labels);
+}
+
+void routing_describe_monitor(struct planner_alert *alert, const struct monitor *m)
+{
+	char *service = m->service;
+
+	routing_describe(alert, &(struct strings){&service, service != NULL}, &m->labels);
+}
+
+void routing_forget(struct planner_alert *alert)
+{
+	for (size_t i = 0; i < alert->services.n; i++)
+		free(alert->services.item[i]);
+	for (size_t i = 0; i < alert->labels.n; i++) {
+		free(alert->labels.item[i].name);
+		free(alert->labels.item[i].value);
+	}
+	free(alert->services.item);
+	free(alert->labels.item);
+}
+
+/* ---- a run */
+
+static int by_time(const void *a, const void *b)
+{
+	const struct planner_recipient *x = a, *y = b;
+	bool x_own = strchr(x->channel, '/'), y_own = strchr(y->channel, '/');
+
+	if (x->at_wall_ms != y->at_wall_ms)
+		return x->at_wall_ms < y->at_wall_ms ? -1 : 1;
+	return x_own != y_own ? x_own - y_own : strcmp(x->channel, y->channel);
+}
+
+struct planner_result routing_run(const struct planner_routing *routing,
+	const struct planner_alert *alert, struct planner_history *h, int64_t wall_ms)
+{
+	struct planner_mark *marks = mem_array(routing->n_targets + 1, sizeof(*marks));
+
+	h->recipients = mem_resize(
+		h->recipients, h->n_recipients + routing->n_targets + 1, sizeof(*h->recipients));
+	h->clocks = mem_resize(h->clocks, h->n_clocks + routing->n_routes + 1, sizeof(*h->clocks));
+	struct planner_result result = planner_run(alert, routing, h, marks, wall_ms);
+	free(marks);
+	qsort(h->recipients, h->n_recipients, sizeof(*h->recipients), by_time);
+	return result;
+}
+
+void routing_clear_history(struct planner_history *history)
+{
+	free(history->recipients);
+	free(history->clocks);
+}
+
+json_t *routing_recipient_json(const struct planner_recipient *one)
+{
+	return json_pack("{s:s, s:s?, s:o, s:b, s:b}", "channel", one->channel, "route", one->route,
+		"at", json_time(one->at_wall_ms), "recoveries", one->recoveries, "reminders",
+		one->reminders);
+}
+
+static void add_shift(
+	json_t *out, const struct planner_routing *routing, const struct planner_recipient *one)
+{
+	const char *who = routing->targets[one->shift->target].name, *slash = strchr(who, '/');
+
+	json_object_set_new(out, "rota", json_string(one->rota->name));
+	json_object_set_new(out, "on_call",
+		json_pack("{s:s, s:o, s:o}", "who", slash ? slash + 1 : who, "from",
+			json_time(one->shift->from_wall_ms), "to",
+			json_time(one->shift->to_wall_ms)));
+}
+
+json_t *routing_preview(
+	const struct planner_routing *routing, const struct planner_alert *alert, int64_t wall_ms)
+{
+	struct planner_history h = {0};
+	json_t *list = json_array();
+
+	(void)routing_run(routing, alert, &h, wall_ms);
+	for (size_t i = 0; i < h.n_recipients; i++) {
+		json_t *one = routing_recipient_json(&h.recipients[i]);
+		if (h.recipients[i].rota)
+			add_shift(one, routing, &h.recipients[i]);
+		json_array_append_new(list, one);
+	}
+	routing_clear_history(&h);
+	return list;
+}
