@@ -332,7 +332,7 @@ static void test_objective_follows_its_outage(void **state UNUSED)
 		"{\"name\": \"slo\", \"organization\": \"acme\", \"services\": [\"shop\"], \"target\": 99.9}");
 	three_regions(world);
 	commit(world,
-		"{\"monitors\": [{\"name\": \"m\", \"organization\": \"acme\", \"service\": \"shop\", \"tcp\": \"192.0.2.1:9\"}]}");
+		"[{\"name\": \"m\", \"organization\": \"acme\", \"service\": \"shop\", \"tcp\": \"192.0.2.1:9\"}]");
 	monitor_id = registry_next_monitor(world->registry, NULL)->m.id;
 	assert_int_equal(registry_set_objective(world->registry,
 				 &(struct objective_request){.in = in}, &p, on_done, world),
