@@ -78,6 +78,8 @@ static void people_are_called_for_what_begins(void **state UNUSED)
 	} cases[] = {
 		{"{\"type\":\"alert.opened\"}", PHONE_ALARM},
 		{"{\"type\":\"alerts.opened\"}", PHONE_ALARM},
+		{"{\"type\":\"alert.changed\",\"acknowledgement_lapsed\":true}", PHONE_ALARM},
+		{"{\"type\":\"alert.changed\"}", PHONE_NO_CAUSE},
 		{"{\"type\":\"channel.test\"}", PHONE_TEST},
 		{"{\"type\":\"alert.closed\"}", PHONE_NO_CAUSE},
 		{"{\"type\":\"alert.acknowledged\"}", PHONE_NO_CAUSE},

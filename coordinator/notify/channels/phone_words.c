@@ -45,7 +45,10 @@ enum phone_cause phone_cause_in(const json_t *message)
 		{"alerts.opened", PHONE_ALARM}, {"alerts.digest", PHONE_ALARM},
 		{"coordinator.degraded", PHONE_ALARM}, {"channel.test", PHONE_TEST}};
 	const char *type = value_text(message, "type", "");
-	enum phone_cause cause = PHONE_NO_CAUSE;
+	/* An acknowledged alert that gets worse needs somebody again, though it opens to nobody new. */
+	enum phone_cause cause = json_is_true(json_object_get(message, "acknowledgement_lapsed"))
+					 ? PHONE_ALARM
+					 : PHONE_NO_CAUSE;
 	for (size_t i = 0; i < ARRAY_LEN(causes); i++)
 		if (strcmp(type, causes[i].type) == 0)
 			cause = causes[i].cause;
