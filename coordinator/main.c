@@ -413,7 +413,7 @@ static int open_parts(struct program *p)
 	notify_set_room(c->notify, c->conf.outbox_mib * MIB);
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;
-	notify_set_open_alerts(c->notify, alerts_open_documents, c->alerts);
+	notify_set_open_alerts(c->notify, alerts_open_of_channel, c->alerts);
 	alerts_set_registry(c->alerts, c->registry);
 	if (!(p->incidents = incidents_open(c)))
 		return -1;

@@ -574,13 +574,19 @@ json_t *alerts_open_list(struct alerts *a)
 	return list;
 }
 
-json_t *alerts_open_documents(void *a)
+json_t *alerts_open_of_channel(void *a, const char *channel)
 {
 	json_t *list = json_array();
 
 	for (struct open_alert *alert = ((struct alerts *)a)->open; alert; alert = alert->hh.next)
-		json_array_append(list, alert->document);
+		if (!channel || history_has_notified(alert->history, channel))
+			json_array_append(list, alert->document);
 	return list;
+}
+
+json_t *alerts_open_documents(void *a)
+{
+	return alerts_open_of_channel(a, NULL);
 }
 
 size_t alerts_count_open(const struct alerts *a)

@@ -145,6 +145,8 @@ const char *alerts_hushed_case(
 json_t *alerts_open_list(struct alerts *a);
 /* The same without an order, fast: the list has the documents themselves, which go on changing. A is a struct alerts. */
 json_t *alerts_open_documents(void *a);
+/* Those of them of which CHANNEL has got an opening; NULL: all. */
+json_t *alerts_open_of_channel(void *a, const char *channel);
 size_t alerts_count_open(const struct alerts *a);
 /* The open alerts that no channel has got or is going to get. */
 size_t alerts_count_unreached(const struct alerts *a);

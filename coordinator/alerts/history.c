@@ -112,6 +112,17 @@ static void add_recipients(struct planner_history *h, const json_t *list)
 				.customer_links = flag(one, "customer_links")};
 }
 
+bool history_has_notified(const json_t *stored, const char *channel)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (json_object_get(stored, "recipients"), i, one)
+		if (strcmp(member_text_or_empty(one, "channel"), channel) == 0)
+			return flag(one, "told");
+	return false;
+}
+
 struct planner_history history_decode(const json_t *stored)
 {
 	const json_t *clocks = json_object_get(stored, "clocks"), *one;

@@ -69,6 +69,7 @@ json_t *history_encode(const struct planner_history *h);
 struct planner_history history_decode(const json_t *stored);
 /* Whether NEW need not be stored if OLD is. May change OLD. */
 bool history_same(json_t *old, const json_t *new);
+bool history_has_notified(const json_t *stored, const char *channel);
 /* The history of ALERT, which an earlier release has stored as DOCUMENT; a new reference. */
 json_t *history_recover(const json_t *document, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);

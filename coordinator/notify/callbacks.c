@@ -8,7 +8,7 @@ bool callbacks_need_people(void *notify, const char *id)
 {
 	const struct notify *n = notify;
 	bool needed = !n->open_alerts;
-	json_t *alerts = n->open_alerts ? n->open_alerts(n->open_alerts_arg) : NULL, *alert;
+	json_t *alerts = n->open_alerts ? n->open_alerts(n->open_alerts_arg, NULL) : NULL, *alert;
 	size_t i;
 	json_array_foreach (alerts, i, alert) {
 		const char *other = json_string_value(json_object_get(alert, "id")),

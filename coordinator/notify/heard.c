@@ -112,7 +112,7 @@ void heard_drop_settled(struct bundle *b)
 	size_t open, kept = 0;
 	if (!b->channel->type || !b->channel->type->answer || !n->open_alerts)
 		return;
-	json_t *alerts = n->open_alerts(n->open_alerts_arg);
+	json_t *alerts = n->open_alerts(n->open_alerts_arg, NULL);
 	const char **ids = list_open(alerts, &open);
 	struct store_batch *batch = store_batch_new(n->store);
 	for (size_t i = 0; i < b->n; i++) {

@@ -58,26 +58,6 @@ static bool wants(const struct channel *c, const char *kind, const json_t *body)
 	       (!about || strcmp(about, c->name) != 0) && hears(c, body);
 }
 
-/* Whether C, a channel of an organization, was told of the alert with the document DATA. */
-static bool was_told(const struct channel *c, const json_t *data)
-{
-	const json_t *one;
-	size_t i;
-	json_array_foreach (json_object_get(data, "receivers"), i, one) {
-		const char *name = json_string_value(json_object_get(one, "channel"));
-		if (name && strcmp(name, c->name) == 0)
-			return c->conf && json_is_true(json_object_get(one, "told"));
-	}
-	return false;
-}
-
-bool channel_wants(const struct channel *c, const char *kind, const json_t *body)
-{
-	size_t size_bytes;
-	return channel_owner(c, &size_bytes) ? was_told(c, json_object_get(body, "data"))
-					     : wants(c, kind, body);
-}
-
 /* ---- the outbox */
 
 /* The id of the alert that BODY is about, "" for none. Messages with the same id stay in order. */

@@ -113,9 +113,9 @@ void notify_on_trouble(struct notify *notify, notify_trouble_fn fn, void *arg);
 void notify_resume_trouble(struct notify *notify, const char *channel, const char *why);
 bool notify_has_trouble(const struct notify *notify, const char *channel);
 
-/* Returns the documents of all open alerts in a new array. The documents go on changing with their alerts, also behind their
- * end. They are sent again to receivers that would forget them. */
-typedef json_t *(*notify_open_alerts_fn)(void *arg);
+/* Returns the documents of the open alerts of which CHANNEL has got an opening (NULL: of all) in a new array. The documents go on
+ * changing with their alerts, also behind their end. They are sent again to receivers that would forget them. */
+typedef json_t *(*notify_open_alerts_fn)(void *arg, const char *channel);
 void notify_set_open_alerts(struct notify *notify, notify_open_alerts_fn fn, void *arg);
 
 /* The condition of a channel. Texts are borrowed. */

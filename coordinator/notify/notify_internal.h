@@ -189,8 +189,6 @@ void notify_set_times(struct notify *notify, const struct outbox_times *times);
 /* Takes a message from the store into memory: one that an earlier run did not finish, or a dead letter that is sent
  * again. */
 void message_load(struct notify *n, const struct store_message *from);
-/* Whether C wants alerts of this KIND, and the message BODY. */
-bool channel_wants(const struct channel *c, const char *kind, const json_t *body);
 
 /* ---- registered.c */
 /* Configures the channels that organizations have registered, now and whenever they change. */

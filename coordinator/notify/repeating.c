@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Some receivers forget an alert that is not sent again and again. Their channels get all open alerts at regular times, in
+ * Some receivers forget an alert that is not sent again and again. Their channels get their open alerts at regular times, in
  * messages of the type "alerts.open". These messages go past the outbox: the next round has everything again, so nothing is
  * stored or tried again.
  */
@@ -33,24 +33,6 @@ static bool is_open(const json_t *alert)
 {
 	const char *state = json_string_value(json_object_get(alert, "state"));
 	return state && strcmp(state, "closed") != 0;
-}
-
-/* The open alerts that the channel wants; a new reference. */
-static json_t *wanted_alerts(const struct channel *c)
-{
-	const struct notify *n = c->notify;
-	json_t *all = n->open_alerts ? n->open_alerts(n->open_alerts_arg) : json_array(), *alert;
-	json_t *wanted = json_array(), *body = json_object();
-	size_t i;
-	json_array_foreach (all, i, alert) {
-		const char *kind = json_string_value(json_object_get(alert, "kind"));
-		json_object_set(body, "data", alert);
-		if (kind && channel_wants(c, kind, body))
-			json_array_append(wanted, alert);
-	}
-	json_decref(body);
-	json_decref(all);
-	return wanted;
 }
 
 static void end_round(struct repeating *r)
@@ -132,7 +114,10 @@ static void send_slice(struct repeating *r)
 static void begin_round(void *arg)
 {
 	struct repeating *r = arg;
-	r->alerts = wanted_alerts(r->channel);
+	const struct notify *n = r->channel->notify;
+	/* An alert that the planner has not sent to the channel would get no closing there. */
+	r->alerts = n->open_alerts ? n->open_alerts(n->open_alerts_arg, r->channel->name)
+				   : json_array();
 	send_slice(r);
 }
 

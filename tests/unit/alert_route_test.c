@@ -382,6 +382,31 @@ static void test_alert_without_history(void **state UNUSED)
 	assert_told("opened acme/boss; closed ops");
 }
 
+static size_t count_open_of(const char *channel)
+{
+	json_t *list = alerts_open_of_channel(alerts, channel);
+	size_t n = json_array_size(list);
+	json_decref(list);
+	return n;
+}
+
+/* Alertmanager gets its open alerts again and again, which must not open one behind the planner. */
+static void test_only_opened_alerts_are_repeated(void **state UNUSED)
+{
+	static char name[] = "ops";
+	operator_channel.name = name;
+	condition.in_maintenance = true;
+	(void)raise_alert(SEVERITY_CRITICAL);
+	assert_int_equal(count_open_of(NULL), 1);
+	assert_int_equal(count_open_of("ops"), 0);
+	condition.in_maintenance = false;
+	pass(0);
+	assert_told("opened ops");
+	restart();
+	assert_int_equal(count_open_of("ops"), 1);
+	assert_int_equal(count_open_of("other"), 0);
+}
+
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, open_stage, close_stage)
 
 int main(void)
@@ -396,6 +421,7 @@ int main(void)
 		TEST(test_one_closing_whatever_was_renamed),
 		TEST(test_objective_follows_its_outage),
 		TEST(test_alert_without_history),
+		TEST(test_only_opened_alerts_are_repeated),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -99,9 +99,16 @@ static void each_problem_of_the_coordinator_has_its_labels_and_start(void **stat
 
 static json_t *open_now; /* the documents of all open alerts */
 
-static json_t *open_alerts(void *arg UNUSED)
+static json_t *open_alerts(void *arg UNUSED, const char *channel)
 {
-	return json_copy(open_now);
+	json_t *list = json_array(), *alert;
+	size_t i;
+	/* The channel has got the alerts of acme only. */
+	json_array_foreach (open_now, i, alert)
+		if (!channel || strcmp(json_string_value(json_object_get(alert, "organization")),
+					"acme") == 0)
+			json_array_append(list, alert);
+	return list;
 }
 
 static json_t *add_document(const char *name, const char *organization)
@@ -154,7 +161,7 @@ static bool has_trouble(void *arg)
 	return find_trouble(arg).trouble != NULL;
 }
 
-/* The channel gets the alerts that it wants, after a failure, too. */
+/* The channel gets the alerts that it has got before, after a failure, too. */
 static void open_alerts_are_sent_again(void **state)
 {
 	struct stage *s = *state;
