@@ -184,7 +184,8 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "closed_because"}, {.name = "time_zone"}, {.name = "reopened_at"},
 	{.name = "reminded_at"}, {.name = "reminders"}, {.name = "held_ms"},
 	{.name = "observed", .inside = observed_shown}, {.name = "quorum"}, {.name = "labels"},
-	{.name = "holds_back"}, {.name = "opening", .inside = evidence_shown},
+	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "follows_outages"},
+	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};
 

@@ -5,6 +5,8 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/explain/audience.h"
+#include "coordinator/notify/channel_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -42,6 +44,8 @@ static bool takes(const struct channel_conf *conf, const char *kind, const char 
 
 static bool hears(const struct channel *c, const json_t *body)
 {
+	if (channel_view_is_limited(c) && audience_is_comment(body))
+		return false;
 	return !c->conf || !c->type || !c->type->hears || c->type->hears(c->conf->to.object, body);
 }
 

@@ -167,6 +167,25 @@ static void test_chosen_ones_get_it(void **state)
 	assert_string_equal(s->receiver.kit_request[0].path, "/hook/TOKEN");
 }
 
+/* A customer may not read comments, so its channel gets no message about one. */
+static void test_no_message_about_a_comment(void **state)
+{
+	static char name[] = "acme/hook";
+	char *names[] = {name};
+	struct own_stage *s = *state;
+	struct notify_counts counts;
+	set_receivers(s, "acme", HOOK);
+	struct store_batch *b = store_batch_new(s->f->store);
+	json_t *body = json_pack("{s:s, s:s, s:{s:[{s:s}]}}", "type", "alert.changed", "timestamp",
+		"2026-11-21T18:30:49.310Z", "data", "comments", "at", "2026-11-21T18:30:49.310Z");
+	notify_release(s->notify, notify_add(s->notify, b, "key", "down", body,
+					  &(struct notify_choice){.channels = {names, 1}}));
+	notify_counts(s->notify, &counts);
+	assert_int_equal(counts.pending, 0);
+	store_batch_free(b);
+	json_decref(body);
+}
+
 /* The name of the receiver leads to an address, or port, that its organization may not contact: there is no connection. */
 static void test_fence(void **state)
 {
@@ -447,6 +466,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_chosen_ones_get_it, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(
+			test_no_message_about_a_comment, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_fence, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_secret_changes, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_unfitting_secret, open_stage, close_stage),
