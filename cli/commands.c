@@ -209,6 +209,7 @@ static const struct cli_option rota_take_options[] = {
 static const struct cli_option route_explain_options[] = {
 	{"kind", 0, "KIND", "of the alert; default down"},
 	{"severity", 0, "SEVERITY", "of the alert; default critical"},
+	{"reason", 0, "CODE", "of the alert, for example dns.timeout; default none"},
 	{"at", 0, "TIME", "when it opens, for example 2027-03-31T22:00:00Z; default now"},
 	{0},
 };

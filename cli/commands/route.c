@@ -74,6 +74,7 @@ int command_route_explain(struct cli *cli, const struct args *args)
 	buf_init(&path, 4096);
 	ensure(buf_printf(&path, "%s", base) == 0);
 	client_add_query(&path, "severity", args_value(args, "severity"));
+	client_add_query(&path, "reason", args_value(args, "reason"));
 	client_add_query(&path, "at", args_value(args, "at"));
 	if (client && client_call(client, "GET", buf_text(&path), NULL, &answer) == 0) {
 		status = CLI_OK;

@@ -121,11 +121,10 @@ static struct planner_indexes indexes_of(struct translation *t, const struct str
 
 static struct planner_spans hours_of(struct translation *t, const struct alert_route *route)
 {
-	const char *zone = route->zone ? route->zone : t->receivers->zone;
 	const struct recurrence hours = {.every = route->every,
 		.minute = route->at ? recurrence_minute(route->at) : 0,
 		.for_ms = route->for_ms,
-		.zone = zone ? zone : "UTC",
+		.zone = receivers_zone(t->receivers, route->zone),
 		.from_wall_ms = -1,
 		.to_wall_ms = -1};
 	struct planner_span *item = NULL;

@@ -106,6 +106,8 @@ static const struct openapi_member parameters[] = {
 	{"getRota.to", "time",
 		"The last turn begins before this time; the default is four weeks later."},
 	{"severity", "severity", "Of the alert; the default is critical."},
+	{"reason", "text",
+		"The code of the alert's reason, such as dns.timeout. Without it, routes with reasons do not match."},
 	{"at", "time", "When the alert opens; the default is now."},
 	{"dry_run", "boolean", "Only checks the request. The answer has what there would be."},
 	{"testChannel.channel", "text",

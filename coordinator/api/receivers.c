@@ -8,6 +8,7 @@
 #include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
@@ -40,10 +41,8 @@ static void decode_checked(struct registry *registry, const char *organization, 
 	struct receivers *out)
 {
 	const struct receivers *old = registry_receivers(registry, organization);
-	json_t *whole = receivers_with_rotas(in, old);
 	struct problems none = {0};
-	ensure(schema_decode(&receivers_schema, SCHEMA_STRICT, whole, out, &none) == 0);
-	json_decref(whole);
+	ensure(receivers_decode(in, old, out, &none) == 0);
 	mem_set(&out->organization, organization);
 	out->revision = old ? old->revision : 0;
 	out->zone = registry_time_zone(registry, organization);
@@ -128,13 +127,23 @@ void handle_receivers_put(struct api_request *r)
 struct question {
 	const struct registered *entry; /* its monitor */
 	int kind, severity;             /* -1: nothing was said */
+	const char *reason;             /* NULL: none, so routes with reasons do not match */
 	int64_t wall_ms;
 };
 
 /* False after answering. */
 static bool read_question(struct api_request *r, struct question *q)
 {
-	*q = (struct question){0};
+	struct problems problems = {0};
+	*q = (struct question){.reason = api_query(r, "reason")};
+	if (q->reason)
+		route_reason_check(q->reason, false, "reason", &problems);
+	if (problems.total) {
+		char *detail = mem_printf("query parameter reason: %s", problems.item[0].message);
+		api_problem(r, 400, "bad-query", detail, NULL);
+		free(detail);
+		return false;
+	}
 	if (query_enum(r, "kind", alert_kind_names, &q->kind) &&
 		query_enum(r, "severity", severity_names, &q->severity) &&
 		query_time(r, "at", clock_wall_ms(), &q->wall_ms))
@@ -147,7 +156,8 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 {
 	const struct monitor *m = &q->entry->m;
 	struct planner_alert alert = {.kind = q->kind < 0 ? ALERT_DOWN : (enum alert_kind)q->kind,
-		.severity = q->severity < 0 ? SEVERITY_CRITICAL : (enum severity)q->severity};
+		.severity = q->severity < 0 ? SEVERITY_CRITICAL : (enum severity)q->severity,
+		.reason = q->reason};
 	struct planner_routing *routing = routing_new(
 		caller_scope(r) ? NULL : r->coordinator->notify, m->organization, rc, q->wall_ms);
 	routing_describe_monitor(&alert, m);

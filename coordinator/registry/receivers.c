@@ -234,6 +234,13 @@ const struct receivers *registry_receivers(struct registry *r, const char *organ
 	return rc;
 }
 
+const char *receivers_zone(const struct receivers *receivers, const char *zone)
+{
+	if (zone)
+		return zone;
+	return receivers->zone ? receivers->zone : "UTC";
+}
+
 const struct receivers *registry_next_receivers(struct registry *r, const struct receivers *after)
 {
 	return after ? after->hh.next : r->receivers;
@@ -398,7 +405,8 @@ static void check_present(struct registry *r, const struct receivers *rc,
 			(long long)rc->revision, (long long)revision);
 }
 
-json_t *receivers_with_rotas(const json_t *in, const struct receivers *old)
+/* IN, or a copy of it with the rotas of OLD (may be NULL) if IN says nothing about rotas; a new reference. */
+static json_t *with_rotas(const json_t *in, const struct receivers *old)
 {
 	if (!json_is_object(in) || json_object_get(in, "rotas") || !old || old->rotas.n == 0)
 		return json_incref((json_t *)(uintptr_t)in);
@@ -412,7 +420,7 @@ json_t *receivers_with_rotas(const json_t *in, const struct receivers *old)
 int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p)
 {
-	json_t *whole = receivers_with_rotas(in, old);
+	json_t *whole = with_rotas(in, old);
 	int result = schema_decode(&receivers_schema, SCHEMA_STRICT, whole, out, p);
 	json_decref(whole);
 	if (result == -1)

@@ -97,8 +97,8 @@ MUST_CHECK int registry_set_receivers(struct registry *r, const char *organizati
  * caller clears OUT, also after a failure. */
 MUST_CHECK int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
-/* IN, or a copy of it with the rotas of OLD (may be NULL) if IN says nothing about rotas; a new reference. */
-json_t *receivers_with_rotas(const json_t *in, const struct receivers *old);
+/* The time zone of a route or a rota of RECEIVERS whose own is ZONE (NULL: it names none). */
+const char *receivers_zone(const struct receivers *receivers, const char *zone);
 
 /* Calls FN with each {"secret": NAME} in CHANNEL. MEMBER is the key that it stands at. */
 void channel_each_secret(const json_t *channel,

@@ -106,9 +106,7 @@ const struct rota *rota_find(const struct receivers *receivers, const char *name
 
 const char *rota_zone(const struct rota *rota, const struct receivers *receivers)
 {
-	if (rota->zone)
-		return rota->zone;
-	return receivers->zone ? receivers->zone : "UTC";
+	return receivers_zone(receivers, rota->zone);
 }
 
 /* When turn N begins. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """People who are on call in turn: who gets an alert, who takes over, and what a calendar program reads."""
 import datetime
+import json
 import re
 from collections.abc import Callable
 
@@ -129,3 +130,45 @@ def test_rota_changes(lab: Lab) -> None:
     equal(c.stop(), 0, "the coordinator ends")
     c.start()
     equal(on_call(), "yuki", "who is on call after a restart")
+
+
+@needs(seconds=10)
+def test_route_hours(lab: Lab) -> None:
+    """Hours follow the time zone of the organization, also after it has changed, unless they name one. A change of clocks leaves no gap."""
+    c, run = with_people(lab, "day", "night", "abroad")
+    lab.monitor(c, "shop", "tcp", "127.0.0.1:9")
+    run(file="""routes:
+      - {name: day, every: day, at: '09:00', for: 9h, to: [day]}
+      - {name: night, every: day, at: '18:00', for: 15h, to: [night]}
+      - {name: abroad, every: day, at: '01:00', for: 1h, zone: UTC, to: [abroad]}""")
+    for zone, at, expected in (("Asia/Tokyo", "2030-01-07T10:00:00+09:00", ["abroad", "day"]), ("Asia/Tokyo", "2030-01-07T19:00:00+09:00", ["night"]),
+                               ("Europe/Berlin", "2030-10-27T08:30:00+01:00", ["night"]), ("Europe/Berlin", "2030-03-31T09:30:00+02:00", ["day"])):
+        c.api.must("PUT", "/api/v1/organizations/default", {"time_zone": zone})
+        notified = json.loads(run("-o", "json", "route", "explain", "shop", "--at", at))["receivers"]
+        equal(sorted(one["route"] for one in notified), expected, f"the routes at {at}")
+
+
+@needs(seconds=30)
+def test_route_reasons(lab: Lab) -> None:
+    """The reason of an alert chooses its route, as the preview says."""
+    network, web = Receiver(lab, "network"), Receiver(lab, "web")
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [network.port, web.port]}).start()
+    for receiver in (network, web):
+        c.api.must("PUT", f"/api/v1/secrets/{receiver.name}", {"value": lab.secret(receiver.url)})
+        c.api.must("PUT", f"/api/v1/secrets/{receiver.name}-key", {"value": receiver.secret})
+    receivers = {"channels": [{"name": name, "webhook": {"secret": name}, "secret": {"secret": f"{name}-key"}} for name in ("network", "web")],
+                 "routes": [{"name": "network", "reasons": ["tcp.*", "dns.timeout"], "to": ["network"]},
+                            {"name": "web", "reasons": ["http.status"], "to": ["web"]}]}
+    c.api.must("PUT", "/api/v1/receivers/default", receivers)
+    lab.trio(c)
+    site = Site(lab, rules="return 503;")
+    lab.monitor(c, "shop", "http", site.url)
+    for reason, expected in (("tcp.reset", ["network"]), ("dns.timeout", ["network"]), ("dns.nxdomain", []), ("http.status", ["web"])):
+        explained = c.api.must("GET", f"/api/v1/monitors/shop/receivers?reason={reason}")
+        equal([one["route"] for one in explained["receivers"]], expected, f"the routes for {reason}")
+    refused = c.api.get("/api/v1/monitors/shop/receivers?reason=dns.timout")
+    check(refused.status == 400 and "did you mean 'dns.timeout'?" in refused.json["detail"], refused.json["detail"])
+
+    web.wait("the alert", 40, type="alert.opened")
+    wait_for(lambda: c.status()["outbox"]["pending"] == 0, "the end of all messages")
+    equal(network.deliveries, [], "messages by the route of other reasons")

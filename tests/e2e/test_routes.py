@@ -73,3 +73,41 @@ def test_routes_written(lab: Lab) -> None:
     remove_row(browser, routes, "team")
     browser.wait_text(routes, "no group 'team'", 60)
     equal(len(stored()["groups"]), 1, "groups, of which a route needs one")
+
+
+@needs("browser", seconds=30)
+def test_routes_reasons_and_take_overs(lab: Lab) -> None:
+    """A route selects by reasons, and a mistyped one is refused with the nearest. A take-over is listed, and cancelled."""
+    coordinator = lab.coordinator().start()
+    must = coordinator.api.must
+    must("PUT", f"{V1}/secrets/hook", {"value": lab.secret("https://hook.invalid/invented")})
+    must("PUT", f"{V1}/receivers/default", {"channels": [{"name": name, "webhook": {"secret": "hook"}} for name in ("yuki", "mai")],
+                                            "rotas": [{"name": "oncall", "members": ["yuki"], "from": "2026-01-05"}]})
+    must("POST", f"{V1}/rotas/oncall/exceptions", {"who": "mai", "for": "12h"})
+    lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    browser.wait_text(".organizations", "default", 60)
+    browser.click("nav a[href='/settings']")
+    routes = "section[aria-labelledby=ways]"
+    browser.wait_text(routes, "Cancel the take-over", 60)
+
+    press(browser, "New route", routes)
+    fill(browser, "Name", "names")
+    tick(browser, "Goes to", "oncall")
+    fill(browser, "Reasons", "dns.timout")
+    press(browser, "Save", routes)
+    browser.wait_text(routes, "did you mean 'dns.timeout'?", 60)
+    fill(browser, "Reasons", "dns.*, tls.expired")
+    fill(browser, "Reason", "dns.timeout")
+    wait_for(lambda: "default/mai" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be notified", 60)
+    browser.messages()  # it has noted each refusal
+    look(browser, "route-reasons")
+    press(browser, "Save", routes)
+    browser.wait_text(routes, "dns.* · tls.expired", 60)
+    equal(must("GET", f"{V1}/receivers/default")["routes"][0]["reasons"], ["dns.*", "tls.expired"], "the reasons")
+
+    for words in ("Cancel the take-over", "Cancel the take-over: really?"):
+        press(browser, words, routes)
+    wait_for(lambda: "take-over" not in browser.text(routes), "the take-over to leave the list", 60)
+    equal(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"], "yuki", "who is on call")

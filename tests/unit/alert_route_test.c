@@ -245,6 +245,22 @@ static void test_worse_than_acknowledged(void **state UNUSED)
 	assert_told("closed acme/chat acme/phone");
 }
 
+static void test_reason_at_the_opening(void **state UNUSED)
+{
+	struct alert_facts later = facts_of(SEVERITY_CRITICAL);
+	receivers(ROUTES(ROUTE("a", "chat", ", \"reasons\": \"tcp.*\"") "," ROUTE(
+		"b", "phone", ", \"reasons\": \"dns.timeout\"")));
+	(void)raise_alert(SEVERITY_WARNING);
+	assert_told("opened acme/chat");
+	later.reason_code = "dns.timeout";
+	alerts_change(alerts, &later);
+	json_decref(later.monitor);
+	restart();
+	pass(MINUTE);
+	resolve();
+	assert_told("changed acme/chat; closed acme/chat");
+}
+
 static void test_hours_begin(void **state UNUSED)
 {
 	test_spend_us((24 * 60 * MINUTE - clock_wall_ms() % (24 * 60 * MINUTE)) * 1000);
@@ -415,6 +431,7 @@ int main(void)
 		TEST(test_reaches_nobody_until_a_route_matches),
 		TEST(test_clock_stands_still),
 		TEST(test_worse_than_acknowledged),
+		TEST(test_reason_at_the_opening),
 		TEST(test_hours_begin),
 		TEST(test_take_over),
 		TEST(test_reminders_over_restarts),

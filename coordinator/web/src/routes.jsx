@@ -83,13 +83,15 @@ function useCalm(value) {
 function Rehearsal({ receivers }) {
   const own = monitors.value.filter((m) => m.organization === receivers.organization);
   const [name, choose] = useState(own[0]?.name ?? ''),
-    [severity, grade] = useState('critical');
+    [severity, grade] = useState('critical'),
+    [reason, setReason] = useState('');
   const id = own.find((m) => m.name === name)?.id,
-    calm = useCalm(receivers);
+    calm = useCalm(receivers),
+    query = useCalm(`severity=${severity}${reason && `&reason=${encodeURIComponent(reason)}`}`);
   const { value, error } = useAnswer(
     /** @returns {Promise<Telling | null>} */
-    async () => (id ? send('POST', `/monitors/${id}/receivers?severity=${severity}`, bodyOf(calm)) : null),
-    [id, severity, calm],
+    async () => (id ? send('POST', `/monitors/${id}/receivers?${query}`, bodyOf(calm)) : null),
+    [id, query, calm],
   );
   return (
     <section class="beside" aria-labelledby="told">
@@ -109,6 +111,9 @@ function Rehearsal({ receivers }) {
         value={severity}
         write={grade}
       />
+      {receivers.routes.some((r) => r.reasons?.length) && (
+        <Field label={t('route_reason')} hint="dns.timeout" value={reason} write={setReason} />
+      )}
       {error || !id ? <p class="quiet">{t('not_yet')}</p> : value && <Told told={value} />}
     </section>
   );

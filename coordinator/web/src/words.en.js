@@ -324,6 +324,7 @@ export default {
   move_down: 'Move {name} down',
   new_route: 'New route',
   route_reasons: 'Reasons',
+  route_reason: 'Reason',
   route_zone_hint: 'For example Asia/Tokyo. If empty: the time zone of the organization.',
   rota: 'Rota',
   taken_over_by: 'Taken over by',

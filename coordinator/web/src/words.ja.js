@@ -324,6 +324,7 @@ export default {
   move_down: '{name} を下へ',
   new_route: '新しいルート',
   route_reasons: '理由',
+  route_reason: 'アラートの理由',
   route_zone_hint: '例：Asia/Tokyo。空欄の場合は組織のタイムゾーンです。',
   rota: '当番表',
   taken_over_by: '交代する人',
