@@ -195,6 +195,7 @@ function Head({ a }) {
         {a.closed_at ? t('was', { why: reasonOf(a) }) : t('lasts', { time })}{' '}
         {a.started_at && t('took', { time: duration(Date.parse(a.opened_at) - Date.parse(a.started_at)) })}
       </p>
+      {a.reaches_nobody && !a.closed_at && <p class="lead">{t('reaches_nobody')}</p>}
     </>
   );
 }

@@ -153,6 +153,7 @@ export interface Evidence {
 }
 export interface Alert extends Evidence {
   paths?: Paths;
+  reaches_nobody?: boolean;
   id: string;
   case: string;
   organization: string;

@@ -232,6 +232,7 @@ export default {
   at_once: 'at once',
   told_after: 'after {time}',
   who_is_told: 'Who is told',
+  reaches_nobody: 'This alert reaches nobody: no route leads to a channel for it.',
   nobody_told: 'No channel would get an alert about this monitor.',
   report_title: 'Availability in {month}',
   report_figure: '{percent} available, {n} {n|outage|outages}',

@@ -232,6 +232,7 @@ export default {
   at_once: 'すぐに',
   told_after: '{time}後',
   who_is_told: '通知先',
+  reaches_nobody: 'このアラートは誰にも通知されません。該当するルートとチャンネルがありません。',
   nobody_told: 'この監視のアラートはどのチャネルにも届きません。',
   report_title: '{month}の可用性',
   report_figure: '可用性 {percent}、停止 {n} 件',
