@@ -292,7 +292,7 @@ void handle_rota_feed(struct api_request *r)
 		return;
 	json_t *details = json_pack(
 		"{s:s, s:s}", "organization", f.receivers->organization, "rota", f.rota->name);
-	const struct link_use use = {"calendar", details, UNSET};
+	const struct link_use use = {"calendar", details, UNSET, f.receivers->organization};
 	struct store_batch *b = store_batch_new(c->store);
 	struct new_feed *feed = mem_alloc(sizeof(*feed));
 	r->context = feed;

@@ -120,8 +120,11 @@ static char *make_link(
 	json_object_set_new(details, "by", json_string(by));
 	json_object_set_new(details, "customer", json_boolean(customer));
 	free(by);
-	const struct link_use use = {"ack", details, clock_wall_ms() + LINK_LASTS_MS};
-	return links_add(c->notify->links, b, &use, secret) ? mem_strdup(secret) : NULL;
+	char *owner = slash ? mem_strndup(c->name, (size_t)(slash - c->name)) : NULL;
+	const struct link_use use = {"ack", details, clock_wall_ms() + LINK_LASTS_MS, owner};
+	bool added = links_add(c->notify->links, b, &use, secret);
+	free(owner);
+	return added ? mem_strdup(secret) : NULL;
 }
 
 /* The text that QUEUE sends, without its link. */

@@ -8,14 +8,15 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
+#include "proto/monitor/monitor.h"
 #include "quorate/monitor.h"
 
 #include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uthash.h>
+#include <utlist.h>
 
-#define LINKS_MAX  50000
 #define HASH_BYTES 32
 #define HASH_SIZE  (2 * HASH_BYTES + 1)
 /* Links that have ended are removed in small steps. */
@@ -28,12 +29,22 @@ struct link {
 	struct id id; /* in the store */
 	int64_t until_wall_ms;
 	char *what, *details; /* the latter as JSON text, which takes less room than values */
-	UT_hash_handle hh;    /* by hash */
+	struct link_owner *owner;
+	struct link *prev, *next; /* of this owner */
+	UT_hash_handle hh;        /* by hash */
+};
+
+struct link_owner {
+	struct link *links;
+	size_t n; /* never 0 */
+	UT_hash_handle hh;
+	char name[];
 };
 
 struct links {
 	struct store *store;
 	struct link *all;
+	struct link_owner *owners;
 	struct timer sweep;
 };
 
@@ -46,11 +57,56 @@ static void hash_secret(const char *secret, char out[HASH_SIZE])
 	hex_encode(out, digest, size);
 }
 
+/* ---- owners */
+
+static struct link_owner *find_owner(const struct links *links, const char *name)
+{
+	struct link_owner *owner;
+	HASH_FIND_STR(links->owners, name, owner);
+	return owner;
+}
+
+static const char *owner_name(const struct link_use *use)
+{
+	return use->owner ? use->owner : ORGANIZATION_DEFAULT;
+}
+
+static void join_owner(struct links *links, struct link *link, const char *name)
+{
+	struct link_owner *owner = find_owner(links, name);
+	if (!owner) {
+		size_t size = strlen(name) + 1;
+		owner = mem_alloc(sizeof(*owner) + size);
+		memcpy(owner->name, name, size);
+		HASH_ADD_STR(links->owners, name, owner);
+	}
+	link->owner = owner;
+	DL_APPEND(owner->links, link);
+	owner->n++;
+}
+
+static void leave_owner(struct links *links, struct link *link)
+{
+	struct link_owner *owner = link->owner;
+	DL_DELETE(owner->links, link);
+	if (--owner->n > 0)
+		return;
+	HASH_DEL(links->owners, owner);
+	free(owner);
+}
+
+size_t links_count(const struct links *links, const char *owner)
+{
+	const struct link_owner *found = find_owner(links, owner);
+	return found ? found->n : 0;
+}
+
 /* ---- coming and going */
 
 static void forget(struct links *links, struct link *link)
 {
 	HASH_DEL(links->all, link);
+	leave_owner(links, link);
 	free(link->what);
 	free(link->details);
 	free(link);
@@ -71,6 +127,7 @@ static struct link *insert(
 	link->details = json_dumps(use->details, JSON_COMPACT | JSON_SORT_KEYS);
 	ensure(link->details);
 	HASH_ADD_STR(links->all, hash, link);
+	join_owner(links, link, owner_name(use));
 	return link;
 }
 
@@ -81,8 +138,9 @@ void links_note(
 	struct id id = id_new();
 	hash_secret(secret, hash);
 	(void)insert(links, hash, &id, use);
-	json_t *document = json_pack("{s:s, s:s, s:O, s:I}", "hash", hash, "what", use->what,
-		"details", use->details, "until", (json_int_t)use->until_wall_ms);
+	json_t *document = json_pack("{s:s, s:s, s:O, s:I, s:s}", "hash", hash, "what", use->what,
+		"details", use->details, "until", (json_int_t)use->until_wall_ms, "owner",
+		owner_name(use));
 	ensure(document);
 	store_put(b, STORE_LINK, &id, use->what, document);
 	json_decref(document);
@@ -91,9 +149,10 @@ void links_note(
 bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
 	char secret[LINK_SECRET_SIZE])
 {
-	if (HASH_COUNT(links->all) >= LINKS_MAX) {
+	if (links_count(links, owner_name(use)) >= LINKS_PER_OWNER_MAX) {
 		if (log_ratelimit("links.full", 60000) >= 0)
-			log_warning("links.full links=%d", LINKS_MAX);
+			log_warning("links.full owner=%s links=%d", log_quote(owner_name(use)),
+				LINKS_PER_OWNER_MAX);
 		return false;
 	}
 	rand_hex(secret, LINK_SECRET_BYTES);
@@ -114,6 +173,18 @@ void links_remove(
 		forget(links, link);
 	}
 	free(text);
+}
+
+void links_remove_owned(struct links *links, struct store_batch *b, const char *owner)
+{
+	const struct link_owner *found = find_owner(links, owner);
+	struct link *link, *next;
+	if (!found)
+		return;
+	DL_FOREACH_SAFE (found->links, link, next) {
+		store_remove(b, STORE_LINK, &link->id);
+		forget(links, link);
+	}
 }
 
 /* ---- finding */
@@ -164,7 +235,8 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	const char *hash = value_text(document, "hash", "");
 	const struct link_use use = {.what = value_text(document, "what", ""),
 		.details = json_object_get(document, "details"),
-		.until_wall_ms = value_int(document, "until", 0)};
+		.until_wall_ms = value_int(document, "until", 0),
+		.owner = value_text(document, "owner", NULL)};
 	if (strlen(hash) == HASH_SIZE - 1 && json_is_object(use.details))
 		(void)insert(arg, hash, id, &use);
 }

@@ -16,16 +16,20 @@ struct links;
 MUST_CHECK struct links *links_open(struct loop *loop, struct store *store);
 void links_close(struct links *links);
 
+#define LINKS_PER_OWNER_MAX 50000
+
 /* What a link is for. Texts are borrowed. */
 struct link_use {
 	const char *what;      /* a kind of links, for example "ack" */
 	const json_t *details; /* an object; what it has is a matter of the kind */
 	int64_t until_wall_ms; /* UNSET: the link has no end */
+	/* Whose quota it counts against: an organization, or the id of a key. NULL: the operator's. */
+	const char *owner;
 };
-/* Makes a link, which works at once and is stored with B. SECRET is what the address ends with. False: there are too many links. */
+/* Makes a link, which works at once and is stored with B. SECRET is what the address ends with. False: its owner has too many. */
 MUST_CHECK bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
 	char secret[LINK_SECRET_SIZE]);
-/* Notes a SECRET that somebody else has made, of any length. */
+/* Notes a SECRET that somebody else has made, of any length. The caller limits their number, see links_count(). */
 void links_note(
 	struct links *links, struct store_batch *b, const struct link_use *use, const char *secret);
 /* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it has ended. */
@@ -33,5 +37,9 @@ json_t *links_find(const struct links *links, const char *what, const char *secr
 /* Ends all links for WHAT whose details are DETAILS. */
 void links_remove(
 	struct links *links, struct store_batch *b, const char *what, const json_t *details);
+/* Ends all links of OWNER. */
+void links_remove_owned(struct links *links, struct store_batch *b, const char *owner);
+/* How many links OWNER has. Those that have ended count for up to a minute more. */
+size_t links_count(const struct links *links, const char *owner);
 
 #endif

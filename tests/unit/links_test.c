@@ -38,7 +38,7 @@ static int close_stage(void **state)
 
 static void add(struct stage *s, int64_t until_wall_ms, char secret[LINK_SECRET_SIZE])
 {
-	const struct link_use use = {"ack", s->details, until_wall_ms};
+	const struct link_use use = {"ack", s->details, until_wall_ms, "acme"};
 	struct store_batch *b = store_batch_new(s->f->store);
 	assert_true(links_add(s->links, b, &use, secret));
 	assert_int_equal(fixture_commit(s->f, b, STORE_OR_FAIL), STORE_OK);
@@ -98,6 +98,7 @@ static void test_restart(void **state)
 	s->links = links_open(s->f->loop, s->f->store);
 	assert_non_null(s->links);
 	assert_true(leads(s, "ack", secret));
+	assert_int_equal(links_count(s->links, "acme"), 1);
 }
 
 static void test_removal(void **state)
@@ -119,6 +120,24 @@ static void test_removal(void **state)
 	json_decref(others);
 }
 
+/* An organization that has used up its links takes none from the others. */
+static void test_quota(void **state)
+{
+	struct stage *s = *state;
+	char secret[LINK_SECRET_SIZE];
+	struct link_use use = {"ack", s->details, UNSET, "acme"};
+	struct store_batch *b = store_batch_new(s->f->store);
+	for (int i = 0; i < LINKS_PER_OWNER_MAX; i++)
+		assert_true(links_add(s->links, b, &use, secret));
+	assert_false(links_add(s->links, b, &use, secret));
+	use.owner = NULL;
+	assert_true(links_add(s->links, b, &use, secret));
+	links_remove_owned(s->links, b, "acme");
+	assert_int_equal(links_count(s->links, "acme"), 0);
+	assert_true(leads(s, "ack", secret));
+	store_batch_free(b);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -126,6 +145,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_end, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_restart, open_stage, close_stage),
 		cmocka_unit_test_setup_teardown(test_removal, open_stage, close_stage),
+		cmocka_unit_test_setup_teardown(test_quota, open_stage, close_stage),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
