@@ -24,14 +24,10 @@ static json_t *names_of(struct registry *r, const struct coverage *c)
 
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out)
 {
-	const struct registered *entry = NULL;
-	json_int_t n = 0;
-
 	if (c->monitors.n > 0)
 		json_object_set_new(out, "monitors", names_of(r, c));
-	while ((entry = registry_follow_monitor(r, entry)))
-		n += coverage_has(c, &entry->m);
-	json_object_set_new(out, "covers", json_integer(n));
+	json_object_set_new(
+		out, "covers", json_integer((json_int_t)coverage_each(r, c, NULL, NULL)));
 }
 
 static json_t *maintenance_json(struct registry *r, const struct maintenance *mt)

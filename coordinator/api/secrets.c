@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
@@ -68,98 +69,43 @@ static bool may_change(struct api_request *r)
 
 /* ---- who uses what */
 
-struct counting {
-	json_t *uses;         /* by the secrets' names: how many monitors */
-	const char *seen[64]; /* by the monitor at hand: a secret in two fields is one use */
-	size_t n_seen;
-};
-
-static void count_one(void *arg, const struct credential_place *at)
+static json_t *secret_json_counted(struct registry *registry, const struct secret *secret)
 {
-	struct counting *counting = arg;
-	const char *name = at->secret ? secret_name_short(at->secret) : NULL;
+	json_t *out = secret_json(secret);
 
-	if (!name)
-		return;
-	for (size_t i = 0; i < counting->n_seen; i++)
-		if (strcmp(counting->seen[i], name) == 0)
-			return;
-	if (counting->n_seen < ARRAY_LEN(counting->seen))
-		counting->seen[counting->n_seen++] = name;
-	json_object_set_new(counting->uses, name,
-		json_integer(json_integer_value(json_object_get(counting->uses, name)) + 1));
+	json_object_set_new(out, "monitors",
+		json_integer(
+			(json_int_t)references_count(registry, REFERENT_SECRET, secret->name)));
+	return out;
 }
-
-struct secret_listing {
-	struct listing listing;
-	struct counting counting;
-};
 
 /* With the names of its monitors. */
 static json_t *secret_json_whole(struct registry *registry, const struct secret *secret)
 {
-	json_t *out = secret_json(secret), *used_by = json_array();
-	struct registered *m = NULL;
-	json_int_t n = 0;
+	json_t *out = secret_json_counted(registry, secret), *used_by = json_array();
 
-	while ((m = registry_follow_monitor(registry, m))) {
-		if (!monitor_uses_secret(&m->m, secret->name))
-			continue;
-		if (++n <= USED_BY_MAX)
-			json_array_append_new(used_by, json_string(m->m.name));
-	}
-	json_object_set_new(out, "monitors", json_integer(n));
+	for (const struct reference *at = references_first(registry, REFERENT_SECRET, secret->name);
+		at && json_array_size(used_by) < USED_BY_MAX; at = at->next)
+		json_array_append_new(used_by, json_string(at->entry->m.name));
 	json_object_set_new(out, "used_by", used_by);
 	return out;
 }
 
 /* ---- the routes */
 
-static void list_secrets(struct secret_listing *l)
+static bool list_secrets(struct listing *l)
 {
-	struct registry *registry = l->listing.r->coordinator->registry;
-	json_t *item;
+	struct registry *registry = l->r->coordinator->registry;
 
-	for (const struct secret *s = NULL; (s = registry_next_secret(registry, s));) {
-		if (!sees(l->listing.r, s->name))
-			continue;
-		item = secret_json(s);
-		json_object_set_new(item, "monitors",
-			json_integer(
-				json_integer_value(json_object_get(l->counting.uses, s->name))));
-		json_array_append_new(l->listing.items, item);
-	}
-}
-
-/* Each monitor is looked at for the secrets that it uses, and then the secrets are listed. */
-static bool count_next(struct listing *base)
-{
-	struct secret_listing *l = (struct secret_listing *)base;
-	const struct registered *m =
-		registry_next_monitor(base->r->coordinator->registry, &base->last);
-
-	if (!m) {
-		list_secrets(l);
-		return false;
-	}
-	base->last = m->m.id;
-	l->counting.n_seen = 0;
-	monitor_each_credential(&m->m, "", count_one, &l->counting);
-	return true;
-}
-
-static void clear_uses(struct listing *base)
-{
-	json_decref(((struct secret_listing *)base)->counting.uses);
+	for (const struct secret *s = NULL; (s = registry_next_secret(registry, s));)
+		if (sees(l->r, s->name))
+			json_array_append_new(l->items, secret_json_counted(registry, s));
+	return false;
 }
 
 void handle_secrets_list(struct api_request *r)
 {
-	struct secret_listing *l = mem_alloc(sizeof(*l));
-
-	l->counting.uses = json_object();
-	l->listing.clear = clear_uses;
-	listing_start(&l->listing, r, count_next);
+	listing_start(mem_alloc(sizeof(struct listing)), r, list_secrets);
 }
 
 void handle_secret_get(struct api_request *r)

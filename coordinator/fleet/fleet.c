@@ -5,6 +5,7 @@
  */
 #include "coordinator/fleet/internal.h"
 
+#include "coordinator/registry/references.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -289,14 +290,13 @@ static void probe_changed(struct fleet *f, const struct probe *probe)
  */
 static void secret_changed(struct fleet *f, const struct secret *secret)
 {
-	struct registered *entry = NULL;
 	struct member *m, *next;
 
-	while ((entry = registry_next_monitor(f->c->registry, entry ? &entry->m.id : NULL))) {
-		if (!monitor_uses_secret(&entry->m, secret->name))
-			continue;
+	for (const struct reference *at =
+			references_first(f->c->registry, REFERENT_SECRET, secret->name);
+		at; at = at->next) {
 		HASH_ITER (hh, f->members, m, next) {
-			if (order_log_again(&m->orders, &entry->m.id))
+			if (order_log_again(&m->orders, &at->entry->m.id))
 				fleet_wake(m);
 		}
 	}

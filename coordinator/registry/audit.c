@@ -28,6 +28,7 @@ struct subject {
 	const char *what, *name, *organization; /* organization: NULL if it belongs to none */
 	const struct schema *schema;
 	const void *old, *now;                  /* NULL: there was, or will be, none */
+	bool tried;                             /* nothing changes */
 	char owner[ORGANIZATION_MAX_BYTES + 1]; /* of a secret, which has it in its name */
 };
 
@@ -39,7 +40,8 @@ static void note(json_t *author, struct store_batch *b, const struct subject *s,
 	char at[TIME_TEXT_SIZE], text[ID_TEXT_SIZE];
 	json_t *entry = json_pack("{s:s, s:s, s:s, s:s?, s:s?, s:s, s:o}", "at",
 		time_format(now_wall_ms, at), "what", s->what, "verb",
-		!s->old   ? "created"
+		s->tried  ? "tried"
+		: !s->old ? "created"
 		: !s->now ? "removed"
 			  : "changed",
 		"name", s->name, "organization", s->organization, "id", id_format(id, text),
@@ -203,6 +205,20 @@ void registry_audit(struct registry *r, struct store_batch *b, const struct audi
 
 	if (r->author)
 		note(r->author, b, &s, &a->id, changes_of(&s));
+}
+
+void registry_audit_trial(
+	struct registry *r, const struct audited *a, json_t *secrets, json_t *definition)
+{
+	struct subject s = {
+		.what = a->what, .name = a->name, .organization = a->organization, .tried = true};
+	json_t *changes = json_pack("[{s:s, s:n, s:O}, {s:s, s:n, s:o}]", "path", "secrets", "from",
+		"to", secrets, "path", "", "from", "to", definition);
+	struct store_batch *b = store_batch_new(r->store);
+
+	ensure(r->author);
+	note(r->author, b, &s, &a->id, changes);
+	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
 /* ---- monitors */

@@ -4,6 +4,7 @@
 #include "proto/base/nearest.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
+#include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -44,6 +45,94 @@ bool coverage_has(const struct coverage *c, const struct monitor *m)
 		return false;
 	return !names_any(c) || has_labels(m, &c->labels) || has_service(m, &c->services) ||
 	       (c->monitors.n > 0 && strings_have(&c->monitors, id_format(&m->id, id)));
+}
+
+struct visiting {
+	const struct coverage *coverage;
+	void (*visit)(void *arg, const struct registered *entry);
+	void *arg;
+	size_t n;
+};
+
+static void offer(struct visiting *v, const struct registered *entry)
+{
+	if (!coverage_has(v->coverage, &entry->m))
+		return;
+	v->n++;
+	if (v->visit)
+		v->visit(v->arg, entry);
+}
+
+/* A monitor needs all labels, so the rarest one leads to all of them. */
+static void offer_labelled(struct registry *r, struct visiting *v)
+{
+	const struct pairs *labels = &v->coverage->labels;
+	const char *rarest = labels->item[0].value;
+
+	for (size_t i = 1; i < labels->n; i++)
+		if (references_count(r, REFERENT_LABEL, labels->item[i].value) <
+			references_count(r, REFERENT_LABEL, rarest))
+			rarest = labels->item[i].value;
+	for (const struct reference *at = references_first(r, REFERENT_LABEL, rarest); at;
+		at = at->next)
+		if (has_labels(&at->entry->m, labels))
+			offer(v, at->entry);
+}
+
+static void offer_services(struct registry *r, struct visiting *v)
+{
+	const struct coverage *c = v->coverage;
+
+	for (struct strings before = {.item = c->services.item}; before.n < c->services.n;
+		before.n++) {
+		const struct reference *at =
+			references_first(r, REFERENT_SERVICE, c->services.item[before.n]);
+
+		if (at && has_service(&at->entry->m, &before))
+			continue;
+		for (; at; at = at->next)
+			if (!has_labels(&at->entry->m, &c->labels))
+				offer(v, at->entry);
+	}
+}
+
+static void offer_named(struct registry *r, struct visiting *v)
+{
+	const struct coverage *c = v->coverage;
+
+	for (struct strings before = {.item = c->monitors.item}; before.n < c->monitors.n;
+		before.n++) {
+		const char *text = c->monitors.item[before.n];
+		struct id id;
+		const struct registered *entry =
+			id_parse(text, &id) == 0 ? registry_monitor(r, &id) : NULL;
+
+		if (entry && !strings_have(&before, text) && !has_labels(&entry->m, &c->labels) &&
+			!has_service(&entry->m, &c->services))
+			offer(v, entry);
+	}
+}
+
+size_t coverage_each(struct registry *r, const struct coverage *c,
+	void (*visit)(void *arg, const struct registered *entry), void *arg)
+{
+	struct visiting v = {.coverage = c, .visit = visit, .arg = arg};
+
+	if (names_any(c)) {
+		if (c->labels.n > 0)
+			offer_labelled(r, &v);
+		offer_services(r, &v);
+		offer_named(r, &v);
+	} else if (c->organization) {
+		for (const struct reference *at =
+				references_first(r, REFERENT_ORGANIZATION, c->organization);
+			at; at = at->next)
+			offer(&v, at->entry);
+	} else {
+		for (const struct registered *entry = r->monitors; entry; entry = entry->hh.next)
+			offer(&v, entry);
+	}
+	return v.n;
 }
 
 static void resolve_monitors(

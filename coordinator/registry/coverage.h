@@ -43,6 +43,9 @@ struct coverage {
 
 /* Whether M is one of them. Of M, only id, organization, service and labels are needed. */
 bool coverage_has(const struct coverage *c, const struct monitor *m);
+/* Calls VISIT (may be NULL) once with each registered monitor that C has, and returns their number. */
+size_t coverage_each(struct registry *r, const struct coverage *c,
+	void (*visit)(void *arg, const struct registered *entry), void *arg);
 /* Looks up what somebody with SCOPE (see registry_sees()) has written. Monitors are remembered by their ids, since they may be
  * renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);

@@ -25,6 +25,7 @@ struct registry {
 	struct registered *monitor_names;
 	struct registered *monitor_externals;
 	struct registered *monitor_forms;
+	struct referred *referred;          /* see references.h */
 	struct owner *owners;               /* the organizations that have monitors */
 	struct organization *organizations; /* the registered ones, by name */
 	struct census *censuses;            /* of all organizations, by name */

@@ -51,13 +51,20 @@ const struct schema api_key_schema = {.name = "key",
 	.n_fields = ARRAY_LEN(key_fields),
 	.size_bytes = offsetof(struct api_key, hh)};
 
+const struct api_key *registry_key_by_hash(struct registry *r, const char *hash)
+{
+	struct api_key *key;
+
+	HASH_FIND(hh, r->keys, hash, strlen(hash), key);
+	return key;
+}
+
 /* Finding by the hash of a random secret tells an attacker nothing useful by its timing. */
 const struct api_key *registry_key(struct registry *r, const char *secret)
 {
 	char *hash = registry_secret_hash(secret);
-	struct api_key *key;
+	const struct api_key *key = registry_key_by_hash(r, hash);
 
-	HASH_FIND(hh, r->keys, hash, strlen(hash), key);
 	free(hash);
 	return key;
 }

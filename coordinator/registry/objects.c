@@ -3,6 +3,7 @@
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
 #include "coordinator/registry/names.h"
 #include "coordinator/registry/objectives.h"
 
@@ -308,10 +309,10 @@ int registry_remove_region(
 			problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",
 				probe->name, name);
 	}
-	for (const struct registered *e = r->monitors; e; e = e->hh.next)
-		if (is_in_region(&e->m, name))
-			problems_add(p, "name", "monitor '%s' names region '%s'; change it first",
-				e->m.name, name);
+	for (const struct reference *at = references_first(r, REFERENT_REGION, name); at;
+		at = at->next)
+		problems_add(p, "name", "monitor '%s' names region '%s'; change it first",
+			at->entry->m.name, name);
 	refuse_awaited(r, name, p);
 	if (p->total)
 		return -1;

@@ -5,6 +5,7 @@
  * the first registered one on, a name that is not known is refused: it is a typing error then.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
@@ -284,10 +285,10 @@ int registry_set_organization(struct registry *r, const json_t *in, bool fresh, 
 /* What still belongs to the organization NAME becomes a problem. */
 static void refuse_owned(struct registry *r, const char *name, struct problems *p)
 {
-	for (const struct registered *e = r->monitors; e && p->total < PROBLEMS_MAX; e = e->hh.next)
-		if (strcmp(e->m.organization, name) == 0)
-			problems_add(p, "name", "monitor '%s' belongs to it; remove it first",
-				e->m.name);
+	for (const struct reference *at = references_first(r, REFERENT_ORGANIZATION, name);
+		at && p->total < PROBLEMS_MAX; at = at->next)
+		problems_add(p, "name", "monitor '%s' belongs to it; remove it first",
+			at->entry->m.name);
 	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
 		if (probe->organization && strcmp(probe->organization, name) == 0)
 			problems_add(p, "name", "probe '%s' belongs to it; remove it first",

@@ -4,6 +4,7 @@
  * within the organization; one that is removed later is no parent any more, and holds nothing back.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/names.h"
 
@@ -178,11 +179,11 @@ static const char *name_of_dependent(
 {
 	char id[ID_TEXT_SIZE];
 
-	for (const struct registered *e = r->monitors; e; e = e->hh.next)
-		if (strings_have(&e->m.parents, parent) &&
-			strcmp(e->m.organization, m->organization) == 0 &&
-			!plan_marked(marks, 'i', NULL, id_format(&e->m.id, id)))
-			return e->m.name;
+	for (const struct reference *at = references_first(r, REFERENT_PARENT, parent); at;
+		at = at->next)
+		if (strcmp(at->entry->m.organization, m->organization) == 0 &&
+			!plan_marked(marks, 'i', NULL, id_format(&at->entry->m.id, id)))
+			return at->entry->m.name;
 	return "another monitor";
 }
 

@@ -11,6 +11,7 @@
 #include "coordinator/registry/names.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/references.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -71,6 +72,7 @@ static void index_monitor(struct registry *r, struct registered *entry)
 	load_change(&r->loads, &entry->m, 1);
 	uses_change(&r->uses, &entry->m, 1);
 	dependents_change(&r->dependents, &entry->m, 1);
+	references_add(r, entry);
 	registry_index_monitor(r, entry);
 }
 
@@ -79,6 +81,7 @@ static void unindex_monitor(struct registry *r, struct registered *entry)
 	load_change(&r->loads, &entry->m, -1);
 	uses_change(&r->uses, &entry->m, -1);
 	dependents_change(&r->dependents, &entry->m, -1);
+	references_remove(r, entry);
 	registry_unindex_monitor(r, entry);
 }
 

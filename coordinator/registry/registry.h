@@ -71,7 +71,8 @@ extern const struct schema pause_schema;
 struct registered {
 	struct monitor m;
 	struct pause pause;
-	UT_hash_handle hh; /* by id */
+	struct reference *references; /* see references.h */
+	UT_hash_handle hh;            /* by id */
 	UT_hash_handle hh_name;
 	UT_hash_handle hh_external; /* those with an external_id */
 	UT_hash_handle hh_form;     /* those with a form */
@@ -189,6 +190,7 @@ struct organization *registry_organization(struct registry *r, const char *name)
 /* The IANA name of the one of ORGANIZATION, whose months and days it has. */
 const char *registry_time_zone(struct registry *r, const char *organization);
 const struct api_key *registry_key(struct registry *r, const char *secret);
+const struct api_key *registry_key_by_hash(struct registry *r, const char *hash);
 /* The key of the person USER. */
 const struct api_key *registry_key_of_user(struct registry *r, const char *user);
 const struct secret *registry_secret(struct registry *r, const char *name);
@@ -413,6 +415,13 @@ struct audited {
 };
 /* Notes in B who makes the change; nothing if nobody does. */
 void registry_audit(struct registry *r, struct store_batch *b, const struct audited *a);
+
+/*
+ * Notes that the author has sent the secrets with the names SECRETS (borrowed) to a target or receiver without changing anything.
+ * Of A, `schema`, `old` and `now` are not used; DEFINITION is taken, and is what was tried, without credentials.
+ */
+void registry_audit_trial(
+	struct registry *r, const struct audited *a, json_t *secrets, json_t *definition);
 
 /* ---- pauses (pause.c) */
 

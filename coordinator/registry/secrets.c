@@ -9,6 +9,7 @@
  * otherwise somebody could have another customer's secret sent to a server of his own.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -224,12 +225,10 @@ static void refuse_used(struct registry *r, const char *name, struct problems *p
 {
 	const struct change *change;
 
-	for (const struct registered *e = r->monitors; e; e = e->hh.next) {
-		if (monitor_uses_secret(&e->m, name))
-			problems_add(p, "name",
-				"monitor '%s' uses the secret '%s'; change it first", e->m.name,
-				name);
-	}
+	for (const struct reference *at = references_first(r, REFERENT_SECRET, name); at;
+		at = at->next)
+		problems_add(p, "name", "monitor '%s' uses the secret '%s'; change it first",
+			at->entry->m.name, name);
 	registry_refuse_channel_secret(r, name, p);
 	DL_FOREACH (r->changes, change) {
 		const struct plan *plan = change_plan(change);
@@ -280,10 +279,11 @@ static void check_users(struct registry *r, const struct secret *secret, struct 
 {
 	struct filling filling = {.registry = r, .instead = secret};
 
-	for (struct registered *e = r->monitors; e && !p->total; e = e->hh.next) {
+	for (const struct reference *at = references_first(r, REFERENT_SECRET, secret->name);
+		at && !p->total; at = at->next) {
+		struct registered *e = at->entry;
 		struct problems misfits = {0};
-		if (monitor_uses_secret(&e->m, secret->name) &&
-			!fits(&filling, &e->m, "", &misfits))
+		if (!fits(&filling, &e->m, "", &misfits))
 			problems_add(p, "value", "does not fit into monitor '%s': %s: %s",
 				e->m.name, misfits.item[0].path, misfits.item[0].message);
 	}
