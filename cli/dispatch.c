@@ -11,7 +11,7 @@
 
 bool cli_is_noun(const char *word)
 {
-	for (const struct command *c = commands; c->noun; c++)
+	for (const struct command *c = cli_commands(); c->noun; c++)
 		if (strcmp(c->noun, word) == 0)
 			return true;
 	return false;
@@ -28,7 +28,7 @@ static const char *known_verb(const char *verb)
 const struct command *cli_find_command(const char *noun, const char *verb)
 {
 	verb = known_verb(verb);
-	for (const struct command *c = commands; c->noun; c++)
+	for (const struct command *c = cli_commands(); c->noun; c++)
 		if (strcmp(c->noun, noun) == 0 &&
 			(!c->verb || (verb && strcmp(c->verb, verb) == 0)))
 			return c;
@@ -37,10 +37,10 @@ const struct command *cli_find_command(const char *noun, const char *verb)
 
 int cli_unknown_word(struct cli *cli, const char *noun, const char *word)
 {
-	const char *names[64];
+	const char *names[256];
 	size_t n = 0;
 
-	for (const struct command *c = commands; c->noun && n < ARRAY_LEN(names); c++) {
+	for (const struct command *c = cli_commands(); c->noun && n < ARRAY_LEN(names); c++) {
 		if (!noun)
 			names[n++] = c->noun;
 		else if (strcmp(noun, c->noun) == 0)
@@ -117,7 +117,7 @@ static int run_command(struct cli *cli, const struct command *command, struct ar
 	}
 	int status = take_globals(cli, args);
 	if (status == CLI_OK)
-		status = command->run(cli, args);
+		status = command->run ? command->run(cli, args) : plain_run(cli, command, args);
 	client_close(cli->client);
 	return status;
 }
@@ -144,7 +144,6 @@ int cli_main(int argc, char *const *argv, FILE *out, FILE *err)
 	const char *why;
 	int at = 1, read;
 
-	monitor_add_prepare();
 	read = args_parse(&args, NULL, global_options, argc - 1, argv + 1, true, &why);
 	if (read == -1)
 		return cli_usage(&cli, "%s; 'quorate --help' shows what there is", why);

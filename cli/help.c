@@ -29,7 +29,7 @@ void help_all(FILE *out)
 	fputs("quorate: the command line of a quorate coordinator\n\nusage: quorate [options] "
 	      "COMMAND\n",
 		out);
-	for (const struct command *c = commands; c->noun; c++) {
+	for (const struct command *c = cli_commands(); c->noun; c++) {
 		if (strcmp(before, c->noun) != 0 && (c->verb || *before == '\0'))
 			fputc('\n', out);
 		print_line(out, c);
@@ -42,7 +42,7 @@ void help_all(FILE *out)
 
 void help_noun(FILE *out, const char *noun)
 {
-	for (const struct command *c = commands; c->noun; c++)
+	for (const struct command *c = cli_commands(); c->noun; c++)
 		if (strcmp(c->noun, noun) == 0)
 			print_line(out, c);
 }
@@ -62,7 +62,7 @@ void help_command(FILE *out, const struct command *c)
 	args_help(out, global_options);
 }
 
-int command_help(struct cli *cli, const struct args *args)
+static int command_help(struct cli *cli, const struct args *args)
 {
 	const char *noun = args->n_operands > 0 ? args->operand[0] : NULL;
 	const char *verb = args->n_operands > 1 ? args->operand[1] : NULL;
@@ -84,3 +84,11 @@ int command_help(struct cli *cli, const struct args *args)
 	return verb && cli_is_noun(noun) ? cli_unknown_word(cli, noun, verb)
 					 : cli_unknown_word(cli, NULL, noun);
 }
+
+/* ---- the command line */
+
+const struct command help_commands[] = {
+	{"help", NULL, "[COMMAND]", 0, 2, .run = command_help,
+		.summary = "List all commands, or show the help of one"},
+	{0},
+};

@@ -73,7 +73,7 @@ void evidence_alerts(struct cli *cli, const json_t *alerts)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_alert_list(struct cli *cli, const struct args *args)
+static int command_alert_list(struct cli *cli, const struct args *args)
 {
 	const char *limit = args_value(args, "limit");
 	long max = limit ? strtol(limit, NULL, 10) : LIST_DEFAULT;
@@ -241,7 +241,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	evidence_print_paths(cli, value_at(alert, "paths"));
 }
 
-int command_alert_show(struct cli *cli, const struct args *args)
+static int command_alert_show(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/alerts/%s", args->operand[0]);
@@ -258,3 +258,24 @@ int command_alert_show(struct cli *cli, const struct args *args)
 	free(path);
 	return failed ? CLI_FAILED : CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option alert_list_options[] = {
+	{"state", 0, "STATE", "open or closed; default: both"},
+	{"kind", 0, "KIND",
+		"only alerts of this kind: down, slow, certificate, loss, value, failures, "
+		"regional, undetermined, flapping, probe"},
+	{"monitor", 0, "MONITOR", "only alerts of this monitor: its ID, external_id or name"},
+	{"digest", 0, "ID", "only the alerts of a digest: the ID in its link"},
+	{"limit", 0, "N", "show the newest N; default: 50"},
+	{0},
+};
+
+const struct command alert_commands[] = {
+	{"alert", "list", .options = alert_list_options, .run = command_alert_list,
+		.summary = "List alerts, newest first"},
+	{"alert", "show", "CASE", 1, 1, .run = command_alert_show,
+		.summary = "Show an alert with its evidence"},
+	{0},
+};

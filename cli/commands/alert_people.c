@@ -40,7 +40,7 @@ static int tell(struct cli *cli, json_t *alert, const char *sentence, const char
 	return CLI_OK;
 }
 
-int command_alert_ack(struct cli *cli, const struct args *args)
+static int command_alert_ack(struct cli *cli, const struct args *args)
 {
 	json_t *alert =
 		act(cli, "/api/v1/alerts/%s/ack", args->operand[0], args_value(args, "comment"));
@@ -48,14 +48,14 @@ int command_alert_ack(struct cli *cli, const struct args *args)
 	return tell(cli, alert, "is acknowledged", "acknowledged_by");
 }
 
-int command_alert_comment(struct cli *cli, const struct args *args)
+static int command_alert_comment(struct cli *cli, const struct args *args)
 {
 	json_t *alert = act(cli, "/api/v1/alerts/%s/comment", args->operand[0], args->operand[1]);
 
 	return tell(cli, alert, "has your comment", "");
 }
 
-int command_alert_close(struct cli *cli, const struct args *args)
+static int command_alert_close(struct cli *cli, const struct args *args)
 {
 	json_t *alert =
 		act(cli, "/api/v1/alerts/%s/close", args->operand[0], args_value(args, "comment"));
@@ -63,10 +63,37 @@ int command_alert_close(struct cli *cli, const struct args *args)
 	return tell(cli, alert, "is closed", "closed_by");
 }
 
-int command_alert_reopen(struct cli *cli, const struct args *args)
+static int command_alert_reopen(struct cli *cli, const struct args *args)
 {
 	json_t *alert =
 		act(cli, "/api/v1/alerts/%s/reopen", args->operand[0], args_value(args, "comment"));
 
 	return tell(cli, alert, "is open", "reopened_by");
 }
+
+/* ---- the command line */
+
+static const struct cli_option alert_note_options[] = {
+	{"comment", 0, "TEXT", "add a comment"},
+	{0},
+};
+
+const struct command alert_people_commands[] = {
+	{"alert", "ack", "CASE", 1, 1, .options = alert_note_options, .run = command_alert_ack,
+		.summary = "Acknowledge an alert; its channels are notified once",
+		.details =
+			"The name of the API key is recorded. The alert stays open until the quorum "
+			"closes it."},
+	{"alert", "comment", "CASE TEXT", 2, 2, .run = command_alert_comment,
+		.summary = "Add a comment to an alert; its channels are notified"},
+	{"alert", "close", "CASE", 1, 1, .options = alert_note_options, .run = command_alert_close,
+		.summary = "Close an alert manually while its cause persists",
+		.details =
+			"A new alert opens only if the cause ends and returns, or gets worse: a monitor "
+			"that is down must be up once. Until then, 'quorate alert reopen' undoes the "
+			"close."},
+	{"alert", "reopen", "CASE", 1, 1, .options = alert_note_options,
+		.run = command_alert_reopen, .summary = "Undo a manual close or an acknowledgement",
+		.details = "Rejected once the cause has ended: a new alert opens if it returns."},
+	{0},
+};

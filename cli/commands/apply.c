@@ -228,7 +228,7 @@ static void read_files(struct files *files, const struct args *args)
 	files_check(files);
 }
 
-int command_apply(struct cli *cli, const struct args *args)
+static int command_apply(struct cli *cli, const struct args *args)
 {
 	struct files *files;
 	int status;
@@ -248,3 +248,27 @@ int command_apply(struct cli *cli, const struct args *args)
 	files_free(files);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option apply_options[] = {
+	{"file", 'f', "FILE",
+		"a file, or a directory of files; - is standard input; may be repeated"},
+	{"dry-run", 'n', NULL, "show what would change, and change nothing"},
+	{"source", 0, "NAME", "the origin of these files, for example the name of a repository"},
+	{"prune", 0, NULL,
+		"remove monitors that were applied with this --source and are not in the files any "
+		"more"},
+	{"prune-max", 0, "N", "remove at most N; default: 10% of the source's monitors, or 10"},
+	{0},
+};
+
+const struct command apply_commands[] = {
+	{"apply", NULL, "-f FILE...", 0, ARGS_MAX, .options = apply_options, .run = command_apply,
+		.summary = "Create or update the objects in files, and show the changes",
+		.details =
+			"All files together are one change: everything is applied, or nothing. Monitors "
+			"that are not in the files stay, but for --prune.\n"
+			"Lines begin with + (created), ~ (updated), - (removed) or = (unchanged)."},
+	{0},
+};

@@ -58,7 +58,7 @@ static void print_entry(struct cli *cli, const json_t *entry)
 	print_changes(cli, entry);
 }
 
-int command_audit(struct cli *cli, const struct args *args)
+static int command_audit(struct cli *cli, const struct args *args)
 {
 	const char *limit = args_value(args, "limit");
 	long max = limit ? strtol(limit, NULL, 10) : LIST_DEFAULT;
@@ -88,3 +88,18 @@ int command_audit(struct cli *cli, const struct args *args)
 	json_decref(list);
 	return CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option audit_options[] = {
+	{"monitor", 0, "MONITOR", "only changes of this monitor: its name, external_id or id"},
+	{"org", 0, "ORG", "only changes in this organization"},
+	{"limit", 0, "N", "show the newest N; default: 50"},
+	{0},
+};
+
+const struct command audit_commands[] = {
+	{"audit", NULL, .options = audit_options, .run = command_audit,
+		.summary = "Show the audit log, with old and new values"},
+	{0},
+};

@@ -23,7 +23,7 @@ static void print_answer(struct cli *cli, const json_t *answer)
 			value_text(answer, "channel", "?"));
 }
 
-int command_channel_test(struct cli *cli, const struct args *args)
+static int command_channel_test(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/channels/%s/test", args->operand[0]);
@@ -94,7 +94,7 @@ static void print_texts(struct cli *cli, const json_t *answer)
 		text_printf(cli->out, "\n%s\n", html);
 }
 
-int command_template_preview(struct cli *cli, const struct args *args)
+static int command_template_preview(struct cli *cli, const struct args *args)
 {
 	const char *case_id = args_value(args, "case");
 	json_t *request = NULL, *answer = NULL;
@@ -121,3 +121,28 @@ int command_template_preview(struct cli *cli, const struct args *args)
 	free(path);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option template_options[] = {
+	{"case", 0, "CASE", "the alert to render (required)"},
+	{"channel", 0, "NAME", "use the templates of this channel: NAME or ORG/NAME"},
+	{"text", 0, "FILE", "a template for the text"},
+	{"subject", 0, "TEMPLATE", "a template for the email subject"},
+	{"html", 0, "FILE", "a template for HTML email"},
+	{"lang", 0, "LANGUAGE", "en or ja"},
+	{"audience", 0, "WHO", "operator or customer"},
+	{0},
+};
+
+const struct command channel_commands[] = {
+	{"channel", "test", "NAME", 1, 1, .run = command_channel_test,
+		.summary = "Send a test message through a channel and show the response",
+		.details =
+			"The channel is from coordinator.yml or belongs to an organization. The message "
+			"is not retried."},
+	{"template", "preview", .options = template_options, .run = command_template_preview,
+		.summary = "Render the message for an alert with a channel's templates or new ones",
+		.details = "  quorate template preview --case K7F-2QX --text message.txt"},
+	{0},
+};

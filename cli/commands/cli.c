@@ -4,6 +4,7 @@
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
+#include "proto/schema/yaml.h"
 #include "quorate/duration.h"
 
 #include <errno.h>
@@ -62,6 +63,20 @@ int cli_print_json(struct cli *cli, const json_t *document)
 {
 	text_print_json(cli->out, document, JSON_INDENT(2));
 	fputc('\n', cli->out);
+	return CLI_OK;
+}
+
+void cli_print_yaml(struct cli *cli, const json_t *document)
+{
+	yaml_write(document, cli->out);
+}
+
+int cli_print(struct cli *cli, const json_t *document,
+	void (*print)(struct cli *cli, const json_t *document))
+{
+	if (cli->json)
+		return cli_print_json(cli, document);
+	print(cli, document);
 	return CLI_OK;
 }
 

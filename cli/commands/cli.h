@@ -34,17 +34,45 @@ struct cli {
 	struct habits *habits;
 };
 
+struct table;
+
+/* A command. Its row is in the file of its noun, and commands.c lists these files. */
 struct command {
 	const char *noun, *verb; /* verb NULL: the command is the noun alone */
 	const char *operands;    /* for the usage line: "NAME"; NULL: none */
 	int min_operands, max_operands;
 	const struct cli_option *options; /* NULL: none */
-	int (*run)(struct cli *cli, const struct args *args);
 	const char *summary;
 	const char *details; /* more lines for --help; NULL: none */
+	int (*run)(struct cli *cli, const struct args *args); /* NULL: a plain command */
+
+	/* A plain command is one request, such as "DELETE /regions/%s", with its operand for "%s".
+	 * One of the following shows the response; without any, it is printed as JSON. */
+	const char *call;
+	const char *done; /* a message, with the operand for "%s" */
+	void (*print)(struct cli *cli, const json_t *response);
+	const char *const *columns; /* of a list, with add_row() for each item */
+	void (*add_row)(struct table *t, const json_t *item);
+	const char *empty; /* the message for a list without items; may be NULL */
 };
 
-extern const struct command commands[]; /* in the order of the help; ends with noun NULL */
+struct noun {
+	const char *name, *summary;
+	const char *topic; /* the heading of this noun and the following ones; else NULL */
+};
+
+extern const struct noun cli_nouns[]; /* in the order of the help; ends with name NULL */
+/* All commands in the order of the help; ends with noun NULL. */
+const struct command *cli_commands(void);
+extern const struct command alert_commands[], alert_people_commands[], apply_commands[],
+	audit_commands[], channel_commands[], coordinator_commands[], deadletter_commands[],
+	discover_commands[], door_commands[], explain_commands[], export_commands[],
+	follow_commands[], help_commands[], history_commands[], import_commands[], key_commands[],
+	login_commands[], maintenance_commands[], monitor_add_commands[], monitor_commands[],
+	objective_commands[], org_commands[], person_commands[], probe_commands[],
+	probe_show_commands[], receivers_commands[], region_commands[], rehearse_commands[],
+	report_commands[], route_commands[], secret_commands[], status_commands[],
+	status_page_commands[];
 extern const struct cli_option global_options[];
 
 /* Other words for a verb, for all nouns that have it. The help does not list them. */
@@ -62,11 +90,13 @@ int cli_unknown_word(struct cli *cli, const char *noun, const char *word);
 /* Runs the whole program. OUT and ERR are borrowed. */
 int cli_main(int argc, char *const *argv, FILE *out, FILE *err);
 
+/* ---- plain.c */
+int plain_run(struct cli *cli, const struct command *command, const struct args *args);
+
 /* ---- help.c */
 void help_all(FILE *out);
 void help_noun(FILE *out, const char *noun);
 void help_command(FILE *out, const struct command *command);
-int command_help(struct cli *cli, const struct args *args);
 
 /* The connection to the coordinator, by the options and the environment; borrowed. NULL after
  * saying what is wrong. */
@@ -84,6 +114,10 @@ bool cli_read_instant(
 
 /* Prints a document of the API as JSON to OUT. Returns CLI_OK. */
 int cli_print_json(struct cli *cli, const json_t *document);
+void cli_print_yaml(struct cli *cli, const json_t *document);
+/* Prints DOCUMENT in the format of --output: as a table, that is with PRINT. Returns CLI_OK. */
+int cli_print(struct cli *cli, const json_t *document,
+	void (*print)(struct cli *cli, const json_t *document));
 /* Prints "quorate: warning: [NAME: ]PATH: MESSAGE" to ERR for each member of "warnings" in
  * OBJECT. */
 void cli_print_warnings(struct cli *cli, const char *name, const json_t *object);
@@ -95,104 +129,25 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save);
  * bytes, at most ROOM, or -1 and errno. */
 ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t room);
 
-int command_login(struct cli *cli, const struct args *args);
-int command_logout(struct cli *cli, const struct args *args);
-int command_dashboard(struct cli *cli, const struct args *args);
-int command_monitor_add(struct cli *cli, const struct args *args);
-int command_monitor_list(struct cli *cli, const struct args *args);
-int command_monitor_show(struct cli *cli, const struct args *args);
-int command_monitor_heartbeat(struct cli *cli, const struct args *args);
-int command_monitor_pause(struct cli *cli, const struct args *args);
-int command_monitor_resume(struct cli *cli, const struct args *args);
-int command_monitor_remove(struct cli *cli, const struct args *args);
-int command_probe_add(struct cli *cli, const struct args *args);
-int command_probe_list(struct cli *cli, const struct args *args);
-int command_probe_show(struct cli *cli, const struct args *args);
-int command_probe_revoke(struct cli *cli, const struct args *args);
-int command_probe_token(struct cli *cli, const struct args *args);
-int command_probe_drain(struct cli *cli, const struct args *args);
-int command_probe_undrain(struct cli *cli, const struct args *args);
-int command_probe_remove(struct cli *cli, const struct args *args);
-int command_coordinator_list(struct cli *cli, const struct args *args);
-int command_coordinator_drain(struct cli *cli, const struct args *args);
-int command_door_show(struct cli *cli, const struct args *args);
-int command_door_certificate(struct cli *cli, const struct args *args);
-int command_door_rotate(struct cli *cli, const struct args *args);
-int command_region_add(struct cli *cli, const struct args *args);
-int command_region_list(struct cli *cli, const struct args *args);
-int command_person_export(struct cli *cli, const struct args *args);
-int command_person_forget(struct cli *cli, const struct args *args);
-int command_audit(struct cli *cli, const struct args *args);
-int command_report_availability(struct cli *cli, const struct args *args);
-int command_report_exclude(struct cli *cli, const struct args *args);
-int command_report_excluded(struct cli *cli, const struct args *args);
-int command_report_include(struct cli *cli, const struct args *args);
-int command_org_add(struct cli *cli, const struct args *args);
-int command_org_list(struct cli *cli, const struct args *args);
-int command_org_show(struct cli *cli, const struct args *args);
-int command_org_set(struct cli *cli, const struct args *args);
-int command_org_remove(struct cli *cli, const struct args *args);
-int command_region_remove(struct cli *cli, const struct args *args);
+/* The options with which cli_coverage() selects monitors. */
+#define MAINTENANCE_SCOPE                                                                          \
+	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                    \
+		{"label", 0, "NAME=VALUE",                                                         \
+			"monitors with this label; may be repeated, and all must match"},          \
+		{"org", 0, "ORG", "all monitors of this organization"},                            \
+	{                                                                                          \
+		"reason", 0, "TEXT", "the reason"                                                  \
+	}
 /* The body of a request about monitors and a time, from the options. NULL: what is wrong was said. */
 json_t *cli_coverage(struct cli *cli, const struct args *args);
 /* For which monitors something is: "shop, blog; service checkout; label team=web; of acme". The caller frees it. */
 char *cli_coverage_words(const json_t *object);
-int command_objective_add(struct cli *cli, const struct args *args);
-int command_objective_list(struct cli *cli, const struct args *args);
-int command_objective_show(struct cli *cli, const struct args *args);
-int command_objective_remove(struct cli *cli, const struct args *args);
-int command_maintenance_start(struct cli *cli, const struct args *args);
-int command_maintenance_add(struct cli *cli, const struct args *args);
-int command_maintenance_end(struct cli *cli, const struct args *args);
-int command_maintenance_list(struct cli *cli, const struct args *args);
-int command_maintenance_remove(struct cli *cli, const struct args *args);
-int command_alert_list(struct cli *cli, const struct args *args);
-int command_alert_show(struct cli *cli, const struct args *args);
-int command_alert_ack(struct cli *cli, const struct args *args);
-int command_alert_comment(struct cli *cli, const struct args *args);
-int command_alert_close(struct cli *cli, const struct args *args);
-int command_alert_reopen(struct cli *cli, const struct args *args);
-int command_alert_follow(struct cli *cli, const struct args *args);
 /* ---- print/deliveries.c */
 /* Prints what became of the messages about ALERT; nothing if there are none. */
 void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert);
 /* Says if ALERT reaches nobody, or does not escalate. */
 void cli_print_routing(struct cli *cli, const json_t *alert);
 
-int command_channel_test(struct cli *cli, const struct args *args);
-int command_template_preview(struct cli *cli, const struct args *args);
-int command_channel_add(struct cli *cli, const struct args *args);
-int command_channel_list(struct cli *cli, const struct args *args);
-int command_channel_remove(struct cli *cli, const struct args *args);
-int command_group_add(struct cli *cli, const struct args *args);
-int command_group_remove(struct cli *cli, const struct args *args);
-int command_route_add(struct cli *cli, const struct args *args);
-int command_route_list(struct cli *cli, const struct args *args);
-int command_route_explain(struct cli *cli, const struct args *args);
-int command_route_remove(struct cli *cli, const struct args *args);
-int command_rota_add(struct cli *cli, const struct args *args);
-int command_rota_list(struct cli *cli, const struct args *args);
-int command_rota_show(struct cli *cli, const struct args *args);
-int command_rota_take(struct cli *cli, const struct args *args);
-int command_rota_cancel(struct cli *cli, const struct args *args);
-int command_rota_feed(struct cli *cli, const struct args *args);
-int command_rota_remove(struct cli *cli, const struct args *args);
-int command_deadletter_list(struct cli *cli, const struct args *args);
-int command_deadletter_send(struct cli *cli, const struct args *args);
-int command_deadletter_remove(struct cli *cli, const struct args *args);
-int command_key_add(struct cli *cli, const struct args *args);
-int command_key_list(struct cli *cli, const struct args *args);
-int command_key_remove(struct cli *cli, const struct args *args);
-int command_secret_set(struct cli *cli, const struct args *args);
-int command_secret_list(struct cli *cli, const struct args *args);
-int command_secret_remove(struct cli *cli, const struct args *args);
-int command_status_page_add(struct cli *cli, const struct args *args);
-int command_status_page_list(struct cli *cli, const struct args *args);
-int command_status_page_show(struct cli *cli, const struct args *args);
-int command_status_page_set(struct cli *cli, const struct args *args);
-int command_status_page_remove(struct cli *cli, const struct args *args);
-int command_status_page_notice(struct cli *cli, const struct args *args);
-int command_status_page_export(struct cli *cli, const struct args *args);
 struct files;
 /* Brings the status pages of FILES to the coordinator, one after the other. */
 int status_pages_apply(struct cli *cli, struct client *client, struct files *files, bool dry_run);
@@ -205,15 +160,6 @@ typedef int (*monitor_fn)(
 	struct cli *cli, const struct args *args, const char *monitor, const char *name);
 /* Calls FN for the monitor that ARGS names, or with --yes for all that its filter chooses. DONE: "paused". */
 int monitor_each(struct cli *cli, const struct args *args, const char *done, monitor_fn fn);
-
-int command_apply(struct cli *cli, const struct args *args);
-int command_export(struct cli *cli, const struct args *args);
-int command_import(struct cli *cli, const struct args *args);
-int command_discover(struct cli *cli, const struct args *args);
-int command_status(struct cli *cli, const struct args *args);
-int command_history(struct cli *cli, const struct args *args);
-int command_rehearse(struct cli *cli, const struct args *args);
-int command_explain(struct cli *cli, const struct args *args);
 
 extern struct cli_option monitor_add_options[]; /* filled by monitor_add_prepare() */
 void monitor_add_prepare(void);

@@ -26,27 +26,8 @@ static void add_row(struct table *t, const json_t *one)
 	table_add(t, value_text(one, "obstacle", NULL));
 }
 
-int command_coordinator_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {
-		"ADDRESS", "VERSION", "STATE", "SINCE", "HEARD", "CANNOT TAKE OVER", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *one;
-	size_t i;
-
-	if (!client || client_list(client, PATH, 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, one)
-			add_row(t, one);
-		table_print(t, cli->out, cli->color, 0);
-	}
-	json_decref(list);
-	return CLI_OK;
-}
+static const char *const columns[] = {
+	"ADDRESS", "VERSION", "STATE", "SINCE", "HEARD", "CANNOT TAKE OVER", NULL};
 
 /* Whether the coordinator at ADDRESS works now. While nobody does, there is no answer. */
 static bool works(struct client *client, const char *address)
@@ -80,7 +61,7 @@ static bool await(struct cli *cli, const char *address)
 	return found;
 }
 
-int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
+static int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
 {
 	struct client *client = cli_client(cli);
 	json_t *answer = NULL;
@@ -103,3 +84,16 @@ int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
 	json_decref(answer);
 	return status;
 }
+
+/* ---- the command line */
+
+const struct command coordinator_commands[] = {
+	{"coordinator", "list", .call = "GET /coordinators", .columns = columns, .add_row = add_row,
+		.summary = "List the active coordinator and its standbys"},
+	{"coordinator", "drain", .run = command_coordinator_drain,
+		.summary = "Fail over from the active coordinator to a standby",
+		.details =
+			"Pending notifications are delivered first, so that none is sent twice. Rejected "
+			"if no standby can take over."},
+	{0},
+};

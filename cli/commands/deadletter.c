@@ -43,7 +43,7 @@ static void print_letters(struct cli *cli, const json_t *items)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_deadletter_list(struct cli *cli, const struct args *args)
+static int command_deadletter_list(struct cli *cli, const struct args *args)
 {
 	const char *channel = args_value(args, "channel");
 	struct client *client = cli_client(cli);
@@ -93,12 +93,34 @@ static int treat(struct cli *cli, const struct args *args, const char *method, c
 	return failed ? CLI_FAILED : CLI_OK;
 }
 
-int command_deadletter_send(struct cli *cli, const struct args *args)
+static int command_deadletter_send(struct cli *cli, const struct args *args)
 {
 	return treat(cli, args, "POST", "/api/v1/deadletters/send", "that are sent again");
 }
 
-int command_deadletter_remove(struct cli *cli, const struct args *args)
+static int command_deadletter_remove(struct cli *cli, const struct args *args)
 {
 	return treat(cli, args, "DELETE", "/api/v1/deadletters", "removed");
 }
+
+/* ---- the command line */
+
+static const struct cli_option deadletter_options[] = {
+	{"channel", 0, "NAME", "all messages of this channel"},
+	{0},
+};
+
+const struct command deadletter_commands[] = {
+	{"deadletter", "list", .options = deadletter_options, .run = command_deadletter_list,
+		.summary = "List undeliverable messages, newest first"},
+	{"deadletter", "send", "[KEY]", 0, 1, .options = deadletter_options,
+		.run = command_deadletter_send,
+		.summary = "Resend an undeliverable message, or all of a channel",
+		.details =
+			"  quorate deadletter send --channel chat\n\n"
+			"A message keeps its webhook-id, so that receivers can detect duplicates."},
+	{"deadletter", "remove", "[KEY]", 0, 1, .options = deadletter_options,
+		.run = command_deadletter_remove,
+		.summary = "Remove an undeliverable message, or all of a channel"},
+	{0},
+};

@@ -7,32 +7,17 @@
 
 #include <string.h>
 
-static int print_door(struct cli *cli, const json_t *door)
+static void print_door(struct cli *cli, const json_t *door)
 {
-	if (cli->json)
-		return cli_print_json(cli, door);
 	evidence_line(cli, "port", value_text(door, "port", NULL));
 	evidence_line(cli, "pin", value_text(door, "pin", NULL));
 	evidence_line(cli, "next", value_text(door, "next_pin", "none: the certificate is yours"));
 	if (value_text(door, "public_pin", NULL))
 		evidence_line(cli, "public", value_text(door, "public_pin", NULL));
 	evidence_list(cli, "unaware", value_at(door, "unaware"));
-	return CLI_OK;
 }
 
-int command_door_show(struct cli *cli, const struct args *args UNUSED)
-{
-	struct client *client = cli_client(cli);
-	json_t *door = NULL;
-	int status = CLI_FAILED;
-
-	if (client && client_call(client, "GET", "/api/v1/door", NULL, &door) == 0)
-		status = print_door(cli, door);
-	json_decref(door);
-	return status;
-}
-
-int command_door_certificate(struct cli *cli, const struct args *args UNUSED)
+static int command_door_certificate(struct cli *cli, const struct args *args UNUSED)
 {
 	struct client *client = cli_client(cli);
 	json_t *door = NULL;
@@ -49,7 +34,7 @@ int command_door_certificate(struct cli *cli, const struct args *args UNUSED)
 	return CLI_OK;
 }
 
-int command_door_rotate(struct cli *cli, const struct args *args)
+static int command_door_rotate(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	const char *path =
@@ -58,7 +43,7 @@ int command_door_rotate(struct cli *cli, const struct args *args)
 	int status = CLI_FAILED;
 
 	if (client && client_call(client, "POST", path, NULL, &door) == 0) {
-		status = print_door(cli, door);
+		status = cli_print(cli, door, print_door);
 		cli_note(cli,
 			"The door has the next key now. Probes that are connected learn the one "
 			"after it within seconds.");
@@ -66,3 +51,23 @@ int command_door_rotate(struct cli *cli, const struct args *args)
 	json_decref(door);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option door_rotate_options[] = {
+	{"force", 0, NULL, "rotate even if probes that lack the next key must join again"},
+	{0},
+};
+
+const struct command door_commands[] = {
+	{"door", "show", .call = "GET /door", .print = print_door,
+		.summary =
+			"Show the current and next key pins, and the probes that lack the next one"},
+	{"door", "certificate", .run = command_door_certificate,
+		.summary = "Print the current certificate, for clients that need a CA file",
+		.details = "Its name is 'quorate', regardless of the coordinator's address."},
+	{"door", "rotate", .options = door_rotate_options, .run = command_door_rotate,
+		.summary = "Rotate to the next key; probes that have its pin stay connected",
+		.details = "Rejected while any joined probe lacks the next pin."},
+	{0},
+};

@@ -239,7 +239,7 @@ static int explain(struct cli *cli, const struct args *args, const char *format,
 	return status == 200 ? 0 : -1;
 }
 
-int command_explain(struct cli *cli, const struct args *args)
+static int command_explain(struct cli *cli, const struct args *args)
 {
 	static const char monitor[] = "/api/v1/monitors/%s/explain";
 	static const char alert[] = "/api/v1/alerts/%s/explain";
@@ -261,3 +261,23 @@ int command_explain(struct cli *cli, const struct args *args)
 		cli_fail(cli, "there is neither an alert nor a monitor '%s'", name);
 	return failed ? CLI_FAILED : CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option explain_options[] = {
+	{"audience", 0, "AUDIENCE",
+		"operator (default), or customer, which hides probes, people and other tenants"},
+	{"lang", 0, "LANG", "the language of the reasons: en (default) or ja"},
+	{0},
+};
+
+const struct command explain_commands[] = {
+	{"explain", NULL, "MONITOR|CASE", 1, 1, .options = explain_options, .run = command_explain,
+		.summary = "Explain the state of a monitor, or why an alert opened and closed",
+		.details =
+			"For a monitor: each vote with its age and whether it counts, the rule, the "
+			"decision, what would change it, and what is suppressed until when.\n"
+			"For an alert, even a closed one: the votes that opened, changed and closed it, "
+			"and the events in between."},
+	{0},
+};

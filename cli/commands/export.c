@@ -64,7 +64,7 @@ static json_t *sorted(const json_t *items, const char *organization)
 	return out;
 }
 
-int command_export(struct cli *cli, const struct args *args)
+static int command_export(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	json_t *list, *file;
@@ -81,3 +81,19 @@ int command_export(struct cli *cli, const struct args *args)
 	json_decref(list);
 	return CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option export_options[] = {
+	{"org", 0, "ORG", "only monitors of this organization"},
+	{0},
+};
+
+const struct command export_commands[] = {
+	{"export", NULL, .options = export_options, .run = command_export,
+		.summary = "Write all monitors as a file that 'quorate apply' reads",
+		.details =
+			"Applied again, the file changes nothing. Credentials that stand in monitors are "
+			"[redacted]: this coordinator keeps them, another one needs them as secrets."},
+	{0},
+};

@@ -191,7 +191,7 @@ static int follow(struct follow *f, struct client *client, struct sse *sse)
 	}
 }
 
-int command_alert_follow(struct cli *cli, const struct args *args)
+static int command_alert_follow(struct cli *cli, const struct args *args)
 {
 	const char *count = args_value(args, "count"), *after = args_value(args, "after"),
 		   *program = args_value(args, "exec");
@@ -221,3 +221,22 @@ int command_alert_follow(struct cli *cli, const struct args *args)
 	sse_clear(&sse);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option alert_follow_options[] = {
+	{"after", 0, "ID", "start after the event with this ID instead of now; 0: from the oldest"},
+	{"count", 0, "N", "exit after N events"},
+	{"exec", 0, "PROGRAM",
+		"run this program for each event, with the event as JSON on its standard input"},
+	{0},
+};
+
+const struct command follow_commands[] = {
+	{"alert", "follow", .options = alert_follow_options, .run = command_alert_follow,
+		.summary = "Stream alert events, one per line",
+		.details =
+			"Reconnects automatically without losing events. With -o json, each line is one "
+			"event."},
+	{0},
+};

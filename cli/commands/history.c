@@ -113,7 +113,7 @@ static void print_states(struct cli *cli, const json_t *states)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_history(struct cli *cli, const struct args *args)
+static int command_history(struct cli *cli, const struct args *args)
 {
 	const char *step = args_value(args, "step"), *measure = args_value(args, "measure");
 	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE], *path;
@@ -152,3 +152,28 @@ int command_history(struct cli *cli, const struct args *args)
 	json_decref(history);
 	return CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option history_options[] = {
+	{"from", 0, "TIME", "start: a time, or a duration before now, such as 90d; default: 1d"},
+	{"to", 0, "TIME", "end, in the same format; default: now"},
+	{"step", 0, "DURATION", "the period of each row: 5m, 1h, 1d; default: at most 60 rows"},
+	{"phase", 0, "PHASE",
+		"the phase to show times for: response (default), resolve, connect, tls, "
+		"first_byte or transfer"},
+	{"measure", 0, "NAME",
+		"show the average and range of this metric of a program, such as time"},
+	{0},
+};
+
+const struct command history_commands[] = {
+	{"history", NULL, "MONITOR", 1, 1, .options = history_options, .run = command_history,
+		.summary = "Show past results, response times and states of a monitor, by region",
+		.details =
+			"  quorate history shop --from 90d --step 1d\n\n"
+			"VERDICT is the worst in the period of a row. P50 is the median and P95 the 95th "
+			"percentile. Daily data is kept forever, hourly data for 400 days, and finer data"
+			" as long as raw results."},
+	{0},
+};

@@ -132,7 +132,7 @@ static int refuse_format(struct cli *cli, const char *format)
 	return CLI_USAGE;
 }
 
-int command_import(struct cli *cli, const struct args *args)
+static int command_import(struct cli *cli, const struct args *args)
 {
 	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
 	const struct import_options options = {
@@ -157,3 +157,33 @@ int command_import(struct cli *cli, const struct args *args)
 	import_free(im);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option import_options[] = {
+	{"save", 'o', "FILE", "write the monitors to FILE; default: standard output"},
+	{"report", 0, "FILE",
+		"write the report to FILE, with the names of all monitors; default: standard "
+		"error"},
+	{"secrets", 0, "FILE",
+		"write the credentials to the new FILE (0600) as a shell script; default: omit "
+		"them"},
+	{"org", 0, "ORG", "the organization that the monitors belong to"},
+	{"zone", 0, "ZONE",
+		"the time zone of the other system, for its maintenance windows: Asia/Tokyo; "
+		"default UTC"},
+	{0},
+};
+
+const struct command import_commands[] = {
+	{"import", NULL, "FORMAT FILE...", 2, ARGS_MAX, .options = import_options,
+		.run = command_import,
+		.summary =
+			"Convert the configuration of another system to a file for 'quorate apply'",
+		.details =
+			"  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n\n"
+			"FORMAT is mackerel, zabbix, gatus, uptime-kuma or blackbox.\n"
+			"The report lists how each field was converted. No coordinator is needed, and "
+			"nothing is changed."},
+	{0},
+};

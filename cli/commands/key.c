@@ -56,7 +56,7 @@ static json_t *request(const struct args *args)
 	return body;
 }
 
-int command_key_add(struct cli *cli, const struct args *args)
+static int command_key_add(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	const char *save = args_value(args, "save"), *secret;
@@ -95,34 +95,20 @@ static void add_sees(struct table *t, const json_t *key)
 	free(several);
 }
 
-int command_key_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {
-		"NAME", "ROLE", "SEES", "OWNER", "USED", "EXPIRES", "ID", NULL};
-	struct client *client = cli_client(cli);
-	char text[TEXT_SIZE];
-	json_t *list, *key;
-	size_t i;
+static const char *const columns[] = {
+	"NAME", "ROLE", "SEES", "OWNER", "USED", "EXPIRES", "ID", NULL};
 
-	if (!client || client_list(client, "/api/v1/keys", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, key) {
-			table_add(t, value_text(key, "name", NULL));
-			table_add(t, value_text(key, "role", NULL));
-			add_sees(t, key);
-			table_add(t, value_text(key, "owner", "-"));
-			table_add(t, text_ago(text, value_text(key, "used_at", NULL)));
-			table_add(t, text_ago(text, value_text(key, "expires_at", NULL)));
-			table_add(t, value_text(key, "id", NULL));
-		}
-		table_print(t, cli->out, cli->color, 0);
-	}
-	json_decref(list);
-	return CLI_OK;
+static void add_row(struct table *t, const json_t *key)
+{
+	char text[TEXT_SIZE];
+
+	table_add(t, value_text(key, "name", NULL));
+	table_add(t, value_text(key, "role", NULL));
+	add_sees(t, key);
+	table_add(t, value_text(key, "owner", "-"));
+	table_add(t, text_ago(text, value_text(key, "used_at", NULL)));
+	table_add(t, text_ago(text, value_text(key, "expires_at", NULL)));
+	table_add(t, value_text(key, "id", NULL));
 }
 
 /* Finds the id of a key by its id or name. A name is accepted only if a single key has it. Returns
@@ -160,7 +146,7 @@ static char *find_id(struct cli *cli, struct client *client, const char *name)
 	return NULL;
 }
 
-int command_key_remove(struct cli *cli, const struct args *args)
+static int command_key_remove(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *id = client ? find_id(cli, client, args->operand[0]) : NULL, *path;
@@ -178,3 +164,32 @@ int command_key_remove(struct cli *cli, const struct args *args)
 	free(id);
 	return failed ? CLI_FAILED : CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option key_add_options[] = {
+	{"role", 0, "ROLE",
+		"viewer (read-only; default), responder (also handles alerts and maintenance), "
+		"editor (also changes monitors), admin (also manages keys and secrets) or "
+		"operator (everything)"},
+	{"org", 0, "ORG", "restrict it to this organization; may be repeated; default: all"},
+	{"owner", 0, "NAME", "the person responsible for the key"},
+	{"user", 0, "NAME", "the single sign-on user name that the proxy sends"},
+	{"purpose", 0, "TEXT", "the purpose of the key"},
+	{"expires", 0, "TIME",
+		"expiry: a duration such as 90d, or a time such as 2027-03-31T00:00:00Z"},
+	{"network", 0, "CIDR",
+		"allow it only from this network, for example 192.0.2.0/24; may be repeated"},
+	{"save", 0, "FILE", "write the key to the new FILE (0600) instead of printing it"},
+	{0},
+};
+
+const struct command key_commands[] = {
+	{"key", "add", "NAME", 1, 1, .options = key_add_options, .run = command_key_add,
+		.summary = "Create an API key"},
+	{"key", "list", .call = "GET /keys", .columns = columns, .add_row = add_row,
+		.summary = "List API keys, without their secrets"},
+	{"key", "remove", "KEY", 1, 1, .run = command_key_remove,
+		.summary = "Remove an API key by ID or name"},
+	{0},
+};

@@ -72,7 +72,7 @@ static int read_key(struct cli *cli, char key[KEY_ROOM])
 	return CLI_OK;
 }
 
-int command_login(struct cli *cli, const struct args *args)
+static int command_login(struct cli *cli, const struct args *args)
 {
 	struct client_options options = cli->connection;
 	struct client *stranger;
@@ -99,7 +99,7 @@ int command_login(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_logout(struct cli *cli, const struct args *args UNUSED)
+static int command_logout(struct cli *cli, const struct args *args UNUSED)
 {
 	enum login_found found = login_remove(cli->err);
 
@@ -111,20 +111,27 @@ int command_logout(struct cli *cli, const struct args *args UNUSED)
 	return CLI_OK;
 }
 
-int command_dashboard(struct cli *cli, const struct args *args UNUSED)
+static void print_link(struct cli *cli, const json_t *link)
 {
-	struct client *client = cli_client(cli);
-	json_t *link = NULL;
-
-	if (!client || client_call(client, "POST", "/api/v1/session/link", NULL, &link) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, link);
-	} else {
-		text_printf(cli->out, "%s\n", value_text(link, "url", ""));
-		cli_note(cli,
-			"Open this address in a browser within two minutes. It logs you in, once.");
-	}
-	json_decref(link);
-	return CLI_OK;
+	text_printf(cli->out, "%s\n", value_text(link, "url", ""));
+	cli_note(cli, "Open this address in a browser within two minutes. It logs you in, once.");
 }
+
+/* ---- the command line */
+
+const struct command login_commands[] = {
+	{"dashboard", NULL, .call = "POST /session/link", .print = print_link,
+		.summary = "Print a login link for the dashboard",
+		.details =
+			"The link works once, expires after two minutes, and grants the permissions of "
+			"the API key in use."},
+	{"login", NULL, "URL", 1, 2, .run = command_login,
+		.summary = "Save the URL of a coordinator and an API key for later commands",
+		.details =
+			"  quorate login https://coordinator.example.net:7443 <laptop.key\n\n"
+			"The key is read from standard input or a prompt; 'quorate key add' creates one. "
+			"If the certificate is not trusted, the error says how to accept it. Options and "
+			"environment variables override the saved login."},
+	{"logout", NULL, .run = command_logout, .summary = "Delete the saved login"},
+	{0},
+};

@@ -203,7 +203,7 @@ static int make(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_maintenance_add(struct cli *cli, const struct args *args)
+static int command_maintenance_add(struct cli *cli, const struct args *args)
 {
 	if (!args_has(args, "from") && !args_has(args, "every"))
 		return cli_usage(cli, "maintenance add: when is it? accepted: --from TIME, or "
@@ -212,7 +212,7 @@ int command_maintenance_add(struct cli *cli, const struct args *args)
 	return make(cli, args);
 }
 
-int command_maintenance_start(struct cli *cli, const struct args *args)
+static int command_maintenance_start(struct cli *cli, const struct args *args)
 {
 	if (!args_has(args, "for") && !args_has(args, "to"))
 		return cli_usage(cli, "maintenance start: how long? accepted: --for DURATION, for "
@@ -220,7 +220,7 @@ int command_maintenance_start(struct cli *cli, const struct args *args)
 	return make(cli, args);
 }
 
-int command_maintenance_end(struct cli *cli, const struct args *args)
+static int command_maintenance_end(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/maintenances/%s/end", args->operand[0]);
@@ -244,20 +244,6 @@ int command_maintenance_end(struct cli *cli, const struct args *args)
 	return failed ? CLI_FAILED : CLI_OK;
 }
 
-int command_maintenance_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/maintenances/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Maintenance %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
-
 static void add_row(struct table *t, const json_t *mt)
 {
 	char *scope = cli_coverage_words(mt), *when = when_words(mt), *window = window_words(mt);
@@ -273,27 +259,67 @@ static void add_row(struct table *t, const json_t *mt)
 	free(window);
 }
 
-int command_maintenance_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {
-		"ID", "FOR", ">MONITORS", "WHEN", "WINDOW", "REASON", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *mt;
-	size_t i;
+static const char *const columns[] = {"ID", "FOR", ">MONITORS", "WHEN", "WINDOW", "REASON", NULL};
 
-	if (!client || client_list(client, "/api/v1/maintenances", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, mt)
-			add_row(t, mt);
-		table_print(t, cli->out, cli->color, 0);
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "No maintenance is planned: quorate maintenance start "
-				      "MONITOR --for 2h");
+/* ---- the command line */
+
+#define ANNOUNCE                                                                                   \
+	{                                                                                          \
+		"announce", 0, "TEXT", "the announcement on status pages"                          \
 	}
-	json_decref(list);
-	return CLI_OK;
-}
+
+static const struct cli_option maintenance_start_options[] = {
+	MAINTENANCE_SCOPE,
+	ANNOUNCE,
+	{"for", 0, "DURATION", "duration, for example 2h"},
+	{"to", 0, "TIME", "end time instead of --for: 2026-12-24T02:00:00Z"},
+	{0},
+};
+
+static const struct cli_option maintenance_add_options[] = {
+	MAINTENANCE_SCOPE,
+	ANNOUNCE,
+	{"from", 0, "TIME", "start: 2026-12-24T02:00:00Z; with --every: the earliest start"},
+	{"to", 0, "TIME", "end; with --every: no window starts at or after this time"},
+	{"for", 0, "DURATION", "duration instead of --to, for example 2h"},
+	{"every", 0, "DAYS",
+		"recur on: day, monday ... sunday, 1 ... 31, last, first-sunday ... last-friday; "
+		"separated by commas; may be repeated"},
+	{"at", 0, "HH:MM", "with --every: the time of day"},
+	{"zone", 0, "ZONE", "with --every: the time zone, for example Asia/Tokyo; default: UTC"},
+	{0},
+};
+
+const struct command maintenance_commands[] = {
+	{"maintenance", "start", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_start_options,
+		.run = command_maintenance_start,
+		.summary = "Start a maintenance window now; no alert opens until it ends",
+		.details =
+			"  quorate maintenance start shop --for 2h --reason 'new database'\n"
+			"  quorate maintenance start --label team=web --for 30m\n\n"
+			"Checks continue, and open alerts are closed. When the window ends, each monitor "
+			"is checked again, and remaining failures raise alerts."},
+	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options,
+		.run = command_maintenance_add,
+		.summary = "Schedule a single or recurring maintenance window",
+		.details =
+			"  quorate maintenance add shop --from 2026-12-24T02:00:00+09:00 --for 2h\n"
+			"  quorate maintenance add --service checkout --every monday,thursday --at 02:00 "
+			"--zone Asia/Tokyo --for 2h\n"
+			"  quorate maintenance add --org acme --every second-tuesday --at 18:00 --for "
+			"6h\n\n"
+			"A window keeps its duration across daylight saving changes. A skipped start time"
+			" means the first time after it; a repeated one means its first occurrence."},
+	{"maintenance", "end", "ID", 1, 1, .run = command_maintenance_end,
+		.summary = "End the current maintenance window",
+		.details =
+			"ID may also be a monitor, if the maintenance covers only that one. The monitors "
+			"are checked, and remaining failures raise alerts."},
+	{"maintenance", "list", .call = "GET /maintenances", .columns = columns, .add_row = add_row,
+		.empty = "No maintenance is planned: quorate maintenance start MONITOR --for 2h",
+		.summary = "List maintenances with their current or next window"},
+	{"maintenance", "remove", "ID", 1, 1, .call = "DELETE /maintenances/%s",
+		.done = "Maintenance %s is removed.",
+		.summary = "Remove a maintenance with all its windows"},
+	{0},
+};

@@ -44,7 +44,7 @@ static void add_row(struct table *t, const json_t *m, bool organizations)
 	table_add(t, value_text(m, "service", NULL));
 }
 
-int command_monitor_list(struct cli *cli, const struct args *args)
+static int command_monitor_list(struct cli *cli, const struct args *args)
 {
 	static const char *const headers[] = {"ORGANIZATION", "NAME", "STATE", "SINCE", "TYPE",
 		"TARGET", "INTERVAL", "SERVICE", NULL};
@@ -99,7 +99,7 @@ static void print_leaves(struct cli *cli, const char *path, const json_t *value)
 	}
 }
 
-int command_monitor_show(struct cli *cli, const struct args *args)
+static int command_monitor_show(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *plain = client_path("/api/v1/monitors/%s", args->operand[0]);
@@ -152,7 +152,7 @@ static void print_heartbeat(struct cli *cli, const json_t *job)
 	print_lines(cli->out, value_text(job, "output", ""));
 }
 
-int command_monitor_heartbeat(struct cli *cli, const struct args *args)
+static int command_monitor_heartbeat(struct cli *cli, const struct args *args)
 {
 	bool renew = args_has(args, "new-address");
 	struct client *client = cli_client(cli);
@@ -213,7 +213,7 @@ static int pause_one(
 	return status;
 }
 
-int command_monitor_pause(struct cli *cli, const struct args *args)
+static int command_monitor_pause(struct cli *cli, const struct args *args)
 {
 	return monitor_each(cli, args, "paused", pause_one);
 }
@@ -233,7 +233,7 @@ static int resume_one(struct cli *cli, const struct args *args UNUSED, const cha
 	return status;
 }
 
-int command_monitor_resume(struct cli *cli, const struct args *args)
+static int command_monitor_resume(struct cli *cli, const struct args *args)
 {
 	return monitor_each(cli, args, "checked again", resume_one);
 }
@@ -253,7 +253,74 @@ static int remove_one(
 	return failed ? CLI_FAILED : CLI_OK;
 }
 
-int command_monitor_remove(struct cli *cli, const struct args *args)
+static int command_monitor_remove(struct cli *cli, const struct args *args)
 {
 	return monitor_each(cli, args, "removed", remove_one);
 }
+
+/* ---- the command line */
+
+#define MONITOR_FILTER                                                                             \
+	{"name", 0, "TEXT", "monitors whose name contains TEXT"},                                  \
+		{"service", 0, "SERVICE", "monitors of this service"},                             \
+		{"label", 0, "NAME=VALUE",                                                         \
+			"monitors with this label; NAME alone matches any value"},                 \
+		{"state", 0, "STATE", "monitors in this state, for example down"},                 \
+		{"source", 0, "NAME", "monitors from this source"},                                \
+	{                                                                                          \
+		"org", 0, "ORG", "monitors of this organization"                                   \
+	}
+
+#define YES                                                                                        \
+	{                                                                                          \
+		"yes", 'y', NULL, "confirm the change of all monitors that match the filter"       \
+	}
+
+static const struct cli_option monitor_list_options[] = {MONITOR_FILTER, {0}};
+
+static const struct cli_option monitor_show_options[] = {
+	{"effective", 0, NULL, "include all defaults"},
+	{0},
+};
+
+static const struct cli_option monitor_heartbeat_options[] = {
+	{"script", 0, NULL,
+		"print a shell script that runs a command and reports its start, exit status and "
+		"output"},
+	{"new-address", 0, NULL, "generate a new URL and invalidate the old one"},
+	{0},
+};
+
+static const struct cli_option monitor_pause_options[] = {
+	MONITOR_FILTER,
+	YES,
+	{"for", 0, "DURATION", "duration, for example 2h; default: until resumed"},
+	{"reason", 0, "TEXT", "the reason"},
+	{0},
+};
+
+static const struct cli_option monitor_choice_options[] = {MONITOR_FILTER, YES, {0}};
+
+const struct command monitor_commands[] = {
+	{"monitor", "list", .options = monitor_list_options, .run = command_monitor_list,
+		.summary = "List monitors and their states"},
+	{"monitor", "show", "MONITOR", 1, 1, .options = monitor_show_options,
+		.run = command_monitor_show, .summary = "Show a monitor"},
+	{"monitor", "heartbeat", "MONITOR", 1, 1, .options = monitor_heartbeat_options,
+		.run = command_monitor_heartbeat,
+		.summary = "Show the job status and the report URL of a heartbeat monitor",
+		.details = "The job reports with requests to the address, or a script does it:\n"
+			   "  curl -fsS -m 10 --retry 5 ADDRESS/start\n"
+			   "  curl -fsS -m 10 --retry 5 ADDRESS/$?\n"
+			   "  quorate monitor heartbeat 'nightly backup' --script >report-backup"},
+	{"monitor", "pause", "[MONITOR]", 0, 1, .options = monitor_pause_options,
+		.run = command_monitor_pause,
+		.summary = "Stop checking a monitor, for a period or until it is resumed",
+		.details =
+			"Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
+	{"monitor", "resume", "[MONITOR]", 0, 1, .options = monitor_choice_options,
+		.run = command_monitor_resume, .summary = "Resume the checks of a paused monitor"},
+	{"monitor", "remove", "[MONITOR]", 0, 1, .options = monitor_choice_options,
+		.run = command_monitor_remove, .summary = "Remove a monitor"},
+	{0},
+};

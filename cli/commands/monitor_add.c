@@ -21,21 +21,20 @@
 	CHECK_KIND_ROWS(FIRST_OPTION, NEXT_OPTION) CHECK_WITNESSED_ROWS(NEXT_OPTION)
 
 static const struct cli_option own_options[] = {
-	{"file", 'f', "FILE",
-		"the monitor is described in FILE (YAML or JSON); - is standard input"},
-	{"name", 0, "NAME", "its name, if not given as a word"},
-	{"interval", 0, "TIME", "between two checks of a probe: 30s, 5m"},
-	{"region", 0, "REGION", "where it is checked from: a region, @set or *; may be repeated"},
-	{"seats", 0, "N", "how many places vote"},
-	{"down", 0, "SHARE", "how many must agree on down: majority, a number or a percentage"},
-	{"up", 0, "SHARE", "how many must agree on up: auto, majority, a number or a percentage"},
-	{"after", 0, "TIME", "how long it must be down before the alert"},
-	{"org", 0, "ORG", "the organization that it belongs to; default: the key's, else default"},
+	{"file", 'f', "FILE", "read the monitor from FILE (YAML or JSON); - is standard input"},
+	{"name", 0, "NAME", "the name of the monitor"},
+	{"interval", 0, "TIME", "time between the checks of each probe: 30s, 5m"},
+	{"region", 0, "REGION", "check from this region, @set or *; may be repeated"},
+	{"seats", 0, "N", "the number of regions that vote"},
+	{"down", 0, "SHARE", "votes needed for down: majority, a number or a percentage"},
+	{"up", 0, "SHARE", "votes needed for up: auto, majority, a number or a percentage"},
+	{"after", 0, "TIME", "how long it must be down before an alert opens"},
+	{"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"},
 	{"service", 0, "TEXT", "the service that it belongs to"},
 	{"label", 0, "NAME=VALUE", "a label; may be repeated"},
-	{"memo", 0, "TEXT", "a note that alerts carry"},
-	{"external-id", 0, "ID", "an id of yours: names can change then"},
-	{"paused", 0, NULL, "register it without checking it"},
+	{"memo", 0, "TEXT", "a note to include in alerts"},
+	{"external-id", 0, "ID", "your own stable ID, which allows renaming"},
+	{"paused", 0, NULL, "disable its checks"},
 	{"header-secret", 0, "'NAME: SECRET'",
 		"http: a header with the value of a secret; may be repeated"},
 	{"body-secret", 0, "SECRET", "http: the body is the value of a secret"},
@@ -362,7 +361,7 @@ static int add_file(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_monitor_add(struct cli *cli, const struct args *args)
+static int command_monitor_add(struct cli *cli, const struct args *args)
 {
 	const char *wrong;
 	json_t *monitor;
@@ -384,3 +383,23 @@ int command_monitor_add(struct cli *cli, const struct args *args)
 	json_decref(monitor);
 	return status;
 }
+
+/* ---- the command line */
+
+const struct command monitor_add_commands[] = {
+	{"monitor", "add", "NAME", 0, 1, .options = monitor_add_options, .run = command_monitor_add,
+		.summary = "Create a monitor",
+		.details =
+			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval "
+			"30s --contains 'Add to cart'\n"
+			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"
+			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls "
+			"smtp\n"
+			"  quorate monitor add 'nightly backup' --heartbeat '30 3 * * *' --grace 2h\n"
+			"  quorate monitor add -f monitor.yml\n\n"
+			"Other users can read command lines, so store a credential with "
+			"'quorate secret set' and refer to it:\n"
+			"  quorate monitor add shop --http https://shop.example.com/ --header-secret "
+			"'Authorization: shop-token'"},
+	{0},
+};

@@ -24,7 +24,7 @@ static char *words_of(const json_t *o)
 	return out;
 }
 
-int command_objective_add(struct cli *cli, const struct args *args)
+static int command_objective_add(struct cli *cli, const struct args *args)
 {
 	json_t *body = cli_coverage(cli, args), *monitors, *answer = NULL;
 	struct client *client;
@@ -74,33 +74,21 @@ static void print_paces(struct cli *cli, const json_t *standing)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_objective_show(struct cli *cli, const struct args *args)
+static void print_objective(struct cli *cli, const json_t *o)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/objectives/%s", args->operand[0]);
-	json_t *o = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &o) == -1;
+	const json_t *standing = value_at(o, "standing");
+	char *words = words_of(o);
 
-	if (!failed && cli->json) {
-		cli_print_json(cli, o);
-	} else if (!failed) {
-		const json_t *standing = value_at(o, "standing");
-		char *words = words_of(o);
-		style_print(cli->out, cli->color, STYLE_BOLD, value_text(o, "name", "?"));
-		text_printf(cli->out, ": %s\n", words);
-		text_printf(cli->out, "%s\n",
-			value_text(standing, "sentence", "It is being counted; ask again."));
-		if (value_text(standing, "alert", NULL))
-			text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
-				value_text(standing, "alert", "?"),
-				value_text(standing, "alert", "?"));
-		fputc('\n', cli->out);
-		print_paces(cli, standing);
-		free(words);
-	}
-	json_decref(o);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	style_print(cli->out, cli->color, STYLE_BOLD, value_text(o, "name", "?"));
+	text_printf(cli->out, ": %s\n", words);
+	text_printf(cli->out, "%s\n",
+		value_text(standing, "sentence", "It is being counted; ask again."));
+	if (value_text(standing, "alert", NULL))
+		text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
+			value_text(standing, "alert", "?"), value_text(standing, "alert", "?"));
+	fputc('\n', cli->out);
+	print_paces(cli, standing);
+	free(words);
 }
 
 /* ---- the list */
@@ -133,44 +121,8 @@ static void add_row(struct table *t, const json_t *o)
 	table_add_styled(t, STYLE_BAD, value_text(o, "standing.alert", NULL));
 }
 
-int command_objective_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {"NAME", "FOR", ">TARGET", "PERIOD", ">AVAILABLE",
-		">BUDGET LEFT", ">OF IT", "ALERT", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *o;
-	size_t i;
-
-	if (!client || client_list(client, "/api/v1/objectives", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, o)
-			add_row(t, o);
-		table_print(t, cli->out, cli->color, 0);
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "There are no objectives: quorate objective add NAME MONITOR "
-				      "--target 99.9%%");
-	}
-	json_decref(list);
-	return CLI_OK;
-}
-
-int command_objective_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/objectives/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Objective %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+static const char *const columns[] = {
+	"NAME", "FOR", ">TARGET", "PERIOD", ">AVAILABLE", ">BUDGET LEFT", ">OF IT", "ALERT", NULL};
 
 /* ---- files */
 
@@ -251,3 +203,32 @@ int objectives_apply(
 				status = apply_one(cli, client, files, entry, k, dry_run, quiet);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option objective_options[] = {
+	{"target", 0, "PERCENT", "the availability target, for example 99.9%"},
+	{"period", 0, "PERIOD", "month (default), 28d or 30d"},
+	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},
+	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"},
+	{"org", 0, "ORG", "the organization; covers all its monitors if none are selected"},
+	{0},
+};
+
+const struct command objective_commands[] = {
+	{"objective", "add", "NAME [MONITOR...]", 1, ARGS_MAX, .options = objective_options,
+		.run = command_objective_add,
+		.summary = "Create a service level objective (SLO) with burn rate alerts",
+		.details =
+			"  quorate objective add checkout --service checkout --target 99.9% --period 30d"},
+	{"objective", "list", .call = "GET /objectives", .columns = columns, .add_row = add_row,
+		.empty =
+			"There are no objectives: quorate objective add NAME MONITOR --target 99.9%",
+		.summary = "List objectives and their remaining error budgets"},
+	{"objective", "show", "NAME", 1, 1, .call = "GET /objectives/%s", .print = print_objective,
+		.summary = "Show an objective and its burn rates"},
+	{"objective", "remove", "NAME", 1, 1, .call = "DELETE /objectives/%s",
+		.done = "Objective %s is removed.",
+		.summary = "Remove an objective and close its alert"},
+	{0},
+};

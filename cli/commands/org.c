@@ -99,7 +99,7 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	return set_defaults(cli, body, args_value(args, "defaults")) == 0 ? 0 : -1;
 }
 
-int command_org_add(struct cli *cli, const struct args *args)
+static int command_org_add(struct cli *cli, const struct args *args)
 {
 	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
 	struct client *client;
@@ -122,7 +122,7 @@ int command_org_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_org_set(struct cli *cli, const struct args *args)
+static int command_org_set(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
@@ -192,62 +192,49 @@ static void add_keys(struct table *t, const json_t *organization)
 	free(text);
 }
 
-int command_org_list(struct cli *cli, const struct args *args UNUSED)
+static const char *const columns[] = {
+	"NAME", "TITLE", "WORST", "SINCE", "MONITORS", "PROBES", "KEYS", NULL};
+
+static void add_row(struct table *t, const json_t *o)
 {
-	static const char *const headers[] = {
-		"NAME", "TITLE", "WORST", "SINCE", "MONITORS", "PROBES", "KEYS", NULL};
-	struct client *client = cli_client(cli);
 	char text[TEXT_SIZE];
-	json_t *list, *o;
-	size_t i;
 
-	if (!client || client_list(client, "/api/v1/organizations", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, o) {
-			table_add(t, value_text(o, "name", NULL));
-			table_add(t, value_text(o, "title", NULL));
-			add_worst(t, o);
-			table_add(t, text_ago(text, value_text(o, "worst.since", NULL)));
-			add_monitors(t, o);
-			table_add(t, value_text(o, "probes", "0"));
-			add_keys(t, o);
-		}
-		table_print(t, cli->out, cli->color, 0);
-	}
-	json_decref(list);
-	return CLI_OK;
+	table_add(t, value_text(o, "name", NULL));
+	table_add(t, value_text(o, "title", NULL));
+	add_worst(t, o);
+	table_add(t, text_ago(text, value_text(o, "worst.since", NULL)));
+	add_monitors(t, o);
+	table_add(t, value_text(o, "probes", "0"));
+	add_keys(t, o);
 }
 
-int command_org_show(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &answer) == -1;
+/* ---- the command line */
 
-	if (!failed && cli->json)
-		cli_print_json(cli, answer);
-	else if (!failed)
-		yaml_write(answer, cli->out);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+static const struct cli_option org_options[] = {
+	{"title", 0, "TEXT", "display name, for example 'ACME Ltd.'"},
+	{"language", 0, "LANG", "the language of its explanations: en (default) or ja"},
+	{"zone", 0, "ZONE", "its time zone, for example Asia/Tokyo; default: UTC"},
+	{"contact", 0, "TEXT", "a contact: name, address or phone number; may be repeated"},
+	{"people-days", 0, "N",
+		"retention in days of comments and names in closed alerts, and of the audit log"},
+	{"quota", 0, "NAME=N", "override a quota, for example monitors=500; may be repeated"},
+	{"defaults", 0, "FILE", "a YAML file with defaults for its monitors"},
+	{0},
+};
 
-int command_org_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Organization %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+const struct command org_commands[] = {
+	{"org", "add", "NAME", 1, 1, .options = org_options, .run = command_org_add,
+		.summary = "Create an organization",
+		.details = "Once an organization exists, unknown organization names are rejected."},
+	{"org", "list", .call = "GET /organizations", .columns = columns, .add_row = add_row,
+		.summary = "List organizations with their worst state, monitors, probes and keys"},
+	{"org", "show", "NAME", 1, 1, .call = "GET /organizations/%s", .print = cli_print_yaml,
+		.summary = "Show the settings of an organization"},
+	{"org", "set", "NAME", 1, 1, .options = org_options, .run = command_org_set,
+		.summary = "Change an organization, creating it if necessary",
+		.details = "An empty value removes a setting: --title ''."},
+	{"org", "remove", "NAME", 1, 1, .call = "DELETE /organizations/%s",
+		.done = "Organization %s is removed.",
+		.summary = "Remove an organization that has no monitors, probes or keys"},
+	{0},
+};

@@ -113,7 +113,7 @@ static char *secret_path(const char *format, const char *name, const struct args
 	return whole;
 }
 
-int command_probe_add(struct cli *cli, const struct args *args)
+static int command_probe_add(struct cli *cli, const struct args *args)
 {
 	const char *region = args_value(args, "region"), *name = args->operand[0];
 	json_t *body, *answer = NULL;
@@ -136,7 +136,7 @@ int command_probe_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_probe_token(struct cli *cli, const struct args *args)
+static int command_probe_token(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = secret_path("/api/v1/probes/%s/token", args->operand[0], args);
@@ -148,54 +148,6 @@ int command_probe_token(struct cli *cli, const struct args *args)
 	json_decref(answer);
 	free(path);
 	return status;
-}
-
-static int post_to_probe(struct cli *cli, const char *name, const char *format, const char *done)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path(format, name);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "POST", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Probe %s %s", name, done);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
-
-int command_probe_drain(struct cli *cli, const struct args *args)
-{
-	return post_to_probe(cli, args->operand[0], "/api/v1/probes/%s/drain",
-		"is drained: its seats go to others. Stop it now, or 'quorate probe undrain' it.");
-}
-
-int command_probe_undrain(struct cli *cli, const struct args *args)
-{
-	return post_to_probe(
-		cli, args->operand[0], "/api/v1/probes/%s/undrain", "is in service again.");
-}
-
-int command_probe_revoke(struct cli *cli, const struct args *args)
-{
-	return post_to_probe(cli, args->operand[0], "/api/v1/probes/%s/revoke",
-		"is shut out: its token and its join string are worth nothing now. 'quorate probe "
-		"token' lets it join anew.");
-}
-
-int command_probe_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/probes/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Probe %s is removed; its token is worth nothing now.",
-			args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
 }
 
 static void add_row(struct table *t, const json_t *probe)
@@ -212,27 +164,52 @@ static void add_row(struct table *t, const json_t *probe)
 	table_add(t, value_text(probe, "software", NULL));
 }
 
-int command_probe_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {
-		"NAME", "REGION", "SERVES", "STANDING", "HEARD", ">MONITORS", "SOFTWARE", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *probe;
-	size_t i;
+static const char *const columns[] = {
+	"NAME", "REGION", "SERVES", "STANDING", "HEARD", ">MONITORS", "SOFTWARE", NULL};
 
-	if (!client || client_list(client, "/api/v1/probes", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, probe)
-			add_row(t, probe);
-		table_print(t, cli->out, cli->color, 0);
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "No probe is registered yet: quorate probe add NAME --region "
-				      "REGION");
-	}
-	json_decref(list);
-	return CLI_OK;
-}
+/* ---- the command line */
+
+static const struct cli_option probe_add_options[] = {
+	{"region", 0, "REGION", "the region of the probe (required)"},
+	{"provider", 0, "TEXT", "the network provider; default: that of the region"},
+	{"org", 0, "ORG", "make it private to this organization, permanently; default: shared"},
+	{"valid", 0, "DURATION", "lifetime of the join string; default: 1h"},
+	{"save", 0, "FILE",
+		"write the join string or token to the new FILE (0600) instead of printing it"},
+	{0},
+};
+
+static const struct cli_option probe_token_options[] = {
+	{"valid", 0, "DURATION", "lifetime of the join string; default: 1h"},
+	{"save", 0, "FILE",
+		"write the join string or token to the new FILE (0600) instead of printing it"},
+	{0},
+};
+
+const struct command probe_commands[] = {
+	{"probe", "add", "NAME", 1, 1, .options = probe_add_options, .run = command_probe_add,
+		.summary = "Register a probe and print its join string",
+		.details =
+			"A coordinator without a TLS port (door) returns a token for the probe's "
+			"token_file instead."},
+	{"probe", "list", .call = "GET /probes", .columns = columns, .add_row = add_row,
+		.empty = "No probe is registered yet: quorate probe add NAME --region REGION",
+		.summary = "List probes and their health"},
+	{"probe", "token", "PROBE", 1, 1, .options = probe_token_options,
+		.run = command_probe_token,
+		.summary = "Issue a new join string; the old token and its session are revoked"},
+	{"probe", "revoke", "PROBE", 1, 1, .call = "POST /probes/%s/revoke",
+		.done = "Probe %s is shut out: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
+		.summary = "Revoke a probe's token and discard its votes; it stays registered",
+		.details = "'quorate probe token PROBE' prints a new join string."},
+	{"probe", "drain", "PROBE", 1, 1, .call = "POST /probes/%s/drain",
+		.done = "Probe %s is drained: its seats go to others. Stop it now, or 'quorate probe undrain' it.",
+		.summary = "Take a probe out of service; other probes take over its checks"},
+	{"probe", "undrain", "PROBE", 1, 1, .call = "POST /probes/%s/undrain",
+		.done = "Probe %s is in service again.",
+		.summary = "Return a drained probe to service"},
+	{"probe", "remove", "PROBE", 1, 1, .call = "DELETE /probes/%s",
+		.done = "Probe %s is removed; its token is no longer valid.",
+		.summary = "Remove a probe and revoke its token"},
+	{0},
+};

@@ -139,7 +139,7 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	print_announced(cli, announced);
 }
 
-int command_probe_show(struct cli *cli, const struct args *args)
+static int command_probe_show(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/probes/%s", args->operand[0]);
@@ -154,3 +154,11 @@ int command_probe_show(struct cli *cli, const struct args *args)
 	free(path);
 	return failed ? CLI_FAILED : CLI_OK;
 }
+
+/* ---- the command line */
+
+const struct command probe_show_commands[] = {
+	{"probe", "show", "PROBE", 1, 1, .run = command_probe_show,
+		.summary = "Show the health, capabilities and restrictions of a probe"},
+	{0},
+};

@@ -7,7 +7,7 @@
 
 #include <stdlib.h>
 
-int command_region_add(struct cli *cli, const struct args *args)
+static int command_region_add(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	json_t *body, *answer, *sets = json_array();
@@ -32,46 +32,37 @@ out:
 	return status;
 }
 
-int command_region_list(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {"NAME", "TITLE", "PROVIDER", "SERVES", "SETS", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *region;
-	size_t i;
+static const char *const columns[] = {"NAME", "TITLE", "PROVIDER", "SERVES", "SETS", NULL};
 
-	if (!client || client_list(client, "/api/v1/regions", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, region) {
-			char *sets = value_words(value_at(region, "sets"));
-			table_add(t, value_text(region, "name", NULL));
-			table_add(t, value_text(region, "title", NULL));
-			table_add(t, value_text(region, "provider", NULL));
-			table_add(t, value_text(region, "organization", "all"));
-			table_add(t, json_array_size(value_at(region, "sets")) > 0 ? sets : NULL);
-			free(sets);
-		}
-		table_print(t, cli->out, cli->color, 0);
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "No region is registered yet: quorate region add NAME");
-	}
-	json_decref(list);
-	return CLI_OK;
+static void add_row(struct table *t, const json_t *region)
+{
+	char *sets = value_words(value_at(region, "sets"));
+	table_add(t, value_text(region, "name", NULL));
+	table_add(t, value_text(region, "title", NULL));
+	table_add(t, value_text(region, "provider", NULL));
+	table_add(t, value_text(region, "organization", "all"));
+	table_add(t, json_array_size(value_at(region, "sets")) > 0 ? sets : NULL);
+	free(sets);
 }
 
-int command_region_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/regions/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+/* ---- the command line */
 
-	if (!failed)
-		cli_note(cli, "Region %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+static const struct cli_option region_add_options[] = {
+	{"title", 0, "TEXT", "display name, for example Tokyo"},
+	{"provider", 0, "TEXT", "the default network provider of its probes"},
+	{"org", 0, "ORG",
+		"make it private to this organization, and exclude it from *; default: shared"},
+	{"set", 0, "NAME", "add it to a set, which monitors select as @NAME; may be repeated"},
+	{0},
+};
+
+const struct command region_commands[] = {
+	{"region", "add", "NAME", 1, 1, .options = region_add_options, .run = command_region_add,
+		.summary = "Create a region"},
+	{"region", "list", .call = "GET /regions", .columns = columns, .add_row = add_row,
+		.empty = "No region is registered yet: quorate region add NAME",
+		.summary = "List regions"},
+	{"region", "remove", "REGION", 1, 1, .call = "DELETE /regions/%s",
+		.done = "Region %s is removed.", .summary = "Remove an unused region"},
+	{0},
+};

@@ -314,7 +314,7 @@ static int rehearse_all(struct rehearsal *re, const struct args *args)
 	return status;
 }
 
-int command_rehearse(struct cli *cli, const struct args *args)
+static int command_rehearse(struct cli *cli, const struct args *args)
 {
 	struct rehearsal re = {.cli = cli};
 	const char *file = args_value(args, "policy");
@@ -335,3 +335,26 @@ int command_rehearse(struct cli *cli, const struct args *args)
 	yaml_doc_free(re.policy);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option rehearse_options[] = {
+	{"policy", 'p', "FILE", "the policy to test; default: the monitor's current one"},
+	{"from", 0, "TIME", "start: a time, or a duration before now; default: 7d"},
+	{"to", 0, "TIME", "end, in the same format; default: now"},
+	{0},
+};
+
+const struct command rehearse_commands[] = {
+	{"rehearse", NULL, "MONITOR...", 1, ARGS_MAX, .options = rehearse_options,
+		.run = command_rehearse,
+		.summary =
+			"Show which alerts another policy would have raised on the stored results",
+		.details =
+			"FILE contains quorum, alert or expect.failures as in a monitor; omitted settings"
+			" are the monitor's own. Nothing is changed.\n"
+			"REALLY is the case of the alert that was actually open. Only confirmation rounds"
+			" that were run can be replayed; where the policy needs others, scheduled checks "
+			"decide."},
+	{0},
+};

@@ -99,7 +99,7 @@ static void print_table(struct cli *cli, const json_t *list)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_report_availability(struct cli *cli, const struct args *args)
+static int command_report_availability(struct cli *cli, const struct args *args)
 {
 	const char *by = args_value(args, "by");
 	struct client *client = cli_client(cli);
@@ -128,7 +128,7 @@ int command_report_availability(struct cli *cli, const struct args *args)
 
 /* ---- times that do not count */
 
-int command_report_exclude(struct cli *cli, const struct args *args)
+static int command_report_exclude(struct cli *cli, const struct args *args)
 {
 	json_t *body = cli_coverage(cli, args), *answer = NULL;
 	struct client *client = body ? cli_client(cli) : NULL;
@@ -165,37 +165,44 @@ static void add_exclusion(struct table *t, const json_t *exclusion)
 	free(words);
 }
 
-int command_report_excluded(struct cli *cli, const struct args *args UNUSED)
-{
-	static const char *const headers[] = {"ID", "FOR", "FROM", "TO", "BY", "REASON", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *exclusion;
-	size_t i;
+static const char *const exclusion_columns[] = {"ID", "FOR", "FROM", "TO", "BY", "REASON", NULL};
 
-	if (!client || client_list(client, "/api/v1/exclusions", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, exclusion)
-			add_exclusion(t, exclusion);
-		table_print(t, cli->out, cli->color, 0);
-	}
-	json_decref(list);
-	return CLI_OK;
-}
+/* ---- the command line */
 
-int command_report_include(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/exclusions/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+static const struct cli_option report_options[] = {
+	{"month", 0, "MONTH", "the month, for example 2026-12; default: the current one"},
+	{"org", 0, "ORG", "only monitors of this organization"},
+	{"by", 0, "WHAT", "group by service, label or monitor (default)"},
+	{"csv", 0, NULL, "print CSV"},
+	{0},
+};
 
-	if (!failed)
-		cli_note(cli, "The time counts in reports again.");
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+static const struct cli_option exclude_options[] = {
+	MAINTENANCE_SCOPE,
+	{"from", 0, "TIME", "start: 2026-12-24T02:00:00Z"},
+	{"to", 0, "TIME", "end time"},
+	{"for", 0, "DURATION", "duration instead of --to, for example 2h"},
+	{0},
+};
+
+const struct command report_commands[] = {
+	{"report", "availability", .options = report_options, .run = command_report_availability,
+		.summary = "Report the availability and observed time of monitors in a month",
+		.details =
+			"  quorate report availability --month 2026-12 --org acme --by service\n\n"
+			"Availability is (up + degraded) / (up + degraded + down). The month is in the "
+			"organization's time zone."},
+	{"report", "exclude", "[MONITOR...]", 0, ARGS_MAX, .options = exclude_options,
+		.run = command_report_exclude, .summary = "Exclude a period from reports",
+		.details =
+			"  quorate report exclude shop --from 2026-12-03T02:00:00+09:00 --for 2h --reason"
+			" 'power cut at the customer'\n\n"
+			"The measured states are kept. The reason and your key are recorded in the audit "
+			"log."},
+	{"report", "excluded", .call = "GET /exclusions", .columns = exclusion_columns,
+		.add_row = add_exclusion, .summary = "List the periods excluded from reports"},
+	{"report", "include", "ID", 1, 1, .call = "DELETE /exclusions/%s",
+		.done = "The time counts in reports again.",
+		.summary = "Include an excluded period in reports again"},
+	{0},
+};

@@ -62,7 +62,7 @@ static void print_told(struct cli *cli, const json_t *answer)
 	table_print(t, cli->out, cli->color, 2);
 }
 
-int command_route_explain(struct cli *cli, const struct args *args)
+static int command_route_explain(struct cli *cli, const struct args *args)
 {
 	const char *kind = args_value(args, "kind");
 	struct client *client = cli_client(cli);
@@ -113,34 +113,15 @@ static void add_local_time(struct table *t, const json_t *object, const char *me
 
 /* ---- lists */
 
-int command_rota_list(struct cli *cli, const struct args *args UNUSED)
+static const char *const rota_columns[] = {"NAME", "ON CALL", "UNTIL", "THEN", NULL};
+
+static void add_rota(struct table *t, const json_t *one)
 {
-	static const char *const headers[] = {"NAME", "ON CALL", "UNTIL", "THEN", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list;
-	const json_t *one;
-	size_t i;
-	if (!client || client_list(client, "/api/v1/rotas", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-		json_decref(list);
-		return CLI_OK;
-	}
-	struct table *t = table_new(headers);
-	json_array_foreach (value_at(list, "items"), i, one) {
-		table_printf(t, "%s/%s", value_text(one, "organization", "?"),
-			value_text(one, "name", "?"));
-		table_add(t, value_text(one, "on_call.who", NULL));
-		add_local_time(t, value_at(one, "on_call"), "to");
-		table_add(t, value_text(one, "next.who", NULL));
-	}
-	table_print(t, cli->out, cli->color, 0);
-	if (json_array_size(value_at(list, "items")) == 0)
-		cli_note(cli, "There is no rota: quorate rota add oncall 'members=[yuki, ken]' "
-			      "from=2026-01-05");
-	json_decref(list);
-	return CLI_OK;
+	table_printf(
+		t, "%s/%s", value_text(one, "organization", "?"), value_text(one, "name", "?"));
+	table_add(t, value_text(one, "on_call.who", NULL));
+	add_local_time(t, value_at(one, "on_call"), "to");
+	table_add(t, value_text(one, "next.who", NULL));
 }
 
 static void print_shifts(struct cli *cli, const json_t *rota)
@@ -157,7 +138,7 @@ static void print_shifts(struct cli *cli, const json_t *rota)
 	table_print(t, cli->out, cli->color, 0);
 }
 
-int command_rota_show(struct cli *cli, const struct args *args)
+static int command_rota_show(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *base = path_of(args, "");
@@ -183,7 +164,7 @@ int command_rota_show(struct cli *cli, const struct args *args)
 
 /* ---- changes */
 
-int command_rota_take(struct cli *cli, const struct args *args)
+static int command_rota_take(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = path_of(args, "/exceptions"), until[TEXT_SIZE];
@@ -259,7 +240,7 @@ static int cancel(
 	return status;
 }
 
-int command_rota_cancel(struct cli *cli, const struct args *args)
+static int command_rota_cancel(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	const char *which = args->operand[1];
@@ -287,7 +268,7 @@ out:
 	return status;
 }
 
-int command_rota_feed(struct cli *cli, const struct args *args)
+static int command_rota_feed(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = path_of(args, "/feed");
@@ -307,3 +288,57 @@ int command_rota_feed(struct cli *cli, const struct args *args)
 	free(path);
 	return status;
 }
+
+/* ---- the command line */
+
+#define ROTA_ORG                                                                                   \
+	{                                                                                          \
+		"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"    \
+	}
+
+static const struct cli_option route_explain_options[] = {
+	{"kind", 0, "KIND", "the kind of alert; default: down"},
+	{"severity", 0, "SEVERITY", "the severity of the alert; default: critical"},
+	{"reason", 0, "CODE", "the reason of the alert, for example dns.timeout; default: none"},
+	{"at", 0, "TIME", "when the alert opens, for example 2027-03-31T22:00:00Z; default: now"},
+	{0},
+};
+
+static const struct cli_option rota_show_options[] = {
+	ROTA_ORG,
+	{"from", 0, "TIME", "start with the shift at this time; default: now"},
+	{"to", 0, "TIME", "show shifts that start before this time; default: four weeks later"},
+	{0},
+};
+
+static const struct cli_option rota_take_options[] = {
+	ROTA_ORG,
+	{"from", 0, "TIME", "start: 2026-12-24T18:00:00+09:00; default: now"},
+	{"to", 0, "TIME", "end time"},
+	{"for", 0, "DURATION", "duration instead of --to, for example 12h"},
+	{0},
+};
+
+static const struct cli_option rota_options[] = {ROTA_ORG, {0}};
+
+const struct command route_commands[] = {
+	{"route", "explain", "MONITOR", 1, 1, .options = route_explain_options,
+		.run = command_route_explain,
+		.summary = "Show who would be notified of an alert for a monitor, and when"},
+	{"rota", "list", .call = "GET /rotas", .columns = rota_columns, .add_row = add_rota,
+		.empty =
+			"There is no rota: quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05",
+		.summary = "List rotas with the current and next person on call"},
+	{"rota", "show", "NAME", 1, 1, .options = rota_show_options, .run = command_rota_show,
+		.summary = "Show the shifts of a rota"},
+	{"rota", "take", "NAME WHO", 2, 2, .options = rota_take_options, .run = command_rota_take,
+		.summary = "Override who is on call for a period",
+		.details = "  quorate rota take oncall ken --for 12h"},
+	{"rota", "cancel", "NAME WHO", 2, 2, .options = rota_options, .run = command_rota_cancel,
+		.summary = "Cancel an override",
+		.details = "  quorate rota cancel oncall ken\n\n"
+			   "If the person has several overrides, WHO is the ID of one."},
+	{"rota", "feed", "NAME", 1, 1, .options = rota_options, .run = command_rota_feed,
+		.summary = "Generate a new calendar (iCalendar) URL for a rota"},
+	{0},
+};

@@ -46,7 +46,7 @@ static json_t *read_value(struct cli *cli, const char *name)
 	return value ? json_pack("{s:o}", "value", value) : NULL;
 }
 
-int command_secret_set(struct cli *cli, const struct args *args)
+static int command_secret_set(struct cli *cli, const struct args *args)
 {
 	const char *name = args->operand[0];
 	struct client *client;
@@ -84,43 +84,33 @@ out:
 	return status;
 }
 
-int command_secret_list(struct cli *cli, const struct args *args UNUSED)
+static const char *const columns[] = {"NAME", ">MONITORS", "CHANGED", NULL};
+
+static void add_row(struct table *t, const json_t *secret)
 {
-	static const char *const headers[] = {"NAME", ">MONITORS", "CHANGED", NULL};
-	struct client *client = cli_client(cli);
 	char text[TEXT_SIZE];
-	json_t *list, *secret;
-	size_t i;
 
-	if (!client || client_list(client, "/api/v1/secrets", 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, secret) {
-			table_add(t, value_text(secret, "name", NULL));
-			table_add(t, value_text(secret, "monitors", NULL));
-			table_add(t, text_ago(text, value_text(secret, "changed_at", NULL)));
-		}
-		table_print(t, cli->out, cli->color, 0);
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "There is no secret yet: quorate secret set NAME <FILE");
-	}
-	json_decref(list);
-	return CLI_OK;
+	table_add(t, value_text(secret, "name", NULL));
+	table_add(t, value_text(secret, "monitors", NULL));
+	table_add(t, text_ago(text, value_text(secret, "changed_at", NULL)));
 }
 
-int command_secret_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/secrets/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+/* ---- the command line */
 
-	if (!failed)
-		cli_note(cli, "Secret %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
+const struct command secret_commands[] = {
+	{"secret", "set", "NAME", 1, 2, .run = command_secret_set,
+		.summary = "Create or change a secret; the value is read from standard input",
+		.details =
+			"  quorate secret set shop-token <FILE\n\n"
+			"Monitors refer to it in place of a credential:\n"
+			"  request: {headers: {Authorization: {secret: shop-token}}}\n"
+			"The value is sent as it is, so include \"Bearer \"; a trailing newline is "
+			"removed. Only the probes that check such monitors receive it, and it is never "
+			"shown again."},
+	{"secret", "list", .call = "GET /secrets", .columns = columns, .add_row = add_row,
+		.empty = "There is no secret yet: quorate secret set NAME <FILE",
+		.summary = "List secrets, without their values, and how many monitors use them"},
+	{"secret", "remove", "NAME", 1, 1, .call = "DELETE /secrets/%s",
+		.done = "Secret %s is removed.", .summary = "Remove a secret that no monitor uses"},
+	{0},
+};

@@ -205,7 +205,7 @@ static void print_page(struct cli *cli, const json_t *status)
 	}
 }
 
-int command_status(struct cli *cli, const struct args *args)
+static int command_status(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	json_t *status;
@@ -221,3 +221,16 @@ int command_status(struct cli *cli, const struct args *args)
 	json_decref(status);
 	return args_has(args, "exit-code") && down > 0 ? CLI_DOWN : CLI_OK;
 }
+
+/* ---- the command line */
+
+static const struct cli_option status_options[] = {
+	{"exit-code", 0, NULL, "exit with status 3 if a monitor is down"},
+	{0},
+};
+
+const struct command status_commands[] = {
+	{"status", NULL, .options = status_options, .run = command_status,
+		.summary = "Show the state of all monitors and probes"},
+	{0},
+};

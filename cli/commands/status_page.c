@@ -135,7 +135,7 @@ static int show_made(struct cli *cli, const json_t *page)
 	return CLI_OK;
 }
 
-int command_status_page_add(struct cli *cli, const struct args *args)
+static int command_status_page_add(struct cli *cli, const struct args *args)
 {
 	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
 	int status = read_options(cli, args, body) == -1 ? CLI_USAGE : CLI_FAILED;
@@ -148,7 +148,7 @@ int command_status_page_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
-int command_status_page_set(struct cli *cli, const struct args *args)
+static int command_status_page_set(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	char *path = client_path(PAGES "/%s", args->operand[0]),
@@ -192,61 +192,15 @@ static int count_open(const json_t *page)
 	return open;
 }
 
-int command_status_page_list(struct cli *cli, const struct args *args UNUSED)
+static const char *const columns[] = {"NAME", "ORG", ">COMPONENTS", ">NOTICES", "URL", NULL};
+
+static void add_row(struct table *t, const json_t *page)
 {
-	static const char *const headers[] = {
-		"NAME", "ORG", ">COMPONENTS", ">NOTICES", "URL", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *page;
-	size_t i;
-
-	if (!client || client_list(client, PAGES, 0, &list) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		struct table *t = table_new(headers);
-		json_array_foreach (value_at(list, "items"), i, page) {
-			table_add(t, value_text(page, "name", NULL));
-			table_add(t, value_text(page, "organization", NULL));
-			table_printf(t, "%zu", json_array_size(value_at(page, "components")));
-			table_printf(t, "%d", count_open(page));
-			table_add(t, value_text(page, "url", NULL));
-		}
-		table_print(t, cli->out, cli->color, 0);
-	}
-	json_decref(list);
-	return CLI_OK;
-}
-
-int command_status_page_show(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path(PAGES "/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &answer) == -1;
-
-	if (!failed && cli->json)
-		cli_print_json(cli, answer);
-	else if (!failed)
-		yaml_write(answer, cli->out);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
-
-int command_status_page_remove(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path(PAGES "/%s", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
-
-	if (!failed)
-		cli_note(cli, "Status page %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	table_add(t, value_text(page, "name", NULL));
+	table_add(t, value_text(page, "organization", NULL));
+	table_printf(t, "%zu", json_array_size(value_at(page, "components")));
+	table_printf(t, "%d", count_open(page));
+	table_add(t, value_text(page, "url", NULL));
 }
 
 /* ---- notices */
@@ -292,7 +246,7 @@ out:
 	return status;
 }
 
-int command_status_page_notice(struct cli *cli, const struct args *args)
+static int command_status_page_notice(struct cli *cli, const struct args *args)
 {
 	struct client *client;
 	json_t *body, *answer = NULL;
@@ -378,7 +332,7 @@ static void grow_old(struct cli *cli, const char *folder)
 			"are old.");
 }
 
-int command_status_page_export(struct cli *cli, const struct args *args)
+static int command_status_page_export(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
 	const char *folder = args->operand[0],
@@ -425,3 +379,71 @@ int status_pages_apply(struct cli *cli, struct client *client, struct files *fil
 		files_print_complaints(files, cli->err);
 	return status;
 }
+
+/* ---- the command line */
+
+#define STATUS_PAGE                                                                                     \
+	{"title", 0, "TEXT", "the page title; default: the title of the organization"},                 \
+		{"component", 0, "NAME=WHAT",                                                           \
+			"a component and its public name; WHAT is service:SERVICE, monitor:MONITOR or " \
+			"label:NAME=VALUE; may be repeated"},                                           \
+		{"host", 0, "HOST", "a custom host name, for example status.example.com"},              \
+	{                                                                                               \
+		"private", 0, NULL, "serve it at an unguessable URL"                                    \
+	}
+
+static const struct cli_option status_page_add_options[] = {
+	STATUS_PAGE,
+	{"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"},
+	{0},
+};
+
+static const struct cli_option status_page_set_options[] = {
+	STATUS_PAGE,
+	{"public", 0, NULL, "serve it at a URL that has only its name"},
+	{"new-address", 0, NULL,
+		"generate a new URL for a private page and invalidate the old one"},
+	{0},
+};
+
+static const struct cli_option notice_options[] = {
+	{"end", 0, NULL, "mark the notice as resolved, with TEXT as the last update"},
+	{"remove", 0, NULL, "remove the notice and all its updates"},
+	{0},
+};
+
+const struct command status_page_commands[] = {
+	{"status-page", "add", "NAME", 1, 1, .options = status_page_add_options,
+		.run = command_status_page_add,
+		.summary = "Create a status page, which needs no login",
+		.details =
+			"  quorate status-page add acme --org acme --component 'Shop=service:shop' "
+			"--component 'Booking form=monitor:form'\n\n"
+			"The page shows the states that the quorum measured; they cannot be edited."},
+	{"status-page", "list", .call = "GET /status-pages", .columns = columns, .add_row = add_row,
+		.summary = "List status pages"},
+	{"status-page", "show", "NAME", 1, 1, .call = "GET /status-pages/%s",
+		.print = cli_print_yaml, .summary = "Show a status page with its notices"},
+	{"status-page", "set", "NAME", 1, 1, .options = status_page_set_options,
+		.run = command_status_page_set, .summary = "Change a status page",
+		.details = "An empty value removes a setting: --host ''. --component replaces all "
+			   "components."},
+	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s",
+		.done = "Status page %s is removed.",
+		.summary = "Remove a status page with its notices"},
+	{"status-page", "notice", "PAGE TITLE [TEXT]", 2, 3, .options = notice_options,
+		.run = command_status_page_notice, .summary = "Post or update an incident notice",
+		.details =
+			"  quorate status-page notice acme 'Bookings fail' 'We are looking for the "
+			"cause.'\n"
+			"  quorate status-page notice acme 'Bookings fail' 'They work again.' --end\n\n"
+			"TEXT is added to the unresolved notice with this title. A notice does not change"
+			" the measured state."},
+	{"status-page", "export", "DIR [NAME]", 1, 2, .run = command_status_page_export,
+		.summary = "Write status pages as static files for another web server",
+		.details =
+			"With NAME, the page is DIR/index.html; otherwise each public page gets a "
+			"directory under DIR. Run it every minute: if the coordinator is unreachable for "
+			"five minutes, the files are marked as stale."},
+	{0},
+};

@@ -152,7 +152,7 @@ static void clear(struct discovery *d)
 	discover_conf_clear(&d->conf);
 }
 
-int command_discover(struct cli *cli, const struct args *args)
+static int command_discover(struct cli *cli, const struct args *args)
 {
 	const char *path = args_value(args, "config") ? args_value(args, "config") : CONF_FILE;
 	struct discovery d = {.options = {.cli = cli,
@@ -176,3 +176,25 @@ int command_discover(struct cli *cli, const struct args *args)
 	clear(&d);
 	return status;
 }
+
+/* ---- the command line */
+
+static const struct cli_option discover_options[] = {
+	{"config", 'c', "FILE",
+		"the sources and their templates; default /etc/quorate/discover.yml"},
+	{"once", 0, NULL, "run once, print the changes and exit"},
+	{"only", 0, "NAME", "read only this source"},
+	{"dry-run", 'n', NULL, "with --once: show what would change, and change nothing"},
+	{"any-loss", 0, NULL, "with --once: accept any number of disappeared targets"},
+	{0},
+};
+
+const struct command discover_commands[] = {
+	{"discover", NULL, .options = discover_options, .run = command_discover,
+		.summary = "Maintain a monitor for each target found in files, URLs and programs",
+		.details =
+			"  quorate discover -c discover.yml --once --dry-run\n\n"
+			"Without --once it runs continuously, like the service quorate-discover. A "
+			"monitor whose target disappears is paused, and removed some days later."},
+	{0},
+};

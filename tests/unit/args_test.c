@@ -185,7 +185,7 @@ static bool is_option(const char *name)
 	for (const struct cli_option *o = global_options; o->name; o++)
 		if (strcmp(o->name, name) == 0)
 			return true;
-	for (const struct command *c = commands; c->noun; c++)
+	for (const struct command *c = cli_commands(); c->noun; c++)
 		for (const struct cli_option *o = c->options; o && o->name; o++)
 			if (strcmp(o->name, name) == 0)
 				return true;
@@ -196,9 +196,8 @@ static void the_man_page_agrees(void **state UNUSED)
 {
 	char *page = read_man_page(), words[96], name[64];
 
-	monitor_add_prepare();
 	check_options(page, global_options);
-	for (const struct command *c = commands; c->noun; c++) {
+	for (const struct command *c = cli_commands(); c->noun; c++) {
 		snprintf(words, sizeof(words), ".It Cm %s%s%s", c->noun, c->verb ? " " : "",
 			c->verb ? c->verb : "");
 		assert_contains(page, words);

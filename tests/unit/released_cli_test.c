@@ -35,9 +35,8 @@ static void offer_command(json_t *offers, const struct command *c, const char *v
 static json_t *offers_of_quorate(void)
 {
 	json_t *offers = json_object();
-	monitor_add_prepare();
 	offer_options(offers, "quorate", global_options);
-	for (const struct command *c = commands; c->noun; c++) {
+	for (const struct command *c = cli_commands(); c->noun; c++) {
 		offer_command(offers, c, c->verb);
 		for (const struct verb_alias *a = verb_aliases; a->typed; a++)
 			if (c->verb && strcmp(a->verb, c->verb) == 0)
