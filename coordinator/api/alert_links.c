@@ -23,7 +23,7 @@ static bool is_case(const char *text)
 	return text[CASE_SIZE] == '\0';
 }
 
-void handle_alert_link(struct api_request *r)
+static void handle_alert_link(struct api_request *r)
 {
 	const char *id = r->params[0];
 	char *text;
@@ -45,7 +45,7 @@ void handle_alert_link(struct api_request *r)
 	free(text);
 }
 
-void handle_alerts_link(struct api_request *r)
+static void handle_alerts_link(struct api_request *r)
 {
 	if (page_answers(r))
 		return;
@@ -55,3 +55,16 @@ void handle_alerts_link(struct api_request *r)
 		"This works on the coordinator's machine, as root, and wherever the command line "
 		"has an API key.\n");
 }
+
+static const struct route routes[] = {
+	{"GET", "/alerts", "showAlerts", NO_KEY, handle_alerts_link, .query = ANY_QUERY,
+		.gives = "page",
+		.summary = "The dashboard's page about alerts; for other clients than browsers, "
+			   "how to see them."},
+	{"GET", "/alerts/{alert}", "showAlert", NO_KEY, handle_alert_link, .query = ANY_QUERY,
+		.gives = "page",
+		.summary = "The dashboard's page about an alert, to which messages link; for "
+			   "other clients than browsers, how to see it."},
+	{0},
+};
+const struct api_resource alert_links_resource = {"pages", routes};

@@ -169,22 +169,49 @@ static void act_with_note(struct api_request *r, enum alert_verb verb)
 	schema_clear(&alert_note_schema, &note);
 }
 
-void handle_alert_acknowledge(struct api_request *r)
+static void handle_alert_acknowledge(struct api_request *r)
 {
 	act_with_note(r, VERB_ACKNOWLEDGE);
 }
 
-void handle_alert_comment(struct api_request *r)
+static void handle_alert_comment(struct api_request *r)
 {
 	act_with_note(r, VERB_COMMENT);
 }
 
-void handle_alert_close(struct api_request *r)
+static void handle_alert_close(struct api_request *r)
 {
 	act_with_note(r, VERB_CLOSE);
 }
 
-void handle_alert_reopen(struct api_request *r)
+static void handle_alert_reopen(struct api_request *r)
 {
 	act_with_note(r, VERB_REOPEN);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/alerts/{alert}/ack", "acknowledgeAlert", ROLE_RESPONDER,
+		handle_alert_acknowledge, .by_organization = true, .takes = "alert_note",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.statuses = "409 422 503",
+		.summary = "Says that somebody is at it; the channels are told once."},
+	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER,
+		handle_alert_comment, .by_organization = true, .takes = "alert_note",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.statuses = "409 422 503",
+		.summary = "Adds a comment to an alert that is open, or closed by hand while its "
+			   "cause lasts."},
+	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_alert_close,
+		.by_organization = true, .takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES,
+		.body_optional = true, .gives = "alert", .statuses = "409 422 503",
+		.summary = "Closes an alert by hand; the next one opens when its cause ended and "
+			   "came back, or got worse."},
+	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER,
+		handle_alert_reopen, .by_organization = true, .takes = "alert_note",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.statuses = "409 422 503",
+		.summary = "Takes back a close by hand while the cause lasts, or an "
+			   "acknowledgement."},
+	{0},
+};
+const struct api_resource alert_people_resource = {"alerts", routes};

@@ -144,7 +144,7 @@ static bool digest_filter(struct api_request *r, struct id *out)
 	return false;
 }
 
-void handle_alerts_list(struct api_request *r)
+static void handle_alerts_list(struct api_request *r)
 {
 	struct alert_filter f = {0};
 	char monitor_id[ID_TEXT_SIZE];
@@ -258,12 +258,12 @@ static void give_alert(struct api_request *r, int how)
 	json_decref(open);
 }
 
-void handle_alert_get(struct api_request *r)
+static void handle_alert_get(struct api_request *r)
 {
 	give_alert(r, 0);
 }
 
-void handle_alert_explain(struct api_request *r)
+static void handle_alert_explain(struct api_request *r)
 {
 	give_alert(r, SHOW_STORY);
 }
@@ -285,3 +285,21 @@ void alert_query(struct api_request *r, store_list_fn fn)
 			text[i] = (char)toupper((unsigned char)r->params[0][i]);
 	store_query_alert(r->coordinator->store, text, fn, r);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/alerts", "listAlerts", ROLE_VIEWER, handle_alerts_list,
+		.by_organization = true, .query = "state kind monitor digest limit cursor",
+		.gives = "[alert]", .statuses = "503", .summary = "Alerts, newest first."},
+	{"GET", API_V1 "/alerts/{alert}", "getAlert", ROLE_VIEWER, handle_alert_get,
+		.by_organization = true, .query = "audience lang", .gives = "alert",
+		.statuses = "503",
+		.summary = "One alert, by id or case; ?audience=customer leaves out probes, "
+			   "people and other tenants."},
+	{"GET", API_V1 "/alerts/{alert}/explain", "explainAlert", ROLE_VIEWER, handle_alert_explain,
+		.by_organization = true, .query = "audience lang", .gives = "story",
+		.statuses = "503",
+		.summary = "Why an alert opened, what happened since, why it closed; from what "
+			   "is stored."},
+	{0},
+};
+const struct api_resource alerts_resource = {"alerts", routes};

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The REST API. Handlers see requests and responses of our own, never evhttp's (only server.c
- * knows evhttp). There is one file per resource, each with its rows in the route table (routes.c),
- * which openapi.json and the tests are checked against.
+ * knows evhttp). There is one file per resource, which ends with its routes; routes.c lists
+ * the resources.
  *
  * An object is answered as itself, a list as {"items": [...], "next_cursor": "..." or null}: ask
  * again with ?cursor=; ?limit= is 1 … 500, default 100. A new probe or key comes with its secret
@@ -104,17 +104,23 @@ struct api_stream *api_stream_begin(struct api_request *r, void (*closed)(void *
 int api_stream_event(struct api_stream *s, int64_t id, const char *type, const char *data);
 void api_stream_end(struct api_stream *s); /* no CLOSED afterwards */
 
-#define ANY_QUERY       "*"
-#define BODY_TEXT_BYTES 16384
+#define API_V1           "/api/v1"
+#define NO_KEY           (-1) /* as the role of a route */
+#define BODY_SMALL_BYTES ((size_t)16 * 1024)
+#define BODY_LARGE_BYTES ((size_t)256 * 1024)
+#define ANY_QUERY        "*"
+#define BODY_TEXT_BYTES  16384
+
+/* One operation of the API. Rows give the first five members by position, and the others by name. */
 struct route {
 	const char *method;
 	const char *pattern; /* "/api/v1/monitors/{monitor}" */
-	int role;            /* enum role at least; -1: no key needed */
-	/*
-	 * A key of some organizations may use the route, too, and sees their objects only.
-	 */
-	bool by_organization;
+	/* The operationId: the name of a function in generated clients, so it never changes. */
+	const char *id;
+	int role; /* the lowest enum role that may use the route, or NO_KEY */
 	void (*handle)(struct api_request *r);
+	/* A key of some organizations may use the route, too, and sees their objects only. */
+	bool by_organization;
 	size_t body_max_bytes; /* 0: has no body */
 	bool body_optional;    /* request.body is NULL when there is none */
 	bool form; /* the body is a form; request.body is an object with its fields as texts */
@@ -128,9 +134,21 @@ struct route {
 	/* Names of the query parameters, separated by spaces; others are refused; NULL: none. ANY_QUERY: the script of
 	 * the page reads them. */
 	const char *query;
-	int status; /* of success */
+	int status; /* of success; 0: 200, or 204 without `gives` */
+	/*
+	 * Other status codes of its responses, separated by spaces, besides those that the row implies
+	 * (400 and 503; with a key 401 and 403; with a name in the path 404; with a body 413 and 415).
+	 */
+	const char *statuses;
+	const char *tag; /* NULL: that of its resource */
 };
-extern const struct route api_routes[];
-extern const size_t api_routes_n;
+
+struct api_resource {
+	const char *tag; /* groups the operations in openapi.json; one of tags[] in openapi.c */
+	const struct route *routes; /* the last row is {0} */
+};
+
+/* The routes of all resources, with `status` and `tag` filled in. The last row is {0}. */
+const struct route *api_routes(void);
 
 #endif

@@ -13,6 +13,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/mem.h"
+#include "quorate/limits.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -371,7 +372,7 @@ static bool check_size(struct api_request *r, const json_t *monitors)
 	return true;
 }
 
-void handle_apply(struct api_request *r)
+static void handle_apply(struct api_request *r)
 {
 	struct plan_source source = {.prune_max = UNSET};
 	const json_t *monitors;
@@ -393,3 +394,12 @@ void handle_apply(struct api_request *r)
 	r->context_free = apply_free;
 	api_start_chore(r, &a->chore, apply_step, a);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/apply", "applyMonitors", ROLE_EDITOR, handle_apply,
+		.by_organization = true, .takes = "apply", .body_max_bytes = API_BODY_MAX_BYTES,
+		.gives = "applied", .statuses = "409 422 503",
+		.summary = "Creates and updates many monitors, all or nothing."},
+	{0},
+};
+const struct api_resource apply_resource = {"monitors", routes};

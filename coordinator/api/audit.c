@@ -67,7 +67,7 @@ static bool query_monitor(struct api_request *r, struct id *out)
 	return true;
 }
 
-void handle_audit_list(struct api_request *r)
+static void handle_audit_list(struct api_request *r)
 {
 	struct audit_filter filter = {.limit = 0};
 	const char *organization;
@@ -87,3 +87,13 @@ void handle_audit_list(struct api_request *r)
 	r->context = (void *)(intptr_t)limit;
 	store_query_audit(r->coordinator->store, &filter, list_cb, r);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/audit", "listChanges", ROLE_ADMIN, handle_audit_list,
+		.by_organization = true, .query = "monitor organization limit cursor",
+		.gives = "[audit_entry]", .statuses = "503",
+		.summary = "Who changed what, newest first: each change with what was there "
+			   "before, without secrets."},
+	{0},
+};
+const struct api_resource audit_resource = {"coordinator", routes};

@@ -322,7 +322,7 @@ static void take_ledger(void *arg)
 	api_start_chore(p->listing.r, &p->listing.chore, look, p);
 }
 
-void handle_availability(struct api_request *r)
+static void handle_availability(struct api_request *r)
 {
 	const char *organization;
 	int year = 0, month = 0, by;
@@ -345,3 +345,12 @@ void handle_availability(struct api_request *r)
 	ledger_keep(&p->listing, r);
 	api_start_chore(r, &p->listing.chore, look, p);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/reports/availability", "reportAvailability", ROLE_VIEWER,
+		handle_availability, .by_organization = true, .query = "month organization by",
+		.gives = "[availability]", .statuses = "503",
+		.summary = "The availability in a month, in the time zone of each organization."},
+	{0},
+};
+const struct api_resource availability_resource = {"monitors", routes};

@@ -7,6 +7,7 @@
 
 #include "coordinator/jobs/jobs.h"
 #include "proto/base/log.h"
+#include "quorate/limits.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -60,7 +61,7 @@ static void taken(void *arg, enum store_error error UNUSED)
 	api_reply_text(arg, 200, "text/plain", "OK\n");
 }
 
-void handle_beat(struct api_request *r)
+static void handle_beat(struct api_request *r)
 {
 	struct job_report report = {
 		.token = r->params[0], .output = r->text, .output_bytes = r->text_bytes};
@@ -93,3 +94,23 @@ void handle_beat(struct api_request *r)
 		break;
 	}
 }
+
+/* Clients written for other services may add the query parameters of those services. */
+static const struct route routes[] = {
+	{"GET", "/beat/{beat}", "reportSuccess", NO_KEY, handle_beat, .private_path = true,
+		.query = ANY_QUERY, .gives = "text", .statuses = "429",
+		.summary = "A job has ended well."},
+	{"POST", "/beat/{beat}", "reportSuccessWithOutput", NO_KEY, handle_beat,
+		.private_path = true, .query = ANY_QUERY, .text = true,
+		.body_max_bytes = API_BODY_MAX_BYTES, .body_optional = true, .gives = "text",
+		.statuses = "429", .summary = "The same, with the output of the job."},
+	{"GET", "/beat/{beat}/{event}", "reportEvent", NO_KEY, handle_beat, .private_path = true,
+		.query = ANY_QUERY, .gives = "text", .statuses = "429",
+		.summary = "What else a job reports."},
+	{"POST", "/beat/{beat}/{event}", "reportEventWithOutput", NO_KEY, handle_beat,
+		.private_path = true, .query = ANY_QUERY, .text = true,
+		.body_max_bytes = API_BODY_MAX_BYTES, .body_optional = true, .gives = "text",
+		.statuses = "429", .summary = "The same, with the output of the job."},
+	{0},
+};
+const struct api_resource beats_resource = {"jobs", routes};

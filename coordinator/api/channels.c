@@ -42,7 +42,7 @@ static bool may_use(const struct api_request *r, const char *name)
 }
 
 /* To an operator, a name means a channel of coordinator.yml first. */
-void handle_channel_test(struct api_request *r)
+static void handle_channel_test(struct api_request *r)
 {
 	struct notify *notify = r->coordinator->notify;
 	char *name = whole_name(r);
@@ -127,7 +127,7 @@ static void carry_out(struct alerts *alerts, const struct callback_reaction *rea
 }
 
 /* Twilio also tells of the end of calls that are over for us. These are told to end, and that is no error. */
-void handle_call(struct api_request *r)
+static void handle_call(struct api_request *r)
 {
 	const struct callback callback = {.secret = r->params[0],
 		.signature = api_header(r, "X-Twilio-Signature"),
@@ -156,3 +156,16 @@ void handle_call(struct api_request *r)
 	free(reaction.text);
 	free(reaction.alert);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/channels/{channel}/test", "testChannel", ROLE_EDITOR, handle_channel_test,
+		.by_organization = true, .gives = "channel_test",
+		.summary = "Sends a test message through a channel, and waits for the answer of "
+			   "its receiver."},
+	{"POST", API_V1 "/calls/{call}", "answerCall", NO_KEY, handle_call, .form = true,
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "xml",
+		.summary = "For Twilio: what a person on the phone hears, and which key was "
+			   "pressed. Requests must have the account's signature."},
+	{0},
+};
+const struct api_resource channels_resource = {"channels", routes};

@@ -45,7 +45,7 @@ static json_t *alone_json(const struct coordinator *c)
 		"obstacle");
 }
 
-void handle_coordinators_list(struct api_request *r)
+static void handle_coordinators_list(struct api_request *r)
 {
 	const struct coordinator *c = r->coordinator;
 	json_t *items = json_array();
@@ -134,7 +134,7 @@ static void look(void *arg)
 	}
 }
 
-void handle_coordinators_drain(struct api_request *r)
+static void handle_coordinators_drain(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	struct hand_over *h;
@@ -153,3 +153,15 @@ void handle_coordinators_drain(struct api_request *r)
 	c->handing_over = h;
 	timer_set(&h->timer, 0);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/coordinators", "listCoordinators", ROLE_VIEWER, handle_coordinators_list,
+		.gives = "[coordinator]",
+		.summary = "The coordinators that share the store, and which of them works."},
+	{"POST", API_V1 "/coordinators/drain", "drainCoordinator", ROLE_OPERATOR,
+		handle_coordinators_drain, .gives = "drained", .statuses = "409 503",
+		.summary = "Lets the coordinator that works hand over to one that stands by, as "
+			   "soon as its messages have arrived."},
+	{0},
+};
+const struct api_resource coordinators_resource = {"coordinator", routes};

@@ -65,7 +65,7 @@ static void dead_cb(void *arg, enum store_error error, const json_t *list)
 	free(cursor);
 }
 
-void handle_deadletters(struct api_request *r)
+static void handle_deadletters(struct api_request *r)
 {
 	struct dead_filter f = {.channel = api_query(r, "channel")};
 	int64_t limit;
@@ -112,7 +112,7 @@ static void treat(struct api_request *r, enum dead_verb verb)
 			NULL);
 }
 
-void handle_deadletters_send(struct api_request *r)
+static void handle_deadletters_send(struct api_request *r)
 {
 	const char *channel = api_query(r, "channel");
 
@@ -125,7 +125,7 @@ void handle_deadletters_send(struct api_request *r)
 		treat(r, DEAD_SEND);
 }
 
-void handle_deadletters_remove(struct api_request *r)
+static void handle_deadletters_remove(struct api_request *r)
 {
 	treat(r, DEAD_REMOVE);
 }
@@ -214,7 +214,7 @@ static void alert_cb(void *arg, enum store_error error, const json_t *list)
 		reply_deliveries(arg, json_array_get(list, 0));
 }
 
-void handle_alert_deliveries(struct api_request *r)
+static void handle_alert_deliveries(struct api_request *r)
 {
 	json_t *open = alert_find_open(r->coordinator->alerts, r->params[0]);
 	if (open)
@@ -223,3 +223,24 @@ void handle_alert_deliveries(struct api_request *r)
 		alert_query(r, alert_cb);
 	json_decref(open);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/alerts/{alert}/deliveries", "listDeliveries", ROLE_VIEWER,
+		handle_alert_deliveries, .by_organization = true, .gives = "[delivery]",
+		.statuses = "503", .tag = "alerts",
+		.summary = "What became of the messages about an alert, the oldest first."},
+	{"GET", API_V1 "/deadletters", "listDeadLetters", ROLE_VIEWER, handle_deadletters,
+		.query = "limit cursor channel", .gives = "[deadletter]", .statuses = "503",
+		.summary = "Messages that could not be delivered, newest first."},
+	{"POST", API_V1 "/deadletters/send", "sendDeadLetters", ROLE_EDITOR,
+		handle_deadletters_send, .query = "channel key", .gives = "deadletter_count",
+		.statuses = "404 409 503",
+		.summary = "Sends the dead letters of a channel again, or the one with a key; "
+			   "each has its old webhook-id."},
+	{"DELETE", API_V1 "/deadletters", "deleteDeadLetters", ROLE_EDITOR,
+		handle_deadletters_remove, .query = "channel key", .gives = "deadletter_count",
+		.statuses = "404 409 503",
+		.summary = "Removes the dead letters of a channel, or the one with a key."},
+	{0},
+};
+const struct api_resource deadletters_resource = {"deadletters", routes};

@@ -49,7 +49,7 @@ static json_t *door_json(struct api_request *r)
 	return out;
 }
 
-void handle_door_get(struct api_request *r)
+static void handle_door_get(struct api_request *r)
 {
 	json_t *out = door_json(r);
 
@@ -78,7 +78,7 @@ static void refuse_unaware(struct api_request *r, const json_t *unaware)
 	buf_clear(&names);
 }
 
-void handle_door_rotate(struct api_request *r)
+static void handle_door_rotate(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	const json_t *unaware;
@@ -100,3 +100,16 @@ void handle_door_rotate(struct api_request *r)
 	}
 	json_decref(before);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/door", "getDoor", ROLE_OPERATOR, handle_door_get, .gives = "door",
+		.statuses = "404",
+		.summary = "The keys of the door, now and next, and which probes do not know the "
+			   "next one yet."},
+	{"POST", API_V1 "/door/rotate", "rotateDoor", ROLE_OPERATOR, handle_door_rotate,
+		.query = "force", .gives = "door", .statuses = "404 409 503",
+		.summary = "Changes to the next key; refused while probes do not know it, unless "
+			   "?force=true."},
+	{0},
+};
+const struct api_resource door_resource = {"coordinator", routes};

@@ -22,7 +22,7 @@ static json_t *list_item(struct listing *l, const struct id *id)
 								   : NULL;
 }
 
-void handle_exclusions_list(struct api_request *r)
+static void handle_exclusions_list(struct api_request *r)
 {
 	struct buf ids;
 
@@ -46,7 +46,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 		reply_store_error(r);
 }
 
-void handle_exclusions_create(struct api_request *r)
+static void handle_exclusions_create(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -55,7 +55,7 @@ void handle_exclusions_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_exclusion_delete(struct api_request *r)
+static void handle_exclusion_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	const struct excluded_period *e = NULL;
@@ -67,3 +67,18 @@ void handle_exclusion_delete(struct api_request *r)
 		registry_remove_exclusion(registry, &id, reply_removed, r) == -1)
 		reply_not_found(r, "exclusion");
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/exclusions", "listExclusions", ROLE_VIEWER, handle_exclusions_list,
+		.by_organization = true, .gives = "[exclusion]",
+		.summary = "All times that reports leave out, in the order of their making."},
+	{"POST", API_V1 "/exclusions", "createExclusion", ROLE_EDITOR, handle_exclusions_create,
+		.by_organization = true, .takes = "exclusion", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "exclusion", .status = 201, .statuses = "422 503",
+		.summary = "Lets reports leave out a time, for a reason."},
+	{"DELETE", API_V1 "/exclusions/{exclusion}", "deleteExclusion", ROLE_EDITOR,
+		handle_exclusion_delete, .by_organization = true, .statuses = "503",
+		.summary = "Removes an exclusion: the time counts in reports again."},
+	{0},
+};
+const struct api_resource exclusions_resource = {"monitors", routes};

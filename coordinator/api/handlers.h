@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What the API's resources share, and their handlers: one file per resource, listed in routes.c. */
+/* What the handlers of the API's resources share. */
 #ifndef QUORATE_API_HANDLERS_H
 #define QUORATE_API_HANDLERS_H
 
@@ -82,12 +82,6 @@ const char *caller_scope(const struct api_request *r);
 void json_set_text(json_t *object, const char *name, const char *text);
 
 /* ---- monitors.c */
-void handle_monitors_list(struct api_request *r);
-void handle_monitors_create(struct api_request *r);
-void handle_monitor_get(struct api_request *r);
-void handle_monitor_put(struct api_request *r);
-void handle_monitor_delete(struct api_request *r);
-void handle_monitor_explain(struct api_request *r);
 /* As answers show it; a new reference. */
 json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool effective);
 /* The monitor named in the address; answers 404 itself. */
@@ -100,12 +94,6 @@ struct registered *find_monitor(struct api_request *r);
  */
 json_t *monitor_input(struct registry *registry, const char *scope, const json_t *in,
 	const struct monitor *stored, const char *path, struct problems *problems);
-
-/* ---- beats/beats.c */
-void handle_beat(struct api_request *r);
-/* ---- results.c */
-void handle_heartbeat_get(struct api_request *r);
-void handle_heartbeat_renew(struct api_request *r);
 
 /* ---- monitor_defaults.c */
 /* TAKE with the defaults of its organization where it says nothing; takes it. A new reference. */
@@ -122,147 +110,24 @@ json_t *monitor_counts_json(const struct verdict_counts *counts, size_t total);
 /* The status as a customer's key sees it. */
 void reply_customer_status(struct api_request *r);
 
-/* ---- receivers.c */
-void handle_receivers_list(struct api_request *r);
-void handle_receivers_get(struct api_request *r);
-void handle_receivers_put(struct api_request *r);
-void handle_monitor_receivers(struct api_request *r);
-void handle_monitor_receivers_try(struct api_request *r);
-
+/* ---- rotas.c */
 extern const struct schema take_over_schema; /* {"who", "from", "to", "for"} */
-void handle_rotas_list(struct api_request *r);
-void handle_rota_get(struct api_request *r);
-void handle_rota_take_over(struct api_request *r);
-void handle_rota_cancel(struct api_request *r);
-void handle_rota_feed(struct api_request *r);
-
-/* ---- audit.c */
-void handle_audit_list(struct api_request *r);
-
-/* ---- people.c */
-void handle_person_get(struct api_request *r);
-void handle_person_delete(struct api_request *r);
 
 /* ---- organizations.c */
 /* ?organization= as the name of one that the caller sees; NULL when absent. Returns false after answering. */
 bool query_organization(struct api_request *r, const char **out);
-void handle_organizations_list(struct api_request *r);
-void handle_organizations_create(struct api_request *r);
-void handle_organization_get(struct api_request *r);
-void handle_organization_put(struct api_request *r);
-void handle_organization_delete(struct api_request *r);
-
-/* ---- coordinators/ */
-void handle_coordinators_list(struct api_request *r);
-void handle_coordinators_drain(struct api_request *r);
-
-/* ---- door.c */
-void handle_door_get(struct api_request *r);
-void handle_door_rotate(struct api_request *r);
 
 /* ---- monitor_pause.c */
 extern const struct schema pause_request_schema; /* {"for", "until", "reason"} */
-void handle_monitor_pause(struct api_request *r);
-void handle_monitor_resume(struct api_request *r);
-
-/* ---- exclusions.c */
-void handle_exclusions_list(struct api_request *r);
-void handle_exclusions_create(struct api_request *r);
-void handle_exclusion_delete(struct api_request *r);
-
-/* ---- objectives.c */
-void handle_objectives_list(struct api_request *r);
-void handle_objectives_create(struct api_request *r);
-void handle_objective_get(struct api_request *r);
-void handle_objective_put(struct api_request *r);
-void handle_objective_delete(struct api_request *r);
 
 /* ---- maintenances.c */
 struct coverage;
 /* Adds to OUT the names of the monitors that C names, and how many it covers. */
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out);
-void handle_maintenances_list(struct api_request *r);
-void handle_maintenances_create(struct api_request *r);
-void handle_maintenance_get(struct api_request *r);
-void handle_maintenance_end(struct api_request *r);
-void handle_maintenance_delete(struct api_request *r);
 
-/* ---- status_pages.c */
-void handle_status_pages_list(struct api_request *r);
-void handle_status_pages_create(struct api_request *r);
-void handle_status_page_get(struct api_request *r);
-void handle_status_page_put(struct api_request *r);
-void handle_status_page_delete(struct api_request *r);
-void handle_status_page_move(struct api_request *r);
-void handle_status_page_files(struct api_request *r);
-void handle_status_notice(struct api_request *r);
-void handle_status_notice_delete(struct api_request *r);
-void handle_status_address(struct api_request *r);
-void handle_status_visitor(struct api_request *r);
-
-/* ---- join.c */
-void handle_join(struct api_request *r);
-
-/* ---- results.c, apply.c, regions.c, probes.c, keys.c, secrets.c, alerts.c, alert_people.c, stream.c,
- * channels.c, deadletters.c */
+/* ---- alerts.c, alert_people.c, template_preview.c */
 extern const struct schema alert_note_schema; /* {"comment"} */
 extern const struct schema template_preview_schema;
-void handle_monitor_results(struct api_request *r);
-void handle_apply(struct api_request *r);
-void handle_regions_list(struct api_request *r);
-void handle_regions_create(struct api_request *r);
-void handle_region_get(struct api_request *r);
-void handle_region_delete(struct api_request *r);
-void handle_probes_list(struct api_request *r);
-void handle_probes_create(struct api_request *r);
-void handle_probe_get(struct api_request *r);
-void handle_probe_token(struct api_request *r);
-void handle_probe_revoke(struct api_request *r);
-void handle_probe_drain(struct api_request *r);
-void handle_probe_undrain(struct api_request *r);
-void handle_probe_delete(struct api_request *r);
-void handle_keys_list(struct api_request *r);
-void handle_keys_create(struct api_request *r);
-void handle_key_delete(struct api_request *r);
-void handle_secrets_list(struct api_request *r);
-void handle_secret_get(struct api_request *r);
-void handle_secret_put(struct api_request *r);
-void handle_secret_delete(struct api_request *r);
 extern const char *const alert_choice_names[]; /* open closed any */
-void handle_alerts_list(struct api_request *r);
-void handle_alert_get(struct api_request *r);
-void handle_alert_link(struct api_request *r);
-void handle_alerts_link(struct api_request *r);
-void handle_alert_explain(struct api_request *r);
-void handle_alert_acknowledge(struct api_request *r);
-void handle_alert_comment(struct api_request *r);
-void handle_alert_close(struct api_request *r);
-void handle_alert_reopen(struct api_request *r);
-void handle_alert_stream(struct api_request *r);
-void handle_stream(struct api_request *r);
-void handle_channel_test(struct api_request *r);
-void handle_template_preview(struct api_request *r);
-void handle_call(struct api_request *r);
-void handle_deadletters(struct api_request *r);
-void handle_alert_deliveries(struct api_request *r);
-void handle_deadletters_send(struct api_request *r);
-void handle_deadletters_remove(struct api_request *r);
-
-/* ---- trial.c */
-void handle_trial(struct api_request *r);
-void handle_monitor_check(struct api_request *r);
-void handle_monitor_rehearsal(struct api_request *r);
-
-/* ---- overview/ */
-void handle_overview(struct api_request *r);
-
-/* ---- status.c, metrics.c, openapi.c */
-void handle_status(struct api_request *r);
-void handle_healthz(struct api_request *r);
-void handle_readyz(struct api_request *r);
-void handle_metrics(struct api_request *r);
-void handle_openapi(struct api_request *r);
-/* The document; a new reference. */
-json_t *openapi_document(const struct route *routes, size_t n);
 
 #endif

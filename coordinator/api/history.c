@@ -205,7 +205,7 @@ static void steps_cb(void *arg, enum store_error error, const json_t *list)
 		&a->states.reading, &a->filter.monitor, a->filter.from_wall_s, a->filter.to_wall_s);
 }
 
-void handle_monitor_history(struct api_request *r)
+static void handle_monitor_history(struct api_request *r)
 {
 	int64_t now_ms = clock_wall_ms();
 	struct history_filter filter;
@@ -230,3 +230,13 @@ void handle_monitor_history(struct api_request *r)
 	ledger_keep(&a->listing, r);
 	store_query_history(r->coordinator->store, &a->filter, steps_cb, a);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/monitors/{monitor}/history", "getHistory", ROLE_VIEWER,
+		handle_monitor_history, .by_organization = true,
+		.query = "from to step phase measure", .gives = "history", .statuses = "409 503",
+		.summary = "Verdicts and response times in steps, for each region, and the "
+			   "states of the monitor."},
+	{0},
+};
+const struct api_resource history_resource = {"monitors", routes};

@@ -67,7 +67,7 @@ static void answer(struct api_request *r, const char *probe, enum join_outcome o
 	}
 }
 
-void handle_join(struct api_request *r)
+static void handle_join(struct api_request *r)
 {
 	struct problems problems = {0};
 	struct join_request request;
@@ -91,3 +91,13 @@ void handle_join(struct api_request *r)
 	}
 	join_request_clear(&request);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/join", "joinProbe", NO_KEY, handle_join, .takes = "join",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "joined",
+		.statuses = "403 409 410 422 429 503",
+		.summary = "A probe trades the secret of its join string, once, for a token of "
+			   "its own making."},
+	{0},
+};
+const struct api_resource join_resource = {"probes", routes};

@@ -41,7 +41,7 @@ static bool is_own(const struct api_request *r, const struct api_key *key)
 	return true;
 }
 
-void handle_keys_list(struct api_request *r)
+static void handle_keys_list(struct api_request *r)
 {
 	json_t *items = json_array();
 
@@ -112,7 +112,7 @@ static json_t *within_scope(const char *scope, const json_t *body, struct proble
 	return out;
 }
 
-void handle_keys_create(struct api_request *r)
+static void handle_keys_create(struct api_request *r)
 {
 	struct problems problems = {0};
 	json_t *in = within_scope(caller_scope(r), r->body, &problems);
@@ -138,7 +138,7 @@ static bool is_last_operator(struct registry *registry, const struct api_key *ke
 	return true;
 }
 
-void handle_key_delete(struct api_request *r)
+static void handle_key_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	const struct api_key *key;
@@ -156,3 +156,17 @@ void handle_key_delete(struct api_request *r)
 		api_problem(
 			r, 409, "conflict", "the key is being changed right now; try again", NULL);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/keys", "listKeys", ROLE_ADMIN, handle_keys_list, .by_organization = true,
+		.gives = "[key]", .summary = "All API keys, without their secrets."},
+	{"POST", API_V1 "/keys", "createKey", ROLE_ADMIN, handle_keys_create,
+		.by_organization = true, .takes = "key", .body_max_bytes = BODY_SMALL_BYTES,
+		.gives = "key", .status = 201, .statuses = "422 503",
+		.summary = "Makes an API key; the answer has its secret, this once."},
+	{"DELETE", API_V1 "/keys/{key}", "deleteKey", ROLE_ADMIN, handle_key_delete,
+		.by_organization = true, .statuses = "409 422 503",
+		.summary = "Removes an API key, by id."},
+	{0},
+};
+const struct api_resource keys_resource = {"keys", routes};

@@ -96,7 +96,7 @@ static void begin_list(void *arg)
 	listing_start(&l->listing, l->listing.r, next_entry);
 }
 
-void handle_monitor_ledger(struct api_request *r)
+static void handle_monitor_ledger(struct api_request *r)
 {
 	int64_t now_ms = clock_wall_ms(), from_ms, to_ms;
 	struct ledger_listing *l;
@@ -117,3 +117,12 @@ void handle_monitor_ledger(struct api_request *r)
 	ledger_keep(&l->listing, r);
 	ledger_read(&l->walk.reading, &found->m.id, l->walk.at_s, l->walk.to_s);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/monitors/{monitor}/ledger", "listStates", ROLE_VIEWER,
+		handle_monitor_ledger, .by_organization = true, .query = "from to",
+		.gives = "[ledger_entry]", .statuses = "409 503",
+		.summary = "In which state a monitor was, and when, to the second; oldest first."},
+	{0},
+};
+const struct api_resource ledger_resource = {"monitors", routes};

@@ -22,15 +22,11 @@ struct ledger_walk {
 /* The next entry, or the gap before it, as a new reference; NULL: there is none. */
 json_t *ledger_next_entry(struct ledger_walk *w);
 
-void handle_monitor_ledger(struct api_request *r);
-
 /* ---- history.c */
 /* response resolve connect tls first_byte transfer */
 extern const char *const history_phase_names[];
-void handle_monitor_history(struct api_request *r);
 
 /* ---- availability.c */
 extern const char *const availability_by_names[]; /* service label monitor */
-void handle_availability(struct api_request *r);
 
 #endif

@@ -106,7 +106,7 @@ static json_t *list_item(struct listing *l, const struct id *id)
 		       : NULL;
 }
 
-void handle_maintenances_list(struct api_request *r)
+static void handle_maintenances_list(struct api_request *r)
 {
 	struct buf ids;
 
@@ -117,7 +117,7 @@ void handle_maintenances_list(struct api_request *r)
 	listing_start_ids(r, &ids, list_item);
 }
 
-void handle_maintenance_get(struct api_request *r)
+static void handle_maintenance_get(struct api_request *r)
 {
 	const struct maintenance *mt = find(r, false);
 
@@ -147,7 +147,7 @@ static void ended_cb(void *arg, enum store_error error, const struct id *id)
 	answer(arg, error, id, 200);
 }
 
-void handle_maintenances_create(struct api_request *r)
+static void handle_maintenances_create(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -156,7 +156,7 @@ void handle_maintenances_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_maintenance_end(struct api_request *r)
+static void handle_maintenance_end(struct api_request *r)
 {
 	const struct maintenance *mt = find(r, true);
 
@@ -171,7 +171,7 @@ void handle_maintenance_end(struct api_request *r)
 			NULL);
 }
 
-void handle_maintenance_delete(struct api_request *r)
+static void handle_maintenance_delete(struct api_request *r)
 {
 	const struct maintenance *mt = find(r, false);
 
@@ -179,3 +179,31 @@ void handle_maintenance_delete(struct api_request *r)
 			  r->coordinator->registry, &mt->id, reply_removed, r) == -1)
 		ensure(!"it was just found");
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, handle_maintenances_list,
+		.by_organization = true, .gives = "[maintenance]",
+		.summary = "All maintenances, with the window that is under way or next, in the "
+			   "order of their making."},
+	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER,
+		handle_maintenances_create, .by_organization = true, .takes = "maintenance",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance", .status = 201,
+		.statuses = "422 503",
+		.summary = "Plans maintenance, once or again and again: what it is about is "
+			   "checked, and no alert of it opens."},
+	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER,
+		handle_maintenance_get, .by_organization = true, .gives = "maintenance",
+		.summary = "One maintenance, by id."},
+	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER,
+		handle_maintenance_end, .by_organization = true, .gives = "maintenance",
+		.statuses = "409 503",
+		.summary = "Ends the window that is under way: its monitors are looked at again, "
+			   "and what is wrong is told. By id, or by the monitor that it is about "
+			   "alone."},
+	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER,
+		handle_maintenance_delete, .by_organization = true, .statuses = "503",
+		.summary = "Removes a maintenance with all its windows, the one under way "
+			   "included."},
+	{0},
+};
+const struct api_resource maintenances_resource = {"maintenances", routes};

@@ -67,7 +67,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 		reply_store_error(r);
 }
 
-void handle_monitor_pause(struct api_request *r)
+static void handle_monitor_pause(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 	struct pause_request q = {.for_ms = UNSET, .until_wall_ms = UNSET};
@@ -94,7 +94,7 @@ void handle_monitor_pause(struct api_request *r)
 	schema_clear(&pause_request_schema, &q);
 }
 
-void handle_monitor_resume(struct api_request *r)
+static void handle_monitor_resume(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 
@@ -109,3 +109,17 @@ void handle_monitor_resume(struct api_request *r)
 			 r->coordinator->registry, &found->m.id, r->key->name, changed_cb, r) == -1)
 		ensure(!"the monitor was just found");
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/monitors/{monitor}/pause", "pauseMonitor", ROLE_EDITOR,
+		handle_monitor_pause, .by_organization = true, .takes = "pause_request",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "monitor",
+		.statuses = "409 422 503",
+		.summary = "Stops checking a monitor, for a while or until it is resumed; its "
+			   "open alerts are closed."},
+	{"POST", API_V1 "/monitors/{monitor}/resume", "resumeMonitor", ROLE_EDITOR,
+		handle_monitor_resume, .by_organization = true, .gives = "monitor",
+		.statuses = "409 503", .summary = "Ends a pause."},
+	{0},
+};
+const struct api_resource monitor_pause_resource = {"monitors", routes};

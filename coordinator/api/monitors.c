@@ -10,6 +10,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "quorate/limits.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -164,7 +165,7 @@ static bool list_next(struct listing *base)
 	return true;
 }
 
-void handle_monitors_list(struct api_request *r)
+static void handle_monitors_list(struct api_request *r)
 {
 	struct monitor_listing l = {.name = api_query(r, "name"),
 		.service = api_query(r, "service"),
@@ -185,7 +186,7 @@ void handle_monitors_list(struct api_request *r)
 
 /* ---- one */
 
-void handle_monitor_get(struct api_request *r)
+static void handle_monitor_get(struct api_request *r)
 {
 	struct registered *found;
 	bool effective;
@@ -260,7 +261,7 @@ static struct plan *plan_one(struct api_request *r, const struct monitor *stored
 	return plan;
 }
 
-void handle_monitors_create(struct api_request *r)
+static void handle_monitors_create(struct api_request *r)
 {
 	struct plan *plan = plan_one(r, NULL);
 	struct problems problems = {0};
@@ -471,7 +472,7 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 	return false;
 }
 
-void handle_monitor_put(struct api_request *r)
+static void handle_monitor_put(struct api_request *r)
 {
 	struct registered *found = find_monitor(r);
 	struct plan *plan;
@@ -494,7 +495,7 @@ void handle_monitor_put(struct api_request *r)
 
 /* ---- remove, explain */
 
-void handle_monitor_delete(struct api_request *r)
+static void handle_monitor_delete(struct api_request *r)
 {
 	struct registered *found = find_monitor(r);
 
@@ -504,7 +505,7 @@ void handle_monitor_delete(struct api_request *r)
 		reply_collision(r);
 }
 
-void handle_monitor_explain(struct api_request *r)
+static void handle_monitor_explain(struct api_request *r)
 {
 	struct registered *found;
 	struct api_view view;
@@ -526,3 +527,33 @@ void handle_monitor_explain(struct api_request *r)
 	}
 	api_reply_json(r, 200, shown);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/monitors", "listMonitors", ROLE_VIEWER, handle_monitors_list,
+		.by_organization = true,
+		.query = "name service state limit cursor effective organization label source",
+		.gives = "[monitor]",
+		.summary = "Monitors with their state, in the order of their making."},
+	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create,
+		.by_organization = true, .takes = "monitor",
+		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
+		.statuses = "409 422 503", .summary = "Registers a monitor."},
+	{"GET", API_V1 "/monitors/{monitor}", "getMonitor", ROLE_VIEWER, handle_monitor_get,
+		.by_organization = true, .query = "effective", .gives = "monitor",
+		.statuses = "409", .summary = "One monitor, by id, external_id or name."},
+	{"PUT", API_V1 "/monitors/{monitor}", "replaceMonitor", ROLE_EDITOR, handle_monitor_put,
+		.by_organization = true, .takes = "monitor",
+		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
+		.statuses = "409 412 422 503",
+		.summary = "Replaces a monitor; If-Match guards against losing another's change."},
+	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
+		handle_monitor_delete, .by_organization = true, .statuses = "409 412 503",
+		.summary = "Removes a monitor."},
+	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER,
+		handle_monitor_explain, .by_organization = true, .query = "audience lang",
+		.gives = "explanation", .statuses = "409",
+		.summary = "The votes, their fates, the rule, the decision and what would change "
+			   "it."},
+	{0},
+};
+const struct api_resource monitors_resource = {"monitors", routes};

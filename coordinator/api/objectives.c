@@ -25,7 +25,7 @@ static json_t *list_item(struct listing *l, const struct id *id)
 	return o && registry_owns(l->scope, o->about.organization) ? objective_json(c, o) : NULL;
 }
 
-void handle_objectives_list(struct api_request *r)
+static void handle_objectives_list(struct api_request *r)
 {
 	struct buf ids;
 
@@ -47,7 +47,7 @@ static struct objective *find(struct api_request *r)
 	return o;
 }
 
-void handle_objective_get(struct api_request *r)
+static void handle_objective_get(struct api_request *r)
 {
 	const struct objective *o = find(r);
 
@@ -77,7 +77,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	reply_stored(arg, 200, error, id);
 }
 
-void handle_objectives_create(struct api_request *r)
+static void handle_objectives_create(struct api_request *r)
 {
 	struct objective_request request = {.in = r->body, .scope = caller_scope(r), .fresh = true};
 	struct problems problems = {0};
@@ -99,7 +99,7 @@ static void set_from_address(
 	json_object_set_new(body, name, value);
 }
 
-void handle_objective_put(struct api_request *r)
+static void handle_objective_put(struct api_request *r)
 {
 	const char *text = r->params[0], *slash = strchr(text, '/'),
 		   *name = slash ? slash + 1 : text;
@@ -130,7 +130,7 @@ void handle_objective_put(struct api_request *r)
 	json_decref(body);
 }
 
-void handle_objective_delete(struct api_request *r)
+static void handle_objective_delete(struct api_request *r)
 {
 	const struct objective *o = find(r);
 	struct id id;
@@ -141,3 +141,26 @@ void handle_objective_delete(struct api_request *r)
 	if (registry_remove_objective(r->coordinator->registry, &id, reply_removed, r) == -1)
 		reply_not_found(r, "objective");
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/objectives", "listObjectives", ROLE_VIEWER, handle_objectives_list,
+		.by_organization = true, .gives = "[objective]",
+		.summary = "All service level objectives, with what is left of their error "
+			   "budgets, in the order of their making."},
+	{"POST", API_V1 "/objectives", "createObjective", ROLE_EDITOR, handle_objectives_create,
+		.by_organization = true, .takes = "objective", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "objective", .status = 201, .statuses = "422 503",
+		.summary = "Defines a service level objective."},
+	{"GET", API_V1 "/objectives/{objective}", "getObjective", ROLE_VIEWER, handle_objective_get,
+		.by_organization = true, .gives = "objective",
+		.summary = "One objective, with what is left of its error budget."},
+	{"PUT", API_V1 "/objectives/{objective}", "setObjective", ROLE_EDITOR, handle_objective_put,
+		.by_organization = true, .query = "dry_run", .takes = "objective",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .statuses = "422 503",
+		.summary = "Gives an objective other settings, and defines it when there is none."},
+	{"DELETE", API_V1 "/objectives/{objective}", "deleteObjective", ROLE_EDITOR,
+		handle_objective_delete, .by_organization = true, .statuses = "503",
+		.summary = "Removes an objective. Its alert closes."},
+	{0},
+};
+const struct api_resource objectives_resource = {"monitors", routes};

@@ -146,8 +146,7 @@ static void add_answer(
 
 static json_t *responses_json(const json_t *schemas, const struct route *route)
 {
-	const struct operation *operation = openapi_operation(route);
-	const char *more = operation && operation->statuses ? operation->statuses : "";
+	const char *more = route->statuses ? route->statuses : "";
 	json_t *out = json_object();
 
 	add_answer(out, schemas, route, route->status);
@@ -185,14 +184,11 @@ static void add_access(json_t *out, const struct route *route)
 
 static json_t *operation_json(const json_t *schemas, const struct route *route)
 {
-	const struct operation *operation = openapi_operation(route);
 	json_t *out = json_pack("{s:s, s:o, s:o}", "summary", route->summary, "parameters",
 		openapi_parameters(route), "responses", responses_json(schemas, route));
 
-	if (operation) {
-		json_object_set_new(out, "operationId", json_string(operation->id));
-		json_object_set_new(out, "tags", json_pack("[s]", operation->tag));
-	}
+	json_object_set_new(out, "operationId", json_string(route->id));
+	json_object_set_new(out, "tags", json_pack("[s]", route->tag));
 	if (route->form)
 		json_object_set_new(out, "requestBody",
 			json_pack("{s:b, s:{s:{s:{s:s, s:{s:s}}}}}", "required", 1, "content",
@@ -218,25 +214,56 @@ static bool is_for_programs(const struct route *route)
 	return size == 1 || route->pattern[size - 1] != '/';
 }
 
-static json_t *paths_json(const json_t *schemas, const struct route *routes, size_t n)
+static json_t *paths_json(const json_t *schemas)
 {
 	json_t *out = json_object(), *path;
 	char method[16];
 
-	for (size_t i = 0; i < n; i++) {
-		size_t size = strlen(routes[i].method);
+	for (const struct route *route = api_routes(); route->method; route++) {
+		size_t size = strlen(route->method);
 
-		if (!is_for_programs(&routes[i]))
+		if (!is_for_programs(route))
 			continue;
 		for (size_t k = 0; k <= size && k < sizeof(method); k++)
-			method[k] = (char)tolower((unsigned char)routes[i].method[k]);
-		path = json_object_get(out, routes[i].pattern);
+			method[k] = (char)tolower((unsigned char)route->method[k]);
+		path = json_object_get(out, route->pattern);
 		if (!path) {
 			path = json_object();
-			json_object_set_new(out, routes[i].pattern, path);
+			json_object_set_new(out, route->pattern, path);
 		}
-		json_object_set_new(path, method, operation_json(schemas, &routes[i]));
+		json_object_set_new(path, method, operation_json(schemas, route));
 	}
+	return out;
+}
+
+/* In the order of the document. */
+static const struct {
+	const char *name, *doc;
+} tags[] = {
+	{"monitors", "What is checked, and what was found."},
+	{"alerts", "What is wrong, and what people do about it."},
+	{"maintenances", "Planned work: checks go on, and no alert opens."},
+	{"regions", "Where probes are."},
+	{"probes", "The programs that check."},
+	{"secrets", "Values for the credentials of monitors."},
+	{"keys", "Who may use the API."},
+	{"organizations", "Customers, or departments, whose monitors are apart."},
+	{"statuspages", "What customers see of their services."},
+	{"channels", "Where messages go."},
+	{"deadletters", "Messages that no channel could deliver."},
+	{"jobs", "Cron jobs, backups and the like report that they have run."},
+	{"coordinator", "The coordinator itself."},
+	{"sessions", "Browsers log in."},
+	{"pages", "The dashboard, for browsers."},
+};
+
+static json_t *tags_json(void)
+{
+	json_t *out = json_array();
+
+	for (size_t i = 0; i < ARRAY_LEN(tags); i++)
+		json_array_append_new(out,
+			json_pack("{s:s, s:s}", "name", tags[i].name, "description", tags[i].doc));
 	return out;
 }
 
@@ -247,15 +274,15 @@ static json_t *info_json(void)
 		"name", "MIT", "identifier", "MIT");
 }
 
-json_t *openapi_document(const struct route *routes, size_t n)
+json_t *openapi_document(void)
 {
 	json_t *schemas = openapi_schemas();
 
 	return json_pack("{s:s, s:o, s:[{s:s, s:s}], s:o, s:o, s:{s:o, s:{s:{s:s, s:s, s:s}}}}",
 		"openapi", "3.1.0", "info", info_json(), "servers", "url", "/", "description",
-		"The coordinator that this document comes from.", "tags", openapi_tags(), "paths",
-		paths_json(schemas, routes, n), "components", "schemas", schemas, "securitySchemes",
-		"key", "type", "http", "scheme", "bearer", "description", "An API key, qk_….");
+		"The coordinator that this document comes from.", "tags", tags_json(), "paths",
+		paths_json(schemas), "components", "schemas", schemas, "securitySchemes", "key",
+		"type", "http", "scheme", "bearer", "description", "An API key, qk_….");
 }
 
 /* ---- the request
@@ -268,7 +295,7 @@ static char *_Atomic document_text; /* NULL: it is not written yet */
 
 static void write_text(void)
 {
-	json_t *document = openapi_document(api_routes, api_routes_n);
+	json_t *document = openapi_document();
 	char *text = json_dumps(document, JSON_COMPACT);
 
 	ensure(text);
@@ -298,7 +325,7 @@ static void wait_for_thread(void *aside)
 	aside_finish(aside);
 }
 
-void handle_openapi(struct api_request *r)
+static void handle_openapi(struct api_request *r)
 {
 	if (document_text) {
 		answer(r);
@@ -307,3 +334,10 @@ void handle_openapi(struct api_request *r)
 	r->context = aside_start(r->coordinator->loop, write_text_once, answer, r);
 	r->context_free = wait_for_thread;
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/openapi.json", "getDescription", NO_KEY, handle_openapi,
+		.gives = "openapi", .summary = "This document."},
+	{0},
+};
+const struct api_resource openapi_resource = {"coordinator", routes};

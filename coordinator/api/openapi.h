@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The parts of openapi.json. The route table (routes.c) says which operations there are; these
+ * The parts of openapi.json. The routes (api_routes()) say which operations there are; these
  * tables say the rest. Tests ask the server for every operation and compare each answer with them.
  */
 #ifndef QUORATE_API_OPENAPI_H
@@ -8,26 +8,8 @@
 
 #include "coordinator/api/api.h"
 
-/* ---- openapi_operations.c */
-
-/* What generated clients need of a route besides its row in routes.c. */
-struct operation {
-	const char *tag, *method, *pattern;
-	/* The operationId: the name of a function in generated clients, so it never changes. */
-	const char *id;
-	/*
-	 * The status codes of its answers, besides that of success and those that its route implies
-	 * (400; with a key 401 and 403; with a name in the path 404; with a body 413 and 415).
-	 * NULL: no others.
-	 */
-	const char *statuses;
-};
-extern const struct operation openapi_operations[];
-extern const size_t openapi_operations_n;
-/* NULL: the table lacks the route. */
-const struct operation *openapi_operation(const struct route *route);
-/* [{"name", "description"}], a new reference. */
-json_t *openapi_tags(void);
+/* ---- openapi.c: the document, a new reference. */
+json_t *openapi_document(void);
 
 /* ---- openapi_parameters.c: everything that a request of ROUTE may have besides its body; a new
  * reference. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The parameters of requests. Which ones a route has is in routes.c; here is what each of them means
+ * The parameters of requests. Which ones a route has is in its row; here is what each of them means
  * and accepts.
  */
 #include "coordinator/api/openapi.h"
@@ -136,12 +136,11 @@ static const struct openapi_member *find(const char *name, size_t size)
 static json_t *parameter(
 	const struct route *route, const char *name, size_t size, const char *place)
 {
-	const struct operation *operation = openapi_operation(route);
 	const struct openapi_member *row = NULL;
 	char own[128];
 	json_t *out;
 
-	snprintf(own, sizeof(own), "%s.%.*s", operation ? operation->id : "", (int)size, name);
+	snprintf(own, sizeof(own), "%s.%.*s", route->id, (int)size, name);
 	row = find(own, strlen(own));
 	if (!row)
 		row = find(name, size);

@@ -158,7 +158,7 @@ static void clear(struct listing *base)
 	}
 }
 
-void handle_organizations_list(struct api_request *r)
+static void handle_organizations_list(struct api_request *r)
 {
 	struct organization_listing *l = mem_alloc(sizeof(*l));
 
@@ -202,7 +202,7 @@ bool query_organization(struct api_request *r, const char **out)
 	return false;
 }
 
-void handle_organization_get(struct api_request *r)
+static void handle_organization_get(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	const struct organization *o = registry_organization(registry, r->params[0]);
@@ -238,7 +238,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	answer(arg, error, id, 200);
 }
 
-void handle_organizations_create(struct api_request *r)
+static void handle_organizations_create(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -247,7 +247,7 @@ void handle_organizations_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_organization_put(struct api_request *r)
+static void handle_organization_put(struct api_request *r)
 {
 	struct problems problems = {0};
 	json_t *in = json_copy((json_t *)(uintptr_t)r->body);
@@ -264,7 +264,7 @@ void handle_organization_put(struct api_request *r)
 	json_decref(in);
 }
 
-void handle_organization_delete(struct api_request *r)
+static void handle_organization_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
@@ -276,3 +276,28 @@ void handle_organization_delete(struct api_request *r)
 			 registry, r->params[0], &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/organizations", "listOrganizations", ROLE_VIEWER,
+		handle_organizations_list, .by_organization = true, .gives = "[organization]",
+		.summary = "All organizations, with the number of their monitors, probes and "
+			   "keys, and the worst state of a monitor."},
+	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR,
+		handle_organizations_create, .takes = "organization",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .status = 201,
+		.statuses = "422 503", .summary = "Registers an organization."},
+	{"GET", API_V1 "/organizations/{organization}", "getOrganization", ROLE_VIEWER,
+		handle_organization_get, .by_organization = true, .gives = "organization",
+		.summary = "One organization, by name."},
+	{"PUT", API_V1 "/organizations/{organization}", "setOrganization", ROLE_OPERATOR,
+		handle_organization_put, .takes = "organization",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .statuses = "422 503",
+		.summary = "Gives an organization other settings, and registers it when it is "
+			   "not."},
+	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR,
+		handle_organization_delete, .statuses = "422 503",
+		.summary = "Removes an organization that has neither monitors nor probes nor "
+			   "keys."},
+	{0},
+};
+const struct api_resource organizations_resource = {"organizations", routes};

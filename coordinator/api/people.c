@@ -33,7 +33,7 @@ static void person_cb(void *arg, enum store_error error, const json_t *list)
 			"changes", changes));
 }
 
-void handle_person_get(struct api_request *r)
+static void handle_person_get(struct api_request *r)
 {
 	store_query_person(r->coordinator->store, r->params[0], FOUND_MAX, person_cb, r);
 }
@@ -54,7 +54,7 @@ static bool is_key(struct registry *registry, const char *name)
 	return false;
 }
 
-void handle_person_delete(struct api_request *r)
+static void handle_person_delete(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	const char *person = r->params[0];
@@ -73,3 +73,15 @@ void handle_person_delete(struct api_request *r)
 	store_rename_person(b, person, SOMEBODY);
 	store_submit(c->store, b, STORE_OR_FAIL, forgotten_cb, r);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/people/{person}", "getPerson", ROLE_OPERATOR, handle_person_get,
+		.gives = "person", .statuses = "503",
+		.summary = "What is stored about a person: keys, contacts, alerts, changes."},
+	{"DELETE", API_V1 "/people/{person}", "forgetPerson", ROLE_OPERATOR, handle_person_delete,
+		.statuses = "409 503",
+		.summary = "Replaces the name of a person by 'somebody' in everything that is "
+			   "stored."},
+	{0},
+};
+const struct api_resource people_resource = {"coordinator", routes};

@@ -66,7 +66,7 @@ static json_t *probe_for(const struct api_request *r, const struct probe *probe)
 	return caller_scope(r) && !probe->organization ? shared_json(whole) : whole;
 }
 
-void handle_probes_list(struct api_request *r)
+static void handle_probes_list(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	const char *region = api_query(r, "region");
@@ -98,7 +98,7 @@ static struct probe *find_probe(struct api_request *r)
 	return probe;
 }
 
-void handle_probe_get(struct api_request *r)
+static void handle_probe_get(struct api_request *r)
 {
 	const struct probe *probe = find_probe(r);
 
@@ -198,7 +198,7 @@ static void renewed_cb(void *arg, enum store_error error, const struct id *id)
 	answer_token(arg, error, id, 200);
 }
 
-void handle_probes_create(struct api_request *r)
+static void handle_probes_create(struct api_request *r)
 {
 	struct probe_secrets *secrets = new_secrets(r);
 	struct problems problems = {0};
@@ -208,7 +208,7 @@ void handle_probes_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_probe_token(struct api_request *r)
+static void handle_probe_token(struct api_request *r)
 {
 	struct probe *probe = find_probe(r);
 	struct probe_secrets *secrets = probe ? new_secrets(r) : NULL;
@@ -242,17 +242,17 @@ static void set_drained(struct api_request *r, bool drained)
 		reply_invalid(r, &problems);
 }
 
-void handle_probe_drain(struct api_request *r)
+static void handle_probe_drain(struct api_request *r)
 {
 	set_drained(r, true);
 }
 
-void handle_probe_undrain(struct api_request *r)
+static void handle_probe_undrain(struct api_request *r)
 {
 	set_drained(r, false);
 }
 
-void handle_probe_revoke(struct api_request *r)
+static void handle_probe_revoke(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -261,7 +261,7 @@ void handle_probe_revoke(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_probe_delete(struct api_request *r)
+static void handle_probe_delete(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -269,3 +269,35 @@ void handle_probe_delete(struct api_request *r)
 				     &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/probes", "listProbes", ROLE_VIEWER, handle_probes_list,
+		.by_organization = true, .query = "region standing", .gives = "[probe]",
+		.summary = "All probes and how they are doing."},
+	{"POST", API_V1 "/probes", "createProbe", ROLE_OPERATOR, handle_probes_create,
+		.query = "valid", .takes = "probe", .body_max_bytes = BODY_SMALL_BYTES,
+		.gives = "probe", .status = 201, .statuses = "422 503",
+		.summary = "Registers a probe; the answer has its token, this once, and with a "
+			   "door its join string, good for ?valid= (1h)."},
+	{"GET", API_V1 "/probes/{probe}", "getProbe", ROLE_VIEWER, handle_probe_get,
+		.by_organization = true, .gives = "probe", .summary = "One probe, by name."},
+	{"POST", API_V1 "/probes/{probe}/token", "renewProbeToken", ROLE_OPERATOR,
+		handle_probe_token, .query = "valid", .gives = "probe", .statuses = "422 503",
+		.summary = "Gives a probe a new token, and with a door a join string; the old "
+			   "ones are void, and its session ends."},
+	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke,
+		.gives = "probe", .statuses = "422 503",
+		.summary = "Takes a probe's token and join string away: it is cut, and its votes "
+			   "count no more."},
+	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain,
+		.gives = "probe", .statuses = "422 503",
+		.summary = "Takes a probe out of service: its seats go to others, its absence is "
+			   "no alert."},
+	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR,
+		handle_probe_undrain, .gives = "probe", .statuses = "422 503",
+		.summary = "Puts a drained probe back into service."},
+	{"DELETE", API_V1 "/probes/{probe}", "deleteProbe", ROLE_OPERATOR, handle_probe_delete,
+		.statuses = "422 503", .summary = "Removes a probe."},
+	{0},
+};
+const struct api_resource probes_resource = {"probes", routes};

@@ -58,7 +58,7 @@ static void reply_dry(struct api_request *r)
 }
 
 /* The first item is about the caller's own organization, also when it has nothing yet. */
-void handle_receivers_list(struct api_request *r)
+static void handle_receivers_list(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	const char *scope = caller_scope(r),
@@ -81,7 +81,7 @@ static bool is_own(struct api_request *r)
 	return false;
 }
 
-void handle_receivers_get(struct api_request *r)
+static void handle_receivers_get(struct api_request *r)
 {
 	if (is_own(r))
 		api_reply_json(r, 200, receivers_json(r->coordinator->registry, r->params[0]));
@@ -96,7 +96,7 @@ static void stored_cb(void *arg, enum store_error error, const struct id *id UNU
 		reply_store_error(r);
 }
 
-void handle_receivers_put(struct api_request *r)
+static void handle_receivers_put(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
@@ -170,7 +170,7 @@ static void reply_told(struct api_request *r, const struct question *q, const st
 	routing_free(routing);
 }
 
-void handle_monitor_receivers(struct api_request *r)
+static void handle_monitor_receivers(struct api_request *r)
 {
 	struct question q;
 	if (read_question(r, &q))
@@ -179,7 +179,7 @@ void handle_monitor_receivers(struct api_request *r)
 }
 
 /* The receivers in the body are checked like those that are stored, and then forgotten. */
-void handle_monitor_receivers_try(struct api_request *r)
+static void handle_monitor_receivers_try(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
@@ -197,3 +197,30 @@ void handle_monitor_receivers_try(struct api_request *r)
 	reply_told(r, &q, &rc);
 	schema_clear(&receivers_schema, &rc);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/monitors/{monitor}/receivers", "explainReceivers", ROLE_VIEWER,
+		handle_monitor_receivers, .by_organization = true,
+		.query = "kind severity reason at", .gives = "told", .statuses = "409",
+		.summary = "Which channels would get an alert about a monitor, and when."},
+	{"POST", API_V1 "/monitors/{monitor}/receivers", "tryReceivers", ROLE_EDITOR,
+		handle_monitor_receivers_try, .by_organization = true,
+		.query = "kind severity reason at", .takes = "receivers",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "told", .statuses = "409 422",
+		.summary = "The same if its organization had these channels, groups, routes and "
+			   "rotas. Nothing is stored."},
+	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
+		.by_organization = true, .gives = "[receivers]",
+		.summary = "The channels, groups, routes and rotas of organizations."},
+	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER,
+		handle_receivers_get, .by_organization = true, .gives = "receivers",
+		.summary = "The channels, groups, routes and rotas of one organization."},
+	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR,
+		handle_receivers_put, .by_organization = true, .query = "dry_run",
+		.takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
+		.gives = "receivers", .statuses = "422 503",
+		.summary = "Replaces the channels, groups, routes and rotas of an organization, "
+			   "all or nothing."},
+	{0},
+};
+const struct api_resource receivers_resource = {"channels", routes};

@@ -11,7 +11,7 @@ static json_t *region_json(const struct region *region)
 	return schema_encode(&region_schema, SCHEMA_REDACT, region);
 }
 
-void handle_regions_list(struct api_request *r)
+static void handle_regions_list(struct api_request *r)
 {
 	json_t *items = json_array();
 
@@ -47,7 +47,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 	api_reply_json(r, 201, region_json(region));
 }
 
-void handle_regions_create(struct api_request *r)
+static void handle_regions_create(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -55,7 +55,7 @@ void handle_regions_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_region_get(struct api_request *r)
+static void handle_region_get(struct api_request *r)
 {
 	const struct region *region = registry_region(r->coordinator->registry, r->params[0]);
 
@@ -65,7 +65,7 @@ void handle_region_get(struct api_request *r)
 		reply_not_found(r, "region");
 }
 
-void handle_region_delete(struct api_request *r)
+static void handle_region_delete(struct api_request *r)
 {
 	struct problems problems = {0};
 
@@ -75,3 +75,17 @@ void handle_region_delete(struct api_request *r)
 			 r->coordinator->registry, r->params[0], &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/regions", "listRegions", ROLE_VIEWER, handle_regions_list,
+		.by_organization = true, .gives = "[region]", .summary = "All regions."},
+	{"POST", API_V1 "/regions", "createRegion", ROLE_EDITOR, handle_regions_create,
+		.takes = "region", .body_max_bytes = BODY_SMALL_BYTES, .gives = "region",
+		.status = 201, .statuses = "422 503", .summary = "Registers a region."},
+	{"GET", API_V1 "/regions/{region}", "getRegion", ROLE_VIEWER, handle_region_get,
+		.by_organization = true, .gives = "region", .summary = "One region, by name."},
+	{"DELETE", API_V1 "/regions/{region}", "deleteRegion", ROLE_EDITOR, handle_region_delete,
+		.statuses = "422 503", .summary = "Removes a region that no probe is in."},
+	{0},
+};
+const struct api_resource regions_resource = {"regions", routes};

@@ -98,7 +98,7 @@ static void results_cb(void *arg, enum store_error error, const json_t *list)
 	reply_list(r, items, cursor[0] ? cursor : NULL);
 }
 
-void handle_monitor_results(struct api_request *r)
+static void handle_monitor_results(struct api_request *r)
 {
 	struct result_filter f = {0};
 	struct registered *found;
@@ -156,7 +156,7 @@ static void describe(struct api_request *r, const struct id *monitor)
 	free(url);
 }
 
-void handle_heartbeat_get(struct api_request *r)
+static void handle_heartbeat_get(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 
@@ -171,7 +171,7 @@ static void renewed(void *arg, enum store_error error UNUSED)
 	describe(r, r->context);
 }
 
-void handle_heartbeat_renew(struct api_request *r)
+static void handle_heartbeat_renew(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 
@@ -183,3 +183,20 @@ void handle_heartbeat_renew(struct api_request *r)
 	if (jobs_renew(r->coordinator->jobs, &found->m.id, renewed, r) == -1)
 		describe(r, r->context);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/monitors/{monitor}/heartbeat", "getHeartbeat", ROLE_EDITOR,
+		handle_heartbeat_get, .by_organization = true, .gives = "job", .statuses = "409",
+		.summary = "What is known of the job of a heartbeat, and the address to which it "
+			   "reports."},
+	{"POST", API_V1 "/monitors/{monitor}/heartbeat/address", "renewHeartbeatAddress",
+		ROLE_EDITOR, handle_heartbeat_renew, .by_organization = true, .gives = "job",
+		.statuses = "409 503",
+		.summary = "Gives a heartbeat another address; the old one is void."},
+	{"GET", API_V1 "/monitors/{monitor}/results", "listResults", ROLE_VIEWER,
+		handle_monitor_results, .by_organization = true,
+		.query = "from to limit cursor lang", .gives = "[result]", .statuses = "409 503",
+		.summary = "The results, newest first."},
+	{0},
+};
+const struct api_resource results_resource = {"monitors", routes};

@@ -99,7 +99,7 @@ static json_t *rota_json(const struct found *f)
 	return out;
 }
 
-void handle_rotas_list(struct api_request *r)
+static void handle_rotas_list(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	json_t *items = json_array();
@@ -116,7 +116,7 @@ void handle_rotas_list(struct api_request *r)
 }
 
 /* With its turns between ?from and ?to. */
-void handle_rota_get(struct api_request *r)
+static void handle_rota_get(struct api_request *r)
 {
 	int64_t from_wall_ms, to_wall_ms, limit;
 	struct found f;
@@ -210,7 +210,7 @@ static void add_exception(
 	json_decref(document);
 }
 
-void handle_rota_take_over(struct api_request *r)
+static void handle_rota_take_over(struct api_request *r)
 {
 	struct problems problems = {0};
 	struct take_over t;
@@ -239,7 +239,7 @@ static const struct rota_exception *find_take_over(
 }
 
 /* A running take-over ends now instead of being removed, so the calendar still shows who was on call. */
-void handle_rota_cancel(struct api_request *r)
+static void handle_rota_cancel(struct api_request *r)
 {
 	int64_t now_wall_ms = clock_wall_ms();
 	struct problems problems = {0};
@@ -284,7 +284,7 @@ static void feed_cb(void *arg, enum store_error error)
 }
 
 /* The address that the rota had before ends. */
-void handle_rota_feed(struct api_request *r)
+static void handle_rota_feed(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	struct found f;
@@ -306,3 +306,25 @@ void handle_rota_feed(struct api_request *r)
 	}
 	json_decref(details);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/rotas", "listRotas", ROLE_VIEWER, handle_rotas_list,
+		.by_organization = true, .gives = "[rota]",
+		.summary = "The rotas of organizations, and who is on call now."},
+	{"GET", API_V1 "/rotas/{rota}", "getRota", ROLE_VIEWER, handle_rota_get,
+		.by_organization = true, .query = "from to limit", .gives = "rota",
+		.summary = "One rota, with its next turns."},
+	{"POST", API_V1 "/rotas/{rota}/exceptions", "takeOverRota", ROLE_RESPONDER,
+		handle_rota_take_over, .by_organization = true, .takes = "take_over",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "rota", .statuses = "422 503",
+		.summary = "Lets somebody take over for a while."},
+	{"DELETE", API_V1 "/rotas/{rota}/exceptions/{exception}", "cancelTakeOver", ROLE_RESPONDER,
+		handle_rota_cancel, .by_organization = true, .gives = "rota", .statuses = "422 503",
+		.summary = "Cancels a take-over. One that is running ends now."},
+	{"POST", API_V1 "/rotas/{rota}/feed", "createRotaFeed", ROLE_EDITOR, handle_rota_feed,
+		.by_organization = true, .gives = "rota_feed", .status = 201, .statuses = "503",
+		.summary = "Makes an address at which calendar programs read the rota. The last "
+			   "one ends."},
+	{0},
+};
+const struct api_resource rotas_resource = {"channels", routes};

@@ -7,6 +7,7 @@
 
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
+#include "quorate/limits.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,12 +104,12 @@ static bool list_secrets(struct listing *l)
 	return false;
 }
 
-void handle_secrets_list(struct api_request *r)
+static void handle_secrets_list(struct api_request *r)
 {
 	listing_start(mem_alloc(sizeof(struct listing)), r, list_secrets);
 }
 
-void handle_secret_get(struct api_request *r)
+static void handle_secret_get(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	const struct secret *secret;
@@ -136,7 +137,7 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 		reply_store_error(r);
 }
 
-void handle_secret_put(struct api_request *r)
+static void handle_secret_put(struct api_request *r)
 {
 	struct problems problems = {0};
 	const char *value = json_string_value(json_object_get(r->body, "value"));
@@ -150,7 +151,7 @@ void handle_secret_put(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_secret_delete(struct api_request *r)
+static void handle_secret_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
@@ -162,3 +163,26 @@ void handle_secret_delete(struct api_request *r)
 	else if (registry_remove_secret(registry, r->context, &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
+
+/* JSON may take six bytes for one. */
+#define SECRET_BODY_BYTES ((size_t)6 * SECRET_VALUE_MAX_BYTES + 64)
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/secrets", "listSecrets", ROLE_VIEWER, handle_secrets_list,
+		.by_organization = true, .gives = "[secret]",
+		.summary = "All secrets, without their values, and how many monitors use each."},
+	{"GET", API_V1 "/secrets/{secret}", "getSecret", ROLE_VIEWER, handle_secret_get,
+		.by_organization = true, .gives = "secret",
+		.summary = "One secret, by name (a slash in it as %2F), without its value; and "
+			   "who uses it."},
+	{"PUT", API_V1 "/secrets/{secret}", "setSecret", ROLE_EDITOR, handle_secret_put,
+		.by_organization = true, .takes = "secret_value",
+		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret", .statuses = "201 422 503",
+		.summary = "Gives a secret a value, and makes it when there is none (201); the "
+			   "voters of the monitors that use it are told at once."},
+	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete,
+		.by_organization = true, .statuses = "422 503",
+		.summary = "Removes a secret that no monitor uses."},
+	{0},
+};
+const struct api_resource secrets_resource = {"secrets", routes};

@@ -14,7 +14,7 @@
 
 #include <string.h>
 
-void handle_healthz(struct api_request *r)
+static void handle_healthz(struct api_request *r)
 {
 	api_reply_json(r, 200, json_pack("{s:s}", "status", "ok"));
 }
@@ -25,7 +25,7 @@ static bool store_works(const struct coordinator *c)
 	return !c->store_problem[STORE_PART_STATE] && !c->store_problem[STORE_PART_RESULTS];
 }
 
-void handle_readyz(struct api_request *r)
+static void handle_readyz(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	struct verdict_counts counts;
@@ -175,7 +175,7 @@ static json_t *door_json(struct coordinator *c)
 		(json_int_t)n.api, "accepted", (json_int_t)n.accepted, "ended", ended);
 }
 
-void handle_status(struct api_request *r)
+static void handle_status(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	struct verdict_counts counts;
@@ -210,3 +210,18 @@ void handle_status(struct api_request *r)
 			"bursts_denied", (json_int_t)counts.bursts_denied, "transitions",
 			(json_int_t)counts.transitions, "mass_flip", counts.mass_flip));
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/status", "getStatus", ROLE_VIEWER, handle_status, .by_organization = true,
+		.gives = "status",
+		.summary = "How many monitors, probes and alerts are in which state, and how the "
+			   "coordinator is."},
+	{"GET", "/healthz", "getHealth", NO_KEY, handle_healthz, .gives = "health",
+		.summary = "200 while the event loop turns."},
+	{"GET", "/readyz", "getReadiness", NO_KEY, handle_readyz, .gives = "health",
+		.statuses = "503",
+		.summary = "200 when ready (\"ok\", or \"degraded: store\"), 503 \"starting\" "
+			   "during the hold after a start."},
+	{0},
+};
+const struct api_resource status_resource = {"coordinator", routes};

@@ -46,7 +46,7 @@ static const struct status_page *find_page(struct api_request *r)
 	return NULL;
 }
 
-void handle_status_pages_list(struct api_request *r)
+static void handle_status_pages_list(struct api_request *r)
 {
 	struct statuspages *s = r->coordinator->statuspages;
 	json_t *items = json_array();
@@ -57,7 +57,7 @@ void handle_status_pages_list(struct api_request *r)
 	reply_list(r, items, NULL);
 }
 
-void handle_status_page_get(struct api_request *r)
+static void handle_status_page_get(struct api_request *r)
 {
 	const struct status_page *page = find_page(r);
 
@@ -90,7 +90,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 	answer(arg, error, id, 200);
 }
 
-void handle_status_pages_create(struct api_request *r)
+static void handle_status_pages_create(struct api_request *r)
 {
 	struct statuspages *s = r->coordinator->statuspages;
 	const char *name = json_string_value(json_object_get(r->body, "name"));
@@ -103,7 +103,7 @@ void handle_status_pages_create(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_status_page_put(struct api_request *r)
+static void handle_status_page_put(struct api_request *r)
 {
 	json_t *in = json_copy((json_t *)(uintptr_t)r->body);
 	const char *name = json_string_value(json_object_get(in, "name"));
@@ -119,7 +119,7 @@ void handle_status_page_put(struct api_request *r)
 	json_decref(in);
 }
 
-void handle_status_page_delete(struct api_request *r)
+static void handle_status_page_delete(struct api_request *r)
 {
 	const struct status_page *page = find_page(r);
 	struct problems problems = {0};
@@ -129,7 +129,7 @@ void handle_status_page_delete(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_status_page_move(struct api_request *r)
+static void handle_status_page_move(struct api_request *r)
 {
 	const struct status_page *page = find_page(r);
 	struct problems problems = {0};
@@ -139,7 +139,7 @@ void handle_status_page_move(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_status_notice(struct api_request *r)
+static void handle_status_notice(struct api_request *r)
 {
 	const struct status_page *page = find_page(r);
 	struct problems problems = {0};
@@ -149,7 +149,7 @@ void handle_status_notice(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
-void handle_status_notice_delete(struct api_request *r)
+static void handle_status_notice_delete(struct api_request *r)
 {
 	const struct status_page *page = find_page(r);
 	struct problems problems = {0};
@@ -225,7 +225,7 @@ static void serve_files(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
-void handle_status_page_files(struct api_request *r)
+static void handle_status_page_files(struct api_request *r)
 {
 	serve_files(r);
 }
@@ -299,13 +299,13 @@ static void serve_visitor(struct api_request *r)
 		reply_copy(r, status_file_types[file], made);
 }
 
-void handle_status_visitor(struct api_request *r)
+static void handle_status_visitor(struct api_request *r)
 {
 	serve_visitor(r);
 }
 
 /* The addresses of the files are relative to the page's own, which ends with a slash. */
-void handle_status_address(struct api_request *r)
+static void handle_status_address(struct api_request *r)
 {
 	char *to = mem_printf("%s/", r->params[0]);
 
@@ -319,3 +319,51 @@ void handle_status_address(struct api_request *r)
 	}
 	free(to);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, handle_status_pages_list,
+		.by_organization = true, .gives = "[status_page]",
+		.summary = "The status pages of organizations, in the order of their names."},
+	{"POST", API_V1 "/status-pages", "createStatusPage", ROLE_EDITOR,
+		handle_status_pages_create, .by_organization = true, .takes = "status_page",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "status_page", .status = 201,
+		.statuses = "422 503", .summary = "Makes a status page."},
+	{"GET", API_V1 "/status-pages/{page}", "getStatusPage", ROLE_VIEWER, handle_status_page_get,
+		.by_organization = true, .gives = "status_page",
+		.summary = "One status page, by name."},
+	{"PUT", API_V1 "/status-pages/{page}", "setStatusPage", ROLE_EDITOR, handle_status_page_put,
+		.by_organization = true, .takes = "status_page", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "status_page", .statuses = "422 503",
+		.summary = "Gives a status page other settings, and makes it when there is none; "
+			   "its notices and its address stay."},
+	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR,
+		handle_status_page_delete, .by_organization = true, .statuses = "422 503",
+		.summary = "Removes a status page with its notices."},
+	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR,
+		handle_status_page_move, .by_organization = true, .gives = "status_page",
+		.statuses = "422 503",
+		.summary = "Gives a private status page another address; the old one ends at "
+			   "once."},
+	{"GET", API_V1 "/status-pages/{page}/files", "getStatusFiles", ROLE_VIEWER,
+		handle_status_page_files, .by_organization = true, .gives = "status_files",
+		.summary = "The files of a status page, for another host: each member is the "
+			   "text of one."},
+	{"POST", API_V1 "/status-pages/{page}/notices", "writeNotice", ROLE_RESPONDER,
+		handle_status_notice, .by_organization = true, .takes = "status_note",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "status_page", .statuses = "422 503",
+		.summary = "Adds a text to the notice with this title, or begins one."},
+	{"DELETE", API_V1 "/status-pages/{page}/notices/{notice}", "deleteNotice", ROLE_RESPONDER,
+		handle_status_notice_delete, .by_organization = true, .gives = "status_page",
+		.statuses = "503", .summary = "Removes a notice with all its texts."},
+	{"GET", "/s/{address}", "findStatusPage", NO_KEY, handle_status_address, .query = ANY_QUERY,
+		.gives = "status_file", .statuses = "301",
+		.summary = "Leads to a status page, whose address ends with a slash."},
+	{"GET", "/s/{address}/", "showStatusPage", NO_KEY, handle_status_visitor,
+		.query = ANY_QUERY, .gives = "status_file", .statuses = "304",
+		.summary = "A status page, for everybody."},
+	{"GET", "/s/{address}/{file}", "getStatusFile", NO_KEY, handle_status_visitor,
+		.query = ANY_QUERY, .gives = "status_file", .statuses = "304",
+		.summary = "A file beside a status page: feed.atom, status.json or badge.svg."},
+	{0},
+};
+const struct api_resource status_pages_resource = {"statuspages", routes};

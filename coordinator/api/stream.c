@@ -328,12 +328,25 @@ static void follow(struct api_request *r, bool beats)
 	replay(f);
 }
 
-void handle_alert_stream(struct api_request *r)
+static void handle_alert_stream(struct api_request *r)
 {
 	follow(r, false);
 }
 
-void handle_stream(struct api_request *r)
+static void handle_stream(struct api_request *r)
 {
 	follow(r, true);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/alerts/stream", "streamAlerts", ROLE_VIEWER, handle_alert_stream,
+		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
+		.statuses = "503", .summary = "Alert events as they happen (server-sent events)."},
+	{"GET", API_V1 "/stream", "streamEvents", ROLE_VIEWER, handle_stream,
+		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
+		.statuses = "503",
+		.summary = "The same events, and every 5 s one that is called beat: when "
+			   "monitors were last judged."},
+	{0},
+};
+const struct api_resource stream_resource = {"alerts", routes};

@@ -143,7 +143,7 @@ static json_t *complete(const struct api_request *r)
 	return out;
 }
 
-void handle_template_preview(struct api_request *r)
+static void handle_template_preview(struct api_request *r)
 {
 	struct preview *p = mem_alloc(sizeof(*p));
 	struct problems problems = {0};
@@ -173,3 +173,14 @@ void handle_template_preview(struct api_request *r)
 		alert_query(r, alert_cb);
 	json_decref(open);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/alerts/{alert}/preview", "previewTemplates", ROLE_VIEWER,
+		handle_template_preview, .by_organization = true, .takes = "template_preview",
+		.body_max_bytes = (size_t)1024 * 1024, .body_optional = true,
+		.gives = "template_texts",
+		.summary = "What a channel would send about an alert, with its templates or with "
+			   "those of the request. Nothing is sent."},
+	{0},
+};
+const struct api_resource template_preview_resource = {"alerts", routes};

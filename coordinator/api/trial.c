@@ -13,6 +13,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/result_text.h"
+#include "quorate/limits.h"
 
 #include <stdlib.h>
 
@@ -126,7 +127,7 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 	timer_set(&t->wait, 0);
 }
 
-void handle_trial(struct api_request *r)
+static void handle_trial(struct api_request *r)
 {
 	struct problems problems = {0};
 	int language;
@@ -141,7 +142,7 @@ void handle_trial(struct api_request *r)
 		begin(r, language == 1, plan);
 }
 
-void handle_monitor_check(struct api_request *r)
+static void handle_monitor_check(struct api_request *r)
 {
 	const struct registered *found;
 	struct problems problems = {0};
@@ -155,7 +156,7 @@ void handle_monitor_check(struct api_request *r)
 		begin(r, language == 1, plan);
 }
 
-void handle_monitor_rehearsal(struct api_request *r)
+static void handle_monitor_rehearsal(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 	struct problems problems = {0};
@@ -170,3 +171,24 @@ void handle_monitor_rehearsal(struct api_request *r)
 	if (plan)
 		rehearsal_answer(r, plan, &found->m.id);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/monitors/{monitor}/check", "checkMonitor", ROLE_RESPONDER,
+		handle_monitor_check, .by_organization = true, .query = "lang", .gives = "trial",
+		.statuses = "409 422 503",
+		.summary = "Lets one probe of each region check a monitor at once, and answers "
+			   "with what they saw. This is no vote."},
+	{"POST", API_V1 "/monitors/{monitor}/rehearsal", "rehearseMonitor", ROLE_EDITOR,
+		handle_monitor_rehearsal, .by_organization = true, .takes = "monitor",
+		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "rehearsal",
+		.statuses = "409 422 503",
+		.summary = "Which alerts a monitor would have raised within the last week, had "
+			   "it been like this."},
+	{"POST", API_V1 "/trial", "tryMonitor", ROLE_EDITOR, handle_trial, .by_organization = true,
+		.query = "lang", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES,
+		.gives = "trial", .statuses = "422 503",
+		.summary = "Lets one probe of each region check a monitor once that is not "
+			   "registered, and answers with what they saw. Nothing is stored."},
+	{0},
+};
+const struct api_resource trial_resource = {"monitors", routes};

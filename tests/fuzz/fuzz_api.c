@@ -66,8 +66,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	enum target_error error = target_parse(path, query, &t);
 	if (error == TARGET_OK) {
 		ensure_target(&t);
-		const struct route *route =
-			route_find(api_routes, api_routes_n, method, &t, params, allow);
+		const struct route *route = route_find(api_routes(), method, &t, params, allow);
 		ensure(!route || !strchr(route->pattern, '{') || (params[0] && params[0][0]));
 		ensure(route || !params[0]);
 	} else {

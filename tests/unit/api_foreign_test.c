@@ -243,13 +243,11 @@ static void ask_route(const struct route *route, int role)
 /* Asks the routes with NAME in their pattern, or without, but for the stream. */
 static void ask_routes(const char *name, bool with)
 {
-	for (size_t i = 0; i < api_routes_n; i++)
+	for (const struct route *route = api_routes(); route->method; route++)
 		for (int role = ROLE_VIEWER; role <= ROLE_ADMIN; role++)
-			if (api_routes[i].role >= 0 &&
-				(strstr(api_routes[i].pattern, name) != NULL) == with &&
-				strcmp(api_routes[i].gives ? api_routes[i].gives : "",
-					"event-stream") != 0)
-				ask_route(&api_routes[i], role);
+			if (route->role >= 0 && (strstr(route->pattern, name) != NULL) == with &&
+				strcmp(route->gives ? route->gives : "", "event-stream") != 0)
+				ask_route(route, role);
 }
 
 static void no_answer_tells_of_another_organization(void **state UNUSED)

@@ -16,6 +16,7 @@
 
 #include "coordinator/registry/links.h"
 #include "coordinator/api/handlers.h"
+#include "coordinator/api/openapi.h"
 #include "coordinator/api/http/router.h"
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/fleet/trial.h"
@@ -373,7 +374,7 @@ static inline const json_t *described_answer(const struct route *route, int stat
 	char method[16] = "", code[8];
 
 	if (!document)
-		document = openapi_document(api_routes, api_routes_n);
+		document = openapi_document();
 	for (size_t i = 0; route->method[i]; i++)
 		method[i] = (char)(route->method[i] | 0x20);
 	snprintf(code, sizeof(code), "%d", status);
@@ -392,9 +393,9 @@ static inline void expect_described(const char *method, const char *path, int st
 	if (query)
 		*query++ = '\0';
 	if (target_parse(copy, query, &target) == TARGET_OK)
-		route = route_find(api_routes, api_routes_n, method, &target, params, allow);
+		route = route_find(api_routes(), method, &target, params, allow);
 	if (route && !described_answer(route, status))
-		fail_msg("%s %s answers %d, which openapi_operations.c does not have",
+		fail_msg("%s %s answers %d, which is missing in .statuses of its route",
 			route->method, route->pattern, status);
 	target_clear(&target);
 	free(copy);

@@ -792,9 +792,7 @@ static void test_questions_about_percentages(void **state UNUSED)
 
 static void test_roles(void **state UNUSED)
 {
-	for (size_t i = 0; i < api_routes_n; i++) {
-		const struct route *route = &api_routes[i];
-
+	for (const struct route *route = api_routes(); route->method; route++) {
 		if (route->gives && strcmp(route->gives, "event-stream") == 0)
 			continue;
 		for (int role = -1; role <= ROLE_ADMIN; role++) {

@@ -139,6 +139,7 @@ static const struct route routes[] = {
 		.role = -1,
 		.handle = handle_echo,
 		.body_max_bytes = API_BODY_MAX_BYTES},
+	{0},
 };
 
 /* ---- fixture */
@@ -152,7 +153,6 @@ static void start(int64_t request_ms, size_t connections_max)
 	struct api_setup setup = api_setup_default;
 
 	setup.routes = routes;
-	setup.n_routes = ARRAY_LEN(routes);
 	setup.request_ms = request_ms;
 	setup.idle_ms = request_ms;
 	setup.sweep_ms = 10;

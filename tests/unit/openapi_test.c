@@ -19,7 +19,7 @@ static json_t *document;
 static int set_up(void **state)
 {
 	(void)state;
-	document = openapi_document(api_routes, api_routes_n);
+	document = openapi_document();
 	return document ? 0 : -1;
 }
 
@@ -49,10 +49,9 @@ static bool is_page(const struct route *route)
 
 static const struct route *find_route(const char *method, const char *pattern)
 {
-	for (size_t i = 0; i < api_routes_n; i++)
-		if (strcasecmp(api_routes[i].method, method) == 0 &&
-			strcmp(api_routes[i].pattern, pattern) == 0)
-			return &api_routes[i];
+	for (const struct route *route = api_routes(); route->method; route++)
+		if (strcasecmp(route->method, method) == 0 && strcmp(route->pattern, pattern) == 0)
+			return route;
 	return NULL;
 }
 
@@ -62,9 +61,7 @@ static void test_every_route_is_described(void **state)
 
 	(void)state;
 	assert_string_equal(json_string_value(at(document, "openapi")), "3.1.0");
-	for (size_t i = 0; i < api_routes_n; i++) {
-		const struct route *route = &api_routes[i];
-
+	for (const struct route *route = api_routes(); route->method; route++) {
 		if (is_page(route))
 			continue;
 		snprintf(method, sizeof(method), "%s", route->method);
@@ -104,20 +101,21 @@ static bool has_tag(const char *name)
 static void test_operations_have_names(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < api_routes_n; i++)
-		if (!openapi_operation(&api_routes[i]))
-			fail_msg("%s %s has no row in openapi_operations.c", api_routes[i].method,
-				api_routes[i].pattern);
-	for (size_t i = 0; i < openapi_operations_n; i++) {
-		const struct operation *o = &openapi_operations[i];
-
-		if (!find_route(o->method, o->pattern))
-			fail_msg("%s has no route", o->id);
-		if (!is_function_name(o->id) || !has_tag(o->tag))
-			fail_msg("%s: not a name for a function, or no such tag", o->id);
-		for (size_t k = 0; k < i; k++)
-			assert_string_not_equal(o->id, openapi_operations[k].id);
+	for (const struct route *route = api_routes(); route->method; route++) {
+		if (!is_function_name(route->id) || !has_tag(route->tag))
+			fail_msg("%s: not a name for a function, or no such tag", route->id);
+		for (const struct route *other = api_routes(); other < route; other++)
+			assert_string_not_equal(route->id, other->id);
 	}
+}
+
+static size_t count_routes(void)
+{
+	size_t n = 0;
+
+	while (api_routes()[n].method)
+		n++;
+	return n;
 }
 
 static void test_nothing_else_is_described(void **state)
@@ -134,17 +132,16 @@ static void test_nothing_else_is_described(void **state)
 			n++;
 		}
 	}
-	for (size_t i = 0; i < api_routes_n; i++)
-		n += is_page(&api_routes[i]);
-	assert_int_equal(n, api_routes_n); /* so no route stands twice in the table */
+	for (const struct route *route = api_routes(); route->method; route++)
+		n += is_page(route);
+	assert_int_equal(n, count_routes()); /* so no route stands twice in the table */
 }
 
 /* Every {capture} is a required path parameter, and every query name is there. */
 static void test_parameters(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < api_routes_n; i++) {
-		const struct route *route = &api_routes[i];
+	for (const struct route *route = api_routes(); route->method; route++) {
 		char method[16] = "";
 		bool any = route->query && strcmp(route->query, ANY_QUERY) == 0;
 		const char *query = any ? NULL : route->query;
@@ -208,7 +205,7 @@ static void test_references_lead_somewhere(void **state)
 	json_t *schema;
 
 	(void)state;
-	assert_true(check_references(document) > api_routes_n);
+	assert_true(check_references(document) > count_routes());
 	json_object_foreach (at(at(document, "components"), "schemas"), name, schema)
 		assert_true(json_is_object(schema));
 }

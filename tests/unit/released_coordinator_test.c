@@ -33,16 +33,14 @@ static int released_role(int role)
 
 static void offer_routes(json_t *offers)
 {
-	for (size_t i = 0; i < api_routes_n; i++) {
-		const struct route *r = &api_routes[i];
-		const struct operation *operation = openapi_operation(r);
+	for (const struct route *r = api_routes(); r->method; r++) {
 		char *name = mem_printf("%s %s", r->method, r->pattern);
 		json_t *query = json_array();
 		for (const char *p = r->query; p && *p; p += strcspn(p, " "), p += strspn(p, " "))
 			json_array_append_new(query, json_stringn(p, strcspn(p, " ")));
 		json_t *accepted = json_pack("{si ss* ss* si so ss*}", "status", r->status, "takes",
 			r->takes, "gives", r->gives, "role", released_role(r->role), "query", query,
-			"operation", operation ? operation->id : NULL);
+			"operation", r->id);
 		if (r->by_organization)
 			offer(accepted, "by_organization", json_true());
 		offer(offers, name, accepted);
@@ -74,7 +72,7 @@ static void offer_answer(json_t *offers, const char *name, json_t *schema)
 static void offer_answers(json_t *offers)
 {
 	const char *name;
-	json_t *schema, *document = openapi_document(api_routes, api_routes_n);
+	json_t *schema, *document = openapi_document();
 	json_object_foreach (
 		json_object_get(json_object_get(document, "components"), "schemas"), name, schema) {
 		char *answer = mem_printf("answer %s", name);

@@ -20,10 +20,11 @@ static void handle(struct api_request *r)
 static const struct route routes[] = {
 	{.method = "GET", .pattern = "/a", .handle = handle},
 	{.method = "POST", .pattern = "/a", .handle = handle},
-	{.method = "GET", .pattern = "/a/b", .handle = handle},
 	{.method = "GET", .pattern = "/a/{x}", .handle = handle},
+	{.method = "GET", .pattern = "/a/b", .handle = handle},
 	{.method = "DELETE", .pattern = "/a/{x}", .handle = handle},
 	{.method = "PUT", .pattern = "/a/{x}/c/{y}", .handle = handle},
+	{0},
 };
 
 static void test_targets(void **state)
@@ -102,10 +103,10 @@ static void test_routes(void **state)
 		{"HEAD", "/a", 0, "", NULL, NULL},
 		{"POST", "/a", 1, NULL, NULL, NULL},
 		{"PUT", "/a", -1, "GET, HEAD, POST", NULL, NULL},
-		{"GET", "/a/b", 2, "", NULL, NULL},
-		{"GET", "/a/bb", 3, NULL, "bb", NULL},
-		{"GET", "/a/%62", 2, NULL, NULL, NULL},
-		{"GET", "/a/b%2Fc", 3, NULL, "b/c", NULL},
+		{"GET", "/a/b", 3, "", NULL, NULL},
+		{"GET", "/a/bb", 2, NULL, "bb", NULL},
+		{"GET", "/a/%62", 3, NULL, NULL, NULL},
+		{"GET", "/a/b%2Fc", 2, NULL, "b/c", NULL},
 		{"DELETE", "/a/q", 4, NULL, "q", NULL},
 		{"DELETE", "/a/b", -1, "GET, HEAD", NULL,
 			NULL}, /* the literal path hides the capture */
@@ -128,8 +129,7 @@ static void test_routes(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		assert_int_equal(target_parse(rows[i].path, NULL, &t), TARGET_OK);
-		const struct route *found =
-			route_find(routes, ARRAY_LEN(routes), rows[i].method, &t, params, allow);
+		const struct route *found = route_find(routes, rows[i].method, &t, params, allow);
 
 		if ((found ? (int)(found - routes) : -1) != rows[i].route)
 			fail_msg("row %zu: %s", i, found ? found->pattern : "none");

@@ -282,8 +282,8 @@ static bool check_target(struct exchange *rq)
 		return false;
 	}
 	rq->r.path = rq->target.path;
-	rq->route = route_find(rq->api->setup.routes, rq->api->setup.n_routes, rq->r.method,
-		&rq->target, rq->r.params, allow);
+	rq->route =
+		route_find(rq->api->setup.routes, rq->r.method, &rq->target, rq->r.params, allow);
 	if (rq->route && rq->route->private_path)
 		rq->r.path = rq->route->pattern; /* the log shows it */
 	if (rq->route)

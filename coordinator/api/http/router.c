@@ -226,27 +226,31 @@ static void allow_add(char allow[ALLOW_TEXT_SIZE], const char *method)
 	snprintf(allow + used, ALLOW_TEXT_SIZE - used, "%s%s", used ? ", " : "", method);
 }
 
-const struct route *route_find(const struct route *routes, size_t n, const char *method,
+/* route_find() among the patterns that have captures, or among those that have none. */
+static const struct route *find_among(const struct route *routes, bool captures, const char *method,
 	const struct target *t, const char *params[CAPTURES_MAX], char allow[ALLOW_TEXT_SIZE])
 {
-	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
-	const char *literal = NULL; /* a path that matched without a capture hides those with one */
-
-	allow[0] = '\0';
-	for (size_t i = 0; i < n; i++) {
-		if (literal && strcmp(literal, routes[i].pattern) != 0)
-			continue;
+	for (const struct route *route = routes; route->method; route++) {
 		params[0] = params[1] = NULL;
-		if (!route_matches(routes[i].pattern, t, params))
+		if ((strchr(route->pattern, '{') != NULL) != captures ||
+			!route_matches(route->pattern, t, params))
 			continue;
-		if (strcmp(routes[i].method, wanted) == 0)
-			return &routes[i];
-		if (!strchr(routes[i].pattern, '{'))
-			literal = routes[i].pattern;
-		allow_add(allow, routes[i].method);
-		if (strcmp(routes[i].method, "GET") == 0)
+		if (strcmp(route->method, method) == 0)
+			return route;
+		allow_add(allow, route->method);
+		if (strcmp(route->method, "GET") == 0)
 			allow_add(allow, "HEAD");
 	}
 	params[0] = params[1] = NULL;
 	return NULL;
+}
+
+const struct route *route_find(const struct route *routes, const char *method,
+	const struct target *t, const char *params[CAPTURES_MAX], char allow[ALLOW_TEXT_SIZE])
+{
+	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
+
+	allow[0] = '\0';
+	const struct route *route = find_among(routes, false, wanted, t, params, allow);
+	return route || allow[0] ? route : find_among(routes, true, wanted, t, params, allow);
 }

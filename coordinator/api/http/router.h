@@ -51,8 +51,9 @@ const char *target_query(const struct target *t, const char *name);
 /*
  * The route for METHOD (HEAD finds GET's). PARAMS get the captures, borrowed from T. NULL: none;
  * then ALLOW lists the methods that this path has ("GET, HEAD"), "" when there is no such path.
+ * ROUTES ends with {0}. A pattern without captures hides those with captures, wherever it stands.
  */
-const struct route *route_find(const struct route *routes, size_t n, const char *method,
+const struct route *route_find(const struct route *routes, const char *method,
 	const struct target *t, const char *params[CAPTURES_MAX], char allow[ALLOW_TEXT_SIZE]);
 
 #endif

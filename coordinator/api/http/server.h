@@ -27,8 +27,7 @@ struct evhttp_request;
 
 /* What differs between the real server and a test's. */
 struct api_setup {
-	const struct route *routes;
-	size_t n_routes;
+	const struct route *routes; /* the last row is {0} */
 	/* The path that PATH (not decoded) means for a host of its own; the caller frees it. NULL: it is PATH itself. May be
 	 * NULL. */
 	char *(*mount)(const struct api_request *r, const char *path);

@@ -330,7 +330,7 @@ static bool scrape_step(void *arg)
 	return true;
 }
 
-void handle_metrics(struct api_request *r)
+static void handle_metrics(struct api_request *r)
 {
 	struct scrape *s = mem_alloc(sizeof(*s));
 
@@ -344,3 +344,10 @@ void handle_metrics(struct api_request *r)
 	r->context_free = scrape_free;
 	api_start_chore(r, &s->chore, scrape_step, s);
 }
+
+static const struct route routes[] = {
+	{"GET", "/metrics", "getMetrics", ROLE_VIEWER, handle_metrics, .by_organization = true,
+		.gives = "text", .statuses = "500", .summary = "Metrics for Prometheus."},
+	{0},
+};
+const struct api_resource metrics_resource = {"coordinator", routes};

@@ -195,7 +195,7 @@ static bool write_monitors(void *arg)
 	return false;
 }
 
-void handle_overview(struct api_request *r)
+static void handle_overview(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
 	struct overview *o = mem_alloc(sizeof(*o));
@@ -216,3 +216,12 @@ void handle_overview(struct api_request *r)
 		o->reading.since == 0 ? "true" : "false");
 	go_on(o, text, write_monitors);
 }
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/overview", "getOverview", ROLE_VIEWER, handle_overview,
+		.by_organization = true, .query = "since", .gives = "overview",
+		.summary = "All monitors in short, the open alerts, and the votes about what is "
+			   "worst; or what has changed of them."},
+	{0},
+};
+const struct api_resource overview_resource = {"monitors", routes};

@@ -85,7 +85,7 @@ static bool knows_link(struct api_request *r)
 	return true;
 }
 
-void handle_ack_page(struct api_request *r)
+static void handle_ack_page(struct api_request *r)
 {
 	if (!knows_link(r))
 		return;
@@ -133,7 +133,7 @@ static void acknowledge(struct api_request *r, const char *id_or_case)
 	json_decref(alert);
 }
 
-void handle_ack(struct api_request *r)
+static void handle_ack(struct api_request *r)
 {
 	if (knows_link(r))
 		acknowledge(r, value_text(r->context, "alert", ""));
@@ -154,7 +154,7 @@ static bool is_about(const struct api_request *r, const char *case_id)
 	return same;
 }
 
-void handle_ack_one(struct api_request *r)
+static void handle_ack_one(struct api_request *r)
 {
 	if (!knows_link(r))
 		return;
@@ -163,3 +163,21 @@ void handle_ack_one(struct api_request *r)
 	else
 		reply_page(r, NULL);
 }
+
+static const struct route routes[] = {
+	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "503",
+		.summary = "The page to which a link in a message leads that acknowledges an "
+			   "alert."},
+	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
+		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
+		.summary = "The form of this page: acknowledges the alert, and leads back to the "
+			   "page."},
+	{"POST", "/ack/{link}/{case}", "acknowledgeOneByLink", NO_KEY, handle_ack_one,
+		.query = ANY_QUERY, .form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303,
+		.statuses = "503",
+		.summary = "The same for one of the alerts that the link is about: that of a "
+			   "digest is about several."},
+	{0},
+};
+const struct api_resource ack_resource = {"pages", routes};

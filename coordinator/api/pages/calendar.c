@@ -105,7 +105,7 @@ char *rota_calendar_text(const struct rota_calendar *c)
 
 /* ---- its address */
 
-void handle_calendar(struct api_request *r)
+static void handle_calendar(struct api_request *r)
 {
 	char *secret = mem_strndup(r->params[0], strcspn(r->params[0], "."));
 	json_t *details = links_find(r->coordinator->links, "calendar", secret);
@@ -127,3 +127,10 @@ void handle_calendar(struct api_request *r)
 	json_decref(details);
 	free(secret);
 }
+
+static const struct route routes[] = {
+	{"GET", "/calendar/{calendar}", "getCalendar", NO_KEY, handle_calendar, .gives = "calendar",
+		.summary = "The turns of a rota, as iCalendar."},
+	{0},
+};
+const struct api_resource calendar_resource = {"channels", routes};

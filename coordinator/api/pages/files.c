@@ -54,7 +54,7 @@ bool page_answers(struct api_request *r)
 	return accept && strstr(accept, "text/html") && reply_page(r);
 }
 
-void handle_page(struct api_request *r)
+static void handle_page(struct api_request *r)
 {
 	if (!reply_page(r))
 		api_problem(r, 404, "not-found",
@@ -62,7 +62,7 @@ void handle_page(struct api_request *r)
 }
 
 /* The names of all files but the icon change with their content. */
-void handle_web_file(struct api_request *r)
+static void handle_web_file(struct api_request *r)
 {
 	const struct web_file *f = find(r->params[0]);
 
@@ -73,3 +73,24 @@ void handle_web_file(struct api_request *r)
 	else
 		api_problem(r, 404, "not-found", "the dashboard has no file of this name", NULL);
 }
+
+static const struct route routes[] = {
+	{"GET", "/", "showOverview", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "404", .summary = "The dashboard."},
+	{"GET", "/monitors/{monitor}", "showMonitor", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .summary = "The dashboard's page about a monitor."},
+	{"GET", "/probes", "showProbes", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "404", .summary = "The dashboard's page about probes."},
+	{"GET", "/new", "showRegistration", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "404",
+		.summary = "The dashboard's page that registers monitors."},
+	{"GET", "/reports", "showReports", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "404", .summary = "The dashboard's page about the availability."},
+	{"GET", "/settings", "showSettings", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "404",
+		.summary = "The dashboard's page about settings."},
+	{"GET", "/assets/{file}", "getFile", NO_KEY, handle_web_file, .gives = "file",
+		.summary = "A file that the dashboard uses."},
+	{0},
+};
+const struct api_resource dashboard_resource = {"pages", routes};

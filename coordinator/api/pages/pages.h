@@ -19,24 +19,10 @@ extern const struct web_file web_files[];
 extern const size_t web_files_n;
 
 /* ---- files.c */
-void handle_page(struct api_request *r);
-void handle_web_file(struct api_request *r);
 /* Answers with the dashboard if R comes from a browser. False: it does not, or there is no dashboard; R waits for an answer. */
 bool page_answers(struct api_request *r);
 
-/* ---- ack.c */
-void handle_ack_page(struct api_request *r);
-void handle_ack(struct api_request *r);
-void handle_ack_one(struct api_request *r);
-
-/* ---- calendar.c */
-void handle_calendar(struct api_request *r);
-
 /* ---- session.c */
 extern const struct schema login_schema; /* {"key", "link"} */
-void handle_session_create(struct api_request *r);
-void handle_session_get(struct api_request *r);
-void handle_session_delete(struct api_request *r);
-void handle_session_link(struct api_request *r);
 
 #endif

@@ -88,7 +88,7 @@ static const struct api_key *use_link(struct registry *registry, const char *sec
 	return key;
 }
 
-void handle_session_link(struct api_request *r)
+static void handle_session_link(struct api_request *r)
 {
 	const char *base = r->coordinator->conf.url;
 	struct link *link = link_place(&r->key->id);
@@ -157,7 +157,7 @@ static const struct api_key *proven_key(struct registry *registry, const struct 
 	return login->link ? use_link(registry, login->link) : NULL;
 }
 
-void handle_session_create(struct api_request *r)
+static void handle_session_create(struct api_request *r)
 {
 	struct problems problems = {0};
 	struct login login = {0};
@@ -172,7 +172,7 @@ void handle_session_create(struct api_request *r)
 	schema_clear(&login_schema, &login);
 }
 
-void handle_session_get(struct api_request *r)
+static void handle_session_get(struct api_request *r)
 {
 	const char *cookies = api_header(r, "Cookie");
 	const struct cookie_places places = {r->coordinator->registry, r->coordinator->links};
@@ -200,7 +200,7 @@ static void ended_cb(void *arg, enum store_error error UNUSED)
 }
 
 /* The browser forgets its cookie, and a copy of it is worth nothing any more. With a broken store this holds until a restart. */
-void handle_session_delete(struct api_request *r)
+static void handle_session_delete(struct api_request *r)
 {
 	const struct cookie_places places = {r->coordinator->registry, r->coordinator->links};
 	struct store_batch *b = store_batch_new(r->coordinator->store);
@@ -210,3 +210,22 @@ void handle_session_delete(struct api_request *r)
 		cookie_end(&places, b, cookies);
 	store_submit(r->coordinator->store, b, STORE_EVENTUALLY, ended_cb, r);
 }
+
+static const struct route routes[] = {
+	{"POST", API_V1 "/session", "logIn", NO_KEY, handle_session_create, .takes = "login",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201,
+		.statuses = "403 422",
+		.summary = "Logs a browser in: the answer sets a cookie, which is valid for 12 "
+			   "hours."},
+	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get,
+		.by_organization = true, .gives = "session",
+		.summary = "Whose key the request has, and what it may do."},
+	{"DELETE", API_V1 "/session", "logOut", NO_KEY, handle_session_delete,
+		.summary = "Takes the cookie away."},
+	{"POST", API_V1 "/session/link", "createLink", ROLE_VIEWER, handle_session_link,
+		.by_organization = true, .gives = "session_link", .status = 201, .statuses = "409",
+		.summary = "Makes a link that logs a browser in with this key, once and within "
+			   "two minutes."},
+	{0},
+};
+const struct api_resource session_resource = {"sessions", routes};
