@@ -150,7 +150,7 @@ def test_route_hours(lab: Lab) -> None:
 
 @needs(seconds=30)
 def test_route_reasons(lab: Lab) -> None:
-    """The reason of an alert chooses its route, as the preview says."""
+    """The reason of an alert chooses its route, as `route explain` says."""
     network, web = Receiver(lab, "network"), Receiver(lab, "web")
     c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [network.port, web.port]}).start()
     for receiver in (network, web):
@@ -164,10 +164,10 @@ def test_route_reasons(lab: Lab) -> None:
     site = Site(lab, rules="return 503;")
     lab.monitor(c, "shop", "http", site.url)
     for reason, expected in (("tcp.reset", ["network"]), ("dns.timeout", ["network"]), ("dns.nxdomain", []), ("http.status", ["web"])):
-        explained = c.api.must("GET", f"/api/v1/monitors/shop/receivers?reason={reason}")
+        explained = json.loads(lab.cli(c, "-o", "json", "route", "explain", "shop", "--reason", reason).stdout)
         equal([one["route"] for one in explained["receivers"]], expected, f"the routes for {reason}")
-    refused = c.api.get("/api/v1/monitors/shop/receivers?reason=dns.timout")
-    check(refused.status == 400 and "did you mean 'dns.timeout'?" in refused.json["detail"], refused.json["detail"])
+    refused = lab.cli(c, "route", "explain", "shop", "--reason", "dns.timout")
+    check(refused.returncode == 1 and "did you mean 'dns.timeout'?" in refused.stderr, refused.stderr)
 
     web.wait("the alert", 40, type="alert.opened")
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "the end of all messages")
