@@ -6,7 +6,7 @@ set -eu
 objects=${1:?usage: calls.sh FOLDER}
 # probe/engine finds the check types in one table of probe/checks, and coordinator/store its backends in folders below: these calls back are
 # the plugs for new ones.
-plug='^(check_type_find|sqlite_backend|postgres_backend)$'
+plug='^(check_type_find|sqlite_backend|memory_backend|postgres_backend)$'
 
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U).
 names() {

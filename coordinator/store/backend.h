@@ -3,7 +3,7 @@
  * The contract of a backend, which commits batches of operations and answers queries. Private to coordinator/store and its
  * tests. A backend has nothing to do with the loop, with queues or with retries.
  *
- * Threads: the thread that opens a backend calls open, each_*, last_sequence, count_dead and close. The writer of a queue
+ * Threads: the thread that opens a backend calls open and close, and reads with start_reader. The writer of a queue
  * calls commit and prune, and the reader of a queue calls query. All of them may be called at the same time.
  * A backend does not log. It puts a sentence into WHY, and the loop's thread logs it.
  */
@@ -44,7 +44,7 @@ enum op_kind {
 	OP_KIND_COUNT
 };
 
-#define OP_OWNED_MAX 4
+#define OP_OWNED_MAX 5
 
 /* One write of a batch. owned[] has the copies of all texts, and the members of the union point to them. */
 struct op {
@@ -57,7 +57,7 @@ struct op {
 		} object; /* PUT, REMOVE */
 		struct {
 			struct id id;
-			const char *case_id, *kind, *monitor_id, *document;
+			const char *case_id, *kind, *monitor_id, *organization, *document;
 			bool open;
 			int64_t opened_wall_ms;
 		} alert;
@@ -130,18 +130,18 @@ enum query_kind {
 struct query {
 	struct query *next;
 	enum query_kind kind;
-	int state;                     /* ALERTS; OBJECTS: the kind */
-	struct id before;              /* ALERTS; AUDIT: the object; OBJECTS: the cursor */
-	struct id bundle;              /* ALERTS */
+	int state;        /* ALERTS; OBJECTS: the kind */
+	struct id before; /* ALERTS; ALERT: the id; AUDIT: the object; OBJECTS: the cursor */
+	struct id bundle; /* ALERTS */
 	struct result_filter results;  /* RESULTS */
 	struct span_filter spans;      /* SPANS */
 	struct history_filter history; /* HISTORY */
 	bool oldest_first;             /* DEAD */
 	int64_t after_sequence;        /* EVENTS; AUDIT: the cursor */
 	int limit;                     /* 1 … QUERY_LIMIT_MAX */
-	char *text;         /* ALERTS: kind; ALERT: id or case id; DEAD: channel; PERSON; owned */
-	char *monitor_text; /* ALERTS; owned */
-	char *scope;        /* ALERTS, AUDIT; owned */
+	char *text; /* ALERTS: kind; ALERT: case id, or NULL; DEAD: channel; PERSON; owned */
+	char *monitor_text;    /* ALERTS; owned */
+	char *scope;           /* ALERTS, AUDIT; owned */
 	char *key, *after_key; /* DEAD; owned */
 	store_list_fn done;
 	void *arg;
@@ -151,6 +151,7 @@ struct query {
 typedef void (*document_fn)(void *arg, const struct id *id, const json_t *document);
 typedef void (*message_fn)(void *arg, const struct store_message *m);
 
+struct sql_reader;
 struct backend_ops {
 	/* The location in PLACE is the part behind the backend's prefix. */
 	int (*open)(void **out, const struct store_place *place, char why[WHY_SIZE]);
@@ -176,39 +177,23 @@ struct backend_ops {
 	void (*measure_results)(void *backend, struct results_room *out);
 	/* Returns a new reference to the list that answers Q; NULL: the query failed. */
 	json_t *(*query)(void *backend, const struct query *q);
-	int (*each_object)(void *backend, enum store_kind kind, document_fn fn, void *arg);
-	int (*each_open_alert)(void *backend, document_fn fn, void *arg);
-	int (*each_pending)(void *backend, message_fn fn, void *arg);
-	int64_t (*last_sequence)(void *backend); /* -1: cannot be read */
-	int64_t (*count_dead)(void *backend);
+	/* The means to read state at the start, see sql.h. */
+	struct sql_reader (*start_reader)(void *backend);
 };
 extern const struct backend_ops sqlite_backend, memory_backend, postgres_backend;
 
 #define AUDIT_KEPT_MS (400 * INT64_C(24) * 3600 * 1000)
 
-/* Make the rows with which all backends answer queries. Documents are JSON texts. */
-json_t *row_event(int64_t sequence, const char *type, const char *document);
+/* A row of the response to QUERY_RESULTS. DOCUMENT is a JSON text. */
 json_t *row_result(const struct id *probe, int64_t started_wall_ms, int64_t row, bool late,
 	const char *document);
-json_t *row_dead(const struct store_message *m);
-json_t *row_delivery(const struct store_message *m, enum message_state state, const char *type);
-json_t *row_audit(int64_t number, const char *document);
-json_t *row_person(bool alert, const char *document);
-json_t *row_object(const struct id *id, json_t *document); /* DOCUMENT is taken */
+/* The value of a JSON text; JSON null if the text is no JSON. */
+json_t *row_document(const char *text, size_t size_bytes);
 
 /* ---- person.c: texts of documents, as jansson writes them without blanks */
 #define PERSON_MEMBERS 4
 /* The text `"MEMBER":"PERSON"` for the I-th member that names who did something. The caller frees it. */
 char *person_text(int i, const char *person);
-/* ALERT, the document of a closed alert, without comments and names; NULL: it has none. The caller frees it. */
-char *person_expired(const char *alert);
-/* DOCUMENT with SOMEBODY in the place of PERSON in all of these members. NULL: it does not name the person. The caller frees it. */
-char *person_renamed(const char *document, const char *person, const char *somebody);
-#define SPAN_LASTS INT64_MAX
-json_t *row_span(
-	int64_t number, int64_t from_wall_s, int64_t to_wall_s, int state, const char *alert_case);
-/* The value of a JSON text; JSON null if the text is no JSON. */
-json_t *row_document(const char *text, size_t size_bytes);
 
 /* For tests: the next TIMES commits of QUEUE fail as on a full disk, without reaching the backend. */
 #define FAULT_LASTING INT_MAX

@@ -5,6 +5,7 @@
  */
 #include "coordinator/store/backend.h"
 #include "coordinator/store/deliveries.h"
+#include "coordinator/store/sql.h"
 #include "coordinator/store/worker.h"
 
 #include "proto/base/log.h"
@@ -16,6 +17,7 @@
 struct store {
 	const struct backend_ops *ops;
 	void *backend;
+	struct sql_reader reader; /* for the calls that block */
 	struct worker *worker;
 	struct loop_waker *waker;
 	store_health_fn health;
@@ -173,7 +175,8 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 		log_error("store.open location=%s error=%s", log_quote(location), log_quote(why));
 		return -1;
 	}
-	if (ops->last_sequence(backend) == -1) { /* better no start than one that repeats numbers */
+	struct sql_reader reader = ops->start_reader(backend);
+	if (sql_last_sequence(&reader) == -1) { /* better no start than one that repeats numbers */
 		log_error("store.open location=%s error=\"cannot be read\"", log_quote(location));
 		ops->close(backend);
 		return -1;
@@ -184,6 +187,7 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	struct store *store = mem_alloc(sizeof(*store));
 	store->ops = ops;
 	store->backend = backend;
+	store->reader = reader;
 	store->health = health;
 	store->arg = arg;
 	store->waker = loop_waker_new(loop, run_notices, store);
@@ -234,29 +238,29 @@ void store_inject_fault(struct store *store, enum queue_kind queue, int times)
 int store_each(struct store *store, enum store_kind kind,
 	void (*fn)(void *arg, const struct id *id, const json_t *document), void *arg)
 {
-	return store->ops->each_object(store->backend, kind, fn, arg);
+	return sql_each_object(&store->reader, kind, NULL, fn, arg);
 }
 
 int store_each_open_alert(struct store *store,
 	void (*fn)(void *arg, const struct id *id, const json_t *document), void *arg)
 {
-	return store->ops->each_open_alert(store->backend, fn, arg);
+	return sql_each_open_alert(&store->reader, fn, arg);
 }
 
 int store_each_pending_message(
 	struct store *store, void (*fn)(void *arg, const struct store_message *m), void *arg)
 {
-	return store->ops->each_pending(store->backend, fn, arg);
+	return sql_each_pending(&store->reader, fn, arg);
 }
 
 int64_t store_last_sequence(struct store *store)
 {
-	return store->ops->last_sequence(store->backend);
+	return sql_last_sequence(&store->reader);
 }
 
 int64_t store_count_dead(struct store *store)
 {
-	return store->ops->count_dead(store->backend);
+	return sql_count_dead(&store->reader);
 }
 
 /* ---- writing */
@@ -316,7 +320,8 @@ void store_query_alerts(
 void store_query_alert(struct store *store, const char *id_or_case, store_list_fn done, void *arg)
 {
 	struct query *q = query_new(QUERY_ALERT, 1, done, arg);
-	q->text = mem_strdup(id_or_case);
+	if (id_parse(id_or_case, &q->before) == -1)
+		q->text = mem_strdup(id_or_case);
 	worker_ask(store->worker, q);
 }
 
@@ -411,12 +416,6 @@ json_t *row_document(const char *text, size_t size_bytes)
 	return document ? document : json_null();
 }
 
-json_t *row_event(int64_t sequence, const char *type, const char *document)
-{
-	return json_pack("{s:I, s:s, s:o}", "sequence", (json_int_t)sequence, "type", type,
-		"document", row_document(document, document ? strlen(document) : 0));
-}
-
 json_t *row_result(const struct id *probe, int64_t started_wall_ms, int64_t row, bool late,
 	const char *document)
 {
@@ -424,46 +423,4 @@ json_t *row_result(const struct id *probe, int64_t started_wall_ms, int64_t row,
 	return json_pack("{s:s, s:I, s:I, s:b, s:o}", "probe", id_format(probe, text),
 		"started_wall_ms", (json_int_t)started_wall_ms, "row", (json_int_t)row, "late",
 		late, "document", row_document(document, document ? strlen(document) : 0));
-}
-
-json_t *row_audit(int64_t number, const char *document)
-{
-	return json_pack("{s:I, s:o}", "number", (json_int_t)number, "document",
-		row_document(document, document ? strlen(document) : 0));
-}
-
-json_t *row_person(bool alert, const char *document)
-{
-	return json_pack("{s:o}", alert ? "alert" : "change",
-		row_document(document, document ? strlen(document) : 0));
-}
-
-json_t *row_object(const struct id *id, json_t *document)
-{
-	char text[ID_TEXT_SIZE];
-	return json_pack("{s:s, s:o}", "id", id_format(id, text), "document", document);
-}
-
-json_t *row_span(
-	int64_t number, int64_t from_wall_s, int64_t to_wall_s, int state, const char *alert_case)
-{
-	return json_pack("{s:I, s:I, s:o, s:i, s:s?}", "number", (json_int_t)number, "from",
-		(json_int_t)from_wall_s, "to",
-		to_wall_s == SPAN_LASTS ? json_null() : json_integer(to_wall_s), "state", state,
-		"case", alert_case);
-}
-
-json_t *row_delivery(const struct store_message *m, enum message_state state, const char *type)
-{
-	return json_pack("{s:s, s:s, s:I, s:i, s:I, s:s?}", "channel", m->channel, "type", type,
-		"created_wall_ms", (json_int_t)m->created_wall_ms, "state", (int)state, "attempts",
-		(json_int_t)m->attempts, "last_error", m->last_error);
-}
-
-json_t *row_dead(const struct store_message *m)
-{
-	return json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:s?}", "sequence",
-		(json_int_t)m->sequence, "channel", m->channel, "key", m->key, "body", m->body,
-		"created_wall_ms", (json_int_t)m->created_wall_ms, "attempts",
-		(json_int_t)m->attempts, "last_error", m->last_error);
 }

@@ -93,6 +93,8 @@ void store_put_alert(struct store_batch *b, const struct id *id, const char *cas
 	op->u.alert.opened_wall_ms = opened_wall_ms;
 	op->u.alert.kind = op_text(op, kind);
 	op->u.alert.monitor_id = op_text(op, monitor_id);
+	op->u.alert.organization =
+		op_text(op, json_string_value(json_object_get(document, "organization")));
 	op->u.alert.document = op_json(op, document);
 }
 

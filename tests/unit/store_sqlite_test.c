@@ -139,6 +139,8 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	"INSERT INTO pulse VALUES(1, 0);"                                                          \
 	"INSERT INTO object VALUES(2, x'01000000000000000000000000000001', 'shop', "               \
 	"CAST('{\"text\":\"shop\"}' AS BLOB));"                                                    \
+	"INSERT INTO alert VALUES(x'01000000000000000000000000000001', 'A1', 0, 5, 'down', NULL, " \
+	"'{\"organization\":\"acme\"}');"                                                          \
 	"INSERT INTO event VALUES(41, 'alert.opened', x'01000000000000000000000000000001', 5, "    \
 	"'{}');"                                                                                   \
 	"INSERT INTO message VALUES('41.chat', 41, 'chat', '{}', 5, 0, 1, 6, 'HTTP status 500');"
@@ -165,6 +167,11 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	"INSERT INTO beat VALUES(1, 0);"
 #define STATE_7 STATE_6 "CREATE INDEX event_alert ON event(alert, sequence);"
 #define STATE_8 STATE_7 "CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;"
+#define STATE_10                                                                                   \
+	STATE_8 "ALTER TABLE alert ADD COLUMN organization TEXT;"                                  \
+		"UPDATE alert SET organization = 'acme';"                                          \
+		"CREATE INDEX alert_organization ON alert(organization, id);"                      \
+		"CREATE INDEX audit_organization ON audit(organization, number);"
 static const char *const old_state[] = {
 	STATE_1,
 	STATE_2,
@@ -175,6 +182,7 @@ static const char *const old_state[] = {
 	STATE_7,
 	STATE_8,
 	STATE_8,
+	STATE_10,
 };
 #define RESULTS_1                                                                                  \
 	"CREATE TABLE ident(id INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE NOT NULL) "      \
@@ -296,6 +304,10 @@ static void released_schemas_open_with_their_content(void **state)
 			version < (int)ARRAY_LEN(old_state) ? 0 : -1);
 		assert_int_equal(count_objects(f), 1);
 		assert_int_equal(store_last_sequence(f->store), 41);
+		store_query_alerts(f->store,
+			&(struct alert_filter){.state = -1, .scope = "acme", .limit = 9},
+			fixture_on_list, f);
+		assert_int_equal(list_size(f), 1);
 		assert_int_equal(store_each_pending_message(f->store, count_message, &pending), 0);
 		assert_int_equal(pending, 1);
 		assert_int_equal(count_results(f), 1);

@@ -32,7 +32,7 @@ static const struct table tables[] = {
 		"2bts"},
 	{"alerts", QUEUE_STATE,
 		"SELECT id, case_id, open, opened_wall_ms, kind, monitor_id, "
-		"json_extract(document, '$.organization'), document FROM alert",
+		"organization, document FROM alert",
 		"alert", "bt18tttt"},
 	{"events", QUEUE_STATE, "SELECT sequence, type, alert, wall_ms, document FROM event",
 		"event", "8tb8t"},
@@ -78,7 +78,7 @@ struct import {
 
 static void copy_object(struct import *im, const struct export_value *row)
 {
-	struct postgres_object_row at = {(uint8_t)row[0].number, {{0}}};
+	struct id id = {0};
 	const char *document = row[3].bytes;
 	size_t size_bytes = row[3].size_bytes;
 
@@ -87,10 +87,9 @@ static void copy_object(struct import *im, const struct export_value *row)
 		return;
 	}
 	/* The oldest stores have documents that are not encrypted. */
-	memcpy(&at.id, row[1].bytes,
-		row[1].size_bytes < sizeof(at.id) ? row[1].size_bytes : sizeof(at.id));
-	uint8_t *sealed = mem_alloc(size_bytes + SEAL_ROOM);
-	seal(&im->to->key, &at, sizeof(at), document, size_bytes, sealed);
+	memcpy(&id, row[1].bytes, row[1].size_bytes < sizeof(id) ? row[1].size_bytes : sizeof(id));
+	uint8_t *sealed = sql_seal_object(
+		&im->to->key, (enum store_kind)row[0].number, &id, document, size_bytes);
 	copy_bytes(&im->rows, sealed, size_bytes + SEAL_ROOM);
 	free(sealed);
 }

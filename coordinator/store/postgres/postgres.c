@@ -246,9 +246,5 @@ const struct backend_ops postgres_backend = {
 	.space = postgres_space,
 	.measure_results = postgres_measure_results,
 	.query = postgres_query,
-	.each_object = postgres_each_object,
-	.each_open_alert = postgres_each_open_alert,
-	.each_pending = postgres_each_pending,
-	.last_sequence = postgres_last_sequence,
-	.count_dead = postgres_count_dead,
+	.start_reader = postgres_start_reader,
 };

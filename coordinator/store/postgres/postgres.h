@@ -9,10 +9,9 @@
 #ifndef QUORATE_STORE_POSTGRES_H
 #define QUORATE_STORE_POSTGRES_H
 
-#include "coordinator/store/backend.h"
 #include "coordinator/store/history.h"
 #include "coordinator/store/postgres/session.h"
-#include "coordinator/store/seal.h"
+#include "coordinator/store/sql.h"
 
 struct postgres_store {
 	struct pg_place place;
@@ -54,40 +53,14 @@ NORETURN void postgres_end_replaced(void);
 int postgres_commit(
 	void *backend, enum queue_kind queue, struct store_batch *first, char why[WHY_SIZE]);
 
-/* ---- operations.c */
+/* ---- state.c */
 /* Lets the state writer's session know the statements, unless it does. */
 MUST_CHECK int postgres_prepare(struct pg_session *s, char why[WHY_SIZE]);
 /* Sends the statements that write OP. AFTER_EVENT: its batch has an event before it. */
 MUST_CHECK int postgres_send_op(struct postgres_store *s, const struct op *op, bool after_event);
 int postgres_count_statements(const struct op *op);
-/* An encrypted document of an object can be decrypted only together with these members of its row. */
-struct postgres_object_row {
-	uint8_t kind;
-	struct id id;
-};
-
-/* The text of a message. One that stands as "" is the document of its event. */
-#define MESSAGE_BODY                                                                               \
-	"CASE WHEN body <> '' OR state = 1 THEN body ELSE coalesce((SELECT document FROM event "   \
-	"WHERE event.sequence = message.sequence), '') END"
-
-/* ---- query.c */
+struct sql_reader postgres_start_reader(void *backend);
 json_t *postgres_query(void *backend, const struct query *q);
-
-/* ---- walk.c */
-void postgres_read_message(const PGresult *row, struct store_message *out);
-#define SELECT_MESSAGE                                                                             \
-	"SELECT sequence, channel, key, " MESSAGE_BODY                                             \
-	", created_wall_ms, attempts, waits_since_wall_ms, last_error, bundle, state FROM "        \
-	"message "
-/* The document of an object; NULL: it cannot be decrypted. */
-json_t *postgres_unseal(const struct postgres_store *s, enum store_kind kind, const struct id *id,
-	const PGresult *row, int column);
-int postgres_each_object(void *backend, enum store_kind kind, document_fn fn, void *arg);
-int postgres_each_open_alert(void *backend, document_fn fn, void *arg);
-int postgres_each_pending(void *backend, message_fn fn, void *arg);
-int64_t postgres_last_sequence(void *backend);
-int64_t postgres_count_dead(void *backend);
 
 /* ---- results.c */
 int postgres_commit_results(

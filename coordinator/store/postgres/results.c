@@ -65,7 +65,10 @@ struct region_search {
 static void take_region(void *search, const PGresult *row)
 {
 	struct region_search *to = search;
-	json_t *document = postgres_unseal(to->store, STORE_PROBE, to->probe, row, 0);
+	size_t size_bytes;
+	const void *sealed = pg_bytes(row, 0, &size_bytes);
+	json_t *document =
+		sql_unseal_object(&to->store->key, STORE_PROBE, to->probe, sealed, size_bytes);
 
 	mem_set(&to->region, json_string_value(json_object_get(document, "region")));
 	json_decref(document);

@@ -164,6 +164,9 @@ static const char *const steps[] = {
 	"PERFORM FROM run WHERE boot = new FOR KEY SHARE; IF FOUND THEN  UPDATE slot SET owner = "
 	"new, epoch = epoch + 1, since = now() WHERE id = number AND epoch = seen; END IF; IF NOT "
 	"FOUND THEN  RAISE EXCEPTION 'another coordinator was faster'; END IF; END $$;",
+
+	/* 7: the audit log of an organization is found without reading that of the others. */
+	"CREATE INDEX audit_organization ON audit(organization, number);",
 };
 
 /*

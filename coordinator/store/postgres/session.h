@@ -30,7 +30,7 @@ struct pg_session {
 	int64_t patience_ms; /* 0: PATIENCE_MS */
 	PGconn *conn;        /* NULL: there is none */
 	bool begun;          /* whether the result of a flight's BEGIN was taken */
-	bool prepared;       /* whether the connection knows the statements of operations.c */
+	bool prepared;       /* whether the connection knows the statements of state.c */
 	bool not_replicated; /* the server gave up waiting for its standby during a commit */
 };
 

@@ -142,9 +142,11 @@ static enum archive_key load_key(struct sqlite_store *s)
 
 static int count_objects(struct sqlite_store *s, struct archive_state *out, char why[WHY_SIZE])
 {
+	struct sql_reader reader = sqlite_start_reader(s);
+
 	for (int kind = 0; out->key == KEY_FITS && kind < STORE_KIND_COUNT; kind++) {
-		if (sqlite_each_object(
-			    s, (enum store_kind)kind, count_object, &out->objects[kind]) == 0)
+		if (sql_each_object(&reader, (enum store_kind)kind, NULL, count_object,
+			    &out->objects[kind]) == 0)
 			continue;
 		snprintf(why, WHY_SIZE, "state.db is damaged: an object cannot be decrypted");
 		return -1;

@@ -21,9 +21,9 @@ static int64_t age_limit(sqlite3 *db, const struct retention *keep, int64_t now_
 	return limit;
 }
 
-/* Removes rows of other tables that belong to no result any more. A pack has results of an hour, and their sources are needed as
+/* A pack has results of an hour, and their sources are needed as
  * long as its newest result is kept: therefore this comes two hours later. */
-static void prune_rest(struct sqlite_store *s, const struct retention *keep, int64_t now_wall_ms)
+void sqlite_prune_unused(struct sqlite_store *s, const struct retention *keep, int64_t now_wall_ms)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 	int64_t limit = age_limit(db, keep, now_wall_ms - 2 * HOUR_S * 1000);
@@ -120,7 +120,7 @@ static bool prune_results(struct sqlite_store *s, const struct retention *keep, 
 		return true;
 	}
 	if (limit > 0)
-		prune_rest(s, keep, now_wall_ms);
+		sqlite_prune_unused(s, keep, now_wall_ms);
 	return false;
 }
 

@@ -69,6 +69,13 @@ static const char *const state_steps[] = {
 
 	/* 9: documents of receivers have the format 2, which an older program would misread. See receivers_migrate(). */
 	"",
+
+	/* 10: the alerts and the audit log of an organization are found without reading those of the others. */
+	"ALTER TABLE alert ADD COLUMN organization TEXT;"
+	"UPDATE alert SET organization = json_extract(document, '$.organization') "
+	"WHERE json_valid(document);"
+	"CREATE INDEX alert_organization ON alert(organization, id);"
+	"CREATE INDEX audit_organization ON audit(organization, number);",
 };
 
 static const char *const results_steps[] = {

@@ -49,6 +49,16 @@ int sqlite_run(sqlite3 *db, const char *sql)
 	return sqlite3_exec(db, sql, NULL, NULL, NULL);
 }
 
+void sqlite_lock(sqlite3 *db)
+{
+	sqlite3_mutex_enter(sqlite3_db_mutex(db));
+}
+
+void sqlite_unlock(sqlite3 *db)
+{
+	sqlite3_mutex_leave(sqlite3_db_mutex(db));
+}
+
 int64_t sqlite_number(sqlite3 *db, const char *sql)
 {
 	sqlite3_stmt *stmt = NULL;
@@ -257,7 +267,8 @@ static void close_queue(struct sqlite_store *s, enum queue_kind queue)
 {
 	for (sqlite3_stmt *stmt; s->db[queue] && (stmt = sqlite3_next_stmt(s->db[queue], NULL));)
 		(void)sqlite3_finalize(stmt);
-	sqlite3_close(s->reader[queue]);
+	if (s->reader[queue] != s->db[queue])
+		sqlite3_close(s->reader[queue]);
 	sqlite3_close(s->db[queue]);
 	s->reader[queue] = NULL;
 	s->db[queue] = NULL;
@@ -401,7 +412,7 @@ static int open_key(struct sqlite_store *s, char why[WHY_SIZE])
 	return rc;
 }
 
-static void sqlite_close(void *backend)
+void sqlite_close(void *backend)
 {
 	struct sqlite_store *s = backend;
 	for (int k = 0; k < QUEUE_COUNT; k++)
@@ -472,9 +483,5 @@ const struct backend_ops sqlite_backend = {
 	.space = sqlite_space,
 	.measure_results = sqlite_measure_results,
 	.query = sqlite_query,
-	.each_object = sqlite_each_object,
-	.each_open_alert = sqlite_each_open_alert,
-	.each_pending = sqlite_each_pending,
-	.last_sequence = sqlite_last_sequence,
-	.count_dead = sqlite_count_dead,
+	.start_reader = sqlite_start_reader,
 };

@@ -7,9 +7,8 @@
 #ifndef QUORATE_STORE_SQLITE_H
 #define QUORATE_STORE_SQLITE_H
 
-#include "coordinator/store/backend.h"
 #include "coordinator/store/pack/pack.h"
-#include "coordinator/store/seal.h"
+#include "coordinator/store/sql.h"
 
 #include <sqlite3.h>
 #include <stdatomic.h>
@@ -78,13 +77,13 @@ struct sqlite_numbers {
 };
 
 struct sqlite_store {
-	char *folder;
+	char *folder; /* NULL: in memory */
 	int lock_fd;
 	atomic_bool reserve; /* whether the file "reserve" exists; both writers may remove it */
 	struct seal_key key; /* encrypts documents; does not change after open */
 	/* of the writers; each queue has its own */
 	sqlite3 *db[QUEUE_COUNT];
-	sqlite3_stmt *write[OP_KIND_COUNT];
+	sqlite3_stmt *write[OP_KIND_COUNT][OP_STATEMENTS_MAX];
 	sqlite3_stmt *result[RESULT_STATEMENT_COUNT];
 	sqlite3_stmt *roll[ROLL_STATEMENT_COUNT];
 	struct sqlite_numbers numbers;
@@ -93,6 +92,10 @@ struct sqlite_store {
 	/* of the readers */
 	sqlite3 *reader[QUEUE_COUNT];
 };
+void sqlite_close(void *backend);
+/* Reserves DB for the calling thread, if threads share it (in_memory.c). Other connections have no mutex. */
+void sqlite_lock(sqlite3 *db);
+void sqlite_unlock(sqlite3 *db);
 /* The size of the file NAME in the folder of the store; -1: there is no such file. */
 int64_t sqlite_file_bytes(const struct sqlite_store *s, const char *name);
 /* A connection for reading only; NULL on failure. */
@@ -107,19 +110,8 @@ int sqlite_end(sqlite3 *db, int rc);
 int64_t sqlite_number(sqlite3 *db, const char *sql);
 /* Whether the documents in state.db were encrypted with KEY: 1 yes, 0 no, -1 unknown. */
 int sqlite_key_fits(sqlite3 *db, const struct seal_key *key);
-/* An encrypted document of an object can be decrypted only together with these members of its row. */
-struct sqlite_object_row {
-	uint8_t kind;
-	struct id id;
-};
-
-/* The text of a message. One that stands as "" is the document of its event. */
-#define MESSAGE_BODY                                                                               \
-	"CASE WHEN body <> '' OR state = 1 THEN body ELSE coalesce((SELECT document FROM event "   \
-	"WHERE event.sequence = message.sequence), '') END"
 
 /* ---- write.c */
-MUST_CHECK int sqlite_prepare_state(struct sqlite_store *s);
 MUST_CHECK int sqlite_prepare_results(struct sqlite_store *s);
 MUST_CHECK int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size_t n);
 /* Runs STMT, which returns no row that matters, and makes it ready for the next time. */
@@ -139,6 +131,8 @@ void sqlite_forget_numbers(struct sqlite_store *s);
 /* ---- retention.c */
 bool sqlite_prune(
 	void *backend, enum queue_kind queue, const struct retention *keep, int64_t now_wall_ms);
+/* Removes rows of other tables that belong to no result any more. */
+void sqlite_prune_unused(struct sqlite_store *s, const struct retention *keep, int64_t now_wall_ms);
 
 /* ---- rollup.c */
 /* The number up to which the results of MONITOR (SQL for its number in the table ident) are summed up. */
@@ -190,14 +184,16 @@ int64_t sqlite_used_bytes(sqlite3 *db);
 /* Removes the reserve; false: there is none. It is made again when there is room. */
 bool sqlite_release_reserve(struct sqlite_store *s);
 
-/* ---- query.c */
+/* ---- state.c */
+/* Prepares a statement of sql.h. Returns SQLite's code. */
+MUST_CHECK int sqlite_prepare_shared(sqlite3 *db, const char *sql, sqlite3_stmt **out);
+MUST_CHECK int sqlite_prepare_state(struct sqlite_store *s);
+/* Writes OP, which is a part of B. Returns SQLite's code. */
+MUST_CHECK int sqlite_apply_state(
+	struct sqlite_store *s, struct store_batch *b, const struct op *op);
+struct sql_reader sqlite_start_reader(void *backend);
 json_t *sqlite_query(void *backend, const struct query *q);
 /* The region of a registered probe, from a new connection; NULL: unknown. The caller frees it. */
 char *sqlite_region_of(struct sqlite_store *s, const struct id *probe);
-int sqlite_each_object(void *backend, enum store_kind kind, document_fn fn, void *arg);
-int sqlite_each_open_alert(void *backend, document_fn fn, void *arg);
-int sqlite_each_pending(void *backend, message_fn fn, void *arg);
-int64_t sqlite_last_sequence(void *backend);
-int64_t sqlite_count_dead(void *backend);
 
 #endif

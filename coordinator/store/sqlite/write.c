@@ -9,47 +9,6 @@
 #include "proto/base/mem.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-static const char *const write_sql[OP_KIND_COUNT] = {
-	[OP_PUT] = "INSERT INTO object(kind, id, name, document) VALUES(?1, ?2, ?3, ?4) "
-		   "ON CONFLICT(kind, id) DO UPDATE SET name = ?3, document = ?4",
-	[OP_REMOVE] = "DELETE FROM object WHERE kind = ?1 AND id = ?2",
-	[OP_ALERT] =
-		"INSERT INTO alert(id, case_id, open, opened_wall_ms, kind, monitor_id, document) "
-		"VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT(id) DO UPDATE SET case_id = ?2, "
-		"open = ?3, opened_wall_ms = ?4, kind = ?5, monitor_id = ?6, document = ?7",
-	/* The number of an event is the number of its row: SQLite takes the next one. Nobody may delete the newest event. */
-	[OP_EVENT] = "INSERT INTO event(type, alert, wall_ms, document) VALUES(?1, ?2, ?3, ?4)",
-	[OP_MESSAGE] = "INSERT INTO message(key, sequence, channel, body, created_wall_ms, state, "
-		       "attempts, waits_since_wall_ms, last_error) VALUES(?1, ?2, ?3, ?4, ?5, 0, "
-		       "?6, ?7, ?8)",
-	[OP_BUNDLE] = "UPDATE message SET bundle = ?2 WHERE key = ?1",
-	/* A message that was stored without a text gets that of its event. */
-	[OP_REVIVE] = "UPDATE message SET state = 0, attempts = 0, waits_since_wall_ms = ?2, "
-		      "last_error = NULL, bundle = NULL, body = " MESSAGE_BODY
-		      " WHERE key = ?1 AND state = 2",
-	[OP_FORGET] = "DELETE FROM message WHERE key = ?1 AND state = 2",
-	[OP_MOVE] = "UPDATE message SET channel = ?2 WHERE channel = ?1 AND state IN (0, 2, 3)",
-	[OP_AUDIT] =
-		"INSERT INTO audit(wall_ms, organization, object, document) VALUES(?1, ?2, ?3, ?4)",
-	/* After a clock was set back, a span may end before it has begun: it is empty then. */
-	[OP_SPAN_END] = "UPDATE span SET to_wall_s = max(from_wall_s, ?2) "
-			"WHERE monitor = ?1 AND to_wall_s IS NULL AND state <> ?3",
-	[OP_SPAN_ADD] =
-		"INSERT INTO span SELECT ?1, 1 + coalesce((SELECT max(number) FROM span WHERE "
-		"monitor = ?1), 0), ?2, NULL, ?3, ?4 WHERE NOT EXISTS (SELECT 1 FROM span WHERE "
-		"monitor = ?1 AND to_wall_s IS NULL)",
-	[OP_SPAN_NAME] = "UPDATE span SET alert_case = ?4 "
-			 "WHERE monitor = ?1 AND to_wall_s IS NULL AND alert_case IS NULL",
-	[OP_BEAT] = "UPDATE beat SET wall_s = ?1",
-	[OP_SPANS_END] = "UPDATE span SET to_wall_s = max(from_wall_s, (SELECT wall_s FROM beat)) "
-			 "WHERE to_wall_s IS NULL",
-	/* A message that was sent is kept without its text for some days. */
-	[OP_MARK] = "UPDATE message SET state = ?2, attempts = ?3, last_error = ?4, "
-		    "body = CASE WHEN ?2 = 1 THEN '' ELSE body END WHERE key = ?1",
-};
 
 static const char *const result_sql[RESULT_STATEMENT_COUNT] = {
 	[RESULT_IDENT_FIND] = "SELECT id FROM ident WHERE key = ?1",
@@ -69,22 +28,12 @@ int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size
 	return 0;
 }
 
-int sqlite_prepare_state(struct sqlite_store *s)
-{
-	return sqlite_prepare(s->db[QUEUE_STATE], write_sql, s->write, OP_KIND_COUNT);
-}
-
 int sqlite_prepare_results(struct sqlite_store *s)
 {
 	return sqlite_prepare(s->db[QUEUE_RESULTS], result_sql, s->result, RESULT_STATEMENT_COUNT);
 }
 
 /* ---- commit */
-
-static void bind_id(sqlite3_stmt *stmt, int i, const struct id *id)
-{
-	(void)sqlite3_bind_blob(stmt, i, id, sizeof(*id), SQLITE_STATIC);
-}
 
 static void bind_text(sqlite3_stmt *stmt, int i, const char *text)
 {
@@ -102,182 +51,6 @@ int sqlite_finish(sqlite3_stmt *stmt)
 	(void)sqlite3_reset(stmt);
 	(void)sqlite3_clear_bindings(stmt);
 	return rc == SQLITE_DONE || rc == SQLITE_ROW ? SQLITE_OK : rc;
-}
-
-static void bind_alert(sqlite3_stmt *stmt, const struct op *op)
-{
-	bind_id(stmt, 1, &op->u.alert.id);
-	bind_text(stmt, 2, op->u.alert.case_id);
-	bind_int(stmt, 3, op->u.alert.open);
-	bind_int(stmt, 4, op->u.alert.opened_wall_ms);
-	bind_text(stmt, 5, op->u.alert.kind);
-	bind_text(stmt, 6, op->u.alert.monitor_id);
-	bind_text(stmt, 7, op->u.alert.document);
-}
-
-/* SEQUENCE is the number of the last event in the batch. */
-static void bind_message(sqlite3_stmt *stmt, const struct store_message *m, int64_t sequence)
-{
-	bind_text(stmt, 1, m->key);
-	bind_int(stmt, 2, m->sequence ? m->sequence : sequence);
-	bind_text(stmt, 3, m->channel);
-	bind_text(stmt, 4, m->body);
-	bind_int(stmt, 5, m->created_wall_ms);
-	bind_int(stmt, 6, m->attempts);
-	bind_int(stmt, 7, m->waits_since_wall_ms);
-	bind_text(stmt, 8, m->last_error);
-}
-
-/* Parameters that the statement of an operation does not have are ignored. */
-static void bind_span(sqlite3_stmt *stmt, const struct store_span *span)
-{
-	bind_id(stmt, 1, &span->monitor);
-	bind_int(stmt, 2, span->from_wall_s);
-	bind_int(stmt, 3, span->state);
-	bind_text(stmt, 4, span->alert_case);
-}
-
-static void bind_sealed(
-	const struct sqlite_store *s, sqlite3_stmt *stmt, int i, const struct op *op)
-{
-	struct sqlite_object_row row = {(uint8_t)op->u.object.kind, op->u.object.id};
-	size_t size_bytes = strlen(op->u.object.document);
-	uint8_t *sealed = mem_alloc(size_bytes + SEAL_ROOM);
-	seal(&s->key, &row, sizeof(row), op->u.object.document, size_bytes, sealed);
-	(void)sqlite3_bind_blob64(stmt, i, sealed, size_bytes + SEAL_ROOM, free);
-}
-
-/* Replaces the name of a person in COLUMN of TABLE. This reads the whole table. */
-static int rename_person(sqlite3 *db, const char *table, const char *column, const struct op *op)
-{
-	char *sql = mem_printf("UPDATE %s SET %s = replace(%s, ?1, ?2) WHERE instr(%s, ?1)", table,
-		column, column, column);
-	sqlite3_stmt *stmt = NULL;
-	int rc = sqlite3_prepare_v2(db, sql, -1, &stmt, NULL);
-	for (int i = 0; rc == SQLITE_OK && i < PERSON_MEMBERS; i++) {
-		char *from = person_text(i, op->u.move.from), *to = person_text(i, op->u.move.to);
-		bind_text(stmt, 1, from);
-		bind_text(stmt, 2, to);
-		rc = sqlite_finish(stmt);
-		free(from);
-		free(to);
-	}
-	sqlite3_finalize(stmt);
-	free(sql);
-	return rc;
-}
-
-static int apply_person(struct sqlite_store *s, const struct op *op)
-{
-	static const char *const places[][2] = {{"alert", "document"}, {"event", "document"},
-		{"audit", "document"}, {"message", "body"}};
-	int rc = SQLITE_OK;
-	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(places); i++)
-		rc = rename_person(s->db[QUEUE_STATE], places[i][0], places[i][1], op);
-	return rc;
-}
-
-static int apply_expire(sqlite3 *db, const struct op *op)
-{
-	static const char *const sql[] = {
-		"DELETE FROM audit WHERE organization = ?1 AND wall_ms < ?2",
-		"UPDATE alert SET document = json_remove(document, '$.comments', '$.past_acts', "
-		"'$.acknowledged_by', '$.closed_by', '$.reopened_by') WHERE open = 0 AND "
-		"opened_wall_ms < ?2 AND json_extract(document, '$.organization') = ?1 AND "
-		"coalesce(json_extract(document, '$.comments'), json_extract(document, "
-		"'$.past_acts'), json_extract(document, '$.acknowledged_by'), "
-		"json_extract(document, '$.closed_by'), json_extract(document, '$.reopened_by')) "
-		"NOT NULL"};
-	int rc = SQLITE_OK;
-	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(sql); i++) {
-		sqlite3_stmt *stmt = NULL;
-		rc = sqlite3_prepare_v2(db, sql[i], -1, &stmt, NULL);
-		if (rc == SQLITE_OK) {
-			bind_text(stmt, 1, op->u.audit.organization);
-			bind_int(stmt, 2, op->u.audit.wall_ms);
-			rc = sqlite_finish(stmt);
-		}
-		sqlite3_finalize(stmt);
-	}
-	return rc;
-}
-
-static int apply_state(struct sqlite_store *s, struct store_batch *b, const struct op *op)
-{
-	if (op->kind == OP_PERSON)
-		return apply_person(s, op);
-	if (op->kind == OP_EXPIRE)
-		return apply_expire(s->db[QUEUE_STATE], op);
-	sqlite3_stmt *stmt = s->write[op->kind];
-	switch (op->kind) {
-	case OP_PUT:
-	case OP_REMOVE:
-		bind_int(stmt, 1, op->u.object.kind);
-		bind_id(stmt, 2, &op->u.object.id);
-		if (op->kind == OP_REMOVE)
-			break;
-		bind_text(stmt, 3, op->u.object.name);
-		bind_sealed(s, stmt, 4, op);
-		break;
-	case OP_ALERT:
-		bind_alert(stmt, op);
-		break;
-	case OP_EVENT:
-		bind_text(stmt, 1, op->u.event.type);
-		bind_id(stmt, 2, &op->u.event.alert);
-		bind_int(stmt, 3, op->u.event.wall_ms);
-		bind_text(stmt, 4, op->u.event.document);
-		break;
-	case OP_MESSAGE:
-		bind_message(stmt, &op->u.message, b->sequence);
-		break;
-	case OP_MARK:
-		bind_text(stmt, 1, op->u.mark.key);
-		bind_int(stmt, 2, op->u.mark.state);
-		bind_int(stmt, 3, op->u.mark.attempts);
-		bind_text(stmt, 4, op->u.mark.last_error);
-		break;
-	case OP_BUNDLE:
-		bind_text(stmt, 1, op->u.bundle.key);
-		bind_id(stmt, 2, &op->u.bundle.id);
-		break;
-	case OP_REVIVE:
-		bind_int(stmt, 2, op->u.revive.wall_ms);
-		bind_text(stmt, 1, op->u.revive.key);
-		break;
-	case OP_FORGET:
-		bind_text(stmt, 1, op->u.revive.key);
-		break;
-	case OP_MOVE:
-		bind_text(stmt, 1, op->u.move.from);
-		bind_text(stmt, 2, op->u.move.to);
-		break;
-	case OP_AUDIT:
-		bind_int(stmt, 1, op->u.audit.wall_ms);
-		bind_text(stmt, 2, op->u.audit.organization);
-		bind_id(stmt, 3, &op->u.audit.object);
-		bind_text(stmt, 4, op->u.audit.document);
-		break;
-	case OP_SPAN_END:
-	case OP_SPAN_ADD:
-	case OP_SPAN_NAME:
-		bind_span(stmt, &op->u.span);
-		break;
-	case OP_BEAT:
-		bind_int(stmt, 1, op->u.span.from_wall_s);
-		break;
-	case OP_SPANS_END:
-		break;
-	case OP_PERSON:
-	case OP_EXPIRE:
-	case OP_RESULT:
-	case OP_KIND_COUNT:
-		ensure(false);
-	}
-	int rc = sqlite_finish(stmt);
-	if (op->kind == OP_EVENT)
-		b->sequence = sqlite3_last_insert_rowid(s->db[QUEUE_STATE]);
-	return rc;
 }
 
 static int apply_result(struct sqlite_store *s, const struct op *op)
@@ -321,9 +94,10 @@ static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct sto
 {
 	sqlite3 *db = s->db[queue];
 	int rc = sqlite_run(db, "SAVEPOINT batch");
+	b->sequence = 0; /* an earlier attempt may have set it */
 	for (size_t i = 0; rc == SQLITE_OK && i < b->n_ops; i++)
 		rc = queue == QUEUE_RESULTS ? apply_result(s, &b->ops[i])
-					    : apply_state(s, b, &b->ops[i]);
+					    : sqlite_apply_state(s, b, &b->ops[i]);
 	b->error = STORE_OK;
 	if (rc != SQLITE_OK && is_refusal(rc)) {
 		b->error = STORE_FAILED;
@@ -380,7 +154,7 @@ int sqlite_commit(
 		s->results_indexed = true;
 	}
 	int rc = commit_once(s, queue, first, why);
-	if ((rc & 0xff) == SQLITE_FULL && queue == QUEUE_STATE) {
+	if ((rc & 0xff) == SQLITE_FULL && queue == QUEUE_STATE && s->folder) {
 		/* The writer of results may have given the reserve back a moment ago: there is room then, too. */
 		(void)sqlite_release_reserve(s);
 		rc = commit_once(s, queue, first, why);

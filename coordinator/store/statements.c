@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: MIT
+/* One row for each operation that writes state: its statements, and the members of struct op that are their parameters. */
+#include "coordinator/store/sql.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/utf8.h"
+
+#include <string.h>
+
+enum parameter_type {
+	P_END,
+	P_TEXT,
+	P_INT64,
+	P_INT, /* int or enum */
+	P_BOOL,
+	P_ID,
+	P_FOREIGN,  /* a text from a server, which need not be UTF-8 */
+	P_SEALED,   /* the document of u.object, encrypted */
+	P_SEQUENCE, /* of u.message; -1 stands for the event before it in the batch */
+	P_PERSONS,  /* u.move as PERSON_MEMBERS pairs of parameters, see person_text() */
+};
+
+struct parameter {
+	enum parameter_type type;
+	size_t offset;
+};
+
+/* clang-format off */
+#define AT(member) offsetof(struct op, u.member)
+#define TEXT(member) {P_TEXT, AT(member)}
+#define FOREIGN(member) {P_FOREIGN, AT(member)}
+#define ID(member) {P_ID, AT(member)}
+#define INT(member) \
+	{_Generic(((struct op *)0)->u.member, int64_t: P_INT64, int: P_INT, unsigned: P_INT, \
+		bool: P_BOOL), AT(member)}
+
+/* Marks a statement that each backend has in its dialect, at the same position. */
+static const char of_backend[] = "";
+
+/* Replaces the name of a person. This reads the whole table. */
+#define RENAME(table, column) \
+	"UPDATE " table " SET " column " = replace(replace(replace(replace(" column ", $1, $2), " \
+	"$3, $4), $5, $6), $7, $8) WHERE strpos(" column ", $1) + strpos(" column ", $3) + " \
+	"strpos(" column ", $5) + strpos(" column ", $7) > 0"
+
+static const struct {
+	const char *sql[OP_STATEMENTS_MAX];
+	struct parameter parameter[SQL_ARGS_MAX];
+} operations[OP_KIND_COUNT] = {
+	[OP_PUT] = {
+		{"INSERT INTO object(kind, id, name, document) VALUES($1, $2, $3, $4) "
+		 "ON CONFLICT(kind, id) DO UPDATE SET name = $3, document = $4"},
+		{INT(object.kind), ID(object.id), TEXT(object.name), {P_SEALED, 0}}},
+	[OP_REMOVE] = {
+		{"DELETE FROM object WHERE kind = $1 AND id = $2"},
+		{INT(object.kind), ID(object.id)}},
+	[OP_ALERT] = {
+		{"INSERT INTO alert(id, case_id, open, opened_wall_ms, kind, monitor_id, "
+		 "organization, document) VALUES($1, $2, $3, $4, $5, $6, $7, $8) "
+		 "ON CONFLICT(id) DO UPDATE SET case_id = $2, open = $3, opened_wall_ms = $4, "
+		 "kind = $5, monitor_id = $6, organization = $7, document = $8"},
+		{ID(alert.id), TEXT(alert.case_id), INT(alert.open), INT(alert.opened_wall_ms),
+		 TEXT(alert.kind), TEXT(alert.monitor_id), TEXT(alert.organization),
+		 TEXT(alert.document)}},
+	[OP_EVENT] = {
+		{of_backend},
+		{TEXT(event.type), ID(event.alert), INT(event.wall_ms), TEXT(event.document)}},
+	[OP_MESSAGE] = {
+		{"INSERT INTO message(key, sequence, channel, body, created_wall_ms, state, "
+		 "attempts, waits_since_wall_ms, last_error) VALUES($1, "
+		 "coalesce(nullif($2::bigint, -1), (SELECT max(sequence) FROM event)), "
+		 "$3, $4, $5, 0, $6, $7, $8)"},
+		{TEXT(message.key), {P_SEQUENCE, 0}, TEXT(message.channel), TEXT(message.body),
+		 INT(message.created_wall_ms), INT(message.attempts),
+		 INT(message.waits_since_wall_ms), FOREIGN(message.last_error)}},
+	/* A message that was sent is kept without its text for some days. */
+	[OP_MARK] = {
+		{"UPDATE message SET state = $2::smallint, attempts = $3, last_error = $4, "
+		 "body = CASE WHEN $2::smallint = 1 THEN '' ELSE body END WHERE key = $1"},
+		{TEXT(mark.key), INT(mark.state), INT(mark.attempts), FOREIGN(mark.last_error)}},
+	[OP_BUNDLE] = {
+		{"UPDATE message SET bundle = $2 WHERE key = $1"},
+		{TEXT(bundle.key), ID(bundle.id)}},
+	/* A message that was stored without a text gets that of its event. */
+	[OP_REVIVE] = {
+		{"UPDATE message SET state = 0, attempts = 0, waits_since_wall_ms = $2, "
+		 "last_error = NULL, bundle = NULL, body = " MESSAGE_BODY
+		 " WHERE key = $1 AND state = 2"},
+		{TEXT(revive.key), INT(revive.wall_ms)}},
+	[OP_FORGET] = {
+		{"DELETE FROM message WHERE key = $1 AND state = 2"},
+		{TEXT(revive.key)}},
+	[OP_MOVE] = {
+		{"UPDATE message SET channel = $2 WHERE channel = $1 AND state IN (0, 2, 3)"},
+		{TEXT(move.from), TEXT(move.to)}},
+	[OP_AUDIT] = {
+		{"INSERT INTO audit(wall_ms, organization, object, document) "
+		 "VALUES($1, $2, $3, $4)"},
+		{INT(audit.wall_ms), TEXT(audit.organization), ID(audit.object),
+		 TEXT(audit.document)}},
+	[OP_PERSON] = {
+		{RENAME("alert", "document"), RENAME("event", "document"),
+		 RENAME("audit", "document"), RENAME("message", "body")},
+		{{P_PERSONS, 0}}},
+	[OP_EXPIRE] = {
+		{"DELETE FROM audit WHERE organization = $1 AND wall_ms < $2", of_backend},
+		{TEXT(audit.organization), INT(audit.wall_ms)}},
+	/* After a clock was set back, a span may end before it has begun: it is empty then. */
+	[OP_SPAN_END] = {
+		{"UPDATE span SET to_wall_s = greatest(from_wall_s, $2) "
+		 "WHERE monitor = $1 AND to_wall_s IS NULL AND state <> $3"},
+		{ID(span.monitor), INT(span.from_wall_s), INT(span.state)}},
+	[OP_SPAN_ADD] = {
+		{"INSERT INTO span SELECT $1::uuid, "
+		 "1 + coalesce((SELECT max(number) FROM span WHERE monitor = $1), 0), "
+		 "$2::bigint, NULL, $3::smallint, $4::text "
+		 "WHERE NOT EXISTS (SELECT 1 FROM span WHERE monitor = $1 AND to_wall_s IS NULL)"},
+		{ID(span.monitor), INT(span.from_wall_s), INT(span.state), TEXT(span.alert_case)}},
+	[OP_SPAN_NAME] = {
+		{"UPDATE span SET alert_case = $2 "
+		 "WHERE monitor = $1 AND to_wall_s IS NULL AND alert_case IS NULL"},
+		{ID(span.monitor), TEXT(span.alert_case)}},
+	[OP_BEAT] = {{of_backend}, {INT(span.from_wall_s)}},
+	[OP_SPANS_END] = {{of_backend}, {{P_END, 0}}},
+};
+/* clang-format on */
+
+const char *sql_statement(const struct sql_dialect *dialect, enum op_kind kind, int i)
+{
+	const char *sql = i < OP_STATEMENTS_MAX ? operations[kind].sql[i] : NULL;
+
+	if (sql != of_backend)
+		return sql;
+	ensure(dialect->write[kind][i]);
+	return dialect->write[kind][i];
+}
+
+static void add_foreign(struct sql_args *a, const char *text)
+{
+	sql_take_text(a, text ? utf8_clean(text, strlen(text), strlen(text)) : NULL);
+}
+
+static void add_sealed(struct sql_args *a, const struct op *op, const struct seal_key *key)
+{
+	size_t size_bytes = strlen(op->u.object.document);
+
+	a->owned[a->n] = sql_seal_object(
+		key, op->u.object.kind, &op->u.object.id, op->u.object.document, size_bytes);
+	a->value[a->n] = (struct sql_value){
+		.type = SQL_BYTES, .data = a->owned[a->n], .size_bytes = size_bytes + SEAL_ROOM};
+	a->n++;
+}
+
+static void add_persons(struct sql_args *a, const struct op *op)
+{
+	for (int i = 0; i < PERSON_MEMBERS; i++) {
+		sql_take_text(a, person_text(i, op->u.move.from));
+		sql_take_text(a, person_text(i, op->u.move.to));
+	}
+}
+
+void sql_add_op(
+	struct sql_args *a, const struct op *op, const struct seal_key *key, bool after_event)
+{
+	for (int i = 0; i < SQL_ARGS_MAX; i++) {
+		const struct parameter *p = &operations[op->kind].parameter[i];
+		const void *member = (const char *)op + p->offset;
+
+		switch (p->type) {
+		case P_END:
+			return;
+		case P_TEXT:
+			sql_add_text(a, *(const char *const *)member);
+			break;
+		case P_INT64:
+			sql_add_int(a, *(const int64_t *)member);
+			break;
+		case P_INT:
+			sql_add_int(a, *(const int *)member);
+			break;
+		case P_BOOL:
+			sql_add_int(a, *(const bool *)member);
+			break;
+		case P_ID:
+			sql_add_id(a, member);
+			break;
+		case P_FOREIGN:
+			add_foreign(a, *(const char *const *)member);
+			break;
+		case P_SEALED:
+			add_sealed(a, op, key);
+			break;
+		case P_SEQUENCE:
+			sql_add_int(a, op->u.message.sequence || !after_event
+					       ? op->u.message.sequence
+					       : -1);
+			break;
+		case P_PERSONS:
+			add_persons(a, op);
+			break;
+		}
+	}
+}
