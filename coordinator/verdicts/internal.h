@@ -96,6 +96,8 @@ struct watched_monitor {
 	/* Maintenance: set by maintenance_now.c. */
 	bool maintained;
 	int64_t maintained_until_wall_ms; /* valid while `maintained` */
+	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the list. */
+	struct watched_monitor *maintained_prev, *maintained_next, *unplaced_prev, *unplaced_next;
 
 	/* What the ledger says about it: changed by ledger.c. */
 	enum ledger_state written;
@@ -130,15 +132,16 @@ struct probe_record {
 	UT_hash_handle hh;
 };
 
+struct maintenance;
+
 /* What a walk through all watched monitors is for. There is one walk of each kind. */
 enum walk_purpose {
-	WALK_SEATS,       /* determines their voters anew */
-	WALK_MAINTENANCE, /* finds out which of them are in maintenance */
-	WALK_HOLD,        /* evaluates them after a long delay of the loop */
-	WALK_FACTS,       /* collects what the session needs to know about the probes */
-	WALK_CASES,       /* the same, for quarantines */
-	WALK_LEDGER,      /* begins the ledger anew */
-	WALK_MARKS,       /* tells their watches which probes are suspects, or excluded */
+	WALK_SEATS,  /* determines their voters anew */
+	WALK_HOLD,   /* evaluates them after a long delay of the loop */
+	WALK_FACTS,  /* collects what the session needs to know about the probes */
+	WALK_CASES,  /* the same, for quarantines */
+	WALK_LEDGER, /* begins the ledger anew */
+	WALK_MARKS,  /* tells their watches which probes are suspects, or excluded */
 	N_WALKS,
 };
 
@@ -166,13 +169,16 @@ struct verdicts {
 	struct timer session_rest; /* the second half of that, in a turn of its own */
 	struct timer reseat;       /* soon: determines the voters of all monitors anew */
 	struct walk walk[N_WALKS];
-	struct chore reminders;        /* looks through the open alerts; see carry_out.c */
-	struct watched_monitor *ready; /* the queue of monitors to be evaluated */
-	struct timer evaluate;         /* evaluates the next slice of the queue */
-	int64_t hold_from_ms;          /* start of the last pause without decisions */
-	int64_t started_at_ms;         /* start of the first one, which begins with the program */
-	int64_t session_at_ms;         /* when the running session of probe_health.c has begun */
-	bool cases_open;               /* and whether it judges quarantines */
+	struct watched_monitor *maintained; /* those that are in maintenance */
+	struct watched_monitor *unplaced;   /* those that a changed maintenance may affect */
+	struct chore placing;               /* works through `unplaced` */
+	struct chore reminders;             /* looks through the open alerts; see carry_out.c */
+	struct watched_monitor *ready;      /* the queue of monitors to be evaluated */
+	struct timer evaluate;              /* evaluates the next slice of the queue */
+	int64_t hold_from_ms;               /* start of the last pause without decisions */
+	int64_t started_at_ms; /* start of the first one, which begins with the program */
+	int64_t session_at_ms; /* when the running session of probe_health.c has begun */
+	bool cases_open;       /* and whether it judges quarantines */
 
 	/* The ledger: changed by ledger.c. */
 	struct store_batch *notes; /* what is not submitted yet; NULL: nothing */
@@ -377,7 +383,9 @@ void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms);
 /* Finds out whether WD is in maintenance now. M is its monitor. */
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */
-void maintenance_now_changed(struct verdicts *v);
+void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt);
+/* WD is about to be freed. */
+void maintenance_now_leave(struct watched_monitor *wd);
 
 /* ---- ledger.c */
 /* After WD was evaluated at NOW_MS: notes its state if it has changed. */

@@ -8,6 +8,36 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
+#include <utlist.h>
+
+#define STRIDE 64 /* monitors in one step, as in walk.c */
+
+static void list_maintained(struct watched_monitor *wd, bool listed)
+{
+	if (listed && !wd->maintained_prev) {
+		DL_APPEND2(wd->v->maintained, wd, maintained_prev, maintained_next);
+	} else if (!listed && wd->maintained_prev) {
+		DL_DELETE2(wd->v->maintained, wd, maintained_prev, maintained_next);
+		wd->maintained_prev = NULL;
+	}
+}
+
+static void list_unplaced(struct watched_monitor *wd, bool listed)
+{
+	if (listed && !wd->unplaced_prev) {
+		DL_APPEND2(wd->v->unplaced, wd, unplaced_prev, unplaced_next);
+	} else if (!listed && wd->unplaced_prev) {
+		DL_DELETE2(wd->v->unplaced, wd, unplaced_prev, unplaced_next);
+		wd->unplaced_prev = NULL;
+	}
+}
+
+void maintenance_now_leave(struct watched_monitor *wd)
+{
+	list_maintained(wd, false);
+	list_unplaced(wd, false);
+}
+
 void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms)
 {
 	bool was_in = wd->w->block == BLOCK_MAINTENANCE;
@@ -29,19 +59,44 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	if (maintained == wd->maintained)
 		return;
 	wd->maintained = maintained;
+	list_maintained(wd, maintained);
 	log_info("monitor.maintenance name=%s is=%s", log_quote(m->name),
 		maintained ? "begun" : "over");
 	verdicts_evaluate(wd);
 }
 
-static void place(struct watched_monitor *wd)
+static bool place_some(void *arg)
 {
-	maintenance_now_place(wd, &wd->entry->m);
+	struct verdicts *v = arg;
+	struct watched_monitor *wd;
+
+	for (int i = 0; i < STRIDE && (wd = v->unplaced); i++) {
+		list_unplaced(wd, false);
+		maintenance_now_place(wd, &wd->entry->m);
+	}
+	return v->unplaced != NULL;
 }
 
-void maintenance_now_changed(struct verdicts *v)
+static void unplace(void *v, const struct registered *entry)
 {
-	walk_start(v, WALK_MAINTENANCE, place, NULL);
+	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
+
+	if (wd)
+		list_unplaced(wd, true);
+}
+
+/*
+ * A monitor can only leave maintenance if it is in one, and only enter if MT covers it. They are placed later, so that a window
+ * that ends as another begins leaves no gap.
+ */
+void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt)
+{
+	for (struct watched_monitor *wd = v->maintained; wd; wd = wd->maintained_next)
+		list_unplaced(wd, true);
+	if (mt->on)
+		coverage_each(v->c->registry, &mt->about, unplace, v);
+	if (v->unplaced && !v->placing.waits)
+		chore_start(&v->placing, v->c->loop, place_some, v);
 }
 
 /* ---- for people */

@@ -163,6 +163,7 @@ static void watched_free(struct watched_monitor *wd)
 {
 	walks_leave_out(wd->v, wd);
 	HASH_DEL(wd->v->watched, wd);
+	maintenance_now_leave(wd);
 	parents_leave(wd);
 	mass_flips_uncount(wd);
 	unready(wd);
@@ -309,6 +310,15 @@ static void probe_removed(struct verdicts *v, const struct probe *probe)
 	reseat_soon(v);
 }
 
+/* A region without probes has no effect on seats. */
+static bool has_probes(struct registry *r, const struct region *region)
+{
+	for (const struct probe *p = NULL; (p = registry_next_probe(r, p));)
+		if (strcmp(p->region, region->name) == 0)
+			return true;
+	return false;
+}
+
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	struct verdicts *v = arg;
@@ -329,12 +339,17 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	case CHANGED_MAINTENANCE:
 		/* Also when a monitor was removed, whose maintenance then covers nothing. */
 		if (v->started)
-			maintenance_now_changed(v);
+			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
 	case CHANGED_OBJECTIVE:
 	case REMOVED_OBJECTIVE:
 	case CHANGED_SECRET: /* a new secret does not change what is checked, so the votes stay */
+		break;
+	case CHANGED_REGION:
+	case REMOVED_REGION:
+		if (has_probes(v->c->registry, object))
+			reseat_soon(v);
 		break;
 	default:
 		reseat_soon(v);
@@ -624,6 +639,7 @@ void verdicts_free(struct verdicts *v)
 	timer_clear(&v->session_rest);
 	timer_clear(&v->reseat);
 	walks_stop(v);
+	chore_stop(&v->placing);
 	chore_stop(&v->reminders);
 	timer_clear(&v->evaluate);
 	free(v);

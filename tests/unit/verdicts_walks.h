@@ -7,6 +7,9 @@
 
 static inline void finish_walks(struct verdicts *v)
 {
+	chore_stop(&v->placing);
+	while (v->unplaced)
+		v->placing.step(v);
 	for (int i = 0; i < N_WALKS; i++) {
 		struct chore *chore = &v->walk[i].chore;
 		if (!v->walk[i].walks)
