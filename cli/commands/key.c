@@ -65,6 +65,7 @@ static int command_key_add(struct cli *cli, const struct args *args)
 
 	if (!client || client_call(client, "POST", "/api/v1/keys", body, &answer) == -1)
 		goto out;
+	cli_print_warnings(cli, NULL, answer);
 	secret = value_text(answer, "secret", value_text(answer, "key", NULL));
 	if (!secret) {
 		status = cli_fail(cli, "the coordinator's answer has no key in it");

@@ -5,8 +5,10 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/registry/receivers.h"
 #include "proto/base/chore.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,14 +43,52 @@ static bool may_use(const struct api_request *r, const char *name)
 	return own;
 }
 
+static void add_secret(void *names, const char *member UNUSED, const char *name)
+{
+	json_array_append_new(names, json_string(name));
+}
+
+/* A test of the channel NAME, "ORGANIZATION/…", sends its secrets to the receiver. */
+static void audit_secrets(struct registry *registry, const char *name)
+{
+	size_t slash = strcspn(name, "/"), i;
+	char *owner = mem_strndup(name, slash);
+	const struct receivers *rc = registry_receivers(registry, owner);
+	json_t *names = json_array(), *channel;
+
+	json_array_foreach (rc ? rc->channels : NULL, i, channel) {
+		if (strcmp(value_text(channel, "name", ""), name + slash + 1) != 0)
+			continue;
+		const struct audited tried = {.what = "channel",
+			.name = name + slash + 1,
+			.organization = owner,
+			.id = rc->id};
+		channel_each_secret(channel, add_secret, names);
+		if (json_array_size(names) > 0)
+			registry_audit_trial(registry, &tried, names, json_incref(channel));
+	}
+	json_decref(names);
+	free(owner);
+}
+
+/* False: the caller has no channel NAME. */
+static bool try_registered(struct api_request *r, const char *name)
+{
+	if (!may_use(r, name))
+		return false;
+	audit_secrets(r->coordinator->registry, name);
+	return notify_try(r->coordinator->notify, name, tried_cb, r);
+}
+
 /* To an operator, a name means a channel of coordinator.yml first. */
 static void handle_channel_test(struct api_request *r)
 {
 	struct notify *notify = r->coordinator->notify;
 	char *name = whole_name(r);
 
-	if (!(!caller_scope(r) && notify_try(notify, r->params[0], tried_cb, r)) &&
-		!(may_use(r, name) && notify_try(notify, name, tried_cb, r)))
+	if (!(!caller_scope(r) && !strchr(r->params[0], '/') &&
+		    notify_try(notify, r->params[0], tried_cb, r)) &&
+		!try_registered(r, name))
 		api_problem(r, 404, "not-found",
 			caller_scope(r) ? "your organization has no channel with this name"
 					: "no channel of coordinator.yml or of an organization has "

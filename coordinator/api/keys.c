@@ -5,6 +5,8 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/registry/links.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -52,9 +54,14 @@ static void handle_keys_list(struct api_request *r)
 	reply_list(r, items, NULL);
 }
 
-static void free_secret(void *context)
+struct new_key {
+	char secret[KEY_TEXT_SIZE];
+	bool inherits_expiry;
+};
+
+static void free_new_key(void *context)
 {
-	explicit_bzero(context, KEY_TEXT_SIZE);
+	explicit_bzero(context, sizeof(struct new_key));
 	free(context);
 }
 
@@ -63,6 +70,8 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 	struct api_request *r = arg;
 	const struct api_key *key =
 		error == STORE_OK ? key_by_id(r->coordinator->registry, id) : NULL;
+	const struct new_key *made = r->context;
+	char at[TIME_TEXT_SIZE];
 	json_t *out;
 
 	if (!key) {
@@ -70,7 +79,13 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 		return;
 	}
 	out = key_json(key);
-	json_object_set_new(out, "secret", json_string(r->context));
+	json_object_set_new(out, "secret", json_string(made->secret));
+	if (made->inherits_expiry)
+		json_object_set_new(out, "warnings",
+			json_pack("[{s:s, s:o}]", "path", "expires_at", "message",
+				json_sprintf(
+					"the new key expires at %s, with the key that created it",
+					time_format(key->expires_wall_ms, at))));
 	api_reply_json(r, 201, out);
 }
 
@@ -112,17 +127,57 @@ static json_t *within_scope(const char *scope, const json_t *body, struct proble
 	return out;
 }
 
+/* A key must not outlive its CREATOR. Returns whether IN had no expiry and has got the creator's. */
+static bool within_lifetime(const struct api_key *creator, json_t *in, struct problems *p)
+{
+	const json_t *given = json_object_get(in, "expires_at");
+	char at[TIME_TEXT_SIZE];
+	int64_t wall_ms;
+
+	if (creator->expires_wall_ms == UNSET || !json_is_object(in))
+		return false;
+	time_format(creator->expires_wall_ms, at);
+	if (!given || json_is_null(given)) {
+		json_object_set_new(in, "expires_at", json_string(at));
+		return true;
+	}
+	/* The decoder refuses what is not a time. */
+	if (json_is_string(given) && time_parse(json_string_value(given), &wall_ms) == 0 &&
+		wall_ms > creator->expires_wall_ms)
+		problems_add(p, "expires_at",
+			"'%.64s' is after the expiry of the key that creates it; accepted: at most %s",
+			json_string_value(given), at);
+	return false;
+}
+
 static void handle_keys_create(struct api_request *r)
 {
 	struct problems problems = {0};
 	json_t *in = within_scope(caller_scope(r), r->body, &problems);
+	struct new_key *made = mem_alloc(sizeof(*made));
 
-	r->context = mem_alloc(KEY_TEXT_SIZE);
-	r->context_free = free_secret;
-	if (problems.total > 0 || registry_add_key(r->coordinator->registry, in, r->context,
+	r->context = made;
+	r->context_free = free_new_key;
+	made->inherits_expiry = within_lifetime(r->key, in, &problems);
+	if (problems.total > 0 || registry_add_key(r->coordinator->registry, in, made->secret,
 					  &problems, created_cb, r) == -1)
 		reply_invalid(r, &problems);
 	json_decref(in);
+}
+
+/* The log-outs of a key are of no use without it. */
+static void removed_cb(void *arg, enum store_error error, const struct id *id)
+{
+	const struct coordinator *c = ((struct api_request *)arg)->coordinator;
+	char owner[ID_TEXT_SIZE];
+
+	if (error == STORE_OK && links_count(c->links, id_format(id, owner)) > 0) {
+		struct store_batch *b = store_batch_new(c->store);
+
+		links_remove_owned(c->links, b, owner);
+		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
+	}
+	reply_removed(arg, error, id);
 }
 
 /* A key that is being removed just now does not count. */
@@ -152,7 +207,7 @@ static void handle_key_delete(struct api_request *r)
 			"this is the last key of role operator that does not expire; make another "
 			"one first",
 			NULL);
-	else if (registry_remove_key(registry, &id, reply_removed, r) == -1)
+	else if (registry_remove_key(registry, &id, removed_cb, r) == -1)
 		api_problem(
 			r, 409, "conflict", "the key is being changed right now; try again", NULL);
 }

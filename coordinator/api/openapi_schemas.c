@@ -34,6 +34,7 @@ static const struct openapi_member result_more[] = {
 	{NULL, NULL, NULL}};
 static const struct openapi_member probe_more[] = {
 	{"standing", "standing", "How it is doing."},
+	{"warnings?", "[mistake]", "With a new join string: it expires early, with the key that created it."},
 	{"excluded_because", "text|null", "With the standing excluded: the reason why its results are not votes, such as internal.self_test."},
 	{"heard_at", "time|null", "When it was last heard."},
 	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
@@ -53,6 +54,7 @@ static const struct openapi_member probe_more[] = {
 	{NULL, NULL, NULL}};
 static const struct openapi_member key_more[] = {
 	{"secret?", "text", "Told once."},
+	{"warnings?", "[mistake]", "Of a new key: it got the expiry of the key that created it."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member secret_more[] = {
 	{"monitors", "integer", "How many use it."},

@@ -3,6 +3,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
@@ -108,10 +109,26 @@ static void handle_probe_get(struct api_request *r)
 
 /* ---- a token, made before the commit and told after it */
 
+struct issued {
+	struct probe_secrets secrets;
+	bool shortened; /* to the lifetime of the key */
+};
+
 static void free_secrets(void *context)
 {
-	explicit_bzero(context, sizeof(struct probe_secrets));
+	explicit_bzero(context, sizeof(struct issued));
 	free(context);
+}
+
+/* A join string does not outlive the key that creates it. At least 1, since 0 means that there is no join string. */
+static int64_t key_remaining_ms(const struct api_key *key)
+{
+	int64_t left_ms;
+
+	if (key->expires_wall_ms == UNSET)
+		return INT64_MAX;
+	left_ms = key->expires_wall_ms - clock_wall_ms();
+	return left_ms > 0 ? left_ms : 1;
 }
 
 /* Reads ?valid= and returns the place for the new secrets; NULL after answering what is wrong. */
@@ -119,8 +136,8 @@ static struct probe_secrets *new_secrets(struct api_request *r)
 {
 	const char *valid = api_query(r, "valid");
 	struct problems problems = {0};
-	struct probe_secrets *secrets;
-	int64_t valid_ms = JOIN_VALID_MS;
+	struct issued *issued;
+	int64_t valid_ms = JOIN_VALID_MS, key_ms = key_remaining_ms(r->key);
 
 	if (valid && (duration_parse(valid, &valid_ms) == -1 || valid_ms < JOIN_VALID_MIN_MS ||
 			     valid_ms > JOIN_VALID_MAX_MS))
@@ -134,11 +151,14 @@ static struct probe_secrets *new_secrets(struct api_request *r)
 		reply_invalid(r, &problems);
 		return NULL;
 	}
-	secrets = mem_alloc(sizeof(*secrets));
-	secrets->valid_ms = r->coordinator->join ? valid_ms : 0;
-	r->context = secrets;
+	issued = mem_alloc(sizeof(*issued));
+	if (r->coordinator->join) {
+		issued->shortened = key_ms < valid_ms;
+		issued->secrets.valid_ms = issued->shortened ? key_ms : valid_ms;
+	}
+	r->context = issued;
 	r->context_free = free_secrets;
-	return secrets;
+	return &issued->secrets;
 }
 
 static void set_join(json_t *out, const struct coordinator *c, const struct probe *probe,
@@ -169,8 +189,9 @@ static void answer_token(
 	struct api_request *r, enum store_error error, const struct id *id, int status)
 {
 	struct probe *probe = error == STORE_OK ? probe_by_id(r->coordinator->registry, id) : NULL;
-	const struct probe_secrets *secrets = r->context;
-	char *location;
+	const struct issued *issued = r->context;
+	const struct probe_secrets *secrets = &issued->secrets;
+	char *location, at[TIME_TEXT_SIZE];
 	json_t *out;
 
 	if (!probe) {
@@ -180,6 +201,12 @@ static void answer_token(
 	out = probe_json(r->coordinator, probe);
 	json_object_set_new(out, "token", json_string(secrets->token));
 	set_join(out, r->coordinator, probe, secrets);
+	if (issued->shortened)
+		json_object_set_new(out, "warnings",
+			json_pack("[{s:s, s:o}]", "path", "valid", "message",
+				json_sprintf(
+					"the join string expires at %s, with the key that created it",
+					time_format(secrets->expires_wall_ms, at))));
 	if (status == 201) {
 		location = mem_printf("/api/v1/probes/%s", probe->name);
 		api_set_header(r, "Location", location);

@@ -20,7 +20,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -265,30 +264,6 @@ static int read_last_id(struct api_request *r, int64_t *out)
 	return errno == 0 && *end == '\0' && *out >= 0 ? 0 : -1;
 }
 
-/* Whether the customer may open one more stream. Returns false after answering. */
-static bool has_room(struct api_request *r)
-{
-	const char *scope = caller_scope(r);
-	int64_t quota, n = 0;
-	const struct follower *f;
-	char detail[256];
-
-	if (scope_is_wide(scope) || strcmp(scope, ORGANIZATION_DEFAULT) == 0)
-		return true;
-	quota = quotas_of(r->coordinator->registry, scope).streams;
-	DL_FOREACH (r->coordinator->followers, f)
-		n += f->stream && text_same(f->scope, scope);
-	if (quota == UNSET || n < quota)
-		return true;
-	snprintf(detail, sizeof(detail),
-		"organization '%.64s' has %lld event streams, which is its quota (quotas.streams "
-		"in coordinator.yml)",
-		scope, (long long)n);
-	api_set_header(r, "Retry-After", "10");
-	api_problem(r, 503, "too-many-streams", detail, NULL);
-	return false;
-}
-
 static void follow(struct api_request *r, bool beats)
 {
 	struct coordinator *c = r->coordinator;
@@ -302,8 +277,6 @@ static void follow(struct api_request *r, bool beats)
 			NULL);
 		return;
 	}
-	if (!has_room(r))
-		return;
 	f = mem_alloc(sizeof(*f));
 	f->scope = mem_strdup(caller_scope(r));
 	f->stream = api_stream_begin(r, closed_cb, f);

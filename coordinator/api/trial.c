@@ -104,11 +104,32 @@ static struct plan *plan_trial(
 	return plan;
 }
 
+static void add_secret(void *names, const struct credential_place *at)
+{
+	if (at->secret)
+		json_array_append_new(names, json_string(at->secret));
+}
+
+/* A trial sends the secrets of M to a target that the caller chooses, and leaves no other trace. */
+static void audit_secrets(struct api_request *r, const struct monitor *m, const struct id *id)
+{
+	const struct audited tried = {
+		.what = "monitor", .name = m->name, .organization = m->organization, .id = *id};
+	json_t *names = json_array();
+
+	monitor_each_credential(m, "", add_secret, names);
+	if (json_array_size(names) > 0)
+		registry_audit_trial(
+			r->coordinator->registry, &tried, names, monitor_encode(m, SCHEMA_REDACT));
+	json_decref(names);
+}
+
 /* JAPANESE: the reasons in the answer are. */
 static void begin(struct api_request *r, bool japanese, struct plan *plan)
 {
 	struct monitor *m = &plan->item[0].m;
 	struct trying *t = mem_alloc(sizeof(*t));
+	const struct id planned = m->id;
 
 	m->id = id_new(); /* also of a registered one, whose probes go on checking it */
 	*t = (struct trying){.r = r, .plan = plan, .results = json_array(), .japanese = japanese};
@@ -123,6 +144,7 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 			NULL);
 		return;
 	}
+	audit_secrets(r, m, &planned);
 	t->ends_at_ms = clock_now_ms() + m->timeout_ms + TRAVEL_MS;
 	timer_set(&t->wait, 0);
 }

@@ -5,6 +5,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -14,7 +15,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ENDED          "session" /* the kind of links that ended sessions are */
+#define ENDED          "session"  /* the kind of links that ended sessions are */
+#define LOCKED         "sessions" /* a key without sessions; the secret of the link is its id */
 #define NAME           "quorate"
 #define NAME_TLS       "__Host-quorate" /* browsers accept this prefix over TLS only */
 #define SIGNATURE_SIZE (2 * 32 + 1)
@@ -97,17 +99,29 @@ static bool find_cookie(const char *cookies, const char *name, char out[COOKIE_T
 	return false;
 }
 
-static bool find_session(const char *cookies, char out[COOKIE_TEXT_SIZE])
+bool cookie_session(const char *cookies, char out[COOKIE_TEXT_SIZE])
 {
 	return find_cookie(cookies, NAME_TLS, out) || find_cookie(cookies, NAME, out);
 }
 
-static bool was_ended(const struct links *links, const char *text)
+static bool is_noted(const struct links *links, const char *what, const char *text)
 {
-	json_t *found = links ? links_find(links, ENDED, text) : NULL;
+	json_t *found = links ? links_find(links, what, text) : NULL;
 
 	json_decref(found);
 	return found != NULL;
+}
+
+bool cookie_is_locked(const struct links *links, const struct api_key *key)
+{
+	char id[ID_TEXT_SIZE];
+
+	return is_noted(links, LOCKED, id_format(&key->id, id));
+}
+
+bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text)
+{
+	return is_noted(links, ENDED, text) || cookie_is_locked(links, key);
 }
 
 const struct api_key *cookie_key(const struct cookie_places *places, const char *cookies,
@@ -116,22 +130,32 @@ const struct api_key *cookie_key(const struct cookie_places *places, const char 
 	char text[COOKIE_TEXT_SIZE];
 	const struct api_key *key = NULL;
 
-	if (find_session(cookies, text))
+	if (cookie_session(cookies, text))
 		key = read_cookie(places->registry, text, wall_ms, until_wall_ms);
-	return key && !was_ended(places->links, text) ? key : NULL;
+	return key && !cookie_was_ended(places->links, key, text) ? key : NULL;
 }
 
 void cookie_end(const struct cookie_places *places, struct store_batch *b, const char *cookies)
 {
-	char text[COOKIE_TEXT_SIZE];
-	struct link_use use = {.what = ENDED, .until_wall_ms = 0};
+	char text[COOKIE_TEXT_SIZE], id[ID_TEXT_SIZE];
+	struct link_use use = {.what = ENDED, .owner = id};
+	const struct api_key *key =
+		cookie_key(places, cookies, clock_wall_ms(), &use.until_wall_ms);
 
-	if (!places->links || !cookie_key(places, cookies, clock_wall_ms(), &use.until_wall_ms) ||
-		!find_session(cookies, text))
+	if (!places->links || !key || !cookie_session(cookies, text))
 		return;
 	json_t *nothing = json_object();
 	use.details = nothing;
-	links_note(places->links, b, &use, text);
+	if (links_count(places->links, id_format(&key->id, id)) < COOKIE_LOG_OUTS_MAX) {
+		links_note(places->links, b, &use, text);
+	} else {
+		log_warning("api.sessions_locked key=%s log_outs=%d", log_quote(key->name),
+			COOKIE_LOG_OUTS_MAX);
+		use.what = LOCKED;
+		use.until_wall_ms = clock_wall_ms() + COOKIE_MS;
+		links_remove_owned(places->links, b, id);
+		links_note(places->links, b, &use, id);
+	}
 	json_decref(nothing);
 }
 

@@ -26,6 +26,16 @@ struct cookie_places {
  */
 const struct api_key *cookie_key(const struct cookie_places *places, const char *cookies,
 	int64_t wall_ms, int64_t *until_wall_ms);
+/* The text of the session in a Cookie header, valid or not. False: it has none. */
+bool cookie_session(const char *cookies, char out[COOKIE_TEXT_SIZE]);
+/* Whether the session TEXT of KEY was ended before its time. LINKS may be NULL. */
+bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text);
+/*
+ * Each log-out is stored, so their number has a limit. When a key reaches it, all of its sessions end, and it is locked out of
+ * browsers for COOKIE_MS, which no session that it has outlasts.
+ */
+#define COOKIE_LOG_OUTS_MAX 1000
+bool cookie_is_locked(const struct links *links, const struct api_key *key);
 /* Ends the session in the Cookie header, also for copies of it; B stores this. */
 void cookie_end(const struct cookie_places *places, struct store_batch *b, const char *cookies);
 /*

@@ -38,6 +38,7 @@ void exchange_free(struct exchange *rq)
 	else if (rq->ev) /* evhttp leaves the request to us when the client has gone */
 		evhttp_request_free(rq->ev);
 	exchange_free_body(rq);
+	access_clear(&rq->access);
 	free(rq->scope);
 	free(rq->by);
 	free(rq->user);
@@ -357,12 +358,14 @@ static bool read_cookie(struct exchange *rq, const char *cookies)
 {
 	const struct cookie_places places = {
 		rq->api->coordinator->registry, rq->api->coordinator->links};
-	int64_t until_wall_ms;
+	char text[COOKIE_TEXT_SIZE];
 
-	rq->r.key = cookie_key(&places, cookies, clock_wall_ms(), &until_wall_ms);
-	if (!rq->r.key)
+	rq->r.key =
+		cookie_key(&places, cookies, clock_wall_ms(), &rq->access.session_until_wall_ms);
+	if (!rq->r.key || !cookie_session(cookies, text))
 		return exchange_refuse_key(
 			rq, "this needs an API key, or a session that has not ended");
+	mem_set(&rq->access.session, text);
 	return exchange_from_own_page(rq);
 }
 
@@ -416,6 +419,7 @@ static bool check_key(struct exchange *rq)
 		return true;
 	if (!read_key(rq))
 		return false;
+	access_grant(&rq->access, &rq->r);
 	mem_set(&rq->scope, rq->r.key->scope);
 	rq->r.scope = rq->scope;
 	mem_set(&rq->by, rq->r.key->name);
@@ -434,7 +438,7 @@ void exchange_handle(struct exchange *rq)
 	struct registry *registry = rq->api->coordinator->registry;
 
 	rq->r.body = rq->body;
-	if (!check_key(rq) || !account_open(rq))
+	if (!check_key(rq))
 		return;
 	struct stopwatch *busy = rq->busy;
 	stopwatch_begin(busy);
@@ -455,6 +459,8 @@ void exchange_arrived(struct evhttp_request *ev, void *arg)
 	rq->conn = conn_find(api, evhttp_request_get_connection(ev));
 	ensure(rq->conn);
 	rq->conn->request = rq;
+	rq->conn->account = NULL;
+	rq->body_bytes = evbuffer_get_length(evhttp_request_get_input_buffer(ev));
 	rq->r.client = rq->conn->client;
 	snprintf(rq->client_text, sizeof(rq->client_text), "%s", rq->conn->client_text);
 	rq->r.client_text = rq->client_text;
@@ -465,6 +471,6 @@ void exchange_arrived(struct evhttp_request *ev, void *arg)
 	DL_APPEND(api->requests, rq);
 	api->counts.requests++;
 	if (sign_on_take(rq) && check_host(rq) && check_target(rq) && check_key(rq) &&
-		check_query(rq))
+		check_query(rq) && account_open(rq))
 		exchange_take_body(rq);
 }

@@ -12,21 +12,43 @@
 #include <strings.h>
 
 #define APART_BYTES 65536 /* 3 ms */
+/* "{}," takes 75 times its size in memory. This allows 20 objects and lists for each monitor of the largest apply. */
+#define CONTAINERS_MAX 400000
 
 struct parsing {
 	struct exchange *rq;
 	struct aside *aside; /* NULL: this needs no thread */
 	char *text;
 	size_t size;
+	size_t containers;
 	json_t *body;
 	json_error_t error;
 };
+
+/* The objects and lists in TEXT, if it is JSON. */
+static size_t count_containers(const char *text, size_t size)
+{
+	bool quoted = false;
+	size_t n = 0;
+
+	for (size_t i = 0; i < size; i++) {
+		if (text[i] == '"')
+			quoted = !quoted;
+		else if (quoted)
+			i += text[i] == '\\';
+		else
+			n += text[i] == '{' || text[i] == '[';
+	}
+	return n;
+}
 
 static void parse(void *arg)
 {
 	struct parsing *p = arg;
 
-	p->body = json_loadb(p->text, p->size, JSON_REJECT_DUPLICATES, &p->error);
+	p->containers = count_containers(p->text, p->size);
+	if (p->containers <= CONTAINERS_MAX)
+		p->body = json_loadb(p->text, p->size, JSON_REJECT_DUPLICATES, &p->error);
 }
 
 static void parsing_free(struct parsing *p)
@@ -42,12 +64,17 @@ static void parsed(void *arg)
 	struct parsing *p = arg;
 	struct exchange *rq = p->rq;
 	json_error_t error = p->error;
+	size_t containers = p->containers;
 
 	rq->parsing = NULL;
 	rq->body = json_incref(p->body);
 	parsing_free(p);
 	if (rq->body)
 		exchange_handle(rq);
+	else if (containers > CONTAINERS_MAX)
+		exchange_refuse(rq, 413, "too-large",
+			"the body has %zu objects and lists; accepted: at most %d", containers,
+			CONTAINERS_MAX);
 	else
 		exchange_refuse(rq, 400, "bad-json",
 			"the body is not valid JSON: line %d, column %d: %.300s", error.line,

@@ -45,9 +45,16 @@ struct api_stream *api_stream_begin(struct api_request *r, void (*closed)(void *
 			api->counts.streams);
 		return NULL;
 	}
+	if (!account_open_stream(rq))
+		return NULL;
 	s = mem_alloc(sizeof(*s));
-	*s = (struct api_stream){
-		.api = api, .conn = rq->conn, .ev = rq->ev, .closed = closed, .arg = arg};
+	*s = (struct api_stream){.api = api,
+		.conn = rq->conn,
+		.ev = rq->ev,
+		.closed = closed,
+		.arg = arg,
+		.access = rq->access};
+	rq->access = (struct access){0};
 	conn_set_phase(s->conn, CONN_STREAMING);
 	bufferevent_setwatermark(s->conn->bev, EV_READ, 0, STREAM_READ_MAX_BYTES);
 	s->conn->stream = s;
@@ -87,6 +94,10 @@ static bool stream_check(struct api_stream *s)
 {
 	if (!s->conn || s->conn->doomed)
 		return false;
+	if (!access_holds(&s->access, s->api->coordinator)) {
+		conn_doom(s->conn);
+		return false;
+	}
 	if (stream_is_read(s))
 		return true;
 	s->api->counts.streams_dropped++;
@@ -110,7 +121,9 @@ int api_stream_event(struct api_stream *s, int64_t id, const char *type, const c
 
 void stream_heartbeat(struct api_stream *s, int64_t now_ms)
 {
-	if (s->sent_at_ms + s->api->setup.heartbeat_ms <= now_ms && stream_check(s))
+	if (s->conn && !access_holds(&s->access, s->api->coordinator))
+		conn_doom(s->conn);
+	else if (s->sent_at_ms + s->api->setup.heartbeat_ms <= now_ms && stream_check(s))
 		stream_send(s, ": still here\n\n", 14);
 }
 
@@ -121,6 +134,7 @@ static void stream_forget(struct api_stream *s)
 		s->conn->stream = NULL;
 	DL_DELETE(s->api->streams, s);
 	s->api->counts.streams--;
+	access_clear(&s->access);
 	free(s);
 }
 

@@ -323,7 +323,8 @@ static void sweep_cb(evutil_socket_t fd UNUSED, short what UNUSED, void *arg)
 	struct conn *c;
 
 	DL_FOREACH (api->conns, c)
-		if (c->deadline_at_ms <= now_ms)
+		if (c->deadline_at_ms <= now_ms ||
+			(c->request && !access_holds(&c->request->access, api->coordinator)))
 			conn_doom(c);
 	DL_FOREACH_SAFE (api->streams, s, next)
 		stream_heartbeat(s, now_ms);

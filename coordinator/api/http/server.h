@@ -11,6 +11,7 @@
 #define QUORATE_API_SERVER_H
 
 #include "coordinator/api/api.h"
+#include "coordinator/api/http/access.h"
 #include "coordinator/api/http/router.h"
 
 struct buf;
@@ -53,6 +54,8 @@ int api_port(const struct api *api);
 
 enum conn_phase { CONN_IDLE, CONN_READING, CONN_ANSWERING, CONN_STREAMING };
 
+struct account; /* accounts.c */
+
 struct conn {
 	struct api *api;
 	struct bufferevent *bev; /* a reference is held until adopted */
@@ -68,6 +71,7 @@ struct conn {
 	size_t unread_bytes;      /* of a stream: sent, but not taken by the client yet */
 	struct exchange *request; /* with a handler */
 	struct api_stream *stream;
+	struct account *account; /* of its latest request; NULL: no customer's */
 	struct conn *prev, *next;
 };
 
@@ -87,6 +91,9 @@ struct exchange {
 	struct api_stream *stream;
 	bool in_parts;          /* an answer in parts has begun */
 	struct stopwatch *busy; /* of the key's organization; NULL: not counted */
+	struct access access;
+	struct account *account; /* NULL: the key is no customer's */
+	size_t body_bytes;       /* as it came */
 	struct exchange *prev, *next;
 };
 
@@ -97,6 +104,7 @@ struct api_stream {
 	void (*closed)(void *arg);
 	void *arg;
 	int64_t sent_at_ms;
+	struct access access;
 	struct api_stream *prev, *next;
 };
 
@@ -110,7 +118,6 @@ struct api_counts {
 };
 void api_counts(const struct api *api, struct api_counts *out);
 
-struct account; /* accounts.c */
 struct api {
 	struct coordinator *coordinator;
 	struct api_setup setup;
@@ -145,8 +152,13 @@ void conn_answered(struct conn *c);
 /* exchange.c */
 void exchange_arrived(struct evhttp_request *ev, void *arg);
 void exchange_free(struct exchange *rq);
-/* Counts RQ for the organization of its key. False after answering: the organization has used up its quota. */
+/*
+ * Counts RQ for the organization of its key, before its body is parsed. False after answering: the organization has used up its
+ * quota or its share.
+ */
 bool account_open(struct exchange *rq);
+/* The same for a stream that RQ is about to become. */
+bool account_open_stream(struct exchange *rq);
 void accounts_free(struct api *api);
 /* Of exchange.c, for exchange_stream.c. */
 struct exchange *exchange_of(const struct api_request *r);
@@ -176,6 +188,7 @@ void exchange_refuse(struct exchange *rq, int status, const char *type, const ch
 	PRINTF_LIKE(4, 5);
 /* The client is gone, or the server closes. OURS: evhttp has let go of the stream's request. */
 void stream_lost(struct api_stream *s, bool ours);
+/* Also ends a stream whose key or session has ended. */
 void stream_heartbeat(struct api_stream *s, int64_t now_ms);
 
 /* Bytes sent that the client has not taken yet (a replay paces itself by it). */

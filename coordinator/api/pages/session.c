@@ -12,9 +12,9 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <utlist.h>
 
 #define LINK_MS      INT64_C(120000)
-#define LINKS_MAX    64
 #define SECRET_BYTES 20
 
 struct login {
@@ -43,24 +43,26 @@ const struct schema login_schema = {.name = "login",
 
 /* ---- links that were not used yet; they need not outlive a restart */
 
+/* Each key has at most one, so that no key can displace the link of another. */
 static struct link {
-	char secret[2 * SECRET_BYTES + 1]; /* "": the place is free */
+	char secret[2 * SECRET_BYTES + 1];
 	struct id key;
 	int64_t until_ms;
-} links[LINKS_MAX];
+	struct link *prev, *next;
+} * links;
 
-/* The place for a link of KEY: where its last one is, else the one that ends first, which free ones do. */
-static struct link *link_place(const struct id *key)
+/* Ends the link of KEY, and those whose time is over. */
+static void drop_links(const struct id *key)
 {
-	struct link *first = &links[0];
+	struct link *link, *next;
 
-	for (size_t i = 0; i < LINKS_MAX; i++) {
-		if (id_equal(&links[i].key, key))
-			return &links[i];
-		if (links[i].until_ms < first->until_ms)
-			first = &links[i];
+	DL_FOREACH_SAFE (links, link, next) {
+		if (!id_equal(&link->key, key) && link->until_ms > clock_now_ms())
+			continue;
+		DL_DELETE(links, link);
+		explicit_bzero(link, sizeof(*link));
+		free(link);
 	}
-	return first;
 }
 
 static const struct api_key *key_by_id(struct registry *registry, const struct id *id)
@@ -74,24 +76,25 @@ static const struct api_key *key_by_id(struct registry *registry, const struct i
 /* The key whose link has SECRET; the link ends. */
 static const struct api_key *use_link(struct registry *registry, const char *secret)
 {
-	const struct api_key *key = NULL;
+	const struct link *link;
 
 	if (strlen(secret) != 2 * SECRET_BYTES)
 		return NULL;
-	for (size_t i = 0; i < LINKS_MAX; i++) {
-		if (links[i].until_ms <= clock_now_ms() ||
-			!bytes_equal(links[i].secret, secret, 2 * SECRET_BYTES))
+	DL_FOREACH (links, link) {
+		if (link->until_ms <= clock_now_ms() ||
+			!bytes_equal(link->secret, secret, 2 * SECRET_BYTES))
 			continue;
-		key = key_by_id(registry, &links[i].key);
-		links[i] = (struct link){0};
+		struct id key = link->key;
+		drop_links(&key);
+		return key_by_id(registry, &key);
 	}
-	return key;
+	return NULL;
 }
 
 static void handle_session_link(struct api_request *r)
 {
 	const char *base = r->coordinator->conf.url;
-	struct link *link = link_place(&r->key->id);
+	struct link *link;
 	char *url;
 
 	if (web_files_n == 0) {
@@ -99,7 +102,10 @@ static void handle_session_link(struct api_request *r)
 			"this coordinator was built without the dashboard (make WEB=0)", NULL);
 		return;
 	}
+	drop_links(&r->key->id);
+	link = mem_alloc(sizeof(*link));
 	*link = (struct link){.key = r->key->id, .until_ms = clock_now_ms() + LINK_MS};
+	DL_APPEND(links, link);
 	rand_hex(link->secret, SECRET_BYTES);
 	/* Browsers send nothing of what follows '#', so that no log on the way has it. */
 	url = mem_printf("%s/#link=%s", base, link->secret);
@@ -140,7 +146,14 @@ static void begin(struct api_request *r, const struct api_key *key)
 			NULL);
 	} else if (!registry_key_permits(key, &r->client, now_wall_ms, why)) {
 		api_problem(r, 403, "forbidden", why, NULL);
+	} else if (cookie_is_locked(r->coordinator->links, key)) {
+		snprintf(why, sizeof(why),
+			"this key has logged out more than %d times within 12 hours, and cannot log in for up to 12 hours; programs send the header Authorization instead",
+			COOKIE_LOG_OUTS_MAX);
+		api_problem(r, 429, "too-many-sessions", why, NULL);
 	} else {
+		if (key->expires_wall_ms != UNSET && key->expires_wall_ms < until_wall_ms)
+			until_wall_ms = key->expires_wall_ms;
 		cookie_make(key, until_wall_ms, text);
 		cookie_header(text, COOKIE_MS / 1000, api_header(r, "Origin"), cookie);
 		api_set_header(r, "Set-Cookie", cookie);
@@ -214,7 +227,7 @@ static void handle_session_delete(struct api_request *r)
 static const struct route routes[] = {
 	{"POST", API_V1 "/session", "logIn", NO_KEY, handle_session_create, .takes = "login",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201,
-		.statuses = "403 422",
+		.statuses = "403 422 429",
 		.summary = "Logs a browser in: the answer sets a cookie, which is valid for 12 "
 			   "hours."},
 	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get,

@@ -286,6 +286,7 @@ export default {
   who: 'Who',
   what: 'What',
   v_created: 'Created',
+  v_tried: 'Tried',
   v_changed: 'Changed',
   v_removed: 'Removed',
   rehearse: 'Which alerts would there have been?',

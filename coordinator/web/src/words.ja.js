@@ -286,6 +286,7 @@ export default {
   who: 'だれが',
   what: '内容',
   v_created: '作成',
+  v_tried: '試行',
   v_changed: '変更',
   v_removed: '削除',
   rehearse: '過去のアラートを試算',
