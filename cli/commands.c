@@ -13,7 +13,7 @@
 const struct verb_alias verb_aliases[] = {{"delete", "remove"}, {"rm", "remove"}, {0}};
 
 const struct cli_option global_options[] = {
-	{"output", 'o', "FORM", "table (default) or json"},
+	{"output", 'o', "FORMAT", "table (default), json or yaml"},
 	{"url", 0, "URL",
 		"the coordinator: http://, https:// or unix:/path; default: QUORATE_URL, else the"
 		" saved login, else the local one"},

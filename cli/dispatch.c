@@ -56,32 +56,52 @@ int cli_unknown_word(struct cli *cli, const char *noun, const char *word)
 		noun, space, word, space, noun);
 }
 
-static int refuse_form(struct cli *cli, const char *output)
+static int refuse_format(struct cli *cli, const char *output)
 {
-	static const char *const forms[] = {"table", "json"};
-	const char *near = nearest_name(output, forms, ARRAY_LEN(forms));
+	static const char *const formats[] = {"table", "json", "yaml"};
+	const char *near = nearest_name(output, formats, ARRAY_LEN(formats));
 	char hint[HINT_SIZE];
 
-	return cli_usage(cli, "--output: '%s' is no form of output%s; accepted: table, json",
-		output, nearest_hint(near, hint));
+	return cli_usage(cli,
+		"--output: '%s' is not an output format%s; accepted: table, json, yaml", output,
+		nearest_hint(near, hint));
 }
 
-static int take_globals(struct cli *cli, const struct args *args)
+static int take_output(struct cli *cli, const struct args *args)
 {
-	const char *output = args_value(args, "output"), *no_color = getenv("NO_COLOR"),
+	const char *output = args_peek(args, "output"), *no_color = getenv("NO_COLOR"),
 		   *term = getenv("TERM");
-
-	if (output && strcmp(output, "table") != 0 && strcmp(output, "json") != 0)
-		return refuse_form(cli, output);
-	cli->json = output && strcmp(output, "json") == 0;
-	cli->connection = (struct client_options){.url = args_value(args, "url"),
-		.key_file = args_value(args, "key-file"),
-		.pin = args_value(args, "pin"),
-		.ca = args_value(args, "ca")};
 	int fd = fileno(cli->out);
+
+	if (output && !cli_set_format(cli, output))
+		return refuse_format(cli, output);
+	if (!cli->json)
+		(void)args_value(args, "output"); /* "table" is the default of every command */
 	cli->color = fd >= 0 && isatty(fd) && !(no_color && *no_color) &&
 		     !(term && strcmp(term, "dumb") == 0);
 	return CLI_OK;
+}
+
+static int print_version(struct cli *cli)
+{
+	fprintf(cli->out, "quorate %s\n", QUORATE_VERSION);
+	return CLI_OK;
+}
+
+static int run(struct cli *cli, struct args *args)
+{
+	const struct command *command = cli->command;
+	int status = cli_check_repeated(cli, args);
+
+	if (status == CLI_OK)
+		status = take_output(cli, args);
+	if (status != CLI_OK)
+		return status;
+	status = command->run ? command->run(cli, args) : plain_run(cli, command, args);
+	client_close(cli->client);
+	if ((status == CLI_OK || status == CLI_DOWN) && cli_check_unused(cli) != CLI_OK)
+		return CLI_USAGE;
+	return status;
 }
 
 static int run_command(struct cli *cli, const struct command *command, struct args *args, int argc,
@@ -107,6 +127,8 @@ static int run_command(struct cli *cli, const struct command *command, struct ar
 		help_command(cli->out, command);
 		return CLI_OK;
 	}
+	if (args_has(args, "version"))
+		return print_version(cli);
 	if (args->n_operands < command->min_operands || args->n_operands > command->max_operands) {
 		bool missing = args->n_operands < command->min_operands;
 		cli_usage(cli,
@@ -115,11 +137,8 @@ static int run_command(struct cli *cli, const struct command *command, struct ar
 		help_command(cli->err, command);
 		return CLI_USAGE;
 	}
-	int status = take_globals(cli, args);
-	if (status == CLI_OK)
-		status = command->run ? command->run(cli, args) : plain_run(cli, command, args);
-	client_close(cli->client);
-	return status;
+	cli->command = command;
+	return run(cli, args);
 }
 
 /* Prints help for a noun without a valid verb, or says what is wrong with the verb. */
@@ -138,8 +157,9 @@ static int explain_noun(struct cli *cli, const char *noun, const char *verb)
 
 int cli_main(int argc, char *const *argv, FILE *out, FILE *err)
 {
-	struct cli cli = {.out = out, .err = err};
-	struct args args = {0};
+	bool was_read[ARGS_MAX] = {false};
+	struct args args = {.was_read = was_read};
+	struct cli cli = {.out = out, .err = err, .args = &args};
 	const struct command *command;
 	const char *why;
 	int at = 1, read;
@@ -148,10 +168,8 @@ int cli_main(int argc, char *const *argv, FILE *out, FILE *err)
 	if (read == -1)
 		return cli_usage(&cli, "%s; 'quorate --help' shows what there is", why);
 	at += read;
-	if (args_has(&args, "version")) {
-		fprintf(out, "quorate %s\n", QUORATE_VERSION);
-		return CLI_OK;
-	}
+	if (args_has(&args, "version"))
+		return print_version(&cli);
 	if (at >= argc) {
 		help_all(args_has(&args, "help") ? out : err);
 		return args_has(&args, "help") ? CLI_OK : CLI_USAGE;

@@ -77,6 +77,9 @@ struct program {
 
 /* ---- command line */
 
+#define SHORT_USAGE                                                                                \
+	"Usage: quorate-coordinator [backup|restore|check|import] [options]; see --help\n"
+
 static void usage(FILE *out)
 {
 	fputs("Usage: quorate-coordinator [-c FILE] [--check-config] [--new-admin-key]\n"
@@ -107,14 +110,15 @@ static void parse_options(int argc, char **argv, struct options *o)
 	};
 	static const char *const commands[] = {"backup", "restore", "check", "import"};
 	char hint[HINT_SIZE];
-	const char *near;
+	const char *near, *config = NULL;
 	int option;
 
 	*o = (struct options){.config = DEFAULT_CONFIG};
 	while ((option = getopt_long(argc, argv, "c:h", longs, NULL)) != -1) {
 		switch (option) {
 		case 'c':
-			o->config = optarg;
+			args_set_once("quorate-coordinator", "config", &config, optarg);
+			o->config = config;
 			o->config_needed = true;
 			break;
 		case 'C':
@@ -131,16 +135,19 @@ static void parse_options(int argc, char **argv, struct options *o)
 			exit(0);
 		default:
 			args_suggest(stderr, argv[optind - 1], longs);
-			usage(stderr);
+			fputs(SHORT_USAGE, stderr);
 			exit(2);
 		}
 	}
+	if (o->check_config && o->new_admin_key)
+		fputs("quorate-coordinator: warning: --new-admin-key has no effect with --check-config\n",
+			stderr);
 	if (optind == argc)
 		return;
 	near = nearest_name(argv[optind], commands, ARRAY_LEN(commands));
-	fprintf(stderr, "quorate-coordinator: unexpected argument '%s'%s\n\n", argv[optind],
+	fprintf(stderr, "quorate-coordinator: unexpected argument '%s'%s\n", argv[optind],
 		nearest_hint(near, hint));
-	usage(stderr);
+	fputs(SHORT_USAGE, stderr);
 	exit(2);
 }
 

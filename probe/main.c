@@ -52,6 +52,9 @@ static const char usage[] =
 	"\n"
 	"SIGHUP reads the configuration again. See quorate-probe(8).\n";
 
+static const char short_usage[] =
+	"usage: quorate-probe [join|doctor|check] [options]; see --help\n";
+
 enum option_code {
 	OPTION_CHECK = 256,
 	OPTION_FILE,
@@ -103,14 +106,15 @@ static void refuse_word(const char *word)
 	const char *near = nearest_name(word, commands, ARRAY_LEN(commands));
 	char hint[HINT_SIZE];
 	fprintf(stderr, "quorate-probe: unknown command '%s'%s\n%s", word, nearest_hint(near, hint),
-		usage);
+		short_usage);
 }
 
 static int parse_doctor(int n_left, char **left, struct options *o)
 {
 	o->doctor = true;
 	if (n_left > 0)
-		fprintf(stderr, "quorate-probe: doctor: '%s' is not an option\n%s", left[0], usage);
+		fprintf(stderr, "quorate-probe: doctor: '%s' is not an option\n%s", left[0],
+			short_usage);
 	else if (o->check_only || o->wait || o->joining.file || o->joining.force)
 		fputs("quorate-probe: doctor: accepted: -c FILE, -o text, -o json, --quiet\n",
 			stderr);
@@ -133,21 +137,23 @@ static int parse(int argc, char **argv, struct options *o)
 		{"output", required_argument, NULL, 'o'},
 		{"version", no_argument, NULL, OPTION_VERSION},
 		{"help", no_argument, NULL, OPTION_HELP}, {NULL, 0, NULL, 0}};
+	const char *path = NULL;
 	int code;
 	while ((code = getopt_long(argc, argv, "c:o:", options, NULL)) != -1) {
 		switch (code) {
 		case 'c':
-			o->path = optarg;
+			args_set_once("quorate-probe", "config", &path, optarg);
+			o->path = path;
 			o->path_given = true;
 			break;
 		case 'o':
-			o->output = optarg;
+			args_set_once("quorate-probe", "output", &o->output, optarg);
 			break;
 		case OPTION_CHECK:
 			o->check_only = true;
 			break;
 		case OPTION_FILE:
-			o->joining.file = optarg;
+			args_set_once("quorate-probe", "file", &o->joining.file, optarg);
 			break;
 		case OPTION_FORCE:
 			o->joining.force = true;
@@ -166,7 +172,7 @@ static int parse(int argc, char **argv, struct options *o)
 			return EXIT_SUCCESS;
 		default:
 			args_suggest(stderr, argv[optind - 1], options);
-			fputs(usage, stderr);
+			fputs(short_usage, stderr);
 			return usage_status(argc, argv);
 		}
 	}
@@ -197,6 +203,9 @@ static int parse(int argc, char **argv, struct options *o)
 			stderr);
 		return EXIT_USAGE;
 	}
+	if (o->join && (o->check_only || o->wait))
+		fprintf(stderr, "quorate-probe: warning: %s has no effect with join\n",
+			o->check_only ? "--check-config" : "--wait");
 	return -1;
 }
 

@@ -75,16 +75,13 @@ void evidence_alerts(struct cli *cli, const json_t *alerts)
 
 static int command_alert_list(struct cli *cli, const struct args *args)
 {
-	const char *limit = args_value(args, "limit");
-	long max = limit ? strtol(limit, NULL, 10) : LIST_DEFAULT;
+	long max = LIST_DEFAULT;
 	struct client *client;
 	struct buf path;
 	json_t *list;
 
-	if (max < 1 || max > 100000)
-		return cli_usage(cli,
-			"--limit: '%s' is not accepted; accepted: a number from 1 to 100000",
-			limit);
+	if (!cli_read_number(cli, "limit", 100000, &max))
+		return CLI_USAGE;
 	buf_init(&path, 8192);
 	ensure(buf_printf(&path, "/api/v1/alerts?limit=%ld", max < 500 ? max : 500) == 0);
 	client_add_query(&path, "state", args_value(args, "state"));

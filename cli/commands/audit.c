@@ -60,17 +60,14 @@ static void print_entry(struct cli *cli, const json_t *entry)
 
 static int command_audit(struct cli *cli, const struct args *args)
 {
-	const char *limit = args_value(args, "limit");
-	long max = limit ? strtol(limit, NULL, 10) : LIST_DEFAULT;
+	long max = LIST_DEFAULT;
 	struct client *client;
 	json_t *list, *entry;
 	struct buf path;
 	size_t i;
 
-	if (max < 1 || max > 100000)
-		return cli_usage(cli,
-			"--limit: '%s' is not accepted; accepted: a number from 1 to 100000",
-			limit);
+	if (!cli_read_number(cli, "limit", 100000, &max))
+		return CLI_USAGE;
 	client = cli_client(cli);
 	buf_init(&path, 8192);
 	ensure(buf_printf(&path, "/api/v1/audit?limit=%ld", max < 500 ? max : 500) == 0);

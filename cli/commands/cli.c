@@ -52,17 +52,43 @@ void cli_note(struct cli *cli, const char *format, ...)
 	fputc('\n', cli->err);
 }
 
+struct client_options cli_connection(struct cli *cli)
+{
+	return (struct client_options){.url = args_value(cli->args, "url"),
+		.key_file = args_value(cli->args, "key-file"),
+		.pin = args_value(cli->args, "pin"),
+		.ca = args_value(cli->args, "ca")};
+}
+
 struct client *cli_client(struct cli *cli)
 {
+	struct client_options options = cli_connection(cli);
+
 	if (!cli->client)
-		cli->client = client_open(&cli->connection, cli->err);
+		cli->client = client_open(&options, cli->err);
 	return cli->client;
+}
+
+bool cli_set_format(struct cli *cli, const char *name)
+{
+	bool yaml = strcmp(name, "yaml") == 0, json = strcmp(name, "json") == 0;
+
+	if (!yaml && !json && strcmp(name, "table") != 0)
+		return false;
+	cli->json = json || yaml;
+	cli->yaml = yaml;
+	return true;
 }
 
 int cli_print_json(struct cli *cli, const json_t *document)
 {
-	text_print_json(cli->out, document, JSON_INDENT(2));
-	fputc('\n', cli->out);
+	(void)args_value(cli->args, "output"); /* the option has taken effect */
+	if (cli->yaml) {
+		yaml_write(document, cli->out);
+	} else {
+		text_print_json(cli->out, document, JSON_INDENT(2));
+		fputc('\n', cli->out);
+	}
 	return CLI_OK;
 }
 
@@ -122,6 +148,21 @@ bool cli_read_instant(
 		"--%s: '%s' is not accepted; accepted: a time such as 2026-11-21T18:30:00Z, or how "
 		"long ago, such as 7d",
 		name, text);
+	return false;
+}
+
+bool cli_read_number(struct cli *cli, const char *name, long max, long *out)
+{
+	const char *text = args_value(cli->args, name);
+	char *end;
+
+	if (!text)
+		return true;
+	*out = strtol(text, &end, 10);
+	if (!*end && *out >= 1 && *out <= max)
+		return true;
+	cli_usage(cli, "--%s: '%s' is not accepted; accepted: a number from 1 to %ld", name, text,
+		max);
 	return false;
 }
 

@@ -26,10 +26,12 @@ enum cli_exit {
 
 struct cli {
 	FILE *out, *err;
-	bool json;                        /* -o json: prints documents of the API */
-	bool color;                       /* whether `out` is a terminal that shows colours */
-	struct client_options connection; /* --url and what belongs to it */
-	struct client *client;            /* opened by cli_client() */
+	const struct command *command; /* the one that runs */
+	const struct args *args;
+	bool json; /* -o json or -o yaml: prints documents of the API */
+	bool yaml;
+	bool color;            /* whether `out` is a terminal that shows colours */
+	struct client *client; /* opened by cli_client() */
 	/* The words of the command line, if the options are those of a check; otherwise NULL. */
 	struct habits *habits;
 };
@@ -90,6 +92,17 @@ int cli_unknown_word(struct cli *cli, const char *noun, const char *word);
 /* Runs the whole program. OUT and ERR are borrowed. */
 int cli_main(int argc, char *const *argv, FILE *out, FILE *err);
 
+/* ---- unused.c. The functions that return an int return CLI_OK after a warning, and CLI_USAGE after an error. */
+/* Whether an option without effect is only a warning in COMMAND. */
+bool cli_is_lenient(const struct command *command);
+/* Reports an argument that has no effect. */
+int cli_no_effect(struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Reports and removes the values that later ones override. */
+int cli_check_repeated(struct cli *cli, struct args *args);
+/* Reports the options that have not been read. It runs after each successful command; a command
+ * calls it earlier if it never returns, or to fail before it has done anything. */
+int cli_check_unused(struct cli *cli);
+
 /* ---- plain.c */
 int plain_run(struct cli *cli, const struct command *command, const struct args *args);
 
@@ -98,6 +111,8 @@ void help_all(FILE *out);
 void help_noun(FILE *out, const char *noun);
 void help_command(FILE *out, const struct command *command);
 
+/* Reads --url and the other options of the connection. */
+struct client_options cli_connection(struct cli *cli);
 /* The connection to the coordinator, by the options and the environment; borrowed. NULL after
  * saying what is wrong. */
 struct client *cli_client(struct cli *cli);
@@ -112,7 +127,12 @@ void cli_note(struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
 bool cli_read_instant(
 	struct cli *cli, const struct args *args, const char *name, int64_t ago_ms, int64_t *out);
 
-/* Prints a document of the API as JSON to OUT. Returns CLI_OK. */
+/* Sets *OUT to the option NAME, from 1 to MAX, if it is given. False after an error. */
+bool cli_read_number(struct cli *cli, const char *name, long max, long *out);
+
+/* Sets the format that --output names. Returns false if there is no such format. */
+bool cli_set_format(struct cli *cli, const char *name);
+/* Prints a document of the API to OUT: as YAML with -o yaml, otherwise as JSON. Returns CLI_OK. */
 int cli_print_json(struct cli *cli, const json_t *document);
 void cli_print_yaml(struct cli *cli, const json_t *document);
 /* Prints DOCUMENT in the format of --output: as a table, that is with PRINT. Returns CLI_OK. */
@@ -152,8 +172,8 @@ struct files;
 /* Brings the status pages of FILES to the coordinator, one after the other. */
 int status_pages_apply(struct cli *cli, struct client *client, struct files *files, bool dry_run);
 /* ---- monitor_filter.c */
-/* The path of the API that lists the monitors that the options of ARGS choose. */
-char *monitor_filter_path(const struct args *args, bool effective);
+/* The list of the monitors that the options of ARGS select; a new reference. NULL after an error. */
+json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective);
 bool monitor_filter_given(const struct args *args);
 /* MONITOR: by what the API finds it. NAME: for people. */
 typedef int (*monitor_fn)(

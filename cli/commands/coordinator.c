@@ -47,8 +47,9 @@ static bool works(struct client *client, const char *address)
 /* What goes wrong meanwhile is of no interest, so it is written nowhere. */
 static bool await(struct cli *cli, const char *address)
 {
+	struct client_options options = cli_connection(cli);
 	FILE *nowhere = fopen("/dev/null", "we");
-	struct client *client = nowhere ? client_open(&cli->connection, nowhere) : NULL;
+	struct client *client = nowhere ? client_open(&options, nowhere) : NULL;
 	int64_t until_ms = clock_now_ms() + WAIT_MS;
 	bool found = false;
 

@@ -12,6 +12,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -131,7 +132,10 @@ static void event_cb(void *arg, const char *id UNUSED, const char *type UNUSED, 
 		json_decref(event);
 		return;
 	}
-	if (f->cli->json) {
+	if (f->cli->yaml) {
+		fputs("---\n", f->cli->out);
+		cli_print_yaml(f->cli, event);
+	} else if (f->cli->json) {
 		text_print_json(f->cli->out, event, JSON_COMPACT);
 		fputc('\n', f->cli->out);
 	} else {
@@ -193,16 +197,14 @@ static int follow(struct follow *f, struct client *client, struct sse *sse)
 
 static int command_alert_follow(struct cli *cli, const struct args *args)
 {
-	const char *count = args_value(args, "count"), *after = args_value(args, "after"),
-		   *program = args_value(args, "exec");
-	struct follow f = {.cli = cli, .wanted = count ? strtol(count, NULL, 10) : 0};
+	const char *after = args_value(args, "after"), *program = args_value(args, "exec");
+	struct follow f = {.cli = cli};
 	struct client *client;
 	struct sse sse;
 	int status;
 
-	if (count && f.wanted < 1)
-		return cli_usage(
-			cli, "--count: '%s' is not accepted; accepted: a number from 1", count);
+	if (!cli_read_number(cli, "count", INT_MAX, &f.wanted))
+		return CLI_USAGE;
 	if (after &&
 		(!*after || strspn(after, "0123456789") != strlen(after) || strlen(after) > 18))
 		return cli_usage(cli,
@@ -210,6 +212,7 @@ static int command_alert_follow(struct cli *cli, const struct args *args)
 	client = cli_client(cli);
 	if (!client)
 		return CLI_FAILED;
+	(void)args_value(args, "output"); /* event_cb() applies it */
 	sse_init(&sse, event_cb, &f);
 	if (after)
 		snprintf(sse.id, sizeof(sse.id), "%s", after);

@@ -109,10 +109,8 @@ static int write_all(struct cli *cli, const struct import *im, const struct args
 	int status = CLI_OK;
 
 	/* For all other commands -o is the form of the output. */
-	if (monitors && strcmp(monitors, "json") == 0) {
-		cli->json = true;
+	if (monitors && strcmp(monitors, "table") != 0 && cli_set_format(cli, monitors))
 		monitors = NULL;
-	}
 	if (secrets)
 		status = write_secrets(cli, im, secrets);
 	if (status == CLI_OK)

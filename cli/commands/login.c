@@ -74,7 +74,7 @@ static int read_key(struct cli *cli, char key[KEY_ROOM])
 
 static int command_login(struct cli *cli, const struct args *args)
 {
-	struct client_options options = cli->connection;
+	struct client_options options = cli_connection(cli);
 	struct client *stranger;
 	char key[KEY_ROOM] = "";
 	int status = CLI_OK;
@@ -83,6 +83,8 @@ static int command_login(struct cli *cli, const struct args *args)
 		return cli_usage(cli,
 			"login: the key does not belong on the command line, where others can "
 			"read it, but on standard input: quorate login URL <FILE");
+	if (options.url && strcmp(options.url, args->operand[0]) != 0)
+		cli_no_effect(cli, "--url has no effect: login uses its argument");
 	options.url = args->operand[0];
 	options.key = key;
 	int known = try(cli, &options, "/healthz", &stranger);

@@ -48,15 +48,11 @@ static int command_monitor_list(struct cli *cli, const struct args *args)
 {
 	static const char *const headers[] = {"ORGANIZATION", "NAME", "STATE", "SINCE", "TYPE",
 		"TARGET", "INTERVAL", "SERVICE", NULL};
-	struct client *client = cli_client(cli);
-	json_t *list, *m;
 	/* People also see the defaults. Programs get what was registered. */
-	char *path = monitor_filter_path(args, !cli->json);
-	int failed = !client || client_list(client, path, 0, &list) == -1;
+	json_t *list = monitor_filter_list(cli, args, !cli->json), *m;
 	size_t i;
 
-	free(path);
-	if (failed)
+	if (!list)
 		return CLI_FAILED;
 	if (cli->json) {
 		cli_print_json(cli, list);
@@ -260,17 +256,18 @@ static int command_monitor_remove(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
-#define MONITOR_FILTER                                                                             \
-	{"name", 0, "TEXT", "monitors whose name contains TEXT"},                                  \
-		{"service", 0, "SERVICE", "monitors of this service"},                             \
-		{"label", 0, "NAME=VALUE",                                                         \
-			"monitors with this label; NAME alone matches any value"},                 \
-		{"state", 0, "STATE", "monitors in this state, for example down"},                 \
-		{"source", 0, "NAME", "monitors from this source"},                                \
-	{                                                                                          \
-		"org", 0, "ORG", "monitors of this organization"                                   \
+#define MONITOR_FILTER                                                                                                  \
+	{"name", 0, "TEXT",                                                                                             \
+		"monitors whose name contains TEXT; may be repeated, and all must match"},                              \
+		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                                 \
+		{"label", 0, "NAME=VALUE",                                                                              \
+			"monitors with this label; NAME alone matches any value; may be repeated, and all must match"}, \
+		{"state", 0, "STATE",                                                                                   \
+			"monitors in this state, for example down; may be repeated"},                                   \
+		{"source", 0, "NAME", "monitors from this source; may be repeated"},                                    \
+	{                                                                                                               \
+		"org", 0, "ORG", "monitors of this organization; may be repeated"                                       \
 	}
-
 #define YES                                                                                        \
 	{                                                                                          \
 		"yes", 'y', NULL, "confirm the change of all monitors that match the filter"       \

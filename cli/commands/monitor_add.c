@@ -21,7 +21,8 @@
 	CHECK_KIND_ROWS(FIRST_OPTION, NEXT_OPTION) CHECK_WITNESSED_ROWS(NEXT_OPTION)
 
 static const struct cli_option own_options[] = {
-	{"file", 'f', "FILE", "read the monitor from FILE (YAML or JSON); - is standard input"},
+	{"file", 'f', "FILE",
+		"read the monitor from FILE (YAML or JSON), or - for standard input; other options override it"},
 	{"name", 0, "NAME", "the name of the monitor"},
 	{"interval", 0, "TIME", "time between the checks of each probe: 30s, 5m"},
 	{"region", 0, "REGION", "check from this region, @set or *; may be repeated"},
@@ -39,7 +40,7 @@ static const struct cli_option own_options[] = {
 		"http: a header with the value of a secret; may be repeated"},
 	{"body-secret", 0, "SECRET", "http: the body is the value of a secret"},
 	{"insecure", 0, NULL, "the same as --no-verify"},
-	{"contains", 0, "TEXT", "the same as --body-contains"},
+	{"contains", 0, "TEXT", "the same as --body-contains; may be repeated"},
 	{"slow-warning", 0, "TIME", "the same as --response-time-warning"},
 	{"slow-critical", 0, "TIME", "the same as --response-time-critical"},
 	{"certificate-warning", 0, "DAYS", "the same as --certificate-days-warning"},
@@ -200,6 +201,35 @@ static void set_member(json_t *object, const char *path, enum form form, const c
 	set_member(inner, path + length + 1, form, value);
 }
 
+/* Whether AFTER lacks something of BEFORE. Lists only grow. */
+static bool has_lost(json_t *before, const json_t *after)
+{
+	const char *name;
+	json_t *value;
+
+	if (!json_is_object(before))
+		return before && !json_is_array(before) && !json_equal(before, after);
+	json_object_foreach (before, name, value)
+		if (has_lost(value, json_object_get(after, name)))
+			return true;
+	return false;
+}
+
+/* Several options set the same member, for example --closed and --expect. */
+static int set_option(struct cli *cli, json_t *monitor, size_t m, const char *value)
+{
+	json_t *before = json_deep_copy(value_at(monitor, members[m].path));
+	const char *other = monitor_options_name(of_check, members[m].path);
+	int status = CLI_OK;
+
+	set_member(monitor, members[m].path, members[m].form, value);
+	if (other && has_lost(before, value_at(monitor, members[m].path)))
+		status = cli_no_effect(
+			cli, "--%s has no effect: --%s overrides it", other, members[m].option);
+	json_decref(before);
+	return status;
+}
+
 /* Sets the target under the name of its type (the short form). If an option of the check has the
  * same name, as request.tls does, the type was meant and not that option. */
 static void set_target(const struct args *args, json_t *monitor)
@@ -214,23 +244,54 @@ static void set_target(const struct args *args, json_t *monitor)
 	}
 }
 
-/* Returns NULL when an option needs a pair, and *WRONG is none. */
-static json_t *monitor_of_options(const struct args *args, const char **wrong)
+/* Adds the members that the options set to MONITOR. */
+static int read_options(struct cli *cli, const struct args *args, json_t *monitor)
 {
-	json_t *monitor = json_object();
-	const char *value;
+	const char *value, *wrong;
+	int status = CLI_OK;
 
-	if (monitor_options_apply(of_check, args, monitor, wrong) == -1) {
-		json_decref(monitor);
-		return NULL;
-	}
+	if (monitor_options_apply(of_check, args, monitor, &wrong) == -1)
+		return cli_usage(cli, "--%s: accepted: 'NAME: VALUE'", wrong);
 	set_target(args, monitor);
-	if (args->n_operands > 0)
-		set_member(monitor, "name", TEXT, args->operand[0]);
 	for (size_t m = 0; m < ARRAY_LEN(members); m++)
-		for (int i = 0; (value = args_nth(args, members[m].option, i)); i++)
-			set_member(monitor, members[m].path, members[m].form, value);
-	return monitor;
+		for (int i = 0; status == CLI_OK && (value = args_nth(args, members[m].option, i));
+			i++)
+			status = set_option(cli, monitor, m, value);
+	return status;
+}
+
+/* Maps are merged; lists and other values are replaced. */
+static void merge(json_t *object, json_t *changes)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (changes, name, value)
+		if (json_is_object(value) && json_is_object(json_object_get(object, name)))
+			merge(json_object_get(object, name), value);
+		else
+			json_object_set_new(object, name, json_deep_copy(value));
+}
+
+static const char *target_of(const json_t *monitor)
+{
+	const char *target = NULL;
+
+	for (int kind = 0; kind < CHECK_KIND_COUNT && !target; kind++)
+		target = value_text(monitor, check_kind_names[kind], NULL);
+	return target;
+}
+
+/* Applies the members from options to MONITOR, which has its target in the short or the long form. */
+static void overlay(json_t *monitor, json_t *options)
+{
+	if (target_of(options)) {
+		json_object_del(monitor, "type");
+		json_object_del(monitor, "target");
+		for (int kind = 0; kind < CHECK_KIND_COUNT; kind++)
+			json_object_del(monitor, check_kind_names[kind]);
+	}
+	merge(monitor, options);
 }
 
 /* Prints a problem with the member PATH ("regions[0]" belongs to "regions") as one of the option
@@ -344,42 +405,48 @@ static int post(
 	return done ? CLI_OK : CLI_FAILED;
 }
 
-static int add_file(struct cli *cli, const struct args *args)
+static int add_file(struct cli *cli, const struct args *args, json_t *options)
 {
 	struct files *files = files_new();
-	int status;
+	int status = CLI_USAGE;
 
 	files_add_one(files, args_value(args, "file"));
 	files_check(files);
 	if (files_complaints(files) > 0) {
 		files_print_complaints(files, cli->err);
-		status = CLI_USAGE;
 	} else {
-		status = post(cli, args, json_array_get(files_monitors(files), 0), files);
+		json_t *monitor = json_deep_copy(json_array_get(files_monitors(files), 0));
+		overlay(monitor, options);
+		if (json_object_size(options) == 0 || check_options(cli, args, monitor) == 0)
+			status = post(cli, args, monitor, files);
+		json_decref(monitor);
 	}
 	files_free(files);
 	return status;
 }
 
+static int add(struct cli *cli, const struct args *args, json_t *monitor)
+{
+	const char *name = args->n_operands > 0 ? args->operand[0] : NULL,
+		   *option = args_value(args, "name");
+
+	if (name && !option)
+		set_member(monitor, "name", TEXT, name);
+	/* A target without a name is the operand, too: see habits.h. */
+	else if (name && strcmp(name, option) != 0 && !text_same(name, target_of(monitor)))
+		cli_no_effect(cli, "the name '%s' has no effect: --name overrides it", name);
+	if (args_has(args, "file"))
+		return add_file(cli, args, monitor);
+	return check_options(cli, args, monitor) == -1 ? CLI_USAGE : post(cli, args, monitor, NULL);
+}
+
 static int command_monitor_add(struct cli *cli, const struct args *args)
 {
-	const char *wrong;
-	json_t *monitor;
-	int status;
+	json_t *monitor = json_object();
+	int status = read_options(cli, args, monitor);
 
-	if (args_has(args, "file")) {
-		if (args->n_operands > 0)
-			return cli_usage(cli,
-				"monitor add: with --file, name and options stand in the file");
-		return add_file(cli, args);
-	}
-	monitor = monitor_of_options(args, &wrong);
-	if (!monitor)
-		return cli_usage(cli, "--%s: accepted: 'NAME: VALUE'", wrong);
-	if (check_options(cli, args, monitor) == -1)
-		status = CLI_USAGE;
-	else
-		status = post(cli, args, monitor, NULL);
+	if (status == CLI_OK)
+		status = add(cli, args, monitor);
 	json_decref(monitor);
 	return status;
 }

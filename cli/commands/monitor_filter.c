@@ -11,22 +11,73 @@
 
 #define NAMED_MAX 20 /* so many are named before they are changed */
 
-/* Option and parameter of the API. */
-static const struct {
+/* Options and parameters of the API. A monitor has to match one value of each, or ALL values. */
+static const struct filter {
 	const char *option, *parameter;
-} filters[] = {{"name", "name"}, {"service", "service"}, {"label", "label"}, {"state", "state"},
-	{"org", "organization"}, {"source", "source"}};
+	bool all;
+} filters[] = {{"name", "name", true}, {"service", "service", false}, {"label", "label", true},
+	{"state", "state", false}, {"org", "organization", false}, {"source", "source", false}};
 
-char *monitor_filter_path(const struct args *args, bool effective)
+/* Counts in MATCHES, by ID, the monitors that match VALUE of FILTER. */
+static int count_matches(
+	struct client *client, const struct filter *filter, const char *value, json_t *matches)
 {
+	char *path = client_path("/api/v1/monitors?%s=%s", filter->parameter, value);
+	json_t *list, *m;
+	int rc = client_list(client, path, 0, &list);
+	size_t i;
+
+	json_array_foreach (value_at(list, "items"), i, m) {
+		const char *id = value_text(m, "id", "");
+		json_object_set_new(matches, id,
+			json_integer(json_integer_value(json_object_get(matches, id)) + 1));
+	}
+	json_decref(list);
+	free(path);
+	return rc;
+}
+
+/* The API takes one value for each parameter, so a repeated option needs a request per value. */
+static int narrow(
+	struct client *client, const struct args *args, const struct filter *filter, json_t *items)
+{
+	json_t *matches = json_object();
+	const char *value;
+	int n = 0, rc = 0;
+
+	while (rc == 0 && (value = args_nth(args, filter->option, n++)))
+		rc = count_matches(client, filter, value, matches);
+	for (size_t i = json_array_size(items); i-- > 0;) {
+		const char *id = value_text(json_array_get(items, i), "id", "");
+		if (json_integer_value(json_object_get(matches, id)) < (filter->all ? n - 1 : 1))
+			json_array_remove(items, i);
+	}
+	json_decref(matches);
+	return rc;
+}
+
+json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective)
+{
+	struct client *client = cli_client(cli);
+	json_t *list = NULL;
 	struct buf path;
+	int rc;
 
 	buf_init(&path, 8192);
 	ensure(buf_printf(&path, "/api/v1/monitors?effective=%s", effective ? "true" : "false") ==
 		0);
-	for (size_t i = 0; i < ARRAY_LEN(filters); i++)
-		client_add_query(&path, filters[i].parameter, args_value(args, filters[i].option));
-	return buf_take(&path);
+	for (const struct filter *f = filters; f < filters + ARRAY_LEN(filters); f++)
+		if (!args_nth(args, f->option, 1))
+			client_add_query(&path, f->parameter, args_value(args, f->option));
+	rc = client ? client_list(client, buf_text(&path), 0, &list) : -1;
+	buf_clear(&path);
+	for (const struct filter *f = filters; rc == 0 && f < filters + ARRAY_LEN(filters); f++)
+		if (args_nth(args, f->option, 1))
+			rc = narrow(client, args, f, value_at(list, "items"));
+	if (rc == 0)
+		return list;
+	json_decref(list);
+	return NULL;
 }
 
 bool monitor_filter_given(const struct args *args)
@@ -58,17 +109,13 @@ static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 
 static int change_chosen(struct cli *cli, const struct args *args, const char *done, monitor_fn fn)
 {
-	struct client *client = cli_client(cli);
-	char *path = monitor_filter_path(args, false);
+	json_t *list = monitor_filter_list(cli, args, false);
 	int status = CLI_OK;
 	const json_t *m;
-	json_t *list;
 	size_t i;
 
-	if (!client || client_list(client, path, 0, &list) == -1) {
-		free(path);
+	if (!list)
 		return CLI_FAILED;
-	}
 	if (json_array_size(value_at(list, "items")) == 0)
 		cli_note(cli, "No monitor matches; nothing was changed.");
 	else if (!args_has(args, "yes"))
@@ -79,7 +126,6 @@ static int change_chosen(struct cli *cli, const struct args *args, const char *d
 				status = fn(cli, args, value_text(m, "id", "?"),
 					value_text(m, "name", "?"));
 	json_decref(list);
-	free(path);
 	return status;
 }
 
@@ -87,6 +133,7 @@ int monitor_each(struct cli *cli, const struct args *args, const char *done, mon
 {
 	bool given = monitor_filter_given(args);
 
+	(void)args_has(args, "yes"); /* it confirms a single monitor, too */
 	if (args->n_operands > 0 && given)
 		return cli_usage(cli, "a name and a filter are both given; accepted: one of them");
 	if (args->n_operands == 0 && !given)

@@ -33,7 +33,11 @@ static void print_done(struct cli *cli, const char *message, const char *operand
 
 static void print_response(struct cli *cli, const struct command *command, const json_t *response)
 {
-	if (cli->json || !(command->columns || command->print || command->done))
+	bool has_table = command->columns || command->print || command->done;
+
+	if (!has_table && text_same(args_peek(cli->args, "output"), "table"))
+		cli_no_effect(cli, "--output has no effect: there is no output in this format");
+	if (cli->json || !has_table)
 		cli_print_json(cli, response);
 	else if (command->columns)
 		print_list(cli, command, value_at(response, "items"));

@@ -73,6 +73,9 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 
 	if (!token)
 		return cli_fail(cli, "the coordinator's answer has no token in it");
+	if (args_has(cli->args, "valid") && !value_text(answer, "join", NULL))
+		cli_no_effect(cli,
+			"--valid has no effect: this coordinator issues tokens, which do not expire");
 	if (cli->json && !save)
 		return cli_print_json(cli, answer);
 	if (value_text(answer, "join", NULL))

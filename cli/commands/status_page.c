@@ -102,6 +102,8 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	set_text(body, "title", args, "title");
 	set_text(body, "host", args, "host");
 	set_text(body, "organization", args, "org");
+	if (args_has(args, "private") && args_has(args, "public"))
+		cli_no_effect(cli, "--public has no effect with --private");
 	if (args_has(args, "private") || args_has(args, "public"))
 		json_object_set_new(body, "private", json_boolean(args_has(args, "private")));
 	for (int i = 0; rc == 0 && (text = args_nth(args, "component", i)); i++)
@@ -259,6 +261,8 @@ static int command_status_page_notice(struct cli *cli, const struct args *args)
 	client = cli_client(cli);
 	if (!client)
 		return CLI_FAILED;
+	if (args_has(args, "remove") && args->n_operands == 3)
+		cli_no_effect(cli, "TEXT has no effect with --remove");
 	if (args_has(args, "remove"))
 		return remove_notice(cli, client, args);
 	body = json_pack("{s:s, s:s, s:b}", "title", args->operand[1], "text", args->operand[2],

@@ -120,7 +120,7 @@ static void take(const char **setting, const char *value)
 /* The command line goes before the file, and the file before the environment. */
 static int connect_to(struct discovery *d)
 {
-	struct client_options to = d->options.cli->connection;
+	struct client_options to = cli_connection(d->options.cli);
 
 	take(&to.url, d->conf.url);
 	take(&to.key_file, d->conf.key_file);
@@ -169,6 +169,8 @@ static int command_discover(struct cli *cli, const struct args *args)
 	status = choose_sources(&d, args_value(args, "only"));
 	if (status == CLI_OK && connect_to(&d) == -1)
 		status = CLI_FAILED;
+	if (status == CLI_OK && !d.options.once)
+		status = cli_check_unused(cli);
 	if (status == CLI_OK && !d.options.once)
 		look_for_ever(&d);
 	if (status == CLI_OK)

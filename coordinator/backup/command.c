@@ -2,6 +2,7 @@
 /* The command lines of backup, restore, check and import. */
 #include "coordinator/backup/backup.h"
 #include "coordinator/backup/import.h"
+#include "proto/base/args.h"
 
 #include <getopt.h>
 #include <stdio.h>
@@ -38,11 +39,12 @@ static const struct {
 	const char *name;
 	int (*run)(const struct coordinator_conf *conf, const struct backup_options *o);
 	bool folder_needed;
+	const char *options; /* their codes in parse() */
 } commands[] = {
-	{"backup", backup_make, true},
-	{"restore", backup_restore, true},
-	{"check", backup_check, false},
-	{"import", import_run, true},
+	{"backup", backup_make, true, "chKRN"},
+	{"restore", backup_restore, true, "chP"},
+	{"check", backup_check, false, "ch"},
+	{"import", import_run, true, "ch"},
 };
 
 static int find(const char *word)
@@ -58,6 +60,11 @@ bool backup_is_command(const char *word)
 	return find(word) != -1;
 }
 
+static void print_short_usage(const char *command)
+{
+	fprintf(stderr, "Usage: quorate-coordinator %s [options] FOLDER; see --help\n", command);
+}
+
 /* -1: go on; else the exit status. */
 static int parse(int argc, char **argv, struct backup_options *o)
 {
@@ -65,12 +72,19 @@ static int parse(int argc, char **argv, struct backup_options *o)
 		{"without-keys", no_argument, NULL, 'K'},
 		{"without-results", no_argument, NULL, 'R'}, {"replace", no_argument, NULL, 'P'},
 		{"keep", required_argument, NULL, 'N'}, {"help", no_argument, NULL, 'h'}, {0}};
-	int option;
+	const char *config = NULL, *keep = NULL;
+	int option, index = 0;
 
-	while ((option = getopt_long(argc, argv, "c:h", longs, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "c:h", longs, &index)) != -1) {
+		/* This is only a warning, since version 0.1 accepted every option in every command. */
+		if (option != '?' && !strchr(commands[find(argv[0])].options, option))
+			fprintf(stderr,
+				"quorate-coordinator: warning: --%s has no effect with %s\n",
+				longs[index].name, argv[0]);
 		switch (option) {
 		case 'c':
-			o->config = optarg;
+			args_set_once("quorate-coordinator", "config", &config, optarg);
+			o->config = config;
 			o->config_given = true;
 			break;
 		case 'K':
@@ -83,7 +97,8 @@ static int parse(int argc, char **argv, struct backup_options *o)
 			o->replace = true;
 			break;
 		case 'N':
-			o->keep = atoi(optarg);
+			args_set_once("quorate-coordinator", "keep", &keep, optarg);
+			o->keep = atoi(keep);
 			if (o->keep >= 1 && o->keep <= KEEP_MAX)
 				break;
 			fprintf(stderr,
@@ -95,7 +110,7 @@ static int parse(int argc, char **argv, struct backup_options *o)
 			fputs(usage, stdout);
 			return 0;
 		default:
-			fputs(usage, stderr);
+			print_short_usage(argv[0]);
 			return EXIT_USAGE;
 		}
 	}
@@ -103,7 +118,8 @@ static int parse(int argc, char **argv, struct backup_options *o)
 		o->folder = argv[optind++];
 	if (optind == argc)
 		return -1;
-	fprintf(stderr, "quorate-coordinator: unexpected argument '%s'\n\n%s", argv[optind], usage);
+	fprintf(stderr, "quorate-coordinator: unexpected argument '%s'\n", argv[optind]);
+	print_short_usage(argv[0]);
 	return EXIT_USAGE;
 }
 
@@ -117,7 +133,8 @@ int backup_main(int argc, char **argv)
 		return status;
 	o.of_unit = strcmp(o.config, BACKUP_DEFAULT_CONFIG) == 0;
 	if (!o.folder && commands[command].folder_needed) {
-		fprintf(stderr, "quorate-coordinator: %s: which FOLDER?\n\n%s", argv[0], usage);
+		fprintf(stderr, "quorate-coordinator: %s: which FOLDER?\n", argv[0]);
+		print_short_usage(argv[0]);
 		return EXIT_USAGE;
 	}
 	if (coordinator_conf_load(o.config, !o.config_given, &conf) == -1)

@@ -18,6 +18,7 @@
 #define CONCURRENCY     20
 #define CONCURRENCY_MAX 10000
 #define INTERVAL_MS     1000
+#define WARNING         "quorate-probe: check: warning: "
 
 static const struct cli_option own_options[] = {
 	{"file", 'f', "FILE",
@@ -208,6 +209,22 @@ static int read_combination(struct check_command *o)
 	return -1;
 }
 
+/* These are warnings, since version 0.1 accepted such command lines. */
+static void warn_of_unused(struct check_command *o)
+{
+	const struct cli_option *option;
+
+	while ((option = args_drop_overridden(&o->args)))
+		fprintf(o->err, WARNING ARGS_OVERRIDDEN "\n", option->name);
+	if (args_has(&o->args, "interval") && o->count == 1)
+		fputs(WARNING "--interval has no effect without --count\n", o->err);
+	if (args_has(&o->args, "explain") && o->concurrency > 1 &&
+		args_has(&o->args, "concurrency"))
+		fputs(WARNING "--concurrency has no effect with --explain\n", o->err);
+	if (args_has(&o->args, "details") && o->form != &check_command_table)
+		fprintf(o->err, WARNING "--details has no effect with -o %s\n", o->form->name);
+}
+
 static bool has_color(FILE *out)
 {
 	const char *no = getenv("NO_COLOR");
@@ -247,6 +264,7 @@ int check_command_read_words(struct check_command *o, int n, char *const *words)
 			 o, "concurrency", CONCURRENCY, CONCURRENCY_MAX, &o->concurrency)) != -1 ||
 		(status = read_interval(o)) != -1 || (status = read_combination(o)) != -1)
 		return status;
+	warn_of_unused(o);
 	if (args_has(&o->args, "explain"))
 		o->concurrency = 1;
 	return -1;

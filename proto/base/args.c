@@ -156,25 +156,120 @@ int args_parse(struct args *args, const struct cli_option *own, const struct cli
 	return i;
 }
 
+/* The index in `given` of the I-th occurrence of NAME, or of the last one if I is -1. -1: none. */
+static int find_given(const struct args *args, const char *name, int i)
+{
+	int last = -1;
+
+	for (int g = 0, n = 0; g < args->n_given; g++) {
+		if (strcmp(args->given[g].option->name, name) != 0)
+			continue;
+		if (n++ == i)
+			return g;
+		last = g;
+	}
+	return i == -1 ? last : -1;
+}
+
+static const char *value_of(const struct args *args, int g)
+{
+	return g == -1 ? NULL : args->given[g].value ? args->given[g].value : "";
+}
+
+static bool is_same(const struct args *args, int a, int b)
+{
+	return args->given[a].option == args->given[b].option &&
+	       strcmp(value_of(args, a), value_of(args, b)) == 0;
+}
+
+/* Identical occurrences are read together. */
+static const char *read_given(const struct args *args, int g)
+{
+	for (int other = 0; g != -1 && args->was_read && other < args->n_given; other++)
+		args->was_read[other] |= is_same(args, g, other);
+	return value_of(args, g);
+}
+
 const char *args_nth(const struct args *args, const char *name, int i)
 {
-	for (int g = 0; g < args->n_given; g++)
-		if (strcmp(args->given[g].option->name, name) == 0 && i-- == 0)
-			return args->given[g].value ? args->given[g].value : "";
-	return NULL;
+	return read_given(args, find_given(args, name, i));
 }
 
 bool args_has(const struct args *args, const char *name)
 {
-	return args_nth(args, name, 0) != NULL;
+	int g = find_given(args, name, 0);
+
+	if (g != -1 && !args->given[g].value)
+		read_given(args, g);
+	return g != -1;
 }
 
 const char *args_value(const struct args *args, const char *name)
 {
-	const char *last = NULL, *value;
-	for (int i = 0; (value = args_nth(args, name, i)); i++)
-		last = value;
-	return last;
+	return read_given(args, find_given(args, name, -1));
+}
+
+const char *args_peek(const struct args *args, const char *name)
+{
+	return value_of(args, find_given(args, name, -1));
+}
+
+const struct cli_option *args_next_unread(const struct args *args)
+{
+	for (int g = 0; g < args->n_given; g++) {
+		if (args->was_read[g])
+			continue;
+		read_given(args, g);
+		return args->given[g].option;
+	}
+	return NULL;
+}
+
+/* The character after NAME, if the values of O are entries of a map; otherwise NULL. */
+static const char *separator_of(const struct cli_option *o)
+{
+	if (text_same(o->value, "NAME=VALUE") || text_same(o->value, "NAME=N") ||
+		text_same(o->value, "NAME=FILE"))
+		return "=";
+	return o->value && strncmp(o->value, "'NAME:", 6) == 0 ? ":" : NULL;
+}
+
+static bool overrides(const struct args *args, int later, int earlier)
+{
+	const struct cli_option *o = args->given[earlier].option;
+	const char *separator = separator_of(o), *value = value_of(args, earlier);
+
+	if (args->given[later].option != o || is_same(args, later, earlier))
+		return false;
+	if (!strstr(o->help, "may be repeated"))
+		return true;
+	return separator &&
+	       strncmp(value, value_of(args, later), strcspn(value, separator) + 1) == 0;
+}
+
+const struct cli_option *args_drop_overridden(struct args *args)
+{
+	for (int g = 0; g < args->n_given; g++) {
+		const struct cli_option *o = args->given[g].option;
+		for (int later = g + 1; later < args->n_given; later++) {
+			if (!overrides(args, later, g))
+				continue;
+			size_t rest = (size_t)(--args->n_given - g);
+			memmove(args->given + g, args->given + g + 1, rest * sizeof(*args->given));
+			if (args->was_read)
+				memmove(args->was_read + g, args->was_read + g + 1,
+					rest * sizeof(bool));
+			return o;
+		}
+	}
+	return NULL;
+}
+
+void args_set_once(const char *program, const char *name, const char **value, const char *given)
+{
+	if (*value && strcmp(*value, given) != 0)
+		fprintf(stderr, "%s: warning: " ARGS_OVERRIDDEN "\n", program, name);
+	*value = given;
 }
 
 void args_suggest(FILE *err, const char *word, const struct option *options)

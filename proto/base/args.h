@@ -16,7 +16,7 @@ struct cli_option {
 	/* Name of the value, for the help ("URL"). NULL: the option is a switch. In brackets
 	 * ("[N]") the value may be left out, and must be a number or follow after "=". */
 	const char *value;
-	const char *help;
+	const char *help; /* says "may be repeated" if every occurrence counts */
 };
 
 #define ARGS_MAX 256
@@ -30,6 +30,9 @@ struct args {
 		const char *value; /* NULL: a switch */
 	} given[ARGS_MAX];
 	int n_given;
+	/* ARGS_MAX flags, or NULL. The functions below set the flag of each item of `given` that they
+	 * return, so that a program can find the options that it has ignored. */
+	bool *was_read;
 };
 
 /*
@@ -53,10 +56,21 @@ const struct cli_option *args_find_letter(
 	const struct cli_option *own, const struct cli_option *common, char letter);
 /* Prints the table as help text. */
 void args_help(FILE *out, const struct cli_option *options);
+/* This reads a switch, but not an option with a value: its value is still unused. */
 bool args_has(const struct args *args, const char *name);
 /* The last value given for NAME; NULL: not given. */
 const char *args_value(const struct args *args, const char *name);
 /* The value given for NAME the I-th time (from 0); NULL: not that often. */
 const char *args_nth(const struct args *args, const char *name, int i);
+/* Like args_value(), but does not count as reading. */
+const char *args_peek(const struct args *args, const char *name);
+/* Returns an option that was given and not read, which then counts as read; NULL: none is left. */
+const struct cli_option *args_next_unread(const struct args *args);
+/* Removes one value that a later, different one replaces, and returns its option; NULL: none is
+ * left. An option that may be repeated has such a value only if it sets the same NAME twice. */
+const struct cli_option *args_drop_overridden(struct args *args);
+#define ARGS_OVERRIDDEN "--%s is given more than once; the earlier value has no effect"
+/* For getopt_long(): sets *VALUE to that of option NAME, and warns if it replaces another one. */
+void args_set_once(const char *program, const char *name, const char **value, const char *given);
 
 #endif

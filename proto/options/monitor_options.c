@@ -43,6 +43,12 @@ static bool is_one_by_one(const struct field *f)
 	       f->type == FIELD_LIST;
 }
 
+static bool may_be_repeated(const struct field *f)
+{
+	return is_one_by_one(f) ||
+	       (f->type == FIELD_CUSTOM && strstr(f->custom->json_schema, "\"array\""));
+}
+
 static bool is_true_by_default(const struct field *f)
 {
 	return f->type == FIELD_BOOL && f->fallback && strcmp(f->fallback, "true") == 0;
@@ -211,7 +217,7 @@ static char *make_help(const struct field *f, const struct field *parent, uint32
 	char *help = mem_printf("%s%s%s%s%s%s%s%s%s%s", of, n ? ": " : "",
 		is_true_by_default(f) ? "without it, " : "", whole, parent ? ": " : "", words,
 		many ? "; one of " : "", many ? many : "",
-		is_one_by_one(f) ? "; may be repeated" : "", fallback);
+		may_be_repeated(f) ? "; may be repeated" : "", fallback);
 	free(many);
 	free(fallback);
 	free(of);
@@ -370,7 +376,7 @@ static json_t *more_of(const struct field *f, json_t *before, json_t *value)
 {
 	json_t *list;
 
-	if (!before || !strstr(f->custom->json_schema, "\"array\""))
+	if (!before || !may_be_repeated(f))
 		return value;
 	list = json_is_array(before) ? json_copy(before) : json_pack("[O]", before);
 	if (json_is_array(value))
