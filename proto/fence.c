@@ -2,6 +2,7 @@
 /* Pure: no clock, no I/O. Probe and coordinator both judge by this file, so they agree. */
 #include "proto/fence.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor.h"
@@ -319,8 +320,8 @@ static const char *missing_family(const struct capabilities *can, int needed)
 	return needed == FAMILY_IPV4 || (needed == FAMILY_BOTH && !can->ipv4) ? "IPv4" : "IPv6";
 }
 
-char *fence_words(enum fence fence, const struct capabilities *can, const struct monitor *m,
-	char out[FENCE_WORDS_SIZE])
+char *fence_words_translated(enum fence fence, const struct capabilities *can,
+	const struct monitor *m, char out[FENCE_WORDS_SIZE])
 {
 	char host[MONITOR_HOST_SIZE], interval[DURATION_TEXT_SIZE];
 	struct sockaddr_storage literal;
@@ -329,46 +330,56 @@ char *fence_words(enum fence fence, const struct capabilities *can, const struct
 	(void)literal_of(host, &literal);
 	switch (fence) {
 	case FENCE_OPEN:
-		snprintf(out, FENCE_WORDS_SIZE, "may and can");
+		tr_format(out, FENCE_WORDS_SIZE, "may and can");
 		break;
 	case FENCE_ORGANIZATION:
-		snprintf(out, FENCE_WORDS_SIZE, "serves other organizations only");
+		tr_format(out, FENCE_WORDS_SIZE, "serves other organizations only");
 		break;
 	case FENCE_AGE:
-		snprintf(out, FENCE_WORDS_SIZE, "is too old for checks of type %s",
+		tr_format(out, FENCE_WORDS_SIZE, "is too old for checks of type %s",
 			check_kind_names[m->type]);
 		break;
 	case FENCE_TYPE:
-		snprintf(out, FENCE_WORDS_SIZE, "runs no checks of type %s",
+		tr_format(out, FENCE_WORDS_SIZE, "runs no checks of type %s",
 			check_kind_names[m->type]);
 		break;
 	case FENCE_METHOD:
-		snprintf(out, FENCE_WORDS_SIZE, "sends no %s", refused_method(can, m));
+		tr_format(out, FENCE_WORDS_SIZE, "sends no %s", refused_method(can, m));
 		break;
 	case FENCE_INTERVAL:
-		snprintf(out, FENCE_WORDS_SIZE, "checks no more often than every %s",
+		tr_format(out, FENCE_WORDS_SIZE, "checks no more often than every %s",
 			duration_format(can->min_interval_ms, interval));
 		break;
 	case FENCE_FAMILY:
-		snprintf(out, FENCE_WORDS_SIZE, "has no %s",
+		tr_format(out, FENCE_WORDS_SIZE, "has no %s",
 			missing_family(can, family_needed(m, &literal)));
 		break;
 	case FENCE_ICMP:
-		snprintf(out, FENCE_WORDS_SIZE, "may not send pings");
+		tr_format(out, FENCE_WORDS_SIZE, "may not send pings");
 		break;
 	case FENCE_ADDRESS:
-		snprintf(out, FENCE_WORDS_SIZE, "may not contact %.60s", host);
+		tr_format(out, FENCE_WORDS_SIZE, "may not contact %.60s", host);
 		break;
 	case FENCE_PORT:
-		snprintf(out, FENCE_WORDS_SIZE, "may not connect to port %d", port);
+		tr_format(out, FENCE_WORDS_SIZE, "may not connect to port %d", port);
 		break;
 	case FENCE_PROXY:
-		snprintf(out, FENCE_WORDS_SIZE, "knows no proxy '%.60s'", m->request.proxy);
+		tr_format(out, FENCE_WORDS_SIZE, "knows no proxy '%.60s'", m->request.proxy);
 		break;
 	case FENCE_PROGRAM:
-		snprintf(out, FENCE_WORDS_SIZE, "has no program '%.64s'", m->target);
+		tr_format(out, FENCE_WORDS_SIZE, "has no program '%.64s'", m->target);
 		break;
 	}
+	return out;
+}
+
+char *fence_words(enum fence fence, const struct capabilities *can, const struct monitor *m,
+	char out[FENCE_WORDS_SIZE])
+{
+	const struct translation *previous = i18n_use(NULL);
+
+	fence_words_translated(fence, can, m, out);
+	i18n_use(previous);
 	return out;
 }
 

@@ -58,6 +58,9 @@ enum fence fence_judge(
 #define FENCE_WORDS_SIZE 128
 char *fence_words(enum fence fence, const struct capabilities *can, const struct monitor *m,
 	char out[FENCE_WORDS_SIZE]);
+/* The same for an error message: in the current language (i18n.h). */
+char *fence_words_translated(enum fence fence, const struct capabilities *can,
+	const struct monitor *m, char out[FENCE_WORDS_SIZE]);
 /* The option of the probe's file, and what it should have, that would open FENCE for M: "allow:
  * [10.0.0.5]". "" for what no file can change. Returns OUT. */
 char *fence_remedy(enum fence fence, const struct monitor *m, char out[FENCE_WORDS_SIZE]);

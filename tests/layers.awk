@@ -58,6 +58,7 @@ BEGIN {
 
 	allow("coordinator/core", "")
 	allow("coordinator/calendar", "")
+	allow("coordinator/i18n", "")
 	allow("coordinator/store/pack", "")
 	allow("coordinator/store", "store/pack")
 	allow("coordinator/registry", "calendar store")
@@ -65,7 +66,7 @@ BEGIN {
 	allow("coordinator/notify/digest", "")
 	allow("coordinator/notify", "store registry explain notify/digest")
 	allow("coordinator/alerts", "core calendar store registry explain notify")
-	allow("coordinator/api/http", "registry")
+	allow("coordinator/api/http", "i18n registry")
 	allow("coordinator/api/pages", "registry explain api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")
 	allow("coordinator/fleet", "/proto/link core registry verdicts")

@@ -86,6 +86,7 @@ step "make without apt; uninstall" env BUILD="$BUILD" sh tests/make_test.sh
 step "Python" /usr/bin/python3 -m flake8
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
 step "dashboard" sh tests/web/check.sh
+step "translations, and their test" sh -c 'sh tests/translations_test.sh && python3 tests/translations.py'
 step "man pages" man_pages
 step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'
 step "figures of the README" python3 tests/bench/page.py --check

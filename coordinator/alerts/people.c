@@ -7,6 +7,7 @@
 
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -219,14 +220,14 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 	char why[ALERT_WHY_SIZE])
 {
 	if (act->verb == VERB_ACKNOWLEDGE && alert->hushed) {
-		snprintf(why, ALERT_WHY_SIZE,
+		tr_format(why, ALERT_WHY_SIZE,
 			"alert %s was closed by hand, by %.128s; reopen it first", alert->case_id,
 			text_in(alert, "closed_by"));
 		return true;
 	}
 	if (commented &&
 		json_array_size(json_object_get(alert->document, "comments")) >= COMMENTS_MAX) {
-		snprintf(why, ALERT_WHY_SIZE,
+		tr_format(why, ALERT_WHY_SIZE,
 			"alert %s has %d comments already, which is the most; nothing was changed",
 			alert->case_id, COMMENTS_MAX);
 		return true;

@@ -77,13 +77,11 @@ static void refuse_closed(struct api_request *r, const json_t *alert)
 {
 	const char *at = json_string_value(json_object_get(alert, "closed_at"));
 	const char *case_id = json_string_value(json_object_get(alert, "case"));
-	char detail[ALERT_WHY_SIZE];
 
-	snprintf(detail, sizeof(detail),
+	api_refuse(r, 409, "alert-closed",
 		"alert %s was closed %s%s (%.80s), and it is over: a new alert opens when it "
 		"begins again",
 		case_id ? case_id : "", at ? "at " : "just now", at ? at : "", closed_how(alert));
-	api_problem(r, 409, "alert-closed", detail, NULL);
 }
 
 /* Customers have nothing to do with alerts of others, nor with those about probes. */

@@ -27,6 +27,7 @@
 
 struct api;
 struct buf;
+struct translation;
 /*
  * Opens the listeners of CONF: loopback TCP and a unix socket, since the configuration refuses
  * anything else. Returns 0, or -1 after logging why.
@@ -70,6 +71,8 @@ const char *api_query(const struct api_request *r, const char *name);
 const char *api_header(const struct api_request *r, const char *name);
 /* Whether the client prefers Japanese to English (Accept-Language). */
 bool api_prefers_japanese(const struct api_request *r);
+/* The catalog of that language; NULL: English. It is current while the handler or a chore of R runs. */
+const struct translation *api_catalog(const struct api_request *r);
 /* To be called before the answer. Names and values come from our own code, not from the client. */
 void api_set_header(struct api_request *r, const char *name, const char *value);
 
@@ -88,10 +91,13 @@ void api_reply_parts(
 	struct api_request *r, int status, const char *content_type, struct buf *parts, size_t n);
 void api_reply_empty(struct api_request *r, int status);
 /* RFC 9457 problem document: TYPE is a short word ("not-found") that becomes a URI; DETAIL is a
- * sentence; PROBLEMS (may be NULL) become "errors": [{"path", "message"}]. All are written in English,
- * and translated for clients that prefer Japanese (http/problem_ja.h). */
+ * sentence; PROBLEMS (may be NULL) become "errors": [{"path", "message"}]. DETAIL is translated
+ * if the client's catalog has it. PROBLEMS are in the client's language already (proto/base/i18n.h). */
 void api_problem(struct api_request *r, int status, const char *type, const char *detail,
 	const struct problems *problems);
+/* The same with a detail made from FORMAT, or from its translation. */
+void api_refuse(struct api_request *r, int status, const char *type, const char *format, ...)
+	PRINTF_LIKE(4, 5);
 
 /* A server-sent event stream instead of one answer. */
 struct api_stream;

@@ -455,7 +455,7 @@ static bool tag_listed(const char *header, const char *etag)
 static bool check_if_match(struct api_request *r, const struct monitor *m)
 {
 	const char *header = api_header(r, "If-Match");
-	char etag[ETAG_SIZE], revision[ETAG_SIZE], detail[256];
+	char etag[ETAG_SIZE], revision[ETAG_SIZE];
 
 	if (!header)
 		return true;
@@ -463,12 +463,11 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 	snprintf(revision, sizeof(revision), "\"%" PRId64 "\"", m->revision);
 	if (tag_listed(header, etag) || tag_listed(header, revision))
 		return true;
-	snprintf(detail, sizeof(detail),
+	set_etag(r, m);
+	api_refuse(r, 412, "changed-meanwhile",
 		"somebody has changed the monitor meanwhile, so nothing was stored: read it again "
 		"(If-Match was %.60s, and the ETag is now %s)",
 		header, etag);
-	set_etag(r, m);
-	api_problem(r, 412, "changed-meanwhile", detail, NULL);
 	return false;
 }
 

@@ -2,6 +2,7 @@
 /* Functions that all resources share: reading query parameters, refusals, lists. */
 #include "coordinator/api/handlers.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/nearest.h"
 #include "proto/base/clock.h"
 
@@ -9,19 +10,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-static void refuse(struct api_request *r, int status, const char *type, const char *format, ...)
-	PRINTF_LIKE(4, 5);
-static void refuse(struct api_request *r, int status, const char *type, const char *format, ...)
-{
-	char detail[640];
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(detail, sizeof(detail), format, args);
-	va_end(args);
-	api_problem(r, status, type, detail, NULL);
-}
 
 bool query_int(struct api_request *r, const char *name, int64_t min, int64_t max, int64_t fallback,
 	int64_t *out)
@@ -36,7 +24,7 @@ bool query_int(struct api_request *r, const char *name, int64_t min, int64_t max
 	*out = strtoll(text, &end, 10);
 	if (errno == 0 && end != text && *end == '\0' && *out >= min && *out <= max)
 		return true;
-	refuse(r, 400, "bad-query",
+	api_refuse(r, 400, "bad-query",
 		"query parameter %s: '%.64s'; accepted: a whole number from %" PRId64
 		" to %" PRId64,
 		name, text, min, max);
@@ -50,7 +38,7 @@ bool query_time(struct api_request *r, const char *name, int64_t fallback, int64
 	*out_wall_ms = fallback;
 	if (!text || time_parse(text, out_wall_ms) == 0)
 		return true;
-	refuse(r, 400, "bad-query",
+	api_refuse(r, 400, "bad-query",
 		"query parameter %s: '%.64s'; accepted: a time such as 2026-11-21T18:30:00Z", name,
 		text);
 	return false;
@@ -85,7 +73,7 @@ bool query_enum(struct api_request *r, const char *name, const char *const *name
 	}
 	join_names(accepted, sizeof(accepted), names, &n);
 	near = nearest_name(text, names, n);
-	refuse(r, 400, "bad-query", "query parameter %s: '%.64s'%s; accepted: %s", name, text,
+	api_refuse(r, 400, "bad-query", "query parameter %s: '%.64s'%s; accepted: %s", name, text,
 		nearest_hint(near, hint), accepted);
 	return false;
 }
@@ -128,7 +116,7 @@ bool query_view(struct api_request *r, struct api_view *out)
 
 void refuse_cursor(struct api_request *r, const char *text)
 {
-	refuse(r, 400, "bad-query",
+	api_refuse(r, 400, "bad-query",
 		"query parameter cursor: '%.64s'; accepted: the next_cursor of an earlier answer",
 		text);
 }
@@ -152,13 +140,14 @@ void reply_list(struct api_request *r, json_t *items, const char *cursor)
 void reply_invalid(struct api_request *r, const struct problems *problems)
 {
 	const struct problem *first = &problems->item[0];
-	char more[64] = "";
+	const struct translation *previous = i18n_use(api_catalog(r)); /* R may have been kept */
+	char more[64] = "", detail[640];
 
 	if (problems->total > 1)
-		snprintf(more, sizeof(more), " (and %zu more)", problems->total - 1);
-	char detail[640];
-	snprintf(detail, sizeof(detail), "%s%s%s%s; nothing was stored", first->path,
+		tr_format(more, sizeof(more), " (and %zu more)", problems->total - 1);
+	tr_format(detail, sizeof(detail), "%s%s%s%s; nothing was stored", first->path,
 		first->path[0] ? ": " : "", first->message, more);
+	i18n_use(previous);
 	api_problem(r, 422, "invalid", detail, problems);
 }
 
@@ -175,26 +164,27 @@ void reply_not_found(struct api_request *r, const char *what)
 	if (strcmp(what, "monitor") == 0 && scope_is_wide(caller_scope(r)) &&
 		registry_namesakes(r->coordinator->registry, caller_scope(r), name, several,
 			sizeof(several)) > 1) {
-		refuse(r, 409, "ambiguous", "several monitors have this name; write which one: %s",
-			several);
+		api_refuse(r, 409, "ambiguous",
+			"several monitors have this name; write which one: %s", several);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(named); i++)
 		if (strcmp(named[i].what, what) == 0)
 			near = registry_nearest(
 				r->coordinator->registry, named[i].kind, name, caller_scope(r));
+	what = i18n_lookup(api_catalog(r), what);
 	if (near)
-		refuse(r, 404, "not-found", "there is no %s '%.128s'; did you mean '%s'?", what,
+		api_refuse(r, 404, "not-found", "there is no %s '%.128s'; did you mean '%s'?", what,
 			name, near);
 	else
-		refuse(r, 404, "not-found", "there is no %s '%.128s'", what, name);
+		api_refuse(r, 404, "not-found", "there is no %s '%.128s'", what, name);
 }
 
 void reply_store_error(struct api_request *r)
 {
 	const char *why = r->coordinator->store_problem[STORE_PART_STATE];
 
-	refuse(r, 503, "store",
+	api_refuse(r, 503, "store",
 		"the store could not commit the change, so nothing was changed: %.300s",
 		why ? why : "try again");
 }

@@ -294,7 +294,7 @@ static char *part_of(const struct bulletin *n, const json_t *data)
 	const char *channel = value_text(data, "channel", NULL),
 		   *store = value_text(data, "store", NULL);
 	if (channel)
-		return mem_printf(is_japanese(n) ? "チャンネル%s" : "the channel %s", channel);
+		return mem_printf(is_japanese(n) ? "チャネル%s" : "the channel %s", channel);
 	if (store)
 		return mem_printf(is_japanese(n) ? "データベース（%s）" : "its store (%s)", store);
 	if (value_text(data, "standby", NULL))
@@ -336,7 +336,7 @@ static void describe_jump(struct bulletin *n, const json_t *data)
 static void describe_test(struct bulletin *n, const json_t *data)
 {
 	n->mood = BULLETIN_NEUTRAL;
-	n->headline = mem_printf(is_japanese(n) ? "これはチャンネル%sのテストメッセージです"
+	n->headline = mem_printf(is_japanese(n) ? "これはチャネル%sのテストメッセージです"
 						: "This is a test of the channel %s",
 		value_text(data, "tested", "?"));
 	n->subject = mem_strdup(n->headline);

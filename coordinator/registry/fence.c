@@ -6,6 +6,7 @@
  */
 #include "coordinator/registry/internal.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -143,9 +144,9 @@ static void note_refusal(
 	if (!all->remedy[0])
 		fence_remedy(fence, m, all->remedy);
 	if (all->n++ < NAMED_MAX)
-		snprintf(all->text + used, sizeof(all->text) - used, "%s%.32s (%.24s) %.48s",
+		tr_format(all->text + used, sizeof(all->text) - used, "%s%.32s (%.24s) %.48s",
 			used ? ", " : "", probe->name, probe->region,
-			fence_words(fence, &probe->announced, m, words));
+			fence_words_translated(fence, &probe->announced, m, words));
 }
 
 void registry_judge(
@@ -165,8 +166,8 @@ void registry_judge(
 	if (all.n == 0) /* nobody is registered yet */
 		return;
 	if (all.n > NAMED_MAX)
-		snprintf(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);
+		tr_format(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);
 	snprintf(path, sizeof(path), "%s%s%s", base, base[0] ? "." : "", field_of(all.fence));
 	problems_add(p, path, "no probe of its regions would check it: %s%s%s%s", all.text, more,
-		all.remedy[0] ? "; what opens it is in their probe.yml: " : "", all.remedy);
+		all.remedy[0] ? tr("; what opens it is in their probe.yml: ") : "", all.remedy);
 }

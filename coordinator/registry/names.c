@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/names.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 
 #include <glib.h>
@@ -142,7 +143,7 @@ bool name_hides(const char *name, char why[NAME_WHY_SIZE])
 		if (i == ARRAY_LEN(invisible)) {
 			before = c;
 		} else if (!is_needed(c, before)) {
-			snprintf(why, NAME_WHY_SIZE,
+			tr_format(why, NAME_WHY_SIZE,
 				"character %d, U+%04X%s%s%s, is invisible; remove it", n, c,
 				invisible[i].name ? " (" : "",
 				invisible[i].name ? invisible[i].name : "",

@@ -134,9 +134,11 @@ static void check_owner(
 	if (!g->source.own_only || !old || prune_concerns(&g->source, &old->m))
 		return;
 	registry_path(path, base, "name");
-	problems_add(p, path, "'%s' is registered already, %s%s", old->m.name,
-		old->m.source ? "by source " : "without a source",
-		old->m.source ? old->m.source : "");
+	if (old->m.source)
+		problems_add(p, path, "'%s' is registered already, by source %s", old->m.name,
+			old->m.source);
+	else
+		problems_add(p, path, "'%s' is registered already, without a source", old->m.name);
 }
 
 static struct registered *match_existing(

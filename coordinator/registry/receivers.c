@@ -5,6 +5,7 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -440,7 +441,7 @@ int registry_set_receivers(struct registry *r, const char *organization, const j
 	const char *why;
 	if (organization_check(&organization, &why) == -1)
 		problems_add(p, "organization", "'%.64s' is not accepted; accepted: %s",
-			organization, why);
+			organization, tr(why));
 	else
 		registry_check_organization(r, "organization", organization, p);
 	if (receivers_decode(in, old, rc, p) == 0) {

@@ -110,17 +110,18 @@ static void check_names_known(const struct receivers *rc, const struct strings *
 {
 	char hint[HINT_SIZE];
 	if (to->n == 0)
-		problems_add(p, path, "is empty; accepted: names of channels%s",
-			rotas ? ", groups and rotas" : " and groups");
+		problems_add(p, path,
+			rotas ? "is empty; accepted: names of channels, groups and rotas"
+			      : "is empty; accepted: names of channels and groups");
 	for (size_t i = 0; i < to->n; i++) {
 		const char *name = to->item[i];
 		if (!has_channel(rc, json_array_size(rc->channels), name) &&
 			find_group(rc, name) == rc->groups.n &&
 			!(rotas && has_rota(rc, rc->rotas.n, name)))
 			problems_add(p, path,
-				"the organization has no channel%s no group '%.64s'%s",
-				rotas ? ", no rota and" : " and", name,
-				nearest_hint(nearest(rc, name, rotas), hint));
+				rotas ? "the organization has no channel, no rota and no group '%.64s'%s"
+				      : "the organization has no channel and no group '%.64s'%s",
+				name, nearest_hint(nearest(rc, name, rotas), hint));
 	}
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/route_reasons.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/nearest.h"
 #include "quorate/reason.h"
@@ -45,6 +46,6 @@ void route_reason_check(const char *text, bool classes, const char *path, struct
 			return;
 	problems_add(p, path, "no alert has the reason '%.64s'%s; accepted: %s", text,
 		nearest_hint(nearest_name(text, accepted, n), hint),
-		classes ? "codes such as dns.timeout, and classes such as dns.*"
-			: "a code such as dns.timeout");
+		tr(classes ? "codes such as dns.timeout, and classes such as dns.*"
+			   : "a code such as dns.timeout"));
 }

@@ -12,6 +12,7 @@
 #include "coordinator/registry/references.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -310,7 +311,7 @@ static void check_name(
 	const char *why;
 
 	if (secret_name_check(&name, &why) == -1)
-		problems_add(p, "name", "'%.64s' cannot be used; accepted: %s", name, why);
+		problems_add(p, "name", "'%.64s' cannot be used; accepted: %s", name, tr(why));
 	else if (change_reserves(r, STORE_SECRET, name))
 		problems_add(p, "name", "'%s' is being changed just now; try again", name);
 	else if (!old && HASH_COUNT(r->secrets) >= SECRETS_MAX)

@@ -6,6 +6,7 @@
 #include "proto/base/chore.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 
 #include <utlist.h>
 
@@ -32,7 +33,9 @@ static void turn_cb(void *arg)
 		DL_DELETE(all->first, c);
 		c->waits = false;
 		stopwatch_begin(watch);
+		const struct translation *previous = i18n_use(c->catalog);
 		bool more = c->step(c->arg);
+		i18n_use(previous);
 		stopwatch_end(watch);
 		if (!more)
 			continue;

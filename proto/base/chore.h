@@ -14,6 +14,7 @@
 #define CHORES_SLICE_US 20000
 
 struct chores;
+struct translation;
 
 /* Counts time. What runs inside of something that is counted already is not counted twice. */
 struct stopwatch {
@@ -30,6 +31,8 @@ struct chore {
 	void *arg;
 	bool waits;              /* for its next step */
 	struct stopwatch *watch; /* may be set after the start, and then counts its steps */
+	/* May be set after the start, and is then current during its steps (i18n.h). */
+	const struct translation *catalog;
 	struct chore *prev, *next;
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "proto/base/nearest.h"
+#include "proto/base/i18n.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -72,6 +73,6 @@ const char *nearest_hint(const char *near, char out[HINT_SIZE])
 {
 	out[0] = '\0';
 	if (near != NULL)
-		snprintf(out, HINT_SIZE, ", did you mean '%.*s'?", NEAREST_MAX_BYTES, near);
+		tr_format(out, HINT_SIZE, ", did you mean '%.*s'?", NEAREST_MAX_BYTES, near);
 	return out;
 }

@@ -2,6 +2,7 @@
 /* Rules for the steps of a journey: which values they may use, and which of their fields exclude each other. */
 #include "proto/monitor/journey.h"
 
+#include "proto/base/i18n.h"
 #include "proto/base/nearest.h"
 #include "proto/base/date_text.h"
 #include "proto/base/mem.h"
@@ -258,8 +259,7 @@ void journey_name_problems(struct problems *problems, size_t from, const json_t 
 		size_t n = strlen(p->message);
 		if (name == NULL || utf8_has_control(name))
 			continue;
-		snprintf(p->message + n, sizeof(p->message) - n, " (step '%.*s')",
+		tr_format(p->message + n, sizeof(p->message) - n, " (step '%.*s')",
 			JOURNEY_NAME_MAX_BYTES, name);
-		utf8_trim(p->message);
 	}
 }

@@ -4,6 +4,7 @@
  * would be right.
  */
 #include "proto/base/utf8.h"
+#include "proto/base/i18n.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
@@ -113,7 +114,7 @@ static void refuse_order(struct problems *problems, const char *path, const char
 {
 	problems_add_at(problems, path, "warning",
 		"%s is not milder than critical (%s): the warning must be %s", warning, critical,
-		must);
+		tr(must));
 }
 
 void thresholds_ms_check(const void *object, const char *path, struct problems *problems)
@@ -168,9 +169,9 @@ static void check_target(const struct monitor *m, const char *path, struct probl
 			*c = '?';
 	strcat(shown, "'");
 	if (strchr(m->target, '@') != NULL) /* it may be a password, so it is not repeated */
-		strcpy(shown, "the target");
-	problems_add_at(
-		problems, path, "target", "%s %s; accepted: %s", shown, why, traits->accepts);
+		tr_format(shown, sizeof(shown), "the target");
+	problems_add_at(problems, path, "target", "%s %s; accepted: %s", shown, tr(why),
+		tr(traits->accepts));
 }
 
 /* Reports a threshold that the time-out always comes before. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Rules for HTTP's options that exclude each other, or can never hold. */
 #include "proto/monitor/monitor_internal.h"
+#include "proto/base/i18n.h"
 #include "proto/monitor/client_certificate.h"
 #include "quorate/duration.h"
 
@@ -16,7 +17,7 @@ static void refuse_order(struct problems *problems, const char *path,
 {
 	problems_add_at(problems, path, "warning",
 		"%.10g is not milder than critical (%.10g): the warning must be %s", t->warning,
-		t->critical, must);
+		t->critical, tr(must));
 }
 
 /* Comparisons with NAN are false. */

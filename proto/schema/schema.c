@@ -2,6 +2,7 @@
 /* What the table of fields itself says: names, bounds as text, values that mean "not set", and what
  * has to be freed. Also the list of problems. */
 #include "proto/schema/schema.h"
+#include "proto/base/i18n.h"
 #include "proto/base/login.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
@@ -31,9 +32,8 @@ void problems_add(struct problems *p, const char *path, const char *format, ...)
 	utf8_trim(kept->path);
 	free(shown);
 	va_start(args, format);
-	vsnprintf(kept->message, sizeof(kept->message), format, args);
+	tr_vformat(kept->message, sizeof(kept->message), format, args);
 	va_end(args);
-	utf8_trim(kept->message);
 }
 
 void problems_add_at(
@@ -46,7 +46,7 @@ void problems_add_at(
 	if (snprintf(at, sizeof(at), "%s%s%s", path, dot ? "." : "", name) >= (int)sizeof(at))
 		utf8_trim(at);
 	va_start(args, format);
-	vsnprintf(text, sizeof(text), format, args);
+	tr_vformat(text, sizeof(text), format, args);
 	va_end(args);
 	problems_add(p, at, "%s", text);
 }
@@ -116,13 +116,13 @@ void join_names(const char *const *names, size_t n, char *out, size_t size)
 	out[0] = '\0';
 	for (size_t i = 0; i < n && used < size; i++)
 		used += (size_t)snprintf(out + used, size - used, "%s%s",
-			i == 0 ? "" : (i + 1 == n ? " or " : ", "), names[i]);
+			i == 0 ? "" : (i + 1 == n ? tr(" or ") : ", "), names[i]);
 	utf8_trim(out);
 }
 
 static void join_fields(const struct schema *schema, char *out, size_t size)
 {
-	size_t n = (size_t)snprintf(out, size, "an object with ");
+	size_t n = (size_t)snprintf(out, size, "%s", tr("an object with "));
 
 	for (size_t i = 0; i < schema->n_fields && n < size; i++)
 		n += (size_t)snprintf(
@@ -134,23 +134,25 @@ static void accepts_number(const struct field *f, char *out, size_t size)
 	char low[DURATION_TEXT_SIZE], high[DURATION_TEXT_SIZE];
 
 	if (f->type == FIELD_DURATION && field_bounded(f))
-		snprintf(out, size, "a duration from %s to %s", duration_format(f->min, low),
+		tr_format(out, size, "a duration from %s to %s", duration_format(f->min, low),
 			duration_format(f->max, high));
 	else if (f->type == FIELD_DURATION)
-		snprintf(out, size, "a duration, for example 60s");
+		tr_format(out, size, "a duration, for example 60s");
 	else if (field_bounded(f))
-		snprintf(out, size, "%s from %" PRId64 " to %" PRId64,
-			f->type == FIELD_INT ? "an integer" : "a number", f->min, f->max);
+		tr_format(out, size,
+			f->type == FIELD_INT ? "an integer from %" PRId64 " to %" PRId64
+					     : "a number from %" PRId64 " to %" PRId64,
+			f->min, f->max);
 	else
-		snprintf(out, size, "%s", f->type == FIELD_INT ? "an integer" : "a number");
+		tr_format(out, size, f->type == FIELD_INT ? "an integer" : "a number");
 }
 
 static void accepts_text(const struct field *f, char *out, size_t size)
 {
 	if (f->min > 0)
-		snprintf(out, size, "a text of %" PRId64 " to %zu bytes", f->min, field_max(f));
+		tr_format(out, size, "a text of %" PRId64 " to %zu bytes", f->min, field_max(f));
 	else
-		snprintf(out, size, "a text of at most %zu bytes", field_max(f));
+		tr_format(out, size, "a text of at most %zu bytes", field_max(f));
 }
 
 void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
@@ -165,7 +167,7 @@ void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
 	};
 
 	if (f->accepts != NULL) {
-		snprintf(out, size, "%s", f->accepts);
+		tr_format(out, size, "%s", tr(f->accepts));
 		return;
 	}
 	switch (f->type) {
@@ -183,33 +185,33 @@ void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
 		join_names(f->names, n, out, size);
 		return;
 	case FIELD_STRINGS:
-		snprintf(out, size, "a list of at most %zu texts", field_max(f));
+		tr_format(out, size, "a list of at most %zu texts", field_max(f));
 		return;
 	case FIELD_PAIRS:
-		snprintf(out, size, "an object of at most %zu texts", field_max(f));
+		tr_format(out, size, "an object of at most %zu texts", field_max(f));
 		return;
 	case FIELD_CREDENTIAL:
 		accepts_text(f, out, size);
-		snprintf(out + strlen(out), size - strlen(out), ", or {secret: NAME}");
+		tr_format(out + strlen(out), size - strlen(out), ", or {secret: NAME}");
 		return;
 	case FIELD_CREDENTIALS:
-		snprintf(out, size, "an object of at most %zu texts, each may be {secret: NAME}",
+		tr_format(out, size, "an object of at most %zu texts, each may be {secret: NAME}",
 			field_max(f));
 		return;
 	case FIELD_OBJECT:
 		join_fields(f->sub, out, size);
 		return;
 	case FIELD_LIST:
-		snprintf(out, size, "a list of at most %zu objects", field_max(f));
+		tr_format(out, size, "a list of at most %zu objects", field_max(f));
 		return;
 	case FIELD_BOOL:
 	case FIELD_PERCENT:
 	case FIELD_ID:
 	case FIELD_TIME:
-		snprintf(out, size, "%s", fixed[f->type]);
+		tr_format(out, size, "%s", tr(fixed[f->type]));
 		return;
 	case FIELD_CUSTOM:
-		snprintf(out, size, "what the documentation says");
+		tr_format(out, size, "what the documentation says");
 		return;
 	}
 }

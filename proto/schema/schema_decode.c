@@ -5,6 +5,7 @@
  * missing field.
  */
 #include "proto/base/mem.h"
+#include "proto/base/i18n.h"
 #include "proto/schema/schema.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/base/utf8.h"
@@ -172,9 +173,9 @@ static int decode_custom(const struct decoder *d, const struct schema_place *at,
 		return 0;
 	problems_add(d->problems, at->path, "%s cannot be used; accepted: %s",
 		schema_show(at, found),
-		why              ? why
-		: at->f->accepts ? at->f->accepts
-				 : "another form");
+		tr(why                   ? why
+			: at->f->accepts ? at->f->accepts
+					 : "another form"));
 	return -1;
 }
 
@@ -263,9 +264,9 @@ static void decode_field(const struct decoder *d, const struct schema_place *at,
 		at->f->check(out, &why) == -1)
 		problems_add(d->problems, at->path, "%s cannot be used; accepted: %s",
 			schema_show(at, found),
-			why              ? why
-			: at->f->accepts ? at->f->accepts
-					 : "another value");
+			tr(why                   ? why
+				: at->f->accepts ? at->f->accepts
+						 : "another value"));
 }
 
 /* Limits SCOPE to the variant that IN selects. If the selector has an unknown value, SCOPE does not

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Writes a table of fields as JSON Schema (2020-12), for openapi.json and the documentation. */
 #include "proto/base/mem.h"
+#include "proto/base/i18n.h"
 #include "proto/schema/schema.h"
 #include "proto/schema/schema_internal.h"
 
@@ -163,5 +164,9 @@ static json_t *describe_object(const struct schema *schema, const struct field *
 
 json_t *schema_describe(const struct schema *schema)
 {
-	return describe_object(schema, NULL);
+	const struct translation *previous = i18n_use(NULL); /* documentation is English */
+	json_t *out = describe_object(schema, NULL);
+
+	i18n_use(previous);
+	return out;
 }

@@ -4,6 +4,7 @@
  * of a secret is never shown.
  */
 #include "proto/base/login.h"
+#include "proto/base/i18n.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
@@ -39,17 +40,17 @@ static const char *kind_of(const json_t *in)
 {
 	switch (json_typeof(in)) {
 	case JSON_OBJECT:
-		return "an object";
+		return tr("an object");
 	case JSON_ARRAY:
-		return "a list";
+		return tr("a list");
 	case JSON_STRING:
-		return "a text";
+		return tr("a text");
 	case JSON_INTEGER:
 	case JSON_REAL:
-		return "a number";
+		return tr("a number");
 	case JSON_TRUE:
 	case JSON_FALSE:
-		return "a boolean";
+		return tr("a boolean");
 	default:
 		return "null";
 	}
@@ -102,7 +103,7 @@ static bool may_be_secret(const struct field *f, const json_t *in)
 const char *schema_show(const struct schema_place *at, char out[FOUND_SIZE])
 {
 	if (may_be_secret(at->f, at->in))
-		snprintf(out, FOUND_SIZE, "the value");
+		tr_format(out, FOUND_SIZE, "the value");
 	else if (json_is_string(at->in))
 		show_text(json_string_value(at->in), "'", out);
 	else
@@ -117,7 +118,7 @@ void schema_refuse(const struct decoder *d, const struct schema_place *at, const
 	va_list args;
 
 	va_start(args, why);
-	vsnprintf(text, sizeof(text), why, args);
+	tr_vformat(text, sizeof(text), why, args);
 	va_end(args);
 	field_accepts(at->f, accepts);
 	problems_add(d->problems, at->path, "%s %s; accepted: %s", schema_show(at, found), text,
@@ -132,10 +133,10 @@ void schema_refuse_type(const struct decoder *d, const struct schema_place *at)
 
 	schema_show(at, found);
 	if (strcmp(found, kind_of(at->in)) != 0)
-		snprintf(shown, sizeof(shown), "%s is ", found);
+		tr_format(shown, sizeof(shown), "%s is ", found);
 	field_accepts(at->f, accepts);
 	problems_add(d->problems, at->path, "%s%s%s; accepted: %s", shown, kind_of(at->in),
-		quotable ? " (for a text, put it in quotes)" : "", accepts);
+		quotable ? tr(" (for a text, put it in quotes)") : "", accepts);
 }
 
 /* Writes, for example: "not an option of type http, only of: tcp". */

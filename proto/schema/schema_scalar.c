@@ -30,9 +30,10 @@ static int check_bounds(const struct decoder *d, const struct schema_place *at, 
 
 	if (!field_bounded(at->f) || (value >= (double)at->f->min && value <= (double)at->f->max))
 		return 0;
-	schema_refuse(d, at, "is too %s",
-		value < (double)at->f->min ? (time ? "short" : "small")
-					   : (time ? "long" : "large"));
+	if (value < (double)at->f->min)
+		schema_refuse(d, at, time ? "is too short" : "is too small");
+	else
+		schema_refuse(d, at, time ? "is too long" : "is too large");
 	return -1;
 }
 
@@ -48,7 +49,7 @@ static int decode_int(const struct decoder *d, const struct schema_place *at, in
 	*out = whole ? (int64_t)real : json_integer_value(at->in);
 	/* Compares integers, because doubles would not be exact. */
 	if (field_bounded(at->f) && (*out < at->f->min || *out > at->f->max)) {
-		schema_refuse(d, at, "is too %s", *out < at->f->min ? "small" : "large");
+		schema_refuse(d, at, *out < at->f->min ? "is too small" : "is too large");
 		return -1;
 	}
 	return 0;

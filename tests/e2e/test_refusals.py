@@ -35,6 +35,8 @@ REFUSED: list[tuple[str, str, dict[str, Any], str]] = [
     *[("POST", "/monitors", {"name": "new", "type": kind, "target": target}, "target") for kind, target in TARGETS],
     *[("PUT", "/receivers/default", {"routes": [{"name": "a", "to": ["chat"], **change}]}, f"routes[0].{path}") for change, path in ROUTES],
     ("POST", "/apply", {"monitors": [MONITOR, MONITOR]}, "monitors[1].name"),
+    # So many are planned in several turns of the loop, after the handler has returned.
+    ("POST", "/apply", {"monitors": [*({**MONITOR, "name": f"m{i}"} for i in range(300)), {**MONITOR, "interval": "5"}]}, "monitors[300].interval"),
     ("POST", "/monitors/twin/pause", {"for": "9999d", "reason": "new cable"}, "for"),
     ("POST", "/monitors/twin/pause", {"for": "1h", "reason": ""}, "reason"),
     ("POST", "/maintenances", {"monitors": ["twin"], "for": "1h", "reason": "x" * 3000}, "reason"),
@@ -134,5 +136,5 @@ def test_refusals_fields(lab: Lab) -> None:
     coordinator.api.must("PUT", f"{V1}/monitors/{twin}", {**coordinator.api.must("GET", f"{V1}/monitors/{twin}"), "memo": "changed"})
     fill(browser, "対象", site.url)
     press(browser, "保存")
-    browser.wait_text(".fields [role=alert]", "ほかの人がこの監視項目を変更しました", 60)
+    browser.wait_text(".fields [role=alert]", "ほかの人がこのモニターを変更しました", 60)
     check(browser.run("return document.querySelector('.fields').firstElementChild.matches('[role=alert]')"), "what is about no field stands at the top")

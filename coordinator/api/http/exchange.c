@@ -10,6 +10,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -76,6 +77,7 @@ void api_start_chore(struct api_request *r, struct chore *c, bool (*step)(void *
 {
 	chore_start(c, r->coordinator->loop, step, arg);
 	c->watch = exchange_of(r)->busy;
+	c->catalog = api_catalog(r);
 }
 
 /* ---- answers */
@@ -444,7 +446,9 @@ void exchange_handle(struct exchange *rq)
 	stopwatch_begin(busy);
 	if (rq->by)
 		registry_set_author(registry, &(struct author){rq->by, rq->client_text, rq->scope});
+	const struct translation *previous = i18n_use(api_catalog(&rq->r));
 	rq->route->handle(&rq->r);
+	i18n_use(previous);
 	registry_set_author(registry, NULL);
 	stopwatch_end(busy);
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* Refusals: problem documents (RFC 9457), in English or Japanese. */
 #include "coordinator/api/http/server.h"
-#include "coordinator/api/http/problem_ja.h"
 
+#include "coordinator/i18n/ja.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "proto/base/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +18,11 @@ bool api_prefers_japanese(const struct api_request *r)
 		   *en = accepted ? strstr(accepted, "en") : NULL;
 
 	return ja && (!en || ja < en);
+}
+
+const struct translation *api_catalog(const struct api_request *r)
+{
+	return api_prefers_japanese(r) ? catalog_ja : NULL;
 }
 
 static json_t *problem_list(const struct problems *problems)
@@ -42,27 +49,43 @@ void api_problem(struct api_request *r, int status, const char *type, const char
 	const struct problems *problems)
 {
 	char *uri = mem_printf("urn:quorate:problem:%s", type);
-	json_t *body = json_pack("{s:s, s:s, s:i, s:s}", "type", uri, "title",
-		exchange_phrase(status), "status", status, "detail", detail);
+	json_t *body =
+		json_pack("{s:s, s:s, s:i, s:s}", "type", uri, "title", exchange_phrase(status),
+			"status", status, "detail", i18n_lookup(api_catalog(r), detail));
 
 	if (!body) /* DETAIL quotes something that is not UTF-8 */
 		body = json_pack("{s:s, s:s, s:i}", "type", uri, "title", exchange_phrase(status),
 			"status", status);
 	if (problems && problems->n > 0)
 		json_object_set_new(body, "errors", problem_list(problems));
-	if (api_prefers_japanese(r))
-		problem_to_japanese(body);
 	free(uri);
 	exchange_send_json(r, status, "application/problem+json", body);
 }
 
-void exchange_refuse(struct exchange *rq, int status, const char *type, const char *format, ...)
+PRINTF_LIKE(4, 0)
+static void refuse(
+	struct api_request *r, int status, const char *type, const char *format, va_list args)
 {
-	char detail[512];
+	char detail[640];
+
+	vsnprintf(detail, sizeof(detail), i18n_lookup(api_catalog(r), format), args);
+	api_problem(r, status, type, utf8_trim(detail), NULL);
+}
+
+void api_refuse(struct api_request *r, int status, const char *type, const char *format, ...)
+{
 	va_list args;
 
 	va_start(args, format);
-	vsnprintf(detail, sizeof(detail), format, args);
+	refuse(r, status, type, format, args);
 	va_end(args);
-	api_problem(&rq->r, status, type, detail, NULL);
+}
+
+void exchange_refuse(struct exchange *rq, int status, const char *type, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	refuse(&rq->r, status, type, format, args);
+	va_end(args);
 }

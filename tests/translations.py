@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: MIT
+"""usage: translations.py [ROOT]   checks the Japanese catalog against the sources, and all Japanese against the glossary.
+
+The compiler cannot see either fault: a key that no source has loses its translation in silence, and a translation whose
+conversions do not fit its key makes printf read the wrong arguments. Prints each fault, and exits 1 if there is one."""
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+CATALOG = "coordinator/i18n/ja.c"
+SOURCES = ("coordinator", "proto", "include")
+STRING = r'"(?:\\.|[^"\\\n])*"'
+# Comments and character constants are matched so that quotes in them are skipped.
+TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])'|({STRING}(?:\s*(?:{STRING}|PRI[a-zA-Z]\d+))*)", re.S)
+CONVERSION = re.compile(r"%%|%(?:(\d+)\$)?[-+#0]*(\*(?:\d+\$)?|\d*)(?:\.(\*(?:\d+\$)?|\d*))?((?:hh|h|ll|l|z|j|t)?[a-zA-Z]|<PRI\w+>)")
+
+
+def literals(text: str) -> Iterator[tuple[int, str]]:
+    """The position and the content of each string in C source. Adjacent strings are joined, and PRId64 becomes <PRId64>."""
+    for token in TOKEN.finditer(text):
+        if token[1]:
+            parts = re.findall(rf"{STRING}|PRI\w+", token[1])
+            yield token.start(), "".join(part[1:-1] if part[0] == '"' else f"<{part}>" for part in parts)
+
+
+def arguments(form: str) -> list[tuple[int | None, str]]:
+    """The arguments that the printf format reads: the number, if the format gives one, and the type."""
+    found: list[tuple[int | None, str]] = []
+    for conversion in CONVERSION.finditer(form):
+        number, width, precision, kind = conversion.groups()
+        found += [(int(star[1:-1]) if star != "*" else None, "d") for star in (width, precision) if star and star[0] == "*"]
+        if kind:
+            found.append((int(number) if number else None, kind))
+    return found
+
+
+def misfit(key: str, translation: str) -> str | None:
+    """Why printf cannot use TRANSLATION with the arguments of KEY. It may leave out the last arguments, but none before them."""
+    given = [kind for _, kind in arguments(key)]
+    read = arguments(translation)
+    if len({number is None for number, _ in read}) > 1:
+        return "it mixes numbered and unnumbered conversions"
+    if given and "%" in CONVERSION.sub("", translation):
+        return "it has a % that is no conversion"
+    used = [(number or place, kind) for place, (number, kind) in enumerate(read, 1)]
+    for number, kind in used:
+        if number > len(given):
+            return f"it reads argument {number}, and the key has {len(given)}"
+        if kind != given[number - 1]:
+            return f"it reads argument {number} as %{kind}, and the key as %{given[number - 1]}"
+    numbers = {number for number, _ in used}
+    skipped = set(range(1, max(numbers, default=0))) - numbers
+    return f"it skips argument {min(skipped)}; hide a string with %{min(skipped)}$.0s" if skipped else None
+
+
+def source_files(root: Path, *suffixes: str) -> list[Path]:
+    return sorted(path for folder in SOURCES for path in (root / folder).rglob("*") if path.suffix in suffixes and "node_modules" not in path.parts)
+
+
+def catalog_faults(root: Path) -> Iterator[str]:
+    known = {text for path in source_files(root, ".c", ".h") if path != root / CATALOG for _, text in literals(path.read_text())}
+    catalog = (root / CATALOG).read_text()
+    strings = [(at, text) for at, text in literals(catalog) if at > catalog.index("[] = {")]
+    seen = set()
+    for (at, key), (_, translation) in zip(strings[::2], strings[1::2], strict=True):
+        place = f"{CATALOG}:{catalog.count(chr(10), 0, at) + 1}"
+        if key not in known:
+            yield f'{place}: no source has the key "{key}"'
+        if key in seen:
+            yield f'{place}: the key "{key}" is there twice'
+        if why := misfit(key, translation):
+            yield f'{place}: the translation of "{key}" does not fit: {why}'
+        seen.add(key)
+
+
+def glossary(root: Path) -> dict[str, str]:
+    """Maps each term to avoid to the term to use, from the table "English | Japanese | not" of CONTRIBUTING.md."""
+    rows = re.findall(r"^\|[^|\n]+\| ([^\x00-\x7f]+) \| ([^\x00-\x7f]+) \|$", (root / "CONTRIBUTING.md").read_text(), re.M)
+    return {wrong: right for right, wrongs in rows for wrong in wrongs.split("、")}
+
+
+def term_faults(root: Path) -> Iterator[str]:
+    terms = glossary(root)
+    if not terms:
+        yield "CONTRIBUTING.md: the glossary is missing"
+    for path in source_files(root, ".c", ".h", ".js", ".jsx") + sorted(root.glob("docs/*.ja.md")):
+        for number, line in enumerate(path.read_text().splitlines(), 1):
+            yield from (f"{path.relative_to(root)}:{number}: write {right} instead of {wrong}" for wrong, right in terms.items() if wrong in line)
+
+
+def main() -> int:
+    root = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).resolve().parent.parent
+    faults = [*catalog_faults(root), *term_faults(root)]
+    for fault in faults:
+        print(fault)
+    return 1 if faults else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
