@@ -61,3 +61,14 @@ def test_customers(lab: Lab) -> None:
     check("website" in paused and "shop" not in paused, paused)
     said(lab, coordinator, "monitor", "remove", "--org", "default", "--yes")
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["website"], "what is left")
+
+
+@needs(seconds=5)
+def test_login_links(lab: Lab) -> None:
+    """The login links of customers do not displace the operator's, which works once."""
+    c = lab.coordinator().start()
+    link = c.api.must("POST", "/api/v1/session/link")["url"].split("#link=")[1]
+    for i in range(70):
+        other = c.api.must("POST", "/api/v1/keys", {"name": f"key {i}", "organization": f"customer-{i}"})["secret"]
+        c.api.must("POST", "/api/v1/session/link", key=other)
+    equal([c.api.call("POST", "/api/v1/session", {"link": link}, key=None).status for _ in range(2)], [201, 403], "two uses of the first link")

@@ -447,3 +447,18 @@ def test_pin_rotation_refused(lab):
     equal(read(os.path.join(p.dir, "coordinator.json")), before, "what joining left")
     done = lab.cli(c, "door", "rotate")
     check(done.returncode == 1 and "tokyo-1" in done.stderr, f"rotating in spite of it: {done}")
+
+
+@needs(seconds=5)
+def test_join_expires_with_key(lab: Lab) -> None:
+    """A join string expires no later than the key that creates it, and the response says so."""
+    c = door_coordinator(lab)
+    lab.regions(c, ["tokyo"])
+    end = time.strftime("%Y-%m-%dT%H:30:00Z", time.gmtime(time.time() + 7200))
+    key = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": "brief", "role": "operator", "expires_at": end})["secret"])
+    made = c.api.must("POST", "/api/v1/probes?valid=1d", {"name": "tokyo-1", "region": "tokyo"}, key=key)
+    code = lab.secret(made["join"]).split(":")[1]
+    expires = json.loads(base64.urlsafe_b64decode(code + "=" * (-len(code) % 4)))["expires"]
+    equal(expires[:13], end[:13], "the hour in which the join string expires")
+    check("with the key that created it" in made["warnings"][0]["message"], f"the warning: {made.get('warnings')}")
+    check("warnings" not in c.api.must("POST", "/api/v1/probes/tokyo-1/token?valid=1m", key=key), "a warning about a short join string")
