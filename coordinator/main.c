@@ -12,6 +12,7 @@
 #include "coordinator/fleet/fleet.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/reports/objectives.h"
+#include "coordinator/registry/past.h"
 #include "coordinator/registry/registry.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "coordinator/jobs/jobs.h"
@@ -347,6 +348,15 @@ static bool may_send(void *arg)
 	       !c->store_problem[STORE_PART_STATE];
 }
 
+static bool has_status_page(void *arg, const char *organization)
+{
+	const struct coordinator *c = arg;
+	struct problems pages = {0};
+
+	statuspages_refuse_removal(c->statuspages, organization, &pages);
+	return pages.total > 0;
+}
+
 /* SIGHUP while another coordinator works. */
 static void read_again(struct program *p)
 {
@@ -404,6 +414,8 @@ static int open_parts(struct program *p)
 	coordinator_conf_policy(&c->conf, &p->receivers);
 	coordinator_conf_proxy(&c->conf, &p->proxy);
 	if (!(c->links = links_open(c->loop, c->store)))
+		return -1;
+	if (past_open(c->registry, &(struct past_setup){c->links, has_status_page, c}) == -1)
 		return -1;
 	const struct notify_setup outbox = {.loop = c->loop,
 		.store = c->store,

@@ -208,7 +208,51 @@ static void add_row(struct table *t, const json_t *o)
 	add_keys(t, o);
 }
 
+static const char *const removed_columns[] = {"NAME", "ORIGINAL NAME", "UNTIL", "HISTORY", NULL};
+
+static void add_removed_row(struct table *t, const json_t *o)
+{
+	const char *until = value_text(o, "until", NULL);
+	char text[TEXT_SIZE];
+
+	table_add(t, value_text(o, "name", NULL));
+	table_add(t, value_text(o, "original_name", NULL));
+	table_add(t, until ? text_local(text, until) : NULL);
+	table_add(t, json_is_true(value_at(o, "purging")) ? "being purged" : "stored");
+}
+
+static int command_org_list(struct cli *cli, const struct args *args)
+{
+	static const struct command present = {
+		.call = "GET /organizations", .columns = columns, .add_row = add_row};
+	static const struct command removed = {.call = "GET /organizations?removed=true",
+		.columns = removed_columns,
+		.add_row = add_removed_row};
+
+	return plain_run(cli, args_has(args, "removed") ? &removed : &present, args);
+}
+
+static int command_org_remove(struct cli *cli, const struct args *args)
+{
+	static const struct command keep = {
+		.call = "DELETE /organizations/%s", .done = "Organization %s is removed."};
+	static const struct command purge = {.call = "DELETE /organizations/%s?purge=true",
+		.done = "Organization %s is removed. 'quorate org list --removed' shows it until its history is deleted."};
+
+	return plain_run(cli, args_has(args, "purge") ? &purge : &keep, args);
+}
+
 /* ---- the command line */
+
+static const struct cli_option list_options[] = {
+	{"removed", 0, NULL, "list the removed organizations whose history is stored"},
+	{0},
+};
+
+static const struct cli_option remove_options[] = {
+	{"purge", 0, NULL, "also delete its history; the organization may be removed already"},
+	{0},
+};
 
 static const struct cli_option org_options[] = {
 	{"title", 0, "TEXT", "display name, for example 'ACME Ltd.'"},
@@ -226,15 +270,14 @@ const struct command org_commands[] = {
 	{"org", "add", "NAME", 1, 1, .options = org_options, .run = command_org_add,
 		.summary = "Create an organization",
 		.details = "Once an organization exists, unknown organization names are rejected."},
-	{"org", "list", .call = "GET /organizations", .columns = columns, .add_row = add_row,
+	{"org", "list", .options = list_options, .run = command_org_list,
 		.summary = "List organizations with their worst state, monitors, probes and keys"},
 	{"org", "show", "NAME", 1, 1, .call = "GET /organizations/%s", .print = cli_print_yaml,
 		.summary = "Show the settings of an organization"},
 	{"org", "set", "NAME", 1, 1, .options = org_options, .run = command_org_set,
 		.summary = "Change an organization, creating it if necessary",
 		.details = "An empty value removes a setting: --title ''."},
-	{"org", "remove", "NAME", 1, 1, .call = "DELETE /organizations/%s",
-		.done = "Organization %s is removed.",
+	{"org", "remove", "NAME", 1, 1, .options = remove_options, .run = command_org_remove,
 		.summary = "Remove an organization that has no monitors, probes or keys"},
 	{0},
 };

@@ -234,15 +234,13 @@ static void take_formers(void *arg, enum store_error error, const json_t *list)
 static bool take_former(struct availability_report *p, const json_t *row)
 {
 	const json_t *document = json_object_get(row, "document");
-	struct problems problems = {0};
 	int64_t from_s, to_s;
 
 	if (id_parse(json_string_value(json_object_get(row, "id")), &p->former_id) == -1)
 		return false;
 	schema_clear(&former_monitor_schema, &p->former);
-	if (schema_decode(&former_monitor_schema, SCHEMA_WIRE, document, &p->former, &problems) ==
-			-1 ||
-		!p->former.organization || !wants(p, p->former.organization))
+	if (former_decode(p->listing.r->coordinator->registry, document, &p->former) == -1 ||
+		!wants(p, p->former.organization))
 		return false;
 	period(p, p->former.organization, &from_s, &to_s);
 	if (p->former.removed_wall_ms / 1000 <= from_s)

@@ -78,6 +78,9 @@ static const struct openapi_member objective_more[] = {
 static const struct openapi_member organization_more[] = {
 	{"registered?", "boolean", "false: it is known from its monitors only."},
 	{"monitors?", "integer", "How many it has, as all below in the list of organizations only."},
+	{"original_name?", "text", "Of a removed organization whose name was used again; its history is stored under `name`."},
+	{"until?", "time", "Until when it had that name."},
+	{"purging?", "boolean", "Its history is being deleted."},
 	{"probes?", "integer", NULL},
 	{"keys?", "integer", NULL},
 	{"unused_keys?", "integer", "Those that were not used for 90 days."},

@@ -6,6 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/past.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -23,7 +24,8 @@ static const enum monitor_state worst_first[] = {
 /* What is known of one organization. */
 struct overview {
 	int64_t monitors, in_worst, worst_since_wall_ms, probes, keys, unused_keys;
-	size_t worst; /* of worst_first */
+	size_t worst;                             /* of worst_first */
+	const struct former_organization *former; /* NULL: it has its original name */
 	UT_hash_handle hh;
 	char name[ORGANIZATION_MAX_BYTES + 1];
 };
@@ -32,6 +34,7 @@ struct organization_listing {
 	struct listing listing;
 	struct overview *all;
 	const char *only; /* the name of the only one that is wanted; NULL: all */
+	bool removed;     /* those that have ended are wanted instead */
 };
 
 static struct overview *overview_of(struct organization_listing *l, const char *name)
@@ -106,6 +109,11 @@ static json_t *overview_json(struct registry *registry, const struct overview *o
 				  monitor_state_names[worst_first[o->worst]], "since",
 				  json_time(o->worst_since_wall_ms), "monitors",
 				  (json_int_t)o->in_worst));
+	if (o->former) {
+		json_object_set_new(out, "original_name", json_string(o->former->original));
+		json_object_set_new(out, "until", json_time(o->former->until_wall_ms));
+		json_object_set_new(out, "purging", json_boolean(o->former->purging));
+	}
 	return out;
 }
 
@@ -114,8 +122,18 @@ static int by_name(const struct overview *a, const struct overview *b)
 	return strcmp(a->name, b->name);
 }
 
-/* Everything but the monitors, which were counted before; and the answer. */
-static void finish(struct organization_listing *l)
+static void add_past(
+	void *arg, const char *name, bool ended, const struct former_organization *former)
+{
+	struct organization_listing *l = arg;
+	struct overview *o = ended == l->removed ? overview_of(l, name) : NULL;
+
+	if (o)
+		o->former = former;
+}
+
+/* Everything but the monitors, which were counted before. */
+static void add_others(struct organization_listing *l)
 {
 	struct registry *registry = l->listing.r->coordinator->registry;
 	struct overview *o;
@@ -127,8 +145,18 @@ static void finish(struct organization_listing *l)
 			o->probes++;
 	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
 		add_key(l, key);
+}
+
+static void finish(struct organization_listing *l)
+{
+	struct registry *registry = l->listing.r->coordinator->registry;
+
+	if (!l->removed)
+		add_others(l);
+	if (!l->listing.scope)
+		past_each(registry, add_past, l);
 	HASH_SORT(l->all, by_name);
-	for (o = l->all; o; o = o->hh.next)
+	for (const struct overview *o = l->all; o; o = o->hh.next)
 		json_array_append_new(l->listing.items, overview_json(registry, o));
 }
 
@@ -138,7 +166,7 @@ static bool count_next(struct listing *base)
 	const struct registered *m =
 		registry_next_monitor(base->r->coordinator->registry, &base->last);
 
-	if (!m) {
+	if (!m || l->removed) {
 		finish(l);
 		return false;
 	}
@@ -160,8 +188,13 @@ static void clear(struct listing *base)
 
 static void handle_organizations_list(struct api_request *r)
 {
-	struct organization_listing *l = mem_alloc(sizeof(*l));
+	struct organization_listing *l;
+	bool removed = false;
 
+	if (!query_bool(r, "removed", &removed))
+		return;
+	l = mem_alloc(sizeof(*l));
+	l->removed = removed;
 	l->listing.clear = clear;
 	listing_start(&l->listing, r, count_next);
 }
@@ -192,7 +225,8 @@ bool query_organization(struct api_request *r, const char **out)
 	const char *name = *out = api_query(r, "organization");
 	struct problems problems = {0};
 
-	if (!name || sees(r, name))
+	if (!name || sees(r, name) ||
+		(!caller_scope(r) && past_has(r->coordinator->registry, name)))
 		return true;
 	if (caller_scope(r))
 		problems_add(&problems, "", "there is no organization '%.64s'", name);
@@ -268,18 +302,27 @@ static void handle_organization_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
+	bool purge = false;
 
+	if (!query_bool(r, "purge", &purge))
+		return;
 	statuspages_refuse_removal(r->coordinator->statuspages, r->params[0], &problems);
-	if (!registry_organization(registry, r->params[0]))
+	if (past_can_remove(registry, r->params[0], purge)) {
+		if (past_remove(registry, r->params[0], purge, &problems, reply_removed, r) == -1)
+			reply_invalid(r, &problems);
+	} else if (past_has(registry, r->params[0])) {
+		api_problem(r, 404, "not-found",
+			"the organization is removed already; 'quorate org remove --purge' deletes its history",
+			NULL);
+	} else {
 		refuse_unknown(r);
-	else if (registry_remove_organization(
-			 registry, r->params[0], &problems, reply_removed, r) == -1)
-		reply_invalid(r, &problems);
+	}
 }
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/organizations", "listOrganizations", ROLE_VIEWER,
 		handle_organizations_list, .by_organization = true, .gives = "[organization]",
+		.query = "removed",
 		.summary = "All organizations, with the number of their monitors, probes and "
 			   "keys, and the worst state of a monitor."},
 	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR,
@@ -295,7 +338,7 @@ static const struct route routes[] = {
 		.summary = "Gives an organization other settings, and registers it when it is "
 			   "not."},
 	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR,
-		handle_organization_delete, .statuses = "422 503",
+		handle_organization_delete, .query = "purge", .statuses = "400 422 503",
 		.summary = "Removes an organization that has neither monitors nor probes nor "
 			   "keys."},
 	{0},

@@ -18,7 +18,8 @@ static const char *const object_names[] = {"regions", "probes", "monitors", "API
 	"pauses", "alerts closed by hand", "maintenances", "probes in quarantine", "organizations",
 	"counts of organizations", "former monitors", "times that reports leave out",
 	"organizations with receivers", "objectives", "status pages", "heartbeats",
-	"links with a secret", "problems of the coordinator", "notification histories"};
+	"links with a secret", "problems of the coordinator", "notification histories",
+	"former organizations"};
 _Static_assert(ARRAY_LEN(object_names) == STORE_KIND_COUNT, "each kind has a name");
 
 static bool has_bytes(const char *folder, const char *name)

@@ -233,6 +233,41 @@ void channels_sweep(struct notify *n)
 	}
 }
 
+void channels_rename_owner(struct notify *n, const char *from, const char *to)
+{
+	for (struct channel *c = n->channels; c; c = c->next) {
+		if (c->conf || !belongs_to(c, from))
+			continue;
+		char *name = mem_printf("%s%s", to, c->name + strlen(from));
+		channel_set_trouble(c, NULL); /* the incident is known by the old name */
+		free(c->name);
+		c->name = name;
+		if (c->pending > 0)
+			channel_set_trouble(c, unconfigured);
+	}
+}
+
+static void take_dead_count(void *notify, enum store_error error UNUSED, const json_t *list)
+{
+	if (list)
+		((struct notify *)notify)->counts.dead =
+			json_integer_value(json_array_get(list, 0));
+}
+
+void channels_purge(struct notify *n, const char *organization)
+{
+	for (struct channel **at = &n->channels, *c; (c = *at);) {
+		if (!belongs_to(c, organization)) {
+			at = &c->next;
+			continue;
+		}
+		*at = c->next;
+		channel_set_trouble(c, NULL);
+		channel_free(c);
+	}
+	store_query_dead_count(n->store, take_dead_count, n);
+}
+
 /* Gives the stored messages of former names, dead letters included, to the channels that had these names. */
 static void rename_stored(struct notify *n, const struct channel_conf *channels, size_t count)
 {

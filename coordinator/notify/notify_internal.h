@@ -216,6 +216,10 @@ struct channel *channel_get(struct notify *n, const char *name);
 const char *channel_refuses(const struct channel *c, const char *body, int64_t more_bytes);
 /* Frees the channels that are not configured and have no messages. */
 void channels_sweep(struct notify *n);
+/* Messages that wait for removed channels of the organization FROM must not reach its namesake: the channels become those of TO. */
+void channels_rename_owner(struct notify *n, const char *from, const char *to);
+/* Drops the channels of a former ORGANIZATION with their messages, and counts the dead letters again. */
+void channels_purge(struct notify *n, const char *organization);
 /* Ends all attempts of C, and forgets its messages; the store keeps them. */
 void channel_free(struct channel *c);
 

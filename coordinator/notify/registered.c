@@ -5,6 +5,7 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
+#include "coordinator/registry/past.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -312,10 +313,16 @@ static void change_secret(struct notify *n, const struct secret *secret)
 
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
+	const struct former_organization *former = object;
+
 	if (change == CHANGED_RECEIVERS)
 		configure(arg, object);
 	else if (change == CHANGED_SECRET)
 		change_secret(arg, object);
+	else if (change == RENAMED_ORGANIZATION)
+		channels_rename_owner(arg, former->original, former->name);
+	else if (change == PURGED_ORGANIZATION)
+		channels_purge(arg, former->name);
 }
 
 void registered_open(struct notify *n)

@@ -33,7 +33,7 @@ struct subject {
 };
 
 /* Adds an entry to B. CHANGES is taken. */
-static void note(json_t *author, struct store_batch *b, const struct subject *s,
+static void note(struct registry *r, json_t *author, struct store_batch *b, const struct subject *s,
 	const struct id *id, json_t *changes)
 {
 	int64_t now_wall_ms = clock_wall_ms();
@@ -47,6 +47,7 @@ static void note(json_t *author, struct store_batch *b, const struct subject *s,
 		"name", s->name, "organization", s->organization, "id", id_format(id, text),
 		"changes", changes);
 
+	past_use_name(r, s->organization, s->now && s->schema != &exclusion_schema);
 	json_object_update(entry, author);
 	store_add_audit(b, now_wall_ms, s->organization, id, entry);
 	json_decref(entry);
@@ -62,6 +63,8 @@ static void describe_key(const struct change *change, struct subject *s)
 		key = id_equal(&k->id, &change->id) ? k : NULL;
 	s->old = key;
 	key = key ? key : s->now;
+	for (size_t i = 0; i < key->organizations.n; i++)
+		past_use_name(change->registry, key->organizations.item[i], s->now != NULL);
 	s->name = key->name;
 	s->organization = key->organization;
 }
@@ -164,7 +167,7 @@ static void note_pause(const struct change *change, struct store_batch *b)
 	s.organization = entry->m.organization;
 	s.old = entry->pause.at_wall_ms != UNSET ? &entry->pause : NULL;
 	s.now = s.old ? NULL : &entry->pause;
-	note(change->author, b, &s, &change->id, json_array());
+	note(change->registry, change->author, b, &s, &change->id, json_array());
 }
 
 static json_t *changes_of(const struct subject *s)
@@ -191,7 +194,7 @@ void audit_change(const struct change *change, struct store_batch *b)
 	s.what = kinds[change->kind].what;
 	s.schema = kinds[change->kind].schema;
 	kinds[change->kind].describe(change, &s);
-	note(change->author, b, &s, &change->id, changes_of(&s));
+	note(change->registry, change->author, b, &s, &change->id, changes_of(&s));
 }
 
 void registry_audit(struct registry *r, struct store_batch *b, const struct audited *a)
@@ -204,7 +207,7 @@ void registry_audit(struct registry *r, struct store_batch *b, const struct audi
 		.now = a->now};
 
 	if (r->author)
-		note(r->author, b, &s, &a->id, changes_of(&s));
+		note(r, r->author, b, &s, &a->id, changes_of(&s));
 }
 
 void registry_audit_trial(
@@ -217,7 +220,7 @@ void registry_audit_trial(
 	struct store_batch *b = store_batch_new(r->store);
 
 	ensure(r->author);
-	note(r->author, b, &s, &a->id, changes);
+	note(r, r->author, b, &s, &a->id, changes);
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
@@ -237,9 +240,11 @@ void audit_monitor(const struct change *change, struct store_batch *b, const str
 
 	if (!change->author || !any)
 		return;
+	if (old && now) /* it may leave its organization */
+		past_use_name(change->registry, old->organization, false);
 	s.name = any->name;
 	s.organization = any->organization;
-	note(change->author, b, &s, id,
+	note(change->registry, change->author, b, &s, id,
 		old && now ? monitor_changes(old, now)
 			   : json_pack("[{s:s, s:o, s:o}]", "path", "", "from", whole_monitor(old),
 				     "to", whole_monitor(now)));

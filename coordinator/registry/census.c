@@ -55,15 +55,62 @@ void census_load(struct registry *r, const struct id *id, const json_t *document
 	c->document = json_deep_copy(document);
 }
 
+void census_forget(struct registry *r, const char *name)
+{
+	struct census *c = census_of(r, name);
+
+	HASH_DEL(r->censuses, c);
+	json_decref(c->document);
+	free(c);
+}
+
 void census_clear(struct registry *r)
 {
-	struct census *c, *next;
+	while (r->censuses)
+		census_forget(r, r->censuses->name);
+}
 
-	HASH_ITER (hh, r->censuses, c, next) {
-		HASH_DEL(r->censuses, c);
-		json_decref(c->document);
-		free(c);
+static void put(struct store_batch *b, const struct census *c)
+{
+	json_object_set_new(c->document, "name", json_string(c->name));
+	store_put(b, STORE_CENSUS, &c->id, c->name, c->document);
+}
+
+/* ---- former organizations */
+
+void census_each(struct registry *r, void (*fn)(void *arg, const char *name), void *arg)
+{
+	for (const struct census *c = r->censuses; c; c = c->hh.next)
+		fn(arg, c->name);
+}
+
+void census_remove(struct registry *r, const char *name, struct store_batch *b)
+{
+	store_remove(b, STORE_CENSUS, &census_of(r, name)->id);
+}
+
+void census_rename(struct registry *r, const char *from, const char *to, int64_t until_wall_ms,
+	struct store_batch *b)
+{
+	struct census *old = census_of(r, from), *former = census_of(r, to);
+	json_t *months = json_object_get(old->document, "months"), *pair;
+	char last[TIME_TEXT_SIZE];
+	const char *month;
+	void *next;
+
+	time_format(until_wall_ms, last);
+	json_object_foreach_safe(months, next, month, pair) if (strcmp(month, last) <= 0)
+	{
+		json_object_set(json_object_get(former->document, "months"), month, pair);
+		json_object_del(months, month);
 	}
+	put(b, former);
+	if (json_object_size(months) > 0) {
+		put(b, old);
+		return;
+	}
+	census_remove(r, from, b);
+	census_forget(r, from);
 }
 
 /* ---- counting */
@@ -148,8 +195,7 @@ static void store(struct registry *r, const struct census *c)
 {
 	struct store_batch *b = store_batch_new(r->store);
 
-	json_object_set_new(c->document, "name", json_string(c->name));
-	store_put(b, STORE_CENSUS, &c->id, c->name, c->document);
+	put(b, c);
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/former.h"
 
-#include "coordinator/store/store.h"
+#include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 
 #include <stddef.h>
 
@@ -26,6 +27,19 @@ const struct schema former_monitor_schema = {.name = "former_monitor",
 	.fields = fields,
 	.n_fields = ARRAY_LEN(fields),
 	.size_bytes = sizeof(struct former_monitor)};
+
+int former_decode(struct registry *r, const json_t *document, struct former_monitor *out)
+{
+	struct problems problems = {0};
+
+	if (schema_decode(&former_monitor_schema, SCHEMA_WIRE, document, out, &problems) == -1 ||
+		!out->organization)
+		return -1;
+	const char *name = past_name_at(r, out->organization, out->removed_wall_ms);
+	if (name != out->organization)
+		mem_set(&out->organization, name);
+	return 0;
+}
 
 void former_store(struct store_batch *b, const struct monitor *m)
 {

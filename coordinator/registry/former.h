@@ -6,6 +6,7 @@
 #include "proto/schema/schema.h"
 #include "quorate/monitor.h"
 
+struct registry;
 struct store_batch;
 
 struct former_monitor {
@@ -15,6 +16,10 @@ struct former_monitor {
 };
 /* The documents of STORE_FORMER. */
 extern const struct schema former_monitor_schema;
+
+/* Decodes DOCUMENT, and gives OUT the name that its organization has now (past.h). The caller clears OUT, also after -1. */
+MUST_CHECK int former_decode(
+	struct registry *r, const json_t *document, struct former_monitor *out);
 
 /* Adds to B that M is removed now: it is a former monitor from then on. */
 void former_store(struct store_batch *b, const struct monitor *m);

@@ -29,6 +29,7 @@ struct registry {
 	struct owner *owners;               /* the organizations that have monitors */
 	struct organization *organizations; /* the registered ones, by name */
 	struct census *censuses;            /* of all organizations, by name */
+	struct past *past;                  /* see past.h; NULL: it is not opened */
 	struct load *loads;                 /* of all monitors */
 	struct use *uses;                   /* of their organizations */
 	struct quotas quotas;
@@ -125,10 +126,27 @@ bool owners_count(
 /* ---- census.c */
 void census_load(struct registry *r, const struct id *id, const json_t *document);
 void census_clear(struct registry *r);
+void census_each(struct registry *r, void (*fn)(void *arg, const char *name), void *arg);
+/* The months of FROM until that of UNTIL_WALL_MS become those of TO; B gets the changes. */
+void census_rename(struct registry *r, const char *from, const char *to, int64_t until_wall_ms,
+	struct store_batch *b);
+/* Remove the months of NAME: from the store, and from memory. */
+void census_remove(struct registry *r, const char *name, struct store_batch *b);
+void census_forget(struct registry *r, const char *name);
+
+/* ---- past.c */
+/*
+ * To be called before a change of something that belongs to NAME (may be NULL) is submitted, and never for a dry run. ADDS: the
+ * change brings the organization into existence if it does not exist, so the history of a namesake is renamed first.
+ */
+void past_use_name(struct registry *r, const char *name, bool adds);
+void past_close(struct registry *r);
 
 /* ---- organizations.c */
 struct organization *registry_insert_organization(struct registry *r, struct organization *take);
 void registry_forget_organization(struct registry *r, struct organization *o);
+/* Adds a problem for everything that prevents the removal of the organization NAME. */
+void registry_refuse_organization_removal(struct registry *r, const char *name, struct problems *p);
 /* Organizations are registered, and NAME (may be NULL) is none: a problem. */
 void registry_check_organization(
 	struct registry *r, const char *path, const char *name, struct problems *p);

@@ -177,11 +177,19 @@ void links_remove(
 
 void links_remove_owned(struct links *links, struct store_batch *b, const char *owner)
 {
+	links_remove_older(links, b, owner, INT64_MAX);
+}
+
+void links_remove_older(
+	struct links *links, struct store_batch *b, const char *owner, int64_t until_wall_ms)
+{
 	const struct link_owner *found = find_owner(links, owner);
 	struct link *link, *next;
 	if (!found)
 		return;
 	DL_FOREACH_SAFE (found->links, link, next) {
+		if (id_wall_ms(&link->id) > until_wall_ms)
+			continue;
 		store_remove(b, STORE_LINK, &link->id);
 		forget(links, link);
 	}
@@ -236,7 +244,8 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	const struct link_use use = {.what = value_text(document, "what", ""),
 		.details = json_object_get(document, "details"),
 		.until_wall_ms = value_int(document, "until", 0),
-		.owner = value_text(document, "owner", NULL)};
+		.owner = value_text(
+			document, "owner", value_text(document, "details.organization", NULL))};
 	if (strlen(hash) == HASH_SIZE - 1 && json_is_object(use.details))
 		(void)insert(arg, hash, id, &use);
 }

@@ -39,6 +39,9 @@ void links_remove(
 	struct links *links, struct store_batch *b, const char *what, const json_t *details);
 /* Ends all links of OWNER. */
 void links_remove_owned(struct links *links, struct store_batch *b, const char *owner);
+/* The same for those that were made until UNTIL_WALL_MS. */
+void links_remove_older(
+	struct links *links, struct store_batch *b, const char *owner, int64_t until_wall_ms);
 /* How many links OWNER has. Those that have ended count for up to a minute more. */
 size_t links_count(const struct links *links, const char *owner);
 

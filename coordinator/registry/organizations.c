@@ -282,9 +282,10 @@ int registry_set_organization(struct registry *r, const json_t *in, bool fresh, 
 	return 0;
 }
 
-/* What still belongs to the organization NAME becomes a problem. */
-static void refuse_owned(struct registry *r, const char *name, struct problems *p)
+void registry_refuse_organization_removal(struct registry *r, const char *name, struct problems *p)
 {
+	if (change_reserves(r, STORE_ORGANIZATION, name))
+		problems_add(p, "name", "'%s' is being changed just now; try again", name);
 	for (const struct reference *at = references_first(r, REFERENT_ORGANIZATION, name);
 		at && p->total < PROBLEMS_MAX; at = at->next)
 		problems_add(p, "name", "monitor '%s' belongs to it; remove it first",
@@ -315,10 +316,8 @@ int registry_remove_organization(
 
 	if (!o)
 		registry_organization_problem(r, "name", name, p);
-	else if (change_reserves(r, STORE_ORGANIZATION, name))
-		problems_add(p, "name", "'%s' is being changed just now; try again", name);
 	else
-		refuse_owned(r, name, p);
+		registry_refuse_organization_removal(r, name, p);
 	if (p->total)
 		return -1;
 	registry_submit_removal(r, STORE_ORGANIZATION, &o->id, name, done, arg);

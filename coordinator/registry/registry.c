@@ -213,6 +213,7 @@ void registry_close(struct registry *r)
 	uses_clear(&r->uses);
 	dependents_clear(&r->dependents);
 	json_decref(r->author);
+	past_close(r);
 	census_clear(r);
 	free(r);
 }

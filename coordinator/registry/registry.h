@@ -150,7 +150,9 @@ enum registry_change {
 	REMOVED_REGION,
 	REMOVED_PROBE,
 	REMOVED_MONITOR,
-	REMOVED_OBJECTIVE
+	REMOVED_OBJECTIVE,
+	RENAMED_ORGANIZATION, /* the object of both is a struct former_organization, see past.h */
+	PURGED_ORGANIZATION   /* comes when a purge begins, and when it has ended */
 };
 /* OBJECT: struct region, struct probe, struct registered, struct secret, struct maintenance, struct receivers or struct objective; of a REMOVED_x it is
  * still whole during the call. */

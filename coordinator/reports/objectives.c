@@ -9,6 +9,7 @@
 #include "coordinator/calendar/month.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/verdicts/verdicts.h"
+#include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -115,7 +116,11 @@ static void look(struct objectives *os, const struct monitor *m, struct timeline
 
 static void look_at_former(struct objectives *os, struct timeline *t)
 {
-	const struct former_monitor *f = t->former;
+	struct former_monitor *f = t->former;
+	const char *name = past_name_at(os->c->registry, f->organization, f->removed_wall_ms);
+
+	if (name != f->organization) /* its organization was renamed since it was read */
+		mem_set(&f->organization, name);
 	const struct monitor m = {.id = t->monitor,
 		.organization = f->organization,
 		.service = f->service,

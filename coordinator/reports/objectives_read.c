@@ -112,14 +112,12 @@ static void take_former(struct objectives *os, const json_t *row)
 {
 	int64_t since_ms = clock_wall_ms() - HORIZON_S * 1000;
 	struct former_monitor former;
-	struct problems problems = {0};
 	struct timeline *t;
 
 	if (id_parse(json_string_value(json_object_get(row, "id")), &os->last_former) == -1)
 		return;
-	if (schema_decode(&former_monitor_schema, SCHEMA_WIRE, json_object_get(row, "document"),
-		    &former, &problems) == 0 &&
-		former.organization && former.removed_wall_ms > since_ms) {
+	if (former_decode(os->c->registry, json_object_get(row, "document"), &former) == 0 &&
+		former.removed_wall_ms > since_ms) {
 		t = objectives_timeline(&os->formers, &os->last_former);
 		if (!t->former) {
 			t->former = mem_alloc(sizeof(former));

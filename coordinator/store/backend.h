@@ -40,7 +40,12 @@ enum op_kind {
 	OP_SPAN_NAME,
 	OP_BEAT,
 	OP_SPANS_END,
+	OP_RENAME,
+	OP_PURGE_RECORDS,
+	OP_PURGE_CHANNELS,
+	OP_PURGE_LEDGER,
 	OP_RESULT,
+	OP_PURGE_RESULTS,
 	OP_KIND_COUNT
 };
 
@@ -87,7 +92,12 @@ struct op {
 			int64_t wall_ms;
 			const char *organization, *document;
 			struct id object;
-		} audit;                /* AUDIT; EXPIRE: without document and object */
+		} audit; /* AUDIT; EXPIRE: without document and object */
+		struct {
+			const char *name, *to;
+			int64_t until_wall_ms;
+			struct id no_alert; /* zero */
+		} organization; /* RENAME; PURGE_RECORDS and PURGE_CHANNELS have only the name */
 		struct store_span span; /* SPAN_x; BEAT has only its time */
 		struct store_result result;
 	} u;
@@ -124,7 +134,9 @@ enum query_kind {
 	QUERY_SPANS,
 	QUERY_OBJECTS,
 	QUERY_HISTORY,
-	QUERY_DELIVERIES
+	QUERY_DELIVERIES,
+	QUERY_DEAD_COUNT,
+	QUERY_ORGANIZATIONS
 };
 
 struct query {

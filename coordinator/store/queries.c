@@ -96,9 +96,12 @@ static void select_alert(struct select *s, const struct query *q)
 		ID(s, &q->before);
 }
 
+/* An empty document is what a purge leaves of the newest event. */
 static void select_events(struct select *s, const struct query *q)
 {
-	ADD(s, "SELECT sequence, type, document FROM event WHERE sequence > $%d ORDER BY sequence",
+	ADD(s,
+		"SELECT sequence, type, document FROM event WHERE sequence > $%d "
+		"AND document <> '{}' ORDER BY sequence",
 		INT(s, q->after_sequence));
 }
 
@@ -176,6 +179,21 @@ static void select_objects(struct select *s, const struct query *q)
 	INT(s, s->kind);
 	ID(s, &q->before);
 	ADD(s, "SELECT id, document FROM object WHERE kind = $1 AND id > $2 ORDER BY id");
+}
+
+static void select_dead_count(struct select *s, const struct query *q UNUSED)
+{
+	ADD(s, "SELECT count(*) FROM message WHERE state = 2");
+}
+
+/* The condition for removals is that of the index audit_removal. */
+static void select_organizations(struct select *s, const struct query *q UNUSED)
+{
+	ADD(s, "SELECT organization, wall_ms, CASE WHEN EXISTS (SELECT 1 FROM audit l "
+	       "WHERE l.organization = a.organization AND l.number > a.number) THEN 1 ELSE 0 END, number FROM audit a "
+	       "WHERE strpos(substr(document, 1, 100), '\"what\":\"organization\",\"verb\":\"removed\"') > 0 "
+	       "UNION ALL SELECT DISTINCT organization, 0, 0, 0 FROM audit "
+	       "UNION ALL SELECT DISTINCT organization, 0, 0, 0 FROM alert WHERE organization IS NOT NULL ORDER BY 4");
 }
 
 /* ---- columns */
@@ -277,6 +295,17 @@ static json_t *object_row(const struct select *s, const void *row)
 		"{s:s, s:o?}", "id", id_format(&id, text), "document", unseal_object(s, row, &id));
 }
 
+static json_t *number_row(const struct select *s, const void *row)
+{
+	return json_integer(int_at(s, row, 0));
+}
+
+static json_t *organization_row(const struct select *s, const void *row)
+{
+	return json_pack("{s:s, s:I, s:I}", "organization", text_at(s, row, 0), "removed_wall_ms",
+		int_at(s, row, 1), "later", int_at(s, row, 2));
+}
+
 static const struct {
 	void (*build)(struct select *s, const struct query *q);
 	json_t *(*row)(const struct select *s, const void *row);
@@ -290,6 +319,8 @@ static const struct {
 	[QUERY_SPANS] = {select_spans, span_row},
 	[QUERY_OBJECTS] = {select_objects, object_row},
 	[QUERY_DELIVERIES] = {select_deliveries, delivery_row},
+	[QUERY_DEAD_COUNT] = {select_dead_count, number_row},
+	[QUERY_ORGANIZATIONS] = {select_organizations, organization_row},
 };
 
 static void append_row(void *select, const void *row)
@@ -306,7 +337,7 @@ json_t *sql_query(const struct sql_reader *r, const struct query *q)
 	s.query = q;
 	s.list = json_array();
 	queries[q->kind].build(&s, q);
-	if (q->kind != QUERY_PERSON)
+	if (q->kind != QUERY_PERSON && q->kind != QUERY_ORGANIZATIONS)
 		ADD(&s, " LIMIT $%d", INT(&s, q->limit));
 	if (select_run(&s, append_row) == 0)
 		return s.list;

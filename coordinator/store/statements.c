@@ -43,6 +43,21 @@ static const char of_backend[] = "";
 	"$3, $4), $5, $6), $7, $8) WHERE strpos(" column ", $1) + strpos(" column ", $3) + " \
 	"strpos(" column ", $5) + strpos(" column ", $7) > 0"
 
+/* The organization $1 in a document, and with its channels' prefix. Documents are written without blanks. */
+#define OWNER(name) "'\"organization\":\"' || " name "::text || '\"'"
+#define CHANNEL(name) "'\"channel\":\"' || " name "::text || '/'"
+#define RENAMED "replace(document, " OWNER("$1") ", " OWNER("$3") ")"
+#define NAMES_OWNER "strpos(document, " OWNER("$1") ") + strpos(document, " CHANNEL("$1") ") > 0"
+#define OWN_CHANNEL "substr(channel, 1, length($1::text) + 1) = $1::text || '/'"
+
+/* The newest event is emptied instead of deleted, since the next number follows from it. */
+#define DELETE_EVENTS(where) \
+	"DELETE FROM message WHERE state IN (0, 1, 2, 3) " \
+	"AND sequence IN (SELECT sequence FROM event WHERE " where ")", \
+	"DELETE FROM event WHERE " where " AND sequence < (SELECT max(sequence) FROM event)", \
+	"UPDATE event SET type = '', document = '{}' WHERE " where
+#define SOME_ALERTS "(SELECT id FROM alert WHERE organization = $1 ORDER BY id LIMIT 200)"
+
 static const struct {
 	const char *sql[OP_STATEMENTS_MAX];
 	struct parameter parameter[SQL_ARGS_MAX];
@@ -120,6 +135,29 @@ static const struct {
 		{"UPDATE span SET alert_case = $2 "
 		 "WHERE monitor = $1 AND to_wall_s IS NULL AND alert_case IS NULL"},
 		{ID(span.monitor), TEXT(span.alert_case)}},
+	[OP_RENAME] = {
+		{"UPDATE event SET document = " RENAMED " WHERE alert IN "
+		 "(SELECT id FROM alert WHERE organization = $1 AND opened_wall_ms <= $2)",
+		 "UPDATE event SET document = replace(" RENAMED ", " CHANNEL("$1") ", "
+		 CHANNEL("$3") ") WHERE alert = $4 AND wall_ms <= $2 AND " NAMES_OWNER,
+		 "UPDATE alert SET organization = $3::text, document = " RENAMED
+		 " WHERE organization = $1 AND opened_wall_ms <= $2",
+		 "UPDATE audit SET organization = $3::text, document = " RENAMED
+		 " WHERE organization = $1 AND wall_ms <= $2",
+		 "UPDATE message SET channel = $3::text || substr(channel, length($1::text) + 1) "
+		 "WHERE " OWN_CHANNEL " AND created_wall_ms <= $2"},
+		{TEXT(organization.name), INT(organization.until_wall_ms), TEXT(organization.to),
+		 ID(organization.no_alert)}},
+	[OP_PURGE_RECORDS] = {
+		{DELETE_EVENTS("alert IN " SOME_ALERTS),
+		 "DELETE FROM alert WHERE id IN " SOME_ALERTS,
+		 "DELETE FROM audit WHERE number IN "
+		 "(SELECT number FROM audit WHERE organization = $1 ORDER BY number LIMIT 500)"},
+		{TEXT(organization.name)}},
+	[OP_PURGE_CHANNELS] = {
+		{DELETE_EVENTS("alert = $2 AND " NAMES_OWNER), "DELETE FROM message WHERE " OWN_CHANNEL},
+		{TEXT(organization.name), ID(organization.no_alert)}},
+	[OP_PURGE_LEDGER] = {{"DELETE FROM span WHERE monitor = $1"}, {ID(span.monitor)}},
 	[OP_BEAT] = {{of_backend}, {INT(span.from_wall_s)}},
 	[OP_SPANS_END] = {{of_backend}, {{P_END, 0}}},
 };

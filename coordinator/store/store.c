@@ -375,6 +375,16 @@ void store_query_person(
 	worker_ask(store->worker, q);
 }
 
+void store_query_dead_count(struct store *store, store_list_fn done, void *arg)
+{
+	worker_ask(store->worker, query_new(QUERY_DEAD_COUNT, 1, done, arg));
+}
+
+void store_query_organizations(struct store *store, store_list_fn done, void *arg)
+{
+	worker_ask(store->worker, query_new(QUERY_ORGANIZATIONS, 1, done, arg));
+}
+
 void store_query_objects(struct store *store, enum store_kind kind, const struct id *after,
 	int limit, store_list_fn done, void *arg)
 {

@@ -47,6 +47,7 @@ enum store_kind {
 	STORE_LINK,     /* an address with a secret, see registry/links.h */
 	STORE_INCIDENT, /* a problem of the coordinator that was announced and has not ended */
 	STORE_NOTIFIED, /* of an open or hushed alert: who has got what; has the alert's id */
+	STORE_FORMER_ORGANIZATION, /* see registry/past.h */
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };
@@ -143,6 +144,7 @@ int64_t store_count_dead(struct store *store);
 /* ---- writing. A batch is one transaction. Documents are borrowed during the call. */
 struct store_batch *store_batch_new(struct store *store);
 void store_batch_free(struct store_batch *b); /* of one that is not submitted */
+bool store_batch_is_empty(const struct store_batch *b);
 void store_put(struct store_batch *b, enum store_kind kind, const struct id *id, const char *name,
 	const json_t *document);
 void store_remove(struct store_batch *b, enum store_kind kind, const struct id *id);
@@ -177,6 +179,17 @@ void store_rename_person(struct store_batch *b, const char *person, const char *
 /* Of ORGANIZATION, entries of the audit log from before WALL_MS are removed, and so are comments and the names of people from
  * alerts that opened before and are closed. */
 void store_expire_people(struct store_batch *b, const char *organization, int64_t wall_ms);
+
+/* The alerts, events, messages and audit entries of the organization FROM that began until UNTIL_WALL_MS become those of TO. */
+void store_rename_organization(
+	struct store_batch *b, const char *from, const char *to, int64_t until_wall_ms);
+/* Deletes some hundred audit entries and alerts of ORGANIZATION, with their events and messages. */
+void store_purge_records(struct store_batch *b, const char *organization);
+/* Deletes the messages of its channels, and its events that are about no alert. */
+void store_purge_channels(struct store_batch *b, const char *organization);
+void store_purge_ledger(struct store_batch *b, const struct id *monitor);
+/* Deletes the raw results and the history of MONITOR. B is a batch of results. */
+void store_purge_results(struct store_batch *b, const struct id *monitor);
 
 struct store_result {
 	struct id probe, boot, monitor;
@@ -259,6 +272,11 @@ void store_query_dead(
  * the newest first; at most LIMIT of each. */
 void store_query_person(
 	struct store *store, const char *person, int limit, store_list_fn done, void *arg);
+/* Responds with the number of dead messages, in a list of one. */
+void store_query_dead_count(struct store *store, store_list_fn done, void *arg);
+/* Responds with the organizations that have alerts or audit entries, and then with the removals of organizations in the audit log,
+ * oldest first: [{"organization", "removed_wall_ms" (0 in the first part), "later": 1 if that name has a later entry}]. */
+void store_query_organizations(struct store *store, store_list_fn done, void *arg);
 struct audit_filter {
 	const char *scope; /* as in alert_filter */
 	struct id object;  /* zero: any */

@@ -31,9 +31,15 @@ void store_batch_free(struct store_batch *b)
 	free(b);
 }
 
+bool store_batch_is_empty(const struct store_batch *b)
+{
+	return b->n_ops == 0;
+}
+
 static struct op *batch_add(struct store_batch *b, enum op_kind kind)
 {
-	enum queue_kind queue = kind == OP_RESULT ? QUEUE_RESULTS : QUEUE_STATE;
+	enum queue_kind queue =
+		kind == OP_RESULT || kind == OP_PURGE_RESULTS ? QUEUE_RESULTS : QUEUE_STATE;
 	ensure(b->n_ops == 0 || b->queue == queue); /* results or state, not both */
 	b->queue = queue;
 	if (b->n_ops == b->room_ops) {
@@ -178,6 +184,41 @@ void store_expire_people(struct store_batch *b, const char *organization, int64_
 	struct op *op = batch_add(b, OP_EXPIRE);
 	op->u.audit.organization = op_text(op, organization);
 	op->u.audit.wall_ms = wall_ms;
+}
+
+static struct op *add_organization(struct store_batch *b, enum op_kind kind, const char *name)
+{
+	struct op *op = batch_add(b, kind);
+	op->u.organization.name = op_text(op, name);
+	return op;
+}
+
+void store_rename_organization(
+	struct store_batch *b, const char *from, const char *to, int64_t until_wall_ms)
+{
+	struct op *op = add_organization(b, OP_RENAME, from);
+	op->u.organization.to = op_text(op, to);
+	op->u.organization.until_wall_ms = until_wall_ms;
+}
+
+void store_purge_records(struct store_batch *b, const char *organization)
+{
+	(void)add_organization(b, OP_PURGE_RECORDS, organization);
+}
+
+void store_purge_channels(struct store_batch *b, const char *organization)
+{
+	(void)add_organization(b, OP_PURGE_CHANNELS, organization);
+}
+
+void store_purge_ledger(struct store_batch *b, const struct id *monitor)
+{
+	batch_add(b, OP_PURGE_LEDGER)->u.span.monitor = *monitor;
+}
+
+void store_purge_results(struct store_batch *b, const struct id *monitor)
+{
+	batch_add(b, OP_PURGE_RESULTS)->u.result.monitor = *monitor;
 }
 
 static void add_span(struct store_batch *b, enum op_kind kind, const struct store_span *span)

@@ -66,6 +66,15 @@ struct id id_new(void)
 	return id;
 }
 
+int64_t id_wall_ms(const struct id *id)
+{
+	int64_t wall_ms = 0;
+
+	for (int i = 0; i < 6; i++)
+		wall_ms = wall_ms << 8 | id->byte[i];
+	return wall_ms;
+}
+
 void rand_hex(char *out, size_t size_bytes)
 {
 	for (size_t i = 0; i < size_bytes; i++) {

@@ -13,6 +13,8 @@ void rand_bytes(void *out, size_t size_bytes);
 uint64_t rand_below(uint64_t limit); /* 0 … limit-1, all equally likely */
 /* Returns a new UUIDv7 with the present time. The ids of one process are strictly increasing. */
 struct id id_new(void);
+/* When id_new() made ID. */
+int64_t id_wall_ms(const struct id *id);
 /* Writes SIZE_BYTES random bytes in lower-case hexadecimal. OUT has room for 2*SIZE_BYTES+1. */
 void rand_hex(char *out, size_t size_bytes);
 /* Compares in constant time. */

@@ -167,11 +167,13 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	"INSERT INTO beat VALUES(1, 0);"
 #define STATE_7 STATE_6 "CREATE INDEX event_alert ON event(alert, sequence);"
 #define STATE_8 STATE_7 "CREATE INDEX message_bundle ON message(bundle) WHERE bundle IS NOT NULL;"
-#define STATE_10                                                                                   \
-	STATE_8 "ALTER TABLE alert ADD COLUMN organization TEXT;"                                  \
-		"UPDATE alert SET organization = 'acme';"                                          \
-		"CREATE INDEX alert_organization ON alert(organization, id);"                      \
-		"CREATE INDEX audit_organization ON audit(organization, number);"
+#define STATE_10                                                                                     \
+	STATE_8 "ALTER TABLE alert ADD COLUMN organization TEXT;"                                    \
+		"UPDATE alert SET organization = 'acme';"                                            \
+		"CREATE INDEX alert_organization ON alert(organization, id);"                        \
+		"CREATE INDEX audit_organization ON audit(organization, number);"                    \
+		"CREATE INDEX audit_removal ON audit(number) WHERE instr(substr(document, 1, 100), " \
+		"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;"
 static const char *const old_state[] = {
 	STATE_1,
 	STATE_2,

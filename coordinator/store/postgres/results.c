@@ -144,6 +144,20 @@ static void put_result(struct buf *b, int64_t hour, int64_t source, const struct
 	copy_text(b, r->document, strlen(r->document));
 }
 
+/* This is a transaction of its own, which may be repeated. */
+static int purge(struct postgres_store *s, const struct id *monitor, char why[WHY_SIZE])
+{
+	struct pg_args args = {0};
+
+	(void)pg_add_id(&args, monitor);
+	return pg_ask(&s->writer[QUEUE_RESULTS],
+		       "WITH results AS (DELETE FROM result WHERE monitor = $1), "
+		       "packs AS (DELETE FROM pack WHERE monitor = $1) DELETE FROM rollup WHERE monitor = $1",
+		       &args, NULL, NULL, why) == PG_DONE
+		       ? 0
+		       : -1;
+}
+
 static int put_batches(struct postgres_store *s, struct buf *b, int64_t hour,
 	const struct store_batch *first, char why[WHY_SIZE])
 {
@@ -153,9 +167,12 @@ static int put_batches(struct postgres_store *s, struct buf *b, int64_t hour,
 	for (; first; first = first->next)
 		for (size_t i = 0; i < first->n_ops; i++) {
 			const struct store_result *r = &first->ops[i].u.result;
-			if (number_source(s, r, &source, why) == -1)
+			bool purges = first->ops[i].kind == OP_PURGE_RESULTS;
+			if ((purges ? purge(s, &r->monitor, why)
+				    : number_source(s, r, &source, why)) == -1)
 				return -1;
-			put_result(b, hour, source, r);
+			if (!purges)
+				put_result(b, hour, source, r);
 		}
 	copy_end(b);
 	return 0;

@@ -165,8 +165,10 @@ static const char *const steps[] = {
 	"new, epoch = epoch + 1, since = now() WHERE id = number AND epoch = seen; END IF; IF NOT "
 	"FOUND THEN  RAISE EXCEPTION 'another coordinator was faster'; END IF; END $$;",
 
-	/* 7: the audit log of an organization is found without reading that of the others. */
-	"CREATE INDEX audit_organization ON audit(organization, number);",
+	/* 7: the audit log of an organization is found without reading that of the others, and so are the removals of organizations. */
+	"CREATE INDEX audit_organization ON audit(organization, number);"
+	"CREATE INDEX audit_removal ON audit(number) WHERE strpos(substr(document, 1, 100), "
+	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
 };
 
 /*

@@ -124,6 +124,33 @@ static bool prune_results(struct sqlite_store *s, const struct retention *keep, 
 	return false;
 }
 
+#define MONITOR "(SELECT id FROM ident WHERE key = ?1)"
+#define ROLLUPS "FROM rollup WHERE series IN (SELECT id FROM series WHERE monitor = ?1)"
+
+int sqlite_purge_results(sqlite3 *db, const struct id *monitor)
+{
+	static const char *const sql[] = {
+		"DELETE FROM result WHERE id IN " SQLITE_RESULTS_OF(MONITOR,
+			"(SELECT min(id) - 1 FROM result)", "(SELECT max(id) FROM result)", ""),
+		"DELETE FROM pack WHERE monitor = " MONITOR,
+		"UPDATE roll SET bytes = bytes - "
+		"(SELECT coalesce(sum((?2 + length(counts)) * 4 / 3), 0) " ROLLUPS ")",
+		"DELETE " ROLLUPS, "DELETE FROM series WHERE monitor = ?1"};
+	int rc = SQLITE_OK;
+
+	for (size_t i = 0; rc == SQLITE_OK && i < ARRAY_LEN(sql); i++) {
+		sqlite3_stmt *stmt = NULL;
+		rc = sqlite3_prepare_v2(db, sql[i], -1, &stmt, NULL);
+		if (rc == SQLITE_OK) {
+			(void)sqlite3_bind_blob(stmt, 1, monitor, sizeof(*monitor), SQLITE_STATIC);
+			(void)sqlite3_bind_int(stmt, 2, ROLLUP_ROW_BYTES);
+			rc = sqlite_finish(stmt);
+		}
+		sqlite3_finalize(stmt);
+	}
+	return rc;
+}
+
 bool sqlite_prune(
 	void *backend, enum queue_kind queue, const struct retention *keep, int64_t now_wall_ms)
 {

@@ -18,7 +18,6 @@
 #define PACK_ROWS      1000 /* in one pack */
 #define SERIES_AT_ONCE 1000
 #define HOURS_KEPT     (400 * 24)
-#define ROW_BYTES      14 /* of a roll-up, besides its counts */
 #define COLUMNS                                                                                    \
 	"SELECT id, source, sequence, started_wall_ms, verdict, reason, late, document, monitor "  \
 	"FROM result "
@@ -189,7 +188,7 @@ static int take_rows(struct sqlite_store *s, struct bin **bins, sqlite3_stmt *ro
 /* About the room that a roll-up takes: its row, and the part of a page that stays empty. */
 static int64_t room_of(size_t counts_bytes)
 {
-	return (ROW_BYTES + (int64_t)counts_bytes) * 4 / 3;
+	return (ROLLUP_ROW_BYTES + (int64_t)counts_bytes) * 4 / 3;
 }
 
 /* A stored roll-up that is damaged begins anew. */
@@ -360,7 +359,8 @@ static void forget_old_hours(struct sqlite_store *s, int64_t now_wall_ms)
 	s->series_tidied += SERIES_AT_ONCE;
 	if (s->series_tidied >= sqlite_number(db, "SELECT max(id) FROM series"))
 		s->series_tidied = 0;
-	snprintf(sql, sizeof(sql), "SELECT sum((%d + length(counts)) * 4 / 3) %s", ROW_BYTES, old);
+	snprintf(sql, sizeof(sql), "SELECT sum((%d + length(counts)) * 4 / 3) %s", ROLLUP_ROW_BYTES,
+		old);
 	int64_t bytes = sqlite_number(db, sql);
 	if (bytes == 0 || sqlite_run(db, "BEGIN IMMEDIATE") != SQLITE_OK)
 		return;

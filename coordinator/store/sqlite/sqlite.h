@@ -34,7 +34,8 @@ MUST_CHECK int sqlite_migrate(sqlite3 *db, const struct sqlite_schema *schema, c
  * An index divides results into blocks by their numbers. Results of all monitors come at once, so in an index by monitor
  * alone each of them would change another page.
  */
-#define RESULT_BLOCK "65536"
+#define ROLLUP_ROW_BYTES 14 /* besides its counts */
+#define RESULT_BLOCK     "65536"
 #define SQLITE_RESULTS_OF(monitor, after, until, more)                                             \
 	"(WITH RECURSIVE block(n) AS (SELECT " after " / " RESULT_BLOCK                            \
 	" UNION ALL SELECT n + 1 FROM block WHERE n < " until " / " RESULT_BLOCK                   \
@@ -129,6 +130,8 @@ MUST_CHECK int sqlite_number_of_monitor(
 void sqlite_forget_numbers(struct sqlite_store *s);
 
 /* ---- retention.c */
+/* Deletes the results, packs and roll-ups of MONITOR, within the caller's transaction. */
+MUST_CHECK int sqlite_purge_results(sqlite3 *db, const struct id *monitor);
 bool sqlite_prune(
 	void *backend, enum queue_kind queue, const struct retention *keep, int64_t now_wall_ms);
 /* Removes rows of other tables that belong to no result any more. */

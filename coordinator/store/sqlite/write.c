@@ -57,6 +57,8 @@ static int apply_result(struct sqlite_store *s, const struct op *op)
 {
 	const struct store_result *r = &op->u.result;
 	int64_t source = 0, monitor = 0;
+	if (op->kind == OP_PURGE_RESULTS)
+		return sqlite_purge_results(s->db[QUEUE_RESULTS], &r->monitor);
 	int rc = sqlite_number_of_source(s, &r->probe, &r->boot, &source);
 	if (rc == SQLITE_OK)
 		rc = sqlite_number_of_monitor(s, &r->monitor, &monitor);
