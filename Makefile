@@ -114,14 +114,19 @@ check:
 # ---- installing
 MAN_PAGES := $(wildcard docs/man/*.[1-8])
 man_path   = $(DESTDIR)$(PREFIX)/share/man/man$(subst .,,$(suffix $(1)))/$(notdir $(1))
+ZSH_COMPLETIONS ?= share/zsh/site-functions
+completion_bash := share/bash-completion/completions/quorate
+completion_zsh  := $(ZSH_COMPLETIONS)/_quorate
+completion_fish := share/fish/vendor_completions.d/quorate.fish
 
 install: all
+	$(foreach sh,bash zsh fish,install -D -m 644 packaging/completion/quorate.$(sh) $(DESTDIR)$(PREFIX)/$(completion_$(sh)) &&) true
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/bin $(addprefix $(BUILD)/,$(PROGRAMS))
 	install -D -m 755 -t $(DESTDIR)$(PREFIX)/libexec/quorate cli/discover/discover-aws
 	$(foreach page,$(MAN_PAGES),install -D -m 644 $(page) $(call man_path,$(page)) &&) true
 
 uninstall:
-	rm -f $(addprefix $(DESTDIR)$(PREFIX)/,$(PROGRAMS:%=bin/%) libexec/quorate/discover-aws)
+	rm -f $(addprefix $(DESTDIR)$(PREFIX)/,$(PROGRAMS:%=bin/%) libexec/quorate/discover-aws $(completion_bash) $(completion_zsh) $(completion_fish))
 	rm -f $(foreach page,$(MAN_PAGES),$(call man_path,$(page)))
 	[ ! -d $(DESTDIR)$(PREFIX)/libexec/quorate ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(PREFIX)/libexec/quorate
 

@@ -25,6 +25,8 @@ const struct cli_option global_options[] = {
 		"sha256//..., from 'quorate door show'; default: QUORATE_PIN"},
 	{"ca", 0, "FILE",
 		"trust only the CA certificates in FILE; default: QUORATE_CA, else the system's"},
+	{"watch", 0, "[N]",
+		"of a list: repeat it every N seconds (default: 2), and show each change"},
 	{"help", 'h', NULL, "show help and exit"},
 	{"version", 0, NULL, "show the version and exit"},
 	{0},
@@ -63,7 +65,9 @@ const struct noun cli_nouns[] = {
 	{"secret", "Credentials for monitors and channels", NULL},
 	{"audit", "The audit log", NULL},
 	{"person", "Export or erase personal data", NULL},
-	{"help", "Help for a command", "Other"},
+	{"completion", "Shell completion for bash, zsh and fish", "Other"},
+	{"version", "Versions of this program and of the coordinator", NULL},
+	{"help", "Help for a command", NULL},
 	{0},
 };
 
@@ -102,6 +106,7 @@ static const struct command *const tables[] = {
 	secret_commands,
 	key_commands,
 	help_commands,
+	completion_commands,
 };
 
 const struct command *cli_commands(void)

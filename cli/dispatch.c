@@ -52,7 +52,7 @@ int cli_unknown_word(struct cli *cli, const char *noun, const char *word)
 	if (near)
 		return cli_usage(cli, "unknown command '%s%s%s'; did you mean '%s%s%s'?", noun,
 			space, word, noun, space, near);
-	return cli_usage(cli, "unknown command '%s%s%s'; 'quorate help%s%s' lists what there is",
+	return cli_usage(cli, "unknown command '%s%s%s'; 'quorate help%s%s' lists the commands",
 		noun, space, word, space, noun);
 }
 
@@ -88,71 +88,96 @@ static int print_version(struct cli *cli)
 	return CLI_OK;
 }
 
-static int run(struct cli *cli, struct args *args)
+int cli_run(struct cli *cli)
 {
-	const struct command *command = cli->command;
-	int status = cli_check_repeated(cli, args);
+	const struct command *c = cli->command;
+	int status = c->run ? c->run(cli, cli->args) : plain_run(cli, c, cli->args);
 
-	if (status == CLI_OK)
-		status = take_output(cli, args);
-	if (status != CLI_OK)
-		return status;
-	status = command->run ? command->run(cli, args) : plain_run(cli, command, args);
 	client_close(cli->client);
+	cli->client = NULL;
 	if ((status == CLI_OK || status == CLI_DOWN) && cli_check_unused(cli) != CLI_OK)
 		return CLI_USAGE;
 	return status;
 }
 
-static int run_command(struct cli *cli, const struct command *command, struct args *args, int argc,
-	char *const *argv)
+/* Prints PROBLEM and one line of usage. */
+static int refuse_line(struct cli *cli, const char *problem)
 {
-	char name[64];
-	const char *why;
+	const struct command *c = cli->command;
 
-	snprintf(name, sizeof(name), "%s%s%s", command->noun, command->verb ? " " : "",
-		command->verb ? command->verb : "");
+	cli_usage(cli, "%s%s%s: %s", c->noun, c->verb ? " " : "", c->verb ? c->verb : "", problem);
+	help_usage(cli->err, c);
+	fputs("; see --help\n", cli->err);
+	return CLI_USAGE;
+}
+
+static int run_command(struct cli *cli, struct args *args, int argc, char *const *argv)
+{
+	const struct command *command = cli->command;
+	const char *why;
+	int status;
+
 	/* The options of a check, which people know from other programs under other names. */
 	if (command->options == monitor_add_options) {
 		cli->habits =
 			habits_new(HABITS_OF_ADD, command->options, global_options, argc, argv);
 		if ((why = habits_problem(cli->habits)))
-			return cli_usage(cli, "%s: %s", name, why);
+			return refuse_line(cli, why);
 		argv = habits_words(cli->habits, &argc);
 	}
 	if (args_parse(args, command->options, global_options, argc, argv, false, &why) == -1)
-		return cli_usage(
-			cli, "%s: %s; 'quorate %s --help' shows what it takes", name, why, name);
+		return refuse_line(cli, why);
 	if (args_has(args, "help")) {
-		help_command(cli->out, command);
+		help_command(cli->out, command, args);
 		return CLI_OK;
 	}
 	if (args_has(args, "version"))
 		return print_version(cli);
-	if (args->n_operands < command->min_operands || args->n_operands > command->max_operands) {
-		bool missing = args->n_operands < command->min_operands;
-		cli_usage(cli,
-			missing ? "%s: something is missing" : "%s: more words than it takes",
-			name);
-		help_command(cli->err, command);
-		return CLI_USAGE;
-	}
-	cli->command = command;
-	return run(cli, args);
+	if (args->n_operands < command->min_operands)
+		return refuse_line(cli, "an argument is missing");
+	if (args->n_operands > command->max_operands)
+		return refuse_line(cli, "too many arguments");
+	if ((status = cli_check_repeated(cli, args)) != CLI_OK ||
+		(status = take_output(cli, args)) != CLI_OK)
+		return status;
+	return args_has(args, "watch") ? watch_run(cli) : cli_run(cli);
 }
 
-/* Prints help for a noun without a valid verb, or says what is wrong with the verb. */
+/* Prints the help of a noun without a valid verb, or what is wrong with the verb. */
 static int explain_noun(struct cli *cli, const char *noun, const char *verb)
 {
-	if (verb && (strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0)) {
+	const char *separator = " ";
+
+	if (verb)
+		return cli_unknown_word(cli, noun, verb);
+	if (args_has(cli->args, "help")) {
 		help_noun(cli->out, noun);
 		return CLI_OK;
 	}
-	if (verb && verb[0] != '-')
-		return cli_unknown_word(cli, noun, verb);
-	cli_usage(cli, "%s: what should be done with it?", noun);
-	help_noun(cli->err, noun);
+	cli_usage(cli, "%s: a command is missing", noun);
+	fprintf(cli->err, "usage: quorate %s", noun);
+	for (const struct command *c = cli_commands(); c->noun; c++)
+		if (strcmp(c->noun, noun) == 0) {
+			fprintf(cli->err, "%s%s", separator, c->verb);
+			separator = "|";
+		}
+	fputs("; see --help\n", cli->err);
 	return CLI_USAGE;
+}
+
+/* Reads global options from ARGV[*AT] on, up to the next word of the command's name. */
+static int read_globals(struct cli *cli, struct args *args, int argc, char *const *argv, int *at)
+{
+	const char *why;
+	int read = args_parse(args, NULL, global_options, argc - *at, argv + *at, true, &why);
+
+	if (read == -1) {
+		cli_usage(cli, "%s", why);
+		fputs("usage: quorate [global options] COMMAND [options]; see --help\n", cli->err);
+		return CLI_USAGE;
+	}
+	*at += read;
+	return CLI_OK;
 }
 
 int cli_main(int argc, char *const *argv, FILE *out, FILE *err)
@@ -160,28 +185,28 @@ int cli_main(int argc, char *const *argv, FILE *out, FILE *err)
 	bool was_read[ARGS_MAX] = {false};
 	struct args args = {.was_read = was_read};
 	struct cli cli = {.out = out, .err = err, .args = &args};
-	const struct command *command;
-	const char *why;
-	int at = 1, read;
+	int at = 1;
 
-	read = args_parse(&args, NULL, global_options, argc - 1, argv + 1, true, &why);
-	if (read == -1)
-		return cli_usage(&cli, "%s; 'quorate --help' shows what there is", why);
-	at += read;
+	if (read_globals(&cli, &args, argc, argv, &at) != CLI_OK)
+		return CLI_USAGE;
 	if (args_has(&args, "version"))
 		return print_version(&cli);
 	if (at >= argc) {
 		help_all(args_has(&args, "help") ? out : err);
 		return args_has(&args, "help") ? CLI_OK : CLI_USAGE;
 	}
-	const char *noun = argv[at++], *verb = at < argc ? argv[at] : NULL;
+	const char *noun = argv[at++];
 	if (!cli_is_noun(noun))
 		return cli_unknown_word(&cli, NULL, noun);
-	command = cli_find_command(noun, verb);
-	if (!command)
-		return explain_noun(&cli, noun, verb);
-	at += command->verb != NULL;
-	int status = run_command(&cli, command, &args, argc - at, argv + at);
+	cli.command = cli_find_command(noun, NULL);
+	if (!cli.command) {
+		if (read_globals(&cli, &args, argc, argv, &at) != CLI_OK)
+			return CLI_USAGE;
+		const char *verb = at < argc ? argv[at++] : NULL;
+		if (!(cli.command = cli_find_command(noun, verb)))
+			return explain_noun(&cli, noun, verb);
+	}
+	int status = run_command(&cli, &args, argc - at, argv + at);
 	habits_free(cli.habits);
 	return status;
 }

@@ -1,88 +1,129 @@
 // SPDX-License-Identifier: MIT
-/* Prints the help, which is made from the table of commands. */
+/* Prints the help, which is generated from the table of commands. */
 #include "cli/commands/cli.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-static void print_usage(FILE *out, const struct command *c)
+#define COLUMNS 96
+
+static char *synopsis_of(const struct command *c)
 {
-	fprintf(out, "quorate %s%s%s", c->noun, c->verb ? " " : "", c->verb ? c->verb : "");
-	if (c->operands)
-		fprintf(out, " %s", c->operands);
-	if (c->options)
-		fputs(" [options]", out);
+	return mem_printf("%s%s%s%s%s", c->noun, c->verb ? " " : "", c->verb ? c->verb : "",
+		c->operands ? " " : "", c->operands ? c->operands : "");
 }
 
-static void print_line(FILE *out, const struct command *c)
+void help_usage(FILE *out, const struct command *c)
 {
-	char left[64];
+	char *synopsis = synopsis_of(c);
 
-	snprintf(left, sizeof(left), "%s%s%s%s%s", c->noun, c->verb ? " " : "",
-		c->verb ? c->verb : "", c->operands ? " " : "", c->operands ? c->operands : "");
-	fprintf(out, "  %-31s %s\n", left, c->summary);
+	fprintf(out, "usage: quorate %s%s", synopsis, c->options ? " [options]" : "");
+	free(synopsis);
 }
 
 void help_all(FILE *out)
 {
-	const char *before = "";
-
-	fputs("quorate: the command line of a quorate coordinator\n\nusage: quorate [options] "
-	      "COMMAND\n",
-		out);
-	for (const struct command *c = cli_commands(); c->noun; c++) {
-		if (strcmp(before, c->noun) != 0 && (c->verb || *before == '\0'))
-			fputc('\n', out);
-		print_line(out, c);
-		before = c->noun;
+	fputs("usage: quorate [options] COMMAND\n", out);
+	for (const struct noun *noun = cli_nouns; noun->name; noun++) {
+		if (noun->topic)
+			fprintf(out, "\n%s\n", noun->topic);
+		fprintf(out, "  %-13s %s\n", noun->name, noun->summary);
 	}
-	fputs("\noptions\n", out);
+	fputs("\nGlobal options\n", out);
 	args_help(out, global_options);
-	fputs("\n'quorate COMMAND --help' tells more; quorate(1) tells all.\n", out);
+	fputs("\nSee 'quorate COMMAND --help' and quorate(1).\n", out);
 }
 
 void help_noun(FILE *out, const char *noun)
 {
-	for (const struct command *c = cli_commands(); c->noun; c++)
-		if (strcmp(c->noun, noun) == 0)
-			print_line(out, c);
+	fprintf(out, "usage: quorate %s COMMAND\n\n", noun);
+	for (const struct command *c = cli_commands(); c->noun; c++) {
+		if (strcmp(c->noun, noun) != 0)
+			continue;
+		char *synopsis = synopsis_of(c);
+		fprintf(out, "  %-25s ", synopsis + strlen(noun) + 1);
+		text_print_wrapped(out, c->summary, COLUMNS - 28, 28);
+		fputc('\n', out);
+		free(synopsis);
+	}
+	fprintf(out, "\nSee 'quorate %s COMMAND --help'.\n", noun);
 }
 
-void help_command(FILE *out, const struct command *c)
+/* Indented lines are examples, which must stay in one piece. */
+static void print_details(FILE *out, const char *text)
 {
-	fputs("usage: ", out);
-	print_usage(out, c);
+	for (size_t n; *text; text += n + (text[n] == '\n')) {
+		n = strcspn(text, "\n");
+		char *line = mem_strndup(text, n);
+		if (*line == ' ')
+			fputs(line, out);
+		else
+			text_print_wrapped(out, line, COLUMNS, 0);
+		fputc('\n', out);
+		free(line);
+	}
+}
+
+void help_command(FILE *out, const struct command *c, const struct args *args)
+{
+	help_usage(out, c);
 	fprintf(out, "\n\n%s.\n", c->summary);
-	if (c->details)
-		fprintf(out, "\n%s\n", c->details);
-	if (c->options) {
-		fputs("\noptions\n", out);
+	if (c->details) {
+		fputc('\n', out);
+		print_details(out, c->details);
+	}
+	if (c->print_options) {
+		c->print_options(out, args);
+	} else if (c->options) {
+		fputs("\nOptions\n", out);
 		args_help(out, c->options);
 	}
-	fputs("\noptions of every command\n", out);
-	args_help(out, global_options);
+	fprintf(out, "\nSee 'quorate --help' for global options such as %s--output and --url.\n",
+		watch_accepts(c) ? "--watch, " : "");
 }
 
 static int command_help(struct cli *cli, const struct args *args)
 {
 	const char *noun = args->n_operands > 0 ? args->operand[0] : NULL;
 	const char *verb = args->n_operands > 1 ? args->operand[1] : NULL;
-	const struct command *command;
+	const struct command *command = noun ? cli_find_command(noun, verb) : NULL;
 
-	if (!noun) {
+	if (!noun)
 		help_all(cli->out);
-		return CLI_OK;
-	}
-	command = cli_find_command(noun, verb);
-	if (command) {
-		help_command(cli->out, command);
-		return CLI_OK;
-	}
-	if (!verb && cli_is_noun(noun)) {
+	else if (command)
+		help_command(cli->out, command, args);
+	else if (!cli_is_noun(noun))
+		return cli_unknown_word(cli, NULL, noun);
+	else if (verb)
+		return cli_unknown_word(cli, noun, verb);
+	else
 		help_noun(cli->out, noun);
-		return CLI_OK;
-	}
-	return verb && cli_is_noun(noun) ? cli_unknown_word(cli, noun, verb)
-					 : cli_unknown_word(cli, NULL, noun);
+	return CLI_OK;
+}
+
+static void print_versions(struct cli *cli, const json_t *versions)
+{
+	text_printf(cli->out, "client       %s\n", value_text(versions, "client", "?"));
+	if (value_text(versions, "coordinator", NULL))
+		text_printf(
+			cli->out, "coordinator  %s\n", value_text(versions, "coordinator", "?"));
+}
+
+static int command_version(struct cli *cli, const struct args *args UNUSED)
+{
+	struct client *client = cli_client(cli);
+	json_t *status = NULL, *versions;
+
+	if (!client || client_call(client, "GET", "/api/v1/status", NULL, &status) == -1)
+		cli_note(cli, "The version of the coordinator is unknown.");
+	versions = json_pack("{s:s, s:s?}", "client", QUORATE_VERSION, "coordinator",
+		value_text(status, "version", NULL));
+	cli_print(cli, versions, print_versions);
+	json_decref(versions);
+	json_decref(status);
+	return CLI_OK;
 }
 
 /* ---- the command line */
@@ -90,5 +131,8 @@ static int command_help(struct cli *cli, const struct args *args)
 const struct command help_commands[] = {
 	{"help", NULL, "[COMMAND]", 0, 2, .run = command_help,
 		.summary = "List all commands, or show the help of one"},
+	{"version", NULL, .run = command_version,
+		.summary = "Show the versions of this program and of the coordinator",
+		.details = "It succeeds even if the coordinator is unreachable."},
 	{0},
 };

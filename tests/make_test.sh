@@ -20,5 +20,6 @@ case $out in *"has no apt"*"libnanomsg-dev (pkg-config module nanomsg)"*) ;; *) 
 in_destination() { (cd "$root" && make -s -o all BUILD="$BUILD" DESTDIR="$dir/root" "$1"); }
 in_destination install
 [ -x "$dir/root/usr/local/bin/quorate-probe" ] && [ -s "$dir/root/usr/local/share/man/man5/quorate-monitors.5" ] || fail "install lacks files"
+[ -s "$dir/root/usr/local/share/zsh/site-functions/_quorate" ] || fail "install lacks the shell completion"
 in_destination uninstall
 [ -z "$(find "$dir/root" -type f)" ] || fail "uninstall left: $(find "$dir/root" -type f)"

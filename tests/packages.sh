@@ -50,6 +50,8 @@ contents() {
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-coordinator.conf
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-probe.conf
 -rwxr-xr-x root/root ./usr/libexec/quorate/discover-aws
+-rw-r--r-- root/root ./usr/share/bash-completion/completions/quorate
+-rw-r--r-- root/root ./usr/share/fish/vendor_completions.d/quorate.fish
 -rw-r--r-- root/root ./usr/share/man/man1/quorate.1.gz
 -rw-r--r-- root/root ./usr/share/man/man5/quorate-monitors.5.gz
 -rw-r--r-- root/root ./usr/share/man/man8/quorate-coordinator.8.gz
@@ -63,6 +65,7 @@ contents() {
 -rw-r--r-- root/root ./usr/share/quorate-probe/probe.yml
 -rw-r--r-- root/root ./usr/share/quorate-probe/proxy-password.conf
 -rw-r--r-- root/root ./usr/share/quorate-probe/raw-ping.conf
+-rw-r--r-- root/root ./usr/share/zsh/vendor-completions/_quorate
 EOF
 }
 

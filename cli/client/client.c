@@ -129,13 +129,24 @@ static struct curl_slist *prepare(struct client *c, const char *method, const ch
 	return headers;
 }
 
+/* The default URL was only a fallback for the local socket, so its error would mislead. */
+static bool say_denied(const struct client *c)
+{
+	if (c->denied)
+		client_say(c,
+			"no permission to use %s; run this command with sudo, or use 'quorate login'",
+			c->denied);
+	return c->denied != NULL;
+}
+
 static void say_why_not(struct client *c, CURLcode code)
 {
 	const char *curl_says = c->problem[0] ? c->problem : curl_easy_strerror(code);
 	long os_errno = 0;
 
 	curl_easy_getinfo(c->curl, CURLINFO_OS_ERRNO, &os_errno);
-	if (client_say_distrust(c, code, curl_says))
+	if (client_say_distrust(c, code, curl_says) ||
+		(code != CURLE_OPERATION_TIMEDOUT && code != CURLE_WRITE_ERROR && say_denied(c)))
 		return;
 	if (code == CURLE_COULDNT_CONNECT && c->socket && access(c->socket, F_OK) == -1 &&
 		errno == EACCES)
@@ -174,8 +185,10 @@ static int take_answer(struct client *c, long status, const struct buf *body, js
 	*answer = json_loadb(body->data, body->size_bytes, JSON_DECODE_ANY, &error);
 	if (*answer)
 		return (int)status;
-	client_say(c, "%s answered with status %ld and no JSON: is that a quorate coordinator?",
-		c->url, status);
+	if (!say_denied(c))
+		client_say(c,
+			"%s answered with status %ld and no JSON: is that a quorate coordinator?",
+			c->url, status);
 	return -1;
 }
 
@@ -224,7 +237,7 @@ static void say_unauthorized(const struct client *c)
 {
 	if (c->key)
 		client_say(c, "the coordinator does not know the key from %s", c->key_from);
-	else
+	else if (!say_denied(c))
 		client_say(c,
 			"a key is needed: 'quorate login' keeps one; or set QUORATE_API_KEY, or "
 			"name a file with --key-file or QUORATE_API_KEY_FILE; the first admin key "

@@ -17,12 +17,14 @@
 struct client {
 	CURL *curl;
 	FILE *err;
-	char *url;          /* as the user wrote it */
-	char *base;         /* what requests begin with */
-	char *socket;       /* unix socket; NULL: none */
-	char *key;          /* NULL: none found */
-	char *key_from;     /* for messages */
-	bool local;         /* unix socket or loopback: the key may be sent in the clear */
+	char *url;    /* as the user wrote it */
+	char *base;   /* what requests begin with */
+	char *socket; /* unix socket; NULL: none */
+	const char
+		*denied; /* the local socket that was skipped for lack of permission; NULL: none */
+	char *key;       /* NULL: none found */
+	char *key_from;  /* for messages */
+	bool local;      /* unix socket or loopback: the key may be sent in the clear */
 	struct login login; /* empty unless URL is the address that `quorate login` has saved */
 	char *pins;         /* of the keys that are believed, separated by ";"; NULL: any */
 	char *ca;           /* file of the authorities that are believed; NULL: the system's */

@@ -31,7 +31,7 @@ void client_say(const struct client *c, const char *format, ...)
 
 /* ---- where the coordinator is */
 
-static char *choose_url(const struct client *c, const char *url)
+static char *choose_url(struct client *c, const char *url)
 {
 	const char *env = getenv("QUORATE_URL");
 
@@ -41,9 +41,14 @@ static char *choose_url(const struct client *c, const char *url)
 		return mem_strdup(env);
 	if (c->login.url)
 		return mem_strdup(c->login.url);
-	for (size_t i = 0; i < ARRAY_LEN(default_sockets); i++)
-		if (access(default_sockets[i], R_OK | W_OK) == 0)
+	for (size_t i = 0; i < ARRAY_LEN(default_sockets); i++) {
+		if (access(default_sockets[i], R_OK | W_OK) == 0) {
+			c->denied = NULL;
 			return mem_printf("unix:%s", default_sockets[i]);
+		}
+		if (errno == EACCES && !c->denied)
+			c->denied = default_sockets[i];
+	}
 	return mem_strdup(default_url);
 }
 

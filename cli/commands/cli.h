@@ -46,6 +46,8 @@ struct command {
 	const struct cli_option *options; /* NULL: none */
 	const char *summary;
 	const char *details; /* more lines for --help; NULL: none */
+	/* Replaces the list of options in the help; may be NULL. */
+	void (*print_options)(FILE *out, const struct args *args);
 	int (*run)(struct cli *cli, const struct args *args); /* NULL: a plain command */
 
 	/* A plain command is one request, such as "DELETE /regions/%s", with its operand for "%s".
@@ -69,12 +71,12 @@ const struct command *cli_commands(void);
 extern const struct command alert_commands[], alert_people_commands[], apply_commands[],
 	audit_commands[], channel_commands[], coordinator_commands[], deadletter_commands[],
 	discover_commands[], door_commands[], explain_commands[], export_commands[],
-	follow_commands[], help_commands[], history_commands[], import_commands[], key_commands[],
-	login_commands[], maintenance_commands[], monitor_add_commands[], monitor_commands[],
-	objective_commands[], org_commands[], person_commands[], probe_commands[],
-	probe_show_commands[], receivers_commands[], region_commands[], rehearse_commands[],
-	report_commands[], route_commands[], secret_commands[], status_commands[],
-	status_page_commands[];
+	follow_commands[], completion_commands[], help_commands[], history_commands[],
+	import_commands[], key_commands[], login_commands[], maintenance_commands[],
+	monitor_add_commands[], monitor_commands[], objective_commands[], org_commands[],
+	person_commands[], probe_commands[], probe_show_commands[], receivers_commands[],
+	region_commands[], rehearse_commands[], report_commands[], route_commands[],
+	secret_commands[], status_commands[], status_page_commands[];
 extern const struct cli_option global_options[];
 
 /* Other words for a verb, for all nouns that have it. The help does not list them. */
@@ -103,13 +105,22 @@ int cli_check_repeated(struct cli *cli, struct args *args);
  * calls it earlier if it never returns, or to fail before it has done anything. */
 int cli_check_unused(struct cli *cli);
 
+/* Runs the command of CLI once. */
+int cli_run(struct cli *cli);
+
+/* ---- watch.c */
+bool watch_accepts(const struct command *command);
+int watch_run(struct cli *cli);
+
 /* ---- plain.c */
 int plain_run(struct cli *cli, const struct command *command, const struct args *args);
 
 /* ---- help.c */
 void help_all(FILE *out);
 void help_noun(FILE *out, const char *noun);
-void help_command(FILE *out, const struct command *command);
+void help_command(FILE *out, const struct command *command, const struct args *args);
+/* Prints the usage line without its newline. */
+void help_usage(FILE *out, const struct command *command);
 
 /* Reads --url and the other options of the connection. */
 struct client_options cli_connection(struct cli *cli);

@@ -453,8 +453,68 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
+/* The type of check that an option or a word of ARGS names, or -1. */
+static int named_kind(const struct args *args)
+{
+	int kind = -1;
+
+	for (int i = 0; i < args->n_given && kind == -1; i++)
+		kind = check_kind_find(args->given[i].option->name);
+	for (int i = 0; i < args->n_operands && kind == -1; i++)
+		kind = check_kind_find(args->operand[i]);
+	return kind;
+}
+
+static void print_options_of(FILE *out, int kind)
+{
+	struct cli_option *options = monitor_options_of(of_check, kind);
+	size_t n = 0;
+
+	for (const struct cli_option *o = options; o->name; o++)
+		if (!is_own(o->name))
+			options[n++] = *o;
+	options[n] = (struct cli_option){0};
+	fprintf(out, "\nOptions of --%s\n", check_kind_names[kind]);
+	args_help(out, options);
+	for (size_t m = 0; m < ARRAY_LEN(members); m++) {
+		const char *name = members[m].option,
+			   *same = monitor_options_name(of_check, members[m].path);
+		const struct cli_option *o =
+			args_find(monitor_add_options, NULL, name, strlen(name));
+		if (same && args_find(options, NULL, same, strlen(same)))
+			args_help(out, (struct cli_option[]){*o, {0}});
+	}
+	free(options);
+}
+
+/* There are too many options for one page, so those of checks are described by type. */
+static void print_options(FILE *out, const struct args *args)
+{
+	const struct cli_option *o = monitor_add_options;
+	int kind = named_kind(args), column = 0;
+
+	if (kind != -1) {
+		print_options_of(out, kind);
+		return;
+	}
+	fputs("\nOptions\n", out);
+	for (; !text_same(o->name, "header-secret"); o++) /* the first option of a check */
+		args_help(out, (struct cli_option[]){*o, {0}});
+	fputs("\nOptions of checks; 'quorate monitor add TYPE --help' describes those of one type\n ",
+		out);
+	for (; o->name; o++) {
+		if (column + (int)strlen(o->name) > 90) {
+			fputs("\n ", out);
+			column = 0;
+		}
+		column += fprintf(out, " --%s", o->name);
+	}
+	fputc('\n', out);
+}
+
 const struct command monitor_add_commands[] = {
-	{"monitor", "add", "NAME", 0, 1, .options = monitor_add_options, .run = command_monitor_add,
+	{"monitor", "add", "NAME", 0, 1, .options = monitor_add_options,
+		.print_options = print_options, .run = command_monitor_add,
 		.summary = "Create a monitor",
 		.details =
 			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval "

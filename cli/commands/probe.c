@@ -46,6 +46,7 @@ static int print_join(struct cli *cli, const json_t *answer, const char *name, c
 {
 	int status = cli_print_secret(cli, value_text(answer, "join", NULL), save);
 
+	cli_print_warnings(cli, NULL, answer);
 	if (status != CLI_OK)
 		return status;
 	if (save)

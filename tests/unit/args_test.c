@@ -114,19 +114,26 @@ static void exit_statuses(void **state UNUSED)
 		const char *out, *err;
 	} cases[] = {
 		{{NULL}, CLI_USAGE, "", "usage: quorate"},
-		{{"--help"}, CLI_OK, "alert follow", ""},
-		{{"help"}, CLI_OK, "alert follow", ""},
+		{{"--help"}, CLI_OK, "\nAlerting\n  alert ", ""},
+		{{"help"}, CLI_OK, "\nAlerting\n  alert ", ""},
 		{{"help", "apply"}, CLI_OK, "--dry-run", ""},
 		{{"help", "alert", "follow"}, CLI_OK, "--count", ""},
 		{{"help", "nothing"}, CLI_USAGE, "", "unknown command 'nothing'"},
 		{{"--version"}, CLI_OK, "quorate " QUORATE_VERSION, ""},
-		{{"alert"}, CLI_USAGE, "", "alert follow"},
-		{{"alert", "--help"}, CLI_OK, "alert follow", ""},
+		{{"alert"}, CLI_USAGE, "", "|follow"},
+		{{"alert", "--help"}, CLI_OK, "\n  follow ", ""},
+		{{"--help", "alert"}, CLI_OK, "\n  follow ", ""},
+		{{"alert", "-o", "xml", "list"}, CLI_USAGE, "", "accepted: table, json, yaml"},
+		{{"monitor", "add", "dns", "--help"}, CLI_OK, "--answers-exactly TEXT", ""},
+		{{"alert", "show", "a", "--watch"}, CLI_USAGE, "",
+			"--watch is accepted only by lists"},
+		{{"alert", "list", "--watch=0"}, CLI_USAGE, "", "--watch: '0'"},
+		{{"completion", "bash", "-o", "json"}, CLI_USAGE, "", "--output has no effect"},
 		{{"alert", "follow", "--help"}, CLI_OK, "--count", ""},
 		{{"alrt"}, CLI_USAGE, "", "did you mean 'alert'?"},
 		{{"alert", "lst"}, CLI_USAGE, "", "did you mean 'alert list'?"},
-		{{"alert", "show"}, CLI_USAGE, "", "something is missing"},
-		{{"alert", "show", "a", "b"}, CLI_USAGE, "", "more words"},
+		{{"alert", "show"}, CLI_USAGE, "", "an argument is missing"},
+		{{"alert", "show", "a", "b"}, CLI_USAGE, "", "too many arguments"},
 		{{"status", "-o", "xml"}, CLI_USAGE, "", "accepted: table, json"},
 		{{"status", "--nonsense"}, CLI_USAGE, "", "unknown option '--nonsense'"},
 		{{"probe", "add", "tokyo-1"}, CLI_USAGE, "", "--region is missing"},
@@ -148,6 +155,33 @@ static void exit_statuses(void **state UNUSED)
 				cases[i].status, r.out, r.err);
 		assert_contains(r.out, cases[i].out);
 		assert_contains(r.err, cases[i].err);
+		ran_free(&r);
+	}
+}
+
+static size_t count_lines(const char *text)
+{
+	size_t n = 0;
+
+	for (; *text; text++)
+		n += *text == '\n';
+	return n;
+}
+
+static void help_and_usage_errors_are_short(void **state UNUSED)
+{
+	struct ran r = run("--help");
+
+	assert_in_range(count_lines(r.out), 10, 80);
+	ran_free(&r);
+	for (const struct command *c = cli_commands(); c->noun; c++) {
+		r = run(c->noun, c->verb ? c->verb : "--help", "--help");
+		assert_in_range(count_lines(r.out), 3, 80);
+		ran_free(&r);
+		r = run(c->noun, c->verb ? c->verb : "--help", "--nonsense");
+		assert_int_equal(r.status, CLI_USAGE);
+		assert_int_equal(count_lines(r.err), 2);
+		assert_contains(r.err, "\nusage: quorate ");
 		ran_free(&r);
 	}
 }
@@ -220,6 +254,7 @@ int main(void)
 		cmocka_unit_test(wrong_words_are_named),
 		cmocka_unit_test(a_value_may_be_left_out),
 		cmocka_unit_test(exit_statuses),
+		cmocka_unit_test(help_and_usage_errors_are_short),
 		cmocka_unit_test(the_man_page_agrees),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

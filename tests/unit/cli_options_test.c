@@ -160,7 +160,9 @@ static void every_option_has_an_effect_or_is_reported(void **state UNUSED)
 		for (const struct cli_option *o = c->options; o && o->name; o++)
 			try_option(line, o);
 		for (const struct cli_option *o = global_options; o->name; o++)
-			try_option(line, o);
+			if (strcmp(o->name, "watch") != 0 ||
+				!watch_accepts(c)) /* it would not end */
+				try_option(line, o);
 		free(first);
 		free(again);
 		free(line);

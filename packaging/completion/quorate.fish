@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+command quorate completion fish | source
