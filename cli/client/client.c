@@ -192,10 +192,10 @@ static int take_answer(struct client *c, long status, const struct buf *body, js
 	return -1;
 }
 
-int client_request(
-	struct client *c, const char *method, const char *path, const json_t *body, json_t **answer)
+/* Performs the request that prepare() has set up. HEADERS is taken. */
+static int perform(
+	struct client *c, struct curl_slist *headers, const json_t *body, json_t **answer)
 {
-	struct curl_slist *headers = prepare(c, method, path);
 	char *text = NULL;
 	struct buf got;
 	long status = 0;
@@ -231,6 +231,28 @@ out:
 	free(text);
 	buf_clear(&got);
 	return result;
+}
+
+int client_request(
+	struct client *c, const char *method, const char *path, const json_t *body, json_t **answer)
+{
+	return perform(c, prepare(c, method, path), body, answer);
+}
+
+int client_replace(struct client *c, const char *path, const json_t *body, json_t **answer)
+{
+	struct curl_slist *headers;
+	struct curl_header *etag;
+	char *condition = NULL;
+
+	/* A proxy that compresses marks the tag as weak, and If-Match would never match that. */
+	if (curl_easy_header(c->curl, "ETag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK)
+		condition = mem_printf("If-Match: %s", etag->value + strcspn(etag->value, "\""));
+	headers = prepare(c, "PUT", path);
+	if (condition)
+		headers = curl_slist_append(headers, condition);
+	free(condition);
+	return perform(c, headers, body, answer);
 }
 
 static void say_unauthorized(const struct client *c)

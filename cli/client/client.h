@@ -55,6 +55,10 @@ MUST_CHECK int client_request(struct client *client, const char *method, const c
  * does, and is -1. */
 MUST_CHECK int client_call(struct client *client, const char *method, const char *path,
 	const json_t *body, json_t **answer);
+/* Like client_request() with PUT, directly after a GET of PATH. If that had an ETag, the
+ * coordinator responds with 412 when the object has changed since. */
+MUST_CHECK int client_replace(
+	struct client *client, const char *path, const json_t *body, json_t **answer);
 /* The coordinator's wall clock when it gave the last answer, to the second; -1: it did not say. */
 int64_t client_wall_ms(const struct client *client);
 /* Keeps address, key, and which certificate is believed, for later runs. 0, or -1 after saying what is wrong. */

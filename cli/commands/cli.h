@@ -51,7 +51,8 @@ struct command {
 	int (*run)(struct cli *cli, const struct args *args); /* NULL: a plain command */
 
 	/* A plain command is one request, such as "DELETE /regions/%s", with its operand for "%s".
-	 * One of the following shows the response; without any, it is printed as JSON. */
+	 * One of the following shows the response; without any, it is printed as JSON. In the commands
+	 * `set` and `edit`, it names the object for change_path(). */
 	const char *call;
 	const char *done; /* a message, with the operand for "%s" */
 	void (*print)(struct cli *cli, const json_t *response);
@@ -75,8 +76,8 @@ extern const struct command alert_commands[], alert_people_commands[], apply_com
 	import_commands[], key_commands[], login_commands[], maintenance_commands[],
 	monitor_add_commands[], monitor_commands[], objective_commands[], org_commands[],
 	person_commands[], probe_commands[], probe_show_commands[], receivers_commands[],
-	region_commands[], rehearse_commands[], report_commands[], route_commands[],
-	secret_commands[], status_commands[], status_page_commands[];
+	receivers_change_commands[], region_commands[], rehearse_commands[], report_commands[],
+	route_commands[], secret_commands[], status_commands[], status_page_commands[];
 extern const struct cli_option global_options[];
 
 /* Other words for a verb, for all nouns that have it. The help does not list them. */
@@ -171,6 +172,8 @@ ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t r
 	}
 /* The body of a request about monitors and a time, from the options. NULL: what is wrong was said. */
 json_t *cli_coverage(struct cli *cli, const struct args *args);
+/* The same for a command whose first operand names its object, and not a monitor. */
+json_t *cli_named_coverage(struct cli *cli, const struct args *args);
 /* For which monitors something is: "shop, blog; service checkout; label team=web; of acme". The caller frees it. */
 char *cli_coverage_words(const json_t *object);
 /* ---- print/deliveries.c */

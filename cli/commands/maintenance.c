@@ -83,6 +83,16 @@ json_t *cli_coverage(struct cli *cli, const struct args *args)
 	return body;
 }
 
+json_t *cli_named_coverage(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_coverage(cli, args), *monitors = json_object_get(body, "monitors");
+
+	json_array_remove(monitors, 0);
+	if (json_array_size(monitors) == 0)
+		json_object_del(body, "monitors");
+	return body;
+}
+
 /* ---- a maintenance in words */
 
 static char *joined(const json_t *list, const char *prefix)

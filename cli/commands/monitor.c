@@ -306,7 +306,7 @@ const struct command monitor_commands[] = {
 	{"monitor", "heartbeat", "MONITOR", 1, 1, .options = monitor_heartbeat_options,
 		.run = command_monitor_heartbeat,
 		.summary = "Show the job status and the report URL of a heartbeat monitor",
-		.details = "The job reports with requests to the address, or a script does it:\n"
+		.details = "The job sends requests to the URL, or runs under a generated script:\n"
 			   "  curl -fsS -m 10 --retry 5 ADDRESS/start\n"
 			   "  curl -fsS -m 10 --retry 5 ADDRESS/$?\n"
 			   "  quorate monitor heartbeat 'nightly backup' --script >report-backup"},

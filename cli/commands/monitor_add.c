@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* quorate monitor add: makes the object for the API from the options. A table says which option
+/* quorate monitor add and set: makes the object for the API from the options. A table says which option
  * sets which member. */
-#include "cli/commands/cli.h"
+#include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
@@ -51,6 +51,7 @@ static const struct cli_option own_options[] = {
 /* All options: one for each type of check (--http URL), those above, and the options of a check
  * whose names are still free. monitor_add_prepare() fills the array. */
 struct cli_option monitor_add_options[OPTIONS_MAX];
+static struct cli_option set_options[OPTIONS_MAX];
 static struct monitor_options *of_check;
 
 static bool is_own(const char *name)
@@ -61,6 +62,19 @@ static bool is_own(const char *name)
 		if (strcmp(own_options[i].name, name) == 0)
 			return true;
 	return false;
+}
+
+/* The options of `add` without --file. Since the monitor exists, --org selects it. */
+static void prepare_set_options(void)
+{
+	size_t n = 0;
+
+	set_options[n++] = (struct cli_option)CHANGE_UNSET;
+	set_options[n++] =
+		(struct cli_option){"org", 0, "ORG", "the organization that has the monitor"};
+	for (const struct cli_option *o = monitor_add_options; o->name; o++)
+		if (strcmp(o->name, "file") != 0 && strcmp(o->name, "org") != 0)
+			set_options[n++] = *o;
 }
 
 void monitor_add_prepare(void)
@@ -82,6 +96,7 @@ void monitor_add_prepare(void)
 		ensure(n + 1 < OPTIONS_MAX);
 		monitor_add_options[n++] = *o;
 	}
+	prepare_set_options();
 }
 
 enum form {
@@ -260,19 +275,6 @@ static int read_options(struct cli *cli, const struct args *args, json_t *monito
 	return status;
 }
 
-/* Maps are merged; lists and other values are replaced. */
-static void merge(json_t *object, json_t *changes)
-{
-	const char *name;
-	json_t *value;
-
-	json_object_foreach (changes, name, value)
-		if (json_is_object(value) && json_is_object(json_object_get(object, name)))
-			merge(json_object_get(object, name), value);
-		else
-			json_object_set_new(object, name, json_deep_copy(value));
-}
-
 static const char *target_of(const json_t *monitor)
 {
 	const char *target = NULL;
@@ -291,7 +293,7 @@ static void overlay(json_t *monitor, json_t *options)
 		for (int kind = 0; kind < CHECK_KIND_COUNT; kind++)
 			json_object_del(monitor, check_kind_names[kind]);
 	}
-	merge(monitor, options);
+	change_merge(monitor, options);
 }
 
 /* Prints a problem with the member PATH ("regions[0]" belongs to "regions") as one of the option
@@ -451,7 +453,43 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
+static int set_cb(struct cli *cli, json_t *monitor, void *options)
+{
+	int status = change_unset(cli, monitor);
+
+	overlay(monitor, options);
+	return status;
+}
+
+static int command_monitor_set(struct cli *cli, const struct args *args)
+{
+	struct problems rejected = {0};
+	json_t *options = json_object();
+	char *path = change_path(cli);
+	int status = read_options(cli, args, options);
+
+	json_object_del(options, "organization");
+	if (status == CLI_OK)
+		status = change_require(cli, options);
+	if (status == CLI_OK)
+		status = change_run(cli, &(struct change){.path = path,
+						 .apply = set_cb,
+						 .arg = options,
+						 .rejected = &rejected});
+	for (size_t i = 0; i < rejected.n; i++)
+		print_problem(cli, args, rejected.item[i].path, rejected.item[i].message);
+	json_decref(options);
+	free(path);
+	return status;
+}
+
 /* ---- the command line */
+
+static void print_set_options(FILE *out, const struct args *args UNUSED)
+{
+	fputs("\nOptions, besides those of 'quorate monitor add'\n", out);
+	args_help(out, (struct cli_option[]){set_options[0], set_options[1], {0}});
+}
 
 /* The type of check that an option or a word of ARGS names, or -1. */
 static int named_kind(const struct args *args)
@@ -528,5 +566,14 @@ const struct command monitor_add_commands[] = {
 			"'quorate secret set' and refer to it:\n"
 			"  quorate monitor add shop --http https://shop.example.com/ --header-secret "
 			"'Authorization: shop-token'"},
+	{"monitor", "set", "MONITOR", 1, 1, .options = set_options,
+		.print_options = print_set_options, .call = "PUT /monitors/%s",
+		.run = command_monitor_set, .summary = "Change settings of a monitor",
+		.details =
+			"  quorate monitor set shop --interval 30s --label team=web --unset memo\n\n"
+			"Only the given settings change. Labels and headers are merged by name; lists such "
+			"as regions are replaced. --name renames the monitor."},
+	{"monitor", "edit", "MONITOR", 1, 1, .call = "PUT /monitors/%s", .run = edit_run,
+		.summary = "Edit a monitor in your editor (VISUAL or EDITOR)"},
 	{0},
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate org: organizations, whose monitors are apart from each other. */
-#include "cli/commands/cli.h"
+#include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -122,29 +122,16 @@ static int command_org_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
+static int set_cb(struct cli *cli, json_t *organization, void *arg UNUSED)
+{
+	return read_options(cli, cli->args, organization) == -1 ? CLI_USAGE : CLI_OK;
+}
+
 static int command_org_set(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
-	json_t *body = NULL, *answer = NULL;
-	int status = CLI_FAILED;
+	int status = change_run(cli, &(struct change){.path = path, .apply = set_cb});
 
-	if (!client || client_call(client, "GET", path, NULL, &body) == -1)
-		goto out;
-	status = CLI_USAGE;
-	if (read_options(cli, args, body) == -1)
-		goto out;
-	status = CLI_FAILED;
-	if (client_call(client, "PUT", path, body, &answer) == -1)
-		goto out;
-	status = CLI_OK;
-	if (cli->json)
-		cli_print_json(cli, answer);
-	else
-		cli_note(cli, "Organization %s is changed.", args->operand[0]);
-out:
-	json_decref(answer);
-	json_decref(body);
 	free(path);
 	return status;
 }
@@ -277,6 +264,8 @@ const struct command org_commands[] = {
 	{"org", "set", "NAME", 1, 1, .options = org_options, .run = command_org_set,
 		.summary = "Change an organization, creating it if necessary",
 		.details = "An empty value removes a setting: --title ''."},
+	{"org", "edit", "NAME", 1, 1, .call = "PUT /organizations/%s", .run = edit_run,
+		.summary = "Edit an organization in your editor"},
 	{"org", "remove", "NAME", 1, 1, .options = remove_options, .run = command_org_remove,
 		.summary = "Remove an organization that has no monitors, probes or keys"},
 	{0},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate status-page: what customers see of their services, and what people write beside it. */
-#include "cli/commands/cli.h"
+#include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "cli/commands/site.h"
 #include "proto/base/clock.h"
@@ -150,34 +150,32 @@ static int command_status_page_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
-static int command_status_page_set(struct cli *cli, const struct args *args)
+static int set_cb(struct cli *cli, json_t *page, void *arg UNUSED)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path(PAGES "/%s", args->operand[0]),
-	     *address = client_path(PAGES "/%s/address", args->operand[0]);
-	json_t *body = NULL, *answer = NULL;
+	return read_options(cli, cli->args, page) == -1 ? CLI_USAGE : CLI_OK;
+}
+
+static int show_changed(struct cli *cli, const json_t *page)
+{
+	char *path = client_path(PAGES "/%s/address", cli->args->operand[0]);
+	json_t *renewed = NULL;
 	int status = CLI_FAILED;
 
-	if (!client || client_call(client, "GET", path, NULL, &body) == -1)
-		goto out;
-	if (read_options(cli, args, body) == -1) {
-		status = CLI_USAGE;
-		goto out;
-	}
-	if (client_call(client, "PUT", path, body, &answer) == -1)
-		goto out;
-	if (args_has(args, "new-address")) {
-		json_decref(answer);
-		answer = NULL;
-		if (client_call(client, "POST", address, NULL, &answer) == -1)
-			goto out;
-	}
-	status = show_made(cli, answer);
-out:
-	json_decref(answer);
-	json_decref(body);
+	if (!args_has(cli->args, "new-address"))
+		status = show_made(cli, page);
+	else if (client_call(cli->client, "POST", path, NULL, &renewed) == 0)
+		status = show_made(cli, renewed);
+	json_decref(renewed);
 	free(path);
-	free(address);
+	return status;
+}
+
+static int command_status_page_set(struct cli *cli, const struct args *args)
+{
+	char *path = client_path(PAGES "/%s", args->operand[0]);
+	int status = change_run(cli, &(struct change){.path = path, .apply = set_cb, .print = show_changed});
+
+	free(path);
 	return status;
 }
 
@@ -432,6 +430,8 @@ const struct command status_page_commands[] = {
 		.run = command_status_page_set, .summary = "Change a status page",
 		.details = "An empty value removes a setting: --host ''. --component replaces all "
 			   "components."},
+	{"status-page", "edit", "NAME", 1, 1, .call = "PUT /status-pages/%s", .run = edit_run,
+		.summary = "Edit a status page in your editor"},
 	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s",
 		.done = "Status page %s is removed.",
 		.summary = "Remove a status page with its notices"},

@@ -6,10 +6,23 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 static void emit(yaml_emitter_t *emitter, yaml_event_t *event, int made)
 {
 	ensure(made == 1 && yaml_emitter_emit(emitter, event) == 1);
+}
+
+/* Readers of YAML 1.1, such as Ansible, take "no" for a boolean and "18:00" for a number. */
+static bool is_typed_in_1_1(const char *text)
+{
+	static const char *const booleans[] = {"yes", "no", "on", "off"};
+	const char *colon = strrchr(text, ':');
+
+	for (size_t i = 0; i < sizeof(booleans) / sizeof(*booleans); i++)
+		if (strcasecmp(text, booleans[i]) == 0)
+			return true;
+	return colon && *text >= '1' && *text <= '9' && !text[strspn(text, "0123456789:")];
 }
 
 /* Whether TEXT without quotes would be read as something else than a text. */
@@ -20,7 +33,7 @@ static bool needs_quotes(const char *text)
 	bool same = json_is_string(read) && strcmp(json_string_value(read), text) == 0;
 
 	json_decref(read);
-	return !same;
+	return !same || is_typed_in_1_1(text);
 }
 
 static yaml_scalar_style_t style_of(const char *text)

@@ -22,6 +22,12 @@
 /* The arguments of the commands that need more than an "x" for each operand. */
 static const char *const arguments[][2] = {
 	{"monitor add", "x --http http://a.test/"},
+	{"monitor set", "x --memo m"},
+	{"channel set", "x a=b"},
+	{"route set", "x a=b"},
+	{"rota set", "x a=b"},
+	{"objective set", "x y"},
+	{"maintenance set", "x y"},
 	{"monitor pause", "--service s --yes"},
 	{"monitor resume", "--service s --yes"},
 	{"monitor remove", "--service s --yes"},
@@ -232,6 +238,8 @@ static int enter_directory(void **state)
 	*strrchr(*state, '/') = '\0';
 	setenv("HOME", *state, 1);
 	setenv("XDG_CONFIG_HOME", *state, 1);
+	setenv("VISUAL", "echo 'memo: edited' >>", 1);
+	setenv("TMPDIR", *state, 1);
 	setenv("QUORATE_API_KEY", "key", 1);
 	return chdir(*state);
 }

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/change.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define ATTEMPTS_MAX 8
+#define AGAIN        (-1) /* in place of an enum cli_exit */
+
+char *change_path(const struct cli *cli)
+{
+	const char *org = args_value(cli->args, "org"), *operand = cli->args->operand[0];
+	char *name = org ? mem_printf("%s/%s", org, operand) : mem_strdup(operand),
+	     *format = mem_printf("/api/v1%s", strchr(cli->command->call, ' ') + 1),
+	     *path = client_path(format, name);
+
+	free(format);
+	free(name);
+	return path;
+}
+
+/* ---- documents */
+
+void change_merge(json_t *object, json_t *fields)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (fields, name, value)
+		if (json_is_object(value) && json_is_object(json_object_get(object, name)))
+			change_merge(json_object_get(object, name), value);
+		else
+			json_object_set_new(object, name, json_deep_copy(value));
+}
+
+/* The last part of PATH may contain dots, as the name of a label does. */
+static bool remove_field(json_t *object, const char *path)
+{
+	const char *dot = strchr(path, '.');
+
+	if (json_object_del(object, path) == 0)
+		return true;
+	return dot && remove_field(json_object_getn(object, path, (size_t)(dot - path)), dot + 1);
+}
+
+int change_unset(struct cli *cli, json_t *object)
+{
+	const char *path;
+
+	for (int i = 0; (path = args_nth(cli->args, "unset", i)); i++)
+		if (change_is_read_only(path) || !remove_field(object, path))
+			return cli_fail(cli, "--unset: '%s' is not set; nothing was changed", path);
+	return CLI_OK;
+}
+
+bool change_is_read_only(const char *field)
+{
+	static const char *const fields[] = {"id", "revision", "state", "since", "pause",
+		"maintenance", "rule", "domain", "source", "warnings", "covers", "standing", "url",
+		"notices", "on", "window", "by", "created_at", "ended_at"};
+
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+		if (strcmp(fields[i], field) == 0)
+			return true;
+	return false;
+}
+
+/* ---- requests */
+
+/* The receivers of an organization have a revision in their document instead of an ETag. */
+static bool is_conflict(int status, const json_t *response)
+{
+	const json_t *error = json_array_get(value_at(response, "errors"), 0);
+
+	return status == 409 || status == 412 ||
+	       (status == 422 && text_same(value_text(error, "path", NULL), "revision"));
+}
+
+static int print_result(struct cli *cli, const json_t *object)
+{
+	const char *source = value_text(object, "source", NULL);
+	const struct args *args = cli->args;
+
+	cli_print_warnings(cli, NULL, object);
+	if (cli->json)
+		cli_print_json(cli, object);
+	else
+		cli_note(cli, "Updated %s %s.", cli->command->noun,
+			args->n_operands > 0 ? args->operand[0]
+					     : value_text(object, "organization", "?"));
+	if (source)
+		cli_note(cli,
+			"quorate: warning: it is managed by the source '%s', whose next apply will undo this change",
+			source);
+	return CLI_OK;
+}
+
+static int report_failure(
+	struct cli *cli, const struct change *change, int status, const json_t *response)
+{
+	const json_t *errors = value_at(response, "errors"), *error;
+	size_t i;
+
+	if (change->rejected && json_array_size(errors) > 0)
+		json_array_foreach (errors, i, error)
+			problems_add(change->rejected, value_text(error, "path", ""), "%s",
+				value_text(error, "message", "?"));
+	else if (status != -1)
+		client_print_problem(cli->client, status, response);
+	return CLI_FAILED;
+}
+
+static int store(struct cli *cli, const struct change *change, const json_t *document, bool last)
+{
+	json_t *response;
+	int status = client_replace(cli->client, change->path, document, &response),
+	    result;
+
+	if (status >= 200 && status <= 299)
+		result = (change->print ? change->print : print_result)(cli, response);
+	else if (is_conflict(status, response) && !last)
+		result = AGAIN;
+	else
+		result = report_failure(cli, change, status, response);
+	json_decref(response);
+	return result;
+}
+
+int change_run(struct cli *cli, const struct change *change)
+{
+	struct client *client = cli_client(cli);
+	int status = AGAIN;
+
+	for (int attempt = 1; status == AGAIN; attempt++) {
+		json_t *document;
+		if (!client || client_call(client, "GET", change->path, NULL, &document) == -1)
+			return CLI_FAILED;
+		status = change->apply(cli, document, change->arg);
+		if (status == CLI_OK)
+			status = store(cli, change, document, attempt == ATTEMPTS_MAX);
+		json_decref(document);
+	}
+	return status;
+}
+
+/* ---- set */
+
+int change_require(struct cli *cli, const json_t *fields)
+{
+	if (json_object_size(fields) > 0 || args_has(cli->args, "unset"))
+		return CLI_OK;
+	return cli_usage(cli, "%s set: no change is given; see --help", cli->command->noun);
+}
+
+static int set_cb(struct cli *cli, json_t *document, void *fields)
+{
+	int status = change_unset(cli, document);
+
+	change_merge(document, fields);
+	return status;
+}
+
+int change_set(struct cli *cli, json_t *fields)
+{
+	char *path = change_path(cli);
+	int status = change_require(cli, fields);
+
+	if (status == CLI_OK)
+		status = change_run(
+			cli, &(struct change){.path = path, .apply = set_cb, .arg = fields});
+	free(path);
+	return status;
+}

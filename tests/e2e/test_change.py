@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: MIT
+"""`quorate KIND set` and `quorate KIND edit` against a real coordinator. Shell scripts stand in for the editor."""
+import json
+import os
+import pty
+import re
+
+from lab import Lab, check, equal, read, write
+from needs import needs
+from test_command_line import QUORATE, must
+
+
+def show(lab, c, *argv):
+    return json.loads(must(lab, c, *argv, "-o", "json"))
+
+
+def edit(lab, c, script, *argv, **options):
+    """Runs `quorate ARGV` with SCRIPT as the editor; the file is its $1."""
+    os.makedirs(lab.file("tmp"), exist_ok=True)
+    write(lab.file("editor"), "#!/bin/sh\nset -e\n" + script + "\n", 0o755)
+    lab.env.update(VISUAL=lab.file("editor"), EDITOR="false", TMPDIR=lab.file("tmp"))
+    return lab.cli(c, *argv, **options)
+
+
+def with_shop(lab):
+    c = lab.coordinator().start()
+    lab.regions(c)
+    must(lab, c, "monitor", "add", "shop", "--http", "http://127.0.0.1:9/", "--paused", "--label", "a=1", "--memo", "old",
+         "--header", "Authorization: Bearer hunter2", "--contains", "x")
+    return c
+
+
+def keeps_credential(lab, c):
+    """Setting the same credential again does not change the revision."""
+    revision = show(lab, c, "monitor", "show", "shop")["revision"]
+    return show(lab, c, "monitor", "set", "shop", "--header", "Authorization: Bearer hunter2")["revision"] == revision
+
+
+@needs(check=True, seconds=4)
+def test_monitor_set(lab: Lab) -> None:
+    """Only the given settings change, credentials stay, and a rejected change names its option."""
+    c = with_shop(lab)
+    before = show(lab, c, "monitor", "show", "shop")
+    must(lab, c, "monitor", "set", "shop", "--interval", "5m", "--label", "b.c=2", "--contains", "y", "--unset", "memo", "--org", "default")
+    after = show(lab, c, "monitor", "show", "shop")
+    equal({k: after.get(k) for k in {*before, *after} - {"revision", "since", "rule"} if before.get(k) != after.get(k)},
+          {"interval": "5m", "labels": {"a": "1", "b.c": "2"}, "expect": {"body_contains": ["y"]}, "memo": None}, "the changes")
+    check(keeps_credential(lab, c), "the credential was changed")
+    for argv, status, text in ((("--interval", "soon"), 1, "--interval: "), (("--unset", "labels.z"), 1, "'labels.z' is not set"), ((), 2, "no change"),
+                               (("--memo", "a", "--memo", "b"), 2, "more than once"), (("--memo", "a", "--org", "other"), 1, "monitor")):
+        done = lab.cli(c, "monitor", "set", "shop", *argv)
+        check(done.returncode == status and text in done.stderr, f"{argv}: {done.returncode}: {done.stderr}")
+    equal(show(lab, c, "monitor", "show", "shop")["revision"], after["revision"], "the revision after the errors")
+    moved = show(lab, c, "monitor", "set", "shop", "--name", "db", "--tcp", "127.0.0.1:9", "--unset=request", "--unset=expect", "--unset=labels.b.c")
+    equal([moved[k] for k in ("id", "name", "type", "labels")], [before["id"], "db", "tcp", {"a": "1"}], "the monitor with another name and type")
+
+
+@needs(seconds=6)
+def test_monitor_edit(lab: Lab) -> None:
+    """An edit is merged with a concurrent change. One that is invalid or conflicts is kept in a private file."""
+    c = with_shop(lab)
+    done = edit(lab, c, f'stat -c %a "$1" "${{1%/*}}"; cat "$1"; sed -i s/old/new/ "$1"; {QUORATE} monitor set shop --label b=2', "monitor", "edit", "shop")
+    check(done.returncode == 0 and done.stdout.startswith("600\n700\n") and "hunter2" not in done.stdout, done.stdout + done.stderr)
+    shop = show(lab, c, "monitor", "show", "shop")
+    equal((shop["memo"], shop["labels"]), ("new", {"a": "1", "b": "2"}), "both changes")
+    check(keeps_credential(lab, c), "the credential was changed")
+    for script, status in (("true", 0), (': >"$1"', 0), ("false", 1)):
+        equal(edit(lab, c, script, "monitor", "edit", "shop").returncode, status, f"the status of a cancelled edit ({script})")
+    equal(os.listdir(lab.file("tmp")), [], "temporary files")
+
+    for line, more, message in (("interval: soon", "", r"monitor.yml:\d+:\d+: interval: "), ("a: [", "", r"monitor.yml:\d+:\d+: "), ("state: up", "", "read-only"),
+                                ("service: mine", f"{QUORATE} monitor set shop --service theirs", "service: somebody else")):
+        done = edit(lab, c, f'echo "{line}" >>"$1"; {more}', "monitor", "edit", "shop", input="")
+        check(done.returncode != 0 and re.search(message, done.stderr), f"{line}: {done.stderr}")
+        check(line in read(done.stderr.partition("it is saved in ")[2].strip()), f"{line}: the edit is lost")
+    equal(show(lab, c, "monitor", "show", "shop")["service"], "theirs", "the concurrent change")
+
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"\n")
+    done = edit(lab, c, 'if grep -q soon "$1"; then sed -i s/soon/7m/ "$1"; else echo "interval: soon" >>"$1"; fi', "monitor", "edit", "shop", stdin=terminal)
+    os.close(keyboard)
+    os.close(terminal)
+    check(done.returncode == 0 and "Edit again?" in done.stderr, done.stderr)
+    equal(show(lab, c, "monitor", "show", "shop")["interval"], "7m", "the repaired edit")
+
+
+@needs(seconds=6)
+def test_change_other_kinds(lab: Lab) -> None:
+    """`set` and `edit` of the other kinds change one field and keep the others."""
+    c = with_shop(lab)
+    must(lab, c, "org", "add", "default", "--title", "before", "--zone", "Asia/Tokyo")
+    must(lab, c, "status-page", "add", "page", "--title", "before", "--component", "Shop=monitor:shop", "--private")
+    must(lab, c, "status-page", "notice", "page", "Title", "Text")
+    must(lab, c, "objective", "add", "slo", "shop", "--target", "99.5%", "--period", "28d")
+    for kind, name, old, new in (("org", "default", "before", "after"), ("status-page", "page", "before", "after")):
+        before = show(lab, c, kind, "show", name)
+        done = edit(lab, c, f'sed -i s/{old}/{new}/ "$1"', kind, "edit", name)
+        check(done.returncode == 0, f"{kind} edit: {done.stderr}")
+        equal({**show(lab, c, kind, "show", name), "standing": None}, {**json.loads(json.dumps(before).replace(old, new)), "standing": None}, f"the edited {kind}")
+
+    check(lab.cli(c, "secret", "set", "hook", input="https://hooks.example.com/a").returncode == 0, "the secret")
+    must(lab, c, "channel", "add", "chat", "slack={secret: hook}", "digest=5m")
+    must(lab, c, "rota", "add", "oncall", "members=[chat]", "from=2026-01-05", "turn=1w")
+    must(lab, c, "route", "add", "night", "every=day", "at=18:00", "for=15h", "to=oncall")
+    before = show(lab, c, "route", "list")["items"][0]
+    must(lab, c, "channel", "set", "chat", "digest=10m")
+    must(lab, c, "rota", "set", "oncall", "turn=2w")
+    done = edit(lab, c, f'sed -i s/18:00/19:00/ "$1"; {QUORATE} channel set chat digest=7m', "receivers", "edit")
+    check(done.returncode == 0, done.stderr)
+    must(lab, c, "route", "set", "night", "for=14h")
+    after = show(lab, c, "route", "list")["items"][0]
+    for kind, changed in (("channels", {"digest": "7m"}), ("routes", {"at": "19:00", "for": "14h"})):
+        equal(after[kind], [{**before[kind][0], **changed}], kind)
+    equal([name for name, value in after["rotas"][0].items() if value != before["rotas"][0].get(name)], ["turn"], "the changed fields of the rota")
