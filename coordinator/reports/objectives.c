@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * A count looks at each monitor, a few in one step, and adds it to the objectives that cover it. Between two counts there is a
+ * A count gathers the monitors that objectives cover, and adds each to its objectives, a few in one step. Between two counts there is a
  * pause of LOOK_MS, or longer where counting takes long: it gets a hundredth of a processor at most.
  */
 #include "coordinator/reports/objectives_internal.h"
@@ -44,6 +44,8 @@ static struct standing *make_standing(struct objectives *os, const struct id *ob
 
 static void drop_standing(struct objectives *os, struct standing *s)
 {
+	if (os->gathering == s)
+		os->gathering = s->hh.next;
 	HASH_DEL(os->standings, s);
 	free(s);
 }
@@ -158,19 +160,40 @@ static void finish(struct objectives *os)
 	timer_set(&os->timer, os->again ? 0 : pause_ms > LOOK_MS ? pause_ms : LOOK_MS);
 }
 
+/* Several objectives may cover a monitor; it is gathered once. */
+static void gather(void *arg, const struct registered *entry)
+{
+	struct objectives *os = arg;
+	struct timeline *t = objectives_timeline(&os->timelines, &entry->m.id);
+
+	if (t->gathered == os->count)
+		return;
+	t->gathered = os->count;
+	if (os->n_covered == os->room_covered) {
+		os->room_covered = os->room_covered ? 2 * os->room_covered : AT_ONCE;
+		os->covered = mem_resize(os->covered, os->room_covered, sizeof(*os->covered));
+	}
+	os->covered[os->n_covered++] = entry->m.id;
+}
+
 static bool step(void *arg)
 {
 	struct objectives *os = arg;
-	const struct registered *entry;
+	struct registry *r = os->c->registry;
 
-	for (int i = 0; i < AT_ONCE; i++) {
-		entry = registry_next_monitor(os->c->registry, &os->last);
-		if (!entry)
-			break;
-		os->last = entry->m.id;
-		look(os, &entry->m, NULL, !registry_is_checked(entry));
-		if (i == AT_ONCE - 1)
-			return true;
+	for (int i = 0; i < AT_ONCE && os->n_covered > 0; i++) {
+		const struct registered *entry = registry_monitor(r, &os->covered[--os->n_covered]);
+		if (entry)
+			look(os, &entry->m, NULL, !registry_is_checked(entry));
+	}
+	if (os->n_covered > 0)
+		return true;
+	if (os->gathering) {
+		const struct objective *o = registry_objective(r, &os->gathering->objective);
+		os->gathering = os->gathering->hh.next;
+		if (o)
+			coverage_each(r, &o->about, gather, os);
+		return true;
 	}
 	for (int i = 0; i < AT_ONCE && os->former; i++) {
 		struct timeline *t = os->former;
@@ -198,7 +221,6 @@ static void begin(void *arg)
 		return;
 	}
 	os->now_s = clock_wall_ms() / 1000;
-	os->last = (struct id){0};
 	os->former = os->formers;
 	os->count++;
 	os->counts = true;
@@ -208,6 +230,7 @@ static void begin(void *arg)
 		memset(&s->next, 0, sizeof(s->next));
 		s->next.period = period_of(os, o);
 	}
+	os->gathering = os->standings;
 	chore_start(&os->chore, os->c->loop, step, os);
 	os->chore.watch = &os->work;
 }
@@ -305,6 +328,7 @@ void objectives_free(struct objectives *os)
 	forget_all(os);
 	ledger_clear(&os->spans);
 	ledger_clear(&os->reading);
+	free(os->covered);
 	free(os->missing);
 	free(os);
 }

@@ -29,6 +29,7 @@ struct timeline {
 	bool known; /* the ledger was read; before that the timeline has only what was added meanwhile */
 	struct former_monitor *former; /* the monitor was removed; NULL: it was not */
 	uint32_t count;                /* the number of the count that looked at it last */
+	uint32_t gathered;             /* the number of the count that gathered it last */
 	UT_hash_handle hh;
 };
 /* The monitor is in STATE from FROM_S on, whatever was said about that time. */
@@ -62,7 +63,7 @@ struct standing {
 	UT_hash_handle hh;
 };
 
-/* All objectives of one coordinator. A count looks at all monitors; then the ledgers that it has missed are read. */
+/* All objectives of one coordinator. A count looks at the monitors that they cover; then the ledgers that it has missed are read. */
 struct objectives {
 	struct coordinator *c;
 	struct standing *standings;  /* by objective */
@@ -75,9 +76,11 @@ struct objectives {
 	int64_t now_s;               /* of the running count */
 	uint32_t count;              /* its number */
 	bool counts;                 /* it is under way */
-	struct id last;              /* the monitor that it looked at last */
-	struct timeline *former;     /* the next former monitor; NULL: all were looked at */
-	bool again;                  /* something has changed since it began */
+	struct standing *gathering;  /* the next one whose monitors it gathers; NULL: it has all */
+	struct id *covered;          /* the gathered monitors that it has not looked at yet */
+	size_t n_covered, room_covered;
+	struct timeline *former; /* the next former monitor; NULL: all were looked at */
+	bool again;              /* something has changed since it began */
 
 	/* Reading the store: read.c. */
 	struct ledger_reading reading;

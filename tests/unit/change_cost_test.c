@@ -12,6 +12,7 @@
 #include "coordinator/registry/maintenance.h"
 
 #include <dlfcn.h>
+#include <event2/event.h>
 
 static int examined;
 
@@ -36,6 +37,16 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 {
 	COUNT(registry_maintenance_of);
 	return real(r, m);
+}
+
+static bool counts_objectives;
+
+bool coverage_has(const struct coverage *c, const struct monitor *m)
+{
+	__typeof__(coverage_has) *real = dlsym(RTLD_NEXT, "coverage_has");
+
+	examined += counts_objectives;
+	return real(c, m);
 }
 
 static void finish(struct coordinator_kit *k, int submitted)
@@ -97,17 +108,46 @@ static int work_among(int monitors)
 	return work;
 }
 
+/* The count varies by one or so with the order of the loop's events. A single search of all monitors adds 300. */
 static void test_work_does_not_grow(void **state UNUSED)
 {
-	int few = work_among(3);
+	assert_in_range(work_among(3), 1, 30);
+	assert_in_range(work_among(300), 1, 30);
+}
 
-	assert_true(few > 0);
-	assert_int_equal(work_among(300), few);
+/* The number of counts depends on when the ledger has been read, so this has a limit and no exact figure. */
+static void test_objective_counts_its_own_monitors(void **state UNUSED)
+{
+	json_t *in = json_pack(
+		       "{s:s, s:[s], s:f}", "name", "one", "monitors", "monitor 0", "target", 99.9),
+	       *standing;
+	const struct objective_request request = {.in = in, .fresh = true};
+	struct coordinator_kit k;
+	struct problems p = {0};
+
+	kit_open(&k, "memory:", NULL);
+	kit_add_monitors(&k, 300, json_object());
+	finish_walks(k.c.verdicts);
+	examined = 0;
+	counts_objectives = true;
+	finish(&k, registry_set_objective(k.c.registry, &request, &p, kit_done, &k));
+	while ((standing = objectives_describe(k.c.objectives,
+			registry_next_objective(k.c.registry, NULL))) == json_null())
+		event_base_loop(loop_base(k.c.loop), EVLOOP_ONCE);
+	counts_objectives = false;
+	assert_int_equal(json_integer_value(json_object_get(standing, "monitors")), 1);
+	assert_in_range(examined, 1, 299);
+	json_decref(standing);
+	json_decref(in);
+	kit_close(&k);
 }
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_work_does_not_grow)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_work_does_not_grow),
+		cmocka_unit_test(test_objective_counts_its_own_monitors),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
