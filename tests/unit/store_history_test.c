@@ -477,6 +477,41 @@ static void a_year_takes_little_room(void **state)
 	fixture_open(f);
 }
 
+static void a_purge_leaves_nothing_of_its_monitor(void **state)
+{
+	struct fixture *f = *state;
+	struct store_batch *b = store_batch_new(NULL);
+	const struct id monitor = id_of(3);
+	char why[WHY_SIZE];
+	fixture_close(f);
+	struct sqlite_store *s = open_backend(f->folder);
+	sqlite3 *db = s->db[QUEUE_RESULTS];
+	add_results(s, 5, 4, BEGIN_S, 0, 120);
+	roll_all_up(s);
+	int64_t packs = sqlite_number(db, "SELECT count(*) FROM pack"),
+		rollups = sqlite_number(db, "SELECT count(*) FROM rollup");
+	add_results(s, 1, 3, BEGIN_S, 0, 120);
+	roll_all_up(s);
+	add_results(s, 1, 3, BEGIN_S, 120, 10);
+	int64_t bytes = sqlite_rollup_bytes(db);
+	assert_true(sqlite_number(db, "SELECT count(*) FROM pack") > packs);
+	assert_int_equal(count(s, 3, HOUR_S), 130);
+
+	store_purge_results(b, &monitor);
+	assert_int_equal(sqlite_backend.commit(s, QUEUE_RESULTS, b, why), 0);
+	store_batch_free(b);
+	assert_int_equal(sqlite_number(db, "SELECT count(*) FROM pack"), packs);
+	assert_int_equal(sqlite_number(db, "SELECT count(*) FROM rollup"), rollups);
+	assert_in_range(sqlite_rollup_bytes(db), 1, bytes - 1);
+	assert_int_equal(count(s, 3, HOUR_S), 0);
+
+	add_results(s, 5, 4, BEGIN_S, 120, 10);
+	roll_all_up(s);
+	assert_int_equal(count(s, 4, HOUR_S), 130);
+	sqlite_backend.close(s);
+	fixture_open(f);
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
@@ -492,6 +527,8 @@ int main(int argc, char **argv)
 		cmocka_unit_test_setup_teardown(
 			a_result_is_counted_once_also_after_kill_9, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_packed_result_takes_little_room, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_purge_leaves_nothing_of_its_monitor, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_year_takes_little_room, setup, teardown),
 	};
 	if (argc == 3 && strcmp(argv[1], "--writer") == 0)
