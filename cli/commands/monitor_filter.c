@@ -88,6 +88,32 @@ bool monitor_filter_given(const struct args *args)
 	return false;
 }
 
+static int by_text(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Names the organizations of the monitors in ITEMS, if there are several. */
+static void note_organizations(struct cli *cli, const json_t *items)
+{
+	size_t n = json_array_size(items), distinct = 0;
+	const char **names = mem_array(n + 1, sizeof(*names));
+	struct buf words;
+
+	for (size_t i = 0; i < n; i++)
+		names[i] = value_text(json_array_get(items, i), "organization", "default");
+	qsort(names, n, sizeof(*names), by_text);
+	buf_init(&words, SIZE_MAX / 2);
+	for (size_t i = 0; i < n; i++)
+		if (i == 0 || strcmp(names[i], names[i - 1]) != 0)
+			ensure(buf_printf(&words, "%s%s", distinct++ ? ", " : "", names[i]) == 0);
+	if (distinct > 1)
+		cli_note(cli, "quorate: monitors of %zu organizations match: %s; --org selects one",
+			distinct, buf_text(&words));
+	buf_clear(&words);
+	free(names);
+}
+
 /* Says what would be changed. */
 static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 {
@@ -116,6 +142,7 @@ static int change_chosen(struct cli *cli, const struct args *args, const char *d
 
 	if (!list)
 		return CLI_FAILED;
+	note_organizations(cli, value_at(list, "items"));
 	if (json_array_size(value_at(list, "items")) == 0)
 		cli_note(cli, "No monitor matches; nothing was changed.");
 	else if (!args_has(args, "yes"))

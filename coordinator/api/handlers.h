@@ -124,6 +124,8 @@ extern const struct schema pause_request_schema; /* {"for", "until", "reason"} *
 struct coverage;
 /* Adds to OUT the names of the monitors that C names, and how many it covers. */
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out);
+/* If an operator's request R has left the organization of C to its default, adds to OUT the others that C would match. */
+void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out);
 
 /* ---- alerts.c, alert_people.c, template_preview.c */
 extern const struct schema alert_note_schema; /* {"comment"} */

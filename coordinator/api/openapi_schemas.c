@@ -64,14 +64,17 @@ static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is under way."},
 	{"window", "window|null", "The one under way, else the next; null: all are over."},
 	{"covers", "integer", "How many monitors it is about."},
+	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member exclusion_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
+	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member objective_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
+	{"other_organizations?", "[text]", "In the response to a change that names no organization: those whose monitors match, too, and are not covered."},
 	{"standing", "standing_of_objective|null", "How it stands; null: it is being counted."},
 	{NULL, NULL, NULL}};
 

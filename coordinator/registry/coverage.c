@@ -6,6 +6,7 @@
 #include "coordinator/registry/names.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -135,17 +136,68 @@ size_t coverage_each(struct registry *r, const struct coverage *c,
 	return v.n;
 }
 
+static void add_organization(void *names, const struct registered *entry)
+{
+	size_t low = 0, high = json_array_size(names);
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		int order = strcmp(
+			entry->m.organization, json_string_value(json_array_get(names, middle)));
+
+		if (order == 0)
+			return;
+		if (order < 0)
+			high = middle;
+		else
+			low = middle + 1;
+	}
+	json_array_insert_new(names, low, json_string(entry->m.organization));
+}
+
+json_t *coverage_organizations(struct registry *r, const struct coverage *c)
+{
+	json_t *names = json_array();
+
+	(void)coverage_each(r, c, add_organization, names);
+	return names;
+}
+
+char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p)
+{
+	json_t *names = !c->organization && names_any(c) ? coverage_organizations(r, c) : NULL;
+	size_t n = json_array_size(names);
+	char *audience = n == 1 ? mem_strdup(json_string_value(json_array_get(names, 0))) : NULL;
+
+	if (n > 1) {
+		char *words = value_words(names);
+		problems_add(p, "organization",
+			"missing: the text would be announced to %zu organizations; choose one with --org: %s",
+			n, words);
+		free(words);
+	}
+	json_decref(names);
+	return audience;
+}
+
 static void resolve_monitors(
 	struct registry *r, struct coverage *c, const char *scope, struct problems *p)
 {
 	const char *within = c->organization ? c->organization : scope;
 
 	for (size_t i = 0; i < c->monitors.n; i++) {
-		char **name = &c->monitors.item[i], id[ID_TEXT_SIZE], hint[HINT_SIZE];
+		char **name = &c->monitors.item[i], id[ID_TEXT_SIZE], hint[HINT_SIZE], several[256];
 		const struct registered *found = registry_monitor_find(r, within, *name);
 
 		if (found && registry_sees(scope, found->m.organization)) {
 			mem_set(name, id_format(&found->m.id, id));
+			continue;
+		}
+		if (scope_is_wide(within) &&
+			registry_namesakes(r, within, *name, several, sizeof(several)) > 1) {
+			problems_add(p, "monitors",
+				"several organizations have a monitor '%.64s'; accepted: %s", *name,
+				several);
 			continue;
 		}
 		problems_add(p, "monitors", "there is no monitor '%.64s'%s%s%s%s", *name,

@@ -46,6 +46,11 @@ bool coverage_has(const struct coverage *c, const struct monitor *m);
 /* Calls VISIT (may be NULL) once with each registered monitor that C has, and returns their number. */
 size_t coverage_each(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct registered *entry), void *arg);
+/* The names of the organizations that have such monitors, sorted. A new reference. */
+json_t *coverage_organizations(struct registry *r, const struct coverage *c);
+/* A text that is announced for C has to go to one organization. Returns the one that C selects without naming it, to be freed; NULL:
+ * there is none, or P names several. */
+char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p);
 /* Looks up what somebody with SCOPE (see registry_sees()) has written. Monitors are remembered by their ids, since they may be
  * renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);

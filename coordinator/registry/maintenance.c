@@ -85,6 +85,11 @@ static const struct field fields[] = {
 		.max = REASON_MAX,
 		.doc = "What customers read about it on status pages, two weeks before and until "
 		       "it ends; they read nothing if this is left out."},
+	{.name = "announced_to",
+		.type = FIELD_STRING,
+		.offset = OF(announced_to),
+		.flags = FIELD_READONLY,
+		.doc = "Without organization: the one whose monitors matched when it was made. Only its status pages show the text."},
 	{.name = "by",
 		.type = FIELD_STRING,
 		.offset = OF(by),
@@ -332,6 +337,9 @@ int registry_add_maintenance(struct registry *r, const json_t *in, const char *s
 	if (schema_decode(&maintenance_schema, SCHEMA_STRICT, in, mt, p) == 0) {
 		mt->created_wall_ms = clock_wall_ms();
 		coverage_check(r, &mt->about, scope, p);
+		free(mt->announced_to);
+		mt->announced_to =
+			mt->announce && !p->total ? coverage_audience(r, &mt->about, p) : NULL;
 		if (recurs(mt))
 			check_again(mt, p);
 		else

@@ -24,7 +24,8 @@ struct maintenance {
 	char *at; /* "02:00" */
 	char *zone;
 	char *reason, *by;
-	char *announce; /* what status pages say about it; NULL: nothing */
+	char *announce;     /* what status pages say about it; NULL: nothing */
+	char *announced_to; /* the only organization whose pages say it; NULL: all that it covers */
 	int64_t created_wall_ms;
 	int64_t ended_wall_ms; /* windows that began before were ended by hand; UNSET: none */
 	/* of this run, not stored */

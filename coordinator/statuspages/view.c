@@ -94,7 +94,8 @@ static bool concerns(struct registry *r, const struct past *past, const struct m
 {
 	for (size_t i = 0; i < past->n_members; i++) {
 		const struct registered *found = registry_monitor(r, &past->member[i].id);
-		if (found && coverage_has(&mt->about, &found->m))
+		if (found && coverage_has(&mt->about, &found->m) &&
+			(!mt->announced_to || strcmp(mt->announced_to, found->m.organization) == 0))
 			return true;
 	}
 	return false;

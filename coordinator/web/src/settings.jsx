@@ -89,7 +89,7 @@ const Maintenances = () => (
       m.reason ?? '–',
       m.on ? t('now') : when(m.window?.from),
       when(m.window?.to),
-      number(m.covers),
+      number(m.covers) + (m.organizations?.[1] ? ` (${m.organizations.join(', ')})` : ''),
       may('responder') && (
         <>
           {m.on && <Do text={t('end')} act={() => send('POST', `/maintenances/${m.id}/end`).then(again)} />}

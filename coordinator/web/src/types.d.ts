@@ -203,6 +203,7 @@ export interface Maintenance {
   on: boolean;
   window: { from: string; to: string } | null;
   covers: number;
+  organizations?: string[];
 }
 export interface StatusPage {
   name: string;
