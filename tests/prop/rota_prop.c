@@ -67,8 +67,9 @@ static void random_model(struct rng *r, struct model *m)
 	snprintf(m->at, sizeof(m->at), "%02d:%02d", m->minute / 60, m->minute % 60);
 	for (int i = 0; i < exceptions; i++) {
 		int64_t from_wall_ms = random_time(r);
-		m->exception[i] = (struct rota_exception){m->member[rng_below(r, MEMBERS)],
-			from_wall_ms, from_wall_ms + (1 + rng_below(r, 500)) * HOUR};
+		m->exception[i] = (struct rota_exception){.who = m->member[rng_below(r, MEMBERS)],
+			.from_wall_ms = from_wall_ms,
+			.to_wall_ms = from_wall_ms + (1 + rng_below(r, 500)) * HOUR};
 	}
 	m->rota = (struct rota){.name = m->name[0],
 		.members = {m->member, (size_t)members},
