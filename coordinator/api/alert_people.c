@@ -18,7 +18,7 @@ static int check_comment(const void *value, const char **why)
 {
 	const char *text = *(char *const *)value;
 
-	*why = "text without control characters, but for line breaks and tabs";
+	*why = "text without control characters other than line breaks and tabs";
 	for (; text && *text; text++)
 		if (((unsigned char)*text < 0x20 && !strchr("\n\t", *text)) || *text == 0x7f)
 			return -1;
@@ -79,8 +79,8 @@ static void refuse_closed(struct api_request *r, const json_t *alert)
 	const char *case_id = json_string_value(json_object_get(alert, "case"));
 
 	api_refuse(r, 409, "alert-closed",
-		"alert %s was closed %s%s (%.80s), and it is over: a new alert opens when it "
-		"begins again",
+		"alert %s was closed %s%s (%.80s); a new alert opens if the problem "
+		"recurs",
 		case_id ? case_id : "", at ? "at " : "just now", at ? at : "", closed_how(alert));
 }
 

@@ -40,7 +40,7 @@ static bool monitor_filter(struct api_request *r, char id[ID_TEXT_SIZE], const c
 					  text, several, sizeof(several))
 				: 0;
 		snprintf(why, sizeof(why), "query parameter monitor: %s%s",
-			n > 1 ? "several monitors have this name; write which one: "
+			n > 1 ? "several monitors have this name; specify one of: "
 			      : "there is no monitor with this name or external_id",
 			n > 1 ? several : "");
 		api_problem(r, 400, "bad-query", why, NULL);
@@ -126,7 +126,7 @@ static void list_cb(void *arg, enum store_error error, const json_t *list)
 
 	if (error == STORE_FAILED || !list)
 		api_problem(r, 503, "store",
-			"the store cannot be read now; ?state=open is answered from memory", NULL);
+			"the store cannot be read now; ?state=open is served from memory", NULL);
 	else
 		reply_page(r, list, &all, (int)(intptr_t)r->context);
 }

@@ -60,7 +60,7 @@ static bool query_monitor(struct api_request *r, struct id *out)
 	else if (id_parse(text, out) == -1) {
 		api_problem(r, 400, "bad-query",
 			"query parameter monitor: there is no monitor with this name or "
-			"external_id; of a removed one, give the id",
+			"external_id; for a removed monitor, give its id",
 			NULL);
 		return false;
 	}

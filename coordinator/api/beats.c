@@ -68,8 +68,8 @@ static void handle_beat(struct api_request *r)
 
 	if (!read_event(r->params[1], &report)) {
 		api_problem(r, 400, "bad-event",
-			"this is no event of a job; accepted: start, fail, log, an exit status "
-			"from 0 to 255, or nothing for a success",
+			"unknown job event; accepted: start, fail, log, an exit status from 0 to "
+			"255, or nothing for a success",
 			NULL);
 		return;
 	}
@@ -83,7 +83,8 @@ static void handle_beat(struct api_request *r)
 				    "that no heartbeat has\"",
 				r->client_text);
 		api_problem(r, 404, "not-found",
-			"no heartbeat has this address; 'quorate monitor heartbeat NAME' shows it",
+			"no heartbeat monitor has this URL; 'quorate monitor heartbeat NAME' "
+			"shows the current one",
 			NULL);
 		break;
 	case JOB_TOO_OFTEN:

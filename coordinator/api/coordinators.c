@@ -104,7 +104,7 @@ static void on_committed(void *arg, enum store_error error)
 
 	if (error != STORE_OK) {
 		snprintf(h->why, sizeof(h->why),
-			"the database does not take commits now, so nothing was handed over");
+			"the database does not accept commits now, so nothing was handed over");
 		give_up(h, 503, "store");
 		return;
 	}
@@ -141,9 +141,10 @@ static void handle_coordinators_drain(struct api_request *r)
 
 	if (!c->cluster || c->handing_over) {
 		api_problem(r, 409, c->cluster ? "busy" : "no-successor",
-			c->cluster ? "it is handing over already"
-				   : "no other coordinator shares the store of this one, so nobody "
-				     "can take over",
+			c->cluster
+				? "a handover is already in progress"
+				: "no other coordinator shares this store, so there is no standby to take "
+				  "over",
 			NULL);
 		return;
 	}

@@ -88,7 +88,7 @@ static void treated_cb(void *arg, enum store_error error, int64_t n)
 		reply_store_error(r);
 	else if (n == 0 && r->context)
 		api_problem(r, 404, "not-found",
-			"there is no dead letter with this key that a channel could take; 'quorate "
+			"no existing channel has a dead letter with this key; 'quorate "
 			"deadletter list' shows them",
 			NULL);
 	else
@@ -101,14 +101,14 @@ static void treat(struct api_request *r, enum dead_verb verb)
 
 	if (!choice.channel == !choice.key) {
 		api_problem(r, 400, "bad-query",
-			"one of the query parameters channel and key is needed", NULL);
+			"one of the query parameters channel and key is required", NULL);
 		return;
 	}
 	r->context = (void *)(intptr_t)(choice.key != NULL);
 	if (!notify_treat_dead(r->coordinator->notify, verb, &choice, treated_cb, r))
 		api_problem(r, 409, "busy",
-			"other dead letters are being sent again or removed at this moment; try "
-			"again in some seconds",
+			"other dead letters are being resent or removed; try again in a few "
+			"seconds",
 			NULL);
 }
 

@@ -68,9 +68,10 @@ static void refuse_unaware(struct api_request *r, const json_t *unaware)
 	json_array_foreach ((json_t *)(uintptr_t)unaware, i, name)
 		if (buf_printf(&names, "%s%s", i ? ", " : "", json_string_value(name)))
 			break;
-	detail = mem_printf("%zu probes do not know the next key, and would have to join anew: "
-			    "%s%s. A connected one learns it within seconds; ?force=true leaves "
-			    "the others behind",
+	detail = mem_printf(
+		"%zu probes do not know the next key, and would have to join again: "
+		"%s%s. A connected probe receives it within seconds; ?force=true rotates "
+		"without the others",
 		json_array_size(unaware), buf_text(&names),
 		i < json_array_size(unaware) ? ", …" : "");
 	api_problem(r, 409, "probes-unaware", detail, NULL);
@@ -91,8 +92,8 @@ static void handle_door_rotate(struct api_request *r)
 	if (json_array_size(unaware) > 0 && !force)
 		refuse_unaware(r, unaware);
 	else if (door_rotate(c->door, &c->conf) == -1)
-		api_problem(r, 503, "door",
-			"the new key could not be put in its place; the log says why", NULL);
+		api_problem(
+			r, 503, "door", "the new key could not be installed; see the log", NULL);
 	else {
 		coordinator_set_join(c);
 		fleet_tell_pins(c->fleet);

@@ -63,8 +63,8 @@ static bool query_step(struct api_request *r, int64_t *out_s)
 		return true;
 	}
 	snprintf(detail, sizeof(detail),
-		"query parameter step: '%.64s'; accepted: a duration from 1m to 366d, from 1h on "
-		"in whole hours",
+		"query parameter step: '%.64s'; accepted: a duration from 1m to 366d, in "
+		"whole hours if 1h or more",
 		text);
 	api_problem(r, 400, "bad-query", detail, NULL);
 	return false;

@@ -48,8 +48,8 @@ static void answer(struct api_request *r, const char *probe, enum join_outcome o
 		break;
 	case JOIN_REFUSED:
 		refuse(r, probe, 403, "join-refused",
-			"no probe of this name waits for this secret; 'quorate probe add NAME' or "
-			"'quorate probe token NAME' prints a join string");
+			"this join string is not valid for a probe of this name; 'quorate probe "
+			"add NAME' or 'quorate probe token NAME' prints a join string");
 		break;
 	case JOIN_USED:
 		refuse(r, probe, 409, "join-used",
@@ -58,11 +58,13 @@ static void answer(struct api_request *r, const char *probe, enum join_outcome o
 		break;
 	case JOIN_EXPIRED:
 		refuse(r, probe, 410, "join-expired",
-			"this join string is too old; 'quorate probe token NAME' prints a new one");
+			"this join string has expired; 'quorate probe token NAME' prints a new "
+			"one");
 		break;
 	case JOIN_BUSY:
 		api_set_header(r, "Retry-After", "1");
-		refuse(r, probe, 503, "busy", "the probe is being changed just now; try again");
+		refuse(r, probe, 503, "busy",
+			"the probe is being changed by another request; try again");
 		break;
 	}
 }
@@ -77,7 +79,7 @@ static void handle_join(struct api_request *r)
 		api_set_header(r, "Retry-After", "1");
 		if (log_ratelimit("join.too_many", 10000) >= 0)
 			log_warning("join.too_many client=%s", r->client_text);
-		api_problem(r, 429, "too-many", "too many probes join just now; try again", NULL);
+		api_problem(r, 429, "too-many", "too many probes are joining; try again", NULL);
 		return;
 	}
 	if (schema_decode(&join_request_schema, SCHEMA_STRICT, r->body, &request, &problems) ==

@@ -113,7 +113,7 @@ static json_t *within_scope(const char *scope, const json_t *body, struct proble
 	if (!scope || !json_is_object(out))
 		return out;
 	if (json_object_get(out, "user")) /* else it could take the place of somebody else's */
-		problems_add(p, "user", "only a key of all organizations can give this");
+		problems_add(p, "user", "only a key for all organizations can grant this");
 	check_given(scope, "organization", one, p);
 	check_given(scope, "organizations", several, p); /* one text is taken as a list, too */
 	json_array_foreach ((json_t *)(uintptr_t)several, i, name)
@@ -204,12 +204,12 @@ static void handle_key_delete(struct api_request *r)
 		reply_not_found(r, "key");
 	else if (is_last_operator(registry, key))
 		api_problem(r, 422, "last-admin-key",
-			"this is the last key of role operator that does not expire; make another "
-			"one first",
+			"this is the last key of role operator that does not expire; create "
+			"another one first",
 			NULL);
 	else if (registry_remove_key(registry, &id, removed_cb, r) == -1)
-		api_problem(
-			r, 409, "conflict", "the key is being changed right now; try again", NULL);
+		api_problem(r, 409, "conflict",
+			"the key is being changed by another request; try again", NULL);
 }
 
 static const struct route routes[] = {

@@ -86,8 +86,8 @@ static struct maintenance *find(struct api_request *r, bool by_monitor)
 		mt = find_by_monitor(r, r->params[0]);
 	if (!mt && by_monitor)
 		api_problem(r, 404, "not-found",
-			"there is no maintenance with that id, and none under way for a monitor of "
-			"that name alone; 'quorate maintenance list' shows their ids",
+			"there is no maintenance with that id, and none in progress for only the "
+			"monitor of that name; 'quorate maintenance list' shows their ids",
 			NULL);
 	else if (!mt)
 		reply_not_found(r, "maintenance");
@@ -165,9 +165,10 @@ static void handle_maintenance_end(struct api_request *r)
 	if (registry_end_maintenance(
 		    r->coordinator->registry, &mt->id, r->key->name, ended_cb, r) == -1)
 		api_problem(r, 409, "not-under-way",
-			mt->more ? "no window of it is under way; remove it, if it is not wanted "
-				   "any more"
-				 : "it is over already",
+			mt->more
+				? "no window of this maintenance is in progress; remove it if it is no "
+				  "longer needed"
+				: "this maintenance has already ended",
 			NULL);
 }
 

@@ -102,8 +102,8 @@ static void handle_monitor_resume(struct api_request *r)
 		return;
 	if (!found->m.enabled && found->pause.at_wall_ms == UNSET)
 		api_problem(r, 409, "disabled",
-			"the monitor is not paused by hand but disabled by its definition: set "
-			"'enabled' to true there",
+			"the monitor is not paused but disabled in its definition: set 'enabled' "
+			"to true there",
 			NULL);
 	else if (registry_resume(
 			 r->coordinator->registry, &found->m.id, r->key->name, changed_cb, r) == -1)

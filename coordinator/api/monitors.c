@@ -236,7 +236,7 @@ static void replaced_cb(void *arg, enum store_error error, const struct id *id)
 static void reply_collision(struct api_request *r)
 {
 	api_problem(r, 409, "conflict",
-		"somebody else is changing the same monitor right now; nothing was stored: try "
+		"another request is changing the same monitor; nothing was stored: try "
 		"again",
 		NULL);
 }
@@ -465,8 +465,8 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 		return true;
 	set_etag(r, m);
 	api_refuse(r, 412, "changed-meanwhile",
-		"somebody has changed the monitor meanwhile, so nothing was stored: read it again "
-		"(If-Match was %.60s, and the ETag is now %s)",
+		"the monitor has changed since it was read, so nothing was stored: read "
+		"it again (If-Match was %.60s, and the ETag is now %s)",
 		header, etag);
 	return false;
 }

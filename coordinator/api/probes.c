@@ -145,8 +145,8 @@ static struct probe_secrets *new_secrets(struct api_request *r)
 			&problems, "valid", "'%s'; accepted: a duration from 1s to 30d", valid);
 	else if (valid && !r->coordinator->join)
 		problems_add(&problems, "valid",
-			"this coordinator has no door, and so makes no join strings; see 'door' in "
-			"quorate-coordinator(8)");
+			"this coordinator has no door, so it cannot create join strings; see "
+			"'door' in quorate-coordinator(8)");
 	if (problems.total) {
 		reply_invalid(r, &problems);
 		return NULL;

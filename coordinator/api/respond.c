@@ -25,8 +25,8 @@ bool query_int(struct api_request *r, const char *name, int64_t min, int64_t max
 	if (errno == 0 && end != text && *end == '\0' && *out >= min && *out <= max)
 		return true;
 	api_refuse(r, 400, "bad-query",
-		"query parameter %s: '%.64s'; accepted: a whole number from %" PRId64
-		" to %" PRId64,
+		"query parameter %s: '%.64s'; accepted: an integer from %" PRId64 " to "
+		"%" PRId64,
 		name, text, min, max);
 	return false;
 }
@@ -117,7 +117,8 @@ bool query_view(struct api_request *r, struct api_view *out)
 void refuse_cursor(struct api_request *r, const char *text)
 {
 	api_refuse(r, 400, "bad-query",
-		"query parameter cursor: '%.64s'; accepted: the next_cursor of an earlier answer",
+		"query parameter cursor: '%.64s'; accepted: the next_cursor of an "
+		"earlier response",
 		text);
 }
 
@@ -165,7 +166,7 @@ void reply_not_found(struct api_request *r, const char *what)
 		registry_namesakes(r->coordinator->registry, caller_scope(r), name, several,
 			sizeof(several)) > 1) {
 		api_refuse(r, 409, "ambiguous",
-			"several monitors have this name; write which one: %s", several);
+			"several monitors have this name; specify one of: %s", several);
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(named); i++)

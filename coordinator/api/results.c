@@ -151,7 +151,9 @@ static void describe(struct api_request *r, const struct id *monitor)
 		api_reply_json(r, 200, job);
 	} else {
 		api_problem(r, 409, "no-heartbeat",
-			"this monitor is no heartbeat: probes check it, and no job reports", NULL);
+			"this is not a heartbeat monitor: probes check it, and no job reports to "
+			"it",
+			NULL);
 	}
 	free(url);
 }

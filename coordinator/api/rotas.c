@@ -147,7 +147,7 @@ static int64_t end_of(const struct take_over *t, int64_t from_wall_ms, struct pr
 	else if (to_wall_ms <= from_wall_ms)
 		problems_add(p, "to", "must be later than 'from'");
 	else if (to_wall_ms <= clock_wall_ms())
-		problems_add(p, "to", "is over already; accepted: a time that is to come");
+		problems_add(p, "to", "is in the past; accepted: a future time");
 	else
 		return to_wall_ms;
 	return -1;

@@ -64,7 +64,7 @@ static bool may_change(struct api_request *r)
 	if (!caller_scope(r) || r->key->rights >= ROLE_ADMIN)
 		return true;
 	api_problem(r, 403, "forbidden",
-		"the secrets of an organization are changed with a key of role admin", NULL);
+		"changing the secrets of an organization needs a key of role admin", NULL);
 	return false;
 }
 

@@ -284,7 +284,7 @@ static void serve_visitor(struct api_request *r)
 	int file = file_of(r);
 
 	if (!page || file < 0) {
-		api_problem(r, 404, "not-found", "there is no status page at this address", NULL);
+		api_problem(r, 404, "not-found", "there is no status page at this URL", NULL);
 		return;
 	}
 	made = statuspages_file(s, page, (enum status_file)file);

@@ -140,8 +140,7 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 	if (!t->trial) {
 		api_set_header(r, "Retry-After", "5");
 		api_problem(r, 503, "too-many-trials",
-			"too many monitors are being tried just now; try again in some seconds",
-			NULL);
+			"too many trials are running; try again in a few seconds", NULL);
 		return;
 	}
 	audit_secrets(r, m, &planned);

@@ -21,19 +21,17 @@ static const char usage[] =
 	"       quorate-coordinator check [-c FILE] [FOLDER]\n"
 	"       quorate-coordinator import [-c FILE] sqlite:FOLDER\n"
 	"\n"
-	"backup copies a coordinator, which may be running, into the new FOLDER; restore puts it\n"
-	"back while the coordinator is stopped; check reads all of a backup, or of the "
-	"coordinator's\n"
-	"own folder, and says what is in it. import copies a store on SQLite into the empty\n"
-	"database of PostgreSQL that the configuration names.\n"
+	"backup   copy a coordinator, which may be running, into the new directory FOLDER\n"
+	"restore  restore a backup while the coordinator is stopped\n"
+	"check    verify a backup, or the coordinator's state directory, and list its contents\n"
+	"import   copy an SQLite store into the empty PostgreSQL database of the configuration\n"
 	"\n"
 	"  -c, --config FILE      configuration (default: " BACKUP_DEFAULT_CONFIG ")\n"
-	"      --without-keys     leave out the secret key, the link key and the configuration\n"
-	"      --without-results  leave out the raw results (history; nothing that decides)\n"
-	"      --keep N           make the backup in FOLDER, named by its time, and keep the "
-	"newest N\n"
-	"      --replace          put what is there aside, into before-restore\n"
-	"  -h, --help             print this\n";
+	"      --without-keys     omit the secret key, the link key and the configuration\n"
+	"      --without-results  omit the raw results, which are only used for history\n"
+	"      --keep N           create a timestamped backup in FOLDER, and keep the newest N\n"
+	"      --replace          move the existing state to before-restore\n"
+	"  -h, --help             print this help\n";
 
 static const struct {
 	const char *name;

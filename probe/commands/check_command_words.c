@@ -23,18 +23,19 @@
 static const struct cli_option own_options[] = {
 	{"file", 'f', "FILE",
 		"check the monitors of FILE, which 'quorate apply' reads too; - is standard input"},
-	{"config", 'c', "FILE", "the probe's local file (default: /etc/quorate/probe.yml, if any)"},
+	{"config", 'c', "FILE",
+		"the probe's configuration (default: /etc/quorate/probe.yml, if any)"},
 	{"output", 'o', "FORM", "table (the default), ndjson or nagios"},
 	{"allow", 0, "CIDR", "a network that may be contacted in this run; may be repeated"},
 	{"secret", 0, "NAME=FILE", "the value of {secret: NAME} is in FILE; may be repeated"},
 	{"explain", 0, NULL, "show each step with its time; one check at a time"},
-	{"details", 0, NULL, "tell all about each of several checks"},
+	{"details", 0, NULL, "show the details of each of several checks"},
 	{"count", 0, "N", "check N times (default: 1)"},
-	{"interval", 0, "TIME", "from one time to the next (default: 1s)"},
+	{"interval", 0, "TIME", "interval between the checks of --count (default: 1s)"},
 	{"concurrency", 0, "N", "checks of a file that run at the same time (default: 20)"},
 	{"ipv4", '4', NULL, "use IPv4"},
 	{"ipv6", '6', NULL, "use IPv6"},
-	{"help", 'h', NULL, "print this, or with a TYPE what it knows, and exit"},
+	{"help", 'h', NULL, "print this help, or the options of a TYPE, and exit"},
 	{"version", 'V', NULL, "print the version and exit"},
 	{0},
 };
@@ -84,7 +85,8 @@ static void print_help_of(struct check_command *o, int kind)
 	fprintf(o->out, ".\n\noptions of a check of type %s, as its monitor has them\n",
 		check_kind_names[kind]);
 	args_help(o->out, options);
-	fputs("\n--help alone tells the others. See quorate-monitors(5), quorate-probe(8).\n",
+	fputs("\n--help alone lists the other options. See quorate-monitors(5), "
+	      "quorate-probe(8).\n",
 		o->out);
 	free(options);
 }
@@ -100,19 +102,17 @@ void check_command_print_help(struct check_command *o)
 	      "       quorate-probe check [options] -f FILE [NAME…]\n"
 	      "       quorate-probe check [options] journey FILE [NAME…]\n"
 	      "\n"
-	      "Checks once and says what it found. TYPE is one of",
+	      "Runs checks once and prints the results. TYPE is one of",
 		o->out);
 	for (int kind = 0; kind < CHECK_PROBED_COUNT; kind++)
 		fprintf(o->out, "%s %s", kind ? "," : "", check_kind_names[kind]);
-	fputs(".\n"
-	      "It ends with 0 (up), 1 (a warning), 2 (down), 3 (wrong usage, or could not check).\n"
-	      "\n"
-	      "options\n",
+	fputs(".\nExit status: 0 (up), 1 (warning), 2 (down), 3 (usage error, or could "
+	      "not check).\n\noptions\n",
 		o->out);
 	args_help(o->out, own_options);
 	fputs("\noptions of a check, as its monitor has them\n", o->out);
 	args_help(o->out, monitor_options_table(o->options));
-	fputs("\n--help TYPE tells those of one type alone. See quorate-probe(8), "
+	fputs("\n--help TYPE lists the options of one type. See quorate-probe(8), "
 	      "quorate-monitors(5).\n",
 		o->out);
 }

@@ -30,8 +30,8 @@ int fingerprint_check(const void *value, const char **why)
 {
 	size_t digits = 0;
 
-	*why = "64 hexadecimal digits, with or without colons, as in what "
-	       "'openssl x509 -noout -fingerprint -sha256' says behind '='";
+	*why = "64 hexadecimal digits, with or without colons, as 'openssl x509 -noout "
+	       "-fingerprint -sha256' prints after '='";
 	for (const char *c = *(char *const *)value; *c != '\0'; c++) {
 		if (!isxdigit((unsigned char)*c) && *c != ':')
 			return -1;
@@ -146,8 +146,8 @@ static void check_use(const struct monitor *m, const char *path, struct problems
 							"step of the dialogue");
 	if (m->expect.port == PORT_CLOSED && (monitor_uses_tls(m) || m->request.dialogue.n > 0))
 		problems_add_at(problems, path, "expect.port",
-			"'closed' leaves nothing to talk to; accepted: open, or no TLS and no "
-			"dialogue");
+			"'closed' cannot be combined with TLS or a dialogue; accepted: open, or "
+			"no TLS and no dialogue");
 }
 
 void connection_check(const struct monitor *m, const char *path, struct problems *problems)
@@ -177,8 +177,8 @@ void datagram_check(const struct monitor *m, const char *path, struct problems *
 
 	if (unknown != NULL)
 		problems_add_at(problems, path, "request.send",
-			"'%.2s' is no escape; accepted: \\xHH for a byte, \\r, \\n, \\t, \\0, and "
-			"\\\\ for a backslash",
+			"'%.2s' is not an escape sequence; accepted: \\xHH for a byte, \\r, \\n, "
+			"\\t, \\0, and \\\\ for a backslash",
 			unknown);
 	else if (send != NULL && has_unwritten(send))
 		problems_add_at(problems, path, "request.send",

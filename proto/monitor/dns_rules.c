@@ -104,7 +104,7 @@ static void check_answer(int record, const char *text, const char *at, struct pr
 
 		if (p == NULL)
 			problems_add(
-				problems, at, "'%.80s' is no regular expression: %s", text, why);
+				problems, at, "'%.80s' is not a regular expression: %s", text, why);
 		pattern_free(p);
 		free(inner);
 	} else {
@@ -112,7 +112,8 @@ static void check_answer(int record, const char *text, const char *at, struct pr
 	}
 	if (example != NULL)
 		problems_add(problems, at,
-			"'%.80s' is no %s record; accepted: for example %s, or a pattern as /^10/",
+			"'%.80s' is not a valid %s record; accepted: for example %s, or a "
+			"pattern such as /^10/",
 			text, dns_record_names[record], example);
 }
 

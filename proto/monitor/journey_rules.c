@@ -65,9 +65,9 @@ int step_url_check(const void *value, const char **why)
 	char *plain = without_slots(url), *whole;
 	int result;
 
-	*why = "an absolute http:// or https:// URL, or a path such as /cart, without user, "
-	       "password, #fragment or "
-	       "spaces; a saved value may be all of it or stand behind the host";
+	*why = "an absolute http:// or https:// URL, or a path such as /cart, without "
+	       "user, password, #fragment or spaces; a saved value may be the whole URL "
+	       "or follow the host";
 	whole = strstr(plain, "://") != NULL
 			? mem_strdup(plain)
 			: mem_printf(
@@ -91,8 +91,8 @@ void saved_value_check(const void *object, const char *path, struct problems *pr
 		problems_add(problems, path, "accepted: one of json, header and cookie");
 	if (places == 0 && v->regex == NULL)
 		problems_add(problems, path,
-			"where is the value? accepted: json, header, cookie, or regex for a part "
-			"of the body");
+			"the source of the value is missing; accepted: json, header, cookie, or "
+			"regex for a part of the body");
 }
 
 static bool given(const struct credential *c)
@@ -136,7 +136,7 @@ void journey_step_check(const void *object, const char *path, struct problems *p
 	check_sent(s, path, problems);
 	if (s->method == METHOD_HEAD && reads_body(s))
 		problems_add_at(problems, path, "method",
-			"the answer to a HEAD request has no body; use method GET");
+			"the response to a HEAD request has no body; use method GET");
 	for (size_t i = 0; i < s->save.n; i++)
 		for (size_t k = 0; k < i; k++)
 			if (strcmp(saved[i].name, saved[k].name) == 0)

@@ -57,7 +57,7 @@ static const char *expand_short_form(json_t *monitor, const char *path, struct p
 		else if (is_given(monitor, "type") || is_given(monitor, "target"))
 			problems_add(problems, at,
 				"is the short form of 'type' and 'target', which are given too; "
-				"accepted: one of both forms");
+				"accepted: only one of the two forms");
 		else
 			form = name;
 		if (!is_given(monitor, "type")) /* one sentence about it is enough */
@@ -223,7 +223,7 @@ static void check_size(
 	n = json_dumpb(wire, NULL, 0, JSON_COMPACT);
 	json_decref(wire);
 	if (n > MONITOR_MAX_BYTES)
-		problems_add(problems, path, "is %zu bytes long in all; accepted: at most %d", n,
+		problems_add(problems, path, "is %zu bytes long in total; accepted: at most %d", n,
 			MONITOR_MAX_BYTES);
 }
 

@@ -47,8 +47,8 @@ static void warn(void *arg, const struct credential_place *at)
 		name++;
 	if (whole || (name != NULL && *name != NULL))
 		problems_add(arg, at->path,
-			"a credential stands here as it is; better keep it apart: 'quorate secret "
-			"set NAME', and {secret: NAME} here");
+			"this credential is in plain text; store it with 'quorate secret set "
+			"NAME', and write {secret: NAME} here");
 }
 
 void monitor_warn(const struct monitor *m, const char *path, struct problems *warnings)

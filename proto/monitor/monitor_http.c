@@ -55,7 +55,8 @@ const struct field_custom number_custom = {
 
 static int scalar_decode(const json_t *in, void *out, const char **why)
 {
-	*why = "a text of at most 1024 bytes, a number, true or false (null: matches: ^null$)";
+	*why = "a string of at most 1024 bytes, a number, true or false (null: matches: "
+	       "^null$)";
 	if (json_is_object(in) || json_is_null(in) || json_is_array(in) ||
 		json_string_length(in) > PATTERN_MAX_BYTES ||
 		(json_is_string(in) && strlen(json_string_value(in)) != json_string_length(in)))
@@ -110,7 +111,7 @@ int patterns_check(const void *value, const char **why)
 {
 	const struct strings *texts = value;
 
-	*why = "texts of 1 to 1024 bytes";
+	*why = "strings of 1 to 1024 bytes";
 	for (size_t i = 0; i < texts->n; i++)
 		if (*texts->item[i] == '\0' || strlen(texts->item[i]) > PATTERN_MAX_BYTES)
 			return -1;

@@ -94,8 +94,8 @@ int arguments_check(const void *value, const char **why)
 
 	for (size_t i = 0; i < arguments->n; i++) {
 		const struct pair *a = &arguments->item[i];
-		*why = "names of lower-case letters, digits, _ and -, as they stand in the probe's "
-		       "file; request.host is an option of its own";
+		*why = "names of lower-case letters, digits, _ and -, as in the probe's "
+		       "configuration; request.host is a separate option";
 		if (!is_argument_name(a->name) || strcmp(a->name, "host") == 0 ||
 			strcmp(a->name, "address") == 0)
 			return -1;
@@ -183,7 +183,7 @@ static void check_below_timeout(const struct monitor *m, const struct threshold_
 
 	if (worst_ms >= m->timeout_ms)
 		problems_add_at(problems, path, name,
-			"%s is not below the timeout (%s): the check would end before it",
+			"%s is not below the timeout (%s): the check would time out first",
 			duration_format(worst_ms, worst), duration_format(m->timeout_ms, timeout));
 }
 
@@ -227,8 +227,7 @@ static void check_jitter(const struct monitor *m, const char *path, struct probl
 
 	if (m->request.packets == 1 && (t->warning_ms != UNSET || t->critical_ms != UNSET))
 		problems_add_at(problems, path, "expect.jitter",
-			"is about the difference between packets, and there is one only; accepted "
-			"with request.packets from 2");
+			"needs at least two packets; accepted with request.packets from 2");
 }
 
 static const char *family_shown(enum address_family family)
@@ -347,7 +346,7 @@ static void check_program(const struct monitor *m, const char *path, struct prob
 {
 	if (m->request.host == NULL && m->request.family > FAMILY_AUTO)
 		problems_add_at(problems, path, "request.family",
-			"is about the host that the program looks at; accepted with request.host");
+			"applies to the host that the program checks; accepted with request.host");
 }
 
 /* Rules over the options of some types only. */

@@ -49,10 +49,10 @@ void value_check(const void *object, const char *path, struct problems *problems
 
 	if (v->json != NULL && v->regex != NULL)
 		problems_add_at(problems, path, "regex",
-			"'json' is given too; accepted: one of both says where the number is");
+			"'json' is given too; accepted: only one of the two");
 	if (source == NULL && (has_threshold(&v->above) || has_threshold(&v->below)))
 		problems_add_at(problems, path, "json",
-			"is missing: where is the number? accepted: a JSON Pointer here, or regex");
+			"is missing; accepted: a JSON Pointer to the number here, or regex");
 }
 
 /* ---- JSON values, headers */
@@ -65,8 +65,7 @@ void json_rule_check(const void *object, const char *path, struct problems *prob
 
 	if (!r->exists && compares)
 		problems_add_at(problems, path, "exists",
-			"false: what is not there is compared with nothing; accepted: either of "
-			"both");
+			"false: an absent value cannot be compared; accepted: only one of the two");
 	if (r->greater >= r->less)
 		problems_add_at(problems, path, "less",
 			"no number is below %.10g and above %.10g (greater)", r->less, r->greater);
@@ -78,7 +77,7 @@ void header_rule_check(const void *object, const char *path, struct problems *pr
 
 	if (r->absent && (r->equals != NULL || r->matches != NULL))
 		problems_add_at(problems, path, "absent",
-			"true: what is not there has no value; accepted: either of both");
+			"true: an absent field has no value; accepted: only one of the two");
 }
 
 /* ---- log-in */
@@ -95,14 +94,14 @@ void auth_check(const void *object, const char *path, struct problems *problems)
 
 	if (a->token_url != NULL && (token || a->scheme != UNSET))
 		problems_add_at(problems, path, token ? "token" : "scheme",
-			"is not for token_url, from which a token comes; accepted: either of both");
+			"conflicts with token_url, which provides the token; accepted: only one "
+			"of the two");
 	else if (a->scope != NULL && a->token_url == NULL)
-		problems_add_at(
-			problems, path, "scope", "is asked for at a token_url, and there is none");
+		problems_add_at(problems, path, "scope", "needs a token_url");
 	else if (token && (named || password))
 		problems_add_at(problems, path, "token",
 			"is for bearer, user and password are for basic and digest; accepted: "
-			"either of both");
+			"only one of the two");
 	else if (a->scheme == AUTH_BEARER && !token)
 		problems_add_at(problems, path, "token", "is missing; bearer needs it");
 	else if (token && a->scheme != UNSET && a->scheme != AUTH_BEARER)
@@ -141,7 +140,7 @@ static void check_body(const struct monitor *m, const char *path, struct problem
 		return;
 	snprintf(at, sizeof(at), "expect.%s", name);
 	problems_add_at(
-		problems, path, at, "the answer to a HEAD request has no body; use method GET");
+		problems, path, at, "the response to a HEAD request has no body; use method GET");
 }
 
 /* Reports expectations about a connection that will never be made. */
@@ -157,8 +156,8 @@ static void check_versions(const struct monitor *m, const char *path, struct pro
 			"an http:// target has no TLS; accepted with: https://, or 'follow'");
 	if (plain && e->http_version == HTTP_2 && m->request.http_version != HTTP_2)
 		problems_add_at(problems, path, "expect.http_version",
-			"http:// is asked in version 1.1; accepted with: request.http_version: 2, "
-			"or https://");
+			"http:// uses HTTP/1.1; accepted with: request.http_version: 2, or "
+			"https://");
 }
 
 /* One check alone has no average. */
@@ -181,11 +180,12 @@ static void check_client_certificate(
 
 	if (given(c) && !monitor_uses_tls(m))
 		problems_add_at(problems, path, "request.client_certificate",
-			"is shown in TLS only; accepted with %s",
+			"is sent only over TLS; accepted with %s",
 			m->type == CHECK_GRPC ? "request.tls" : "an https:// target");
 	if (why != NULL)
 		problems_add_at(problems, path, "request.client_certificate",
-			"%s; accepted: a certificate and its private key, both as PEM in one text",
+			"%s; accepted: a certificate and its private key, both as PEM in one "
+			"string",
 			why);
 }
 
@@ -202,18 +202,18 @@ void http_check(const struct monitor *m, const char *path, struct problems *prob
 	check_client_certificate(m, path, problems);
 	if ((a->user != NULL || given(&a->token)) && has_header(m, "authorization"))
 		problems_add_at(problems, path, "request.auth",
-			"there is a header Authorization, too; accepted: one of both");
+			"conflicts with the header Authorization; accepted: only one of the two");
 	if (m->request.proxy != NULL && m->request.connect_to != NULL)
 		problems_add_at(problems, path, "request.proxy",
-			"the proxy connects, so connect_to has no use; accepted: one of both");
+			"connect_to has no effect with a proxy; accepted: only one of the two");
 	if (m->request.http_version == HTTP_1_1 && m->expect.http_version == HTTP_2)
 		problems_add_at(problems, path, "expect.http_version",
-			"2 can never be, since request.http_version is 1.1");
+			"2 is impossible, since request.http_version is 1.1");
 	if (m->type == CHECK_HTTP && m->request.cookies && m->expect.follow <= 0)
 		problems_add_at(problems, path, "request.cookies",
 			"are kept from hop to hop, and no redirect is followed; accepted with: "
 			"expect.follow");
 	if (has_header(m, "accept-encoding") && m->request.compression)
 		problems_add_at(problems, path, "request.compression",
-			"there is a header Accept-Encoding, too; accepted: one of both");
+			"conflicts with the header Accept-Encoding; accepted: only one of the two");
 }

@@ -120,7 +120,7 @@ static const char *authority_problem(const char *s, size_t n, bool port_needed)
 			return "has no valid IPv6 address between [ and ]";
 		colon = bracket + 1;
 		if (colon != end && *colon != ':')
-			return "has something other than a port behind ]";
+			return "has something other than a port after ]";
 	} else {
 		colon = memchr(s, ':', n);
 		if (colon == NULL)
@@ -192,7 +192,7 @@ static const char *dns_problem(const char *target)
 	char *ascii = host_name_to_ascii(target, n);
 	bool is = ascii != NULL && is_dns_name(ascii, strlen(ascii));
 	free(ascii);
-	return is ? NULL : "is no name in the DNS";
+	return is ? NULL : "is not a DNS name";
 }
 
 static const char *schedule_problem(const char *target)
@@ -225,7 +225,7 @@ const char *target_problem(enum target_form form, int default_port, const char *
 	case TARGET_HOST:
 		return is_host(target, n) || is_address(AF_INET6, target, n)
 			       ? NULL
-			       : "is no host name or address";
+			       : "is not a host name or address";
 	case TARGET_HOST_PORT:
 		return authority_problem(target, n, default_port == 0);
 	case TARGET_URL:
@@ -235,7 +235,7 @@ const char *target_problem(enum target_form form, int default_port, const char *
 	case TARGET_SCHEDULE:
 		return schedule_problem(target);
 	case TARGET_PROGRAM:
-		return program_name_is(target) ? NULL : "is no name of a program";
+		return program_name_is(target) ? NULL : "is not a program name";
 	case TARGET_ANY: /* the wrong type is told already */
 		break;
 	}

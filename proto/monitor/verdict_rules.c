@@ -49,10 +49,10 @@ void failures_check(const void *object, const char *path, struct problems *probl
 		return;
 	if (f->window_ms == UNSET)
 		say(problems, path, "window",
-			"missing: over which time failed checks are counted, for example 15m");
+			"missing: the window in which failed checks are counted, for example 15m");
 	else if (f->warning < 0 && f->critical < 0)
 		say(problems, path, "warning",
-			"neither warning nor critical is given: nothing would be judged");
+			"neither warning nor critical is given: nothing would be evaluated");
 	if (f->warning < 0 || f->critical < 0 || f->warning < f->critical)
 		return;
 	snprintf(text, sizeof(text),

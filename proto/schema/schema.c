@@ -150,9 +150,9 @@ static void accepts_number(const struct field *f, char *out, size_t size)
 static void accepts_text(const struct field *f, char *out, size_t size)
 {
 	if (f->min > 0)
-		tr_format(out, size, "a text of %" PRId64 " to %zu bytes", f->min, field_max(f));
+		tr_format(out, size, "a string of %" PRId64 " to %zu bytes", f->min, field_max(f));
 	else
-		tr_format(out, size, "a text of at most %zu bytes", field_max(f));
+		tr_format(out, size, "a string of at most %zu bytes", field_max(f));
 }
 
 void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
@@ -185,17 +185,17 @@ void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
 		join_names(f->names, n, out, size);
 		return;
 	case FIELD_STRINGS:
-		tr_format(out, size, "a list of at most %zu texts", field_max(f));
+		tr_format(out, size, "a list of at most %zu strings", field_max(f));
 		return;
 	case FIELD_PAIRS:
-		tr_format(out, size, "an object of at most %zu texts", field_max(f));
+		tr_format(out, size, "an object of at most %zu strings", field_max(f));
 		return;
 	case FIELD_CREDENTIAL:
 		accepts_text(f, out, size);
 		tr_format(out + strlen(out), size - strlen(out), ", or {secret: NAME}");
 		return;
 	case FIELD_CREDENTIALS:
-		tr_format(out, size, "an object of at most %zu texts, each may be {secret: NAME}",
+		tr_format(out, size, "an object of at most %zu strings, each may be {secret: NAME}",
 			field_max(f));
 		return;
 	case FIELD_OBJECT:
@@ -211,7 +211,7 @@ void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
 		tr_format(out, size, "%s", tr(fixed[f->type]));
 		return;
 	case FIELD_CUSTOM:
-		tr_format(out, size, "what the documentation says");
+		tr_format(out, size, "see the manual");
 		return;
 	}
 }

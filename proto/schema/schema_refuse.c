@@ -44,7 +44,7 @@ static const char *kind_of(const json_t *in)
 	case JSON_ARRAY:
 		return tr("a list");
 	case JSON_STRING:
-		return tr("a text");
+		return tr("a string");
 	case JSON_INTEGER:
 	case JSON_REAL:
 		return tr("a number");
@@ -136,7 +136,7 @@ void schema_refuse_type(const struct decoder *d, const struct schema_place *at)
 		tr_format(shown, sizeof(shown), "%s is ", found);
 	field_accepts(at->f, accepts);
 	problems_add(d->problems, at->path, "%s%s%s; accepted: %s", shown, kind_of(at->in),
-		quotable ? tr(" (for a text, put it in quotes)") : "", accepts);
+		quotable ? tr(" (for a string, put it in quotes)") : "", accepts);
 }
 
 /* Writes, for example: "not an option of type http, only of: tcp". */

@@ -82,8 +82,8 @@ static int decode_duration(const struct decoder *d, const struct schema_place *a
 	}
 	if (duration_parse(text, out) == -1) {
 		schema_refuse(d, at,
-			"is no duration: a number with a unit (ms, s, m, h, d), or several, such "
-			"as 1m30s");
+			"is not a duration: a number with a unit (ms, s, m, h, d), or several, "
+			"such as 1m30s");
 		return -1;
 	}
 	return check_bounds(d, at, (double)*out);
@@ -100,7 +100,7 @@ static int decode_percent(const struct decoder *d, const struct schema_place *at
 		return -1;
 	}
 	if (*out < 0 || *out > 100) {
-		schema_refuse(d, at, "is no percentage");
+		schema_refuse(d, at, "is not a percentage");
 		*out = -1;
 		return -1;
 	}
@@ -166,7 +166,7 @@ static int decode_id(const struct decoder *d, const struct schema_place *at, str
 	}
 	if (id_parse(json_string_value(at->in), out) == -1) {
 		memset(out, 0, sizeof(*out));
-		schema_refuse(d, at, "is no id");
+		schema_refuse(d, at, "is not an id");
 		return -1;
 	}
 	return 0;
@@ -180,7 +180,7 @@ static int decode_time(const struct decoder *d, const struct schema_place *at, i
 	}
 	if (time_parse(json_string_value(at->in), out) == -1) {
 		*out = -1;
-		schema_refuse(d, at, "is no time");
+		schema_refuse(d, at, "is not a timestamp");
 		return -1;
 	}
 	return 0;

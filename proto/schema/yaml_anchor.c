@@ -46,8 +46,9 @@ int yaml_read_alias(struct reader *r, int depth, json_t **out, struct mark *mark
 	const struct anchored_value *anchor = find_anchor(r, name);
 
 	if (anchor == NULL)
-		return yaml_fail_here(
-			r, "*%.60s repeats nothing: no value before it has &%.60s", name, name);
+		return yaml_fail_here(r,
+			"*%.60s is an undefined alias: no value before it has the anchor &%.60s",
+			name, name);
 	r->has_aliases = true;
 	r->nodes += anchor->nodes - 1; /* 1 less, since the alias itself is counted already */
 	if (yaml_check_nodes(r) == -1 ||

@@ -55,7 +55,7 @@ static json_t *integer(const char *digits, int base, const char **why)
 	value = strtoll(digits, &end, base);
 	if (errno == 0 && *end == '\0')
 		return json_integer(value);
-	*why = "the number is too large; if it is a text, put it in quotes";
+	*why = "the number is too large; if it is a string, put it in quotes";
 	return NULL;
 }
 
@@ -65,7 +65,7 @@ static json_t *real(const char *text, const char **why)
 
 	if (isfinite(value))
 		return json_real(value);
-	*why = "the number is too large; if it is a text, put it in quotes";
+	*why = "the number is too large; if it is a string, put it in quotes";
 	return NULL;
 }
 

@@ -27,8 +27,8 @@ static const struct {
 	{"found character that cannot start any token",
 		"this character cannot begin a value; put the text in quotes"},
 	{"mapping values are not allowed in this context",
-		"': ' is not allowed here: wrong indentation, or a text with ': ' that needs "
-		"quotes"},
+		"': ' is not allowed here: wrong indentation, or a string with ': ' that "
+		"needs quotes"},
 	{"did not find expected key",
 		"a key was expected here: wrong indentation, or an open quote or bracket above"},
 	{"did not find expected '-' indicator",
@@ -37,8 +37,8 @@ static const struct {
 		"',' or ']' was expected here: the list is not closed"},
 	{"did not find expected ',' or '}'",
 		"',' or '}' was expected here: the object is not closed"},
-	{"could not find expected ':'", "a ':' is missing, or there is no space behind it"},
-	{"found unexpected end of stream", "the text ends inside of quotes"},
+	{"could not find expected ':'", "a ':' is missing, or there is no space after it"},
+	{"found unexpected end of stream", "the input ends inside a quoted string"},
 	{"block sequence entries are not allowed in this context",
 		"'- ' is not allowed here: wrong indentation"},
 	{"did not find expected <document start>",
@@ -46,7 +46,8 @@ static const struct {
 	{"did not find expected node content", "a value is missing here"},
 	{"found duplicate %YAML directive", "directives are not supported"},
 	{"found invalid Unicode character escape code",
-		"this escape is no character; one like \\ud83d needs its other half behind it"},
+		"this escape is not a character; a surrogate such as \\ud83d needs its "
+		"other half after it"},
 };
 
 /* The beginning of line N, counted from 0; the end of the text if there is no such line. */

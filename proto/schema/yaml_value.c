@@ -54,7 +54,7 @@ static int read_scalar(struct reader *r, json_t **out)
 	size_t n = r->event.data.scalar.length;
 
 	if (memchr(text, '\0', n) != NULL)
-		return yaml_fail_here(r, "a text cannot contain a NUL character");
+		return yaml_fail_here(r, "a string cannot contain a NUL character");
 	if (r->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE)
 		*out = json_stringn(text, n);
 	else
@@ -101,13 +101,13 @@ static int check_key(struct reader *r, const struct mark *mark, const json_t *ob
 	if (r->event.type == YAML_ALIAS_EVENT)
 		return yaml_fail_here(r, "a key cannot be an alias (*name); write it out");
 	if (r->event.type != YAML_SCALAR_EVENT)
-		return yaml_fail_here(r, "a key must be a simple text");
+		return yaml_fail_here(r, "a key must be a string");
 	if (is_merge(&r->event))
 		return 0;
 	if (r->event.data.scalar.tag != NULL || r->event.data.scalar.anchor != NULL)
 		return yaml_fail_here(r,
-			"a key cannot have a tag (!name) or an anchor (&name); an anchor stands "
-			"behind the ':'");
+			"a key cannot have a tag (!name) or an anchor (&name); put the anchor "
+			"after the ':'");
 	if (strlen(key) != r->event.data.scalar.length)
 		return yaml_fail_here(r, "a key cannot contain a NUL character");
 	if (*key == '\0')

@@ -202,11 +202,11 @@ def test_dns_words(lab):
     """What is wrong with a dns check is said: targets, records, answers, servers that may not be asked."""
     c = Checks(lab, allow=["127.0.0.0/8"])
     for words, part in (
-        (("example..com",), "is no name in the DNS; accepted: a name to look up"),
+        (("example..com",), "is not a DNS name; accepted: a name to look up"),
         (("192.0.2.1", "--record", "A"), "is an address, which only a PTR record belongs to"),
         (("example.com", "--record", "mxx"), "accepted: A, AAAA, CNAME, MX"),
-        (("example.com", "--record", "MX", "--answers-all", "mail.example.com"), "is no MX record; accepted: for example 10 mail"),
-        (("example.com", "--answers-any", "/(/"), "is no regular expression"),
+        (("example.com", "--record", "MX", "--answers-all", "mail.example.com"), "is not a valid MX record; accepted: for example 10 mail"),
+        (("example.com", "--answers-any", "/(/"), "is not a regular expression"),
         (("example.com", "--rcode", "nxdomain"), "one or more of NOERROR, NODATA, NXDOMAIN"),
         (("example.com", "--rcode", "NXDOMAIN", "--answers-all", "192.0.2.1"), "only there with the response code NOERROR"),
         (("example.com", "--server", "a b"), "host, host:port or [IPv6 address]:port of a name server"),

@@ -182,7 +182,7 @@ def test_join_refusals(lab):
     def expired():
         done = p.join(line)
         check(done.returncode in (0, 1), f"expired: {done}")
-        return "too old" in done.stderr
+        return "has expired" in done.stderr
     time.sleep(1.1)  # it is the time that is tested
     check(expired(), "a line joined after its time")
     equal([f for f in os.listdir(p.dir) if f in ("token", "coordinator.json")], [], "files after refusals")
@@ -397,7 +397,7 @@ def test_pin_rotation(lab):
     equal(lab.cli(c, "door", "rotate").returncode, 0, "another rotation: it knows the next key")
     wait_for(lambda: door(c, lab)[2] == [away.name], "the others to know the one after it", 15)
     refused = lab.cli(c, "door", "rotate")
-    check(refused.returncode == 1 and away.name in refused.stderr and "join anew" in refused.stderr, f"a rotation that would shut one out: {refused}")
+    check(refused.returncode == 1 and away.name in refused.stderr and "join again" in refused.stderr, f"a rotation that would shut one out: {refused}")
     equal(door(c, lab)[0], third, "the key after a refused rotation")
     equal(lab.cli(c, "door", "rotate", "--force").returncode, 0, "the same, forced")
     away.start()

@@ -70,7 +70,7 @@ def test_maintenance(lab):
     wait_for(lambda: told("beyond", "alert.opened") or None, "what lasts beyond the end", timeout=20)
     lab.wait_state(coordinator, ids["inside"], "up")
     equal((told("inside", "alert.opened"), len(told("before", "alert.opened")), len(told("beyond", "alert.opened"))), ([], 1, 1), "alerts")
-    check("it is over already" in run("maintenance", "end", started["id"], status=1), "it ends once")
+    check("this maintenance has already ended" in run("maintenance", "end", started["id"], status=1), "it ends once")
 
     again = run("maintenance", "add", "timed", "--every", "monday,last-friday", "--at", "02:00", "--zone", "Asia/Tokyo", "--for", "2h").split()[0]
     check("monday, last-friday at 02:00 Asia/Tokyo for 2h" in run("maintenance", "list"), "the list")

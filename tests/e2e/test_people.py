@@ -46,7 +46,7 @@ def test_alert_people(lab):
         run("alert", "close", alert["case"])
     sites["back"].up()
     lab.wait_state(coordinator, ids["back"], "up")
-    check("it is over" in run("alert", "reopen", back["case"], status=1), "why it cannot be reopened")
+    check("a new alert opens if the problem recurs" in run("alert", "reopen", back["case"], status=1), "why it cannot be reopened")
     sites["back"].down()
     check(alert_of("back", 2)["case"] != back["case"], "a case of its own")
     equal(show(quiet)["state"], "closed", "what was closed by hand and is still down")

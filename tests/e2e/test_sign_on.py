@@ -144,5 +144,5 @@ def test_sign_on_dashboard(lab: Lab) -> None:
     browser.messages()
     browser.debug("Network.setExtraHTTPHeaders", headers=basic("stranger"))
     browser.open(f"http://127.0.0.1:{desk.port}/")
-    browser.wait_text("main", "single sign-on says that you are 'stranger'", 60)
+    browser.wait_text("main", "single sign-on identifies you as 'stranger'", 60)
     equal(browser.faults(), [], "what axe finds")

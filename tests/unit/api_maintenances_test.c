@@ -74,7 +74,7 @@ static void test_life(void **state UNUSED)
 	assert_non_null(strstr(client_body(&c), "\"window\":null"));
 	assert_non_null(strstr(client_body(&c), "\"ended_at\":\""));
 	expect_status(409, ask("POST", end, NULL));
-	assert_non_null(strstr(client_body(&c), "it is over already"));
+	assert_non_null(strstr(client_body(&c), "this maintenance has already ended"));
 	expect_status(204, ask("DELETE", path, NULL));
 	expect_status(404, ask("DELETE", path, NULL));
 	expect_status(404, ask("GET", path, NULL));
@@ -99,7 +99,8 @@ static void test_one_that_comes_again(void **state UNUSED)
 		"{\"from\":\"2099-01-04T17:00:00.000Z\",\"to\":\"2099-01-04T19:00:00.000Z\"}");
 	end = mem_printf("%s/end", path);
 	expect_status(409, ask("POST", end, NULL));
-	assert_non_null(strstr(client_body(&c), "no window of it is under way; remove it"));
+	assert_non_null(
+		strstr(client_body(&c), "no window of this maintenance is in progress; remove it"));
 	free(end);
 	free(path);
 }

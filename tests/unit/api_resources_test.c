@@ -539,7 +539,7 @@ static void test_join(void **state UNUSED)
 	expect_status(403, try_join("tokyo-1", secret, TOKEN));
 	registry_probe(co.registry, "tokyo-1")->join_expires_wall_ms = clock_wall_ms();
 	expect_status(410, try_join("tokyo-1", old, TOKEN));
-	assert_non_null(strstr(client_body(&c), "too old"));
+	assert_non_null(strstr(client_body(&c), "has expired"));
 
 	/* and strangers may not try for ever */
 	int status = 0;
@@ -715,7 +715,7 @@ static void test_the_doors_keys(void **state UNUSED)
 	registry_probe_joined(co.registry, probe, 1000);
 	registry_probe_pinned(co.registry, probe, "sha256//key-0=");
 	expect_status(409, ask("POST", "/api/v1/door/rotate", NULL));
-	assert_non_null(strstr(client_body(&c), "join anew: tokyo-1"));
+	assert_non_null(strstr(client_body(&c), "join again: tokyo-1"));
 	assert_int_equal(rotations, 0);
 	expect_status(400, ask("POST", "/api/v1/door/rotate?force=maybe", NULL));
 	expect_status(403, ask_as(ROLE_EDITOR, "POST", "/api/v1/door/rotate", "", NULL));
@@ -959,7 +959,8 @@ static void test_dead_letters(void **state UNUSED)
 		{"POST", "/api/v1/deadletters/send?channel=ops", 200, "send ops -",
 			"{\"messages\":3}"},
 		{"POST", "/api/v1/deadletters/send?key=k", 200, "send - k", "{\"messages\":1}"},
-		{"POST", "/api/v1/deadletters/send?key=none", 404, "send - none", "no dead letter"},
+		{"POST", "/api/v1/deadletters/send?key=none", 404, "send - none",
+			"has a dead letter"},
 		{"POST", "/api/v1/deadletters/send?key=busy", 409, "send - busy", "try again"},
 		{"POST", "/api/v1/deadletters/send?channel=old", 404, "", "formerly"},
 		{"POST", "/api/v1/deadletters/send?channel=ops&key=k", 400, "", "one of"},
@@ -1037,7 +1038,7 @@ static void test_pausing(void **state UNUSED)
 				   "{\"name\":\"off\",\"type\":\"tcp\",\"target\":\"b.example:"
 				   "1\",\"enabled\":false}"));
 	expect_status(409, ask("POST", "/api/v1/monitors/off/resume", NULL));
-	assert_non_null(strstr(client_body(&c), "disabled by its definition"));
+	assert_non_null(strstr(client_body(&c), "disabled in its definition"));
 }
 
 /* The alert that is the last answer: its member NAME is TEXT. */
@@ -1104,7 +1105,7 @@ static void test_people_and_alerts(void **state UNUSED)
 			expect_status(409, ask("POST", path[i], "{\"comment\":\"late\"}"));
 		assert_non_null(strstr(client_body(&c), case_id));
 	}
-	assert_non_null(strstr(client_body(&c), "(by the quorum), and it is over: a new alert"));
+	assert_non_null(strstr(client_body(&c), "(by the quorum); a new alert"));
 	expect_status(404, ask("POST", "/api/v1/alerts/K7F-2QX/ack", NULL));
 }
 

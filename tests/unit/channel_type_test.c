@@ -144,8 +144,8 @@ static void its_keys_are_read_with_those_of_the_others(void **state UNUSED)
 		{"{\"name\":\"a\",\"wall\":\"x\",\"secret\":\"y\"}",
 			"channels[0].secret: not an option of wall, only of: webhook"},
 		{"{\"name\":\"a\",\"wall\":3}",
-			"channels[0].wall: 3 is a number (for a text, put it in quotes); accepted: "
-			"a text of at most 20 bytes"},
+			"channels[0].wall: 3 is a number (for a string, put it in quotes); accepted: "
+			"a string of at most 20 bytes"},
 	};
 	struct coordinator_conf conf;
 	char why[WHY_SIZE + 200];

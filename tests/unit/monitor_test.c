@@ -185,7 +185,8 @@ static void says_what_is_wrong(void **state)
 	static const struct {
 		const char *yaml, *path, *message;
 	} cases[] = {
-		{"http: http://x", "m[3].name", "is required; accepted: a text of 1 to 128 bytes"},
+		{"http: http://x", "m[3].name",
+			"is required; accepted: a string of 1 to 128 bytes"},
 		{"name: a\ntarget: x", "m[3].type",
 			"is required; accepted: ping, tcp, http, redirect, tls, dns, "
 			"registration, program, journey, udp, ntp, grpc, "
@@ -208,18 +209,18 @@ static void says_what_is_wrong(void **state)
 			"'500ms' is too short; accepted: a duration from 1s to 1d"},
 		{HTTP "interval: 25h", "m[3].interval", "'25h' is too long"},
 		{HTTP "interval: 1h30", "m[3].interval",
-			"'1h30' is no duration: a number with a unit"},
+			"'1h30' is not a duration: a number with a unit"},
 		{HTTP "interval: [1s]", "m[3].interval",
 			"[\"1s\"] is a list; accepted: a duration"},
 		{HTTP "timeout: 61s\ninterval: 5m", "m[3].timeout",
 			"'61s' is too long; accepted: a duration from 100ms to 1m"},
 		{HTTP "interval: 5s\ntimeout: 6s", "m[3].timeout",
 			"6s is longer than the interval (5s); accepted: at most"},
-		{HTTP "enabled: yes", "m[3].enabled", "'yes' is a text; accepted: true or false"},
+		{HTTP "enabled: yes", "m[3].enabled", "'yes' is a string; accepted: true or false"},
 		{"name: 5\nhttp: http://x", "m[3].name",
-			"5 is a number (for a text, put it in quotes); accepted: a text"},
+			"5 is a number (for a string, put it in quotes); accepted: a string"},
 		{"name: ''\nhttp: http://x", "m[3].name",
-			"'' is empty; accepted: a text of 1 to 128 bytes"},
+			"'' is empty; accepted: a string of 1 to 128 bytes"},
 		{"name: \"a\\nb\"\nhttp: http://x", "m[3].name",
 			"'a?b' cannot be used; accepted: one line"},
 		{"name: a\nhttp:", "m[3].http", "is required"},
@@ -246,7 +247,7 @@ static void says_what_is_wrong(void **state)
 		{"name: a\nhttp: http://256.1.1.1/", "m[3].http", "has no valid host"},
 		{"name: a\nhttp: 'http://[::1/'", "m[3].http", "IPv6 address between [ and ]"},
 		{"name: a\nhttp: 'http://[::1]x/'", "m[3].http",
-			"something other than a port behind ]"},
+			"something other than a port after ]"},
 		{"name: a\nredirect: example.com", "m[3].redirect", "does not begin with http"},
 		{"name: a\ntype: tcp\ntarget: x", "m[3].target",
 			"'x' has no port; accepted: host:port or"},
@@ -256,22 +257,22 @@ static void says_what_is_wrong(void **state)
 		{"name: a\nwebsocket: wss://", "m[3].websocket", "has no host"},
 		{"name: a\nudp: x", "m[3].udp", "'x' has no port; accepted: host:port or"},
 		{"name: a\nudp: x:1\nrequest: {send: 'a\\x4'}", "m[3].request.send",
-			"'\\x' is no escape; accepted: \\xHH for a byte"},
+			"'\\x' is not an escape sequence; accepted: \\xHH for a byte"},
 		{"name: a\nudp: x:1\nrequest: {send: \"\\xff\\xffget\"}", "m[3].request.send",
 			"a byte is written in single quotes: '\\xff'"},
 		{"name: a\ntcp: '2001:db8::1:25'", "m[3].tcp", "has an IPv6 address without [ ]"},
 		{"name: a\nping: http://x", "m[3].ping",
-			"'http://x' is no host name or address; accepted: a host name"},
-		{"name: a\nping: -x.com", "m[3].ping", "is no host name"},
-		{"name: a\nping: a..b", "m[3].ping", "is no host name"},
-		{"name: a\nping: 'fe80::1%eth0'", "m[3].ping", "is no host name"},
+			"'http://x' is not a host name or address; accepted: a host name"},
+		{"name: a\nping: -x.com", "m[3].ping", "is not a host name"},
+		{"name: a\nping: a..b", "m[3].ping", "is not a host name"},
+		{"name: a\nping: 'fe80::1%eth0'", "m[3].ping", "is not a host name"},
 		{HTTP "regions: []", "m[3].regions",
 			"[] cannot be used; accepted: a list of different names"},
 		{HTTP "regions: [a, a]", "m[3].regions",
 			"cannot be used; accepted: a list of different names"},
 		{HTTP "regions: ['a b']", "m[3].regions", "cannot be used"},
 		{HTTP "regions: 5", "m[3].regions",
-			"5 is a number; accepted: a list of at most 64 texts"},
+			"5 is a number; accepted: a list of at most 64 strings"},
 		{HTTP "quorum: {seats: 0}", "m[3].quorum.seats",
 			"0 is too small; accepted: an integer from 1 to 15"},
 		{HTTP "quorum: {seats: 16}", "m[3].quorum.seats", "16 is too large"},
@@ -315,7 +316,7 @@ static void says_what_is_wrong(void **state)
 			"3s is not milder than critical (3s): the warning must be shorter"},
 		{HTTP "timeout: 2s\nexpect: {response_time: {warning: 2s}}",
 			"m[3].expect.response_time",
-			"2s is not below the timeout (2s): the check would end before it"},
+			"2s is not below the timeout (2s): the check would time out first"},
 		{HTTP "expect: {certificate_days: {warning: 7, critical: 21}}",
 			"m[3].expect.certificate_days.warning",
 			"7 is not milder than critical (21): the warning must be more days"},
@@ -323,7 +324,7 @@ static void says_what_is_wrong(void **state)
 			"m[3].expect.loss.warning",
 			"60% is not milder than critical (20%): the warning must be less"},
 		{"name: a\nping: x\nexpect: {loss: {warning: 101%}}", "m[3].expect.loss.warning",
-			"'101%' is no percentage; accepted: a percentage from 0% to 100%"},
+			"'101%' is not a percentage; accepted: a percentage from 0% to 100%"},
 		{"name: a\nping: x\nrequest: {packets: 6}\ntimeout: 1s", "m[3].request.packets",
 			"6 packets 200ms apart take 1s: they must fit into the timeout (1s)"},
 		{"name: a\nping: x\nrequest: {size: 15}", "m[3].request.size",
@@ -355,7 +356,7 @@ static void says_what_is_wrong(void **state)
 			"'v4' is unknown; accepted: auto, ipv4, ipv6 or both"},
 		{"name: a\nping: x\nrequest: {packets: 1}\nexpect: {jitter: {warning: 5ms}}",
 			"m[3].expect.jitter",
-			"there is one only; accepted with request.packets from 2"},
+			"needs at least two packets; accepted with request.packets from 2"},
 		{"name: a\nping: x\ntimeout: 2s\nexpect: {jitter: {critical: 2s}}",
 			"m[3].expect.jitter", "2s is not below the timeout (2s)"},
 		{HTTP "request: {body: x}", "m[3].request.body",
@@ -371,7 +372,7 @@ static void says_what_is_wrong(void **state)
 		{HTTP "request: {headers: {Content-Length: '5'}}", "m[3].request.headers",
 			"other headers than Content-Length"},
 		{HTTP "request: {headers: {X: 5}}", "m[3].request.headers.X",
-			"the value is a number (for a text, put it in quotes)"},
+			"the value is a number (for a string, put it in quotes)"},
 		{"name: a\nredirect: http://x\nrequest: {method: POST}", "m[3].request.method",
 			"'POST' is not for redirects; accepted: GET or HEAD"},
 		{"name: a\nredirect: http://x\nexpect: {hops: [{status: 200}]}",
@@ -382,7 +383,8 @@ static void says_what_is_wrong(void **state)
 			"'/x' cannot be used; accepted: an absolute http:// or https:// URL"},
 		{"name: a\nredirect: http://x\nexpect: {hops: [{}, {}], max_hops: 1}",
 			"m[3].expect.hops", "2 hops are more than max_hops (1)"},
-		{HTTP "organization: 5", "m[3].organization", "accepted: a text of 1 to 64 bytes"},
+		{HTTP "organization: 5", "m[3].organization",
+			"accepted: a string of 1 to 64 bytes"},
 		{"[]", "m[3]", "[] is a list; accepted: an object with id, revision"},
 	};
 
@@ -469,7 +471,7 @@ static void holds_the_ceiling_of_the_whole(void **state)
 	assert_int_equal(buf_printf(&b, "}"), 0);
 	assert_int_equal(decode(buf_text(&b), "", &m), -1);
 	assert_non_null(
-		strstr(problems.item[0].message, "bytes long in all; accepted: at most 131072"));
+		strstr(problems.item[0].message, "bytes long in total; accepted: at most 131072"));
 	monitor_clear(&m);
 	buf_clear(&b);
 }

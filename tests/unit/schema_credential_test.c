@@ -84,7 +84,7 @@ static void test_wrong_forms(void **state)
 		const char *in, *path, *words;
 	} cases[] = {
 		{"{\"key\": 5555}", "key",
-			"the value is a number (for a text, put it in quotes); accepted: a text of "
+			"the value is a number (for a string, put it in quotes); accepted: a string of "
 			"2 to 10 bytes, or {secret: NAME}"},
 		{"{\"key\": \"hunter2hunter2\"}", "key", "the value is 14 bytes long"},
 		{"{\"key\": []}", "key", "the value is a list"},

@@ -293,12 +293,11 @@ static bool check_target(struct exchange *rq)
 		return true;
 	if (allow[0]) {
 		api_set_header(&rq->r, "Allow", allow);
-		exchange_refuse(rq, 405, "method-not-allowed", "%s is not possible here, only %s",
-			rq->r.method, allow);
+		exchange_refuse(rq, 405, "method-not-allowed",
+			"method %s is not allowed here; accepted: %s", rq->r.method, allow);
 	} else {
 		exchange_refuse(rq, 404, "not-found",
-			"there is nothing at this address; /api/v1/openapi.json lists what there "
-			"is");
+			"there is no such path; /api/v1/openapi.json lists all paths");
 	}
 	return false;
 }
@@ -351,7 +350,7 @@ bool exchange_from_own_page(struct exchange *rq)
 	if (reads || (site && strcmp(site, "same-origin") == 0))
 		return true;
 	exchange_refuse(rq, 403, "forbidden",
-		"with a session, only the coordinator's own pages can change something");
+		"with a session cookie, only same-origin requests can make changes");
 	return false;
 }
 
@@ -366,7 +365,7 @@ static bool read_cookie(struct exchange *rq, const char *cookies)
 		cookie_key(&places, cookies, clock_wall_ms(), &rq->access.session_until_wall_ms);
 	if (!rq->r.key || !cookie_session(cookies, text))
 		return exchange_refuse_key(
-			rq, "this needs an API key, or a session that has not ended");
+			rq, "this needs an API key, or a session that has not expired");
 	mem_set(&rq->access.session, text);
 	return exchange_from_own_page(rq);
 }
@@ -428,7 +427,7 @@ static bool check_key(struct exchange *rq)
 	rq->r.by = rq->by;
 	if ((int)rq->r.key->rights < rq->route->role) {
 		exchange_refuse(rq, 403, "forbidden",
-			"this needs a key of role %s or more; this key's role is %s",
+			"this needs a key of role %s or higher; this key's role is %s",
 			role_names[rq->route->role], role_names[rq->r.key->role]);
 		return false;
 	}

@@ -70,8 +70,9 @@ bool sign_on_take(struct exchange *rq)
 	if (found <= 1 || !rq->conn->vouched)
 		return true;
 	exchange_refuse(rq, 400, "bad-request",
-		"the header %s came %d times; the proxy has to replace what its clients send", name,
-		found);
+		"the header %s was sent %d times; the proxy must replace the value that "
+		"its clients send",
+		name, found);
 	return false;
 }
 
@@ -82,8 +83,8 @@ bool sign_on_find_key(struct exchange *rq)
 
 	if (!key) {
 		exchange_refuse(rq, 403, "unknown-user",
-			"single sign-on says that you are '%.256s', who may see nothing here; an "
-			"operator can change that with 'quorate key add' and its option --user",
+			"single sign-on identifies you as '%.256s', who has no access; an "
+			"operator can grant it with 'quorate key add --user'",
 			rq->user);
 	} else if (!registry_key_permits(key, &rq->r.client, clock_wall_ms(), why)) {
 		exchange_refuse(rq, 403, "unknown-user", "%s", why);

@@ -41,7 +41,7 @@ struct api_stream *api_stream_begin(struct api_request *r, void (*closed)(void *
 	}
 	if (api->counts.streams >= api->setup.streams_max) {
 		api_set_header(r, "Retry-After", "10");
-		exchange_refuse(rq, 503, "too-many-streams", "%zu streams are open already",
+		exchange_refuse(rq, 503, "too-many-streams", "%zu streams are already open",
 			api->counts.streams);
 		return NULL;
 	}

@@ -19,19 +19,19 @@ const char *target_error_text(enum target_error error)
 	case TARGET_OK:
 		return "fine";
 	case TARGET_BAD_ESCAPE:
-		return "the address has a '%' that is not followed by two hexadecimal digits";
+		return "the URL has a '%' that is not followed by two hexadecimal digits";
 	case TARGET_HAS_NUL:
-		return "the address has a NUL byte (%00), which is never accepted";
+		return "the URL has a NUL byte (%00), which is never accepted";
 	case TARGET_NOT_UTF8:
-		return "the address is not UTF-8 after decoding";
+		return "the URL is not UTF-8 after decoding";
 	case TARGET_TOO_MANY:
-		return "the address has more than 16 query parameters";
+		return "the URL has more than 16 query parameters";
 	case TARGET_TOO_LONG:
-		return "the address is longer than 4096 bytes";
+		return "the URL is longer than 4096 bytes";
 	case TARGET_REPEATED:
-		return "the address has the same query parameter twice";
+		return "the URL has the same query parameter twice";
 	}
-	return "the address cannot be read";
+	return "the URL cannot be parsed";
 }
 
 static bool is_utf8(const char *text)

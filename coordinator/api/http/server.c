@@ -162,10 +162,10 @@ static void replace_page(struct conn *c)
 		{400, "Bad Request", "bad-request",
 			"this is not valid HTTP, or its header is larger than 32 KiB"},
 		{413, "Content Too Large", "too-large",
-			"the body is larger than 4 MiB, or its chunks are broken"},
+			"the body is larger than 4 MiB, or its chunked encoding is invalid"},
 		{417, "Expectation Failed", "bad-request",
-			"the only Expect header that is understood is 100-continue"},
-		{501, "Not Implemented", "method-not-allowed", "this method is not known"},
+			"the only supported Expect header is 100-continue"},
+		{501, "Not Implemented", "method-not-allowed", "this method is not supported"},
 	};
 	struct evbuffer *out = bufferevent_get_output(c->bev);
 	char head[16] = "", date[40], *body;

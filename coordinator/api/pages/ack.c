@@ -25,7 +25,7 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	bool found = page->alert || page->list;
 	const char *accept = api_header(r, "Accept");
 	if (!found && !(accept && strstr(accept, "text/html"))) {
-		api_problem(r, 404, "not-found", "there is no such link, or it has ended", NULL);
+		api_problem(r, 404, "not-found", "there is no such link, or it has expired", NULL);
 		return;
 	}
 	page->language = api_prefers_japanese(r) ? BULLETIN_JAPANESE : BULLETIN_ENGLISH;

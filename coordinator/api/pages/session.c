@@ -142,7 +142,8 @@ static void begin(struct api_request *r, const struct api_key *key)
 
 	if (!key) {
 		api_problem(r, 403, "forbidden",
-			"the key is not known, or the link was used or is older than two minutes",
+			"the key is unknown, or the link was already used or is older than two "
+			"minutes",
 			NULL);
 	} else if (!registry_key_permits(key, &r->client, now_wall_ms, why)) {
 		api_problem(r, 403, "forbidden", why, NULL);
