@@ -53,6 +53,33 @@ int site_write(const char *folder, const json_t *files, FILE *err)
 	return rc;
 }
 
+bool site_exists(const char *folder)
+{
+	char *path = mem_printf("%s/index.html", folder);
+	bool exists = access(path, F_OK) == 0;
+
+	free(path);
+	return exists;
+}
+
+int site_remove(const char *folder, const json_t *files, FILE *err)
+{
+	const char *name;
+	json_t *text;
+	int rc = 0;
+
+	json_object_foreach ((json_t *)(uintptr_t)files, name, text) {
+		char *path = mem_printf("%s/%s", folder, name);
+		if (!strchr(name, '/') && unlink(path) == -1 && errno != ENOENT) {
+			fprintf(err, "quorate: cannot remove %s: %s\n", path, strerror(errno));
+			rc = -1;
+		}
+		free(path);
+	}
+	(void)rmdir(folder); /* fails if it has other files, which stay */
+	return rc;
+}
+
 /* ---- old files */
 
 static char *read_file(const char *path)

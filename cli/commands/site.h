@@ -6,6 +6,7 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -17,5 +18,9 @@ MUST_CHECK int site_write(const char *folder, const json_t *files, FILE *err);
  * colours. Returns how many did.
  */
 int site_grow_old(const char *folder, int64_t age_ms, int64_t now_wall_ms);
+/* Whether a page was exported to FOLDER. */
+bool site_exists(const char *folder);
+/* Removes the files with the names in FILES from FOLDER, and FOLDER if it is empty then. 0, or -1 after saying what is wrong. */
+int site_remove(const char *folder, const json_t *files, FILE *err);
 
 #endif

@@ -173,7 +173,8 @@ static int show_changed(struct cli *cli, const json_t *page)
 static int command_status_page_set(struct cli *cli, const struct args *args)
 {
 	char *path = client_path(PAGES "/%s", args->operand[0]);
-	int status = change_run(cli, &(struct change){.path = path, .apply = set_cb, .print = show_changed});
+	int status = change_run(
+		cli, &(struct change){.path = path, .apply = set_cb, .print = show_changed});
 
 	free(path);
 	return status;
@@ -278,20 +279,22 @@ static int command_status_page_notice(struct cli *cli, const struct args *args)
 
 /* ---- another host */
 
-static int export_page(struct client *client, const char *name, const char *folder, FILE *err)
+/* Calls ACTION with the files of the page NAME. */
+static int with_files(struct client *client, const char *name, const char *folder, FILE *err,
+	int (*action)(const char *folder, const json_t *files, FILE *err))
 {
 	char *path = client_path(PAGES "/%s/files", name);
 	json_t *files = NULL;
 	int rc = client_call(client, "GET", path, NULL, &files);
 
 	if (rc == 0)
-		rc = site_write(folder, files, err);
+		rc = action(folder, files, err);
 	json_decref(files);
 	free(path);
 	return rc;
 }
 
-/* Nobody finds a private page by chance, so it is written only if somebody names it. */
+/* Nobody finds a private page by chance, so it is written only if somebody names it, and a copy from its public time is removed. */
 static int export_all(struct cli *cli, struct client *client, const char *folder)
 {
 	json_t *list = NULL, *page;
@@ -303,8 +306,10 @@ static int export_all(struct cli *cli, struct client *client, const char *folder
 	json_array_foreach (value_at(list, "items"), i, page) {
 		const char *name = value_text(page, "name", "?");
 		char *own = mem_printf("%s/%s", folder, name);
-		if (!json_is_true(value_at(page, "private")) &&
-			export_page(client, name, own, cli->err) == -1)
+		bool private = json_is_true(value_at(page, "private"));
+		if ((!private || site_exists(own)) &&
+			with_files(client, name, own, cli->err,
+				private ? site_remove : site_write) == -1)
 			rc = -1;
 		free(own);
 	}
@@ -340,7 +345,7 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 	const char *folder = args->operand[0],
 		   *name = args->n_operands > 1 ? args->operand[1] : NULL;
 	int rc = !client ? -1
-		 : name  ? export_page(client, name, folder, cli->err)
+		 : name  ? with_files(client, name, folder, cli->err, site_write)
 			 : export_all(cli, client, folder);
 
 	if (rc == -1)
