@@ -84,6 +84,8 @@ class Customer:
         equal(api.get("/" + address.split("/", 3)[3] + "/fail", key=None).status, 200, "the report of a failure")
         self.case = wait_for(lambda: [a["case"] for a in site.c.alerts() if a["monitor"]["name"] == word], f"the alert of {word}")[0]
         wait_for(lambda: api.items(f"{V1}/monitors/{self.monitor}/results"), "the result")
+        wait_for(lambda: any(r["name"] == word and r["seconds"]["down"] for r in api.items(f"{V1}/reports/availability")),
+                 "a whole second in the ledger, without which a removed monitor is in no report")
         tomorrow = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
         site.quorate(f"maintenance add --org {org} --from {tomorrow} --for 1h --reason {word}")
         site.quorate(f"report exclude --org {org} --from 2026-01-01T00:00:00Z --for 1h --reason {word}")
