@@ -176,6 +176,8 @@ json_t *cli_coverage(struct cli *cli, const struct args *args);
 json_t *cli_named_coverage(struct cli *cli, const struct args *args);
 /* For which monitors something is: "shop, blog; service checkout; label team=web; of acme". The caller frees it. */
 char *cli_coverage_words(const json_t *object);
+/* Warns of the organizations whose monitors match the selector of OBJECT, but are not covered. */
+void cli_note_others(struct cli *cli, const json_t *object);
 /* ---- print/deliveries.c */
 /* Prints what became of the messages about ALERT; nothing if there are none. */
 void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert);

@@ -133,15 +133,32 @@ char *cli_coverage_words(const json_t *mt)
 	     *labels = labels_words(value_at(mt, "labels"));
 	const char *organization = value_text(mt, "organization", NULL);
 	bool some = *monitors || *services || *labels;
+	const json_t *matched = value_at(mt, "organizations");
+	char *several = json_array_size(matched) > 1 ? joined(matched, "") : NULL;
+
+	if (several)
+		organization = several;
 	char *out = mem_printf("%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? "; " : "",
 		services, (*monitors || *services) && *labels ? "; " : "", *labels ? "label " : "",
 		labels, organization ? some ? "; of " : "all of " : "",
 		organization ? organization : "");
 
+	free(several);
 	free(monitors);
 	free(services);
 	free(labels);
 	return out;
+}
+
+void cli_note_others(struct cli *cli, const json_t *object)
+{
+	char *others = joined(value_at(object, "other_organizations"), "");
+
+	if (*others)
+		cli_note(cli,
+			"quorate: warning: '%s' does not cover the matching monitors of %s; --org selects the organization",
+			value_text(object, "name", "?"), others);
+	free(others);
 }
 
 /* Returns, for example, "monday, thursday at 02:00 Asia/Tokyo for 2h", or "once". */

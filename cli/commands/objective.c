@@ -50,6 +50,7 @@ static int command_objective_add(struct cli *cli, const struct args *args)
 			cli_print_json(cli, answer);
 		cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
 			value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
+		cli_note_others(cli, answer);
 		free(words);
 	}
 	json_decref(answer);

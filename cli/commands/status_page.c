@@ -120,12 +120,14 @@ static void tell_empty(struct cli *cli, const json_t *page)
 	const json_t *component;
 	size_t i;
 
-	json_array_foreach (value_at(page, "components"), i, component)
+	json_array_foreach (value_at(page, "components"), i, component) {
+		cli_note_others(cli, component);
 		if (value_int(component, "covers", 1) == 0)
 			cli_note(cli,
 				"quorate: warning: '%s' has no monitor; the page says that it is "
 				"not watched",
 				value_text(component, "name", "?"));
+	}
 }
 
 static int show_made(struct cli *cli, const json_t *page)
