@@ -123,6 +123,7 @@ static int run_command(struct cli *cli, struct args *args, int argc, char *const
 			habits_new(HABITS_OF_ADD, command->options, global_options, argc, argv);
 		if ((why = habits_problem(cli->habits)))
 			return refuse_line(cli, why);
+		habits_warn(cli->habits, "quorate", cli->err);
 		argv = habits_words(cli->habits, &argc);
 	}
 	if (args_parse(args, command->options, global_options, argc, argv, false, &why) == -1)

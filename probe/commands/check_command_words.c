@@ -214,6 +214,7 @@ static void warn_of_unused(struct check_command *o)
 {
 	const struct cli_option *option;
 
+	habits_warn(o->habits, "quorate-probe: check", o->err);
 	while ((option = args_drop_overridden(&o->args)))
 		fprintf(o->err, WARNING ARGS_OVERRIDDEN "\n", option->name);
 	if (args_has(&o->args, "interval") && o->count == 1)

@@ -50,8 +50,16 @@ static int same(struct habits *h, const struct habit *row, const char *value)
 	return add(h, row->ours, value);
 }
 
-static int ignore(struct habits *h UNUSED, const struct habit *row UNUSED, const char *value UNUSED)
+/* The option asks for what a check does anyway. */
+static int implied(
+	struct habits *h UNUSED, const struct habit *row UNUSED, const char *value UNUSED)
 {
+	return 0;
+}
+
+static int ignore(struct habits *h, const struct habit *row, const char *value UNUSED)
+{
+	habits_add(&h->ignored, mem_strdup(row->typed));
 	return 0;
 }
 
@@ -95,10 +103,10 @@ static int if_value(struct habits *h, const struct habit *row, const char *value
 	return value != NULL ? add(h, row->ours, value) : 0;
 }
 
-/* ping's -M do; its other words are the default here. */
+/* Of the values of ping's -M, only "do" has an equivalent. */
 static int path_mtu(struct habits *h, const struct habit *row, const char *value)
 {
-	return strcmp(value, "do") == 0 ? add(h, row->ours, NULL) : 0;
+	return strcmp(value, "do") == 0 ? add(h, row->ours, NULL) : ignore(h, row, value);
 }
 
 /* Codes of check_http, or curl's referer. */
@@ -250,7 +258,7 @@ static const struct habit habits[] = {
 	{OF_HTTP, "-L", ALONE, same, "--follow"},
 	{OF_HTTP, "--location", ALONE, same, "--follow"},
 	{OF_HTTP, "--follow-redirects", ALONE, same, "--follow"},
-	{OF_REDIRECT, "-L", ALONE, ignore, NULL},
+	{OF_REDIRECT, "-L", ALONE, implied, NULL},
 	{OF_WEB | OF_SESSION, "-k", ALONE, same, "--no-verify"},
 	{OF_WEB | OF_SESSION, "--insecure", ALONE, same, "--no-verify"},
 	{OF_WEB, "-I", ALONE, same, "--method=HEAD"},
@@ -285,7 +293,7 @@ static const struct habit habits[] = {
 	{OF_HTTP, "--status-code", VALUE, same, "--status"},
 	{OF_HTTP, "--expect-status", VALUE, same, "--status"},
 	{OF_WEB | OF_SESSION, "-C", VALUE, days, NULL},
-	{OF_WEB, "-S", ALONE, ignore, NULL},
+	{OF_WEB, "-S", ALONE, implied, NULL},
 	{OF_WEB, "-i", ALONE, ignore, NULL},
 	/* check_tcp, nc, openssl s_client */
 	{OF_TCP, "-s", VALUE, dialogue, "send"},
@@ -293,7 +301,7 @@ static const struct habit habits[] = {
 	{OF_TCP, "-e", VALUE, dialogue, "expect"},
 	{OF_TCP, "-S", ALONE, same, "--tls"},
 	{OF_TCP, "--ssl", ALONE, same, "--tls"},
-	{OF_TCP, "-z", ALONE, ignore, NULL},
+	{OF_TCP, "-z", ALONE, implied, NULL},
 	{OF_SESSION, "-D", VALUE, days, NULL},
 	{OF_SESSION, "-connect", VALUE, target, NULL},
 	{OF_SESSION, "-servername", VALUE, same, "--server-name"},

@@ -3,6 +3,7 @@
 #include "proto/options/habits_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <ctype.h>
 #include <stdarg.h>
@@ -136,7 +137,9 @@ static void read_dig(struct habits *h)
 			habits_add(&h->options, mem_strdup("--transport=tcp"));
 		else if (strncmp(word, "+norec", 6) == 0)
 			habits_add(&h->options, mem_strdup("--no-recursion"));
-		free(take_operand(h, i)); /* the others say how dig shows an answer */
+		else
+			habits_add(&h->ignored, mem_strdup(word));
+		free(take_operand(h, i));
 	}
 	size_t n = h->operands.n;
 	if (n > 1 && is_record(h->operands.item[n - 1]))
@@ -292,12 +295,19 @@ void habits_free(struct habits *h)
 	clear(&h->options);
 	clear(&h->operands);
 	clear(&h->words);
+	clear(&h->ignored);
 	free(h);
 }
 
 const char *habits_problem(const struct habits *h)
 {
 	return h->problem[0] != '\0' ? h->problem : NULL;
+}
+
+void habits_warn(const struct habits *h, const char *program, FILE *err)
+{
+	for (size_t i = 0; i < h->ignored.n; i++)
+		text_printf(err, "%s: warning: %s has no effect\n", program, h->ignored.item[i]);
 }
 
 char *const *habits_words(const struct habits *h, int *n)

@@ -15,6 +15,7 @@ struct habits {
 	struct strings options;  /* translated, each with its value: "--record=MX" */
 	struct strings operands; /* "", or what comes to stand for the check */
 	struct strings words;    /* all, once they are complete */
+	struct strings ignored;  /* options of other programs that have no equivalent here */
 	char problem[320];       /* "": none */
 };
 

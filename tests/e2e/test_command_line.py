@@ -64,6 +64,31 @@ def test_cli_watch(lab: Lab) -> None:
     watch.kill()
 
 
+@needs(seconds=2)
+def test_unused_options_of_daemons(lab: Lab) -> None:
+    """quorate-probe and quorate-coordinator warn about options that have no effect, and keep usage errors short."""
+    probe = write(lab.file("probe.yml"), json.dumps({"state_dir": lab.dir, "allow": ["127.0.0.0/8"]}))
+    conf = write(lab.file("coordinator.yml"), json.dumps({"state_dir": lab.file("state")}))
+    tcp = f"quorate-probe check -c {probe} tcp 127.0.0.1:{free_port()}"
+
+    def errors(line):
+        program, *argv = line.split()
+        return subprocess.run([os.path.join(BUILD, program), *argv], env=lab.env, input="", capture_output=True, text=True, timeout=60).stderr
+
+    for line, option in ((f"{tcp} --timeout 2s --timeout 3s", "--timeout"), (f"{tcp} --interval 2s", "--interval"), (f"{tcp} -q", "-q"),
+                         (f"{tcp} --explain --concurrency 2", "--concurrency"), (f"{tcp} -o ndjson --details", "--details"),
+                         (f"quorate-probe join -c {probe} --wait", "--wait"), (f"quorate-probe --check-config -c none -c {probe}", "--config"),
+                         (f"quorate-coordinator --check-config -c none -c {conf}", "--config"),
+                         (f"quorate-coordinator --check-config -c {conf} --new-admin-key", "--new-admin-key"),
+                         (f"quorate-coordinator check -c {conf} --keep 3 {lab.file('none')}", "--keep"),
+                         (f"quorate-coordinator backup -c {conf} --replace {lab.file('backup')}", "--replace")):
+        said = errors(line)
+        check(f"warning: {option} " in said and "no effect" in said, f"{line}: {said}")
+    equal(errors(f"{tcp} --timeout 2s --count 2 --interval 100ms -z"), "", "warnings for options that take effect")
+    for line in ("quorate-probe --zzz", "quorate-probe zzz", "quorate-coordinator zzz", "quorate-coordinator backup"):
+        equal(len(errors(line).splitlines()), 2, f"lines of {line}")
+
+
 # What is typed, and the line after completion.
 COMPLETIONS = (
     ("moni\t", "monitor"),

@@ -209,6 +209,7 @@ static void combinations(void **state UNUSED)
 			"\"organization\":\"acme\"", "\"interval\":\"5m\""},
 		{"monitor add y -f monitors.yml --tcp b.test:2", "\"name\":\"y\"",
 			"\"tcp\":\"b.test:2\""},
+		{"monitor add x dns a.test +trace", "status 0", "warning: +trace has no effect"},
 		{"alert list --limit 5x", "status 2", "--limit: '5x'"},
 		{"status --version", "status 0", "quorate " QUORATE_VERSION},
 		{"monitor show x -o yaml", "status 0", "\nname: x\n"},
