@@ -212,7 +212,7 @@ static void replay(void *arg)
 	}
 	f->querying = true;
 	f->outdated = false;
-	store_query_events(f->coordinator->store, f->after, REPLAY_PAGE, replay_cb, f);
+	store_query_events(f->coordinator->store, f->scope, f->after, REPLAY_PAGE, replay_cb, f);
 }
 
 static void replay_cb(void *arg, enum store_error error, const json_t *list)

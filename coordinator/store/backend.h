@@ -68,7 +68,7 @@ struct op {
 		} alert;
 		struct {
 			int64_t wall_ms;
-			const char *type, *document;
+			const char *type, *organization, *document;
 			struct id alert;
 		} event;
 		struct store_message message;
@@ -153,7 +153,7 @@ struct query {
 	int limit;                     /* 1 … QUERY_LIMIT_MAX */
 	char *text; /* ALERTS: kind; ALERT: case id, or NULL; DEAD: channel; PERSON; owned */
 	char *monitor_text;    /* ALERTS; owned */
-	char *scope;           /* ALERTS, AUDIT; owned */
+	char *scope;           /* ALERTS, AUDIT, EVENTS; owned */
 	char *key, *after_key; /* DEAD; owned */
 	store_list_fn done;
 	void *arg;

@@ -96,13 +96,25 @@ static void select_alert(struct select *s, const struct query *q)
 		ID(s, &q->before);
 }
 
+#define SELECT_EVENT "SELECT sequence, type, document FROM event"
 /* An empty document is what a purge leaves of the newest event. */
+#define NOT_PURGED "document <> '{}'"
+
+/* With a scope there are two ranges of the index, each of which is read up to the limit. */
 static void select_events(struct select *s, const struct query *q)
 {
-	ADD(s,
-		"SELECT sequence, type, document FROM event WHERE sequence > $%d "
-		"AND document <> '{}' ORDER BY sequence",
-		INT(s, q->after_sequence));
+	if (!q->scope) {
+		ADD(s, SELECT_EVENT " WHERE sequence > $%d AND " NOT_PURGED " ORDER BY sequence",
+			INT(s, q->after_sequence));
+		return;
+	}
+	ADD(s, "SELECT * FROM (" SELECT_EVENT);
+	where_in_scope(s, q->scope);
+	INT(s, q->after_sequence);
+	INT(s, q->limit);
+	ADD(s, " AND sequence > $2 AND " NOT_PURGED " ORDER BY sequence LIMIT $3) AS a UNION "
+	       "SELECT * FROM (" SELECT_EVENT " WHERE organization = '' AND sequence > $2 "
+	       "AND " NOT_PURGED " ORDER BY sequence LIMIT $3) AS b ORDER BY sequence");
 }
 
 static void select_dead(struct select *s, const struct query *q)
@@ -163,13 +175,13 @@ static void select_spans(struct select *s, const struct query *q)
 	       "AND (to_wall_s IS NULL OR to_wall_s > $4) ORDER BY number");
 }
 
-/* All states are listed so that the index message_state can be used. */
+/* CROSS JOIN makes SQLite begin with the alert's events. All states are listed so that the index message_state can be used. */
 static void select_deliveries(struct select *s, const struct query *q)
 {
 	ADD(s,
 		"SELECT m.channel, e.type, m.created_wall_ms, m.state, m.attempts, m.last_error "
-		"FROM event e JOIN message m ON m.state IN (0, 1, 2, 3) AND m.sequence = e.sequence "
-		"WHERE e.alert = $%d ORDER BY e.sequence, m.channel",
+		"FROM event e CROSS JOIN message m WHERE e.alert = $%d AND m.state IN (0, 1, 2, 3) "
+		"AND m.sequence = e.sequence ORDER BY e.sequence, m.channel",
 		ID(s, &q->before));
 }
 

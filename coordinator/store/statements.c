@@ -79,7 +79,8 @@ static const struct {
 		 TEXT(alert.document)}},
 	[OP_EVENT] = {
 		{of_backend},
-		{TEXT(event.type), ID(event.alert), INT(event.wall_ms), TEXT(event.document)}},
+		{TEXT(event.type), ID(event.alert), INT(event.wall_ms), TEXT(event.document),
+		 TEXT(event.organization)}},
 	[OP_MESSAGE] = {
 		{"INSERT INTO message(key, sequence, channel, body, created_wall_ms, state, "
 		 "attempts, waits_since_wall_ms, last_error) VALUES($1, "

@@ -325,10 +325,11 @@ void store_query_alert(struct store *store, const char *id_or_case, store_list_f
 	worker_ask(store->worker, q);
 }
 
-void store_query_events(
-	struct store *store, int64_t after_sequence, int limit, store_list_fn done, void *arg)
+void store_query_events(struct store *store, const char *scope, int64_t after_sequence, int limit,
+	store_list_fn done, void *arg)
 {
 	struct query *q = query_new(QUERY_EVENTS, limit, done, arg);
+	q->scope = mem_strdup(scope);
 	q->after_sequence = after_sequence;
 	worker_ask(store->worker, q);
 }

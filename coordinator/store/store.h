@@ -240,9 +240,10 @@ void store_query_alerts(
 	struct store *store, const struct alert_filter *filter, store_list_fn done, void *arg);
 /* Answers with the alert that has this id or case id, in a list of one or none. */
 void store_query_alert(struct store *store, const char *id_or_case, store_list_fn done, void *arg);
-/* Answers with the events after AFTER_SEQUENCE, in order: [{"sequence", "type", "document"}]. */
-void store_query_events(
-	struct store *store, int64_t after_sequence, int limit, store_list_fn done, void *arg);
+/* Answers with the events after AFTER_SEQUENCE, in order: [{"sequence", "type", "document"}]. SCOPE, as in alert_filter, leaves
+ * out events that are known to be about alerts of other organizations (data.organization); the caller has to check the rest. */
+void store_query_events(struct store *store, const char *scope, int64_t after_sequence, int limit,
+	store_list_fn done, void *arg);
 struct result_filter {
 	struct id monitor;
 	int64_t from_wall_ms,

@@ -112,6 +112,10 @@ void store_add_event(struct store_batch *b, const char *type, const struct id *a
 	op->u.event.type = op_text(op, type);
 	if (alert)
 		op->u.event.alert = *alert;
+	const char *organization = json_string_value(
+		json_object_get(json_object_get(document, "data"), "organization"));
+	op->u.event.organization =
+		op_text(op, organization && !id_is_zero(&op->u.event.alert) ? organization : "");
 	op->u.event.document = op_json(op, document);
 }
 

@@ -332,9 +332,9 @@ static void events_are_a_sequence(void **state)
 		add_event(b, i, "e");
 	commit_ok(f, b);
 	assert_int_equal(store_last_sequence(f->store), 12);
-	store_query_events(f->store, 0, 3, fixture_on_list, f);
+	store_query_events(f->store, NULL, 0, 3, fixture_on_list, f);
 	assert_list(f, "sequence", "1 2 3 ");
-	store_query_events(f->store, 9, 100, fixture_on_list, f);
+	store_query_events(f->store, NULL, 9, 100, fixture_on_list, f);
 	assert_list(f, "sequence", "10 11 12 ");
 	assert_string_equal(json_string_value(json_object_get(json_array_get(f->list, 0), "type")),
 		"alert.opened");
@@ -342,8 +342,41 @@ static void events_are_a_sequence(void **state)
 		json_string_value(json_object_get(
 			json_object_get(json_array_get(f->list, 0), "document"), "text")),
 		"e");
-	store_query_events(f->store, 12, 100, fixture_on_list, f);
+	store_query_events(f->store, NULL, 12, 100, fixture_on_list, f);
 	assert_list(f, "sequence", "");
+}
+
+static void events_of_other_organizations_are_left_out(void **state)
+{
+	static const char *const owners[] = {"acme", "globex", NULL, "a\\n\"b", "acme", "globex"};
+	static const struct {
+		const char *scope;
+		int after, limit;
+		const char *expected;
+	} cases[] = {
+		{NULL, 0, 9, "1 2 3 4 5 6 7 "},
+		{"acme", 0, 9, "1 3 5 7 "},
+		{"acme", 1, 2, "3 5 "},
+		{"new", 0, 9, "3 7 "},
+		{"globex\nacme", 1, 4, "2 3 5 6 "},
+		{"acme\na\\n\"b", 0, 9, "1 3 4 5 7 "},
+	};
+	struct fixture *f = *state;
+	struct store_batch *b = store_batch_new(f->store);
+	struct id alert = id_of(1);
+	for (size_t i = 0; i <= ARRAY_LEN(owners); i++) {
+		bool of_alert = i < ARRAY_LEN(owners);
+		json_t *event = json_pack(
+			"{s:{s:s?}}", "data", "organization", of_alert ? owners[i] : "globex");
+		store_add_event(b, "any", of_alert ? &alert : NULL, 1000, event);
+		json_decref(event);
+	}
+	commit_ok(f, b);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		store_query_events(f->store, cases[i].scope, cases[i].after, cases[i].limit,
+			fixture_on_list, f);
+		assert_list(f, "sequence", cases[i].expected);
+	}
 }
 
 struct numbered {
@@ -616,7 +649,7 @@ static void a_refused_batch_leaves_no_trace_and_harms_no_other(void **state)
 	fixture_wait_count(f, &f->answers[-STORE_FAILED], 2);
 	assert_objects(f, STORE_REGION, "1=good 4=better ");
 	assert_int_equal(f->health_bad[0], 0);
-	store_query_events(f->store, 0, 10, fixture_on_list, f);
+	store_query_events(f->store, NULL, 0, 10, fixture_on_list, f);
 	assert_list(f, "sequence", "1 ");
 }
 
@@ -1073,6 +1106,7 @@ int main(void)
 		LAW(alerts_are_found_by_filters),
 		LAW(one_alert_is_found_by_id_or_case),
 		LAW(events_are_a_sequence),
+		LAW(events_of_other_organizations_are_left_out),
 		LAW(the_audit_log_is_found_by_filters),
 		LAW(a_person_is_found_and_forgotten),
 		LAW(what_people_did_expires),

@@ -5,6 +5,7 @@
  * address of a database that the tests empty; without it, they are skipped.
  */
 #include "tests/unit/store_fixture.h"
+#include "tests/unit/store_plans.h"
 
 #include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/results.h"
@@ -533,6 +534,21 @@ static void files_are_shared(void **state)
 	runs_leave(b);
 }
 
+static void queries_of_an_organization_use_its_index(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	char why[WHY_SIZE];
+	if (pg_run(&s->opener,
+		    "CREATE TEMP TABLE n AS SELECT i, md5(i::text)::uuid AS id, 'busy' || i % 3 AS owner FROM generate_series(1, 20000) AS i;"
+		    "INSERT INTO alert SELECT id, i, false, i, 'down', NULL, owner, '{}' FROM n;"
+		    "INSERT INTO event SELECT i, 'alert.opened', id, i, '{}', owner FROM n;"
+		    "INSERT INTO audit(wall_ms, organization, object, document) SELECT i, owner, id, '{}' FROM n;"
+		    "ANALYZE alert, event, audit",
+		    why) != PG_DONE)
+		fail_msg("%s", why);
+	assert_plans(postgres_start_reader(s), "EXPLAIN", 0, "event_pkey");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -556,6 +572,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			a_run_is_replaced_only_as_it_was_seen, setup, teardown),
 		cmocka_unit_test_setup_teardown(runs_that_crashed_leave_room, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			queries_of_an_organization_use_its_index, setup, teardown),
 		cmocka_unit_test_setup_teardown(files_are_shared, setup, teardown),
 		cmocka_unit_test_setup_teardown(people_learn_of_each_run, setup, teardown),
 		cmocka_unit_test_setup_teardown(newer_tables_can_be_used, setup, teardown),

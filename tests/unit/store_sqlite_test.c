@@ -142,7 +142,7 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	"INSERT INTO alert VALUES(x'01000000000000000000000000000001', 'A1', 0, 5, 'down', NULL, " \
 	"'{\"organization\":\"acme\"}');"                                                          \
 	"INSERT INTO event VALUES(41, 'alert.opened', x'01000000000000000000000000000001', 5, "    \
-	"'{}');"                                                                                   \
+	"'{\"data\":{\"organization\":\"acme\"}}');"                                               \
 	"INSERT INTO message VALUES('41.chat', 41, 'chat', '{}', 5, 0, 1, 6, 'HTTP status 500');"
 #define STATE_2                                                                                    \
 	STATE_1                                                                                    \
@@ -171,6 +171,9 @@ static void what_is_newer_or_foreign_is_refused(void **state)
 	STATE_8 "ALTER TABLE alert ADD COLUMN organization TEXT;"                                    \
 		"UPDATE alert SET organization = 'acme';"                                            \
 		"CREATE INDEX alert_organization ON alert(organization, id);"                        \
+		"ALTER TABLE event ADD COLUMN organization TEXT NOT NULL DEFAULT '';"                \
+		"UPDATE event SET organization = 'acme';"                                            \
+		"CREATE INDEX event_organization ON event(organization, sequence);"                  \
 		"CREATE INDEX audit_organization ON audit(organization, number);"                    \
 		"CREATE INDEX audit_removal ON audit(number) WHERE instr(substr(document, 1, 100), " \
 		"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;"
@@ -310,6 +313,10 @@ static void released_schemas_open_with_their_content(void **state)
 			&(struct alert_filter){.state = -1, .scope = "acme", .limit = 9},
 			fixture_on_list, f);
 		assert_int_equal(list_size(f), 1);
+		store_query_events(f->store, "acme", 0, 9, fixture_on_list, f);
+		assert_int_equal(list_size(f), 1);
+		store_query_events(f->store, "globex", 0, 9, fixture_on_list, f);
+		assert_int_equal(list_size(f), 0);
 		assert_int_equal(store_each_pending_message(f->store, count_message, &pending), 0);
 		assert_int_equal(pending, 1);
 		assert_int_equal(count_results(f), 1);

@@ -34,8 +34,9 @@ static const struct table tables[] = {
 		"SELECT id, case_id, open, opened_wall_ms, kind, monitor_id, "
 		"organization, document FROM alert",
 		"alert", "bt18tttt"},
-	{"events", QUEUE_STATE, "SELECT sequence, type, alert, wall_ms, document FROM event",
-		"event", "8tb8t"},
+	{"events", QUEUE_STATE,
+		"SELECT sequence, type, alert, wall_ms, document, organization FROM event", "event",
+		"8tb8tt"},
 	{"messages", QUEUE_STATE,
 		"SELECT key, sequence, channel, body, created_wall_ms, state, attempts, "
 		"waits_since_wall_ms, last_error, bundle FROM message",

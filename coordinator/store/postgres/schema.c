@@ -165,7 +165,10 @@ static const char *const steps[] = {
 	"new, epoch = epoch + 1, since = now() WHERE id = number AND epoch = seen; END IF; IF NOT "
 	"FOUND THEN  RAISE EXCEPTION 'another coordinator was faster'; END IF; END $$;",
 
-	/* 7: the audit log of an organization is found without reading that of the others, and so are the removals of organizations. */
+	/* 7: the events and the audit log of an organization are found without reading those of the others, and so are the removals of
+	   organizations. Events of an older program have no organization: rewriting them could outlast PATIENCE_MS. */
+	"ALTER TABLE event ADD organization text COLLATE \"C\" NOT NULL DEFAULT '';"
+	"CREATE INDEX event_organization ON event(organization, sequence);"
 	"CREATE INDEX audit_organization ON audit(organization, number);"
 	"CREATE INDEX audit_removal ON audit(number) WHERE strpos(substr(document, 1, 100), "
 	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",

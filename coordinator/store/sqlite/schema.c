@@ -70,12 +70,17 @@ static const char *const state_steps[] = {
 	/* 9: documents of receivers have the format 2, which an older program would misread. See receivers_migrate(). */
 	"",
 
-	/* 10: the alerts and the audit log of an organization are found without reading those of the others, and so are the
+	/* 10: the alerts, the events and the audit log of an organization are found without reading those of the others, and so are the
 	   removals of organizations. */
 	"ALTER TABLE alert ADD COLUMN organization TEXT;"
 	"UPDATE alert SET organization = json_extract(document, '$.organization') "
 	"WHERE json_valid(document);"
 	"CREATE INDEX alert_organization ON alert(organization, id);"
+	"ALTER TABLE event ADD COLUMN organization TEXT NOT NULL DEFAULT '';"
+	"UPDATE event SET organization = "
+	"coalesce(json_extract(document, '$.data.organization'), '') "
+	"WHERE alert <> zeroblob(16) AND json_valid(document);"
+	"CREATE INDEX event_organization ON event(organization, sequence);"
 	"CREATE INDEX audit_organization ON audit(organization, number);"
 	"CREATE INDEX audit_removal ON audit(number) WHERE instr(substr(document, 1, 100), "
 	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",

@@ -113,7 +113,8 @@ static const void *column_bytes(const void *row, int column, size_t *size_bytes)
 static const struct sql_dialect dialect = {
 	/* The number of an event is the number of its row: SQLite takes the next one. Nobody may delete the newest event. */
 	.write[OP_EVENT][0] =
-		"INSERT INTO event(type, alert, wall_ms, document) VALUES($1, $2, $3, $4)",
+		"INSERT INTO event(type, alert, wall_ms, document, organization) "
+		"VALUES($1, $2, $3, $4, $5)",
 	.write[OP_EXPIRE][1] =
 		"UPDATE alert SET document = json_remove(document, '$.comments', '$.past_acts', "
 		"'$.acknowledged_by', '$.closed_by', '$.reopened_by') "
