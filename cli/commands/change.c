@@ -60,7 +60,7 @@ bool change_is_read_only(const char *field)
 {
 	static const char *const fields[] = {"id", "revision", "state", "since", "pause",
 		"maintenance", "rule", "domain", "source", "warnings", "covers", "standing", "url",
-		"notices", "on", "window", "by", "created_at", "ended_at"};
+		"notices", "created_at"};
 
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
 		if (strcmp(fields[i], field) == 0)
@@ -116,8 +116,7 @@ static int report_failure(
 static int store(struct cli *cli, const struct change *change, const json_t *document, bool last)
 {
 	json_t *response;
-	int status = client_replace(cli->client, change->path, document, &response),
-	    result;
+	int status = client_replace(cli->client, change->path, document, &response), result;
 
 	if (status >= 200 && status <= 299)
 		result = (change->print ? change->print : print_result)(cli, response);
@@ -138,6 +137,9 @@ int change_run(struct cli *cli, const struct change *change)
 		json_t *document;
 		if (!client || client_call(client, "GET", change->path, NULL, &document) == -1)
 			return CLI_FAILED;
+		/* An objective is rejected with these; other read-only fields are ignored. */
+		json_object_del(document, "covers");
+		json_object_del(document, "standing");
 		status = change->apply(cli, document, change->arg);
 		if (status == CLI_OK)
 			status = store(cli, change, document, attempt == ATTEMPTS_MAX);

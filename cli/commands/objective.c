@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate objective: service level objectives, and what is left of their error budgets. Files for `apply` may have some, too. */
-#include "cli/commands/cli.h"
+#include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "cli/commands/receivers.h"
 #include "proto/base/mem.h"
@@ -24,24 +24,38 @@ static char *words_of(const json_t *o)
 	return out;
 }
 
+/* The fields that the arguments give, or NULL after an error. */
+static json_t *read_fields(struct cli *cli, const struct args *args)
+{
+	json_t *body = cli_named_coverage(cli, args);
+
+	if (body && args_has(args, "target"))
+		json_object_set_new(body, "target", json_string(args_value(args, "target")));
+	if (body && args_has(args, "period"))
+		json_object_set_new(body, "period", json_string(args_value(args, "period")));
+	return body;
+}
+
+static int command_objective_set(struct cli *cli, const struct args *args)
+{
+	json_t *fields = read_fields(cli, args);
+	int status;
+
+	json_object_del(fields, "organization"); /* --org selects the objective */
+	status = fields ? change_set(cli, fields) : CLI_USAGE;
+	json_decref(fields);
+	return status;
+}
+
 static int command_objective_add(struct cli *cli, const struct args *args)
 {
-	json_t *body = cli_coverage(cli, args), *monitors, *answer = NULL;
+	json_t *body = read_fields(cli, args), *answer = NULL;
 	struct client *client;
 	int status = CLI_FAILED;
 
 	if (!body)
 		return CLI_USAGE;
-	/* The first operand is the name, and the others are monitors. */
-	monitors = json_object_get(body, "monitors");
-	json_object_set(body, "name", json_array_get(monitors, 0));
-	json_array_remove(monitors, 0);
-	if (json_array_size(monitors) == 0)
-		json_object_del(body, "monitors");
-	if (args_has(args, "target"))
-		json_object_set_new(body, "target", json_string(args_value(args, "target")));
-	if (args_has(args, "period"))
-		json_object_set_new(body, "period", json_string(args_value(args, "period")));
+	json_object_set_new(body, "name", json_string(args->operand[0]));
 	client = cli_client(cli);
 	if (client && client_call(client, "POST", "/api/v1/objectives", body, &answer) == 0) {
 		char *words = words_of(answer);
@@ -207,11 +221,24 @@ int objectives_apply(
 
 /* ---- the command line */
 
+#define FIELDS                                                                                     \
+	{"target", 0, "PERCENT", "the availability target, for example 99.9%"},                    \
+		{"period", 0, "PERIOD", "month (default), 28d or 30d"},                            \
+		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},            \
+	{                                                                                          \
+		"label", 0, "NAME=VALUE",                                                          \
+			"monitors with this label; may be repeated, and all must match"            \
+	}
+
+static const struct cli_option set_options[] = {
+	FIELDS,
+	{"org", 0, "ORG", "the organization that has the objective"},
+	CHANGE_UNSET,
+	{0},
+};
+
 static const struct cli_option objective_options[] = {
-	{"target", 0, "PERCENT", "the availability target, for example 99.9%"},
-	{"period", 0, "PERIOD", "month (default), 28d or 30d"},
-	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},
-	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"},
+	FIELDS,
 	{"org", 0, "ORG", "the organization; covers all its monitors if none are selected"},
 	{0},
 };
@@ -228,6 +255,13 @@ const struct command objective_commands[] = {
 		.summary = "List objectives and their remaining error budgets"},
 	{"objective", "show", "NAME", 1, 1, .call = "GET /objectives/%s", .print = print_objective,
 		.summary = "Show an objective and its burn rates"},
+	{"objective", "set", "NAME [MONITOR...]", 1, ARGS_MAX, .options = set_options,
+		.call = "PUT /objectives/%s", .run = command_objective_set,
+		.summary = "Change settings of an objective",
+		.details =
+			"Given monitors or services replace the present ones; labels are merged by name."},
+	{"objective", "edit", "NAME", 1, 1, .call = "PUT /objectives/%s", .run = edit_run,
+		.summary = "Edit an objective in your editor"},
 	{"objective", "remove", "NAME", 1, 1, .call = "DELETE /objectives/%s",
 		.done = "Objective %s is removed.",
 		.summary = "Remove an objective and close its alert"},

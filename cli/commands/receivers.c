@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/receivers.h"
 
+#include "cli/commands/change.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
-#include "proto/schema/yaml.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -252,33 +252,12 @@ out:
 	return result;
 }
 
-/* Sets the member that WORD, "KEY=VALUE", means. The value is read as in a file. Returns -1 after saying what is wrong. */
-static int set_member(struct cli *cli, json_t *item, const char *word)
-{
-	const char *equals = strchr(word, '=');
-	struct yaml_error error;
-	struct yaml_doc *doc;
-	if (!equals || equals == word) {
-		(void)cli_usage(cli, "'%s' is not accepted; accepted: KEY=VALUE", word);
-		return -1;
-	}
-	if (yaml_load_text(word, equals + 1, strlen(equals + 1), &doc, &error) == -1) {
-		(void)cli_usage(cli, "'%s' is not accepted: %s", word, error.message);
-		return -1;
-	}
-	char *key = mem_strndup(word, (size_t)(equals - word));
-	json_object_set(item, key, yaml_root(doc));
-	free(key);
-	yaml_doc_free(doc);
-	return 0;
-}
-
 static int add(struct cli *cli, const struct args *args, const char *list)
 {
 	json_t *item = json_pack("{s:s}", "name", args->operand[0]);
 	int result = CLI_USAGE;
 	for (int i = 1; i < args->n_operands; i++)
-		if (set_member(cli, item, args->operand[i]) == -1)
+		if (receivers_read_field(cli, item, args->operand[i]) != CLI_OK)
 			goto out;
 	result = change(cli, args, list, args->operand[0], item);
 out:

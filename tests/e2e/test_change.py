@@ -92,11 +92,13 @@ def test_change_other_kinds(lab: Lab) -> None:
     must(lab, c, "status-page", "add", "page", "--title", "before", "--component", "Shop=monitor:shop", "--private")
     must(lab, c, "status-page", "notice", "page", "Title", "Text")
     must(lab, c, "objective", "add", "slo", "shop", "--target", "99.5%", "--period", "28d")
-    for kind, name, old, new in (("org", "default", "before", "after"), ("status-page", "page", "before", "after")):
+    for kind, name, old, new in (("org", "default", "before", "after"), ("status-page", "page", "before", "after"), ("objective", "slo", "99.5", "99.7")):
         before = show(lab, c, kind, "show", name)
         done = edit(lab, c, f'sed -i s/{old}/{new}/ "$1"', kind, "edit", name)
         check(done.returncode == 0, f"{kind} edit: {done.stderr}")
         equal({**show(lab, c, kind, "show", name), "standing": None}, {**json.loads(json.dumps(before).replace(old, new)), "standing": None}, f"the edited {kind}")
+    slo = show(lab, c, "objective", "set", "slo", "--period", "30d")
+    equal((slo["period"], slo["target"], slo["monitors"]), ("30d", "99.7%", ["shop"]), "the changed objective")
 
     check(lab.cli(c, "secret", "set", "hook", input="https://hooks.example.com/a").returncode == 0, "the secret")
     must(lab, c, "channel", "add", "chat", "slack={secret: hook}", "digest=5m")
