@@ -305,7 +305,7 @@ static const struct field json_fields[] = {
 	{.name = "pointer", .type = FIELD_STRING, .offset = OF(pointer), .flags = FIELD_REQUIRED, .max = POINTER_MAX_BYTES,
 		.check = pointer_check, .doc = "Which value, as a JSON Pointer (RFC 6901); \"\" is the whole."},
 	{.name = "exists", .type = FIELD_BOOL, .offset = OF(exists), .fallback = "true",
-		.doc = "Whether it must be there; with false nothing else is asked of it."},
+		.doc = "Whether it must be present; false allows no other condition."},
 	{.name = "equals", .type = FIELD_CUSTOM, .offset = OF(equals), .custom = &scalar_custom,
 		.doc = "The text, number, true or false that it must be."},
 	{.name = "not_equals", .type = FIELD_CUSTOM, .offset = OF(not_equals), .custom = &scalar_custom,
@@ -347,9 +347,9 @@ static const struct field auth_fields[] = {
 	{.name = "token", .type = FIELD_CREDENTIAL, .offset = OF(token), .flags = FIELD_SECRET,
 		.max = HEADER_VALUE_MAX_BYTES, .doc = "Token, of bearer; without the word Bearer."},
 	{.name = "token_url", .type = FIELD_STRING, .offset = OF(token_url), .min = 1, .max = URL_MAX_BYTES, .check = url_check,
-		.doc = "Where a token is asked for with OAuth 2 client credentials: user is the client's id, password its secret."},
+		.doc = "Token endpoint for OAuth 2 client credentials: user is the client's id, password its secret."},
 	{.name = "scope", .type = FIELD_STRING, .offset = OF(scope), .min = 1, .max = HEADER_VALUE_MAX_BYTES, .check = line_check,
-		.doc = "The scope that is asked for, with token_url."},
+		.doc = "The scope to request from token_url."},
 };
 const struct schema auth_schema = {.name = "log-in", FIELDS(auth_fields), .size_bytes = sizeof(struct auth),
 	.check = auth_check};
