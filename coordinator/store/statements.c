@@ -55,7 +55,7 @@ static const char of_backend[] = "";
 	"DELETE FROM message WHERE state IN (0, 1, 2, 3) " \
 	"AND sequence IN (SELECT sequence FROM event WHERE " where ")", \
 	"DELETE FROM event WHERE " where " AND sequence < (SELECT max(sequence) FROM event)", \
-	"UPDATE event SET type = '', document = '{}' WHERE " where
+	"UPDATE event SET type = '', organization = '', document = '{}' WHERE " where
 #define SOME_ALERTS "(SELECT id FROM alert WHERE organization = $1 ORDER BY id LIMIT 200)"
 
 static const struct {
@@ -137,7 +137,10 @@ static const struct {
 		 "WHERE monitor = $1 AND to_wall_s IS NULL AND alert_case IS NULL"},
 		{ID(span.monitor), TEXT(span.alert_case)}},
 	[OP_RENAME] = {
-		{"UPDATE event SET document = " RENAMED " WHERE alert IN "
+		{"UPDATE event SET organization = $3::text, document = " RENAMED
+		 " WHERE organization = $1 AND wall_ms <= $2",
+		 /* Older versions stored events without their organization. */
+		 "UPDATE event SET document = " RENAMED " WHERE alert IN "
 		 "(SELECT id FROM alert WHERE organization = $1 AND opened_wall_ms <= $2)",
 		 "UPDATE event SET document = replace(" RENAMED ", " CHANNEL("$1") ", "
 		 CHANNEL("$3") ") WHERE alert = $4 AND wall_ms <= $2 AND " NAMES_OWNER,
@@ -156,7 +159,8 @@ static const struct {
 		 "(SELECT number FROM audit WHERE organization = $1 ORDER BY number LIMIT 500)"},
 		{TEXT(organization.name)}},
 	[OP_PURGE_CHANNELS] = {
-		{DELETE_EVENTS("alert = $2 AND " NAMES_OWNER), "DELETE FROM message WHERE " OWN_CHANNEL},
+		{DELETE_EVENTS("alert = $2 AND " NAMES_OWNER), DELETE_EVENTS("organization = $1"),
+		 "DELETE FROM message WHERE " OWN_CHANNEL},
 		{TEXT(organization.name), ID(organization.no_alert)}},
 	[OP_PURGE_LEDGER] = {{"DELETE FROM span WHERE monitor = $1"}, {ID(span.monitor)}},
 	[OP_BEAT] = {{of_backend}, {INT(span.from_wall_s)}},

@@ -114,6 +114,8 @@ class Customer:
         equal(own - set(self.reads(self.word)), set(), f"where {self.word} misses its own past")
         equal(api.must("GET", f"{V1}/alerts/{former.case}")["organization"], name, "the owner of the former customer's alert")
         equal([r["name"] for r in api.items(f"{V1}/reports/availability?organization={name}")], [former.word], f"the report of {name}")
+        owners = site.ask(f"SELECT DISTINCT organization FROM event WHERE document LIKE '%{former.case}%'")
+        equal({row[0] for row in owners} - {""} <= {name}, True, f"the owners of its events: {owners}")
         audit = site.quorate(f"audit --org {name}")
         check(former.word in audit and self.word not in audit, f"the audit log of {name}: {audit}")
         check(name in site.quorate("org list --removed") and name not in site.quorate("org list"), f"{name} is listed as removed")
@@ -245,6 +247,7 @@ def purge(site: Site, interrupt: Callable[[Callable[[], None]], None]) -> None:
         for table in ("alert", "event", "audit"):
             equal(site.count(f"{table} WHERE document LIKE '%{word}%'"), 0, f"rows of {table} about {word}")
         equal([path for path in READ if word in json.dumps(api.must("GET", V1 + path))], [], f"where the operator reads of {word}")
+    equal(site.count("event WHERE organization NOT IN ('', 'kato')"), 0, "events of others")
     equal(site.count("message WHERE channel NOT LIKE 'kato/%'"), 0, "messages of others")
     equal(site.count("object WHERE name LIKE '%~%' OR name IN ('dentist', 'florist')"), 0, "objects of others")
     equal(site.count("(SELECT DISTINCT monitor FROM span) AS m"), 1, "monitors with a ledger")
