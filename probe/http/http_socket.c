@@ -139,7 +139,7 @@ void http_socket_stands(struct http_hop *hop)
 void http_socket_adopt(struct http_hop *hop, int fd)
 {
 	remember_socket(hop, -1, fd);
-	hop->received_before = net_bytes_received(fd);
+	hop->received_before = net_bytes_read(fd);
 }
 
 int http_socket_only(const struct http_hop *hop)
@@ -153,7 +153,7 @@ long long http_socket_received(const struct http_hop *hop)
 {
 	long long received = 0;
 	for (size_t i = 0; i < ARRAY_LEN(hop->fds); i++)
-		received += net_bytes_received(hop->fds[i]);
+		received += net_bytes_read(hop->fds[i]);
 	return received - hop->received_before;
 }
 

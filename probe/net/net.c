@@ -18,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #define ESTABLISHED 1 /* TCP_ESTABLISHED of netinet/tcp.h, which does not go with linux/tcp.h */
@@ -363,13 +364,16 @@ int64_t net_connected_in_us(int fd)
 	return info.tcpi_rtt;
 }
 
-long long net_bytes_received(int fd)
+long long net_bytes_read(int fd)
 {
 	struct tcp_info info = {0};
 	socklen_t n = sizeof(info);
-	if (fd == -1 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &n) == -1)
+	int unread;
+	/* In this order, bytes that arrive between the two calls never count as read. */
+	if (fd == -1 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &n) == -1 ||
+		ioctl(fd, FIONREAD, &unread) == -1)
 		return 0;
-	return (long long)info.tcpi_bytes_received;
+	return (long long)info.tcpi_bytes_received - unread;
 }
 
 int net_split_door(const char *address, char host[NET_HOST_SIZE], int *port, const char **why)

@@ -67,9 +67,9 @@ bool net_read_icmp_error(int fd, enum reason *reason, char by[NET_ADDRESS_SIZE])
 /* The round trip of FD's connection attempt, by the kernel's clock. To be asked before data is
  * sent. -1: FD is not connected, or needed more than one attempt. */
 int64_t net_connected_in_us(int fd);
-/* The number of bytes received on the TCP connection FD, framing included; 0 when FD is no
- * connection. */
-long long net_bytes_received(int fd);
+/* The number of bytes read from the TCP connection FD, framing included; 0 when FD is no
+ * connection. Bytes that wait in the kernel's buffer, which can hold megabytes, do not count. */
+long long net_bytes_read(int fd);
 /* Makes the kernel queue ICMP errors for net_read_icmp_error(). */
 void net_want_icmp_errors(int fd, int family);
 

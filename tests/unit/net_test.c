@@ -100,6 +100,29 @@ static void the_kernel_knows_when_it_was_connected(void **state)
 	close(listener);
 }
 
+static void unread_bytes_do_not_count(void **state)
+{
+	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t n = sizeof(a);
+	char data[1000] = "";
+	int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	(void)state;
+	assert_int_equal(bind(listener, (struct sockaddr *)&a, n), 0);
+	assert_int_equal(getsockname(listener, (struct sockaddr *)&a, &n), 0);
+	assert_int_equal(listen(listener, 1), 0);
+	assert_int_equal(connect(fd, (struct sockaddr *)&a, n), 0);
+	int server = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+	assert_int_equal(write(server, data, sizeof(data)), sizeof(data));
+	assert_int_equal(recv(fd, data, sizeof(data), MSG_PEEK | MSG_WAITALL), sizeof(data));
+	assert_int_equal(net_bytes_read(fd), 0);
+	assert_int_equal(read(fd, data, 300), 300);
+	assert_int_equal(net_bytes_read(fd), 300);
+	close(server);
+	close(fd);
+	close(listener);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -107,6 +130,7 @@ int main(void)
 		cmocka_unit_test(addresses_as_text),
 		cmocka_unit_test(a_literal_keeps_its_text),
 		cmocka_unit_test(the_kernel_knows_when_it_was_connected),
+		cmocka_unit_test(unread_bytes_do_not_count),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
