@@ -12,26 +12,6 @@
 /* `quorate monitor delete` is in existing scripts. */
 const struct verb_alias verb_aliases[] = {{"delete", "remove"}, {"rm", "remove"}, {0}};
 
-const struct cli_option global_options[] = {
-	{"output", 'o', "FORMAT", "table (default), json or yaml"},
-	{"url", 0, "URL",
-		"the coordinator: http://, https:// or unix:/path; default: QUORATE_URL, else the"
-		" saved login, else the local one"},
-	{"key-file", 0, "FILE",
-		"read the API key from FILE; default: QUORATE_API_KEY, else QUORATE_API_KEY_FILE,"
-		" else the local coordinator's admin.key"},
-	{"pin", 0, "PIN",
-		"trust the coordinator with this public key and skip CA verification: "
-		"sha256//..., from 'quorate door show'; default: QUORATE_PIN"},
-	{"ca", 0, "FILE",
-		"trust only the CA certificates in FILE; default: QUORATE_CA, else the system's"},
-	{"watch", 0, "[N]",
-		"of a list: repeat it every N seconds (default: 2), and show each change"},
-	{"help", 'h', NULL, "show help and exit"},
-	{"version", 0, NULL, "show the version and exit"},
-	{0},
-};
-
 const struct noun cli_nouns[] = {
 	{"status", "State of all monitors and probes", "Monitoring"},
 	{"monitor", "Add, change, pause and remove monitors", NULL},

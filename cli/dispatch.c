@@ -88,7 +88,8 @@ static int print_version(struct cli *cli)
 	return CLI_OK;
 }
 
-int cli_run(struct cli *cli)
+/* Runs the command of CLI once. */
+static int cli_run(struct cli *cli)
 {
 	const struct command *c = cli->command;
 	int status = c->run ? c->run(cli, cli->args) : plain_run(cli, c, cli->args);
@@ -141,7 +142,7 @@ static int run_command(struct cli *cli, struct args *args, int argc, char *const
 	if ((status = cli_check_repeated(cli, args)) != CLI_OK ||
 		(status = take_output(cli, args)) != CLI_OK)
 		return status;
-	return args_has(args, "watch") ? watch_run(cli) : cli_run(cli);
+	return args_has(args, "watch") ? watch_run(cli, cli_run) : cli_run(cli);
 }
 
 /* Prints the help of a noun without a valid verb, or what is wrong with the verb. */

@@ -14,6 +14,26 @@
 #include <string.h>
 #include <unistd.h>
 
+const struct cli_option global_options[] = {
+	{"output", 'o', "FORMAT", "table (default), json or yaml"},
+	{"url", 0, "URL",
+		"the coordinator: http://, https:// or unix:/path; default: QUORATE_URL, else the"
+		" saved login, else the local one"},
+	{"key-file", 0, "FILE",
+		"read the API key from FILE; default: QUORATE_API_KEY, else QUORATE_API_KEY_FILE,"
+		" else the local coordinator's admin.key"},
+	{"pin", 0, "PIN",
+		"trust the coordinator with this public key and skip CA verification: "
+		"sha256//..., from 'quorate door show'; default: QUORATE_PIN"},
+	{"ca", 0, "FILE",
+		"trust only the CA certificates in FILE; default: QUORATE_CA, else the system's"},
+	{"watch", 0, "[N]",
+		"of a list: repeat it every N seconds (default: 2), and show each change"},
+	{"help", 'h', NULL, "show help and exit"},
+	{"version", 0, NULL, "show the version and exit"},
+	{0},
+};
+
 __attribute__((format(printf, 2, 0))) static void say(
 	struct cli *cli, const char *format, va_list ap)
 {

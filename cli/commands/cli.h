@@ -106,12 +106,9 @@ int cli_check_repeated(struct cli *cli, struct args *args);
  * calls it earlier if it never returns, or to fail before it has done anything. */
 int cli_check_unused(struct cli *cli);
 
-/* Runs the command of CLI once. */
-int cli_run(struct cli *cli);
-
 /* ---- watch.c */
 bool watch_accepts(const struct command *command);
-int watch_run(struct cli *cli);
+int watch_run(struct cli *cli, int (*run)(struct cli *));
 
 /* ---- plain.c */
 int plain_run(struct cli *cli, const struct command *command, const struct args *args);

@@ -24,7 +24,7 @@ bool watch_accepts(const struct command *c)
 	       text_same(c->noun, "audit");
 }
 
-static struct frame capture(const struct cli *cli)
+static struct frame capture(const struct cli *cli, int (*run)(struct cli *))
 {
 	struct frame frame = {0};
 	struct cli inner = *cli;
@@ -33,7 +33,7 @@ static struct frame capture(const struct cli *cli)
 	inner.out = open_memstream(&frame.out, &out_size);
 	inner.err = open_memstream(&frame.err, &err_size);
 	ensure(inner.out && inner.err);
-	frame.status = cli_run(&inner);
+	frame.status = run(&inner);
 	ensure(fclose(inner.out) == 0 && fclose(inner.err) == 0);
 	return frame;
 }
@@ -61,7 +61,7 @@ static int show(struct cli *cli, const struct frame *frame, bool first)
 
 /* A failure of the first run ends the command, since its arguments may be wrong. A later one is
  * only shown: the coordinator may be restarting. */
-int watch_run(struct cli *cli)
+int watch_run(struct cli *cli, int (*run)(struct cli *))
 {
 	long interval_s = INTERVAL_S;
 	struct frame last;
@@ -72,12 +72,12 @@ int watch_run(struct cli *cli)
 	if (*args_value(cli->args, "watch") &&
 		!cli_read_number(cli, "watch", INTERVAL_MAX_S, &interval_s))
 		return CLI_USAGE;
-	last = capture(cli);
+	last = capture(cli, run);
 	status = last.status;
 	rc = show(cli, &last, true);
 	while (rc == 0 && status == CLI_OK) {
 		sleep((unsigned)interval_s);
-		struct frame next = capture(cli);
+		struct frame next = capture(cli, run);
 		if (strcmp(next.out, last.out) != 0 || strcmp(next.err, last.err) != 0)
 			rc = show(cli, &next, false);
 		status = next.status == CLI_FAILED ? CLI_OK : next.status;

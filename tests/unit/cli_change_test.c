@@ -18,7 +18,8 @@ static void a_conflict_starts_again_from_the_new_document(void **state UNUSED)
 	assert_int_equal(r.status, CLI_OK);
 	assert_contains(server.request[1], "If-Match: \"1-a\"\r\n");
 	assert_contains(server.request[3], "If-Match: \"1-b\"\r\n");
-	assert_contains(server.request[3], "{\"name\":\"shop\",\"memo\":\"theirs\",\"interval\":\"5m\"}");
+	assert_contains(
+		server.request[3], "{\"name\":\"shop\",\"memo\":\"theirs\",\"interval\":\"5m\"}");
 	ran_free(&r);
 }
 
@@ -28,7 +29,8 @@ static void endless_conflicts_are_reported(void **state UNUSED)
 	static struct recorded server;
 
 	for (int i = 0; i < RECORDED_MAX; i++)
-		responses[i] = i % 2 ? ANSWER("412", "{\"detail\":\"changed meanwhile\"}") : TAGGED("\"1\"", "{}");
+		responses[i] = i % 2 ? ANSWER("412", "{\"detail\":\"changed meanwhile\"}")
+				     : TAGGED("\"1\"", "{}");
 	recorded_start(&server, responses);
 	struct ran r = run("monitor", "set", "shop", "--interval", "5m");
 	recorded_stop(&server);
