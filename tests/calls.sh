@@ -4,9 +4,9 @@
 # project's libraries define (a test that links both gets either). Exits 1 if there is one.
 set -eu
 objects=${1:?usage: calls.sh FOLDER}
-# probe/engine finds the check types in one table of probe/checks, and coordinator/store its backends in folders below: these calls back are
+# probe/engine finds the check types, coordinator/notify the channel types and coordinator/store its backends in tables: these calls back are
 # the plugs for new ones.
-plug='^(check_type_find|sqlite_backend|memory_backend|postgres_backend)$'
+plug='^(check_type_find|channel_types|sqlite_backend|memory_backend|postgres_backend)$'
 
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U).
 names() {
