@@ -3,6 +3,7 @@
  * The first admin key. It is written to admin.key.new, then stored, and then the file gets its name. So a key is never lost
  * when the coordinator is killed in between: the next start finishes what this one has begun, and no reader sees half a key.
  */
+#include "coordinator/registry/transaction.h"
 #include "coordinator/admin.h"
 
 #include "proto/base/log.h"
@@ -75,21 +76,17 @@ static int make_key(struct loop *loop, struct registry *r, const char *part, con
 	json_t *in = json_pack("{s:s, s:s}", "name", "first admin", "role", role_names[ROLE_ADMIN]);
 	struct problems problems = {0};
 	char secret[KEY_TEXT_SIZE];
-	int result = -1;
+	int result;
 
-	struct api_key *key = registry_make_key(in, secret, &problems);
-	if (!key) {
-		log_error("admin_key.refused why=%s", log_quote(problems.item[0].message));
-		goto out;
-	}
+	registry_key_text(secret);
 	result = write_file(part, secret);
+	if (result == 0)
+		ensure(registry_put(r, NULL,
+			       &(struct put){.type = &key_type, .in = in, .name = secret},
+			       &problems, on_committed, &commit) == 0);
 	explicit_bzero(secret, sizeof(secret));
-	if (result == -1) { /* nobody could use it */
-		schema_clear(&api_key_schema, key);
-		free(key);
+	if (result == -1) /* nobody could use the key */
 		goto out;
-	}
-	registry_store_key(r, key, on_committed, &commit);
 	while (!commit.done)
 		loop_run(loop);
 	result = commit.stored ? give_name(part, path) : 0;

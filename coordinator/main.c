@@ -348,15 +348,6 @@ static bool may_send(void *arg)
 	       !c->store_problem[STORE_PART_STATE];
 }
 
-static bool has_status_page(void *arg, const char *organization)
-{
-	const struct coordinator *c = arg;
-	struct problems pages = {0};
-
-	statuspages_refuse_removal(c->statuspages, organization, &pages);
-	return pages.total > 0;
-}
-
 /* SIGHUP while another coordinator works. */
 static void read_again(struct program *p)
 {
@@ -415,7 +406,8 @@ static int open_parts(struct program *p)
 	coordinator_conf_proxy(&c->conf, &p->proxy);
 	if (!(c->links = links_open(c->loop, c->store)))
 		return -1;
-	if (past_open(c->registry, &(struct past_setup){c->links, has_status_page, c}) == -1)
+	registry_set_links(c->registry, c->links);
+	if (past_open(c->registry) == -1)
 		return -1;
 	const struct notify_setup outbox = {.loop = c->loop,
 		.store = c->store,

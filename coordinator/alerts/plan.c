@@ -175,7 +175,7 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	const struct cached_routing *cached = routing_of(a, alert, wall_ms);
 	const struct objective *objective =
 		a->registry && alert->kind == ALERT_OBJECTIVE
-			? registry_objective(a->registry, &alert->subject)
+			? objects_get(a->registry, &objective_type, &alert->subject)
 			: NULL;
 	struct alert_condition condition = condition_of(a, alert);
 	struct inputs in = {.routing = cached->routing,

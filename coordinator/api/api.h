@@ -56,11 +56,12 @@ struct api_request {
 	const char *client_text; /* for people: "192.0.2.1", "local", "gone" */
 	/* NULL on routes that need none; only valid before the handler returns. */
 	const struct api_key *key;
-	const char *scope;  /* of the key, see registry_sees() */
-	const char *by;     /* name of the key */
-	const char *user;   /* who it is by single sign-on; NULL: that says nothing */
-	void *private_data; /* the server's */
-	void *context;      /* the handler's own while it keeps the request … */
+	const char *scope;              /* of the key, see registry_sees() */
+	const char *by;                 /* name of the key */
+	const char *user;               /* who it is by single sign-on; NULL: that says nothing */
+	const struct object_view *view; /* of the route */
+	void *private_data;             /* the server's */
+	void *context;                  /* the handler's own while it keeps the request … */
 	void (*context_free)(void *context); /* … released with the request, also when the server
 						closes first; may be NULL */
 };
@@ -146,7 +147,8 @@ struct route {
 	 * (400 and 503; with a key 401 and 403; with a name in the path 404; with a body 413 and 415).
 	 */
 	const char *statuses;
-	const char *tag; /* NULL: that of its resource */
+	const char *tag;                /* NULL: that of its resource */
+	const struct object_view *view; /* for the handlers of objects.h */
 };
 
 struct api_resource {

@@ -3,55 +3,20 @@
  * API keys, for operators and the admins of organizations. A key's secret is shown once and its hash never. The last
  * operator's key cannot be removed.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
-#include "coordinator/registry/links.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static json_t *key_json(const struct api_key *key)
+static json_t *key_json(struct api_request *r UNUSED, const void *key, bool listed UNUSED)
 {
 	json_t *out = schema_encode(&api_key_schema, SCHEMA_REDACT | SCHEMA_FULL, key);
 
 	json_object_del(out, "hash");
 	return out;
-}
-
-static const struct api_key *key_by_id(struct registry *registry, const struct id *id)
-{
-	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
-		if (id_equal(&key->id, id))
-			return key;
-	return NULL;
-}
-
-/* Whether KEY opens nothing that the caller does not see. */
-static bool is_own(const struct api_request *r, const struct api_key *key)
-{
-	const char *scope = caller_scope(r);
-
-	if (!scope || !key->scope)
-		return !scope;
-	if (key->organization && !registry_sees(scope, key->organization))
-		return false;
-	for (size_t i = 0; i < key->organizations.n; i++)
-		if (!registry_sees(scope, key->organizations.item[i]))
-			return false;
-	return true;
-}
-
-static void handle_keys_list(struct api_request *r)
-{
-	json_t *items = json_array();
-
-	for (const struct api_key *key = NULL;
-		(key = registry_next_key(r->coordinator->registry, key));)
-		if (is_own(r, key))
-			json_array_append_new(items, key_json(key));
-	reply_list(r, items, NULL);
 }
 
 struct new_key {
@@ -69,7 +34,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
 	const struct api_key *key =
-		error == STORE_OK ? key_by_id(r->coordinator->registry, id) : NULL;
+		error == STORE_OK ? objects_get(r->coordinator->registry, &key_type, id) : NULL;
 	const struct new_key *made = r->context;
 	char at[TIME_TEXT_SIZE];
 	json_t *out;
@@ -78,7 +43,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 		reply_store_error(r);
 		return;
 	}
-	out = key_json(key);
+	out = key_json(r, key, false);
 	json_object_set_new(out, "secret", json_string(made->secret));
 	if (made->inherits_expiry)
 		json_object_set_new(out, "warnings",
@@ -159,25 +124,13 @@ static void handle_keys_create(struct api_request *r)
 	r->context = made;
 	r->context_free = free_new_key;
 	made->inherits_expiry = within_lifetime(r->key, in, &problems);
-	if (problems.total > 0 || registry_add_key(r->coordinator->registry, in, made->secret,
-					  &problems, created_cb, r) == -1)
+	registry_key_text(made->secret);
+	if (problems.total > 0)
 		reply_invalid(r, &problems);
+	else
+		object_put(r, &(struct put){.type = &key_type, .in = in, .name = made->secret},
+			created_cb);
 	json_decref(in);
-}
-
-/* The log-outs of a key are of no use without it. */
-static void removed_cb(void *arg, enum store_error error, const struct id *id)
-{
-	const struct coordinator *c = ((struct api_request *)arg)->coordinator;
-	char owner[ID_TEXT_SIZE];
-
-	if (error == STORE_OK && links_count(c->links, id_format(id, owner)) > 0) {
-		struct store_batch *b = store_batch_new(c->store);
-
-		links_remove_owned(c->links, b, owner);
-		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
-	}
-	reply_removed(arg, error, id);
 }
 
 /* A key that is being removed just now does not count. */
@@ -196,31 +149,32 @@ static bool is_last_operator(struct registry *registry, const struct api_key *ke
 static void handle_key_delete(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
-	const struct api_key *key;
-	struct id id;
+	const struct api_key *key = object_of_path(r);
+	struct problems problems = {0};
 
-	if (id_parse(r->params[0], &id) == -1 || !(key = key_by_id(registry, &id)) ||
-		!is_own(r, key))
-		reply_not_found(r, "key");
-	else if (is_last_operator(registry, key))
+	if (!key)
+		return;
+	if (is_last_operator(registry, key))
 		api_problem(r, 422, "last-admin-key",
 			"this is the last key of role operator that does not expire; create "
 			"another one first",
 			NULL);
-	else if (registry_remove_key(registry, &id, removed_cb, r) == -1)
+	else if (registry_remove(registry, &key_type, &key->id, &problems, reply_removed, r) == -1)
 		api_problem(r, 409, "conflict",
 			"the key is being changed by another request; try again", NULL);
 }
 
+static const struct object_view view = {&key_type, key_json};
+
 static const struct route routes[] = {
-	{"GET", API_V1 "/keys", "listKeys", ROLE_ADMIN, handle_keys_list, .by_organization = true,
-		.gives = "[key]", .summary = "All API keys, without their secrets."},
+	{"GET", API_V1 "/keys", "listKeys", ROLE_ADMIN, object_list, .by_organization = true,
+		.gives = "[key]", .view = &view, .summary = "All API keys, without their secrets."},
 	{"POST", API_V1 "/keys", "createKey", ROLE_ADMIN, handle_keys_create,
 		.by_organization = true, .takes = "key", .body_max_bytes = BODY_SMALL_BYTES,
-		.gives = "key", .status = 201, .statuses = "422 503",
+		.gives = "key", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Makes an API key; the answer has its secret, this once."},
 	{"DELETE", API_V1 "/keys/{key}", "deleteKey", ROLE_ADMIN, handle_key_delete,
-		.by_organization = true, .statuses = "409 422 503",
+		.by_organization = true, .statuses = "409 422 503", .view = &view,
 		.summary = "Removes an API key, by id."},
 	{0},
 };

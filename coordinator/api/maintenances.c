@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Maintenances: planned, listed, ended early, removed. */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/maintenance.h"
@@ -30,11 +30,12 @@ void coverage_describe(struct registry *r, const struct coverage *c, json_t *out
 		out, "covers", json_integer((json_int_t)coverage_each(r, c, NULL, NULL)));
 }
 
-static json_t *maintenance_json(struct registry *r, const struct maintenance *mt)
+static json_t *maintenance_json(struct api_request *r, const void *object, bool listed UNUSED)
 {
+	const struct maintenance *mt = object;
 	json_t *out = schema_encode(&maintenance_schema, 0, mt);
 
-	coverage_describe(r, &mt->about, out);
+	coverage_describe(r->coordinator->registry, &mt->about, out);
 	json_object_set_new(out, "on", json_boolean(mt->on));
 	json_object_set_new(out, "window",
 		mt->more ? json_pack("{s:o, s:o}", "from", json_time(mt->window.from_wall_ms), "to",
@@ -44,11 +45,6 @@ static json_t *maintenance_json(struct registry *r, const struct maintenance *mt
 }
 
 /* ---- finding */
-
-static bool sees(const struct api_request *r, const struct maintenance *mt)
-{
-	return registry_owns(caller_scope(r), mt->about.organization);
-}
 
 static bool is_for_alone(const struct maintenance *mt, const char *id)
 {
@@ -66,104 +62,39 @@ static struct maintenance *find_by_monitor(struct api_request *r, const char *te
 	if (!monitor)
 		return NULL;
 	id_format(&monitor->m.id, id);
-	for (struct maintenance *mt = NULL; (mt = registry_next_maintenance(registry, mt));)
-		if (mt->on && sees(r, mt) && is_for_alone(mt, id))
+	OBJECTS_FOREACH (registry, &maintenance_type, struct maintenance, mt)
+		if (mt->on && object_is_owned(&maintenance_type, mt, caller_scope(r)) &&
+			is_for_alone(mt, id))
 			return mt;
 	return NULL;
 }
 
 /* Returns NULL after answering 404. */
-static struct maintenance *find(struct api_request *r, bool by_monitor)
+static struct maintenance *find(struct api_request *r)
 {
-	struct maintenance *mt = NULL;
-	struct id id;
+	struct maintenance *mt = objects_find(
+		r->coordinator->registry, &maintenance_type, caller_scope(r), r->params[0]);
 
-	if (id_parse(r->params[0], &id) == 0)
-		mt = registry_maintenance(r->coordinator->registry, &id);
-	if (mt && !sees(r, mt))
-		mt = NULL;
-	if (!mt && by_monitor)
+	if (!mt)
 		mt = find_by_monitor(r, r->params[0]);
-	if (!mt && by_monitor)
+	if (!mt)
 		api_problem(r, 404, "not-found",
 			"there is no maintenance with that id, and none in progress for only the "
 			"monitor of that name; 'quorate maintenance list' shows their ids",
 			NULL);
-	else if (!mt)
-		reply_not_found(r, "maintenance");
 	return mt;
 }
 
 /* ---- the routes */
 
-static json_t *list_item(struct listing *l, const struct id *id)
-{
-	struct coordinator *c = l->r->coordinator;
-	struct maintenance *mt = registry_maintenance(c->registry, id);
-
-	return mt && registry_owns(l->scope, mt->about.organization)
-		       ? maintenance_json(c->registry, mt)
-		       : NULL;
-}
-
-static void handle_maintenances_list(struct api_request *r)
-{
-	struct buf ids;
-
-	buf_init(&ids, LIST_MAX_BYTES);
-	for (struct maintenance *mt = NULL;
-		(mt = registry_next_maintenance(r->coordinator->registry, mt));)
-		ensure(buf_add(&ids, &mt->id, sizeof(mt->id)) == 0);
-	listing_start_ids(r, &ids, list_item);
-}
-
-static void handle_maintenance_get(struct api_request *r)
-{
-	const struct maintenance *mt = find(r, false);
-
-	if (mt)
-		api_reply_json(r, 200, maintenance_json(r->coordinator->registry, mt));
-}
-
-static void answer(struct api_request *r, enum store_error error, const struct id *id, int status)
-{
-	struct registry *registry = r->coordinator->registry;
-	const struct maintenance *mt =
-		error == STORE_OK ? registry_maintenance(registry, id) : NULL;
-
-	if (mt)
-		api_reply_json(r, status, maintenance_json(registry, mt));
-	else
-		reply_store_error(r);
-}
-
-static void created_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 201);
-}
-
-static void ended_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 200);
-}
-
-static void handle_maintenances_create(struct api_request *r)
-{
-	struct problems problems = {0};
-
-	if (registry_add_maintenance(r->coordinator->registry, r->body, caller_scope(r),
-		    r->key->name, &problems, created_cb, r) == -1)
-		reply_invalid(r, &problems);
-}
-
 static void handle_maintenance_end(struct api_request *r)
 {
-	const struct maintenance *mt = find(r, true);
+	const struct maintenance *mt = find(r);
 
 	if (!mt)
 		return;
 	if (registry_end_maintenance(
-		    r->coordinator->registry, &mt->id, r->key->name, ended_cb, r) == -1)
+		    r->coordinator->registry, &mt->id, r->key->name, object_changed_cb, r) == -1)
 		api_problem(r, 409, "not-under-way",
 			mt->more
 				? "no window of this maintenance is in progress; remove it if it is no "
@@ -172,37 +103,29 @@ static void handle_maintenance_end(struct api_request *r)
 			NULL);
 }
 
-static void handle_maintenance_delete(struct api_request *r)
-{
-	const struct maintenance *mt = find(r, false);
-
-	if (mt && registry_remove_maintenance(
-			  r->coordinator->registry, &mt->id, reply_removed, r) == -1)
-		ensure(!"it was just found");
-}
+static const struct object_view view = {&maintenance_type, maintenance_json};
 
 static const struct route routes[] = {
-	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, handle_maintenances_list,
-		.by_organization = true, .gives = "[maintenance]",
+	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, object_list,
+		.by_organization = true, .gives = "[maintenance]", .view = &view,
 		.summary = "All maintenances, with the window that is under way or next, in the "
 			   "order of their making."},
-	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER,
-		handle_maintenances_create, .by_organization = true, .takes = "maintenance",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance", .status = 201,
-		.statuses = "422 503",
+	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER, object_create,
+		.by_organization = true, .takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "maintenance", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Plans maintenance, once or again and again: what it is about is "
 			   "checked, and no alert of it opens."},
-	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER,
-		handle_maintenance_get, .by_organization = true, .gives = "maintenance",
+	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER, object_get,
+		.by_organization = true, .gives = "maintenance", .view = &view,
 		.summary = "One maintenance, by id."},
 	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER,
 		handle_maintenance_end, .by_organization = true, .gives = "maintenance",
-		.statuses = "409 503",
+		.statuses = "409 503", .view = &view,
 		.summary = "Ends the window that is under way: its monitors are looked at again, "
 			   "and what is wrong is told. By id, or by the monitor that it is about "
 			   "alone."},
 	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER,
-		handle_maintenance_delete, .by_organization = true, .statuses = "503",
+		object_delete, .by_organization = true, .statuses = "422 503", .view = &view,
 		.summary = "Removes a maintenance with all its windows, the one under way "
 			   "included."},
 	{0},

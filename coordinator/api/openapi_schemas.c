@@ -11,7 +11,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
-#include "coordinator/statuspages/page.h"
+#include "coordinator/registry/status_page.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

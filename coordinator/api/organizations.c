@@ -7,7 +7,6 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/past.h"
-#include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -306,7 +305,6 @@ static void handle_organization_delete(struct api_request *r)
 
 	if (!query_bool(r, "purge", &purge))
 		return;
-	statuspages_refuse_removal(r->coordinator->statuspages, r->params[0], &problems);
 	if (past_can_remove(registry, r->params[0], purge)) {
 		if (past_remove(registry, r->params[0], purge, &problems, reply_removed, r) == -1)
 			reply_invalid(r, &problems);

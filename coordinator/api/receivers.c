@@ -3,7 +3,7 @@
  * The receivers of organizations: their channels, groups, routes and rotas. Each organization has one document with all of them, which
  * is read and replaced as a whole. And who would be notified of an alert.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
@@ -109,16 +109,13 @@ static void handle_receivers_put(struct api_request *r)
 		reply_invalid(r, &problems);
 		return;
 	}
-	if (registry_set_receivers(registry, r->params[0], r->body, true, &problems, NULL, NULL) ==
-		0)
-		notify_check_channels(registry, json_object_get(r->body, "channels"), &problems);
-	if (problems.total == 0 && dry_run) {
-		reply_dry(r);
-		return;
-	}
-	if (problems.total || registry_set_receivers(registry, r->params[0], r->body, false,
-				      &problems, stored_cb, r) == -1)
+	const struct put put = {
+		.type = &receivers_type, .in = r->body, .name = r->params[0], .dry_run = dry_run};
+	const struct actor actor = api_actor(r);
+	if (registry_put(registry, &actor, &put, &problems, stored_cb, r) == -1)
 		reply_invalid(r, &problems);
+	else if (dry_run)
+		reply_dry(r);
 }
 
 /* ---- who would be notified */

@@ -3,7 +3,7 @@
  * Secrets: named values for the credentials of monitors. They are written and never read: no route
  * and no error shows a value. With the key of an organization, NAME means its secret ORGANIZATION/NAME.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
@@ -139,16 +139,10 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 
 static void handle_secret_put(struct api_request *r)
 {
-	struct problems problems = {0};
-	const char *value = json_string_value(json_object_get(r->body, "value"));
-
-	if (!may_change(r) || !name_secret(r))
-		return;
-	if (value)
-		notify_check_secret(r->coordinator->registry, r->context, value, &problems);
-	if (problems.total || registry_set_secret(r->coordinator->registry, r->context, r->body,
-				      &problems, set_cb, r) == -1)
-		reply_invalid(r, &problems);
+	if (may_change(r) && name_secret(r))
+		object_put(r,
+			&(struct put){.type = &secret_type, .in = r->body, .name = r->context},
+			set_cb);
 }
 
 static void handle_secret_delete(struct api_request *r)
@@ -158,9 +152,11 @@ static void handle_secret_delete(struct api_request *r)
 
 	if (!may_change(r) || !name_secret(r))
 		return;
-	if (!registry_secret(registry, r->context))
+	const struct secret *secret = registry_secret(registry, r->context);
+	if (!secret)
 		reply_not_found(r, "secret");
-	else if (registry_remove_secret(registry, r->context, &problems, reply_removed, r) == -1)
+	else if (registry_remove(
+			 registry, &secret_type, &secret->id, &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
 

@@ -3,7 +3,7 @@
  * Status pages: how people define them and write notices, with an API key; and what visitors get, without one. Visitors get copies of
  * files that are made once for all of them (coordinator/statuspages).
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
@@ -13,9 +13,9 @@
 
 /* ---- a page as answers show it */
 
-/* COVERS: also say how many monitors each component has, for which all have to be looked at. */
-static json_t *page_json(struct api_request *r, const struct status_page *page, bool covers)
+static json_t *page_json(struct api_request *r, const void *object, bool listed)
 {
+	const struct status_page *page = object;
 	struct statuspages *s = r->coordinator->statuspages;
 	const struct status_component *component = page->components.item;
 	json_t *out = schema_encode(&status_page_schema, 0, page),
@@ -25,7 +25,7 @@ static json_t *page_json(struct api_request *r, const struct status_page *page, 
 	for (size_t i = 0; i < page->components.n; i++) {
 		struct coverage about = component[i].about;
 		about.organization = page->organization;
-		if (covers)
+		if (!listed)
 			coverage_describe(
 				r->coordinator->registry, &about, json_array_get(components, i));
 	}
@@ -34,74 +34,7 @@ static json_t *page_json(struct api_request *r, const struct status_page *page, 
 	return out;
 }
 
-/* The page in the address, if the caller may know of it; otherwise NULL after answering. */
-static const struct status_page *find_page(struct api_request *r)
-{
-	const struct status_page *page =
-		statuspages_find(r->coordinator->statuspages, r->params[0]);
-
-	if (page && registry_owns(caller_scope(r), page->organization))
-		return page;
-	reply_not_found(r, "status page");
-	return NULL;
-}
-
-static void handle_status_pages_list(struct api_request *r)
-{
-	struct statuspages *s = r->coordinator->statuspages;
-	json_t *items = json_array();
-
-	for (const struct status_page *page = NULL; (page = statuspages_next(s, page));)
-		if (registry_owns(caller_scope(r), page->organization))
-			json_array_append_new(items, page_json(r, page, false));
-	reply_list(r, items, NULL);
-}
-
-static void handle_status_page_get(struct api_request *r)
-{
-	const struct status_page *page = find_page(r);
-
-	if (page)
-		api_reply_json(r, 200, page_json(r, page, true));
-}
-
 /* ---- changes */
-
-static void answer(struct api_request *r, enum store_error error, const struct id *id, int status)
-{
-	const struct status_page *page = NULL;
-
-	while (error == STORE_OK && (page = statuspages_next(r->coordinator->statuspages, page)) &&
-		!id_equal(&page->id, id))
-		;
-	if (page)
-		api_reply_json(r, status, page_json(r, page, true));
-	else
-		reply_store_error(r);
-}
-
-static void created_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 201);
-}
-
-static void changed_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 200);
-}
-
-static void handle_status_pages_create(struct api_request *r)
-{
-	struct statuspages *s = r->coordinator->statuspages;
-	const char *name = json_string_value(json_object_get(r->body, "name"));
-	struct problems problems = {0};
-
-	if (name && statuspages_find(s, name))
-		problems_add(&problems, "name", "there is a status page '%.64s' already", name);
-	if (problems.total ||
-		statuspages_set(s, r->body, caller_scope(r), &problems, created_cb, r) == -1)
-		reply_invalid(r, &problems);
-}
 
 static void handle_status_page_put(struct api_request *r)
 {
@@ -113,45 +46,37 @@ static void handle_status_page_put(struct api_request *r)
 		json_object_set_new(in, "name", json_string(r->params[0]));
 	if (name && strcmp(name, r->params[0]) != 0)
 		problems_add(&problems, "name", "a status page cannot be renamed");
-	if (problems.total || statuspages_set(r->coordinator->statuspages, in, caller_scope(r),
-				      &problems, changed_cb, r) == -1)
+	if (problems.total)
 		reply_invalid(r, &problems);
+	else
+		object_put(
+			r, &(struct put){.type = &status_page_type, .in = in}, object_changed_cb);
 	json_decref(in);
-}
-
-static void handle_status_page_delete(struct api_request *r)
-{
-	const struct status_page *page = find_page(r);
-	struct problems problems = {0};
-
-	if (page && statuspages_remove(
-			    r->coordinator->statuspages, page, &problems, reply_removed, r) == -1)
-		reply_invalid(r, &problems);
 }
 
 static void handle_status_page_move(struct api_request *r)
 {
-	const struct status_page *page = find_page(r);
+	const struct status_page *page = object_of_path(r);
 	struct problems problems = {0};
 
-	if (page &&
-		statuspages_move(r->coordinator->statuspages, page, &problems, changed_cb, r) == -1)
+	if (page && statuspages_move(r->coordinator->statuspages, page, &problems,
+			    object_changed_cb, r) == -1)
 		reply_invalid(r, &problems);
 }
 
 static void handle_status_notice(struct api_request *r)
 {
-	const struct status_page *page = find_page(r);
+	const struct status_page *page = object_of_path(r);
 	struct problems problems = {0};
 
 	if (page && statuspages_note(r->coordinator->statuspages, page, r->body, &problems,
-			    changed_cb, r) == -1)
+			    object_changed_cb, r) == -1)
 		reply_invalid(r, &problems);
 }
 
 static void handle_status_notice_delete(struct api_request *r)
 {
-	const struct status_page *page = find_page(r);
+	const struct status_page *page = object_of_path(r);
 	struct problems problems = {0};
 	struct id id;
 
@@ -159,8 +84,8 @@ static void handle_status_notice_delete(struct api_request *r)
 		return;
 	if (id_parse(r->params[1], &id) == -1)
 		api_problem(r, 404, "not-found", "the id of a notice is a UUID", NULL);
-	else if (statuspages_remove_notice(
-			 r->coordinator->statuspages, page, &id, &problems, changed_cb, r) == -1)
+	else if (statuspages_remove_notice(r->coordinator->statuspages, page, &id, &problems,
+			 object_changed_cb, r) == -1)
 		api_problem(r, 404, "not-found", problems.item[0].message, NULL);
 }
 
@@ -208,7 +133,7 @@ static void wait_for(
 static void serve_files(struct api_request *r)
 {
 	struct statuspages *s = r->coordinator->statuspages;
-	const struct status_page *page = find_page(r);
+	const struct status_page *page = object_of_path(r);
 	json_t *out;
 
 	if (!page)
@@ -320,41 +245,46 @@ static void handle_status_address(struct api_request *r)
 	free(to);
 }
 
+static const struct object_view view = {&status_page_type, page_json};
+
 static const struct route routes[] = {
-	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, handle_status_pages_list,
-		.by_organization = true, .gives = "[status_page]",
+	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, object_list,
+		.by_organization = true, .gives = "[status_page]", .view = &view,
 		.summary = "The status pages of organizations, in the order of their names."},
-	{"POST", API_V1 "/status-pages", "createStatusPage", ROLE_EDITOR,
-		handle_status_pages_create, .by_organization = true, .takes = "status_page",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "status_page", .status = 201,
-		.statuses = "422 503", .summary = "Makes a status page."},
-	{"GET", API_V1 "/status-pages/{page}", "getStatusPage", ROLE_VIEWER, handle_status_page_get,
-		.by_organization = true, .gives = "status_page",
+	{"POST", API_V1 "/status-pages", "createStatusPage", ROLE_EDITOR, object_create,
+		.by_organization = true, .takes = "status_page", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "status_page", .status = 201, .statuses = "422 503", .view = &view,
+		.summary = "Makes a status page."},
+	{"GET", API_V1 "/status-pages/{page}", "getStatusPage", ROLE_VIEWER, object_get,
+		.by_organization = true, .gives = "status_page", .view = &view,
 		.summary = "One status page, by name."},
 	{"PUT", API_V1 "/status-pages/{page}", "setStatusPage", ROLE_EDITOR, handle_status_page_put,
 		.by_organization = true, .takes = "status_page", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "status_page", .statuses = "422 503",
+		.gives = "status_page", .statuses = "422 503", .view = &view,
 		.summary = "Gives a status page other settings, and makes it when there is none; "
 			   "its notices and its address stay."},
-	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR,
-		handle_status_page_delete, .by_organization = true, .statuses = "422 503",
+	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR, object_delete,
+		.by_organization = true, .statuses = "422 503", .view = &view,
 		.summary = "Removes a status page with its notices."},
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR,
 		handle_status_page_move, .by_organization = true, .gives = "status_page",
-		.statuses = "422 503",
+		.statuses = "422 503", .view = &view,
 		.summary = "Gives a private status page another address; the old one ends at "
 			   "once."},
 	{"GET", API_V1 "/status-pages/{page}/files", "getStatusFiles", ROLE_VIEWER,
 		handle_status_page_files, .by_organization = true, .gives = "status_files",
+		.view = &view,
 		.summary = "The files of a status page, for another host: each member is the "
 			   "text of one."},
 	{"POST", API_V1 "/status-pages/{page}/notices", "writeNotice", ROLE_RESPONDER,
 		handle_status_notice, .by_organization = true, .takes = "status_note",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "status_page", .statuses = "422 503",
+		.view = &view,
 		.summary = "Adds a text to the notice with this title, or begins one."},
 	{"DELETE", API_V1 "/status-pages/{page}/notices/{notice}", "deleteNotice", ROLE_RESPONDER,
 		handle_status_notice_delete, .by_organization = true, .gives = "status_page",
-		.statuses = "503", .summary = "Removes a notice with all its texts."},
+		.statuses = "503", .view = &view,
+		.summary = "Removes a notice with all its texts."},
 	{"GET", "/s/{address}", "findStatusPage", NO_KEY, handle_status_address, .query = ANY_QUERY,
 		.gives = "status_file", .statuses = "301",
 		.summary = "Leads to a status page, whose address ends with a slash."},

@@ -198,7 +198,7 @@ const struct translation catalog_ja[] = {
 	{"there is no organization '%.64s'", "組織 '%.64s' はありません"},
 	{"there is no organization '%.64s'%s; 'quorate org add %.64s' registers it",
 		"組織 '%.64s' はありません%s。'quorate org add %.64s' で登録できます"},
-	{"'%s' is a registered organization already", "組織 '%s' は登録済みです"},
+	{"'%s' is a registered %s already", "'%s' は登録済みです（%s）"},
 	{"'%s' is being changed just now; try again", "'%s' はほかの人が変更中です。もう一度お試しください"},
 	{"'%.64s' is not known; accepted: an IANA time zone, such as Asia/Tokyo",
 		"'%.64s' というタイムゾーンはありません。IANA の名前を指定してください（例：Asia/Tokyo）"},

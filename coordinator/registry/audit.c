@@ -5,15 +5,9 @@
  */
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/objectives.h"
-#include "coordinator/registry/receivers.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-
-#include <stdio.h>
-#include <string.h>
 
 void registry_set_author(struct registry *r, const struct author *author)
 {
@@ -27,9 +21,8 @@ void registry_set_author(struct registry *r, const struct author *author)
 struct subject {
 	const char *what, *name, *organization; /* organization: NULL if it belongs to none */
 	const struct schema *schema;
-	const void *old, *now;                  /* NULL: there was, or will be, none */
-	bool tried;                             /* nothing changes */
-	char owner[ORGANIZATION_MAX_BYTES + 1]; /* of a secret, which has it in its name */
+	const void *old, *now; /* NULL: there was, or will be, none */
+	bool tried;            /* nothing changes */
 };
 
 /* Adds an entry to B. CHANGES is taken. */
@@ -53,107 +46,30 @@ static void note(struct registry *r, json_t *author, struct store_batch *b, cons
 	json_decref(entry);
 }
 
-/* ---- objects other than monitors: each function finds what there was, and says what the change is about */
-
-static void describe_key(const struct change *change, struct subject *s)
+static void use_names(struct registry *r, const struct strings *organizations, bool adds)
 {
-	const struct api_key *key = NULL;
-
-	for (const struct api_key *k = change->registry->keys; k && !key; k = k->hh.next)
-		key = id_equal(&k->id, &change->id) ? k : NULL;
-	s->old = key;
-	key = key ? key : s->now;
-	for (size_t i = 0; i < key->organizations.n; i++)
-		past_use_name(change->registry, key->organizations.item[i], s->now != NULL);
-	s->name = key->name;
-	s->organization = key->organization;
+	for (size_t i = 0; i < organizations->n; i++)
+		past_use_name(r, organizations->item[i], adds);
 }
 
-static void describe_region(const struct change *change, struct subject *s)
+void audit_object(
+	struct registry *r, json_t *author, struct store_batch *b, const struct staged *staged)
 {
-	const struct region *region = registry_region(change->registry, change->name);
+	const struct object_type *type = staged->type;
+	const void *any = staged->old ? staged->old : staged->now;
+	struct subject s = {.what = type->noun,
+		.name = object_title(type, any),
+		.organization = object_owner(type, any),
+		.schema = type->schema,
+		.old = staged->old,
+		.now = staged->now};
 
-	s->old = region;
-	region = region ? region : s->now;
-	s->organization = region->organization;
+	if (!author)
+		return;
+	if (type == &key_type)
+		use_names(r, &((const struct api_key *)any)->organizations, s.now != NULL);
+	note(r, author, b, &s, any, staged_changes(staged));
 }
-
-static void describe_probe(const struct change *change, struct subject *s)
-{
-	const struct probe *probe = registry_probe(change->registry, change->name);
-
-	s->old = probe;
-	probe = probe ? probe : s->now;
-	s->organization = probe->organization;
-}
-
-static void describe_secret(const struct change *change, struct subject *s)
-{
-	const char *slash = strchr(change->name, '/');
-
-	s->old = registry_secret(change->registry, change->name);
-	snprintf(s->owner, sizeof(s->owner), "%.*s", slash ? (int)(slash - change->name) : 64,
-		slash ? change->name : ORGANIZATION_DEFAULT);
-	s->organization = s->owner;
-}
-
-static void describe_organization(const struct change *change, struct subject *s)
-{
-	s->old = registry_organization(change->registry, change->name);
-	s->organization = change->name;
-}
-
-static void describe_maintenance(const struct change *change, struct subject *s)
-{
-	const struct maintenance *mt = registry_maintenance(change->registry, &change->id);
-
-	s->old = mt;
-	mt = mt ? mt : s->now;
-	s->name = mt->reason;
-	s->organization = mt->about.organization;
-}
-
-static void describe_exclusion(const struct change *change, struct subject *s)
-{
-	const struct excluded_period *e = registry_exclusion(change->registry, &change->id);
-
-	s->old = e;
-	e = e ? e : s->now;
-	s->name = e->reason;
-	s->organization = e->about.organization;
-}
-
-static void describe_receivers(const struct change *change, struct subject *s)
-{
-	s->old = registry_receivers(change->registry, change->name);
-	s->organization = change->name;
-}
-
-static void describe_objective(const struct change *change, struct subject *s)
-{
-	const struct objective *o = registry_objective(change->registry, &change->id);
-
-	s->old = o;
-	o = o ? o : s->now;
-	s->name = o->name;
-	s->organization = o->about.organization;
-}
-
-static const struct {
-	const char *what;
-	const struct schema *schema;
-	void (*describe)(const struct change *change, struct subject *s);
-} kinds[STORE_KIND_COUNT] = {
-	[STORE_KEY] = {"key", &api_key_schema, describe_key},
-	[STORE_REGION] = {"region", &region_schema, describe_region},
-	[STORE_PROBE] = {"probe", &probe_schema, describe_probe},
-	[STORE_SECRET] = {"secret", &secret_schema, describe_secret},
-	[STORE_ORGANIZATION] = {"organization", &organization_schema, describe_organization},
-	[STORE_MAINTENANCE] = {"maintenance", &maintenance_schema, describe_maintenance},
-	[STORE_EXCLUSION] = {"exclusion", &exclusion_schema, describe_exclusion},
-	[STORE_RECEIVERS] = {"receivers", &receivers_schema, describe_receivers},
-	[STORE_OBJECTIVE] = {"objective", &objective_schema, describe_objective},
-};
 
 /* A pause, or its end. */
 static void note_pause(const struct change *change, struct store_batch *b)
@@ -170,18 +86,9 @@ static void note_pause(const struct change *change, struct store_batch *b)
 	note(change->registry, change->author, b, &s, &change->id, json_array());
 }
 
-static json_t *changes_of(const struct subject *s)
-{
-	if (s->old && s->now)
-		return object_changes(s->schema, s->old, s->now);
-	return json_pack("[{s:s, s:o, s:o}]", "path", "", "from",
-		s->old ? schema_encode(s->schema, SCHEMA_REDACT, s->old) : json_null(), "to",
-		s->now ? schema_encode(s->schema, SCHEMA_REDACT, s->now) : json_null());
-}
-
 void audit_change(const struct change *change, struct store_batch *b)
 {
-	struct subject s = {.now = change->object, .name = change->name};
+	struct registry *r = change->registry;
 
 	if (!change->author || change_plan(change))
 		return;
@@ -189,12 +96,11 @@ void audit_change(const struct change *change, struct store_batch *b)
 		audit_monitor(change, b, NULL, &change->id);
 	else if (change->kind == STORE_PAUSE)
 		note_pause(change, b);
-	if (!kinds[change->kind].describe)
-		return;
-	s.what = kinds[change->kind].what;
-	s.schema = kinds[change->kind].schema;
-	kinds[change->kind].describe(change, &s);
-	note(change->registry, change->author, b, &s, &change->id, changes_of(&s));
+	else if (change->kind == STORE_PROBE)
+		audit_object(r, change->author, b,
+			&(struct staged){.type = &probe_type,
+				.old = registry_probe(r, change->name),
+				.now = change->object});
 }
 
 void registry_audit(struct registry *r, struct store_batch *b, const struct audited *a)
@@ -207,7 +113,7 @@ void registry_audit(struct registry *r, struct store_batch *b, const struct audi
 		.now = a->now};
 
 	if (r->author)
-		note(r, r->author, b, &s, &a->id, changes_of(&s));
+		note(r, r->author, b, &s, &a->id, object_changes(s.schema, s.old, s.now));
 }
 
 void registry_audit_trial(

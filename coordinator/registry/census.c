@@ -204,7 +204,7 @@ static void expire_people(struct registry *r, int64_t wall_ms)
 {
 	struct store_batch *b = NULL;
 
-	for (const struct organization *o = r->organizations; o; o = o->hh.next) {
+	OBJECTS_FOREACH (r, &organization_type, const struct organization, o) {
 		if (o->people_days == UNSET)
 			continue;
 		b = b ? b : store_batch_new(r->store);

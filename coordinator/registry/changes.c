@@ -78,6 +78,10 @@ json_t *monitor_changes(const struct monitor *old, const struct monitor *now)
 
 json_t *object_changes(const struct schema *schema, const void *old, const void *now)
 {
+	if (!old || !now)
+		return json_pack("[{s:s, s:o, s:o}]", "path", "", "from",
+			old ? schema_encode(schema, SCHEMA_REDACT, old) : json_null(), "to",
+			now ? schema_encode(schema, SCHEMA_REDACT, now) : json_null());
 	return between(schema_encode(schema, SCHEMA_FULL, old),
 		schema_encode(schema, SCHEMA_FULL | SCHEMA_REDACT, old),
 		schema_encode(schema, SCHEMA_FULL, now),

@@ -187,10 +187,10 @@ static void resolve_monitors(
 
 	for (size_t i = 0; i < c->monitors.n; i++) {
 		char **name = &c->monitors.item[i], id[ID_TEXT_SIZE], hint[HINT_SIZE], several[256];
-		const struct registered *found = registry_monitor_find(r, within, *name);
+		const struct monitor *found = staged_monitor(r, within, *name);
 
-		if (found && registry_sees(scope, found->m.organization)) {
-			mem_set(name, id_format(&found->m.id, id));
+		if (found && registry_sees(scope, found->organization)) {
+			mem_set(name, id_format(&found->id, id));
 			continue;
 		}
 		if (scope_is_wide(within) &&

@@ -18,7 +18,7 @@ void registry_path(char out[REGISTRY_PATH_BYTES], const char *base, const char *
 
 static bool set_exists(struct registry *r, const char *set, const char *organization)
 {
-	for (struct region *region = r->regions; region; region = region->hh.next) {
+	OBJECTS_FOREACH (r, &region_type, struct region, region) {
 		if (registry_sees(organization, region->organization) &&
 			strings_have(&region->sets, set))
 			return true;
@@ -34,7 +34,7 @@ static void refuse_set(struct registry *r, const char *path, const char *set,
 	char hint[HINT_SIZE];
 	size_t n = 0;
 
-	for (struct region *e = r->regions; e; e = e->hh.next)
+	OBJECTS_FOREACH (r, &region_type, struct region, e)
 		for (size_t i = 0; i < e->sets.n && n < ARRAY_LEN(names); i++)
 			if (registry_sees(organization, e->organization))
 				names[n++] = e->sets.item[i];

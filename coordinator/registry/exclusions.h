@@ -7,8 +7,7 @@
 #define QUORATE_REGISTRY_EXCLUSIONS_H
 
 #include "coordinator/registry/coverage.h"
-
-#define EXCLUSIONS_MAX 10000
+#include "coordinator/registry/object.h"
 
 struct excluded_period {
 	struct id id;
@@ -17,22 +16,7 @@ struct excluded_period {
 	int64_t for_ms; /* as written instead of `to`; not stored */
 	char *reason, *by;
 	int64_t created_wall_ms;
-	/* of this run, not stored */
-	UT_hash_handle hh; /* by id */
 };
 extern const struct schema exclusion_schema;
-
-/* Borrowed until the loop turns; NULL: there is none. */
-struct excluded_period *registry_exclusion(struct registry *r, const struct id *id);
-/* In the order of their making; NULL: the first. */
-struct excluded_period *registry_next_exclusion(
-	struct registry *r, const struct excluded_period *after);
-
-/* ---- changing, as in registry.h. IN: as people write it. SCOPE: of its author, see registry_sees(). BY: the name of a key. */
-MUST_CHECK int registry_add_exclusion(struct registry *r, const json_t *in, const char *scope,
-	const char *by, struct problems *p, registry_done_fn done, void *arg);
-/* -1: there is none with this id. */
-MUST_CHECK int registry_remove_exclusion(
-	struct registry *r, const struct id *id, registry_done_fn done, void *arg);
 
 #endif

@@ -3,7 +3,7 @@
 #ifndef QUORATE_REGISTRY_INTERNAL_H
 #define QUORATE_REGISTRY_INTERNAL_H
 
-#include "coordinator/registry/registry.h"
+#include "coordinator/registry/collection.h"
 #include "proto/base/chore.h"
 
 #define REGISTRY_LISTENERS_MAX 8
@@ -17,33 +17,29 @@ struct change;
 
 struct registry {
 	struct store *store;
+	struct links *links; /* may be NULL */
+	struct collection collection[STORE_KIND_COUNT];
+	uint64_t version;            /* +1 with each change of a collection */
+	struct transaction *entered; /* see transaction_enter() */
 	int64_t per_target;
-	struct region *regions;      /* by name, sorted */
 	struct probe *probes;        /* by name, sorted */
 	struct probe *probe_keys;    /* by key */
 	struct registered *monitors; /* by id, in the order of ids */
 	struct registered *monitor_names;
 	struct registered *monitor_externals;
 	struct registered *monitor_forms;
-	struct referred *referred;          /* see references.h */
-	struct owner *owners;               /* the organizations that have monitors */
-	struct organization *organizations; /* the registered ones, by name */
-	struct census *censuses;            /* of all organizations, by name */
-	struct past *past;                  /* see past.h; NULL: it is not opened */
-	struct load *loads;                 /* of all monitors */
-	struct use *uses;                   /* of their organizations */
+	struct referred *referred; /* see references.h */
+	struct owner *owners;      /* the organizations that have monitors */
+	struct census *censuses;   /* of all organizations, by name */
+	struct past *past;         /* see past.h; NULL: it is not opened */
+	struct load *loads;        /* of all monitors */
+	struct use *uses;          /* of their organizations */
 	struct quotas quotas;
 	struct dependents *dependents; /* the same */
 	uint64_t generation;           /* +1 with each change of monitors, regions or secrets */
 	struct loop *loop;             /* for work that is too long for one turn; NULL: none is */
 	struct change *committed;      /* the oldest that is not in memory yet, or not as a whole */
 	struct chore applying;
-	struct api_key *keys;               /* by hash */
-	struct secret *secrets;             /* by name, sorted */
-	struct maintenance *maintenances;   /* by id, in the order of their making */
-	struct excluded_period *exclusions; /* the same */
-	struct receivers *receivers;        /* by organization */
-	struct objective *objectives;       /* by id, in the order of their making */
 	int n_pauses;
 	uint32_t last_key;
 	struct listener listener[REGISTRY_LISTENERS_MAX];
@@ -60,10 +56,11 @@ struct change {
 	void (*drop)(struct change *change); /* frees what apply would have taken */
 	registry_done_fn done;
 	void *arg;
-	struct id id; /* of the object, told to done */
-	char *name;   /* reserved meanwhile (regions, probes); NULL: none */
-	enum store_kind kind;
-	void *object; /* the parsed object, or the plan */
+	struct id id;                    /* of the object, told to done */
+	char *name;                      /* of a probe, reserved meanwhile; NULL: none */
+	enum store_kind kind;            /* STORE_KIND_COUNT: a transaction without monitors */
+	struct transaction *transaction; /* NULL: none */
+	void *object;                    /* the parsed object, or the plan */
 	/* Of a plan: the items that still have to be put into the batch; and after the commit, those that
 	 * are not in memory yet. `apply` is called for each. */
 	size_t left;
@@ -92,15 +89,8 @@ bool change_reserves(const struct registry *r, enum store_kind kind, const char 
 
 void registry_tell(struct registry *r, enum registry_change what, void *object);
 
-/* Into the tables; an object of the same identity is replaced in place and OBJECT's content taken.
- */
-struct region *registry_insert_region(struct registry *r, struct region *take);
 struct probe *registry_insert_probe(struct registry *r, struct probe *take);
 struct registered *registry_insert_monitor(struct registry *r, struct monitor *take);
-struct api_key *registry_insert_key(struct registry *r, struct api_key *take);
-struct secret *registry_insert_secret(struct registry *r, struct secret *take);
-void registry_forget_secret(struct registry *r, struct secret *secret);
-void registry_forget_region(struct registry *r, struct region *region);
 void registry_forget_probe(struct registry *r, struct probe *probe);
 void registry_forget_monitor(struct registry *r, struct registered *monitor);
 /* Tells the listeners first. */
@@ -113,8 +103,6 @@ struct registered *registry_monitor_exactly(
 	struct registry *r, const char *organization, const char *name);
 /* Logs which texts mean two monitors of one organization. */
 void registry_tell_ambiguities(struct registry *r);
-
-void registry_forget_key(struct registry *r, struct api_key *key);
 
 /* Calls FN with each organization that has monitors, until it returns true; returns whether it did. */
 bool owners_each(struct registry *r, bool (*fn)(void *arg, const char *name), void *arg);
@@ -142,21 +130,20 @@ void census_forget(struct registry *r, const char *name);
 void past_use_name(struct registry *r, const char *name, bool adds);
 void past_close(struct registry *r);
 
-/* ---- organizations.c */
-struct organization *registry_insert_organization(struct registry *r, struct organization *take);
-void registry_forget_organization(struct registry *r, struct organization *o);
 /* Adds a problem for everything that prevents the removal of the organization NAME. */
 void registry_refuse_organization_removal(struct registry *r, const char *name, struct problems *p);
 /* Organizations are registered, and NAME (may be NULL) is none: a problem. */
 void registry_check_organization(
 	struct registry *r, const char *path, const char *name, struct problems *p);
 
-/* ---- changes.c: the same as monitor_changes() for what SCHEMA describes */
+/* ---- changes.c: the same as monitor_changes() for what SCHEMA describes. Without OLD or NOW, the one change has the whole object. */
 json_t *object_changes(const struct schema *schema, const void *old, const void *now);
 
 /* ---- audit.c */
 /* Notes who makes CHANGE, in its batch; nothing for a change that nobody makes, and for a plan. */
 void audit_change(const struct change *change, struct store_batch *b);
+void audit_object(
+	struct registry *r, json_t *author, struct store_batch *b, const struct staged *staged);
 /* The same for the monitor ID, which becomes NOW (NULL: it is removed). To be called before it is in the registry. */
 void audit_monitor(const struct change *change, struct store_batch *b, const struct monitor *now,
 	const struct id *id);
@@ -165,20 +152,6 @@ void audit_monitor(const struct change *change, struct store_batch *b, const str
 /* PAUSE as ENTRY's (its content is taken; all UNSET and NULL: none). */
 void registry_set_pause(struct registry *r, struct registered *entry, struct pause *take);
 extern const struct pause pause_none;
-
-/* ---- maintenance.c */
-struct maintenance *registry_insert_maintenance(struct registry *r, struct maintenance *take);
-void registry_forget_maintenance(struct registry *r, struct maintenance *mt);
-
-/* ---- exclusions.c */
-void registry_insert_exclusion(struct registry *r, struct excluded_period *take);
-void registry_forget_exclusion(struct registry *r, struct excluded_period *e);
-
-/* ---- objectives.c */
-struct objective;
-/* Tells the listeners. */
-void registry_insert_objective(struct registry *r, struct objective *take);
-void registry_forget_objective(struct registry *r, struct objective *o);
 
 /* ---- secrets.c */
 /* Whether NAME is a secret of ORGANIZATION. */
@@ -189,12 +162,8 @@ void registry_check_secret(struct registry *r, const char *organization, const c
 
 /* ---- receivers.c, receivers_check.c, rota_change.c */
 struct receivers;
-struct receivers *registry_insert_receivers(struct registry *r, struct receivers *take);
-void registry_forget_receivers(struct registry *r, struct receivers *rc);
 /* Problems of the name for channels that use the secret NAME. */
 void registry_refuse_channel_secret(struct registry *r, const char *name, struct problems *p);
-/* Converts RC, as it was read from the store, to the present format. */
-void receivers_migrate(struct receivers *rc);
 /* Gives the rotas of RC, decoded from IN, the take-overs and running turns that they have in OLD (may be NULL). */
 void rotas_carry_over(
 	struct receivers *rc, const json_t *in, const struct receivers *old, int64_t wall_ms);
@@ -207,6 +176,7 @@ int registry_check_name(const void *value, const char **why);
 /* 176 random bits in hex behind PREFIX; being random, they need no slow hash. */
 void registry_secret_make(const char *prefix, char *out, size_t room);
 char *registry_secret_hash(const char *secret); /* hex SHA-256, allocated */
+/* Of a probe or a monitor. */
 void registry_submit_removal(struct registry *r, enum store_kind kind, const struct id *id,
 	const char *name, registry_done_fn done, void *arg);
 
@@ -215,6 +185,10 @@ void registry_check_secrets(
 	struct registry *r, struct monitor *m, const char *base, struct problems *p);
 /* The monitors of a plan that is not committed yet; NULL: CHANGE is none. */
 const struct plan *change_plan(const struct change *change);
+/* Whether a change in flight touches what PLAN touches: its ids or its names. */
+bool plan_collides(const struct registry *r, const struct plan *plan);
+/* Makes CHANGE the commit of PLAN, with what B has already. Takes all three. */
+void plan_submit(struct change *change, struct plan *plan, struct store_batch *b);
 
 /* "not a registered region", with the nearest that is and that ORGANIZATION (NULL: all) sees. */
 void registry_region_problem(struct registry *r, const char *path, const char *name,
@@ -232,6 +206,7 @@ const struct plan_item *plan_mark_text(struct mark **marks, char kind, const cha
 /* The same in the organization of ITEM. */
 const struct plan_item *plan_mark(
 	struct mark **marks, char kind, const char *text, const struct plan_item *item);
+void plan_mark_all(struct mark **marks, const struct plan *plan);
 void plan_marks_clear(struct mark **marks);
 
 /* ---- load.c; LOADS begins as NULL */
@@ -255,9 +230,10 @@ void uses_clear(struct use **uses);
 /* Problems when the organization of M would use more than it may, after the CHANGES of a plan. */
 void quota_check(struct registry *r, const struct use *changes, const struct monitor *m,
 	const char *base, struct problems *p);
-/* The same for one more object of another kind. ORGANIZATION NULL: nobody's. */
-void quota_check_count(const char *organization, const char *what, const char *option, int64_t now,
-	int64_t quota, struct problems *p);
+
+/* The same for MORE objects of TYPE, of which OWNER (NULL: nobody) has NOW. */
+void quota_check_objects(struct registry *r, const struct object_type *type, const char *owner,
+	int64_t now, int64_t more, struct problems *p);
 
 /* ---- prune.c */
 struct pruning {

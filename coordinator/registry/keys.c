@@ -4,11 +4,11 @@
  * is made.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/links.h"
 #include "coordinator/registry/names.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/fence.h"
 
@@ -49,14 +49,16 @@ static const struct field key_fields[] = {
 const struct schema api_key_schema = {.name = "key",
 	.fields = key_fields,
 	.n_fields = ARRAY_LEN(key_fields),
-	.size_bytes = offsetof(struct api_key, hh)};
+	.size_bytes = sizeof(struct api_key)};
 
 const struct api_key *registry_key_by_hash(struct registry *r, const char *hash)
 {
-	struct api_key *key;
+	return objects_named(r, &key_type, hash);
+}
 
-	HASH_FIND(hh, r->keys, hash, strlen(hash), key);
-	return key;
+const struct api_key *registry_next_key(struct registry *r, const struct api_key *after)
+{
+	return objects_next(r, &key_type, after);
 }
 
 /* Finding by the hash of a random secret tells an attacker nothing useful by its timing. */
@@ -71,7 +73,7 @@ const struct api_key *registry_key(struct registry *r, const char *secret)
 
 const struct api_key *registry_key_of_user(struct registry *r, const char *user)
 {
-	for (const struct api_key *key = r->keys; key; key = key->hh.next)
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (text_same(key->user, user))
 			return key;
 	return NULL;
@@ -107,27 +109,19 @@ bool registry_key_permits(const struct api_key *key, const struct in6_addr *clie
 	return false;
 }
 
-static json_t *stored(const struct api_key *key)
-{
-	return schema_encode(&api_key_schema, SCHEMA_WIRE, key);
-}
-
 void registry_key_used(struct registry *r, const struct api_key *key, int64_t wall_ms)
 {
 	struct api_key *used;
 	struct store_batch *b;
-	json_t *doc;
 
 	if (key->used_wall_ms != UNSET && wall_ms - key->used_wall_ms < KEY_USE_MS)
 		return;
 	if (registry_is_leaving(r, STORE_KEY, &key->id)) /* it would be there again */
 		return;
-	HASH_FIND(hh, r->keys, key->hash, strlen(key->hash), used);
+	used = objects_get(r, &key_type, &key->id);
 	used->used_wall_ms = wall_ms;
 	b = store_batch_new(r->store);
-	doc = stored(used);
-	store_put(b, STORE_KEY, &used->id, used->name, doc);
-	json_decref(doc);
+	object_store(&key_type, used, b);
 	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
@@ -145,8 +139,10 @@ static void add_line(char **lines, const char *line)
 }
 
 /* What follows from the fields of KEY, which may have been stored by an older version. */
-static void complete(struct api_key *key)
+static void derive(void *object)
 {
+	struct api_key *key = object;
+
 	if (key->organizations.n == 1 && !key->organization)
 		key->organization = mem_strdup(key->organizations.item[0]);
 	add_line(&key->scope, key->organization);
@@ -155,39 +151,54 @@ static void complete(struct api_key *key)
 	key->rights = !key->scope && key->role == ROLE_ADMIN ? ROLE_OPERATOR : (enum role)key->role;
 }
 
-struct api_key *registry_insert_key(struct registry *r, struct api_key *take)
+static void clear(void *key)
 {
-	struct api_key *key = mem_alloc(sizeof(*key));
-
-	*key = *take;
-	memset(take, 0, sizeof(*take));
-	complete(key);
-	HASH_ADD_KEYPTR(hh, r->keys, key->hash, strlen(key->hash), key);
-	return key;
+	mem_set(&((struct api_key *)key)->scope, NULL);
 }
 
-void registry_forget_key(struct registry *r, struct api_key *key)
+/* Whether the key opens nothing beyond SCOPE. */
+static bool owned_by(const void *object, const char *scope)
 {
-	HASH_DELETE(hh, r->keys, key);
-	free(key->scope);
-	schema_clear(&api_key_schema, key);
-	free(key);
+	const struct api_key *key = object;
+
+	if (!key->scope || !registry_sees(scope, key->organization))
+		return false;
+	for (size_t i = 0; i < key->organizations.n; i++)
+		if (!registry_sees(scope, key->organizations.item[i]))
+			return false;
+	return true;
 }
 
-static void apply_key(struct change *change)
+static void decode(const struct draft *d, struct problems *p)
 {
-	registry_insert_key(change->registry, change->object);
-	free(change->object);
+	struct api_key *key = d->object;
+
+	if (schema_decode(&api_key_schema, SCHEMA_STRICT, d->in, key, p) == -1)
+		return;
+	key->hash = registry_secret_hash(d->name);
+	derive(key);
 }
 
-static void drop_key(struct change *change)
+/* A person has one key, which says what this person may do. */
+static void check_user(struct registry *r, const char *user, struct problems *p)
 {
-	schema_clear(&api_key_schema, change->object);
-	free(change->object);
+	const struct api_key *other = registry_key_of_user(r, user);
+
+	if (other)
+		problems_add(p, "user", "'%.128s' has the key '%.128s' already; remove that first",
+			user, other->name);
+	for (const struct change *change = r->changes; change; change = change->next)
+		for (const struct staged *s = NULL;
+			change->transaction && (s = transaction_next(change->transaction, s));)
+			if (s->type == &key_type && s->now &&
+				text_same(((const struct api_key *)s->now)->user, user))
+				problems_add(p, "user", "'%.128s' is getting another key just now",
+					user);
 }
 
-static void check(const struct api_key *key, struct problems *p)
+static void check(const struct draft *d, struct problems *p)
 {
+	const struct api_key *key = d->object;
 	char why[NAME_WHY_SIZE];
 
 	if (key->name && name_hides(key->name, why)) /* it says who acknowledged an alert */
@@ -202,81 +213,59 @@ static void check(const struct api_key *key, struct problems *p)
 		problems_add(p, "networks",
 			"single sign-on does not tell from where somebody comes; accepted: either "
 			"user or networks");
+	if (key->organizations.n != 1 || !text_same(key->organization, key->organizations.item[0]))
+		registry_check_organization(d->registry, "organization", key->organization, p);
+	for (size_t i = 0; i < key->organizations.n; i++)
+		registry_check_organization(
+			d->registry, "organizations", key->organizations.item[i], p);
+	if (key->user)
+		check_user(d->registry, key->user, p);
 }
 
-struct api_key *registry_make_key(const json_t *in, char secret[KEY_TEXT_SIZE], struct problems *p)
+/* The log-outs of a key are needed for as long as the key is valid, and so until its removal is committed. */
+static void applied(struct registry *r, void *key, bool removed)
 {
-	struct api_key *key = mem_alloc(sizeof(*key));
+	char owner[ID_TEXT_SIZE];
+	struct store_batch *b;
 
-	if (schema_decode(&api_key_schema, SCHEMA_STRICT, in, key, p) == 0)
-		check(key, p);
-	if (p->total) {
-		schema_clear(&api_key_schema, key);
-		free(key);
-		return NULL;
-	}
-	key->id = id_new();
-	key->created_wall_ms = clock_wall_ms();
-	key->used_wall_ms = UNSET;
+	if (!removed || !r->links || links_count(r->links, id_format(key, owner)) == 0)
+		return;
+	b = store_batch_new(r->store);
+	links_remove_owned(r->links, b, owner);
+	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+const struct object_type key_type = {
+	.kind = STORE_KEY,
+	.noun = "key",
+	.plural = "keys",
+	.schema = &api_key_schema,
+	.size_bytes = sizeof(struct api_key),
+	.owner = OF(organization),
+	.name = OF(hash),
+	.title = OF(name),
+	.created = OF(created_wall_ms),
+	.personal = {{OF(owner), PERSONAL_OPTIONAL, "owner of the key"},
+		{OF(user), PERSONAL_OPTIONAL, "has by single sign-on the key"},
+		{OF(name), PERSONAL_KEPT, "name of the key"}},
+	.most = 10000,
+	.decode = decode,
+	.check = check,
+	.applied = applied,
+	.derive = derive,
+	.clear = clear,
+	.owned_by = owned_by,
+};
+
+void registry_key_text(char secret[KEY_TEXT_SIZE])
+{
 	registry_secret_make("qk_", secret, KEY_TEXT_SIZE);
-	key->hash = registry_secret_hash(secret);
-	return key;
-}
-
-void registry_store_key(struct registry *r, struct api_key *take, registry_done_fn done, void *arg)
-{
-	struct change *change = change_new(r, STORE_KEY, &take->id, done, arg);
-	struct store_batch *b = store_batch_new(r->store);
-	json_t *doc = stored(take);
-
-	change->object = take;
-	change->apply = apply_key;
-	change->drop = drop_key;
-	mem_set(&change->name, take->user);
-	store_put(b, STORE_KEY, &take->id, take->name, doc);
-	json_decref(doc);
-	change_submit(change, b);
-}
-
-/* A person has one key, which says what this person may do. */
-static void check_user(struct registry *r, const char *user, struct problems *p)
-{
-	const struct api_key *other = user ? registry_key_of_user(r, user) : NULL;
-
-	if (other)
-		problems_add(p, "user", "'%.128s' has the key '%.128s' already; remove that first",
-			user, other->name);
-	else if (user && change_reserves(r, STORE_KEY, user))
-		problems_add(p, "user", "'%.128s' is getting another key just now", user);
 }
 
 int registry_add_key(struct registry *r, const json_t *in, char secret[KEY_TEXT_SIZE],
 	struct problems *p, registry_done_fn done, void *arg)
 {
-	struct api_key *key = registry_make_key(in, secret, p);
-
-	if (!key)
-		return -1;
-	registry_check_organization(r, "organization", key->organization, p);
-	for (size_t i = 0; i < key->organizations.n; i++)
-		registry_check_organization(r, "organizations", key->organizations.item[i], p);
-	check_user(r, key->user, p);
-	if (p->total) {
-		schema_clear(&api_key_schema, key);
-		free(key);
-		return -1;
-	}
-	registry_store_key(r, key, done, arg);
-	return 0;
-}
-
-int registry_remove_key(struct registry *r, const struct id *id, registry_done_fn done, void *arg)
-{
-	for (const struct api_key *key = r->keys; key; key = key->hh.next) {
-		if (!id_equal(&key->id, id))
-			continue;
-		registry_submit_removal(r, STORE_KEY, id, NULL, done, arg);
-		return 0;
-	}
-	return -1;
+	registry_key_text(secret);
+	return registry_put(
+		r, NULL, &(struct put){.type = &key_type, .in = in, .name = secret}, p, done, arg);
 }

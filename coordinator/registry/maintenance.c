@@ -5,7 +5,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -157,54 +156,15 @@ static bool is_due(const struct maintenance *mt, int64_t wall_ms)
 
 /* ---- finding */
 
-struct maintenance *registry_maintenance(struct registry *r, const struct id *id)
-{
-	struct maintenance *mt;
-
-	HASH_FIND(hh, r->maintenances, id, sizeof(*id), mt);
-	return mt;
-}
-
-struct maintenance *registry_next_maintenance(struct registry *r, const struct maintenance *after)
-{
-	return after ? after->hh.next : r->maintenances;
-}
-
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m)
 {
 	const struct maintenance *last = NULL;
 
-	for (const struct maintenance *mt = r->maintenances; mt; mt = mt->hh.next)
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
 		if (mt->on && coverage_has(&mt->about, m) &&
 			(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
 			last = mt;
 	return last;
-}
-
-/* ---- the table */
-
-struct maintenance *registry_insert_maintenance(struct registry *r, struct maintenance *take)
-{
-	struct maintenance *mt = registry_maintenance(r, &take->id);
-
-	if (mt) {
-		schema_clear(&maintenance_schema, mt);
-		memcpy(mt, take, maintenance_schema.size_bytes);
-	} else {
-		mt = mem_alloc(sizeof(*mt));
-		memcpy(mt, take, maintenance_schema.size_bytes);
-		HASH_ADD(hh, r->maintenances, id, sizeof(mt->id), mt);
-	}
-	memset(take, 0, sizeof(*take));
-	place(mt, clock_wall_ms());
-	return mt;
-}
-
-void registry_forget_maintenance(struct registry *r, struct maintenance *mt)
-{
-	HASH_DELETE(hh, r->maintenances, mt);
-	schema_clear(&maintenance_schema, mt);
-	free(mt);
 }
 
 static void tell(struct registry *r, struct maintenance *mt, const char *what)
@@ -220,20 +180,23 @@ static void tell(struct registry *r, struct maintenance *mt, const char *what)
 
 void registry_step_maintenances(struct registry *r, int64_t wall_ms)
 {
-	struct maintenance *mt, *next;
-
-	HASH_ITER (hh, r->maintenances, mt, next) {
+	for (struct maintenance *mt = objects_next(r, &maintenance_type, NULL), *next; mt;
+		mt = next) {
 		bool was_on = mt->on;
+
+		next = objects_next(r, &maintenance_type, mt);
 		if (is_due(mt, wall_ms)) {
 			place(mt, wall_ms);
 			if (mt->on != was_on)
 				tell(r, mt, mt->on ? "begun" : "over");
 		}
-		if (!mt->more && !recurs(mt) && wall_ms - mt->to_wall_ms > KEEP_MS) {
+		if (!mt->more && !recurs(mt) && wall_ms - mt->to_wall_ms > KEEP_MS &&
+			!staged_in_flight(r, &maintenance_type, &mt->id)) {
 			struct store_batch *b = store_batch_new(r->store);
 			store_remove(b, STORE_MAINTENANCE, &mt->id);
 			store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
-			registry_forget_maintenance(r, mt);
+			objects_unlink(r, &maintenance_type, mt);
+			object_free(&maintenance_type, mt);
 		}
 	}
 }
@@ -290,132 +253,64 @@ static void check_again(struct maintenance *mt, struct problems *p)
 		problems_add(p, "every", "no window lies between from and to");
 }
 
-/* ---- on their way to the disk */
-
-static void apply_maintenance(struct change *change)
+static void check(const struct draft *d, struct problems *p)
 {
-	struct maintenance *mt = registry_insert_maintenance(change->registry, change->object);
+	const struct maintenance *old = d->old;
+	struct maintenance *mt = d->object;
 
-	free(change->object);
-	tell(change->registry, mt, mt->ended_wall_ms == UNSET ? "added" : "ended");
+	mt->ended_wall_ms = old ? old->ended_wall_ms : UNSET;
+	coverage_check(d->registry, &mt->about, d->scope, p);
+	if (recurs(mt))
+		check_again(mt, p);
+	else
+		check_when(mt, p);
 }
 
-static void drop_maintenance(struct change *change)
+static void derive(void *mt)
 {
-	schema_clear(&maintenance_schema, change->object);
-	free(change->object);
+	place(mt, clock_wall_ms());
 }
 
-static void submit(struct registry *r, struct maintenance *take, registry_done_fn done, void *arg)
+static void applied(struct registry *r, void *object, bool removed)
 {
-	struct change *change = change_new(r, STORE_MAINTENANCE, &take->id, done, arg);
-	struct store_batch *b = store_batch_new(r->store);
-	json_t *doc = schema_encode(&maintenance_schema, SCHEMA_WIRE, take);
+	struct maintenance *mt = object;
 
-	change->object = take;
-	change->apply = apply_maintenance;
-	change->drop = drop_maintenance;
-	store_put(b, STORE_MAINTENANCE, &take->id, take->by, doc);
-	json_decref(doc);
-	change_submit(change, b);
+	derive(mt);
+	if (removed)
+		mt->on = mt->more = false;
+	tell(r, mt, removed ? "removed" : mt->ended_wall_ms == UNSET ? "added" : "ended");
 }
 
-static int64_t count_of(const struct registry *r, const char *organization)
-{
-	int64_t n = 0;
-
-	for (const struct maintenance *mt = r->maintenances; mt && organization; mt = mt->hh.next)
-		n += mt->about.organization && strcmp(mt->about.organization, organization) == 0;
-	return n;
-}
-
-int registry_add_maintenance(struct registry *r, const json_t *in, const char *scope,
-	const char *by, struct problems *p, registry_done_fn done, void *arg)
-{
-	struct maintenance *mt = mem_alloc(sizeof(*mt));
-
-	if (schema_decode(&maintenance_schema, SCHEMA_STRICT, in, mt, p) == 0) {
-		mt->created_wall_ms = clock_wall_ms();
-		coverage_check(r, &mt->about, scope, p);
-		free(mt->announced_to);
-		mt->announced_to =
-			mt->announce && !p->total ? coverage_audience(r, &mt->about, p) : NULL;
-		if (recurs(mt))
-			check_again(mt, p);
-		else
-			check_when(mt, p);
-		if (HASH_COUNT(r->maintenances) >= MAINTENANCES_MAX)
-			problems_add(p, "", "there are %d maintenances already, which is the most",
-				MAINTENANCES_MAX);
-		if (mt->about.organization)
-			quota_check_count(mt->about.organization, "maintenances", "maintenances",
-				count_of(r, mt->about.organization),
-				quotas_of(r, mt->about.organization).maintenances, p);
-	}
-	if (p->total) {
-		schema_clear(&maintenance_schema, mt);
-		free(mt);
-		return -1;
-	}
-	mt->id = id_new();
-	mt->by = mem_strdup(by);
-	mt->ended_wall_ms = UNSET;
-	submit(r, mt, done, arg);
-	return 0;
-}
+const struct object_type maintenance_type = {
+	.kind = STORE_MAINTENANCE,
+	.noun = "maintenance",
+	.plural = "maintenances",
+	.schema = &maintenance_schema,
+	.size_bytes = sizeof(struct maintenance),
+	.owner = OF(about.organization),
+	.title = OF(reason),
+	.created = OF(created_wall_ms),
+	.personal = {{OF(by), PERSONAL_AUTHOR, "planned the maintenance"}},
+	.most = MAINTENANCES_MAX,
+	.quota = "maintenances",
+	.check = check,
+	.applied = applied,
+	.derive = derive,
+};
 
 int registry_end_maintenance(
 	struct registry *r, const struct id *id, const char *by, registry_done_fn done, void *arg)
 {
-	struct maintenance *old = registry_maintenance(r, id), *mt;
+	struct maintenance *old = objects_get(r, &maintenance_type, id), *mt;
 	struct problems problems = {0};
 	char text[ID_TEXT_SIZE];
-	json_t *doc;
 
 	if (!old || !old->on)
 		return -1;
-	mt = mem_alloc(sizeof(*mt));
-	doc = schema_encode(&maintenance_schema, SCHEMA_WIRE, old);
-	if (schema_decode(&maintenance_schema, SCHEMA_WIRE, doc, mt, &problems) == -1)
-		ensure(!"it was read before");
-	json_decref(doc);
+	mt = object_copy(&maintenance_type, old);
 	mt->ended_wall_ms = clock_wall_ms();
 	if (!recurs(mt))
 		mt->to_wall_ms = mt->ended_wall_ms;
 	log_info("maintenance.end id=%s by=%s", id_format(id, text), log_quote(by));
-	submit(r, mt, done, arg);
-	return 0;
-}
-
-static void apply_removal(struct change *change)
-{
-	struct maintenance *mt = registry_maintenance(change->registry, &change->id);
-
-	if (!mt)
-		return;
-	mt->on = mt->more = false;
-	tell(change->registry, mt, "removed");
-	registry_forget_maintenance(change->registry, mt);
-}
-
-static void drop_nothing(struct change *change)
-{
-	(void)change;
-}
-
-int registry_remove_maintenance(
-	struct registry *r, const struct id *id, registry_done_fn done, void *arg)
-{
-	struct change *change;
-	struct store_batch *b;
-
-	if (!registry_maintenance(r, id))
-		return -1;
-	change = change_new(r, STORE_MAINTENANCE, id, done, arg);
-	change->apply = apply_removal;
-	change->drop = drop_nothing;
-	b = store_batch_new(r->store);
-	store_remove(b, STORE_MAINTENANCE, id);
-	change_submit(change, b);
-	return 0;
+	return registry_replace(r, &maintenance_type, mt, &problems, done, arg);
 }

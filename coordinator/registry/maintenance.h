@@ -9,9 +9,9 @@
 
 #include "coordinator/registry/coverage.h"
 #include "coordinator/calendar/recurrence.h"
-#include "coordinator/registry/registry.h"
+#include "coordinator/registry/object.h"
 
-#define MAINTENANCES_MAX       1000
+#define MAINTENANCES_MAX       1000 /* of one organization */
 #define MAINTENANCE_FOR_MIN_MS INT64_C(1000)
 #define MAINTENANCE_FOR_MAX_MS (INT64_C(366) * 86400000)
 
@@ -33,27 +33,15 @@ struct maintenance {
 	bool more;            /* `window` is under way or to come; false: all are over */
 	struct window window; /* the one under way, else the next */
 	int64_t looked_wall_ms;
-	UT_hash_handle hh; /* by id */
 };
 extern const struct schema maintenance_schema;
 
-/* ---- finding. Borrowed until the loop turns. */
-struct maintenance *registry_maintenance(struct registry *r, const struct id *id); /* or NULL */
-/* In the order of their making; NULL: the first. */
-struct maintenance *registry_next_maintenance(struct registry *r, const struct maintenance *after);
 /* The one that M is in now, of several the one that ends last; NULL: none. */
 const struct maintenance *registry_maintenance_of(struct registry *r, const struct monitor *m);
 
-/* ---- changing, as in registry.h */
-/* IN: as people write it. SCOPE: of its author, see registry_sees(). BY: who. */
-MUST_CHECK int registry_add_maintenance(struct registry *r, const json_t *in, const char *scope,
-	const char *by, struct problems *p, registry_done_fn done, void *arg);
 /* Ends the window under way, for all that MT is about. -1: there is none under way. */
 MUST_CHECK int registry_end_maintenance(
 	struct registry *r, const struct id *id, const char *by, registry_done_fn done, void *arg);
-/* With all of its windows, the one under way included. -1: there is none of that id. */
-MUST_CHECK int registry_remove_maintenance(
-	struct registry *r, const struct id *id, registry_done_fn done, void *arg);
 /* To be called about once a second: windows that begin and end by WALL_MS. Listeners are told of
  * each; what was over for a week is forgotten. */
 void registry_step_maintenances(struct registry *r, int64_t wall_ms);

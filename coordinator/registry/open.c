@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: MIT
 /* Loads the registry from the store, at the start of the coordinator. */
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/exclusions.h"
-#include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/objectives.h"
-#include "coordinator/registry/receivers.h"
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
 struct loading {
 	struct registry *r;
+	const struct object_type *type;
 	int failed;
 };
 
-static bool load_object(struct loading *l, const struct schema *schema, const struct id *id,
+static bool decode(struct loading *l, const struct schema *schema, const struct id *id,
 	const json_t *doc, void *out)
 {
 	struct problems problems = {0};
@@ -30,60 +27,30 @@ static bool load_object(struct loading *l, const struct schema *schema, const st
 	return false;
 }
 
-static void load_region(void *arg, const struct id *id, const json_t *doc)
+static void load_object(void *arg, const struct id *id, const json_t *doc)
 {
 	struct loading *l = arg;
-	struct region region = {0};
+	const struct object_type *type = l->type;
+	void *object = object_new(type);
 
-	if (load_object(l, &region_schema, id, doc, &region))
-		registry_insert_region(l->r, &region);
+	if (!decode(l, type->schema, id, doc, object)) {
+		object_free(type, object);
+	} else if (type->load) {
+		type->load(l->r, object);
+		object_free(type, object);
+	} else {
+		if (type->derive)
+			type->derive(object);
+		objects_insert(l->r, type, object);
+	}
 }
 
-static void load_probe(void *arg, const struct id *id, const json_t *doc)
+static int load_objects(struct loading *l)
 {
-	struct loading *l = arg;
-	struct probe probe = {0};
-
-	if (load_object(l, &probe_schema, id, doc, &probe))
-		registry_insert_probe(l->r, &probe);
-}
-
-static void load_key(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct api_key key = {0};
-
-	if (load_object(l, &api_key_schema, id, doc, &key))
-		registry_insert_key(l->r, &key);
-}
-
-static void load_secret(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct secret secret = {0};
-
-	if (load_object(l, &secret_schema, id, doc, &secret))
-		registry_insert_secret(l->r, &secret);
-}
-
-static void load_organization(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct organization organization = {0};
-
-	if (load_object(l, &organization_schema, id, doc, &organization))
-		registry_insert_organization(l->r, &organization);
-}
-
-static void load_monitor(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct monitor m = {0};
-
-	if (!load_object(l, &monitor_schema, id, doc, &m))
-		return;
-	monitor_settle(&m);
-	registry_insert_monitor(l->r, &m);
+	for (size_t i = 0; (l->type = object_types[i]); i++)
+		if (store_each(l->r->store, l->type->kind, load_object, l) == -1)
+			return -1;
+	return 0;
 }
 
 /* Loaded after the monitors; a pause whose monitor is gone is dropped. */
@@ -93,47 +60,8 @@ static void load_pause(void *arg, const struct id *id, const json_t *doc)
 	struct registered *entry = registry_monitor(l->r, id);
 	struct pause pause = pause_none;
 
-	if (entry && load_object(l, &pause_schema, id, doc, &pause))
+	if (entry && decode(l, &pause_schema, id, doc, &pause))
 		registry_set_pause(l->r, entry, &pause);
-}
-
-/* Loaded in the order of ids, which is the order in which the objects were made. */
-static void load_maintenance(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct maintenance mt = {0};
-
-	if (load_object(l, &maintenance_schema, id, doc, &mt))
-		registry_insert_maintenance(l->r, &mt);
-}
-
-static void load_exclusion(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct excluded_period e = {0};
-
-	if (load_object(l, &exclusion_schema, id, doc, &e))
-		registry_insert_exclusion(l->r, &e);
-}
-
-static void load_objective(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct objective objective = {0};
-
-	if (load_object(l, &objective_schema, id, doc, &objective))
-		registry_insert_objective(l->r, &objective);
-}
-
-static void load_receivers(void *arg, const struct id *id, const json_t *doc)
-{
-	struct loading *l = arg;
-	struct receivers rc = {0};
-
-	if (!load_object(l, &receivers_schema, id, doc, &rc))
-		return;
-	receivers_migrate(&rc);
-	registry_insert_receivers(l->r, &rc);
 }
 
 static void load_census(void *arg, const struct id *id, const json_t *doc)
@@ -151,18 +79,8 @@ struct registry *registry_open(struct store *store, int64_t per_target)
 	r->store = store;
 	r->per_target = per_target;
 	r->quotas = quotas_none;
-	if (store_each(store, STORE_ORGANIZATION, load_organization, &l) == -1 ||
-		store_each(store, STORE_CENSUS, load_census, &l) == -1 ||
-		store_each(store, STORE_REGION, load_region, &l) == -1 ||
-		store_each(store, STORE_PROBE, load_probe, &l) == -1 ||
-		store_each(store, STORE_KEY, load_key, &l) == -1 ||
-		store_each(store, STORE_SECRET, load_secret, &l) == -1 ||
-		store_each(store, STORE_MONITOR, load_monitor, &l) == -1 ||
-		store_each(store, STORE_PAUSE, load_pause, &l) == -1 ||
-		store_each(store, STORE_MAINTENANCE, load_maintenance, &l) == -1 ||
-		store_each(store, STORE_EXCLUSION, load_exclusion, &l) == -1 ||
-		store_each(store, STORE_RECEIVERS, load_receivers, &l) == -1 ||
-		store_each(store, STORE_OBJECTIVE, load_objective, &l) == -1) {
+	if (load_objects(&l) == -1 || store_each(store, STORE_CENSUS, load_census, &l) == -1 ||
+		store_each(store, STORE_PAUSE, load_pause, &l) == -1) {
 		registry_close(r);
 		return NULL;
 	}

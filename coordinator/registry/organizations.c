@@ -7,13 +7,11 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 
-#include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
+#include "proto/base/text.h"
 #include "proto/fence.h"
 #include "proto/monitor/files.h"
 
@@ -85,22 +83,19 @@ static const struct field organization_fields[] = {
 const struct schema organization_schema = {.name = "organization",
 	.fields = organization_fields,
 	.n_fields = ARRAY_LEN(organization_fields),
-	.size_bytes = offsetof(struct organization, hh)};
+	.size_bytes = sizeof(struct organization)};
 
 /* ---- finding */
 
 struct organization *registry_organization(struct registry *r, const char *name)
 {
-	struct organization *o;
-
-	HASH_FIND_STR(r->organizations, name, o);
-	return o;
+	return objects_named(r, &organization_type, name);
 }
 
 struct organization *registry_next_organization(
 	struct registry *r, const struct organization *after)
 {
-	return after ? after->hh.next : r->organizations;
+	return objects_next(r, &organization_type, after);
 }
 
 /* Calls FN with the name of each organization that something belongs to, perhaps several times, until it returns true. */
@@ -108,19 +103,19 @@ static bool each_named(struct registry *r, bool (*fn)(void *arg, const char *nam
 {
 	if (fn(arg, ORGANIZATION_DEFAULT) || owners_each(r, fn, arg))
 		return true;
-	for (const struct organization *o = r->organizations; o; o = o->hh.next)
+	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
 		if (fn(arg, o->name))
 			return true;
-	for (const struct region *region = r->regions; region; region = region->hh.next)
+	OBJECTS_FOREACH (r, &region_type, const struct region, region)
 		if (region->organization && fn(arg, region->organization))
 			return true;
 	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
 		if (probe->organization && fn(arg, probe->organization))
 			return true;
-	for (const struct api_key *key = r->keys; key; key = key->hh.next)
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (key->organization && fn(arg, key->organization))
 			return true;
-	for (const struct receivers *rc = r->receivers; rc; rc = rc->hh.next)
+	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
 		if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
 			return true;
 	return false;
@@ -164,49 +159,17 @@ void registry_organization_problem(
 void registry_check_organization(
 	struct registry *r, const char *path, const char *name, struct problems *p)
 {
-	if (name && r->organizations && !registry_knows_organization(r, name))
+	if (name && registry_next_organization(r, NULL) && !registry_knows_organization(r, name))
 		registry_organization_problem(r, path, name, p);
 }
 
 /* ---- changing */
-
-struct organization *registry_insert_organization(struct registry *r, struct organization *take)
-{
-	struct organization *o = registry_organization(r, take->name);
-
-	if (o)
-		registry_forget_organization(r, o);
-	o = mem_alloc(sizeof(*o));
-	*o = *take;
-	memset(take, 0, sizeof(*take));
-	HASH_ADD_KEYPTR(hh, r->organizations, o->name, strlen(o->name), o);
-	return o;
-}
 
 const char *registry_time_zone(struct registry *r, const char *organization)
 {
 	const struct organization *o = registry_organization(r, organization);
 
 	return o && o->time_zone ? o->time_zone : "UTC";
-}
-
-void registry_forget_organization(struct registry *r, struct organization *o)
-{
-	HASH_DELETE(hh, r->organizations, o);
-	schema_clear(&organization_schema, o);
-	free(o);
-}
-
-static void apply_organization(struct change *change)
-{
-	registry_insert_organization(change->registry, change->object);
-	free(change->object);
-}
-
-static void drop_organization(struct change *change)
-{
-	schema_clear(&organization_schema, change->object);
-	free(change->object);
 }
 
 /* Whether the defaults of O fit into a monitor of KIND. What is wrong goes to P. */
@@ -231,8 +194,10 @@ static void check_defaults_of(const struct organization *o, int kind, struct pro
 	json_decref(own);
 }
 
-static void check(const struct organization *o, struct problems *p)
+static void check(const struct draft *d, struct problems *p)
 {
+	const struct organization *o = d->object;
+
 	if (o->time_zone && !recurrence_zone_known(o->time_zone))
 		problems_add(p, "time_zone",
 			"'%.64s' is not known; accepted: an IANA time zone, such as Asia/Tokyo",
@@ -246,80 +211,75 @@ static void check(const struct organization *o, struct problems *p)
 int registry_set_organization(struct registry *r, const json_t *in, bool fresh, struct problems *p,
 	registry_done_fn done, void *arg)
 {
-	struct organization *o = mem_alloc(sizeof(*o));
-	const struct organization *old = NULL;
-	struct store_batch *b;
-	struct change *change;
-	json_t *doc;
+	return registry_put(r, NULL,
+		&(struct put){.type = &organization_type, .in = in, .fresh = fresh}, p, done, arg);
+}
 
-	if (schema_decode(&organization_schema, SCHEMA_STRICT, in, o, p) == 0) {
-		old = registry_organization(r, o->name);
-		check(o, p);
-		if (fresh && old)
-			problems_add(
-				p, "name", "'%s' is a registered organization already", o->name);
-		else if (change_reserves(r, STORE_ORGANIZATION, o->name))
-			problems_add(
-				p, "name", "'%s' is being changed just now; try again", o->name);
-	}
-	if (p->total) {
-		schema_clear(&organization_schema, o);
-		free(o);
-		return -1;
-	}
-	o->id = old ? old->id : id_new();
-	o->created_wall_ms = old ? old->created_wall_ms : clock_wall_ms();
-	change = change_new(r, STORE_ORGANIZATION, &o->id, done, arg);
-	change->object = o;
-	change->name = mem_strdup(o->name);
-	change->apply = apply_organization;
-	change->drop = drop_organization;
-	b = store_batch_new(r->store);
-	doc = schema_encode(&organization_schema, SCHEMA_WIRE, o);
-	store_put(b, STORE_ORGANIZATION, &o->id, o->name, doc);
-	json_decref(doc);
-	change_submit(change, b);
-	return 0;
+static void refuse_owned(const char *noun, const char *name, struct problems *p)
+{
+	problems_add(p, "name", "%s '%s' belongs to it; remove it first", noun, name);
+}
+
+static void refuse_monitor(const struct monitor *m, bool in_flight UNUSED, const char *organization,
+	struct problems *p)
+{
+	if (strcmp(m->organization, organization) == 0)
+		refuse_owned("monitor", m->name, p);
 }
 
 void registry_refuse_organization_removal(struct registry *r, const char *name, struct problems *p)
 {
+	const struct receivers *rc = registry_receivers(r, name);
+	const struct object_type *type;
+
 	if (change_reserves(r, STORE_ORGANIZATION, name))
 		problems_add(p, "name", "'%s' is being changed just now; try again", name);
 	for (const struct reference *at = references_first(r, REFERENT_ORGANIZATION, name);
 		at && p->total < PROBLEMS_MAX; at = at->next)
-		problems_add(p, "name", "monitor '%s' belongs to it; remove it first",
-			at->entry->m.name);
-	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
-		if (probe->organization && strcmp(probe->organization, name) == 0)
-			problems_add(p, "name", "probe '%s' belongs to it; remove it first",
-				probe->name);
-	const struct receivers *rc = registry_receivers(r, name);
+		if (!staged_supersedes(r, &at->entry->m))
+			refuse_owned("monitor", at->entry->m.name, p);
+	staged_each_monitor(r, refuse_monitor, name, p);
+	for (size_t i = 0; (type = object_types[i]); i++)
+		for (const void *object = NULL;
+			type->pins_owner && (object = objects_next(r, type, object));)
+			if (text_same(object_owner(type, object), name))
+				refuse_owned(type->noun, object_title(type, object), p);
 	if (rc && json_array_size(rc->channels) > 0)
-		problems_add(p, "name", "channel '%s' belongs to it; remove it first",
-			json_string_value(
-				json_object_get(json_array_get(rc->channels, 0), "name")));
-	for (struct objective *o = NULL; (o = registry_next_objective(r, o));)
-		if (strcmp(o->about.organization, name) == 0)
-			problems_add(p, "name", "objective '%s' belongs to it; remove it first",
-				o->name);
-	for (const struct api_key *key = r->keys; key; key = key->hh.next)
+		refuse_owned("channel",
+			json_string_value(json_object_get(json_array_get(rc->channels, 0), "name")),
+			p);
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (key->scope && registry_sees(key->scope, name))
 			problems_add(p, "name", "the API key '%s' is for it; remove it first",
 				key->name);
 }
+
+static void refuse_removal(struct registry *r, const void *organization, struct problems *p)
+{
+	registry_refuse_organization_removal(r, object_name(&organization_type, organization), p);
+}
+
+const struct object_type organization_type = {
+	.kind = STORE_ORGANIZATION,
+	.noun = "organization",
+	.plural = "organizations",
+	.schema = &organization_schema,
+	.size_bytes = sizeof(struct organization),
+	.owner = OF(name),
+	.name = OF(name),
+	.created = OF(created_wall_ms),
+	.personal = {{OF(contacts), PERSONAL_LIST, "contact of the organization"}},
+	.check = check,
+	.refuse_removal = refuse_removal,
+};
 
 int registry_remove_organization(
 	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg)
 {
 	const struct organization *o = registry_organization(r, name);
 
-	if (!o)
-		registry_organization_problem(r, "name", name, p);
-	else
-		registry_refuse_organization_removal(r, name, p);
-	if (p->total)
-		return -1;
-	registry_submit_removal(r, STORE_ORGANIZATION, &o->id, name, done, arg);
-	return 0;
+	if (o)
+		return registry_remove(r, &organization_type, &o->id, p, done, arg);
+	registry_organization_problem(r, "name", name, p);
+	return -1;
 }

@@ -4,7 +4,6 @@
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/clock.h"
@@ -90,22 +89,17 @@ static void forget_name(struct registry *r, struct used_name *used)
 	free(used);
 }
 
-/* Exclusions do not count: they are part of the history. */
+/* Exclusions do not count: they are part of the history. Nor do receivers without channels. */
 static bool owns_something(struct registry *r, const char *name)
 {
 	if (references_first(r, REFERENT_ORGANIZATION, name) ||
 		registry_knows_organization(r, name))
 		return true;
-	for (const struct secret *s = NULL; (s = registry_next_secret(r, s));)
-		if (secret_is_of(s->name, name))
+	for (const struct object_type *const *type = object_types; *type; type++)
+		if (*type != &exclusion_type && *type != &receivers_type &&
+			collection_count(&r->collection[(*type)->kind], name) > 0)
 			return true;
-	for (struct maintenance *mt = NULL; (mt = registry_next_maintenance(r, mt));)
-		if (text_same(mt->about.organization, name))
-			return true;
-	for (struct objective *o = NULL; (o = registry_next_objective(r, o));)
-		if (text_same(o->about.organization, name))
-			return true;
-	return r->past->setup.owns_more(r->past->setup.arg, name);
+	return false;
 }
 
 static bool has_ended(struct registry *r, const struct used_name *used)
@@ -176,14 +170,14 @@ void past_forget(struct registry *r, struct former_organization *former)
 static void rename_exclusions(struct registry *r, const struct former_organization *former,
 	int64_t until_wall_ms, struct store_batch *b)
 {
-	for (struct excluded_period *e = NULL; (e = registry_next_exclusion(r, e));) {
+	OBJECTS_FOREACH (r, &exclusion_type, struct excluded_period, e) {
 		if (!text_same(e->about.organization, former->original) ||
 			e->created_wall_ms > until_wall_ms)
 			continue;
+		collection_count_add(&r->collection[STORE_EXCLUSION], former->original, -1);
+		collection_count_add(&r->collection[STORE_EXCLUSION], former->name, 1);
 		mem_set(&e->about.organization, former->name);
-		json_t *doc = schema_encode(&exclusion_schema, SCHEMA_WIRE, e);
-		store_put(b, STORE_EXCLUSION, &e->id, e->by, doc);
-		json_decref(doc);
+		object_store(&exclusion_type, e, b);
 	}
 }
 
@@ -207,7 +201,7 @@ static struct former_organization *retire(
 	store_rename_organization(b, former->original, former->name, until_wall_ms);
 	rename_exclusions(r, former, until_wall_ms, b);
 	census_rename(r, former->original, former->name, former->until_wall_ms, b);
-	links_remove_older(r->past->setup.links, b, former->original, until_wall_ms);
+	links_remove_older(r->links, b, former->original, until_wall_ms);
 	return former;
 }
 
@@ -231,20 +225,21 @@ void past_use_name(struct registry *r, const char *name, bool adds)
 static void remove_leftovers(struct registry *r, const char *name, int64_t until_wall_ms)
 {
 	const struct receivers *rc = registry_receivers(r, name);
-	struct problems refused = {0};
 
 	for (const struct secret *s = NULL; (s = registry_next_secret(r, s));)
 		if (secret_is_of(s->name, name) && s->changed_wall_ms <= until_wall_ms)
-			(void)!registry_remove_secret(r, s->name, &refused, NULL, NULL);
-	for (struct maintenance *mt = NULL; (mt = registry_next_maintenance(r, mt));)
+			(void)!registry_remove(
+				r, &secret_type, &s->id, &(struct problems){0}, NULL, NULL);
+	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt)
 		if (text_same(mt->about.organization, name) && mt->created_wall_ms <= until_wall_ms)
-			(void)!registry_remove_maintenance(r, &mt->id, NULL, NULL);
+			(void)!registry_remove(
+				r, &maintenance_type, &mt->id, &(struct problems){0}, NULL, NULL);
 	for (const struct region *region = NULL; (region = registry_next_region(r, region));) {
 		struct problems in_use = {0};
 
 		if (text_same(region->organization, name) &&
 			id_wall_ms(&region->id) <= until_wall_ms)
-			(void)!registry_remove_region(r, region->name, &in_use, NULL, NULL);
+			(void)!registry_remove(r, &region_type, &region->id, &in_use, NULL, NULL);
 	}
 	if (rc && json_array_size(rc->channels) == 0 &&
 		rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
@@ -465,12 +460,11 @@ static void names_cb(void *arg, enum store_error error, const json_t *list)
 	opened_cb(o, error);
 }
 
-int past_open(struct registry *r, const struct past_setup *setup)
+int past_open(struct registry *r)
 {
 	struct opening o = {.registry = r};
 
 	r->past = mem_alloc(sizeof(*r->past));
-	r->past->setup = *setup;
 	timer_init(&r->past->purge.start, r->loop, purge_start, r);
 	census_each(r, load_name, r);
 	if (store_each(r->store, STORE_FORMER_ORGANIZATION, load_former, &o) == -1)

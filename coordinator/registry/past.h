@@ -11,8 +11,6 @@
 
 #include "coordinator/registry/registry.h"
 
-struct links;
-
 struct former_organization {
 	struct id id;
 	char *name;            /* acme~1 */
@@ -22,18 +20,11 @@ struct former_organization {
 	UT_hash_handle hh; /* by name */
 };
 
-/* Everything is borrowed until the registry is closed. */
-struct past_setup {
-	struct links *links;
-	/* Whether something outside the registry belongs to ORGANIZATION. */
-	bool (*owns_more)(void *arg, const char *organization);
-	void *arg;
-};
 /*
  * Loads the former organizations, resumes their purges, and separates organizations that an older version has removed from their
  * namesakes. Runs the registry's loop until that is committed, so it comes before the outbox is loaded. -1 after logging why.
  */
-MUST_CHECK int past_open(struct registry *r, const struct past_setup *setup);
+MUST_CHECK int past_open(struct registry *r);
 
 /* The present name of the organization that was called NAME at WALL_MS. The result is NAME, or is borrowed until the loop turns. */
 const char *past_name_at(struct registry *r, const char *name, int64_t wall_ms);

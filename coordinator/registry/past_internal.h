@@ -18,7 +18,6 @@ struct purge {
 };
 
 struct past {
-	struct past_setup setup;
 	struct former_organization *formers;
 	struct used_name *names;
 	struct removal *removals; /* under way */

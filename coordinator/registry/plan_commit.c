@@ -15,6 +15,8 @@ static void apply_plan(struct change *change)
 	struct plan *plan = change->object;
 	struct plan_item *item = &plan->item[plan->n - change->left];
 
+	if (change->transaction && change->left == plan->n)
+		transaction_apply_early(change->transaction);
 	if (change->left > 0 && item->kind == PLAN_REMOVE)
 		registry_drop_monitor(change->registry, &item->m.id);
 	else if (change->left > 0 && item->kind != PLAN_UNCHANGED)
@@ -24,14 +26,19 @@ static void apply_plan(struct change *change)
 		registry_plan_empty(item);
 		change->left--;
 	}
-	if (change->left == 0)
-		registry_plan_free(plan);
+	if (change->left > 0)
+		return;
+	registry_plan_free(plan);
+	if (change->transaction)
+		transaction_apply(change->transaction);
 }
 
 static void drop_plan(struct change *change)
 {
 	change->left = 0;
 	registry_plan_free(change->object);
+	if (change->transaction)
+		transaction_free(change->transaction);
 }
 
 const struct plan *change_plan(const struct change *change)
@@ -47,7 +54,7 @@ static bool is_waiting(const struct change *change, size_t i)
 	return change->batch || i >= plan->n - change->left;
 }
 
-static void mark_plan(struct mark **marks, const struct plan *plan)
+void plan_mark_all(struct mark **marks, const struct plan *plan)
 {
 	char id[ID_TEXT_SIZE];
 
@@ -81,21 +88,29 @@ static bool change_collides(const struct change *change, struct mark *marks)
 	return false;
 }
 
-/* Whether a change in flight touches what PLAN touches: its ids or its names. */
-static bool plan_collides(const struct registry *r, const struct plan *plan)
+/* What is being removed was still there when a plan was made. */
+static bool removes_any(const struct change *change, enum store_kind kind)
+{
+	const struct entry *e =
+		change->transaction ? change->transaction->collection[kind].by_key : NULL;
+
+	while (e && e->staged.kind != PLAN_REMOVE)
+		e = e->hh.next;
+	return e != NULL;
+}
+
+bool plan_collides(const struct registry *r, const struct plan *plan)
 {
 	const struct change *change;
 	struct mark *marks = NULL;
 	bool collides = false;
 
 	DL_FOREACH (r->changes, change) {
-		/* A region that is being removed was still there when the plan was made. */
-		collides = collides || (change->kind == STORE_REGION &&
-					       registry_is_leaving(r, STORE_REGION, &change->id));
+		collides = collides || removes_any(change, STORE_REGION);
 		if (change->kind != STORE_MONITOR || collides)
 			continue;
 		if (!marks)
-			mark_plan(&marks, plan);
+			plan_mark_all(&marks, plan);
 		collides = change_collides(change, marks);
 	}
 	plan_marks_clear(&marks);
@@ -152,24 +167,29 @@ static bool put_step(void *arg)
 	return false;
 }
 
+void plan_submit(struct change *change, struct plan *plan, struct store_batch *b)
+{
+	if (plan->n)
+		change->id = plan->item[0].m.id;
+	change->kind = STORE_MONITOR;
+	change->object = plan;
+	change->apply = apply_plan;
+	change->drop = drop_plan;
+	change->left = plan->n;
+	change->batch = b;
+	change_reserve(change);
+	registry_work(change->registry, &change->chore, plan->n, put_step, change);
+}
+
 int registry_commit(struct registry *r, struct plan *plan, registry_done_fn done, void *arg)
 {
-	struct id first = {{0}};
-	struct change *change;
+	static const struct id none;
 
 	if (plan_collides(r, plan)) {
 		registry_plan_free(plan);
 		return -1;
 	}
-	if (plan->n)
-		first = plan->item[0].m.id;
-	change = change_new(r, STORE_MONITOR, &first, done, arg);
-	change->object = plan;
-	change->apply = apply_plan;
-	change->drop = drop_plan;
-	change->left = plan->n;
-	change->batch = store_batch_new(r->store);
-	change_reserve(change);
-	registry_work(r, &change->chore, plan->n, put_step, change);
+	plan_submit(
+		change_new(r, STORE_MONITOR, &none, done, arg), plan, store_batch_new(r->store));
 	return 0;
 }

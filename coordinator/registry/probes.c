@@ -403,3 +403,27 @@ int registry_remove_probe(
 	registry_submit_removal(r, STORE_PROBE, &probe->id, name, done, arg);
 	return 0;
 }
+
+static void *next_probe(struct registry *r, const void *after)
+{
+	return registry_next_probe(r, after);
+}
+
+static void load_probe(struct registry *r, void *take)
+{
+	registry_insert_probe(r, take);
+}
+
+const struct object_type probe_type = {
+	.kind = STORE_PROBE,
+	.noun = "probe",
+	.plural = "probes",
+	.schema = &probe_schema,
+	.size_bytes = sizeof(struct probe),
+	.owner = offsetof(struct probe, organization),
+	.name = offsetof(struct probe, name),
+	.shared = true,
+	.pins_owner = true,
+	.next = next_probe,
+	.load = load_probe,
+};

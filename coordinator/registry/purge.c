@@ -43,10 +43,13 @@ static void ended_cb(void *arg, enum store_error error)
 
 	if (failed(r, error != STORE_OK))
 		return;
-	for (struct excluded_period *e = registry_next_exclusion(r, NULL), *next; e; e = next) {
-		next = registry_next_exclusion(r, e);
-		if (is_purged(r, e))
-			registry_forget_exclusion(r, e);
+	for (struct excluded_period *e = objects_next(r, &exclusion_type, NULL), *next; e;
+		e = next) {
+		next = objects_next(r, &exclusion_type, e);
+		if (!is_purged(r, e))
+			continue;
+		objects_unlink(r, &exclusion_type, e);
+		object_free(&exclusion_type, e);
 	}
 	log_info("organization.purged name=%s", purge->of->name);
 	census_forget(r, purge->of->name);
@@ -61,7 +64,7 @@ static void delete_rest(struct registry *r)
 	const struct former_organization *of = r->past->purge.of;
 	struct store_batch *b = store_batch_new(r->store);
 
-	for (struct excluded_period *e = NULL; (e = registry_next_exclusion(r, e));)
+	OBJECTS_FOREACH (r, &exclusion_type, struct excluded_period, e)
 		if (is_purged(r, e))
 			store_remove(b, STORE_EXCLUSION, &e->id);
 	census_remove(r, of->name, b);

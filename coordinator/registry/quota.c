@@ -68,27 +68,20 @@ const struct schema quotas_schema = {.name = "quotas",
 	.n_fields = ARRAY_LEN(quotas_fields),
 	.size_bytes = sizeof(struct quotas)};
 
-static int64_t own_or_general(int64_t own, int64_t general)
+static int64_t *quota_at(const struct quotas *quotas, size_t i)
 {
-	return own == UNSET ? general : own;
+	return OBJECT_MEMBER(quotas, quotas_fields[i].offset);
 }
 
 struct quotas quotas_of(const struct registry *r, const char *organization)
 {
-	const struct quotas *all = &r->quotas, *own;
-	const struct organization *o;
+	const struct organization *o = objects_named(r, &organization_type, organization);
+	struct quotas out = r->quotas;
 
-	HASH_FIND_STR(r->organizations, organization, o);
-	if (!o)
-		return *all;
-	own = &o->quotas;
-	return (struct quotas){.monitors = own_or_general(own->monitors, all->monitors),
-		.checks = own_or_general(own->checks, all->checks),
-		.checks_of_host = own_or_general(own->checks_of_host, all->checks_of_host),
-		.maintenances = own_or_general(own->maintenances, all->maintenances),
-		.secrets = own_or_general(own->secrets, all->secrets),
-		.streams = own_or_general(own->streams, all->streams),
-		.busy_ms = own_or_general(own->busy_ms, all->busy_ms)};
+	for (size_t i = 0; o && i < ARRAY_LEN(quotas_fields); i++)
+		if (*quota_at(&o->quotas, i) != UNSET)
+			*quota_at(&out, i) = *quota_at(&o->quotas, i);
+	return out;
 }
 
 /* Of an organization, or ("ORGANIZATION HOST") of what it has on one host. In a plan's table the numbers may be negative. */
@@ -208,15 +201,35 @@ void quota_check(struct registry *r, const struct use *changes, const struct mon
 	check_host(r, changes, m, quota.checks_of_host, path, p);
 }
 
-void quota_check_count(const char *organization, const char *what, const char *option, int64_t now,
-	int64_t quota, struct problems *p)
+static int64_t quota_named(const struct registry *r, const char *organization, const char *name)
 {
-	if (organization && strcmp(organization, ORGANIZATION_DEFAULT) != 0 &&
-		exceeds(now, 1, quota))
+	struct quotas quotas = quotas_of(r, organization);
+	size_t i = 0;
+
+	while (strcmp(quotas_fields[i].name, name) != 0)
+		ensure(++i < ARRAY_LEN(quotas_fields));
+	return *quota_at(&quotas, i);
+}
+
+void quota_check_objects(struct registry *r, const struct object_type *type, const char *owner,
+	int64_t now, int64_t more, struct problems *p)
+{
+	bool customer = owner && strcmp(owner, ORGANIZATION_DEFAULT) != 0;
+	int64_t quota = customer && type->quota ? quota_named(r, owner, type->quota) : UNSET;
+
+	if (exceeds(now, more, quota) && now >= quota)
 		problems_add(p, "",
-			"organization '%s' has %lld %s, which is its quota (quotas.%s in "
-			"coordinator.yml)",
-			organization, (long long)now, what, option);
+			"organization '%s' has %lld %s, which is its quota (quotas.%s in coordinator.yml)",
+			owner, (long long)now, type->plural, type->quota);
+	else if (exceeds(now, more, quota))
+		problems_add(p, "",
+			"organization '%s' would have %lld %s; its quota is %lld (quotas.%s in coordinator.yml)",
+			owner, (long long)(now + more), type->plural, (long long)quota,
+			type->quota);
+	else if (type->most && exceeds(now, more, type->most))
+		problems_add(p, "", "organization '%s' would have %lld %s; the limit is %lld",
+			owner ? owner : ORGANIZATION_DEFAULT, (long long)(now + more), type->plural,
+			(long long)type->most);
 }
 
 void registry_set_quotas(struct registry *r, const struct quotas *quotas)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/links.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 
@@ -8,7 +9,6 @@
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 #include "proto/fence.h"
 #include "quorate/limits.h"
 #include "quorate/verdict.h"
@@ -197,16 +197,19 @@ static const struct field receivers_fields[] = {
 const struct schema receivers_schema = {.name = "receivers",
 	.fields = receivers_fields,
 	.n_fields = ARRAY_LEN(receivers_fields),
-	.size_bytes = offsetof(struct receivers, hh)};
+	.size_bytes = offsetof(struct receivers, zone)};
 
 /*
  * In format 1, hours without a zone are in UTC, and take-overs have no id. Since they cannot be distinguished from exceptions of a
  * file, all become take-overs. Their ids are derived, because the document is not written again before its next change.
  */
-void receivers_migrate(struct receivers *rc)
+static void migrate(void *object)
 {
+	struct receivers *rc = object;
 	struct alert_route *routes = rc->routes.item;
 	struct rota *rotas = rc->rotas.item;
+	if (!rc->channels)
+		rc->channels = json_array();
 	if (rc->format >= FORMAT)
 		return;
 	for (size_t i = 0; i < rc->routes.n; i++)
@@ -228,8 +231,7 @@ void receivers_migrate(struct receivers *rc)
 const struct receivers *registry_receivers(struct registry *r, const char *organization)
 {
 	const struct organization *o = registry_organization(r, organization);
-	struct receivers *rc;
-	HASH_FIND_STR(r->receivers, organization, rc);
+	struct receivers *rc = objects_named(r, &receivers_type, organization);
 	if (rc)
 		rc->zone = o ? o->time_zone : NULL;
 	return rc;
@@ -244,29 +246,7 @@ const char *receivers_zone(const struct receivers *receivers, const char *zone)
 
 const struct receivers *registry_next_receivers(struct registry *r, const struct receivers *after)
 {
-	return after ? after->hh.next : r->receivers;
-}
-
-struct receivers *registry_insert_receivers(struct registry *r, struct receivers *take)
-{
-	struct receivers *rc;
-	HASH_FIND_STR(r->receivers, take->organization, rc);
-	if (rc)
-		registry_forget_receivers(r, rc);
-	rc = mem_alloc(sizeof(*rc));
-	*rc = *take;
-	if (!rc->channels)
-		rc->channels = json_array();
-	memset(take, 0, sizeof(*take));
-	HASH_ADD_KEYPTR(hh, r->receivers, rc->organization, strlen(rc->organization), rc);
-	return rc;
-}
-
-void registry_forget_receivers(struct registry *r, struct receivers *rc)
-{
-	HASH_DELETE(hh, r->receivers, rc);
-	schema_clear(&receivers_schema, rc);
-	free(rc);
+	return objects_next(r, &receivers_type, after);
 }
 
 /* ---- secrets */
@@ -346,7 +326,7 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 {
 	const json_t *channel;
 	size_t i;
-	for (const struct receivers *rc = r->receivers; rc; rc = rc->hh.next)
+	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
 		json_array_foreach (rc->channels, i, channel) {
 			struct search search = {.name = name};
 			channel_each_secret(channel, compare_secret, &search);
@@ -360,51 +340,6 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 }
 
 /* ---- changing */
-
-static void apply_receivers(struct change *change)
-{
-	struct receivers *rc = registry_insert_receivers(change->registry, change->object);
-	free(change->object);
-	log_info("receivers.set organization=%s channels=%zu groups=%zu routes=%zu",
-		log_quote(rc->organization), json_array_size(rc->channels), rc->groups.n,
-		rc->routes.n);
-	registry_tell(change->registry, CHANGED_RECEIVERS, rc);
-}
-
-static void drop_receivers(struct change *change)
-{
-	schema_clear(&receivers_schema, change->object);
-	free(change->object);
-}
-
-static void submit(struct registry *r, struct receivers *take, registry_done_fn done, void *arg)
-{
-	struct change *change = change_new(r, STORE_RECEIVERS, &take->id, done, arg);
-	struct store_batch *b = store_batch_new(r->store);
-	json_t *doc = schema_encode(&receivers_schema, SCHEMA_WIRE, take);
-	change->object = take;
-	change->name = mem_strdup(take->organization);
-	change->apply = apply_receivers;
-	change->drop = drop_receivers;
-	store_put(b, STORE_RECEIVERS, &take->id, take->organization, doc);
-	json_decref(doc);
-	change_submit(change, b);
-}
-
-static void check_present(struct registry *r, const struct receivers *rc,
-	const struct receivers *old, const char *organization, struct problems *p)
-{
-	int64_t revision = old ? old->revision : 0;
-	if (change_reserves(r, STORE_RECEIVERS, organization))
-		problems_add(p, "",
-			"the receivers of organization '%s' are being changed just now; try again",
-			organization);
-	else if (rc->revision != UNSET && rc->revision != revision)
-		problems_add(p, "revision",
-			"somebody has changed the receivers since revision %lld was read, and the "
-			"present one is %lld; read them again",
-			(long long)rc->revision, (long long)revision);
-}
 
 /* IN, or a copy of it with the rotas of OLD (may be NULL) if IN says nothing about rotas; a new reference. */
 static json_t *with_rotas(const json_t *in, const struct receivers *old)
@@ -433,29 +368,84 @@ int receivers_decode(
 	return 0;
 }
 
+static void decode(const struct draft *d, struct problems *p)
+{
+	struct receivers *rc = d->object;
+	const char *why;
+	if (organization_check(&d->name, &why) == -1)
+		problems_add(
+			p, "organization", "'%.64s' is not accepted; accepted: %s", d->name, why);
+	else
+		registry_check_organization(d->registry, "organization", d->name, p);
+	(void)!receivers_decode(d->in, registry_receivers(d->registry, d->name), rc, p);
+	mem_set(&rc->organization, d->name);
+}
+
+static void check(const struct draft *d, struct problems *p)
+{
+	const struct receivers *old = d->old;
+	struct receivers *rc = d->object;
+	int64_t revision = old ? old->revision : 0;
+	if (!p->total && rc->revision != UNSET && rc->revision != revision)
+		problems_add(p, "revision",
+			"somebody has changed the receivers since revision %lld was read, and the "
+			"present one is %lld; read them again",
+			(long long)rc->revision, (long long)revision);
+	rc->revision = revision + 1;
+	receivers_check(d->registry, rc->organization, rc, p);
+}
+
+/* A later rota of the same name must not appear at the calendar address of a removed one. */
+static void cascade(struct registry *r, const void *before, const void *now, struct store_batch *b)
+{
+	const struct receivers *old = before;
+	const struct rota *rotas = old->rotas.item;
+	for (size_t i = 0; r->links && i < old->rotas.n; i++) {
+		if (rota_find(now, rotas[i].name))
+			continue;
+		json_t *details = json_pack(
+			"{s:s, s:s}", "organization", old->organization, "rota", rotas[i].name);
+		links_remove(r->links, b, "calendar", details);
+		json_decref(details);
+	}
+}
+
+static void applied(struct registry *r, void *object, bool removed)
+{
+	struct receivers *rc = object;
+	if (removed) {
+		json_array_clear(rc->channels);
+		log_info("receivers.removed organization=%s", log_quote(rc->organization));
+	} else {
+		log_info("receivers.set organization=%s channels=%zu groups=%zu routes=%zu",
+			log_quote(rc->organization), json_array_size(rc->channels), rc->groups.n,
+			rc->routes.n);
+	}
+	registry_tell(r, CHANGED_RECEIVERS, rc);
+}
+
+const struct object_type receivers_type = {
+	.kind = STORE_RECEIVERS,
+	.noun = "receivers",
+	.plural = "receivers",
+	.schema = &receivers_schema,
+	.size_bytes = sizeof(struct receivers),
+	.owner = offsetof(struct receivers, organization),
+	.name = offsetof(struct receivers, organization),
+	.decode = decode,
+	.check = check,
+	.cascade = cascade,
+	.applied = applied,
+	.derive = migrate,
+};
+
 int registry_set_receivers(struct registry *r, const char *organization, const json_t *in,
 	bool only_check, struct problems *p, registry_done_fn done, void *arg)
 {
-	const struct receivers *old = registry_receivers(r, organization);
-	struct receivers *rc = mem_alloc(sizeof(*rc));
-	const char *why;
-	if (organization_check(&organization, &why) == -1)
-		problems_add(p, "organization", "'%.64s' is not accepted; accepted: %s",
-			organization, tr(why));
-	else
-		registry_check_organization(r, "organization", organization, p);
-	if (receivers_decode(in, old, rc, p) == 0) {
-		check_present(r, rc, old, organization, p);
-		receivers_check(r, organization, rc, p);
-	}
-	if (p->total || only_check) {
-		schema_clear(&receivers_schema, rc);
-		free(rc);
-		return p->total ? -1 : 0;
-	}
-	rc->id = old ? old->id : id_new();
-	mem_set(&rc->organization, organization);
-	rc->revision = old ? old->revision + 1 : 1;
-	submit(r, rc, done, arg);
-	return 0;
+	return registry_put(r, NULL,
+		&(struct put){.type = &receivers_type,
+			.in = in,
+			.name = organization,
+			.dry_run = only_check},
+		p, done, arg);
 }

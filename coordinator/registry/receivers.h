@@ -71,11 +71,10 @@ struct receivers {
 	struct id id;
 	char *organization;
 	int64_t revision; /* +1 with each change */
-	int64_t format;   /* of the stored document; see receivers_migrate() */
+	int64_t format;   /* of the stored document; see receivers.c */
 	json_t *channels; /* a list of objects as in coordinator.yml, with secrets by their names */
 	struct list groups, routes,
-		rotas;     /* of struct channel_group, struct alert_route, struct rota */
-	UT_hash_handle hh; /* by organization */
+		rotas; /* of struct channel_group, struct alert_route, struct rota */
 	/* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
 	const char *zone;
 };

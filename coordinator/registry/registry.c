@@ -5,12 +5,9 @@
  * listeners. Commits and changes have the same order (there is one worker), so a later change
  * never reads an older state than an earlier one has written.
  */
-#include "coordinator/registry/exclusions.h"
-#include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
-#include "coordinator/registry/objectives.h"
-#include "coordinator/registry/receivers.h"
 #include "coordinator/registry/references.h"
 
 #include "proto/base/clock.h"
@@ -25,28 +22,9 @@
 
 /* ---- tables */
 
-static int region_order(const struct region *a, const struct region *b)
-{
-	return strcmp(a->name, b->name);
-}
-
 static int probe_order(const struct probe *a, const struct probe *b)
 {
 	return strcmp(a->name, b->name);
-}
-
-struct region *registry_insert_region(struct registry *r, struct region *take)
-{
-	struct region *region = registry_region(r, take->name);
-
-	if (region)
-		registry_forget_region(r, region);
-	region = mem_alloc(sizeof(*region));
-	*region = *take;
-	memset(take, 0, sizeof(*take));
-	HASH_ADD_KEYPTR(hh, r->regions, region->name, strlen(region->name), region);
-	HASH_SORT(r->regions, region_order);
-	return region;
 }
 
 struct probe *registry_insert_probe(struct registry *r, struct probe *take)
@@ -104,40 +82,6 @@ struct registered *registry_insert_monitor(struct registry *r, struct monitor *t
 	return entry;
 }
 
-static int secret_order(const struct secret *a, const struct secret *b)
-{
-	return strcmp(a->name, b->name);
-}
-
-struct secret *registry_insert_secret(struct registry *r, struct secret *take)
-{
-	struct secret *secret;
-
-	HASH_FIND(hh, r->secrets, take->name, strlen(take->name), secret);
-	if (secret)
-		registry_forget_secret(r, secret);
-	secret = mem_alloc(sizeof(*secret));
-	*secret = *take;
-	memset(take, 0, sizeof(*take));
-	HASH_ADD_KEYPTR(hh, r->secrets, secret->name, strlen(secret->name), secret);
-	HASH_SORT(r->secrets, secret_order);
-	return secret;
-}
-
-void registry_forget_secret(struct registry *r, struct secret *secret)
-{
-	HASH_DELETE(hh, r->secrets, secret);
-	schema_clear(&secret_schema, secret);
-	free(secret);
-}
-
-void registry_forget_region(struct registry *r, struct region *region)
-{
-	HASH_DELETE(hh, r->regions, region);
-	schema_clear(&region_schema, region);
-	free(region);
-}
-
 void registry_forget_probe(struct registry *r, struct probe *probe)
 {
 	HASH_DELETE(hh, r->probes, probe);
@@ -172,16 +116,8 @@ static void change_free(struct change *change)
 
 void registry_close(struct registry *r)
 {
-	struct region *region, *region_next;
 	struct probe *probe, *probe_next;
 	struct registered *entry, *entry_next;
-	struct api_key *key, *key_next;
-	struct secret *secret, *secret_next;
-	struct organization *organization, *organization_next;
-	struct maintenance *mt, *mt_next;
-	struct excluded_period *exclusion, *exclusion_next;
-	struct receivers *rc, *rc_next;
-	struct objective *objective, *objective_next;
 	struct change *change, *change_next;
 
 	chore_stop(&r->applying);
@@ -189,26 +125,12 @@ void registry_close(struct registry *r)
 		change->drop(change);
 		change_free(change);
 	}
-	HASH_ITER (hh, r->regions, region, region_next)
-		registry_forget_region(r, region);
 	HASH_ITER (hh, r->probes, probe, probe_next)
 		registry_forget_probe(r, probe);
 	HASH_ITER (hh, r->monitors, entry, entry_next)
 		registry_forget_monitor(r, entry);
-	HASH_ITER (hh, r->keys, key, key_next)
-		registry_forget_key(r, key);
-	HASH_ITER (hh, r->secrets, secret, secret_next)
-		registry_forget_secret(r, secret);
-	HASH_ITER (hh, r->organizations, organization, organization_next)
-		registry_forget_organization(r, organization);
-	HASH_ITER (hh, r->maintenances, mt, mt_next)
-		registry_forget_maintenance(r, mt);
-	HASH_ITER (hh, r->exclusions, exclusion, exclusion_next)
-		registry_forget_exclusion(r, exclusion);
-	HASH_ITER (hh, r->receivers, rc, rc_next)
-		registry_forget_receivers(r, rc);
-	HASH_ITER (hh, r->objectives, objective, objective_next)
-		registry_forget_objective(r, objective);
+	for (const struct object_type *const *type = object_types; *type; type++)
+		collection_clear(&r->collection[(*type)->kind], *type);
 	load_clear(&r->loads);
 	uses_clear(&r->uses);
 	dependents_clear(&r->dependents);
@@ -225,6 +147,11 @@ void registry_set_per_target(struct registry *r, int64_t per_target)
 	r->per_target = per_target;
 }
 
+void registry_set_links(struct registry *r, struct links *links)
+{
+	r->links = links;
+}
+
 void registry_listen(struct registry *r, registry_listener_fn fn, void *arg)
 {
 	ensure(r->n_listeners < REGISTRY_LISTENERS_MAX);
@@ -233,22 +160,15 @@ void registry_listen(struct registry *r, registry_listener_fn fn, void *arg)
 
 void registry_tell(struct registry *r, enum registry_change what, void *object)
 {
-	r->generation += what != CHANGED_PROBE && what != CHANGED_MAINTENANCE &&
-			 what != CHANGED_RECEIVERS && what != CHANGED_OBJECTIVE &&
-			 what != REMOVED_OBJECTIVE;
+	r->generation += what == CHANGED_MONITOR || what == REMOVED_MONITOR ||
+			 what == CHANGED_REGION || what == REMOVED_REGION ||
+			 what == CHANGED_SECRET || what == REMOVED_PROBE ||
+			 what == RENAMED_ORGANIZATION || what == PURGED_ORGANIZATION;
 	for (int i = 0; i < r->n_listeners; i++)
 		r->listener[i].fn(r->listener[i].arg, what, object);
 }
 
 /* ---- finding and walking */
-
-struct region *registry_region(struct registry *r, const char *name)
-{
-	struct region *region;
-
-	HASH_FIND(hh, r->regions, name, strlen(name), region);
-	return region;
-}
 
 struct probe *registry_probe(struct registry *r, const char *name)
 {
@@ -274,24 +194,9 @@ struct registered *registry_monitor(struct registry *r, const struct id *id)
 	return entry;
 }
 
-struct region *registry_next_region(struct registry *r, const struct region *after)
-{
-	return after ? after->hh.next : r->regions;
-}
-
 struct probe *registry_next_probe(struct registry *r, const struct probe *after)
 {
 	return after ? after->hh.next : r->probes;
-}
-
-const struct api_key *registry_next_key(struct registry *r, const struct api_key *after)
-{
-	return after ? after->hh.next : r->keys;
-}
-
-const struct secret *registry_next_secret(struct registry *r, const struct secret *after)
-{
-	return after ? after->hh.next : r->secrets;
 }
 
 struct registered *registry_next_monitor(struct registry *r, const struct id *after)
@@ -413,8 +318,113 @@ bool change_reserves(const struct registry *r, enum store_kind kind, const char 
 	const struct change *change;
 
 	DL_FOREACH (r->changes, change) {
+		const struct entry *e =
+			change->transaction
+				? collection_named(&change->transaction->collection[kind], name)
+				: NULL;
+
+		if (e && e->staged.kind != PLAN_UNCHANGED)
+			return true;
 		if (change->kind == kind && change->name && strcmp(change->name, name) == 0)
 			return true;
 	}
 	return false;
 }
+
+/* ---- removal of probes and monitors: they are looked up again after the commit, since they may have been replaced */
+
+void registry_drop_monitor(struct registry *r, const struct id *id)
+{
+	struct registered *entry = registry_monitor(r, id);
+
+	if (!entry)
+		return;
+	registry_tell(r, REMOVED_MONITOR, entry);
+	registry_forget_monitor(r, entry);
+}
+
+static void apply_removal(struct change *change)
+{
+	struct registry *r = change->registry;
+	struct probe *probe;
+
+	if (change->kind == STORE_MONITOR) {
+		registry_drop_monitor(r, &change->id);
+	} else if ((probe = registry_probe(r, change->name))) {
+		registry_tell(r, REMOVED_PROBE, probe);
+		registry_forget_probe(r, probe);
+	}
+}
+
+static void drop_nothing(struct change *change UNUSED)
+{
+}
+
+bool registry_is_leaving(const struct registry *r, enum store_kind kind, const struct id *id)
+{
+	const struct change *change;
+
+	DL_FOREACH (r->changes, change) {
+		const struct entry *e =
+			change->transaction
+				? collection_get(&change->transaction->collection[kind], id)
+				: NULL;
+
+		if (e && e->staged.kind == PLAN_REMOVE)
+			return true;
+		if (change->kind == kind && change->apply == apply_removal &&
+			id_equal(&change->id, id))
+			return true;
+	}
+	return false;
+}
+
+void registry_submit_removal(struct registry *r, enum store_kind kind, const struct id *id,
+	const char *name, registry_done_fn done, void *arg)
+{
+	struct change *change = change_new(r, kind, id, done, arg);
+	struct store_batch *b = store_batch_new(r->store);
+
+	change->name = mem_strdup(name);
+	change->apply = apply_removal;
+	change->drop = drop_nothing;
+	if (kind == STORE_MONITOR)
+		former_store(b, &registry_monitor(r, id)->m);
+	else
+		store_remove(b, kind, id);
+	change_submit(change, b);
+}
+
+int registry_remove_monitor(
+	struct registry *r, const struct id *id, registry_done_fn done, void *arg)
+{
+	if (!registry_monitor(r, id) || change_gathers(r, id))
+		return -1;
+	registry_submit_removal(r, STORE_MONITOR, id, NULL, done, arg);
+	return 0;
+}
+
+static void *next_monitor(struct registry *r, const void *after)
+{
+	return registry_follow_monitor(r, after);
+}
+
+static void load_monitor(struct registry *r, void *take)
+{
+	monitor_settle(take);
+	registry_insert_monitor(r, take);
+}
+
+/* A struct registered begins with its struct monitor. */
+const struct object_type monitor_type = {
+	.kind = STORE_MONITOR,
+	.noun = "monitor",
+	.plural = "monitors",
+	.schema = &monitor_schema,
+	.size_bytes = sizeof(struct monitor),
+	.owner = offsetof(struct monitor, organization),
+	.name = offsetof(struct monitor, name),
+	.name_per_owner = true,
+	.next = next_monitor,
+	.load = load_monitor,
+};

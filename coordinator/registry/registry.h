@@ -24,7 +24,6 @@ struct region {
 	/* The one organization that may use the region; "*" never means it; NULL: shared. */
 	char *organization;
 	struct strings sets; /* "@japan" in monitors means every region with the set "japan" */
-	UT_hash_handle hh;
 };
 extern const struct schema region_schema;
 
@@ -87,11 +86,11 @@ struct registered {
  */
 struct secret {
 	struct id id;
-	char *name; /* "NAME" or "ORGANIZATION/NAME", see secret_name_short() */
+	char *name;         /* "NAME" or "ORGANIZATION/NAME", see secret_name_short() */
+	char *organization; /* derived from the name */
 	char *value;
 	int64_t revision; /* +1 with every new value */
 	int64_t created_wall_ms, changed_wall_ms;
-	UT_hash_handle hh; /* by name */
 };
 extern const struct schema secret_schema, secret_value_schema; /* the latter: {"value"} */
 
@@ -117,7 +116,6 @@ struct api_key {
 	int64_t created_wall_ms;
 	int64_t expires_wall_ms; /* UNSET: never */
 	int64_t used_wall_ms;    /* when it was used last, exact to KEY_USE_MS; UNSET: never */
-	UT_hash_handle hh;       /* by hash */
 };
 extern const struct schema api_key_schema;
 
@@ -135,7 +133,6 @@ struct organization {
 	struct quotas quotas; /* UNSET: the one for all organizations */
 	json_t *defaults;     /* for its monitors, as in a file of monitors; NULL */
 	int64_t created_wall_ms;
-	UT_hash_handle hh; /* by name */
 };
 extern const struct schema organization_schema;
 
@@ -151,11 +148,12 @@ enum registry_change {
 	REMOVED_PROBE,
 	REMOVED_MONITOR,
 	REMOVED_OBJECTIVE,
+	CHANGED_STATUS_PAGE,
+	REMOVED_STATUS_PAGE,
 	RENAMED_ORGANIZATION, /* the object of both is a struct former_organization, see past.h */
 	PURGED_ORGANIZATION   /* comes when a purge begins, and when it has ended */
 };
-/* OBJECT: struct region, struct probe, struct registered, struct secret, struct maintenance, struct receivers or struct objective; of a REMOVED_x it is
- * still whole during the call. */
+/* OBJECT is the struct of its kind (of a monitor: struct registered); a removed one is still whole during the call. */
 typedef void (*registry_listener_fn)(void *arg, enum registry_change change, void *object);
 
 struct registry;
@@ -164,6 +162,9 @@ struct registry *registry_open(struct store *store, int64_t per_target);
 void registry_close(struct registry *r);
 /* Lets long work be done in slices of LOOP's turns; without it, everything is done at once. */
 void registry_set_loop(struct registry *r, struct loop *loop);
+/* Links to an object end with it. */
+struct links;
+void registry_set_links(struct registry *r, struct links *links);
 void registry_set_per_target(struct registry *r, int64_t per_target);
 void registry_set_quotas(struct registry *r, const struct quotas *quotas);
 void registry_listen(struct registry *r, registry_listener_fn listener, void *arg); /* at most 8 */
@@ -260,8 +261,6 @@ void registry_probe_joined(struct registry *r, struct probe *probe, int64_t wall
 void registry_probe_pinned(struct registry *r, struct probe *probe, const char *pin);
 /* Whether TOKEN is the one of PROBE; in constant time. */
 bool registry_token_fits(const struct probe *probe, const char *token);
-MUST_CHECK int registry_remove_region(
-	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg);
 MUST_CHECK int registry_remove_probe(
 	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg);
 MUST_CHECK int registry_remove_monitor(
@@ -270,10 +269,8 @@ MUST_CHECK int registry_remove_monitor(
 #define KEY_TEXT_SIZE 48 /* "qk_" + 44 */
 MUST_CHECK int registry_add_key(struct registry *r, const json_t *in, char secret[KEY_TEXT_SIZE],
 	struct problems *p, registry_done_fn done, void *arg);
-/* The same in two steps, for a caller that has to keep the secret before the key is valid. NULL: PROBLEMS says why. The
- * second step takes the key. */
-struct api_key *registry_make_key(const json_t *in, char secret[KEY_TEXT_SIZE], struct problems *p);
-void registry_store_key(struct registry *r, struct api_key *take, registry_done_fn done, void *arg);
+/* Makes the text alone, for a caller that has to save it before the key is valid; see struct put. */
+void registry_key_text(char secret[KEY_TEXT_SIZE]);
 /* Whether the removal of an object is on its way to the disk. Then it counts as removed. */
 bool registry_is_leaving(const struct registry *r, enum store_kind kind, const struct id *id);
 /* Whether KEY may be used now from CLIENT (an IPv4 address is mapped; ::1: this machine). Otherwise WHY says why not. */
@@ -283,8 +280,6 @@ bool registry_key_permits(const struct api_key *key, const struct in6_addr *clie
 /* Remembers that KEY was used; stored at most once in KEY_USE_MS. */
 #define KEY_USE_MS INT64_C(3600000)
 void registry_key_used(struct registry *r, const struct api_key *key, int64_t wall_ms);
-MUST_CHECK int registry_remove_key(
-	struct registry *r, const struct id *id, registry_done_fn done, void *arg);
 
 /* ---- organizations (organizations.c) */
 
@@ -325,9 +320,6 @@ void registry_forget_person(
  */
 MUST_CHECK int registry_set_secret(struct registry *r, const char *name, const json_t *in,
 	struct problems *p, registry_done_fn done, void *arg);
-/* Refused while monitors use it. */
-MUST_CHECK int registry_remove_secret(
-	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg);
 /*
  * M in its wire form, with the values of its secrets, for the probes that check it and nobody
  * else. A new reference.

@@ -15,14 +15,12 @@
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 #include "quorate/limits.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <utlist.h>
 
 static const struct field secret_fields[] = {
 	{.name = "id",
@@ -64,7 +62,7 @@ static const struct field secret_fields[] = {
 const struct schema secret_schema = {.name = "secret",
 	.fields = secret_fields,
 	.n_fields = ARRAY_LEN(secret_fields),
-	.size_bytes = offsetof(struct secret, hh)};
+	.size_bytes = sizeof(struct secret)};
 
 static const struct field value_fields[] = {
 	{.name = "value",
@@ -83,11 +81,12 @@ const struct schema secret_value_schema = {.name = "secret value",
 
 const struct secret *registry_secret(struct registry *r, const char *name)
 {
-	struct secret *secret;
+	return objects_named(r, &secret_type, secret_name_short(name));
+}
 
-	name = secret_name_short(name);
-	HASH_FIND(hh, r->secrets, name, strlen(name), secret);
-	return secret;
+const struct secret *registry_next_secret(struct registry *r, const struct secret *after)
+{
+	return objects_next(r, &secret_type, after);
 }
 
 /* ---- monitors with their values */
@@ -218,62 +217,33 @@ void registry_check_secrets(
 			misfits.item[i].message);
 }
 
-/*
- * Reports the monitors that use NAME as problems of the value or the name, including those that
- * are being registered.
- */
-static void refuse_used(struct registry *r, const char *name, struct problems *p)
+static void refuse_monitor(
+	const struct monitor *m, bool in_flight, const char *name, struct problems *p)
 {
-	const struct change *change;
+	if (!monitor_uses_secret(m, name))
+		return;
+	if (in_flight)
+		problems_add(p, "name",
+			"monitor '%s', which is being registered just now, uses the secret '%s'",
+			m->name, name);
+	else
+		problems_add(p, "name", "monitor '%s' uses the secret '%s'; change it first",
+			m->name, name);
+}
+
+static void refuse_removal(struct registry *r, const void *secret, struct problems *p)
+{
+	const char *name = object_name(&secret_type, secret);
 
 	for (const struct reference *at = references_first(r, REFERENT_SECRET, name); at;
 		at = at->next)
-		problems_add(p, "name", "monitor '%s' uses the secret '%s'; change it first",
-			at->entry->m.name, name);
+		if (!staged_supersedes(r, &at->entry->m))
+			refuse_monitor(&at->entry->m, false, name, p);
 	registry_refuse_channel_secret(r, name, p);
-	DL_FOREACH (r->changes, change) {
-		const struct plan *plan = change_plan(change);
-		for (size_t i = 0; plan && i < plan->n; i++) {
-			if (monitor_uses_secret(&plan->item[i].m, name))
-				problems_add(p, "name",
-					"monitor '%s', which is being registered just now, uses "
-					"the secret '%s'",
-					plan->item[i].m.name, name);
-		}
-	}
+	staged_each_monitor(r, refuse_monitor, name, p);
 }
 
 /* ---- coming and going */
-
-static void apply_secret(struct change *change)
-{
-	struct secret *secret = registry_insert_secret(change->registry, change->object);
-
-	free(change->object);
-	log_info("secret.set name=%s revision=%" PRId64, log_quote(secret->name), secret->revision);
-	registry_tell(change->registry, CHANGED_SECRET, secret);
-}
-
-static void drop_secret(struct change *change)
-{
-	schema_clear(&secret_schema, change->object);
-	free(change->object);
-}
-
-static void submit_secret(struct registry *r, struct secret *take, registry_done_fn done, void *arg)
-{
-	struct change *change = change_new(r, STORE_SECRET, &take->id, done, arg);
-	struct store_batch *b = store_batch_new(r->store);
-	json_t *doc = schema_encode(&secret_schema, SCHEMA_WIRE, take);
-
-	change->object = take;
-	change->name = mem_strdup(take->name);
-	change->apply = apply_secret;
-	change->drop = drop_secret;
-	store_put(b, STORE_SECRET, &take->id, take->name, doc);
-	json_decref(doc);
-	change_submit(change, b);
-}
 
 /* One sentence is enough: the value is wrong for all monitors that use it in the same way. */
 static void check_users(struct registry *r, const struct secret *secret, struct problems *p)
@@ -290,78 +260,78 @@ static void check_users(struct registry *r, const struct secret *secret, struct 
 	}
 }
 
-/* NAME: "ORGANIZATION/NAME", or one of the operator. */
-static void check_quota(struct registry *r, const char *name, struct problems *p)
+static void derive(void *object)
 {
-	const char *slash = strchr(name, '/');
-	char *organization = slash ? mem_strndup(name, (size_t)(slash - name)) : NULL;
-	int64_t n = 0;
+	struct secret *secret = object;
+	const char *slash = strchr(secret->name, '/');
 
-	for (const struct secret *s = r->secrets; s && organization; s = s->hh.next)
-		n += secret_is_of(s->name, organization);
-	if (organization)
-		quota_check_count(organization, "secrets", "secrets", n,
-			quotas_of(r, organization).secrets, p);
-	free(organization);
+	free(secret->organization);
+	secret->organization = slash ? mem_strndup(secret->name, (size_t)(slash - secret->name))
+				     : mem_strdup(ORGANIZATION_DEFAULT);
 }
 
-static void check_name(
-	struct registry *r, const char *name, const struct secret *old, struct problems *p)
+static void clear(void *secret)
 {
-	const char *why;
+	mem_set(&((struct secret *)secret)->organization, NULL);
+}
+
+static void decode(const struct draft *d, struct problems *p)
+{
+	struct secret *secret = d->object;
+	const char *name = secret_name_short(d->name), *why;
 
 	if (secret_name_check(&name, &why) == -1)
-		problems_add(p, "name", "'%.64s' cannot be used; accepted: %s", name, tr(why));
-	else if (change_reserves(r, STORE_SECRET, name))
-		problems_add(p, "name", "'%s' is being changed just now; try again", name);
-	else if (!old && HASH_COUNT(r->secrets) >= SECRETS_MAX)
-		problems_add(
-			p, "name", "there are %d secrets already, which is the most", SECRETS_MAX);
-	else if (!old)
-		check_quota(r, name, p);
+		problems_add(p, "name", "'%.64s' cannot be used; accepted: %s", name, why);
+	(void)!schema_decode(&secret_value_schema, SCHEMA_STRICT, d->in, &secret->value, p);
+	secret->name = mem_strdup(name);
+	derive(secret);
 }
+
+static void check(const struct draft *d, struct problems *p)
+{
+	const struct secret *old = d->old;
+	struct secret *secret = d->object;
+
+	secret->revision = old ? old->revision + 1 : 1;
+	secret->changed_wall_ms = old ? clock_wall_ms() : secret->created_wall_ms;
+	check_users(d->registry, secret, p);
+}
+
+static void applied(struct registry *r, void *object, bool removed)
+{
+	struct secret *secret = object;
+
+	if (removed) {
+		log_info("secret.removed name=%s", log_quote(secret->name));
+		return;
+	}
+	log_info("secret.set name=%s revision=%" PRId64, log_quote(secret->name), secret->revision);
+	registry_tell(r, CHANGED_SECRET, secret);
+}
+
+const struct object_type secret_type = {
+	.kind = STORE_SECRET,
+	.noun = "secret",
+	.plural = "secrets",
+	.schema = &secret_schema,
+	.size_bytes = sizeof(struct secret),
+	.owner = offsetof(struct secret, organization),
+	.name = offsetof(struct secret, name),
+	.created = offsetof(struct secret, created_wall_ms),
+	.sorted = true,
+	.most = SECRETS_MAX,
+	.quota = "secrets",
+	.decode = decode,
+	.check = check,
+	.refuse_removal = refuse_removal,
+	.applied = applied,
+	.derive = derive,
+	.clear = clear,
+};
 
 int registry_set_secret(struct registry *r, const char *name, const json_t *in, struct problems *p,
 	registry_done_fn done, void *arg)
 {
-	const struct secret *old = registry_secret(r, name);
-	struct secret *secret = mem_alloc(sizeof(*secret));
-	int64_t now_wall_ms = clock_wall_ms();
-
-	name = secret_name_short(name);
-	check_name(r, name, old, p);
-	if (schema_decode(&secret_value_schema, SCHEMA_STRICT, in, &secret->value, p) == -1 ||
-		p->total)
-		goto refuse;
-	secret->name = mem_strdup(name);
-	secret->id = old ? old->id : id_new();
-	secret->revision = old ? old->revision + 1 : 1;
-	secret->created_wall_ms = old ? old->created_wall_ms : now_wall_ms;
-	secret->changed_wall_ms = now_wall_ms;
-	check_users(r, secret, p);
-	if (p->total)
-		goto refuse;
-	submit_secret(r, secret, done, arg);
-	return 0;
-refuse:
-	schema_clear(&secret_schema, secret);
-	free(secret);
-	return -1;
-}
-
-int registry_remove_secret(
-	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg)
-{
-	const struct secret *secret = registry_secret(r, name);
-
-	if (!secret)
-		problems_add(p, "name", "there is no secret '%s'", name);
-	else if (change_reserves(r, STORE_SECRET, secret->name))
-		problems_add(p, "name", "'%s' is being changed just now; try again", name);
-	else
-		refuse_used(r, secret->name, p);
-	if (p->total)
-		return -1;
-	registry_submit_removal(r, STORE_SECRET, &secret->id, secret->name, done, arg);
-	return 0;
+	return registry_put(
+		r, NULL, &(struct put){.type = &secret_type, .in = in, .name = name}, p, done, arg);
 }

@@ -80,7 +80,7 @@ void ledger_exclude(struct ledger_reading *g, struct registry *registry, const s
 {
 	size_t n = g->n;
 
-	for (struct excluded_period *e = NULL; (e = registry_next_exclusion(registry, e));) {
+	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
 		struct span span = {
 			e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
 		if (span.from_s < to_s && span.to_s > from_s && coverage_has(&e->about, m))

@@ -91,7 +91,7 @@ static void look(struct objectives *os, const struct monitor *m, struct timeline
 	struct registry *r = os->c->registry;
 	bool ready = false;
 
-	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+	OBJECTS_FOREACH (r, &objective_type, struct objective, o) {
 		struct standing *s = standing_of(os, &o->id);
 		if (!s || !coverage_has(&o->about, m))
 			continue;
@@ -140,7 +140,7 @@ static void finish(struct objectives *os)
 {
 	struct registry *r = os->c->registry;
 
-	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+	OBJECTS_FOREACH (r, &objective_type, struct objective, o) {
 		struct standing *s = standing_of(os, &o->id);
 		if (!s || (s->next.unknown > 0 && !s->counted))
 			continue;
@@ -189,7 +189,8 @@ static bool step(void *arg)
 	if (os->n_covered > 0)
 		return true;
 	if (os->gathering) {
-		const struct objective *o = registry_objective(r, &os->gathering->objective);
+		const struct objective *o =
+			objects_get(r, &objective_type, &os->gathering->objective);
 		os->gathering = os->gathering->hh.next;
 		if (o)
 			coverage_each(r, &o->about, gather, os);
@@ -212,7 +213,7 @@ static void begin(void *arg)
 	struct registry *r = os->c->registry;
 
 	os->again = false;
-	if (!registry_next_objective(r, NULL)) {
+	if (!objects_next(r, &objective_type, NULL)) {
 		forget_all(os);
 		return;
 	}
@@ -225,7 +226,7 @@ static void begin(void *arg)
 	os->count++;
 	os->counts = true;
 	os->work = (struct stopwatch){0};
-	for (struct objective *o = NULL; (o = registry_next_objective(r, o));) {
+	OBJECTS_FOREACH (r, &objective_type, struct objective, o) {
 		struct standing *s = make_standing(os, &o->id);
 		memset(&s->next, 0, sizeof(s->next));
 		s->next.period = period_of(os, o);
@@ -298,7 +299,7 @@ static void restore(void *arg, enum alert_kind kind, const struct id *subject,
 
 	if (kind != ALERT_OBJECTIVE)
 		return;
-	if (!registry_objective(os->c->registry, subject)) {
+	if (!objects_get(os->c->registry, &objective_type, subject)) {
 		alerts_withdraw(os->c->alerts, kind, subject, "the objective was removed");
 		return;
 	}

@@ -1,33 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* What people change: the settings of a page, its address, and its notices. Each change makes a whole new version of the page. */
+/* Changes of the address and the notices of a page. Each makes a whole new version of the page. */
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/fence.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static void refuse_while_changing(struct statuspages *s, const char *name, struct problems *p)
-{
-	if (page_is_changing(s, name))
-		problems_add(p, "name", "'%s' is being changed just now; try again", name);
-}
-
-/* A version of PAGE that is the change of its document. The caller clears it, or saves it. */
-static struct status_page version(json_t *take_document)
-{
-	struct problems problems = {0};
-	struct status_page out;
-
-	ensure(schema_decode(&status_page_schema, SCHEMA_WIRE, take_document, &out, &problems) ==
-		0);
-	json_decref(take_document);
-	return out;
-}
 
 static json_t *document_of(const struct status_page *page)
 {
@@ -35,21 +17,6 @@ static json_t *document_of(const struct status_page *page)
 }
 
 /* ---- settings */
-
-static void check_owner(struct status_page *page, const char *scope, struct problems *p)
-{
-	char *words;
-
-	if (!page->organization && scope_is_wide(scope) && scope)
-		problems_add(p, "organization", "missing; this key is for several organizations");
-	else if (!page->organization)
-		page->organization = mem_strdup(scope ? scope : ORGANIZATION_DEFAULT);
-	if (!page->organization || registry_sees(scope, page->organization))
-		return;
-	words = scope_words(scope);
-	problems_add(p, "organization", "this key is for organization '%s' only", words);
-	free(words);
-}
 
 /* The host in the URL of the coordinator, or in one of its addresses, is for everything else that it has. */
 static bool is_own_host(const struct coordinator *c, const char *host)
@@ -65,136 +32,28 @@ static bool is_own_host(const struct coordinator *c, const char *host)
 	return found;
 }
 
-/* The host decides what everybody gets who asks for it, so it is for those who manage what all organizations share. */
-static void check_host(struct statuspages *s, const struct status_page *page,
-	const struct status_page *old, const char *scope, struct problems *p)
+void statuspages_check_host(const struct coordinator *c, const struct status_page *page,
+	const struct status_page *old, struct problems *p)
 {
-	if (!page->host || (old && old->host && strcmp(old->host, page->host) == 0))
-		return;
-	if (scope)
-		problems_add(p, "host", "only a key for all organizations may set it");
-	if (is_own_host(s->coordinator, page->host))
+	if (page->host && !(old && old->host && strcmp(old->host, page->host) == 0) &&
+		is_own_host(c, page->host))
 		problems_add(
 			p, "host", "'%.200s' is the address of the coordinator itself", page->host);
-	for (const struct status_page *other = NULL; (other = statuspages_next(s, other));)
-		if (other != old && other->host && strcmp(other->host, page->host) == 0)
-			problems_add(
-				p, "host", "'%.200s' belongs to another status page", page->host);
-}
-
-static void check_number(struct statuspages *s, const char *organization, struct problems *p)
-{
-	int all = 0, own = 0;
-
-	for (const struct status_page *page = NULL; (page = statuspages_next(s, page)); all++)
-		own += strcmp(page->organization, organization) == 0;
-	if (own >= STATUS_PAGES_OWN_MAX || all >= STATUS_PAGES_MAX)
-		problems_add(p, "", "there are %d status pages already, which is the most",
-			own >= STATUS_PAGES_OWN_MAX ? own : all);
-}
-
-static void check(struct statuspages *s, struct status_page *page, const struct status_page *old,
-	const char *scope, struct problems *p)
-{
-	struct registry *r = s->coordinator->registry;
-
-	if (!page->organization && old)
-		page->organization = mem_strdup(old->organization);
-	check_owner(page, scope, p);
-	if (p->total)
-		return;
-	if (registry_next_organization(r, NULL) &&
-		!registry_knows_organization(r, page->organization))
-		registry_organization_problem(r, "organization", page->organization, p);
-	/* The name is in an address, so others may have it. They are not told whose it is. */
-	if (old && strcmp(old->organization, page->organization) != 0)
-		problems_add(p, "name", "there is a status page '%s' already", page->name);
-	if (!old)
-		check_number(s, page->organization, p);
-	check_host(s, page, old, scope, p);
-	status_page_check(r, page, scope, p);
-	refuse_while_changing(s, page->name, p);
-}
-
-/* What a page keeps when its settings are replaced. */
-static void keep(struct status_page *page, const struct status_page *old)
-{
-	json_t *document, *before = old ? document_of(old) : json_object();
-
-	page->id = old ? old->id : id_new();
-	page->created_wall_ms = old ? old->created_wall_ms : clock_wall_ms();
-	if (old && old->address) {
-		mem_set(&page->address, old->address);
-	} else {
-		free(page->address);
-		page->address = mem_alloc(2 * STATUS_ADDRESS_BYTES + 1);
-		rand_hex(page->address, STATUS_ADDRESS_BYTES);
-	}
-	document = document_of(page);
-	if (json_object_get(before, "notices"))
-		json_object_set(document, "notices", json_object_get(before, "notices"));
-	schema_clear(&status_page_schema, page);
-	*page = version(document);
-	json_decref(before);
-}
-
-int statuspages_set(struct statuspages *s, const json_t *in, const char *scope, struct problems *p,
-	registry_done_fn done, void *arg)
-{
-	const struct status_page *old = NULL;
-	struct status_page page;
-
-	if (schema_decode(&status_page_schema, SCHEMA_STRICT, in, &page, p) == 0) {
-		old = statuspages_find(s, page.name);
-		check(s, &page, old, scope, p);
-	}
-	if (p->total) {
-		schema_clear(&status_page_schema, &page);
-		return -1;
-	}
-	keep(&page, old);
-	page_save(s, &page, false, done, arg);
-	return 0;
 }
 
 int statuspages_move(struct statuspages *s, const struct status_page *page, struct problems *p,
 	registry_done_fn done, void *arg)
 {
-	struct status_page moved;
+	struct status_page *moved;
 
-	if (!page->hidden)
+	if (!page->hidden) {
 		problems_add(
 			p, "private", "only a private page has an address that can be replaced");
-	refuse_while_changing(s, page->name, p);
-	if (p->total)
 		return -1;
-	moved = version(document_of(page));
-	rand_hex(moved.address, STATUS_ADDRESS_BYTES);
-	page_save(s, &moved, false, done, arg);
-	return 0;
-}
-
-int statuspages_remove(struct statuspages *s, const struct status_page *page, struct problems *p,
-	registry_done_fn done, void *arg)
-{
-	struct status_page last;
-
-	refuse_while_changing(s, page->name, p);
-	if (p->total)
-		return -1;
-	last = version(document_of(page));
-	page_save(s, &last, true, done, arg);
-	return 0;
-}
-
-void statuspages_refuse_removal(struct statuspages *s, const char *organization, struct problems *p)
-{
-	const struct status_page *page = NULL;
-
-	while (s && (page = statuspages_next(s, page)))
-		if (strcmp(page->organization, organization) == 0)
-			problems_add(p, "name", "status page '%s' belongs to it; remove it first",
-				page->name);
+	}
+	moved = object_copy(&status_page_type, page);
+	rand_hex(moved->address, STATUS_ADDRESS_BYTES);
+	return registry_replace(s->coordinator->registry, &status_page_type, moved, p, done, arg);
 }
 
 /* ---- notices */
@@ -277,15 +136,12 @@ static void add_note(json_t *document, const struct status_note *note, struct pr
 static int save_document(struct statuspages *s, json_t *document, struct problems *p,
 	registry_done_fn done, void *arg)
 {
-	struct status_page page;
+	struct status_page *page = p->total ? NULL : object_read(&status_page_type, document, p);
 
-	if (p->total) {
-		json_decref(document);
-		return -1;
-	}
-	page = version(document);
-	page_save(s, &page, false, done, arg);
-	return 0;
+	json_decref(document);
+	return page ? registry_replace(
+			      s->coordinator->registry, &status_page_type, page, p, done, arg)
+		    : -1;
 }
 
 int statuspages_note(struct statuspages *s, const struct status_page *page, const json_t *in,
@@ -294,7 +150,6 @@ int statuspages_note(struct statuspages *s, const struct status_page *page, cons
 	json_t *document = document_of(page);
 	struct status_note note;
 
-	refuse_while_changing(s, page->name, p);
 	if (schema_decode(&status_note_schema, SCHEMA_STRICT, in, &note, p) == 0 && p->total == 0)
 		add_note(document, &note, p);
 	schema_clear(&status_note_schema, &note);
@@ -317,6 +172,5 @@ int statuspages_remove_notice(struct statuspages *s, const struct status_page *p
 		problems_add(p, "notice", "there is no notice '%s' on the page", text);
 	else
 		json_array_remove(notices, i);
-	refuse_while_changing(s, page->name, p);
 	return save_document(s, document, p, done, arg);
 }

@@ -77,9 +77,9 @@ static void make(const struct shown *page, enum status_file file, struct status_
 }
 
 const struct status_made *statuspages_file(
-	struct statuspages *s UNUSED, const struct status_page *page, enum status_file file)
+	struct statuspages *s, const struct status_page *page, enum status_file file)
 {
-	struct shown *shown = (struct shown *)(uintptr_t)page;
+	struct shown *shown = shown_of(s, page);
 	struct status_made *made = &shown->made[file];
 	int64_t now_ms = clock_now_ms();
 
@@ -96,10 +96,9 @@ const struct status_made *statuspages_file(
 
 /* ---- those who wait */
 
-void statuspages_wait(
-	struct statuspages *s UNUSED, const struct status_page *page, struct status_wait *w)
+void statuspages_wait(struct statuspages *s, const struct status_page *page, struct status_wait *w)
 {
-	w->shown = (struct shown *)(uintptr_t)page;
+	w->shown = shown_of(s, page);
 	DL_APPEND(w->shown->waits, w);
 }
 

@@ -32,30 +32,25 @@ struct past {
 	} component[STATUS_COMPONENTS_MAX];
 };
 
-/* The page is the first member. */
+/* What was made of a page since somebody first asked for it. */
 struct shown {
-	struct status_page page;
+	const struct status_page *page; /* the registry keeps it in place when it is changed */
 	struct statuspages *all;
 	struct survey *survey; /* reads the ledgers; NULL: nothing does */
 	struct past *past;     /* NULL: nobody has asked for the page yet */
 	struct status_made made[STATUS_FILE_COUNT];
 	struct status_wait *waits;
-	UT_hash_handle hh; /* by name */
+	UT_hash_handle hh; /* by the address of `page` */
 };
 
 struct statuspages {
 	struct coordinator *coordinator;
 	struct shown *pages;
 	struct survey *surveys; /* all, also those that nobody wants any more */
-	struct saving *savings; /* changes on their way to the disk */
 };
 
 /* ---- statuspages.c */
-/* Whether a change of the page NAME is on its way to the disk. Then there must not be another one. */
-bool page_is_changing(const struct statuspages *s, const char *name);
-/* Stores the content of TAKE as the page of its name, or removes that page. DONE comes later, and the page is changed then. */
-void page_save(struct statuspages *s, struct status_page *take, bool removal, registry_done_fn done,
-	void *arg);
+struct shown *shown_of(struct statuspages *s, const struct status_page *page);
 
 /* ---- survey.c */
 /* Begins to read the ledgers of PAGE's monitors. At the end it has another past, and those who wait are called. */

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Keeps the pages: in memory, in the store, and at their addresses. */
+/* The addresses of pages, and the lifetime of what is made of a page. */
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
-#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -11,54 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <utlist.h>
-
-/* A change on its way to the disk. */
-struct saving {
-	struct statuspages *all;
-	struct status_page page; /* as it will be, or as it was */
-	bool removal;
-	registry_done_fn done;
-	void *arg;
-	struct saving *prev, *next;
-};
-
-static void saving_free(struct saving *saving)
-{
-	DL_DELETE(saving->all->savings, saving);
-	schema_clear(&status_page_schema, &saving->page);
-	free(saving);
-}
-
-/* ---- finding */
-
-static struct shown *find(struct statuspages *s, const char *name)
-{
-	struct shown *page;
-
-	HASH_FIND_STR(s->pages, name, page);
-	return page;
-}
-
-const struct status_page *statuspages_find(struct statuspages *s, const char *name)
-{
-	struct shown *page = find(s, name);
-
-	return page ? &page->page : NULL;
-}
-
-const struct status_page *statuspages_next(struct statuspages *s, const struct status_page *after)
-{
-	struct shown *page =
-		after ? ((const struct shown *)(const void *)after)->hh.next : s->pages;
-
-	return page ? &page->page : NULL;
-}
 
 /* A private page is called NAME-ADDRESS. Whoever guesses learns nothing, not even that there is a page. */
 const struct status_page *statuspages_at(struct statuspages *s, const char *key)
 {
-	const struct status_page *page = statuspages_find(s, key);
+	const struct status_page *page =
+		objects_named(s->coordinator->registry, &status_page_type, key);
 	const char *dash = strrchr(key, '-');
 	char *name;
 
@@ -67,7 +24,7 @@ const struct status_page *statuspages_at(struct statuspages *s, const char *key)
 	if (!dash || strlen(dash + 1) != 2 * (size_t)STATUS_ADDRESS_BYTES)
 		return NULL;
 	name = mem_strndup(key, (size_t)(dash - key));
-	page = statuspages_find(s, name);
+	page = objects_named(s->coordinator->registry, &status_page_type, name);
 	free(name);
 	return page && page->hidden && page->address &&
 			       bytes_equal(
@@ -102,7 +59,8 @@ static const struct status_page *page_of_host(struct statuspages *s, const char 
 
 	if (n > 0 && host[n - 1] == '.')
 		n--;
-	for (const struct status_page *page = NULL; (page = statuspages_next(s, page));)
+	OBJECTS_FOREACH (
+		s->coordinator->registry, &status_page_type, const struct status_page, page)
 		if (page->host && strlen(page->host) == n && strncasecmp(page->host, host, n) == 0)
 			return page;
 	return NULL;
@@ -127,61 +85,53 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
 	return out;
 }
 
-/* ---- the table */
+/* ---- what is made of a page */
 
-static int by_name(const struct shown *a, const struct shown *b)
+struct shown *shown_of(struct statuspages *s, const struct status_page *page)
 {
-	return strcmp(a->page.name, b->page.name);
-}
+	struct shown *shown;
 
-/* What was made of the old version is forgotten. Those who wait go on waiting. */
-static void insert(struct statuspages *s, struct status_page *take)
-{
-	struct shown *page = find(s, take->name);
-
-	if (page) {
-		HASH_DEL(s->pages, page);
-		survey_leave(page);
-		past_free(page->past);
-		page->past = NULL;
-		files_forget(page);
-		schema_clear(&status_page_schema, &page->page);
-	} else {
-		page = mem_alloc(sizeof(*page));
-		page->all = s;
+	HASH_FIND_PTR(s->pages, &page, shown);
+	if (!shown) {
+		shown = mem_alloc(sizeof(*shown));
+		shown->page = page;
+		shown->all = s;
+		HASH_ADD_PTR(s->pages, page, shown);
 	}
-	page->page = *take;
-	HASH_ADD_KEYPTR(hh, s->pages, page->page.name, strlen(page->page.name), page);
-	HASH_SRT(hh, s->pages, by_name);
-	if (page->waits)
-		survey_start(page);
+	return shown;
 }
 
-static void forget(struct statuspages *s, struct shown *page)
+static void reset(struct shown *shown)
 {
-	HASH_DEL(s->pages, page);
-	survey_leave(page);
-	waits_call(page);
-	past_free(page->past);
-	files_forget(page);
-	schema_clear(&status_page_schema, &page->page);
-	free(page);
+	survey_leave(shown);
+	past_free(shown->past);
+	shown->past = NULL;
+	files_forget(shown);
 }
 
-static void load(void *arg, const struct id *id, const json_t *document)
+static void forget(struct statuspages *s, struct shown *shown)
+{
+	HASH_DEL(s->pages, shown);
+	reset(shown);
+	waits_call(shown);
+	free(shown);
+}
+
+/* Visitors who wait for a page that has changed go on waiting. */
+static void on_registry(void *arg, enum registry_change change, void *page)
 {
 	struct statuspages *s = arg;
-	struct problems problems = {0};
-	struct status_page page;
-	char text[ID_TEXT_SIZE];
+	struct shown *shown;
 
-	if (schema_decode(&status_page_schema, SCHEMA_WIRE, document, &page, &problems) == 0) {
-		insert(s, &page);
+	if (change != CHANGED_STATUS_PAGE && change != REMOVED_STATUS_PAGE)
 		return;
+	HASH_FIND_PTR(s->pages, &page, shown);
+	if (shown && change == CHANGED_STATUS_PAGE && shown->waits) {
+		reset(shown);
+		survey_start(shown);
+	} else if (shown) {
+		forget(s, shown);
 	}
-	log_error("store.unreadable object=status_page id=%s path=%s why=%s", id_format(id, text),
-		log_quote(problems.item[0].path), log_quote(problems.item[0].message));
-	schema_clear(&status_page_schema, &page);
 }
 
 struct statuspages *statuspages_open(struct coordinator *coordinator)
@@ -189,77 +139,22 @@ struct statuspages *statuspages_open(struct coordinator *coordinator)
 	struct statuspages *s = mem_alloc(sizeof(*s));
 
 	s->coordinator = coordinator;
-	if (store_each(coordinator->store, STORE_STATUS_PAGE, load, s) == 0)
-		return s;
-	statuspages_close(s);
-	return NULL;
+	registry_listen(coordinator->registry, on_registry, s);
+	return s;
 }
 
 void statuspages_close(struct statuspages *s)
 {
+	struct shown *shown, *next;
+
 	if (!s)
 		return;
-	while (s->pages)
-		forget(s, s->pages);
-	while (s->surveys) /* the store will not answer them any more, nor the changes */
-		survey_free(s->surveys);
-	while (s->savings)
-		saving_free(s->savings);
-	free(s);
-}
-
-/* ---- on the way to the disk */
-
-bool page_is_changing(const struct statuspages *s, const char *name)
-{
-	const struct saving *saving;
-
-	DL_FOREACH (s->savings, saving)
-		if (strcmp(saving->page.name, name) == 0)
-			return true;
-	return false;
-}
-
-static void saved(void *arg, enum store_error error)
-{
-	struct saving *saving = arg;
-	registry_done_fn done = saving->done;
-	struct id id = saving->page.id;
-	void *done_arg = saving->arg;
-
-	if (error == STORE_OK && saving->removal) {
-		forget(saving->all, find(saving->all, saving->page.name));
-	} else if (error == STORE_OK) {
-		insert(saving->all, &saving->page);
-		saving->page = (struct status_page){0};
+	HASH_ITER (hh, s->pages, shown, next) {
+		while (shown->waits)
+			status_wait_stop(shown->waits);
+		forget(s, shown);
 	}
-	saving_free(saving);
-	done(done_arg, error, &id);
-}
-
-void page_save(struct statuspages *s, struct status_page *take, bool removal, registry_done_fn done,
-	void *arg)
-{
-	const struct status_page *old = statuspages_find(s, take->name);
-	struct saving *saving = mem_alloc(sizeof(*saving));
-	struct store_batch *b = store_batch_new(s->coordinator->store);
-	json_t *document = schema_encode(&status_page_schema, SCHEMA_WIRE, take);
-
-	*saving = (struct saving){
-		.all = s, .page = *take, .removal = removal, .done = done, .arg = arg};
-	DL_APPEND(s->savings, saving);
-	if (removal)
-		store_remove(b, STORE_STATUS_PAGE, &take->id);
-	else
-		store_put(b, STORE_STATUS_PAGE, &take->id, take->name, document);
-	registry_audit(s->coordinator->registry, b,
-		&(struct audited){.what = "status page",
-			.name = take->name,
-			.organization = take->organization,
-			.id = take->id,
-			.schema = &status_page_schema,
-			.old = old,
-			.now = removal ? NULL : &saving->page});
-	json_decref(document);
-	store_submit(s->coordinator->store, b, STORE_OR_FAIL, saved, saving);
+	while (s->surveys) /* the store will not complete them any more */
+		survey_free(s->surveys);
+	free(s);
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * The status pages of organizations: what customers see of their services, without a log-in. This part keeps the pages and their
- * notices, and makes the files that visitors get. A file is made when somebody asks for it, and then serves all visitors for
+ * The status pages of organizations: what customers see of their services, without a log-in. The registry keeps the pages; this
+ * part makes the files that visitors get. A file is made when somebody asks for it, and then serves all visitors for
  * STATUS_FRESH_MS, so that a crowd costs no more than the copies. The pages are made of what the coordinator knows; nothing here
  * changes a decision.
  */
 #ifndef QUORATE_STATUSPAGES_H
 #define QUORATE_STATUSPAGES_H
 
-#include "coordinator/statuspages/page.h"
+#include "coordinator/registry/status_page.h"
 #include "proto/base/buf.h"
 
 /* A change of a state is on the page after this time. */
@@ -17,15 +17,11 @@
 struct coordinator;
 struct statuspages;
 
-/* Loads the pages from the store; blocks. COORDINATOR is borrowed, and has its registry, alerts and verdicts. NULL after logging why. */
+/* COORDINATOR is borrowed, and has its registry, alerts and verdicts. */
 struct statuspages *statuspages_open(struct coordinator *coordinator);
 /* To be called after the store is closed, which calls back into this part. */
 void statuspages_close(struct statuspages *s);
 
-/* ---- finding; NULL: there is none. Borrowed until the loop turns. */
-const struct status_page *statuspages_find(struct statuspages *s, const char *name);
-const struct status_page *statuspages_next(
-	struct statuspages *s, const struct status_page *after); /* in the order of names */
 /* The page with the last part of an address below /s/. */
 const struct status_page *statuspages_at(struct statuspages *s, const char *key);
 
@@ -39,9 +35,9 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
 
 /* ---- changing, as in registry.h: on -1 PROBLEMS says why, and DONE does not come */
 
-/* IN: as people write it. A page of this name gets the new settings, and keeps its notices. SCOPE: of its author. */
-MUST_CHECK int statuspages_set(struct statuspages *s, const json_t *in, const char *scope,
-	struct problems *p, registry_done_fn done, void *arg);
+/* Adds a problem if PAGE, which replaces OLD (may be NULL), claims a host of the coordinator itself. */
+void statuspages_check_host(const struct coordinator *c, const struct status_page *page,
+	const struct status_page *old, struct problems *p);
 /* Replaces the address of a private page: the old one ends at once. */
 MUST_CHECK int statuspages_move(struct statuspages *s, const struct status_page *page,
 	struct problems *p, registry_done_fn done, void *arg);
@@ -50,11 +46,6 @@ MUST_CHECK int statuspages_note(struct statuspages *s, const struct status_page 
 	const json_t *in, struct problems *p, registry_done_fn done, void *arg);
 MUST_CHECK int statuspages_remove_notice(struct statuspages *s, const struct status_page *page,
 	const struct id *notice, struct problems *p, registry_done_fn done, void *arg);
-MUST_CHECK int statuspages_remove(struct statuspages *s, const struct status_page *page,
-	struct problems *p, registry_done_fn done, void *arg);
-/* Adds a problem for each page of ORGANIZATION, which keeps it from being removed. S may be NULL. */
-void statuspages_refuse_removal(
-	struct statuspages *s, const char *organization, struct problems *p);
 
 /* ---- what visitors get */
 

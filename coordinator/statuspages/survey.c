@@ -84,7 +84,7 @@ static void finish(struct survey *g, bool known)
 {
 	struct shown *page = g->page;
 
-	for (size_t i = 0; i < page->page.components.n; i++)
+	for (size_t i = 0; i < page->page->components.n; i++)
 		keep_component(g, i);
 	g->past->known = known;
 	g->past->until_s = g->now_s;
@@ -150,7 +150,7 @@ static void read_next(struct survey *g)
 
 static void add_member(struct survey *g, const struct monitor *m)
 {
-	const struct status_page *page = &g->page->page;
+	const struct status_page *page = g->page->page;
 	const struct status_component *component = page->components.item;
 	struct page_member member = {.id = m->id};
 	int places;
@@ -188,7 +188,7 @@ static bool look_at_next(void *arg)
 void survey_start(struct shown *page)
 {
 	struct coordinator *c = page->all->coordinator;
-	const struct organization *o = registry_organization(c->registry, page->page.organization);
+	const struct organization *o = registry_organization(c->registry, page->page->organization);
 	struct survey *g = mem_alloc(sizeof(*g));
 
 	ensure(!page->survey);

@@ -118,7 +118,7 @@ static void add_planned(struct view *v, const struct planned *one)
 
 static void take_maintenances(struct registry *r, struct view *v)
 {
-	for (struct maintenance *mt = NULL; (mt = registry_next_maintenance(r, mt));) {
+	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt) {
 		struct planned one = {mt->window.from_wall_ms, mt->window.to_wall_ms, mt->announce};
 		if (mt->announce && mt->more && one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS &&
 			concerns(r, v->past, mt))
@@ -131,20 +131,20 @@ static void take_maintenances(struct registry *r, struct view *v)
 void view_take(const struct shown *page, struct view *out)
 {
 	struct coordinator *c = page->all->coordinator;
-	const struct status_component *component = page->page.components.item;
-	const struct organization *o = registry_organization(c->registry, page->page.organization);
+	const struct status_component *component = page->page->components.item;
+	const struct organization *o = registry_organization(c->registry, page->page->organization);
 	bool blind = verdicts_is_blind(c->verdicts);
 
-	*out = (struct view){.page = &page->page,
-		.title = page->page.title ? page->page.title
-			 : o && o->title  ? o->title
-					  : page->page.name,
+	*out = (struct view){.page = page->page,
+		.title = page->page->title ? page->page->title
+			 : o && o->title   ? o->title
+					   : page->page->name,
 		.zone = o && o->time_zone ? o->time_zone : "UTC",
-		.url = statuspages_url(page->all, &page->page),
+		.url = statuspages_url(page->all, page->page),
 		.japanese = o && o->language == 1,
 		.now_wall_ms = clock_wall_ms(),
 		.past = page->past,
-		.n = page->page.components.n};
+		.n = page->page->components.n};
 	for (size_t i = 0; i < out->n; i++) {
 		struct view_component *one = &out->component[i];
 		one->name = component[i].name;

@@ -344,6 +344,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	case CHANGED_RECEIVERS:
 	case CHANGED_OBJECTIVE:
 	case REMOVED_OBJECTIVE:
+	case CHANGED_STATUS_PAGE:
+	case REMOVED_STATUS_PAGE:
 	case CHANGED_SECRET: /* a new secret does not change what is checked, so the votes stay */
 		break;
 	case CHANGED_REGION:

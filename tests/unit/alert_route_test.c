@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The planner with the registry and the store: which channel gets which message, and when. */
+#include "coordinator/registry/transaction.h"
 #include "tests/unit/registry_kit.h"
 #include "tests/unit/virtual_time.h"
 
@@ -350,18 +351,19 @@ static void test_objective_follows_its_outage(void **state UNUSED)
 	commit(world,
 		"[{\"name\": \"m\", \"organization\": \"acme\", \"service\": \"shop\", \"tcp\": \"192.0.2.1:9\"}]");
 	monitor_id = registry_next_monitor(world->registry, NULL)->m.id;
-	assert_int_equal(registry_set_objective(world->registry,
-				 &(struct objective_request){.in = in}, &p, on_done, world),
+	assert_int_equal(
+		registry_put(world->registry, NULL,
+			&(struct put){.type = &objective_type, .in = in}, &p, on_done, world),
 		0);
 	json_decref(in);
 	settle(world);
 	receivers(ROUTES(ROUTE("a", "chat", THEN("phone"))));
 	const char *case_id = raise_alert(SEVERITY_CRITICAL);
-	(void)alerts_raise(
-		alerts, &(struct alert_facts){.kind = ALERT_OBJECTIVE,
-				.severity = SEVERITY_CRITICAL,
-				.organization = "acme",
-				.subject = registry_next_objective(world->registry, NULL)->id});
+	(void)alerts_raise(alerts, &(struct alert_facts){.kind = ALERT_OBJECTIVE,
+					   .severity = SEVERITY_CRITICAL,
+					   .organization = "acme",
+					   .subject = *(struct id *)objects_next(
+						   world->registry, &objective_type, NULL)});
 	act(case_id, VERB_ACKNOWLEDGE);
 	pass(0);
 	pass(60 * MINUTE);

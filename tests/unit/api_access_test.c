@@ -2,6 +2,8 @@
 /* Access ends with the key or the session, trials leave a trace, and a customer gets only its share of the server. */
 #include "tests/unit/api_kit.h"
 
+#include "coordinator/registry/transaction.h"
+
 #include "coordinator/api/http/cookie.h"
 
 #define JSON   "Content-Type: application/json\r\n"
@@ -243,8 +245,9 @@ static void test_request_in_progress_ends_with_its_key(void **state UNUSED)
 	serve_slowly();
 	assert_int_equal(send_slow(&sender, &acme, 2), 0);
 	pending++;
-	assert_int_equal(registry_remove_key(co.registry,
-				 &registry_key(co.registry, acme.secret)->id, added_cb, NULL),
+	assert_int_equal(
+		registry_remove(co.registry, &key_type, &registry_key(co.registry, acme.secret)->id,
+			&(struct problems){0}, added_cb, NULL),
 		0);
 	assert_true(client_wait(&sender, sender.closed));
 	client_close(&sender);

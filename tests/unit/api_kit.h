@@ -326,6 +326,7 @@ static inline int set_up(void **state UNUSED)
 	assert_int_equal(store_open(&co.store, co.loop, "memory:", health_cb, NULL), 0);
 	co.registry = registry_open(co.store, 100000);
 	co.links = links_open(co.loop, co.store);
+	registry_set_links(co.registry, co.links);
 	assert_non_null(co.links);
 	co.alerts = alerts_new(co.store, NULL, "http://q");
 	co.statuspages = statuspages_open(&co);

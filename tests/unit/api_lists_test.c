@@ -9,7 +9,7 @@
 /* Chores take turns, so this one runs between any two steps of a listing. */
 struct remover {
 	struct chore chore;
-	void (*forget)(const struct id *id);
+	const struct object_type *type;
 	bool done;
 };
 
@@ -22,17 +22,20 @@ static bool remove_after_first_item(void *arg)
 
 		if ((char *)other != (char *)l + offsetof(struct listing, chore) || l->n != 1)
 			continue;
-		r->forget(&l->last);
+		void *object = objects_get(co.registry, r->type, &l->last);
+
+		objects_unlink(co.registry, r->type, object);
+		object_free(r->type, object);
 		r->done = true;
 	}
 	return !r->done;
 }
 
 /* MEMBERS are those of a new object; UNIQUE is the one that tells the objects apart. */
-static void expect_whole_list(const char *path, const char *unique, const char *members,
-	void (*forget)(const struct id *id))
+static void expect_whole_list(
+	const char *path, const char *unique, const char *members, const struct object_type *type)
 {
-	struct remover remover = {.forget = forget};
+	struct remover remover = {.type = type};
 
 	expect_status(201, ask("POST", "/api/v1/organizations", "{\"name\": \"acme\"}"));
 	for (int i = 0; i < 3; i++) {
@@ -50,37 +53,21 @@ static void expect_whole_list(const char *path, const char *unique, const char *
 	assert_int_equal(count_items(path), 2);
 }
 
-static void forget_exclusion(const struct id *id)
-{
-	registry_forget_exclusion(co.registry, registry_exclusion(co.registry, id));
-}
-
-static void forget_maintenance(const struct id *id)
-{
-	registry_forget_maintenance(co.registry, registry_maintenance(co.registry, id));
-}
-
-static void forget_objective(const struct id *id)
-{
-	registry_forget_objective(co.registry, registry_objective(co.registry, id));
-}
-
 static void exclusions_are_listed_to_the_end(void **state UNUSED)
 {
 	expect_whole_list("/api/v1/exclusions", "reason",
 		"\"from\": \"2020-01-01T00:00:00Z\", \"to\": \"2020-01-01T01:00:00Z\"",
-		forget_exclusion);
+		&exclusion_type);
 }
 
 static void maintenances_are_listed_to_the_end(void **state UNUSED)
 {
-	expect_whole_list(
-		"/api/v1/maintenances", "announce", "\"for\": \"1h\"", forget_maintenance);
+	expect_whole_list("/api/v1/maintenances", "announce", "\"for\": \"1h\"", &maintenance_type);
 }
 
 static void objectives_are_listed_to_the_end(void **state UNUSED)
 {
-	expect_whole_list("/api/v1/objectives", "name", "\"target\": 99.9", forget_objective);
+	expect_whole_list("/api/v1/objectives", "name", "\"target\": 99.9", &objective_type);
 }
 
 /* ---- cursors */

@@ -7,6 +7,8 @@
 #include <cmocka.h>
 
 #include "tests/unit/coordinator_kit.h"
+
+#include "coordinator/registry/transaction.h"
 #include "tests/unit/verdicts_walks.h"
 
 #include "coordinator/registry/maintenance.h"
@@ -74,17 +76,20 @@ static void change_each_kind(struct coordinator_kit *k)
 	finish(k, registry_set_secret(r, "token", secret, &p, kit_done, k));
 
 	const struct id shop = registry_monitor_by_name(r, NULL, "shop")->m.id;
-	finish(k, registry_add_maintenance(r, maintenance, NULL, "me", &p, kit_done, k));
+	finish(k, registry_put(r, NULL, &(struct put){.type = &maintenance_type, .in = maintenance},
+			  &p, kit_done, k));
 	assert_true(verdicts_find(k->c.verdicts, &shop)->maintained);
-	finish(k, registry_remove_maintenance(
-			  r, &registry_next_maintenance(r, NULL)->id, kit_done, k));
+	finish(k, registry_remove(r, &maintenance_type, objects_next(r, &maintenance_type, NULL),
+			  &p, kit_done, k));
 	assert_false(verdicts_find(k->c.verdicts, &shop)->maintained);
 
 	finish(k, registry_remove_monitor(r, &shop, kit_done, k));
-	finish(k, registry_remove_secret(r, "token", &p, kit_done, k));
+	finish(k, registry_remove(r, &secret_type, objects_named(r, &secret_type, "token"), &p,
+			  kit_done, k));
 	finish(k, registry_add_region(r, region, &p, kit_done, k));
 	assert_false(timer_is_set(&k->c.verdicts->reseat)); /* which would walk all monitors */
-	finish(k, registry_remove_region(r, "new", &p, kit_done, k));
+	finish(k, registry_remove(
+			  r, &region_type, objects_named(r, &region_type, "new"), &p, kit_done, k));
 	assert_false(timer_is_set(&k->c.verdicts->reseat));
 	json_decref(secret);
 	json_decref(monitors);
@@ -121,7 +126,7 @@ static void test_objective_counts_its_own_monitors(void **state UNUSED)
 	json_t *in = json_pack(
 		       "{s:s, s:[s], s:f}", "name", "one", "monitors", "monitor 0", "target", 99.9),
 	       *standing;
-	const struct objective_request request = {.in = in, .fresh = true};
+	const struct put put = {.type = &objective_type, .in = in, .fresh = true};
 	struct coordinator_kit k;
 	struct problems p = {0};
 
@@ -130,9 +135,9 @@ static void test_objective_counts_its_own_monitors(void **state UNUSED)
 	finish_walks(k.c.verdicts);
 	examined = 0;
 	counts_objectives = true;
-	finish(&k, registry_set_objective(k.c.registry, &request, &p, kit_done, &k));
+	finish(&k, registry_put(k.c.registry, NULL, &put, &p, kit_done, &k));
 	while ((standing = objectives_describe(k.c.objectives,
-			registry_next_objective(k.c.registry, NULL))) == json_null())
+			objects_next(k.c.registry, &objective_type, NULL))) == json_null())
 		event_base_loop(loop_base(k.c.loop), EVLOOP_ONCE);
 	counts_objectives = false;
 	assert_int_equal(json_integer_value(json_object_get(standing, "monitors")), 1);

@@ -325,7 +325,7 @@ static void test_secrets(void **state)
 	json_decref(chat);
 	json_decref(mail);
 	json_decref(expected);
-	assert_int_equal(registry_remove_secret(w->registry, "acme/ops", &p, on_done, w), -1);
+	assert_int_equal(try_remove(w, &secret_type, "acme/ops", &p), -1);
 	assert_string_equal(p.item[0].message, "channel 'mail' of organization 'acme' uses the "
 					       "secret 'acme/ops'; change it first");
 }

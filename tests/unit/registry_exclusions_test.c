@@ -19,7 +19,8 @@ static int try_add(struct world *w, const char *text, const char *scope, struct 
 	int result;
 
 	memset(p, 0, sizeof(*p));
-	result = registry_add_exclusion(w->registry, in, scope, "anna", p, on_done, w);
+	result = registry_put(w->registry, &(struct actor){.scope = scope, .name = "anna"},
+		&(struct put){.type = &exclusion_type, .in = in}, p, on_done, w);
 	json_decref(in);
 	return result;
 }
@@ -77,7 +78,7 @@ static void one_stays_until_it_is_taken_back(void **state)
 	settle(w);
 	registry_close(w->registry);
 	w->registry = registry_open(w->store, 1000);
-	e = registry_next_exclusion(w->registry, NULL);
+	e = objects_next(w->registry, &exclusion_type, NULL);
 	assert_non_null(e);
 	assert_int_equal(e->to_wall_ms - e->from_wall_ms, 2 * HOUR_MS);
 	assert_string_equal(e->reason, "power cut");
@@ -85,10 +86,14 @@ static void one_stays_until_it_is_taken_back(void **state)
 	assert_true(coverage_has(&e->about, monitor(w, "shop")));
 	assert_false(coverage_has(&e->about, monitor(w, "own")));
 	id = e->id;
-	assert_int_equal(registry_remove_exclusion(w->registry, &id, on_done, w), 0);
-	assert_int_equal(registry_remove_exclusion(w->registry, &id, on_done, w), -1);
+	assert_int_equal(registry_remove(w->registry, &exclusion_type, &id, &(struct problems){0},
+				 on_done, w),
+		0);
+	assert_int_equal(registry_remove(w->registry, &exclusion_type, &id, &(struct problems){0},
+				 on_done, w),
+		-1);
 	settle(w);
-	assert_null(registry_next_exclusion(w->registry, NULL));
+	assert_null(objects_next(w->registry, &exclusion_type, NULL));
 }
 
 int main(void)

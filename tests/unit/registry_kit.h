@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/registry/registry.h"
+#include "coordinator/registry/transaction.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -161,6 +161,15 @@ static inline const struct monitor *monitor(struct world *w, const char *name)
 
 	assert_non_null(entry);
 	return &entry->m;
+}
+
+static inline int try_remove(
+	struct world *w, const struct object_type *type, const char *name, struct problems *p)
+{
+	const struct id *id = objects_named(w->registry, type, name);
+
+	assert_non_null(id);
+	return registry_remove(w->registry, type, id, p, on_done, w);
 }
 
 #endif

@@ -27,7 +27,8 @@ static int try_add(struct world *w, const char *text, const char *organization, 
 	int result;
 
 	memset(p, 0, sizeof(*p));
-	result = registry_add_maintenance(w->registry, in, organization, "anna", p, on_done, w);
+	result = registry_put(w->registry, &(struct actor){.scope = organization, .name = "anna"},
+		&(struct put){.type = &maintenance_type, .in = in}, p, on_done, w);
 	json_decref(in);
 	return result;
 }
@@ -41,7 +42,7 @@ static struct maintenance *add(struct world *w, const char *text, const char *or
 	if (try_add(w, text, organization, &p) == -1)
 		fail_msg("%s: %s: %s", text, p.item[0].path, p.item[0].message);
 	settle(w);
-	while ((mt = registry_next_maintenance(w->registry, mt)))
+	while ((mt = objects_next(w->registry, &maintenance_type, mt)))
 		last = mt;
 	assert_non_null(last);
 	return last;
@@ -147,7 +148,7 @@ static void test_what_is_refused(void **state)
 			!strstr(p.item[0].message, refusals[i].says))
 			fail_msg("%s: %s: %s", refusals[i].body, p.item[0].path, p.item[0].message);
 	}
-	assert_null(registry_next_maintenance(w->registry, NULL));
+	assert_null(objects_next(w->registry, &maintenance_type, NULL));
 }
 
 /* Whom each is about: s(hop), b(log), o(wn). */
@@ -242,9 +243,9 @@ static void test_it_begins_and_ends(void **state)
 	assert_ptr_equal(of(w, "shop"), mt);
 	/* One that is over is forgotten after a week, here and in the store. */
 	step(w, 3 * HOUR + 7 * DAY - 60000);
-	assert_non_null(registry_next_maintenance(w->registry, NULL));
+	assert_non_null(objects_next(w->registry, &maintenance_type, NULL));
 	step(w, 3 * HOUR + 7 * DAY + 60000);
-	assert_null(registry_next_maintenance(w->registry, NULL));
+	assert_null(objects_next(w->registry, &maintenance_type, NULL));
 }
 
 static void test_it_comes_again(void **state)
@@ -272,7 +273,7 @@ static void test_it_comes_again(void **state)
 	}
 	/* It is never over, and so never forgotten. */
 	registry_step_maintenances(w->registry, first_ms + 30 * DAY + 2 * HOUR);
-	assert_non_null(registry_next_maintenance(w->registry, NULL));
+	assert_non_null(objects_next(w->registry, &maintenance_type, NULL));
 }
 
 static void test_ended_by_hand(void **state)
@@ -287,7 +288,7 @@ static void test_ended_by_hand(void **state)
 	assert_int_equal(registry_end_maintenance(w->registry, &id, "eve", on_done, w), 0);
 	settle(w);
 	assert_null(of(w, "shop"));
-	mt = registry_maintenance(w->registry, &id);
+	mt = objects_get(w->registry, &maintenance_type, &id);
 	assert_int_not_equal(mt->ended_wall_ms, UNSET);
 	assert_false(mt->more);
 	assert_int_equal(registry_end_maintenance(w->registry, &id, "eve", on_done, w), -1);
@@ -300,7 +301,7 @@ static void test_ended_by_hand(void **state)
 	assert_true(mt->on);
 	assert_int_equal(registry_end_maintenance(w->registry, &id, "eve", on_done, w), 0);
 	settle(w);
-	mt = registry_maintenance(w->registry, &id);
+	mt = objects_get(w->registry, &maintenance_type, &id);
 	assert_false(mt->on);
 	assert_true(mt->more);
 	assert_true(mt->window.from_wall_ms > clock_wall_ms());
@@ -320,12 +321,16 @@ static void test_removed(void **state)
 	mt = add(w, "{\"monitors\": [\"shop\"], \"for\": \"2h\"}", NULL);
 	id = mt->id;
 	told = w->told;
-	assert_int_equal(registry_remove_maintenance(w->registry, &none, on_done, w), -1);
-	assert_int_equal(registry_remove_maintenance(w->registry, &id, on_done, w), 0);
+	assert_int_equal(registry_remove(w->registry, &maintenance_type, &none,
+				 &(struct problems){0}, on_done, w),
+		-1);
+	assert_int_equal(registry_remove(w->registry, &maintenance_type, &id, &(struct problems){0},
+				 on_done, w),
+		0);
 	settle(w);
 	assert_true(w->told > told);
 	assert_null(of(w, "shop"));
-	assert_null(registry_maintenance(w->registry, &id));
+	assert_null(objects_get(w->registry, &maintenance_type, &id));
 }
 
 static void test_of_several_the_last_to_end(void **state)
@@ -361,7 +366,7 @@ static void test_a_restart_finds_them(void **state)
 		     ->id;
 	registry_close(w->registry);
 	w->registry = registry_open(w->store, 1000);
-	mt = registry_maintenance(w->registry, &id);
+	mt = objects_get(w->registry, &maintenance_type, &id);
 	assert_non_null(mt);
 	assert_string_equal(mt->about.organization, "acme");
 	assert_string_equal(mt->zone, "Europe/Berlin");
@@ -385,8 +390,8 @@ static void test_there_is_a_most(void **state)
 		settle(w);
 	}
 	assert_int_equal(try_add(w, "{\"organization\": \"acme\", \"for\": \"2h\"}", NULL, &p), -1);
-	assert_string_equal(
-		p.item[0].message, "there are 1000 maintenances already, which is the most");
+	assert_string_equal(p.item[0].message,
+		"organization 'acme' would have 1001 maintenances; the limit is 1000");
 }
 
 #define WORLD(test) cmocka_unit_test_setup_teardown(test, setup, teardown)

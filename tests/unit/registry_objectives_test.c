@@ -16,11 +16,11 @@ static int try_set(
 	struct world *w, const char *text, const char *scope, bool fresh, struct problems *p)
 {
 	json_t *in = json(text);
-	const struct objective_request request = {.in = in, .scope = scope, .fresh = fresh};
+	const struct put put = {.type = &objective_type, .in = in, .fresh = fresh};
 	int result;
 
 	memset(p, 0, sizeof(*p));
-	result = registry_set_objective(w->registry, &request, p, on_done, w);
+	result = registry_put(w->registry, &(struct actor){.scope = scope}, &put, p, on_done, w);
 	json_decref(in);
 	if (result == 0)
 		settle(w);
@@ -57,7 +57,7 @@ static void mistakes_are_refused(void **state)
 			!strstr(p.item[0].message, cases[i].says))
 			fail_msg("%s: %s: %s", cases[i].body, p.item[0].path, p.item[0].message);
 	}
-	assert_null(registry_next_objective(w->registry, NULL));
+	assert_null(objects_next(w->registry, &objective_type, NULL));
 }
 
 static void one_belongs_to_an_organization_and_stays(void **state)
@@ -70,27 +70,31 @@ static void one_belongs_to_an_organization_and_stays(void **state)
 	two_monitors(w);
 	assert_int_equal(try_set(w, "{" SHOP ", \"target\": \"99.95%\"}", NULL, true, &p), 0);
 	assert_int_equal(try_set(w, "{" SHOP ", \"target\": 99}", NULL, true, &p), -1);
-	assert_non_null(strstr(p.item[0].message, "has an objective 'shop' already"));
+	assert_non_null(strstr(p.item[0].message, "'shop' is a registered objective already"));
 	assert_int_equal(
 		try_set(w, "{" SHOP ", \"target\": 99.9, \"period\": \"30d\"}", NULL, false, &p),
 		0);
 	registry_close(w->registry);
 	w->registry = registry_open(w->store, 1000);
-	o = registry_next_objective(w->registry, NULL);
+	o = objects_next(w->registry, &objective_type, NULL);
 	assert_non_null(o);
-	assert_null(registry_next_objective(w->registry, o));
+	assert_null(objects_next(w->registry, &objective_type, o));
 	assert_string_equal(o->about.organization, "acme"); /* that of its monitor */
 	assert_int_equal(objective_target(o), 99900);
 	assert_int_equal(o->period, RANGE_30_DAYS);
 	assert_true(coverage_has(&o->about, monitor(w, "shop")));
-	assert_ptr_equal(registry_objective_find(w->registry, NULL, "shop"), o);
-	assert_ptr_equal(registry_objective_find(w->registry, "acme", "acme/shop"), o);
-	assert_null(registry_objective_find(w->registry, "globex", "shop"));
+	assert_ptr_equal(objects_find(w->registry, &objective_type, NULL, "shop"), o);
+	assert_ptr_equal(objects_find(w->registry, &objective_type, "acme", "acme/shop"), o);
+	assert_null(objects_find(w->registry, &objective_type, "globex", "shop"));
 	id = o->id;
-	assert_int_equal(registry_remove_objective(w->registry, &id, on_done, w), 0);
-	assert_int_equal(registry_remove_objective(w->registry, &id, on_done, w), -1);
+	assert_int_equal(registry_remove(w->registry, &objective_type, &id, &(struct problems){0},
+				 on_done, w),
+		0);
+	assert_int_equal(registry_remove(w->registry, &objective_type, &id, &(struct problems){0},
+				 on_done, w),
+		-1);
 	settle(w);
-	assert_null(registry_next_objective(w->registry, NULL));
+	assert_null(objects_next(w->registry, &objective_type, NULL));
 }
 
 /* Otherwise nobody could see it any more, nor remove it. */

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/registry/registry.h"
+#include "coordinator/registry/transaction.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -286,27 +286,33 @@ static void test_a_used_one_is_not_removed(void **state)
 	must_set(w, "t", "12345");
 	must_set(w, "other", "12345");
 	id = must_add(w, MONITOR("shop", HEADER("default/t")))->m.id;
-	assert_int_equal(registry_remove_secret(w->registry, "t", &p, on_done, w), -1);
+	assert_int_equal(registry_remove(w->registry, &secret_type,
+				 &registry_secret(w->registry, "t")->id, &p, on_done, w),
+		-1);
 	assert_string_equal(
 		p.item[0].message, "monitor 'shop' uses the secret 't'; change it first");
 	memset(&p, 0, sizeof(p));
 	/* a monitor on its way to the store uses it already */
 	assert_int_equal(plan(w, MONITOR("late", HEADER("other")), &made, &none), 0);
 	assert_int_equal(registry_commit(w->registry, made, on_done, w), 0);
-	assert_int_equal(registry_remove_secret(w->registry, "other", &p, on_done, w), -1);
+	assert_int_equal(registry_remove(w->registry, &secret_type,
+				 &registry_secret(w->registry, "other")->id, &p, on_done, w),
+		-1);
 	assert_non_null(strstr(p.item[0].message, "'late', which is being registered just now"));
 	memset(&p, 0, sizeof(p));
 	loop_run(w->loop);
 	assert_int_equal(registry_remove_monitor(w->registry, &id, on_done, w), 0);
 	loop_run(w->loop);
-	assert_int_equal(registry_remove_secret(w->registry, "default/t", &p, on_done, w), 0);
+	assert_int_equal(registry_remove(w->registry, &secret_type,
+				 &registry_secret(w->registry, "default/t")->id, &p, on_done, w),
+		0);
 	/* and one on its way out is not used any more */
 	refuse_monitor(w, MONITOR("x", HEADER("t")), "request.headers.Authorization",
 		"is being changed just now");
 	loop_run(w->loop);
 	assert_null(registry_secret(w->registry, "t"));
-	assert_int_equal(registry_remove_secret(w->registry, "t", &p, on_done, w), -1);
-	assert_string_equal(p.item[0].message, "there is no secret 't'");
+	assert_int_equal(registry_remove(w->registry, &secret_type, &id, &p, on_done, w), -1);
+	assert_non_null(strstr(p.item[0].message, "there is no secret"));
 }
 
 /* Sealed on the disk, and there again after a restart. */

@@ -327,13 +327,13 @@ static void test_a_region_in_use_stays(void **state)
 	struct problems p = {0};
 
 	three_regions(w);
-	assert_int_equal(registry_remove_region(w->registry, "tokyo", &p, on_done, w), -1);
+	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), -1);
 	assert_non_null(strstr(p.item[0].message, "tokyo-1"));
 	memset(&p, 0, sizeof(p));
 	assert_int_equal(registry_remove_probe(w->registry, "tokyo-1", &p, on_done, w), 0);
 	settle(w);
 	assert_int_equal(w->last_change, REMOVED_PROBE);
-	assert_int_equal(registry_remove_region(w->registry, "tokyo", &p, on_done, w), 0);
+	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), 0);
 	settle(w);
 	assert_null(registry_region(w->registry, "tokyo"));
 }
@@ -639,14 +639,14 @@ static void test_changes_at_the_same_time(void **state)
 	assert_int_equal(plan(w, second, &two, &p), 0);
 	assert_int_equal(registry_commit(w->registry, one, on_done, w), 0);
 	assert_int_equal(registry_commit(w->registry, two, on_done, w), -1);
-	assert_int_equal(registry_remove_region(w->registry, "tokyo", &p, on_done, w), -1);
+	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), -1);
 	assert_non_null(strstr(p.item[0].message, "which is being registered just now"));
 	settle(w);
 	assert_int_equal(registry_remove_monitor(w->registry, &monitor(w, "a")->id, on_done, w), 0);
 	settle(w);
 
 	assert_int_equal(plan(w, first, &one, &p), 0);
-	assert_int_equal(registry_remove_region(w->registry, "tokyo", &p, on_done, w), 0);
+	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), 0);
 	assert_int_equal(registry_commit(w->registry, one, on_done, w), -1);
 	assert_int_equal(plan(w, first, &one, &p), -1);
 	memset(&p, 0, sizeof(p));
@@ -1000,7 +1000,9 @@ static void test_a_removed_key_is_not_used_again(void **state)
 	const struct api_key *key = add_key(w, "{\"name\": \"k\"}", secret);
 	struct registry *again;
 
-	assert_int_equal(registry_remove_key(w->registry, &key->id, on_done, w), 0);
+	assert_int_equal(registry_remove(w->registry, &key_type, &key->id, &(struct problems){0},
+				 on_done, w),
+		0);
 	registry_key_used(w->registry, key, INT64_C(1800000000000));
 	settle(w);
 	again = registry_open(w->store, 100);

@@ -13,7 +13,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/registry.h"
-#include "coordinator/statuspages/page.h"
+#include "coordinator/registry/status_page.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"

@@ -282,7 +282,7 @@ static void no_request_holds_the_loop(void **state)
 static int64_t count_us(struct world *w, const char *what)
 {
 	int64_t until_ms = clock_now_ms() + ANSWER_WAIT_S * 1000, began_us = cpu_us();
-	const struct objective *o = registry_next_objective(w->c.registry, NULL);
+	const struct objective *o = objects_next(w->c.registry, &objective_type, NULL);
 	struct answer a = {0};
 	bool counted = false;
 

@@ -3,12 +3,12 @@
  * A status page as people define it: which monitors of an organization stand on it, under names that customers know, and the notices
  * beside them. What the page says of a monitor is measured, and nothing here can change it.
  */
-#ifndef QUORATE_STATUSPAGES_PAGE_H
-#define QUORATE_STATUSPAGES_PAGE_H
+#ifndef QUORATE_REGISTRY_STATUS_PAGE_H
+#define QUORATE_REGISTRY_STATUS_PAGE_H
 
 #include "coordinator/registry/coverage.h"
+#include "coordinator/registry/object.h"
 
-#define STATUS_PAGES_MAX      1000
 #define STATUS_PAGES_OWN_MAX  20 /* of one organization */
 #define STATUS_COMPONENTS_MAX 30
 #define STATUS_NOTICES_MAX    100
@@ -58,8 +58,5 @@ extern const struct schema status_note_schema;
 /* Whether M stands on PAGE as a part of COMPONENT. */
 bool status_component_has(const struct status_page *page, const struct status_component *component,
 	const struct monitor *m);
-/* Whether the components of PAGE can be what it says. SCOPE: of its author, see registry_sees(). Names of monitors become ids. */
-void status_page_check(
-	struct registry *r, struct status_page *page, const char *scope, struct problems *p);
 
 #endif

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/statuspages/page.h"
+#include "coordinator/registry/status_page.h"
 
+#include "coordinator/registry/internal.h"
 #include "proto/base/mem.h"
+#include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -161,7 +164,7 @@ static void check_component(struct registry *r, const struct status_page *page, 
 		problems_add_at(p, path, own.item[k].path, "%s", own.item[k].message);
 }
 
-void status_page_check(
+static void check_components(
 	struct registry *r, struct status_page *page, const char *scope, struct problems *p)
 {
 	if (page->components.n == 0)
@@ -171,3 +174,78 @@ void status_page_check(
 	for (size_t i = 0; i < page->components.n; i++)
 		check_component(r, page, i, scope, p);
 }
+
+/* The host decides what every visitor of it gets, so only those who manage what all organizations share may set it. */
+static void check_host_is_free(const struct draft *d, struct problems *p)
+{
+	const struct status_page *page = d->object, *old = d->old;
+
+	if (!page->host || (old && text_same(old->host, page->host)))
+		return;
+	if (d->scope)
+		problems_add(p, "host", "only a key for all organizations may set it");
+	OBJECTS_FOREACH (d->registry, &status_page_type, const struct status_page, other)
+		if (text_same(other->host, page->host))
+			problems_add(
+				p, "host", "'%.200s' belongs to another status page", page->host);
+}
+
+/* A page keeps its address and its notices when its settings are replaced. */
+static void keep(struct status_page *page, const struct status_page *old)
+{
+	if (old) {
+		struct status_page *copy = object_copy(&status_page_type, old);
+		struct list written = page->notices;
+
+		page->notices = copy->notices;
+		copy->notices = written;
+		object_free(&status_page_type, copy);
+		mem_set(&page->address, old->address);
+	}
+	if (!page->address) {
+		page->address = mem_alloc(2 * STATUS_ADDRESS_BYTES + 1);
+		rand_hex(page->address, STATUS_ADDRESS_BYTES);
+	}
+}
+
+static void check(const struct draft *d, struct problems *p)
+{
+	const struct status_page *old = d->old;
+	struct status_page *page = d->object;
+
+	if (!page->organization && !old && d->scope && scope_is_wide(d->scope)) {
+		problems_add(p, "organization", "missing; this key is for several organizations");
+		return;
+	}
+	if (!page->organization)
+		mem_set(&page->organization, old        ? old->organization
+					     : d->scope ? d->scope
+							: ORGANIZATION_DEFAULT);
+	if (!registry_sees(d->scope, page->organization))
+		return; /* refused for every kind */
+	registry_check_organization(d->registry, "organization", page->organization, p);
+	check_host_is_free(d, p);
+	check_components(d->registry, page, d->scope, p);
+	keep(page, old);
+}
+
+static void applied(struct registry *r, void *page, bool removed)
+{
+	registry_tell(r, removed ? REMOVED_STATUS_PAGE : CHANGED_STATUS_PAGE, page);
+}
+
+const struct object_type status_page_type = {
+	.kind = STORE_STATUS_PAGE,
+	.noun = "status page",
+	.plural = "status pages",
+	.schema = &status_page_schema,
+	.size_bytes = sizeof(struct status_page),
+	.owner = offsetof(struct status_page, organization),
+	.name = offsetof(struct status_page, name),
+	.created = offsetof(struct status_page, created_wall_ms),
+	.sorted = true,
+	.pins_owner = true,
+	.most = STATUS_PAGES_OWN_MAX,
+	.check = check,
+	.applied = applied,
+};

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MIT
+/* Handlers for resources that are plain objects of the registry. Their routes name a struct object_view. */
+#ifndef QUORATE_API_OBJECTS_H
+#define QUORATE_API_OBJECTS_H
+
+#include "coordinator/api/handlers.h"
+#include "coordinator/registry/transaction.h"
+
+struct object_view {
+	const struct object_type *type;
+	/* Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
+	json_t *(*to_json)(struct api_request *r, const void *object, bool listed);
+};
+
+void object_list(struct api_request *r);
+void object_get(struct api_request *r);
+void object_create(struct api_request *r);
+void object_delete(struct api_request *r);
+
+/* The object that the first parameter of the path names; NULL after responding with 404. */
+void *object_of_path(struct api_request *r);
+/* Completions that respond with the stored object, with the status 201 or 200. */
+void object_created_cb(void *request, enum store_error error, const struct id *id);
+void object_changed_cb(void *request, enum store_error error, const struct id *id);
+/* Stores the object that IN describes, or responds with the problems. */
+void object_put(struct api_request *r, const struct put *put, registry_done_fn done);
+
+/* The caller of R, with the rules that need the configuration and the types of channels. Valid as long as the coordinator. */
+struct actor api_actor(const struct api_request *r);
+
+#endif

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MIT
+/* How the registry holds objects: the committed ones, and those that a transaction has staged. Internal to the registry. */
+#ifndef QUORATE_REGISTRY_COLLECTION_H
+#define QUORATE_REGISTRY_COLLECTION_H
+
+#include "coordinator/registry/transaction.h"
+
+#define OBJECT_MEMBER(object, offset) ((void *)((uintptr_t)(object) + (offset)))
+
+/* Precedes each object of object_new() in memory. */
+struct entry {
+	char *key; /* see objects_named(); the id as text for a type without names */
+	UT_hash_handle hh, hh_id;
+	struct staged staged;      /* `type` is NULL unless the entry is in a transaction */
+	struct entry *prev, *next; /* in that transaction */
+	max_align_t object[];
+};
+
+struct collection {
+	struct entry *by_key, *by_id;
+	json_t *counts; /* by owner ("": none); in a transaction, the differences */
+};
+
+struct transaction {
+	struct registry *registry;
+	struct actor actor;
+	char *scope, *name; /* of the actor */
+	json_t *author;     /* as in struct change */
+	uint64_t version, generation;
+	int depth; /* of transaction_enter() */
+	/* A removal is staged as a copy of the object. */
+	struct collection collection[STORE_KIND_COUNT];
+	struct entry *entries;
+	struct plan *plan;  /* NULL: none */
+	struct mark *marks; /* of the plan's items */
+};
+
+struct entry *entry_of(const void *object);
+/* The key that OBJECT has, or would have; the caller frees it. */
+char *entry_key(const struct object_type *type, const void *object);
+struct entry *collection_named(const struct collection *c, const char *key);
+struct entry *collection_get(const struct collection *c, const struct id *id);
+/* Takes OBJECT, whose key and id C must not have. */
+void collection_add(
+	struct collection *c, const struct object_type *type, void *object, bool sorted);
+/* The caller owns OBJECT afterwards. */
+void collection_unlink(struct collection *c, void *object);
+void collection_clear(struct collection *c, const struct object_type *type);
+int64_t collection_count(const struct collection *c, const char *owner);
+void collection_count_add(struct collection *c, const char *owner, int n);
+
+/* Takes OBJECT into the registry. One with the same id is replaced in place. Returns the registered object. */
+void *objects_insert(struct registry *r, const struct object_type *type, void *take);
+/* The caller owns OBJECT afterwards. */
+void objects_unlink(struct registry *r, const struct object_type *type, void *object);
+/* Adds OBJECT to B as it is now. */
+void object_store(const struct object_type *type, const void *object, struct store_batch *b);
+
+/* ---- transaction.c */
+
+/* The version of an object that a change in flight is about to commit; NULL: none is. */
+const struct staged *staged_in_flight(
+	const struct registry *r, const struct object_type *type, const struct id *id);
+/* Adds the staged objects and their audit entries to B. */
+void transaction_write(struct transaction *t, struct store_batch *b);
+/* After the commit: applies in memory what monitors may refer to; then, after the monitors, the rest, which frees T. */
+void transaction_apply_early(struct transaction *t);
+void transaction_apply(struct transaction *t);
+
+/* ---- staged_monitors.c: monitors as the entered transaction, if any, would leave them */
+
+/* As registry_monitor_find(). */
+const struct monitor *staged_monitor(struct registry *r, const char *scope, const char *text);
+/* Whether the transaction replaces or removes the registered monitor M. */
+bool staged_supersedes(const struct registry *r, const struct monitor *m);
+/* Calls FN for each monitor that the transaction has, and (IN_FLIGHT) for those of plans that are being committed. */
+void staged_each_monitor(struct registry *r,
+	void (*fn)(const struct monitor *m, bool in_flight, const char *name, struct problems *p),
+	const char *name, struct problems *p);
+
+#endif

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: MIT
+/*
+ * One description for each kind of object. Loading, finding, listing, committing, removal, the audit log, quotas and
+ * `quorate person forget` follow from it. Objects are changed through transaction.h.
+ *
+ * An object is a struct that begins with its `struct id`. Pointers to objects are borrowed until the loop turns.
+ */
+#ifndef QUORATE_REGISTRY_OBJECT_H
+#define QUORATE_REGISTRY_OBJECT_H
+
+#include "coordinator/registry/registry.h"
+
+/* A member that may hold the name of a person. */
+struct personal {
+	size_t offset;
+	enum {
+		PERSONAL_AUTHOR,   /* char *: set to the name of the creating key; anonymized */
+		PERSONAL_OPTIONAL, /* char *: removed */
+		PERSONAL_LIST,     /* struct strings: the item is removed */
+		PERSONAL_KEPT      /* char *: only reported */
+	} kind;
+	const char *role; /* for `quorate person show`: "owner of the key" */
+};
+
+/* An object that is about to be stored. */
+struct draft {
+	struct registry *registry;
+	const char *scope; /* of the author, see registry_sees() */
+	const json_t *in;  /* as it was written */
+	const char *name;  /* see struct put */
+	void *object;
+	const void *old; /* the version that it replaces; NULL: there is none */
+};
+
+/* Offsets are those of members of the object; 0: it has no such member. All functions are optional. */
+struct object_type {
+	enum store_kind kind;
+	const char *noun, *plural; /* "status page", "status pages" */
+	const struct schema *schema;
+	size_t size_bytes;
+
+	size_t owner;   /* char *: its organization; NULL: it belongs to the operator */
+	size_t name;    /* char *: unique; without one, only the id identifies an object */
+	size_t title;   /* char *: what messages and the audit log call it; default: the name */
+	size_t created; /* int64_t: set when it is created, and kept when it is replaced */
+	bool name_per_owner; /* the name is unique within an organization only */
+	bool sorted;         /* listed by name; otherwise in the order of creation */
+	bool shared;         /* one without an owner is visible to all organizations */
+	bool pins_owner;     /* its organization cannot be removed while it exists */
+	struct personal personal[3];
+
+	int64_t most;      /* of one organization */
+	const char *quota; /* the member of `quotas` that can lower `most` */
+
+	/* Decodes DRAFT->in, if the schema alone cannot; then `owner` and `name` must be set. */
+	void (*decode)(const struct draft *draft, struct problems *p);
+	/* Applies the rules that the schema cannot express, and completes the object. */
+	void (*check)(const struct draft *draft, struct problems *p);
+	/* Adds a problem for each reference that prevents the removal of OBJECT. */
+	void (*refuse_removal)(struct registry *r, const void *object, struct problems *p);
+	/* Removes in B what depends on OLD and has no place in NOW (NULL: the object is removed). */
+	void (*cascade)(
+		struct registry *r, const void *old, const void *now, struct store_batch *b);
+	/* Logs a committed change and notifies the listeners. A removed object cannot be found any more. */
+	void (*applied)(struct registry *r, void *object, bool removed);
+	/* Sets the members that are not stored; it may be called repeatedly. `clear` frees them. */
+	void (*derive)(void *object);
+	void (*clear)(void *object);
+	/* Replaces the comparison of `owner` with a scope that is not NULL. */
+	bool (*owned_by)(const void *object, const char *scope);
+
+	/* Monitors and probes keep their own tables, and are changed through registry.h. `load` takes the content of a decoded one. */
+	void *(*next)(struct registry *r, const void *after);
+	void (*load)(struct registry *r, void *take);
+};
+
+extern const struct object_type organization_type, region_type, probe_type, key_type, secret_type,
+	monitor_type, maintenance_type, exclusion_type, receivers_type, objective_type,
+	status_page_type;
+/* All types, then NULL. An object refers only to types that precede its own. */
+extern const struct object_type *const object_types[];
+
+/* ---- one object */
+
+const char *object_owner(const struct object_type *type, const void *object);
+const char *object_name(const struct object_type *type, const void *object);  /* or NULL */
+const char *object_title(const struct object_type *type, const void *object); /* or NULL */
+/* Whether a caller with SCOPE may change OBJECT, and whether it may see it. */
+bool object_is_owned(const struct object_type *type, const void *object, const char *scope);
+bool object_is_visible(const struct object_type *type, const void *object, const char *scope);
+
+/* An object outside of the registry: zeroed, or decoded from a stored document (NULL after adding problems), or a copy. */
+void *object_new(const struct object_type *type);
+void *object_read(const struct object_type *type, const json_t *document, struct problems *p);
+void *object_copy(const struct object_type *type, const void *object);
+void object_free(const struct object_type *type, void *object);
+
+/* ---- all objects of a type; the functions that find return NULL if there is none */
+
+void *objects_get(const struct registry *r, const struct object_type *type, const struct id *id);
+/* KEY is the name, or ORGANIZATION/NAME for a type with `name_per_owner`. */
+void *objects_named(const struct registry *r, const struct object_type *type, const char *key);
+/* What people type, among the objects that SCOPE sees: a name, ORGANIZATION/NAME or an id. An ambiguous name finds nothing. */
+void *objects_find(
+	struct registry *r, const struct object_type *type, const char *scope, const char *text);
+void *objects_next(struct registry *r, const struct object_type *type, const void *after);
+#define OBJECTS_FOREACH(r, type, declaration, object)                                              \
+	for (declaration *object = NULL; (object = objects_next(r, type, object));)
+
+#endif
