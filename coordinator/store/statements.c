@@ -127,7 +127,8 @@ static const struct {
 		 "WHERE monitor = $1 AND to_wall_s IS NULL AND state <> $3"},
 		{ID(span.monitor), INT(span.from_wall_s), INT(span.state)}},
 	[OP_SPAN_ADD] = {
-		{"INSERT INTO span SELECT $1::uuid, "
+		{"INSERT INTO span(monitor, number, from_wall_s, to_wall_s, state, alert_case) "
+		 "SELECT $1::uuid, "
 		 "1 + coalesce((SELECT max(number) FROM span WHERE monitor = $1), 0), "
 		 "$2::bigint, NULL, $3::smallint, $4::text "
 		 "WHERE NOT EXISTS (SELECT 1 FROM span WHERE monitor = $1 AND to_wall_s IS NULL)"},

@@ -9,7 +9,7 @@ import subprocess
 
 from lab import ROOT, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
-from peers import Receiver, Site
+from peers import Receiver, Site, run
 from released import NOW, Programs, Released, certificate, each_version, joined, tour
 from stored import load_state, open_state, save_state, state_sample, write_state
 
@@ -118,3 +118,19 @@ def test_released_state(lab: Lab) -> None:
 def test_released_sample(lab: Lab) -> None:
     """The same of what lies in tests/released-interface, for which no old program is needed."""
     each_version(lab, lambda lab, version: open_state(load_state(lab, state_sample(version)), NOW))
+
+
+@needs("released")
+def test_released_backup(lab: Lab) -> None:
+    """A backup that a released version made of this sample is restored into an empty folder, and opened whole."""
+    def test(lab: Lab, version: str) -> None:
+        state, backup = load_state(lab, state_sample(version)), lab.file("backup")
+        run(os.path.join(Released(version).folder, "quorate-coordinator"), "backup", "-c", state.coordinator.path, backup)
+        os.rename(state.coordinator.dir, lab.file("lost"))
+        os.mkdir(state.coordinator.dir, 0o700)
+        run(os.path.join(NOW.folder, "quorate-coordinator"), "restore", "-c", state.coordinator.path, backup)
+        if version == "0.1.0":  # its backups have no admin.key, so the next start would add a key to the list
+            os.replace(lab.file("lost/admin.key"), os.path.join(state.coordinator.dir, "admin.key"))
+        open_state(state, NOW)
+
+    each_version(lab, test)

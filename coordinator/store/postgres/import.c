@@ -26,27 +26,28 @@ struct table {
 	const char *from, *to, *types;
 };
 
+/* Both databases have the same names for these columns, but not the same order. */
+#define STATE_TABLE(what, name, columns, types)                                                    \
+	{                                                                                          \
+		what, QUEUE_STATE, "SELECT " columns " FROM " name, name "(" columns ")", types    \
+	}
+
 static const struct table tables[] = {
-	{"monitors, probes, keys and other objects", QUEUE_STATE,
-		"SELECT kind, id, name, document FROM object", "object(kind, id, name, document)",
-		"2bts"},
-	{"alerts", QUEUE_STATE,
-		"SELECT id, case_id, open, opened_wall_ms, kind, monitor_id, "
-		"organization, document FROM alert",
-		"alert", "bt18tttt"},
-	{"events", QUEUE_STATE,
-		"SELECT sequence, type, alert, wall_ms, document, organization FROM event", "event",
-		"8tb8tt"},
-	{"messages", QUEUE_STATE,
-		"SELECT key, sequence, channel, body, created_wall_ms, state, attempts, "
-		"waits_since_wall_ms, last_error, bundle FROM message",
-		"message", "t8tt8288tb"},
-	{"changes in the audit log", QUEUE_STATE,
-		"SELECT number, wall_ms, organization, object, document FROM audit", "audit",
-		"88tbt"},
-	{"spans of the ledger", QUEUE_STATE,
-		"SELECT monitor, number, from_wall_s, to_wall_s, state, alert_case FROM span",
-		"span", "b8882t"},
+	STATE_TABLE("monitors, probes, keys and other objects", "object",
+		"kind, id, name, document", "2bts"),
+	STATE_TABLE("alerts", "alert",
+		"id, case_id, open, opened_wall_ms, kind, monitor_id, organization, document",
+		"bt18tttt"),
+	STATE_TABLE("events", "event", "sequence, type, alert, wall_ms, document, organization",
+		"8tb8tt"),
+	STATE_TABLE("messages", "message",
+		"key, sequence, channel, body, created_wall_ms, state, attempts, "
+		"waits_since_wall_ms, last_error, bundle",
+		"t8tt8288tb"),
+	STATE_TABLE("changes in the audit log", "audit",
+		"number, wall_ms, organization, object, document", "88tbt"),
+	STATE_TABLE("spans of the ledger", "span",
+		"monitor, number, from_wall_s, to_wall_s, state, alert_case", "b8882t"),
 	{NULL, QUEUE_RESULTS,
 		"SELECT id, substr(key, 1, 16), substr(key, 17, 16), coalesce((SELECT region FROM "
 		"place WHERE probe = substr(key, 1, 16)), '') FROM ident WHERE length(key) = 32",

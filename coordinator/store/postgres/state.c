@@ -70,7 +70,8 @@ static const void *column_bytes(const void *row, int column, size_t *size_bytes)
 static const struct sql_dialect dialect = {
 	.write[OP_EVENT][0] =
 		"WITH next AS (UPDATE counter SET n = n + 1 WHERE name = 'event' RETURNING n) "
-		"INSERT INTO event SELECT n, $1::text, $2::uuid, $3::bigint, $4::text, $5::text "
+		"INSERT INTO event(sequence, type, alert, wall_ms, document, organization) "
+		"SELECT n, $1::text, $2::uuid, $3::bigint, $4::text, $5::text "
 		"FROM next RETURNING sequence",
 	/* The members stay in their order, and are written without blanks, as everywhere. */
 	.write[OP_EXPIRE][1] =

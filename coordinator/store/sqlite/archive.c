@@ -207,8 +207,10 @@ int archive_read_results(const char *folder, struct archive_results *out, char w
 
 int archive_renumber(const char *folder, int64_t now_wall_ms, char why[WHY_SIZE])
 {
+	/* The backup may have any schema. These columns are in the first one, and later ones have defaults. */
 	static const char *const insert =
-		"INSERT INTO event SELECT coalesce(max(sequence), 0) + ?1, 'coordinator.restored', "
+		"INSERT INTO event(sequence, type, alert, wall_ms, document) "
+		"SELECT coalesce(max(sequence), 0) + ?1, 'coordinator.restored', "
 		"zeroblob(16), ?2, json_object('type', 'coordinator.restored', 'timestamp', ?3, "
 		"'data', json_object()) FROM event";
 	char *path = mem_printf("%s/%s", folder, sqlite_state_schema.file), now[TIME_TEXT_SIZE];
