@@ -136,6 +136,16 @@ static void load(void *arg, const struct id *id, const json_t *data)
 	timer_set(&all->review, REVIEW_MS);
 }
 
+/* The loop runs while earlier parts open, so the store may have reported a problem before anything could announce it. */
+static void announce_store_problems(const struct coordinator *c)
+{
+	for (int part = 0; part < STORE_PART_COUNT; part++)
+		if (c->store_problem[part])
+			alerts_announce(c->alerts, "coordinator.degraded",
+				json_pack("{s:s, s:s}", "store", store_part_names[part], "detail",
+					c->store_problem[part]));
+}
+
 struct incidents *incidents_open(struct coordinator *c)
 {
 	struct incidents *all = mem_alloc(sizeof(*all));
@@ -143,8 +153,10 @@ struct incidents *incidents_open(struct coordinator *c)
 	all->c = c;
 	timer_init(&all->review, c->loop, review, all);
 	all->listener = alerts_listen(c->alerts, on_event, all);
-	if (store_each(c->store, STORE_INCIDENT, load, all) == 0)
+	if (store_each(c->store, STORE_INCIDENT, load, all) == 0) {
+		announce_store_problems(c);
 		return all;
+	}
 	log_error("incidents.unreadable msg=\"the coordinator's open problems cannot be read\"");
 	incidents_close(all);
 	return NULL;
