@@ -59,6 +59,8 @@ static const struct openapi_member key_more[] = {
 static const struct openapi_member secret_more[] = {
 	{"monitors", "integer", "How many use it."},
 	{"used_by?", "[text]", "Their names, the first 100; of one secret only."},
+	{"kind?", "text",
+		"Of a dry run only: create, update, or unchanged if the secret has this value already."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is under way."},

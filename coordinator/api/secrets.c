@@ -9,6 +9,7 @@
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
+#include <openssl/crypto.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -137,12 +138,47 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 		reply_store_error(r);
 }
 
+static bool have_same_value(const struct secret *a, const struct secret *b)
+{
+	size_t n = strlen(a->value);
+
+	return strlen(b->value) == n && CRYPTO_memcmp(a->value, b->value, n) == 0;
+}
+
+/* Values cannot be read, so a client needs this to find out whether it has anything to change. */
+static void reply_dry_run(struct api_request *r, const struct put *put)
+{
+	struct registry *registry = r->coordinator->registry;
+	const struct actor actor = api_actor(r);
+	struct transaction *t = transaction_new(registry, &actor);
+	struct problems problems = {0};
+	const struct staged *staged = transaction_put(t, put, &problems);
+
+	if (transaction_check(t, &problems) == 0) {
+		bool same = staged->old && have_same_value(staged->old, staged->now);
+		const char *kind = !staged->old ? "create" : same ? "unchanged" : "update";
+		json_t *out = secret_json_whole(registry, same ? staged->old : staged->now);
+
+		json_object_set_new(out, "kind", json_string(kind));
+		api_reply_json(r, 200, out);
+	} else {
+		reply_invalid(r, &problems);
+	}
+	transaction_free(t);
+}
+
 static void handle_secret_put(struct api_request *r)
 {
-	if (may_change(r) && name_secret(r))
-		object_put(r,
-			&(struct put){.type = &secret_type, .in = r->body, .name = r->context},
-			set_cb);
+	bool dry_run;
+
+	if (!query_bool(r, "dry_run", &dry_run) || !may_change(r) || !name_secret(r))
+		return;
+	const struct put put = {
+		.type = &secret_type, .in = r->body, .name = r->context, .force = true};
+	if (dry_run)
+		reply_dry_run(r, &put);
+	else
+		object_put(r, &put, set_cb);
 }
 
 static void handle_secret_delete(struct api_request *r)
@@ -172,7 +208,7 @@ static const struct route routes[] = {
 		.summary = "One secret, by name (a slash in it as %2F), without its value; and "
 			   "who uses it."},
 	{"PUT", API_V1 "/secrets/{secret}", "setSecret", ROLE_EDITOR, handle_secret_put,
-		.by_organization = true, .takes = "secret_value",
+		.by_organization = true, .query = "dry_run", .takes = "secret_value",
 		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret", .statuses = "201 422 503",
 		.summary = "Gives a secret a value, and makes it when there is none (201); the "
 			   "voters of the monitors that use it are told at once."},

@@ -36,6 +36,27 @@ def status_with(c, key):
     return Api(c.port, key.strip()).call("GET", "/api/v1/monitors").status
 
 
+@needs(seconds=15)
+def test_ansible_secret(lab: Lab) -> None:
+    """The module secret: only another value is a change, check mode stores nothing, and no result has the value."""
+    c, socket, door, _ = start(lab)
+    first, second = ({"name": "acme/token", "value": value, **socket} for value in (TOKEN, NEW_TOKEN))
+    gone = {"name": "acme/token", "state": "absent", **socket}
+    results = local(lab, [
+        {SECRET: first, "check_mode": True}, (SECRET, first), (SECRET, {"name": "acme/token", "value": TOKEN + "\n", **door}),
+        {SECRET: second, "check_mode": True}, {SECRET: gone, "check_mode": True}, (SECRET, first), (SECRET, second),
+        {SECRET: {**first, "name": "no name"}, "check_mode": True}, (SECRET, {**first, "value": ""}),
+    ], "--diff", "-vvv")
+    equal([r.get("kind") for r in results[:7]], ["create", "create", "unchanged", "update", "remove", "unchanged", "update"], "kinds")
+    equal(outcome(results), ["changed", "changed", "ok", "changed", "changed", "ok", "changed", "failed", "failed"], "outcomes")
+    equal(results[6]["diff"], {"prepared": "~ update secret acme/token"}, "the diff")
+    says(results[7], "'no name'", "accepted")
+    says(results[8], "is empty")
+    hides_secrets(lab, results)
+    equal([(s["name"], s["revision"]) for s in c.api.items("/api/v1/secrets")], [("acme/token", 2)], "two values were stored")
+    equal((outcome(local(lab, [(SECRET, gone)] * 2)), names(c, "secrets")), (["changed", "ok"], []), "removal")
+
+
 @needs(seconds=25)
 def test_ansible_api_key(lab: Lab) -> None:
     """The module api_key: a key is saved or returned once, replaced only on request, and removed; a failure leaves no key behind."""

@@ -659,6 +659,33 @@ static void test_secrets(void **state UNUSED)
 	expect_status(404, ask("DELETE", "/api/v1/secrets/plain", NULL));
 }
 
+static void expect_dry_run(const char *body, const char *kind)
+{
+	json_t *s;
+
+	expect_status(200, ask("PUT", "/api/v1/secrets/token?dry_run=true", body));
+	assert_null(strstr(client_body(&c), "sesame"));
+	s = answer();
+	assert_string_equal(text_of(s, "kind"), kind);
+	json_decref(s);
+}
+
+static void test_secret_dry_run(void **state UNUSED)
+{
+	const char *value = "{\"value\":\"open sesame\"}";
+
+	expect_dry_run(value, "create");
+	expect_status(404, ask("GET", "/api/v1/secrets/token", NULL));
+	expect_status(201, ask("PUT", "/api/v1/secrets/token", value));
+	expect_dry_run("{\"value\":\"shut sesame\"}", "update");
+	expect_dry_run("{\"value\":\"open\"}", "update");
+	expect_dry_run("{\"value\":\"open sesame!\"}", "update");
+	expect_dry_run(value, "unchanged");
+	expect_status(422, ask("PUT", "/api/v1/secrets/token?dry_run=true", "{\"value\":\"s\"}"));
+	expect_status(
+		403, ask_as(ROLE_VIEWER, "PUT", "/api/v1/secrets/token?dry_run=true", "", value));
+}
+
 #define NAMED(secret)                                                                              \
 	"{\"name\":\"named\",\"organization\":\"acme\",\"http\":\"https://a.example/\","           \
 	"\"request\":{\"headers\":{"                                                               \
@@ -1481,6 +1508,7 @@ int main(void)
 		TEST(test_keys),
 		TEST(test_the_last_two_admin_keys),
 		TEST(test_secrets),
+		TEST(test_secret_dry_run),
 		TEST(test_a_secret_that_is_used),
 		TEST(test_the_doors_keys),
 		TEST(test_warnings_about_literals),
