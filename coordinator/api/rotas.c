@@ -18,7 +18,7 @@
 #include <string.h>
 
 #define SHOWN_MS         (28 * DAY_MS)
-#define KEPT_MS          (31 * DAY_MS) /* exceptions that ended longer ago are forgotten */
+#define KEPT_MS          (31 * DAY_MS) /* take-overs that ended longer ago are forgotten */
 #define TAKE_OVER_MAX_MS (366 * DAY_MS)
 
 /* ---- somebody takes over */
@@ -163,13 +163,15 @@ static void taken_over_cb(void *arg, enum store_error error, const struct id *id
 		api_reply_json(r, 200, rota_json(&f));
 }
 
-/* LIST without the exceptions that ended long ago. */
+/* LIST without the take-overs that ended long ago. Other exceptions are part of the rota's definition, which a file may hold. */
 static void forget_old(json_t *list)
 {
 	int64_t before_wall_ms = clock_wall_ms() - KEPT_MS, to_wall_ms;
 	for (size_t i = json_array_size(list); i-- > 0;) {
-		const char *to = json_string_value(json_object_get(json_array_get(list, i), "to"));
-		if (to && time_parse(to, &to_wall_ms) == 0 && to_wall_ms < before_wall_ms)
+		const json_t *one = json_array_get(list, i);
+		const char *to = json_string_value(json_object_get(one, "to"));
+		if (json_object_get(one, "id") && to && time_parse(to, &to_wall_ms) == 0 &&
+			to_wall_ms < before_wall_ms)
 			json_array_remove(list, i);
 	}
 }
