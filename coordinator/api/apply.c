@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * Registers many monitors in one request, all or none: {"monitors": [...], "dry_run": bool}. The
- * answer says for each monitor what has happened (or would happen), and for an update what
- * changes. Secrets are compared, but shown as "[redacted]".
+ * Applies files: monitors and the other objects in one request and one transaction. The response says for each object what has
+ * happened (or would happen), and for an update what changes. Secrets are compared, but shown as "[redacted]".
  *
- * This is the largest piece of work that a client can ask for. So it is a chore: one monitor at a time,
+ * This is the largest piece of work that a client can ask for. So it is a chore: one object at a time,
  * while the loop goes on.
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/objects.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/apply.h"
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/mem.h"
@@ -42,22 +43,32 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 /* ---- the request, step by step */
 
 #define REPLANS_MAX            5 /* because others keep changing monitors */
+#define RESTARTS_MAX           20 /* of a transaction, which any change of the registry invalidates */
 #define APPLY_ANSWER_MAX_BYTES (64 << 20)
-#define END_BYTES              16 /* of the answer */
 
-/* What the API is doing for one request. Each pass takes one monitor after the other. */
+/* Objects that monitors refer to are staged before them, and those that refer to monitors afterwards. */
+enum phase { PHASE_EARLY, PHASE_MONITORS, PHASE_LATE, PHASE_SHOW };
+
+/* What the API is doing for one request. Each pass takes one object after the other. */
 struct apply {
 	struct api_request *r;
 	struct chore chore;
-	const json_t *monitors; /* of the request's body */
-	char *scope;            /* of the sender's key, see registry_sees() */
+	const json_t *monitors; /* of the request's body; NULL: it has none, and none are pruned */
+	size_t n_objects;       /* in its other lists */
+	bool has_lists;         /* it has other lists, which may be empty */
+	enum role rights;       /* of the sender's key */
+	enum phase phase;
+	/* Both are NULL without other lists: a plan alone is not invalidated by changes of other objects. */
+	struct transaction *transaction;
+	struct applying *objects;
+	char *scope; /* of the sender's key, see registry_sees() */
 	struct plan_source source;
 	bool dry_run, changes;
 	int replans;
 	json_t *inputs; /* the monitors as the registry takes them */
 	struct problems problems;
 	struct planning *planning;
-	struct plan *plan;
+	struct plan *plan; /* the transaction owns it, if there is one */
 	size_t shown, cleared;
 	bool settled; /* the plan is what is done: from here on the inputs are not needed any more */
 	bool storing; /* the change is on its way to the disk */
@@ -78,8 +89,11 @@ static bool is_source(const json_t *value)
 static void read_option(
 	const char *name, const json_t *value, struct plan_source *source, struct problems *p)
 {
-	if (strcmp(name, "dry_run") == 0 || strcmp(name, "prune") == 0 ||
-		strcmp(name, "own_only") == 0) {
+	if (apply_has_list(name)) {
+		if (!json_is_array(value))
+			problems_add(p, name, "accepted: a list");
+	} else if (strcmp(name, "dry_run") == 0 || strcmp(name, "prune") == 0 ||
+		   strcmp(name, "own_only") == 0) {
 		if (!json_is_boolean(value))
 			problems_add(p, name, "accepted: true or false");
 		else if (*name == 'p')
@@ -94,12 +108,28 @@ static void read_option(
 	} else if (strcmp(name, "prune_max") == 0) {
 		source->prune_max = json_integer_value(value);
 		if (!json_is_integer(value) || source->prune_max < 0)
-			problems_add(p, name, "accepted: a number of monitors");
+			problems_add(p, name, "accepted: a number of objects");
 	} else {
 		problems_add(p, name,
 			"unknown option; accepted: monitors, dry_run, source, prune, prune_max, "
-			"own_only");
+			"own_only, and the other lists of a file");
 	}
+}
+
+/* Whether BODY has lists other than monitors. *N gets the number of their items. */
+static bool count_objects(const json_t *body, size_t *n)
+{
+	bool has_lists = false;
+	const char *name;
+	json_t *value;
+
+	*n = 0;
+	json_object_foreach ((json_t *)(uintptr_t)body, name, value)
+		if (apply_has_list(name)) {
+			has_lists = true;
+			*n += json_array_size(value);
+		}
+	return has_lists;
 }
 
 /* Checks the members of the body itself; the registry checks the monitors. */
@@ -108,35 +138,49 @@ static bool read_body(struct api_request *r, const json_t **monitors, struct pla
 	struct problems problems = {0};
 	const char *name;
 	json_t *value;
+	size_t n;
 
 	*monitors = json_object_get(r->body, "monitors");
 	if (!json_is_object(r->body))
 		problems_add(&problems, "",
 			"accepted: an object {\"monitors\": [...], \"dry_run\": true or false}");
-	else if (!json_is_array(*monitors))
+	else if (*monitors ? !json_is_array(*monitors) : !count_objects(r->body, &n))
 		problems_add(&problems, "monitors", "%s; accepted: a list of monitors",
 			*monitors ? "not a list" : "missing");
 	json_object_foreach ((json_t *)(uintptr_t)r->body, name, value)
 		if (strcmp(name, "monitors") != 0)
 			read_option(name, value, source, &problems);
 	if ((source->prune || source->own_only) && !source->name)
-		problems_add(&problems, "source", "missing: which source the monitors are %s",
-			source->prune ? "pruned by" : "of");
+		problems_add(&problems, "source", "missing: %s needs the name of a source",
+			source->prune ? "prune" : "own_only");
 	if (problems.total == 0)
 		return true;
 	reply_invalid(r, &problems);
 	return false;
 }
 
-static void apply_free(void *arg)
+static void drop_plans(struct apply *a)
+{
+	if (a->planning)
+		registry_planning_free(a->planning);
+	if (a->objects)
+		apply_free(a->objects);
+	if (a->transaction)
+		transaction_free(a->transaction);
+	else if (a->plan)
+		registry_plan_free(a->plan);
+	a->planning = NULL;
+	a->objects = NULL;
+	a->transaction = NULL;
+	a->plan = NULL;
+}
+
+static void request_free(void *arg)
 {
 	struct apply *a = arg;
 
 	chore_stop(&a->chore);
-	if (a->planning)
-		registry_planning_free(a->planning);
-	if (a->plan)
-		registry_plan_free(a->plan);
+	drop_plans(a);
 	DL_DELETE(a->r->coordinator->applying, a);
 	json_decref(a->inputs);
 	buf_clear(&a->answer);
@@ -175,6 +219,13 @@ static void read_one(struct apply *a)
 						 stored_for(a, in), path, &a->problems));
 }
 
+static void refuse_size(struct apply *a)
+{
+	problems_add(&a->problems, "monitors",
+		"the answer would be larger than %d MiB; apply them in several parts",
+		APPLY_ANSWER_MAX_BYTES >> 20);
+}
+
 static void show_one(struct apply *a)
 {
 	const struct plan_item *item = &a->plan->item[a->shown];
@@ -184,14 +235,23 @@ static void show_one(struct apply *a)
 
 	ensure(text);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
-	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "{\"items\":[", text) == -1 ||
-		a->answer.size_bytes + END_BYTES > APPLY_ANSWER_MAX_BYTES)
-		problems_add(&a->problems, "monitors",
-			"the answer would be larger than %d MiB; apply them in several parts",
-			APPLY_ANSWER_MAX_BYTES >> 20);
+	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "", text) == -1)
+		refuse_size(a);
 	a->shown++;
 	free(text);
 	json_decref(shown);
+}
+
+static void end_answer(struct apply *a)
+{
+	char *objects =
+		a->objects ? json_dumps(apply_results(a->objects), JSON_COMPACT) : mem_strdup("[]");
+
+	ensure(objects);
+	a->changes = a->changes || (a->objects && apply_changes_anything(a->objects));
+	if (buf_printf(&a->answer, "],\"objects\":%s}\n", objects) == -1)
+		refuse_size(a);
+	free(objects);
 }
 
 /* Whether the plan is not needed any more when all of it was shown. */
@@ -210,21 +270,13 @@ static void clear_one(struct apply *a)
 	a->cleared++;
 }
 
-static void answer_items(struct api_request *r)
-{
-	struct apply *a = r->context;
-
-	ensure(buf_printf(&a->answer, "%s", a->shown > 0 ? "]}\n" : "{\"items\":[]}\n") == 0);
-	api_reply_parts(r, 200, "application/json", &a->answer, 1);
-}
-
 /* The answer waits for the disk, and until the inputs are cleared. */
 static void answer_when_done(struct apply *a)
 {
 	if (a->storing || a->cleared < a->shown)
 		return;
 	if (a->error == STORE_OK)
-		answer_items(a->r);
+		api_reply_parts(a->r, 200, "application/json", &a->answer, 1);
 	else
 		reply_store_error(a->r);
 }
@@ -239,45 +291,65 @@ static void applied_cb(void *arg, enum store_error error, const struct id *id UN
 	answer_when_done(a);
 }
 
-/* Returns false after answering that this is not possible now. */
-static bool commit(struct apply *a)
+static void set_author(struct apply *a)
 {
-	struct registry *registry = a->r->coordinator->registry;
-	struct plan *plan = a->plan;
-	int committed;
+	registry_set_author(a->r->coordinator->registry,
+		&(struct author){a->r->by, a->r->client_text, a->r->scope});
+}
 
-	a->plan = NULL;
-	a->storing = true;
-	registry_set_author(registry, &(struct author){a->r->by, a->r->client_text, a->r->scope});
-	committed = registry_commit(registry, plan, applied_cb, a->r);
-	registry_set_author(registry, NULL);
-	if (committed == 0)
-		return true;
+static void reply_conflict(struct apply *a)
+{
 	api_problem(a->r, 409, "conflict",
 		"somebody else is changing one of these monitors right now; nothing was "
 		"stored: try again",
 		NULL);
-	return false;
 }
 
-/* The plan is complete, and so is the answer. */
-static bool settle(struct apply *a)
+/* Returns false after answering that this is not possible now. */
+static bool commit(struct apply *a)
 {
-	a->settled = true;
-	return is_only_shown(a) || commit(a);
-}
+	struct registry *registry = a->r->coordinator->registry;
+	struct transaction *transaction = a->transaction;
+	struct plan *plan = a->plan;
+	int committed;
 
-/* Somebody has changed a monitor since the plan was made: its rules have to be looked at again. */
-static void plan_again(struct apply *a)
-{
-	a->replans++;
-	registry_plan_free(a->plan);
 	a->plan = NULL;
+	a->transaction = NULL;
+	a->storing = true;
+	set_author(a);
+	committed = transaction ? transaction_commit(transaction, applied_cb, a->r)
+				: registry_commit(registry, plan, applied_cb, a->r);
+	registry_set_author(registry, NULL);
+	if (committed == -1)
+		reply_conflict(a);
+	return committed == 0;
+}
+
+/* Begins, or begins again because the registry has changed: the rules have to be checked against its new state. */
+static void begin(struct apply *a)
+{
+	struct registry *registry = a->r->coordinator->registry;
+	struct actor actor = api_actor(a->r);
+
+	actor.from_file = true;
+	drop_plans(a);
 	json_array_clear(a->inputs);
 	buf_clear(&a->answer);
 	buf_init(&a->answer, APPLY_ANSWER_MAX_BYTES);
+	ensure(buf_printf(&a->answer, "{\"items\":[") == 0);
+	a->problems = (struct problems){0};
+	a->phase = PHASE_EARLY;
 	a->shown = 0;
 	a->changes = false;
+	if (!a->has_lists)
+		return;
+	set_author(a);
+	a->transaction = transaction_new(registry, &actor);
+	registry_set_author(registry, NULL);
+	a->objects = apply_new(registry, &(struct apply_request){.lists = a->r->body,
+						 .source = &a->source,
+						 .rights = a->rights,
+						 .transaction = a->transaction});
 }
 
 static bool clear_step(struct apply *a)
@@ -290,44 +362,113 @@ static bool clear_step(struct apply *a)
 	return false;
 }
 
-/* Returns false when the request is answered, or waits for the disk. */
-static bool apply_step(void *arg)
+/* Reads or plans one monitor. Returns false when there is a plan, or problems. */
+static bool plan_step(struct apply *a)
 {
-	struct apply *a = arg;
-	struct registry *registry = a->r->coordinator->registry;
-
-	api_still_working(a->r);
-	if (a->settled)
-		return clear_step(a);
-	if (registry_is_changing(registry))
-		return true;
 	if (json_array_size(a->inputs) < json_array_size(a->monitors)) {
 		read_one(a);
 		return true;
 	}
-	if (!a->plan && !a->planning && a->problems.total == 0) {
-		a->planning = registry_plan_begin(registry, a->inputs, NULL, "monitors");
-		registry_plan_from(a->planning, &a->source);
+	if (!a->planning && a->problems.total == 0) {
+		a->planning = registry_plan_begin(
+			a->r->coordinator->registry, a->inputs, NULL, "monitors");
+		if (a->monitors)
+			registry_plan_from(a->planning, &a->source);
 	}
 	if (a->planning && registry_plan_step(a->planning, &a->problems))
 		return true;
+	if (a->problems.total)
+		return false;
+	a->plan = registry_plan_end(a->planning);
+	a->planning = NULL;
+	if (a->transaction)
+		transaction_join(a->transaction, a->plan);
+	return false;
+}
+
+static bool show_step(struct apply *a)
+{
+	if (a->problems.total || a->shown == a->plan->n)
+		return false;
+	show_one(a);
+	return true;
+}
+
+/* Monitors see the organizations and regions of the same request. */
+static bool in_transaction(struct apply *a, bool (*step)(struct apply *a))
+{
+	bool more;
+
+	if (!a->transaction)
+		return step(a);
+	transaction_enter(a->transaction);
+	more = step(a);
+	transaction_leave(a->transaction);
+	return more;
+}
+
+/* Returns false at the end of the present phase. */
+static bool phase_step(struct apply *a)
+{
+	switch (a->phase) {
+	case PHASE_EARLY:
+		return a->objects && apply_step_early(a->objects);
+	case PHASE_MONITORS:
+		return in_transaction(a, plan_step);
+	case PHASE_LATE:
+		if (a->objects && apply_step_late(a->objects, a->plan != NULL))
+			return true;
+		if (a->objects)
+			apply_check(a->objects, &a->problems);
+		return false;
+	case PHASE_SHOW:
+		return in_transaction(a, show_step);
+	}
+	return false;
+}
+
+/* After the last phase. Returns false when the request is answered. */
+static bool settle(struct apply *a)
+{
+	if (a->problems.total == 0)
+		end_answer(a);
 	if (a->problems.total) {
 		reply_invalid(a->r, &a->problems);
 		return false;
 	}
-	if (a->planning)
-		a->plan = registry_plan_end(a->planning);
-	a->planning = NULL;
-	if (a->shown < a->plan->n) {
-		show_one(a);
-		return true;
-	}
 	if (!a->dry_run && a->replans < REPLANS_MAX &&
-		!registry_plan_is_current(registry, a->plan)) {
-		plan_again(a);
+		!registry_plan_is_current(a->r->coordinator->registry, a->plan)) {
+		a->replans++;
+		begin(a);
 		return true;
 	}
-	return settle(a);
+	a->settled = true;
+	return is_only_shown(a) || commit(a);
+}
+
+/* Returns false when the request is answered, or waits for the disk. */
+static bool apply_step(void *arg)
+{
+	struct apply *a = arg;
+
+	api_still_working(a->r);
+	if (a->settled)
+		return clear_step(a);
+	if (registry_is_changing(a->r->coordinator->registry))
+		return true;
+	if (a->transaction && !transaction_is_current(a->transaction)) {
+		if (a->replans++ == RESTARTS_MAX) {
+			reply_conflict(a);
+			return false;
+		}
+		begin(a);
+	}
+	if (phase_step(a))
+		return true;
+	if (a->phase == PHASE_SHOW)
+		return settle(a);
+	a->phase++;
+	return true;
 }
 
 static bool same_text(const char *a, const char *b)
@@ -335,14 +476,14 @@ static bool same_text(const char *a, const char *b)
 	return a == b || (a && b && strcmp(a, b) == 0);
 }
 
-/* Whether N more monitors have to wait. An organization waits for its own requests, and hardly ever for those of others. */
+/* Whether N more objects have to wait. An organization waits for its own requests, and hardly ever for those of others. */
 static bool is_busy(const struct api_request *r, size_t n)
 {
 	const struct apply *a;
 	size_t own = 0, all = 0;
 
 	DL_FOREACH (r->coordinator->applying, a) {
-		size_t more = json_array_size(a->monitors);
+		size_t more = json_array_size(a->monitors) + a->n_objects;
 		all += more;
 		own += same_text(a->scope, caller_scope(r)) ? more : 0;
 	}
@@ -350,20 +491,25 @@ static bool is_busy(const struct api_request *r, size_t n)
 }
 
 /* Refuses what is too much, before any work is done for it. */
-static bool check_size(struct api_request *r, const json_t *monitors)
+static bool check_size(struct api_request *r, const json_t *monitors, size_t n_objects)
 {
 	size_t n = json_array_size(monitors);
-	char detail[160];
 
 	if (n > APPLY_MAX) {
-		snprintf(detail, sizeof(detail),
+		api_refuse(r, 413, "too-large",
 			"%zu monitors in one request; accepted: at most %d: apply them in several "
 			"parts",
 			n, APPLY_MAX);
-		api_problem(r, 413, "too-large", detail, NULL);
 		return false;
 	}
-	if (is_busy(r, n)) {
+	if (n_objects > APPLY_MAX) {
+		api_refuse(r, 413, "too-large",
+			"%zu objects besides monitors in one request; accepted: at most %d: apply "
+			"them in several parts",
+			n_objects, APPLY_MAX);
+		return false;
+	}
+	if (is_busy(r, n + n_objects)) {
 		api_set_header(r, "Retry-After", "5");
 		api_problem(
 			r, 503, "busy", "other large requests are being applied; try again", NULL);
@@ -376,13 +522,18 @@ static void handle_apply(struct api_request *r)
 {
 	struct plan_source source = {.prune_max = UNSET};
 	const json_t *monitors;
+	size_t n_objects;
+	bool has_lists = count_objects(r->body, &n_objects);
 	struct apply *a;
 
-	if (!read_body(r, &monitors, &source) || !check_size(r, monitors))
+	if (!read_body(r, &monitors, &source) || !check_size(r, monitors, n_objects))
 		return;
 	a = mem_alloc(sizeof(*a));
 	a->r = r;
 	a->monitors = monitors;
+	a->n_objects = n_objects;
+	a->has_lists = has_lists;
+	a->rights = r->key->rights;
 	a->dry_run = json_is_true(json_object_get(r->body, "dry_run"));
 	a->scope = mem_strdup(caller_scope(r));
 	a->source = source;
@@ -391,15 +542,34 @@ static void handle_apply(struct api_request *r)
 	buf_init(&a->answer, APPLY_ANSWER_MAX_BYTES);
 	DL_APPEND(r->coordinator->applying, a);
 	r->context = a;
-	r->context_free = apply_free;
+	r->context_free = request_free;
+	begin(a);
 	api_start_chore(r, &a->chore, apply_step, a);
+}
+
+static void handle_export(struct api_request *r)
+{
+	const char *organization = api_query(r, "organization");
+
+	if (organization &&
+		(scope_is_wide(organization) || !registry_owns(caller_scope(r), organization)))
+		api_reply_json(r, 200, json_object());
+	else
+		api_reply_json(r, 200,
+			registry_export(r->coordinator->registry,
+				organization ? organization : caller_scope(r)));
 }
 
 static const struct route routes[] = {
 	{"POST", API_V1 "/apply", "applyMonitors", ROLE_EDITOR, handle_apply,
 		.by_organization = true, .takes = "apply", .body_max_bytes = API_BODY_MAX_BYTES,
 		.gives = "applied", .statuses = "409 422 503",
-		.summary = "Creates and updates many monitors, all or nothing."},
+		.summary =
+			"Creates, updates and prunes monitors and other objects in one transaction."},
+	{"GET", API_V1 "/export", "exportObjects", ROLE_VIEWER, handle_export,
+		.by_organization = true, .query = "organization", .gives = "exported",
+		.summary =
+			"Returns all objects other than monitors, in the form that apply takes."},
 	{0},
 };
 const struct api_resource apply_resource = {"monitors", routes};

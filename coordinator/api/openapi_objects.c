@@ -275,14 +275,30 @@ OBJECT(applied_one) = {
 	{"rule?", "&rule", NULL},
 	{"warnings?", "[mistake]", NULL},
 	END};
-OBJECT(applied) = {{"items", "[applied_one]", NULL}, END};
+OBJECT(applied_object) = {
+	{"type", "text", "organization, region, channel, group, route, rota, maintenance, exclusion, objective or status_page."},
+	{"kind", "plan_kind", NULL},
+	{"name", "text", "For a maintenance or an exclusion, its reason."},
+	{"organization", "text|null", NULL},
+	{"changes", "[change]", "The members that an update changes."},
+	{"warnings?", "[mistake]", NULL},
+	END};
+OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[applied_object]", "All other objects."}, END};
+/* quorate.schema.json describes the items, which differ from the API's objects in what they may leave out. */
+#define FILE_LISTS \
+	{"organizations?", "[any object]", NULL}, {"regions?", "[any object]", NULL}, {"channels?", "[any object]", NULL}, \
+	{"groups?", "[any object]", NULL}, {"routes?", "[any object]", NULL}, {"rotas?", "[any object]", NULL}, \
+	{"maintenances?", "[any object]", NULL}, {"exclusions?", "[any object]", NULL}, {"objectives?", "[any object]", NULL}, \
+	{"status_pages?", "[any object]", NULL}
+OBJECT(exported) = {FILE_LISTS, END};
 OBJECT(apply) = {
-	{"monitors", "[&monitor]", NULL},
+	{"monitors?", "[&monitor]", "Required unless there is another list."},
+	FILE_LISTS,
 	{"dry_run?", "flag", "Only says what would change."},
-	{"source?", "text", "Where the monitors are defined."},
-	{"prune?", "flag", "Removes monitors of this source that are not among these."},
+	{"source?", "text", "Where the objects are defined."},
+	{"prune?", "flag", "Removes the objects of this source that are missing from the lists. Kinds whose list is absent are not pruned."},
 	{"prune_max?", "count", "The most that it may remove."},
-	{"own_only?", "flag", "Refuses to change monitors of another source, or of none."},
+	{"own_only?", "flag", "Refuses to change objects of another source, or of none."},
 	END};
 OBJECT(audit_entry) = {
 	{"at", "time", NULL},
@@ -605,7 +621,7 @@ static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
-	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(channel), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
+	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(channel), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(door_state),
 	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
@@ -618,7 +634,8 @@ static const struct object objects[] = {
 	{"turn", turn, "The fewest seats that would have to say something else for another decision."},
 	{"explanation", explanation, "The decision and everything behind it."},
 	{"story", story, "An alert explained."},
-	{"apply", apply, "Monitors to create and to update."},
+	{"apply", apply, "Objects to create and to update, as in the files of quorate apply."},
+	{"exported", exported, "All objects other than monitors, as in the files of quorate apply."},
 	{"applied", applied, "What happened to each, or would happen."},
 	{"audit_entry", audit_entry, "Who changed what."},
 	{"person", person, "What is stored about a person."},

@@ -62,6 +62,7 @@ static const struct openapi_member parameters[] = {
 	{"getOverview.since", "text",
 		"The revision of an earlier answer: only monitors that have changed since are "
 		"listed. If it is not known any more, all are."},
+	{"exportObjects.organization", "text", "Only objects of this organization."},
 	{"listProbes.region", "text", "Only probes in this region."},
 	/* in the query */
 	{"name", "text", "Only monitors with this in their name, in either case of letters."},

@@ -87,3 +87,8 @@ json_t *object_changes(const struct schema *schema, const void *old, const void 
 		schema_encode(schema, SCHEMA_FULL, now),
 		schema_encode(schema, SCHEMA_FULL | SCHEMA_REDACT, now));
 }
+
+json_t *document_changes(json_t *old, json_t *now)
+{
+	return between(json_incref(old), json_incref(old), json_incref(now), json_incref(now));
+}

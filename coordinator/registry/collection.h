@@ -31,6 +31,7 @@ struct transaction {
 	/* A removal is staged as a copy of the object. */
 	struct collection collection[STORE_KIND_COUNT];
 	struct entry *entries;
+	json_t *declared;   /* see transaction_declare(), as a set; may be NULL */
 	struct plan *plan;  /* NULL: none */
 	struct mark *marks; /* of the plan's items */
 };

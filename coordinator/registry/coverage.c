@@ -136,14 +136,14 @@ size_t coverage_each(struct registry *r, const struct coverage *c,
 	return v.n;
 }
 
-static void add_organization(void *names, const struct registered *entry)
+static void add_organization(json_t *names, const struct monitor *m)
 {
 	size_t low = 0, high = json_array_size(names);
 
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
-		int order = strcmp(
-			entry->m.organization, json_string_value(json_array_get(names, middle)));
+		int order =
+			strcmp(m->organization, json_string_value(json_array_get(names, middle)));
 
 		if (order == 0)
 			return;
@@ -152,15 +152,32 @@ static void add_organization(void *names, const struct registered *entry)
 		else
 			low = middle + 1;
 	}
-	json_array_insert_new(names, low, json_string(entry->m.organization));
+	json_array_insert_new(names, low, json_string(m->organization));
+}
+
+struct owners {
+	struct registry *registry;
+	json_t *names;
+};
+
+static void add_stored(void *arg, const struct registered *entry)
+{
+	struct owners *owners = arg;
+
+	if (!staged_supersedes(owners->registry, &entry->m))
+		add_organization(owners->names, &entry->m);
 }
 
 json_t *coverage_organizations(struct registry *r, const struct coverage *c)
 {
-	json_t *names = json_array();
+	const struct plan *plan = r->entered ? r->entered->plan : NULL;
+	struct owners owners = {r, json_array()};
 
-	(void)coverage_each(r, c, add_organization, names);
-	return names;
+	(void)coverage_each(r, c, add_stored, &owners);
+	for (size_t i = 0; plan && i < plan->n; i++)
+		if (plan->item[i].kind != PLAN_REMOVE && coverage_has(c, &plan->item[i].m))
+			add_organization(owners.names, &plan->item[i].m);
+	return owners.names;
 }
 
 char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p)
@@ -180,6 +197,15 @@ char *coverage_audience(struct registry *r, const struct coverage *c, struct pro
 	return audience;
 }
 
+/* Objects keep the ids of removed monitors, so exports have them. To a key with a SCOPE, those of other organizations look the same. */
+static bool is_former_monitor(struct registry *r, const char *scope, const char *text)
+{
+	struct id id;
+
+	return r->entered && r->entered->actor.from_file && id_parse(text, &id) == 0 &&
+	       (scope || !registry_monitor(r, &id));
+}
+
 static void resolve_monitors(
 	struct registry *r, struct coverage *c, const char *scope, struct problems *p)
 {
@@ -193,6 +219,8 @@ static void resolve_monitors(
 			mem_set(name, id_format(&found->id, id));
 			continue;
 		}
+		if (is_former_monitor(r, scope, *name))
+			continue;
 		if (scope_is_wide(within) &&
 			registry_namesakes(r, within, *name, several, sizeof(several)) > 1) {
 			problems_add(p, "monitors",

@@ -43,6 +43,7 @@ static const struct field fields[] = {
 		.offset = OF(created_wall_ms),
 		.flags = FIELD_READONLY,
 		.doc = "When it was made."},
+	SOURCE_FIELD(OF(source)),
 };
 const struct schema exclusion_schema = {.name = "exclusion",
 	.fields = fields,
@@ -63,6 +64,9 @@ static void check(const struct draft *d, struct problems *p)
 	e->for_ms = UNSET;
 }
 
+static const char *const identity[] = {
+	"organization", "monitors", "services", "labels", "from", NULL};
+
 const struct object_type exclusion_type = {
 	.kind = STORE_EXCLUSION,
 	.noun = "exclusion",
@@ -75,4 +79,8 @@ const struct object_type exclusion_type = {
 	.personal = {{OF(by), PERSONAL_AUTHOR, "took out of the reports"}},
 	.most = 10000,
 	.check = check,
+	.list = "exclusions",
+	.source = OF(source),
+	.identity = identity,
+	.coverage = OF(about),
 };

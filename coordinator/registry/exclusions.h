@@ -16,6 +16,7 @@ struct excluded_period {
 	int64_t for_ms; /* as written instead of `to`; not stored */
 	char *reason, *by;
 	int64_t created_wall_ms;
+	char *source; /* see SOURCE_FIELD() */
 };
 extern const struct schema exclusion_schema;
 

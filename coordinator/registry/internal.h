@@ -138,6 +138,8 @@ void registry_check_organization(
 
 /* ---- changes.c: the same as monitor_changes() for what SCHEMA describes. Without OLD or NOW, the one change has the whole object. */
 json_t *object_changes(const struct schema *schema, const void *old, const void *now);
+/* The same for two documents without secrets. */
+json_t *document_changes(json_t *old, json_t *now);
 
 /* ---- audit.c */
 /* Notes who makes CHANGE, in its batch; nothing for a change that nobody makes, and for a plan. */
@@ -244,6 +246,8 @@ struct pruning {
 };
 bool prune_concerns(const struct plan_source *source, const struct monitor *m);
 void prune_add(struct pruning *pruning, const struct monitor *m);
+/* How many of the OF_SOURCE objects of SOURCE may be removed at once. */
+int64_t prune_limit(const struct plan_source *source, size_t of_source);
 /* A problem if too many would be removed. */
 void prune_check(
 	const struct pruning *pruning, const struct plan_source *source, struct problems *p);

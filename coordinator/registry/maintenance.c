@@ -104,6 +104,7 @@ static const struct field fields[] = {
 		.offset = OF(ended_wall_ms),
 		.flags = FIELD_READONLY,
 		.doc = "When a window was last ended by hand."},
+	SOURCE_FIELD(OF(source)),
 };
 const struct schema maintenance_schema = {.name = "maintenance",
 	.fields = fields,
@@ -160,10 +161,10 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 {
 	const struct maintenance *last = NULL;
 
-	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
-		if (mt->on && coverage_has(&mt->about, m) &&
-			(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
-			last = mt;
+	OBJECTS_FOREACH(r, &maintenance_type, const struct maintenance, mt)
+	if (mt->on && coverage_has(&mt->about, m) &&
+		(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
+		last = mt;
 	return last;
 }
 
@@ -260,6 +261,8 @@ static void check(const struct draft *d, struct problems *p)
 
 	mt->ended_wall_ms = old ? old->ended_wall_ms : UNSET;
 	coverage_check(d->registry, &mt->about, d->scope, p);
+	if (mt->announce && !p->total)
+		mt->announced_to = coverage_audience(d->registry, &mt->about, p);
 	if (recurs(mt))
 		check_again(mt, p);
 	else
@@ -281,6 +284,47 @@ static void applied(struct registry *r, void *object, bool removed)
 	tell(r, mt, removed ? "removed" : mt->ended_wall_ms == UNSET ? "added" : "ended");
 }
 
+/* ---- in files */
+
+static const char *const identity[] = {
+	"organization", "monitors", "services", "labels", "from", "every", "at", NULL};
+
+static void check_in_file(const void *object, const char *path, struct problems *p)
+{
+	const struct maintenance *mt = object;
+
+	if (!recurs(mt) && mt->from_wall_ms == UNSET)
+		problems_add_at(p, path, "from",
+			"missing: without 'from' or 'every', each apply would begin the maintenance again");
+}
+
+/* MT may be as it was written, and invalid: then it has not passed, so that check() reports it. */
+static bool has_passed(const struct maintenance *mt, int64_t wall_ms)
+{
+	struct window next;
+
+	if (mt->from_wall_ms > wall_ms)
+		return false;
+	if (mt->to_wall_ms == UNSET)
+		return !recurs(mt) && mt->from_wall_ms != UNSET && mt->for_ms != UNSET &&
+		       mt->from_wall_ms + mt->for_ms <= wall_ms;
+	if (mt->to_wall_ms <= wall_ms)
+		return mt->to_wall_ms >= mt->from_wall_ms;
+	return recurs(mt) && mt->at && mt->for_ms != UNSET && mt->for_ms <= RECURRENCE_FOR_MAX_MS &&
+	       (!mt->zone || recurrence_zone_known(mt->zone)) && !window_at(mt, wall_ms, &next);
+}
+
+/* A file can shorten a running maintenance, but does not reopen one that was ended by hand. */
+static bool is_over(const void *object, const void *stored)
+{
+	const struct maintenance *old = stored;
+	int64_t wall_ms = clock_wall_ms();
+
+	if (old && !recurs(old) && old->ended_wall_ms != UNSET)
+		return true;
+	return has_passed(object, wall_ms) && (!old || has_passed(old, wall_ms));
+}
+
 const struct object_type maintenance_type = {
 	.kind = STORE_MAINTENANCE,
 	.noun = "maintenance",
@@ -296,6 +340,12 @@ const struct object_type maintenance_type = {
 	.check = check,
 	.applied = applied,
 	.derive = derive,
+	.list = "maintenances",
+	.source = OF(source),
+	.identity = identity,
+	.coverage = OF(about),
+	.check_in_file = check_in_file,
+	.is_over = is_over,
 };
 
 int registry_end_maintenance(

@@ -28,6 +28,7 @@ struct maintenance {
 	char *announced_to; /* the only organization whose pages say it; NULL: all that it covers */
 	int64_t created_wall_ms;
 	int64_t ended_wall_ms; /* windows that began before were ended by hand; UNSET: none */
+	char *source;          /* see SOURCE_FIELD() */
 	/* of this run, not stored */
 	bool on;              /* within `window` */
 	bool more;            /* `window` is under way or to come; false: all are over */

@@ -32,6 +32,12 @@ struct draft {
 	const void *old; /* the version that it replaces; NULL: there is none */
 };
 
+#define SOURCE_FIELD(at)                                                                           \
+	{                                                                                          \
+		.name = "source", .type = FIELD_STRING, .offset = (at), .flags = FIELD_READONLY,   \
+		.doc = "The source with which it was last applied."                                \
+	}
+
 /* Offsets are those of members of the object; 0: it has no such member. All functions are optional. */
 struct object_type {
 	enum store_kind kind;
@@ -51,6 +57,18 @@ struct object_type {
 
 	int64_t most;      /* of one organization */
 	const char *quota; /* the member of `quotas` that can lower `most` */
+
+	/* For files (apply.h); a type with `list` has `source`, and `name` or `identity`. */
+	const char *list;            /* the name of its list; NULL: files do not have one */
+	size_t source;               /* char *: see SOURCE_FIELD() */
+	const char *const *identity; /* the fields that identify one without a name, then NULL */
+	size_t coverage;             /* struct coverage: resolved before `identity` is compared */
+	enum role role;              /* needed to change one, if more than to apply a file */
+	bool unscoped;               /* only a key for all organizations changes one */
+	/* Additional rules for a decoded object without a name in a file. */
+	void (*check_in_file)(const void *object, const char *path, struct problems *p);
+	/* Whether OBJECT, which may replace OLD, can have no effect any more. Files may keep it, and exports leave it out. */
+	bool (*is_over)(const void *object, const void *old);
 
 	/* Decodes DRAFT->in, if the schema alone cannot; then `owner` and `name` must be set. */
 	void (*decode)(const struct draft *draft, struct problems *p);

@@ -49,6 +49,7 @@ static const struct field fields[] = {
 		.names = objective_range_names,
 		.fallback = "\"month\"",
 		.doc = "The month of the organization's time zone, or the last 28 or 30 days."},
+	SOURCE_FIELD(OF(source)),
 };
 const struct schema objective_schema = {.name = "objective",
 	.fields = fields,
@@ -100,4 +101,6 @@ const struct object_type objective_type = {
 	.most = 1000,
 	.decode = decode,
 	.applied = applied,
+	.list = "objectives",
+	.source = OF(source),
 };

@@ -15,6 +15,7 @@ struct objective {
 	struct coverage about; /* always has an organization */
 	double target;         /* percent; see objective_target() */
 	int period;            /* enum objective_range */
+	char *source;          /* see SOURCE_FIELD() */
 };
 extern const struct schema objective_schema;
 

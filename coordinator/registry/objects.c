@@ -66,6 +66,7 @@ static const struct field region_fields[] = {
 		.offset = offsetof(struct region, sets),
 		.max = 16,
 		.doc = "Names of sets: monitors say @NAME for all regions of a set."},
+	SOURCE_FIELD(offsetof(struct region, source)),
 };
 const struct schema region_schema = {.name = "region",
 	.fields = region_fields,
@@ -154,10 +155,10 @@ static void refuse_removal(struct registry *r, const void *object, struct proble
 	const char *name = object_name(&region_type, object);
 	const struct change *change;
 
-	OBJECTS_FOREACH (r, &probe_type, const struct probe, probe)
-		if (strcmp(probe->region, name) == 0)
-			problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",
-				probe->name, name);
+	OBJECTS_FOREACH(r, &probe_type, const struct probe, probe)
+	if (strcmp(probe->region, name) == 0)
+		problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",
+			probe->name, name);
 	for (const struct reference *at = references_first(r, REFERENT_REGION, name); at;
 		at = at->next)
 		if (!staged_supersedes(r, &at->entry->m))
@@ -191,4 +192,7 @@ const struct object_type region_type = {
 	.check = check,
 	.refuse_removal = refuse_removal,
 	.applied = applied,
+	.list = "regions",
+	.source = offsetof(struct region, source),
+	.unscoped = true,
 };

@@ -78,6 +78,7 @@ static const struct field organization_fields[] = {
 	{.name = "defaults", .type = FIELD_CUSTOM, .offset = OF(defaults), .custom = &defaults_custom,
 	 .doc = "What holds for its monitors where they say nothing themselves, for example {\"interval\": \"30s\"}."},
 	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was registered."},
+	SOURCE_FIELD(OF(source)),
 };
 // clang-format on
 const struct schema organization_schema = {.name = "organization",
@@ -103,21 +104,21 @@ static bool each_named(struct registry *r, bool (*fn)(void *arg, const char *nam
 {
 	if (fn(arg, ORGANIZATION_DEFAULT) || owners_each(r, fn, arg))
 		return true;
-	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
-		if (fn(arg, o->name))
-			return true;
-	OBJECTS_FOREACH (r, &region_type, const struct region, region)
-		if (region->organization && fn(arg, region->organization))
-			return true;
+	OBJECTS_FOREACH(r, &organization_type, const struct organization, o)
+	if (fn(arg, o->name))
+		return true;
+	OBJECTS_FOREACH(r, &region_type, const struct region, region)
+	if (region->organization && fn(arg, region->organization))
+		return true;
 	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
 		if (probe->organization && fn(arg, probe->organization))
 			return true;
-	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
-		if (key->organization && fn(arg, key->organization))
-			return true;
-	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
-		if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
-			return true;
+	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
+	if (key->organization && fn(arg, key->organization))
+		return true;
+	OBJECTS_FOREACH(r, &receivers_type, const struct receivers, rc)
+	if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
+		return true;
 	return false;
 }
 
@@ -128,6 +129,8 @@ static bool is_name(void *arg, const char *name)
 
 bool registry_knows_organization(struct registry *r, const char *name)
 {
+	if (r->entered && json_object_get(r->entered->declared, name))
+		return true;
 	return each_named(r, is_name, (void *)(uintptr_t)name);
 }
 
@@ -248,10 +251,9 @@ void registry_refuse_organization_removal(struct registry *r, const char *name, 
 		refuse_owned("channel",
 			json_string_value(json_object_get(json_array_get(rc->channels, 0), "name")),
 			p);
-	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
-		if (key->scope && registry_sees(key->scope, name))
-			problems_add(p, "name", "the API key '%s' is for it; remove it first",
-				key->name);
+	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
+	if (key->scope && registry_sees(key->scope, name))
+		problems_add(p, "name", "the API key '%s' is for it; remove it first", key->name);
 }
 
 static void refuse_removal(struct registry *r, const void *organization, struct problems *p)
@@ -271,6 +273,10 @@ const struct object_type organization_type = {
 	.personal = {{OF(contacts), PERSONAL_LIST, "contact of the organization"}},
 	.check = check,
 	.refuse_removal = refuse_removal,
+	.list = "organizations",
+	.source = OF(source),
+	.role = ROLE_OPERATOR,
+	.unscoped = true,
 };
 
 int registry_remove_organization(

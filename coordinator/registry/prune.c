@@ -8,7 +8,7 @@
 #include <string.h>
 
 #define FEW     10 /* so many may always be removed */
-#define PERCENT 10 /* of a source's monitors */
+#define PERCENT 10 /* of a source's monitors, or of its other objects */
 
 bool prune_concerns(const struct plan_source *source, const struct monitor *m)
 {
@@ -28,14 +28,20 @@ void prune_add(struct pruning *pruning, const struct monitor *m)
 			.organization = mem_strdup(m->organization)}};
 }
 
+int64_t prune_limit(const struct plan_source *source, size_t of_source)
+{
+	int64_t share = (int64_t)of_source * PERCENT / 100;
+
+	if (source->prune_max != UNSET)
+		return source->prune_max;
+	return share > FEW ? share : FEW;
+}
+
 void prune_check(
 	const struct pruning *pruning, const struct plan_source *source, struct problems *p)
 {
-	int64_t n = (int64_t)pruning->n, most = (int64_t)pruning->seen * PERCENT / 100;
+	int64_t n = (int64_t)pruning->n, most = prune_limit(source, pruning->seen);
 
-	most = most > FEW ? most : FEW;
-	if (source->prune_max != UNSET)
-		most = source->prune_max;
 	if (n > most)
 		problems_add(p, "prune",
 			"%lld of %zu monitors of source '%s' would be removed; accepted: at most "

@@ -9,6 +9,7 @@
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/fence.h"
 #include "quorate/limits.h"
 #include "quorate/verdict.h"
@@ -107,6 +108,25 @@ static const struct field_custom channels_custom = {
 		       "\"additionalProperties\":true}}",
 };
 
+/* ---- the sources of the items */
+
+static int sources_decode(const json_t *in, void *out, const char **why)
+{
+	*why = "an object";
+	if (!json_is_object(in))
+		return -1;
+	*(json_t **)out = json_deep_copy(in);
+	return 0;
+}
+
+static const struct field_custom sources_custom = {
+	.decode = sources_decode,
+	.encode = channels_encode,
+	.unset = channels_unset,
+	.clear = channels_clear,
+	.json_schema = "{\"type\":\"object\"}",
+};
+
 /* ---- the tables */
 
 // clang-format off
@@ -191,6 +211,8 @@ static const struct field receivers_fields[] = {
 	 .doc = "Which alerts go to which channels. Without a route, each channel gets all alerts of the organization."},
 	{.name = "rotas", .type = FIELD_LIST, .offset = OF(rotas), .sub = &rota_schema, .max = RECEIVERS_MAX,
 	 .doc = "Who is on call, in turn. In a request: left out, they stay as they are."},
+	{.name = "sources", .type = FIELD_CUSTOM, .offset = OF(sources), .flags = FIELD_WIRE, .custom = &sources_custom,
+	 .doc = "The source with which each item was last applied."},
 };
 #undef OF
 // clang-format on
@@ -326,17 +348,17 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 {
 	const json_t *channel;
 	size_t i;
-	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
-		json_array_foreach (rc->channels, i, channel) {
-			struct search search = {.name = name};
-			channel_each_secret(channel, compare_secret, &search);
-			if (search.found)
-				problems_add(p, "name",
-					"channel '%s' of organization '%s' uses the secret '%s'; "
-					"change it first",
-					json_string_value(json_object_get(channel, "name")),
-					rc->organization, name);
-		}
+	OBJECTS_FOREACH(r, &receivers_type, const struct receivers, rc)
+	json_array_foreach (rc->channels, i, channel) {
+		struct search search = {.name = name};
+		channel_each_secret(channel, compare_secret, &search);
+		if (search.found)
+			problems_add(p, "name",
+				"channel '%s' of organization '%s' uses the secret '%s'; "
+				"change it first",
+				json_string_value(json_object_get(channel, "name")),
+				rc->organization, name);
+	}
 }
 
 /* ---- changing */
@@ -381,6 +403,26 @@ static void decode(const struct draft *d, struct problems *p)
 	mem_set(&rc->organization, d->name);
 }
 
+/* An item that is removed loses its source, so that a later one of its name is not pruned. */
+static void keep_sources(struct receivers *rc, const struct receivers *old)
+{
+	json_t *document = schema_encode(&receivers_schema, 0, rc), *list, *item;
+	const char *name;
+	size_t i;
+
+	rc->sources = json_object();
+	json_object_foreach (document, name, list)
+		json_array_foreach (list, i, item) {
+			char *key = mem_printf("%s/%s", name, member_text_or_empty(item, "name"));
+
+			if (json_object_get(old->sources, key))
+				json_object_set(
+					rc->sources, key, json_object_get(old->sources, key));
+			free(key);
+		}
+	json_decref(document);
+}
+
 static void check(const struct draft *d, struct problems *p)
 {
 	const struct receivers *old = d->old;
@@ -392,6 +434,8 @@ static void check(const struct draft *d, struct problems *p)
 			"present one is %lld; read them again",
 			(long long)rc->revision, (long long)revision);
 	rc->revision = revision + 1;
+	if (old && old->sources)
+		keep_sources(rc, old);
 	receivers_check(d->registry, rc->organization, rc, p);
 }
 

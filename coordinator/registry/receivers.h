@@ -75,6 +75,8 @@ struct receivers {
 	json_t *channels; /* a list of objects as in coordinator.yml, with secrets by their names */
 	struct list groups, routes,
 		rotas; /* of struct channel_group, struct alert_route, struct rota */
+	/* {"routes/NAME": SOURCE} for the items that were applied with a source; may be NULL */
+	json_t *sources;
 	/* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
 	const char *zone;
 };

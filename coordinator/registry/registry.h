@@ -24,6 +24,7 @@ struct region {
 	/* The one organization that may use the region; "*" never means it; NULL: shared. */
 	char *organization;
 	struct strings sets; /* "@japan" in monitors means every region with the set "japan" */
+	char *source;        /* see SOURCE_FIELD() */
 };
 extern const struct schema region_schema;
 
@@ -133,6 +134,7 @@ struct organization {
 	struct quotas quotas; /* UNSET: the one for all organizations */
 	json_t *defaults;     /* for its monitors, as in a file of monitors; NULL */
 	int64_t created_wall_ms;
+	char *source; /* see SOURCE_FIELD() */
 };
 extern const struct schema organization_schema;
 

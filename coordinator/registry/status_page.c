@@ -108,6 +108,7 @@ static const struct field page_fields[] = {
 	 .max = STATUS_NOTICES_MAX, .doc = "What people have written beside the measured states, the oldest first."},
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url), .flags = FIELD_READONLY, .doc = "Where customers see it."},
 	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was made."},
+	SOURCE_FIELD(offsetof(struct status_page, source)),
 };
 #undef OF
 const struct schema status_page_schema = {.name = "status_page",
@@ -184,10 +185,9 @@ static void check_host_is_free(const struct draft *d, struct problems *p)
 		return;
 	if (d->scope)
 		problems_add(p, "host", "only a key for all organizations may set it");
-	OBJECTS_FOREACH (d->registry, &status_page_type, const struct status_page, other)
-		if (text_same(other->host, page->host))
-			problems_add(
-				p, "host", "'%.200s' belongs to another status page", page->host);
+	OBJECTS_FOREACH(d->registry, &status_page_type, const struct status_page, other)
+	if (text_same(other->host, page->host))
+		problems_add(p, "host", "'%.200s' belongs to another status page", page->host);
 }
 
 /* A page keeps its address and its notices when its settings are replaced. */
@@ -248,4 +248,6 @@ const struct object_type status_page_type = {
 	.most = STATUS_PAGES_OWN_MAX,
 	.check = check,
 	.applied = applied,
+	.list = "status_pages",
+	.source = offsetof(struct status_page, source),
 };

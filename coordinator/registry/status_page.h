@@ -45,7 +45,8 @@ struct status_page {
 	struct list components,
 		notices; /* of struct status_component, struct status_notice, the oldest first */
 	int64_t created_wall_ms;
-	char *url; /* in answers of the API only */
+	char *url;    /* in answers of the API only */
+	char *source; /* see SOURCE_FIELD() */
 };
 extern const struct schema status_page_schema;
 /* What somebody writes into a notice: {"title", "text", "ended"}. */

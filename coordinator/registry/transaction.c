@@ -35,6 +35,7 @@ void transaction_free(struct transaction *t)
 	if (t->plan)
 		registry_plan_free(t->plan);
 	json_decref(t->author);
+	json_decref(t->declared);
 	free(t->scope);
 	free(t->name);
 	free(t);
@@ -43,6 +44,13 @@ void transaction_free(struct transaction *t)
 bool transaction_is_current(const struct transaction *t)
 {
 	return t->version == t->registry->version && t->generation == t->registry->generation;
+}
+
+void transaction_declare(struct transaction *t, const char *name)
+{
+	if (!t->declared)
+		t->declared = json_object();
+	json_object_set_new(t->declared, name, json_true());
 }
 
 void transaction_enter(struct transaction *t)
@@ -154,6 +162,9 @@ static void stamp(
 	if (type->created)
 		*(int64_t *)OBJECT_MEMBER(d->object, type->created) =
 			d->old ? *(int64_t *)OBJECT_MEMBER(d->old, type->created) : clock_wall_ms();
+	if (type->source && d->old)
+		mem_set(OBJECT_MEMBER(d->object, type->source),
+			*(char **)OBJECT_MEMBER(d->old, type->source));
 	if (author)
 		mem_set(OBJECT_MEMBER(d->object, author),
 			d->old ? *(char **)OBJECT_MEMBER(d->old, author) : t->name);
@@ -236,8 +247,13 @@ const struct staged *transaction_put(
 	transaction_enter(t);
 	validate(t, put, &d, &own);
 	transaction_leave(t);
-	if (own.total == 0)
-		return stage(t, put->type, kind_of(put, &d), d.old, d.object);
+	if (own.total == 0) {
+		enum plan_kind kind = kind_of(put, &d);
+
+		if (put->finish)
+			kind = put->finish(put->finish_arg, &d, kind);
+		return stage(t, put->type, kind, d.old, d.object);
+	}
 	for (size_t i = 0; i < own.n; i++)
 		problems_add_at(
 			p, put->path ? put->path : "", own.item[i].path, "%s", own.item[i].message);

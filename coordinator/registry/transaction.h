@@ -19,6 +19,7 @@
 struct actor {
 	const char *scope; /* see registry_sees() */
 	const char *name;  /* of the API key */
+	bool from_file; /* ids of monitors that do not exist are accepted, since exports have them */
 	/* Rules of the layers above the registry, applied after those of the type; may be NULL. */
 	void (*check)(void *arg, const struct object_type *type, const struct draft *draft,
 		struct problems *p);
@@ -36,6 +37,9 @@ struct put {
 	bool fresh;                /* an existing object of this name is a problem */
 	bool dry_run; /* for registry_put(): nothing is stored, and DONE does not come */
 	bool force;   /* it is written even if nothing differs */
+	/* Completes the valid object. KIND is the change without that; it returns the change to be staged. May be NULL. */
+	enum plan_kind (*finish)(const void *arg, const struct draft *draft, enum plan_kind kind);
+	const void *finish_arg;
 };
 
 struct staged {
@@ -58,6 +62,8 @@ const struct staged *transaction_put(
 	struct transaction *t, const struct put *put, struct problems *p);
 const struct staged *transaction_remove(struct transaction *t, const struct object_type *type,
 	const struct id *id, struct problems *p);
+/* Lets the objects of T belong to the organization NAME, which is not registered. */
+void transaction_declare(struct transaction *t, const char *name);
 /* Between these calls, within one turn of the loop, all lookups in the registry see the staged state. They can be nested. */
 void transaction_enter(struct transaction *t);
 void transaction_leave(struct transaction *t);

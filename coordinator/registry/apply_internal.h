@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MIT
+/* What apply.c, apply_receivers.c and export.c share. */
+#ifndef QUORATE_REGISTRY_APPLY_INTERNAL_H
+#define QUORATE_REGISTRY_APPLY_INTERNAL_H
+
+#include "coordinator/registry/apply.h"
+
+struct applying {
+	struct registry *registry;
+	struct apply_request request;
+	size_t type, at; /* the index in object_types[], and the step within that type */
+	json_t *index;   /* made in the first step of each type; see there */
+	json_t *kept;    /* the ids of the stored objects that the request has, as a set */
+	json_t *results; /* see apply_results() */
+	bool changes;    /* a result is not "unchanged" */
+	struct problems problems;
+	size_t of_source, pruned; /* stored objects of the source, and those that are removed */
+};
+
+/* Adds a result, and returns it (borrowed). CHANGES is taken; NULL: there are none. */
+json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind kind,
+	const char *organization, const char *name, json_t *changes);
+/* With `own_only`, a stored object whose SOURCE is another one is a problem. */
+void apply_check_source(const struct applying *a, const char *name, const char *source,
+	const char *path, struct problems *p);
+
+/* ---- apply_receivers.c */
+
+struct receivers_list {
+	const char *name, *noun;
+};
+extern const struct receivers_list receivers_lists[]; /* ends with name NULL */
+/* Stages the receivers of one organization. Returns false after the last one. */
+bool apply_receivers_step(struct applying *a);
+
+#endif

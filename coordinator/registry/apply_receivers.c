@@ -1,0 +1,353 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Files have channels, groups, routes and rotas one by one, while the registry has one document for each organization. This file merges
+ * the items of a request into these documents, and reports changes and problems for the single items again.
+ */
+#include "coordinator/registry/apply_internal.h"
+#include "coordinator/registry/internal.h"
+#include "coordinator/registry/receivers.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+const struct receivers_list receivers_lists[] = {{"channels", "channel"}, {"groups", "group"},
+	{"routes", "route"}, {"rotas", "rota"}, {NULL, NULL}};
+
+/* The change of one organization's document. */
+struct merge {
+	struct applying *a;
+	const char *organization;
+	const struct receivers *old; /* NULL: it has none */
+	const json_t *positions;     /* for each list, those of its items in the request */
+	json_t *before, *after; /* documents; in `after`, the items of the request come first */
+	json_t *sources;        /* as in struct receivers */
+};
+
+static json_t *find_item(const json_t *list, const char *name)
+{
+	json_t *item;
+	size_t i;
+
+	json_array_foreach (list, i, item)
+		if (text_same(member_text(item, "name"), name))
+			return item;
+	return NULL;
+}
+
+static char *source_key(const struct receivers_list *list, const char *name)
+{
+	return mem_printf("%s/%s", list->name, name);
+}
+
+static const char *source_in(
+	const json_t *sources, const struct receivers_list *list, const char *name)
+{
+	char *key = source_key(list, name);
+	const char *source = member_text(sources, key);
+
+	free(key);
+	return source;
+}
+
+/* ---- the items of the request, by organization */
+
+/* NULL after adding a problem. */
+static const char *owner_of(struct applying *a, const json_t *item, const char *path)
+{
+	const char *scope = a->request.source->scope, *owner = member_text(item, "organization");
+	const json_t *given = json_object_get(item, "organization");
+	bool missing = !given || json_is_null(given);
+	char *words;
+
+	if (!member_text(item, "name") || (!missing && !owner)) {
+		problems_add(&a->problems, path,
+			"accepted: an object with the texts 'name' and, optionally, 'organization'");
+		return NULL;
+	}
+	if (missing)
+		owner = scope_is_wide(scope) ? ORGANIZATION_DEFAULT : scope;
+	if (registry_owns(scope, owner))
+		return owner;
+	words = scope_words(scope);
+	problems_add_at(&a->problems, path, "organization",
+		missing ? "missing; this key is for several organizations: %s"
+			: "this key is for organization '%s' only",
+		words);
+	free(words);
+	return NULL;
+}
+
+static json_t *member_or_new(json_t *object, const char *name, json_t *(*make)(void))
+{
+	if (!json_object_get(object, name))
+		json_object_set_new(object, name, make());
+	return json_object_get(object, name);
+}
+
+/* {ORGANIZATION: {LIST: [position in the request]}}; for pruning, also the organizations that the request does not name. */
+static json_t *index_organizations(struct applying *a)
+{
+	json_t *index = json_object(), *item;
+	char path[REGISTRY_PATH_BYTES];
+	size_t i;
+
+	for (const struct receivers_list *list = receivers_lists; list->name; list++)
+		json_array_foreach (json_object_get(a->request.lists, list->name), i, item) {
+			snprintf(path, sizeof(path), "%s[%zu]", list->name, i);
+			const char *owner = owner_of(a, item, path);
+			if (owner)
+				json_array_append_new(
+					member_or_new(member_or_new(index, owner, json_object),
+						list->name, json_array),
+					json_integer((json_int_t)i));
+		}
+	OBJECTS_FOREACH(a->registry, &receivers_type, const struct receivers, rc)
+	if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
+		registry_owns(a->request.source->scope, rc->organization))
+		member_or_new(index, rc->organization, json_object);
+	return index;
+}
+
+/* ---- merging */
+
+/* A rota that lists exceptions replaces all of them, so the take-overs of OLD (may be NULL) are added to its list. */
+static void keep_take_overs(json_t *item, const json_t *old)
+{
+	json_t *list = json_object_get(item, "exceptions"), *one;
+	size_t i, n = json_array_size(list);
+
+	json_array_foreach (
+		json_is_array(list) ? json_object_get(old, "exceptions") : NULL, i, one) {
+		const json_t *id = json_object_get(one, "id");
+		size_t k = 0;
+
+		while (k < n && !json_equal(json_object_get(json_array_get(list, k), "id"), id))
+			k++;
+		if (id && k == n)
+			json_array_append(list, one);
+	}
+}
+
+static void merge_written(struct merge *m, const struct receivers_list *list, size_t position)
+{
+	struct applying *a = m->a;
+	json_t *item = json_deep_copy(
+		json_array_get(json_object_get(a->request.lists, list->name), position));
+	const char *name = member_text(item, "name"), *source = a->request.source->name;
+	const json_t *old = find_item(json_object_get(m->before, list->name), name);
+	const char *old_source = source_in(json_object_get(m->before, "sources"), list, name);
+	char *key = source_key(list, name), path[REGISTRY_PATH_BYTES];
+
+	snprintf(path, sizeof(path), "%s[%zu]", list->name, position);
+	if (old)
+		apply_check_source(a, name, old_source, path, &a->problems);
+	a->of_source += old_source && text_same(old_source, source);
+	if (source || old_source)
+		json_object_set_new(m->sources, key, json_string(source ? source : old_source));
+	json_object_del(item, "organization");
+	keep_take_overs(item, old);
+	json_array_append_new(json_object_get(m->after, list->name), item);
+	free(key);
+}
+
+static void merge_stored(struct merge *m, const struct receivers_list *list, json_t *item)
+{
+	const struct apply_request *request = &m->a->request;
+	const char *name = member_text(item, "name"),
+		   *source = source_in(json_object_get(m->before, "sources"), list, name);
+	char *key;
+
+	if (find_item(json_object_get(m->after, list->name), name))
+		return;
+	if (request->source->prune && json_object_get(request->lists, list->name) &&
+		text_same(source, request->source->name)) {
+		m->a->of_source++;
+		m->a->pruned++;
+		return;
+	}
+	json_array_append(json_object_get(m->after, list->name), item);
+	key = source_key(list, name);
+	if (source)
+		json_object_set_new(m->sources, key, json_string(source));
+	free(key);
+}
+
+static void merge_list(struct merge *m, const struct receivers_list *list)
+{
+	json_t *value;
+	size_t i;
+
+	json_object_set_new(m->after, list->name, json_array());
+	json_array_foreach (json_object_get(m->positions, list->name), i, value)
+		merge_written(m, list, (size_t)json_integer_value(value));
+	json_array_foreach (json_object_get(m->before, list->name), i, value)
+		merge_stored(m, list, value);
+}
+
+/* ---- problems */
+
+/* A problem of the whole document is reported at the first item of the request. */
+static void report_of_document(struct merge *m, const struct problem *problem)
+{
+	char path[REGISTRY_PATH_BYTES] = "";
+
+	for (const struct receivers_list *list = receivers_lists; list->name; list++) {
+		const json_t *first = json_array_get(json_object_get(m->positions, list->name), 0);
+
+		if (first && (!path[0] || strcmp(problem->path, list->name) == 0))
+			snprintf(path, sizeof(path), "%s[%d]", list->name,
+				(int)json_integer_value(first));
+	}
+	problems_add(&m->a->problems, path, "%s", problem->message);
+}
+
+/* The path of PROBLEM is one in the merged document. */
+static void report_problem(struct merge *m, const struct problem *problem)
+{
+	int name_bytes = (int)strcspn(problem->path, "[");
+	const json_t *position, *item;
+	char *rest, *path;
+	size_t i;
+
+	if (!problem->path[name_bytes]) {
+		report_of_document(m, problem);
+		return;
+	}
+	i = strtoul(problem->path + name_bytes + 1, &rest, 10);
+	position = json_array_get(
+		json_object_getn(m->positions, problem->path, (size_t)name_bytes), i);
+	item = json_array_get(json_object_getn(m->after, problem->path, (size_t)name_bytes), i);
+	if (!position) {
+		problems_add(&m->a->problems, "",
+			"stored %.*s '%s/%s', which is not in the files: %s", name_bytes - 1,
+			problem->path, m->organization, member_text_or_empty(item, "name"),
+			problem->message);
+		return;
+	}
+	path = mem_printf(
+		"%.*s[%d%s", name_bytes, problem->path, (int)json_integer_value(position), rest);
+	problems_add(&m->a->problems, path, "%s", problem->message);
+	free(path);
+}
+
+/* ---- results */
+
+/* The item NAME of DOCUMENT with its source; a new reference. NULL: there is none. */
+static json_t *with_source(const json_t *document, const json_t *sources,
+	const struct receivers_list *list, const char *name)
+{
+	json_t *item = json_copy(find_item(json_object_get(document, list->name), name));
+	const char *source = source_in(sources, list, name);
+
+	if (item && source)
+		json_object_set_new(item, "source", json_string(source));
+	return item;
+}
+
+/* NOW is the document as it will be stored. Returns whether the item NAME changes. */
+static bool report_item(struct merge *m, const struct receivers_list *list, const char *name,
+	const json_t *old, const json_t *now, bool is_written)
+{
+	json_t *was = with_source(old, json_object_get(m->before, "sources"), list, name),
+	       *is = with_source(now, m->sources, list, name);
+	enum plan_kind kind = !was                  ? PLAN_CREATE
+			      : !is                 ? PLAN_REMOVE
+			      : json_equal(was, is) ? PLAN_UNCHANGED
+						    : PLAN_UPDATE;
+
+	if (is_written || kind != PLAN_UNCHANGED)
+		apply_add_result(m->a, list->noun, kind, m->organization, name,
+			kind == PLAN_UPDATE ? document_changes(was, is) : NULL);
+	json_decref(was);
+	json_decref(is);
+	return kind != PLAN_UNCHANGED;
+}
+
+/* Returns whether an item changes. */
+static bool report_changes(struct merge *m, const struct receivers *staged)
+{
+	json_t *old = m->old ? schema_encode(&receivers_schema, SCHEMA_FULL, m->old) : NULL,
+	       *now = schema_encode(&receivers_schema, SCHEMA_FULL, staged), *item;
+	bool changes = false;
+	size_t i;
+
+	for (const struct receivers_list *list = receivers_lists; list->name; list++) {
+		size_t written = json_array_size(json_object_get(m->positions, list->name));
+
+		json_array_foreach (json_object_get(now, list->name), i, item)
+			changes |= report_item(
+				m, list, member_text(item, "name"), old, now, i < written);
+		json_array_foreach (json_object_get(old, list->name), i, item)
+			if (!find_item(json_object_get(now, list->name), member_text(item, "name")))
+				changes |= report_item(
+					m, list, member_text(item, "name"), old, now, false);
+	}
+	json_decref(old);
+	json_decref(now);
+	return changes;
+}
+
+/* ---- one organization */
+
+/* The order of items has no meaning, so a document whose items are unchanged is not written. */
+static enum plan_kind finish(const void *arg, const struct draft *draft, enum plan_kind kind UNUSED)
+{
+	struct merge *m = (struct merge *)(uintptr_t)arg;
+	struct receivers *rc = draft->object;
+
+	json_decref(rc->sources);
+	rc->sources = json_object_size(m->sources) > 0 ? json_incref(m->sources) : NULL;
+	if (!report_changes(m, rc))
+		return PLAN_UNCHANGED;
+	return draft->old ? PLAN_UPDATE : PLAN_CREATE;
+}
+
+static void stage(struct applying *a, const char *organization, const json_t *positions)
+{
+	struct merge m = {.a = a,
+		.organization = organization,
+		.old = registry_receivers(a->registry, organization),
+		.positions = positions,
+		.after = json_object(),
+		.sources = json_object()};
+	struct put put = {.type = &receivers_type,
+		.in = m.after,
+		.name = organization,
+		.finish = finish,
+		.finish_arg = &m};
+	struct problems problems = {0};
+	size_t pruned = a->pruned;
+
+	m.before = m.old ? schema_encode(&receivers_schema, 0, m.old) : json_object();
+	if (m.old && m.old->sources)
+		json_object_set(m.before, "sources", m.old->sources);
+	for (const struct receivers_list *list = receivers_lists; list->name; list++)
+		merge_list(&m, list);
+	if (json_object_size(positions) > 0 || a->pruned > pruned)
+		transaction_put(a->request.transaction, &put, &problems);
+	for (size_t i = 0; i < problems.n; i++)
+		report_problem(&m, &problems.item[i]);
+	a->problems.total += problems.total - problems.n;
+	json_decref(m.before);
+	json_decref(m.after);
+	json_decref(m.sources);
+}
+
+bool apply_receivers_step(struct applying *a)
+{
+	void *first;
+
+	if (!a->index)
+		a->index = index_organizations(a);
+	first = json_object_iter(a->index);
+	if (!first)
+		return false;
+	stage(a, json_object_iter_key(first), json_object_iter_value(first));
+	json_object_del(a->index, json_object_iter_key(first));
+	return true;
+}
