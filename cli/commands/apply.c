@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* quorate apply: gives the monitors and receivers in files to the coordinator, all or none of them; and then the status pages. */
+/* quorate apply: sends all objects in the files to the coordinator in one request, and prints the changes. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/receivers.h"
 #include "proto/monitor/files.h"
+#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
@@ -62,6 +63,38 @@ static bool are_mixed(const json_t *items)
 	return false;
 }
 
+/* "status page acme/shop" for an object other than a monitor; allocated. */
+static char *object_title(const json_t *object)
+{
+	const char *type = value_text(object, "type", "?"),
+		   *organization = strcmp(type, "organization") == 0
+					   ? NULL
+					   : value_text(object, "organization", NULL);
+	char *title = mem_printf("%s %s%s%s", type, organization ? organization : "",
+		organization ? "/" : "", value_text(object, "name", "?"));
+
+	for (size_t i = 0; type[i]; i++)
+		if (type[i] == '_')
+			title[i] = ' ';
+	return title;
+}
+
+static void print_name(struct cli *cli, const json_t *item, bool mixed)
+{
+	if (value_at(item, "type")) {
+		char *title = object_title(item);
+
+		text_print(cli->out, title);
+		free(title);
+		return;
+	}
+	if (mixed && strcmp(value_text(item, "organization", "default"), "default") != 0) {
+		text_print(cli->out, value_text(item, "organization", ""));
+		fputc('/', cli->out);
+	}
+	text_print(cli->out, value_text(item, "name", "?"));
+}
+
 static void print_item(struct cli *cli, const json_t *item, bool mixed, struct counts *counts)
 {
 	const char *kind = value_text(item, "kind", "?");
@@ -88,11 +121,7 @@ static void print_item(struct cli *cli, const json_t *item, bool mixed, struct c
 		counts->removed++;
 	}
 	style_print(cli->out, cli->color, style, mark);
-	if (mixed && strcmp(value_text(item, "organization", "default"), "default") != 0) {
-		text_print(cli->out, value_text(item, "organization", ""));
-		fputc('/', cli->out);
-	}
-	text_print(cli->out, value_text(item, "name", "?"));
+	print_name(cli, item, mixed);
 	fputc('\n', cli->out);
 	json_array_foreach (value_at(item, "changes"), i, change)
 		print_change(cli, change);
@@ -107,6 +136,8 @@ static void print_plan(struct cli *cli, const json_t *answer, bool dry_run)
 	size_t i;
 
 	json_array_foreach (value_at(answer, "items"), i, item)
+		print_item(cli, item, mixed, &n);
+	json_array_foreach (value_at(answer, "objects"), i, item)
 		print_item(cli, item, mixed, &n);
 	fprintf(cli->out,
 		dry_run ? "%d to create, %d to update, %d unchanged"
@@ -151,6 +182,8 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 		(void)cli_usage(cli, "apply --prune: of which source? --source NAME");
 		return -1;
 	}
+	if (max && !args_has(args, "prune"))
+		cli_no_effect(cli, "--prune-max has no effect without --prune");
 	if (source)
 		json_object_set_new(body, "source", json_string(source));
 	if (args_has(args, "prune"))
@@ -160,60 +193,87 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 	return 0;
 }
 
-static int apply_monitors(
-	struct cli *cli, struct client *client, const struct args *args, struct files *files)
+static void print_notes(struct cli *cli, struct client *client, const json_t *answer, bool dry_run)
 {
-	bool dry_run = args_has(args, "dry-run");
-	json_t *body, *answer = NULL, *item;
-	int status, result = CLI_FAILED;
+	json_t *item;
 	size_t i;
 
-	body = json_pack("{s:O, s:b}", "monitors", files_monitors(files), "dry_run", dry_run);
-	if (add_source(cli, args, body) == -1) {
-		json_decref(body);
-		return CLI_USAGE;
+	json_array_foreach (value_at(answer, "items"), i, item)
+		cli_print_warnings(cli, value_text(item, "name", "?"), item);
+	json_array_foreach (value_at(answer, "objects"), i, item) {
+		char *title = object_title(item);
+
+		cli_print_warnings(cli, title, item);
+		free(title);
+		if (!dry_run && !cli->json && text_same(value_text(item, "type", NULL), "rota") &&
+			text_same(value_text(item, "kind", NULL), "update"))
+			receivers_note_on_call(cli, client, value_text(item, "organization", ""),
+				value_text(item, "name", ""));
+		if (!dry_run && text_same(value_text(item, "type", NULL), "status_page") &&
+			!text_same(value_text(item, "kind", NULL), "remove"))
+			status_page_warn_empty(cli, client, value_text(item, "name", ""));
 	}
-	status = client_request(client, "POST", "/api/v1/apply", body, &answer);
+}
+
+/* The coordinator prunes the kinds whose lists the request has, so lists that the files lack are sent empty. */
+static int request(struct client *client, const json_t *body, json_t **answer)
+{
+	json_t *whole = json_copy((json_t *)(uintptr_t)body);
+	int status;
+
+	for (const struct files_list *list = files_lists; list->name; list++)
+		if (value_at(body, "prune") && !json_object_get(whole, list->name))
+			json_object_set_new(whole, list->name, json_array());
+	status = client_request(client, "POST", "/api/v1/apply", whole, answer);
+	/* An older coordinator knows monitors only, and so has nothing else to prune. */
+	if (status == 422 && json_object_size(whole) > json_object_size(body) &&
+		files_find_list(
+			value_text(json_array_get(value_at(*answer, "errors"), 0), "path", ""))) {
+		json_decref(*answer);
+		status = client_request(client, "POST", "/api/v1/apply", body, answer);
+	}
+	json_decref(whole);
+	return status;
+}
+
+static int send_body(
+	struct cli *cli, struct client *client, struct files *files, const json_t *body)
+{
+	bool dry_run = json_is_true(value_at(body, "dry_run"));
+	json_t *answer = NULL;
+	int status = request(client, body, &answer), result = CLI_FAILED;
+
 	if (status >= 200 && status <= 299) {
 		result = CLI_OK;
 		if (cli->json)
 			cli_print_json(cli, answer);
 		else
 			print_plan(cli, answer, dry_run);
-		json_array_foreach (value_at(answer, "items"), i, item)
-			cli_print_warnings(cli, value_text(item, "name", "?"), item);
+		print_notes(cli, client, answer, dry_run);
 	} else if (status != -1) {
 		result = print_refusal(cli, client, files, status, answer);
 	}
-	json_decref(body);
 	json_decref(answer);
 	return result;
 }
 
-/* The receivers are checked first, so that nothing is changed if either they or the monitors are refused. Objectives may name
- * monitors that the same files bring, so they are checked first only where there are none of them. */
 static int apply(struct cli *cli, const struct args *args, struct files *files)
 {
-	struct client *client = cli_client(cli);
-	bool dry_run = args_has(args, "dry-run"),
-	     has_receivers = json_array_size(files_receivers(files)) > 0,
-	     has_pages = json_array_size(files_status_pages(files)) > 0,
-	     has_monitors =
-		     json_array_size(files_monitors(files)) > 0 || (!has_receivers && !has_pages);
-	int status = client ? CLI_OK : CLI_FAILED;
+	json_t *body = json_copy(files_objects(files));
+	struct client *client;
+	int status = CLI_USAGE;
 
-	if (status == CLI_OK && has_receivers)
-		status = receivers_apply(cli, client, files, true, !dry_run);
-	if (status == CLI_OK && has_receivers && !has_monitors)
-		status = objectives_apply(cli, client, files, true, !dry_run);
-	if (status == CLI_OK && has_monitors)
-		status = apply_monitors(cli, client, args, files);
-	if (status == CLI_OK && has_receivers && !dry_run)
-		status = receivers_apply(cli, client, files, false, cli->json);
-	if (status == CLI_OK && has_receivers && !dry_run)
-		status = objectives_apply(cli, client, files, false, cli->json);
-	if (status == CLI_OK && has_pages) /* they name monitors, which have to be there */
-		status = status_pages_apply(cli, client, files, dry_run);
+	if (files_list_monitors(files))
+		json_object_set(body, "monitors", files_monitors(files));
+	else if (args_has(args, "prune"))
+		cli_note(cli, "quorate: warning: no file lists monitors, so none are pruned; "
+			      "'monitors: []' removes those of the source");
+	json_object_set_new(body, "dry_run", json_boolean(args_has(args, "dry-run")));
+	if (add_source(cli, args, body) == 0) {
+		client = cli_client(cli);
+		status = client ? send_body(cli, client, files, body) : CLI_FAILED;
+	}
+	json_decref(body);
 	return status;
 }
 
@@ -257,9 +317,9 @@ static const struct cli_option apply_options[] = {
 	{"dry-run", 'n', NULL, "show what would change, and change nothing"},
 	{"source", 0, "NAME", "the origin of these files, for example the name of a repository"},
 	{"prune", 0, NULL,
-		"remove monitors that were applied with this --source and are not in the files any "
+		"remove objects that were applied with this --source and are not in the files any "
 		"more"},
-	{"prune-max", 0, "N", "remove at most N; default: 10% of the source's monitors, or 10"},
+	{"prune-max", 0, "N", "remove at most N; default: 10% of the source's objects, or 10"},
 	{0},
 };
 
@@ -267,8 +327,8 @@ const struct command apply_commands[] = {
 	{"apply", NULL, "-f FILE...", 0, ARGS_MAX, .options = apply_options, .run = command_apply,
 		.summary = "Create or update the objects in files, and show the changes",
 		.details =
-			"All files together are one change: everything is applied, or nothing. Monitors "
-			"that are not in the files stay, but for --prune.\n"
+			"All files together are one change: everything is applied, or nothing. Objects "
+			"that are not in the files stay, unless --prune is given.\n"
 			"Lines begin with + (created), ~ (updated), - (removed) or = (unchanged)."},
 	{0},
 };

@@ -181,9 +181,8 @@ void cli_print_deliveries(struct cli *cli, struct client *client, const char *al
 /* Says if ALERT reaches nobody, or does not escalate. */
 void cli_print_routing(struct cli *cli, const json_t *alert);
 
-struct files;
-/* Brings the status pages of FILES to the coordinator, one after the other. */
-int status_pages_apply(struct cli *cli, struct client *client, struct files *files, bool dry_run);
+/* Warns of components of the status page NAME that have no monitor. */
+void status_page_warn_empty(struct cli *cli, struct client *client, const char *name);
 /* ---- monitor_filter.c */
 /* The list of the monitors that the options of ARGS select; a new reference. NULL after an error. */
 json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective);

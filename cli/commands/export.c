@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* quorate export: the monitors as a file that `quorate apply` reads. */
+/* quorate export: the monitors, or all objects, as a file that `quorate apply` reads. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/files.h"
 #include "proto/schema/yaml.h"
 
 #include <stdlib.h>
@@ -64,20 +65,85 @@ static json_t *sorted(const json_t *items, const char *organization)
 	return out;
 }
 
+/* ---- other objects */
+
+/* Says which of the lists in OBJECTS a file of monitors lacks. */
+static void note_left_out(struct cli *cli, json_t *objects)
+{
+	char *lists = NULL;
+	const char *name;
+	json_t *list;
+
+	json_object_foreach (objects, name, list) {
+		char *longer = mem_printf("%s%s%s (%zu)", lists ? lists : "", lists ? ", " : "",
+			name, json_array_size(list));
+
+		free(lists);
+		lists = longer;
+	}
+	if (lists)
+		cli_note(cli, "quorate: not exported: %s; 'quorate export --all' includes them",
+			lists);
+	free(lists);
+}
+
+/* The file with all OBJECTS and MONITORS; what monitors refer to comes before them. A new reference. */
+static json_t *whole_file(json_t *objects, json_t *monitors)
+{
+	json_t *file = json_object();
+
+	for (const struct files_list *list = files_lists; list->name; list++) {
+		if (list->inherits)
+			json_object_set(file, "monitors", monitors);
+		if (json_object_get(objects, list->name))
+			json_object_set(file, list->name, json_object_get(objects, list->name));
+	}
+	json_object_update_missing(file, objects); /* kinds that only a newer coordinator has */
+	return file;
+}
+
+/* A file of monitors does not need the other objects, and an older coordinator cannot export them: then *OBJECTS is NULL. */
+static int fetch_objects(
+	struct client *client, const char *organization, bool all, json_t **objects)
+{
+	char *path = organization ? client_path("/api/v1/export?organization=%s", organization)
+				  : mem_strdup("/api/v1/export");
+	int status = client_request(client, "GET", path, NULL, objects);
+
+	free(path);
+	if (status == 200)
+		return 0;
+	if (all && status != -1)
+		client_print_problem(client, status, *objects);
+	json_decref(*objects);
+	*objects = NULL;
+	return all ? -1 : 0;
+}
+
 static int command_export(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
-	json_t *list, *file;
+	const char *organization = args_value(args, "org");
+	bool all = args_has(args, "all");
+	json_t *list, *monitors, *objects = NULL, *file;
 
 	if (!client || client_list(client, "/api/v1/monitors", 0, &list) == -1)
 		return CLI_FAILED;
-	file = json_pack(
-		"{s:o}", "monitors", sorted(value_at(list, "items"), args_value(args, "org")));
+	if (fetch_objects(client, organization, all, &objects) == -1) {
+		json_decref(list);
+		return CLI_FAILED;
+	}
+	monitors = sorted(value_at(list, "items"), organization);
+	file = all ? whole_file(objects, monitors) : json_pack("{s:O}", "monitors", monitors);
 	if (cli->json)
 		cli_print_json(cli, file);
 	else
 		yaml_write(file, cli->out);
+	if (!all)
+		note_left_out(cli, objects);
 	json_decref(file);
+	json_decref(monitors);
+	json_decref(objects);
 	json_decref(list);
 	return CLI_OK;
 }
@@ -85,13 +151,14 @@ static int command_export(struct cli *cli, const struct args *args)
 /* ---- the command line */
 
 static const struct cli_option export_options[] = {
-	{"org", 0, "ORG", "only monitors of this organization"},
+	{"all", 0, NULL, "all kinds of objects, not only monitors"},
+	{"org", 0, "ORG", "only objects of this organization"},
 	{0},
 };
 
 const struct command export_commands[] = {
 	{"export", NULL, .options = export_options, .run = command_export,
-		.summary = "Write all monitors as a file that 'quorate apply' reads",
+		.summary = "Write monitors, or all objects, as a file that 'quorate apply' reads",
 		.details =
 			"Applied again, the file changes nothing. Credentials that stand in monitors are "
 			"[redacted]: this coordinator keeps them, another one needs them as secrets."},

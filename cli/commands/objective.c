@@ -2,7 +2,6 @@
 /* quorate objective: service level objectives, and what is left of their error budgets. Files for `apply` may have some, too. */
 #include "cli/commands/change.h"
 #include "cli/client/client.h"
-#include "cli/commands/receivers.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -138,86 +137,6 @@ static void add_row(struct table *t, const json_t *o)
 
 static const char *const columns[] = {
 	"NAME", "FOR", ">TARGET", "PERIOD", ">AVAILABLE", ">BUDGET LEFT", ">OF IT", "ALERT", NULL};
-
-/* ---- files */
-
-/* What is there before and after, without what is counted. */
-static bool same(const json_t *before, const json_t *after)
-{
-	json_t *a = json_copy((json_t *)(uintptr_t)before),
-	       *b = json_copy((json_t *)(uintptr_t)after);
-	bool equal;
-
-	json_object_del(a, "standing");
-	json_object_del(b, "standing");
-	equal = json_equal(a, b);
-	json_decref(a);
-	json_decref(b);
-	return equal;
-}
-
-/* Prints what the coordinator refuses of the I-th objective of ENTRY, with its place in the files. */
-static void print_refusal(
-	struct cli *cli, struct files *files, const json_t *entry, size_t i, const json_t *answer)
-{
-	const json_t *error;
-	size_t k;
-
-	json_array_foreach (value_at(answer, "errors"), k, error) {
-		char *path = mem_printf("objectives[%zu]%s%s", i,
-			*value_text(error, "path", "") ? "." : "", value_text(error, "path", ""));
-		files_complain_receivers(files, entry, path, value_text(error, "message", "?"));
-		free(path);
-	}
-	files_print_complaints(files, cli->err);
-}
-
-static int apply_one(struct cli *cli, struct client *client, struct files *files,
-	const json_t *entry, size_t i, bool dry_run, bool quiet)
-{
-	json_t *o = json_array_get(value_at(entry, "objectives"), i), *before = NULL, *after = NULL;
-	const char *organization =
-			   value_text(o, "organization", value_text(entry, "organization", NULL)),
-		   *name = value_text(o, "name", "");
-	char *full = organization ? mem_printf("%s/%s", organization, name) : mem_strdup(name);
-	char *path = client_path("/api/v1/objectives/%s", full),
-	     *dry = mem_printf("%s?dry_run=true", path);
-	int was = client_request(client, "GET", path, NULL, &before),
-	    status =
-		    was == -1 ? -1 : client_request(client, "PUT", dry_run ? dry : path, o, &after);
-	bool done = status >= 200 && status <= 299;
-
-	if (!done && json_array_size(value_at(after, "errors")) > 0)
-		print_refusal(cli, files, entry, i, after);
-	else if (!done && status != -1)
-		client_print_problem(client, status, after);
-	if (done && !quiet)
-		text_printf(cli->out, "%sobjective %s/%s\n",
-			was == 404            ? "+ create     "
-			: same(before, after) ? "= unchanged  "
-					      : "~ update     ",
-			value_text(after, "organization", "?"), name);
-	json_decref(before);
-	json_decref(after);
-	free(full);
-	free(path);
-	free(dry);
-	return done ? CLI_OK : CLI_FAILED;
-}
-
-int objectives_apply(
-	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet)
-{
-	const json_t *entry;
-	size_t i, k;
-	int status = CLI_OK;
-
-	json_array_foreach (files_receivers(files), i, entry)
-		for (k = 0; k < json_array_size(value_at(entry, "objectives")); k++)
-			if (status == CLI_OK)
-				status = apply_one(cli, client, files, entry, k, dry_run, quiet);
-	return status;
-}
 
 /* ---- the command line */
 

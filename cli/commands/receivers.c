@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const lists[] = {"channels", "groups", "routes", "rotas"};
-
 /* ---- the document */
 
 /* What ORGANIZATION has (NULL: the one that the key is for, else "default"); a new reference. NULL after saying what is wrong. */
@@ -66,21 +64,18 @@ static void put(json_t *list, json_t *item)
 }
 
 /* Replaces what the organization of DOCUMENT has. Returns the HTTP status, -1: there was no answer. */
-static int store(struct client *client, const json_t *document, bool dry_run, json_t **answer)
+static int store(struct client *client, const json_t *document, json_t **answer)
 {
-	char *path =
-		client_path(dry_run ? "/api/v1/receivers/%s?dry_run=true" : "/api/v1/receivers/%s",
-			value_text(document, "organization", ""));
+	char *path = client_path("/api/v1/receivers/%s", value_text(document, "organization", ""));
 	int status = client_request(client, "PUT", path, document, answer);
 	free(path);
 	return status;
 }
 
-/* A changed rota may put somebody else on call, now or next, which its definition does not show. */
-static void note_on_call(
-	struct cli *cli, struct client *client, const json_t *document, const char *rota)
+void receivers_note_on_call(
+	struct cli *cli, struct client *client, const char *organization, const char *rota)
 {
-	char *name = mem_printf("%s/%s", value_text(document, "organization", ""), rota),
+	char *name = mem_printf("%s/%s", organization, rota),
 	     *path = client_path("/api/v1/rotas/%s?limit=1", name), until[TEXT_SIZE];
 	json_t *answer = NULL;
 	if (client_call(client, "GET", path, NULL, &answer) == 0)
@@ -102,114 +97,9 @@ static void note_changed_rotas(
 		const char *name = value_text(rota, "name", "");
 		const json_t *was = json_array_get(old, find(old, name));
 		if (was && !json_equal(was, rota))
-			note_on_call(cli, client, after, name);
+			receivers_note_on_call(
+				cli, client, value_text(after, "organization", ""), name);
 	}
-}
-
-/* ---- files */
-
-/* ENTRY is first in each list, so that its places are those of the complaints; what has other names follows. */
-static json_t *merged(const json_t *entry, const json_t *present)
-{
-	json_t *out =
-		json_pack("{s:O, s:O}", "organization", json_object_get(present, "organization"),
-			"revision", json_object_get(present, "revision"));
-	for (size_t k = 0; k < ARRAY_LEN(lists); k++) {
-		const json_t *own = value_at(entry, lists[k]), *old = value_at(present, lists[k]);
-		json_t *list = json_array(), *item;
-		size_t i;
-		json_array_foreach (own, i, item) {
-			const json_t *was =
-				json_array_get(old, find(old, value_text(item, "name", "")));
-			json_array_append_new(list, with_take_overs(item, was));
-		}
-		json_array_foreach (old, i, item)
-			if (find(own, value_text(item, "name", "")) == json_array_size(own))
-				json_array_append(list, item);
-		json_object_set_new(out, lists[k], list);
-	}
-	return out;
-}
-
-/* Prints what has become of the items of ENTRY: BEFORE is what there was, and AFTER what there is. */
-static void print_changes(
-	struct cli *cli, const json_t *entry, const json_t *before, const json_t *after)
-{
-	const json_t *item;
-	size_t i;
-	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
-		json_array_foreach (value_at(entry, lists[k]), i, item) {
-			const char *name = value_text(item, "name", "?");
-			const json_t *old = value_at(before, lists[k]),
-				     *now = value_at(after, lists[k]);
-			const json_t *was = json_array_get(old, find(old, name)),
-				     *is = json_array_get(now, find(now, name));
-			fprintf(cli->out, "%s %.*s %s/",
-				!was ? "+ create     "
-				: json_equal((json_t *)(uintptr_t)was, (json_t *)(uintptr_t)is)
-					? "= unchanged  "
-					: "~ update     ",
-				(int)strlen(lists[k]) - 1, lists[k],
-				value_text(after, "organization", "?"));
-			text_print(cli->out, name);
-			fputc('\n', cli->out);
-		}
-}
-
-/* Prints what the coordinator refuses, with the places in the files. */
-static void print_refusal(struct cli *cli, struct client *client, struct files *files,
-	const json_t *entry, int status, const json_t *answer)
-{
-	const json_t *errors = value_at(answer, "errors"), *error;
-	size_t i;
-	if (json_array_size(errors) == 0) {
-		client_print_problem(client, status, answer);
-		return;
-	}
-	json_array_foreach (errors, i, error)
-		files_complain_receivers(files, entry, value_text(error, "path", ""),
-			value_text(error, "message", "?"));
-	files_print_complaints(files, cli->err);
-}
-
-static int apply_entry(struct cli *cli, struct client *client, struct files *files,
-	const json_t *entry, bool dry_run, bool quiet)
-{
-	json_t *before = fetch(client, value_text(entry, "organization", NULL)), *answer = NULL;
-	json_t *wanted = before ? merged(entry, before) : NULL;
-	int status = wanted ? store(client, wanted, dry_run, &answer) : -1;
-	bool done = status >= 200 && status <= 299;
-	if (status != -1 && !done)
-		print_refusal(cli, client, files, entry, status, answer);
-	if (done && !quiet)
-		print_changes(cli, entry, before, answer);
-	if (done && !quiet && !dry_run)
-		note_changed_rotas(cli, client, before, answer);
-	json_decref(before);
-	json_decref(wanted);
-	json_decref(answer);
-	return done ? CLI_OK : CLI_FAILED;
-}
-
-/* The files may have nothing but objectives of the organization. */
-static bool has_any(const json_t *entry)
-{
-	size_t n = 0;
-	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
-		n += json_array_size(value_at(entry, lists[k]));
-	return n > 0;
-}
-
-int receivers_apply(
-	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet)
-{
-	const json_t *entry;
-	size_t i;
-	int status = CLI_OK;
-	json_array_foreach (files_receivers(files), i, entry)
-		if (status == CLI_OK && has_any(entry))
-			status = apply_entry(cli, client, files, entry, dry_run, quiet);
-	return status;
 }
 
 /* ---- one item */
@@ -235,7 +125,7 @@ static int change(
 		put(items, item);
 	else
 		json_array_remove(items, i);
-	status = store(client, document, false, &answer);
+	status = store(client, document, &answer);
 	if (status >= 200 && status <= 299)
 		result = cli->json ? cli_print_json(cli, answer) : CLI_OK;
 	else if (status != -1)

@@ -4,16 +4,9 @@
 #define QUORATE_CLI_RECEIVERS_H
 
 #include "cli/commands/cli.h"
-#include "proto/monitor/files.h"
 
-/*
- * Brings the receivers of FILES to the coordinator. Those that it has under other names stay. With DRY_RUN nothing is changed. What
- * is refused is printed with its place. QUIET: nothing else is printed.
- */
-int receivers_apply(
-	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet);
-/* The same for the objectives of FILES: in objective.c. */
-int objectives_apply(
-	struct cli *cli, struct client *client, struct files *files, bool dry_run, bool quiet);
+/* Says who is on call now and next, which the definition of a changed rota does not show. */
+void receivers_note_on_call(
+	struct cli *cli, struct client *client, const char *organization, const char *rota);
 
 #endif

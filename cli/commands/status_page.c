@@ -8,7 +8,6 @@
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
-#include "proto/monitor/files.h"
 
 #include <dirent.h>
 #include <stdlib.h>
@@ -128,6 +127,17 @@ static void tell_empty(struct cli *cli, const json_t *page)
 				"not watched",
 				value_text(component, "name", "?"));
 	}
+}
+
+void status_page_warn_empty(struct cli *cli, struct client *client, const char *name)
+{
+	char *path = client_path(PAGES "/%s", name);
+	json_t *page = NULL;
+
+	if (client_call(client, "GET", path, NULL, &page) == 0)
+		tell_empty(cli, page);
+	json_decref(page);
+	free(path);
 }
 
 static int show_made(struct cli *cli, const json_t *page)
@@ -353,40 +363,6 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 	if (rc == -1)
 		grow_old(cli, folder);
 	return rc == -1 ? CLI_FAILED : CLI_OK;
-}
-
-/* ---- files */
-
-int status_pages_apply(struct cli *cli, struct client *client, struct files *files, bool dry_run)
-{
-	const json_t *entry, *errors, *error;
-	int status = CLI_OK;
-	size_t i, k;
-
-	json_array_foreach (files_status_pages(files), i, entry) {
-		const json_t *page = value_at(entry, "page");
-		const char *name = value_text(page, "name", "");
-		char *path = client_path(PAGES "/%s", name);
-		json_t *answer = NULL;
-		int code = dry_run ? 200 : client_request(client, "PUT", path, page, &answer);
-		errors = value_at(answer, "errors");
-		if (code >= 200 && code <= 299 && !cli->json)
-			text_printf(cli->out, "status page %s %s\n", name,
-				dry_run ? "would be set" : "is set");
-		else if (code != -1 && json_array_size(errors) == 0 && code > 299)
-			client_print_problem(client, code, answer);
-		json_array_foreach (errors, k, error)
-			files_complain_status_page(files, entry, value_text(error, "path", ""),
-				value_text(error, "message", "?"));
-		if (code < 200 || code > 299)
-			status = CLI_FAILED;
-		tell_empty(cli, answer);
-		json_decref(answer);
-		free(path);
-	}
-	if (status != CLI_OK)
-		files_print_complaints(files, cli->err);
-	return status;
 }
 
 /* ---- the command line */

@@ -16,8 +16,8 @@ struct files *files_new(void)
 	struct files *f = mem_alloc(sizeof(*f));
 
 	f->monitors = json_array();
-	f->receivers = json_array();
-	f->status_pages = json_array();
+	f->objects = json_object();
+	f->positions = json_object();
 	return f;
 }
 
@@ -34,8 +34,8 @@ void files_free(struct files *f)
 		free(f->complaint[i].about);
 	}
 	json_decref(f->monitors);
-	json_decref(f->receivers);
-	json_decref(f->status_pages);
+	json_decref(f->objects);
+	json_decref(f->positions);
 	free(f->doc);
 	free(f->origin);
 	free(f->complaint);
@@ -46,6 +46,11 @@ void files_free(struct files *f)
 json_t *files_monitors(const struct files *f)
 {
 	return f->monitors;
+}
+
+bool files_list_monitors(const struct files *f)
+{
+	return f->lists_monitors || f->n_origins > 0 || json_object_size(f->objects) == 0;
 }
 
 size_t files_complaints(const struct files *f)
@@ -156,7 +161,7 @@ void files_complain(struct files *f, const char *path, const char *message)
 		complain_about(f, index, *rest == '.' ? rest + 1 : rest, message);
 	} else if (f->one && f->n_origins == 1) {
 		complain_about(f, 0, path, message);
-	} else {
+	} else if (!files_complain_object(f, path, message)) {
 		files_complain_of(f, 0, "", 0, 0, path, message);
 	}
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Files of monitors, as `quorate apply` and `quorate-probe check` read them: organization,
- * defaults, monitors. The defaults are merged into each monitor, and every complaint, from here or
+ * defaults, monitors and other objects. The defaults are merged into each monitor, and every complaint, from here or
  * from the coordinator, names the line and column in the person's file.
  */
 #ifndef QUORATE_PROTO_FILES_H
@@ -34,21 +34,21 @@ void files_check(struct files *f);
 /* All monitors, complete with defaults, in the order of the files: what is sent. Borrowed. */
 json_t *files_monitors(const struct files *f);
 
-/* The channels, groups, routes and objectives: [{"organization", "channels", "groups", "routes", "objectives", …}], one for each
- * organization; null: the files name none. Borrowed. */
-json_t *files_receivers(const struct files *f);
-/* A complaint of the coordinator about PATH ("routes[1].to") in one of them. */
-void files_complain_receivers(
-	struct files *f, const json_t *receivers, const char *path, const char *message);
+/* Whether the files say which monitors there are. Files with other objects only do not. */
+bool files_list_monitors(const struct files *f);
 
-/* The status pages: [{"page", "file", "index"}], the first of which is what is sent. Borrowed. */
-json_t *files_status_pages(const struct files *f);
-/* A complaint of the coordinator about PATH in one of them. */
-void files_complain_status_page(
-	struct files *f, const json_t *entry, const char *path, const char *message);
+/* A list of objects other than monitors, in a file and in a request to apply it. */
+struct files_list {
+	const char *name;
+	bool inherits; /* the `organization` of the document is the default for its objects */
+};
+extern const struct files_list files_lists[];               /* ends with name NULL */
+const struct files_list *files_find_list(const char *name); /* or NULL */
+/* The lists that are not empty, by name, in the order of the files. Borrowed. */
+json_t *files_objects(const struct files *f);
 
-/* A complaint of the coordinator about PATH ("monitors[3].expect.status": an index into
- * files_monitors). */
+/* A complaint of the coordinator about PATH ("monitors[3].expect.status", "routes[1].to": an index into files_monitors(), or
+ * into a list of files_objects()). */
 void files_complain(struct files *f, const char *path, const char *message);
 size_t files_complaints(const struct files *f);
 /* "FILE:LINE:COLUMN: PATH: MESSAGE" for each, in their order in the files. */

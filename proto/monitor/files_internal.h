@@ -33,17 +33,19 @@ struct files {
 	size_t n_complaints;
 	char *organization; /* the first that a document names; NULL: none does */
 	bool organizations_differ;
-	bool one;                         /* exactly one monitor is wanted */
-	json_t *receivers, *status_pages; /* see files_read.c */
+	bool one;            /* exactly one monitor is wanted */
+	bool lists_monitors; /* a document has the list `monitors`, which may be empty */
+	json_t *objects;     /* see files_objects() */
+	json_t *positions;   /* the same lists, with [document, index] for each object */
 };
 
 /* The name of the short form ("http") that MONITOR is written in; NULL: in none. */
 const char *files_short_form(const json_t *monitor);
-/* ---- files_read.c */
-/* Whether a file may have a list of receivers with the name MEMBER. */
-bool files_is_receivers(const char *member);
-/* Takes the receivers in ROOT, the document FILE. */
-void files_take_receivers(struct files *f, size_t file, const json_t *root);
+/* ---- files_objects.c */
+/* Takes the objects in ROOT, the document FILE. */
+void files_take_objects(struct files *f, size_t file, const json_t *root);
+/* As files_complain(). Returns false if PATH is not in one of the objects. */
+bool files_complain_object(struct files *f, const char *path, const char *message);
 
 /* A complaint about the file NAME, the FILE-th, or about PATH in the document FILE. They return NULL
  * when the same was said already. */

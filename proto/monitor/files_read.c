@@ -122,163 +122,65 @@ static void add_list(
 	}
 }
 
-/*
- * ---- the channels, groups, routes, rotas and objectives of organizations. Several documents may have some for the same one: they are put together,
- * and each keeps its place for complaints.
- */
-
-static const char *const lists[] = {"channels", "groups", "routes", "rotas", "objectives"};
-
-bool files_is_receivers(const char *member)
-{
-	size_t i = 0;
-	while (i < ARRAY_LEN(lists) && strcmp(lists[i], member) != 0)
-		i++;
-	return i < ARRAY_LEN(lists);
-}
-
-/* {"organization", "channels", "groups", "routes", "rotas", "objectives", "places"} of ORGANIZATION (NULL: the files name none), borrowed. */
-static json_t *entry_for(struct files *f, const char *organization)
-{
-	json_t *entry;
-	size_t i;
-	json_array_foreach (f->receivers, i, entry) {
-		const char *own = value_text(entry, "organization", NULL);
-		if (own == organization || (own && organization && strcmp(own, organization) == 0))
-			return entry;
-	}
-	entry = json_pack("{s:s?, s:{}}", "organization", organization, "places");
-	for (i = 0; i < ARRAY_LEN(lists); i++) {
-		json_object_set_new(entry, lists[i], json_array());
-		json_object_set_new(json_object_get(entry, "places"), lists[i], json_array());
-	}
-	json_array_append_new(f->receivers, entry);
-	return entry;
-}
-
-void files_take_receivers(struct files *f, size_t file, const json_t *root)
-{
-	json_t *entry = NULL, *one;
-	size_t i;
-	for (size_t k = 0; k < ARRAY_LEN(lists); k++)
-		json_array_foreach (json_object_get(root, lists[k]), i, one) {
-			if (!entry)
-				entry = entry_for(f, value_text(root, "organization", NULL));
-			json_array_append(json_object_get(entry, lists[k]), one);
-			json_array_append_new(
-				json_object_get(json_object_get(entry, "places"), lists[k]),
-				json_pack("[I, I]", (json_int_t)file, (json_int_t)i));
-		}
-}
-
-json_t *files_receivers(const struct files *f)
-{
-	return f->receivers;
-}
-
-void files_complain_receivers(
-	struct files *f, const json_t *receivers, const char *path, const char *message)
-{
-	size_t name_bytes = strcspn(path, "["), rest = strcspn(path, "]");
-	char *list = mem_strndup(path, name_bytes);
-	const json_t *place =
-		path[name_bytes]
-			? json_array_get(
-				  json_object_get(json_object_get(receivers, "places"), list),
-				  strtoul(path + name_bytes + 1, NULL, 10))
-			: NULL;
-	if (place) {
-		char *at = mem_printf("%s[%d]%s", list,
-			(int)json_integer_value(json_array_get(place, 1)), path + rest + 1);
-		files_complain_at(
-			f, (size_t)json_integer_value(json_array_get(place, 0)), at, message);
-		free(at);
-	} else {
-		files_complain_of(f, 0, "", 0, 0, path, message);
-	}
-	free(list);
-}
-
-/* ---- status pages: each belongs to the organization of its document, if it names no other */
-
-static void take_status_pages(struct files *f, size_t file, const json_t *root)
-{
-	json_t *page;
-	size_t i;
-
-	json_array_foreach (json_object_get(root, "status_pages"), i, page) {
-		json_t *whole = json_copy(page);
-		if (json_object_get(root, "organization") && json_is_object(whole) &&
-			!json_object_get(whole, "organization"))
-			json_object_set(
-				whole, "organization", json_object_get(root, "organization"));
-		json_array_append_new(
-			f->status_pages, json_pack("{s:o, s:I, s:I}", "page", whole, "file",
-						 (json_int_t)file, "index", (json_int_t)i));
-		if (!json_is_string(json_object_get(page, "name"))) {
-			char *at = mem_printf("status_pages[%zu]", i);
-			files_complain_at(f, file, at, "accepted: an object with a 'name'");
-			free(at);
-		}
-	}
-}
-
-json_t *files_status_pages(const struct files *f)
-{
-	return f->status_pages;
-}
-
-void files_complain_status_page(
-	struct files *f, const json_t *entry, const char *path, const char *message)
-{
-	char *at = mem_printf(
-		"status_pages[%d]%s%s", (int)value_int(entry, "index", 0), *path ? "." : "", path);
-
-	files_complain_at(f, (size_t)value_int(entry, "file", 0), at, message);
-	free(at);
-}
-
 /* ---- documents */
+
+#define TOP_NAMES_MAX 32
+
+static void refuse_top_name(struct files *f, size_t file, const char *name)
+{
+	const char *names[TOP_NAMES_MAX] = {"organization", "defaults", "monitors"}, *near;
+	char *message = mem_strdup("unknown option; accepted: organization, defaults, monitors");
+	size_t n = 3;
+
+	for (const struct files_list *list = files_lists; list->name; list++) {
+		char *longer = mem_printf("%s, %s", message, list->name);
+
+		ensure(n < TOP_NAMES_MAX);
+		names[n++] = list->name;
+		free(message);
+		message = longer;
+	}
+	near = nearest_name(name, names, n);
+	if (near) {
+		free(message);
+		message = mem_printf("unknown option; did you mean '%s'?", near);
+	}
+	files_complain_at(f, file, name, message);
+	free(message);
+}
+
+/* A null is a member whose content is commented out. */
+static void check_type(struct files *f, size_t file, const char *name, const json_t *value,
+	json_type type, const char *message)
+{
+	if (!json_is_null(value) && json_typeof(value) != type)
+		files_complain_at(f, file, name, message);
+}
 
 static void check_top(struct files *f, size_t file, const json_t *root)
 {
-	static const char *const names[] = {"organization", "defaults", "monitors", "channels",
-		"groups", "routes", "rotas", "objectives", "status_pages"};
+	const json_t *monitors = json_object_get(root, "monitors");
 	const char *name;
 	bool has_others = false;
 	json_t *value;
 
 	json_object_foreach ((json_t *)(uintptr_t)root, name, value) {
-		const char *near = nearest_name(name, names, ARRAY_LEN(names));
-		char *message = NULL;
-		has_others |= files_is_receivers(name) || strcmp(name, "status_pages") == 0;
-		if (near && strcmp(near, name) == 0 && json_is_null(value))
-			continue; /* all of it is commented out */
-		if (strcmp(name, "organization") == 0   ? json_is_string(value)
-			: strcmp(name, "defaults") == 0 ? json_is_object(value)
-			: strcmp(name, "monitors") == 0 || strcmp(name, "status_pages") == 0 ||
-					files_is_receivers(name)
-				? json_is_array(value)
-				: false)
-			continue;
-		if (near && strcmp(near, name) == 0)
-			message = mem_printf(
-				"accepted: %s", near == names[0]   ? "a name"
-						: near == names[1] ? "an object of options"
-						: near == names[2] ? "a list of monitors"
-								   : "a list");
-		else if (near)
-			message = mem_printf("unknown option; did you mean '%s'?", near);
+		has_others |= files_find_list(name) != NULL;
+		if (strcmp(name, "organization") == 0)
+			check_type(f, file, name, value, JSON_STRING, "accepted: a name");
+		else if (strcmp(name, "defaults") == 0)
+			check_type(f, file, name, value, JSON_OBJECT,
+				"accepted: an object of options");
+		else if (strcmp(name, "monitors") == 0)
+			check_type(
+				f, file, name, value, JSON_ARRAY, "accepted: a list of monitors");
+		else if (files_find_list(name))
+			check_type(f, file, name, value, JSON_ARRAY, "accepted: a list");
 		else
-			message = mem_strdup(
-				"unknown option; accepted: organization, defaults, monitors, "
-				"channels, groups, routes, rotas, objectives, status_pages");
-		files_complain_at(f, file, name, message);
-		free(message);
+			refuse_top_name(f, file, name);
 	}
-	if (!has_others && !json_is_array(json_object_get(root, "monitors")) &&
-		(!json_object_get(root, "monitors") ||
-			json_is_null(json_object_get(root, "monitors"))))
+	f->lists_monitors |= json_is_array(monitors);
+	if (!has_others && (!monitors || json_is_null(monitors)))
 		files_complain_at(f, file, "", "'monitors' is missing: a list of monitors");
 }
 
@@ -320,8 +222,7 @@ static void add_document(void *arg, struct yaml_doc *doc)
 	} else {
 		check_top(f, file, root);
 		take_organization(f, root);
-		files_take_receivers(f, file, root);
-		take_status_pages(f, file, root);
+		files_take_objects(f, file, root);
 		add_list(f, file, "monitors", json_object_get(root, "defaults"),
 			json_object_get(root, "monitors"));
 	}

@@ -58,7 +58,7 @@ def test_receivers(lab: Lab) -> None:
     refused = said(lab, coordinator, "apply", "-f", path, code=1)
     check("acme.yml:17:" in refused and "no group 'phne', did you mean 'phone'?" in refused, refused)
     write(path, FILE)
-    check("+ create      channel acme/chat" in said(lab, coordinator, "apply", "-f", path), "the first time")
+    check("+ create     channel acme/chat" in said(lab, coordinator, "apply", "-f", path), "the first time")
     check("~ update" not in said(lab, coordinator, "apply", "-f", path), "the second time")
     said(lab, coordinator, "channel", "test", "acme/chat")
     equal(chat.wait("a test message", 10, type="channel.test").answered, 200, "its answer")

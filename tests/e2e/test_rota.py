@@ -44,8 +44,8 @@ def test_rota(lab: Lab) -> None:
         c.api.must("PUT", f"/api/v1/secrets/acme%2F{receiver.name}", {"value": lab.secret(receiver.url)})
         c.api.must("PUT", f"/api/v1/secrets/acme%2F{receiver.name}-key", {"value": receiver.secret})
     path = write(lab.file("acme.yml"), FILE)
-    check("+ create      rota acme/" in said("apply", "-f", path), "the first time")
-    check("= unchanged   rota acme/" in said("apply", "-f", path), "the second time")
+    check("+ create     rota acme/" in said("apply", "-f", path), "the first time")
+    check("= unchanged  rota acme/" in said("apply", "-f", path), "the second time")
     check("yuki" in said("rota", "list").splitlines()[1], "who is on call")
 
     lab.trio(c, prefix=clock.prefix)

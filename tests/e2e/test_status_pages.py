@@ -209,9 +209,10 @@ def test_status_page_export(lab: Lab) -> None:
     with open(file, "w") as f:
         f.write("organization: acme\nstatus_pages:\n  - {name: acme, components: [{name: Shop, services: shop}]}\n"
                 "  - {name: hidden, private: true, components: [{name: Shop, monitors: front-7.internal}]}\n")
-    for _ in range(2):
+    for mark in ("+ create   ", "= unchanged"):
         done = lab.cli(coordinator, "apply", "-f", file)
-        equal((done.returncode, done.stdout), (0, "status page acme is set\nstatus page hidden is set\n"), f"quorate apply, which says {done.stderr!r}")
+        equal((done.returncode, done.stdout.splitlines()[:-1]), (0, [f"{mark}  status page acme/acme", f"{mark}  status page acme/hidden"]),
+              f"quorate apply, which says {done.stderr!r}")
     with open(file, "a") as f:
         f.write("  - {name: third, components: [{name: Shop, monitors: front-8.internal}]}\n")
     done = lab.cli(coordinator, "apply", "-f", file)
