@@ -18,6 +18,7 @@
 #include "proto/monitor/monitor_internal.h"
 #include "proto/options/monitor_options.h"
 #include "quorate/reason.h"
+#include "tests/unit/file_schema.h"
 #include "tests/unit/page_kit.h"
 
 #include <ctype.h>
@@ -527,10 +528,28 @@ static void the_pages_say_what_the_code_says(void **state UNUSED)
 	}
 }
 
+static void the_json_schema_is_current(void **state UNUSED)
+{
+	static const char path[] = "docs/quorate.schema.json";
+	json_t *made = file_schema(), *committed;
+	char *text = json_dumps(made, JSON_INDENT(1)), *page = mem_printf("%s\n", text);
+
+	if (text_same(getenv("PAGES"), "write"))
+		write_page(path, page);
+	committed = json_load_file(path, 0, NULL);
+	if (!json_equal(made, committed))
+		fail_msg("%s is behind the code, run `make pages`", path);
+	json_decref(committed);
+	json_decref(made);
+	free(page);
+	free(text);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_pages_say_what_the_code_says),
+		cmocka_unit_test(the_json_schema_is_current),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
