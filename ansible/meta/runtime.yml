@@ -1,2 +1,6 @@
 ---
 requires_ansible: ">=2.14.0"
+plugin_routing:
+  modules:
+    apply:
+      action_plugin: quorate.quorate.apply_documents

@@ -30,7 +30,7 @@
   gather_facts: false
   tags: [monitors]
   tasks:
-    - name: Register monitors
+    - name: Register secrets, objects and API keys
       ansible.builtin.include_role:
         name: quorate.quorate.coordinator
         tasks_from: register

@@ -5,13 +5,16 @@ ANSIBLE_BIN names the folder of another ansible-core than the system's.
 """
 import json
 import os
+import re
 import stat
 import subprocess
 
-from lab import BUILD, ROOT, Api, Lab, equal, read, write
+from lab import BUILD, ROOT, Api, Lab, check, equal, read, write
 from needs import needs
 from playbook import Recap, environment, local
+from released import NOW, Released, each_version
 from test_ansible_modules import coordinator_and_ways, outcome, says
+from test_apply import KINDS, ROWS, whole_file
 
 SECRET, API_KEY, APPLY = "quorate.quorate.secret", "quorate.quorate.api_key", "quorate.quorate.apply"
 TOKEN, NEW_TOKEN, HOOK = "Bearer first-token", "Bearer second-token", "https://chat.invalid/hook-of-acme"
@@ -97,11 +100,62 @@ def test_ansible_api_key(lab: Lab) -> None:
     equal((names(c, "keys"), os.path.exists(dest)), (sorted([*before, "deploy", "returned"]), False), "the namesake stays")
 
 
-PLAY = """- hosts: quorate_coordinator
-  gather_facts: false
-  tasks:
-    - include_role: {name: quorate.quorate.coordinator, tasks_from: register}
+@needs(seconds=40)
+def test_ansible_apply_kinds(lab: Lab) -> None:
+    """The module apply: for each kind of object, an update and a pruning are changes, and the dry run has the diff of the real one."""
+    c, socket, door, _ = start(lab)
+    c.api.must("PUT", "/api/v1/secrets/acme%2Fhook", {"value": HOOK})
+    file, source = whole_file(), {"source": "fleet", "prune": True, "prune_max": 20}
+
+    def task(way=socket):
+        return {APPLY: {"objects": json.loads(json.dumps(file)), **source, **way}}
+
+    tasks = [{**task(), "check_mode": True}, task(), task(door)]
+    for kind in KINDS:
+        file[kind][1].update(ROWS[kind][2])
+        tasks.append(task())
+    for kind in KINDS:
+        del file[kind][1]
+    results = local(lab, [*tasks, {**task(), "check_mode": True}, task(), task()], "--diff")
+    equal(outcome(results), ["changed", "changed", "ok"] + ["changed"] * (len(KINDS) + 2) + ["ok"], f"outcomes ({[r.get('msg') for r in results]})")
+    for kind, result in zip(KINDS, results[3:]):
+        head, *fields = result["diff"]["prepared"].splitlines()
+        check(head.startswith(f"~ update {kind[:-1].replace('_', ' ')} ") and fields and all(" -> " in f for f in fields), f"{kind}: {result['diff']}")
+    for dry, real, mark, n in ((*results[:2], "+ create", 2 * len(KINDS)), (*results[-3:-1], "- remove", len(KINDS))):
+        equal((dry["diff"], real["diff"]["prepared"].count(mark)), (real["diff"], n), f"the dry run's diff, and the number of '{mark}'")
+    equal(names(c, "monitors"), ["shop"], "monitors")
+
+
+SHOP = """defaults: {enabled: false}
+monitors:
+  - name: shop
+    http: http://127.0.0.1:9/
+    request:
+      headers: {Authorization: "%s"}
 """
+
+
+@needs(seconds=15)
+def test_ansible_apply_files(lab: Lab) -> None:
+    """The module apply: templates are rendered, errors name the file and the line, and a refusal changes nothing."""
+    c, socket, _, _ = start(lab)
+    write(lab.file("shop.yml.j2"), SHOP % "{{ token }}")
+    write(lab.file("variable.yml"), SHOP % "{{ token }}")
+    write(lab.file("literal.yml"), SHOP % TOKEN + '    memo: "{{ stays }}"\n')
+    write(lab.file("bad.yml"), "monitors:\n  - {name: other, tcp: '127.0.0.1:9', enabled: false}\nstatus_pages:\n  - {name: public}\n")
+    results = local(lab, [(APPLY, {**options, **socket}) for options in (
+        {"files": ["shop.yml.j2"]}, {"files": ["literal.yml"]}, {"files": ["variable.yml"]}, {"files": ["shop.yml.j2", "bad.yml"]},
+        {}, {"files": ["literal.yml"], "prune": True}, {"files": ["literal.yml"], "objects": {"organization": "acme", "monitors": []}},
+    )], "--diff", "-vvv", token=TOKEN)
+    equal(outcome(results), ["changed", "changed"] + ["failed"] * 5, f"outcomes ({results[0].get('msg')})")
+    equal([change["path"] for change in results[1]["objects"][0]["changes"]], ["memo"], "the template had the token in its header")
+    says(results[2], "variable.yml:6", ".j2")
+    says(results[3], "bad.yml:4", "components")
+    says(results[4], "nothing to apply")
+    says(results[5], "source")
+    says(results[6], "literal.yml: its monitors would get the organization of objects")
+    hides_secrets(lab, results)
+    equal((names(c, "monitors"), c.api.must("GET", "/api/v1/monitors/shop")["memo"]), (["shop"], "{{ stays }}"), "what is stored")
 
 
 class Controller:
@@ -118,16 +172,103 @@ class Controller:
     def vault(self, *argv, **options):
         return subprocess.run(["ansible-vault", *argv], env=self.env, capture_output=True, text=True, check=True, **options).stdout
 
-    def play(self, variables, *options, book=PLAY):
-        """The output goes to the laboratory's logs, which are searched for secrets."""
-        inventory = {"quorate_coordinator": {"hosts": {"here": {"ansible_connection": "local", **variables}}}}
-        argv = ["-i", write(self.lab.file("fleet", "inventory.yml"), json.dumps(inventory)), write(self.lab.file("site.yml"), book)]
+    def play(self, variables, *options, book=None, status=0):
+        """Runs BOOK, or the part of the playbook site that needs no packages. The laboratory searches the output for secrets."""
+        inventory = {"quorate_coordinator": {"hosts": {"here": {"ansible_connection": "local", "ansible_become": False, **variables}}}}
+        argv = ["-i", write(self.lab.file("fleet", "inventory.yml"), json.dumps(inventory)),
+                *([write(self.lab.file("book.yml"), book)] if book else ["quorate.quorate.site", "--tags", "monitors"])]
         done = subprocess.run(["ansible-playbook", *argv, "--diff", "-vvv", *options], env=self.env, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=400)
         self.runs += 1
         write(self.lab.file("log", f"ansible-{self.runs}.log"), done.stdout)
-        equal(done.returncode, 0, f"ansible-playbook: {done.stdout[-3000:]}")
+        equal(done.returncode, status, f"ansible-playbook: {done.stdout[-3000:]}")
         return Recap(done.returncode, done.stdout)
+
+
+@needs(seconds=40)
+def test_ansible_register(lab: Lab) -> None:
+    """The coordinator role registers secrets, objects and keys in the order of their references, and removes them in reverse."""
+    c, _, _, _ = start(lab)
+    controller, keys = Controller(lab, c), names(c, "keys")
+    controller.vault("encrypt", write(lab.file("fleet", "shop.yml"), "organization: default\n" + SHOP % NEW_TOKEN))
+    declared = {
+        "quorate_coordinator_secrets": [{"name": "acme/hook", "value": "{{ vault_hook }}"}],
+        "quorate_coordinator_monitors": ["shop.yml"],
+        "quorate_coordinator_objects": {
+            "organization": "acme", "organizations": [{"name": "acme"}], "channels": [{"name": "chat", "slack": {"secret": "acme/hook"}}],
+            "monitors": [{"name": "api", "http": "http://127.0.0.1:9/", "enabled": False, "request": {"headers": {"Authorization": "{{ vault_token }}"}}}]},
+        "quorate_coordinator_source": "fleet", "quorate_coordinator_prune": True,
+        "quorate_coordinator_api_keys": [{"name": "deploy", "organizations": ["acme"], "dest": lab.file("deploy.key")}],
+    }
+    recap = controller.play(declared, "--check")
+    check("the dry run is incomplete" in recap.text, "a warning of the missing secret")
+    equal((recap.sum("changed"), names(c, "secrets"), names(c, "monitors"), names(c, "keys")), (3, [], [], keys), "check mode on nothing")
+    equal([controller.play(declared).sum("changed") for _ in range(2)], [3, 0], "changed tasks of two runs")
+    equal(status_with(c, lab.secret(read(lab.file("deploy.key")).strip())), 200, "the saved key")
+    equal(c.api.must("PUT", "/api/v1/secrets/acme%2Fhook?dry_run=true", {"value": HOOK})["kind"], "unchanged", "the secret was decrypted")
+    write(lab.file("api.yml"), "organization: acme\n" + SHOP.replace("shop", "api") % TOKEN)
+    check("= unchanged" in lab.cli(c, "apply", "-f", lab.file("api.yml"), "--source", "fleet", "--dry-run").stdout, "the header was decrypted")
+
+    recap = controller.play({**declared, "quorate_coordinator_objects": {"organizations": [{"name": "acme"}]}}, "--check")
+    check("- remove monitor acme/api\n" in recap.text and "- remove channel acme/chat\n" in recap.text, "the dry run as the diff")
+    fewer = {**declared, "quorate_coordinator_objects": {}, "quorate_coordinator_secrets": [{"name": "acme/hook", "state": "absent"}],
+             "quorate_coordinator_api_keys": [{"name": "deploy", "state": "absent"}]}
+    check("depends on the removal of the API key" in " ".join(controller.play(fewer, "--check").text.split()), "a warning of the key")
+    equal((names(c, "monitors"), names(c, "secrets"), "deploy" in names(c, "keys")), (["api", "shop"], ["acme/hook"], True), "after the dry runs")
+    equal((controller.play(fewer).sum("changed"), names(c, "secrets"), names(c, "monitors"), names(c, "keys")), (3, [], ["shop"], keys), "removal")
+    equal(("acme" in names(c, "organizations"), controller.play(fewer).sum("changed")), (False, 0), "the organization, and one more run")
+
+
+@needs(seconds=15)
+def test_ansible_register_errors(lab: Lab) -> None:
+    """Errors in the role's variables are named without the secrets beside them, and change nothing."""
+    c, _, _, _ = start(lab)
+    controller = Controller(lab, c)
+    monitor = {"name": "api", "http": "http://127.0.0.1:9/", "request": {"headers": {"Authorization": "{{ vault_token }}"}}}
+    for name, value, words in (
+        ("secrets", {"hook": "{{ vault_hook }}"}, "quorate_coordinator_secrets"),
+        ("secrets", ["{{ vault_hook }}"], "quorate_coordinator_secrets"),
+        ("secrets", [{"name": "hook", "values": "{{ vault_hook }}"}], "values"),
+        ("objects", [monitor], "quorate_coordinator_objects"),
+        ("objects", {"monitors": [{**monitor, "intervall": "1m"}]}, "did you mean 'interval'"),
+    ):
+        text = controller.play({f"quorate_coordinator_{name}": value}, status=2).text
+        check(words in text[re.search("^(fatal|failed): ", text, re.M).start():], f"{value}: {text[-2000:]}")
+        hides_secrets(lab, text)
+    objects = {"channels": [{"name": "chat", "slack": {"secret": "hook"}}], "monitors": [{**monitor, "regions": ["nowhere"]}]}
+    pending = {"quorate_coordinator_secrets": [{"name": "hook", "value": "{{ vault_hook }}"}], "quorate_coordinator_objects": objects}
+    check("'nowhere'" in controller.play(pending, "--check", status=2).text, "a secret that is still missing hides no other error")
+    equal((names(c, "monitors"), names(c, "secrets")), ([], []), "what is stored")
+
+
+def register_files(lab, programs):
+    """With the variable of the released collections alone. The playbook site leaves the programs at their version."""
+    lab.env["PATH"] = ":".join(filter(None, [os.environ.get("ANSIBLE_BIN"), programs.folder, lab.env["PATH"]]))
+    c = lab.coordinator()
+    programs.run(c).start()
+    controller = Controller(lab, c)
+    shop = write(lab.file("fleet", "shop.yml"), SHOP % lab.secret(TOKEN))
+    files = {"quorate_coordinator_monitors": ["shop.yml", shop]}  # without a source, files may have the same monitor
+    equal([controller.play(files).sum("changed") for _ in range(2)], [1, 0], "changed tasks of two runs")
+    write(shop, SHOP % lab.secret(NEW_TOKEN) + "    interval: 5m\n")
+    recap = controller.play(files, "--check")
+    check(re.search(r"^~ update +(monitor )?shop\n( .*\n)*? +interval: .*5m", recap.text, re.M), f"the diff: {recap.text[-3000:]}")
+    equal(c.api.must("GET", "/api/v1/monitors/shop")["revision"], 1, "the revision after the dry run")
+    if c.api.get("/api/v1/objectives").status == 200:
+        write(shop, "objectives: [{name: shop, monitors: [shop], target: 99%}]\n")
+        equal([controller.play(files).sum("changed") for _ in range(2)], [1, 0], "changed tasks for a file without monitors")
+
+
+@needs(seconds=20)
+def test_ansible_files(lab: Lab) -> None:
+    """An inventory that names only files works as it did with the released collections."""
+    register_files(lab, NOW)
+
+
+@needs("released", seconds=40)
+def test_ansible_files_released(lab: Lab) -> None:
+    """The same with the programs of each released version."""
+    each_version(lab, lambda own, version: register_files(own, Released(version)))
 
 
 @needs(seconds=10)

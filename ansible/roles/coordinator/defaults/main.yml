@@ -8,3 +8,8 @@ quorate_coordinator_cluster_address: "{{ inventory_hostname ~ ':' ~ quorate_coor
 quorate_coordinator_channels: []
 quorate_coordinator_settings: {}
 quorate_coordinator_monitors: []
+quorate_coordinator_objects: {}
+quorate_coordinator_source: ""
+quorate_coordinator_prune: false
+quorate_coordinator_secrets: []
+quorate_coordinator_api_keys: []

@@ -40,13 +40,56 @@ argument_specs:
         type: dict
         default: {}
       quorate_coordinator_monitors:
-        description: Files on the controller with monitors, as C(quorate apply) takes them. Relative to the inventory's folder.
+        description:
+          - Files on the controller with monitors and other objects, as C(quorate apply) takes them. Relative to the inventory's folder.
+          - A name that ends in C(.j2) is a template.
         type: list
         elements: path
         default: []
+      quorate_coordinator_objects:
+        description: Monitors and other objects, with the same keys as a file.
+        type: dict
+        default: {}
+      quorate_coordinator_source:
+        description: A name for the origin of the files and objects, for example that of the repository.
+        type: str
+        default: ""
+      quorate_coordinator_prune:
+        description: Remove the objects of that source that are not declared any more.
+        type: bool
+        default: false
+      quorate_coordinator_prune_max:
+        description: Fail if more objects than this would be removed. The default is that of C(quorate apply).
+        type: int
+      quorate_coordinator_secrets:
+        description: Secrets that monitors and channels refer to. A secret that is not listed stays.
+        type: list
+        elements: dict
+        default: []
+        options:
+          name: {description: C(NAME) or C(ORGANIZATION/NAME)., type: str, required: true}
+          value: {description: Its value. Keep it in a vault., type: str}
+          state: {description: C(absent) removes it., type: str, choices: [present, absent], default: present}
+      quorate_coordinator_api_keys:
+        description: API keys, with the options of M(quorate.quorate.api_key). A key that is not listed stays.
+        type: list
+        elements: dict
+        default: []
+        options:
+          name: {description: The name of the key., type: str, required: true}
+          state: {description: C(absent) removes it., type: str, choices: [present, absent], default: present}
+          dest: {description: The file for a new key on the first coordinator's host. Required without I(user)., type: path}
+          role: {description: What it may do., type: str, choices: [viewer, responder, editor, admin, operator]}
+          organizations: {description: The organizations that it may access., type: list, elements: str}
+          owner: {description: Who is responsible for it., type: str}
+          purpose: {description: What it is for., type: str}
+          user: {description: The user of single sign-on who gets its rights., type: str}
+          networks: {description: Networks from which it may be used., type: list, elements: str}
+          expires_at: {description: When it expires., type: raw}
+          replace: {description: Replace a key that differs or whose file is missing., type: bool, default: false}
   register:
-    short_description: Register monitors from files
-    description: Each file is one change, all of it or nothing. Monitors that are in no file are left alone.
+    short_description: Register secrets, monitors, other objects and API keys
+    description: With a source or inline objects, all files and objects are one transaction. Otherwise each file is one.
     options: *options
   upgrade:
     short_description: Bring the packages up to date, with a backup before

@@ -1,21 +1,66 @@
 ---
-# Through the command line, which merges a file's defaults and names a mistake by its line. Files may have secrets in them, and so
-# may everything that Ansible says of these tasks: only the coordinator's complaints are shown.
-- name: Register the monitors of the files
-  ansible.builtin.command:
-    cmd: quorate apply -f - {{ '--dry-run' if ansible_check_mode else '' }}
-    stdin: "{{ lookup('ansible.builtin.file', item if item is abs else inventory_dir | default('.', true) ~ '/' ~ item) }}"
-  loop: "{{ quorate_coordinator_monitors }}"
+# Secrets come before the objects that refer to them, and are removed after those. For keys it is the reverse: they name organizations.
+- name: Register, when the package is there (in check mode it may not be)
   when: not (ansible_check_mode and quorate_packages_plan is defined and "none" in quorate_packages_plan.diff.before.values())
-  register: quorate_coordinator_applied
-  changed_when: quorate_coordinator_applied.stdout | default('') is search('^[+~] ', multiline=true)
-  failed_when: false
-  check_mode: false
-  no_log: true
+  block:
+    - name: Remove the API keys that are declared absent
+      quorate.quorate.api_key:
+        name: "{{ item.name }}"
+        organizations: "{{ item.organizations | default(omit) }}"
+        dest: "{{ item.dest | default(omit) }}"
+        state: absent
+      loop: "{{ quorate_coordinator_api_keys | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"
+      loop_control:
+        label: "{{ item.name }}"
+      register: quorate_coordinator_key_changes
 
-- name: Say what the coordinator says of them
-  ansible.builtin.fail:
-    msg: "{{ item.0 }}: {{ item.1 }}"
-  loop: "{{ quorate_coordinator_refused | map(attribute='item') | zip(quorate_coordinator_refused | map(attribute='stderr')) }}"
-  vars:
-    quorate_coordinator_refused: "{{ quorate_coordinator_applied.results | selectattr('rc', 'defined') | rejectattr('rc', 'equalto', 0) }}"
+    # The loop is over positions, because Ansible prints the items of a loop.
+    - name: Store the secrets
+      quorate.quorate.secret:
+        name: "{{ quorate_coordinator_secrets[item].name }}"
+        value: "{{ quorate_coordinator_secrets[item].value | default(omit) }}"
+      loop: "{{ range(quorate_coordinator_secrets | length) | list }}"
+      loop_control:
+        label: "{{ quorate_coordinator_secrets[item].name }}"
+      when: quorate_coordinator_secrets[item].state | default('present') == 'present'
+      register: quorate_coordinator_secret_changes
+
+    - name: Apply the files and objects
+      quorate.quorate.apply:
+        files: >-
+          {{ item | map('regex_replace', '^(?!/)', inventory_dir | default('.', true) ~ '/') | list }}
+        objects: "{{ quorate_coordinator_objects }}"
+        source: "{{ quorate_coordinator_source | default(omit, true) }}"
+        prune: "{{ quorate_coordinator_prune }}"
+        prune_max: "{{ quorate_coordinator_prune_max | default(omit) }}"
+        pending_secrets: >-
+          {{ quorate_coordinator_secret_changes.results | default([]) | selectattr('kind', 'defined') | selectattr('kind', 'equalto', 'create')
+             | map(attribute='name') | list }}
+        pending_key_removals: "{{ quorate_coordinator_key_changes.results | default([]) | select('changed') | map(attribute='item.name') | list }}"
+      loop: "{{ quorate_coordinator_transactions }}"
+
+    - name: Create the API keys
+      quorate.quorate.api_key:
+        name: "{{ item.name }}"
+        role: "{{ item.role | default(omit) }}"
+        organizations: "{{ item.organizations | default(omit) }}"
+        owner: "{{ item.owner | default(omit) }}"
+        purpose: "{{ item.purpose | default(omit) }}"
+        user: "{{ item.user | default(omit) }}"
+        networks: "{{ item.networks | default(omit) }}"
+        expires_at: "{{ item.expires_at | default(omit) }}"
+        dest: "{{ item.dest | default(omit) }}"
+        replace: "{{ item.replace | default(omit) }}"
+      loop: "{{ quorate_coordinator_api_keys }}"
+      loop_control:
+        label: "{{ item.name }}"
+      when:
+        - item.state | default('present') == 'present'
+        - inventory_hostname == quorate_coordinator_hosts | first # the files of the keys are on one host
+
+    - name: Remove the secrets that are declared absent
+      quorate.quorate.secret:
+        name: "{{ item }}"
+        state: absent
+      loop: >-
+        {{ quorate_coordinator_secrets | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | map(attribute='name') | list }}

@@ -14,3 +14,8 @@ quorate_coordinator_drop_ins: /etc/systemd/system/quorate-coordinator.service.d
 quorate_coordinator_additions: >-
   {{ (['port.conf'] if quorate_coordinator_port | int < 1024 else []) + (['store.conf'] if quorate_coordinator_store_password else []) }}
 quorate_coordinator_libraries: "{{ ['libpq5'] if quorate_coordinator_store else [] }}"
+# The files of each transaction. Files alone are applied one after the other, so that two of them may have the same monitor.
+quorate_coordinator_transactions: >-
+  {{ [quorate_coordinator_monitors]
+     if (quorate_coordinator_source and quorate_coordinator_monitors) or quorate_coordinator_objects or quorate_coordinator_prune | bool
+     else quorate_coordinator_monitors | batch(1) | list }}

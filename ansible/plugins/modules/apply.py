@@ -1,0 +1,198 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: MIT
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: apply
+short_description: Creates, updates and prunes objects of every kind
+version_added: 1.0.0
+description:
+  - Applies files and inline data in one transaction, like C(quorate apply). They may have organizations, regions, monitors, channels,
+    groups, routes, rotas, maintenances, exclusions, objectives and status pages.
+  - Check mode is the coordinator's dry run, and the diff lists its changes. Credentials are redacted.
+author:
+  - the quorate authors
+requirements:
+  - The command line C(quorate) on the host that the module runs on.
+options:
+  files:
+    description:
+      - Files on the controller, which may be encrypted with C(ansible-vault).
+      - A name that ends in C(.j2) is a template. In other files, a variable in an HTTP header is an error.
+      - If one file or I(objects) has the key C(organization), the monitors of the others must name theirs, too.
+    type: list
+    elements: path
+  objects:
+    description:
+      - Inline data, with the same keys as a file.
+    type: dict
+  source:
+    description:
+      - A name for the origin of these objects, for example that of a repository.
+    type: str
+  prune:
+    description:
+      - Remove the objects that were applied with this I(source) and are not declared any more.
+      - 'Monitors are pruned only if the key C(monitors) is present; C(monitors: []) removes all of the source.'
+    type: bool
+    default: false
+  prune_max:
+    description:
+      - Fail if more objects than this would be removed. The default is that of C(quorate apply).
+    type: int
+  pending_secrets:
+    description:
+      - For check mode, the names of secrets that earlier tasks would have created.
+      - If only these are missing, the task reports a change and a warning instead of failing.
+    type: list
+    elements: str
+    default: []
+  pending_key_removals:
+    description:
+      - Likewise, the names of API keys that earlier tasks would have removed. A key prevents the removal of its organization.
+    type: list
+    elements: str
+    default: []
+extends_documentation_fragment:
+  - quorate.quorate.coordinator
+attributes: {}
+notes:
+  - Supports check mode and diff.
+"""
+
+EXAMPLES = r"""
+- name: Apply the files of a customer, and remove what they have lost
+  quorate.quorate.apply:
+    files: [acme/monitors.yml, acme/alerts.yml.j2]
+    source: acme
+    prune: true
+  delegate_to: coordinator.example.net
+  become: true
+
+- name: Send a customer's alerts to Slack
+  quorate.quorate.apply:
+    objects:
+      organization: acme
+      channels:
+        - {name: chat, slack: {secret: acme/chat-hook}}
+      routes:
+        - {name: all, to: [chat]}
+  delegate_to: coordinator.example.net
+  become: true
+"""
+
+RETURN = r"""
+objects:
+  description:
+    - Each object with its C(type), C(name), C(organization), C(changes) and C(kind).
+    - C(kind) is one of C(create), C(update), C(unchanged) and C(remove).
+    - Empty with quorate 0.1.1 and older.
+  returned: success
+  type: list
+  elements: dict
+"""
+
+import json
+import os
+import re
+import tempfile
+from contextlib import ExitStack
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiError, Client, argument_spec
+from ansible_collections.quorate.quorate.plugins.module_utils.plan import diff_of
+
+MEMORY = "/dev/shm"
+NOT_ERRORS = ("quorate: warning: ", "quorate: the coordinator refused this;", "… and ")
+
+
+def options_of(module: AnsibleModule) -> list[str]:
+    params = module.params
+    valued = {"--source": params["source"], "--prune-max": params["prune_max"]}
+    flags = {"--prune": params["prune"], "--dry-run": module.check_mode}
+    return [f"{name}={value}" for name, value in valued.items() if value is not None] + [name for name, on in flags.items() if on]
+
+
+def environment_of(client: Client) -> dict[str, str]:
+    """The command line reaches the coordinator like the other modules: with pins, no CA is consulted."""
+    return {"QUORATE_URL": client.url, "QUORATE_API_KEY": client.key, "QUORATE_PIN": ";".join(client.pins),
+            "QUORATE_CA": "" if client.pins else client.ca_file or ""}
+
+
+def reports_all_kinds(module: AnsibleModule, program: str) -> bool:
+    """Up to version 0.1.1, JSON output has the monitors only. `export --all` came with the output of all kinds."""
+    return "--all" in module.run_command([program, "export", "--help"])[1].split()
+
+
+def run_apply(module: AnsibleModule, command: list[str]) -> tuple[int, str, list[str]]:
+    """The exit status, the output and the messages. The command line parses the documents, because it merges their defaults and
+    reports errors by line. They may contain credentials, so they are passed in files that have no name."""
+    environment = environment_of(Client(module.params))
+    names = {}
+    with ExitStack() as files:
+        for document in module.params["documents"]:
+            file = files.enter_context(tempfile.TemporaryFile(dir=MEMORY if os.access(MEMORY, os.W_OK) else None))
+            file.write(document["text"].encode(errors="surrogateescape"))
+            file.seek(0)
+            names[file.fileno()] = document["name"]
+        argv = [*command, *options_of(module), *(f"--file=/dev/fd/{descriptor}" for descriptor in names)]
+        status, out, err = module.run_command(argv, environ_update=environment, pass_fds=list(names), expand_user_and_vars=False)
+    return status, out, re.sub(r"/dev/fd/(\d+)", lambda m: names.get(int(m[1]), m[0]), err).splitlines()
+
+
+def pending_changes(params: dict[str, Any], messages: list[str]) -> list[str]:
+    """The changes of earlier tasks that a failed dry run depends on. Empty if it has any other error."""
+    causes = {f"there is no secret '{prefix}{name}'": f"the new secret {name}" for name in params["pending_secrets"] for prefix in ("", "default/")}
+    causes.update({f"the API key '{name}' is for it": f"the removal of the API key {name}" for name in params["pending_key_removals"]})
+    errors = [line for line in messages if not line.startswith(NOT_ERRORS)]
+    found = [next((cause for text, cause in causes.items() if text in line), "") for line in errors]
+    return sorted(set(found)) if all(found) else []
+
+
+def result_of_json(out: str) -> dict[str, Any]:
+    response = json.loads(out)
+    objects = [{"type": "monitor", **item} for item in response["items"]] + response.get("objects", [])
+    return {"changed": any(item["kind"] != "unchanged" for item in objects), "objects": objects, "diff": diff_of(objects)}
+
+
+def result_of_text(out: str) -> dict[str, Any]:
+    changes = [line for line in out.splitlines() if line.startswith(("+ ", "~ ", "- ", " "))]
+    return {"changed": bool(changes), "objects": [], "diff": {"prepared": "\n".join(changes)} if changes else {}}
+
+
+def apply(module: AnsibleModule) -> dict[str, Any]:
+    program = module.get_bin_path("quorate", required=True)
+    as_json = reports_all_kinds(module, program)
+    status, out, messages = run_apply(module, [program, "apply", *(["-o", "json"] if as_json else [])])
+    pending = pending_changes(module.params, messages) if status and module.check_mode else []
+    if pending:
+        module.warn("the dry run is incomplete, because it depends on " + ", ".join(pending))
+        return {"changed": True, "objects": []}
+    if status:
+        raise ApiError("\n".join(messages) or f"quorate apply ended with status {status}")
+    for message in messages:
+        module.warn(re.sub(r"^(quorate: )?(warning: )?", "", message))
+    return result_of_json(out) if as_json else result_of_text(out)
+
+
+def main() -> None:
+    # The action plugin turns files and objects into documents. As one text, a document is hidden in logs without its names being
+    # masked in the diff.
+    module = AnsibleModule(supports_check_mode=True, required_if=[("prune", True, ("source",))], argument_spec=argument_spec(
+        documents={"type": "list", "elements": "dict", "required": True, "options": {
+            "name": {"type": "str", "required": True}, "text": {"type": "str", "required": True, "no_log": True}}},
+        source={"type": "str"},
+        prune={"type": "bool", "default": False},
+        prune_max={"type": "int"},
+        pending_secrets={"type": "list", "elements": "str", "default": [], "no_log": False},
+        pending_key_removals={"type": "list", "elements": "str", "default": [], "no_log": False},
+    ))
+    try:
+        module.exit_json(**apply(module))
+    except ApiError as e:
+        module.fail_json(msg=str(e))
+
+
+if __name__ == "__main__":
+    main()
