@@ -123,6 +123,19 @@ static void test_key_does_not_outlive_its_creator(void **state UNUSED)
 	"{\"name\":\"t\",\"http\":\"https://elsewhere.example/\",\"request\":{\"headers\":{" headers \
 	"}}}"
 
+static void flushed_cb(void *arg, enum store_error error)
+{
+	added_cb(arg, error, NULL);
+}
+
+/* The response to a trial does not wait for its audit entry. Batches are committed in order. */
+static void wait_for_the_store(void)
+{
+	pending = 1;
+	store_submit(co.store, store_batch_new(co.store), STORE_OR_FAIL, flushed_cb, NULL);
+	assert_true(client_wait(&c, pending == 0));
+}
+
 static void test_trials_with_secrets_are_audited(void **state UNUSED)
 {
 	add_region_and_probe();
@@ -134,15 +147,18 @@ static void test_trials_with_secrets_are_audited(void **state UNUSED)
 	size_t before = count_items("/api/v1/audit");
 
 	expect_status(200, ask_as(ROLE_EDITOR, "POST", "/api/v1/trial", "", TRIAL("")));
+	wait_for_the_store();
 	assert_int_equal(count_items("/api/v1/audit"), before);
 	expect_status(200, ask_as(ROLE_EDITOR, "POST", "/api/v1/trial", "",
 				   TRIAL("\"X-Token\":{\"secret\":\"token\"}")));
+	wait_for_the_store();
 	assert_int_equal(count_items("/api/v1/audit?limit=1"), 1);
 	expect_in_body("\"verb\":\"tried\"");
 	expect_in_body("\"by\":\"editor\"");
 	expect_in_body("\"to\":[\"token\"]");
 	expect_in_body("elsewhere.example");
 	(void)ask("POST", "/api/v1/channels/hook/test", NULL); /* the kit has no notifier */
+	wait_for_the_store();
 	assert_int_equal(count_items("/api/v1/audit"), before + 2);
 	expect_in_body("\"what\":\"channel\"");
 	assert_null(strstr(client_body(&c), "rare-text"));
