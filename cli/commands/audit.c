@@ -12,14 +12,39 @@
 #define LIST_DEFAULT  50
 #define VALUE_COLUMNS 60 /* of a value in a line; -o json shows it whole */
 
-static void print_value(struct cli *cli, const json_t *value)
+static char *value_json(const json_t *value)
 {
-	char *text = value && !json_is_null(value)
-			     ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY)
-			     : NULL;
+	return value && !json_is_null(value) ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY)
+					     : mem_strdup("none");
+}
 
-	text_print_cut(cli->out, text ? text : "none", VALUE_COLUMNS);
-	free(text);
+/* How many bytes of the common beginning of two values are left out, so that their difference is within the columns. */
+static size_t hidden_bytes(const char *a, const char *b)
+{
+	size_t n = 0;
+
+	while (a[n] && a[n] == b[n])
+		n++;
+	if (n < VALUE_COLUMNS / 2 ||
+		(text_width(a) <= VALUE_COLUMNS && text_width(b) <= VALUE_COLUMNS))
+		return 0;
+	for (n -= VALUE_COLUMNS / 4; n > 0 && (a[n] & 0xc0) == 0x80;) /* within a UTF-8 sequence */
+		n--;
+	return n;
+}
+
+static void print_values(struct cli *cli, const json_t *change)
+{
+	char *from = value_json(json_object_get(change, "from")),
+	     *to = value_json(json_object_get(change, "to"));
+	size_t hidden = hidden_bytes(from, to);
+
+	fputs(hidden ? "…" : "", cli->out);
+	text_print_cut(cli->out, from + hidden, VALUE_COLUMNS);
+	fputs(hidden ? " → …" : " → ", cli->out);
+	text_print_cut(cli->out, to + hidden, VALUE_COLUMNS);
+	free(from);
+	free(to);
 }
 
 /* Prints, for example, "  interval: "60s" → "30s"", and nothing for an object that came or went as a whole. */
@@ -35,9 +60,7 @@ static void print_changes(struct cli *cli, const json_t *entry)
 		fputs("      ", cli->out);
 		text_print(cli->out, path);
 		fputs(": ", cli->out);
-		print_value(cli, json_object_get(change, "from"));
-		fputs(" → ", cli->out);
-		print_value(cli, json_object_get(change, "to"));
+		print_values(cli, change);
 		fputc('\n', cli->out);
 	}
 }

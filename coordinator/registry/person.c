@@ -88,12 +88,73 @@ static void forget_in(struct registry *r, const struct object_type *type, const 
 				object_store(type, s->now, b);
 }
 
+static char *quoted(const char *before, const char *name, const char *after)
+{
+	json_t *value = json_string(name);
+	char *text = json_dumps(value, JSON_ENCODE_ANY),
+	     *out = mem_printf("%s%s%s", before, text ? text : "\"\"", after);
+
+	free(text);
+	json_decref(value);
+	return out;
+}
+
+struct scrub {
+	struct store_batch *batch;
+	const char *person, *somebody;
+	char *marker;
+};
+
+static void replace_between(const struct scrub *s, const char *before, const char *after)
+{
+	char *from = quoted(before, s->person, after), *to = quoted(before, s->somebody, after);
+
+	store_replace_in_audit(s->batch, s->marker, from, to);
+	free(from);
+	free(to);
+}
+
+/* The text around a name tells a member from an equal word elsewhere in an entry, such as a role or an organization. */
+static void scrub_member(
+	const struct scrub *s, const struct object_type *type, const struct personal *member)
+{
+	const struct field *field = type->schema->fields;
+	char *before;
+
+	if (member->kind == PERSONAL_LIST) {
+		replace_between(s, "[", "]");
+		replace_between(s, "[", ",");
+		replace_between(s, ",", ",");
+		replace_between(s, ",", "]");
+		return;
+	}
+	while (field->offset != member->offset)
+		field++;
+	before = quoted("", field->name, ":");
+	replace_between(s, before, "");
+	free(before);
+}
+
+/* Audit entries have copies of objects, also of removed ones. store_rename_person() covers their authors. */
+static void forget_in_audit(const struct object_type *type, const char *person,
+	const char *somebody, struct store_batch *b)
+{
+	struct scrub s = {b, person, somebody, quoted("\"what\":", type->noun, "")};
+
+	for (size_t k = 0; k < ARRAY_LEN(type->personal); k++)
+		if (type->personal[k].offset && type->personal[k].kind != PERSONAL_AUTHOR)
+			scrub_member(&s, type, &type->personal[k]);
+	free(s.marker);
+}
+
 void registry_forget_person(
 	struct registry *r, const char *person, const char *somebody, struct store_batch *b)
 {
 	r->version++;
-	for (size_t i = 0; object_types[i]; i++)
+	for (size_t i = 0; object_types[i]; i++) {
 		forget_in(r, object_types[i], person, somebody, b);
+		forget_in_audit(object_types[i], person, somebody, b);
+	}
 	for (struct registered *e = r->monitors; e; e = e->hh.next) {
 		json_t *doc;
 

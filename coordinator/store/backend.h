@@ -34,6 +34,7 @@ enum op_kind {
 	OP_MOVE,
 	OP_AUDIT,
 	OP_PERSON,
+	OP_AUDIT_REPLACE,
 	OP_EXPIRE,
 	OP_SPAN_END, /* unless it has the state that follows */
 	OP_SPAN_ADD, /* unless one lasts */
@@ -88,6 +89,9 @@ struct op {
 		struct {
 			const char *from, *to;
 		} move; /* MOVE; PERSON */
+		struct {
+			const char *marker, *from, *to;
+		} replace;
 		struct {
 			int64_t wall_ms;
 			const char *organization, *document;

@@ -118,6 +118,10 @@ static const struct {
 		{RENAME("alert", "document"), RENAME("event", "document"),
 		 RENAME("audit", "document"), RENAME("message", "body")},
 		{{P_PERSONS, 0}}},
+	[OP_AUDIT_REPLACE] = {
+		{"UPDATE audit SET document = replace(document, $2, $3) "
+		 "WHERE strpos(document, $1) > 0 AND strpos(document, $2) > 0"},
+		{TEXT(replace.marker), TEXT(replace.from), TEXT(replace.to)}},
 	[OP_EXPIRE] = {
 		{"DELETE FROM audit WHERE organization = $1 AND wall_ms < $2", of_backend},
 		{TEXT(audit.organization), INT(audit.wall_ms)}},

@@ -175,6 +175,9 @@ void store_add_audit(struct store_batch *b, int64_t wall_ms, const char *organiz
  * in alerts, events, messages that wait, and the audit log, SOMEBODY takes the place of PERSON.
  */
 void store_rename_person(struct store_batch *b, const char *person, const char *somebody);
+/* Replaces the text FROM by TO in the audit entries that contain MARKER. Entries are JSON without blanks, and have to stay JSON. */
+void store_replace_in_audit(
+	struct store_batch *b, const char *marker, const char *from, const char *to);
 
 /* Of ORGANIZATION, entries of the audit log from before WALL_MS are removed, and so are comments and the names of people from
  * alerts that opened before and are closed. */

@@ -183,6 +183,15 @@ void store_rename_person(struct store_batch *b, const char *person, const char *
 	op->u.move.to = op_text(op, somebody);
 }
 
+void store_replace_in_audit(
+	struct store_batch *b, const char *marker, const char *from, const char *to)
+{
+	struct op *op = batch_add(b, OP_AUDIT_REPLACE);
+	op->u.replace.marker = op_text(op, marker);
+	op->u.replace.from = op_text(op, from);
+	op->u.replace.to = op_text(op, to);
+}
+
 void store_expire_people(struct store_batch *b, const char *organization, int64_t wall_ms)
 {
 	struct op *op = batch_add(b, OP_EXPIRE);
