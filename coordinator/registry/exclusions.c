@@ -78,6 +78,7 @@ const struct object_type exclusion_type = {
 	.created = OF(created_wall_ms),
 	.personal = {{OF(by), PERSONAL_AUTHOR, "took out of the reports"}},
 	.most = 10000,
+	.quota = "exclusions",
 	.check = check,
 	.list = "exclusions",
 	.source = OF(source),

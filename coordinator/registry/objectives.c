@@ -99,6 +99,7 @@ const struct object_type objective_type = {
 	.name_per_owner = true,
 	.pins_owner = true,
 	.most = 1000,
+	.quota = "objectives",
 	.decode = decode,
 	.applied = applied,
 	.list = "objectives",

@@ -14,9 +14,15 @@
 
 #define RATE_ONE INT64_C(1000000) /* one check in a minute, by one probe */
 
-const struct quotas quotas_none = {UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
+const struct quotas quotas_none = {
+	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 
 #define QUOTA(member) offsetof(struct quotas, member)
+#define OBJECT_QUOTA(member, text)                                                                 \
+	{                                                                                          \
+		.name = #member, .type = FIELD_INT, .offset = QUOTA(member), .min = 1,             \
+		.max = 10000, .doc = (text)                                                        \
+	}
 static const struct field quotas_fields[] = {
 	{.name = "monitors",
 		.type = FIELD_INT,
@@ -37,18 +43,12 @@ static const struct field quotas_fields[] = {
 		.max = 1000000,
 		.doc = "Of these, checks of one host. A host that several organizations check has "
 		       "room for all of them when this is a part of per_target."},
-	{.name = "maintenances",
-		.type = FIELD_INT,
-		.offset = QUOTA(maintenances),
-		.min = 1,
-		.max = 10000,
-		.doc = "Maintenances."},
-	{.name = "secrets",
-		.type = FIELD_INT,
-		.offset = QUOTA(secrets),
-		.min = 1,
-		.max = 10000,
-		.doc = "Secrets."},
+	OBJECT_QUOTA(maintenances, "Maintenances."),
+	OBJECT_QUOTA(secrets, "Secrets."),
+	OBJECT_QUOTA(keys, "API keys."),
+	OBJECT_QUOTA(exclusions, "Periods excluded from reports."),
+	OBJECT_QUOTA(objectives, "Service level objectives."),
+	OBJECT_QUOTA(status_pages, "Status pages."),
 	{.name = "streams",
 		.type = FIELD_INT,
 		.offset = QUOTA(streams),

@@ -185,9 +185,10 @@ static void check_host_is_free(const struct draft *d, struct problems *p)
 		return;
 	if (d->scope)
 		problems_add(p, "host", "only a key for all organizations may set it");
-	OBJECTS_FOREACH(d->registry, &status_page_type, const struct status_page, other)
-	if (text_same(other->host, page->host))
-		problems_add(p, "host", "'%.200s' belongs to another status page", page->host);
+	OBJECTS_FOREACH (d->registry, &status_page_type, const struct status_page, other)
+		if (text_same(other->host, page->host))
+			problems_add(
+				p, "host", "'%.200s' belongs to another status page", page->host);
 }
 
 /* A page keeps its address and its notices when its settings are replaced. */
@@ -246,6 +247,7 @@ const struct object_type status_page_type = {
 	.sorted = true,
 	.pins_owner = true,
 	.most = STATUS_PAGES_OWN_MAX,
+	.quota = "status_pages",
 	.check = check,
 	.applied = applied,
 	.list = "status_pages",
