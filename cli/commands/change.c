@@ -60,7 +60,8 @@ bool change_is_read_only(const char *field)
 {
 	static const char *const fields[] = {"id", "revision", "state", "since", "pause",
 		"maintenance", "rule", "domain", "source", "warnings", "covers", "standing", "url",
-		"notices", "created_at"};
+		"notices", "created_at", "by", "ended_at", "announced_to", "on", "window",
+		"organizations"};
 
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
 		if (strcmp(fields[i], field) == 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* quorate maintenance: times in which no alert opens. They begin now or later, once or
  * regularly. */
-#include "cli/commands/cli.h"
+#include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -247,6 +247,32 @@ static int command_maintenance_start(struct cli *cli, const struct args *args)
 	return make(cli, args);
 }
 
+static int set_cb(struct cli *cli, json_t *mt, void *fields)
+{
+	bool once = json_array_size(json_object_get(mt, "every")) == 0;
+	int status = change_unset(cli, mt);
+
+	/* A single window is stored with its end, which a duration replaces. */
+	if (once && json_object_get(fields, "for"))
+		json_object_del(mt, "to");
+	change_merge(mt, fields);
+	return status;
+}
+
+static int command_maintenance_set(struct cli *cli, const struct args *args)
+{
+	json_t *fields = cli_named_coverage(cli, args);
+	int status = fields ? change_require(cli, fields) : CLI_USAGE;
+	char *path = change_path(cli);
+
+	if (status == CLI_OK)
+		status = change_run(
+			cli, &(struct change){.path = path, .apply = set_cb, .arg = fields});
+	json_decref(fields);
+	free(path);
+	return status;
+}
+
 static int command_maintenance_end(struct cli *cli, const struct args *args)
 {
 	struct client *client = cli_client(cli);
@@ -295,6 +321,18 @@ static const char *const columns[] = {"ID", "FOR", ">MONITORS", "WHEN", "WINDOW"
 		"announce", 0, "TEXT", "the announcement on status pages"                          \
 	}
 
+/* clang-format off */
+#define SCHEDULE \
+	{"from", 0, "TIME", "start: 2026-12-24T02:00:00Z; with --every: the earliest start"}, \
+	{"to", 0, "TIME", "end; with --every: no window starts at or after this time"}, \
+	{"for", 0, "DURATION", "duration instead of --to, for example 2h"}, \
+	{"every", 0, "DAYS", \
+		"recur on: day, monday ... sunday, 1 ... 31, last, first-sunday ... last-friday; " \
+		"separated by commas; may be repeated"}, \
+	{"at", 0, "HH:MM", "with --every: the time of day"}, \
+	{"zone", 0, "ZONE", "with --every: the time zone, for example Asia/Tokyo; default: UTC"}
+/* clang-format on */
+
 static const struct cli_option maintenance_start_options[] = {
 	MAINTENANCE_SCOPE,
 	ANNOUNCE,
@@ -306,14 +344,17 @@ static const struct cli_option maintenance_start_options[] = {
 static const struct cli_option maintenance_add_options[] = {
 	MAINTENANCE_SCOPE,
 	ANNOUNCE,
-	{"from", 0, "TIME", "start: 2026-12-24T02:00:00Z; with --every: the earliest start"},
-	{"to", 0, "TIME", "end; with --every: no window starts at or after this time"},
-	{"for", 0, "DURATION", "duration instead of --to, for example 2h"},
-	{"every", 0, "DAYS",
-		"recur on: day, monday ... sunday, 1 ... 31, last, first-sunday ... last-friday; "
-		"separated by commas; may be repeated"},
-	{"at", 0, "HH:MM", "with --every: the time of day"},
-	{"zone", 0, "ZONE", "with --every: the time zone, for example Asia/Tokyo; default: UTC"},
+	SCHEDULE,
+	{0},
+};
+
+static const struct cli_option maintenance_set_options[] = {
+	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},
+	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"},
+	{"reason", 0, "TEXT", "the reason"},
+	ANNOUNCE,
+	SCHEDULE,
+	CHANGE_UNSET,
 	{0},
 };
 
@@ -337,6 +378,15 @@ const struct command maintenance_commands[] = {
 			"6h\n\n"
 			"A window keeps its duration across daylight saving changes. A skipped start time"
 			" means the first time after it; a repeated one means its first occurrence."},
+	{"maintenance", "set", "ID [MONITOR...]", 1, ARGS_MAX, .options = maintenance_set_options,
+		.call = "PUT /maintenances/%s", .run = command_maintenance_set,
+		.summary = "Change settings of a maintenance",
+		.details =
+			"  quorate maintenance set ID --for 3h\n\n"
+			"--for counts from the start of the window. Given monitors or services replace "
+			"the present ones; labels are merged by name."},
+	{"maintenance", "edit", "ID", 1, 1, .call = "PUT /maintenances/%s", .run = edit_run,
+		.summary = "Edit a maintenance in your editor"},
 	{"maintenance", "end", "ID", 1, 1, .run = command_maintenance_end,
 		.summary = "End the current maintenance window",
 		.details =

@@ -13,7 +13,7 @@ static json_t *exclusion_json(struct api_request *r, const void *object, bool li
 	return out;
 }
 
-static const struct object_view view = {&exclusion_type, exclusion_json};
+static const struct object_view view = {.type = &exclusion_type, .to_json = exclusion_json};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/exclusions", "listExclusions", ROLE_VIEWER, object_list,
@@ -24,7 +24,7 @@ static const struct route routes[] = {
 		.gives = "exclusion", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Lets reports leave out a time, for a reason."},
 	{"DELETE", API_V1 "/exclusions/{exclusion}", "deleteExclusion", ROLE_EDITOR, object_delete,
-		.by_organization = true, .statuses = "422 503", .view = &view,
+		.by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes an exclusion: the time counts in reports again."},
 	{0},
 };

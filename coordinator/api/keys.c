@@ -152,7 +152,7 @@ static void handle_key_delete(struct api_request *r)
 	const struct api_key *key = object_of_path(r);
 	struct problems problems = {0};
 
-	if (!key)
+	if (!key || !object_check_if_match(r, &key_type, key))
 		return;
 	if (is_last_operator(registry, key))
 		api_problem(r, 422, "last-admin-key",
@@ -164,7 +164,7 @@ static void handle_key_delete(struct api_request *r)
 			"the key is being changed by another request; try again", NULL);
 }
 
-static const struct object_view view = {&key_type, key_json};
+static const struct object_view view = {.type = &key_type, .to_json = key_json};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/keys", "listKeys", ROLE_ADMIN, object_list, .by_organization = true,
@@ -174,7 +174,7 @@ static const struct route routes[] = {
 		.gives = "key", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Makes an API key; the answer has its secret, this once."},
 	{"DELETE", API_V1 "/keys/{key}", "deleteKey", ROLE_ADMIN, handle_key_delete,
-		.by_organization = true, .statuses = "409 422 503", .view = &view,
+		.by_organization = true, .statuses = "409 412 422 503", .view = &view,
 		.summary = "Removes an API key, by id."},
 	{0},
 };

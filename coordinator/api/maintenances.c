@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Maintenances: planned, listed, ended early, removed. */
+/* Maintenances: planned, listed, changed, ended early, removed. */
 #include "coordinator/api/objects.h"
 
 #include "coordinator/explain/json.h"
@@ -24,10 +24,34 @@ static json_t *names_of(struct registry *r, const struct coverage *c)
 
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out)
 {
-	if (c->monitors.n > 0)
-		json_object_set_new(out, "monitors", names_of(r, c));
+	json_t *names = names_of(r, c);
+
+	/* The ids stay if nothing else is left: without them, OUT would describe the whole organization. */
+	if (c->monitors.n > 0 && json_array_size(names) + c->services.n + c->labels.n > 0)
+		json_object_set(out, "monitors", names);
+	json_decref(names);
 	json_object_set_new(
 		out, "covers", json_integer((json_int_t)coverage_each(r, c, NULL, NULL)));
+	if (!c->organization)
+		json_object_set_new(out, "organizations", coverage_organizations(r, c));
+}
+
+void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out)
+{
+	const struct coverage anywhere = {.services = c->services, .labels = c->labels};
+	json_t *names, *name;
+	size_t i;
+
+	if (caller_scope(r) || !r->body || json_object_get(r->body, "organization") ||
+		c->services.n + c->labels.n == 0)
+		return;
+	names = coverage_organizations(r->coordinator->registry, &anywhere);
+	json_array_foreach (names, i, name)
+		if (strcmp(json_string_value(name), c->organization) == 0)
+			json_array_remove(names, i);
+	if (json_array_size(names) > 0)
+		json_object_set(out, "other_organizations", names);
+	json_decref(names);
 }
 
 static json_t *maintenance_json(struct api_request *r, const void *object, bool listed UNUSED)
@@ -87,6 +111,16 @@ static struct maintenance *find(struct api_request *r)
 
 /* ---- the routes */
 
+static void handle_maintenance_put(struct api_request *r)
+{
+	const struct id *id = object_of_path(r);
+
+	if (id)
+		object_put(r,
+			&(struct put){.type = &maintenance_type, .in = r->body, .replaces = id},
+			object_changed_cb);
+}
+
 static void handle_maintenance_end(struct api_request *r)
 {
 	const struct maintenance *mt = find(r);
@@ -103,7 +137,9 @@ static void handle_maintenance_end(struct api_request *r)
 			NULL);
 }
 
-static const struct object_view view = {&maintenance_type, maintenance_json};
+static const struct object_view view = {.type = &maintenance_type,
+	.to_json = maintenance_json,
+	.computed = {"covers", "organizations", "on", "window"}};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, object_list,
@@ -118,6 +154,12 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER, object_get,
 		.by_organization = true, .gives = "maintenance", .view = &view,
 		.summary = "One maintenance, by id."},
+	{"PUT", API_V1 "/maintenances/{maintenance}", "setMaintenance", ROLE_RESPONDER,
+		handle_maintenance_put, .by_organization = true, .takes = "maintenance",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance",
+		.statuses = "412 422 503", .view = &view,
+		.summary =
+			"Replaces the settings of a maintenance. Without `from`, it begins when it was created."},
 	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER,
 		handle_maintenance_end, .by_organization = true, .gives = "maintenance",
 		.statuses = "409 503", .view = &view,
@@ -125,7 +167,7 @@ static const struct route routes[] = {
 			   "and what is wrong is told. By id, or by the monitor that it is about "
 			   "alone."},
 	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER,
-		object_delete, .by_organization = true, .statuses = "422 503", .view = &view,
+		object_delete, .by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes a maintenance with all its windows, the one under way "
 			   "included."},
 	{0},

@@ -3,7 +3,7 @@
  * Monitors: list, register, read, replace, remove, explain. A monitor is named by its id,
  * external_id or name.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
@@ -438,19 +438,6 @@ json_t *monitor_input(struct registry *registry, const char *scope, const json_t
 	return out;
 }
 
-/* RFC 9110, section 13.1.1: a list of entity tags, or "*". */
-static bool tag_listed(const char *header, const char *etag)
-{
-	for (const char *p = header; *p; p += strcspn(p, ","), p += *p == ',') {
-		p += strspn(p, " \t");
-		size_t n = strcspn(p, ", \t");
-
-		if ((n == 1 && *p == '*') || (n == strlen(etag) && memcmp(p, etag, n) == 0))
-			return true;
-	}
-	return false;
-}
-
 /* The revision alone is accepted, too: it protects everything that a check could notice. */
 static bool check_if_match(struct api_request *r, const struct monitor *m)
 {
@@ -461,7 +448,7 @@ static bool check_if_match(struct api_request *r, const struct monitor *m)
 		return true;
 	format_etag(m, etag);
 	snprintf(revision, sizeof(revision), "\"%" PRId64 "\"", m->revision);
-	if (tag_listed(header, etag) || tag_listed(header, revision))
+	if (etag_is_listed(header, etag) || etag_is_listed(header, revision))
 		return true;
 	set_etag(r, m);
 	api_refuse(r, 412, "changed-meanwhile",

@@ -15,6 +15,7 @@ static json_t *objective_json(struct api_request *r, const void *object, bool li
 	json_t *out = schema_encode(&objective_schema, SCHEMA_FULL, o);
 
 	coverage_describe(c->registry, &o->about, out);
+	coverage_describe_others(r, &o->about, out);
 	json_object_set_new(out, "standing", objectives_describe(c->objectives, o));
 	return out;
 }
@@ -74,7 +75,9 @@ static void handle_objective_put(struct api_request *r)
 	json_decref(body);
 }
 
-static const struct object_view view = {&objective_type, objective_json};
+static const struct object_view view = {.type = &objective_type,
+	.to_json = objective_json,
+	.computed = {"covers", "standing", "other_organizations"}};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/objectives", "listObjectives", ROLE_VIEWER, object_list,
@@ -90,11 +93,11 @@ static const struct route routes[] = {
 		.summary = "One objective, with what is left of its error budget."},
 	{"PUT", API_V1 "/objectives/{objective}", "setObjective", ROLE_EDITOR, handle_objective_put,
 		.by_organization = true, .query = "dry_run", .takes = "objective",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .statuses = "422 503",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .statuses = "412 422 503",
 		.view = &view,
 		.summary = "Gives an objective other settings, and defines it when there is none."},
 	{"DELETE", API_V1 "/objectives/{objective}", "deleteObjective", ROLE_EDITOR, object_delete,
-		.by_organization = true, .statuses = "422 503", .view = &view,
+		.by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes an objective. Its alert closes."},
 	{0},
 };

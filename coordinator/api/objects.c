@@ -5,6 +5,13 @@
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ETAG_SIZE 24
+
 static void check(
 	void *arg, const struct object_type *type, const struct draft *d, struct problems *p)
 {
@@ -23,6 +30,70 @@ struct actor api_actor(const struct api_request *r)
 {
 	return (struct actor){
 		.scope = caller_scope(r), .name = r->by, .check = check, .arg = r->coordinator};
+}
+
+/* ---- conditional requests */
+
+/* A hash of the stored definition without secrets, so that it does not change with computed members. */
+static void format_etag(const struct object_type *type, const void *object, char etag[ETAG_SIZE])
+{
+	json_t *document = schema_encode(type->schema, SCHEMA_REDACT | SCHEMA_FULL, object);
+	char *text = json_dumps(document, JSON_COMPACT | JSON_SORT_KEYS);
+
+	snprintf(etag, ETAG_SIZE, "\"%016" PRIx64 "\"", hash_text(text ? text : ""));
+	free(text);
+	json_decref(document);
+}
+
+void object_set_etag(struct api_request *r, const struct object_type *type, const void *object)
+{
+	char etag[ETAG_SIZE];
+
+	if (!object)
+		return;
+	format_etag(type, object, etag);
+	api_set_header(r, "ETag", etag);
+}
+
+/* RFC 9110, section 13.1.1: a list of entity tags, or "*". */
+bool etag_is_listed(const char *header, const char *etag)
+{
+	for (const char *p = header; *p; p += strcspn(p, ","), p += *p == ',') {
+		p += strspn(p, " \t");
+		size_t n = strcspn(p, ", \t");
+
+		if ((n == 1 && *p == '*') || (n == strlen(etag) && memcmp(p, etag, n) == 0))
+			return true;
+	}
+	return false;
+}
+
+bool object_check_if_match(
+	struct api_request *r, const struct object_type *type, const void *object)
+{
+	const char *header = api_header(r, "If-Match");
+	char etag[ETAG_SIZE];
+
+	if (!header)
+		return true;
+	if (object) {
+		format_etag(type, object, etag);
+		if (etag_is_listed(header, etag))
+			return true;
+	}
+	object_set_etag(r, type, object);
+	api_refuse(r, 412, "changed-meanwhile",
+		"the object was changed or removed since it was read, so nothing was stored: read it again (If-Match was %.60s)",
+		header);
+	return false;
+}
+
+/* ---- handlers */
+
+static void reply_object(struct api_request *r, int status, const void *object)
+{
+	object_set_etag(r, r->view->type, object);
+	api_reply_json(r, status, r->view->to_json(r, object, false));
 }
 
 static json_t *list_item(struct listing *l, const struct id *id)
@@ -60,7 +131,7 @@ void object_get(struct api_request *r)
 	const void *object = object_of_path(r);
 
 	if (object)
-		api_reply_json(r, 200, r->view->to_json(r, object, false));
+		reply_object(r, 200, object);
 }
 
 static void reply_stored(
@@ -71,7 +142,7 @@ static void reply_stored(
 		error == STORE_OK ? objects_get(r->coordinator->registry, view->type, id) : NULL;
 
 	if (object)
-		api_reply_json(r, status, view->to_json(r, object, false));
+		reply_object(r, status, object);
 	else
 		reply_store_error(r);
 }
@@ -89,10 +160,28 @@ void object_changed_cb(void *request, enum store_error error, const struct id *i
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done)
 {
 	const struct actor actor = api_actor(r);
+	struct transaction *t = transaction_new(r->coordinator->registry, &actor);
+	bool replaces = strcmp(r->method, "PUT") == 0;
+	json_t *in = json_copy((json_t *)(uintptr_t)put->in);
 	struct problems problems = {0};
+	const struct staged *staged;
+	struct put own = *put;
 
-	if (registry_put(r->coordinator->registry, &actor, put, &problems, done, r) == -1)
+	for (size_t i = 0;
+		replaces && r->view && i < ARRAY_LEN(r->view->computed) && r->view->computed[i];
+		i++)
+		json_object_del(in, r->view->computed[i]);
+	own.in = in;
+	own.force = true;
+	staged = transaction_put(t, &own, &problems);
+	json_decref(in);
+	if (transaction_check(t, &problems) == -1) {
 		reply_invalid(r, &problems);
+	} else if (!replaces || object_check_if_match(r, put->type, staged->old)) {
+		ensure(transaction_commit(t, done, r) == 0);
+		return;
+	}
+	transaction_free(t);
 }
 
 void object_create(struct api_request *r)
@@ -113,6 +202,7 @@ void object_delete(struct api_request *r)
 	if (!object_is_owned(type, id, caller_scope(r)) ||
 		registry_is_leaving(registry, type->kind, id))
 		reply_not_found(r, type->noun);
-	else if (registry_remove(registry, type, id, &problems, reply_removed, r) == -1)
+	else if (object_check_if_match(r, type, id) &&
+		 registry_remove(registry, type, id, &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }

@@ -10,6 +10,8 @@ struct object_view {
 	const struct object_type *type;
 	/* Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
 	json_t *(*to_json)(struct api_request *r, const void *object, bool listed);
+	/* Members that `to_json` adds to those of the schema; a PUT ignores them. */
+	const char *computed[4];
 };
 
 void object_list(struct api_request *r);
@@ -22,8 +24,17 @@ void *object_of_path(struct api_request *r);
 /* Completions that respond with the stored object, with the status 201 or 200. */
 void object_created_cb(void *request, enum store_error error, const struct id *id);
 void object_changed_cb(void *request, enum store_error error, const struct id *id);
-/* Stores the object that IN describes, or responds with the problems. */
+/* Stores the object that IN describes, or responds with the problems. A PUT has to meet its If-Match. */
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done);
+
+/* ---- conditional requests; OBJECT may be NULL */
+
+void object_set_etag(struct api_request *r, const struct object_type *type, const void *object);
+/* Returns false after responding with 412. */
+bool object_check_if_match(
+	struct api_request *r, const struct object_type *type, const void *object);
+/* Whether the value of an If-Match header accepts ETAG. */
+bool etag_is_listed(const char *header, const char *etag);
 
 /* The caller of R, with the rules that need the configuration and the types of channels. Valid as long as the coordinator. */
 struct actor api_actor(const struct api_request *r);

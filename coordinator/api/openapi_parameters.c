@@ -124,8 +124,7 @@ static const struct openapi_member parameters[] = {
 	/* headers */
 	{"Last-Event-ID", "count", "The events after this one are sent first."},
 	{"If-Match", "text",
-		"The ETag of the monitor as it was read: if somebody has changed it since, the "
-		"answer is 412 and nothing is changed."},
+		"The ETag of the object as it was read. If it has changed since, the response is 412 and nothing is stored."},
 };
 
 static const struct openapi_member *find(const char *name, size_t size)
@@ -158,8 +157,7 @@ static json_t *parameter(
 
 static bool has_etag(const struct route *route)
 {
-	return strcmp(route->pattern, "/api/v1/monitors/{monitor}") == 0 &&
-	       strcmp(route->method, "GET") != 0;
+	return route->statuses && strstr(route->statuses, "412");
 }
 
 json_t *openapi_parameters(const struct route *route)

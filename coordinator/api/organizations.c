@@ -3,7 +3,7 @@
  * Organizations, each with what an operator wants to see of it in the morning: how many monitors, probes and keys it has, and
  * the worst state of a monitor. Those that are not registered, but have monitors, are listed, too.
  */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/objects.h"
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/past.h"
@@ -235,6 +235,11 @@ bool query_organization(struct api_request *r, const char **out)
 	return false;
 }
 
+static json_t *organization_json(struct api_request *r UNUSED, const void *o, bool listed UNUSED)
+{
+	return schema_encode(&organization_schema, SCHEMA_REDACT, o);
+}
+
 static void handle_organization_get(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
@@ -243,46 +248,13 @@ static void handle_organization_get(struct api_request *r)
 	if (!sees(r, r->params[0]))
 		refuse_unknown(r);
 	else if (o)
-		api_reply_json(r, 200, schema_encode(&organization_schema, SCHEMA_REDACT, o));
+		object_get(r);
 	else
 		api_reply_json(r, 200, json_pack("{s:s}", "name", r->params[0]));
 }
 
-static void answer(struct api_request *r, enum store_error error, const struct id *id, int status)
-{
-	struct organization *o = NULL;
-
-	while (error == STORE_OK && (o = registry_next_organization(r->coordinator->registry, o)) &&
-		!id_equal(&o->id, id))
-		;
-	if (o)
-		api_reply_json(r, status, schema_encode(&organization_schema, SCHEMA_REDACT, o));
-	else
-		reply_store_error(r);
-}
-
-static void created_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 201);
-}
-
-static void changed_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer(arg, error, id, 200);
-}
-
-static void handle_organizations_create(struct api_request *r)
-{
-	struct problems problems = {0};
-
-	if (registry_set_organization(
-		    r->coordinator->registry, r->body, true, &problems, created_cb, r) == -1)
-		reply_invalid(r, &problems);
-}
-
 static void handle_organization_put(struct api_request *r)
 {
-	struct problems problems = {0};
 	json_t *in = json_copy((json_t *)(uintptr_t)r->body);
 
 	if (json_is_object(in) && !json_object_get(in, "name"))
@@ -291,9 +263,9 @@ static void handle_organization_put(struct api_request *r)
 					 ? json_string_value(json_object_get(in, "name"))
 					 : "") != 0)
 		api_problem(r, 422, "invalid", "name: an organization cannot be renamed", NULL);
-	else if (registry_set_organization(
-			 r->coordinator->registry, in, false, &problems, changed_cb, r) == -1)
-		reply_invalid(r, &problems);
+	else
+		object_put(
+			r, &(struct put){.type = &organization_type, .in = in}, object_changed_cb);
 	json_decref(in);
 }
 
@@ -306,7 +278,10 @@ static void handle_organization_delete(struct api_request *r)
 	if (!query_bool(r, "purge", &purge))
 		return;
 	if (past_can_remove(registry, r->params[0], purge)) {
-		if (past_remove(registry, r->params[0], purge, &problems, reply_removed, r) == -1)
+		if (object_check_if_match(
+			    r, &organization_type, registry_organization(registry, r->params[0])) &&
+			past_remove(registry, r->params[0], purge, &problems, reply_removed, r) ==
+				-1)
 			reply_invalid(r, &problems);
 	} else if (past_has(registry, r->params[0])) {
 		api_problem(r, 404, "not-found",
@@ -317,26 +292,29 @@ static void handle_organization_delete(struct api_request *r)
 	}
 }
 
+static const struct object_view view = {.type = &organization_type, .to_json = organization_json};
+
 static const struct route routes[] = {
 	{"GET", API_V1 "/organizations", "listOrganizations", ROLE_VIEWER,
 		handle_organizations_list, .by_organization = true, .gives = "[organization]",
 		.query = "removed",
 		.summary = "All organizations, with the number of their monitors, probes and "
 			   "keys, and the worst state of a monitor."},
-	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR,
-		handle_organizations_create, .takes = "organization",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .status = 201,
-		.statuses = "422 503", .summary = "Registers an organization."},
+	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR, object_create,
+		.view = &view, .takes = "organization", .body_max_bytes = BODY_LARGE_BYTES,
+		.gives = "organization", .status = 201, .statuses = "422 503",
+		.summary = "Registers an organization."},
 	{"GET", API_V1 "/organizations/{organization}", "getOrganization", ROLE_VIEWER,
-		handle_organization_get, .by_organization = true, .gives = "organization",
-		.summary = "One organization, by name."},
+		handle_organization_get, .view = &view, .by_organization = true,
+		.gives = "organization", .summary = "One organization, by name."},
 	{"PUT", API_V1 "/organizations/{organization}", "setOrganization", ROLE_OPERATOR,
-		handle_organization_put, .takes = "organization",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .statuses = "422 503",
+		handle_organization_put, .view = &view, .takes = "organization",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization",
+		.statuses = "412 422 503",
 		.summary = "Gives an organization other settings, and registers it when it is "
 			   "not."},
 	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR,
-		handle_organization_delete, .query = "purge", .statuses = "400 422 503",
+		handle_organization_delete, .query = "purge", .statuses = "400 412 422 503",
 		.summary = "Removes an organization that has neither monitors nor probes nor "
 			   "keys."},
 	{0},

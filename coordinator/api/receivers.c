@@ -81,17 +81,25 @@ static bool is_own(struct api_request *r)
 	return false;
 }
 
+static void reply_receivers(struct api_request *r)
+{
+	const struct receivers *rc = registry_receivers(r->coordinator->registry, r->params[0]);
+
+	object_set_etag(r, &receivers_type, rc);
+	api_reply_json(r, 200, show(rc, r->params[0]));
+}
+
 static void handle_receivers_get(struct api_request *r)
 {
 	if (is_own(r))
-		api_reply_json(r, 200, receivers_json(r->coordinator->registry, r->params[0]));
+		reply_receivers(r);
 }
 
 static void stored_cb(void *arg, enum store_error error, const struct id *id UNUSED)
 {
 	struct api_request *r = arg;
 	if (error == STORE_OK)
-		api_reply_json(r, 200, receivers_json(r->coordinator->registry, r->params[0]));
+		reply_receivers(r);
 	else
 		reply_store_error(r);
 }
@@ -112,9 +120,11 @@ static void handle_receivers_put(struct api_request *r)
 	const struct put put = {
 		.type = &receivers_type, .in = r->body, .name = r->params[0], .dry_run = dry_run};
 	const struct actor actor = api_actor(r);
-	if (registry_put(registry, &actor, &put, &problems, stored_cb, r) == -1)
+	if (!dry_run)
+		object_put(r, &put, stored_cb);
+	else if (registry_put(registry, &actor, &put, &problems, NULL, NULL) == -1)
 		reply_invalid(r, &problems);
-	else if (dry_run)
+	else
 		reply_dry(r);
 }
 
@@ -215,7 +225,7 @@ static const struct route routes[] = {
 	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR,
 		handle_receivers_put, .by_organization = true, .query = "dry_run",
 		.takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
-		.gives = "receivers", .statuses = "422 503",
+		.gives = "receivers", .statuses = "412 422 503",
 		.summary = "Replaces the channels, groups, routes and rotas of an organization, "
 			   "all or nothing."},
 	{0},

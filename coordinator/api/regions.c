@@ -30,7 +30,7 @@ static void handle_regions_create(struct api_request *r)
 		r, &(struct put){.type = &region_type, .in = r->body, .fresh = true}, created_cb);
 }
 
-static const struct object_view view = {&region_type, region_json};
+static const struct object_view view = {.type = &region_type, .to_json = region_json};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/regions", "listRegions", ROLE_VIEWER, object_list, .by_organization = true,
@@ -43,7 +43,7 @@ static const struct route routes[] = {
 		.by_organization = true, .gives = "region", .view = &view,
 		.summary = "One region, by name."},
 	{"DELETE", API_V1 "/regions/{region}", "deleteRegion", ROLE_EDITOR, object_delete,
-		.statuses = "422 503", .view = &view,
+		.statuses = "412 422 503", .view = &view,
 		.summary = "Removes a region that no probe is in."},
 	{0},
 };

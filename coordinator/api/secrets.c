@@ -118,6 +118,7 @@ static void handle_secret_get(struct api_request *r)
 	if (!name_secret(r))
 		return;
 	secret = registry_secret(registry, r->context);
+	object_set_etag(r, &secret_type, secret);
 	if (secret)
 		api_reply_json(r, 200, secret_json_whole(registry, secret));
 	else
@@ -131,6 +132,7 @@ static void set_cb(void *arg, enum store_error error, const struct id *id UNUSED
 	const struct secret *secret =
 		error == STORE_OK ? registry_secret(registry, r->context) : NULL;
 
+	object_set_etag(r, &secret_type, secret);
 	if (secret)
 		api_reply_json(
 			r, secret->revision == 1 ? 201 : 200, secret_json_whole(registry, secret));
@@ -191,7 +193,8 @@ static void handle_secret_delete(struct api_request *r)
 	const struct secret *secret = registry_secret(registry, r->context);
 	if (!secret)
 		reply_not_found(r, "secret");
-	else if (registry_remove(
+	else if (object_check_if_match(r, &secret_type, secret) &&
+		 registry_remove(
 			 registry, &secret_type, &secret->id, &problems, reply_removed, r) == -1)
 		reply_invalid(r, &problems);
 }
@@ -209,11 +212,12 @@ static const struct route routes[] = {
 			   "who uses it."},
 	{"PUT", API_V1 "/secrets/{secret}", "setSecret", ROLE_EDITOR, handle_secret_put,
 		.by_organization = true, .query = "dry_run", .takes = "secret_value",
-		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret", .statuses = "201 422 503",
+		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret",
+		.statuses = "201 412 422 503",
 		.summary = "Gives a secret a value, and makes it when there is none (201); the "
 			   "voters of the monitors that use it are told at once."},
 	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete,
-		.by_organization = true, .statuses = "422 503",
+		.by_organization = true, .statuses = "412 422 503",
 		.summary = "Removes a secret that no monitor uses."},
 	{0},
 };

@@ -25,9 +25,10 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 	for (size_t i = 0; i < page->components.n; i++) {
 		struct coverage about = component[i].about;
 		about.organization = page->organization;
-		if (!listed)
-			coverage_describe(
-				r->coordinator->registry, &about, json_array_get(components, i));
+		if (listed)
+			continue;
+		coverage_describe(r->coordinator->registry, &about, json_array_get(components, i));
+		coverage_describe_others(r, &about, json_array_get(components, i));
 	}
 	json_object_set_new(out, "url", json_string(url));
 	free(url);
@@ -245,7 +246,7 @@ static void handle_status_address(struct api_request *r)
 	free(to);
 }
 
-static const struct object_view view = {&status_page_type, page_json};
+static const struct object_view view = {.type = &status_page_type, .to_json = page_json};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/status-pages", "listStatusPages", ROLE_VIEWER, object_list,
@@ -260,11 +261,11 @@ static const struct route routes[] = {
 		.summary = "One status page, by name."},
 	{"PUT", API_V1 "/status-pages/{page}", "setStatusPage", ROLE_EDITOR, handle_status_page_put,
 		.by_organization = true, .takes = "status_page", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "status_page", .statuses = "422 503", .view = &view,
+		.gives = "status_page", .statuses = "412 422 503", .view = &view,
 		.summary = "Gives a status page other settings, and makes it when there is none; "
 			   "its notices and its address stay."},
 	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR, object_delete,
-		.by_organization = true, .statuses = "422 503", .view = &view,
+		.by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes a status page with its notices."},
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR,
 		handle_status_page_move, .by_organization = true, .gives = "status_page",

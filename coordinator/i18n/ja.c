@@ -151,6 +151,8 @@ const struct translation catalog_ja[] = {
 	{"'%s' is registered already, without a source", "'%s' は登録済みです（ソースなし）"},
 	{"character %d, U+%04X%s%s%s, is invisible; remove it",
 		"%d 文字目（U+%04X）は目に見えません。削除してください"},
+	{"the object was changed or removed since it was read, so nothing was stored: read it again (If-Match was %.60s)",
+		"読み込み後に変更または削除されたため、保存しませんでした。もう一度読み込んでください（If-Match：%.60s）"},
 	{"the monitor has changed since it was read, so nothing was stored: read it again (If-Match was %.60s, and the ETag is now %s)",
 		"編集中に、ほかの人がこのモニターを変更しました。何も保存していません。ページを再読み込みしてください"},
 	{"somebody else is changing one of these monitors right now; nothing was stored: try again",

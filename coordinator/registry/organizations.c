@@ -104,21 +104,21 @@ static bool each_named(struct registry *r, bool (*fn)(void *arg, const char *nam
 {
 	if (fn(arg, ORGANIZATION_DEFAULT) || owners_each(r, fn, arg))
 		return true;
-	OBJECTS_FOREACH(r, &organization_type, const struct organization, o)
-	if (fn(arg, o->name))
-		return true;
-	OBJECTS_FOREACH(r, &region_type, const struct region, region)
-	if (region->organization && fn(arg, region->organization))
-		return true;
+	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
+		if (fn(arg, o->name))
+			return true;
+	OBJECTS_FOREACH (r, &region_type, const struct region, region)
+		if (region->organization && fn(arg, region->organization))
+			return true;
 	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
 		if (probe->organization && fn(arg, probe->organization))
 			return true;
-	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
-	if (key->organization && fn(arg, key->organization))
-		return true;
-	OBJECTS_FOREACH(r, &receivers_type, const struct receivers, rc)
-	if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
-		return true;
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
+		if (key->organization && fn(arg, key->organization))
+			return true;
+	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
+		if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
+			return true;
 	return false;
 }
 
@@ -211,13 +211,6 @@ static void check(const struct draft *d, struct problems *p)
 		check_defaults_of(o, kind, p);
 }
 
-int registry_set_organization(struct registry *r, const json_t *in, bool fresh, struct problems *p,
-	registry_done_fn done, void *arg)
-{
-	return registry_put(r, NULL,
-		&(struct put){.type = &organization_type, .in = in, .fresh = fresh}, p, done, arg);
-}
-
 static void refuse_owned(const char *noun, const char *name, struct problems *p)
 {
 	problems_add(p, "name", "%s '%s' belongs to it; remove it first", noun, name);
@@ -251,9 +244,10 @@ void registry_refuse_organization_removal(struct registry *r, const char *name, 
 		refuse_owned("channel",
 			json_string_value(json_object_get(json_array_get(rc->channels, 0), "name")),
 			p);
-	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
-	if (key->scope && registry_sees(key->scope, name))
-		problems_add(p, "name", "the API key '%s' is for it; remove it first", key->name);
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
+		if (key->scope && registry_sees(key->scope, name))
+			problems_add(p, "name", "the API key '%s' is for it; remove it first",
+				key->name);
 }
 
 static void refuse_removal(struct registry *r, const void *organization, struct problems *p)

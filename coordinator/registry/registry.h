@@ -285,9 +285,6 @@ void registry_key_used(struct registry *r, const struct api_key *key, int64_t wa
 
 /* ---- organizations (organizations.c) */
 
-/* Registers an organization, or with FRESH false gives the one of this name other settings. */
-MUST_CHECK int registry_set_organization(struct registry *r, const json_t *in, bool fresh,
-	struct problems *p, registry_done_fn done, void *arg);
 /* Refused while something belongs to it. */
 MUST_CHECK int registry_remove_organization(
 	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg);

@@ -114,3 +114,46 @@ def test_change_other_kinds(lab: Lab) -> None:
     for kind, changed in (("channels", {"digest": "7m"}), ("routes", {"at": "19:00", "for": "14h"})):
         equal(after[kind], [{**before[kind][0], **changed}], kind)
     equal([name for name, value in after["rotas"][0].items() if value != before["rotas"][0].get(name)], ["turn"], "the changed fields of the rota")
+
+
+@needs()
+def test_change_maintenance(lab: Lab) -> None:
+    """A maintenance is extended and edited in place, and a concurrent change is kept."""
+    c = with_shop(lab)
+    made = show(lab, c, "maintenance", "add", "shop", "--from", "2099-01-05T00:00:00Z", "--for", "1h", "--reason", "before", "--announce", "Text")
+    longer = show(lab, c, "maintenance", "set", made["id"], "--for", "3h")
+    equal(longer, json.loads(json.dumps(made).replace("2099-01-05T01", "2099-01-05T03")), "the extended maintenance")
+    done = edit(lab, c, f'sed -i s/before/after/ "$1"; {QUORATE} maintenance set {made["id"]} --unset announce', "maintenance", "edit", made["id"])
+    check(done.returncode == 0, done.stderr)
+    del longer["announce"], longer["announced_to"]
+    equal(show(lab, c, "maintenance", "list")["items"], [{**longer, "reason": "after"}], "the maintenances")
+    refused = lab.cli(c, "maintenance", "set", made["id"], "--to", "2098-01-01T00:00:00Z")
+    check(refused.returncode == 1 and "is not after from" in refused.stderr, refused.stderr)
+
+
+@needs()
+def test_change_if_match(lab: Lab) -> None:
+    """For each kind, PUT and DELETE with an outdated ETag store nothing."""
+    api = with_shop(lab).api
+    api.must("PUT", "/api/v1/secrets/hook", {"value": "https://hooks.example.com/a"})
+    maintenance = api.must("POST", "/api/v1/maintenances", {"monitors": ["shop"], "for": "1h"})["id"]
+    for path, document in (
+            (f"maintenances/{maintenance}", lambda n: {"monitors": ["shop"], "for": f"{n}h"}),
+            ("objectives/slo", lambda n: {"monitors": ["shop"], "target": f"99.{n}%"}),
+            ("status-pages/page", lambda n: {"title": f"v{n}", "components": [{"name": "Shop", "monitors": ["shop"]}]}),
+            ("secrets/token", lambda n: {"value": f"rare-value-{n}"}),
+            ("receivers/default", lambda n: {"channels": [{"name": f"chat-{n}", "slack": {"secret": "hook"}}]}),
+            ("organizations/acme", lambda n: {"title": f"v{n}"})):
+        def call(method, body=None, etag=None):
+            return api.call(method, f"/api/v1/{path}", body, headers={"If-Match": etag} if etag else {})
+
+        if not path.startswith("maintenances"):
+            equal(call("PUT", document(1), "*").status, 412, f"{path}: If-Match without an object")
+        first = call("PUT", document(1)).headers["etag"]
+        equal(call("GET").headers["etag"], first, f"{path}: the ETag")
+        second = call("PUT", document(2), first).headers["etag"]
+        check(second != first, f"{path}: the ETag follows a change")
+        equal(call("PUT", document(3), first).status, 412, f"{path}: an outdated PUT")
+        equal(call("GET").headers["etag"], second, f"{path}: the ETag after it")
+        if not path.startswith("receivers"):
+            equal((call("DELETE", etag=first).status, call("DELETE", etag=second).status), (412, 204), f"{path}: DELETE")

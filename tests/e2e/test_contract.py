@@ -205,6 +205,7 @@ def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) ->
     wait_for(lambda: must("GET", f"{V1}/maintenances/{planned['id']}")["on"], "the maintenance")
     for path in ("monitors", "monitors/shop", "monitors/shop/explain", "maintenances"):
         must("GET", f"{V1}/{path}")
+    must("PUT", f"{V1}/maintenances/{planned['id']}", {**planned, "reason": "new switch"})
     must("POST", f"{V1}/maintenances/shop/end")
     must("DELETE", f"{V1}/maintenances/{planned['id']}")
     for _ in range(2):  # made, and changed

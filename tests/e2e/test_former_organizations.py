@@ -283,3 +283,41 @@ def test_purge_postgresql(lab):
         site.ask("DROP TRIGGER refuse ON alert")
 
     purge(site, interrupt)
+
+
+@needs()
+def test_selector_of_several_organizations(lab):
+    """Commands name the organizations that their selector matches, and a text is never announced to more than one."""
+    site = Site(lab, False)
+    api = site.c.api
+
+    def shop(org, service="shop"):
+        api.must("POST", f"{V1}/monitors", {"name": f"front-{service}", "organization": org, "service": service, "heartbeat": "1d"})
+
+    def announced(org):
+        path = "/" + api.must("GET", f"{V1}/status-pages/{org}")["url"].split("/", 3)[3]
+        return [m["text"] for m in api.must("GET", path + "status.json", key=None)["maintenances"]]
+
+    for org in ("beta", "acme"):
+        shop(org)
+    for selector in ("--service shop", "acme/front-shop beta/front-shop"):
+        refusal = site.quorate(f"maintenance start {selector} --for 1h --announce Moving", status=1)
+        check("acme, beta" in refusal and "--org" in refusal, refusal)
+    check("acme/front-shop" in site.quorate("maintenance start front-shop --for 1h", status=1), "namesakes are listed")
+    equal(api.items(f"{V1}/maintenances"), [], "maintenances")
+
+    shop("acme", "mail")
+    site.quorate("maintenance start --service mail --for 1h --announce Moving")
+    shop("beta", "mail")
+    for org in ("acme", "beta"):
+        site.quorate(f"status-page add {org} --org {org} --component Mail=service:mail")
+    site.quorate("maintenance start --service mail --org beta --for 1h --announce Painting")
+    wait_for(lambda: "Painting" in announced("beta") and announced("acme"), "the pages")
+    equal((announced("acme"), announced("beta")), (["Moving"], ["Painting"]), "texts, after a second organization got the service")
+
+    for line, status in (("maintenance start --service shop --for 1h", 0), ("maintenance list", 0),
+                         ("report exclude --service shop --from 2026-01-01T00:00:00Z --for 1h --reason power", 0), ("report excluded", 0),
+                         ("objective add shop --service shop --target 99%", 0), ("status-page add all --component Shop=service:shop", 0),
+                         ("monitor pause --service shop", 2), ("monitor pause --service shop --yes", 0)):
+        check("acme, beta" in site.quorate(line, status=status), f"quorate {line} names both")
+    equal(api.items(f"{V1}/exclusions")[0]["organizations"], ["acme", "beta"], "the organizations in the API")

@@ -104,7 +104,10 @@ static void an_organization_with_one_stays(void **state)
 	struct problems p = {0};
 	json_t *in = json("{\"name\": \"acme\"}");
 
-	assert_int_equal(registry_set_organization(w->registry, in, true, &p, on_done, w), 0);
+	assert_int_equal(
+		registry_put(w->registry, NULL, &(struct put){.type = &organization_type, .in = in},
+			&p, on_done, w),
+		0);
 	json_decref(in);
 	settle(w);
 	assert_int_equal(try_set(w,
