@@ -181,7 +181,7 @@ def main() -> None:
     # masked in the diff.
     module = AnsibleModule(supports_check_mode=True, required_if=[("prune", True, ("source",))], argument_spec=argument_spec(
         documents={"type": "list", "elements": "dict", "required": True, "options": {
-            "name": {"type": "str", "required": True}, "text": {"type": "str", "required": True}}},
+            "name": {"type": "str", "required": True}, "text": {"type": "str", "required": True, "no_log": True}}},
         source={"type": "str"},
         prune={"type": "bool", "default": False},
         prune_max={"type": "int"},

@@ -86,7 +86,7 @@ def absent(client: Client, module: AnsibleModule, path: str) -> str:
 def main() -> None:
     module = AnsibleModule(supports_check_mode=True, required_if=[("state", "present", ("value",))], argument_spec=argument_spec(
         name={"type": "str", "required": True},
-        value={"type": "str"},
+        value={"type": "str", "no_log": True},
         state={"type": "str", "choices": ["present", "absent"], "default": "present"},
     ))
     name = module.params["name"]
