@@ -10,10 +10,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "coordinator/registry/maintenance.h"
-#include "coordinator/registry/receivers.h"
-#include "coordinator/registry/registry.h"
-#include "coordinator/registry/status_page.h"
+#include "coordinator/registry/object.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -40,15 +37,13 @@ static void list(struct buf *out, const char *path, const struct schema *schema)
 /* The number in the first line, and all members of all documents behind it. */
 static char *present(void)
 {
-	static const struct schema *const kinds[] = {&region_schema, &probe_schema, &api_key_schema,
-		&secret_schema, &monitor_schema, &pause_schema, &maintenance_schema,
-		&organization_schema, &receivers_schema, &status_page_schema};
 	struct buf out;
 
 	buf_init(&out, 1 << 20);
 	ensure(buf_printf(&out, "%d\n", sqlite_state_schema.n_steps) == 0);
-	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
-		list(&out, kinds[i]->name, kinds[i]);
+	for (const struct object_type *const *type = object_types; *type; type++)
+		list(&out, (*type)->schema->name, (*type)->schema);
+	list(&out, pause_schema.name, &pause_schema);
 	return buf_take(&out);
 }
 
