@@ -27,6 +27,7 @@ static const char *const arguments[][2] = {
 	{"route set", "x a=b"},
 	{"rota set", "x a=b"},
 	{"objective set", "x y"},
+	{"maintenance set", "x y"},
 	{"monitor pause", "--service s --yes"},
 	{"monitor resume", "--service s --yes"},
 	{"monitor remove", "--service s --yes"},
