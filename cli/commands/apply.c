@@ -2,6 +2,7 @@
 /* quorate apply: sends all objects in the files to the coordinator in one request, and prints the changes. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
+#include "cli/commands/apply_legacy.h"
 #include "cli/commands/receivers.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
@@ -150,7 +151,7 @@ static void print_plan(struct cli *cli, const json_t *answer, bool dry_run)
 
 /* Prints the problems that the coordinator reports, with their places in the files. */
 static int print_refusal(struct cli *cli, struct client *client, struct files *files, int status,
-	const json_t *answer)
+	const json_t *answer, bool partial)
 {
 	const json_t *errors = value_at(answer, "errors"), *error;
 	size_t i;
@@ -163,7 +164,8 @@ static int print_refusal(struct cli *cli, struct client *client, struct files *f
 		files_complain(
 			files, value_text(error, "path", ""), value_text(error, "message", "?"));
 	files_print_complaints(files, cli->err);
-	cli_note(cli, "quorate: the coordinator refused this; nothing was changed");
+	if (!partial)
+		cli_note(cli, "quorate: the coordinator refused this; nothing was changed");
 	return CLI_FAILED;
 }
 
@@ -216,21 +218,21 @@ static void print_notes(struct cli *cli, struct client *client, const json_t *an
 }
 
 /* The coordinator prunes the kinds whose lists the request has, so lists that the files lack are sent empty. */
-static int request(struct client *client, const json_t *body, json_t **answer)
+static int request(struct client *client, const json_t *body, json_t **answer, bool *partial)
 {
 	json_t *whole = json_copy((json_t *)(uintptr_t)body);
+	bool has_lists = false;
 	int status;
 
-	for (const struct files_list *list = files_lists; list->name; list++)
+	for (const struct files_list *list = files_lists; list->name; list++) {
 		if (value_at(body, "prune") && !json_object_get(whole, list->name))
 			json_object_set_new(whole, list->name, json_array());
+		has_lists |= json_object_get(whole, list->name) != NULL;
+	}
 	status = client_request(client, "POST", "/api/v1/apply", whole, answer);
-	/* An older coordinator knows monitors only, and so has nothing else to prune. */
-	if (status == 422 && json_object_size(whole) > json_object_size(body) &&
-		files_find_list(
-			value_text(json_array_get(value_at(*answer, "errors"), 0), "path", ""))) {
+	if (status == 422 && has_lists && apply_legacy_is_needed(client)) {
 		json_decref(*answer);
-		status = client_request(client, "POST", "/api/v1/apply", body, answer);
+		status = apply_legacy_request(client, body, answer, partial);
 	}
 	json_decref(whole);
 	return status;
@@ -239,9 +241,9 @@ static int request(struct client *client, const json_t *body, json_t **answer)
 static int send_body(
 	struct cli *cli, struct client *client, struct files *files, const json_t *body)
 {
-	bool dry_run = json_is_true(value_at(body, "dry_run"));
+	bool dry_run = json_is_true(value_at(body, "dry_run")), partial = false;
 	json_t *answer = NULL;
-	int status = request(client, body, &answer), result = CLI_FAILED;
+	int status = request(client, body, &answer, &partial), result = CLI_FAILED;
 
 	if (status >= 200 && status <= 299) {
 		result = CLI_OK;
@@ -251,8 +253,11 @@ static int send_body(
 			print_plan(cli, answer, dry_run);
 		print_notes(cli, client, answer, dry_run);
 	} else if (status != -1) {
-		result = print_refusal(cli, client, files, status, answer);
+		result = print_refusal(cli, client, files, status, answer, partial);
 	}
+	if (partial)
+		cli_note(cli,
+			"quorate: a part of the files was applied; this coordinator is too old to apply them in one transaction");
 	json_decref(answer);
 	return result;
 }

@@ -11,8 +11,7 @@
 
 /* ---- the document */
 
-/* What ORGANIZATION has (NULL: the one that the key is for, else "default"); a new reference. NULL after saying what is wrong. */
-static json_t *fetch(struct client *client, const char *organization)
+json_t *receivers_fetch(struct client *client, const char *organization)
 {
 	char *path = organization ? client_path("/api/v1/receivers/%s", organization)
 				  : mem_strdup("/api/v1/receivers");
@@ -53,8 +52,7 @@ static json_t *with_take_overs(const json_t *item, const json_t *present)
 	return out;
 }
 
-/* Puts ITEM at the place of the one in LIST with its name, or at the end. */
-static void put(json_t *list, json_t *item)
+void receivers_put(json_t *list, json_t *item)
 {
 	size_t i = find(list, value_text(item, "name", ""));
 	if (i < json_array_size(list))
@@ -109,7 +107,8 @@ static int change(
 	struct cli *cli, const struct args *args, const char *list, const char *name, json_t *item)
 {
 	struct client *client = cli_client(cli);
-	json_t *document = client ? fetch(client, args_value(args, "org")) : NULL, *answer = NULL;
+	json_t *document = client ? receivers_fetch(client, args_value(args, "org")) : NULL,
+	       *answer = NULL;
 	json_t *before = json_deep_copy(document), *items = json_object_get(document, list);
 	size_t i = find(items, name);
 	int status, result = CLI_FAILED;
@@ -122,7 +121,7 @@ static int change(
 		goto out;
 	}
 	if (item)
-		put(items, item);
+		receivers_put(items, item);
 	else
 		json_array_remove(items, i);
 	status = store(client, document, &answer);

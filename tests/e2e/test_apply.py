@@ -14,6 +14,8 @@ import yaml
 from lab import ROOT, Api, Lab, check, equal, read, write
 from needs import needs
 from postgresql import Postgresql
+from released import NOW, Released
+from test_starttls import Servers
 
 V1 = "/api/v1"
 SCHEMA = json.loads(read(os.path.join(ROOT, "docs/quorate.schema.json")))
@@ -119,9 +121,13 @@ def test_apply_round_trip(lab: Lab) -> None:
 
 @needs("netns", "root", "servers", seconds=40)
 def test_apply_round_trip_postgresql(lab: Lab) -> None:
-    """The export of an installation on SQLite is applied to an empty one on PostgreSQL, and exported again with the same result."""
-    server = Postgresql(lab).start()
-    round_trip(lab, Installation(lab), Installation(lab, name="second", store=server.address, store_password_file=server.password_file))
+    """The same round trip between two coordinators on PostgreSQL."""
+    servers = Servers(lab)
+
+    def on_postgresql(name: str) -> Installation:
+        server = Postgresql(lab, f"postgresql-{name}", servers).start()
+        return Installation(lab, name=name, store=server.address, store_password_file=server.password_file)
+    round_trip(lab, on_postgresql("first"), on_postgresql("second"))
 
 
 @needs(seconds=30)
@@ -134,6 +140,7 @@ def test_apply_changes(lab: Lab) -> None:
         changes = here.apply(file, *prune)
         equal([c[:2] for c in changes], [(kind, "update")], f"the update of {kind}")
         equal(len(changes[0][3]), 1, f"the changed members of {kind}: {changes}")
+    check("--prune-max has no effect without --prune" in here.attempt(file, "--prune-max", "1").stderr, "the warning about --prune-max")
     lost = {**file, **{kind: file[kind][:1] for kind in KINDS}}
     equal(here.apply(lost, "--source", "git"), [], "changes without --prune")
     equal(here.apply({"monitors": []}, "--source", "other", "--prune"), [], "changes by pruning another source")
@@ -256,6 +263,36 @@ def test_apply_keeps_operations(lab: Lab) -> None:
     here.run("status-page", "export", folder)
     equal(os.listdir(folder), ["spare"], "exported pages after one has become private")
     check("private: true → false" in here.attempt(whole_file(), "--dry-run").stdout, "a dry run shows that a page would become public")
+
+
+@needs("released")
+def test_apply_released(lab: Lab) -> None:
+    """Plain export prints what version 0.1.1 printed, and the files of that version are applied at its coordinator, too."""
+    released, here = Released("0.1.1"), Installation(lab)
+    here.apply(whole_file())
+    for argv in (["export"], ["export", "--org", "acme", "-o", "json"]):
+        equal(here.run(*argv).stdout, released.quorate(lab, here.c, *argv).stdout, f"the output of {argv}")
+
+    old = lab.coordinator(name="released")
+    released.run(old)
+    old.start()
+    old.api.must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": "https://chat.invalid/hook-of-acme"})
+    file = {key: value for key, value in whole_file().items() if key not in (*OPERATORS, "maintenances", "exclusions")}
+    del file["monitors"][0]["regions"]
+
+    def apply(file: dict, *argv: str):
+        return NOW.quorate(lab, old, "apply", "-f", "-", "--source", "git", "--prune", *argv, input=json.dumps(file))
+    for argv, summary in ((["--dry-run"], "14 to create, 0 to update, 0 unchanged"), ([], "14 created, 0 updated"), ([], "0 updated, 14 unchanged")):
+        done = apply(file, *argv)
+        check(done.returncode == 0 and summary in done.stdout, f"{summary}: {done.stdout}{done.stderr}")
+    equal(NOW.quorate(lab, old, "export").stdout, released.quorate(lab, old, "export").stdout, "the export of the released coordinator")
+    done = apply({"organization": "acme", "routes": [{**file["routes"][1], "after": "5m"}]})
+    check("~ update     route acme/spare" in done.stdout, f"one changed route: {done.stdout}{done.stderr}")
+    equal(len(old.api.items(f"{V1}/monitors")), 2, "monitors after a file that does not list them")
+    for kind, outcome in (("routes", "nothing was changed"), ("objectives", "a part of the files was applied"), ("regions", "nothing was changed")):
+        done = apply({**file, kind: [{**ROWS[kind][1], **ROWS[kind][3]}]})
+        path = kind if kind == "regions" else f"{kind}[0]"
+        check(done.returncode == 1 and path in done.stderr and outcome in done.stderr, f"invalid {kind}: {done.stderr}")
 
 
 class CoreLoader(yaml.SafeLoader):
