@@ -39,10 +39,10 @@ def test_customers(lab: Lab) -> None:
     check("3 created" in said(lab, coordinator, "apply", "-f", acme, "--source", "git"), "acme's monitors")
     check("5 created" in said(lab, coordinator, "apply", "-f", texts), "those of the operator, two of the same names")
 
-    exported = said(lab, coordinator, "export")
+    exported = lab.cli(coordinator, "export").stdout
     write(copy, exported)
     check("0 created, 0 updated, 8 unchanged" in said(lab, coordinator, "apply", "-f", copy), "the export changes nothing")
-    equal(said(lab, coordinator, "export"), exported, "a second export")
+    equal(lab.cli(coordinator, "export").stdout, exported, "a second export")
 
     write(acme, sites("website"))
     check("- remove     shop" in said(lab, coordinator, "apply", "-f", acme, "--source", "git", "--prune", "--dry-run"), "a dry run")

@@ -58,7 +58,7 @@ class Page:
         keys = set(re.findall(r"(?m)^(\w+):", text))
         if "monitors" in keys:
             for name in set(re.findall(r"{secret: ([^}]*)}", text)):
-                sh(f"echo of a test | quorate secret set {name}", what)
+                sh(f"echo {'https://chat.example.com/TOKEN' if 'channels' in keys else 'of a test'} | quorate secret set {name}", what)
             write(os.path.join(self.machine.home, MONITORS), text)
             sh(f"quorate apply -f {MONITORS} --dry-run", what)
         elif "routes" in keys:

@@ -30,7 +30,7 @@ def quorate(lab: Lab, coordinator: Coordinator, *argv: str, key: str = "", code:
     env = {**lab.env, "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": key or coordinator.api.key}
     done = subprocess.run([os.path.join(BUILD, "quorate"), *argv], env=env, cwd=lab.dir, capture_output=True, text=True, timeout=120)
     equal(done.returncode, code, f"the status of quorate {' '.join(argv)}: {done.stdout[-500:]}{done.stderr[-500:]}")
-    return done.stdout + done.stderr
+    return done.stdout if argv[0] == "export" else done.stdout + done.stderr
 
 
 def customer_key(lab: Lab, coordinator: Coordinator, organization: str, role: str) -> str:
