@@ -2,6 +2,7 @@
 #include "coordinator/registry/former.h"
 
 #include "coordinator/registry/past.h"
+#include "coordinator/store/ledger.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -53,5 +54,8 @@ void former_store(struct store_batch *b, const struct monitor *m)
 	store_remove(b, STORE_MONITOR, &m->id);
 	store_remove(b, STORE_PAUSE, &m->id);
 	store_put(b, STORE_FORMER, &m->id, m->name, doc);
+	/* The ledger notes this up to a second later. A crash in between would cut the last span back to the previous beat. */
+	store_begin_span(b, &(struct store_span){.monitor = m->id,
+				    .from_wall_s = former.removed_wall_ms / 1000});
 	json_decref(doc);
 }

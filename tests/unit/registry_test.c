@@ -2,6 +2,8 @@
 /* The registry on the memory store: what is accepted, what is refused and why, what survives. */
 #include "tests/unit/registry_kit.h"
 
+#include "coordinator/store/ledger.h"
+
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
 
@@ -422,6 +424,31 @@ static void test_a_pause_goes_with_its_monitor(void **state)
 	registry_end_pauses(w->registry, INT64_MAX);
 	assert_int_equal(store_each(w->store, STORE_PAUSE, count_object, &left), 0);
 	assert_int_equal(left, 0);
+}
+
+static void expect_ended_span(void *arg, enum store_error error, const json_t *list)
+{
+	assert_int_equal(json_array_size(list), 1);
+	assert_true(json_is_integer(json_object_get(json_array_get(list, 0), "to")));
+	on_done(arg, error, &(struct id){{0}});
+}
+
+/* Nothing else writes the ledger here, as after a crash that follows the removal. */
+static void test_removal_ends_the_last_span(void **state)
+{
+	struct world *w = *state;
+	struct store_batch *b = store_batch_new(w->store);
+	struct span_filter all = {.to_wall_s = INT64_MAX, .limit = 10};
+
+	three_regions(w);
+	commit(w, "[{\"name\": \"m\", \"ping\": \"a.example\"}]");
+	all.monitor = monitor(w, "m")->id;
+	store_begin_span(b, &(struct store_span){all.monitor, 1, 1, NULL});
+	store_submit(w->store, b, STORE_EVENTUALLY, NULL, NULL);
+	assert_int_equal(registry_remove_monitor(w->registry, &all.monitor, on_done, w), 0);
+	settle(w);
+	store_query_spans(w->store, &all, expect_ended_span, w);
+	settle(w);
 }
 
 static void test_everything_is_there_again_after_a_restart(void **state)
@@ -1026,6 +1053,7 @@ int main(void)
 		TEST(test_plans_refused_and_nothing_kept),
 		TEST(test_two_changes_of_one_monitor_do_not_overtake),
 		TEST(test_a_region_in_use_stays),
+		TEST(test_removal_ends_the_last_span),
 		TEST(test_everything_is_there_again_after_a_restart),
 		TEST(test_a_pause_ends_by_its_time_or_by_hand),
 		TEST(test_a_pause_goes_with_its_monitor),
