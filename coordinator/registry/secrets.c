@@ -249,15 +249,23 @@ static void refuse_removal(struct registry *r, const void *secret, struct proble
 static void check_users(struct registry *r, const struct secret *secret, struct problems *p)
 {
 	struct filling filling = {.registry = r, .instead = secret};
+	struct monitor *oldest = NULL; /* the order of the references changes with every edit */
+	struct problems misfits = {0};
 
 	for (const struct reference *at = references_first(r, REFERENT_SECRET, secret->name);
 		at && !p->total; at = at->next) {
-		struct registered *e = at->entry;
-		struct problems misfits = {0};
-		if (!fits(&filling, &e->m, "", &misfits))
-			problems_add(p, "value", "does not fit into monitor '%s': %s: %s",
-				e->m.name, misfits.item[0].path, misfits.item[0].message);
+		struct monitor *m = &at->entry->m;
+		struct problems found = {0};
+
+		if ((oldest && id_compare(&m->id, &oldest->id) > 0) ||
+			fits(&filling, m, "", &found))
+			continue;
+		oldest = m;
+		misfits = found;
 	}
+	if (oldest)
+		problems_add(p, "value", "does not fit into monitor '%s': %s: %s", oldest->name,
+			misfits.item[0].path, misfits.item[0].message);
 }
 
 static void derive(void *object)
