@@ -17,7 +17,7 @@ struct page_member {
 };
 
 /* What the ledgers say about a page. Owned by the page, and replaced as a whole. */
-struct past {
+struct page_past {
 	int64_t made_at_ms, took_ms;
 	int64_t until_s;                  /* what came later is not in it */
 	bool known;                       /* false: the ledgers could not be read */
@@ -36,8 +36,8 @@ struct past {
 struct shown {
 	const struct status_page *page; /* the registry keeps it in place when it is changed */
 	struct statuspages *all;
-	struct survey *survey; /* reads the ledgers; NULL: nothing does */
-	struct past *past;     /* NULL: nobody has asked for the page yet */
+	struct survey *survey;  /* reads the ledgers; NULL: nothing does */
+	struct page_past *past; /* NULL: nobody has asked for the page yet */
 	struct status_made made[STATUS_FILE_COUNT];
 	struct status_wait *waits;
 	UT_hash_handle hh; /* by the address of `page` */
@@ -58,7 +58,7 @@ void survey_start(struct shown *page);
 /* Gives it up; no harm if there is none. */
 void survey_leave(struct shown *page);
 void survey_free(struct survey *g);
-void past_free(struct past *past); /* NULL: nothing happens */
+void past_free(struct page_past *past); /* NULL: nothing happens */
 
 /* ---- files.c */
 /* Forgets the files of PAGE, which are made anew for the next visitor. */

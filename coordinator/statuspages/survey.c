@@ -22,15 +22,15 @@ struct survey {
 	struct id last; /* the monitor that was looked at last */
 	bool asking;    /* the store has a question of this survey, and will answer */
 	int64_t began_at_ms, now_s;
-	struct past *past; /* what is being made */
-	size_t room;       /* of past->member */
-	size_t next;       /* member whose ledger is read */
+	struct page_past *past; /* what is being made */
+	size_t room;            /* of past->member */
+	size_t next;            /* member whose ledger is read */
 	struct ledger_reading reading;
 	struct times times[STATUS_COMPONENTS_MAX];
 	struct survey *prev, *next_survey;
 };
 
-void past_free(struct past *past)
+void past_free(struct page_past *past)
 {
 	if (past)
 		free(past->member);

@@ -39,7 +39,7 @@ static enum condition condition_of(
 }
 
 /* A component without monitors is not watched. */
-static void judge(struct coordinator *c, const struct past *past, size_t i, bool blind,
+static void judge(struct coordinator *c, const struct page_past *past, size_t i, bool blind,
 	struct view_component *out)
 {
 	size_t count[CONDITION_COUNT] = {0}, total = 0;
@@ -90,7 +90,7 @@ struct status_day view_day(const struct view *v, size_t component, size_t day)
 
 /* ---- maintenance */
 
-static bool concerns(struct registry *r, const struct past *past, const struct maintenance *mt)
+static bool concerns(struct registry *r, const struct page_past *past, const struct maintenance *mt)
 {
 	for (size_t i = 0; i < past->n_members; i++) {
 		const struct registered *found = registry_monitor(r, &past->member[i].id);
@@ -118,7 +118,8 @@ static void add_planned(struct view *v, const struct planned *one)
 
 static void take_maintenances(struct registry *r, struct view *v)
 {
-	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt) {
+	OBJECTS_FOREACH(r, &maintenance_type, struct maintenance, mt)
+	{
 		struct planned one = {mt->window.from_wall_ms, mt->window.to_wall_ms, mt->announce};
 		if (mt->announce && mt->more && one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS &&
 			concerns(r, v->past, mt))

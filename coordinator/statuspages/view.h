@@ -20,7 +20,7 @@ struct view {
 	char *url; /* owned */
 	bool japanese;
 	int64_t now_wall_ms;
-	const struct past *past;
+	const struct page_past *past;
 	struct view_component {
 		const char *name;
 		enum condition condition;

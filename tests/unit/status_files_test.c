@@ -17,7 +17,7 @@
 
 #define NOW_MS INT64_C(1798088400000) /* 2026-12-24T05:00:00Z */
 
-static struct past past;
+static struct page_past past;
 static struct status_text texts[3];
 static struct status_notice notice[STATUS_NOTICES_OPEN];
 static struct status_page page;
