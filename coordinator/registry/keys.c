@@ -8,11 +8,11 @@
 #include "coordinator/registry/names.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/fence.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -73,9 +73,9 @@ const struct api_key *registry_key(struct registry *r, const char *secret)
 
 const struct api_key *registry_key_of_user(struct registry *r, const char *user)
 {
-	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
-		if (text_same(key->user, user))
-			return key;
+	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
+	if (text_same(key->user, user))
+		return key;
 	return NULL;
 }
 
@@ -99,10 +99,10 @@ bool registry_key_permits(const struct api_key *key, const struct in6_addr *clie
 	char at[TIME_TEXT_SIZE];
 
 	if (key->expires_wall_ms != UNSET && wall_ms >= key->expires_wall_ms)
-		snprintf(why, KEY_WHY_SIZE, "the API key '%.128s' has expired at %s", key->name,
+		tr_format(why, KEY_WHY_SIZE, "the API key '%.128s' has expired at %s", key->name,
 			time_format(key->expires_wall_ms, at));
 	else if (!is_from(&key->networks, client))
-		snprintf(why, KEY_WHY_SIZE,
+		tr_format(why, KEY_WHY_SIZE,
 			"the API key '%.128s' may not be used from this address", key->name);
 	else
 		return true;

@@ -41,6 +41,7 @@ REFUSED: list[tuple[str, str, dict[str, Any], str]] = [
     ("POST", "/monitors/twin/pause", {"for": "1h", "reason": ""}, "reason"),
     ("POST", "/maintenances", {"monitors": ["twin"], "for": "1h", "reason": "x" * 3000}, "reason"),
     ("POST", "/keys", {"name": ""}, "name"), ("POST", "/keys", {"name": "night\u202e"}, "name"), ("POST", "/keys", {"name": "x", "organization": "A B"}, "organization"),
+    ("POST", "/keys", {"name": "x", "expires_at": "2001-01-01T00:00:00Z"}, "expires_at"),
     ("POST", "/organizations", {"name": "A B"}, "name"), ("POST", "/organizations", {"name": "acme"}, "name"),
     ("POST", "/organizations", {"name": "b", "time_zone": "Mars"}, "time_zone"),
     ("PUT", "/receivers/default", {"groups": [{"name": "a", "members": ["a"]}]}, "groups[0].members"),
@@ -77,12 +78,17 @@ def test_refusals_japanese(lab: Lab) -> None:
     equal(wrong, [], "refusals that are not in Japanese")
 
     viewer = lab.secret(must("POST", f"{V1}/keys", {"name": "reader"})["secret"])
+    brief = lab.secret(must("POST", f"{V1}/keys", {"name": "brief", "role": "admin", "expires_at": "2190-01-01T00:00:00Z"})["secret"])
+    remote = lab.secret(must("POST", f"{V1}/keys", {"name": "remote", "networks": ["192.0.2.0/24"]})["secret"])
     for who, refused in {
+        "a key that would be outlived": call("POST", f"{V1}/keys", {"name": "x", "expires_at": "2191-01-01T00:00:00Z"}, key=brief, headers=JAPANESE),
+        "a key of another network": call("GET", f"{V1}/monitors", key=remote, headers=JAPANESE),
+        "too large a body": call("POST", f"{V1}/keys", {"name": "x" * 100000}, headers=JAPANESE),
         "a viewer": call("POST", f"{V1}/monitors", MONITOR, key=viewer, headers=JAPANESE),
         "a stranger": call("POST", f"{V1}/session", {"key": "qk_x"}, key=None, headers=JAPANESE),
         "an editor who was late": call("PUT", f"{V1}/monitors/twin", must("GET", f"{V1}/monitors/twin"), headers={**JAPANESE, "If-Match": '"77"'}),
     }.items():
-        equal([english(text) for text in sentences(refused)], [""], f"English words for {who}, who reads {refused.json['detail']!r}")
+        equal({english(text) for text in sentences(refused)}, {""}, f"English words for {who}, who reads {refused.json['detail']!r}")
 
 
 def mistakes(browser: Browser) -> dict[str, str]:

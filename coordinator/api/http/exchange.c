@@ -329,6 +329,15 @@ static bool check_query(struct exchange *rq)
 	return true;
 }
 
+bool exchange_key_permits(struct exchange *rq, const struct api_key *key, char why[KEY_WHY_SIZE])
+{
+	const struct translation *previous = i18n_use(api_catalog(&rq->r));
+	bool permits = registry_key_permits(key, &rq->r.client, clock_wall_ms(), why);
+
+	i18n_use(previous);
+	return permits;
+}
+
 bool exchange_refuse_key(struct exchange *rq, const char *detail)
 {
 	int held_back = log_ratelimit("api.unauthorized", 10000);
@@ -396,7 +405,7 @@ static bool read_key(struct exchange *rq)
 		    : header ? read_bearer(rq, header)
 			     : read_cookie(rq, cookies)))
 		return false;
-	if (!registry_key_permits(rq->r.key, &rq->r.client, clock_wall_ms(), why))
+	if (!exchange_key_permits(rq, rq->r.key, why))
 		return exchange_refuse_key(rq, why);
 	registry_key_used(registry, rq->r.key, clock_wall_ms());
 	return true;

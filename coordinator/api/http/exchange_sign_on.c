@@ -7,7 +7,6 @@
 #include "coordinator/api/http/server.h"
 
 #include "coordinator/registry/registry.h"
-#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
 #include <arpa/inet.h>
@@ -86,7 +85,7 @@ bool sign_on_find_key(struct exchange *rq)
 			"single sign-on identifies you as '%.256s', who has no access; an "
 			"operator can grant it with 'quorate key add --user'",
 			rq->user);
-	} else if (!registry_key_permits(key, &rq->r.client, clock_wall_ms(), why)) {
+	} else if (!exchange_key_permits(rq, key, why)) {
 		exchange_refuse(rq, 403, "unknown-user", "%s", why);
 	} else {
 		rq->r.key = key;

@@ -183,6 +183,8 @@ void exchange_handle(struct exchange *rq);
 bool exchange_from_own_page(struct exchange *rq);
 /* Answers that nobody is known who may do this. Returns false. */
 bool exchange_refuse_key(struct exchange *rq, const char *detail);
+/* Like registry_key_permits(), for this request and in its language. */
+bool exchange_key_permits(struct exchange *rq, const struct api_key *key, char why[KEY_WHY_SIZE]);
 /* Answers with a problem (exchange_problem.c). */
 void exchange_refuse(struct exchange *rq, int status, const char *type, const char *format, ...)
 	PRINTF_LIKE(4, 5);

@@ -148,10 +148,9 @@ static void begin(struct api_request *r, const struct api_key *key)
 	} else if (!registry_key_permits(key, &r->client, now_wall_ms, why)) {
 		api_problem(r, 403, "forbidden", why, NULL);
 	} else if (cookie_is_locked(r->coordinator->links, key)) {
-		snprintf(why, sizeof(why),
+		api_refuse(r, 429, "too-many-sessions",
 			"this key has logged out more than %d times within 12 hours, and cannot log in for up to 12 hours; programs send the header Authorization instead",
 			COOKIE_LOG_OUTS_MAX);
-		api_problem(r, 429, "too-many-sessions", why, NULL);
 	} else {
 		if (key->expires_wall_ms != UNSET && key->expires_wall_ms < until_wall_ms)
 			until_wall_ms = key->expires_wall_ms;
