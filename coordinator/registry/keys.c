@@ -249,6 +249,7 @@ const struct object_type key_type = {
 		{OF(user), PERSONAL_OPTIONAL, "has by single sign-on the key"},
 		{OF(name), PERSONAL_KEPT, "name of the key"}},
 	.most = 10000,
+	.quota = "keys",
 	.decode = decode,
 	.check = check,
 	.applied = applied,
