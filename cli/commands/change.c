@@ -100,7 +100,7 @@ static int print_result(struct cli *cli, const json_t *object)
 }
 
 static int report_failure(
-	struct cli *cli, const struct change *change, int status, const json_t *response)
+	struct cli *cli, const struct cli_change *change, int status, const json_t *response)
 {
 	const json_t *errors = value_at(response, "errors"), *error;
 	size_t i;
@@ -114,7 +114,8 @@ static int report_failure(
 	return CLI_FAILED;
 }
 
-static int store(struct cli *cli, const struct change *change, const json_t *document, bool last)
+static int store(
+	struct cli *cli, const struct cli_change *change, const json_t *document, bool last)
 {
 	json_t *response;
 	int status = client_replace(cli->client, change->path, document, &response), result;
@@ -129,7 +130,7 @@ static int store(struct cli *cli, const struct change *change, const json_t *doc
 	return result;
 }
 
-int change_run(struct cli *cli, const struct change *change)
+int change_run(struct cli *cli, const struct cli_change *change)
 {
 	struct client *client = cli_client(cli);
 	int status = AGAIN;
@@ -173,7 +174,7 @@ int change_set(struct cli *cli, json_t *fields)
 
 	if (status == CLI_OK)
 		status = change_run(
-			cli, &(struct change){.path = path, .apply = set_cb, .arg = fields});
+			cli, &(struct cli_change){.path = path, .apply = set_cb, .arg = fields});
 	free(path);
 	return status;
 }

@@ -16,7 +16,7 @@
 			"remove a field, such as labels.team, so that its default applies; may be repeated" \
 	}
 
-struct change {
+struct cli_change {
 	const char *path; /* of the object in the API */
 	/* Changes DOCUMENT, and may run several times. Returns an enum cli_exit, after reporting errors. */
 	int (*apply)(struct cli *cli, json_t *document, void *arg);
@@ -28,7 +28,7 @@ struct change {
 };
 
 /* Stores the change, and prints the result. Returns an enum cli_exit. */
-int change_run(struct cli *cli, const struct change *change);
+int change_run(struct cli *cli, const struct cli_change *change);
 /* The path of the object that the first operand and --org name, by `call` of the command. The caller frees it. */
 char *change_path(const struct cli *cli);
 /* Copies FIELDS into OBJECT: maps are merged, lists and other values are replaced. */

@@ -162,7 +162,7 @@ static int store_document(struct cli *cli, const char *path, struct edit *e, str
 		(void)args_value(
 			cli->args, "output"); /* there is no document, but that is no error */
 	} else {
-		status = change_run(cli, &(struct change){.path = path,
+		status = change_run(cli, &(struct cli_change){.path = path,
 						 .apply = merge_cb,
 						 .arg = e,
 						 .rejected = &e->problems});

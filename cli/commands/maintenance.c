@@ -267,7 +267,7 @@ static int command_maintenance_set(struct cli *cli, const struct args *args)
 
 	if (status == CLI_OK)
 		status = change_run(
-			cli, &(struct change){.path = path, .apply = set_cb, .arg = fields});
+			cli, &(struct cli_change){.path = path, .apply = set_cb, .arg = fields});
 	json_decref(fields);
 	free(path);
 	return status;

@@ -472,7 +472,7 @@ static int command_monitor_set(struct cli *cli, const struct args *args)
 	if (status == CLI_OK)
 		status = change_require(cli, options);
 	if (status == CLI_OK)
-		status = change_run(cli, &(struct change){.path = path,
+		status = change_run(cli, &(struct cli_change){.path = path,
 						 .apply = set_cb,
 						 .arg = options,
 						 .rejected = &rejected});

@@ -130,7 +130,7 @@ static int set_cb(struct cli *cli, json_t *organization, void *arg UNUSED)
 static int command_org_set(struct cli *cli, const struct args *args)
 {
 	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
-	int status = change_run(cli, &(struct change){.path = path, .apply = set_cb});
+	int status = change_run(cli, &(struct cli_change){.path = path, .apply = set_cb});
 
 	free(path);
 	return status;

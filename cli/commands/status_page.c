@@ -186,7 +186,7 @@ static int command_status_page_set(struct cli *cli, const struct args *args)
 {
 	char *path = client_path(PAGES "/%s", args->operand[0]);
 	int status = change_run(
-		cli, &(struct change){.path = path, .apply = set_cb, .print = show_changed});
+		cli, &(struct cli_change){.path = path, .apply = set_cb, .print = show_changed});
 
 	free(path);
 	return status;
