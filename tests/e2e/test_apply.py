@@ -140,7 +140,8 @@ def test_apply_changes(lab: Lab) -> None:
         changes = here.apply(file, *prune)
         equal([c[:2] for c in changes], [(kind, "update")], f"the update of {kind}")
         equal(len(changes[0][3]), 1, f"the changed members of {kind}: {changes}")
-    check("--prune-max has no effect without --prune" in here.attempt(file, "--prune-max", "1").stderr, "the warning about --prune-max")
+    done = here.attempt(file, "--source", "git", "--prune-max", "1")
+    check(done.returncode == 0 and "--prune-max has no effect without --prune" in done.stderr, f"the warning about --prune-max: {done.stderr}")
     lost = {**file, **{kind: file[kind][:1] for kind in KINDS}}
     equal(here.apply(lost, "--source", "git"), [], "changes without --prune")
     equal(here.apply({"monitors": []}, "--source", "other", "--prune"), [], "changes by pruning another source")
@@ -256,6 +257,10 @@ def test_apply_keeps_operations(lab: Lab) -> None:
     equal(here.apply(load(here.export())), [], "changes by the export")
     file["maintenances"][1] = {"monitors": ["shop"], "for": "1h"}
     check("maintenances[1].from" in here.attempt(file).stderr, "a maintenance that each apply would begin again is refused")
+
+    for member, text in (({"for": "1h"}, "適用のたびに"), ({"for": "1h", "from": "2020-01-01T00:00:00Z"}, "終了しています")):
+        response = here.c.api.call("POST", f"{V1}/apply", {"maintenances": [{"services": ["web"], **member}]}, headers={"Accept-Language": "ja"})
+        check(text in json.dumps(response.json, ensure_ascii=False), f"in Japanese: {response.json}")
 
     folder = lab.file("www")
     here.run("status-page", "export", folder)
