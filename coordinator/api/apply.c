@@ -300,7 +300,7 @@ static void set_author(struct apply *a)
 static void reply_conflict(struct apply *a)
 {
 	api_problem(a->r, 409, "conflict",
-		"somebody else is changing one of these monitors right now; nothing was "
+		"somebody else is changing one of these objects right now; nothing was "
 		"stored: try again",
 		NULL);
 }

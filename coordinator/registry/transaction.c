@@ -3,6 +3,7 @@
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -300,6 +301,19 @@ static void check_quota(struct transaction *t, const struct object_type *type, c
 		quota_check_objects(r, type, owner[0] ? owner : NULL, now, more, p);
 }
 
+/* A file does not name what is pruned, so the problem has to. */
+static void check_removal(
+	struct transaction *t, const struct object_type *type, const void *old, struct problems *p)
+{
+	struct problems own = {0};
+
+	type->refuse_removal(t->registry, old, t->actor.from_file ? &own : p);
+	for (size_t i = 0; i < own.n; i++)
+		problems_add(p, "prune", "%s '%s' cannot be removed: %s", tr(type->noun),
+			label(type, old), own.item[i].message);
+	p->total += own.total - own.n;
+}
+
 int transaction_check(struct transaction *t, struct problems *p)
 {
 	const struct entry *e;
@@ -312,7 +326,7 @@ int transaction_check(struct transaction *t, struct problems *p)
 			check_quota(t, *type, owner, p);
 	DL_FOREACH (t->entries, e)
 		if (e->staged.kind == PLAN_REMOVE && e->staged.type->refuse_removal)
-			e->staged.type->refuse_removal(t->registry, e->staged.old, p);
+			check_removal(t, e->staged.type, e->staged.old, p);
 	transaction_leave(t);
 	return p->total ? -1 : 0;
 }

@@ -148,7 +148,8 @@ def test_apply_changes(lab: Lab) -> None:
     before = here.state()
     equal(here.c.api.must("POST", f"{V1}/apply", {"monitors": [], "source": "git", "prune": True, "dry_run": True})["objects"], [],
           "a request without other lists prunes monitors only")
-    for refused, why in (({**lost, "channels": []}, "no channel"), ({**lost, "regions": [], "monitors": [{**lost["monitors"][0], "regions": ["tokyo"]}]}, "tokyo")):
+    for refused, why in (({**lost, "channels": []}, "no channel"), ({**lost, "organizations": []}, "organization 'acme' cannot be removed"),
+                         ({**lost, "regions": [], "monitors": [{**lost["monitors"][0], "regions": ["tokyo"]}]}, "tokyo")):
         done = here.attempt(refused, *prune, "--prune-max", "99")
         check(done.returncode == 1 and why in done.stderr, f"pruning what is still used: {done.stderr}")
     check("--prune-max" in here.attempt(lost, *prune, "--prune-max", "1").stderr, "the limit of pruning")
