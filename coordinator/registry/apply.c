@@ -151,8 +151,7 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 	json_t *index = json_object();
 	char id[ID_TEXT_SIZE];
 
-	OBJECTS_FOREACH(a->registry, type, const void, object)
-	{
+	OBJECTS_FOREACH (a->registry, type, const void, object) {
 		if (!object_is_owned(type, object, a->request.source->scope))
 			continue;
 		char *identity = identity_of(type, object);
@@ -323,8 +322,7 @@ static void prune(struct applying *a, const struct object_type *type)
 	const struct plan_source *source = a->request.source;
 	char id[ID_TEXT_SIZE];
 
-	OBJECTS_FOREACH(a->registry, type, const void, object)
-	{
+	OBJECTS_FOREACH (a->registry, type, const void, object) {
 		if (!text_same(*source_of(type, object), source->name) ||
 			!object_is_owned(type, object, source->scope) || !may_change(a, type))
 			continue;

@@ -106,10 +106,10 @@ static json_t *index_organizations(struct applying *a)
 						list->name, json_array),
 					json_integer((json_int_t)i));
 		}
-	OBJECTS_FOREACH(a->registry, &receivers_type, const struct receivers, rc)
-	if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
-		registry_owns(a->request.source->scope, rc->organization))
-		member_or_new(index, rc->organization, json_object);
+	OBJECTS_FOREACH (a->registry, &receivers_type, const struct receivers, rc)
+		if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
+			registry_owns(a->request.source->scope, rc->organization))
+			member_or_new(index, rc->organization, json_object);
 	return index;
 }
 

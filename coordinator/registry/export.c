@@ -185,8 +185,7 @@ json_t *registry_export(struct registry *r, const char *scope)
 
 		if (!type->list && type != &receivers_type)
 			continue;
-		OBJECTS_FOREACH(r, type, const void, object)
-		{
+		OBJECTS_FOREACH (r, type, const void, object) {
 			if (!object_is_owned(type, object, scope) ||
 				(type->is_over && type->is_over(object, NULL)))
 				continue;

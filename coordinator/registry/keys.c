@@ -73,9 +73,9 @@ const struct api_key *registry_key(struct registry *r, const char *secret)
 
 const struct api_key *registry_key_of_user(struct registry *r, const char *user)
 {
-	OBJECTS_FOREACH(r, &key_type, const struct api_key, key)
-	if (text_same(key->user, user))
-		return key;
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
+		if (text_same(key->user, user))
+			return key;
 	return NULL;
 }
 

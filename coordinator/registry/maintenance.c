@@ -161,10 +161,10 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 {
 	const struct maintenance *last = NULL;
 
-	OBJECTS_FOREACH(r, &maintenance_type, const struct maintenance, mt)
-	if (mt->on && coverage_has(&mt->about, m) &&
-		(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
-		last = mt;
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
+		if (mt->on && coverage_has(&mt->about, m) &&
+			(!last || mt->window.to_wall_ms > last->window.to_wall_ms))
+			last = mt;
 	return last;
 }
 

@@ -155,10 +155,10 @@ static void refuse_removal(struct registry *r, const void *object, struct proble
 	const char *name = object_name(&region_type, object);
 	const struct change *change;
 
-	OBJECTS_FOREACH(r, &probe_type, const struct probe, probe)
-	if (strcmp(probe->region, name) == 0)
-		problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",
-			probe->name, name);
+	OBJECTS_FOREACH (r, &probe_type, const struct probe, probe)
+		if (strcmp(probe->region, name) == 0)
+			problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",
+				probe->name, name);
 	for (const struct reference *at = references_first(r, REFERENT_REGION, name); at;
 		at = at->next)
 		if (!staged_supersedes(r, &at->entry->m))

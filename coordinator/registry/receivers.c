@@ -348,17 +348,17 @@ void registry_refuse_channel_secret(struct registry *r, const char *name, struct
 {
 	const json_t *channel;
 	size_t i;
-	OBJECTS_FOREACH(r, &receivers_type, const struct receivers, rc)
-	json_array_foreach (rc->channels, i, channel) {
-		struct search search = {.name = name};
-		channel_each_secret(channel, compare_secret, &search);
-		if (search.found)
-			problems_add(p, "name",
-				"channel '%s' of organization '%s' uses the secret '%s'; "
-				"change it first",
-				json_string_value(json_object_get(channel, "name")),
-				rc->organization, name);
-	}
+	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
+		json_array_foreach (rc->channels, i, channel) {
+			struct search search = {.name = name};
+			channel_each_secret(channel, compare_secret, &search);
+			if (search.found)
+				problems_add(p, "name",
+					"channel '%s' of organization '%s' uses the secret '%s'; "
+					"change it first",
+					json_string_value(json_object_get(channel, "name")),
+					rc->organization, name);
+		}
 }
 
 /* ---- changing */

@@ -118,8 +118,7 @@ static void add_planned(struct view *v, const struct planned *one)
 
 static void take_maintenances(struct registry *r, struct view *v)
 {
-	OBJECTS_FOREACH(r, &maintenance_type, struct maintenance, mt)
-	{
+	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt) {
 		struct planned one = {mt->window.from_wall_ms, mt->window.to_wall_ms, mt->announce};
 		if (mt->announce && mt->more && one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS &&
 			concerns(r, v->past, mt))
