@@ -18,7 +18,16 @@ void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 		.started_wall_ms = UNSET,
 		.ended_wall_ms = UNSET,
 		.ran_ms = UNSET,
-		.exit_status = UNSET};
+		.exit_status = UNSET,
+		.postponed_wall_ms = UNSET};
+}
+
+/* From now on JOB waits for the first report that is due after SINCE_WALL_MS. */
+static void await_next(struct heartbeat_job *job, int64_t since_wall_ms)
+{
+	job->running = job->owed = false;
+	job->since_wall_ms = since_wall_ms;
+	job->postponed_wall_ms = UNSET;
 }
 
 static void end(struct heartbeat_job *job, const struct schedule *s, bool well, int64_t now_wall_ms)
@@ -26,9 +35,8 @@ static void end(struct heartbeat_job *job, const struct schedule *s, bool well, 
 	job->ran_ms = job->running ? now_wall_ms - job->started_wall_ms : UNSET;
 	if (job->ran_ms < 0) /* the clock was put back */
 		job->ran_ms = UNSET;
-	job->running = false;
 	job->ended_wall_ms = now_wall_ms;
-	job->since_wall_ms = now_wall_ms + (s->every_ms > 0 ? 0 : EARLY_MS);
+	await_next(job, now_wall_ms + (s->every_ms > 0 ? 0 : EARLY_MS));
 	job->state = well ? JOB_UP : JOB_FAILED;
 }
 
@@ -38,6 +46,7 @@ void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_even
 	if (event == JOB_STARTED) {
 		job->running = true;
 		job->started_wall_ms = now_wall_ms;
+		job->postponed_wall_ms = UNSET;
 		return;
 	}
 	job->exit_status = event == JOB_EXITED ? exit_status : UNSET;
@@ -61,40 +70,82 @@ static int64_t run_time_ms(const struct heartbeat_job *job, const struct schedul
 	return s->run_time_ms != UNSET ? s->run_time_ms : schedule_grace_ms(s, job_due(job, s));
 }
 
+static bool has_alert(const struct heartbeat_job *job)
+{
+	return job->state != JOB_NEW && job->state != JOB_UP;
+}
+
 int64_t job_deadline(const struct heartbeat_job *job, const struct schedule *s)
 {
-	int64_t due_wall_ms;
+	int64_t due_wall_ms, at_wall_ms;
 
-	if (job->state != JOB_NEW && job->state != JOB_UP)
+	if (has_alert(job))
 		return INT64_MAX;
-	if (job->running)
-		return later(job->started_wall_ms, run_time_ms(job, s));
 	due_wall_ms = job_due(job, s);
-	return later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
+	at_wall_ms = job->running ? later(job->started_wall_ms, run_time_ms(job, s))
+				  : later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
+	return job->postponed_wall_ms > at_wall_ms ? job->postponed_wall_ms : at_wall_ms;
 }
 
-void job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms)
+/* When the end of JOB is due: by its schedule, or earlier, when its run time is over. */
+static int64_t end_due(const struct heartbeat_job *job, const struct schedule *s)
 {
+	int64_t due_wall_ms = job_due(job, s),
+		over_wall_ms =
+			job->running ? later(job->started_wall_ms, run_time_ms(job, s)) : INT64_MAX;
+
+	return over_wall_ms < due_wall_ms ? over_wall_ms : due_wall_ms;
+}
+
+int64_t job_next_change(const struct heartbeat_job *job, const struct schedule *s)
+{
+	return job->owed || has_alert(job) ? job_deadline(job, s) : end_due(job, s);
+}
+
+bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms)
+{
+	if (now_wall_ms < job_next_change(job, s))
+		return false;
+	job->owed = true;
 	if (now_wall_ms >= job_deadline(job, s))
 		job->state = job->running ? JOB_TOO_LONG : JOB_MISSING;
+	return true;
 }
 
-void job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
+bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
+{
+	int64_t postponed_wall_ms;
+
+	if (has_alert(job))
+		return false;
+	if (!job->owed && end_due(job, s) <= until_wall_ms) {
+		await_next(job,
+			until_wall_ms > job->since_wall_ms ? until_wall_ms : job->since_wall_ms);
+		return true;
+	}
+	postponed_wall_ms = later(until_wall_ms, schedule_grace_ms(s, job_due(job, s)));
+	if (job->postponed_wall_ms != UNSET || postponed_wall_ms <= job_deadline(job, s))
+		return false;
+	job->postponed_wall_ms = postponed_wall_ms;
+	return true;
+}
+
+bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
 {
 	int64_t due_wall_ms = job_due(job, s), first_wall_ms = due_wall_ms - EARLY_MS;
 
 	if (job_deadline(job, s) == INT64_MAX)
-		return;
+		return false;
 	if (s->every_ms > 0) /* such jobs are as early as they are late */
 		first_wall_ms = due_wall_ms - schedule_grace_ms(s, due_wall_ms);
 	if (job->running)
 		first_wall_ms = job->started_wall_ms;
-	if (until_wall_ms <= first_wall_ms)
-		return;
+	if (until_wall_ms <= first_wall_ms && !job->owed)
+		return false;
 	if (s->every_ms > 0 && !job->running && due_wall_ms > until_wall_ms)
 		until_wall_ms = due_wall_ms;
-	job->running = false;
-	job->since_wall_ms = until_wall_ms;
+	await_next(job, until_wall_ms);
+	return true;
 }
 
 /* ---- words */

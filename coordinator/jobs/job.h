@@ -11,8 +11,8 @@
  *   MISSING   NEW, UP    a report was due, and the grace time is over
  *   TOO_LONG  NEW, UP    a start was reported, and the job has not ended within its time
  *
- * Only a success leads back to UP. Silence is no evidence about a time in which the coordinator itself could not be reached:
- * job_excuse().
+ * Only a success leads back to UP. A report that becomes due while a coordinator runs is *owed*, and no restart forgives it. One
+ * that becomes due while none can be reached may have been lost, and is forgiven: job_resume().
  */
 #ifndef QUORATE_JOBS_JOB_H
 #define QUORATE_JOBS_JOB_H
@@ -34,7 +34,9 @@ struct heartbeat_job {
 	bool running;          /* a start was reported, and no end since */
 	int64_t started_wall_ms, ended_wall_ms; /* the last ones that were reported; UNSET: none */
 	int64_t ran_ms; /* how long the job took that has ended last; UNSET: its start was not reported */
-	int64_t exit_status; /* of the job that has ended last; UNSET: it was not reported */
+	int64_t exit_status;       /* of the job that has ended last; UNSET: it was not reported */
+	bool owed;                 /* the next report became due while a coordinator ran */
+	int64_t postponed_wall_ms; /* the deadline that job_resume() has granted; UNSET: none */
 };
 
 enum job_event { JOB_STARTED, JOB_SUCCEEDED, JOB_ENDED_BADLY, JOB_EXITED };
@@ -47,11 +49,15 @@ void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_even
 int64_t job_due(const struct heartbeat_job *job, const struct schedule *s);
 /* When silence becomes an alert; INT64_MAX: there is one already. */
 int64_t job_deadline(const struct heartbeat_job *job, const struct schedule *s);
-/* Notes that time has passed. */
-void job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms);
-/* Reports may have been lost until UNTIL_WALL_MS. What was due before, or a run that had not ended, is not waited for any
- * more. To be called before job_tick() learns of the time that has passed. */
-void job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
+/* When job_tick() will change JOB next; INT64_MAX: never. */
+int64_t job_next_change(const struct heartbeat_job *job, const struct schedule *s);
+/* Notes that time has passed while reports could arrive. Returns whether JOB has changed, as do the next two functions. */
+bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms);
+/* Reports may have been lost between the last job_tick() and UNTIL_WALL_MS. A report that became due meanwhile is forgiven. Any
+ * other one gets a grace time from UNTIL_WALL_MS on, but only once, so that repeated restarts cannot suppress its alert. */
+bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
+/* The monitor was paused or had another schedule until UNTIL_WALL_MS. Forgives what was due before, and a run that has not ended. */
+bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
 /* Writes what is known, as a sentence without its end. Returns TEXT. */
 const char *job_words(
 	const struct heartbeat_job *job, const struct schedule *s, char *text, size_t room);

@@ -59,14 +59,14 @@ static void save(struct heartbeat *h, store_done_fn done, void *arg)
 	store_submit(h->jobs->c->store, b, STORE_EVENTUALLY, done, arg);
 }
 
-/* Sets the timer for the next thing that happens to H without a report. */
-static void plan(struct heartbeat *h)
+/* Sets the timer for the next thing that happens to H without a report, but to MAX_MS at most. */
+static void plan(struct heartbeat *h, int64_t max_ms)
 {
-	int64_t left_ms = job_deadline(&h->record.job, &h->schedule) - clock_wall_ms();
+	int64_t left_ms = job_next_change(&h->record.job, &h->schedule) - clock_wall_ms();
 
 	if (h->news)
 		left_ms = 1;
-	timer_set(&h->timer, left_ms < 0 ? 0 : left_ms < AGAIN_MS ? left_ms : AGAIN_MS);
+	timer_set(&h->timer, left_ms < 0 ? 0 : left_ms < max_ms ? left_ms : max_ms);
 }
 
 /* Two findings within a millisecond would have no order: the later one waits in plan(). */
@@ -87,18 +87,18 @@ static void tick(void *arg)
 	struct jobs *jobs = h->jobs;
 	struct heartbeat_job *job = &h->record.job;
 	int before = job->state;
-	int64_t since_wall_ms = job->since_wall_ms;
+	bool changed = false;
 
 	look_at_ourselves(jobs);
 	if (h->excused_wall_ms < jobs->away_wall_ms)
-		job_excuse(job, &h->schedule, jobs->away_wall_ms);
+		changed = job_resume(job, &h->schedule, jobs->away_wall_ms);
 	h->excused_wall_ms = jobs->away_wall_ms;
-	job_tick(job, &h->schedule, clock_wall_ms());
-	if (job->state != before || job->since_wall_ms != since_wall_ms)
+	changed |= job_tick(job, &h->schedule, clock_wall_ms());
+	if (changed)
 		save(h, NULL, NULL);
 	h->news |= job->state != before;
 	tell(h);
-	plan(h);
+	plan(h, AGAIN_MS);
 }
 
 /* ---- heartbeats come and go */
@@ -173,8 +173,9 @@ static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 	}
 	set_schedule(h, &entry->m);
 	/* While its monitor was paused, the job may have been, too; and a new schedule is not about the past. */
-	if ((checked && !h->checked) || entry->m.revision != h->revision)
-		job_excuse(&h->record.job, &h->schedule, clock_wall_ms());
+	if (((checked && !h->checked) || entry->m.revision != h->revision) &&
+		job_excuse(&h->record.job, &h->schedule, clock_wall_ms()))
+		save(h, NULL, NULL);
 	h->revision = entry->m.revision;
 	h->checked = checked;
 	if (checked)
@@ -215,6 +216,8 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	}
 	h = heartbeat_new(jobs, id);
 	h->record = record;
+	h->revision = entry->m.revision;
+	h->checked = registry_is_checked(entry);
 	index_token(h);
 }
 
@@ -229,8 +232,12 @@ static void start_all(struct jobs *jobs)
 			continue;
 		monitor_changed(jobs, entry);
 		h = find(jobs, &entry->m.id);
-		if (h->checked)
-			timer_set(&h->timer, (int64_t)rand_below(SPREAD_MS));
+		if (!h->checked)
+			continue;
+		if (job_resume(&h->record.job, &h->schedule, jobs->away_wall_ms))
+			save(h, NULL, NULL);
+		h->excused_wall_ms = jobs->away_wall_ms;
+		plan(h, (int64_t)rand_below(SPREAD_MS));
 	}
 }
 
@@ -305,7 +312,7 @@ enum job_answer jobs_report(
 	h->news |= !report->output_only && report->event != JOB_STARTED;
 	if (h->news)
 		tell(h);
-	plan(h);
+	plan(h, AGAIN_MS);
 	return JOB_TAKEN;
 }
 

@@ -5,7 +5,8 @@
  * to the store.
  *
  * Silence is evidence only while reports could arrive. After a start, after this machine stood still or its clock was changed,
- * and while most probes are silent at once, what was due meanwhile is not waited for (job_excuse()).
+ * and while most probes are silent at once, what became due meanwhile is forgiven (job_resume()). What was due before is
+ * not: the store learns of each report that becomes due.
  */
 #ifndef QUORATE_JOBS_H
 #define QUORATE_JOBS_H

@@ -18,6 +18,8 @@ static const struct field record_fields[] = {
 	{.name = "ended_at", .type = FIELD_TIME, .offset = OF(job.ended_wall_ms)},
 	{.name = "ran_ms", .type = FIELD_INT, .offset = OF(job.ran_ms)},
 	{.name = "exit_status", .type = FIELD_INT, .offset = OF(job.exit_status)},
+	{.name = "owed", .type = FIELD_BOOL, .offset = OF(job.owed), .fallback = "false"},
+	{.name = "postponed_until", .type = FIELD_TIME, .offset = OF(job.postponed_wall_ms)},
 	{.name = "output", .type = FIELD_STRING, .offset = OF(output), .max = OUTPUT_KEPT_BYTES},
 };
 #undef OF

@@ -83,7 +83,7 @@ static void test_usual_grace(void **state UNUSED)
 
 struct act {
 	const char *at;
-	char what; /* s: start, 0 … 9: exit status, f: failure, t: only time, x: reports may have been lost until now */
+	char what; /* s: start, 0 … 9: exit status, f: failure, t: only time, x: reports may have been lost until now, p: a pause ends */
 };
 
 static void play(struct heartbeat_job *job, const struct schedule *s, const struct act *act)
@@ -91,6 +91,8 @@ static void play(struct heartbeat_job *job, const struct schedule *s, const stru
 	int64_t now = at(act->at);
 
 	if (act->what == 'x')
+		job_resume(job, s, now);
+	if (act->what == 'p')
 		job_excuse(job, s, now);
 	job_tick(job, s, now);
 	if (act->what == 's')
@@ -152,15 +154,31 @@ static void test_stories(void **state UNUSED)
 				{"2026-12-30T12:00:01Z", 't'}},
 			JOB_UP},
 		{"the end was lost", "30 3 * * *",
-			{{DAY("03:30:00"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("05:00:00"), 't'}},
+			{{DAY("03:29:59"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("05:00:00"), 't'}},
+			JOB_NEW},
+		{"due before the restart, and hangs", "30 3 * * *",
+			{{DAY("03:30:00"), 's'}, {DAY("03:50:00"), 'x'}, {DAY("04:50:00"), 't'}},
+			JOB_TOO_LONG},
+		{"due before the restart, within another grace time", "30 3 * * *",
+			{{DAY("03:30:00"), 't'}, {DAY("03:50:00"), 'x'}, {DAY("04:49:59"), 't'}},
+			JOB_NEW},
+		{"due before two restarts", "30 3 * * *",
+			{{DAY("03:30:00"), 't'}, {DAY("03:50:00"), 'x'}, {DAY("04:40:00"), 'x'},
+				{DAY("04:50:00"), 't'}},
+			JOB_MISSING},
+		{"a pause forgives what is owed", "30 3 * * *",
+			{{DAY("03:30:00"), 't'}, {DAY("03:50:00"), 'p'}, {DAY("23:00:00"), 't'}},
 			JOB_NEW},
 		{"an outage does not end because nobody was there", "30 3 * * *",
 			{{DAY("03:31:00"), '1'}, {NEXT("03:40:00"), 'x'}}, JOB_FAILED},
 		{"every 10 minutes, and lost", "10m",
-			{{DAY("02:00:00"), '0'}, {DAY("02:09:00"), 'x'}, {DAY("02:29:59"), 't'}},
+			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:29:59"), 't'}},
 			JOB_UP},
+		{"every 10 minutes, and due after the restart", "10m",
+			{{DAY("02:00:00"), '0'}, {DAY("02:09:00"), 'x'}, {DAY("02:20:00"), 't'}},
+			JOB_MISSING},
 		{"every 10 minutes, and then missing", "10m",
-			{{DAY("02:00:00"), '0'}, {DAY("02:09:00"), 'x'}, {DAY("02:30:00"), 't'}},
+			{{DAY("02:00:00"), '0'}, {DAY("02:10:00"), 'x'}, {DAY("02:30:00"), 't'}},
 			JOB_MISSING},
 	};
 
@@ -192,6 +210,92 @@ static void test_deadline_is_when_it_happens(void **state UNUSED)
 	assert_int_equal(job.state, JOB_MISSING);
 	assert_int_equal(job_deadline(&job, &s), INT64_MAX);
 	schedule_close(&s);
+}
+
+/* ---- random restarts */
+
+static int64_t draw(uint64_t *seed, int64_t below)
+{
+	*seed = *seed * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+	return (int64_t)((*seed >> 33) % (uint64_t)below);
+}
+
+/* Writes JOB as a document if it has CHANGED, as the coordinator does. */
+static void store_if(bool changed, const struct heartbeat_job *job, json_t **stored)
+{
+	char token[] = "0123456789abcdef";
+	const struct job_record record = {.token = token, .job = *job};
+
+	if (!changed)
+		return;
+	json_decref(*stored);
+	*stored = schema_encode(&job_record_schema, SCHEMA_WIRE, &record);
+}
+
+static struct heartbeat_job restore(const json_t *stored)
+{
+	struct problems problems = {0};
+	struct job_record record;
+
+	assert_int_equal(
+		schema_decode(&job_record_schema, SCHEMA_WIRE, stored, &record, &problems), 0);
+	struct heartbeat_job job = record.job;
+	schema_clear(&job_record_schema, &record);
+	return job;
+}
+
+/* A job reports once, perhaps starts again, and is silent from then on, while coordinators come and go. The first report that is
+ * due while one runs must have its alert: never early, and at most one grace time after the first restart that follows. */
+static void play_restarts(uint64_t number)
+{
+	static const char *const targets[] = {"10m", "1h", "*/15 * * * *", "0 * * * *"};
+	uint64_t seed = number;
+	int64_t grace_ms = (1 + draw(&seed, 1800)) * 1000, now = at(DAY("00:00:00")),
+		latest = INT64_MAX;
+	struct schedule s = schedule_of(targets[draw(&seed, 4)], NULL, grace_ms);
+	struct heartbeat_job job;
+	json_t *stored = NULL;
+
+	job_init(&job, now);
+	job_take(&job, &s, JOB_SUCCEEDED, 0, now);
+	int64_t due = schedule_next(&s, now);
+	bool hangs = draw(&seed, 2), owed = false;
+	store_if(true, &job, &stored);
+	for (int run = 0; run < 1000 && job.state == JOB_UP; run++) {
+		int64_t stop = now + 1 + draw(&seed, draw(&seed, 4) ? grace_ms : 3600000);
+		for (int64_t next; (next = job_next_change(&job, &s)) <= stop;) {
+			now = next > now ? next : now;
+			store_if(job_tick(&job, &s, now), &job, &stored);
+			if (hangs && !job.running && now == due) {
+				job_take(&job, &s, JOB_STARTED, 0, now);
+				store_if(true, &job, &stored);
+			}
+		}
+		owed |= due <= stop;
+		if (latest == INT64_MAX)
+			latest = owed && due + grace_ms <= stop ? due + grace_ms : INT64_MAX;
+		if (job.state != JOB_UP)
+			break;
+		if (latest <= stop)
+			fail_msg("seed %d: the alert is missing", (int)number);
+		now = stop + 1 + draw(&seed, draw(&seed, 4) ? 10000 : 7200000);
+		job = restore(stored);
+		store_if(job_resume(&job, &s, now), &job, &stored);
+		if (!owed && due <= now)
+			due = schedule_next(&s, now);
+		if (owed && latest == INT64_MAX)
+			latest = now + grace_ms;
+	}
+	if (!owed || now < due + grace_ms || job.state != (hangs ? JOB_TOO_LONG : JOB_MISSING))
+		fail_msg("seed %d: %s at the wrong time", (int)number, job_state_names[job.state]);
+	json_decref(stored);
+	schedule_close(&s);
+}
+
+static void test_restarts_forgive_only_what_was_due_meanwhile(void **state UNUSED)
+{
+	for (uint64_t seed = 1; seed <= 2000; seed++)
+		play_restarts(seed);
 }
 
 static void test_words(void **state UNUSED)
@@ -262,6 +366,7 @@ int main(void)
 		cmocka_unit_test(test_usual_grace),
 		cmocka_unit_test(test_stories),
 		cmocka_unit_test(test_deadline_is_when_it_happens),
+		cmocka_unit_test(test_restarts_forgive_only_what_was_due_meanwhile),
 		cmocka_unit_test(test_words),
 		cmocka_unit_test(test_output),
 		cmocka_unit_test(test_only_the_end_of_much_output),
