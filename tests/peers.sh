@@ -6,6 +6,7 @@
 #   more        haproxy, squid, nsd, chronyd, Alertmanager and monitoring plugins, added to build/peers
 #   monitoring  Prometheus, promtool and etcd, in build/peers-monitoring/bin
 #   servers     servers of mail, files, directories and databases, in build/peers-servers/root
+#   pgbouncer   PgBouncer, in build/peers-pgbouncer/bin
 #   bench       what only `make bench` runs, in build/peers-bench/bin
 #   counted     the kernel of the machine that counts instructions (tests/bench/counted.py), in build/peers-counted/root
 set -eu
@@ -24,6 +25,7 @@ more)
         prometheus-alertmanager chrony nsd libprotobuf-c1 libfstrm0 ldnsutils libldns3 python3-websockets" ;;
 monitoring) packages="prometheus etcd-server" linked="bin/prometheus bin/promtool bin/etcd" ;;
 bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blackbox-exporter bin/fping" ;;
+pgbouncer) packages="pgbouncer libevent-2.1-7" wrapped="sbin/pgbouncer" ;;
 counted) packages="busybox-static linux-image-amd64" ;;
 servers) # run where they were built for, in a mount namespace
     packages="exim4-daemon-light libidn12 postfix libicu72 libnsl2 libtirpc3 dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd
@@ -32,7 +34,7 @@ servers) # run where they were built for, in a mount namespace
         lua-bitop lua-unbound libunbound8 patroni python3-psycopg2 python3-etcd python3-cdiff python3-click python3-colorama
         python3-dateutil python3-dnspython python3-pkg-resources python3-prettytable python3-psutil python3-six python3-urllib3
         python3-wcwidth" ;;
-*) echo "$0: no set '$set'; accepted: basic, more, monitoring, servers, bench, counted" >&2; exit 2 ;;
+*) echo "$0: no set '$set'; accepted: basic, more, monitoring, servers, pgbouncer, bench, counted" >&2; exit 2 ;;
 esac
 
 fail() { echo "$0: $1" >&2; exit 1; }

@@ -33,6 +33,11 @@ build/ntfy/bin/ntfy:
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ntfy --override-channels --channel conda-forge ntfy=2.21.0; \
 	else echo "micromamba is not installed, so the test with the server ntfy is skipped" >&2; fi
 
+build/postgresql/bin/postgres:
+	$(Q)if command -v micromamba >/dev/null; then \
+		micromamba create --quiet --yes --prefix $(CURDIR)/build/postgresql --override-channels --channel conda-forge postgresql=18; \
+	else echo "micromamba is not installed, so the test with a current PostgreSQL is skipped" >&2; fi
+
 cluster:
 	+$(Q)SEED=$(SEED) NEMESIS_SECONDS=$(SECONDS) $(MAKE) e2e TEST="$(patsubst %,cluster_nemesis,$(shell seq $(or $(RUNS),1)))"
 

@@ -11,7 +11,7 @@ import subprocess
 import threading
 from collections.abc import Sequence
 
-from lab import Child, Failure, Lab, wait_for, write
+from lab import ROOT, Child, Failure, Lab, wait_for, write
 from test_starttls import Servers
 
 PROGRAMS = "/usr/lib/postgresql/15/bin/"
@@ -23,6 +23,7 @@ class Postgresql(Child):
     """Its user is quorate, with PASSWORD. Data is safe against the end of the server, not of the machine."""
 
     ends = (*Child.ends, -signal.SIGTERM)
+    programs = PROGRAMS
 
     def __init__(self, lab: Lab, name: str = "postgresql", servers: Servers | None = None, listen: str = "", prefix: Sequence[str] = ()) -> None:
         """SERVERS has to be given from the second server of a test on. LISTEN: an address beside the socket."""
@@ -33,13 +34,17 @@ class Postgresql(Child):
         os.chmod(self.folder, 0o755)
         for path in (self.folder, self.password_file):
             shutil.chown(path, "nobody")
-        self.inside = ("unshare", "-m", "sh", servers.inside, *NOBODY)
+        self.inside = ("unshare", "-m", "sh", self.mounts(servers), *NOBODY)
         self.data = self.folder + "/data"
         self.make_data()
         shutil.chown(self.password_file, "root")
-        super().__init__(lab, name, [*self.inside, PROGRAMS + "postgres", "-D", self.data, "-h", listen, "-k", self.folder, "-c", "fsync=off"],
+        super().__init__(lab, name, [*self.inside, self.programs + "postgres", "-D", self.data, "-h", listen, "-k", self.folder, "-c", "fsync=off"],
                          prefix=prefix)
         self.address = f"postgresql://quorate@/postgres?host={self.folder}"
+
+    def mounts(self, servers: Servers) -> str:
+        """The script that makes the programs available in a mount namespace."""
+        return str(servers.inside)
 
     def make_data(self) -> None:
         self.run("initdb", "-D", self.data, "-U", "quorate", "-A", "scram-sha-256", "-E", "UTF8", "--locale=C.UTF-8",
@@ -47,7 +52,7 @@ class Postgresql(Child):
 
     def run(self, program: str, *argv: str, timeout: float = 60) -> str:
         """What one of PostgreSQL's programs prints."""
-        done = subprocess.run([*self.inside, PROGRAMS + program, *argv], env={**os.environ, "PGPASSWORD": self.password}, capture_output=True,
+        done = subprocess.run([*self.inside, self.programs + program, *argv], env={**os.environ, "PGPASSWORD": self.password}, capture_output=True,
                               text=True, timeout=timeout)
         if done.returncode:
             raise Failure(f"{program} {argv}: {done.stderr}")
@@ -68,6 +73,15 @@ class Postgresql(Child):
         """All sessions end at once, and nothing is written any more."""
         self.signal(signal.SIGQUIT)
         self.process.wait()
+
+
+class CurrentPostgresql(Postgresql):
+    """The build of conda-forge."""
+
+    def mounts(self, servers: Servers) -> str:
+        place = servers.folder("current")  # the user nobody may have no access to the source tree
+        self.programs = place + "/bin/"
+        return str(write(os.path.join(self.folder, "inside.sh"), f'set -e\nmount --bind {ROOT}/build/postgresql {place}\nexec "$@"\n'))
 
 
 class Way:

@@ -15,15 +15,18 @@ def coordinator_on(lab: Lab, server: Postgresql, **options: object) -> Coordinat
     return lab.coordinator(store=server.address, store_password_file=server.password_file, **options)
 
 
-@needs("netns", "root", "servers", "store_tests", seconds=60)
-def test_postgresql_store(lab: Lab) -> None:
-    """What every store has to do, on a real PostgreSQL server."""
-    server = Postgresql(lab).start()
+def run_store_tests(lab: Lab, server: Postgresql) -> None:
     for program in ("store_conformance_test", "store_postgres_test"):
         run = subprocess.run([os.path.join(BUILD, "tests/unit", program)], capture_output=True, text=True, timeout=300,
                              env={**lab.env, "QUORATE_TEST_POSTGRESQL": server.address, "PGPASSWORD": server.password})
         equal(run.returncode, 0, program + run.stderr[-3000:])
         check("SKIPPED" not in run.stdout + run.stderr, f"{program} ran on PostgreSQL")
+
+
+@needs("netns", "root", "servers", "store_tests", seconds=60)
+def test_postgresql_store(lab: Lab) -> None:
+    """What every store has to do, on a real PostgreSQL server."""
+    run_store_tests(lab, Postgresql(lab).start())
 
 
 @needs("netns", "root", "servers", seconds=60)

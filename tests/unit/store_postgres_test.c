@@ -83,6 +83,26 @@ static int64_t number(struct postgres_store *s, const char *sql)
 	return out.n;
 }
 
+static void a_failed_statement_ends_its_transaction(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	struct pg_session *session = &s->opener;
+	char why[WHY_SIZE];
+
+	for (int kind = 0; kind < 4; kind++) {
+		assert_int_equal(
+			pg_run(session, "BEGIN; INSERT INTO pack_day VALUES(1)", why), PG_DONE);
+		enum pg_end end =
+			kind == 0   ? pg_run(session, "SELECT 1 / 0; COMMIT", why)
+			: kind == 1 ? pg_ask(session, "SELECT 1 / 0", NULL, NULL, NULL, why)
+			: kind == 2 ? pg_copy(session, "COPY pack_day FROM STDIN", "x\n", 2, why)
+				    : pg_copy(session, "COPY absent FROM STDIN", "", 0, why);
+		assert_int_not_equal(end, PG_DONE);
+		assert_int_equal(libpq.PQtransactionStatus(session->conn), PQTRANS_IDLE);
+		assert_int_equal(number(s, "SELECT count(*) FROM pack_day"), 0);
+	}
+}
+
 /* ---- answers that are lost */
 
 static struct store_batch *event_batch(const char *key)
@@ -552,6 +572,8 @@ static void queries_of_an_organization_use_its_index(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+			a_failed_statement_ends_its_transaction, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_commit_whose_answer_is_lost_is_made_once, setup, teardown),
 		cmocka_unit_test_setup_teardown(

@@ -12,6 +12,7 @@
 #include <stddef.h>
 
 #define LIBPQ_FUNCTIONS(X)                                                                         \
+	X(PQbackendPID)                                                                            \
 	X(PQclear)                                                                                 \
 	X(PQcmdTuples)                                                                             \
 	X(PQconnectdbParams)                                                                       \
@@ -44,7 +45,8 @@
 	X(PQsetNoticeReceiver)                                                                     \
 	X(PQsetSingleRowMode)                                                                      \
 	X(PQsocket)                                                                                \
-	X(PQstatus)
+	X(PQstatus)                                                                                \
+	X(PQtransactionStatus)
 
 struct libpq {
 #define LIBPQ_MEMBER(name) __typeof__(name) *(name);

@@ -207,7 +207,9 @@ struct postgres_store *postgres_new(const struct store_place *place, char why[WH
 		return NULL;
 	struct postgres_store *s = new_store(place);
 	if (check_address(s->place.address, why) == 0 &&
-		read_password(&s->place, place->password_file, why) == 0)
+		read_password(&s->place, place->password_file, why) == 0 &&
+		(place->run || pg_check_unshared(&s->opener, why) ==
+				       0)) /* a run has checked that when it joined */
 		return s;
 	postgres_free(s);
 	return NULL;

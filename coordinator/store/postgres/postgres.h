@@ -29,7 +29,7 @@ struct postgres_store {
 };
 
 /* ---- postgres.c */
-/* A store at PLACE whose sessions are closed yet. NULL and WHY: libpq, the address or the password cannot be used. */
+/* A store at PLACE that has not read or written anything yet. NULL and WHY: libpq, the address, the password or the server cannot be used. */
 struct postgres_store *postgres_new(const struct store_place *place, char why[WHY_SIZE]);
 void postgres_free(struct postgres_store *s);
 /* Reads the key of the database from FILE, or makes it with a new database. */
@@ -67,7 +67,7 @@ int postgres_commit_results(
 	struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE]);
 void postgres_forget_sources(struct postgres_store *s);
 /* Makes the partition TABLE_NUMBER for rows with this number, unless it is there, and notes it in COLUMN of the table LIST. */
-#define PARTITION_SQL_SIZE 400
+#define PARTITION_SQL_SIZE 600
 void postgres_partition_sql(char sql[PARTITION_SQL_SIZE], const char *table, const char *list,
 	const char *column, int64_t number);
 MUST_CHECK int postgres_make_partition(struct pg_session *s, const char *table, const char *list,

@@ -18,14 +18,19 @@
 
 /* ---- partitions */
 
+/* CREATE TABLE … PARTITION OF needs the strongest lock on TABLE, and would wait for pg_dump. ATTACH PARTITION does not. */
 void postgres_partition_sql(char sql[PARTITION_SQL_SIZE], const char *table, const char *list,
 	const char *column, int64_t number)
 {
+	char name[40];
+
+	snprintf(name, sizeof(name), "%s_%lld", table, (long long)number);
 	snprintf(sql, PARTITION_SQL_SIZE,
-		"CREATE TABLE IF NOT EXISTS %s_%lld PARTITION OF %s FOR VALUES IN (%lld); "
+		"DO $$ BEGIN IF to_regclass('%s') IS NULL THEN "
+		"CREATE TABLE %s(LIKE %s INCLUDING DEFAULTS INCLUDING STORAGE); "
+		"ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%lld); END IF; END $$; "
 		"INSERT INTO %s(%s) VALUES(%lld) ON CONFLICT DO NOTHING",
-		table, (long long)number, table, (long long)number, list, column,
-		(long long)number);
+		name, name, table, table, name, (long long)number, list, column, (long long)number);
 }
 
 /* Both statements are one transaction, since they are sent together. */

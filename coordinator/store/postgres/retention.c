@@ -60,15 +60,24 @@ static bool prune_state(struct postgres_store *s, const struct retention *keep, 
 
 /* ---- results */
 
+/*
+ * Returns whether the partition is gone. Dropping it needs the strongest lock on TABLE, which cannot be had while pg_dump runs. Waiting for this lock would
+ * stop results and their readers, and make a parallel pg_dump fail, so the partition stays until a later attempt then.
+ */
 static bool drop_partition(struct pg_session *s, const char *table, const char *list,
 	const char *column, int64_t number)
 {
-	char sql[240], why[WHY_SIZE];
+	char sql[PARTITION_SQL_SIZE], why[WHY_SIZE];
 
 	snprintf(sql, sizeof(sql),
-		"BEGIN; DROP TABLE IF EXISTS %s_%lld; DELETE FROM %s WHERE %s = %lld; COMMIT",
-		table, (long long)number, list, column, (long long)number);
-	return pg_run(s, sql, why) == PG_DONE;
+		"DO $$ BEGIN LOCK TABLE ONLY %s NOWAIT; DROP TABLE IF EXISTS %s_%lld; "
+		"DELETE FROM %s WHERE %s = %lld; "
+		"EXCEPTION WHEN lock_not_available THEN NULL; END $$",
+		table, table, (long long)number, list, column, (long long)number);
+	if (pg_run(s, sql, why) != PG_DONE)
+		return false;
+	snprintf(sql, sizeof(sql), "SELECT count(*) FROM %s WHERE %s = $1", list, column);
+	return number_of(s, sql, number) == 0;
 }
 
 /* The room of packs. The rows of the last hours come on top: they cannot be removed before they are packed. */
@@ -99,12 +108,13 @@ static bool prune_results(
 		"SELECT min(hour) FROM packing WHERE done AND hour < "
 		"(SELECT max(hour) FROM packing WHERE done) AND $1::int = 0",
 		0);
-	if (hour > 0)
-		return drop_partition(session, "result", "packing", "hour", hour);
+	if (hour > 0 && drop_partition(session, "result", "packing", "hour", hour))
+		return true;
 	int64_t day = old_day(session, keep, now_wall_ms);
 	if (day > 0) {
 		s->day = 0; /* it may have been the present one */
-		return drop_partition(session, "pack", "pack_day", "day", day);
+		if (drop_partition(session, "pack", "pack_day", "day", day))
+			return true;
 	}
 	return number_of(session,
 		       "WITH gone AS (DELETE FROM rollup WHERE ctid IN (SELECT ctid FROM rollup "

@@ -200,16 +200,40 @@ static int run_step(struct pg_session *s, int number, char why[WHY_SIZE])
 	return pg_run(s, steps[number], why) == PG_DONE && pg_run(s, sql, why) == PG_DONE ? 0 : -1;
 }
 
+/* ADD COLUMN IF NOT EXISTS would wait for pg_dump even if the column is there. */
+#define MAKE_STEP_TABLE                                                                                \
+	"CREATE SCHEMA IF NOT EXISTS quorate; "                                                        \
+	"CREATE TABLE IF NOT EXISTS schema_step(version int PRIMARY KEY, made timestamptz NOT NULL); " \
+	"DO $$ BEGIN IF NOT EXISTS(SELECT FROM pg_attribute "                                          \
+	"WHERE attrelid = 'schema_step'::regclass AND attname = 'needed') THEN "                       \
+	"ALTER TABLE schema_step ADD needed int; END IF; END $$"
+
+static void take_dump(void *why, const PGresult *row)
+{
+	snprintf(why, WHY_SIZE,
+		"this version has to change the tables, which is not possible while pg_dump reads them "
+		"(server process %lld): start again when it has ended, or end it",
+		(long long)pg_int(row, 0));
+}
+
+/* Replaces WHY if a step has failed while pg_dump holds its locks. */
+static void blame_dump(struct pg_session *s, char why[WHY_SIZE])
+{
+	char ignored[WHY_SIZE];
+
+	if (s->conn)
+		(void)!pg_ask(s,
+			"SELECT pid FROM pg_stat_activity WHERE application_name = 'pg_dump' "
+			"AND datname = current_database() LIMIT 1",
+			NULL, take_dump, why, ignored);
+}
+
 /* The steps that are missing, one after the other; the caller has begun a transaction. */
 static int run_steps(struct pg_session *s, char why[WHY_SIZE])
 {
 	struct version version = {0};
 
-	if (pg_run(s,
-		    "CREATE SCHEMA IF NOT EXISTS quorate; CREATE TABLE IF NOT EXISTS "
-		    "schema_step(version int PRIMARY KEY, made timestamptz NOT NULL); ALTER TABLE "
-		    "schema_step ADD COLUMN IF NOT EXISTS needed int",
-		    why) != PG_DONE ||
+	if (pg_run(s, MAKE_STEP_TABLE, why) != PG_DONE ||
 		pg_ask(s,
 			"SELECT coalesce(max(version), 0), coalesce(max(needed), 0) FROM "
 			"schema_step",
@@ -223,20 +247,19 @@ static int run_steps(struct pg_session *s, char why[WHY_SIZE])
 		return -1;
 	}
 	for (int i = (int)version.steps; i < (int)ARRAY_LEN(steps); i++)
-		if (run_step(s, i, why) == -1)
+		if (run_step(s, i, why) == -1) {
+			blame_dump(s, why);
 			return -1;
+		}
 	return 0;
 }
 
 /* Two coordinators that start at the same time do this one after the other. */
 int postgres_migrate(struct pg_session *s, char why[WHY_SIZE])
 {
-	char ignored[WHY_SIZE];
-
 	if (pg_run(s, "BEGIN; SELECT pg_advisory_xact_lock(1366442324, 1)", why) == PG_DONE &&
 		run_steps(s, why) == 0 && pg_run(s, "COMMIT", why) == PG_DONE)
 		return 0;
-	if (s->conn)
-		(void)!pg_run(s, "ROLLBACK", ignored);
+	pg_roll_back(s);
 	return -1;
 }

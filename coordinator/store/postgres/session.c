@@ -144,6 +144,22 @@ static enum pg_end take_results(struct pg_session *s, pg_row_fn fn, void *arg, c
 	return lost ? PG_LOST : end;
 }
 
+/*
+ * Takes the results of a statement that is no part of a flight. After an error the server refuses everything until the transaction is rolled back, so
+ * that happens here, and no caller can forget it.
+ */
+static enum pg_end finish(struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE])
+{
+	enum pg_end end = take_results(s, fn, arg, why);
+	char ignored[WHY_SIZE];
+
+	if (s->conn && libpq.PQtransactionStatus(s->conn) == PQTRANS_INERROR &&
+		(!libpq.PQsendQuery(s->conn, "ROLLBACK") ||
+			take_results(s, NULL, NULL, ignored) != PG_DONE))
+		pg_close(s);
+	return end;
+}
+
 /* ---- statements */
 
 enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct pg_args *args, pg_row_fn fn,
@@ -157,7 +173,7 @@ enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct pg_args *
 	}
 	if (fn)
 		(void)libpq.PQsetSingleRowMode(s->conn);
-	return take_results(s, fn, arg, why);
+	return finish(s, fn, arg, why);
 }
 
 enum pg_end pg_run(struct pg_session *s, const char *sql, char why[WHY_SIZE])
@@ -168,7 +184,16 @@ enum pg_end pg_run(struct pg_session *s, const char *sql, char why[WHY_SIZE])
 		(void)lose(s, libpq.PQerrorMessage(s->conn), why);
 		return PG_LOST;
 	}
-	return take_results(s, NULL, NULL, why);
+	return finish(s, NULL, NULL, why);
+}
+
+void pg_roll_back(struct pg_session *s)
+{
+	char ignored[WHY_SIZE];
+
+	if (s->conn && libpq.PQtransactionStatus(s->conn) != PQTRANS_IDLE &&
+		pg_run(s, "ROLLBACK", ignored) != PG_DONE)
+		pg_close(s);
 }
 
 #define COPY_BYTES 65536 /* at a time */
@@ -204,7 +229,7 @@ enum pg_end pg_copy(struct pg_session *s, const char *sql, const char *rows, siz
 		pg_lose(s, why);
 	if (end == PG_LOST || (ready && !put_rows(s, rows, size_bytes, why)))
 		return PG_LOST;
-	enum pg_end copied = take_results(s, NULL, NULL, why);
+	enum pg_end copied = finish(s, NULL, NULL, why);
 	return end == PG_DONE ? copied : end;
 }
 
@@ -327,6 +352,44 @@ int pg_open(struct pg_session *s, char why[WHY_SIZE])
 		return 0;
 	pg_close(s);
 	return -1;
+}
+
+static void take_process(void *process, const PGresult *row)
+{
+	*(int64_t *)process = pg_int(row, 0);
+}
+
+static int ask_process(struct pg_session *s, int64_t *process, char why[WHY_SIZE])
+{
+	return pg_ask(s, "SELECT pg_backend_pid()", NULL, take_process, process, why) == PG_DONE
+		       ? 0
+		       : -1;
+}
+
+/*
+ * A pool announces a process id of its own, but no pool announces its mode. One that shares sessions gives the next transaction either the server
+ * process that was used last, which a second client then gets, or another one, which shows when one client asks twice.
+ */
+int pg_check_unshared(struct pg_session *s, char why[WHY_SIZE])
+{
+	struct pg_session other = {.place = s->place, .part = s->part, .may_open = true};
+	struct pg_session *const turn[] = {s, &other, &other, s};
+	int64_t own = 0, process = 0;
+	bool shared = false;
+	int rc = ask_process(s, &own, why);
+
+	if (rc == -1 || own == libpq.PQbackendPID(s->conn))
+		return rc;
+	for (size_t i = 0; rc == 0 && !shared && i < ARRAY_LEN(turn); i++) {
+		rc = ask_process(turn[i], &process, why);
+		shared = rc == 0 && (process == own) != (turn[i] == s);
+	}
+	pg_close(&other);
+	if (shared)
+		snprintf(why, WHY_SIZE,
+			"a connection pool shares server sessions between clients, as PgBouncer does with pool_mode = transaction, so the "
+			"lock that admits only one coordinator would not hold: set pool_mode = session, or connect to PostgreSQL directly");
+	return shared ? -1 : rc;
 }
 
 void pg_close(struct pg_session *s)

@@ -2,6 +2,9 @@
 /*
  * A session at the PostgreSQL server. Each thread has one of its own. A session that is broken is opened anew when it is needed the next
  * time. No call waits longer than PATIENCE_MS for the server, so that a thread never hangs with it.
+ *
+ * A statement that fails ends its transaction: it is rolled back before the call returns. So a session is never left in an aborted transaction, and
+ * the caller must not send the rest of that transaction.
  */
 #ifndef QUORATE_STORE_POSTGRES_SESSION_H
 #define QUORATE_STORE_POSTGRES_SESSION_H
@@ -38,6 +41,8 @@ struct pg_session {
 MUST_CHECK int pg_load(char why[WHY_SIZE]);
 /* Opens the session unless it is open. */
 MUST_CHECK int pg_open(struct pg_session *s, char why[WHY_SIZE]);
+/* Opens S. -1 and WHY: that failed, or a pool between S and the server shares sessions between its clients. */
+MUST_CHECK int pg_check_unshared(struct pg_session *s, char why[WHY_SIZE]);
 void pg_close(struct pg_session *s);
 /* Closes a session in which something could not be sent, and puts the reason into WHY if it is empty. */
 void pg_lose(struct pg_session *s, char why[WHY_SIZE]);
@@ -73,6 +78,8 @@ MUST_CHECK enum pg_end pg_ask(struct pg_session *s, const char *sql, const struc
 	pg_row_fn fn, void *arg, char why[WHY_SIZE]);
 /* Runs statements without parameters, in one transaction unless they say otherwise. */
 MUST_CHECK enum pg_end pg_run(struct pg_session *s, const char *sql, char why[WHY_SIZE]);
+/* Ends the transaction that the caller has begun, if it is still open. */
+void pg_roll_back(struct pg_session *s);
 
 /* Runs COPY … FROM STDIN with these rows. */
 MUST_CHECK enum pg_end pg_copy(struct pg_session *s, const char *sql, const char *rows,

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: MIT
+"""PostgreSQL as people run it: with pg_dump, behind PgBouncer, over TLS, without a superuser, and in a current version."""
+import os
+import re
+import shutil
+import subprocess
+
+from lab import ROOT, Child, check, equal, free_port, read, wait_for, write
+from needs import needs
+from peers import Site, certificates
+from postgresql import CurrentPostgresql, Postgresql
+from test_postgresql import coordinator_on, run_store_tests
+
+
+def refusal(coordinator):
+    run = subprocess.run(coordinator.argv, env=coordinator.env, capture_output=True, text=True, timeout=90)
+    equal(run.returncode, 1, f"the exit status: {run.stderr}")
+    return run.stderr
+
+
+def watch_a_site(lab, coordinator):
+    lab.trio(coordinator)
+    monitor = lab.monitor(coordinator, "shop", "http", Site(lab).url)
+    wait_for(lambda: coordinator.api.must("GET", f"/api/v1/monitors/{monitor}/results?limit=1")["items"], "a stored result", 60)
+
+
+def start_dump(lab, server):
+    """A pg_dump that has its locks, and cannot end before its output is read."""
+    server.ask("CREATE TABLE IF NOT EXISTS public.ballast AS SELECT repeat('x', 1000000)")
+    dump = subprocess.Popen([*server.inside, server.programs + "pg_dump", "-h", server.folder, "-U", "quorate", "postgres"],
+                            env={**os.environ, "PGPASSWORD": server.password}, stdout=subprocess.PIPE)
+    lab.closers.append(dump.kill)
+    check(dump.stdout.read(1), "pg_dump writes")
+    return dump
+
+
+def end_dump(dump):
+    equal(dump.poll(), None, "pg_dump ran all the time")
+    dump.communicate(timeout=60)
+    equal(dump.returncode, 0, "the exit status of pg_dump")
+
+
+@needs("netns", "root", "servers", seconds=15)
+def test_postgresql_dump(lab):
+    """While pg_dump runs, a coordinator starts, begins a partition and stores results; old partitions go afterwards. An upgrade names the dump."""
+    server = Postgresql(lab).start()
+    coordinator = coordinator_on(lab, server).start(60)
+    watch_a_site(lab, coordinator)
+    coordinator.stop()
+    # As after the full hour: the present partition takes no more results, and an earlier one is due to be dropped.
+    server.ask("SET search_path = quorate; CREATE TABLE result_1 PARTITION OF result FOR VALUES IN (1); "
+               "INSERT INTO packing(hour) VALUES(1); UPDATE packing SET done = true")
+    hour = server.ask("SELECT max(hour) FROM quorate.packing")[0][0]
+    has_old_partition = lambda: server.ask("SELECT to_regclass('quorate.result_1') IS NOT NULL") == [["t"]]
+
+    dump = start_dump(lab, server)
+    coordinator.start(60)
+    wait_for(lambda: server.ask(f"SELECT 1 FROM quorate.result WHERE hour > {hour} LIMIT 1"), "results in a new partition", 60)
+    check(has_old_partition(), "the old partition stays during the dump")
+    end_dump(dump)
+    check("store.degraded" not in coordinator.text(), coordinator.text())
+    coordinator.stop()
+    coordinator.start(60)  # it prunes at its start, and then each minute
+    wait_for(lambda: not has_old_partition(), "the old partition to be dropped", 90)
+    coordinator.stop()
+
+    server.ask("DELETE FROM quorate.schema_step WHERE version = 7")
+    dump = start_dump(lab, server)
+    check("not possible while pg_dump reads them" in refusal(coordinator), "why an upgrade of the tables fails")
+    end_dump(dump)
+
+
+@needs("netns", "root", "servers", "pgbouncer", seconds=5)
+def test_postgresql_pgbouncer(lab):
+    """Behind a PgBouncer that shares sessions, in whichever order, no coordinator starts or writes anything. With pool_mode = session it works."""
+    server = Postgresql(lab).start()
+    users = write(lab.file("users.txt"), f'"quorate" "{server.password}"\n', 0o644)
+
+    def behind(name, settings, **options):
+        port = free_port()
+        conf = write(lab.file(name + ".ini"), (
+            f"[databases]\npostgres = host={server.folder}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\n"
+            f"user = nobody\nauth_type = scram-sha-256\nauth_file = {users}\n{settings}\n"), 0o644)
+        pool = Child(lab, name, [os.path.join(ROOT, "build/peers-pgbouncer/bin/pgbouncer"), conf])
+        pool.ends = (*pool.ends, 1)
+        pool.start()
+        wait_for(lambda: "process up" in pool.text(), "PgBouncer", 60)
+        address = f"postgresql://quorate@127.0.0.1:{port}/postgres"
+        if "round_robin" in settings:  # several idle server connections, which then take turns
+            server.run("pgbench", "-n", "-c", "2", "-t", "1", "-f", write(lab.file("hold.sql"), "SELECT pg_sleep(0.3)", 0o644), address)
+        return lab.coordinator(name="behind-" + name, store=address, store_password_file=server.password_file, **options)
+
+    for coordinator in (behind("transaction", "pool_mode = transaction"),
+                        behind("turns", "pool_mode = transaction\nserver_round_robin = 1"),
+                        behind("statement", "pool_mode = statement")):
+        check("set pool_mode = session" in refusal(coordinator), f"the reason of {coordinator.name}")
+    equal(server.ask("SELECT nspname FROM pg_namespace WHERE nspname = 'quorate'"), [], "what they have made")
+    watch_a_site(lab, behind("session", "pool_mode = session").start(60))
+
+
+def as_a_managed_service(lab, kind):
+    """The manual's SQL, run by an administrator who is no superuser, on a server that accepts TCP only with TLS."""
+    server = kind(lab, listen="127.0.0.1")
+    ca, cert, key = certificates(lab)
+    for source, name in ((cert, "server.crt"), (key, "server.key")):
+        shutil.chown(write(os.path.join(server.data, name), read(source), 0o600), "nobody")
+    write(os.path.join(server.data, "postgresql.auto.conf"), "ssl = on\n")
+    write(os.path.join(server.data, "pg_hba.conf"), "local all all scram-sha-256\nhostssl all all 127.0.0.1/32 scram-sha-256\n")
+    server.start()
+    server.ask(f"CREATE ROLE administrator LOGIN CREATEDB CREATEROLE PASSWORD '{server.password}'")
+    manual = re.search(r"```sql\n(.*?)```", read(os.path.join(ROOT, "docs/postgresql.md")), re.S).group(1)
+    script = write(lab.file("set-up.sql"), manual.replace("quorate", "monitoring").replace("…", server.password), 0o644)
+    server.run("psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", server.folder, "-U", "administrator", "-d", "postgres", "-f", script)
+
+    address = f"postgresql://monitoring@localhost/monitoring?hostaddr=127.0.0.1&sslmode=verify-full&sslrootcert={ca}"
+    coordinator = lab.coordinator(store=address.replace("localhost", "other.example"), store_password_file=server.password_file)
+    check("does not match host name" in refusal(coordinator), "a certificate for another name")
+    coordinator.configure(store=address)
+    watch_a_site(lab, coordinator.start(60))
+    equal(server.ask("SELECT DISTINCT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) WHERE usename = 'monitoring'"), [["t"]], "TLS")
+    coordinator.stop()
+    return server
+
+
+@needs("netns", "root", "servers", seconds=5)
+def test_postgresql_tls(lab):
+    """The manual's set-up works without a superuser and over verified TLS."""
+    as_a_managed_service(lab, Postgresql)
+
+
+@needs("netns", "root", "servers", "current_postgresql", "store_tests", seconds=30)
+def test_postgresql_current(lab):
+    """The manual's set-up and the tests of the store, on a current version of PostgreSQL."""
+    server = as_a_managed_service(lab, CurrentPostgresql)
+    check(int(server.ask("SHOW server_version_num")[0][0]) >= 180000, "the version")
+    run_store_tests(lab, server)
