@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The availability in a month. The ledgers of the monitors are read one after the other, so that neither the store nor the loop is
- * held; then those of monitors that were removed, since the month was theirs, too. core/ledger.c counts.
+ * held; then those of monitors that were removed, since the month was theirs, too. Each second counts for the service and
+ * the labels that its monitor had then (registry/former.h). core/ledger.c counts.
  */
 #include "coordinator/api/ledger.h"
 
@@ -10,6 +11,7 @@
 #include "coordinator/calendar/month.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/rand.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -26,6 +28,7 @@ struct group {
 	char *organization, *name; /* name NULL: monitors without a service, or without labels */
 	int64_t removed_wall_ms;   /* of a single monitor; 0: it is still there */
 	int64_t monitors;
+	struct id first, latest; /* the oldest of its monitors, and the one that was added last */
 	struct availability sum;
 	char key[]; /* "ORGANIZATION\nNAME\nREMOVED" */
 };
@@ -37,6 +40,7 @@ struct availability_report {
 	enum by by;
 	char *organization; /* NULL: all that the caller sees */
 	struct group *groups, *next;
+	json_t *counted; /* the registered monitors that were added, by id; one may be removed meanwhile */
 
 	/* Monitors that were removed: those of the last answer of the store, the one that is looked at, and its id. */
 	json_t *formers;
@@ -87,10 +91,17 @@ static bool query_month(struct api_request *r, int *year, int *month)
 
 /* ---- groups */
 
-static void add_to(struct availability_report *p, const struct former_monitor *m, const char *name,
-	const struct availability *a)
+/* What one tenure of a monitor adds to its groups. */
+struct portion {
+	const struct monitor *as;
+	int64_t removed_wall_ms; /* 0: not within the period */
+	struct availability time;
+};
+
+static void add_to(struct availability_report *p, const char *name, const struct portion *s)
 {
-	int64_t removed_wall_ms = p->by == BY_MONITOR ? m->removed_wall_ms : 0;
+	const struct monitor *m = s->as;
+	int64_t removed_wall_ms = p->by == BY_MONITOR ? s->removed_wall_ms : 0;
 	char *key = mem_printf(
 		"%s\n%s\n%lld", m->organization, name ? name : "\n", (long long)removed_wall_ms);
 	struct group *g;
@@ -102,46 +113,74 @@ static void add_to(struct availability_report *p, const struct former_monitor *m
 		g->organization = mem_strdup(m->organization);
 		g->name = mem_strdup(name);
 		g->removed_wall_ms = removed_wall_ms;
+		g->first = m->id;
 		HASH_ADD_STR(p->groups, key, g);
 	}
 	free(key);
-	g->monitors++;
+	if (id_compare(&m->id, &g->first) < 0)
+		g->first = m->id;
+	g->monitors += !id_equal(&g->latest, &m->id);
+	g->latest = m->id;
 	for (int state = 0; state < LEDGER_STATE_COUNT; state++)
-		g->sum.seconds[state] += a->seconds[state];
+		g->sum.seconds[state] += s->time.seconds[state];
 }
 
-static void add_labels(
-	struct availability_report *p, const struct former_monitor *m, const struct availability *a)
+static void add_labels(struct availability_report *p, const struct portion *s)
 {
-	for (size_t i = 0; i < m->labels.n; i++) {
-		char *name = mem_printf("%s=%s", m->labels.item[i].name, m->labels.item[i].value);
-		add_to(p, m, name, a);
+	const struct pairs *labels = &s->as->labels;
+
+	for (size_t i = 0; i < labels->n; i++) {
+		char *name = mem_printf("%s=%s", labels->item[i].name, labels->item[i].value);
+		add_to(p, name, s);
 		free(name);
 	}
-	if (m->labels.n == 0)
-		add_to(p, m, NULL, a);
+	if (labels->n == 0)
+		add_to(p, NULL, s);
 }
 
-/* The time after the removal of M does not belong to it. */
+/* A monitor has one line, with the name that it had at the end of the period. */
+static const char *last_name(struct tenure_walk w)
+{
+	const char *name = NULL;
+
+	while (tenure_next(&w))
+		name = w.as.name;
+	return name;
+}
+
+/* Nothing that has happened to M after the period may have an effect here. */
 static void add_monitor(
 	struct availability_report *p, const struct id *id, const struct former_monitor *m)
 {
-	const struct monitor about = {.id = *id,
-		.organization = m->organization,
-		.service = m->service,
-		.labels = m->labels};
-	struct availability a = {{0}};
-	int64_t from_s, to_s, removed_s = m->removed_wall_ms / 1000;
+	struct tenure_walk w = {.of = m, .id = *id};
 
-	period(p, m->organization, &from_s, &to_s);
-	if (removed_s > 0 && removed_s < to_s)
-		to_s = removed_s;
-	ledger_exclude(&p->reading, p->listing.r->coordinator->registry, &about, from_s, to_s);
-	availability_add(&a, p->reading.span, p->reading.n, from_s, to_s);
-	if (p->by == BY_LABEL)
-		add_labels(p, m, &a);
-	else
-		add_to(p, m, p->by == BY_SERVICE ? m->service : m->name, &a);
+	period(p, m->organization, &w.from_s, &w.to_s);
+	w.ongoing = w.to_s >= p->reading.now_s;
+	bool later = !w.ongoing && id_wall_ms(id) / 1000 >= w.to_s;
+	int64_t removed_wall_ms =
+		w.ongoing || m->removed_wall_ms / 1000 < w.to_s ? m->removed_wall_ms : 0;
+	const char *name = last_name(w);
+
+	if (p->reading.n == 0 && (later || removed_wall_ms))
+		return;
+	while (tenure_next(&w)) {
+		struct portion s = {.as = &w.as, .removed_wall_ms = removed_wall_ms};
+
+		ledger_exclude(&p->reading, p->listing.r->coordinator->registry, &w);
+		availability_add(&s.time, p->reading.span, p->reading.n, w.begin_s, w.end_s);
+		if (p->by == BY_LABEL)
+			add_labels(p, &s);
+		else
+			add_to(p, p->by == BY_SERVICE ? w.as.service : name, &s);
+	}
+}
+
+/* The order does not depend on which monitors have been removed since. */
+static int by_age(const struct group *a, const struct group *b)
+{
+	int order = id_compare(&a->first, &b->first);
+
+	return order ? order : strcmp(a->key, b->key);
 }
 
 /* ---- the list */
@@ -202,6 +241,7 @@ static void clear(struct listing *base)
 	}
 	ledger_clear(&p->reading);
 	free(p->organization);
+	json_decref(p->counted);
 	json_decref(p->formers);
 	schema_clear(&former_monitor_schema, &p->former);
 }
@@ -234,9 +274,10 @@ static void take_formers(void *arg, enum store_error error, const json_t *list)
 static bool take_former(struct availability_report *p, const json_t *row)
 {
 	const json_t *document = json_object_get(row, "document");
+	const char *id = json_string_value(json_object_get(row, "id"));
 	int64_t from_s, to_s;
 
-	if (id_parse(json_string_value(json_object_get(row, "id")), &p->former_id) == -1)
+	if (id_parse(id, &p->former_id) == -1 || json_object_get(p->counted, id))
 		return false;
 	schema_clear(&former_monitor_schema, &p->former);
 	if (former_decode(p->listing.r->coordinator->registry, document, &p->former) == -1 ||
@@ -259,6 +300,7 @@ static void look_at_formers(struct availability_report *p)
 		if (take_former(p, json_array_get(p->formers, p->next_former++)))
 			return;
 	if (p->formers && n < FORMER_AT_ONCE) {
+		HASH_SORT(p->groups, by_age);
 		p->next = p->groups;
 		listing_start(&p->listing, p->listing.r, next_group);
 		return;
@@ -267,13 +309,11 @@ static void look_at_formers(struct availability_report *p)
 		FORMER_AT_ONCE, take_formers, p);
 }
 
-/* One that was removed before it was ever watched is not in the report. */
 static void take_former_ledger(void *arg)
 {
 	struct availability_report *p = arg;
 
-	if (p->reading.n > 0)
-		add_monitor(p, &p->former_id, &p->former);
+	add_monitor(p, &p->former_id, &p->former);
 	look_at_formers(p);
 }
 
@@ -310,12 +350,11 @@ static void take_ledger(void *arg)
 	const struct registered *found = registry_monitor(c->registry, &p->listing.last);
 
 	if (found) {
-		const struct monitor *m = &found->m;
-		struct former_monitor subject = {.organization = m->organization,
-			.name = m->name,
-			.service = m->service,
-			.labels = m->labels};
-		add_monitor(p, &m->id, &subject);
+		struct former_monitor subject = former_of(found);
+		char id[ID_TEXT_SIZE];
+
+		json_object_set_new(p->counted, id_format(&found->m.id, id), json_true());
+		add_monitor(p, &found->m.id, &subject);
 	}
 	api_start_chore(p->listing.r, &p->listing.chore, look, p);
 }
@@ -331,6 +370,7 @@ static void handle_availability(struct api_request *r)
 		return;
 	p = mem_alloc(sizeof(*p));
 	p->listing.clear = clear;
+	p->counted = json_object();
 	p->year = year;
 	p->month = month;
 	p->by = by < 0 ? BY_MONITOR : (enum by)by;

@@ -531,7 +531,8 @@ static const struct route routes[] = {
 		.by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
 		.statuses = "409 412 422 503",
-		.summary = "Replaces a monitor; If-Match guards against losing another's change."},
+		.summary =
+			"Replaces a monitor; If-Match guards against losing another's change. In another organization it gets a new id, and its past stays behind."},
 	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
 		handle_monitor_delete, .by_organization = true, .statuses = "409 412 503",
 		.summary = "Removes a monitor."},

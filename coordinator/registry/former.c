@@ -23,6 +23,11 @@ static const struct field fields[] = {
 	{.name = "removed_wall_ms",
 		.type = FIELD_INT,
 		.offset = offsetof(struct former_monitor, removed_wall_ms)},
+	{.name = "tenures",
+		.type = FIELD_LIST,
+		.offset = offsetof(struct former_monitor, tenures),
+		.sub = &tenure_schema,
+		.max = INT32_MAX},
 };
 const struct schema former_monitor_schema = {.name = "former_monitor",
 	.fields = fields,
@@ -42,17 +47,28 @@ int former_decode(struct registry *r, const json_t *document, struct former_moni
 	return 0;
 }
 
-void former_store(struct store_batch *b, const struct monitor *m)
+struct former_monitor former_of(const struct registered *entry)
 {
-	struct former_monitor former = {.organization = m->organization,
-		.name = m->name,
-		.service = m->service,
-		.labels = m->labels,
-		.removed_wall_ms = clock_wall_ms()};
+	return (struct former_monitor){.organization = entry->m.organization,
+		.name = entry->m.name,
+		.service = entry->m.service,
+		.labels = entry->m.labels,
+		.tenures = entry->tenures};
+}
+
+void former_store(struct store_batch *b, const struct registered *entry)
+{
+	const struct monitor *m = &entry->m;
+	const struct tenure *tenure = entry->tenures.item;
+	struct former_monitor former = former_of(entry);
+
+	former.removed_wall_ms = clock_wall_ms();
 	json_t *doc = schema_encode(&former_monitor_schema, SCHEMA_WIRE, &former);
 
 	store_remove(b, STORE_MONITOR, &m->id);
 	store_remove(b, STORE_PAUSE, &m->id);
+	for (size_t i = 0; i < entry->tenures.n; i++)
+		store_remove(b, STORE_TENURE, &tenure[i].id);
 	store_put(b, STORE_FORMER, &m->id, m->name, doc);
 	/* The ledger notes this up to a second later. A crash in between would cut the last span back to the previous beat. */
 	store_begin_span(b, &(struct store_span){.monitor = m->id,

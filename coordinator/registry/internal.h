@@ -25,6 +25,7 @@ struct registry {
 	struct probe *probes;        /* by name, sorted */
 	struct probe *probe_keys;    /* by key */
 	struct registered *monitors; /* by id, in the order of ids */
+	struct registered *changed;  /* those with tenures, see former.h */
 	struct registered *monitor_names;
 	struct registered *monitor_externals;
 	struct registered *monitor_forms;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Loads the registry from the store, at the start of the coordinator. */
+#include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/log.h"
@@ -80,7 +81,7 @@ struct registry *registry_open(struct store *store, int64_t per_target)
 	r->per_target = per_target;
 	r->quotas = quotas_none;
 	if (load_objects(&l) == -1 || store_each(store, STORE_CENSUS, load_census, &l) == -1 ||
-		store_each(store, STORE_PAUSE, load_pause, &l) == -1) {
+		store_each(store, STORE_PAUSE, load_pause, &l) == -1 || tenures_load(r) == -1) {
 		registry_close(r);
 		return NULL;
 	}

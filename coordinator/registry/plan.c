@@ -4,6 +4,7 @@
  * happen (create, update, unchanged) and is refused as a whole when one input is wrong; committing
  * it is one transaction.
  */
+#include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
 
@@ -230,6 +231,17 @@ static void tidy_name(struct registry *r, struct monitor *m, const char *base, s
 		problems_add(p, path, "'%s': %s", *name, why);
 }
 
+/* Adds the removal of the registered monitor M to the plan. */
+static void plan_removal(struct planning *g, const struct monitor *m)
+{
+	static const struct plan_item removed;
+	char id[ID_TEXT_SIZE];
+
+	prune_add(&g->pruning, m);
+	(void)plan_mark_text(&g->marks, 'r', "", id_format(&m->id, id), &removed);
+	count_monitor(g, m, -1);
+}
+
 static void plan_input(struct planning *g, const json_t *in, const char *base,
 	struct plan_item *item, struct problems *p)
 {
@@ -248,6 +260,11 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 	old = match_existing(r, &item->m, g->id);
 	check_owner(g, old, base, p);
 	mem_set(&item->m.source, g->source.name ? g->source.name : old ? old->m.source : NULL);
+	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with the former organization. */
+	if (old && strcmp(old->m.organization, item->m.organization) != 0) {
+		plan_removal(g, &old->m);
+		old = NULL;
+	}
 	plan_identify(r, item, old);
 	if (!old || !same_policy(&item->m, &old->m))
 		registry_check_policy(r, &item->m, seats && !json_is_null(seats), base, p);
@@ -297,7 +314,6 @@ void registry_plan_from(struct planning *g, const struct plan_source *source)
 /* Looks at one registered monitor. Returns false after the last one. */
 static bool prune_one(struct planning *g, struct problems *p)
 {
-	static const struct plan_item removed;
 	const struct registered *entry = registry_next_monitor(g->r, &g->pruning.after);
 	char id[ID_TEXT_SIZE];
 
@@ -309,11 +325,8 @@ static bool prune_one(struct planning *g, struct problems *p)
 	if (!prune_concerns(&g->source, &entry->m))
 		return true;
 	g->pruning.seen++;
-	if (plan_marked(g->marks, 'i', NULL, id_format(&entry->m.id, id)))
-		return true;
-	prune_add(&g->pruning, &entry->m);
-	(void)plan_mark_text(&g->marks, 'r', "", id, &removed);
-	count_monitor(g, &entry->m, -1);
+	if (!plan_marked(g->marks, 'i', NULL, id_format(&entry->m.id, id)))
+		plan_removal(g, &entry->m);
 	return true;
 }
 
@@ -399,6 +412,8 @@ void registry_plan_empty(struct plan_item *item)
 	if (!item->empty)
 		monitor_clear(&item->m);
 	item->empty = true;
+	tenure_free(item->ended);
+	item->ended = NULL;
 }
 
 void registry_plan_free(struct plan *plan)

@@ -17,6 +17,10 @@ static void apply_plan(struct change *change)
 
 	if (change->transaction && change->left == plan->n)
 		transaction_apply_early(change->transaction);
+	if (change->left > 0 && item->ended) {
+		tenure_keep(change->registry, item->ended);
+		item->ended = NULL;
+	}
 	if (change->left > 0 && item->kind == PLAN_REMOVE)
 		registry_drop_monitor(change->registry, &item->m.id);
 	else if (change->left > 0 && item->kind != PLAN_UNCHANGED)
@@ -132,7 +136,7 @@ bool change_gathers(const struct registry *r, const struct id *id)
 
 /* ---- on the way to the disk */
 
-static void put_item(struct change *change, const struct plan_item *item)
+static void put_item(struct change *change, struct plan_item *item)
 {
 	const struct registered *entry = registry_monitor(change->registry, &item->m.id);
 	struct store_batch *b = change->batch;
@@ -142,9 +146,12 @@ static void put_item(struct change *change, const struct plan_item *item)
 		return;
 	audit_monitor(change, b, item->kind == PLAN_REMOVE ? NULL : &item->m, &item->m.id);
 	if (item->kind == PLAN_REMOVE) {
-		former_store(b, entry ? &entry->m : &item->m);
+		if (entry)
+			former_store(b, entry);
 		return;
 	}
+	if (entry)
+		item->ended = tenure_end(b, entry, &item->m);
 	doc = monitor_encode(&item->m, SCHEMA_WIRE);
 	store_put(b, STORE_MONITOR, &item->m.id, item->m.name, doc);
 	json_decref(doc);

@@ -96,6 +96,7 @@ void registry_forget_monitor(struct registry *r, struct registered *entry)
 	struct pause none = pause_none;
 
 	registry_set_pause(r, entry, &none);
+	tenures_clear(r, entry);
 	HASH_DELETE(hh, r->monitors, entry);
 	unindex_monitor(r, entry);
 	monitor_clear(&entry->m);
@@ -389,7 +390,7 @@ void registry_submit_removal(struct registry *r, enum store_kind kind, const str
 	change->apply = apply_removal;
 	change->drop = drop_nothing;
 	if (kind == STORE_MONITOR)
-		former_store(b, &registry_monitor(r, id)->m);
+		former_store(b, registry_monitor(r, id));
 	else
 		store_remove(b, kind, id);
 	change_submit(change, b);

@@ -71,8 +71,10 @@ extern const struct schema pause_schema;
 struct registered {
 	struct monitor m;
 	struct pause pause;
-	struct reference *references; /* see references.h */
-	UT_hash_handle hh;            /* by id */
+	struct list tenures;                            /* struct tenure, see former.h */
+	struct registered *prev_changed, *next_changed; /* those with tenures */
+	struct reference *references;                   /* see references.h */
+	UT_hash_handle hh;                              /* by id */
 	UT_hash_handle hh_name;
 	UT_hash_handle hh_external; /* those with an external_id */
 	UT_hash_handle hh_form;     /* those with a form */
@@ -338,7 +340,8 @@ struct plan_item {
 	enum plan_kind kind;
 	/* Owned by the plan; id and revision already as they would be. Of a removed one: id, name and organization. */
 	struct monitor m;
-	bool empty; /* `m` was taken, or cleared */
+	struct tenure *ended; /* by the update; owned; NULL: none */
+	bool empty;           /* `m` was taken, or cleared */
 };
 
 struct plan {

@@ -75,15 +75,35 @@ void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t fro
 	store_query_spans(g->store, &g->filter, rows_cb, g);
 }
 
-void ledger_exclude(struct ledger_reading *g, struct registry *registry, const struct monitor *m,
-	int64_t from_s, int64_t to_s)
+/* Shortens SPAN to the tenure that W is at. Returns whether something is left. */
+static bool clip(struct span *span, const struct tenure_walk *w)
+{
+	if (span->from_s < w->begin_s)
+		span->from_s = w->begin_s;
+	if (span->to_s > w->end_s)
+		span->to_s = w->end_s;
+	return span->from_s < span->to_s;
+}
+
+void ledger_cut(
+	struct ledger_reading *out, const struct ledger_reading *g, const struct tenure_walk *w)
+{
+	for (size_t i = 0; i < g->n && g->span[i].from_s < w->end_s; i++) {
+		struct span span = g->span[i];
+		if (clip(&span, w))
+			ledger_append(out, &span);
+	}
+}
+
+void ledger_exclude(
+	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
 {
 	size_t n = g->n;
 
 	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
 		struct span span = {
 			e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
-		if (span.from_s < to_s && span.to_s > from_s && coverage_has(&e->about, m))
+		if (clip(&span, w) && coverage_has(&e->about, &w->as))
 			ledger_append(g, &span);
 	}
 	if (g->n > n)

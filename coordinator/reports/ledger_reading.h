@@ -4,9 +4,9 @@
 #define QUORATE_LEDGER_READING_H
 
 #include "coordinator/core/ledger.h"
+#include "coordinator/registry/former.h"
 #include "coordinator/store/ledger.h"
 
-struct monitor;
 struct registry;
 
 /* The spans of one monitor, which are read in several steps. The memory belongs to whoever reads, until done or failed came. */
@@ -25,10 +25,12 @@ struct ledger_reading {
 void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t from_s, int64_t to_s);
 /* Adds SPAN behind the others, which may overlap it then. */
 void ledger_append(struct ledger_reading *g, const struct span *span);
-/* Covers what the ledger of M says from FROM_S to TO_S with the times that somebody has excluded. Of M, only id, organization,
- * service and labels are needed. */
-void ledger_exclude(struct ledger_reading *g, struct registry *registry, const struct monitor *m,
-	int64_t from_s, int64_t to_s);
+/* Appends to OUT what G says about the tenure that W is at. */
+void ledger_cut(
+	struct ledger_reading *out, const struct ledger_reading *g, const struct tenure_walk *w);
+/* Covers what G says about the tenure that W is at with the times that somebody has excluded. */
+void ledger_exclude(
+	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w);
 void ledger_clear(struct ledger_reading *g);
 
 #endif

@@ -85,21 +85,51 @@ static struct objective_period period_of(struct objectives *os, const struct obj
 		.to_s = month.to_wall_ms / 1000};
 }
 
-/* Adds M, whose timeline is T (NULL: the one that it has, if an objective covers it), to the objectives that cover it. */
-static void look(struct objectives *os, const struct monitor *m, struct timeline *t, bool ended)
+static bool has_covered(const struct objective *o, struct tenure_walk w)
+{
+	while (tenure_next(&w))
+		if (coverage_has(&o->about, &w.as))
+			return true;
+	return false;
+}
+
+/* Adds the tenures of W that O covers; os->spans has the ledger. */
+static void add_covered(struct objectives *os, const struct objective *o, struct standing *s,
+	struct tenure_walk w, bool checked)
+{
+	bool covered_now = false;
+
+	os->covered_spans.n = 0;
+	while (tenure_next(&w)) {
+		if (!coverage_has(&o->about, &w.as))
+			continue;
+		ledger_cut(&os->covered_spans, &os->spans, &w);
+		covered_now = w.lasts;
+	}
+	objective_add(&s->next.sums, os->covered_spans.span, os->covered_spans.n, &s->next.period,
+		!checked || !covered_now);
+	s->next.monitors += covered_now;
+}
+
+/* Adds M, whose timeline is T, to the objectives that cover it or have covered it. */
+static void look(
+	struct objectives *os, const struct former_monitor *m, struct timeline *t, bool checked)
 {
 	struct registry *r = os->c->registry;
+	const struct tenure_walk tenures = {.of = m,
+		.id = t->monitor,
+		.from_s = os->now_s - HORIZON_S,
+		.to_s = os->now_s,
+		.ongoing = true};
 	bool ready = false;
 
 	OBJECTS_FOREACH (r, &objective_type, struct objective, o) {
 		struct standing *s = standing_of(os, &o->id);
-		if (!s || !coverage_has(&o->about, m))
+		if (!s || !has_covered(o, tenures))
 			continue;
-		if (!t)
-			t = objectives_timeline(&os->timelines, &m->id);
 		if (!t->known) {
 			if (t->count != os->count)
-				objectives_miss(os, &m->id);
+				objectives_miss(os, &t->monitor);
 			t->count = os->count;
 			s->next.unknown++;
 			continue;
@@ -107,12 +137,12 @@ static void look(struct objectives *os, const struct monitor *m, struct timeline
 		if (!ready) {
 			timeline_trim(t, os->now_s - HORIZON_S);
 			timeline_spans(t, os->now_s, &os->spans);
-			ledger_exclude(&os->spans, r, m, os->now_s - HORIZON_S, os->now_s);
+			for (struct tenure_walk w = tenures; tenure_next(&w);)
+				ledger_exclude(&os->spans, r, &w);
 			t->count = os->count;
 			ready = true;
 		}
-		objective_add(&s->next.sums, os->spans.span, os->spans.n, &s->next.period, ended);
-		s->next.monitors += !t->former;
+		add_covered(os, o, s, tenures, checked);
 	}
 }
 
@@ -123,15 +153,10 @@ static void look_at_former(struct objectives *os, struct timeline *t)
 
 	if (name != f->organization) /* its organization was renamed since it was read */
 		mem_set(&f->organization, name);
-	const struct monitor m = {.id = t->monitor,
-		.organization = f->organization,
-		.service = f->service,
-		.labels = f->labels};
-
 	if (f->removed_wall_ms / 1000 < os->now_s - HORIZON_S)
 		objectives_drop_timeline(&os->formers, t);
 	else if (t->count != os->count) /* else it was removed during this count */
-		look(os, &m, t, true);
+		look(os, f, t, false);
 }
 
 /* While the ledgers of some monitors are not known, an objective that was counted before goes on without them: they are new to it.
@@ -176,6 +201,16 @@ static void gather(void *arg, const struct registered *entry)
 	os->covered[os->n_covered++] = entry->m.id;
 }
 
+/* No index leads to the monitors that an objective has covered before they were changed. */
+static void gather_changed(struct objectives *os)
+{
+	for (const struct registered *e = NULL; (e = tenures_next_monitor(os->c->registry, e));) {
+		const struct tenure *tenure = e->tenures.item;
+		if (tenure[e->tenures.n - 1].until_wall_ms / 1000 > os->now_s - HORIZON_S)
+			gather(os, e);
+	}
+}
+
 static bool step(void *arg)
 {
 	struct objectives *os = arg;
@@ -183,8 +218,11 @@ static bool step(void *arg)
 
 	for (int i = 0; i < AT_ONCE && os->n_covered > 0; i++) {
 		const struct registered *entry = registry_monitor(r, &os->covered[--os->n_covered]);
-		if (entry)
-			look(os, &entry->m, NULL, !registry_is_checked(entry));
+		if (!entry)
+			continue;
+		struct former_monitor m = former_of(entry);
+		look(os, &m, objectives_timeline(&os->timelines, &entry->m.id),
+			registry_is_checked(entry));
 	}
 	if (os->n_covered > 0)
 		return true;
@@ -232,6 +270,7 @@ static void begin(void *arg)
 		s->next.period = period_of(os, o);
 	}
 	os->gathering = os->standings;
+	gather_changed(os);
 	chore_start(&os->chore, os->c->loop, step, os);
 	os->chore.watch = &os->work;
 }
@@ -271,7 +310,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 			drop_standing(os, s);
 		objectives_count(os);
 	} else if (change == REMOVED_MONITOR) {
-		objectives_lose(os, &((struct registered *)object)->m);
+		objectives_lose(os, object);
 	}
 }
 
@@ -328,6 +367,7 @@ void objectives_free(struct objectives *os)
 	timer_clear(&os->timer);
 	forget_all(os);
 	ledger_clear(&os->spans);
+	ledger_clear(&os->covered_spans);
 	ledger_clear(&os->reading);
 	free(os->covered);
 	free(os->missing);

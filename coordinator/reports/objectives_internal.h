@@ -73,11 +73,12 @@ struct objectives {
 	struct chore chore;          /* the running one */
 	struct stopwatch work;       /* of the counts */
 	struct ledger_reading spans; /* of the monitor that is looked at */
-	int64_t now_s;               /* of the running count */
-	uint32_t count;              /* its number */
-	bool counts;                 /* it is under way */
-	struct standing *gathering;  /* the next one whose monitors it gathers; NULL: it has all */
-	struct id *covered;          /* the gathered monitors that it has not looked at yet */
+	struct ledger_reading covered_spans; /* the part of them that one objective covers */
+	int64_t now_s;                       /* of the running count */
+	uint32_t count;                      /* its number */
+	bool counts;                         /* it is under way */
+	struct standing *gathering; /* the next one whose monitors it gathers; NULL: it has all */
+	struct id *covered;         /* the gathered monitors that it has not looked at yet */
 	size_t n_covered, room_covered;
 	struct timeline *former; /* the next former monitor; NULL: all were looked at */
 	bool again;              /* something has changed since it began */
@@ -101,8 +102,8 @@ void objectives_drop_timeline(struct timeline **table, struct timeline *t);
 void objectives_miss(struct objectives *os, const struct id *monitor);
 /* Reads what is missing, and then counts again. */
 void objectives_read(struct objectives *os);
-/* M is removed now. */
-void objectives_lose(struct objectives *os, const struct monitor *m);
+/* The monitor is removed now. */
+void objectives_lose(struct objectives *os, const struct registered *entry);
 
 /* ---- tell.c */
 /* Opens, changes or closes the alert of O after a count. */

@@ -149,20 +149,17 @@ static void formers_cb(void *arg, enum store_error error, const json_t *list)
 	end_reading(os);
 }
 
-void objectives_lose(struct objectives *os, const struct monitor *m)
+void objectives_lose(struct objectives *os, const struct registered *entry)
 {
-	const struct former_monitor former = {.organization = m->organization,
-		.name = m->name,
-		.service = m->service,
-		.labels = m->labels,
-		.removed_wall_ms = clock_wall_ms()};
+	struct former_monitor former = former_of(entry);
 	struct problems problems = {0};
 	struct timeline *t;
 	json_t *copy;
 
 	if (os->formers_state == FORMERS_UNKNOWN)
 		return;
-	t = objectives_timeline(&os->timelines, &m->id);
+	former.removed_wall_ms = clock_wall_ms();
+	t = objectives_timeline(&os->timelines, &entry->m.id);
 	HASH_DEL(os->timelines, t);
 	copy = schema_encode(&former_monitor_schema, SCHEMA_WIRE, &former);
 	t->former = mem_alloc(sizeof(former));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Reads the past of a status page: which monitors stand on it, and what their ledgers say of the last days. The monitors are looked
- * at one by one while the loop goes on, and their ledgers are read one after the other.
+ * at one by one while the loop goes on, and their ledgers are read one after the other. A monitor counts for the time in which it was
+ * part of a component, also if it has been changed or removed since.
  */
 #include "coordinator/statuspages/internal.h"
 
@@ -15,6 +16,8 @@
 #include <string.h>
 #include <utlist.h>
 
+#define FORMERS_AT_ONCE 200
+
 struct survey {
 	struct statuspages *all;
 	struct shown *page; /* NULL: nobody wants it any more */
@@ -22,10 +25,13 @@ struct survey {
 	struct id last; /* the monitor that was looked at last */
 	bool asking;    /* the store has a question of this survey, and will answer */
 	int64_t began_at_ms, now_s;
-	struct page_past *past; /* what is being made */
-	size_t room;            /* of past->member */
-	size_t next;            /* member whose ledger is read */
-	struct ledger_reading reading;
+	struct page_past *past;        /* what is being made */
+	size_t room;                   /* of past->member */
+	struct ledger_reading reading; /* of the monitor `last` */
+	struct ledger_reading part;    /* of one of its tenures */
+	json_t *formers; /* the latest rows of removed monitors; NULL: none was read */
+	size_t next_former;
+	struct former_monitor former; /* `last`, if that is a removed one */
 	struct times times[STATUS_COMPONENTS_MAX];
 	struct survey *prev, *next_survey;
 };
@@ -43,6 +49,9 @@ void survey_free(struct survey *g)
 	DL_DELETE2(g->all->surveys, g, prev, next_survey);
 	past_free(g->past);
 	ledger_clear(&g->reading);
+	ledger_clear(&g->part);
+	json_decref(g->formers);
+	schema_clear(&former_monitor_schema, &g->former);
 	for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
 		times_clear(&g->times[i]);
 	free(g);
@@ -100,7 +109,8 @@ static void finish(struct survey *g, bool known)
 
 /* ---- the ledgers */
 
-static void read_next(struct survey *g);
+static bool look_at_next(void *arg);
+static bool look_at_former(void *arg);
 
 /* Whether somebody still wants the survey; otherwise it is gone now. */
 static bool is_wanted(struct survey *g)
@@ -112,19 +122,53 @@ static bool is_wanted(struct survey *g)
 	return false;
 }
 
+static uint32_t components_of(const struct survey *g, const struct monitor *m)
+{
+	const struct status_page *page = g->page->page;
+	const struct status_component *component = page->components.item;
+	uint32_t components = 0;
+
+	for (size_t i = 0; i < page->components.n; i++)
+		if (status_component_has(page, &component[i], m))
+			components |= UINT32_C(1) << i;
+	return components;
+}
+
+static struct tenure_walk tenures_of(const struct survey *g, const struct former_monitor *m)
+{
+	return (struct tenure_walk){
+		.of = m, .id = g->last, .from_s = g->past->day_wall_ms[0] / 1000, .to_s = g->now_s};
+}
+
+static void add_times(struct survey *g, const struct former_monitor *m)
+{
+	for (struct tenure_walk w = tenures_of(g, m); tenure_next(&w);) {
+		uint32_t components = components_of(g, &w.as);
+
+		g->part.n = 0;
+		ledger_cut(&g->part, &g->reading, &w);
+		for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
+			if (components >> i & 1)
+				times_add(&g->times[i], g->part.span, g->part.n, w.from_s);
+	}
+}
+
+/* A monitor that was removed meanwhile comes again with the former ones. Time that is added twice counts once. */
 static void take_ledger(void *arg)
 {
 	struct survey *g = arg;
-	uint32_t components;
+	struct coordinator *c = g->all->coordinator;
 
 	if (!is_wanted(g))
 		return;
-	components = g->past->member[g->next++].components;
-	for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
-		if (components >> i & 1)
-			times_add(&g->times[i], g->reading.span, g->reading.n,
-				g->past->day_wall_ms[0] / 1000);
-	read_next(g);
+	const struct registered *found = registry_monitor(c->registry, &g->last);
+	if (g->formers) {
+		add_times(g, &g->former);
+	} else if (found) {
+		struct former_monitor m = former_of(found);
+		add_times(g, &m);
+	}
+	chore_start(&g->chore, c->loop, g->formers ? look_at_former : look_at_next, g);
 }
 
 static void miss_ledger(void *arg)
@@ -135,29 +179,61 @@ static void miss_ledger(void *arg)
 		finish(g, false);
 }
 
-static void read_next(struct survey *g)
+/* Begins to read the ledger of M if it was on the page in these days. Returns whether it has. */
+static bool read_ledger(struct survey *g, const struct former_monitor *m)
 {
-	if (g->next == g->past->n_members) {
-		finish(g, true);
-		return;
+	for (struct tenure_walk w = tenures_of(g, m); !g->asking && tenure_next(&w);) {
+		if (!components_of(g, &w.as))
+			continue;
+		g->asking = true;
+		ledger_read(&g->reading, &g->last, w.from_s, w.to_s);
 	}
-	g->asking = true;
-	ledger_read(&g->reading, &g->past->member[g->next].id, g->past->day_wall_ms[0] / 1000,
-		g->now_s);
+	return g->asking;
 }
 
-/* ---- the monitors */
+/* ---- the monitors that were removed */
+
+static void take_formers(void *arg, enum store_error error UNUSED, const json_t *list)
+{
+	struct survey *g = arg;
+
+	if (!is_wanted(g))
+		return;
+	if (json_array_size(list) == 0) {
+		finish(g, list != NULL);
+		return;
+	}
+	json_decref(g->formers);
+	g->formers = json_incref((json_t *)(uintptr_t)list);
+	g->next_former = 0;
+	chore_start(&g->chore, g->all->coordinator->loop, look_at_former, g);
+}
+
+static bool look_at_former(void *arg)
+{
+	struct survey *g = arg;
+	struct coordinator *c = g->all->coordinator;
+	const json_t *row = json_array_get(g->formers, g->next_former++);
+
+	if (!row) {
+		g->asking = true;
+		store_query_objects(
+			c->store, STORE_FORMER, &g->last, FORMERS_AT_ONCE, take_formers, g);
+		return false;
+	}
+	ensure(id_parse(json_string_value(json_object_get(row, "id")), &g->last) == 0);
+	schema_clear(&former_monitor_schema, &g->former);
+	return former_decode(c->registry, json_object_get(row, "document"), &g->former) == -1 ||
+	       !read_ledger(g, &g->former);
+}
+
+/* ---- the registered monitors */
 
 static void add_member(struct survey *g, const struct monitor *m)
 {
-	const struct status_page *page = g->page->page;
-	const struct status_component *component = page->components.item;
-	struct page_member member = {.id = m->id};
+	struct page_member member = {.id = m->id, .components = components_of(g, m)};
 	int places;
 
-	for (size_t i = 0; i < page->components.n; i++)
-		if (status_component_has(page, &component[i], m))
-			member.components |= UINT32_C(1) << i;
 	if (!member.components)
 		return;
 	places = registry_count_seats(g->all->coordinator->registry, m);
@@ -176,13 +252,14 @@ static bool look_at_next(void *arg)
 	const struct registered *found =
 		registry_next_monitor(g->all->coordinator->registry, &g->last);
 
-	if (found) {
-		g->last = found->m.id;
-		add_member(g, &found->m);
-		return true;
+	if (!found) {
+		g->last = (struct id){{0}};
+		return look_at_former(g);
 	}
-	read_next(g);
-	return false;
+	struct former_monitor m = former_of(found);
+	g->last = found->m.id;
+	add_member(g, &found->m);
+	return !read_ledger(g, &m);
 }
 
 void survey_start(struct shown *page)

@@ -48,6 +48,8 @@ enum store_kind {
 	STORE_INCIDENT, /* a problem of the coordinator that was announced and has not ended */
 	STORE_NOTIFIED, /* of an open or hushed alert: who has got what; has the alert's id */
 	STORE_FORMER_ORGANIZATION, /* see registry/past.h */
+	STORE_TENURE,              /* of a registered monitor, see registry/former.h */
+	STORE_SEAL,                /* of a month in reports, see registry/seals.h */
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };

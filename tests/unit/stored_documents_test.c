@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/registry/former.h"
 #include "coordinator/registry/object.h"
 #include "coordinator/store/sqlite/sqlite.h"
 #include "proto/base/buf.h"
@@ -44,6 +45,7 @@ static char *present(void)
 	for (const struct object_type *const *type = object_types; *type; type++)
 		list(&out, (*type)->schema->name, (*type)->schema);
 	list(&out, pause_schema.name, &pause_schema);
+	list(&out, former_monitor_schema.name, &former_monitor_schema);
 	return buf_take(&out);
 }
 
