@@ -40,18 +40,33 @@ static int copy_out(
 	return rc;
 }
 
-static int copy_all_out(
-	const struct coordinator_conf *conf, const struct backup_options *o, const char *folder)
+/* A failure is reported, but does not stop the backup: the state matters more than the history. */
+static bool copy_history(
+	const struct coordinator_conf *conf, const struct backup_file *file, const char *folder)
+{
+	char *from = backup_own_path(conf, file), *to = mem_printf("%s/%s", folder, file->name);
+	char why[WHY_SIZE];
+	bool failed = backup_is_there(from) && archive_copy_history(from, to, why) == -1;
+
+	if (failed)
+		(void)backup_fail("the backup has the state, but not the history: %s", why);
+	free(from);
+	free(to);
+	return !failed;
+}
+
+static int copy_all_out(const struct coordinator_conf *conf, const struct backup_options *o,
+	const char *folder, bool *complete)
 {
 	int rc = o->without_keys ? 0 : machine_files_save(o, folder);
 
 	for (size_t i = 0; rc != -1 && i < backup_files_n; i++) {
 		const struct backup_file *file = &backup_files[i];
 
-		if ((file->is_key && o->without_keys) ||
-			(o->without_results && strcmp(file->name, "results.db") == 0))
-			continue;
-		rc = copy_out(conf, file, folder);
+		if (o->without_results && strcmp(file->name, "results.db") == 0)
+			*complete = copy_history(conf, file, folder);
+		else if (!file->is_key || !o->without_keys)
+			rc = copy_out(conf, file, folder);
 	}
 	return rc == -1 ? -1 : backup_sync(folder);
 }
@@ -91,7 +106,7 @@ static int make(
 	const struct coordinator_conf *conf, const struct backup_options *o, const char *folder)
 {
 	char *part = mem_printf("%s" PARTIAL, folder);
-	bool secret_key = false, link_key = false;
+	bool secret_key = false, link_key = false, complete = true;
 	int rc = -1;
 
 	remove_backup(part);
@@ -100,7 +115,7 @@ static int make(
 			"%s is there already; accepted: the name of a new folder", folder);
 	else if (mkdir(part, 0700) == -1)
 		(void)backup_fail("%s: %s", part, strerror(errno));
-	else if (copy_all_out(conf, o, part) == 0)
+	else if (copy_all_out(conf, o, part, &complete) == 0)
 		rc = backup_describe(part, part, &secret_key, &link_key);
 	if (rc == 0 && rename(part, folder) == -1)
 		rc = backup_fail("%s: %s", folder, strerror(errno));
@@ -109,7 +124,7 @@ static int make(
 	else
 		say_keys(folder, secret_key, link_key);
 	free(part);
-	return rc;
+	return complete ? rc : -1;
 }
 
 /* ---- several backups in one folder */

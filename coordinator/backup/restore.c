@@ -37,6 +37,7 @@ struct restore {
 	char *store;
 	char *prepared, *aside, *mark;
 	int lock_fd;
+	bool keeps_results; /* the results.db that is in place stays there */
 	/* The owner of the store's folder, who also gets the files that root restores. */
 	struct stat owner;
 };
@@ -153,6 +154,29 @@ static int prepare_admin_key(struct restore *r)
 	return rc;
 }
 
+/*
+ * An intact results.db stays in place, since it is usually newer than the backup, and gets the history that only the backup has. One without any
+ * content gives way to that of the backup.
+ */
+static int keep_results(struct restore *r)
+{
+	char *own = backup_own_path(r->conf, file_named("results.db"));
+	char *theirs = mem_printf("%s/results.db", r->prepared), why[WHY_SIZE];
+	struct archive_results found;
+	int rc = 0;
+
+	r->keeps_results = archive_read_results(r->store, &found, why) == 0 &&
+			   (found.results > 0 || found.days > 0 || !backup_is_there(theirs));
+	if (r->keeps_results && backup_is_there(theirs)) {
+		if (archive_add_history(theirs, own, clock_wall_ms(), why) == -1)
+			rc = backup_fail("%s", why);
+		(void)unlink(theirs);
+	}
+	free(own);
+	free(theirs);
+	return rc;
+}
+
 static int prepare(struct restore *r)
 {
 	bool secret_key = false, link_key = false;
@@ -168,7 +192,7 @@ static int prepare(struct restore *r)
 		return -1;
 	if (archive_renumber(r->prepared, clock_wall_ms(), why) == -1)
 		return backup_fail("%s", why);
-	return backup_sync(r->prepared);
+	return keep_results(r) == 0 ? backup_sync(r->prepared) : -1;
 }
 
 /* Keys may be on another disk than the store. */
@@ -203,7 +227,9 @@ static int put_in_place(struct restore *r, const struct backup_file *file)
 	char *from = mem_printf("%s/%s", r->prepared, file->name);
 	char *own = backup_own_path(r->conf, file);
 	/* A key that the backup does not have stays in place: it may be the operator's. */
-	int rc = !backup_is_there(from) && !file->is_database ? 0 : put_aside(r, file, own);
+	bool stays = file->is_database ? r->keeps_results && file == file_named("results.db")
+				       : !backup_is_there(from);
+	int rc = stays ? 0 : put_aside(r, file, own);
 
 	if (rc == 0)
 		rc = move(from, own);
@@ -313,6 +339,8 @@ int backup_restore(const struct coordinator_conf *conf, const struct backup_opti
 		if (backup_is_there(r.aside))
 			printf(" What was there is in %s.", r.aside);
 		putchar('\n');
+		if (r.keeps_results)
+			puts("results.db was intact and stays in place, with the history of the backup added.");
 		remaining_print(r.conf, o, &files);
 	}
 	leave_place(&r);

@@ -168,6 +168,7 @@ typedef void (*document_fn)(void *arg, const struct id *id, const json_t *docume
 typedef void (*message_fn)(void *arg, const struct store_message *m);
 
 struct sql_reader;
+struct verification;
 struct backend_ops {
 	/* The location in PLACE is the part behind the backend's prefix. */
 	int (*open)(void **out, const struct store_place *place, char why[WHY_SIZE]);
@@ -191,6 +192,9 @@ struct backend_ops {
 	int (*space)(void *backend, struct disk_space *out);
 	/* Measures the room that results take, and leaves the limits in OUT alone. The writer of results calls it after space(). */
 	void (*measure_results)(void *backend, struct results_room *out);
+	/* Reads everything, in a thread and with a connection of its own, and notes damage in V (verifier.h). -1: it could not read to the
+	 * end for another reason. The member is NULL if the backend has no disk. */
+	int (*verify)(void *backend, struct verification *v);
 	/* Returns a new reference to the list that answers Q; NULL: the query failed. */
 	json_t *(*query)(void *backend, const struct query *q);
 	/* The means to read state at the start, see sql.h. */

@@ -11,6 +11,8 @@
 #include "quorate/duration.h"
 #include "quorate/limits.h"
 
+#define HOURS_KEPT (400 * INT64_C(24)) /* of hourly roll-ups; daily ones stay */
+
 struct history_filter {
 	struct id monitor;
 	int64_t from_wall_s,

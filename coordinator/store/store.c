@@ -6,6 +6,7 @@
 #include "coordinator/store/backend.h"
 #include "coordinator/store/deliveries.h"
 #include "coordinator/store/sql.h"
+#include "coordinator/store/verifier.h"
 #include "coordinator/store/worker.h"
 
 #include "proto/base/log.h"
@@ -19,6 +20,8 @@ struct store {
 	void *backend;
 	struct sql_reader reader; /* for the calls that block */
 	struct worker *worker;
+	struct verifier *verifier;
+	char *damage; /* the sentence that was reported last; NULL: there is none */
 	struct loop_waker *waker;
 	store_health_fn health;
 	void *arg;
@@ -53,15 +56,18 @@ static void tell_health(struct store *store, enum store_part part, const char *d
 		store->health(store->arg, part, detail);
 }
 
-static void follow_damage(struct store *store, bool damaged)
+static void follow_damage(struct store *store, bool put_aside)
 {
-	if (damaged == store->results.damaged)
+	const char *damage = verifier_poll(store->verifier);
+
+	store->results.damaged = put_aside;
+	if (!damage && put_aside)
+		damage = "results.db was damaged, so earlier results and their history are lost; "
+			 "to clear this warning, remove results.damaged* from the store's folder";
+	if (strcmp(damage ? damage : "", store->damage ? store->damage : "") == 0)
 		return;
-	store->results.damaged = damaged;
-	tell_health(store, STORE_PART_HISTORY,
-		damaged ? "results.db was damaged, so earlier results and their history are lost; "
-			  "to clear this warning, remove results.damaged* from the store's folder"
-			: NULL);
+	mem_set(&store->damage, damage);
+	tell_health(store, STORE_PART_HISTORY, damage);
 }
 
 static void deliver_disk(struct store *store, const struct notice *n)
@@ -100,6 +106,8 @@ static void deliver(struct store *store, const struct notice *n)
 		deliver_disk(store, n);
 		break;
 	case NOTICE_LIST:
+		if (n->error == STORE_FAILED)
+			verifier_suspect(store->verifier);
 		n->list_done(n->arg, n->error, n->list);
 		break;
 	}
@@ -191,6 +199,7 @@ int store_open_at(struct store **out, struct loop *loop, const struct store_plac
 	store->health = health;
 	store->arg = arg;
 	store->waker = loop_waker_new(loop, run_notices, store);
+	store->verifier = verifier_new(ops, backend);
 	store->worker = worker_start(ops, backend, wake_loop, store->waker);
 	*out = store;
 	return 0;
@@ -208,7 +217,9 @@ void store_close(struct store *store)
 		return;
 	}
 	loop_waker_free(store->waker);
-	store->ops->close(store->backend);
+	if (verifier_free(store->verifier))
+		store->ops->close(store->backend);
+	free(store->damage);
 	free(store);
 }
 

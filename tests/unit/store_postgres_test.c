@@ -7,9 +7,11 @@
 #include "tests/unit/store_fixture.h"
 #include "tests/unit/store_plans.h"
 
+#include "coordinator/store/postgres/import.h"
 #include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/results.h"
 #include "coordinator/store/postgres/runs.h"
+#include "coordinator/store/verifier.h"
 
 #define BEGIN_S (clock_wall_ms() / 1000 / DAY_S * DAY_S - 3 * DAY_S)
 
@@ -380,6 +382,122 @@ static void results_that_take_too_much_room_go_by_the_day(void **state)
 	assert_false(postgres_backend.prune(s, QUEUE_RESULTS, &small, next_day_wall_ms));
 }
 
+/* ---- damage */
+
+static void assert_damage(struct postgres_store *s, const char *words)
+{
+	struct verification v = {0};
+
+	assert_int_equal(postgres_backend.verify(s, &v), 0);
+	if (words ? !strstr(v.damage, words) : v.damage[0] != '\0')
+		fail_msg("expected \"%s\", found \"%s\"", words ? words : "", v.damage);
+}
+
+static void run(struct postgres_store *s, const char *sql)
+{
+	char why[WHY_SIZE];
+
+	if (pg_run(&s->opener, sql, why) != PG_DONE)
+		fail_msg("%s", why);
+}
+
+static void damage_is_found(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	char sql[200];
+
+	add_results(s, 1, 3, BEGIN_S, 0, 100);
+	pack_all(s);
+	run(s, "INSERT INTO audit(wall_ms, organization, object, document) SELECT 1, '', gen_random_uuid(), "
+	       "string_agg(md5(i::text), '') FROM generate_series(1, 1000) i");
+	assert_damage(s, NULL);
+	run(s, "UPDATE pack SET content = substr(content, 1, 5)");
+	assert_damage(s, "the table pack_");
+	run(s, "DELETE FROM pack; UPDATE rollup SET counts = '\\x80' WHERE daily");
+	assert_damage(s, "the table rollup");
+	/* The parts of a long value get lost. */
+	snprintf(sql, sizeof(sql), "DELETE FROM rollup; DELETE FROM pg_toast.pg_toast_%lld",
+		(long long)number(s, "SELECT 'audit'::regclass::oid::bigint"));
+	run(s, sql);
+	assert_damage(s, "the table audit");
+}
+
+/* ---- back to SQLite */
+
+static void ignore_count(void *arg, const char *what, int64_t n)
+{
+	(void)arg;
+	(void)what;
+	(void)n;
+}
+
+static json_t *read_from(void *sqlite, struct query q)
+{
+	json_t *list = sqlite_backend.query(sqlite, &q);
+
+	assert_non_null(list);
+	return list;
+}
+
+static void assert_same(void *sqlite, const json_t *page, int64_t n)
+{
+	json_t *found = read_from(sqlite, (struct query){.kind = QUERY_RESULTS,
+						  .limit = 5000,
+						  .results = {.monitor = id_of(3),
+							  .to_wall_ms = INT64_MAX,
+							  .after_started_wall_ms = INT64_MAX}});
+	json_t *days = read_from(sqlite, (struct query){.kind = QUERY_HISTORY,
+						 .history = {.monitor = id_of(3),
+							 .from_wall_s = BEGIN_S,
+							 .to_wall_s = BEGIN_S + DAY_S,
+							 .step_s = DAY_S}});
+
+	assert_true(json_equal(found, page));
+	assert_int_equal(json_integer_value(json_object_get(json_array_get(days, 0), "count")), n);
+	json_decref(found);
+	json_decref(days);
+}
+
+/* Packed results, others, and repeats of both kinds; they also survive the packing and the retention of SQLite. */
+static void results_move_to_sqlite(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	struct world *w = *state;
+	const struct store_place place = {
+		.location = w->address + strlen(POSTGRESQL), .key_file = w->key_file};
+	const struct retention week = {7 * DAY_S * 1000, INT64_MAX};
+	char why[WHY_SIZE] = "";
+	void *sqlite;
+
+	run(s, "INSERT INTO object VALUES(99, gen_random_uuid(), 'used', '')");
+	add_results(s, 1, 3, BEGIN_S, 0, 300);
+	add_results(s, 2, 3, BEGIN_S, 300, 100);
+	pack_all(s);
+	run(s, "DELETE FROM result");
+	add_results(s, 1, 3, BEGIN_S, 290, 10);
+	for (int i = 0; i < 2; i++)
+		add_results(s, 1, 3, BEGIN_S, 400, 50);
+	json_t *page = read_page(s, 3, 5000), *none = json_array();
+	assert_int_equal(json_array_size(page), 450);
+	postgres_backend.close(s);
+	w->store = NULL;
+	if (postgres_export(&place, w->folder, ignore_count, NULL, why) == -1)
+		fail_msg("%s", why);
+	assert_int_equal(
+		sqlite_backend.open(&sqlite, &(struct store_place){.location = w->folder}, why), 0);
+	assert_same(sqlite, page, 450);
+	for (int days = 1; days <= 9; days += 8) {
+		int64_t now_wall_ms = clock_wall_ms() + days * DAY_S * 1000;
+		while (sqlite_backend.roll_up(sqlite, now_wall_ms) ||
+			sqlite_backend.prune(sqlite, QUEUE_RESULTS, &week, now_wall_ms))
+			;
+		assert_same(sqlite, days == 1 ? page : none, 450);
+	}
+	sqlite_backend.close(sqlite);
+	json_decref(page);
+	json_decref(none);
+}
+
 /* ---- several coordinators */
 
 static struct store_place place_of(const struct world *w, const struct store_run *run)
@@ -590,6 +708,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(roll_ups_outlive_the_results, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			results_that_take_too_much_room_go_by_the_day, setup, teardown),
+		cmocka_unit_test_setup_teardown(damage_is_found, setup, teardown),
+		cmocka_unit_test_setup_teardown(results_move_to_sqlite, setup, teardown),
 		cmocka_unit_test_setup_teardown(who_is_alone_shares_with_nobody, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_run_is_replaced_only_as_it_was_seen, setup, teardown),

@@ -16,15 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define COPY_BYTES_MAX   (4 << 20)
-#define PATIENCE_LONG_MS 600000
-
-/* TYPES has a letter for each column: 1, 2, 4, 8: an integer of so many bytes; t: text; b: an id or other bytes; s: the document of an object. */
-struct table {
-	const char *what; /* for people; NULL: it is not counted */
-	enum queue_kind queue;
-	const char *from, *to, *types;
-};
+#define COPY_BYTES_MAX (4 << 20)
 
 /* Both databases have the same names for these columns, but not the same order. */
 #define STATE_TABLE(what, name, columns, types)                                                    \
@@ -32,7 +24,7 @@ struct table {
 		what, QUEUE_STATE, "SELECT " columns " FROM " name, name "(" columns ")", types    \
 	}
 
-static const struct table tables[] = {
+const struct move_table import_tables[] = {
 	STATE_TABLE("monitors, probes, keys and other objects", "object",
 		"kind, id, name, document", "2bts"),
 	STATE_TABLE("alerts", "alert",
@@ -66,11 +58,12 @@ static const struct table tables[] = {
 		"document, hour)",
 		"8b888241t"},
 };
+const size_t import_tables_n = ARRAY_LEN(import_tables);
 
 struct import {
 	void *from; /* of sqlite_backend */
 	struct postgres_store *to;
-	const struct table *table;
+	const struct move_table *table;
 	struct buf rows;
 	int64_t hour; /* the partition of results */
 	char *why;
@@ -141,7 +134,7 @@ static bool take_row(void *import, const struct export_value *row)
 
 static int copy_table(struct import *im, import_fn told, void *arg)
 {
-	const struct table *t = im->table;
+	const struct move_table *t = im->table;
 
 	buf_reset(&im->rows);
 	copy_begin(&im->rows);
@@ -201,8 +194,8 @@ static int copy_all(struct import *im, import_fn told, void *arg)
 {
 	int rc = make_partitions(im);
 
-	for (size_t i = 0; rc == 0 && i < ARRAY_LEN(tables); i++) {
-		im->table = &tables[i];
+	for (size_t i = 0; rc == 0 && i < import_tables_n; i++) {
+		im->table = &import_tables[i];
 		rc = copy_table(im, told, arg);
 	}
 	if (rc == 0 &&
@@ -235,16 +228,14 @@ static int check_empty(struct pg_session *s, char why[WHY_SIZE])
 static int import_into(struct import *im, import_fn told, void *arg)
 {
 	struct pg_session *s = &im->to->writer[QUEUE_STATE];
-	char ignored[WHY_SIZE];
 
-	s->patience_ms = PATIENCE_LONG_MS;
+	s->patience_ms = MOVE_PATIENCE_MS;
 	if (check_empty(s, im->why) == -1)
 		return -1;
 	if (pg_run(s, "BEGIN", im->why) == PG_DONE && copy_all(im, told, arg) == 0 &&
 		pg_run(s, "COMMIT", im->why) == PG_DONE)
 		return 0;
-	if (s->conn)
-		(void)!pg_run(s, "ROLLBACK", ignored);
+	pg_roll_back(s);
 	return -1;
 }
 

@@ -247,6 +247,7 @@ const struct backend_ops postgres_backend = {
 	.roll_up = postgres_roll_up,
 	.space = postgres_space,
 	.measure_results = postgres_measure_results,
+	.verify = postgres_verify,
 	.query = postgres_query,
 	.start_reader = postgres_start_reader,
 };

@@ -77,7 +77,11 @@ MUST_CHECK int postgres_make_partition(struct pg_session *s, const char *table, 
 json_t *postgres_query_results(
 	struct postgres_store *s, const struct result_filter *filter, int limit);
 
-/* ---- retention.c */ bool postgres_prune(
+/* ---- verify.c */
+int postgres_verify(void *backend, struct verification *v);
+
+/* ---- retention.c */
+bool postgres_prune(
 	void *backend, enum queue_kind queue, const struct retention *keep, int64_t now_wall_ms);
 int postgres_space(void *backend, struct disk_space *out);
 void postgres_measure_results(void *backend, struct results_room *out);

@@ -8,7 +8,6 @@
 #include <stdio.h>
 
 #define PRUNE_ROWS 500
-#define HOURS_KEPT (400 * 24)
 
 static void count_rows(void *n, const PGresult *row)
 {

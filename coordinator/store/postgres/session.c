@@ -127,6 +127,14 @@ PGresult *pg_next(struct pg_session *s, bool *lost, char why[WHY_SIZE])
 	return result;
 }
 
+/* The class of internal errors has data_corrupted, and that of a missing part of a long value. 58030 is io_error. */
+static bool is_damage(const PGresult *result)
+{
+	const char *state = libpq.PQresultErrorField(result, PG_DIAG_SQLSTATE);
+
+	return state && (strncmp(state, "XX", 2) == 0 || strcmp(state, "58030") == 0);
+}
+
 /* Takes all results of what was sent. Returns how the first one that failed has ended. */
 static enum pg_end take_results(struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE])
 {
@@ -137,6 +145,7 @@ static enum pg_end take_results(struct pg_session *s, pg_row_fn fn, void *arg, c
 	while ((result = pg_next(s, &lost, why))) {
 		if (end == PG_DONE)
 			end = pg_end_of(result, why);
+		s->saw_damage |= end != PG_DONE && is_damage(result);
 		if (fn && end == PG_DONE && libpq.PQntuples(result) == 1)
 			fn(arg, result);
 		libpq.PQclear(result);

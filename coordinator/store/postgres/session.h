@@ -35,6 +35,7 @@ struct pg_session {
 	bool begun;          /* whether the result of a flight's BEGIN was taken */
 	bool prepared;       /* whether the connection knows the statements of state.c */
 	bool not_replicated; /* the server gave up waiting for its standby during a commit */
+	bool saw_damage; /* a statement has failed because data on the server's disk is damaged */
 };
 
 /* Loads PostgreSQL's library; to be called before anything else. */

@@ -187,6 +187,8 @@ static void count_results(sqlite3 *db, struct archive_results *out)
 
 	out->results = packed + sqlite_number(db, packs ? "SELECT count(*)" UNPACKED
 							: "SELECT count(*) FROM result");
+	out->hours = sqlite_number(db, "SELECT count(*) FROM rollup WHERE NOT daily");
+	out->days = sqlite_number(db, "SELECT count(*) FROM rollup WHERE daily");
 	out->oldest_wall_ms = oldest > 0 && oldest < row ? oldest : row ? row : oldest;
 }
 

@@ -22,11 +22,18 @@ struct archive_state {
 struct archive_results {
 	int schema;
 	int64_t results, oldest_wall_ms; /* by the start of the check */
+	int64_t hours, days;             /* roll-ups */
 };
 
 /* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, and is safe on
  * the disk when the function returns. */
 MUST_CHECK int archive_copy(const char *from, const char *to, char why[WHY_SIZE]);
+
+/* As archive_copy() for a results.db, but only its roll-ups. 1: it has none, and no file was made. */
+MUST_CHECK int archive_copy_history(const char *from, const char *to, char why[WHY_SIZE]);
+/* Adds to the results.db TO, which is not in use, the roll-ups of FROM that it lacks. It is one transaction, and may be repeated. */
+MUST_CHECK int archive_add_history(
+	const char *from, const char *to, int64_t now_wall_ms, char why[WHY_SIZE]);
 
 /* Checks the whole database, and decrypts each object if the key is there. -1 and WHY: the database is damaged, belongs to a
  * newer version, or cannot be read. */

@@ -17,7 +17,6 @@
 #define ROLL_ROWS      500  /* in one transaction; the last monitor may have more */
 #define PACK_ROWS      1000 /* in one pack */
 #define SERIES_AT_ONCE 1000
-#define HOURS_KEPT     (400 * 24)
 #define COLUMNS                                                                                    \
 	"SELECT id, source, sequence, started_wall_ms, verdict, reason, late, document, monitor "  \
 	"FROM result "
@@ -402,6 +401,16 @@ bool sqlite_roll_up(void *backend, int64_t now_wall_ms)
 int64_t sqlite_rollup_bytes(sqlite3 *db)
 {
 	return read_pass(db).bytes;
+}
+
+int sqlite_measure_rollups(sqlite3 *db)
+{
+	char sql[160];
+
+	snprintf(sql, sizeof(sql),
+		"UPDATE roll SET bytes = (SELECT coalesce(sum((%d + length(counts)) * 4 / 3), 0) FROM rollup)",
+		ROLLUP_ROW_BYTES);
+	return sqlite_run(db, sql);
 }
 
 int sqlite_roll_up_slice(struct sqlite_store *s, int64_t last_id)

@@ -482,6 +482,7 @@ const struct backend_ops sqlite_backend = {
 	.roll_up = sqlite_roll_up,
 	.space = sqlite_space,
 	.measure_results = sqlite_measure_results,
+	.verify = sqlite_verify,
 	.query = sqlite_query,
 	.start_reader = sqlite_start_reader,
 };

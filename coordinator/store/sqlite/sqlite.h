@@ -153,6 +153,8 @@ bool sqlite_roll_up(void *backend, int64_t now_wall_ms);
 MUST_CHECK int sqlite_roll_up_slice(struct sqlite_store *s, int64_t last_id);
 /* About the room that roll-ups take. */
 int64_t sqlite_rollup_bytes(sqlite3 *db);
+/* Computes this room anew, after roll-ups were written from elsewhere. Returns SQLite's code. */
+MUST_CHECK int sqlite_measure_rollups(sqlite3 *db);
 /* Remembers the region of PROBE. */
 int sqlite_add_place(struct sqlite_store *s, const struct id *probe);
 void sqlite_add_places(struct sqlite_store *s);
@@ -186,6 +188,9 @@ void sqlite_measure_results(void *backend, struct results_room *out);
 int64_t sqlite_used_bytes(sqlite3 *db);
 /* Removes the reserve; false: there is none. It is made again when there is room. */
 bool sqlite_release_reserve(struct sqlite_store *s);
+
+/* ---- verify.c */
+int sqlite_verify(void *backend, struct verification *v);
 
 /* ---- state.c */
 /* Prepares a statement of sql.h. Returns SQLite's code. */

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/store/verifier.h"
+
+#include "coordinator/store/history.h"
+#include "coordinator/store/pack/pack.h"
+#include "coordinator/store/writer.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define FIRST_MS    60000
+#define PERIOD_MS   (DAY_S * 1000)
+#define RETRY_MS    HOUR_MS
+#define PAUSE_US    50000
+#define PAUSE_BYTES (128 << 10)
+#define STOP_PAUSES 20
+
+struct verifier {
+	const struct backend_ops *ops;
+	void *backend;
+	int64_t due_at_ms,
+		suspect_at_ms; /* the next pass; from when on a failed query begins one */
+	char damage[WHY_SIZE];
+	bool running;
+	pthread_t thread;
+	/* The thread owns `pass` and `rc` until it sets `ended`. */
+	struct verification pass;
+	int rc;
+	atomic_bool ended;
+};
+
+struct verifier *verifier_new(const struct backend_ops *ops, void *backend)
+{
+	struct verifier *v = mem_alloc(sizeof(*v));
+
+	v->ops = ops;
+	v->backend = backend;
+	v->due_at_ms = clock_now_ms() + FIRST_MS;
+	return v;
+}
+
+bool verifier_free(struct verifier *v)
+{
+	v->pass.stop = true;
+	for (int i = 0; v->running && !v->ended && i < STOP_PAUSES; i++)
+		usleep(PAUSE_US);
+	if (v->running && !v->ended) {
+		pthread_detach(v->thread);
+		return false;
+	}
+	if (v->running)
+		pthread_join(v->thread, NULL);
+	free(v);
+	return true;
+}
+
+static void *run_pass(void *verifier)
+{
+	struct verifier *v = verifier;
+
+	v->rc = v->ops->verify(v->backend, &v->pass);
+	v->ended = true;
+	return NULL;
+}
+
+/* A pass that could not read everything, because the server is away for example, is no evidence that earlier damage is gone. */
+static void end_pass(struct verifier *v)
+{
+	bool conclusive = v->rc == 0 || v->pass.damage[0];
+
+	pthread_join(v->thread, NULL);
+	v->running = false;
+	if (conclusive)
+		memcpy(v->damage, v->pass.damage, sizeof(v->damage));
+	v->due_at_ms = clock_now_ms() + (conclusive ? PERIOD_MS : RETRY_MS);
+}
+
+const char *verifier_poll(struct verifier *v)
+{
+	if (v->running && v->ended)
+		end_pass(v);
+	if (!v->running && v->ops->verify && clock_now_ms() >= v->due_at_ms) {
+		v->running = true;
+		v->ended = false;
+		v->pass.damage[0] = '\0';
+		store_thread_start(&v->thread, run_pass, v);
+	}
+	return v->damage[0] ? v->damage : NULL;
+}
+
+void verifier_suspect(struct verifier *v)
+{
+	int64_t now_ms = clock_now_ms();
+
+	if (v->running || v->damage[0] || now_ms < v->suspect_at_ms)
+		return;
+	v->due_at_ms = now_ms;
+	v->suspect_at_ms = now_ms + RETRY_MS;
+}
+
+/* ---- for backends */
+
+bool verification_is_over(const struct verification *v)
+{
+	return v->stop || v->damage[0];
+}
+
+static void ignore_result(void *arg, const struct packed_result *result)
+{
+	(void)arg;
+	(void)result;
+}
+
+bool verification_decode(struct verification *v, bool is_pack, const void *bytes, size_t size_bytes)
+{
+	struct rollup rollup = {0};
+	int rc = is_pack ? pack_decode(bytes, size_bytes, ignore_result, NULL)
+			 : rollup_decode(&rollup, bytes, size_bytes);
+
+	rollup_clear(&rollup);
+	v->read_bytes += size_bytes;
+	return rc == 0;
+}
+
+void verification_pause(struct verification *v)
+{
+	if (v->read_bytes < PAUSE_BYTES)
+		return;
+	v->read_bytes = 0;
+	usleep(PAUSE_US);
+}
