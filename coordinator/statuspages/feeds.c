@@ -18,11 +18,13 @@
 
 /* ---- Atom */
 
-/* Something that the feed tells: a notice, or an outage of a component. */
+/* Something that the feed tells: a notice, an announced maintenance, or an outage of a component. */
 struct entry {
 	int64_t at_wall_ms; /* when it was last changed */
 	const struct status_notice *notice;
-	const struct interval *outage;
+	const struct planned *planned;
+	struct interval outage;
+	bool lasts;
 	size_t component;
 };
 
@@ -33,14 +35,22 @@ static int newest_first(const void *a, const void *b)
 	return x->at_wall_ms > y->at_wall_ms ? -1 : x->at_wall_ms < y->at_wall_ms;
 }
 
-/* The survey was up to a minute ago. An outage that went on until then, and still does, lasts. */
-static bool lasts(const struct view *v, const struct entry *e)
+/* An outage that went on when the ledgers were read lasts, unless the component works by now. */
+static struct entry outage_entry(const struct view *v, size_t component, struct interval outage)
 {
-	const struct past_component *past = &v->past->component[e->component];
+	const struct view_component *c = &v->component[component];
+	bool lasts = !outage.recovered && outage.to_s >= v->past->until_s;
 
-	return v->component[e->component].condition == BROKEN &&
-	       e->outage == &past->outage[past->n_outages - 1] &&
-	       e->outage->to_s * 1000 > v->now_wall_ms - 300000;
+	if (lasts && c->condition == WORKS) {
+		lasts = false;
+		outage.recovered = true;
+		if (c->since_wall_ms / 1000 > outage.to_s)
+			outage.to_s = c->since_wall_ms / 1000;
+	}
+	return (struct entry){.at_wall_ms = (lasts ? outage.from_s : outage.to_s) * 1000,
+		.outage = outage,
+		.lasts = lasts,
+		.component = component};
 }
 
 static size_t collect(const struct view *v, struct entry *entry)
@@ -53,13 +63,12 @@ static size_t collect(const struct view *v, struct entry *entry)
 		entry[n++] = (struct entry){
 			.at_wall_ms = text[notice[i].texts.n - 1].at_wall_ms, .notice = &notice[i]};
 	}
+	for (size_t i = 0; i < v->n_planned; i++)
+		entry[n++] = (struct entry){
+			.at_wall_ms = v->planned[i].announced_wall_ms, .planned = &v->planned[i]};
 	for (size_t i = 0; i < v->n; i++)
-		for (size_t k = 0; k < v->past->component[i].n_outages; k++) {
-			struct entry *e = &entry[n++];
-			*e = (struct entry){
-				.outage = &v->past->component[i].outage[k], .component = i};
-			e->at_wall_ms = (lasts(v, e) ? e->outage->from_s : e->outage->to_s) * 1000;
-		}
+		for (size_t k = 0; k < v->past->component[i].n_outages; k++)
+			entry[n++] = outage_entry(v, i, v->past->component[i].outage[k]);
 	qsort(entry, n, sizeof(*entry), newest_first);
 	return n < ENTRIES_MAX ? n : ENTRIES_MAX;
 }
@@ -86,6 +95,33 @@ static void put_notice(struct buf *out, const struct status_notice *notice)
 	markup_put(out, "</content>");
 }
 
+/* Each window has its own id, so that readers show a recurring or moved one as new. */
+static void put_planned(struct buf *out, const struct view *v, const struct planned *one)
+{
+	char page[ID_TEXT_SIZE], id[ID_TEXT_SIZE];
+	struct buf title, times;
+
+	buf_init(&title, 512);
+	buf_init(&times, 256);
+	words_span(&times, v, one->from_wall_ms, one->to_wall_ms);
+	markup_fill(&title, words_of(v)->planned_title, buf_text(&times), NULL);
+	markup_put(out, "<id>tag:quorate,2026:%s/%s/%" PRId64 "</id>",
+		id_format(&v->page->id, page), id_format(&one->id, id), one->from_wall_ms / 1000);
+	put_element(out, "title", buf_text(&title));
+	markup_put(out, "<content type=\"text\">");
+	markup_text(out, one->text);
+	markup_put(out, "</content>");
+	buf_clear(&title);
+	buf_clear(&times);
+}
+
+static const char *outage_title(const struct words *w, const struct entry *e)
+{
+	if (e->lasts)
+		return w->outage_lasts;
+	return e->outage.recovered ? w->outage_ended : w->outage_unseen;
+}
+
 static void put_outage(struct buf *out, const struct view *v, const struct entry *e)
 {
 	const char *name = v->component[e->component].name;
@@ -94,17 +130,16 @@ static void put_outage(struct buf *out, const struct view *v, const struct entry
 
 	buf_init(&title, 4096);
 	buf_init(&how_long, 128);
-	words_duration(&how_long, v, e->outage->to_s - e->outage->from_s);
-	markup_fill(&title, lasts(v, e) ? words_of(v)->outage_lasts : words_of(v)->outage_ended,
-		name, buf_text(&how_long));
+	words_duration(&how_long, v, e->outage.to_s - e->outage.from_s);
+	markup_fill(&title, outage_title(words_of(v), e), name, buf_text(&how_long));
 	markup_put(out, "<id>tag:quorate,2026:%s/%016" PRIx64 "/%" PRId64 "</id>",
-		id_format(&v->page->id, id), hash_text(name), e->outage->from_s);
+		id_format(&v->page->id, id), hash_text(name), e->outage.from_s);
 	put_element(out, "title", buf_text(&title));
 	markup_put(out, "<content type=\"text\">");
-	words_time(out, v, e->outage->from_s * 1000);
-	if (!lasts(v, e)) {
+	words_time(out, v, e->outage.from_s * 1000);
+	if (e->outage.recovered) {
 		markup_put(out, " – ");
-		words_time(out, v, e->outage->to_s * 1000);
+		words_time(out, v, e->outage.to_s * 1000);
 	}
 	markup_put(out, "</content>");
 	buf_clear(&title);
@@ -113,7 +148,8 @@ static void put_outage(struct buf *out, const struct view *v, const struct entry
 
 void status_atom_write(struct buf *out, const struct view *v)
 {
-	struct entry entry[STATUS_NOTICES_MAX + STATUS_COMPONENTS_MAX * OUTAGES_SHOWN];
+	struct entry
+		entry[STATUS_NOTICES_MAX + PLANNED_MAX + STATUS_COMPONENTS_MAX * OUTAGES_SHOWN];
 	size_t n = collect(v, entry);
 	char at[TIME_TEXT_SIZE], id[ID_TEXT_SIZE];
 
@@ -136,6 +172,8 @@ void status_atom_write(struct buf *out, const struct view *v)
 		markup_put(out, "<entry>");
 		if (entry[i].notice)
 			put_notice(out, entry[i].notice);
+		else if (entry[i].planned)
+			put_planned(out, v, entry[i].planned);
 		else
 			put_outage(out, v, &entry[i]);
 		markup_put(out, "<updated>%s</updated><link href=\"",

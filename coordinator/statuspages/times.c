@@ -5,25 +5,34 @@
 
 #include <stdlib.h>
 
-static void add(struct intervals *all, int64_t from_s, int64_t to_s)
+static void add(struct intervals *all, int64_t from_s, int64_t to_s, bool recovered)
 {
 	struct interval *last = all->n > 0 ? &all->item[all->n - 1] : NULL;
 
 	if (last && last->to_s == from_s) { /* the spans of a monitor follow each other */
 		last->to_s = to_s;
+		last->recovered = recovered;
 		return;
 	}
 	if (!all->item || all->n == all->room) {
 		all->room = all->room ? 2 * all->room : 8;
 		all->item = mem_resize(all->item, all->room, sizeof(*all->item));
 	}
-	all->item[all->n++] = (struct interval){from_s, to_s};
+	all->item[all->n++] = (struct interval){from_s, to_s, recovered};
 }
 
 void intervals_clear(struct intervals *all)
 {
 	free(all->item);
 	*all = (struct intervals){0};
+}
+
+/* The ledger changes from an outage to a maintenance only when the target works again. */
+static bool is_recovery(const struct span *outage, const struct span *next)
+{
+	return next->from_s == outage->to_s &&
+	       (next->state == LEDGER_UP || next->state == LEDGER_DEGRADED ||
+		       next->state == LEDGER_MAINTENANCE);
 }
 
 void times_add(struct times *t, const struct span *span, size_t n, int64_t from_s)
@@ -33,12 +42,12 @@ void times_add(struct times *t, const struct span *span, size_t n, int64_t from_
 		if (begin_s >= span->to_s)
 			continue;
 		if (span->state == LEDGER_DOWN || span->state == LEDGER_DOWN_UNSEEN)
-			add(&t->down, begin_s, span->to_s);
+			add(&t->down, begin_s, span->to_s, n > 1 && is_recovery(span, span + 1));
 		if (span->state == LEDGER_MAINTENANCE)
-			add(&t->maintenance, begin_s, span->to_s);
+			add(&t->maintenance, begin_s, span->to_s, false);
 		if (span->state >= LEDGER_UP && span->state != LEDGER_UNDETERMINED &&
 			span->state != LEDGER_PAUSED)
-			add(&t->known, begin_s, span->to_s);
+			add(&t->known, begin_s, span->to_s, false);
 	}
 }
 
@@ -61,7 +70,9 @@ static void join(struct intervals *all)
 		if (next->from_s > last->to_s)
 			all->item[++kept] = *next;
 		else if (next->to_s > last->to_s)
-			last->to_s = next->to_s;
+			*last = (struct interval){last->from_s, next->to_s, next->recovered};
+		else if (next->to_s == last->to_s)
+			last->recovered &= next->recovered;
 	}
 	all->n = kept + 1;
 }

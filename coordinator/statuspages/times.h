@@ -12,6 +12,7 @@
 
 struct interval {
 	int64_t from_s, to_s; /* seconds since 1970; TO is not within */
+	bool recovered;       /* of an outage: checks have found that it ended at TO */
 };
 
 /* Intervals that may overlap, until times_join(). Zeroed at first. */

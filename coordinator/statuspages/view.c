@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/statuspages/view.h"
 
-#include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
@@ -18,6 +18,15 @@ const char *const condition_names[] = {
 
 /* ---- conditions */
 
+static bool is_excluded(struct registry *r, const struct monitor *m, int64_t wall_ms)
+{
+	OBJECTS_FOREACH (r, &exclusion_type, const struct excluded_period, e)
+		if (e->from_wall_ms <= wall_ms && wall_ms < e->to_wall_ms &&
+			coverage_has(&e->about, m))
+			return true;
+	return false;
+}
+
 static enum condition condition_of(
 	struct coordinator *c, const struct id *id, int64_t *since_wall_ms)
 {
@@ -30,12 +39,24 @@ static enum condition condition_of(
 		[STATE_PAUSED] = NOT_WATCHED,
 		[STATE_MAINTENANCE] = MAINTAINED,
 	};
-	enum condition condition = conditions[verdicts_state(c->verdicts, id, since_wall_ms)];
+	enum monitor_state state = verdicts_public_state(c->verdicts, id, since_wall_ms);
+	int64_t window_wall_ms;
 
-	/* Silence repairs nothing: an outage lasts until enough places have seen its end. */
-	if (condition == UNKNOWN && alerts_case(c->alerts, ALERT_DOWN, id))
-		condition = BROKEN;
-	return condition;
+	/* Only an exclusion, which has an author and a reason, lets a maintenance replace an outage. */
+	if (state == STATE_DOWN &&
+		verdicts_state(c->verdicts, id, &window_wall_ms) == STATE_MAINTENANCE &&
+		is_excluded(c->registry, &registry_monitor(c->registry, id)->m, clock_wall_ms())) {
+		*since_wall_ms = window_wall_ms;
+		return MAINTAINED;
+	}
+	return conditions[state];
+}
+
+static bool is_worse(enum condition a, enum condition b)
+{
+	if (a == NOT_WATCHED || b == NOT_WATCHED)
+		return a != b && (a == NOT_WATCHED ? b == WORKS : a != WORKS);
+	return a > b;
 }
 
 /* A component without monitors is not watched. */
@@ -56,16 +77,33 @@ static void judge(struct coordinator *c, const struct page_past *past, size_t i,
 			one = UNKNOWN;
 		count[one]++;
 		total++;
-		if (one > out->condition || (one == out->condition && since_wall_ms != UNSET &&
-						    (out->since_wall_ms == UNSET ||
-							    since_wall_ms < out->since_wall_ms)))
+		if (is_worse(one, out->condition) ||
+			(one == out->condition && since_wall_ms != UNSET &&
+				(out->since_wall_ms == UNSET ||
+					since_wall_ms < out->since_wall_ms)))
 			out->since_wall_ms = since_wall_ms;
-		if (one > out->condition)
+		if (is_worse(one, out->condition))
 			out->condition = one;
 	}
 	if (total == 0)
 		out->condition = NOT_WATCHED;
+	if (out->condition != NOT_WATCHED) /* a paused monitor is no part that works */
+		total -= count[NOT_WATCHED];
 	out->partly = count[out->condition] < total;
+}
+
+enum condition view_worst(const struct view *v)
+{
+	enum condition worst = WORKS;
+	bool watched = false;
+
+	for (size_t i = 0; i < v->n; i++) {
+		const struct view_component *c = &v->component[i];
+		watched |= c->condition != NOT_WATCHED || c->partly;
+		if (c->condition != NOT_WATCHED && c->condition > worst)
+			worst = c->condition;
+	}
+	return watched ? worst : NOT_WATCHED;
 }
 
 /* The ledgers were read up to a minute ago. What is wrong since then belongs to today, too. */
@@ -119,7 +157,10 @@ static void add_planned(struct view *v, const struct planned *one)
 static void take_maintenances(struct registry *r, struct view *v)
 {
 	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt) {
-		struct planned one = {mt->window.from_wall_ms, mt->window.to_wall_ms, mt->announce};
+		struct planned one = {mt->window.from_wall_ms, mt->window.to_wall_ms, mt->announce,
+			mt->id, mt->window.from_wall_ms - ANNOUNCED_MS};
+		if (one.announced_wall_ms < mt->created_wall_ms)
+			one.announced_wall_ms = mt->created_wall_ms;
 		if (mt->announce && mt->more && one.from_wall_ms < v->now_wall_ms + ANNOUNCED_MS &&
 			concerns(r, v->past, mt))
 			add_planned(v, &one);
@@ -150,9 +191,8 @@ void view_take(const struct shown *page, struct view *out)
 		one->name = component[i].name;
 		judge(c, page->past, i, blind, one);
 		bring_up_to_date(out, i, one);
-		if (one->condition > out->worst)
-			out->worst = one->condition;
 	}
+	out->worst = view_worst(out);
 	take_maintenances(c->registry, out);
 }
 

@@ -8,7 +8,7 @@
 
 #include "coordinator/statuspages/internal.h"
 
-/* From the best to the worst. A component has the worst condition of its monitors. */
+/* From the best to the worst, except that every problem outranks NOT_WATCHED. */
 enum condition { WORKS, SLOW, NOT_WATCHED, MAINTAINED, UNKNOWN, BROKEN, CONDITION_COUNT };
 extern const char *const condition_names[]; /* for programs */
 
@@ -29,17 +29,21 @@ struct view {
 		struct status_day today;
 	} component[STATUS_COMPONENTS_MAX];
 	size_t n;
-	enum condition worst; /* of all components */
+	enum condition worst; /* of the components that are watched; NOT_WATCHED: none is */
 	/* Announced maintenances, under way or to come, the first one first. */
 	struct planned {
 		int64_t from_wall_ms, to_wall_ms;
 		const char *text;
+		struct id id;              /* of the maintenance */
+		int64_t announced_wall_ms; /* since when this window may be shown */
 	} planned[PLANNED_MAX];
 	size_t n_planned;
 };
 
 /* PAGE has a past. OUT borrows from the page and the registry, until the loop turns. */
 void view_take(const struct shown *page, struct view *out);
+/* The value of `worst` for the components of V. */
+enum condition view_worst(const struct view *v);
 void view_clear(struct view *v);
 /* The day with the number DAY, as it is known now. */
 struct status_day view_day(const struct view *v, size_t component, size_t day);

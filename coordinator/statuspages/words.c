@@ -27,6 +27,8 @@ static const struct words english = {
 	.no_past = "The last 90 days cannot be read at the moment.", .feed = "Atom feed", .data = "JSON",
 	.ended = "Over since %s", .made_by = "Measured by quorate. People write notices, but cannot change what was measured.",
 	.outage_lasts = "%s does not work", .outage_ended = "%s did not work for %s",
+	.outage_unseen = "%s: outage of at least %s, no recovery observed", .planned_title = "Maintenance: %s",
+	.watched_work = "All monitored services work",
 	.status = "status", .old_badge = "old",
 };
 static const struct words japanese = {
@@ -46,6 +48,8 @@ static const struct words japanese = {
 	.no_past = "過去 90 日の記録を現在読み出せません。", .feed = "Atom フィード", .data = "JSON",
 	.ended = "%sに終了", .made_by = "quorate による測定結果です。お知らせは担当者が書きますが、測定結果は変更できません。",
 	.outage_lasts = "%sが利用できません", .outage_ended = "%sが%s利用できませんでした",
+	.outage_unseen = "%s：%s以上の停止（復旧は未確認）", .planned_title = "メンテナンス：%s",
+	.watched_work = "監視中のサービスはすべて利用できます",
 	.status = "稼働状況", .old_badge = "古い情報",
 };
 // clang-format on
@@ -145,6 +149,10 @@ void words_headline(struct buf *out, const struct view *v)
 	}
 	for (size_t i = 0; i < v->n; i++)
 		n += is_meant(v, i, partly);
+	if (v->worst == WORKS && n < v->n) {
+		markup_put(out, "%s", words_of(v)->watched_work);
+		return;
+	}
 	buf_init(&names, 4096);
 	add_names(&names, v, n, partly);
 	markup_fill(out,

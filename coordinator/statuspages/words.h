@@ -20,8 +20,11 @@ struct words {
 	const char *legend_up, *legend_down, *legend_maintenance, *legend_unknown, *legend_nothing;
 	const char *no_past, *feed, *data, *ended, *made_by;
 	const char *outage_lasts,
-		*outage_ended; /* titles in the feed, formats with the component */
-	const char *status;    /* on the badge */
+		*outage_ended;     /* titles in the feed, formats with the component */
+	const char *outage_unseen; /* the same, if no check has found the end */
+	const char *planned_title; /* in the feed, a format with the times */
+	const char *watched_work;  /* the headline if the others are not watched */
+	const char *status;        /* on the badge */
 	const char *old_badge;
 };
 const struct words *words_of(const struct view *v);

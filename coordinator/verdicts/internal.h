@@ -96,6 +96,7 @@ struct watched_monitor {
 	/* Maintenance: set by maintenance_now.c. */
 	bool maintained;
 	int64_t maintained_until_wall_ms; /* valid while `maintained` */
+	int64_t excused_from_ms; /* the same; a failure that was seen earlier is an outage */
 	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the list. */
 	struct watched_monitor *maintained_prev, *maintained_next, *unplaced_prev, *unplaced_next;
 
@@ -380,6 +381,8 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd);
 /* Before WD is evaluated: tells its watch whether a maintenance, or a parent, holds its alerts
  * back. */
 void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms);
+/* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays one. */
+bool maintenance_now_excuses(const struct watched_monitor *wd);
 /* Finds out whether WD is in maintenance now. M is its monitor. */
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */

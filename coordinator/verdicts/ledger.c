@@ -87,7 +87,7 @@ static enum ledger_state state_of(const struct watched_monitor *wd)
 	};
 	enum ledger_state state = states[wd->w->state];
 
-	if (wd->maintained)
+	if (maintenance_now_excuses(wd))
 		return LEDGER_MAINTENANCE;
 	if (wd->w->slot[ALERT_DOWN].open &&
 		(state == LEDGER_NOT_WATCHED || state == LEDGER_UNDETERMINED))
@@ -117,27 +117,29 @@ static int64_t first_up_ms(const struct watch *w)
 	return first_ms;
 }
 
+static bool is_down(enum ledger_state state)
+{
+	return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
+}
+
 /* When STATE began. A change between up and down began with the first vote that has confirmed it. */
 static int64_t began_s(const struct watched_monitor *wd, enum ledger_state state, int64_t now_ms)
 {
 	int64_t now_s = wall_s(), from_s = now_s;
 	const struct maintenance *mt = NULL;
+	/* A maintenance follows an outage only from the recovery on. */
+	bool window_begins = state == LEDGER_MAINTENANCE && !is_down(wd->written);
 
-	if (state == LEDGER_MAINTENANCE)
+	if (window_begins)
 		mt = registry_maintenance_of(wd->v->c->registry, &wd->entry->m);
 	if (mt && now_s - mt->window.from_wall_ms / 1000 < RECENTLY_S)
 		from_s = mt->window.from_wall_ms / 1000;
-	else if (state != LEDGER_MAINTENANCE && wd->w->decided_at_ms == now_ms)
+	else if (!window_begins && wd->w->decided_at_ms == now_ms)
 		from_s = clock_to_wall_ms(wd->w->down ? wd->w->down_since_ms : first_up_ms(wd->w)) /
 			 1000;
 	if (from_s < wd->written_from_s)
 		from_s = wd->written_from_s;
 	return from_s < now_s ? from_s : now_s;
-}
-
-static bool is_down(enum ledger_state state)
-{
-	return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
 }
 
 void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
@@ -152,7 +154,8 @@ void ledger_follow(struct watched_monitor *wd, int64_t now_ms)
 		wd->written_case |= alert_case != NULL;
 		return;
 	}
-	if (wd->written == LEDGER_MAINTENANCE)
+	/* An outage that is confirmed within the window but began before it covers its start. */
+	if (wd->written == LEDGER_MAINTENANCE && !wd->maintained)
 		wd->written_from_s = wall_s();
 	note(wd->v, &wd->id, state, began_s(wd, state, now_ms), alert_case);
 	wd->written = state;

@@ -50,6 +50,29 @@ void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms)
 		wd->looked_again = false;
 }
 
+/*
+ * No alert opens during a maintenance, so an open one is older, also after a restart. Without an
+ * alert, the arrival of the first failure counts and not the start of its check: a check that is
+ * running when the work begins may fail because of that work.
+ */
+bool maintenance_now_excuses(const struct watched_monitor *wd)
+{
+	const struct watch *w = wd->w;
+
+	return wd->maintained &&
+	       !(w->down && (w->slot[ALERT_DOWN].open || w->suspected_at_ms < wd->excused_from_ms));
+}
+
+/* A start in the past does not turn a known outage into maintenance. */
+static int64_t excused_from_ms(const struct watched_monitor *wd, const struct maintenance *mt)
+{
+	if (wd->w->down)
+		return clock_now_ms() + 1;
+	return clock_from_wall_ms(mt->window.from_wall_ms > mt->created_wall_ms
+					  ? mt->window.from_wall_ms
+					  : mt->created_wall_ms);
+}
+
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 {
 	const struct maintenance *mt = registry_maintenance_of(wd->v->c->registry, m);
@@ -59,6 +82,8 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	if (maintained == wd->maintained)
 		return;
 	wd->maintained = maintained;
+	if (mt)
+		wd->excused_from_ms = excused_from_ms(wd, mt);
 	list_maintained(wd, maintained);
 	log_info("monitor.maintenance name=%s is=%s", log_quote(m->name),
 		maintained ? "begun" : "over");
@@ -124,6 +149,32 @@ enum monitor_state verdicts_state(
 		return STATE_MAINTENANCE;
 	}
 	return wd ? wd->w->state : STATE_PAUSED;
+}
+
+/* Response times and lost packets are the only thresholds that delay a visitor. */
+static bool is_slow(const struct watch *w)
+{
+	const struct alert_slot *slow = &w->slot[ALERT_SLOW], *loss = &w->slot[ALERT_LOSS];
+
+	return slow->open || slow->since_ms != 0 || loss->open || loss->since_ms != 0;
+}
+
+enum monitor_state verdicts_public_state(
+	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+	enum monitor_state state = verdicts_state(v, monitor, since_wall_ms);
+
+	if (!wd)
+		return state;
+	if (state == STATE_MAINTENANCE && !maintenance_now_excuses(wd)) {
+		*since_wall_ms = wd->state_since_wall_ms;
+		return STATE_DOWN;
+	}
+	/* An outage lasts until enough probes have seen its end, also if its alert was closed by hand. */
+	if ((state == STATE_PENDING || state == STATE_UNDETERMINED) && wd->w->slot[ALERT_DOWN].open)
+		return STATE_DOWN;
+	return state == STATE_DEGRADED && !is_slow(wd->w) ? STATE_UP : state;
 }
 
 json_t *verdicts_maintenance(struct verdicts *v, const struct id *monitor)

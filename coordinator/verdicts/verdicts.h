@@ -84,6 +84,10 @@ bool verdicts_quarantined(const struct verdicts *v, uint32_t probe_key);
  * whatever its checks say. */
 enum monitor_state verdicts_state(
 	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);
+/* The same as visitors of the target notice it. DEGRADED: it is slow or loses packets; with other
+ * warnings it is UP. DOWN includes an outage that is older than the present maintenance. */
+enum monitor_state verdicts_public_state(
+	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms);
 /* Describes the maintenance that MONITOR is in now, as a new reference: {"id", "from", "until",
  * "reason", "by", "finds": the state that its checks show, "words"}. NULL: it is in none. */
 json_t *verdicts_maintenance(struct verdicts *v, const struct id *monitor);

@@ -102,7 +102,7 @@ def test_status_page_unknown(lab: Lab) -> None:
     components = ["--component", "Shop=service:shop", "--component", "Typo=service:shopp"]
     said = lab.cli(coordinator, "status-page", "add", "acme", "--org", "acme", *components)
     check("'Typo' has no monitor" in said.stderr, f"a warning: {said.stderr!r}")
-    equal(headline(page(coordinator, "acme")), "Not watched now: Typo", "the headline")
+    equal(headline(page(coordinator, "acme")), "All monitored services work", "the headline")
     cli(lab, coordinator, "set", "acme", *components[:2])
     equal(headline(page(coordinator, "acme")), "Everything works", "the headline")
     coordinator.api.must("POST", f"{V1}/monitors/acme%2Ffront-7.internal/pause")

@@ -54,15 +54,13 @@ static void set(struct view *v, const char *conditions)
 	static const char letters[] =
 		"usnm?D"; /* in the order of enum condition; - after it: partly */
 
-	v->worst = WORKS;
 	for (size_t i = 0; *conditions; i++, conditions++) {
 		v->component[i].condition =
 			(enum condition)(strchr(letters, *conditions) - letters);
 		v->component[i].partly = conditions[1] == '-';
 		conditions += conditions[1] == '-';
-		if (v->component[i].condition > v->worst)
-			v->worst = v->component[i].condition;
 	}
+	v->worst = view_worst(v);
 }
 
 static void the_headline_names_what_is_wrong(void **state UNUSED)
@@ -83,7 +81,11 @@ static void the_headline_names_what_is_wrong(void **state UNUSED)
 		{"u?u", "Not known now: B", "Bの状況を確認できません"},
 		{"??", "The present state is not known", "現在の状況を確認できません"},
 		{"umu", "Maintenance: B", "Bはメンテナンス中です"},
-		{"nu", "Not watched now: A", "Aを現在監視していません"},
+		{"nu", "All monitored services work", "監視中のサービスはすべて利用できます"},
+		{"n-", "All monitored services work", "監視中のサービスはすべて利用できます"},
+		{"ns", "B is slower than usual", "Bの応答が遅くなっています"},
+		{"n", "Not watched now: A", "Aを現在監視していません"},
+		{"nn", "Nothing is watched now", "現在何も監視していません"},
 		{"us", "B is slower than usual", "Bの応答が遅くなっています"},
 		{"?D", "B does not work", "Bが利用できません"},
 	};
@@ -201,6 +203,42 @@ static void an_unread_past_is_no_green_past(void **state UNUSED)
 	buf_clear(&out);
 }
 
+static void the_feed_announces_only_a_measured_recovery(void **state UNUSED)
+{
+	static const struct {
+		int64_t ended_ago_s; /* before the ledgers were read */
+		bool recovered;
+		const char *now, *title;
+	} cases[] = {
+		{60, true, "u", "A did not work for 10 min"},
+		{60, true, "D", "A did not work for 10 min"}, /* the next one is not read yet */
+		{60, false, "n", "A: outage of at least 10 min, no recovery observed"},
+		{60, false, "u", "A: outage of at least 10 min, no recovery observed"},
+		{0, false, "D", "A does not work"},
+		{0, false, "m", "A does not work"},
+		{0, false, "n", "A does not work"},
+		{0, false, "?", "A does not work"},
+		{0, false, "u", "A did not work for 10 min"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct view v = view_of(1);
+		int64_t to_s = NOW_MS / 1000 - cases[i].ended_ago_s;
+		struct buf out;
+
+		set(&v, cases[i].now);
+		past.until_s = NOW_MS / 1000;
+		past.component[0].outage[0] =
+			(struct interval){to_s - 600, to_s, cases[i].recovered};
+		past.component[0].n_outages = 1;
+		buf_init(&out, 1 << 20);
+		status_atom_write(&out, &v);
+		if (!strstr(buf_text(&out), cases[i].title))
+			fail_msg("case %zu: %s", i, buf_text(&out));
+		buf_clear(&out);
+	}
+}
+
 /* Members of struct words are texts, so a missing one is NULL. */
 static void both_languages_say_everything(void **state UNUSED)
 {
@@ -218,6 +256,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_headline_names_what_is_wrong),
 		cmocka_unit_test(text_stays_text),
+		cmocka_unit_test(the_feed_announces_only_a_measured_recovery),
 		cmocka_unit_test(no_page_is_too_large),
 		cmocka_unit_test(a_common_page_is_whole),
 		cmocka_unit_test(an_unread_past_is_no_green_past),

@@ -83,10 +83,34 @@ static void what_was_before_is_left_out(void **state UNUSED)
 	times_clear(&t);
 }
 
+static void a_recovery_has_to_be_measured(void **state UNUSED)
+{
+	static const struct {
+		const char *first, *second;
+		bool recovered;
+	} cases[] = {{"uDu", "", true}, {"uDd", "", true}, {"uDUu", "", true}, {"uDm", "", true},
+		{"uD", "", false}, {"uDpu", "", false}, {"uD.u", "", false}, {"uD?u", "", false},
+		{"uDu", "uDDp", false}, {"uDp", "uDDu", true}, {"uDu", "uDp", false}};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct times t = {0};
+		struct span span[16];
+
+		times_add(&t, span, ledger(cases[i].first, span), 0);
+		times_add(&t, span, ledger(cases[i].second, span), 0);
+		times_join(&t);
+		assert_int_equal(t.down.n, 1);
+		if (t.down.item[0].recovered != cases[i].recovered)
+			fail_msg("%s and %s", cases[i].first, cases[i].second);
+		times_clear(&t);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(days_are_summed_up),
+		cmocka_unit_test(a_recovery_has_to_be_measured),
 		cmocka_unit_test(what_was_before_is_left_out),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
