@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * What people do with one alert: acknowledge, comment, close, reopen. The answer is the alert
- * after the change. It is sent when the change is stored, or, with a broken store, when it is done
- * in memory.
+ * after the change. While the store fails, the change takes effect in memory, and the request and its
+ * repetitions get the status 503.
  */
 #include "coordinator/api/handlers.h"
 
@@ -58,10 +58,10 @@ static void acted_cb(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
 
-	if (error == STORE_FAILED)
-		reply_store_error(r);
-	else
+	if (error == STORE_OK)
 		reply_alert(r, r->context);
+	else
+		reply_not_stored(r);
 }
 
 /* ---- one that memory does not know: closed for good, or not there */
@@ -121,6 +121,15 @@ static void closed_cb(void *arg, enum store_error error, const json_t *list)
 		reply_alert(arg, alert);
 }
 
+/* The closing may still wait for the store, which would then return the alert as open. */
+static void closing_stored_cb(void *arg, enum store_error error)
+{
+	if (error == STORE_OK)
+		alert_query(arg, closed_cb);
+	else
+		reply_store_error(arg);
+}
+
 /* ---- the routes */
 
 static void act(struct api_request *r, enum alert_verb verb, const struct note *note)
@@ -128,21 +137,25 @@ static void act(struct api_request *r, enum alert_verb verb, const struct note *
 	struct alert_act what = {.verb = verb, .by = r->key->name, .comment = note->comment};
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
+	enum alert_outcome outcome =
+		alerts_act(r->coordinator->alerts, r->params[0], &what, &alert, why, acted_cb, r);
 
-	switch (alerts_act(r->coordinator->alerts, r->params[0], &what, &alert, why, acted_cb, r)) {
+	r->context = alert;
+	r->context_free = context_free;
+	switch (outcome) {
 	case ALERT_ACTED:
-		r->context = alert;
-		r->context_free = context_free;
 		break;
 	case ALERT_SAME:
-		reply_alert(r, alert);
-		json_decref(alert);
+		when_stored(r, acted_cb);
 		break;
 	case ALERT_REFUSED:
 		api_problem(r, 409, "alert-refused", why, NULL);
 		break;
 	case ALERT_UNKNOWN:
-		alert_query(r, verb == VERB_CLOSE && !note->comment ? closed_cb : refused_cb);
+		if (verb == VERB_CLOSE && !note->comment)
+			when_stored(r, closing_stored_cb);
+		else
+			alert_query(r, refused_cb);
 		break;
 	}
 }

@@ -55,10 +55,12 @@ static void read_query(const struct api_request *r, struct job_report *report)
 	}
 }
 
-/* A report counts also while the disk is full. */
-static void taken(void *arg, enum store_error error UNUSED)
+static void taken(void *arg, enum store_error error)
 {
-	api_reply_text(arg, 200, "text/plain", "OK\n");
+	if (error == STORE_OK)
+		api_reply_text(arg, 200, "text/plain", "OK\n");
+	else
+		reply_not_stored(arg);
 }
 
 static void handle_beat(struct api_request *r)

@@ -99,9 +99,9 @@ static void handle_channel_test(struct api_request *r)
 
 /* ---- calls */
 
-/* The alerts that a person on the phone acknowledges together, some at a time: there may be thousands. Twilio gets its answer
- * when all are done, and waits for 15 s. */
-struct many {
+/* A request of Twilio. A person on the phone may acknowledge thousands of alerts together, which is done some at a time. Twilio
+ * gets its response when all are stored, and waits for 15 s. */
+struct call {
 	struct chore chore;
 	struct api_request *r;
 	struct callback_reaction reaction;
@@ -110,63 +110,57 @@ struct many {
 
 #define ALERTS_AT_ONCE 5
 
-static void answer_call(struct api_request *r, const struct callback_reaction *reaction)
+static void answer_call(void *arg, enum store_error error)
 {
-	api_reply_text(r, 200, "text/xml",
-		reaction->text ? reaction->text : "<Response><Hangup/></Response>");
+	struct api_request *r = arg;
+	const char *text = ((const struct call *)r->context)->reaction.text;
+
+	if (error == STORE_OK)
+		api_reply_text(r, 200, "text/xml", text ? text : "<Response><Hangup/></Response>");
+	else
+		reply_not_stored(r);
 }
 
-static void forget_many(void *arg)
+static void call_free(void *arg)
 {
-	struct many *m = arg;
+	struct call *call = arg;
 
-	chore_stop(&m->chore);
-	free(m->reaction.text);
-	free(m->reaction.alert);
-	json_decref(m->reaction.more);
-	free(m);
+	if (call->reaction.more)
+		chore_stop(&call->chore);
+	free(call->reaction.text);
+	free(call->reaction.alert);
+	json_decref(call->reaction.more);
+	free(call);
 }
 
-static void acknowledge(struct alerts *alerts, const char *alert, const char *by)
+/* Does what a person on the phone wants. An alert that has closed meanwhile needs nothing any more. */
+static void carry_out(const struct call *call, const char *alert)
 {
-	const struct alert_act act = {.by = by, .verb = VERB_ACKNOWLEDGE};
+	const struct alert_act act = {.by = call->reaction.by,
+		.verb = call->reaction.act == CALLBACK_ACKNOWLEDGE ? VERB_ACKNOWLEDGE
+								   : VERB_REQUEST_ACTION};
 	char why[ALERT_WHY_SIZE];
 	json_t *document = NULL;
 
-	(void)!alerts_act(alerts, alert, &act, &document, why, NULL, NULL);
+	(void)!alerts_act(call->r->coordinator->alerts, alert, &act, &document, why, NULL, NULL);
 	json_decref(document);
 }
 
 static bool acknowledge_some(void *arg)
 {
-	struct many *m = arg;
+	struct call *call = arg;
+	const json_t *more = call->reaction.more;
 
-	for (int i = 0; i < ALERTS_AT_ONCE && m->next < json_array_size(m->reaction.more); i++)
-		acknowledge(m->r->coordinator->alerts,
-			json_string_value(json_array_get(m->reaction.more, m->next++)),
-			m->reaction.by);
-	if (m->next < json_array_size(m->reaction.more))
+	for (int i = 0; i < ALERTS_AT_ONCE && call->next < json_array_size(more); i++)
+		carry_out(call, json_string_value(json_array_get(more, call->next++)));
+	if (call->next < json_array_size(more))
 		return true;
-	answer_call(m->r, &m->reaction);
+	when_stored(call->r, answer_call);
 	return false;
 }
 
-/* Does what a person on the phone wants. An alert that has closed meanwhile needs nothing any more. */
-static void carry_out(struct alerts *alerts, const struct callback_reaction *reaction)
-{
-	const struct alert_act act = {.by = reaction->by,
-		.verb = reaction->act == CALLBACK_ACKNOWLEDGE ? VERB_ACKNOWLEDGE
-							      : VERB_REQUEST_ACTION};
-	char why[ALERT_WHY_SIZE];
-	json_t *alert = NULL;
-
-	if (reaction->act == CALLBACK_NOTHING || !reaction->alert)
-		return;
-	(void)!alerts_act(alerts, reaction->alert, &act, &alert, why, NULL, NULL);
-	json_decref(alert);
-}
-
-/* Twilio also tells of the end of calls that are over for us. These are told to end, and that is no error. */
+/* Twilio also reports the end of calls that are over for us. These get a hang-up, and that is no error. A key that is pressed in
+ * such a call may be the repetition of an acknowledgement that is not stored yet. */
 static void handle_call(struct api_request *r)
 {
 	const struct callback callback = {.secret = r->params[0],
@@ -180,21 +174,21 @@ static void handle_call(struct api_request *r)
 			"the request does not have the signature of the Twilio account", NULL);
 		return;
 	}
-	if (verdict == CALLBACK_GENUINE)
-		carry_out(r->coordinator->alerts, &reaction);
-	if (reaction.more) {
-		struct many *m = mem_alloc(sizeof(*m));
+	struct call *call = mem_alloc(sizeof(*call));
+	bool acts = verdict == CALLBACK_GENUINE && reaction.act != CALLBACK_NOTHING;
 
-		m->r = r;
-		m->reaction = reaction;
-		r->context = m;
-		r->context_free = forget_many;
-		api_start_chore(r, &m->chore, acknowledge_some, m);
-		return;
-	}
-	answer_call(r, &reaction);
-	free(reaction.text);
-	free(reaction.alert);
+	call->r = r;
+	call->reaction = reaction;
+	r->context = call;
+	r->context_free = call_free;
+	if (acts && reaction.alert)
+		carry_out(call, reaction.alert);
+	if (reaction.more)
+		api_start_chore(r, &call->chore, acknowledge_some, call);
+	else if (acts || (verdict == CALLBACK_UNKNOWN && json_object_get(r->body, "Digits")))
+		when_stored(r, answer_call);
+	else
+		answer_call(r, STORE_OK);
 }
 
 static const struct route routes[] = {

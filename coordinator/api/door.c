@@ -6,13 +6,17 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/cluster/cluster.h"
 #include "proto/base/buf.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define NAMES_MAX_BYTES 400
+#define POLL_MS         100
+#define PATIENCE_MS     8000
 
 /* Lists the probes that have connected before, may connect again, and have not stored NEXT_PIN. */
 static json_t *unaware_json(
@@ -79,8 +83,54 @@ static void refuse_unaware(struct api_request *r, const json_t *unaware)
 	buf_clear(&names);
 }
 
-static void handle_door_rotate(struct api_request *r)
+/* A rotation whose keys are on their way to the database, from which a standby gets them. */
+struct rotation {
+	struct timer timer;
+	int64_t at_ms;
+};
+
+static void rotation_free(void *arg)
 {
+	struct rotation *rotation = arg;
+
+	timer_clear(&rotation->timer);
+	free(rotation);
+}
+
+static void await_keys(void *arg)
+{
+	struct api_request *r = arg;
+	struct rotation *rotation = r->context;
+	const struct cluster *cluster = r->coordinator->cluster;
+
+	if (!cluster || cluster_keys_stored_at_ms(cluster) > rotation->at_ms)
+		api_reply_json(r, 200, door_json(r));
+	else if (clock_now_ms() < rotation->at_ms + PATIENCE_MS)
+		timer_set(&rotation->timer, POLL_MS);
+	else
+		api_problem(r, 503, "door",
+			"the key was rotated, but the database does not have it yet, so a standby "
+			"would use the former one; do not rotate again",
+			NULL);
+}
+
+static void announce(struct api_request *r)
+{
+	struct coordinator *c = r->coordinator;
+	struct rotation *rotation = mem_alloc(sizeof(*rotation));
+
+	coordinator_set_join(c);
+	fleet_tell_pins(c->fleet);
+	rotation->at_ms = clock_now_ms();
+	timer_init(&rotation->timer, c->loop, await_keys, r);
+	r->context = rotation;
+	r->context_free = rotation_free;
+	await_keys(r);
+}
+
+static void rotate(void *arg, enum store_error error)
+{
+	struct api_request *r = arg;
 	struct coordinator *c = r->coordinator;
 	const json_t *unaware;
 	json_t *before;
@@ -91,15 +141,20 @@ static void handle_door_rotate(struct api_request *r)
 	unaware = json_object_get(before, "unaware");
 	if (json_array_size(unaware) > 0 && !force)
 		refuse_unaware(r, unaware);
+	else if (error != STORE_OK)
+		reply_store_error(r);
 	else if (door_rotate(c->door, &c->conf) == -1)
 		api_problem(
 			r, 503, "door", "the new key could not be installed; see the log", NULL);
-	else {
-		coordinator_set_join(c);
-		fleet_tell_pins(c->fleet);
-		api_reply_json(r, 200, door_json(r));
-	}
+	else
+		announce(r);
 	json_decref(before);
+}
+
+/* A rotation cannot be undone, so it begins only while the store commits. */
+static void handle_door_rotate(struct api_request *r)
+{
+	when_stored(r, rotate);
 }
 
 static const struct route routes[] = {

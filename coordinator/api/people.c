@@ -43,7 +43,7 @@ static void forgotten_cb(void *arg, enum store_error error)
 	if (error == STORE_OK)
 		api_reply_empty(arg, 204);
 	else
-		reply_store_error(arg);
+		reply_not_stored(arg);
 }
 
 static bool is_key(struct registry *registry, const char *name)
@@ -71,7 +71,8 @@ static void handle_person_delete(struct api_request *r)
 	registry_forget_person(c->registry, person, SOMEBODY, b);
 	alerts_rename_person(c->alerts, person, SOMEBODY);
 	store_rename_person(b, person, SOMEBODY);
-	store_submit(c->store, b, STORE_OR_FAIL, forgotten_cb, r);
+	/* Memory has changed, so a second attempt would not find the objects that have to be stored. */
+	store_submit(c->store, b, STORE_EVENTUALLY, forgotten_cb, r);
 }
 
 static const struct route routes[] = {

@@ -166,11 +166,14 @@ static void handle_heartbeat_get(struct api_request *r)
 		describe(r, &found->m.id);
 }
 
-static void renewed(void *arg, enum store_error error UNUSED)
+static void renewed(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
 
-	describe(r, r->context);
+	if (error == STORE_OK)
+		describe(r, r->context);
+	else
+		reply_not_stored(r);
 }
 
 static void handle_heartbeat_renew(struct api_request *r)

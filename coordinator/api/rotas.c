@@ -277,7 +277,7 @@ static void feed_cb(void *arg, enum store_error error)
 	struct api_request *r = arg;
 	const struct new_feed *feed = r->context;
 	if (error != STORE_OK)
-		reply_store_error(r);
+		reply_not_stored(r);
 	else
 		api_reply_json(r, 201,
 			json_pack("{s:o}", "url",
@@ -301,7 +301,8 @@ static void handle_rota_feed(struct api_request *r)
 	r->context_free = free;
 	links_remove(c->links, b, "calendar", details);
 	if (links_add(c->links, b, &use, feed->secret)) {
-		store_submit(c->store, b, STORE_OR_FAIL, feed_cb, r);
+		/* Only this batch removes the former link from the store. */
+		store_submit(c->store, b, STORE_EVENTUALLY, feed_cb, r);
 	} else {
 		store_batch_free(b);
 		api_problem(r, 503, "links", "there are too many links now; try again later", NULL);

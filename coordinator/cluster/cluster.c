@@ -57,7 +57,7 @@ struct cluster {
 	char heir[RUNS_ADDRESS_SIZE];
 	atomic_bool works;
 	atomic_int others;
-	atomic_llong valid_until_ms, answered_at_ms;
+	atomic_llong valid_until_ms, answered_at_ms, keys_stored_at_ms;
 	atomic_llong turned_at_ms; /* the loop's last turn; 0: nobody watches it */
 	/* the loop's */
 	struct timer turn;
@@ -204,10 +204,12 @@ static void carry_out(struct cluster *m)
 /* Whoever takes over looks at the database once more before it is the one whose files count. */
 static void follow_files(struct cluster *m, bool works)
 {
-	if (works)
-		shared_files_give(&m->files, m->runs);
-	else
+	int64_t now_ms = clock_now_ms();
+
+	if (!works)
 		m->door_keys += shared_files_take(&m->files, m->runs);
+	else if (shared_files_give(&m->files, m->runs))
+		atomic_store(&m->keys_stored_at_ms, now_ms);
 }
 
 /* If this run has worked and is not the owner, a failover of the database has forgotten that it took over. */
@@ -452,6 +454,11 @@ const char *cluster_working_address(const struct cluster *m)
 int cluster_door_keys(const struct cluster *m)
 {
 	return m->told.door_keys;
+}
+
+int64_t cluster_keys_stored_at_ms(const struct cluster *m)
+{
+	return atomic_load(&m->keys_stored_at_ms);
 }
 
 const char *cluster_secret(const struct cluster *m)

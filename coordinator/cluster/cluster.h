@@ -57,6 +57,8 @@ int64_t cluster_answered_at_ms(const struct cluster *m);
 int cluster_others(const struct cluster *m);
 /* How often the door's keys have come from the database; 0: they have not, so no door can be opened. */
 int cluster_door_keys(const struct cluster *m);
+/* The database has the door's keys as they were at this instant of clock_now_ms(), or newer ones. */
+int64_t cluster_keys_stored_at_ms(const struct cluster *m);
 /* By what the coordinators know each other. */
 const char *cluster_secret(const struct cluster *m);
 /* The address of the coordinator that works, borrowed until the next callback; "": it is not known, or is this one. */

@@ -63,8 +63,10 @@ static bool same(const char *a, const char *b)
 	return a && b && strcmp(a, b) == 0;
 }
 
-void shared_files_give(struct shared_files *f, struct runs *runs)
+bool shared_files_give(struct shared_files *f, struct runs *runs)
 {
+	bool complete = true;
+
 	for (int i = 0; i < SHARED_FILES; i++) {
 		char *path = mem_printf("%s/%s", f->folder, names[i]), *text = read_file(path);
 		char why[WHY_SIZE];
@@ -74,9 +76,11 @@ void shared_files_give(struct shared_files *f, struct runs *runs)
 			forget(f, i);
 			f->text[i] = text;
 		} else {
+			complete = complete && same(text, f->text[i]);
 			free(text);
 		}
 	}
+	return complete;
 }
 
 static bool take_one(struct shared_files *f, int i, char *text)

@@ -15,8 +15,8 @@ struct shared_files {
 	char *text[SHARED_FILES]; /* as last seen in the database; NULL: not seen yet */
 };
 void shared_files_clear(struct shared_files *f);
-/* Puts files that have changed into the database. */
-void shared_files_give(struct shared_files *f, struct runs *runs);
+/* Puts files that have changed into the database. Returns whether the database has all files now. */
+bool shared_files_give(struct shared_files *f, struct runs *runs);
 /* Copies files that have changed in the database. Returns whether there were any. */
 bool shared_files_take(struct shared_files *f, struct runs *runs);
 /* Whether the files are known, so that a door can be opened with them. */

@@ -35,7 +35,9 @@ def without_database(lab: Lab, patience_ms: int, away_s: float) -> None:
     began = time.monotonic()
     receiver.wait("the next outage", 60, count=2, type="alert.opened")
     print(f"the next outage is told after {time.monotonic() - began:.1f} s")
-    first.api.call("POST", f"{V1}/alerts/{opened.alert['id']}/ack", {})
+    for _ in range(2):
+        refused = lab.cli(first, "alert", "ack", opened.alert["case"])
+        check(refused.returncode == 1 and "this is in effect, but the store could not commit it yet" in refused.stderr, f"the acknowledgement: {refused}")
     shop.up()
     wait_for(lambda: len(first.api.must("GET", f"{V1}/alerts?state=open")["items"]) == 1, "the end of the first outage", 60)
     wait_for(lambda: time.monotonic() - began >= away_s, "the time without the database", away_s + 10)

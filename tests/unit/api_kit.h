@@ -32,7 +32,8 @@
 /* ---- fakes */
 
 static bool held;
-static json_t *results; /* what verdicts_results gives */
+static enum store_error faked_commit; /* the outcome of what the fakes would commit */
+static json_t *results;               /* what verdicts_results gives */
 
 enum monitor_state verdicts_state(
 	struct verdicts *v UNUSED, const struct id *monitor UNUSED, int64_t *since_wall_ms)
@@ -106,7 +107,7 @@ const char *notify_sending(const struct notify *notify UNUSED)
 
 void verdicts_write_ledger(struct verdicts *v UNUSED, store_done_fn done, void *arg)
 {
-	done(arg, STORE_OK);
+	done(arg, faked_commit);
 }
 
 /* Nobody tries anything. */
@@ -275,11 +276,20 @@ bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, voi
 	return true;
 }
 
-enum callback_verdict notify_answer(struct notify *n UNUSED, const struct callback *callback UNUSED,
-	struct callback_reaction *out)
+/* The secret of a call is the alert that it acknowledges: "alert-ID", or "digest-CASE" for one among several. */
+enum callback_verdict notify_answer(
+	struct notify *n UNUSED, const struct callback *callback, struct callback_reaction *out)
 {
 	*out = (struct callback_reaction){0};
-	return CALLBACK_UNKNOWN;
+	if (strncmp(callback->secret, "alert-", 6) == 0)
+		out->alert = mem_strdup(callback->secret + 6);
+	else if (strncmp(callback->secret, "digest-", 7) == 0)
+		out->more = json_pack("[s]", callback->secret + 7);
+	else
+		return CALLBACK_UNKNOWN;
+	out->act = CALLBACK_ACKNOWLEDGE;
+	snprintf(out->by, sizeof(out->by), "the phone");
+	return CALLBACK_GENUINE;
 }
 
 /* What the last call was about, as text; there are three dead letters of the channel ops, and one with the key "k". */
@@ -292,7 +302,7 @@ bool notify_treat_dead(struct notify *n UNUSED, enum dead_verb verb,
 		choice->channel ? choice->channel : "-", choice->key ? choice->key : "-");
 	if (choice->key && strcmp(choice->key, "busy") == 0)
 		return false;
-	done(arg, STORE_OK, choice->channel ? 3 : strcmp(choice->key, "k") == 0);
+	done(arg, faked_commit, choice->channel ? 3 : strcmp(choice->key, "k") == 0);
 	return true;
 }
 

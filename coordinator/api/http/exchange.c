@@ -25,6 +25,9 @@
 #include <strings.h>
 #include <utlist.h>
 
+/* The five attempts of `curl --retry 5` then outlast a failover. */
+#define RETRY_AFTER_S "5"
+
 struct exchange *exchange_of(const struct api_request *r)
 {
 	return (struct exchange *)r->private_data;
@@ -127,6 +130,8 @@ void exchange_begin(struct exchange *rq, int status, const char *content_type)
 	rq->api->counts.answers[status / 100]++;
 	if (!evhttp_find_header(headers, "Cache-Control"))
 		evhttp_add_header(headers, "Cache-Control", "no-store");
+	if (status == 503 && !evhttp_find_header(headers, "Retry-After"))
+		evhttp_add_header(headers, "Retry-After", RETRY_AFTER_S);
 	evhttp_add_header(headers, "X-Content-Type-Options", "nosniff");
 	if (content_type)
 		evhttp_add_header(headers, "Content-Type", content_type);

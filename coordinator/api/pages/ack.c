@@ -3,6 +3,7 @@
  * The links in messages that acknowledge an alert. Opening one changes nothing, because programs that look for harmful mails open
  * links, too: a person has to press the button, which sends a form. The address is the permission, so it is sent to no other site.
  */
+#include "coordinator/api/handlers.h"
 #include "coordinator/api/pages/ack_page.h"
 #include "coordinator/api/pages/pages.h"
 
@@ -18,13 +19,19 @@ static void context_free(void *context)
 	json_decref(context);
 }
 
+static bool is_browser(const struct api_request *r)
+{
+	const char *accept = api_header(r, "Accept");
+	return accept && strstr(accept, "text/html");
+}
+
 /* Answers with PAGE, of which only what it is about is set. The link's details are the request's context. */
 static void reply_html(struct api_request *r, struct ack_page *page)
 {
 	const json_t *details = r->context;
 	bool found = page->alert || page->list;
-	const char *accept = api_header(r, "Accept");
-	if (!found && !(accept && strstr(accept, "text/html"))) {
+	int status = page->not_stored ? 503 : found ? 200 : 404;
+	if (!found && !is_browser(r)) {
 		api_problem(r, 404, "not-found", "there is no such link, or it has expired", NULL);
 		return;
 	}
@@ -34,7 +41,7 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	char *html = ack_page_html(page);
 	api_set_header(r, "Content-Security-Policy", ack_page_policy());
 	api_set_header(r, "Referrer-Policy", "no-referrer");
-	api_reply_text(r, found ? 200 : 404, "text/html; charset=utf-8", html);
+	api_reply_text(r, status, "text/html; charset=utf-8", html);
 	free(html);
 }
 
@@ -45,7 +52,7 @@ static void reply_page(struct api_request *r, const json_t *alert)
 }
 
 /* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
-static void reply_list(struct api_request *r, const json_t *cases)
+static void reply_digest(struct api_request *r, const json_t *cases)
 {
 	struct ack_page page = {.secret = r->params[0], .registry = r->coordinator->registry};
 	json_t *list = json_array();
@@ -91,7 +98,7 @@ static void handle_ack_page(struct api_request *r)
 		return;
 	const json_t *cases = json_object_get(r->context, "cases");
 	if (cases) {
-		reply_list(r, cases);
+		reply_digest(r, cases);
 		return;
 	}
 	const char *id = value_text(r->context, "alert", "");
@@ -113,22 +120,36 @@ static void show_result(struct api_request *r)
 	free(path);
 }
 
-static void acted_cb(void *arg, enum store_error error)
+/* The id or the case of the alert that R acknowledges. */
+static const char *subject_of(const struct api_request *r)
 {
-	if (error == STORE_FAILED)
-		api_problem(arg, 503, "store", "the change was not stored; try again", NULL);
-	else
-		show_result(arg);
+	return r->params[1] ? r->params[1] : value_text(r->context, "alert", "");
 }
 
-static void acknowledge(struct api_request *r, const char *id_or_case)
+static void acted_cb(void *arg, enum store_error error)
+{
+	struct api_request *r = arg;
+	json_t *alert = alerts_find(r->coordinator->alerts, subject_of(r));
+	if (error == STORE_OK)
+		show_result(r);
+	else if (alert && is_browser(r))
+		reply_html(r, &(struct ack_page){.alert = alert, .not_stored = true});
+	else
+		reply_not_stored(r);
+	json_decref(alert);
+}
+
+static void acknowledge(struct api_request *r)
 {
 	char why[ALERT_WHY_SIZE];
 	json_t *alert = NULL;
 	const struct alert_act act = {
 		.verb = VERB_ACKNOWLEDGE, .by = value_text(r->context, "by", "?")};
-	if (alerts_act(r->coordinator->alerts, id_or_case, &act, &alert, why, acted_cb, r) !=
-		ALERT_ACTED)
+	enum alert_outcome outcome =
+		alerts_act(r->coordinator->alerts, subject_of(r), &act, &alert, why, acted_cb, r);
+	if (outcome == ALERT_SAME)
+		when_stored(r, acted_cb);
+	else if (outcome != ALERT_ACTED)
 		show_result(r);
 	json_decref(alert);
 }
@@ -136,7 +157,7 @@ static void acknowledge(struct api_request *r, const char *id_or_case)
 static void handle_ack(struct api_request *r)
 {
 	if (knows_link(r))
-		acknowledge(r, value_text(r->context, "alert", ""));
+		acknowledge(r);
 }
 
 /* Whether the link of R is about the alert CASE_ID, alone or among others. */
@@ -159,7 +180,7 @@ static void handle_ack_one(struct api_request *r)
 	if (!knows_link(r))
 		return;
 	if (is_about(r, r->params[1]))
-		acknowledge(r, r->params[1]);
+		acknowledge(r);
 	else
 		reply_page(r, NULL);
 }

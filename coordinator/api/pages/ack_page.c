@@ -23,6 +23,8 @@ enum phrase {
 	UNKNOWN_WHY,
 	BUTTON,
 	BUTTON_MEANS,
+	NOT_STORED,
+	BUTTON_AGAIN,
 	BY_YOU,
 	BY_OTHER,
 	BY_SOMEBODY,
@@ -44,6 +46,9 @@ static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
 	[BUTTON] = {"I am on it", "対応を始める"},
 	[BUTTON_MEANS] = {"This acknowledges the alert {case}: the others learn that you take care of it, and nobody else is called.",
 		"アラート{case}を「対応中」にします。ほかの担当者に通知され、以後の呼び出しは止まります。"},
+	[NOT_STORED] = {"The acknowledgement is in effect, but it is not saved yet: the database is unavailable. If it is lost, others are called. Please try again in a few seconds.",
+		"「対応中」にしましたが、データベースに書き込めないため、まだ保存されていません。保存されないままだと、ほかの担当者が呼び出されることがあります。数秒後にもう一度お試しください。"},
+	[BUTTON_AGAIN] = {"Try again", "もう一度試す"},
 	[BY_YOU] = {"You are on it, since {at}.", "あなたが対応中です（{at}から）。"},
 	[BY_OTHER] = {"{who} is on it, since {at}. You need not do anything.", "{who}が対応中です（{at}から）。あなたの対応は不要です。"},
 	[BY_SOMEBODY] = {"Somebody is on it, since {at}. You need not do anything.", "担当者が対応中です（{at}から）。あなたの対応は不要です。"},
@@ -171,13 +176,18 @@ static void put_who(struct buf *out, const struct ack_page *page, const json_t *
 	put_phrase(out, phrases[phrase][page->language], &(struct filling){.at = at, .who = by});
 }
 
+static void put_button(struct buf *out, const struct ack_page *page, enum phrase label)
+{
+	put(out,
+		"<form method=\"post\"><button name=\"confirm\" value=\"yes\">%s</button></form>\n",
+		phrases[label][page->language]);
+}
+
 static void put_form(struct buf *out, const struct ack_page *page)
 {
 	const struct filling f = {.case_id = value_text(page->alert, "case", "?")};
-	put(out,
-		"<form method=\"post\"><button name=\"confirm\" value=\"yes\">%s</button></form>\n",
-		phrases[BUTTON][page->language]);
-	put_phrase(out, phrases[BUTTON_MEANS][page->language], &f);
+	put_button(out, page, page->not_stored ? BUTTON_AGAIN : BUTTON);
+	put_phrase(out, phrases[page->not_stored ? NOT_STORED : BUTTON_MEANS][page->language], &f);
 }
 
 /* ALERT in words, as channels get it. */
@@ -201,7 +211,7 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 	put_head(out, page, moods[bulletin_color(b)]);
 	put_text(out, b->headline);
 	put(out, "</h1>\n");
-	if (is_in_state(page->alert, "open"))
+	if (page->not_stored || is_in_state(page->alert, "open"))
 		put_form(out, page);
 	else if (is_in_state(page->alert, "closed"))
 		put_phrase(out, phrases[OVER][page->language], &nothing);

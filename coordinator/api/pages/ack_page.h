@@ -16,6 +16,7 @@ struct ack_page {
 	const char *secret;        /* that of the link to a list */
 	struct registry *registry; /* has the time zones of organizations; may be NULL */
 	const char *by;            /* in whose name the link acknowledges */
+	bool not_stored; /* the acknowledgement is in effect, and has to be repeated until it is stored */
 	bool customer; /* the link was sent to a customer, who sees no names of people */
 };
 /* The caller frees the text. */

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/pages/pages.h"
 
+#include "coordinator/api/handlers.h"
 #include "coordinator/api/http/cookie.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -202,17 +203,20 @@ static void handle_session_get(struct api_request *r)
 	api_reply_json(r, 200, session_json(r->key, until_wall_ms, NULL));
 }
 
-static void ended_cb(void *arg, enum store_error error UNUSED)
+static void ended_cb(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
 	char cookie[COOKIE_HEADER_SIZE];
 
 	cookie_header("", 0, api_header(r, "Origin"), cookie);
 	api_set_header(r, "Set-Cookie", cookie);
-	api_reply_empty(r, 204);
+	if (error == STORE_OK)
+		api_reply_empty(r, 204);
+	else
+		reply_not_stored(r);
 }
 
-/* The browser forgets its cookie, and a copy of it is worth nothing any more. With a broken store this holds until a restart. */
+/* The browser forgets its cookie, also when the store fails, and a copy of it is worth nothing any more. */
 static void handle_session_delete(struct api_request *r)
 {
 	const struct cookie_places places = {r->coordinator->registry, r->coordinator->links};

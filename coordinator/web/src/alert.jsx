@@ -120,6 +120,7 @@ function Evidence({ a }) {
 function Actions({ a, changed }) {
   const [text, write] = useState(''),
     [error, fail] = useState(''),
+    [unstored, keep] = useState(''), // the action that has to be repeated, though the alert shows it already
     [busy, setBusy] = useState(false);
   /** @param {string} what */
   const act = async (what) => {
@@ -128,15 +129,17 @@ function Actions({ a, changed }) {
       changed(await send('POST', `/alerts/${a.case}/${what}`, { comment: text || undefined }));
       write('');
       fail('');
+      keep('');
       refresh();
     } catch (x) {
       fail(/** @type {Error} */ (x).message); // the text stays
+      if (/** @type {import('./api.js').Refused} */ (x).isUnstored) keep(what);
     }
     setBusy(false);
   };
   if (!may('responder')) return <p class="quiet">{t('read_only')}</p>;
   if (a.closed_at && !a.closed_by) return null; // the quorum has closed it
-  const first = a.closed_at ? 'reopen' : a.state === 'open' ? 'ack' : 'comment';
+  const first = unstored || (a.closed_at ? 'reopen' : a.state === 'open' ? 'ack' : 'comment');
   return (
     <form
       onSubmit={(event) => {
@@ -159,7 +162,7 @@ function Actions({ a, changed }) {
         <button type="submit" class="main" disabled={busy}>
           {t(first === 'comment' ? 'send' : first)}
         </button>{' '}
-        {!a.closed_at && (
+        {!a.closed_at && first !== 'close' && (
           <button type="button" disabled={busy} onClick={() => act('close')}>
             {t('close')}
           </button>

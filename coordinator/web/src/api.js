@@ -22,6 +22,8 @@ export class Refused extends Error {
     this.mistakes = errors;
     /** Single sign-on says who it is, but this person has no key. */
     this.isStranger = type === 'urn:quorate:problem:unknown-user';
+    /** The change is in effect, but the database does not have it yet: the request has to be repeated. */
+    this.isUnstored = type === 'urn:quorate:problem:not-stored';
   }
 }
 
@@ -72,7 +74,9 @@ export async function logIn(proof) {
 /** Also leaves the service that has said who it is, if there is one. */
 export async function logOut() {
   const elsewhere = session.value?.log_out;
-  await send('DELETE', '/session');
+  await send('DELETE', '/session').catch((x) => {
+    if (!x.isUnstored) throw x; // the cookie is gone all the same
+  });
   if (elsewhere) location.assign(elsewhere);
   else location.reload(); // with all that the page knows
 }
