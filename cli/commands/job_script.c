@@ -16,26 +16,47 @@ static const char before[] =
 	"#     report-backup /usr/local/bin/backup --all\n"
 	"# Reports one event (start, fail, an exit status, or nothing for a success):\n"
 	"#     report-backup --report fail\n"
-	"# The address in this file is a secret: let only the user of the job read it.\n"
+	"# The addresses in this file are secret: let only the user of the job read it.\n"
 	"\n"
-	"tell() { # EVENT [OPTION OF CURL...]\n"
+	"send() { # ADDRESS PINS [OPTION OF CURL...]; fails if this address has not taken the report\n"
+	"    address=$1 pins=$2\n"
+	"    shift 2\n"
+	"    code=$(curl --config /dev/fd/3 ${pins:+--insecure --pinnedpubkey \"$pins\"} \"$@\" 2>>\"$folder/errors\" 3<<END\n"
+	"url = \"$address${event:+/$event}\"\n"
+	"fail\n"
+	"silent\n"
+	"show-error\n"
+	"output = /dev/null\n"
+	"write-out = %{http_code}\n"
+	"connect-timeout = 5\n"
+	"max-time = 10\n"
+	"END\n"
+	"    ) && return\n"
+	"    result=$?\n"
+	"    case $result:$code in\n"
+	"    22:408 | 22:429 | 22:5*) again=yes ;;\n"
+	"    22:* | 60:* | 90:*) ;; # refused, or the wrong certificate\n"
+	"    *) again=yes ;;\n"
+	"    esac\n"
+	"    return \"$result\"\n"
+	"}\n"
+	"\n"
+	"tell() { # EVENT [OPTION OF CURL...]; tries each coordinator, and again for half a minute\n"
 	"    event=$1\n"
 	"    shift\n"
-	"    curl --config /dev/fd/3 \"$@\" 3<<END\n"
-	"url = \"";
-static const char after[] = "fail\n"
-			    "silent\n"
-			    "show-error\n"
-			    "output = /dev/null\n"
-			    "max-time = 10\n"
-			    "retry = 5\n"
-			    "retry-connrefused\n"
-			    "END\n"
+	"    for pause in 1 2 4 8 16 ''; do\n"
+	"        again=\n"
+	"        : >\"$folder/errors\"\n";
+static const char after[] = "        [ -n \"$again\" ] && [ -n \"$pause\" ] || break\n"
+			    "        sleep \"$pause\"\n"
+			    "    done\n"
+			    "    cat \"$folder/errors\" >&2\n"
+			    "    return \"$result\"\n"
 			    "}\n"
 			    "\n"
-			    "[ \"$1\" != --report ] || { tell \"$2\"; exit; }\n"
 			    "folder=$(mktemp -d) || exit\n"
 			    "trap 'rm -rf \"$folder\"' EXIT\n"
+			    "[ \"$1\" != --report ] || { tell \"$2\"; exit; }\n"
 			    "tell start\n"
 			    "\"$@\" >\"$folder/output\" 2>&1\n"
 			    "status=$?\n"
@@ -44,7 +65,7 @@ static const char after[] = "fail\n"
 			    "tell \"$status\" --data-binary \"@$folder/end\"\n"
 			    "exit \"$status\"\n";
 
-/* Whether TEXT means itself between double quotes, in a here-document of a shell and in a configuration of curl. */
+/* Whether TEXT means itself between double quotes, in a shell and in a configuration of curl. */
 static bool is_plain(const char *text)
 {
 	for (; *text; text++)
@@ -53,14 +74,25 @@ static bool is_plain(const char *text)
 	return true;
 }
 
+static void print_attempt(FILE *out, const json_t *place)
+{
+	const char *address = value_text(place, "address", ""),
+		   *pins = value_text(place, "pins", "");
+
+	if (is_plain(address) && is_plain(pins))
+		fprintf(out, "        send \"%s\" \"%s\" \"$@\" && return\n", address, pins);
+}
+
 void job_script_print(FILE *out, const json_t *job)
 {
-	const char *address = value_text(job, "address", ""), *pins = value_text(job, "pins", NULL);
+	const json_t *place;
+	size_t i;
 
-	if (!is_plain(address) || (pins && !is_plain(pins)))
+	if (!is_plain(value_text(job, "address", "")) || !is_plain(value_text(job, "pins", "")))
 		return;
-	fprintf(out, "%s%s${event:+/$event}\"\n", before, address);
-	if (pins)
-		fprintf(out, "insecure\npinnedpubkey = \"%s\"\n", pins);
+	fputs(before, out);
+	print_attempt(out, job);
+	json_array_foreach (json_object_get(job, "alternatives"), i, place)
+		print_attempt(out, place);
 	fputs(after, out);
 }

@@ -433,9 +433,14 @@ OBJECT(channel_test) = {
 	{"problem", "text|null", "What it answered otherwise, or why it was not reached."},
 	END};
 OBJECT(deadletter_count) = {{"messages", "integer", "How many messages it was."}, END};
+OBJECT(job_address) = {
+	{"address", "text", "It is a secret."},
+	{"pins", "text|null", "For curl --pinnedpubkey; null: authorities vouch for the certificate."},
+	END};
 OBJECT(job) = {
 	{"address", "text", "To which the job reports; it is a secret."},
 	{"pins", "text|null", "For curl --pinnedpubkey; null: authorities vouch for the certificate."},
+	{"alternatives?", "[job_address]", "The same address at the other coordinators, for when this one fails."},
 	{"state", "job_state", NULL},
 	{"words", "text", "What was reported last, or is missing."},
 	{"running", "boolean", "A start was reported, and no end since."},
@@ -649,6 +654,7 @@ static const struct object objects[] = {
 	{"delivery", delivery, "What became of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},
 	{"deadletter_count", deadletter_count, "How much was sent again or removed."},
+	{"job_address", job_address, "An address to which a job can report."},
 	{"job", job, "What is known of the job of a heartbeat."},
 	{"joined", joined, "The probe that has joined."},
 	{"door", door, "The keys of the door."},
