@@ -7,7 +7,8 @@
 #include <stdio.h>
 
 /* Clocks differ: a report this much too early is the one that is due then. */
-#define EARLY_MS 30000
+#define EARLY_MS    30000
+#define REPEATED_MS 120000
 
 const char *const job_state_names[] = {"new", "up", "failed", "missing", "too_long", NULL};
 
@@ -30,9 +31,21 @@ static void await_next(struct heartbeat_job *job, int64_t since_wall_ms)
 	job->postponed_wall_ms = UNSET;
 }
 
-static void end(struct heartbeat_job *job, const struct schedule *s, bool well, int64_t now_wall_ms)
+/* A client repeats a report whose response was lost, or was a 503. */
+static bool is_repeated(
+	const struct heartbeat_job *job, bool well, int64_t exit_status, int64_t now_wall_ms)
 {
-	job->ran_ms = job->running ? now_wall_ms - job->started_wall_ms : UNSET;
+	return !job->running && job->state == (well ? JOB_UP : JOB_FAILED) &&
+	       job->exit_status == exit_status &&
+	       now_wall_ms - (job->started_wall_ms + job->ran_ms) <= REPEATED_MS;
+}
+
+static void end(struct heartbeat_job *job, const struct schedule *s, bool well, int64_t exit_status,
+	int64_t now_wall_ms)
+{
+	if (!is_repeated(job, well, exit_status, now_wall_ms))
+		job->ran_ms = job->running ? now_wall_ms - job->started_wall_ms : UNSET;
+	job->exit_status = exit_status;
 	if (job->ran_ms < 0) /* the clock was put back */
 		job->ran_ms = UNSET;
 	job->ended_wall_ms = now_wall_ms;
@@ -49,9 +62,8 @@ void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_even
 		job->postponed_wall_ms = UNSET;
 		return;
 	}
-	job->exit_status = event == JOB_EXITED ? exit_status : UNSET;
 	end(job, s, event == JOB_SUCCEEDED || (event == JOB_EXITED && exit_status == 0),
-		now_wall_ms);
+		event == JOB_EXITED ? exit_status : UNSET, now_wall_ms);
 }
 
 int64_t job_due(const struct heartbeat_job *job, const struct schedule *s)

@@ -308,6 +308,10 @@ static void test_words(void **state UNUSED)
 	job_take(&job, &s, JOB_STARTED, 0, at(DAY("03:30:00")));
 	job_take(&job, &s, JOB_EXITED, 3, at(DAY("03:31:30.250")));
 	assert_string_equal(job_words(&job, &s, text, sizeof(text)), "exit status 3 after 90s");
+	job_take(&job, &s, JOB_EXITED, 3, at(DAY("03:32:00"))); /* the same report once more */
+	assert_string_equal(job_words(&job, &s, text, sizeof(text)), "exit status 3 after 90s");
+	job_take(&job, &s, JOB_EXITED, 3, at(DAY("03:34:00")));
+	assert_string_equal(job_words(&job, &s, text, sizeof(text)), "exit status 3");
 	job_take(&job, &s, JOB_SUCCEEDED, 0, at(DAY("03:40:00")));
 	assert_string_equal(job_words(&job, &s, text, sizeof(text)), "the job reported success");
 	job_tick(&job, &s, at(NEXT("04:30:00")));
