@@ -16,8 +16,9 @@
 #include <string.h>
 #include <utlist.h>
 
-#define WINDOW_MS 60000
-#define RESUME_MS 5000 /* after a start, what waited before comes as one message */
+#define WINDOW_MS     60000
+#define WINDOW_MAX_MS 600000 /* no window is longer, whatever the clock of another run said */
+#define RESUME_MS     5000   /* after a start, what waited before comes as one message */
 
 int64_t channel_window_ms(const struct channel *c)
 {
@@ -72,9 +73,65 @@ static void stay_calm(struct channel *c, int64_t for_ms)
 		c->calm_until_ms = until_ms;
 }
 
+/* The store knows a window by a hash, so that no name of a channel outlives its organization. */
+static struct id window_id(const struct channel *c)
+{
+	uint64_t hash = hash_text(c->name);
+	struct id id = {0};
+	for (size_t i = 0; i < sizeof(hash); i++)
+		id.byte[i] = (uint8_t)(hash >> (8 * i));
+	return id;
+}
+
+void digests_hold(struct channel *c, int64_t for_ms)
+{
+	if (for_ms == 0)
+		return;
+	stay_calm(c, for_ms);
+	const struct id id = window_id(c);
+	int64_t until_wall_ms = clock_wall_ms() + c->calm_until_ms - clock_now_ms();
+	json_t *window = json_pack("{s:I}", "until_wall_ms", (json_int_t)until_wall_ms);
+	struct store_batch *b = store_batch_new(c->notify->store);
+	store_put(b, STORE_DIGEST_WINDOW, &id, "", window);
+	store_submit(c->notify->store, b, STORE_EVENTUALLY, NULL, NULL);
+	json_decref(window);
+}
+
 void digests_told(struct channel *c)
 {
-	stay_calm(c, channel_window_ms(c));
+	digests_hold(c, channel_window_ms(c));
+}
+
+struct loading {
+	struct notify *notify;
+	struct store_batch *ended; /* removes the windows that are over */
+};
+
+static void load_window(void *arg, const struct id *id, const json_t *window)
+{
+	const struct loading *l = arg;
+	int64_t left_ms =
+		json_integer_value(json_object_get(window, "until_wall_ms")) - clock_wall_ms();
+	if (left_ms <= 0) {
+		store_remove(l->ended, STORE_DIGEST_WINDOW, id);
+		return;
+	}
+	for (struct channel *c = l->notify->channels; c; c = c->next) {
+		const struct id own = window_id(c);
+		if (id_equal(&own, id))
+			stay_calm(c, left_ms < WINDOW_MAX_MS ? left_ms : WINDOW_MAX_MS);
+	}
+}
+
+int digests_load(struct notify *n)
+{
+	struct loading l = {n, store_batch_new(n->store)};
+	int rc = store_each(n->store, STORE_DIGEST_WINDOW, load_window, &l);
+	if (store_batch_is_empty(l.ended))
+		store_batch_free(l.ended);
+	else
+		store_submit(n->store, l.ended, STORE_EVENTUALLY, NULL, NULL);
+	return rc;
 }
 
 void digests_look(struct channel *c)

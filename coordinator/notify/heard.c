@@ -55,7 +55,7 @@ static void end_counted(struct channel *c, struct callback_reaction *reaction)
 			end_until(batch, b->queue[i], c->counted_until);
 		}
 	store_submit(store, batch, STORE_EVENTUALLY, NULL, NULL);
-	c->calm_until_ms = clock_now_ms() + CALM_MS;
+	digests_hold(c, CALM_MS);
 	bundle_free(b); /* what came later gathers anew */
 }
 

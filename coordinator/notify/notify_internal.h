@@ -343,6 +343,10 @@ size_t delivery_queue_count_ready(const struct delivery_queue *queue);
 int64_t channel_window_ms(const struct channel *c);
 /* The same as bundle_gather() for a channel that has a window. */
 bool digest_gather(struct delivery_queue *queue);
+/* C gathers its messages for FOR_MS at least, also after a restart or a failover. */
+void digests_hold(struct channel *c, int64_t for_ms);
+/* Restores the windows that the last run has left open. Blocks; -1: the store cannot be read. */
+MUST_CHECK int digests_load(struct notify *n);
 /* Notes that people have got a message of C. */
 void digests_told(struct channel *c);
 /* C gets messages from before the start: they are gathered for a moment. */

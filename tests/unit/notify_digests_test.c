@@ -242,6 +242,24 @@ static void a_restart_loses_none(void **state)
 	assert_int_equal(stored_pending(s), 0);
 }
 
+static void a_restart_keeps_the_window(void **state)
+{
+	struct stage *s = *state;
+
+	s->channel[0].digest_ms = 600000;
+	notify_configure(s->notify, s->channel, s->n_channels);
+	SCRIPT(s, OK200);
+	open_many(s, 1, 1);
+	fixture_wait(s->f, has_ended, s);
+	int64_t until_ms = s->notify->channels->calm_until_ms;
+	restart(s);
+	/* The instant has passed through the wall clock twice. */
+	assert_in_range(s->notify->channels->calm_until_ms, until_ms - 5000, until_ms + 5000);
+	open_many(s, 2, 2);
+	assert_non_null(digest_gathering(s->notify->channels));
+	assert_int_equal(s->receiver.n, 1);
+}
+
 /* With its key and its list, although more has come meanwhile. */
 static void what_was_being_sent_is_repeated_as_it_was(void **state)
 {
@@ -374,6 +392,7 @@ int main(void)
 		STAGED(programs_get_each),
 		STAGED(an_outage_of_the_receiver_causes_no_flood),
 		STAGED(a_restart_loses_none),
+		STAGED(a_restart_keeps_the_window),
 		STAGED(what_was_being_sent_is_repeated_as_it_was),
 		STAGED(a_change_of_the_configuration_gathers_what_waits),
 		STAGED(a_storm_is_two_messages),
