@@ -71,6 +71,7 @@ struct program {
 	struct backup_watch backups;
 	struct standby_watch others; /* the coordinators that stand by */
 	struct without_database without_database;
+	struct memos *memos;     /* NULL: there is no cluster */
 	struct timer census;     /* once an hour */
 	struct policy receivers; /* what the channels of organizations may contact */
 	struct proxy proxy;      /* on the way there */
@@ -429,6 +430,8 @@ static int open_parts(struct program *p)
 	if (!(p->incidents = incidents_open(c)))
 		return -1;
 	notify_on_trouble(c->notify, on_channel_trouble, p);
+	p->memos = c->cluster ? memos_open(c) : NULL;
+	memos_adopt(p->memos);
 	if (!(c->verdicts = verdicts_new(c)) || !(c->fleet = fleet_open(c)))
 		return -1;
 	verdicts_start(c->verdicts);
@@ -444,6 +447,7 @@ static int open_parts(struct program *p)
 		return -1;
 	if (door_open(&c->door, c) == -1)
 		return -1;
+	memos_listen(p->memos);
 	coordinator_set_join(c);
 	c->heartbeats = heartbeats_new(c->loop, c->curl, worked_at_ms, c);
 	heartbeats_configure(c->heartbeats, c->conf.heartbeats.item, c->conf.heartbeats.n);
@@ -457,6 +461,8 @@ static void close_parts(struct program *p)
 	heartbeats_free(c->heartbeats);
 	door_close(c->door);
 	c->door = NULL; /* the API asks it for the addresses of its clients until the end */
+	memos_close(p->memos);
+	p->memos = NULL;
 	join_place_free(c->join);
 	if (c->api)
 		api_close(c->api);
@@ -504,7 +510,7 @@ static void run(struct program *p)
 	service_start(&p->service, p->c.loop, on_status, p);
 	backup_watch_start(&p->backups, p->c.loop, p->c.conf.state_dir, on_backup_trouble, p);
 	standby_watch_start(&p->others, &p->c);
-	without_database_start(&p->without_database, &p->c);
+	without_database_start(&p->without_database, &p->c, p->memos);
 	timer_init(&p->census, p->c.loop, take_census, p);
 	timer_set(&p->census, 0);
 	loop_run(p->c.loop);

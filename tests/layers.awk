@@ -74,7 +74,7 @@ BEGIN {
 	allow("coordinator/store/sqlite", "store/pack store")
 	allow("coordinator/store/postgres", "core store/pack store store/sqlite")
 	allow("coordinator/cluster", "core store notify alerts verdicts fleet door store/postgres")
-	allow("coordinator/jobs", "calendar registry explain verdicts")
+	allow("coordinator/jobs", "calendar registry explain alerts verdicts")
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
 	allow("coordinator/statuspages", "core calendar store registry explain alerts verdicts reports")
 	allow("coordinator/api", "core calendar store registry explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")

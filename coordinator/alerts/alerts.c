@@ -29,7 +29,7 @@ static void make_key(char key[ALERT_KEY_BYTES], enum alert_kind kind, const stru
 	snprintf(key, ALERT_KEY_BYTES, "%s:%s", alert_kind_names[kind], id_format(subject, text));
 }
 
-static struct open_alert *find_in(
+struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject)
 {
 	struct open_alert *alert;
@@ -43,7 +43,7 @@ static struct open_alert *find_in(
 static struct open_alert *find_open(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
-	return find_in(a->open, kind, subject);
+	return alert_find(a->open, kind, subject);
 }
 
 /* Six characters that cannot be mistaken for each other on the phone. */
@@ -122,7 +122,7 @@ void alert_save(struct alerts *a, struct open_alert *alert)
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-static void publish(struct alerts *a, struct open_alert *alert, struct transition *t)
+void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t)
 {
 	struct store_batch *b = store_batch_new(a->store);
 
@@ -138,7 +138,7 @@ static void commit(struct alerts *a, struct open_alert *alert, struct transition
 	struct alert_plan plan = alert_plan_event(a, alert, t.wall_ms);
 
 	t.plan = &plan;
-	publish(a, alert, &t);
+	alert_publish(a, alert, &t);
 	alert_plan_clear(&plan);
 }
 
@@ -155,7 +155,7 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, const char *t
 {
 	struct transition t = {.type = type, .wall_ms = wall_ms, .plan = plan};
 
-	publish(a, alert, &t);
+	alert_publish(a, alert, &t);
 }
 
 /* MASS_FLIP is the one that has held the alert back; borrowed, NULL when there is none. */
@@ -278,7 +278,7 @@ static struct open_alert *add_open(struct alerts *a, enum alert_kind kind, const
 /* The cause of an alert that was closed by hand has ended, so the next one opens as usual. */
 static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
-	struct open_alert *alert = find_in(a->hushed, kind, subject);
+	struct open_alert *alert = alert_find(a->hushed, kind, subject);
 	struct store_batch *b;
 
 	if (!alert)
@@ -298,7 +298,7 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
  */
 static bool hush_is_outgrown(const struct alerts *a, const struct alert_facts *f)
 {
-	const struct open_alert *alert = find_in(a->hushed, f->kind, &f->subject);
+	const struct open_alert *alert = alert_find(a->hushed, f->kind, &f->subject);
 	const char *severity = NULL, *code = NULL;
 
 	if (!alert)
@@ -332,7 +332,12 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 	json_object_set_new(alert->document, "state", json_string(alert_state_names[ALERT_OPEN]));
 	alert_fill_document(a, alert, f);
 	alert_log(alert, "alert.opened", NULL, NULL);
-	commit_transition(a, alert, "alert.opened", f->mass_flip);
+	alert->opening_event = id_new();
+	commit(a, alert,
+		(struct transition){.type = "alert.opened",
+			.wall_ms = clock_wall_ms(),
+			.event = alert->opening_event,
+			.mass_flip = f->mass_flip});
 	return alert->case_id;
 }
 
@@ -402,16 +407,20 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 	close_alert(a, alert, f->mass_flip);
 }
 
+void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
+{
+	json_object_set_new(alert->document, "closed_because", json_string(why));
+	close_alert(a, alert, NULL);
+}
+
 void alerts_withdraw(
 	struct alerts *a, enum alert_kind kind, const struct id *subject, const char *why)
 {
 	struct open_alert *alert = find_open(a, kind, subject);
 
 	end_hush(a, kind, subject);
-	if (!alert)
-		return;
-	json_object_set_new(alert->document, "closed_because", json_string(why));
-	close_alert(a, alert, NULL);
+	if (alert)
+		alert_withdraw(a, alert, why);
 }
 
 const char *alerts_case(const struct alerts *a, enum alert_kind kind, const struct id *subject)
@@ -454,7 +463,7 @@ void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 
 /* ---- start and end */
 
-static struct open_alert *load(struct alerts *a, const struct id *id, const json_t *document)
+struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document)
 {
 	const char *case_id = NULL, *kind_name = NULL, *subject_text;
 	struct id subject;
@@ -474,12 +483,12 @@ static struct open_alert *load(struct alerts *a, const struct id *id, const json
 
 static void load_open(void *arg, const struct id *id, const json_t *document)
 {
-	(void)load(arg, id, document);
+	(void)alert_load(arg, id, document);
 }
 
 static void load_hushed(void *arg, const struct id *id, const json_t *document)
 {
-	struct open_alert *alert = load(arg, id, document);
+	struct open_alert *alert = alert_load(arg, id, document);
 
 	if (!alert)
 		return;

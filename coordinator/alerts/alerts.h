@@ -84,6 +84,11 @@ bool alerts_review(struct alerts *a, int64_t wall_ms);
 /* Calls FN for each open alert about a monitor that has been down since SINCE_MS or later. ALERT is its id. */
 void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 	void (*fn)(void *arg, const struct id *monitor, const char *alert), void *arg);
+/* All that another run needs to go on with the open alert about MONITOR being down; a new reference. NULL: there is no such alert. */
+json_t *alerts_memo(const struct alerts *a, const struct id *monitor);
+/* Commits the alert of MEMO, which the store does not have, and sends the messages that had not arrived. Unless it GOES_ON, which
+ * is possible only before the verdicts start, it is closed at once. False: MEMO is of no use. */
+bool alerts_adopt(struct alerts *a, const json_t *memo, bool goes_on);
 /* The case id of the open one, or NULL. */
 const char *alerts_case(const struct alerts *a, enum alert_kind kind, const struct id *subject);
 /* Walks what has to be restored at start-up: the open alerts, and those that people closed while

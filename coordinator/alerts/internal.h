@@ -20,6 +20,7 @@ struct open_alert {
 	char key[ALERT_KEY_BYTES]; /* "down:UUID of its subject" */
 	enum alert_kind kind;
 	struct id id, subject;
+	struct id opening_event; /* zero: it was opened in an earlier run */
 	char case_id[ALERT_CASE_SIZE];
 	bool hushed;
 	bool kept;            /* the store has it as hushed */
@@ -95,12 +96,13 @@ void alert_lapse_acknowledgement(struct open_alert *alert);
 
 /* ---- publish.c */
 struct transition {
-	const char *type;              /* "alert.opened" */
-	int64_t wall_ms;               /* when it happens */
-	const char *kind;              /* as channels choose by */
-	struct id id;                  /* the alert's; zero: of none */
-	const json_t *data;            /* the alert's document as it is now */
-	json_t *mass_flip;             /* borrowed; NULL: of none */
+	const char *type;   /* "alert.opened" */
+	int64_t wall_ms;    /* when it happens */
+	const char *kind;   /* as channels choose by */
+	struct id id;       /* the alert's; zero: of none */
+	struct id event;    /* the keys of its messages follow from it; zero: a new one */
+	const json_t *data; /* the alert's document as it is now */
+	json_t *mass_flip;  /* borrowed; NULL: of none */
 	const struct alert_plan *plan; /* who gets which message; NULL: see notify_add() */
 	alert_done_fn done;            /* NULL: nobody waits for it */
 	void *arg;
@@ -111,6 +113,15 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct transi
 void alerts_publish_end(struct alerts *a);
 
 /* ---- alerts.c */
+/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones; NULL: there is none. */
+struct open_alert *alert_find(
+	struct open_alert *table, enum alert_kind kind, const struct id *subject);
+/* Adds a copy of DOCUMENT to the open alerts, without an event. NULL after logging that it is unreadable. */
+struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
+/* Commits ALERT with the event T, which has a plan. */
+void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
+/* Closes and frees ALERT; WHY becomes its "closed_because". */
+void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
 /* Move ALERT from the open alerts to the hushed ones, and back. */
 void alert_hush(struct alerts *a, struct open_alert *alert);
 void alert_unhush(struct alerts *a, struct open_alert *alert);

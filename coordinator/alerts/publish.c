@@ -95,7 +95,7 @@ static void post(
  */
 void alerts_publish(struct alerts *a, struct store_batch *b, const struct transition *t)
 {
-	struct id id = id_new();
+	struct id id = id_is_zero(&t->event) ? id_new() : t->event;
 	char key[ID_TEXT_SIZE];
 	struct publication *p = mem_alloc(sizeof(*p));
 	int64_t wall_ms = t->wall_ms;

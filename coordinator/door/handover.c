@@ -73,13 +73,12 @@ static void answer_cb(struct bufferevent *far, void *arg)
 	}
 }
 
-/* The other door shows the key that this one has, too. */
-static bool is_partner(const struct visitor *v)
+bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin)
 {
-	X509 *certificate = SSL_get1_peer_certificate(bufferevent_openssl_get_ssl(v->far));
-	char pin[PIN_SIZE] = "";
-	bool same = certificate && pin_of_key(X509_get0_pubkey(certificate), pin) == 0 &&
-		    (strcmp(pin, v->door->tls.pin) == 0 || strcmp(pin, v->door->tls.next_pin) == 0);
+	X509 *certificate = SSL_get1_peer_certificate(bufferevent_openssl_get_ssl(far));
+	char shown[PIN_SIZE] = "";
+	bool same = certificate && pin_of_key(X509_get0_pubkey(certificate), shown) == 0 &&
+		    (strcmp(shown, pin) == 0 || strcmp(shown, next_pin) == 0);
 
 	X509_free(certificate);
 	return same;
@@ -107,7 +106,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 
 	if (!(what & BEV_EVENT_CONNECTED))
 		turn_back(v, "the other coordinator does not answer");
-	else if (!is_partner(v))
+	else if (!handover_is_partner(v->far, v->door->tls.pin, v->door->tls.next_pin))
 		turn_back(v, "the other coordinator has another door.key");
 	else
 		introduce(v);

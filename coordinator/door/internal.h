@@ -11,6 +11,7 @@
 #include "coordinator/registry/registry.h"
 #include "coordinator/door/join.h"
 #include "coordinator/door/door.h"
+#include "coordinator/door/memo_link.h"
 #include "coordinator/door/proxyproto.h"
 #include "proto/link/greeting.h"
 #include "proto/pin.h"
@@ -235,6 +236,8 @@ struct door {
 	int port;
 	struct visitor *visitors; /* oldest first */
 	struct door_counts counts;
+	memo_line_fn on_memos; /* NULL: memos are refused */
+	void *on_memos_arg;
 	/* Only while the coordinator stands by. */
 	/* where clients of the API are handed over to; NULL: it works */
 	const struct handover *handover;
@@ -246,5 +249,11 @@ struct door {
 void handover_begin(struct visitor *v);
 /* The other coordinator has not accepted V in time. */
 void handover_late(struct visitor *v);
+/* Whether the door at the other end of FAR shows the key PIN or NEXT_PIN. */
+bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin);
+
+/* ---- memo_link.c */
+/* V is another coordinator, whose line of memos follows. */
+void memo_link_receive(struct visitor *v);
 
 #endif

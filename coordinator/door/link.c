@@ -237,12 +237,17 @@ static void answer_doctor(struct visitor *v, const struct probe *probe)
 
 /* ---- a client of the API, from the door of a coordinator that stands by */
 
-static enum door_end judge_partner(struct visitor *v, const struct preface *preface)
+static bool is_coordinator(const struct visitor *v, const struct preface *preface)
 {
 	const char *secret = v->door->c->cluster_secret;
 
-	if (!secret || strlen(secret) != strlen(preface->token) ||
-		CRYPTO_memcmp(secret, preface->token, strlen(secret)) != 0)
+	return secret && strlen(secret) == strlen(preface->token) &&
+	       CRYPTO_memcmp(secret, preface->token, strlen(secret)) == 0;
+}
+
+static enum door_end judge_partner(struct visitor *v, const struct preface *preface)
+{
+	if (!is_coordinator(v, preface))
 		return DOOR_END_UNAUTHORIZED;
 	return preface->client && inet_pton(AF_INET6, preface->client, &v->address) == 1
 		       ? DOOR_END_CLOSED
@@ -289,6 +294,8 @@ static enum door_end judge(struct visitor *v, const struct preface *preface, str
 	v->probe = mem_strdup(preface->probe);
 	if (preface->version != PREFACE_VERSION)
 		return DOOR_END_VERSION;
+	if (preface->stream == PREFACE_MEMOS)
+		return is_coordinator(v, preface) ? DOOR_END_CLOSED : DOOR_END_UNAUTHORIZED;
 	if (v->door->handover)
 		return DOOR_END_STANDBY;
 	if (preface->stream == PREFACE_API)
@@ -321,6 +328,8 @@ static void take_preface(struct visitor *v, const char *line, size_t size_bytes)
 		answer_doctor(v, probe);
 	else if (preface.stream == PREFACE_API)
 		join_api(v);
+	else if (preface.stream == PREFACE_MEMOS)
+		memo_link_receive(v);
 	else
 		join(v);
 	preface_clear(&preface);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/jobs/internal.h"
 
+#include "coordinator/alerts/alerts.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
 
@@ -221,6 +223,31 @@ static void load(void *arg, const struct id *id, const json_t *document)
 	index_token(h);
 }
 
+/* An outage that was reported from memory has an alert, but the record of its job is from before. Only a report may end it. */
+static void follow_alert(struct heartbeat *h)
+{
+	const struct alerts *alerts = h->jobs->c->alerts;
+	const char *case_id = alerts_case(alerts, ALERT_DOWN, &h->id);
+	json_t *alert = case_id ? alerts_find(alerts, case_id) : NULL;
+	enum reason reason =
+		reason_find(member_text_or_empty(json_object_get(alert, "reason"), "code"));
+	struct heartbeat_job *job = &h->record.job;
+	int64_t opened_wall_ms;
+
+	if (alert && job->state <= JOB_UP &&
+		time_parse(member_text_or_empty(alert, "opened_at"), &opened_wall_ms) == 0 &&
+		opened_wall_ms > job->ended_wall_ms) {
+		if (reason == REASON_HEARTBEAT_FAILED) {
+			job->state = JOB_FAILED;
+			job->exit_status = job->ran_ms = UNSET;
+		} else {
+			job->state = job->running ? JOB_TOO_LONG : JOB_MISSING;
+		}
+		save(h, NULL, NULL);
+	}
+	json_decref(alert);
+}
+
 /* Follows the loading: heartbeats without a record get one. */
 static void start_all(struct jobs *jobs)
 {
@@ -234,6 +261,7 @@ static void start_all(struct jobs *jobs)
 		h = find(jobs, &entry->m.id);
 		if (!h->checked)
 			continue;
+		follow_alert(h);
 		if (job_resume(&h->record.job, &h->schedule, jobs->away_wall_ms))
 			save(h, NULL, NULL);
 		h->excused_wall_ms = jobs->away_wall_ms;

@@ -174,6 +174,9 @@ enum callback_verdict notify_answer(
 void notify_tell_from_memory(struct notify *notify, const char *alert);
 /* Whether such news about ALERT waits, and notify_tell_from_memory() was not called for it. */
 bool notify_has_news(const struct notify *notify, const char *alert);
+/* Calls FN with each channel for which messages about ALERT wait. OPENING: the first of them is its opening. */
+void notify_each_waiting(const struct notify *notify, const char *alert,
+	void (*fn)(void *arg, const char *channel, bool opening), void *arg);
 
 /* A channel that is sending a message now, borrowed; NULL: none is. */
 const char *notify_sending(const struct notify *notify);

@@ -9,14 +9,15 @@
 
 #include <string.h>
 
-static const char *const preface_stream_names[] = {"report", "orders", "doctor", "api", NULL};
+static const char *const preface_stream_names[] = {
+	"report", "orders", "doctor", "api", "memos", NULL};
 
 // clang-format off
 static const struct field preface_fields[] = {
 	{.name = "version", .type = FIELD_INT, .offset = offsetof(struct preface, version), .flags = FIELD_REQUIRED,
 	 .min = 1, .max = 1000000, .doc = "Of the preface; this page describes version 1."},
 	{.name = "stream", .type = FIELD_ENUM, .offset = offsetof(struct preface, stream), .flags = FIELD_REQUIRED,
-	 .names = preface_stream_names, .doc = "What the connection is for; doctor only asks, see \"The door\"; api is for coordinators."},
+	 .names = preface_stream_names, .doc = "What the connection is for; doctor only asks, see \"The door\"; api and memos are for coordinators."},
 	{.name = "probe", .type = FIELD_STRING, .offset = offsetof(struct preface, probe), .flags = FIELD_REQUIRED,
 	 .min = 1, .max = NAME_MAX_BYTES, .doc = "Name of the probe as registered."},
 	{.name = "token", .type = FIELD_STRING, .offset = offsetof(struct preface, token),

@@ -25,7 +25,8 @@ enum preface_stream {
 	PREFACE_REPORT = LINK_REPORT,
 	PREFACE_ORDERS = LINK_ORDERS,
 	PREFACE_DOCTOR = LINK_STREAM_COUNT,
-	PREFACE_API /* a client of the API, from another coordinator */
+	PREFACE_API,  /* a client of the API, from another coordinator */
+	PREFACE_MEMOS /* outages that another coordinator reports from memory */
 };
 
 struct preface {

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Two coordinators whose database does not answer for long: outages are told from memory, by the one that the probes speak to."""
+import os
+import shutil
 import time
 from collections import Counter
 
 from lab import Lab, check, equal, wait_for
 from needs import needs
-from peers import Receiver, Site, without_promotions
+from peers import Receiver, Site, Stream, without_promotions
 from postgresql import Way
 from test_cluster import Pair, judged, works
 
@@ -107,3 +109,75 @@ def test_cluster_ends_without_database(lab: Lab) -> None:
     equal(pair.first.stop(), 0, "its end, within 5 s")
     way.is_cut = False
     wait_for(lambda: not way.pairs, "the end of the sessions at the server, which could not end otherwise", 20)
+
+
+def reported_from_memory(lab: Lab, alone: bool = False) -> tuple[Pair, Receiver, Site, dict]:
+    """An outage of a site and one of a job are reported from memory, and then that coordinator is killed. Returns the alerts by monitor."""
+    receiver, shop = Receiver(lab), Site(lab, "shop")
+    pair = Pair(lab, alone=alone, patience_ms=8000, channels=[receiver.channel])
+    first = pair.first
+    pair.trio()
+    monitor = lab.monitor(first, "shop", "http", shop.url)
+    first.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1d"})
+    beat = "/beat/" + first.api.must("GET", f"{V1}/monitors/backup/heartbeat")["address"].split("/beat/")[1]
+    first.api.call("GET", beat)
+    wait_for(lambda: works(first, monitor, "up"), "the first coordinator to judge", 60)
+    pair.server.crash()
+    shop.down()
+    receiver.wait("the outage of the site", 120, type="alert.opened")
+    first.api.call("GET", beat + "/fail")
+    receiver.wait("the outage of the job", 120, count=2, type="alert.opened")
+    first.kill()
+    pair.beat = beat
+    return pair, receiver, shop, {d.alert["monitor"]["name"]: d.alert for d in receiver.deliveries if d.type == "alert.opened"}
+
+
+def closes_the_same_cases(coordinator, receiver: Receiver, told: dict) -> None:
+    cases = {alert["case"] for alert in told.values()}
+    wait_for(lambda: cases <= {d.alert["case"] for d in receiver.deliveries if d.type == "alert.closed"}, "the closing of both cases", 60)
+    stream = Stream(coordinator, last_id=0)
+    for alert in told.values():
+        for event in ("alert.opened", "alert.closed"):
+            stream.wait(event, lambda e: e[2].get("type") == event and e[2]["data"].get("case") == alert["case"])
+        equal(len({d.id for d in receiver.deliveries if d.type == "alert.opened" and d.alert["id"] == alert["id"]}), 1, "keys of its opening")
+        equal(coordinator.api.must("GET", f"{V1}/alerts/{alert['case']}")["state"], "closed", "the alert in the API")
+    stream.close()
+    wait_for(lambda: not os.listdir(os.path.join(coordinator.dir, "from-memory")), "the removal of the memos", 30)
+
+
+def goes_on(pair: Pair, heir, receiver: Receiver, shop: Site, told: dict) -> None:
+    wait_for(lambda: works(heir, told["shop"]["monitor"]["id"], "down") and works(heir, "backup", "down"), "both outages to go on", 90)
+    equal({(a["case"], a["state"]) for a in heir.alerts() if a["kind"] == "down"}, {(a["case"], "open") for a in told.values()}, "the alerts")
+    shop.up()
+    heir.api.call("GET", pair.beat)
+    closes_the_same_cases(heir, receiver, told)
+
+
+@needs("netns", "root", "servers", seconds=60)
+def test_cluster_adopts(lab: Lab) -> None:
+    """Outages that were reported from memory keep their cases at the coordinator that takes over, and get their closing."""
+    pair, receiver, shop, told = reported_from_memory(lab)
+    pair.server.start()
+    goes_on(pair, pair.second, receiver, shop, told)
+    before = len(pair.second.alerts())
+    pair.stand_by(pair.first)  # it passes its own memos on
+    equal(pair.second.stop(), 0, "the end of the second one")
+    wait_for(lambda: works(pair.first, "shop", "up"), "the first one to take over", 60)
+    wait_for(lambda: not os.listdir(os.path.join(pair.first.dir, "from-memory")), "the removal of its memos", 30)
+    equal([a["state"] for a in pair.first.alerts() if a["kind"] == "down"], ["closed", "closed"], f"of {before} alerts, none is opened again")
+
+
+@needs("netns", "root", "servers", seconds=60)
+def test_cluster_adopts_late(lab: Lab) -> None:
+    """No other coordinator was there to get the memos. They arrive when the first one returns, and the cases are closed."""
+    pair, receiver, shop, told = reported_from_memory(lab, alone=True)
+    pair.server.start()
+    for name in ("state.key", "admin.key"):
+        shutil.copy(os.path.join(pair.first.dir, name), pair.second.dir)
+    pair.second.start(60)
+    wait_for(lambda: pair.second.api.answers() and any(a["kind"] == "down" for a in pair.second.alerts()), "another case", 90)
+    other = next(a["case"] for a in pair.second.alerts() if a["kind"] == "down")
+    pair.stand_by(pair.first)
+    closes_the_same_cases(pair.second, receiver, told)
+    equal(pair.second.api.must("GET", f"{V1}/alerts/{told['shop']['case']}")["closed_because"], f"it goes on as case {other}", "the reason")
+    equal(pair.second.api.must("GET", f"{V1}/alerts/{other}")["state"], "open", "the other case")

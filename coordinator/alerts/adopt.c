@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+/*
+ * An alert that was reported from memory passes to another run as a memo:
+ *
+ *   alert     its document
+ *   history   the planner's, so that the same recipients get the closing
+ *   event     the id of its opening, so that a repeated message has the same key
+ *   unopened  the channels that are not known to have got their opening
+ *   behind    the channels for which only later messages wait
+ */
+#include "coordinator/alerts/internal.h"
+
+#include "coordinator/registry/registry.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static void add_waiting(void *memo, const char *channel, bool opening)
+{
+	json_array_append_new(
+		json_object_get(memo, opening ? "unopened" : "behind"), json_string(channel));
+}
+
+json_t *alerts_memo(const struct alerts *a, const struct id *monitor)
+{
+	const struct open_alert *alert = alert_find(a->open, ALERT_DOWN, monitor);
+	char text[ID_TEXT_SIZE];
+	json_t *memo;
+
+	if (!alert)
+		return NULL;
+	memo = json_pack("{s:O, s:O?, s:s, s:[], s:[]}", "alert", alert->document, "history",
+		alert->history, "event", id_format(&alert->opening_event, text), "unopened",
+		"behind");
+	notify_each_waiting(a->notify, id_format(&alert->id, text), add_waiting, memo);
+	return memo;
+}
+
+/* Publishes the event T of ALERT, which goes as a message of the kind MESSAGE to the channels in the list NAMES. */
+static void repeat(struct alerts *a, struct open_alert *alert, struct transition t,
+	enum planner_message message, const json_t *names)
+{
+	struct alert_plan plan = {0};
+	struct strings *to = &plan.to[message];
+	const json_t *name;
+	size_t i;
+
+	to->item = mem_array(json_array_size(names) + 1, sizeof(*to->item));
+	json_array_foreach (names, i, name)
+		if (json_is_string(name))
+			to->item[to->n++] = (char *)(uintptr_t)json_string_value(name);
+	t.plan = &plan;
+	t.wall_ms = clock_wall_ms();
+	alert_publish(a, alert, &t);
+	alert_plan_clear(&plan);
+}
+
+/* Whether MEMO has what the alerts rely on. Sets the ids of its alert and its monitor. */
+static bool is_sound(const json_t *memo, struct id *id, struct id *monitor)
+{
+	const json_t *document = json_object_get(memo, "alert");
+
+	return id_parse(member_text_or_empty(document, "id"), id) == 0 &&
+	       id_parse(member_text_or_empty(json_object_get(document, "monitor"), "id"),
+		       monitor) == 0 &&
+	       member_text(document, "state") && member_text(document, "opened_at") &&
+	       member_text(document, "severity") &&
+	       alert_enum_in(document, "kind", alert_kind_names) == ALERT_DOWN &&
+	       json_is_object(json_object_get(memo, "history"));
+}
+
+/* Closes the outages of MONITOR that began before the alert ID. They had ended, but their closing was never committed. Returns a
+ * later one, which stays; NULL: there is none. */
+static const struct open_alert *make_way(
+	struct alerts *a, const struct id *monitor, const struct id *id, bool withdraws)
+{
+	static const enum alert_kind kinds[] = {ALERT_REGIONAL, ALERT_DOWN};
+	const struct open_alert *stays = NULL;
+
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		const struct open_alert *other = alert_find(a->open, kinds[i], monitor);
+		if (!other)
+			other = alert_find(a->hushed, kinds[i], monitor);
+		if (other && withdraws && id_compare(&other->id, id) < 0)
+			alerts_withdraw(a, kinds[i], monitor,
+				"it ended while the database was unavailable");
+		else if (other)
+			stays = other;
+	}
+	return stays;
+}
+
+bool alerts_adopt(struct alerts *a, const json_t *memo, bool goes_on)
+{
+	struct transition opening = {.type = "alert.opened"};
+	const json_t *behind = json_object_get(memo, "behind");
+	char why[64] = "another coordinator has taken over";
+	struct open_alert *alert;
+	struct id id, monitor;
+
+	if (!is_sound(memo, &id, &monitor) ||
+		id_parse(member_text_or_empty(memo, "event"), &opening.event) == -1) {
+		log_error("alert.memo_unreadable");
+		return false;
+	}
+	if (a->registry && !registry_monitor(a->registry, &monitor))
+		return false; /* its organization may have been purged */
+	for (alert = a->cases; alert; alert = alert->hh_case.next)
+		if (id_equal(&alert->id, &id))
+			return true;
+	const struct open_alert *other = make_way(a, &monitor, &id, goes_on);
+	if (other)
+		snprintf(why, sizeof(why), "it goes on as case %s", other->case_id);
+	if (!(alert = alert_load(a, &id, json_object_get(memo, "alert"))))
+		return false;
+	alert->history = json_deep_copy(json_object_get(memo, "history"));
+	alert_log(alert, "alert.adopted", NULL, NULL);
+	repeat(a, alert, opening, MESSAGE_OPENING, json_object_get(memo, "unopened"));
+	if (json_array_size(behind) > 0)
+		repeat(a, alert, (struct transition){.type = "alert.changed"}, MESSAGE_UPDATE,
+			behind);
+	if (other || !goes_on)
+		alert_withdraw(a, alert, why);
+	return true;
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/door/memo_link.h"
+
+#include "coordinator/door/internal.h"
+
+#include "proto/base/mem.h"
+
+#include <event2/buffer.h>
+#include <event2/bufferevent.h>
+#include <event2/bufferevent_ssl.h>
+#include <event2/event.h>
+#include <openssl/err.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SEND_MS 2000
+
+/* ---- receiving */
+
+void door_on_memos(struct door *d, memo_line_fn fn, void *arg)
+{
+	if (!d)
+		return;
+	d->on_memos = fn;
+	d->on_memos_arg = arg;
+}
+
+static void line_cb(struct bufferevent *near, void *arg)
+{
+	static const char accepted[] = "{\"type\":\"accepted\"}\n";
+	struct visitor *v = arg;
+	struct evbuffer *in = bufferevent_get_input(near);
+	size_t size_bytes;
+	char *line = evbuffer_readln(in, &size_bytes, EVBUFFER_EOL_LF);
+
+	if (!line && evbuffer_get_length(in) < MEMO_LINE_MAX_BYTES)
+		return;
+	if (line && v->door->on_memos && v->door->on_memos(v->door->on_memos_arg, line, size_bytes))
+		visitor_leave(v, accepted, sizeof(accepted) - 1, DOOR_END_CLOSED);
+	else
+		visitor_end(v, DOOR_END_MALFORMED);
+	free(line);
+}
+
+static void gone_cb(struct bufferevent *near UNUSED, short what UNUSED, void *arg)
+{
+	visitor_end(arg, DOOR_END_CLOSED);
+}
+
+/* The deadline of the preface also limits the line. */
+void memo_link_receive(struct visitor *v)
+{
+	bufferevent_setcb(v->near, line_cb, NULL, gone_cb, v);
+	bufferevent_setwatermark(v->near, EV_READ, 0, MEMO_LINE_MAX_BYTES);
+	line_cb(v->near, v);
+}
+
+/* ---- sending */
+
+struct memo_link {
+	struct bufferevent *far;
+	struct timer deadline;
+	char pin[PIN_SIZE],
+		next_pin[PIN_SIZE];          /* of the own door; the other one has the same keys */
+	char preface[PREFACE_MAX_BYTES + 1]; /* secret */
+	char *line;
+	memo_sent_fn done;
+	void *arg;
+};
+
+void memo_link_stop(struct memo_link *l)
+{
+	if (!l)
+		return;
+	timer_clear(&l->deadline);
+	bufferevent_free(l->far);
+	ERR_clear_error();
+	explicit_bzero(l->preface, sizeof(l->preface));
+	free(l->line);
+	free(l);
+}
+
+static void finish(struct memo_link *l, bool accepted)
+{
+	memo_sent_fn done = l->done;
+	void *arg = l->arg;
+
+	memo_link_stop(l);
+	done(arg, accepted);
+}
+
+static void deadline_cb(void *arg)
+{
+	finish(arg, false);
+}
+
+static void response_cb(struct bufferevent *far, void *arg)
+{
+	struct evbuffer *in = bufferevent_get_input(far);
+	struct problems problems = {0};
+	struct preface_answer answer;
+	size_t size_bytes;
+	char *line = evbuffer_readln(in, &size_bytes, EVBUFFER_EOL_LF);
+
+	if (!line) /* the watermark and the deadline end a response that is too long */
+		return;
+	bool accepted =
+		preface_answer_decode(line, size_bytes, &answer, &problems) == 0 && answer.accepted;
+	preface_answer_clear(&answer);
+	free(line);
+	finish(arg, accepted);
+}
+
+static void event_cb(struct bufferevent *far, short what, void *arg)
+{
+	struct memo_link *l = arg;
+
+	if (!(what & BEV_EVENT_CONNECTED) || !handover_is_partner(far, l->pin, l->next_pin)) {
+		timer_set(&l->deadline, 0); /* this may be a call from within memo_link_start() */
+		bufferevent_setcb(far, NULL, NULL, NULL, NULL);
+		return;
+	}
+	bufferevent_write(far, l->preface, strlen(l->preface));
+	bufferevent_write(far, l->line, strlen(l->line));
+}
+
+static SSL *client_new(void)
+{
+	static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
+	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
+	SSL *ssl;
+
+	ensure(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1);
+	ssl = SSL_new(context);
+	SSL_CTX_free(context);
+	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);
+	return ssl;
+}
+
+struct memo_link *memo_link_start(const struct door *d, const struct sockaddr_storage *address,
+	socklen_t address_bytes, const char *line, memo_sent_fn done, void *arg)
+{
+	struct memo_link *l = mem_alloc(sizeof(*l));
+	char name[] = "coordinator";
+	const struct preface preface = {.version = PREFACE_VERSION,
+		.stream = PREFACE_MEMOS,
+		.probe = name,
+		.token = (char *)(uintptr_t)d->c->cluster_secret};
+
+	ensure(preface_encode(&preface, l->preface, sizeof(l->preface)) > 0);
+	memcpy(l->pin, d->tls.pin, PIN_SIZE);
+	memcpy(l->next_pin, d->tls.next_pin, PIN_SIZE);
+	l->line = mem_printf("%s\n", line);
+	l->done = done;
+	l->arg = arg;
+	timer_init(&l->deadline, d->c->loop, deadline_cb, l);
+	timer_set(&l->deadline, SEND_MS);
+	l->far = bufferevent_openssl_socket_new(loop_base(d->c->loop), -1, client_new(),
+		BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
+	ensure(l->far);
+	bufferevent_setcb(l->far, response_cb, NULL, event_cb, l);
+	bufferevent_setwatermark(l->far, EV_READ, 0, PREFACE_MAX_BYTES);
+	bufferevent_enable(l->far, EV_READ | EV_WRITE);
+	if (bufferevent_socket_connect(
+		    l->far, (const struct sockaddr *)address, (int)address_bytes) == -1)
+		timer_set(&l->deadline, 0);
+	return l;
+}
