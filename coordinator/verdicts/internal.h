@@ -97,6 +97,8 @@ struct watched_monitor {
 	bool maintained;
 	int64_t maintained_until_wall_ms; /* valid while `maintained` */
 	int64_t excused_from_ms; /* the same; a failure that was seen earlier is an outage */
+	/* The watch began within a window at this time, and has not found the target up; 0: not so. */
+	int64_t joined_window_wall_s;
 	/* In the verdicts' lists `maintained` and `unplaced`; `prev` is NULL outside of the list. */
 	struct watched_monitor *maintained_prev, *maintained_next, *unplaced_prev, *unplaced_next;
 
@@ -170,13 +172,14 @@ struct verdicts {
 	struct timer session_rest; /* the second half of that, in a turn of its own */
 	struct timer reseat;       /* soon: determines the voters of all monitors anew */
 	struct walk walk[N_WALKS];
-	struct watched_monitor *maintained; /* those that are in maintenance */
-	struct watched_monitor *unplaced;   /* those that a changed maintenance may affect */
-	struct chore placing;               /* works through `unplaced` */
-	struct chore reminders;             /* looks through the open alerts; see carry_out.c */
-	struct watched_monitor *ready;      /* the queue of monitors to be evaluated */
-	struct timer evaluate;              /* evaluates the next slice of the queue */
-	int64_t hold_from_ms;               /* start of the last pause without decisions */
+	struct outage_lookup *outage_lookups; /* queries of maintenance_now.c in the store */
+	struct watched_monitor *maintained;   /* those that are in maintenance */
+	struct watched_monitor *unplaced;     /* those that a changed maintenance may affect */
+	struct chore placing;                 /* works through `unplaced` */
+	struct chore reminders;               /* looks through the open alerts; see carry_out.c */
+	struct watched_monitor *ready;        /* the queue of monitors to be evaluated */
+	struct timer evaluate;                /* evaluates the next slice of the queue */
+	int64_t hold_from_ms;                 /* start of the last pause without decisions */
 	int64_t started_at_ms; /* start of the first one, which begins with the program */
 	int64_t session_at_ms; /* when the running session of probe_health.c has begun */
 	bool cases_open;       /* and whether it judges quarantines */
@@ -383,6 +386,10 @@ json_t *unjudged_voters_explain(const struct watched_monitor *wd);
 void maintenance_now_judge(struct watched_monitor *wd, int64_t now_ms);
 /* Whether WD is in a maintenance that accounts for its state. An outage that began earlier stays one. */
 bool maintenance_now_excuses(const struct watched_monitor *wd);
+/* After WD is evaluated: recovers from the ledger whether its outage is older than its maintenance. */
+void maintenance_now_follow(struct watched_monitor *wd);
+/* Frees the queries that the store, which is closed next, will not complete. */
+void maintenance_now_stop(struct verdicts *v);
 /* Finds out whether WD is in maintenance now. M is its monitor. */
 void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m);
 /* To be called when a maintenance was added or removed, begins or ends. */

@@ -5,12 +5,16 @@
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/store/ledger.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/mem.h"
 
+#include <stdlib.h>
 #include <utlist.h>
 
-#define STRIDE 64 /* monitors in one step, as in walk.c */
+#define STRIDE    64  /* monitors in one step, as in walk.c */
+#define SPANS_MAX 500 /* of one window; it has more only after hundreds of restarts or pauses */
 
 static void list_maintained(struct watched_monitor *wd, bool listed)
 {
@@ -84,6 +88,7 @@ void maintenance_now_place(struct watched_monitor *wd, const struct monitor *m)
 	wd->maintained = maintained;
 	if (mt)
 		wd->excused_from_ms = excused_from_ms(wd, mt);
+	wd->joined_window_wall_s = mt && wd->w->state == STATE_PENDING ? clock_wall_ms() / 1000 : 0;
 	list_maintained(wd, maintained);
 	log_info("monitor.maintenance name=%s is=%s", log_quote(m->name),
 		maintained ? "begun" : "over");
@@ -122,6 +127,73 @@ void maintenance_now_changed(struct verdicts *v, const struct maintenance *mt)
 		coverage_each(v->c->registry, &mt->about, unplace, v);
 	if (v->unplaced && !v->placing.waits)
 		chore_start(&v->placing, v->c->loop, place_some, v);
+}
+
+/* ---- an outage without an alert, after a restart or a pause within the window */
+
+struct outage_lookup {
+	struct verdicts *v;
+	struct id monitor;
+	struct outage_lookup *prev, *next;
+};
+
+static void lookup_free(struct outage_lookup *lookup)
+{
+	DL_DELETE(lookup->v->outage_lookups, lookup);
+	free(lookup);
+}
+
+void maintenance_now_stop(struct verdicts *v)
+{
+	struct outage_lookup *lookup, *next;
+
+	DL_FOREACH_SAFE (v->outage_lookups, lookup, next)
+		lookup_free(lookup);
+}
+
+/* Whether the last of SPANS that says how the target was is an outage. */
+static bool ends_in_outage(const json_t *spans)
+{
+	for (size_t i = json_array_size(spans); i-- > 0;) {
+		json_int_t state =
+			json_integer_value(json_object_get(json_array_get(spans, i), "state"));
+		if (state != LEDGER_PAUSED && state != LEDGER_UNDETERMINED)
+			return state == LEDGER_DOWN || state == LEDGER_DOWN_UNSEEN;
+	}
+	return false;
+}
+
+static void spans_cb(void *arg, enum store_error error UNUSED, const json_t *spans)
+{
+	struct outage_lookup *lookup = arg;
+	struct watched_monitor *wd =
+		ends_in_outage(spans) ? verdicts_find(lookup->v, &lookup->monitor) : NULL;
+
+	lookup_free(lookup);
+	if (!wd || !wd->w->down)
+		return;
+	wd->excused_from_ms = clock_now_ms() + 1;
+	verdicts_evaluate(wd);
+}
+
+void maintenance_now_follow(struct watched_monitor *wd)
+{
+	const struct maintenance *mt;
+	struct span_filter filter = {
+		.monitor = wd->id, .to_wall_s = wd->joined_window_wall_s, .limit = SPANS_MAX};
+
+	if (filter.to_wall_s == 0 ||
+		(!wd->w->down && wd->w->state != STATE_UP && wd->w->state != STATE_DEGRADED))
+		return;
+	wd->joined_window_wall_s = 0;
+	if (!wd->w->down || !maintenance_now_excuses(wd) ||
+		!(mt = registry_maintenance_of(wd->v->c->registry, &wd->entry->m)))
+		return;
+	struct outage_lookup *lookup = mem_alloc(sizeof(*lookup));
+	*lookup = (struct outage_lookup){.v = wd->v, .monitor = wd->id};
+	DL_APPEND(wd->v->outage_lookups, lookup);
+	filter.from_wall_s = mt->window.from_wall_ms / 1000 - 1;
+	store_query_spans(wd->v->c->store, &filter, spans_cb, lookup);
 }
 
 /* ---- for people */

@@ -97,6 +97,7 @@ static void evaluate(struct watched_monitor *wd)
 		next_ms = wd->hold_until_ms;
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
+	maintenance_now_follow(wd);
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
 	parents_follow(wd, was_down, was_looking);
@@ -642,6 +643,7 @@ void verdicts_free(struct verdicts *v)
 	timer_clear(&v->reseat);
 	walks_stop(v);
 	chore_stop(&v->placing);
+	maintenance_now_stop(v);
 	chore_stop(&v->reminders);
 	timer_clear(&v->evaluate);
 	free(v);

@@ -61,10 +61,15 @@ def test_outage_before_maintenance(lab: Lab) -> None:
     c.start()
     equal(states(c)[0], "down", "the outage after a restart")
     wait_for(lambda: ledger(c, shop)[-1] == "down" and (c.explain(shop)["maintenance"] or {}).get("finds") == "down", "the outage, measured again", 60)
+    wait_for(lambda: len(ledger(c, late)) > 2 and ledger(c, late)[-1] == "down", "the outage without an alert, after a restart", 60)
     check("maintenance" not in ledger(c, shop), f"no second of it is maintenance: {ledger(c, shop)}")
     report = {i["name"]: i["seconds"] for i in c.api.items(f"{V1}/reports/availability")}
     equal((report["front-7.internal"]["maintenance"], report["inside"]["down"]), (0, 0), "the report")
     check(not any("did not work" in title for title in feed(c)), f"no recovery in the feed: {feed(c)}")
+    c.api.must("POST", f"{V1}/monitors/{shop}/pause")
+    wait_for(lambda: ledger(c, shop)[-1] == "paused", "the pause, which closes the alert", 30)
+    c.api.must("POST", f"{V1}/monitors/{shop}/resume")
+    wait_for(lambda: ledger(c, shop)[-1] == "down", "the outage after a pause", 60)
 
     site.up()
     wait_for(lambda: ledger(c, shop)[-1] == "maintenance", "the recovery", 60)
