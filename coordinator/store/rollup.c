@@ -140,6 +140,9 @@ int64_t rollup_quantile_us(const struct rollup *r, enum rollup_phase phase, int 
  * numbers, which are the usual ones, take a few bits.
  */
 
+/* A stored roll-up has a day at most, so a larger count is damage. Sums of such counts could overflow. */
+#define STORED_COUNT_MAX INT64_C(0xffffffff)
+
 uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes)
 {
 	struct bits_out out = {.byte = mem_alloc(1), .room_bytes = 1};
@@ -161,7 +164,7 @@ int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes)
 
 	while ((distance = bits_take_gamma(&in)) > 0) {
 		int64_t n = bits_take_gamma(&in);
-		if (n <= 0 || distance > end - next)
+		if (n <= 0 || n > STORED_COUNT_MAX || distance > end - next)
 			return -1;
 		add(r, (uint32_t)(next + distance - 1), n);
 		next += distance;
