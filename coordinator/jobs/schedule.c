@@ -53,8 +53,9 @@ int64_t schedule_next(const struct schedule *s, int64_t after_wall_ms)
 	if (s->every_ms > 0)
 		return after_wall_ms + s->every_ms;
 	local_s = zone_local_s(s->zone, after_wall_ms);
-	today = local_s / DAY_S;
-	found = next_on_day(s, today, (int)(local_s % DAY_S / 60), after_wall_ms);
+	today = zone_day(s->zone,
+		after_wall_ms); /* -1 in the west, while a clock that was not set shows 1970 */
+	found = next_on_day(s, today, (int)((local_s - today * DAY_S) / 60), after_wall_ms);
 	for (int64_t day = today + 1; found == -1 && day <= today + DAYS_AHEAD; day++)
 		found = next_on_day(s, day, 0, after_wall_ms);
 	return found == -1 ? INT64_MAX : found;
