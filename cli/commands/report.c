@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate report: what the ledger says about a month, and the times that do not count. */
+/* quorate report: what the ledger says about a period, and the times that do not count. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
@@ -17,11 +17,17 @@ static const char *const states[] = {"up", "degraded", "down", "down_unseen", "u
 
 /* ---- CSV */
 
-static void print_csv_line(FILE *out, const json_t *item)
+static void print_csv_line(FILE *out, const json_t *item, bool spreadsheet)
 {
-	static const char *const texts[] = {"organization", "name", "time_zone", "from", "to"};
+	static const char *const texts[] = {"time_zone", "from", "to"};
+	static const char *const names[] = {"organization", "name"};
 	static const char *const numbers[] = {"monitors", "available", "observed"};
 
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		(spreadsheet ? csv_spreadsheet_text : csv_text)(
+			out, value_text(item, names[i], NULL));
+		fputc(',', out);
+	}
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
 		csv_text(out, value_text(item, texts[i], NULL));
 		fputc(',', out);
@@ -35,18 +41,20 @@ static void print_csv_line(FILE *out, const json_t *item)
 	fputs("\r\n", out);
 }
 
-static void print_csv(FILE *out, const json_t *list)
+static void print_csv(FILE *out, const json_t *list, bool spreadsheet)
 {
 	const json_t *item;
 	size_t i;
 
+	if (spreadsheet)
+		fputs(CSV_BYTE_ORDER_MARK, out);
 	fputs("organization,name,time_zone,from,to,monitors,available_percent,observed_percent",
 		out);
 	for (i = 0; i < ARRAY_LEN(states); i++)
 		fprintf(out, ",%s_seconds", states[i]);
 	fputs(",removed_at\r\n", out);
 	json_array_foreach (value_at(list, "items"), i, item)
-		print_csv_line(out, item);
+		print_csv_line(out, item, spreadsheet);
 }
 
 /* ---- the table */
@@ -101,6 +109,7 @@ static void print_table(struct cli *cli, const json_t *list)
 
 static int command_report_availability(struct cli *cli, const struct args *args)
 {
+	static const char *const period[] = {"month", "quarter", "year", "from", "to", "hours"};
 	const char *by = args_value(args, "by");
 	struct client *client = cli_client(cli);
 	struct buf path;
@@ -110,7 +119,8 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 	buf_init(&path, 8192);
 	ensure(buf_printf(&path, "%s", first) == 0);
 	free(first);
-	client_add_query(&path, "month", args_value(args, "month"));
+	for (size_t i = 0; i < ARRAY_LEN(period); i++)
+		client_add_query(&path, period[i], args_value(args, period[i]));
 	client_add_query(&path, "organization", args_value(args, "org"));
 	int failed = !client || client_call(client, "GET", buf_text(&path), NULL, &list) == -1;
 	buf_clear(&path);
@@ -119,7 +129,7 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 	if (cli->json)
 		cli_print_json(cli, list);
 	else if (args_has(args, "csv"))
-		print_csv(cli->out, list);
+		print_csv(cli->out, list, args_has(args, "spreadsheet"));
 	else
 		print_table(cli, list);
 	json_decref(list);
@@ -171,9 +181,15 @@ static const char *const exclusion_columns[] = {"ID", "FOR", "FROM", "TO", "BY",
 
 static const struct cli_option report_options[] = {
 	{"month", 0, "MONTH", "the month, for example 2026-12; default: the current one"},
+	{"quarter", 0, "QUARTER", "a quarter instead, for example 2026-Q4"},
+	{"year", 0, "YEAR", "a year instead"},
+	{"from", 0, "DATE", "the first day of any other period (2026-04-01), or a time"},
+	{"to", 0, "DATE", "the last day of that period, or a time; default: now"},
+	{"hours", 0, "HOURS", "count only business hours, for example 'mon-fri 09:00-18:00'"},
 	{"org", 0, "ORG", "only monitors of this organization"},
 	{"by", 0, "WHAT", "group by service, label or monitor (default)"},
 	{"csv", 0, NULL, "print CSV"},
+	{"spreadsheet", 0, NULL, "with --csv: for opening in Excel or a similar program"},
 	{0},
 };
 
@@ -187,10 +203,11 @@ static const struct cli_option exclude_options[] = {
 
 const struct command report_commands[] = {
 	{"report", "availability", .options = report_options, .run = command_report_availability,
-		.summary = "Report the availability and observed time of monitors in a month",
+		.summary = "Report the availability and observed time of monitors in a period",
 		.details =
-			"  quorate report availability --month 2026-12 --org acme --by service\n\n"
-			"Availability is (up + degraded) / (up + degraded + down). The month is in the "
+			"  quorate report availability --month 2026-12 --org acme --by service\n"
+			"  quorate report availability --quarter 2026-Q4 --hours 'mon-fri 09:00-18:00'\n\n"
+			"Availability is (up + degraded) / (up + degraded + down). Days and hours are in the "
 			"organization's time zone."},
 	{"report", "exclude", "[MONITOR...]", 0, ARGS_MAX, .options = exclude_options,
 		.run = command_report_exclude, .summary = "Exclude a period from reports",

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: MIT
 /*
- * The availability in a month. The ledgers of the monitors are read one after the other, so that neither the store nor the loop is
- * held; then those of monitors that were removed, since the month was theirs, too. Each second counts for the service and
+ * The availability in a period. The ledgers of the monitors are read one after the other, so that neither the store nor the loop is
+ * held; then those of monitors that were removed, since the period was theirs, too. Each second counts for the service and
  * the labels that its monitor had then (registry/former.h). core/ledger.c counts.
  */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/api/report_period.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/former.h"
-#include "coordinator/calendar/month.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,7 +35,7 @@ struct group {
 struct availability_report {
 	struct listing listing;
 	struct ledger_reading reading; /* of the monitor listing.last */
-	int year, month;               /* 0: the present month */
+	struct report_period period;
 	enum by by;
 	char *organization; /* NULL: all that the caller sees */
 	struct group *groups, *next;
@@ -49,44 +48,16 @@ struct availability_report {
 	struct id former_id;
 };
 
-/* ---- the month */
-
-static bool month_in(const struct availability_report *p, const char *zone, struct window *out)
+static const char *zone_of(const struct availability_report *p, const char *organization)
 {
-	return p->year ? month_window(zone, p->year, p->month, out)
-		       : month_around(zone, p->reading.now_s * 1000, out);
+	return registry_time_zone(p->listing.r->coordinator->registry, organization);
 }
 
-/* The part of the month that is over. */
+/* The part of the period that is over. */
 static void period(const struct availability_report *p, const char *organization, int64_t *from_s,
 	int64_t *to_s)
 {
-	const char *zone = registry_time_zone(p->listing.r->coordinator->registry, organization);
-	struct window month = {0};
-
-	if (!month_in(p, zone, &month))
-		(void)month_in(p, "UTC", &month);
-	*from_s = month.from_wall_ms / 1000;
-	*to_s = month.to_wall_ms / 1000;
-	if (*to_s > p->reading.now_s)
-		*to_s = p->reading.now_s > *from_s ? p->reading.now_s : *from_s;
-}
-
-static bool query_month(struct api_request *r, int *year, int *month)
-{
-	const char *text = api_query(r, "month");
-	char end;
-
-	if (!text)
-		return true;
-	if (strlen(text) == 7 && isdigit((unsigned char)text[0]) &&
-		isdigit((unsigned char)text[5]) &&
-		sscanf(text, "%4d-%2d%c", year, month, &end) == 2 && *year >= 1970 && *month >= 1 &&
-		*month <= 12)
-		return true;
-	api_problem(r, 400, "bad-query", "query parameter month: accepted: a month such as 2026-12",
-		NULL);
-	return false;
+	report_period_bounds(&p->period, zone_of(p, organization), from_s, to_s);
 }
 
 /* ---- groups */
@@ -167,7 +138,8 @@ static void add_monitor(
 		struct portion s = {.as = &w.as, .removed_wall_ms = removed_wall_ms};
 
 		ledger_exclude(&p->reading, p->listing.r->coordinator->registry, &w);
-		availability_add(&s.time, p->reading.span, p->reading.n, w.begin_s, w.end_s);
+		report_period_add(&p->period, zone_of(p, m->organization), &s.time, p->reading.span,
+			p->reading.n, (struct window){w.begin_s * 1000, w.end_s * 1000});
 		if (p->by == BY_LABEL)
 			add_labels(p, &s);
 		else
@@ -207,14 +179,14 @@ static json_t *group_json(const struct availability_report *p, const struct grou
 	int64_t from_s, to_s;
 
 	period(p, g->organization, &from_s, &to_s);
-	return json_pack("{s:s, s:s?, s:o, s:I, s:s, s:o, s:o, s:o, s:o, s:o}", "organization",
-		g->organization, "name", g->name, "removed_at",
+	return json_pack("{s:s, s:s?, s:o, s:I, s:s, s:s*, s:o, s:o, s:o, s:o, s:o}",
+		"organization", g->organization, "name", g->name, "removed_at",
 		g->removed_wall_ms ? json_time(g->removed_wall_ms) : json_null(), "monitors",
-		(json_int_t)g->monitors, "time_zone",
-		registry_time_zone(p->listing.r->coordinator->registry, g->organization), "from",
-		json_time(from_s * 1000), "to", json_time(to_s * 1000), "available",
-		percent(availability_share(&g->sum)), "observed",
-		percent(availability_observed(&g->sum)), "seconds", seconds_json(&g->sum));
+		(json_int_t)g->monitors, "time_zone", zone_of(p, g->organization), "hours",
+		p->period.hours_text, "from", json_time(from_s * 1000), "to",
+		json_time(to_s * 1000), "available", percent(availability_share(&g->sum)),
+		"observed", percent(availability_observed(&g->sum)), "seconds",
+		seconds_json(&g->sum));
 }
 
 static bool next_group(struct listing *base)
@@ -240,6 +212,7 @@ static void clear(struct listing *base)
 		free(g);
 	}
 	ledger_clear(&p->reading);
+	report_period_clear(&p->period);
 	free(p->organization);
 	json_decref(p->counted);
 	json_decref(p->formers);
@@ -270,7 +243,7 @@ static void take_formers(void *arg, enum store_error error, const json_t *list)
 	look_at_formers(p);
 }
 
-/* Whether the report wants the monitor of ROW, and it was there in the month. */
+/* Whether the report wants the monitor of ROW, and it was there in the period. */
 static bool take_former(struct availability_report *p, const json_t *row)
 {
 	const json_t *document = json_object_get(row, "document");
@@ -362,21 +335,22 @@ static void take_ledger(void *arg)
 static void handle_availability(struct api_request *r)
 {
 	const char *organization;
-	int year = 0, month = 0, by;
+	int64_t now_s = clock_wall_ms() / 1000;
+	struct report_period asked;
+	int by;
 	struct availability_report *p;
 
-	if (!query_enum(r, "by", availability_by_names, &by) || !query_month(r, &year, &month) ||
-		!query_organization(r, &organization))
+	if (!query_enum(r, "by", availability_by_names, &by) ||
+		!report_period_query(r, now_s, &asked) || !query_organization(r, &organization))
 		return;
 	p = mem_alloc(sizeof(*p));
 	p->listing.clear = clear;
 	p->counted = json_object();
-	p->year = year;
-	p->month = month;
+	p->period = asked;
 	p->by = by < 0 ? BY_MONITOR : (enum by)by;
 	p->organization = mem_strdup(organization);
 	p->reading = (struct ledger_reading){.store = r->coordinator->store,
-		.now_s = clock_wall_ms() / 1000,
+		.now_s = now_s,
 		.done = take_ledger,
 		.failed = ledger_failed,
 		.arg = p};
@@ -386,9 +360,10 @@ static void handle_availability(struct api_request *r)
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/reports/availability", "reportAvailability", ROLE_VIEWER,
-		handle_availability, .by_organization = true, .query = "month organization by",
-		.gives = "[availability]", .statuses = "503",
-		.summary = "The availability in a month, in the time zone of each organization."},
+		handle_availability, .by_organization = true,
+		.query = REPORT_PERIOD_QUERY " organization by", .gives = "[availability]",
+		.statuses = "503",
+		.summary = "The availability in a period, in the time zone of each organization."},
 	{0},
 };
 const struct api_resource availability_resource = {"monitors", routes};

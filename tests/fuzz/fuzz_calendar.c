@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * Cron expressions, recurrences, times and durations. Six bytes are an instant, one chooses the time zone, and the rest is the text.
+ * Cron expressions, recurrences, periods, times and durations. Six bytes are an instant, one chooses the time zone, and the rest is the text.
  * The next run is later than the instant, and a window or a month does not end before it.
  */
 #include "coordinator/calendar/month.h"
+#include "coordinator/calendar/period.h"
 #include "coordinator/jobs/schedule.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -56,6 +57,28 @@ static void try_recurrence(char *text, const char *zone, int64_t wall_ms)
 		ensure(w.from_wall_ms <= wall_ms && wall_ms < w.to_wall_ms);
 }
 
+static void try_period(const char *text, const char *zone, int64_t wall_ms)
+{
+	struct window week = {wall_ms, wall_ms + 7 * DAY_MS};
+	struct business_hours hours;
+	struct period p = {0};
+	size_t n;
+
+	if (period_parse_month(text, &p) || period_parse_quarter(text, &p) ||
+		period_parse_year(text, &p) ||
+		(period_parse_from(text, &p) && period_parse_to(text, &p))) {
+		struct window w = period_window(&p, zone, wall_ms);
+		ensure(w.from_wall_ms >= 0 && w.from_wall_ms <= w.to_wall_ms);
+	}
+	if (!business_hours_parse(text, &hours))
+		return;
+	struct window *w = business_hours_windows(&hours, zone, week, &n);
+	for (size_t i = 0; i < n; i++)
+		ensure(w[i].from_wall_ms >= (i ? w[i - 1].to_wall_ms : week.from_wall_ms) &&
+			w[i].from_wall_ms < w[i].to_wall_ms && w[i].to_wall_ms <= week.to_wall_ms);
+	free(w);
+}
+
 static void try_time(const char *text)
 {
 	char duration[DURATION_TEXT_SIZE], time[TIME_TEXT_SIZE];
@@ -82,6 +105,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	zone_close(zone_open(text));
 	try_cron(text, zone, wall_ms);
 	try_time(text);
+	try_period(text, zone, wall_ms);
 	try_recurrence(text, zone, wall_ms);
 	free(text);
 	return 0;

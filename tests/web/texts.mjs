@@ -45,8 +45,23 @@ for (const [html, text] of [
 ])
   deepEqual(textOf(html), text, html);
 
-deepEqual(
-  csv([['=1+1', 'a"b', 5, null, '-x', '@y', '予約']]),
-  '\ufeff"\'=1+1","a""b",5,"","\'-x","\'@y","予約"\r\n',
-  'a row of a spreadsheet',
-);
+const seconds = { up: 1, degraded: 2, down: 3, down_unseen: 4, undetermined: 5, maintenance: 6, paused: 7, not_watched: 8, excluded: 9 };
+const item = { organization: 'acme', time_zone: 'UTC', from: 'f', to: 't', monitors: 1, available: null, observed: 99.5, removed_at: null };
+for (const [name, written] of [
+  ['予約', '"予約"'],
+  ['a"b', '"a""b"'],
+  [null, ''],
+  ['0123', '"=""0123"""'],
+  ['１２', '"=""１２"""'],
+  ['True', '"=""True"""'],
+  ['="&A', '"=""=""""&A"""'],
+  ['=a\nb', '"\'=a\nb"'],
+  [`=${'a'.repeat(255)}`, `"'=${'a'.repeat(255)}"`],
+]) {
+  const [head, line] = csv([{ ...item, name, seconds }]).split('\r\n');
+  deepEqual(
+    [head.slice(0, 19), line],
+    ['\ufefforganization,name,', `"acme",${written},"UTC","f","t",1,,99.5,1,2,3,4,5,6,7,8,9,`],
+    String(name),
+  );
+}

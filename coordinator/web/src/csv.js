@@ -1,15 +1,43 @@
 // SPDX-License-Identifier: MIT
 // Files for spreadsheets.
 
-/** A cell. A text that a spreadsheet would take for a formula has an apostrophe before it. @param {unknown} value */
-function cell(value) {
-  if (typeof value === 'number') return String(value);
-  const text = String(value ?? '');
-  return `"${(/^[=+\-@\t\r]/.test(text) ? `'${text}` : text).replace(/"/g, '""')}"`;
+/** @import { Availability } from './types' */
+
+/** @type {(keyof Availability['seconds'] | 'down_unseen')[]} */
+const STATES = ['up', 'degraded', 'down', 'down_unseen', 'undetermined', 'maintenance', 'paused', 'not_watched', 'excluded'];
+
+/** @param {string} text */
+const quoted = (text) => `"${text.replace(/"/g, '""')}"`;
+/** A cell. A text that a spreadsheet would take for a formula has an apostrophe before it. @param {string | null} text */
+const cell = (text) => (text === null ? '' : quoted(/^[=+\-@\t\r\n]/.test(text) ? `'${text}` : text));
+
+/** A cell that is shown unchanged, by the rules of csv_spreadsheet_text() in cli/commands/csv.c. @param {string | null} text */
+function name(text) {
+  if (text === null || new TextEncoder().encode(text).length > 255 || /[\t\r\n]/.test(text)) return cell(text);
+  return /^[^A-Za-z\u0080-\uffff]|[0-9\uff00-\uff3f]|^(true|false)$/i.test(text) ? quoted(`=${quoted(text)}`) : cell(text);
 }
 
-/** ROWS as CSV (RFC 4180), with a byte order mark, without which Excel does not read Japanese. @param {unknown[][]} rows */
-export const csv = (rows) => `\ufeff${rows.map((row) => row.map(cell).join(',')).join('\r\n')}\r\n`;
+/** @param {Availability} a */
+const row = (a) => [
+  name(a.organization),
+  name(a.name),
+  ...[a.time_zone, a.from, a.to].map(cell),
+  a.monitors,
+  a.available,
+  a.observed,
+  ...STATES.map((s) => /** @type {Record<string, number>} */ (a.seconds)[s]),
+  cell(a.removed_at),
+];
+
+/** The file of `quorate report availability --csv --spreadsheet`. @param {Availability[]} list */
+export function csv(list) {
+  const head = [
+    'organization,name,time_zone,from,to,monitors,available_percent,observed_percent',
+    ...STATES.map((s) => `${s}_seconds`),
+    'removed_at',
+  ];
+  return `\ufeff${[head, ...list.map(row)].map((cells) => `${cells.join(',')}\r\n`).join('')}`;
+}
 
 /** Lets the browser save TEXT as the file NAME. @param {string} name @param {string} text */
 export function save(name, text) {

@@ -149,19 +149,6 @@ const Outages = ({ outages }) => (
   </section>
 );
 
-/** @param {Availability[]} list */
-const rows = (list) => [
-  [
-    'organization',
-    'monitor',
-    'removed_at',
-    'available_percent',
-    'observed_percent',
-    ...Object.keys(list[0]?.seconds ?? {}).map((s) => `${s}_s`),
-  ],
-  ...list.map((a) => [a.organization, a.name, a.removed_at, a.available, a.observed, ...Object.values(a.seconds)]),
-];
-
 export function Reports() {
   const query = place.value.searchParams,
     org = query.get('org') ?? '',
@@ -198,7 +185,7 @@ export function Reports() {
         <button type="button" onClick={() => print()}>
           {t('print')}
         </button>
-        <button type="button" onClick={() => save(`quorate-${org || 'all'}-${month}.csv`, csv(rows(list)))}>
+        <button type="button" onClick={() => save(`quorate-${org || 'all'}-${month}.csv`, csv(list))}>
           CSV
         </button>
       </p>

@@ -238,6 +238,8 @@ export interface Availability {
   organization: string;
   name: string | null;
   removed_at: string | null;
+  monitors: number;
+  time_zone: string;
   from: string;
   to: string;
   available: number | null;
