@@ -404,21 +404,17 @@ static void run(struct postgres_store *s, const char *sql)
 static void damage_is_found(void **state)
 {
 	struct postgres_store *s = store_of(state);
-	char sql[200];
 
 	add_results(s, 1, 3, BEGIN_S, 0, 100);
 	pack_all(s);
-	run(s, "INSERT INTO audit(wall_ms, organization, object, document) SELECT 1, '', gen_random_uuid(), "
-	       "string_agg(md5(i::text), '') FROM generate_series(1, 1000) i");
 	assert_damage(s, NULL);
 	run(s, "UPDATE pack SET content = substr(content, 1, 5)");
 	assert_damage(s, "the table pack_");
 	run(s, "DELETE FROM pack; UPDATE rollup SET counts = '\\x80' WHERE daily");
 	assert_damage(s, "the table rollup");
-	/* The parts of a long value get lost. */
-	snprintf(sql, sizeof(sql), "DELETE FROM rollup; DELETE FROM pg_toast.pg_toast_%lld",
-		(long long)number(s, "SELECT 'audit'::regclass::oid::bigint"));
-	run(s, sql);
+	/* The file of this empty table gets a page of garbage. */
+	run(s, "DELETE FROM rollup; SELECT lo_from_bytea(1, repeat('x', 8192)::bytea); "
+	       "SELECT lo_export(1, pg_relation_filepath('audit')); SELECT lo_unlink(1)");
 	assert_damage(s, "the table audit");
 }
 
