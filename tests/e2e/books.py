@@ -91,8 +91,8 @@ class Claim:
 
 
 class Books:
-    def __init__(self, lab: Lab, databases: Databases, receiver: Receiver) -> None:
-        self.lab, self.databases, self.receiver = lab, databases, receiver
+    def __init__(self, lab: Lab, databases: Databases, receivers: Sequence[Receiver]) -> None:
+        self.lab, self.databases, self.receivers = lab, databases, receivers
         databases.primary.ask(TRIGGERS)
 
     def judge(self) -> None:
@@ -130,7 +130,8 @@ class Books:
             if found:
                 yield f"{what}: {found}"
         yield from self.faults_of_sessions()
-        yield from self.faults_of_messages()
+        for receiver in self.receivers:
+            yield from self.faults_of_messages(receiver)
 
     def faults_of_sessions(self) -> Iterator[str]:
         """Whoever takes over ends the sessions of the run that it replaces, and of no other. Each run has one all the time for its beats."""
@@ -140,18 +141,18 @@ class Books:
                 if not any(boot == name and abs(float(at) - when) < AT_ONCE_S for name, when in gone):
                     yield f"somebody ended the sessions of a coordinator that was not replaced ({boot})"
 
-    def faults_of_messages(self) -> Iterator[str]:
+    def faults_of_messages(self, receiver: Receiver) -> Iterator[str]:
         """A message is sent after a claim, once for each run of a coordinator that has claimed it, and by a replaced one only if it was on
         its way at that moment. What is told from memory, while the database does not answer, is told once and without a claim."""
         owners, claims, late = self.owners(), self.claims(), Counter[float]()
         runs = {key: {c.writer for c in claims if c.key == key} for key in {c.key for c in claims}}
-        from_memory = {d.id for d in self.receiver.deliveries if d.json.get("from_memory")}
-        accepted = Counter(d.id for d in self.receiver.deliveries if d.answered == 200)
+        from_memory = {d.id for d in receiver.deliveries if d.json.get("from_memory")}
+        accepted = Counter(d.id for d in receiver.deliveries if d.answered == 200)
         true_time = time.time() - time.monotonic()
         for key, times in accepted.items():
             if times > (1 if key in from_memory else len(runs.get(key, ()))):
                 yield f"message {key} came {times} times, and was claimed by {runs.get(key, 'nobody')}"
-        for d in self.receiver.deliveries:
+        for d in receiver.deliveries:
             at = d.at + true_time
             since, owner = max((o for o in owners if o[0] <= at), default=owners[0])
             if owner != d.sender and d.id not in from_memory:

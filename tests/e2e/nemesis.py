@@ -7,29 +7,37 @@ from __future__ import annotations
 
 import random
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from lab import Child, Coordinator, Failure, Lab, Probe
-from peers import Receiver, Taker
+from peers import Delivery, Receiver, Taker
 
 FROM_MEMORY_S = 60.0  # the promise: by then a new outage is reported, though the database is away
 IN_TIME_S = 45.0  # from an outage to its message, on a machine that runs other tests, too
 
 
-class Site:
-    """A port that is open or closed, and what was reported about it. Each outage lasts until it was reported."""
+class Outages:
+    """The outages of one monitor, and what was reported about them. Each outage lasts until it was reported."""
 
-    def __init__(self, lab: Lab, coordinator: Coordinator, receiver: Receiver, number: int, address: str, seats: int) -> None:
-        self.lab, self.receiver, self.address = lab, receiver, address
-        self.name = f"site {number}"
-        self.taker = Taker(lab, address)
-        self.port = self.taker.port
-        self.monitor = lab.monitor(coordinator, self.name, "tcp", self.taker.where, interval="2s",
-                                   quorum={"seats": seats, "rounds": 2, "gap": "500ms"})
+    def __init__(self, name: str, monitor: str, receiver: Receiver) -> None:
+        self.name, self.monitor, self.receiver = name, monitor, receiver
         self.happened: list[str] = []
         self.since = time.monotonic()
         self.next_at = 0.0
         self.slowest = 0.0
+
+    def fail(self) -> None:
+        raise NotImplementedError
+
+    def recover(self) -> None:
+        raise NotImplementedError
+
+    def may_turn(self, excused_s: float) -> bool:
+        """Whether all else has happened that belongs to the last turn, which was reported."""
+        return True
+
+    def is_subject_of(self, message: Delivery) -> bool:
+        return bool((message.alert.get("monitor") or {}).get("id") == self.monitor)
 
     def reported(self) -> list[str]:
         """The outages and recoveries of this site that the receiver got, in order. An outage that fewer than the quorum saw
@@ -37,7 +45,7 @@ class Site:
         reported, known = [], set()
         for d in self.receiver.messages(kind="down"):
             case = d.alert["case"]
-            if (d.alert.get("monitor") or {}).get("id") != self.monitor:
+            if not self.is_subject_of(d):
                 continue
             if d.type == "alert.closed":
                 reported.append(d.type)
@@ -48,13 +56,13 @@ class Site:
 
     def turn(self) -> None:
         """The site goes down, or comes back."""
+        self.since = time.monotonic()
         if len(self.happened) % 2 == 0:
-            self.taker.close()
+            self.fail()
             self.happened.append("alert.opened")
         else:
-            self.taker = Taker(self.lab, self.address, self.port)
+            self.recover()
             self.happened.append("alert.closed")
-        self.since = time.monotonic()
 
     def is_settled(self, excused_s: float) -> bool:
         """Whether the last turn was reported; fails when that takes too long, the EXCUSED_S of harms left out."""
@@ -69,6 +77,23 @@ class Site:
         if waited - excused_s > IN_TIME_S:
             raise Failure(f"{self.name}: {self.happened[-1]} was not reported within {waited:.0f} s, of which {excused_s:.0f} s are excused")
         return False
+
+
+class Site(Outages):
+    """A port that is open or closed. MORE: further options of its monitor."""
+
+    def __init__(self, lab: Lab, coordinator: Coordinator, receiver: Receiver, number: int, address: str, seats: int, **more: object) -> None:
+        self.lab, self.address, name = lab, address, f"site {number}"
+        self.taker = Taker(lab, address)
+        self.port = self.taker.port
+        monitor = lab.monitor(coordinator, name, "tcp", self.taker.where, interval="2s", quorum={"seats": seats, "rounds": 2, "gap": "500ms"}, **more)
+        super().__init__(name, monitor, receiver)
+
+    def fail(self) -> None:
+        self.taker.close()
+
+    def recover(self) -> None:
+        self.taker = Taker(self.lab, self.address, self.port)
 
 
 class Harms:
@@ -127,7 +152,7 @@ class Harms:
         return total
 
 
-def look(site: Site, harms: Harms, ending: bool) -> None:
+def look(site: Outages, harms: Harms, ending: bool) -> None:
     """Lets SITE turn again some time after its last turn was reported; at the end it only comes back."""
     excused = harms.excused(site.since)
     if not site.is_settled(excused):
@@ -136,11 +161,13 @@ def look(site: Site, harms: Harms, ending: bool) -> None:
     if site.next_at == 0.0:
         site.slowest = max(site.slowest, now - site.since - excused)
         site.next_at = now + harms.dice.uniform(0, 12)
+    if not site.may_turn(excused):
+        return
     if (now >= site.next_at and not ending) or (ending and len(site.happened) % 2):
         site.turn()
         site.next_at = 0.0
 
 
-def is_over(sites: list[Site], harms: Harms) -> bool:
+def is_over(sites: Sequence[Outages], harms: Harms) -> bool:
     """Whether all sites are well again, and everything about them was reported."""
     return all(s.is_settled(harms.excused(s.since)) and len(s.happened) % 2 == 0 for s in sites)

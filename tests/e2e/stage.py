@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 import time
+from collections.abc import Sequence
 
 from databases import Databases
 from lab import Api, Child, Coordinator, Lab, Probe, check, wait_for
@@ -47,14 +48,16 @@ class Member(Coordinator):
 
     ends = (*Coordinator.ends, 1, -signal.SIGTERM)  # one that was replaced, and one that is just taking over when the test ends
 
-    def __init__(self, lab: Lab, site: NetworkSite, databases: Databases, addresses: list[str], receiver: Receiver) -> None:
+    def __init__(self, lab: Lab, site: NetworkSite, databases: Databases, addresses: list[str], receivers: Sequence[Receiver]) -> None:
+        """The first of RECEIVERS is the operator's channel; organizations may have channels to the others."""
         self.site, self.clock = site, WallClock(lab, site.name)
         self.address = f"{site.address}:{DOOR}"
         self.ended_at = 0.0
         self.log_from = 0  # where its present run begins in its log
         self.wanted = True  # False while a harm keeps it down
-        super().__init__(lab, [receiver.channel], [*site.prefix, *self.clock.prefix], site.name, store=databases.address,
+        super().__init__(lab, [receivers[0].channel], [*site.prefix, *self.clock.prefix], site.name, store=databases.address,
                          store_password_file=databases.password_file, cluster_address=self.address,
+                         receivers={"allow": [f"{HERE}/32"], "ports": [one.port for one in receivers]},
                          door={"listen": self.address, "addresses": addresses})
         self.api = Api(socket_path=self.conf["api"]["socket"])
 
@@ -99,14 +102,14 @@ class Member(Coordinator):
 
 
 class Stage:
-    def __init__(self, lab: Lab, network: Network, receiver: Receiver, program: str | None = None) -> None:
+    def __init__(self, lab: Lab, network: Network, receivers: Sequence[Receiver], program: str | None = None) -> None:
         self.lab, self.roads, self.began = lab, Roads(), time.monotonic()
         sites = {name: network.site(name) for name in ("database-1", "database-2", "coordinator-1", "coordinator-2", *REGIONS)}
         self.regions = [sites[name] for name in REGIONS]
         self.databases = Databases(lab, [sites["database-1"], sites["database-2"]])
         homes = [sites["coordinator-1"], sites["coordinator-2"]]
         addresses = [f"{home.address}:{DOOR}" for home in homes]
-        self.members = [Member(lab, home, self.databases, addresses, receiver) for home in homes]
+        self.members = [Member(lab, home, self.databases, addresses, receivers) for home in homes]
         for member in self.members:
             member.argv[0] = program or member.argv[0]
         self.first = self.members[0].start(60)

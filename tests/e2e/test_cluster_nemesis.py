@@ -1,22 +1,25 @@
 # SPDX-License-Identifier: MIT
-"""Two coordinators on a database with a synchronous standby, nine probes, and targets that go down and come back, while a nemesis harms
-everything but the targets and the receiver. Afterwards the books of the database and of the receiver have to agree."""
+"""Two coordinators on a database with a synchronous standby, nine probes, sites and jobs that fail and recover, people who acknowledge alerts,
+and pg_dump, while a nemesis harms coordinators, database and probes. Afterwards the books of the database and of the receivers have to agree."""
 from __future__ import annotations
 
 import os
 import random
 import time
+from collections import Counter
 
 from books import Books
 from faults import HARMS, HARMS_LONG, Nemesis
 from follower import Follower
-from lab import Lab, check, choose_seed, equal
+from lab import Lab, check, choose_seed, equal, wait_for
 from needs import needs
-from nemesis import Harms, Site, is_over, look
+from nemesis import Harms, Outages, Site, is_over, look
+from nemesis_actors import AttendedSite, Backups, Job, add_route
 from peers import Network, Receiver
 from stage import HERE, Stage
 
-SITES = 12  # fewer than 20: a mass flip would hold the alerts back
+SITES, JOBS = 12, 4  # fewer than 20: a mass flip would hold the alerts back
+ATTENDED = 4  # of the sites
 LONG_S = 600.0
 DISTURBED_S = 15.0  # a coordinator is replaced within this time after it was harmed
 
@@ -33,16 +36,22 @@ class Play:
     """The stage, its targets, and what has to be true in the end."""
 
     def __init__(self, lab: Lab, program: str | None = None) -> None:
-        """PROGRAM: another coordinator than the one that was built."""
+        """PROGRAM: another coordinator than the one that was built. It has sites only, so that its mistake is what the books find."""
         self.seed = choose_seed()
         self.dice = random.Random(self.seed)
         network = Network(lab)
         self.receiver = Clerk(lab, address=HERE)
-        self.stage = Stage(lab, network, self.receiver, program)
-        self.books = Books(lab, self.stage.databases, self.receiver)
+        steps: list[Receiver] = [Clerk(lab, name, address=HERE) for name in ("first", "second")]
+        self.stage = Stage(lab, network, [self.receiver, *steps], program)
+        self.books = Books(lab, self.stage.databases, [self.receiver, *steps])
         self.follower = Follower(lab, self.stage.members)
         seats = len(self.stage.probes)
-        self.sites = [Site(lab, self.stage.first, self.receiver, i, HERE, seats) for i in range(SITES)]
+        add_route(self.stage, steps)
+        self.attended = [AttendedSite(lab, self.stage, self.receiver, i, steps) for i in range(0 if program else ATTENDED)]
+        self.jobs = [Job(lab, self.stage, self.receiver, i, periodic=i % 2 == 0) for i in range(0 if program else JOBS)]
+        self.backups = None if program else Backups(lab, self.stage, self.seed)
+        self.sites: list[Outages] = [*self.attended, *self.jobs]
+        self.sites += [Site(lab, self.stage.first, self.receiver, i, HERE, seats) for i in range(len(self.attended), SITES)]
         self.steady = [Site(lab, self.stage.first, self.receiver, SITES + i, HERE, seats) for i in range(2)]
         for site in (*self.sites, *self.steady):
             lab.wait_state(self.stage.first, site.monitor, "up", 60)
@@ -51,6 +60,8 @@ class Play:
     def go(self, harms: Harms, seconds: float) -> None:
         for site in self.sites:
             site.next_at = time.monotonic() + self.dice.uniform(0, 15)
+        if self.backups:
+            self.backups.start()
         end = time.monotonic() + seconds
         while time.monotonic() < end or not is_over(self.sites, harms):
             if time.monotonic() >= end:
@@ -68,7 +79,8 @@ class Play:
             equal(site.reported(), site.happened, f"all outages of {site.name}")
         for site in self.steady:
             equal(site.reported(), [], "outages of a site that was always up")
-        equal(self.receiver.problems, [], "signatures")
+        equal([problem for one in self.books.receivers for problem in one.problems], [], "signatures")
+        self._judge_actors()
         self.books.judge()
         self.follower.check(self.books.events())
         self._judge_leases(nemesis)
@@ -79,6 +91,20 @@ class Play:
         check(turns >= SITES, f"only {turns} outages and recoveries")
         print(f"    {turns} outages and recoveries, the slowest reported after {max(s.slowest for s in self.sites):.1f} s; "
               f"{len(self.receiver.messages())} messages, {len(self.receiver.deliveries) - len(self.receiver.messages())} of them twice; {results} results")
+
+    def _judge_actors(self) -> None:
+        if not self.backups:
+            return
+        self.backups.judge()
+        wait_for(lambda: all(site.is_delivered() for site in self.attended), "the closings at the channels of the route", 60)
+        events = self.books.events()
+        for site in self.attended:
+            site.judge(events)
+        count = Counter(type for type, _, _ in events)
+        refused = sum(one.client.statuses[503] for one in self.jobs) + sum(one.client.statuses[503] for one in self.attended)
+        print(f"    {sum(len(job.happened) // 2 for job in self.jobs)} outages of jobs, {count['alert.acknowledged']} acknowledgements, "
+              f"{count['alert.escalated']} escalation steps, {count['alert.reminder']} reminders; {refused} requests got 503; "
+              f"{self.backups.complete} complete dumps, {self.backups.broken} broken off")
 
     def _judge_leases(self, nemesis: Nemesis | None) -> None:
         """A coordinator is replaced only after it was harmed, and loses its lease only then or with the database."""
