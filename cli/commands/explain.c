@@ -177,6 +177,9 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 	style_print(cli->out, cli->color, style_of(state), state);
 	fputs("\n\n", cli->out);
 	evidence_line(cli, "why", value_text(x, "sentence", NULL));
+	if (value_text(x, "alert.objective.name", NULL))
+		evidence_line(cli, value_text(x, "alert.closed_at", NULL) ? "at the end" : "now",
+			value_text(x, "alert.reason.text", NULL));
 	print_words(cli, "what if", value_at(x, "outlook"));
 	cli_print_routing(cli, value_at(x, "alert"));
 	print_story(cli, value_at(x, "story"));

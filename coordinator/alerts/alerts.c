@@ -307,6 +307,10 @@ static bool hush_is_outgrown(const struct alerts *a, const struct alert_facts *f
 		alert->document, "{s:s, s:{s:s}}", "severity", &severity, "reason", "code", &code);
 	if (f->kind == ALERT_PROBE && f->reason_code && code && strcmp(f->reason_code, code) != 0)
 		return true;
+	if (json_is_true(json_object_get(f->objective, "exhausted")) &&
+		!json_is_true(json_object_get(
+			json_object_get(alert->document, "objective"), "exhausted")))
+		return true;
 	return (int)f->severity > index_of(severity_names, severity);
 }
 
@@ -352,6 +356,14 @@ void alerts_change(struct alerts *a, const struct alert_facts *f)
 	alert_change_document(a, alert, f);
 	alert_log(alert, "alert.changed", NULL, NULL);
 	commit_transition(a, alert, "alert.changed", f->mass_flip);
+}
+
+void alerts_refresh(struct alerts *a, const struct alert_facts *f)
+{
+	struct open_alert *alert = find_open(a, f->kind, &f->subject);
+
+	if (alert && alert_refresh_document(alert, f))
+		alert_save(a, alert);
 }
 
 void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_facts *f)

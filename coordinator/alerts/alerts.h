@@ -37,7 +37,7 @@ struct alert_facts {
 	const char *organization; /* NULL: nobody's in particular */
 	json_t *monitor;          /* {id, name, type, target, service}; NULL for a probe's */
 	json_t *probe;            /* {id, name, region, fault}; NULL for a monitor's */
-	json_t *objective;        /* {id, name, target, period, services}; NULL for all others */
+	json_t *objective; /* {id, name, target, period, services, exhausted}; NULL for others */
 	const char *reason_code, *reason_text;
 	int64_t started_wall_ms; /* UNSET: as it was */
 	int64_t held_ms;         /* of a new one: how long it was held back */
@@ -55,6 +55,8 @@ void alerts_set_registry(struct alerts *a, struct registry *registry);
 /* Opens, unless one of this kind and subject is open already. Returns its case id. */
 const char *alerts_raise(struct alerts *a, const struct alert_facts *facts);
 void alerts_change(struct alerts *a, const struct alert_facts *facts);
+/* Gives the open alert the reason and the objective of FACTS, whose figures change all the time; no message. */
+void alerts_refresh(struct alerts *a, const struct alert_facts *facts);
 /* The open alert of kind FROM goes on, in the same case, as facts->kind. */
 void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_facts *facts);
 void alerts_resolve(struct alerts *a, const struct alert_facts *facts);

@@ -134,3 +134,18 @@ void alert_change_document(
 	json_object_set_new(alert->document, "changed_at", json_time(clock_wall_ms()));
 	alert_fill_document(a, alert, f);
 }
+
+bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f)
+{
+	json_t *doc = alert->document, *reason = reason_document(f);
+	bool is_new = !json_equal(reason, json_object_get(doc, "reason")) ||
+		      !json_equal(f->objective, json_object_get(doc, "objective"));
+
+	if (is_new) {
+		alert_keep_opening(doc);
+		json_object_set(doc, "reason", reason);
+		json_object_set(doc, "objective", f->objective);
+	}
+	json_decref(reason);
+	return is_new;
+}

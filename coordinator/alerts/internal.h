@@ -63,6 +63,8 @@ void alert_fill_document(
 /* The same, and what it was opened with is kept beside what it says now. */
 void alert_change_document(
 	const struct alerts *a, struct open_alert *alert, const struct alert_facts *f);
+/* Returns whether the reason or the objective of F is new. */
+bool alert_refresh_document(struct open_alert *alert, const struct alert_facts *f);
 
 /* ---- history.c */
 json_t *history_encode(const struct planner_history *h);

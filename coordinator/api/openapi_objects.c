@@ -123,6 +123,7 @@ OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", 
 OBJECT(missed) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"target", "number", "In percent."}, {"period", "objective_range", NULL},
 	{"services", "[text]", "The services that it covers."},
+	{"exhausted?", "boolean", "Its error budget is used up."},
 	END};
 OBJECT(path_hop) = {{"address", "text|null", "Of the router, or of the target itself; null: nobody answered."}, {"rtt_us", "integer|null", NULL}, END};
 OBJECT(path) = {

@@ -78,3 +78,21 @@ int objective_burns(const struct objective_sums *sums, int64_t target)
 		i++;
 	return i;
 }
+
+bool objective_is_exhausted(const struct objective_sums *sums, int64_t target)
+{
+	struct error_budget b = objective_budget(sums, target);
+
+	return b.spent_s > 0 && b.spent_s >= b.whole_s;
+}
+
+enum severity objective_severity(const struct objective_sums *sums, int64_t target)
+{
+	int pace = objective_burns(sums, target);
+
+	if (pace < PACE_COUNT)
+		return objective_paces[pace].severity;
+	return objective_is_exhausted(sums, target) && sums->short_s[PACE_COUNT - 1] > 0
+		       ? SEVERITY_WARNING
+		       : SEVERITY_NONE;
+}

@@ -50,4 +50,12 @@ struct error_budget objective_budget(const struct objective_sums *sums, int64_t 
 /* The index of the worst pace that is exceeded in both windows. PACE_COUNT: none is. */
 int objective_burns(const struct objective_sums *sums, int64_t target);
 
+/* Whether the downtime has reached the budget. */
+bool objective_is_exhausted(const struct objective_sums *sums, int64_t target);
+/*
+ * The severity of the alert: that of the worst pace that is exceeded. Slower downtime uses a budget up, too, so without a budget any
+ * downtime in the short window of the last pace is a warning. The alert thus closes after an outage, and opens again for the next one.
+ */
+enum severity objective_severity(const struct objective_sums *sums, int64_t target);
+
 #endif

@@ -146,6 +146,17 @@ static void why_told(struct buf *words, const json_t *e)
 	say(words, "%s", text ? text : "no reason is kept");
 }
 
+/* The budget, which follows the semicolon, would be out of date in a story. */
+static void why_objective(struct buf *words, const json_t *e)
+{
+	const char *text = member_text(json_object_get(e, "reason"), "text");
+
+	if (text)
+		say(words, "%.*s", (int)strcspn(text, ";"), text);
+	else
+		why_told(words, e);
+}
+
 static void (*const why[])(struct buf *words, const json_t *e) = {
 	[ALERT_DOWN] = why_down,
 	[ALERT_SLOW] = why_threshold,
@@ -157,7 +168,7 @@ static void (*const why[])(struct buf *words, const json_t *e) = {
 	[ALERT_UNDETERMINED] = why_undetermined,
 	[ALERT_FLAPPING] = why_told,
 	[ALERT_PROBE] = why_told,
-	[ALERT_OBJECTIVE] = why_told,
+	[ALERT_OBJECTIVE] = why_objective,
 	[ALERT_FORECAST] = why_told,
 };
 

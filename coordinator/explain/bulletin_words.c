@@ -37,6 +37,10 @@ static const struct kind_words kinds[ALERT_KIND_COUNT] = {
 		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"}},
 };
 
+static const struct kind_words exhausted = {{"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},
+	{"has no recent downtime (its error budget stays used up)", "の停止は収まりましたが、エラーバジェットは残っていません"},
+	{"error budget used up", "エラーバジェットの枯渇"}};
+
 /* The reasons for which the words of the kind would mislead. */
 static const struct {
 	enum alert_kind kind;
@@ -113,6 +117,8 @@ const struct kind_words *bulletin_words_of(const json_t *alert)
 	const char *name = value_text(alert, "kind", "");
 	enum reason reason = reason_find(value_text(alert, "reason.code", ""));
 	enum alert_kind kind = ALERT_DOWN;
+	if (json_is_true(value_at(alert, "objective.exhausted")))
+		return &exhausted;
 	for (enum alert_kind k = 0; k < ALERT_KIND_COUNT; k++)
 		if (strcmp(alert_kind_names[k], name) == 0)
 			kind = k;

@@ -332,7 +332,7 @@ static void on_ledger(void *arg, const struct id *monitor, int64_t from_s, enum 
 /* ---- start and end */
 
 static void restore(void *arg, enum alert_kind kind, const struct id *subject,
-	enum severity severity, const json_t *document UNUSED)
+	enum severity severity, const json_t *document)
 {
 	struct objectives *os = arg;
 
@@ -342,7 +342,10 @@ static void restore(void *arg, enum alert_kind kind, const struct id *subject,
 		alerts_withdraw(os->c->alerts, kind, subject, "the objective was removed");
 		return;
 	}
-	make_standing(os, subject)->slot = (struct alert_slot){.open = true, .severity = severity};
+	struct standing *s = make_standing(os, subject);
+	s->slot = (struct alert_slot){.open = true, .severity = severity};
+	s->exhausted =
+		json_is_true(json_object_get(json_object_get(document, "objective"), "exhausted"));
 }
 
 struct objectives *objectives_new(struct coordinator *c)

@@ -53,6 +53,7 @@ struct standing {
 	struct objective_period period;
 	struct objective_sums sums;
 	struct alert_slot slot;
+	bool exhausted; /* the open alert has notified that the budget is used up */
 
 	/* What the running count has so far. */
 	struct {

@@ -146,45 +146,58 @@ static json_t *labels_json(const struct pairs *labels)
 	return out;
 }
 
-/* "3m 10s of downtime in the last hour: that is …", without the end of the sentence. The caller frees it. */
-static char *say_pace(const struct objective *o, const struct standing *s, int i)
+/* "CAUSE; BUDGET", without the end of the sentence. The story of an alert shows only the cause. The caller frees the text. */
+static char *say_reason(const struct objective *o, const struct standing *s, int pace)
 {
 	static const char *const windows[PACE_COUNT] = {"hour", "6 hours", "3 days"};
 	struct error_budget b = objective_budget(&s->sums, objective_target(o));
-	char spent[TEXT_SIZE], left[TEXT_SIZE] = "nothing";
+	char spent[TEXT_SIZE], left[TEXT_SIZE], *out;
+	char *budget = mem_printf(objective_is_exhausted(&s->sums, objective_target(o))
+					  ? "the budget is used up, and exceeded by %s"
+					  : "%s of the budget is left",
+		downtime(left, left_s(&b)));
 
-	downtime(spent, s->sums.long_s[i]);
-	if (left_s(&b) > 0)
-		downtime(left, left_s(&b));
-	return mem_printf(
-		"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, "
-		"and %d %% is too much in this time; %s of the budget is left",
-		spent, windows[i], percent(s->sums.long_s[i], b.whole_s), periods[o->period],
-		objective_paces[i].percent, left);
+	if (pace < PACE_COUNT)
+		out = mem_printf(
+			"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, and %d %% is too much in this time; %s",
+			downtime(spent, s->sums.long_s[pace]), windows[pace],
+			percent(s->sums.long_s[pace], b.whole_s), periods[o->period],
+			objective_paces[pace].percent, budget);
+	else
+		out = mem_printf("%s of downtime in %s; %s", downtime(spent, b.spent_s),
+			periods[o->period], budget);
+	free(budget);
+	return out;
 }
 
+/* With ALERT_STEP_NONE the alert only gets the current figures, and nobody is notified. */
 static void tell(struct objectives *os, const struct objective *o, const struct standing *s,
-	enum alert_step step, int pace)
+	enum alert_step step)
 {
-	char id[ID_TEXT_SIZE], *text = say_pace(o, s, pace);
+	int pace = objective_burns(&s->sums, objective_target(o));
+	char id[ID_TEXT_SIZE], *text = say_reason(o, s, pace);
 	json_t *labels = labels_json(&o->about.labels),
-	       *about = json_pack("{s:s, s:s, s:f, s:s, s:o}", "id", id_format(&o->id, id), "name",
-		       o->name, "target", o->target, "period", objective_range_names[o->period],
-		       "services", strings_json(&o->about.services));
+	       *about = json_pack("{s:s, s:s, s:f, s:s, s:o, s:b}", "id", id_format(&o->id, id),
+		       "name", o->name, "target", o->target, "period",
+		       objective_range_names[o->period], "services",
+		       strings_json(&o->about.services), "exhausted", s->exhausted);
 	struct alert_facts facts = {.kind = ALERT_OBJECTIVE,
 		.severity = s->slot.severity,
 		.subject = o->id,
 		.organization = o->about.organization,
 		.objective = about,
 		.labels = labels,
-		.reason_code = "objective.burn",
+		.reason_code = pace == PACE_COUNT && s->exhausted ? "objective.exhausted"
+								  : "objective.burn",
 		.reason_text = text,
 		.started_wall_ms = step == ALERT_STEP_OPEN ? s->at_wall_s * 1000 : UNSET};
 
 	if (step == ALERT_STEP_OPEN)
 		(void)alerts_raise(os->c->alerts, &facts);
-	else
+	else if (step == ALERT_STEP_CHANGE)
 		alerts_change(os->c->alerts, &facts);
+	else
+		alerts_refresh(os->c->alerts, &facts);
 	json_decref(about);
 	json_decref(labels);
 	free(text);
@@ -192,14 +205,21 @@ static void tell(struct objectives *os, const struct objective *o, const struct 
 
 void objective_judge(struct objectives *os, const struct objective *o, struct standing *s)
 {
-	int pace = objective_burns(&s->sums, objective_target(o));
-	struct alert_signal signal = {.clear = true,
-		.severity = pace < PACE_COUNT ? objective_paces[pace].severity : SEVERITY_NONE};
+	bool exhausted = objective_is_exhausted(&s->sums, objective_target(o));
+	struct alert_signal signal = {
+		.clear = true, .severity = objective_severity(&s->sums, objective_target(o))};
 	enum alert_step step = alert_step(&s->slot, &signal, 0, s->at_wall_s * 1000);
 
-	if (step == ALERT_STEP_CLOSE)
+	if (step == ALERT_STEP_CLOSE) {
+		/* The closing message has the current budget, too. */
+		s->exhausted = exhausted;
+		tell(os, o, s, ALERT_STEP_NONE);
 		alerts_resolve(os->c->alerts,
 			&(struct alert_facts){.kind = ALERT_OBJECTIVE, .subject = o->id});
-	else if (step != ALERT_STEP_NONE)
-		tell(os, o, s, step, pace);
+	} else if (s->slot.open) {
+		if (step == ALERT_STEP_NONE && exhausted && !s->exhausted)
+			step = ALERT_STEP_CHANGE;
+		s->exhausted = exhausted;
+		tell(os, o, s, step);
+	}
 }

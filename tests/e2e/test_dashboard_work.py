@@ -98,6 +98,12 @@ def test_dashboard_office(lab: Lab) -> None:
     browser.click("nav a[href='/reports']")
     browser.wait_text("main", case, 60)
     look(browser, "report")
+    browser.run("""URL.createObjectURL = (blob) => { blob.arrayBuffer().then((b) => { window.saved = [...new Uint8Array(b)]; }); return '#'; };
+        HTMLAnchorElement.prototype.click = () => {}""")
+    press(browser, "CSV")
+    saved = bytes(wait_for(lambda: browser.run("return window.saved"), "the download")).decode().splitlines()
+    printed = lab.cli(coordinator, "report", "availability", "--csv", "--spreadsheet").stdout.splitlines()
+    equal([saved[0], saved[1].split(",")[:3]], [printed[0], printed[1].split(",")[:3]], "the download has the format of --csv --spreadsheet")
     browser.run("""for (const table of document.querySelectorAll('.figures tbody'))
         while (table.rows.length < 30) table.append(table.rows[0].cloneNode(true))""")  # as many as a table has at most
     check(1 <= browser.printed_pages() <= 2, f"a full report has {browser.printed_pages()} pages")

@@ -65,7 +65,8 @@ def test_objectives(lab: Lab) -> None:
     alert = wait_for(lambda: c.alerts(kind="objective"), "the alert of the objective", 60)[0]
     equal((alert["severity"], alert["objective"]["name"], alert["monitor"]), ("critical", "checkout", None), "what it is about")
     told = wait_for(lambda: receiver.messages(type="alert.opened", kind="objective"), "the message")[0].json
-    check("checkout has spent its error budget too fast since" in told["text"], f"in words: {told['text']}")
+    words = "has used up its error budget" if told["data"]["objective"]["exhausted"] else "has spent its error budget too fast since"
+    check(f"checkout {words}" in told["text"], f"in words: {told['text']}")
     wait_for(lambda: "error budget of the month is spent" in run("objective", "show", "checkout"), "the budget to be spent", 60)
     shop.up()
     lab.wait_state(c, ids["shop"], "up")
@@ -95,3 +96,42 @@ def test_objectives(lab: Lab) -> None:
     wait_for(lambda: c.alerts(kind="objective", state="closed"), "the alert to close, since the outage does not count", 60)
     equal(lab.cli(c, "objective", "remove", "checkout").returncode, 0, "the removal")
     equal([o["name"] for o in c.api.items(f"{V1}/objectives")], ["everything"], "what is left")
+
+
+@needs(seconds=60)
+def test_objective_exhausted(lab: Lab) -> None:
+    """The alert shows the current budget without a message for each count. One message says that it is used up, also across a restart."""
+    receiver, clock = Receiver(lab), WallClock(lab, "fixed", START - round(time.time()))
+    c = lab.coordinator(channels=[receiver.channel], prefix=clock.prefix).start()
+    lab.trio(c, prefix=clock.prefix)
+    shop = Site(lab, "shop")
+    lab.wait_state(c, lab.monitor(c, "shop", "http", shop.url), "up")
+    c.api.must("POST", f"{V1}/objectives", {"name": "shop", "monitors": ["shop"], "target": "99.95%"})  # about 194 s, of which 2 % are 4 s
+    shop.down()
+
+    def reason() -> str:
+        return str(c.alerts(kind="objective")[0]["reason"]["text"])
+
+    def changes() -> list[Any]:
+        return [m.json for m in receiver.messages(type="alert.changed", kind="objective")]
+
+    told = wait_for(lambda: receiver.messages(type="alert.opened", kind="objective"), "the alert of the objective", 60)[0].json
+    check("shop has spent its error budget too fast since" in told["text"], f"in words: {told['text']}")
+    first = told["data"]["reason"]["text"].split("; ")[1]
+    check(first.endswith("of the budget is left"), first)
+    wait_for(lambda: first not in reason(), "the alert to show a smaller budget", 60)
+    check(first not in " ".join(lab.cli(c, "explain", told["data"]["case"]).stdout.split()), "explain shows no earlier budget")
+    equal(changes(), [], "a new figure is no message")
+
+    c.api.must("PUT", f"{V1}/objectives/shop", {"monitors": ["shop"], "target": "99.999%"})
+    told = wait_for(changes, "the message that the budget is used up", 60)[0]
+    check("shop has used up its error budget" in told["text"] and "exceeded by" in told["data"]["reason"]["text"], f"in words: {told}")
+    c.stop()
+    c.start()
+    before = reason()
+    wait_for(lambda: reason() != before, "a count after the restart", 60)
+
+    c.api.must("POST", f"{V1}/exclusions", {"monitors": ["shop"], "from": f"{MONTH}-01T00:00:00Z", "for": "31d", "reason": "power cut"})
+    told = wait_for(lambda: receiver.messages(type="alert.closed", kind="objective"), "the closing", 60)[0].json
+    check(told["data"]["reason"]["text"].startswith("0 s of downtime") and "used up" not in told["text"], f"the budget at the closing: {told}")
+    equal(len(changes()), 1, "messages about the budget that was used up")

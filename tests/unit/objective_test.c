@@ -104,6 +104,25 @@ static void other_time_costs_nothing(void **state)
 	}
 }
 
+/* One minute a day exceeds no pace, and uses up the 2592 s of 30 days all the same. */
+static void a_budget_that_is_used_up_slowly_is_a_warning(void **state)
+{
+	struct objective_sums sums = {.period.seconds = {[UP] = 30 * DAY_S - 2591, [DOWN] = 2591},
+		.long_s = {0, 60, 180},
+		.short_s = {0, 0, 60}};
+
+	(void)state;
+	assert_int_equal(objective_severity(&sums, TARGET), SEVERITY_NONE);
+	sums.period.seconds[UP]--;
+	sums.period.seconds[DOWN]++;
+	assert_int_equal(objective_burns(&sums, TARGET), PACE_COUNT);
+	assert_int_equal(objective_severity(&sums, TARGET), SEVERITY_WARNING);
+	sums.short_s[PACE_COUNT - 1] = 0;
+	assert_true(objective_is_exhausted(&sums, TARGET));
+	assert_int_equal(objective_severity(&sums, TARGET), SEVERITY_NONE);
+	assert_false(objective_is_exhausted(&(struct objective_sums){.rest_s = 0}, TARGET));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -111,6 +130,7 @@ int main(void)
 		cmocka_unit_test(time_to_come_has_its_budget),
 		cmocka_unit_test(a_month_pays_for_itself),
 		cmocka_unit_test(other_time_costs_nothing),
+		cmocka_unit_test(a_budget_that_is_used_up_slowly_is_a_warning),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
