@@ -7,6 +7,7 @@ from typing import Any
 
 from lab import WAIT_S, Coordinator, Lab, check, equal, free_port, stays, wait_for, write
 from needs import needs
+from test_cluster import Pair
 
 V1 = "/api/v1"
 
@@ -137,3 +138,31 @@ def test_job_script(lab: Lab) -> None:
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "up", "the state after it")
     equal(run("--report", "fail").returncode, 0, "a single event")
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "failed", "the state after it")
+
+
+@needs(seconds=40)
+def test_job_is_owed(lab: Lab) -> None:
+    """A report that was due while the coordinator ran is not forgiven by restarts within its grace time."""
+    c = start(lab)
+    curl(add(lab, c, "queue", "2s", grace="15s"))
+    began, due = time.monotonic(), c.api.must("GET", f"{V1}/monitors/queue/heartbeat")["due_at"]
+    wait_for(lambda: time.monotonic() - began > 4, "the report to be due", 10)
+    for _ in range(2):
+        c.stop()
+        c.start()
+    alert = wait_for(lambda: c.alerts(kind="down", state="open"), "the alert", 40)[0]
+    equal(alert["reason"]["code"], "heartbeat.missing", "its reason")
+    equal(c.api.must("GET", f"{V1}/monitors/queue/heartbeat")["due_at"], due, "the report that is missing")
+
+
+@needs("netns", "root", "servers", seconds=40)
+def test_job_script_fails_over(lab: Lab) -> None:
+    """The script reports to the coordinator that takes over, also when it is run before anybody has."""
+    pair = Pair(lab)
+    pair.first.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1d"})
+    script = write(lab.file("report-backup"), lab.cli(pair.first, "monitor", "heartbeat", "backup", "--script").stdout, 0o700)
+    pair.first.kill()
+    ran = subprocess.run([script, "sh", "-c", "exit 3"], capture_output=True, text=True, timeout=120, env={**os.environ, "TMPDIR": lab.dir})
+    equal((ran.returncode, ran.stderr), (3, ""), "the script")
+    job = pair.second.api.must("GET", f"{V1}/monitors/backup/heartbeat")
+    equal((job["exit_status"], job["ran_ms"] is not None), (3, True), "its start and its end have arrived")
