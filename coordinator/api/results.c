@@ -141,6 +141,23 @@ static json_t *pins_json(const struct coordinator *c, const char *url)
 	return json_sprintf("%s;%s", pins[0], pins[1]);
 }
 
+/* ADDRESS, which begins with URL, as it is at the doors of the other coordinators. */
+static json_t *alternatives_json(const struct coordinator *c, const char *url, const char *address)
+{
+	const struct strings *doors = &c->conf.door_addresses;
+	json_t *list = json_array();
+
+	for (size_t i = 0; c->cluster && i < doors->n; i++) {
+		char *door = mem_printf("https://%s", doors->item[i]);
+		if (strcmp(door, url) != 0)
+			json_array_append_new(
+				list, json_pack("{s:s+, s:o}", "address", door,
+					      address + strlen(url), "pins", pins_json(c, door)));
+		free(door);
+	}
+	return list;
+}
+
 static void describe(struct api_request *r, const struct id *monitor)
 {
 	char *url = url_for_jobs(r->coordinator);
@@ -148,6 +165,9 @@ static void describe(struct api_request *r, const struct id *monitor)
 
 	if (job) {
 		json_object_set_new(job, "pins", pins_json(r->coordinator, url));
+		json_object_set_new(job, "alternatives",
+			alternatives_json(r->coordinator, url,
+				json_string_value(json_object_get(job, "address"))));
 		api_reply_json(r, 200, job);
 	} else {
 		api_problem(r, 409, "no-heartbeat",
