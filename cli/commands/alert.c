@@ -199,12 +199,17 @@ static bool is_about_down(const json_t *alert)
 
 void cli_print_routing(struct cli *cli, const json_t *alert)
 {
+	const char *muted_until = value_text(alert, "muted_until", NULL);
+	char text[TEXT_SIZE];
+
 	if (json_is_true(value_at(alert, "reaches_nobody")))
 		evidence_line(
 			cli, "routing", "it reaches nobody: no route leads to a channel for it");
 	if (json_is_true(value_at(alert, "follows_outages")))
 		evidence_line(cli, "routing",
-			"no escalation: its outages are acknowledged or in maintenance");
+			"no escalation: its outages are acknowledged, muted or in maintenance");
+	if (muted_until)
+		evidence_line(cli, "muted until", text_local(text, muted_until));
 }
 
 static void print_page(struct cli *cli, const json_t *alert)

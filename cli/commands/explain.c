@@ -122,6 +122,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_burst(cli, value_at(x, "burst"));
 	evidence_line(cli, "failures", value_text(x, "failures.words", NULL));
 	evidence_line(cli, "maintenance", value_text(x, "maintenance.words", NULL));
+	evidence_line(cli, "mute", value_text(x, "mute.words", NULL));
 	print_words(cli, "held back", value_at(x, "holding"));
 	print_outlook(cli, x);
 	print_words(cli, "quarantine", value_at(x, "quarantine"));

@@ -365,7 +365,7 @@ const struct command maintenance_commands[] = {
 		.details =
 			"  quorate maintenance start shop --for 2h --reason 'new database'\n"
 			"  quorate maintenance start --label team=web --for 30m\n\n"
-			"Checks continue, and open alerts are closed. When the window ends, each monitor "
+			"Checks continue, and an outage that began earlier still counts. When the window ends, each monitor "
 			"is checked again, and remaining failures raise alerts."},
 	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options,
 		.run = command_maintenance_add,

@@ -75,8 +75,8 @@ static void take_muted(struct import *im, const char *field, const json_t *value
 	import_set(im, "enabled", json_false());
 	import_say(im, IMPORT_APPROXIMATED, field, "enabled",
 		"a muted monitor is checked, and nobody is told. Here it is paused. To have it "
-		"checked without alerts, remove 'enabled: false' and run: quorate maintenance "
-		"start MONITOR --for 30d");
+		"checked without notifications, remove 'enabled: false' and run: quorate mute "
+		"add MONITOR --for 30d");
 }
 
 /* Whether a check of SOURCE may change something on its target. Then quorate does not repeat it at

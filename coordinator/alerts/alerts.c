@@ -135,7 +135,7 @@ void alert_publish(struct alerts *a, struct open_alert *alert, struct transition
 
 static void commit(struct alerts *a, struct open_alert *alert, struct transition t)
 {
-	struct alert_plan plan = alert_plan_event(a, alert, t.wall_ms);
+	struct alert_plan plan = alert_plan_event(a, alert, t.by_person, t.wall_ms);
 
 	t.plan = &plan;
 	alert_publish(a, alert, &t);
@@ -145,7 +145,11 @@ static void commit(struct alerts *a, struct open_alert *alert, struct transition
 void alert_commit(
 	struct alerts *a, struct open_alert *alert, const char *type, alert_done_fn done, void *arg)
 {
-	struct transition t = {.type = type, .wall_ms = clock_wall_ms(), .done = done, .arg = arg};
+	struct transition t = {.type = type,
+		.wall_ms = clock_wall_ms(),
+		.by_person = true,
+		.done = done,
+		.arg = arg};
 
 	commit(a, alert, t);
 }

@@ -72,11 +72,12 @@ json_t *history_encode(const struct planner_history *h)
 			clocks, json_pack("{s:s, s:I, s:I}", "route", h->clocks[i].route,
 					"zero_wall_ms", (json_int_t)h->clocks[i].zero_wall_ms,
 					"done_ms", (json_int_t)h->clocks[i].done_ms));
-	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o, s:o}", "state",
+	return json_pack("{s:s, s:I, s:I, s:I, s:o*, s:o*, s:o*, s:o, s:o}", "state",
 		alert_state_names[h->state], "run_wall_ms", (json_int_t)h->run_wall_ms,
 		"stopped_wall_ms", (json_int_t)h->stopped_wall_ms, "reminded_wall_ms",
 		(json_int_t)h->reminded_wall_ms, "acknowledged", cover_json(&h->acknowledged),
-		"followed", cover_json(&h->followed), "recipients", recipients, "clocks", clocks);
+		"followed", cover_json(&h->followed), "withheld", h->withheld ? json_true() : NULL,
+		"recipients", recipients, "clocks", clocks);
 }
 
 bool history_same(json_t *old, const json_t *new)
@@ -133,6 +134,7 @@ struct planner_history history_decode(const json_t *stored)
 		.reminded_wall_ms = number(stored, "reminded_wall_ms"),
 		.acknowledged = cover_of(json_object_get(stored, "acknowledged")),
 		.followed = cover_of(json_object_get(stored, "followed")),
+		.withheld = flag(stored, "withheld"),
 		.clocks = mem_array(json_array_size(clocks) + 1, sizeof(*h.clocks)),
 		.n_clocks = json_array_size(clocks)};
 	size_t i;

@@ -88,7 +88,8 @@ struct alert_plan {
 	bool changed;                     /* the alert has to be stored */
 };
 /* Runs the planner for an event of ALERT, and updates its document and its history. */
-struct alert_plan alert_plan_event(struct alerts *a, struct open_alert *alert, int64_t wall_ms);
+struct alert_plan alert_plan_event(
+	struct alerts *a, struct open_alert *alert, bool by_person, int64_t wall_ms);
 void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 
@@ -106,6 +107,7 @@ struct transition {
 	const json_t *data; /* the alert's document as it is now */
 	json_t *mass_flip;  /* borrowed; NULL: of none */
 	const struct alert_plan *plan; /* who gets which message; NULL: see notify_add() */
+	bool by_person;                /* a mute does not withhold it */
 	alert_done_fn done;            /* NULL: nobody waits for it */
 	void *arg;
 };

@@ -8,6 +8,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -121,7 +122,8 @@ struct inputs {
 	const struct planner_routing *routing;
 	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
 	bool unconfirmed;
-	uint64_t fingerprint; /* of all that can change without an event of the alert */
+	int64_t muted_until_wall_ms; /* 0: it is not muted */
+	uint64_t fingerprint;        /* of all that can change without an event of the alert */
 };
 
 static struct alert_condition condition_of(const struct alerts *a, const struct open_alert *alert)
@@ -138,6 +140,14 @@ static const struct monitor *monitor_of(const struct alerts *a, const struct ope
 	return entry ? &entry->m : NULL;
 }
 
+/* 0: M, which may be NULL, is not muted. */
+static int64_t muted_until(const struct alerts *a, const struct monitor *m, int64_t wall_ms)
+{
+	const struct mute *mute = m ? registry_mute_of(a->registry, m, wall_ms) : NULL;
+
+	return mute ? mute->to_wall_ms : 0;
+}
+
 static enum alert_state state_of(const struct open_alert *alert)
 {
 	return (enum alert_state)alert_enum_in(alert->document, "state", alert_state_names);
@@ -145,14 +155,15 @@ static enum alert_state state_of(const struct open_alert *alert)
 
 /* One unhandled cause decides, so the count ends there. */
 static void count_causes(const struct alerts *a, const struct open_alert *table,
-	const struct objective *objective, struct planner_alert *out)
+	const struct objective *objective, int64_t wall_ms, struct planner_alert *out)
 {
 	for (const struct open_alert *one = table; one && out->causes_unhandled == 0;
 		one = one->hh.next) {
 		const struct monitor *m = one->kind == ALERT_DOWN ? monitor_of(a, one) : NULL;
 		if (!m || !coverage_has(&objective->about, m))
 			continue;
-		if (state_of(one) != ALERT_OPEN || condition_of(a, one).in_maintenance)
+		if (state_of(one) != ALERT_OPEN || condition_of(a, one).in_maintenance ||
+			muted_until(a, m, wall_ms) != 0)
 			out->causes_handled++;
 		else
 			out->causes_unhandled++;
@@ -162,8 +173,8 @@ static void count_causes(const struct alerts *a, const struct open_alert *table,
 static uint64_t fingerprint_of(const struct inputs *in, uint64_t routing)
 {
 	const uint64_t numbers[] = {routing, in->alert.in_maintenance,
-		(uint64_t)in->alert.remind_ms, in->alert.causes_handled > 0,
-		in->alert.causes_unhandled > 0};
+		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms,
+		in->alert.causes_handled > 0, in->alert.causes_unhandled > 0};
 	uint64_t sum = mix(FINGERPRINT_START, numbers, sizeof(numbers));
 
 	return in->monitor ? mix_labels(mix_text(sum, in->monitor->service), &in->monitor->labels)
@@ -185,9 +196,11 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 			.in_maintenance = condition.in_maintenance,
 			.remind_ms = condition.remind_ms}};
 
+	in.muted_until_wall_ms = muted_until(a, in.monitor, wall_ms);
+	in.alert.muted = in.muted_until_wall_ms != 0;
 	if (objective) {
-		count_causes(a, a->open, objective, &in.alert);
-		count_causes(a, a->hushed, objective, &in.alert);
+		count_causes(a, a->open, objective, wall_ms, &in.alert);
+		count_causes(a, a->hushed, objective, wall_ms, &in.alert);
 	}
 	in.fingerprint = fingerprint_of(&in, cached->number);
 	return in;
@@ -261,7 +274,8 @@ static json_t *own_recipients(const json_t *history)
 	return list;
 }
 
-static bool show_result(struct open_alert *alert, const struct planner_result *result)
+static bool show_result(
+	struct open_alert *alert, const struct inputs *in, const struct planner_result *result)
 {
 	bool changed = show(alert->document, "receivers", own_recipients(alert->history));
 
@@ -271,6 +285,8 @@ static bool show_result(struct open_alert *alert, const struct planner_result *r
 		alert->document, "reaches_nobody", result->reaches_nobody ? json_true() : NULL);
 	changed |= show(
 		alert->document, "follows_outages", result->follows_causes ? json_true() : NULL);
+	changed |= show(alert->document, "muted_until",
+		in->alert.muted ? json_time(in->muted_until_wall_ms) : NULL);
 	return changed;
 }
 
@@ -311,15 +327,17 @@ static struct alert_plan run(struct open_alert *alert, struct inputs *in, int64_
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	if (plan.result.lapsed)
 		alert_lapse_acknowledgement(alert);
-	plan.changed |= show_result(alert, &plan.result);
+	plan.changed |= show_result(alert, in, &plan.result);
 	return plan;
 }
 
-struct alert_plan alert_plan_event(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
+struct alert_plan alert_plan_event(
+	struct alerts *a, struct open_alert *alert, bool by_person, int64_t wall_ms)
 {
 	struct inputs in = gather(a, alert, wall_ms);
 
 	in.alert.has_news = true;
+	in.alert.by_person = by_person;
 	return run(alert, &in, wall_ms);
 }
 
@@ -330,6 +348,18 @@ void alert_plan_clear(struct alert_plan *plan)
 }
 
 /* ---- the review */
+
+/* Sends the updates of PLAN, and removes them from it. */
+static void commit_catch_up(
+	struct alerts *a, struct open_alert *alert, struct alert_plan *plan, int64_t wall_ms)
+{
+	struct alert_plan updates = {.result = plan->result};
+
+	updates.to[MESSAGE_UPDATE] = plan->to[MESSAGE_UPDATE];
+	plan->to[MESSAGE_UPDATE].n = 0;
+	alert_log(alert, "alert.changed", NULL, NULL);
+	alert_commit_plan(a, alert, "alert.changed", &updates, wall_ms);
+}
 
 static void commit_step(
 	struct alerts *a, struct open_alert *alert, struct alert_plan plan, int64_t wall_ms)
@@ -365,6 +395,8 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		return alert->kind == ALERT_OBJECTIVE;
 	}
 	struct alert_plan plan = run(alert, &in, wall_ms);
+	if (plan.result.caught_up)
+		commit_catch_up(a, alert, &plan, wall_ms);
 	if (plan.result.stepped)
 		commit_step(a, alert, plan, wall_ms);
 	if (plan.result.reminded)

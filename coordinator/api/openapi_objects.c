@@ -30,6 +30,12 @@ OBJECT(maintained) = {
 	{"finds", "monitor_state", "The state by its checks alone."},
 	{"words", "text", NULL},
 	END};
+OBJECT(muted) = {
+	{"id", "id", "Of the mute that ends last."},
+	{"until", "time", NULL},
+	{"alone", "boolean", "The mute is for this monitor only."},
+	{"words", "text", NULL},
+	END};
 OBJECT(tolerated) = {{"lying", "integer", NULL}, {"broken_path", "integer", NULL}, {"silent", "integer", NULL}, END};
 OBJECT(rule) = {
 	{"seats", "integer", NULL},
@@ -167,7 +173,8 @@ OBJECT(alert) = {
 	{"recovery?", "object&evidence", "The quorum and the votes that closed it."},
 	{"receivers?", "[receiver]", "The channels of its organization that get it."},
 	{"reaches_nobody?", "boolean", "No channel has got it, and no route is going to send it."},
-	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged or in maintenance."},
+	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged, muted or in maintenance."},
+	{"muted_until?", "time", "Its monitor is muted until then."},
 	{"reminded_at?", "time", NULL},
 	{"reminders?", "integer", "How many were sent."},
 	{"comments?", "[comment]", "At most 20."},
@@ -239,6 +246,7 @@ OBJECT(explanation) = {
 	{"flapping?", "flapping|null", NULL},
 	{"held_back?", "held_back|null", "What a parent does to its alerts."},
 	{"maintenance?", "maintained|null", NULL},
+	{"mute?", "muted|null", NULL},
 	{"holding?", "[waiting]", "What keeps alerts or their confirmation waiting."},
 	{"outlook?", "[&turn]", "What would change the decision."},
 	{"without_news?", "silence|null", "What the decision becomes, and when, if no newer result arrives."},
@@ -305,7 +313,7 @@ OBJECT(audit_entry) = {
 	{"at", "time", NULL},
 	{"by", "text", "Name of an API key; for customers, of their own keys only."},
 	{"client?", "text", "The address that it came from."},
-	{"what", "text", "monitor, pause, maintenance, exclusion, objective, region, probe, secret, key, organization, receivers, channel or status page."},
+	{"what", "text", "monitor, pause, maintenance, mute, exclusion, objective, region, probe, secret, key, organization, receivers, channel or status page."},
 	{"verb", "text", "created, changed, removed, or tried: a trial or test has sent secrets, whose names are in the changes."},
 	{"name", "text|null", NULL},
 	{"organization", "text|null", NULL},
@@ -625,7 +633,7 @@ OBJECT(status_files) = {
 
 #define PART(name) {#name, name, NULL}
 static const struct object objects[] = {
-	PART(mistake), PART(window), PART(maintained), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths),
+	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(channel), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),

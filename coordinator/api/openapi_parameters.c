@@ -15,6 +15,7 @@ static const struct openapi_member parameters[] = {
 		"several have this name."},
 	{"alert", "text", "Its id, or its case, such as K7F-2QX."},
 	{"maintenance", "text", "Its id."},
+	{"mute", "text", "Its id."},
 	{"exclusion", "text", "Its id."},
 	{"setObjective.objective", "text", "NAME, or ORGANIZATION/NAME with the slash as %2F."},
 	{"objective", "text",

@@ -9,6 +9,7 @@
 
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/status_page.h"
@@ -69,7 +70,7 @@ static const struct openapi_member maintenance_more[] = {
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
-static const struct openapi_member exclusion_more[] = {
+static const struct openapi_member coverage_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
@@ -120,7 +121,8 @@ static const struct {
 	{"login", &login_schema, NULL, NULL},
 	{"organization", &organization_schema, organization_more, "name"},
 	{"maintenance", &maintenance_schema, maintenance_more, "id created_at"},
-	{"exclusion", &exclusion_schema, exclusion_more, "id from to reason by created_at"},
+	{"mute", &mute_schema, coverage_more, "id to by created_at"},
+	{"exclusion", &exclusion_schema, coverage_more, "id from to reason by created_at"},
 	{"objective", &objective_schema, objective_more, "id name organization target period"},
 	{"status_page", &status_page_schema, NULL, "id name organization components url created_at"},
 	{"status_note", &status_note_schema, NULL, NULL},

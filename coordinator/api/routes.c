@@ -28,6 +28,7 @@
 	X(join_resource)                                                                           \
 	X(secrets_resource)                                                                        \
 	X(maintenances_resource)                                                                   \
+	X(mutes_resource)                                                                          \
 	X(exclusions_resource)                                                                     \
 	X(objectives_resource)                                                                     \
 	X(organizations_resource)                                                                  \

@@ -19,7 +19,8 @@ static const char *const object_names[] = {"regions", "probes", "monitors", "API
 	"counts of organizations", "former monitors", "times that reports leave out",
 	"organizations with receivers", "objectives", "status pages", "heartbeats",
 	"links with a secret", "problems of the coordinator", "notification histories",
-	"former organizations", "earlier versions of monitors", "sealed months", "digest windows"};
+	"former organizations", "earlier versions of monitors", "sealed months", "digest windows",
+	"mutes"};
 _Static_assert(ARRAY_LEN(object_names) == STORE_KIND_COUNT, "each kind has a name");
 
 static bool has_bytes(const char *folder, const char *name)

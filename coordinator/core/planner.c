@@ -11,7 +11,8 @@ struct run {
 	struct planner_history *history;
 	struct planner_mark *marks;
 	int64_t now_wall_ms;
-	size_t visit; /* counts the steps, so that a step follows each target once */
+	size_t visit;    /* counts the steps, so that a step follows each target once */
+	bool has_update; /* the recipients get an update in this run */
 	struct planner_result result;
 };
 
@@ -137,7 +138,7 @@ static void judge_reminder(struct run *r)
 		return;
 	if (r->now_wall_ms - h->reminded_wall_ms < every_ms) {
 		wake_at(r, h->reminded_wall_ms + every_ms);
-	} else if (r->alert->has_news) { /* a recipient gets one message in a run */
+	} else if (r->has_update) { /* a recipient gets one message in a run */
 		wake_at(r, r->now_wall_ms + 1);
 	} else {
 		r->result.reminded = true;
@@ -413,12 +414,25 @@ static void send_closings(struct planner_history *h)
 			h->recipients[i].due = MESSAGE_CLOSING;
 }
 
-static void send_updates(struct planner_history *h)
+static bool judge_update(const struct planner_alert *alert, struct planner_history *h)
 {
+	bool withheld = h->withheld;
+
+	h->withheld = alert->muted && alert->state != ALERT_CLOSED &&
+		      (withheld || (alert->has_news && !alert->by_person));
+	return alert->muted ? alert->has_news && alert->by_person : alert->has_news || withheld;
+}
+
+static void send_updates(struct run *r)
+{
+	struct planner_history *h = r->history;
+
 	for (size_t i = 0; i < h->n_recipients; i++) {
 		struct planner_recipient *one = &h->recipients[i];
-		if (one->notified && one->target && one->due != MESSAGE_OPENING)
+		if (one->notified && one->target && one->due != MESSAGE_OPENING) {
 			one->due = MESSAGE_UPDATE;
+			r->result.caught_up = !r->alert->has_news;
+		}
 	}
 }
 
@@ -436,7 +450,9 @@ struct planner_result planner_run(const struct planner_alert *alert,
 
 	history->state = state;
 	r.result.follows_causes = follows_causes(&r);
-	r.result.active = state == ALERT_OPEN && !alert->in_maintenance && !r.result.follows_causes;
+	r.result.active = state == ALERT_OPEN && !alert->in_maintenance && !alert->muted &&
+			  !r.result.follows_causes;
+	r.has_update = judge_update(alert, history);
 	follow_wall_clock(history, now_wall_ms);
 	start_or_stop_clocks(history, r.result.active, now_wall_ms);
 	if (history->reminded_wall_ms == 0 || (state == ALERT_OPEN && before != ALERT_OPEN))
@@ -452,8 +468,8 @@ struct planner_result planner_run(const struct planner_alert *alert,
 	judge_reminder(&r);
 	reach_unrouted(&r);
 	follow_routes(&r);
-	if (alert->has_news)
-		send_updates(history);
+	if (r.has_update)
+		send_updates(&r);
 	r.result.reaches_nobody = history->n_recipients == 0;
 	return r.result;
 }

@@ -5,8 +5,8 @@
  * that are due, and returns when to run again. It has to run after every event of the alert, after
  * every change of an input, and at that time. Any further run is harmless.
  *
- * An alert is *active* while it is open, not acknowledged, not in maintenance, and does not follow
- * its causes (law 5).
+ * An alert is *active* while it is open, not acknowledged, not in maintenance, not muted, and does
+ * not follow its causes (law 5).
  *
  * 1. While an alert is active, every channel that a matching route names now has got an opening,
  *    once the delay of the step is over. Openings and reminders are sent only while it is active.
@@ -21,10 +21,12 @@
  *    active, and a step of the wall clock backwards takes no time. A step other than the first one
  *    sends a reminder to those of its channels that have the alert already. Periodic reminders go
  *    only to channels that a step whose delay is over names now.
- * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand or
- *    in maintenance. If the last ones end in that condition, it stays so until it gets worse or has
- *    a new cause.
+ * 5. An alert that has causes is not active while all of them are acknowledged, closed by hand,
+ *    muted or in maintenance. If the last ones end in that condition, it stays so until it gets
+ *    worse or has a new cause.
  * 6. An alert that nobody has got, and that no step is going to send, reaches nobody.
+ * 7. While an alert is muted, its recipients get only what people do with it, and its closing.
+ *    If it has changed meanwhile, they get one update when the mute ends.
  */
 #ifndef QUORATE_CORE_PLANNER_H
 #define QUORATE_CORE_PLANNER_H
@@ -103,13 +105,14 @@ struct planner_alert {
 		reason; /* its code at the opening, which a later one does not replace; NULL: none */
 	struct strings services;
 	struct pairs labels;
-	bool in_maintenance;
+	bool in_maintenance, muted;
 	int64_t remind_ms; /* 0: never */
-	/* The outages that cause the alert of an objective: how many are acknowledged, closed by hand or
-	 * in maintenance, and how many are not. */
+	/* The outages that cause the alert of an objective: how many are acknowledged, closed by hand,
+	 * muted or in maintenance, and how many are not. */
 	size_t causes_handled, causes_unhandled;
 	/* This run is for an event (a change, an acknowledgement, a comment), which all recipients get. */
 	bool has_news;
+	bool by_person; /* the event is an action of a person */
 };
 
 /* ---- the history of one alert; all zero before the first run */
@@ -163,6 +166,7 @@ struct planner_history {
 	int64_t reminded_wall_ms; /* the last periodic reminder, or when the alert became open */
 	struct planner_cover acknowledged;
 	struct planner_cover followed; /* law 5 */
+	bool withheld;                 /* law 7: an event was not sent */
 };
 
 /* ---- a run */
@@ -177,9 +181,10 @@ struct planner_mark {
 struct planner_result {
 	int64_t next_wall_ms; /* later than now; INT64_MAX: time alone changes nothing */
 	bool active;
-	bool lapsed;   /* law 3: the caller sets the state of the alert to open */
-	bool stepped;  /* an opening, or the reminder of a step, is due */
-	bool reminded; /* the periodic reminder is due, even if no recipient gets it */
+	bool lapsed;    /* law 3: the caller sets the state of the alert to open */
+	bool stepped;   /* an opening, or the reminder of a step, is due */
+	bool reminded;  /* the periodic reminder is due, even if no recipient gets it */
+	bool caught_up; /* law 7: updates are due for events that were withheld */
 	bool follows_causes;
 	bool reaches_nobody; /* false for a closed alert */
 };

@@ -325,6 +325,7 @@ const struct translation catalog_ja[] = {
 	{"key", "キー"},
 	{"maintenance", "メンテナンス"},
 	{"monitor", "モニター"},
+	{"mute", "ミュート"},
 	{"objective", "目標"},
 	{"organization", "組織"},
 	{"probe", "プローブ"},

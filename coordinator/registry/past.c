@@ -4,6 +4,7 @@
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/clock.h"
@@ -234,6 +235,11 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 		if (text_same(mt->about.organization, name) && mt->created_wall_ms <= until_wall_ms)
 			(void)!registry_remove(
 				r, &maintenance_type, &mt->id, &(struct problems){0}, NULL, NULL);
+	OBJECTS_FOREACH (r, &mute_type, struct mute, mute)
+		if (text_same(mute->about.organization, name) &&
+			mute->created_wall_ms <= until_wall_ms)
+			(void)!registry_remove(
+				r, &mute_type, &mute->id, &(struct problems){0}, NULL, NULL);
 	for (const struct region *region = NULL; (region = registry_next_region(r, region));) {
 		struct problems in_use = {0};
 

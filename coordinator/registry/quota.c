@@ -15,7 +15,7 @@
 #define RATE_ONE INT64_C(1000000) /* one check in a minute, by one probe */
 
 const struct quotas quotas_none = {
-	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
+	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 
 #define QUOTA(member) offsetof(struct quotas, member)
 #define OBJECT_QUOTA(member, text)                                                                 \
@@ -44,6 +44,7 @@ static const struct field quotas_fields[] = {
 		.doc = "Of these, checks of one host. A host that several organizations check has "
 		       "room for all of them when this is a part of per_target."},
 	OBJECT_QUOTA(maintenances, "Maintenances."),
+	OBJECT_QUOTA(mutes, "Mutes."),
 	OBJECT_QUOTA(secrets, "Secrets."),
 	OBJECT_QUOTA(keys, "API keys."),
 	OBJECT_QUOTA(exclusions, "Periods excluded from reports."),

@@ -10,7 +10,7 @@
 /* What each organization may use, but for `default`; UNSET: as much as it wants. */
 struct quotas {
 	int64_t monitors, checks, checks_of_host; /* checks: in a minute, by all probes together */
-	int64_t maintenances, secrets, keys, exclusions, objectives,
+	int64_t maintenances, mutes, secrets, keys, exclusions, objectives,
 		status_pages; /* see object_type.quota */
 	int64_t streams;      /* of events, open at the same time */
 	int64_t busy_ms;      /* of each minute, that its requests may keep the coordinator busy */

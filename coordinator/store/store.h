@@ -51,6 +51,7 @@ enum store_kind {
 	STORE_TENURE,              /* of a registered monitor, see registry/former.h */
 	STORE_SEAL,                /* of a month in reports, see registry/seals.h */
 	STORE_DIGEST_WINDOW,       /* until when a channel gathers messages */
+	STORE_MUTE,
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };

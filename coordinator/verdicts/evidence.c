@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Describes watches as JSON, for alerts and for people: votes and their fates, the rule in words,
  * and what the probes found. Changes nothing. */
+#include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/verdicts/wait_reasons.h"
@@ -464,6 +465,22 @@ static json_t *explain_maintenance(struct verdicts *v, const struct id *monitor)
 	return out ? out : json_null();
 }
 
+/* The reason and the author are left out, since the mute may be one of the operator. */
+static json_t *explain_mute(struct verdicts *v, const struct monitor *m)
+{
+	const struct mute *mute = registry_mute_of(v->c->registry, m, clock_wall_ms());
+	char id[ID_TEXT_SIZE], until[TIME_TEXT_SIZE];
+
+	if (!mute)
+		return json_null();
+	time_format(mute->to_wall_ms, until);
+	return json_pack("{s:s, s:s, s:b, s:o}", "id", id_format(&mute->id, id), "until", until,
+		"alone",
+		mute->about.monitors.n == 1 && mute->about.services.n + mute->about.labels.n == 0,
+		"words",
+		json_sprintf("muted until %s: alerts open, but nobody is notified", until));
+}
+
 json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 {
 	struct watched_monitor *wd = verdicts_find(v, monitor);
@@ -481,7 +498,7 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	state = verdicts_state(v, monitor, &since_wall_ms);
 	return json_pack(
 		"{s:o, s:s, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-		"s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
+		"s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
 		"monitor", evidence_monitor(&entry->m), "state", monitor_state_names[state],
 		"since", json_time(since_wall_ms), "rule",
 		rule_json(&wd->w->rule.quorum, &entry->m), "decision", decision_names[decision],
@@ -489,12 +506,13 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		quarantine_explain(wd), "self_test", unjudged_voters_explain(wd), "refusals",
 		explain_refusals(v, &entry->m), "burst", explain_burst(wd, now_ms), "failures",
 		explain_failures(wd, now_ms), "flapping", explain_flapping(wd, now_ms), "held_back",
-		parents_explain(wd), "maintenance", explain_maintenance(v, monitor), "holding",
-		wait_reasons_explain(wd, now_ms), "outlook", explain_outlook(wd, decision, &tally),
-		"without_news", explain_silence(wd, decision, now_ms), "confirmation",
-		explain_confirmation(wd), "alerts", explain_alerts(v, monitor), "closed_by_hand",
-		explain_hushed(v, monitor), "paths", explain_paths(v, monitor), "held", wd->w->held,
-		"sentence", explain_sentence(wd, decision, &tally));
+		parents_explain(wd), "maintenance", explain_maintenance(v, monitor), "mute",
+		explain_mute(v, &entry->m), "holding", wait_reasons_explain(wd, now_ms), "outlook",
+		explain_outlook(wd, decision, &tally), "without_news",
+		explain_silence(wd, decision, now_ms), "confirmation", explain_confirmation(wd),
+		"alerts", explain_alerts(v, monitor), "closed_by_hand", explain_hushed(v, monitor),
+		"paths", explain_paths(v, monitor), "held", wd->w->held, "sentence",
+		explain_sentence(wd, decision, &tally));
 }
 
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor)

@@ -11,6 +11,7 @@
  * probes repeat their newest results, and the hold ends as soon as all voters were heard.
  */
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
@@ -541,6 +542,7 @@ static void session_rest(void *arg)
 	ledger_session(v, now_ms);
 	registry_end_pauses(v->c->registry, clock_wall_ms());
 	registry_step_maintenances(v->c->registry, clock_wall_ms());
+	registry_expire_mutes(v->c->registry, clock_wall_ms());
 	carry_out_reminders(v);
 	timer_set(&v->session, SESSION_MS);
 }

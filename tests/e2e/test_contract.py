@@ -201,6 +201,10 @@ def use_receivers(lab: Lab, c: Coordinator) -> None:
 
 def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) -> None:
     must = c.api.must
+    mute = must("POST", f"{V1}/mutes", {"monitors": ["shop"], "for": "1h"})
+    for path in ("mutes", "monitors/shop/explain"):
+        must("GET", f"{V1}/{path}")
+    must("DELETE", f"{V1}/mutes/{mute['id']}")
     planned = must("POST", f"{V1}/maintenances", {"monitors": ["shop"], "for": "1h", "reason": "new cable"})
     wait_for(lambda: must("GET", f"{V1}/maintenances/{planned['id']}")["on"], "the maintenance")
     for path in ("monitors", "monitors/shop", "monitors/shop/explain", "maintenances"):

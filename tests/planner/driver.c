@@ -261,6 +261,8 @@ static struct outcome run(struct driver *d, const struct world *w, struct planne
 		.services = list_services(w->services, services),
 		.labels = list_labels(w->labels, BIT(0), labels),
 		.in_maintenance = w->in_maintenance,
+		.muted = w->muted,
+		.by_person = w->by_person,
 		.remind_ms = w->remind_ms,
 		.has_news = has_news};
 

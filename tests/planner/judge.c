@@ -28,6 +28,10 @@ const struct premise_name premise_names[PREMISE_COUNT] = {
 	[CAUSES_OUTGROWN] = {5, "it gets worse, or has a new cause"},
 	[REACHES_NOBODY] = {6, "an alert reaches nobody"},
 	[ONLY_PLANNED] = {6, "nobody has the alert, but a step is going to send it"},
+	[MUTED_CHANGE] = {7, "a muted alert that somebody has got changes"},
+	[MUTED_ACTION] = {7, "a person acts on a muted alert that somebody has got"},
+	[MUTED_CLOSING] = {7, "a closing is owed during a mute"},
+	[CAUGHT_UP] = {7, "a mute ends during which a recipient has missed a change"},
 	[EARLY_RUN] = {LAW_OF_NEXT_RUN, "the planner runs before its time"},
 };
 
@@ -394,6 +398,31 @@ static void judge_reach(struct judge *j, const struct outcome *o, const struct d
 		"the alert wrongly says that it reaches nobody");
 }
 
+/* ---- law 7 */
+
+/* Returns whether the recipients are owed an update. */
+static bool judge_mute(
+	struct judge *j, const struct world *w, const struct outcome *o, bool has_news)
+{
+	unsigned present = j->closed ? 0 : j->opened & ~removed_channels(w);
+	unsigned updates = who_gets(o, MESSAGE_UPDATE);
+	bool action = has_news && w->by_person, missed = j->missed && !j->closed;
+
+	if (!w->muted) {
+		count(j, CAUGHT_UP, missed && present);
+		forbid(j, 7, missed ? present & ~updates : 0, "gets no update after the mute");
+		j->missed = false;
+		return has_news || missed;
+	}
+	count(j, MUTED_CHANGE, has_news && !action && present);
+	count(j, MUTED_ACTION, action && present);
+	count(j, MUTED_CLOSING, j->closed && j->owed);
+	forbid(j, 7, who_gets_any(o) & ~who_gets(o, MESSAGE_CLOSING) & ~(action ? updates : 0),
+		"is notified during a mute");
+	j->missed = !j->closed && (missed || (has_news && !action));
+	return action;
+}
+
 /* ---- one instant */
 
 static void judge_open_alert(struct judge *j, const struct world *w, const struct outcome *o,
@@ -426,10 +455,11 @@ void judge_outcome(struct judge *j, const struct world *w, const struct outcome 
 
 	count(j, NEWS_AFTER_CLOSING, j->closed && w->state == ALERT_CLOSED && has_news);
 	j->closed = w->state == ALERT_CLOSED;
-	j->active = !j->closed && !covered && !w->in_maintenance && !j->follows;
+	j->active = !j->closed && !covered && !w->in_maintenance && !w->muted && !j->follows;
 	if (!j->active)
 		j->silent_ms = 0;
 	require(j, LAW_OF_NEXT_RUN, o->next_wall_ms > w->now_wall_ms, "the next run is not later");
+	has_news = judge_mute(j, w, o, has_news);
 	judge_sequence(j, w, o, has_news);
 	if (j->closed) {
 		judge_closings(j, w, o);

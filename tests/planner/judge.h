@@ -10,7 +10,7 @@
 #include "tests/planner/driver.h"
 
 /* Laws have their numbers. This one is: a run before the time that the planner named does nothing. */
-enum { LAW_OF_NEXT_RUN = 7 };
+enum { LAW_OF_NEXT_RUN = 8 };
 
 /* The situations that the laws speak of. A simulation without one of them proves too little. */
 enum premise {
@@ -40,6 +40,10 @@ enum premise {
 	CAUSES_OUTGROWN,
 	REACHES_NOBODY,
 	ONLY_PLANNED,
+	MUTED_CHANGE,
+	MUTED_ACTION,
+	MUTED_CLOSING,
+	CAUGHT_UP,
 	EARLY_RUN,
 	PREMISE_COUNT
 };
@@ -72,6 +76,7 @@ struct judge {
 	char why[160];
 
 	bool active, closed, follows;
+	bool missed;  /* the alert has changed during the present mute */
 	int revision; /* of the configuration */
 	struct level last, acknowledged, handled;
 	struct escalation escalations[ROUTES];

@@ -5,7 +5,7 @@ a changed copy of the planner for each of them, and the table of mutants.h. The 
 import re
 import sys
 
-# For each mutant: the law that it breaks (7: the time of the next run), a text of the planner, and what stands there instead.
+# For each mutant: the law that it breaks (8: the time of the next run), a text of the planner, and what stands there instead.
 MUTANTS = {
     "first_member_only": (1, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
     "shift_of_the_step": (1, "lead.at_wall_ms > r->now_wall_ms ? lead.at_wall_ms : r->now_wall_ms", "lead.at_wall_ms"),
@@ -30,16 +30,19 @@ MUTANTS = {
                           "one.due = one.target && r->result.active && r->alert->remind_ms && "
                           "r->now_wall_ms - h->reminded_wall_ms >= r->alert->remind_ms ? MESSAGE_REMINDER : MESSAGE_NONE;"),
     "never_the_same_again": (4, "if (lead->repeats || (", "if (("),
-    "ignores_causes": (5, " && !r.result.follows_causes", ""),
+    "ignores_causes": (5, "!r.result.follows_causes;", "true;"),
     "pages_after_causes": (5, "alert->causes_unhandled > 0 ||", "alert->causes_unhandled > 0 || alert->causes_handled == 0 ||"),
     "ignores_new_cause": (5, "alert->causes_unhandled > 0 || ", ""),
     "always_reaches": (6, "history->n_recipients == 0;", "false;"),
     "a_match_is_enough": (6, "history->n_recipients == 0;", "history->n_recipients == 0 && history->n_clocks == 0;"),
     "step_after_hours": (6, "lead.at_wall_ms >= hours->to_wall_ms", "lead.at_wall_ms > hours->to_wall_ms"),
-    "sleeps_through_step": (7, "wake_at(r, lead.at_wall_ms);", "wake_at(r, lead.at_wall_ms + 1);"),
-    "sleeps_into_hours": (7, "wake_at_boundary(r, &route->hours);", ""),
-    "sleeps_in_maintenance": (7, "lead.due || !r->result.active", "lead.due"),
-    "sleeps_through_hand_over": (7, "wake_at_boundary(r, &rota->shifts);", "(void)0;"),
+    "pages_while_muted": (7, "!alert->in_maintenance && !alert->muted", "!alert->in_maintenance"),
+    "updates_while_muted": (7, "alert->has_news && alert->by_person :", "alert->has_news :"),
+    "never_catches_up": (7, "alert->has_news || withheld;", "alert->has_news;"),
+    "sleeps_through_step": (8, "wake_at(r, lead.at_wall_ms);", "wake_at(r, lead.at_wall_ms + 1);"),
+    "sleeps_into_hours": (8, "wake_at_boundary(r, &route->hours);", ""),
+    "sleeps_in_maintenance": (8, "lead.due || !r->result.active", "lead.due"),
+    "sleeps_through_hand_over": (8, "wake_at_boundary(r, &rota->shifts);", "(void)0;"),
 }
 
 

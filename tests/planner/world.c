@@ -282,6 +282,12 @@ bool world_change(struct world *w)
 {
 	int what = below(w, 100);
 
+	w->by_person = what >= 75 && what < 99;
+	if (what < 6) {
+		w->muted = !w->muted && world_chance(w, 50);
+		world_trace(w, "%s", w->muted ? "muted" : "not muted");
+		return false;
+	}
 	if (what < 35) {
 		change_configuration(w);
 		return false;

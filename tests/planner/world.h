@@ -70,8 +70,9 @@ struct world {
 	enum severity severity;
 	enum code reason;
 	unsigned services, labels;
-	bool in_maintenance;
-	bool ended; /* it has recovered or its monitor is paused: nobody can reopen it */
+	bool in_maintenance, muted;
+	bool by_person; /* the latest event */
+	bool ended;     /* it has recovered or its monitor is paused: nobody can reopen it */
 	int64_t remind_ms;
 	enum cause causes[CAUSES];
 

@@ -5,6 +5,7 @@
 #include "tests/unit/virtual_time.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
@@ -342,6 +343,36 @@ static void test_one_closing_whatever_was_renamed(void **state UNUSED)
 	assert_told("");
 }
 
+static void test_mute_withholds_changes(void **state UNUSED)
+{
+	json_t *in = json("{\"organization\": \"acme\", \"for\": \"1h\"}");
+	three_regions(world);
+	commit(world, "[{\"name\": \"m\", \"organization\": \"acme\", \"tcp\": \"192.0.2.1:9\"}]");
+	monitor_id = registry_next_monitor(world->registry, NULL)->m.id;
+	receivers(ROUTES(ROUTE("a", "chat", THEN("phone"))));
+	const char *case_id = raise_alert(SEVERITY_WARNING);
+	assert_told("opened acme/chat");
+	assert_int_equal(
+		registry_put(world->registry, NULL, &(struct put){.type = &mute_type, .in = in},
+			&(struct problems){0}, on_done, world),
+		0);
+	json_decref(in);
+	settle(world);
+	change(SEVERITY_CRITICAL);
+	assert_told("");
+	act(case_id, VERB_COMMENT);
+	assert_told("changed acme/chat");
+	restart();
+	pass(59 * MINUTE);
+	assert_told("");
+	pass(MINUTE);
+	assert_told("changed acme/chat");
+	pass(9 * MINUTE);
+	assert_told("");
+	pass(MINUTE);
+	assert_told("opened acme/phone");
+}
+
 static void test_objective_follows_its_outage(void **state UNUSED)
 {
 	struct problems p = {0};
@@ -432,6 +463,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_reaches_nobody_until_a_route_matches),
 		TEST(test_clock_stands_still),
+		TEST(test_mute_withholds_changes),
 		TEST(test_worse_than_acknowledged),
 		TEST(test_reason_at_the_opening),
 		TEST(test_hours_begin),

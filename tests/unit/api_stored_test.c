@@ -74,6 +74,8 @@ static const struct sample samples[] = {
 	{"setMaintenance", REFUSED, "maintenances/$maintenance", WINDOW("3h")},
 	{"endMaintenance", REFUSED, "maintenances/$maintenance/end"},
 	{"deleteMaintenance", REFUSED, "maintenances/$maintenance"},
+	{"createMute", REFUSED, "mutes", WINDOW("2h")},
+	{"deleteMute", REFUSED, "mutes/$mute"},
 	{"createExclusion", REFUSED, "exclusions", EXCLUSION},
 	{"deleteExclusion", REFUSED, "exclusions/$exclusion"},
 	{"createObjective", REFUSED, "objectives", OBJECTIVE("new", "99")},
@@ -288,6 +290,8 @@ static void populate(void)
 	add_monitors();
 	must("POST", "maintenances", WINDOW("1h"));
 	note_member("maintenance", "id");
+	must("POST", "mutes", WINDOW("1h"));
+	note_member("mute", "id");
 	must("POST", "exclusions", EXCLUSION);
 	note_member("exclusion", "id");
 	must("POST", "objectives", OBJECTIVE("slo", "99"));

@@ -48,7 +48,7 @@ static const struct import_case externals[] = {
 			"  request:\n    cookies: true\n    verify: false\n"),
 		{"at most two redirects"}},
 	{EXTERNAL(", \"isMute\": true"), WRITTEN("  enabled: false\n"),
-		{"isMute -> enabled", "quorate maintenance start MONITOR"}},
+		{"isMute -> enabled", "quorate mute add MONITOR"}},
 	{EXTERNAL(", \"isMute\": false, \"headers\": []"), WRITTEN(""),
 		{"quorate still sends Cache-Control"}},
 	{EXTERNAL(", \"dualstack\": \"ipv6\", \"headers\": [{\"name\": \"X-From\", \"value\": "

@@ -319,7 +319,7 @@ static void every_error_is_found_and_nothing_is_stored(void **state)
 		char *before = everything(w);
 
 		for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
-			if (&samples[i] != sample && !samples[i].confidential) {
+			if (&samples[i] != sample && !samples[i].not_in_files) {
 				add_to_file(lists, &samples[i], "acme", 1, "first");
 				add_to_file(lists, &samples[i], "globex", 2, "first");
 			}
@@ -391,7 +391,7 @@ static void every_kind_has_a_sample(void **state UNUSED)
 	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
 		const struct object_type *type = samples[i].type;
 
-		assert_int_equal(samples[i].confidential, !type->list && type != &receivers_type);
+		assert_int_equal(samples[i].not_in_files, !type->list && type != &receivers_type);
 		assert_true(!type->list || files_find_list(type->list));
 	}
 }
@@ -551,7 +551,7 @@ int main(void)
 		set_sample(laws, ARRAY_LEN(laws), &samples[i]);
 		failed += cmocka_run_group_tests(laws, NULL, NULL);
 		set_sample(file_laws, ARRAY_LEN(file_laws), &samples[i]);
-		if (!samples[i].confidential)
+		if (!samples[i].not_in_files)
 			failed += cmocka_run_group_tests(file_laws, NULL, NULL);
 	}
 	return failed != 0;

@@ -3,6 +3,7 @@
 #ifndef QUORATE_TESTS_OBJECT_SAMPLES_H
 #define QUORATE_TESTS_OBJECT_SAMPLES_H
 
+#include "coordinator/registry/mutes.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -22,16 +23,17 @@ struct sample {
 	const char *name;    /* see struct put */
 	const char *changed; /* the path of $V in the audit log; NULL: $V is not shown */
 	bool unlimited;      /* only an operator creates them, or an organization has just one */
-	bool confidential;   /* it holds a credential, so files do not have it */
+	bool not_in_files;   /* it holds a credential, or is transient */
 };
 
 /* clang-format off */
 static const struct sample samples[] = {
 	{&organization_type, "{'name':'$O','title':'$V','contacts':['a','$P','b']}", .changed = "title", .unlimited = true},
 	{&region_type, "{'name':'$N','organization':'$O','title':'$V'}", .changed = "title", .unlimited = true},
-	{&key_type, "{'name':'$N','organization':'$O','owner':'$P','purpose':'$V'}", "qk_$O$N", .changed = "purpose", .confidential = true},
-	{&secret_type, "{'value':'value-$V'}", .name = "$O/$N", .confidential = true},
+	{&key_type, "{'name':'$N','organization':'$O','owner':'$P','purpose':'$V'}", "qk_$O$N", .changed = "purpose", .not_in_files = true},
+	{&secret_type, "{'value':'value-$V'}", .name = "$O/$N", .not_in_files = true},
 	{&maintenance_type, "{'organization':'$O','monitors':['shop'],'from':'2199-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
+	{&mute_type, "{'organization':'$O','monitors':['shop'],'for':'2h','reason':'$V'}", .changed = "reason", .not_in_files = true},
 	{&exclusion_type, "{'organization':'$O','monitors':['shop'],'from':'2026-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
 	{&receivers_type, "{'channels':[{'name':'ops','type':'email','to':'ops@example.com'}],"
 		"'routes':[{'name':'days','to':['ops']},{'name':'nights','to':['ops'],'services':['$V']}]}",

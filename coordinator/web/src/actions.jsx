@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
-// What people do with a monitor: check it now, keep it quiet for a while, pause it, and change it.
+// What people do with a monitor: check it now, mute it, pause it, and change it.
 import { useState } from 'preact/hooks';
 import { may, send } from './api.js';
 import { Edit } from './edit.jsx';
 import { Field, Form, PATIENCE_MS, Problem, Seen, useRefusal } from './form.jsx';
 import { milliseconds } from './history.js';
 import { duration, lang, t } from './i18n.js';
-import { now } from './store.js';
-/** @import { Monitor, Trial } from './types' */
+/** @import { Explanation, Monitor, Trial } from './types' */
 
 /** @typedef {{ m: Monitor, changed: () => void }} Subject CHANGED: to be called when the monitor may be another one than before */
 
@@ -16,24 +15,20 @@ const path = (/** @type {Monitor} */ m) => `/monitors/${m.id}`;
 /** @typedef {{ for: string | undefined, reason: string }} Wish for how long, and why */
 
 /**
- * A form behind a button, with what came of it.
- * @param {{ title: string, label: string, times: string[], act: (wish: Wish) => Promise<unknown>, done: string, button: string }} props
+ * A form behind a button.
+ * @param {{ title: string, times: string[], act: (wish: Wish) => Promise<unknown> }} props
  */
-function Action({ title, label, times, act, done, button }) {
+function Action({ title, times, act }) {
   const [time, choose] = useState(times[0]),
     [reason, write] = useState(''),
-    [said, say] = useState(''),
     refusal = useRefusal();
-  const begin = () => {
-    say('');
-    act({ for: time || undefined, reason }).then(() => say(done), refusal.fail);
-  };
+  const begin = () => act({ for: time || undefined, reason }).catch(refusal.fail);
   return (
     <details class="action">
       <summary>{title}</summary>
       <Form kind="brief" refusal={refusal} submit={begin}>
         <Field
-          label={label}
+          label={t('pause_for')}
           options={times.map((x) => ({ value: x, text: x ? duration(milliseconds(x, 0)) : t('until_resumed') }))}
           value={time}
           write={choose}
@@ -42,24 +37,20 @@ function Action({ title, label, times, act, done, button }) {
         <Field label={t('quiet_why')} required value={reason} write={write} error={refusal.say('reason')} />
         <p>
           <button type="submit" class="main">
-            {button}
-          </button>{' '}
-          <span role="status">{said}</span>
+            {title}
+          </button>
         </p>
       </Form>
     </details>
   );
 }
 
-/** No alert for a while: the commonest wish at night. @param {Subject} props */
-const Quiet = ({ m, changed }) => (
+/** Stops notifications; the outage still counts. @param {Subject} props */
+const Mute = ({ m, changed }) => (
   <Action
-    title={t('quiet')}
-    label={t('quiet_for')}
+    title={t('mute')}
     times={['30m', '1h', '2h', '8h']}
-    button={t('quiet_do')}
-    done={t('meanwhile')}
-    act={(wish) => send('POST', '/maintenances', { monitors: [m.id], from: new Date(now.value).toISOString(), ...wish }).then(changed)}
+    act={(wish) => send('POST', '/mutes', { monitors: [m.id], ...wish }).then(changed)}
   />
 );
 
@@ -67,20 +58,17 @@ const Quiet = ({ m, changed }) => (
 const Pause = ({ m, changed }) => (
   <Action
     title={t('pause')}
-    label={t('pause_for')}
     times={['1h', '8h', '1d', '7d', '']}
-    button={t('pause')}
-    done=""
     act={(wish) => send('POST', `${path(m)}/pause`, wish).then(changed)}
   />
 );
 
-/** A button that ends what keeps the monitor from telling. @param {{ text: string, to: string, changed: () => void }} props */
-function Again({ text, to, changed }) {
+/** A button that ends what keeps the monitor from telling. @param {{ text: string, to: string, method?: string, changed: () => void }} props */
+function Again({ text, to, method = 'POST', changed }) {
   const [error, fail] = useState('');
   return (
     <>
-      <button type="button" class="main" onClick={() => send('POST', to).then(changed, (x) => fail(x.message))}>
+      <button type="button" class="main" onClick={() => send(method, to).then(changed, (x) => fail(x.message))}>
         {text}
       </button>
       <Problem error={error} />
@@ -88,8 +76,8 @@ function Again({ text, to, changed }) {
   );
 }
 
-/** @param {Subject} props */
-export function Actions({ m, changed }) {
+/** @param {Subject & { mute: Explanation['mute'] }} props */
+export function Actions({ m, mute, changed }) {
   const [seen, show] = useState(/** @type {Trial | null} */ (null)),
     [busy, work] = useState(false),
     [error, fail] = useState('');
@@ -107,7 +95,8 @@ export function Actions({ m, changed }) {
           {t(busy ? 'checking' : 'check')}
         </button>
         {m.state === 'maintenance' && <Again text={t('end_quiet')} to={`/maintenances/${m.id}/end`} changed={changed} />}
-        {m.state !== 'paused' && <Quiet m={m} changed={changed} />}
+        {mute?.alone && <Again text={t('unmute')} to={`/mutes/${mute.id}`} method="DELETE" changed={changed} />}
+        {m.state !== 'paused' && !mute?.alone && <Mute m={m} changed={changed} />}
         {may('editor') &&
           (m.state === 'paused' ? (
             <Again text={t('resume')} to={`${path(m)}/resume`} changed={changed} />

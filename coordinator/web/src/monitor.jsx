@@ -238,7 +238,8 @@ export function Monitor({ id }) {
       {known && (
         <>
           <Lead e={known.e} m={m} />
-          <Actions m={m} changed={renew} />
+          {known.e.mute && <p role="status">{t('muted_until', { time: moment(known.e.mute.until, now.value) })}</p>}
+          <Actions m={m} mute={known.e.mute} changed={renew} />
           <Regions m={m} results={known.results} explained={known.e} at={known.at} />
           <Details {...known} />
         </>

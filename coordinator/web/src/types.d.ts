@@ -144,6 +144,7 @@ export interface Explanation {
   tally: Tally;
   outlook?: { to: string; seats: number; words: string }[];
   holding?: { why: string; words: string }[];
+  mute?: { id: string; until: string; alone: boolean } | null;
   without_news?: { at: string } | null;
 }
 

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MIT
+/* quorate mute: stops the notifications about monitors for a time, and nothing else. */
+#include "cli/commands/cli.h"
+#include "cli/client/client.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+
+static void print_created(struct cli *cli, const json_t *mute)
+{
+	char *scope = cli_coverage_words(mute), until[TEXT_SIZE];
+	int64_t covers = value_int(mute, "covers", 0);
+
+	text_printf(cli->out, "%s\n", value_text(mute, "id", "?"));
+	cli_note(cli,
+		"Muted until %s: %s (%lld %s). Outages still count in reports and on status pages.",
+		text_local(until, value_text(mute, "to", NULL)), scope, (long long)covers,
+		covers == 1 ? "monitor" : "monitors");
+	free(scope);
+}
+
+static int command_mute_add(struct cli *cli, const struct args *args)
+{
+	if (!args_has(args, "for") && !args_has(args, "to"))
+		return cli_usage(cli,
+			"mute add: how long? accepted: --for DURATION, for example 2h, or --to TIME");
+
+	json_t *body = cli_coverage(cli, args), *response = NULL;
+	struct client *client = body ? cli_client(cli) : NULL;
+	int status = body ? CLI_FAILED : CLI_USAGE;
+
+	if (client && client_call(client, "POST", "/api/v1/mutes", body, &response) == 0) {
+		status = CLI_OK;
+		if (cli->json)
+			cli_print_json(cli, response);
+		else
+			print_created(cli, response);
+	}
+	json_decref(response);
+	json_decref(body);
+	return status;
+}
+
+static void add_row(struct table *t, const json_t *mute)
+{
+	char *scope = cli_coverage_words(mute), until[TEXT_SIZE];
+
+	table_add(t, value_text(mute, "id", NULL));
+	table_add(t, scope);
+	table_add(t, value_text(mute, "covers", NULL));
+	table_add(t, text_local(until, value_text(mute, "to", NULL)));
+	table_add(t, value_text(mute, "by", NULL));
+	table_add(t, value_text(mute, "reason", NULL));
+	free(scope);
+}
+
+static const char *const columns[] = {"ID", "FOR", ">MONITORS", "UNTIL", "BY", "REASON", NULL};
+
+static const struct cli_option add_options[] = {
+	MAINTENANCE_SCOPE,
+	{"for", 0, "DURATION", "duration, for example 2h"},
+	{"to", 0, "TIME", "end time instead of --for: 2026-12-24T02:00:00Z"},
+	{0},
+};
+
+const struct command mute_commands[] = {
+	{"mute", "add", "[MONITOR...]", 0, ARGS_MAX, .options = add_options,
+		.run = command_mute_add,
+		.summary = "Stop the notifications about monitors for a time",
+		.details =
+			"  quorate mute add shop --for 2h --reason 'the provider is working on it'\n\n"
+			"Alerts still open, and outages count in reports and on status pages. Alerts "
+			"that are open when the mute ends are sent then."},
+	{"mute", "list", .call = "GET /mutes", .columns = columns, .add_row = add_row,
+		.empty = "Nothing is muted: quorate mute add MONITOR --for 2h",
+		.summary = "List the mutes that are in effect"},
+	{"mute", "remove", "ID", 1, 1, .call = "DELETE /mutes/%s", .done = "Mute %s is removed.",
+		.summary = "End a mute early"},
+	{0},
+};

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Mutes: from now until a time, nobody is notified of the alerts of some monitors (law 7 of
+ * core/planner.h). Nothing else reads them: states, alerts, the ledger and status pages go on.
+ */
+#ifndef QUORATE_REGISTRY_MUTES_H
+#define QUORATE_REGISTRY_MUTES_H
+
+#include "coordinator/registry/coverage.h"
+#include "coordinator/registry/object.h"
+
+struct mute {
+	struct id id;
+	struct coverage about;
+	int64_t to_wall_ms;
+	int64_t for_ms; /* as written instead of `to`; not stored */
+	char *reason, *by;
+	int64_t created_wall_ms;
+};
+extern const struct schema mute_schema;
+extern const struct object_type mute_type;
+
+/* The mute that covers M at WALL_MS, of several the one that ends last; NULL: none. */
+const struct mute *registry_mute_of(struct registry *r, const struct monitor *m, int64_t wall_ms);
+/* To be called about once a second: deletes the mutes that have ended by WALL_MS. */
+void registry_expire_mutes(struct registry *r, int64_t wall_ms);
+
+#endif

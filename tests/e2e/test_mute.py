@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MIT
+"""A mute stops notifications and nothing else."""
+import json
+
+from lab import Lab, check, equal, wait_for
+from needs import needs
+from peers import Receiver, Site
+from test_status_pages import V1, headline, page
+
+
+@needs(seconds=40)
+def test_mute(lab: Lab) -> None:
+    """A muted outage has its alert, is on the page and in the ledger, and is sent when the mute ends; over kill -9."""
+    receiver = Receiver(lab)
+    c = lab.coordinator(channels=[receiver.channel]).start()
+    lab.trio(c)
+    lab.wait_settled(c)
+    site, other = Site(lab), Site(lab, "other")
+    ids = {name: lab.monitor(c, name, "http", site.url) for name in ("shop", "loud")} | {"brief": lab.monitor(c, "brief", "http", other.url)}
+    for monitor in ids.values():
+        lab.wait_state(c, monitor, "up")
+
+    def run(*argv: str, status: int = 0) -> str:
+        done = lab.cli(c, *argv)
+        equal(done.returncode, status, f"quorate {' '.join(argv)}: {done.stdout}{done.stderr}")
+        return str(done.stdout if status == 0 else done.stderr)
+
+    def sent(name: str, *types: str) -> list[str]:
+        return [kind for kind in types or ("alert.opened", "alert.changed", "alert.closed") for m in receiver.messages(type=kind)
+                if m.alert["kind"] == "down" and m.alert["monitor"]["name"] == name]
+
+    def alerts() -> dict:
+        return {a["monitor"]["name"]: a for a in c.alerts(kind="down") if a["state"] != "closed"}
+
+    check("--for" in run("mute", "add", "shop", status=2), "a mute needs an end")
+    check("a time to come" in run("mute", "add", "shop", "--to", "2020-01-01T00:00:00Z", status=1), "an end in the past")
+    check("'shop'" in run("mute", "add", "shopp", "--for", "1h", status=1), "a wrong name")
+    mute = json.loads(run("-o", "json", "mute", "add", "shop", "brief", "--for", "1h", "--reason", "known"))
+    check("known" in run("mute", "list") and "muted" in run("explain", "shop"), "list and explain show the mute")
+    run("status-page", "add", "acme", "--component", "Shop=monitor:shop")
+    site.down()
+    other.down()
+    wait_for(lambda: len(alerts()) == 3 and sent("loud"), "the alerts", 60)
+    equal({name: a.get("muted_until") for name, a in alerts().items()}, {"shop": mute["to"], "brief": mute["to"], "loud": None}, "the alerts")
+    check("muted" in run("alert", "show", alerts()["shop"]["case"]), "the alert says why nobody has it")
+    equal(c.state(ids["shop"]), "down", "the state")
+    wait_for(lambda: headline(page(c, "acme")) == "Shop does not work", "the outage on the page", 30)
+    wait_for(lambda: c.api.items(f"{V1}/monitors/shop/ledger")[-1]["state"] == "down", "the outage in the ledger", 30)
+
+    c.kill()
+    c.start()
+    other.up()
+    wait_for(lambda: "brief" not in alerts(), "the end of the brief outage", 60)
+    equal([sent("shop"), sent("brief")], [[], []], "messages about muted monitors")
+    run("mute", "add", "shop", "--for", "3s")
+    run("mute", "remove", mute["id"])
+    wait_for(lambda: sent("shop"), "the opening after both mutes", 60)
+    wait_for(lambda: c.api.items(f"{V1}/mutes") == [], "the expired mute to go", 30)
+    check("muted_until" not in alerts()["shop"], "the alert is no longer muted")
+
+    run("mute", "add", "shop", "--for", "1h")
+    site.up()
+    wait_for(lambda: sent("shop", "alert.closed"), "the closing for the channel that has the opening", 60)
+    equal([sent("shop"), sent("brief")], [["alert.opened", "alert.closed"], []], "all messages")
