@@ -124,12 +124,31 @@ bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_w
 	return true;
 }
 
+/* Whether JOB has times that a correct clock cannot have given it by NOW_WALL_MS. */
+static bool is_ahead(const struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms)
+{
+	int64_t limit_wall_ms =
+		later(now_wall_ms, EARLY_MS + schedule_grace_ms(s, job_due(job, s)));
+
+	return job->since_wall_ms - (job->state == JOB_NEW ? JOB_NEW_MS : 0) > limit_wall_ms ||
+	       job->postponed_wall_ms > limit_wall_ms ||
+	       (job->running && job->started_wall_ms > limit_wall_ms);
+}
+
 bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
 {
 	int64_t postponed_wall_ms;
 
 	if (has_alert(job))
 		return false;
+	if (is_ahead(job, s, until_wall_ms)) {
+		bool running = job->running;
+		await_next(job, until_wall_ms + (job->state == JOB_NEW ? JOB_NEW_MS : 0));
+		job->running = running;
+		if (running)
+			job->started_wall_ms = until_wall_ms;
+		return true;
+	}
 	if (!job->owed && end_due(job, s) <= until_wall_ms) {
 		await_next(job,
 			until_wall_ms > job->since_wall_ms ? until_wall_ms : job->since_wall_ms);

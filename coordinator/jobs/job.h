@@ -54,7 +54,8 @@ int64_t job_next_change(const struct heartbeat_job *job, const struct schedule *
 /* Notes that time has passed while reports could arrive. Returns whether JOB has changed, as do the next two functions. */
 bool job_tick(struct heartbeat_job *job, const struct schedule *s, int64_t now_wall_ms);
 /* Reports may have been lost between the last job_tick() and UNTIL_WALL_MS. A report that became due meanwhile is forgiven. Any
- * other one gets a grace time from UNTIL_WALL_MS on, but only once, so that repeated restarts cannot suppress its alert. */
+ * other one gets a grace time from UNTIL_WALL_MS on, but only once, so that repeated restarts cannot suppress its alert.
+ * If the clock was put back, or that of the previous coordinator was ahead, the wait begins again at UNTIL_WALL_MS. */
 bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);
 /* The monitor was paused or had another schedule until UNTIL_WALL_MS. Forgives what was due before, and a run that has not ended. */
 bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms);

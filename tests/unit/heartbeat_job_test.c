@@ -363,6 +363,23 @@ static void test_only_the_end_of_much_output(void **state UNUSED)
 	assert_string_equal(output_tail("a long line", 4), "line");
 }
 
+static void test_a_clock_that_was_ahead_delays_no_alert(void **state UNUSED)
+{
+	struct schedule s = schedule_of("5m", NULL, UNSET);
+	struct heartbeat_job job;
+
+	for (int running = 0; running < 2; running++) {
+		job_init(&job, at(DAY("00:00:00")));
+		job_take(&job, &s, JOB_SUCCEEDED, 0, at(DAY("15:00:00")));
+		if (running)
+			job_take(&job, &s, JOB_STARTED, 0, at(DAY("15:04:00")));
+		assert_true(job_resume(&job, &s, at(DAY("03:00:00"))));
+		assert_int_equal(
+			job_deadline(&job, &s), at(running ? DAY("03:05:00") : DAY("03:10:00")));
+	}
+	schedule_close(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -371,6 +388,7 @@ int main(void)
 		cmocka_unit_test(test_stories),
 		cmocka_unit_test(test_deadline_is_when_it_happens),
 		cmocka_unit_test(test_restarts_forgive_only_what_was_due_meanwhile),
+		cmocka_unit_test(test_a_clock_that_was_ahead_delays_no_alert),
 		cmocka_unit_test(test_words),
 		cmocka_unit_test(test_output),
 		cmocka_unit_test(test_only_the_end_of_much_output),
