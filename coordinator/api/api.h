@@ -100,6 +100,14 @@ void api_problem(struct api_request *r, int status, const char *type, const char
 void api_refuse(struct api_request *r, int status, const char *type, const char *format, ...)
 	PRINTF_LIKE(4, 5);
 
+/* 503: the change is in effect and waits for the store (STORE_EVENTUALLY), so a restart or a failover would lose it. */
+void reply_not_stored(struct api_request *r);
+/*
+ * Calls DONE with R when everything that was submitted to the store so far is committed, or cannot be committed now. A request
+ * that finds its change in memory already needs this before it succeeds, since the first attempt may still be uncommitted.
+ */
+void when_stored(struct api_request *r, store_done_fn done);
+
 /* A server-sent event stream instead of one answer. */
 struct api_stream;
 /*

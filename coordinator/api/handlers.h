@@ -67,13 +67,6 @@ void reply_invalid(struct api_request *r, const struct problems *problems);
 void reply_not_found(struct api_request *r, const char *what);
 /* 503: the change was not stored, and has no effect. */
 void reply_store_error(struct api_request *r);
-/* 503: the change is in effect and waits for the store (STORE_EVENTUALLY), so a restart or a failover would lose it. */
-void reply_not_stored(struct api_request *r);
-/*
- * Calls DONE with R when everything that was submitted to the store so far is committed, or cannot be committed now. A request
- * that finds its change in memory already needs this before it succeeds, since the first attempt may still be uncommitted.
- */
-void when_stored(struct api_request *r, store_done_fn done);
 /* Ends REQUEST once the registry has removed an object: 204, or what the store could not do. */
 void reply_removed(void *request, enum store_error error, const struct id *id);
 /* Looks up an alert that is not in memory, by id or case id: FN gets a list of one or none. */

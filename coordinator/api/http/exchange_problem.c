@@ -89,3 +89,19 @@ void exchange_refuse(struct exchange *rq, int status, const char *type, const ch
 	refuse(&rq->r, status, type, format, args);
 	va_end(args);
 }
+
+void reply_not_stored(struct api_request *r)
+{
+	api_problem(r, 503, "not-stored",
+		"this is in effect, but the store could not commit it yet, so a restart or a "
+		"failover would lose it; repeat the request until it succeeds",
+		NULL);
+}
+
+/* Batches are committed in their order, so an empty one follows all that wait. */
+void when_stored(struct api_request *r, store_done_fn done)
+{
+	struct store *store = r->coordinator->store;
+
+	store_submit(store, store_batch_new(store), STORE_OR_FAIL, done, r);
+}

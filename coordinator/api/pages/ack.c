@@ -3,7 +3,6 @@
  * The links in messages that acknowledge an alert. Opening one changes nothing, because programs that look for harmful mails open
  * links, too: a person has to press the button, which sends a form. The address is the permission, so it is sent to no other site.
  */
-#include "coordinator/api/handlers.h"
 #include "coordinator/api/pages/ack_page.h"
 #include "coordinator/api/pages/pages.h"
 

@@ -5,7 +5,6 @@
  */
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/api/handlers.h"
 #include "coordinator/api/http/cookie.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
