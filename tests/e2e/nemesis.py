@@ -19,6 +19,9 @@ IN_TIME_S = 45.0  # from an outage to its message, on a machine that runs other 
 class Outages:
     """The outages of one monitor, and what was reported about them. Each outage lasts until it was reported."""
 
+    rest_s = 12.0  # the longest pause between two turns
+    period_s = 0.0  # how long an outage takes to show; it may begin again whenever somebody was away
+
     def __init__(self, name: str, monitor: str, receiver: Receiver) -> None:
         self.name, self.monitor, self.receiver = name, monitor, receiver
         self.happened: list[str] = []
@@ -32,7 +35,7 @@ class Outages:
     def recover(self) -> None:
         raise NotImplementedError
 
-    def may_turn(self, excused_s: float) -> bool:
+    def may_turn(self, harms: Harms) -> bool:
         """Whether all else has happened that belongs to the last turn, which was reported."""
         return True
 
@@ -64,16 +67,16 @@ class Outages:
             self.recover()
             self.happened.append("alert.closed")
 
-    def is_settled(self, excused_s: float) -> bool:
-        """Whether the last turn was reported; fails when that takes too long, the EXCUSED_S of harms left out."""
+    def is_settled(self, harms: Harms) -> bool:
+        """Whether the last turn was reported; fails when that takes too long, the times of HARMS left out."""
         reported = self.reported()
-        waited = time.monotonic() - self.since
+        waited, excused_s = time.monotonic() - self.since, harms.excused(self.since)
         if reported == self.happened:
             return True
         if reported != self.happened[:len(reported)]:
             raise Failure(f"{self.name}: {self.happened} happened, {reported} was reported")
         if self.happened[-1] == "alert.opened":
-            excused_s = min(excused_s, FROM_MEMORY_S)
+            excused_s = min(excused_s, FROM_MEMORY_S) + self.period_s * (1 + sum(end > self.since for _, end in harms.away))
         if waited - excused_s > IN_TIME_S:
             raise Failure(f"{self.name}: {self.happened[-1]} was not reported within {waited:.0f} s, of which {excused_s:.0f} s are excused")
         return False
@@ -143,6 +146,10 @@ class Harms:
             cure()
         self.cures = []
 
+    def has_just_struck(self) -> bool:
+        """Whether a harm to the coordinator that works, or to its database, has begun within the last seconds."""
+        return any(time.monotonic() - began < 2 for began, _ in self.away)
+
     def excused(self, since: float) -> float:
         """For how many seconds since SINCE somebody was away. Times that overlap count once."""
         total, until = 0.0, since
@@ -155,13 +162,13 @@ class Harms:
 def look(site: Outages, harms: Harms, ending: bool) -> None:
     """Lets SITE turn again some time after its last turn was reported; at the end it only comes back."""
     excused = harms.excused(site.since)
-    if not site.is_settled(excused):
+    if not site.is_settled(harms):
         return
     now = time.monotonic()
     if site.next_at == 0.0:
         site.slowest = max(site.slowest, now - site.since - excused)
-        site.next_at = now + harms.dice.uniform(0, 12)
-    if not site.may_turn(excused):
+        site.next_at = now + harms.dice.uniform(0, site.rest_s)
+    if not site.may_turn(harms):
         return
     if (now >= site.next_at and not ending) or (ending and len(site.happened) % 2):
         site.turn()
@@ -170,4 +177,4 @@ def look(site: Outages, harms: Harms, ending: bool) -> None:
 
 def is_over(sites: Sequence[Outages], harms: Harms) -> bool:
     """Whether all sites are well again, and everything about them was reported."""
-    return all(s.is_settled(harms.excused(s.since)) and len(s.happened) % 2 == 0 for s in sites)
+    return all(s.is_settled(harms) and len(s.happened) % 2 == 0 for s in sites)

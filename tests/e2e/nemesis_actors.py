@@ -15,7 +15,7 @@ from collections import Counter
 
 from follower import Event
 from lab import Failure, Lab, UnixConnection, check, equal
-from nemesis import IN_TIME_S, Outages, Site
+from nemesis import IN_TIME_S, Harms, Outages, Site
 from peers import Delivery, Receiver
 from postgresql import PROGRAMS
 from stage import HERE, Stage
@@ -23,6 +23,7 @@ from stage import HERE, Stage
 PAUSE_S = 1.0  # between two attempts
 PATIENT_S = 30.0  # longer than a coordinator is stopped, so that no abandoned request arrives after a later one
 EVERY_S, GRACE_S = 10, 20  # of a periodic job
+AMBUSH_S = 25.0  # a request that is sent only once waits so long for a harm, since that is when it could be lost
 STEP_S, REMIND_S = 8, 10
 ESCALATED = "escalated"  # the service whose alerts have a route
 
@@ -79,12 +80,15 @@ class Job(Outages):
         super().__init__(name, monitor, receiver)
         self.path = "/beat/" + api.must("GET", f"/api/v1/monitors/{monitor}/heartbeat")["address"].partition("/beat/")[2]
         self.periodic, self.client = periodic, Client(lab, stage, 3 if periodic else PATIENT_S)
+        self.period_s = EVERY_S + GRACE_S if periodic else 0  # a report that was due while no coordinator ran is forgiven
+        self.rest_s = self.rest_s if periodic else 0
         self.recover()
+
+    def may_turn(self, harms: Harms) -> bool:
+        return self.periodic or harms.has_just_struck() or time.monotonic() - self.since > AMBUSH_S
 
     def fail(self) -> None:
         self.client.send(None if self.periodic else self.path + "/fail")
-        if self.periodic:
-            self.since += EVERY_S + GRACE_S
 
     def recover(self) -> None:
         self.client.send(self.path, self.periodic)
@@ -115,7 +119,7 @@ class AttendedSite(Site):
     def _messages(self, receiver: Receiver, case: str) -> list[Delivery]:
         return list(receiver.messages(case=case))
 
-    def _awaited(self) -> str | None:
+    def _awaited(self, harms: Harms) -> str | None:
         """Takes the person's next step. Returns what the coordinators still owe for the present outage."""
         case = [d.alert["case"] for d in self.receiver.messages(kind="down") if self.is_subject_of(d)][-1]
         if case not in self.acknowledged:
@@ -124,15 +128,17 @@ class AttendedSite(Site):
                     return f"the escalation of {case}"
                 if not self.steps[0].messages(case=case, type="alert.reminder"):
                     return f"a reminder of {case}"
+                if not harms.has_just_struck() and time.monotonic() - self.since < REMIND_S + AMBUSH_S:
+                    return "a harm"
             self.acknowledged.append(case)
             self.client.send(f"/api/v1/alerts/{case}/ack")
             self.confirmed_at = 0.0
         return f"the success of the acknowledgement of {case} ({self.client.statuses})" if self.client.path else None
 
-    def may_turn(self, excused_s: float) -> bool:
+    def may_turn(self, harms: Harms) -> bool:
         if len(self.happened) % 2 == 0:
             return True
-        awaited, now = self._awaited(), time.monotonic()
+        awaited, now, excused_s = self._awaited(harms), time.monotonic(), harms.excused(self.since)
         if awaited and now - self.since - excused_s > 2 * IN_TIME_S + REMIND_S:
             raise Failure(f"{self.name}: {awaited} did not come within {now - self.since:.0f} s, of which {excused_s:.0f} s are excused")
         if awaited:
