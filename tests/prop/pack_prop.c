@@ -133,9 +133,25 @@ static void too_large_numbers_are_refused(void **state)
 	assert_int_equal(bits_take_rice(&in, 62), -1);
 }
 
+/* A damaged count before constant columns looks like many equal results, which no store has. */
+static void a_count_needs_bits(void **state)
+{
+	struct packed_result equal[1000];
+	size_t size_bytes, length = 0;
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(equal); i++)
+		equal[i] = (struct packed_result){.document = "{}"};
+	uint8_t *bytes = pack_encode(equal, ARRAY_LEN(equal), &size_bytes);
+	assert_int_equal(pack_decode(bytes, size_bytes, ignore, &length), -1);
+	assert_int_equal(length, 0);
+	free(bytes);
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_count_needs_bits),
 		cmocka_unit_test(nothing_is_lost),
 		cmocka_unit_test(damaged_bytes_do_no_harm),
 		cmocka_unit_test(too_large_numbers_are_refused),

@@ -288,6 +288,9 @@ static int take_group(
 
 	if (rc == -1 || n > RESULTS_MAX || n * columns > TEXT_MAX_BYTES)
 		return -1;
+	/* Results differ in some column, which takes at least a bit for each. Without this test a damaged count invents results. */
+	if (n > in->end - in->at)
+		return -1;
 	int64_t *values = mem_array(n * columns, sizeof(*values));
 	for (size_t c = 0; rc == 0 && c < columns; c++)
 		rc = take_column(in, values + c * n, n);

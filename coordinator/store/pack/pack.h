@@ -30,7 +30,7 @@ struct packed_result {
 	const char *document;
 };
 
-/* The bytes of the N results; the caller frees them. */
+/* The bytes of the N results, no two of which are equal in all members; the caller frees them. */
 uint8_t *pack_encode(const struct packed_result *results, size_t n, size_t *size_bytes);
 /* Calls FN with each result; it is borrowed during the call. -1: BYTES are damaged. Results before the damage were given to FN. */
 int pack_decode(const uint8_t *bytes, size_t size_bytes,
