@@ -53,7 +53,7 @@ static void print_results(const struct archive_results *r)
 		r->results);
 	if (r->results > 0)
 		printf(" since %s", time_format(r->oldest_wall_ms, since));
-	putchar('\n');
+	printf(", %" PRId64 " hourly and %" PRId64 " daily roll-ups\n", r->hours, r->days);
 }
 
 static void print_keys(const char *folder, const char *door, enum archive_key key)
