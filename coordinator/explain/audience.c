@@ -185,7 +185,7 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "reminded_at"}, {.name = "reminders"}, {.name = "held_ms"},
 	{.name = "observed", .inside = observed_shown}, {.name = "quorum"}, {.name = "labels"},
 	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "follows_outages"},
-	{.name = "opening", .inside = evidence_shown},
+	{.name = "muted_until"}, {.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};
 
@@ -370,9 +370,10 @@ static json_t *sentence(const json_t *text, const json_t *explanation)
 static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "state"},
 	{.name = "since"}, {.name = "rule"}, {.name = "decision"}, {.name = "tally"},
 	{.name = "votes", .inside = vote_shown}, {.name = "burst"}, {.name = "failures"},
-	{.name = "flapping"}, {.name = "held_back"}, {.name = "holding", .make = own_holds},
-	{.name = "outlook"}, {.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
-	{.name = "closed_by_hand"}, {.name = "sentence", .make = sentence}, {0}};
+	{.name = "flapping"}, {.name = "held_back"}, {.name = "mute"},
+	{.name = "holding", .make = own_holds}, {.name = "outlook"}, {.name = "without_news"},
+	{.name = "confirmation"}, {.name = "alerts"}, {.name = "closed_by_hand"},
+	{.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

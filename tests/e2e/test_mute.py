@@ -37,6 +37,7 @@ def test_mute(lab: Lab) -> None:
     check("'shop'" in run("mute", "add", "shopp", "--for", "1h", status=1), "a wrong name")
     mute = json.loads(run("-o", "json", "mute", "add", "shop", "brief", "--for", "1h", "--reason", "known"))
     check("known" in run("mute", "list") and "muted" in run("explain", "shop"), "list and explain show the mute")
+    check("muted" in run("explain", "shop", "--audience", "customer"), "an organization sees that it is not notified")
     run("status-page", "add", "acme", "--component", "Shop=monitor:shop")
     site.down()
     other.down()

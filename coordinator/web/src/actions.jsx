@@ -56,11 +56,7 @@ const Mute = ({ m, changed }) => (
 
 /** @param {Subject} props */
 const Pause = ({ m, changed }) => (
-  <Action
-    title={t('pause')}
-    times={['1h', '8h', '1d', '7d', '']}
-    act={(wish) => send('POST', `${path(m)}/pause`, wish).then(changed)}
-  />
+  <Action title={t('pause')} times={['1h', '8h', '1d', '7d', '']} act={(wish) => send('POST', `${path(m)}/pause`, wish).then(changed)} />
 );
 
 /** A button that ends what keeps the monitor from telling. @param {{ text: string, to: string, method?: string, changed: () => void }} props */
