@@ -3,6 +3,7 @@
  * shell completion are generated from these tables, and a test compares quorate(1) with them. */
 #include "cli/commands/cli.h"
 
+#include "cli/commands/seal.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -84,6 +85,7 @@ static const struct command *const tables[] = {
 	person_commands,
 	audit_commands,
 	report_commands,
+	seal_commands,
 	objective_commands,
 	org_commands,
 	status_page_commands,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* quorate monitor list, show, heartbeat, pause and remove. monitor_add.c has the many options of add. */
+/* quorate monitor list, show, heartbeat, pause, move and remove. monitor_add.c has the many options of add. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
+#include "cli/commands/change.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/job_script.h"
 #include "proto/base/table.h"
@@ -298,6 +299,37 @@ static const struct cli_option monitor_pause_options[] = {
 
 static const struct cli_option monitor_choice_options[] = {MONITOR_FILTER, YES, {0}};
 
+static int set_organization(struct cli *cli, json_t *monitor, void *arg UNUSED)
+{
+	json_object_set_new(monitor, "organization", json_string(cli->args->operand[1]));
+	return CLI_OK;
+}
+
+static int print_moved(struct cli *cli, const json_t *monitor)
+{
+	if (cli->json)
+		cli_print_json(cli, monitor);
+	else
+		text_printf(cli->out, "%s\n", value_text(monitor, "id", "?"));
+	cli_note(cli, "%s belongs to %s now.", value_text(monitor, "name", "?"),
+		value_text(monitor, "organization", "?"));
+	if (text_same(value_text(monitor, "type", NULL), "heartbeat"))
+		cli_note(cli,
+			"Its job has to report to the URL that 'quorate monitor heartbeat' shows now.");
+	return CLI_OK;
+}
+
+static int command_monitor_move(struct cli *cli, const struct args *args UNUSED)
+{
+	char *path = change_path(cli);
+	int status = change_run(
+		cli, &(struct cli_change){
+			     .path = path, .apply = set_organization, .print = print_moved});
+
+	free(path);
+	return status;
+}
+
 const struct command monitor_commands[] = {
 	{"monitor", "list", .options = monitor_list_options, .run = command_monitor_list,
 		.summary = "List monitors and their states"},
@@ -317,6 +349,11 @@ const struct command monitor_commands[] = {
 			"Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
 	{"monitor", "resume", "[MONITOR]", 0, 1, .options = monitor_choice_options,
 		.run = command_monitor_resume, .summary = "Resume the checks of a paused monitor"},
+	{"monitor", "move", "MONITOR ORG", 2, 2, .call = "PUT /monitors/%s",
+		.run = command_monitor_move, .summary = "Move a monitor to another organization",
+		.details =
+			"  quorate monitor move acme/shop globex\n\n"
+			"The monitor gets a new id. Its reports, alerts and results stay with the former organization."},
 	{"monitor", "remove", "[MONITOR]", 0, 1, .options = monitor_choice_options,
 		.run = command_monitor_remove, .summary = "Remove a monitor"},
 	{0},

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
+#include "cli/commands/seal.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -105,6 +106,7 @@ static void print_table(struct cli *cli, const json_t *list)
 	json_array_foreach (value_at(list, "items"), i, item)
 		add_row(t, item);
 	table_print(t, cli->out, cli->color, 0);
+	seal_print_corrections(cli, list);
 }
 
 static int command_report_availability(struct cli *cli, const struct args *args)
@@ -132,6 +134,8 @@ static int command_report_availability(struct cli *cli, const struct args *args)
 		print_csv(cli->out, list, args_has(args, "spreadsheet"));
 	else
 		print_table(cli, list);
+	if (!cli->json && args_has(args, "csv"))
+		seal_note_corrections(cli, list);
 	json_decref(list);
 	return CLI_OK;
 }

@@ -9,6 +9,7 @@
 #include "coordinator/api/report_period.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/reports/corrections.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -29,13 +30,16 @@ struct group {
 	int64_t monitors;
 	struct id first, latest; /* the oldest of its monitors, and the one that was added last */
 	struct availability sum;
-	char key[]; /* "ORGANIZATION\nNAME\nREMOVED" */
+	struct availability corrected; /* in a sealed month: with the later exclusions, too */
+	json_t *corrections;           /* see corrections_find() */
+	char key[];                    /* "ORGANIZATION\nNAME\nREMOVED" */
 };
 
 struct availability_report {
 	struct listing listing;
 	struct ledger_reading reading; /* of the monitor listing.last */
 	struct report_period period;
+	const char *month; /* borrowed from the request; NULL: the period was given otherwise */
 	enum by by;
 	char *organization; /* NULL: all that the caller sees */
 	struct group *groups, *next;
@@ -48,9 +52,19 @@ struct availability_report {
 	struct id former_id;
 };
 
+static const struct sealed_month *seal_of(
+	const struct availability_report *p, const char *organization)
+{
+	return p->month ? seal_find(p->listing.r->coordinator->registry, organization, p->month)
+			: NULL;
+}
+
 static const char *zone_of(const struct availability_report *p, const char *organization)
 {
-	return registry_time_zone(p->listing.r->coordinator->registry, organization);
+	const struct sealed_month *seal = seal_of(p, organization);
+
+	return seal ? seal->time_zone
+		    : registry_time_zone(p->listing.r->coordinator->registry, organization);
 }
 
 /* The part of the period that is over. */
@@ -66,7 +80,8 @@ static void period(const struct availability_report *p, const char *organization
 struct portion {
 	const struct monitor *as;
 	int64_t removed_wall_ms; /* 0: not within the period */
-	struct availability time;
+	struct availability time, corrected;
+	json_t *corrections; /* NULL: the month is not sealed */
 };
 
 static void add_to(struct availability_report *p, const char *name, const struct portion *s)
@@ -85,6 +100,7 @@ static void add_to(struct availability_report *p, const char *name, const struct
 		g->name = mem_strdup(name);
 		g->removed_wall_ms = removed_wall_ms;
 		g->first = m->id;
+		g->corrections = s->corrections ? json_object() : NULL;
 		HASH_ADD_STR(p->groups, key, g);
 	}
 	free(key);
@@ -92,8 +108,12 @@ static void add_to(struct availability_report *p, const char *name, const struct
 		g->first = m->id;
 	g->monitors += !id_equal(&g->latest, &m->id);
 	g->latest = m->id;
-	for (int state = 0; state < LEDGER_STATE_COUNT; state++)
+	for (int state = 0; state < LEDGER_STATE_COUNT; state++) {
 		g->sum.seconds[state] += s->time.seconds[state];
+		g->corrected.seconds[state] += s->corrected.seconds[state];
+	}
+	if (s->corrections)
+		json_object_update(g->corrections, s->corrections);
 }
 
 static void add_labels(struct availability_report *p, const struct portion *s)
@@ -119,10 +139,21 @@ static const char *last_name(struct tenure_walk w)
 	return name;
 }
 
+/* Adds the tenure that W is at to OUT, without the exclusions of SEAL (NULL: all exclusions). */
+static void count(struct availability_report *p, const struct tenure_walk *w,
+	const struct sealed_month *seal, struct availability *out)
+{
+	ledger_exclude_sealed(&p->reading, p->listing.r->coordinator->registry, w, seal);
+	report_period_add(&p->period, zone_of(p, w->as.organization), out, p->reading.span,
+		p->reading.n, (struct window){w->begin_s * 1000, w->end_s * 1000});
+}
+
 /* Nothing that has happened to M after the period may have an effect here. */
 static void add_monitor(
 	struct availability_report *p, const struct id *id, const struct former_monitor *m)
 {
+	const struct api_request *r = p->listing.r;
+	const struct sealed_month *seal = seal_of(p, m->organization);
 	struct tenure_walk w = {.of = m, .id = *id};
 
 	period(p, m->organization, &w.from_s, &w.to_s);
@@ -137,13 +168,17 @@ static void add_monitor(
 	while (tenure_next(&w)) {
 		struct portion s = {.as = &w.as, .removed_wall_ms = removed_wall_ms};
 
-		ledger_exclude(&p->reading, p->listing.r->coordinator->registry, &w);
-		report_period_add(&p->period, zone_of(p, m->organization), &s.time, p->reading.span,
-			p->reading.n, (struct window){w.begin_s * 1000, w.end_s * 1000});
+		count(p, &w, seal, &s.time);
+		if (seal) {
+			count(p, &w, NULL, &s.corrected);
+			s.corrections = corrections_find(
+				r->coordinator->registry, seal, &w, caller_scope(r));
+		}
 		if (p->by == BY_LABEL)
 			add_labels(p, &s);
 		else
 			add_to(p, p->by == BY_SERVICE ? w.as.service : name, &s);
+		json_decref(s.corrections);
 	}
 }
 
@@ -174,12 +209,28 @@ static json_t *percent(int64_t thousandths)
 	return thousandths < 0 ? json_null() : json_real((double)thousandths / 1000);
 }
 
+static json_t *seal_json(const struct sealed_month *seal, const struct group *g)
+{
+	json_t *corrected =
+		json_object_size(g->corrections) == 0
+			? NULL
+			: json_pack("{s:o, s:o, s:o}", "available",
+				  percent(availability_share(&g->corrected)), "observed",
+				  percent(availability_observed(&g->corrected)), "seconds",
+				  seconds_json(&g->corrected));
+
+	return json_pack("{s:o, s:o?, s:o}", "at", json_time(seal->created_wall_ms), "corrected",
+		corrected, "corrections", corrections_list(g->corrections));
+}
+
 static json_t *group_json(const struct availability_report *p, const struct group *g)
 {
+	const struct sealed_month *seal = seal_of(p, g->organization);
+	char id[ID_TEXT_SIZE];
 	int64_t from_s, to_s;
 
 	period(p, g->organization, &from_s, &to_s);
-	return json_pack("{s:s, s:s?, s:o, s:I, s:s, s:s*, s:o, s:o, s:o, s:o, s:o}",
+	json_t *out = json_pack("{s:s, s:s?, s:o, s:I, s:s, s:s*, s:o, s:o, s:o, s:o, s:o}",
 		"organization", g->organization, "name", g->name, "removed_at",
 		g->removed_wall_ms ? json_time(g->removed_wall_ms) : json_null(), "monitors",
 		(json_int_t)g->monitors, "time_zone", zone_of(p, g->organization), "hours",
@@ -187,6 +238,11 @@ static json_t *group_json(const struct availability_report *p, const struct grou
 		json_time(to_s * 1000), "available", percent(availability_share(&g->sum)),
 		"observed", percent(availability_observed(&g->sum)), "seconds",
 		seconds_json(&g->sum));
+	if (p->by == BY_MONITOR)
+		json_set_text(out, "monitor_id", id_format(&g->first, id));
+	if (seal)
+		json_object_set_new(out, "seal", seal_json(seal, g));
+	return out;
 }
 
 static bool next_group(struct listing *base)
@@ -209,6 +265,7 @@ static void clear(struct listing *base)
 		HASH_DEL(p->groups, g);
 		free(g->organization);
 		free(g->name);
+		json_decref(g->corrections);
 		free(g);
 	}
 	ledger_clear(&p->reading);
@@ -347,6 +404,7 @@ static void handle_availability(struct api_request *r)
 	p->listing.clear = clear;
 	p->counted = json_object();
 	p->period = asked;
+	p->month = api_query(r, "month");
 	p->by = by < 0 ? BY_MONITOR : (enum by)by;
 	p->organization = mem_strdup(organization);
 	p->reading = (struct ledger_reading){.store = r->coordinator->store,

@@ -205,17 +205,15 @@ static void steps_cb(void *arg, enum store_error error, const json_t *list)
 		&a->states.reading, &a->filter.monitor, a->filter.from_wall_s, a->filter.to_wall_s);
 }
 
-static void handle_monitor_history(struct api_request *r)
+static void read_history(struct api_request *r, const struct id *monitor)
 {
 	int64_t now_ms = clock_wall_ms();
 	struct history_filter filter;
-	const struct registered *found;
 	struct answer *a;
 
-	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter) ||
-		!(found = find_monitor(r)))
+	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter))
 		return;
-	filter.monitor = found->m.id;
+	filter.monitor = *monitor;
 	a = mem_alloc(sizeof(*a));
 	a->listing.clear = clear;
 	a->filter = filter;
@@ -229,6 +227,11 @@ static void handle_monitor_history(struct api_request *r)
 	packed_begin(&a->packed, r);
 	ledger_keep(&a->listing, r);
 	store_query_history(r->coordinator->store, &a->filter, steps_cb, a);
+}
+
+static void handle_monitor_history(struct api_request *r)
+{
+	find_monitor_past(r, read_history);
 }
 
 static const struct route routes[] = {

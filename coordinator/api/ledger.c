@@ -96,14 +96,12 @@ static void begin_list(void *arg)
 	listing_start(&l->listing, l->listing.r, next_entry);
 }
 
-static void handle_monitor_ledger(struct api_request *r)
+static void read_ledger(struct api_request *r, const struct id *monitor)
 {
 	int64_t now_ms = clock_wall_ms(), from_ms, to_ms;
 	struct ledger_listing *l;
-	const struct registered *found;
 
-	if (!query_time(r, "from", 0, &from_ms) || !query_time(r, "to", now_ms, &to_ms) ||
-		!(found = find_monitor(r)))
+	if (!query_time(r, "from", 0, &from_ms) || !query_time(r, "to", now_ms, &to_ms))
 		return;
 	l = mem_alloc(sizeof(*l));
 	l->listing.clear = clear;
@@ -115,7 +113,12 @@ static void handle_monitor_ledger(struct api_request *r)
 		.at_s = from_ms / 1000,
 		.to_s = (to_ms < now_ms ? to_ms : now_ms) / 1000};
 	ledger_keep(&l->listing, r);
-	ledger_read(&l->walk.reading, &found->m.id, l->walk.at_s, l->walk.to_s);
+	ledger_read(&l->walk.reading, monitor, l->walk.at_s, l->walk.to_s);
+}
+
+static void handle_monitor_ledger(struct api_request *r)
+{
+	find_monitor_past(r, read_ledger);
 }
 
 static const struct route routes[] = {

@@ -22,6 +22,11 @@ struct ledger_walk {
 /* The next entry, or the gap before it, as a new reference; NULL: there is none. */
 json_t *ledger_next_entry(struct ledger_walk *w);
 
+/* ---- monitor_past.c */
+typedef void (*monitor_past_fn)(struct api_request *r, const struct id *monitor);
+/* As find_monitor(), but an id also finds a removed monitor. Calls THEN, or responds with the error. */
+void find_monitor_past(struct api_request *r, monitor_past_fn then);
+
 /* ---- history.c */
 /* response resolve connect tls first_byte transfer */
 extern const char *const history_phase_names[];

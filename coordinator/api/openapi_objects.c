@@ -361,10 +361,22 @@ OBJECT(state_seconds) = {
 	{"excluded", "integer", "Somebody has said that this time does not count."},
 	{"not_watched", "integer", "The coordinator was away, or the monitor did not exist."},
 	END};
+OBJECT(correction) = {
+	{"exclusion", "id", NULL}, {"at", "time", "When it was made."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
+	{"reason", "text|null", "null: the exclusion belongs to the operator."},
+	END};
+OBJECT(corrected) = {{"available", "number|null", NULL}, {"observed", "number", NULL}, {"seconds", "state_seconds", NULL}, END};
+OBJECT(sealed) = {
+	{"at", "time", "When the month was sealed."},
+	{"corrected", "corrected|null", "The figures with all corrections; null: there is none."},
+	{"corrections", "[correction]", "The exclusions that were made after the seal, oldest first."},
+	END};
 OBJECT(availability) = {
+	{"monitor_id?", "id", "With by=monitor. It finds the ledger, history and results, also of a removed monitor."},
+	{"seal?", "sealed", "The month is sealed, and the other figures do not include later exclusions."},
 	{"organization", "text", NULL},
 	{"name", "text|null", "Of the monitor or service, or a label as NAME=VALUE; null: monitors that have none."},
-	{"removed_at", "time|null", "When the monitor was removed."},
+	{"removed_at", "time|null", "When the monitor was removed, if that was within the period."},
 	{"monitors", "integer", NULL},
 	{"time_zone", "text", "Of the days and hours of the period."},
 	{"hours?", "text", "The business hours that were counted."},
@@ -638,6 +650,7 @@ static const struct object objects[] = {
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(channel), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
+	PART(correction), PART(corrected), PART(sealed),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(door_state),
 	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "What was wrong (RFC 9457)."},

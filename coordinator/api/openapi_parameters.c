@@ -17,6 +17,7 @@ static const struct openapi_member parameters[] = {
 	{"maintenance", "text", "Its id."},
 	{"mute", "text", "Its id."},
 	{"exclusion", "text", "Its id."},
+	{"seal", "text", "Its month, ORGANIZATION/MONTH, or its id."},
 	{"setObjective.objective", "text", "NAME, or ORGANIZATION/NAME with the slash as %2F."},
 	{"objective", "text",
 		"Its id or name; ORGANIZATION/NAME, with the slash as %2F, where several have "

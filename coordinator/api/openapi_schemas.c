@@ -12,6 +12,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/seals.h"
 #include "coordinator/registry/status_page.h"
 #include "proto/base/mem.h"
 
@@ -123,6 +124,7 @@ static const struct {
 	{"maintenance", &maintenance_schema, maintenance_more, "id created_at"},
 	{"mute", &mute_schema, coverage_more, "id to by created_at"},
 	{"exclusion", &exclusion_schema, coverage_more, "id from to reason by created_at"},
+	{"seal", &sealed_month_schema, NULL, "id organization month time_zone from to created_at"},
 	{"objective", &objective_schema, objective_more, "id name organization target period"},
 	{"status_page", &status_page_schema, NULL, "id name organization components url created_at"},
 	{"status_note", &status_note_schema, NULL, NULL},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The raw results of one monitor, as their probes sent them, the newest first; and what the job of a heartbeat has reported. */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/ledger.h"
 
 #include "coordinator/door/join.h"
 #include "coordinator/explain/audience.h"
@@ -98,23 +98,25 @@ static void results_cb(void *arg, enum store_error error, const json_t *list)
 	reply_list(r, items, cursor[0] ? cursor : NULL);
 }
 
-static void handle_monitor_results(struct api_request *r)
+static void read_results(struct api_request *r, const struct id *monitor)
 {
-	struct result_filter f = {0};
-	struct registered *found;
+	struct result_filter f = {.monitor = *monitor};
 	int64_t limit;
 	int language;
 
 	if (!query_enum(r, "lang", language_names, &language) ||
 		!query_int(r, "limit", 1, PAGE_MAX, PAGE_DEFAULT, &limit) ||
 		!query_time(r, "from", 0, &f.from_wall_ms) ||
-		!query_time(r, "to", 0, &f.to_wall_ms) || !read_cursor(r, &f) ||
-		!(found = find_monitor(r)))
+		!query_time(r, "to", 0, &f.to_wall_ms) || !read_cursor(r, &f))
 		return;
-	f.monitor = found->m.id;
 	f.limit = (int)limit + 1; /* one more tells whether there is a next page */
 	r->context = (void *)(intptr_t)limit;
 	store_query_results(r->coordinator->store, &f, results_cb, r);
+}
+
+static void handle_monitor_results(struct api_request *r)
+{
+	find_monitor_past(r, read_results);
 }
 
 /* ---- heartbeats */

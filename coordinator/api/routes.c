@@ -30,6 +30,7 @@
 	X(maintenances_resource)                                                                   \
 	X(mutes_resource)                                                                          \
 	X(exclusions_resource)                                                                     \
+	X(seals_resource)                                                                          \
 	X(objectives_resource)                                                                     \
 	X(organizations_resource)                                                                  \
 	X(status_pages_resource)                                                                   \

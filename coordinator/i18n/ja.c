@@ -316,6 +316,12 @@ const struct translation catalog_ja[] = {
 	{"there is no monitor '%.64s'%s%s%s%s",
 		"モニター '%1$.64s' はありません%2$.0s%3$.0s%4$.0s%5$s"},
 
+	/* ---- sealed months */
+	{"'%s'; accepted: a month such as 2026-12", "'%s' は指定できません。2026-12 の形式で月を指定してください"},
+	{"%s can be sealed from %s on, an hour after its end", "%s を確定できるのは、月末の 1 時間後（%s）以降です"},
+	{"the sealed figures of %s include this exclusion; 'quorate report unseal %s --org %s' removes the seal",
+		"この除外は %s の確定値に含まれています。'quorate report unseal %s --org %s' で確定を解除できます"},
+
 	/* ---- any object */
 	{"there is no %s '%.128s'", "%s '%.128s' はありません"},
 	{"there is no %s '%.128s'; did you mean '%s'?",
@@ -331,6 +337,7 @@ const struct translation catalog_ja[] = {
 	{"probe", "プローブ"},
 	{"region", "リージョン"},
 	{"rota", "当番表"},
+	{"seal", "月次確定"},
 	{"secret", "シークレット"},
 	{"status page", "ステータスページ"},
 	{"this is in effect, but the store could not commit it yet, so a restart or a failover would lose it; repeat the request until it succeeds",

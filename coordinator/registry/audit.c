@@ -3,7 +3,7 @@
  * The audit log: who changed what, when, and what it was before. An entry is committed with its change, or not at all. Entries
  * have no secrets.
  */
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/seals.h"
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/clock.h"
@@ -40,7 +40,8 @@ static void note(struct registry *r, json_t *author, struct store_batch *b, cons
 		"name", s->name, "organization", s->organization, "id", id_format(id, text),
 		"changes", changes);
 
-	past_use_name(r, s->organization, s->now && s->schema != &exclusion_schema);
+	past_use_name(r, s->organization,
+		s->now && s->schema != &exclusion_schema && s->schema != &sealed_month_schema);
 	json_object_update(entry, author);
 	store_add_audit(b, now_wall_ms, s->organization, id, entry);
 	json_decref(entry);

@@ -2,6 +2,7 @@
 /* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is entered. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/seals.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -10,8 +11,8 @@
 #include <string.h>
 
 const struct object_type *const object_types[] = {&organization_type, &region_type, &probe_type,
-	&key_type, &secret_type, &monitor_type, &maintenance_type, &exclusion_type, &receivers_type,
-	&objective_type, &status_page_type, &mute_type, NULL};
+	&key_type, &secret_type, &monitor_type, &maintenance_type, &exclusion_type, &seal_type,
+	&receivers_type, &objective_type, &status_page_type, &mute_type, NULL};
 
 /* ---- one object */
 

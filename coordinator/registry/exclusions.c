@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/registry/exclusions.h"
 
+#include "coordinator/registry/seals.h"
 #include "proto/base/mem.h"
 
 #define REASON_MAX       500
@@ -53,6 +54,7 @@ const struct schema exclusion_schema = {.name = "exclusion",
 static void check(const struct draft *d, struct problems *p)
 {
 	struct excluded_period *e = d->object;
+	const struct excluded_period *old = d->old;
 
 	coverage_check(d->registry, &e->about, d->scope, p);
 	if ((e->to_wall_ms == UNSET) == (e->for_ms == UNSET))
@@ -62,6 +64,13 @@ static void check(const struct draft *d, struct problems *p)
 	else if (e->to_wall_ms <= e->from_wall_ms)
 		problems_add(p, "to", "is not after from");
 	e->for_ms = UNSET;
+	if (old && old->to_wall_ms != e->to_wall_ms) /* the rest of its effect is its identity */
+		seals_protect(d->registry, old, "to", p);
+}
+
+static void refuse_removal(struct registry *r, const void *exclusion, struct problems *p)
+{
+	seals_protect(r, exclusion, "id", p);
 }
 
 static const char *const identity[] = {
@@ -80,6 +89,7 @@ const struct object_type exclusion_type = {
 	.most = 10000,
 	.quota = "exclusions",
 	.check = check,
+	.refuse_removal = refuse_removal,
 	.list = "exclusions",
 	.source = OF(source),
 	.identity = identity,

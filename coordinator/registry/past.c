@@ -7,6 +7,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/references.h"
+#include "coordinator/registry/seals.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -90,14 +91,14 @@ static void forget_name(struct registry *r, struct used_name *used)
 	free(used);
 }
 
-/* Exclusions do not count: they are part of the history. Nor do receivers without channels. */
+/* Exclusions and seals do not count: they are part of the history. Nor do receivers without channels. */
 static bool owns_something(struct registry *r, const char *name)
 {
 	if (references_first(r, REFERENT_ORGANIZATION, name) ||
 		registry_knows_organization(r, name))
 		return true;
 	for (const struct object_type *const *type = object_types; *type; type++)
-		if (*type != &exclusion_type && *type != &receivers_type &&
+		if (*type != &exclusion_type && *type != &seal_type && *type != &receivers_type &&
 			collection_count(&r->collection[(*type)->kind], name) > 0)
 			return true;
 	return false;
@@ -182,6 +183,24 @@ static void rename_exclusions(struct registry *r, const struct former_organizati
 	}
 }
 
+/* The organization is a part of a seal's key. Older versions had no seals, so all of them belong to FORMER. */
+static void rename_seals(
+	struct registry *r, const struct former_organization *former, struct store_batch *b)
+{
+	for (struct sealed_month *seal = objects_next(r, &seal_type, NULL), *next; seal;
+		seal = next) {
+		next = objects_next(r, &seal_type, seal);
+		if (strcmp(seal->organization, former->original) != 0)
+			continue;
+		struct sealed_month *renamed = object_copy(&seal_type, seal);
+
+		objects_unlink(r, &seal_type, seal);
+		object_free(&seal_type, seal);
+		mem_set(&renamed->organization, former->name);
+		object_store(&seal_type, objects_insert(r, &seal_type, renamed), b);
+	}
+}
+
 /*
  * Gives what was stored under NAME until UNTIL_WALL_MS to a new former organization. This is true in memory at once. The caller
  * submits B as STORE_EVENTUALLY, so every change of the namesake is committed after it.
@@ -201,6 +220,8 @@ static struct former_organization *retire(
 	put_former(b, former);
 	store_rename_organization(b, former->original, former->name, until_wall_ms);
 	rename_exclusions(r, former, until_wall_ms, b);
+	if (all)
+		rename_seals(r, former, b);
 	census_rename(r, former->original, former->name, former->until_wall_ms, b);
 	links_remove_older(r->links, b, former->original, until_wall_ms);
 	return former;

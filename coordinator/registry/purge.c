@@ -5,8 +5,8 @@
  */
 #include "coordinator/registry/past_internal.h"
 
-#include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/registry/seals.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -31,9 +31,23 @@ static bool failed(struct registry *r, bool failure)
 
 /* ---- last: what remains */
 
-static bool is_purged(const struct registry *r, const struct excluded_period *e)
+/* The objects that are part of the history, and so outlast their organization. */
+static const struct object_type *const kept_types[] = {&exclusion_type, &seal_type};
+
+static bool is_purged(const struct registry *r, const struct object_type *type, const void *object)
 {
-	return text_same(e->about.organization, r->past->purge.of->name);
+	return text_same(object_owner(type, object), r->past->purge.of->name);
+}
+
+static void forget_objects(struct registry *r, const struct object_type *type)
+{
+	for (void *object = objects_next(r, type, NULL), *next; object; object = next) {
+		next = objects_next(r, type, object);
+		if (!is_purged(r, type, object))
+			continue;
+		objects_unlink(r, type, object);
+		object_free(type, object);
+	}
 }
 
 static void ended_cb(void *arg, enum store_error error)
@@ -43,14 +57,8 @@ static void ended_cb(void *arg, enum store_error error)
 
 	if (failed(r, error != STORE_OK))
 		return;
-	for (struct excluded_period *e = objects_next(r, &exclusion_type, NULL), *next; e;
-		e = next) {
-		next = objects_next(r, &exclusion_type, e);
-		if (!is_purged(r, e))
-			continue;
-		objects_unlink(r, &exclusion_type, e);
-		object_free(&exclusion_type, e);
-	}
+	for (size_t i = 0; i < ARRAY_LEN(kept_types); i++)
+		forget_objects(r, kept_types[i]);
 	log_info("organization.purged name=%s", purge->of->name);
 	census_forget(r, purge->of->name);
 	registry_tell(r, PURGED_ORGANIZATION, purge->of);
@@ -64,9 +72,10 @@ static void delete_rest(struct registry *r)
 	const struct former_organization *of = r->past->purge.of;
 	struct store_batch *b = store_batch_new(r->store);
 
-	OBJECTS_FOREACH (r, &exclusion_type, struct excluded_period, e)
-		if (is_purged(r, e))
-			store_remove(b, STORE_EXCLUSION, &e->id);
+	for (size_t i = 0; i < ARRAY_LEN(kept_types); i++)
+		OBJECTS_FOREACH (r, kept_types[i], const void, object)
+			if (is_purged(r, kept_types[i], object))
+				store_remove(b, kept_types[i]->kind, object);
 	census_remove(r, of->name, b);
 	store_purge_channels(b, of->name);
 	store_remove(b, STORE_FORMER_ORGANIZATION, &of->id);

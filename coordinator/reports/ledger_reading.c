@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/reports/ledger_reading.h"
 
-#include "coordinator/registry/exclusions.h"
+#include "coordinator/registry/seals.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
@@ -95,19 +95,26 @@ void ledger_cut(
 	}
 }
 
-void ledger_exclude(
-	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
+void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
+	const struct tenure_walk *w, const struct sealed_month *seal)
 {
 	size_t n = g->n;
 
 	OBJECTS_FOREACH (registry, &exclusion_type, struct excluded_period, e) {
 		struct span span = {
 			e->from_wall_ms / 1000, e->to_wall_ms / 1000, LEDGER_EXCLUDED, ""};
-		if (clip(&span, w) && coverage_has(&e->about, &w->as))
+		if (clip(&span, w) && coverage_has(&e->about, &w->as) &&
+			(!seal || seal_includes(seal, e)))
 			ledger_append(g, &span);
 	}
 	if (g->n > n)
 		resolve(g);
+}
+
+void ledger_exclude(
+	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w)
+{
+	ledger_exclude_sealed(g, registry, w, NULL);
 }
 
 void ledger_clear(struct ledger_reading *g)

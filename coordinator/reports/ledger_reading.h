@@ -8,6 +8,7 @@
 #include "coordinator/store/ledger.h"
 
 struct registry;
+struct sealed_month;
 
 /* The spans of one monitor, which are read in several steps. The memory belongs to whoever reads, until done or failed came. */
 struct ledger_reading {
@@ -31,6 +32,9 @@ void ledger_cut(
 /* Covers what G says about the tenure that W is at with the times that somebody has excluded. */
 void ledger_exclude(
 	struct ledger_reading *g, struct registry *registry, const struct tenure_walk *w);
+/* The same with only those that SEAL includes; NULL: all. */
+void ledger_exclude_sealed(struct ledger_reading *g, struct registry *registry,
+	const struct tenure_walk *w, const struct sealed_month *seal);
 void ledger_clear(struct ledger_reading *g);
 
 #endif

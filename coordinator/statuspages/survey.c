@@ -28,7 +28,7 @@ struct survey {
 	struct page_past *past;        /* what is being made */
 	size_t room;                   /* of past->member */
 	struct ledger_reading reading; /* of the monitor `last` */
-	struct ledger_reading part;    /* of one of its tenures */
+	struct ledger_reading part;    /* what of it belongs to one component */
 	json_t *formers; /* the latest rows of removed monitors; NULL: none was read */
 	size_t next_former;
 	struct former_monitor former; /* `last`, if that is a removed one */
@@ -142,14 +142,17 @@ static struct tenure_walk tenures_of(const struct survey *g, const struct former
 
 static void add_times(struct survey *g, const struct former_monitor *m)
 {
-	for (struct tenure_walk w = tenures_of(g, m); tenure_next(&w);) {
-		uint32_t components = components_of(g, &w.as);
+	const struct status_page *page = g->page->page;
+	const struct status_component *component = page->components.item;
+
+	for (size_t i = 0; i < page->components.n; i++) {
+		struct tenure_walk w = tenures_of(g, m);
 
 		g->part.n = 0;
-		ledger_cut(&g->part, &g->reading, &w);
-		for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
-			if (components >> i & 1)
-				times_add(&g->times[i], g->part.span, g->part.n, w.from_s);
+		while (tenure_next(&w))
+			if (status_component_has(page, &component[i], &w.as))
+				ledger_cut(&g->part, &g->reading, &w);
+		times_add(&g->times[i], g->part.span, g->part.n, w.from_s);
 	}
 }
 

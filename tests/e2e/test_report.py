@@ -115,8 +115,7 @@ def test_report(lab: Lab) -> None:
     rows = list(csv.DictReader(io.StringIO(run(*report, "--by", "service", "--csv"))))
     equal([(r["name"], r["monitors"]) for r in rows], [("'=checkout", "1"), ("", "2")], "text stays text in a spreadsheet")
     check("team=web" in run(*report, "--by", "label"), "by label")
-    past = json.loads(run("-o", "json", "report", "availability", "--month", "2020-01"))["items"][0]
-    equal((past["available"], past["observed"], past["seconds"]["not_watched"]), (None, 0, 31 * 86400), "a month that nobody watched")
+    equal(json.loads(run("-o", "json", "report", "availability", "--month", "2020-01"))["items"], [], "a month before the monitors existed")
     check("2026-12" in lab.cli(c, "report", "availability", "--month", "december").stderr, "what is accepted")
 
     span = ["--from", outage["from"], "--to", outage["to"]]

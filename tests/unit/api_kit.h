@@ -42,6 +42,12 @@ enum monitor_state verdicts_state(
 	return STATE_UP;
 }
 
+enum monitor_state verdicts_public_state(
+	struct verdicts *v, const struct id *monitor, int64_t *since_wall_ms)
+{
+	return verdicts_state(v, monitor, since_wall_ms);
+}
+
 json_t *verdicts_maintenance(struct verdicts *v UNUSED, const struct id *monitor UNUSED)
 {
 	return NULL;

@@ -78,6 +78,8 @@ static const struct sample samples[] = {
 	{"deleteMute", REFUSED, "mutes/$mute"},
 	{"createExclusion", REFUSED, "exclusions", EXCLUSION},
 	{"deleteExclusion", REFUSED, "exclusions/$exclusion"},
+	{"createSeal", REFUSED, "seals", "{\"month\":\"2019-02\"}"},
+	{"deleteSeal", REFUSED, "seals/2019-01"},
 	{"createObjective", REFUSED, "objectives", OBJECTIVE("new", "99")},
 	{"setObjective", REFUSED, "objectives/slo", OBJECTIVE("slo", "98")},
 	{"deleteObjective", REFUSED, "objectives/slo"},
@@ -294,6 +296,7 @@ static void populate(void)
 	note_member("mute", "id");
 	must("POST", "exclusions", EXCLUSION);
 	note_member("exclusion", "id");
+	must("POST", "seals", "{\"month\":\"2019-01\"}");
 	must("POST", "objectives", OBJECTIVE("slo", "99"));
 	must("POST", "organizations", "{\"name\":\"acme\",\"contacts\":[\"anna\"]}");
 	must("POST", "status-pages", PAGE("page", "Shop"));

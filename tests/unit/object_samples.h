@@ -4,6 +4,7 @@
 #define QUORATE_TESTS_OBJECT_SAMPLES_H
 
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/seals.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -22,8 +23,8 @@ struct sample {
 	const char *in;
 	const char *name;    /* see struct put */
 	const char *changed; /* the path of $V in the audit log; NULL: $V is not shown */
-	bool unlimited;      /* only an operator creates them, or an organization has just one */
-	bool not_in_files;   /* it holds a credential, or is transient */
+	bool unlimited; /* only an operator creates them, or an organization has just one (for each month) */
+	bool not_in_files; /* it holds a credential, is transient, or records an act */
 };
 
 /* clang-format off */
@@ -35,6 +36,7 @@ static const struct sample samples[] = {
 	{&maintenance_type, "{'organization':'$O','monitors':['shop'],'from':'2199-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
 	{&mute_type, "{'organization':'$O','monitors':['shop'],'for':'2h','reason':'$V'}", .changed = "reason", .not_in_files = true},
 	{&exclusion_type, "{'organization':'$O','monitors':['shop'],'from':'2026-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
+	{&seal_type, "{'organization':'$O','month':'2020-01','note':'$V'}", .changed = "note", .unlimited = true, .not_in_files = true},
 	{&receivers_type, "{'channels':[{'name':'ops','type':'email','to':'ops@example.com'}],"
 		"'routes':[{'name':'days','to':['ops']},{'name':'nights','to':['ops'],'services':['$V']}]}",
 		"$O", .changed = "routes[nights].services", .unlimited = true},

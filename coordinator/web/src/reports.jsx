@@ -31,11 +31,10 @@ const long = (seconds) => (seconds ? duration(seconds * 1000) : '–');
 
 /** The outages of those monitors of LIST that were down, newest first. @param {Availability[]} list @returns {Promise<Outage[]>} */
 async function findOutages(list) {
-  const down = list.filter((a) => a.seconds.down > 0 && !a.removed_at && a.name).slice(0, OUTAGES_OF);
+  const down = list.filter((a) => a.seconds.down > 0).slice(0, OUTAGES_OF);
   const all = await Promise.all(
     down.map(async (a) => {
-      const name = encodeURIComponent(`${a.organization}/${a.name}`);
-      const ledger = await get(`/monitors/${name}/ledger?from=${a.from}&to=${a.to}`);
+      const ledger = await get(`/monitors/${a.monitor_id}/ledger?from=${a.from}&to=${a.to}`);
       return ledger.items
         .filter((/** @type {Outage} */ x) => x.state.startsWith('down'))
         .map((/** @type {Outage} */ x) => ({ ...x, monitor: a.name, organization: a.organization }));

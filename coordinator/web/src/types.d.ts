@@ -236,6 +236,7 @@ export interface Change {
   id: string;
 }
 export interface Availability {
+  monitor_id?: string;
   organization: string;
   name: string | null;
   removed_at: string | null;

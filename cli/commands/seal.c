@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: MIT
+/* quorate report seal, sealed and unseal, and the corrections in the report of a sealed month. */
+#include "cli/commands/seal.h"
+
+#include "cli/client/client.h"
+#include "cli/commands/change.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+
+/* ---- in a report */
+
+static bool has_corrections(const json_t *list)
+{
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach (value_at(list, "items"), i, item)
+		if (json_array_size(json_object_get(json_object_get(item, "seal"), "corrections")) >
+			0)
+			return true;
+	return false;
+}
+
+static void add_available(struct table *t, const json_t *figures)
+{
+	const json_t *available = json_object_get(figures, "available");
+
+	if (json_is_number(available))
+		table_printf(t, "%.3f %%", json_number_value(available));
+	else
+		table_add(t, "no figure");
+}
+
+static void add_corrections(struct table *t, const json_t *item)
+{
+	const json_t *seal = json_object_get(item, "seal"), *correction;
+	char at[TEXT_SIZE];
+	size_t i;
+
+	json_array_foreach (json_object_get(seal, "corrections"), i, correction) {
+		table_add(t, value_text(item, "name", NULL));
+		table_add(t, value_text(item, "organization", NULL));
+		add_available(t, item);
+		add_available(t, json_object_get(seal, "corrected"));
+		table_add(t, text_local(at, value_text(correction, "at", NULL)));
+		table_add(t, value_text(correction, "reason", NULL));
+	}
+}
+
+static void print_seals(struct cli *cli, const json_t *list)
+{
+	json_t *printed = json_object();
+	const json_t *item;
+	char at[TEXT_SIZE];
+	size_t i;
+
+	json_array_foreach (value_at(list, "items"), i, item) {
+		const char *organization = value_text(item, "organization", "");
+		const json_t *seal = json_object_get(item, "seal");
+
+		if (!seal || json_object_get(printed, organization))
+			continue;
+		if (json_object_size(printed) == 0)
+			fputc('\n', cli->out);
+		json_object_set_new(printed, organization, json_true());
+		text_printf(cli->out, "The figures of %s were sealed on %s.\n", organization,
+			text_local(at, value_text(seal, "at", NULL)));
+	}
+	json_decref(printed);
+}
+
+void seal_print_corrections(struct cli *cli, const json_t *list)
+{
+	static const char *const headers[] = {
+		"NAME", "ORG", ">SEALED", ">CORRECTED", "CORRECTION OF", "REASON", NULL};
+	const json_t *item;
+	size_t i;
+
+	print_seals(cli, list);
+	if (!has_corrections(list))
+		return;
+	struct table *t = table_new(headers);
+	json_array_foreach (value_at(list, "items"), i, item)
+		add_corrections(t, item);
+	fputc('\n', cli->out);
+	table_print(t, cli->out, cli->color, 0);
+}
+
+void seal_note_corrections(struct cli *cli, const json_t *list)
+{
+	if (has_corrections(list))
+		cli_note(cli,
+			"These are the sealed figures. The table and '-o json' also show their corrections.");
+}
+
+/* ---- the commands */
+
+static int command_report_seal(struct cli *cli, const struct args *args)
+{
+	json_t *body = json_pack("{s:s, s:s*, s:s*}", "month", args->operand[0], "organization",
+		       args_value(args, "org"), "note", args_value(args, "note")),
+	       *seal = NULL;
+	struct client *client = cli_client(cli);
+	bool done = client && client_call(client, "POST", "/api/v1/seals", body, &seal) == 0;
+
+	if (done && cli->json)
+		cli_print_json(cli, seal);
+	else if (done)
+		cli_note(cli, "Sealed %s of %s. Later exclusions are shown as corrections.",
+			value_text(seal, "month", "?"), value_text(seal, "organization", "?"));
+	json_decref(seal);
+	json_decref(body);
+	return done ? CLI_OK : CLI_FAILED;
+}
+
+static int command_report_unseal(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = change_path(cli);
+	json_t *response = NULL;
+	bool done = client && client_call(client, "DELETE", path, NULL, &response) == 0;
+
+	if (done)
+		cli_note(cli, "The figures of %s include all exclusions again.", args->operand[0]);
+	json_decref(response);
+	free(path);
+	return done ? CLI_OK : CLI_FAILED;
+}
+
+static void add_seal(struct table *t, const json_t *seal)
+{
+	char at[TEXT_SIZE];
+
+	table_add(t, value_text(seal, "month", NULL));
+	table_add(t, value_text(seal, "organization", NULL));
+	table_add(t, value_text(seal, "time_zone", NULL));
+	table_add(t, text_local(at, value_text(seal, "created_at", NULL)));
+	table_add(t, value_text(seal, "by", NULL));
+	table_add(t, value_text(seal, "note", NULL));
+}
+
+static const char *const seal_columns[] = {"MONTH", "ORG", "ZONE", "SEALED", "BY", "NOTE", NULL};
+
+static const struct cli_option seal_options[] = {
+	{"org", 0, "ORG", "the organization; default: that of the key, or default"},
+	{"note", 0, "TEXT", "for example, to whom the report was sent"},
+	{0},
+};
+
+static const struct cli_option unseal_options[] = {
+	{"org", 0, "ORG", "the organization, if several have sealed this month"},
+	{0},
+};
+
+const struct command seal_commands[] = {
+	{"report", "seal", "MONTH", 1, 1, .options = seal_options, .run = command_report_seal,
+		.summary = "Seal the figures of a month",
+		.details =
+			"  quorate report seal 2026-11 --org acme\n\n"
+			"A later exclusion is shown as a dated correction beside the sealed figure."},
+	{"report", "sealed", .call = "GET /seals", .columns = seal_columns, .add_row = add_seal,
+		.summary = "List the sealed months"},
+	{"report", "unseal", "MONTH", 1, 1, .options = unseal_options, .call = "DELETE /seals/%s",
+		.run = command_report_unseal, .summary = "Remove the seal of a month"},
+	{0},
+};

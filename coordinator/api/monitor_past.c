@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+/* Finds the monitor of a path for the routes that read its past. That stays readable by the id after a removal or a move. */
+#include "coordinator/api/ledger.h"
+
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+
+struct lookup {
+	struct id id;
+	monitor_past_fn then;
+};
+
+static bool is_visible(struct api_request *r, const json_t *row, const struct id *wanted)
+{
+	const char *text = json_string_value(json_object_get(row, "id"));
+	struct former_monitor former = {0};
+	struct id id;
+
+	if (!text || id_parse(text, &id) == -1 || !id_equal(&id, wanted))
+		return false;
+	bool visible = former_decode(r->coordinator->registry, json_object_get(row, "document"),
+			       &former) == 0 &&
+		       registry_sees(caller_scope(r), former.organization);
+	schema_clear(&former_monitor_schema, &former);
+	return visible;
+}
+
+static void former_cb(void *arg, enum store_error error UNUSED, const json_t *list)
+{
+	struct api_request *r = arg;
+	const struct lookup lookup = *(struct lookup *)r->context;
+
+	free(r->context);
+	r->context = NULL;
+	r->context_free = NULL;
+	if (!list)
+		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	else if (!is_visible(r, json_array_get(list, 0), &lookup.id))
+		reply_not_found(r, "monitor");
+	else
+		lookup.then(r, &lookup.id);
+}
+
+/* The cursor of the store whose next object is ID. */
+static struct id just_before(struct id id)
+{
+	for (size_t i = sizeof(id.byte); i-- > 0 && id.byte[i]-- == 0;)
+		;
+	return id;
+}
+
+void find_monitor_past(struct api_request *r, monitor_past_fn then)
+{
+	const struct registered *found =
+		registry_monitor_find(r->coordinator->registry, caller_scope(r), r->params[0]);
+	struct id id;
+
+	if (found) {
+		then(r, &found->m.id);
+	} else if (id_parse(r->params[0], &id) == -1) {
+		reply_not_found(r, "monitor");
+	} else {
+		struct lookup *lookup = mem_alloc(sizeof(*lookup));
+		const struct id after = just_before(id);
+
+		*lookup = (struct lookup){id, then};
+		r->context = lookup;
+		r->context_free = free;
+		store_query_objects(r->coordinator->store, STORE_FORMER, &after, 1, former_cb, r);
+	}
+}

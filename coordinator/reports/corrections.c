@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/reports/corrections.h"
+
+#include "coordinator/explain/json.h"
+
+#include <string.h>
+
+json_t *corrections_find(struct registry *r, const struct sealed_month *seal,
+	const struct tenure_walk *w, const char *scope)
+{
+	json_t *by_id = json_object();
+	char id[ID_TEXT_SIZE];
+
+	OBJECTS_FOREACH (r, &exclusion_type, const struct excluded_period, e) {
+		if (e->from_wall_ms / 1000 >= w->end_s || e->to_wall_ms / 1000 <= w->begin_s ||
+			!coverage_has(&e->about, &w->as) || seal_includes(seal, e))
+			continue;
+		id_format(&e->id, id);
+		json_object_set_new(by_id, id,
+			json_pack("{s:s, s:o, s:o, s:o, s:s?}", "exclusion", id, "at",
+				json_time(e->created_wall_ms), "from", json_time(e->from_wall_ms),
+				"to", json_time(e->to_wall_ms), "reason",
+				object_is_visible(&exclusion_type, e, scope) ? e->reason : NULL));
+	}
+	return by_id;
+}
+
+static const char *id_at(const json_t *list, size_t i)
+{
+	return json_string_value(json_object_get(json_array_get(list, i), "exclusion"));
+}
+
+json_t *corrections_list(json_t *by_id)
+{
+	json_t *list = json_array(), *correction;
+	const char *id;
+
+	json_object_foreach (by_id, id, correction) {
+		size_t i = json_array_size(list);
+
+		while (i > 0 && strcmp(id_at(list, i - 1), id) > 0)
+			i--;
+		json_array_insert(list, i, correction);
+	}
+	return list;
+}
