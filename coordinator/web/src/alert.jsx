@@ -225,10 +225,11 @@ export function Alert({ id }) {
       <Head a={a} />
       <div class="split">
         <section aria-labelledby="line">
-          {a.state === 'open' && <Actions a={a} changed={replace} />}
+          {/* With one key, the form keeps its text and its error when it moves. */}
+          {a.state === 'open' && <Actions key="actions" a={a} changed={replace} />}
           <h2 id="line">{t('timeline')}</h2>
           <Timeline a={a} />
-          {a.state !== 'open' && <Actions a={a} changed={replace} />}
+          {a.state !== 'open' && <Actions key="actions" a={a} changed={replace} />}
         </section>
         <Evidence a={a} />
       </div>
