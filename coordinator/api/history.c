@@ -211,7 +211,8 @@ static void read_history(struct api_request *r, const struct id *monitor)
 	struct history_filter filter;
 	struct answer *a;
 
-	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter))
+	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter) ||
+		!require_monitor(r, monitor))
 		return;
 	filter.monitor = *monitor;
 	a = mem_alloc(sizeof(*a));

@@ -101,7 +101,8 @@ static void read_ledger(struct api_request *r, const struct id *monitor)
 	int64_t now_ms = clock_wall_ms(), from_ms, to_ms;
 	struct ledger_listing *l;
 
-	if (!query_time(r, "from", 0, &from_ms) || !query_time(r, "to", now_ms, &to_ms))
+	if (!query_time(r, "from", 0, &from_ms) || !query_time(r, "to", now_ms, &to_ms) ||
+		!require_monitor(r, monitor))
 		return;
 	l = mem_alloc(sizeof(*l));
 	l->listing.clear = clear;

@@ -24,8 +24,11 @@ json_t *ledger_next_entry(struct ledger_walk *w);
 
 /* ---- monitor_past.c */
 typedef void (*monitor_past_fn)(struct api_request *r, const struct id *monitor);
-/* As find_monitor(), but an id also finds a removed monitor. Calls THEN, or responds with the error. */
+/* As find_monitor(), but an id also finds a removed monitor. Calls THEN unless the store fails; with NULL if there is
+ * none, so that an error in the query is reported first. */
 void find_monitor_past(struct api_request *r, monitor_past_fn then);
+/* Returns false after responding that there is no such monitor. */
+bool require_monitor(struct api_request *r, const struct id *monitor);
 
 /* ---- history.c */
 /* response resolve connect tls first_byte transfer */

@@ -37,7 +37,7 @@ static void former_cb(void *arg, enum store_error error UNUSED, const json_t *li
 	if (!list)
 		api_problem(r, 503, "store", "the store cannot be read now", NULL);
 	else if (!is_visible(r, json_array_get(list, 0), &lookup.id))
-		reply_not_found(r, "monitor");
+		lookup.then(r, NULL);
 	else
 		lookup.then(r, &lookup.id);
 }
@@ -50,6 +50,13 @@ static struct id just_before(struct id id)
 	return id;
 }
 
+bool require_monitor(struct api_request *r, const struct id *monitor)
+{
+	if (!monitor)
+		reply_not_found(r, "monitor");
+	return monitor != NULL;
+}
+
 void find_monitor_past(struct api_request *r, monitor_past_fn then)
 {
 	const struct registered *found =
@@ -59,7 +66,7 @@ void find_monitor_past(struct api_request *r, monitor_past_fn then)
 	if (found) {
 		then(r, &found->m.id);
 	} else if (id_parse(r->params[0], &id) == -1) {
-		reply_not_found(r, "monitor");
+		then(r, NULL);
 	} else {
 		struct lookup *lookup = mem_alloc(sizeof(*lookup));
 		const struct id after = just_before(id);

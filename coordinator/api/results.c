@@ -100,15 +100,17 @@ static void results_cb(void *arg, enum store_error error, const json_t *list)
 
 static void read_results(struct api_request *r, const struct id *monitor)
 {
-	struct result_filter f = {.monitor = *monitor};
+	struct result_filter f = {0};
 	int64_t limit;
 	int language;
 
 	if (!query_enum(r, "lang", language_names, &language) ||
 		!query_int(r, "limit", 1, PAGE_MAX, PAGE_DEFAULT, &limit) ||
 		!query_time(r, "from", 0, &f.from_wall_ms) ||
-		!query_time(r, "to", 0, &f.to_wall_ms) || !read_cursor(r, &f))
+		!query_time(r, "to", 0, &f.to_wall_ms) || !read_cursor(r, &f) ||
+		!require_monitor(r, monitor))
 		return;
+	f.monitor = *monitor;
 	f.limit = (int)limit + 1; /* one more tells whether there is a next page */
 	r->context = (void *)(intptr_t)limit;
 	store_query_results(r->coordinator->store, &f, results_cb, r);
