@@ -5,7 +5,7 @@
  *   STARTTLS   asks the server for TLS in its own protocol (starttls.c)
  *   HANDSHAKE  TLS
  *   DIALOGUE   what is expected and sent (dialogue.c); one of its steps may lead to HANDSHAKE
- *   CONSENT    waits to see if a server that has asked for a certificate accepts a client without one
+ *   CONSENT    waits to see if a server that has asked for a certificate accepts this client
  *
  * feed() passes received data to the phase. The phase says what is NEXT when all of its own data is
  * sent.
@@ -33,8 +33,8 @@
 #define OUT_MAX_BYTES ((size_t)DIALOGUE_STEPS_MAX * SEND_MAX_BYTES)
 #define READ_BYTES    4096
 
-/* In TLS 1.3 the handshake ends for the client before the server has seen that it has no
- * certificate. A server that accepts this says so at once, by a session ticket or data of its own,
+/* In TLS 1.3 the handshake ends for the client before the server has seen its certificate,
+ * or that it has none. A server that accepts the client says so at once, by a session ticket or data of its own,
  * or never. */
 #define CONSENT_WAIT_US 1000000
 
@@ -116,7 +116,11 @@ static enum turn conclude(struct tcp_session *t, enum reason reason, const char 
 			t->dialogue.excerpt, t->dialogue.excerpt_bytes, BODY_EXCERPT_MAX_BYTES);
 	check_judge_response(t->check, ended_at_us(t) - t->check->started_at_us,
 		reason == REASON_OK, t->dialogue.n_steps > 0 ? "the dialogue" : "the connection");
-	check_end(t->check, reason, "%s", detail);
+	/* Servers refuse a client in many ways: a reset, an error in their own protocol. */
+	char note[CERT_IDENTITY_NOTE_SIZE] = "";
+	if (reason != REASON_OK && t->cert.identity != NULL && t->cert.alert_received == UNSET)
+		cert_check_identity_note(&t->cert, note);
+	check_end(t->check, reason, "%s%s", detail, strstr(detail, note) == NULL ? note : "");
 	return TURN_WAIT;
 }
 
@@ -217,6 +221,7 @@ static enum turn begin_tls(struct tcp_session *t)
 {
 	check_trace(t->check, "TLS begins");
 	cert_check_init(&t->cert, t->host, t->check->monitor->request.verify);
+	t->cert.identity = t->check->monitor->request.client_certificate.value;
 	t->ssl = certs_client(engine_certs(t->check->engine), &t->cert);
 	SSL_set_mode(t->ssl, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 	tcp_session_prepare_tls(t->check, t->ssl);
@@ -248,7 +253,7 @@ static enum turn ask_for_consent(struct tcp_session *t)
 {
 	int64_t wait_us = CONSENT_WAIT_US + t->check->result.phases.connect_us;
 	int64_t half_us = check_left_us(t->check) / 2;
-	check_trace(t->check, "it asked for a client certificate; does it go on without one?");
+	check_trace(t->check, "it asked for a client certificate; does it accept the client?");
 	t->phase = PHASE_CONSENT;
 	t->done_at_us = clock_now_us();
 	timer_init(&t->silence, t->check->loop, on_silence, t);
@@ -258,7 +263,7 @@ static enum turn ask_for_consent(struct tcp_session *t)
 
 static enum turn hear_consent(struct tcp_session *t)
 {
-	char byte;
+	char byte, detail[RESULT_DETAIL_MAX_BYTES], note[CERT_IDENTITY_NOTE_SIZE];
 	ERR_clear_error();
 	errno = 0;
 	int n = SSL_read(t->ssl, &byte, 1), error = errno, why = SSL_get_error(t->ssl, n);
@@ -266,11 +271,13 @@ static enum turn hear_consent(struct tcp_session *t)
 		return succeed(t);
 	bool ended = why == SSL_ERROR_ZERO_RETURN ||
 		     ERR_GET_REASON(ERR_peek_last_error()) == SSL_R_UNEXPECTED_EOF_WHILE_READING;
-	if (ended && t->cert.alert_received == UNSET)
-		return conclude(t, REASON_TLS_CLIENT_CERTIFICATE,
-			"the server asked for a client certificate, and closed the connection "
-			"without one");
-	return tls_stopped(t, n, error);
+	if (!ended || t->cert.alert_received != UNSET)
+		return tls_stopped(t, n, error);
+	snprintf(detail, sizeof(detail),
+		"the server asked for a client certificate, and closed the connection%s",
+		t->cert.identity != NULL ? cert_check_identity_note(&t->cert, note)
+					 : " without one");
+	return conclude(t, REASON_TLS_CLIENT_CERTIFICATE, detail);
 }
 
 /* ---- receiving and sending */

@@ -88,5 +88,14 @@ int check_command_fill_secrets(
 {
 	struct filling f = {.o = o, .path = path, .why = why};
 	monitor_each_credential(m, "", fill, &f);
-	return f.failed ? -1 : 0;
+	if (f.failed)
+		return -1;
+	/* The rules could not see the values before, such as a key with a passphrase. */
+	struct problems problems = {0};
+	monitor_schema.check(m, "", &problems);
+	if (problems.n == 0)
+		return 0;
+	snprintf(path, 160, "%s", problems.item[0].path);
+	snprintf(why, 320, "%s", problems.item[0].message);
+	return -1;
 }

@@ -309,6 +309,11 @@ void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out,
 		snprintf(out, room, "%s%s%.150s", reason_text_en(reason),
 			hop->error[0] != '\0' ? ": " : "", hop->error);
 	}
+	/* In TLS 1.3 a reset may overtake the alert with which a server refuses the client. */
+	char note[CERT_IDENTITY_NOTE_SIZE];
+	size_t n = strlen(out);
+	if (hop->status == UNSET && hop->cert.identity != NULL)
+		snprintf(out + n, room - n, "%s", cert_check_identity_note(&hop->cert, note));
 }
 
 /* OpenSSL keeps a buffer of 17 kB for writing if session tickets arrive after the request was sent.

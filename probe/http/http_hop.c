@@ -17,7 +17,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
-#include "proto/monitor/client_certificate.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -180,11 +179,9 @@ static CURLcode prepare_tls(CURL *easy UNUSED, void *ctx, void *arg)
 	http_socket_stands(hop);
 	check_trace(hop->check, "the connection stands; TLS begins");
 	tls_guard_attach(ctx, &hop->guard);
-	const char *identity = hop->check->monitor->request.client_certificate.value, *why;
 	/* It is for the target's own host only, as all credentials are. */
-	if (identity != NULL && hop->request.own_host &&
-		client_certificate_use(ctx, identity, &why) == -1)
-		return CURLE_SSL_CERTPROBLEM; /* cannot happen: the monitor was accepted with it */
+	if (hop->request.own_host)
+		hop->cert.identity = hop->check->monitor->request.client_certificate.value;
 	/* From here on the certificates are verified in callbacks of certs.c. */
 	certs_attach(engine_certs(hop->check->engine), ctx, &hop->cert);
 	return CURLE_OK;

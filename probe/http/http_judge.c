@@ -133,9 +133,10 @@ enum reason http_judge(struct http_chain *chain, char detail[RESULT_DETAIL_MAX_B
 	const struct http_hop *hop = &chain->hop;
 	enum reason reason;
 	if (!status_is_expected(expect, hop->status)) {
+		char note[CERT_IDENTITY_NOTE_SIZE];
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "status %lld from %.200s%s",
 			(long long)hop->status, shown_url(chain),
-			hop->cert.client_certificate ? "; it asked for a client certificate" : "");
+			cert_check_identity_note(&hop->cert, note));
 		return REASON_HTTP_STATUS;
 	}
 	if (!version_is_expected(expect, hop)) {

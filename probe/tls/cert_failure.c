@@ -3,6 +3,7 @@
  * OpenSSL's error. */
 #include "probe/tls/certs.h"
 
+#include "proto/base/clock.h"
 #include "quorate/monitor.h"
 
 #include <openssl/err.h>
@@ -12,14 +13,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What a server that wants to see a client's certificate says when it gets none; only the last one
- * says just that. */
+/* What a server that wants to see a client's certificate says when it gets none, or a wrong one;
+ * only the last one says just that. */
 static bool may_mean_client_certificate(int alert)
 {
 	switch (alert) {
 	case SSL3_AD_HANDSHAKE_FAILURE:
 	case SSL3_AD_NO_CERTIFICATE:
 	case SSL3_AD_BAD_CERTIFICATE:
+	case SSL3_AD_UNSUPPORTED_CERTIFICATE:
+	case SSL3_AD_CERTIFICATE_REVOKED:
+	case SSL3_AD_CERTIFICATE_EXPIRED:
 	case SSL3_AD_CERTIFICATE_UNKNOWN:
 	case TLS1_AD_ACCESS_DENIED:
 	case TLS1_AD_UNKNOWN_CA:
@@ -49,6 +53,28 @@ static enum reason reason_of(const struct cert_check *check, unsigned long error
 	return REASON_TLS_HANDSHAKE;
 }
 
+const char *cert_check_identity_note(
+	const struct cert_check *check, char out[CERT_IDENTITY_NOTE_SIZE])
+{
+	const size_t room = CERT_IDENTITY_NOTE_SIZE;
+	char day[TIME_TEXT_SIZE];
+	*out = '\0';
+	if (!check->client_certificate)
+		return out;
+	int64_t now_wall_ms = clock_wall_ms() + certs_clock_offset_ms(check->certs);
+	if (check->identity_until_wall_ms == 0)
+		snprintf(out, room, "; it asked for a client certificate");
+	else if (now_wall_ms >= check->identity_until_wall_ms)
+		snprintf(out, room, "; the monitor's client certificate expired on %.10s",
+			time_format(check->identity_until_wall_ms, day));
+	else if (now_wall_ms < check->identity_from_wall_ms)
+		snprintf(out, room, "; the monitor's client certificate is not valid before %.10s",
+			time_format(check->identity_from_wall_ms, day));
+	else
+		snprintf(out, room, "; the monitor's client certificate was sent");
+	return out;
+}
+
 enum reason cert_check_failure(
 	const struct cert_check *check, unsigned long error, char detail[RESULT_DETAIL_MAX_BYTES])
 {
@@ -63,11 +89,17 @@ enum reason cert_check_failure(
 			    : check->alert_received == TLS13_AD_CERTIFICATE_REQUIRED
 				    ? "certificate required" /* OpenSSL 3.0 has no words for it */
 				    : SSL_alert_desc_string_long(check->alert_received);
+	char note[CERT_IDENTITY_NOTE_SIZE] = "";
+	if (check->identity_until_wall_ms != 0)
+		cert_check_identity_note(check, note);
 	switch (reason) {
 	case REASON_TLS_ALERT:
 	case REASON_TLS_CLIENT_CERTIFICATE:
-		snprintf(detail, room, "%s: it answered with the alert \"%s\" (%d)",
-			reason_text_en(reason), alert, check->alert_received);
+		snprintf(detail, room, "%s: it answered with the alert \"%s\" (%d)%s",
+			*note != '\0' && reason == REASON_TLS_CLIENT_CERTIFICATE
+				? "the server refuses the client"
+				: reason_text_en(reason),
+			alert, check->alert_received, note);
 		break;
 	case REASON_TLS_OLD_VERSION:
 		snprintf(detail, room, "the server speaks neither TLS 1.2 nor TLS 1.3");
@@ -77,7 +109,7 @@ enum reason cert_check_failure(
 			words != NULL ? words : "");
 		break;
 	default:
-		snprintf(detail, room, "%s", reason_text_en(reason));
+		snprintf(detail, room, "%s%s", reason_text_en(reason), note);
 	}
 	return reason;
 }

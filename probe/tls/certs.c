@@ -7,6 +7,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/client_certificate.h"
 #include "quorate/monitor.h"
 
 #include <openssl/err.h>
@@ -232,10 +233,20 @@ static int staple_cb(SSL *ssl, void *arg UNUSED)
 	return check->verify && check->reason != REASON_OK ? 0 : 1;
 }
 
-static int client_certificate_cb(SSL *ssl, X509 **x UNUSED, EVP_PKEY **key UNUSED)
+/* Called when the server asks for a client certificate. 1: go on, with or without one. */
+static int client_certificate_cb(SSL *ssl, void *arg UNUSED)
 {
-	check_of(ssl)->client_certificate = true;
-	return 0; /* there is none */
+	struct cert_check *check = check_of(ssl);
+	const char *why;
+	check->client_certificate = true;
+	if (check->identity == NULL || SSL_get_certificate(ssl) != NULL)
+		return 1;
+	if (client_certificate_use(ssl, check->identity, &why) == -1)
+		return 0; /* cannot happen: the monitor was accepted with it */
+	const X509 *own = SSL_get_certificate(ssl);
+	check->identity_from_wall_ms = cert_wall_ms(X509_get0_notBefore(own));
+	check->identity_until_wall_ms = cert_wall_ms(X509_get0_notAfter(own));
+	return 1;
 }
 
 /* An SSL_CTX has one such callback: whoever was there before (guard.c) is told, too. */
@@ -285,7 +296,7 @@ static void prepare(struct certs *certs, SSL_CTX *ctx)
 	SSL_CTX_set_cert_verify_callback(ctx, verify_cb, NULL);
 	SSL_CTX_set_tlsext_status_type(ctx, TLSEXT_STATUSTYPE_ocsp);
 	SSL_CTX_set_tlsext_status_cb(ctx, staple_cb);
-	SSL_CTX_set_client_cert_cb(ctx, client_certificate_cb);
+	SSL_CTX_set_cert_cb(ctx, client_certificate_cb, NULL);
 	if (SSL_CTX_get_info_callback(ctx) != NULL)
 		told_before = SSL_CTX_get_info_callback(ctx);
 	SSL_CTX_set_info_callback(ctx, info_cb);

@@ -50,13 +50,15 @@ struct cert_check {
 	const char *host; /* borrowed: the name, or a literal address (brackets allowed), that it
 			     must be for */
 	bool verify;      /* false: facts only, nothing fails */
+	const char *identity; /* borrowed: a client certificate with its key (PEM); NULL: none */
 	/* out */
 	bool seen;          /* a certificate */
 	enum reason reason; /* OK, tls.* or internal.error; judged also when VERIFY is false */
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	struct certificate facts; /* owned; cert_check_clear. May be moved out: then zero it */
 	/* of the handshake */
-	bool client_certificate;        /* the server asked for one */
+	bool client_certificate;                               /* the server asked for one */
+	int64_t identity_from_wall_ms, identity_until_wall_ms; /* of the one sent; 0: none was */
 	int alert_received, alert_sent; /* the number of a fatal TLS alert; UNSET: none */
 	/* inside */
 	struct certs *certs;
@@ -86,6 +88,11 @@ void cert_check_connected(struct cert_check *check, const SSL *ssl);
  */
 enum reason cert_check_failure(
 	const struct cert_check *check, unsigned long error, char detail[RESULT_DETAIL_MAX_BYTES]);
+/* The end of a sentence about a failure, if the server asked for a client certificate: "; the client certificate expired on
+ * 2026-03-01". Otherwise "". Returns OUT. */
+#define CERT_IDENTITY_NOTE_SIZE 80
+const char *cert_check_identity_note(
+	const struct cert_check *check, char out[CERT_IDENTITY_NOTE_SIZE]);
 /* OpenSSL's error code in libcurl's error text ("… error:0A000102:SSL routines::…"); 0: none. */
 unsigned long cert_error_of(const char *text);
 

@@ -8,10 +8,10 @@
 #include <openssl/ssl.h>
 
 /*
- * Lets connections of CTX show what PEM has: the first certificate, those behind it as its chain, and the key. Returns 0, or -1
+ * Lets the connection SSL show what PEM has: the first certificate, those behind it as its chain, and the key. Returns 0, or -1
  * and in *WHY what is wrong with PEM, as the end of a sentence about it.
  */
-MUST_CHECK int client_certificate_use(SSL_CTX *ctx, const char *pem, const char **why);
+MUST_CHECK int client_certificate_use(SSL *ssl, const char *pem, const char **why);
 /* What is wrong with PEM; NULL: nothing. */
 const char *client_certificate_problem(const char *pem);
 

@@ -181,7 +181,8 @@ static void check_client_certificate(
 	if (given(c) && !monitor_uses_tls(m))
 		problems_add_at(problems, path, "request.client_certificate",
 			"is sent only over TLS; accepted with %s",
-			m->type == CHECK_GRPC ? "request.tls" : "an https:// target");
+			check_traits(m->type)->tls == TLS_WHEN_ASKED ? "request.tls"
+								     : "an https:// target");
 	if (why != NULL)
 		problems_add_at(problems, path, "request.client_certificate",
 			"%s; accepted: a certificate and its private key, both as PEM in one "
@@ -194,12 +195,12 @@ void http_check(const struct monitor *m, const char *path, struct problems *prob
 	const struct auth *a = &m->request.auth;
 
 	check_average(m, path, problems);
+	check_client_certificate(m, path, problems);
 	if (m->type != CHECK_HTTP && m->type != CHECK_REDIRECT && m->type != CHECK_JOURNEY &&
 		m->type != CHECK_GRPC && m->type != CHECK_WEBSOCKET)
 		return;
 	check_body(m, path, problems);
 	check_versions(m, path, problems);
-	check_client_certificate(m, path, problems);
 	if ((a->user != NULL || given(&a->token)) && has_header(m, "authorization"))
 		problems_add_at(problems, path, "request.auth",
 			"conflicts with the header Authorization; accepted: only one of the two");

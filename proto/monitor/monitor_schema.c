@@ -192,7 +192,7 @@ static const struct field request_fields[] = {
 	{.name = "auth", .type = FIELD_OBJECT, .offset = OF(auth), .sub = &auth_schema,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_WEBSOCKET, .doc = "Authentication, sent only to the target's host."},
 	{.name = "client_certificate", .type = FIELD_CREDENTIAL, .offset = OF(client_certificate), .flags = FIELD_SECRET,
-		.min = 1, .max = SECRET_VALUE_MAX_BYTES, .variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET,
+		.min = 1, .max = SECRET_VALUE_MAX_BYTES, .variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET,
 		.doc = "Certificate and private key (PEM, in one text) to show to the target's own host, if it asks for one."},
 	{.name = "proxy", .type = FIELD_STRING, .offset = OF(proxy), .min = 1, .max = NAME_MAX_BYTES,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = token_check,

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Certificates of real servers, nginx and openssl s_server: each failing has its reason, and `openssl s_client` agrees."""
 import ctypes
+import os
 import signal
 import socket
 import subprocess
@@ -164,6 +165,44 @@ def test_certificates_nginx(lab):
     r, = c.result(f"https://localhost:{ports[2]}/", status=2)
     equal(r["status"], 400, "without a client certificate")
     check("; it asked for a client certificate" in r["detail"], f"the detail: {r['detail']}")
+
+
+@needs(seconds=8)
+def test_certificates_of_clients(lab):
+    """https, tls and tcp send a client certificate to s_server, in TLS 1.2 and 1.3. A refusal says what is wrong with it, also nginx's."""
+    bank = Bank(lab)
+    c = Checks(lab, allow=["127.0.0.0/8"])
+    c.env["SSL_CERT_FILE"] = bank.path("ca")
+    bank.issue("site", "ca")
+
+    def identity(name, issuer, *lock, at="-1d"):
+        bank.issue(name, issuer, "extendedKeyUsage=clientAuth\n", at=at)
+        key = bank.openssl("pkey", "-in", bank.path(name, "key"), *lock).decode()
+        path = write(bank.path(name, "both"), open(bank.path(name)).read() + open(bank.path("via")).read() + key)
+        os.chmod(path, 0o600)
+        return "--client-certificate", "{secret: c}", "--secret", f"c={path}"
+
+    good, old = identity("good", "via"), identity("old", "via", at="-60d")
+    refused = ((old, "client certificate expired on"), (identity("early", "via", at="+2d"), "client certificate is not valid before"),
+               (identity("strange", "stranger"), "client certificate was sent"))
+    locked = identity("locked", "via", "-aes128", "-passout", "pass:word")
+    for version in ("-tls1_2", "-tls1_3"):
+        s = Server(bank, "site", options=(version, "-Verify", "3", "-verify_return_error", "-CAfile", bank.path("ca")))
+        at = f"localhost:{s.port}"
+        for target in ((f"https://{at}/",), ("tls", at), ("tcp", at, "--tls")):
+            c.result(*target, *good, status=0)
+            for options, words in refused:
+                r, = c.result(*target, *options, status=2)
+                check(words in r["detail"], f"{version} {target}: {words!r} is not in {r}")
+        s.stop()
+    check("passphrase" in c.run("tls", at, *locked, status=3).stderr, "a key with a passphrase is named")
+    check("request.tls" in c.run("tcp", at, *good, status=3).stderr, "a certificate without TLS is refused")
+    port = free_port()
+    mutual = f"ssl_verify_client on; ssl_verify_depth 3; ssl_client_certificate {bank.path('ca')}; location / {{ return 200; }}"
+    Nginx(lab, "nginx", [server(f"127.0.0.1:{port}", mutual, (bank.path("site"), bank.path("site", "key")))]).start(("127.0.0.1", port))
+    c.result(f"https://localhost:{port}/", *good, status=0)
+    r, = c.result(f"https://localhost:{port}/", *old, status=2)
+    check(r["status"] == 400 and "client certificate expired on" in r["detail"], f"nginx: {r}")
 
 
 class OldServer:
