@@ -66,6 +66,13 @@ extern const char *const expected_http_version_names[]; /* any 1.1 2 */
 enum auth_scheme { AUTH_BASIC, AUTH_DIGEST, AUTH_BEARER };
 extern const char *const auth_scheme_names[]; /* basic digest bearer */
 
+/* Where an OAuth client sends its id and secret (RFC 6749, section 2.3.1). */
+enum credentials_place { CREDENTIALS_IN_HEADER, CREDENTIALS_IN_BODY };
+extern const char *const credentials_place_names[]; /* header body */
+
+enum value_decoding { DECODING_NONE, DECODING_URL };
+extern const char *const value_decoding_names[]; /* none url */
+
 enum port_expectation { PORT_OPEN, PORT_CLOSED };
 extern const char *const port_expectation_names[]; /* open closed */
 
@@ -189,7 +196,8 @@ struct auth {
 	char *user;
 	struct credential password, token;
 	/* OAuth 2 client credentials: the token is asked for here, with user and password. NULL: none is. */
-	char *token_url, *scope;
+	char *token_url, *scope, *audience, *resource;
+	int credentials_in; /* enum credentials_place; UNSET: the header */
 };
 
 /* What is expected of one value of a JSON body. */
@@ -321,6 +329,7 @@ struct saved_value {
 	char *name;                   /* {{name}} stands for it */
 	char *json, *header, *cookie; /* where it is, one of them; all NULL: in the body */
 	char *regex;                  /* takes a part: its first group, or the match; NULL: all */
+	int decode; /* enum value_decoding; UNSET: URL for the cookie XSRF-TOKEN, else NONE */
 };
 
 /* One request of a journey, and what is expected of its answer. */
@@ -338,6 +347,9 @@ struct journey_step {
 	/* only what step_expect_schema has; the monitor's own is about all steps */
 	struct expect expect;
 	struct list save; /* of struct saved_value */
+	/* Set by journey_settle() if the step has {{NAME}} in a field where older probes would not replace it. They do not know
+	 * this member, and so decline the monitor. */
+	bool fills;
 };
 
 /*

@@ -58,14 +58,30 @@ static char *login_of(const struct auth *auth)
 	return out;
 }
 
+/* Adds a field to *FORM, unless VALUE is NULL. The form may hold the client's secret. */
+static void add_field(char **form, const char *name, const char *value)
+{
+	if (value == NULL)
+		return;
+	char *text = escaped(value), *longer = mem_printf("%s&%s=%s", *form, name, text);
+	explicit_bzero(text, strlen(text));
+	explicit_bzero(*form, strlen(*form));
+	curl_free(text);
+	free(*form);
+	*form = longer;
+}
+
 static char *body_of(const struct auth *auth)
 {
-	if (auth->scope == NULL)
-		return mem_strdup("grant_type=client_credentials");
-	char *scope = escaped(auth->scope);
-	char *out = mem_printf("grant_type=client_credentials&scope=%s", scope);
-	curl_free(scope);
-	return out;
+	char *form = mem_strdup("grant_type=client_credentials");
+	add_field(&form, "scope", auth->scope);
+	add_field(&form, "audience", auth->audience);
+	add_field(&form, "resource", auth->resource);
+	if (auth->credentials_in == CREDENTIALS_IN_BODY) {
+		add_field(&form, "client_id", auth->user);
+		add_field(&form, "client_secret", auth->password.value);
+	}
+	return form;
 }
 
 void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done, void *arg)
@@ -77,7 +93,8 @@ void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done,
 		.headers = &check->monitor->request.headers,
 		.expect = http_body_whole()};
 	http_token_forget(check->job);
-	hop->own_authorization = login_of(auth);
+	if (auth->credentials_in != CREDENTIALS_IN_BODY)
+		hop->own_authorization = login_of(auth);
 	hop->own_body = body_of(auth);
 	request.authorization = hop->own_authorization;
 	request.body = hop->own_body;

@@ -12,6 +12,8 @@ const char *const counts_as_names[] = {"degraded", "down", NULL};
 const char *const http_version_names[] = {"auto", "1.1", "2", NULL};
 const char *const expected_http_version_names[] = {"any", "1.1", "2", NULL};
 const char *const auth_scheme_names[] = {"basic", "digest", "bearer", NULL};
+const char *const credentials_place_names[] = {"header", "body", NULL};
+const char *const value_decoding_names[] = {"none", "url", NULL};
 const char *const port_expectation_names[] = {"open", "closed", NULL};
 const char *const starttls_names[] = {"smtp", "lmtp", "imap", "pop3", "ftp", "nntp", "sieve",
 	"xmpp", "xmpp-server", "ldap", "postgres", "mysql", NULL};

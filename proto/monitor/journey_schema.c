@@ -101,6 +101,7 @@ void journey_settle(struct monitor *m)
 		json_t *body = steps[i].json != NULL ? json_encode(&steps[i].json) : NULL;
 		(void)each_secret(body, add_secret, &steps[i].json_secrets);
 		json_decref(body);
+		steps[i].fills = false;
 	}
 }
 
@@ -129,6 +130,8 @@ static const struct field saved_fields[] = {
 		.doc = "The cookie that has it."},
 	{.name = "regex", .type = FIELD_STRING, .offset = OF(regex), .min = 1, .max = PATTERN_MAX_BYTES, .check = pattern_check,
 		.doc = "A regular expression (PCRE2) that finds it in the body, or in what was named: its first group, or the whole match."},
+	{.name = "decode", .type = FIELD_ENUM, .offset = OF(decode), .names = value_decoding_names,
+		.doc = "With url, escapes such as %3D are decoded; url for the cookie XSRF-TOKEN, and none for all else, if left out."},
 };
 static const struct schema saved_schema = {.name = "saved value", FIELDS(saved_fields), .size_bytes = sizeof(struct saved_value),
 	.check = saved_value_check};
@@ -193,6 +196,8 @@ static const struct field step_fields[] = {
 	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &step_expect_schema, .doc = "What is expected of the response."},
 	{.name = "save", .type = FIELD_LIST, .offset = OF(save), .sub = &saved_schema, .max = JOURNEY_VALUES_MAX,
 		.doc = "Values that later steps need. No result shows them."},
+	{.name = "fills", .type = FIELD_BOOL, .offset = OF(fills), .flags = FIELD_WIRE, .fallback = "false",
+		.doc = "Whether {{NAME}} is used outside of the URL and the values that the step sends."},
 };
 const struct schema journey_step_schema = {.name = "step of a journey", FIELDS(step_fields), .size_bytes = sizeof(struct journey_step),
 	.check = journey_step_check, .whole = true};

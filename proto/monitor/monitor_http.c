@@ -350,6 +350,12 @@ static const struct field auth_fields[] = {
 		.doc = "Token endpoint for OAuth 2 client credentials: user is the client's id, password its secret."},
 	{.name = "scope", .type = FIELD_STRING, .offset = OF(scope), .min = 1, .max = HEADER_VALUE_MAX_BYTES, .check = line_check,
 		.doc = "The scope to request from token_url."},
+	{.name = "audience", .type = FIELD_STRING, .offset = OF(audience), .min = 1, .max = URL_MAX_BYTES, .check = line_check,
+		.doc = "The audience to request from token_url, as Auth0 requires it."},
+	{.name = "resource", .type = FIELD_STRING, .offset = OF(resource), .min = 1, .max = URL_MAX_BYTES, .check = line_check,
+		.doc = "The resource to request from token_url (RFC 8707)."},
+	{.name = "credentials_in", .type = FIELD_ENUM, .offset = OF(credentials_in), .names = credentials_place_names,
+		.doc = "Where token_url gets the client's id and secret; in the header Authorization if left out."},
 };
 const struct schema auth_schema = {.name = "log-in", FIELDS(auth_fields), .size_bytes = sizeof(struct auth),
 	.check = auth_check};

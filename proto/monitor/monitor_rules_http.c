@@ -87,6 +87,16 @@ static bool given(const struct credential *c)
 	return c->value != NULL || c->secret != NULL;
 }
 
+/* The first option that is given and belongs to the request for a token; NULL: there is none. */
+static const char *token_option(const struct auth *a)
+{
+	return a->scope != NULL             ? "scope"
+	       : a->audience != NULL        ? "audience"
+	       : a->resource != NULL        ? "resource"
+	       : a->credentials_in != UNSET ? "credentials_in"
+					    : NULL;
+}
+
 void auth_check(const void *object, const char *path, struct problems *problems)
 {
 	const struct auth *a = object;
@@ -96,8 +106,8 @@ void auth_check(const void *object, const char *path, struct problems *problems)
 		problems_add_at(problems, path, token ? "token" : "scheme",
 			"conflicts with token_url, which provides the token; accepted: only one "
 			"of the two");
-	else if (a->scope != NULL && a->token_url == NULL)
-		problems_add_at(problems, path, "scope", "needs a token_url");
+	else if (token_option(a) != NULL && a->token_url == NULL)
+		problems_add_at(problems, path, token_option(a), "needs a token_url");
 	else if (token && (named || password))
 		problems_add_at(problems, path, "token",
 			"is for bearer, user and password are for basic and digest; accepted: "

@@ -11,7 +11,7 @@ import time
 import urllib.parse
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, free_port, read, wait_for
+from lab import BUILD, Coordinator, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Nginx, certificates, server
 
@@ -87,6 +87,7 @@ class TokenServer:
     def __init__(self, lab: Lab, tls: tuple[str, str]) -> None:
         self.secret, self.lasts_s, self.asked, self.valid = "s3cret/+ 100%:of/it", 3600, 0, set[str]()
         self.nonsense: dict[str, Any] | None = None  # answered instead of a token
+        self.in_body, self.wanted = False, {"scope": ["health read"]}
         owner = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -100,14 +101,17 @@ class TokenServer:
 
             def do_POST(self) -> None:
                 form = urllib.parse.parse_qs(self.rfile.read(int(self.headers["content-length"])).decode())
-                login = base64.b64decode(self.headers["authorization"].removeprefix("Basic ")).decode()
-                name, secret = (urllib.parse.unquote_plus(part) for part in login.split(":"))
+                if owner.in_body:  # a client must not use two methods at once
+                    name, secret = form.pop("client_id", [""])[0], form.pop("client_secret", [""])[0] + self.headers.get("authorization", "")
+                else:
+                    login = base64.b64decode(self.headers["authorization"].removeprefix("Basic ")).decode()
+                    name, secret = (urllib.parse.unquote_plus(part) for part in login.split(":"))
                 owner.asked += 1
                 if owner.nonsense is not None:
                     self.answer(200, owner.nonsense)
                 elif (name, secret) != ("quorate", owner.secret):
                     self.answer(401, {"error": "invalid_client", "error_description": "wrong secret"})
-                elif form != {"grant_type": ["client_credentials"], "scope": ["health read"]}:
+                elif form != {"grant_type": ["client_credentials"], **owner.wanted}:
                     self.answer(400, {"error": "invalid_request"})
                 else:
                     token = lab.secret(f"token-{owner.asked}-{os.urandom(8).hex()}")
@@ -166,3 +170,27 @@ def test_access_token(lab: Lab) -> None:
     asked, began = service.asked, time.monotonic()
     wait_for(lambda: service.asked >= asked + 2, "tokens that have ended to be replaced", 15)
     check(time.monotonic() - began > 0.5, "one token for each check")
+
+
+@needs(seconds=3)
+def test_token_options(lab: Lab) -> None:
+    """The request for a token has the audience and the resource, and the client's credentials in the body where the server requires that."""
+    ca, certificate, key = certificates(lab)
+    service = TokenServer(lab, (certificate, key))
+    service.in_body, service.wanted = True, {"audience": ["https://api.example.com/?a&b"], "resource": ["urn:shop"]}
+
+    def run(**auth: str) -> subprocess.CompletedProcess[str]:
+        monitor = {"name": "api", "http": f"{service.url}/health", "expect": {"certificate_days": {}},
+                   "request": {"auth": {"user": "quorate", "password": service.secret, **auth}}}
+        path = write(lab.file("api.yml"), json.dumps({"monitors": [monitor]}))
+        return subprocess.run([os.path.join(BUILD, "quorate-probe"), "check", "-f", path, "--allow", "127.0.0.0/8"],
+                              env={**os.environ, "SSL_CERT_FILE": ca}, capture_output=True, text=True)
+
+    options = {"token_url": f"{service.url}/token", "audience": "https://api.example.com/?a&b", "resource": "urn:shop"}
+    done = run(**options, credentials_in="body")
+    equal(done.returncode, 0, f"{done}")
+    done = run(**options)
+    check(done.returncode == 2 and "invalid_client" in done.stdout, f"with the credentials in the header: {done}")
+    for name, value in (("audience", "a"), ("resource", "a"), ("credentials_in", "body")):
+        done = run(**{name: value})
+        check(done.returncode == 3 and f"{name}: needs a token_url" in done.stdout + done.stderr, f"{done}")

@@ -567,6 +567,9 @@ static void obey_auth(struct auth *a)
 		a->scheme = UNSET;
 	} else {
 		mem_set(&a->scope, NULL);
+		mem_set(&a->audience, NULL);
+		mem_set(&a->resource, NULL);
+		a->credentials_in = UNSET;
 	}
 	bool token = a->token.value != NULL || a->token.secret != NULL;
 
