@@ -39,6 +39,12 @@ build/postgresql/bin/postgres:
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/postgresql --override-channels --channel conda-forge postgresql=18; \
 	else echo "micromamba is not installed, so the test with a current PostgreSQL is skipped" >&2; fi
 
+build/kubernetes/bin/kubectl:
+	$(Q)if command -v micromamba >/dev/null; then \
+		micromamba create --quiet --yes --prefix $(CURDIR)/build/kubernetes --override-channels --channel conda-forge \
+			kubernetes-server=1.34 kubernetes-client=1.34; \
+	else echo "micromamba is not installed, so the test with Kubernetes is skipped" >&2; fi
+
 cluster:
 	+$(Q)SEED=$(SEED) NEMESIS_SECONDS=$(SECONDS) $(MAKE) e2e TEST="$(patsubst %,cluster_nemesis,$(shell seq $(or $(RUNS),1)))"
 
