@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/client/client_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/text.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -204,7 +205,7 @@ static int perform(
 	*answer = NULL;
 	buf_init(&got, ANSWER_MAX_BYTES);
 	if (body) {
-		text = json_dumps(body, JSON_COMPACT);
+		text = dump_json(body, JSON_COMPACT);
 		ensure(text != NULL);
 		if (strlen(text) > API_BODY_MAX_BYTES) {
 			client_say(c,

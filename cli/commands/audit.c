@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "proto/base/buf.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -14,7 +15,7 @@
 
 static char *value_json(const json_t *value)
 {
-	return value && !json_is_null(value) ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY)
+	return value && !json_is_null(value) ? dump_json(value, JSON_COMPACT | JSON_ENCODE_ANY)
 					     : mem_strdup("none");
 }
 

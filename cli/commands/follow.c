@@ -7,6 +7,7 @@
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/runner.h"
+#include "proto/base/dump.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
@@ -110,7 +111,7 @@ static void run_program(struct runner *runner, const json_t *event)
 	const char *name = value_text(event, "data.monitor.name",
 		value_text(
 			event, "data.probe.name", value_text(event, "data.objective.name", NULL)));
-	char *text = json_dumps(event, JSON_COMPACT),
+	char *text = dump_json(event, JSON_COMPACT),
 	     *subject = name ? mem_printf("%s/%s", value_text(event, "data.organization", ""), name)
 			     : mem_strdup("the coordinator");
 

@@ -2,6 +2,7 @@
 #include "cli/commands/receivers.h"
 
 #include "cli/commands/change.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
@@ -210,7 +211,7 @@ static void add_rows(struct table *t, const json_t *document, const char *list)
 	json_array_foreach (value_at(document, list), i, item) {
 		json_t *rest = json_copy((json_t *)(uintptr_t)item);
 		json_object_del(rest, "name");
-		char *words = json_dumps(rest, JSON_COMPACT | JSON_ENCODE_ANY);
+		char *words = dump_json(rest, JSON_COMPACT | JSON_ENCODE_ANY);
 		table_printf(t, "%s/%s", value_text(document, "organization", "?"),
 			value_text(item, "name", "?"));
 		table_add(t, words);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/discover/template.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
@@ -92,7 +93,7 @@ static void add_label(
 	if (json_is_string(value))
 		add(out, json_string_value(value), json_string_length(value));
 	else if (value && !json_is_null(value))
-		text = json_dumps(value, JSON_ENCODE_ANY);
+		text = dump_json(value, JSON_ENCODE_ANY);
 	if (text)
 		add(out, text, strlen(text));
 	free(text);

@@ -5,6 +5,7 @@
  */
 #include "cli/import/gatus_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -171,7 +172,7 @@ static void take_body(struct import *im, const char *field, const json_t *value)
 	const char *body = json_string_value(value) ? json_string_value(value) : "";
 	json_t *query = json_pack("{s:s}", "query", body);
 	char *graphql = json_is_true(json_object_get(im->source, "graphql"))
-				? json_dumps(query, JSON_COMPACT)
+				? dump_json(query, JSON_COMPACT)
 				: NULL;
 
 	if (!*body)

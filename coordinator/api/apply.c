@@ -13,6 +13,7 @@
 #include "coordinator/registry/apply.h"
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -231,7 +232,7 @@ static void show_one(struct apply *a)
 	const struct plan_item *item = &a->plan->item[a->shown];
 	json_t *shown =
 		item_json(a->r->coordinator->registry, item, json_array_get(a->inputs, a->shown));
-	char *text = json_dumps(shown, JSON_COMPACT);
+	char *text = dump_json(shown, JSON_COMPACT);
 
 	ensure(text);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
@@ -245,7 +246,7 @@ static void show_one(struct apply *a)
 static void end_answer(struct apply *a)
 {
 	char *objects =
-		a->objects ? json_dumps(apply_results(a->objects), JSON_COMPACT) : mem_strdup("[]");
+		a->objects ? dump_json(apply_results(a->objects), JSON_COMPACT) : mem_strdup("[]");
 
 	ensure(objects);
 	a->changes = a->changes || (a->objects && apply_changes_anything(a->objects));

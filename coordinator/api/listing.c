@@ -2,6 +2,7 @@
 /* Lists that take long to make. */
 #include "coordinator/api/handlers.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -27,7 +28,7 @@ static void write_items(struct listing *l)
 	json_t *item;
 
 	json_array_foreach (l->items, i, item) {
-		char *text = json_dumps(item, JSON_COMPACT);
+		char *text = dump_json(item, JSON_COMPACT);
 		ensure(text && buf_printf(&l->text, "%s%s", l->n > 0 ? "," : "", text) == 0);
 		free(text);
 		l->n++;

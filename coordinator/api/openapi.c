@@ -8,6 +8,7 @@
 
 #include "coordinator/api/handlers.h"
 #include "proto/base/aside.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <ctype.h>
@@ -296,7 +297,7 @@ static char *_Atomic document_text; /* NULL: it is not written yet */
 static void write_text(void)
 {
 	json_t *document = openapi_document();
-	char *text = json_dumps(document, JSON_COMPACT);
+	char *text = dump_json(document, JSON_COMPACT);
 
 	ensure(text);
 	json_decref(document);

@@ -18,6 +18,7 @@
 #include "coordinator/explain/audience.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -86,7 +87,7 @@ static char *text_for_customer(const struct follower *f, const json_t *event)
 	if (!audience_may_read(event, f->scope))
 		return NULL;
 	out = audience_event(event);
-	text = json_dumps(out, JSON_COMPACT);
+	text = dump_json(out, JSON_COMPACT);
 	json_decref(out);
 	return text;
 }
@@ -99,7 +100,7 @@ static const char *text_for_all(struct follower *first, const json_t *event)
 	json_decref(first->written);
 	free(first->text);
 	first->written = json_incref((json_t *)(uintptr_t)event);
-	first->text = json_dumps(event, JSON_COMPACT);
+	first->text = dump_json(event, JSON_COMPACT);
 	return first->text;
 }
 

@@ -4,6 +4,7 @@
 
 #include "coordinator/explain/bulletin_template.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -79,7 +80,7 @@ static char *make_message(const json_t *alert, struct registry *registry)
 						     : "alert.opened",
 		"timestamp", time_format(clock_wall_ms(), now), "data",
 		bulletin_with_zone(alert, registry));
-	char *text = json_dumps(message, JSON_COMPACT);
+	char *text = dump_json(message, JSON_COMPACT);
 	ensure(text);
 	json_decref(message);
 	return text;

@@ -6,6 +6,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
@@ -127,7 +128,7 @@ char *bundle_compose(const char *const *body, size_t n, int64_t held_ms)
 		"more", (json_int_t)(n - json_array_size(list)), "url", url);
 	json_t *message = json_pack("{s:s, s:O?, s:o}", "type", plural, "timestamp",
 		json_object_get(last, "timestamp"), "data", data);
-	out = json_dumps(message, JSON_COMPACT);
+	out = dump_json(message, JSON_COMPACT);
 	ensure(out);
 	json_decref(message);
 	json_decref(first);

@@ -4,6 +4,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/notify_internal.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
@@ -33,8 +34,8 @@ char *channel_view_text(const struct channel *c, const char *body)
 	const json_t *data = json_object_get(view, "data");
 	if (data)
 		json_object_set_new(view, "data", with_zones(data, c->notify->registry));
-	char *text = !view || json_equal(view, whole) ? mem_strdup(body)
-						      : json_dumps(view, JSON_COMPACT);
+	char *text =
+		!view || json_equal(view, whole) ? mem_strdup(body) : dump_json(view, JSON_COMPACT);
 	ensure(text);
 	json_decref(view);
 	json_decref(whole);

@@ -8,6 +8,7 @@
 
 #include "coordinator/notify/channel_view.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -57,7 +58,7 @@ static char *make_body(struct repeating *r)
 	}
 	json_t *body = json_pack("{s:s, s:s, s:{s:o}}", "type", "alerts.open", "timestamp",
 		time_format(clock_wall_ms(), now), "data", "alerts", slice);
-	char *text = json_dumps(body, JSON_COMPACT);
+	char *text = dump_json(body, JSON_COMPACT);
 	ensure(text);
 	char *view = channel_view_text(r->channel, text);
 	free(text);

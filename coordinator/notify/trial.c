@@ -7,6 +7,7 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -66,7 +67,7 @@ static char *make_body(const struct trial *t)
 	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:o*}}", "type", "channel.test", "timestamp",
 		t->began, "data", "tested", t->channel, "ended",
 		t->step == TRIAL_ENDING ? json_true() : NULL);
-	char *text = json_dumps(body, JSON_COMPACT);
+	char *text = dump_json(body, JSON_COMPACT);
 	ensure(text);
 	json_decref(body);
 	return text;

@@ -6,6 +6,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -245,7 +246,7 @@ void status_json_write(struct buf *out, const struct view *v)
 		v->url, "made_at", json_time(v->now_wall_ms / 1000 * 1000), "time_zone", v->zone,
 		"state", condition_names[v->worst], "components", components, "notices", notices,
 		"maintenances", planned);
-	text = json_dumps(whole, JSON_COMPACT);
+	text = dump_json(whole, JSON_COMPACT);
 	ensure(text);
 	markup_put(out, "%s\n", text);
 	free(text);

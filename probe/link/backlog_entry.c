@@ -3,6 +3,7 @@
 
 #include "probe/engine/packed.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
@@ -66,7 +67,7 @@ char *backlog_entry_text(const struct backlog_entry *e, const struct id *boot, s
 	r.boot = *boot;
 	r.age_ms = 0;
 	json_t *doc = schema_encode(&result_schema, SCHEMA_WIRE, &r);
-	char *text = json_dumps(doc, JSON_COMPACT);
+	char *text = dump_json(doc, JSON_COMPACT);
 	json_decref(doc);
 	*size_bytes = text ? strlen(text) : 0;
 	if (*size_bytes <= BACKLOG_TURN_BYTES - 1024)

@@ -2,6 +2,7 @@
 #include "proto/base/text.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
@@ -85,7 +86,7 @@ void text_printf(FILE *out, const char *format, ...)
 
 void text_print_json(FILE *out, const json_t *value, size_t flags)
 {
-	char *text = json_dumps(value, flags | JSON_ENCODE_ANY);
+	char *text = dump_json(value, flags | JSON_ENCODE_ANY);
 	uint32_t c;
 
 	ensure(text != NULL);
@@ -302,7 +303,7 @@ char *value_words(const json_t *value)
 		return mem_strdup("none");
 	if (json_is_string(value))
 		return mem_strdup(json_string_value(value));
-	text = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(6));
+	text = dump_json(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(15));
 	ensure(text != NULL);
 	/* A list of plain words is easier to read without quotes. */
 	if (json_is_array(value) && !strpbrk(text, "{\\")) {

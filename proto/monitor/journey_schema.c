@@ -2,6 +2,7 @@
 /* The table of a journey's steps. Rules over several of their fields are in journey_rules.c. */
 #include "proto/monitor/journey.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/monitor/monitor_internal.h"
@@ -43,7 +44,7 @@ static int check_name(void *why, const char *name)
 
 static int json_decode(const json_t *in, void *out, const char **why)
 {
-	char *text = json_dumps(in, JSON_COMPACT | JSON_ENCODE_ANY);
+	char *text = dump_json(in, JSON_COMPACT | JSON_ENCODE_ANY);
 
 	ensure(text != NULL);
 	*why = "JSON of at most 65536 bytes";

@@ -6,6 +6,7 @@
  *   --json /status=ok   --json '/queue<100'   --json '/version=~^2\.'   --json '!/error'
  *   --expect-header 'Cache-Control: no-store'   'Content-Type=~^text/'   'ETag'   '!Server'
  */
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/monitor/monitor_internal.h"
@@ -61,7 +62,7 @@ static int scalar_decode(const json_t *in, void *out, const char **why)
 		json_string_length(in) > PATTERN_MAX_BYTES ||
 		(json_is_string(in) && strlen(json_string_value(in)) != json_string_length(in)))
 		return -1;
-	*(char **)out = json_dumps(in, JSON_ENCODE_ANY);
+	*(char **)out = dump_json(in, JSON_ENCODE_ANY);
 	ensure(*(char **)out != NULL);
 	return 0;
 }

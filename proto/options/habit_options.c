@@ -3,6 +3,7 @@
  * check_dns, and a text to check_http. */
 #include "proto/options/habits_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <jansson.h>
@@ -223,7 +224,7 @@ static int count_or_threshold(struct habits *h, const struct habit *row, const c
 static int dialogue(struct habits *h, const struct habit *row, const char *value)
 {
 	json_t *step = json_pack("{s:s}", row->ours, value);
-	char *text = step != NULL ? json_dumps(step, JSON_COMPACT) : NULL;
+	char *text = step != NULL ? dump_json(step, JSON_COMPACT) : NULL;
 
 	if (text == NULL)
 		return habits_fail(h, "%s: accepted: a text in UTF-8", row->typed);

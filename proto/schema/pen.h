@@ -4,9 +4,12 @@
 #define QUORATE_WIRE_PEN_H
 
 #include "proto/base/buf.h"
+#include "proto/base/dump.h"
+#include "proto/base/mem.h"
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define NUMBER_SIZE 21 /* of the longest int64_t */
@@ -55,6 +58,21 @@ static inline int pen_chunk(const char *text, size_t size_bytes, void *pen)
 {
 	pen_put(pen, text, size_bytes);
 	return 0;
+}
+
+/* Any value, for the rare ones such as texts with escapes. Only what may have a decimal needs a copy. */
+static inline void pen_json(struct pen *pen, const json_t *value)
+{
+	const size_t flags = JSON_COMPACT | JSON_ENCODE_ANY;
+
+	if (json_is_real(value) || json_is_object(value) || json_is_array(value)) {
+		char *text = dump_json(value, flags);
+		ensure(text != NULL);
+		pen_put(pen, text, strlen(text));
+		free(text);
+	} else {
+		ensure(json_dump_callback(value, pen_chunk, pen, flags) == 0);
+	}
 }
 
 #endif

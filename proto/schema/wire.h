@@ -13,7 +13,7 @@
 
 #include <jansson.h>
 
-/* Adds the text that json_dumps(JSON_COMPACT) would make of schema_encode(SCHEMA_WIRE). Returns 0, or -1 when OUT
+/* Adds the text that dump_json(JSON_COMPACT) would make of schema_encode(SCHEMA_WIRE). Returns 0, or -1 when OUT
  * would exceed its limit; then it may have a part of the text. */
 MUST_CHECK int wire_write(struct buf *out, const struct schema *schema, const void *object);
 
@@ -26,7 +26,7 @@ MUST_CHECK int wire_write(struct buf *out, const struct schema *schema, const vo
 MUST_CHECK int wire_read(
 	const struct schema *schema, const char *text, size_t size_bytes, void *out);
 
-/* The text that json_dumps(JSON_COMPACT | JSON_ENCODE_ANY) makes of VALUE, which has no circles. The caller frees it. */
+/* The text that dump_json(JSON_COMPACT | JSON_ENCODE_ANY) makes of VALUE, which has no circles. The caller frees it. */
 char *wire_tree(const json_t *value);
 
 /* Whether C stands in a JSON text as itself, without an escape, and is ASCII. */

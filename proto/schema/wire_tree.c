@@ -12,12 +12,6 @@
 
 static void write_value(struct pen *pen, const json_t *value);
 
-/* Texts with escapes are rare, and jansson knows them all. So it does with the digits of a fraction. */
-static void write_by_jansson(struct pen *pen, const json_t *value)
-{
-	ensure(json_dump_callback(value, pen_chunk, pen, JSON_COMPACT | JSON_ENCODE_ANY) == 0);
-}
-
 /* A character beyond ASCII stands for itself. */
 static bool has_escapes(const char *text, size_t size_bytes)
 {
@@ -33,7 +27,7 @@ static void write_text(struct pen *pen, const json_t *value)
 	size_t size_bytes = json_string_length(value);
 
 	if (has_escapes(text, size_bytes))
-		write_by_jansson(pen, value);
+		pen_json(pen, value);
 	else
 		pen_quoted(pen, text, size_bytes);
 }
@@ -49,7 +43,7 @@ static void write_name(struct pen *pen, const char *name)
 	}
 	value = json_string(name);
 	ensure(value != NULL);
-	write_by_jansson(pen, value);
+	pen_json(pen, value);
 	json_decref(value);
 }
 
@@ -95,7 +89,7 @@ static void write_value(struct pen *pen, const json_t *value)
 		pen_number(pen, json_integer_value(value));
 		break;
 	default:
-		write_by_jansson(pen, value);
+		pen_json(pen, value);
 		break;
 	}
 }

@@ -31,7 +31,7 @@ static int write_tree(struct pen *pen, const struct field *f, const void *in)
 
 	if (value == NULL)
 		return -1;
-	ensure(json_dump_callback(value, pen_chunk, pen, JSON_COMPACT | JSON_ENCODE_ANY) == 0);
+	pen_json(pen, value);
 	json_decref(value);
 	return 0;
 }

@@ -2,6 +2,7 @@
 /* Writes YAML that yaml.h reads as the same value. */
 #include "proto/schema/yaml_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -46,7 +47,7 @@ static yaml_scalar_style_t style_of(const char *text)
 static void write_scalar(yaml_emitter_t *emitter, const json_t *value)
 {
 	const char *text = json_string_value(value);
-	char *number = text ? NULL : json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(15));
+	char *number = text ? NULL : dump_json(value, JSON_ENCODE_ANY);
 	yaml_scalar_style_t style = text ? style_of(text) : YAML_PLAIN_SCALAR_STYLE;
 	yaml_event_t event;
 

@@ -6,6 +6,7 @@
  * law. Reports and results, which wire.h reads and writes as text, are the same as by way of a tree
  * of JSON values. The seed is printed; it is 1 unless SEED or the first argument gives another.
  */
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/messages.h"
@@ -317,7 +318,7 @@ static void same_text(const struct message *m)
 	const struct result *results = m->u.report.results.item;
 	for (size_t i = 0; m->type == MESSAGE_REPORT && i < m->u.report.results.n; i++) {
 		json_t *tree = schema_encode(&result_schema, SCHEMA_WIRE, &results[i]);
-		char *expected = json_dumps(tree, JSON_COMPACT), *found = result_text(&results[i]);
+		char *expected = dump_json(tree, JSON_COMPACT), *found = result_text(&results[i]);
 		if (strcmp(expected, found) != 0) {
 			fprintf(stderr, "%s\n%s\n", expected, found);
 			ensure(false);
@@ -350,7 +351,7 @@ static void damaged(const struct message *m)
 
 static void same_by_jansson(const json_t *value)
 {
-	char *expected = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY), *got = wire_tree(value);
+	char *expected = dump_json(value, JSON_COMPACT | JSON_ENCODE_ANY), *got = wire_tree(value);
 
 	if (strcmp(expected, got) != 0) {
 		printf("wire_tree() differs:\n%s\n%s\n", expected, got);

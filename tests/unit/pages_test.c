@@ -14,6 +14,7 @@
 #include "cli/discover/conf.h"
 #include "proto/base/buf.h"
 #include "proto/schema/schema_internal.h"
+#include "proto/base/dump.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor_internal.h"
 #include "proto/options/monitor_options.h"
@@ -532,7 +533,7 @@ static void the_json_schema_is_current(void **state UNUSED)
 {
 	static const char path[] = "docs/quorate.schema.json";
 	json_t *made = file_schema(), *committed;
-	char *text = json_dumps(made, JSON_INDENT(1)), *page = mem_printf("%s\n", text);
+	char *text = dump_json(made, JSON_INDENT(1)), *page = mem_printf("%s\n", text);
 
 	if (text_same(getenv("PAGES"), "write"))
 		write_page(path, page);

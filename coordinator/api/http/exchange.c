@@ -10,6 +10,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -207,7 +208,7 @@ void exchange_send_json(struct api_request *r, int status, const char *content_t
 	struct stopwatch *busy = exchange_of(r)->busy;
 
 	stopwatch_begin(busy);
-	char *text = json_dumps(body, JSON_COMPACT);
+	char *text = dump_json(body, JSON_COMPACT);
 	char *line = mem_printf("%s\n", text ? text : "{}");
 
 	ensure(text); /* the text was encoded by us */

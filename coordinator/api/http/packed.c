@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/http/packed.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 
@@ -40,7 +41,7 @@ void packed_add(struct packed *p, const char *text)
 
 void packed_add_json(struct packed *p, json_t *value)
 {
-	char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+	char *text = dump_json(value, JSON_COMPACT | JSON_ENCODE_ANY);
 
 	ensure(text);
 	packed_add(p, text);

@@ -8,6 +8,7 @@
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/channels/webhook.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
@@ -96,7 +97,7 @@ static json_t *annotations_of(const json_t *message)
 {
 	static const struct bulletin_style style = {
 		.language = BULLETIN_ENGLISH, .audience = BULLETIN_FOR_OPERATORS};
-	char *body = json_dumps(message, JSON_COMPACT);
+	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	struct bulletin *bulletin = bulletin_new(body, &style);
 	ensure(bulletin);          /* operators may see everything */
@@ -230,7 +231,7 @@ char *alertmanager_alerts(const char *body)
 	json_t *message = json_loads(body, 0, NULL), *list = alertmanager_list(message);
 	char *out = NULL;
 	if (json_array_size(list) > 0)
-		out = json_dumps(list, JSON_COMPACT);
+		out = dump_json(list, JSON_COMPACT);
 	json_decref(list);
 	json_decref(message);
 	return out;

@@ -6,6 +6,7 @@
 #include "coordinator/notify/channels/eventbridge.h"
 
 #include "coordinator/notify/channels/webhook.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -156,16 +157,16 @@ static char *make_request(const struct eventbridge *e, const struct outgoing *m)
 	json_t *detail = json_loads(m->body, 0, NULL), *data = json_object_get(detail, "data");
 	char *type = mem_printf("quorate %s", value_text(detail, "type", "event"));
 	json_object_set_new(detail, "id", json_string(m->key));
-	char *text = json_dumps(detail, JSON_COMPACT);
+	char *text = dump_json(detail, JSON_COMPACT);
 	if (text && strlen(text) > ENTRY_MAX_BYTES - 4096) {
 		free(text);
 		json_object_del(data, "votes");
-		text = json_dumps(detail, JSON_COMPACT);
+		text = dump_json(detail, JSON_COMPACT);
 	}
 	ensure(text);
 	json_t *request = json_pack("{s:[{s:s, s:s, s:s, s:s}]}", "Entries", "Source", "quorate",
 		"DetailType", type, "Detail", text, "EventBusName", e->options->bus);
-	char *out = json_dumps(request, JSON_COMPACT);
+	char *out = dump_json(request, JSON_COMPACT);
 	ensure(out);
 	json_decref(request);
 	json_decref(detail);
@@ -219,7 +220,7 @@ static struct delivery *eventbridge_verify(
 	const struct eventbridge *e = state;
 	json_t *request = json_pack("{s:s}", "Name", e->options->bus);
 	struct post post =
-		make_post(e, "DescribeEventBus", json_dumps(request, JSON_COMPACT), timeout_ms);
+		make_post(e, "DescribeEventBus", dump_json(request, JSON_COMPACT), timeout_ms);
 	ensure(post.body);
 	json_decref(request);
 	post.judge = judge_bus;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/notify/channels/fill.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/html.h"
 #include "proto/base/nearest.h"
 #include "coordinator/explain/bulletin.h"
@@ -83,7 +84,7 @@ static char *value_of(struct facts *facts, const char *name)
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++)
 		if (paths[i] && strcmp(name, fill_names[i]) == 0)
 			return mem_strdup(value_text(facts->message, paths[i], ""));
-	return json_dumps(facts->message, JSON_COMPACT); /* "message" */
+	return dump_json(facts->message, JSON_COMPACT); /* "message" */
 }
 
 /* ---- places */

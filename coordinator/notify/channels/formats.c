@@ -8,6 +8,7 @@
 #include "coordinator/explain/bulletin.h"
 #include "coordinator/notify/channels/alertmanager.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -53,7 +54,7 @@ static json_t *make_cloudevent(
 /* The FNV-1a hash of the labels. */
 static void set_fingerprint(json_t *alert)
 {
-	char *text = json_dumps(json_object_get(alert, "labels"), JSON_COMPACT | JSON_SORT_KEYS),
+	char *text = dump_json(json_object_get(alert, "labels"), JSON_COMPACT | JSON_SORT_KEYS),
 	     hex[17];
 	uint64_t hash = UINT64_C(14695981039346656037);
 	ensure(text);
@@ -191,7 +192,7 @@ char *format_message(enum webhook_format format, const char *id, const char *bod
 	ensure(bulletin && formats[format].make);
 	bulletin->repeated = NULL; /* the receiver knows this from the id */
 	json_t *out = formats[format].make(id, message, bulletin);
-	char *text = out ? json_dumps(out, JSON_COMPACT) : NULL;
+	char *text = out ? dump_json(out, JSON_COMPACT) : NULL;
 	json_decref(out);
 	json_decref(message);
 	bulletin_free(bulletin);

@@ -2,6 +2,7 @@
 #include "coordinator/notify/channels/own_request.h"
 
 #include "coordinator/notify/channels/post.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -142,7 +143,7 @@ char *own_request_body(const json_t *body, const struct pairs *headers, struct f
 	if (json_is_string(body))
 		return fill_text(json_string_value(body), facts, place_of(headers));
 	json_t *filled = fill_json(body, facts);
-	char *text = json_dumps(filled, JSON_COMPACT);
+	char *text = dump_json(filled, JSON_COMPACT);
 	ensure(text);
 	json_decref(filled);
 	return text;

@@ -6,6 +6,7 @@
 #include "coordinator/notify/channels/pager.h"
 
 #include "coordinator/notify/channels/webhook.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
@@ -128,7 +129,7 @@ char *pager_event(const struct pager_options *options, const char *body)
 			json_object_set_new(event, "links",
 				json_pack("[{s:s, s:s}]", "href", bulletin->url, "text",
 					bulletin->url_label));
-		out = json_dumps(event, JSON_COMPACT);
+		out = dump_json(event, JSON_COMPACT);
 		ensure(out);
 		json_decref(event);
 		free(incident);

@@ -5,6 +5,7 @@
  */
 #include "coordinator/notify/digest/digest.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/attr.h"
@@ -260,7 +261,7 @@ char *digest_compose(struct digest_item *items, size_t n, const struct digest_fr
 		newest_time(items, n), "data", data);
 	if (frame->repeated)
 		json_object_set_new(body, "repeated", json_true());
-	char *out = json_dumps(body, JSON_COMPACT);
+	char *out = dump_json(body, JSON_COMPACT);
 	ensure(out);
 	json_decref(body);
 	free(l.url);
