@@ -24,10 +24,10 @@ MAKEFLAGS += -j$(shell nproc)
 endif
 
 PKGS := nanomsg libcurl libcares libssl libcrypto jansson libevent libevent_openssl libevent_pthreads sqlite3 yaml-0.1 libpcre2-8 \
-	zlib libsystemd glib-2.0 libidn2 libbrotlidec libzstd
+	zlib libsystemd glib-2.0 libidn2 libpsl libbrotlidec libzstd
 PACKAGES_build := gcc libc6-dev pkg-config libnanomsg-dev libcurl4-openssl-dev libc-ares-dev libssl-dev libjansson-dev libevent-dev \
 	libsqlite3-dev libyaml-dev libpcre2-dev zlib1g-dev uthash-dev libsystemd-dev libglib2.0-dev libpq-dev libidn2-dev libbrotli-dev \
-	libzstd-dev ca-certificates tzdata
+	libzstd-dev libpsl-dev ca-certificates tzdata
 PACKAGES_demo := python3 openssl
 
 comma  := ,

@@ -13,7 +13,7 @@ module() { # the pkg-config module of a package
     libjansson-dev) echo jansson ;; libevent-dev) echo libevent_openssl ;; libsqlite3-dev) echo sqlite3 ;; libyaml-dev) echo yaml-0.1 ;;
     libpcre2-dev) echo libpcre2-8 ;; zlib1g-dev) echo zlib ;; libsystemd-dev) echo libsystemd ;; libglib2.0-dev) echo glib-2.0 ;;
     libpq-dev) echo libpq ;; libidn2-dev) echo libidn2 ;; libbrotli-dev) echo libbrotlidec ;; libzstd-dev) echo libzstd ;;
-    libcmocka-dev) echo cmocka ;;
+    libpsl-dev) echo libpsl ;; libcmocka-dev) echo cmocka ;;
     esac
 }
 compiles() { echo "#include <$1>" | ${CC:-cc} -E -x c - >/dev/null 2>&1; }
