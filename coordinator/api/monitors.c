@@ -8,6 +8,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/former.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
@@ -23,6 +24,9 @@ struct registered *find_monitor(struct api_request *r)
 	struct registered *found =
 		registry_monitor_find(r->coordinator->registry, caller_scope(r), r->params[0]);
 
+	if (!found && (found = tenures_find_moved(r->coordinator->registry, r->params[0])) &&
+		!registry_sees(caller_scope(r), found->m.organization))
+		found = NULL;
 	if (!found)
 		reply_not_found(r, "monitor");
 	return found;
@@ -532,7 +536,7 @@ static const struct route routes[] = {
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
 		.statuses = "409 412 422 503",
 		.summary =
-			"Replaces a monitor; If-Match guards against losing another's change. In another organization it gets a new id, and its past stays behind."},
+			"Replaces a monitor; If-Match guards against losing another's change. In another organization it gets a new id, and its past stays behind; the former id still selects it."},
 	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
 		handle_monitor_delete, .by_organization = true, .statuses = "409 412 503",
 		.summary = "Removes a monitor."},

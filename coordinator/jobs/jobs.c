@@ -2,6 +2,7 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/registry/former.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -156,6 +157,23 @@ static void set_schedule(struct heartbeat *h, const struct monitor *m)
 	schedule_open(&h->schedule, m, o ? o->time_zone : NULL);
 }
 
+/* The job of a moved monitor keeps its URL and its schedule. Its former heartbeat is about to be removed. */
+static void follow_move(struct heartbeat *h, const struct registered *entry)
+{
+	struct heartbeat *from;
+	struct id id;
+
+	if (!tenures_former_id(entry, &id) || !(from = find(h->jobs, &id)))
+		return;
+	char *token = from->record.token;
+
+	HASH_DELETE(hh_token, h->jobs->by_token, from);
+	from->record.token = h->record.token;
+	index_token(from);
+	h->record.token = token;
+	h->record.job = from->record.job;
+}
+
 static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 {
 	struct heartbeat *h = find(jobs, &entry->m.id);
@@ -170,6 +188,7 @@ static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 		h = heartbeat_new(jobs, &entry->m.id);
 		h->record.token = make_token();
 		job_init(&h->record.job, clock_wall_ms());
+		follow_move(h, entry);
 		index_token(h);
 		save(h, NULL, NULL);
 	}

@@ -23,6 +23,7 @@ struct tenure {
 	char *name, *service;
 	struct pairs labels;
 	int64_t until_wall_ms;
+	struct strings former_ids; /* see tenure_of_move() */
 };
 
 /* A monitor as it is, or as it was when it was removed. */
@@ -61,11 +62,19 @@ struct tenure_walk {
 /* Returns false after the last one. */
 bool tenure_next(struct tenure_walk *w);
 
+/* The id that ENTRY had before its last move. False: it has not been moved. */
+bool tenures_former_id(const struct registered *entry, struct id *out);
+/* The registered monitor that had the id TEXT before a move, or NULL. */
+struct registered *tenures_find_moved(struct registry *r, const char *text);
+
 /* ---- changing tenures, for the registry */
 
 /* If NOW ends the present tenure of ENTRY, adds that to B and returns it; else NULL. */
 struct tenure *tenure_end(
 	struct store_batch *b, const struct registered *entry, const struct monitor *now);
+/* NOW continues FROM in another organization. Adds to B and returns an empty first tenure with the ids that it had, the latest first. */
+struct tenure *tenure_of_move(
+	struct store_batch *b, const struct registered *from, const struct monitor *now);
 /* Gives TAKE to its monitor after the commit. */
 void tenure_keep(struct registry *r, struct tenure *take);
 void tenure_free(struct tenure *tenure); /* may be NULL */

@@ -263,6 +263,7 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with the former organization. */
 	if (old && strcmp(old->m.organization, item->m.organization) != 0) {
 		plan_removal(g, &old->m);
+		item->moved_from = old->m.id;
 		old = NULL;
 	}
 	plan_identify(r, item, old);

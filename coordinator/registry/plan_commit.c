@@ -9,6 +9,34 @@
 #include <string.h>
 #include <utlist.h>
 
+/* A moved monitor stays paused. The removal of its former self follows it in the plan. */
+static json_t *pause_to_keep(struct registry *r, const struct plan_item *item)
+{
+	const struct registered *from = registry_monitor(r, &item->moved_from);
+
+	return from && from->pause.at_wall_ms != UNSET
+		       ? schema_encode(&pause_schema, SCHEMA_WIRE, &from->pause)
+		       : NULL;
+}
+
+static void apply_item(struct registry *r, struct plan_item *item)
+{
+	struct registered *entry = registry_insert_monitor(r, &item->m);
+	json_t *kept = pause_to_keep(r, item);
+	struct pause pause;
+
+	if (item->ended)
+		tenure_keep(r, item->ended);
+	item->ended = NULL;
+	if (kept) {
+		ensure(schema_decode(&pause_schema, SCHEMA_WIRE, kept, &pause,
+			       &(struct problems){0}) == 0);
+		registry_set_pause(r, entry, &pause);
+		json_decref(kept);
+	}
+	registry_tell(r, CHANGED_MONITOR, entry);
+}
+
 /* One item; what it takes from the plan is empty there. */
 static void apply_plan(struct change *change)
 {
@@ -17,15 +45,10 @@ static void apply_plan(struct change *change)
 
 	if (change->transaction && change->left == plan->n)
 		transaction_apply_early(change->transaction);
-	if (change->left > 0 && item->ended) {
-		tenure_keep(change->registry, item->ended);
-		item->ended = NULL;
-	}
 	if (change->left > 0 && item->kind == PLAN_REMOVE)
 		registry_drop_monitor(change->registry, &item->m.id);
 	else if (change->left > 0 && item->kind != PLAN_UNCHANGED)
-		registry_tell(change->registry, CHANGED_MONITOR,
-			registry_insert_monitor(change->registry, &item->m));
+		apply_item(change->registry, item);
 	if (change->left > 0) {
 		registry_plan_empty(item);
 		change->left--;
@@ -139,6 +162,7 @@ bool change_gathers(const struct registry *r, const struct id *id)
 static void put_item(struct change *change, struct plan_item *item)
 {
 	const struct registered *entry = registry_monitor(change->registry, &item->m.id);
+	const struct registered *from = registry_monitor(change->registry, &item->moved_from);
 	struct store_batch *b = change->batch;
 	json_t *doc;
 
@@ -152,6 +176,11 @@ static void put_item(struct change *change, struct plan_item *item)
 	}
 	if (entry)
 		item->ended = tenure_end(b, entry, &item->m);
+	else if (from)
+		item->ended = tenure_of_move(b, from, &item->m);
+	if ((doc = pause_to_keep(change->registry, item)))
+		store_put(b, STORE_PAUSE, &item->m.id, item->m.name, doc);
+	json_decref(doc);
 	doc = monitor_encode(&item->m, SCHEMA_WIRE);
 	store_put(b, STORE_MONITOR, &item->m.id, item->m.name, doc);
 	json_decref(doc);

@@ -341,6 +341,7 @@ struct plan_item {
 	/* Owned by the plan; id and revision already as they would be. Of a removed one: id, name and organization. */
 	struct monitor m;
 	struct tenure *ended; /* by the update; owned; NULL: none */
+	struct id moved_from; /* its id in the former organization, if this creation is a move */
 	bool empty;           /* `m` was taken, or cleared */
 };
 

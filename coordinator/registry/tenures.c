@@ -13,6 +13,8 @@
 #include <string.h>
 #include <utlist.h>
 
+#define FORMER_IDS_MAX 100
+
 // clang-format off
 #define OF(member) offsetof(struct tenure, member)
 static const struct field fields[] = {
@@ -22,6 +24,7 @@ static const struct field fields[] = {
 	{.name = "service", .type = FIELD_STRING, .offset = OF(service)},
 	{.name = "labels", .type = FIELD_PAIRS, .offset = OF(labels), .max = LABELS_MAX},
 	{.name = "until", .type = FIELD_TIME, .offset = OF(until_wall_ms), .flags = FIELD_REQUIRED},
+	{.name = "former_ids", .type = FIELD_STRINGS, .offset = OF(former_ids), .max = FORMER_IDS_MAX},
 };
 const struct schema tenure_schema = {.name = "tenure",
 	.fields = fields, .n_fields = ARRAY_LEN(fields), .size_bytes = sizeof(struct tenure)};
@@ -64,6 +67,31 @@ const struct registered *tenures_next_monitor(struct registry *r, const struct r
 	return after ? after->next_changed : r->changed;
 }
 
+static struct strings former_ids(const struct registered *entry)
+{
+	const struct tenure *first = entry->tenures.item;
+
+	return entry->tenures.n > 0 ? first->former_ids : (struct strings){0};
+}
+
+bool tenures_former_id(const struct registered *entry, struct id *out)
+{
+	struct strings ids = former_ids(entry);
+
+	return ids.n > 0 && id_parse(ids.item[0], out) == 0;
+}
+
+struct registered *tenures_find_moved(struct registry *r, const char *text)
+{
+	for (struct registered *entry = r->changed; entry; entry = entry->next_changed) {
+		struct strings ids = former_ids(entry);
+
+		if (strings_have(&ids, text))
+			return entry;
+	}
+	return NULL;
+}
+
 /* ---- changing */
 
 static bool same_labels(const struct pairs *a, const struct pairs *b)
@@ -85,6 +113,35 @@ static struct tenure *tenure_read(const json_t *document, struct problems *p)
 	return NULL;
 }
 
+/* Returns a copy. */
+static struct tenure *tenure_store(struct store_batch *b, const struct tenure *tenure)
+{
+	json_t *document = schema_encode(&tenure_schema, SCHEMA_WIRE, tenure);
+	struct tenure *copy = tenure_read(document, &(struct problems){0});
+
+	ensure(copy);
+	store_put(b, STORE_TENURE, &tenure->id, tenure->name, document);
+	json_decref(document);
+	return copy;
+}
+
+struct tenure *tenure_of_move(
+	struct store_batch *b, const struct registered *from, const struct monitor *now)
+{
+	struct strings earlier = former_ids(from);
+	char text[ID_TEXT_SIZE], *ids[FORMER_IDS_MAX] = {text};
+	size_t n = 1;
+
+	id_format(&from->m.id, text);
+	for (; n <= earlier.n && n < FORMER_IDS_MAX; n++)
+		ids[n] = earlier.item[n - 1];
+	return tenure_store(b, &(struct tenure){.id = id_new(),
+				       .monitor = now->id,
+				       .name = now->name,
+				       .until_wall_ms = 1,
+				       .former_ids = {ids, n}});
+}
+
 struct tenure *tenure_end(
 	struct store_batch *b, const struct registered *entry, const struct monitor *now)
 {
@@ -104,13 +161,7 @@ struct tenure *tenure_end(
 	/* The order of tenures is that of their ends, also after the clock was set back. */
 	if (n > 0 && ended.until_wall_ms <= earlier[n - 1].until_wall_ms)
 		ended.until_wall_ms = earlier[n - 1].until_wall_ms + 1;
-	json_t *document = schema_encode(&tenure_schema, SCHEMA_WIRE, &ended);
-	struct tenure *copy = tenure_read(document, &(struct problems){0});
-
-	ensure(copy);
-	store_put(b, STORE_TENURE, &ended.id, ended.name, document);
-	json_decref(document);
-	return copy;
+	return tenure_store(b, &ended);
 }
 
 void tenure_keep(struct registry *r, struct tenure *take)

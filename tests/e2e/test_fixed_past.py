@@ -119,6 +119,29 @@ def test_fixed_past_postgresql(lab):
     changes(Site(lab, True))
 
 
+@needs()
+def test_moved_monitor(lab):
+    """What clients know of a monitor still works after moves: its id, the URL of its job, its pause."""
+    c = lab.coordinator().start()
+    for org in ("acme", "globex"):
+        c.api.must("POST", f"{V1}/organizations", {"name": org})
+    acme = c.api.must("POST", f"{V1}/keys", {"name": "acme", "role": "admin", "organization": "acme"})["secret"]
+    monitor = c.api.must("POST", f"{V1}/monitors", {"name": "backup", "heartbeat": "1d"})
+    path = f"{V1}/monitors/{monitor['id']}"
+    address = c.api.must("GET", f"{path}/heartbeat")["address"]
+    c.api.must("POST", f"{path}/pause", {"reason": "migration"})
+    for org in ("acme", "globex"):
+        c.api.must("PUT", path, {"name": "backup", "heartbeat": "1d", "organization": org})
+    for _ in range(2):
+        moved = c.api.must("GET", path)
+        equal((moved["organization"], moved["pause"]["reason"]), ("globex", "migration"), "the monitor by its first id")
+        equal(c.api.must("GET", f"{path}/heartbeat")["address"], address, "the URL of the job")
+        equal(c.api.get("/" + address.split("/", 3)[3], key=None).status, 200, "the job's report")
+        equal(c.api.get(path, key=acme).status, 404, "the monitor for its former organization")
+        c.stop()
+        c.start()
+
+
 def upgrade(site: Site) -> None:
     site.quorate("monitor remove cart")
     site.restart()
