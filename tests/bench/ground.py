@@ -20,6 +20,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 BUILD = os.path.join(ROOT, os.environ.get("BUILD", "build"))
 PEERS = os.path.join(ROOT, "build/peers/bin")
 MORE_PEERS = os.path.join(ROOT, "build/peers-bench/bin")
+HOST = "www.bench.test"  # of the servers, for resolved.py
 processors = sorted(os.sched_getaffinity(0))
 SERVER, PROBER = processors[0], processors[-1]
 
@@ -76,7 +77,7 @@ def certify(folder, name, kind, issuer=None, authority=False):
     """NAME.key and NAME.pem of a KIND ("P-256", 2048), signed by ISSUER or by itself."""
     at = lambda end, of=name: os.path.join(folder, f"{of}.{end}")
     new_key(at("key"), kind)
-    extensions = "basicConstraints=critical,CA:TRUE\n" if authority else "subjectAltName=DNS:localhost,IP:127.0.0.1\n"
+    extensions = "basicConstraints=critical,CA:TRUE\n" if authority else "subjectAltName=DNS:localhost,DNS:" + HOST + ",IP:127.0.0.1\n"
     with open(at("ext"), "w") as f:
         f.write(extensions + "subjectKeyIdentifier=hash\n")
     openssl("req", "-new", "-key", at("key"), "-subj", f"/CN={name}", "-out", at("csr"))
@@ -133,6 +134,7 @@ class Ground:
         self.roots = os.path.join(self.dir, "roots.pem")
         with open(os.path.join(self.dir, "nginx.conf"), "w") as f:
             f.write("daemon off; master_process off; pid nginx.pid; error_log stderr crit; worker_rlimit_nofile 20000;\n"
+                    + ("user root;\n" if os.geteuid() == 0 else "") +  # a user namespace has no other user
                     "events { worker_connections 9000; }\n"
                     "http { access_log off; " + " ".join(f"{kind}_temp_path tmp-{kind};" for kind in
                     ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) + "\n" + servers + "}\n")

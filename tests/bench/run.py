@@ -5,6 +5,7 @@ rounds, as ratios of the same round. `make bench`; T=NAME runs one case, BENCH=q
 the machine cannot (counted.py: this program in an emulated machine).
 
   icmp udp ntp tcp http https_p256 https_rsa https_le grpc websocket    one check, set beside a bare loop in C, plain libcurl and the tools that people use
+  by_name                HTTP and HTTPS by host name, with unbound as the resolver, beside the same checks by address
   programs               a Nagios plugin run by the probe, beside the same plugin alone
   journey                several requests on one connection, beside checks with a connection each
   memory memory_tls isolation accuracy    many monitors on their schedule
@@ -18,6 +19,7 @@ import sys
 
 import ground
 import many
+import resolved
 from ground import BUILD, PROBER, ROOT, Blackbox, child_us, echo, etcd, fping, on, plugin, program, time_server, websocket_server
 from page import machine
 from report import COUNTED, QUICK, cost, goal, goals, measure, middle, ratio, seldom, table, tell_figures
@@ -136,6 +138,13 @@ def https_le(g):  # P-256, P-384, RSA-4096
     https(g, "le", "HTTPS, chain like Let's Encrypt's", 0.45)
 
 
+def by_name(_):
+    for title, found in resolved.measure_in_namespaces().items():
+        table(f"{title}, by host name", found)
+        cost(f"{title}, by host name", f"an {title.partition(',')[0]} check by host name", found)
+        goal(f"{title}: by host name ÷ by address", ratio(found, "quorate", "… by address"), 1.15)
+
+
 def grpc(g):
     port = etcd(g)
     found = measure({"quorate": lambda: quorate({"grpc": f"127.0.0.1:{port}"}, 500 if QUICK else 1500)})
@@ -193,7 +202,7 @@ def mass_event(_):
     subprocess.run([os.path.join(ground.BUILD, "tests/bench/mass_event")], check=True)
 
 
-CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.isolation, many.accuracy, mass_event)}
+CASES = {f.__name__: f for f in (icmp, udp, ntp, tcp, http, https_p256, https_rsa, https_le, by_name, grpc, websocket, journey, programs, many.memory, many.memory_tls, many.isolation, many.accuracy, mass_event)}
 
 
 def calibrate():
