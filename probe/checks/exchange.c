@@ -52,7 +52,7 @@ static void failed(struct datagram_exchange *x, enum reason reason, const char *
 	hang_up(x);
 	if (reason == REASON_INTERNAL_RESOURCES)
 		check_end(x->check, reason, "%s", detail);
-	else if (reason == REASON_UDP_NO_ANSWER && x->accepts_silence)
+	else if (x->was_silent && x->accepts_silence)
 		x->client->failed(x->arg, reason, detail);
 	else
 		ask_next(x);
@@ -84,6 +84,7 @@ static void on_turn_over(void *arg)
 		return;
 	snprintf(detail, sizeof(detail), "no answer from %s to %d datagram%s", x->at, x->tries,
 		x->tries == 1 ? "" : "s");
+	x->was_silent = true;
 	failed(x, REASON_UDP_NO_ANSWER, detail);
 }
 
@@ -168,6 +169,7 @@ static void ask_next(struct datagram_exchange *x)
 	net_set_port(to, x->port);
 	net_format(to, x->at);
 	x->tries = x->answers = 0;
+	x->was_silent = false;
 	x->repeat_ms = share_us / 4000 < REPEAT_FIRST_MS ? share_us / 4000 + 1 : REPEAT_FIRST_MS;
 	if (!open_socket(x))
 		return;

@@ -50,6 +50,7 @@ struct datagram_exchange {
 	/* The most useful failure so far. What the target did is preferred to what the probe could
 	 * not do. */
 	bool has_failed;
+	bool was_silent; /* the last address caused no error, but its time is over */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 };

@@ -5,14 +5,16 @@
  * such as those that collect logs: with expect.silence, only that refusal is a failure.
  *
  * Each datagram is judged by itself. If the first one is not as expected, a few more may come within
- * a second, since some protocols announce their answer ("100 Trying" in SIP).
+ * a second, since some protocols announce their answer ("100 Trying" in SIP). Forbidden content is a
+ * failure in any of them. A datagram is bytes: unlike a web page it has no character set to convert.
  */
 #include "probe/engine/check.h"
 #include "probe/checks/exchange.h"
-#include "probe/http/http_body.h"
 #include "proto/base/clock.h"
 #include "proto/base/escape.h"
 #include "proto/base/mem.h"
+#include "proto/base/pattern.h"
+#include "proto/base/utf8.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -64,17 +66,59 @@ static const void *udp_ask(void *arg, size_t *n)
 	return buf_text(&s->send);
 }
 
-static enum reason judge(struct udp_state *s, const void *data, size_t n, char *detail)
+/* Searches TEXT as it stands, and with the escapes of request.send. */
+static enum pattern_found find_text(const char *text, const void *data, size_t n)
 {
-	struct http_body body;
-	double value;
-	http_body_init(&body, &s->check->monitor->expect, n);
-	(void)!http_body_take(&body, data, n);
-	enum reason reason = http_body_judge(&body, &value, detail);
-	if (reason != REASON_OK && s->check->result.body_excerpt == NULL)
-		s->check->result.body_excerpt = http_body_excerpt(&body);
-	http_body_clear(&body);
-	return reason;
+	struct buf bytes;
+	buf_init(&bytes, strlen(text));
+	bool found = memmem(data, n, text, strlen(text)) != NULL ||
+		     (escape_decode(text, &bytes) == 0 &&
+			     memmem(data, n, buf_text(&bytes), bytes.size_bytes) != NULL);
+	buf_clear(&bytes);
+	return found ? PATTERN_FOUND : PATTERN_ABSENT;
+}
+
+static enum pattern_found find_regex(
+	const char *regex, const void *data, size_t n, int64_t *left_us)
+{
+	char why[PATTERN_WHY_SIZE];
+	struct pattern_span span;
+	struct pattern *p = pattern_new(regex, why); /* valid, since the schema has checked it */
+	enum pattern_found found =
+		p != NULL ? pattern_find(p, data, n, left_us, &span, 1) : PATTERN_GAVE_UP;
+	pattern_free(p);
+	return found;
+}
+
+static enum reason compare(const struct expect *e, const void *data, size_t n, char *detail)
+{
+	const struct {
+		const struct strings *list;
+		bool is_regex, wanted;
+		const char *failure;
+	} rules[] = {{&e->body_not_contains, false, false, "has"},
+		{&e->body_not_regex, true, false, "matches"},
+		{&e->body_contains, false, true, "lacks"},
+		{&e->body_regex, true, true, "does not match"}};
+	int64_t left_us = PATTERN_BUDGET_US;
+	for (size_t i = 0; i < ARRAY_LEN(rules); i++)
+		for (size_t k = 0; k < rules[i].list->n; k++) {
+			const char *text = rules[i].list->item[k];
+			enum pattern_found found = rules[i].is_regex
+							   ? find_regex(text, data, n, &left_us)
+							   : find_text(text, data, n);
+			if (found == (rules[i].wanted ? PATTERN_FOUND : PATTERN_ABSENT))
+				continue;
+			bool gave_up = found == PATTERN_GAVE_UP;
+			snprintf(detail, RESULT_DETAIL_MAX_BYTES,
+				"the body (%zu bytes) %s \"%.80s\"", n,
+				gave_up ? "could not be searched in time for" : rules[i].failure,
+				text);
+			return gave_up           ? REASON_CONTENT_PATTERN
+			       : rules[i].wanted ? REASON_CONTENT_MISSING
+						 : REASON_CONTENT_UNWANTED;
+		}
+	return REASON_OK;
 }
 
 static void succeed(struct udp_state *s, size_t n)
@@ -94,18 +138,21 @@ static void udp_take(void *arg, const void *data, size_t n)
 {
 	struct udp_state *s = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
-	enum reason reason = judge(s, data, n, detail);
+	enum reason reason = compare(&s->check->monitor->expect, data, n, detail);
 	if (reason == REASON_OK) {
 		succeed(s, n);
 		return;
 	}
-	if (s->judged++ == 0) {
+	bool is_final = reason != REASON_CONTENT_MISSING;
+	if (s->judged++ == 0 || is_final) {
+		free(s->check->result.body_excerpt);
+		s->check->result.body_excerpt = utf8_clean(data, n, BODY_EXCERPT_MAX_BYTES);
 		s->reason = reason;
 		snprintf(s->detail, sizeof(s->detail), "%s", detail);
 		s->check->result.bytes = (int64_t)n;
 		exchange_finish_within(&s->exchange, ANOTHER_US);
 	}
-	if (s->judged == JUDGED_MAX || reason == REASON_CONTENT_PATTERN)
+	if (s->judged == JUDGED_MAX || is_final)
 		check_end(s->check, s->reason, "%s", s->detail);
 }
 
@@ -114,7 +161,7 @@ static void udp_failed(void *arg, enum reason reason, const char *detail)
 	struct udp_state *s = arg;
 	if (s->reason != REASON_OK)
 		check_end(s->check, s->reason, "%s", s->detail);
-	else if (reason == REASON_UDP_NO_ANSWER && s->check->monitor->expect.silence)
+	else if (s->exchange.was_silent && s->check->monitor->expect.silence)
 		check_end(s->check, REASON_OK, "%s refuses nothing, and does not answer",
 			s->exchange.at);
 	else

@@ -131,6 +131,7 @@ static void silence_is_no_answer(void **state)
 }
 
 static int64_t connect_delay_ms;
+static int connect_error;
 
 /* Replaces libc's function, to play a probe that loses its processor while it opens its socket. */
 int connect(int fd, __CONST_SOCKADDR_ARG to, socklen_t n)
@@ -138,6 +139,10 @@ int connect(int fd, __CONST_SOCKADDR_ARG to, socklen_t n)
 	int64_t until_ms = clock_now_ms() + connect_delay_ms;
 	while (clock_now_ms() < until_ms)
 		;
+	if (connect_error != 0) {
+		errno = connect_error;
+		return -1;
+	}
 	return (int)syscall(SYS_connect, fd, to.__sockaddr__, n);
 }
 
@@ -154,6 +159,34 @@ static void a_delayed_probe_accepts_silence(void **state)
 	udp_server_stop(&s);
 	assert_reason(r, "ok");
 	assert_non_null(strstr(r->detail, "refuses nothing"));
+}
+
+static void an_error_is_not_silence(void **state)
+{
+	(void)state;
+	struct monitor m = monitor_of(udp_free_port(), KIT_PATIENT_MS);
+	m.expect.silence = true;
+	connect_error = EPROTO;
+	const struct result *r = kit_run(&kit, m);
+	connect_error = 0;
+	assert_reason(r, "udp.no_answer");
+}
+
+/* The datagram begins like a text in UTF-16. */
+static void datagrams_are_bytes(void **state)
+{
+	struct udp_server s;
+	(void)state;
+	udp_server_start(&s, echo, NULL);
+	for (int forbids = 0; forbids < 2; forbids++) {
+		struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
+		m.request.send.value = mem_strdup("\\xfe\\xff\\0map\\r\\n");
+		expect_text(&m.expect.body_regex, "map");
+		expect_text(forbids ? &m.expect.body_not_contains : &m.expect.body_contains,
+			"\\xff\\0map\\r");
+		assert_reason(kit_run(&kit, m), forbids ? "content.unwanted" : "ok");
+	}
+	udp_server_stop(&s);
 }
 
 static void a_refusal_is_told_from_silence(void **state)
@@ -178,6 +211,7 @@ static void answers_are_judged(void **state)
 		{trying_then_ok, "200 OK", NULL, NULL, "ok"},
 		{trying_then_ok, "404", NULL, NULL, "content.missing"},
 		{trying_then_ok, NULL, "SIP/2.0", NULL, "content.unwanted"},
+		{trying_then_ok, "200 OK", "Trying", NULL, "content.unwanted"},
 		{trying_then_ok, NULL, NULL, " [45]\\d\\d ", "content.missing"},
 		{nothing_in_it, NULL, NULL, NULL, "ok"},
 		{nothing_in_it, "x", NULL, NULL, "content.missing"},
@@ -262,6 +296,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(silence_is_no_answer, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_delayed_probe_accepts_silence, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_refusal_is_told_from_silence, setup, teardown),
+		cmocka_unit_test_setup_teardown(an_error_is_not_silence, setup, teardown),
+		cmocka_unit_test_setup_teardown(datagrams_are_bytes, setup, teardown),
 		cmocka_unit_test_setup_teardown(answers_are_judged, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			a_secret_that_comes_back_is_hidden, setup, teardown),
