@@ -121,6 +121,8 @@ static void ask(void *arg)
 	if (x->check->ended)
 		return;
 	const void *question = x->client->ask(x->arg, &n);
+	if (x->check->ended)
+		return;
 	x->tries++;
 	x->asked_at_us = clock_now_us();
 	check_trace(x->check, "%zu bytes are sent to %s", n, x->at);

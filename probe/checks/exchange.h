@@ -17,7 +17,8 @@
 
 /* What the check type does. ARG is the exchange's. */
 struct exchange_client {
-	/* Returns the question, and its length in *N. It is called before each sending. */
+	/* Returns the question, and its length in *N. It is called before each sending, and
+	 * may call check_end() to prevent that. */
 	const void *(*ask)(void *arg, size_t *n);
 	/* Takes an answer of N bytes. It may call check_end(), which ends the exchange. Otherwise the
 	 * exchange waits for other answers. */
