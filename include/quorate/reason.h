@@ -60,6 +60,7 @@ enum reason_class {
 	X(NTP_UNSYNCHRONIZED,     "ntp.unsynchronized",      DOWN,     "the time server's clock is not synchronized",            "時刻サーバーの時計が同期していません") \
 	X(NTP_REFUSED,            "ntp.refused",             DOWN,     "the time server refuses to tell the time",               "時刻サーバーが応答を拒否しました") \
 	X(NTP_OFFSET,             "ntp.offset",              DOWN,     "the time server tells the wrong time",                   "時刻サーバーの時刻が正しくありません") \
+	X(NTP_ROOT_DISTANCE,      "ntp.root_distance",       DOWN,     "the time server reports an error so large that clients reject it", "時刻サーバーの誤差が大きく、クライアントが同期できません") \
 	X(NTP_MALFORMED,          "ntp.malformed",           DOWN,     "the answer is not valid NTP",                            "応答がNTPとして不正です") \
 	X(TLS_HANDSHAKE,          "tls.handshake",           DOWN,     "the TLS handshake failed",                               "TLSハンドシェイクに失敗しました") \
 	X(TLS_TIMEOUT,            "tls.timeout",             DOWN,     "the TLS handshake took too long",                        "TLSハンドシェイクが時間内に終わりません") \
@@ -142,6 +143,7 @@ enum reason_class {
 	X(INTERNAL_NETWORK,       "internal.network",        INTERNAL, "the probe itself has no network",                        "プローブ自身がネットワークに接続できません") \
 	X(INTERNAL_PROXY,         "internal.proxy",          INTERNAL, "the proxy between the probe and the target does not work", "プローブと対象の間のプロキシが機能していません") \
 	X(INTERNAL_REGISTRY,      "internal.registry",       INTERNAL, "the domain's registry could not be asked",               "ドメインのレジストリに照会できませんでした") \
+	X(INTERNAL_RATE_LIMITED,  "internal.rate_limited",   INTERNAL, "the server limits the rate of this probe's requests",    "サーバーがプローブからのリクエスト頻度を制限しています") \
 	X(INTERNAL_PROGRAM_UNKNOWN,"internal.program_unknown",INTERNAL, "the program could not tell how its target is",           "プログラムが対象の状態を判断できませんでした") \
 	X(INTERNAL_PROGRAM_STATUS,"internal.program_status", INTERNAL, "the program ended with a status that has no meaning",    "プログラムが意味の定められていない終了コードを返しました") \
 	X(INTERNAL_PROGRAM_KILLED,"internal.program_killed", INTERNAL, "the program was ended by a signal",                      "プログラムがシグナルで終了しました") \
