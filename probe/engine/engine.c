@@ -493,6 +493,7 @@ void engine_free(struct engine *engine)
 		}
 	}
 	engine_spare_clear(engine);
+	memos_clear(&engine->memos);
 	paces_clear(&engine->paces);
 	resolver_free(engine->resolver);
 	pinger_free(engine->pinger);

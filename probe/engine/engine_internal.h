@@ -5,6 +5,7 @@
 
 #include "probe/engine/engine.h"
 #include "probe/engine/lag.h"
+#include "probe/engine/memo.h"
 #include "probe/engine/pace.h"
 #include "proto/base/clock.h"
 
@@ -72,6 +73,7 @@ struct engine {
 	struct curl_handles *handles;
 	struct certs *certs;
 	struct pinger *pinger;
+	struct memos memos;
 
 	struct list_of_runs runs[N_STATES];   /* every check, by its state */
 	struct spare spare[CHECK_KIND_COUNT]; /* by type */
