@@ -94,7 +94,7 @@ BEGIN {
 	n = 0
 	door[++n] = "^nanomsg/"; at[n] = "^proto/link/"
 	door[++n] = "^ares";     at[n] = "^probe/net/resolver"
-	door[++n] = "^sqlite3";  at[n] = "^coordinator/store/sqlite"
+	door[++n] = "^sqlite3";  at[n] = "^(coordinator/store/sqlite|cli/import/sqlite)"
 	door[++n] = "^libpq";    at[n] = "^coordinator/store/postgres"
 	door[++n] = "^yaml\\.h"; at[n] = "^proto/schema/yaml"
 	door[++n] = "^pcre2";    at[n] = "^proto/base/pattern"

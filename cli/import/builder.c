@@ -5,10 +5,12 @@
  */
 #include "cli/import/import_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
 #include "quorate/limits.h"
 
 #include <stdarg.h>
@@ -41,7 +43,8 @@ static void end(struct import *im)
 	im->n_lines = 0;
 	json_decref(im->monitor);
 	json_decref(im->item);
-	im->monitor = im->item = NULL;
+	json_decref(im->companions);
+	im->monitor = im->item = im->companions = NULL;
 	im->source = NULL;
 	free(im->refused);
 	free(im->refused_field);
@@ -109,6 +112,29 @@ static bool remove_option(json_t *object, const char *path, int depth)
 	}
 	json_object_del(object, key);
 	return true;
+}
+
+void import_append(struct import *im, const char *path, json_t *value)
+{
+	if (!import_get(im, path))
+		import_set(im, path, json_array());
+	json_array_append_new(import_get(im, path), value);
+}
+
+json_t *import_take(struct import *im, const char *path)
+{
+	json_t *value = json_incref(import_get(im, path));
+
+	if (value)
+		remove_option(im->monitor, path, 0);
+	return value;
+}
+
+void import_companion(struct import *im, json_t *monitor)
+{
+	if (!im->companions)
+		im->companions = json_array();
+	json_array_append_new(im->companions, monitor);
 }
 
 /* ---- the report */
@@ -194,7 +220,8 @@ static struct import_line *line_of(struct import *im, const char *path)
 static bool is_essential(const char *path)
 {
 	return !*path || strcmp(path, "name") == 0 || strcmp(path, "type") == 0 ||
-	       strcmp(path, "target") == 0 || check_kind_find(path) != -1;
+	       strcmp(path, "target") == 0 || strncmp(path, "steps", 5) == 0 ||
+	       check_kind_find(path) != -1;
 }
 
 /* The option PATH was removed for the reason MESSAGE. All fields that led to options which are not there
@@ -326,6 +353,39 @@ static void settle_external_id(struct import *im)
 	}
 }
 
+/* Shortens the duration PATH to MOST_MS. Without this the schema would refuse it, and the default would
+ * apply, which is further from what was meant. Returns the duration, or -1. */
+static int64_t shorten(struct import *im, const char *path, int64_t most_ms)
+{
+	struct import_line *line = line_of(im, path);
+	char text[DURATION_TEXT_SIZE];
+	int64_t ms;
+
+	if (duration_parse(value_text(im->monitor, path, ""), &ms) == -1)
+		return -1;
+	if (ms <= most_ms)
+		return ms;
+	import_set(im, path, json_string(duration_format(most_ms, text)));
+	if (line && line->fate == IMPORT_MAPPED) {
+		line->fate = IMPORT_APPROXIMATED;
+		free(line->words);
+		line->words = mem_printf("shortened to %s, the most that is accepted here", text);
+	} else {
+		import_say(im, IMPORT_APPROXIMATED, path, path,
+			"shortened to %s, the most that is accepted here", text);
+	}
+	return most_ms;
+}
+
+static void settle_durations(struct import *im)
+{
+	int64_t interval_ms = shorten(im, "interval", DAY_MS);
+
+	shorten(im, "timeout",
+		interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_MAX_MS ? interval_ms
+									       : TIMEOUT_MAX_MS);
+}
+
 /* The monitor as people write it: the name first, then what is checked, then the rest. */
 static json_t *in_order(json_t *monitor)
 {
@@ -361,13 +421,41 @@ static void remove_keys(json_t *object)
 	}
 }
 
+/* COMPANIONS is taken. */
+static void add_companions(struct import *im, json_t *companions)
+{
+	json_t *monitor;
+	size_t i;
+
+	json_array_foreach (companions, i, monitor) {
+		/* No external_id has a line break, so the table of those in use can have these keys, too. */
+		char *key = dump_json(monitor, JSON_INDENT(1));
+		if (!json_object_get(im->external_ids, key)) {
+			json_object_set_new(im->external_ids, key, json_null());
+			import_begin(im, monitor, value_text(monitor, "name", "?"));
+			json_object_update(im->monitor, monitor);
+			import_end(im);
+		}
+		free(key);
+	}
+	json_decref(companions);
+}
+
 void import_end(struct import *im)
 {
+	bool paused = json_is_false(import_get(im, "enabled"));
+	json_t *companions = json_incref(im->companions), *one;
+	size_t i;
+
+	json_array_foreach (companions, i, one)
+		if (paused)
+			json_object_set_new(one, "enabled", json_false());
 	remove_keys(im->monitor);
 	remove_keys(json_object_get(im->monitor, "labels"));
 	if (!im->refused) {
 		settle_name(im);
 		settle_external_id(im);
+		settle_durations(im);
 		satisfy_schema(im);
 	}
 	if (im->refused)
@@ -375,6 +463,7 @@ void import_end(struct import *im)
 	else
 		json_array_append_new(im->monitors, in_order(im->monitor));
 	end(im);
+	add_companions(im, companions);
 }
 
 void import_end_other(struct import *im)

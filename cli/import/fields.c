@@ -9,6 +9,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 bool import_is_empty(const json_t *value)
 {
@@ -18,12 +19,45 @@ bool import_is_empty(const json_t *value)
 	       (json_is_object(value) && json_object_size(value) == 0);
 }
 
+double import_number(const json_t *value)
+{
+	const char *text = json_string_value(value);
+	char *end;
+
+	if (json_is_number(value))
+		return json_number_value(value);
+	if (!text || !*text || text[strspn(text, "+-.0123456789")])
+		return NAN;
+	double number = strtod(text, &end);
+	return *end || !isfinite(number) ? NAN : number;
+}
+
+int import_flag(const json_t *value)
+{
+	static const char *const words[] = {"false", "true", "no", "yes", "off", "on", "0", "1"};
+
+	for (size_t i = 0; i < ARRAY_LEN(words); i++)
+		if (strcasecmp(value_text(value, "", ""), words[i]) == 0)
+			return (int)(i % 2);
+	return -1;
+}
+
+void import_unquote(json_t *object, const char *name)
+{
+	double number = import_number(json_object_get(object, name));
+
+	if (fabs(number) < 1e15)
+		json_object_set_new(object, name,
+			number == floor(number) ? json_integer(llround(number))
+						: json_real(number));
+}
+
 json_t *import_duration(const json_t *value, double unit_ms)
 {
-	double ms = json_number_value(value) * unit_ms;
+	double ms = import_number(value) * unit_ms;
 	char text[DURATION_TEXT_SIZE];
 
-	if (!json_is_number(value) || !(ms >= 0.5) || ms > 1e15)
+	if (!(ms >= 0.5) || ms > 1e15)
 		return NULL;
 	return json_string(duration_format((int64_t)llround(ms), text));
 }
@@ -50,15 +84,17 @@ static json_t *converted(const json_t *value, enum import_as as)
 		       : json_is_number(value) ? json_string(value_text(value, "", ""))
 					       : NULL;
 	case AS_LIST:
-		return json_is_string(value) ? json_pack("[O]", value) : NULL;
+		return json_is_string(value) || json_is_number(value)
+			       ? json_pack("[s]", value_text(value, "", ""))
+			       : NULL;
 	case AS_TEXTS:
 		return is_texts(value) ? json_incref(same) : NULL;
 	case AS_FLAG:
-		return json_is_boolean(value) ? json_incref(same) : NULL;
+		return import_flag(value) != -1 ? json_boolean(import_flag(value)) : NULL;
 	case AS_NUMBER:
-		if (!json_is_number(value) || fabs(json_number_value(value)) > 1e15)
+		if (!(fabs(import_number(value)) <= 1e15))
 			return NULL;
-		return json_integer(llround(json_number_value(value)));
+		return json_integer(llround(import_number(value)));
 	case AS_MS:
 		return import_duration(value, 1);
 	case AS_SECONDS:
@@ -91,7 +127,7 @@ void import_beside(struct import *im, const char *field, const json_t *value UNU
 
 static bool is_zero(const json_t *value)
 {
-	return json_is_number(value) && json_number_value(value) == 0;
+	return import_number(value) == 0;
 }
 
 /* Cuts a text that is longer than the option may be. Returns what VALUE becomes, a new reference. */

@@ -113,6 +113,9 @@ static int add_document(struct import *im, const char *name, json_t *root, FILE 
 
 int import_read(struct import *im, const char *path, FILE *err)
 {
+	if (im->format->tables && strcmp(path, "-") != 0 && import_is_sqlite(path))
+		return add_document(
+			im, path, import_load_sqlite(path, im->format->tables, err), err);
 	return add_document(
 		im, strcmp(path, "-") == 0 ? "standard input" : path, import_load(path, err), err);
 }

@@ -1,85 +1,17 @@
 // SPDX-License-Identifier: MIT
-/*
- * Gatus: the endpoints of config.yaml. Environment variables in the file are replaced by their values,
- * as Gatus does it; one that is not set here stays as it is written.
- */
+/* Gatus: the endpoints of config.yaml. */
 #include "cli/import/gatus_internal.h"
 
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define REDIRECTS 10 /* what the HTTP client of Go follows */
-
-/* ---- environment variables */
-
-/* Copies the name of the variable at TEXT ("$NAME" or "${NAME}"). Returns the length of the whole. */
-static size_t variable(const char *text, char name[128])
-{
-	bool braces = text[1] == '{';
-	const char *from = text + 1 + braces;
-	size_t n = 0;
-
-	while (isalnum((unsigned char)from[n]) || from[n] == '_')
-		n++;
-	snprintf(name, 128, "%.*s", (int)n, from);
-	return n == 0 || (braces && from[n] != '}') ? 0 : n + 1 + (braces ? 2 : 0);
-}
-
-/* The caller frees the result. *MISSING: a variable was not set. */
-static char *expanded(const char *text, bool *missing)
-{
-	char *out = mem_strdup(""), *longer, name[128];
-
-	while (*text) {
-		size_t plain = strcspn(text, "$"),
-		       n = text[plain] ? variable(text + plain, name) : 0;
-		const char *value = n > 0 ? getenv(name) : NULL;
-		*missing |= n > 0 && !value;
-		if (text[plain] == '$' && text[plain + 1] == '$') /* an escaped one */
-			n = 2, value = "$";
-		if (!value) /* not set, or no variable */
-			n = text[plain] ? (n > 0 ? n : 1) : 0;
-		longer = mem_printf("%s%.*s%.*s", out, (int)plain, text,
-			value ? (int)strlen(value) : (int)n, value ? value : text + plain);
-		free(out);
-		out = longer;
-		text += plain + n;
-	}
-	return out;
-}
-
-/* A copy of VALUE with the variables in all its texts replaced. */
-static json_t *expand(const json_t *value, bool *missing)
-{
-	json_t *out, *inner;
-	const char *name;
-	size_t i;
-
-	if (json_is_object(value)) {
-		out = json_object();
-		json_object_foreach ((json_t *)(uintptr_t)value, name, inner)
-			json_object_set_new(out, name, expand(inner, missing));
-		return out;
-	}
-	if (json_is_array(value)) {
-		out = json_array();
-		json_array_foreach (value, i, inner)
-			json_array_append_new(out, expand(inner, missing));
-		return out;
-	}
-	if (!json_is_string(value) || !strchr(json_string_value(value), '$'))
-		return json_incref((json_t *)(uintptr_t)value);
-	char *text = expanded(json_string_value(value), missing);
-	out = json_string(text);
-	free(text);
-	return out ? out : json_string("");
-}
+#define REDIRECTS       10 /* what the HTTP client of Go follows */
+#define LONGEST_SILENCE "30d"
 
 /* ---- fields of an endpoint */
 
@@ -120,6 +52,14 @@ static void map_datagram(struct import *im, const char *field, const char *body)
 	free(send);
 }
 
+/* Gatus checks the greeting of an SSH server, unless it has credentials. */
+static void map_ssh(struct import *im, const char *field, const char *address)
+{
+	import_map(
+		im, field, "tcp", json_sprintf("%s%s", address, strchr(address, ':') ? "" : ":22"));
+	import_set(im, "request.dialogue", json_pack("[{s:s}]", "expect_regex", "SSH-"));
+}
+
 static void take_url(struct import *im, const char *field, const json_t *value)
 {
 	static const struct {
@@ -128,18 +68,28 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 		{"grpcs://", "grpc"}, {"tls://", "tls"}, {"starttls://", "tls"},
 		{"icmp://", "ping"}};
 	const char *url = json_string_value(value) ? json_string_value(value) : "";
-	const json_t *dns = json_object_get(im->source, "dns");
 
-	if (dns) {
+	if (!import_is_empty(json_object_get(im->source, "dns"))) {
 		import_map(im, field, "request.server", json_string(url));
 		return;
 	}
-	if (strncasecmp(url, "http://", 7) == 0 || strncasecmp(url, "https://", 8) == 0) {
+	if (strncasecmp(url, "http://", 7) == 0 || strncasecmp(url, "https://", 8) == 0 ||
+		(im->steps && strncmp(url, "{{", 2) == 0)) {
 		import_url(im, field, url);
 		return;
 	}
 	if (is_websocket(im)) {
-		import_map(im, field, "websocket", json_string(url));
+		import_url_of(im, field, "websocket", url);
+		return;
+	}
+	if (strncmp(url, "ssh://", 6) == 0) {
+		map_ssh(im, field, url + 6);
+		return;
+	}
+	if (strncmp(url, "tls://", 6) == 0 &&
+		!import_is_empty(json_object_get(im->source, "body"))) {
+		import_map(im, field, "tcp", json_string(url + 6));
+		import_set(im, "request.tls", json_true());
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(schemes); i++)
@@ -156,7 +106,7 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 		}
 	import_refuse(im, field,
 		"the monitor is left out; accepted: http, https, ws, wss, tcp, udp, grpc, tls, "
-		"starttls and icmp, and name servers");
+		"starttls, ssh and icmp, and name servers");
 }
 
 static const struct import_field dns_fields[] = {
@@ -167,53 +117,73 @@ static void take_dns(struct import *im, const char *field UNUSED, const json_t *
 	import_fields(im, value, "dns.", dns_fields);
 }
 
+/* Gatus sends the body, and waits for a response. */
+static void map_dialogue(struct import *im, const char *field, const char *body)
+{
+	json_t *send = import_names_secret(body) || import_is_secret(body)
+			       ? import_secret(im, "body", body)
+			       : NULL;
+
+	import_map(im, field, "request.dialogue",
+		json_pack("[{s:o}, {s:s}]", "send", send ? send : json_string(body), "expect_regex",
+			GATUS_ANY_RESPONSE));
+}
+
+/* The body with the values of the placeholders that are the same at each check. The caller frees it. */
+static char *filled_body(const struct import *im, const json_t *value)
+{
+	static const char *const places[][2] = {{"[ENDPOINT_NAME]", "name"},
+		{"[ENDPOINT_GROUP]", "group"}, {"[ENDPOINT_URL]", "url"}};
+	char *body = mem_strdup(value_text(value, "", ""));
+
+	for (size_t i = 0; i < ARRAY_LEN(places); i++) {
+		char *filled = gatus_replaced(
+			body, places[i][0], value_text(im->source, places[i][1], ""));
+		free(body);
+		body = filled;
+	}
+	return body;
+}
+
 static void take_body(struct import *im, const char *field, const json_t *value)
 {
-	const char *body = json_string_value(value) ? json_string_value(value) : "";
+	char *body = filled_body(im, value);
 	json_t *query = json_pack("{s:s}", "query", body);
-	char *graphql = json_is_true(json_object_get(im->source, "graphql"))
+	char *graphql = import_flag(json_object_get(im->source, "graphql")) == 1
 				? dump_json(query, JSON_COMPACT)
 				: NULL;
 
+	if (strstr(body, "[RANDOM_STRING") || strstr(body, "[LOCAL_"))
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"[RANDOM_STRING_N] and [LOCAL_ADDRESS] are sent as they are written");
 	if (!*body)
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
-	else if (strstr(body, "[ENDPOINT_") || strstr(body, "[RANDOM_STRING") ||
-		 strstr(body, "[LOCAL_"))
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"a body is sent as it stands, without [...]");
+	else if (strncmp(value_text(im->source, "url", ""), "ssh://", 6) == 0)
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "no command is run over SSH");
 	else if (sends_datagrams(im))
 		map_datagram(im, field, body);
 	else if (is_websocket(im))
 		import_map(im, field, "request.send", json_string(body));
+	else if (import_get(im, "tcp"))
+		map_dialogue(im, field, body);
 	else
-		import_body(im, field, graphql ? graphql : body);
+		(im->steps ? import_step_body : import_body)(im, field, graphql ? graphql : body);
 	free(graphql);
+	free(body);
 	json_decref(query);
 }
 
 static void take_graphql(struct import *im, const char *field, const json_t *value)
 {
-	if (json_is_true(value))
-		import_header(im, field, "Content-Type", "application/json");
-	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: the body is sent as it stands");
+	if (import_flag(value) == 1)
+		import_default_header(im, field, "Content-Type", "application/json");
+	import_beside(im, field, value);
 }
 
 static void take_alerts(
 	struct import *im UNUSED, const char *field UNUSED, const json_t *value UNUSED)
 {
 	import_say(im, IMPORT_MAPPED, field, NULL, "%s", "the policy of alerts");
-}
-
-static void take_windows(struct import *im, const char *field, const json_t *value)
-{
-	const json_t *window;
-	size_t i;
-
-	json_array_foreach (value, i, window)
-		gatus_window(im, field, window, value_text(im->source, "name", "?"));
-	if (json_array_size(value) == 0)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 }
 
 static void take_redirects(struct import *im, const char *field, const json_t *value UNUSED)
@@ -231,22 +201,68 @@ static void take_network(struct import *im, const char *field, const json_t *val
 		import_say(im, IMPORT_MAPPED, field, NULL, "either family");
 }
 
+static void take_proxy(struct import *im, const char *field, const json_t *value)
+{
+	import_proxy(im, field, value_text(value, "", ""));
+}
+
+static const struct import_field oauth_fields[] = {IMPORT_BESIDE("token-url"),
+	IMPORT_BESIDE("client-id"), IMPORT_BESIDE("client-secret"), IMPORT_BESIDE("scopes"), {0}};
+
+static void take_oauth(struct import *im, const char *field, const json_t *value)
+{
+	char *scope = mem_strdup(""), *longer;
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (json_object_get(value, "scopes"), i, one) {
+		longer = mem_printf("%s%s%s", scope, i > 0 ? " " : "", value_text(one, "", ""));
+		free(scope);
+		scope = longer;
+	}
+	import_oauth(im, field, value_text(value, "token-url", ""),
+		value_text(value, "client-id", ""), value_text(value, "client-secret", ""), scope);
+	import_fields(im, value, "client.oauth2.", oauth_fields);
+	free(scope);
+}
+
+static const struct import_field tls_fields[] = {IMPORT_BESIDE("certificate-file"),
+	IMPORT_BESIDE("private-key-file"),
+	{.name = "renegotiation", .why = "there is no such option; OpenSSL's default applies"},
+	{0}};
+
+static void take_tls(struct import *im, const char *field, const json_t *value)
+{
+	import_certificate_files(im, field, value_text(value, "certificate-file", ""),
+		value_text(value, "private-key-file", ""));
+	import_fields(im, value, "client.tls.", tls_fields);
+}
+
 static const struct import_field client_fields[] = {
 	{.name = "timeout", .to = "timeout"},
 	{.name = "insecure", .take = import_insecure},
 	{.name = "ignore-redirect", .take = take_redirects},
 	{.name = "store-cookies", .to = "request.cookies", .as = AS_FLAG},
 	{.name = "network", .take = take_network},
-	{.name = "proxy-url",
-		.why = "proxies are in the probes' own files; request.proxy names one"},
+	{.name = "proxy-url", .take = take_proxy},
 	{.name = "dns-resolver", .why = "a check asks the name servers of its probe"},
-	{.name = "oauth2", .why = "a check gets no token by itself; set one as a secret"},
+	{.name = "oauth2", .take = take_oauth},
 	{.name = "identity-aware-proxy",
-		.why = "a check gets no token by itself; set one as a secret"},
-	{.name = "tls", .why = "checks have no client certificate"},
+		.why = "Google's credentials are not used; request.auth.token can be a secret"},
+	{.name = "tls", .take = take_tls},
 	{.name = "tunnel", .why = "there are no tunnels: a probe in that network can check"},
 	{0},
 };
+
+static void take_ssh(struct import *im, const char *field, const json_t *value)
+{
+	if (*value_text(value, "username", "") || *value_text(value, "password", "") ||
+		*value_text(value, "private-key", ""))
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the check does not log in; it expects the server's greeting");
+	else
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+}
 
 static void take_client(struct import *im, const char *field, const json_t *value)
 {
@@ -257,7 +273,14 @@ static void take_client(struct import *im, const char *field, const json_t *valu
 
 static void take_labels(struct import *im, const char *field, const json_t *value)
 {
-	import_map(im, field, "labels", json_incref((json_t *)(uintptr_t)value));
+	json_t *labels = json_object(), *text;
+	const char *name;
+
+	json_object_foreach ((json_t *)(uintptr_t)value, name, text)
+		json_object_set_new(labels, name,
+			json_string(json_is_boolean(text) ? json_is_true(text) ? "true" : "false"
+							  : value_text(text, "", "")));
+	import_map(im, field, "labels", labels);
 }
 
 static const struct import_field endpoint_fields[] = {
@@ -273,44 +296,111 @@ static const struct import_field endpoint_fields[] = {
 	{.name = "interval", .to = "interval"},
 	{.name = "conditions", .take = gatus_conditions},
 	{.name = "alerts", .take = take_alerts},
-	{.name = "maintenance-windows", .take = take_windows},
+	{.name = "maintenance-windows", .take = import_beside},
 	{.name = "dns", .take = take_dns},
-	{.name = "ssh", .why = "there is no check of the type ssh; tcp looks at the port"},
+	{.name = "ssh", .take = take_ssh},
 	{.name = "client", .take = take_client},
 	IMPORT_NEEDLESS("ui"),
-	{.name = "store", .why = "checks know nothing of each other's answers"},
-	{.name = "always-run", .why = "checks know nothing of each other's answers"},
+	{.name = "store", .take = gatus_store},
+	{.name = "always-run", .why = "a journey ends at the first step that fails"},
 	{0},
 };
 
-static void convert_endpoint(struct import *im, const json_t *root, const json_t *endpoint)
+/* Gatus reads fields in any order, but here each needs to know those before it in this list. */
+static json_t *in_order(const json_t *endpoint)
 {
-	const json_t *client = json_object_get(endpoint, "client");
+	static const char *const first[] = {"url", "dns", "headers", "graphql", "body"};
+	json_t *ordered = json_object(), *value;
+
+	for (size_t i = 0; i < ARRAY_LEN(first); i++)
+		if ((value = json_object_get(endpoint, first[i])))
+			json_object_set(ordered, first[i], value);
+	json_object_update_missing(ordered, (json_t *)(uintptr_t)endpoint);
+	return ordered;
+}
+
+/* Gatus ignores options that mean nothing for the type of an endpoint. */
+static void drop_unused(struct import *im)
+{
+	bool tls = import_get(im, "request.tls") || import_get(im, "tls") ||
+		   import_get(im, "websocket");
+
+	if (!import_get(im, "http") && !tls)
+		json_decref(import_take(im, "request.verify"));
+	if (!import_get(im, "http"))
+		json_decref(import_take(im, "request.cookies"));
+}
+
+void gatus_endpoint_fields(struct import *im)
+{
+	json_t *ordered = in_order(im->source);
+
+	import_fields(im, ordered, "", endpoint_fields);
+	json_decref(ordered);
+	drop_unused(im);
+	if (import_get(im, "http") &&
+		import_flag(value_at(im->source, "client.ignore-redirect")) != 1)
+		import_set(im, "expect.follow", json_integer(REDIRECTS));
+}
+
+/* Ends the monitor. Its windows come afterwards, since it may have got another name. */
+static void end_endpoint(struct import *im, const json_t *endpoint)
+{
+	size_t at = json_array_size(im->monitors), i;
+	bool refused = im->refused != NULL;
+	const json_t *window;
+
+	import_end(im);
+	const char *name =
+		refused ? NULL : value_text(json_array_get(im->monitors, at), "name", NULL);
+	json_array_foreach (
+		name ? json_object_get(endpoint, "maintenance-windows") : NULL, i, window) {
+		import_begin(im, window, name);
+		gatus_window(im, "maintenance-windows", window, name);
+		import_end_other(im);
+	}
+}
+
+static void convert_endpoint(struct import *im, const json_t *endpoint, const json_t *alerting)
+{
+	import_begin(im, endpoint, value_text(endpoint, "name", "?"));
+	gatus_endpoint_fields(im);
+	gatus_alerts(im, "alerts", json_object_get(endpoint, "alerts"), alerting);
+	if (import_get(im, "http") || import_get(im, "tls") || import_get(im, "request.tls") ||
+		strncmp(value_text(endpoint, "url", ""), "wss://", 6) == 0)
+		import_no_certificate_days(im, "[CERTIFICATE_EXPIRATION]");
+	end_endpoint(im, endpoint);
+}
+
+/* ---- external endpoints: another program pushes their results */
+
+static const struct import_field external_fields[] = {
+	{.name = "enabled", .to = "enabled", .as = AS_FLAG},
+	{.name = "name", .to = "name"},
+	{.name = "group", .to = "service"},
+	IMPORT_NEEDLESS("token"),
+	IMPORT_BESIDE("heartbeat"),
+	{.name = "alerts", .take = take_alerts},
+	IMPORT_BESIDE("maintenance-windows"),
+	{0},
+};
+
+static void convert_external(struct import *im, const json_t *endpoint, const json_t *alerting)
+{
+	const char *interval = value_text(endpoint, "heartbeat.interval", "0");
+	bool timed = interval[strspn(interval, "0smh")] != '\0';
 
 	import_begin(im, endpoint, value_text(endpoint, "name", "?"));
-	import_fields(im, endpoint, "", endpoint_fields);
-	gatus_alerts(im, "alerts", json_object_get(endpoint, "alerts"),
-		json_object_get(root, "alerting"));
-	if (import_get(im, "http") && !json_is_true(json_object_get(client, "ignore-redirect")))
-		import_set(im, "expect.follow", json_integer(REDIRECTS));
-	if (!import_get(im, "ping") && !import_get(im, "tcp") && !import_get(im, "dns"))
-		import_no_certificate_days(im, "[CERTIFICATE_EXPIRATION]");
-	import_end(im);
+	import_fields(im, endpoint, "external-endpoints.", external_fields);
+	import_heartbeat(im, "external-endpoints", json_string(timed ? interval : LONGEST_SILENCE));
+	if (!timed)
+		import_say(im, IMPORT_APPROXIMATED, "external-endpoints.heartbeat", "heartbeat",
+			"not set: Gatus accepts any silence. Here a report is expected every " LONGEST_SILENCE);
+	gatus_alerts(im, "alerts", json_object_get(endpoint, "alerts"), alerting);
+	end_endpoint(im, endpoint);
 }
 
 /* ---- the whole file */
-
-static void refuse_all(struct import *im, const json_t *list, const char *field, const char *why)
-{
-	const json_t *one;
-	size_t i;
-
-	json_array_foreach (list, i, one) {
-		import_begin(im, one, value_text(one, "name", "?"));
-		import_refuse(im, field, why);
-		import_end(im);
-	}
-}
 
 static void take_lists(struct import *im, const char *field, const json_t *value UNUSED)
 {
@@ -324,6 +414,7 @@ static void take_window(struct import *im, const char *field, const json_t *valu
 
 static const struct import_field root_fields[] = {
 	{.name = "endpoints", .take = take_lists},
+	{.name = "services", .take = take_lists}, /* the name of endpoints before version 3.3 */
 	{.name = "external-endpoints", .take = take_lists},
 	{.name = "suites", .take = take_lists},
 	{.name = "maintenance", .take = take_window},
@@ -346,19 +437,28 @@ static const struct import_field root_fields[] = {
 	{0},
 };
 
+/* Gatus merges the files of a folder, so a file may have no endpoints at all. */
 static const char *recognize(const json_t *root)
 {
-	return json_is_array(json_object_get(root, "endpoints")) ||
-			       json_is_array(json_object_get(root, "external-endpoints")) ||
-			       json_is_array(json_object_get(root, "suites"))
-		       ? "config"
-		       : NULL;
+	static const char *const lists[] = {
+		"endpoints", "services", "external-endpoints", "suites"};
+	static const char *const parts[] = {"storage", "ui", "web", "maintenance", "security"};
+
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		if (json_is_array(json_object_get(root, lists[i])))
+			return "config";
+	if (json_object_get(root, "scrape_configs")) /* Prometheus has alerting and storage, too */
+		return NULL;
+	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
+		if (json_is_object(json_object_get(root, parts[i])))
+			return "config";
+	return json_is_object(json_object_get(root, "alerting")) ? "config" : NULL;
 }
 
-static void convert_file(struct import *im, const json_t *written)
+static void convert_file(struct import *im, const json_t *written, const json_t *alerting)
 {
 	bool missing = false;
-	json_t *root = expand(written, &missing), *endpoint;
+	json_t *root = gatus_expand(written, &missing), *one;
 	size_t i;
 
 	import_begin(im, root, "the configuration");
@@ -368,22 +468,28 @@ static void convert_file(struct import *im, const json_t *written)
 			"environment variables that are not set here stay as they are written; run "
 			"the import where Gatus has them");
 	import_end_other(im);
-	json_array_foreach (json_object_get(root, "endpoints"), i, endpoint)
-		convert_endpoint(im, root, endpoint);
-	refuse_all(im, json_object_get(root, "external-endpoints"), "external-endpoints",
-		"its results are pushed by another program; quorate checks by itself");
-	refuse_all(im, json_object_get(root, "suites"), "suites",
-		"its steps need each other's answers; each check of quorate is alone");
+	json_array_foreach (json_object_get(root, "endpoints"), i, one)
+		convert_endpoint(im, one, alerting);
+	json_array_foreach (json_object_get(root, "services"), i, one)
+		convert_endpoint(im, one, alerting);
+	json_array_foreach (json_object_get(root, "external-endpoints"), i, one)
+		convert_external(im, one, alerting);
+	json_array_foreach (json_object_get(root, "suites"), i, one)
+		gatus_suite(im, one, alerting);
 	json_decref(root);
 }
 
 static const char *convert(struct import *im)
 {
+	json_t *alerting = json_object();
 	const json_t *root;
 	size_t at = 0;
 
 	while ((root = import_document(im, &at, "config")))
-		convert_file(im, root);
+		json_object_update(alerting, json_object_get(root, "alerting"));
+	for (at = 0; (root = import_document(im, &at, "config"));)
+		convert_file(im, root, alerting);
+	json_decref(alerting);
 	return im->n_found > 0 ? NULL : "no endpoint is here; accepted: config.yaml of Gatus";
 }
 

@@ -23,6 +23,13 @@ static int64_t smaller(int64_t a, int64_t b)
 	return a == 0 || (b > 0 && b < a) ? b : a;
 }
 
+static int64_t count_of(const json_t *value, int64_t otherwise)
+{
+	double n = import_number(value);
+
+	return n >= 1 && n <= 1e6 ? (int64_t)n : otherwise;
+}
+
 /* The value NAME of an alert, or of the defaults for its type. */
 static const json_t *value_of(const json_t *alert, const json_t *alerting, const char *name)
 {
@@ -39,13 +46,11 @@ static void add_alert(struct thresholds *t, const json_t *alert, const json_t *a
 		     *remind = value_of(alert, alerting, "minimum-reminder-interval");
 	int64_t ms;
 
-	if (json_is_false(value_of(alert, alerting, "enabled")))
+	if (import_flag(value_of(alert, alerting, "enabled")) == 0)
 		return;
 	t->alerts++;
-	t->failures = smaller(t->failures,
-		json_integer_value(failures) > 0 ? json_integer_value(failures) : FAILURES);
-	t->successes = smaller(t->successes,
-		json_integer_value(successes) > 0 ? json_integer_value(successes) : SUCCESSES);
+	t->failures = smaller(t->failures, count_of(failures, FAILURES));
+	t->successes = smaller(t->successes, count_of(successes, SUCCESSES));
 	if (json_is_string(remind) && duration_parse(json_string_value(remind), &ms) == 0)
 		t->remind_ms = smaller(t->remind_ms, ms);
 }
@@ -78,16 +83,22 @@ void gatus_alerts(
 			"is in maintenance");
 		return;
 	}
-	if (duration_parse(value_text(im->source, "interval", "60s"), &interval_ms) == -1)
+	if (import_get(im, "heartbeat"))
+		interval_ms = 0; /* a job's failure is final until its next run */
+	else if (duration_parse(value_text(im->monitor, "interval", "60s"), &interval_ms) == -1)
 		interval_ms = 60000;
 	set_duration(im, "alert.after", (t.failures - 1) * interval_ms);
 	set_duration(im, "alert.recovered_after", (t.successes - 1) * interval_ms);
 	set_duration(im, "alert.remind", t.remind_ms);
-	import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
-		"%lld failures in a row, and %lld successes: the quorum confirms both within "
-		"seconds, and "
-		"the alert opens and closes when they have lasted as long as so many intervals",
-		(long long)t.failures, (long long)t.successes);
+	if (interval_ms == 0)
+		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+			"the first failed or missing report opens the alert");
+	else
+		import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
+			"%lld failures in a row, and %lld successes: the quorum confirms both within "
+			"seconds, and "
+			"the alert opens and closes when they have lasted as long as so many intervals",
+			(long long)t.failures, (long long)t.successes);
 	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL,
 		"channels are webhooks in coordinator.yml, and get the alerts of all monitors");
 }
@@ -97,7 +108,7 @@ void gatus_window(struct import *im, const char *field, const json_t *window, co
 	char *days = import_weekdays(json_object_get(window, "every"));
 	json_t *monitors = monitor ? json_pack("[s]", monitor) : json_array();
 
-	if (json_is_false(json_object_get(window, "enabled")) ||
+	if (import_flag(json_object_get(window, "enabled")) == 0 ||
 		!json_object_get(window, "start")) {
 		import_say(im, IMPORT_MAPPED, field, NULL, "not enabled");
 	} else {

@@ -10,412 +10,339 @@
 #include "quorate/duration.h"
 
 #include <fnmatch.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-struct condition {
-	char left[512], right[1024];
-	const char *operator; /* "==", "!=", "<=", ">=", "<" or ">" */
-};
+/* ---- reading a condition */
 
-/* Splits TEXT as Gatus does: at the first operator of this order that it has. */
-static bool parse(const char *text, struct condition *c)
+/* Copies N bytes of TEXT without the blanks around them. Returns false if they do not fit. */
+static bool copy_side(char *to, size_t size, const char *text, size_t n)
+{
+	while (n > 0 && *text == ' ')
+		text++, n--;
+	while (n > 0 && text[n - 1] == ' ')
+		n--;
+	snprintf(to, size, "%.*s", (int)n, text);
+	return n < size;
+}
+
+static bool is_placeholder(const char *side)
+{
+	static const char *const names[] = {"[STATUS]", "[CONNECTED]", "[RESPONSE_TIME]",
+		"[CERTIFICATE_EXPIRATION]", "[DOMAIN_EXPIRATION]", "[DNS_RCODE]", "[BODY]", "[IP]",
+		"[CONTEXT]"};
+
+	side += strspn(side, " ");
+	side += strncmp(side, "len(", 4) == 0 || strncmp(side, "has(", 4) == 0 ? 4 : 0;
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (strncasecmp(side, names[i], strlen(names[i])) == 0)
+			return true;
+	return false;
+}
+
+/* Splits TEXT as Gatus does: at the first operator of this order that it has. The placeholder becomes
+ * the left side. */
+static bool parse(const char *text, struct gatus_condition *c)
 {
 	static const char *const operators[] = {" == ", " != ", " <= ", " >= ", " > ", " < "};
 	static const char *const names[] = {"==", "!=", "<=", ">=", ">", "<"};
+	static const char *const mirrored[] = {"==", "!=", ">=", "<=", "<", ">"};
 
-	for (size_t i = 0; i < ARRAY_LEN(operators); i++) {
-		const char *at = strstr(text, operators[i]), *right;
+	for (size_t i = 0; text && i < ARRAY_LEN(operators); i++) {
+		const char *at = strstr(text, operators[i]);
 		if (!at)
 			continue;
-		right = at + strlen(operators[i]);
-		right += strspn(right, " ");
-		c->operator= names[i];
-		snprintf(c->left, sizeof(c->left), "%.*s", (int)(at - text), text);
-		snprintf(c->right, sizeof(c->right), "%s", right);
-		for (size_t n = strlen(c->right); n > 0 && c->right[n - 1] == ' '; n--)
-			c->right[n - 1] = '\0';
-		return strlen(right) < sizeof(c->right) && (size_t)(at - text) < sizeof(c->left);
+		const char *side[] = {text, at + strlen(operators[i])};
+		size_t n[] = {(size_t)(at - text), strlen(side[1])};
+		bool swap = !is_placeholder(side[0]) && is_placeholder(side[1]);
+		c->operator= swap ? mirrored[i] : names[i];
+		return copy_side(c->left, sizeof(c->left), side[swap], n[swap]) &&
+		       copy_side(c->right, sizeof(c->right), side[!swap], n[!swap]);
 	}
 	return false;
 }
 
-static bool is(const struct condition *c, const char *operator)
+bool gatus_is(const struct gatus_condition *c, const char *operator)
 {
 	return strcmp(c->operator, operator) == 0;
 }
 
-/* The text inside of "pat(…)" or "any(…)", a copy that the caller frees; NULL: RIGHT is neither. */
-static char *argument(const char *right, const char *function)
+char *gatus_argument(const struct gatus_condition *c, const char *function)
 {
-	size_t n = strlen(right), before = strlen(function);
+	size_t n = strlen(c->right), before = strlen(function);
 
-	if (strncmp(right, function, before) != 0 || n <= before || right[n - 1] != ')')
+	if (strncmp(c->right, function, before) != 0 || n <= before || c->right[n - 1] != ')')
 		return NULL;
-	return mem_strndup(right + before, n - before - 1);
+	return mem_strndup(c->right + before, n - before - 1);
 }
 
-/* ---- regular expressions */
-
-/* N bytes of TEXT as a part of a regular expression. With GLOB, * and ? are wildcards. */
-static char *escaped(const char *text, size_t n, bool glob)
+json_t *gatus_values(const struct gatus_condition *c)
 {
-	char *out = mem_alloc(2 * n + 1), *to = out;
+	char *any = gatus_argument(c, "any("), *rest = any, *one, text[sizeof(c->right)];
+	json_t *values = any ? json_array() : json_pack("[s]", c->right);
 
-	for (size_t i = 0; i < n; i++) {
-		if (glob && strchr("*?", text[i]))
-			*to++ = '.';
-		else if (strchr("\\^$.|?*+()[]{}", text[i]))
-			*to++ = '\\';
-		if (!glob || text[i] != '?')
-			*to++ = text[i];
+	while ((one = strsep(&rest, ","))) {
+		copy_side(text, sizeof(text), one, strlen(one));
+		json_array_append_new(values, json_string(text));
 	}
-	return out;
-}
-
-/* "any(a, b)" as "a|b" */
-static char *alternatives(const char *list)
-{
-	char *out = mem_strdup(""), *one, *longer;
-
-	while (*list) {
-		size_t n = strcspn(list, ","), end = n;
-		while (end > 0 && list[end - 1] == ' ')
-			end--;
-		one = escaped(list, end, false);
-		longer = mem_printf("%s%s%s", out, *out ? "|" : "", one);
-		free(one);
-		free(out);
-		out = longer;
-		list += n + (list[n] == ',');
-		list += strspn(list, " ");
-	}
-	return out;
-}
-
-/* The regular expression that means the same as the right side of C. The caller frees it. */
-static char *regex_of(const struct condition *c)
-{
-	char *pattern = argument(c->right, "pat("), *any = argument(c->right, "any("), *inner, *out;
-
-	inner = pattern ? escaped(pattern, strlen(pattern), true)
-		: any   ? alternatives(any)
-			: escaped(c->right, strlen(c->right), false);
-	out = is(c, "!=") ? mem_printf("(?s)^(?!(?:%s)$)", inner)
-			  : mem_printf("(?s)^(?:%s)$", inner);
-	free(pattern);
 	free(any);
-	free(inner);
-	return out;
+	return values;
 }
 
-static void append(struct import *im, const char *path, json_t *value)
+double gatus_bound(const struct gatus_condition *c)
 {
-	json_t *list = import_get(im, path);
+	json_t *text = json_string(c->right);
+	double number = import_number(text);
+	int64_t ms;
 
-	if (!list) {
-		list = json_array();
-		import_set(im, path, list);
-	}
-	json_array_append_new(list, value);
+	json_decref(text);
+	return isnan(number) && duration_parse(c->right, &ms) == 0 ? (double)ms : number;
+}
+
+/* Whether C holds if its left side is TEXT. */
+static bool holds(const struct gatus_condition *c, const char *text)
+{
+	char *pattern = gatus_argument(c, "pat(");
+	json_t *values = gatus_values(c), *one;
+	bool same = pattern && fnmatch(pattern, text, 0) == 0;
+	double value = strtod(text, NULL),
+	       bound = isnan(gatus_bound(c)) ? 0 : trunc(gatus_bound(c));
+	size_t i;
+
+	json_array_foreach (values, i, one)
+		same |= strcmp(json_string_value(one), text) == 0;
+	json_decref(values);
+	free(pattern);
+	return gatus_is(c, "==")   ? same
+	       : gatus_is(c, "!=") ? !same
+				   : value == bound
+		       ? c->operator[1] == '=' : (value < bound) == (c->operator[0] == '<');
 }
 
 /* ---- what a condition can be about. Each returns NULL, or why there is no such expectation. */
 
-static const char *about_connection(struct import *im UNUSED, const struct condition *c)
+static const char *about_connection(struct import *im, const struct gatus_condition *c)
 {
-	return is(c, "==") && strcmp(c->right, "true") == 0
-		       ? NULL
-		       : "a tcp monitor with expect.port: closed asks for a port that nobody may "
-			 "reach";
+	if (holds(c, "true"))
+		return NULL;
+	if (holds(c, "false") && import_get(im, "tcp"))
+		import_set(im, "expect.port", json_string("closed"));
+	else
+		import_refuse(im, "conditions: [CONNECTED]",
+			"the monitor is left out: only a TCP port can be expected to be unreachable "
+			"(expect.port: closed)");
+	return NULL;
 }
 
-static const char *about_time(struct import *im, const struct condition *c)
+static const char *about_time(struct import *im, const struct gatus_condition *c)
 {
-	char *end;
-	double ms = strtod(c->right, &end);
+	const char *path = import_get(im, "ping") ? "expect.rtt" : "expect.response_time";
+	double ms = trunc(gatus_bound(c));
+	int64_t before, timeout_ms;
 
-	if ((!is(c, "<") && !is(c, "<=")) || *end || ms < 1)
-		return "accepted: a time that must not be reached, in milliseconds";
-	import_set(im, "expect.response_time",
+	if (c->operator[0] != '<' || !(ms >= 1 && ms < 1e15))
+		return "accepted: a time that must not be reached, such as 300 or 2s";
+	if (!im->steps &&
+		duration_parse(value_text(im->source, "client.timeout", "10s"), &timeout_ms) == 0 &&
+		ms >= (double)timeout_ms)
+		return NULL; /* the timeout comes first */
+	if (duration_parse(value_text(import_get(im, path), "critical", ""), &before) == 0 &&
+		(double)before < ms)
+		return NULL;
+	import_set(im, path,
 		json_pack(
 			"{s:o, s:s}", "critical", json_sprintf("%.0fms", ms), "counts_as", "down"));
 	return NULL;
 }
 
-static const char *about_certificate(struct import *im, const struct condition *c)
+/* The whole days that C wants to be left, or -1. */
+static json_int_t days_of(const struct gatus_condition *c)
 {
-	int64_t ms;
+	double ms = gatus_bound(c);
 
-	if ((!is(c, ">") && !is(c, ">=")) || duration_parse(c->right, &ms) == -1)
+	return c->operator[0] == '>' && ms >= 0 && ms<1e15 ? (json_int_t)ceil(ms / (double)DAY_MS)
+							   : - 1;
+}
+
+static const char *about_certificate(struct import *im, const struct gatus_condition *c)
+{
+	json_int_t days = days_of(c);
+
+	if (days == -1)
 		return "accepted: a duration that must be left";
-	import_set(im, "expect.certificate_days",
-		json_pack("{s:I, s:s}", "critical", (json_int_t)((ms + DAY_MS - 1) / DAY_MS),
-			"counts_as", "down"));
+	if (days >= json_integer_value(import_get(im, "expect.certificate_days.critical")))
+		import_set(im, "expect.certificate_days",
+			json_pack("{s:I, s:s}", "critical", days, "counts_as", "down"));
 	return NULL;
 }
 
-static const char *about_rcode(struct import *im, const struct condition *c)
+static const char *about_domain(struct import *im, const struct gatus_condition *c)
 {
-	if (!is(c, "=="))
-		return "accepted: the response code that is right";
-	append(im, "expect.rcode", json_string(c->right));
-	return NULL;
+	if (days_of(c) == -1)
+		return "accepted: a duration that must be left";
+	return import_registration(im, value_text(im->source, "url", ""),
+		       json_pack("{s:I}", "critical", days_of(c)))
+		       ? NULL
+		       : "the URL has no domain";
 }
 
-/* Of a name server's answer, the body is the records. */
-static const char *about_records(struct import *im, const struct condition *c)
+static const char *about_address(struct import *im, const struct gatus_condition *c)
 {
-	char *any = argument(c->right, "any("), *pattern = argument(c->right, "pat("), *regex;
+	char *host = import_host(value_text(im->source, "url", "")),
+	     *pattern = gatus_argument(c, "pat(");
+	bool possible = !pattern && !strchr("<>", c->operator[0]) && !strchr(host, ':') &&
+			host[strspn(host, "0123456789.")];
+	bool always = !possible && holds(c, host); /* the URL has the address itself */
 
-	if (any || (!is(c, "==") && !is(c, "!="))) {
-		free(any);
-		free(pattern);
-		return "accepted: a record, or a pattern";
-	}
-	regex = pattern ? escaped(pattern, strlen(pattern), true) : NULL;
-	append(im, is(c, "==") ? "expect.answers.all" : "expect.answers.none",
-		regex ? json_sprintf("/^%s$/", regex) : json_string(c->right));
-	free(regex);
+	if (possible)
+		import_companion(
+			im, json_pack("{s:s+, s:s, s:{s:s}, s:{s:{s:o}}}", "name", "address of ",
+				    host, "dns", host, "request", "record",
+				    strchr(c->right, ':') ? "AAAA" : "A", "expect", "answers",
+				    gatus_is(c, "==") ? "any" : "none", gatus_values(c)));
+	free(host);
 	free(pattern);
-	return NULL;
+	return possible || always ? NULL
+				  : "accepted: addresses that a host name must or must not have";
 }
 
-static const char *about_whole_body(struct import *im, const struct condition *c)
+/* The conditions of this kind are judged together, by settle_status() and settle_rcode(). */
+static const char *about_status(struct import *im, const struct gatus_condition *c)
 {
-	char *pattern = argument(c->right, "pat("), *regex;
-	size_t n = pattern ? strlen(pattern) : 0;
-	bool equal = is(c, "==");
-
-	if (!equal && !is(c, "!=")) {
-		free(pattern);
-		return "a body is no number; expect.value finds one in it";
-	}
-	if (n > 2 && pattern[0] == '*' && pattern[n - 1] == '*' &&
-		strcspn(pattern + 1, "*?") == n - 2) { /* pat(*text*) */
-		append(im, equal ? "expect.body_contains" : "expect.body_not_contains",
-			json_stringn(pattern + 1, n - 2));
-	} else {
-		regex = regex_of(c);
-		append(im, "expect.body_regex", json_string(regex));
-		free(regex);
-	}
-	free(pattern);
-	return NULL;
+	return import_get(im, "http") || holds(c, "0")
+		       ? NULL
+		       : "only HTTP has a status; in Gatus this never holds";
 }
 
-/* ".data[0].id" as "/data/0/id". The caller frees it. */
-static char *pointer_of(const char *path, size_t n)
+static const char *about_rcode(struct import *im, const struct gatus_condition *c UNUSED)
 {
-	char *out = mem_alloc(2 * n + 1), *to = out;
-
-	for (size_t i = 0; i < n; i++) {
-		if (path[i] == '.' || path[i] == '[')
-			*to++ = '/';
-		else if (path[i] == '/')
-			to = stpcpy(to, "~1");
-		else if (path[i] == '~')
-			to = stpcpy(to, "~0");
-		else if (path[i] != ']')
-			*to++ = path[i];
-	}
-	return out;
-}
-
-/* A right side as JSON has it: a number, true, false, or a text. */
-static json_t *typed(const char *text)
-{
-	json_t *value = json_loads(text, JSON_DECODE_ANY, NULL);
-
-	if (json_is_number(value) || json_is_boolean(value))
-		return value;
-	json_decref(value);
-	return json_string(text);
-}
-
-static const char *about_value(struct import *im, const struct condition *c)
-{
-	const char *path = strchr(c->left, ']') + 1;
-	char *pointer = pointer_of(path, strlen(path)), *regex, *end;
-	json_t *rule = json_pack("{s:s}", "pointer", pointer);
-	double number = strtod(c->right, &end);
-	bool function = strchr(c->right, '(') != NULL, equals = is(c, "==") || is(c, "!=");
-
-	free(pointer);
-	if (strncmp(c->right, "[BODY]", 6) == 0 || (!equals && (*end || end == c->right))) {
-		json_decref(rule);
-		return "accepted: a value that stands in the condition itself";
-	}
-	if (equals && function) {
-		regex = regex_of(c);
-		json_object_set_new(rule, "matches", json_string(regex));
-		free(regex);
-	} else if (equals) {
-		json_object_set_new(rule, is(c, "==") ? "equals" : "not_equals", typed(c->right));
-	} else { /* a bound that is allowed itself is moved by a millionth */
-		json_object_set_new(rule, *c->operator== '<' ? "less" : "greater",
-			json_real(number + (is(c, "<=")          ? 1e-6
-						   : is(c, ">=") ? -1e-6
-								 : 0)));
-	}
-	append(im, "expect.json", rule);
-	return NULL;
-}
-
-/* "has([BODY].errors) == false" */
-static const char *about_presence(struct import *im, const struct condition *c)
-{
-	const char *path = strchr(c->left, ']') + 1;
-	char *pointer = pointer_of(path, strcspn(path, ")"));
-	bool wanted = (strcmp(c->right, "true") == 0) == is(c, "==");
-
-	append(im, "expect.json",
-		json_pack("{s:s, s:b}", "pointer", pointer, "exists", (int)wanted));
-	free(pointer);
-	return NULL;
-}
-
-static const char *about_body(struct import *im, const struct condition *c)
-{
-	return json_object_get(im->source, "dns") ? about_records(im, c)
-	       : strcmp(c->left, "[BODY]") == 0   ? about_whole_body(im, c)
-						  : about_value(im, c);
-}
-
-static const char *about_status(struct import *im UNUSED, const struct condition *c UNUSED)
-{
-	return NULL; /* settle_status() looks at all of them together */
-}
-
-static const char *about_length(struct import *im UNUSED, const struct condition *c UNUSED)
-{
-	return "the length of a value is not judged";
-}
-
-static const char *about_address(struct import *im UNUSED, const struct condition *c UNUSED)
-{
-	return "a monitor of the type dns judges addresses: expect.answers";
-}
-
-static const char *about_domain(struct import *im UNUSED, const struct condition *c UNUSED)
-{
-	return "the end of a domain's registration is not looked up";
+	return import_get(im, "dns") ? NULL : "only a DNS query has a response code";
 }
 
 static const struct {
 	const char *left;
-	const char *option;
-	const char *(*take)(struct import *im, const struct condition *c);
+	const char *words; /* for the report */
+	const char *(*take)(struct import *im, const struct gatus_condition *c);
+	const char *unreachable; /* its value without a response; NULL: the condition fails then */
 } subjects[] = {
-	{"[STATUS]", "expect.status", about_status},
-	{"[CONNECTED]", NULL, about_connection},
-	{"[RESPONSE_TIME]", "expect.response_time", about_time},
-	{"[CERTIFICATE_EXPIRATION]", "expect.certificate_days", about_certificate},
-	{"[DNS_RCODE]", "expect.rcode", about_rcode},
-	{"[BODY]", NULL, about_body},
-	{"has([BODY]", "expect.json", about_presence},
-	{"len([BODY]", NULL, about_length},
-	{"[IP]", NULL, about_address},
-	{"[DOMAIN_EXPIRATION]", NULL, about_domain},
+	{"[STATUS]", "expect.status", about_status, "0"},
+	{"[CONNECTED]", "", about_connection, "false"},
+	{"[RESPONSE_TIME]", "expect.response_time or expect.rtt, unless the timeout is shorter",
+		about_time, "0"},
+	{"[CERTIFICATE_EXPIRATION]", "expect.certificate_days, rounded up to whole days",
+		about_certificate, "0"},
+	{"[DNS_RCODE]", "expect.rcode", about_rcode, ""},
+	{"[BODY]", "", gatus_about_body, ""},
+	{"has([BODY]", "expect.json", gatus_about_presence, "false"},
+	{"len([BODY]", "a regular expression that counts items or characters", gatus_about_length,
+		"0"},
+	{"[IP]", "a dns monitor of its own", about_address, NULL},
+	{"[DOMAIN_EXPIRATION]", "a registration monitor of its own", about_domain, NULL},
 };
 
-/* ---- status codes: what all conditions allow together */
+/* ---- codes: what all conditions allow together */
 
-static bool is_one_of(const char *list, int status)
+/* Whether all conditions on LEFT hold for the value TEXT. */
+static bool all_hold(const json_t *conditions, const char *left, const char *text)
 {
-	for (const char *at = list; *at; at += strcspn(at, ","), at += *at == ',')
-		if (strtol(at, NULL, 10) == status)
-			return true;
-	return false;
-}
+	struct gatus_condition c;
+	const json_t *one;
+	size_t i;
 
-/* Takes those codes out of ALLOWED that C does not allow. */
-static void restrict_status(const struct condition *c, bool allowed[1001])
-{
-	char *pattern = argument(c->right, "pat("), *any = argument(c->right, "any("), text[16];
-	long bound = strtol(c->right, NULL, 10);
-	bool equal = is(c, "=="), unequal = is(c, "!="), less = *c->operator== '<',
-	     itself = c->operator[1] == '=';
-
-	for (int status = 100; status <= 999; status++) {
-		bool same = status == bound;
-		if (pattern) {
-			snprintf(text, sizeof(text), "%d", status);
-			same = fnmatch(pattern, text, 0) == 0;
-		} else if (any) {
-			same = is_one_of(any, status);
-		}
-		allowed[status] = allowed[status] && (equal            ? same
-							     : unequal ? !same
-							     : same    ? itself
-								       : (status < bound) == less);
-	}
-	free(pattern);
-	free(any);
+	json_array_foreach (conditions, i, one)
+		if (strcasestr(value_text(one, "", ""), left) &&
+			parse(json_string_value(one), &c) && strcasecmp(c.left, left) == 0 &&
+			!is_placeholder(c.right) && !holds(&c, text))
+			return false;
+	return true;
 }
 
 static void settle_status(struct import *im, const json_t *conditions)
 {
-	json_t *list = json_array(), *text;
-	bool allowed[1001];
-	struct condition c;
-	size_t i;
+	bool allowed[1001] = {false};
+	char text[16];
 
-	for (int status = 0; status <= 1000; status++)
-		allowed[status] = status >= 100 && status <= 999;
-	json_array_foreach (conditions, i, text)
-		if (json_is_string(text) && parse(json_string_value(text), &c) &&
-			strcmp(c.left, "[STATUS]") == 0)
-			restrict_status(&c, allowed);
+	for (int status = 100; status <= 999; status++) {
+		snprintf(text, sizeof(text), "%d", status);
+		allowed[status] = all_hold(conditions, "[STATUS]", text);
+	}
 	for (int first = 100, last; first <= 999; first = last + 1) {
 		for (last = first; allowed[first] && allowed[last + 1]; last++)
 			;
 		if (allowed[first])
-			json_array_append_new(list, first == last
-							    ? json_integer(first)
-							    : json_sprintf("%d-%d", first, last));
+			import_append(im, "expect.status",
+				first == last ? json_integer(first)
+					      : json_sprintf("%d-%d", first, last));
 	}
-	if (json_array_size(list) > 0)
-		import_set(im, "expect.status", list);
-	else
-		json_decref(list);
+	if (!import_get(im, "expect.status"))
+		import_refuse(im, "conditions: [STATUS]",
+			"the monitor is left out: no HTTP status fulfils the conditions");
+}
+
+/* A response without records is NOERROR in Gatus, and NODATA here. */
+static void settle_rcode(struct import *im, const json_t *conditions)
+{
+	static const char *const codes[] = {
+		"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
+
+	if (import_get(im, "expect.answers.all") || import_get(im, "expect.answers.any"))
+		return; /* only NOERROR has records, and that is the default */
+	for (size_t i = 0; i < ARRAY_LEN(codes); i++)
+		if (all_hold(conditions, "[DNS_RCODE]", codes[i]))
+			import_append(im, "expect.rcode", json_string(codes[i]));
+	if (all_hold(conditions, "[DNS_RCODE]", "NOERROR"))
+		import_append(im, "expect.rcode", json_string("NODATA"));
+	if (!import_get(im, "expect.rcode"))
+		import_refuse(im, "conditions: [DNS_RCODE]",
+			"the monitor is left out: no response code fulfils the conditions");
 }
 
 /* ---- all conditions */
 
-static void take_condition(struct import *im, const char *field, const char *text)
+/* Returns whether the condition fails in Gatus when the target does not respond. */
+static bool take_condition(struct import *im, const char *field, const char *text)
 {
-	struct condition c;
-	const char *why;
+	struct gatus_condition c;
 
 	if (!parse(text, &c)) {
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: VALUE == VALUE");
-		return;
+		return true;
 	}
 	for (size_t i = 0; i < ARRAY_LEN(subjects); i++) {
-		if (strncmp(c.left, subjects[i].left, strlen(subjects[i].left)) != 0)
+		if (strncasecmp(c.left, subjects[i].left, strlen(subjects[i].left)) != 0)
 			continue;
 		char *name = mem_printf("%s: %s", field, subjects[i].left);
-		why = subjects[i].take(im, &c);
-		import_say(im, why ? IMPORT_IMPOSSIBLE : IMPORT_MAPPED, name, NULL, "%s",
-			why                  ? why
-			: subjects[i].option ? subjects[i].option
-					     : "");
+		size_t before = im->n_lines;
+		const char *why = is_placeholder(c.right) || strstr(c.right, "{{")
+					  ? "accepted: a value that stands in the condition itself"
+					  : subjects[i].take(im, &c);
+		if (why || im->n_lines == before)
+			import_say(im, why ? IMPORT_IMPOSSIBLE : IMPORT_MAPPED, name, NULL, "%s",
+				why ? why : subjects[i].words);
 		free(name);
-		return;
+		return subjects[i].unreachable && !holds(&c, subjects[i].unreachable);
 	}
 	import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "not known: what is on the left side");
+	return true;
 }
 
 void gatus_conditions(struct import *im, const char *field, const json_t *conditions)
 {
+	bool needs_response = false;
 	const json_t *text;
 	size_t i;
 
 	json_array_foreach (conditions, i, text)
-		take_condition(im, field, json_string_value(text) ? json_string_value(text) : "");
+		needs_response |= take_condition(im, field, json_string_value(text));
 	if (json_array_size(conditions) == 0)
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a list of conditions");
+	else if (!needs_response && !import_get(im, "expect.port"))
+		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+			"in Gatus all of them also hold when the connection fails; here that is an outage");
 	if (import_get(im, "http"))
 		settle_status(im, conditions);
+	if (import_get(im, "dns"))
+		settle_rcode(im, conditions);
 }

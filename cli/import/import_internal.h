@@ -35,6 +35,8 @@ struct import_format {
 	const char *(*recognize)(const json_t *root);
 	/* Converts the documents. Returns NULL, or a sentence that says what is missing. */
 	const char *(*convert)(struct import *im);
+	/* The tables to read from an SQLite file, ended by NULL; NULL: the system has no such file. */
+	const char *const *tables;
 };
 extern const struct import_format import_mackerel, import_blackbox, import_gatus, import_kuma,
 	import_zabbix;
@@ -47,6 +49,13 @@ const json_t *import_document(const struct import *im, size_t *at, const char *k
 json_t *import_load(const char *path, FILE *err);
 /* The same of SIZE bytes in memory. */
 json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err);
+
+/* ---- sqlite.c */
+/* Whether PATH is a regular file that begins like an SQLite database. */
+bool import_is_sqlite(const char *path);
+/* Returns {"sqlite": {TABLE: [ROW, ...]}} with those of TABLES that exist, a new reference, or NULL
+ * after printing the error to ERR. */
+json_t *import_load_sqlite(const char *path, const char *const *tables, FILE *err);
 
 /* ---- window.c: maintenance, for which `quorate maintenance add` is run after `quorate apply` */
 struct import_window {
@@ -84,6 +93,7 @@ void import_report_print(const struct import_report *r, FILE *out, int names_max
 struct import_secret {
 	char *name, *value;
 	char *use; /* "Authorization of shop front" */
+	bool in_files; /* `value` is not the credential, but the shell words of the files that have it */
 };
 
 /* What import_end() will add to the report about the monitor that is being made. */
@@ -117,6 +127,8 @@ struct import {
 	json_t *item;         /* its name for the report, a text */
 	const json_t *source; /* borrowed: the object that it is made from */
 	json_t *monitor;
+	json_t *steps;      /* of the journey that is being made; NULL: it is no journey */
+	json_t *companions; /* further monitors that follow from it */
 	struct import_line *line;
 	size_t n_lines, lines_room;
 	char *refused; /* why there will be no monitor; NULL: there will be one */
@@ -130,6 +142,13 @@ void import_begin(struct import *im, const json_t *source, const char *item);
 void import_set(struct import *im, const char *path, json_t *value);
 /* The option PATH as it is so far, borrowed, or NULL. */
 json_t *import_get(const struct import *im, const char *path);
+/* Adds VALUE, which is taken, to the list in the option PATH. */
+void import_append(struct import *im, const char *path, json_t *value);
+/* Removes the option PATH. Returns its value, a new reference, or NULL if it was not set. */
+json_t *import_take(struct import *im, const char *path);
+/* Adds MONITOR, which is taken, after the current one: for a condition that is a check type of its own
+ * here. Equal monitors are written once. */
+void import_companion(struct import *im, json_t *monitor);
 /* Says what became of FIELD. TO: the option, or NULL. The words never have a value that may be a
  * credential. */
 void import_say(struct import *im, enum import_fate fate, const char *field, const char *to,
@@ -189,6 +208,13 @@ void import_beside(struct import *im, const char *field, const json_t *value);
 	}
 /* VALUE as a duration, a new reference: UNIT_MS is what 1 means. NULL: it is no positive number. */
 json_t *import_duration(const json_t *value, double unit_ms);
+/* VALUE as a number, also if it is in quotes; NAN: it is none. */
+double import_number(const json_t *value);
+/* VALUE as a flag: 1 for true, "yes", "on" and 1, with or without quotes; 0 for their opposites; -1 for
+ * anything else. */
+int import_flag(const json_t *value);
+/* Removes the quotes from the number in the member NAME of OBJECT, if it has one. */
+void import_unquote(json_t *object, const char *name);
 /* Whether VALUE says nothing: null, "", [] or {}. */
 bool import_is_empty(const json_t *value);
 
@@ -196,6 +222,10 @@ bool import_is_empty(const json_t *value);
 /* Keeps a credential. WHAT it is ("Authorization") becomes a part of its name. Equal values have one
  * name. Returns {"secret": NAME}, a new reference, or NULL if no secret may have this value. */
 json_t *import_secret(struct import *im, const char *what, const char *value);
+/* Like import_secret(), for a credential that is the content of one or two files of the other system.
+ * SECOND may be "". */
+json_t *import_secret_in_files(
+	struct import *im, const char *what, const char *first, const char *second);
 /* Whether a header, or a parameter IN_URL, is a credential, by its name or its value. A header that is
  * wrongly taken for one does no harm; a parameter would pause its monitor. */
 bool import_is_credential(const char *name, const char *value, bool in_url);
@@ -215,6 +245,13 @@ void import_headers(struct import *im, const char *field, const json_t *value);
 void import_no_certificate_days(struct import *im, const char *field);
 /* Sets target and type http from URL, and request.auth if the URL has a password. */
 void import_url(struct import *im, const char *field, const char *url);
+/* The same for another TYPE of monitor whose target is a URL. */
+void import_url_of(struct import *im, const char *field, const char *type, const char *url);
+/* N bytes of TEXT with %XX as characters. The caller frees it. */
+char *import_unescaped(const char *text, size_t n);
+/* Sets a header that the other system sends unless the monitor has one with this name. */
+void import_default_header(
+	struct import *im, const char *field, const char *name, const char *value);
 /* A method, in letters of any case. GET is what a check uses without the option. */
 void import_method(struct import *im, const char *field, const json_t *value);
 /* Whether certificates need not be valid. */
@@ -222,5 +259,47 @@ void import_insecure(struct import *im, const char *field, const json_t *value);
 void import_header(struct import *im, const char *field, const char *name, const char *value);
 void import_body(struct import *im, const char *field, const char *body);
 void import_login(struct import *im, const char *field, const char *user, const char *password);
+
+/* ---- access.c: how a request gets to its target, and is let in */
+/* OAuth 2 with client credentials. SCOPE may be "". Returns whether request.auth was set. */
+bool import_oauth(struct import *im, const char *field, const char *token_url, const char *client,
+	const char *secret, const char *scope);
+/* A client certificate and its key: as PEM texts, or as names of files. */
+void import_certificate(
+	struct import *im, const char *field, const char *certificate, const char *key);
+void import_certificate_files(
+	struct import *im, const char *field, const char *certificate, const char *key);
+/* Sets request.proxy to a name for URL, and reports the line that probe.yml needs. */
+void import_proxy(struct import *im, const char *field, const char *url);
+
+/* ---- expect.c: expectations that several systems have */
+/* N bytes of TEXT as a regular expression that matches just them. The caller frees it. */
+char *import_regex_quote(const char *text, size_t n);
+/* N bytes of a path such as "$.data[0].id" as a JSON Pointer. The caller frees it. NULL: the path has
+ * more than names and indexes. */
+char *import_pointer(const char *path, size_t n);
+/* Expects that the value at POINTER, converted to text, is TEXT (or is not): 200 equals "200". */
+void import_json_text(struct import *im, const char *pointer, const char *text, bool equal);
+/* Expects "VALUE OPERATOR BOUND", for "<", "<=", ">" or ">=". */
+void import_json_bound(struct import *im, const char *pointer, const char *operator, double bound);
+/* The host of a URL or of "host:port". The caller frees it. */
+char *import_host(const char *target);
+/* Adds a monitor of the registration of the domain that TARGET (a URL or host) is in. DAYS is taken;
+ * NULL: the default thresholds. Returns false if TARGET has no domain. */
+bool import_registration(struct import *im, const char *target, json_t *days);
+/* Makes the monitor a heartbeat that expects a report every PERIOD, which is taken. */
+void import_heartbeat(struct import *im, const char *field, json_t *period);
+
+/* ---- journey.c: each step is converted like an http monitor, and then moved into `steps` */
+void import_begin_steps(struct import *im);
+/* Sets the body of a step, in which {{NAME}} stands for saved values. */
+void import_step_body(struct import *im, const char *field, const char *body);
+/* Adds a field to the form that a step sends. */
+void import_step_field(struct import *im, const char *field, const char *name, const char *value);
+/* Makes a step of the options "http", "save", and those of "request" and "expect" that steps have. */
+void import_end_step(struct import *im, const char *name);
+void import_end_steps(struct import *im);
+/* NAME with '_' for each character that the name of a saved value cannot have. The caller frees it. */
+char *import_saved_name(const char *name, size_t n);
 
 #endif

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Uptime Kuma: the backup that versions 1 write (Settings, Backup), {"monitorList": [...]}. Each monitor
- * has the fields of all types, so every type has a table of those that mean something to it. The others
- * come last in each table.
+ * Uptime Kuma. Each monitor has the fields of all types, so every type has a table of those that mean
+ * something to it. This file has the fields that all types use.
  */
-#include "cli/import/import_internal.h"
+#include "cli/import/kuma_internal.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -14,12 +13,34 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-#define REDIRECTS_MAX 20
+#define GROUP_DEPTH_MAX 32 /* groups in a damaged file may contain each other */
 
-static double number_of(const struct import *im, const char *name)
+double kuma_number(const struct import *im, const char *name)
 {
 	return json_number_value(json_object_get(im->source, name));
+}
+
+bool kuma_is_set(const struct import *im, const char *name)
+{
+	return json_is_true(json_object_get(im->source, name));
+}
+
+bool kuma_is_type(const struct import *im, const char *type)
+{
+	return strcmp(value_text(im->source, "type", ""), type) == 0;
+}
+
+const json_t *kuma_find(const struct import *im, const char *list, const json_t *id)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (json_is_integer(id) ? json_object_get(im->notes, list) : NULL, i, one)
+		if (json_equal(json_object_get(one, "id"), id))
+			return one;
+	return NULL;
 }
 
 static void set_seconds(struct import *im, const char *path, double seconds)
@@ -39,46 +60,49 @@ static void take_id(struct import *im, const char *field, const json_t *value)
 
 static void take_active(struct import *im, const char *field, const json_t *value)
 {
-	if (json_is_false(value) || (json_is_integer(value) && json_integer_value(value) == 0))
+	if (json_is_false(value))
 		import_map(im, field, "enabled", json_false());
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "it is checked");
 }
 
-/* The name of the group that a monitor is in. */
+/* The name of the group that a monitor is in. A paused group pauses all monitors below it. */
 static void take_parent(struct import *im, const char *field, const json_t *value)
 {
-	char id[32];
+	const json_t *group = kuma_find(im, "groups", value);
 
-	snprintf(id, sizeof(id), "%lld", (long long)json_integer_value(value));
-	json_t *group = json_object_get(im->notes, id);
 	if (group)
-		import_map(im, field, "service", json_incref(group));
+		import_map(im, field, "service", json_string(value_text(group, "name", "?")));
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "in no group");
+	for (int depth = 0; group && depth < GROUP_DEPTH_MAX; depth++) {
+		if (json_is_false(json_object_get(group, "active"))) {
+			import_map(im, field, "enabled", json_false());
+			return;
+		}
+		group = kuma_find(im, "groups", json_object_get(group, "parent"));
+	}
 }
 
+/* Without a timeout, Uptime Kuma waits for most of the interval. */
 static void take_timeout(struct import *im, const char *field, const json_t *value)
 {
-	double seconds = json_number_value(value), interval = number_of(im, "interval"),
-	       most = interval > 0 && interval * 1000 < TIMEOUT_MAX_MS ? interval
-								       : TIMEOUT_MAX_MS / 1000.0;
+	json_t *timeout = import_duration(value, 1000);
 
-	if (!(seconds > 0)) {
+	if (!timeout)
+		timeout = import_duration(json_object_get(im->source, "interval"), 800);
+	if (timeout)
+		import_map(im, field, "timeout", timeout);
+	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "0: not set");
-		return;
-	}
-	set_seconds(im, "timeout", seconds < most ? seconds : most);
-	import_say(im, seconds > most ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field, "timeout", "%s",
-		seconds > most ? "at most a minute, and the interval" : "");
 }
 
 /* A monitor is pending until it has failed once more than this. */
 static void take_retries(struct import *im, const char *field, const json_t *value)
 {
-	double retries = json_number_value(value), apart = number_of(im, "retryInterval");
+	double retries = json_number_value(value), apart = kuma_number(im, "retryInterval");
 
-	apart = apart > 0 ? apart : number_of(im, "interval");
+	apart = apart > 0 ? apart : kuma_number(im, "interval");
 	if (!(retries > 0) || !(apart > 0) || retries * apart > 7 * 86400) {
 		import_say(im, IMPORT_MAPPED, field, NULL,
 			"0: an alert opens when the quorum has confirmed the outage, within "
@@ -96,11 +120,11 @@ static void take_resend(struct import *im, const char *field, const json_t *valu
 {
 	double beats = json_number_value(value);
 
-	if (!(beats > 0) || beats * number_of(im, "interval") > 30 * 86400) {
+	if (!(beats > 0) || beats * kuma_number(im, "interval") > 30 * 86400) {
 		import_say(im, IMPORT_MAPPED, field, NULL, "0: no reminders");
 		return;
 	}
-	set_seconds(im, "alert.remind", beats * number_of(im, "interval"));
+	set_seconds(im, "alert.remind", beats * kuma_number(im, "interval"));
 	import_say(im, IMPORT_MAPPED, field, "alert.remind", "%s", "");
 }
 
@@ -109,9 +133,13 @@ static void take_tags(struct import *im, const char *field, const json_t *value)
 	json_t *labels = json_object(), *tag;
 	size_t i;
 
-	json_array_foreach (value, i, tag)
-		json_object_set_new(labels, value_text(tag, "name", "?"),
-			json_string(value_text(tag, "value", "")));
+	json_array_foreach (value, i, tag) { /* a tag may be there several times */
+		const char *name = value_text(tag, "name", "?"),
+			   *before = json_string_value(json_object_get(labels, name));
+		json_object_set_new(labels, name,
+			json_sprintf("%s%s%s", before ? before : "", before ? ", " : "",
+				value_text(tag, "value", "")));
+	}
 	if (json_object_size(labels) > 0) {
 		import_map(im, field, "labels", labels);
 		return;
@@ -132,18 +160,56 @@ static void take_notifications(struct import *im, const char *field, const json_
 			"monitors");
 }
 
-static void take_flag(struct import *im, const char *field, const json_t *value)
+/* The first and the last day on which the setting NAME notifies, as thresholds; NULL: not set. */
+static json_t *days_of(const struct import *im, const char *name)
 {
-	if (json_is_true(value) || json_integer_value(value) > 0)
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			strcmp(field, "proxyId") == 0
-				? "proxies are in the probes' own files; request.proxy names one"
-			: strcmp(field, "cacheBust") == 0
-				? "no parameter is added to the URL; each request has "
-				  "Cache-Control: no-cache"
-				: "the end of a domain's registration is not looked up");
+	json_int_t first = 0, last = 0;
+	const json_t *day;
+	size_t i;
+
+	json_array_foreach (json_object_get(im->notes, name), i, day) {
+		json_int_t n = json_integer_value(day);
+		first = n > first ? n : first;
+		last = i == 0 || n < last ? n : last;
+	}
+	if (first == 0)
+		return NULL;
+	return first == last ? json_pack("{s:I}", "critical", last)
+			     : json_pack("{s:I, s:I}", "warning", first, "critical", last);
+}
+
+void kuma_expiry(struct import *im, const char *field, const json_t *value)
+{
+	const char *url = import_get(im, "tcp") ? "" : value_text(im->source, "url", "");
+	json_t *days;
+
+	if (strncasecmp(url, "https:", 6) != 0 && strncasecmp(url, "wss:", 4) != 0 &&
+		!import_get(im, "request.tls") && !import_get(im, "request.starttls"))
+		import_say(im, IMPORT_MAPPED, field, NULL, "there is no certificate");
+	else if (!json_is_true(value) || kuma_is_set(im, "ignoreTls"))
+		import_no_certificate_days(im, field);
+	else if ((days = days_of(im, "tlsExpiryNotifyDays")))
+		import_map(im, field, "expect.certificate_days", days);
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
+		import_say(im, IMPORT_MAPPED, field, NULL, "the default thresholds apply");
+}
+
+static void take_domain(struct import *im, const char *field, const json_t *value)
+{
+	const char *target = value_text(im->source,
+		import_get(im, "http") || import_get(im, "websocket") ? "url"
+		: import_get(im, "grpc")                              ? "grpcUrl"
+								      : "hostname",
+		"");
+	json_t *days = days_of(im, "domainExpiryNotifyDays");
+
+	if (!days)
+		days = json_pack("{s:i, s:i}", "warning", 21, "critical", 7);
+	if (json_is_true(value) && import_registration(im, target, json_incref(days)))
+		import_say(im, IMPORT_MAPPED, field, NULL, "a registration monitor of its own");
+	else
+		import_say(im, IMPORT_MAPPED, field, NULL, "not set, or there is no domain");
+	json_decref(days);
 }
 
 static void take_upside_down(struct import *im, const char *field, const json_t *value)
@@ -158,254 +224,68 @@ static void take_upside_down(struct import *im, const char *field, const json_t 
 			"(expect.port: closed)");
 }
 
-/* ---- http, keyword, json-query */
+/* ---- push */
 
-static void take_url(struct import *im, const char *field, const json_t *value)
+static void take_period(struct import *im, const char *field, const json_t *value)
 {
-	import_url(im, field, json_string_value(value) ? json_string_value(value) : "");
+	import_heartbeat(im, field, import_duration(value, 1000));
 }
 
-static void take_headers(struct import *im, const char *field, const json_t *value)
+/* The retries of a push monitor are the time by which a report may be late. */
+static void take_grace(struct import *im, const char *field, const json_t *value)
 {
-	json_t *headers = json_string_value(value) ? json_loads(json_string_value(value), 0, NULL)
-						   : json_incref((json_t *)(uintptr_t)value);
+	double apart = kuma_number(im, "retryInterval"),
+	       seconds =
+		       json_number_value(value) * (apart > 0 ? apart : kuma_number(im, "interval"));
 
-	if (headers || import_is_empty(value))
-		import_headers(im, field, headers);
-	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: a JSON object");
-	json_decref(headers);
-}
-
-static void take_body(struct import *im, const char *field, const json_t *value)
-{
-	const char *encoding = value_text(im->source, "httpBodyEncoding", "json");
-
-	if (import_is_empty(value) || !json_is_string(value)) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	if (!(seconds > 0) || seconds > 1e9) {
+		import_say(
+			im, IMPORT_MAPPED, field, NULL, "0: the default of expect.grace applies");
 		return;
 	}
-	import_body(im, field, json_string_value(value));
-	import_header(im, "httpBodyEncoding", "Content-Type",
-		strcmp(encoding, "form") == 0  ? "application/x-www-form-urlencoded"
-		: strcmp(encoding, "xml") == 0 ? "text/xml; charset=utf-8"
-					       : "application/json");
-}
-
-static void take_login(struct import *im, const char *field, const json_t *value)
-{
-	const char *method = json_string_value(value) ? json_string_value(value) : "";
-	char *bearer = mem_printf("Bearer %s", value_text(im->source, "bearer_token", ""));
-
-	if (!*method)
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
-	else if (strcmp(method, "basic") == 0)
-		import_login(im, field, value_text(im->source, "basic_auth_user", ""),
-			value_text(im->source, "basic_auth_pass", ""));
-	else if (strcmp(method, "bearer") == 0)
-		import_header(im, field, "Authorization", bearer);
-	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"accepted: basic and bearer; a check has no client certificate and gets no "
-			"token by itself");
-	free(bearer);
-}
-
-static void take_redirects(struct import *im, const char *field, const json_t *value)
-{
-	json_int_t n = json_integer_value(value);
-
-	if (n <= 0) {
-		import_say(im, IMPORT_MAPPED, field, NULL, "0: redirects are not followed");
-		return;
-	}
-	import_map(im, field, "expect.follow", json_integer(n < REDIRECTS_MAX ? n : REDIRECTS_MAX));
-	import_set(im, "request.cookies", json_true());
-}
-
-static void take_keyword(struct import *im, const char *field, const json_t *value)
-{
-	bool inverted = json_is_true(json_object_get(im->source, "invertKeyword"));
-
-	if (strcmp(value_text(im->source, "type", ""), "keyword") != 0 || import_is_empty(value))
-		import_needless(im, field, value);
-	else
-		import_map(im, field,
-			inverted ? "expect.body_not_contains" : "expect.body_contains",
-			json_pack("[O]", value));
-}
-
-/* A simple path of JSONata ("$.data.status") is a JSON Pointer with other signs. */
-static void take_json_path(struct import *im, const char *field, const json_t *value)
-{
-	const char *path = json_string_value(value) ? json_string_value(value) : "",
-		   *operator= value_text(im->source, "jsonPathOperator", "==");
-	char *pointer;
-
-	if (strcmp(value_text(im->source, "type", ""), "json-query") != 0) {
-		import_needless(im, field, value);
-		return;
-	}
-	path += strncmp(path, "$.", 2) == 0 ? 2 : 0;
-	if (path[strspn(
-		    path, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.")] ||
-		strcmp(operator, "==") != 0) {
-		import_refuse(im, field,
-			"the monitor is left out: JSONata is not known here; expect.json judges "
-			"single values");
-		return;
-	}
-	pointer = mem_printf("/%s", path);
-	for (char *c = pointer; *c; c++)
-		*c = *c == '.' ? '/' : *c;
-	import_map(im, field, "expect.json",
-		json_pack("[{s:s, s:s}]", "pointer", pointer, "equals",
-			value_text(im->source, "expectedValue", "")));
-	free(pointer);
-}
-
-static void take_expiry(struct import *im, const char *field, const json_t *value)
-{
-	if (json_is_true(value))
-		import_say(im, IMPORT_MAPPED, field, NULL,
-			"21 and 7 days before, as without the option");
-	else
-		import_no_certificate_days(im, field);
-	if (!json_is_true(value) && !import_get(im, "expect.certificate_days"))
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: no certificate is looked at");
-}
-
-/* ---- ping, port, dns */
-
-static void take_host(struct import *im, const char *field, const json_t *value)
-{
-	const char *type = value_text(im->source, "type", ""),
-		   *host = json_string_value(value) ? json_string_value(value) : "";
-
-	if (strcmp(type, "ping") == 0)
-		import_map(im, field, "ping", json_string(host));
-	else if (strcmp(type, "dns") == 0)
-		import_map(im, field, "dns", json_string(host));
-	else
-		import_map(im, field, "tcp",
-			json_sprintf(strchr(host, ':') ? "[%s]:%.0f" : "%s:%.0f", host,
-				number_of(im, "port")));
-}
-
-static void take_server(struct import *im, const char *field, const json_t *value)
-{
-	const char *server = json_string_value(value);
-
-	if (server && strchr(server, ',')) /* several: the first is asked */
-		import_map(im, field, "request.server", json_stringn(server, strcspn(server, ",")));
-	else
-		import_map(im, field, "request.server", json_string(server ? server : ""));
-}
-
-/* ---- grpc-keyword: calls any method, and looks for a text in the answer */
-
-static bool asks_for_health(const json_t *source)
-{
-	return strcasecmp(value_text(source, "grpcMethod", ""), "check") == 0 &&
-	       strcasestr(value_text(source, "grpcServiceName", ""), "health") != NULL;
-}
-
-static void take_grpc_url(struct import *im, const char *field, const json_t *value)
-{
-	if (asks_for_health(im->source))
-		import_map(im, field, "grpc", json_incref((json_t *)(uintptr_t)value));
-	else
-		import_refuse(im, field,
-			"the monitor is left out: of gRPC, only the health check can be called "
-			"(grpc.health.v1.Health/Check)");
+	set_seconds(im, "expect.grace", seconds);
+	import_say(im, IMPORT_APPROXIMATED, field, "expect.grace",
+		"a report may be late by the time of the retries; a reported failure counts at once");
 }
 
 /* ---- the tables */
 
-#define COMMON_FIELDS                                                                              \
-	{.name = "id", .take = take_id}, {.name = "name", .to = "name"},                           \
-		{.name = "description", .to = "memo", .max_bytes = MEMO_MAX_BYTES},                \
-		IMPORT_BESIDE("type"), {.name = "active", .take = take_active},                    \
-		{.name = "parent", .take = take_parent},                                           \
-		{.name = "interval", .to = "interval", .as = AS_SECONDS},                          \
-		{.name = "timeout", .take = take_timeout},                                         \
-		{.name = "maxretries", .take = take_retries}, IMPORT_BESIDE("retryInterval"),      \
-		{.name = "resendInterval", .take = take_resend},                                   \
-		{.name = "tags", .take = take_tags},                                               \
-		{.name = "notificationIDList", .take = take_notifications},                        \
-		{.name = "domainExpiryNotification", .take = take_flag},                           \
-		{.name = "conditions", .why = "expect has options for what an answer must have"},  \
-		{.name = "upsideDown", .take = take_upside_down},                                  \
-	{                                                                                          \
-		.name = "ipFamily", .to = "request.family"                                         \
-	}
-
-static const struct import_field http_fields[] = {
-	{.name = "url", .take = take_url},
-	{.name = "method", .take = import_method},
-	{.name = "headers", .take = take_headers},
-	{.name = "body", .take = take_body},
-	IMPORT_BESIDE("httpBodyEncoding"),
-	{.name = "authMethod", .take = take_login},
-	IMPORT_BESIDE("basic_auth_user"),
-	IMPORT_BESIDE("basic_auth_pass"),
-	IMPORT_BESIDE("bearer_token"),
-	{.name = "ignoreTls", .take = import_insecure},
-	{.name = "maxredirects", .take = take_redirects},
-	{.name = "accepted_statuscodes", .to = "expect.status", .as = AS_TEXTS},
-	{.name = "keyword", .take = take_keyword},
-	IMPORT_BESIDE("invertKeyword"),
-	{.name = "jsonPath", .take = take_json_path},
-	IMPORT_BESIDE("jsonPathOperator"),
-	IMPORT_BESIDE("expectedValue"),
-	{.name = "expiryNotification", .take = take_expiry},
-	{.name = "proxyId", .take = take_flag},
-	{.name = "cacheBust", .take = take_flag},
-	COMMON_FIELDS,
+static const struct import_field push_fields[] = {
+	{.name = "interval", .take = take_period},
+	{.name = "maxretries", .take = take_grace},
+	IMPORT_NEEDLESS("timeout"),
+	IMPORT_NEEDLESS("domainExpiryNotification"),
 	{0},
 };
 
-static const struct import_field ping_fields[] = {
-	{.name = "hostname", .take = take_host},
-	{.name = "packetSize", .to = "request.size", .as = AS_NUMBER},
-	{.name = "ping_count", .to = "request.packets", .as = AS_NUMBER},
-	COMMON_FIELDS,
-	{0},
-};
-
-static const struct import_field port_fields[] = {
-	{.name = "hostname", .take = take_host},
-	IMPORT_BESIDE("port"),
-	COMMON_FIELDS,
-	{0},
-};
-
-static const struct import_field grpc_fields[] = {
-	{.name = "grpcUrl", .take = take_grpc_url},
-	{.name = "grpcEnableTls", .to = "request.tls", .as = AS_FLAG},
-	{.name = "grpcBody",
-		.why = "the server as a whole is asked; request.grpc_service names a service"},
-	{.name = "keyword", .why = "SERVING is what a healthy server answers"},
-	IMPORT_BESIDE("grpcServiceName"),
-	IMPORT_BESIDE("grpcMethod"),
-	COMMON_FIELDS,
-	{0},
-};
-
-static const struct import_field dns_fields[] = {
-	{.name = "hostname", .take = take_host},
-	{.name = "dns_resolve_server", .take = take_server},
-	{.name = "dns_resolve_type", .to = "request.record"},
-	COMMON_FIELDS,
+/* The table of a type may have a row of its own for one of these. */
+static const struct import_field common_fields[] = {
+	{.name = "id", .take = take_id},
+	{.name = "name", .to = "name"},
+	{.name = "description", .to = "memo", .max_bytes = MEMO_MAX_BYTES},
+	IMPORT_BESIDE("type"),
+	{.name = "active", .take = take_active},
+	{.name = "parent", .take = take_parent},
+	{.name = "interval", .to = "interval", .as = AS_SECONDS},
+	{.name = "timeout", .take = take_timeout},
+	{.name = "maxretries", .take = take_retries},
+	IMPORT_BESIDE("retryInterval"),
+	{.name = "resendInterval", .take = take_resend},
+	{.name = "tags", .take = take_tags},
+	{.name = "notificationIDList", .take = take_notifications},
+	{.name = "domainExpiryNotification", .take = take_domain},
+	{.name = "upsideDown", .take = take_upside_down},
 	{0},
 };
 
 static const struct {
 	const char *type;
 	const struct import_field *fields;
-} types[] = {{"http", http_fields}, {"keyword", http_fields}, {"json-query", http_fields},
-	{"ping", ping_fields}, {"port", port_fields}, {"dns", dns_fields},
-	{"grpc-keyword", grpc_fields}};
+} types[] = {{"http", kuma_http_fields}, {"keyword", kuma_http_fields},
+	{"json-query", kuma_http_fields}, {"websocket-upgrade", kuma_websocket_fields},
+	{"ping", kuma_ping_fields}, {"port", kuma_port_fields}, {"smtp", kuma_smtp_fields},
+	{"ntp", kuma_ntp_fields}, {"dns", kuma_dns_fields}, {"grpc-keyword", kuma_grpc_fields},
+	{"push", push_fields}};
 
 /* ---- a monitor */
 
@@ -415,32 +295,51 @@ static bool is_unset(const json_t *value)
 	       (json_is_number(value) && json_number_value(value) == 0);
 }
 
-/* The fields of SOURCE that monitors of its type use; what is left belongs to other types. */
-static void take_fields(struct import *im, const json_t *source, const struct import_field *table)
+/* Converts the fields that TABLE has, in its order, and removes them from REST. */
+static void take_table(struct import *im, json_t *rest, const struct import_field *table)
 {
 	json_t *used = json_object(), *value;
-	const char *name;
-	char *rest = mem_strdup(""), *longer;
 
-	json_object_foreach ((json_t *)(uintptr_t)source, name, value) {
-		const struct import_field *row = table;
-		while (row->name && strcmp(row->name, name) != 0)
-			row++;
-		if (row->name)
-			json_object_set(used, name, value);
-		if (row->name || is_unset(value))
-			continue;
-		longer = mem_printf("%s%s%s", rest, *rest ? ", " : "", name);
-		free(rest);
-		rest = longer;
-	}
+	for (const struct import_field *row = table; row->name; row++)
+		if ((value = json_object_get(rest, row->name))) {
+			json_object_set(used, row->name, value);
+			json_object_del(rest, row->name);
+		}
 	import_fields(im, used, "", table);
-	if (*rest)
+	json_decref(used);
+}
+
+static void take_fields(struct import *im, const json_t *source, const struct import_field *table)
+{
+	json_t *rest = json_copy((json_t *)(uintptr_t)source), *value;
+	char *names = mem_strdup(""), *longer;
+	const char *name;
+
+	if (table == kuma_http_fields &&
+		!json_object_get(rest, "timeout")) /* older than this field */
+		json_object_set_new(rest, "timeout", json_integer(0));
+	if (kuma_is_type(im, "json-query") && !json_object_get(rest, "jsonPath"))
+		json_object_set_new(rest, "jsonPath", json_null());
+	take_table(im, rest, table);
+	take_table(im, rest, common_fields);
+	json_object_foreach (rest, name, value) {
+		if (is_unset(value))
+			continue;
+		if (!kuma_is_field(name)) {
+			import_say(im, IMPORT_IMPOSSIBLE, name, NULL,
+				"this field is not known here; its value was not used");
+			continue;
+		}
+		longer = mem_printf("%s%s%s", names, *names ? ", " : "", name);
+		free(names);
+		names = longer;
+	}
+	if (*names)
 		import_say(im, IMPORT_MAPPED, "other fields", NULL,
 			"used by monitors of other types, or by the pages of Uptime Kuma: %s",
-			rest);
-	json_decref(used);
-	free(rest);
+			names);
+	json_decref(rest);
+	free(names);
 }
 
 static void convert_monitor(struct import *im, const json_t *source)
@@ -451,6 +350,9 @@ static void convert_monitor(struct import *im, const json_t *source)
 	if (strcmp(type, "group") == 0) {
 		import_say(im, IMPORT_MAPPED, "type: group", "service",
 			"the monitors in it have its name");
+		if (!import_is_empty(json_object_get(source, "notificationIDList")))
+			import_say(im, IMPORT_APPROXIMATED, "type: group", NULL,
+				"a group has no alert of its own; each monitor in it has");
 		import_end_other(im);
 		return;
 	}
@@ -462,7 +364,8 @@ static void convert_monitor(struct import *im, const json_t *source)
 		}
 	char *field = mem_printf("type: %s", type);
 	import_refuse(im, field,
-		"accepted: http, keyword, json-query, ping, port, dns, grpc-keyword and group. A "
+		"accepted: http, keyword, json-query, websocket-upgrade, ping, port, smtp, ntp, dns, "
+		"grpc-keyword, push and group. A "
 		"server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
 	free(field);
 	import_end(im);
@@ -474,8 +377,12 @@ static const struct import_field root_fields[] = {
 	{.name = "version", .take = import_needless},
 	IMPORT_BESIDE("monitorList"),
 	{.name = "notificationList", .why = "channels are webhooks in coordinator.yml"},
-	{.name = "proxyList",
-		.why = "proxies are in the probes' own files; request.proxy names one"},
+	IMPORT_BESIDE("proxyList"),
+	IMPORT_BESIDE("tlsExpiryNotifyDays"),
+	IMPORT_BESIDE("domainExpiryNotifyDays"),
+	{.name = "maintenance", .why = "windows are not imported; see 'quorate maintenance add'"},
+	{.name = "status_page",
+		.why = "status pages are not imported; a file can have status_pages"},
 	{0},
 };
 
@@ -483,47 +390,50 @@ static const char *recognize(const json_t *root)
 {
 	const json_t *list = json_object_get(root, "monitorList");
 
-	return json_is_array(list) || json_is_object(list) ? "backup" : NULL;
+	return json_is_array(list) || json_is_object(list) ||
+			       json_is_array(value_at(root, "sqlite.monitor"))
+		       ? "backup"
+		       : NULL;
 }
 
-/* Remembers the names of groups by their ids. */
-static void note_group(struct import *im, const json_t *monitor)
+static void convert_backup(struct import *im, json_t *backup)
 {
-	char id[32];
+	json_t *list = json_object_get(backup, "monitorList"), *groups = json_array(), *monitor;
+	size_t i;
 
-	snprintf(id, sizeof(id), "%lld", (long long)value_int(monitor, "id", 0));
-	if (strcmp(value_text(monitor, "type", ""), "group") == 0)
-		json_object_set(im->notes, id, json_object_get(monitor, "name"));
+	import_begin(im, backup, "the backup");
+	import_fields(im, backup, "", root_fields);
+	import_end_other(im);
+	json_array_foreach (list, i, monitor)
+		if (strcmp(value_text(monitor, "type", ""), "group") == 0)
+			json_array_append(groups, monitor);
+	json_object_clear(im->notes);
+	json_object_update(im->notes, backup);
+	json_object_set_new(im->notes, "groups", groups);
+	json_array_foreach (list, i, monitor)
+		convert_monitor(im, monitor);
 }
 
 static const char *convert(struct import *im)
 {
 	const json_t *root;
-	const char *id;
-	json_t *monitor;
-	size_t at = 0, i;
+	size_t at = 0;
 
 	while ((root = import_document(im, &at, "backup"))) {
-		json_t *given = json_object_get(root, "monitorList"), *list = json_array();
-		json_array_extend(list, given);
-		json_object_foreach (given, id, monitor) /* as the program itself has them */
-			json_array_append(list, monitor);
-		import_begin(im, root, "the backup");
-		import_fields(im, root, "", root_fields);
-		import_end_other(im);
-		json_array_foreach (list, i, monitor)
-			note_group(im, monitor);
-		json_array_foreach (list, i, monitor)
-			convert_monitor(im, monitor);
-		json_decref(list);
+		json_t *backup = kuma_backup(root);
+		convert_backup(im, backup);
+		json_decref(backup);
 	}
-	return im->n_found > 0 ? NULL : "no monitor is here; accepted: the backup of Uptime Kuma 1";
+	return im->n_found > 0
+		       ? NULL
+		       : "no monitor is here; accepted: the database or a backup of Uptime Kuma";
 }
 
 const struct import_format import_kuma = {
 	.name = "uptime-kuma",
 	.title = "Uptime Kuma",
-	.reads = "the backup that version 1 writes (Settings, Backup)",
+	.reads = "the SQLite database kuma.db, or the backup that version 1 writes",
+	.tables = kuma_tables,
 	.recognize = recognize,
 	.convert = convert,
 };

@@ -68,7 +68,7 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 
 static void take_muted(struct import *im, const char *field, const json_t *value)
 {
-	if (!json_is_true(value)) {
+	if (import_flag(value) != 1) {
 		import_say(im, IMPORT_MAPPED, field, NULL, "false: alerts as usual");
 		return;
 	}
@@ -151,6 +151,9 @@ static void take_average(struct import *im, const char *field, const json_t *val
 			json_sprintf("%lldm", (long long)minutes));
 		import_say(im, IMPORT_MAPPED, field, "expect.response_time.average_over",
 			"each probe has its own average");
+	} else if (minutes > 60) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"each check is judged by itself; expected: 1 to 60 minutes");
 	} else {
 		import_say(im, IMPORT_MAPPED, field, NULL, "each check is judged by itself");
 	}
@@ -158,7 +161,7 @@ static void take_average(struct import *im, const char *field, const json_t *val
 
 static void take_follow(struct import *im, const char *field, const json_t *value)
 {
-	if (!json_is_true(value)) {
+	if (import_flag(value) != 1) {
 		import_say(im, IMPORT_MAPPED, field, NULL, "false: redirects are not followed");
 		return;
 	}
@@ -229,10 +232,15 @@ static const struct import_field external_fields[] = {
 
 /* ---- a whole monitor */
 
-static void convert_monitor(struct import *im, const json_t *source, size_t i)
+static void convert_monitor(struct import *im, const json_t *written, size_t i)
 {
+	static const char *const numbers[] = {"maxCheckAttempts", "responseTimeWarning",
+		"responseTimeCritical", "responseTimeDuration"};
+	json_t *source = json_deep_copy(written);
 	char place[32];
 
+	for (size_t k = 0; k < ARRAY_LEN(numbers); k++)
+		import_unquote(source, numbers[k]);
 	snprintf(place, sizeof(place), "monitors[%zu]", i);
 	import_begin(im, source, value_text(source, "name", value_text(source, "type", place)));
 	if (!json_is_object(source)) {
@@ -247,6 +255,7 @@ static void convert_monitor(struct import *im, const json_t *source, size_t i)
 		mackerel_label(im);
 	}
 	import_end(im);
+	json_decref(source);
 }
 
 static const struct import_field root_fields[] = {IMPORT_BESIDE("monitors"),

@@ -2,6 +2,7 @@
 /* URLs, headers, bodies and log-ins of HTTP requests, with their credentials taken out. */
 #include "cli/import/import_internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -85,8 +86,7 @@ void import_login(struct import *im, const char *field, const char *user, const 
 
 /* ---- URLs */
 
-/* N bytes of TEXT with %XX as characters. The caller frees it. */
-static char *unescaped(const char *text, size_t n)
+char *import_unescaped(const char *text, size_t n)
 {
 	char *out = mem_alloc(n + 1), *to = out;
 
@@ -111,8 +111,8 @@ static void take_userinfo(struct import *im, const char *field, const char *text
 {
 	const char *colon = memchr(text, ':', n);
 	size_t user_bytes = colon ? (size_t)(colon - text) : n;
-	char *user = unescaped(text, user_bytes),
-	     *password = colon ? unescaped(colon + 1, n - user_bytes - 1) : mem_strdup("");
+	char *user = import_unescaped(text, user_bytes),
+	     *password = colon ? import_unescaped(colon + 1, n - user_bytes - 1) : mem_strdup("");
 
 	import_login(im, field, user, password);
 	free(user);
@@ -129,8 +129,8 @@ static char *copy_query(char *to, const char *query, const char *end, char **hid
 		       name = strcspn(query, "=");
 
 		n = n < left ? n : left;
-		char *key = name < n ? unescaped(query + 1, name - 1) : NULL,
-		     *value = name < n ? unescaped(query + name + 1, n - name - 1) : NULL;
+		char *key = name < n ? import_unescaped(query + 1, name - 1) : NULL,
+		     *value = name < n ? import_unescaped(query + name + 1, n - name - 1) : NULL;
 		if (*query != '#' && value && import_is_credential(key, value, true)) {
 			to = mempcpy(to, query, name + 1);
 			to = stpcpy(to, IN_PLACE_OF_KEY);
@@ -180,6 +180,11 @@ char *import_without_keys(const char *text)
 
 void import_url(struct import *im, const char *field, const char *url)
 {
+	import_url_of(im, field, "http", url);
+}
+
+void import_url_of(struct import *im, const char *field, const char *type, const char *url)
+{
 	const char *scheme = strstr(url, "://"), *host = scheme ? scheme + 3 : url;
 	size_t host_bytes = strcspn(host, "/?#");
 	const char *at = memrchr(host, '@', host_bytes), *query;
@@ -195,7 +200,7 @@ void import_url(struct import *im, const char *field, const char *url)
 	to = mempcpy(to, host, (size_t)(query - host));
 	copy_query(
 		to, query, query + strcspn(query, "#"), &hidden); /* what follows is never sent */
-	import_map(im, field, "http", json_string(clean));
+	import_map(im, field, type, json_string(clean));
 	if (hidden) {
 		import_set(im, "enabled", json_false());
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
@@ -224,7 +229,7 @@ void import_no_certificate_days(struct import *im, const char *field)
 
 void import_insecure(struct import *im, const char *field, const json_t *value)
 {
-	if (json_is_true(value))
+	if (import_flag(value) == 1)
 		import_map(im, field, "request.verify", json_false());
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "false: certificates are verified");
@@ -300,12 +305,22 @@ void import_header(struct import *im, const char *field, const char *name, const
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 		return;
 	}
+	if (im->steps && !json_is_string(to) && strstr(value, "{{"))
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"%s: a credential, and saved values are not put into a secret", name);
 	if (!headers) {
 		headers = json_object();
 		import_set(im, "request.headers", headers);
 	}
 	json_object_set_new(headers, name, to);
 	import_say(im, IMPORT_MAPPED, field, "request.headers", "%s", "");
+}
+
+void import_default_header(
+	struct import *im, const char *field, const char *name, const char *value)
+{
+	if (!header_problem(import_get(im, "request.headers"), name, value))
+		import_header(im, field, name, value);
 }
 
 void import_headers(struct import *im, const char *field, const json_t *value)
@@ -318,7 +333,9 @@ void import_headers(struct import *im, const char *field, const json_t *value)
 	else if (!json_is_object(value))
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: names and their values");
 	json_object_foreach ((json_t *)(uintptr_t)value, name, text) {
-		char *words = json_is_string(text) ? NULL : value_words(text); /* a number */
+		char *words = json_is_string(text) ? NULL
+			      : json_is_null(text) ? mem_strdup("")
+						   : dump_json(text, JSON_ENCODE_ANY);
 		import_header(im, field, name, words ? words : json_string_value(text));
 		free(words);
 	}

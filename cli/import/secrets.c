@@ -84,11 +84,20 @@ bool import_is_secret(const char *value)
 	return has_long_run(value);
 }
 
+/* Whether VALUE is "{{token}}" or "Bearer {{token}}": the place of a value that a journey saves. */
+static bool is_saved_value(const char *value)
+{
+	const char *blank = strchr(value, ' '), *from = blank ? blank + 1 : value,
+		   *to = strchr(from, '}');
+
+	return strncmp(from, "{{", 2) == 0 && to && strcmp(to, "}}") == 0;
+}
+
 bool import_is_credential(const char *name, const char *value, bool in_url)
 {
 	size_t n = strlen(value), least = in_url ? LONG_BYTES : SECRET_VALUE_MIN_BYTES;
 
-	return n >= SECRET_VALUE_MIN_BYTES &&
+	return n >= SECRET_VALUE_MIN_BYTES && !is_saved_value(value) &&
 	       (import_names_secret(name) || import_is_secret(value) ||
 		       (n >= least && may_name_secret(name)));
 }
@@ -153,6 +162,23 @@ json_t *import_secret(struct import *im, const char *what, const char *value)
 	return json_pack("{s:O}", "secret", known);
 }
 
+json_t *import_secret_in_files(
+	struct import *im, const char *what, const char *first, const char *second)
+{
+	char *one = import_shell_word(first),
+	     *two = *second ? import_shell_word(second) : mem_strdup(""),
+	     *words = mem_printf("-- %s %s", one, two);
+	size_t before = im->n_secrets;
+	json_t *secret = import_secret(im, what, words);
+
+	if (im->n_secrets > before)
+		im->secret[before].in_files = true;
+	free(one);
+	free(two);
+	free(words);
+	return secret;
+}
+
 /* ---- the script */
 
 /* Whether the value was a variable of the other system, which the file does not have. */
@@ -166,6 +192,11 @@ void import_print_secrets(const struct import *im, FILE *out)
 	fputs("# Credentials in the clear. Run this file with sh, and then remove it.\nset -eu\n",
 		out);
 	for (size_t i = 0; i < im->n_secrets; i++) {
+		if (im->secret[i].in_files) {
+			fprintf(out, "cat %s | quorate secret set %s\n", im->secret[i].value,
+				im->secret[i].name);
+			continue;
+		}
 		/* printf is a part of the shell, so the value is no argument that others can see. */
 		char *word = import_shell_word(im->secret[i].value);
 		if (is_unknown(im->secret[i].value))

@@ -9,20 +9,40 @@
 
 #include <string.h>
 
-/* The templates that HOST is linked to, as far as they are in the files; a new reference. */
-static json_t *templates_of(const struct import *im, const json_t *host)
+static json_t *find_template(const struct import *im, const char *name)
 {
-	json_t *found = json_array();
-	const json_t *root, *link, *template;
-	size_t at = 0, i, j;
+	const json_t *root;
+	json_t *template;
+	size_t at = 0, i;
 
-	while ((root = import_document(im, &at, "zabbix_export"))) {
+	while ((root = import_document(im, &at, "zabbix_export")))
 		json_array_foreach (value_at(root, "zabbix_export.templates"), i, template)
-			json_array_foreach (json_object_get(host, "templates"), j, link)
-				if (text_same(value_text(link, "name", "?"),
-					    value_text(template, "template", "")))
-					json_array_append(found, (json_t *)(uintptr_t) template);
-	}
+			if (text_same(name, value_text(template, "template", "")))
+				return template;
+	return NULL;
+}
+
+/* The templates that HOST is linked to, and then those that these are linked to; a new reference.
+ * *MISSING counts those that are in none of the files. */
+static json_t *templates_of(const struct import *im, const json_t *host, size_t *missing)
+{
+	json_t *found = json_array(), *seen = json_object(), *template;
+	const json_t *link;
+	size_t i, next = 0;
+
+	*missing = 0;
+	for (const json_t *of = host; of; of = json_array_get(found, next++))
+		json_array_foreach (json_object_get(of, "templates"), i, link) {
+			const char *name = value_text(link, "name", "?");
+			if (json_object_get(seen, name))
+				continue;
+			json_object_set_new(seen, name, json_null());
+			if ((template = find_template(im, name)))
+				json_array_append(found, template);
+			else
+				++*missing;
+		}
+	json_decref(seen);
 	return found;
 }
 
@@ -34,17 +54,16 @@ static void convert_checks(struct import *im, const char *host, const json_t *of
 	json_array_foreach (json_object_get(of, "httptests"), i, one)
 		zabbix_scenario(im, host, one);
 	json_array_foreach (json_object_get(of, "items"), i, one)
-		zabbix_item(im, host, one);
+		zabbix_item(im, host, json_object_get(of, "items"), one);
 }
 
 /* ---- fields of a host */
 
-static void take_templates(struct import *im, const char *field, const json_t *value)
+static void take_templates(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	json_t *found = templates_of(im, im->source);
-	size_t missing = json_array_size(value) - json_array_size(found);
+	size_t missing;
 
-	json_decref(found);
+	json_decref(templates_of(im, im->source, &missing));
 	if (missing == 0)
 		import_say(im, IMPORT_MAPPED, field, NULL,
 			"the checks of its templates are the host's");
@@ -75,22 +94,26 @@ static const struct import_field host_fields[] = {
 	{0},
 };
 
-static void convert_host(struct import *im, const json_t *host)
+/* Adds the names of its templates to USED. */
+static void convert_host(struct import *im, const json_t *host, json_t *used)
 {
 	const char *name = value_text(host, "name", value_text(host, "host", "?"));
-	json_t *templates = templates_of(im, host);
+	size_t missing;
+	json_t *templates = templates_of(im, host, &missing);
 	const json_t *template;
 	size_t i, before = json_array_size(im->monitors);
 
 	import_begin(im, host, name);
 	import_fields(im, host, "hosts.", host_fields);
 	import_end_other(im);
+	json_array_foreach (templates, i, template)
+		json_object_set_new(used, value_text(template, "template", "?"), json_true());
 	zabbix_set_macros(im, host, templates);
 	convert_checks(im, name, host);
 	json_array_foreach (templates, i, template)
 		convert_checks(im, name, template);
 	json_decref(templates);
-	if (text_same(value_text(host, "status", ""), "DISABLED"))
+	if (zabbix_is_disabled(host))
 		for (i = before; i < json_array_size(im->monitors); i++)
 			json_object_set_new(
 				json_array_get(im->monitors, i), "enabled", json_false());
@@ -122,19 +145,12 @@ static const char *recognize(const json_t *root)
 }
 
 /* Checks of templates are those of the hosts that use them. */
-static void report_template(struct import *im, const json_t *template)
+static void report_template(struct import *im, const json_t *template, const json_t *used)
 {
 	const char *name = value_text(template, "template", "?");
-	const json_t *root, *host, *link;
-	size_t at = 0, i, j;
-	bool used = false;
 
-	while ((root = import_document(im, &at, "zabbix_export")))
-		json_array_foreach (value_at(root, "zabbix_export.hosts"), i, host)
-			json_array_foreach (json_object_get(host, "templates"), j, link)
-				used = used || text_same(value_text(link, "name", ""), name);
 	import_begin(im, template, name);
-	if (!used)
+	if (!json_object_get(used, name))
 		import_say(im, IMPORT_IMPOSSIBLE, "templates", NULL,
 			"no host in these files uses this template: export hosts, too");
 	import_end_other(im);
@@ -143,6 +159,7 @@ static void report_template(struct import *im, const json_t *template)
 static const char *convert(struct import *im)
 {
 	const json_t *root, *host, *template;
+	json_t *used = json_object();
 	size_t at = 0, i;
 
 	while ((root = import_document(im, &at, "zabbix_export"))) {
@@ -151,10 +168,12 @@ static const char *convert(struct import *im)
 		import_fields(im, export, "", root_fields);
 		import_end_other(im);
 		json_array_foreach (json_object_get(export, "hosts"), i, host)
-			convert_host(im, host);
-		json_array_foreach (json_object_get(export, "templates"), i, template)
-			report_template(im, template);
+			convert_host(im, host, used);
 	}
+	for (at = 0; (root = import_document(im, &at, "zabbix_export"));)
+		json_array_foreach (value_at(root, "zabbix_export.templates"), i, template)
+			report_template(im, template, used);
+	json_decref(used);
 	return im->n_found > 0
 		       ? NULL
 		       : "no check of a host is here; accepted: an export of hosts, and of the "

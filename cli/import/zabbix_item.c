@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Simple checks of Zabbix: icmpping[…] and net.tcp.service[…]. Other items read metrics. */
+/* Simple checks of Zabbix: icmpping[…] and net.tcp.service[…], and HTTP agents. Other items read metrics. */
 #include "cli/import/zabbix_internal.h"
 
 #include "proto/base/mem.h"
@@ -36,31 +36,58 @@ static void set_number(struct import *im, const char *path, const char *text, co
 
 /* ---- ping: icmpping, icmppingloss and icmppingsec are one monitor */
 
-static void make_ping(struct import *im, const char *key)
+/* The host that ITEM pings. The caller frees it. NULL: it is no ping. */
+static char *pinged_host(struct import *im, const json_t *item)
 {
-	char *target = parameter(im, key, 0), *packets = parameter(im, key, 1),
-	     *gap = parameter(im, key, 2), *size = parameter(im, key, 3),
-	     *host = *target ? mem_strdup(target) : zabbix_expand(im, "{HOST.CONN}"),
-	     *known = mem_printf("ping %s", host);
+	const char *key = value_text(item, "key", "");
+	char *target = strncmp(key, "icmpping", 8) == 0 ? parameter(im, key, 0) : NULL;
 
-	if (json_object_get(im->notes, known)) {
-		import_say(im, IMPORT_MAPPED, "key: icmpping...", NULL,
-			"the host's other ping monitor measures it, too: expect.loss and "
-			"expect.rtt have thresholds");
-		import_refuse(im, "", "");
-	} else {
-		json_object_set_new(im->notes, known, json_true());
-		import_map(im, "key", "ping", json_string(host));
-		set_number(im, "request.packets", packets, "");
-		set_number(im, "request.packet_interval", gap, "ms");
-		set_number(im, "request.size", size, "");
-	}
+	if (!target || *target)
+		return target;
 	free(target);
+	return zabbix_expand(im, "{HOST.CONN}");
+}
+
+/* Returns false if an earlier item has made the monitor. A disabled item makes one of its own, so that it
+ * does not pause the others. */
+static bool make_ping(struct import *im, const json_t *items, const json_t *item)
+{
+	const char *key = value_text(item, "key", "");
+	char *host = pinged_host(im, item), *packets = parameter(im, key, 1),
+	     *gap = parameter(im, key, 2), *size = parameter(im, key, 3),
+	     *patience = parameter(im, key, 4);
+	bool first = true, passed = false;
+	const json_t *other;
+	size_t i;
+
+	import_set(im, "ping", json_string(host));
+	json_array_foreach (items, i, other) {
+		char *its = pinged_host(im, other);
+		passed |= other == item;
+		if (its && strcmp(its, host) == 0 &&
+			zabbix_is_disabled(other) == zabbix_is_disabled(item)) {
+			first &= passed;
+			if (first)
+				zabbix_triggers(im, other);
+		}
+		free(its);
+	}
+	import_say(im, IMPORT_MAPPED, first ? "key" : "key: icmpping...", first ? "ping" : NULL,
+		"%s",
+		first ? ""
+		      : "the host's other ping monitor measures it, too, and has its triggers");
+	set_number(im, "request.packets", packets, "");
+	set_number(im, "request.packet_interval", gap, "ms");
+	set_number(im, "request.size", size, "");
+	if (*patience)
+		import_say(im, IMPORT_IMPOSSIBLE, "key: icmpping", NULL,
+			"a packet has no timeout of its own; expect.rtt has thresholds");
+	free(host);
 	free(packets);
 	free(gap);
 	free(size);
-	free(host);
-	free(known);
+	free(patience);
+	return first;
 }
 
 /* ---- services: their ports, and the greetings that Zabbix looks at */
@@ -69,9 +96,22 @@ static const struct {
 	const char *name;
 	int port;
 	const char *greeting;
-} services[] = {{"ssh", 22, "^SSH-"}, {"ldap", 389, NULL}, {"smtp", 25, "^220"},
-	{"ftp", 21, "^220"}, {"http", 80, NULL}, {"pop", 110, "^\\+OK"}, {"nntp", 119, "^20[01]"},
-	{"imap", 143, "^\\* OK"}, {"tcp", 0, NULL}, {"https", 443, NULL}, {"telnet", 23, NULL}};
+	const char *more; /* what Zabbix checks besides */
+} services[] = {{"ssh", 22, "(?m)^SSH-", NULL}, {"ldap", 389, NULL, "searches the directory"},
+	{"smtp", 25, "^220", NULL}, {"ftp", 21, "(?m)^220 ", NULL}, {"http", 80, NULL, NULL},
+	{"pop", 110, "^\\+OK", NULL}, {"nntp", 119, "^20[01]", NULL},
+	{"imap", 143, "^\\* OK", NULL}, {"tcp", 0, NULL, NULL}, {"https", 443, NULL, NULL},
+	{"telnet", 23, NULL, "waits for the login prompt"}, {"ntp", 123, NULL, NULL}};
+
+/* Zabbix sends HEAD, accepts any status, and verifies nothing of the certificate. */
+static void make_https(struct import *im, const char *address)
+{
+	import_map(im, "key", "http", json_sprintf("https://%s/", address));
+	import_set(im, "request.method", json_string("HEAD"));
+	import_map(im, "key", "request.verify", json_false());
+	import_set(im, "expect.status", json_pack("[s]", "100-999"));
+	import_no_certificate_days(im, "key");
+}
 
 static void make_service(struct import *im, const char *key)
 {
@@ -83,17 +123,26 @@ static void make_service(struct import *im, const char *key)
 	while (i < ARRAY_LEN(services) && strcmp(name, services[i].name) != 0)
 		i++;
 	if (i == ARRAY_LEN(services)) {
-		import_refuse(im, "key",
-			"the monitor is left out: this service cannot be checked by TCP");
+		import_refuse(im, "key", "the monitor is left out: this service is not known here");
 	} else {
-		int number = *port ? atoi(port) : services[i].port;
-		import_map(im, "key", "tcp",
-			json_sprintf(strchr(host, ':') ? "[%s]:%d" : "%s:%d", host, number));
+		char *address = mem_printf(strchr(host, ':') ? "[%s]:%ld" : "%s:%ld", host,
+			*port ? strtol(port, NULL, 10) : services[i].port);
+		if (strcmp(name, "https") == 0)
+			make_https(im, address);
+		else
+			import_map(im, "key", strcmp(name, "ntp") == 0 ? "ntp" : "tcp",
+				json_string(address));
 		if (services[i].greeting)
 			import_set(im, "request.dialogue",
 				json_pack("[{s:s}]", "expect_regex", services[i].greeting));
-		if (strcmp(name, "https") == 0)
-			import_set(im, "request.tls", json_true());
+		if (services[i].more)
+			import_say(im, IMPORT_APPROXIMATED, "key", "tcp",
+				"only the port is checked; Zabbix also %s", services[i].more);
+		if (import_get(im, "ntp"))
+			import_say(im, IMPORT_APPROXIMATED, "key", "ntp",
+				"the server must also have the right time: expect.clock_offset");
+		zabbix_triggers(im, im->source);
+		free(address);
 	}
 	free(name);
 	free(ip);
@@ -103,6 +152,16 @@ static void make_service(struct import *im, const char *key)
 
 /* ---- fields of an item */
 
+static void take_timeout(struct import *im, const char *field, const json_t *value)
+{
+	int64_t ms = zabbix_duration_ms(im, value_text(value, "", ""));
+
+	if (ms > 0 && !import_get(im, "ping"))
+		import_map(im, field, "timeout", json_sprintf("%llds", (long long)ms / 1000));
+	else
+		import_needless(im, field, value);
+}
+
 static const struct import_field fields[] = {
 	IMPORT_BESIDE("name"),
 	IMPORT_BESIDE("type"),
@@ -110,9 +169,7 @@ static const struct import_field fields[] = {
 	{.name = "delay", .take = zabbix_delay},
 	{.name = "status", .take = zabbix_status},
 	{.name = "description", .to = "memo"},
-	{.name = "triggers",
-		.why = "an alert opens when the quorum says down. Thresholds are in expect, and "
-		       "alert.after waits as #3 does"},
+	IMPORT_BESIDE("triggers"),
 	{.name = "preprocessing",
 		.why = "a check has a result, not a value that is calculated with"},
 	{.name = "username", .why = "simple checks of TCP and ping have no log-in"},
@@ -124,42 +181,51 @@ static const struct import_field fields[] = {
 	IMPORT_NEEDLESS("units"),
 	IMPORT_NEEDLESS("valuemap"),
 	IMPORT_NEEDLESS("tags"),
-	IMPORT_NEEDLESS("interface_ref"),
+	IMPORT_BESIDE("interface_ref"),
 	IMPORT_NEEDLESS("inventory_link"),
-	IMPORT_NEEDLESS("timeout"),
+	{.name = "timeout", .take = take_timeout},
+	IMPORT_NEEDLESS("applications"),
 	{0},
 };
 
-void zabbix_item(struct import *im, const char *host, const json_t *item)
+void zabbix_item(struct import *im, const char *host, const json_t *items, const json_t *item)
 {
 	const char *key = value_text(item, "key", ""),
 		   *type = value_text(item, "type", "ZABBIX_PASSIVE");
-	char *name = mem_printf("%s: %s", host, value_text(item, "name", key)), *field = NULL;
+	char *title = zabbix_expand(im, value_text(item, "name", key)),
+	     *name = mem_printf("%s: %s", host, title), *field = mem_printf("items.type: %s", type);
+	json_t *rest = json_copy((json_t *)(uintptr_t)item);
 	bool again = false;
 
 	import_begin(im, item, name);
 	import_set(im, "name", json_string(name));
 	import_set(im, "service", json_string(host));
-	if (strcmp(type, "SIMPLE") != 0) {
-		field = mem_printf("items.type: %s", type);
+	zabbix_use_interface(im, value_text(item, "interface_ref", ""));
+	if (strcmp(type, "HTTP_AGENT") == 0 || strcmp(type, "19") == 0) {
+		zabbix_http_agent(im, rest);
+		zabbix_triggers(im, item);
+	} else if (strcmp(type, "SIMPLE") != 0 && strcmp(type, "3") != 0) {
 		import_refuse(im, field,
 			"it reads a metric. quorate checks what can be reached from outside");
 	} else if (strncmp(key, "icmpping", 8) == 0) {
-		make_ping(im, key);
-		again = im->refused != NULL;
-	} else if (strncmp(key, "net.tcp.service", 15) == 0) {
+		again = !make_ping(im, items, item);
+	} else if (strncmp(key, "net.tcp.service", 15) == 0 ||
+		   strncmp(key, "net.udp.service", 15) == 0) {
 		make_service(im, key);
 	} else {
 		import_refuse(im, "items.key",
-			"accepted: icmpping, net.tcp.service, and those that belong to them");
+			"accepted: icmpping, net.tcp.service, net.udp.service, and those that belong to them");
 	}
-	if (!im->refused)
-		import_fields(im, item, "items.", fields);
+	if (!im->refused && !again)
+		import_fields(im, rest, "items.", fields);
 	zabbix_report_macros(im);
+	zabbix_use_interface(im, "");
 	if (again)
 		import_end_other(im);
 	else
 		import_end(im);
+	json_decref(rest);
 	free(field);
 	free(name);
+	free(title);
 }

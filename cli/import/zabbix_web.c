@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
  * Web scenarios of Zabbix. A scenario goes through its steps with the cookies and variables of those
- * before. Each step becomes a monitor with one request; what a journey would need is left to people.
+ * before, as a journey does. An item of the type HTTP_AGENT has nearly the fields of one step.
  */
 #include "cli/import/zabbix_internal.h"
 
-#include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -15,21 +15,55 @@
 #include <strings.h>
 
 #define REDIRECTS 10
+#define FORM      "application/x-www-form-urlencoded"
 
-static bool says(const json_t *object, const char *name, const char *wanted, const char *otherwise)
+/* ---- variables: im->notes has the value of {name} beside those of the macros */
+
+/* Sets the variables of a scenario or of a step. One that is read from the response is saved. */
+static void set_variables(struct import *im, const char *field, const json_t *variables)
 {
-	return strcmp(value_text(object, name, otherwise), wanted) == 0;
+	const json_t *variable;
+	size_t i;
+
+	json_array_foreach (variables, i, variable) {
+		const char *name = value_text(variable, "name", ""),
+			   *written = value_text(variable, "value", "");
+		bool regex = strncmp(written, "regex:", 6) == 0,
+		     json = strncmp(written, "jsonpath:", 9) == 0;
+		char *value = zabbix_expand(im, written),
+		     *saved = import_saved_name(
+			     name + (*name == '{'), strcspn(name + (*name == '{'), "}")),
+		     *place = regex  ? mem_strdup(value + 6)
+			      : json ? import_pointer(value + 9, strlen(value + 9))
+				     : NULL;
+		if (place && im->steps)
+			import_append(im, "save",
+				json_pack("{s:s, s:s}", "name", saved, regex ? "regex" : "json",
+					place));
+		else if (place && regex) /* nothing uses the value, but the step fails without it */
+			import_append(im, "expect.body_regex", json_string(place));
+		else if (place)
+			import_append(im, "expect.json", json_pack("{s:s}", "pointer", place));
+		else if (json || strncmp(written, "xmlxpath:", 9) == 0)
+			import_refuse(im, field,
+				"the monitor is left out; accepted: a text, regex:, or jsonpath: with names and indexes");
+		json_object_set_new(im->notes, name,
+			place ? json_sprintf("{{%s}}", saved) : json_string(value));
+		free(value);
+		free(saved);
+		free(place);
+	}
 }
 
 /* ---- names and values: query_fields, and posts of a form */
 
-/* Adds TEXT as it stands in a URL. */
+/* Adds TEXT as it stands in a URL. The place of a saved value stays. */
 static void add_escaped(char **out, const char *text)
 {
 	char *escaped = mem_alloc(3 * strlen(text) + 1), *to = escaped, *longer;
 
-	for (; *text; text++)
-		if (isalnum((unsigned char)*text) || strchr("-_.~", *text))
+	for (bool slot = strstr(text, "{{") != NULL; *text; text++)
+		if (isalnum((unsigned char)*text) || strchr(slot ? "-_.~{}" : "-_.~", *text))
 			*to++ = *text;
 		else
 			to += sprintf(to, "%%%02X", (unsigned char)*text);
@@ -81,20 +115,33 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 	free(whole);
 }
 
+static void take_form(struct import *im, const char *field, const json_t *pairs)
+{
+	const json_t *pair;
+	size_t i;
+
+	json_array_foreach (pairs, i, pair) {
+		char *name = zabbix_expand(im, value_text(pair, "name", "")),
+		     *value = zabbix_expand(im, value_text(pair, "value", ""));
+		import_step_field(im, field, name, value);
+		free(name);
+		free(value);
+	}
+}
+
 static void take_posts(struct import *im, const char *field, const json_t *value)
 {
-	char *body = json_is_array(value)
-			     ? form_of(im, value)
-			     : zabbix_expand(im,
-				       json_string_value(value) ? json_string_value(value) : "");
+	char *body = json_is_array(value) ? form_of(im, value)
+					  : zabbix_expand(im, value_text(value, "", ""));
 
-	if (*body) {
-		import_set(im, "request.method", json_string("POST"));
-		import_body(im, field, body);
-		import_header(im, field, "Content-Type", "application/x-www-form-urlencoded");
-	} else {
+	if (!*body)
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
-	}
+	else if (im->steps && json_is_array(value))
+		take_form(im, field, value);
+	else
+		(im->steps ? import_step_body : import_body)(im, field, body);
+	if (*body)
+		import_set(im, "request.method", json_string("POST"));
 	free(body);
 }
 
@@ -114,14 +161,15 @@ static void take_headers(struct import *im, const char *field, const json_t *val
 
 static void take_codes(struct import *im, const char *field, const json_t *value)
 {
-	const char *codes = json_is_string(value) ? json_string_value(value)
-						  : value_text(im->source, "status_codes", "");
+	char *all = zabbix_expand(im, value_text(value, "", ""));
+	const char *codes = all + strspn(all, ", ");
 	json_t *list = json_array();
 
 	for (size_t n; *codes; codes += n, codes += strspn(codes, ", ")) {
 		n = strcspn(codes, ", ");
 		json_array_append_new(list, json_stringn(codes, n));
 	}
+	free(all);
 	if (json_array_size(list) > 0) {
 		import_map(im, field, "expect.status", list);
 		return;
@@ -130,52 +178,68 @@ static void take_codes(struct import *im, const char *field, const json_t *value
 	import_say(im, IMPORT_MAPPED, field, NULL, "empty: any status");
 }
 
+static const char *mode_of(const json_t *step)
+{
+	const char *mode = value_text(step, "retrieve_mode", "BODY");
+
+	return text_same(mode, "1") ? "HEADERS" : text_same(mode, "2") ? "BOTH" : mode;
+}
+
+/* In Zabbix, ^ and $ match at each line. */
 static void take_required(struct import *im, const char *field, const json_t *value)
 {
-	char *regex = zabbix_expand(im, json_string_value(value) ? json_string_value(value) : "");
+	char *regex = zabbix_expand(im, value_text(value, "", ""));
 
-	if (*regex)
-		import_map(im, field, "expect.body_regex", json_pack("[s]", regex));
-	else
+	if (!*regex) {
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	} else if (text_same(mode_of(im->source), "HEADERS")) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the headers are not searched as one text; expect.headers judges single ones");
+	} else {
+		import_append(im, "expect.body_regex",
+			json_sprintf("%s%s", strpbrk(regex, "^$") ? "(?m)" : "", regex));
+		import_say(im, IMPORT_MAPPED, field, "expect.body_regex", "%s", "");
+	}
 	free(regex);
 }
 
-static void take_mode(struct import *im, const char *field, const json_t *value)
+static void take_mode(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	if (json_is_string(value) && strcmp(json_string_value(value), "HEADERS") == 0)
+	if (text_same(mode_of(im->source), "HEADERS"))
 		import_map(im, field, "request.method", json_string("HEAD"));
+	else if (text_same(mode_of(im->source), "BOTH"))
+		import_say(im, IMPORT_APPROXIMATED, field, NULL,
+			"only the body is searched, and not the headers");
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "the body is read");
 }
-
-#define VARIABLES                                                                                  \
-	"each step becomes a monitor by itself; one of type journey can save values for later "    \
-	"steps"
 
 static const struct import_field step_fields[] = {
 	IMPORT_BESIDE("name"),
 	{.name = "url", .take = take_url},
 	IMPORT_BESIDE("query_fields"),
 	{.name = "posts", .take = take_posts},
-	{.name = "variables", .why = VARIABLES},
+	IMPORT_BESIDE("variables"),
 	{.name = "headers", .take = take_headers},
 	IMPORT_BESIDE("follow_redirects"),
 	{.name = "retrieve_mode", .take = take_mode},
-	{.name = "timeout", .to = "timeout"},
+	IMPORT_BESIDE("timeout"),
 	{.name = "required", .take = take_required},
 	{.name = "status_codes", .take = take_codes},
 	{0},
 };
 
-/* ---- fields of the scenario, for each of its steps */
+/* ---- fields of the scenario */
 
 static void take_agent(struct import *im, const char *field, const json_t *value)
 {
-	if (json_is_string(value) && strcmp(json_string_value(value), "Zabbix") != 0)
-		import_header(im, field, "User-Agent", json_string_value(value));
+	char *agent = zabbix_expand(im, value_text(value, "", ""));
+
+	if (*agent && strcmp(agent, "Zabbix") != 0)
+		import_header(im, field, "User-Agent", agent);
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, "quorate has its own name");
+	free(agent);
 }
 
 static void take_attempts(struct import *im, const char *field, const json_t *value UNUSED)
@@ -186,19 +250,59 @@ static void take_attempts(struct import *im, const char *field, const json_t *va
 
 static void take_login(struct import *im, const char *field, const json_t *value)
 {
-	const char *scheme = json_string_value(value) ? json_string_value(value) : "NONE";
-	char *user = zabbix_expand(im, value_text(im->source, "http_user", "")),
-	     *password = zabbix_expand(im, value_text(im->source, "http_password", ""));
+	const char *scheme = value_text(value, "", "NONE");
+	bool digest = text_same(scheme, "DIGEST"),
+	     agent = json_object_get(im->source, "url") != NULL;
+	char *user = zabbix_expand(
+		     im, value_text(im->source, agent ? "username" : "http_user", "")),
+	     *password = zabbix_expand(
+		     im, value_text(im->source, agent ? "password" : "http_password", ""));
+	json_t *secret = digest ? import_secret(im, "password", password) : NULL;
 
-	if (strcmp(scheme, "NONE") == 0)
+	if (text_same(scheme, "NONE") || text_same(scheme, "0"))
 		import_say(im, IMPORT_MAPPED, field, NULL, "none");
-	else if (strcmp(scheme, "BASIC") == 0)
+	else if (text_same(scheme, "BASIC") || text_same(scheme, "1"))
 		import_login(im, field, user, password);
+	else if (secret)
+		import_map(im, field, "request.auth",
+			json_pack("{s:s, s:s, s:o}", "scheme", "digest", "user", user, "password",
+				secret));
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "accepted: BASIC");
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"accepted: BASIC, and DIGEST with a password that can be a secret");
 	free(user);
 	free(password);
 }
+
+static void take_proxy(struct import *im, const char *field, const json_t *value)
+{
+	char *url = zabbix_expand(im, value_text(value, "", ""));
+
+	import_proxy(im, field, url);
+	free(url);
+}
+
+static void take_certificate(struct import *im, const char *field, const json_t *value)
+{
+	char *certificate = zabbix_expand(im, value_text(value, "", "")),
+	     *key = zabbix_expand(im, value_text(im->source, "ssl_key_file", ""));
+
+	if (*certificate)
+		import_certificate_files(im, field, certificate, key);
+	else
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	free(certificate);
+	free(key);
+}
+
+#define CONNECTION_FIELDS                                                                          \
+	{.name = "http_proxy", .take = take_proxy}, IMPORT_BESIDE("verify_peer"),                  \
+		IMPORT_BESIDE("verify_host"), {.name = "ssl_cert_file", .take = take_certificate}, \
+		IMPORT_BESIDE("ssl_key_file"),                                                     \
+	{                                                                                          \
+		.name = "ssl_key_password",                                                        \
+		.why = "the secret needs the key without its password: openssl pkey -in FILE"      \
+	}
 
 static const struct import_field scenario_fields[] = {
 	IMPORT_NEEDLESS("uuid"),
@@ -208,74 +312,152 @@ static const struct import_field scenario_fields[] = {
 	{.name = "delay", .take = zabbix_delay},
 	{.name = "attempts", .take = take_attempts},
 	{.name = "agent", .take = take_agent},
-	{.name = "http_proxy",
-		.why = "proxies are in the probes' own files; request.proxy names one"},
-	{.name = "variables", .why = VARIABLES},
-	{.name = "headers", .take = take_headers},
+	IMPORT_BESIDE("variables"),
+	IMPORT_BESIDE("headers"),
 	{.name = "status", .take = zabbix_status},
 	{.name = "authentication", .take = take_login},
 	IMPORT_BESIDE("http_user"),
 	IMPORT_BESIDE("http_password"),
-	IMPORT_BESIDE("verify_peer"),
-	IMPORT_BESIDE("verify_host"),
-	{.name = "ssl_cert_file", .why = "checks have no client certificate"},
-	{.name = "ssl_key_file", .why = "checks have no client certificate"},
-	{.name = "ssl_key_password", .why = "checks have no client certificate"},
 	IMPORT_BESIDE("steps"),
+	CONNECTION_FIELDS,
 	{0},
 };
 
-/* What Zabbix does without being told. */
-static void settle(struct import *im, const json_t *scenario, const json_t *step)
-{
-	bool https = strncasecmp(value_text(im->monitor, "http", ""), "https://", 8) == 0;
+/* ---- what Zabbix does without being told */
 
-	if (says(step, "follow_redirects", "YES", "YES")) {
+static void settle_request(struct import *im, const json_t *step, const char *type_of_body)
+{
+	if (import_get(im, "request.body"))
+		import_default_header(im, "posts", "Content-Type", type_of_body);
+	if (zabbix_flag(step, "follow_redirects", true)) {
 		import_set(im, "expect.follow", json_integer(REDIRECTS));
 		import_set(im, "request.cookies", json_true());
 	}
 	if (!import_get(im, "expect.status"))
 		import_set(im, "expect.status", json_pack("[s]", "100-999"));
-	if (!json_object_get(step, "timeout"))
-		import_set(im, "timeout", json_string("15s"));
-	if (https && !says(scenario, "verify_peer", "YES", "NO")) {
-		import_set(im, "request.verify", json_false());
-		import_say(im, IMPORT_MAPPED, "httptests.verify_peer", "request.verify",
-			"not set: certificates are not verified. Without this line quorate "
-			"verifies them");
-	}
-	import_no_certificate_days(im, "httptests");
 }
 
-static void convert_step(
-	struct import *im, const char *host, const json_t *scenario, const json_t *step)
+static void settle_certificates(struct import *im, const json_t *source)
 {
-	const char *name = value_text(scenario, "name", "?");
-	bool several = json_array_size(json_object_get(scenario, "steps")) > 1;
-	char *whole = several ? mem_printf("%s: %s: %s", host, name, value_text(step, "name", "?"))
-			      : mem_printf("%s: %s", host, name);
+	bool peer = zabbix_flag(source, "verify_peer", false),
+	     host = zabbix_flag(source, "verify_host", false);
 
-	import_begin(im, step, whole);
-	import_set(im, "name", json_string(whole));
-	import_set(im, "service", json_string(host));
+	if (strncasecmp(value_text(im->monitor, "http", ""), "http://", 7) == 0 &&
+		!import_get(im, "expect.follow"))
+		return; /* a redirect may lead to https */
+	if (!peer)
+		import_set(im, "request.verify", json_false());
+	if (peer != host)
+		import_say(im, IMPORT_APPROXIMATED, "verify_host", NULL,
+			"issuer and name of a certificate are verified together; verify_peer decides on both");
+	else if (!peer)
+		import_say(im, IMPORT_MAPPED, "verify_peer", "request.verify",
+			"not set: certificates are not verified. Without this line quorate verifies them");
+	if (!import_get(im, "expect.certificate_days"))
+		import_no_certificate_days(im, "httptests");
+}
+
+/* Returns the step's timeout in milliseconds. */
+static int64_t convert_step(struct import *im, const json_t *scenario, const json_t *step)
+{
+	int64_t timeout_ms = zabbix_duration_ms(im, value_text(step, "timeout", "15s"));
+
+	im->source = step;
 	import_fields(im, step, "httptests.steps.", step_fields);
-	im->source = scenario;
-	import_fields(im, scenario, "httptests.", scenario_fields);
-	settle(im, scenario, step);
-	if (several)
-		import_say(im, IMPORT_APPROXIMATED, "httptests.steps", NULL,
-			"each step is a monitor by itself, without the cookies and variables of "
-			"the steps before; a monitor of type journey can have them all");
-	zabbix_report_macros(im);
-	import_end(im);
-	free(whole);
+	if (import_is_empty(json_object_get(step, "headers")) &&
+		json_object_get(scenario, "headers"))
+		take_headers(im, "httptests.headers",
+			json_object_get(scenario, "headers")); /* a step's own replace them */
+	settle_request(im, step, FORM);
+	set_variables(im, "httptests.steps.variables", json_object_get(step, "variables"));
+	if (timeout_ms > 0 && timeout_ms <= DAY_MS)
+		return timeout_ms;
+	import_say(im, IMPORT_IMPOSSIBLE, "httptests.steps.timeout", NULL,
+		"15s applies; accepted: a duration");
+	return 15000;
 }
 
 void zabbix_scenario(struct import *im, const char *host, const json_t *scenario)
 {
-	const json_t *step;
+	const json_t *steps = json_object_get(scenario, "steps"), *step;
+	json_t *macros = im->notes;
+	int64_t timeout_ms = 0;
 	size_t i;
 
-	json_array_foreach (json_object_get(scenario, "steps"), i, step)
-		convert_step(im, host, scenario, step);
+	im->notes = json_copy(macros); /* the variables end with the scenario */
+	char *title = zabbix_expand(im, value_text(scenario, "name", "?")),
+	     *name = mem_printf("%s: %s", host, title), text[DURATION_TEXT_SIZE];
+
+	import_begin(im, scenario, name);
+	import_set(im, "name", json_string(name));
+	import_set(im, "service", json_string(host));
+	if (json_array_size(steps) > 1)
+		import_begin_steps(im);
+	set_variables(im, "httptests.variables", json_object_get(scenario, "variables"));
+	json_array_foreach (steps, i, step) {
+		timeout_ms += convert_step(im, scenario, step);
+		if (im->steps)
+			import_end_step(im, value_text(step, "name", ""));
+	}
+	if (im->steps) {
+		import_end_steps(im);
+		import_say(im, IMPORT_APPROXIMATED, "httptests.steps.timeout", "timeout",
+			"a journey has one timeout: the sum of those of its steps");
+	}
+	import_set(im, "timeout", json_string(duration_format(timeout_ms, text)));
+	im->source = scenario;
+	import_fields(im, scenario, "httptests.", scenario_fields);
+	settle_certificates(im, scenario);
+	zabbix_report_macros(im);
+	import_end(im);
+	json_decref(im->notes);
+	im->notes = macros;
+	free(name);
+	free(title);
+}
+
+/* ---- HTTP agents */
+
+static const struct import_field agent_fields[] = {
+	{.name = "url", .take = take_url},
+	IMPORT_BESIDE("query_fields"),
+	{.name = "posts", .take = take_posts},
+	IMPORT_BESIDE("post_type"),
+	IMPORT_BESIDE("request_method"),
+	{.name = "headers", .take = take_headers},
+	IMPORT_BESIDE("follow_redirects"),
+	{.name = "status_codes", .take = take_codes},
+	{.name = "authtype", .take = take_login},
+	IMPORT_BESIDE("username"),
+	IMPORT_BESIDE("password"),
+	IMPORT_NEEDLESS("retrieve_mode"),
+	IMPORT_NEEDLESS("output_format"),
+	IMPORT_NEEDLESS("allow_traps"),
+	CONNECTION_FIELDS,
+	{0},
+};
+
+void zabbix_http_agent(struct import *im, json_t *item)
+{
+	const char *type = value_text(im->source, "post_type", "RAW"),
+		   *method = value_text(im->source, "request_method", "GET");
+	json_t *used = json_pack("{s:s}", "status_codes", "200"), *value;
+
+	for (const struct import_field *row = agent_fields; row->name; row++)
+		if ((value = json_object_get(item, row->name))) {
+			json_object_set(used, row->name, value);
+			json_object_del(item, row->name);
+		}
+	import_fields(im, used, "items.", agent_fields);
+	json_decref(import_take(im, "request.method"));
+	if (strcmp(method, "GET") != 0)
+		import_map(im, "items.request_method", "request.method", json_string(method));
+	settle_request(im, im->source,
+		text_same(type, "JSON")  ? "application/json"
+		: text_same(type, "XML") ? "application/xml"
+					 : FORM);
+	settle_certificates(im, im->source);
+	import_say(im, IMPORT_APPROXIMATED, "items.type: HTTP_AGENT", NULL,
+		"the request must succeed; the response is not kept as a metric");
+	json_decref(used);
 }

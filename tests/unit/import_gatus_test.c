@@ -23,7 +23,7 @@ static const struct import_case endpoints[] = {
 		SHOP EXPECT("200",
 			"    json:\n    - pointer: /status\n      equals: UP\n    - pointer: "
 			"/data/0/id\n"
-			"      equals: 3\n    - pointer: /name\n      matches: (?s)^(?:jo.*)$\n"
+			"      matches: ^3(\\.0+)?$\n    - pointer: /name\n      matches: (?s)^(?:jo.*)$\n"
 			"    - pointer: /id\n      matches: (?s)^(?:1|2)$\n    - pointer: /errors\n"
 			"      exists: false\n    - pointer: /age\n      less: 9.0\n"),
 		{0}},
@@ -37,13 +37,32 @@ static const struct import_case endpoints[] = {
 		     "    certificate_days:\n      critical: 3\n      counts_as: down\n"
 		     "    status: [100-999]\n    follow: 10\n",
 		{0}},
-	{ENDPOINT("  conditions: ['[STATUS] == 200', 'len([BODY].x) < 5', '[DOMAIN_EXPIRATION] > "
-		  "720h', "
-		  "'[BODY].a == [BODY].b', 'nonsense']\n"),
-		SHOP EXPECT("200", ""),
-		{"conditions: len([BODY]\n      the length of a value is not judged",
-			"conditions: [DOMAIN_EXPIRATION]\n",
-			"a value that stands in the condition itself", "expected: VALUE == VALUE"}},
+	{ENDPOINT(
+		 "  conditions: ['[STATUS] == 200', '[DOMAIN_EXPIRATION] > 720h', '[BODY].a == [BODY].b', 'nonsense']\n"),
+		SHOP EXPECT("200",
+			"") "- name: registration of shop.example.com\n  registration: shop.example.com\n"
+			    "  expect:\n    registration_days:\n      critical: 30\n",
+		{"a value that stands in the condition itself", "expected: VALUE == VALUE"}},
+	/* An endpoint that must not be reachable never becomes one that must be. */
+	{ENDPOINT("  conditions: ['[CONNECTED] == false']\n"), "monitors: []\n",
+		{"only a TCP port"}},
+	{ENDPOINT("  conditions: ['[STATUS] == 0']\n"), "monitors: []\n",
+		{"no HTTP status fulfils"}},
+	{ENDPOINT("  conditions: ['[STATUS] < 400']\n"), SHOP EXPECT("100-399", ""),
+		{"also hold when the connection fails"}},
+	{ENDPOINT(STATUS
+		 "  client:\n    proxy-url: 'http://me:hidden@proxy.example:3128'\n"
+		 "    tls: {certificate-file: /a.pem, private-key-file: /a.key}\n"
+		 "    oauth2: {token-url: 'https://a.example/t', client-id: me, client-secret: hidden, scopes: [a, b]}\n"),
+		SHOP EXPECT("200",
+			"") "  request:\n    proxy: proxy-example-3128\n    client_certificate:\n      secret: shop-client-certificate\n"
+			    "    auth:\n      token_url: https://a.example/t\n      user: me\n      password:\n        secret: shop-client-secret\n"
+			    "      scope: a b\n",
+		{"\"http://proxy.example:3128\"}", "/a.pem and /a.key"}},
+	/* The window belongs to the monitor that has got another name. */
+	{ENDPOINT(STATUS
+		 "- {name: shop, url: 'icmp://a.example', maintenance-windows: [{start: '04:00'}]}\n"),
+		NULL, {"quorate maintenance add shop-2 "}},
 	/* Failures in a row are time here. */
 	{ENDPOINT("  interval: 30s\n" STATUS "  alerts:\n  - {type: slack, description: call Bob}\n"
 		  "  - {type: email, failure-threshold: 5, success-threshold: 1, "
@@ -58,9 +77,8 @@ static const struct import_case endpoints[] = {
 		  "}'\n" STATUS
 		  "  client: {timeout: 5s, insecure: true, ignore-redirect: true, tunnel: x}\n"),
 		SHOP
-		"  enabled: false\n  timeout: 5s\n  service: core\n  request:\n    method: POST\n"
-		"    headers:\n      Content-Type: application/json\n    body: '{\"query\":\"{ a "
-		"}\"}'\n"
+		"  enabled: false\n  timeout: 5s\n  service: core\n  request:\n"
+		"    headers:\n      Content-Type: application/json\n    body: '{\"query\":\"{ a }\"}'\n    method: POST\n"
 		"    verify: false\n  expect:\n    status: [200]\n    certificate_days: {}\n",
 		{"client.tunnel\n      there are no tunnels"}},
 	{"maintenance: {start: '23:00', duration: 1h, timezone: Asia/Tokyo, every: [Monday, "
@@ -95,15 +113,17 @@ static const struct import_case endpoints[] = {
 		"- name: d\n  tls: d.example:587\n  request:\n    starttls: smtp\n  expect:\n"
 		"    certificate_days:\n      critical: 2\n      counts_as: down\n"
 		"- name: e\n  dns: example.com\n  request:\n    server: 192.0.2.53\n    record: A\n"
-		"  expect:\n    answers:\n      all: [192.0.2.1]\n    rcode: [NOERROR]\n"
+		"  expect:\n    answers:\n      all: [192.0.2.1]\n"
 		"- name: u\n  udp: u.example:5060\n  request:\n    send: a\\\\b\n  expect:\n"
 		"    body_contains: [OK]\n"
 		"- name: s\n  udp: s.example:514\n  expect:\n    silence: true\n"
 		"- name: w\n  websocket: wss://w.example/socket\n  request:\n    send: hello\n  "
 		"expect:\n    body_contains: [hi]\n    certificate_days: {}\n"
 		"- name: r\n  grpc: r.example:443\n  request:\n    tls: true\n  expect:\n    "
-		"certificate_days: {}\n",
-		{"12 found, 9 written, 3 not possible", "in: f\n", "in: g\n", "in: h\n"}},
+		"certificate_days: {}\n"
+		"- name: f\n  tcp: f.example:22\n  request:\n    dialogue:\n    - expect_regex: SSH-\n"
+		"- name: g\n  heartbeat: 30d\n",
+		{"12 found, 11 written, 1 not possible", "Gatus accepts any silence", "in: h\n"}},
 };
 
 static void endpoints_keep_their_meaning(void **state UNUSED)

@@ -8,7 +8,10 @@
 #define WRITTEN(more)                                                                              \
 	"monitors:\n- name: shop\n  http: http://shop.example.com/\n  external_id: "               \
 	"uptime-kuma-2\n"                                                                          \
-	"  interval: 1m\n" more
+	"  interval: 1m\n  timeout: 48s\n" more
+
+#define ACCEPT                                                                                     \
+	"  request:\n    headers:\n      Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8\n"
 
 static const struct import_case cases[] = {
 	{SHOP(", \"pushToken\": \"abc\", \"weight\": 2000, \"port\": null"), WRITTEN(""),
@@ -17,31 +20,37 @@ static const struct import_case cases[] = {
 	/* A monitor is down after its retries. */
 	{SHOP(", \"maxretries\": 2, \"retryInterval\": 30, \"resendInterval\": 10, \"timeout\": "
 	      "48"),
-		WRITTEN("  timeout: 48s\n  alert:\n    after: 1m\n    remind: 10m\n"),
-		{"2 retries, 30 s apart"}},
+		WRITTEN("  alert:\n    after: 1m\n    remind: 10m\n"), {"2 retries, 30 s apart"}},
 	{SHOP(", \"maxretries\": 0, \"resendInterval\": 0, \"timeout\": 600, \"active\": false"),
 		"monitors:\n- name: shop\n  http: http://shop.example.com/\n  external_id: "
 		"uptime-kuma-2\n"
 		"  enabled: false\n  interval: 1m\n  timeout: 1m\n",
-		{"at most a minute"}},
+		{"shortened to 1m"}},
 	{SHOP(", \"method\": \"POST\", \"body\": \"{\\\"a\\\": 1}\", \"headers\": \"{\\\"X-A\\\": "
 	      "\\\"b\\\"}\", \"accepted_statuscodes\": [\"200-299\", \"404\"], \"maxredirects\": "
 	      "30, "
 	      "\"ignoreTls\": true"),
-		WRITTEN("  request:\n    method: POST\n    body: '{\"a\": 1}'\n    headers:\n      "
-			"Content-Type: "
-			"application/json\n      X-A: b\n    cookies: true\n    verify: false\n  "
-			"expect:\n    "
-			"status: [200-299, '404']\n    follow: 20\n"),
+		WRITTEN("  request:\n    method: POST\n    headers:\n      X-A: b\n      Content-Type: application/json\n"
+			"    body: '{\"a\": 1}'\n    verify: false\n    cookies: true\n  expect:\n    status: [200-299, '404']\n    follow: 20\n"),
+		{"at most 20 redirects"}},
+	{SHOP(", \"active\": \"0\", \"maxretries\": \"2\", \"fromVersion9\": 1"), NULL,
+		{"active -> enabled", "2 retries, 60 s apart",
+			"fromVersion9\n      this field is not known"}},
+	{SHOP(", \"authMethod\": \"oauth2-cc\", \"oauth_token_url\": \"https://a/t\", \"oauth_client_id\": \"me\", "
+	      "\"oauth_client_secret\": \"hidden\", \"oauth_audience\": \"api\", \"oauth_auth_method\": \"client_secret_post\""),
+		WRITTEN("  request:\n    auth:\n      token_url: https://a/t\n      user: me\n      password:\n        secret: shop-client-secret\n"
+			"      audience: api\n      credentials_in: body\n"),
 		{0}},
+	{BACKUP("{\"id\": 1, \"name\": \"job\", \"type\": \"push\", \"interval\": 3600, \"maxretries\": 2, \"retryInterval\": 300}"),
+		"monitors:\n- name: job\n  heartbeat: 1h\n  external_id: uptime-kuma-1\n  expect:\n    grace: 10m\n",
+		{"a new address"}},
 	{SHOP(", \"authMethod\": \"basic\", \"basic_auth_user\": \"me\", \"basic_auth_pass\": "
 	      "\"secret1\""),
 		WRITTEN("  request:\n    auth:\n      user: me\n      password:\n        secret: "
 			"shop-password\n"),
 		{"quorate secret set shop-password"}},
 	{SHOP(", \"authMethod\": \"ntlm\", \"proxyId\": 3, \"notificationIDList\": {\"1\": true}"),
-		WRITTEN(""),
-		{"accepted: basic and bearer", "proxies are in the probes' own files"}},
+		WRITTEN(""), {"accepted: basic, bearer", "this proxy is not in the file"}},
 	{BACKUP("{\"id\": 1, \"name\": \"Web\", \"type\": \"group\"},"
 		"{\"id\": 2, \"name\": \"a\", \"type\": \"keyword\", \"url\": \"https://a/\", "
 		"\"keyword\": "
@@ -58,11 +67,9 @@ static const struct import_case cases[] = {
 		"\"jsonPath\": "
 		"\"$count(x)\", \"expectedValue\": \"1\"}"),
 		"monitors:\n- name: a\n  http: https://a/\n  external_id: uptime-kuma-2\n  "
-		"service: Web\n"
-		"  expect:\n    body_contains: [ok]\n"
+		"service: Web\n" ACCEPT "  expect:\n    body_contains: [ok]\n"
 		"- name: b\n  http: https://a/\n  external_id: uptime-kuma-3\n  labels:\n    team: "
-		"web\n"
-		"  expect:\n    body_not_contains: [err]\n    certificate_days: {}\n"
+		"web\n" ACCEPT "  expect:\n    body_not_contains: [err]\n    certificate_days: {}\n"
 		"- name: c\n  http: https://a/\n  external_id: uptime-kuma-4\n  expect:\n    "
 		"json:\n"
 		"    - pointer: /data/status\n      equals: ok\n",
@@ -83,7 +90,7 @@ static const struct import_case cases[] = {
 		"\"port\": 25, "
 		"\"upsideDown\": true},"
 		"{\"id\": 3, \"name\": \"c\", \"type\": \"dns\", \"hostname\": \"example.com\", "
-		"\"dns_resolve_server\": \"1.1.1.1,8.8.8.8\", \"dns_resolve_type\": \"MX\"},"
+		"\"dns_resolve_server\": \"1.1.1.1,8.8.8.8\", \"dns_resolve_type\": \"MX\", \"port\": \"5353\"},"
 		"{\"id\": 4, \"name\": \"d\", \"type\": \"mqtt\", \"mqttPassword\": \"hidden\"},"
 		"{\"id\": 5, \"name\": \"e\", \"type\": \"http\", \"url\": \"http://a/\", "
 		"\"upsideDown\": true}"),
@@ -92,9 +99,10 @@ static const struct import_case cases[] = {
 		"- name: b\n  tcp: '[2001:db8::1]:25'\n  external_id: uptime-kuma-2\n  expect:\n   "
 		" port: closed\n"
 		"- name: c\n  dns: example.com\n  external_id: uptime-kuma-3\n  request:\n    "
-		"server: 1.1.1.1\n"
+		"server: 1.1.1.1:5353\n"
 		"    record: MX\n",
-		{"type: mqtt\n", "only a TCP port can be expected to be down"}},
+		{"type: mqtt\n", "only the first of the name servers",
+			"only a TCP port can be expected to be down"}},
 };
 
 static void monitors_keep_their_meaning(void **state UNUSED)

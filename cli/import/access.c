@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+/* OAuth 2, client certificates and proxies, which all systems describe in similar ways. */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/monitor/client_certificate.h"
+#include "quorate/limits.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+bool import_oauth(struct import *im, const char *field, const char *token_url, const char *client,
+	const char *secret, const char *scope)
+{
+	json_t *password = import_secret(im, "client secret", secret);
+	char *safe = import_without_keys(token_url);
+
+	if (!password || strcmp(safe, token_url) != 0) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"no token is requested; expected: a client secret of %d to %d bytes, and a token URL "
+			"without credentials",
+			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
+		json_decref(password);
+		free(safe);
+		return false;
+	}
+	import_map(im, field, "request.auth",
+		json_pack("{s:s, s:s, s:o, s:s*}", "token_url", safe, "user", client, "password",
+			password, "scope", *scope ? scope : NULL));
+	free(safe);
+	return true;
+}
+
+void import_certificate(
+	struct import *im, const char *field, const char *certificate, const char *key)
+{
+	char *pem = mem_printf("%s\n%s", certificate, key);
+	const char *problem = client_certificate_problem(pem);
+	json_t *secret = problem ? NULL : import_secret(im, "client certificate", pem);
+
+	if (secret)
+		import_map(im, field, "request.client_certificate", secret);
+	else
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the client certificate %s",
+			problem ? problem : "is too large for a secret");
+	explicit_bzero(pem, strlen(pem));
+	free(pem);
+}
+
+void import_certificate_files(
+	struct import *im, const char *field, const char *certificate, const char *key)
+{
+	json_t *secret =
+		*certificate ? import_secret_in_files(im, "client certificate", certificate, key)
+			     : NULL;
+
+	if (!secret) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"expected: the name of a certificate file");
+		return;
+	}
+	import_set(im, "request.client_certificate", secret);
+	import_say(im, IMPORT_MAPPED, field, "request.client_certificate",
+		"the script of --secrets reads the files %s%s%s, so run it where they are",
+		certificate, *key ? " and " : "", key);
+}
+
+void import_proxy(struct import *im, const char *field, const char *url)
+{
+	char *whole = strstr(url, "://") ? mem_strdup(url) : mem_printf("http://%s", url),
+	     *safe = import_without_keys(whole), *name = mem_strdup(strstr(safe, "://") + 3);
+
+	name[strcspn(name, "/?#")] = '\0';
+	for (char *c = name; *c; c++)
+		*c = isalnum((unsigned char)*c) ? (char)tolower((unsigned char)*c) : '-';
+	if (!*url) {
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	} else if (strncasecmp(safe, "http://", 7) != 0 && strncasecmp(safe, "https://", 8) != 0) {
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+			"the target is checked without the proxy; accepted: an HTTP proxy");
+	} else {
+		import_set(im, "request.proxy", json_string(name));
+		import_say(im, IMPORT_APPROXIMATED, field, "request.proxy",
+			"only probes that have this proxy check the monitor. Add to their probe.yml%s: "
+			"proxies: {%s: \"%s\"}",
+			strcmp(safe, whole) != 0 ? ", with the user and password in the URL" : "",
+			name, safe);
+	}
+	free(whole);
+	free(safe);
+	free(name);
+}

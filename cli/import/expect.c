@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: MIT
+/* Expectations that several systems have: values in JSON, the expiry of a domain, reports of a job. */
+#include "cli/import/import_internal.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+char *import_regex_quote(const char *text, size_t n)
+{
+	char *out = mem_alloc(2 * n + 1), *to = out;
+
+	for (size_t i = 0; i < n; i++) {
+		if (strchr("\\^$.|?*+()[]{}", text[i]))
+			*to++ = '\\';
+		*to++ = text[i];
+	}
+	return out;
+}
+
+/* ---- values in JSON */
+
+/* Finds the name or index with which PATH begins. Returns the rest of PATH, or NULL. */
+static const char *path_step(const char *path, const char **name, size_t *n)
+{
+	bool bracket = *path == '[';
+	const char *at = path + (bracket || *path == '.'), *end;
+
+	if (*at && strchr("\"'`", *at)) {
+		*name = at + 1;
+		if (!(end = strchr(*name, *at)))
+			return NULL;
+		*n = (size_t)(end++ - *name);
+	} else {
+		*name = at;
+		*n = bracket ? strspn(at, DIGITS) : strcspn(at, ".[]()*=<>!&|?,\"'`");
+		end = at + *n;
+	}
+	if (*n == 0 || (bracket && *end++ != ']'))
+		return NULL;
+	return !*end || *end == '.' || *end == '[' ? end : NULL;
+}
+
+char *import_pointer(const char *path, size_t n)
+{
+	char *copy = mem_strndup(path, n), *out = mem_alloc(2 * n + 2), *to = out;
+	const char *rest = copy + (copy[0] == '$' && strchr(".[", copy[1])), *name;
+
+	while (rest && *rest && (rest = path_step(rest, &name, &n))) {
+		*to++ = '/';
+		for (size_t i = 0; i < n; i++)
+			if (name[i] == '/' || name[i] == '~')
+				to = stpcpy(to, name[i] == '/' ? "~1" : "~0");
+			else
+				*to++ = name[i];
+	}
+	if (!rest) {
+		free(out);
+		out = NULL;
+	}
+	free(copy);
+	return out;
+}
+
+/* `equals` compares types, too, whereas `matches` sees the text of any value. The other systems parse a
+ * number and print it again, so zeros at the end of a fraction do not count. */
+void import_json_text(struct import *im, const char *pointer, const char *text, bool equal)
+{
+	json_t *typed = json_loads(text, JSON_DECODE_ANY, NULL), *rule;
+	const char *zeros = !json_is_number(typed) ? "" : strchr(text, '.') ? "0*" : "(\\.0+)?";
+	char *quoted = import_regex_quote(text, strlen(text));
+
+	if (json_is_number(typed) || json_is_boolean(typed) || json_is_null(typed))
+		rule = json_pack("{s:s, s:o}", "pointer", pointer, "matches",
+			json_sprintf(equal ? "^%s%s$" : "^(?!%s%s$)", quoted, zeros));
+	else
+		rule = json_pack(
+			"{s:s, s:s}", "pointer", pointer, equal ? "equals" : "not_equals", text);
+	import_append(im, "expect.json", rule);
+	json_decref(typed);
+	free(quoted);
+}
+
+void import_json_bound(struct import *im, const char *pointer, const char *operator, double bound)
+{
+	bool less = operator[0] == '<';
+
+	if (operator[1] == '=') /* a bound that is allowed itself is moved by a millionth */
+		bound += less ? 1e-6 : -1e-6;
+	import_append(im, "expect.json",
+		json_pack("{s:s, s:f}", "pointer", pointer, less ? "less" : "greater", bound));
+}
+
+/* ---- other types of monitors */
+
+char *import_host(const char *target)
+{
+	const char *scheme = strstr(target, "://"), *host = scheme ? scheme + 3 : target,
+		   *at = memrchr(host, '@', strcspn(host, "/?#"));
+
+	host = at ? at + 1 : host;
+	return *host == '[' ? mem_strndup(host + 1, strcspn(host + 1, "]"))
+			    : mem_strndup(host, strcspn(host, ":/?#"));
+}
+
+bool import_registration(struct import *im, const char *target, json_t *days)
+{
+	char *host = import_host(target);
+	bool named = strchr(host, '.') && host[strspn(host, DIGITS ".")] && !strchr(host, ':');
+
+	if (named)
+		import_companion(
+			im, json_pack("{s:s+, s:s, s:o*}", "name", "registration of ", host,
+				    "registration", host, "expect",
+				    days ? json_pack("{s:O}", "registration_days", days) : NULL));
+	json_decref(days);
+	free(host);
+	return named;
+}
+
+void import_heartbeat(struct import *im, const char *field, json_t *period)
+{
+	if (!period) {
+		import_refuse(im, field,
+			"the monitor is left out: a heartbeat needs the time between two reports");
+		return;
+	}
+	import_set(im, "heartbeat", period);
+	import_say(im, IMPORT_APPROXIMATED, field, "heartbeat",
+		"the job has to report to a new address, which 'quorate monitor heartbeat NAME' shows. "
+		"A report may be late by expect.grace");
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MIT
+/* Shared by the files that read the monitors of Uptime Kuma. im->notes has the current backup. */
+#ifndef QUORATE_CLI_IMPORT_KUMA_INTERNAL_H
+#define QUORATE_CLI_IMPORT_KUMA_INTERNAL_H
+
+#include "cli/import/import_internal.h"
+
+/* ---- kuma_read.c */
+extern const char *const kuma_tables[];
+/* A backup or a database in one form, that of a backup: monitorList is a list, and numbers and flags
+ * have their types. A new reference. */
+json_t *kuma_backup(const json_t *root);
+/* Whether Uptime Kuma has a field with this name for monitors of any type. */
+bool kuma_is_field(const char *name);
+
+/* ---- kuma.c: about the current monitor */
+double kuma_number(const struct import *im, const char *name);
+bool kuma_is_set(const struct import *im, const char *name);
+bool kuma_is_type(const struct import *im, const char *type);
+/* The item of the backup's LIST that has this id, borrowed, or NULL. */
+const json_t *kuma_find(const struct import *im, const char *list, const json_t *id);
+/* The field expiryNotification. */
+void kuma_expiry(struct import *im, const char *field, const json_t *value);
+
+/* ---- kuma_http.c and kuma_net.c: the fields of each type, besides those of all types */
+extern const struct import_field kuma_http_fields[], kuma_websocket_fields[], kuma_ping_fields[],
+	kuma_port_fields[], kuma_smtp_fields[], kuma_ntp_fields[], kuma_dns_fields[],
+	kuma_grpc_fields[];
+
+#endif
