@@ -101,6 +101,7 @@ BEGIN {
 	door[++n] = "^zlib";     at[n] = "^(proto/base/gzip|probe/http/http_decoder)"
 	door[++n] = "^(brotli/|zstd)"; at[n] = "^probe/http/http_decoder"
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
+	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
 	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/notify/|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
