@@ -68,10 +68,17 @@ static double read_number(struct span *s)
 	char text[NUMBER_MAX_BYTES + 1], *end;
 	size_t n = 0;
 	while (n < NUMBER_MAX_BYTES && s->at + n < s->end &&
-		strchr("0123456789+-.eE", s->at[n]) != NULL && s->at[n] != '\0')
+		strchr("0123456789+-.,eE", s->at[n]) != NULL && s->at[n] != '\0')
 		n++;
 	memcpy(text, s->at, n);
 	text[n] = '\0';
+	/* Plugins that relay the output of another machine write its decimal comma. */
+	char *comma = strchr(text, ',');
+	if (comma != NULL && comma[1] >= '0' && comma[1] <= '9') {
+		if (strchr(text, '.') != NULL || strchr(comma + 1, ',') != NULL)
+			return NAN; /* a part of 1,234.5 would be another number */
+		*comma = '.';
+	}
 	double value = strtod(text, &end);
 	s->at += end - text;
 	return end == text || !isfinite(value) ? NAN : value;

@@ -52,6 +52,7 @@ static void test_values(void **state UNUSED)
 		{"OK|a=1\nlong text\nmore|b=2\nc=3 d=4\n", "a=1 - - - nan nan, b=2 - - - nan nan, "
 							   "c=3 - - - nan nan, d=4 - - - nan nan"},
 		{"OK\ndetails|b=2", "b=2 - - - nan nan"},
+		{"OK|load=0,75s;;;0,5;9 a=1,234.5 b=1,234,567", "load=0.75 s - - 0.5 9"},
 		{"OK", ""},
 		{"", ""},
 		{"OK|", ""},
