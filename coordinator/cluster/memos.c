@@ -203,9 +203,8 @@ static void follow_members(struct memos *m)
 	}
 }
 
-static bool take_line(void *arg, const char *line, size_t size_bytes)
+bool memos_take_line(struct memos *m, const char *line, size_t size_bytes)
 {
-	struct memos *m = arg;
 	json_t *list = json_loadb(line, size_bytes, 0, NULL), *document;
 	bool accepted = json_is_array(list), changed;
 	char alert[ID_TEXT_SIZE];
@@ -360,10 +359,15 @@ struct memos *memos_open(struct coordinator *c)
 	return m;
 }
 
+static bool line_cb(void *arg, const char *line, size_t size_bytes)
+{
+	return memos_take_line(arg, line, size_bytes);
+}
+
 void memos_listen(struct memos *m)
 {
 	if (m)
-		door_on_memos(m->c->door, take_line, m);
+		door_on_memos(m->c->door, line_cb, m);
 }
 
 void memos_close(struct memos *m)

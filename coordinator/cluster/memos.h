@@ -21,6 +21,8 @@ struct memos *memos_open(struct coordinator *c);
 void memos_close(struct memos *m); /* after the door; M may be NULL */
 /* From now on the door of the coordinator accepts memos. M may be NULL. */
 void memos_listen(struct memos *m);
+/* Keeps the memos in LINE, a JSON list from another coordinator. Returns whether all of them were kept. */
+bool memos_take_line(struct memos *m, const char *line, size_t size_bytes);
 /* Adopts the alerts of all memos, so that they go on. To be called before the verdicts start; runs the loop until the store has
  * responded. M may be NULL. */
 void memos_adopt(struct memos *m);
