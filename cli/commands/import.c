@@ -130,6 +130,20 @@ static int refuse_format(struct cli *cli, const char *format)
 	return CLI_USAGE;
 }
 
+/* The C library would take any other name for UTC. */
+static bool is_zone(const char *name)
+{
+	char *path = mem_printf("/usr/share/zoneinfo/%s", name), head[4];
+	int fd = strchr(name, '.') ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+	bool known = fd != -1 && read(fd, head, sizeof(head)) == sizeof(head) &&
+		     memcmp(head, "TZif", sizeof(head)) == 0;
+
+	if (fd != -1)
+		close(fd);
+	free(path);
+	return (known && name[0] != '/') || strcmp(name, "UTC") == 0;
+}
+
 static int command_import(struct cli *cli, const struct args *args)
 {
 	const char *format = args->operand[0], *organization = args_value(args, "org"), *why;
@@ -140,6 +154,11 @@ static int command_import(struct cli *cli, const struct args *args)
 
 	if (organization && organization_check(&organization, &why) == -1)
 		return cli_usage(cli, "import: --org: accepted: %s", why);
+	if (options.zone && !is_zone(options.zone))
+		return cli_usage(cli,
+			"import: --zone: '%s' is no time zone of this system; accepted: an IANA "
+			"name such as Asia/Tokyo",
+			options.zone);
 	im = import_new(format, &options);
 	if (!im)
 		return refuse_format(cli, format);

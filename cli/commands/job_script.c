@@ -47,23 +47,25 @@ static const char before[] =
 	"    for pause in 1 2 4 8 16 ''; do\n"
 	"        again=\n"
 	"        : >\"$folder/errors\"\n";
-static const char after[] = "        [ -n \"$again\" ] && [ -n \"$pause\" ] || break\n"
-			    "        sleep \"$pause\"\n"
-			    "    done\n"
-			    "    cat \"$folder/errors\" >&2\n"
-			    "    return \"$result\"\n"
-			    "}\n"
-			    "\n"
-			    "folder=$(mktemp -d) || exit\n"
-			    "trap 'rm -rf \"$folder\"' EXIT\n"
-			    "[ \"$1\" != --report ] || { tell \"$2\"; exit; }\n"
-			    "tell start\n"
-			    "\"$@\" >\"$folder/output\" 2>&1\n"
-			    "status=$?\n"
-			    "cat \"$folder/output\"\n"
-			    "tail -c 8000 \"$folder/output\" >\"$folder/end\"\n"
-			    "tell \"$status\" --data-binary \"@$folder/end\"\n"
-			    "exit \"$status\"\n";
+static const char after[] =
+	"        [ -n \"$again\" ] && [ -n \"$pause\" ] || break\n"
+	"        sleep \"$pause\"\n"
+	"    done\n"
+	"    cat \"$folder/errors\" >&2\n"
+	"    return \"$result\"\n"
+	"}\n"
+	"\n"
+	"[ -n \"$1\" ] || { echo \"usage: $0 COMMAND... | --report [EVENT]\" >&2; exit 2; }\n"
+	"folder=$(mktemp -d) || exit\n"
+	"trap 'rm -rf \"$folder\"' EXIT\n"
+	"[ \"$1\" != --report ] || { tell \"$2\"; exit; }\n"
+	"tell start\n"
+	"\"$@\" >\"$folder/output\" 2>&1\n"
+	"status=$?\n"
+	"cat \"$folder/output\"\n"
+	"tail -c 8000 \"$folder/output\" >\"$folder/end\"\n"
+	"tell \"$status\" --data-binary \"@$folder/end\"\n"
+	"exit \"$status\"\n";
 
 /* Whether TEXT means itself between double quotes, in a shell and in a configuration of curl. */
 static bool is_plain(const char *text)

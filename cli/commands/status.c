@@ -118,6 +118,9 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	}
 	print_channels(cli, value_at(status, "outbox.channels"));
 	print_heartbeats(cli, value_at(status, "heartbeats"));
+	const json_t *zones = value_at(status, "unknown_time_zones");
+	for (size_t i = 0; i < json_array_size(zones); i++)
+		evidence_line(cli, "time zone", json_string_value(json_array_get(zones, i)));
 }
 
 /* Prints how many monitors could not confirm an outage if one more seat were silent. */

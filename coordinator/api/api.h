@@ -140,7 +140,8 @@ struct route {
 	bool body_optional;    /* request.body is NULL when there is none */
 	bool form; /* the body is a form; request.body is an object with its fields as texts */
 	bool text; /* the body is anything, and the last BODY_TEXT_BYTES of it are request.text */
-	bool private_path; /* the path has a secret, and is not logged */
+	bool trailing_slash; /* the path may end with a slash */
+	bool private_path;   /* the path has a secret, and is not logged */
 	/* for openapi.json */
 	const char *summary; /* one sentence */
 	const char *takes;   /* name of the body's schema; NULL: none */

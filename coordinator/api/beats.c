@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Jobs report to their heartbeats: a GET, HEAD or POST of /beat/SECRET, with the event behind it. The body of a POST is the
- * output of the job. What programs send that were made for other services is understood, too: ?status=down&msg=….
+ * Jobs report to their heartbeats: a GET, HEAD, POST or PUT of /beat/SECRET, with the event behind it. The body is the output of
+ * the job. What programs send that were made for other services is understood, too: ?status=down&msg=….
  */
 #include "coordinator/api/handlers.h"
 
@@ -12,6 +12,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 /* The exit status that TEXT names, or -1. */
 static int exit_status(const char *text)
@@ -43,16 +44,46 @@ static bool read_event(const char *event, struct job_report *report)
 	return true;
 }
 
+/* As in Uptime Kuma, every status but "up" is a failure. Without a message it is the output, and so explains the alert. */
 static void read_query(const struct api_request *r, struct job_report *report)
 {
 	const char *status = api_query(r, "status"), *message = api_query(r, "msg");
+	bool succeeded = report->event == JOB_SUCCEEDED ||
+			 (report->event == JOB_EXITED && report->exit_status == 0);
 
-	if (report->event == JOB_SUCCEEDED && status && strcmp(status, "down") == 0)
+	if (succeeded && status && *status && strcasecmp(status, "up") != 0) {
 		report->event = JOB_ENDED_BADLY;
-	if (!report->output && message) {
+		if (!message || !*message)
+			message = status;
+	}
+	if (report->output_bytes == 0 && message) {
 		report->output = message;
 		report->output_bytes = strlen(message);
 	}
+}
+
+/* Whether a chat, a search engine or a browser fetches the URL only because it has seen it. "bot" alone would match jobs, too. */
+static bool is_preview(const struct api_request *r)
+{
+	static const char *const agents[] = {"Slackbot", "Slack-ImgProxy", "Discordbot",
+		"TelegramBot", "Twitterbot", "facebookexternalhit", "WhatsApp/", "LinkedInBot",
+		"SkypeUriPreview", "MicrosoftPreview", "BingPreview", "LinkPreview", "URLPreview",
+		"Mattermost-Bot", "Synapse (bot", "Google-PageRenderer", "Googlebot", "bingbot",
+		"Applebot", "Iframely", "Embedly"};
+	static const char *const purposes[] = {"Sec-Purpose", "Purpose", "X-Purpose"};
+	const char *agent = api_header(r, "User-Agent");
+
+	if (strcmp(r->method, "GET") != 0 && strcmp(r->method, "HEAD") != 0)
+		return false;
+	for (size_t i = 0; agent && i < ARRAY_LEN(agents); i++)
+		if (strcasestr(agent, agents[i]))
+			return true;
+	for (size_t i = 0; i < ARRAY_LEN(purposes); i++) {
+		const char *purpose = api_header(r, purposes[i]);
+		if (purpose && (strstr(purpose, "prefetch") || strstr(purpose, "preview")))
+			return true;
+	}
+	return false;
 }
 
 static void taken(void *arg, enum store_error error)
@@ -68,6 +99,12 @@ static void handle_beat(struct api_request *r)
 	struct job_report report = {
 		.token = r->params[0], .output = r->text, .output_bytes = r->text_bytes};
 
+	if (is_preview(r)) {
+		api_problem(r, 403, "forbidden",
+			"a link preview is no report of a job; accepted: another User-Agent, or POST",
+			NULL);
+		return;
+	}
 	if (!read_event(r->params[1], &report)) {
 		api_problem(r, 400, "bad-event",
 			"unknown job event; accepted: start, fail, log, an exit status from 0 to "
@@ -99,21 +136,26 @@ static void handle_beat(struct api_request *r)
 }
 
 /* Clients written for other services may add the query parameters of those services. */
+#define REPORT                                                                                     \
+	NO_KEY, handle_beat, .private_path = true, .trailing_slash = true, .query = ANY_QUERY,     \
+			     .gives = "text"
+#define WITHOUT_OUTPUT REPORT, .statuses = "403 429"
+#define WITH_OUTPUT                                                                                \
+	REPORT, .text = true, .body_max_bytes = API_BODY_MAX_BYTES, .body_optional = true,         \
+		.statuses = "429"
 static const struct route routes[] = {
-	{"GET", "/beat/{beat}", "reportSuccess", NO_KEY, handle_beat, .private_path = true,
-		.query = ANY_QUERY, .gives = "text", .statuses = "429",
+	{"GET", "/beat/{beat}", "reportSuccess", WITHOUT_OUTPUT,
 		.summary = "A job has ended well."},
-	{"POST", "/beat/{beat}", "reportSuccessWithOutput", NO_KEY, handle_beat,
-		.private_path = true, .query = ANY_QUERY, .text = true,
-		.body_max_bytes = API_BODY_MAX_BYTES, .body_optional = true, .gives = "text",
-		.statuses = "429", .summary = "The same, with the output of the job."},
-	{"GET", "/beat/{beat}/{event}", "reportEvent", NO_KEY, handle_beat, .private_path = true,
-		.query = ANY_QUERY, .gives = "text", .statuses = "429",
+	{"POST", "/beat/{beat}", "reportSuccessWithOutput", WITH_OUTPUT,
+		.summary = "The same, with the output of the job."},
+	{"PUT", "/beat/{beat}", "reportSuccessWithUpload", WITH_OUTPUT,
+		.summary = "The same as POST."},
+	{"GET", "/beat/{beat}/{event}", "reportEvent", WITHOUT_OUTPUT,
 		.summary = "What else a job reports."},
-	{"POST", "/beat/{beat}/{event}", "reportEventWithOutput", NO_KEY, handle_beat,
-		.private_path = true, .query = ANY_QUERY, .text = true,
-		.body_max_bytes = API_BODY_MAX_BYTES, .body_optional = true, .gives = "text",
-		.statuses = "429", .summary = "The same, with the output of the job."},
+	{"POST", "/beat/{beat}/{event}", "reportEventWithOutput", WITH_OUTPUT,
+		.summary = "The same, with the output of the job."},
+	{"PUT", "/beat/{beat}/{event}", "reportEventWithUpload", WITH_OUTPUT,
+		.summary = "The same as POST."},
 	{0},
 };
 const struct api_resource beats_resource = {"jobs", routes};

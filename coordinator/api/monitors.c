@@ -9,6 +9,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/registry/zones.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
@@ -43,6 +44,29 @@ static void show_default_status(json_t *out, const struct monitor *m)
 					     : json_pack("[s, s]", "2xx", "3xx"));
 }
 
+static void set_warnings(json_t *out, const struct problems *warnings)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < warnings->n; i++)
+		json_array_append_new(list, json_pack("{s:s, s:s}", "path", warnings->item[i].path,
+						    "message", warnings->item[i].message));
+	if (warnings->n)
+		json_object_set(out, "warnings", list);
+	json_decref(list);
+}
+
+/* What was accepted once, and would be refused today. */
+static void set_schedule_warnings(json_t *out, const struct monitor *m)
+{
+	if (m->type != CHECK_HEARTBEAT)
+		return;
+	struct problems warnings = {0};
+
+	zones_check_monitor(m, "", &warnings);
+	set_warnings(out, &warnings);
+}
+
 json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool effective)
 {
 	const struct monitor *m = &entry->m;
@@ -60,22 +84,18 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 		json_object_set_new(out, "pause", schema_encode(&pause_schema, 0, &entry->pause));
 	if (state == STATE_MAINTENANCE)
 		json_object_set_new(out, "maintenance", verdicts_maintenance(c->verdicts, &m->id));
+	set_schedule_warnings(out, m);
 	return out;
 }
 
 void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in)
 {
 	struct problems warnings = {0};
-	json_t *list = json_array();
 
+	zones_check_monitor(m, "", &warnings);
 	monitor_warn(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);
-	for (size_t i = 0; i < warnings.n; i++)
-		json_array_append_new(list, json_pack("{s:s, s:s}", "path", warnings.item[i].path,
-						    "message", warnings.item[i].message));
-	if (warnings.n)
-		json_object_set(out, "warnings", list);
-	json_decref(list);
+	set_warnings(out, &warnings);
 }
 
 #define ETAG_SIZE 48

@@ -561,6 +561,7 @@ OBJECT(status) = {
 	{"standby?", "standby", "Of the coordinators that share the work."},
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
+	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
 	{"link?", "{integer}", "Counters of the connections with probes."},
 	{"door?", "door_state|null", "null: it has none."},
 	{"verdicts?", "verdict_counts", NULL},

@@ -26,7 +26,7 @@ static const struct openapi_member monitor_more[] = {
 	{"since", "time|null", "Since when it is in this state."},
 	{"maintenance?", "maintained", "The maintenance that it is in now; absent in none."},
 	{"rule?", "&rule", NULL},
-	{"warnings?", "[mistake]", "In the answer to a change: what was taken and had better be otherwise."},
+	{"warnings?", "[mistake]", "After a change: what was accepted, but should be corrected. Always: an unknown time zone, or a schedule that is over."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member result_more[] = {
 	{"probe", "text", "Name of the probe; of a removed one, its id."},

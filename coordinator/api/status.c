@@ -9,6 +9,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/heartbeats.h"
+#include "coordinator/registry/zones.h"
 #include "proto/base/clock.h"
 #include "quorate/duration.h"
 
@@ -194,10 +195,11 @@ static void handle_status(struct api_request *r)
 		status = "degraded: quorum";
 	api_reply_json(r, 200,
 		json_pack(
-			"{s:s, s:s, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
+			"{s:s, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
 			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
-			"status", status, "version", QUORATE_VERSION, "started_at",
-			json_time(c->started_wall_ms), "monitors",
+			"status", status, "version", QUORATE_VERSION, "unknown_time_zones",
+			zones_unknown(c->registry), "started_at", json_time(c->started_wall_ms),
+			"monitors",
 			monitor_counts_json(&counts, registry_count_monitors(c->registry)),
 			"margin", margin_json(&counts), "sight_lost", counts.sight_lost, "probes",
 			probes_json(c), "alerts", "open", (json_int_t)alerts_count_open(c->alerts),

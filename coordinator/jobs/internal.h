@@ -22,7 +22,9 @@ struct heartbeat {
 	int64_t revision;        /* of its monitor, for which silence was last excused */
 	int64_t said_at_ms;      /* when the verdicts were last told */
 	bool news;               /* something has happened that they were not told yet */
-	int64_t allowance_full_ms; /* when it may report as often at once as ever */
+	bool fresh_output; /* the output has come since the last end, and so belongs to the next one */
+	/* When it may report as often at once as ever. Output has its own allowance, or much of it would displace the end. */
+	int64_t allowance_full_ms, output_allowance_full_ms;
 	UT_hash_handle hh, hh_token;
 };
 

@@ -17,6 +17,7 @@ void job_init(struct heartbeat_job *job, int64_t now_wall_ms)
 	*job = (struct heartbeat_job){.state = JOB_NEW,
 		.since_wall_ms = now_wall_ms + JOB_NEW_MS,
 		.started_wall_ms = UNSET,
+		.first_started_wall_ms = UNSET,
 		.ended_wall_ms = UNSET,
 		.ran_ms = UNSET,
 		.exit_status = UNSET,
@@ -28,7 +29,13 @@ static void await_next(struct heartbeat_job *job, int64_t since_wall_ms)
 {
 	job->running = job->owed = false;
 	job->since_wall_ms = since_wall_ms;
-	job->postponed_wall_ms = UNSET;
+	job->first_started_wall_ms = job->postponed_wall_ms = UNSET;
+}
+
+static int64_t running_since(const struct heartbeat_job *job)
+{
+	return job->first_started_wall_ms != UNSET ? job->first_started_wall_ms
+						   : job->started_wall_ms;
 }
 
 /* A client repeats a report whose response was lost, or was a 503. */
@@ -57,9 +64,12 @@ void job_take(struct heartbeat_job *job, const struct schedule *s, enum job_even
 	int64_t exit_status, int64_t now_wall_ms)
 {
 	if (event == JOB_STARTED) {
+		if (job->running)
+			job->first_started_wall_ms = running_since(job);
+		else
+			job->postponed_wall_ms = UNSET;
 		job->running = true;
 		job->started_wall_ms = now_wall_ms;
-		job->postponed_wall_ms = UNSET;
 		return;
 	}
 	end(job, s, event == JOB_SUCCEEDED || (event == JOB_EXITED && exit_status == 0),
@@ -94,7 +104,7 @@ int64_t job_deadline(const struct heartbeat_job *job, const struct schedule *s)
 	if (has_alert(job))
 		return INT64_MAX;
 	due_wall_ms = job_due(job, s);
-	at_wall_ms = job->running ? later(job->started_wall_ms, run_time_ms(job, s))
+	at_wall_ms = job->running ? later(running_since(job), run_time_ms(job, s))
 				  : later(due_wall_ms, schedule_grace_ms(s, due_wall_ms));
 	return job->postponed_wall_ms > at_wall_ms ? job->postponed_wall_ms : at_wall_ms;
 }
@@ -104,7 +114,7 @@ static int64_t end_due(const struct heartbeat_job *job, const struct schedule *s
 {
 	int64_t due_wall_ms = job_due(job, s),
 		over_wall_ms =
-			job->running ? later(job->started_wall_ms, run_time_ms(job, s)) : INT64_MAX;
+			job->running ? later(running_since(job), run_time_ms(job, s)) : INT64_MAX;
 
 	return over_wall_ms < due_wall_ms ? over_wall_ms : due_wall_ms;
 }
@@ -132,7 +142,7 @@ static bool is_ahead(const struct heartbeat_job *job, const struct schedule *s, 
 
 	return job->since_wall_ms - (job->state == JOB_NEW ? JOB_NEW_MS : 0) > limit_wall_ms ||
 	       job->postponed_wall_ms > limit_wall_ms ||
-	       (job->running && job->started_wall_ms > limit_wall_ms);
+	       (job->running && running_since(job) > limit_wall_ms);
 }
 
 bool job_resume(struct heartbeat_job *job, const struct schedule *s, int64_t until_wall_ms)
@@ -170,7 +180,7 @@ bool job_excuse(struct heartbeat_job *job, const struct schedule *s, int64_t unt
 	if (s->every_ms > 0) /* such jobs are as early as they are late */
 		first_wall_ms = due_wall_ms - schedule_grace_ms(s, due_wall_ms);
 	if (job->running)
-		first_wall_ms = job->started_wall_ms;
+		first_wall_ms = running_since(job);
 	if (until_wall_ms <= first_wall_ms && !job->owed)
 		return false;
 	if (s->every_ms > 0 && !job->running && due_wall_ms > until_wall_ms)
@@ -223,7 +233,7 @@ const char *job_words(
 		break;
 	case JOB_TOO_LONG:
 		snprintf(text, room, "started at %s, and has not ended within %s",
-			time_format(job->started_wall_ms, started),
+			time_format(running_since(job), started),
 			duration_format(run_time_ms(job, s), within));
 		break;
 	case JOB_NEW:

@@ -33,6 +33,9 @@ struct heartbeat_job {
 	int64_t since_wall_ms; /* the next report is the first one that is due after this */
 	bool running;          /* a start was reported, and no end since */
 	int64_t started_wall_ms, ended_wall_ms; /* the last ones that were reported; UNSET: none */
+	/* The first of several starts since the last end. The run time counts from it, so that a job that dies in every run
+	 * cannot put its alert off by starting again. UNSET: there was one at most. */
+	int64_t first_started_wall_ms;
 	int64_t ran_ms; /* how long the job took that has ended last; UNSET: its start was not reported */
 	int64_t exit_status;       /* of the job that has ended last; UNSET: it was not reported */
 	bool owed;                 /* the next report became due while a coordinator ran */

@@ -205,6 +205,24 @@ static void monitor_changed(struct jobs *jobs, const struct registered *entry)
 		timer_stop(&h->timer);
 }
 
+/* The time zone of ORGANIZATION may have changed. A new schedule is not about the past. */
+static void organization_changed(struct jobs *jobs, const struct organization *organization)
+{
+	for (struct heartbeat *h = jobs->all; h; h = h->hh.next) {
+		const struct registered *entry = registry_monitor(jobs->c->registry, &h->id);
+		if (!entry || strcmp(entry->m.organization, organization->name) != 0)
+			continue;
+		int64_t due_wall_ms = job_due(&h->record.job, &h->schedule);
+		set_schedule(h, &entry->m);
+		if (job_due(&h->record.job, &h->schedule) == due_wall_ms)
+			continue;
+		if (job_excuse(&h->record.job, &h->schedule, clock_wall_ms()))
+			save(h, NULL, NULL);
+		if (h->checked)
+			timer_set(&h->timer, 0);
+	}
+}
+
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	struct jobs *jobs = arg;
@@ -212,6 +230,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 
 	if (change == CHANGED_MONITOR)
 		monitor_changed(jobs, object);
+	if (change == CHANGED_ORGANIZATION)
+		organization_changed(jobs, object);
 	if (change == REMOVED_MONITOR && (h = find(jobs, &((struct registered *)object)->m.id)))
 		heartbeat_remove(h);
 }
@@ -318,14 +338,13 @@ void jobs_free(struct jobs *jobs)
 
 /* ---- reports */
 
-static bool allow(struct heartbeat *h)
+static bool allow(int64_t *full_at_ms)
 {
-	int64_t now_ms = clock_now_ms(),
-		from_ms = h->allowance_full_ms > now_ms ? h->allowance_full_ms : now_ms;
+	int64_t now_ms = clock_now_ms(), from_ms = *full_at_ms > now_ms ? *full_at_ms : now_ms;
 
 	if (from_ms - now_ms > (REPORTS_MAX - 1) * REPORT_MS)
 		return false;
-	h->allowance_full_ms = from_ms + REPORT_MS;
+	*full_at_ms = from_ms + REPORT_MS;
 	return true;
 }
 
@@ -333,11 +352,13 @@ static void take(struct heartbeat *h, const struct job_report *report)
 {
 	char *output = report->output ? output_keep(report->output, report->output_bytes) : NULL;
 	struct heartbeat_job *job = &h->record.job;
+	bool ends = !report->output_only && report->event != JOB_STARTED;
 
-	if (output || (!report->output_only && report->event != JOB_STARTED)) {
+	if (output || (ends && !h->fresh_output)) {
 		free(h->record.output);
 		h->record.output = output;
 	}
+	h->fresh_output = !ends && (output || h->fresh_output);
 	if (!report->output_only)
 		job_take(job, &h->schedule, report->event, report->exit_status, clock_wall_ms());
 }
@@ -350,7 +371,7 @@ enum job_answer jobs_report(
 	HASH_FIND(hh_token, jobs->by_token, report->token, strlen(report->token), h);
 	if (!h)
 		return JOB_UNKNOWN;
-	if (!allow(h))
+	if (!allow(report->output_only ? &h->output_allowance_full_ms : &h->allowance_full_ms))
 		return JOB_TOO_OFTEN;
 	take(h, report);
 	save(h, done, arg);

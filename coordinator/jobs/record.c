@@ -15,6 +15,7 @@ static const struct field record_fields[] = {
 	{.name = "since", .type = FIELD_TIME, .offset = OF(job.since_wall_ms), .flags = FIELD_REQUIRED},
 	{.name = "running", .type = FIELD_BOOL, .offset = OF(job.running), .fallback = "false"},
 	{.name = "started_at", .type = FIELD_TIME, .offset = OF(job.started_wall_ms)},
+	{.name = "first_started_at", .type = FIELD_TIME, .offset = OF(job.first_started_wall_ms)},
 	{.name = "ended_at", .type = FIELD_TIME, .offset = OF(job.ended_wall_ms)},
 	{.name = "ran_ms", .type = FIELD_INT, .offset = OF(job.ran_ms)},
 	{.name = "exit_status", .type = FIELD_INT, .offset = OF(job.exit_status)},

@@ -7,6 +7,7 @@
 #define DAYS_AHEAD                                                                                 \
 	(8 * 366 + 1) /* from one 29th of February to the next, where a century lies between them */
 #define GRACE_MAX_MS INT64_C(3600000)
+#define SHIFT_MAX_MS INT64_C(10800000) /* by which clocks are put back */
 
 void schedule_open(struct schedule *s, const struct monitor *m, const char *zone)
 {
@@ -17,10 +18,10 @@ void schedule_open(struct schedule *s, const struct monitor *m, const char *zone
 	if (duration_parse(m->target, &s->every_ms) == 0)
 		return;
 	s->every_ms = 0;
-	(void)!cron_parse(m->target, &s->cron, &why); /* the monitor was accepted with it */
-	s->zone = name ? zone_open(name) : NULL;
-	if (!s->zone)
-		s->zone = zone_open("UTC");
+	/* The monitor was accepted with one of both. */
+	s->is_event = cron_parse(m->target, &s->cron, &why) == -1 &&
+		      calendar_event_parse(m->target, &s->event, &why) == 0;
+	s->zone = zone_or_utc(s->is_event && s->event.zone[0] ? s->event.zone : name);
 }
 
 void schedule_close(struct schedule *s)
@@ -29,36 +30,64 @@ void schedule_close(struct schedule *s)
 	*s = (struct schedule){0};
 }
 
-/* The first instant after AFTER_WALL_MS on the day NUMBER, from its minute FROM on; -1: there is none. */
-static int64_t next_on_day(
-	const struct schedule *s, int64_t number, int from, int64_t after_wall_ms)
+/* The first local time of CRON from FROM_S on; INT64_MAX: there is none. */
+static int64_t cron_next(const struct cron *cron, int64_t from_s)
 {
-	struct day day = day_of(number);
+	/* FROM_S is negative in the west, while a clock that was not set shows 1970. */
+	int64_t from = from_s > 0 ? (from_s + 59) / 60 : 0, today = from / 1440;
 
-	if (!cron_is_day(&s->cron, day.month, day.month_day, (day.weekday + 1) % 7))
-		return -1;
-	for (int minute = from; (minute = cron_minute(&s->cron, minute)) != -1; minute++) {
-		int64_t at_wall_ms =
-			zone_instant_ms(s->zone, number * DAY_S + (int64_t)minute * 60);
-		if (at_wall_ms > after_wall_ms)
-			return at_wall_ms;
+	for (int64_t number = today; number <= today + DAYS_AHEAD; number++) {
+		struct day day = day_of(number);
+		if (!cron_is_day(cron, day.month, day.month_day, (day.weekday + 1) % 7))
+			continue;
+		int minute = cron_minute(cron, number == today ? (int)(from % 1440) : 0);
+		if (minute != -1)
+			return number * DAY_S + (int64_t)minute * 60;
 	}
-	return -1;
+	return INT64_MAX;
 }
 
+static int64_t next_local(const struct schedule *s, int64_t from_s)
+{
+	return s->is_event ? calendar_event_next(&s->event, from_s) : cron_next(&s->cron, from_s);
+}
+
+/* What the clocks would show at WALL_MS if a change that is near had been made already. */
+static int64_t changed_local_s(const struct schedule *s, int64_t wall_ms)
+{
+	return zone_local_s(s->zone, wall_ms + SHIFT_MAX_MS) - SHIFT_MAX_MS / 1000;
+}
+
+/*
+ * When the clocks change, reports are due as the program that starts the job runs it:
+ *
+ *                              a skipped time          a repeated time
+ *   cron, fixed time           runs at the change      runs the first time
+ *   cron, * in minute or hour  does not run            runs twice
+ *   systemd                    does not run            runs the first time
+ */
 int64_t schedule_next(const struct schedule *s, int64_t after_wall_ms)
 {
-	int64_t local_s, today, found;
-
 	if (s->every_ms > 0)
 		return after_wall_ms + s->every_ms;
-	local_s = zone_local_s(s->zone, after_wall_ms);
-	today = zone_day(s->zone,
-		after_wall_ms); /* -1 in the west, while a clock that was not set shows 1970 */
-	found = next_on_day(s, today, (int)((local_s - today * DAY_S) / 60), after_wall_ms);
-	for (int64_t day = today + 1; found == -1 && day <= today + DAYS_AHEAD; day++)
-		found = next_on_day(s, day, 0, after_wall_ms);
-	return found == -1 ? INT64_MAX : found;
+	bool twice = !s->is_event && s->cron.follows_clock, skips = s->is_event || twice;
+	int64_t local_s = zone_local_s(s->zone, after_wall_ms), repeated_wall_ms = INT64_MAX,
+		last_s = local_s + INT64_C(250) * 366 * DAY_S; /* each time may be a skipped one */
+
+	if (twice && changed_local_s(s, after_wall_ms) < local_s)
+		local_s = changed_local_s(s, after_wall_ms);
+	while ((local_s = next_local(s, local_s + 1)) < last_s) {
+		int64_t first = zone_instant_ms(s->zone, local_s),
+			second = first + (local_s - changed_local_s(s, first)) * 1000;
+		if (skips && zone_local_s(s->zone, first) != local_s)
+			continue;
+		if (first > after_wall_ms)
+			return first < repeated_wall_ms ? first : repeated_wall_ms;
+		if (twice && second > after_wall_ms && second < repeated_wall_ms &&
+			zone_local_s(s->zone, second) == local_s)
+			repeated_wall_ms = second;
+	}
+	return repeated_wall_ms;
 }
 
 int64_t schedule_grace_ms(const struct schedule *s, int64_t due_wall_ms)

@@ -5,6 +5,7 @@
  * the first registered one on, a name that is not known is refused: it is a typing error then.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/zones.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/receivers.h"
@@ -191,7 +192,8 @@ static void check_defaults_of(const struct organization *o, int kind, struct pro
 	json_t *whole = files_complete(o->defaults, own);
 	struct monitor m;
 
-	(void)!monitor_decode(whole, SCHEMA_STRICT, "defaults", &m, p);
+	if (monitor_decode(whole, SCHEMA_STRICT, "defaults", &m, p) == 0)
+		zones_check_monitor(&m, "defaults", p);
 	monitor_clear(&m);
 	json_decref(whole);
 	json_decref(own);
@@ -255,6 +257,12 @@ static void refuse_removal(struct registry *r, const void *organization, struct 
 	registry_refuse_organization_removal(r, object_name(&organization_type, organization), p);
 }
 
+static void applied(struct registry *r, void *organization, bool removed)
+{
+	if (!removed)
+		registry_tell(r, CHANGED_ORGANIZATION, organization);
+}
+
 const struct object_type organization_type = {
 	.kind = STORE_ORGANIZATION,
 	.noun = "organization",
@@ -267,6 +275,7 @@ const struct object_type organization_type = {
 	.personal = {{OF(contacts), PERSONAL_LIST, "contact of the organization"}},
 	.check = check,
 	.refuse_removal = refuse_removal,
+	.applied = applied,
 	.list = "organizations",
 	.source = OF(source),
 	.role = ROLE_OPERATOR,

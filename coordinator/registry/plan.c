@@ -7,9 +7,11 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/names.h"
+#include "coordinator/registry/zones.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -259,6 +261,10 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 	registry_check_secrets(r, &item->m, base, p);
 	old = match_existing(r, &item->m, g->id);
 	check_owner(g, old, base, p);
+	/* A schedule that is stored already gets a warning instead, so that the monitor can still be changed and applied. */
+	if (!old || strcmp(old->m.target, item->m.target) != 0 ||
+		!text_same(old->m.expect.time_zone, item->m.expect.time_zone))
+		zones_check_monitor(&item->m, base, p);
 	mem_set(&item->m.source, g->source.name ? g->source.name : old ? old->m.source : NULL);
 	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with the former organization. */
 	if (old && strcmp(old->m.organization, item->m.organization) != 0) {

@@ -148,6 +148,7 @@ enum registry_change {
 	CHANGED_MAINTENANCE, /* it is new, is gone, begins or ends */
 	CHANGED_RECEIVERS,   /* those of an organization */
 	CHANGED_OBJECTIVE,
+	CHANGED_ORGANIZATION,
 	REMOVED_REGION,
 	REMOVED_PROBE,
 	REMOVED_MONITOR,

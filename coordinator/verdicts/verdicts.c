@@ -344,6 +344,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 			maintenance_now_changed(v, object);
 		break;
 	case CHANGED_RECEIVERS:
+	case CHANGED_ORGANIZATION:
 	case CHANGED_OBJECTIVE:
 	case REMOVED_OBJECTIVE:
 	case CHANGED_STATUS_PAGE:

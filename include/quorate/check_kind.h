@@ -20,7 +20,7 @@ enum target_form {
 	TARGET_HOST_PORT, /* host:port; where the type has a default port, the host alone will do */
 	TARGET_URL,       /* http:// or https://, so the check sends a request with a method */
 	TARGET_NAME, /* a name to ask for; the host that is contacted is request.server, if any */
-	TARGET_SCHEDULE, /* when reports are due: a cron expression, or the time between two */
+	TARGET_SCHEDULE, /* when reports are due: a cron expression, a calendar event, or the time between two */
 	TARGET_PROGRAM /* a program that probes know by this name; the host that it looks at is request.host, if any */
 };
 
@@ -102,7 +102,7 @@ struct check_traits {
 /* The types that are `witnessed`. */
 #define CHECK_WITNESSED_ROWS(X) \
 	X(HEARTBEAT, "heartbeat", .target = TARGET_SCHEDULE, .word = "SCHEDULE", .witnessed = true, \
-		.accepts = "a cron expression, for example '30 3 * * *', or the time between two reports, for example 1d", \
+		.accepts = "a cron expression, for example '30 3 * * *', an OnCalendar value of systemd, or the time between two reports, for example 1d", \
 		.purpose = "expect reports of a job on this schedule: '30 3 * * *', or every 1d")
 // clang-format on
 #define CHECK_KIND_TABLE(X) CHECK_KIND_ROWS(X, X) CHECK_WITNESSED_ROWS(X)

@@ -107,6 +107,8 @@ static int read_fields(const char *at, struct cron *c, const char **why)
 		at += strspn(at, " \t");
 		if (*at == '\0')
 			return -1;
+		if (i < 2 && *at == '*')
+			c->follows_clock = true;
 		if (i == 2)
 			c->any_day = *at == '*';
 		if (i == 4)

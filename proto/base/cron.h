@@ -16,6 +16,9 @@ struct cron {
 	uint64_t minutes, hours, days, months, weekdays;
 	/* The field begins with a star. When neither does, one of both days is enough. */
 	bool any_day, any_weekday;
+	/* The minute or the hour begins with a star. When the clocks change, cron(8) runs such a job by the new time at once: it
+	 * makes up no skipped run, and runs it again in a repeated hour. */
+	bool follows_clock;
 };
 
 #define CRON_TEXT_MAX 256

@@ -5,6 +5,7 @@
  * Spellings of addresses that resolvers and URL parsers read differently (0x7f.1, 2130706433, 127.1)
  * are refused as host names: their last label is a number.
  */
+#include "proto/base/calendar_event.h"
 #include "proto/base/cron.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/host_name.h"
@@ -195,9 +196,20 @@ static const char *dns_problem(const char *target)
 	return is ? NULL : "is not a DNS name";
 }
 
+/* Decides whose error is reported: a calendar event has four words at most. */
+static bool resembles_cron(const char *target)
+{
+	int words = 0;
+
+	for (const char *at = target; *(at += strspn(at, " \t")); at += strcspn(at, " \t"))
+		words++;
+	return target[0] == '@' || words > 4;
+}
+
 static const char *schedule_problem(const char *target)
 {
 	const char *why;
+	struct calendar_event event;
 	struct cron cron;
 	int64_t ms;
 
@@ -205,7 +217,9 @@ static const char *schedule_problem(const char *target)
 		return ms >= INTERVAL_MIN_MS && ms <= SCHEDULE_MAX_MS
 			       ? NULL
 			       : "is not between 1s and 366d";
-	return cron_parse(target, &cron, &why) == 0 ? NULL : why;
+	if (resembles_cron(target))
+		return cron_parse(target, &cron, &why) == 0 ? NULL : why;
+	return calendar_event_parse(target, &event, &why) == 0 ? NULL : why;
 }
 
 bool program_name_is(const char *name)

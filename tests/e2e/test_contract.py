@@ -56,6 +56,7 @@ def use_heartbeat(lab: Lab, c: Coordinator) -> None:
     for path in (place, f"{place}/start"):
         equal(c.api.get(path, key=None).status, 200, "a report")
         equal(c.api.call("POST", path, raw=b"done", key=None).status, 200, "a report with output")
+        equal(c.api.call("PUT", path, raw=b"done", key=None).status, 200, "a report with an upload")
     must("GET", f"{V1}/monitors/backup/explain")
     must("GET", f"{V1}/monitors/backup?effective=true")
     must("GET", f"{V1}/monitors/backup/heartbeat")

@@ -63,6 +63,81 @@ def test_job_reports(lab: Lab) -> None:
     check("heartbeat.failed" in str(c.api.must("GET", f"{V1}/monitors/backup/history?step=1m")), "the history")
 
 
+@needs(check=True, seconds=10)
+def test_job_report_forms(lab: Lab) -> None:
+    """Reports as scripts for Healthchecks and Uptime Kuma send them mean the same here, and a link preview is no report."""
+    c = start(lab)
+    upload = write(lab.file("output"), "uploaded")
+    rows: list[tuple[tuple[str, ...], str, str | None]] = [
+        (("?status=error&msg=no+space",), "failed", "no space"), (("?status=DOWN",), "failed", "DOWN"),
+        (("/0?status=down&msg=",), "failed", "down"), (("?status=down&msg=why", "-d", ""), "failed", "why"),
+        (("?status=",), "up", None), (("?status=UP",), "up", None), (("/",), "up", None), (("/?status=down&msg=x",), "failed", "x"),
+        (("/3/",), "failed", None), (("/0", "-T", upload), "up", "uploaded"), (("", "-T", upload), "up", "uploaded"),
+        (("", "-A", "certbot-hook"), "up", None), (("", "-A", "Slackbot", "-X", "POST"), "up", None)]
+    for i, (way, state, output) in enumerate(rows):
+        equal(curl(add(lab, c, f"job-{i}", "1d"), *way), "OK\n", f"the response to {way}")
+        seen = c.api.must("GET", f"{V1}/monitors/job-{i}/heartbeat")
+        equal((seen["state"], seen["output"]), (state, output), f"the job after {way}")
+
+    job = add(lab, c, "backup", "1d")
+    wait_for(lambda: "429" in curl(job, "/log?msg=disk+full"), "so much output that it is refused")
+    equal(curl(job, "/1"), "OK\n", "the end after it")
+    for way in (("-A", "Slackbot-LinkExpanding 1.0 (+https://api.slack.com/robots)"), ("-A", "TelegramBot (like TwitterBot)", "--head"),
+                ("-A", "Mozilla/5.0 (compatible; Discordbot/2.0)"), ("-H", "Sec-Purpose: prefetch;prerender")):
+        check("403" in curl(job, "", *way), f"{way} is refused")
+    seen = c.api.must("GET", f"{V1}/monitors/backup/heartbeat")
+    equal((seen["state"], seen["output"]), ("failed", "disk full"), "the job, with the output that it had logged")
+    curl(job)
+    equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["output"], None, "the output of the next run")
+
+
+@needs(check=True, seconds=10)
+def test_job_time_zones(lab: Lab) -> None:
+    """An unknown time zone is refused, and a job follows the zone of its organization."""
+    c = start(lab)
+
+    def due(name: str) -> str:
+        return str(c.api.must("GET", f"{V1}/monitors/{name}/heartbeat")["due_at"][11:16])
+
+    for zone in ("Asia/Tokio", "asia/tokyo", "JST", "+09:00", "Asia"):
+        refused = lab.cli(c, "monitor", "add", "job", "--heartbeat", "0 3 * * *", "--time-zone", zone)
+        check(refused.returncode != 0 and f"'{zone}' is no time zone" in refused.stderr, refused.stderr)
+    for path, body, error in (("monitors", {"heartbeat": "03:00 Asia/Tokio"}, "no time zone"),
+                              ("monitors", {"heartbeat": "2020-*-* 03:00"}, "no time in the future"),
+                              ("organizations", {"defaults": {"expect": {"time_zone": "JST"}}}, "no time zone")):
+        response = c.api.call("POST", f"{V1}/{path}", {"name": "wrong", **body})
+        check(response.status >= 400 and error in str(response.json), f"{body}: {response.json}")
+    refused = lab.cli(c, "import", "mackerel", write(lab.file("monitors.json"), '{"monitors": []}'), "--zone", "Asia/Tokio")
+    check(refused.returncode != 0 and "no time zone" in refused.stderr, refused.stderr)
+
+    add(lab, c, "timer", "Mon..Fri *-*-* 03:00 Asia/Tokyo")
+    add(lab, c, "cron", "0 3 * * *", time_zone="Asia/Seoul")
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
+    c.api.must("POST", f"{V1}/monitors", {"name": "theirs", "organization": "acme", "heartbeat": "0 3 * * *"})
+    equal((due("timer"), due("cron"), due("theirs")), ("18:00", "18:00", "03:00"), "when reports are due")
+    equal(lab.cli(c, "org", "set", "acme", "--zone", "Asia/Kolkata").returncode, 0, "a new zone of the organization")
+    equal(due("theirs"), "21:30", "when its job is due now")
+
+
+@needs("netns", "root", seconds=10)
+def test_stored_time_zone(lab: Lab) -> None:
+    """Stored objects whose time zone this machine does not have still load, and have a warning."""
+    c = start(lab)
+    add(lab, c, "old", "0 3 * * *", time_zone="Asia/Seoul")
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme", "time_zone": "Asia/Seoul"})
+    equal(c.status()["unknown_time_zones"], [], "the unknown zones at first")
+    c.stop()
+    subprocess.run(["mount", "-t", "tmpfs", "none", "/usr/share/zoneinfo/Asia"], check=True)  # in the test's own namespace
+    c.start()
+    equal(c.api.must("GET", f"{V1}/monitors/old/heartbeat")["due_at"][11:16], "03:00", "when the job is due, in UTC")
+    check("'Asia/Seoul' is no time zone" in lab.cli(c, "monitor", "show", "old").stdout, "it has a warning")
+    status = " ".join(lab.cli(c, "status").stdout.split())
+    for text in ("monitor 'old' has the unknown time zone 'Asia/Seoul'", "organization 'acme' has the unknown time zone 'Asia/Seoul'"):
+        check(text in status, status)
+    changed = c.api.must("PUT", f"{V1}/monitors/old", {**c.api.must("GET", f"{V1}/monitors/old"), "memo": "nightly"})
+    equal([w["path"] for w in changed["warnings"]], ["expect.time_zone"], "it can still be changed")
+
+
 @needs()
 def test_job_with_sign_on(lab: Lab) -> None:
     """With single sign-on a job reports to the door, since `url` is a proxy that wants a login and has another certificate."""
@@ -137,6 +212,7 @@ def test_job_script(lab: Lab) -> None:
     equal(run("true").returncode, 0, "a job that succeeds")
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "up", "the state after it")
     equal(run("--report", "fail").returncode, 0, "a single event")
+    equal(run().returncode, 2, "without a command, which is no success of the job")
     equal(c.api.must("GET", f"{V1}/monitors/backup/heartbeat")["state"], "failed", "the state after it")
 
 

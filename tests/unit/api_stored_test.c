@@ -112,6 +112,8 @@ static const struct sample samples[] = {
 	{"reportSuccessWithOutput", IN_MEMORY, "/beat/$beat", "done", JOB("up")},
 	{"reportEvent", IN_MEMORY, "/beat/$beat/fail", NULL, JOB("failed")},
 	{"reportEventWithOutput", IN_MEMORY, "/beat/$beat/3", "no room", JOB("failed")},
+	{"reportSuccessWithUpload", IN_MEMORY, "/beat/$beat", "done", JOB("up")},
+	{"reportEventWithUpload", IN_MEMORY, "/beat/$beat/3", "no room", JOB("failed")},
 	{"renewHeartbeatAddress", IN_MEMORY, "monitors/job/heartbeat/address", NULL, "/beat/$beat", "not-found"},
 	{"createRotaFeed", IN_MEMORY, "rotas/oncall/feed", NULL, "/calendar/$feed", "not-found"},
 	{"forgetPerson", IN_MEMORY, "people/anna", NULL, "organizations/acme", "!anna"},

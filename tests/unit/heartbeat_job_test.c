@@ -53,6 +53,24 @@ static void test_due(void **state UNUSED)
 		/* Clocks go back at 03:00: the first 02:30 is meant. */
 		{"30 2 * * *", "Europe/Berlin", "2026-10-24T12:00:00Z", "2026-10-25T00:30:00.000Z"},
 		{"30 2 * * *", "Europe/Berlin", "2026-10-25T00:30:00Z", "2026-10-26T01:30:00.000Z"},
+		/* With a star in minute or hour, cron makes nothing up, and runs the job in both hours. */
+		{"30 */2 * * *", "Europe/Berlin", "2027-03-27T23:30:00Z",
+			"2027-03-28T02:30:00.000Z"},
+		{"30 * * * *", "Europe/Berlin", "2027-03-28T00:30:00Z", "2027-03-28T01:30:00.000Z"},
+		{"*/20 2 28 3 *", "Europe/Berlin", "2027-01-01T00:00:00Z",
+			"2028-03-28T00:00:00.000Z"},
+		{"*/20 * * * *", "Europe/Berlin", "2026-10-25T00:10:00Z",
+			"2026-10-25T00:20:00.000Z"},
+		{"*/20 * * * *", "Europe/Berlin", "2026-10-25T00:40:00Z",
+			"2026-10-25T01:00:00.000Z"},
+		{"*/20 * * * *", "Europe/Berlin", "2026-10-25T01:00:00Z",
+			"2026-10-25T01:20:00.000Z"},
+		{"*/20 * * * *", "Europe/Berlin", "2026-10-25T01:40:00Z",
+			"2026-10-25T02:00:00.000Z"},
+		{"@hourly", "Europe/Dublin", "2026-10-25T00:00:00Z", "2026-10-25T01:00:00.000Z"},
+		/* A zone in a calendar event goes first, as in systemd. calendar_event_test has the rest. */
+		{"03:30 Asia/Tokyo", "Europe/Berlin", "2026-12-24T03:30:00Z",
+			"2026-12-24T18:30:00.000Z"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
@@ -135,6 +153,14 @@ static void test_stories(void **state UNUSED)
 			{{DAY("03:30:00"), 's'}, {DAY("04:29:59"), 't'}}, JOB_NEW},
 		{"runs too long", "30 3 * * *", {{DAY("03:30:00"), 's'}, {DAY("04:30:00"), 't'}},
 			JOB_TOO_LONG},
+		{"starts again and again, and never ends", "10m",
+			{{DAY("02:00:00"), '0'}, {DAY("02:05:00"), 's'}, {DAY("02:10:00"), 's'},
+				{DAY("02:14:00"), 's'}, {DAY("02:15:00"), 't'}},
+			JOB_TOO_LONG},
+		{"an end makes up for all starts before it", "10m",
+			{{DAY("02:05:00"), 's'}, {DAY("02:10:00"), 's'}, {DAY("02:11:00"), '0'},
+				{DAY("02:20:00"), 's'}, {DAY("02:29:59"), 't'}},
+			JOB_UP},
 		{"ended after too long", "30 3 * * *",
 			{{DAY("03:30:00"), 's'}, {DAY("04:30:00"), 't'}, {DAY("05:00:00"), '0'}},
 			JOB_UP},

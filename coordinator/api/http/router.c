@@ -198,8 +198,9 @@ const char *target_query(const struct target *t, const char *name)
 }
 
 static bool route_matches(
-	const char *pattern, const struct target *t, const char *params[CAPTURES_MAX])
+	const struct route *route, const struct target *t, const char *params[CAPTURES_MAX])
 {
+	const char *pattern = route->pattern;
 	int captures = 0, i = 0;
 
 	for (; *pattern == '/'; i++) {
@@ -216,6 +217,8 @@ static bool route_matches(
 		}
 		pattern += n;
 	}
+	if (route->trailing_slash && i + 1 == t->n_segments && i < PATH_SEGMENTS_MAX)
+		return t->segment[i][0] == '\0';
 	return i == t->n_segments;
 }
 
@@ -233,7 +236,7 @@ static const struct route *find_among(const struct route *routes, bool captures,
 	for (const struct route *route = routes; route->method; route++) {
 		params[0] = params[1] = NULL;
 		if ((strchr(route->pattern, '{') != NULL) != captures ||
-			!route_matches(route->pattern, t, params))
+			!route_matches(route, t, params))
 			continue;
 		if (strcmp(route->method, method) == 0)
 			return route;

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/registry/zones.h"
+
+#include "coordinator/calendar/zone.h"
+#include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/receivers.h"
+#include "proto/base/calendar_event.h"
+#include "proto/base/clock.h"
+
+#define LISTED_MAX 20
+#define AS_UTC     "UTC is used instead"
+
+static void check_zone(const char *zone, const char *path, const char *member, struct problems *p)
+{
+	if (zone && *zone && !recurrence_zone_known(zone))
+		problems_add_at(p, path, member,
+			"'%.64s' is no time zone of this system; accepted: an IANA name such as "
+			"Asia/Tokyo",
+			zone);
+}
+
+void zones_check_monitor(const struct monitor *m, const char *path, struct problems *p)
+{
+	struct calendar_event event;
+	const char *why;
+
+	if (m->type != CHECK_HEARTBEAT)
+		return;
+	check_zone(m->expect.time_zone, path, "expect.time_zone", p);
+	if (calendar_event_parse(m->target, &event, &why) == -1)
+		return;
+	check_zone(event.zone, path, "target", p);
+	struct zone *zone = zone_or_utc(event.zone[0] ? event.zone : m->expect.time_zone);
+	if (calendar_event_next(&event, zone_local_s(zone, clock_wall_ms())) == INT64_MAX)
+		problems_add_at(p, path, "target",
+			"'%.64s' has no time in the future, so no report would ever be due",
+			m->target);
+	zone_close(zone);
+}
+
+static void note(
+	json_t *list, const char *noun, const char *name, const char *zone, const char *effect)
+{
+	if (zone && *zone && json_array_size(list) < LISTED_MAX && !recurrence_zone_known(zone))
+		json_array_append_new(
+			list, json_sprintf("%s '%s' has the unknown time zone '%s'; %s", noun,
+				      name ? name : "", zone, effect));
+}
+
+static void note_monitor(json_t *list, const struct monitor *m)
+{
+	struct calendar_event event;
+	const char *why;
+
+	if (m->type != CHECK_HEARTBEAT)
+		return;
+	bool own = calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0];
+	note(list, "monitor", m->name, own ? event.zone : m->expect.time_zone, AS_UTC);
+}
+
+static void note_receivers(json_t *list, const struct receivers *rc)
+{
+	const struct alert_route *routes = rc->routes.item;
+	const struct rota *rotas = rc->rotas.item;
+
+	for (size_t i = 0; i < rc->routes.n; i++)
+		note(list, "route", routes[i].name, routes[i].zone, "its hours never begin");
+	for (size_t i = 0; i < rc->rotas.n; i++)
+		note(list, "rota", rotas[i].name, rotas[i].zone, AS_UTC);
+}
+
+json_t *zones_unknown(struct registry *r)
+{
+	json_t *list = json_array();
+	char id[ID_TEXT_SIZE];
+
+	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
+		note(list, "organization", o->name, o->time_zone, AS_UTC);
+	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(r, rc));)
+		note_receivers(list, rc);
+	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
+		note(list, "maintenance", id_format(&mt->id, id), mt->zone, "it never begins");
+	for (const struct registered *entry = NULL; (entry = registry_follow_monitor(r, entry));)
+		note_monitor(list, &entry->m);
+	return list;
+}

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Time zones that this machine does not have. Input with one is refused. A stored object may have one all the same, from an
+ * earlier release or another version of tzdata: it loads, and is reported here.
+ */
+#ifndef QUORATE_REGISTRY_ZONES_H
+#define QUORATE_REGISTRY_ZONES_H
+
+#include "coordinator/registry/registry.h"
+
+/* Adds a problem below PATH if M is a heartbeat whose time zone is unknown, or whose schedule has no time in the future. */
+void zones_check_monitor(const struct monitor *m, const char *path, struct problems *p);
+/* A new list with a sentence for each stored object whose time zone is unknown; 20 at most. */
+json_t *zones_unknown(struct registry *r);
+
+#endif
