@@ -252,6 +252,7 @@ struct request {
 	struct credential send;
 	char *grpc_service;     /* grpc: whose health is asked for; NULL: the server's */
 	char *directory;        /* registration: URL of the list of registries; NULL: IANA's */
+	char *whois;            /* registration: host or host:port of a WHOIS server; may be NULL */
 	char *host;             /* program: the host that it looks at; NULL */
 	struct pairs arguments; /* program: what the monitor fills in */
 	char *server;           /* dns: "host", "host:port"; NULL: the probe's own resolver */
@@ -313,10 +314,11 @@ struct expect {
 	struct strings rcode; /* dns: accepted response codes */
 	struct expected_answers answers;
 	struct expected_ttl ttl;
-	bool authoritative;      /* dns: the AA flag must be set */
-	bool authenticated;      /* dns: the AD flag must be set */
-	bool silence;            /* udp: no answer is a success, too */
-	int64_t clock_offset_ms; /* ntp: how much the server's clock may differ from the probe's */
+	bool authoritative;       /* dns: the AA flag must be set */
+	bool authenticated;       /* dns: the AD flag must be set */
+	bool silence;             /* udp: no answer is a success, too */
+	int64_t clock_offset_ms;  /* ntp: how much the server's clock may differ from the probe's */
+	int64_t root_distance_ms; /* ntp: the largest error that the server may report */
 	struct threshold_days registration_days; /* until the registration of a domain ends */
 	/* Of a heartbeat: how late its report may be (UNSET: as long as two are apart, and an hour at most), how long its job
 	 * may run (UNSET: for the grace time), and the time zone of its cron expression (NULL: the organization's). */
