@@ -24,7 +24,7 @@ more)
     wrapped="sbin/squid sbin/haproxy sbin/chronyd sbin/nsd bin/ldns-keygen bin/ldns-signzone"
     packages="haproxy liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 squid squid-common squid-langpack libecap3 libltdl7
         libnetfilter-conntrack3 libnfnetlink0 libmnl0 libtdb1 monitoring-plugins-basic monitoring-plugins-standard
-        prometheus-alertmanager chrony nsd libprotobuf-c1 libfstrm0 ldnsutils libldns3 python3-websockets" ;;
+        prometheus-alertmanager chrony nsd libprotobuf-c1 libfstrm0 ldnsutils libldns3 python3-websockets python3-django python3-asgiref python3-sqlparse" ;;
 monitoring) packages="prometheus etcd-server" linked="bin/prometheus bin/promtool bin/etcd" ;;
 exporter) packages="prometheus-blackbox-exporter" linked="bin/prometheus-blackbox-exporter" ;;
 quic) packages="caddy" linked="bin/caddy" ;;

@@ -4,8 +4,10 @@
  * take values from its answer for the steps that follow. They share cookies and connections, and the one deadline.
  * The first step that fails ends the check, and its name begins the sentence about it.
  */
+#include "probe/checks/journey_pages.h"
 #include "probe/checks/journey_request.h"
 #include "probe/checks/journey_save.h"
+#include "probe/checks/journey_step.h"
 #include "probe/engine/check.h"
 #include "probe/http/http_judge.h"
 
@@ -27,8 +29,9 @@ struct journey {
 	int64_t began_at_us;
 	struct phases before; /* of the steps before it, as the result has them */
 	struct journey_request request;
-	char *shown;          /* its URL in results: see shown_url() */
-	struct expect expect; /* of the step, and in the last one also the monitor's number */
+	char *shown; /* its URL in results: see shown_url() */
+	struct filled_step filled;
+	struct journey_pages pages;
 	struct journey_values values;
 	struct step_facts *facts; /* the result takes them at the end */
 };
@@ -168,7 +171,7 @@ static void answered(
 		detail = words;
 		reason = http_judge(chain, words);
 		if (reason == REASON_OK)
-			reason = journey_save(chain, step_of(j), &j->values, words);
+			reason = journey_save(chain, j->filled.step, &j->values, words);
 		if (reason != REASON_OK)
 			show_body(j);
 	}
@@ -179,6 +182,7 @@ static void answered(
 		succeed(j);
 	} else {
 		drop_hops(&check->result);
+		journey_pages_add(&j->pages, chain, step_of(j));
 		j->at++;
 		begin_step(j);
 	}
@@ -194,18 +198,21 @@ static void begin_step(struct journey *j)
 	check_trace(check, "step '%s' begins", step->name);
 	free(j->shown);
 	j->shown = shown_url(j);
-	enum reason reason = journey_request_make(
-		&j->request, check->monitor, step, j->chain.target_url, &j->values, detail);
+	filled_step_clear(&j->filled);
+	enum reason reason =
+		filled_step_make(&j->filled, check->monitor, j->at, &j->values, detail);
+	if (reason == REASON_OK)
+		reason = journey_request_make(&j->request, check->monitor, j->filled.step,
+			j->chain.target_url, &j->values, detail);
 	if (reason != REASON_OK) {
 		record(j, false);
 		fail(j, reason, detail);
 		return;
 	}
-	j->expect = step->expect;
-	if (j->at + 1 == check->monitor->steps.n)
-		j->expect.value = check->monitor->expect.value;
+	journey_pages_refer(&j->pages, step, &j->request);
 	const struct chain_rules rules = {
-		.follow = step->expect.follow > 0 ? step->expect.follow : 0, .expect = &j->expect};
+		.follow = step->expect.follow > 0 ? step->expect.follow : 0,
+		.expect = &j->filled.expect};
 	const struct chain_request request = {.url = j->request.url,
 		.shown = j->shown,
 		.method = journey_method(step),
@@ -230,6 +237,8 @@ static void journey_stop(struct check *check)
 	struct journey *j = check->state;
 	http_chain_stop(&j->chain);
 	journey_request_clear(&j->request);
+	filled_step_clear(&j->filled);
+	journey_pages_clear(&j->pages);
 	journey_values_clear(&j->values);
 	free(j->shown);
 	for (size_t i = 0; j->facts != NULL && i < j->at; i++) { /* it was stopped on its way */

@@ -80,47 +80,82 @@ static void add_header(struct pairs *headers, const char *name, char *value)
 	headers->item[headers->n++] = (struct pair){.name = mem_strdup(name), .value = value};
 }
 
+bool journey_request_has(const struct journey_request *r, const char *header)
+{
+	return has_header(&r->headers, header);
+}
+
+void journey_request_default(struct journey_request *r, const char *name, char *take)
+{
+	if (has_header(&r->headers, name))
+		free(take);
+	else
+		add_header(&r->headers, name, take);
+}
+
+static enum reason add_filled(struct journey_request *r, const struct pair *h,
+	const struct journey_values *values, char *detail)
+{
+	char *value = h->secret != NULL ? mem_strdup(h->value) : journey_fill(values, h->value);
+	if (value == NULL)
+		return too_long(h->name, detail);
+	add_header(&r->headers, h->name, value);
+	if (!utf8_has_control(value))
+		return REASON_OK;
+	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
+		"a saved value in the header %.100s has a line break or another control "
+		"character",
+		h->name);
+	return REASON_CONTENT_UNSAVED;
+}
+
 static enum reason add_own(struct journey_request *r, const struct journey_step *step,
 	const struct journey_values *values, char *detail)
 {
-	for (size_t i = 0; i < step->headers.n; i++) {
-		const struct pair *h = &step->headers.item[i];
-		char *value =
-			h->secret != NULL ? mem_strdup(h->value) : journey_fill(values, h->value);
-		if (value == NULL)
-			return too_long(h->name, detail);
-		add_header(&r->headers, h->name, value);
-		if (!utf8_has_control(value))
-			continue;
-		snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-			"a saved value in the header %.100s has a line break or another control "
-			"character",
-			h->name);
-		return REASON_CONTENT_UNSAVED;
-	}
-	return REASON_OK;
+	enum reason reason = REASON_OK;
+	for (size_t i = 0; reason == REASON_OK && i < step->headers.n; i++)
+		reason = add_filled(r, &step->headers.item[i], values, detail);
+	return reason;
 }
 
-/* Adds the headers that all steps have. Only the target's own host gets those that may be credentials. */
-static void add_common(struct journey_request *r, const struct pairs *common, const char *target)
+/* Adds the headers that all steps have. Only the target's own host gets those that may be credentials. One that uses a
+ * saved value is sent from the step after the one that saves it. */
+static enum reason add_common(struct journey_request *r, const struct monitor *m,
+	const char *target, const struct journey_values *values, char *detail)
 {
 	bool own = http_url_same_host(target, r->url);
-	for (size_t i = 0; i < common->n; i++) {
-		const struct pair *h = &common->item[i];
-		if (!has_header(&r->headers, h->name) && (own || http_header_is_harmless(h->name)))
-			add_header(&r->headers, h->name, mem_strdup(h->value));
+	enum reason reason = REASON_OK;
+	for (size_t i = 0; reason == REASON_OK && i < m->request.headers.n; i++) {
+		const struct pair *h = &m->request.headers.item[i];
+		if (!has_header(&r->headers, h->name) &&
+			(own || http_header_is_harmless(h->name)) &&
+			(h->secret != NULL || journey_values_suffice(values, m, h->value)))
+			reason = add_filled(r, h, values, detail);
 	}
+	return reason;
 }
 
 /* ---- the body */
 
-static enum reason make_body(struct journey_request *r, const struct journey_step *step,
-	const struct journey_values *values, char *detail)
+/* The type that all steps have, if it is one of JSON, such as application/vnd.api+json. */
+static const char *type_of_json(const struct pairs *common)
+{
+	for (size_t i = 0; i < common->n; i++) {
+		const struct pair *h = &common->item[i];
+		if (strcasecmp(h->name, "Content-Type") == 0 && h->secret == NULL &&
+			strcasestr(h->value, "json") != NULL)
+			return h->value;
+	}
+	return "application/json";
+}
+
+static enum reason make_body(struct journey_request *r, const struct monitor *m,
+	const struct journey_step *step, const struct journey_values *values, char *detail)
 {
 	const char *type = NULL;
 	if (step->json != NULL) {
 		r->body = journey_fill_json(values, step->json, &step->json_secrets);
-		type = "application/json";
+		type = type_of_json(&m->request.headers);
 	} else if (step->form.n > 0) {
 		r->body = journey_fill_form(values, &step->form);
 		type = "application/x-www-form-urlencoded";
@@ -144,9 +179,9 @@ enum reason journey_request_make(struct journey_request *r, const struct monitor
 	if (reason == REASON_OK)
 		reason = add_own(r, step, values, detail);
 	if (reason == REASON_OK)
-		reason = make_body(r, step, values, detail);
+		reason = make_body(r, m, step, values, detail);
 	if (reason == REASON_OK)
-		add_common(r, &m->request.headers, target);
+		reason = add_common(r, m, target, values, detail);
 	return reason;
 }
 

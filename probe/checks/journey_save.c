@@ -69,6 +69,8 @@ static enum reason find_json(struct answer *a, const struct saved_value *v, stru
 	}
 	if (state == HTTP_JSON_ABSENT)
 		return say(a, "'%s' cannot be saved: the JSON body has no %s", v->name, v->json);
+	if (*found.text == 'n')
+		return say(a, "'%s' cannot be saved: %s is null", v->name, v->json);
 	json_t *scalar = http_json_scalar(&found);
 	out->bare = !json_is_string(scalar);
 	out->text = found.text;
@@ -202,6 +204,25 @@ static char *copy_of(struct answer *a, const struct source *s, bool from_page)
 	return mem_strndup(s->text, s->n);
 }
 
+/* Servers that set XSRF-TOKEN get it back decoded, since Angular and axios decode it. */
+static bool is_url_encoded(const struct saved_value *v)
+{
+	if (v->decode != UNSET)
+		return v->decode == DECODING_URL;
+	return v->cookie != NULL && strcmp(v->cookie, "XSRF-TOKEN") == 0;
+}
+
+/* Decodes escapes in place; "+" stays, as with decodeURIComponent(). Returns -1 if one of them is a NUL. */
+static int url_decode(char *text)
+{
+	int n = 0;
+	char *decoded = curl_easy_unescape(NULL, text, 0, &n);
+	ensure(decoded != NULL);
+	memcpy(text, decoded, (size_t)n + 1);
+	curl_free(decoded);
+	return strlen(text) == (size_t)n ? 0 : -1;
+}
+
 /* What was not found may stand in the part of the body that was not read. */
 static enum reason explain_missing(
 	struct answer *a, const struct saved_value *v, enum reason reason)
@@ -232,6 +253,14 @@ static enum reason save_one(
 		return say(a, "'%s' cannot be saved: it is empty or has a NUL character", v->name);
 	char *text = copy_of(a, &s, v->json == NULL && v->header == NULL && v->cookie == NULL);
 	check_hide(a->chain->check, text);
+	if (is_url_encoded(v)) {
+		if (url_decode(text) == -1) {
+			free(text);
+			return say(a, "'%s' cannot be saved: it is empty or has a NUL character",
+				v->name);
+		}
+		check_hide(a->chain->check, text);
+	}
 	journey_values_set(values, v->name, text, s.bare);
 	check_trace(a->chain->check, "saved %s, %zu bytes", v->name, s.n);
 	return REASON_OK;

@@ -6,6 +6,7 @@
 #ifndef QUORATE_PROBE_JOURNEY_VALUES_H
 #define QUORATE_PROBE_JOURNEY_VALUES_H
 
+#include "proto/monitor/journey.h"
 #include "quorate/limits.h"
 #include "quorate/list.h"
 
@@ -14,7 +15,7 @@
 #define JOURNEY_FILLED_MAX_BYTES 262144 /* of a text with its values */
 
 struct journey_value {
-	const char *name; /* borrowed from the monitor */
+	char name[JOURNEY_NAME_MAX_BYTES + 1];
 	char *text;
 	bool bare; /* JSON that is no text: a number, true, an object */
 };
@@ -40,5 +41,12 @@ char *journey_fill_form(const struct journey_values *values, const struct pairs 
  * {"secret": NAME} becomes the value that it has in SECRETS. */
 char *journey_fill_json(
 	const struct journey_values *values, const char *text, const struct pairs *secrets);
+/* TEXT is an expectation. A scalar may become a list of its accepted spellings. */
+char *journey_fill_as(
+	const struct journey_values *values, const char *text, enum journey_syntax syntax);
+
+/* Whether each value of the journey M that TEXT uses has been saved by now. */
+bool journey_values_suffice(
+	const struct journey_values *values, const struct monitor *m, const char *text);
 
 #endif

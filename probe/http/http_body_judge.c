@@ -167,15 +167,22 @@ static bool is_number(const struct http_json_value *found)
 
 /* Whether a value is as expected. SEEN is NULL for a number that jansson cannot represent. Such a
  * number can only be expected as a text with the same digits. */
-static bool equals(const struct http_json_value *found, const json_t *seen, const char *wanted)
+static bool is_same(const struct http_json_value *found, const json_t *seen, const json_t *value)
 {
-	json_t *value = json_loads(wanted, JSON_DECODE_ANY, NULL);
-	bool same = seen != NULL
-			    ? same_scalar(seen, value)
+	return seen != NULL ? same_scalar(seen, value)
 			    : is_number(found) && json_string_length(value) == found->size_bytes &&
 				      memcmp(json_string_value(value), found->text,
 					      found->size_bytes) == 0;
+}
 
+/* WANTED is a scalar, or in a journey a list of the spellings of a saved value. */
+static bool equals(const struct http_json_value *found, const json_t *seen, const char *wanted)
+{
+	json_t *value = json_loads(wanted, JSON_DECODE_ANY, NULL);
+	bool same = !json_is_array(value) && is_same(found, seen, value);
+
+	for (size_t i = 0; i < json_array_size(value); i++)
+		same |= is_same(found, seen, json_array_get(value, i));
 	json_decref(value);
 	return same;
 }

@@ -17,14 +17,6 @@
 
 /* ---- single fields */
 
-static bool is_date(const char *name)
-{
-	char text[SLOT_NAME_MAX_BYTES + 5];
-
-	snprintf(text, sizeof(text), "{{%s}}", name);
-	return date_text_problem(text) == NULL;
-}
-
 int saved_name_check(const void *value, const char **why)
 {
 	const char *name = *(char *const *)value;
@@ -33,7 +25,7 @@ int saved_name_check(const void *value, const char **why)
 	for (const char *c = name; *c != '\0'; c++)
 		if (!isalnum((unsigned char)*c) && strchr("_-", *c) == NULL)
 			return -1;
-	return is_date(name) ? -1 : 0;
+	return journey_is_date(name) ? -1 : 0;
 }
 
 /* URL with "x" for each place. The caller frees it. */
@@ -157,7 +149,7 @@ static bool is_known(const struct known *known, const char *name)
 	for (size_t i = 0; i < known->n; i++)
 		if (strcmp(known->name[i], name) == 0)
 			return true;
-	return is_date(name);
+	return journey_is_date(name);
 }
 
 struct use {

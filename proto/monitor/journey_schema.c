@@ -102,8 +102,8 @@ void journey_settle(struct monitor *m)
 		json_t *body = steps[i].json != NULL ? json_encode(&steps[i].json) : NULL;
 		(void)each_secret(body, add_secret, &steps[i].json_secrets);
 		json_decref(body);
-		steps[i].fills = false;
 	}
+	journey_mark_fills(m);
 }
 
 int journey_method(const struct journey_step *step)

@@ -4,6 +4,7 @@
  * name one.
  */
 #include "proto/base/date_text.h"
+#include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 
 #include <string.h>
@@ -56,6 +57,7 @@ void monitor_warn(const struct monitor *m, const char *path, struct problems *wa
 	const char *problem = m->target ? date_text_problem(m->target) : NULL;
 
 	monitor_each_credential(m, path, warn, warnings);
+	journey_warn_of_slots(m, path, warnings);
 	if (problem && check_traits(m->type)->target == TARGET_URL)
 		problems_add_at(warnings, path, "target", "%s", problem);
 }

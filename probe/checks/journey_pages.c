@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+#include "probe/checks/journey_pages.h"
+
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool saves_cookie(const struct journey_step *step)
+{
+	const struct saved_value *saved = step->save.item;
+	for (size_t i = 0; i < step->save.n; i++)
+		if (saved[i].cookie != NULL)
+			return true;
+	return false;
+}
+
+void journey_pages_add(struct journey_pages *pages, const struct http_chain *chain,
+	const struct journey_step *step)
+{
+	const char *type = chain->hop.body.type;
+	ensure(pages->n < JOURNEY_STEPS_MAX);
+	if ((type != NULL && strcasestr(type, "html") != NULL) || saves_cookie(step))
+		pages->url[pages->n++] = mem_strdup(chain->url);
+}
+
+/* The length of the origin in URL, which is normalized. */
+static size_t origin_length(const char *url)
+{
+	const char *host = strstr(url, "://") + 3;
+	return (size_t)(host - url) + strcspn(host, "/");
+}
+
+/* The latest page with the origin of URL; NULL: there is none. */
+static const char *page_of(const struct journey_pages *pages, const char *url)
+{
+	for (size_t i = pages->n; i > 0; i--)
+		if (strncmp(pages->url[i - 1], url, origin_length(url) + 1) == 0)
+			return pages->url[i - 1];
+	return NULL;
+}
+
+/* Microsoft's and Okta's token endpoints refuse a client's secret in a request that has Origin. */
+static bool asks_for_token(const struct journey_step *step)
+{
+	for (size_t i = 0; i < step->form.n; i++)
+		if (strcmp(step->form.item[i].name, "grant_type") == 0)
+			return true;
+	return false;
+}
+
+void journey_pages_refer(const struct journey_pages *pages, const struct journey_step *step,
+	struct journey_request *request)
+{
+	int method = journey_method(step);
+	const char *page = page_of(pages, request->url);
+	if (method == METHOD_GET || method == METHOD_HEAD || asks_for_token(step) ||
+		(page == NULL && step->form.n == 0))
+		return;
+	if (journey_request_has(
+		    request, "Host")) /* the server knows itself by another name than the URL's */
+		return;
+	journey_request_default(
+		request, "Origin", mem_strndup(request->url, origin_length(request->url)));
+	journey_request_default(request, "Referer", mem_strdup(page != NULL ? page : request->url));
+}
+
+void journey_pages_clear(struct journey_pages *pages)
+{
+	while (pages->n > 0)
+		free(pages->url[--pages->n]);
+}
