@@ -42,7 +42,8 @@ void http_body_init(struct http_body *b, const struct expect *expect, size_t max
 	b->max_bytes = max_bytes;
 	b->bytes = b->tail_bytes = b->head_bytes = b->longest_bytes = 0;
 	b->found = 0;
-	b->cut = false;
+	b->cut = b->endless = false;
+	b->judged_us = 0;
 	b->total_bytes = UNSET;
 	b->needs_whole = expect != NULL && needs_whole(expect);
 	b->may_hide = expect != NULL &&

@@ -21,8 +21,10 @@ struct http_body {
 	const char *type;
 	size_t bytes, max_bytes; /* bytes read, after decompression, and their limit */
 	bool cut;                /* the body is longer than the limit */
-	int64_t total_bytes;     /* as the answer itself says; UNSET: it does not say */
-	uint32_t found;          /* result of http_body_find() if the body is UTF-8 */
+	bool endless; /* it is a stream, which is cut as soon as it can be judged (http_stream.c) */
+	int64_t judged_us;   /* time spent on trying that */
+	int64_t total_bytes; /* as the answer itself says; UNSET: it does not say */
+	uint32_t found;      /* result of http_body_find() if the body is UTF-8 */
 	/* The end of the data so far, because a text may be divided between two pieces. */
 	char tail[PATTERN_MAX_BYTES];
 	size_t tail_bytes, longest_bytes;

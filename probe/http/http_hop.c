@@ -180,7 +180,7 @@ static CURLcode prepare_tls(CURL *easy UNUSED, void *ctx, void *arg)
 	check_trace(hop->check, "the connection stands; TLS begins");
 	tls_guard_attach(ctx, &hop->guard);
 	/* It is for the target's own host only, as all credentials are. */
-	if (hop->request.own_host)
+	if (hop->request.own_host || hop->request.shows_certificate)
 		hop->cert.identity = hop->check->monitor->request.client_certificate.value;
 	/* From here on the certificates are verified in callbacks of certs.c. */
 	certs_attach(engine_certs(hop->check->engine), ctx, &hop->cert);
@@ -220,6 +220,8 @@ static size_t count_header(char *data, size_t size, size_t n, void *arg)
 		return too_large(hop, "the headers have", HTTP_HEADER_BYTES_MAX, "bytes");
 	if (hop->header_lines > HTTP_HEADER_LINES_MAX)
 		return too_large(hop, "the answer has", HTTP_HEADER_LINES_MAX, "headers");
+	if (hop->headers_ended && size * n <= 2 && http_stream_headers_suffice(hop))
+		return 0; /* ends the transfer */
 	return size * n;
 }
 
@@ -247,7 +249,7 @@ static size_t take_body(char *data, size_t size, size_t count, void *arg)
 	}
 	switch (http_coding_take(hop, data, n, (size_t)wire_max(hop))) {
 	case HTTP_DECODER_OK:
-		return n;
+		return http_stream_body_suffices(hop) ? 0 : n;
 	case HTTP_DECODER_TOO_LARGE:
 		return too_large(hop, "a layer of the compressed body has", wire_max(hop), "bytes");
 	case HTTP_DECODER_INVALID:
@@ -556,6 +558,8 @@ void http_hop_clear(struct http_hop *hop)
 	if (hop->own_authorization != NULL)
 		explicit_bzero(hop->own_authorization, strlen(hop->own_authorization));
 	mem_set(&hop->own_authorization, NULL);
+	if (hop->own_body != NULL)
+		explicit_bzero(hop->own_body, strlen(hop->own_body));
 	mem_set(&hop->own_body, NULL);
 	http_decoder_free(hop->decoder);
 	hop->decoder = NULL;

@@ -42,6 +42,7 @@ struct http_request {
 	/* Whether this is the target's own host: it gets the log-in and the client certificate of the monitor, and
 	 * is found by connect_to. */
 	bool own_host;
+	bool shows_certificate; /* the client certificate is sent even without `own_host` */
 	/* Whether this is the first request, not one after a redirect. */
 	bool first;
 	const struct expect *expect;  /* expectations for the body; NULL: there are none */
@@ -147,6 +148,13 @@ enum http_decoder_state http_coding_take(
 void http_coding_explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BYTES]);
 /* Whether the body was kept in its compressed form. */
 bool http_coding_is_folded(const struct http_hop *hop);
+
+/* ---- http_stream.c */
+
+/* To be called at the end of the headers, and after each piece of the body. Both return whether the response is an endless
+ * one of which enough is known. Its body is then marked as cut, and the caller ends the transfer. */
+bool http_stream_headers_suffice(struct http_hop *hop);
+bool http_stream_body_suffices(struct http_hop *hop);
 
 /* ---- http_facts.c */
 

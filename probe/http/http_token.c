@@ -90,6 +90,7 @@ void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done,
 	struct http_request request = {.url = auth->token_url,
 		.method = METHOD_POST,
 		.first = true,
+		.shows_certificate = http_url_same_host(check->monitor->target, auth->token_url),
 		.headers = &check->monitor->request.headers,
 		.expect = http_body_whole()};
 	http_token_forget(check->job);

@@ -128,6 +128,7 @@ class TokenServer:
         self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*tls)
+        self.context = context
         self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
         lab.closers.append(self.server.shutdown)
@@ -178,10 +179,13 @@ def test_token_options(lab: Lab) -> None:
     ca, certificate, key = certificates(lab)
     service = TokenServer(lab, (certificate, key))
     service.in_body, service.wanted = True, {"audience": ["https://api.example.com/?a&b"], "resource": ["urn:shop"]}
+    service.context.load_verify_locations(ca)
+    service.context.verify_mode = ssl.CERT_REQUIRED  # also for the token
+    identity = client(lab, "quorate", ca)
 
     def run(**auth: str) -> subprocess.CompletedProcess[str]:
         monitor = {"name": "api", "http": f"{service.url}/health", "expect": {"certificate_days": {}},
-                   "request": {"auth": {"user": "quorate", "password": service.secret, **auth}}}
+                   "request": {"client_certificate": identity, "auth": {"user": "quorate", "password": service.secret, **auth}}}
         path = write(lab.file("api.yml"), json.dumps({"monitors": [monitor]}))
         return subprocess.run([os.path.join(BUILD, "quorate-probe"), "check", "-f", path, "--allow", "127.0.0.0/8"],
                               env={**os.environ, "SSL_CERT_FILE": ca}, capture_output=True, text=True)
