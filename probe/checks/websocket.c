@@ -83,6 +83,18 @@ static void add_header(struct pairs *headers, const char *name, const char *valu
 		(struct pair){.name = mem_strdup(name), .value = mem_strdup(value)};
 }
 
+/* Headers that were copied from a browser include those of its own handshake, which servers refuse to get twice. With its
+ * extensions they would compress their messages. */
+static bool is_of_handshake(const char *name)
+{
+	static const char *const names[] = {"Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version",
+		"Sec-WebSocket-Extensions"};
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (strcasecmp(name, names[i]) == 0)
+			return true;
+	return false;
+}
+
 static void make_headers(struct websocket_state *s, const struct pairs *own)
 {
 	make_key(s->key);
@@ -91,7 +103,11 @@ static void make_headers(struct websocket_state *s, const struct pairs *own)
 	add_header(&s->headers, "Sec-WebSocket-Version", "13");
 	add_header(&s->headers, "Sec-WebSocket-Key", s->key);
 	for (size_t i = 0; i < own->n; i++)
-		if (own->item[i].value != NULL)
+		if (is_of_handshake(own->item[i].name))
+			check_trace(s->chain.check,
+				"the handshake is the check's own: the monitor's header %s is not sent",
+				own->item[i].name);
+		else if (own->item[i].value != NULL)
 			add_header(&s->headers, own->item[i].name, own->item[i].value);
 }
 
@@ -140,12 +156,15 @@ static void judge_message(struct websocket_state *s)
 		s->reason = REASON_OK;
 		s->message_bytes = n;
 		close_politely(s);
-	} else if (s->judged++ == 0) {
+	} else if (s->judged++ == 0 || reason == REASON_CONTENT_UNWANTED) {
 		s->reason = reason;
 		snprintf(s->detail, sizeof(s->detail), "%s", detail);
+		free(check->result.body_excerpt);
 		check->result.body_excerpt = http_body_excerpt(&body);
 	}
-	if (s->judged == JUDGED_MAX || reason == REASON_CONTENT_PATTERN)
+	/* A message that is forbidden is not made good by a later one. */
+	if (s->judged == JUDGED_MAX || reason == REASON_CONTENT_PATTERN ||
+		reason == REASON_CONTENT_UNWANTED)
 		close_politely(s);
 	http_body_clear(&body);
 }

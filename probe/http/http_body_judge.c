@@ -187,10 +187,29 @@ static bool equals(const struct http_json_value *found, const json_t *seen, cons
 	return same;
 }
 
+/* Reads N bytes at TEXT as a number, with or without blanks around it; NAN: it is none. */
+static double number_of(const char *text, size_t n)
+{
+	char copy[NUMBER_BYTES + 1], *end;
+
+	while (n > 0 && strchr(" \t\r\n", *text) != NULL)
+		text++, n--;
+	while (n > 0 && strchr(" \t\r\n", text[n - 1]) != NULL)
+		n--;
+	if (n == 0 || n > NUMBER_BYTES || strspn(text, "+-.eE0123456789") < n)
+		return NAN;
+	memcpy(copy, text, n);
+	copy[n] = '\0';
+	double number = strtod(copy, &end);
+	return *end == '\0' && isfinite(number) ? number : NAN;
+}
+
 /* Returns the value as a number; NAN: it is none. RFC 8259 has no limit for numbers, and unsigned
  * counters of 64 bits are common. */
 static double number_value(const struct http_json_value *found, const json_t *seen)
 {
+	if (json_is_string(seen)) /* APIs write prices so, to keep them exact */
+		return number_of(json_string_value(seen), json_string_length(seen));
 	if (json_is_number(seen) || !is_number(found))
 		return json_is_number(seen) ? json_number_value(seen) : NAN;
 	char *digits = mem_strndup(found->text, found->size_bytes);
@@ -267,23 +286,6 @@ static enum reason judge_json(struct judge *j, const struct json_rule *r)
 }
 
 /* ---- a number */
-
-/* Reads N bytes at TEXT as a number, with or without blanks around it; NAN: it is none. */
-static double number_of(const char *text, size_t n)
-{
-	char copy[NUMBER_BYTES + 1], *end;
-
-	while (n > 0 && strchr(" \t\r\n", *text) != NULL)
-		text++, n--;
-	while (n > 0 && strchr(" \t\r\n", text[n - 1]) != NULL)
-		n--;
-	if (n == 0 || n > NUMBER_BYTES || strspn(text, "+-.eE0123456789") < n)
-		return NAN;
-	memcpy(copy, text, n);
-	copy[n] = '\0';
-	double number = strtod(copy, &end);
-	return *end == '\0' && isfinite(number) ? number : NAN;
-}
 
 static enum reason value_of_json(struct judge *j, double *value)
 {

@@ -5,9 +5,11 @@
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #define SHOWN_MAX 80
 
@@ -40,9 +42,26 @@ static enum pattern_found match(const char *regex, const char *text, int64_t *le
 	return found;
 }
 
+/* Servers write "text/html; charset=UTF-8" and "text/html;charset=utf-8" (RFC 9110, section 8.3.1). */
+static bool same_type(const char *a, const char *b)
+{
+	for (;; a++, b++) {
+		a += strspn(a, " \t\"");
+		b += strspn(b, " \t\"");
+		if (*a == '\0' || tolower((unsigned char)*a) != tolower((unsigned char)*b))
+			return *a == *b;
+	}
+}
+
+static bool line_equals(const struct header_rule *rule, const char *value)
+{
+	return strcasecmp(rule->name, "Content-Type") == 0 ? same_type(rule->equals, value)
+							   : strcmp(rule->equals, value) == 0;
+}
+
 static bool line_fits(const struct header_rule *rule, const char *value, int64_t *left_us)
 {
-	return (rule->equals == NULL || strcmp(rule->equals, value) == 0) &&
+	return (rule->equals == NULL || line_equals(rule, value)) &&
 	       (rule->matches == NULL || match(rule->matches, value, left_us) == PATTERN_FOUND);
 }
 

@@ -105,7 +105,10 @@ static int set_auth(struct http_hop *hop)
 	if (auth->token.value != NULL) {
 		if (strpbrk(auth->token.value, "\r\n") != NULL)
 			return -1;
-		char *value = mem_printf("Bearer %s", auth->token.value);
+		const char *token = auth->token.value;
+		if (strncasecmp(token, "Bearer ", 7) == 0) /* pasted with its scheme */
+			token += 7;
+		char *value = mem_printf("Bearer %s", token);
 		header_add(hop, "Authorization", value);
 		explicit_bzero(value, strlen(value));
 		free(value);

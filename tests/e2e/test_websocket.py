@@ -59,3 +59,7 @@ def test_websocket(lab: Lab) -> None:
     equal((r["type"], r["reason"]), ("websocket", "websocket.refused"), "a page")
     ends = wait_for(lambda: len(found := re.findall(r"closed with (\d+)", talker.text())) == 5 and found, "the server to see five ends")
     equal(sorted(ends), ["1000", "1000", "1000", "1000", "1006"], "how the server saw them: only the check that timed out says no goodbye")
+    copied = ["Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", "Sec-WebSocket-Extensions: permessage-deflate"]
+    c.result("websocket", f"ws://127.0.0.1:{port}/", "--body-contains", "welcome", *(word for line in copied for word in ("--header", line)), status=0)
+    r, = c.result("websocket", f"ws://127.0.0.1:{port}/", "--send", "hello", "--body-not-contains", "welcome", status=2)
+    equal(r["reason"], "content.unwanted", "a forbidden message before a harmless one")

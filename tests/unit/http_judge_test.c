@@ -88,6 +88,9 @@ static void write_servers(char *out, size_t room)
 		" location /away { return 302 http://other.test:%d/seen; }\n"
 		" location /near { return 302 /text; } location /far { return 302 "
 		"http://gone.test/; }\n"
+		" location /six { return 302 http://[::1]/; }\n"
+		" location /aws { add_header x-amzn-waf-action challenge; return 202; }\n"
+		" location /cloudflare { add_header cf-mitigated challenge always; return 403; }\n"
 		" location /relative { return 302 //other.test/x; }\n"
 		" location /idn { return 302 http://m\xc3\xbcnchen.test/; }\n"
 		" set $all http://other.test:%d/all; add_header Set-Cookie 'session=abc; Path=/';\n"
@@ -297,6 +300,8 @@ static void json_values_are_judged(void **state UNUSED)
 		{"/", JSON("{pointer: /queue, less: 43, greater: 41}"), "ok", NULL},
 		{"/", JSON("{pointer: /queue, greater: 42}"), "content.json",
 			"/queue is 42, which is not above 42"},
+		{"/", JSON("{pointer: /load, less: 1, greater: 0.5}"), "ok", NULL},
+		{"/", JSON("{pointer: /load, less: 0.75}"), "content.json", "not below 0.75"},
 		{"/", JSON("{pointer: /status, less: 5}"), "content.json", "which is not below 5"},
 		{"/", JSON("{pointer: /count, greater: 5}, {pointer: /big, greater: 5}"), "ok",
 			NULL},
@@ -682,6 +687,21 @@ static void hosts_of_redirects_are_judged(void **state UNUSED)
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
 
+static void usual_spellings_are_equal(void **state UNUSED)
+{
+	static const struct judged cases[] = {
+		{"/sjis",
+			"expect: {headers: [{name: content-type, equals: 'text/html;charset=shift_jis'}]}",
+			"ok", NULL},
+		{"/sjis", "expect: {headers: [{name: content-type, equals: text/html}]}",
+			"http.header", NULL},
+		{"/seen",
+			"request: {auth: {token: Bearer abcdef}}\nexpect: {body_regex: '^Bearer abcdef'}",
+			"ok", NULL},
+	};
+	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
+}
+
 static void tls_versions_are_judged(void **state UNUSED)
 {
 	static const struct judged cases[] = {
@@ -882,6 +902,7 @@ int main(void)
 		TEST(the_average_of_a_job_is_judged),
 		TEST(it_connects_where_it_is_told),
 		TEST(hosts_of_redirects_are_judged),
+		TEST(usual_spellings_are_equal),
 		TEST(tls_versions_are_judged),
 		TEST(nothing_of_ours_follows_to_another_host),
 		TEST(proxies_of_the_file_are_asked),
