@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "probe/checks/rdap.h"
 
-#include "proto/base/clock.h"
-#include "quorate/attr.h"
-#include "quorate/monitor.h"
-
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -65,36 +61,41 @@ bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYT
 
 /* ---- a domain */
 
-static const char *hold_of(const json_t *status)
+static bool has(const json_t *object, const char *key, const char *value)
 {
-	static const char *const holds[] = {
-		"client hold", "server hold", "redemption period", "pending delete"};
-	const json_t *item;
-	size_t i;
+	const char *text = json_string_value(json_object_get(object, key));
 
-	json_array_foreach (status, i, item)
-		for (size_t k = 0; json_is_string(item) && k < ARRAY_LEN(holds); k++)
-			if (strcasecmp(json_string_value(item), holds[k]) == 0)
-				return holds[k];
-	return NULL;
+	return text && strcasecmp(text, value) == 0;
 }
 
 bool rdap_read(const json_t *answer, struct registration *out)
 {
-	const char *class = json_string_value(json_object_get(answer, "objectClassName"));
-	const json_t *event;
+	const json_t *item;
 	size_t i;
 
-	*out = (struct registration){.ends_wall_ms = UNSET};
-	if (!class || strcmp(class, "domain") != 0)
+	*out = REGISTRATION_NONE;
+	if (!has(answer, "objectClassName", "domain"))
 		return false;
-	out->hold = hold_of(json_object_get(answer, "status"));
-	json_array_foreach (json_object_get(answer, "events"), i, event) {
-		const char *action = json_string_value(json_object_get(event, "eventAction"));
-		const char *date = json_string_value(json_object_get(event, "eventDate"));
-		if (action && date && strcmp(action, "expiration") == 0 &&
-			time_parse(date, &out->ends_wall_ms) == -1)
-			out->ends_wall_ms = UNSET;
+	json_array_foreach (json_object_get(answer, "status"), i, item)
+		if (json_is_string(item))
+			registration_add_status(out, json_string_value(item));
+	json_array_foreach (json_object_get(answer, "events"), i, item) {
+		const char *date = json_string_value(json_object_get(item, "eventDate"));
+		if (date && has(item, "eventAction", "expiration"))
+			out->ends_wall_ms = registration_parse_date(date);
+		else if (date && has(item, "eventAction", "registrar expiration"))
+			out->registrar_ends_wall_ms = registration_parse_date(date);
 	}
 	return true;
+}
+
+const char *rdap_registrar_url(const json_t *answer)
+{
+	const json_t *link;
+	size_t i;
+
+	json_array_foreach (json_object_get(answer, "links"), i, link)
+		if (has(link, "rel", "related") && has(link, "type", "application/rdap+json"))
+			return json_string_value(json_object_get(link, "href"));
+	return NULL;
 }

@@ -6,6 +6,7 @@
 #ifndef QUORATE_PROBE_RDAP_H
 #define QUORATE_PROBE_RDAP_H
 
+#include "probe/checks/registration_facts.h"
 #include "quorate/limits.h"
 
 #include <jansson.h>
@@ -16,12 +17,9 @@
  * Returns false if the list has none for the domain's end. */
 bool rdap_find(const json_t *directory, const char *domain, char url[URL_MAX_BYTES + 1]);
 
-struct registration {
-	int64_t ends_wall_ms; /* UNSET: it is not said */
-	/* The status for which the domain is not in the DNS, in the words of RFC 8056; NULL: there is none. */
-	const char *hold;
-};
 /* Returns false if ANSWER is not about a domain. */
 bool rdap_read(const json_t *answer, struct registration *out);
+/* The URL of the domain at its registrar, borrowed from ANSWER and not validated; NULL: there is none. */
+const char *rdap_registrar_url(const json_t *answer);
 
 #endif

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * registration: when the registration of a domain ends. The server of its registry is found in the list that IANA keeps, and asked by RDAP
- * (RFC 9082). A registry that does not answer says nothing about the domain, so such a check has no vote.
+ * registration: when the registration of a domain expires. The server of its registry is found in the directory that IANA
+ * keeps, and queried by RDAP (RFC 9082). A registry that is not listed there is queried by WHOIS. A registry that does not
+ * respond says nothing about the domain, so such a check has no vote.
+ *
+ * A monitor that names a directory or a WHOIS server uses only what it names, so that private names do not reach IANA.
  */
 #include "probe/http/http_hop.h"
 #include "probe/checks/rdap.h"
+#include "probe/checks/whois.h"
+#include "probe/engine/memo.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -14,88 +19,251 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DIRECTORY     "https://data.iana.org/rdap/dns.json"
-#define REDIRECTS_MAX 5
+#define DIRECTORY          "https://data.iana.org/rdap/dns.json"
+#define DIRECTORY_CACHE_MS DAY_MS /* RFC 9224, section 8 */
+#define DIRECTORY_POLL_US  50000  /* while another check fetches the directory */
+#define REDIRECTS_MAX      5
+
+enum stage { STAGE_DIRECTORY, STAGE_REGISTRY, STAGE_REGISTRAR, STAGE_WHOIS };
 
 struct registration_check {
 	struct check *check;
+	enum stage stage;
+	char name[DOMAIN_SIZE];  /* the target, normalized */
+	const char *registrable; /* the part of `name` that can be registered; may be NULL */
+	const char *domain;      /* what is queried now: `name` or `registrable` */
+	/* The key of the directory in the engine's cache. An empty value there means that a check is fetching it. */
+	char *cache_key;
+	bool fetching;      /* this check has put that empty value */
+	char *fallback_url; /* the query for `registrable` if the registry rejects `name`; may be NULL */
+	struct registration facts;
 	struct http_hop hop;
-	char *url;   /* that is asked now */
-	bool listed; /* the list was read, and the registry is asked */
+	char *url; /* that is requested now */
 	int redirects;
+	struct whois whois;
 };
 
-static void ask(struct registration_check *d);
+static void on_response(void *arg, enum reason reason, const char *detail);
 
-/* TARGET is taken. */
-static void go_on(struct registration_check *d, char *target)
+/* URL is taken. */
+static void fetch(struct registration_check *d, enum stage stage, char *url)
 {
-	free(d->url);
-	d->url = target;
-	http_hop_clear(&d->hop);
+	struct http_request request = {
+		.url = url, .method = METHOD_GET, .first = true, .expect = http_body_whole()};
+	if (d->hop.check != NULL)
+		http_hop_clear(&d->hop);
 	memset(&d->hop, 0, sizeof(d->hop));
-	ask(d);
+	free(d->url);
+	d->url = url;
+	d->stage = stage;
+	check_trace(d->check, "requesting %s", url);
+	http_hop_start(&d->hop, d->check, &request, on_response, d);
 }
 
-/* ---- what the registry says */
+static const char *server_of(const struct registration_check *d)
+{
+	return d->stage == STAGE_WHOIS ? d->whois.host : d->hop.host;
+}
 
-static void judge_days(struct check *check, int64_t ends_wall_ms)
+/* ---- the verdict */
+
+static bool watches_expiry(const struct check *check)
 {
 	const struct threshold_days *t = &check->monitor->expect.registration_days;
-	int64_t left_ms = ends_wall_ms - clock_wall_ms();
-	int64_t days = left_ms >= 0 ? left_ms / DAY_MS : -1 - (-left_ms - 1) / DAY_MS;
-	bool critical = t->critical_days != UNSET && days < t->critical_days;
-	char date[TIME_TEXT_SIZE];
-	time_format(ends_wall_ms, date);
-	check->result.value = (double)days;
-	if (critical || (t->warning_days != UNSET && days < t->warning_days))
-		check_cross(check, THRESHOLD_VALUE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
-			REASON_DOMAIN_EXPIRES,
-			"the registration of %.100s %s on %.10s, %s %lld days",
-			check->monitor->target, days < 0 ? "has ended" : "ends", date,
-			days < 0 ? "before" : "in", (long long)(days < 0 ? -days : days));
-	check_end(check, REASON_OK, "registered until %.10s, for %lld more days", date,
-		(long long)days);
+	return t->warning_days != UNSET || t->critical_days != UNSET;
 }
 
-static void judge(struct registration_check *d, const json_t *answer)
+static void judge_days(struct registration_check *d, int64_t ends_wall_ms)
 {
 	struct check *check = d->check;
-	const char *domain = check->monitor->target;
-	struct registration r;
-	if (d->hop.status == 404)
-		check_end(check, REASON_DOMAIN_UNREGISTERED,
-			"%.100s says that %.100s is not registered", d->hop.host, domain);
-	else if (d->hop.status != 200 || !rdap_read(answer, &r))
-		check_end(check, REASON_INTERNAL_REGISTRY,
-			"%.100s answers with status %lld, and not with a domain", d->hop.host,
-			(long long)d->hop.status);
-	else if (r.hold != NULL)
-		check_end(check, REASON_DOMAIN_ON_HOLD, "%.100s has the status \"%s\"", domain,
-			r.hold);
-	else if (r.ends_wall_ms == UNSET)
-		check_end(check, REASON_INTERNAL_REGISTRY,
-			"%.100s does not say when registrations end", d->hop.host);
+	const struct threshold_days *t = &check->monitor->expect.registration_days;
+	int64_t left_ms = ends_wall_ms - clock_wall_ms();
+	long long days = llabs(left_ms) / DAY_MS;
+	int64_t left_days = left_ms >= 0 ? days : -1 - (-left_ms - 1) / DAY_MS;
+	bool critical = t->critical_days != UNSET && left_days < t->critical_days;
+	char date[TIME_TEXT_SIZE], text[RESULT_DETAIL_MAX_BYTES];
+	time_format(ends_wall_ms, date);
+	check->result.value = (double)left_days;
+	snprintf(text, sizeof(text), "the registration of %.100s %s on %.10s, %s%lld day%s%s",
+		d->domain, left_ms < 0 ? "expired" : "expires", date, left_ms < 0 ? "" : "in ",
+		days, days == 1 ? "" : "s", left_ms < 0 ? " ago" : "");
+	if (critical || (t->warning_days != UNSET && left_days < t->warning_days))
+		check_cross(check, THRESHOLD_VALUE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
+			REASON_DOMAIN_EXPIRES, "%s", text);
+	if (left_ms < 0)
+		check_end(check, REASON_OK, "%s", text);
 	else
-		judge_days(check, r.ends_wall_ms);
+		check_end(check, REASON_OK, "%.100s is registered until %.10s, for %lld more days",
+			d->domain, date, days);
 }
 
-static void take_list(struct registration_check *d, const json_t *directory)
+/* In the grace period the registry's date is a year ahead, whether or not the customer has paid. */
+static bool is_renewal_unconfirmed(const struct registration *r)
+{
+	return r->auto_renewed && r->registrar_ends_wall_ms == UNSET;
+}
+
+static void judge(struct registration_check *d)
+{
+	struct check *check = d->check;
+	const struct registration *r = &d->facts;
+	int64_t ends_wall_ms = r->ends_wall_ms;
+	if (r->hold != NULL) {
+		check_end(check, REASON_DOMAIN_ON_HOLD, "%.100s has the status \"%s\"", d->domain,
+			r->hold);
+		return;
+	}
+	if (r->registrar_ends_wall_ms != UNSET &&
+		(ends_wall_ms == UNSET || r->registrar_ends_wall_ms < ends_wall_ms))
+		ends_wall_ms = r->registrar_ends_wall_ms;
+	if (r->ending != NULL)
+		check_cross(check, THRESHOLD_VALUE, SEVERITY_CRITICAL, REASON_DOMAIN_EXPIRES,
+			"%.100s has the status \"%s\"", d->domain, r->ending);
+	else if (is_renewal_unconfirmed(r) && watches_expiry(check))
+		check_cross(check, THRESHOLD_VALUE, SEVERITY_WARNING, REASON_DOMAIN_EXPIRES,
+			"%.100s is in the grace period after its expiry date (\"auto renew period\"); "
+			"make sure that the renewal is paid",
+			d->domain);
+	if (ends_wall_ms != UNSET)
+		judge_days(d, ends_wall_ms);
+	else if (watches_expiry(check) && check->crossed_detail == NULL)
+		check_end(check, REASON_INTERNAL_REGISTRY,
+			"%.80s publishes no expiry date for %.100s", server_of(d), d->domain);
+	else
+		check_end(check, REASON_OK, "%.100s is registered", d->domain);
+}
+
+static void end_unregistrable(struct registration_check *d)
+{
+	check_end(d->check, REASON_INTERNAL_REGISTRY,
+		"%.100s is not a domain that can be registered", d->name);
+}
+
+static void end_unregistered(struct registration_check *d)
+{
+	if (d->registrable == NULL)
+		end_unregistrable(d);
+	else
+		check_end(d->check, REASON_DOMAIN_UNREGISTERED,
+			"%.100s says that %.100s is not registered", server_of(d), d->domain);
+}
+
+/* The query has failed. The registrar only adds to what the registry has said. */
+static void end_failed(struct registration_check *d, const char *error)
+{
+	if (d->stage == STAGE_REGISTRAR)
+		judge(d);
+	else
+		check_end(d->check, REASON_INTERNAL_REGISTRY, "querying %.100s: %.140s",
+			server_of(d), error);
+}
+
+/* ---- WHOIS */
+
+static void on_whois(void *arg, const struct whois_response *r, const char *error)
+{
+	struct registration_check *d = arg;
+	if (r == NULL) {
+		end_failed(d, error);
+	} else if (r->unregistered) {
+		end_unregistered(d);
+	} else if (!r->found) {
+		end_failed(d, "the response has no record of the domain, and so no expiry date");
+	} else if (r->unreadable_date && r->facts.ends_wall_ms == UNSET && r->facts.hold == NULL &&
+		   watches_expiry(d->check)) {
+		end_failed(d, "the expiry date has an unknown or ambiguous format");
+	} else {
+		d->facts = r->facts;
+		judge(d);
+	}
+}
+
+static void query_whois(struct registration_check *d)
+{
+	const struct request *request = &d->check->monitor->request;
+	d->stage = STAGE_WHOIS;
+	d->domain = d->registrable;
+	if (d->domain == NULL)
+		end_unregistrable(d);
+	else if (request->whois == NULL && request->directory != NULL)
+		check_end(d->check, REASON_INTERNAL_REGISTRY,
+			"the directory has no registry of %.100s, and request.whois is not set",
+			d->domain);
+	else
+		whois_start(&d->whois, d->check,
+			request->whois != NULL ? request->whois : WHOIS_ROOT, d->domain, on_whois,
+			d);
+}
+
+/* ---- RDAP */
+
+static void take_registrar(struct registration_check *d, const json_t *response)
+{
+	struct registration r;
+	if (d->hop.status == 200 && rdap_read(response, &r))
+		d->facts.registrar_ends_wall_ms = r.registrar_ends_wall_ms;
+	judge(d);
+}
+
+static void take_domain(struct registration_check *d, const json_t *response)
+{
+	const char *link = rdap_registrar_url(response), *why;
+	char *url = link != NULL && d->facts.hold == NULL && is_renewal_unconfirmed(&d->facts)
+			    ? http_url_normalize(NULL, link, &why)
+			    : NULL;
+	if (url != NULL)
+		fetch(d, STAGE_REGISTRAR, url);
+	else
+		judge(d);
+}
+
+static void take_registry(struct registration_check *d, const json_t *response)
+{
+	int64_t status = d->hop.status;
+	char *url = d->fallback_url;
+	if (status == 200 && rdap_read(response, &d->facts)) {
+		take_domain(d, response);
+	} else if (url != NULL &&
+		   status != 429) { /* registries reject subdomains in various ways */
+		d->fallback_url = NULL;
+		d->domain = d->registrable;
+		fetch(d, STAGE_REGISTRY, url);
+	} else if (status == 404) {
+		end_unregistered(d);
+	} else {
+		check_end(d->check, REASON_INTERNAL_REGISTRY,
+			"%.100s responds with status %lld, and not with a domain", d->hop.host,
+			(long long)status);
+	}
+}
+
+/* The name is queried as it is written first: the Public Suffix List does not have every level at which a registry
+ * registers, such as that of john.smith.name. */
+static void query_registry(struct registration_check *d, const json_t *directory)
 {
 	char url[URL_MAX_BYTES + 1];
-	d->listed = true;
-	if (d->hop.status != 200 || !json_is_object(directory))
+	if (d->registrable != NULL && d->registrable != d->domain &&
+		rdap_find(directory, d->registrable, url))
+		d->fallback_url = mem_strdup(url);
+	if (rdap_find(directory, d->domain, url))
+		fetch(d, STAGE_REGISTRY, mem_strdup(url));
+	else
+		query_whois(d);
+}
+
+static void take_directory(
+	struct registration_check *d, const json_t *directory, const char *text, size_t n)
+{
+	if (d->hop.status != 200 || !json_is_array(json_object_get(directory, "services"))) {
 		check_end(d->check, REASON_INTERNAL_REGISTRY,
 			"%.100s gave no list of registries: status %lld", d->hop.host,
 			(long long)d->hop.status);
-	else if (!rdap_find(directory, d->check->monitor->target, url))
-		check_end(d->check, REASON_INTERNAL_REGISTRY,
-			"no registry of %.100s can be asked by RDAP", d->check->monitor->target);
-	else
-		go_on(d, mem_strdup(url));
+		return;
+	}
+	d->fetching = false;
+	memos_put(engine_memos(d->check->engine), d->cache_key, text, n, DIRECTORY_CACHE_MS);
+	query_registry(d, directory);
 }
-
-/* ---- requests */
 
 static bool follow(struct registration_check *d)
 {
@@ -103,15 +271,15 @@ static bool follow(struct registration_check *d)
 	char *target = d->hop.status / 100 == 3 && d->hop.location != NULL
 			       ? http_url_normalize(d->url, d->hop.location, &why)
 			       : NULL;
-	if (target == NULL || d->redirects++ == REDIRECTS_MAX) {
+	if (target == NULL || d->redirects++ >= REDIRECTS_MAX) {
 		free(target);
 		return false;
 	}
-	go_on(d, target);
+	fetch(d, d->stage, target);
 	return true;
 }
 
-static void on_answer(void *arg, enum reason reason, const char *detail)
+static void on_response(void *arg, enum reason reason, const char *detail)
 {
 	struct registration_check *d = arg;
 	struct check *check = d->check;
@@ -123,55 +291,94 @@ static void on_answer(void *arg, enum reason reason, const char *detail)
 	if (d->hop.address[0] != '\0')
 		mem_set(&check->result.address, d->hop.address);
 	if (reason != REASON_OK) {
-		check_end(check, REASON_INTERNAL_REGISTRY, "asking %.100s: %.140s", d->hop.host,
-			detail != NULL ? detail : reason_text_en(reason));
+		end_failed(d, detail != NULL ? detail : reason_text_en(reason));
 		return;
 	}
 	if (follow(d))
 		return;
 	const char *text = http_body_text(&d->hop.body, &n);
-	json_t *answer = json_loadb(text, n, 0, NULL);
-	if (d->listed)
-		judge(d, answer);
+	json_t *response = json_loadb(text, n, 0, NULL);
+	if (d->stage == STAGE_DIRECTORY)
+		take_directory(d, response, text, n);
+	else if (d->stage == STAGE_REGISTRY)
+		take_registry(d, response);
 	else
-		take_list(d, answer);
-	json_decref(answer);
+		take_registrar(d, response);
+	json_decref(response);
 }
 
-static void ask(struct registration_check *d)
+/* Takes the directory from the cache, or fetches it. If another check is fetching it, waits for half the timeout at most. */
+static void find_directory(struct check *check)
 {
-	struct http_request request = {
-		.url = d->url, .method = METHOD_GET, .first = true, .expect = http_body_whole()};
-	check_trace(d->check, "asking %s", d->url);
-	http_hop_start(&d->hop, d->check, &request, on_answer, d);
+	struct registration_check *d = check->state;
+	struct memos *memos = engine_memos(check->engine);
+	size_t n;
+	const char *text = memos_find(memos, d->cache_key, &n);
+	if (text != NULL && n > 0) {
+		json_t *directory = json_loadb(text, n, 0, NULL);
+		check_trace(check, "the directory %s is cached", d->url);
+		query_registry(d, directory);
+		json_decref(directory);
+	} else if (text != NULL &&
+		   check_left_us(check) - DIRECTORY_POLL_US > check->monitor->timeout_ms * 500) {
+		check_wake_at(check, clock_now_us() + DIRECTORY_POLL_US);
+	} else {
+		d->fetching = text == NULL;
+		if (d->fetching)
+			memos_put(memos, d->cache_key, "", 0, check->monitor->timeout_ms);
+		fetch(d, STAGE_DIRECTORY, mem_strdup(d->url));
+	}
 }
+
+/* ---- start, stop */
 
 static void registration_start(struct check *check)
 {
 	struct registration_check *d = check->state;
-	const char *directory = check->monitor->request.directory, *why;
+	const struct request *request = &check->monitor->request;
+	const char *why;
+	bool plain = domain_normalize(check->monitor->target, d->name);
 	d->check = check;
-	d->url = http_url_normalize(NULL, directory != NULL ? directory : DIRECTORY, &why);
-	if (d->url == NULL)
-		check_end(check, REASON_INTERNAL_ERROR, "the directory cannot be asked: %s", why);
-	else
-		ask(d);
+	d->registrable = domain_registrable(d->name);
+	d->domain = plain ? d->name : d->registrable;
+	if (d->domain == NULL || (request->whois != NULL && request->directory == NULL)) {
+		query_whois(d);
+		return;
+	}
+	d->url = http_url_normalize(
+		NULL, request->directory != NULL ? request->directory : DIRECTORY, &why);
+	if (d->url == NULL) {
+		check_end(check, REASON_INTERNAL_ERROR, "the directory cannot be fetched: %s", why);
+		return;
+	}
+	/* A directory that was fetched without verification must not serve the monitors that verify. */
+	d->cache_key = mem_printf("rdap %d %s %s", request->verify,
+		request->source != NULL ? request->source : "", d->url);
+	find_directory(check);
 }
 
 static void registration_stop(struct check *check)
 {
 	struct registration_check *d = check->state;
+	size_t n;
+	if (d->fetching && memos_find(engine_memos(check->engine), d->cache_key, &n) != NULL &&
+		n == 0)
+		memos_remove(engine_memos(check->engine), d->cache_key);
 	if (d->hop.check != NULL)
 		http_hop_clear(&d->hop);
+	whois_stop(&d->whois);
 	free(d->url);
+	free(d->fallback_url);
+	free(d->cache_key);
 }
 
 static enum reason registration_expired(struct check *check)
 {
 	struct registration_check *d = check->state;
-	(void)http_hop_expired(&d->hop);
-	check_end(check, REASON_INTERNAL_REGISTRY, "%.100s did not answer in time", d->hop.host);
-	return REASON_INTERNAL_REGISTRY;
+	if (d->stage != STAGE_WHOIS && d->hop.check != NULL)
+		(void)http_hop_expired(&d->hop);
+	end_failed(d, "no response in time");
+	return (enum reason)check->result.reason;
 }
 
 const struct check_type check_registration = {
@@ -181,4 +388,5 @@ const struct check_type check_registration = {
 	.start = registration_start,
 	.stop = registration_stop,
 	.expired = registration_expired,
+	.wake = find_directory,
 };

@@ -7,8 +7,9 @@ import json
 import threading
 from typing import Any
 
-from lab import Lab, check, equal, wait_for
+from lab import Lab, check, equal, wait_for, write
 from needs import needs
+from test_check import Checks
 
 V1 = "/api/v1"
 # Registries that answer with something else, by the beginning of their path
@@ -16,7 +17,7 @@ HOSTILE = {"page": b"<html>200 OK</html>", "list": b'["domain"]', "deep": b"[" *
 
 
 class Registry:
-    """A registry, and the list of all registries: written from RFC 9082, 9083 and 9224, and never compared with a real one."""
+    """A mock of a registry, and the list of all registries: written from RFC 9082, 9083 and 9224, and never compared with a real one."""
 
     def __init__(self, lab: Lab) -> None:
         self.domains, self.requests = dict[str, tuple[int, dict[str, Any]]](), list[str]()
@@ -96,3 +97,37 @@ def test_domain_expiry(lab: Lab) -> None:
     refused = c.api.call("POST", f"{V1}/monitors", {"name": "often", "registration": "far.com", "interval": "5m"})
     check(refused.status == 422 and "too often for a registry" in str(refused.json), f"{refused}")
     equal(len([p for p in registry.requests if p == "/rdap/domain/far.com"]), 1, "how often a registry was asked")
+    equal(registry.requests.count("/dns.json"), 1, "how often the directory was fetched")
+
+
+@needs(seconds=10)
+def test_domain_names_and_grace(lab: Lab) -> None:
+    """A subdomain means its registered domain. After an automatic renewal the registrar's date counts."""
+    registry, c = Registry(lab), Checks(lab, allow=["127.0.0.0/8"])
+
+    def paid(domain: str, days: int) -> None:
+        until = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=days, hours=-1)
+        registry.domains[domain][1]["events"].append({"eventAction": "registrar expiration", "eventDate": until.isoformat()})
+
+    for domain in "shop.com", "third.level.net", "at-registrar":
+        registry.register(domain, 355)
+    for domain in "lapsed.com", "paid.com", "unsure.com", "linked.com", "broken-link.com":
+        registry.register(domain, 355, "auto renew period")
+    registry.register("camel.com", 300, "clientHold")
+    registry.domains["dateless.com"] = 200, {"objectClassName": "domain"}
+    paid("lapsed.com", -10)
+    paid("paid.com", 355)
+    paid("at-registrar", -10)
+    for domain, path in ("linked.com", "/rdap/domain/at-registrar"), ("broken-link.com", "/broken/"):
+        registry.domains[domain][1]["links"] = [{"rel": "related", "type": "application/rdap+json", "href": registry.url + path}]
+    for domain, status, reason, words in [
+            ("WWW.Shop.com.", 0, "ok", "shop.com is registered"), ("*.shop.com", 0, "ok", "shop.com is registered"),
+            ("third.level.net", 0, "ok", "third.level.net is registered"), ("www.gone.com", 2, "domain.unregistered", "that gone.com is not"),
+            ("lapsed.com", 1, "domain.expires", "10 days ago"), ("linked.com", 1, "domain.expires", "10 days ago"), ("paid.com", 0, "ok", ""),
+            ("unsure.com", 1, "domain.expires", "grace period"), ("broken-link.com", 1, "domain.expires", "grace period"),
+            ("camel.com", 2, "domain.on_hold", "client hold"), ("dateless.com", 3, "internal.registry", "no expiry date")]:
+        r, = c.result("registration", domain, "--directory", registry.url + "/dns.json", status=status)
+        check(r["reason"] == reason and words in r["detail"], f"{domain}: {r['reason']}: {r['detail']}")
+    only_status = {"name": "status", "registration": "dateless.com", "request": {"directory": registry.url + "/dns.json"},
+                   "expect": {"registration_days": {}}}
+    c.run("-f", write(lab.file("status.yml"), json.dumps({"monitors": [only_status]})), status=0)

@@ -19,6 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		ensure(strncasecmp(url, "http", 4) == 0 && strlen(url) <= URL_MAX_BYTES);
 	if (!rdap_read(in, &r))
 		ensure(!r.hold);
+	(void)rdap_registrar_url(in);
 	json_decref(in);
 	return 0;
 }

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: MIT
+#include "probe/checks/whois_message.h"
+
+#include "quorate/attr.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define JST_MS (9 * 3600 * 1000)
+
+static bool is_under(const char *domain, const char *tld)
+{
+	const char *dot = strrchr(domain, '.');
+
+	return dot != NULL && strcmp(dot + 1, tld) == 0;
+}
+
+void whois_query_write(const char *host, const char *domain, char out[WHOIS_QUERY_SIZE])
+{
+	bool root = strcasecmp(host, WHOIS_ROOT) == 0;
+
+	/* JPRS responds in Japanese without "/e". DENIC needs the option for names with xn--. */
+	snprintf(out, WHOIS_QUERY_SIZE, "%s%s%s\r\n",
+		!root && is_under(domain, "de") ? "-T dn,ace " : "", domain,
+		!root && is_under(domain, "jp") ? "/e" : "");
+}
+
+/* ---- lines */
+
+#define IS_ONE_OF(text, ...) is_one_of(text, (const char *const[]){__VA_ARGS__, NULL})
+
+static bool is_one_of(const char *text, const char *const *words)
+{
+	while (*words != NULL && strcmp(text, *words) != 0)
+		words++;
+	return *words != NULL;
+}
+
+/* Copies the N bytes at DATA in lower case, with single spaces between words and none around them. */
+static void copy_line(const char *data, size_t n, char line[WHOIS_LINE_SIZE])
+{
+	size_t length = 0;
+
+	for (size_t i = 0; i < n && length < WHOIS_LINE_SIZE - 1; i++) {
+		unsigned char c = (unsigned char)data[i];
+		if (c > ' ')
+			line[length++] = (char)tolower(c);
+		else if (length > 0 && line[length - 1] != ' ')
+			line[length++] = ' ';
+	}
+	line[length > 0 && line[length - 1] == ' ' ? length - 1 : length] = '\0';
+}
+
+/* Splits "key....: value" or "a. [key] value" in place. Returns the key, or NULL. */
+static const char *split_line(char *line, const char **value)
+{
+	char *key = line, *end;
+
+	if (line[0] != '\0' && strncmp(line + 1, ". [", 3) == 0)
+		key += 3;
+	end = *key == '[' ? strchr(++key, ']') : strchr(key, ':');
+	if (end == NULL)
+		return NULL;
+	*value = end + 1 + (end[1] == ' ');
+	while (end > key && (end[-1] == '.' || end[-1] == ' '))
+		end--;
+	*end = '\0';
+	return key;
+}
+
+/* Only the beginning of a line counts, since terms of use have such words, too. */
+static bool says_unregistered(const char *line, const char *domain)
+{
+	static const char *const phrases[] = {"no match", "not found", "no entries found",
+		"error:101: no entries found", "no data found", "no object found", "nothing found",
+		"the queried object does not exist"};
+	size_t n = strlen(domain);
+
+	line += strspn(line, "%# ");
+	if (strncmp(line, "domain ", 7) == 0)
+		line += 7;
+	if (strncmp(line, domain, n) == 0 && line[n] == ' ')
+		line += n + 1;
+	for (size_t i = 0; i < ARRAY_LEN(phrases); i++)
+		if (strncmp(line, phrases[i], strlen(phrases[i])) == 0)
+			return true;
+	return strcmp(line, "is free") == 0;
+}
+
+/* ---- fields */
+
+static void take_date(struct whois_response *r, const char *value, int64_t *wall_ms)
+{
+	if (*wall_ms != UNSET) /* later dates are those of contacts or options */
+		return;
+	*wall_ms = registration_parse_date(value);
+	r->unreadable_date |= *wall_ms == UNSET && strpbrk(value, "0123456789") != NULL;
+}
+
+static void take_status(struct whois_response *r, const char *value, const char *domain)
+{
+	const char *date = strchr(value, '(');
+
+	r->unregistered |=
+		IS_ONE_OF(value, "free", "available", "not registered", "no object found");
+	registration_add_status(&r->facts, value);
+	/* Domains such as co.jp have their expiry date here: "Connected (2027/03/31)". */
+	if (date != NULL && is_under(domain, "jp"))
+		take_date(r, date + 1, &r->facts.ends_wall_ms);
+}
+
+static void take_field(
+	struct whois_response *r, const char *key, const char *value, const char *domain)
+{
+	if (IS_ONE_OF(key, "status", "state", "domain status", "registration status"))
+		take_status(r, value, domain);
+	else if (IS_ONE_OF(key, "registry expiry date", "expiry date", "expiration date",
+			 "expiration time", "expire date", "expire-date", "expires", "expires on",
+			 "expire", "expiry", "paid-till", "renewal date", "valid until",
+			 "domain expires", "domain expiration date", "record expires on"))
+		take_date(r, value, &r->facts.ends_wall_ms);
+	else if (strcmp(key, "registrar registration expiration date") == 0)
+		take_date(r, value, &r->facts.registrar_ends_wall_ms);
+	else if (IS_ONE_OF(key, "refer", "whois") && r->referral[0] == '\0')
+		snprintf(r->referral, sizeof(r->referral), "%s", value);
+}
+
+/* Whether TEXT is DOMAIN. Some registries show an international domain in its own letters only. */
+static bool names(const char *text, const char *domain)
+{
+	size_t n = strlen(domain);
+
+	if (strncmp(text, domain, n) == 0)
+		return text[n] == '\0' || text[n] == ' ' || strcmp(text + n, ".") == 0;
+	return strstr(domain, "xn--") != NULL && strchr(text, '.') != NULL;
+}
+
+static void take_line(struct whois_response *r, char *line, const char *domain)
+{
+	const char *key, *value;
+
+	if (!r->found && says_unregistered(line, domain))
+		r->unregistered = true;
+	if (strcmp(line, domain) == 0) /* the value is on the line below its key */
+		r->found = true;
+	if ((key = split_line(line, &value)) == NULL)
+		return;
+	if (IS_ONE_OF(key, "domain", "domain name", "domainname", "domain-name", "** domain name"))
+		r->found |= names(value, domain);
+	else
+		take_field(r, key, value, domain);
+}
+
+void whois_response_read(const char *data, size_t n, const char *domain, struct whois_response *out)
+{
+	char line[WHOIS_LINE_SIZE];
+
+	*out = (struct whois_response){.facts = REGISTRATION_NONE};
+	for (size_t at = 0, length; at < n; at += length + 1) {
+		const char *end = memchr(data + at, '\n', n - at);
+		length = end != NULL ? (size_t)(end - data) - at : n - at;
+		copy_line(data + at, length, line);
+		take_line(out, line, domain);
+	}
+	if (out->found && out->facts.ends_wall_ms != UNSET)
+		out->unregistered = false;
+	if (out->unregistered)
+		out->found = false;
+	if (!out->found)
+		out->facts = REGISTRATION_NONE;
+	else if (is_under(domain, "jp") && out->facts.ends_wall_ms >= JST_MS)
+		out->facts.ends_wall_ms -= JST_MS;
+}

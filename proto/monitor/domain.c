@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: MIT
+#include "proto/monitor/domain.h"
+
+#include "proto/monitor/host_name.h"
+#include "proto/monitor/monitor_internal.h"
+
+#include <ctype.h>
+#include <libpsl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WHOIS_PORT 43
+
+static bool is_ldh(const char *name)
+{
+	return name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-.")] == '\0';
+}
+
+bool domain_normalize(const char *target, char out[DOMAIN_SIZE])
+{
+	size_t n = strnlen(target, DOMAIN_SIZE - 1);
+
+	if (n > 0 && target[n - 1] == '.')
+		n--;
+	for (size_t i = 0; i < n; i++)
+		out[i] = (char)tolower((unsigned char)target[i]);
+	out[n] = '\0';
+	return is_ldh(out);
+}
+
+/* psl_registrable_domain() would also apply the private section, and no registry knows of "shop.github.io". */
+const char *domain_registrable(const char *name)
+{
+	const char *found = NULL, *dot;
+
+	if (address_family_of(name) != FAMILY_AUTO)
+		return NULL;
+	while (!psl_is_public_suffix2(psl_builtin(), name, PSL_TYPE_ICANN) &&
+		(dot = strchr(name, '.')) != NULL) {
+		found = name;
+		name = dot + 1;
+	}
+	return found != NULL && is_ldh(found) ? found : NULL;
+}
+
+bool domain_whois_split(const char *server, char host[MONITOR_HOST_SIZE], int *port)
+{
+	if (host_name_is_international(server, strlen(server)) ||
+		target_problem(TARGET_HOST_PORT, WHOIS_PORT, server) != NULL)
+		return false;
+	const char *from = server + (*server == '[');
+	size_t n = strcspn(from, *server == '[' ? "]" : ":");
+	const char *colon = strchr(from + n, ':');
+	snprintf(host, MONITOR_HOST_SIZE, "%.*s", (int)n, from);
+	*port = colon != NULL ? (int)strtol(colon + 1, NULL, 10) : WHOIS_PORT;
+	return true;
+}
+
+int domain_whois_check(const void *value, const char **why)
+{
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	*why = "host, host:port or [IPv6 address]:port of a WHOIS server, for example whois.jprs.jp";
+	return domain_whois_split(*(char *const *)value, host, &port) ? 0 : -1;
+}
+
+static bool has_public_registry(const char *domain)
+{
+	return psl_is_public_suffix2(
+		psl_builtin(), strchr(domain, '.') + 1, PSL_TYPE_ICANN | PSL_TYPE_NO_STAR_RULE);
+}
+
+/* These registries publish no expiry date, or have no public WHOIS or RDAP server. */
+static bool publishes_no_date(const char *tld)
+{
+	static const char *const tlds[] = {"ae", "at", "au", "be", "ch", "de", "es", "eu", "gr",
+		"hu", "li", "lu", "lv", "nl", "no"};
+
+	for (size_t i = 0; i < ARRAY_LEN(tlds); i++)
+		if (strcmp(tld, tlds[i]) == 0)
+			return true;
+	return false;
+}
+
+void domain_warn(const struct monitor *m, const char *path, struct problems *warnings)
+{
+	const struct threshold_days *days = &m->expect.registration_days;
+	char name[DOMAIN_SIZE];
+
+	domain_normalize(m->target, name);
+	const char *domain = domain_registrable(name);
+	if (domain == NULL) {
+		problems_add_at(warnings, path, "target",
+			"%.100s is not a domain that can be registered, such as example.com: expect no expiry date",
+			name);
+		return;
+	}
+	if (domain != name)
+		problems_add_at(warnings, path, "target",
+			"%.100s is a subdomain: the registration of %.100s is checked", name,
+			domain);
+	if (m->request.directory != NULL || m->request.whois != NULL)
+		return;
+	const char *tld = strrchr(domain, '.') + 1;
+	if (!has_public_registry(domain))
+		problems_add_at(warnings, path, "target",
+			"no public registry is known for .%s: expect no expiry date", tld);
+	else if (publishes_no_date(tld) &&
+		 (days->warning_days != UNSET || days->critical_days != UNSET))
+		problems_add_at(warnings, path, "target",
+			"the registry of .%s publishes no expiry date, so this monitor cannot warn of expiry; "
+			"with expect.registration_days: {} it checks only the status",
+			tld);
+}

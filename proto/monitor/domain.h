@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+/* Domains as registries have them, by the ICANN section of the Public Suffix List that is built into libpsl. */
+#ifndef QUORATE_PROTO_DOMAIN_H
+#define QUORATE_PROTO_DOMAIN_H
+
+#include "proto/monitor/monitor.h"
+
+#define DOMAIN_SIZE (HOST_NAME_MAX_BYTES + 1)
+
+/* Writes TARGET in lower case and without a final dot. Returns false if it has other characters than letters, digits,
+ * hyphens and dots; OUT is written all the same. */
+bool domain_normalize(const char *target, char out[DOMAIN_SIZE]);
+/* The part of the normalized NAME that can be registered: "example.co.jp" of "www.example.co.jp". Points into NAME.
+ * NULL: NAME is a public suffix, an address, or no domain. */
+const char *domain_registrable(const char *name);
+/* Splits a WHOIS server, "host", "host:port" or "[IPv6 address]:port". Returns false if SERVER is invalid. */
+bool domain_whois_split(const char *server, char host[MONITOR_HOST_SIZE], int *port);
+/* The same as the rule of a field; VALUE is a char *. */
+int domain_whois_check(const void *value, const char **why);
+/* Warns if the registration monitor M checks another name than its target, or cannot get an expiry date. */
+void domain_warn(const struct monitor *m, const char *path, struct problems *warnings);
+
+#endif
