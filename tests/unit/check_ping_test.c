@@ -58,8 +58,8 @@ static void the_kind_of_socket_is_as_meant(void **state)
 
 static void an_answering_host_is_up(void **state)
 {
-	static const char *const targets[] = {
-		"127.0.0.1", "::1", "[::1]", "198.18.5.2", "2001:db8:5::2", "localhost"};
+	static const char *const targets[] = {"127.0.0.1", "::1", "[::1]", "198.18.5.2",
+		"2001:db8:5::2", "localhost", "::ffff:127.0.0.1"};
 	(void)state;
 	NETNS_OR_SKIP();
 	for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
