@@ -6,10 +6,14 @@
  * failure only if it is larger than the way there and back could explain, and if the coordinator's
  * clock, as far as the probe knows it, disagrees with the server as well. If only the probe's clock
  * disagrees, the probe does not vote.
+ *
+ * After a kiss-o'-death a monitor sends nothing to that address for a while (RFC 5905, section 7.4). Its checks repeat the
+ * finding meanwhile, so that confirmation rounds do not add to the load of the server.
  */
 #include "probe/checks/exchange.h"
 #include "probe/checks/ntp_message.h"
 #include "probe/engine/check.h"
+#include "probe/engine/memo.h"
 #include "probe/tls/certs.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -21,15 +25,36 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define REQUESTS_KEPT    3     /* as many as an exchange sends to one address */
+#define BACKOFF_MIN_MS   64000 /* the default poll interval of NTP clients */
+#define BACKOFF_MAX_MS   3600000
+#define BACKOFF_KEY_SIZE (NET_ADDRESS_SIZE + 96)
+
+#define ROOT_DISTANCE_DEFAULT_MS 3000 /* as chrony's maxdistance */
+
+struct ntp_request {
+	uint64_t cookie;
+	int64_t sent_at_us;
+};
+
+/* A kiss-o'-death, in the engine's cache. The entry outlasts the pause, so that the next pause can be longer. */
+struct backoff {
+	char code[NTP_CODE_SIZE];
+	int64_t pause_ms, until_at_ms;
+};
+
 struct ntp_state {
 	struct check *check;
 	struct datagram_exchange exchange;
-	uint64_t cookie; /* of the last question */
+	/* The last requests. On a slow path the response to one arrives after the next was sent. */
+	struct ntp_request requests[REQUESTS_KEPT];
+	int sent;
 	unsigned char question[NTP_MESSAGE_BYTES];
 };
 
 /* What the clocks say when an answer arrives. */
 struct comparison {
+	int64_t took_us;   /* from the request to its response */
 	int64_t ahead_us;  /* of the server's clock before the probe's; negative: behind */
 	int64_t error_us;  /* by which this may be wrong: half of the time on the way */
 	int64_t others_us; /* the same as ahead_us, before the coordinator's clock */
@@ -37,15 +62,18 @@ struct comparison {
 
 /* ---- the clocks */
 
-static struct comparison compare(const struct ntp_state *s, const struct ntp_answer *a)
+static struct comparison compare(
+	const struct ntp_state *s, const struct ntp_request *request, const struct ntp_answer *a)
 {
 	struct clock_pair at = clock_read_both();
-	int64_t took_us = at.now_us - s->exchange.asked_at_us;
+	int64_t took_us = at.now_us - request->sent_at_us;
 	int64_t way_us = took_us - (a->sent_wall_us - a->received_wall_us);
-	struct comparison c;
+	struct comparison c = {.took_us = took_us};
 
 	c.ahead_us =
 		(a->received_wall_us - (at.wall_us - took_us) + a->sent_wall_us - at.wall_us) / 2;
+	if (way_us > took_us) /* timestamps in the wrong order must not excuse an offset */
+		way_us = took_us;
 	c.error_us = way_us > 0 ? way_us / 2 : 0;
 	c.others_us = c.ahead_us - 1000 * certs_clock_offset_ms(engine_certs(s->check->engine));
 	return c;
@@ -66,6 +94,63 @@ static const char *words_of(int64_t ahead_us, char out[64])
 	return out;
 }
 
+/* ---- kiss-o'-death */
+
+/* The key has the revision, so that changing the monitor ends the pause. */
+static const char *backoff_key(const struct ntp_state *s, char out[BACKOFF_KEY_SIZE])
+{
+	const struct monitor *m = s->check->monitor;
+	char id[ID_TEXT_SIZE];
+
+	id_format(&m->id, id);
+	snprintf(out, BACKOFF_KEY_SIZE, "ntp %s %s %lld", s->exchange.at, id,
+		(long long)m->revision);
+	return out;
+}
+
+static const struct backoff *backoff_find(const struct ntp_state *s)
+{
+	char key[BACKOFF_KEY_SIZE];
+
+	return memos_find(engine_memos(s->check->engine), backoff_key(s, key), NULL);
+}
+
+/* A rate limit says that the server is there, and nothing about its clock: no vote. */
+static void backoff_end_check(struct ntp_state *s, const struct backoff *b, int64_t left_ms)
+{
+	check_end(s->check,
+		strcmp(b->code, "RATE") == 0 ? REASON_INTERNAL_RATE_LIMITED : REASON_NTP_REFUSED,
+		"%s answers %s: %s; the next request is sent in %lld s at the earliest",
+		s->exchange.at, b->code, ntp_refusal(b->code), (long long)(left_ms + 999) / 1000);
+}
+
+static int64_t rate_pause_ms(const struct ntp_state *s, const struct ntp_answer *a)
+{
+	const struct backoff *before = backoff_find(s);
+	int64_t ms = 2 * s->check->monitor->interval_ms;
+	int64_t wanted_ms = a->poll > 0 ? INT64_C(1000) << (a->poll < 12 ? a->poll : 12) : 0;
+
+	if (before != NULL && ms < 2 * before->pause_ms)
+		ms = 2 * before->pause_ms;
+	if (ms < wanted_ms)
+		ms = wanted_ms;
+	return ms < BACKOFF_MIN_MS ? BACKOFF_MIN_MS : ms < BACKOFF_MAX_MS ? ms : BACKOFF_MAX_MS;
+}
+
+/* A client that is denied has to stop for good. A monitor has to notice the repair, so it tries once in the longest pause. */
+static void backoff_begin(struct ntp_state *s, const struct ntp_answer *a)
+{
+	struct backoff b = {
+		.pause_ms = strcmp(a->code, "RATE") == 0 ? rate_pause_ms(s, a) : BACKOFF_MAX_MS};
+	char key[BACKOFF_KEY_SIZE];
+
+	memcpy(b.code, a->code, sizeof(b.code));
+	b.until_at_ms = clock_now_ms() + b.pause_ms;
+	memos_put(
+		engine_memos(s->check->engine), backoff_key(s, key), &b, sizeof(b), 2 * b.pause_ms);
+	backoff_end_check(s, &b, b.pause_ms);
+}
+
 /* ---- the result */
 
 static void add_measure(struct list *measures, const char *name, const char *unit, double value)
@@ -84,7 +169,7 @@ static void keep_facts(struct ntp_state *s, const struct ntp_answer *a, const st
 {
 	struct result *r = &s->check->result;
 
-	r->phases.first_byte_us = clock_now_us() - s->exchange.asked_at_us;
+	r->phases.first_byte_us = c->took_us;
 	add_measure(&r->measures, "offset", "s", (double)c->ahead_us / 1e6);
 	add_measure(&r->measures, "stratum", NULL, a->stratum);
 	add_measure(&r->measures, "root_distance", "s", (double)a->root_distance_us / 1e6);
@@ -94,7 +179,10 @@ static void refuse(struct ntp_state *s, const struct ntp_answer *a)
 {
 	const char *meaning = ntp_refusal(a->code), *at = s->exchange.at;
 
-	if (meaning != NULL)
+	if (strcmp(a->code, "RATE") == 0 || strcmp(a->code, "DENY") == 0 ||
+		strcmp(a->code, "RSTR") == 0)
+		backoff_begin(s, a);
+	else if (meaning != NULL)
 		check_end(s->check, REASON_NTP_REFUSED, "%s answers %s: %s", at, a->code, meaning);
 	else
 		check_end(s->check, REASON_NTP_UNSYNCHRONIZED,
@@ -106,10 +194,17 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 {
 	struct check *check = s->check;
 	int64_t limit_ms = check->monitor->expect.clock_offset_ms;
+	int64_t given_ms = check->monitor->expect.root_distance_ms;
+	int64_t distance_max_ms = given_ms > 0 ? given_ms : ROOT_DISTANCE_DEFAULT_MS;
 	char words[64];
 
 	words_of(c->ahead_us, words);
-	if (!is_beyond(c->ahead_us, c, limit_ms)) {
+	if (a->root_distance_us > 1000 * distance_max_ms) {
+		check_end(check, REASON_NTP_ROOT_DISTANCE,
+			"%s reports that its clock may be wrong by %lld ms (root distance); allowed: %lld ms",
+			s->exchange.at, (long long)(a->root_distance_us + 999) / 1000,
+			(long long)distance_max_ms);
+	} else if (!is_beyond(c->ahead_us, c, limit_ms)) {
 		check_judge_response(
 			check, clock_now_us() - check->started_at_us, true, "the answer");
 		check_end(check, REASON_OK, "stratum %d; the clock of %s is %s this probe's",
@@ -131,9 +226,16 @@ static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct 
 static const void *ntp_ask(void *arg, size_t *n)
 {
 	struct ntp_state *s = arg;
+	struct ntp_request *request = &s->requests[s->sent++ % REQUESTS_KEPT];
+	const struct backoff *b = backoff_find(s);
 
-	s->cookie = (uint64_t)rand_below(UINT32_MAX) << 32 | rand_below(UINT32_MAX);
-	ntp_question_write(s->cookie, s->question);
+	if (b != NULL && clock_now_ms() < b->until_at_ms) {
+		mem_set(&s->check->result.address, s->exchange.at);
+		backoff_end_check(s, b, b->until_at_ms - clock_now_ms());
+	}
+	request->cookie = (uint64_t)rand_below(UINT32_MAX) << 32 | rand_below(UINT32_MAX);
+	request->sent_at_us = clock_now_us();
+	ntp_question_write(request->cookie, s->question);
 	*n = sizeof(s->question);
 	return s->question;
 }
@@ -141,15 +243,19 @@ static const void *ntp_ask(void *arg, size_t *n)
 static void ntp_take(void *arg, const void *data, size_t n)
 {
 	struct ntp_state *s = arg;
+	const struct ntp_request *request = NULL;
 	struct ntp_answer a;
 
-	if (!ntp_answer_read(data, n, s->cookie, clock_wall_us(), &a))
-		return; /* it is late, or not from the server */
+	for (int i = 0; i < s->sent && i < REQUESTS_KEPT && request == NULL; i++)
+		if (ntp_answer_read(data, n, s->requests[i].cookie, clock_wall_us(), &a))
+			request = &s->requests[i];
+	if (request == NULL)
+		return; /* it is not from the server */
 	if (a.unsynchronized) {
 		refuse(s, &a);
 		return;
 	}
-	struct comparison c = compare(s, &a);
+	struct comparison c = compare(s, request, &a);
 	keep_facts(s, &a, &c);
 	judge(s, &a, &c);
 }

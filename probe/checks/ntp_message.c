@@ -73,6 +73,7 @@ bool ntp_answer_read(
 	memset(out, 0, sizeof(*out));
 	out->stratum = m[1] <= STRATUM_MAX ? m[1] : 0;
 	out->unsynchronized = m[0] >> 6 == LEAP_UNKNOWN || out->stratum == 0;
+	out->poll = m[2] < 128 ? m[2] : m[2] - 256;
 	if (m[1] == 0)
 		read_code(m + AT_REFERENCE, out->code);
 	out->root_distance_us =

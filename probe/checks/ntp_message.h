@@ -14,6 +14,7 @@ struct ntp_answer {
 	int stratum;              /* 1 to 15; 0: the server is not synchronized, or refuses */
 	bool unsynchronized;      /* the leap indicator says so */
 	char code[NTP_CODE_SIZE]; /* with stratum 0: why, for example "RATE"; "": it is not said */
+	int poll; /* with "RATE": the time to leave between requests, as log2 of seconds */
 	int64_t root_distance_us; /* how far the server's clock may be from the source of its time */
 	/* When the question arrived and when the answer left, by the server's clock, in microseconds
 	 * since 1970. */
