@@ -13,6 +13,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
+#include "proto/monitor/monitor_warnings.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -94,6 +95,7 @@ void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in
 
 	zones_check_monitor(m, "", &warnings);
 	monitor_warn(m, "", &warnings);
+	monitor_warn_of_check(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);
 	set_warnings(out, &warnings);
 }

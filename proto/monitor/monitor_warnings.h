@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: MIT
+/* Settings that are valid, and that stored monitors may have, but that cannot do what their author wants. */
+#ifndef QUORATE_PROTO_MONITOR_WARNINGS_H
+#define QUORATE_PROTO_MONITOR_WARNINGS_H
+
+#include "proto/monitor/monitor.h"
+
+/* Adds a warning for each such setting of M, which is valid. */
+void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings);
+
+#endif

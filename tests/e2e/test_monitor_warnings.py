@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: MIT
+"""`monitor add` warns of valid settings that cannot work. There is no probe, so no target is contacted."""
+from lab import Lab, check, equal
+from needs import needs
+
+CASES = [("--registration example.co.jp", None), ("--registration example.de", "publishes no expiry date"),
+         ("--registration www.example.com", "registration of example.com"), ("--registration co.jp", "expect no expiry date"),
+         ("--registration 192.0.2.1", "expect no expiry date"), ("--registration shop.internal", "no public registry"),
+         ("--ping 127.0.0.1 --family ipv4 --loss-warning 80%", None), ("--ping 127.0.0.1 --loss-warning 81%", "raise request.packets"),
+         ("--ping 127.0.0.1 --packets 1 --loss-critical 20%", "raise request.packets"),
+         ("--ping 127.0.0.1 --family ipv6", "every check fails"), ("--ntp [::1] --family ipv4", "every check fails")]
+
+
+@needs(seconds=8)
+def test_monitor_warnings(lab: Lab) -> None:
+    """Domains without an expiry date, a loss threshold out of reach, and an address of another family."""
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    for i, (options, words) in enumerate(CASES):
+        done = lab.cli(c, "monitor", "add", f"m{i}", *options.split())
+        equal(done.returncode, 0, done.stderr)
+        check(words in done.stderr if words else "warning:" not in done.stderr, f"{options}: {done.stderr}")
