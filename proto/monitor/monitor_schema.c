@@ -5,6 +5,7 @@
  * people; the wire form carries them.
  */
 #include "proto/base/pattern.h"
+#include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
 
 // clang-format off
@@ -238,6 +239,9 @@ static const struct field request_fields[] = {
 	{.name = "directory", .type = FIELD_STRING, .offset = OF(directory), .min = 1, .max = URL_MAX_BYTES,
 		.variants = OF_REGISTRATION, .check = url_check,
 		.doc = "The list that says which registry to ask (RFC 9224); IANA's if left out."},
+	{.name = "whois", .type = FIELD_STRING, .offset = OF(whois), .min = 1, .max = HOST_NAME_MAX_BYTES + 6,
+		.variants = OF_REGISTRATION, .check = domain_whois_check,
+		.doc = "The WHOIS server, host or host:port, to query instead of RDAP; with a directory, only for domains that it does not list."},
 	{.name = "host", .type = FIELD_STRING, .offset = OF(host), .min = 1, .max = HOST_NAME_MAX_BYTES, .variants = OF_PROGRAM,
 		.check = target_host_check, .doc = "The host that the program checks, a name or an address, if its command takes one."},
 	{.name = "arguments", .type = FIELD_PAIRS, .offset = OF(arguments), .max = PROGRAM_ARGUMENTS_MAX, .variants = OF_PROGRAM,
@@ -379,6 +383,8 @@ static const struct field expect_fields[] = {
 		.doc = "Whether no response is a success, too, as with servers that collect logs; an ICMP error is not."},
 	{.name = "clock_offset", .type = FIELD_DURATION, .offset = OF(clock_offset_ms), .min = 1, .max = 86400000, .variants = OF_NTP,
 		.fallback = "\"1s\"", .doc = "How much the server's clock may differ from the probe's."},
+	{.name = "root_distance", .type = FIELD_DURATION, .offset = OF(root_distance_ms), .flags = FIELD_SPARSE, .min = 1, .max = 86400000, .variants = OF_NTP,
+		.fallback = "\"3s\"", .doc = "The largest error that the server may report for its own clock: root delay / 2 + root dispersion."},
 	{.name = "registration_days", .type = FIELD_OBJECT, .offset = OF(registration_days), .sub = &registration_schema,
 		.variants = OF_REGISTRATION, .doc = "Thresholds of the days until the registration ends; {warning: 30, critical: 7} if left out, {} for none."},
 	{.name = "grace", .type = FIELD_DURATION, .offset = OF(grace_ms), .min = 1000, .max = SCHEDULE_MAX_MS,
