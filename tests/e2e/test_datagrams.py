@@ -2,14 +2,17 @@
 """Checks over UDP of real servers."""
 from __future__ import annotations
 
+import json
 import os
 import socket
 import struct
+import subprocess
 import time
+from typing import Any
 
 from lab import PEERS, Child, Lab, check, equal, free_port, wait_for, write
 from needs import needs
-from test_check import Checks
+from test_check import PROGRAM, Checks
 from test_clock import System, WallClock
 from test_dns import is_up, name_servers
 from test_link import votes_of
@@ -95,3 +98,28 @@ def test_ntp(lab: Lab) -> None:
     equal(found, [("none", "internal.clock"), ("up", "ok"), ("up", "ok")], "votes about a good server")
     lines = wait_for(lambda: len(found := samples(system.coordinator, "time")) == 9 and found, "three measures of each probe")
     equal(sum('name="offset",unit="s"' in line for line in lines), 3, "the differences as metrics")
+
+
+@needs("peers", seconds=15)
+def test_ntp_root_distance(lab: Lab) -> None:
+    """A chronyd that has lost its source still claims its stratum, while its error grows. The check rejects it, as chrony does."""
+    source = time_server(lab, "source", "local stratum 3")
+    port = time_server(lab, "drifting", f"server 127.0.0.1 port {source} minpoll -4 maxpoll -4", "maxclockerror 1000000")  # 1 s each second
+    c = Checks(lab, allow=["127.0.0.0/8"])
+
+    def result(*more: str) -> dict[str, Any]:
+        done = subprocess.run([PROGRAM, "check", "-c", c.conf, "-o", "ndjson", "ntp", f"127.0.0.1:{port}", "--clock-offset", "30s", *more],
+                              env=c.env, capture_output=True, timeout=30)
+        return dict(json.loads(done.stdout))
+
+    def chrony_accepts(server: int) -> bool:
+        return subprocess.run([os.path.join(PEERS, "chronyd"), "-Q", "-U", "-u", "root", "-t", "3", f"pidfile {lab.file('client.pid')}",
+                               f"server 127.0.0.1 port {server} minpoll -4 maxpoll -4"], capture_output=True, timeout=30).returncode == 0
+
+    wait_for(lambda: result()["reason"] == "ok", "a synchronized server", 30)
+    wait_for(lambda: chrony_accepts(port), "chrony to accept it", 30)
+    next(child for child in lab.children if child.name == "source").stop()
+    r = wait_for(lambda: (found := result())["reason"] != "ok" and found, "the error to grow", 30)
+    equal((r["reason"], r["verdict"]), ("ntp.root_distance", "down"), r["detail"])
+    check(not chrony_accepts(port), "chrony accepts a server that the check rejects")
+    equal(result("--root-distance", "1h")["reason"], "ok", "with a higher limit")
