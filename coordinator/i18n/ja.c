@@ -197,6 +197,17 @@ const struct translation catalog_ja[] = {
 	{"the monitor is not paused but disabled in its definition: set 'enabled' to true there",
 		"手動の一時停止ではなく、定義で無効になっています。定義の 'enabled' を true にしてください"},
 
+	/* ---- warnings about checks */
+	{"%.100s is not a domain that can be registered, such as example.com: expect no expiry date",
+		"%.100s は example.com のような登録可能なドメインではないため、登録期限を取得できない見込みです"},
+	{"%.100s is a subdomain: the registration of %.100s is checked", "%.100s はサブドメインです。%.100s の登録をチェックします"},
+	{"no public registry is known for .%s: expect no expiry date", ".%s の公開レジストリが不明なため、登録期限を取得できない見込みです"},
+	{"the registry of .%s publishes no expiry date, so this monitor cannot warn of expiry; with expect.registration_days: {} it checks only the status",
+		".%s のレジストリは登録期限を公開していないため、期限を警告できません。expect.registration_days: {} で状態のみをチェックします"},
+	{"%.60s is not an address of the family '%s', so every check fails", "%.60s は '%s' のアドレスではないため、チェックは常に失敗します"},
+	{"is reached only when all packets are lost, which is down; raise request.packets",
+		"全パケットの損失（ダウン）でしか到達しません。request.packets を増やしてください"},
+
 	/* ---- what probes may check */
 	{"no probe of its regions would check it: %s%s%s%s", "実行できるプローブがありません：%s%s%s%s"},
 	{"%s%.32s (%.24s) %.48s", "%s%.32s（%.24s）%s"},
