@@ -15,6 +15,7 @@
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/fence.h"
+#include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
 #include "tests/unit/size.h"
 
@@ -171,7 +172,7 @@ static void fill_string(const struct field *f, char **out)
 {
 	if (f->check == url_check)
 		*out = mem_printf("https://x%d.example.com/?a=%d", (int)luck(100), (int)luck(100));
-	else if (f->check == host_check)
+	else if (f->check == host_check || f->check == domain_whois_check)
 		*out = mem_printf("x%d.example.com", (int)luck(100));
 	else if (f->check == fingerprint_check)
 		*out = mem_printf("%064x", (unsigned)luck(1000));
