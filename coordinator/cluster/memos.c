@@ -301,7 +301,7 @@ static void turn_cb(void *arg)
 
 /* ---- of this run */
 
-void memos_put(struct memos *m, json_t *document)
+void memos_record(struct memos *m, json_t *document)
 {
 	bool changed;
 	struct memo *memo = keep(m, document, &changed);

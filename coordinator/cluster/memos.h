@@ -28,7 +28,7 @@ bool memos_take_line(struct memos *m, const char *line, size_t size_bytes);
 void memos_adopt(struct memos *m);
 
 /* Records MEMO (taken) about an alert of this run, in place of an earlier one. */
-void memos_put(struct memos *m, json_t *memo);
+void memos_record(struct memos *m, json_t *memo);
 bool memos_have(const struct memos *m, const char *alert);
 /* Whether each other coordinator has a memo about ALERT, or cannot be reached. */
 bool memos_are_spread(const struct memos *m, const char *alert);

@@ -41,7 +41,7 @@ static void consider(void *arg, const struct id *monitor, const char *alert)
 
 	/* The memo goes first, so that no receiver knows of a case that a failover would lose. */
 	if (confirmed || memos_have(w->memos, alert))
-		memos_put(w->memos, alerts_memo(c->alerts, monitor));
+		memos_record(w->memos, alerts_memo(c->alerts, monitor));
 	if (confirmed && memos_are_spread(w->memos, alert))
 		notify_tell_from_memory(c->notify, alert);
 }
