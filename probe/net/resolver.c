@@ -18,6 +18,7 @@
  */
 #include "probe/net/resolver.h"
 
+#include "probe/net/hosts_cache.h"
 #include "probe/net/machine_names.h"
 #include "probe/net/net.h"
 #include "probe/net/resolver_channel.h"
@@ -54,6 +55,7 @@ struct resolver {
 	struct config *retired; /* former ones, which still have open questions */
 	struct timer sweep;     /* frees retired configurations without open questions */
 	struct stat seen;       /* state of resolv.conf when it was last read */
+	struct hosts_cache hosts;
 	struct resolver_query *queries;
 };
 
@@ -126,12 +128,6 @@ static void sweep(void *arg)
 	}
 }
 
-static bool same_file(const struct stat *a, const struct stat *b)
-{
-	return a->st_ino == b->st_ino && a->st_dev == b->st_dev && a->st_size == b->st_size &&
-	       a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
-}
-
 /* Whether the interface of a link-local server was created, or created again, after C was made. */
 static bool has_new_interface(const struct config *c)
 {
@@ -160,7 +156,7 @@ static void reread_if_changed(struct resolver *r)
 	struct stat now;
 	if (stat(r->path, &now) == -1)
 		memset(&now, 0, sizeof(now));
-	if (same_file(&now, &r->seen) && !has_new_interface(r->config))
+	if (file_is_unchanged(&now, &r->seen) && !has_new_interface(r->config))
 		return;
 	r->seen = now;
 	replace_config(r);
@@ -230,10 +226,20 @@ static int64_t wait_ms(const struct resolver_query *q)
 {
 	if (!is_open(&q->v4) && !is_open(&q->v6))
 		return 0;
+	if (q->found == NULL && q->v4.reason != REASON_DNS_NXDOMAIN)
+		return -1;
+	return is_open(&q->v4) ? LONG_WAIT_MS : SHORT_WAIT_MS;
+}
+
+/* Whether Q may do without a missing answer after wait_ms(). A test of a route costs a socket, so it is
+ * not made earlier: the second answer nearly always comes in time. */
+static bool has_enough(const struct resolver_query *q)
+{
+	if ((!is_open(&q->v4) && !is_open(&q->v6)))
+		return true;
 	if (!is_open(&q->v4)) /* a name that does not exist has no IPv6 address either */
-		return q->v4.reason == REASON_DNS_NXDOMAIN || can_reach(q, AF_INET) ? SHORT_WAIT_MS
-										    : -1;
-	return can_reach(q, AF_INET6) ? LONG_WAIT_MS : -1;
+		return q->v4.reason == REASON_DNS_NXDOMAIN || can_reach(q, AF_INET);
+	return can_reach(q, AF_INET6);
 }
 
 /* The reason why no address was found. If one family has no address and the question for the other
@@ -283,6 +289,12 @@ static void tell(void *arg)
 		query_free(q);
 	if (done != NULL)
 		done(callers, reason, &found);
+}
+
+static void waited_cb(void *arg)
+{
+	if (has_enough(arg))
+		tell(arg);
 }
 
 /* ---- asking */
@@ -380,11 +392,12 @@ struct resolver_query *resolver_find(struct resolver *r, const char *host,
 	q->v6 = (struct question){.query = q, .sent = {q->host, AF_INET6, on_answer, &q->v6}};
 	q->done = done;
 	q->arg = arg;
-	timer_init(&q->timer, r->loop, tell, q);
+	timer_init(&q->timer, r->loop, waited_cb, q);
 	DL_APPEND(r->queries, q);
 	q->in_call = true;
 	if (resolver_literal(host, family, &q->v4.reason, &known) ||
-		hosts_find(HOSTS_PATH, host, families[family], &known)) {
+		(hosts_cache_may_have(&r->hosts, HOSTS_PATH, host) &&
+			hosts_find(HOSTS_PATH, host, families[family], &known))) {
 		add_addresses(q, &known);
 	} else {
 		reread_if_changed(r);
@@ -442,6 +455,7 @@ void resolver_free(struct resolver *r)
 	DL_FOREACH_SAFE (r->queries, q, next)
 		query_free(q);
 	timer_clear(&r->sweep);
+	hosts_cache_clear(&r->hosts);
 	free(r->path);
 	free(r);
 }

@@ -2,6 +2,7 @@
 /* resolv.conf and hosts as tools and people write them */
 #include "tests/unit/check_kit.h"
 
+#include "probe/net/hosts_cache.h"
 #include "probe/net/machine_names.h"
 
 static char path[] = "/tmp/quorate-test-names.XXXXXX";
@@ -119,12 +120,28 @@ static void hosts_have_fixed_addresses(void **state)
 	}
 }
 
+static void the_copy_of_hosts_follows_the_file(void **state)
+{
+	struct hosts_cache c = {0};
+	(void)state;
+	write_text("192.0.2.1 One.test\n");
+	assert_true(hosts_cache_may_have(&c, path, "one.test"));
+	assert_false(hosts_cache_may_have(&c, path, "other.test"));
+	write_text("192.0.2.1 other.test\n");
+	assert_true(hosts_cache_may_have(&c, path, "other.test"));
+	assert_false(hosts_cache_may_have(&c, path, "one.test"));
+	assert_int_equal(truncate(path, 1 << 20), 0); /* too large to keep */
+	assert_true(hosts_cache_may_have(&c, path, "one.test"));
+	hosts_cache_clear(&c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(name_servers_are_read),
 		cmocka_unit_test(configured_servers_are_parsed),
 		cmocka_unit_test(hosts_have_fixed_addresses),
+		cmocka_unit_test(the_copy_of_hosts_follows_the_file),
 	};
 	close(mkstemp(path));
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
