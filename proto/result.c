@@ -158,7 +158,7 @@ static const struct field dns_fields[] = {
 		.doc = "Records of the wanted kind, the first of them."},
 	INT(answer_count, 0, 65535, "How many there are."),
 	{.name = "ttl", .type = FIELD_INT, .offset = OF(ttl_s), .min = 0, .max = 2147483647, .doc = "The shortest time to live, in seconds."},
-	TEXT(transport, 8, "How it came: udp, tcp."),
+	TEXT(transport, 8, "How it came: udp, tcp, tls, https."),
 };
 static const struct schema dns_schema = {.name = "dns", FIELDS(dns_fields), .size_bytes = sizeof(struct dns_facts)};
 #undef OF

@@ -75,7 +75,7 @@ struct check_traits {
 	X(TLS, "tls", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 443, .tls = TLS_ALWAYS, \
 		.accepts = "host, host:port or [IPv6 address]:port (443 if left out), for example mail.example.com:993", \
 		.purpose = "check TLS and its certificate, on any port (443 if left out)") \
-	X(DNS, "dns", .target = TARGET_NAME, .word = "NAME", .default_port = 53, .metrics = METRICS_DNS, \
+	X(DNS, "dns", .target = TARGET_NAME, .word = "NAME", .default_port = 53, .tls = TLS_WHEN_ASKED, .metrics = METRICS_DNS, \
 		.accepts = "a name to look up, for example example.com; the name server to ask is request.server", \
 		.purpose = "check what name servers say of this name") \
 	X(REGISTRATION, "registration", .target = TARGET_NAME, .word = "DOMAIN", \

@@ -51,12 +51,14 @@ enum dns_record {
 	RECORD_DNSKEY,
 	RECORD_TLSA,
 	RECORD_NAPTR,
+	RECORD_SVCB,
+	RECORD_HTTPS,
 	RECORD_COUNT
 };
 extern const char *const dns_record_names[];
 
-enum dns_transport { TRANSPORT_UDP, TRANSPORT_TCP };
-extern const char *const dns_transport_names[]; /* udp tcp */
+enum dns_transport { TRANSPORT_UDP, TRANSPORT_TCP, TRANSPORT_TLS, TRANSPORT_HTTPS };
+extern const char *const dns_transport_names[]; /* udp tcp tls https */
 
 /* Of HTTP: what is asked for (AUTO: what both sides can), and what is expected. */
 enum http_version { HTTP_ANY, HTTP_1_1, HTTP_2 };

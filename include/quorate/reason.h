@@ -41,6 +41,7 @@ enum reason_class {
 	X(DNS_TTL,                "dns.ttl",                 DOWN,     "the records' time to live is not as expected",           "レコードのTTLが期待と異なります") \
 	X(DNS_NOT_AUTHORITATIVE,  "dns.not_authoritative",   DOWN,     "the name server does not answer with authority",         "ネームサーバーが権威ある応答を返しません") \
 	X(DNS_NOT_AUTHENTICATED,  "dns.not_authenticated",   DOWN,     "the answer was not validated by DNSSEC",                 "応答がDNSSECで検証されていません") \
+	X(DNS_REFERRAL,           "dns.referral",            DOWN,     "the name server refers the query to other servers",      "ネームサーバーが問い合わせを他のサーバーに委ねています") \
 	X(L3_NO_ROUTE,            "l3.no_route",             DOWN,     "no route to the host",                                   "ホストへの経路がありません") \
 	X(L3_HOST_UNREACHABLE,    "l3.host_unreachable",     DOWN,     "the host is unreachable",                                "ホストに到達できません") \
 	X(L3_PROHIBITED,          "l3.prohibited",           DOWN,     "a router on the way refuses to pass the traffic",        "経路上のルーターが通信を拒否しました") \

@@ -9,9 +9,13 @@
  * cannot handle EDNS is asked without it (RFC 6891, section 6.2.2). Each address has a connected
  * socket, whose port the kernel chooses, so packets from others do not reach it, and a random id.
  * Packets that do not answer the question are counted and ignored.
+ *
+ * DNS over TLS is DNS over TCP with dns_tls.c in between. DNS over HTTPS is left to dns_https.c.
  */
 #include "probe/engine/check.h"
+#include "probe/checks/dns_https.h"
 #include "probe/checks/dns_judge.h"
+#include "probe/checks/dns_tls.h"
 #include "probe/net/net.h"
 #include "probe/net/resolver.h"
 #include "proto/base/buf.h"
@@ -21,6 +25,7 @@
 #include "proto/monitor/monitor.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,11 +36,13 @@
 #define DATAGRAMS_MAX   16   /* so many are read in one turn of the loop */
 #define TCP_MAX_BYTES   (2 + 65535)
 
-enum way { WAY_NONE, WAY_UDP, WAY_TCP_CONNECT, WAY_TCP };
+enum way { WAY_NONE, WAY_UDP, WAY_TCP_CONNECT, WAY_HANDSHAKE, WAY_TCP };
 
 struct dns_state {
 	struct check *check;
 	struct dns_question question;
+	struct dns_https *https; /* NULL: the transport is another one */
+	struct dns_tls *tls;     /* of the open socket; NULL: it has no TLS */
 	struct resolver_query *lookup;
 	struct sockaddr_storage server[ADDRESSES_MAX];
 	int n_servers, next; /* index of the next server */
@@ -65,6 +72,8 @@ static void hang_up(struct dns_state *s)
 {
 	timer_stop(&s->turn);
 	timer_stop(&s->repeat);
+	dns_tls_free(s->tls);
+	s->tls = NULL;
 	if (s->fd != -1) {
 		watch_fd_clear(&s->watch);
 		close(s->fd);
@@ -150,11 +159,18 @@ static void turn_over(struct dns_state *s, enum reason reason)
 	failed(s, reason, detail);
 }
 
+static enum reason timeout_reason(const struct dns_state *s)
+{
+	return s->way == WAY_TCP_CONNECT ? REASON_TCP_TIMEOUT
+	       : s->way == WAY_HANDSHAKE ? REASON_TLS_TIMEOUT
+					 : REASON_DNS_TIMEOUT;
+}
+
 static void on_turn_over(void *arg)
 {
 	struct dns_state *s = arg;
 	if (!s->check->ended)
-		turn_over(s, s->way == WAY_TCP_CONNECT ? REASON_TCP_TIMEOUT : REASON_DNS_TIMEOUT);
+		turn_over(s, timeout_reason(s));
 }
 
 /* ---- answers */
@@ -162,13 +178,17 @@ static void on_turn_over(void *arg)
 static void answered(struct dns_state *s, const struct dns_answer *a)
 {
 	struct check *check = s->check;
-	const char *transport =
-		dns_transport_names[s->way == WAY_UDP ? TRANSPORT_UDP : TRANSPORT_TCP];
+	const char *transport = dns_transport_names[s->way == WAY_UDP ? TRANSPORT_UDP
+						    : s->tls != NULL  ? TRANSPORT_TLS
+								      : TRANSPORT_TCP];
 	check->result.phases.first_byte_us = clock_now_us() - s->began_at_us;
 	check_trace(check, "%s answers over %s", s->at, transport);
 	mem_set(&check->result.address, s->at);
 	mem_set(&check->result.dns.transport, transport);
+	if (s->tls != NULL)
+		dns_tls_judge(s->tls);
 	hang_up(s);
+	check_judge_response(check, clock_now_us() - check->started_at_us, true, "the answer");
 	dns_judge(check, &s->question, a, s->at);
 }
 
@@ -294,8 +314,9 @@ static void ask_udp(struct dns_state *s)
 
 static void read_answer(struct dns_state *s)
 {
-	char data[4096];
-	ssize_t n = recv(s->fd, data, sizeof(data), 0);
+	char data[DNS_TLS_READ_BYTES];
+	ssize_t n = s->tls != NULL ? dns_tls_read(s->tls, data, sizeof(data))
+				   : recv(s->fd, data, sizeof(data), 0);
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n == -1) {
@@ -316,40 +337,76 @@ static void read_answer(struct dns_state *s)
 
 static void write_question(struct dns_state *s)
 {
-	ssize_t n =
-		send(s->fd, s->query + s->sent_bytes, s->query_bytes - s->sent_bytes, MSG_NOSIGNAL);
+	const unsigned char *rest = s->query + s->sent_bytes;
+	size_t left = s->query_bytes - s->sent_bytes;
+	ssize_t n = s->tls != NULL ? dns_tls_write(s->tls, rest, left)
+				   : send(s->fd, rest, left, MSG_NOSIGNAL);
 	if (n == -1 && errno != EAGAIN && errno != EINTR) {
 		failed_with(s, errno);
 		return;
 	}
 	s->sent_bytes += n > 0 ? (size_t)n : 0;
-	watch_fd_set(
-		&s->watch, s->sent_bytes < s->query_bytes ? WATCH_READ | WATCH_WRITE : WATCH_READ);
+	if (s->sent_bytes == s->query_bytes)
+		watch_fd_set(&s->watch, WATCH_READ);
 }
 
-static void on_stream(void *arg, int fd, int what)
+/* Returns how long the present phase took, and begins the phase NEXT. */
+static int64_t next_phase(struct dns_state *s, enum way next)
 {
-	struct dns_state *s = arg;
+	int64_t began_at_us = s->began_at_us;
+	s->way = next;
+	s->began_at_us = clock_now_us();
+	return s->began_at_us - began_at_us;
+}
+
+static void handshake(struct dns_state *s)
+{
+	if (dns_tls_handshake(s->tls) == 1) {
+		s->check->result.phases.tls_us = next_phase(s, WAY_TCP);
+		write_question(s);
+	} else if (errno != EAGAIN) {
+		failed_with(s, errno);
+	}
+}
+
+static void connected(struct dns_state *s)
+{
+	struct check *check = s->check;
+	bool tls = check->monitor->request.transport == TRANSPORT_TLS;
 	int error = 0;
 	socklen_t n = sizeof(error);
+	if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &n) == -1)
+		error = errno;
+	if (error != 0) {
+		failed_with(s, error);
+		return;
+	}
+	check->result.phases.connect_us = next_phase(s, tls ? WAY_HANDSHAKE : WAY_TCP);
+	if (!tls) {
+		write_question(s);
+		return;
+	}
+	/* Otherwise the query would wait for the acknowledgement of the handshake's last message. */
+	(void)setsockopt(s->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+	check_trace(check, "TLS begins");
+	mem_set(&check->result.address, s->at);
+	s->tls = dns_tls_new(check, s->fd, &s->watch);
+	handshake(s);
+}
+
+static void on_stream(void *arg, int fd UNUSED, int what UNUSED)
+{
+	struct dns_state *s = arg;
 	if (s->check->ended)
 		return;
-	if (s->way == WAY_TCP_CONNECT) {
-		if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &n) == -1)
-			error = errno;
-		if (error != 0) {
-			failed_with(s, error);
-			return;
-		}
-		s->way = WAY_TCP;
-		s->check->result.phases.connect_us = clock_now_us() - s->began_at_us;
-		s->began_at_us = clock_now_us();
+	if (s->way == WAY_TCP_CONNECT)
+		connected(s);
+	else if (s->way == WAY_HANDSHAKE)
+		handshake(s);
+	else if (s->sent_bytes < s->query_bytes)
 		write_question(s);
-	} else if ((what & WATCH_READ) != 0) {
+	else
 		read_answer(s);
-	} else {
-		write_question(s);
-	}
 }
 
 static void ask_tcp(struct dns_state *s)
@@ -376,7 +433,7 @@ static void ask_next(struct dns_state *s)
 	s->began_at_us = clock_now_us();
 	s->question.edns = true;
 	s->truncated = false;
-	if (r->transport == TRANSPORT_TCP)
+	if (r->transport == TRANSPORT_TCP || r->transport == TRANSPORT_TLS)
 		ask_tcp(s);
 	else
 		ask_udp(s);
@@ -438,6 +495,11 @@ static void dns_start(struct check *check)
 		check_end(check, REASON_INTERNAL_ERROR, "the target is no name in the DNS");
 		return;
 	}
+	if (r->transport == TRANSPORT_HTTPS) {
+		s->https = mem_alloc(sizeof(*s->https));
+		dns_https_start(s->https, check, &s->question);
+		return;
+	}
 	if (r->server != NULL) {
 		monitor_destination(check->monitor, host, &port);
 		check_trace_lookup(check, host);
@@ -457,6 +519,9 @@ static void dns_start(struct check *check)
 static void dns_stop(struct check *check)
 {
 	struct dns_state *s = check->state;
+	if (s->https != NULL)
+		dns_https_stop(s->https);
+	free(s->https);
 	resolver_cancel(s->lookup);
 	hang_up(s);
 	timer_clear(&s->turn);
@@ -467,19 +532,22 @@ static void dns_stop(struct check *check)
 static enum reason dns_expired(struct check *check)
 {
 	struct dns_state *s = check->state;
+	if (s->https != NULL)
+		return dns_https_expired(s->https);
 	if (s->lookup != NULL)
 		check->result.phases.resolve_us = clock_now_us() - check->started_at_us;
 	else
 		mem_set(&check->result.address, s->at);
 	if (s->truncated)
 		return REASON_DNS_TRUNCATED;
-	return s->way == WAY_TCP_CONNECT ? REASON_TCP_TIMEOUT : REASON_DNS_TIMEOUT;
+	return timeout_reason(s);
 }
 
 const struct check_type check_dns = {
 	.kind = CHECK_DNS,
 	.state_bytes = sizeof(struct dns_state),
 	.memory_kib = 8,
+	.memory_with_tls_kib = 8 + HTTP_CHAIN_MEMORY_KIB,
 	.start = dns_start,
 	.stop = dns_stop,
 	.expired = dns_expired,

@@ -2,16 +2,15 @@
 /* Compares the answer with the expectations, the most general ones first. */
 #include "probe/checks/dns_judge.h"
 
-#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/monitor/dns_record.h"
 #include "proto/monitor/monitor.h"
 
-#include <arpa/inet.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #define SHOWN_MAX 3 /* records in a message */
 
@@ -43,135 +42,51 @@ static void keep_facts(struct dns_facts *f, const struct dns_answer *a)
 
 /* ---- one record */
 
-static bool same_address(int family, const char *a, const char *b)
+void dns_spelling_init(
+	struct dns_spelling *s, enum dns_record record, const char *text, bool received)
 {
-	unsigned char x[16] = {0}, y[16] = {0};
-	return inet_pton(family, a, x) == 1 && inet_pton(family, b, y) == 1 &&
-	       memcmp(x, y, sizeof(x)) == 0;
+	/* A received text has no quotes around it, so the quotes that it has belong to it. */
+	bool quoted = received && record == RECORD_TXT && text[strspn(text, " ()")] == '"';
+	char *escaped = quoted ? mem_printf("\\%s", text) : NULL;
+	s->text = text;
+	s->has_data = dns_record_read(record, quoted ? escaped : text, &s->data);
+	free(escaped);
 }
 
-/* Whether two records are the same apart from upper and lower case and final dots: "10
- * MX1.example.com." and "10 mx1.example.com". */
-static bool same_words(const char *a, const char *b)
-{
-	for (;;) {
-		size_t n = strcspn(a, " "), m = strcspn(b, " ");
-		size_t x = n > 1 && a[n - 1] == '.' ? n - 1 : n;
-		size_t y = m > 1 && b[m - 1] == '.' ? m - 1 : m;
-		if (x != y || strncasecmp(a, b, x) != 0)
-			return false;
-		a += n;
-		b += m;
-		if (*a == '\0' || *b == '\0')
-			return *a == *b;
-		a += strspn(a, " ");
-		b += strspn(b, " ");
-	}
-}
-
-/* Returns TEXT without blanks after the third word. dig writes such data in groups. */
-static char *without_gaps(const char *text)
-{
-	char *out = mem_alloc(strlen(text) + 1), *to = out;
-	int gaps = 0;
-	for (const char *c = text; *c != '\0'; c++) {
-		if (*c != ' ')
-			*to++ = *c;
-		else if (c[1] != ' ' && gaps++ < 3)
-			*to++ = ' ';
-	}
-	return out;
-}
-
-static bool same_data(
-	const char *text, const char *expected, int (*compare)(const char *, const char *))
-{
-	char *plain = without_gaps(expected);
-	bool same = compare(text, plain) == 0;
-	free(plain);
-	return same;
-}
-
-/* Returns TEXT without quotes: the strings of a TXT record become one text. */
-static char *without_quotes(const char *text)
-{
-	char *out = mem_alloc(strlen(text) + 1), *to = out;
-	bool inside = false;
-	for (const char *c = text; *c != '\0'; c++) {
-		if (*c == '"') {
-			inside = !inside;
-			continue;
-		}
-		if (!inside) /* the blank between two strings */
-			continue;
-		if (*c == '\\' && c[1] == '"')
-			c++;
-		*to++ = *c;
-	}
-	return out;
-}
-
-/* EXPECTED may be in quotes, as in dig and zone files. */
-static bool same_text(const char *text, const char *expected)
-{
-	if (strcmp(text, expected) == 0)
-		return true;
-	char *plain = expected[0] == '"' ? without_quotes(expected) : NULL;
-	bool same = plain != NULL && strcmp(text, plain) == 0;
-	free(plain);
-	return same;
-}
-
-/* Compares CAA records such as "0 issue \"ca.example.org\"". In the tag, upper and lower case are
- * the same (RFC 8659, section 4.1). */
-static bool same_caa(const char *text, const char *expected)
-{
-	size_t value = strcspn(text, "\"");
-	return strncasecmp(text, expected, value) == 0 &&
-	       strcmp(text + value, expected + strnlen(expected, value)) == 0;
-}
-
-static bool same_record(enum dns_record record, const char *text, const char *expected)
-{
-	switch (record) {
-	case RECORD_A:
-		return same_address(AF_INET, text, expected);
-	case RECORD_AAAA:
-		return same_address(AF_INET6, text, expected);
-	case RECORD_TXT:
-		return same_text(text, expected);
-	case RECORD_CAA:
-		return same_caa(text, expected);
-	case RECORD_NAPTR:
-		return strcmp(text, expected) == 0;
-	case RECORD_DNSKEY: /* the data is in base64 */
-		return same_data(text, expected, strcmp);
-	case RECORD_DS:
-	case RECORD_TLSA:
-		return same_data(text, expected, strcasecmp);
-	default:
-		return same_words(text, expected);
-	}
-}
-
-static enum pattern_found find_pattern(const char *text, const char *expected, int64_t *left_us)
+/* Names are also tried in lower case, since servers may change it. A pattern that ends with a dot is for
+ * names as dig prints them. */
+static enum pattern_found find_pattern(
+	enum dns_record record, const char *text, const char *expected, int64_t *left_us)
 {
 	char why[PATTERN_WHY_SIZE];
 	char *inner = mem_strndup(expected + 1, strlen(expected) - 2);
 	struct pattern *p = pattern_new(inner, why); /* valid, since the schema has checked it */
 	enum pattern_found found =
 		p != NULL ? pattern_find(p, text, strlen(text), left_us, NULL, 0) : PATTERN_GAVE_UP;
+	const char *fields = dns_record_forms[record].fields;
+	if (found == PATTERN_ABSENT && fields[strspn(fields, "24dn")] == '\0') {
+		bool dot = strstr(inner, "\\.$") != NULL && record != RECORD_SOA;
+		char *other = mem_printf("%s%s", text, dot ? "." : "");
+		for (char *c = other; *c != '\0'; c++)
+			*c = (char)tolower((unsigned char)*c);
+		if (strcmp(other, text) != 0)
+			found = pattern_find(p, other, strlen(other), left_us, NULL, 0);
+		free(other);
+	}
 	pattern_free(p);
 	free(inner);
 	return found;
 }
 
-enum pattern_found dns_record_fits(
-	enum dns_record record, const char *text, const char *expected, int64_t *left_us)
+enum pattern_found dns_record_fits(enum dns_record record, const struct dns_spelling *received,
+	const struct dns_spelling *expected, int64_t *left_us)
 {
-	if (monitor_is_pattern(expected))
-		return find_pattern(text, expected, left_us);
-	return same_record(record, text, expected) ? PATTERN_FOUND : PATTERN_ABSENT;
+	const struct buf *a = &received->data, *b = &expected->data;
+	if (monitor_is_pattern(expected->text))
+		return find_pattern(record, received->text, expected->text, left_us);
+	bool same = received->has_data && expected->has_data && a->size_bytes == b->size_bytes &&
+		    memcmp(buf_text(a), buf_text(b), a->size_bytes) == 0;
+	return same || strcmp(received->text, expected->text) == 0 ? PATTERN_FOUND : PATTERN_ABSENT;
 }
 
 /* ---- the decision */
@@ -181,8 +96,9 @@ struct judging {
 	const struct expect *expect;
 	const struct dns_question *question;
 	const struct dns_answer *answer;
-	const char *at;  /* name of the server */
-	int64_t left_us; /* remaining time for patterns */
+	struct dns_spelling *records; /* one for each record of the answer */
+	const char *at;               /* name of the server */
+	int64_t left_us;              /* remaining time for patterns */
 	enum reason reason;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	char shown[200]; /* the records, for people */
@@ -200,30 +116,37 @@ static void find(struct judging *j, enum reason reason, const char *format, ...)
 	va_end(args);
 }
 
-static bool fits(struct judging *j, const char *text, const char *expected)
+static bool fits(struct judging *j, size_t i, const struct dns_spelling *expected)
 {
 	enum pattern_found found =
-		dns_record_fits(j->question->record, text, expected, &j->left_us);
+		dns_record_fits(j->question->record, &j->records[i], expected, &j->left_us);
 	if (found == PATTERN_GAVE_UP)
 		find(j, REASON_CONTENT_PATTERN,
-			"%.100s could not be matched within the bounds of time", expected);
+			"%.100s could not be matched within the bounds of time", expected->text);
 	return found == PATTERN_FOUND;
 }
 
-static bool is_among(struct judging *j, const char *expected)
+static bool is_among(struct judging *j, const char *text)
 {
-	for (size_t i = 0; i < j->answer->records.n; i++)
-		if (fits(j, j->answer->records.item[i], expected))
-			return true;
-	return false;
+	struct dns_spelling expected;
+	bool found = false;
+	dns_spelling_init(&expected, j->question->record, text, false);
+	for (size_t i = 0; i < j->answer->records.n && !found; i++)
+		found = fits(j, i, &expected);
+	buf_clear(&expected.data);
+	return found;
 }
 
-static bool is_listed(struct judging *j, const char *text, const struct strings *list)
+/* Sets LISTED for each record that matches an item of LIST. */
+static void mark_listed(struct judging *j, const struct strings *list, bool listed[DNS_RECORDS_MAX])
 {
-	for (size_t i = 0; i < list->n; i++)
-		if (fits(j, text, list->item[i]))
-			return true;
-	return false;
+	for (size_t k = 0; k < list->n && j->reason == REASON_OK; k++) {
+		struct dns_spelling expected;
+		dns_spelling_init(&expected, j->question->record, list->item[k], false);
+		for (size_t i = 0; i < j->answer->records.n; i++)
+			listed[i] = listed[i] || fits(j, i, &expected);
+		buf_clear(&expected.data);
+	}
 }
 
 /* Writes, for example, "192.0.2.1, 192.0.2.2 and 3 more". */
@@ -250,6 +173,23 @@ static enum reason rcode_reason(int rcode)
 	default:
 		return REASON_DNS_RCODE;
 	}
+}
+
+static void judge_referral(struct judging *j)
+{
+	const struct dns_answer *a = j->answer;
+	if (!a->referral)
+		return;
+	if (a->aliases > 0)
+		find(j, REASON_DNS_REFERRAL,
+			"%s does not resolve the alias %.100s; check the record CNAME, or use a resolver",
+			j->at, a->owner);
+	else if (a->zone[0] != '\0')
+		find(j, REASON_DNS_REFERRAL, "%s refers to the name servers of %.100s", j->at,
+			a->zone);
+	else
+		find(j, REASON_DNS_REFERRAL, "%s neither has authority for %.100s nor resolves it",
+			j->at, j->check->monitor->target);
 }
 
 static void judge_rcode(struct judging *j)
@@ -307,10 +247,13 @@ static void judge_unwanted(struct judging *j)
 {
 	const struct expected_answers *e = &j->expect->answers;
 	const struct strings *records = &j->answer->records;
+	bool forbidden[DNS_RECORDS_MAX] = {0}, expected[DNS_RECORDS_MAX] = {0};
+	mark_listed(j, &e->none, forbidden);
+	mark_listed(j, &e->exactly, expected);
 	for (size_t i = 0; i < records->n && j->reason == REASON_OK; i++) {
-		if (is_listed(j, records->item[i], &e->none))
+		if (forbidden[i])
 			find(j, REASON_DNS_ANSWER, "%.120s must not be there", records->item[i]);
-		else if (e->exactly.n > 0 && !is_listed(j, records->item[i], &e->exactly))
+		else if (e->exactly.n > 0 && !expected[i])
 			find(j, REASON_DNS_ANSWER, "%.120s is there, but is not expected",
 				records->item[i]);
 	}
@@ -335,11 +278,18 @@ static void judge_ttl(struct judging *j)
 
 static void judge_records(struct judging *j)
 {
+	const struct strings *records = &j->answer->records;
+	j->records = mem_array(records->n, sizeof(*j->records));
+	for (size_t i = 0; i < records->n; i++)
+		dns_spelling_init(&j->records[i], j->question->record, records->item[i], true);
 	judge_wanted(j, &j->expect->answers.all);
 	judge_wanted(j, &j->expect->answers.exactly);
 	judge_any(j);
 	judge_unwanted(j);
 	judge_ttl(j);
+	for (size_t i = 0; i < records->n; i++)
+		buf_clear(&j->records[i].data);
+	free(j->records);
 }
 
 void dns_judge(struct check *check, const struct dns_question *q, const struct dns_answer *a,
@@ -354,11 +304,11 @@ void dns_judge(struct check *check, const struct dns_question *q, const struct d
 		.reason = REASON_OK};
 	char name[DNS_RCODE_SIZE];
 	keep_facts(&check->result.dns, a);
-	check_judge_response(check, clock_now_us() - check->started_at_us, true, "the answer");
 	list_records(&j);
 	if (a->alias_loop && a->n_records == 0)
 		find(&j, REASON_DNS_CNAME_LOOP, "the aliases of %.150s go round in a loop",
 			check->monitor->target);
+	judge_referral(&j);
 	judge_rcode(&j);
 	judge_flags(&j);
 	if (a->rcode == 0 && a->n_records > 0)

@@ -5,6 +5,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/dns_record.h"
 
 #include <arpa/inet.h>
 #include <arpa/nameser.h>
@@ -13,33 +14,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define TEXT_MAX_BYTES (4 * 65536) /* limit of one record, if each of its bytes is escaped */
+#define TEXT_MAX_BYTES (8 * 65536) /* limit of one record, if each of its bytes is escaped */
 #define ALIASES_MAX    16          /* resolvers have the same limit */
-
-/*
- * How the data of each record is written: 1, 2 and 4 are numbers with so many bytes; n is a name; a
- * and 6 are addresses; s is a quoted string; t are all remaining strings, joined; h and b are the
- * remaining data in hexadecimal and base64; g is the tag and the quoted value of CAA.
- */
-static const struct {
-	int type;
-	const char *form;
-} records[RECORD_COUNT] = {
-	[RECORD_A] = {1, "a"},
-	[RECORD_AAAA] = {28, "6"},
-	[RECORD_CNAME] = {5, "n"},
-	[RECORD_MX] = {15, "2n"},
-	[RECORD_NS] = {2, "n"},
-	[RECORD_TXT] = {16, "t"},
-	[RECORD_SOA] = {6, "nn44444"},
-	[RECORD_SRV] = {33, "222n"},
-	[RECORD_PTR] = {12, "n"},
-	[RECORD_CAA] = {257, "1g"},
-	[RECORD_DS] = {43, "211h"},
-	[RECORD_DNSKEY] = {48, "211b"},
-	[RECORD_TLSA] = {52, "111h"},
-	[RECORD_NAPTR] = {35, "22sssn"},
-};
 
 /* ---- questions */
 
@@ -114,7 +90,7 @@ size_t dns_question_write(const struct dns_question *q, unsigned char out[DNS_QU
 	if (n == 0)
 		return 0;
 	at = NS_HFIXEDSZ + n;
-	at += put16(out + at, (unsigned)records[q->record].type);
+	at += put16(out + at, (unsigned)dns_record_forms[q->record].type);
 	at += put16(out + at, ns_c_in);
 	if (q->edns) { /* the root as owner, type OPT and the accepted size; no flags and options */
 		at += 1;
@@ -159,7 +135,7 @@ static int put_address(struct cursor *c, int family)
 {
 	char text[INET6_ADDRSTRLEN];
 	int n = family == AF_INET ? 4 : 16;
-	if (c->end - c->at != n || inet_ntop(family, c->at, text, sizeof(text)) == NULL)
+	if (c->end - c->at < n || inet_ntop(family, c->at, text, sizeof(text)) == NULL)
 		return -1;
 	c->at += n;
 	return buf_printf(c->out, "%s", text);
@@ -235,6 +211,104 @@ static int put_base64(struct cursor *c)
 	return 0;
 }
 
+/* ---- the parameters of SVCB and HTTPS (RFC 9460, sections 2.2 and 7) */
+
+/* Returns the next two bytes as a number, or -1. */
+static int take_u16(struct cursor *c)
+{
+	if (c->end - c->at < 2)
+		return -1;
+	c->at += 2;
+	return c->at[-2] << 8 | c->at[-1];
+}
+
+static int put_key(struct cursor *c, int key)
+{
+	if (key == -1)
+		return -1;
+	return key < SVCB_KEY_COUNT ? buf_printf(c->out, "%s", svcb_key_names[key])
+				    : buf_printf(c->out, "key%d", key);
+}
+
+/* Commas and backslashes are escaped twice: for the list, and for the string (RFC 9460, appendix A.1). */
+static int put_protocol(struct cursor *c)
+{
+	int n = *c->at++;
+	if (n == 0 || c->end - c->at < n)
+		return -1;
+	for (; n > 0; n--)
+		if (((*c->at == ',' || *c->at == '\\') && buf_add(c->out, "\\\\", 2) != 0) ||
+			put_bytes(c, 1, "\"\\") != 0)
+			return -1;
+	return 0;
+}
+
+static int put_list(struct cursor *c, int key)
+{
+	int rc = c->at < c->end ? 0 : -1;
+	while (rc == 0 && c->at < c->end) {
+		if (key == SVCB_MANDATORY)
+			rc = put_key(c, take_u16(c));
+		else if (key == SVCB_ALPN)
+			rc = put_protocol(c);
+		else
+			rc = put_address(c, key == SVCB_IPV4HINT ? AF_INET : AF_INET6);
+		if (rc == 0 && c->at < c->end)
+			rc = buf_add(c->out, ",", 1);
+	}
+	return rc;
+}
+
+static int put_value(struct cursor *c, int key)
+{
+	switch (key) {
+	case SVCB_MANDATORY:
+	case SVCB_ALPN:
+	case SVCB_IPV4HINT:
+	case SVCB_IPV6HINT:
+		return put_list(c, key);
+	case SVCB_PORT:
+		return put_number(c, 2);
+	case SVCB_ECH:
+		return put_base64(c);
+	case SVCB_NO_DEFAULT_ALPN:
+	case SVCB_OHTTP:
+		return 0;
+	default:
+		return put_bytes(c, (size_t)(c->end - c->at), "\"\\");
+	}
+}
+
+/* C has the value alone. Text is quoted, as dig does it. */
+static int put_parameter(struct cursor *c, int key)
+{
+	bool empty = c->at == c->end;
+	const char *quote = !empty && (key == SVCB_ALPN || key >= SVCB_DOHPATH) ? "\"" : "";
+	if (buf_add(c->out, " ", 1) != 0 || put_key(c, key) != 0 ||
+		buf_printf(c->out, "%s%s", empty ? "" : "=", quote) != 0 ||
+		put_value(c, key) != 0 || c->at != c->end)
+		return -1;
+	return buf_printf(c->out, "%s", quote);
+}
+
+/* Clients reject a record whose keys do not increase, or whose values have another format. */
+static int put_parameters(struct cursor *c)
+{
+	for (int last = -1; c->at < c->end;) {
+		int key = take_u16(c), n = take_u16(c);
+		if (key <= last || n == -1 || c->end - c->at < n)
+			return -1;
+		struct cursor value = *c;
+		value.end = c->at += n;
+		if (put_parameter(&value, key) != 0)
+			return -1;
+		last = key;
+	}
+	return 0;
+}
+
+/* ---- whole records */
+
 static int put_part(struct cursor *c, char form)
 {
 	switch (form) {
@@ -254,6 +328,10 @@ static int put_part(struct cursor *c, char form)
 		return put_hex(c);
 	case 'b':
 		return put_base64(c);
+	case 'd':
+		return put_number(c, 4);
+	case 'p':
+		return put_parameters(c);
 	default:
 		return put_number(c, form - '0');
 	}
@@ -270,7 +348,7 @@ static char *record_text(const ns_msg *m, const ns_rr *rr, const char *form)
 	c.end = c.at + ns_rr_rdlen(*rr);
 	buf_init(&text, TEXT_MAX_BYTES);
 	for (const char *f = form; *f != '\0'; f++) {
-		int rc = f == form ? 0 : buf_add(&text, " ", 1);
+		int rc = f == form || *f == 'p' ? 0 : buf_add(&text, " ", 1);
 		if (rc != 0 || put_part(&c, *f) != 0) {
 			buf_clear(&text);
 			return NULL;
@@ -339,19 +417,19 @@ static int follow_aliases(ns_msg *m, const struct dns_question *q, struct dns_an
 	return rc < 0 ? -1 : 0;
 }
 
-static int take_records(ns_msg *m, enum dns_record wanted, struct dns_answer *a)
+static int take_records(ns_msg *m, ns_sect section, enum dns_record wanted, struct dns_answer *a)
 {
 	ns_rr rr;
-	for (int i = 0; i < ns_msg_count(*m, ns_s_an); i++) {
-		if (ns_parserr(m, ns_s_an, i, &rr) != 0)
+	for (int i = 0; i < ns_msg_count(*m, section); i++) {
+		if (ns_parserr(m, section, i, &rr) != 0)
 			return -1;
-		if ((int)ns_rr_type(rr) != records[wanted].type || ns_rr_class(rr) != ns_c_in ||
-			!same_name(owner_of(&rr), a->owner))
+		if ((int)ns_rr_type(rr) != dns_record_forms[wanted].type ||
+			ns_rr_class(rr) != ns_c_in || !same_name(owner_of(&rr), a->owner))
 			continue;
 		note_ttl(a, &rr);
 		if (a->n_records++ >= DNS_RECORDS_MAX)
 			continue;
-		char *text = record_text(m, &rr, records[wanted].form);
+		char *text = record_text(m, &rr, dns_record_forms[wanted].fields);
 		if (text == NULL)
 			return -1;
 		a->records.item =
@@ -359,6 +437,45 @@ static int take_records(ns_msg *m, enum dns_record wanted, struct dns_answer *a)
 		a->records.item[a->records.n++] = text;
 	}
 	return 0;
+}
+
+/*
+ * Tells a referral from NODATA, which both have no records (RFC 2308, section 2.2). A denial has an SOA
+ * record. Without one, only a resolver that names no other servers can deny, or the authority of the
+ * name itself: the flag AA says nothing about the target of an alias.
+ */
+static int find_referral(ns_msg *m, struct dns_answer *a)
+{
+	bool names_servers = false;
+	ns_rr rr;
+	for (int i = 0; i < ns_msg_count(*m, ns_s_ns); i++) {
+		if (ns_parserr(m, ns_s_ns, i, &rr) != 0)
+			return -1;
+		if (ns_rr_type(rr) == ns_t_soa)
+			return 0;
+		if (ns_rr_type(rr) != ns_t_ns)
+			continue;
+		names_servers = true;
+		snprintf(a->zone, sizeof(a->zone), "%s", owner_of(&rr));
+	}
+	a->referral = (!a->aa || a->aliases > 0) && (names_servers || !a->ra);
+	return 0;
+}
+
+static int read_records(ns_msg *m, const struct dns_question *q, struct dns_answer *a)
+{
+	if (take_records(m, ns_s_an, q->record, a) != 0)
+		return -1;
+	if (a->rcode != ns_r_noerror || a->n_records > 0)
+		return 0;
+	if (find_referral(m, a) != 0)
+		return -1;
+	/* A query for NS without recursion is how a delegation is checked at the parent. */
+	if (!a->referral || q->record != RECORD_NS || q->recursion)
+		return 0;
+	int rc = take_records(m, ns_s_ns, RECORD_NS, a);
+	a->referral = a->n_records == 0;
+	return rc;
 }
 
 /* Reads the upper bits of the response code from EDNS. */
@@ -391,8 +508,8 @@ static bool echoes(ns_msg *m, const struct dns_question *q, int rcode)
 	if (n == 0)
 		return is_refusal(rcode);
 	return n == 1 && ns_parserr(m, ns_s_qd, 0, &rr) == 0 &&
-	       (int)ns_rr_type(rr) == records[q->record].type && ns_rr_class(rr) == ns_c_in &&
-	       same_name(owner_of(&rr), q->name);
+	       (int)ns_rr_type(rr) == dns_record_forms[q->record].type &&
+	       ns_rr_class(rr) == ns_c_in && same_name(owner_of(&rr), q->name);
 }
 
 static void read_flags(const unsigned char *h, struct dns_answer *a)
@@ -429,7 +546,7 @@ enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,
 	if (read_opt(&m, out) != 0 || follow_aliases(&m, q, out) != 0)
 		return DNS_BAD;
 	*why = "a record's data does not fit its kind";
-	return take_records(&m, q->record, out) != 0 ? DNS_BAD : DNS_PARSED;
+	return read_records(&m, q, out) != 0 ? DNS_BAD : DNS_PARSED;
 }
 
 void dns_answer_clear(struct dns_answer *a)

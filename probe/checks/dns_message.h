@@ -47,6 +47,10 @@ struct dns_answer {
 	int64_t ttl_min_s, ttl_max_s;
 	int aliases; /* number of CNAMEs that were followed */
 	bool alias_loop;
+	/* The server has no records and does not deny them either: it leaves OWNER to other servers. */
+	bool referral;
+	char zone
+		[DNS_NAME_SIZE]; /* the zone whose name servers a referral names; "": none, or the root */
 	char owner[DNS_NAME_SIZE]; /* the name at the end of the aliases */
 };
 

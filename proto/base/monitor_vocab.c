@@ -22,8 +22,8 @@ const char *const tls_version_names[] = {"TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3
 _Static_assert(
 	sizeof(starttls_names) / sizeof(char *) == STARTTLS_COUNT + 1, "a name per protocol");
 const char *const dns_record_names[] = {"A", "AAAA", "CNAME", "MX", "NS", "TXT", "SOA", "SRV",
-	"PTR", "CAA", "DS", "DNSKEY", "TLSA", "NAPTR", NULL};
-const char *const dns_transport_names[] = {"udp", "tcp", NULL};
+	"PTR", "CAA", "DS", "DNSKEY", "TLSA", "NAPTR", "SVCB", "HTTPS", NULL};
+const char *const dns_transport_names[] = {"udp", "tcp", "tls", "https", NULL};
 
 _Static_assert(sizeof(dns_record_names) / sizeof(char *) == RECORD_COUNT + 1, "a name per record");
 _Static_assert(sizeof(((struct status_set *)0)->bit) * 8 >= STATUS_MAX - STATUS_MIN + 1,

@@ -85,7 +85,8 @@ bool monitor_uses_tls(const struct monitor *m)
 	case TLS_NEVER:
 		break;
 	case TLS_WHEN_ASKED:
-		return m->request.tls || m->request.starttls >= 0 || starttls_step(m) >= 0;
+		return m->request.tls || m->request.starttls >= 0 || starttls_step(m) >= 0 ||
+		       (m->type == CHECK_DNS && m->request.transport >= TRANSPORT_TLS);
 	case TLS_BY_SCHEME:
 		return m->target != NULL && strncasecmp(m->target, "https://", 8) == 0;
 	case TLS_ALWAYS:

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /* Rules for dns checks that involve several fields. */
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/pattern.h"
+#include "proto/monitor/dns_record.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 int rcode_check(const void *value, const char **why)
 {
@@ -49,54 +51,19 @@ bool monitor_is_pattern(const char *text)
 	return n > 2 && text[0] == '/' && text[n - 1] == '/';
 }
 
-/* The number of words in a record of each kind, and an example; 0: any text. The last word of a record that
- * ends in data may have blanks inside, as dig and zone files write it (RFC 4034, sections 2.2 and 5.3; RFC 6698,
- * section 2.2). */
-static const struct {
-	size_t words;
-	const char *example;
-	bool ends_in_data;
-} forms[RECORD_COUNT] = {
-	[RECORD_CNAME] = {1, "www.example.com", false},
-	[RECORD_MX] = {2, "10 mail.example.com", false},
-	[RECORD_NS] = {1, "ns1.example.com", false},
-	[RECORD_SOA] = {7, "ns1.example.com hostmaster.example.com 1 3600 600 86400 300", false},
-	[RECORD_SRV] = {4, "0 5 443 www.example.com", false},
-	[RECORD_PTR] = {1, "www.example.com", false},
-	[RECORD_DS] = {4, "20326 8 2 e06d44b8…", true},
-	[RECORD_DNSKEY] = {4, "257 3 13 mdsswUyr3DPW…", true},
-	[RECORD_TLSA] = {4, "3 1 1 0d6fce3f…", true},
-};
-
-static size_t count_words(const char *text)
+static bool is_record(int record, const char *text)
 {
-	size_t n = 0;
+	struct buf data;
+	bool is = dns_record_read((enum dns_record)record, text, &data);
 
-	for (; *text != '\0'; text += strspn(text, " ")) {
-		n++;
-		text += strcspn(text, " ");
-	}
-	return n;
+	buf_clear(&data);
+	return is || record == RECORD_TXT; /* a text is also compared as it stands */
 }
 
-static const char *accepted_form(int record, const char *text)
-{
-	unsigned char address[16];
-
-	if (record == RECORD_A)
-		return inet_pton(AF_INET, text, address) == 1 ? NULL : "192.0.2.1";
-	if (record == RECORD_AAAA)
-		return inet_pton(AF_INET6, text, address) == 1 ? NULL : "2001:db8::1";
-	size_t wanted = forms[record].words, words = count_words(text);
-	if (wanted == 0 || words == wanted || (words > wanted && forms[record].ends_in_data))
-		return NULL;
-	return forms[record].example;
-}
-
-static void check_answer(int record, const char *text, const char *at, struct problems *problems)
+static void check_answer(
+	int record, const char *text, bool is_input, const char *at, struct problems *problems)
 {
 	char why[PATTERN_WHY_SIZE];
-	const char *example = NULL;
 
 	if (monitor_is_pattern(text)) {
 		char *inner = mem_strndup(text + 1, strlen(text) - 2);
@@ -107,17 +74,16 @@ static void check_answer(int record, const char *text, const char *at, struct pr
 				problems, at, "'%.80s' is not a regular expression: %s", text, why);
 		pattern_free(p);
 		free(inner);
-	} else {
-		example = accepted_form(record, text);
-	}
-	if (example != NULL)
+	} else if (is_input && !is_record(record, text)) {
 		problems_add(problems, at,
 			"'%.80s' is not a valid %s record; accepted: for example %s, or a "
 			"pattern such as /^10/",
-			text, dns_record_names[record], example);
+			text, dns_record_names[record], dns_record_forms[record].example);
+	}
 }
 
-static void check_answers(const struct monitor *m, const char *path, struct problems *problems)
+static void check_answers(
+	const struct monitor *m, bool is_input, const char *path, struct problems *problems)
 {
 	const struct expected_answers *e = &m->expect.answers;
 	const struct {
@@ -132,7 +98,8 @@ static void check_answers(const struct monitor *m, const char *path, struct prob
 		for (size_t k = 0; k < lists[i].list->n; k++, n++) {
 			snprintf(at, sizeof(at), "%s%sexpect.answers.%s[%zu]", path,
 				*path == '\0' ? "" : ".", lists[i].name, k);
-			check_answer(m->request.record, lists[i].list->item[k], at, problems);
+			check_answer(
+				m->request.record, lists[i].list->item[k], is_input, at, problems);
 		}
 	snprintf(at, sizeof(at), "%s%sexpect.answers", path, *path == '\0' ? "" : ".");
 	if (n > 0 && !strings_have(&m->expect.rcode, "NOERROR"))
@@ -141,11 +108,78 @@ static void check_answers(const struct monitor *m, const char *path, struct prob
 			"not accept");
 }
 
+/* ---- the server */
+
+static bool has_scheme(const char *server, const char *scheme)
+{
+	return server != NULL && strncasecmp(server, scheme, strlen(scheme)) == 0;
+}
+
+bool dns_asks_for_tls(const json_t *request)
+{
+	const char *transport = member_text_or_empty(request, "transport");
+	const char *server = member_text_or_empty(request, "server");
+
+	return strcmp(transport, "tls") == 0 || strcmp(transport, "https") == 0 ||
+	       has_scheme(server, "tls://") || has_scheme(server, "https://");
+}
+
+void dns_settle_server(json_t *request)
+{
+	static const char variable[] = "{?dns}"; /* of a URI template; empty in a POST */
+	const char *server = member_text_or_empty(request, "server");
+	const char *given = member_text_or_empty(request, "transport");
+	bool tls = has_scheme(server, "tls://");
+	const char *transport = tls ? "tls" : "https";
+	size_t n = strlen(server);
+
+	if ((!tls && !has_scheme(server, "https://")) ||
+		(json_object_get(request, "transport") != NULL && strcmp(given, transport) != 0))
+		return;
+	if (n > strlen(variable) && strcmp(server + n - strlen(variable), variable) == 0)
+		n -= strlen(variable);
+	size_t from = tls ? strlen("tls://") : 0;
+	json_object_set_new(request, "server", json_stringn(server + from, n - from));
+	json_object_set_new(request, "transport", json_string(transport));
+}
+
+static void check_transport(const struct monitor *m, const char *path, struct problems *problems)
+{
+	const struct request *r = &m->request;
+	const struct threshold_days *days = &m->expect.certificate_days;
+
+	if (monitor_uses_tls(m) && r->server == NULL)
+		problems_add_at(problems, path, "request.transport", "%s needs request.server",
+			dns_transport_names[r->transport]);
+	if (has_scheme(r->server, "https://") && r->transport != TRANSPORT_HTTPS)
+		problems_add_at(problems, path, "request.server",
+			"is a URL; accepted with request.transport https");
+	if (r->server_name != NULL && r->transport != TRANSPORT_TLS)
+		problems_add_at(problems, path, "request.server_name",
+			"has no effect; accepted with request.transport tls");
+	if (!monitor_uses_tls(m) && (days->warning_days != UNSET || days->critical_days != UNSET))
+		problems_add_at(problems, path, "expect.certificate_days",
+			"there is no TLS; accepted with request.transport tls or https");
+}
+
+/* ---- the whole monitor */
+
+void dns_check_input(const struct monitor *m, const char *path, struct problems *problems)
+{
+	const char *slash = strchr(m->target, '/'), *arpa = strcasestr(m->target, ".arpa");
+
+	check_answers(m, true, path, problems);
+	if (slash != NULL && arpa == NULL && strstr(slash, "._") == NULL) /* DNS-SD has any names */
+		problems_add_at(problems, path, "target",
+			"'%.80s' has a path; accepted: a name to look up", m->target);
+}
+
 void dns_check(const struct monitor *m, const char *path, struct problems *problems)
 {
 	char at[sizeof(problems->item[0].path)];
 
-	check_answers(m, path, problems);
+	check_answers(m, false, path, problems);
+	check_transport(m, path, problems);
 	snprintf(at, sizeof(at), "%s%starget", path, *path == '\0' ? "" : ".");
 	if (m->request.record != RECORD_PTR && address_family_of(m->target) != FAMILY_AUTO)
 		problems_add(problems, at,

@@ -114,6 +114,7 @@ static bool dialogue_starts_tls(const json_t *dialogue)
 bool monitor_asks_for_tls(const json_t *request)
 {
 	return json_is_true(json_object_get(request, "tls")) || is_given(request, "starttls") ||
+	       dns_asks_for_tls(request) ||
 	       dialogue_starts_tls(json_object_get(request, "dialogue"));
 }
 
@@ -171,6 +172,8 @@ static void fill_in(json_t *monitor)
 		fill_in_registration(monitor);
 	if (kind == CHECK_WEBSOCKET)
 		settle_scheme(monitor);
+	if (kind == CHECK_DNS && (inner = own_object(monitor, "request")) != NULL)
+		dns_settle_server(inner);
 	if (!is_given(monitor, "timeout") &&
 		duration_parse(member_text_or_empty(monitor, "interval"), &interval_ms) == 0 &&
 		interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_DEFAULT_MS)
@@ -256,6 +259,8 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 	}
 	if (schema_decode_at(&monitor_schema, flags, in, out, path, problems) == 0) {
 		monitor_hosts_to_ascii(out);
+		if (people && out->type == CHECK_DNS)
+			dns_check_input(out, path, problems);
 		check_size(out, in, path, problems);
 	}
 	monitor_settle(out);

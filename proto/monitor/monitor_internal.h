@@ -91,6 +91,11 @@ int foreign_hosts_check(const void *value, const char **why); /* struct strings 
 /* What is wrong with TARGET as one of FORM, as a part of a sentence ("has no host"); NULL: nothing.
  * DEFAULT_PORT: of TARGET_HOST_PORT; 0: the port has to be there. */
 const char *target_problem(enum target_form form, int default_port, const char *target);
+/* Rules of the type dns for what people write. A monitor that was stored before them still loads. */
+void dns_check_input(const struct monitor *m, const char *path, struct problems *problems);
+/* Takes the transport from the scheme of the server in REQUEST, unless that names another one. */
+void dns_settle_server(json_t *request);
+bool dns_asks_for_tls(const json_t *request);
 /* Writes the host names in M as the DNS has them (host_name.h). */
 void monitor_hosts_to_ascii(struct monitor *m);
 

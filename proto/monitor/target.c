@@ -308,6 +308,8 @@ int server_check(const void *value, const char **why)
 
 	*why = "host, host:port or [IPv6 address]:port of a name server, for example "
 	       "ns1.example.net";
+	if (strncasecmp(server, "https://", 8) == 0)
+		return url_check(value, why);
 	return is_address(AF_INET6, server, strlen(server)) ||
 			       authority_problem(server, strlen(server), false) == NULL
 		       ? 0
@@ -328,14 +330,6 @@ static void split_authority(const char *s, size_t n, char host[MONITOR_HOST_SIZE
 		*port = (int)strtol(colon + 1, NULL, 10);
 }
 
-static void split_server(const char *server, char host[MONITOR_HOST_SIZE], int *port)
-{
-	if (is_address(AF_INET6, server, strlen(server)))
-		snprintf(host, MONITOR_HOST_SIZE, "%s", server);
-	else
-		split_authority(server, strlen(server), host, port);
-}
-
 static void split_url(const char *url, char host[MONITOR_HOST_SIZE], int *port)
 {
 	const char *rest = strstr(url, "://");
@@ -346,6 +340,16 @@ static void split_url(const char *url, char host[MONITOR_HOST_SIZE], int *port)
 	}
 	*port = strncasecmp(url, "https:", 6) == 0 ? 443 : 80;
 	split_authority(rest + 3, strcspn(rest + 3, "/?#"), host, port);
+}
+
+static void split_server(const char *server, char host[MONITOR_HOST_SIZE], int *port)
+{
+	if (strstr(server, "://") != NULL)
+		split_url(server, host, port);
+	else if (is_address(AF_INET6, server, strlen(server)))
+		snprintf(host, MONITOR_HOST_SIZE, "%s", server);
+	else
+		split_authority(server, strlen(server), host, port);
 }
 
 void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], int *port)
@@ -362,6 +366,8 @@ void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], i
 		split_url(m->target, host, port);
 		break;
 	case TARGET_NAME:
+		if (monitor_uses_tls(m) && m->type == CHECK_DNS)
+			*port = m->request.transport == TRANSPORT_TLS ? 853 : 443;
 		if (m->request.server != NULL)
 			split_server(m->request.server, host, port);
 		else

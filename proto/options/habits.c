@@ -135,6 +135,10 @@ static void read_dig(struct habits *h)
 			habits_add(&h->options, mem_printf("--server=%s", word + 1));
 		else if (strcmp(word, "+tcp") == 0 || strcmp(word, "+vc") == 0)
 			habits_add(&h->options, mem_strdup("--transport=tcp"));
+		else if (strcmp(word, "+tls") == 0 || strcmp(word, "+https") == 0)
+			habits_add(&h->options, mem_printf("--transport=%s", word + 1));
+		else if (strncmp(word, "+tls-hostname=", 14) == 0)
+			habits_add(&h->options, mem_printf("--server-name=%s", word + 14));
 		else if (strncmp(word, "+norec", 6) == 0)
 			habits_add(&h->options, mem_strdup("--no-recursion"));
 		else

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MIT
 """dns checks of real name servers: nsd with a signed zone, unbound that validates and caches it; and names that lead elsewhere."""
+import json
 import os
 import subprocess
+from types import SimpleNamespace
 
 from lab import BUILD, PEERS, Child, Failure, check, equal, free_port, wait_for, write
 from needs import needs
-from peers import Receiver
+from peers import Nginx, Receiver, certificates, server as site
 from test_check import PROGRAM, Checks
 
 ZONE = f"""$ORIGIN probe.test.
@@ -24,6 +26,11 @@ short 5 A 192.0.2.5
 alias CNAME www
 one CNAME two
 two CNAME one
+sub NS ns.child.example.
+outside CNAME www.elsewhere.example.
+idn MX 10 mail.xn--bcher-kva.example.
+www HTTPS 1 . alpn=h2,h3 port=8443 ipv4hint=192.0.2.1 ipv6hint=2001:db8::1
+_dns SVCB 1 ns alpn=dot
 _https._tcp SRV 0 5 443 www
 {"".join(f'big TXT "{i:03} {"x" * 200}"' + chr(10) for i in range(40))}
 $ORIGIN 2.0.192.in-addr.arpa.
@@ -38,8 +45,8 @@ def run(folder, *words):
     return done.stdout.strip()
 
 
-def name_servers(lab):
-    """The ports of nsd, whose zone is signed, and of unbound, which asks it; and nsd itself."""
+def name_servers(lab, more=""):
+    """The ports of nsd, whose zone is signed, and of unbound, which asks it; and nsd itself. MORE are options of unbound."""
     folder, authority, resolver = lab.file("dns"), free_port(), free_port()
     os.makedirs(folder, exist_ok=True)
     write(os.path.join(folder, "zone"), ZONE.partition("$ORIGIN 2.0")[0])
@@ -80,6 +87,7 @@ zone:
   local-zone: "refused.example." always_refuse
   local-zone: "gone.example." always_nxdomain
   access-control: 127.0.0.0/8 allow
+{more}
 stub-zone:
   name: "probe.test"
   stub-addr: 127.0.0.1@{authority}
@@ -122,6 +130,8 @@ def test_dns_servers(lab):
         ("SOA", "probe.test", {"ns.probe.test hostmaster.probe.test 2026112201 3600 600 86400 60"}),
         ("SRV", "_https._tcp.probe.test", {"0 5 443 www.probe.test"}),
         ("CAA", "probe.test", {'0 issue "ca.example"'}),
+        ("HTTPS", "www.probe.test", {'1 . alpn="h2,h3" port=8443 ipv4hint=192.0.2.1 ipv6hint=2001:db8::1'}),
+        ("SVCB", "_dns.probe.test", {'1 ns.probe.test alpn="dot"'}),
         ("PTR", "192.0.2.1", {"www.probe.test"}),
     ):
         for server in authority, resolver:
@@ -154,6 +164,17 @@ def test_dns_servers(lab):
         (("www.probe.test", "--rcode", "NXDOMAIN"), resolver, 2, "dns.rcode"),
         (("www.probe.test", "--record", "MX"), resolver, 2, "dns.no_record"),
         (("www.probe.test", "--record", "MX", "--rcode", "NODATA"), resolver, 0, "ok"),
+        (("www.probe.test", "--record", "MX", "--rcode", "NODATA"), authority, 0, "ok"),
+        (("www.sub.probe.test", "--rcode", "NODATA", "--rcode", "NXDOMAIN"), authority, 2, "dns.referral"),
+        (("outside.probe.test", "--rcode", "NODATA"), authority, 2, "dns.referral"),
+        (("sub.probe.test", "--record", "NS"), authority, 2, "dns.referral"),
+        (("sub.probe.test", "--record", "NS", "--no-recursion", "--answers-exactly", "ns.child.example."), authority, 0, "ok"),
+        (("sub.probe.test", "--record", "NS", "--no-recursion", "--authoritative"), authority, 2, "dns.not_authoritative"),
+        (("www.sub.probe.test", "--record", "NS", "--no-recursion"), authority, 2, "dns.referral"),
+        (("idn.probe.test", "--record", "MX", "--answers-none", "10 mail.bücher.example"), authority, 2, "dns.answer"),
+        (("probe.test", "--record", "CAA", "--answers-none", "0 issue ca.example"), authority, 2, "dns.answer"),
+        (("www.probe.test", "--record", "HTTPS", "--answers-exactly", "1 . port=8443 alpn=h2,h3 ipv6hint=2001:DB8:0::1 ipv4hint=192.0.2.1"),
+         resolver, 0, "ok"),
         (("elsewhere.example",), authority, 2, "dns.refused"),
         (("refused.example",), resolver, 2, "dns.refused"),
         (("gone.example",), resolver, 2, "dns.nxdomain"),
@@ -169,6 +190,56 @@ def test_dns_servers(lab):
         check(part in out, f"{part!r} is not in\n{out}")
     values = c.plugin("dns", "www.probe.test", "--server", f"127.0.0.1:{authority}", "--response-time-warning", "2s", status=0)
     equal(values["time"][1:3], ("s", "2.000000"), "the plugin's time")
+
+
+@needs("peers", seconds=6)
+def test_dns_encrypted(lab):
+    """DNS over TLS and HTTPS of unbound, by its host name: verified certificates, large answers, the address policy, wrong servers."""
+    _, cert, key = certificates(lab, names="DNS:dns.resolver.test")
+    tls, https, web = free_port(), free_port(), free_port()
+    authority, resolver, _ = name_servers(lab, f"""
+  interface: 127.0.0.1@{tls}
+  interface: 127.0.0.1@{https}
+  tls-port: {tls}
+  https-port: {https}
+  tls-service-key: "{key}"
+  tls-service-pem: "{cert}"
+  local-data: "dns.resolver.test A 127.0.0.1"
+  local-data: "other.resolver.test A 127.0.0.1"
+""")
+    Nginx(lab, "nginx", [site(f"127.0.0.1:{web}", 'location / { return 200 "a web page, and no DNS message"; }', (cert, key))]).start(("127.0.0.1", web))
+    names = [f"127.0.0.1:{resolver}"]
+    c = Checks(lab, allow=["127.0.0.0/8"], name_servers=names)
+    for port in authority, resolver:
+        wait_for(lambda: is_up(c, port), f"the name server on port {port}")
+
+    def look(server, *words, status=0, name="www.probe.test"):
+        r, = c.result("dns", name, "--server", server, *words, status=status)
+        return r
+
+    for transport, port, path in ("tls", tls, ""), ("https", https, "/dns-query"):
+        good, wrong = (f"{transport}://{host}.resolver.test:{port}{path}" for host in ("dns", "other"))
+        r = look(good, "--authenticated", "--answers-exactly", "192.0.2.1", "--answers-exactly", "192.0.2.2")
+        equal((r["dns"]["transport"], r["address"], r["certificate"]["days"]), (transport, f"127.0.0.1:{port}", 89), "the facts")
+        equal(look(f"dns.resolver.test:{port}", "--transport", transport)["dns"]["transport"], transport, "a host with a transport")
+        equal(look(good, "--record", "TXT", name="big.probe.test")["dns"]["answer_count"], 40, "a large answer")
+        equal(look(good, "--answers-all", "192.0.2.9", status=2)["reason"], "dns.answer", "a missing record")
+        equal(look(good, name="nobody.probe.test", status=2)["reason"], "dns.nxdomain", "a missing name")
+        equal(look(good, "--certificate-days-warning", "100", status=1)["reason"], "tls.expires_soon", "few days")
+        equal(look(wrong, status=2)["reason"], "tls.wrong_name", "a certificate for another name")
+        look(wrong, "--no-verify")
+        equal(look(f"{transport}://dns.resolver.test:{free_port()}", status=2)["reason"], "tcp.refused", "a closed port")
+        closed = write(lab.file("closed.yml"), json.dumps({"state_dir": lab.dir, "name_servers": names}))
+        r = json.loads(c.run("-o", "ndjson", "dns", "www.probe.test", "--server", good, status=3, conf=closed).stdout)
+        equal(r["reason"], "internal.policy", "a name that leads to a private address")
+    look(f"127.0.0.1:{tls}", "--transport", "tls", "--server-name", "dns.resolver.test")
+    look(f"https://dns.resolver.test:{https}/dns-query{{?dns}}")
+    equal(look(f"https://dns.resolver.test:{https}/other", status=2)["reason"], "http.status", "another path")
+    equal(look(f"https://dns.resolver.test:{web}/", status=2)["reason"], "dns.bad_response", "a web server")
+    equal(look(f"tls://dns.resolver.test:{resolver}", "--timeout", "500ms", status=2)["reason"], "tls.timeout", "a port without TLS")
+    c.env["SSL_CERT_FILE"] = certificates(SimpleNamespace(file=lambda name: lab.file("other-" + name)))[0]
+    for server in f"tls://dns.resolver.test:{tls}", f"https://dns.resolver.test:{https}/dns-query":
+        check(look(server, status=2)["reason"].startswith("tls."), "an authority that is not trusted")
 
 
 @needs("peers", seconds=20)
@@ -210,6 +281,13 @@ def test_dns_words(lab):
         (("example.com", "--rcode", "nxdomain"), "one or more of NOERROR, NODATA, NXDOMAIN"),
         (("example.com", "--rcode", "NXDOMAIN", "--answers-all", "192.0.2.1"), "only there with the response code NOERROR"),
         (("example.com", "--server", "a b"), "host, host:port or [IPv6 address]:port of a name server"),
+        (("example.com", "--record", "MX", "--answers-none", "mail.example.com 10"), "is not a valid MX record"),
+        (("example.com", "--record", "HTTPS", "--answers-none", "1 . alnp=h2"), "is not a valid HTTPS record"),
+        (("example.com/shop", "--rcode", "NXDOMAIN"), "has a path"),
+        (("example.com", "--transport", "tls"), "tls needs request.server"),
+        (("example.com", "--server", "https://127.0.0.1/", "--transport", "tcp"), "accepted with request.transport https"),
+        (("example.com", "--server", "127.0.0.1", "--server-name", "a.test"), "accepted with request.transport tls"),
+        (("example.com", "--server", "127.0.0.1", "--certificate-days-warning", "9"), "there is no TLS"),
         (("example.com", "--ttl-min", "2h", "--ttl-max", "1h"), "2h is longer than max (1h)"),
         (("example.com", "--packets", "3"), "not an option of type dns"),
     ):

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Bytes of a name server as an answer: the first byte is the kind of record that was asked for, the rest
- * the message; its id and example.com are what was asked. */
-#include "probe/checks/dns_message.h"
+ * the message; its id and example.com are what was asked. The same bytes are also read as an expected record. */
+#include "probe/checks/dns_judge.h"
 #include "probe/net/address_records.h"
 #include "proto/base/mem.h"
 
@@ -21,7 +21,31 @@ static void check_answer(const struct dns_answer *a)
 	}
 	ensure(n <= DNS_RECORDS_MAX * 4 * 65536UL);
 	ensure(a->ttl_min_s <= a->ttl_max_s && a->ttl_max_s <= 0x7fffffff);
-	ensure(strlen(a->owner) < DNS_NAME_SIZE);
+	ensure(strlen(a->owner) < DNS_NAME_SIZE && strlen(a->zone) < DNS_NAME_SIZE);
+	ensure(!a->referral || (a->rcode == 0 && a->n_records == 0));
+}
+
+/* What is written of the parameters of a service is also accepted as an expectation. */
+static void read_back(enum dns_record record, const struct dns_answer *a)
+{
+	for (size_t i = 0; i < a->records.n; i++) {
+		struct dns_spelling s;
+		const char *text = a->records.item[i];
+		dns_spelling_init(&s, record, text, true);
+		bool service = record == RECORD_SVCB || record == RECORD_HTTPS;
+		if (record == RECORD_TXT || (service && strncmp(strchr(text, ' '), " . ", 3) == 0))
+			ensure(s.has_data);
+		buf_clear(&s.data);
+	}
+}
+
+static void read_expected(enum dns_record record, const uint8_t *data, size_t size_bytes)
+{
+	struct dns_spelling s;
+	char *text = mem_strndup((const char *)data, size_bytes);
+	dns_spelling_init(&s, record, text, false);
+	buf_clear(&s.data);
+	free(text);
 }
 
 /* The same bytes as the response to a look-up of addresses. */
@@ -45,14 +69,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 		return 0;
 	dns_question_init(&q, "example.com", (enum dns_record)(data[0] % RECORD_COUNT));
 	q.edns = (data[0] & 0x80) != 0;
+	q.recursion = (data[0] & 0x40) != 0;
 	q.id = (uint16_t)(data[1] << 8 | data[2]);
 	ensure(dns_question_write(&q, query) > 12);
 	/* a copy of the exact size, so that a byte too far is seen */
 	uint8_t *copy = mem_alloc(size_bytes - 1);
 	memcpy(copy, data + 1, size_bytes - 1);
 	enum dns_parsed parsed = dns_answer_parse(&q, copy, size_bytes - 1, &a, &why);
-	if (parsed == DNS_PARSED)
+	if (parsed == DNS_PARSED) {
 		check_answer(&a);
+		read_back(q.record, &a);
+	}
+	read_expected(q.record, copy, size_bytes - 1);
 	ensure(parsed != DNS_BAD || why);
 	dns_answer_clear(&a);
 	read_addresses(copy, size_bytes - 1, AF_INET);

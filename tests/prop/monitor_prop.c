@@ -503,6 +503,12 @@ static void obey_dns(struct monitor *m)
 	mem_set(&m->request.server, luck(2) ? "[2001:db8::53]:5353" : NULL);
 	for (size_t i = 0; i < e->rcode.n; i++)
 		mem_set(&e->rcode.item[i], i == 0 ? "NOERROR" : luck(2) ? "NXDOMAIN" : "NODATA");
+	if (m->request.server == NULL)
+		m->request.transport %= TRANSPORT_TLS;
+	if (m->request.transport != TRANSPORT_TLS)
+		mem_set(&m->request.server_name, NULL);
+	if (!monitor_uses_tls(m))
+		e->certificate_days.warning_days = e->certificate_days.critical_days = UNSET;
 	m->request.record = RECORD_TXT; /* takes any answer */
 	order(&e->ttl.min_ms, &e->ttl.max_ms);
 }

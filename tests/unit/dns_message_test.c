@@ -150,6 +150,21 @@ static void every_kind_is_read(void **state)
 		{"tlsa", RECORD_TLSA, 52, "03 01 01 0d6f", "3 1 1 0d6f"},
 		{"naptr", RECORD_NAPTR, 35, "0064 000a 01 75 03 733270 00 c00c",
 			"100 10 \"u\" \"s2p\" \"\" example.com"},
+		/* RFC 9460, appendix D */
+		{"https_alias", RECORD_HTTPS, 65, "0000 03666f6f00", "0 foo"},
+		{"https", RECORD_HTTPS, 65,
+			"0001 00 0000 0004 00010004 0001 0006 026832026833 0002 0000 0003 0002 01bb 0004 0008 c0000201c0000202 0005 0002 0102",
+			"1 . mandatory=alpn,ipv4hint alpn=\"h2,h3\" no-default-alpn port=443 ipv4hint=192.0.2.1,192.0.2.2 ech=AQI="},
+		{"svcb", RECORD_SVCB, 64,
+			"0001 00 0006 0010 20010db8000000000000000000000001 029b 0003 68d222",
+			"1 . ipv6hint=2001:db8::1 key667=\"h\\210\\\"\""},
+		{"svcb_escapes", RECORD_SVCB, 64, "0010 00 0001 0005 04 665c2c62",
+			"16 . alpn=\"f\\\\\\\\\\\\,b\""},
+		{"svcb_order", RECORD_SVCB, 64, "0001 00 0003 0002 01bb 0001 0003 026832", NULL},
+		{"svcb_twice", RECORD_SVCB, 64, "0001 00 0002 0000 0002 0000", NULL},
+		{"svcb_cut", RECORD_SVCB, 64, "0001 00 0003 0003 01bb", NULL},
+		{"svcb_hint", RECORD_SVCB, 64, "0001 00 0004 0005 c000020100", NULL},
+		{"svcb_no_alpn", RECORD_SVCB, 64, "0001 00 0001 0000", NULL},
 	};
 	(void)state;
 	struct reply *r = mem_alloc(sizeof(*r));
@@ -265,7 +280,56 @@ static void aliases_end(void **state)
 	free(r);
 }
 
+static void referrals_are_not_denials(void **state)
+{
+	enum { AA = 1, RA = 2, ALIAS = 4, NS = 8, SOA = 16 };
+	static const struct {
+		int has;
+		bool referral;
+	} cases[] = {{NS, true}, {RA | NS, true}, {0, true}, {AA | ALIAS, true},
+		{AA | ALIAS | NS, true}, {AA, false}, {AA | NS, false}, {RA, false},
+		{NS | SOA, false}, {AA | ALIAS | SOA, false}, {RA | ALIAS, false}};
+	(void)state;
+	struct reply *r = mem_alloc(sizeof(*r));
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct dns_question q;
+		struct dns_answer a;
+		const char *why;
+		int has = cases[i].has;
+		make_answer(r, &q, RECORD_A);
+		r->data[2] |= has & AA ? 0x04 : 0;
+		r->data[3] = has & RA ? 0x80 : 0;
+		if (has & ALIAS)
+			reply_cname(r, NULL, "www.example.net");
+		if (has & NS)
+			add_hex(r, "c00c 0002 0001 0000003c 0002 c00c");
+		if (has & SOA)
+			add_hex(r,
+				"c00c 0006 0001 0000003c 0018 c00c c00c 00000001 00000001 00000001 00000001 00000001");
+		r->data[9] = (unsigned char)(!!(has & NS) + !!(has & SOA));
+		if (has == NS)
+			keep(r, RECORD_A, "referral");
+		assert_int_equal(dns_answer_parse(&q, r->data, r->n, &a, &why), DNS_PARSED);
+		if (a.referral != cases[i].referral)
+			fail_msg("case %zu", i);
+		dns_answer_clear(&a);
+	}
+	free(r);
+}
+
 /* ---- spellings */
+
+static enum pattern_found fits(
+	enum dns_record record, const char *text, const char *wanted, int64_t left_us)
+{
+	struct dns_spelling received, expected;
+	dns_spelling_init(&received, record, text, true);
+	dns_spelling_init(&expected, record, wanted, false);
+	enum pattern_found found = dns_record_fits(record, &received, &expected, &left_us);
+	buf_clear(&received.data);
+	buf_clear(&expected.data);
+	return found;
+}
 
 static void spellings_fit(void **state)
 {
@@ -306,16 +370,45 @@ static void spellings_fit(void **state)
 		{RECORD_CAA, "0 issue \"ca.example\"", "0 issue \"CA.example\"", false},
 		{RECORD_CAA, "0 issue \"ca.example\"", "0 issuewild \"ca.example\"", false},
 		{RECORD_CAA, "0 issue \"ca.example\"", "0 iss", false},
+		{RECORD_CAA, "0 issue \"ca.example\"", "0  issue ca.example", true},
+		{RECORD_CAA, "0 issue \";\"", "0 issue \"\\;\"", true},
+		{RECORD_AAAA, "::ffff:192.0.2.1", "::FFFF:c000:201", true},
+		{RECORD_MX, "10 mail.example.com", "010\tmail.example.com.", true},
+		{RECORD_MX, "10 mail.xn--bcher-kva.example", "10 mail.Bücher.example.", true},
+		{RECORD_MX, "10 mail.xn--bcher-kva.example", "10 mail.bucher.example", false},
+		{RECORD_MX, "10 mail.example.com", "65546 mail.example.com", false},
+		{RECORD_NS, "NS1.Example.com", "/^ns1\\.example\\.com$/", true},
+		{RECORD_NS, "ns1.example.com", "/\\.example\\.com\\.$/", true},
+		{RECORD_NS, "ns1.example.com", "/\\.example\\.$/", false},
+		{RECORD_SOA, "a.b c.d 1 5400 600 604800 5", "a.b. c.d. (\n 1 1h30m 10M 1w 5 )",
+			true},
+		{RECORD_SOA, "a.b c\\.d.e 1 2 3 4 5", "a.b c.d.e 1 2 3 4 5", false},
+		{RECORD_TXT, "v=DKIM1; p=ab", "( \"v=DKIM1\\; p=a\"\n\t\"b\" )", true},
+		{RECORD_TXT, "v=DKIM1; p=ab", "v=DKIM1\\; p=ab", true},
+		{RECORD_TXT, "caf\\195\\169", "café", true},
+		{RECORD_TXT, "a\\\\", "\"a\\\\\"", true},
+		{RECORD_TXT, "\"a\"", "a", false},
+		{RECORD_TXT, "\"a\"", "\"\\\"a\\\"\"", true},
+		{RECORD_TXT, "a b", "ab", false},
+		{RECORD_TXT, "V=SPF1", "/spf/", false},
+		{RECORD_NAPTR, "1 2 \"s\" \"SIP+D2U\" \"\" a.b", "1 2 \"S\" sip+d2u \"\" A.b.",
+			true},
+		{RECORD_NAPTR, "1 2 \"u\" \"s\" \"!a!b!\" .", "1 2 \"u\" \"s\" \"!a!B!\" .", false},
+		{RECORD_HTTPS, "1 . alpn=\"h2,h3\" port=443", "1 . port=\"443\" alpn=h2,h3", true},
+		{RECORD_HTTPS, "1 . alpn=\"h2,h3\" port=443", "1 . alpn=h2,h3", false},
+		{RECORD_HTTPS, "1 . alpn=\"h2,h3\"", "1 . alpn=h2", false},
+		{RECORD_HTTPS, "1 a.b ipv6hint=2001:db8::1", "1 A.b. ipv6hint=2001:DB8:0::1", true},
+		{RECORD_SVCB, "1 . dohpath=\"/q{?dns}\"", "1 . key7=/q{?dns}", true},
+		{RECORD_SVCB, "1 . mandatory=alpn,port alpn=\"h2\" port=1",
+			"1 . mandatory=port,alpn key1=\\002h2 port=1", true},
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		int64_t left_us = PATTERN_BUDGET_US;
-		if ((dns_record_fits(cases[i].record, cases[i].text, cases[i].expected, &left_us) ==
+		if ((fits(cases[i].record, cases[i].text, cases[i].expected, PATTERN_BUDGET_US) ==
 			    PATTERN_FOUND) != cases[i].fits)
 			fail_msg("'%s' and '%s'", cases[i].text, cases[i].expected);
 	}
-	int64_t none = 0;
-	assert_int_equal(dns_record_fits(RECORD_TXT, "a", "/a/", &none), PATTERN_GAVE_UP);
+	assert_int_equal(fits(RECORD_TXT, "a", "/a/", 0), PATTERN_GAVE_UP);
 }
 
 int main(void)
@@ -329,6 +422,7 @@ int main(void)
 		cmocka_unit_test(a_bare_header_can_refuse),
 		cmocka_unit_test(upper_bits_of_the_code_are_in_edns),
 		cmocka_unit_test(aliases_end),
+		cmocka_unit_test(referrals_are_not_denials),
 		cmocka_unit_test(spellings_fit),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
