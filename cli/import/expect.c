@@ -4,6 +4,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/monitor/domain.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -110,17 +111,19 @@ char *import_host(const char *target)
 
 bool import_registration(struct import *im, const char *target, json_t *days)
 {
-	char *host = import_host(target);
-	bool named = strchr(host, '.') && host[strspn(host, DIGITS ".")] && !strchr(host, ':');
+	char *host = import_host(target), name[DOMAIN_SIZE];
+	const char *domain = strlen(host) < DOMAIN_SIZE && domain_normalize(host, name)
+				     ? domain_registrable(name)
+				     : NULL;
 
-	if (named)
+	if (domain)
 		import_companion(
-			im, json_pack("{s:s+, s:s, s:o*}", "name", "registration of ", host,
-				    "registration", host, "expect",
+			im, json_pack("{s:s+, s:s, s:o*}", "name", "registration of ", domain,
+				    "registration", domain, "expect",
 				    days ? json_pack("{s:O}", "registration_days", days) : NULL));
 	json_decref(days);
 	free(host);
-	return named;
+	return domain != NULL;
 }
 
 void import_heartbeat(struct import *im, const char *field, json_t *period)

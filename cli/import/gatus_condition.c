@@ -244,17 +244,44 @@ static const struct {
 
 /* ---- codes: what all conditions allow together */
 
-/* Whether all conditions on LEFT hold for the value TEXT. */
+/* Gatus has no && and ||, but people write them. */
+static bool is_compound(const char *text)
+{
+	return strstr(text, " && [") || strstr(text, " || [");
+}
+
+/* Whether CONDITION holds if LEFT has the value TEXT. One on another subject does. */
+static bool holds_for(const char *condition, const char *left, const char *text)
+{
+	char *copy = mem_strdup(condition), *part = copy;
+	bool any = false, all = true;
+	struct gatus_condition c;
+
+	while (part) {
+		char *both = strstr(part, " && ["), *either = strstr(part, " || ["),
+		     *end = both && (!either || both < either) ? both : either;
+		if (end)
+			*end = '\0';
+		all &= !parse(part, &c) || strcasecmp(c.left, left) != 0 ||
+		       is_placeholder(c.right) || holds(&c, text);
+		if (end == either) {
+			any |= all;
+			all = true;
+		}
+		part = end ? end + strlen(" && ") : NULL;
+	}
+	free(copy);
+	return any;
+}
+
 static bool all_hold(const json_t *conditions, const char *left, const char *text)
 {
-	struct gatus_condition c;
 	const json_t *one;
 	size_t i;
 
 	json_array_foreach (conditions, i, one)
 		if (strcasestr(value_text(one, "", ""), left) &&
-			parse(json_string_value(one), &c) && strcasecmp(c.left, left) == 0 &&
-			!is_placeholder(c.right) && !holds(&c, text))
+			!holds_for(value_text(one, "", ""), left, text))
 			return false;
 	return true;
 }
@@ -306,6 +333,15 @@ static bool take_condition(struct import *im, const char *field, const char *tex
 {
 	struct gatus_condition c;
 
+	if (text && is_compound(text)) {
+		char *rest = gatus_replaced(text, "[STATUS]", "");
+		import_say(im, strchr(rest, '[') ? IMPORT_IMPOSSIBLE : IMPORT_APPROXIMATED, field,
+			NULL,
+			"Gatus has no && and ||, so there this condition always holds or always fails. "
+			"Here its parts about [STATUS] are judged as written, and others are left out");
+		free(rest);
+		return true;
+	}
 	if (!parse(text, &c)) {
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "expected: VALUE == VALUE");
 		return true;

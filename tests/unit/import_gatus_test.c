@@ -40,9 +40,11 @@ static const struct import_case endpoints[] = {
 	{ENDPOINT(
 		 "  conditions: ['[STATUS] == 200', '[DOMAIN_EXPIRATION] > 720h', '[BODY].a == [BODY].b', 'nonsense']\n"),
 		SHOP EXPECT("200",
-			"") "- name: registration of shop.example.com\n  registration: shop.example.com\n"
+			"") "- name: registration of example.com\n  registration: example.com\n"
 			    "  expect:\n    registration_days:\n      critical: 30\n",
 		{"a value that stands in the condition itself", "expected: VALUE == VALUE"}},
+	{ENDPOINT("  conditions: ['[STATUS] >= 200 && [STATUS] < 300 || [STATUS] == 404']\n"),
+		SHOP EXPECT("200-299, 404", ""), {"Gatus has no && and ||"}},
 	/* An endpoint that must not be reachable never becomes one that must be. */
 	{ENDPOINT("  conditions: ['[CONNECTED] == false']\n"), "monitors: []\n",
 		{"only a TCP port"}},
