@@ -278,6 +278,8 @@ const struct translation catalog_ja[] = {
 		"'%.64s' というタイムゾーンはありません。IANA の名前を指定してください（例：Asia/Tokyo）"},
 	{"'%s' is no time zone of this system; accepted: an IANA name such as Asia/Tokyo or Europe/Berlin",
 		"'%s' というタイムゾーンはありません。IANA の名前を指定してください（例：Asia/Tokyo）"},
+	{"'%.64s' has no time in the future, so no report would ever be due",
+		"'%.64s' には今後の予定時刻がないため、報告の期限が来ることはありません"},
 	{"'%.64s' is no time zone of this system; accepted: an IANA name such as Asia/Tokyo",
 		"'%.64s' というタイムゾーンはありません。IANA の名前を指定してください（例：Asia/Tokyo）"},
 	{"this is the last key of role operator that does not expire; create another one first",
