@@ -8,6 +8,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
+#include "probe/http/http_challenge.h"
 #include "probe/http/http_token.h"
 
 #include <stdio.h>
@@ -129,12 +130,22 @@ static void explain_loop(const struct http_chain *chain, const char *target, cha
 		wants ? "; the answer sets a cookie, which request.cookies would keep" : "");
 }
 
+/* The length of NAME without the dot of the root. */
+static size_t name_length(const char *name)
+{
+	size_t n = strlen(name);
+	return n > 0 && name[n - 1] == '.' ? n - 1 : n;
+}
+
 static bool host_fits(const char *pattern, const char *host)
 {
-	size_t n = strlen(host), m = strlen(pattern);
+	struct sockaddr_storage a = {0}, b = {0};
+	size_t n = name_length(host), m = name_length(pattern);
+	if (net_parse_literal(pattern, &a) && net_parse_literal(host, &b))
+		return memcmp(&a, &b, sizeof(a)) == 0;
 	if (strncmp(pattern, "*.", 2) != 0)
-		return strcasecmp(pattern, host) == 0;
-	return n > m - 1 && strcasecmp(host + n - (m - 1), pattern + 1) == 0;
+		return n == m && strncasecmp(pattern, host, n) == 0;
+	return n > m - 1 && strncasecmp(host + n - (m - 1), pattern + 1, m - 1) == 0;
 }
 
 /* Whether TARGET is on a host to which redirects are not allowed. */
@@ -151,7 +162,16 @@ static bool is_foreign(const struct http_chain *chain, const char *target)
 	for (size_t i = 0; i < hosts->n; i++)
 		if (host_fits(hosts->item[i], host))
 			return false;
-	return strcmp(own, host) != 0;
+	return !host_fits(own, host);
+}
+
+static enum reason judge_host(const struct http_chain *chain, const char *target, char *detail)
+{
+	if (!is_foreign(chain, target))
+		return REASON_OK;
+	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
+		"redirected to %.200s, away from the target's host", target);
+	return REASON_HTTP_REDIRECT_FOREIGN;
 }
 
 static enum reason judge_target(
@@ -169,10 +189,8 @@ static enum reason judge_target(
 		snprintf(detail, room, "redirected from https to %s", target);
 		return REASON_HTTP_REDIRECT_DOWNGRADE;
 	}
-	if (is_foreign(chain, target)) {
-		snprintf(detail, room, "redirected to %.200s, away from the target's host", target);
-		return REASON_HTTP_REDIRECT_FOREIGN;
-	}
+	if ((reason = judge_host(chain, target, detail)) != REASON_OK)
+		return reason;
 	if (index == 0) /* most chains have one request, and need no trail */
 		(void)http_trail_add(
 			&chain->trail, chain->request.url, chain->method, chain->with_body, NULL);
@@ -248,13 +266,38 @@ static enum reason judge_tls(const struct http_chain *chain, char detail[RESULT_
 	return REASON_TLS_VERSION;
 }
 
+/* Applies expect.foreign_hosts to a redirect that an http check does not follow. */
+static enum reason judge_unfollowed(
+	const struct http_chain *chain, char detail[RESULT_DETAIL_MAX_BYTES])
+{
+	const char *why;
+	if (chain->rules.follow > 0 || chain->check->monitor->type != CHECK_HTTP ||
+		!is_redirect(&chain->hop))
+		return REASON_OK;
+	char *target = http_url_normalize(chain->url, chain->hop.location, &why);
+	enum reason reason = target != NULL ? judge_host(chain, target, detail) : REASON_OK;
+	free(target);
+	return reason;
+}
+
+/* Applies the rules that hold for every response. */
+static enum reason judge_hop(const struct http_chain *chain, char detail[RESULT_DETAIL_MAX_BYTES])
+{
+	const struct expect *expect =
+		chain->rules.expect != NULL ? chain->rules.expect : &chain->check->monitor->expect;
+	enum reason reason = judge_tls(chain, detail);
+	if (reason == REASON_OK)
+		reason = http_challenge_judge(&chain->hop, expect, detail);
+	return reason == REASON_OK ? judge_unfollowed(chain, detail) : reason;
+}
+
 static void on_hop(void *arg, enum reason reason, const char *detail)
 {
 	struct http_chain *chain = arg;
 	char seen[RESULT_DETAIL_MAX_BYTES];
 	if (chain->check->ended) /* the deadline has passed, and everything was recorded */
 		return;
-	if (reason == REASON_OK && (reason = judge_tls(chain, seen)) != REASON_OK)
+	if (reason == REASON_OK && (reason = judge_hop(chain, seen)) != REASON_OK)
 		detail = seen;
 	if (reason == REASON_OK && chain->rules.follow > 0 && is_redirect(&chain->hop)) {
 		redirected(chain);

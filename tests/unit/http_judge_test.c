@@ -670,6 +670,11 @@ static void it_connects_where_it_is_told(void **state UNUSED)
 static void hosts_of_redirects_are_judged(void **state UNUSED)
 {
 	static const struct judged cases[] = {
+		{"/away", "expect: {foreign_hosts: forbid}", "http.redirect_foreign", NULL},
+		{"/near", "expect: {foreign_hosts: forbid}", "ok", NULL},
+		{"/away", "expect: {foreign_hosts: [other.test.]}", "ok", NULL},
+		{"/six", "expect: {foreign_hosts: ['0:0::1']}", "ok", NULL},
+		{"/six", "expect: {foreign_hosts: ['::2']}", "http.redirect_foreign", NULL},
 		{"/away", "expect: {follow: 1}", "ok", NULL},
 		{"/away", "expect: {follow: 1, foreign_hosts: allow}", "ok", NULL},
 		{"/away", "expect: {follow: 1, foreign_hosts: forbid}", "http.redirect_foreign",
@@ -683,6 +688,18 @@ static void hosts_of_redirects_are_judged(void **state UNUSED)
 			"redirected to http://other.test/x"},
 		{"/idn", "expect: {follow: 1, foreign_hosts: [xn--mnchen-3ya.test]}",
 			"dns.nxdomain", "xn--mnchen-3ya.test"},
+	};
+	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
+}
+
+static void challenges_are_failures_unless_expected(void **state UNUSED)
+{
+	static const struct judged cases[] = {
+		{"/aws", "", "http.challenge", "AWS WAF sent a challenge"},
+		{"/aws", "expect: {status: 2xx}", "http.challenge", NULL},
+		{"/aws", "expect: {headers: [{name: X-Amzn-Waf-Action}]}", "ok", NULL},
+		{"/cloudflare", "", "http.challenge", "status 403, cf-mitigated: challenge"},
+		{"/cloudflare", "expect: {status: 403}", "ok", NULL},
 	};
 	check_cases("http", plain_port, cases, ARRAY_LEN(cases));
 }
@@ -902,6 +919,7 @@ int main(void)
 		TEST(the_average_of_a_job_is_judged),
 		TEST(it_connects_where_it_is_told),
 		TEST(hosts_of_redirects_are_judged),
+		TEST(challenges_are_failures_unless_expected),
 		TEST(usual_spellings_are_equal),
 		TEST(tls_versions_are_judged),
 		TEST(nothing_of_ours_follows_to_another_host),
