@@ -6,6 +6,7 @@
  */
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
 
@@ -232,6 +233,7 @@ static void check_size(
 
 void monitor_settle(struct monitor *m)
 {
+	journey_settle(m);
 	if (!check_traits(m->type)->witnessed)
 		return;
 	m->interval_ms = WITNESS_INTERVAL_MS;
@@ -262,9 +264,10 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 		if (people && out->type == CHECK_DNS)
 			dns_check_input(out, path, problems);
 		check_size(out, in, path, problems);
+		if (people)
+			journey_check_slots(out, path, problems);
 	}
 	monitor_settle(out);
-	journey_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);
 	journey_name_problems(problems, before, in);

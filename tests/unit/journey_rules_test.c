@@ -74,6 +74,11 @@ static void mistakes_have_a_step_and_a_key(void **state UNUSED)
 		{"{name: a, json: [{x: '{{b}}'}]}", "m.steps[0].json", "saves 'b'"},
 		{"{name: a, headers: {X: '{{b}}'}}", "m.steps[0].headers.X", "saves 'b'"},
 		{"{name: a, body: '{{b}}'}", "m.steps[0].body", "saves 'b'"},
+		{"{name: a, expect: {body_not_contains: '{{b}}'}, save: [{name: b, json: /a}]}",
+			"m.steps[0].expect.body_not_contains", "no step before this one saves 'b'"},
+		{"{name: a, form: {'{{csrf}}': x}}, " FIRST, "m.steps[0].form", "saves 'csrf'"},
+		{FIRST "], request: {auth: {token: '{{csrf}}'}}, parents: [",
+			"m.request.auth.token", "is needed before a step has saved 'csrf'"},
 		{"{name: a, expect: {response_time: {warning: 2s, critical: 1s}}}",
 			"m.steps[0].expect.response_time.warning", "must be shorter"},
 	};
@@ -203,6 +208,22 @@ static void only_new_uses_are_marked_for_older_probes(void **state UNUSED)
 	}
 }
 
+static void a_stored_journey_with_an_early_use_still_loads(void **state UNUSED)
+{
+	struct problems problems = {0};
+	struct monitor m, stored;
+
+	assert_int_equal(
+		decode("{name: a, expect: {body_contains: '{{b}}'}, save: [{name: b, json: /a}]}",
+			&m, &problems),
+		-1);
+	json_t *wire = monitor_encode(&m, SCHEMA_WIRE);
+	assert_int_equal(monitor_decode(wire, SCHEMA_WIRE, "", &stored, &problems), 0);
+	json_decref(wire);
+	monitor_clear(&stored);
+	monitor_clear(&m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -211,6 +232,7 @@ int main(void)
 		cmocka_unit_test(what_is_left_out_follows_from_the_rest),
 		cmocka_unit_test(credentials_are_hidden),
 		cmocka_unit_test(only_new_uses_are_marked_for_older_probes),
+		cmocka_unit_test(a_stored_journey_with_an_early_use_still_loads),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
