@@ -89,7 +89,7 @@ static void write_servers(char *out, size_t room)
 		" location /near { return 302 /text; } location /far { return 302 "
 		"http://gone.test/; }\n"
 		" location /six { return 302 http://[::1]/; }\n"
-		" location /aws { add_header x-amzn-waf-action challenge; return 202; }\n"
+		" location /aws { add_header x-amzn-waf-action challenge always; return 202; }\n"
 		" location /cloudflare { add_header cf-mitigated challenge always; return 403; }\n"
 		" location /relative { return 302 //other.test/x; }\n"
 		" location /idn { return 302 http://m\xc3\xbcnchen.test/; }\n"
