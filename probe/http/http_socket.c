@@ -18,7 +18,7 @@
 #define PIECES_MAX 2000
 
 /* libcurl 7.88 does not notice the end of an answer by HTTP/2 that comes before the request's body is
- * sent. So it has to look at the transfer again. */
+ * sent, and may stop with the rest of a body in its own buffer. So it has to look at the transfer again. */
 #define LOOK_EVERY_US 50000
 
 /* libcurl tries two addresses at the same time, and does not say which socket it reads from. */
@@ -54,6 +54,13 @@ static curl_socket_t open_socket(
 	return fd == -1 ? CURL_SOCKET_BAD : fd;
 }
 
+static bool speaks_http2(const struct http_hop *hop)
+{
+	long version = 0;
+	curl_easy_getinfo(hop->easy, CURLINFO_HTTP_VERSION, &version);
+	return version == CURL_HTTP_VERSION_2_0;
+}
+
 /* Ends a pause of the transfer, which makes libcurl look at it at once. This is only possible outside of
  * its callbacks. Before the connection is open there is no pause, so one has to begin first.
  * Undocumented: that a pause and its end have this effect at any stage. Test: grpc in tests/e2e. */
@@ -62,7 +69,7 @@ static void go_on(void *arg)
 	struct http_hop *hop = arg;
 	if (hop->easy == NULL)
 		return;
-	bool http2 = hop->request.http_version == HTTP_2;
+	bool http2 = hop->request.http_version == HTTP_2 || speaks_http2(hop);
 	hop->pieces = 0;
 	if (hop->address[0] == '\0' || http2)
 		(void)curl_easy_pause(hop->easy, CURLPAUSE_SEND);
@@ -101,6 +108,8 @@ bool http_socket_must_rest(struct http_hop *hop)
 		hop->pieces_turn = turn;
 		hop->pieces = 0;
 	}
+	if (hop->pieces == 0 && speaks_http2(hop))
+		http_socket_go_on(hop, 0);
 	if (++hop->pieces <= PIECES_MAX)
 		return false;
 	http_socket_go_on(hop, 0);

@@ -232,6 +232,8 @@ def test_dns_encrypted(lab):
         closed = write(lab.file("closed.yml"), json.dumps({"state_dir": lab.dir, "name_servers": names}))
         r = json.loads(c.run("-o", "ndjson", "dns", "www.probe.test", "--server", good, status=3, conf=closed).stdout)
         equal(r["reason"], "internal.policy", "a name that leads to a private address")
+    # The same large response to an http check: libcurl 7.88 stops within it, unless it is woken (http_socket.c).
+    c.run(f"https://dns.resolver.test:{https}/dns-query?dns=AAABAAABAAAAAAAAA2JpZwVwcm9iZQR0ZXN0AAAQAAE", status=0)
     look(f"127.0.0.1:{tls}", "--transport", "tls", "--server-name", "dns.resolver.test")
     look(f"https://dns.resolver.test:{https}/dns-query{{?dns}}")
     equal(look(f"https://dns.resolver.test:{https}/other", status=2)["reason"], "http.status", "another path")
