@@ -5,6 +5,8 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "quorate/reason.h"
+#include "proto/base/clock.h"
+#include "quorate/certificate_days.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -43,17 +45,26 @@ static uint8_t judge_time(const struct threshold_ms *limits, int64_t took_ms)
 									    : SEVERITY_NONE;
 }
 
-static uint8_t judge_days(const struct threshold_days *limits, const json_t *certificate)
+static bool read_time(const json_t *object, const char *name, int64_t *wall_ms)
+{
+	return time_parse(member_text_or_empty(object, name), wall_ms) == 0;
+}
+
+static uint8_t judge_days(const struct expect *expect, const json_t *certificate, int64_t at_ms)
 {
 	const json_t *days = json_object_get(certificate, "days");
-	int64_t left = json_integer_value(days);
+	double left_days = (double)json_integer_value(days);
+	int64_t from_ms, to_ms, lifetime_s = 0;
 
 	if (!days)
 		return SEVERITY_NONE;
-	if (limits->critical_days != UNSET && left <= limits->critical_days)
-		return SEVERITY_CRITICAL;
-	return limits->warning_days != UNSET && left <= limits->warning_days ? SEVERITY_WARNING
-									     : SEVERITY_NONE;
+	if (read_time(certificate, "not_before", &from_ms) &&
+		read_time(certificate, "not_after", &to_ms)) {
+		lifetime_s = (to_ms - from_ms) / 1000;
+		(void)read_time(certificate, "chain_ends", &to_ms);
+		left_days = (double)(to_ms - at_ms) / 86400000;
+	}
+	return (uint8_t)certificate_severity(certificate_limits_of(expect, lifetime_s), left_days);
 }
 
 static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_t *result)
@@ -68,7 +79,7 @@ static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_
 		v->severity[THRESHOLD_SLOW] =
 			judge_time(&m->expect.response_time, v->ended_at_ms - v->started_at_ms);
 	v->severity[THRESHOLD_CERTIFICATE] =
-		judge_days(&m->expect.certificate_days, json_object_get(result, "certificate"));
+		judge_days(&m->expect, json_object_get(result, "certificate"), v->started_at_ms);
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		crossed |= v->severity[t] != SEVERITY_NONE;
 	if (v->reason == REASON_SLOW_RESPONSE || v->reason == REASON_TLS_EXPIRES_SOON)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/core/forecast.h"
 
+#include "quorate/certificate_days.h"
+
 #include "quorate/duration.h"
 
 const char *const forecast_of_names[] = {"certificate", "response", "value"};
@@ -77,9 +79,9 @@ int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, i
 	return now < limit ? later(now_s, (limit - now) / slope) : FORECAST_NEVER;
 }
 
-int64_t forecast_certificate(int64_t from_s, int64_t to_s, int64_t days, int64_t now_s)
+int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s)
 {
-	int64_t at_s = to_s - days * DAY_S;
+	int64_t at_s = to_s - (int64_t)(days * DAY_S);
 
 	if (from_s >= to_s || (to_s - now_s) * 10 >= (to_s - from_s) * 3 || at_s <= now_s)
 		return FORECAST_NEVER;
@@ -98,6 +100,14 @@ static void take(struct forecast *out, enum forecast_of of, int64_t at_s)
 		*out = (struct forecast){of, at_s};
 }
 
+double forecast_certificate_days(const struct forecast_rule *rule, const struct forecast_facts *facts)
+{
+	int64_t lifetime_s = facts->certificate_to_s - facts->certificate_from_s;
+
+	return (double)rule->certificate_days *
+	       (rule->certificate_scaled ? certificate_days_scale(lifetime_s) : 1);
+}
+
 /* PART: of each limit, so much has to be reached. */
 static void look(const struct forecast_rule *rule, const struct forecast_facts *facts, double part,
 	int64_t now_s, struct forecast *out)
@@ -105,7 +115,7 @@ static void look(const struct forecast_rule *rule, const struct forecast_facts *
 	if (rule->certificate_days >= 0)
 		take(out, FORECAST_CERTIFICATE,
 			forecast_certificate(facts->certificate_from_s, facts->certificate_to_s,
-				rule->certificate_days, now_s));
+				forecast_certificate_days(rule, facts), now_s));
 	if (rule->response_us > 0)
 		take(out, FORECAST_RESPONSE,
 			forecast_drift(facts->response, facts->n_responses,

@@ -38,7 +38,7 @@ int64_t forecast_drift(const struct forecast_point *p, size_t n, double limit, i
  * When a certificate that is valid from FROM_S to TO_S has DAYS left. NEVER: its renewal is not overdue. Programs that renew
  * certificates do so when a third of the time is left; it is overdue when less than three tenths are.
  */
-int64_t forecast_certificate(int64_t from_s, int64_t to_s, int64_t days, int64_t now_s);
+int64_t forecast_certificate(int64_t from_s, int64_t to_s, double days, int64_t now_s);
 
 /* ---- all of them for one monitor */
 
@@ -49,6 +49,7 @@ extern const char *const forecast_of_names[]; /* certificate response value */
 struct forecast_rule {
 	int64_t within_s;
 	int64_t certificate_days; /* negative: none, as below */
+	bool certificate_scaled;  /* it is the default, which follows the lifetime */
 	double response_us;
 	double value; /* of a value that counts from the beginning of the month; NAN: none */
 };
@@ -61,6 +62,9 @@ struct forecast_facts {
 	double value;
 	int64_t month_from_s, month_to_s;
 };
+
+/* The days of RULE for the certificate of FACTS. */
+double forecast_certificate_days(const struct forecast_rule *rule, const struct forecast_facts *facts);
 
 struct forecast {
 	enum forecast_of of;

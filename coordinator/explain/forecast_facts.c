@@ -4,6 +4,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/certificate_days.h"
 #include "quorate/duration.h"
 
 #include <math.h>
@@ -35,6 +36,7 @@ bool forecast_rule_of(const struct monitor *m, struct forecast_rule *out)
 	*out = (struct forecast_rule){.within_s = policy->within_ms / 1000,
 		.certificate_days =
 			days->warning_days != UNSET ? days->warning_days : days->critical_days,
+		.certificate_scaled = certificate_days_are_default(&m->expect),
 		.response_us = 1000 * first_ms(ping ? &m->expect.rtt : &m->expect.response_time),
 		.value = policy->value == VALUE_OF_MONTH ? first_number(&m->expect.value.above)
 							 : NAN};
@@ -150,9 +152,9 @@ char *forecast_words(const struct monitor *m, const struct forecast_facts *f,
 	(void)forecast_rule_of(m, &rule);
 	if (found->of == FORECAST_CERTIFICATE)
 		return mem_printf(
-			"the certificate was not renewed in time, and will have only %lld "
+			"the certificate was not renewed in time, and will have only %.4g "
 			"days left on %s",
-			(long long)rule.certificate_days, day);
+			round(10 * forecast_certificate_days(&rule, f)) / 10, day);
 	if (found->of == FORECAST_RESPONSE)
 		return mem_printf(
 			"the response time rises from day to day, and will reach %g ms on %s",

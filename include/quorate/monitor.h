@@ -299,6 +299,7 @@ struct expect {
 	struct threshold_ms response_time;
 	int64_t average_over_ms; /* of response_time: judged is the average; not above 0: each one */
 	struct threshold_days certificate_days;
+	bool certificate_days_stated; /* they have the numbers of the default, but are not it */
 	struct threshold_percent loss;
 	struct threshold_ms rtt;
 	struct failures_policy failures;

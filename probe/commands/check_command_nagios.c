@@ -9,6 +9,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "quorate/certificate_days.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -115,15 +116,18 @@ static void add_phases(const struct perf *p, const struct monitor *m, const stru
 	}
 }
 
-/* Few days are bad. "@~:21" means a warning inside of the range, that is, from 21 days down. */
-static void add_days(const struct perf *p, const struct monitor *m, int64_t days)
+/* Few days are bad. "21:" means a warning outside of the range, that is, below 21 days. DAYS is rounded down, and so are scaled
+ * thresholds. */
+static void add_days(const struct perf *p, const struct monitor *m, const struct certificate *c)
 {
-	const struct threshold_days *t = &m->expect.certificate_days;
+	struct certificate_limits t = certificate_limits_of(
+		&m->expect, (c->not_after_wall_ms - c->not_before_wall_ms) / 1000);
+	int64_t days = c->days;
 	char warning[32] = "", critical[32] = "";
-	if (t->warning_days != UNSET)
-		snprintf(warning, sizeof(warning), "@~:%" PRId64, t->warning_days);
-	if (t->critical_days != UNSET)
-		snprintf(critical, sizeof(critical), "@~:%" PRId64, t->critical_days);
+	if (t.warning_days >= 0)
+		snprintf(warning, sizeof(warning), "%d:", (int)t.warning_days);
+	if (t.critical_days >= 0)
+		snprintf(critical, sizeof(critical), "%d:", (int)t.critical_days);
 	add_label(p, "certificate_days");
 	fprintf(p->to, "%" PRId64 ";%s;%s;;", days, warning, critical);
 }
@@ -210,7 +214,7 @@ static void add_perfdata(const struct perf *p, const struct monitor *m, const st
 	if (!isnan(r->value))
 		add_value(p, m, r->value);
 	if (r->certificate.not_after_wall_ms != UNSET)
-		add_days(p, m, r->certificate.days);
+		add_days(p, m, &r->certificate);
 }
 
 /* ---- telling */

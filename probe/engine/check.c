@@ -89,33 +89,6 @@ void check_judge_time(struct check *check, enum threshold threshold,
 		(long long)(critical ? limits->critical_ms : limits->warning_ms));
 }
 
-/* "expires in 3 days". */
-static void write_days(int64_t days, char *out, size_t room)
-{
-	bool over = days < 0; /* an expired certificate comes this far only without verification */
-	int64_t n = over ? -days : days;
-	snprintf(out, room, "%s %lld day%s%s", over ? "expired" : "expires in", (long long)n,
-		n == 1 ? "" : "s", over ? " ago" : "");
-}
-
-void check_judge_days(struct check *check, const char *host)
-{
-	const struct certificate *cert = &check->result.certificate;
-	const struct threshold_days *t = &check->monitor->expect.certificate_days;
-	bool critical = t->critical_days != UNSET && cert->days <= t->critical_days;
-	bool warning = t->warning_days != UNSET && cert->days <= t->warning_days;
-	const char *other = cert->chain_ends_with;
-	char when[48];
-	if (cert->not_after_wall_ms == UNSET || (!critical && !warning))
-		return;
-	write_days(cert->days, when, sizeof(when));
-	check_cross(check, THRESHOLD_CERTIFICATE, critical ? SEVERITY_CRITICAL : SEVERITY_WARNING,
-		REASON_TLS_EXPIRES_SOON, "the certificate of %.80s %s%.80s%s%s, %s from %lld days",
-		host, other != NULL ? "depends on " : "", other != NULL ? other : "",
-		other != NULL ? ", which " : "", when, critical ? "critical" : "warning",
-		(long long)(critical ? t->critical_days : t->warning_days));
-}
-
 static struct average *average_of(struct check *check)
 {
 	struct job *job = check->job;

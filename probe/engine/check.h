@@ -153,6 +153,8 @@ void check_cross(struct check *check, enum threshold threshold, enum severity se
  * long ("the response"). */
 void check_judge_time(struct check *check, enum threshold threshold,
 	const struct threshold_ms *limits, int64_t took_us, enum reason reason, const char *what);
+/* Which of the monitor's thresholds CERT has crossed; SEVERITY_NONE also if none was seen. */
+enum severity check_certificate_severity(const struct check *check, const struct certificate *cert);
 /* Compares the days left to the chain of HOST's certificate, in the result, with the monitor's
  * limits. */
 void check_judge_days(struct check *check, const char *host);

@@ -22,14 +22,23 @@ static void start_hop(struct http_chain *chain);
 
 /* ---- recording the hops */
 
-/* Keeps the certificate with the fewest remaining days of all hops in the result. */
+/* Whether SEEN needs attention before KEPT. A short-lived certificate ends first even when all is well with it. */
+static bool is_more_urgent(
+	const struct check *check, const struct certificate *seen, const struct certificate *kept)
+{
+	if (certificate_ends_wall_ms(kept) == UNSET)
+		return true;
+	enum severity a = check_certificate_severity(check, seen),
+		      b = check_certificate_severity(check, kept);
+	return a != b ? a > b : certificate_ends_wall_ms(seen) < certificate_ends_wall_ms(kept);
+}
+
+/* Keeps the most urgent certificate of all hops in the result. */
 static void keep_certificate(struct http_chain *chain)
 {
 	struct http_hop *hop = &chain->hop;
 	struct certificate *kept = &chain->check->result.certificate, *seen = &hop->cert.facts;
-	int64_t kept_until = certificate_ends_wall_ms(kept);
-	if (!hop->cert.seen ||
-		(kept_until != UNSET && kept_until <= certificate_ends_wall_ms(seen)))
+	if (!hop->cert.seen || !is_more_urgent(chain->check, seen, kept))
 		return;
 	struct certificate old = *kept;
 	*kept = *seen;

@@ -61,7 +61,7 @@ const char *cert_check_identity_note(
 	*out = '\0';
 	if (!check->client_certificate)
 		return out;
-	int64_t now_wall_ms = clock_wall_ms() + certs_clock_offset_ms(check->certs);
+	int64_t now_wall_ms = certs_now_wall_ms(check->certs);
 	if (check->identity_until_wall_ms == 0)
 		snprintf(out, room, "; it asked for a client certificate");
 	else if (now_wall_ms >= check->identity_until_wall_ms)

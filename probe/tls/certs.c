@@ -125,7 +125,7 @@ static struct cert_check *check_of(const SSL *ssl)
 	return check != NULL ? check : SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), index_in_ctx);
 }
 
-static int64_t now_wall_ms(const struct certs *certs)
+int64_t certs_now_wall_ms(const struct certs *certs)
 {
 	return clock_wall_ms() + certs->clock_offset_ms;
 }
@@ -146,7 +146,7 @@ static void examine(struct cert_check *check, X509_STORE_CTX *ctx)
 		X509_STORE_CTX_get0_cert(ctx), X509_STORE_CTX_get0_untrusted(ctx), &check->facts);
 	if (check->reason == REASON_OK)
 		check->reason =
-			cert_judge(ctx, check->host, now_wall_ms(certs), &dates, check->detail);
+			cert_judge(ctx, check->host, certs_now_wall_ms(certs), &dates, check->detail);
 	if (check->reason == REASON_OK && dates.first != NULL)
 		cert_chain_end(dates.first, &check->facts);
 	if (check->reason == REASON_OK && check->keyed)
@@ -162,13 +162,13 @@ static void recall_or_examine(struct cert_check *check, X509_STORE_CTX *ctx)
 		       cert_memo_key(certs->memo, X509_STORE_CTX_get0_untrusted(ctx), check->host,
 			       key) == 0;
 	if (check->keyed)
-		facts = cert_memo_find(certs->memo, key, clock_now_ms(), now_wall_ms(certs));
+		facts = cert_memo_find(certs->memo, key, clock_now_ms(), certs_now_wall_ms(certs));
 	if (facts != NULL)
 		take_facts(check, facts);
 	else
 		examine(check, ctx);
 	check->seen = true;
-	check->facts.days = cert_days(&check->facts, now_wall_ms(certs));
+	check->facts.days = cert_days(&check->facts, certs_now_wall_ms(certs));
 }
 
 static int verify_cb(X509_STORE_CTX *ctx, void *arg UNUSED)
@@ -194,7 +194,7 @@ static void read_staple(struct cert_check *check, SSL *ssl, const unsigned char 
 	bool keyed = check->keyed &&
 		     cert_memo_key_with(certs->memo, &check->key, der, (size_t)n_bytes, &key) == 0;
 	if (keyed)
-		kept = cert_memo_find(certs->memo, &key, clock_now_ms(), now_wall_ms(certs));
+		kept = cert_memo_find(certs->memo, &key, clock_now_ms(), certs_now_wall_ms(certs));
 	if (kept != NULL) {
 		*out = kept->ocsp;
 		return;

@@ -36,6 +36,7 @@ void certs_free(struct certs *certs);
 /* Dates are judged by this machine's clock plus OFFSET_MS: the coordinator's (0 at first). */
 void certs_set_clock(struct certs *certs, int64_t offset_ms);
 int64_t certs_clock_offset_ms(const struct certs *certs);
+int64_t certs_now_wall_ms(const struct certs *certs);
 /* A chain that was verified is not verified again for so long, ten minutes at most (which is the
  * default); 0: each one is. */
 void certs_set_memo(struct certs *certs, int64_t lifetime_ms);

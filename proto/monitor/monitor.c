@@ -8,6 +8,7 @@
 #include "proto/base/member.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
+#include "quorate/certificate_days.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>
@@ -253,6 +254,7 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 	json_t *regular = people ? json_copy((json_t *)(uintptr_t)in) : NULL;
 	size_t before = problems->n, total = problems->total;
 	const char *form = NULL;
+	bool stated = is_given(json_object_get(in, "expect"), "certificate_days");
 
 	if (people) {
 		form = expand_short_form(regular, path, problems);
@@ -267,6 +269,8 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 		if (people)
 			journey_check_slots(out, path, problems);
 	}
+	if (people)
+		out->expect.certificate_days_stated = stated && certificate_days_are_default(&out->expect);
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);
@@ -279,7 +283,7 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
  * The inverse of fill_in(): adds what the people's form has to say so that reading it gives the
  * same monitor.
  */
-static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned flags)
+static void say_what_differs(json_t *monitor, const struct monitor *m)
 {
 	json_t *inner, *given;
 
@@ -295,9 +299,7 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 	given = json_object_get(inner, "certificate_days");
 	if (given == NULL) {
 		json_object_set_new(inner, "certificate_days", json_object());
-	} else if ((flags & SCHEMA_FULL) == 0 &&
-		   m->expect.certificate_days.warning_days == CERTIFICATE_WARNING &&
-		   m->expect.certificate_days.critical_days == CERTIFICATE_CRITICAL) {
+	} else if (certificate_days_are_default(&m->expect)) { /* its numbers would not be scaled */
 		json_object_del(inner, "certificate_days");
 		if (json_object_size(inner) == 0)
 			json_object_del(monitor, "expect");
@@ -309,7 +311,7 @@ json_t *monitor_encode(const struct monitor *m, unsigned flags)
 	json_t *out = schema_encode(&monitor_schema, flags, m);
 
 	if ((flags & SCHEMA_WIRE) == 0)
-		say_what_differs(out, m, flags);
+		say_what_differs(out, m);
 	return out;
 }
 

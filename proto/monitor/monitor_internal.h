@@ -6,8 +6,6 @@
 #include "proto/monitor/monitor.h"
 
 #define FOLLOW_DEFAULT        5 /* of "follow: true" */
-#define CERTIFICATE_WARNING   21
-#define CERTIFICATE_CRITICAL  7
 #define REGISTRATION_WARNING  30
 #define REGISTRATION_CRITICAL 7
 #define TIMEOUT_DEFAULT_MS    10000

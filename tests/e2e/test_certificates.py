@@ -168,6 +168,35 @@ def test_certificates_nginx(lab):
 
 
 @needs(seconds=8)
+def test_certificates_short_lived(lab):
+    """The default thresholds follow the lifetime, stated ones do not, and each begins when fewer days are left; also after a redirect."""
+    bank = Bank(lab)
+    c = Checks(lab, allow=["127.0.0.0/8"])
+    c.env["SSL_CERT_FILE"] = bank.path("ca")
+
+    def stated(warning, critical):
+        return "--certificate-days-warning", str(warning), "--certificate-days-critical", str(critical)
+
+    cases = [  # lifetime in days, age in hours, options, severity, words
+        (6, 1, (), None, ""), (6, 96, (), None, ""), (6, 114, (), "warning", "warning below 33.6 hours"),
+        (6, 138, (), "critical", "expires in 5 hours"), (1, 16, (), None, ""), (45, 30 * 24, (), None, ""),
+        (45, 35 * 24, (), "warning", "below 10.5 days"), (90, 70 * 24, (), "warning", "below 21 days"), (365, 343 * 24, (), None, ""),
+        (6, 1, stated(21, 7), "critical", "below 7 days"), (20, 1, stated(19, 2), None, ""), (20, 25, stated(19, 2), "warning", "18 days")]
+    ports = [free_port() for _ in range(len(cases) + 1)]
+    files = [(bank.path(bank.issue(f"c{i}", "ca", days=days, at=f"-{hours}h")), bank.path(f"c{i}", "key")) for i, (days, hours, *_) in enumerate(cases)]
+    servers = [server(f"127.0.0.1:{port}", "location / { return 200; }", pair) for port, pair in zip(ports, files)]
+    servers.append(server(f"127.0.0.1:{ports[-1]}", f"location / {{ return 302 https://localhost:{ports[7]}/; }}", files[0]))
+    Nginx(lab, "nginx", servers).start(*(("127.0.0.1", port) for port in ports))
+    for port, (days, hours, options, severity, words) in zip(ports, cases):
+        for target in ((f"https://localhost:{port}/",), ("tls", f"localhost:{port}")):
+            r, = c.result(*target, *options, status=1 if severity else 0)
+            equal(r.get("severity", {}).get("certificate"), severity, f"{days} days, {hours} hours old: {r}")
+            check(words in r["detail"], f"{words!r} is not in {r['detail']!r}")
+    r, = c.result(f"https://localhost:{ports[-1]}/", "--follow", "1", status=1)
+    equal(r["certificate"]["subject"], "CN=c7", "a healthy certificate that ends earlier does not hide an overdue one")
+
+
+@needs(seconds=8)
 def test_certificates_of_clients(lab):
     """https, tls and tcp send a client certificate to s_server, in TLS 1.2 and 1.3. A refusal says what is wrong with it, also nginx's."""
     bank = Bank(lab)

@@ -190,7 +190,7 @@ def test_check_plugin(lab):
             check(label in mine, f"{label} is missing in {mine}, which {other.stdout!r} has")
             equal(mine[label][1:], (unit, warning, critical, most), f"{label} of {ours} beside {other.stdout!r}")
     mine = c.plugin(f"https://localhost:{https}/", "--certificate-days-critical", "95", "--certificate-days-warning", "99", status=2)
-    equal(mine["certificate_days"], (89.0, None, "@~:99", "@~:95", None), "days")
+    equal(mine["certificate_days"], (89.0, None, "99:", "95:", None), "days")
     mine = c.plugin("ping", "127.0.0.1", "--packets", "2", "--packet-interval", "10ms", "--loss-warning", "40%", "--loss-critical", "80%", status=0)
     equal((mine["pl"][:4], mine["rta"][1]), ((0.0, "%", "40", "80"), "ms"), "a ping, as check_icmp has it")
     equal(c.plugin("tcp", "10.1.2.3:1", status=3), {}, "what could not be checked")

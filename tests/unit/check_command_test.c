@@ -34,7 +34,7 @@ static int group_setup(void **state UNUSED)
 	nginx_dir(&nginx);
 	struct pki_cert root = pki_make("Test CA", NULL, NULL, -PKI_DAY, 365 * PKI_DAY);
 	struct pki_cert leaf =
-		pki_make("localhost", "DNS:localhost", &root, -PKI_DAY, 15 * PKI_DAY + 3600);
+		pki_make("localhost", "DNS:localhost", &root, -80 * PKI_DAY, 15 * PKI_DAY + 3600);
 	pki_write(nginx.dir, "ca.pem", root.x509, NULL);
 	pki_write(nginx.dir, "leaf.crt", leaf.x509, NULL);
 	pki_write(nginx.dir, "leaf.key", NULL, leaf.key);
@@ -340,7 +340,7 @@ static void plugins_say_one_line(void **state UNUSED)
 		SAID("http://localhost:%p/", 0, " size=6B;;;0;\n"),
 		TOLD("https://localhost:%s/", 1,
 			"HTTP WARNING - the certificate of localhost expires in 15 days",
-			" certificate_days=15;@~:21;@~:7;;\n"),
+			" certificate_days=15;21:;7:;;\n"),
 		SAID("http://localhost:%p/number --value-regex (.*) --value-above-warning 42", 1,
 			" value=42;@42:;;;\n"),
 		SAID("http://localhost:%p/number --value-regex (.*) --value-above-warning 43 "

@@ -47,7 +47,7 @@ static const struct {
 	{"future.test", "DNS:future.test", 3, 30, 0},
 	{"self.test", "DNS:self.test", -1, 30, 2},
 	{"stranger.test", "DNS:stranger.test", -1, 30, 1},
-	{"soon.test", "DNS:soon.test", -1, 10, 0},
+	{"soon.test", "DNS:soon.test", -80, 10, 0},
 	{"wrong.test", "DNS:right.test", -1, 30, 0},
 };
 
@@ -424,8 +424,8 @@ static void few_days_left_is_a_warning(void **state)
 		const char *reason;
 		enum severity severity;
 	} cases[] = {{21, 7, "tls.expires_soon", SEVERITY_WARNING},
-		{21, 10, "tls.expires_soon", SEVERITY_CRITICAL},
-		{10, UNSET, "tls.expires_soon", SEVERITY_WARNING}, {9, UNSET, "ok", SEVERITY_NONE},
+		{21, 10, "tls.expires_soon", SEVERITY_WARNING},
+		{11, UNSET, "tls.expires_soon", SEVERITY_WARNING}, {10, UNSET, "ok", SEVERITY_NONE},
 		{UNSET, 11, "tls.expires_soon", SEVERITY_CRITICAL}};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

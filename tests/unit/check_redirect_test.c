@@ -20,7 +20,7 @@ static int group_setup(void **state)
 	nginx_dir(&nginx);
 	struct pki_cert root = pki_make("Test CA", NULL, NULL, -PKI_DAY, 365 * PKI_DAY);
 	struct pki_cert leaf =
-		pki_make("site.test", "DNS:site.test", &root, -PKI_DAY, 15 * PKI_DAY + 3600);
+		pki_make("site.test", "DNS:site.test", &root, -80 * PKI_DAY, 15 * PKI_DAY + 3600);
 	pki_write(nginx.dir, "ca.pem", root.x509, NULL);
 	pki_write(nginx.dir, "leaf.crt", leaf.x509, NULL);
 	pki_write(nginx.dir, "leaf.key", NULL, leaf.key);

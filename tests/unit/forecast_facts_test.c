@@ -59,6 +59,51 @@ static void the_first_threshold_counts(void **state)
 	monitor_clear(&m);
 }
 
+/* Monitors in the store have the numbers of the default, and say nothing else. */
+static void only_the_default_follows_the_lifetime(void **state)
+{
+	static const struct {
+		const char *days;
+		unsigned form;
+		double of_45_days;
+	} rows[] = {
+		{"null", SCHEMA_STRICT, 10.5},
+		{"{\"warning\": 21, \"critical\": 7}", SCHEMA_STRICT, 21},
+		{"{\"warning\": 12}", SCHEMA_STRICT, 12},
+		{"{\"warning\": 21, \"critical\": 7}", SCHEMA_WIRE, 10.5},
+		{"{\"warning\": 21, \"critical\": 7, \"counts_as\": \"down\"}", SCHEMA_WIRE, 21},
+	};
+	static const unsigned forms[] = {SCHEMA_WIRE, SCHEMA_STRICT, SCHEMA_FULL};
+	const struct forecast_facts facts = {.certificate_from_s = DAY_S, .certificate_to_s = 46 * DAY_S};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(rows) * ARRAY_LEN(forms); i++) {
+		unsigned form = forms[i % ARRAY_LEN(forms)];
+		size_t row = i / ARRAY_LEN(forms);
+		struct problems p = {0};
+		struct forecast_rule rule;
+		struct forecast found;
+		struct monitor m;
+		json_t *in = json_pack("{ssssss s{s{ss}} s{so}}", "name", "a", "type", "tls", "target", "a.test:443",
+			"alert", "forecast", "within", "14d", "expect", "certificate_days",
+			json_loads(rows[row].days, JSON_DECODE_ANY, NULL));
+
+		assert_int_equal(monitor_decode(in, rows[row].form, "", &m, &p), 0);
+		json_t *again = monitor_encode(&m, form);
+		monitor_clear(&m);
+		assert_int_equal(monitor_decode(again, form & SCHEMA_WIRE, "", &m, &p), 0);
+		assert_true(forecast_rule_of(&m, &rule));
+		assert_true(forecast_certificate_days(&rule, &facts) == rows[row].of_45_days);
+		/* With 13 days left the renewal is overdue. */
+		assert_int_equal(forecast_find(&rule, &facts, false, 33 * DAY_S, &found), rows[row].of_45_days < 13);
+		if (rows[row].of_45_days < 13)
+			assert_int_equal(found.at_s, (int64_t)((46 - rows[row].of_45_days) * DAY_S));
+		monitor_clear(&m);
+		json_decref(again);
+		json_decref(in);
+	}
+}
+
 static void mistakes_are_named(void **state)
 {
 	static const struct {
@@ -129,6 +174,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_first_threshold_counts),
+		cmocka_unit_test(only_the_default_follows_the_lifetime),
 		cmocka_unit_test(mistakes_are_named),
 		cmocka_unit_test(one_probe_alone_decides_nothing),
 		cmocka_unit_test(amounts_are_for_people),

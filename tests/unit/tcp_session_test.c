@@ -179,7 +179,7 @@ static int setup(void **state)
 	assert_non_null(mkdtemp(dir));
 	ca = pki_make("Trusted CA", NULL, NULL, -PKI_DAY, 900 * PKI_DAY);
 	leaf = pki_make("leaf", "DNS:a.test,IP:127.0.0.1", &ca, -PKI_DAY, 90 * PKI_DAY);
-	ending = pki_make("ending", "DNS:a.test,IP:127.0.0.1", &ca, -PKI_DAY, 5 * PKI_DAY + 60);
+	ending = pki_make("ending", "DNS:a.test,IP:127.0.0.1", &ca, -85 * PKI_DAY, 5 * PKI_DAY + 60);
 	selfmade = pki_make("selfmade", "DNS:a.test,IP:127.0.0.1", NULL, -PKI_DAY, 90 * PKI_DAY);
 	pki_write(dir, "ca.pem", ca.x509, NULL);
 	snprintf(path, sizeof(path), "%s/ca.pem", dir);
@@ -363,10 +363,10 @@ static const struct {
 		{{{START_TLS, NULL}}, NULL, 0}, "tls.wrong_certificate",
 		"fingerprint (SHA-256) is ", NULL, true},
 	{TLS(""), {{{START_TLS, NULL}}, &ending, 0}, "tls.expires_soon",
-		"expires in 5 days, critical from 7 days", NULL, true},
+		"expires in 5 days, critical below 7 days", NULL, true},
 	{TLS(",\"expect\":{\"certificate_days\":{\"warning\":10}}"),
 		{{{START_TLS, NULL}}, &ending, 0}, "tls.expires_soon",
-		"expires in 5 days, warning from 10 days", NULL, true},
+		"expires in 5 days, warning below 10 days", NULL, true},
 	{TLS(",\"expect\":{\"certificate_days\":{}}"), {{{START_TLS, NULL}}, &ending, 0}, "ok", "",
 		NULL, true},
 	/* closed is closed, however much was to be said */
