@@ -100,7 +100,8 @@ static void take(struct forecast *out, enum forecast_of of, int64_t at_s)
 		*out = (struct forecast){of, at_s};
 }
 
-double forecast_certificate_days(const struct forecast_rule *rule, const struct forecast_facts *facts)
+double forecast_certificate_days(
+	const struct forecast_rule *rule, const struct forecast_facts *facts)
 {
 	int64_t lifetime_s = facts->certificate_to_s - facts->certificate_from_s;
 

@@ -64,7 +64,8 @@ struct forecast_facts {
 };
 
 /* The days of RULE for the certificate of FACTS. */
-double forecast_certificate_days(const struct forecast_rule *rule, const struct forecast_facts *facts);
+double forecast_certificate_days(
+	const struct forecast_rule *rule, const struct forecast_facts *facts);
 
 struct forecast {
 	enum forecast_of of;

@@ -14,6 +14,7 @@
 
 #include "probe/tls/certs.h"
 #include "probe/dialogue/dialogue.h"
+#include "probe/engine/revocation.h"
 #include "probe/net/net.h"
 #include "probe/dialogue/starttls.h"
 #include "probe/checks/tcp_session_internal.h"
@@ -107,6 +108,7 @@ static enum turn conclude(struct tcp_session *t, enum reason reason, const char 
 {
 	struct result *r = &t->check->result;
 	measure(t);
+	revocation_note(t->check, &t->cert);
 	keep_certificate(t);
 	check_judge_days(t->check, t->cert.host);
 	if (t->dialogue.n_steps > 0)
@@ -219,9 +221,13 @@ static enum turn handshake(struct tcp_session *t)
 
 static enum turn begin_tls(struct tcp_session *t)
 {
+	const struct credential *identity = &t->check->monitor->request.client_certificate;
+	if (identity->secret != NULL && identity->value == NULL)
+		return conclude(t, REASON_INTERNAL_ERROR,
+			"the value of the client certificate's secret did not come with the orders");
 	check_trace(t->check, "TLS begins");
 	cert_check_init(&t->cert, t->host, t->check->monitor->request.verify);
-	t->cert.identity = t->check->monitor->request.client_certificate.value;
+	t->cert.identity = identity->value;
 	t->ssl = certs_client(engine_certs(t->check->engine), &t->cert);
 	SSL_set_mode(t->ssl, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 	tcp_session_prepare_tls(t->check, t->ssl);

@@ -47,6 +47,9 @@ struct job {
 	char *access_token;
 	int64_t access_until_ms;
 
+	struct download
+		*download; /* owned; the job fetches a revocation list (revocation.h). NULL */
+
 	/* What earlier checks have shown. A new order for the same monitor inherits both. */
 	struct usual_time habit; /* how long scheduled checks take */
 	struct average *average; /* of response times; NULL: the monitor has no threshold for one */
@@ -128,6 +131,8 @@ struct check {
 
 	/* What a target has told in confidence, such as an access token: see check_hide(). */
 	struct strings learned;
+
+	struct list revocation_queries; /* see revocation_note() */
 
 	/* The worst threshold that was crossed, by check_cross(): the finding of a check that
 	 * succeeds. */

@@ -9,7 +9,8 @@
 
 #define SPAN_SIZE 32
 
-static struct certificate_limits limits_of(const struct check *check, const struct certificate *cert)
+static struct certificate_limits limits_of(
+	const struct check *check, const struct certificate *cert)
 {
 	return certificate_limits_of(&check->monitor->expect,
 		(cert->not_after_wall_ms - cert->not_before_wall_ms) / 1000);
@@ -40,7 +41,8 @@ static const char *write_limit(double days, char out[SPAN_SIZE])
 {
 	if (days == (double)(int64_t)days)
 		return write_count((int64_t)days, "day", out);
-	snprintf(out, SPAN_SIZE, "%.1f %s", days < 2 ? days * 24 : days, days < 2 ? "hours" : "days");
+	snprintf(out, SPAN_SIZE, "%.1f %s", days < 2 ? days * 24 : days,
+		days < 2 ? "hours" : "days");
 	return out;
 }
 

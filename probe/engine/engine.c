@@ -6,6 +6,7 @@
  * - QUEUED: waits for a free place, FIFO (timer: half its interval is over -> internal.overload);
  * - RUNNING: its type is at work (timer: the one deadline);
  * - ENDED: check_end() was called; it is stopped and delivered from the loop, in one place: reap();
+ * - WAITING: stopped, until a revocation list has arrived (timer: it is ENDED again without one);
  * - HALF: stopped, and kept until the same check of the other family has ended, too;
  *
  * and set_state() is the only function that moves it. Delay, not refusal: a burst above the rate is
@@ -23,6 +24,7 @@
 #include "probe/engine/pace.h"
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
+#include "probe/engine/revocation.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -50,7 +52,8 @@ static bool legal(enum engine_state from, enum engine_state to)
 		[STATE_PACED] = {[STATE_QUEUED] = true, [STATE_ENDED] = true},
 		[STATE_QUEUED] = {[STATE_RUNNING] = true, [STATE_ENDED] = true},
 		[STATE_RUNNING] = {[STATE_ENDED] = true},
-		[STATE_ENDED] = {[STATE_HALF] = true},
+		[STATE_WAITING] = {[STATE_ENDED] = true},
+		[STATE_ENDED] = {[STATE_WAITING] = true, [STATE_HALF] = true},
 	};
 	return table[from][to];
 }
@@ -269,6 +272,8 @@ static void on_timer(void *arg)
 		overloaded(run);
 	else if (run->state == STATE_RUNNING)
 		on_timer_running(run);
+	else if (run->state == STATE_WAITING)
+		engine_check_ended(&run->check);
 }
 
 static void measure(struct check *check)
@@ -293,6 +298,12 @@ void engine_check_ended(struct check *check)
 	set_state(run, STATE_ENDED);
 	if (!timer_is_set(&check->engine->reap))
 		timer_set_us(&check->engine->reap, 0);
+}
+
+void engine_resume_waiting(struct engine *engine)
+{
+	while (engine->runs[STATE_WAITING].first != NULL)
+		engine_check_ended(&engine->runs[STATE_WAITING].first->check);
 }
 
 /* ---- birth and end of a run */
@@ -320,6 +331,7 @@ static void run_free(struct run *run)
 	result_release(&check->result);
 	if (check->crossed_detail != NULL)
 		free(check->crossed_detail);
+	free(check->revocation_queries.item);
 	if (check->learned.n > 0)
 		check_forget(check);
 	job_unref(check->job);
@@ -349,6 +361,18 @@ static struct run *whole(struct run *run)
 	return v4;
 }
 
+/* Whether RUN, whose type was stopped, now waits for a revocation list. */
+static bool waits_for_list(struct run *run)
+{
+	int64_t until_us = run->check.revocation_queries.n > 0 ? revocation_judge(&run->check) : 0;
+	if (until_us == 0)
+		return false;
+	run->check.state = NULL; /* the type is stopped only once */
+	set_state(run, STATE_WAITING);
+	timer_set_at(&run->timer, until_us);
+	return true;
+}
+
 static void reap(void *arg)
 {
 	struct engine *engine = arg;
@@ -357,6 +381,8 @@ static void reap(void *arg)
 	while (n-- > 0) {
 		struct run *run = engine->runs[STATE_ENDED].first;
 		stop_type(run);
+		if (waits_for_list(run))
+			continue;
 		if (run->check.job->has_secrets || run->check.learned.n > 0)
 			redact_result(&run->check.result, run->check.monitor, &run->check.learned);
 		if (run->twin != NULL) {

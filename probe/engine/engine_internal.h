@@ -17,7 +17,8 @@ enum engine_state {
 	STATE_QUEUED,
 	STATE_RUNNING,
 	STATE_ENDED,
-	STATE_HALF, /* stopped; the check of the other address family still runs */
+	STATE_WAITING, /* stopped; a revocation list is being downloaded */
+	STATE_HALF,    /* stopped; the check of the other address family still runs */
 	N_STATES
 };
 
@@ -100,6 +101,8 @@ struct engine {
 /* Returns a zeroed run with room for the state of TYPE (NULL: for none). engine_run_release() takes it back. */
 struct run *engine_run_obtain(struct engine *engine, const struct check_type *type);
 void engine_run_release(struct run *run);
+/* A download has ended: the checks that wait for one are judged again. */
+void engine_resume_waiting(struct engine *engine);
 void engine_spare_clear(struct engine *engine);
 
 #endif

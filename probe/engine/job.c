@@ -5,6 +5,7 @@
 
 #include "probe/engine/memory.h"
 #include "probe/engine/packed.h"
+#include "probe/engine/revocation.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
@@ -42,6 +43,9 @@ static void job_free(struct job *job)
 	free(job->destination);
 	free(job->literal);
 	free(job->unsupported);
+	if (job->download != NULL)
+		buf_clear(&job->download->body);
+	free(job->download);
 	if (job->access_token != NULL)
 		explicit_bzero(job->access_token, strlen(job->access_token));
 	free(job->access_token);

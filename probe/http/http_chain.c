@@ -9,6 +9,7 @@
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 #include "probe/http/http_challenge.h"
+#include "probe/engine/revocation.h"
 #include "probe/http/http_token.h"
 
 #include <stdio.h>
@@ -87,6 +88,7 @@ static void record(struct http_chain *chain, const char *target)
 		mem_set(&result->address, hop->address);
 	else if (hop->tried[0] != '\0')
 		mem_set(&result->address, hop->tried);
+	revocation_note(chain->check, &hop->cert);
 	keep_certificate(chain);
 }
 
@@ -485,6 +487,10 @@ void http_chain_start(struct http_chain *chain, struct check *check,
 	const struct request *r = &check->monitor->request;
 	if (http_chain_open(chain, check) == -1)
 		return;
+	if (check->job->download != NULL) {
+		http_download(chain);
+		return;
+	}
 	const struct chain_request request = {.url = chain->target_url,
 		.method = r->method < 0 ? METHOD_GET : r->method,
 		.body = r->body.value,

@@ -78,7 +78,9 @@ struct http_chain {
 	struct http_trail trail;
 };
 
-/* Makes the request that the monitor describes. */
+/* Fetches the target of an open CHAIN into its job's `download`, and ends the check. */
+void http_download(struct http_chain *chain);
+/* Makes the request that the monitor describes; for a job with a download, that instead. */
 void http_chain_start(struct http_chain *chain, struct check *check,
 	const struct chain_rules *rules, http_chain_fn done);
 /*

@@ -18,6 +18,7 @@ struct entry {
 	struct cert_dates dates;
 	int64_t kept_at_ms;
 	struct certificate facts;
+	struct crl_question question;
 	size_t place; /* in the array */
 	size_t bytes;
 };
@@ -150,6 +151,13 @@ const struct certificate *cert_memo_find(
 		return &e->facts;
 	forget(memo, e);
 	return NULL;
+}
+
+struct crl_question *cert_memo_question(struct cert_memo *memo, const struct cert_key *key)
+{
+	struct entry *e = find(memo, key);
+	ensure(e != NULL);
+	return &e->question;
 }
 
 void cert_memo_keep(struct cert_memo *memo, const struct cert_key *key,

@@ -39,6 +39,8 @@ MUST_CHECK int cert_memo_key_with(struct cert_memo *memo, const struct cert_key 
  * NOW_MS (monotonic) and NOW_WALL_MS. */
 const struct certificate *cert_memo_find(
 	struct cert_memo *memo, const struct cert_key *key, int64_t now_ms, int64_t now_wall_ms);
+/* The place of the question about the chain that has just been found or kept with KEY. */
+struct crl_question *cert_memo_question(struct cert_memo *memo, const struct cert_key *key);
 /* FACTS are copied. */
 void cert_memo_keep(struct cert_memo *memo, const struct cert_key *key,
 	const struct cert_dates *dates, const struct certificate *facts, int64_t now_ms);

@@ -3,6 +3,7 @@
 #include "probe/tls/cert_memo.h"
 
 #include "probe/net/net.h"
+#include "probe/tls/crl_cache.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -25,6 +26,7 @@ struct certs {
 	struct stat seen;
 	int64_t clock_offset_ms;
 	struct cert_memo *memo;
+	struct crl_cache *crls;
 	SSL_CTX *client; /* of certs_client(); NULL: not made yet */
 };
 
@@ -75,6 +77,7 @@ struct certs *certs_new(const char *path)
 		path = getenv("SSL_CERT_FILE");
 	certs->path = mem_strdup(path != NULL ? path : SYSTEM_BUNDLE);
 	certs->memo = cert_memo_new(CERT_MEMO_MAX_MS);
+	certs->crls = crl_cache_new(CRL_CACHE_BYTES);
 	certs->seen.st_size = -1; /* differs from any, the absent file included */
 	return certs;
 }
@@ -91,6 +94,7 @@ void certs_free(struct certs *certs)
 	SSL_CTX_free(certs->client);
 	X509_STORE_free(certs->store);
 	cert_memo_free(certs->memo);
+	crl_cache_free(certs->crls);
 	free(certs->path);
 	free(certs);
 }
@@ -113,6 +117,11 @@ void certs_set_memo(struct certs *certs, int64_t lifetime_ms)
 size_t certs_remembered(const struct certs *certs)
 {
 	return cert_memo_count(certs->memo);
+}
+
+struct crl_cache *certs_crls(struct certs *certs)
+{
+	return certs->crls;
 }
 
 /* ---- what OpenSSL calls during a handshake */
@@ -145,12 +154,20 @@ static void examine(struct cert_check *check, X509_STORE_CTX *ctx)
 	cert_facts(
 		X509_STORE_CTX_get0_cert(ctx), X509_STORE_CTX_get0_untrusted(ctx), &check->facts);
 	if (check->reason == REASON_OK)
-		check->reason =
-			cert_judge(ctx, check->host, certs_now_wall_ms(certs), &dates, check->detail);
-	if (check->reason == REASON_OK && dates.first != NULL)
+		check->reason = cert_judge(
+			ctx, check->host, certs_now_wall_ms(certs), &dates, check->detail);
+	if (check->reason != REASON_OK)
+		return;
+	if (dates.first != NULL)
 		cert_chain_end(dates.first, &check->facts);
-	if (check->reason == REASON_OK && check->keyed)
-		cert_memo_keep(certs->memo, &check->key, &dates, &check->facts, clock_now_ms());
+	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(ctx);
+	if (sk_X509_num(chain) > 1)
+		crl_cache_ask(certs->crls, sk_X509_value(chain, 0), sk_X509_value(chain, 1),
+			clock_now_ms(), &check->crl);
+	if (!check->keyed)
+		return;
+	cert_memo_keep(certs->memo, &check->key, &dates, &check->facts, clock_now_ms());
+	*cert_memo_question(certs->memo, &check->key) = check->crl;
 }
 
 static void recall_or_examine(struct cert_check *check, X509_STORE_CTX *ctx)
@@ -163,10 +180,12 @@ static void recall_or_examine(struct cert_check *check, X509_STORE_CTX *ctx)
 			       key) == 0;
 	if (check->keyed)
 		facts = cert_memo_find(certs->memo, key, clock_now_ms(), certs_now_wall_ms(certs));
-	if (facts != NULL)
+	if (facts != NULL) {
 		take_facts(check, facts);
-	else
+		check->crl = *cert_memo_question(certs->memo, key);
+	} else {
 		examine(check, ctx);
+	}
 	check->seen = true;
 	check->facts.days = cert_days(&check->facts, certs_now_wall_ms(certs));
 }

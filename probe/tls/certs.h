@@ -46,6 +46,15 @@ struct cert_key {
 	unsigned char byte[32];
 };
 
+/* Whether a certificate is in its issuer's revocation list; crl_cache.h has the answer. */
+struct crl_question {
+	bool asked; /* false: the certificate names no list, or its chain is not trusted */
+	struct cert_key source;
+	uint64_t serial;
+};
+/* The lists of the issuers that were seen; borrowed. */
+struct crl_cache *certs_crls(struct certs *certs);
+
 /* One handshake: embedded, filled by it. Has to outlive the connection. */
 struct cert_check {
 	const char *host; /* borrowed: the name, or a literal address (brackets allowed), that it
@@ -57,6 +66,7 @@ struct cert_check {
 	enum reason reason; /* OK, tls.* or internal.error; judged also when VERIFY is false */
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	struct certificate facts; /* owned; cert_check_clear. May be moved out: then zero it */
+	struct crl_question crl;
 	/* of the handshake */
 	bool client_certificate;                               /* the server asked for one */
 	int64_t identity_from_wall_ms, identity_until_wall_ms; /* of the one sent; 0: none was */

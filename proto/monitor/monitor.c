@@ -270,7 +270,8 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 			journey_check_slots(out, path, problems);
 	}
 	if (people)
-		out->expect.certificate_days_stated = stated && certificate_days_are_default(&out->expect);
+		out->expect.certificate_days_stated =
+			stated && certificate_days_are_default(&out->expect);
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);

@@ -336,7 +336,7 @@ static const struct field expect_fields[] = {
 		.doc = "Thresholds of the whole check's duration."},
 	{.name = "certificate_days", .type = FIELD_OBJECT, .offset = OF(certificate_days), .sub = &days_schema,
 		.variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET | OF_DNS,
-		.doc = "Thresholds of the certificate's remaining days; {warning: 21, critical: 7} for https and TLS, {} for none."},
+		.doc = "Thresholds of the certificate's remaining days; {} for none. If left out: warning 21 and critical 7, and in proportion less for a certificate of less than 90 days."},
 	{.name = "loss", .type = FIELD_OBJECT, .offset = OF(loss), .sub = &percent_schema, .variants = OF_PING,
 		.doc = "Thresholds of lost packets."},
 	{.name = "failures", .type = FIELD_OBJECT, .offset = OF(failures), .flags = FIELD_OF_VERDICT, .sub = &failures_schema,
@@ -443,6 +443,10 @@ static const struct field monitor_fields[] = {
 	{.name = "request", .type = FIELD_OBJECT, .offset = OF(request), .sub = &request_schema, .variants = OF_PROBED,
 		.doc = "How it is checked."},
 	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &expect_schema, .doc = "What is evaluated."},
+	/* Not in `expect`: an older probe may skip it, since it scales no thresholds. */
+	{.name = "certificate_days_stated", .type = FIELD_BOOL, .offset = OF(expect.certificate_days_stated),
+		.flags = FIELD_WIRE | FIELD_SPARSE, .fallback = "false",
+		.doc = "The thresholds 21 and 7 of certificate_days were stated. Otherwise they are the default, which follows the certificate's lifetime."},
 	{.name = "steps", .type = FIELD_LIST, .offset = OF(steps), .sub = &journey_step_schema, .max = JOURNEY_STEPS_MAX,
 		.variants = OF_JOURNEY, .doc = "The requests, one after another. They share cookies and connections."},
 };

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Certificates of real servers, nginx and openssl s_server: each failing has its reason, and `openssl s_client` agrees."""
 import ctypes
+import json
 import os
 import signal
 import socket
@@ -232,6 +233,27 @@ def test_certificates_of_clients(lab):
     c.result(f"https://localhost:{port}/", *good, status=0)
     r, = c.result(f"https://localhost:{port}/", *old, status=2)
     check(r["status"] == 400 and "client certificate expired on" in r["detail"], f"nginx: {r}")
+
+
+@needs(seconds=5)
+def test_certificates_spellings(lab):
+    """Issuers, protocols and expressions as other tools write them, and a maximum version that only an old server meets."""
+    bank = Bank(lab)
+    c = Checks(lab, allow=["127.0.0.0/8"])
+    c.env["SSL_CERT_FILE"] = bank.path("ca")
+    s = Server(bank, bank.issue("site", "ca"), options=("-alpn", "http/1.1"))
+    at = f"localhost:{s.port}"
+    for issuer, status in (("CN=ca", 0), ("CN = ca", 0), ("/CN=ca", 0), ("CN=via", 2), ("O = Other, CN = ca", 2)):
+        c.result("tls", at, "--issuer", issuer, status=status)
+    c.result("tls", at, "--alpn", "h2,http/1.1", status=0)
+    for regex, status in ((r"200 ok\r\n", 0), (r"200 ok\r$", 0), ("200 ok$", 0), (r"200\r\n", 2)):
+        talk = {"tls": True, "dialogue": [{"send": "GET / HTTP/1.0\r\n\r\n"}, {"expect_regex": regex}]}
+        file = write(lab.file("talk.yml"), json.dumps({"monitors": [{"name": "talk", "tcp": at, "request": talk}]}))
+        c.result("-f", file, status=status)
+    s.stop()
+    s = Server(bank, "site", options=("-tls1_1", *WEAK))
+    c.result("tls", f"localhost:{s.port}", "--tls-version-max", "TLSv1.1", status=0)
+    s.stop()
 
 
 class OldServer:

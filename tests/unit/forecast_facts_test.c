@@ -74,7 +74,8 @@ static void only_the_default_follows_the_lifetime(void **state)
 		{"{\"warning\": 21, \"critical\": 7, \"counts_as\": \"down\"}", SCHEMA_WIRE, 21},
 	};
 	static const unsigned forms[] = {SCHEMA_WIRE, SCHEMA_STRICT, SCHEMA_FULL};
-	const struct forecast_facts facts = {.certificate_from_s = DAY_S, .certificate_to_s = 46 * DAY_S};
+	const struct forecast_facts facts = {
+		.certificate_from_s = DAY_S, .certificate_to_s = 46 * DAY_S};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(rows) * ARRAY_LEN(forms); i++) {
@@ -84,9 +85,9 @@ static void only_the_default_follows_the_lifetime(void **state)
 		struct forecast_rule rule;
 		struct forecast found;
 		struct monitor m;
-		json_t *in = json_pack("{ssssss s{s{ss}} s{so}}", "name", "a", "type", "tls", "target", "a.test:443",
-			"alert", "forecast", "within", "14d", "expect", "certificate_days",
-			json_loads(rows[row].days, JSON_DECODE_ANY, NULL));
+		json_t *in = json_pack("{ssssss s{s{ss}} s{so}}", "name", "a", "type", "tls",
+			"target", "a.test:443", "alert", "forecast", "within", "14d", "expect",
+			"certificate_days", json_loads(rows[row].days, JSON_DECODE_ANY, NULL));
 
 		assert_int_equal(monitor_decode(in, rows[row].form, "", &m, &p), 0);
 		json_t *again = monitor_encode(&m, form);
@@ -95,9 +96,11 @@ static void only_the_default_follows_the_lifetime(void **state)
 		assert_true(forecast_rule_of(&m, &rule));
 		assert_true(forecast_certificate_days(&rule, &facts) == rows[row].of_45_days);
 		/* With 13 days left the renewal is overdue. */
-		assert_int_equal(forecast_find(&rule, &facts, false, 33 * DAY_S, &found), rows[row].of_45_days < 13);
+		assert_int_equal(forecast_find(&rule, &facts, false, 33 * DAY_S, &found),
+			rows[row].of_45_days < 13);
 		if (rows[row].of_45_days < 13)
-			assert_int_equal(found.at_s, (int64_t)((46 - rows[row].of_45_days) * DAY_S));
+			assert_int_equal(
+				found.at_s, (int64_t)((46 - rows[row].of_45_days) * DAY_S));
 		monitor_clear(&m);
 		json_decref(again);
 		json_decref(in);

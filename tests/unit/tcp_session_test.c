@@ -179,7 +179,8 @@ static int setup(void **state)
 	assert_non_null(mkdtemp(dir));
 	ca = pki_make("Trusted CA", NULL, NULL, -PKI_DAY, 900 * PKI_DAY);
 	leaf = pki_make("leaf", "DNS:a.test,IP:127.0.0.1", &ca, -PKI_DAY, 90 * PKI_DAY);
-	ending = pki_make("ending", "DNS:a.test,IP:127.0.0.1", &ca, -85 * PKI_DAY, 5 * PKI_DAY + 60);
+	ending =
+		pki_make("ending", "DNS:a.test,IP:127.0.0.1", &ca, -85 * PKI_DAY, 5 * PKI_DAY + 60);
 	selfmade = pki_make("selfmade", "DNS:a.test,IP:127.0.0.1", NULL, -PKI_DAY, 90 * PKI_DAY);
 	pki_write(dir, "ca.pem", ca.x509, NULL);
 	snprintf(path, sizeof(path), "%s/ca.pem", dir);
