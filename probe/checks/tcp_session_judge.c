@@ -3,12 +3,14 @@
  * expectations. */
 #include "probe/checks/tcp_session_internal.h"
 #include "probe/tls/guard.h"
+#include "proto/base/mem.h"
 
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define FINGERPRINT_BYTES 32
@@ -18,10 +20,14 @@ static void offer_alpn(const struct strings *names, SSL *ssl)
 	unsigned char wire[ALPN_MAX * (1 + ALPN_NAME_MAX_BYTES)];
 	unsigned n = 0;
 	for (size_t i = 0; i < names->n && i < ALPN_MAX; i++) {
-		size_t length = strlen(names->item[i]);
-		wire[n++] = (unsigned char)length;
-		memcpy(wire + n, names->item[i], length);
-		n += (unsigned)length;
+		/* "h2,http/1.1", as `openssl s_client -alpn` takes it, is two names. */
+		for (const char *at = names->item[i]; *(at += strspn(at, ", ")) != '\0';) {
+			size_t length = strcspn(at, ",");
+			wire[n++] = (unsigned char)length;
+			memcpy(wire + n, at, length);
+			n += (unsigned)length;
+			at += length;
+		}
 	}
 	if (n > 0)
 		(void)SSL_set_alpn_protos(ssl, wire, n);
@@ -29,7 +35,10 @@ static void offer_alpn(const struct strings *names, SSL *ssl)
 
 void tcp_session_prepare_tls(const struct check *check, SSL *ssl)
 {
-	int min = check->monitor->expect.tls_version.min;
+	const struct tls_versions *versions = &check->monitor->expect.tls_version;
+	/* A maximum below TLS 1.2 could never be met with the usual minimum. */
+	bool only_old = versions->max == TLS_VERSION_1_0 || versions->max == TLS_VERSION_1_1;
+	int min = versions->min < 0 && only_old ? TLS_VERSION_1_0 : versions->min;
 	bool old = min == TLS_VERSION_1_0 || min == TLS_VERSION_1_1;
 	offer_alpn(&check->monitor->request.alpn, ssl);
 	/* The monitor is for an old device, whose versions and ciphers are below the usual security
@@ -96,12 +105,36 @@ static bool same_fingerprint(const char *people, const char *ours)
 	return *ours == '\0';
 }
 
+/* Tools differ in the spaces, quotes and escapes with which they print a name. */
+static char *plain_name(const char *name)
+{
+	char *out = mem_strdup(name), *end = out;
+	for (; *name != '\0'; name++)
+		if (strchr(" \"\\", *name) == NULL)
+			*end++ = (char)tolower((unsigned char)*name);
+	*end = '\0';
+	return out;
+}
+
+/* Tools also differ in the order of the attributes, so each part of "C=US, O=Example" is searched on its own. */
+static bool issuer_has(const char *issuer, const char *expected)
+{
+	char *name = plain_name(issuer), *wanted = plain_name(expected), *rest = wanted, *part;
+	const char *separators = strchr(wanted, '=') != NULL ? ",/" : "";
+	bool has = *wanted != '\0';
+	while (has && (part = strsep(&rest, separators)) != NULL)
+		has = strstr(name, part) != NULL;
+	free(wanted);
+	free(name);
+	return has;
+}
+
 static enum reason judge_certificate(const struct expect *expect, const struct certificate *facts,
 	const SSL *ssl, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	char fingerprint[2 * FINGERPRINT_BYTES + 1] = "";
 	if (expect->issuer != NULL &&
-		(facts->issuer == NULL || strstr(facts->issuer, expect->issuer) == NULL)) {
+		(facts->issuer == NULL || !issuer_has(facts->issuer, expect->issuer))) {
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES,
 			"the certificate's issuer is %.120s; expected: %.80s",
 			facts->issuer != NULL ? facts->issuer : "not told", expect->issuer);

@@ -166,13 +166,25 @@ static enum dialogue_state wait_for_text(struct dialogue *d, const char *text)
 	return DIALOGUE_DONE;
 }
 
+/* An expression such as "^\+PONG\r\n" can match only a line with its end. */
+static bool names_line_end(const char *regex)
+{
+	return strpbrk(regex, "\r\n") != NULL || strstr(regex, "\\r") != NULL ||
+	       strstr(regex, "\\n") != NULL;
+}
+
 /* Matches a line that ends at END. It may be incomplete if it is the last one. Returns 1 if it
  * matches, 0 if not, or -1 if the time was not enough. */
 static int line_matches(struct dialogue *d, size_t from, size_t end)
 {
+	size_t whole = end < d->in.size_bytes ? end + 1 : end;
 	while (end > from && d->in.data[end - 1] == '\r')
 		end--;
-	switch (pattern_find(d->pattern, d->in.data + from, end - from, &d->left_us, NULL, 0)) {
+	const char *line = d->in.data + from;
+	enum pattern_found found = pattern_find(d->pattern, line, end - from, &d->left_us, NULL, 0);
+	if (found == PATTERN_ABSENT && whole > end && names_line_end(d->steps[d->at].expect_regex))
+		found = pattern_find(d->pattern, line, whole - from, &d->left_us, NULL, 0);
+	switch (found) {
 	case PATTERN_FOUND:
 		return 1;
 	case PATTERN_ABSENT:
