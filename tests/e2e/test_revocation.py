@@ -62,7 +62,7 @@ def test_revocation_lists(lab):
 
     good, revoked = (f"localhost:{ports[name]}" for name in ("good", "revoked"))
     c.result("tls", revoked, "--no-verify", status=0)
-    results = c.result("tls", revoked, good, revoked, "--count", "2", "--every", "100ms", status=2)
+    results = c.result("tls", revoked, good, revoked, "--count", "2", "--interval", "100ms", status=2)
     equal(sorted(r["reason"] for r in results), ["ok"] * 2 + ["tls.revoked"] * 4, "also for a chain that is remembered")
     equal(open(log).read().count("shard.crl"), 1, "downloads for all of these checks")
     for name, (_, down, words) in cases.items():
