@@ -2,6 +2,7 @@
 #include "probe/checks/dns_tls.h"
 
 #include "probe/checks/tcp_session_internal.h"
+#include "probe/engine/revocation.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
@@ -56,6 +57,7 @@ void dns_tls_judge(struct dns_tls *t)
 	const struct certificate former = *kept;
 	if (!t->cert.seen)
 		return;
+	revocation_note(t->check, &t->cert);
 	*kept = t->cert.facts;
 	t->cert.facts = former;
 	t->cert.seen = false;
