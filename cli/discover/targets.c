@@ -105,6 +105,15 @@ static int check_labels(const json_t *labels, const struct place *at, const char
 	return 0;
 }
 
+/* Prometheus accepts such a group. Another member in place of "targets" is a typing error. */
+static bool is_without_targets(const json_t *group)
+{
+	size_t known = json_object_get(group, "labels") != NULL;
+
+	return json_is_null(json_object_get(group, "targets")) ||
+	       (json_is_object(group) && json_object_size(group) == known);
+}
+
 static int add_group(struct targets *targets, const json_t *group, const struct place *at, size_t i)
 {
 	const json_t *list = json_object_get(group, "targets"),
@@ -113,7 +122,7 @@ static int add_group(struct targets *targets, const json_t *group, const struct 
 	size_t j;
 
 	snprintf(path, sizeof(path), "[%zu]", i);
-	if (!json_is_array(list))
+	if (!json_is_array(list) && !is_without_targets(group))
 		return refuse(at, path,
 			"accepted: an object {targets: [\"HOST:PORT\", ...], labels: {...}}");
 	snprintf(path, sizeof(path), "[%zu].labels", i);
@@ -136,7 +145,7 @@ static int add_text(struct targets *targets, const struct text *text, char why[D
 	int result = 0;
 	size_t i;
 
-	if (yaml_load_text(text->name, buf_text(&text->content), text->content.size_bytes, &doc,
+	if (yaml_load_foreign(text->name, buf_text(&text->content), text->content.size_bytes, &doc,
 		    &error) == -1) {
 		snprintf(why, DISCOVER_WHY_SIZE, "%s:%d:%d: %s", error.file, error.line,
 			error.column, error.message);

@@ -78,7 +78,7 @@ static json_t *parse_yaml(const char *name, const char *text, size_t size, FILE 
 	struct yaml_doc *doc;
 	json_t *root;
 
-	if (yaml_load_text(name, text, size, &doc, &error) == -1) {
+	if (yaml_load_foreign(name, text, size, &doc, &error) == -1) {
 		yaml_print_error(&error, err);
 		return NULL;
 	}

@@ -14,6 +14,7 @@
 
 /* Receives the documents. */
 struct taker {
+	bool foreign; /* as in struct reader */
 	yaml_take_fn take;
 	void *arg;
 	bool several;     /* false: a second document is a mistake */
@@ -125,7 +126,7 @@ static int parse(struct reader *r, struct taker *to)
 static int load(const char *name, const char *text, size_t size_bytes, struct taker *to,
 	struct yaml_error *error)
 {
-	struct reader r = {.error = error};
+	struct reader r = {.error = error, .foreign = to->foreign};
 	char *decoded, *hidden;
 	const char *why;
 	int result;
@@ -168,6 +169,15 @@ int yaml_load_text(const char *name, const char *text, size_t size_bytes, struct
 	struct yaml_error *error)
 {
 	struct taker one = {.take = keep, .arg = out};
+
+	*out = NULL;
+	return take_one(load(name, text, size_bytes, &one, error), out);
+}
+
+int yaml_load_foreign(const char *name, const char *text, size_t size_bytes, struct yaml_doc **out,
+	struct yaml_error *error)
+{
+	struct taker one = {.take = keep, .arg = out, .foreign = true};
 
 	*out = NULL;
 	return take_one(load(name, text, size_bytes, &one, error), out);

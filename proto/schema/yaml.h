@@ -27,6 +27,11 @@ struct yaml_error {
 MUST_CHECK int yaml_load_file(const char *path, struct yaml_doc **out, struct yaml_error *error);
 MUST_CHECK int yaml_load_text(const char *name, const char *text, size_t size_bytes,
 	struct yaml_doc **out, struct yaml_error *error);
+/* Like yaml_load_text(), for the files of other programs, which may have the standard tags of YAML, such
+ * as !!str. Binary data cannot be a JSON string: it becomes {YAML_BINARY: "its base64"}. */
+#define YAML_BINARY "!!binary"
+MUST_CHECK int yaml_load_foreign(const char *name, const char *text, size_t size_bytes,
+	struct yaml_doc **out, struct yaml_error *error);
 /* Like yaml_load_file(), for a file with one or more documents. TAKE becomes the owner of each one.
  * If there is a mistake, it still gets the documents before it. */
 typedef void (*yaml_take_fn)(void *arg, struct yaml_doc *take);

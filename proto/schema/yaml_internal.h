@@ -47,6 +47,7 @@ struct reader {
 	struct anchored_value *anchor; /* the anchors of this document */
 	size_t n_anchors;
 	bool has_aliases;
+	bool foreign; /* the standard tags are accepted */
 	size_t nodes; /* number of values so far, including repeated ones */
 	struct yaml_error *error;
 };

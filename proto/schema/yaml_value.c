@@ -228,6 +228,32 @@ static int read_untagged(struct reader *r, int depth, json_t **out, struct mark 
 	}
 }
 
+/* Reads a value that has a standard TAG. */
+static int read_tagged(
+	struct reader *r, const char *tag, int depth, json_t **out, struct mark *mark)
+{
+	static const char *const implied[] = {YAML_INT_TAG, YAML_FLOAT_TAG, YAML_BOOL_TAG,
+		YAML_NULL_TAG, YAML_SEQ_TAG, YAML_MAP_TAG};
+	bool binary = strcmp(tag, "tag:yaml.org,2002:binary") == 0;
+
+	if (r->event.type == YAML_SCALAR_EVENT && (binary || strcmp(tag, YAML_STR_TAG) == 0)) {
+		r->event.data.scalar.style = YAML_SINGLE_QUOTED_SCALAR_STYLE;
+		if (read_scalar(r, out) == -1)
+			return -1;
+		if (binary)
+			*out = json_pack("{s:o}", YAML_BINARY, *out);
+		return 0;
+	}
+	for (size_t i = 0; i < ARRAY_LEN(implied); i++)
+		if (strcmp(tag, implied[i]) == 0) {
+			if (r->event.type == YAML_SCALAR_EVENT)
+				r->event.data.scalar.style = YAML_PLAIN_SCALAR_STYLE;
+			return read_untagged(r, depth, out, mark);
+		}
+	return yaml_fail_here(r, "this tag is not supported; accepted: !!str, !!binary, !!int, "
+				 "!!float, !!bool, !!null, !!seq and !!map");
+}
+
 int yaml_read_value(struct reader *r, int depth, json_t **out, struct mark *mark)
 {
 	const char *tag, *anchor = anchor_of(&r->event, &tag);
@@ -237,10 +263,10 @@ int yaml_read_value(struct reader *r, int depth, json_t **out, struct mark *mark
 
 	if (yaml_check_nodes(r) == -1 || yaml_check_depth(r, depth) == -1)
 		return -1;
-	if (tag != NULL)
+	if (tag != NULL && !r->foreign)
 		return yaml_fail_here(r, "tags (!name) are not supported");
 	name = mem_strdup(anchor); /* copied, because reading the value replaces the event */
-	error = read_untagged(r, depth, out, mark);
+	error = tag ? read_tagged(r, tag, depth, out, mark) : read_untagged(r, depth, out, mark);
 	for (size_t i = 0; i < mark->n; i++)
 		if (mark->height <= mark->child[i]->height)
 			mark->height = mark->child[i]->height + 1;

@@ -42,6 +42,11 @@ static void texts_of_targets(void **state UNUSED)
 		{"- targets: ['a:1']\n  labels: {port: 443, zone: null}\n- targets: [b]\n  "
 		 "labels:\n",
 			2, NULL},
+		{"[{targets: null}, {labels: {a: b}}, {}, {targets: [a]}]", 1, NULL},
+		{"[{targets: a}]", -1, "[0]: accepted: an object {targets"},
+		{"- targets: !!seq [!!str 10]\n  labels: {port: !!int '443'}", 1, NULL},
+		{"- targets: [!host a]", -1,
+			"t.yml:1:13: this tag is not supported; accepted: !!str"},
 		{"[]", 0, NULL},
 		{"", 0, NULL},
 		{"{\"targets\": []}", -1, "t.yml:1:1: accepted: a list of groups"},
