@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
  * blackbox_exporter: its modules say how something is checked, and the configuration of Prometheus
- * says what. Targets may also be in files of Prometheus's file_sd_configs. Each target becomes a
- * monitor for each module that its job names.
+ * says what. Targets may also be in files of Prometheus's file_sd_configs. As in Prometheus, each target
+ * starts as a set of labels, and after relabeling these say what the exporter is asked to check.
  */
 #include "cli/import/blackbox_internal.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "quorate/duration.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -18,6 +19,7 @@ struct scrape_job {
 	const json_t *config; /* NULL: targets without a configuration of Prometheus */
 	const char *name, *interval, *timeout;
 	const char *module;
+	bool further; /* `module` is not the first of params.module, which alone the exporter uses */
 };
 
 /* Also notes that the module is used. */
@@ -35,39 +37,51 @@ static const json_t *find_module(struct import *im, const char *name)
 
 /* ---- a target */
 
-/* Labels beginning with "__" are Prometheus's own. */
-static void add_labels(struct import *im, const json_t *labels)
+/* Labels beginning with "__" are Prometheus's own. The job becomes the service. */
+static void add_labels(struct import *im, const json_t *labels, const char *target)
 {
 	const char *name;
 	json_t *value;
 	json_t *kept = json_object();
 
 	json_object_foreach ((json_t *)(uintptr_t)labels, name, value)
-		if (json_is_string(value) && strncmp(name, "__", 2) != 0)
+		if (json_is_string(value) && strncmp(name, "__", 2) != 0 &&
+			strcmp(name, "job") != 0 && strcmp(json_string_value(value), target) != 0)
 			json_object_set(kept, name, value);
 	if (json_object_size(kept) > 0)
 		import_map(im, "labels", "labels", kept);
 	else
 		json_decref(kept);
+	if (json_is_string(value = json_object_get(labels, "job")))
+		import_map(im, "job_name", "service", json_incref(value));
 }
 
-static void add_times(struct import *im, const struct scrape_job *job, const json_t *module)
+/* The timeout of the scrape, 10s by default, limits that of the module. */
+static void add_times(struct import *im, const json_t *labels, const json_t *module)
 {
-	const char *timeout = value_text(module, "timeout", job->timeout);
+	const char *interval = value_text(labels, "__scrape_interval__", NULL),
+		   *scrape = value_text(labels, "__scrape_timeout__", NULL),
+		   *own = value_text(module, "timeout", NULL), *limit = scrape ? scrape : "10s";
+	int64_t own_ms, limit_ms;
 
-	if (job->interval)
-		import_map(im, "scrape_interval", "interval", json_string(job->interval));
-	if (timeout)
-		import_map(im, json_object_get(module, "timeout") ? "timeout" : "scrape_timeout",
-			"timeout", json_string(timeout));
+	if (interval)
+		import_map(im, "scrape_interval", "interval", json_string(interval));
+	if (own && (duration_parse(own, &own_ms) == -1 || duration_parse(limit, &limit_ms) == -1 ||
+			   own_ms <= limit_ms || !json_object_get(labels, "job")))
+		import_map(im, "timeout", "timeout", json_string(own));
+	else if (own || scrape)
+		import_map(im, "scrape_timeout", "timeout", json_string(limit));
 }
 
+/* LABELS are those after relabeling. */
 static void convert_target(
-	struct import *im, const struct scrape_job *job, const char *target, const json_t *labels)
+	struct import *im, const struct scrape_job *job, const char *address, const json_t *labels)
 {
-	const json_t *module = find_module(im, job->module);
+	const char *target = value_text(labels, "__param_target", address),
+		   *module_name = value_text(labels, "__param_module", "http_2xx");
+	const json_t *module = find_module(im, module_name);
 	char *safe = import_without_keys(target);
-	char *name = json_object_get(im->names, safe) ? mem_printf("%s (%s)", safe, job->module)
+	char *name = json_object_get(im->names, safe) ? mem_printf("%s (%s)", safe, module_name)
 						      : mem_strdup(safe);
 
 	import_begin(im, module, name);
@@ -79,30 +93,83 @@ static void convert_target(
 			"the monitor is left out: its module is in none of the files; name "
 			"blackbox.yml, too");
 	} else {
-		blackbox_module(im, module, target);
-		add_times(im, job, module);
-		add_labels(im, labels);
-		if (*job->name)
-			import_map(im, "job_name", "service", json_string(job->name));
+		blackbox_module(im, module, target, value_text(labels, "__param_hostname", ""));
+		add_times(im, labels, module);
+		add_labels(im, labels, target);
 	}
+	if (job->config && !json_object_get(labels, "__param_target"))
+		import_say(im, IMPORT_APPROXIMATED, "target", NULL,
+			"the job sets no __param_target, so the exporter got no target; the address is checked");
+	if (job->further)
+		import_say(im, IMPORT_APPROXIMATED, "params.module", NULL,
+			"the exporter used only the first module of the list; this monitor is an addition");
 	import_end(im);
 }
 
-/* GROUPS: [{targets, labels}] */
-static void convert_groups(struct import *im, const struct scrape_job *job, const json_t *groups)
+static void set_default(json_t *labels, const char *name, const char *value)
+{
+	if (value && *value && !json_object_get(labels, name))
+		json_object_set_new(labels, name, json_string(value));
+}
+
+/* The labels of a target before relabeling, a new reference. OWN are those of its group. */
+static json_t *first_labels(const struct scrape_job *job, const char *address, const json_t *own)
+{
+	json_t *labels = json_pack("{s:s}", "__address__", address), *value;
+	const char *name;
+
+	json_object_foreach ((json_t *)(uintptr_t)own, name, value)
+		set_default(labels, name,
+			json_is_boolean(value) ? (json_is_true(value) ? "true" : "false")
+					       : value_text(value, "", ""));
+	if (!json_object_get(job->config, "relabel_configs")) /* the usual rule is assumed */
+		set_default(labels, "__param_module", value_text(own, "module", NULL));
+	set_default(labels, "__param_module", job->module);
+	json_object_foreach (json_object_get(job->config, "params"), name, value) {
+		char *label = mem_printf("__param_%s", name);
+		set_default(labels, label, value_text(json_array_get(value, 0), "", ""));
+		free(label);
+	}
+	set_default(labels, "job", job->name);
+	set_default(labels, "__scrape_interval__", job->interval);
+	set_default(labels, "__scrape_timeout__", job->timeout);
+	set_default(labels, "__metrics_path__", value_text(job->config, "metrics_path", NULL));
+	set_default(labels, "__scheme__", value_text(job->config, "scheme", "http"));
+	return labels;
+}
+
+static void report_dropped(struct import *im, const char *address)
+{
+	import_begin(im, NULL, address);
+	import_say(im, IMPORT_MAPPED, "scrape_configs.relabel_configs", NULL,
+		"a rule drops this target, so there is no monitor");
+	import_end_other(im);
+}
+
+/* GROUPS: [{targets, labels}]. FILE has them; NULL: they are static_configs. */
+static void convert_groups(
+	struct import *im, const struct scrape_job *job, const json_t *groups, const char *file)
 {
 	const json_t *group, *target;
 	size_t i, j;
 
 	json_array_foreach (groups, i, group) {
-		const json_t *targets = json_object_get(group, "targets"),
-			     *labels = json_object_get(group, "labels");
-		struct scrape_job own = *job;
-		own.module = value_text(
-			labels, "__param_module", value_text(labels, "module", job->module));
-		json_array_foreach (targets, j, target)
-			if (json_is_string(target))
-				convert_target(im, &own, json_string_value(target), labels);
+		json_array_foreach (json_object_get(group, "targets"), j, target) {
+			char *address = mem_strdup(value_text(target, "", ""));
+			json_t *labels =
+				first_labels(job, address, json_object_get(group, "labels"));
+			set_default(labels, "__meta_filepath", file);
+			bool kept = blackbox_relabel(
+				json_object_get(job->config, "relabel_configs"), labels);
+			if (kept &&
+				(!job->further || strcmp(value_text(labels, "__param_module", ""),
+							  job->module) == 0))
+				convert_target(im, job, address, labels);
+			else if (!job->further)
+				report_dropped(im, address);
+			json_decref(labels);
+			free(address);
+		}
 	}
 }
 
@@ -139,16 +206,24 @@ static int convert_files(struct import *im, const struct scrape_job *job)
 	for (size_t i = 0; i < im->n_documents; i++)
 		if (strcmp(im->document[i].kind, "targets") == 0 &&
 			(!job->config || names_file(job->config, im->document[i].name))) {
-			convert_groups(im, job, im->document[i].root);
+			convert_groups(im, job, im->document[i].root, im->document[i].name);
 			n++;
 		}
 	return n;
 }
 
-static void take_relabeling(struct import *im, const char *field, const json_t *value UNUSED)
+static void take_relabeling(struct import *im, const char *field, const json_t *value)
 {
-	import_say(im, IMPORT_APPROXIMATED, field, NULL,
-		"not carried out: targets and labels are taken as they are written");
+	const json_t *rule;
+	size_t i;
+
+	import_say(im, IMPORT_MAPPED, field, NULL, "applied to the targets and their labels");
+	json_array_foreach (value, i, rule) {
+		const char *problem = blackbox_rule_problem(rule);
+		if (problem)
+			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
+				"rule %zu is not applied: %s", i + 1, problem);
+	}
 }
 
 static void take_discovery(struct import *im, const char *field, const json_t *value)
@@ -182,6 +257,15 @@ static const struct import_field job_fields[] = {
 	{0},
 };
 
+/* Other exporters, such as that for SNMP, have modules, too, but another path. */
+static bool is_of_exporter(const json_t *config)
+{
+	const char *path = value_text(config, "metrics_path", NULL);
+
+	return path ? strcmp(base_name(path), "probe") == 0
+		    : json_array_size(value_at(config, "params.module")) > 0;
+}
+
 /* Reports the fields of the job itself that are more than its targets. */
 static void report_job(struct import *im, const json_t *config)
 {
@@ -189,9 +273,9 @@ static void report_job(struct import *im, const json_t *config)
 
 	import_begin(im, config, item);
 	free(item);
-	if (json_array_size(value_at(config, "params.module")) == 0)
+	if (!is_of_exporter(config))
 		import_say(im, IMPORT_IMPOSSIBLE, "scrape_configs", NULL,
-			"no job of blackbox_exporter: it has no module in 'params'");
+			"no job of blackbox_exporter: its metrics_path is not /probe");
 	else
 		import_fields(im, config, "scrape_configs.", job_fields);
 	import_end_other(im);
@@ -205,13 +289,14 @@ static void convert_job(struct import *im, const json_t *root, const json_t *con
 			value_text(root, "global.scrape_interval", NULL)),
 		.timeout = value_text(
 			config, "scrape_timeout", value_text(root, "global.scrape_timeout", NULL))};
-	const json_t *modules = value_at(config, "params.module"), *module;
-	size_t i;
+	const json_t *modules = value_at(config, "params.module");
 
 	report_job(im, config);
-	json_array_foreach (modules, i, module) {
-		job.module = json_string_value(module) ? json_string_value(module) : "?";
-		convert_groups(im, &job, json_object_get(config, "static_configs"));
+	for (size_t i = 0; is_of_exporter(config) && (i == 0 || i < json_array_size(modules));
+		i++) {
+		job.module = value_text(json_array_get(modules, i), "", "");
+		job.further = i > 0;
+		convert_groups(im, &job, json_object_get(config, "static_configs"), NULL);
 		(void)convert_files(im, &job);
 	}
 }
@@ -261,7 +346,7 @@ static void report_files(struct import *im, bool prometheus)
 
 #define OWN_RULES                                                                                  \
 	"an alert opens when the quorum says down; thresholds are in expect, and 'for' is "        \
-	"alert.after"
+	"alert.after. Certificates have thresholds by default (expect.certificate_days)"
 
 static const struct import_field prometheus_fields[] = {
 	IMPORT_BESIDE("global"),
@@ -281,9 +366,10 @@ static const char *recognize(const json_t *root)
 		return "modules";
 	if (json_is_array(json_object_get(root, "scrape_configs")))
 		return "scrape_configs";
-	return json_array_size(root) > 0 && json_object_get(json_array_get(root, 0), "targets")
-		       ? "targets"
-		       : NULL;
+	for (size_t i = 0; i < json_array_size(root); i++)
+		if (json_object_get(json_array_get(root, i), "targets"))
+			return "targets";
+	return NULL;
 }
 
 static const char *convert(struct import *im)

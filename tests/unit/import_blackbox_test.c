@@ -42,11 +42,12 @@ static const struct {
 		 "proxy_url: "
 		 "'http://p/', tls_config: {insecure_skip_verify: true, ca_file: /a.pem}, "
 		 "fail_if_body_json_matches_cel: x}}"),
-		SHOP "  service: j\n  request:\n    family: ipv4\n    auth:\n      user: me\n      "
-		     "password:\n"
-		     "        secret: shop-example-com-password\n    verify: false\n  expect:\n    "
-		     "status: [2xx]\n",
-		{"http.proxy_url\n", "http.tls_config.ca_file\n",
+		SHOP
+		"  service: j\n  request:\n    family: ipv4\n    auth:\n      user: me\n      "
+		"password:\n"
+		"        secret: shop-example-com-password\n    proxy: p\n    verify: false\n  expect:\n    "
+		"status: [2xx]\n",
+		{"proxies: {p: \"http://p/\"}", "http.tls_config.ca_file\n",
 			"http.fail_if_body_json_matches_cel\n"}},
 	{MODULE("mail.example.com:25", "{prober: tcp, tcp: {query_response: [{expect: '^220'}, "
 				       "{send: \"EHLO a\\r\"}, {starttls: "
@@ -77,7 +78,22 @@ static const struct {
 		"[NXDOMAIN]\n",
 		{0}},
 	{MODULE("a.example", "{prober: unix}"), "monitors: []\n",
-		{"accepted: http, tcp, icmp, dns and grpc"}},
+		{"accepted: http, tcp, icmp, dns, grpc and websocket"}},
+	/* Modules of the stock blackbox.yml. */
+	{MODULE("db:5432",
+		 "{prober: tcp, tcp: {query_response: [{send: !!binary AAAACATSFi8=}, {expect_bytes: S}, {starttls: true}]}}"),
+		"monitors:\n- name: db:5432\n  tcp: db:5432\n  service: j\n  request:\n    starttls: postgres\n",
+		{0}},
+	{MODULE("pop:110", "{prober: tcp, tcp: {query_response: [{expect: '^+OK'}]}}"),
+		"monitors:\n- name: pop:110\n  tcp: pop:110\n  service: j\n  request:\n    dialogue:\n    - expect_regex: ^\\+OK\n",
+		{"is read as a plus sign"}},
+	{MODULE("irc:6667",
+		 "{prober: tcp, tcp: {query_response: [{expect: PING, send: 'PONG ${1}'}, {expect: '001'}]}}"),
+		"monitors:\n- name: irc:6667\n  tcp: irc:6667\n  service: j\n  request:\n    dialogue:\n    - expect_regex: PING\n",
+		{"the dialogue ends in row 1"}},
+	{MODULE("ws://chat/", "{prober: websocket, retries: 1}"),
+		"monitors:\n- name: ws://chat/\n  websocket: ws://chat/\n  service: j\n",
+		{"this field is not known here"}},
 };
 
 /* Runs the import of two files. */
@@ -145,8 +161,32 @@ static void jobs_give_interval_and_module(void **state UNUSED)
 	assert_contains(r.err, "its module is in none of the files");
 	assert_contains(r.err, "no job of blackbox_exporter");
 	assert_contains(r.err, "1 sources whose files were not given");
-	assert_contains(r.err, "not carried out: targets and labels are taken as they are written");
+	assert_contains(r.err, "the job sets no __param_target");
 	assert_applies(r.out);
+	ran_free(&r);
+}
+
+static void relabeling_decides_the_target(void **state UNUSED)
+{
+	struct ran r = import_two("modules: {http_2xx: {prober: icmp}}\n",
+		"scrape_configs:\n"
+		"- {job_name: a, metrics_path: /probe, params: {target: [a.example]}, static_configs: [{targets: ['exporter:9115']}]}\n"
+		"- {job_name: snmp, metrics_path: /snmp, params: {module: [http_2xx]}, static_configs: [{targets: [switch]}]}\n"
+		"- job_name: b\n  metrics_path: /probe\n"
+		"  static_configs: [{targets: ['B:9100', 'old:9100'], labels: {__x_team: web, tmp: x}}]\n"
+		"  relabel_configs:\n"
+		"  - {source_labels: [__address__], regex: 'old.*', action: drop}\n"
+		"  - {source_labels: [__address__], modulus: 2, target_label: __shard, action: hashmod}\n"
+		"  - {source_labels: [__shard], regex: 1, action: keep}\n"
+		"  - {source_labels: [__address__], target_label: __host, action: lowercase}\n"
+		"  - {source_labels: [__host], regex: '(.*):.*', replacement: '${1}.example', target_label: __param_target}\n"
+		"  - {regex: '__x_(.*)', action: labelmap}\n"
+		"  - {regex: tmp, action: labeldrop}\n");
+
+	assert_string_equal(r.out,
+		"monitors:\n- name: a.example\n  ping: a.example\n  service: a\n"
+		"- name: b.example\n  ping: b.example\n  service: b\n  labels:\n    team: web\n");
+	assert_contains(r.err, "rule 2 is not applied: the targets of all shards are imported");
 	ran_free(&r);
 }
 
@@ -156,6 +196,7 @@ int main(void)
 		cmocka_unit_test(modules_keep_their_meaning),
 		cmocka_unit_test(targets_come_from_files_too),
 		cmocka_unit_test(jobs_give_interval_and_module),
+		cmocka_unit_test(relabeling_decides_the_target),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
