@@ -21,22 +21,26 @@ def promtool(*argv: str) -> str:
     return done.stdout
 
 
+def scrape_of(lab: Lab, coordinator: Coordinator, rules: list[str], **job: Any) -> dict[str, Any]:
+    """A configuration that scrapes COORDINATOR each second, as the job of the manual with the further settings JOB."""
+    key = write(lab.file("prometheus.key"), coordinator.api.key, 0o600)
+    return {"global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": rules,
+            "scrape_configs": [{"job_name": "quorate", "authorization": {"credentials_file": key},
+                                "static_configs": [{"targets": [f"127.0.0.1:{coordinator.port}"]}], **job}]}
+
+
 class Prometheus(Child):
-    """Scrapes COORDINATOR each second, as the job of the manual."""
+    """Runs with SETTINGS, which are in the lab's prometheus.yml."""
 
     ends = (0, -signal.SIGKILL)
 
-    def __init__(self, lab: Lab, coordinator: Coordinator) -> None:
+    def __init__(self, lab: Lab, settings: dict[str, Any]) -> None:
         self.port = free_port()
-        key = write(lab.file("prometheus.key"), coordinator.api.key, 0o600)
-        conf = write(lab.file("prometheus.yml"), json.dumps({
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": [RULES],
-            "scrape_configs": [{"job_name": "quorate", "authorization": {"credentials_file": key},
-                                "static_configs": [{"targets": [f"127.0.0.1:{coordinator.port}"]}]}]}))
+        conf = write(lab.file("prometheus.yml"), json.dumps(settings))
         super().__init__(lab, "prometheus", [os.path.join(PROGRAMS, "prometheus"), f"--config.file={conf}", f"--storage.tsdb.path={lab.file('tsdb')}",
                                              f"--web.listen-address=127.0.0.1:{self.port}"])
         self.start()
-        wait_for(lambda: self.alive() and self.query('up{job="quorate"} == 1'), "Prometheus to scrape the coordinator", 60)
+        wait_for(lambda: self.alive() and self.query("up == 1"), "Prometheus to scrape a target", 60)
 
     def get(self, path: str, **parameters: str) -> Any:
         """The data of an answer of Prometheus's API; None while it does not listen."""
@@ -54,6 +58,10 @@ class Prometheus(Child):
     def query(self, expression: str) -> list[dict[str, str]]:
         """The labels of each series that EXPRESSION has now."""
         return [series["metric"] for series in (self.get("query", query=expression) or {"result": []})["result"]]
+
+    def values(self, expression: str) -> list[tuple[dict[str, str], float]]:
+        """The labels and the value of each series that EXPRESSION has now."""
+        return [(series["metric"], float(series["value"][1])) for series in self.get("query", query=expression)["result"]]
 
     def labels(self) -> dict[str, set[str]]:
         """Each metric of the coordinator, with the labels of its series."""

@@ -10,7 +10,7 @@ import yaml
 from lab import ROOT, Lab, check, equal, read, wait_for
 from needs import needs
 from peers import Receiver
-from prometheus import RULES, Prometheus, promtool
+from prometheus import RULES, Prometheus, promtool, scrape_of
 from test_link import with_door
 
 UNIT_TESTS = os.path.join(ROOT, "tests/e2e/prometheus-rules-test.yml")
@@ -60,7 +60,7 @@ def test_monitoring_metrics(lab: Lab) -> None:
     coordinator = with_door(lab, channels=[Receiver(lab).channel])
     probes = lab.trio(coordinator)
     lab.monitor(coordinator, "port", "tcp", f"127.0.0.1:{coordinator.port}")
-    prometheus = Prometheus(lab, coordinator)
+    prometheus = Prometheus(lab, scrape_of(lab, coordinator, [RULES]))
     known = prometheus.labels()
 
     for what, expression in [(r["alert"], r["expr"]) for r in rules()] + [(title, expression) for title, expression, _ in panels()]:

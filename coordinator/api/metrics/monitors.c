@@ -10,6 +10,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 /* Keeps TEXT for the samples that have these labels. */
 static uint32_t keep_labels(struct scrape *s, const char *text)
@@ -79,6 +80,37 @@ static void certificate_sample(struct scrape *s, uint32_t labels, const json_t *
 			(double)(wall_ms - wall_ms % 1000) / 1000);
 }
 
+static void connection_samples(struct scrape *s, uint32_t labels, const json_t *result)
+{
+	static const char *const versions[][2] = {{"TLSv1", ",version=\"TLS 1.0\""},
+		{"TLSv1.1", ",version=\"TLS 1.1\""}, {"TLSv1.2", ",version=\"TLS 1.2\""},
+		{"TLSv1.3", ",version=\"TLS 1.3\""}};
+	const char *address = json_string_value(member(result, "address", NULL));
+	const char *version = json_string_value(member(result, "certificate", "tls_version"));
+
+	if (address) /* it may have a port, so only two colons mean IPv6 */
+		add_value(s, FAMILY_IP_PROTOCOL, labels, "",
+			strchr(address, ':') != strrchr(address, ':') ? 6 : 4);
+	for (size_t i = 0; version && i < ARRAY_LEN(versions); i++)
+		if (strcmp(version, versions[i][0]) == 0)
+			add_value(s, FAMILY_TLS_VERSION, labels, versions[i][1], 1);
+}
+
+/* The result of a journey has the hops of a failed step only. */
+static void redirect_samples(struct scrape *s, uint32_t labels, const json_t *result)
+{
+	const json_t *hops = member(result, "hops", NULL);
+	size_t redirects = json_array_size(hops) > 0 ? json_array_size(hops) - 1 : 0;
+	const char *url = json_string_value(member(json_array_get(hops, redirects), "url", NULL));
+
+	if (!member(result, "status", NULL) || member(result, "steps", NULL))
+		return;
+	add_value(s, FAMILY_HTTP_REDIRECTS, labels, "", (double)redirects);
+	add_value(s, FAMILY_HTTP_SSL, labels, "",
+		url ? strncasecmp(url, "https:", 6) == 0
+		    : member(result, "phases", "tls_us") != NULL);
+}
+
 static void http_samples(struct scrape *s, uint32_t labels, const json_t *result)
 {
 	static const char *const phases[][2] = {{"resolve_us", ",phase=\"resolve\""},
@@ -93,6 +125,7 @@ static void http_samples(struct scrape *s, uint32_t labels, const json_t *result
 	if (member(result, "status", NULL))
 		add_value(s, FAMILY_HTTP_VERSION, labels, "",
 			version ? strtod(json_string_value(version), NULL) : 1.1);
+	redirect_samples(s, labels, result);
 	sample(s, FAMILY_VALUE, labels, "", member(result, "value", NULL), 1);
 }
 
@@ -153,8 +186,9 @@ static void reason_sample(struct scrape *s, uint32_t labels, const json_t *resul
 }
 
 static void result_samples(
-	struct scrape *s, const char *identity, enum check_kind type, const json_t *result)
+	struct scrape *s, const char *identity, const struct monitor *m, const json_t *result)
 {
+	enum check_kind type = m->type;
 	static void (*const samples_of[METRICS_GROUP_COUNT])(
 		struct scrape *, uint32_t labels, const json_t *result) = {
 		[METRICS_HTTP] = http_samples,
@@ -177,6 +211,9 @@ static void result_samples(
 	sample(s, FAMILY_DURATION, labels, "", member(result, "phases", "total_us"), 1e6);
 	sample(s, FAMILY_DNS, labels, "", member(result, "phases", "resolve_us"), 1e6);
 	certificate_sample(s, labels, result);
+	connection_samples(s, labels, result);
+	if (type == CHECK_HTTP && !m->request.compression) /* a result has the size as received */
+		sample(s, FAMILY_HTTP_BODY, labels, "", member(result, "bytes", NULL), 1);
 	if (samples_of[check_traits(type)->metrics])
 		samples_of[check_traits(type)->metrics](s, labels, result);
 	free(text);
@@ -190,7 +227,7 @@ static void add_results(struct scrape *s, const char *identity, const struct mon
 	size_t i;
 
 	json_array_foreach (results, i, result)
-		result_samples(s, identity, m->type, result);
+		result_samples(s, identity, m, result);
 	json_decref(results);
 }
 

@@ -27,6 +27,14 @@
 		"Duration of the HTTP request by phase")                                           \
 	X(HTTP_STATUS, "probe_http_status_code", "gauge", "Response HTTP status code")             \
 	X(HTTP_VERSION, "probe_http_version", "gauge", "Version of HTTP of the response")          \
+	X(HTTP_SSL, "probe_http_ssl", "gauge", "Whether TLS was used for the final request")       \
+	X(HTTP_REDIRECTS, "probe_http_redirects", "gauge",                                         \
+		"Number of redirects that were followed")                                          \
+	X(HTTP_BODY, "probe_http_uncompressed_body_length", "gauge",                               \
+		"Bytes of the response body after decompression")                                  \
+	X(IP_PROTOCOL, "probe_ip_protocol", "gauge", "Version of IP that was used: 4 or 6")        \
+	X(TLS_VERSION, "probe_tls_version_info", "gauge",                                          \
+		"1 for the version of TLS that was used")                                          \
 	X(VALUE, "quorate_value", "gauge", "The number that the body of the newest check told")    \
 	X(MEASURE, "quorate_program_value", "gauge",                                               \
 		"What the program, or the ntp check, measured last, by name and unit")             \
