@@ -50,12 +50,14 @@ contents() {
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-coordinator.conf
 -rw-r--r-- root/root ./usr/lib/tmpfiles.d/quorate-probe.conf
 -rwxr-xr-x root/root ./usr/libexec/quorate/discover-aws
+-rwxr-xr-x root/root ./usr/libexec/quorate/discover-kubernetes
 -rw-r--r-- root/root ./usr/share/bash-completion/completions/quorate
 -rw-r--r-- root/root ./usr/share/fish/vendor_completions.d/quorate.fish
 -rw-r--r-- root/root ./usr/share/man/man1/quorate.1.gz
 -rw-r--r-- root/root ./usr/share/man/man5/quorate-monitors.5.gz
 -rw-r--r-- root/root ./usr/share/man/man8/quorate-coordinator.8.gz
 -rw-r--r-- root/root ./usr/share/man/man8/quorate-probe.8.gz
+-rw-r--r-- root/root ./usr/share/quorate-coordinator/blackbox-rules.yml
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/coordinator.yml
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/credentials.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/grafana-dashboard.json
