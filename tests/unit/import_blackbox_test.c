@@ -47,7 +47,7 @@ static const struct {
 		"password:\n"
 		"        secret: shop-example-com-password\n    proxy: p\n    verify: false\n  expect:\n    "
 		"status: [2xx]\n",
-		{"proxies: {p: \"http://p/\"}", "http.tls_config.ca_file\n",
+		{"http.proxy_url -> request.proxy\n", "http.tls_config.ca_file\n",
 			"http.fail_if_body_json_matches_cel\n"}},
 	{MODULE("mail.example.com:25", "{prober: tcp, tcp: {query_response: [{expect: '^220'}, "
 				       "{send: \"EHLO a\\r\"}, {starttls: "
