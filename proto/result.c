@@ -218,6 +218,10 @@ static const struct field result_fields[] = {
 		.doc = "The steps of a journey, up to the one that failed."},
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,
 		.doc = "With `request.family: both`, what each family found."},
+	{.name = "addresses", .type = FIELD_LIST, .offset = OF(addresses), .sub = &family_schema, .max = ADDRESSES_MAX,
+		.doc = "With `request.addresses: all`, the result of each address."},
+	{.name = "addresses_left_out", .type = FIELD_INT, .offset = OF(addresses_left_out), .min = 0, .max = COUNT_MAX,
+		.flags = FIELD_SPARSE, .fallback = "0", .doc = "Further addresses of the name, which were not checked."},
 	INT(loop_lag_us, 0, COUNT_MAX, "The probe's own delay when the check ended."),
 };
 #undef OF
@@ -251,6 +255,11 @@ const struct schema result_schema = {
 int64_t certificate_ends_wall_ms(const struct certificate *c)
 {
 	return c->chain_ends_wall_ms != UNSET ? c->chain_ends_wall_ms : c->not_after_wall_ms;
+}
+
+int64_t result_response_us(const struct result *r)
+{
+	return r->ping.sent > 0 ? r->ping.avg_us : r->phases.total_us;
 }
 
 void result_unset(struct result *r)

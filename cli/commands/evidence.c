@@ -100,6 +100,19 @@ static void print_steps(struct cli *cli, const json_t *steps)
 	}
 }
 
+static void print_addresses(struct cli *cli, const json_t *addresses)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (addresses, i, one) {
+		char *line = mem_printf("%s %s: %s", value_text(one, "address", "?"),
+			value_text(one, "verdict", "?"), value_text(one, "detail", "-"));
+		evidence_line(cli, i == 0 ? "addresses" : "", line);
+		free(line);
+	}
+}
+
 static void print_certificate(struct cli *cli, const json_t *certificate)
 {
 	json_t *rest =
@@ -134,7 +147,8 @@ static bool is_known(const char *member)
 		if (strcmp(known[i].member, member) == 0)
 			return true;
 	return strcmp(member, "hops") == 0 || strcmp(member, "journey") == 0 ||
-	       strcmp(member, "headers") == 0 || strcmp(member, "certificate") == 0;
+	       strcmp(member, "headers") == 0 || strcmp(member, "certificate") == 0 ||
+	       strcmp(member, "addresses") == 0;
 }
 
 void evidence_print_observed(struct cli *cli, const json_t *observed)
@@ -146,6 +160,7 @@ void evidence_print_observed(struct cli *cli, const json_t *observed)
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(known); i++)
 		evidence_line(cli, known[i].label, value_text(observed, known[i].member, NULL));
+	print_addresses(cli, value_at(observed, "addresses"));
 	print_steps(cli, value_at(observed, "journey"));
 	print_hops(cli, value_at(observed, "hops"));
 	evidence_members(cli, "headers", value_at(observed, "headers"));

@@ -90,6 +90,7 @@ OBJECT(vote) = {
 	{"certificate?", "result|null", NULL},
 	{"ping?", "result|null", NULL},
 	{"hops?", "result|null", NULL},
+	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
 	END};
 OBJECT(observed) = {
@@ -102,6 +103,7 @@ OBJECT(observed) = {
 	{"dns", "result|null", NULL},
 	{"hops", "result|null", NULL},
 	{"measures?", "result", NULL},
+	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
 	END};
 OBJECT(cause) = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Alerts of the kinds slow, certificate, loss and value. A check that fails may also cross a
- * threshold for the same cause: a check that times out is slow, too. While the target is down, or
+ * Alerts of the kinds slow, certificate, loss, value and addresses. A check that fails may also cross
+ * a threshold for the same cause: a check that times out is slow, too. While the target is down, or
  * about to be found down, such a vote speaks only for the down alert.
  */
 #include "coordinator/core/watch_internal.h"
@@ -54,6 +54,8 @@ static bool is_reason_of(int reason, enum threshold t)
 	case REASON_DOMAIN_EXPIRES:
 	case REASON_PROGRAM_WARNING:
 		return t == THRESHOLD_VALUE;
+	case REASON_ADDRESSES_FAILING:
+		return t == THRESHOLD_ADDRESSES;
 	default:
 		return false;
 	}
@@ -66,7 +68,8 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 	static const int usual[] = {[THRESHOLD_SLOW] = REASON_SLOW_RESPONSE,
 		[THRESHOLD_CERTIFICATE] = REASON_TLS_EXPIRES_SOON,
 		[THRESHOLD_LOSS] = REASON_L3_LOSS,
-		[THRESHOLD_VALUE] = REASON_CONTENT_VALUE};
+		[THRESHOLD_VALUE] = REASON_CONTENT_VALUE,
+		[THRESHOLD_ADDRESSES] = REASON_ADDRESSES_FAILING};
 	int count[REASON_COUNT] = {0}, best = usual[t];
 
 	for (int i = 0; i < w->n_voters; i++)

@@ -163,6 +163,7 @@ static void (*const why[])(struct buf *words, const json_t *e) = {
 	[ALERT_CERTIFICATE] = why_threshold,
 	[ALERT_LOSS] = why_threshold,
 	[ALERT_VALUE] = why_threshold,
+	[ALERT_ADDRESSES] = why_told,
 	[ALERT_FAILURES] = why_told,
 	[ALERT_REGIONAL] = why_regional,
 	[ALERT_UNDETERMINED] = why_undetermined,

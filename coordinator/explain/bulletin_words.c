@@ -22,6 +22,8 @@ static const struct kind_words kinds[ALERT_KIND_COUNT] = {
 	[ALERT_LOSS] = {{"has lost packets", "でパケット損失が発生しています"}, {"loses no packets any more", "のパケット損失が解消しました"}, {"packet loss", "パケット損失"}},
 	[ALERT_VALUE] = {{"has had a value beyond its threshold", "の値がしきい値を超えています"},
 		{"has its value within the threshold again", "の値が正常に戻りました"}, {"value", "値の異常"}},
+	[ALERT_ADDRESSES] = {{"has been failing at some of its addresses", "の一部のアドレスで障害が発生しています"},
+		{"has no partial failure of its addresses any more", "の一部のアドレスの障害が解消しました"}, {"some addresses fail", "一部のアドレスで障害"}},
 	[ALERT_FAILURES] = {{"has failed some of its checks", "のチェックが一部失敗しています"},
 		{"passes its checks again", "のチェックが正常に戻りました"}, {"some checks fail", "一部のチェックが失敗"}},
 	[ALERT_REGIONAL] = {{"has been down in some regions", "が一部のリージョンから利用できません"},

@@ -216,6 +216,8 @@ void plan_marks_clear(struct mark **marks);
 struct load;
 /* Adds (SIGN 1) or takes away (-1) what M's checks are for its host. */
 void load_change(struct load **loads, const struct monitor *m, int sign);
+/* How many checks one check of M counts as. The number of a name's addresses is not known here. */
+int load_weight(const struct monitor *m);
 void load_clear(struct load **loads);
 /* Problems when the host of M would be checked more often than its probes or per_target allow, after the
  * CHANGES of a plan. */

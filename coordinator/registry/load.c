@@ -65,11 +65,16 @@ static struct load *load_of(struct load **loads, const struct monitor *m)
 	return load;
 }
 
+int load_weight(const struct monitor *m)
+{
+	return m->request.addresses == ADDRESSES_ALL ? 4 : 1;
+}
+
 void load_change(struct load **loads, const struct monitor *m, int sign)
 {
 	struct load *load;
 	int64_t each_rate = m->enabled && !check_traits(m->type)->witnessed
-				    ? sign * 60000 * RATE_ONE / m->interval_ms
+				    ? sign * 60000 * RATE_ONE / m->interval_ms * load_weight(m)
 				    : 0;
 
 	if (each_rate == 0)

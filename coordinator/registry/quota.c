@@ -131,7 +131,7 @@ static char *key_on_host(const struct monitor *m)
 void uses_change(struct use **uses, const struct monitor *m, int sign)
 {
 	int64_t rate = m->enabled ? 60000 * RATE_ONE / m->interval_ms * m->quorum.seats *
-					    m->quorum.per_seat
+					    m->quorum.per_seat * load_weight(m)
 				  : 0;
 	char *on_host;
 

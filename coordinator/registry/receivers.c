@@ -31,7 +31,7 @@ static bool is_one_of(const char *text, const char *const *names)
 static int check_kinds(const void *value, const char **why)
 {
 	const struct strings *kinds = value;
-	*why = "kinds of alerts: down, slow, certificate, loss, value, failures, regional, "
+	*why = "kinds of alerts: down, slow, certificate, loss, value, addresses, failures, regional, "
 	       "undetermined, flapping, probe, objective, forecast";
 	for (size_t i = 0; i < kinds->n; i++)
 		if (!is_one_of(kinds->item[i], alert_kind_names))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
  * and passes alerts with their evidence to alerts.c. No other file does that. */
+#include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
@@ -81,6 +82,9 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 		break;
 	case ALERT_REGIONAL:
 		seen_from(votes, text, room);
+		break;
+	case ALERT_ADDRESSES:
+		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, room);
 		break;
 	case ALERT_FAILURES:
 		evidence_failures(wd, clock_now_ms(), text, room);

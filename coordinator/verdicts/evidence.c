@@ -4,6 +4,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
@@ -35,7 +36,7 @@ static json_t *result_of(const struct watched_monitor *wd, uint32_t key)
 /* ---- votes */
 
 static const char *const shown_members[] = {"detail", "address", "status", "value", "duration_ms",
-	"phases", "certificate", "ping", "hops", "journey", NULL};
+	"phases", "certificate", "ping", "hops", "journey", "addresses", NULL};
 
 /* Says why a vote did not count; NULL: it did. */
 static const char *fate_why(
@@ -176,26 +177,44 @@ json_t *evidence_quorum(
 		(json_int_t)wd->w->rule.revision);
 }
 
+/* The result of a voter that found REASON, as a new reference; NULL: there is none. */
+static json_t *result_with(const struct watched_monitor *wd, int reason)
+{
+	json_t *result;
+
+	for (int i = 0; i < wd->w->n_voters; i++) {
+		const struct vote *vote = &wd->w->voter[i].scheduled;
+		if (vote->present && vote->reason == reason &&
+			(result = result_of(wd, wd->w->voter[i].key)))
+			return result;
+	}
+	for (int i = 0; i < wd->w->n_voters && reason != REASON_OK; i++) {
+		result = result_of(wd, wd->w->voter[i].key);
+		if (evidence_addresses_show(result, (enum reason)reason))
+			return result;
+		json_decref(result);
+	}
+	return NULL;
+}
+
 json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *text, size_t room)
 {
 	static const char *const members[] = {"address", "status", "value", "body_excerpt",
 		"certificate", "ping", "dns", "hops", "journey", NULL};
-	json_t *out = json_object(), *result = NULL, *member;
+	json_t *out = json_object(), *result = result_with(wd, reason), *member;
 
 	snprintf(text, room, "%s", reason_text_en((enum reason)reason));
-	for (int i = 0; i < wd->w->n_voters && !result; i++) {
-		const struct vote *vote = &wd->w->voter[i].scheduled;
-		if (vote->present && vote->reason == reason)
-			result = result_of(wd, wd->w->voter[i].key);
-	}
 	for (int k = 0; members[k]; k++) {
 		member = json_object_get(result, members[k]);
 		json_object_set(out, members[k], member ? member : json_null());
 	}
 	if ((member = json_object_get(result, "measures")))
 		json_object_set(out, "measures", member);
+	if ((member = json_object_get(result, "addresses")))
+		json_object_set(out, "addresses", member);
 	if ((member = json_object_get(result, "detail")))
 		snprintf(text, room, "%s", json_string_value(member));
+	evidence_addresses_text(result, (enum reason)reason, text, room);
 	json_decref(result);
 	return out;
 }

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
 /** Bytes that one browser loads. */
-const BUDGET = { js: 40_000, css: 8_000 };
+const BUDGET = { js: 50_000, css: 8_000 };
 /** @type {Record<string, string>} */
 const TYPES = {
   js: 'text/javascript; charset=utf-8',

@@ -20,6 +20,7 @@
 #define RULES_MAX              16 /* about JSON values, or headers, in a monitor */
 #define POINTER_MAX_BYTES      256
 #define AUTH_USER_MAX_BYTES    256
+#define ADDRESSES_MAX          16 /* of one name, that a check uses */
 #define HOSTS_MAX              32
 #define PROXIES_MAX            16
 #define HOPS_MAX               20

@@ -35,6 +35,11 @@ extern const char *const http_method_names[];
 enum address_family { FAMILY_AUTO, FAMILY_IPV4, FAMILY_IPV6, FAMILY_BOTH };
 extern const char *const address_family_names[]; /* auto ipv4 ipv6 both */
 
+/* Which addresses of the target's name are checked: the first that accepts a connection, or each. */
+enum address_choice { ADDRESSES_ANY, ADDRESSES_ALL };
+extern const char *const address_choice_names[]; /* any all */
+#define WORKING_ADDRESSES_ALL INT64_MAX
+
 /* Kinds of DNS records that a check can ask for. */
 enum dns_record {
 	RECORD_A,
@@ -231,6 +236,7 @@ struct request {
 	struct pairs headers;   /* credentials, sent as given; no CR, LF or NUL inside */
 	struct credential body; /* at most REQUEST_BODY_MAX_BYTES; all NULL: none */
 	int family;             /* enum address_family */
+	int addresses;          /* enum address_choice */
 	bool verify;            /* certificates are verified (facts are kept either way) */
 	struct auth auth;
 	struct credential client_certificate; /* PEM: certificates and the private key */
@@ -310,6 +316,7 @@ struct expect {
 	int64_t max_hops;
 	bool allow_downgrade;         /* https -> http */
 	struct strings foreign_hosts; /* empty, or "allow": any; "forbid": none; else these */
+	int64_t working_addresses;    /* at least so many, or WORKING_ADDRESSES_ALL; UNSET: one */
 	struct threshold_ms connect_time;
 	struct tls_versions tls_version;
 	char *issuer;         /* text in the name of the certificate's issuer */

@@ -120,6 +120,8 @@ enum reason_class {
 	X(CONTENT_NO_VALUE,       "content.no_value",        DOWN,     "the watched number is not in the body",                  "監視する数値が本文にありません") \
 	X(CONTENT_UNSAVED,        "content.unsaved",         DOWN,     "a value that later requests need is missing or cannot be used", "後のリクエストに必要な値がないか、使用できません") \
 	X(CONTENT_VALUE,          "content.value",           WARNING,  "a number in the body crossed its threshold",             "本文の数値がしきい値を超えました") \
+	X(ADDRESSES_TOO_FEW,      "addresses.too_few",       DOWN,     "the name has fewer addresses than expected",             "名前のアドレス数が期待より少なくなっています") \
+	X(ADDRESSES_FAILING,      "addresses.failing",       WARNING,  "some addresses of the name fail",                        "名前の一部のアドレスでチェックが失敗しています") \
 	X(SLOW_RESPONSE,          "slow.response",           WARNING,  "the response took longer than the threshold",            "応答時間がしきい値を超えました") \
 	X(SLOW_CONNECT,           "slow.connect",           WARNING,  "the connection took longer than the threshold",            "接続時間がしきい値を超えました") \
 	X(SLOW_RTT,               "slow.rtt",                WARNING,  "the round trip took longer than the threshold",          "往復時間がしきい値を超えました") \

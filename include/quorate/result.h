@@ -103,7 +103,7 @@ struct ping_facts {
 };
 #define PING_NONE ((struct ping_facts){-1, -1, -1, -1, -1, -1, -1, -1, -1})
 
-/* One of the two halves of a check of both families. */
+/* One part of a check: a family with `family: both`, or an address with `addresses: all`. */
 struct family_finding {
 	int family;   /* enum address_family */
 	int verdict;  /* enum verdict */
@@ -173,11 +173,17 @@ struct result {
 	struct certificate certificate;
 	struct ping_facts ping;
 	struct dns_facts dns;
-	struct list measures; /* of struct measure: of a program */
-	struct list hops;     /* of struct hop; of a journey: those of the failed step */
-	struct list steps;    /* of struct step_facts */
-	struct list families; /* of struct family_finding: with family "both", IPv4 and IPv6 */
-	int64_t loop_lag_us;  /* the probe's own lag when the check ended */
+	struct list measures;  /* of struct measure: of a program */
+	struct list hops;      /* of struct hop; of a journey: those of the failed step */
+	struct list steps;     /* of struct step_facts */
+	struct list families;  /* of struct family_finding: with family "both", IPv4 and IPv6 */
+	struct list addresses; /* of struct family_finding: with addresses "all", each one */
+	int64_t addresses_left_out; /* beyond ADDRESSES_MAX */
+	int64_t loop_lag_us;        /* the probe's own lag when the check ended */
 };
+
+/* The response time: the average round trip of a ping, else the time of the whole check. UNSET: a
+ * ping got no reply, or the check did not begin. */
+int64_t result_response_us(const struct result *r);
 
 #endif

@@ -15,7 +15,8 @@ enum threshold {
 	THRESHOLD_SLOW,
 	THRESHOLD_CERTIFICATE,
 	THRESHOLD_LOSS,
-	THRESHOLD_VALUE, /* a number that the target told */
+	THRESHOLD_VALUE,     /* a number that the target told */
+	THRESHOLD_ADDRESSES, /* some addresses of the name fail */
 	THRESHOLD_COUNT
 };
 enum severity { SEVERITY_NONE, SEVERITY_UNKNOWN, SEVERITY_WARNING, SEVERITY_CRITICAL };
@@ -39,6 +40,7 @@ enum alert_kind {
 	ALERT_CERTIFICATE,
 	ALERT_LOSS,
 	ALERT_VALUE,
+	ALERT_ADDRESSES,
 	ALERT_FAILURES,
 	ALERT_REGIONAL,
 	ALERT_UNDETERMINED,

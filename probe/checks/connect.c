@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/checks/connect.h"
 
+#include "probe/engine/pinned.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
@@ -202,11 +203,11 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 	found_addresses(c, reason, found);
 }
 
-/* If the host is an address, needs no look-up and begins to connect. Returns whether it is. */
+/* Begins to connect if the host needs no lookup. Returns whether that is so. */
 static bool take_literal(struct connector *c)
 {
 	struct addresses found;
-	if (!net_parse_literal(c->host, &found.item[0]))
+	if (!check_pinned(c->check, c->host, &found) && !net_parse_literal(c->host, &found.item[0]))
 		return false;
 	found.n = 1;
 	c->check->result.phases.resolve_us = 0;

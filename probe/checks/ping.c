@@ -14,6 +14,7 @@
  * before the deadline counts neither as lost nor as sent.
  */
 #include "probe/engine/check.h"
+#include "probe/engine/pinned.h"
 #include "probe/net/net.h"
 #include "probe/net/pinger.h"
 #include "probe/net/resolver.h"
@@ -441,6 +442,11 @@ static void ping_start(struct check *check)
 		s->each = mem_array((size_t)s->packets, sizeof(*s->each));
 	if (check->job->literal != NULL) {
 		take_literal(s, check->job->literal);
+		return;
+	}
+	if (check_pinned_address(check) != NULL) {
+		check->result.phases.resolve_us = clock_now_us() - check->started_at_us;
+		explain_literal(s, check_pinned_address(check));
 		return;
 	}
 	check_trace_lookup(check, check->monitor->target);

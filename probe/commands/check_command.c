@@ -76,7 +76,7 @@ static void deliver(struct check_command *o, struct job *job, struct result *res
 	result->sequence = ++o->sequence;
 	o->found[found]++;
 	if (found <= CHECK_COMMAND_WARNING)
-		count_time(o, result->phases.total_us);
+		count_time(o, result_response_us(result));
 	o->form->one(o, job, result);
 	if (fflush(o->out) == EOF) {
 		o->unread = errno == EPIPE;

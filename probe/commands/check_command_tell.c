@@ -275,6 +275,13 @@ static void print_connection(struct check_command *o, const struct certificate *
 	free(text);
 }
 
+/* The response time, which is the round trip for a ping; NULL: there is none. */
+static const char *time_of_part(char text[TEXT_SIZE], const struct family_finding *f)
+{
+	int64_t us = f->sent > 0 ? f->rtt_us : f->total_us;
+	return us >= 0 ? milliseconds(text, us) : NULL;
+}
+
 static void print_families(struct check_command *o, const struct list *families)
 {
 	static const char *const headers[] = {
@@ -287,8 +294,26 @@ static void print_families(struct check_command *o, const struct list *families)
 		const struct family_finding *f = (const struct family_finding *)families->item + i;
 		table_add(t, dual_stack_label(f->family));
 		table_add(t, verdict_names[f->verdict]);
-		table_add(t, f->total_us >= 0 ? milliseconds(text, f->total_us) : NULL);
+		table_add(t, time_of_part(text, f));
 		table_add(t, f->address);
+		table_add(t, f->detail ? f->detail : reason_text_en((enum reason)f->reason));
+	}
+	fputc('\n', o->out);
+	table_print(t, o->out, o->color, 0);
+}
+
+static void print_addresses(struct check_command *o, const struct list *addresses)
+{
+	static const char *const headers[] = {"ADDRESS", "VERDICT", ">TIME", "WHAT WAS SEEN", NULL};
+	char text[TEXT_SIZE];
+	if (addresses->n == 0)
+		return;
+	struct table *t = table_new(headers);
+	for (size_t i = 0; i < addresses->n; i++) {
+		const struct family_finding *f = (const struct family_finding *)addresses->item + i;
+		table_add(t, f->address);
+		table_add(t, verdict_names[f->verdict]);
+		table_add(t, time_of_part(text, f));
 		table_add(t, f->detail ? f->detail : reason_text_en((enum reason)f->reason));
 	}
 	fputc('\n', o->out);
@@ -401,6 +426,7 @@ static void print_block(struct check_command *o, const struct job *job, const st
 	print_measures(o, &r->measures);
 	print_phases(o, &r->phases);
 	print_families(o, &r->families);
+	print_addresses(o, &r->addresses);
 	print_steps(o, &r->steps);
 	print_hops(o, &r->hops);
 	print_certificate(o, &r->certificate);
@@ -425,7 +451,7 @@ static void print_line(struct check_command *o, const struct job *job, const str
 	char text[TEXT_SIZE];
 	verdict(o, r, 9);
 	fprintf(o->out, "%10s  ",
-		r->phases.total_us >= 0 ? milliseconds(text, r->phases.total_us) : "-");
+		result_response_us(r) >= 0 ? milliseconds(text, result_response_us(r)) : "-");
 	text_print(o->out, name);
 	fprintf(o->out, "%*s  ", blanks > 0 ? blanks : 0, "");
 	text_print(o->out, sentence(r));

@@ -7,7 +7,7 @@
  * - RUNNING: its type is at work (timer: the one deadline);
  * - ENDED: check_end() was called; it is stopped and delivered from the loop, in one place: reap();
  * - WAITING: stopped, until a revocation list has arrived (timer: it is ENDED again without one);
- * - HALF: stopped, and kept until the same check of the other family has ended, too;
+ * - PART: stopped, and kept until the other parts of its check (struct parts) have ended, too;
  *
  * and set_state() is the only function that moves it. Delay, not refusal: a burst above the rate is
  * spread out; only a check that would wait past half its interval is refused, since by then the
@@ -16,12 +16,13 @@
 #include "probe/engine/engine_internal.h"
 
 #include "probe/tls/certs.h"
-#include "probe/engine/dual_stack.h"
+#include "probe/engine/address_lookup.h"
 #include "probe/engine/curl_handles.h"
 #include "probe/engine/lag.h"
 #include "probe/tls/openssl_trim.h"
 #include "probe/engine/memory.h"
 #include "probe/engine/pace.h"
+#include "probe/net/net.h"
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
 #include "probe/engine/revocation.h"
@@ -53,7 +54,7 @@ static bool legal(enum engine_state from, enum engine_state to)
 		[STATE_QUEUED] = {[STATE_RUNNING] = true, [STATE_ENDED] = true},
 		[STATE_RUNNING] = {[STATE_ENDED] = true},
 		[STATE_WAITING] = {[STATE_ENDED] = true},
-		[STATE_ENDED] = {[STATE_WAITING] = true, [STATE_HALF] = true},
+		[STATE_ENDED] = {[STATE_WAITING] = true, [STATE_PART] = true},
 	};
 	return table[from][to];
 }
@@ -103,7 +104,9 @@ static void deadline(struct run *run)
 static int64_t late_at_us(const struct check *check)
 {
 	int64_t timeout_us = check->monitor->timeout_ms * 1000, late_us = 0;
-	if (check->engine->on_late != NULL && check->result.round == 0)
+	/* With `addresses: all`, one address that does not respond is no sign of an outage. */
+	if (check->engine->on_late != NULL && check->result.round == 0 &&
+		check->monitor->request.addresses != ADDRESSES_ALL)
 		late_us = usual_time_late_us(&check->job->habit, timeout_us);
 	return late_us > 0 ? check->started_at_us + late_us : NEVER;
 }
@@ -161,7 +164,7 @@ static void on_timer_running(struct run *run)
 static void trace_begin(const struct check *check)
 {
 	char at[TIME_TEXT_SIZE], most[DURATION_TEXT_SIZE];
-	if (!check->traced)
+	if (!check->traced || ((const struct run *)check)->address != NULL)
 		return;
 	check_trace(check, "%s check of %s begins at %s, %s at most",
 		check_kind_names[check->monitor->type], check->monitor->target,
@@ -184,10 +187,17 @@ static void begin_one(struct run *run, int64_t now_us)
 	struct check *check = &run->check;
 	struct engine *engine = check->engine;
 	int64_t timeout_us = check->monitor->timeout_ms * 1000;
+	int64_t lookup_us = run->parts != NULL ? run->parts->lookup_us : 0;
+	char address[NET_ADDRESS_SIZE];
 	set_state(run, STATE_RUNNING);
-	check->started_at_us = now_us;
+	check->started_at_us = now_us - lookup_us;
 	check->deadline_at_us = check->started_at_us + timeout_us;
-	check->result.started_wall_ms = wall_ms(engine, now_us);
+	check->result.started_wall_ms = wall_ms(engine, now_us) - lookup_us / 1000;
+	if (run->address != NULL && !check_permits(check, run->address)) {
+		check_end(check, REASON_DNS_FORBIDDEN_ADDRESS, "this probe may not contact %s",
+			net_format(run->address, address));
+		return;
+	}
 	check->state = run->state_of_type;
 	run->late_at_us = late_at_us(check);
 	run->wake_at_us = NEVER;
@@ -198,21 +208,28 @@ static void begin_one(struct run *run, int64_t now_us)
 		set_timer(run);
 }
 
-/* Starts RUN, and its twin of the other address family under the same deadline. */
-static void begin(struct run *run, int64_t now_us)
+static int n_parts(const struct run *run)
 {
-	begin_one(run, now_us);
-	if (run->twin != NULL)
-		begin_one(run->twin, now_us);
+	return run->parts != NULL ? run->parts->n : 1;
 }
 
-/* Whether the limits of running checks and of memory leave room for RUN and its twin. A single
+/* Starts RUN, and the other parts of its check under the same deadline. */
+static void begin(struct run *run, int64_t now_us)
+{
+	if (run->parts != NULL)
+		run->parts->running = run->parts->n;
+	begin_one(run, now_us);
+	for (int i = 1; i < n_parts(run); i++)
+		begin_one(run->parts->run[i], now_us);
+}
+
+/* Whether the limits of running checks and of memory leave room for all parts of RUN. A single
  * check always fits. */
 static bool fits(const struct run *run)
 {
 	const struct engine *engine = run->check.engine;
 	const struct engine_limits *limits = &engine->limits;
-	int64_t n = engine->runs[STATE_RUNNING].n, more = run->twin != NULL ? 2 : 1;
+	int64_t n = engine->runs[STATE_RUNNING].n, more = n_parts(run);
 	int64_t bytes = engine->held_bytes + more * run->bytes;
 	return n == 0 || (n + more <= limits->in_flight_max &&
 				 (limits->memory_bytes == 0 || bytes <= limits->memory_bytes));
@@ -230,7 +247,7 @@ static bool take_place(const struct run *run, int64_t now_us)
 		timer_set_us(&engine->pump, at_us - now_us);
 		return false;
 	}
-	for (int more = run->twin != NULL ? 2 : 1; more > 0; more--)
+	for (int more = n_parts(run); more > 0; more--)
 		bucket_take(&engine->all, &engine->rate, now_us);
 	return true;
 }
@@ -334,8 +351,16 @@ static void run_free(struct run *run)
 	free(check->revocation_queries.item);
 	if (check->learned.n > 0)
 		check_forget(check);
+	if (run->parts != NULL)
+		engine_leave_parts(run);
 	job_unref(check->job);
 	engine_run_release(run);
+}
+
+static void free_other_parts(struct run *first)
+{
+	for (int i = 1; i < n_parts(first); i++)
+		run_free(first->parts->run[i]);
 }
 
 static void stop_type(struct run *run)
@@ -344,21 +369,19 @@ static void stop_type(struct run *run)
 		run->check.type->stop(&run->check);
 }
 
-/* Merges two finished halves of a check of both families into the IPv4 run, and returns that. NULL:
- * the other half is still running. */
+/* Counts RUN, a part that was stopped. Returns the first part with the result of all; NULL: others
+ * are still running. */
 static struct run *whole(struct run *run)
 {
-	struct run *twin = run->twin;
-	if (twin->state != STATE_HALF && twin->state != STATE_NEW)
-		return NULL;
-	struct run *v4 = run->check.family == FAMILY_IPV4 ? run : twin;
-	struct run *v6 = v4->twin;
-	/* Otherwise the check was refused before the IPv6 half began. */
-	if (v6->state == STATE_HALF)
-		dual_stack_merge(&v4->check.result, &v6->check.result);
-	v4->twin = NULL;
-	run_free(v6);
-	return v4;
+	struct parts *parts = run->parts;
+	struct run *first = parts->run[0];
+	if (parts->running > 0) { /* otherwise the check was refused before it began */
+		if (--parts->running > 0)
+			return NULL;
+		engine_merge_parts(parts);
+	}
+	free_other_parts(first);
+	return first;
 }
 
 /* Whether RUN, whose type was stopped, now waits for a revocation list. */
@@ -373,6 +396,8 @@ static bool waits_for_list(struct run *run)
 	return true;
 }
 
+static void admit(struct run *run, int64_t now_us);
+
 static void reap(void *arg)
 {
 	struct engine *engine = arg;
@@ -380,13 +405,19 @@ static void reap(void *arg)
 	int64_t n = engine->runs[STATE_ENDED].n;
 	while (n-- > 0) {
 		struct run *run = engine->runs[STATE_ENDED].first;
+		const struct addresses *chosen = address_lookup_chosen(&run->check);
 		stop_type(run);
 		if (waits_for_list(run))
 			continue;
+		if (chosen != NULL) {
+			admit(engine_split_by_address(run, chosen), clock_now_us());
+			run_free(run);
+			continue;
+		}
 		if (run->check.job->has_secrets || run->check.learned.n > 0)
 			redact_result(&run->check.result, run->check.monitor, &run->check.learned);
-		if (run->twin != NULL) {
-			set_state(run, STATE_HALF);
+		if (run->parts != NULL) {
+			set_state(run, STATE_PART);
 			if ((run = whole(run)) == NULL)
 				continue;
 		}
@@ -400,9 +431,9 @@ static void reap(void *arg)
 		timer_set_us(&engine->pump, 0);
 }
 
-static struct run *run_new(struct engine *engine, struct job *job, int64_t round)
+struct run *engine_run_new(
+	struct engine *engine, const struct check_type *type, struct job *job, int64_t round)
 {
-	const struct check_type *type = check_type_find((enum check_kind)job->monitor->type);
 	struct run *run = engine_run_obtain(engine, type);
 	struct check *check = &run->check;
 	check->job = job_ref(job);
@@ -411,57 +442,74 @@ static struct run *run_new(struct engine *engine, struct job *job, int64_t round
 	check->loop = engine->loop;
 	check->type = type;
 	check->traced = engine->trace != NULL;
-	run->bytes = job->check_bytes;
+	run->bytes = type == &address_lookup_type ? type->memory_kib * 1024 : job->check_bytes;
 	timer_init(&run->timer, engine->loop, on_timer, run);
 	result_unset_zeroed(&check->result);
 	result_name(&check->result, job, round);
 	return run;
 }
 
-void engine_run(
-	struct engine *engine, struct job *job, int64_t round, engine_done_fn done, void *arg)
+static void begin_or_enqueue(struct run *run, int64_t now_us)
 {
-	int64_t now_us = clock_now_us(), wait_max_us = job->monitor->interval_ms * 1000 / 2;
-	struct run *run = run_new(engine, job, round);
+	if (run->check.engine->runs[STATE_QUEUED].first == NULL && take_place(run, now_us))
+		begin(run, now_us); /* no other check is queued, so the loop can be skipped */
+	else
+		enqueue(run);
+}
+
+/* Starts RUN, which is new, as soon as the rate of its destination and the other limits allow it. */
+static void admit(struct run *run, int64_t now_us)
+{
 	struct check *check = &run->check;
-	run->done = done;
-	run->arg = arg;
-	run->give_up_at_us = now_us + wait_max_us;
-	check->family = monitor_family(job->monitor);
-	if (check->family == FAMILY_BOTH) {
-		run->twin = run_new(engine, job, round);
-		run->twin->twin = run;
-		run->twin->check.family = FAMILY_IPV6;
-		check->family = FAMILY_IPV4;
-	}
-	if (check->type == NULL || job->unsupported != NULL) {
-		const char *why = job->unsupported;
-		check->result.started_wall_ms = clock_wall_ms();
-		check_end(check, REASON_INTERNAL_UNSUPPORTED, "%s",
-			why != NULL ? why : reason_text_en(REASON_INTERNAL_UNSUPPORTED));
-		return;
-	}
+	struct engine *engine = check->engine;
+	struct job *job = check->job;
 	if (job->destination == NULL)
 		job->destination = place_new(job->monitor);
 	struct buckets *buckets = paces_find(&engine->paces, job->destination, now_us);
-	struct bucket *b = round == 0 ? &buckets->scheduled : &buckets->confirming;
+	struct bucket *b = check->result.round == 0 ? &buckets->scheduled : &buckets->confirming;
 	int64_t turn_at_us = bucket_next_us(b, &engine->rate_of_each, now_us);
-	if (turn_at_us > run->give_up_at_us) {
+	if (turn_at_us > now_us && turn_at_us > run->give_up_at_us) {
 		check->result.started_wall_ms = clock_wall_ms();
 		check_end(check, REASON_INTERNAL_OVERLOAD,
 			"its destination is checked %lld times per second already",
 			(long long)engine->limits.per_destination);
 		return;
 	}
-	for (int starts = run->twin != NULL ? 2 : 1; starts > 0; starts--)
+	for (int starts = n_parts(run); starts > 0; starts--)
 		bucket_take(b, &engine->rate_of_each, now_us);
 	if (turn_at_us > now_us) {
 		set_state(run, STATE_PACED);
 		timer_set_us(&run->timer, turn_at_us - now_us);
-	} else if (engine->runs[STATE_QUEUED].first == NULL && take_place(run, now_us)) {
-		begin(run, now_us); /* no other check is queued, so the loop can be skipped */
 	} else {
-		enqueue(run);
+		begin_or_enqueue(run, now_us);
+	}
+}
+
+void engine_run(
+	struct engine *engine, struct job *job, int64_t round, engine_done_fn done, void *arg)
+{
+	const struct monitor *m = job->monitor;
+	const struct check_type *type = check_type_find((enum check_kind)m->type);
+	bool looks_up = m->request.addresses == ADDRESSES_ALL;
+	int64_t now_us = clock_now_us();
+	struct run *run =
+		engine_run_new(engine, looks_up ? &address_lookup_type : type, job, round);
+	struct check *check = &run->check;
+	run->done = done;
+	run->arg = arg;
+	run->give_up_at_us = now_us + m->interval_ms * 1000 / 2;
+	check->family = monitor_family(m);
+	if (type == NULL || job->unsupported != NULL) {
+		const char *why = job->unsupported;
+		check->result.started_wall_ms = clock_wall_ms();
+		check_end(check, REASON_INTERNAL_UNSUPPORTED, "%s",
+			why != NULL ? why : reason_text_en(REASON_INTERNAL_UNSUPPORTED));
+	} else if (looks_up) {
+		begin_or_enqueue(run, now_us); /* the lookup does not contact the destination */
+	} else {
+		if (check->family == FAMILY_BOTH)
+			engine_split_by_family(run);
+		admit(run, now_us);
 	}
 }
 
@@ -509,12 +557,10 @@ void engine_free(struct engine *engine)
 	for (int s = 0; s < N_STATES; s++) {
 		struct run *run;
 		while ((run = engine->runs[s].first) != NULL) {
-			if (s != STATE_HALF)
+			if (s != STATE_PART)
 				stop_type(run);
-			if (run->twin != NULL && run->twin->state == STATE_NEW)
-				run_free(run->twin);
-			else if (run->twin != NULL)
-				run->twin->twin = NULL;
+			if (run->parts != NULL && run->parts->running == 0)
+				free_other_parts(run); /* they have not begun, and are in no list */
 			run_free(run);
 		}
 	}

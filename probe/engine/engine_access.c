@@ -4,6 +4,7 @@
 #include "probe/engine/engine_internal.h"
 
 #include "probe/engine/dual_stack.h"
+#include "probe/net/net.h"
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
 #include "probe/net/resolver.h"
@@ -27,9 +28,15 @@ void engine_trace(struct engine *engine, engine_trace_fn fn, void *arg)
 
 void engine_tell_step(const struct check *check, const char *text)
 {
-	bool half = ((const struct run *)check)->twin != NULL;
-	char *shown = half ? mem_printf("%s: %s", dual_stack_label(check->family), text)
-			   : mem_strdup(text);
+	const struct run *run = (const struct run *)check;
+	char address[NET_ADDRESS_SIZE];
+	char *shown;
+	if (run->address != NULL)
+		shown = mem_printf("%s: %s", net_format(run->address, address), text);
+	else if (run->parts != NULL)
+		shown = mem_printf("%s: %s", dual_stack_label(check->family), text);
+	else
+		shown = mem_strdup(text);
 	redact_words(&shown, check->monitor, &check->learned);
 	check->engine->trace(check->engine->trace_arg, check, shown);
 	free(shown);

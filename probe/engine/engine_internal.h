@@ -7,6 +7,7 @@
 #include "probe/engine/lag.h"
 #include "probe/engine/memo.h"
 #include "probe/engine/pace.h"
+#include "probe/net/addresses.h"
 #include "proto/base/clock.h"
 
 #include <stddef.h>
@@ -18,8 +19,22 @@ enum engine_state {
 	STATE_RUNNING,
 	STATE_ENDED,
 	STATE_WAITING, /* stopped; a revocation list is being downloaded */
-	STATE_HALF,    /* stopped; the check of the other address family still runs */
+	STATE_PART,    /* stopped; other parts of the same check still run */
 	N_STATES
+};
+
+/*
+ * The runs that make one check together: one for each family with `family: both`, or one for each
+ * address with `addresses: all`. The first goes through all states. The others stay in STATE_NEW until
+ * it starts, and start with it. The last run that is freed frees this, too.
+ */
+struct parts {
+	struct run *run[ADDRESSES_MAX];
+	int n;
+	int running; /* parts that have begun and are not stopped yet; 0 before they begin */
+	int refs;    /* runs that are not freed yet */
+	struct addresses *addresses; /* owned, one for each run; NULL: the parts are families */
+	int64_t lookup_us;           /* spent on finding them; it is part of each run's time */
 };
 
 /*
@@ -31,9 +46,8 @@ struct run {
 	enum engine_state state;
 	struct run *next, *prev; /* in the engine's list of this state */
 
-	/* The other half of a check of both address families; NULL: there is none. The IPv4 half goes through
-	 * all states. The IPv6 half stays in STATE_NEW until the IPv4 one starts, and starts with it. */
-	struct run *twin;
+	struct parts *parts;            /* NULL: the check is this run alone */
+	const struct sockaddr *address; /* its item of parts->addresses; NULL: there are none */
 
 	struct timer timer; /* for the next event of the present state */
 	int64_t give_up_at_us; /* half the interval after the order: a check that has not begun is refused */
@@ -76,9 +90,9 @@ struct engine {
 	struct pinger *pinger;
 	struct memos memos;
 
-	struct list_of_runs runs[N_STATES];   /* every check, by its state */
-	struct spare spare[CHECK_KIND_COUNT]; /* by type */
-	int64_t held_bytes;                   /* of memory that the running checks may hold */
+	struct list_of_runs runs[N_STATES];       /* every check, by its state */
+	struct spare spare[CHECK_KIND_COUNT + 1]; /* by type, and for address_lookup_type */
+	int64_t held_bytes;                       /* of memory that the running checks may hold */
 
 	/* Limits of starts: of all checks, and of those to one host. */
 	struct rate rate, rate_of_each;
@@ -97,6 +111,25 @@ struct engine {
 	engine_late_fn on_late; /* see engine_on_late(); NULL: nobody wants to know */
 	void *on_late_arg;
 };
+
+/* ---- engine_parts.c */
+
+/* Makes RUN, which is new, the first of two parts, for IPv4 and IPv6. */
+void engine_split_by_family(struct run *run);
+/* Returns the first of new runs, one for each of the ADDRESSES that LOOKUP has found. */
+struct run *engine_split_by_address(const struct run *lookup, const struct addresses *addresses);
+/* Merges the results of PARTS, which have all been stopped, into the first. */
+void engine_merge_parts(const struct parts *parts);
+/* Ends RUN's reference to its parts. */
+void engine_leave_parts(struct run *run);
+
+/* ---- engine.c */
+
+/* Returns a run in STATE_NEW. TYPE is NULL for a kind that this probe does not know. */
+struct run *engine_run_new(
+	struct engine *engine, const struct check_type *type, struct job *job, int64_t round);
+
+/* ---- engine_spare.c */
 
 /* Returns a zeroed run with room for the state of TYPE (NULL: for none). engine_run_release() takes it back. */
 struct run *engine_run_obtain(struct engine *engine, const struct check_type *type);

@@ -43,7 +43,7 @@ void engine_run_release(struct run *run)
 
 void engine_spare_clear(struct engine *engine)
 {
-	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++) {
+	for (int kind = 0; kind <= CHECK_KIND_COUNT; kind++) {
 		struct spare *spare = &engine->spare[kind];
 		for (struct run *run; (run = spare->first) != NULL;) {
 			spare->first = run->next;

@@ -14,6 +14,7 @@
  */
 #include "probe/http/http_hop.h"
 
+#include "probe/engine/pinned.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
@@ -526,6 +527,10 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 	cert_check_init(&hop->cert, hop->host, check->monitor->request.verify);
 	struct addresses found;
 	enum reason reason;
+	if (check_pinned(check, hop->to, &found)) {
+		on_resolved(hop, REASON_OK, &found);
+		return;
+	}
 	check_trace_lookup(check, hop->to);
 	if (resolver_literal(hop->to, check->family, &reason, &found))
 		on_resolved(hop, reason, &found);

@@ -160,6 +160,7 @@ enum reason http_token_take(const struct http_hop *hop, char detail[RESULT_DETAI
 		free(token);
 		return REASON_HTTP_TOKEN;
 	}
+	http_token_forget(job); /* another part of the same check may have got one meanwhile */
 	job->access_token = token;
 	job->access_until_ms = clock_now_ms() + lasts_ms - EARLY_MS;
 	return REASON_OK;

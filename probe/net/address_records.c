@@ -11,7 +11,8 @@ void address_records_init(struct address_records *r, const char *host, int famil
 {
 	size_t n = strlen(host);
 	r->family = family;
-	r->found.n = 0;
+	r->sorted = false;
+	r->found.n = r->found.left_out = 0;
 	snprintf(r->name, sizeof r->name, "%.*s", (int)(n - (n > 0 && host[n - 1] == '.')), host);
 }
 
@@ -32,7 +33,11 @@ void address_records_add_address(
 		memcpy(&v4.sin_addr, bytes, sizeof v4.sin_addr);
 	else
 		memcpy(&v6.sin6_addr, bytes, sizeof v6.sin6_addr);
-	addresses_add(&r->found, family == AF_INET ? (const void *)&v4 : (const void *)&v6);
+	const void *address = family == AF_INET ? (const void *)&v4 : (const void *)&v6;
+	if (r->sorted)
+		addresses_add_sorted(&r->found, address);
+	else
+		addresses_add(&r->found, address);
 }
 
 /* ---- the wire format (RFC 1035, section 4.1)
@@ -80,8 +85,8 @@ int address_records_add_message(
 	if (name_bytes < 0 || end - at - name_bytes < NS_QFIXEDSZ)
 		return -1;
 	at += name_bytes + NS_QFIXEDSZ;
-	for (unsigned left = read_u16(message + 6); left && at && r->found.n < ADDRESSES_MAX;
-		left--)
+	for (unsigned left = read_u16(message + 6);
+		left && at && (r->sorted || r->found.n < ADDRESSES_MAX); left--)
 		at = add_record(r, message, end, at);
 	return at != NULL ? 0 : -1;
 }

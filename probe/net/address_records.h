@@ -13,11 +13,13 @@
 #include "quorate/attr.h"
 
 #include <arpa/nameser.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 struct address_records {
 	int family;             /* AF_INET or AF_INET6 */
 	char name[NS_MAXDNAME]; /* the host, or the target of its last alias; no final dot */
+	bool sorted; /* the whole response is read, with addresses_add_sorted(); false at first */
 	struct addresses found;
 };
 

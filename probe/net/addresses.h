@@ -3,17 +3,21 @@
 #ifndef QUORATE_PROBE_ADDRESSES_H
 #define QUORATE_PROBE_ADDRESSES_H
 
-#include <sys/socket.h>
+#include "quorate/limits.h"
 
-#define ADDRESSES_MAX 16
+#include <sys/socket.h>
 
 struct addresses {
 	struct sockaddr_storage item[ADDRESSES_MAX]; /* the port of each is 0 */
 	int n;
+	int left_out; /* addresses for which there was no room */
 };
 
 /* Adds the IPv4 or IPv6 ADDRESS, with port 0. A repeated address, and one for which there is no
  * room, is left out. */
 void addresses_add(struct addresses *list, const struct sockaddr *address);
+/* The same for a sorted list, IPv4 first. A full list drops the highest address of the family that
+ * has more, so the content does not depend on the order of the calls. */
+void addresses_add_sorted(struct addresses *list, const struct sockaddr *address);
 
 #endif

@@ -102,7 +102,7 @@ bool hosts_find(const char *path, const char *host, int family, struct addresses
 	char line[LINE_SIZE];
 	struct sockaddr_storage address;
 	FILE *f = fopen(path, "re");
-	found->n = 0;
+	found->n = found->left_out = 0;
 	while (f != NULL && fgets(line, sizeof(line), f) != NULL)
 		if (names_host(line, host, &address) &&
 			(family == AF_UNSPEC || family == address.ss_family))

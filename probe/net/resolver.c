@@ -79,7 +79,8 @@ struct resolver_query {
 	struct question v4, v6;
 	/* Addresses of both families, in the order of their arrival; NULL: none yet. */
 	struct addresses *found;
-	resolver_fn done; /* NULL: the query was cancelled, or its answer was delivered */
+	int64_t patience_ms; /* of resolver_find_all(); 0: the query is of resolver_find() */
+	resolver_fn done;    /* NULL: the query was cancelled, or its answer was delivered */
 	void *arg;
 	struct timer timer; /* delivers the addresses that have arrived by then */
 	bool in_call;       /* resolver_find() has not returned yet, so the callback must not run */
@@ -226,6 +227,8 @@ static int64_t wait_ms(const struct resolver_query *q)
 {
 	if (!is_open(&q->v4) && !is_open(&q->v6))
 		return 0;
+	if (q->patience_ms > 0 && q->found != NULL)
+		return q->patience_ms;
 	if (q->found == NULL && q->v4.reason != REASON_DNS_NXDOMAIN)
 		return -1;
 	return is_open(&q->v4) ? LONG_WAIT_MS : SHORT_WAIT_MS;
@@ -268,7 +271,7 @@ static void query_free(struct resolver_query *q)
 static void sort_addresses(const struct addresses *found, struct addresses *out)
 {
 	static const int order[] = {AF_INET6, AF_INET};
-	out->n = 0;
+	out->n = out->left_out = 0;
 	for (size_t i = 0; found != NULL && i < ARRAY_LEN(order); i++)
 		for (int k = 0; k < found->n; k++)
 			if (found->item[k].ss_family == order[i])
@@ -282,7 +285,10 @@ static void tell(void *arg)
 	resolver_fn done = q->done;
 	void *callers = q->arg;
 	struct addresses found;
-	sort_addresses(q->found, &found);
+	if (q->patience_ms > 0 && q->found != NULL)
+		found = *q->found;
+	else
+		sort_addresses(q->found, &found);
 	enum reason reason = found.n > 0 ? REASON_OK : failure_of(q);
 	q->done = NULL;
 	if (!is_open(&q->v4) && !is_open(&q->v6))
@@ -310,8 +316,14 @@ static void add_addresses(struct resolver_query *q, const struct addresses *foun
 {
 	if (q->found == NULL)
 		q->found = mem_alloc(sizeof(*q->found));
-	for (int i = 0; i < found->n; i++)
-		addresses_add(q->found, (const struct sockaddr *)&found->item[i]);
+	q->found->left_out += found->left_out;
+	for (int i = 0; i < found->n; i++) {
+		const struct sockaddr *address = (const struct sockaddr *)&found->item[i];
+		if (q->patience_ms > 0)
+			addresses_add_sorted(q->found, address);
+		else
+			addresses_add(q->found, address);
+	}
 }
 
 static void answered(struct resolver_query *q)
@@ -364,7 +376,7 @@ bool resolver_literal(
 	const char *host, enum address_family family, enum reason *reason, struct addresses *found)
 {
 	struct sockaddr_storage literal;
-	found->n = 0;
+	found->n = found->left_out = 0;
 	if (strcasecmp(host, "localhost") == 0) { /* RFC 6761 */
 		ensure(net_parse_literal("::1", &literal));
 		add_known(&literal, family, found);
@@ -381,15 +393,17 @@ bool resolver_literal(
 
 /* ---- the interface */
 
-struct resolver_query *resolver_find(struct resolver *r, const char *host,
-	enum address_family family, resolver_fn done, void *arg)
+static struct resolver_query *find(struct resolver *r, const char *host, enum address_family family,
+	int64_t patience_ms, resolver_fn done, void *arg)
 {
 	struct resolver_query *q = mem_alloc(sizeof(*q));
 	struct addresses known;
+	bool all = patience_ms > 0;
 	q->resolver = r;
 	q->host = mem_strdup(host);
-	q->v4 = (struct question){.query = q, .sent = {q->host, AF_INET, on_answer, &q->v4}};
-	q->v6 = (struct question){.query = q, .sent = {q->host, AF_INET6, on_answer, &q->v6}};
+	q->v4 = (struct question){.query = q, .sent = {q->host, AF_INET, on_answer, &q->v4, all}};
+	q->v6 = (struct question){.query = q, .sent = {q->host, AF_INET6, on_answer, &q->v6, all}};
+	q->patience_ms = patience_ms;
 	q->done = done;
 	q->arg = arg;
 	timer_init(&q->timer, r->loop, waited_cb, q);
@@ -411,6 +425,20 @@ struct resolver_query *resolver_find(struct resolver *r, const char *host,
 	if (wait_ms(q) >= 0)
 		timer_set(&q->timer, wait_ms(q));
 	return q;
+}
+
+struct resolver_query *resolver_find(struct resolver *r, const char *host,
+	enum address_family family, resolver_fn done, void *arg)
+{
+	return find(r, host, family, 0, done, arg);
+}
+
+struct resolver_query *resolver_find_all(struct resolver *r, const char *host,
+	enum address_family family, int64_t patience_ms, resolver_fn done, void *arg)
+{
+	ensure(patience_ms > 0);
+	return find(r, host, family, patience_ms < LONG_WAIT_MS ? patience_ms : LONG_WAIT_MS, done,
+		arg);
 }
 
 void resolver_cancel(struct resolver_query *query)

@@ -42,6 +42,10 @@ typedef void (*resolver_fn)(void *arg, enum reason reason, const struct addresse
  * the query is cancelled before. */
 struct resolver_query *resolver_find(struct resolver *resolver, const char *host,
 	enum address_family family, resolver_fn done, void *arg);
+/* The same for a caller that uses every address. They are sorted as by addresses_add_sorted(). When
+ * one family has been answered, the other one is awaited for PATIENCE_MS, and two seconds at most. */
+struct resolver_query *resolver_find_all(struct resolver *resolver, const char *host,
+	enum address_family family, int64_t patience_ms, resolver_fn done, void *arg);
 void resolver_cancel(struct resolver_query *query); /* NULL is allowed */
 
 #endif

@@ -252,6 +252,7 @@ static void on_response(
 	if (status == ARES_EDESTRUCTION)
 		return;
 	address_records_init(&records, q->host, q->family);
+	records.sorted = q->sorted;
 	size_t n =
 		status == ARES_SUCCESS ? ares_dns_record_rr_cnt(response, ARES_SECTION_ANSWER) : 0;
 	for (size_t i = 0; i < n; i++)
@@ -276,6 +277,7 @@ static void on_response(
 	if (status == ARES_EDESTRUCTION)
 		return;
 	address_records_init(&records, q->host, q->family);
+	records.sorted = q->sorted;
 	if (status == ARES_SUCCESS &&
 		address_records_add_message(&records, response, (size_t)size_bytes) == -1)
 		status = ARES_EBADRESP;

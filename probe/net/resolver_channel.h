@@ -30,6 +30,7 @@ struct resolver_channel_query {
 	/* FOUND has at least one address if REASON is REASON_OK, and is NULL otherwise. */
 	void (*done)(void *arg, enum reason reason, const struct addresses *found);
 	void *arg;
+	bool sorted; /* as in struct address_records */
 };
 
 /* SERVERS, which have their ports and scopes, are borrowed. PATH is resolv.conf, whose options

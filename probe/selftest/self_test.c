@@ -215,6 +215,19 @@ static int spoilt_half(const struct self_test_state *s, const struct result *r, 
 	return spoilt;
 }
 
+/* The same for a result of every address. Each address affects the vote, so all have to be trusted. */
+static int spoilt_address(
+	const struct self_test_state *s, const struct result *r, int64_t began_at_ms)
+{
+	const struct family_finding *each = r->addresses.item;
+	for (size_t i = 0; i < r->addresses.n; i++) {
+		int part = part_of(NULL, each[i].family);
+		if (part != -1 && !is_trusted(s, part, began_at_ms))
+			return part;
+	}
+	return -1;
+}
+
 /* The address family that a check of M uses, if the monitor says so by its settings or by an
  * address as target. */
 static int family_asked(const struct monitor *m)
@@ -258,6 +271,8 @@ int self_test_spoils(const struct self_test_state *s, const struct monitor *m,
 		return -1;
 	if (is_of_our_resolver(m, r) && !is_trusted(s, SELF_TEST_RESOLVER, began_at_ms))
 		return SELF_TEST_RESOLVER;
+	if (r->addresses.n)
+		return spoilt_address(s, r, began_at_ms);
 	if (r->families.n)
 		return spoilt_half(s, r, began_at_ms);
 	int part = part_of(r->address, family_asked(m));

@@ -5,6 +5,7 @@
  */
 #include "proto/base/utf8.h"
 #include "proto/base/i18n.h"
+#include "proto/monitor/address_rules.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/duration.h"
@@ -366,6 +367,7 @@ static const struct {
 	{OF_PROGRAM, check_program},
 	{OF_REDIRECT, check_hops},
 	{OF_JOURNEY, journey_check},
+	{OF_EVERY_ADDRESS, addresses_check},
 };
 
 void monitor_check(const void *object, const char *path, struct problems *problems)

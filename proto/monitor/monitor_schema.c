@@ -5,6 +5,7 @@
  * people; the wire form carries them.
  */
 #include "proto/base/pattern.h"
+#include "proto/monitor/address_rules.h"
 #include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
 
@@ -188,6 +189,9 @@ static const struct field request_fields[] = {
 		.variants = OF_HTTP, .doc = "Request body."},
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .names = address_family_names, .variants = OF_PROBED,
 		.fallback = "\"auto\"", .doc = "Address family to use; both: each of the two must succeed, side by side."},
+	{.name = "addresses", .type = FIELD_ENUM, .offset = OF(addresses), .flags = FIELD_SPARSE, .names = address_choice_names,
+		.variants = OF_EVERY_ADDRESS, .fallback = "\"any\"",
+		.doc = "Which addresses of the name are checked; any: the first that accepts a connection; all: each one, 16 at most."},
 	{.name = "verify", .type = FIELD_BOOL, .offset = OF(verify), .variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_REGISTRATION | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET | OF_DNS,
 		.fallback = "true", .doc = "Whether certificates must be valid; their facts are kept either way."},
 	{.name = "auth", .type = FIELD_OBJECT, .offset = OF(auth), .sub = &auth_schema,
@@ -359,6 +363,9 @@ static const struct field expect_fields[] = {
 	{.name = "foreign_hosts", .type = FIELD_STRINGS, .offset = OF(foreign_hosts), .max = HOSTS_MAX,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY, .fallback = "[\"allow\"]", .check = foreign_hosts_check,
 		.doc = "Whether redirects may leave the target's host: allow, forbid, or the names of the hosts that they may lead to."},
+	{.name = "working_addresses", .type = FIELD_CUSTOM, .offset = OF(working_addresses), .custom = &working_addresses_custom,
+		.variants = OF_EVERY_ADDRESS,
+		.doc = "With request.addresses: all, the check is down when fewer addresses work: a number, or all; 1 if left out."},
 	{.name = "connect_time", .type = FIELD_OBJECT, .offset = OF(connect_time), .sub = &ms_schema,
 		.variants = OF_TCP | OF_TLS, .doc = "Thresholds of the connection's duration, without name lookup and TLS."},
 	{.name = "tls_version", .type = FIELD_OBJECT, .offset = OF(tls_version), .sub = &versions_schema,

@@ -220,14 +220,14 @@ const struct field_custom follow_custom = {
 /* ---- result: severities of its thresholds, {"slow": "warning"} */
 
 static const char *const threshold_names[THRESHOLD_COUNT] = {
-	"slow", "certificate", "loss", "value"};
+	"slow", "certificate", "loss", "value", "addresses"};
 
 static int severity_decode(const json_t *in, void *out, const char **why)
 {
 	int *severity = out;
 
-	*why = "an object of slow, certificate, loss and value with none, unknown, warning or "
-	       "critical";
+	*why = "an object of slow, certificate, loss, value and addresses with none, unknown, "
+	       "warning or critical";
 	if (!json_is_object(in))
 		return -1;
 	for (int t = 0; t < THRESHOLD_COUNT; t++) {
@@ -278,6 +278,7 @@ const struct field_custom severity_custom = {
 		"\"slow\": {\"enum\": [\"none\", \"unknown\", \"warning\", \"critical\"]},"
 		"\"certificate\": {\"enum\": [\"none\", \"unknown\", \"warning\", \"critical\"]},"
 		"\"loss\": {\"enum\": [\"none\", \"unknown\", \"warning\", \"critical\"]},"
+		"\"addresses\": {\"enum\": [\"none\", \"unknown\", \"warning\", \"critical\"]},"
 		"\"value\": {\"enum\": [\"none\", \"unknown\", \"warning\", \"critical\"]}}}",
 };
 

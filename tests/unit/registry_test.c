@@ -722,6 +722,8 @@ static void test_quotas(void **state)
 	registry_set_quotas(w->registry, &quotas);
 	commit(w, third);
 	expect_refused(w, "[" ACME("d", "") "]", "would make 4 checks a minute; its quota is 3");
+	expect_refused(w, "[" ACME("d", ", \"request\": {\"addresses\": \"all\"}") "]",
+		"would make 7 checks a minute");
 	commit(w, "[" ACME("d", ", \"enabled\": false") "]");
 	quotas = quotas_none;
 	quotas.checks_of_host = 3;

@@ -185,6 +185,14 @@ static void reason_sample(struct scrape *s, uint32_t labels, const json_t *resul
 			&(struct sample){.labels = labels, .extra = (uint32_t)reason});
 }
 
+/* Most of a ping check's duration is the pauses between its packets, so the round trip is used. */
+static const json_t *response_us(const json_t *result)
+{
+	const json_t *round_trip = member(result, "ping", "avg_us");
+
+	return round_trip ? round_trip : member(result, "phases", "total_us");
+}
+
 static void result_samples(
 	struct scrape *s, const char *identity, const struct monitor *m, const json_t *result)
 {
@@ -208,7 +216,7 @@ static void result_samples(
 		add_value(s, FAMILY_SUCCESS, labels, "",
 			strcmp(verdict, verdict_names[VERDICT_DOWN]) != 0);
 	reason_sample(s, labels, result);
-	sample(s, FAMILY_DURATION, labels, "", member(result, "phases", "total_us"), 1e6);
+	sample(s, FAMILY_DURATION, labels, "", response_us(result), 1e6);
 	sample(s, FAMILY_DNS, labels, "", member(result, "phases", "resolve_us"), 1e6);
 	certificate_sample(s, labels, result);
 	connection_samples(s, labels, result);

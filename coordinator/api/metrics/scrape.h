@@ -21,7 +21,8 @@
 		"1 for the organization, service and labels of the monitor, to join others with")  \
 	X(STATE, "quorate_monitor_state", "gauge", "1 for the state that the monitor is in")       \
 	X(SUCCESS, "probe_success", "gauge", "Whether the newest check of this probe succeeded")   \
-	X(DURATION, "probe_duration_seconds", "gauge", "How long the newest check took")           \
+	X(DURATION, "probe_duration_seconds", "gauge",                                             \
+		"How long the newest check took; of an answered ping, the round trip")             \
 	X(DNS, "probe_dns_lookup_time_seconds", "gauge", "Time taken for the name lookup")         \
 	X(HTTP_DURATION, "probe_http_duration_seconds", "gauge",                                   \
 		"Duration of the HTTP request by phase")                                           \

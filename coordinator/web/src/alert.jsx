@@ -6,6 +6,7 @@ import { useAnswer } from './answer.js';
 import { get, may, send } from './api.js';
 import { Redirects, Steps } from './chains.jsx';
 import { Problem } from './form.jsx';
+import { responseMs } from './history.js';
 import { duration, lang, t } from './i18n.js';
 import { Mark, Seats, State, When, byRegion, sawWords, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
@@ -79,7 +80,7 @@ const Witness = ({ v }) => (
       {v.address && (
         <small class="mono">
           {v.address}
-          {v.duration_ms !== undefined && ` · ${v.duration_ms} ms`}
+          {responseMs(v) !== undefined && ` · ${responseMs(v)} ms`}
         </small>
       )}
     </td>

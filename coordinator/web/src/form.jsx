@@ -2,7 +2,7 @@
 // What the forms about monitors share: fields, what probes saw, and what has to be true as the API takes it.
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { inWords } from './api.js';
-import { milliseconds } from './history.js';
+import { milliseconds, responseMs } from './history.js';
 import { duration, t } from './i18n.js';
 import { State, byRegion, sawWords, title } from './marks.jsx';
 /** @import { ComponentChildren } from 'preact' */
@@ -177,6 +177,12 @@ export const Problem = ({ error }) =>
     </p>
   ) : null;
 
+/** @param {Trial['results'][number]} r */
+function responseWords(r) {
+  const n = responseMs(r);
+  return n !== undefined && t('ms', { n });
+}
+
 /** What each region has seen. @param {{ seen: Trial, busy?: boolean, title?: string }} props */
 export const Seen = ({ seen, busy, title: head }) => (
   <section aria-labelledby="seen" aria-busy={busy}>
@@ -196,9 +202,7 @@ export const Seen = ({ seen, busy, title: head }) => (
             </td>
             <td>
               <bdi>{sawWords(r)}</bdi>
-              <small class="mono">
-                {[r.address, r.duration_ms !== undefined && t('ms', { n: r.duration_ms })].filter(Boolean).join(' · ')}
-              </small>
+              <small class="mono">{[r.address, responseWords(r)].filter(Boolean).join(' · ')}</small>
             </td>
           </tr>
         ))}

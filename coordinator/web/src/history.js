@@ -14,6 +14,16 @@ export function milliseconds(text, fallback) {
   return parts.length ? parts.reduce((sum, [, n, unit]) => sum + Number(n) * UNITS[unit], 0) : fallback;
 }
 
+/**
+ * The response time in ms. Of a ping it is the round trip, since most of the check's duration is the pauses between packets.
+ * @param {import('./types').Seen | undefined} r
+ */
+export function responseMs(r) {
+  if (!r?.ping) return r?.duration_ms;
+  const us = r.ping.avg_us;
+  return us === undefined ? undefined : us < 10000 ? Math.round(us / 10) / 100 : Math.round(us / 1000);
+}
+
 /** A response time is known unless there was no response. @param {Result | undefined} r */
 export const hasTime = (r) => r !== undefined && (r.verdict !== 'down' || Boolean(r.status));
 

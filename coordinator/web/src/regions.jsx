@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // One row for each region: response time above, verdicts below, all on one axis of time that can be looked back on.
 import { useState } from 'preact/hooks';
-import { TURNS, hasTime, milliseconds, turnsByRegion } from './history.js';
+import { TURNS, hasTime, milliseconds, responseMs, turnsByRegion } from './history.js';
 import { clock, duration, t } from './i18n.js';
 import { State, bar, colour, sawWords, says, title } from './marks.jsx';
 import { now } from './store.js';
@@ -31,7 +31,7 @@ function curve(turns, y) {
     pen = 'M';
   for (let i = TURNS - 1; i >= 0; i--) {
     const r = turns[i];
-    if (hasTime(r)) path += `${pen}${(WIDTH - (i + 0.5) * PITCH).toFixed(1)} ${y(r?.duration_ms ?? 0)}`;
+    if (hasTime(r)) path += `${pen}${(WIDTH - (i + 0.5) * PITCH).toFixed(1)} ${y(responseMs(r) ?? 0)}`;
     pen = hasTime(r) ? 'L' : 'M';
   }
   return path;
@@ -58,7 +58,7 @@ function Strip({ turns, top, warn, back }) {
 function scaleOf(all) {
   const known = all
     .filter(hasTime)
-    .map((r) => r?.duration_ms ?? 0)
+    .map((r) => responseMs(r) ?? 0)
     .sort((a, b) => a - b);
   return Math.max(50, (known[Math.floor(known.length * 0.97)] ?? 100) * 1.25);
 }
@@ -66,14 +66,15 @@ function scaleOf(all) {
 /** What the region saw at the chosen time, or says now. @param {{ r: Result | undefined, vote: Vote | undefined }} props */
 function Said({ r, vote }) {
   const verdict = vote ? says(vote) : (r?.verdict ?? 'absent'),
-    seen = verdict === 'absent' ? undefined : (vote ?? r);
+    seen = verdict === 'absent' ? undefined : (vote ?? r),
+    ms = responseMs(seen);
   const silence = vote?.at ? t('silent', { time: duration(now.value - Date.parse(vote.at)) }) : t('no_vote');
   return (
     <>
       <td>
         <State state={verdict} />
       </td>
-      <td class="num">{seen?.duration_ms === undefined ? '–' : t('ms', { n: seen.duration_ms })}</td>
+      <td class="num">{ms === undefined ? '–' : t('ms', { n: ms })}</td>
       <td class="c-saw">
         <bdi>{(seen && sawWords(seen)) ?? silence}</bdi>
       </td>
@@ -104,7 +105,7 @@ export function Regions({ m, results, explained, at: askedAt }) {
   const interval = milliseconds(m.interval, 60000);
   const rows = turnsByRegion(results, { interval, timeout: milliseconds(m.timeout, 10000), now: askedAt });
   const top = scaleOf(rows.flatMap((row) => row.turns)),
-    warn = milliseconds(m.expect?.response_time?.warning, Infinity);
+    warn = milliseconds(m.expect?.response_time?.warning ?? m.expect?.rtt?.warning, Infinity);
   const at = clock(now.value - back * interval);
   if (m.type === 'heartbeat') return null; // no region looks at it
   return (

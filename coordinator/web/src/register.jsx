@@ -7,7 +7,7 @@ import { Field, Form, INTERVALS, PATHS, PATIENCE_MS, Seen, everyWords, useRefusa
 import { lang, t } from './i18n.js';
 import { List } from './register_list.jsx';
 import { go } from './place.js';
-import { expectations, nameOf, readList, textOf } from './targets.js';
+import { expectations, isNamed, nameOf, readList, textOf } from './targets.js';
 /** @import { Refused } from './api.js' */
 /** @import { Trial } from './types' */
 /** @import { Target, Wishes } from './targets.js' */
@@ -26,6 +26,14 @@ async function findText(target, seen) {
   return textOf(results[0]?.body_excerpt ?? '');
 }
 
+/** How many addresses one region finds for the name of TARGET. @param {Target} target @param {Trial} seen */
+async function countAddresses(target, seen) {
+  const region = seen.results.find((r) => r.address)?.region;
+  if (!region || !isNamed(target.target)) return 0;
+  const { results } = await look({ ...target, regions: [region], timeout: '2s', request: { addresses: 'all' } });
+  return results[0]?.addresses?.length ?? 0;
+}
+
 /** What the answers suggest: a time that none of them came near, and the text. @param {Target} target @param {Trial} seen @param {string} text @returns {Wishes} */
 function suggest(target, seen, text) {
   const slowest = Math.max(0, ...seen.results.filter((r) => r.verdict !== 'down').map((r) => r.duration_ms ?? 0));
@@ -34,6 +42,7 @@ function suggest(target, seen, text) {
     interval: '60s',
     slow: String(Math.max(1000, Math.ceil((slowest * 3) / 500) * 500)),
     text,
+    addresses: 'any',
     days: seen.results.some((r) => r.certificate) ? '21' : '',
   };
 }
@@ -41,7 +50,8 @@ function suggest(target, seen, text) {
 /** What the regions see of TARGET, and what that suggests. @param {Target} target */
 async function study(target) {
   const seen = await look({ ...target, expect: target.type === 'http' ? { follow: true } : undefined });
-  return { seen, wishes: suggest(target, seen, await findText(target, seen).catch(() => '')) };
+  const text = await findText(target, seen).catch(() => '');
+  return { seen, wishes: suggest(target, seen, text), addresses: await countAddresses(target, seen).catch(() => 0) };
 }
 
 /** @param {{ first: Awaited<ReturnType<typeof study>> }} props */
@@ -74,6 +84,17 @@ function Choice({ first }) {
         {wishes.type === 'http' && <Field label={t('f_text')} hint={t('f_text_hint')} {...field('text')} />}
         {wishes.type !== 'ping' && <Field label={t('f_slow')} type="number" {...field('slow')} />}
         {first.wishes.days !== '' && <Field label={t('f_days')} type="number" {...field('days')} />}
+        {first.addresses > 1 && (
+          <Field
+            label={t('f_addresses')}
+            hint={t('f_addresses_hint', { n: first.addresses })}
+            options={[
+              { value: 'any', text: t('f_addresses_any') },
+              { value: 'all', text: t('f_addresses_all') },
+            ]}
+            {...field('addresses')}
+          />
+        )}
         <p>
           <button type="button" disabled={busy} onClick={again}>
             {t('look_again')}

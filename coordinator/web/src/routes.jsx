@@ -20,6 +20,7 @@ const KINDS = [
   'certificate',
   'loss',
   'value',
+  'addresses',
   'failures',
   'regional',
   'undetermined',

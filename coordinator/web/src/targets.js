@@ -4,7 +4,8 @@
 /** @typedef {{ type: string, target: string, name: string }} Target */
 /**
  * Texts of the fields of the form for a new monitor.
- * @typedef {Target & { interval?: string, organization?: string, slow?: string, text?: string, days?: string }} Wishes
+ * @typedef {Target & { interval?: string, organization?: string, slow?: string, text?: string, days?: string,
+ *   addresses?: string }} Wishes
  */
 
 const HOST = /^(?=.*[a-z])([a-z0-9_-]+\.)+[a-z0-9-]{2,}$/i;
@@ -23,6 +24,9 @@ export function readTarget(cell) {
 
 /** A name for a monitor that has none: its address without what all addresses have. @param {string} target */
 export const nameOf = (target) => target.replace(/^(https?|wss?):\/\//i, '').replace(/\/$/, '');
+
+/** Whether the host of TARGET is a name, not an address. @param {string} target */
+export const isNamed = (target) => !IP.test(target) && !/^(\[|[\d.]+(?![\w.-]))/.test(nameOf(target));
 
 /** The cells of a row: a spreadsheet separates them by tabs, a file by commas or semicolons. @param {string} line */
 function cells(line) {
@@ -66,12 +70,13 @@ export const listOf = (text) =>
     .filter(Boolean);
 
 /** The monitor that the API gets. Fields that were left empty expect nothing. @param {Wishes} w */
-export function expectations({ type, target, name, interval, organization, slow, text, days }) {
+export function expectations({ type, target, name, interval, organization, slow, text, days, addresses }) {
   /** @type {Record<string, unknown>} */
   const expect = {};
+  const request = addresses === 'all' ? { addresses } : undefined;
   if (type === 'http') expect.follow = true;
   if (type === 'http' && text) expect.body_contains = text;
   if (type !== 'ping' && slow) expect.response_time = { warning: `${slow}ms` };
   if (days) expect.certificate_days = { warning: Number(days), critical: Number(days) > 7 ? 7 : undefined };
-  return { type, target, name, interval, organization: organization || undefined, expect };
+  return { type, target, name, interval, organization: organization || undefined, request, expect };
 }

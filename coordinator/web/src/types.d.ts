@@ -34,7 +34,7 @@ export interface Monitor {
   timeout?: string;
   labels?: Record<string, string>;
   pause?: { reason?: string };
-  expect?: { response_time?: { warning?: string } };
+  expect?: { response_time?: { warning?: string }; rtt?: { warning?: string } };
 }
 /** A monitor as it was written. */
 export interface Definition extends Omit<Monitor, 'expect'> {
@@ -99,6 +99,8 @@ export interface Seen {
   address?: string;
   status?: number | null;
   duration_ms?: number;
+  ping?: { avg_us?: number } | null;
+  addresses?: { address: string }[];
   hops?: Hop[] | null;
   journey?: Step[] | null;
   certificate?: Certificate | null;

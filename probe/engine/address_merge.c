@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: MIT
+#include "probe/engine/address_merge.h"
+
+#include "probe/engine/parts.h"
+#include "probe/net/net.h"
+#include "proto/base/mem.h"
+#include "proto/base/utf8.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NAMED_MAX      3   /* failed addresses that the sentence names */
+#define CAUSE_MAX_SIZE 120 /* of the quoted detail, so that the counts fit into the sentence */
+
+/* The addresses that have one outcome. */
+struct group {
+	int n;
+	int index[ADDRESSES_MAX];
+};
+
+struct merge {
+	const struct addresses *checked;
+	struct family_finding *finding;
+	struct group working, failed, unchecked;
+	int needed;
+	int dead_family; /* with `family: both`, a family whose addresses all fail; FAMILY_AUTO: none */
+};
+
+static void classify(struct merge *g, struct result *const *part)
+{
+	char text[NET_ADDRESS_SIZE];
+	for (int i = 0; i < g->checked->n; i++) {
+		const struct sockaddr *a = (const struct sockaddr *)&g->checked->item[i];
+		struct group *group = part[i]->verdict == VERDICT_DOWN   ? &g->failed
+				      : part[i]->verdict == VERDICT_NONE ? &g->unchecked
+									 : &g->working;
+		group->index[group->n++] = i;
+		part_summarize(&g->finding[i], a->sa_family == AF_INET6 ? FAMILY_IPV6 : FAMILY_IPV4,
+			part[i]);
+		/* The result has no address without a connection, and another one after a redirect. */
+		mem_set(&g->finding[i].address, net_format(a, text));
+	}
+}
+
+static bool has_family(const struct merge *g, const struct group *group, int family)
+{
+	for (int i = 0; i < group->n; i++)
+		if (g->finding[group->index[i]].family == family)
+			return true;
+	return false;
+}
+
+static int find_dead_family(const struct merge *g)
+{
+	for (int family = FAMILY_IPV4; family <= FAMILY_IPV6; family++)
+		if (has_family(g, &g->failed, family) && !has_family(g, &g->working, family) &&
+			!has_family(g, &g->unchecked, family))
+			return family;
+	return FAMILY_AUTO;
+}
+
+static bool works_in_both_families(const struct merge *g)
+{
+	return has_family(g, &g->working, FAMILY_IPV4) && has_family(g, &g->working, FAMILY_IPV6);
+}
+
+static enum verdict decide(const struct merge *g, bool both)
+{
+	if (g->working.n + g->unchecked.n < g->needed || g->dead_family != FAMILY_AUTO)
+		return VERDICT_DOWN;
+	bool enough = g->working.n >= g->needed && (!both || works_in_both_families(g));
+	if (g->unchecked.n > 0 && (!enough || g->failed.n == 0))
+		return VERDICT_NONE;
+	return g->failed.n > 0 ? VERDICT_WARNING : VERDICT_UP;
+}
+
+static int worst_working(const struct merge *g, struct result *const *part)
+{
+	int worst = g->working.index[0];
+	for (int i = 1; i < g->working.n; i++)
+		if (part_is_worse(part[g->working.index[i]], part[worst]))
+			worst = g->working.index[i];
+	return worst;
+}
+
+/* ---- the sentence */
+
+static void append(char **text, char *take)
+{
+	char *both = mem_printf("%s%s", *text, take);
+	free(*text);
+	free(take);
+	*text = both;
+}
+
+/* "192.0.2.12 fails (status 503), as does 192.0.2.13; " */
+static char *describe_failures(const struct merge *g, struct result *const *part)
+{
+	const struct group *failed = &g->failed;
+	const char *whole = part_text(part[failed->index[0]]);
+	char *cause = utf8_clean(whole, strlen(whole), CAUSE_MAX_SIZE);
+	char *text = mem_printf("%s fails (%s%s)", g->finding[failed->index[0]].address, cause,
+		strlen(whole) > CAUSE_MAX_SIZE ? "…" : "");
+	free(cause);
+	for (int i = 1; i < failed->n && i < NAMED_MAX; i++) {
+		const char *before = i > 1 ? "" : failed->n > 2 ? "as do " : "as does ";
+		append(&text, mem_printf(", %s%s", before, g->finding[failed->index[i]].address));
+	}
+	if (failed->n > NAMED_MAX)
+		append(&text, mem_printf(" and %d more", failed->n - NAMED_MAX));
+	append(&text, mem_strdup("; "));
+	return text;
+}
+
+/* SHOWN is the address whose evidence the result has. */
+static char *describe(const struct merge *g, struct result *const *part, int shown)
+{
+	const struct result *r = part[shown];
+	int n = g->checked->n;
+	char *text = g->failed.n > 0 ? describe_failures(g, part) : mem_strdup("");
+	append(&text, mem_printf("%d of %d %s", g->working.n, n,
+			      n == 1 ? "address works" : "addresses work"));
+	if (r->verdict == VERDICT_DOWN && g->dead_family != FAMILY_AUTO)
+		append(&text,
+			mem_printf(", none over IPv%d", g->dead_family == FAMILY_IPV6 ? 6 : 4));
+	else if (r->verdict == VERDICT_DOWN && g->working.n > 0)
+		append(&text, mem_printf(", %d must", g->needed));
+	if (g->checked->left_out > 0)
+		append(&text, mem_printf(" (%d more not checked)", g->checked->left_out));
+	if (r->verdict == VERDICT_WARNING || r->verdict == VERDICT_NONE)
+		append(&text, mem_printf("; %s: %s", g->finding[shown].address, part_text(r)));
+	char *cut = utf8_clean(text, strlen(text), RESULT_DETAIL_MAX_BYTES);
+	free(text);
+	return cut;
+}
+
+/* ---- the result */
+
+static void warn(struct result *out)
+{
+	bool critical = false;
+	for (int t = 0; t < THRESHOLD_COUNT; t++)
+		critical |= out->severity[t] == SEVERITY_CRITICAL;
+	out->verdict = VERDICT_WARNING;
+	if (!critical)
+		out->reason = REASON_ADDRESSES_FAILING;
+}
+
+void address_merge(
+	const struct monitor *m, const struct addresses *checked, struct result *const *part)
+{
+	int64_t needed = m->expect.working_addresses;
+	bool both = m->request.family == FAMILY_BOTH;
+	struct merge g = {.checked = checked,
+		.finding = mem_array((size_t)checked->n, sizeof(*g.finding)),
+		.needed = needed > checked->n ? checked->n
+			  : needed < 1        ? 1
+					      : (int)needed};
+	classify(&g, part);
+	g.dead_family = both ? find_dead_family(&g) : FAMILY_AUTO;
+	enum verdict verdict = decide(&g, both);
+	int shown = verdict == VERDICT_DOWN   ? g.failed.index[0]
+		    : verdict == VERDICT_NONE ? g.unchecked.index[0]
+					      : worst_working(&g, part);
+	struct result *out = part[shown];
+	char *detail = describe(&g, part, shown);
+	free(out->detail);
+	out->detail = detail;
+	for (int i = 0; i < checked->n; i++) {
+		bool failed = part[i]->verdict == VERDICT_DOWN;
+		if (verdict == VERDICT_DOWN || (verdict != VERDICT_NONE && !failed))
+			part_add_severities(out, part[i]);
+		part_add_evidence(out, part[i]);
+	}
+	if (verdict == VERDICT_WARNING)
+		warn(out);
+	/* A down vote has it, too, since the other seats may find enough working addresses. */
+	if (verdict != VERDICT_NONE && g.failed.n > 0 && g.working.n > 0)
+		out->severity[THRESHOLD_ADDRESSES] = SEVERITY_WARNING;
+	out->addresses = (struct list){.item = g.finding, .n = (size_t)checked->n};
+	out->addresses_left_out = checked->left_out;
+	part_swap(part[0], out);
+}

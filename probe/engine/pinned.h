@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MIT
+/* For check types that have the option `addresses: all`. The engine starts one check for each
+ * address of the target's name, and such a check must not look up that name again. */
+#ifndef QUORATE_PROBE_PINNED_H
+#define QUORATE_PROBE_PINNED_H
+
+#include "probe/engine/check.h"
+
+/* The one address at which CHECK has to reach the target's host, borrowed; NULL: any. */
+const struct sockaddr *check_pinned_address(const struct check *check);
+/* Whether CHECK has such an address, and HOST is the target's host. If so, FOUND receives it. */
+bool check_pinned(const struct check *check, const char *host, struct addresses *found);
+
+#endif

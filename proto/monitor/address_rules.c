@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+#include "proto/monitor/address_rules.h"
+
+#include <string.h>
+
+const char *const address_choice_names[] = {"any", "all", NULL};
+
+/* ---- expect.working_addresses: a number, or "all" */
+
+static int working_decode(const json_t *in, void *out, const char **why)
+{
+	int64_t *working = out;
+
+	*why = "a number of addresses from 1 to 16, or all";
+	if (json_is_string(in) && strcmp(json_string_value(in), "all") == 0)
+		*working = WORKING_ADDRESSES_ALL;
+	else if (json_integer_value(in) >= 1 && json_integer_value(in) <= ADDRESSES_MAX)
+		*working = json_integer_value(in);
+	else
+		return -1;
+	return 0;
+}
+
+static json_t *working_encode(const void *in)
+{
+	int64_t working = *(const int64_t *)in;
+
+	if (working == WORKING_ADDRESSES_ALL)
+		return json_string("all");
+	return working < 1 ? NULL : json_integer(working);
+}
+
+static void working_unset(void *out)
+{
+	*(int64_t *)out = UNSET;
+}
+
+const struct field_custom working_addresses_custom = {
+	.decode = working_decode,
+	.encode = working_encode,
+	.unset = working_unset,
+	.json_schema = "{\"oneOf\": [{\"type\": \"integer\", \"minimum\": 1, \"maximum\": 16}, "
+		       "{\"enum\": [\"all\"]}]}",
+};
+
+/* ---- rules */
+
+/* The option of M that decides by itself where the check connects, or that it must not; NULL: there
+ * is none. */
+static const char *conflicting_option(const struct monitor *m)
+{
+	if (m->request.connect_to != NULL)
+		return "request.connect_to";
+	if (m->request.proxy != NULL)
+		return "request.proxy";
+	return m->type == CHECK_TCP && m->expect.port == PORT_CLOSED ? "expect.port: closed" : NULL;
+}
+
+void addresses_check(const struct monitor *m, const char *path, struct problems *problems)
+{
+	const char *conflict = conflicting_option(m);
+	char host[MONITOR_HOST_SIZE];
+	int port;
+
+	if (m->request.addresses != ADDRESSES_ALL) {
+		if (m->expect.working_addresses > 0)
+			problems_add_at(problems, path, "expect.working_addresses",
+				"has no effect when one address is checked; accepted with "
+				"request.addresses: all");
+		return;
+	}
+	if (conflict != NULL)
+		problems_add_at(problems, path, "request.addresses",
+			"'all' cannot be combined with %s; accepted: only one of the two",
+			conflict);
+	monitor_named_host(m, host, &port);
+	if (address_family_of(host) != FAMILY_AUTO)
+		problems_add_at(problems, path, "request.addresses",
+			"'all' needs a name as target: %.60s is an address", host);
+	if (monitor_changes_target(m))
+		problems_add_at(problems, path, "request.addresses",
+			"'all' would repeat the %s request at each address; accepted with: GET, "
+			"HEAD or OPTIONS",
+			http_method_names[m->request.method]);
+}

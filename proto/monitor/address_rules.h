@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MIT
+/* The options for checking every address of a name, and what they cannot be combined with. */
+#ifndef QUORATE_PROTO_ADDRESS_RULES_H
+#define QUORATE_PROTO_ADDRESS_RULES_H
+
+#include "proto/monitor/monitor_internal.h"
+
+/* The types that have request.addresses and expect.working_addresses. */
+#define OF_EVERY_ADDRESS (OF_PING | OF_TCP | OF_TLS | OF_HTTP | OF_GRPC | OF_WEBSOCKET)
+
+extern const struct field_custom working_addresses_custom; /* int64_t */
+/* A part of monitor_check(). */
+void addresses_check(const struct monitor *m, const char *path, struct problems *problems);
+
+#endif
