@@ -230,15 +230,36 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 	return status == 0 ? CLI_OK : CLI_FAILED;
 }
 
-static int rehearse_one(struct rehearsal *re, const char *name)
+static json_t *get_monitor(struct rehearsal *re, const char *name, const char *effective)
 {
-	char *path = client_path("/api/v1/monitors/%s?effective=true", name), *alerts;
+	char *path = client_path("/api/v1/monitors/%s?effective=%s", name, effective);
 	json_t *monitor = NULL;
-	struct monitor m = {0};
 	int status = client_call(re->client, "GET", path, NULL, &monitor);
 
 	free(path);
-	if (status == -1)
+	return status == -1 ? NULL : monitor;
+}
+
+/* With all defaults but the certificate thresholds: written out, those would not follow the certificate's lifetime. */
+static json_t *get_with_defaults(struct rehearsal *re, const char *name)
+{
+	json_t *plain = get_monitor(re, name, "false");
+	json_t *monitor = plain ? get_monitor(re, name, "true") : NULL;
+
+	if (!value_at(plain, "expect.certificate_days"))
+		json_object_del(json_object_get(monitor, "expect"), "certificate_days");
+	json_decref(plain);
+	return monitor;
+}
+
+static int rehearse_one(struct rehearsal *re, const char *name)
+{
+	json_t *monitor = get_with_defaults(re, name);
+	struct monitor m = {0};
+	char *alerts;
+	int status;
+
+	if (!monitor)
 		return CLI_FAILED;
 	re->name = value_text(monitor, "name", name);
 	alerts = client_path("/api/v1/alerts?limit=500&monitor=%s", value_text(monitor, "id", ""));

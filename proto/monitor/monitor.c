@@ -284,7 +284,7 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
  * The inverse of fill_in(): adds what the people's form has to say so that reading it gives the
  * same monitor.
  */
-static void say_what_differs(json_t *monitor, const struct monitor *m)
+static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned flags)
 {
 	json_t *inner, *given;
 
@@ -300,7 +300,7 @@ static void say_what_differs(json_t *monitor, const struct monitor *m)
 	given = json_object_get(inner, "certificate_days");
 	if (given == NULL) {
 		json_object_set_new(inner, "certificate_days", json_object());
-	} else if (certificate_days_are_default(&m->expect)) { /* its numbers would not be scaled */
+	} else if ((flags & SCHEMA_FULL) == 0 && certificate_days_are_default(&m->expect)) {
 		json_object_del(inner, "certificate_days");
 		if (json_object_size(inner) == 0)
 			json_object_del(monitor, "expect");
@@ -312,7 +312,7 @@ json_t *monitor_encode(const struct monitor *m, unsigned flags)
 	json_t *out = schema_encode(&monitor_schema, flags, m);
 
 	if ((flags & SCHEMA_WIRE) == 0)
-		say_what_differs(out, m);
+		say_what_differs(out, m, flags);
 	return out;
 }
 
