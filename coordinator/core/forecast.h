@@ -49,9 +49,9 @@ extern const char *const forecast_of_names[]; /* certificate response value */
 struct forecast_rule {
 	int64_t within_s;
 	int64_t certificate_days; /* negative: none, as below */
-	bool certificate_scaled;  /* it is the default, which follows the lifetime */
 	double response_us;
 	double value; /* of a value that counts from the beginning of the month; NAN: none */
+	bool certificate_scaled; /* certificate_days is the default, which follows the lifetime */
 };
 
 /* What was measured. Zeroed members are not known. */
