@@ -23,7 +23,7 @@
 
 /* A monitor that was assigned to the probe until then: its late results are still accepted as
  * history. */
-struct tenure {
+struct probe_tenure {
 	struct id monitor;
 	int64_t until_ms;
 	UT_hash_handle hh;
@@ -73,8 +73,9 @@ struct member {
 	struct allowance allowance; /* what the probe may send; a new session does not renew it */
 	int links;                  /* connections through the door, which counts their bytes */
 	int64_t refused;            /* messages refused since the probe did not wait */
-	struct timer silence;   /* ends the session when no report has come for SESSION_SILENT_MS */
-	struct tenure *tenures; /* monitors that were assigned to the probe before, oldest first */
+	struct timer silence; /* ends the session when no report has come for SESSION_SILENT_MS */
+	struct probe_tenure
+		*tenures; /* monitors that were assigned to the probe before, oldest first */
 
 	/* Which results of hello.boot have come, so that a repeated one is dropped: a bit for each
 	 * of the WINDOW sequence numbers up to window_top. */

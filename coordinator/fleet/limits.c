@@ -97,15 +97,15 @@ bool fleet_floods(struct fleet *f, uint32_t probe_key)
 
 /* ---- for which monitors */
 
-static struct tenure *find_tenure(const struct member *m, const struct id *monitor)
+static struct probe_tenure *find_tenure(const struct member *m, const struct id *monitor)
 {
-	struct tenure *t;
+	struct probe_tenure *t;
 
 	HASH_FIND(hh, m->tenures, monitor, sizeof(*monitor), t);
 	return t;
 }
 
-static void end_tenure(struct member *m, struct tenure *t)
+static void end_tenure(struct member *m, struct probe_tenure *t)
 {
 	HASH_DELETE(hh, m->tenures, t);
 	free(t);
@@ -113,7 +113,7 @@ static void end_tenure(struct member *m, struct tenure *t)
 
 void tenure_add(struct member *m, const struct id *monitor)
 {
-	struct tenure *t = find_tenure(m, monitor);
+	struct probe_tenure *t = find_tenure(m, monitor);
 
 	if (t)
 		end_tenure(m, t); /* it becomes the newest */
@@ -133,7 +133,7 @@ void tenure_clear(struct member *m)
 
 bool tenure_covers(const struct member *m, const struct result *r)
 {
-	const struct tenure *t;
+	const struct probe_tenure *t;
 	int64_t revision;
 
 	if (order_log_has(&m->orders, &r->monitor, &revision))
