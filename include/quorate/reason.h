@@ -101,7 +101,7 @@ enum reason_class {
 	X(HTTP_HEADER,            "http.header",             DOWN,     "a header of the answer is not the expected one",         "応答ヘッダーが期待と異なります") \
 	X(HTTP_VERSION,           "http.version",            DOWN,     "the server speaks another version of HTTP than expected", "HTTPのバージョンが期待と異なります") \
 	X(HTTP_TOKEN,             "http.token",              DOWN,     "no access token was given",                              "アクセストークンを取得できません") \
-	X(HTTP_CHALLENGE,         "http.challenge",          DOWN,     "a web firewall sent a challenge instead of the site's response", "Webファイアウォールがサイトの応答の代わりにチャレンジを返しました") \
+	X(HTTP_CHALLENGE,         "http.challenge",          DOWN,     "a web firewall sent a challenge instead of the site's response", "WAFがチャレンジを返しました") \
 	X(HTTP_PROXY,             "http.proxy",              DOWN,     "the proxy could not reach the target",                   "プロキシが対象に到達できませんでした") \
 	X(GRPC_NOT_SERVING,       "grpc.not_serving",        DOWN,     "the service says that it does not serve",                "サービスが提供停止中と応答しました") \
 	X(GRPC_UNKNOWN_SERVICE,   "grpc.unknown_service",    DOWN,     "the server does not know the service",                   "サーバーにそのサービスがありません") \

@@ -400,7 +400,7 @@ static const struct field expect_fields[] = {
 	{.name = "run_time", .type = FIELD_DURATION, .offset = OF(run_time_ms), .min = 1000, .max = SCHEDULE_MAX_MS,
 		.variants = OF_HEARTBEAT, .doc = "How long the job may run after it has reported its start; the grace time if left out."},
 	{.name = "time_zone", .type = FIELD_STRING, .offset = OF(time_zone), .min = 1, .max = 64, .variants = OF_HEARTBEAT,
-		.check = line_check, .doc = "The time zone of the cron expression, such as Asia/Tokyo; the organization's, or UTC, if left out."},
+		.check = line_check, .doc = "The time zone of the schedule, such as Asia/Tokyo; the organization's, or UTC, if left out."},
 };
 static const struct schema expect_schema = {.name = "expect", FIELDS(expect_fields), .size_bytes = sizeof(struct expect),
 	.whole = true};
