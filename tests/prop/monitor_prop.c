@@ -15,6 +15,7 @@
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/fence.h"
+#include "proto/monitor/address_rules.h"
 #include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
 #include "tests/unit/size.h"
@@ -86,6 +87,8 @@ static void fill_custom(const struct field *f, void *out)
 		share->value = share->kind == SHARE_NUMBER ? 1 : share->value;
 	} else if (f->custom == &follow_custom) {
 		*(int64_t *)out = luck_between(0, HOPS_MAX);
+	} else if (f->custom == &working_addresses_custom) {
+		*(int64_t *)out = luck(3) ? luck_between(1, ADDRESSES_MAX) : WORKING_ADDRESSES_ALL;
 	} else if (f->custom == &severity_custom) {
 		for (int t = 0; t < THRESHOLD_COUNT; t++)
 			((int *)out)[t] = (int)luck_between(SEVERITY_NONE, SEVERITY_CRITICAL);
@@ -533,6 +536,7 @@ static void obey_verdict(struct monitor *m)
 	struct failures_policy *f = &e->failures;
 	const int64_t least_ms = FAILURE_INTERVALS_MIN * m->interval_ms;
 
+	e->certificate_days_stated = false; /* only the numbers of the default need it */
 	same_counts(&e->response_time, &e->connect_time);
 	same_counts(&e->rtt, &e->jitter);
 	calm_down(&e->certificate_days.counts_as, e->certificate_days.critical_days != UNSET);
@@ -777,6 +781,17 @@ static void obey_program(struct request *r)
 	}
 }
 
+static void obey_addresses(struct monitor *m)
+{
+	struct problems problems = {0};
+
+	addresses_check(m, "", &problems);
+	if (problems.total == 0)
+		return;
+	m->request.addresses = ADDRESSES_ANY;
+	m->expect.working_addresses = UNSET;
+}
+
 /* Bends a random monitor to the rules that no table says. */
 static void obey(struct monitor *m)
 {
@@ -865,6 +880,7 @@ static void obey(struct monitor *m)
 		obey_value(&e->value);
 		obey_steps(m);
 	}
+	obey_addresses(m);
 	obey_verdict(m);
 	obey_forecast(m);
 }

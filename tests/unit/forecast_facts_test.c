@@ -73,7 +73,8 @@ static void only_the_default_follows_the_lifetime(void **state)
 		{"{\"warning\": 21, \"critical\": 7}", SCHEMA_WIRE, 10.5},
 		{"{\"warning\": 21, \"critical\": 7, \"counts_as\": \"down\"}", SCHEMA_WIRE, 21},
 	};
-	static const unsigned forms[] = {SCHEMA_WIRE, SCHEMA_STRICT, SCHEMA_FULL};
+	/* Not SCHEMA_FULL: it prints the numbers of the default, and reading them states them. */
+	static const unsigned forms[] = {SCHEMA_WIRE, SCHEMA_STRICT};
 	const struct forecast_facts facts = {
 		.certificate_from_s = DAY_S, .certificate_to_s = 46 * DAY_S};
 

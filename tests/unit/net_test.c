@@ -65,8 +65,8 @@ static void a_literal_keeps_its_text(void **state)
 		{"[2001:DB8::1]", "2001:db8::1", AF_INET6},
 		{"1111:2222:3333:4444:5555:6666:7777:8888",
 			"1111:2222:3333:4444:5555:6666:7777:8888", AF_INET6},
-		{"::ffff:255.255.255.255", "::ffff:255.255.255.255", AF_INET6},
-		{"host.test", NULL, 0}, {"192.0.2.1:80", NULL, 0}};
+		{"::ffff:255.255.255.255", "255.255.255.255", AF_INET}, {"host.test", NULL, 0},
+		{"192.0.2.1:80", NULL, 0}};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct net_literal *l = net_literal_new(cases[i].text);

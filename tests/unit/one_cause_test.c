@@ -141,12 +141,12 @@ static bool check(const char *what, const struct seen *seen, unsigned alerts)
 	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++) {
 		bool opened = seen->opened >> kind & 1;
 		if (opened != (alerts >> kind & 1)) {
-			print_error("%s: %s %s\n", what, kit_kinds[kind],
+			print_error("%s: %s %s\n", what, alert_kind_names[kind],
 				opened ? "opened, too" : "did not open");
 			wrong = true;
 		}
 		if (opened && kind < ALERT_FAILURES && seen->reason[kind] == REASON_OK) {
-			print_error("%s: %s has the reason 'ok'\n", what, kit_kinds[kind]);
+			print_error("%s: %s has the reason 'ok'\n", what, alert_kind_names[kind]);
 			wrong = true;
 		}
 	}

@@ -15,8 +15,6 @@
 
 static const char *const kit_states[] = {
 	"pending", "up", "degraded", "down", "undetermined", "paused", "maintenance"};
-static const char *const kit_kinds[] = {"down", "slow", "certificate", "loss", "value", "failures",
-	"regional", "undetermined", "flapping", "probe"};
 static const char *const kit_severities[] = {"none", "unknown", "warning", "critical"};
 
 struct kit {
@@ -50,7 +48,7 @@ static inline void kit_note(struct kit *k)
 				kit_states[a->to]);
 		else
 			snprintf(text, sizeof(text), "%s %s%s%s%s%s", verbs[a->type],
-				kit_kinds[a->kind], a->type == WATCH_CLOSE ? "" : " ",
+				alert_kind_names[a->kind], a->type == WATCH_CLOSE ? "" : " ",
 				a->type == WATCH_CLOSE ? "" : kit_severities[a->severity],
 				a->explained ? " explained" : "", a->promoted ? " promoted" : "");
 		kit_say(k, text);
