@@ -219,7 +219,9 @@ static void follow_owner(struct cluster *m, bool owner)
 
 	if (works && !owner)
 		postgres_end_replaced();
-	if (works != owner || m->beats++ % FILES_BEATS == 0)
+	/* The door of a new installation makes its keys after the takeover. Without them a successor would lock the probes out. */
+	if (works != owner || m->beats++ % FILES_BEATS == 0 ||
+		(works && atomic_load(&m->keys_stored_at_ms) == 0))
 		follow_files(m, works);
 	if (works == owner)
 		return;

@@ -186,9 +186,10 @@ int runs_put_file(struct runs *r, const char *name, const char *text, char why[W
 	seal(&r->store->key, name, strlen(name), text, size_bytes, sealed);
 	(void)pg_add_text(&args, name);
 	(void)pg_add_bytes(&args, sealed, size_bytes + SEAL_ROOM);
+	/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the next beat. */
 	enum pg_end end = pg_ask(&r->session,
 		"INSERT INTO shared_file VALUES($1, $2) ON CONFLICT(name) DO UPDATE SET document = "
-		"$2",
+		"$2 RETURNING set_config('synchronous_commit', 'local', true)",
 		&args, NULL, NULL, why);
 	free(sealed);
 	return end == PG_DONE ? 0 : -1;
