@@ -8,18 +8,19 @@ COUNTED = os.environ.get("BENCH") == "counted"  # CPU time is instructions, and 
 QUICK = COUNTED or os.environ.get("BENCH") == "quick"
 ROUNDS = 1 if COUNTED else 3 if QUICK else 9
 goals = []
-figures = {}  # row -> column -> text, of the page's table "instructions" or "many"
+figures = {}  # table of the page -> row -> column -> text
 COLUMNS = {"quorate": "quorate", "plain libcurl": "plain libcurl", "blackbox": "blackbox_exporter", "fping": "fping"}
 
 
-def figure(row, text, column="figure"):
-    figures.setdefault(row, {})[column] = text
+def figure(row, text, column="figure", table="instructions" if COUNTED else "many"):
+    figures.setdefault(table, {}).setdefault(row, {})[column] = text
 
 
 def tell_figures(machine):
     """To page.py, when that asked for them."""
     if os.environ.get("FIGURES"):
-        print("figures: " + json.dumps({"table": "instructions" if COUNTED else "many", "machine": machine, "rows": figures}))
+        for name, rows in figures.items():
+            print("figures: " + json.dumps({"table": name, "machine": machine, "rows": rows}))
 
 
 def cost(row, what, found):

@@ -22,7 +22,7 @@ import many
 import resolved
 from ground import BUILD, PROBER, ROOT, Blackbox, child_us, echo, etcd, fping, on, plugin, program, time_server, websocket_server
 from page import machine
-from report import COUNTED, QUICK, cost, goal, goals, measure, middle, ratio, seldom, table, tell_figures
+from report import COUNTED, QUICK, cost, figure, goal, goals, measure, middle, ratio, seldom, table, tell_figures
 
 
 def quorate(monitor, n, at_a_time=20, env=None):  # 20: a thousand a second that take 20 ms each
@@ -141,7 +141,9 @@ def https_le(g):  # P-256, P-384, RSA-4096
 def by_name(_):
     for title, found in resolved.measure_in_namespaces().items():
         table(f"{title}, by host name", found)
-        cost(f"{title}, by host name", f"an {title.partition(',')[0]} check by host name", found)
+        for name, column in (("quorate", "by host name"), ("… by address", "by address"), ("blackbox", "blackbox_exporter, by host name")):
+            figure(title, f"{middle(found[name], 'cpu_us'):,.0f} µs", column, "by name")
+        figure(title, f"{ratio(found, 'quorate', '… by address'):.2f}", "name ÷ address", "by name")
         goal(f"{title}: by host name ÷ by address", ratio(found, "quorate", "… by address"), 1.15)
 
 
