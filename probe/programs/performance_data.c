@@ -56,10 +56,11 @@ static char *read_name(struct span *s)
 			name[n++] = *s->at;
 	}
 	s->at += quoted && s->at < s->end;
+	n = utf8_whole(name, n);
 	if (n == 0 || s->at == s->end || *s->at != '=')
 		return NULL;
 	s->at++;
-	return utf8_clean(name, utf8_whole(name, n), MEASURE_NAME_MAX);
+	return utf8_clean(name, n, MEASURE_NAME_MAX);
 }
 
 /* Takes the number at the beginning of S. NAN: there is none. */
