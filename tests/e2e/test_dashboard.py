@@ -142,11 +142,11 @@ def test_dashboard_night(lab: Lab) -> None:
     site = Site(lab)
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
-    browser.wait_text("h1", "Nothing is watched yet", 60)
+    browser.wait_text("h1", "No monitors yet", 60)
     equal(browser.run("return location.hash"), "", "the address after the log-in, whose secret must not stay")
     browser.click("main a[href='/new']")
     browser.type("#what", site.url + ENTER)
-    browser.wait_text(".fields", "It answers within", 60)
+    browser.wait_text(".fields", "Response time limit", 60)
     fill(browser, "Name", "shop <b>front</b>")
     fill(browser, "Interval", "10s")
     browser.click(".fields button.main")
@@ -156,15 +156,15 @@ def test_dashboard_night(lab: Lab) -> None:
     look(browser, "up")
     site.down()
     browser.wait_text("h1", "shop <b>front</b> is down", 90)
-    browser.wait_text(".problems", "3 of 3 say down")
+    browser.wait_text(".problems", "3 of 3 report down")
     look(browser, "down")
     browser.click(".problems .case")
     browser.click("form button.main")  # the second click
-    browser.wait_text(".timeline", "first admin is on it")
+    browser.wait_text(".timeline", "Acknowledged by first admin")
     browser.click("form button[type=button]")
     browser.wait_text(".timeline", "Closed by first admin")
     browser.click("form button.main")  # which reopens it
-    browser.wait_text("form button.main", "I am on it")
+    browser.wait_text("form button.main", "Acknowledge")
     browser.wait_text(".timeline", "Closed by first admin")
     look(browser, "alert-open")
     browser.type("textarea", "I look at the web server.")
@@ -172,7 +172,7 @@ def test_dashboard_night(lab: Lab) -> None:
     browser.wait_text(".timeline", "I look at the web server.")
     look(browser, "alert")
     site.up()
-    browser.wait_text(".verdict", "Over after", 90)
+    browser.wait_text(".verdict", "Closed after", 90)
     alert = coordinator.alerts(kind="down")[0]
     equal((alert["acknowledged_by"], alert["state"]), ("first admin", "closed"), "who took the alert, and its state")
     browser.click("h1 a")
@@ -230,8 +230,8 @@ def test_dashboard_customer(lab: Lab) -> None:
     browser.wait_text("h1", "予約フォーム が停止しています", 60)
     look(browser, "customer")
     shown = {"/": "予約フォーム", "/alerts": cases["sakura"], f"/alerts/{cases['sakura']}": "予約フォーム", f"/monitors/{own}": "お客様のチャネルには届きません", "/probes": "プローブ",
-             "/reports": "予約フォーム", "/settings": "sakura", "/new": "このキーでは",
-             f"/alerts/{cases['nordwind']}": "ここには何もありません", f"/monitors/{foreign}": "ここには何もありません"}
+             "/reports": "予約フォーム", "/settings": "sakura", "/new": "editor 以上のロール",
+             f"/alerts/{cases['nordwind']}": "見つかりません", f"/monitors/{foreign}": "見つかりません"}
     for path, words in shown.items():
         browser.open(f"{coordinator.conf['url']}{path}?lang=ja")
         browser.wait_text("main", words, 60)

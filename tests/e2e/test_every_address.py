@@ -191,7 +191,7 @@ def test_every_address_dashboard(lab):
     browser.wait_text("main", "This name has 2 addresses", 60)
     look(browser, "every-address")
     fill(browser, "Addresses to check", "all")
-    press(browser, "Watch it")
+    press(browser, "Create monitor")
     made = wait_for(lambda: [m for m in c.api.items("/api/v1/monitors") if m["type"] == "http"], "the monitor")[0]
     equal(made["request"]["addresses"], "all", "the saved option")
 

@@ -33,7 +33,7 @@ def test_routes_written(lab: Lab) -> None:
     browser.wait_text(".organizations", "default", 60)
     browser.click("nav a[href='/settings']")
     routes = "section[aria-labelledby=ways]"
-    browser.wait_text(routes, "what no other route takes", 60)
+    browser.wait_text(routes, "alerts that match no other route", 60)
 
     def stored() -> dict[str, Any]:
         return dict(must("GET", f"{V1}/receivers/default"))
@@ -48,7 +48,7 @@ def test_routes_written(lab: Lab) -> None:
     press(browser, "New route", routes)
     fill(browser, "Name", "rest")
     fill(browser, "Labels", "tier")
-    tick(browser, "Goes to", "chat")
+    tick(browser, "Notify", "chat")
     press(browser, "Save", routes)
     at = """return [...document.querySelectorAll('.field')].filter((x) => x.querySelector('.t-down')).map((x) => x.querySelector('label, legend').textContent)"""
     wait_for(lambda: browser.run(at) == ["Labels"], "the mistake in a label", 60)
@@ -57,7 +57,7 @@ def test_routes_written(lab: Lab) -> None:
     wait_for(lambda: browser.run(at) == ["Name"], "the mistake in the name", 60)
     fill(browser, "Name", "shop")
     press(browser, "Add a step", routes)
-    tick(browser, "If nobody has taken the alert, then to", "team")
+    tick(browser, "If unacknowledged, escalate to", "team")
     wait_for(lambda: "default/phone · after 10 min" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be told", 60)
     browser.messages()  # it has noted each refusal
     look(browser, "route")
@@ -94,7 +94,7 @@ def test_routes_reasons_and_take_overs(lab: Lab) -> None:
 
     press(browser, "New route", routes)
     fill(browser, "Name", "names")
-    tick(browser, "Goes to", "oncall")
+    tick(browser, "Notify", "oncall")
     fill(browser, "Reasons", "dns.timout")
     press(browser, "Save", routes)
     browser.wait_text(routes, "did you mean 'dns.timeout'?", 60)

@@ -135,7 +135,7 @@ def test_sign_on_dashboard(lab: Lab) -> None:
     browser.debug("Network.enable")
     browser.debug("Network.setExtraHTTPHeaders", headers=basic("alice"))
     browser.open(f"http://127.0.0.1:{desk.port}/")
-    browser.wait_text("h1", "Nothing is watched yet", 60)
+    browser.wait_text("h1", "No monitors yet", 60)
     lab.monitor(desk.coordinator, "shop", "http", Site(lab).url)
     browser.wait_text(".organizations", "default", 60)
     browser.click("header button[title]")  # which logs out
