@@ -21,11 +21,24 @@ struct receivers_conf {
 	char *proxy_password_file;
 };
 
-/* A proxy that knows who somebody is, and says so in a header. */
+/* The rights of the members of a group at the OpenID provider. */
+struct sign_on_group {
+	char *group;
+	int role;                     /* enum role */
+	struct strings organizations; /* none: all */
+};
+
+/* Who authenticates people: a proxy that names the user in a header, or an OpenID provider. */
 struct sign_on_conf {
 	char *socket; /* path of the unix socket that only this proxy can open; NULL: there is no such proxy */
 	char *header;  /* Remote-User */
 	char *log_out; /* where a browser goes to log out of it; NULL: nowhere */
+	char *issuer;  /* of the OpenID provider; NULL: there is none */
+	char *client_id, *client_secret_file;
+	char *ca_file;         /* NULL: the system's authorities */
+	struct strings scopes; /* besides "openid" */
+	char *user_claim, *groups_claim;
+	struct list groups; /* of struct sign_on_group; the first match applies */
 };
 
 /* What happens to messages while the database that coordinators share does not answer for long. */

@@ -25,6 +25,7 @@ struct cluster;
 struct apply;
 struct notify;
 struct objectives;
+struct oidc_provider;
 struct registry;
 struct statuspages;
 struct verdicts;
@@ -52,6 +53,7 @@ struct coordinator {
 	struct statuspages *statuspages; /* what customers see without a key */
 	struct curl_loop *curl;          /* outgoing HTTP requests */
 	struct api *api;                 /* the HTTP server */
+	struct oidc_provider *oidc;      /* logins with OpenID Connect; may be NULL */
 	struct door *door;               /* the TLS port; NULL: none is configured */
 	struct join_place *join;         /* what join strings contain; NULL: there is no door */
 	/* The present problem of each part of the store, for /status; NULL: there is none. */

@@ -109,6 +109,8 @@ struct api_key {
 	char *name;
 	char *owner, *purpose; /* NULL: nobody said it */
 	char *user; /* the person who has the key by single sign-on, as the proxy says it; NULL: nobody */
+	char *subject; /* digests of the OpenID issuer and of `user`'s subject there; NULL: no login yet */
+	char *group; /* the group for which single sign-on created the key; NULL: a person created it */
 	int role;           /* enum role, as it was given */
 	enum role rights;   /* what it may do: the admin of all organizations is an operator */
 	char *organization; /* the only organization whose objects the key sees … */
