@@ -15,7 +15,8 @@
 
 /* The error of a channel whose receiver has no address that the policy permits. */
 #define CHANNEL_NOT_PERMITTED                                                                      \
-	"the receiver's address or port may not be contacted by channels of organizations"
+	"the receiver's address or port may not be contacted by channels of organizations; "       \
+	"the operator can permit it with receivers.allow and receivers.ports in coordinator.yml"
 
 /* The error when the proxy on the way to the receiver makes no tunnel. The number is the status of its answer. */
 #define CHANNEL_PROXY_REFUSES                                                                      \

@@ -112,6 +112,7 @@ def test_receivers_fenced(lab: Lab) -> None:
     said(lab, coordinator, "channel", "add", "chat", "webhook={secret: acme/chat}", "secret={secret: acme/chat-key}", "--org", "acme")
     refused = said(lab, coordinator, "channel", "test", "acme/chat", code=1)
     check("may not be contacted by channels of organizations" in refused, refused)
+    check("receivers.allow and receivers.ports in coordinator.yml" in refused, refused)
     equal(len(chat.deliveries), 0, "messages")
     plain = said(lab, coordinator, "channel", "add", "x", f"slack={chat.url}", "--org", "acme", code=1)
     check("must be a secret" in plain, plain)
