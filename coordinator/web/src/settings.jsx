@@ -163,6 +163,19 @@ const Organizations = () => (
   </Part>
 );
 
+/** @param {unknown} value */
+const valueWords = (value) => (value === null ? '–' : typeof value === 'string' ? value : JSON.stringify(value));
+
+/** The fields that an entry has changed. An empty path stands for a whole object, which the verb describes. @param {{ entry: Change }} props */
+const Fields = ({ entry }) =>
+  entry.changes
+    .filter((x) => x.path)
+    .map((x) => (
+      <div key={x.path} class="small mono">
+        <bdi>{x.path}</bdi>: <bdi>{valueWords(x.from)}</bdi> → <bdi>{valueWords(x.to)}</bdi>
+      </div>
+    ));
+
 const Changes = () => (
   <Part
     name="audit"
@@ -174,7 +187,10 @@ const Changes = () => (
       <>
         <bdi>{c.by}</bdi> {c.client && <small>{c.client}</small>}
       </>,
-      `${has(`v_${c.verb}`) ? t(`v_${c.verb}`) : c.verb}: ${has(c.what) ? low(c.what) : c.what} ${c.name ?? ''}`,
+      <>
+        <bdi>{`${has(`v_${c.verb}`) ? t(`v_${c.verb}`) : c.verb}: ${has(c.what) ? low(c.what) : c.what} ${c.name ?? ''}`}</bdi>
+        <Fields entry={c} />
+      </>,
     ]}
   />
 );

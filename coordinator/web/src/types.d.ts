@@ -229,6 +229,7 @@ export interface Organization {
   worst?: { state: string } | null;
 }
 export interface Change {
+  changes: { path: string; from: unknown; to: unknown }[];
   at: string;
   by: string;
   client?: string;
