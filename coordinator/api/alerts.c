@@ -102,7 +102,7 @@ static void reply_page(
 	json_t *items = json_array(), *alert, *last = NULL;
 	const char *cursor = NULL;
 	size_t i;
-	int n = 0;
+	int n = 0, language; /* it was validated before */
 
 	json_array_foreach ((json_t *)(uintptr_t)list, i, alert) {
 		if (!alert_fits(alert, f))
@@ -115,6 +115,11 @@ static void reply_page(
 		json_t *seen = caller_scope(r) ? audience_own_alert(alert) : with_votes(alert);
 		if (seen)
 			json_array_append_new(items, seen);
+	}
+	if (query_enum(r, "lang", language_names, &language) && language == 1) {
+		json_t *english = items;
+		items = audience_japanese(english);
+		json_decref(english);
 	}
 	reply_list(r, items, cursor);
 }
@@ -148,12 +153,13 @@ static void handle_alerts_list(struct api_request *r)
 {
 	struct alert_filter f = {0};
 	char monitor_id[ID_TEXT_SIZE];
-	int want, kind;
+	int want, kind, language;
 	int64_t limit;
 	json_t *open;
 
 	if (!query_enum(r, "state", alert_choice_names, &want) ||
 		!query_enum(r, "kind", alert_kind_names, &kind) ||
+		!query_enum(r, "lang", language_names, &language) ||
 		!query_int(r, "limit", 1, PAGE_MAX, PAGE_DEFAULT, &limit) ||
 		!query_cursor(r, &f.before) || !monitor_filter(r, monitor_id, &f.monitor_id) ||
 		!digest_filter(r, &f.bundle))
@@ -288,7 +294,7 @@ void alert_query(struct api_request *r, store_list_fn fn)
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/alerts", "listAlerts", ROLE_VIEWER, handle_alerts_list,
-		.by_organization = true, .query = "state kind monitor digest limit cursor",
+		.by_organization = true, .query = "state kind monitor digest lang limit cursor",
 		.gives = "[alert]", .statuses = "503", .summary = "Alerts, newest first."},
 	{"GET", API_V1 "/alerts/{alert}", "getAlert", ROLE_VIEWER, handle_alert_get,
 		.by_organization = true, .query = "audience lang", .gives = "alert",

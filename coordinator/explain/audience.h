@@ -31,6 +31,8 @@ json_t *audience_event(const json_t *event);
 /* DATA, that of a message which lists alerts, with each alert reduced by VIEW, and without addresses; a new reference. */
 json_t *audience_list(const json_t *data, json_t *(*view)(const json_t *alert));
 
+/* The Japanese text of REASON, that of an alert, with every figure of the English one. The caller frees it. NULL: there is none. */
+char *audience_reason_japanese(const json_t *reason);
 /* Puts the Japanese sentence of each reason in the place of its English one, at any depth. A new
  * reference. */
 json_t *audience_japanese(const json_t *document);

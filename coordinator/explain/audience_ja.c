@@ -10,22 +10,69 @@
 #include <stdlib.h>
 #include <string.h>
 
-/*
- * Puts JA, the sentence for the reason with this CODE, in the place of the member NAME. The first line that a program wrote stays
- * behind it, since it is the program's and not ours, and so does the name of a journey's step ("step 'NAME': …") before it.
- */
-static void translate(json_t *object, const char *name, const char *code, const char *ja)
-{
-	const char *old = member_text(object, name), *end = old ? strstr(old, "': ") : NULL;
-	char *text;
+/* The reasons of alerts that are not those of a check (reason.h). */
+static const char *const other_reasons[][2] = {
+	// clang-format off
+	{"quorum.undetermined", "投票が足りないため、正常か停止かを判定できません"},
+	{"quorum.failures", "一部のチェックが失敗しています"},
+	{"quorum.flapping", "停止と復旧を繰り返しています"},
+	{"probe.lost", "プローブから応答がありません"},
+	{"probe.dissent", "プローブの結果が他のリージョンと矛盾しています"},
+	{"probe.quarantine", "他のリージョンとの矛盾が続くため、プローブを隔離しました"},
+	{"probe.twins", "同じトークンを 2 つのプロセスが使っています"},
+	{"probe.flood", "プローブの送信量が上限を超えています"},
+	{"probe.excluded", "プローブは接続中ですが、結果を投票に使えません"},
+	{"probe.sight", "複数のプローブが同時に途絶しました"},
+	{"probe.quorum", "投票するプローブが足りないため、判定できないモニターがあります"},
+	{"objective.burn", "エラーバジェットの消費が速すぎます"},
+	{"objective.exhausted", "エラーバジェットを使い切りました"},
+	{"forecast.certificate", "証明書が予定どおりに更新されていません"},
+	{"forecast.response", "応答時間がしきい値に達する見込みです"},
+	{"forecast.value", "今月の値がしきい値に達する見込みです"},
+	// clang-format on
+};
 
-	if (old && code && strncmp(code, "program.", 8) == 0)
-		text = mem_printf("%s：%s", ja, old);
-	else if (end && strncmp(old, "step '", 6) == 0)
-		text = mem_printf("ステップ%.*s'：%s", (int)(end - old - 4), old + 4, ja);
-	else
-		text = mem_strdup(ja);
-	json_object_set_new(object, name, json_string(text));
+/*
+ * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's step ("step 'NAME': …") comes
+ * before it, and the first line that a program wrote after it. A text with figures or quoted names follows in parentheses, since
+ * a probe sends it as a sentence, and the stored values do not have all of them (thresholds, expected values).
+ */
+static char *with_facts(const char *ja, const char *code, const char *english)
+{
+	const char *end = english ? strstr(english, "': ") : NULL;
+
+	if (!english)
+		return mem_strdup(ja);
+	if (code && strncmp(code, "program.", 8) == 0)
+		return mem_printf("%s：%s", ja, english);
+	bool has_step = end && strncmp(english, "step '", 6) == 0;
+	const char *rest = has_step ? end + 3 : english;
+	bool has_facts = strpbrk(rest, "0123456789\"") || strstr(rest, " '") ||
+			 (code && strncmp(code, "probe.", 6) == 0);
+	char *text = has_facts ? mem_printf("%s（%s）", ja, rest) : mem_strdup(ja);
+
+	if (!has_step)
+		return text;
+	char *whole = mem_printf("ステップ%.*s'：%s", (int)(end - english - 4), english + 4, text);
+	free(text);
+	return whole;
+}
+
+char *audience_reason_japanese(const json_t *reason)
+{
+	const char *code = member_text(reason, "code"), *ja = member_text(reason, "ja");
+
+	for (size_t i = 0; code && !ja && i < ARRAY_LEN(other_reasons); i++)
+		if (strcmp(code, other_reasons[i][0]) == 0)
+			ja = other_reasons[i][1];
+	return ja ? with_facts(ja, code, member_text(reason, "text")) : NULL;
+}
+
+/* Takes TEXT; NULL leaves the member as it is. */
+static void replace(json_t *object, const char *name, char *text)
+{
+	if (text)
+		json_object_set_new(object, name, json_string(text));
 	free(text);
 }
 
@@ -93,16 +140,17 @@ static void say_wait(json_t *object)
 /* An alert's reason has a sentence; a vote has a code only. */
 static void say_in_japanese(json_t *object)
 {
-	const char *ja = member_text(object, "ja"), *code = member_text(object, "reason");
+	const char *code = member_text(object, "reason");
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
 	say_wait(object);
-	if (ja && json_object_get(object, "text"))
-		translate(object, "text", member_text(object, "code"), ja);
+	if (json_object_get(object, "text"))
+		replace(object, "text", audience_reason_japanese(object));
 	if (reason == REASON_OK)
 		say_success(object);
 	else if (reason != REASON_COUNT)
-		translate(object, "detail", code, reason_text_ja(reason));
+		replace(object, "detail",
+			with_facts(reason_text_ja(reason), code, member_text(object, "detail")));
 }
 
 void audience_speak_japanese(json_t *value)

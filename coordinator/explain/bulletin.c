@@ -215,6 +215,13 @@ static void add_rows(struct bulletin *n, const json_t *alert, const char *type, 
 	bulletin_add_row(n, LABEL_MEMO, value_text(alert, "monitor.memo", NULL));
 }
 
+void bulletin_add_response(struct bulletin *n)
+{
+	if (!is_closed(n->shown, n->type))
+		bulletin_add_row(
+			n, LABEL_RESPONSE, value_text(n->shown, "observed.body_excerpt", NULL));
+}
+
 static enum bulletin_mood mood_of(const char *type)
 {
 	if (strcmp(type, "alert.closed") == 0 || strcmp(type, "alerts.closed") == 0)

@@ -105,6 +105,8 @@ char *bulletin_time(char text[TEXT_SIZE], const json_t *data, const char *rfc333
 
 /* Makes the bulletin of BODY, a message of the outbox. NULL: there is nothing in it for this audience. */
 struct bulletin *bulletin_new(const char *body, const struct bulletin_style *style);
+/* Adds the beginning of the failed response as a row, if N is about an open alert that has one. Short messages have no space for it. */
+void bulletin_add_response(struct bulletin *n);
 void bulletin_free(struct bulletin *bulletin);
 /* The mood that the color of BULLETIN shows. Every closed alert has a good mood, but only a recovery is green. */
 enum bulletin_mood bulletin_color(const struct bulletin *bulletin);

@@ -8,6 +8,10 @@
 
 #include "coordinator/explain/alert_story.h"
 #include "coordinator/explain/audience.h"
+
+#include "coordinator/core/forecast.h"
+#include "coordinator/core/probe_health.h"
+#include "quorate/reason.h"
 #include "quorate/attr.h"
 
 #include <stdbool.h>
@@ -182,6 +186,40 @@ static void test_japanese(void **state UNUSED)
 	json_decref(x);
 }
 
+static void assert_keeps_facts(const char *code, const char *ja)
+{
+	json_t *reason = json_pack("{s:s, s:s*, s:s}", "code", code, "ja", ja, "text",
+		"step 'pay': status 503 after 812 ms, 11 days left");
+	char *text = audience_reason_japanese(reason);
+
+	if (!text || (unsigned char)text[0] < 0x80 || !strstr(text, "'pay'") ||
+		!strstr(text, "503") || !strstr(text, "812") || !strstr(text, "11"))
+		fail_msg("%s: %s", code, text ? text : "no Japanese text");
+	free(text);
+	json_decref(reason);
+}
+
+static void test_japanese_keeps_the_facts_of_every_reason(void **state UNUSED)
+{
+	static const char *const others[] = {"quorum.undetermined", "quorum.failures",
+		"quorum.flapping", "probe.sight", "probe.quorum", "objective.burn",
+		"objective.exhausted"};
+	char code[64];
+
+	for (enum reason r = 0; r < REASON_COUNT; r++)
+		assert_keeps_facts(reason_code(r), reason_text_ja(r));
+	for (size_t i = 0; i < ARRAY_LEN(others); i++)
+		assert_keeps_facts(others[i], NULL);
+	for (size_t i = 1; probe_fault_names[i]; i++) {
+		snprintf(code, sizeof(code), "probe.%s", probe_fault_names[i]);
+		assert_keeps_facts(code, NULL);
+	}
+	for (size_t i = 0; i <= FORECAST_VALUE; i++) {
+		snprintf(code, sizeof(code), "forecast.%s", forecast_of_names[i]);
+		assert_keeps_facts(code, NULL);
+	}
+}
+
 static void test_which_events_an_organization_may_read(void **state UNUSED)
 {
 	static const struct {
@@ -234,6 +272,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_alert),
 		cmocka_unit_test(test_alert_about_a_probe),
+		cmocka_unit_test(test_japanese_keeps_the_facts_of_every_reason),
 		cmocka_unit_test(test_which_events_an_organization_may_read),
 		cmocka_unit_test(test_lists_have_what_single_alerts_have),
 		cmocka_unit_test(test_explanation),

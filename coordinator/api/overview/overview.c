@@ -106,7 +106,9 @@ static json_t *alert_json(const json_t *alert)
 	put_text(out, "monitor", monitor, "id");
 	put_text(out, "acknowledged_by", alert, "acknowledged_by");
 	put_text(out, "text", reason, "text");
-	put_text(out, "ja", reason, "ja");
+	char *ja = audience_reason_japanese(reason);
+	json_object_set_new(out, "ja", ja ? json_string(ja) : json_null());
+	free(ja);
 	return out;
 }
 

@@ -43,7 +43,7 @@ static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
 	[UNKNOWN] = {"This link does not work any more", "このリンクは無効です"},
 	[UNKNOWN_WHY] = {"It is older than 14 days, or was not copied as a whole. Nothing was changed.",
 		"14日以上前のリンクか、途中で切れたリンクです。何も変更されていません。"},
-	[BUTTON] = {"I am on it", "対応を始める"},
+	[BUTTON] = {"Acknowledge", "対応を始める"},
 	[BUTTON_MEANS] = {"This acknowledges the alert {case}: the others learn that you take care of it, and nobody else is called.",
 		"アラート{case}を「対応中」にします。ほかの担当者に通知され、以後の呼び出しは止まります。"},
 	[NOT_STORED] = {"The acknowledgement is in effect, but it is not saved yet: the database is unavailable. If it is lost, others are called. Please try again in a few seconds.",
@@ -285,6 +285,7 @@ char *ack_page_html(const struct ack_page *page)
 	struct buf out;
 	buf_init(&out, PAGE_MAX_BYTES);
 	if (b) {
+		bulletin_add_response(b);
 		put_alert(&out, page, b);
 	} else if (page->list) {
 		put_list(&out, page);

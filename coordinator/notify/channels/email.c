@@ -398,6 +398,8 @@ static char *compose(const struct email_options *o, const struct outgoing *m)
 	struct bulletin *bulletin = bulletin_new(m->body, &o->style);
 	if (!bulletin)
 		return NULL;
+	if (o->style.audience == BULLETIN_FOR_OPERATORS)
+		bulletin_add_response(bulletin);
 	const struct mail mail = {.from = o->from,
 		.reply_to = o->reply_to,
 		.to = &o->email,

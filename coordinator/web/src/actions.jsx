@@ -72,8 +72,11 @@ function Again({ text, to, method = 'POST', changed }) {
   );
 }
 
-/** @param {Subject & { mute: Explanation['mute'] }} props */
-export function Actions({ m, mute, changed }) {
+/**
+ * ON_ALERT: the page is that of an alert, which does not pause or edit the monitor.
+ * @param {Subject & { mute: Explanation['mute'], onAlert?: boolean }} props
+ */
+export function Actions({ m, mute, changed, onAlert }) {
   const [seen, show] = useState(/** @type {Trial | null} */ (null)),
     [busy, work] = useState(false),
     [error, fail] = useState('');
@@ -87,19 +90,23 @@ export function Actions({ m, mute, changed }) {
   return (
     <>
       <div class="actions">
-        <button type="button" disabled={busy} onClick={check}>
-          {t(busy ? 'checking' : 'check')}
-        </button>
+        {m.type !== 'heartbeat' && (
+          <button type="button" disabled={busy} onClick={check}>
+            {t(busy ? 'checking' : 'check')}
+          </button>
+        )}
         {m.state === 'maintenance' && <Again text={t('end_quiet')} to={`/maintenances/${m.id}/end`} changed={changed} />}
         {mute?.alone && <Again text={t('unmute')} to={`/mutes/${mute.id}`} method="DELETE" changed={changed} />}
         {m.state !== 'paused' && !mute?.alone && <Mute m={m} changed={changed} />}
+        {onAlert && <a href="/settings#pages">{t('alert_customers')}</a>}
         {may('editor') &&
+          !onAlert &&
           (m.state === 'paused' ? (
             <Again text={t('resume')} to={`${path(m)}/resume`} changed={changed} />
           ) : (
             <Pause m={m} changed={changed} />
           ))}
-        {may('editor') && (
+        {may('editor') && !onAlert && (
           <details class="action">
             <summary>{t('edit')}</summary>
             <Edit id={m.id} changed={changed} />

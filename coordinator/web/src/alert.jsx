@@ -1,20 +1,26 @@
 // SPDX-License-Identifier: MIT
 // One alert: what happened, minute by minute, on which evidence, and what people do about it.
 import { useState } from 'preact/hooks';
+import { Actions as MonitorActions } from './actions.jsx';
+import { Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
+import { Recipients } from './alert/recipients.jsx';
 import { kindOf, reasonOf, signOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
 import { get, may, send } from './api.js';
 import { Redirects, Steps } from './chains.jsx';
 import { Problem } from './form.jsx';
 import { responseMs } from './history.js';
-import { duration, lang, t } from './i18n.js';
+import { duration, lang, moment, t } from './i18n.js';
 import { Mark, Seats, State, When, byRegion, sawWords, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { Paths } from './paths.jsx';
-import { alerts, now, refresh } from './store.js';
-/** @import { Alert as Document, Vote } from './types' */
+import { alerts, monitors, now, refresh } from './store.js';
+/** @import { Whole as Document } from './alert/types' */
+/** @import { Explanation, Vote } from './types' */
 
 /** @typedef {{ at: string | null | undefined, state: string, text: string, by?: string, votes?: Vote[] }} Moment */
+
+const POLL_MS = 5000; // a mute or the next escalation step changes an alert without an event
 
 /** What people did before the alert was reopened. @type {Record<string, { state: string, text: string }>} */
 const PAST = {
@@ -35,11 +41,11 @@ function story(a) {
       text: quorum ? t('t_open', { n: quorum.counted.down + quorum.counted.warning, of: quorum.seats }) : t('open'),
       votes,
     },
-    { at: a.acknowledged_at, state: 'maintenance', text: t('t_ack', { who: a.acknowledged_by ?? '–' }) },
+    { at: a.acknowledged_at, state: 'maintenance', text: a.acknowledged_by ? t('t_ack', { who: a.acknowledged_by }) : t('alert_taken') },
     ...(a.past_acts ?? []).map((x) => ({ at: x.at, state: PAST[x.what].state, text: t(PAST[x.what].text, { who: x.by }) })),
     ...(a.comments ?? []).map((c) => ({ at: c.at, state: 'pending', text: c.text, by: c.by })),
     { at: a.closed_at, state: 'up', text: a.closed_by ? t('t_closed_by', { who: a.closed_by }) : t('t_closed'), votes: a.recovery?.votes },
-    { at: a.reopened_at, state: signOf(a), text: t('t_reopened', { who: a.reopened_by ?? '–' }) },
+    { at: a.reopened_at, state: signOf(a), text: a.reopened_by ? t('t_reopened', { who: a.reopened_by }) : t('alert_reopened') },
   ];
   return moments.filter((x) => x.at).sort((x, y) => Date.parse(x.at ?? '') - Date.parse(y.at ?? ''));
 }
@@ -65,56 +71,77 @@ const Timeline = ({ a }) => (
   </ol>
 );
 
-/** @param {{ v: Vote }} props */
-const Witness = ({ v }) => (
-  <tr>
-    <th scope="row">
-      {title(v.region)}
-      <small>{v.probe}</small>
-    </th>
-    <td>
-      <State state={says(v)} />
-    </td>
-    <td>
-      <bdi>{sawWords(v) ?? v.why}</bdi>
-      {v.address && (
-        <small class="mono">
-          {v.address}
-          {responseMs(v) !== undefined && ` · ${responseMs(v)} ms`}
-        </small>
-      )}
-    </td>
-  </tr>
-);
+/** Votes that differ only in their probe and their response time are one group. @param {Vote[]} votes */
+function alike(votes) {
+  /** @type {Map<string, Vote[]>} */
+  const groups = new Map();
+  for (const v of [...votes].sort(byRegion)) {
+    const key = JSON.stringify([says(v), sawWords(v) ?? v.why, v.address]);
+    groups.set(key, [...(groups.get(key) ?? []), v]);
+  }
+  return [...groups.values()];
+}
+
+/** @param {{ votes: Vote[] }} props */
+function Witnesses({ votes }) {
+  const [v] = votes,
+    times = votes.map(responseMs).filter((ms) => ms !== undefined),
+    range = [...new Set([Math.min(...times), Math.max(...times)])].join('–');
+  // The API gives a customer a description in place of the name of a probe.
+  const probes = votes.map((x) => x.probe).filter((name) => !name.startsWith('a probe'));
+  return (
+    <tr>
+      <th scope="row">
+        {votes.map((x) => title(x.region)).join(', ')}
+        <small>{probes.join(', ')}</small>
+      </th>
+      <td>
+        <State state={says(v)} />
+      </td>
+      <td>
+        <bdi>{sawWords(v) ?? v.why}</bdi>
+        <small class="mono">{[v.address, times.length > 0 && `${range} ms`].filter(Boolean).join(' · ')}</small>
+      </td>
+    </tr>
+  );
+}
 
 /** @param {{ a: Document }} props */
 function Evidence({ a }) {
   const votes = (a.opening ?? a).votes ?? [],
     seen = a.observed;
+  if (votes.length === 0) return null; // nobody votes on a probe or an SLO
   return (
     <section aria-labelledby="votes">
       <h2 id="votes">{t('evidence')}</h2>
       <table class="evidence">
         <tbody>
-          {[...votes].sort(byRegion).map((v) => (
-            <Witness key={v.probe} v={v} />
+          {alike(votes).map((group) => (
+            <Witnesses key={group[0].probe} votes={group} />
           ))}
         </tbody>
       </table>
       {a.paths && <Paths paths={a.paths} />}
-      {seen?.body_excerpt && (
-        <>
-          <h3>{t('body')}</h3>
-          <pre>
-            <bdi>{seen.body_excerpt}</bdi>
-          </pre>
-        </>
-      )}
       {seen && measuresOf(seen).length > 0 && <Measures seen={[seen]} />}
       {seen?.journey && <Steps steps={seen.journey} failed={a.kind === 'down' || a.kind === 'regional'} />}
       {seen?.hops && seen.hops.length > 1 && <Redirects hops={seen.hops} />}
     </section>
   );
+}
+
+/** @type {Record<string, (id: string, note: object) => Promise<Document>>} */
+const REQUESTS = {
+  ack: (id, note) => send('POST', `/alerts/${id}/ack`, note),
+  comment: (id, note) => send('POST', `/alerts/${id}/comment`, note),
+  close: (id, note) => send('POST', `/alerts/${id}/close`, note),
+  reopen: (id, note) => send('POST', `/alerts/${id}/reopen`, note),
+};
+
+/** Check now, Mute and the link to the status pages. @param {{ a: Document, changed: () => void }} props */
+function Tools({ a, changed }) {
+  const m = monitors.value.find((x) => x.id === a.monitor?.id);
+  const { value } = useAnswer(/** @returns {Promise<Explanation>} */ () => get(`/monitors/${a.monitor?.id}/explain`), [a]);
+  return m ? <MonitorActions m={m} mute={value?.mute} changed={changed} onAlert /> : null;
 }
 
 /** The buttons, and a comment that goes with any of them. @param {{ a: Document, changed: (a: Document) => void }} props */
@@ -127,7 +154,7 @@ function Actions({ a, changed }) {
   const act = async (what) => {
     setBusy(true);
     try {
-      changed(await send('POST', `/alerts/${a.case}/${what}`, { comment: text || undefined }));
+      changed(await REQUESTS[what](a.case, { comment: text || undefined }));
       write('');
       fail('');
       keep('');
@@ -153,7 +180,7 @@ function Actions({ a, changed }) {
       <textarea
         id="note"
         rows={2}
-        maxLength={1000}
+        maxLength={500}
         required={first === 'comment'}
         placeholder={t('comment_hint')}
         value={text}
@@ -199,6 +226,12 @@ function Head({ a }) {
         {a.closed_at ? t('was', { why: reasonOf(a) }) : t('lasts', { time })}{' '}
         {a.started_at && t('took', { time: duration(Date.parse(a.opened_at) - Date.parse(a.started_at)) })}
       </p>
+      {a.kind === 'slow' && <SlowPhase a={a} />}
+      {a.muted_until && !a.closed_at && (
+        <p class="lead" role="status">
+          {t('muted_until', { time: moment(a.muted_until, now.value) })}
+        </p>
+      )}
       {a.reaches_nobody && !a.closed_at && <p class="lead">{t('reaches_nobody')}</p>}
     </>
   );
@@ -206,13 +239,15 @@ function Head({ a }) {
 
 /** @param {{ id: string }} props */
 export function Alert({ id }) {
+  const [version, count] = useState(0);
   const {
     value: a,
     replace,
     error,
   } = useAnswer(
     /** @returns {Promise<Document>} */ () => get(`/alerts/${encodeURIComponent(id)}?lang=${lang.value}`),
-    [id, alerts.value, lang.value],
+    [id, alerts.value, lang.value, version],
+    POLL_MS,
   );
   if (!a)
     return (
@@ -225,14 +260,20 @@ export function Alert({ id }) {
     <>
       <Head a={a} />
       <div class="split">
-        <section aria-labelledby="line">
-          {/* With one key, the form keeps its text and its error when it moves. */}
-          {a.state === 'open' && <Actions key="actions" a={a} changed={replace} />}
-          <h2 id="line">{t('timeline')}</h2>
-          <Timeline a={a} />
-          {a.state !== 'open' && <Actions key="actions" a={a} changed={replace} />}
-        </section>
-        <Evidence a={a} />
+        <div>
+          {a.monitor?.memo && <Runbook memo={a.monitor.memo} />}
+          {a.observed?.body_excerpt && <Excerpt text={a.observed.body_excerpt} />}
+          <Actions a={a} changed={replace} />
+          {a.monitor && !a.closed_at && <Tools a={a} changed={() => count(version + 1)} />}
+        </div>
+        <div>
+          <Evidence a={a} />
+          <Recipients a={a} />
+          <section aria-labelledby="line">
+            <h2 id="line">{t('timeline')}</h2>
+            <Timeline a={a} />
+          </section>
+        </div>
       </div>
     </>
   );

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: MIT
-// The list of alerts: those that are open, the last hundred, or those of the digest that the address names.
+// The list of alerts: those that are open, also the closed ones, or those of the digest that the address names.
 import { useState } from 'preact/hooks';
 import { useAnswer } from './answer.js';
 import { get } from './api.js';
-import { duration, has, lang, t } from './i18n.js';
+import { clock, day, duration, has, lang, t } from './i18n.js';
 import { Age, Seats } from './marks.jsx';
+import { go, place, where } from './place.js';
 import { alerts, ready } from './store.js';
 /** @import { Alert, List } from './types' */
 
 /** @param {Alert} a */
 export const kindOf = (a) => (has(`k_${a.kind}`) ? t(`k_${a.kind}`) : a.kind);
-/** What has happened. Some answers have a Japanese text already, and what a program has written is in no language of ours. @param {Alert} a */
-export function reasonOf({ reason }) {
-  const { text = '', ja = '', code = '' } = reason ?? {};
-  return lang.value !== 'ja' || text.includes(ja) || code.startsWith('program.') ? text : ja;
-}
+/** In the language that the API was asked for. @param {Alert} a */
+export const reasonOf = (a) => a.reason?.text ?? '';
+/** @param {Alert} a */
+const nameOf = (a) => a.monitor?.name ?? a.probe?.name ?? a.objective?.name ?? '–';
 /** The mark that stands for an alert. @param {Alert} a */
 export const signOf = (a) => (a.severity === 'critical' ? 'down' : a.severity === 'unknown' ? 'undetermined' : 'degraded');
 
 /** @param {{ a: Alert }} props */
 const Row = ({ a }) => (
-  <tr>
+  <tr class={a.closed_at ? 'closed' : undefined}>
     <td class="c-state">
       <a class="case" href={`/alerts/${a.case}`}>
         {a.case}
@@ -28,10 +28,13 @@ const Row = ({ a }) => (
     </td>
     <th scope="row">
       <a href={`/alerts/${a.case}`}>
-        <bdi>{a.monitor?.name ?? a.probe?.name ?? a.objective?.name ?? '–'}</bdi>
+        <bdi>{nameOf(a)}</bdi>
       </a>
       <small>
-        {kindOf(a)} · {t(a.severity)} · <bdi>{a.organization}</bdi>
+        {kindOf(a)} · {t(a.severity)} · <bdi>{a.organization}</bdi> ·{' '}
+        <time dateTime={a.opened_at}>
+          {day(a.opened_at)} {clock(a.opened_at)}
+        </time>
       </small>
     </th>
     <td class="c-votes">{a.votes && a.votes.length > 0 && <Seats votes={a.votes} />}</td>
@@ -55,41 +58,61 @@ function headline() {
   return n ? t(free ? 'alert_title' : 'alerts_owned', { n, free }) : t('no_alerts');
 }
 
-/** All alerts that one digest is about. @param {string} digest @returns {Promise<Alert[]>} */
-async function inDigest(digest) {
-  const path = `/alerts?limit=500&digest=${encodeURIComponent(digest)}`;
+/** The alerts that QUERY selects, on PAGES pages at most. @param {string} query @param {number} pages */
+async function load(query, pages) {
   /** @type {Alert[]} */
-  const found = [];
-  for (let cursor = ''; ; ) {
+  const items = [];
+  let cursor = '';
+  do {
     /** @type {List<Alert>} */
-    const page = await get(`${path}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`);
-    found.push(...page.items);
-    if (!page.next_cursor) return found;
-    cursor = page.next_cursor;
-  }
+    const page = await get(`/alerts?limit=100&lang=${lang.value}&${query}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`);
+    items.push(...page.items);
+    cursor = page.next_cursor ?? '';
+  } while (cursor && --pages > 0);
+  return { items, more: cursor !== '' };
+}
+
+/** @param {string} text */
+const plain = (text) => text.normalize('NFKC').toLowerCase();
+
+/** Whether A has every word of FILTER. @param {Alert} a @param {string} filter */
+function matches(a, filter) {
+  const text = plain([a.case, nameOf(a), a.organization, kindOf(a), t(a.severity), t(a.state), reasonOf(a)].join(' '));
+  return plain(filter)
+    .split(/\s+/)
+    .every((word) => text.includes(word));
 }
 
 export function Alerts() {
-  const digest = new URLSearchParams(location.search).get('digest');
-  const [past, show] = useState(false);
-  const { value } = useAnswer(
-    /** @returns {Promise<Alert[]>} */ async () => {
-      if (digest && !past) return inDigest(digest);
-      /** @type {List<Alert>} */
-      const page = await get(`/alerts?limit=100&state=${past ? 'any' : 'open'}`);
-      return page.items;
-    },
-    [digest, past, alerts.value],
-  );
-  const list = value ?? [];
+  const asked = place.value.searchParams,
+    past = asked.has('closed'),
+    digest = past ? null : asked.get('digest'),
+    filter = asked.get('filter') ?? '';
+  const [pages, want] = useState(1);
+  const query = digest ? `digest=${encodeURIComponent(digest)}` : `state=${past ? 'any' : 'open'}`;
+  const { value, error } = useAnswer(() => load(query, digest ? Infinity : pages), [query, pages, alerts.value, lang.value]);
+  const all = value?.items ?? [],
+    list = all.filter((a) => matches(a, filter));
   return (
     <>
       <div class="head">
-        <h1>{digest && !past ? t('digest_title', { n: list.length }) : headline()}</h1>
-        <button type="button" aria-pressed={past} onClick={() => show(!past)}>
+        <h1>{digest ? t('digest_title', { n: all.length }) : headline()}</h1>
+        <button type="button" aria-pressed={past} onClick={() => go(where({ closed: past ? '' : '1' }), true)}>
           {t('show_closed')}
         </button>
       </div>
+      {error && <p role="alert">{error}</p>}
+      {(all.length > 0 || filter) && (
+        <input
+          type="search"
+          class="alert-filter"
+          aria-label={t('alert_filter')}
+          placeholder={t('alert_filter')}
+          value={filter}
+          onInput={(e) => go(where({ filter: e.currentTarget.value }), true)}
+        />
+      )}
+      {all.length > 0 && list.length === 0 && <p class="quiet">{t('alert_no_match')}</p>}
       {list.length > 0 && (
         <table class="problems">
           <thead>
@@ -108,6 +131,13 @@ export function Alerts() {
             ))}
           </tbody>
         </table>
+      )}
+      {value?.more && (
+        <p>
+          <button type="button" onClick={() => want(pages + 1)}>
+            {t('alert_older')}
+          </button>
+        </p>
       )}
     </>
   );
