@@ -7,6 +7,7 @@
 #include "coordinator/api/openapi.h"
 #include "coordinator/api/pages/pages.h"
 
+#include "coordinator/notify/channel.h"
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
@@ -155,6 +156,43 @@ static json_t *pause_described(void)
 	return out;
 }
 
+/*
+ * The keys of TABLE that channels of organizations may have (see notify_check_channels()). The key with the name of the type and the
+ * credentials have to be secrets, which "x-secret-only" says.
+ */
+static json_t *channel_keys(const struct schema *table)
+{
+	json_t *out = schema_describe(table), *properties = json_object_get(out, "properties");
+
+	for (size_t i = 0; i < table->n_fields; i++) {
+		const struct field *f = &table->fields[i];
+		const char *suffix = strrchr(f->name, '_');
+
+		if (strcmp(f->name, "organizations") == 0 ||
+			(suffix && strcmp(suffix, "_file") == 0))
+			json_object_del(properties, f->name);
+		else if ((f->flags & FIELD_SECRET) || strcmp(f->name, table->name) == 0)
+			json_object_set_new(
+				json_object_get(properties, f->name), "x-secret-only", json_true());
+	}
+	json_object_del(out, "additionalProperties");
+	return out;
+}
+
+/* The keys of all channels, and under "x-forms" those of each type. A channel has the type whose name is one of its keys. */
+static json_t *channel_settings(void)
+{
+	struct schema common = channel_conf_schema;
+	json_t *out, *forms = json_object();
+
+	common.form = NULL;
+	out = channel_keys(&common);
+	for (const struct channel_type *const *type = channel_types; *type; type++)
+		json_object_set_new(forms, (*type)->options->name, channel_keys((*type)->options));
+	json_object_set_new(out, "x-forms", forms);
+	return out;
+}
+
 static void set_property(json_t *schemas, const char *name, const char *property, json_t *schema)
 {
 	json_object_set_new(
@@ -200,6 +238,7 @@ static void add_resources(json_t *schemas)
 	}
 	set_property(schemas, "monitor", "pause", pause_described());
 	set_property(schemas, "probe", "capabilities", announced_schema());
+	json_object_set_new(schemas, "channel_settings", channel_settings());
 }
 
 json_t *openapi_schemas(void)

@@ -89,6 +89,17 @@ static json_t *describe_type(const struct field *f, const struct field *selector
 	return NULL;
 }
 
+/* The values of SELECTOR for which F exists. */
+static json_t *variant_names(const struct field *f, const struct field *selector)
+{
+	json_t *names = json_array();
+
+	for (int v = 0; selector->names[v] != NULL; v++)
+		if ((f->variants >> v & 1) != 0)
+			json_array_append_new(names, json_string(selector->names[v]));
+	return names;
+}
+
 static json_t *describe_field(const struct field *f, const struct field *selector)
 {
 	json_t *out = describe_type(f, selector), *fallback = field_fallback(f);
@@ -117,6 +128,8 @@ static json_t *describe_field(const struct field *f, const struct field *selecto
 	}
 	if (text[0] != '\0')
 		set(out, "description", json_string(text));
+	if (f->variants != 0 && selector != NULL)
+		set(out, "x-only", variant_names(f, selector));
 	if (fallback != NULL)
 		set(out, "default", fallback);
 	if ((f->flags & FIELD_READONLY) != 0)
@@ -156,6 +169,8 @@ static json_t *describe_object(const struct schema *schema, const struct field *
 	out = json_pack(
 		"{sssosb}", "type", "object", "properties", properties, "additionalProperties", 0);
 	ensure(out != NULL);
+	if (schema->selector != NULL)
+		set(out, "x-selector", json_string(schema->selector));
 	if (json_array_size(required) > 0)
 		set(out, "required", json_incref(required));
 	json_decref(required);

@@ -55,6 +55,8 @@ static json_t *as_written(json_t *schema)
 			json_string(
 				"^([0-9]+(\\.[0-9]+)? ?(ms(ec)?|s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?) ?)+$"));
 	allow_numbers(schema);
+	json_object_del(schema, "x-only"); /* these two are for the dashboard's forms */
+	json_object_del(schema, "x-selector");
 	if (items)
 		as_written(items);
 	json_object_foreach (json_object_get(schema, "properties"), name, member) {
