@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: MIT
+// The inputs of generated forms. A value changes only when its input is edited.
+import { useId, useRef, useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get } from '../api.js';
+import { has, t } from '../i18n.js';
+import { REDACTED, fromText, isCredential, isObject, toText } from './schemas.js';
+/** @import { ComponentChildren } from 'preact' */
+/** @import { ControlProps, Schema } from './types' */
+
+/** Texts that may be longer than this get several lines. */
+const LINE_MAX_BYTES = 2048;
+
+/**
+ * What is typed for VALUE. It is kept while it still means VALUE, so that an incomplete entry such as "1." or an empty row survives.
+ * @template T
+ * @param {unknown} value @param {() => T} show @param {(draft: T) => unknown} read @param {(value: any) => void} write
+ * @returns {[T, (draft: T) => void]}
+ */
+function useDraft(value, show, read, write) {
+  const [typed, keep] = useState(/** @type {{ draft: T, means?: string } | null} */ (null));
+  return [
+    typed && typed.means === JSON.stringify(value) ? typed.draft : show(),
+    (draft) => {
+      const meant = read(draft);
+      keep({ draft, means: JSON.stringify(meant) });
+      write(meant);
+    },
+  ];
+}
+
+/** Label, help and error around an input. @param {Omit<ControlProps, 'write'> & { children: (attributes: object) => ComponentChildren }} props */
+export function Labelled({ label, hint, error, value, required, children }) {
+  const id = useId(),
+    refused = useRef({ error, value });
+  if (refused.current.error !== error) refused.current = { error, value };
+  const current = refused.current.value === value && error;
+  return (
+    <div class="field">
+      <label for={id} class={required ? 'required' : undefined}>
+        {label}
+      </label>
+      {children({ id, 'aria-required': required, 'aria-invalid': Boolean(current), 'aria-describedby': `${id}-hint ${id}-error` })}
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+      {current && (
+        <small id={`${id}-error`} class="t-down lines">
+          <bdi>{current}</bdi>
+        </small>
+      )}
+    </div>
+  );
+}
+
+/** @param {ControlProps & { attributes: object }} props */
+function TextInput({ schema, value, write, attributes }) {
+  const hidden = useRef(value === REDACTED).current;
+  const [text, type] = useDraft(
+    value,
+    () => (value === REDACTED ? '' : toText(schema, value)),
+    (draft) => fromText(schema, draft) ?? (hidden ? REDACTED : undefined),
+    write,
+  );
+  const common = {
+    ...attributes,
+    value: text,
+    placeholder: hidden ? t('form_stored') : toText(schema, schema.default),
+    autocomplete: 'off',
+    spellcheck: false,
+    onInput: (/** @type {{ currentTarget: { value: string } }} */ event) => type(event.currentTarget.value),
+  };
+  const isLong = ['array', 'object'].includes(String(schema.type)) || (schema.maxLength ?? 0) > LINE_MAX_BYTES;
+  if (isLong || (!schema.type && !schema.oneOf) || text.includes('\n'))
+    return <textarea {...common} rows={Math.min(12, text.split('\n').length)} />;
+  if (schema.format === 'date-time') return <input {...common} type="datetime-local" />;
+  return <input {...common} type="text" />;
+}
+
+/** @param {unknown} value */
+export const valueWords = (value) => (has(`o_${value}`) ? t(`o_${value}`) : String(value));
+
+/** An enumeration, or a boolean, which may be left out like any other value. @param {ControlProps & { attributes: object }} props */
+function Select({ schema, value, write, required, attributes }) {
+  /** @type {unknown[]} */
+  const values = schema.enum ?? [true, false];
+  return (
+    <select
+      {...attributes}
+      value={String(value ?? '')}
+      onChange={(event) => write(values.find((x) => String(x) === event.currentTarget.value))}
+    >
+      {!(required && value) && (
+        <option value="">{schema.default === undefined ? '–' : t('form_default', { value: valueWords(schema.default) })}</option>
+      )}
+      {values.map((x) => (
+        <option key={String(x)} value={String(x)}>
+          {valueWords(x)}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** A value, or one of the stored secrets. @param {ControlProps & { attributes: object }} props */
+function Credential(props) {
+  const { schema, value, write, label, attributes } = props;
+  const secrets = useAnswer(() => get('/secrets'), []).value?.items ?? [];
+  const chosen = isObject(value) ? value.secret : '';
+  const names = [...new Set([chosen, ...secrets.map((/** @type {{ name: string }} */ s) => s.name)])].filter(Boolean);
+  return (
+    <span class="pair">
+      {!chosen && <TextInput {...props} schema={schema.oneOf?.[0] ?? schema} />}
+      {(names.length > 0 || value === REDACTED) && (
+        <select
+          {...(chosen ? attributes : { 'aria-label': t('form_source', { name: label }) })}
+          value={chosen}
+          onChange={({ currentTarget: { value: secret } }) => write(secret === '-' ? undefined : secret ? { secret } : undefined)}
+        >
+          <option value="">{t('l_value')}</option>
+          {value === REDACTED && <option value="-">{t('form_none')}</option>}
+          {names.map((name) => (
+            <option key={name} value={name}>
+              {t('form_secret', { name })}
+            </option>
+          ))}
+        </select>
+      )}
+    </span>
+  );
+}
+
+/** @param {ControlProps & { attributes: object }} props */
+function Input(props) {
+  if (isCredential(props.schema)) return <Credential {...props} />;
+  if (props.schema.enum || props.schema.type === 'boolean') return <Select {...props} />;
+  return <TextInput {...props} />;
+}
+
+/** Any value that is not an object or a list of objects. @param {ControlProps} props */
+export const Control = (props) => <Labelled {...props}>{(attributes) => <Input {...props} attributes={attributes} />}</Labelled>;
+
+/** @param {{ label: string, hint?: string, error?: string, children: ComponentChildren }} props */
+export const Group = ({ label, hint, error, children }) => (
+  <fieldset class="nested" aria-invalid={Boolean(error)}>
+    <legend>{label}</legend>
+    {hint && <small>{hint}</small>}
+    {error && (
+      <small class="t-down lines">
+        <bdi>{error}</bdi>
+      </small>
+    )}
+    {children}
+  </fieldset>
+);
+
+/** Names with values, such as labels or headers. @param {ControlProps} props */
+export function Pairs({ schema, label, hint, value, write, error }) {
+  const [rows, change] = useDraft(
+    value,
+    () => /** @type {[string, unknown][]} */ (Object.entries(value ?? {})),
+    (draft) => {
+      const filled = draft.filter(([name, x]) => name || x);
+      return filled.length ? Object.fromEntries(filled.map(([name, x]) => [name, x ?? ''])) : undefined;
+    },
+    write,
+  );
+  const twice = rows.find(([name], i) => name && rows.findIndex(([other]) => other === name) < i)?.[0];
+  const duplicate = twice ? t('form_twice', { name: twice }) : '';
+  return (
+    <Group label={label} hint={hint} error={duplicate || error}>
+      {rows.map(([name, x], i) => (
+        <div class="pair" key={`${i} ${rows.length}`}>
+          <input
+            ref={(input) => input?.setCustomValidity(duplicate)}
+            aria-label={`${label} ${i + 1}: ${t('l_name')}`}
+            placeholder={t('l_name')}
+            value={name}
+            onInput={(event) => change(rows.with(i, [event.currentTarget.value, x]))}
+          />
+          <Input
+            schema={/** @type {Schema} */ (schema.additionalProperties)}
+            label={`${label} ${i + 1}`}
+            attributes={{ 'aria-label': `${label} ${i + 1}: ${t('l_value')}` }}
+            value={x === '' ? undefined : x}
+            write={(next) => change(rows.with(i, [name, next]))}
+          />
+          <button type="button" aria-label={t('form_remove', { name: `${label} ${i + 1}` })} onClick={() => change(rows.toSpliced(i, 1))}>
+            ×
+          </button>
+        </div>
+      ))}
+      <button type="button" aria-label={t('form_add_to', { name: label })} onClick={() => change([...rows, ['', undefined]])}>
+        {t('form_add')}
+      </button>
+    </Group>
+  );
+}

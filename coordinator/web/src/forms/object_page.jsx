@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: MIT
+// The list of a kind of object, and the form that creates, changes or removes one. ?edit=ID and ?new=1 in the address select the form.
+import { useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get, may, send, unlessChanged } from '../api.js';
+import { Form, Problem, useRefusal } from '../form.jsx';
+import { t } from '../i18n.js';
+import { Do, Table } from '../parts.jsx';
+import { go, place, where } from '../place.js';
+import { SchemaForm } from './schema_form.jsx';
+import { loadSchemas, writable } from './schemas.js';
+/** @import { ComponentChildren } from 'preact' */
+/** @import { Role } from '../types' */
+/** @import { FormOptions } from './types' */
+
+/**
+ * TITLE, CREATE, NONE and HEADS are keys of the catalogue. LIST and ONE are paths of the API; ONE gets an id that is encoded already.
+ * ROLE may change objects. FRESH is a new object. BESIDE is shown next to the form, ACTIONS in each row.
+ * @typedef {FormOptions & { title: string, create: string, none?: string, schema: string, list: string, one: (id: string) => string,
+ *   heads: string[], row: (item: any) => ComponentChildren[], id?: (item: any) => string, role?: Role, fresh?: object, fixed?: boolean,
+ *   createByPut?: boolean, actions?: (item: any, reload: () => void) => ComponentChildren,
+ *   beside?: (value: any, stored: any) => ComponentChildren }} Kind
+ *   FIXED: objects cannot be changed, only created and removed. CREATE_BY_PUT: a new object is sent to ONE of its id.
+ */
+
+/** @param {{ source?: string }} props */
+export const SourceNotice = ({ source }) =>
+  source ? (
+    <p class="source" role="note">
+      <bdi>{t('form_from_file', { source })}</bdi>
+    </p>
+  ) : null;
+
+/** @param {Kind} kind @param {any} item @returns {string} */
+const idOf = (kind, item) => (kind.id ? kind.id(item) : item.id);
+const listAddress = () => where({ edit: '', new: '' });
+
+/** STORED: null for a new object. @param {{ kind: Kind, stored: any }} props */
+function Editor({ kind, stored }) {
+  const [value, write] = useState(stored ?? kind.fresh ?? {}),
+    [busy, work] = useState(false),
+    refusal = useRefusal();
+  const { first, parts, omit, controls, words } = kind;
+  const save = async () => {
+    const body = writable((await loadSchemas())[kind.schema], value);
+    const path = kind.one(encodeURIComponent(idOf(kind, stored ?? value)));
+    if (stored) await send('PUT', path, body, undefined, unlessChanged(stored));
+    else await (kind.createByPut ? send('PUT', path, body) : send('POST', kind.list, body));
+    go(listAddress());
+  };
+  const submit = () => {
+    work(true);
+    save()
+      .catch(refusal.fail)
+      .finally(() => work(false));
+  };
+  return (
+    <div class={kind.beside && 'split'}>
+      <Form refusal={refusal} submit={submit}>
+        <SourceNotice source={stored?.source} />
+        <SchemaForm {...{ first, parts, omit, controls, value, write, refusal }} words={words ?? kind.schema} schema={kind.schema} />
+        <p class="tools">
+          <button type="submit" class="main" disabled={busy}>
+            {t(stored ? 'save' : 'make')}
+          </button>
+          <a href={listAddress()}>{t('cancel')}</a>
+        </p>
+      </Form>
+      {kind.beside && <div class="beside">{kind.beside(value, stored)}</div>}
+    </div>
+  );
+}
+
+/** @param {{ kind: Kind, id: string }} props */
+function Stored({ kind, id }) {
+  const { value, error } = useAnswer(() => get(kind.one(encodeURIComponent(id))), [id]);
+  return value ? <Editor kind={kind} stored={value} /> : <Problem error={error} />;
+}
+
+/** All pages of a list. @param {string} path */
+export async function getAll(path) {
+  let page = await get(path);
+  const items = [...page.items];
+  while (page.next_cursor) {
+    page = await get(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`);
+    items.push(...page.items);
+  }
+  return items;
+}
+
+/** @param {{ kind: Kind, editable: boolean }} props */
+function List({ kind, editable }) {
+  const [version, count] = useState(0);
+  const reload = () => count((n) => n + 1);
+  const { value: items, error } = useAnswer(() => getAll(kind.list), [kind.list, version]);
+  /** @param {any} item */
+  const actions = (item) => (
+    <span class="row-actions">
+      {item.source && <small>{t('form_file', { source: item.source })}</small>}
+      {kind.actions?.(item, reload)}
+      {editable && !kind.fixed && <a href={where({ edit: idOf(kind, item) })}>{t('edit')}</a>}
+      {editable && <Do sure text={t('remove')} act={() => send('DELETE', kind.one(encodeURIComponent(idOf(kind, item)))).then(reload)} />}
+    </span>
+  );
+  return (
+    <>
+      <Problem error={error} />
+      {items?.length === 0 && <p class="quiet">{t(kind.none ?? 'none_yet')}</p>}
+      {items && items.length > 0 && (
+        <Table items={items} heads={kind.heads} id={(item) => idOf(kind, item)} row={(item) => [...kind.row(item), actions(item)]} />
+      )}
+    </>
+  );
+}
+
+/** CHILDREN follow the list. @param {{ kind: Kind, children?: ComponentChildren }} props */
+export function ObjectPage({ kind, children }) {
+  const query = place.value.searchParams,
+    editable = may(kind.role ?? 'editor');
+  const id = editable && query.get('edit'),
+    isNew = editable && query.has('new');
+  if (id || isNew)
+    return (
+      <>
+        <p class="crumb">
+          <a href={listAddress()}>{t(kind.title)}</a>
+        </p>
+        <h1>{t(id ? 'edit' : kind.create)}</h1>
+        {id ? <Stored key={id} kind={kind} id={id} /> : <Editor kind={kind} stored={null} />}
+      </>
+    );
+  return (
+    <>
+      <div class="head">
+        <h1>{t(kind.title)}</h1>
+        {editable && (
+          <button type="button" class="main" onClick={() => go(where({ new: '1' }))}>
+            {t(kind.create)}
+          </button>
+        )}
+      </div>
+      <List kind={kind} editable={editable} />
+      {children}
+    </>
+  );
+}

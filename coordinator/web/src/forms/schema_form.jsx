@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: MIT
+// The fields of a form, generated from a schema of openapi.json. Members that are not shown or not edited stay as they are.
+import { Fragment } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { Problem } from '../form.jsx';
+import { has, t } from '../i18n.js';
+import { Control, Group, Pairs } from './controls.jsx';
+import { exists, formOf, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
+/** @import { ComponentChildren } from 'preact' */
+/** @import { FormOptions, Refusal, Schema } from './types' */
+
+/**
+ * TAKEN: fields that have a place of their own, and are left out of the object that contains them.
+ * @typedef {FormOptions & { refusal: Refusal, variant?: string, taken: string[] }} Context
+ * An object in the form. NAME is its path without indexes, and PATH the one in errors.
+ * @typedef {{ schema: Schema, value: any, write: (value: any) => void, name: string, path: string }} Node
+ */
+
+/** @param {string} a @param {string} b */
+const join = (a, b) => (a && b ? `${a}.${b}` : a || b);
+
+/** The most specific text of the catalogue for the field NAME. @param {string} prefix @param {string} name */
+function lookUp(prefix, name) {
+  const words = name.split('.');
+  const key = words.map((_, i) => prefix + words.slice(i).join('.')).find(has);
+  return key && t(key);
+}
+
+/** The label of a field such as monitor.expect.status. @param {string} name */
+export const labelOf = (name) =>
+  lookUp('l_', name) ??
+  name
+    .replace(/.*\./, '')
+    .replaceAll('_', ' ')
+    .replace(/^./, (c) => c.toUpperCase());
+
+/** @param {string} name @param {Schema} schema */
+function hintOf(name, schema) {
+  const text = lookUp('h_', name) ?? schema.description?.replace(/ ?Only of:.*/, '');
+  const format = schema.format === 'date-time' ? 'form_local_time' : schema.items?.type === 'string' && 'form_lines';
+  return [text, format && t(format)].filter(Boolean).join(' ');
+}
+
+/** A folded part, which opens when it contains an error. @param {{ title: string, refusal: Refusal, open?: boolean, children: ComponentChildren }} props */
+export function Fold({ title, refusal, open, children }) {
+  const details = useRef(/** @type {HTMLDetailsElement | null} */ (null));
+  useEffect(() => {
+    if (details.current?.querySelector('[aria-invalid=true]')) details.current.open = true;
+  }, [refusal.refused]);
+  return (
+    <details class="fold" ref={details} open={useRef(open).current}>
+      <summary>{title}</summary>
+      {children}
+    </details>
+  );
+}
+
+/** The errors about PATH itself, not about its members. @param {Context} c @param {string} path */
+const ownErrors = (c, path) =>
+  c.refusal.refused?.mistakes
+    .filter((x) => x.path === path)
+    .map((x) => x.message)
+    .join('\n');
+
+/** The member KEY of PARENT; null if the form does not have it. @param {Context} c @param {Node} parent @param {string} key @returns {Node | null} */
+function memberOf(c, parent, key) {
+  const schema = parent.schema.properties?.[key],
+    name = join(parent.name, key);
+  if (!schema || schema.readOnly || !exists(schema, c.variant) || c.omit?.includes(name)) return null;
+  // The member that names the form stays, because the object would lose its form otherwise.
+  const empty = parent.schema['x-forms']?.[key] ? '' : undefined;
+  const write = (/** @type {unknown} */ value) => parent.write(withValue(parent.value, [key], value ?? empty));
+  return { schema, name, write, value: parent.value?.[key], path: join(parent.path, key) };
+}
+
+/** @param {Context} c @param {Node} node */
+const members = (c, node) =>
+  Object.keys(node.schema.properties ?? {})
+    .map((key) => !c.taken.includes(join(node.name, key)) && field(c, node, key))
+    .filter(Boolean);
+
+/** @param {Context} c @param {Node} node @param {Schema} schema of an item @param {string} label */
+function items(c, node, schema, label) {
+  /** @type {unknown[]} */
+  const list = node.value ?? [];
+  const write = (/** @type {unknown[]} */ next) => node.write(next.length ? next : undefined);
+  return (
+    <>
+      {list.map((value, i) => {
+        const name = `${label} ${i + 1}`,
+          path = `${node.path}[${i}]`;
+        return (
+          <Group key={`${i} ${list.length}`} label={name} error={ownErrors(c, path)}>
+            {members(c, { ...node, schema, value, path, write: (x) => write(list.with(i, x ?? {})) })}
+            {i > 0 && (
+              <button type="button" aria-label={t('move_up', { name })} onClick={() => write(list.toSpliced(i - 1, 2, value, list[i - 1]))}>
+                ↑
+              </button>
+            )}
+            <button type="button" onClick={() => write(list.toSpliced(i, 1))}>
+              {t('form_remove', { name })}
+            </button>
+          </Group>
+        );
+      })}
+      <button type="button" aria-label={t('form_add_to', { name: label })} onClick={() => write([...list, {}])}>
+        {t('form_add')}
+      </button>
+    </>
+  );
+}
+
+/** The field KEY of PARENT. BARE: without a frame of its own. @param {Context} c @param {Node} parent @param {string} key @param {boolean} [bare] @returns {ComponentChildren} */
+function field(c, parent, key, bare) {
+  const node = memberOf(c, parent, key);
+  if (!node) return null;
+  const { schema, name, path, value, write } = node;
+  const full = join(c.words ?? '', name),
+    own = c.controls?.[name];
+  const props = { schema, value, write, label: labelOf(full), hint: hintOf(full, schema), required: parent.schema.required?.includes(key) };
+  if (own) return <Fragment key={name}>{own({ ...props, error: c.refusal.say(path) })}</Fragment>;
+  if (schema.items?.properties && !isCredential(schema))
+    return (
+      <Group key={name} {...props} error={ownErrors(c, path)}>
+        {items(c, node, schema.items, props.label)}
+      </Group>
+    );
+  if (!schema.properties || isCredential(schema)) {
+    const Kind = isObject(schema.additionalProperties) && !isCredential(schema) ? Pairs : Control;
+    return <Kind key={name} {...props} error={c.refusal.say(path)} />;
+  }
+  const fields = members(c, node);
+  if (fields.length === 0) return null;
+  if (bare) return <Fragment key={name}>{fields}</Fragment>;
+  return (
+    <Fold key={name} title={props.label} refusal={c.refusal} open={Boolean(value) || props.required}>
+      <Group {...props} error={ownErrors(c, path)}>
+        {fields}
+      </Group>
+    </Fold>
+  );
+}
+
+/** The field at a path such as expect.status. @param {Context} c @param {Node} root @param {string} name @param {boolean} [bare] */
+function fieldAt(c, root, name, bare) {
+  const keys = name.split('.'),
+    last = keys.pop() ?? '';
+  const parent = keys.reduce((/** @type {Node | null} */ node, key) => node && memberOf(c, node, key), root);
+  return parent && field(c, parent, last, bare);
+}
+
+/** Chooses the form of an object, and removes the members of the previous one. @param {{ node: Node }} props */
+function FormChoice({ node: { schema, value, write } }) {
+  const forms = schema['x-forms'] ?? {},
+    form = formOf(schema, value);
+  const rest = Object.entries(value ?? {}).filter(([key]) => !forms[form ?? '']?.properties?.[key]);
+  return (
+    <Control
+      label={t('l_type')}
+      required
+      schema={{ enum: Object.keys(forms) }}
+      value={form}
+      write={(name) => write({ ...Object.fromEntries(rest), [name]: '' })}
+    />
+  );
+}
+
+/**
+ * Goes into a <Form> that has the same REFUSAL. SCHEMA is a schema, or its name in openapi.json.
+ * @param {FormOptions & { schema: string | Schema, value: any, write: (value: any) => void, refusal: Refusal }} props
+ */
+export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ...options }) {
+  const { value: schemas, error } = useSchemas();
+  const plain = typeof wanted === 'string' ? schemas?.[wanted] : wanted;
+  if (!plain) return <Problem error={error} />;
+  const schema = withForm(plain, value);
+  const front = [...new Set([...(first ?? Object.keys(schema.properties ?? {})), ...(schema.required ?? [])])];
+  /** @type {Context} */
+  const c = {
+    words: typeof wanted === 'string' ? wanted : '',
+    ...options,
+    variant: value?.[schema['x-selector'] ?? ''],
+    taken: [...front, ...Object.values(parts).flat()],
+  };
+  const root = { schema, value, write: (/** @type {unknown} */ x) => write(x ?? {}), name: '', path: options.at ?? '' };
+  /** @param {string} title @param {ComponentChildren[]} fields */
+  const fold = (title, fields) =>
+    fields.some(Boolean) && (
+      <Fold key={title} title={t(title)} refusal={c.refusal}>
+        {fields}
+      </Fold>
+    );
+  return (
+    <div class="generated">
+      {schema['x-forms'] && <FormChoice node={root} />}
+      {front.map((name) => fieldAt(c, root, name))}
+      {Object.entries(parts).map(([title, names]) =>
+        fold(
+          title,
+          names.map((name) => !front.includes(name) && fieldAt(c, root, name, true)),
+        ),
+      )}
+      {fold('form_more', members(c, root))}
+    </div>
+  );
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+// The schemas of openapi.json, and the operations on values that forms need.
+import { useAnswer } from '../answer.js';
+import { get } from '../api.js';
+/** @import { Schema } from './types' */
+
+export const REDACTED = '[redacted]';
+
+/** @type {Promise<Record<string, Schema>> | undefined} */
+let loading;
+
+/** Requested once per page load, and again after an error. */
+export function loadSchemas() {
+  loading ??= get('/openapi.json').then(
+    (document) => document.components.schemas,
+    (error) => {
+      loading = undefined;
+      throw error;
+    },
+  );
+  return loading;
+}
+
+export const useSchemas = () => useAnswer(loadSchemas, []);
+
+/** @param {unknown} x @returns {x is Record<string, any>} */
+export const isObject = (x) => typeof x === 'object' && x !== null && !Array.isArray(x);
+
+/** Whether SCHEMA, or one of its alternatives, has TYPE. @param {Schema} schema @param {string} type @returns {boolean} */
+export const accepts = (schema, type) => [schema.type].flat().includes(type) || Boolean(schema.oneOf?.some((s) => accepts(s, type)));
+
+/** @param {Schema} schema */
+export const isCredential = (schema) => Boolean(schema['x-secret-only'] || schema.oneOf?.some((s) => s.properties?.secret));
+
+/** The name of the form that VALUE has. @param {Schema} schema @param {any} value */
+export const formOf = (schema, value) => Object.keys(schema['x-forms'] ?? {}).find((name) => value && name in value);
+
+/** SCHEMA with the members of the form that VALUE has. @param {Schema} schema @param {any} value @returns {Schema} */
+export function withForm(schema, value) {
+  const form = schema['x-forms']?.[formOf(schema, value) ?? ''];
+  if (!form) return schema;
+  const required = [...(schema.required ?? []), ...(form.required ?? [])];
+  return { ...schema, properties: { ...schema.properties, ...form.properties }, required };
+}
+
+/** Whether VARIANT has the member; without a variant, all members exist. @param {Schema} member @param {string} [variant] */
+export const exists = (member, variant) => !variant || !member['x-only'] || member['x-only'].includes(variant);
+
+/** VALUE without read-only members, and without those that its variant refuses. @param {Schema} schema @param {any} value @param {string} [variant] @returns {any} */
+export function writable(schema, value, variant = value?.[schema['x-selector'] ?? '']) {
+  if (!isObject(value) || !schema.properties) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, x]) => {
+      const member = schema.properties?.[name] ?? {};
+      return member.readOnly || !exists(member, variant) ? [] : [[name, writable(member, x, variant)]];
+    }),
+  );
+}
+
+/** A copy of OBJECT with VALUE at PATH. undefined removes the member, and objects that it leaves empty. @param {any} object @param {string[]} path @param {unknown} value @returns {any} */
+export function withValue(object, [name, ...rest], value) {
+  const inner = rest.length ? withValue(object?.[name], rest, value) : value;
+  const copy = { ...object, [name]: inner };
+  if (inner === undefined) delete copy[name];
+  return Object.keys(copy).length ? copy : undefined;
+}
+
+/** The text of an input for VALUE. @param {Schema} schema @param {unknown} value @returns {string} */
+export function toText(schema, value) {
+  if (value === undefined || value === null) return '';
+  if (!schema.type && !schema.oneOf) return JSON.stringify(value, null, 2);
+  if (Array.isArray(value) && value.every((x) => typeof x !== 'object')) return value.join(schema.type === 'array' ? '\n' : ', ');
+  if (typeof value === 'object') return JSON.stringify(value, null, 2);
+  if (schema.format !== 'date-time') return String(value);
+  const at = new Date(String(value));
+  return Number.isNaN(+at) ? '' : new Date(+at - at.getTimezoneOffset() * 60000).toISOString().slice(0, 16);
+}
+
+/** The value that TEXT means. A text that does not fit stays a text, so that the coordinator reports it. @param {Schema} schema @param {string} text @returns {unknown} */
+export function fromText(schema, text) {
+  if (text === '') return undefined;
+  if (schema.format === 'date-time') return new Date(text).toISOString();
+  if (schema.type === 'string') return text;
+  if (schema.type === 'array' && schema.items?.type === 'string') return text.split('\n').filter((line) => line.trim());
+  const list = schema.oneOf?.find((s) => s.type === 'array');
+  if (list && text.includes(',')) return text.split(',').flatMap((item) => fromText(schema, item.trim()) ?? []);
+  try {
+    const value = JSON.parse(text);
+    const type = Array.isArray(value) ? 'array' : typeof value;
+    if ((!schema.type && !schema.oneOf) || accepts(schema, type) || (type === 'number' && accepts(schema, 'integer'))) return value;
+  } catch {
+    // It is not JSON, so it is a text.
+  }
+  return text;
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MIT
+import type { ComponentChildren } from 'preact';
+import type { useRefusal } from '../form.jsx';
+
+/** The part of JSON Schema that openapi.json uses. */
+export interface Schema {
+  type?: string | string[];
+  description?: string;
+  default?: unknown;
+  enum?: string[];
+  format?: string;
+  maxLength?: number;
+  maxItems?: number;
+  readOnly?: boolean;
+  required?: string[];
+  properties?: Record<string, Schema>;
+  additionalProperties?: Schema | boolean;
+  items?: Schema;
+  oneOf?: Schema[];
+  /** The member whose value selects a variant, and the variants that have a member. */
+  'x-selector'?: string;
+  'x-only'?: string[];
+  /** Further members of each form. An object has the form whose name is one of its members. */
+  'x-forms'?: Record<string, Schema>;
+  'x-secret'?: boolean;
+  'x-secret-only'?: boolean;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: the type of a value is known only from its schema, at run time
+export type Json = any;
+
+export type Refusal = ReturnType<typeof useRefusal>;
+
+export interface ControlProps {
+  schema: Schema;
+  label: string;
+  hint?: string;
+  required?: boolean;
+  value: Json;
+  /** undefined removes the member. */
+  write: (value: Json) => void;
+  error?: string;
+}
+
+/** Fields are named by their path without indexes, such as steps.expect.status. */
+export interface FormOptions {
+  /** Shown unfolded, in this order. The default is all fields. */
+  first?: string[];
+  /** Folded parts, by the key of their title. The remaining fields are under "More options". */
+  parts?: Record<string, string[]>;
+  omit?: string[];
+  /** Called as functions while the form is rendered: return an element of a component to use hooks. */
+  controls?: Record<string, (props: ControlProps) => ComponentChildren>;
+  /** Labels and help are looked up as l_WORDS.PATH and h_WORDS.PATH first. The default is the name of the schema. */
+  words?: string;
+  /** What precedes the paths in errors, such as routes[2]. */
+  at?: string;
+}
