@@ -16,11 +16,13 @@ import { alerted, isIll, monitors, needsAttention, probes, rank, ready, shownSta
 const query = (name) => place.value.searchParams.get(name) ?? '';
 const plain = (/** @type {string} */ text) => text.normalize('NFKC').toLowerCase();
 
+const labelsOf = (/** @type {Monitor} */ m) => Object.entries(m.labels ?? {}).map(([name, value]) => `${name}=${value}`);
+
 /** @type {WeakMap<Monitor, string>} */
 const texts = new WeakMap();
 /** What the filter looks at in a monitor; made once. @param {Monitor} m */
 function textOf(m) {
-  const known = texts.get(m) ?? plain([m.name, m.organization, m.target, m.service, ...Object.values(m.labels ?? {})].join(' '));
+  const known = texts.get(m) ?? plain([m.name, m.organization, m.type, m.target, m.service, ...labelsOf(m)].join(' '));
   texts.set(m, known);
   return known;
 }

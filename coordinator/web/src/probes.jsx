@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // Can an alert be trusted? Probes that do not vote come first, each with the command that helps.
-import { may } from './api.js';
+import { may, session } from './api.js';
 import { clock, t } from './i18n.js';
 import { Age, Mark, title } from './marks.jsx';
 import { probes, ready } from './store.js';
@@ -27,6 +27,9 @@ const REMEDY = {
   twins: 'quorate probe token %s',
 };
 
+/** A customer does not operate the shared probes, and knows them by their regions, as in alerts. @param {Probe} p */
+const isOwn = (p) => session.value?.organizations === null || Boolean(p.organization);
+
 /** @param {{ p: Probe }} props */
 const Row = ({ p }) => (
   <tr>
@@ -37,12 +40,12 @@ const Row = ({ p }) => (
       </span>
     </td>
     <th scope="row">
-      <bdi>{p.name}</bdi>
-      <small>{title(p.region)}</small>
+      <bdi>{isOwn(p) ? p.name : title(p.region)}</bdi>
+      {isOwn(p) && <small>{title(p.region)}</small>}
     </th>
     <td class="c-why">
-      {t(`r_${p.standing}`, { at: p.heard_at ? clock(p.heard_at) : '–' })}
-      {REMEDY[p.standing] && (
+      {isOwn(p) && t(`r_${p.standing}`, { at: p.heard_at ? clock(p.heard_at) : '–' })}
+      {isOwn(p) && REMEDY[p.standing] && (
         <>
           {' '}
           <code>{REMEDY[p.standing].replace('%s', p.name)}</code>

@@ -337,6 +337,7 @@ export interface Probe {
   id: string;
   name: string;
   region: string;
+  organization?: string;
   standing: string;
   heard_at: string | null;
   software: string | null;
