@@ -6,9 +6,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { readWords } from './words.mjs';
 
-/** Bytes that one browser loads. */
-const BUDGET = { js: 50_000, css: 8_000 };
+/** Compressed bytes that one browser loads: the scripts of all pages, those of the first page, and the styles. */
+const BUDGET = { js: 120_000, first: 50_000, css: 12_000 };
 /** @type {Record<string, string>} */
 const TYPES = {
   js: 'text/javascript; charset=utf-8',
@@ -17,11 +18,22 @@ const TYPES = {
   svg: 'image/svg+xml',
 };
 
-const { outputFiles } = await build({
+/** @type {import('esbuild').Plugin} */
+const catalogues = {
+  name: 'catalogues',
+  setup: (bundler) =>
+    bundler.onLoad({ filter: /words\.\w+\.js$/ }, async ({ path }) => ({
+      contents: `export default ${JSON.stringify(await readWords('src', path.split('.').at(-2) ?? ''))}`,
+    })),
+};
+
+const { outputFiles, metafile } = await build({
   entryPoints: ['src/app.jsx', 'src/style.css'],
   outdir: 'out',
   bundle: true,
-  splitting: true, // the texts of each language have a file of their own
+  splitting: true, // each language and each page has a file of its own
+  plugins: [catalogues],
+  metafile: true,
   entryNames: 'app.[hash]',
   chunkNames: '[name].[hash]',
   minify: true,
@@ -32,25 +44,40 @@ const { outputFiles } = await build({
   jsx: 'automatic',
   jsxImportSource: 'preact',
   legalComments: 'none',
-  // Their licence (MIT) is in packaging/debian/copyright.
-  banner: { js: '/* Contains preact, (c) Jason Miller, and @preact/signals, (c) Preact Team: MIT licence. */' },
 });
+
+/** The first script names the libraries of all. Their licences are in packaging/debian/copyright. */
+const NOTICE = '/* Contains preact, (c) Jason Miller, and @preact/signals, (c) Preact Team: MIT licence. */\n';
+
+/** The file at PATH, and all that a browser must load before it can run that file. @param {string} path @returns {string[]} */
+const needed = (path) => [
+  basename(path),
+  ...metafile.outputs[path].imports.filter((x) => x.kind === 'import-statement').flatMap((x) => needed(x.path)),
+];
+const first = needed(Object.keys(metafile.outputs).find((path) => metafile.outputs[path].entryPoint === 'src/app.jsx') ?? '');
 
 /** @type {{ name: string, data: Uint8Array, packed: boolean }[]} */
 const files = [{ name: 'icon.svg', data: readFileSync('src/icon.svg'), packed: false }];
 let page = readFileSync('src/index.html', 'utf8');
 /** Bytes of each kind that everybody loads, and of the longest texts in one language. */
-const sizes = { js: 0, css: 0, words: 0 };
+const sizes = { js: 0, first: 0, css: 0, words: 0 };
 for (const { path, contents } of outputFiles) {
   const name = basename(path),
     kind = name.endsWith('.css') ? 'css' : 'js';
-  const data = gzipSync(contents, { level: 9, memLevel: 6 }); // blocks of this size fit both texts and code
+  const whole = name === first[0] ? Buffer.concat([Buffer.from(NOTICE), contents]) : contents;
+  const data = gzipSync(whole, { level: 9, memLevel: 6 }); // blocks of this size fit both texts and code
   if (name.startsWith('words.')) sizes.words = Math.max(sizes.words, data.length);
   else sizes[kind] += data.length;
+  if (first.includes(name)) sizes.first += data.length;
   files.push({ name, data, packed: true });
   if (name.startsWith('app.')) page = page.replace(`{${kind}}`, name);
 }
+// Without these hints a browser would learn of each file only from the one before.
+const hints = [...new Set(first.slice(1))].map((name) => `<link rel="modulepreload" href="/assets/${name}">\n`);
+page = page.replace('<body>', `${hints.join('')}<body>`);
 sizes.js += sizes.words;
+sizes.first += sizes.words;
+if (process.env.V) console.log(sizes);
 for (const [kind, budget] of Object.entries(BUDGET)) {
   if (sizes[kind] <= budget) continue;
   console.error(`a browser loads ${sizes[kind]} bytes of ${kind}; the budget is ${budget}`);

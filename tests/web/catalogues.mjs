@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: MIT
 // usage: node catalogues.mjs FOLDER    compares the languages of the dashboard whose sources are in FOLDER: each text exists in all of them
 // with the same values, and all texts are used.
-import { readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { filesBelow, readWords } from './words.mjs';
 
-const folder = resolve(process.argv[2]);
-/** @type {(language: string) => Promise<Record<string, string>>} */
-const words = async (language) => (await import(pathToFileURL(`${folder}/words.${language}.js`).href)).default;
-const en = await words('en');
-const ja = await words('ja');
+const folder = process.argv[2];
+const en = await readWords(folder, 'en');
+const ja = await readWords(folder, 'ja');
 
 /** The names of the values in TEXT. @param {string | undefined} text */
 const values = (text) => [...new Set([...(text ?? '').matchAll(/\{(\w+)/g)].map((m) => m[1]))].sort().join(', ');
 
-const source = readdirSync(folder)
-  .filter((file) => /\.jsx?$/.test(file) && !file.startsWith('words.'))
-  .map((file) => readFileSync(`${folder}/${file}`, 'utf8'))
+const source = filesBelow(folder)
+  .filter((file) => /\.jsx?$/.test(file) && !basename(file).startsWith('words.'))
+  .map((file) => readFileSync(file, 'utf8'))
   .join('\n');
 const asked = [...source.matchAll(/\bt\('([\w-]+)'/g)].map((m) => m[1]);
 // Texts whose names come from the API: kinds of alerts, reasons and self-tests of probes, turns; states, severities and standings; what was changed.
 const named =
-  /^(k|r|st|turn|p|s|v)_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|excluded|acknowledged|secret)$/;
+  /^(k|r|st|turn|p|s|v|l|h|o)_|^(up|warning|absent|none|split|open|closed|critical|unknown|never-seen|quarantined|excluded|acknowledged|secret)$/;
 
 /** @type {string[]} */
 const problems = [];

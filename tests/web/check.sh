@@ -7,7 +7,7 @@ rm -rf build/web/src && cp -r coordinator/web/. build/web/ && cp tests/web/*.mjs
 cd build/web
 if [ "${1:-}" = --write ]; then
     node_modules/.bin/biome format --write --colors=off .
-    cp -r src build.mjs ../../coordinator/web/
+    cp -r src build.mjs words.mjs ../../coordinator/web/
     cp catalogues.mjs ../../tests/web/
     exit
 fi

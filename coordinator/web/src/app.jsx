@@ -2,20 +2,15 @@
 // The frame around all pages: navigation, search, the bar that says when something is wrong with the view itself, and keys.
 import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
-import { Alert } from './alert.jsx';
-import { Alerts } from './alerts.jsx';
 import { findSession, logOut, may, session } from './api.js';
 /** @import { Refused } from './api.js' */
 import { headline } from './headline.js';
 import { clock, duration, lang, speak, t } from './i18n.js';
 import { Login } from './login.jsx';
-import { Monitor } from './monitor.jsx';
 import { Overview } from './overview.jsx';
+import { LazyPage } from './frame/page.jsx';
+import { findPage } from './pages.js';
 import { followAddress, go, place, where } from './place.js';
-import { Probes } from './probes.jsx';
-import { Register } from './register.jsx';
-import { Reports } from './reports.jsx';
-import { Settings } from './settings.jsx';
 import { alerts, heardAt, monitors, now, ready, stale, start, status } from './store.js';
 
 const query = new URLSearchParams(location.search);
@@ -47,24 +42,11 @@ function changeTheme() {
 }
 
 function Page() {
-  const [, page, id] = place.value.pathname.split('/').map(decodeURIComponent);
+  const path = place.value.pathname;
+  if (findPage(path)?.page.open) return <LazyPage />;
   if (session.value === undefined) return <h1>{t('loading')}</h1>;
   if (session.value === null) return <Login problem={problem.value?.message ?? ''} stranger={problem.value?.isStranger} />;
-  if (page === '') return <Overview />;
-  if (page === 'monitors' && id) return <Monitor key={id} id={id} />;
-  if (page === 'alerts') return id ? <Alert key={id} id={id} /> : <Alerts />;
-  if (page === 'probes') return <Probes />;
-  if (page === 'new') return <Register />;
-  if (page === 'reports') return <Reports />;
-  if (page === 'settings') return <Settings />;
-  return (
-    <>
-      <h1>{t('not_found')}</h1>
-      <p>
-        <a href="/">{t('home')}</a>
-      </p>
-    </>
-  );
+  return path === '/' ? <Overview /> : <LazyPage />;
 }
 
 function Banner() {
@@ -107,17 +89,17 @@ function Navigation() {
         {t('alerts')}
         {alerts.value.length > 0 && <b>{alerts.value.length}</b>}
       </a>
-      <a href="/probes" aria-current={here(path === '/probes')}>
+      <a href="/probes" aria-current={here(path.startsWith('/probes'))}>
         {t('probes')}
       </a>
-      <a href="/reports" aria-current={here(path === '/reports')}>
+      <a href="/reports" aria-current={here(path.startsWith('/reports'))}>
         {t('reports')}
       </a>
-      <a href="/settings" aria-current={here(path === '/settings')}>
+      <a href="/settings" aria-current={here(path.startsWith('/settings'))}>
         {t('settings')}
       </a>
       {may('editor') && (
-        <a href="/new" aria-current={here(path === '/new')}>
+        <a href="/new" class="add" aria-current={here(path === '/new')}>
           {t('new')}
         </a>
       )}

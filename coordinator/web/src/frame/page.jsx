@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+// Loads and shows the page that the address names, below the navigation of its section.
+import { useAnswer } from '../answer.js';
+import { t } from '../i18n.js';
+import { findPage, pagesOf } from '../pages.js';
+import { place } from '../place.js';
+/** @import { ComponentType } from 'preact' */
+/** @import { Page } from '../pages.js' */
+
+/** @type {Map<Page, ComponentType<any>>} */
+const loaded = new Map();
+
+/** @param {{ page: Page, props: Record<string, string> }} props */
+function Loaded({ page, props }) {
+  const { refused } = useAnswer(async () => loaded.has(page) || loaded.set(page, await page.load()), [page]);
+  const Component = loaded.get(page);
+  if (Component) return <Component {...props} />;
+  if (!refused) return <h1 class="unseen">{t('loading')}</h1>;
+  // The coordinator is away, or was upgraded and has files of other names. Browsers do not request a failed module again.
+  return (
+    <>
+      <h1>{t('page_not_loaded')}</h1>
+      <button type="button" onClick={() => location.reload()}>
+        {t('reload')}
+      </button>
+    </>
+  );
+}
+
+/** @param {{ section: string, current: Page }} props */
+function Section({ section, current }) {
+  const pages = pagesOf(section);
+  const holder = pages.findLast((p) => `${current.path}/`.startsWith(`${p.path}/`));
+  return pages.length < 2 ? null : (
+    <nav class="section" aria-label={t(section.slice(1))}>
+      {pages.map((p) => (
+        <a key={p.path} href={p.path} aria-current={p === holder ? 'page' : undefined}>
+          {t(p.title ?? '')}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+export function LazyPage() {
+  const path = place.value.pathname;
+  // The address of a section without a page of its own leads to its first page.
+  const found = findPage(path) ?? findPage(pagesOf(path.replace(/\/$/, ''))[0]?.path ?? '/');
+  if (!found)
+    return (
+      <>
+        <h1>{t('not_found')}</h1>
+        <p>
+          <a href="/">{t('home')}</a>
+        </p>
+      </>
+    );
+  return (
+    <>
+      <Section section={`/${path.split('/')[1]}`} current={found.page} />
+      <Loaded key={path} {...found} />
+    </>
+  );
+}

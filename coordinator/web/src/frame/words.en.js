@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: MIT
+export default {
+  page_not_loaded: 'This page could not be loaded',
+  reload: 'Reload',
+};

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MIT
+// The pages of the dashboard. All but the overview are loaded when they are first opened, which keeps the first page small.
+import { may, session } from './api.js';
+
+/**
+ * @typedef {object} Page
+ * @property {string} path A segment that begins with a colon is passed to the component as the property of that name.
+ * @property {() => Promise<import('preact').ComponentType<any>>} load
+ * @property {string} [title] The key of the page's name. A page with a name is listed in the navigation of its section.
+ * @property {() => boolean} [shown] Whether the navigation lists the page for this session. The API enforces the rights.
+ * @property {boolean} [open] The page needs no login.
+ */
+
+/** The key is not limited to organizations. */
+export const seesAll = () => session.value?.organizations === null;
+
+/** The first row that matches counts. Each section is in the order of its navigation. @type {Page[]} */
+export const PAGES = [
+  { path: '/monitors/:id', load: () => import('./monitor.jsx').then((m) => m.Monitor) },
+
+  { path: '/new', load: () => import('./register.jsx').then((m) => m.Register), shown: () => may('editor') },
+
+  { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
+  { path: '/alerts/:id', load: () => import('./alert.jsx').then((m) => m.Alert) },
+
+  { path: '/probes', load: () => import('./probes.jsx').then((m) => m.Probes) },
+
+  { path: '/reports', load: () => import('./reports.jsx').then((m) => m.Reports) },
+
+  { path: '/settings', load: () => import('./settings.jsx').then((m) => m.Settings) },
+];
+
+/** The page at PATHNAME, and the values of its segments. @param {string} pathname */
+export function findPage(pathname) {
+  const given = pathname.replace(/\/$/, '').split('/');
+  for (const page of PAGES) {
+    const wanted = page.path.split('/');
+    if (wanted.length !== given.length || !wanted.every((part, i) => part === given[i] || (part[0] === ':' && given[i]))) continue;
+    try {
+      const values = wanted.flatMap((part, i) => (part[0] === ':' ? [[part.slice(1), decodeURIComponent(given[i])]] : []));
+      return { page, props: Object.fromEntries(values) };
+    } catch {
+      return null; // a percent sign that encodes nothing
+    }
+  }
+  return null;
+}
+
+/** The pages that the navigation of a section lists. @param {string} section such as /settings */
+export const pagesOf = (section) => PAGES.filter((p) => p.title && `${p.path}/`.startsWith(`${section}/`) && (p.shown?.() ?? true));

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MIT
+// The catalogue of a language consists of the files words.LANGUAGE.js in the sources' folder and in each folder below it.
+import { readdirSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** @param {string} folder @param {string} language @returns {Promise<Record<string, string>>} */
+export async function readWords(folder, language) {
+  /** @type {Record<string, string>} */
+  const words = {};
+  for (const file of filesBelow(folder).filter((path) => basename(path) === `words.${language}.js`)) {
+    for (const [key, text] of Object.entries((await import(pathToFileURL(file).href)).default)) {
+      if (key in words) throw new Error(`${file}: another file has the key ${key} already`);
+      words[key] = String(text);
+    }
+  }
+  return words;
+}
+
+/** The `recursive` option of readdirSync() is newer than the Node.js of Debian 12. @param {string} folder @returns {string[]} */
+export const filesBelow = (folder) =>
+  readdirSync(folder, { withFileTypes: true })
+    .flatMap((entry) => (entry.isDirectory() ? filesBelow(resolve(folder, entry.name)) : [resolve(folder, entry.name)]))
+    .sort();
