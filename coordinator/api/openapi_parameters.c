@@ -31,6 +31,8 @@ static const struct openapi_member parameters[] = {
 	{"probe", "text", "The name of the probe."},
 	{"secret", "text", "Its name; a slash in it is written as %2F."},
 	{"file", "text", "The name that the page gives it."},
+	{"view", "text", "The name of a page of the dashboard."},
+	{"item", "text", "The name or id of the object that the page shows."},
 	{"beat", "text", "The secret of the heartbeat."},
 	{"event", "text",
 		"start, fail, log (only output), or the exit status: 0 to 255, where 0 is a "

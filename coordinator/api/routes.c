@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/api.h"
 #include "coordinator/api/http/server.h"
+#include "coordinator/api/pages/pages.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
 
@@ -104,5 +105,6 @@ int api_open(struct api **out, struct coordinator *coordinator)
 
 	setup.routes = api_routes();
 	setup.mount = mount;
+	setup.not_found = page_not_found;
 	return api_open_with(out, coordinator, &setup);
 }

@@ -82,7 +82,7 @@ class Contract:
 
     def complaints_about_answer(self, method: str, path: str, answer: "Response") -> Iterator[str]:
         operation = self.find(method, path)
-        if operation is None and path.endswith("/"):  # a page for browsers
+        if operation is None and (path.endswith("/") or answer.headers.get("content-type", "").startswith("text/html")):  # a page for browsers
             return
         if operation is None:  # a refusal all the same
             yield from self.complaints_about(answer.json, {"$ref": "#/problem"}, "an address that there is not") if method != "HEAD" else ()

@@ -131,7 +131,8 @@ def use_pages(c: Coordinator) -> None:
     must("POST", f"{V1}/session", {"link": link}, key=None)
     must("GET", f"{V1}/session")
     must("DELETE", f"{V1}/session")
-    for page in ("/", "/monitors/shop", "/probes", "/new", "/reports", "/settings", "/assets/icon.svg"):
+    for page in ("/", "/monitors/shop", "/probes", "/new", "/reports", "/settings", "/assets/icon.svg", "/monitors/shop/edit", "/probes/tokyo-1",
+                 "/reports/slos", "/settings/channels", "/settings/channels/chat"):
         equal(c.api.get(page, key=None).status, 200, page)
 
 

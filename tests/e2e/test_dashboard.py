@@ -85,9 +85,13 @@ def test_dashboard_files(lab: Lab) -> None:
         answer = page(path, "text/html,*/*;q=0.8")
         check(b"<!doctype html>" in answer.body, f"{path}: {answer}")
         check("script-src 'self';" in answer.headers["content-security-policy"], f"{path}: {answer.headers}")
+    for path, accept, kind in (("/add", "text/html", "text/html"), ("/add", "*/*", "application/problem+json"),
+                               ("/api/v1/add", "text/html", "application/problem+json")):
+        answer = page(path, accept)
+        equal((answer.status, answer.headers["content-type"].split(";")[0]), (404, kind), f"the unknown address {path} for {accept}")
     check("quorate explain K7F-2QX" in page("/alerts/K7F-2QX", "*/*").body.decode(), "the text for other clients")
     names = re.findall(r'/assets/([\w.]+)', page("/", "text/html").body.decode())
-    equal(len(names), 3, f"files of the page, which are {names}")
+    check({name.rpartition(".")[2] for name in names} == {"svg", "css", "js"}, f"files of the page, which are {names}")
     for name in names:
         answer = page(f"/assets/{name}", "*/*")
         equal((answer.status, answer.headers["cache-control"].split("=")[0]), (200, "max-age"), name)

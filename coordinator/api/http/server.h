@@ -32,6 +32,8 @@ struct api_setup {
 	/* The path that PATH (not decoded) means for a host of its own; the caller frees it. NULL: it is PATH itself. May be
 	 * NULL. */
 	char *(*mount)(const struct api_request *r, const char *path);
+	/* May respond to a request for a path that no route has, and then returns true. May be NULL. */
+	bool (*not_found)(struct api_request *r);
 	int64_t request_ms; /* from a request's first byte to its last, and again to the end of its
 			       answer */
 	int64_t idle_ms;    /* without a request */

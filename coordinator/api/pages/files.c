@@ -23,7 +23,8 @@ static const struct web_file *find(const char *name)
 	return NULL;
 }
 
-static void reply_file(struct api_request *r, const struct web_file *f, const char *cache)
+static void reply_file(
+	struct api_request *r, int status, const struct web_file *f, const char *cache)
 {
 	struct buf copy;
 
@@ -33,30 +34,42 @@ static void reply_file(struct api_request *r, const struct web_file *f, const ch
 	api_set_header(r, "Referrer-Policy", "no-referrer");
 	if (f->packed)
 		api_set_header(r, "Content-Encoding", "gzip");
-	api_reply_parts(r, 200, f->type, &copy, 1);
+	api_reply_parts(r, status, f->type, &copy, 1);
 }
 
-static bool reply_page(struct api_request *r)
+static bool reply_page(struct api_request *r, int status)
 {
 	const struct web_file *page = find("index.html");
 
 	if (!page)
 		return false;
 	api_set_header(r, "Content-Security-Policy", POLICY);
-	reply_file(r, page, "no-cache");
+	reply_file(r, status, page, "no-cache");
 	return true;
+}
+
+static bool is_browser(const struct api_request *r)
+{
+	const char *accept = api_header(r, "Accept");
+
+	return accept && strstr(accept, "text/html");
 }
 
 bool page_answers(struct api_request *r)
 {
-	const char *accept = api_header(r, "Accept");
+	return is_browser(r) && reply_page(r, 200);
+}
 
-	return accept && strstr(accept, "text/html") && reply_page(r);
+bool page_not_found(struct api_request *r)
+{
+	/* Visitors of a status page, below /s/, are not shown the login. */
+	return strcmp(r->method, "GET") == 0 && strncmp(r->path, "/api/", 5) != 0 &&
+	       strncmp(r->path, "/s/", 3) != 0 && is_browser(r) && reply_page(r, 404);
 }
 
 static void handle_page(struct api_request *r)
 {
-	if (!reply_page(r))
+	if (!reply_page(r, 200))
 		api_problem(r, 404, "not-found",
 			"this coordinator was built without the dashboard (make WEB=0)", NULL);
 }
@@ -67,7 +80,7 @@ static void handle_web_file(struct api_request *r)
 	const struct web_file *f = find(r->params[0]);
 
 	if (f && strcmp(f->name, "index.html") != 0)
-		reply_file(r, f,
+		reply_file(r, 200, f,
 			strcmp(f->name, "icon.svg") == 0 ? "max-age=86400"
 							 : "max-age=31536000, immutable");
 	else
@@ -89,6 +102,21 @@ static const struct route routes[] = {
 	{"GET", "/settings", "showSettings", NO_KEY, handle_page, .query = ANY_QUERY,
 		.gives = "page", .statuses = "404",
 		.summary = "The dashboard's page about settings."},
+	{"GET", "/monitors/{monitor}/{view}", "showMonitorView", NO_KEY, handle_page,
+		.query = ANY_QUERY, .gives = "page", .statuses = "404",
+		.summary = "Another page of the dashboard about a monitor."},
+	{"GET", "/probes/{probe}", "showProbe", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "404",
+		.summary = "The dashboard's page about a probe."},
+	{"GET", "/reports/{view}", "showReportsView", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "404",
+		.summary = "A page of the dashboard's reports."},
+	{"GET", "/settings/{view}", "showSettingsView", NO_KEY, handle_page, .query = ANY_QUERY,
+		.gives = "page", .statuses = "404",
+		.summary = "A page of the dashboard's settings."},
+	{"GET", "/settings/{view}/{item}", "showSettingsItem", NO_KEY, handle_page,
+		.query = ANY_QUERY, .gives = "page", .statuses = "404",
+		.summary = "The dashboard's page about one object of the settings."},
 	{"GET", "/assets/{file}", "getFile", NO_KEY, handle_web_file, .gives = "file",
 		.summary = "A file that the dashboard uses."},
 	{0},

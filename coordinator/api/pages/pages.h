@@ -21,6 +21,8 @@ extern const size_t web_files_n;
 /* ---- files.c */
 /* Answers with the dashboard if R comes from a browser. False: it does not, or there is no dashboard; R waits for an answer. */
 bool page_answers(struct api_request *r);
+/* The same with status 404, for an address outside the API that no route has. */
+bool page_not_found(struct api_request *r);
 
 /* ---- session.c */
 extern const struct schema login_schema; /* {"key", "link"} */
