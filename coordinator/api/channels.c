@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tries channels: those of coordinator.yml, and those of organizations, see receivers.c. And receivers that ask back are answered
+ * Lists and tries channels: those of coordinator.yml, and those of organizations, see receivers.c. And receivers that ask back are answered
  * here.
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/chore.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -95,6 +97,37 @@ static void handle_channel_test(struct api_request *r)
 					  "this name",
 			NULL);
 	free(name);
+}
+
+/* ---- the list */
+
+struct channel_listing {
+	const struct api_request *r;
+	json_t *items;
+};
+
+/* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
+static void list_channel(void *arg, const struct channel_facts *facts)
+{
+	const struct channel_listing *l = arg;
+
+	if (strchr(facts->name, '/') ? !may_use(l->r, facts->name) : caller_scope(l->r) != NULL)
+		return;
+	json_array_append_new(
+		l->items, json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b}", "name", facts->name, "type",
+				  facts->type, "pending", (json_int_t)facts->pending, "problem",
+				  facts->trouble, "since",
+				  facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms)
+						 : json_null(),
+				  "stopped", facts->stopped));
+}
+
+static void handle_channels_list(struct api_request *r)
+{
+	struct channel_listing l = {r, json_array()};
+
+	notify_each_channel(r->coordinator->notify, list_channel, &l);
+	reply_list(r, l.items, NULL);
 }
 
 /* ---- calls */
@@ -192,6 +225,10 @@ static void handle_call(struct api_request *r)
 }
 
 static const struct route routes[] = {
+	{"GET", API_V1 "/channels", "listChannels", ROLE_VIEWER, handle_channels_list,
+		.by_organization = true, .gives = "[channel]",
+		.summary = "The state of each channel. Those of organizations are named "
+			   "ORGANIZATION/NAME, the others are in coordinator.yml."},
 	{"POST", API_V1 "/channels/{channel}/test", "testChannel", ROLE_EDITOR, handle_channel_test,
 		.by_organization = true, .gives = "channel_test",
 		.summary = "Sends a test message through a channel, and waits for the answer of "

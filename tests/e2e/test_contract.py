@@ -194,7 +194,7 @@ def use_receivers(lab: Lab, c: Coordinator) -> None:
            "rotas": [{"name": "oncall", "members": ["team"], "from": "2026-01-05"}]}
     must("PUT", f"{V1}/receivers/default?dry_run=true", own)
     must("PUT", f"{V1}/receivers/default", own)
-    for path in ("receivers", "receivers/default", "monitors/shop/receivers"):
+    for path in ("channels", "receivers", "receivers/default", "monitors/shop/receivers"):
         must("GET", f"{V1}/{path}")
     other: dict[str, object] = {**own, "routes": [{"name": "all", "to": ["hook"]}]}
     would = must("POST", f"{V1}/monitors/shop/receivers?severity=warning", other)
