@@ -42,7 +42,7 @@ def test_dashboard_hostile(lab: Lab) -> None:
     log_in(lab, coordinator, browser)
     browser.wait_text("h1", f"shop {EVIL[:27]}", 60)
     pages = {"/": [EVIL], "/?q=shop": [EVIL], "/alerts": [EVIL], f"/alerts/{case}": [EVIL, SCRIPT, f"{EVIL}{SCRIPT}"], f"/monitors/{shop}": [EVIL, SCRIPT],
-             "/probes": ["tokyo-1"], "/reports": [EVIL], "/settings": [EVIL], "/new": ["Add a monitor"]}
+             "/probes": ["tokyo-1"], "/reports": [EVIL], "/settings/maintenance": [EVIL], "/settings/people": [EVIL], "/settings/log": [EVIL], "/new": ["Add a monitor"]}
     for path, words in pages.items():
         browser.open(f"http://127.0.0.1:{coordinator.port}{path}")
         for text in words:

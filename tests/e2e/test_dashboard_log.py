@@ -15,5 +15,6 @@ def test_dashboard_log(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     browser.click("nav a[href='/settings']")
+    browser.click("nav a[href='/settings/log']")
     for words in ("title: ACME → <b>ACME</b> Ltd.", "people_days: – → 30"):
         browser.wait_text("[aria-labelledby=audit]", words, 60)

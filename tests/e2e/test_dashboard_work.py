@@ -120,12 +120,13 @@ def test_dashboard_office(lab: Lab) -> None:
     press(browser, "Send a test")
     browser.wait_text("main", "Delivered.", 60)
     look(browser, "settings")
+    browser.click("nav a[href='/settings/organizations']")
     open_details(browser, "New organization")
     fill(browser, "Name", "acme")
     fill(browser, "Display name", "ACME Ltd.")
     press(browser, "Create")
     browser.wait_text("[aria-labelledby=organizations]", "ACME Ltd. (acme)", 60)
-    open_details(browser, "New organization")  # closes it
+    browser.click("nav a[href='/settings/people']")
     open_details(browser, "New key")
     fill(browser, "Name", "night shift")
     fill(browser, "Role", "responder")
@@ -153,6 +154,7 @@ def test_dashboard_begin(lab: Lab) -> None:
     lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
     browser.click("nav a[href='/settings']")
     browser.wait_text("main", "Nobody is notified of alerts yet", 60)
+    browser.click("nav a[href='/settings/status-pages']")
     pages = "[aria-labelledby=pages]"
     open_details(browser, "New status page")
     fill(browser, "Name", "acme")

@@ -32,6 +32,7 @@ def test_routes_written(lab: Lab) -> None:
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "default", 60)
     browser.click("nav a[href='/settings']")
+    browser.click("nav a[href='/settings/routes']")
     routes = "section[aria-labelledby=ways]"
     browser.wait_text(routes, "alerts that match no other route", 60)
 
@@ -89,6 +90,7 @@ def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "default", 60)
     browser.click("nav a[href='/settings']")
+    browser.click("nav a[href='/settings/routes']")
     routes = "section[aria-labelledby=ways]"
     browser.wait_text(routes, "Cancel the take-over", 60)
 

@@ -98,7 +98,7 @@ export function Actions({ m, mute, changed, onAlert }) {
         {m.state === 'maintenance' && <Again text={t('end_quiet')} to={`/maintenances/${m.id}/end`} changed={changed} />}
         {mute?.alone && <Again text={t('unmute')} to={`/mutes/${mute.id}`} method="DELETE" changed={changed} />}
         {m.state !== 'paused' && !mute?.alone && <Mute m={m} changed={changed} />}
-        {onAlert && <a href="/settings#pages">{t('alert_customers')}</a>}
+        {onAlert && <a href="/settings/status-pages">{t('alert_customers')}</a>}
         {may('editor') &&
           !onAlert &&
           (m.state === 'paused' ? (

@@ -27,7 +27,16 @@ export const PAGES = [
 
   { path: '/reports', load: () => import('./reports.jsx').then((m) => m.Reports) },
 
-  { path: '/settings', load: () => import('./settings.jsx').then((m) => m.Settings) },
+  { path: '/settings/channels', title: 's_channels', load: () => import('./settings.jsx').then((m) => m.AllChannels) },
+  { path: '/settings/routes', title: 's_ways', load: () => import('./routes.jsx').then((m) => m.Routes) },
+  { path: '/settings/maintenance', title: 'maintenance', load: () => import('./settings.jsx').then((m) => m.Maintenances) },
+
+  { path: '/settings/status-pages', title: 's_pages', load: () => import('./status_pages.jsx').then((m) => m.StatusPages) },
+
+  { path: '/settings/people', title: 's_keys', load: () => import('./settings/keys.jsx').then((m) => m.Keys), shown: () => may('admin') },
+
+  { path: '/settings/organizations', title: 's_organizations', load: () => import('./settings.jsx').then((m) => m.Organizations) },
+  { path: '/settings/log', title: 's_audit', load: () => import('./settings.jsx').then((m) => m.Changes), shown: () => may('admin') },
 ];
 
 /** The page at PATHNAME, and the values of its segments. @param {string} pathname */

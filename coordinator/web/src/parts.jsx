@@ -62,7 +62,7 @@ export function Part({ name, path, heads, row, id, pick, none, children }) {
   const items = value ? (pick ? pick(value) : value.items) : [];
   return (
     <section aria-labelledby={name}>
-      <h2 id={name}>{t(`s_${name}`)}</h2>
+      <h1 id={name}>{t(`s_${name}`)}</h1>
       <Problem error={error} />
       {value && items.length === 0 && <p class="quiet">{none ?? t('none_yet')}</p>}
       {items.length > 0 && <Table items={items} heads={heads} row={(item) => row(item, again)} id={id} />}

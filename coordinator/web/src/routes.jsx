@@ -392,7 +392,7 @@ export function Routes() {
     receivers = all.find((r) => r.organization === chosen) ?? all[0];
   return (
     <section aria-labelledby="ways">
-      <h2 id="ways">{t('s_ways')}</h2>
+      <h1 id="ways">{t('s_ways')}</h1>
       <Problem error={error} />
       {value && !receivers && <p class="quiet">{t('no_channels')}</p>}
       {all.length > 1 && (

@@ -4,10 +4,8 @@ import { may, send, session } from './api.js';
 import { has, low, moment, number, t } from './i18n.js';
 import { State } from './marks.jsx';
 import { Do, Make, Part } from './parts.jsx';
-import { Routes } from './routes.jsx';
-import { StatusPages } from './status_pages.jsx';
 import { now } from './store.js';
-/** @import { Channel, Change, DeadLetter, Key, Maintenance, Organization } from './types' */
+/** @import { Channel, Change, DeadLetter, Maintenance, Organization } from './types' */
 
 const when = (/** @type {string | null | undefined} */ at) => (at ? moment(at, now.value) : '–');
 
@@ -78,7 +76,7 @@ const DeadLetters = () => (
   />
 );
 
-const Maintenances = () => (
+export const Maintenances = () => (
   <Part
     name="maintenances"
     path="/maintenances"
@@ -100,38 +98,7 @@ const Maintenances = () => (
   />
 );
 
-const ROLES = ['viewer', 'responder', 'editor', 'admin'].map((value) => ({ value, text: value }));
-
-const Keys = () => (
-  <Part
-    name="keys"
-    path="/keys"
-    heads={['f_name', 'role', 'organization', 'used']}
-    id={(/** @type {Key} */ k) => k.id}
-    row={(k, again) => [
-      k.name,
-      k.role,
-      k.organization || k.organizations?.join(', ') || t('all'),
-      when(k.used_at),
-      k.name !== session.value?.name && <Do sure key="remove" text={t('remove')} act={() => send('DELETE', `/keys/${k.id}`).then(again)} />,
-    ]}
-  >
-    {(again) => (
-      <Make
-        title={t('new_key')}
-        path="/keys"
-        again={again}
-        fields={{
-          name: { label: t('f_name'), required: true },
-          role: { label: t('role'), options: ROLES, first: 'viewer' },
-          ...(session.value?.organizations?.length !== 1 && { organization: { label: t('organization'), hint: t('all_organizations') } }),
-        }}
-      />
-    )}
-  </Part>
-);
-
-const Organizations = () => (
+export const Organizations = () => (
   <Part
     name="organizations"
     path="/organizations"
@@ -176,7 +143,7 @@ const Fields = ({ entry }) =>
       </div>
     ));
 
-const Changes = () => (
+export const Changes = () => (
   <Part
     name="audit"
     path="/audit?limit=50"
@@ -195,25 +162,12 @@ const Changes = () => (
   />
 );
 
-export const Settings = () => (
-  <>
-    <h1>{t('settings')}</h1>
-    {session.value?.organizations === null && (
-      <>
-        <Channels />
-        <DeadLetters />
-      </>
-    )}
-    {session.value?.organizations && <OwnChannels />}
-    <Routes />
-    <Maintenances />
-    <StatusPages />
-    <Organizations />
-    {may('admin') && (
-      <>
-        <Keys />
-        <Changes />
-      </>
-    )}
-  </>
-);
+export const AllChannels = () =>
+  session.value?.organizations ? (
+    <OwnChannels />
+  ) : (
+    <>
+      <Channels />
+      <DeadLetters />
+    </>
+  );
