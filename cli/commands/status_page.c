@@ -4,18 +4,22 @@
 #include "cli/client/client.h"
 #include "cli/commands/site.h"
 #include "proto/base/clock.h"
+#include "proto/base/encoding.h"
+#include "proto/base/image.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PAGES    "/api/v1/status-pages"
-#define OLD_MS   300000
-#define A_SYNTAX "accepted: NAME=service:SERVICE, NAME=monitor:MONITOR or NAME=label:NAME=VALUE"
+#define PAGES          "/api/v1/status-pages"
+#define OLD_MS         300000
+#define LOGO_MAX_BYTES 32768
+#define A_SYNTAX       "accepted: NAME=service:SERVICE, NAME=monitor:MONITOR or NAME=label:NAME=VALUE"
 
 /* ---- components */
 
@@ -91,14 +95,44 @@ static void set_text(json_t *body, const char *member, const struct args *args, 
 		json_object_set_new(body, member, json_string(text));
 }
 
+/* Sets the logo of BODY to the image in the file PATH. Returns -1 after printing why it is not accepted. */
+static int set_logo(struct cli *cli, json_t *body, const char *path)
+{
+	char image[LOGO_MAX_BYTES + 1], text[BASE64_SIZE(LOGO_MAX_BYTES)];
+	FILE *file = fopen(path, "re");
+	size_t n;
+
+	if (!file) {
+		(void)cli_usage(cli, "--logo: cannot read %s: %s", path, strerror(errno));
+		return -1;
+	}
+	n = fread(image, 1, sizeof(image), file);
+	fclose(file);
+	if (n > LOGO_MAX_BYTES || !image_type(image, n)) {
+		(void)cli_usage(cli,
+			"--logo: %s %s; accepted: a PNG, JPEG, GIF or WebP image of at most 32 KiB",
+			path, image_type(image, n) ? "is too large" : "has another format");
+		return -1;
+	}
+	base64_encode(text, image, n);
+	json_object_set_new(
+		body, "logo", json_sprintf("data:%s;base64,%s", image_type(image, n), text));
+	return 0;
+}
+
 /* Adds what the options say to BODY. Returns -1 after saying what is wrong. */
 static int read_options(struct cli *cli, const struct args *args, json_t *body)
 {
 	json_t *components = json_array();
-	const char *text;
-	int rc = 0;
+	const char *text, *logo = args_value(args, "logo");
+	int rc = logo && *logo ? set_logo(cli, body, logo) : 0;
 
 	set_text(body, "title", args, "title");
+	if (logo && !*logo)
+		json_object_del(body, "logo");
+	set_text(body, "color", args, "color");
+	set_text(body, "home", args, "home");
+	set_text(body, "contact", args, "contact");
 	set_text(body, "host", args, "host");
 	set_text(body, "organization", args, "org");
 	if (args_has(args, "private") && args_has(args, "public"))
@@ -372,6 +406,10 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 		{"component", 0, "NAME=WHAT",                                                           \
 			"a component and its public name; WHAT is service:SERVICE, monitor:MONITOR or " \
 			"label:NAME=VALUE; may be repeated"},                                           \
+		{"logo", 0, "FILE", "a PNG, JPEG, GIF or WebP image of at most 32 KiB"},                \
+		{"color", 0, "COLOR", "the color of the title bar, for example '#0b5fff'"},             \
+		{"home", 0, "URL", "the page that the logo and the title link to"},                     \
+		{"contact", 0, "TEXT", "a URL, an email address or a phone number for visitors"},       \
 		{"host", 0, "HOST", "a custom host name, for example status.example.com"},              \
 	{                                                                                               \
 		"private", 0, NULL, "serve it at an unguessable URL"                                    \

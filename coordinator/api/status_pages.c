@@ -161,9 +161,11 @@ static void handle_status_page_files(struct api_request *r)
 static void set_headers(struct api_request *r, const struct status_page *page,
 	const struct status_made *made, enum status_file file)
 {
+	char *policy = file == STATUS_HTML ? status_page_policy(page) : NULL;
+
 	api_set_header(r, "Content-Security-Policy",
-		file == STATUS_HTML ? status_page_policy()
-				    : "default-src 'none'; style-src 'unsafe-inline'");
+		policy ? policy : "default-src 'none'; style-src 'unsafe-inline'");
+	free(policy);
 	api_set_header(r, "Vary", "Accept-Encoding");
 	if (page->hidden) {
 		api_set_header(r, "Cache-Control", "private, no-store");

@@ -2,6 +2,7 @@
 #include "coordinator/registry/status_page.h"
 
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/logo.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -45,6 +46,32 @@ static int check_host(const void *value, const char **why)
 			return -1;
 	}
 	return has_letter ? 0 : -1;
+}
+
+static int check_color(const void *value, const char **why)
+{
+	const char *color = *(char *const *)value;
+
+	*why = "'#' and six hexadecimal digits, such as \"#0b5fff\"";
+	return !color || (color[0] == '#' && strspn(color + 1, "0123456789abcdefABCDEF") == 6 &&
+				 !color[7])
+		       ? 0
+		       : -1;
+}
+
+bool status_is_url(const char *text)
+{
+	size_t n = strncmp(text, "https://", 8) == 0 ? 8 : strncmp(text, "http://", 7) == 0 ? 7 : 0;
+
+	return n > 0 && !strchr("/?#", text[n]) && !strpbrk(text, " \t\r\n\"<>");
+}
+
+static int check_home(const void *value, const char **why)
+{
+	const char *url = *(char *const *)value;
+
+	*why = "an http or https URL, such as https://www.example.com/";
+	return !url || status_is_url(url) ? 0 : -1;
 }
 
 // clang-format off
@@ -98,6 +125,14 @@ static const struct field page_fields[] = {
 	 .doc = "Its heading; the default is the title of the organization."},
 	{.name = "host", .type = FIELD_STRING, .offset = OF(host), .min = 1, .max = 253, .check = check_host,
 	 .doc = "A host name of its own, such as status.example.com. Only an operator sets it."},
+	{.name = "logo", .type = FIELD_STRING, .offset = OF(logo), .min = 1, .max = LOGO_URL_MAX_BYTES, .check = logo_check,
+	 .doc = "A PNG, JPEG, GIF or WebP image of at most 32 KiB, as a data URL: data:image/png;base64,..."},
+	{.name = "color", .type = FIELD_STRING, .offset = OF(color), .check = check_color,
+	 .doc = "The color of the bar with the logo and the title, such as #0b5fff."},
+	{.name = "home", .type = FIELD_STRING, .offset = OF(home), .min = 1, .max = 200, .check = check_home,
+	 .doc = "The URL that the logo and the title link to."},
+	{.name = "contact", .type = FIELD_STRING, .offset = OF(contact), .min = 1, .max = 120,
+	 .doc = "How visitors reach support: a URL, an email address, or text such as a phone number."},
 	{.name = "private", .type = FIELD_BOOL, .offset = OF(hidden), .fallback = "false",
 	 .doc = "Its address cannot be guessed."},
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .flags = FIELD_SECRET | FIELD_WIRE, .max = 64,

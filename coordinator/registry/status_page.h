@@ -40,6 +40,10 @@ struct status_page {
 	char *name, *organization;
 	char *title;   /* NULL: that of the organization */
 	char *host;    /* the host name that belongs to it alone; NULL: it has none */
+	char *logo;    /* see logo.h; this and the next three may be NULL */
+	char *color;   /* "#rrggbb" */
+	char *home;    /* a URL */
+	char *contact; /* a URL, an email address or other text */
 	bool hidden;   /* `private`: nobody finds it who does not know its address */
 	char *address; /* SECRET; the part of a private page's address that nobody can guess */
 	struct list components,
@@ -56,6 +60,8 @@ struct status_note {
 };
 extern const struct schema status_note_schema;
 
+/* Whether TEXT is an http or https URL. */
+bool status_is_url(const char *text);
 /* Whether M stands on PAGE as a part of COMPONENT. */
 bool status_component_has(const struct status_page *page, const struct status_component *component,
 	const struct monitor *m);

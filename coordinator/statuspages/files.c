@@ -6,6 +6,7 @@
  */
 #include "coordinator/statuspages/files.h"
 
+#include "coordinator/statuspages/brand.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
 #include "proto/base/gzip.h"
@@ -31,21 +32,27 @@ const char *const status_file_types[] = {"text/html; charset=utf-8",
 static void (*const writers[])(struct buf *out, const struct view *v) = {
 	status_html_write, status_atom_write, status_json_write, status_badge_write};
 
-const char *status_page_policy(void)
-{
-	static char policy[192];
-	unsigned char digest[SHA256_DIGEST_LENGTH];
-	char text[64];
+#define DIGEST_TEXT_SIZE BASE64_SIZE(SHA256_DIGEST_LENGTH)
 
-	if (!policy[0]) {
-		SHA256((const unsigned char *)status_html_style, strlen(status_html_style), digest);
-		base64_encode(text, digest, sizeof(digest));
-		snprintf(policy, sizeof(policy),
-			"default-src 'none'; style-src 'sha256-%s'; base-uri 'none'; form-action "
-			"'none'; frame-ancestors 'none'",
-			text);
-	}
-	return policy;
+static void digest_style(const char *style, char out[DIGEST_TEXT_SIZE])
+{
+	unsigned char digest[SHA256_DIGEST_LENGTH];
+
+	SHA256((const unsigned char *)style, strlen(style), digest);
+	base64_encode(out, digest, sizeof(digest));
+}
+
+char *status_page_policy(const struct status_page *page)
+{
+	static char common[DIGEST_TEXT_SIZE];
+	char own[DIGEST_TEXT_SIZE], style[BRAND_STYLE_SIZE];
+
+	if (!common[0])
+		digest_style(status_html_style, common);
+	digest_style(brand_style(page, style), own);
+	return mem_printf(
+		"default-src 'none'; style-src 'sha256-%s' 'sha256-%s'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+		common, own);
 }
 
 void files_forget(struct shown *page)

@@ -7,7 +7,7 @@
 
 #define STATUS_HTML_MAX_BYTES 30000
 
-/* The page is never larger than STATUS_HTML_MAX_BYTES: what would make it larger is left out, the least important first. */
+/* Without its logo, the page is never larger than STATUS_HTML_MAX_BYTES: what would make it larger is left out, the least important first. */
 void status_html_write(struct buf *out, const struct view *v);
 extern const char status_html_style[];
 void status_atom_write(struct buf *out, const struct view *v);

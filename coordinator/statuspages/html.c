@@ -4,8 +4,10 @@
  * outage. After five minutes in a browser the page says by itself that it is old.
  */
 #include "coordinator/statuspages/files.h"
-#include "coordinator/statuspages/markup.h"
 
+#include "coordinator/calendar/recurrence.h"
+#include "coordinator/statuspages/brand.h"
+#include "coordinator/statuspages/markup.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
@@ -14,66 +16,30 @@
 #include <string.h>
 
 #define LISTED_MAX     200 /* days in words, of all components together */
+#define LISTED_FEW     30
+#define DAY_EVENTS_MAX 3   /* outages, and as many notices, in the details of a day */
 #define UNKNOWN_MIN_S  300 /* shorter times without an observation are not worth a mark */
 #define OBSERVED_MIN_S 60  /* a day of which less was seen counts as not observed */
 #define EARLIER_MAX_MS (INT64_C(14) * 86400000)
 #define EARLIER_MAX    5
 
-const char status_html_style[] =
-	":root{color-scheme:light "
-	"dark;--p:#f8f8f5;--i:#17191c;--s:#4b5058;--f:#656a73;--l:#dcdcd5;--e:#8b8f96;--d:#a50028;"
-	"--g:#a45d00;--u:#006a6e;--m:#5a45b8;font:16px/1.6 -apple-system,\"Segoe "
-	"UI\",Inter,Roboto,\"Hiragino Sans\","
-	"\"Noto Sans JP\",\"Noto Sans CJK JP\",\"BIZ UDPGothic\",\"Yu Gothic "
-	"UI\",sans-serif;color:var(--i);background:var(--p);"
-	"-webkit-text-size-adjust:100%}"
-	"@media(prefers-color-scheme:dark){:root{--p:#101214;--i:#eceae5;--s:#b9bcc2;--f:#90949c;--"
-	"l:#2b2f34;--e:#747a83;"
-	"--d:#f8645b;--g:#eab045;--u:#4fbdb4;--m:#a99bf5}}"
-	"body{max-width:720px;margin:0 auto;padding:40px 20px 60px}"
-	"h1{font-size:clamp(26px,5vw,38px);line-height:1.25;letter-spacing:-.02em;margin:16px 0 "
-	"6px;overflow-wrap:anywhere}"
-	":lang(ja) h1{word-break:auto-phrase}"
-	"header "
-	"p,.q{margin:0;color:var(--s)}.q{font-size:14px}section{margin-top:40px}h2{font-size:14px;"
-	"margin:0 0 8px}"
-	"ul{list-style:none;margin:0;padding:0}"
-	".c>li{display:grid;grid-template-columns:1fr auto;gap:2px 16px;padding:16px "
-	"0;border-top:1px solid var(--l)}"
-	"h3{font-size:17px;margin:0;overflow-wrap:anywhere}.c "
-	"b{font-weight:600;color:var(--s);text-align:right}"
-	".works b{color:var(--u)}.slow b{color:var(--g)}.down b{color:var(--d)}.maintenance "
-	"b{color:var(--m)}"
-	"b small{display:block;font-weight:400;color:var(--s)}small,.t{font-size:13px}"
-	".c svg,.t{grid-column:1/-1}.c svg{width:100%;height:24px;margin-top:6px}.k "
-	"svg{width:10px;height:24px;margin:0 6px 0 0;"
-	"vertical-align:-4px}"
-	".u{stroke:var(--u);stroke-width:4;stroke-dasharray:4 2}.d{fill:var(--d)}.m{fill:var(--m)}"
-	".x{fill:none;stroke:var(--s);vector-effect:non-scaling-stroke}.n{stroke:var(--e)}"
-	".t{display:flex;justify-content:space-between;gap:12px;color:var(--s)}.t>span{flex:none}"
-	"summary{cursor:pointer;text-align:center;min-height:24px}.t li{padding:1px 0}"
-	".k{display:flex;flex-wrap:wrap;gap:2px "
-	"20px;color:var(--s);font-size:13px;padding-top:12px;border-top:1px solid var(--l)}"
-	"article{border-left:3px solid var(--s);padding:2px 0 2px 18px;margin-bottom:20px}article "
-	"p{margin:4px 0 8px;"
-	"white-space:pre-line;overflow-wrap:anywhere}"
-	"time{font-variant-numeric:tabular-nums}article "
-	"time{color:var(--s);margin-right:10px}a{color:inherit;padding:4px 0}"
-	":focus-visible{outline:2px solid currentcolor;outline-offset:2px}"
-	".old{margin:0;background:var(--d);color:var(--p);font-weight:600;height:0;overflow:hidden;"
-	"visibility:hidden;"
-	"animation:old 0s 300s forwards}@keyframes "
-	"old{to{visibility:visible;height:auto;padding:10px 14px}}"
-	".stale .old{animation-delay:0s}.stale main{filter:grayscale(1)}"
-	"footer{margin-top:40px;font-size:14px;color:var(--s)}";
+/* What a page that would be too large leaves out. Each step includes those before it. */
+enum omission {
+	OMIT_NOTHING,
+	OMIT_DATES,    /* of days without an event */
+	OMIT_OLD_DAYS, /* the details of all but a few days */
+	OMIT_DAYS,     /* the details of all days, and old texts of notices */
+	OMIT_BARS,
+	OMIT_TEXTS, /* all but that of the newest notice */
+	OMISSION_COUNT
+};
 
 struct writer {
 	struct buf *out;
 	const struct view *v;
 	const struct words *w;
-	/* How much is left out: 1: days in words, and old texts of notices; 2: the bars, too; 3: all texts but that of the newest
-	 * notice. */
-	int less;
+	enum omission less;
+	struct wall_time date[STATUS_DAYS];
 };
 
 static void put_text(struct writer *p, const char *before, const char *text, const char *after)
@@ -106,12 +72,10 @@ static const char *const classes[] = {"u", "d", "m", "x", "n"}; /* of the style 
 static enum mark mark_of(const struct view *v, size_t component, size_t day)
 {
 	struct status_day d = view_day(v, component, day);
-	int64_t end_ms = day + 1 < STATUS_DAYS ? v->past->day_wall_ms[day + 1] : v->now_wall_ms,
-		whole_s = (end_ms - v->past->day_wall_ms[day]) / 1000;
 
 	if (d.down_s > 0)
 		return MARK_DOWN;
-	if (d.unknown_s >= whole_s - OBSERVED_MIN_S)
+	if (d.unknown_s >= view_day_length_s(v, day) - OBSERVED_MIN_S)
 		return MARK_NOTHING;
 	if (d.unknown_s >= UNKNOWN_MIN_S)
 		return MARK_UNKNOWN;
@@ -200,17 +164,53 @@ static void put_part(struct writer *p, const char *words, int64_t seconds, bool 
 	*first = false;
 }
 
+static void put_outages(struct writer *p, size_t component, int64_t from_s, int64_t to_s)
+{
+	const struct past_component *c = &p->v->past->component[component];
+
+	for (size_t i = 0, n = 0; i < c->n_outages && n <= DAY_EVENTS_MAX; i++) {
+		const struct interval *outage = &c->outage[i];
+		if (outage->from_s >= to_s || outage->to_s <= from_s)
+			continue;
+		markup_put(p->out, "%s", n == 0 ? " · " : ", ");
+		if (n++ == DAY_EVENTS_MAX)
+			markup_put(p->out, "…");
+		else
+			words_hours(p->out, p->v, outage->from_s > from_s ? outage->from_s : from_s,
+				outage->to_s < to_s ? outage->to_s : to_s);
+	}
+}
+
+static void put_titles(struct writer *p, int64_t from_s, int64_t to_s)
+{
+	const struct status_notice *notice = p->v->page->notices.item;
+
+	for (size_t i = 0, n = 0; i < p->v->page->notices.n && n < DAY_EVENTS_MAX; i++) {
+		const struct status_text *first = notice[i].texts.item;
+		if (first->at_wall_ms / 1000 < to_s &&
+			(notice[i].ended_wall_ms == UNSET ||
+				notice[i].ended_wall_ms / 1000 >= from_s)) {
+			put_text(p, " · ", notice[i].title, "");
+			n++;
+		}
+	}
+}
+
+/* "5 December: 15 min of outage · 14:00–14:15 · Orders fail"; it has no markup, so that it fits into an attribute. */
 static void put_day(struct writer *p, size_t component, size_t day)
 {
 	struct status_day d = view_day(p->v, component, day);
+	int64_t from_s = p->v->past->day_wall_ms[day] / 1000,
+		to_s = from_s + view_day_length_s(p->v, day) + (day + 1 == STATUS_DAYS);
 	bool first = true;
 
-	markup_put(p->out, "<li>");
 	words_day(p->out, p->v, p->v->past->day_wall_ms[day]);
 	put_part(p, p->w->down, d.down_s, &first);
 	put_part(p, p->w->unknown, d.unknown_s >= UNKNOWN_MIN_S ? d.unknown_s : 0, &first);
 	put_part(p, p->w->maintenance, d.maintenance_s, &first);
-	markup_put(p->out, "</li>");
+	put_outages(p, component, from_s, to_s);
+	if (d.down_s > 0)
+		put_titles(p, from_s, to_s);
 }
 
 static bool is_listed(const struct writer *p, size_t component, size_t day)
@@ -220,14 +220,52 @@ static bool is_listed(const struct writer *p, size_t component, size_t day)
 	return mark != MARK_UP && mark != MARK_NOTHING;
 }
 
+/* The oldest day whose details fit on the page; STATUS_DAYS: no day has details. */
+static size_t first_listed(const struct writer *p, size_t component)
+{
+	size_t all = p->less >= OMIT_DAYS       ? 0
+		     : p->less == OMIT_OLD_DAYS ? LISTED_FEW
+						: LISTED_MAX,
+	       left = all / p->v->n, first = STATUS_DAYS;
+
+	for (size_t day = STATUS_DAYS; left > 0 && day-- > 0;)
+		if (is_listed(p, component, day)) {
+			first = day;
+			left--;
+		}
+	return first;
+}
+
+/* Targets over the bars, which show a day when it is pointed at or touched. Keyboards and screen readers have put_days(). */
+static void put_targets(struct writer *p, size_t component)
+{
+	size_t first = first_listed(p, component);
+
+	markup_put(p->out, "<div class=y aria-hidden=true>");
+	for (size_t day = 0; day < STATUS_DAYS; day++) {
+		const struct wall_time *t = &p->date[day];
+		bool listed = is_listed(p, component, day);
+		if (day == 0 || t->month != t[-1].month)
+			markup_put(p->out, "%s<ol class=m%d>", day > 0 ? "</ol>" : "", t->month);
+		if (listed && day >= first) {
+			markup_put(p->out, "<li data-t=\"");
+			put_day(p, component, day);
+			markup_put(p->out, "\">");
+		} else if (p->less == OMIT_NOTHING) {
+			markup_put(p->out, "<li value=%d>", t->day);
+		} else {
+			markup_put(p->out, "<li>");
+		}
+	}
+	markup_put(p->out, "</ol></div>");
+}
+
 /* The sum, behind which the newest days stand that were not whole. */
 static void put_days(struct writer *p, size_t component)
 {
-	size_t left = p->less > 0 ? 0 : LISTED_MAX / p->v->n, day = STATUS_DAYS;
+	size_t first = first_listed(p, component);
 
-	while (day > 0 && !is_listed(p, component, day - 1))
-		day--;
-	if (day == 0 || left == 0) {
+	if (first == STATUS_DAYS) {
 		markup_put(p->out, "<span>");
 		put_sum(p, component);
 		markup_put(p->out, "</span>");
@@ -236,12 +274,26 @@ static void put_days(struct writer *p, size_t component)
 	markup_put(p->out, "<details><summary>");
 	put_sum(p, component);
 	markup_put(p->out, "</summary><ul>");
-	for (; day > 0 && left > 0; day--)
-		if (is_listed(p, component, day - 1)) {
-			put_day(p, component, day - 1);
-			left--;
+	for (size_t day = STATUS_DAYS; day-- > first;)
+		if (is_listed(p, component, day)) {
+			markup_put(p->out, "<li>");
+			put_day(p, component, day);
+			markup_put(p->out, "</li>");
 		}
 	markup_put(p->out, "</ul></details>");
+}
+
+static void put_availability(struct writer *p, size_t component)
+{
+	int hundredths = view_availability(p->v, component);
+	char text[24];
+
+	if (hundredths < 0)
+		return;
+	snprintf(text, sizeof(text), "%d.%02d", hundredths / 100, hundredths % 100);
+	markup_put(p->out, "<span class=a>");
+	markup_fill(p->out, p->w->availability, hundredths == 10000 ? "100" : text, NULL);
+	markup_put(p->out, "</span>");
 }
 
 /* ---- the components */
@@ -254,9 +306,13 @@ static void put_past(struct writer *p, size_t component)
 	markup_put(p->out, "\">");
 	for (enum mark mark = 0; mark < MARK_COUNT; mark++)
 		put_path(p, component, mark);
-	markup_put(p->out, "</svg><div class=t><span>%s</span>", p->w->days_ago);
+	markup_put(p->out, "</svg>");
+	if (p->less < OMIT_DAYS)
+		put_targets(p, component);
+	markup_put(p->out, "<div class=t><span>%s</span><div>", p->w->days_ago);
+	put_availability(p, component);
 	put_days(p, component);
-	markup_put(p->out, "<span>%s</span></div>", p->w->today);
+	markup_put(p->out, "</div><span>%s</span></div>", p->w->today);
 }
 
 static void put_component(struct writer *p, size_t i)
@@ -272,7 +328,7 @@ static void put_component(struct writer *p, size_t i)
 		markup_put(p->out, "</small>");
 	}
 	markup_put(p->out, "</b>");
-	if (p->v->past->known && p->less < 2)
+	if (p->v->past->known && p->less < OMIT_BARS)
 		put_past(p, i);
 	markup_put(p->out, "</li>\n");
 }
@@ -302,7 +358,8 @@ static void put_legend(struct writer *p)
 static void put_notice(struct writer *p, const struct status_notice *notice, bool with_text)
 {
 	const struct status_text *text = notice->texts.item;
-	size_t oldest = p->less > 0 || notice->ended_wall_ms != UNSET ? notice->texts.n - 1 : 0;
+	size_t oldest =
+		p->less >= OMIT_DAYS || notice->ended_wall_ms != UNSET ? notice->texts.n - 1 : 0;
 
 	put_text(p, "<article><h3>", notice->title, "</h3>");
 	if (notice->ended_wall_ms != UNSET) {
@@ -322,7 +379,7 @@ static bool is_shown(const struct writer *p, const struct status_notice *notice,
 {
 	if (!ended || notice->ended_wall_ms == UNSET)
 		return !ended && notice->ended_wall_ms == UNSET;
-	return p->less == 0 && p->v->now_wall_ms - notice->ended_wall_ms < EARLIER_MAX_MS;
+	return p->less < OMIT_DAYS && p->v->now_wall_ms - notice->ended_wall_ms < EARLIER_MAX_MS;
 }
 
 static void put_notices(struct writer *p, const char *heading, bool ended)
@@ -334,7 +391,7 @@ static void put_notices(struct writer *p, const char *heading, bool ended)
 		if (is_shown(p, &notice[i], ended)) {
 			if (shown++ == 0)
 				markup_put(p->out, "<section><h2>%s</h2>", heading);
-			put_notice(p, &notice[i], p->less < 3 || shown == 1);
+			put_notice(p, &notice[i], p->less < OMIT_TEXTS || shown == 1);
 		}
 	markup_put(p->out, "%s", shown > 0 ? "</section>\n" : "");
 }
@@ -368,6 +425,7 @@ static void put_places(struct writer *p)
 
 static void put_head(struct writer *p)
 {
+	char style[BRAND_STYLE_SIZE];
 	struct buf headline;
 
 	buf_init(&headline, 4096);
@@ -383,19 +441,25 @@ static void put_head(struct writer *p)
 	put_text(p, "", p->v->title,
 		"</title><link rel=alternate type=application/atom+xml href=feed.atom><style>");
 	ensure(buf_add(p->out, status_html_style, strlen(status_html_style)) == 0);
-	markup_put(p->out, "</style>\n<body><p class=old role=status>%s</p><header>", p->w->old);
-	put_text(p, "<p><bdi>", p->v->title, "</bdi></p>");
+	markup_put(p->out,
+		"</style><style>%s</style>\n<body><p class=old role=status>%s</p><header>",
+		brand_style(p->v->page, style), p->w->old);
+	brand_put(p->out, p->v);
+	markup_put(p->out, "<div class=\"h %s\">",
+		condition_names[words_headline_notice(p->v) ? SLOW : p->v->worst]);
 	put_text(p, "<h1>", buf_text(&headline), "</h1><p class=q>");
 	put_time(p, p->w->as_of, p->v->now_wall_ms, words_time);
 	put_places(p);
-	markup_put(p->out, "</p></header>\n<main>");
+	markup_put(p->out, "</p></div></header>\n<main>");
 	buf_clear(&headline);
 }
 
-static void write_page(struct buf *out, const struct view *v, int less)
+static void write_page(struct buf *out, const struct view *v, enum omission less)
 {
 	struct writer p = {.out = out, .v = v, .w = words_of(v), .less = less};
 
+	for (size_t day = 0; day < STATUS_DAYS; day++)
+		p.date[day] = wall_time(v->zone, v->past->day_wall_ms[day]);
 	put_head(&p);
 	put_notices(&p, p.w->now, false);
 	put_planned(&p);
@@ -403,7 +467,7 @@ static void write_page(struct buf *out, const struct view *v, int less)
 	for (size_t i = 0; i < v->n; i++)
 		put_component(&p, i);
 	markup_put(out, "</ul>");
-	if (less < 2)
+	if (less < OMIT_BARS)
 		put_legend(&p);
 	markup_put(out, "</section>\n");
 	put_notices(&p, p.w->earlier, true);
@@ -415,10 +479,12 @@ static void write_page(struct buf *out, const struct view *v, int less)
 
 void status_html_write(struct buf *out, const struct view *v)
 {
-	for (int less = 0; less < 4; less++) {
+	size_t logo_bytes = v->page->logo ? strlen(v->page->logo) : 0;
+
+	for (enum omission less = 0; less < OMISSION_COUNT; less++) {
 		buf_reset(out);
 		write_page(out, v, less);
-		if (out->size_bytes <= STATUS_HTML_MAX_BYTES)
+		if (out->size_bytes <= STATUS_HTML_MAX_BYTES + logo_bytes)
 			return;
 	}
 }

@@ -53,8 +53,8 @@ enum status_file { STATUS_HTML, STATUS_ATOM, STATUS_JSON, STATUS_BADGE, STATUS_F
 /* "index.html", "feed.atom", "status.json", "badge.svg" */
 extern const char *const status_file_names[];
 extern const char *const status_file_types[];
-/* The policy under which a browser shows the page: nothing but its own style. */
-const char *status_page_policy(void);
+/* The Content-Security-Policy of PAGE: nothing but its own style and logo. The caller frees it. */
+char *status_page_policy(const struct status_page *page);
 
 struct status_made {
 	struct buf text, packed; /* the latter: with gzip */

@@ -126,6 +126,27 @@ struct status_day view_day(const struct view *v, size_t component, size_t day)
 				      : v->past->component[component].day[day];
 }
 
+int64_t view_day_length_s(const struct view *v, size_t day)
+{
+	int64_t end_ms = day + 1 < STATUS_DAYS ? v->past->day_wall_ms[day + 1] : v->now_wall_ms;
+
+	return (end_ms - v->past->day_wall_ms[day]) / 1000;
+}
+
+int view_availability(const struct view *v, size_t component)
+{
+	int64_t counted_s = 0, down_s = 0;
+
+	for (size_t day = 0; day < STATUS_DAYS; day++) {
+		struct status_day d = view_day(v, component, day);
+		int64_t seen_s = view_day_length_s(v, day) - d.unknown_s - d.maintenance_s;
+		/* One monitor may be down during the maintenance of another. */
+		counted_s += seen_s > d.down_s ? seen_s : d.down_s;
+		down_s += d.down_s;
+	}
+	return counted_s > 0 ? (int)((counted_s - down_s) * 10000 / counted_s) : -1;
+}
+
 /* ---- maintenance */
 
 static bool concerns(struct registry *r, const struct page_past *past, const struct maintenance *mt)

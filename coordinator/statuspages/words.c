@@ -30,6 +30,7 @@ static const struct words english = {
 	.outage_unseen = "%s: outage of at least %s, no recovery observed", .planned_title = "Maintenance: %s",
 	.watched_work = "All monitored services work",
 	.status = "status", .old_badge = "old",
+	.contact = "Contact", .availability = "%s % availability",
 };
 static const struct words japanese = {
 	.language = "ja",
@@ -51,6 +52,7 @@ static const struct words japanese = {
 	.outage_unseen = "%s：%s以上の停止（復旧は未確認）", .planned_title = "メンテナンス：%s",
 	.watched_work = "監視中のサービスはすべて利用できます",
 	.status = "稼働状況", .old_badge = "古い情報",
+	.contact = "お問い合わせ", .availability = "稼働率 %s %",
 };
 // clang-format on
 
@@ -116,11 +118,12 @@ static void add_names(struct buf *out, const struct view *v, size_t n, bool part
 				v->component[i].name);
 }
 
-static const struct status_notice *open_notice(const struct view *v)
+/* People may know of a problem that no check sees. */
+const struct status_notice *words_headline_notice(const struct view *v)
 {
 	const struct status_notice *notice = v->page->notices.item;
 
-	for (size_t i = v->page->notices.n; i-- > 0;)
+	for (size_t i = v->page->notices.n; v->worst <= SLOW && i-- > 0;)
 		if (notice[i].ended_wall_ms == UNSET)
 			return &notice[i];
 	return NULL;
@@ -143,8 +146,8 @@ void words_headline(struct buf *out, const struct view *v)
 	struct buf names;
 	size_t n = 0;
 
-	if (v->worst <= SLOW && open_notice(v)) { /* people know of a problem that no check sees */
-		markup_put(out, "%s", open_notice(v)->title);
+	if (words_headline_notice(v)) {
+		markup_put(out, "%s", words_headline_notice(v)->title);
 		return;
 	}
 	for (size_t i = 0; i < v->n; i++)
@@ -213,6 +216,15 @@ void words_span(struct buf *out, const struct view *v, int64_t from_wall_ms, int
 		markup_put(out, " ");
 	}
 	markup_put(out, v->japanese ? "%d:%02d %s" : "%02d:%02d %s", to.hour, to.minute, to.zone);
+}
+
+void words_hours(struct buf *out, const struct view *v, int64_t from_s, int64_t to_s)
+{
+	struct wall_time from = wall_time(v->zone, from_s * 1000),
+			 to = wall_time(v->zone, to_s * 1000);
+
+	markup_put(out, "%02d:%02d–%02d:%02d", from.hour, from.minute,
+		to.day == from.day ? to.hour : 24, to.minute);
 }
 
 void words_duration(struct buf *out, const struct view *v, int64_t seconds)

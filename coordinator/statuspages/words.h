@@ -26,6 +26,8 @@ struct words {
 	const char *watched_work;  /* the headline if the others are not watched */
 	const char *status;        /* on the badge */
 	const char *old_badge;
+	const char *contact;
+	const char *availability; /* a format with the percentage */
 };
 const struct words *words_of(const struct view *v);
 
@@ -33,12 +35,16 @@ const struct words *words_of(const struct view *v);
 
 /* What is the matter, in one sentence: the largest text of the page. */
 void words_headline(struct buf *out, const struct view *v);
+/* The open notice whose title is the headline; NULL: the headline is about the measured state. */
+const struct status_notice *words_headline_notice(const struct view *v);
 /* "24 December 2026 at 05:10 JST" */
 void words_time(struct buf *out, const struct view *v, int64_t wall_ms);
 /* The same without the date if it is today, and without the zone. */
 void words_clock(struct buf *out, const struct view *v, int64_t wall_ms);
 /* "24 December 14:00 – 16:00 JST" */
 void words_span(struct buf *out, const struct view *v, int64_t from_wall_ms, int64_t to_wall_ms);
+/* "14:00–16:00" */
+void words_hours(struct buf *out, const struct view *v, int64_t from_s, int64_t to_s);
 /* "24 December" */
 void words_day(struct buf *out, const struct view *v, int64_t wall_ms);
 /* "2 h 5 min" */

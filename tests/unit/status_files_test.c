@@ -6,6 +6,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/registry/logo.h"
+#include "coordinator/statuspages/brand.h"
 #include "coordinator/statuspages/files.h"
 #include "coordinator/statuspages/markup.h"
 #include "proto/base/mem.h"
@@ -190,6 +192,56 @@ static void a_common_page_is_whole(void **state UNUSED)
 	buf_clear(&out);
 }
 
+static void a_day_has_details_and_a_component_a_percentage(void **state UNUSED)
+{
+	struct view v = view_of(2);
+	int64_t day_s = past.day_wall_ms[80] / 1000;
+	char title[] = "\"Orders\"";
+	struct buf out;
+
+	past.component[0].day[80].down_s = 900;
+	past.component[0].outage[0] = (struct interval){day_s + 3600, day_s + 4500, true};
+	past.component[0].n_outages = 1;
+	texts[0] = (struct status_text){(day_s + 3700) * 1000, title};
+	notice[0] = (struct status_notice){
+		.title = title, .texts = {texts, 1}, .ended_wall_ms = (day_s + 5000) * 1000};
+	page.notices = (struct list){notice, 1};
+	buf_init(&out, 1 << 20);
+	status_html_write(&out, &v);
+	assert_non_null(strstr(out.data,
+		"data-t=\"15 December: 15 min of outage · 01:00–01:15 · &#34;Orders&#34;\">"));
+	assert_non_null(strstr(out.data, "<li>15 December: 15 min of outage · 01:00–01:15"));
+	assert_non_null(strstr(out.data, "99.98 % availability"));
+	assert_non_null(strstr(out.data, "100 % availability"));
+	past.component[1].day[0].down_s = 1;
+	assert_int_equal(view_availability(&v, 1), 9999);
+	buf_clear(&out);
+}
+
+static void text_on_the_color_is_readable(void **state UNUSED)
+{
+	char dark[] = "#747474", light[] = "#767676", style[BRAND_STYLE_SIZE];
+
+	assert_string_equal(brand_style(&(struct status_page){.color = dark}, style),
+		".b{background:#747474;color:#fff}");
+	assert_string_equal(brand_style(&(struct status_page){.color = light}, style),
+		".b{background:#767676;color:#000}");
+}
+
+static void a_logo_is_judged_by_its_content(void **state UNUSED)
+{
+	static const char *const refused[] = {"data:image/jpeg;base64,iVBORw0KGgoAAAANSUhEUg==",
+		"data:image/svg+xml;base64,iVBORw0KGgoAAAANSUhEUg==",
+		"data:image/png;base64,PHN2ZyB4bWxucz0iIi8+",
+		"data:image/png;base64,iVBORw0KGgoAAAANSUhEUg\">", "data:image/png;base64,iVBO",
+		"https://example.com/logo.png"};
+	const char *png = "data:image/png;base64,iVBORw0KGgoAAAANSUhEUg==", *why;
+
+	assert_int_equal(logo_check(&png, &why), 0);
+	for (size_t i = 0; i < ARRAY_LEN(refused); i++)
+		assert_int_equal(logo_check(&refused[i], &why), -1);
+}
+
 static void an_unread_past_is_no_green_past(void **state UNUSED)
 {
 	struct view v = view_of(2);
@@ -259,6 +311,9 @@ int main(void)
 		cmocka_unit_test(the_feed_announces_only_a_measured_recovery),
 		cmocka_unit_test(no_page_is_too_large),
 		cmocka_unit_test(a_common_page_is_whole),
+		cmocka_unit_test(a_day_has_details_and_a_component_a_percentage),
+		cmocka_unit_test(text_on_the_color_is_readable),
+		cmocka_unit_test(a_logo_is_judged_by_its_content),
 		cmocka_unit_test(an_unread_past_is_no_green_past),
 		cmocka_unit_test(both_languages_say_everything),
 	};
