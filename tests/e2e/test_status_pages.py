@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Status pages: what customers see of their services, without a key."""
+import base64
 import http.client
 import os
 import re
@@ -329,6 +330,11 @@ def test_status_page_browser(lab: Lab) -> None:
     body = {"organization": "acme", "components": [{"name": "予約フォーム", "services": ["booking"]}, {"name": "Shop", "services": ["shop"]},
                                                    {"name": "Mail", "services": ["mail"]}, {"name": "Old entrance", "services": ["none"]}]}
     must("PUT", f"{V1}/status-pages/acme", body)
+    logo = write(lab.file("logo.png"), '<svg xmlns="http://www.w3.org/2000/svg"/>')
+    check("has another format" in lab.cli(coordinator, "status-page", "set", "acme", "--logo", logo).stderr, "an SVG file is refused, whatever its name")
+    with open(logo, "wb") as f:
+        f.write(base64.b64decode("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7"))
+    cli(lab, coordinator, "set", "acme", "--logo", logo, "--color", "#ffd400", "--home", "https://acme.example/", "--contact", "help@acme.example")
     must("POST", f"{V1}/maintenances", {"organization": "acme", "services": ["mail"], "from": "2999-01-01T00:00:00Z", "for": "2h", "announce": "too far away"})
     must("POST", f"{V1}/maintenances", {"organization": "acme", "services": ["mail"], "for": "2h", "announce": "We move the mailboxes to a new server."})
     site.down()
@@ -341,6 +347,9 @@ def test_status_page_browser(lab: Lab) -> None:
     browser.wait_text("h1", "Shop does not work")
     check("2 d 1 h of outage in" in browser.text(), f"the outages of the last 90 days in {browser.text()!r}")
     check("too far away" not in browser.text() and "new server" in browser.text(), "the announced maintenance")
+    equal(browser.run("return [document.querySelector('.b img').naturalWidth, getComputedStyle(document.querySelector('.b')).backgroundColor,"
+                      "[...document.querySelectorAll('.b a')].map((a) => a.href)]"),
+          [1, "rgb(255, 212, 0)", ["https://acme.example/", "mailto:help@acme.example"]], "the logo, the color and the links")
     look(browser, "status-en")
     equal(browser.run("return getComputedStyle(document.querySelector('.old')).visibility"), "hidden", "the bar of a new page")
     browser.run("for (const a of document.getAnimations()) a.currentTime = 300001")

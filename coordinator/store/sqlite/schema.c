@@ -84,6 +84,9 @@ static const char *const state_steps[] = {
 	"CREATE INDEX audit_organization ON audit(organization, number);"
 	"CREATE INDEX audit_removal ON audit(number) WHERE instr(substr(document, 1, 100), "
 	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
+
+	/* 11: documents have new members, which an older program would drop. */
+	"",
 };
 
 static const char *const results_steps[] = {
