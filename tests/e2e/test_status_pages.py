@@ -330,11 +330,6 @@ def test_status_page_browser(lab: Lab) -> None:
     body = {"organization": "acme", "components": [{"name": "予約フォーム", "services": ["booking"]}, {"name": "Shop", "services": ["shop"]},
                                                    {"name": "Mail", "services": ["mail"]}, {"name": "Old entrance", "services": ["none"]}]}
     must("PUT", f"{V1}/status-pages/acme", body)
-    logo = write(lab.file("logo.png"), '<svg xmlns="http://www.w3.org/2000/svg"/>')
-    check("has another format" in lab.cli(coordinator, "status-page", "set", "acme", "--logo", logo).stderr, "an SVG file is refused, whatever its name")
-    with open(logo, "wb") as f:
-        f.write(base64.b64decode("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7"))
-    cli(lab, coordinator, "set", "acme", "--logo", logo, "--color", "#ffd400", "--home", "https://acme.example/", "--contact", "help@acme.example")
     must("POST", f"{V1}/maintenances", {"organization": "acme", "services": ["mail"], "from": "2999-01-01T00:00:00Z", "for": "2h", "announce": "too far away"})
     must("POST", f"{V1}/maintenances", {"organization": "acme", "services": ["mail"], "for": "2h", "announce": "We move the mailboxes to a new server."})
     site.down()
@@ -347,9 +342,6 @@ def test_status_page_browser(lab: Lab) -> None:
     browser.wait_text("h1", "Shop does not work")
     check("2 d 1 h of outage in" in browser.text(), f"the outages of the last 90 days in {browser.text()!r}")
     check("too far away" not in browser.text() and "new server" in browser.text(), "the announced maintenance")
-    equal(browser.run("return [document.querySelector('.b img').naturalWidth, getComputedStyle(document.querySelector('.b')).backgroundColor,"
-                      "[...document.querySelectorAll('.b a')].map((a) => a.href)]"),
-          [1, "rgb(255, 212, 0)", ["https://acme.example/", "mailto:help@acme.example"]], "the logo, the color and the links")
     look(browser, "status-en")
     equal(browser.run("return getComputedStyle(document.querySelector('.old')).visibility"), "hidden", "the bar of a new page")
     browser.run("for (const a of document.getAnimations()) a.currentTime = 300001")
@@ -359,3 +351,32 @@ def test_status_page_browser(lab: Lab) -> None:
     browser.open(f"{url}/?")  # which the browser has not kept
     browser.wait_text("h1", "Shopが利用できません")
     look(browser, "status-ja")
+
+
+@needs("browser", seconds=20)
+def test_status_page_brand(lab: Lab) -> None:
+    """The logo, the color and the links pass the page's policy; the logo is in the export; an SVG file is refused whatever its name."""
+    coordinator = lab.coordinator().start()
+    shop = lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{coordinator.port}")
+    day, up, down = 86400, 1, 3
+    remember(coordinator, shop, [(200 * day, 0, up), (30 * day, 30 * day - 900, down)])
+    cli(lab, coordinator, "add", "acme", "--title", "ACME Ltd.", "--component", "Shop=monitor:shop")
+    logo = write(lab.file("logo.png"), '<svg xmlns="http://www.w3.org/2000/svg"/>')
+    check("has another format" in lab.cli(coordinator, "status-page", "set", "acme", "--logo", logo).stderr, "the error for an SVG file")
+    with open(logo, "wb") as f:
+        f.write(base64.b64decode(gif := "R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7"))
+    cli(lab, coordinator, "set", "acme", "--logo", logo, "--color", "#ffd400", "--home", "https://acme.example/", "--contact", "help@acme.example")
+    for option, value in (("--color", "red"), ("--home", "www.acme.example")):
+        equal(lab.cli(coordinator, "status-page", "set", "acme", option, value).returncode, 1, f"the exit status of {option} {value}")
+    cli(lab, coordinator, "export", lab.file("www"), "acme")
+    check(f"data:image/gif;base64,{gif}" in read(lab.file("www/index.html")), "the logo in the exported page")
+    browser = Browser(lab)
+    browser.open(f"http://127.0.0.1:{coordinator.port}/s/acme/")
+    browser.wait_text(".a", "99.98 % availability")
+    equal(browser.run("return [document.querySelector('.b img').naturalWidth, getComputedStyle(document.querySelector('.b')).backgroundColor,"
+                      "[...document.querySelectorAll('.b a')].map((a) => a.href)]"),
+          [1, "rgb(255, 212, 0)", ["https://acme.example/", "mailto:help@acme.example"]], "the logo, the color and the links")
+    target = "[...document.querySelectorAll('.y [data-t]')].find((e) => e.dataset.t.includes('of outage'))"
+    check(browser.run(f"const e = {target}, r = e.getBoundingClientRect(); return document.elementFromPoint(r.x + r.width / 2, r.y + r.height / 2) === e"),
+          "the day of the outage is under the pointer")
+    look(browser, "status-brand")
