@@ -42,6 +42,7 @@ static void change_state(
 {
 	wd->v->counts.transitions++;
 	wd->state_since_wall_ms = clock_wall_ms();
+	state_since_recall(wd, action->to);
 	log_info("monitor.state name=%s from=%s to=%s", log_quote(m->name),
 		monitor_state_names[action->from], monitor_state_names[action->to]);
 }

@@ -7,6 +7,7 @@
 #include "coordinator/coordinator.h"
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/registry/registry.h"
+#include "coordinator/verdicts/measured.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/messages.h"
 #include "coordinator/core/assign.h"
@@ -26,6 +27,7 @@ struct evidence {
 	char *text;       /* NULL: there is none */
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
 	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
+	struct measured measured;
 };
 
 /* A mass flip, as messages about it describe it. */
@@ -72,6 +74,7 @@ struct watched_monitor {
 
 	/* Actions of the watch: noted by carry_out.c. */
 	int64_t state_since_wall_ms;
+	int64_t restarted_wall_s; /* when the coordinator started; 0 after the first state, and for later monitors */
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
 	bool explained;       /* undetermined, and listed in the alerts of its probes */
 	int64_t asked_at_ms;  /* when verdicts_confirm_down() last let the voters check */
@@ -173,6 +176,7 @@ struct verdicts {
 	struct timer reseat;       /* soon: determines the voters of all monitors anew */
 	struct walk walk[N_WALKS];
 	struct outage_lookup *outage_lookups; /* queries of maintenance_now.c in the store */
+	struct since_lookup *since_lookups;   /* the queue of state_since.c */
 	struct watched_monitor *maintained;   /* those that are in maintenance */
 	struct watched_monitor *unplaced;     /* those that a changed maintenance may affect */
 	struct chore placing;                 /* works through `unplaced` */
@@ -236,6 +240,13 @@ void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *a
 struct alert_condition carry_out_condition(void *arg, const struct id *subject);
 /* Begins a review of the open alerts, which sends later steps and reminders. */
 void carry_out_reminders(struct verdicts *v);
+
+/* ---- state_since.c */
+/* WD has just changed to STATE. If that is its first state since the start, and the ledger has the same one before, corrects
+ * state_since_wall_ms later. */
+void state_since_recall(struct watched_monitor *wd, enum monitor_state state);
+/* Frees the queries that the store, which is closed next, will not complete. */
+void state_since_stop(struct verdicts *v);
 
 /* ---- traces.c */
 /* An alert about monitor M has opened with VOTES (evidence_votes()). If some of them say down and others do not, asks for the

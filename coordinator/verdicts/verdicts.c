@@ -432,6 +432,7 @@ static void keep_evidence(
 	place->family = !r->address               ? FAMILY_AUTO
 			: strchr(r->address, ':') ? FAMILY_IPV6
 						  : FAMILY_IPV4;
+	place->measured = measured_in(&wd->entry->m, r);
 	mem_set(&place->text, text);
 }
 
@@ -608,6 +609,7 @@ void verdicts_start(struct verdicts *v)
 		if (!registry_is_checked(entry))
 			continue;
 		wd = watched_new(v, &entry->m);
+		wd->restarted_wall_s = wd->written_from_s;
 		parents_changed(wd);
 		mass_flips_count(wd);
 		seating_assign(wd, entry, true);
@@ -647,6 +649,7 @@ void verdicts_free(struct verdicts *v)
 	walks_stop(v);
 	chore_stop(&v->placing);
 	maintenance_now_stop(v);
+	state_since_stop(v);
 	chore_stop(&v->reminders);
 	timer_clear(&v->evaluate);
 	free(v);
