@@ -48,13 +48,13 @@ static void print_counts(
 }
 
 /* Prints, for example, "chat: HTTP status 500; began 3m ago, 12 waiting". */
-static void print_channels(struct cli *cli, const json_t *channels)
+static void print_channels(struct cli *cli, const json_t *channels, const char *default_problem)
 {
 	json_t *channel;
 	size_t i;
 
 	json_array_foreach ((json_t *)(uintptr_t)channels, i, channel) {
-		const char *problem = value_text(channel, "problem", NULL);
+		const char *problem = value_text(channel, "problem", default_problem);
 		char *line, ago[TEXT_SIZE];
 
 		if (!problem)
@@ -68,6 +68,30 @@ static void print_channels(struct cli *cli, const json_t *channels)
 		evidence_line(cli, "channel", line);
 		free(line);
 	}
+}
+
+static void print_unrouted(struct cli *cli, const json_t *notifications)
+{
+	const json_t *names = value_at(notifications, "unrouted_organizations");
+	int64_t n = value_int(notifications, "unrouted_monitors", 0);
+	struct buf line;
+
+	if (n == 0)
+		return;
+	buf_init(&line, 8192);
+	bool fits = buf_printf(&line,
+			    "nobody would be notified of an outage of %" PRId64 " monitor%s in", n,
+			    n == 1 ? "" : "s") == 0;
+	for (size_t i = 0; fits && i < json_array_size(names); i++) {
+		const char *name = json_string_value(json_array_get(names, i));
+		fits = buf_printf(&line, "%s %s", i > 0 ? "," : "", name ? name : "?") == 0;
+	}
+	evidence_line(cli, "unrouted", buf_text(&line));
+	evidence_line(cli, "",
+		json_is_true(value_at(notifications, "has_channel"))
+			? "see quorate route explain MONITOR"
+			: "there is no channel; see quorate channel add --help");
+	buf_clear(&line);
 }
 
 static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
@@ -116,7 +140,13 @@ static void print_troubles(struct cli *cli, const json_t *status)
 			"%" PRId64 " waiting to be delivered, %" PRId64 " given up", pending, dead);
 		evidence_line(cli, "messages", line);
 	}
-	print_channels(cli, value_at(status, "outbox.channels"));
+	print_unrouted(cli, value_at(status, "notifications"));
+	/* A key of organizations does not see the outbox. */
+	if (value_at(status, "outbox"))
+		print_channels(cli, value_at(status, "outbox.channels"), NULL);
+	else
+		print_channels(
+			cli, value_at(status, "notifications.failing_channels"), "cannot deliver");
 	print_heartbeats(cli, value_at(status, "heartbeats"));
 	const json_t *zones = value_at(status, "unknown_time_zones");
 	for (size_t i = 0; i < json_array_size(zones); i++)

@@ -2,6 +2,7 @@
 /* GET /api/v1/status with the key of some organizations: how their own monitors are. Nothing is told of the coordinator. */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/reach.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -35,7 +36,7 @@ static void finish(const struct customer_status *s)
 		unreached += json_is_true(json_object_get(alert, "reaches_nobody"));
 	}
 	json_decref(alerts);
-	api_reply_json(s->r, 200,
+	reach_reply(s->r,
 		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}}", "status", "ok", "version",
 			QUORATE_VERSION, "monitors", monitor_counts_json(&s->counts, s->total),
 			"alerts", "open", open, "reach_nobody", unreached));

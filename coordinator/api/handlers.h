@@ -47,6 +47,7 @@ struct listing {
 	char *scope;               /* of the caller's key, see registry_sees() */
 	char cursor[ID_TEXT_SIZE]; /* of the next page; "": there is none */
 	struct id last;            /* for NEXT: the object that was looked at last */
+	bool suspended; /* set by NEXT, which is not called again before listing_resume() */
 	bool (*next)(struct listing *l);
 	/* frees what the handler's struct has more; may be NULL */
 	void (*clear)(struct listing *l);
@@ -55,6 +56,8 @@ struct listing {
 /* Takes L. Calls NEXT, which looks at one object and may add it to `items`, until it returns false. Then the
  * list is the answer. */
 void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct listing *l));
+/* Continues a suspended listing, in a later turn of the loop. */
+void listing_resume(struct listing *l);
 /* The object ID as an item of the list; NULL if it no longer exists, or is not the caller's. */
 typedef json_t *listing_item_fn(struct listing *l, const struct id *id);
 /* Lists the objects with IDS, an array of struct id, which it takes. Objects may be removed or replaced between

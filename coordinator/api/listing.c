@@ -44,7 +44,7 @@ static bool listing_step(void *arg)
 	bool more = l->next(l);
 	write_items(l);
 	if (more)
-		return true;
+		return !l->suspended;
 	const char *quote = l->cursor[0] ? "\"" : "";
 	ensure(buf_printf(&l->text, "],\"next_cursor\":%s%s%s}\n", quote,
 		       l->cursor[0] ? l->cursor : "null", quote) == 0);
@@ -63,6 +63,12 @@ void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct
 	r->context = l;
 	r->context_free = listing_free;
 	api_start_chore(r, &l->chore, listing_step, l);
+}
+
+void listing_resume(struct listing *l)
+{
+	l->suspended = false;
+	api_start_chore(l->r, &l->chore, listing_step, l);
 }
 
 /* ---- lists of ids */

@@ -547,6 +547,21 @@ OBJECT(door_state) = {
 	{"strangers", "integer", NULL}, {"links", "integer", NULL}, {"api", "integer", NULL}, {"accepted", "integer", NULL},
 	{"ended", "{integer}", "Connections by the reason of their end."},
 	END};
+OBJECT(failing_channel) = {{"name", "text", NULL}, {"since", "time", NULL}, {"pending", "integer", "Notifications that are queued."}, END};
+OBJECT(reach) = {
+	{"has_channel", "boolean", "The caller has a channel, or the alerts of one of its monitors go to a channel of the operator."},
+	{"unrouted_monitors", "integer", "If one of these went down now, nobody would be notified. Paused monitors do not count."},
+	{"unrouted_organizations", "[text]", "The organizations of those monitors, at most 20."},
+	{"failing_channels", "[failing_channel]", "The caller's channels that cannot deliver, at most 20."},
+	END};
+OBJECT(figures) = {
+	{"id", "id", "Of the monitor."},
+	{"response_us", "integer|null", "The median of the newest results of its probes; failed checks do not count."},
+	{"expires_at", "time|null", "The earliest expiry of its certificates, or that of its domain, which is exact to a day."},
+	{"hours?", "text", "The worst state in each of the last 24 hours, oldest first: d down, g degraded, ? undetermined, m maintenance, u up, p paused, - no data."},
+	{"down_seconds?", "integer", "In those hours."},
+	{"available?", "number|null", "In the last 30 days, in percent, counted as in reports."},
+	END};
 OBJECT(status) = {
 	{"status", "text", "ok, starting, or degraded: and a part (store, quorum)."},
 	{"version", "text", NULL},
@@ -556,6 +571,7 @@ OBJECT(status) = {
 	{"sight_lost?", "boolean", "More than half of the probes fell silent at once."},
 	{"probes?", "{integer}", "How many are doing how, and in all."},
 	{"alerts", "open_alerts", NULL},
+	{"notifications", "reach", "Whether alerts would reach somebody."},
 	{"hold?", "boolean", "No alert is opened or closed: the coordinator has just started."},
 	{"loop_lag_ms?", "integer", NULL},
 	{"store?", "store", NULL},
@@ -655,6 +671,7 @@ static const struct object objects[] = {
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(correction), PART(corrected), PART(sealed),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(door_state),
+	PART(failing_channel), PART(reach),
 	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "What was wrong (RFC 9457)."},
 	{"rule", rule, "The quorum with the seats that are registered now, what it bears, and in words."},
@@ -688,6 +705,7 @@ static const struct object objects[] = {
 	{"coordinator", coordinator, "One of the coordinators that share a store."},
 	{"drained", drained, "Who takes over."},
 	{"status", status, "How the coordinator is; for a customer's key, only how its own monitors are."},
+	{"figures", figures, "What the list of monitors shows beside the state."},
 	{"overview", overview, "How all monitors are, in short."},
 	{"rehearsal", rehearsal, "Alerts that there would have been."},
 	{"trial", trial, "What probes see of something that is not registered."},

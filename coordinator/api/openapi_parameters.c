@@ -41,6 +41,8 @@ static const struct openapi_member parameters[] = {
 	{"endMaintenance.maintenance", "text",
 		"Its id, or the monitor that it is about alone, by id, external_id or name."},
 	{"deleteKey.key", "id", "Its id."},
+	{"listFigures.ids", "text", "Only these monitors: at most 100 ids, separated by commas."},
+	{"listFigures.ledger", "boolean", "Adds hours, down_seconds and available."},
 	{"listAlerts.state", "alert_choice", "Open alerts include those that are acknowledged."},
 	{"listAlerts.digest", "id", "Only alerts that one digest is about: the id in its link."},
 	{"listAlerts.monitor", "text", "Only alerts of this monitor: id, external_id or name."},

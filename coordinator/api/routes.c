@@ -46,6 +46,7 @@
 	X(rotas_resource)                                                                          \
 	X(calendar_resource)                                                                       \
 	X(channels_resource)                                                                       \
+	X(figures_resource)                                                                        \
 	X(overview_resource)                                                                       \
 	X(status_resource)                                                                         \
 	X(openapi_resource)                                                                        \

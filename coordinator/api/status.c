@@ -7,6 +7,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/api/reach.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/registry/zones.h"
@@ -193,7 +194,7 @@ static void handle_status(struct api_request *r)
 		status = "degraded: store";
 	else if (counts.blind > 0)
 		status = "degraded: quorum";
-	api_reply_json(r, 200,
+	reach_reply(r,
 		json_pack(
 			"{s:s, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
 			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",

@@ -8,6 +8,8 @@ const struct translation catalog_ja[] = {
 	/* ---- frames, and parts that several messages share */
 	{"%s %s; accepted: %s", "%s %s。指定できる値：%s"},
 	{"%s%s%s; accepted: %s", "%s%sです%s。指定できる値：%s"},
+	{"ids: item %zu is invalid; accepted: 1 to %d ids of monitors, separated by commas",
+		"ids: %zu 番目の値は使えません。指定できる値：コンマで区切った 1〜%d 個のモニター ID"},
 	{"%s is ", "%s は"},
 	{"%s cannot be used; accepted: %s", "%s は使えません。指定できる値：%s"},
 	{"'%.64s' cannot be used; accepted: %s", "'%.64s' は使えません。指定できる値：%s"},

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: MIT
+/*
+ * GET /api/v1/overview/figures: what a list shows of each monitor beside its state. A page asks for the rows that it shows, and for
+ * all monitors only to sort them. The ledgers are read one after the other, so that neither the store nor the loop is held.
+ */
+#include "coordinator/api/ledger.h"
+
+#include "coordinator/explain/json.h"
+#include "coordinator/verdicts/measured.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <string.h>
+
+#define IDS_MAX  100
+#define HOURS    24
+#define HOUR_S   INT64_C(3600)
+#define PERIOD_S (30 * HOURS * HOUR_S)
+
+struct figures {
+	struct listing listing;
+	struct ledger_reading reading; /* of the monitor listing.last */
+	struct id ids[IDS_MAX];
+	size_t n_ids, next_id; /* no ids: all monitors */
+	bool with_ledger;
+};
+
+/* The letter of the worst state that has some time in A. */
+static char worst_letter(const struct availability *a)
+{
+	static const struct {
+		enum ledger_state state;
+		char letter;
+	} order[] = {{LEDGER_DOWN, 'd'}, {LEDGER_DOWN_UNSEEN, 'd'}, {LEDGER_DEGRADED, 'g'},
+		{LEDGER_UNDETERMINED, '?'}, {LEDGER_MAINTENANCE, 'm'}, {LEDGER_UP, 'u'},
+		{LEDGER_PAUSED, 'p'}};
+
+	for (size_t i = 0; i < ARRAY_LEN(order); i++)
+		if (a->seconds[order[i].state] > 0)
+			return order[i].letter;
+	return '-';
+}
+
+/* The hours show what happened, so exclusions do not apply to them. */
+static void add_day(json_t *out, const struct ledger_reading *g)
+{
+	int64_t from_s = g->now_s - HOURS * HOUR_S, down_s = 0;
+	char letters[HOURS + 1] = "";
+	size_t first = 0;
+
+	for (int i = 0; i < HOURS; i++, from_s += HOUR_S) {
+		struct availability hour = {0};
+
+		while (first < g->n && g->span[first].to_s <= from_s)
+			first++;
+		availability_add(&hour, g->span + first, g->n - first, from_s, from_s + HOUR_S);
+		letters[i] = worst_letter(&hour);
+		down_s += hour.seconds[LEDGER_DOWN] + hour.seconds[LEDGER_DOWN_UNSEEN];
+	}
+	json_object_set_new(out, "hours", json_string(letters));
+	json_object_set_new(out, "down_seconds", json_integer(down_s));
+}
+
+/* Counted as in reports: each tenure has the exclusions that cover its service and labels. */
+static void add_availability(json_t *out, struct figures *f, const struct registered *entry)
+{
+	struct ledger_reading *g = &f->reading;
+	struct former_monitor subject = former_of(entry);
+	struct tenure_walk w = {.of = &subject,
+		.id = entry->m.id,
+		.from_s = g->now_s - PERIOD_S,
+		.to_s = g->now_s,
+		.ongoing = true};
+	struct availability sum = {0};
+
+	while (tenure_next(&w)) {
+		ledger_exclude(g, f->listing.r->coordinator->registry, &w);
+		availability_add(&sum, g->span, g->n, w.begin_s, w.end_s);
+	}
+	int64_t share = availability_share(&sum);
+	json_object_set_new(
+		out, "available", share < 0 ? json_null() : json_real((double)share / 1000));
+}
+
+static void add_item(struct figures *f, const struct registered *entry)
+{
+	struct measured now = measured_now(f->listing.r->coordinator->verdicts, &entry->m.id);
+	char id[ID_TEXT_SIZE];
+	json_t *out = json_pack("{s:s, s:o, s:o}", "id", id_format(&entry->m.id, id), "response_us",
+		now.response_us == UNSET ? json_null() : json_integer(now.response_us),
+		"expires_at", json_time(now.expires_wall_ms));
+
+	if (f->with_ledger) {
+		add_day(out, &f->reading);
+		add_availability(out, f, entry);
+	}
+	json_array_append_new(f->listing.items, out);
+}
+
+/* The monitor may have been removed while its ledger was read. */
+static void take_ledger(void *arg)
+{
+	struct figures *f = arg;
+	const struct registered *entry =
+		registry_monitor(f->listing.r->coordinator->registry, &f->listing.last);
+
+	if (entry)
+		add_item(f, entry);
+	listing_resume(&f->listing);
+}
+
+static bool next_monitor(struct listing *l)
+{
+	struct figures *f = (struct figures *)l;
+	struct registry *registry = l->r->coordinator->registry;
+	const struct registered *entry;
+
+	if (f->n_ids > 0 && f->next_id == f->n_ids)
+		return false;
+	entry = f->n_ids > 0 ? registry_monitor(registry, &f->ids[f->next_id++])
+			     : registry_next_monitor(registry, &l->last);
+	if (!entry)
+		return f->n_ids > 0;
+	l->last = entry->m.id;
+	if (!registry_sees(l->scope, entry->m.organization))
+		return true;
+	if (f->with_ledger) {
+		l->suspended = true;
+		ledger_read(&f->reading, &l->last, f->reading.now_s - PERIOD_S, f->reading.now_s);
+	} else {
+		add_item(f, entry);
+	}
+	return true;
+}
+
+/* Returns false after responding that ?ids= is invalid. */
+static bool query_ids(struct api_request *r, struct figures *f)
+{
+	for (const char *at = api_query(r, "ids"); at; at = *at ? at + 1 : NULL) {
+		size_t n = strcspn(at, ",");
+		char text[ID_TEXT_SIZE] = "";
+
+		if (n < sizeof(text))
+			memcpy(text, at, n);
+		if (f->n_ids == IDS_MAX || id_parse(text, &f->ids[f->n_ids]) == -1) {
+			api_refuse(r, 400, "bad-query",
+				"ids: item %zu is invalid; accepted: 1 to %d ids of monitors, separated by commas",
+				f->n_ids + 1, IDS_MAX);
+			return false;
+		}
+		f->n_ids++;
+		at += n;
+	}
+	return true;
+}
+
+static void clear(struct listing *l)
+{
+	ledger_clear(&((struct figures *)l)->reading);
+}
+
+static void handle_figures(struct api_request *r)
+{
+	struct figures *f = mem_alloc(sizeof(*f));
+
+	f->listing.clear = clear;
+	f->reading = (struct ledger_reading){.store = r->coordinator->store,
+		.now_s = clock_wall_ms() / 1000,
+		.done = take_ledger,
+		.failed = ledger_failed,
+		.arg = f};
+	ledger_keep(&f->listing, r);
+	if (query_ids(r, f) && query_bool(r, "ledger", &f->with_ledger))
+		listing_start(&f->listing, r, next_monitor);
+}
+
+static const struct route routes[] = {
+	{"GET", API_V1 "/overview/figures", "listFigures", ROLE_VIEWER, handle_figures,
+		.by_organization = true, .query = "ids ledger", .gives = "[figures]",
+		.statuses = "503",
+		.summary = "The response time and expiry of monitors, and optionally their last 24 "
+			   "hours and their availability in 30 days."},
+	{0},
+};
+const struct api_resource figures_resource = {"monitors", routes};

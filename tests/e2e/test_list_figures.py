@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: MIT
+"""What the list of monitors and the bar on every page are made of: figures, the start of a state, and who would be notified."""
+from datetime import datetime
+from typing import Any
+
+from lab import Coordinator, Lab, check, equal, wait_for
+from needs import needs
+from peers import Receiver, Site
+from test_status_pages import remember
+
+V1 = "/api/v1"
+HOUR, DAY = 3600, 86400
+UP, DOWN = 1, 3  # their numbers in the ledger
+
+
+def figures(coordinator: Coordinator, query: str = "", key: str = "own") -> dict[str, dict[str, Any]]:
+    return {f["id"]: f for f in coordinator.api.must("GET", f"{V1}/overview/figures{query}", key=key)["items"]}
+
+
+@needs(seconds=20)
+def test_list_figures(lab: Lab) -> None:
+    """Hours, availability and response time agree with the ledger and the results; a restart does not reset the start of a state."""
+    coordinator = lab.coordinator().start()
+    must, site = coordinator.api.must, Site(lab)
+    lab.trio(coordinator)
+    shop = lab.monitor(coordinator, "shop", "http", site.url, organization="acme")
+    closed = lab.monitor(coordinator, "closed", "tcp", "127.0.0.1:9", organization="nordwind")
+    lab.wait_state(coordinator, shop, "up")
+    lab.wait_state(coordinator, closed, "down")
+    found = figures(coordinator)
+    check(0 < found[shop]["response_us"] <= 1000000, f"the response time of {found[shop]}")
+    equal(found[closed], {"id": closed, "response_us": None, "expires_at": None}, "the figures of a monitor that is down")
+    key = lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme"})["secret"])
+    for query in ("", "?ledger=true", f"?ledger=true&ids={closed},{shop}"):
+        equal(list(figures(coordinator, query, key)), [shop], f"what a customer gets for {query!r}")
+    for ids in ("shop", f"{shop},", ",".join([shop] * 101)):
+        equal(coordinator.api.get(f"{V1}/overview/figures?ids={ids}").status, 400, f"the status for ids={ids[:80]}")
+
+    began, ended = 5 * HOUR + 2400, 5 * HOUR + 1800
+    remember(coordinator, shop, [(10 * DAY, began, UP), (began, ended, DOWN), (ended, 0, UP)])
+    lab.wait_state(coordinator, shop, "up", 40)
+    one = figures(coordinator, f"?ledger=true&ids={shop}")[shop]
+    equal((one["hours"][:23], one["down_seconds"]), ("u" * 18 + "d" + "u" * 4, 600), "the last hours")
+
+    def up_for_s() -> float:
+        overview = must("GET", f"{V1}/overview")
+        since = next(m["since"] for m in overview["monitors"] if m["id"] == shop)
+        return (datetime.fromisoformat(overview["at"]) - datetime.fromisoformat(since)).total_seconds()
+
+    wait_for(lambda: ended <= up_for_s() < began, "the end of the last outage as the start of the state")
+    equal(one["available"], 99.93, "the availability after 600 s of outage in 10 days")
+
+
+@needs()
+def test_status_notifications(lab: Lab) -> None:
+    """The status counts the monitors whose outage would reach nobody, for each key its own."""
+    coordinator = lab.coordinator().start()
+    must, hook = coordinator.api.must, Receiver(lab)
+    for name, organization in (("shop", "acme"), ("mail", "acme"), ("gate", "nordwind")):
+        lab.monitor(coordinator, name, "tcp", "127.0.0.1:9", organization=organization, service=name)
+    key = lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme"})["secret"])
+
+    def reach(key: str = "own") -> tuple[bool, int, list[str]]:
+        found = must("GET", f"{V1}/status", key=key)["notifications"]
+        return found["has_channel"], found["unrouted_monitors"], found["unrouted_organizations"]
+
+    equal((reach(), reach(key)), ((False, 3, ["acme", "nordwind"]), (False, 2, ["acme"])), "without a channel")
+    said = lab.cli(coordinator, "status").stdout
+    check("nobody would be notified of an outage of 3 monitors in acme, nordwind" in said, said)
+    must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": hook.url})
+    channels = [{"name": "hook", "webhook": {"secret": "acme/hook"}}]
+    must("PUT", f"{V1}/receivers/acme", {"channels": channels})
+    equal((reach(), reach(key)), ((True, 1, ["nordwind"]), (True, 0, [])), "with a channel of one organization")
+    must("PUT", f"{V1}/receivers/acme", {"channels": channels, "routes": [{"name": "shop", "services": ["shop"], "to": ["hook"]}]})
+    equal(reach(key), (True, 1, ["acme"]), "with a route for one service")
+    must("POST", f"{V1}/monitors/mail/pause")
+    equal(reach(key), (True, 0, []), "while the other monitor is paused")
+    coordinator.stop()
+    coordinator = lab.coordinator(channels=[hook.channel]).start()
+    equal(coordinator.status()["notifications"]["unrouted_monitors"], 0, "with a channel of the operator")
+    check("nobody" not in lab.cli(coordinator, "status").stdout, "the command does not warn then")
