@@ -86,6 +86,9 @@ static void add_row(struct table *t, const json_t *item)
 
 	if (value_text(item, "removed_at", NULL))
 		table_printf(t, "%s (removed)", name);
+	else if (json_is_boolean(json_object_get(item, "met")))
+		table_printf(t, "%s (%g %% %s)", name, json_number_value(value_at(item, "target")),
+			json_is_true(json_object_get(item, "met")) ? "met" : "missed");
 	else
 		table_add(t, name);
 	table_add(t, value_text(item, "organization", NULL));
@@ -191,7 +194,7 @@ static const struct cli_option report_options[] = {
 	{"to", 0, "DATE", "the last day of that period, or a time; default: now"},
 	{"hours", 0, "HOURS", "count only business hours, for example 'mon-fri 09:00-18:00'"},
 	{"org", 0, "ORG", "only monitors of this organization"},
-	{"by", 0, "WHAT", "group by service, label or monitor (default)"},
+	{"by", 0, "WHAT", "group by service, label, objective or monitor (default)"},
 	{"csv", 0, NULL, "print CSV"},
 	{"spreadsheet", 0, NULL, "with --csv: for opening in Excel or a similar program"},
 	{0},

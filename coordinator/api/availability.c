@@ -9,6 +9,7 @@
 #include "coordinator/api/report_period.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/former.h"
+#include "coordinator/registry/objectives.h"
 #include "coordinator/reports/corrections.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -17,8 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const availability_by_names[] = {"service", "label", "monitor", NULL};
-enum by { BY_SERVICE, BY_LABEL, BY_MONITOR };
+const char *const availability_by_names[] = {"service", "label", "monitor", "objective", NULL};
+enum by { BY_SERVICE, BY_LABEL, BY_MONITOR, BY_OBJECTIVE };
 
 #define FORMER_AT_ONCE 200
 
@@ -28,6 +29,7 @@ struct group {
 	char *organization, *name; /* name NULL: monitors without a service, or without labels */
 	int64_t removed_wall_ms;   /* of a single monitor; 0: it is still there */
 	int64_t monitors;
+	int64_t target;          /* of an objective, in thousandths of a percent */
 	struct id first, latest; /* the oldest of its monitors, and the one that was added last */
 	struct availability sum;
 	struct availability corrected; /* in a sealed month: with the later exclusions, too */
@@ -84,7 +86,8 @@ struct portion {
 	json_t *corrections; /* NULL: the month is not sealed */
 };
 
-static void add_to(struct availability_report *p, const char *name, const struct portion *s)
+static struct group *add_to(
+	struct availability_report *p, const char *name, const struct portion *s)
 {
 	const struct monitor *m = s->as;
 	int64_t removed_wall_ms = p->by == BY_MONITOR ? s->removed_wall_ms : 0;
@@ -114,6 +117,7 @@ static void add_to(struct availability_report *p, const char *name, const struct
 	}
 	if (s->corrections)
 		json_object_update(g->corrections, s->corrections);
+	return g;
 }
 
 static void add_labels(struct availability_report *p, const struct portion *s)
@@ -127,6 +131,13 @@ static void add_labels(struct availability_report *p, const struct portion *s)
 	}
 	if (labels->n == 0)
 		add_to(p, NULL, s);
+}
+
+static void add_objectives(struct availability_report *p, const struct portion *s)
+{
+	OBJECTS_FOREACH (p->listing.r->coordinator->registry, &objective_type, struct objective, o)
+		if (coverage_has(&o->about, s->as))
+			add_to(p, o->name, s)->target = objective_target(o);
 }
 
 /* A monitor has one line, with the name that it had at the end of the period. */
@@ -176,6 +187,8 @@ static void add_monitor(
 		}
 		if (p->by == BY_LABEL)
 			add_labels(p, &s);
+		else if (p->by == BY_OBJECTIVE)
+			add_objectives(p, &s);
 		else
 			add_to(p, p->by == BY_SERVICE ? w.as.service : name, &s);
 		json_decref(s.corrections);
@@ -240,6 +253,13 @@ static json_t *group_json(const struct availability_report *p, const struct grou
 		seconds_json(&g->sum));
 	if (p->by == BY_MONITOR)
 		json_set_text(out, "monitor_id", id_format(&g->first, id));
+	if (p->by == BY_OBJECTIVE) {
+		int64_t share = availability_share(&g->sum);
+
+		json_object_set_new(out, "target", percent(g->target));
+		json_object_set_new(
+			out, "met", share < 0 ? json_null() : json_boolean(share >= g->target));
+	}
 	if (seal)
 		json_object_set_new(out, "seal", seal_json(seal, g));
 	return out;

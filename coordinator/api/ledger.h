@@ -35,6 +35,6 @@ bool require_monitor(struct api_request *r, const struct id *monitor);
 extern const char *const history_phase_names[];
 
 /* ---- availability.c */
-extern const char *const availability_by_names[]; /* service label monitor */
+extern const char *const availability_by_names[]; /* service label monitor objective */
 
 #endif

@@ -375,9 +375,11 @@ OBJECT(sealed) = {
 	END};
 OBJECT(availability) = {
 	{"monitor_id?", "id", "With by=monitor. It finds the ledger, history and results, also of a removed monitor."},
+	{"target?", "number", "With by=objective: its current target, in percent."},
+	{"met?", "boolean|null", "With by=objective: whether available reaches the target; null: nothing was observed."},
 	{"seal?", "sealed", "The month is sealed, and the other figures do not include later exclusions."},
 	{"organization", "text", NULL},
-	{"name", "text|null", "Of the monitor or service, or a label as NAME=VALUE; null: monitors that have none."},
+	{"name", "text|null", "Of the monitor, service or objective, or a label as NAME=VALUE; null: monitors that have none."},
 	{"removed_at", "time|null", "When the monitor was removed, if that was within the period."},
 	{"monitors", "integer", NULL},
 	{"time_zone", "text", "Of the days and hours of the period."},
