@@ -105,7 +105,7 @@ def test_dashboard_office(lab: Lab) -> None:
     log_in(lab, coordinator, browser)
     browser.click("nav a[href='/reports']")
     browser.wait_text("main", case, 60)
-    look(browser, "report")
+    check(" ms" in browser.text("[aria-labelledby=figures]"), "the report has the response time")
     browser.run("""URL.createObjectURL = (blob) => { blob.arrayBuffer().then((b) => { window.saved = [...new Uint8Array(b)]; }); return '#'; };
         HTMLAnchorElement.prototype.click = () => {}""")
     press(browser, "CSV")
@@ -113,8 +113,8 @@ def test_dashboard_office(lab: Lab) -> None:
     printed = lab.cli(coordinator, "report", "availability", "--csv", "--spreadsheet").stdout.splitlines()
     equal([saved[0], saved[1].split(",")[:3]], [printed[0], printed[1].split(",")[:3]], "the download has the format of --csv --spreadsheet")
     browser.run("""for (const table of document.querySelectorAll('.figures tbody'))
-        while (table.rows.length < 30) table.append(table.rows[0].cloneNode(true))""")  # as many as a table has at most
-    check(1 <= browser.printed_pages() <= 2, f"a full report has {browser.printed_pages()} pages")
+        while (table.rows.length < 40) table.append(table.rows[0].cloneNode(true))""")  # as many as a table has at most
+    check(1 <= browser.printed_pages() <= 3, f"a full report has {browser.printed_pages()} pages")
     browser.click("nav a[href='/settings']")
     browser.wait_text("main", receiver.channel["name"], 60)
     press(browser, "Send a test")
@@ -147,8 +147,6 @@ def test_dashboard_begin(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     browser.wait_text("h1", "No monitors yet", 60)
-    browser.wait_text("main pre", "quorate probe add", 60)
-    look(browser, "begin")
     browser.click("nav a[href='/probes']")
     browser.wait_text("h1", "No probe is registered yet")
     lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")

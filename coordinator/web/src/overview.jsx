@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 // What is down, since when, and whether somebody is on it.
 import { computed, effect, signal } from '@preact/signals';
-import { may } from './api.js';
 import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
 import { MonitorList } from './list.jsx';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
-import { FirstProbes } from './probes.jsx';
+import { Steps } from './start/steps.jsx';
 import { alerted, isIll, monitors, needsAttention, probes, rank, ready, shownState, status, votes } from './store.js';
 /** @import { AlertHead, Attention, Monitor } from './types' */
 
@@ -229,12 +228,7 @@ export function Overview() {
     return (
       <>
         <h1>{t('nothing')}</h1>
-        {may('operator') && !probes.value.length && <FirstProbes />}
-        {may('editor') && (
-          <p>
-            <a href="/new">{t('first')}</a>
-          </p>
-        )}
+        <Steps />
       </>
     );
   }
@@ -250,6 +244,7 @@ export function Overview() {
         <>
           <Counts />
           <Problems />
+          {!filtered.value && <Steps />}
           {filtered.value && <Found />}
           <div hidden={filtered.value}>
             <Everything />

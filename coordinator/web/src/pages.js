@@ -23,9 +23,13 @@ export const PAGES = [
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
   { path: '/alerts/:id', load: () => import('./alert.jsx').then((m) => m.Alert) },
 
-  { path: '/probes', load: () => import('./probes.jsx').then((m) => m.Probes) },
+  { path: '/probes', load: () => import('./probes/probes.jsx').then((m) => m.Probes) },
+  { path: '/probes/:name', load: () => import('./probes/probe.jsx').then((m) => m.ProbePage) },
 
-  { path: '/reports', load: () => import('./reports.jsx').then((m) => m.Reports) },
+  { path: '/reports', title: 'report_monthly', load: () => import('./reports/monthly.jsx').then((m) => m.Monthly) },
+  { path: '/reports/slos', title: 'slos', load: () => import('./reports/objects.jsx').then((m) => m.Objectives) },
+  { path: '/reports/exclusions', title: 'exclusions', load: () => import('./reports/objects.jsx').then((m) => m.Exclusions) },
+  { path: '/reports/seals', title: 'seals', load: () => import('./reports/objects.jsx').then((m) => m.Seals) },
 
   { path: '/settings/channels', title: 's_channels', load: () => import('./settings.jsx').then((m) => m.AllChannels) },
   { path: '/settings/routes', title: 's_ways', load: () => import('./routes.jsx').then((m) => m.Routes) },
@@ -34,6 +38,8 @@ export const PAGES = [
   { path: '/settings/status-pages', title: 's_pages', load: () => import('./status_pages.jsx').then((m) => m.StatusPages) },
 
   { path: '/settings/people', title: 's_keys', load: () => import('./settings/keys.jsx').then((m) => m.Keys), shown: () => may('admin') },
+
+  { path: '/settings/regions', title: 'probe_regions', load: () => import('./probes/probe.jsx').then((m) => m.Regions), shown: seesAll },
 
   { path: '/settings/organizations', title: 's_organizations', load: () => import('./settings.jsx').then((m) => m.Organizations) },
   { path: '/settings/log', title: 's_audit', load: () => import('./settings.jsx').then((m) => m.Changes), shown: () => may('admin') },

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 export default {
   page_not_loaded: 'このページを読み込めませんでした',
+  copy: 'コピー',
+  copied: 'コピーしました',
   reload: '再読み込み',
 };

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+// Registers a probe, shows the line that joins it, and waits until it votes.
+import { useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get, send } from '../api.js';
+import { Copy } from '../copy.jsx';
+import { Field, Form, useRefusal } from '../form.jsx';
+import { t } from '../i18n.js';
+import { Mark } from '../marks.jsx';
+import { refresh, regions } from '../store.js';
+
+/** @typedef {{ name: string, token: string, join?: string, heard_at: string | null }} Credentials */
+
+const POLL_MS = 2000;
+/** The coordinator converts that time from its monotonic clock for each response. */
+const HEARD_EXACT_MS = 100;
+
+/** A coordinator without a door has no join strings, only tokens. @param {{ probe: Credentials }} props */
+export function Joining({ probe: { name, token, join, heard_at: before } }) {
+  const { standing, heard_at } = useAnswer(() => get(`/probes/${encodeURIComponent(name)}`), [name, token], POLL_MS).value ?? {};
+  // A probe keeps its standing for a while after a new token has disconnected it.
+  if (standing === 'voting' && heard_at && Date.parse(heard_at) - Date.parse(before ?? '1970') > HEARD_EXACT_MS)
+    return (
+      <p role="status" class="state t-up">
+        <Mark state="up" /> {t('probe_votes', { name })}
+      </p>
+    );
+  return (
+    <div class="joining">
+      <p>{t(join ? 'probe_paste' : 'probe_token', { name })}</p>
+      <Copy text={join ? `echo '${join}' | sudo quorate-probe join` : token} />
+      <p role="status">{standing === 'excluded' ? t('r_excluded') : t('probe_waiting', { name })}</p>
+    </div>
+  );
+}
+
+export function AddProbe() {
+  const [name, writeName] = useState(''),
+    [region, writeRegion] = useState(''),
+    [added, add] = useState(/** @type {Credentials[]} */ ([])),
+    refusal = useRefusal();
+  const create = async () => {
+    const isNew = await get(`/regions/${encodeURIComponent(region)}`).then(
+      () => false,
+      () => true,
+    );
+    if (isNew)
+      await send('POST', '/regions', { name: region }).catch((refused) => {
+        for (const mistake of refused.mistakes) mistake.path = 'region';
+        throw refused;
+      });
+    const probe = await send('POST', '/probes', { name: name || `${region}-1`, region }).catch(async (refused) => {
+      if (isNew) await send('DELETE', `/regions/${encodeURIComponent(region)}`);
+      throw refused;
+    });
+    add((before) => [...before, probe]);
+    writeName('');
+    writeRegion('');
+    refresh();
+  };
+  return (
+    <section aria-labelledby="add-probe">
+      <h2 id="add-probe">{t('probe_add')}</h2>
+      {added.map((probe) => (
+        <Joining key={probe.name} probe={probe} />
+      ))}
+      <Form refusal={refusal} submit={() => create().catch(refusal.fail)}>
+        <Field
+          label={t('region')}
+          hint={t('probe_region_hint')}
+          required
+          list={[...regions.value.keys()]}
+          value={region}
+          write={writeRegion}
+          error={refusal.say('region')}
+        />
+        <Field
+          label={t('f_name')}
+          hint={t('probe_name_hint', { name: `${region || 'tokyo'}-1` })}
+          value={name}
+          write={writeName}
+          error={refusal.say('name')}
+        />
+        <button type="submit" class="main">
+          {t('probe_add')}
+        </button>
+      </Form>
+    </section>
+  );
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MIT
+export default {
+  probe_add: 'Add a probe',
+  probe_region_hint: 'Where the probe runs, such as tokyo. Each region has one vote. A new name creates the region.',
+  probe_name_hint: 'Default: {name}',
+  probe_paste: 'Install quorate-probe on the host of {name}, and run this line there. It works once, within an hour.',
+  probe_token:
+    'Write this token into the token_file of {name}. It is shown only once. With a door in coordinator.yml, a probe joins with one command instead.',
+  probe_waiting: 'Waiting for {name}…',
+  probe_votes: '{name} votes.',
+  probe_drain: 'Drain',
+  probe_undrain: 'Return to service',
+  probe_drain_hint: 'A drained probe gets no checks, and its absence causes no alert.',
+  probe_renew: 'New token',
+  probe_renew_hint: 'Disconnects the probe until it joins again with the new line.',
+  probe_revoke: 'Revoke',
+  probe_revoke_hint: 'Invalidates its token. Its votes no longer count.',
+  probe_regions: 'Regions',
+  probe_region_create: 'Create a region',
+};

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: MIT
+"""The first visit to the dashboard, and the life of a probe there."""
+from browser import Browser, fill, press
+from lab import Lab, equal
+from needs import needs
+from test_dashboard import log_in, look
+from test_join import door_coordinator, standing
+from ui_probes import add_probe, paste_line
+
+DONE = "return [...document.querySelectorAll('.first-steps li')].map((x) => x.className).join() === arguments[0]"
+
+
+@needs("browser", seconds=40)
+def test_dashboard_probes(lab: Lab) -> None:
+    """Three steps tick themselves off. A probe joins with the line that the page shows, and is drained, renewed, revoked and removed."""
+    c = door_coordinator(lab)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    browser.wait_run("three open steps", DONE, ",,")
+    look(browser, "first-visit")
+    browser.click(".first-steps a[href='/probes']")
+    browser.wait_text("h1", "No probe is registered yet")
+    fill(browser, "Region", "tokyo")
+    fill(browser, "Name", "no good")
+    press(browser, "Add a probe")
+    browser.wait_run("the error at the name", "return document.querySelector('[aria-invalid=true]')?.value === 'no good'")
+    equal(c.api.must("GET", "/api/v1/regions")["items"], [], "a refused probe leaves no region behind")
+    fill(browser, "Name", "")
+    tokyo, *_ = [add_probe(lab, browser, region) for region in ("tokyo", "frankfurt", "virginia")]
+    browser.click("nav a[href='/']")
+    browser.wait_run("the first step", DONE, "done,,")
+    lab.monitor(c, "shop", "tcp", "127.0.0.1:9")
+    browser.wait_run("the second step", DONE, "done,done,")
+
+    browser.click("nav a[href='/probes']")
+    browser.click("a[href='/probes/tokyo-1']")
+    press(browser, "Drain")
+    browser.wait_text("main", "Return to service")
+    equal(standing(c, "tokyo-1"), "drained", "the probe")
+    press(browser, "Return to service")
+    browser.wait_text(".lead", "Voting", 60)
+    for words in ("New token", "New token: really?"):
+        press(browser, words)
+    browser.wait_text("main", "Waiting for tokyo-1")
+    browser.messages()  # the refused name, and the regions that did not exist
+    look(browser, "probe")
+    browser.wait_text("main", "Waiting for tokyo-1")
+    tokyo.stop()
+    paste_line(lab, browser, tokyo)
+    tokyo.start()
+    browser.wait_text("main", "tokyo-1 votes.", 60)
+    for words in ("Revoke", "Revoke: really?"):
+        press(browser, words)
+    browser.wait_text(".lead", "Revoked")
+    for words in ("Remove", "Remove: really?"):
+        press(browser, words)
+    browser.wait_text("h1", "2 probes", 60)
+    browser.click("nav a[href='/settings']")
+    browser.click("nav a[href='/settings/regions']")
+    for words in ("Remove", "Remove: really?"):
+        press(browser, words, row="tokyo")
+    browser.wait_run("two regions", "return document.querySelectorAll('main tbody tr').length === 2")

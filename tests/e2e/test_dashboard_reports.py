@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: MIT
+"""The monthly report as a customer receives it, and the pages of SLOs and seals."""
+import base64
+import datetime
+import json
+import os
+
+from browser import Browser, fill, press
+from lab import Lab, check, equal, wait_for
+from needs import needs
+from test_clock import noon_of
+from test_dashboard import PICTURES, log_in, look
+from ui_probes import create_slo
+
+V1 = "/api/v1"
+
+
+@needs("browser", seconds=40)
+def test_dashboard_monthly_report(lab: Lab) -> None:
+    """The report names the customer, the period and its zone, each SLO as met or missed, and the cause of each outage."""
+    c = lab.coordinator(prefix=noon_of(lab, datetime.date(2027, 1, 15)).prefix).start()
+    must = c.api.must
+    must("POST", f"{V1}/organizations", {"name": "acme", "title": "ACME <b>Ltd.</b>", "time_zone": "Europe/Berlin"})
+    must("POST", f"{V1}/monitors", {"name": "elsewhere", "heartbeat": "1d"})
+    for name, event in (("backup", ""), ("checkout", "/fail")):
+        monitor = must("POST", f"{V1}/monitors", {"name": name, "organization": "acme", "service": name, "heartbeat": "100d"})["id"]
+        must("POST", f"{V1}/objectives", {"name": name, "organization": "acme", "services": [name], "target": "99.9%"})
+        beat = must("GET", f"{V1}/monitors/{monitor}/heartbeat")["address"].rpartition("/beat/")[2]
+        equal(c.api.call("POST", f"/beat/{lab.secret(beat)}{event}", key=None).status, 200, "the job's report")
+
+    def results() -> dict:
+        return {x["name"]: x["met"] for x in must("GET", f"{V1}/reports/availability?by=objective")["items"]}
+
+    wait_for(lambda: results() == {"backup": True, "checkout": False}, "one SLO met and one missed", 60)
+    alert = wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]
+    check("checkout (99.9 % missed)" in lab.cli(c, "report", "availability", "--by", "objective").stdout, "the command line has the result")
+
+    browser = Browser(lab)
+    browser.debug("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
+    log_in(lab, c, browser)
+    create_slo(browser, "everything", "50%", "acme")
+    look(browser, "slos")
+    must("DELETE", f"{V1}/objectives/everything")
+    browser.click("nav a[href='/reports']")
+    fill(browser, "Organization", "acme")
+    browser.wait_text("main", "ACME <b>Ltd.</b>", 60)
+    browser.wait_text("main", "1 January 2027 to 15 January 2027, time zone Europe/Berlin. The month has not ended.", 60)
+    equal(browser.text(".verdict"), "1 of 2 SLOs met · 1 outage", "the headline")
+    outages = browser.text("[aria-labelledby=outages]")
+    for words in ("15 Jan, 13:0", "CET", "ongoing", alert["case"], must("GET", f"{V1}/alerts/{alert['case']}")["reason"]["text"]):
+        check(words in outages, f"{words!r} is not in {outages!r}")
+    check("elsewhere" not in browser.text("main"), "a monitor of another organization is in the report")
+    look(browser, "report")
+    with open(os.path.join(PICTURES, "report.pdf"), "wb") as f:
+        f.write(base64.b64decode(browser.debug("Page.printToPDF", paperWidth=8.27, paperHeight=11.69)["data"]))
+    equal(browser.printed_pages(), 1, "pages of the report")
+
+    browser.click("nav a[href='/reports/seals']")
+    press(browser, "Seal a month")
+    fill(browser, "Month", "2026-12")
+    fill(browser, "Organization", "acme")
+    press(browser, "Create")
+    browser.wait_text("main tbody", "December 2026", 60)
+    browser.click("nav a[href='/reports/exclusions']")
+    press(browser, "Exclude a period")
+    look(browser, "exclusion-form")
+    equal(json.loads(lab.cli(c, "-o", "json", "report", "sealed").stdout)["items"][0]["organization"], "acme", "whose month is sealed")
