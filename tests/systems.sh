@@ -1,7 +1,7 @@
 #!/bin/bash
 # usage: systems.sh [--source] SUITE…     How long does a newcomer need on a bare system, with the packages in build/deb/ or from the source of
 # the current commit, until the first alert about a site of their own? SUITE is a release that mmdebstrap can unpack here: bookworm, trixie, noble, … The steps are those of
-# docs/monitors.md, "Try it on one machine". Ubuntu's key is expected where mmdebstrap looks for it (package ubuntu-keyring of Debian 13), or
+# docs/install.md, "Try it on one machine". Ubuntu's key is expected where mmdebstrap looks for it (package ubuntu-keyring of Debian 13), or
 # in KEYRING; MIRROR says where its packages are.
 #
 # Needs root and mmdebstrap. The bare system is kept as build/systems/SUITE.tar. tests/bench/page.py writes the time into
@@ -17,9 +17,9 @@ mkdir -p "$cache"
 way=packages
 [ "${1:-}" != --source ] || { way=source; shift; }
 
-steps=$(awk '/^# 1. a coordinator/ { on = 1 } /^```$/ { on = 0 } on' docs/monitors.md |
+steps=$(awk '/^# 1. a coordinator/ { on = 1 } /^```$/ { on = 0 } on' docs/install.md |
     sed "s|state_dir: %s.n' |state_dir: %s\\\\nallow: [127.0.0.0/8]\\\\n' |; s|https://example.com/|http://127.0.0.1:8000/|")
-[[ $steps == *"allow: [127"*127.0.0.1:8000* ]] || { echo "tests/systems.sh: docs/monitors.md has other steps" >&2; exit 1; }
+[[ $steps == *"allow: [127"*127.0.0.1:8000* ]] || { echo "tests/systems.sh: docs/install.md has other steps" >&2; exit 1; }
 
 install_packages() { # ROOT
     cp build/deb/quorate{,-probe,-coordinator}_[0-9]*_"$(dpkg --print-architecture)".deb "$1/root/"

@@ -8,7 +8,7 @@
 
 #include "coordinator/explain/bulletin.h"
 
-/* The names that templates may use; NULL behind the last. docs/alerts.md explains them. A name "alerts.monitor" exists only inside
+/* The names that templates may use; NULL behind the last. docs/templates.md explains them. A name "alerts.monitor" exists only inside
  * of the section "alerts". Besides, there is "label.NAME" for each label of a monitor. */
 extern const char *const bulletin_names[];
 

@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No second coordinator stands by
-          description: If this one fails, nobody takes over. Look at the other machine; docs/standby.md says how it is set up.
+          description: If this one fails, nobody takes over. Look at the other machine; docs/high-availability.md says how it is set up.
 
       - alert: QuorateChannelFailing
         expr: quorate_channel_working == 0

@@ -118,21 +118,21 @@ def stage_sign_on(r: Reader) -> None:
 
 
 def stage_discover(r: Reader) -> None:
-    """docs/monitors.md: the unit that keeps monitors for an inventory"""
+    """docs/discovery.md: the unit that keeps monitors for an inventory"""
     host = r.coordinator
     pin = json.loads(host.sh("quorate door show -o json"))["pin"]
-    host.put("/etc/quorate/discover.yml", block("docs/monitors.md", "yaml", "file_sd").replace(PIN, pin))
+    host.put("/etc/quorate/discover.yml", block("docs/discovery.md", "yaml", "file_sd").replace(PIN, pin))
     host.put("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
-    r.paste(host, "docs/monitors.md", "enable --now quorate-discover")
+    r.paste(host, "docs/discovery.md", "enable --now quorate-discover")
     wait_for(lambda: "web shop.example.com" in host.sh("quorate monitor list"), "the monitor that was discovered")
 
 
 def stage_heartbeat(r: Reader) -> None:
-    """docs/monitors.md: a unit reports its success and its failure"""
+    """docs/heartbeats.md: a unit reports its success and its failure"""
     host = r.coordinator
     host.sh("apt-get install -y curl && mkdir /etc/cron.d")  # the host has no cron
     for words in ("--heartbeat '30 3", "--script", "OnSuccess="):
-        r.paste(host, "docs/monitors.md", words)
+        r.paste(host, "docs/heartbeats.md", words)
     for program, state in (("true", " up "), ("false", " down ")):
         host.put("/etc/systemd/system/backup.service", f"[Service]\nType=oneshot\nExecStart=/bin/{program}\n")
         host.sh("systemctl daemon-reload; systemctl start backup", ok=False)

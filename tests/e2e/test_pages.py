@@ -127,9 +127,9 @@ def test_page_install(lab: Lab) -> None:
 
 @needs("netns", "root", "peers", seconds=12)
 def test_page_monitors(lab: Lab) -> None:
-    """docs/monitors.md: its files apply, and its commands about secrets and maintenance succeed."""
+    """The pages about monitors: their files apply, and their commands succeed."""
     m = Machine(lab)
-    steps = next(text for _, _, text in blocks("docs/monitors.md") if text.startswith("# 1. a coordinator"))
+    steps = next(text for _, _, text in blocks("docs/install.md") if text.startswith("# 1. a coordinator"))
     shown = m.sh(steps, "the steps on one machine")
     for probe in ("tokyo-1", "frankfurt-1", "virginia-1"):
         check(re.search(rf"^{probe} +\w+ +all +(voting|never-seen) ", shown, re.M), f"{probe} is listed: {shown}")
@@ -138,13 +138,14 @@ def test_page_monitors(lab: Lab) -> None:
     m.start("tokyo", "frankfurt", "virginia")
     m.sh("quorate monitor add shop --http https://shop.example.com/", "a monitor")
     write(os.path.join(m.home, MONITORS), next(text for _, _, text in blocks("docs/monitors.md") if text.startswith("# monitors.yml")))
-    plugin = write(os.path.join(m.home, "plugin.yml"), next(text for _, _, text in blocks("docs/monitors.md") if "    program: ssh" in text))
+    plugin = write(os.path.join(m.home, "plugin.yml"), next(text for _, _, text in blocks("docs/check-types.md") if "    program: ssh" in text))
     m.sh(f"quorate apply -f {plugin}", "the monitor whose history the page shows")
     to_come = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 3 * 86400))  # in every time zone
     os.makedirs("/etc/prometheus/targets")
     write("/etc/prometheus/targets/web.yml", "- targets: [shop.example.com]\n  labels: {team: web}\n")
     pin = json.loads(m.sh("quorate door show -o json", "the pin"))["pin"]
-    Page(m, "docs/monitors.md", [("2026-12-24", to_come), (PIN, pin)]).follow(skip=["# 1. a coordinator"])
+    for name in ("monitors", "check-types", "discovery", "organizations", "heartbeats", "maintenance", "migrating"):
+        Page(m, f"docs/{name}.md", [("2026-12-24", to_come), (PIN, pin)]).follow()
     wait_for(lambda: "web shop.example.com" in m.sh("quorate monitor list --label team=web", "the list"), "the monitor that was discovered")
     m.sh("systemctl stop quorate-discover", "the end of the discovery")
     equal(m.told_elsewhere(), {}, "what the laboratory cannot run")
@@ -161,9 +162,10 @@ def test_page_quorum(lab: Lab) -> None:
 
 @needs("netns", "root", "peers", seconds=18)
 def test_page_alerts(lab: Lab) -> None:
-    """docs/alerts.md: its receiver takes a signed message about a real outage, and its commands handle that alert."""
+    """The pages about alerts: their receiver takes a signed message about a real outage, and their commands handle that alert."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
-    parts = blocks("docs/alerts.md")
+    pages = [f"docs/{name}.md" for name in ("channels", "webhooks", "templates", "routing", "alerts")]
+    parts = [block for page in pages for block in blocks(page)]
     m.sh(next(text for _, _, text in parts if "automation.secret /" in text or "openssl rand" in text), "the secret")
     write(os.path.join(m.home, "automation.secret"), read("/etc/quorate/automation.secret"), 0o600)
     program = write(os.path.join(m.home, "receiver.py"), next(text for _, language, text in parts if language == "python"))
@@ -176,7 +178,8 @@ def test_page_alerts(lab: Lab) -> None:
     m.world.nginx.stop()
     case = wait_for(lambda: re.search(r"\b([0-9A-Z]{3}-[0-9A-Z]{3}) down open", receiver.text()), "the message at the page's receiver", 30).group(1)
     m.env["QUORATE_API_KEY"] = read("/var/lib/quorate-coordinator/admin.key").strip()
-    Page(m, "docs/alerts.md", [("K7F-2QX", case)]).follow()
+    for page in pages:
+        Page(m, page, [("K7F-2QX", case)]).follow()
     wait_for(lambda: receiver.text().count(case) >= 4, "the messages about what was done with the alert")
 
 

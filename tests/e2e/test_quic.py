@@ -27,7 +27,7 @@ def test_quic(lab: Lab) -> None:
     lab.regions(coordinator, ["tokyo"])
     lab.wait_connected(coordinator, lab.probe(coordinator, "tokyo-1", "tokyo").start())
 
-    command, = re.findall(r"(?s)```sh\n(quorate monitor add 'shop QUIC'.*?)\n```", read(os.path.join(ROOT, "docs/monitors.md")))
+    command, = re.findall(r"(?s)```sh\n(quorate monitor add 'shop QUIC'.*?)\n```", read(os.path.join(ROOT, "docs/check-types.md")))
     env = {**lab.env, "PATH": f"{BUILD}:{lab.env['PATH']}", "QUORATE_URL": f"http://127.0.0.1:{coordinator.port}", "QUORATE_API_KEY": coordinator.api.key}
     for state, port in ports.items():
         line = command.replace("shop QUIC", state).replace("shop.example.com:443", f"127.0.0.1:{port} --interval 2s --timeout 2s")

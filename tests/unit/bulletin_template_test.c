@@ -168,11 +168,11 @@ static void chats_cut_between_characters(void **state UNUSED)
 	}
 }
 
-/* docs/alerts.md explains each name, and no other. */
+/* docs/templates.md explains each name, and no other. */
 static void the_page_has_all_names(void **state UNUSED)
 {
 	static char page[100000];
-	FILE *file = fopen("docs/alerts.md", "re");
+	FILE *file = fopen("docs/templates.md", "re");
 	assert_non_null(file);
 	page[fread(page, 1, sizeof(page) - 1, file)] = '\0';
 	(void)fclose(file);
@@ -183,7 +183,7 @@ static void the_page_has_all_names(void **state UNUSED)
 		char quoted[80];
 		snprintf(quoted, sizeof(quoted), "`%s`", bulletin_names[i]);
 		if (!strstr(table, quoted))
-			fail_msg("docs/alerts.md does not explain %s", quoted);
+			fail_msg("docs/templates.md does not explain %s", quoted);
 	}
 	for (char *at = table; (at = strchr(at, '`')); at = strchr(at + 1, '`') + 1) {
 		char *name = mem_printf("%.*s", (int)strcspn(at + 1, "`"), at + 1);
@@ -191,7 +191,7 @@ static void the_page_has_all_names(void **state UNUSED)
 		while (bulletin_names[i] && strcmp(bulletin_names[i], name) != 0)
 			i++;
 		if (!bulletin_names[i] && strcmp(name, "label.NAME") != 0)
-			fail_msg("docs/alerts.md explains %s, which does not exist", name);
+			fail_msg("docs/templates.md explains %s, which does not exist", name);
 		free(name);
 	}
 }
