@@ -15,7 +15,8 @@ WEB      ?= 1
 CC       := $(if $(filter default,$(origin CC)),gcc,$(CC))
 BUILD    ?= build$(if $(SANITIZE),/$(SANITIZE))$(if $(filter-out gcc,$(CC)),/$(notdir $(CC)))
 Q        := $(if $(V),,@)
-VERSION  := $(shell sed -n 's/^\#\# \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md | head -1)
+VERSION  := $(shell sh packaging/version.sh)
+RELEASE_VERSION := $(firstword $(subst +, ,$(VERSION)))
 PYTHON   := /usr/bin/python3
 MAKEFLAGS += --no-print-directory
 # As many jobs as there are processors, unless -j says otherwise; one make and its sub-makes share them.
@@ -38,7 +39,7 @@ HARDEN := -fstack-protector-strong -fPIC -fno-semantic-interposition $(if $(SANI
 SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no-link)$(if $(filter address fuzzer,$(SANITIZE)),$(comma)undefined) \
 	-fno-sanitize-recover=all -fno-omit-frame-pointer)
 CFLAGS ?= $(if $(SANITIZE),-O1 -g1,-O2 -g)
-ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
+ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
@@ -81,6 +82,8 @@ $(BUILD)/pkg.mk: Makefile | build/deps/build
 remember = @mkdir -p $(@D); echo '$(subst ','\'',$(1))' | cmp -s - $@ || echo '$(subst ','\'',$(1))' >$@
 $(BUILD)/.flags: FORCE
 	$(call remember,$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS))
+$(BUILD)/.version: FORCE
+	$(call remember,$(VERSION))
 $(BUILD)/.web: FORCE
 	$(call remember,$(WEB_SRC))
 
@@ -89,6 +92,8 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/.flags
 	$(if $(V),,@echo "  CC    $<")
 	$(Q)$(CC) $(ALL_CFLAGS) $(OWN_CFLAGS) -MMD -MP -c -o $@ $<
 
+$(call obj,proto/base/version.c): $(BUILD)/.version
+$(call obj,proto/base/version.c): OWN_CFLAGS = -DQUORATE_BUILD='"$(VERSION)"'
 # PostgreSQL's library is loaded when it is needed, and never linked: only its headers are used.
 $(BUILD)/obj/coordinator/store/postgres/%.o: OWN_CFLAGS = $(LIBPQ_CFLAGS)
 

@@ -4,6 +4,7 @@
 
 #include "proto/base/nearest.h"
 #include "proto/base/text.h"
+#include "proto/base/version.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -84,7 +85,7 @@ static int take_output(struct cli *cli, const struct args *args)
 
 static int print_version(struct cli *cli)
 {
-	fprintf(cli->out, "quorate %s\n", QUORATE_VERSION);
+	fprintf(cli->out, "quorate %s\n", version_of_build);
 	return CLI_OK;
 }
 

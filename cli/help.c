@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/version.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -118,7 +119,7 @@ static int command_version(struct cli *cli, const struct args *args UNUSED)
 
 	if (!client || client_call(client, "GET", "/api/v1/status", NULL, &status) == -1)
 		cli_note(cli, "The version of the coordinator is unknown.");
-	versions = json_pack("{s:s, s:s?}", "client", QUORATE_VERSION, "coordinator",
+	versions = json_pack("{s:s, s:s?}", "client", version_of_build, "coordinator",
 		value_text(status, "version", NULL));
 	cli_print(cli, versions, print_versions);
 	json_decref(versions);

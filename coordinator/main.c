@@ -37,6 +37,7 @@
 #include "proto/base/log.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/mem.h"
+#include "proto/base/version.h"
 #include "proto/schema/schema.h"
 #include "proto/base/service.h"
 #include "proto/base/journal.h"
@@ -130,7 +131,7 @@ static void parse_options(int argc, char **argv, struct options *o)
 			o->new_admin_key = true;
 			break;
 		case 'V':
-			puts("quorate-coordinator " QUORATE_VERSION);
+			printf("quorate-coordinator %s\n", version_of_build);
 			exit(0);
 		case 'h':
 			usage(stdout);
@@ -504,7 +505,7 @@ static void run(struct program *p)
 	listen_to_the_world(p);
 	log_info("coordinator.started version=%s api=%s socket=%s report=%s orders=%s store=%s "
 		 "monitors=%zu",
-		QUORATE_VERSION, log_quote(p->c.conf.api_listen), log_quote(p->c.conf.api_socket),
+		version_of_build, log_quote(p->c.conf.api_listen), log_quote(p->c.conf.api_socket),
 		log_quote(p->c.conf.report_address), log_quote(p->c.conf.orders_address),
 		log_quote(p->c.conf.store), registry_count_monitors(p->c.registry));
 	service_start(&p->service, p->c.loop, on_status, p);

@@ -34,7 +34,7 @@ install-system:
 deb: $(filter %files.c,$(WEB_SRC)) | build/deps/deb $(if $(filter arm64,$(ARCH)),build/deps/arm64)
 	$(Q)sh packaging/debian/build.sh $(ARCH) $(VERSION) $(filter %-dev,$(PACKAGES_build))
 release: | build/deps/release
-	$(Q)sh packaging/release/notes.sh $(VERSION) <CHANGELOG.md >build/NOTES.md
+	$(Q)sh packaging/release/notes.sh $(RELEASE_VERSION) <CHANGELOG.md >build/NOTES.md
 	+$(Q)for arch in $(ARCHES); do $(MAKE) deb ARCH=$$arch || exit 1; done
 	$(Q)sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
 images: deb | build/deps/images

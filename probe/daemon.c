@@ -16,6 +16,7 @@
 #include "probe/programs/programs.h"
 #include "probe/engine/memory.h"
 #include "probe/link/dial.h"
+#include "proto/base/version.h"
 #include "proto/fence.h"
 #include "probe/engine/schedule.h"
 #include "probe/engine/tracer.h"
@@ -468,7 +469,7 @@ static int open_parts(struct daemon *d)
 	d->schedule = schedule_new(d->loop, d->conf.min_interval_ms, run_cb, drop_cb, d);
 	struct agent_config config = {.probe = d->conf.name,
 		.token = d->token,
-		.software = "quorate-probe/" QUORATE_VERSION,
+		.software = version_of_probe,
 		.report_address = d->conf.report_address,
 		.orders_address = d->conf.orders_address,
 		.results_max = d->conf.results_max,
@@ -565,7 +566,7 @@ int daemon_run(const char *conf_path, struct probe_conf *take)
 	if (open_parts(d) == 0) {
 		watch(d);
 		log_info("probe.started name=%s version=%s", log_quote(d->conf.name),
-			QUORATE_VERSION);
+			version_of_build);
 		loop_run(d->loop);
 		unwatch(d);
 		log_info("probe.stopped");

@@ -14,6 +14,7 @@
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
 #include "proto/base/args.h"
+#include "proto/base/version.h"
 #include "proto/schema/yaml.h"
 #include "proto/options/private_args.h"
 
@@ -164,7 +165,7 @@ static int parse(int argc, char **argv, struct options *o)
 			o->quiet = true;
 			break;
 		case OPTION_VERSION:
-			printf("quorate-probe %s\n", QUORATE_VERSION);
+			printf("quorate-probe %s\n", version_of_build);
 			return EXIT_SUCCESS;
 		case OPTION_HELP:
 			fputs(usage, stdout);

@@ -88,6 +88,7 @@ step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
 step "dashboard" sh tests/web/check.sh
 step "translations, and their test" sh -c 'sh tests/translations_test.sh && python3 tests/translations.py'
 step "man pages" man_pages
+step "version" sh tests/version_test.sh
 step "links of the pages, and their test" sh -c 'sh tests/links_test.sh && python3 tests/links.py'
 step "figures of the README" python3 tests/bench/page.py --check
 if [ "${LINT:-}" != quick ]; then

@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/version.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,7 +41,7 @@ static json_t *alone_json(const struct coordinator *c)
 	const struct strings *addresses = &c->conf.door_addresses;
 
 	return json_pack("{s:s?, s:s, s:b, s:o, s:o, s:n}", "address",
-		addresses->n ? addresses->item[0] : NULL, "version", QUORATE_VERSION, "works", 1,
+		addresses->n ? addresses->item[0] : NULL, "version", version_of_build, "works", 1,
 		"since", json_time(c->started_wall_ms), "heard_at", json_time(clock_wall_ms()),
 		"obstacle");
 }

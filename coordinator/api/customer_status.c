@@ -4,6 +4,7 @@
 
 #include "coordinator/api/reach.h"
 #include "proto/base/mem.h"
+#include "proto/base/version.h"
 
 #include <stdlib.h>
 
@@ -38,7 +39,7 @@ static void finish(const struct customer_status *s)
 	json_decref(alerts);
 	reach_reply(s->r,
 		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}}", "status", "ok", "version",
-			QUORATE_VERSION, "monitors", monitor_counts_json(&s->counts, s->total),
+			version_of_build, "monitors", monitor_counts_json(&s->counts, s->total),
 			"alerts", "open", open, "reach_nobody", unreached));
 }
 

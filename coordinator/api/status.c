@@ -12,6 +12,7 @@
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/clock.h"
+#include "proto/base/version.h"
 #include "quorate/duration.h"
 
 #include <string.h>
@@ -198,7 +199,7 @@ static void handle_status(struct api_request *r)
 		json_pack(
 			"{s:s, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
 			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
-			"status", status, "version", QUORATE_VERSION, "unknown_time_zones",
+			"status", status, "version", version_of_build, "unknown_time_zones",
 			zones_unknown(c->registry), "started_at", json_time(c->started_wall_ms),
 			"monitors",
 			monitor_counts_json(&counts, registry_count_monitors(c->registry)),

@@ -3,6 +3,7 @@
 # build/images/, as `docker load` and `podman load` read them. No registry of images is asked: the base is made of Debian's packages.
 set -eu
 version=$1 arch=$2
+tag=$(echo "$version" | tr + _) # a tag may not contain +
 cd "$(dirname "$0")/../.."
 out=$PWD/build/images
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null) || SOURCE_DATE_EPOCH=$(stat -c %Y CHANGELOG.md)
@@ -21,9 +22,9 @@ fi
 for program in quorate-probe quorate-coordinator; do
     archive=$out/${program}_${version}_$arch.tar
     images build --isolation chroot --format docker --timestamp "$SOURCE_DATE_EPOCH" --platform "linux/$arch" --layers --pull-never \
-        --build-arg "BUILDPLATFORM=linux/$(dpkg --print-architecture)" --build-arg DEBIAN=localhost/debian --build-arg PACKAGES=ready --target "$program" --tag "$program:$version" \
+        --build-arg "BUILDPLATFORM=linux/$(dpkg --print-architecture)" --build-arg DEBIAN=localhost/debian --build-arg PACKAGES=ready --target "$program" --tag "$program:$tag" \
         --file packaging/containers/Containerfile .
     rm -f "$archive"
-    images push "$program:$version" "docker-archive:$archive:$program:$version"
+    images push "$program:$tag" "docker-archive:$archive:$program:$tag"
     echo "  build/images/${archive##*/}"
 done

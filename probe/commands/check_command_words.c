@@ -5,6 +5,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/version.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/duration.h"
 #include "quorate/limits.h"
@@ -249,7 +250,7 @@ int check_command_read_words(struct check_command *o, int n, char *const *words)
 		return check_command_complain(
 			o, "%s%s", why, strchr(why, ';') ? "" : "; --help lists what is accepted");
 	if (args_has(&o->args, "version")) {
-		fprintf(o->out, "quorate-probe %s\n", QUORATE_VERSION);
+		fprintf(o->out, "quorate-probe %s\n", version_of_build);
 		return CHECK_COMMAND_UP;
 	}
 	if (args_has(&o->args, "help") || says_help(o)) {

@@ -4,6 +4,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/version.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -92,7 +93,7 @@ void doctor_tell_json(const struct doctor *d, FILE *out)
 				"mark", mark_names[f->mark], "text", f->text, "remedy", f->remedy));
 	}
 	json_t *all = json_pack("{s:s?, s:s, s:s, s:s, s:i, s:o}", "probe", d->conf.name, "version",
-		QUORATE_VERSION, "user", d->our_name, "verdict", verdicts[doctor_exit(d)],
+		version_of_build, "user", d->our_name, "verdict", verdicts[doctor_exit(d)],
 		"exit_status", doctor_exit(d), "findings", list);
 	ensure(all);
 	text_print_json(out, all, JSON_INDENT(2));

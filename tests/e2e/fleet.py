@@ -4,6 +4,7 @@
 The controller is 10.77.0.1, and with it the shop (nginx), the office's proxy (squid) and the receiver of webhooks. The host of the
 office reaches nothing else than those.
 """
+import glob
 import json
 import os
 import re
@@ -185,7 +186,9 @@ class Fleet:
             keys = [(r["probe"], r["started_at"]) for r in results]
             check(len(keys) > 30 and len(keys) == len(set(keys)), f"{name}: {len(keys)} results, {len(set(keys))} checks")
 
-    def check_versions(self, version):
+    def check_versions(self, more):
+        """Each host has the version that was built, with MORE after it."""
+        version = run("dpkg-deb", "-f", glob.glob(os.path.join(ROOT, "build/deb/quorate-probe_*.deb"))[0], "Version").strip() + more
         for host in self.hosts.values():
             installed = set(host.sh("dpkg-query -W -f '${Version}\\n' 'quorate*' | grep .").split())
             equal(installed, {version}, f"versions on {host.name}")

@@ -125,7 +125,7 @@ def stage_upgrade(fleet):
     recap = fleet.play("upgrade")
     seen = watch.stop()
     equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
-    fleet.check_versions("0.1.0+1")
+    fleet.check_versions("+1")
     started = sorted(int(h.sh("systemctl show -p ActiveEnterTimestampMonotonic --value quorate-probe")) / 1e6 for h in fleet.probes)
     check(started[0] + 1 < started[1] and started[1] + 1 < started[2], f"the regions were not upgraded one after the other: {started}")
     # A coordinator that has just started knows nothing until the probes are back, and says so: "pending".
@@ -134,7 +134,7 @@ def stage_upgrade(fleet):
     fleet.lab.bound("seconds for which monitors were pending", seen.pending_s, at_most=PENDING_MAX_S)
     print(f"             {seen.looks} looks; the coordinator's restart: {seen.silent_s:.1f} s without an answer, {seen.pending_s:.1f} s pending")
     equal([repr(d) for d in fleet.receiver.messages()[said:]], [], "messages during the upgrade")
-    check("state.db" in fleet.coordinator.sh(f"ls {BACKUPS}/before-upgrade-from-0.1.0-*"), "no backup before the upgrade")
+    check("state.db" in fleet.coordinator.sh(f"ls {BACKUPS}/before-upgrade-from-*"), "no backup before the upgrade")
     fleet.check_no_repeats()
     recap = fleet.play("upgrade", log="upgrade-again")
     equal((recap.code, recap.sum("failed"), recap.sum("changed")), (0, 0, 0), recap.text[-3000:])

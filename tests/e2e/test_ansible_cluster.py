@@ -79,7 +79,7 @@ def upgrade(fleet: Pair) -> None:
     said, worked = len(fleet.receiver.messages()), fleet.working()
     recap = fleet.play("upgrade")
     equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
-    fleet.check_versions("0.1.0+1")
+    fleet.check_versions("+1")
     equal([repr(d) for d in fleet.receiver.messages()[said:]], [], "messages during the upgrade")
     check(fleet.working(), f"somebody works; before the upgrade: {worked}")
     fleet.wait_states("up")

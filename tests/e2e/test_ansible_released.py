@@ -26,7 +26,7 @@ def upgrade(fleet: Fleet) -> None:
     for name in ("upgrade", "site"):
         recap = fleet.play(name)
         equal((recap.code, recap.sum("failed"), recap.sum("unreachable")), (0, 0, 0), recap.text[-3000:])
-    fleet.check_versions("0.1.0+1")
+    fleet.check_versions("+1")
 
 
 def upgrade_during_outage(lab: Lab, version: str) -> None:

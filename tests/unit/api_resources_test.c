@@ -3,6 +3,7 @@
 #include "tests/unit/api_kit.h"
 
 #include "proto/base/rand.h"
+#include "proto/base/version.h"
 
 #define SHOP                                                                                       \
 	"{\"name\":\"shop "                                                                        \
@@ -1231,7 +1232,7 @@ static void test_status(void **state UNUSED)
 	expect_status(200, ask("GET", "/api/v1/status", NULL));
 	s = answer();
 	assert_string_equal(text_of(s, "status"), "ok");
-	assert_string_equal(text_of(s, "version"), QUORATE_VERSION);
+	assert_string_equal(text_of(s, "version"), version_of_build);
 	assert_int_equal(
 		json_integer_value(json_object_get(json_object_get(s, "monitors"), "up")), 3);
 	assert_int_equal(

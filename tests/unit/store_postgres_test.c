@@ -5,6 +5,7 @@
  * address of a database that the tests empty; without it, they are skipped.
  */
 #include "tests/unit/store_fixture.h"
+#include "proto/base/version.h"
 #include "tests/unit/store_plans.h"
 
 #include "coordinator/store/postgres/import.h"
@@ -606,7 +607,7 @@ static void people_learn_of_each_run(void **state)
 	assert_true(seen.table.run[other].unfit && !seen.table.run[!other].unfit);
 	assert_string_equal(seen.facts[other].address, "b:1");
 	assert_string_equal(seen.facts[other].obstacle, "it waits");
-	assert_string_equal(seen.facts[other].version, QUORATE_VERSION);
+	assert_string_equal(seen.facts[other].version, version_of_build);
 	assert_in_range(clock_wall_ms() - seen.facts[other].since_wall_ms + 60000, 0, 120000);
 	(void)beat(b);
 	seen = beat(a);

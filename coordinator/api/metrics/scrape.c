@@ -14,6 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/base/version.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -244,7 +245,7 @@ static void scrape_free(void *arg)
 static void add_coordinator(struct scrape *s, struct coordinator *c)
 {
 	head(s, "quorate_info", "gauge", "The coordinator's version");
-	metrics_put(s, "quorate_info{version=\"%s\"} 1\n", QUORATE_VERSION);
+	metrics_put(s, "quorate_info{version=\"%s\"} 1\n", version_of_build);
 	verdict_metrics(s, c);
 	probe_metrics(s, c);
 	limit_metrics(s, c);

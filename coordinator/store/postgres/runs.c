@@ -5,6 +5,7 @@
 
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
+#include "proto/base/version.h"
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -35,7 +36,7 @@ static int add_run(struct runs *r, const char *address, char why[WHY_SIZE])
 
 	(void)pg_add_id(&args, &r->me.boot);
 	(void)pg_add_text(&args, address);
-	(void)pg_add_text(&args, QUORATE_VERSION);
+	(void)pg_add_text(&args, version_of_build);
 	return pg_ask(&r->session, "SELECT join_runs($1, $2, $3)", &args, take_node, &r->me.node,
 		       why) == PG_DONE
 		       ? 0
