@@ -2,6 +2,7 @@
 /* Puts Japanese in the place of the English sentences in what the API tells of monitors and alerts. */
 #include "coordinator/explain/audience.h"
 
+#include "coordinator/explain/facts_ja.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "quorate/attr.h"
@@ -34,8 +35,8 @@ static const char *const other_reasons[][2] = {
 
 /*
  * JA, the sentence for the reason CODE, with the facts of the ENGLISH text: the name of a journey's step ("step 'NAME': …") comes
- * before it, and the first line that a program wrote after it. A text with figures or quoted names follows in parentheses, since
- * a probe sends it as a sentence, and the stored values do not have all of them (thresholds, expected values).
+ * before it, and the first line that a program wrote after it. The other facts follow in parentheses: in Japanese if the form of
+ * the text is known, else in English if it has figures or quoted names.
  */
 static char *with_facts(const char *ja, const char *code, const char *english)
 {
@@ -49,8 +50,11 @@ static char *with_facts(const char *ja, const char *code, const char *english)
 	const char *rest = has_step ? end + 3 : english;
 	bool has_facts = strpbrk(rest, "0123456789\"") || strstr(rest, " '") ||
 			 (code && strncmp(code, "probe.", 6) == 0);
-	char *text = has_facts ? mem_printf("%s（%s）", ja, rest) : mem_strdup(ja);
+	char *facts = facts_japanese(rest);
+	char *text = facts || has_facts ? mem_printf("%s（%s）", ja, facts ? facts : rest)
+					: mem_strdup(ja);
 
+	free(facts);
 	if (!has_step)
 		return text;
 	char *whole = mem_printf("ステップ%.*s'：%s", (int)(end - english - 4), english + 4, text);

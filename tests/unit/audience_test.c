@@ -220,6 +220,39 @@ static void test_japanese_keeps_the_facts_of_every_reason(void **state UNUSED)
 	}
 }
 
+static void test_japanese_has_frequent_facts_without_english(void **state UNUSED)
+{
+	static const char *const table[][2] = {
+		// clang-format off
+		{"status 503 from https://a.example/$1@2*", "ステータスコード 503、https://a.example/$1@2*"},
+		{"the answer took 812 ms, warning from 500 ms", "応答 812 ms、警告のしきい値 500 ms"},
+		{"step 'pay' took 812 ms, critical from 500 ms", "ステップ 'pay' 812 ms、重大のしきい値 500 ms"},
+		{"the answer, on average over 1m30s (3 checks), took 812 ms, warning from 500 ms",
+			"応答（1 分 30 秒の平均、チェック 3 回） 812 ms、警告のしきい値 500 ms"},
+		{"the certificate of a.example expires in 1 day, critical below 7 days", "a.example、残り 1 日、重大のしきい値 7 日"},
+		{"the registration of a.example expires on 2027-01-19, in 23 days", "a.example、期限 2027-01-19、残り 23 日"},
+		{"3 of 20 checks failed in the last 10m", "直近 10 分のチェック 20 回中 3 回"},
+		{"nothing heard from probe p-1 (tokyo) for 44 s", "p-1、リージョン tokyo、応答なし 44 秒"},
+		{"4.0 s of downtime in the last hour: that is 2.1 % of the error budget of the month, and 2 % is too much in this time; 3m 10s of the budget is left",
+			"直近 1 時間の停止時間 4.0 秒は、今月のエラーバジェットの 2.1 %、上限 2 %。残り 3 分 10 秒"},
+		{"50m of downtime in 30 days; the budget is used up, and exceeded by 7m 00s", "30 日の停止時間 50 分。7 分 00 秒の超過"},
+		/* A text of which a part is unknown stays whole. */
+		{"the handshake took 812 ms, warning from 500 ms", NULL},
+		{"probe p (r) contradicts the quorum on 3 of its 4 monitors; its votes do not count", NULL},
+		{"status 503", NULL},
+		// clang-format on
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *reason = json_pack("{s:s, s:s}", "ja", "理由", "text", table[i][0]);
+		char *text = audience_reason_japanese(reason), wanted[512];
+		snprintf(wanted, sizeof(wanted), "理由（%s）", table[i][table[i][1] != NULL]);
+		assert_string_equal(text, wanted);
+		free(text);
+		json_decref(reason);
+	}
+}
+
 static void test_which_events_an_organization_may_read(void **state UNUSED)
 {
 	static const struct {
@@ -273,6 +306,7 @@ int main(void)
 		cmocka_unit_test(test_alert),
 		cmocka_unit_test(test_alert_about_a_probe),
 		cmocka_unit_test(test_japanese_keeps_the_facts_of_every_reason),
+		cmocka_unit_test(test_japanese_has_frequent_facts_without_english),
 		cmocka_unit_test(test_which_events_an_organization_may_read),
 		cmocka_unit_test(test_lists_have_what_single_alerts_have),
 		cmocka_unit_test(test_explanation),
