@@ -121,6 +121,20 @@ def look(lab: Lab, mails: dict[str, email.message.EmailMessage]) -> None:
         equal(len(seen), 2, f"backgrounds of {name}")
 
 
+@needs("netns", "root", "servers", seconds=30)
+def test_email_response(lab: Lab) -> None:
+    """The mail to operators has the beginning of the response and the memo; the mail to customers has neither."""
+    server, site = MailServer(lab), Site(lab)
+    c = lab.coordinator(channels=[channel(lab, server, "starttls", digest="0s"),
+                                  channel(lab, server, "tls", tls="implicit", digest="0s", audience="customer")]).start()
+    lab.trio(c)
+    lab.monitor(c, "shop", "http", site.url, memo="call Ken", expect={"body_contains": "absent"})
+    mails = wait_for(lambda: len(server.mails()) >= 4 and server.mails(), "the alert, for two people of each channel", 90)
+    texts = [mail.get_body(("plain",)).get_content() for mail in mails]
+    equal(sorted(("call Ken" in text, "Response: welcome to the shop" in text, "welcome" in text) for text in texts),
+          [(False, False, False)] * 2 + [(True, True, True)] * 2, f"the memo and the response in {texts}")
+
+
 @needs("netns", "root", "servers", "browser", seconds=40)
 def test_email(lab: Lab) -> None:
     """An outage and its end are mails of one thread, in Japanese; a wrong password or certificate is reported, and nothing is lost."""

@@ -22,7 +22,8 @@
 #define TAKEN(by)                                                                                  \
 	ALERT("acknowledged",                                                                      \
 		"\"acknowledged_by\":\"" by "\",\"acknowledged_at\":\"2026-11-21T18:40:00Z\",")
-#define OVER ALERT("closed", "\"closed_at\":\"2026-11-21T18:34:07Z\",")
+#define RESPONSE "\"observed\":{\"body_excerpt\":\"<h1>No database\"},"
+#define OVER     ALERT("closed", "\"closed_at\":\"2026-11-21T18:34:07Z\",")
 
 enum { EN, JA };
 
@@ -47,6 +48,8 @@ static const struct {
 	{EN, false, OVER, {"&lt;b&gt;shop works again, after 3m 18s", "<p>The alert is over."},
 		{"<button"}},
 	{JA, true, OVER, {"<p>このアラートは終了しました。"}, {"<button", "q.example"}},
+	{EN, false, ALERT("open", RESPONSE), {"&lt;h1&gt;No database"}, {"<h1>No database"}},
+	{EN, false, ALERT("closed", RESPONSE), {"<p>The alert is over."}, {"No database"}},
 	{EN, false, NULL, {"This link does not work any more"}, {"<button", "<dl"}},
 	{JA, false, NULL, {"このリンクは無効です"}, {"<button"}},
 };
