@@ -2,7 +2,8 @@
 // One alert: what happened, minute by minute, on which evidence, and what people do about it.
 import { useState } from 'preact/hooks';
 import { Actions as MonitorActions } from './actions.jsx';
-import { Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
+import { Budget } from './alert/budget.jsx';
+import { Decision, Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
 import { Recipients } from './alert/recipients.jsx';
 import { kindOf, reasonOf, signOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
@@ -14,7 +15,7 @@ import { duration, lang, moment, t } from './i18n.js';
 import { Mark, Seats, State, When, byRegion, sawWords, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { Paths } from './paths.jsx';
-import { alerts, monitors, now, refresh } from './store.js';
+import { alerts, monitors, now, probeName, refresh } from './store.js';
 /** @import { Whole as Document } from './alert/types' */
 /** @import { Explanation, Vote } from './types' */
 
@@ -87,8 +88,7 @@ function Witnesses({ votes }) {
   const [v] = votes,
     times = votes.map(responseMs).filter((ms) => ms !== undefined),
     range = [...new Set([Math.min(...times), Math.max(...times)])].join('–');
-  // The API gives a customer a description in place of the name of a probe.
-  const probes = votes.map((x) => x.probe).filter((name) => !name.startsWith('a probe'));
+  const probes = votes.map((x) => probeName(x.probe)).filter(Boolean);
   return (
     <tr>
       <th scope="row">
@@ -121,6 +121,7 @@ function Evidence({ a }) {
           ))}
         </tbody>
       </table>
+      <Decision id={a.case} />
       {a.paths && <Paths paths={a.paths} />}
       {seen && measuresOf(seen).length > 0 && <Measures seen={[seen]} />}
       {seen?.journey && <Steps steps={seen.journey} failed={a.kind === 'down' || a.kind === 'regional'} />}
@@ -263,6 +264,7 @@ export function Alert({ id }) {
         <div>
           {a.monitor?.memo && <Runbook memo={a.monitor.memo} />}
           {a.observed?.body_excerpt && <Excerpt text={a.observed.body_excerpt} />}
+          {a.objective && <Budget id={a.objective.id} />}
           <Actions a={a} changed={replace} />
           {a.monitor && !a.closed_at && <Tools a={a} changed={() => count(version + 1)} />}
         </div>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // What is down, since when, and whether somebody is on it.
 import { computed, effect, signal } from '@preact/signals';
+import { SloRow } from './alert/slo_row.jsx';
 import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
@@ -8,7 +9,7 @@ import { MonitorList } from './list.jsx';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';
-import { alerted, isIll, monitors, needsAttention, probes, rank, ready, shownState, status, votes } from './store.js';
+import { alerted, alerts, isIll, monitors, needsAttention, probes, rank, ready, shownState, status, votes } from './store.js';
 /** @import { AlertHead, Attention, Monitor } from './types' */
 
 /** @param {string} name */
@@ -60,6 +61,11 @@ const unwell = computed(() =>
     .sort((a, b) => rank(shownState(a)) - rank(shownState(b)) || ((a.since ?? '') < (b.since ?? '') ? 1 : -1)),
 );
 const ill = computed(() => inState(unwell.value.filter(fits.value)));
+/** The open alerts of SLOs that the filter leaves. */
+const burning = computed(() => {
+  const org = query('org');
+  return query('q') || query('state') ? [] : alerts.value.filter((a) => a.objective && (!org || a.organization === org));
+});
 const filtered = computed(() => Boolean(query('q') || query('state') || query('org')));
 
 /** @param {{ state: string, n: number }} props */
@@ -107,9 +113,8 @@ function Counts() {
 
 /** Why a monitor is in its state. @param {Attention | undefined} e @param {AlertHead | undefined} alert */
 function reasonOf(e, alert) {
-  if (lang.value === 'ja' && alert?.ja) return alert.ja;
   const bad = e?.votes.find((v) => says(v) === 'down') ?? e?.votes.find((v) => says(v) === 'warning');
-  return bad?.detail ?? alert?.text ?? '';
+  return (lang.value === 'ja' && (bad?.ja ?? alert?.ja)) || (bad?.detail ?? alert?.text ?? '');
 }
 
 /** @param {{ e: Attention, state: string }} props */
@@ -172,7 +177,7 @@ const MOST = 200;
 const more = signal(false);
 
 function Problems() {
-  if (!ill.value.length) return null;
+  if (!ill.value.length && !burning.value.length) return null;
   const heads = ['state', 'monitor', 'who_says', 'why', 'since', 'owner'];
   return (
     <section aria-labelledby="ill">
@@ -190,6 +195,9 @@ function Problems() {
         <tbody>
           {ill.value.slice(0, more.value ? MOST : FIRST).map((m) => (
             <Problem key={m.id} m={m} />
+          ))}
+          {burning.value.map((a) => (
+            <SloRow key={a.id} a={a} />
           ))}
         </tbody>
       </table>

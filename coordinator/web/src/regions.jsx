@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { TURNS, hasTime, milliseconds, responseMs, turnsByRegion } from './history.js';
 import { clock, duration, t } from './i18n.js';
 import { State, bar, colour, sawWords, says, title } from './marks.jsx';
-import { now } from './store.js';
+import { now, probeName } from './store.js';
 /** @import { Explanation, Monitor, Result, Vote } from './types' */
 
 const WIDTH = 540;
@@ -123,7 +123,7 @@ export function Regions({ m, results, explained, at: askedAt }) {
               <tr key={region}>
                 <th scope="row">
                   {title(region)}
-                  <small>{turns[back]?.probe ?? vote?.probe}</small>
+                  <small>{probeName(turns[back]?.probe ?? vote?.probe)}</small>
                 </th>
                 <td class="c-strip">
                   <Strip turns={turns} top={top} warn={warn} back={back} />

@@ -46,6 +46,10 @@ export function shownState(m) {
   return open.some((a) => a.kind === 'undetermined') ? 'undetermined' : 'regional';
 }
 
+/** A customer knows shared probes by their regions only. @param {string | undefined} name */
+export const probeName = (name) =>
+  session.value?.organizations === null || probes.value.some((p) => p.name === name && p.organization) ? name : '';
+
 const order = new Intl.Collator(undefined, { numeric: true });
 
 let revision = '';

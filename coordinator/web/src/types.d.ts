@@ -111,6 +111,7 @@ export interface Said {
   verdict: Verdict | null;
   fate: string;
   detail?: string | null;
+  ja?: string;
   at: string | null;
   why?: string | null;
 }
@@ -165,7 +166,7 @@ export interface Alert extends Evidence {
   kind: string;
   monitor: { id: string; name: string } | null;
   probe?: { name: string } | null;
-  objective?: { name: string };
+  objective?: { id: string; name: string };
   reason?: { code?: string; text?: string; ja?: string } | null;
   started_at?: string | null;
   opened_at: string;
@@ -313,6 +314,8 @@ export interface AlertHead {
   opened_at: string;
   monitor: string | null;
   acknowledged_by: string | null;
+  objective?: string;
+  organization?: string;
   text: string | null;
   ja: string | null;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // What a responder reads first: the runbook, the response, and the phase that made a check slow.
+import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { number, t } from '../i18n.js';
@@ -64,4 +65,21 @@ export function SlowPhase({ a }) {
   if (!value || worst.now <= worst.before) return null;
   const values = { phase: t(worst.key), now: number(worst.now), before: number(worst.before) };
   return <p class="lead">{t(good.length ? 'alert_grew' : 'alert_longest', values)}</p>;
+}
+
+/** The sentence of `quorate explain`, which exists in English only. @param {{ id: string }} props */
+function Sentence({ id }) {
+  const { value, error } = useAnswer(/** @returns {Promise<{ sentence: string }>} */ () => get(`/alerts/${id}/explain`), [id]);
+  return value ? <p lang="en">{value.sentence}</p> : <p class="quiet">{error || t('loading')}</p>;
+}
+
+/** How the quorum decided; it is requested when somebody opens it. @param {{ id: string }} props */
+export function Decision({ id }) {
+  const [open, show] = useState(false);
+  return (
+    <details class="decision" onToggle={(e) => show(e.currentTarget.open)}>
+      <summary>{t('alert_decision')}</summary>
+      {open && <Sentence id={id} />}
+    </details>
+  );
 }

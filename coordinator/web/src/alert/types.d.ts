@@ -20,3 +20,11 @@ export interface Whole extends Alert {
   receivers?: { channel: string; at: string; told: boolean }[];
   votes?: (Vote & Timed)[];
 }
+export interface Objective {
+  organization: string;
+  target: number | string;
+  monitors?: string[];
+  services?: string[];
+  labels?: Record<string, string>;
+  standing: { budget: { seconds: number; left_seconds: number } } | null;
+}
