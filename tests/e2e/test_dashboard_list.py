@@ -1,8 +1,15 @@
 # SPDX-License-Identifier: MIT
 """The lists of monitors and probes in Chromium."""
-from browser import Browser
-from lab import Lab, check
+import os
+
+from browser import Browser, press
+from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
+from peers import Nginx, Receiver, Site, certificates, server
+from test_dashboard import ENTER, PICTURES, log_in, look
+from test_rdap import Registry
+from test_status_pages import remember
+from ui_list import act, column, select, sort_by, wait_order
 
 V1 = "/api/v1"
 
@@ -28,3 +35,136 @@ def test_dashboard_filter(lab: Lab) -> None:
         browser.open(f"{base}/?q={query}")
         browser.wait_text("#found", "1 of 2")
         browser.wait_text("[aria-labelledby=found]", name)
+
+
+@needs("browser", seconds=40)
+def test_dashboard_list(lab: Lab) -> None:
+    """The list shows figures, sorts by them, and groups; its address restores the view. A wall screen has room for five outages."""
+    coordinator = lab.coordinator().start()
+    must, site, registry = coordinator.api.must, Site(lab), Registry(lab)
+    ca, cert, key = certificates(lab, days=40)
+    port = free_port()
+    Nginx(lab, "secure", [server(f"127.0.0.1:{port}", "return 200;", (cert, key))]).start(("127.0.0.1", port))
+    registry.register("far.com", 300)
+    lab.trio(coordinator, env={"SSL_CERT_FILE": ca})
+    must("PUT", f"{V1}/organizations/acme", {"title": "Roadrunner <b>Supplies</b>"})
+    blog = lab.monitor(coordinator, "blog", "http", site.url, organization="acme", service="web")
+    lab.monitor(coordinator, "portal", "tls", f"127.0.0.1:{port}", organization="acme", service="web")
+    lab.monitor(coordinator, "queue", "tcp", "127.0.0.1:9", service="jobs")
+    remember(coordinator, blog, [(864000, 20400, 1), (20400, 19800, 3), (19800, 0, 1)])
+    must("POST", f"{V1}/monitors", {"name": "domain", "registration": "far.com", "request": {"directory": registry.url + "/dns.json"}})
+    for name, state in (("blog", "up"), ("portal", "up"), ("domain", "up"), ("queue", "down")):
+        lab.wait_state(coordinator, name, state, 30)
+    browser, base = Browser(lab), f"http://127.0.0.1:{coordinator.port}"
+    log_in(lab, coordinator, browser)
+    wait_order(browser, "blog", "domain", "portal", "queue")
+    sort_by(browser, "expires")
+    wait_order(browser, "portal", "domain", "blog", "queue")
+    equal(column(browser, "expires"), ["39 days", "300 days", "–", "–"], "the expiry of a certificate and a domain")
+    sort_by(browser, "expires")
+    wait_order(browser, "domain", "portal", "blog", "queue")
+    equal(browser.run("return location.search"), "?sort=-expires", "the address")
+    sort_by(browser, "day")
+    wait_order(browser, "blog", "queue", "domain", "portal")
+    equal(browser.run("return document.querySelector('.l-day svg').ariaLabel"), "Down for 10 min in the last 24 hours", "the bars in words")
+    browser.open(f"{base}/?sort=availability")
+    wait_order(browser, "queue", "blog", "domain", "portal")
+    equal(column(browser, "availability")[1:], ["99.93 %", "100 %", "100 %"], "the availability")
+    browser.click("select[name=group] option[value=service]")
+    wait_order(browser, "queue", "blog", "portal", "domain")
+    select(browser, "web")
+    browser.wait_text(".bulk", "2 selected")
+    press(browser, "Maintenance", ".bulk")
+    look(browser, "list")
+    browser.type("#search", "roadrunner")
+    wait_order(browser, "blog", "portal")
+
+    for i in range(4):
+        lab.monitor(coordinator, f"Checkout of the shop number {i}", "http", f"http://127.0.0.1:9/a/long/address/of/the/checkout/{i}", organization="acme")
+    browser.resize(1440, 900)
+    browser.open(f"{base}/?wall=1")
+    browser.wait_run("five outages", "return document.querySelectorAll('.problems .case').length === 5")
+    browser.picture(os.path.join(PICTURES, "list-wall.png"))
+    bottom = browser.run("return document.querySelector('.problems').getBoundingClientRect().bottom")
+    check(bottom <= 900, f"the last outage ends at {bottom} px")
+
+
+@needs("browser", seconds=30)
+def test_dashboard_bulk(lab: Lab) -> None:
+    """Each bulk action changes the selected monitors and no others, and names those that it could not change."""
+    coordinator = lab.coordinator().start()
+    must = coordinator.api.must
+    for name, organization in (("a", "acme"), ("b", "nordwind"), ("other", "acme")):
+        lab.monitor(coordinator, name, "tcp", "127.0.0.1:9", organization=organization, labels={"team": "ops"})
+    must("POST", f"{V1}/monitors", {"name": "domain", "registration": "far.com", "request": {"directory": Registry(lab).url + "/dns.json"}})
+    file = write(lab.file("monitors.json"), '{"monitors": [{"name": "filed", "tcp": "127.0.0.1:9"}]}')
+    equal(lab.cli(coordinator, "apply", "-f", file, "--source", "infra").returncode, 0, "the exit status of apply")
+
+    def having(member: str, value: object) -> list[str]:
+        return sorted(m["name"] for m in coordinator.api.items(f"{V1}/monitors") if m.get(member) == value)
+
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    select(browser, "a", "b")
+    act(browser, "Pause", {"Reason": "move"}, "2 of 2")
+    equal(having("state", "paused"), ["a", "b"], "what is paused")
+    select(browser, "a", "b")
+    act(browser, "Resume", {}, "2 of 2")
+    equal(having("state", "paused"), [], "what is paused")
+    select(browser, "a", "b")
+    act(browser, "Mute", {"Reason": "move"}, "2 of 2")
+    equal([name for name in ("a", "b", "other") if coordinator.explain(name).get("mute")], ["a", "b"], "what is muted")
+    select(browser, "a", "b")
+    act(browser, "Maintenance", {"Reason": "move"}, "2 of 2")
+    wait_for(lambda: having("state", "maintenance") == ["a", "b"], "the maintenance")
+    select(browser, "a", "b")
+    act(browser, "Label", {"Label name": "tier", "Label value": "gold"}, "2 of 2")
+    equal(having("labels", {"team": "ops", "tier": "gold"}), ["a", "b"], "what has both labels")
+
+    select(browser, "a", "domain", "filed")
+    act(browser, "Interval", {"Interval": "5m"}, "1 of 3 done. 2 failed")
+    equal(having("interval", "5m"), ["a"], "what has the new interval")
+    for words in ("too often for a registry", "filed: skipped, because it comes from infra", "2 selected"):
+        browser.wait_text(".bulk", words)
+    check(all("422" in message for message in browser.messages()), "the browser complains only of the refusal")
+    look(browser, "list-failures")
+
+    select(browser, "all monitors of the list")
+    browser.type("#search", "tier=gold")
+    wait_order(browser, "a", "b")
+    act(browser, "Remove", {}, "2 of 2")
+    equal(sorted(m["name"] for m in coordinator.api.items(f"{V1}/monitors")), ["domain", "filed", "other"], "what the filter has hidden")
+
+
+@needs("browser", seconds=30)
+def test_dashboard_reach(lab: Lab) -> None:
+    """Every page warns while nobody would be notified or a channel fails; a customer reads only about its own monitors and channels."""
+    coordinator = lab.coordinator().start()
+    must, hook = coordinator.api.must, Receiver(lab)
+    lab.trio(coordinator)
+    for organization in ("acme", "nordwind"):
+        lab.monitor(coordinator, organization, "tcp", f"127.0.0.1:{coordinator.port}", organization=organization)
+    browser, base = Browser(lab), f"http://127.0.0.1:{coordinator.port}"
+    log_in(lab, coordinator, browser)
+    browser.wait_text(".reach", "there is no channel")
+    hook.answer = 500
+    must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": hook.url})
+    must("PUT", f"{V1}/receivers/acme", {"channels": [{"name": "hook", "webhook": {"secret": "acme/hook"}}]})
+    browser.click("nav a[href='/alerts']")
+    browser.wait_text(".reach", "an outage of 1 monitor (nordwind)")
+    lab.monitor(coordinator, "closed", "tcp", "127.0.0.1:9", organization="acme")
+    browser.wait_text(".reach", "Channel acme/hook has been failing", 60)
+    browser.click(".reach a")
+    browser.wait_run("the page of the channels", "return location.pathname === '/settings/channels'")
+
+    for organization, own, foreign in (("nordwind", "Nobody", "acme"), ("acme", "acme/hook", "Nobody")):
+        key = lab.secret(must("POST", f"{V1}/keys", {"name": organization, "organization": organization})["secret"])
+        browser.debug("Network.clearBrowserCookies")
+        browser.open(f"{base}/")
+        browser.type("#key", key + ENTER)
+        browser.wait_text(".reach", own)
+        check(foreign not in browser.text(".reach"), f"the bar of {organization}: {browser.text('.reach')}")
+        equal(browser.run("return document.querySelectorAll('.monitors input').length"), 0, "check boxes for a viewer")
+    coordinator.api.key = key
+    said = lab.cli(coordinator, "status").stdout
+    check("acme/hook: cannot deliver" in said and "nordwind" not in said, f"quorate status for a customer: {said}")

@@ -6,6 +6,7 @@ import { findSession, logOut, may, session } from './api.js';
 /** @import { Refused } from './api.js' */
 import { headline } from './headline.js';
 import { clock, duration, lang, speak, t } from './i18n.js';
+import { ReachBar } from './list/reach.jsx';
 import { Login } from './login.jsx';
 import { Overview } from './overview.jsx';
 import { LazyPage } from './frame/page.jsx';
@@ -178,6 +179,7 @@ function App() {
         </header>
         {inside && <Banner />}
       </div>
+      {inside && <ReachBar />}
       <main id="main" tabIndex={-1}>
         <Page />
       </main>
@@ -187,7 +189,7 @@ function App() {
 
 /** j and k go from row to row. @param {number} step */
 function walk(step) {
-  const links = /** @type {HTMLElement[]} */ ([...document.querySelectorAll('main th[scope=row] a, main .list a')]);
+  const links = /** @type {HTMLElement[]} */ ([...document.querySelectorAll('main th[scope=row] a')]);
   const at = links.indexOf(/** @type {HTMLElement} */ (document.activeElement));
   links[Math.min(links.length - 1, Math.max(0, at + step))]?.focus();
 }

@@ -3,6 +3,7 @@
 import { computed } from '@preact/signals';
 import { tally } from './headline.js';
 import { number, t } from './i18n.js';
+import { organizationTitle } from './list/titles.js';
 import { bar, colour } from './marks.jsx';
 import { go, where } from './place.js';
 import { isIll, monitors, rank } from './store.js';
@@ -86,7 +87,7 @@ function Organization({ group }) {
   return (
     <li class={ill.length ? 'sick' : ''}>
       <a href={where({ org: name })}>
-        <bdi>{name}</bdi>{' '}
+        <bdi>{organizationTitle(name)}</bdi>{' '}
         <span class={ill.length ? `t-${isDown ? 'down' : 'degraded'}` : ''}>{ill.length ? tally(ill) : number(list.length)}</span>
       </a>
       <Marks {...group} />
@@ -94,10 +95,16 @@ function Organization({ group }) {
   );
 }
 
-export const Everything = () => (
+/** @param {{ listed: boolean }} props LISTED: the list follows on the page */
+export const Everything = ({ listed }) => (
   <section aria-labelledby="every">
     <h2 id="every">
       {t('everything')}
+      {!listed && (
+        <a class="clear" href="/?sort=name">
+          {t('list_show')}
+        </a>
+      )}
       <small>{t('taller')}</small>
     </h2>
     <ul class="organizations">

@@ -5,7 +5,8 @@ import { SloRow } from './alert/slo_row.jsx';
 import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
-import { MonitorList } from './list.jsx';
+import { MonitorList } from './list/list.jsx';
+import { organizationTitle, organizations } from './list/titles.js';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';
@@ -43,8 +44,10 @@ effect(() => {
 /** Whether the filter leaves a monitor, whatever its state. */
 const fits = computed(() => {
   const words = plain(query('q')).split(/\s+/).filter(Boolean),
-    org = query('org');
-  return (/** @type {Monitor} */ m) => (!org || m.organization === org) && words.every((word) => textOf(m).includes(word));
+    org = query('org'),
+    titles = new Map([...organizations.value].map(([name, title]) => [name, plain(title)]));
+  return (/** @type {Monitor} */ m) =>
+    (!org || m.organization === org) && words.every((word) => textOf(m).includes(word) || titles.get(m.organization)?.includes(word));
 });
 /** Headline and counts are about the same monitors as the list. */
 const scope = computed(() => monitors.value.filter(fits.value));
@@ -67,6 +70,7 @@ const burning = computed(() => {
   return query('q') || query('state') ? [] : alerts.value.filter((a) => a.objective && (!org || a.organization === org));
 });
 const filtered = computed(() => Boolean(query('q') || query('state') || query('org')));
+const arranged = computed(() => Boolean(query('sort') || query('group')));
 
 /** @param {{ state: string, n: number }} props */
 function Count({ state, n }) {
@@ -146,7 +150,7 @@ function Problem({ m }) {
           <bdi>{m.name}</bdi>
         </a>
         <small>
-          <bdi>{m.organization}</bdi>
+          <bdi>{organizationTitle(m.organization)}</bdi>
           <span class="target"> · {m.target}</span>
         </small>
       </th>
@@ -217,16 +221,21 @@ function Problems() {
   );
 }
 
-function Found() {
+/** One element with and without a filter, so that the selection and the result of a bulk action stay. */
+function Listed() {
+  const id = filtered.value ? 'found' : 'all';
   return (
-    <section aria-labelledby="found">
-      <h2 id="found">
-        {t('matches', { n: number(shown.value.length), of: number(monitors.value.length) })}{' '}
-        <a class="clear" href="/">
-          {t('clear')}
-        </a>
+    <section aria-labelledby={id}>
+      <h2 id={id}>
+        {filtered.value ? t('matches', { n: number(shown.value.length), of: number(monitors.value.length) }) : t('monitors')}{' '}
+        {filtered.value && (
+          <a class="clear" href={where({ q: '', state: '', org: '' })}>
+            {t('clear')}
+          </a>
+        )}
       </h2>
-      {shown.value.length > 0 ? <MonitorList list={shown.value} /> : <p class="quiet">{t('no_match')}</p>}
+      {shown.value.length === 0 && <p class="quiet">{t('no_match')}</p>}
+      <MonitorList list={shown.value} />
     </section>
   );
 }
@@ -240,11 +249,12 @@ export function Overview() {
       </>
     );
   }
+  const many = monitors.value.length > FEW;
   return (
     <>
       {query('org') && (
         <p class="crumb">
-          <bdi>{query('org')}</bdi>
+          <bdi>{organizationTitle(query('org'))}</bdi>
         </p>
       )}
       <h1 aria-live="polite">{headline(scope.value)}</h1>
@@ -253,16 +263,10 @@ export function Overview() {
           <Counts />
           <Problems />
           {!filtered.value && <Steps />}
-          {filtered.value && <Found />}
-          <div hidden={filtered.value}>
-            <Everything />
+          <div hidden={filtered.value || (arranged.value && many)}>
+            <Everything listed={!many} />
           </div>
-          {!filtered.value && monitors.value.length <= FEW && (
-            <section aria-labelledby="all">
-              <h2 id="all">{t('monitors')}</h2>
-              <MonitorList list={monitors.value} />
-            </section>
-          )}
+          {(filtered.value || arranged.value || !many) && <Listed />}
         </>
       )}
     </>

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: MIT
+// The bar that acts on the selected monitors. Those that were not changed stay selected, so that the action can be repeated.
+import { useEffect, useState } from 'preact/hooks';
+import { may } from '../api.js';
+import { Field, INTERVALS, everyWords } from '../form.jsx';
+import { milliseconds } from '../history.js';
+import { duration, number, t } from '../i18n.js';
+import { refresh } from '../store.js';
+import { OPERATIONS, runOn } from './operations.js';
+/** @import { Monitor } from '../types' */
+/** @import { Operation, Progress, Values } from './operations.js' */
+
+const FAILURES_SHOWN = 100;
+
+/** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, n: number, run: (values: Values) => void }} props */
+function Confirm({ operation: { title, times, hint, edits }, n, run }) {
+  const [values, write] = useState({ time: times?.[0] ?? '', reason: '', name: '', value: '', interval: '60s', withFiles: false });
+  /** @param {Exclude<keyof Values, 'withFiles'>} name */
+  const field = (name) => ({ value: values[name], write: (/** @type {string} */ value) => write({ ...values, [name]: value }) });
+  return (
+    <form
+      class="brief"
+      onSubmit={(event) => {
+        event.preventDefault();
+        run(values);
+      }}
+    >
+      {hint && <p class="l-hint">{t(hint)}</p>}
+      {times && (
+        <>
+          <Field
+            label={t('pause_for')}
+            options={times.map((value) => ({ value, text: value ? duration(milliseconds(value, 0)) : t('until_resumed') }))}
+            {...field('time')}
+          />
+          <Field label={t('quiet_why')} required {...field('reason')} />
+        </>
+      )}
+      {title === 'bulk_label' && (
+        <>
+          <Field label={t('bulk_label_name')} required {...field('name')} />
+          <Field label={t('bulk_label_value')} {...field('value')} />
+        </>
+      )}
+      {title === 'interval' && (
+        <Field label={t('interval')} options={INTERVALS.map((value) => ({ value, text: everyWords(value) }))} {...field('interval')} />
+      )}
+      {edits && (
+        <label class="l-hint">
+          <input type="checkbox" checked={values.withFiles} onChange={() => write({ ...values, withFiles: !values.withFiles })} />{' '}
+          {t('bulk_with_files')}
+        </label>
+      )}
+      <button type="submit" class="main">
+        {t(title === 'remove' ? 'bulk_remove' : 'bulk_apply', { n, count: number(n) })}
+      </button>
+    </form>
+  );
+}
+
+/** @param {{ title: string, progress: Progress }} props */
+const Outcome = ({ title, progress: { total, done, failures } }) => (
+  <>
+    {t('bulk_done', { action: t(title), n: number(done.length), of: number(total) })}{' '}
+    {failures.length > 0 && <b class="t-down">{t('bulk_failed', { n: number(failures.length) })}</b>}
+  </>
+);
+
+/** @param {{ chosen: Monitor[], deselect: (list: Monitor[]) => void }} props */
+export function Bulk({ chosen, deselect }) {
+  const [open, choose] = useState(/** @type {Operation | null} */ (null)),
+    [job, show] = useState(/** @type {{ title: string, progress: Progress, running: boolean } | null} */ (null));
+  const progress = job?.progress,
+    stop = () => progress && Object.assign(progress, { stopped: true });
+  // Nobody would see the failures after the page was left.
+  useEffect(() => () => void stop(), [progress]);
+  useEffect(() => choose(null), [chosen.length === 0]);
+
+  /** @param {Operation} operation @param {Values} values */
+  async function run(operation, values) {
+    /** @type {Progress} */
+    const progress = { total: chosen.length, done: [], failures: [], stopped: false };
+    const report = (running = true) => show({ title: operation.title, progress, running });
+    choose(null);
+    report();
+    await runOn(operation, chosen, values, progress, report);
+    deselect(progress.done);
+    report(false);
+    refresh();
+  }
+
+  function close() {
+    deselect(chosen);
+    show(null);
+  }
+
+  if (!chosen.length && !job) return null;
+  return (
+    <section class="bulk" aria-label={t('bulk_title')}>
+      <p role="status" aria-busy={job?.running}>
+        {job && <Outcome {...job} />}
+      </p>
+      {progress && progress.failures.length > 0 && (
+        <ul class="plain">
+          {progress.failures.slice(0, FAILURES_SHOWN).map(({ m, why }) => (
+            <li key={m.id}>
+              <a href={`/monitors/${m.id}`}>
+                <bdi>{m.name}</bdi>
+              </a>
+              : <bdi>{why}</bdi>
+            </li>
+          ))}
+          {progress.failures.length > FAILURES_SHOWN && <li>…</li>}
+        </ul>
+      )}
+      <div class="l-buttons">
+        {chosen.length > 0 && !job?.running && (
+          <>
+            <b>{t('bulk_selected', { n: number(chosen.length) })}</b>
+            {OPERATIONS.filter((o) => may(o.role)).map((o) => (
+              <button key={o.title} type="button" aria-expanded={o === open} onClick={() => choose(o === open ? null : o)}>
+                {t(o.title)}
+              </button>
+            ))}
+          </>
+        )}
+        <button type="button" class="l-end" onClick={job?.running ? stop : close}>
+          {t(job?.running ? 'bulk_stop' : chosen.length ? 'bulk_deselect' : 'bulk_close')}
+        </button>
+      </div>
+      {open && chosen.length > 0 && <Confirm key={open.title} operation={open} n={chosen.length} run={(values) => run(open, values)} />}
+    </section>
+  );
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: MIT
+// A list of monitors of any length: only the rows that can be seen exist. Its order and grouping are in the address.
+import { signal } from '@preact/signals';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { may } from '../api.js';
+import { tally } from '../headline.js';
+import { lang, t } from '../i18n.js';
+import { go, place, where } from '../place.js';
+import { COLUMNS, sorted } from './columns.jsx';
+import { useAllFigures, useFigures } from './figures.js';
+import { organizationTitle, organizations } from './titles.js';
+/** @import { RefObject } from 'preact' */
+/** @import { Monitor } from '../types' */
+/** @import { Column } from './columns.jsx' */
+/** @import { Group } from './types' */
+
+const HEIGHT = 33; // of a row, as in list.css
+const SPARE = 5; // rows above and below those that can be seen
+const top = signal(0);
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+/** Keeps TOP up to date while the window scrolls. @param {RefObject<HTMLElement | null>} ref */
+function useScroll(ref) {
+  useEffect(() => {
+    const look = () => {
+      const above = -(ref.current?.getBoundingClientRect().top ?? 0) / HEIGHT;
+      top.value = Math.max(0, Math.floor(above / SPARE) * SPARE - SPARE);
+    };
+    look();
+    addEventListener('scroll', look, { passive: true });
+    return () => removeEventListener('scroll', look);
+  }, [ref]);
+}
+
+/** LIST with a heading before each group. @param {Monitor[]} list @param {string} by @returns {(Monitor | Group)[]} */
+function grouped(list, by) {
+  if (by !== 'organization' && by !== 'service') return list;
+  /** @type {Map<string, Group>} */
+  const groups = new Map();
+  for (const m of list) {
+    const key = m[by] ?? '',
+      group = groups.get(key) ?? { title: by === 'service' ? key : organizationTitle(key), members: [] };
+    groups.set(key, group);
+    group.members.push(m);
+  }
+  return [...groups.values()]
+    .sort((a, b) => Number(!a.title) - Number(!b.title) || collator.compare(a.title, b.title))
+    .flatMap((group) => [group, ...group.members]);
+}
+
+/** @typedef {{ ids: Set<string>, set: (list: Monitor[], on: boolean) => void }} Selection */
+
+/** @returns {Selection} */
+function useSelection() {
+  const [ids, select] = useState(/** @type {Set<string>} */ (new Set()));
+  return {
+    ids,
+    set: (list, on) =>
+      select((old) => {
+        const next = new Set(old);
+        for (const m of list) next[on ? 'add' : 'delete'](m.id);
+        return next;
+      }),
+  };
+}
+
+/** The cell that selects the monitors of LIST. @param {{ list: Monitor[], name: string, selection: Selection }} props */
+function Check({ list, name, selection: { ids, set } }) {
+  if (!may('responder')) return null;
+  const n = ids.size && list.filter((m) => ids.has(m.id)).length;
+  return (
+    <td class="l-check">
+      <label>
+        <input
+          type="checkbox"
+          aria-label={t('list_select', { name })}
+          checked={n === list.length}
+          indeterminate={n > 0 && n < list.length}
+          onChange={() => set(list, n < list.length)}
+        />
+      </label>
+    </td>
+  );
+}
+
+/** @param {Column} column @param {boolean} [descending] */
+const sortValue = (column, descending = column.descending) => (descending ? '-' : '') + column.id;
+
+/** @param {{ name: string, label: string, value: string, options: string[][] }} props */
+const Choice = ({ name, label, value, options }) => (
+  <label class={`l-${name}-by`}>
+    {label}{' '}
+    <select name={name} value={value} onChange={(event) => go(where({ [name]: event.currentTarget.value }), true)}>
+      {options.map(([option, title]) => (
+        <option key={option} value={option}>
+          {t(title)}
+        </option>
+      ))}
+    </select>
+  </label>
+);
+
+/** Loads the bulk actions when they are first needed. @param {{ chosen: Monitor[], selection: Selection }} props */
+function LazyBulk({ chosen, selection }) {
+  const wanted = chosen.length > 0,
+    { value, error } = useAnswer(async () => (wanted ? import('./bulk.jsx') : null), [wanted]);
+  if (error) return <p role="alert">{t('no_answer')}</p>;
+  return value && <value.Bulk chosen={chosen} deselect={(list) => selection.set(list, false)} />;
+}
+
+/** @param {{ list: Monitor[] }} props LIST is in the order of names */
+export function MonitorList({ list }) {
+  const ref = useRef(/** @type {HTMLTableElement | null} */ (null)),
+    selection = useSelection(),
+    sort = place.value.searchParams.get('sort') ?? '',
+    by = place.value.searchParams.get('group') ?? '',
+    descending = sort[0] === '-',
+    column = COLUMNS.find((c) => sortValue(c, descending) === sort) ?? COLUMNS[1],
+    all = useAllFigures(column.needs);
+  useScroll(ref);
+  const rows = useMemo(
+    () => grouped(sorted(list, column, descending, all.value), by),
+    [list, sort, by, all.value, organizations.value, lang.value],
+  );
+  // Actions never reach monitors that the filter hides.
+  const chosen = useMemo(() => (selection.ids.size ? list.filter((m) => selection.ids.has(m.id)) : []), [list, selection.ids]);
+  const from = Math.min(top.value, Math.max(0, rows.length - 1)),
+    visible = rows.slice(from, from + Math.ceil(innerHeight / HEIGHT) + 3 * SPARE),
+    figures = useFigures(visible.filter((row) => 'id' in row)),
+    error = all.error || figures.error,
+    busy = Boolean(column.needs && !all.value && !error);
+  // A phone has room for one column beside state and name.
+  const third = COLUMNS.indexOf(column) > 1 ? column.id : 'day';
+  const classOf = (/** @type {Column} */ c) => `l-${c.id}${c.id === third ? ' l-third' : ''}`;
+
+  /** The sorted column shows the figures that gave the order. @param {Monitor} m @param {Column} c */
+  function cell(m, c) {
+    const f = (c === column && all.value?.get(m.id)) || figures.value?.get(m.id),
+      content = (f || !c.needs) && c.cell(m, /** @type {import('./types').Figures} */ (f));
+    return c.id === 'name' ? (
+      <th key={c.id} scope="row" class={classOf(c)}>
+        {content}
+      </th>
+    ) : (
+      <td key={c.id} class={classOf(c)}>
+        {content}
+      </td>
+    );
+  }
+
+  return (
+    <>
+      <p class="l-tools" hidden={!list.length}>
+        <Choice name="sort" label={t('list_sort')} value={sortValue(column)} options={COLUMNS.map((c) => [sortValue(c), c.title])} />
+        <Choice
+          name="group"
+          label={t('list_group')}
+          value={by}
+          options={[
+            ['', 'list_ungrouped'],
+            ['organization', 'organization'],
+            ['service', 'list_service'],
+          ]}
+        />
+        <span role="status" class={error ? 't-down' : 'quiet'}>
+          {error || (busy ? t('list_sorting') : '')}
+        </span>
+      </p>
+      <LazyBulk chosen={chosen} selection={selection} />
+      <table
+        class={may('responder') ? 'monitors selectable' : 'monitors'}
+        ref={ref}
+        hidden={!list.length}
+        aria-label={t('monitors')}
+        aria-rowcount={rows.length + 1}
+        aria-busy={busy}
+      >
+        <thead>
+          <tr aria-rowindex={1}>
+            <Check list={list} name={t('list_all')} selection={selection} />
+            {COLUMNS.map((c) => (
+              <th
+                key={c.id}
+                scope="col"
+                class={classOf(c)}
+                aria-sort={c === column ? (descending ? 'descending' : 'ascending') : undefined}
+              >
+                <button type="button" onClick={() => go(where({ sort: c === column ? sortValue(c, !descending) : sortValue(c) }), true)}>
+                  {t(c.title)}
+                </button>
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody style={{ height: `${rows.length * HEIGHT}px`, paddingTop: `${from * HEIGHT}px` }}>
+          {visible.map((row, i) =>
+            'id' in row ? (
+              <tr key={row.id} aria-rowindex={from + i + 2}>
+                <Check list={[row]} name={row.name} selection={selection} />
+                {COLUMNS.map((c) => cell(row, c))}
+              </tr>
+            ) : (
+              <tr key={`group ${row.members[0].id}`} class="l-group" aria-rowindex={from + i + 2}>
+                <Check list={row.members} name={row.title || t('list_no_service')} selection={selection} />
+                <td colSpan={COLUMNS.length}>
+                  <bdi>{row.title || t('list_no_service')}</bdi> <small>{tally(row.members)}</small>
+                </td>
+              </tr>
+            ),
+          )}
+        </tbody>
+      </table>
+    </>
+  );
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MIT
+// What a bulk action requests. The requests are independent, so some may fail while others succeed.
+import { get, send, unlessChanged } from '../api.js';
+import { t } from '../i18n.js';
+import { chunks } from './figures.js';
+/** @import { Monitor, Role } from '../types' */
+/** @import { Failure } from './types' */
+
+const AT_ONCE = 3; // a browser has six connections, and the page needs some
+const COVERED_MAX = 1000; // monitors of one mute or maintenance
+
+/** @typedef {{ time: string, reason: string, name: string, value: string, interval: string, withFiles: boolean }} Values of the form */
+/**
+ * @typedef {object} Operation
+ * @property {string} title
+ * @property {Role} role
+ * @property {string[]} [times] The durations that the form offers.
+ * @property {string} [hint]
+ * @property {boolean} [together] One request covers many monitors of an organization.
+ * @property {boolean} [edits] The next apply of a file would undo it.
+ * @property {(batch: Monitor[], values: Values) => Promise<unknown>} run
+ */
+
+/** The definition of M, unless it comes from a file that the user wants to respect. @param {Monitor} m @param {Values} values */
+async function read(m, values) {
+  const stored = await get(`/monitors/${m.id}`);
+  if (stored.source && !values.withFiles) throw new Error(t('bulk_from_file', { source: stored.source }));
+  return stored;
+}
+
+/** @param {(stored: Monitor, values: Values) => object} changes @returns {Operation['run']} */
+const edit =
+  (changes) =>
+  async ([m], values) => {
+    const stored = await read(m, values);
+    return send('PUT', `/monitors/${m.id}`, { ...stored, ...changes(stored, values) }, undefined, unlessChanged(stored));
+  };
+
+/** @param {Monitor} stored @param {Values} values */
+function labelled(stored, { name, value }) {
+  const { [name]: _, ...others } = stored.labels ?? {};
+  return { labels: value ? { ...others, [name]: value } : others };
+}
+
+/** @param {Monitor[]} batch @param {Values} values */
+const covering = (batch, { time, reason }) => ({
+  organization: batch[0].organization,
+  monitors: batch.map((m) => m.id),
+  for: time,
+  reason,
+});
+
+/** @type {Operation[]} */
+export const OPERATIONS = [
+  {
+    title: 'pause',
+    role: 'editor',
+    times: ['1h', '8h', '1d', '7d', ''],
+    hint: 'bulk_pause_hint',
+    run: ([m], { time, reason }) => send('POST', `/monitors/${m.id}/pause`, { for: time || undefined, reason }),
+  },
+  { title: 'resume', role: 'editor', run: ([m]) => send('POST', `/monitors/${m.id}/resume`) },
+  {
+    title: 'mute',
+    role: 'responder',
+    times: ['30m', '1h', '2h', '8h', '1d'],
+    hint: 'bulk_mute_hint',
+    together: true,
+    run: (batch, values) => send('POST', '/mutes', covering(batch, values)),
+  },
+  {
+    title: 'maintenance',
+    role: 'responder',
+    times: ['30m', '1h', '2h', '8h', '1d'],
+    hint: 'bulk_maintenance_hint',
+    together: true,
+    run: (batch, values) => send('POST', '/maintenances', covering(batch, values)),
+  },
+  { title: 'bulk_label', role: 'editor', hint: 'bulk_label_hint', edits: true, run: edit(labelled) },
+  { title: 'interval', role: 'editor', edits: true, run: edit((_, { interval }) => ({ interval })) },
+  {
+    title: 'remove',
+    role: 'editor',
+    hint: 'bulk_remove_hint',
+    edits: true,
+    run: async ([m], values) => send('DELETE', `/monitors/${m.id}`, undefined, undefined, unlessChanged(await read(m, values))),
+  },
+];
+
+/** @param {Operation} operation @param {Monitor[]} list */
+function batchesOf(operation, list) {
+  if (!operation.together) return chunks(list, 1);
+  const names = [...new Set(list.map((m) => m.organization))];
+  return names.flatMap((name) =>
+    chunks(
+      list.filter((m) => m.organization === name),
+      COVERED_MAX,
+    ),
+  );
+}
+
+/** @typedef {{ total: number, done: Monitor[], failures: Failure[], stopped: boolean }} Progress */
+
+/**
+ * Runs OPERATION on LIST until PROGRESS is stopped. PROGRESS is updated in place, and then CHANGED is called.
+ * @param {Operation} operation @param {Monitor[]} list @param {Values} values @param {Progress} progress @param {() => void} changed
+ */
+export async function runOn(operation, list, values, progress, changed) {
+  const batches = batchesOf(operation, list);
+  let next = 0;
+  const work = async () => {
+    while (next < batches.length && !progress.stopped) {
+      const batch = batches[next++];
+      await operation.run(batch, values).then(
+        () => progress.done.push(...batch),
+        (x) => progress.failures.push(...batch.map((m) => ({ m, why: x.message }))),
+      );
+      changed();
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+}

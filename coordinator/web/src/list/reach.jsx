@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MIT
+// The bar on every page while alerts would reach nobody, or a channel cannot deliver.
+import { useAnswer } from '../answer.js';
+import { get, session } from '../api.js';
+import { duration, number, t } from '../i18n.js';
+import { seesAll } from '../pages.js';
+import { place } from '../place.js';
+import { monitors, now, stale } from '../store.js';
+import { organizationTitle } from './titles.js';
+/** @import { Reach } from './types' */
+
+const EVERY_MS = 10000;
+const NAMED = 3;
+
+/** @param {string[]} names */
+const some = (names) => names.slice(0, NAMED).join(', ') + (names.length > NAMED ? ', …' : '');
+
+/** A customer without monitors is not warned: the operator's channels may cover the first one. @param {Reach} reach */
+function unroutedWords({ has_channel, unrouted_monitors: n, unrouted_organizations }) {
+  if (!has_channel) return n > 0 || seesAll() ? t('reach_no_channel') : '';
+  return n > 0 ? t('reach_unrouted', { n, count: number(n), names: some(unrouted_organizations.map(organizationTitle)) }) : '';
+}
+
+/** @param {Reach['failing_channels']} failing */
+function failingWords(failing) {
+  if (!failing.length) return '';
+  const since = Math.min(...failing.map((c) => Date.parse(c.since)));
+  return t('reach_failing', { n: failing.length, names: some(failing.map((c) => c.name)), time: duration(now.value - since) });
+}
+
+export function ReachBar() {
+  const who = session.value;
+  const { value } = useAnswer(
+    async () => (document.hidden ? null : { who, reach: /** @type {Reach} */ ((await get('/status')).notifications) }),
+    [who, place.value.pathname, monitors.value.length > 0, stale.value],
+    EVERY_MS,
+  );
+  if (!value || value.who !== who || stale.value) return null;
+  const unrouted = unroutedWords(value.reach),
+    failing = failingWords(value.reach.failing_channels);
+  return unrouted || failing ? (
+    <aside class="reach" aria-label={t('reach_title')}>
+      <bdi>{`${unrouted} ${failing}`}</bdi> <a href="/settings/channels">{t('reach_channels')}</a>
+    </aside>
+  ) : null;
+}
