@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // What the forms about monitors share: fields, what probes saw, and what has to be true as the API takes it.
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { inWords } from './api.js';
 import { milliseconds, responseMs } from './history.js';
 import { duration, t } from './i18n.js';
@@ -32,6 +32,8 @@ export function useRefusal() {
   const [refused, fail] = useState(/** @type {Refused | null} */ (null));
   /** @type {string[]} */
   const shown = [];
+  /** @type {string[]} */
+  const shownAlone = [];
   return {
     refused,
     fail,
@@ -40,9 +42,14 @@ export function useRefusal() {
       shown.push(path);
       return about(refused, path);
     },
+    /** The errors about PATH itself, not about its members. @param {string} path */
+    sayOwn(path) {
+      shownAlone.push(path);
+      return refused?.mistakes.flatMap((x) => (x.path === path ? x.message : [])).join('\n');
+    },
     /** Complete when all fields of the form have been made. */
     rest() {
-      const other = refused?.mistakes.filter((x) => !shown.some((path) => isIn(x.path, path))) ?? [];
+      const other = refused?.mistakes.filter((x) => !shownAlone.includes(x.path) && !shown.some((path) => isIn(x.path, path))) ?? [];
       return refused?.mistakes.length ? inWords(other) : (refused?.message ?? '');
     },
   };
@@ -54,6 +61,9 @@ export function useRefusal() {
  */
 export function Form({ refusal, submit, kind = 'fields', children }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+  // Fields in child components claim their errors only after this component has been rendered.
+  const [rest, showRest] = useState('');
+  useLayoutEffect(() => showRest(refusal.rest()));
   useEffect(() => {
     if (!refusal.refused) return;
     /** @type {HTMLElement | null | undefined} */
@@ -71,7 +81,7 @@ export function Form({ refusal, submit, kind = 'fields', children }) {
         submit();
       }}
     >
-      <Problem error={refusal.rest()} />
+      <Problem error={rest} />
       {children}
     </form>
   );

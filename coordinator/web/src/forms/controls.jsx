@@ -53,17 +53,19 @@ export function Labelled({ label, hint, error, value, required, children }) {
 
 /** @param {ControlProps & { attributes: object }} props */
 function TextInput({ schema, value, write, attributes }) {
-  const hidden = useRef(value === REDACTED).current;
+  // An input that is emptied again returns to the stored value.
+  const hidden = useRef(false);
+  if (value === REDACTED || value === undefined) hidden.current = value === REDACTED;
   const [text, type] = useDraft(
     value,
     () => (value === REDACTED ? '' : toText(schema, value)),
-    (draft) => fromText(schema, draft) ?? (hidden ? REDACTED : undefined),
+    (draft) => fromText(schema, draft) ?? (hidden.current ? REDACTED : undefined),
     write,
   );
   const common = {
     ...attributes,
     value: text,
-    placeholder: hidden ? t('form_stored') : toText(schema, schema.default),
+    placeholder: hidden.current ? t('form_stored') : toText(schema, schema.default),
     autocomplete: 'off',
     spellcheck: false,
     onInput: (/** @type {{ currentTarget: { value: string } }} */ event) => type(event.currentTarget.value),
@@ -113,7 +115,7 @@ function Credential(props) {
         <select
           {...(chosen ? attributes : { 'aria-label': t('form_source', { name: label }) })}
           value={chosen}
-          onChange={({ currentTarget: { value: secret } }) => write(secret === '-' ? undefined : secret ? { secret } : undefined)}
+          onChange={({ currentTarget: { value: secret } }) => write(secret && secret !== '-' ? { secret } : undefined)}
         >
           <option value="">{t('l_value')}</option>
           {value === REDACTED && <option value="-">{t('form_none')}</option>}
@@ -159,7 +161,7 @@ export function Pairs({ schema, label, hint, value, write, error }) {
     () => /** @type {[string, unknown][]} */ (Object.entries(value ?? {})),
     (draft) => {
       const filled = draft.filter(([name, x]) => name || x);
-      return filled.length ? Object.fromEntries(filled.map(([name, x]) => [name, x ?? ''])) : undefined;
+      return filled.length ? Object.fromEntries(filled.map(([name, x]) => [name, x === undefined ? '' : x])) : undefined;
     },
     write,
   );

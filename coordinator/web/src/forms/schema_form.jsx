@@ -5,7 +5,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { Problem } from '../form.jsx';
 import { has, t } from '../i18n.js';
 import { Control, Group, Pairs } from './controls.jsx';
-import { exists, formOf, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
+import { exists, formOf, hasRedacted, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, Refusal, Schema } from './types' */
 
@@ -55,13 +55,6 @@ export function Fold({ title, refusal, open, children }) {
   );
 }
 
-/** The errors about PATH itself, not about its members. @param {Context} c @param {string} path */
-const ownErrors = (c, path) =>
-  c.refusal.refused?.mistakes
-    .filter((x) => x.path === path)
-    .map((x) => x.message)
-    .join('\n');
-
 /** The member KEY of PARENT; null if the form does not have it. @param {Context} c @param {Node} parent @param {string} key @returns {Node | null} */
 function memberOf(c, parent, key) {
   const schema = parent.schema.properties?.[key],
@@ -82,7 +75,9 @@ const members = (c, node) =>
 /** @param {Context} c @param {Node} node @param {Schema} schema of an item @param {string} label */
 function items(c, node, schema, label) {
   /** @type {unknown[]} */
-  const list = node.value ?? [];
+  const list = Array.isArray(node.value) ? node.value : [];
+  // The coordinator restores a redacted value of an item without a name by its position.
+  const movable = !list.some((x) => isObject(x) && !x.name && hasRedacted(x));
   const write = (/** @type {unknown[]} */ next) => node.write(next.length ? next : undefined);
   return (
     <>
@@ -90,9 +85,9 @@ function items(c, node, schema, label) {
         const name = `${label} ${i + 1}`,
           path = `${node.path}[${i}]`;
         return (
-          <Group key={`${i} ${list.length}`} label={name} error={ownErrors(c, path)}>
+          <Group key={`${i} ${list.length}`} label={name} error={c.refusal.sayOwn(path)}>
             {members(c, { ...node, schema, value, path, write: (x) => write(list.with(i, x ?? {})) })}
-            {i > 0 && (
+            {i > 0 && movable && (
               <button type="button" aria-label={t('move_up', { name })} onClick={() => write(list.toSpliced(i - 1, 2, value, list[i - 1]))}>
                 ↑
               </button>
@@ -121,7 +116,7 @@ function field(c, parent, key, bare) {
   if (own) return <Fragment key={name}>{own({ ...props, error: c.refusal.say(path) })}</Fragment>;
   if (schema.items?.properties && !isCredential(schema))
     return (
-      <Group key={name} {...props} error={ownErrors(c, path)}>
+      <Group key={name} {...props} error={c.refusal.sayOwn(path)}>
         {items(c, node, schema.items, props.label)}
       </Group>
     );
@@ -134,7 +129,7 @@ function field(c, parent, key, bare) {
   if (bare) return <Fragment key={name}>{fields}</Fragment>;
   return (
     <Fold key={name} title={props.label} refusal={c.refusal} open={Boolean(value) || props.required}>
-      <Group {...props} error={ownErrors(c, path)}>
+      <Group {...props} error={c.refusal.sayOwn(path)}>
         {fields}
       </Group>
     </Fold>

@@ -6,6 +6,9 @@ import { get } from '../api.js';
 
 export const REDACTED = '[redacted]';
 
+/** @param {unknown} value */
+export const hasRedacted = (value) => JSON.stringify(value).includes(REDACTED);
+
 /** @type {Promise<Record<string, Schema>> | undefined} */
 let loading;
 
