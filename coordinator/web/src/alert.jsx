@@ -35,7 +35,7 @@ function story(a) {
   const { quorum, votes } = a.opening ?? a;
   /** @type {Moment[]} */
   const moments = [
-    { at: a.started_at, state: 'degraded', text: t('t_first') },
+    { at: a.objective ? null : a.started_at, state: 'degraded', text: t('t_first') },
     {
       at: a.opened_at,
       state: signOf(a),
@@ -225,7 +225,7 @@ function Head({ a }) {
       </p>
       <p class="lead">
         {a.closed_at ? t('was', { why: reasonOf(a) }) : t('lasts', { time })}{' '}
-        {a.started_at && t('took', { time: duration(Date.parse(a.opened_at) - Date.parse(a.started_at)) })}
+        {a.started_at && !a.objective && t('took', { time: duration(Date.parse(a.opened_at) - Date.parse(a.started_at)) })}
       </p>
       {a.kind === 'slow' && <SlowPhase a={a} />}
       {a.muted_until && !a.closed_at && (

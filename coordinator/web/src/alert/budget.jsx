@@ -34,7 +34,7 @@ export function Budget({ id }) {
           {t(budget.left_seconds < 0 ? 'alert_budget_exceeded' : 'alert_budget_left', {
             time: duration(Math.abs(budget.left_seconds) * 1000),
             whole: duration(budget.seconds * 1000),
-            target: o.target,
+            target: Number.parseFloat(o.target),
           })}
         </p>
       )}

@@ -22,7 +22,7 @@ export interface Whole extends Alert {
 }
 export interface Objective {
   organization: string;
-  target: number | string;
+  target: string;
   monitors?: string[];
   services?: string[];
   labels?: Record<string, string>;
