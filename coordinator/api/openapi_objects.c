@@ -356,6 +356,30 @@ OBJECT(history) = {
 	{"steps", "[history_step]", "By region and time. Steps without a result are left out."},
 	{"states", "[&ledger_entry]", "In which state the monitor was, by the quorum of all regions."},
 	END};
+#define GRAPH_COLUMNS \
+	{"p50_us", "[integer|null]", "The median of each step, in microseconds, exact to 1/16; null: no check has succeeded."}, \
+	{"p95_us", "[integer|null]", "The 95th percentile."}
+OBJECT(graph_region) = {{"region", "text|null", "null: of a probe that was removed."}, {"title", "text|null", NULL}, GRAPH_COLUMNS, END};
+OBJECT(graph_phase) = {{"phase", "history_phase", NULL}, GRAPH_COLUMNS, END};
+OBJECT(graph_state) = {{"state", "ledger_state", NULL}, {"from", "time", NULL}, {"to", "time", NULL}, END};
+OBJECT(graph) = {
+	{"title?", "text", "Of a shared graph."},
+	{"from", "time", NULL},
+	{"to", "time", NULL},
+	{"first_step", "time", "When the first step begins: at from, or less than a step before."},
+	{"step_s", "integer", "The length of a step in seconds. There are about 400 steps at most."},
+	{"warning_us", "integer|null", "The monitor's present threshold for a warning."},
+	{"critical_us", "integer|null", "Its critical threshold."},
+	{"regions", "[graph_region]", "The response time in each region."},
+	{"phases", "[graph_phase]", "The phases that checks have reached, of all regions together or of the requested one."},
+	{"states", "[graph_state]", "When the monitor was not up. If there are more than 500 such times, close ones are joined."},
+	END};
+OBJECT(recent_availability) = {
+	{"days", "integer", "The length of the period, which ends now."},
+	{"available", "number|null", "In percent, as in reports; null: nothing was observed."},
+	{"observed", "number", "How much of the period was up, degraded or down, in percent."},
+	{"down_s", "integer", "The downtime in seconds."},
+	END};
 OBJECT(state_seconds) = {
 	{"up", "integer", NULL}, {"degraded", "integer", NULL}, {"down", "integer", "With down_unseen."},
 	{"down_unseen", "integer", "Of the time in down: too few probes could say whether the outage was over."},
@@ -671,6 +695,7 @@ static const struct object objects[] = {
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
+	PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(door_state),
 	PART(failing_channel), PART(reach),
@@ -696,6 +721,8 @@ static const struct object objects[] = {
 	{"template_texts", template_texts, "The texts of a message."},
 	{"ledger_entry", ledger_entry, "A time in which a monitor had one state."},
 	{"history", history, "What was found in each region, and what the quorum made of it."},
+	{"graph", graph, "The history of a monitor in columns, for a chart."},
+	{"recent_availability", recent_availability, "How available a monitor was in the last days."},
 	{"availability", availability, "How available monitors were, and how much of the time that is known."},
 	{"delivery", delivery, "What became of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},

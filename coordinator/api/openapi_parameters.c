@@ -16,6 +16,8 @@ static const struct openapi_member parameters[] = {
 	{"alert", "text", "Its id, or its case, such as K7F-2QX."},
 	{"maintenance", "text", "Its id."},
 	{"mute", "text", "Its id."},
+	{"shared_graph", "id", "Its id."},
+	{"graph_secret", "text", "The last part of the URL of a shared graph."},
 	{"exclusion", "text", "Its id."},
 	{"seal", "text", "Its month, ORGANIZATION/MONTH, or its id."},
 	{"setObjective.objective", "text", "NAME, or ORGANIZATION/NAME with the slash as %2F."},
@@ -65,6 +67,12 @@ static const struct openapi_member parameters[] = {
 		"When the first step begins; the default is a day ago. If this is no whole hour, "
 		"steps of hours begin with the hour, and steps of days at midnight UTC."},
 	{"getHistory.to", "time", "The last step begins before this time; the default is now."},
+	{"getGraph.from", "time", "The default is a day before to. The period has 1m to 366d."},
+	{"getGraph.to", "time", "The default is now."},
+	{"getGraph.region", "text", "The phases are those of this region instead of all."},
+	{"viewSharedGraph.from", "time", "The default, and the earliest, is that of the link."},
+	{"viewSharedGraph.to", "time", "The default, and the latest, is that of the link."},
+	{"viewSharedGraph.region", "text", "The phases are those of this region instead of all."},
 	{"getOverview.since", "text",
 		"The revision of an earlier answer: only monitors that have changed since are "
 		"listed. If it is not known any more, all are."},

@@ -14,6 +14,7 @@
 #include "coordinator/registry/objectives.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/seals.h"
+#include "coordinator/registry/shared_graphs.h"
 #include "coordinator/registry/status_page.h"
 #include "proto/base/mem.h"
 
@@ -77,6 +78,10 @@ static const struct openapi_member coverage_more[] = {
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
+static const struct openapi_member shared_graph_more[] = {
+	{"url?", "text", "The link; only when it is created."},
+	{NULL, NULL, NULL}};
+
 static const struct openapi_member objective_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
 	{"other_organizations?", "[text]", "In the response to a change that names no organization: those whose monitors match, too, and are not covered."},
@@ -124,6 +129,7 @@ static const struct {
 	{"organization", &organization_schema, organization_more, "name"},
 	{"maintenance", &maintenance_schema, maintenance_more, "id created_at"},
 	{"mute", &mute_schema, coverage_more, "id to by created_at"},
+	{"shared_graph", &shared_graph_schema, shared_graph_more, "id organization monitor title created_at"},
 	{"exclusion", &exclusion_schema, coverage_more, "id from to reason by created_at"},
 	{"seal", &sealed_month_schema, NULL, "id organization month time_zone from to created_at"},
 	{"objective", &objective_schema, objective_more, "id name organization target period"},

@@ -20,6 +20,9 @@
 	X(results_resource)                                                                        \
 	X(ledger_resource)                                                                         \
 	X(history_resource)                                                                        \
+	X(graph_resource)                                                                          \
+	X(shared_graphs_resource)                                                                  \
+	X(recent_availability_resource)                                                            \
 	X(availability_resource)                                                                   \
 	X(apply_resource)                                                                          \
 	X(regions_resource)                                                                        \

@@ -344,6 +344,19 @@ const struct translation catalog_ja[] = {
 	{"the sealed figures of %s include this exclusion; 'quorate report unseal %s --org %s' removes the seal",
 		"この除外は %s の確定値に含まれています。'quorate report unseal %s --org %s' で確定を解除できます"},
 
+	/* ---- graphs */
+	{"'%.128s' names no monitor, or several; accepted: an id, a name, or ORGANIZATION/NAME",
+		"'%.128s' に当たるモニターがないか、複数あります。指定できる値：ID、名前、組織/名前"},
+	{"accepted: either last, or both from and to", "last、または from と to の両方を指定してください"},
+	{"accepted: 1m to 366d after from", "指定できる値：from の 1m 後から 366d 後まで"},
+	{"query parameter region: '%.64s'; accepted: the name of a region",
+		"クエリパラメーター region：'%.64s'。指定できる値：リージョンの名前"},
+	{"query parameters from and to: accepted: a period of 1m to 366d, after 1970",
+		"クエリパラメーター from と to：指定できる値：1970 年以降の 1m から 366d までの期間"},
+	{"this link is not valid: it was revoked, or it has expired", "このリンクは無効です。取り消されたか、有効期限が切れています"},
+	{"this graph is requested too often; try again in a few seconds", "このグラフへのリクエストが多すぎます。数秒後にもう一度お試しください"},
+	{"a shared graph is a page for browsers", "共有グラフはブラウザーで開いてください"},
+
 	/* ---- any object */
 	{"there is no %s '%.128s'", "%s '%.128s' はありません"},
 	{"there is no %s '%.128s'; did you mean '%s'?",
@@ -360,6 +373,7 @@ const struct translation catalog_ja[] = {
 	{"region", "リージョン"},
 	{"rota", "当番表"},
 	{"seal", "月次確定"},
+	{"shared graph", "共有グラフ"},
 	{"secret", "シークレット"},
 	{"status page", "ステータスページ"},
 	{"this is in effect, but the store could not commit it yet, so a restart or a failover would lose it; repeat the request until it succeeds",

@@ -3,6 +3,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/seals.h"
+#include "coordinator/registry/shared_graphs.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -12,7 +13,7 @@
 
 const struct object_type *const object_types[] = {&organization_type, &region_type, &probe_type,
 	&key_type, &secret_type, &monitor_type, &maintenance_type, &exclusion_type, &seal_type,
-	&receivers_type, &objective_type, &status_page_type, &mute_type, NULL};
+	&receivers_type, &objective_type, &status_page_type, &mute_type, &shared_graph_type, NULL};
 
 /* ---- one object */
 

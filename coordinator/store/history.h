@@ -22,10 +22,14 @@ struct history_filter {
 	enum rollup_phase phase; /* that p50_us and p95_us are about */
 	/* What a program measured (struct measure), of which the steps have the range. It is made of raw results. "": nothing. */
 	char measure[MEASURE_NAME_MAX + 1];
+	bool columns; /* the response is for a chart, see below; `phase` and `measure` are unused */
+	char region[NAME_MAX_BYTES + 1]; /* whose phases the columns have; "": of all together */
 };
 /* Answers with the steps that have results, by region and time:
  * [{"region" ("": not known), "from" (seconds), "verdict" (the worst), "count", "p50_us", "p95_us" (null: none), "reasons": {CODE: count}}], and
- * with a measure "min", "average" and "max" (null: none). */
+ * with a measure "min", "average" and "max" (null: none).
+ * With `columns`, "p50_us" and "p95_us" are lists with a value for each step, and there is one such row for the response time of each
+ * "region", and one for each "phase" (enum rollup_phase) that has a value. */
 void store_query_history(
 	struct store *store, const struct history_filter *filter, store_list_fn done, void *arg);
 

@@ -9,6 +9,9 @@
 #include <string.h>
 #include <uthash.h>
 
+/* The region of the steps that a chart's phases are made of. No real one has this name. */
+#define PHASES_ROW "*"
+
 struct history_step {
 	UT_hash_handle hh;
 	struct rollup rollup;
@@ -98,8 +101,11 @@ void history_add(struct history *h, const char *region, int64_t at_wall_s, const
 	const struct history_filter *f = h->filter;
 	int64_t number = (at_wall_s - f->from_wall_s) / f->step_s;
 
-	if (at_wall_s >= f->from_wall_s && f->from_wall_s + number * f->step_s < f->to_wall_s)
-		rollup_merge(&step_of(h, region, number)->rollup, r);
+	if (at_wall_s < f->from_wall_s || f->from_wall_s + number * f->step_s >= f->to_wall_s)
+		return;
+	rollup_merge(&step_of(h, region, number)->rollup, r);
+	if (f->columns && (!f->region[0] || strcmp(f->region, region) == 0))
+		rollup_merge(&step_of(h, PHASES_ROW, number)->rollup, r);
 }
 
 /* The value of the filter's measure in DOCUMENT, a result; NAN: there is none. */
@@ -201,12 +207,57 @@ static json_t *step_json(const struct history *h, const struct history_step *ste
 	return out;
 }
 
+/* The quantile of each step of the region that begins with STEP; NULL: no step has one. */
+static json_t *column_json(const struct history *h, const struct history_step *step,
+	enum rollup_phase phase, int percent)
+{
+	const struct history_filter *f = h->filter;
+	const char *region = step->region;
+	json_t *out = json_array();
+	bool any = false;
+
+	for (int64_t number = 0; f->from_wall_s + number * f->step_s < f->to_wall_s; number++) {
+		int64_t us = -1;
+
+		if (step && step->number == number && strcmp(step->region, region) == 0) {
+			us = rollup_quantile_us(&step->rollup, phase, percent);
+			step = step->hh.next;
+		}
+		any = any || us >= 0;
+		json_array_append_new(out, us < 0 ? json_null() : json_integer(us));
+	}
+	if (any)
+		return out;
+	json_decref(out);
+	return NULL;
+}
+
+static void add_columns(const struct history *h, const struct history_step *first, json_t *list)
+{
+	bool phases = strcmp(first->region, PHASES_ROW) == 0;
+
+	for (int phase = ROLLUP_RESPONSE; phase < (phases ? ROLLUP_PHASE_COUNT : 1); phase++) {
+		json_t *medians = column_json(h, first, (enum rollup_phase)phase, 50);
+
+		if (medians)
+			json_array_append_new(
+				list, json_pack("{s:s*, s:i, s:o, s:o}", "region",
+					      phases ? NULL : first->region, "phase", phase,
+					      "p50_us", medians, "p95_us",
+					      column_json(h, first, (enum rollup_phase)phase, 95)));
+	}
+}
+
 json_t *history_list(struct history *h)
 {
 	json_t *out = json_array();
 
 	HASH_SORT(h->steps, by_region_and_time);
-	for (const struct history_step *step = h->steps; step; step = step->hh.next)
-		json_array_append_new(out, step_json(h, step));
+	for (const struct history_step *step = h->steps, *before = NULL; step;
+		before = step, step = step->hh.next)
+		if (!h->filter->columns)
+			json_array_append_new(out, step_json(h, step));
+		else if (!before || strcmp(before->region, step->region) != 0)
+			add_columns(h, step, out);
 	return out;
 }

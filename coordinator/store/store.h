@@ -52,6 +52,7 @@ enum store_kind {
 	STORE_SEAL,                /* of a month in reports, see registry/seals.h */
 	STORE_DIGEST_WINDOW,       /* until when a channel gathers messages */
 	STORE_MUTE,
+	STORE_SHARED_GRAPH,
 	STORE_KIND_COUNT
 };
 enum store_error { STORE_OK = 0, STORE_DEGRADED = -1, STORE_FAILED = -2 };

@@ -12,6 +12,7 @@
  */
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
+#include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
@@ -545,6 +546,7 @@ static void session_rest(void *arg)
 	registry_end_pauses(v->c->registry, clock_wall_ms());
 	registry_step_maintenances(v->c->registry, clock_wall_ms());
 	registry_expire_mutes(v->c->registry, clock_wall_ms());
+	registry_expire_shared_graphs(v->c->registry, clock_wall_ms());
 	carry_out_reminders(v);
 	timer_set(&v->session, SESSION_MS);
 }

@@ -2,7 +2,7 @@
 """usage: sbom.py VERSION PACKAGE.deb…     Prints the bill of materials of these packages, in the form of SPDX 2.3.
 
 The libraries are Debian's own packages, and Debian updates them: the list names each with the versions that are accepted. Only the
-macros of uthash are compiled into the programs."""
+macros of uthash are compiled into the programs, and the dashboard's npm packages into the coordinator."""
 import datetime
 import hashlib
 import json
@@ -41,6 +41,15 @@ def debian(name: str, **more: str) -> dict[str, Any]:
             "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:deb/debian/{name}"}], **more}
 
 
+def bundled() -> list[dict[str, Any]]:
+    """The entries of the npm packages that the dashboard contains."""
+    with open(os.path.join(os.path.dirname(__file__), "../../coordinator/web/package-lock.json")) as file:
+        locked = {path.rpartition("node_modules/")[2]: x for path, x in json.load(file)["packages"].items() if path and not x.get("dev")}
+    return [{"SPDXID": identifier("npm", name), "name": name, "versionInfo": x["version"], "filesAnalyzed": False, **NOT_KNOWN, "licenseDeclared": x["license"],
+             "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:npm/{name.replace('@', '%40')}@{x['version']}"}]}
+            for name, x in locked.items()]
+
+
 def main(version: str, paths: list[str]) -> None:
     uthash = debian("uthash-dev", versionInfo=output("dpkg-query", "-W", "-f", "${Version}", "uthash-dev"))
     packages: dict[str, dict[str, Any]] = {uthash["SPDXID"]: uthash}
@@ -54,6 +63,9 @@ def main(version: str, paths: list[str]) -> None:
         packages[package["SPDXID"]] = package
         relate("SPDXRef-DOCUMENT", "DESCRIBES", package["SPDXID"])
         relate(package["SPDXID"], "STATIC_LINK", uthash["SPDXID"])
+        for entry in bundled() if package["name"] == "quorate-coordinator" else []:
+            packages.setdefault(entry["SPDXID"], entry)
+            relate(package["SPDXID"], "CONTAINS", entry["SPDXID"])
         for dependency in output("dpkg-deb", "-f", path, "Depends").split(", "):
             name, _, accepted = dependency.partition(" | ")[0].partition(" ")
             entry = debian(name, **({"comment": "accepted versions: " + accepted.strip("()")} if accepted else {}))

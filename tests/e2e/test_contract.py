@@ -207,6 +207,12 @@ def use_receivers(lab: Lab, c: Coordinator) -> None:
 
 def use_the_rest(lab: Lab, c: Coordinator, channel: str, probes: list[Probe]) -> None:
     must = c.api.must
+    graph = must("POST", f"{V1}/shared-graphs", {"monitor": "shop"})
+    shared = "shared/" + lab.secret(graph["url"].rpartition("/")[2])
+    for path in ("monitors/shop/graph", "monitors/shop/availability", "shared-graphs", shared):
+        must("GET", f"{V1}/{path}")
+    c.api.get(f"/{shared}", key=None, headers={"Accept": "text/html"})
+    must("DELETE", f"{V1}/shared-graphs/{graph['id']}")
     mute = must("POST", f"{V1}/mutes", {"monitors": ["shop"], "for": "1h"})
     for path in ("mutes", "monitors/shop/explain"):
         must("GET", f"{V1}/{path}")

@@ -76,6 +76,8 @@ static const struct sample samples[] = {
 	{"deleteMaintenance", REFUSED, "maintenances/$maintenance"},
 	{"createMute", REFUSED, "mutes", WINDOW("2h")},
 	{"deleteMute", REFUSED, "mutes/$mute"},
+	{"createSharedGraph", REFUSED, "shared-graphs", "{\"monitor\":\"shop\"}"},
+	{"deleteSharedGraph", REFUSED, "shared-graphs/$graph"},
 	{"createExclusion", REFUSED, "exclusions", EXCLUSION},
 	{"deleteExclusion", REFUSED, "exclusions/$exclusion"},
 	{"createSeal", REFUSED, "seals", "{\"month\":\"2019-02\"}"},
@@ -296,6 +298,8 @@ static void populate(void)
 	note_member("maintenance", "id");
 	must("POST", "mutes", WINDOW("1h"));
 	note_member("mute", "id");
+	must("POST", "shared-graphs", "{\"monitor\":\"shop\"}");
+	note_member("graph", "id");
 	must("POST", "exclusions", EXCLUSION);
 	note_member("exclusion", "id");
 	must("POST", "seals", "{\"month\":\"2019-01\"}");

@@ -5,6 +5,7 @@
 
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/seals.h"
+#include "coordinator/registry/shared_graphs.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
@@ -35,6 +36,7 @@ static const struct sample samples[] = {
 	{&secret_type, "{'value':'value-$V'}", .name = "$O/$N", .not_in_files = true},
 	{&maintenance_type, "{'organization':'$O','monitors':['shop'],'from':'2199-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
 	{&mute_type, "{'organization':'$O','monitors':['shop'],'for':'2h','reason':'$V'}", .changed = "reason", .not_in_files = true},
+	{&shared_graph_type, "{'organization':'$O','monitor':'shop','title':'$V'}", "secret-$O$N", .changed = "title", .not_in_files = true},
 	{&exclusion_type, "{'organization':'$O','monitors':['shop'],'from':'2026-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
 	{&seal_type, "{'organization':'$O','month':'2020-01','note':'$V'}", .changed = "note", .unlimited = true, .not_in_files = true},
 	{&receivers_type, "{'channels':[{'name':'ops','type':'email','to':'ops@example.com'}],"

@@ -6,8 +6,10 @@ import { useAnswer } from './answer.js';
 import { get, present, session } from './api.js';
 import { CertificateChain, Redirects, Steps } from './chains.jsx';
 import { milliseconds } from './history.js';
+import { Heartbeat } from './history/heartbeat.jsx';
+import { Availability, History } from './history/history.jsx';
 import { afterWords, duration, has, lang, moment, t } from './i18n.js';
-import { Mark, When, byRegion, colour, says } from './marks.jsx';
+import { Mark, When, byRegion, colour, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { Regions } from './regions.jsx';
 import { monitors, now } from './store.js';
@@ -157,7 +159,7 @@ function Details({ m, e, results, past, told }) {
   const chain = past.find((a) => a.observed?.certificate?.chain)?.observed?.certificate?.chain; // results have its first link only
   return (
     <div class="columns">
-      {e.outlook && <Outlook e={e} />}
+      {e.outlook && m.type !== 'heartbeat' && <Outlook e={e} />}
       {journey?.journey && <Steps steps={journey.journey} failed={journey === failed} />}
       {newest.some((r) => measuresOf(r).length > 0) && <Measures seen={newest} />}
       {hops && <Redirects hops={hops} />}
@@ -201,6 +203,19 @@ function Lead({ e, m }) {
   );
 }
 
+/** @param {import('./types').Vote} v */
+const refuses = (v) => v.fate === 'excluded' && v.verdict === 'none';
+
+/** The probes that respond but cannot run the check, by their reason. @param {{ e: Explanation & { refusals?: { region: string, why: string }[] } }} props */
+function Refusals({ e }) {
+  const all = [...(e.refusals ?? []), ...e.votes.filter(refuses).map((v) => ({ region: v.region, why: v.detail ?? v.why ?? '' }))];
+  return [...Map.groupBy(all, (x) => x.why)].map(([why, probes]) => (
+    <p key={why} class="t-degraded">
+      <bdi>{t('probe_refuses', { regions: [...new Set(probes.map((x) => title(x.region)))].join(', '), why })}</bdi>
+    </p>
+  ));
+}
+
 /** @param {{ id: string }} props */
 export function Monitor({ id }) {
   const [version, count] = useState(0),
@@ -238,12 +253,20 @@ export function Monitor({ id }) {
       {known && (
         <>
           <Lead e={known.e} m={m} />
+          <Refusals e={known.e} />
           {known.e.mute && <p role="status">{t('muted_until', { time: moment(known.e.mute.until, now.value) })}</p>}
           <Actions m={m} mute={known.e.mute} changed={renew} />
-          <Regions m={m} results={known.results} explained={known.e} at={known.at} />
-          <Details {...known} />
         </>
       )}
+      <Availability id={m.id} state={m.state} />
+      <History m={m}>
+        {m.type === 'heartbeat' ? (
+          <Heartbeat id={m.id} />
+        ) : (
+          known && <Regions m={m} results={known.results} explained={known.e} at={known.at} />
+        )}
+      </History>
+      {known && <Details {...known} />}
     </>
   );
 }

@@ -17,6 +17,7 @@ export const seesAll = () => session.value?.organizations === null;
 /** The first row that matches counts. Each section is in the order of its navigation. @type {Page[]} */
 export const PAGES = [
   { path: '/monitors/:id', load: () => import('./monitor.jsx').then((m) => m.Monitor) },
+  { path: '/shared/:secret', open: true, load: () => import('./history/share.jsx').then((m) => m.SharedPage) },
 
   { path: '/new', load: () => import('./register.jsx').then((m) => m.Register), shown: () => may('editor') },
 
@@ -40,6 +41,8 @@ export const PAGES = [
   { path: '/settings/people', title: 's_keys', load: () => import('./settings/keys.jsx').then((m) => m.Keys), shown: () => may('admin') },
 
   { path: '/settings/regions', title: 'probe_regions', load: () => import('./probes/probe.jsx').then((m) => m.Regions), shown: seesAll },
+
+  { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./history/share.jsx').then((m) => m.SharedGraphs) },
 
   { path: '/settings/organizations', title: 's_organizations', load: () => import('./settings.jsx').then((m) => m.Organizations) },
   { path: '/settings/log', title: 's_audit', load: () => import('./settings.jsx').then((m) => m.Changes), shown: () => may('admin') },

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MIT
+// The job of a heartbeat: where it reports, when it last did, and when the next report is due.
+import { useAnswer } from '../answer.js';
+import { get, may, send } from '../api.js';
+import { Problem } from '../form.jsx';
+import { duration, moment, t } from '../i18n.js';
+import { Do } from '../parts.jsx';
+import { now } from '../store.js';
+import { Copy } from '../copy.jsx';
+/** @import { Job } from './types' */
+
+/** @param {string} at */
+function when(at) {
+  const ms = Date.parse(at) - now.value,
+    values = { at: moment(at, now.value), time: duration(Math.abs(ms)) };
+  return ms > 0 ? t('beat_in', values) : t('beat_ago', values);
+}
+
+/** @param {{ name: string, children: import('preact').ComponentChildren }} props */
+const Fact = ({ name, children }) =>
+  children ? (
+    <>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </>
+  ) : null;
+
+/** @param {{ id: string }} props */
+function Details({ id }) {
+  const { value: job, replace, error } = useAnswer(() => /** @type {Promise<Job>} */ (get(`/monitors/${id}/heartbeat`)), [id], 5000);
+  if (!job) return <Problem error={error} />;
+  return (
+    <dl class="beat">
+      <Fact name={t('beat_url')}>
+        <Copy text={job.address} />
+        <small>{t('beat_help')}</small>
+        <Do text={t('beat_renew')} sure act={() => send('POST', `/monitors/${id}/heartbeat/address`).then(replace)} />
+      </Fact>
+      <Fact name={t('beat_last')}>
+        {job.ended_at ? when(job.ended_at) : t('beat_none')}
+        {job.running && ` · ${t('beat_running')}`}
+      </Fact>
+      <Fact name={t('period_duration')}>{job.ran_ms !== null && duration(job.ran_ms)}</Fact>
+      <Fact name={t('beat_due')}>{job.due_at && when(job.due_at)}</Fact>
+      <Fact name={t('beat_alert')}>{job.alert_at && when(job.alert_at)}</Fact>
+      <Fact name={t('beat_output')}>{job.output && <pre>{job.output}</pre>}</Fact>
+    </dl>
+  );
+}
+
+/** The URL is a credential, so the API describes the job to editors only. @param {{ id: string }} props */
+export const Heartbeat = ({ id }) => (may('editor') ? <Details id={id} /> : <p class="quiet">{t('beat_editors')}</p>);
