@@ -6,6 +6,7 @@
 #include "coordinator/notify/secret_keys.h"
 
 #include "coordinator/door/door.h"
+#include "coordinator/signon/conf.h"
 
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -20,7 +21,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 
 #define CONF(member) offsetof(struct coordinator_conf, member)
@@ -297,71 +297,6 @@ static const struct schema receivers_schema = {.name = "receivers",
 	.size_bytes = sizeof(struct receivers_conf),
 	.check = check_receivers};
 
-#define TCHAR "!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-/* Headers that mean something else already cannot say who somebody is. */
-static int check_header(const void *value, const char **why)
-{
-	static const char *const taken[] = {"Authorization", "Cookie", "Host", "Origin"};
-	const char *header = *(char *const *)value;
-
-	*why = "the name of a header that the proxy sets, for example Remote-User";
-	if (header && (!*header || header[strspn(header, TCHAR)]))
-		return -1;
-	for (size_t i = 0; i < ARRAY_LEN(taken); i++)
-		if (header && strcasecmp(header, taken[i]) == 0)
-			return -1;
-	return 0;
-}
-
-static int check_absolute(const void *value, const char **why)
-{
-	const char *path = *(char *const *)value;
-
-	*why = "an absolute path";
-	return !path || path[0] == '/' ? 0 : -1;
-}
-
-static int check_log_out(const void *value, const char **why)
-{
-	const char *url = *(char *const *)value;
-
-	*why = "an https:// or http:// address, or a path on the dashboard's host, for example "
-	       "/oauth2/sign_out";
-	return !url || strncmp(url, "https://", 8) == 0 || strncmp(url, "http://", 7) == 0 ||
-			       (url[0] == '/' && url[1] != '/')
-		       ? 0
-		       : -1;
-}
-
-static const struct field sign_on_fields[] = {
-	{.name = "socket",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct sign_on_conf, socket),
-		.max = 100,
-		.check = check_absolute,
-		.doc = "Path of the unix socket for the proxy. The group of its folder may open "
-		       "it. Default: none."},
-	{.name = "header",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct sign_on_conf, header),
-		.fallback = "\"Remote-User\"",
-		.max = 64,
-		.check = check_header,
-		.doc = "The header in which the proxy says who it is."},
-	{.name = "log_out",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct sign_on_conf, log_out),
-		.max = 500,
-		.check = check_log_out,
-		.doc = "Where the dashboard leads people who log out. Default: it has no such "
-		       "button for them."},
-};
-static const struct schema sign_on_schema = {.name = "single_sign_on",
-	.fields = sign_on_fields,
-	.n_fields = ARRAY_LEN(sign_on_fields),
-	.size_bytes = sizeof(struct sign_on_conf)};
-
 static const char *const level_names[] = {"error", "warning", "info", "debug", NULL};
 
 static const struct field conf_fields[] = {
@@ -431,7 +366,7 @@ static const struct field conf_fields[] = {
 		.type = FIELD_OBJECT,
 		.offset = CONF(sign_on),
 		.sub = &sign_on_schema,
-		.doc = "A proxy that says who somebody is."},
+		.doc = "Who authenticates people: an OpenID provider, or a proxy."},
 	{.name = "url",
 		.type = FIELD_STRING,
 		.offset = CONF(url),

@@ -27,6 +27,7 @@
 #include "coordinator/coordinator.h"
 #include "coordinator/incidents.h"
 #include "coordinator/cluster/stand_by.h"
+#include "coordinator/signon/provider.h"
 #include "coordinator/status_line.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "coordinator/store/place.h"
@@ -277,6 +278,7 @@ static void reload(struct program *p)
 	(void)door_reload(p->c.door, &conf);
 	coordinator_conf_clear(old);
 	*old = conf;
+	oidc_provider_reload(p->c.oidc);
 	coordinator_set_join(&p->c);
 	fleet_tell_pins(p->c.fleet);
 	log_info("config.reloaded file=%s channels=%zu", log_quote(p->options.config),
@@ -444,6 +446,8 @@ static int open_parts(struct program *p)
 		return -1;
 	if (!(c->statuspages = statuspages_open(c)))
 		return -1;
+	c->oidc = oidc_provider_new(
+		c->loop, c->curl, &c->conf.sign_on, c->cluster ? cluster_secret(c->cluster) : NULL);
 	if (api_open(&c->api, c) == -1)
 		return -1;
 	if (door_open(&c->door, c) == -1)
@@ -467,6 +471,7 @@ static void close_parts(struct program *p)
 	join_place_free(c->join);
 	if (c->api)
 		api_close(c->api);
+	oidc_provider_free(c->oidc);
 	hand_over_free(c->handing_over);
 	versions_free_all(c->overviews);
 	if (c->fleet)

@@ -66,8 +66,9 @@ BEGIN {
 	allow("coordinator/notify/digest", "")
 	allow("coordinator/notify", "store registry explain notify/digest")
 	allow("coordinator/alerts", "core calendar store registry explain notify")
+	allow("coordinator/signon", "registry")
 	allow("coordinator/api/http", "i18n registry")
-	allow("coordinator/api/pages", "registry explain api/http")
+	allow("coordinator/api/pages", "registry signon explain api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")
 	allow("coordinator/fleet", "/proto/link core registry verdicts")
 	allow("coordinator/door", "/proto/link registry fleet")
@@ -77,10 +78,10 @@ BEGIN {
 	allow("coordinator/jobs", "calendar registry explain alerts verdicts")
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
 	allow("coordinator/statuspages", "core calendar store registry explain alerts verdicts reports")
-	allow("coordinator/api", "core calendar store registry explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")
+	allow("coordinator/api", "core calendar store registry signon explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")
 	allow("coordinator/api/overview", "explain api/http verdicts api")
 	allow("coordinator/backup", "store/sqlite store/postgres")
-	allow("coordinator", "/proto/proxy /proto/link core store registry notify alerts verdicts fleet door cluster jobs reports statuspages api api/overview backup")
+	allow("coordinator", "/proto/proxy /proto/link core store registry signon notify alerts verdicts fleet door cluster jobs reports statuspages api api/overview backup")
 	allow("coordinator/api/metrics", "api/http api")
 	allow("coordinator/notify/channels", "explain notify")
 
@@ -103,7 +104,7 @@ BEGIN {
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/notify/|cli/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
 	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"

@@ -175,7 +175,7 @@ static const struct cli_option key_add_options[] = {
 		"operator (everything)"},
 	{"org", 0, "ORG", "restrict it to this organization; may be repeated; default: all"},
 	{"owner", 0, "NAME", "the person responsible for the key"},
-	{"user", 0, "NAME", "the single sign-on user name that the proxy sends"},
+	{"user", 0, "NAME", "the single sign-on user name, from the provider or the proxy"},
 	{"purpose", 0, "TEXT", "the purpose of the key"},
 	{"expires", 0, "TIME",
 		"expiry: a duration such as 90d, or a time such as 2027-03-31T00:00:00Z"},

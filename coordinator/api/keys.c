@@ -99,6 +99,9 @@ static bool within_lifetime(const struct api_key *creator, json_t *in, struct pr
 	char at[TIME_TEXT_SIZE];
 	int64_t wall_ms;
 
+	if (creator->group) /* it is removed when the person leaves the group, and the new key would stay */
+		problems_add(p, "",
+			"a key that single sign-on created for a group cannot create keys or invitations; use a key from 'quorate key add'");
 	if (creator->expires_wall_ms == UNSET || !json_is_object(in))
 		return false;
 	time_format(creator->expires_wall_ms, at);

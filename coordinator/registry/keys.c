@@ -29,7 +29,10 @@ static const struct field key_fields[] = {
 	{.name = "owner", .type = FIELD_STRING, .offset = OF(owner), .min = 1, .max = 128, .doc = "Who is responsible for it."},
 	{.name = "purpose", .type = FIELD_STRING, .offset = OF(purpose), .min = 1, .max = 512, .doc = "What it is for."},
 	{.name = "user", .type = FIELD_STRING, .offset = OF(user), .min = 1, .max = 256,
-	 .doc = "Who has it by single sign-on, as the proxy says it. Only a key of all organizations can give it."},
+	 .doc = "Who has it by single sign-on, as the provider or the proxy names the person. Only a key of all organizations can give it."},
+	{.name = "subject", .type = FIELD_STRING, .offset = OF(subject), .flags = FIELD_WIRE | FIELD_SECRET, .max = 64},
+	{.name = "group", .type = FIELD_STRING, .offset = OF(group), .flags = FIELD_READONLY, .max = 256,
+	 .doc = "The group at the OpenID provider for which a login created the key. Each login renews such a key for 12 hours."},
 	{.name = "role", .type = FIELD_ENUM, .offset = OF(role), .names = role_names, .fallback = "\"viewer\"",
 	 .doc = "viewer reads; responder also acts on alerts and plans maintenance; editor also changes monitors; admin also "
 		"manages keys and secrets; operator everything. An admin of all organizations is an operator."},
@@ -116,7 +119,8 @@ void registry_key_used(struct registry *r, const struct api_key *key, int64_t wa
 
 	if (key->used_wall_ms != UNSET && wall_ms - key->used_wall_ms < KEY_USE_MS)
 		return;
-	if (registry_is_leaving(r, STORE_KEY, &key->id)) /* it would be there again */
+	/* This version would be stored after a removal or a renewal that is in flight, and undo it. */
+	if (registry_is_leaving(r, STORE_KEY, &key->id) || change_reserves(r, STORE_KEY, key->hash))
 		return;
 	used = objects_get(r, &key_type, &key->id);
 	used->used_wall_ms = wall_ms;

@@ -23,8 +23,8 @@ e2e: all | build/deps/check
 released: | build/deps/build
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh
 
-# The packages of a generated client, and the SDKs of notification providers. Node.js may come from elsewhere than Debian.
-build/client/.done build/providers/.done: build/%/.done: tests/%/package-lock.json
+# The packages of a generated client, the SDKs of notification providers, and an OpenID provider. Node.js may come from elsewhere than Debian.
+build/client/.done build/providers/.done build/oidc/.done: build/%/.done: tests/%/package-lock.json
 	$(Q)sh packaging/deps.sh nodejs npm && mkdir -p $(@D) && cp tests/$*/package.json $< $(@D)
 	$(Q)npm ci --prefix $(@D) --silent --ignore-scripts --no-audit --no-fund && touch $@
 

@@ -51,6 +51,7 @@ NEEDS = {
     "spreadsheet": Need("Gnumeric", "build/deps/spreadsheet"),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),
+    "oidc": Need("the OpenID provider oidc-provider", "build/oidc/.done", "build/oidc/.done"),
     "ntfy": Need("the server ntfy, which micromamba installs", "build/ntfy/bin/ntfy", "build/ntfy/bin/ntfy"),
     "pgbouncer": Need("PgBouncer", "build/deps/peers-pgbouncer", "build/peers-pgbouncer/bin/pgbouncer"),
     "current_postgresql": Need("a current PostgreSQL, which micromamba installs", "build/postgresql/bin/postgres", "build/postgresql/bin/postgres"),
@@ -82,7 +83,7 @@ class Declaration(NamedTuple):
             return []
         if "long" in self.needs:
             ordinary = "long"
-        elif {"servers", "browser", "client", "providers", "ntfy"} & set(self.needs):
+        elif {"servers", "browser", "client", "providers", "oidc", "ntfy"} & set(self.needs):
             ordinary = "services"
         else:
             ordinary = "check" if self.check else "e2e"

@@ -111,7 +111,7 @@ def stage_admin_key(r: Reader) -> None:
 def stage_sign_on(r: Reader) -> None:
     """docs/dashboard.md: the socket for a proxy"""
     host = r.coordinator
-    host.put(COORDINATOR, read(host.root + COORDINATOR) + block("docs/dashboard.md", "yaml", "single_sign_on:"))
+    host.put(COORDINATOR, read(host.root + COORDINATOR) + block("docs/dashboard.md", "yaml", "quorate-sign-on/socket"))
     r.paste(host, "docs/dashboard.md", "single-sign-on.conf", "admin")
     writable = "runuser -u {} -- test -w /run/quorate-sign-on/socket && echo yes"
     equal([host.sh(writable.format(user), ok=False) for user in ("www-data", "nobody")], ["yes", ""], "who may open the socket")

@@ -207,6 +207,7 @@ def test_page_status_pages(lab: Lab) -> None:
 def test_page_dashboard(lab: Lab) -> None:
     """docs/dashboard.md: its command prints a link to the coordinator's own address."""
     m = Machine(lab).start("tokyo")
+    write("/etc/quorate/sign-on.secret", "of a test\n", 0o600)
     Page(m, "docs/dashboard.md").follow()
     link = m.sh("sudo quorate dashboard", "the link")
     check(link.startswith("https://coordinator.example.net:7443/#link="), f"the link is {link[:50]!r}")

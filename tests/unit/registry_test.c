@@ -1039,6 +1039,26 @@ static void test_a_removed_key_is_not_used_again(void **state)
 	registry_close(again);
 }
 
+static void test_the_use_of_a_key_does_not_undo_its_renewal(void **state)
+{
+	struct world *w = *state;
+	char secret[KEY_TEXT_SIZE];
+	const struct api_key *key = add_key(w, "{\"name\": \"k\"}", secret);
+	struct api_key *renewed = object_copy(&key_type, key);
+	const int64_t end_wall_ms = renewed->expires_wall_ms = INT64_C(1900000000000);
+	struct registry *again;
+
+	assert_int_equal(registry_replace(w->registry, &key_type, renewed, &(struct problems){0},
+				 on_done, w),
+		0);
+	registry_key_used(w->registry, key, INT64_C(1800000000000));
+	settle(w);
+	add_key(w, "{\"name\": \"other\"}", (char[KEY_TEXT_SIZE]){0}); /* the last commit */
+	again = registry_open(w->store, 100);
+	assert_int_equal(registry_key(again, secret)->expires_wall_ms, end_wall_ms);
+	registry_close(again);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -1074,6 +1094,7 @@ int main(void)
 		TEST(test_a_key_ends_and_stays_in_its_networks),
 		TEST(test_the_last_use_of_a_key_is_stored),
 		TEST(test_a_removed_key_is_not_used_again),
+		TEST(test_the_use_of_a_key_does_not_undo_its_renewal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -80,6 +80,11 @@ static const char style[] =
 
 static const char *const moods[] = {"bad", "good", "neutral"};
 
+const char *ack_page_style(void)
+{
+	return style;
+}
+
 const char *ack_page_policy(void)
 {
 	static char policy[256];

@@ -23,5 +23,7 @@ struct ack_page {
 char *ack_page_html(const struct ack_page *page);
 /* What the page may load and do, for the header Content-Security-Policy: nothing but its own style and form. */
 const char *ack_page_policy(void);
+/* The style sheet that this policy permits, for other pages without scripts. */
+const char *ack_page_style(void);
 
 #endif
