@@ -208,7 +208,7 @@ static void steps_cb(void *arg, enum store_error error, const json_t *list)
 static void read_history(struct api_request *r, const struct id *monitor)
 {
 	int64_t now_ms = clock_wall_ms();
-	struct history_filter filter;
+	struct history_filter filter = {0};
 	struct answer *a;
 
 	if (!query_filter(r, now_ms, &filter) || !query_measure(r, &filter) ||
