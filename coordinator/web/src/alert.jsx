@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { Actions as MonitorActions } from './actions.jsx';
 import { Budget } from './alert/budget.jsx';
 import { Decision, Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
+import { Graph } from './alert/graph.jsx';
 import { Recipients } from './alert/recipients.jsx';
 import { kindOf, reasonOf, signOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
@@ -269,6 +270,7 @@ export function Alert({ id }) {
           {a.monitor && !a.closed_at && <Tools a={a} changed={() => count(version + 1)} />}
         </div>
         <div>
+          {a.monitor && a.monitor.type !== 'heartbeat' && <Graph monitor={a.monitor} start={a.started_at ?? a.opened_at} />}
           <Evidence a={a} />
           <Recipients a={a} />
           <section aria-labelledby="line">

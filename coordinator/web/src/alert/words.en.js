@@ -6,4 +6,5 @@ export default {
   alert_more_monitors: 'and {n} more',
   alert_all_slos: 'All SLOs',
   alert_decision: 'Why the alert opened',
+  alert_graph: 'Response time around the start',
 };

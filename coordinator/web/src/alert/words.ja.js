@@ -6,4 +6,5 @@ export default {
   alert_more_monitors: 'ほか {n} 件',
   alert_all_slos: 'すべての SLO',
   alert_decision: 'アラートの判定理由（英語）',
+  alert_graph: '発生前後の応答時間',
 };
