@@ -505,6 +505,20 @@ static void handle_monitor_put(struct api_request *r)
 		reply_collision(r);
 }
 
+static void handle_monitor_dry_run(struct api_request *r)
+{
+	struct registered *found = find_monitor(r);
+	struct plan *plan = found ? plan_one(r, &found->m) : NULL;
+	json_t *out;
+
+	if (!plan)
+		return;
+	out = json_pack("{s:o}", "changes", monitor_changes(&found->m, &plan->item[0].m));
+	monitor_set_warnings(out, &plan->item[0].m, r->body);
+	registry_plan_free(plan);
+	api_reply_json(r, 200, out);
+}
+
 /* ---- remove, explain */
 
 static void handle_monitor_delete(struct api_request *r)
@@ -559,6 +573,10 @@ static const struct route routes[] = {
 		.statuses = "409 412 422 503",
 		.summary =
 			"Replaces a monitor; If-Match guards against losing another's change. In another organization it gets a new id, and its past stays behind; the former id still selects it."},
+	{"POST", API_V1 "/monitors/{monitor}/dry-run", "dryRunMonitor", ROLE_EDITOR,
+		handle_monitor_dry_run, .by_organization = true, .takes = "monitor",
+		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run", .statuses = "409 422",
+		.summary = "What replacing the monitor would change. Nothing is stored."},
 	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
 		handle_monitor_delete, .by_organization = true, .statuses = "409 412 503",
 		.summary = "Removes a monitor."},

@@ -286,6 +286,14 @@ OBJECT(applied_one) = {
 	{"rule?", "&rule", NULL},
 	{"warnings?", "[mistake]", NULL},
 	END};
+OBJECT(dry_run) = {{"changes", "[change]", NULL}, {"warnings?", "[mistake]", NULL}, END};
+OBJECT(yaml_text) = {{"text", "text", NULL}, END};
+OBJECT(yaml_value) = {{"value", "any", NULL}, END};
+OBJECT(yaml_input) = {
+	{"text", "text", NULL},
+	{"file?", "flag", "The text is a file of quorate apply. The value is then the body for applyMonitors, with the defaults filled in."},
+	{"errors?", "[mistake]", "Errors that another operation has reported for the value. The response is 422, and adds their lines."},
+	END};
 OBJECT(applied_object) = {
 	{"type", "text", "organization, region, channel, group, route, rota, maintenance, exclusion, objective or status_page."},
 	{"kind", "plan_kind", NULL},
@@ -712,6 +720,10 @@ static const struct object objects[] = {
 	{"apply", apply, "Objects to create and to update, as in the files of quorate apply."},
 	{"exported", exported, "All objects other than monitors, as in the files of quorate apply."},
 	{"applied", applied, "What happened to each, or would happen."},
+	{"dry_run", dry_run, "What replacing a monitor would change."},
+	{"yaml_input", yaml_input, "YAML to be parsed."},
+	{"yaml_text", yaml_text, "A YAML document."},
+	{"yaml_value", yaml_value, "The content of a YAML document."},
 	{"audit_entry", audit_entry, "Who changed what."},
 	{"person", person, "What is stored about a person."},
 	{"told", told, "Which channels would get an alert."},

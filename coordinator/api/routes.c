@@ -25,6 +25,7 @@
 	X(recent_availability_resource)                                                            \
 	X(availability_resource)                                                                   \
 	X(apply_resource)                                                                          \
+	X(yaml_resource)                                                                           \
 	X(regions_resource)                                                                        \
 	X(probes_resource)                                                                         \
 	X(coordinators_resource)                                                                   \

@@ -19,6 +19,10 @@ const struct translation catalog_ja[] = {
 	{", did you mean '%.*s'?", "（'%2$.*1$s' のことですか）"},
 	{" (step '%.*s')", "（ステップ '%2$.*1$s'）"},
 	{" or ", " または "},
+	{"line %d, column %d: %s", "%d 行 %d 列：%s"},
+	{"several documents; accepted: one", "ドキュメントが複数あります。指定できるのは 1 つです"},
+	{"too large or too deeply nested; use quorate apply or quorate export",
+		"大きすぎるか、ネストが深すぎます。quorate apply または quorate export を使ってください"},
 
 	/* ---- what is wrong with a value */
 	{"the value", "この値"},

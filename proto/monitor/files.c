@@ -85,6 +85,8 @@ struct complaint *files_complain_at(
 {
 	int line = 0, column = 0;
 
+	if (f->from_peer && f->n_complaints >= SHOWN_MAX)
+		return NULL;
 	yaml_position(f->doc[file], path, &line, &column);
 	return files_complain_of(f, file, yaml_name(f->doc[file]), line, column, path, message);
 }
@@ -175,10 +177,24 @@ static int compare(const void *a, const void *b)
 	return x->line != y->line ? x->line - y->line : x->column - y->column;
 }
 
-void files_print_complaints(struct files *f, FILE *err)
+static void sort_complaints(struct files *f)
 {
 	if (f->n_complaints > 0)
 		qsort(f->complaint, f->n_complaints, sizeof(*f->complaint), compare);
+}
+
+void files_each_complaint(struct files *f, files_complaint_fn fn, void *arg)
+{
+	sort_complaints(f);
+	for (size_t i = 0; i < f->n_complaints; i++) {
+		const struct complaint *c = &f->complaint[i];
+		fn(arg, c->line, c->column, c->path, c->message);
+	}
+}
+
+void files_print_complaints(struct files *f, FILE *err)
+{
+	sort_complaints(f);
 	for (size_t i = 0; i < f->n_complaints && i < SHOWN_MAX; i++) {
 		const struct complaint *c = &f->complaint[i];
 		text_print(err, *c->name ? c->name : "quorate");
@@ -246,15 +262,24 @@ static void set_organization(struct files *f, size_t index, json_t *monitor)
 			monitor, "organization", json_string(own ? own : f->organization));
 }
 
+void files_set_organizations(struct files *f)
+{
+	json_t *monitor;
+	size_t i;
+
+	json_array_foreach (f->monitors, i, monitor)
+		set_organization(f, i, monitor);
+}
+
 void files_check(struct files *f)
 {
 	json_t *names = json_object(), *external_ids = json_object(), *monitor;
 	size_t i;
 
+	files_set_organizations(f);
 	json_array_foreach (f->monitors, i, monitor) {
 		struct problems problems = {0};
 		struct monitor m;
-		set_organization(f, i, monitor);
 		if (monitor_decode(monitor, SCHEMA_STRICT, "", &m, &problems) == -1)
 			for (size_t p = 0; p < problems.n; p++)
 				complain_about(

@@ -15,6 +15,7 @@
 #include <stdio.h>
 
 struct files;
+struct yaml_doc;
 
 struct files *files_new(void);
 void files_free(struct files *f);
@@ -28,6 +29,10 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor);
 void files_add(struct files *f, const char *path);
 /* The same of a file with one monitor, which may be the whole of it. */
 void files_add_one(struct files *f, const char *path);
+/* Adds a document from a peer, so only the first complaints are kept. */
+void files_add_document(struct files *f, struct yaml_doc *take);
+/* Gives monitors the organization of their document. files_check() includes this. */
+void files_set_organizations(struct files *f);
 /* Decodes every monitor as the coordinator will, and looks for names used twice. */
 void files_check(struct files *f);
 
@@ -53,5 +58,9 @@ void files_complain(struct files *f, const char *path, const char *message);
 size_t files_complaints(const struct files *f);
 /* "FILE:LINE:COLUMN: PATH: MESSAGE" for each, in their order in the files. */
 void files_print_complaints(struct files *f, FILE *err);
+/* Passes each complaint to FN, in the same order. LINE 0: it has no place. */
+typedef void (*files_complaint_fn)(
+	void *arg, int line, int column, const char *path, const char *message);
+void files_each_complaint(struct files *f, files_complaint_fn fn, void *arg);
 
 #endif

@@ -31,6 +31,7 @@ struct files {
 	size_t n_origins;
 	struct complaint *complaint;
 	size_t n_complaints;
+	bool from_peer;     /* see files_add_document() */
 	char *organization; /* the first that a document names; NULL: none does */
 	bool organizations_differ;
 	bool one;            /* exactly one monitor is wanted */

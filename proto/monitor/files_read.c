@@ -228,6 +228,12 @@ static void add_document(void *arg, struct yaml_doc *doc)
 	}
 }
 
+void files_add_document(struct files *f, struct yaml_doc *take)
+{
+	f->from_peer = true;
+	add_document(f, take);
+}
+
 static void add_file(struct files *f, const char *path)
 {
 	struct yaml_error error;

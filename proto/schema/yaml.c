@@ -230,6 +230,14 @@ int yaml_load_each(const char *path, yaml_take_fn take, void *arg, struct yaml_e
 	return load_file(path, &all, error);
 }
 
+int yaml_load_each_text(const char *name, const char *text, size_t size_bytes, yaml_take_fn take,
+	void *arg, struct yaml_error *error)
+{
+	struct taker all = {.take = take, .arg = arg, .several = true, .drops_notes = true};
+
+	return load(name, text, size_bytes, &all, error);
+}
+
 int yaml_load_file(const char *path, struct yaml_doc **out, struct yaml_error *error)
 {
 	struct taker one = {.take = keep, .arg = out, .drops_notes = true};

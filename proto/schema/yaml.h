@@ -37,6 +37,8 @@ MUST_CHECK int yaml_load_foreign(const char *name, const char *text, size_t size
 typedef void (*yaml_take_fn)(void *arg, struct yaml_doc *take);
 MUST_CHECK int yaml_load_each(
 	const char *path, yaml_take_fn take, void *arg, struct yaml_error *error);
+MUST_CHECK int yaml_load_each_text(const char *name, const char *text, size_t size_bytes,
+	yaml_take_fn take, void *arg, struct yaml_error *error);
 void yaml_doc_free(
 	struct yaml_doc *doc); /* called yaml_doc_free, because libyaml has a yaml_free */
 

@@ -40,6 +40,8 @@ def use_monitors(lab: Lab, c: Coordinator) -> str:
     equal(len(must("POST", f"{V1}/monitors/shop/check", timeout=30)["results"]), 3, "who has checked")
     must("POST", f"{V1}/apply", {"monitors": [{"name": "spare", "type": "tcp", "target": "127.0.0.1:9", "enabled": False}]})
     must("POST", f"{V1}/apply", must("GET", f"{V1}/export"))
+    must("POST", f"{V1}/yaml/parse", must("POST", f"{V1}/yaml/format", {"value": {"name": "shop"}}))
+    must("POST", f"{V1}/monitors/shop/dry-run", {**must("GET", f"{V1}/monitors/shop"), "name": "store"})
     must("POST", f"{V1}/monitors/spare/pause", {"for": "1h", "reason": "new cable"})
     must("GET", f"{V1}/monitors/spare/explain")
     check(c.api.call("POST", f"{V1}/monitors/spare/resume").status in (200, 409), "resume")
