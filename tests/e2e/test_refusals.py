@@ -3,7 +3,7 @@
 import re
 from typing import Any
 
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, press
 from lab import Coordinator, Lab, Response, check, equal, wait_for
 from needs import needs
 from peers import Site
@@ -134,8 +134,8 @@ def test_refusals_fields(lab: Lab) -> None:
 
     browser.open(f"http://127.0.0.1:{coordinator.port}/monitors/{twin}?lang=ja")
     browser.wait_text(".verdict", "正常", 60)
-    open_details(browser, "編集")
-    browser.wait_text(".fields", "アラート発生まで", 60)
+    browser.click(".actions a[href$='/edit']")
+    browser.wait_text(".fields", "リージョンとクォーラム", 60)
     fill(browser, "対象", "https://")
     press(browser, "保存")
     wait_for(lambda: mistakes(browser).get("対象", "").startswith("'https://' にホスト名がありません"), "the mistake in Japanese", 60)

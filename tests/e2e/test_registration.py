@@ -22,7 +22,7 @@ def test_registration_address(lab: Lab) -> None:
     browser.type("#what", site.url + ENTER)
     browser.wait_text(".fields", "The page contains", 60)
     equal(browser.run("return [...document.querySelectorAll('.evidence .state')].map((x) => x.innerText.trim())"), ["Up"] * 3, "what the regions see")
-    text = browser.run("return document.querySelector('.fields input').value")
+    text = browser.run("return document.querySelector('.fields textarea').value")
     look(browser, "new")
     browser.click(".fields button.main")
     browser.wait_text("h1", site.url.removeprefix("http://").rstrip("/"), 60)

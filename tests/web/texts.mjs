@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 
 /** @type {(file: string) => Promise<any>} */
 const load = (file) => import(pathToFileURL(`${resolve(process.argv[2])}/${file}`).href);
-const { expectations, readList, readTarget, textOf } = await load('targets.js');
+const { asType, readList, readTarget, textOf } = await load('targets.js');
 const { csv } = await load('csv.js');
 
 for (const [text, type, target] of [
@@ -30,11 +30,17 @@ deepEqual(
 );
 deepEqual(readList('a.example;A\nnothing here\nB,b.example').unread, [2], 'lines without an address');
 
-for (const [days, limits] of [
-  ['21', { warning: 21, critical: 7 }],
-  ['7', { warning: 7, critical: undefined }], // the warning has to come before the critical
+deepEqual(readTarget('tls://a.example:993/'), { type: 'tls', target: 'a.example:993' });
+deepEqual(readTarget('grpcs://a.example:443'), { type: 'grpc', target: 'a.example:443', request: { tls: true } });
+for (const [text, type, target] of [
+  ['https://ann@a.example/x?y', 'tls', 'a.example'],
+  ['http://a.example/x', 'tcp', 'a.example:80'],
+  ['http://a.example:81/x', 'websocket', 'ws://a.example:81/x'],
+  ['a.example:25', 'dns', 'a.example'],
+  ['2001:db8::1', 'http', 'https://[2001:db8::1]/'],
+  ['[2001:db8::1]:25', 'ping', '2001:db8::1'],
 ])
-  deepEqual(expectations({ type: 'http', target: 'https://a.example/', name: 'a', days }).expect.certificate_days, limits, `${days} days`);
+  deepEqual(asType(readTarget(text), type).target, target, `${text} as ${type}`);
 
 for (const [html, text] of [
   ['<!doctype html><title>Shop &amp; more</title><h1>x</h1>', 'Shop &amp; more'],

@@ -2,7 +2,6 @@
 // What people do with a monitor: check it now, mute it, pause it, and change it.
 import { useState } from 'preact/hooks';
 import { may, send } from './api.js';
-import { Edit } from './edit.jsx';
 import { Field, Form, PATIENCE_MS, Problem, Seen, useRefusal } from './form.jsx';
 import { milliseconds } from './history.js';
 import { duration, lang, t } from './i18n.js';
@@ -107,10 +106,10 @@ export function Actions({ m, mute, changed, onAlert }) {
             <Pause m={m} changed={changed} />
           ))}
         {may('editor') && !onAlert && (
-          <details class="action">
-            <summary>{t('edit')}</summary>
-            <Edit id={m.id} changed={changed} />
-          </details>
+          <>
+            <a href={`/monitors/${m.id}/edit`}>{t('edit')}</a>
+            <a href={`/new?from=${m.id}`}>{t('editor_duplicate')}</a>
+          </>
         )}
       </div>
       <Problem error={error} />

@@ -15,9 +15,6 @@ export const INTERVALS = ['10s', '30s', '60s', '5m', '15m', '1h'];
 /** @param {string} interval */
 export const everyWords = (interval) => t('each', { time: duration(milliseconds(interval, 0)) });
 
-/** What the API calls fields that have other names here. @type {Record<string, string>} */
-export const PATHS = { slow: 'expect.response_time', text: 'expect.body_contains', days: 'expect.certificate_days', after: 'alert.after' };
-
 /** @param {string} path @param {string} field */
 const isIn = (path, field) => path === field || path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
 /** What the coordinator says about the field at PATH, and all that is in it. @param {Refused | null} refused @param {string} path */

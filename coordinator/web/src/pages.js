@@ -19,7 +19,8 @@ export const PAGES = [
   { path: '/monitors/:id', load: () => import('./monitor.jsx').then((m) => m.Monitor) },
   { path: '/shared/:secret', open: true, load: () => import('./history/share.jsx').then((m) => m.SharedPage) },
 
-  { path: '/new', load: () => import('./register.jsx').then((m) => m.Register), shown: () => may('editor') },
+  { path: '/new', load: () => import('./editor/new.jsx').then((m) => m.New), shown: () => may('editor') },
+  { path: '/monitors/:id/edit', load: () => import('./editor/edit.jsx').then((m) => m.Edit) },
 
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
   { path: '/alerts/:id', load: () => import('./alert.jsx').then((m) => m.Alert) },
@@ -45,6 +46,7 @@ export const PAGES = [
   { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./history/share.jsx').then((m) => m.SharedGraphs) },
 
   { path: '/settings/organizations', title: 's_organizations', load: () => import('./settings.jsx').then((m) => m.Organizations) },
+  { path: '/settings/files', title: 'files_title', load: () => import('./editor/files.jsx').then((m) => m.Files) },
   { path: '/settings/log', title: 's_audit', load: () => import('./settings.jsx').then((m) => m.Changes), shown: () => may('admin') },
 ];
 

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: MIT
 // Reads what people paste: an address, or the rows of a spreadsheet with an address somewhere in each of them.
 
-/** @typedef {{ type: string, target: string, name: string }} Target */
-/**
- * Texts of the fields of the form for a new monitor.
- * @typedef {Target & { interval?: string, organization?: string, slow?: string, text?: string, days?: string,
- *   addresses?: string }} Wishes
- */
+/** @typedef {{ type: string, target: string, name: string, request?: { tls: boolean } }} Target */
 
 const HOST = /^(?=.*[a-z])([a-z0-9_-]+\.)+[a-z0-9-]{2,}$/i;
 const IP = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9a-f]*:[0-9a-f:]*:[0-9a-f]*$/i;
 const PORT = /^(\[[0-9a-f:]+\]|[a-z0-9_.-]+):(\d{1,5})$/i;
 
-/** What CELL is the address of; null: it is none. @param {string} cell @returns {{ type: string, target: string } | null} */
+/** What CELL is the address of; null: it is none. @param {string} cell @returns {Omit<Target, 'name'> | null} */
 export function readTarget(cell) {
   if (/^https?:\/\/[^/\s]/i.test(cell)) return { type: 'http', target: cell };
   if (/^wss?:\/\/[^/\s]/i.test(cell)) return { type: 'websocket', target: cell };
+  const [, scheme, target] = /^(tcp|tls|udp|grpcs?|ntp|dns|ping):\/\/([^/\s]+)\/?$/i.exec(cell) ?? [];
+  if (scheme?.toLowerCase() === 'grpcs') return { type: 'grpc', target, request: { tls: true } };
+  if (scheme) return { type: scheme.toLowerCase(), target };
   if (PORT.test(cell)) return { type: 'tcp', target: cell };
   if (IP.test(cell)) return { type: 'ping', target: cell };
   const [host] = cell.split('/');
@@ -69,14 +67,29 @@ export const listOf = (text) =>
     .map((x) => x.trim())
     .filter(Boolean);
 
-/** The monitor that the API gets. Fields that were left empty expect nothing. @param {Wishes} w */
-export function expectations({ type, target, name, interval, organization, slow, text, days, addresses }) {
-  /** @type {Record<string, unknown>} */
-  const expect = {};
-  const request = addresses === 'all' ? { addresses } : undefined;
-  if (type === 'http') expect.follow = true;
-  if (type === 'http' && text) expect.body_contains = text;
-  if (type !== 'ping' && slow) expect.response_time = { warning: `${slow}ms` };
-  if (days) expect.certificate_days = { warning: Number(days), critical: Number(days) > 7 ? 7 : undefined };
-  return { type, target, name, interval, organization: organization || undefined, request, expect };
+/** The monitor that an address becomes. @param {Target} target */
+export const withDefaults = ({ name, type, ...rest }) => ({
+  name,
+  type,
+  ...rest,
+  ...(type === 'http' && { expect: { follow: true } }),
+  ...(type === 'journey' && { steps: [{}] }),
+});
+
+/** FOUND, with its target in the form that TYPE takes. @param {Target} found @param {string} type @returns {Target} */
+export function asType(found, type) {
+  if (type === found.type) return found;
+  const [, scheme = '', host = '', given, path = ''] =
+    /^(?:(\w+):\/\/)?(?:[^/@]*@)?(\[.*?\]|[^:/?#]*)(?::(\d+))?(.*)/.exec(bracketed(found.target)) ?? [];
+  const isPlain = /^(http|ws)$/i.test(scheme),
+    port = given ? `:${given}` : '',
+    url = `${isPlain ? '' : 's'}://${host}${port}${path || '/'}`;
+  /** @type {Record<string, string>} */
+  const targets = { websocket: `ws${url}`, tls: host + port, ntp: host + port, program: '', heartbeat: '' };
+  for (const name of ['http', 'redirect', 'journey']) targets[name] = `http${url}`;
+  for (const name of ['tcp', 'udp', 'grpc']) targets[name] = host + (port || (isPlain ? ':80' : ':443'));
+  return { name: found.name, type, target: targets[type] ?? host.replace(/[[\]]/g, '') };
 }
+
+/** @param {string} target */
+const bracketed = (target) => (IP.test(target) && target.includes(':') ? `[${target}]` : target);

@@ -40,7 +40,7 @@ export function Labelled({ label, hint, error, value, required, children }) {
       <label for={id} class={required ? 'required' : undefined}>
         {label}
       </label>
-      {children({ id, 'aria-required': required, 'aria-invalid': Boolean(current), 'aria-describedby': `${id}-hint ${id}-error` })}
+      {children({ id, 'aria-required': required, 'aria-invalid': Boolean(current), 'aria-describedby': `${id}-error ${id}-hint` })}
       {hint && <small id={`${id}-hint`}>{hint}</small>}
       {current && (
         <small id={`${id}-error`} class="t-down lines">

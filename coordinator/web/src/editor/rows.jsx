@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 // Registers the rows of a spreadsheet: first the coordinator says what it would do with each of them, then all are saved, or none.
 import { useState } from 'preact/hooks';
-import { useAnswer } from './answer.js';
-import { send, session } from './api.js';
-import { Field, Problem, about } from './form.jsx';
-import { number, t } from './i18n.js';
-import { go } from './place.js';
-import { expectations } from './targets.js';
-/** @import { Refused } from './api.js' */
-/** @import { Target } from './targets.js' */
+import { useAnswer } from '../answer.js';
+import { send, session } from '../api.js';
+import { Field, Problem, about } from '../form.jsx';
+import { number, t } from '../i18n.js';
+import { go } from '../place.js';
+import { withDefaults } from '../targets.js';
+/** @import { Refused } from '../api.js' */
+/** @import { Target } from '../targets.js' */
 
 /** @typedef {{ kind: string }} Planned */
 
@@ -16,7 +16,7 @@ import { expectations } from './targets.js';
 export function List({ found }) {
   const [organization, choose] = useState(''),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
-  const monitors = found.map((target) => expectations({ ...target, interval: '60s', organization }));
+  const monitors = found.map((target) => ({ ...withDefaults(target), interval: '60s', organization: organization || undefined }));
   const { value: plan, refused } = useAnswer(
     /** @returns {Promise<{ items: Planned[] }>} */ () => send('POST', '/apply', { monitors, dry_run: true }),
     [organization],

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+// YAML, which the coordinator reads and writes, and the result of a dry run.
+import { send } from '../api.js';
+import { Labelled } from '../forms/controls.jsx';
+import { t } from '../i18n.js';
+/** @import { Refused } from '../api.js' */
+/** @import { Json } from '../forms/types' */
+/** @import { Mistake } from '../types' */
+
+/** @param {unknown} value @returns {Promise<string>} */
+export const format = async (value) => (await send('POST', '/yaml/format', { value })).text;
+
+/**
+ * Calls USE with the value of TEXT. Errors that the coordinator reports for the value get their line numbers.
+ * @template T
+ * @param {{ text: string, file?: boolean }} input @param {(value: Json) => Promise<T>} use
+ */
+export async function withParsed(input, use) {
+  const { value } = await send('POST', '/yaml/parse', input);
+  return use(value).catch(async (/** @type {Refused} */ refused) => {
+    if (refused.mistakes?.length) await send('POST', '/yaml/parse', { ...input, errors: refused.mistakes });
+    throw refused;
+  });
+}
+
+/** @param {{ text: string, write: (text: string) => void, hint: string }} props */
+export const YamlText = ({ text, write, hint }) => (
+  <Labelled schema={{}} label="YAML" hint={hint} value={text}>
+    {(attributes) => (
+      <textarea
+        {...attributes}
+        class="yaml mono"
+        spellcheck={false}
+        autocapitalize="off"
+        rows={Math.min(30, Math.max(8, text.split('\n').length + 1))}
+        value={text}
+        onInput={(event) => write(event.currentTarget.value)}
+      />
+    )}
+  </Labelled>
+);
+
+/** @param {{ warnings?: Mistake[] }} props */
+export const Warnings = ({ warnings }) => (
+  <>
+    {warnings?.map((w) => (
+      <p key={w.path + w.message} class="t-degraded">
+        <bdi>{[w.path, w.message].filter(Boolean).join(': ')}</bdi>
+      </p>
+    ))}
+  </>
+);
+
+/**
+ * @typedef {{ kind: string, name: string, type?: string, organization?: string | null, warnings?: Mistake[],
+ *   changes: { path: string, from: unknown, to: unknown }[] }} Planned
+ */
+
+/** @param {unknown} value */
+const shown = (value) => (value === null || value === undefined ? '–' : JSON.stringify(value));
+
+/** What happens to each object. DONE: it has happened. @param {{ items: Planned[], done?: boolean }} props */
+export function Plan({ items, done }) {
+  /** @param {string} kind */
+  const count = (kind) => items.filter((x) => x.kind === kind).length;
+  const counts = { create: count('create'), update: count('update'), unchanged: count('unchanged') };
+  return (
+    <div class="plan">
+      <p role="status">{t(done ? 'editor_applied' : 'editor_planned', counts)}</p>
+      <ul class="plain">
+        {items
+          .filter((x) => x.kind !== 'unchanged' || x.warnings?.length)
+          .map((x, i) => (
+            <li key={i}>
+              <b>
+                <bdi>{[x.organization, x.name].filter(Boolean).join('/')}</bdi>
+              </b>{' '}
+              {x.type && `(${x.type}) `}· {t(`p_plan_${x.kind}`)}
+              {x.changes.map((c) => (
+                <small key={c.path} class="mono">
+                  <bdi>{c.path}</bdi>: <bdi>{shown(c.from)}</bdi> → <bdi>{shown(c.to)}</bdi>
+                </small>
+              ))}
+              <Warnings warnings={x.warnings} />
+            </li>
+          ))}
+      </ul>
+    </div>
+  );
+}
