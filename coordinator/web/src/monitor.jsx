@@ -11,7 +11,7 @@ import { Availability, History } from './history/history.jsx';
 import { afterWords, duration, has, lang, moment, t } from './i18n.js';
 import { Mark, When, byRegion, colour, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
-import { Regions } from './regions.jsx';
+import { Regions, refuses } from './regions.jsx';
 import { monitors, now } from './store.js';
 /** @import { Alert, Explanation, Monitor as Registered, Result, Telling } from './types' */
 
@@ -202,9 +202,6 @@ function Lead({ e, m }) {
     </p>
   );
 }
-
-/** @param {import('./types').Vote} v */
-const refuses = (v) => v.fate === 'excluded' && v.verdict === 'none';
 
 /** The probes that respond but cannot run the check, by their reason. @param {{ e: Explanation & { refusals?: { region: string, why: string }[] } }} props */
 function Refusals({ e }) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 // One row for each region: response time above, verdicts below, all on one axis of time that can be looked back on.
-import { useState } from 'preact/hooks';
 import { TURNS, hasTime, milliseconds, responseMs, turnsByRegion } from './history.js';
 import { clock, duration, t } from './i18n.js';
 import { State, bar, colour, sawWords, says, title } from './marks.jsx';
+import { go, place, where } from './place.js';
 import { now, probeName } from './store.js';
 /** @import { Explanation, Monitor, Result, Vote } from './types' */
 
@@ -63,12 +63,16 @@ function scaleOf(all) {
   return Math.max(50, (known[Math.floor(known.length * 0.97)] ?? 100) * 1.25);
 }
 
+/** The probe responds, but cannot run the check. @param {Vote} v */
+export const refuses = (v) => v.fate === 'excluded' && v.verdict === 'none';
+
 /** What the region saw at the chosen time, or says now. @param {{ r: Result | undefined, vote: Vote | undefined }} props */
 function Said({ r, vote }) {
   const verdict = vote ? says(vote) : (r?.verdict ?? 'absent'),
     seen = verdict === 'absent' ? undefined : (vote ?? r),
     ms = responseMs(seen);
   const silence = vote?.at ? t('silent', { time: duration(now.value - Date.parse(vote.at)) }) : t('no_vote');
+  const excluded = vote?.fate === 'excluded' && (refuses(vote) ? (vote.detail ?? vote.why) : t('vote_excluded', { why: vote.why ?? '–' }));
   return (
     <>
       <td>
@@ -76,7 +80,7 @@ function Said({ r, vote }) {
       </td>
       <td class="num">{ms === undefined ? '–' : t('ms', { n: ms })}</td>
       <td class="c-saw">
-        <bdi>{(seen && sawWords(seen)) ?? silence}</bdi>
+        <bdi>{excluded || ((seen && sawWords(seen)) ?? silence)}</bdi>
       </td>
     </>
   );
@@ -101,7 +105,8 @@ const Head = ({ interval, top }) => (
 
 /** @param {{ m: Monitor, results: Result[], explained: Explanation, at: number }} props AT: when these were asked for */
 export function Regions({ m, results, explained, at: askedAt }) {
-  const [back, setBack] = useState(0);
+  const back = Math.min(TURNS - 1, Math.max(0, Math.trunc(Number(place.value.searchParams.get('back')) || 0)));
+  const setBack = (/** @type {number} */ turns) => go(where({ back: turns ? String(turns) : '' }), true);
   const interval = milliseconds(m.interval, 60000);
   const rows = turnsByRegion(results, { interval, timeout: milliseconds(m.timeout, 10000), now: askedAt });
   const top = scaleOf(rows.flatMap((row) => row.turns)),

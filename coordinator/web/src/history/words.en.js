@@ -62,5 +62,6 @@ export default {
   beat_in: '{at} (in {time})',
   beat_ago: '{at} ({time} ago)',
   beat_editors: 'The URL and the schedule of the job are shown to editors only.',
+  vote_excluded: 'not counted: {why}',
   probe_refuses: 'The check cannot run in {regions}: {why}',
 };

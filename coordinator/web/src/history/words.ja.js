@@ -61,5 +61,6 @@ export default {
   beat_in: '{at}（{time}後）',
   beat_ago: '{at}（{time}前）',
   beat_editors: 'ジョブの URL と予定は editor 以上のロールにのみ表示されます。',
+  vote_excluded: '集計対象外：{why}',
   probe_refuses: '{regions} ではチェックを実行できません：{why}',
 };
