@@ -2,20 +2,13 @@
 """Routes and groups of an organization are written in the dashboard."""
 from typing import Any
 
-from browser import Browser, fill, press, remove_row
+from browser import Browser, fill, open_details, press, remove_row
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from test_dashboard import log_in, look
+from ui_notifications import open_settings, tick
 
 V1 = "/api/v1"
-
-
-def tick(browser: Browser, legend: str, *names: str, last: bool = False) -> None:
-    """Ticks the boxes NAMES of the first (or LAST) question LEGEND."""
-    for name in names:
-        browser.run("""const sets = [...document.querySelectorAll('fieldset')].filter((x) => x.querySelector('legend').textContent === arguments[0]);
-            [...sets.at(arguments[2] ? -1 : 0).querySelectorAll('label')].find((x) => x.textContent.trim() === arguments[1]).querySelector('input').click()""",
-                    legend, name, last)
 
 
 @needs("browser", seconds=60)
@@ -31,9 +24,8 @@ def test_routes_written(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "default", 60)
-    browser.click("nav a[href='/settings']")
-    browser.click("nav a[href='/settings/routes']")
-    routes = "section[aria-labelledby=ways]"
+    open_settings(browser, "routes")
+    routes = "main"
     browser.wait_text(routes, "alerts that match no other route", 60)
 
     def stored() -> dict[str, Any]:
@@ -48,17 +40,18 @@ def test_routes_written(lab: Lab) -> None:
 
     press(browser, "New route", routes)
     fill(browser, "Name", "rest")
-    fill(browser, "Labels", "tier")
     tick(browser, "Notify", "chat")
+    open_details(browser, "Match alerts by")
+    browser.click("button[aria-label='Add to Labels']")
+    browser.type("[aria-label='Labels 1: Name']", "tier")
+    browser.type("[aria-label='Labels 1: Value']", "gold")
     press(browser, "Save", routes)
     at = """return [...document.querySelectorAll('.field')].filter((x) => x.querySelector('.t-down')).map((x) => x.querySelector('label, legend').textContent)"""
-    wait_for(lambda: browser.run(at) == ["Labels"], "the mistake in a label", 60)
-    fill(browser, "Labels", "tier=gold")
-    press(browser, "Save", routes)
     wait_for(lambda: browser.run(at) == ["Name"], "the mistake in the name", 60)
     fill(browser, "Name", "shop")
-    press(browser, "Add a step", routes)
-    tick(browser, "If unacknowledged, escalate to", "team")
+    browser.click("button[aria-label='Add to Escalation']")
+    browser.type(".nested .nested input[type=text]", "10m")
+    tick(browser, "Escalate to", "team")
     wait_for(lambda: "default/phone · after 10 min" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be told", 60)
     browser.messages()  # it has noted each refusal
     look(browser, "route")
@@ -78,7 +71,7 @@ def test_routes_written(lab: Lab) -> None:
 
 @needs("browser", seconds=30)
 def test_routes_reasons_and_take_overs(lab: Lab) -> None:
-    """A route selects by reasons, and a mistyped one is refused with the nearest. A take-over is listed, and cancelled."""
+    """A route selects by reasons, and a mistyped one is refused with the nearest. The recipients include who has taken over."""
     coordinator = lab.coordinator().start()
     must = coordinator.api.must
     must("PUT", f"{V1}/secrets/hook", {"value": lab.secret("https://hook.invalid/invented")})
@@ -89,27 +82,19 @@ def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     browser.wait_text(".organizations", "default", 60)
-    browser.click("nav a[href='/settings']")
-    browser.click("nav a[href='/settings/routes']")
-    routes = "section[aria-labelledby=ways]"
-    browser.wait_text(routes, "Cancel the take-over", 60)
-
+    open_settings(browser, "routes")
+    routes = "main"
     press(browser, "New route", routes)
     fill(browser, "Name", "names")
     tick(browser, "Notify", "oncall")
+    open_details(browser, "Match alerts by")
     fill(browser, "Reasons", "dns.timout")
     press(browser, "Save", routes)
     browser.wait_text(routes, "did you mean 'dns.timeout'?", 60)
-    fill(browser, "Reasons", "dns.*, tls.expired")
+    fill(browser, "Reasons", "dns.*\ntls.expired")
     fill(browser, "Reason", "dns.timeout")
     wait_for(lambda: "default/mai" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be notified", 60)
     browser.messages()  # it has noted each refusal
-    look(browser, "route-reasons")
     press(browser, "Save", routes)
     browser.wait_text(routes, "dns.* · tls.expired", 60)
     equal(must("GET", f"{V1}/receivers/default")["routes"][0]["reasons"], ["dns.*", "tls.expired"], "the reasons")
-
-    for words in ("Cancel the take-over", "Cancel the take-over: really?"):
-        press(browser, words, routes)
-    wait_for(lambda: "take-over" not in browser.text(routes), "the take-over to leave the list", 60)
-    equal(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"], "yuki", "who is on call")

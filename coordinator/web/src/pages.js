@@ -33,9 +33,10 @@ export const PAGES = [
   { path: '/reports/exclusions', title: 'exclusions', load: () => import('./reports/objects.jsx').then((m) => m.Exclusions) },
   { path: '/reports/seals', title: 'seals', load: () => import('./reports/objects.jsx').then((m) => m.Seals) },
 
-  { path: '/settings/channels', title: 's_channels', load: () => import('./settings.jsx').then((m) => m.AllChannels) },
-  { path: '/settings/routes', title: 's_ways', load: () => import('./routes.jsx').then((m) => m.Routes) },
-  { path: '/settings/maintenance', title: 'maintenance', load: () => import('./settings.jsx').then((m) => m.Maintenances) },
+  { path: '/settings/channels', title: 's_channels', load: () => import('./notifications/channels.jsx').then((m) => m.Channels) },
+  { path: '/settings/routes', title: 's_ways', load: () => import('./notifications/routes.jsx').then((m) => m.Routes) },
+  { path: '/settings/on-call', title: 'rota_title', load: () => import('./notifications/rotas.jsx').then((m) => m.OnCall) },
+  { path: '/settings/maintenance', title: 'maintenance', load: () => import('./settings/maintenance.jsx').then((m) => m.Maintenance) },
 
   { path: '/settings/status-pages', title: 's_pages', load: () => import('./status_pages.jsx').then((m) => m.StatusPages) },
 
@@ -45,9 +46,14 @@ export const PAGES = [
 
   { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./history/share.jsx').then((m) => m.SharedGraphs) },
 
-  { path: '/settings/organizations', title: 's_organizations', load: () => import('./settings.jsx').then((m) => m.Organizations) },
   { path: '/settings/files', title: 'files_title', load: () => import('./editor/files.jsx').then((m) => m.Files) },
-  { path: '/settings/log', title: 's_audit', load: () => import('./settings.jsx').then((m) => m.Changes), shown: () => may('admin') },
+  { path: '/settings/secrets', title: 'secret_title', load: () => import('./settings/secrets.jsx').then((m) => m.Secrets) },
+  {
+    path: '/settings/organizations',
+    title: 's_organizations',
+    load: () => import('./settings/organizations.jsx').then((m) => m.Organizations),
+  },
+  { path: '/settings/log', title: 's_audit', load: () => import('./settings/log.jsx').then((m) => m.Log), shown: () => may('admin') },
 ];
 
 /** The page at PATHNAME, and the values of its segments. @param {string} pathname */

@@ -51,10 +51,10 @@ export const Table = ({ items, heads, row, id: keyOf }) => (
  * A list of the API as a table.
  * @template T
  * @param {{ name: string, path: string, heads: string[], row: (item: T, again: () => void) => ComponentChildren[], id: (item: T) => string,
- *   pick?: (answer: any) => T[], none?: ComponentChildren, children?: (again: () => void, items: T[]) => ComponentChildren }} props
+ *   pick?: (answer: any) => T[], none?: ComponentChildren, heading?: 'h1' | 'h2', children?: (again: () => void, items: T[]) => ComponentChildren }} props
  *   NONE: what to say when the list is empty
  */
-export function Part({ name, path, heads, row, id, pick, none, children }) {
+export function Part({ name, path, heads, row, id, pick, none, children, heading: Heading = 'h1' }) {
   const [version, count] = useState(0);
   const again = () => count((n) => n + 1);
   const { value, error } = useAnswer(() => get(path), [path, version]);
@@ -62,7 +62,7 @@ export function Part({ name, path, heads, row, id, pick, none, children }) {
   const items = value ? (pick ? pick(value) : value.items) : [];
   return (
     <section aria-labelledby={name}>
-      <h1 id={name}>{t(`s_${name}`)}</h1>
+      <Heading id={name}>{t(`s_${name}`)}</Heading>
       <Problem error={error} />
       {value && items.length === 0 && <p class="quiet">{none ?? t('none_yet')}</p>}
       {items.length > 0 && <Table items={items} heads={heads} row={(item) => row(item, again)} id={id} />}

@@ -44,7 +44,8 @@ function Editor({ kind, stored }) {
   const save = async () => {
     const body = writable((await loadSchemas())[kind.schema], value);
     const path = kind.one(encodeURIComponent(idOf(kind, stored ?? value)));
-    if (stored) await send('PUT', path, body, undefined, unlessChanged(stored));
+    // An organization that is known from its monitors only has neither an id nor an entity tag.
+    if (stored) await send('PUT', path, body, undefined, stored.id ? unlessChanged(stored) : {});
     else await (kind.createByPut ? send('PUT', path, body) : send('POST', kind.list, body));
     go(listAddress());
   };

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: MIT
+// Channels, groups, routes and rotas are items of one document per organization. This file reads it, and edits and removes its items.
+// In the address, ?org selects the document, ?list one of its lists, and ?edit=NAME an item; without ?edit the item is new.
+import { useEffect, useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get, may, send } from '../api.js';
+import { Choices, Field, Form, Problem, useRefusal } from '../form.jsx';
+import { SourceNotice } from '../forms/object_page.jsx';
+import { SchemaForm } from '../forms/schema_form.jsx';
+import { useSchemas } from '../forms/schemas.js';
+import { t } from '../i18n.js';
+import { Do } from '../parts.jsx';
+import { go, place, where } from '../place.js';
+/** @import { ComponentChildren } from 'preact' */
+/** @import { ControlProps, FormOptions, Json, Schema } from '../forms/types' */
+/** @import { List, Receivers } from './types' */
+
+/** What the API accepts. @param {Receivers} r */
+export const bodyOf = ({ channels, groups, routes, rotas, revision }) => ({ channels, groups, routes, rotas, revision });
+
+/** The revision makes the coordinator refuse this if somebody else has changed the document. @param {Receivers} r */
+export const store = (r) => send('PUT', `/receivers/${encodeURIComponent(r.organization)}`, bodyOf(r));
+
+/** @param {Receivers} r @param {List} list @param {string} name @returns {Receivers} */
+export const without = (r, list, name) => ({ ...r, [list]: r[list].filter((x) => x.name !== name) });
+
+/** The documents of all organizations, also of those that have none yet. @returns {Promise<Receivers[]>} */
+async function load() {
+  const [stored, organizations] = await Promise.all([get('/receivers'), get('/organizations')]);
+  const all = new Map(stored.items.map((/** @type {Receivers} */ r) => [r.organization, r]));
+  for (const { name } of organizations.items)
+    if (!all.has(name)) all.set(name, { organization: name, revision: 0, channels: [], groups: [], routes: [], rotas: [] });
+  return [...all.values()];
+}
+
+/** The page for the document that the address selects. @param {{ children: (r: Receivers, reload: () => Promise<void>, all: Receivers[]) => ComponentChildren }} props */
+export function WithReceivers({ children }) {
+  const { value: all, error, replace } = useAnswer(load, []);
+  if (!all) return <Problem error={error} />;
+  const wanted = place.value.searchParams.get('org'),
+    receivers = wanted ? all.find((r) => r.organization === wanted) : all[0];
+  return receivers ? children(receivers, () => load().then(replace), all) : <h1>{t('not_found')}</h1>;
+}
+
+/** @param {{ receivers: Receivers, all: Receivers[] }} props */
+export const OrganizationChoice = ({ receivers, all }) =>
+  all.length > 1 ? (
+    <div class="fields">
+      <Field
+        label={t('organization')}
+        options={all.map((r) => ({ value: r.organization, text: r.organization }))}
+        value={receivers.organization}
+        write={(org) => go(where({ org }), true)}
+      />
+    </div>
+  ) : null;
+
+/** The list whose form the address selects. */
+export const editedList = () => may('editor') && place.value.searchParams.get('list');
+
+/** @param {{ list: List, text: string, main?: boolean }} props */
+export const Create = ({ list, text, main }) =>
+  may('editor') ? (
+    <button type="button" class={main ? 'main' : undefined} onClick={() => go(where({ list }))}>
+      {text}
+    </button>
+  ) : null;
+
+/** @param {{ receivers: Receivers, list: List, name: string, reload: () => Promise<void>, save?: (r: Receivers) => Promise<unknown>, children?: ComponentChildren }} props */
+export function Actions({ receivers, list, name, reload, save = store, children }) {
+  const source = receivers.sources?.[`${list}/${name}`];
+  return (
+    <span class="row-actions">
+      {source && <small>{t('form_file', { source })}</small>}
+      {children}
+      {may('editor') && (
+        <>
+          <a href={where({ org: receivers.organization, list, edit: name })}>{t('edit')}</a>
+          <Do sure text={t('remove')} act={() => save(without(receivers, list, name)).then(reload)} />
+        </>
+      )}
+    </span>
+  );
+}
+
+/** A control with a box for each of VALUES. @param {string[]} values @param {(value: string) => string} [words] */
+export const boxes =
+  (values, words = String) =>
+  (/** @type {ControlProps} */ { label, value, write, error }) => (
+    <Choices
+      {...{ label, error }}
+      options={[...new Set([...values, ...(value ?? [])])].map((x) => ({ value: x, text: words(x) }))}
+      chosen={value ?? []}
+      write={(chosen) => write(chosen.length ? chosen : undefined)}
+    />
+  );
+
+/** @param {Receivers} r @param {List[]} lists */
+export const namesIn = (r, ...lists) => lists.flatMap((list) => r[list].map((x) => x.name));
+
+/** VALUE as soon as it has not changed for a moment. @template T @param {T} value */
+export function useSettled(value) {
+  const [settled, set] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => set(value), 300);
+    return () => clearTimeout(timer);
+  }, [JSON.stringify(value)]);
+  return settled;
+}
+
+/**
+ * The form of the item that the address selects. CREATE is the heading for a new one. BESIDE and SAVE get the document with the item.
+ * @param {{ receivers: Receivers, reload: () => Promise<void>, list: List, title: string, create: string, fresh?: object,
+ *   options: (item: Json, schema: Schema) => FormOptions, beside?: (changed: Receivers, item: Json) => ComponentChildren,
+ *   save?: (changed: Receivers) => Promise<unknown>, children?: ComponentChildren }} props
+ */
+export function ItemEditor({ receivers, reload, list, title, create, fresh, options, beside, save = store, children }) {
+  const name = place.value.searchParams.get('edit'),
+    /** @type {Json[]} */
+    items = receivers[list];
+  const at = name ? items.findIndex((x) => x.name === name) : items.length;
+  const [item, write] = useState(items[at] ?? fresh ?? {}),
+    [busy, work] = useState(false),
+    refusal = useRefusal(),
+    { value: schemas, error } = useSchemas();
+  if (at < 0) return <h1>{t('not_found')}</h1>;
+  const schema = list === 'channels' ? schemas?.channel_settings : schemas?.receivers.properties?.[list].items;
+  const changed = { ...receivers, [list]: items.toSpliced(at, 1, item) },
+    back = where({ list: '', edit: '' });
+  const submit = () => {
+    work(true);
+    save(changed)
+      .then(reload)
+      .then(() => go(back), refusal.fail)
+      .finally(() => work(false));
+  };
+  const own = schema && options(item, schema);
+  // Routes, groups and rotas refer to the other items by name, so only a route can be renamed.
+  const omit = [...(own?.omit ?? []), ...(name && list !== 'routes' ? ['name'] : [])];
+  return (
+    <>
+      <p class="crumb">
+        <a href={back}>{title}</a>
+      </p>
+      <h1>
+        <bdi>{name ?? create}</bdi>
+      </h1>
+      <Problem error={error} />
+      <div class="split">
+        <Form refusal={refusal} submit={submit}>
+          <SourceNotice source={name ? receivers.sources?.[`${list}/${name}`] : undefined} />
+          {!name && children}
+          {schema && <SchemaForm {...own} {...{ schema, omit, write, refusal }} value={item} words={list} at={`${list}[${at}]`} />}
+          <p class="tools">
+            <button type="submit" class="main" disabled={busy}>
+              {t('save')}
+            </button>
+            <a href={back}>{t('cancel')}</a>
+          </p>
+        </Form>
+        {beside?.(changed, item)}
+      </div>
+    </>
+  );
+}

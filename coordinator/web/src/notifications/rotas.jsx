@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: MIT
+// On-call schedules: four weeks of each as a calendar, take-overs, and the link for calendar programs.
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get, may, present, send } from '../api.js';
+import { Copy } from '../copy.jsx';
+import { Form, Problem, useRefusal } from '../form.jsx';
+import { Control, Labelled } from '../forms/controls.jsx';
+import { SchemaForm } from '../forms/schema_form.jsx';
+import { lang, t } from '../i18n.js';
+import { Do, Table } from '../parts.jsx';
+import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, boxes, editedList, namesIn } from './receivers.jsx';
+/** @import { ControlProps } from '../forms/types' */
+/** @import { Receivers, RotaState, Shift } from './types' */
+
+/** @param {Date | string} at @param {Intl.DateTimeFormatOptions} options */
+const format = (at, options) => new Date(at).toLocaleString(lang.value === 'ja' ? 'ja-JP' : 'en-GB', options);
+/** @param {string} at */
+const when = (at) => format(at, { dateStyle: 'medium', timeStyle: 'short' });
+
+/** The local midnight N days after the Monday of this week. @param {number} n */
+function midnight(n) {
+  const today = new Date(present());
+  return new Date(today.getFullYear(), today.getMonth(), today.getDate() - ((today.getDay() + 6) % 7) + n);
+}
+
+/** PICK gets the day that was chosen. @param {{ rota: RotaState, pick?: (from: Date, to: Date) => void }} props */
+function Calendar({ rota, pick }) {
+  const now = present();
+  /** @param {number} n */
+  const cell = (n) => {
+    const from = midnight(n),
+      to = midnight(n + 1),
+      Day = pick && +to > now ? 'button' : 'div';
+    return (
+      <td key={n} class={+to > now ? undefined : 'past'} aria-current={+from <= now && now < +to ? 'date' : undefined}>
+        <Day class="day" {...(Day === 'button' && { type: 'button', onClick: () => pick?.(from, to) })}>
+          <b>{format(from, n === 0 || from.getDate() === 1 ? { month: 'short', day: 'numeric' } : { day: 'numeric' })}</b>
+          {rota.shifts
+            .filter((s) => Date.parse(s.from) < +to && Date.parse(s.to) > +from)
+            .map((s) => (
+              <span key={s.from} class={`shift member-${rota.members.indexOf(s.who) % 4}`}>
+                {Date.parse(s.from) > +from && <small>{format(s.from, { timeStyle: 'short' })} </small>}
+                <bdi>{s.who}</bdi>
+              </span>
+            ))}
+        </Day>
+      </td>
+    );
+  };
+  const week = [0, 1, 2, 3, 4, 5, 6];
+  return (
+    <table class="calendar">
+      <caption>{t('rota_zone', { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })}</caption>
+      <thead>
+        <tr>
+          {week.map((n) => (
+            <th key={n}>{format(midnight(n), { weekday: 'short' })}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {[0, 7, 14, 21].map((monday) => (
+          <tr key={monday}>{week.map((n) => cell(monday + n))}</tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** @param {{ id: string, names: string[], period: Partial<Shift>, close: () => void, reload: () => Promise<void> }} props */
+function TakeOver({ id, names, period, close, reload }) {
+  const [value, write] = useState(period),
+    refusal = useRefusal(),
+    box = useRef(/** @type {HTMLDivElement | null} */ (null));
+  useEffect(() => box.current?.focus(), []);
+  const who = (/** @type {ControlProps} */ props) => <Control {...props} schema={{ enum: names }} />;
+  return (
+    <div ref={box} tabIndex={-1} class="take-over">
+      <Form refusal={refusal} submit={() => send('POST', `/rotas/${id}/exceptions`, value).then(reload).then(close, refusal.fail)}>
+        <SchemaForm schema="take_over" {...{ value, write, refusal }} omit={['for']} controls={{ who }} />
+        <button type="submit" class="main">
+          {t('save')}
+        </button>
+        <button type="button" onClick={close}>
+          {t('cancel')}
+        </button>
+      </Form>
+    </div>
+  );
+}
+
+/** @param {{ receivers: Receivers, name: string, reload: () => Promise<void> }} props */
+function Schedule({ receivers, name, reload }) {
+  const id = encodeURIComponent(`${receivers.organization}/${name}`);
+  const { value: rota, error } = useAnswer(
+    /** @returns {Promise<RotaState>} */
+    () => get(`/rotas/${id}?limit=500&from=${midnight(0).toISOString()}&to=${midnight(28).toISOString()}`),
+    [receivers],
+    60000,
+  );
+  const [period, propose] = useState(/** @type {Partial<Shift> | null} */ (null)),
+    [feed, showFeed] = useState('');
+  if (!rota) return <Problem error={error} />;
+  const takeOvers = (rota.exceptions ?? []).filter((e) => e.id && Date.parse(e.to) > present());
+  /** @param {Date} from @param {Date} to */
+  const pick = (from, to) => propose({ from: +from > present() ? from.toISOString() : undefined, to: to.toISOString() });
+  return (
+    <section class="schedule" aria-label={name}>
+      <h2>
+        <bdi>{name}</bdi>
+      </h2>
+      <Problem error={error} />
+      <p>{t('rota_now', { who: rota.on_call.who, until: when(rota.on_call.to), next: rota.next.who })}</p>
+      <Actions {...{ receivers, name, reload }} list="rotas">
+        {may('responder') && (
+          <button type="button" onClick={() => propose({ to: rota.on_call.to })}>
+            {t('rota_take_over')}
+          </button>
+        )}
+        {may('editor') && <Do sure text={t('rota_feed')} act={() => send('POST', `/rotas/${id}/feed`).then((r) => showFeed(r.url))} />}
+      </Actions>
+      {feed && (
+        <div role="status">
+          <p>{t('rota_feed_once')}</p>
+          <Copy text={feed} />
+        </div>
+      )}
+      {period && (
+        <TakeOver
+          key={JSON.stringify(period)}
+          {...{ id, period, reload }}
+          names={namesIn(receivers, 'channels', 'groups')}
+          close={() => propose(null)}
+        />
+      )}
+      <Calendar rota={rota} pick={may('responder') ? pick : undefined} />
+      {takeOvers.length > 0 && (
+        <Table
+          items={takeOvers}
+          heads={['taken_over_by', 'from', 'until']}
+          id={(e) => e.id ?? ''}
+          row={(e) => [
+            e.who,
+            when(e.from),
+            when(e.to),
+            may('responder') && (
+              <Do sure text={t('cancel_take_over')} act={() => send('DELETE', `/rotas/${id}/exceptions/${e.id}`).then(reload)} />
+            ),
+          ]}
+        />
+      )}
+    </section>
+  );
+}
+
+/** @param {Receivers} receivers */
+const options = (receivers) => ({
+  first: ['name', 'members', 'from', 'turn', 'at', 'zone'],
+  omit: ['exceptions'],
+  controls: {
+    members: (/** @type {ControlProps} */ props) =>
+      boxes(namesIn(receivers, 'channels', 'groups'), (x) => (props.value?.includes(x) ? `${x} (${props.value.indexOf(x) + 1})` : x))(
+        props,
+      ),
+    from: (/** @type {ControlProps} */ { write, ...props }) => (
+      <Labelled {...props}>
+        {(attributes) => (
+          <input {...attributes} type="date" value={props.value} onInput={(e) => write(e.currentTarget.value || undefined)} />
+        )}
+      </Labelled>
+    ),
+  },
+});
+
+export function OnCall() {
+  const editing = editedList();
+  const fresh = { from: midnight(0).toLocaleDateString('sv'), zone: Intl.DateTimeFormat().resolvedOptions().timeZone }; // sv: YYYY-MM-DD
+  return (
+    <WithReceivers>
+      {(receivers, reload, all) =>
+        editing ? (
+          <ItemEditor
+            {...{ receivers, reload, fresh }}
+            list="rotas"
+            title={t('rota_title')}
+            create={t('rota_new')}
+            options={() => options(receivers)}
+          />
+        ) : (
+          <>
+            <div class="head">
+              <h1>{t('rota_title')}</h1>
+              {receivers.channels.length > 0 && <Create main list="rotas" text={t('rota_new')} />}
+            </div>
+            <OrganizationChoice {...{ receivers, all }} />
+            {receivers.rotas.length === 0 && <p class="quiet">{t(receivers.channels.length ? 'rota_none' : 'route_needs_channel')}</p>}
+            {receivers.rotas.map(({ name }) => (
+              <Schedule key={`${receivers.organization}/${name}`} {...{ receivers, name, reload }} />
+            ))}
+          </>
+        )
+      }
+    </WithReceivers>
+  );
+}

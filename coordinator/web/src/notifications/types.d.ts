@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+import type { Json } from '../forms/types';
+
+export type List = 'channels' | 'groups' | 'routes' | 'rotas';
+
+export interface Route {
+  name: string;
+  to: string[];
+  after?: string;
+  then?: { after: string; to: string[] }[];
+  default?: boolean;
+  services?: string[];
+  labels?: Record<string, string>;
+  kinds?: string[];
+  severities?: string[];
+  reasons?: string[];
+  every?: string[];
+  at?: string;
+  for?: string;
+}
+
+export interface Shift {
+  who: string;
+  from: string;
+  to: string;
+}
+
+export interface Rota {
+  name: string;
+  members: string[];
+  exceptions?: (Shift & { id?: string })[];
+}
+
+export interface RotaState extends Rota {
+  organization: string;
+  on_call: Shift;
+  next: Shift;
+  shifts: Shift[];
+}
+
+/** To whom the alerts of an organization go. SOURCES is keyed by LIST/NAME. */
+export interface Receivers {
+  organization: string;
+  revision: number;
+  channels: ({ name: string } & Record<string, Json>)[];
+  groups: { name: string; members: string[] }[];
+  routes: Route[];
+  rotas: Rota[];
+  sources?: Record<string, string>;
+}
+
+export interface ChannelState {
+  name: string;
+  type: string | null;
+  pending: number;
+  problem: string | null;
+  since: string | null;
+  stopped: boolean;
+}
+
+export interface DeadLetter {
+  key: string;
+  channel: string;
+  created_at: string;
+  last_error: string | null;
+}

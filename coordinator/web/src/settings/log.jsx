@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MIT
+// The audit log, a page at a time.
+import { useAnswer } from '../answer.js';
+import { get } from '../api.js';
+import { Problem } from '../form.jsx';
+import { has, low, moment, t } from '../i18n.js';
+import { Table } from '../parts.jsx';
+import { place, where } from '../place.js';
+import { now } from '../store.js';
+/** @import { Change } from '../types' */
+
+/** @param {unknown} value */
+const valueWords = (value) => (value === null ? '–' : typeof value === 'string' ? value : JSON.stringify(value));
+
+/** An empty path stands for a whole object, which the verb describes. @param {Change} c */
+const row = (c) => [
+  moment(c.at, now.value),
+  <>
+    <bdi>{c.by}</bdi> {c.client && <small>{c.client}</small>}
+  </>,
+  <>
+    <bdi>{`${has(`v_${c.verb}`) ? t(`v_${c.verb}`) : c.verb}: ${has(c.what) ? low(c.what) : c.what} ${c.name ?? ''}`}</bdi>
+    {c.changes
+      .filter((x) => x.path)
+      .map((x) => (
+        <div key={x.path} class="small mono change">
+          <bdi>{x.path}</bdi>: <bdi>{valueWords(x.from)}</bdi> → <bdi>{valueWords(x.to)}</bdi>
+        </div>
+      ))}
+  </>,
+];
+
+export function Log() {
+  const cursor = place.value.searchParams.get('cursor');
+  const { value, error } = useAnswer(() => get(`/audit?${new URLSearchParams({ limit: '50', ...(cursor && { cursor }) })}`), [cursor]);
+  return (
+    <section aria-labelledby="audit">
+      <h1 id="audit">{t('s_audit')}</h1>
+      <Problem error={error} />
+      {value?.items.length === 0 && <p class="quiet">{t('none_yet')}</p>}
+      {value?.items.length > 0 && (
+        <Table items={value.items} heads={['at_time', 'who', 'what']} id={(c) => c.at + c.id + c.verb} row={row} />
+      )}
+      <p class="tools">
+        {cursor && <a href={where({ cursor: '' })}>{t('log_newest')}</a>}
+        {value?.next_cursor && <a href={where({ cursor: value.next_cursor })}>{t('log_older')}</a>}
+      </p>
+    </section>
+  );
+}

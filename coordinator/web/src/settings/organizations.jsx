@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MIT
+// Organizations, with their quotas.
+import { ObjectPage } from '../forms/object_page.jsx';
+import { number, t } from '../i18n.js';
+import { State } from '../marks.jsx';
+/** @import { Kind } from '../forms/object_page.jsx' */
+
+/** @type {Kind} */
+const ORGANIZATION = {
+  title: 's_organizations',
+  create: 'new_organization',
+  schema: 'organization',
+  role: 'operator',
+  list: '/organizations',
+  one: (name) => `/organizations/${name}`,
+  id: (o) => o.name,
+  fresh: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone },
+  first: ['name', 'title', 'time_zone', 'language'],
+  omit: ['defaults'], // they have a form of their own, under Files and defaults
+  parts: { 'l_organization.quotas': ['quotas'] },
+  heads: ['f_name', 'monitors', 'worst'],
+  row: (o) => [
+    o.title ? `${o.title} (${o.name})` : o.name,
+    number(o.monitors ?? 0) + (o.quotas?.monitors === undefined ? '' : ` / ${number(o.quotas.monitors)}`),
+    o.worst ? <State state={o.worst.state} /> : '–',
+  ],
+  actions: (o) => <a href={`/?org=${encodeURIComponent(o.name)}`}>{t('overview')}</a>,
+};
+
+export const Organizations = () => <ObjectPage kind={ORGANIZATION} />;

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MIT
+// Secrets: their names and what uses them. A value can be replaced, but never read.
+import { useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get, may, send } from '../api.js';
+import { Form, Problem, useRefusal } from '../form.jsx';
+import { SchemaForm } from '../forms/schema_form.jsx';
+import { moment, number, t } from '../i18n.js';
+import { secretsOf } from '../notifications/channel_secrets.js';
+import { seesAll } from '../pages.js';
+import { Do, Table } from '../parts.jsx';
+import { go, place, where } from '../place.js';
+import { now } from '../store.js';
+/** @import { Receivers } from '../notifications/types' */
+/** @typedef {{ name: string, monitors: number, changed_at: string }} Secret */
+
+const SCHEMA = { required: ['name', 'value'], properties: { name: { type: 'string' }, value: { type: 'string', maxLength: 65536 } } };
+
+/** NAME is null for a new secret, which must not replace one of TAKEN. @param {{ name: string | null, taken: string[] }} props */
+function Editor({ name, taken }) {
+  const [secret, write] = useState({ name: name ?? '', value: '' }),
+    refusal = useRefusal();
+  const id = encodeURIComponent(secret.name ?? ''),
+    users = useAnswer(async () => name && get(`/secrets/${id}`), []).value?.used_by ?? [];
+  const exists = !name && taken.includes(secret.name?.replace(/^default\//, ''));
+  const submit = () => send('PUT', `/secrets/${id}`, { value: secret.value }).then(() => go('/settings/secrets'), refusal.fail);
+  return (
+    <>
+      <h1>{name ?? t('secret_new')}</h1>
+      {users.length > 0 && <p>{t('secret_users', { names: users.join(', ') })}</p>}
+      <Form refusal={refusal} submit={submit}>
+        <SchemaForm schema={SCHEMA} words="secret" value={secret} {...{ write, refusal }} omit={name ? ['name'] : []} />
+        <Problem error={exists ? t('secret_exists') : ''} />
+        <p class="tools">
+          <button type="submit" class="main" disabled={!id || exists}>
+            {t('save')}
+          </button>
+          <a href="/settings/secrets">{t('cancel')}</a>
+        </p>
+      </Form>
+    </>
+  );
+}
+
+export function Secrets() {
+  const query = place.value.searchParams,
+    editable = may(seesAll() ? 'editor' : 'admin');
+  const load = () => Promise.all([get('/secrets'), get('/receivers')]);
+  const { value, error, replace } = useAnswer(load, [`${query}`]);
+  if (!value) return <Problem error={error} />;
+  /** @type {[{ items: Secret[] }, { items: Receivers[] }]} */
+  const [{ items }, receivers] = value;
+  if (editable && (query.has('new') || query.has('edit'))) return <Editor name={query.get('edit')} taken={items.map((s) => s.name)} />;
+  /** @param {string} name */
+  const channels = (name) =>
+    receivers.items.flatMap((r) => r.channels.filter((c) => secretsOf([c]).includes(name)).map((c) => `${r.organization}/${c.name}`));
+  return (
+    <>
+      <div class="head">
+        <h1>{t('secret_title')}</h1>
+        {editable && (
+          <button type="button" class="main" onClick={() => go(where({ new: '1' }))}>
+            {t('secret_new')}
+          </button>
+        )}
+      </div>
+      <p class="quiet">{t('secret_about')}</p>
+      <Problem error={error} />
+      {items.length > 0 && (
+        <Table
+          items={items}
+          heads={['f_name', 'monitors', 's_channels', 'v_changed']}
+          id={(s) => s.name}
+          row={(s) => [
+            s.name,
+            number(s.monitors),
+            channels(s.name).join(', ') || '–',
+            moment(s.changed_at, now.value),
+            editable && (
+              <span class="row-actions">
+                <a href={where({ edit: s.name })}>{t('secret_replace')}</a>
+                <Do
+                  sure
+                  text={t('remove')}
+                  act={() =>
+                    send('DELETE', `/secrets/${encodeURIComponent(s.name)}`)
+                      .then(load)
+                      .then(replace)
+                  }
+                />
+              </span>
+            ),
+          ]}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: MIT
+"""Channels, on-call schedules, maintenance, secrets and organizations in the dashboard."""
+from browser import Browser, fill, open_details, press, remove_row
+from lab import Lab, check, equal, free_port, wait_for
+from needs import needs
+from peers import Receiver
+from test_dashboard import log_in, look
+from ui_notifications import create_channel, create_rota, create_route, edit_row, open_settings, save, tick
+
+V1 = "/api/v1"
+
+
+@needs("browser", seconds=60)
+def test_dashboard_channels(lab: Lab) -> None:
+    """A channel that is created in an empty coordinator gets the first outage. Its URL is a secret, which is removed with its last use."""
+    hook = Receiver(lab)
+    coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port]}).start()
+    api = coordinator.api
+    lab.trio(coordinator)
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    create_channel(browser, "ops", hook.url, hook.secret)
+    press(browser, "Send a test")
+    browser.wait_text("main", "Delivered.", 60)
+    lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{free_port()}")
+    wait_for(lambda: any(b'"alert.opened"' in d.body for d in hook.deliveries), "the notification of the outage", 90)
+    equal(hook.problems, [], "wrong signatures")
+
+    def secrets() -> list[str]:
+        return [s["name"] for s in api.items(f"{V1}/secrets")]
+
+    first = secrets()
+    edit_row(browser, "default/ops")
+    browser.wait_text("main form", "Secret ops.webhook.auto-", 60)
+    check(hook.url not in browser.run("return document.body.innerHTML + [...document.querySelectorAll('input')].map((x) => x.value)"), "the URL is hidden")
+    save(browser)
+    equal(secrets(), first, "the secrets after a change that keeps them")
+
+    press(browser, "New channel")
+    fill(browser, "Type", "email")
+    for label, value in (("Recipient", "a@example.com"), ("Recipient 2", "b@example.com"), ("Name", "mail"), ("Sender", "nobody"),
+                         ("Server", f"127.0.0.1:{hook.port}")):
+        fill(browser, label, value)
+    open_details(browser, "Message and template")
+    fill(browser, "Text template", "<b>{{monitor}}</b> needs you")
+    browser.wait_text("pre.message", "<b>shop</b> needs you", 60)
+    press(browser, "Save")
+    browser.wait_run("the error at the sender", "return document.activeElement.labels?.[0].textContent === 'Sender'")
+    equal(secrets(), first, "the secrets after a refusal")
+    browser.messages()  # it has noted the refusal
+    look(browser, "channel-form")
+    fill(browser, "Sender", "quorate@example.com")
+    save(browser)
+    equal(len(secrets()), len(first) + 2, "the secrets with one for each address")
+    create_route(browser, "all", "ops")
+    open_settings(browser, "channels")
+    browser.wait_text("main", "No route leads here", 60)
+    remove_row(browser, "main", "default/mail")
+    wait_for(lambda: secrets() == first, "the removal of the channel's secrets", 60)
+
+
+@needs("browser", seconds=60)
+def test_dashboard_on_call(lab: Lab) -> None:
+    """A schedule is created, a day of it is taken over, and the take-over is cancelled."""
+    hook = Receiver(lab)
+    coordinator = lab.coordinator().start()
+    must = coordinator.api.must
+    must("PUT", f"{V1}/secrets/hook", {"value": hook.url})
+    must("PUT", f"{V1}/receivers/default", {"channels": [{"name": name, "webhook": {"secret": "hook"}} for name in ("mai", "yuki", "ken")]})
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    create_rota(browser, "oncall", "yuki", "mai")
+    equal(must("GET", f"{V1}/rotas/oncall")["members"], ["yuki", "mai"], "the members, in the order in which they were ticked")
+    browser.click(".calendar [aria-current] button")
+    fill(browser, "Taken over by", "ken")
+    save(browser)
+    browser.wait_text("main", "ken is on call until", 60)
+    browser.wait_text(".calendar [aria-current]", "ken", 60)
+    for words in ("New calendar link", "New calendar link: really?"):
+        press(browser, words)
+    browser.wait_text("main", "/calendar/", 60)
+    press(browser, "Take over")
+    look(browser, "on-call")
+    for words in ("Cancel the take-over", "Cancel the take-over: really?"):
+        press(browser, words)
+    wait_for(lambda: "take-over" not in browser.text("main"), "the take-over to leave the list", 60)
+    check(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"] != "ken", "the take-over has ended")
+
+
+@needs("browser", seconds=60)
+def test_dashboard_settings(lab: Lab) -> None:
+    """Maintenance, mutes, secrets and organizations are created, changed and removed."""
+    coordinator = lab.coordinator().start()
+    api = coordinator.api
+    shop = lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{free_port()}")
+    api.must("POST", f"{V1}/mutes", {"monitors": [shop], "for": "1h", "reason": "noisy"})
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    open_settings(browser, "maintenance")
+    press(browser, "Plan maintenance")
+    fill(browser, "Reason", "patches")
+    tick(browser, "Monitors", "shop")
+    fill(browser, "Announcement", "Weekly updates")
+    open_details(browser, "Repeat")
+    tick(browser, "Days", "Sunday")
+    fill(browser, "Time of day", "02:00")
+    look(browser, "maintenance-form")
+    save(browser, "Create")
+    edit_row(browser, "patches")
+    fill(browser, "Duration", "2h")
+    save(browser)
+    browser.wait_text("main table", "Sunday 02:00 UTC", 60)
+    planned, = api.items(f"{V1}/maintenances")
+    equal([planned[key] for key in ("covers", "for", "announce")], [1, "2h", "Weekly updates"], "the maintenance")
+    press(browser, "Unmute", row="noisy")
+    browser.wait_text("main", "No monitor is muted.", 60)
+
+    open_settings(browser, "secrets")
+    press(browser, "New secret")
+    fill(browser, "Name", "token")
+    fill(browser, "Value", lab.secret("invented-first"))
+    save(browser)
+    edit_row(browser, "token", "Replace the value")
+    fill(browser, "Value", lab.secret("invented-second"))
+    save(browser)
+    equal(api.must("GET", f"{V1}/secrets/token")["revision"], 2, "the revision of the secret")
+    remove_row(browser, "main", "token")
+    wait_for(lambda: api.items(f"{V1}/secrets") == [], "the removal of the secret", 60)
+
+    open_settings(browser, "organizations")
+    press(browser, "New organization")
+    fill(browser, "Name", "acme")
+    fill(browser, "Display name", "ACME Ltd.")
+    save(browser, "Create")
+    for row, name in (("ACME Ltd. (acme)", "acme"), ("default", "default")):  # the second is known from its monitor only
+        edit_row(browser, row)
+        open_details(browser, "Quotas")
+        fill(browser, "Monitors", "50")
+        save(browser)
+        equal(api.must("GET", f"{V1}/organizations/{name}")["quotas"], {"monitors": 50}, f"the quotas of {name}")
+    browser.wait_text("main table", "0 / 50", 60)
+    remove_row(browser, "main", "ACME")
+    wait_for(lambda: [o["name"] for o in api.items(f"{V1}/organizations")] == ["default"], "the removal of the organization", 60)
+    equal(browser.messages(), [], "what the browser complains about")

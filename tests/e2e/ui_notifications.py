@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: MIT
+"""What a user does in the dashboard to be notified. Each step begins on any page, in English, and ends on its list."""
+from browser import Browser, fill, press
+
+
+def open_settings(browser: Browser, page: str) -> None:
+    browser.click("header nav a[href='/settings']")
+    browser.click(f"nav.section a[href='/settings/{page}']")
+
+
+def tick(browser: Browser, legend: str, *names: str) -> None:
+    """Ticks the boxes NAMES of the question LEGEND, in this order."""
+    for name in names:
+        browser.wait_run(f"the box {name!r} of {legend!r}", """const set = [...document.querySelectorAll('fieldset')].find((x) =>
+                x.querySelector('legend').textContent === arguments[0] && x.checkVisibility());
+            const box = [...set?.querySelectorAll('label') ?? []].find((x) => x.textContent.trim() === arguments[1])?.querySelector('input');
+            box?.click(); return Boolean(box)""", legend, name)
+
+
+def edit_row(browser: Browser, row: str, words: str = "Edit") -> None:
+    """Follows the link WORDS in the row that begins with ROW."""
+    browser.wait_run(f"the link {words!r} of {row}", """const found = [...document.querySelectorAll('main tr a')].find((x) =>
+            x.textContent === arguments[1] && x.closest('tr').textContent.startsWith(arguments[0]));
+        found?.click(); return Boolean(found)""", row, words)
+
+
+def save(browser: Browser, words: str = "Save") -> None:
+    """Submits the form, and waits until the list is back."""
+    press(browser, words, "main form")
+    browser.wait_run("the form to close", "return !document.querySelector('main form')")
+
+
+def create_channel(browser: Browser, name: str, url: str, secret: str = "") -> None:
+    """A webhook. For a URL on loopback, coordinator.yml needs receivers.allow and receivers.ports. SECRET signs its requests."""
+    open_settings(browser, "channels")
+    press(browser, "New channel")
+    fill(browser, "Type", "webhook")
+    fill(browser, "URL", url)
+    fill(browser, "Name", name)
+    if secret:
+        browser.click("main form > .generated > details:last-child > summary")
+        fill(browser, "Signing secret", secret)
+    save(browser)
+    browser.wait_text("main table", f"/{name}", 60)
+
+
+def create_rota(browser: Browser, name: str, *members: str) -> None:
+    open_settings(browser, "on-call")
+    press(browser, "New schedule")
+    fill(browser, "Name", name)
+    tick(browser, "Members, in the order of their turns", *members)
+    save(browser)
+    browser.wait_text(f"section[aria-label='{name}']", "is on call until", 60)
+
+
+def create_route(browser: Browser, name: str, *recipients: str) -> None:
+    """For every alert."""
+    open_settings(browser, "routes")
+    press(browser, "New route")
+    fill(browser, "Name", name)
+    tick(browser, "Notify", *recipients)
+    save(browser)
+    browser.wait_text("main table", name, 60)
