@@ -638,12 +638,13 @@ OBJECT(overview_monitor) = {
 OBJECT(overview_alert) = {
 	{"id", "id", NULL}, {"case", "text", NULL}, {"kind", "alert_kind", NULL}, {"severity", "severity", NULL}, {"state", "alert_state", NULL},
 	{"opened_at", "time", NULL},
-	{"monitor", "id|null", "null: it is about a probe."},
+	{"monitor", "id|null", "null: it is about a probe or an SLO."},
+	{"objective?", "text", "The name of the SLO that it is about."}, {"organization?", "text", "Of the SLO."},
 	{"acknowledged_by", "text|null", "null: nobody, or customers are not told."},
 	{"text", "text|null", "The reason."}, {"ja", "text|null", "The same in Japanese."}, END};
 OBJECT(overview_vote) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"verdict", "verdict|null", NULL}, {"fate", "fate", NULL}, {"detail?", "text|null", NULL},
-	{"why?", "text|null", NULL}, {"at", "time|null", NULL}, END};
+	{"ja?", "text", "The detail of a failure or a warning in Japanese."}, {"why?", "text|null", NULL}, {"at", "time|null", NULL}, END};
 OBJECT(attention) = {
 	{"monitor", "id", NULL}, {"seats", "integer", NULL}, {"tally", "tally", NULL}, {"votes", "[overview_vote]", NULL}, END};
 OBJECT(overview) = {

@@ -2,6 +2,8 @@
 #include "coordinator/api/overview/attention.h"
 
 #include "coordinator/explain/audience.h"
+#include "proto/base/member.h"
+#include "quorate/reason.h"
 
 #include <string.h>
 
@@ -65,6 +67,19 @@ void attention_add_alert(struct attention *a, const json_t *alert)
 
 /* ---- votes */
 
+/* The overview has one form for all readers, so a finding comes in both languages. */
+static void add_japanese(json_t *out, const json_t *vote)
+{
+	const char *code = member_text(vote, "reason"), *detail = member_text(vote, "detail");
+
+	if (!code || !detail || strcmp(code, reason_code(REASON_OK)) == 0)
+		return;
+	json_t *finding = json_pack("{s:s, s:s}", "reason", code, "detail", detail);
+	audience_speak_japanese(finding);
+	json_object_set(out, "ja", json_object_get(finding, "detail"));
+	json_decref(finding);
+}
+
 /* The row of the monitor has room for who says what, and why; everything else is on its own page. */
 static json_t *vote_json(const json_t *vote)
 {
@@ -77,6 +92,7 @@ static json_t *vote_json(const json_t *vote)
 		if (value)
 			json_object_set(out, members[i], value);
 	}
+	add_japanese(out, vote);
 	return out;
 }
 

@@ -98,6 +98,7 @@ static json_t *alert_json(const json_t *alert)
 {
 	const json_t *monitor = json_object_get(alert, "monitor");
 	const json_t *reason = json_object_get(alert, "reason");
+	const json_t *objective = json_object_get(alert, "objective");
 	const char *members[] = {"id", "case", "kind", "severity", "state", "opened_at"};
 	json_t *out = json_object();
 
@@ -106,6 +107,10 @@ static json_t *alert_json(const json_t *alert)
 	put_text(out, "monitor", monitor, "id");
 	put_text(out, "acknowledged_by", alert, "acknowledged_by");
 	put_text(out, "text", reason, "text");
+	if (json_is_object(objective)) {
+		put_text(out, "objective", objective, "name");
+		put_text(out, "organization", alert, "organization");
+	}
 	char *ja = audience_reason_japanese(reason);
 	json_object_set_new(out, "ja", ja ? json_string(ja) : json_null());
 	free(ja);
