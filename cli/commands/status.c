@@ -130,6 +130,7 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	evidence_line(cli, "overload", value_text(status, "store.speed_problem", NULL));
 	evidence_line(cli, "history", value_text(status, "store.history_problem", NULL));
 	evidence_line(cli, "backup", value_text(status, "backup.problem", NULL));
+	evidence_line(cli, "sign-on", value_text(status, "single_sign_on.problem", NULL));
 	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",

@@ -542,6 +542,7 @@ OBJECT(store) = {
 	{"results", "results_room", "The history of single results."},
 	END};
 OBJECT(backup) = {{"problem", "text|null", NULL}, END};
+OBJECT(sign_on_state) = {{"problem", "text|null", "Why the OpenID provider could not be used at the last attempt."}, END};
 OBJECT(coordinator) = {
 	{"address", "text|null", "Where the others reach it, or probes; null: it has no door."},
 	{"version", "text", NULL},
@@ -610,6 +611,7 @@ OBJECT(status) = {
 	{"loop_lag_ms?", "integer", NULL},
 	{"store?", "store", NULL},
 	{"backup?", "backup", NULL},
+	{"single_sign_on?", "sign_on_state|null", "null: no OpenID provider is configured."},
 	{"standby?", "standby", "Of the coordinators that share the work."},
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
@@ -659,6 +661,7 @@ OBJECT(overview) = {
 	END};
 OBJECT(health) = {{"status", "text", NULL}, END};
 OBJECT(openapi) = {END};
+OBJECT(login_methods) = {{"single_sign_on", "boolean", "GET /sign-on begins a login with OpenID Connect."}, END};
 OBJECT(session) = {
 	{"name", "text", "Of the API key, which also says who acknowledged an alert."},
 	{"role", "text", "What the key may do: viewer, responder, editor, admin or operator."},
@@ -702,7 +705,7 @@ static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
-	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
+	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),
@@ -755,6 +758,7 @@ static const struct object objects[] = {
 	{"openapi", openapi, "An OpenAPI document."},
 	{"public_status", public_status, "What a status page says, for programs."},
 	{"status_files", status_files, "The files of a status page. Links between them are relative."},
+	{"login_methods", login_methods, "How a browser can log in."},
 	{"session", session, "Who is logged in."},
 	{"session_link", session_link, "A link that logs a browser in."},
 };

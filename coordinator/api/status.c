@@ -11,6 +11,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/heartbeats.h"
 #include "coordinator/registry/zones.h"
+#include "coordinator/signon/provider.h"
 #include "proto/base/clock.h"
 #include "proto/base/version.h"
 #include "quorate/duration.h"
@@ -178,6 +179,13 @@ static json_t *door_json(struct coordinator *c)
 		(json_int_t)n.api, "accepted", (json_int_t)n.accepted, "ended", ended);
 }
 
+/* null without an OpenID provider. */
+static json_t *sign_on_json(const struct coordinator *c)
+{
+	return oidc_is_enabled(c->oidc) ? json_pack("{s:s?}", "problem", oidc_problem(c->oidc))
+					: json_null();
+}
+
 static void handle_status(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
@@ -197,11 +205,11 @@ static void handle_status(struct api_request *r)
 		status = "degraded: quorum";
 	reach_reply(r,
 		json_pack(
-			"{s:s, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
+			"{s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:b, s:o, s:{s:I, s:I}, s:b, s:I, s:o, s:{s:s?}, "
 			"s:o, s:o, s:o, s:o, s:o, s:{s:I, s:I, s:I, s:I, s:b}}",
-			"status", status, "version", version_of_build, "unknown_time_zones",
-			zones_unknown(c->registry), "started_at", json_time(c->started_wall_ms),
-			"monitors",
+			"status", status, "single_sign_on", sign_on_json(c), "version",
+			version_of_build, "unknown_time_zones", zones_unknown(c->registry),
+			"started_at", json_time(c->started_wall_ms), "monitors",
 			monitor_counts_json(&counts, registry_count_monitors(c->registry)),
 			"margin", margin_json(&counts), "sight_lost", counts.sight_lost, "probes",
 			probes_json(c), "alerts", "open", (json_int_t)alerts_count_open(c->alerts),
