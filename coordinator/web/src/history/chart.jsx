@@ -165,7 +165,7 @@ export function Chart({ graph, view, change }) {
         {hasPhases && (
           <Switch
             label={t('chart_series')}
-            options={{ '': t('by_region'), all: t('chart_by_phase') }}
+            options={{ '': t('chart_by_region'), all: t('chart_by_phase') }}
             value={byPhase ? 'all' : ''}
             choose={(phase) => change({ phase })}
           />

@@ -130,7 +130,7 @@ export function History({ m, children }) {
       <h2 id="period">{t('period_history')}</h2>
       <Switch
         label={t('share_period')}
-        options={{ '': t('live'), ...Object.fromEntries(Object.entries(RANGES).map(([name, days]) => [name, rangeText(days)])) }}
+        options={{ '': t('range_live'), ...Object.fromEntries(Object.entries(RANGES).map(([name, days]) => [name, rangeText(days)])) }}
         value={zoomed ? null : range}
         choose={(name) => changeUrl({ range: name, from: '', to: '', back: '' })}
       />

@@ -116,8 +116,8 @@ function create(parent, props) {
       }),
     ],
     hooks: {
-      drawClear: [(u) => drawStates(u, graph)],
       draw: [
+        (u) => drawStates(u, graph),
         (u) => drawThresholds(u, graph),
         () => {
           parent.dataset.drawn = `${graph.from}/${graph.to}`;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 export default {
+  range_live: 'Live',
   range_day: '24 h',
   uptime_down: 'down for {time}',
   uptime_observed: '{n} % of the period observed',
@@ -17,6 +18,7 @@ export default {
   phase_wait: 'First byte',
   phase_transfer: 'Transfer',
   chart_series: 'Series',
+  chart_by_region: 'By region',
   chart_by_phase: 'By phase',
   chart_percentile: 'Percentile',
   chart_median: 'Median',

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 export default {
+  range_live: 'ライブ',
   range_day: '24時間',
-  uptime_down: 'ダウン {time}',
+  uptime_down: '停止 {time}',
   uptime_observed: '期間の {n} % を観測',
   period_history: '履歴',
   period_details: '障害と失敗したチェック',
@@ -17,6 +18,7 @@ export default {
   phase_wait: '最初のバイト',
   phase_transfer: '転送',
   chart_series: '系列',
+  chart_by_region: 'リージョン別',
   chart_by_phase: 'フェーズ別',
   chart_percentile: 'パーセンタイル',
   chart_median: '中央値',
