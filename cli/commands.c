@@ -46,6 +46,8 @@ const struct noun cli_nouns[] = {
 	{"logout", "Delete the saved login", NULL},
 	{"org", "Organizations (tenants)", NULL},
 	{"key", "API keys", NULL},
+	{"invitation", "Invite people and wall screens to the dashboard", NULL},
+	{"session", "Browsers that are logged in", NULL},
 	{"secret", "Credentials for monitors and channels", NULL},
 	{"audit", "The audit log", NULL},
 	{"person", "Export or erase personal data", NULL},
@@ -93,6 +95,7 @@ static const struct command *const tables[] = {
 	status_page_commands,
 	secret_commands,
 	key_commands,
+	invitation_commands,
 	help_commands,
 	completion_commands,
 };

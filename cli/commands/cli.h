@@ -73,9 +73,9 @@ extern const struct command alert_commands[], alert_people_commands[], apply_com
 	audit_commands[], channel_commands[], coordinator_commands[], deadletter_commands[],
 	discover_commands[], door_commands[], explain_commands[], export_commands[],
 	follow_commands[], completion_commands[], help_commands[], graph_commands[],
-	history_commands[], import_commands[], key_commands[], login_commands[],
-	maintenance_commands[], monitor_add_commands[], monitor_commands[], mute_commands[],
-	objective_commands[], org_commands[], person_commands[], probe_commands[],
+	history_commands[], import_commands[], invitation_commands[], key_commands[],
+	login_commands[], maintenance_commands[], monitor_add_commands[], monitor_commands[],
+	mute_commands[], objective_commands[], org_commands[], person_commands[], probe_commands[],
 	probe_show_commands[], receivers_commands[], receivers_change_commands[], region_commands[],
 	rehearse_commands[], report_commands[], route_commands[], secret_commands[],
 	status_commands[], status_page_commands[];

@@ -117,16 +117,38 @@ static void print_link(struct cli *cli, const json_t *link)
 {
 	text_printf(cli->out, "%s\n", value_text(link, "url", ""));
 	cli_note(cli, "Open this address in a browser within two minutes. It logs you in, once.");
+	if (json_is_true(value_at(link, "replaced")))
+		cli_note(cli, "The previous link of this key no longer works.");
+}
+
+static int command_dashboard(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	/* An older coordinator accepts no body. */
+	json_t *body = args_has(args, "stay") ? json_pack("{s:b}", "stay", true) : NULL,
+	       *link = NULL;
+	int status = CLI_FAILED;
+
+	if (client && client_call(client, "POST", "/api/v1/session/link", body, &link) == 0)
+		status = cli_print(cli, link, print_link);
+	json_decref(link);
+	json_decref(body);
+	return status;
 }
 
 /* ---- the command line */
 
+static const struct cli_option dashboard_options[] = {
+	{"stay", 0, NULL, "stay logged in for 30 days instead of 12 hours"},
+	{0},
+};
+
 const struct command login_commands[] = {
-	{"dashboard", NULL, .call = "POST /session/link", .print = print_link,
+	{"dashboard", NULL, .options = dashboard_options, .run = command_dashboard,
 		.summary = "Print a login link for the dashboard",
 		.details =
 			"The link works once, expires after two minutes, and grants the permissions of "
-			"the API key in use."},
+			"the API key in use. A new link replaces the key's previous one."},
 	{"login", NULL, "URL", 1, 2, .run = command_login,
 		.summary = "Save the URL of a coordinator and an API key for later commands",
 		.details =

@@ -4,6 +4,7 @@
  * operator's key cannot be removed.
  */
 #include "coordinator/api/objects.h"
+#include "coordinator/api/people.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -118,15 +119,23 @@ static bool within_lifetime(const struct api_key *creator, json_t *in, struct pr
 	return false;
 }
 
+json_t *key_request_within(const struct api_key *creator, const json_t *body, bool *inherits_expiry,
+	struct problems *p)
+{
+	json_t *in = within_scope(creator->scope, body, p);
+
+	*inherits_expiry = within_lifetime(creator, in, p);
+	return in;
+}
+
 static void handle_keys_create(struct api_request *r)
 {
 	struct problems problems = {0};
-	json_t *in = within_scope(caller_scope(r), r->body, &problems);
 	struct new_key *made = mem_alloc(sizeof(*made));
+	json_t *in = key_request_within(r->key, r->body, &made->inherits_expiry, &problems);
 
 	r->context = made;
 	r->context_free = free_new_key;
-	made->inherits_expiry = within_lifetime(r->key, in, &problems);
 	registry_key_text(made->secret);
 	if (problems.total > 0)
 		reply_invalid(r, &problems);

@@ -323,7 +323,7 @@ OBJECT(audit_entry) = {
 	{"at", "time", NULL},
 	{"by", "text", "Name of an API key; for customers, of their own keys only."},
 	{"client?", "text", "The address that it came from."},
-	{"what", "text", "monitor, pause, maintenance, mute, exclusion, objective, region, probe, secret, key, organization, receivers, channel or status page."},
+	{"what", "text", "monitor, pause, maintenance, mute, exclusion, objective, region, probe, secret, key, invitation, organization, receivers, channel or status page."},
 	{"verb", "text", "created, changed, removed, or tried: a trial or test has sent secrets, whose names are in the changes."},
 	{"name", "text|null", NULL},
 	{"organization", "text|null", NULL},
@@ -666,10 +666,35 @@ OBJECT(session) = {
 	{"name", "text", "Of the API key, which also says who acknowledged an alert."},
 	{"role", "text", "What the key may do: viewer, responder, editor, admin or operator."},
 	{"organizations", "[text]|null", "Those whose things it sees; null: all."},
-	{"until", "time|null", "The end of the session; null: the request has a key instead, or comes by single sign-on."},
+	{"until", "time|null", "The end of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},
+	{"kind?", "text", "Of a stored session: short (12 hours), long (30 days) or wall (read-only, without an end)."},
+	{"secret?", "text", "When a person accepts an invitation: the new API key, this once."},
 	{"log_out?", "text|null", "By single sign-on only: where the browser logs out of it; null: nowhere."},
 	END};
-OBJECT(session_link) = {{"url", "text", "The link, with its secret behind the #."}, {"valid_s", "integer", NULL}, END};
+OBJECT(session_link) = {{"url", "text", "The link, with its secret behind the #."}, {"valid_s", "integer", NULL},
+	{"replaced", "boolean", "The key had a valid link, which no longer works."}, END};
+OBJECT(listed_session) = {
+	{"id", "id", NULL},
+	{"name", "text", "Of its API key."},
+	{"key", "id", "Of its API key."},
+	{"kind", "text", "short (12 hours), long (30 days) or wall (read-only, without an end)."},
+	{"device", "text|null", "The browser and system, as the browser has named them."},
+	{"created_at", "time", NULL},
+	{"used_at", "time", "Its last request, exact to five minutes."},
+	{"until", "time|null", "null: it lasts until it is revoked."},
+	{"current", "boolean", "This request has its cookie."},
+	END};
+OBJECT(invitation) = {
+	{"id", "id", NULL},
+	{"name", "text", NULL},
+	{"role", "text", NULL},
+	{"organizations", "[text]|null", "null: all."},
+	{"wall", "boolean", "It is for a wall screen."},
+	{"until", "time", "When the link expires."},
+	{"key_expires_at?", "time", "The new key expires then, with that of the inviter."},
+	{"networks?", "[text]", "The new key is limited to them, as that of the inviter is."},
+	{"url?", "text", "When it is created: the link, with its secret behind the #."},
+	END};
 
 OBJECT(public_day) = {
 	{"date", "text", "In the time zone of the page."},
@@ -760,6 +785,8 @@ static const struct object objects[] = {
 	{"status_files", status_files, "The files of a status page. Links between them are relative."},
 	{"login_methods", login_methods, "How a browser can log in."},
 	{"session", session, "Who is logged in."},
+	{"listed_session", listed_session, "A browser that is logged in."},
+	{"invitation", invitation, "A link that creates an API key and logs a browser in."},
 	{"session_link", session_link, "A link that logs a browser in."},
 };
 // clang-format on

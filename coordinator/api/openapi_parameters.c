@@ -18,6 +18,8 @@ static const struct openapi_member parameters[] = {
 	{"mute", "text", "Its id."},
 	{"shared_graph", "id", "Its id."},
 	{"graph_secret", "text", "The last part of the URL of a shared graph."},
+	{"session", "text", "Its id."},
+	{"invitation", "text", "Its id."},
 	{"exclusion", "text", "Its id."},
 	{"seal", "text", "Its month, ORGANIZATION/MONTH, or its id."},
 	{"setObjective.objective", "text", "NAME, or ORGANIZATION/NAME with the slash as %2F."},

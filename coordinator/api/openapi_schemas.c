@@ -6,6 +6,7 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/openapi.h"
 #include "coordinator/api/pages/pages.h"
+#include "coordinator/api/people.h"
 
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/exclusions.h"
@@ -126,6 +127,9 @@ static const struct {
 	{"template_preview", &template_preview_schema, NULL, NULL},
 	{"pause_request", &pause_request_schema, NULL, NULL},
 	{"login", &login_schema, NULL, NULL},
+	{"link_request", &link_request_schema, NULL, NULL},
+	{"invitation_request", &invitation_request_schema, NULL, NULL},
+	{"invitation_use", &invitation_use_schema, NULL, NULL},
 	{"organization", &organization_schema, organization_more, "name"},
 	{"maintenance", &maintenance_schema, maintenance_more, "id created_at"},
 	{"mute", &mute_schema, coverage_more, "id to by created_at"},

@@ -1,13 +1,53 @@
 // SPDX-License-Identifier: MIT
 /* People: what is stored about one, and forgetting it. People are known by the names that keys, contacts and comments give them. */
-#include "coordinator/api/handlers.h"
+#include "coordinator/api/people.h"
 
+#include "coordinator/registry/object.h"
+#include "coordinator/registry/sessions.h"
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <string.h>
 
 #define FOUND_MAX 1000 /* alerts, and as many entries of the audit log */
 #define SOMEBODY  "somebody"
+
+static bool is_held_by(const struct api_key *key, const char *person)
+{
+	return text_same(key->name, person) || text_same(key->owner, person) ||
+	       text_same(key->user, person);
+}
+
+static void mention_sessions(const struct links *links, const struct api_key *key, json_t *mentions)
+{
+	char began[TIME_TEXT_SIZE], used[TIME_TEXT_SIZE];
+	struct browser_session s;
+	struct buf ids;
+
+	buf_init(&ids, LIST_MAX_BYTES);
+	for (size_t i = 0, n = sessions_of(links, key, &ids); i < n; i++)
+		if (sessions_get(links, (const struct id *)ids.data + i, &s))
+			json_array_append_new(
+				mentions, json_pack("{s:s, s:o}", "what", "has the session", "name",
+						  json_sprintf("%s (began %s, last used %s)",
+							  s.device[0] ? s.device : "unknown device",
+							  time_format(id_wall_ms(&s.id), began),
+							  time_format(s.used_wall_ms, used))));
+	buf_clear(&ids);
+}
+
+static json_t *mentions_of(struct coordinator *c, const char *person)
+{
+	json_t *mentions = registry_person(c->registry, person);
+
+	invitations_mention(c, person, mentions);
+	OBJECTS_FOREACH (c->registry, &key_type, const struct api_key, key)
+		if (is_held_by(key, person))
+			mention_sessions(c->links, key, mentions);
+	return mentions;
+}
 
 static void person_cb(void *arg, enum store_error error, const json_t *list)
 {
@@ -22,28 +62,23 @@ static void person_cb(void *arg, enum store_error error, const json_t *list)
 		return;
 	}
 	json_array_foreach ((json_t *)(uintptr_t)list, i, row) {
-		if ((found = json_object_get(row, "alert")))
+		if ((found = json_object_get(row, "alert"))) {
 			json_array_append(alerts, found);
-		else
-			json_array_append(changes, json_object_get(row, "change"));
+			continue;
+		}
+		found = json_copy(json_object_get(row, "change"));
+		json_object_del(found, "operator"); /* only the audit log's filter needs it */
+		json_array_append_new(changes, found);
 	}
 	api_reply_json(r, 200,
 		json_pack("{s:s, s:o, s:o, s:o}", "name", r->params[0], "registered",
-			registry_person(r->coordinator->registry, r->params[0]), "alerts", alerts,
-			"changes", changes));
+			mentions_of(r->coordinator, r->params[0]), "alerts", alerts, "changes",
+			changes));
 }
 
 static void handle_person_get(struct api_request *r)
 {
 	store_query_person(r->coordinator->store, r->params[0], FOUND_MAX, person_cb, r);
-}
-
-static void forgotten_cb(void *arg, enum store_error error)
-{
-	if (error == STORE_OK)
-		api_reply_empty(arg, 204);
-	else
-		reply_not_stored(arg);
 }
 
 static bool is_key(struct registry *registry, const char *name)
@@ -68,17 +103,22 @@ static void handle_person_delete(struct api_request *r)
 	}
 	log_info("person.forgotten by=%s", log_quote(r->by));
 	b = store_batch_new(c->store);
+	OBJECTS_FOREACH (c->registry, &key_type, const struct api_key, key)
+		if (is_held_by(key, person))
+			sessions_end_all(c->links, b, key);
+	invitations_forget(c, person, SOMEBODY, b);
 	registry_forget_person(c->registry, person, SOMEBODY, b);
 	alerts_rename_person(c->alerts, person, SOMEBODY);
 	store_rename_person(b, person, SOMEBODY);
 	/* Memory has changed, so a second attempt would not find the objects that have to be stored. */
-	store_submit(c->store, b, STORE_EVENTUALLY, forgotten_cb, r);
+	store_submit(c->store, b, STORE_EVENTUALLY, reply_revoked, r);
 }
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/people/{person}", "getPerson", ROLE_OPERATOR, handle_person_get,
 		.gives = "person", .statuses = "503",
-		.summary = "What is stored about a person: keys, contacts, alerts, changes."},
+		.summary =
+			"What is stored about a person: keys, sessions, contacts, alerts, changes."},
 	{"DELETE", API_V1 "/people/{person}", "forgetPerson", ROLE_OPERATOR, handle_person_delete,
 		.statuses = "409 503",
 		.summary = "Replaces the name of a person by 'somebody' in everything that is "

@@ -55,6 +55,8 @@
 	X(status_resource)                                                                         \
 	X(openapi_resource)                                                                        \
 	X(metrics_resource)                                                                        \
+	X(invitations_resource)                                                                    \
+	X(sessions_resource)                                                                       \
 	X(session_resource)                                                                        \
 	X(beats_resource)                                                                          \
 	X(dashboard_resource)                                                                      \

@@ -2,6 +2,7 @@
 /* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt and need not be slow. */
 #include "coordinator/registry/links.h"
 
+#include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
 #include "proto/base/log.h"
@@ -32,6 +33,7 @@ struct link {
 	struct link_owner *owner;
 	struct link *prev, *next; /* of this owner */
 	UT_hash_handle hh;        /* by hash */
+	UT_hash_handle hh_id;
 };
 
 struct link_owner {
@@ -43,7 +45,7 @@ struct link_owner {
 
 struct links {
 	struct store *store;
-	struct link *all;
+	struct link *all, *by_id;
 	struct link_owner *owners;
 	struct timer sweep;
 };
@@ -106,6 +108,7 @@ size_t links_count(const struct links *links, const char *owner)
 static void forget(struct links *links, struct link *link)
 {
 	HASH_DEL(links->all, link);
+	HASH_DELETE(hh_id, links->by_id, link);
 	leave_owner(links, link);
 	free(link->what);
 	free(link->details);
@@ -127,23 +130,46 @@ static struct link *insert(
 	link->details = json_dumps(use->details, JSON_COMPACT | JSON_SORT_KEYS);
 	ensure(link->details);
 	HASH_ADD_STR(links->all, hash, link);
+	HASH_ADD(hh_id, links->by_id, id, sizeof(link->id), link);
 	join_owner(links, link, owner_name(use));
 	return link;
+}
+
+void links_put(struct links *links, struct store_batch *b, const struct id *id,
+	const struct link_use *use, const char *secret)
+{
+	char hash[HASH_SIZE];
+	hash_secret(secret, hash);
+	(void)insert(links, hash, id, use);
+	json_t *document = json_pack("{s:s, s:s, s:O, s:I, s:s}", "hash", hash, "what", use->what,
+		"details", use->details, "until", (json_int_t)use->until_wall_ms, "owner",
+		owner_name(use));
+	ensure(document);
+	store_put(b, STORE_LINK, id, use->what, document);
+	json_decref(document);
 }
 
 void links_note(
 	struct links *links, struct store_batch *b, const struct link_use *use, const char *secret)
 {
-	char hash[HASH_SIZE];
 	struct id id = id_new();
-	hash_secret(secret, hash);
-	(void)insert(links, hash, &id, use);
-	json_t *document = json_pack("{s:s, s:s, s:O, s:I, s:s}", "hash", hash, "what", use->what,
-		"details", use->details, "until", (json_int_t)use->until_wall_ms, "owner",
-		owner_name(use));
-	ensure(document);
-	store_put(b, STORE_LINK, &id, use->what, document);
-	json_decref(document);
+	links_put(links, b, &id, use, secret);
+}
+
+static struct link *find_id(const struct links *links, const struct id *id)
+{
+	struct link *link;
+	HASH_FIND(hh_id, links->by_id, id, sizeof(*id), link);
+	return link;
+}
+
+void links_remove_id(struct links *links, struct store_batch *b, const struct id *id)
+{
+	struct link *link = find_id(links, id);
+	if (!link)
+		return;
+	store_remove(b, STORE_LINK, id);
+	forget(links, link);
 }
 
 bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
@@ -202,15 +228,36 @@ static bool has_ended(const struct link *link, int64_t wall_ms)
 	return link->until_wall_ms != UNSET && link->until_wall_ms <= wall_ms;
 }
 
+static bool is_valid_for(const struct link *link, const char *what)
+{
+	return link && strcmp(link->what, what) == 0 && !has_ended(link, clock_wall_ms());
+}
+
+json_t *links_details(const struct links *links, const char *what, const struct id *id)
+{
+	const struct link *link = find_id(links, id);
+	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
+}
+
+size_t links_owned_ids(
+	const struct links *links, const char *what, const char *owner, struct buf *ids)
+{
+	const struct link_owner *found = find_owner(links, owner);
+	size_t n = 0;
+	for (const struct link *link = found ? found->links : NULL; link; link = link->next)
+		if (is_valid_for(link, what) &&
+			(!ids || buf_add(ids, &link->id, sizeof(link->id)) == 0))
+			n++;
+	return n;
+}
+
 json_t *links_find(const struct links *links, const char *what, const char *secret)
 {
 	struct link *link;
 	char hash[HASH_SIZE];
 	hash_secret(secret, hash);
 	HASH_FIND_STR(links->all, hash, link);
-	if (!link || strcmp(link->what, what) != 0 || has_ended(link, clock_wall_ms()))
-		return NULL;
-	return json_loads(link->details, 0, NULL);
+	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
 }
 
 /* ---- the end of links */

@@ -32,6 +32,17 @@ MUST_CHECK bool links_add(struct links *links, struct store_batch *b, const stru
 /* Notes a SECRET that somebody else has made, of any length. The caller limits their number, see links_count(). */
 void links_note(
 	struct links *links, struct store_batch *b, const struct link_use *use, const char *secret);
+/* The same with a given ID. It replaces the link that has this id and this secret. */
+void links_put(struct links *links, struct store_batch *b, const struct id *id,
+	const struct link_use *use, const char *secret);
+/* As links_find(), by the id of the link. */
+json_t *links_details(const struct links *links, const char *what, const struct id *id);
+/* Returns how many valid links for WHAT OWNER has, and appends their ids to IDS, which may be NULL. */
+struct buf;
+size_t links_owned_ids(
+	const struct links *links, const char *what, const char *owner, struct buf *ids);
+/* Ends the link with ID, if there is one. */
+void links_remove_id(struct links *links, struct store_batch *b, const struct id *id);
 /* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it has ended. */
 json_t *links_find(const struct links *links, const char *what, const char *secret);
 /* Ends all links for WHAT whose details are DETAILS. */

@@ -134,6 +134,12 @@ def use_pages(c: Coordinator) -> None:
     must("POST", f"{V1}/session", {"link": link}, key=None)
     must("GET", f"{V1}/session")
     must("DELETE", f"{V1}/session")
+    invitations = [must("POST", f"{V1}/invitations", {"name": name}) for name in ("Ida", "Jon")]
+    must("GET", f"{V1}/invitations")
+    must("DELETE", f"{V1}/invitations/{invitations[1]['id']}")
+    for step in ("preview", "accept"):
+        must("POST", f"{V1}/invitation/{step}", {"secret": invitations[0]["url"].partition("=")[2]}, key=None)
+    must("DELETE", f"{V1}/sessions/{must('GET', f'{V1}/sessions')['items'][0]['id']}")
     for page in ("/", "/monitors/shop", "/probes", "/new", "/reports", "/settings", "/assets/icon.svg", "/monitors/shop/edit", "/probes/tokyo-1",
                  "/reports/slos", "/settings/channels", "/settings/channels/chat"):
         equal(c.api.get(page, key=None).status, 200, page)

@@ -166,14 +166,37 @@ static void test_trials_with_secrets_are_audited(void **state UNUSED)
 
 /* ---- shares */
 
+/* The cookie that a released version has set. */
+static void sign_cookie(const struct holder *key, struct holder *session)
+{
+	char text[COOKIE_TEXT_SIZE];
+
+	cookie_make(registry_key(co.registry, key->secret), clock_wall_ms() + COOKIE_MS, text);
+	snprintf(session->header, sizeof(session->header), "Cookie: quorate=%s\r\n", text);
+}
+
+static void test_sessions_have_a_limit(void **state UNUSED)
+{
+	struct holder key = new_key(ACME), first, second, session;
+
+	expect_status(201, log_in(&key, &first));
+	expect_status(201, log_in(&key, &second));
+	for (int i = 1; i < SESSIONS_PER_KEY_MAX; i++)
+		expect_status(201, log_in(&key, &session));
+	assert_int_equal(count_items("/api/v1/sessions"), SESSIONS_PER_KEY_MAX);
+	expect_status(401, ask_by(&first, "GET", "/api/v1/session", NULL));
+	expect_status(200, ask_by(&second, "GET", "/api/v1/session", NULL));
+}
+
 static void test_log_outs_have_a_limit(void **state UNUSED)
 {
 	struct holder key = new_key(ACME), other = new_key(ACME), kept, session;
 	const char *id = strrchr(key.path, '/') + 1;
 
-	expect_status(201, log_in(&key, &kept));
+	sign_cookie(&key, &kept);
+	expect_status(200, ask_by(&kept, "GET", "/api/v1/session", NULL));
 	for (int i = 0; i <= COOKIE_LOG_OUTS_MAX; i++) {
-		expect_status(201, log_in(&key, &session));
+		sign_cookie(&key, &session);
 		expect_status(204, ask_by(&session, "DELETE", "/api/v1/session", NULL));
 	}
 	assert_int_equal(links_count(co.links, id), 1);
@@ -295,6 +318,7 @@ int main(void)
 		TEST(test_request_in_progress_ends_with_its_key),
 		TEST(test_key_does_not_outlive_its_creator),
 		TEST(test_trials_with_secrets_are_audited),
+		TEST(test_sessions_have_a_limit),
 		TEST(test_log_outs_have_a_limit),
 		TEST(test_streams_are_shared),
 		TEST(test_requests_and_bodies_are_shared),

@@ -96,6 +96,8 @@ static const struct sample samples[] = {
 	{"deleteNotice", REFUSED, "status-pages/page/notices/$notice"},
 	{"createKey", REFUSED, "keys", "{\"name\":\"new\",\"role\":\"viewer\"}"},
 	{"deleteKey", REFUSED, "keys/$key"},
+	{"createInvitation", REFUSED, "invitations", "{\"name\":\"new\"}"},
+	{"acceptInvitation", REFUSED, "invitation/accept", "{\"secret\":\"$invited\"}"},
 	{"sendDeadLetters", REFUSED, "deadletters/send?channel=ops"},
 	{"deleteDeadLetters", REFUSED, "deadletters?channel=ops"},
 	{"takeOverRota", REFUSED, "rotas/oncall/exceptions", TAKE_OVER},
@@ -119,6 +121,8 @@ static const struct sample samples[] = {
 	{"renewHeartbeatAddress", IN_MEMORY, "monitors/job/heartbeat/address", NULL, "/beat/$beat", "not-found"},
 	{"createRotaFeed", IN_MEMORY, "rotas/oncall/feed", NULL, "/calendar/$feed", "not-found"},
 	{"forgetPerson", IN_MEMORY, "people/anna", NULL, "organizations/acme", "!anna"},
+	{"endSession", IN_MEMORY, "sessions/$session", NULL, "sessions", "!spare", 404},
+	{"deleteInvitation", IN_MEMORY, "invitations/$invitation", NULL, "invitations", "!bert", 404},
 	{"logOut", IN_MEMORY, "session"},
 
 	{"checkMonitor", STORES_NOTHING, "monitors/shop/check"},
@@ -127,7 +131,8 @@ static const struct sample samples[] = {
 	{"tryReceivers", STORES_NOTHING, "monitors/shop/receivers", RECEIVERS},
 	{"previewTemplates", STORES_NOTHING, "alerts/$alert/preview", "{}"},
 	{"testChannel", STORES_NOTHING, "channels/ops/test"},
-	{"logIn", STORES_NOTHING, "session", "{\"key\":\"$secret\"}"}, /* the cookie is signed */
+	{"previewInvitation", STORES_NOTHING, "invitation/preview", "{\"secret\":\"$invited\"}"},
+	{"logIn", STORES_NOTHING, "session", "{\"key\":\"$secret\"}"}, /* without a store, the cookie is signed */
 	{"createLink", STORES_NOTHING, "session/link"}, /* valid for two minutes, at this coordinator */
 };
 // clang-format on
@@ -311,6 +316,13 @@ static void populate(void)
 	must("POST", "keys", "{\"name\":\"spare\",\"role\":\"viewer\"}");
 	note_member("key", "id");
 	note_member("secret", "secret");
+	must("POST", "session", "{\"key\":\"$secret\"}");
+	must("GET", "sessions", NULL);
+	note_first("session", "items");
+	must("POST", "invitations", "{\"name\":\"bert\"}");
+	note_member("invitation", "id");
+	note_member("invited", "url");
+	note("invited", strchr(value_text(values, "invited", "="), '=') + 1);
 	must("PUT", "secrets/unused", "{\"value\":\"sesame, open\"}");
 	must("PUT", "secrets/hook", "{\"value\":\"https://192.0.2.1/hook\"}");
 	must("PUT", "receivers/default", RECEIVERS);

@@ -33,8 +33,9 @@ bool access_holds(const struct access *a, const struct coordinator *c)
 	if (!key || key->rights < a->rights || !same_scope(key->scope, a->scope) ||
 		!registry_key_permits(key, &a->client, now_wall_ms, why))
 		return false;
-	return !a->session || (now_wall_ms < a->session_until_wall_ms &&
-				      !cookie_was_ended(c->links, key, a->session));
+	return !a->session ||
+	       ((a->session_until_wall_ms == UNSET || now_wall_ms < a->session_until_wall_ms) &&
+		       !cookie_was_ended(c->links, key, a->session));
 }
 
 void access_clear(struct access *a)

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* See cookie.h. The text of a session is KEY-ID.END.NUMBER.SIGNATURE, where END is in seconds since 1970. The random NUMBER keeps
+/* See cookie.h. The text of a signed cookie is KEY-ID.END.NUMBER.SIGNATURE, where END is in seconds since 1970. The random NUMBER keeps
  * sessions apart that begin in the same second; older ones have none. */
 #include "coordinator/api/http/cookie.h"
 
+#include "coordinator/registry/object.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
 #include "proto/base/log.h"
@@ -21,6 +22,7 @@
 #define NAME_TLS       "__Host-quorate" /* browsers accept this prefix over TLS only */
 #define SIGNATURE_SIZE (2 * 32 + 1)
 #define NUMBER_BYTES   4
+#define WALL_AGE_S     (400 * 86400) /* the most that browsers accept */
 
 /* HEAD is the text in front of the signature. */
 static void sign(const struct api_key *key, const char *head, char out[SIGNATURE_SIZE])
@@ -54,12 +56,7 @@ static const struct api_key *key_of(struct registry *registry, const char *head)
 	struct id id;
 
 	snprintf(text, sizeof(text), "%.*s", ID_TEXT_SIZE - 1, head);
-	if (id_parse(text, &id) == -1)
-		return NULL;
-	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
-		if (id_equal(&key->id, &id))
-			return key;
-	return NULL;
+	return id_parse(text, &id) == 0 ? objects_get(registry, &key_type, &id) : NULL;
 }
 
 /* TEXT is a cookie's value, which anybody may have written. */
@@ -104,6 +101,18 @@ bool cookie_session(const char *cookies, char out[COOKIE_TEXT_SIZE])
 	return find_cookie(cookies, NAME_TLS, out) || find_cookie(cookies, NAME, out);
 }
 
+static bool is_signed(const char *text)
+{
+	return strchr(text, '.') != NULL;
+}
+
+bool cookie_stored(const struct links *links, const char *cookies, struct browser_session *out)
+{
+	char text[COOKIE_TEXT_SIZE];
+
+	return links && cookies && cookie_session(cookies, text) && sessions_find(links, text, out);
+}
+
 static bool is_noted(const struct links *links, const char *what, const char *text)
 {
 	json_t *found = links ? links_find(links, what, text) : NULL;
@@ -121,6 +130,10 @@ bool cookie_is_locked(const struct links *links, const struct api_key *key)
 
 bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text)
 {
+	struct browser_session s;
+
+	if (!is_signed(text))
+		return !links || !sessions_find(links, text, &s);
 	return is_noted(links, ENDED, text) || cookie_is_locked(links, key);
 }
 
@@ -129,7 +142,12 @@ const struct api_key *cookie_key(const struct cookie_places *places, const char 
 {
 	char text[COOKIE_TEXT_SIZE];
 	const struct api_key *key = NULL;
+	struct browser_session s;
 
+	if (cookie_stored(places->links, cookies, &s)) {
+		*until_wall_ms = s.until_wall_ms;
+		return objects_get(places->registry, &key_type, &s.key);
+	}
 	if (cookie_session(cookies, text))
 		key = read_cookie(places->registry, text, wall_ms, until_wall_ms);
 	return key && !cookie_was_ended(places->links, key, text) ? key : NULL;
@@ -141,12 +159,18 @@ void cookie_end(const struct cookie_places *places, struct store_batch *b, const
 	struct link_use use = {.what = ENDED, .owner = id};
 	const struct api_key *key =
 		cookie_key(places, cookies, clock_wall_ms(), &use.until_wall_ms);
+	struct browser_session s;
 
+	if (cookie_stored(places->links, cookies, &s)) {
+		links_remove_id(places->links, b, &s.id);
+		return;
+	}
 	if (!places->links || !key || !cookie_session(cookies, text))
 		return;
 	json_t *nothing = json_object();
 	use.details = nothing;
-	if (links_count(places->links, id_format(&key->id, id)) < COOKIE_LOG_OUTS_MAX) {
+	if (links_owned_ids(places->links, ENDED, id_format(&key->id, id), NULL) <
+		COOKIE_LOG_OUTS_MAX) {
 		links_note(places->links, b, &use, text);
 	} else {
 		log_warning("api.sessions_locked key=%s log_outs=%d", log_quote(key->name),
@@ -166,4 +190,31 @@ void cookie_header(
 
 	snprintf(out, COOKIE_HEADER_SIZE, "%s=%s; Path=/; Max-Age=%d; HttpOnly; SameSite=Strict%s",
 		tls ? NAME_TLS : NAME, text, max_age_s, tls ? "; Secure" : "");
+}
+
+void cookie_header_of(const struct browser_session *s, const char *text, const char *origin,
+	char out[COOKIE_HEADER_SIZE])
+{
+	static const int max_age_s[] = {[SESSION_SHORT] = SESSION_SHORT_MS / 1000,
+		[SESSION_LONG] = SESSION_LONG_MS / 1000,
+		[SESSION_WALL] = WALL_AGE_S};
+
+	cookie_header(text, max_age_s[s->kind], origin, out);
+}
+
+bool cookie_used(struct links *links, struct store *store, const char *cookies,
+	struct browser_session *s, char out[COOKIE_HEADER_SIZE])
+{
+	char text[COOKIE_TEXT_SIZE];
+	bool tls = find_cookie(cookies, NAME_TLS, text);
+	struct store_batch *b;
+
+	if (clock_wall_ms() - s->used_wall_ms < SESSION_USE_MS || !cookie_session(cookies, text))
+		return false;
+	s->used_wall_ms = clock_wall_ms();
+	b = store_batch_new(store);
+	sessions_put(links, b, s, text);
+	store_submit(store, b, STORE_OR_FAIL, NULL, NULL); /* the next use writes it again */
+	cookie_header_of(s, text, tls ? "https://" : NULL, out);
+	return s->kind == SESSION_WALL;
 }

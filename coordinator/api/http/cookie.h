@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: MIT
 /*
- * The sessions of browsers. A cookie stands for an API key whose secret the browser does not keep. It is signed with the key's
- * hash, which never leaves the coordinator. So sessions outlive a restart, and end with their key. Only those that somebody has
- * logged out of are stored, until they would have ended.
+ * The cookies of browsers. A cookie stands for an API key whose secret the browser does not keep, and ends with that key.
+ * It is the secret of a stored session (registry/sessions.h), or else it is signed with the key's hash, which never leaves the
+ * coordinator. Signed cookies come from older versions, and from logins while the store cannot write. Of those, only the
+ * log-outs are stored, until the cookie would have ended.
  */
 #ifndef QUORATE_API_COOKIE_H
 #define QUORATE_API_COOKIE_H
 
-#include "coordinator/registry/links.h"
-#include "coordinator/registry/registry.h"
+#include "coordinator/registry/sessions.h"
 
-#define COOKIE_MS        (INT64_C(12) * 3600000)
+#define COOKIE_MS        SESSION_SHORT_MS /* the longest life of a signed cookie */
 #define COOKIE_TEXT_SIZE 128
 
-/* The text that stands for KEY until UNTIL_WALL_MS. */
+/* The signed text that stands for KEY until UNTIL_WALL_MS. */
 void cookie_make(const struct api_key *key, int64_t until_wall_ms, char out[COOKIE_TEXT_SIZE]);
 /* Where sessions are looked up. */
 struct cookie_places {
@@ -21,17 +21,19 @@ struct cookie_places {
 	struct links *links; /* has the sessions that were ended; NULL: none was */
 };
 /*
- * The key that a Cookie header stands for, and in *UNTIL_WALL_MS the end of the session. NULL: the header has no session that
+ * The key that a Cookie header stands for, and in *UNTIL_WALL_MS the end of the session (UNSET: none). NULL: the header has no session that
  * is valid at WALL_MS.
  */
 const struct api_key *cookie_key(const struct cookie_places *places, const char *cookies,
 	int64_t wall_ms, int64_t *until_wall_ms);
 /* The text of the session in a Cookie header, valid or not. False: it has none. */
 bool cookie_session(const char *cookies, char out[COOKIE_TEXT_SIZE]);
+/* The stored session in a Cookie header, which may be NULL. False: it has none that is valid. */
+bool cookie_stored(const struct links *links, const char *cookies, struct browser_session *out);
 /* Whether the session TEXT of KEY was ended before its time. LINKS may be NULL. */
 bool cookie_was_ended(const struct links *links, const struct api_key *key, const char *text);
 /*
- * Each log-out is stored, so their number has a limit. When a key reaches it, all of its sessions end, and it is locked out of
+ * Each log-out of a signed cookie is stored, so their number has a limit. When a key reaches it, all of its sessions end, and it is locked out of
  * browsers for COOKIE_MS, which no session that it has outlasts.
  */
 #define COOKIE_LOG_OUTS_MAX 1000
@@ -45,5 +47,14 @@ void cookie_end(const struct cookie_places *places, struct store_batch *b, const
 #define COOKIE_HEADER_SIZE (COOKIE_TEXT_SIZE + 128)
 void cookie_header(
 	const char *text, int max_age_s, const char *origin, char out[COOKIE_HEADER_SIZE]);
+/* The same for the stored session S. Browsers limit the life of a cookie, so that of a wall screen has to be set again. */
+void cookie_header_of(const struct browser_session *s, const char *text, const char *origin,
+	char out[COOKIE_HEADER_SIZE]);
+/*
+ * Records that the stored session S, from the Cookie header, is in use. Returns true if it has written a Set-Cookie header
+ * that the response should have.
+ */
+bool cookie_used(struct links *links, struct store *store, const char *cookies,
+	struct browser_session *s, char out[COOKIE_HEADER_SIZE]);
 
 #endif

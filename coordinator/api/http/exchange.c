@@ -357,15 +357,36 @@ bool exchange_refuse_key(struct exchange *rq, const char *detail)
 	return false;
 }
 
+static bool only_reads(const struct exchange *rq)
+{
+	return strcmp(rq->r.method, "GET") == 0 || strcmp(rq->r.method, "HEAD") == 0;
+}
+
 bool exchange_from_own_page(struct exchange *rq)
 {
 	const char *site = api_header(&rq->r, "Sec-Fetch-Site");
-	bool reads = strcmp(rq->r.method, "GET") == 0 || strcmp(rq->r.method, "HEAD") == 0;
 
-	if (reads || (site && strcmp(site, "same-origin") == 0))
+	if (only_reads(rq) || (site && strcmp(site, "same-origin") == 0))
 		return true;
 	exchange_refuse(rq, 403, "forbidden",
 		"with a session cookie, only same-origin requests can make changes");
+	return false;
+}
+
+/* Records the use of a stored session. Anybody may stand in front of a wall screen, so its session can only read. */
+static bool use_stored_session(struct exchange *rq, const char *cookies)
+{
+	struct coordinator *c = rq->api->coordinator;
+	char header[COOKIE_HEADER_SIZE];
+	struct browser_session s;
+
+	if (!cookie_stored(c->links, cookies, &s))
+		return true;
+	if (cookie_used(c->links, c->store, cookies, &s, header))
+		api_set_header(&rq->r, "Set-Cookie", header);
+	if (s.kind != SESSION_WALL || only_reads(rq))
+		return true;
+	exchange_refuse(rq, 403, "forbidden", "the session of a wall screen is read-only");
 	return false;
 }
 
@@ -382,7 +403,7 @@ static bool read_cookie(struct exchange *rq, const char *cookies)
 		return exchange_refuse_key(
 			rq, "this needs an API key, or a session that has not expired");
 	mem_set(&rq->access.session, text);
-	return exchange_from_own_page(rq);
+	return exchange_from_own_page(rq) && use_stored_session(rq, cookies);
 }
 
 static bool read_bearer(struct exchange *rq, const char *header)

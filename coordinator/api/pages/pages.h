@@ -7,6 +7,7 @@
 #define QUORATE_PAGES_H
 
 #include "coordinator/api/api.h"
+#include "coordinator/registry/sessions.h"
 
 /* A file of the dashboard as the build has made it (coordinator/web/build.mjs). `make WEB=0` links none. */
 struct web_file {
@@ -25,6 +26,14 @@ bool page_answers(struct api_request *r);
 bool page_not_found(struct api_request *r);
 
 /* ---- session.c */
-extern const struct schema login_schema; /* {"key", "link"} */
+extern const struct schema login_schema, link_request_schema;
+/* Responds to R. SESSION is taken; it is the object that GET /session returns. */
+typedef void (*session_begun_fn)(struct api_request *r, json_t *session);
+/*
+ * Begins a session for KEY, sets its cookie on R, and calls DONE later. It cannot fail: while the store cannot write, the browser
+ * gets a signed cookie for 12 hours. ORIGIN is as in cookie_header().
+ */
+void session_begin(struct api_request *r, const struct api_key *key, enum session_kind kind,
+	const char *origin, session_begun_fn done);
 
 #endif

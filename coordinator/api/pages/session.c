@@ -6,6 +6,7 @@
 #include "coordinator/api/pages/pages.h"
 
 #include "coordinator/api/http/cookie.h"
+#include "coordinator/registry/object.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -19,7 +20,13 @@
 
 struct login {
 	char *key, *link;
+	bool stay;
 };
+#define STAY_FIELD                                                                                 \
+	{                                                                                          \
+		.name = "stay", .type = FIELD_BOOL, .offset = offsetof(struct login, stay),        \
+		.doc = "The session lasts 30 days instead of 12 hours."                            \
+	}
 static const struct field login_fields[] = {
 	{.name = "key",
 		.type = FIELD_STRING,
@@ -35,10 +42,16 @@ static const struct field login_fields[] = {
 		.min = 1,
 		.max = 128,
 		.doc = "Or the secret of a link that 'quorate dashboard' has printed."},
+	STAY_FIELD,
 };
 const struct schema login_schema = {.name = "login",
 	.fields = login_fields,
 	.n_fields = ARRAY_LEN(login_fields),
+	.size_bytes = sizeof(struct login)};
+static const struct field link_request_fields[] = {STAY_FIELD};
+const struct schema link_request_schema = {.name = "link_request",
+	.fields = link_request_fields,
+	.n_fields = ARRAY_LEN(link_request_fields),
 	.size_bytes = sizeof(struct login)};
 
 /* ---- links that were not used yet; they need not outlive a restart */
@@ -48,33 +61,29 @@ static struct link {
 	char secret[2 * SECRET_BYTES + 1];
 	struct id key;
 	int64_t until_ms;
+	bool stay;
 	struct link *prev, *next;
 } * links;
 
-/* Ends the link of KEY, and those whose time is over. */
-static void drop_links(const struct id *key)
+/* Ends the link of KEY, and those whose time is over. Returns whether KEY had a valid one. */
+static bool drop_links(const struct id *key)
 {
 	struct link *link, *next;
+	bool had = false;
 
 	DL_FOREACH_SAFE (links, link, next) {
 		if (!id_equal(&link->key, key) && link->until_ms > clock_now_ms())
 			continue;
+		had = had || link->until_ms > clock_now_ms();
 		DL_DELETE(links, link);
 		explicit_bzero(link, sizeof(*link));
 		free(link);
 	}
+	return had;
 }
 
-static const struct api_key *key_by_id(struct registry *registry, const struct id *id)
-{
-	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
-		if (id_equal(&key->id, id))
-			return key;
-	return NULL;
-}
-
-/* The key whose link has SECRET; the link ends. */
-static const struct api_key *use_link(struct registry *registry, const char *secret)
+/* The key whose link has SECRET; the link ends. *STAY is set if the link is for a long session. */
+static const struct api_key *use_link(struct registry *registry, const char *secret, bool *stay)
 {
 	const struct link *link;
 
@@ -85,8 +94,9 @@ static const struct api_key *use_link(struct registry *registry, const char *sec
 			!bytes_equal(link->secret, secret, 2 * SECRET_BYTES))
 			continue;
 		struct id key = link->key;
-		drop_links(&key);
-		return key_by_id(registry, &key);
+		*stay = *stay || link->stay;
+		(void)drop_links(&key);
+		return objects_get(registry, &key_type, &key);
 	}
 	return NULL;
 }
@@ -94,6 +104,8 @@ static const struct api_key *use_link(struct registry *registry, const char *sec
 static void handle_session_link(struct api_request *r)
 {
 	const char *base = r->coordinator->conf.url;
+	struct problems problems = {0};
+	struct login in = {0};
 	struct link *link;
 	char *url;
 
@@ -102,15 +114,22 @@ static void handle_session_link(struct api_request *r)
 			"this coordinator was built without the dashboard (make WEB=0)", NULL);
 		return;
 	}
-	drop_links(&r->key->id);
+	if (r->body &&
+		schema_decode(&link_request_schema, SCHEMA_STRICT, r->body, &in, &problems) == -1) {
+		api_problem(r, 422, "invalid", problems.item[0].message, &problems);
+		return;
+	}
+	bool replaced = drop_links(&r->key->id);
 	link = mem_alloc(sizeof(*link));
-	*link = (struct link){.key = r->key->id, .until_ms = clock_now_ms() + LINK_MS};
+	*link = (struct link){
+		.key = r->key->id, .until_ms = clock_now_ms() + LINK_MS, .stay = in.stay};
 	DL_APPEND(links, link);
 	rand_hex(link->secret, SECRET_BYTES);
 	/* Browsers send nothing of what follows '#', so that no log on the way has it. */
 	url = mem_printf("%s/#link=%s", base, link->secret);
-	api_reply_json(
-		r, 201, json_pack("{s:s, s:I}", "url", url, "valid_s", (json_int_t)LINK_MS / 1000));
+	api_reply_json(r, 201,
+		json_pack("{s:s, s:I, s:b}", "url", url, "valid_s", (json_int_t)LINK_MS / 1000,
+			"replaced", replaced));
 	free(url);
 }
 
@@ -135,39 +154,97 @@ static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, js
 		until_wall_ms == UNSET ? NULL : time_format(until_wall_ms, at), "log_out", log_out);
 }
 
-static void begin(struct api_request *r, const struct api_key *key)
+/* A session on its way into the store. Its key may be removed meanwhile, so both outcomes are prepared. */
+struct beginning {
+	struct api_request *r;
+	session_begun_fn done;
+	struct id id;
+	struct {
+		char cookie[COOKIE_HEADER_SIZE];
+		json_t *session;
+	} stored, unstored;
+};
+
+static json_t *stored_json(const struct api_key *key, const struct browser_session *s)
 {
-	int64_t now_wall_ms = clock_wall_ms(), until_wall_ms = now_wall_ms + COOKIE_MS;
-	char text[COOKIE_TEXT_SIZE], cookie[COOKIE_HEADER_SIZE], why[KEY_WHY_SIZE];
+	json_t *out = session_json(key, s->until_wall_ms, NULL);
+
+	json_object_set_new(out, "kind", json_string(session_kind_names[s->kind]));
+	return out;
+}
+
+static void stored_cb(void *arg, enum store_error error)
+{
+	struct beginning *g = arg;
+	struct coordinator *c = g->r->coordinator;
+	bool ok = error == STORE_OK;
+
+	if (!ok) {
+		struct store_batch *b = store_batch_new(c->store);
+
+		links_remove_id(c->links, b, &g->id);
+		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
+	}
+	api_set_header(g->r, "Set-Cookie", ok ? g->stored.cookie : g->unstored.cookie);
+	json_decref(ok ? g->unstored.session : g->stored.session);
+	g->done(g->r, ok ? g->stored.session : g->unstored.session);
+	explicit_bzero(g, sizeof(*g));
+	free(g);
+}
+
+void session_begin(struct api_request *r, const struct api_key *key, enum session_kind kind,
+	const char *origin, session_begun_fn done)
+{
+	struct coordinator *c = r->coordinator;
+	struct browser_session s = sessions_make(key, kind, api_header(r, "User-Agent"));
+	int64_t signed_until_wall_ms = sessions_make(key, SESSION_SHORT, NULL).until_wall_ms;
+	struct beginning *g = mem_alloc(sizeof(*g));
+	struct store_batch *b = store_batch_new(c->store);
+	char text[COOKIE_TEXT_SIZE];
+
+	*g = (struct beginning){.r = r, .done = done, .id = s.id};
+	cookie_make(key, signed_until_wall_ms, text);
+	cookie_header(text, COOKIE_MS / 1000, origin, g->unstored.cookie);
+	g->unstored.session = session_json(key, signed_until_wall_ms, NULL);
+	rand_hex(text, SECRET_BYTES);
+	cookie_header_of(&s, text, origin, g->stored.cookie);
+	g->stored.session = stored_json(key, &s);
+	sessions_put(c->links, b, &s, text);
+	registry_key_used(c->registry, key, s.used_wall_ms);
+	store_submit(c->store, b, STORE_EVENTUALLY, stored_cb, g);
+}
+
+static void reply_session(struct api_request *r, json_t *session)
+{
+	api_reply_json(r, 201, session);
+}
+
+static void log_in(struct api_request *r, const struct api_key *key, bool stay)
+{
+	char why[KEY_WHY_SIZE];
 
 	if (!key) {
 		api_problem(r, 403, "forbidden",
-			"the key is unknown, or the link was already used or is older than two "
-			"minutes",
+			"the key is unknown, or the link was already used, is older than two minutes, or was replaced by a newer link of the same key",
 			NULL);
-	} else if (!registry_key_permits(key, &r->client, now_wall_ms, why)) {
+	} else if (!registry_key_permits(key, &r->client, clock_wall_ms(), why)) {
 		api_problem(r, 403, "forbidden", why, NULL);
 	} else if (cookie_is_locked(r->coordinator->links, key)) {
 		api_refuse(r, 429, "too-many-sessions",
 			"this key has logged out more than %d times within 12 hours, and cannot log in for up to 12 hours; programs send the header Authorization instead",
 			COOKIE_LOG_OUTS_MAX);
 	} else {
-		if (key->expires_wall_ms != UNSET && key->expires_wall_ms < until_wall_ms)
-			until_wall_ms = key->expires_wall_ms;
-		cookie_make(key, until_wall_ms, text);
-		cookie_header(text, COOKIE_MS / 1000, api_header(r, "Origin"), cookie);
-		api_set_header(r, "Set-Cookie", cookie);
-		registry_key_used(r->coordinator->registry, key, now_wall_ms);
-		api_reply_json(r, 201, session_json(key, until_wall_ms, NULL));
+		session_begin(r, key, stay ? SESSION_LONG : SESSION_SHORT, api_header(r, "Origin"),
+			reply_session);
 	}
 }
 
 /* The key that LOGIN proves to have; NULL: none. */
-static const struct api_key *proven_key(struct registry *registry, const struct login *login)
+static const struct api_key *proven_key(struct registry *registry, struct login *login)
 {
 	if (login->key)
 		return registry_key(registry, login->key);
-	return login->link ? use_link(registry, login->link) : NULL;
+	return login->link ? use_link(registry, login->link, &login->stay) : NULL;
 }
 
 static void handle_session_create(struct api_request *r)
@@ -178,10 +255,13 @@ static void handle_session_create(struct api_request *r)
 	if (schema_decode(&login_schema, SCHEMA_STRICT, r->body, &login, &problems) == 0 &&
 		!login.key == !login.link)
 		problems_add(&problems, "", "accepted: either key or link");
-	if (problems.total)
+	if (problems.total) {
 		api_problem(r, 422, "invalid", problems.item[0].message, &problems);
-	else
-		begin(r, proven_key(r->coordinator->registry, &login));
+	} else {
+		const struct api_key *key = proven_key(r->coordinator->registry, &login);
+
+		log_in(r, key, login.stay);
+	}
 	schema_clear(&login_schema, &login);
 }
 
@@ -191,10 +271,15 @@ static void handle_session_get(struct api_request *r)
 	const struct cookie_places places = {r->coordinator->registry, r->coordinator->links};
 	const char *leave = r->coordinator->conf.sign_on.log_out;
 	int64_t until_wall_ms = UNSET;
+	struct browser_session s;
 
 	if (r->user) {
 		api_reply_json(r, 200,
 			session_json(r->key, UNSET, leave ? json_string(leave) : json_null()));
+		return;
+	}
+	if (cookie_stored(places.links, cookies, &s) && id_equal(&s.key, &r->key->id)) {
+		api_reply_json(r, 200, stored_json(r->key, &s));
 		return;
 	}
 	if (cookies)
@@ -232,16 +317,18 @@ static const struct route routes[] = {
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201,
 		.statuses = "403 422 429",
 		.summary = "Logs a browser in: the answer sets a cookie, which is valid for 12 "
-			   "hours."},
+			   "hours or 30 days."},
 	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get,
 		.by_organization = true, .gives = "session",
 		.summary = "Whose key the request has, and what it may do."},
 	{"DELETE", API_V1 "/session", "logOut", NO_KEY, handle_session_delete,
 		.summary = "Takes the cookie away."},
 	{"POST", API_V1 "/session/link", "createLink", ROLE_VIEWER, handle_session_link,
-		.by_organization = true, .gives = "session_link", .status = 201, .statuses = "409",
+		.by_organization = true, .takes = "link_request",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "session_link",
+		.status = 201, .statuses = "409 422",
 		.summary = "Makes a link that logs a browser in with this key, once and within "
-			   "two minutes."},
+			   "two minutes. It replaces the key's previous link."},
 	{0},
 };
 const struct api_resource session_resource = {"sessions", routes};

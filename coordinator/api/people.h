@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+/* What the resources about people share: keys, invitations, sessions and personal data. */
+#ifndef QUORATE_API_PEOPLE_H
+#define QUORATE_API_PEOPLE_H
+
+#include "coordinator/api/handlers.h"
+
+/* ---- keys.c */
+/*
+ * BODY, which asks for a key, limited to the organizations and the lifetime of CREATOR; a new reference. *INHERITS_EXPIRY
+ * says whether the creator's expiry was added.
+ */
+json_t *key_request_within(const struct api_key *creator, const json_t *body, bool *inherits_expiry,
+	struct problems *p);
+
+/* ---- sessions.c */
+/* Ends REQUEST with 204, or with 503 if the revocation is in effect but not stored. */
+void reply_revoked(void *request, enum store_error error);
+
+/* ---- invitations.c */
+extern const struct schema invitation_request_schema, invitation_use_schema;
+/* Appends {"what", "name"} to MENTIONS for each open invitation of PERSON. */
+void invitations_mention(struct coordinator *c, const char *person, json_t *mentions);
+/* Revokes them, and writes SOMEBODY into their audit entries. */
+void invitations_forget(
+	struct coordinator *c, const char *person, const char *somebody, struct store_batch *b);
+
+#endif
