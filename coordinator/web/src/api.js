@@ -66,7 +66,7 @@ export async function send(method, path, body, patienceMs = PATIENCE_MS, more = 
 /** @param {string} path */
 export const get = (path) => send('GET', path);
 
-/** @param {{ key: string } | { link: string }} proof */
+/** @param {{ key?: string, link?: string, stay?: boolean }} proof */
 export async function logIn(proof) {
   session.value = await send('POST', '/session', proof);
 }
@@ -79,19 +79,6 @@ export async function logOut() {
   });
   if (elsewhere) location.assign(elsewhere);
   else location.reload(); // with all that the page knows
-}
-
-/** Uses the link that has led here, if it was one that logs in, and finds out who is logged in. */
-export async function findSession() {
-  const link = /^#link=(\w+)$/.exec(location.hash)?.[1];
-  if (link) {
-    history.replaceState(null, '', location.pathname + location.search); // the secret must not stay in the history
-    return logIn({ link });
-  }
-  session.value = await get('/session').catch((x) => {
-    if (x.isStranger) throw x;
-    return null;
-  });
 }
 
 /** @type {Role[]} */

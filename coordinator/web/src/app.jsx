@@ -2,12 +2,13 @@
 // The frame around all pages: navigation, search, the bar that says when something is wrong with the view itself, and keys.
 import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
-import { findSession, logOut, may, session } from './api.js';
+import { logOut, may, session } from './api.js';
 /** @import { Refused } from './api.js' */
 import { headline } from './headline.js';
 import { clock, duration, lang, speak, t } from './i18n.js';
 import { ReachBar } from './list/reach.jsx';
-import { Login } from './login.jsx';
+import { findSession } from './login/links.js';
+import { Login } from './login/login.jsx';
 import { Overview } from './overview.jsx';
 import { LazyPage } from './frame/page.jsx';
 import { findPage } from './pages.js';
@@ -130,6 +131,11 @@ const Choices = () => (
     <button type="button" onClick={changeTheme}>
       {t(theme.value === 'dark' ? 'theme_light' : 'theme_dark')}
     </button>
+    {session.value && (
+      <a class="who" href="/settings/people" title={t('yours', { name: session.value.name })}>
+        <bdi>{session.value.name}</bdi>
+      </a>
+    )}
     {session.value && session.value.log_out !== null && (
       <button type="button" title={t('yours', { name: session.value.name })} onClick={() => logOut().catch(() => {})}>
         {t('log_out')}

@@ -40,7 +40,7 @@ export const PAGES = [
 
   { path: '/settings/status-pages', title: 's_pages', load: () => import('./status_pages.jsx').then((m) => m.StatusPages) },
 
-  { path: '/settings/people', title: 's_keys', load: () => import('./settings/keys.jsx').then((m) => m.Keys), shown: () => may('admin') },
+  { path: '/settings/people', title: 'people', load: () => import('./people/people.jsx').then((m) => m.People) },
 
   { path: '/settings/regions', title: 'probe_regions', load: () => import('./probes/probe.jsx').then((m) => m.Regions), shown: seesAll },
 

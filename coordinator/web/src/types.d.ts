@@ -17,6 +17,7 @@ export interface Session {
   role: Role;
   organizations: string[] | null;
   until: string | null;
+  kind?: 'short' | 'long' | 'wall';
   log_out?: string | null;
 }
 

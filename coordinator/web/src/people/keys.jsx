@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: MIT
 // API keys.
-import { send, session } from '../api.js';
-import { moment, t } from '../i18n.js';
-import { Do, Make, Part } from '../parts.jsx';
-import { now } from '../store.js';
+import { get, send, session } from '../api.js';
+import { t } from '../i18n.js';
+import { Do, Make } from '../parts.jsx';
+import { List, ROLES, when } from './list.jsx';
 /** @import { Key } from '../types' */
 
-const ROLES = ['viewer', 'responder', 'editor', 'admin'].map((value) => ({ value, text: value }));
-
 export const Keys = () => (
-  <Part
+  <List
     name="keys"
-    path="/keys"
+    title={t('s_keys')}
+    load={() => get('/keys')}
     heads={['f_name', 'role', 'organization', 'used']}
-    id={(/** @type {Key} */ k) => k.id}
-    row={(k, again) => [
+    row={(/** @type {Key} */ k, again) => [
       k.name,
       k.role,
       k.organization || k.organizations?.join(', ') || t('all'),
-      k.used_at ? moment(k.used_at, now.value) : '–',
+      when(k.used_at),
       k.name !== session.value?.name && <Do sure key="remove" text={t('remove')} act={() => send('DELETE', `/keys/${k.id}`).then(again)} />,
     ]}
   >
@@ -34,5 +32,5 @@ export const Keys = () => (
         }}
       />
     )}
-  </Part>
+  </List>
 );

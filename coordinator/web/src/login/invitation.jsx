@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MIT
+// Only the button uses an invitation, so a scanner that opens the link and runs its scripts does not.
+import { useState } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { send, session } from '../api.js';
+import { Copy } from '../copy.jsx';
+import { day, t } from '../i18n.js';
+import { go } from '../place.js';
+import { invitation } from './links.js';
+import { Stay } from './stay.jsx';
+/** @import { Invitation as Offer } from '../people/types' */
+/** @import { Session } from '../types' */
+
+/** @param {Session} begun @param {string} path */
+function enter(begun, path) {
+  go(path, true);
+  invitation.value = '';
+  session.value = begun;
+}
+
+/** @param {{ secret: string }} props */
+export function Invitation({ secret }) {
+  const preview = useAnswer(() => /** @type {Promise<Offer>} */ (send('POST', '/invitation/preview', { secret })), [secret]);
+  const [stay, write] = useState(false),
+    [busy, wait] = useState(false),
+    [error, fail] = useState(''),
+    [accepted, keep] = useState(/** @type {{ key: string, begun: Session } | null} */ (null));
+  const offer = preview.value;
+  const accept = () => {
+    wait(true);
+    send('POST', '/invitation/accept', { secret, stay })
+      .then(({ secret: key, ...begun }) => {
+        if (!key) return enter(begun, '/?wall=1');
+        go('/', true);
+        keep({ key, begun });
+      })
+      .catch((x) => fail(x.message))
+      .finally(() => wait(false));
+  };
+  if (accepted)
+    return (
+      <>
+        <h1>{t('yours', { name: accepted.begun.name })}</h1>
+        <p role="status">{t('invitation_key')}</p>
+        <Copy text={accepted.key} />
+        <button type="button" class="main" onClick={() => enter(accepted.begun, '/')}>
+          {t('invitation_continue')}
+        </button>
+      </>
+    );
+  return (
+    <>
+      <h1>{offer ? t('invitation_for', { name: offer.name }) : t('invitation')}</h1>
+      {offer && (
+        <>
+          <p>
+            {t(offer.wall ? 'invitation_wall' : 'invitation_grants', {
+              role: offer.role,
+              sees: offer.organizations?.join(', ') ?? t('all'),
+            })}{' '}
+            {offer.key_expires_at && t('access_ends', { at: day(offer.key_expires_at) })}
+          </p>
+          {!offer.wall && <Stay stay={stay} write={write} />}
+          <button type="button" class="main" disabled={busy} onClick={accept}>
+            {t('invitation_accept')}
+          </button>
+        </>
+      )}
+      <p role="alert" class="t-down">
+        {error || preview.error}
+      </p>
+      {preview.error && (
+        <button type="button" onClick={() => location.assign('/')}>
+          {t('log_in')}
+        </button>
+      )}
+    </>
+  );
+}

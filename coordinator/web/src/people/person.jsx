@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+// What is stored about a person, and erasing it.
+import { useState } from 'preact/hooks';
+import { get, send } from '../api.js';
+import { Field, Form, useRefusal } from '../form.jsx';
+import { t } from '../i18n.js';
+import { Do } from '../parts.jsx';
+/** @import { Person } from './types' */
+
+export function PersonalData() {
+  const [name, write] = useState(''),
+    [person, show] = useState(/** @type {Person | null} */ (null)),
+    refusal = useRefusal();
+  const find = (/** @type {string} */ who) => get(`/people/${encodeURIComponent(who)}`).then(show, refusal.fail);
+  /** @param {string} who */
+  const forget = async (who) => {
+    await send('DELETE', `/people/${encodeURIComponent(who)}`);
+    await find(who);
+    return t('person_forgotten');
+  };
+  return (
+    <section aria-labelledby="person">
+      <h2 id="person">{t('person_data')}</h2>
+      <Form refusal={refusal} submit={() => find(name)}>
+        <Field label={t('person_name')} hint={t('person_hint')} required value={name} write={write} />
+        <button type="submit">{t('person_show')}</button>
+      </Form>
+      {person && (
+        <div key={person.name}>
+          <p role="status">
+            {t('person_found', {
+              name: person.name,
+              n: person.registered.length,
+              alerts: person.alerts.length,
+              changes: person.changes.length,
+            })}
+          </p>
+          <details>
+            <summary>JSON</summary>
+            <pre>{JSON.stringify(person, null, 2)}</pre>
+          </details>
+          <p>
+            <Do sure text={t('person_forget')} act={() => forget(person.name)} />
+          </p>
+        </div>
+      )}
+    </section>
+  );
+}

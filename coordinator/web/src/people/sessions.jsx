@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: MIT
+import { useState } from 'preact/hooks';
+import { get, logOut, present, send, session } from '../api.js';
+import { Copy } from '../copy.jsx';
+import { duration, t } from '../i18n.js';
+import { Do } from '../parts.jsx';
+import { now } from '../store.js';
+import { List, when } from './list.jsx';
+/** @import { ListedSession } from './types' */
+
+/** A login link as a QR code, for as long as it is valid. */
+function Phone() {
+  const [code, show] = useState(/** @type {{ url: string, until: number, box: string, path: string } | null} */ (null));
+  const make = async () => {
+    const { qrCode } = await import('./qr.js');
+    const link = await send('POST', '/session/link', { stay: true });
+    show({ url: link.url, until: present() + link.valid_s * 1000, ...qrCode(link.url) });
+    return link.replaced ? t('phone_replaced') : '';
+  };
+  return (
+    <div class="fields">
+      <p>
+        <Do text={t('phone_log_in')} act={make} />
+      </p>
+      {code && code.until > now.value && (
+        <>
+          <svg class="qr" role="img" aria-label={t('phone_code')} viewBox={code.box} shape-rendering="crispEdges">
+            <path d={code.path} />
+          </svg>
+          <p>{t('phone_scan', { time: duration(code.until - now.value) })}</p>
+          {/^https?:\/\/(localhost|127\.|\[::1\])/.test(code.url) && <p class="t-down">{t('phone_unreachable')}</p>}
+          <Copy text={code.url} />
+        </>
+      )}
+    </div>
+  );
+}
+
+export function Sessions() {
+  const wall = session.value?.kind === 'wall';
+  return (
+    <List
+      name="sessions"
+      title={t('sessions')}
+      load={() => get('/sessions')}
+      heads={['f_name', 'session_device', 'session_began', 'used', 'until']}
+      row={(/** @type {ListedSession} */ s, again) => [
+        s.name,
+        [s.device ?? '–', s.kind === 'wall' && t('wall_screen'), s.current && t('session_current')].filter(Boolean).join(' · '),
+        when(s.created_at),
+        when(s.used_at),
+        s.until ? when(s.until) : t('session_endless'),
+        (s.current || !wall) && (
+          <Do sure key="end" text={t('log_out')} act={s.current ? logOut : () => send('DELETE', `/sessions/${s.id}`).then(again)} />
+        ),
+      ]}
+    >
+      {() => !wall && <Phone />}
+    </List>
+  );
+}
