@@ -19,41 +19,41 @@ export const PAGES = [
   { path: '/monitors/:id', load: () => import('./monitor.jsx').then((m) => m.Monitor) },
   { path: '/shared/:secret', open: true, load: () => import('./history/share.jsx').then((m) => m.SharedPage) },
 
-  { path: '/new', load: () => import('./editor/new.jsx').then((m) => m.New), shown: () => may('editor') },
+  { path: '/new', load: () => import('./management.js').then((m) => m.New), shown: () => may('editor') },
   { path: '/monitors/:id/edit', load: () => import('./editor/edit.jsx').then((m) => m.Edit) },
 
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
   { path: '/alerts/:id', load: () => import('./alert.jsx').then((m) => m.Alert) },
 
   { path: '/probes', load: () => import('./probes/probes.jsx').then((m) => m.Probes) },
-  { path: '/probes/:name', load: () => import('./probes/probe.jsx').then((m) => m.ProbePage) },
+  { path: '/probes/:name', load: () => import('./management.js').then((m) => m.ProbePage) },
 
-  { path: '/reports', title: 'report_monthly', load: () => import('./reports/monthly.jsx').then((m) => m.Monthly) },
-  { path: '/reports/slos', title: 'slos', load: () => import('./reports/objects.jsx').then((m) => m.Objectives) },
-  { path: '/reports/exclusions', title: 'exclusions', load: () => import('./reports/objects.jsx').then((m) => m.Exclusions) },
-  { path: '/reports/seals', title: 'seals', load: () => import('./reports/objects.jsx').then((m) => m.Seals) },
+  { path: '/reports', title: 'report_monthly', load: () => import('./management.js').then((m) => m.Monthly) },
+  { path: '/reports/slos', title: 'slos', load: () => import('./management.js').then((m) => m.Objectives) },
+  { path: '/reports/exclusions', title: 'exclusions', load: () => import('./management.js').then((m) => m.Exclusions) },
+  { path: '/reports/seals', title: 'seals', load: () => import('./management.js').then((m) => m.Seals) },
 
-  { path: '/settings/channels', title: 's_channels', load: () => import('./notifications/channels.jsx').then((m) => m.Channels) },
-  { path: '/settings/routes', title: 's_ways', load: () => import('./notifications/routes.jsx').then((m) => m.Routes) },
-  { path: '/settings/on-call', title: 'rota_title', load: () => import('./notifications/rotas.jsx').then((m) => m.OnCall) },
-  { path: '/settings/maintenance', title: 'maintenance', load: () => import('./settings/maintenance.jsx').then((m) => m.Maintenance) },
+  { path: '/settings/channels', title: 's_channels', load: () => import('./management.js').then((m) => m.Channels) },
+  { path: '/settings/routes', title: 's_ways', load: () => import('./management.js').then((m) => m.Routes) },
+  { path: '/settings/on-call', title: 'rota_title', load: () => import('./management.js').then((m) => m.OnCall) },
+  { path: '/settings/maintenance', title: 'maintenance', load: () => import('./management.js').then((m) => m.Maintenance) },
 
-  { path: '/settings/status-pages', title: 's_pages', load: () => import('./status_pages.jsx').then((m) => m.StatusPages) },
+  { path: '/settings/status-pages', title: 's_pages', load: () => import('./management.js').then((m) => m.StatusPages) },
 
-  { path: '/settings/people', title: 'people', load: () => import('./people/people.jsx').then((m) => m.People) },
+  { path: '/settings/people', title: 'people', load: () => import('./management.js').then((m) => m.People) },
 
-  { path: '/settings/regions', title: 'probe_regions', load: () => import('./probes/probe.jsx').then((m) => m.Regions), shown: seesAll },
+  { path: '/settings/regions', title: 'probe_regions', load: () => import('./management.js').then((m) => m.Regions), shown: seesAll },
 
-  { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./history/share.jsx').then((m) => m.SharedGraphs) },
+  { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./management.js').then((m) => m.SharedGraphs) },
 
-  { path: '/settings/files', title: 'files_title', load: () => import('./editor/files.jsx').then((m) => m.Files) },
-  { path: '/settings/secrets', title: 'secret_title', load: () => import('./settings/secrets.jsx').then((m) => m.Secrets) },
+  { path: '/settings/files', title: 'files_title', load: () => import('./management.js').then((m) => m.Files) },
+  { path: '/settings/secrets', title: 'secret_title', load: () => import('./management.js').then((m) => m.Secrets) },
   {
     path: '/settings/organizations',
     title: 's_organizations',
-    load: () => import('./settings/organizations.jsx').then((m) => m.Organizations),
+    load: () => import('./management.js').then((m) => m.Organizations),
   },
-  { path: '/settings/log', title: 's_audit', load: () => import('./settings/log.jsx').then((m) => m.Log), shown: () => may('admin') },
+  { path: '/settings/log', title: 's_audit', load: () => import('./management.js').then((m) => m.Log), shown: () => may('admin') },
 ];
 
 /** The page at PATHNAME, and the values of its segments. @param {string} pathname */

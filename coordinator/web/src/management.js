@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+// The pages that are not needed during an outage. They share one file, which compresses better than many small ones.
+export { Files } from './editor/files.jsx';
+export { New } from './editor/new.jsx';
+export { SharedGraphs } from './history/share.jsx';
+export { Channels } from './notifications/channels.jsx';
+export { OnCall } from './notifications/rotas.jsx';
+export { Routes } from './notifications/routes.jsx';
+export { People } from './people/people.jsx';
+export { ProbePage, Regions } from './probes/probe.jsx';
+export { Monthly } from './reports/monthly.jsx';
+export { Objectives, Exclusions, Seals } from './reports/objects.jsx';
+export { Log } from './settings/log.jsx';
+export { Maintenance } from './settings/maintenance.jsx';
+export { Organizations } from './settings/organizations.jsx';
+export { Secrets } from './settings/secrets.jsx';
+export { StatusPages } from './status_pages.jsx';
