@@ -36,6 +36,9 @@ def test_list_figures(lab: Lab) -> None:
     for ids in ("shop", f"{shop},", ",".join([shop] * 101)):
         equal(coordinator.api.get(f"{V1}/overview/figures?ids={ids}").status, 400, f"the status for ids={ids[:80]}")
 
+    must("POST", f"{V1}/apply", {"monitors": [{"name": f"m{i}", "tcp": "127.0.0.1:9", "enabled": False} for i in range(120)]})
+    equal(len(figures(coordinator, "?ledger=true")), 122, "the number of monitors in several batches")
+
     began, ended = 5 * HOUR + 2400, 5 * HOUR + 1800
     remember(coordinator, shop, [(10 * DAY, began, UP), (began, ended, DOWN), (ended, 0, UP)])
     lab.wait_state(coordinator, shop, "up", 40)

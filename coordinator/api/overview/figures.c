@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * GET /api/v1/overview/figures: what a list shows of each monitor beside its state. A page asks for the rows that it shows, and for
- * all monitors only to sort them. The ledgers are read one after the other, so that neither the store nor the loop is held.
+ * all monitors only to sort them. The ledgers are read in small batches, so that neither the store nor the loop is held.
  */
 #include "coordinator/api/ledger.h"
 
@@ -13,13 +13,21 @@
 #include <string.h>
 
 #define IDS_MAX  100
+#define AT_ONCE  50 /* ledgers */
 #define HOURS    24
 #define HOUR_S   INT64_C(3600)
 #define PERIOD_S (30 * HOURS * HOUR_S)
 
+struct slot {
+	struct figures *figures;
+	struct ledger_reading reading;
+};
+
 struct figures {
 	struct listing listing;
-	struct ledger_reading reading; /* of the monitor listing.last */
+	struct slot slots[AT_ONCE];
+	size_t n_slots, n_reading; /* of the current batch */
+	bool failed;
 	struct id ids[IDS_MAX];
 	size_t n_ids, next_id; /* no ids: all monitors */
 	bool with_ledger;
@@ -62,9 +70,9 @@ static void add_day(json_t *out, const struct ledger_reading *g)
 }
 
 /* Counted as in reports: each tenure has the exclusions that cover its service and labels. */
-static void add_availability(json_t *out, struct figures *f, const struct registered *entry)
+static void add_availability(
+	json_t *out, struct figures *f, const struct registered *entry, struct ledger_reading *g)
 {
-	struct ledger_reading *g = &f->reading;
 	struct former_monitor subject = former_of(entry);
 	struct tenure_walk w = {.of = &subject,
 		.id = entry->m.id,
@@ -82,7 +90,8 @@ static void add_availability(json_t *out, struct figures *f, const struct regist
 		out, "available", share < 0 ? json_null() : json_real((double)share / 1000));
 }
 
-static void add_item(struct figures *f, const struct registered *entry)
+/* G is NULL without ?ledger=true. */
+static void add_item(struct figures *f, const struct registered *entry, struct ledger_reading *g)
 {
 	struct measured now = measured_now(f->listing.r->coordinator->verdicts, &entry->m.id);
 	char id[ID_TEXT_SIZE];
@@ -90,47 +99,85 @@ static void add_item(struct figures *f, const struct registered *entry)
 		now.response_us == UNSET ? json_null() : json_integer(now.response_us),
 		"expires_at", json_time(now.expires_wall_ms));
 
-	if (f->with_ledger) {
-		add_day(out, &f->reading);
-		add_availability(out, f, entry);
+	if (g) {
+		add_day(out, g);
+		add_availability(out, f, entry, g);
 	}
 	json_array_append_new(f->listing.items, out);
 }
 
-/* The monitor may have been removed while its ledger was read. */
-static void take_ledger(void *arg)
+/* The request must not end while the store still has one of its readings. */
+static void reading_ended(void *arg)
 {
-	struct figures *f = arg;
-	const struct registered *entry =
-		registry_monitor(f->listing.r->coordinator->registry, &f->listing.last);
+	struct figures *f = ((struct slot *)arg)->figures;
 
-	if (entry)
-		add_item(f, entry);
-	listing_resume(&f->listing);
+	if (--f->n_reading > 0)
+		return;
+	if (f->failed)
+		ledger_failed(&f->listing);
+	else
+		listing_resume(&f->listing);
 }
 
-static bool next_monitor(struct listing *l)
+static void reading_failed(void *arg)
 {
-	struct figures *f = (struct figures *)l;
+	((struct slot *)arg)->figures->failed = true;
+	reading_ended(arg);
+}
+
+/* The next monitor that the caller may see; NULL: this one is not, or *END is set. */
+static const struct registered *advance(struct figures *f, bool *end)
+{
+	struct listing *l = &f->listing;
 	struct registry *registry = l->r->coordinator->registry;
 	const struct registered *entry;
 
-	if (f->n_ids > 0 && f->next_id == f->n_ids)
-		return false;
-	entry = f->n_ids > 0 ? registry_monitor(registry, &f->ids[f->next_id++])
-			     : registry_next_monitor(registry, &l->last);
-	if (!entry)
-		return f->n_ids > 0;
-	l->last = entry->m.id;
-	if (!registry_sees(l->scope, entry->m.organization))
-		return true;
-	if (f->with_ledger) {
-		l->suspended = true;
-		ledger_read(&f->reading, &l->last, f->reading.now_s - PERIOD_S, f->reading.now_s);
+	if (f->n_ids > 0) {
+		*end = f->next_id == f->n_ids;
+		entry = *end ? NULL : registry_monitor(registry, &f->ids[f->next_id++]);
 	} else {
-		add_item(f, entry);
+		entry = registry_next_monitor(registry, &l->last);
+		*end = !entry;
 	}
-	return true;
+	if (!entry)
+		return NULL;
+	l->last = entry->m.id;
+	return registry_sees(l->scope, entry->m.organization) ? entry : NULL;
+}
+
+/* Takes one ledger of the last batch. Its monitor may have been removed meanwhile. */
+static void take_ledger(struct figures *f)
+{
+	struct ledger_reading *g = &f->slots[--f->n_slots].reading;
+	const struct registered *entry =
+		registry_monitor(f->listing.r->coordinator->registry, &g->filter.monitor);
+
+	if (entry)
+		add_item(f, entry, g);
+}
+
+static bool next_monitors(struct listing *l)
+{
+	struct figures *f = (struct figures *)l;
+	bool end = false;
+
+	if (f->n_slots > 0) {
+		take_ledger(f);
+		return true;
+	}
+	for (int i = 0; i < AT_ONCE && !end; i++) {
+		const struct registered *entry = advance(f, &end);
+
+		if (entry && f->with_ledger) {
+			struct ledger_reading *g = &f->slots[f->n_slots++].reading;
+			ledger_read(g, &entry->m.id, g->now_s - PERIOD_S, g->now_s);
+		} else if (entry) {
+			add_item(f, entry, NULL);
+		}
+	}
+	f->n_reading = f->n_slots;
+	l->suspended = f->n_reading > 0;
+	return l->suspended || !end;
 }
 
 /* Returns false after responding that ?ids= is invalid. */
@@ -156,22 +203,25 @@ static bool query_ids(struct api_request *r, struct figures *f)
 
 static void clear(struct listing *l)
 {
-	ledger_clear(&((struct figures *)l)->reading);
+	for (int i = 0; i < AT_ONCE; i++)
+		ledger_clear(&((struct figures *)l)->slots[i].reading);
 }
 
 static void handle_figures(struct api_request *r)
 {
 	struct figures *f = mem_alloc(sizeof(*f));
+	int64_t now_s = clock_wall_ms() / 1000;
 
 	f->listing.clear = clear;
-	f->reading = (struct ledger_reading){.store = r->coordinator->store,
-		.now_s = clock_wall_ms() / 1000,
-		.done = take_ledger,
-		.failed = ledger_failed,
-		.arg = f};
+	for (struct slot *s = f->slots; s < f->slots + AT_ONCE; s++)
+		*s = (struct slot){f, {.store = r->coordinator->store,
+					      .now_s = now_s,
+					      .done = reading_ended,
+					      .failed = reading_failed,
+					      .arg = s}};
 	ledger_keep(&f->listing, r);
 	if (query_ids(r, f) && query_bool(r, "ledger", &f->with_ledger))
-		listing_start(&f->listing, r, next_monitor);
+		listing_start(&f->listing, r, next_monitors);
 }
 
 static const struct route routes[] = {
@@ -179,7 +229,7 @@ static const struct route routes[] = {
 		.by_organization = true, .query = "ids ledger", .gives = "[figures]",
 		.statuses = "503",
 		.summary = "The response time and expiry of monitors, and optionally their last 24 "
-			   "hours and their availability in 30 days."},
+			   "hours and their availability in 30 days; in no particular order."},
 	{0},
 };
 const struct api_resource figures_resource = {"monitors", routes};
