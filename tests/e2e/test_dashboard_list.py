@@ -84,6 +84,7 @@ def test_dashboard_list(lab: Lab) -> None:
     browser.resize(1440, 900)
     browser.open(f"{base}/?wall=1")
     browser.wait_run("five outages", "return document.querySelectorAll('.problems .case').length === 5")
+    browser.wait_text(".reach", "Nobody")
     browser.picture(os.path.join(PICTURES, "list-wall.png"))
     bottom = browser.run("return document.querySelector('.problems').getBoundingClientRect().bottom")
     check(bottom <= 900, f"the last outage ends at {bottom} px")
