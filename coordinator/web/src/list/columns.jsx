@@ -55,9 +55,9 @@ function expiry({ expires_at: at }) {
 /** @param {Monitor} m */
 const name = (m) => (
   <>
-    <a href={`/monitors/${m.id}`}>
-      <bdi>{m.name}</bdi>
-    </a>{' '}
+    <a href={`/monitors/${m.id}`} dir="auto">
+      {m.name}
+    </a>
     <span class="quiet target">{m.target}</span>
   </>
 );
@@ -79,7 +79,7 @@ export const COLUMNS = [
   {
     id: 'organization',
     title: 'organization',
-    cell: (m) => <bdi>{organizationTitle(m.organization)}</bdi>,
+    cell: (m) => organizationTitle(m.organization),
     value: (m) => organizationTitle(m.organization).toLowerCase(),
   },
   { id: 'type', title: 'kind', cell: (m) => m.type, value: (m) => m.type },

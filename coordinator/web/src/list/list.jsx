@@ -13,10 +13,10 @@ import { organizationTitle, organizations } from './titles.js';
 /** @import { RefObject } from 'preact' */
 /** @import { Monitor } from '../types' */
 /** @import { Column } from './columns.jsx' */
-/** @import { Group } from './types' */
+/** @import { Figures, Group } from './types' */
 
 const HEIGHT = 33; // of a row, as in list.css
-const SPARE = 5; // rows above and below those that can be seen
+const SPARE = 3; // rows above and below those that can be seen
 const top = signal(0);
 const collator = new Intl.Collator(undefined, { numeric: true });
 
@@ -71,16 +71,45 @@ function Check({ list, name, selection: { ids, set } }) {
   const n = ids.size && list.filter((m) => ids.has(m.id)).length;
   return (
     <td class="l-check">
-      <label>
-        <input
-          type="checkbox"
-          aria-label={t('list_select', { name })}
-          checked={n === list.length}
-          indeterminate={n > 0 && n < list.length}
-          onChange={() => set(list, n < list.length)}
-        />
-      </label>
+      <input
+        type="checkbox"
+        aria-label={t('list_select', { name })}
+        checked={n === list.length}
+        indeterminate={n > 0 && n < list.length}
+        onChange={() => set(list, n < list.length)}
+      />
     </td>
+  );
+}
+
+/** A phone has room for one column beside state and name. @param {Column} c @param {Column} sortedBy */
+const classOf = (c, sortedBy) => `l-${c.id}${c.id === (COLUMNS.indexOf(sortedBy) > 1 ? sortedBy.id : 'day') ? ' l-third' : ''}`;
+
+/**
+ * The sorted COLUMN shows the figures that gave the order (SORTING). The cells are kept, since the list is drawn at every key press.
+ * @param {{ m: Monitor, index: number, column: Column, fresh?: Figures, sorting?: Figures, selection: Selection }} props
+ */
+function Row({ m, index, column, fresh, sorting, selection }) {
+  /** @param {Column} c */
+  function cell(c) {
+    const f = (c === column && sorting) || fresh,
+      content = (f || !c.needs) && c.cell(m, /** @type {Figures} */ (f));
+    return c.id === 'name' ? (
+      <th key={c.id} scope="row" class={classOf(c, column)}>
+        {content}
+      </th>
+    ) : (
+      <td key={c.id} class={classOf(c, column)}>
+        {content}
+      </td>
+    );
+  }
+  const cells = useMemo(() => COLUMNS.map(cell), [m, column, fresh, sorting, lang.value, organizations.value]);
+  return (
+    <tr aria-rowindex={index}>
+      <Check list={[m]} name={m.name} selection={selection} />
+      {cells}
+    </tr>
   );
 }
 
@@ -126,28 +155,10 @@ export function MonitorList({ list }) {
   // Actions never reach monitors that the filter hides.
   const chosen = useMemo(() => (selection.ids.size ? list.filter((m) => selection.ids.has(m.id)) : []), [list, selection.ids]);
   const from = Math.min(top.value, Math.max(0, rows.length - 1)),
-    visible = rows.slice(from, from + Math.ceil(innerHeight / HEIGHT) + 3 * SPARE),
+    visible = rows.slice(from, from + Math.ceil(innerHeight / HEIGHT) + 2 * SPARE),
     figures = useFigures(visible.filter((row) => 'id' in row)),
     error = all.error || figures.error,
     busy = Boolean(column.needs && !all.value && !error);
-  // A phone has room for one column beside state and name.
-  const third = COLUMNS.indexOf(column) > 1 ? column.id : 'day';
-  const classOf = (/** @type {Column} */ c) => `l-${c.id}${c.id === third ? ' l-third' : ''}`;
-
-  /** The sorted column shows the figures that gave the order. @param {Monitor} m @param {Column} c */
-  function cell(m, c) {
-    const f = (c === column && all.value?.get(m.id)) || figures.value?.get(m.id),
-      content = (f || !c.needs) && c.cell(m, /** @type {import('./types').Figures} */ (f));
-    return c.id === 'name' ? (
-      <th key={c.id} scope="row" class={classOf(c)}>
-        {content}
-      </th>
-    ) : (
-      <td key={c.id} class={classOf(c)}>
-        {content}
-      </td>
-    );
-  }
 
   return (
     <>
@@ -183,7 +194,7 @@ export function MonitorList({ list }) {
               <th
                 key={c.id}
                 scope="col"
-                class={classOf(c)}
+                class={classOf(c, column)}
                 aria-sort={c === column ? (descending ? 'descending' : 'ascending') : undefined}
               >
                 <button type="button" onClick={() => go(where({ sort: c === column ? sortValue(c, !descending) : sortValue(c) }), true)}>
@@ -196,10 +207,15 @@ export function MonitorList({ list }) {
         <tbody style={{ height: `${rows.length * HEIGHT}px`, paddingTop: `${from * HEIGHT}px` }}>
           {visible.map((row, i) =>
             'id' in row ? (
-              <tr key={row.id} aria-rowindex={from + i + 2}>
-                <Check list={[row]} name={row.name} selection={selection} />
-                {COLUMNS.map((c) => cell(row, c))}
-              </tr>
+              <Row
+                key={row.id}
+                m={row}
+                index={from + i + 2}
+                column={column}
+                fresh={figures.value?.get(row.id)}
+                sorting={all.value?.get(row.id)}
+                selection={selection}
+              />
             ) : (
               <tr key={`group ${row.members[0].id}`} class="l-group" aria-rowindex={from + i + 2}>
                 <Check list={row.members} name={row.title || t('list_no_service')} selection={selection} />
