@@ -233,7 +233,8 @@ def test_dashboard_customer(lab: Lab) -> None:
     browser.wait_text("h1", "予約フォーム が停止しています", 60)
     look(browser, "customer")
     shown = {"/": "予約フォーム", "/alerts": cases["sakura"], f"/alerts/{cases['sakura']}": "予約フォーム", f"/monitors/{own}": "お客様のチャネルには届きません", "/probes": "プローブ",
-             "/reports": "予約フォーム", "/settings/organizations": "sakura", "/new": "editor 以上のロール",
+             "/reports": "予約フォーム", "/settings/organizations": "sakura", "/settings/channels": "お客様のチャネル",
+             "/settings/routes": "まだチャネル", "/settings/on-call": "まだチャネル", "/settings/maintenance": "計画はありません", "/new": "editor 以上のロール",
              f"/alerts/{cases['nordwind']}": "見つかりません", f"/monitors/{foreign}": "見つかりません"}
     for path, words in shown.items():
         browser.open(f"{coordinator.conf['url']}{path}?lang=ja")

@@ -42,7 +42,7 @@ def test_dashboard_channels(lab: Lab) -> None:
                          ("Server", f"127.0.0.1:{hook.port}")):
         fill(browser, label, value)
     open_details(browser, "Message and template")
-    fill(browser, "Text template", "<b>{{monitor}}</b> needs you")
+    fill(browser, "Text template", "<b>{{ monitor }}</b> needs you")
     browser.wait_text("pre.message", "<b>shop</b> needs you", 60)
     press(browser, "Save")
     browser.wait_run("the error at the sender", "return document.activeElement.labels?.[0].textContent === 'Sender'")
@@ -57,6 +57,29 @@ def test_dashboard_channels(lab: Lab) -> None:
     browser.wait_text("main", "No route leads here", 60)
     remove_row(browser, "main", "default/mail")
     wait_for(lambda: secrets() == first, "the removal of the channel's secrets", 60)
+
+
+@needs("browser", seconds=60)
+def test_dashboard_channel_states(lab: Lab) -> None:
+    """A channel of coordinator.yml is read-only and shows its failure."""
+    hook = Receiver(lab)
+    hook.answer = 503
+    coordinator = lab.coordinator(channels=[hook.channel]).start()
+    coordinator.api.must("PUT", f"{V1}/secrets/hook", {"value": hook.url})
+    path = lab.file("receivers.yml")
+    with open(path, "w") as f:
+        f.write("channels:\n  - {name: chat, slack: {secret: hook}, kinds: [slow]}\n")
+    applied = lab.cli(coordinator, "apply", "-f", path, "--source", "git")
+    equal(applied.returncode, 0, f"the exit status of apply, which says {applied.stderr!r}")
+    lab.trio(coordinator)
+    lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{free_port()}")
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    open_settings(browser, "channels")
+    for words in ("In coordinator.yml; read-only", "Failing since"):
+        browser.wait_text("main table", words, 120)
+    equal(browser.run("return document.querySelectorAll('main table a').length"), 1, "links to a form")
+    look(browser, "channels")
 
 
 @needs("browser", seconds=60)
