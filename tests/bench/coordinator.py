@@ -165,7 +165,7 @@ class Bench:
         self.c.stop(60)
         began = time.monotonic()
         self.c.start(120)
-        self.tell_time("restart, until the API answers", loop_s(self.c), began)
+        self.tell_time("restart, until the API responds", loop_s(self.c), began)
         self.turns.take_longest_ms()
 
     def join(self) -> Played:
@@ -182,7 +182,7 @@ class Bench:
         time.sleep(seconds)
         self.tell("share of one processor", f"{100 * (self.cpu_s() - spent) / (time.monotonic() - began):.1f} %")
         self.tell("memory", f"{memory_mb(self.c.pid):.0f} MB")
-        self.tell("API, 99 % of small answers, meanwhile", f"{reader.p99_ms():.1f} ms")
+        self.tell("API latency meanwhile, 99th percentile", f"{reader.p99_ms():.1f} ms")
         self.tell_longest_turn("results of each minute")
 
     def scrape(self) -> None:
@@ -216,7 +216,7 @@ class Bench:
         self.tell("results stored in a second of processor time", f"{n / spent:,.0f}")
         self.tell("… results that the loop takes in a second of its processor time", f"{n / loop:,.0f}")
         self.tell("… by a bare loop of jansson and SQLite", f"{self.floor():,.0f}")
-        self.tell("API, 99 % of small answers, at full speed", f"{reader.p99_ms():.1f} ms")
+        self.tell("API latency at full speed, 99th percentile", f"{reader.p99_ms():.1f} ms")
         self.tell_longest_turn("results at full speed")
         played.stop()
 
@@ -248,7 +248,7 @@ def main() -> None:
         figures = costs(lab, monitors)
     if os.environ.get("FIGURES"):
         rows = {row: {f"{monitors:,}": text} for row, text in figures.items()}
-        print("figures: " + json.dumps({"table": "coordinator", "machine": machine(), "rows": rows}))
+        print("figures: " + json.dumps({"table": "coordinator", "rows": rows}))
 
 
 if __name__ == "__main__":

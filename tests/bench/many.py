@@ -67,7 +67,7 @@ def isolation(g):
             print(f"  of the others failed: {dict(failed)}")
         goal(f"lateness of the others, {title}, p99", p99, 50, " ms")
         if interval == 60:
-            figure("delay of other checks while 1,000 of 10,000 targets do not answer, 99 %", f"{p99:.1f} ms")
+            figure("delay of other checks while 1,000 of 10,000 targets do not respond, 99th percentile", f"{p99:.1f} ms")
 
 
 # ---- beside a capture
@@ -166,10 +166,10 @@ def errors_of(rows, tcp, pings):
 
 
 # The page's rows. Of ICMP and TCP connections the later measurement counts: with HTTPS checks beside them.
-ERRORS = {"ICMP round trip": "error of a ping's round trip, beside a capture of the packets, 99 %",
-          "TCP connect": "error of a TCP connection's time, 99 %",
-          "HTTPS connect to last byte": "error of an HTTPS check's time, 99 %",
-          "HTTP connect to last byte": "error of an HTTP check's time, 99 %"}
+ERRORS = {"ICMP round trip": "error of a ping's round trip, compared with a packet capture, 99th percentile",
+          "TCP connect": "error of a TCP connection's time, 99th percentile",
+          "HTTPS connect to last byte": "error of an HTTPS check's time, 99th percentile",
+          "HTTP connect to last byte": "error of an HTTP check's time, 99th percentile"}
 
 
 def accuracy(g):

@@ -4,9 +4,9 @@
        page.py --check    says whether the README's headline figures are those of that page
 
 A program that finds FIGURES in its environment tells its figures in lines of JSON behind "figures: ":
-  figures: {"table": "many", "machine": "…", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5}}}       machine: this one, if left out
+  figures: {"table": "many", "rows": {"ROW": {"COLUMN": "TEXT", "COLUMN": 1.5}}}
 TABLE, ROW and COLUMN are in the page already: a figure without a place there is an error, since nobody would read it. The README's
-headline figures are copies of some cells (HEADLINES)."""
+headline figures are copies of some cells (HEADLINES). Figures of another machine than the one that the page names are not written."""
 import json
 import os
 import re
@@ -19,16 +19,14 @@ PAGE, README = (os.path.join(ROOT, name) for name in ("docs/benchmarks.md", "REA
 PREFIX = "figures: "
 # README's words -> how the cells (table, row, column) are put into them
 HEADLINES = [
-    ("To the first alert about a site of your own: on a bare Debian 12 with packages, or from source; with containers, where Podman is ready", "{}, {}, {}",
-     [("first alert", way, "first alert after") for way in ("packages, bookworm", "source, bookworm", "containers, Compose")]),
-    ("From an outage to the webhook, with checks every 60 s: half of the alerts, 99 % of them", "{} s, {} s",
-     [("detection", "refuses connections", "half"), ("detection", "refuses connections", "99 %")]),
-    ("False alerts per monitor and year, while fewer seats are broken than the quorum needs", "{}",
-     [("fleet", "quorate", "false, fewer seats broken than the quorum")]),
+    *((f"Outage to alert, 60 s interval, target {how}", "median {} s, 99th percentile {} s", [("detection", how, "median"), ("detection", how, "99 %")])
+      for how in ("refuses connections", "does not respond")),
     ("Memory of a probe with 10,000 monitors", "{}", [("many", "memory of a probe with 10,000 monitors", "figure")]),
-    ("CPU time of a ping, a TCP check, an HTTPS check", "{}, {}, {}",
-     [("many", f"CPU time of {what}", "figure") for what in ("a ping", "a TCP check", "an HTTPS check (P-256)")]),
+    ("CPU time of an HTTPS check by host name", "{} (blackbox_exporter: {})",
+     [("by name", "HTTPS, P-256", column) for column in ("by host name", "blackbox_exporter, by host name")]),
 ]
+# The rows of the simulation whose false alerts of all kinds the README has
+RULES = {"quorate": "quorate", "majority of responses": "a simple majority", "one probe alone": "a single probe"}
 
 
 def read(path: str) -> str:
@@ -66,7 +64,6 @@ def put(page: str, figures: dict[str, Any]) -> str:
     """PAGE with FIGURES in their places."""
     begin, end = part(page, figures["table"])
     lines = page[begin:end].split("\n")
-    lines[0] = f"Machine: {figures.get('machine') or machine()}"
     heads = cells_of(next(line for line in lines if line.startswith("|")))
     for row, values in figures["rows"].items():
         at = next((i for i, line in enumerate(lines) if line.startswith("|") and cells_of(line)[0] == row), None)
@@ -87,9 +84,16 @@ def cell(page: str, table: str, row: str, column: str) -> str:
     return next(r for r in rows if r[0] == row)[rows[0].index(column)]
 
 
+def false_alerts(page: str, row: str) -> str:
+    begin, end = part(page, "fleet")
+    columns = [head for head in cells_of(page[begin:end].split("\n")[0]) if head.startswith("false")]
+    return pretty(sum(float(cell(page, "fleet", row, column).replace(",", "")) for column in columns))
+
+
 def with_headlines(readme: str, page: str) -> str:
     begin, end = part(readme, "headlines")
     rows = [f"| {words} | {form.format(*(cell(page, *at) for at in cells))} |" for words, form, cells in HEADLINES]
+    rows.append(f"| False alerts per monitor and year, simulated | {'; '.join(f'{name} {false_alerts(page, row)}' for row, name in RULES.items())} |")
     return readme[:begin] + "\n".join(["| | |", "|---|---|", *rows, ""]) + readme[end:]
 
 
@@ -116,7 +120,9 @@ def main() -> int:
                 page = put(page, json.loads(line.strip()[len(PREFIX):]))
             else:
                 print(line, end="", flush=True)
-    if child.returncode == 0:
+    if f"Machine: {machine().rpartition(', Linux')[0]}\n" not in page:
+        print(f"docs/benchmarks.md keeps its figures, which are of another machine than this one ({machine()})")
+    elif child.returncode == 0:
         write(PAGE, page)
         write(README, with_headlines(read(README), page))
     return child.returncode

@@ -16,11 +16,11 @@ def figure(row, text, column="figure", table="instructions" if COUNTED else "man
     figures.setdefault(table, {}).setdefault(row, {})[column] = text
 
 
-def tell_figures(machine):
+def tell_figures():
     """To page.py, when that asked for them."""
     if os.environ.get("FIGURES"):
         for name, rows in figures.items():
-            print("figures: " + json.dumps({"table": name, "machine": machine, "rows": rows}))
+            print("figures: " + json.dumps({"table": name, "rows": rows}))
 
 
 def cost(row, what, found):

@@ -232,7 +232,7 @@ def main():
         g.close()
     if goals:
         print(f"\n{sum(goals)} of {len(goals)} goals held")
-    tell_figures(machine())
+    tell_figures()
 
 
 if __name__ == "__main__":

@@ -71,7 +71,7 @@ def quantile(values, share):
 
 def figures(seconds):
     """For docs/benchmarks.md."""
-    return {**{head: f"{quantile(seconds, q):.1f}" for head, q in (("10 %", 0.1), ("half", 0.5), ("90 %", 0.9), ("99 %", 0.99))},
+    return {**{head: f"{quantile(seconds, q):.1f}" for head, q in (("10 %", 0.1), ("median", 0.5), ("90 %", 0.9), ("99 %", 0.99))},
             "slowest": f"{max(seconds):.1f}"}
 
 
@@ -133,8 +133,8 @@ def test_detection_long(lab):
     tell("answered again", answered)
     if os.environ.get("FIGURES"):  # tests/bench/page.py
         print("figures: " + json.dumps({"table": "detection", "rows": {
-            "refuses connections": figures(refused), "does not answer": figures(swallowed),
-            "accepts connections again": figures(accepted), "answers again": figures(answered)}}))
+            "refuses connections": figures(refused), "does not respond": figures(swallowed),
+            "accepts connections again": figures(accepted), "responds again": figures(answered)}}))
     equal(len(receiver.messages()), 4 * TARGETS, "messages in all")
     for name, seconds, median, p99 in (("refused", refused, 10, 16), ("swallowed", swallowed, 22, 30), ("accepted again", accepted, 10, 16),
                                        ("answered again", answered, 10, 16)):

@@ -64,7 +64,7 @@ static void tell_figures(const struct fleet_setup *s, enum method m, const struc
 		{"quorate", "quorate, one probe lies, without quarantine"},
 		{"one probe alone", "one probe alone, one of 24 lies"},
 		{"two of three probes", "two of three probes, one lies"},
-		{"most of those who answer", "most of those who answer, one lies"}};
+		{"majority of responses", "majority of responses, one lies"}};
 	static const char *const columns[] = {"false, fewer seats broken than the quorum",
 		"false, enough broken, but not for longer than 3 s",
 		"false, enough broken for longer", "missed, ten minutes long"};
