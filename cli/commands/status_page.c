@@ -133,6 +133,7 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	set_text(body, "color", args, "color");
 	set_text(body, "home", args, "home");
 	set_text(body, "contact", args, "contact");
+	set_text(body, "email_channel", args, "email-channel");
 	set_text(body, "host", args, "host");
 	set_text(body, "organization", args, "org");
 	if (args_has(args, "private") && args_has(args, "public"))
@@ -250,6 +251,17 @@ static void add_row(struct table *t, const json_t *page)
 	table_add(t, value_text(page, "url", NULL));
 }
 
+static const char *const subscriber_columns[] = {"ADDRESS", "SINCE", "ID", NULL};
+
+static void add_subscriber_row(struct table *t, const json_t *subscriber)
+{
+	char since[TEXT_SIZE];
+
+	table_add(t, value_text(subscriber, "address", NULL));
+	table_add(t, text_local(since, value_text(subscriber, "created_at", "")));
+	table_add(t, value_text(subscriber, "id", NULL));
+}
+
 /* ---- notices */
 
 /* The id of the newest notice with TITLE on PAGE; NULL: there is none. */
@@ -321,6 +333,20 @@ static int command_status_page_notice(struct cli *cli, const struct args *args)
 	json_decref(body);
 	free(path);
 	return status;
+}
+
+static int command_status_page_unsubscribe(struct cli *cli, const struct args *args)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path(PAGES "/%s/subscribers/%s", args->operand[0], args->operand[1]);
+	json_t *response = NULL;
+	int rc = client ? client_call(client, "DELETE", path, NULL, &response) : -1;
+
+	if (rc == 0)
+		cli_note(cli, "The page has no subscriber with this ID any more.");
+	json_decref(response);
+	free(path);
+	return rc == 0 ? CLI_OK : CLI_FAILED;
 }
 
 /* ---- another host */
@@ -410,6 +436,7 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 		{"color", 0, "COLOR", "the color of the title bar, for example '#0b5fff'"},             \
 		{"home", 0, "URL", "the page that the logo and the title link to"},                     \
 		{"contact", 0, "TEXT", "a URL, an email address or a phone number for visitors"},       \
+		{"email-channel", 0, "CHANNEL", "let visitors subscribe by email through this channel"}, \
 		{"host", 0, "HOST", "a custom host name, for example status.example.com"},              \
 	{                                                                                               \
 		"private", 0, NULL, "serve it at an unguessable URL"                                    \
@@ -455,7 +482,7 @@ const struct command status_page_commands[] = {
 		.summary = "Edit a status page in your editor"},
 	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s",
 		.done = "Status page %s is removed.",
-		.summary = "Remove a status page with its notices"},
+		.summary = "Remove a status page with its notices and subscribers"},
 	{"status-page", "notice", "PAGE TITLE [TEXT]", 2, 3, .options = notice_options,
 		.run = command_status_page_notice, .summary = "Post or update an incident notice",
 		.details =
@@ -464,6 +491,9 @@ const struct command status_page_commands[] = {
 			"  quorate status-page notice acme 'Bookings fail' 'They work again.' --end\n\n"
 			"TEXT is added to the unresolved notice with this title. A notice does not change"
 			" the measured state."},
+	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns, .add_row = add_subscriber_row,
+		.summary = "List the email subscribers of a status page"},
+	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .run = command_status_page_unsubscribe, .summary = "End the subscription with this ID"},
 	{"status-page", "export", "DIR [NAME]", 1, 2, .run = command_status_page_export,
 		.summary = "Write status pages as static files for another web server",
 		.details =

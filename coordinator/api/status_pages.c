@@ -156,12 +156,52 @@ static void handle_status_page_files(struct api_request *r)
 	serve_files(r);
 }
 
+/* ---- previews: the dashboard shows them in a frame, since its policy forbids HTML from strings */
+
+static void handle_preview_create(struct api_request *r)
+{
+	const struct actor actor = api_actor(r);
+	struct transaction *t = transaction_new(r->coordinator->registry, &actor);
+	struct problems problems = {0};
+	const struct staged *staged = transaction_put(t, &(struct put){.type = &status_page_type, .in = r->body}, &problems);
+	char id[ID_TEXT_SIZE];
+
+	if (staged) {
+		id_format(&statuspages_add_preview(r->coordinator->statuspages, staged->now)->id, id);
+		api_reply_json(r, 201, json_pack("{s:s}", "id", id));
+	} else {
+		reply_invalid(r, &problems);
+	}
+	transaction_free(t);
+}
+
+static void handle_preview_get(struct api_request *r)
+{
+	struct statuspages *s = r->coordinator->statuspages;
+	struct id id;
+	const struct status_page *page = id_parse(r->params[0], &id) == 0 ? statuspages_preview(s, &id) : NULL;
+
+	if (!page || !object_is_visible(&status_page_type, page, caller_scope(r))) {
+		reply_not_found(r, "preview");
+		return;
+	}
+	const struct status_made *made = statuspages_file(s, page, STATUS_HTML);
+	if (!made) {
+		wait_for(r, page, handle_preview_get);
+		return;
+	}
+	char *policy = status_page_policy(s, page, true);
+	api_set_header(r, "Content-Security-Policy", policy);
+	free(policy);
+	api_reply_text(r, 200, status_file_types[STATUS_HTML], buf_text(&made->text));
+}
+
 /* ---- visitors */
 
 static void set_headers(struct api_request *r, const struct status_page *page,
 	const struct status_made *made, enum status_file file)
 {
-	char *policy = file == STATUS_HTML ? status_page_policy(page) : NULL;
+	char *policy = file == STATUS_HTML ? status_page_policy(r->coordinator->statuspages, page, false) : NULL;
 
 	api_set_header(r, "Content-Security-Policy",
 		policy ? policy : "default-src 'none'; style-src 'unsafe-inline'");
@@ -268,7 +308,7 @@ static const struct route routes[] = {
 			   "its notices and its address stay."},
 	{"DELETE", API_V1 "/status-pages/{page}", "deleteStatusPage", ROLE_EDITOR, object_delete,
 		.by_organization = true, .statuses = "412 422 503", .view = &view,
-		.summary = "Removes a status page with its notices."},
+		.summary = "Removes a status page with its notices and subscribers."},
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR,
 		handle_status_page_move, .by_organization = true, .gives = "status_page",
 		.statuses = "422 503", .view = &view,
@@ -288,6 +328,11 @@ static const struct route routes[] = {
 		handle_status_notice_delete, .by_organization = true, .gives = "status_page",
 		.statuses = "503", .view = &view,
 		.summary = "Removes a notice with all its texts."},
+	{"POST", API_V1 "/status-previews", "createStatusPreview", ROLE_EDITOR, handle_preview_create, .by_organization = true, .takes = "status_page",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "status_preview", .status = 201, .statuses = "422",
+		.summary = "Validates the settings of a status page, and prepares a preview without storing them."},
+	{"GET", API_V1 "/status-previews/{preview}", "showStatusPreview", ROLE_EDITOR, handle_preview_get, .by_organization = true, .gives = "page",
+		.summary = "One of the latest previews, as HTML."},
 	{"GET", "/s/{address}", "findStatusPage", NO_KEY, handle_status_address, .query = ANY_QUERY,
 		.gives = "status_file", .statuses = "301",
 		.summary = "Leads to a status page, whose address ends with a slash."},

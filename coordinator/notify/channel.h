@@ -7,7 +7,7 @@
 #ifndef QUORATE_NOTIFY_CHANNEL_H
 #define QUORATE_NOTIFY_CHANNEL_H
 
-#include "coordinator/notify/notify.h"
+#include "coordinator/notify/direct.h"
 #include "coordinator/notify/pace.h"
 #include "proto/policy.h"
 
@@ -117,6 +117,8 @@ struct channel_type {
 	 * freed by then. NULL: the message has nothing for this receiver. It counts as delivered, and DONE is not called. */
 	struct delivery *(*start)(
 		void *state, const struct outgoing *m, delivery_fn done, void *arg);
+	/* The same for a direct mail; M has no body, and all arguments are borrowed during the call. NULL: the type sends no mail. */
+	struct delivery *(*start_direct)(void *state, const struct outgoing *m, const struct direct_mail *mail, const struct direct_recipient *to, delivery_fn done, void *arg);
 	/* Runs before a test message, and detects mistakes that the receiver does not report for messages. It behaves like
 	 * start(), and never returns NULL. NULL: the test message is enough. */
 	struct delivery *(*verify)(void *state, int64_t timeout_ms, delivery_fn done, void *arg);

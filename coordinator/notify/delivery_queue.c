@@ -54,6 +54,20 @@ void delivery_queue_free(struct delivery_queue *queue)
 	free(queue);
 }
 
+/* Alerts go before all direct mails. */
+static void enlist(struct delivery_queue **list, struct delivery_queue *queue)
+{
+	struct delivery_queue *before = *list;
+
+	if (queue->direct || !before || !before->prev->direct) {
+		DL_APPEND(*list, queue);
+		return;
+	}
+	while (!before->direct)
+		before = before->next;
+	DL_PREPEND_ELEM(*list, before, queue);
+}
+
 void delivery_queue_move(struct delivery_queue *queue, enum queue_state state)
 {
 	struct channel *c = queue->channel;
@@ -62,11 +76,13 @@ void delivery_queue_move(struct delivery_queue *queue, enum queue_state state)
 	if (queue->state == QUEUE_AGAIN)
 		DL_DELETE(c->again, queue);
 	timer_stop(&queue->timer);
+	if (queue->direct)
+		c->direct_sending += (state == QUEUE_SENDING) - (queue->state == QUEUE_SENDING);
 	queue->state = state;
 	if (state == QUEUE_READY)
-		DL_APPEND(c->ready, queue);
+		enlist(&c->ready, queue);
 	if (state == QUEUE_AGAIN)
-		DL_APPEND(c->again, queue);
+		enlist(&c->again, queue);
 	if (state == QUEUE_READY || state == QUEUE_AGAIN)
 		timer_set(&c->timer, 0);
 }
@@ -77,7 +93,7 @@ void delivery_queue_schedule(struct delivery_queue *queue)
 	if (queue->state != QUEUE_IDLE || !head || head->posting ||
 		(queue->bundle && !bundle_leads(queue)))
 		return;
-	if (queue->bundle || !bundle_gather(queue))
+	if (queue->bundle || queue->direct || !bundle_gather(queue))
 		delivery_queue_move(queue, QUEUE_READY);
 }
 
@@ -179,6 +195,7 @@ struct queued_message *message_add(struct channel *c, const char *alert,
 	}
 	m->receipts = from->attempts > 0 ? receipts_find(from->last_error) : NULL;
 	m->queue = queue_for(c, alert, from, m->receipts != NULL);
+	m->queue->direct = content->direct;
 	*m->queue->end = m;
 	m->queue->end = &m->next;
 	count_pending(c, m, 1);
@@ -264,7 +281,7 @@ void delivery_queue_sort_head(struct delivery_queue *queue)
 void delivery_queue_set_aside(struct delivery_queue *queue, size_t n)
 {
 	struct queued_message **rest = &queue->first;
-	if (queue->aside)
+	if (queue->aside || queue->direct)
 		return;
 	HASH_DEL(queue->channel->queues, queue);
 	queue->aside = mem_strdup(queue->first->key);
@@ -286,6 +303,7 @@ void delivery_queue_set_aside(struct delivery_queue *queue, size_t n)
 void delivery_queue_hand_over(struct delivery_queue *queue, struct channel *to)
 {
 	struct delivery_queue *target = delivery_queue_get(to, queue->alert, queue->aside);
+	target->direct = queue->direct;
 	for (struct queued_message *m; (m = queue->first);) {
 		queue->first = m->next;
 		count_pending(queue->channel, m, -1);

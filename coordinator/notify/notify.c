@@ -188,7 +188,8 @@ void message_load(struct notify *n, const struct store_message *from)
 		message_add(c, alert_of(body), from, load_content(n, from, body), NULL);
 	describe(m, body);
 	json_decref(body);
-	digests_resume(c);
+	if (!m->content->direct)
+		digests_resume(c);
 	if (!id_is_zero(&from->bundle))
 		bundle_restore(m, &from->bundle);
 	if (m == m->queue->first)

@@ -11,6 +11,7 @@
 /* The messages of one event, until the event is committed. notify_add() makes it, and notify_release() frees it. */
 struct notify_posting {
 	struct notify_posting *prev, *next; /* in notify.postings */
+	struct notify *notify; /* set by direct_submit() only */
 	struct queued_message *first;       /* the list goes on with next_posted */
 };
 
@@ -19,6 +20,7 @@ struct content {
 	int refs;
 	char *text;
 	struct digest_facts facts;
+	bool direct; /* see direct.h */
 };
 
 /* A message that waits for its channel. message_add() makes it, and message_drop() frees it when it is sent or dead. */
@@ -72,6 +74,7 @@ struct delivery_queue {
 	/* The queue has only messages that some recipients have already, and newer ones do not wait for it. This is its
 	 * key then. NULL: it is the usual queue of its alert. */
 	char *aside;
+	bool direct; /* it has direct mails, and `alert` is the id of their recipient */
 	char alert[ID_TEXT_SIZE]; /* the alert's id; "": messages that are about no alert */
 };
 
@@ -114,6 +117,7 @@ struct channel {
 	struct delivery_queue *queues; /* all of them, by alert */
 	struct delivery_queue *ready,
 		*again;         /* those in these states, in the order of their turns */
+	int direct_sending; /* queues of direct mails in the state SENDING */
 	struct pace pace;       /* when the receiver wants the next message */
 	struct timer timer;     /* runs until the pace allows the next message */
 	struct bundle *bundles; /* those that gather, and those that wait to be sent */
@@ -178,6 +182,8 @@ struct notify {
 	void *open_alerts_arg;
 	bool (*may_send)(void *arg); /* see struct notify_setup */
 	void *may_send_arg;
+	direct_resolve_fn resolve; /* may be NULL */
+	void *resolve_arg;
 };
 /* For tests; TIMES is borrowed. */
 void notify_set_gather(struct notify *notify, const struct gather_times *times);
@@ -276,6 +282,10 @@ void delivery_queue_schedule(struct delivery_queue *queue);
 void delivery_queue_free(struct delivery_queue *queue);
 /* After the end of a head: schedules QUEUE for its next message, or frees the empty queue. */
 void delivery_queue_go_on(struct delivery_queue *queue);
+
+/* ---- direct.c */
+/* Begins an attempt with the head of QUEUE, as channel_type.start() does. DONE gets QUEUE. */
+struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done);
 
 /* ---- receipts.c */
 /* ERROR and RECEIPTS as one text, which the caller frees. NULL: both are NULL. */

@@ -253,7 +253,7 @@ static void on_final(
 	bool accepted = result->outcome == DELIVERY_DONE,
 	     rejected = !accepted && !result->unanswered;
 	pace_taken(&c->pace, now_ms);
-	if (accepted)
+	if (accepted && !queue->direct)
 		digests_told(c);
 	note_receipts(queue, result->receipts);
 	end_messages(queue, accepted ? NULL : result->error);
@@ -270,7 +270,7 @@ static void on_partial(
 	size_t n;
 	struct delivery_queue **sent = sent_by(&queue, &n);
 	pace_taken(&c->pace, now_ms);
-	if (!queue->first->receipts)
+	if (!queue->first->receipts && !queue->direct)
 		digests_told(c);
 	note_receipts(queue, result->receipts);
 	for (size_t i = 0; i < n; i++) {
@@ -381,23 +381,32 @@ static struct outgoing next_outgoing(struct delivery_queue *queue, bool from_mem
 	return out;
 }
 
-/* The message has nothing for this receiver. It counts as sent, but shows nothing about the channel's health. */
-static void skip_delivery(struct delivery_queue *queue)
+/* The message has nothing for this receiver. It counts as sent, or as dead with ERROR, but shows nothing about the channel's health. */
+static void skip_delivery(struct delivery_queue *queue, const char *error)
 {
 	struct channel *c = queue->channel;
 	mem_set(&queue->linked, NULL);
 	pace_cancelled(&c->pace);
-	end_messages(queue, NULL);
+	end_messages(queue, error);
 	channel_send(c);
 }
 
 static void start_delivery(struct delivery_queue *queue, bool from_memory)
 {
 	struct channel *c = queue->channel;
-	struct outgoing out = next_outgoing(queue, from_memory);
-	queue->sending = c->type->start(c->state, &out, on_delivery, queue);
+
+	if (queue->direct && !c->type->start_direct) {
+		skip_delivery(queue, "the channel is no email channel");
+		return;
+	}
+	if (queue->direct) {
+		queue->sending = direct_start(queue, on_delivery);
+	} else {
+		struct outgoing out = next_outgoing(queue, from_memory);
+		queue->sending = c->type->start(c->state, &out, on_delivery, queue);
+	}
 	if (!queue->sending)
-		skip_delivery(queue);
+		skip_delivery(queue, NULL);
 }
 
 bool notify_may_send(const struct notify *n)

@@ -133,6 +133,8 @@ static const struct field page_fields[] = {
 	 .doc = "The URL that the logo and the title link to."},
 	{.name = "contact", .type = FIELD_STRING, .offset = OF(contact), .min = 1, .max = 120,
 	 .doc = "How visitors reach support: a URL, an email address, or text such as a phone number."},
+	{.name = "email_channel", .type = FIELD_STRING, .offset = OF(email_channel), .min = 1, .max = 200,
+	 .doc = "Lets visitors subscribe by email through this channel: ORGANIZATION/NAME, or NAME for one in coordinator.yml."},
 	{.name = "private", .type = FIELD_BOOL, .offset = OF(hidden), .fallback = "false",
 	 .doc = "Its address cannot be guessed."},
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .flags = FIELD_SECRET | FIELD_WIRE, .max = 64,

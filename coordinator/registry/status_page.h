@@ -44,6 +44,7 @@ struct status_page {
 	char *color;   /* "#rrggbb" */
 	char *home;    /* a URL */
 	char *contact; /* a URL, an email address or other text */
+	char *email_channel; /* NAME or ORGANIZATION/NAME; NULL: visitors cannot subscribe */
 	bool hidden;   /* `private`: nobody finds it who does not know its address */
 	char *address; /* SECRET; the part of a private page's address that nobody can guess */
 	struct list components,

@@ -28,7 +28,7 @@ static const char *text_color(const char *background)
 const char *brand_style(const struct status_page *page, char out[BRAND_STYLE_SIZE])
 {
 	out[0] = '\0';
-	if (page->color)
+	if (page && page->color)
 		snprintf(out, BRAND_STYLE_SIZE, ".b{background:%.7s;color:%s}", page->color,
 			text_color(page->color));
 	return out;

@@ -3,10 +3,14 @@
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/notify/notify.h"
+#include "coordinator/registry/receivers.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,6 +43,41 @@ void statuspages_check_host(const struct coordinator *c, const struct status_pag
 		is_own_host(c, page->host))
 		problems_add(
 			p, "host", "'%.200s' is the address of the coordinator itself", page->host);
+}
+
+static bool is_operators_email(const struct coordinator *c, const char *name)
+{
+	const struct channel_conf *conf = c->conf.channels.item;
+
+	for (size_t i = 0; i < c->conf.channels.n; i++)
+		if (strcmp(conf[i].name, name) == 0)
+			return strcmp(conf[i].to.schema->name, "email") == 0;
+	return false;
+}
+
+static bool is_own_email(struct registry *r, const char *organization, const char *name)
+{
+	const struct receivers *rc = registry_receivers(r, organization);
+	size_t n = strlen(organization), i;
+	const json_t *channel;
+
+	if (!rc || strncmp(name, organization, n) != 0 || name[n] != '/')
+		return false;
+	json_array_foreach (rc->channels, i, channel)
+		if (text_same(member_text(channel, "name"), name + n + 1))
+			return json_object_get(channel, "email") != NULL;
+	return false;
+}
+
+void statuspages_check_channel(const struct coordinator *c, const struct draft *d, struct problems *p)
+{
+	const struct status_page *page = d->object, *old = d->old;
+	const char *name = page->email_channel;
+
+	if (!name || (old && text_same(old->email_channel, name)) || is_own_email(d->registry, page->organization, name) ||
+		(!d->scope && is_operators_email(c, name)))
+		return;
+	problems_add(p, "email_channel", "there is no email channel '%.100s'; accepted: %s/NAME, or with a key for all organizations a channel in coordinator.yml", name, page->organization);
 }
 
 int statuspages_move(struct statuspages *s, const struct status_page *page, struct problems *p,

@@ -16,6 +16,7 @@
 #include <openssl/evp.h>
 #include <openssl/sha.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 
@@ -42,17 +43,28 @@ static void digest_style(const char *style, char out[DIGEST_TEXT_SIZE])
 	base64_encode(out, digest, sizeof(digest));
 }
 
-char *status_page_policy(const struct status_page *page)
+/* The origin that the subscription form of PAGE is sent to; the caller frees it. */
+static char *form_origin(struct statuspages *s, const struct status_page *page)
+{
+	char *url = statuspages_url(s, page), *host = strstr(url, "://");
+
+	if (host)
+		host[3 + strcspn(host + 3, "/")] = '\0';
+	return url;
+}
+
+char *status_page_policy(struct statuspages *s, const struct status_page *page, bool framed)
 {
 	static char common[DIGEST_TEXT_SIZE];
-	char own[DIGEST_TEXT_SIZE], style[BRAND_STYLE_SIZE];
+	char own[DIGEST_TEXT_SIZE], style[BRAND_STYLE_SIZE], *origin = page && page->email_channel ? form_origin(s, page) : NULL, *policy;
 
 	if (!common[0])
 		digest_style(status_html_style, common);
 	digest_style(brand_style(page, style), own);
-	return mem_printf(
-		"default-src 'none'; style-src 'sha256-%s' 'sha256-%s'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-		common, own);
+	policy = mem_printf("default-src 'none'; style-src 'sha256-%s' 'sha256-%s'; img-src data:; base-uri 'none'; form-action 'self' %s; frame-ancestors '%s'",
+		common, own, origin ? origin : "", framed ? "self" : "none");
+	free(origin);
+	return policy;
 }
 
 void files_forget(struct shown *page)
@@ -83,18 +95,20 @@ static void make(const struct shown *page, enum status_file file, struct status_
 	out->made_at_ms = clock_now_ms();
 }
 
-const struct status_made *statuspages_file(
-	struct statuspages *s, const struct status_page *page, enum status_file file)
+bool shown_refresh(struct shown *page)
+{
+	if (!page->survey && (!page->past || clock_now_ms() - page->past->made_at_ms > PAST_FRESH_MS + PAST_SHARE * page->past->took_ms))
+		survey_start(page);
+	return page->past != NULL;
+}
+
+const struct status_made *statuspages_file(struct statuspages *s, const struct status_page *page, enum status_file file)
 {
 	struct shown *shown = shown_of(s, page);
 	struct status_made *made = &shown->made[file];
 	int64_t now_ms = clock_now_ms();
 
-	if (!shown->survey &&
-		(!shown->past || now_ms - shown->past->made_at_ms >
-					 PAST_FRESH_MS + PAST_SHARE * shown->past->took_ms))
-		survey_start(shown);
-	if (!shown->past)
+	if (!shown_refresh(shown))
 		return NULL;
 	if (!made->etag[0] || now_ms - made->made_at_ms >= STATUS_FRESH_MS)
 		make(shown, file, made);

@@ -423,6 +423,14 @@ static void put_places(struct writer *p)
 	markup_fill(p->out, p->w->checked, places, NULL);
 }
 
+/* The URL is absolute, so that the form of an exported page works, too. */
+static void put_form(struct writer *p)
+{
+	put_text(p, "<section><form method=post action=\"", p->v->url, "subscribe\">");
+	markup_put(p->out, "<label for=email>%s</label><input id=email name=email type=email autocomplete=email maxlength=254 required><button>%s</button></form></section>\n",
+		p->w->subscribe_label, p->w->subscribe);
+}
+
 static void put_head(struct writer *p)
 {
 	char style[BRAND_STYLE_SIZE];
@@ -470,6 +478,8 @@ static void write_page(struct buf *out, const struct view *v, enum omission less
 	if (less < OMIT_BARS)
 		put_legend(&p);
 	markup_put(out, "</section>\n");
+	if (v->page->email_channel)
+		put_form(&p);
 	put_notices(&p, p.w->earlier, true);
 	markup_put(out,
 		"</main><footer><p>%s</p><a href=feed.atom>%s</a> · <a "

@@ -9,6 +9,7 @@
 #include "proto/base/chore.h"
 
 #define OUTAGES_SHOWN 20
+#define PREVIEWS_MAX 16
 
 /* A monitor of a page. */
 struct page_member {
@@ -47,6 +48,9 @@ struct statuspages {
 	struct coordinator *coordinator;
 	struct shown *pages;
 	struct survey *surveys; /* all, also those that nobody wants any more */
+	struct mailings *mailings;
+	struct status_page *preview[PREVIEWS_MAX]; /* owned; a ring */
+	size_t next_preview;
 };
 
 /* ---- statuspages.c */
@@ -61,6 +65,8 @@ void survey_free(struct survey *g);
 void past_free(struct page_past *past); /* NULL: nothing happens */
 
 /* ---- files.c */
+/* Starts a survey if the past of PAGE is missing or old. Returns whether it has one. */
+bool shown_refresh(struct shown *page);
 /* Forgets the files of PAGE, which are made anew for the next visitor. */
 void files_forget(struct shown *page);
 /* Calls everybody who waits for PAGE. */

@@ -3,6 +3,8 @@
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/statuspages/mailing.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -74,6 +76,8 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
 
 	if (!page)
 		return NULL;
+	if (strncmp(path, SUBSCRIPTION_PREFIX, strlen(SUBSCRIPTION_PREFIX)) == 0)
+		return mem_strdup(path);
 	if (!page->hidden)
 		return mem_printf("/s/%s%s", page->name, *path ? path : "/");
 	key = key_of(page);
@@ -117,6 +121,31 @@ static void forget(struct statuspages *s, struct shown *shown)
 	free(shown);
 }
 
+/* ---- previews */
+
+const struct status_page *statuspages_add_preview(struct statuspages *s, const struct status_page *draft)
+{
+	struct status_page **slot = &s->preview[s->next_preview++ % PREVIEWS_MAX], *old = *slot;
+
+	*slot = object_copy(&status_page_type, draft);
+	(*slot)->id = id_new();
+	if (old) {
+		forget(s, shown_of(s, old));
+		object_free(&status_page_type, old);
+	}
+	return *slot;
+}
+
+const struct status_page *statuspages_preview(struct statuspages *s, const struct id *id)
+{
+	for (size_t i = 0; i < PREVIEWS_MAX; i++)
+		if (s->preview[i] && memcmp(&s->preview[i]->id, id, sizeof(*id)) == 0)
+			return s->preview[i];
+	return NULL;
+}
+
+/* ---- all pages */
+
 /* Visitors who wait for a page that has changed go on waiting. */
 static void on_registry(void *arg, enum registry_change change, void *page)
 {
@@ -125,6 +154,9 @@ static void on_registry(void *arg, enum registry_change change, void *page)
 
 	if (change != CHANGED_STATUS_PAGE && change != REMOVED_STATUS_PAGE)
 		return;
+	struct mailing *mailing = mailing_find(s, page);
+	if (mailing)
+		mailing_sweep(s, mailing);
 	HASH_FIND_PTR(s->pages, &page, shown);
 	if (shown && change == CHANGED_STATUS_PAGE && shown->waits) {
 		reset(shown);
@@ -139,6 +171,11 @@ struct statuspages *statuspages_open(struct coordinator *coordinator)
 	struct statuspages *s = mem_alloc(sizeof(*s));
 
 	s->coordinator = coordinator;
+	if (mailings_open(s) == -1) {
+		log_error("statuspage.open error=\"the subscribers cannot be read\"");
+		statuspages_close(s);
+		return NULL;
+	}
 	registry_listen(coordinator->registry, on_registry, s);
 	return s;
 }
@@ -156,5 +193,8 @@ void statuspages_close(struct statuspages *s)
 	}
 	while (s->surveys) /* the store will not complete them any more */
 		survey_free(s->surveys);
+	for (size_t i = 0; i < PREVIEWS_MAX && s->preview[i]; i++)
+		object_free(&status_page_type, s->preview[i]);
+	mailings_close(s);
 	free(s);
 }

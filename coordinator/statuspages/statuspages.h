@@ -17,7 +17,7 @@
 struct coordinator;
 struct statuspages;
 
-/* COORDINATOR is borrowed, and has its registry, alerts and verdicts. */
+/* COORDINATOR is borrowed, and has its registry, alerts and verdicts. Blocks; NULL after logging why. */
 struct statuspages *statuspages_open(struct coordinator *coordinator);
 /* To be called after the store is closed, which calls back into this part. */
 void statuspages_close(struct statuspages *s);
@@ -38,6 +38,8 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
 /* Adds a problem if PAGE, which replaces OLD (may be NULL), claims a host of the coordinator itself. */
 void statuspages_check_host(const struct coordinator *c, const struct status_page *page,
 	const struct status_page *old, struct problems *p);
+/* Adds a problem if the page of D names a channel that is no email channel, or one that its author may not use. */
+void statuspages_check_channel(const struct coordinator *c, const struct draft *d, struct problems *p);
 /* Replaces the address of a private page: the old one ends at once. */
 MUST_CHECK int statuspages_move(struct statuspages *s, const struct status_page *page,
 	struct problems *p, registry_done_fn done, void *arg);
@@ -53,8 +55,12 @@ enum status_file { STATUS_HTML, STATUS_ATOM, STATUS_JSON, STATUS_BADGE, STATUS_F
 /* "index.html", "feed.atom", "status.json", "badge.svg" */
 extern const char *const status_file_names[];
 extern const char *const status_file_types[];
-/* The Content-Security-Policy of PAGE: nothing but its own style and logo. The caller frees it. */
-char *status_page_policy(const struct status_page *page);
+/* The Content-Security-Policy of PAGE, which may be NULL: nothing but its own style, logo and form. FRAMED: the dashboard may embed it. The caller frees it. */
+char *status_page_policy(struct statuspages *s, const struct status_page *page, bool framed);
+
+/* Keeps a copy of DRAFT until newer previews displace it, and returns that copy, which has an id of its own. */
+const struct status_page *statuspages_add_preview(struct statuspages *s, const struct status_page *draft);
+const struct status_page *statuspages_preview(struct statuspages *s, const struct id *id); /* or NULL */
 
 struct status_made {
 	struct buf text, packed; /* the latter: with gzip */

@@ -70,4 +70,7 @@ const char status_html_style[] =
 	"animation:old 0s 300s forwards}@keyframes "
 	"old{to{visibility:visible;height:auto;padding:10px 14px}}"
 	".stale .old{animation-delay:0s}.stale main,.stale .h{filter:grayscale(1)}"
+	"form{display:flex;flex-wrap:wrap;gap:8px}label{flex:0 0 100%;font-size:14px;font-weight:600}"
+	"input,button{font:inherit;padding:8px 14px;border:1px solid var(--e);border-radius:6px}"
+	"input{flex:1;min-width:0;background:none;color:inherit}button{background:var(--i);color:var(--p);cursor:pointer}"
 	"footer{margin-top:40px;font-size:14px;color:var(--s)}";

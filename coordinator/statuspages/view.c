@@ -190,23 +190,27 @@ static void take_maintenances(struct registry *r, struct view *v)
 
 /* ---- all */
 
+void view_begin(struct statuspages *s, const struct status_page *page, struct view *out)
+{
+	const struct organization *o = registry_organization(s->coordinator->registry, page->organization);
+
+	*out = (struct view){.page = page,
+		.title = page->title ? page->title : o && o->title ? o->title : page->name,
+		.zone = o && o->time_zone ? o->time_zone : "UTC",
+		.url = statuspages_url(s, page),
+		.japanese = o && o->language == 1,
+		.now_wall_ms = clock_wall_ms()};
+}
+
 void view_take(const struct shown *page, struct view *out)
 {
 	struct coordinator *c = page->all->coordinator;
 	const struct status_component *component = page->page->components.item;
-	const struct organization *o = registry_organization(c->registry, page->page->organization);
 	bool blind = verdicts_is_blind(c->verdicts);
 
-	*out = (struct view){.page = page->page,
-		.title = page->page->title ? page->page->title
-			 : o && o->title   ? o->title
-					   : page->page->name,
-		.zone = o && o->time_zone ? o->time_zone : "UTC",
-		.url = statuspages_url(page->all, page->page),
-		.japanese = o && o->language == 1,
-		.now_wall_ms = clock_wall_ms(),
-		.past = page->past,
-		.n = page->page->components.n};
+	view_begin(page->all, page->page, out);
+	out->past = page->past;
+	out->n = page->page->components.n;
 	for (size_t i = 0; i < out->n; i++) {
 		struct view_component *one = &out->component[i];
 		one->name = component[i].name;

@@ -40,6 +40,8 @@ struct view {
 	size_t n_planned;
 };
 
+/* Sets only the members that need no past: title, language, zone, URL and time. */
+void view_begin(struct statuspages *s, const struct status_page *page, struct view *out);
 /* PAGE has a past. OUT borrows from the page and the registry, until the loop turns. */
 void view_take(const struct shown *page, struct view *out);
 /* The value of `worst` for the components of V. */

@@ -30,6 +30,12 @@ static const struct words english = {
 	.outage_unseen = "%s: outage of at least %s, no recovery observed", .planned_title = "Maintenance: %s",
 	.watched_work = "All monitored services work",
 	.status = "status", .old_badge = "old",
+	.subscribe = "Subscribe", .subscribe_label = "Get outages and notices by email", .back = "Show the status page",
+	.outage_in_part = "%s works only in part", .recovered = "%s works again", .updated = "Update: %s", .resolved = "Resolved: %s",
+	.confirm_subject = "[%s] Confirm your subscription",
+	.confirm_text = "This address was entered on the status page of %s to get outages and notices by email.\n",
+	.confirm_footer = "To confirm, open this link within 24 hours:\n%s\n\nIf you did not request this, ignore this mail. You are not subscribed.\n",
+	.news_footer = "Unsubscribe:\n%s\n",
 	.contact = "Contact", .availability = "%s % availability",
 };
 static const struct words japanese = {
@@ -52,6 +58,12 @@ static const struct words japanese = {
 	.outage_unseen = "%s：%s以上の停止（復旧は未確認）", .planned_title = "メンテナンス：%s",
 	.watched_work = "監視中のサービスはすべて利用できます",
 	.status = "稼働状況", .old_badge = "古い情報",
+	.subscribe = "購読する", .subscribe_label = "障害とお知らせをメールで受け取る", .back = "ステータスページを表示",
+	.outage_in_part = "%sの一部が利用できません", .recovered = "%sが復旧しました", .updated = "続報：%s", .resolved = "解決済み：%s",
+	.confirm_subject = "[%s] 購読の確認",
+	.confirm_text = "%sのステータスページで、障害とお知らせの送信先としてこのアドレスが入力されました。\n",
+	.confirm_footer = "購読するには、24 時間以内に次のリンクを開いてください。\n%s\n\nお心当たりがない場合は、このメールを破棄してください。購読は開始されません。\n",
+	.news_footer = "購読の解除：\n%s\n",
 	.contact = "お問い合わせ", .availability = "稼働率 %s %",
 };
 // clang-format on

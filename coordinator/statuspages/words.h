@@ -27,6 +27,11 @@ struct words {
 	const char *status;        /* on the badge */
 	const char *old_badge;
 	const char *contact;
+	const char *subscribe, *subscribe_label, *back;
+	/* Formats for mails: with the component or notice, with the title of the page, and with a link. */
+	const char *outage_in_part, *recovered, *updated, *resolved;
+	const char *confirm_subject, *confirm_text;
+	const char *confirm_footer, *news_footer;
 	const char *availability; /* a format with the percentage */
 };
 const struct words *words_of(const struct view *v);

@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/mail.h"
 #include "coordinator/notify/channels/post.h"
 #include "coordinator/notify/channels/submission.h"
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -309,6 +310,8 @@ struct delivery {
 	struct email *email;
 	char *mail;
 	struct recipients to;
+	char *direct;     /* the one address of a direct mail; NULL: it is no such mail */
+	bool unconfirmed; /* of a direct mail */
 	int64_t timeout_ms;
 	struct delivery *request;     /* for a token; NULL: none is running */
 	struct smtp_session *session; /* NULL: none is running */
@@ -325,7 +328,23 @@ static void delivery_free(struct delivery *d)
 		submission_cancel(d->session);
 	email_unref(d->email);
 	free(d->mail);
+	free(d->direct);
 	free(d);
+}
+
+/* Visitors choose the addresses of direct mails, so the refusal of one address must not make the channel count as failing. */
+static void judge_direct(const struct delivery *d, struct delivery_result *result)
+{
+	int status = d->to.item[0].status;
+	if (status < 400)
+		return;
+	result->unanswered = true;
+	if (result->outcome == DELIVERY_FAILED) {
+		result->outcome = DELIVERY_PARTIAL;
+	} else if (result->outcome == DELIVERY_DEAD && d->unconfirmed) {
+		log_warning("notify.confirmation_rejected status=%d", status);
+		result->outcome = DELIVERY_DONE;
+	}
 }
 
 /* Receipts are needed once some recipients have the mail, and others have not. */
@@ -336,6 +355,8 @@ static void finish(struct delivery *d, struct delivery_result result)
 	delivery_fn done = d->done;
 	void *arg = d->arg;
 	result.receipts = receipts;
+	if (d->direct)
+		judge_direct(d, &result);
 	delivery_free(d);
 	done(arg, &result);
 	free(receipts);
@@ -371,7 +392,8 @@ static void submit(struct delivery *d, const char *token)
 		.mail = d->mail,
 		.timeout_ms = d->timeout_ms,
 		.policy = e->tools.policy,
-		.proxy = e->tools.proxy};
+		.proxy = e->tools.proxy,
+		.discreet = d->direct != NULL};
 	d->session = submission_start(e->tools.loop, &s, on_submitted, d);
 }
 
@@ -411,6 +433,18 @@ static char *compose(const struct email_options *o, const struct outgoing *m)
 	return out;
 }
 
+static struct delivery *begin(struct delivery *d)
+{
+	const char *token = d->email->oauth ? oauth_token(d->email->oauth) : NULL;
+	d->email->refs++;
+	d->cached = token != NULL;
+	if (d->email->oauth && !token)
+		request_token(d);
+	else
+		submit(d, token);
+	return d;
+}
+
 static struct delivery *email_start(
 	void *state, const struct outgoing *m, delivery_fn done, void *arg)
 {
@@ -422,21 +456,20 @@ static struct delivery *email_start(
 	char *mail = nobody ? NULL : compose(e->options, m);
 	if (!mail)
 		return NULL;
-	const char *token = e->oauth ? oauth_token(e->oauth) : NULL;
 	struct delivery *d = mem_alloc(sizeof(*d));
-	*d = (struct delivery){.email = e,
-		.mail = mail,
-		.to = to,
-		.timeout_ms = m->timeout_ms,
-		.cached = token != NULL,
-		.done = done,
-		.arg = arg};
-	e->refs++;
-	if (e->oauth && !token)
-		request_token(d);
-	else
-		submit(d, token);
-	return d;
+	*d = (struct delivery){.email = e, .mail = mail, .to = to, .timeout_ms = m->timeout_ms, .done = done, .arg = arg};
+	return begin(d);
+}
+
+static struct delivery *email_start_direct(void *state, const struct outgoing *m, const struct direct_mail *direct, const struct direct_recipient *to, delivery_fn done, void *arg)
+{
+	struct email *e = state;
+	const struct mail mail = {.from = e->from, .reply_to = e->options->reply_to, .key = m->key};
+	struct delivery *d = mem_alloc(sizeof(*d));
+	*d = (struct delivery){.email = e, .mail = mail_compose_direct(&mail, direct, to), .direct = mem_strdup(to->address),
+		.unconfirmed = direct->unconfirmed, .timeout_ms = m->timeout_ms, .done = done, .arg = arg};
+	recipients_init(&d->to, &(struct strings){&d->direct, 1}, true, NULL);
+	return begin(d);
 }
 
 BULLETIN_HEARS(struct email_options)
@@ -448,5 +481,6 @@ const struct channel_type email_channel = {
 	.open = email_open,
 	.close = email_unref,
 	.start = email_start,
+	.start_direct = email_start_direct,
 	.cancel = delivery_free,
 };

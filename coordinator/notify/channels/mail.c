@@ -4,6 +4,7 @@
 #include "coordinator/explain/bulletin_template.h"
 #include "coordinator/notify/channels/mail_html.h"
 #include "proto/base/buf.h"
+#include "proto/base/clock.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -140,6 +141,44 @@ static char *make_html(const struct mail *mail, const struct bulletin *b)
 	return own || b->own_text ? own : mail_html(b);
 }
 
+/* The last headers and the parts. HTML may be NULL. */
+static void put_body(struct buf *out, const char *text, const char *html)
+{
+	/* Nobody's "out of office" should answer (RFC 3834). */
+	put(out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
+	put(out, "MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n boundary=\"" BOUNDARY "\"\r\n\r\n");
+	put_part(out, "text/plain", text);
+	if (html)
+		put_part(out, "text/html", html);
+	put(out, "--" BOUNDARY "--\r\n");
+}
+
+static void put_line(struct buf *out, const char *name, const char *text)
+{
+	char *line = mem_strdup(text);
+	put_header(out, name, utf8_replace_controls(line, ' '));
+	free(line);
+}
+
+char *mail_compose_direct(const struct mail *mail, const struct direct_mail *direct, const struct direct_recipient *to)
+{
+	char *text = mem_printf("%s\n%s", direct->text, to->footer);
+	struct buf out;
+	buf_init(&out, MAIL_MAX_BYTES);
+	put_date(&out, clock_wall_ms());
+	put_line(&out, "From", direct->sender);
+	put(&out, " <%s>\r\nTo: %s\r\n", mail->from, to->address);
+	if (mail->reply_to)
+		put(&out, "Reply-To: %s\r\n", mail->reply_to);
+	put_line(&out, "Subject", direct->subject);
+	put(&out, "Message-ID: <%s%s>\r\n", mail->key, strchr(mail->from, '@'));
+	if (to->unsubscribe_url)
+		put(&out, "List-Unsubscribe: <%s>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n", to->unsubscribe_url);
+	put_body(&out, text, NULL);
+	free(text);
+	return buf_take(&out);
+}
+
 char *mail_compose(const struct mail *mail, const struct bulletin *b)
 {
 	char *text = bulletin_text(b), *html = make_html(mail, b);
@@ -152,14 +191,7 @@ char *mail_compose(const struct mail *mail, const struct bulletin *b)
 	put_recipients(&out, mail->to);
 	put_subject(&out, mail, b);
 	put_thread(&out, mail, b);
-	/* Nobody's "out of office" should answer (RFC 3834). */
-	put(&out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
-	put(&out, "MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n "
-		  "boundary=\"" BOUNDARY "\"\r\n\r\n");
-	put_part(&out, "text/plain", text);
-	if (html)
-		put_part(&out, "text/html", html);
-	put(&out, "--" BOUNDARY "--\r\n");
+	put_body(&out, text, html);
 	free(html);
 	free(text);
 	return buf_take(&out);

@@ -38,6 +38,7 @@ struct submission {
 	/* See channel_tools; copied. With a policy, errors have no words of the server. */
 	const struct policy *policy;
 	const struct proxy *proxy;
+	bool discreet; /* errors have no words of the server either: they may quote the address */
 };
 
 /* RESULT has no receipts. DENIED: the server has rejected the log-in. */

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A direct mail goes through an email channel to one person who is no recipient of that channel, such as a subscriber of a status
+ * page. The outbox stores it with an id instead of the address, and resolves the id at each attempt. So no message or dead letter
+ * contains an address, and a person who was removed gets nothing more. Direct mails never delay the alerts of their channel.
+ */
+#ifndef QUORATE_NOTIFY_DIRECT_H
+#define QUORATE_NOTIFY_DIRECT_H
+
+#include "coordinator/notify/notify.h"
+
+#define DIRECT_TYPE "mail.direct"
+
+struct direct_mail {
+	const char *sender; /* the display name */
+	const char *subject, *text;
+	bool unconfirmed; /* anybody may have entered the address, so its rejection is no dead letter */
+};
+
+/* The caller of a direct_resolve_fn frees all members. */
+struct direct_recipient {
+	char *address;
+	char *unsubscribe_url; /* for RFC 8058; may be NULL */
+	char *footer;          /* follows the text; it may contain a secret link */
+};
+/* Returns false if the person ID is not to get mail any more. */
+typedef bool (*direct_resolve_fn)(void *arg, const struct id *id, bool unconfirmed, struct direct_recipient *out);
+/* To be called before the loop runs. */
+void direct_set_resolver(struct notify *notify, direct_resolve_fn fn, void *arg);
+
+/* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes B. */
+void direct_submit(struct notify *notify, struct store_batch *b, const char *channel, const struct direct_mail *mail, const struct id *to, size_t n);
+
+#endif

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: MIT
+/* Decides when subscribers get a mail. The announced state is committed with the mails, so a restart neither repeats nor loses news. */
+#include "coordinator/statuspages/mailing.h"
+
+#include "coordinator/coordinator.h"
+#include "coordinator/notify/direct.h"
+#include "coordinator/statuspages/markup.h"
+#include "coordinator/statuspages/news.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+
+#define MAIL_BURST       6
+#define MAIL_INTERVAL_MS (10 * MINUTE_MS)
+
+static char *fill(const char *format, const char *first, const char *second)
+{
+	struct buf out;
+
+	buf_init(&out, 8192);
+	markup_fill(&out, format, first, second);
+	return buf_take(&out);
+}
+
+/* The link does not contain the address of the page, which may change. */
+static char *link_of(struct statuspages *s, const struct status_page *page, const struct subscriber *one)
+{
+	return mem_printf("%s%s" SUBSCRIPTION_PREFIX "%s", page->host ? "https://" : "", page->host ? page->host : s->coordinator->conf.url, one->token);
+}
+
+static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct direct_recipient *out)
+{
+	const struct subscriber *one = subscriber_find(arg, id);
+	struct view v;
+
+	if (!one || one->confirmed == unconfirmed)
+		return false;
+	view_begin(arg, mailing_page(arg, one->mailing), &v);
+	char *link = link_of(arg, v.page, one);
+	out->address = mem_strdup(one->address);
+	out->footer = fill(unconfirmed ? words_of(&v)->confirm_footer : words_of(&v)->news_footer, link, NULL);
+	out->unsubscribe_url = unconfirmed ? NULL : mem_strdup(link);
+	free(link);
+	view_clear(&v);
+	return true;
+}
+
+void announce_confirmation(struct statuspages *s, const struct subscriber *one, struct store_batch *b)
+{
+	struct view v;
+
+	view_begin(s, mailing_page(s, one->mailing), &v);
+	char *subject = fill(words_of(&v)->confirm_subject, v.title, NULL), *text = fill(words_of(&v)->confirm_text, v.title, NULL);
+	direct_submit(s->coordinator->notify, b, v.page->email_channel, &(struct direct_mail){v.title, subject, text, true}, &one->id, 1);
+	free(subject);
+	free(text);
+	view_clear(&v);
+}
+
+/* ---- news */
+
+static void send_news(struct statuspages *s, const struct mailing *m, const struct view *v, const struct news *news, struct store_batch *b)
+{
+	const struct direct_mail mail = {v->title, buf_text(&news->subject), buf_text(&news->text), false};
+	struct id *to = mem_array(m->n_confirmed, sizeof(*to));
+	size_t n = 0;
+
+	for (const struct subscriber *one = m->subscribers; one; one = one->next)
+		if (one->confirmed)
+			to[n++] = one->id;
+	log_info("statuspage.announced page=%s changes=%zu subscribers=%zu", log_quote(v->page->name), news->n, n);
+	direct_submit(s->coordinator->notify, b, v->page->email_channel, &mail, to, n);
+	free(to);
+}
+
+/* News waits for one more tick, since components often fail together. */
+static bool is_due(struct mailing *m)
+{
+	bool gathered = m->gathering;
+
+	m->gathering = true;
+	return gathered && debt_admit(&m->mail_debt_wall_ms, clock_wall_ms(), MAIL_BURST, MAIL_INTERVAL_MS);
+}
+
+static void announce(struct statuspages *s, struct mailing *m, const struct view *v)
+{
+	struct news news;
+
+	news_collect(v, m->announced, &news);
+	bool sends = news.n > 0 && v->page->email_channel;
+	if (!sends)
+		m->gathering = false;
+	if (sends ? is_due(m) : !json_equal(news.announced, m->announced)) {
+		struct store_batch *b = store_batch_new(s->coordinator->store);
+		json_decref(m->announced);
+		m->announced = json_incref(news.announced);
+		m->gathering = false;
+		mailing_store(m, b);
+		if (sends)
+			send_news(s, m, v, &news, b);
+		else
+			store_submit(s->coordinator->store, b, STORE_EVENTUALLY, NULL, NULL);
+	}
+	news_clear(&news);
+}
+
+static bool step(void *arg)
+{
+	struct statuspages *s = arg;
+	struct mailing *m = s->mailings->next;
+	struct view v;
+
+	if (!m) {
+		timer_set(&s->mailings->tick, MAILING_TICK_MS);
+		return false;
+	}
+	s->mailings->next = m->hh.next;
+	const struct status_page *page = mailing_page(s, m);
+	mailing_sweep(s, m);
+	if (page && m->n_confirmed > 0 && shown_refresh(shown_of(s, page))) {
+		view_take(shown_of(s, page), &v);
+		announce(s, m, &v);
+		view_clear(&v);
+	}
+	return true;
+}
+
+static void tick_cb(void *arg)
+{
+	struct statuspages *s = arg;
+
+	s->mailings->next = s->mailings->by_page;
+	chore_start(&s->mailings->chore, s->coordinator->loop, step, s);
+}
+
+void announce_start(struct statuspages *s)
+{
+	timer_init(&s->mailings->tick, s->coordinator->loop, tick_cb, s);
+	timer_set(&s->mailings->tick, MAILING_TICK_MS);
+	if (s->coordinator->notify)
+		direct_set_resolver(s->coordinator->notify, resolve, s);
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+/* The small pages that follow the subscription form and the links in mails. None of them shows an address. */
+#include "coordinator/statuspages/subscribers.h"
+
+#include "coordinator/statuspages/brand.h"
+#include "coordinator/statuspages/files.h"
+#include "coordinator/statuspages/markup.h"
+
+// clang-format off
+static const struct text {
+	const char *heading, *detail, *button;
+} texts[2][SUBSCRIPTION_STATE_COUNT] = {{
+	[SUBSCRIPTION_REQUESTED] = {"Check your email", "Unless this address is subscribed already or got such a mail recently, it gets a link to confirm the subscription. The link is valid for 24 hours.", NULL},
+	[SUBSCRIPTION_BAD_ADDRESS] = {"This is not a valid email address", "Go back and enter an address such as name@example.com.", NULL},
+	[SUBSCRIPTION_LIMITED] = {"Too many requests", "Try again in a few minutes.", NULL},
+	[SUBSCRIPTION_FULL] = {"This page accepts no more subscribers", "You can follow its Atom feed instead.", NULL},
+	[SUBSCRIPTION_PENDING] = {"Confirm your subscription", "You will get an email about outages, notices and their end.", "Confirm"},
+	[SUBSCRIPTION_ACTIVE] = {"You are subscribed", "You get an email about outages, notices and their end.", "Unsubscribe"},
+	[SUBSCRIPTION_NONE] = {"You are not subscribed", "The subscription of this link has ended or expired. You can subscribe again on the status page.", NULL},
+}, {
+	[SUBSCRIPTION_REQUESTED] = {"メールをご確認ください", "登録済みの場合と、最近同じメールをお送りした場合を除き、確認用のリンクをお送りします。リンクは 24 時間有効です。", NULL},
+	[SUBSCRIPTION_BAD_ADDRESS] = {"メールアドレスが正しくありません", "前のページに戻り、name@example.com の形式で入力してください。", NULL},
+	[SUBSCRIPTION_LIMITED] = {"リクエストが多すぎます", "数分後にもう一度お試しください。", NULL},
+	[SUBSCRIPTION_FULL] = {"購読者数が上限に達しています", "代わりに Atom フィードをご利用ください。", NULL},
+	[SUBSCRIPTION_PENDING] = {"購読の確認", "障害、お知らせ、その終了をメールでお知らせします。", "購読する"},
+	[SUBSCRIPTION_ACTIVE] = {"購読中です", "障害、お知らせ、その終了をメールでお知らせします。", "購読を解除"},
+	[SUBSCRIPTION_NONE] = {"購読していません", "このリンクの購読は解除されたか、期限が切れています。ステータスページから再登録できます。", NULL},
+}};
+// clang-format on
+
+static void put_button(struct buf *out, const struct view *v, enum subscription_state state, const char *token)
+{
+	const char *button = texts[v->japanese][state].button;
+
+	if (!button)
+		return;
+	/* The page after a confirmation is one level deeper, so the path is absolute. */
+	markup_put(out, "<form method=post action=\"" SUBSCRIPTION_PREFIX);
+	markup_text(out, token);
+	markup_put(out, "%s\"><button>%s</button></form>", state == SUBSCRIPTION_PENDING ? "/confirm" : "", button);
+}
+
+char *subscription_page(struct statuspages *s, const struct status_page *page, enum subscription_state state, const char *token, bool japanese)
+{
+	struct view v = {.japanese = japanese};
+	char style[BRAND_STYLE_SIZE];
+	struct buf out;
+
+	if (page)
+		view_begin(s, page, &v);
+	const struct text *text = &texts[v.japanese][state];
+	buf_init(&out, (size_t)1024 * 1024);
+	markup_put(&out, "<!doctype html><html lang=%s><meta charset=utf-8><meta name=viewport content=\"width=device-width,initial-scale=1\">"
+		"<title>%s</title><style>%s</style><style>%s</style>\n<body>", words_of(&v)->language, text->heading, status_html_style, brand_style(page, style));
+	if (page) {
+		markup_put(&out, "<header>");
+		brand_put(&out, &v);
+		markup_put(&out, "</header>");
+	}
+	markup_put(&out, "<main><section><h1>%s</h1><p>%s</p>", text->heading, text->detail);
+	put_button(&out, &v, state, token);
+	if (page) {
+		markup_put(&out, "<p><a href=\"");
+		markup_text(&out, v.url);
+		markup_put(&out, "\">%s</a></p>", words_of(&v)->back);
+	}
+	markup_put(&out, "</section></main></body></html>\n");
+	view_clear(&v);
+	return buf_take(&out);
+}
