@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: MIT
+"""Status pages in the dashboard: the editor with its preview, and notices."""
+from browser import Browser, fill, open_details, press
+from lab import Lab, check, equal
+from needs import needs
+from test_dashboard import log_in, look, speak
+from ui_statuspages import begin_status_page, open_status_pages, write_notice
+
+PAGE = "/api/v1/status-pages/acme"
+FRAME = "document.querySelector('iframe:not([hidden])')?.contentDocument"
+CHOOSE_NOISE = """const canvas = Object.assign(document.createElement('canvas'), { width: 600, height: 300 }), c = canvas.getContext('2d');
+    const image = c.createImageData(600, 300);
+    for (let i = 0, x = 1; i < image.data.length; i++) image.data[i] = i % 4 === 3 ? 255 : (x = x * 16807 % 2147483647) & 255;
+    c.putImageData(image, 0, 0);
+    canvas.toBlob((blob) => { const files = new DataTransfer(), input = document.querySelector('input[type=file]');
+        files.items.add(new File([blob], 'logo.png', { type: blob.type })); input.files = files.files; input.dispatchEvent(new Event('change')) })"""
+
+
+@needs("browser", seconds=40)
+def test_dashboard_status_pages(lab: Lab) -> None:
+    """The preview follows the form and stores nothing; a large logo is scaled down; a notice is updated and resolved."""
+    coordinator = lab.coordinator().start()
+    lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{coordinator.port}")
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    open_status_pages(browser)
+    begin_status_page(browser, "acme", "Shop <b>", "shopp")
+    browser.wait_text(".sp-preview", "did you mean 'shop'?", 60)
+    fill(browser, "Monitors", "shop")
+    browser.wait_run("the preview", f"return {FRAME}?.querySelector('h3')?.textContent === 'Shop <b>'")
+    open_details(browser, "Appearance")
+    fill(browser, "Color", "#0b5fff")
+    browser.run(CHOOSE_NOISE)
+    browser.wait_run("the logo in the preview", f"return {FRAME}?.querySelector('.b img')?.naturalHeight === 80")
+    equal(coordinator.api.get(PAGE).status, 404, "the page before it is created")
+    browser.messages()  # the refusal
+    look(browser, "status-page-editor")
+    press(browser, "Create")
+    browser.wait_text("main tbody", "/s/acme", 60)
+    write_notice(browser, "acme", "Orders fail", "Orders by phone work.\nNext update at 15:00.")
+    fill(browser, "Update", "A server is being replaced.")
+    press(browser, "Add update")
+    browser.wait_text("main article", "A server is being replaced.")
+    speak(browser, "ja")
+    look(browser, "status-page-notices-ja")
+    speak(browser, "en")
+    fill(browser, "Update", "Orders work again.")
+    press(browser, "Resolve")
+    browser.wait_text("main article h3", "Resolved")
+    browser.click(".crumb a")
+    browser.click("main a[href$='edit=acme']")
+    fill(browser, "Title", "ACME Ltd.")
+    press(browser, "Save")
+    browser.wait_text("main tbody", "/s/acme", 60)
+    page = coordinator.api.must("GET", PAGE)
+    equal((page["title"], page["color"], [t["text"] for t in page["notices"][0]["texts"]]),
+          ("ACME Ltd.", "#0b5fff", ["Orders by phone work.\nNext update at 15:00.", "A server is being replaced.", "Orders work again."]), "the page")
+    check(page["logo"].startswith("data:image/webp;base64,"), "the logo")

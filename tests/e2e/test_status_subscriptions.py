@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: MIT
+"""Subscriptions to status pages by email, through a real Postfix."""
+import re
+from email.message import EmailMessage
+from urllib.parse import urlencode, urlparse
+
+from lab import Coordinator, Lab, Response, check, equal, read, wait_for
+from needs import needs
+from test_email import MailServer, channel
+from test_status_pages import V1, cli, page, set_up, visit
+
+FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+SHOP = ("--component", "Shop=service:shop", "--email-channel", "mail-starttls")
+
+
+def post(c: Coordinator, path: str, **fields: str) -> Response:
+    return c.api.call("POST", path, raw=urlencode(fields).encode(), headers=FORM, key=None)
+
+
+def mails_to(server: MailServer, address: str, n: int) -> list[EmailMessage]:
+    """All mails to ADDRESS, when there are N."""
+    found = lambda: [m for m in server.mails() if m["To"] == address]
+    return wait_for(lambda: len(found()) >= n and found(), f"mail {n} to {address}", 60)
+
+
+def text(mail: EmailMessage) -> str:
+    return mail.get_body(("plain",)).get_content()
+
+
+def subscribe(c: Coordinator, server: MailServer, address: str, path: str = "/s/acme/") -> str:
+    """Returns the path of the link in the mail."""
+    equal(post(c, f"{path}subscribe", email=address).status, 200, "the status of the form")
+    link = check(re.search(r"/subscription/\w+", text(mails_to(server, address, 1)[0])), "a link in the mail")[0]
+    equal(post(c, f"{link}/confirm").status, 200, "the status of the confirmation")
+    return link
+
+
+def subscribers(c: Coordinator, name: str = "acme") -> list[str]:
+    return [s["address"] for s in c.api.must("GET", f"{V1}/status-pages/{name}/subscribers")["items"]]
+
+
+@needs("netns", "root", "servers", seconds=60)
+def test_status_subscription(lab: Lab) -> None:
+    """From the form to the unsubscription: outages, notices and their end arrive once, also across a restart, and only after a confirmation."""
+    server = MailServer(lab)
+    c, site = set_up(lab, channels=[channel(lab, server, "starttls", kinds=["coordinator"])], url="https://quorate.example.test")
+    cli(lab, c, "add", "acme", "--org", "acme", *SHOP)
+    check('action="https://quorate.example.test/s/acme/subscribe"' in page(c, "acme"), "the form")
+    cli(lab, c, "notice", "acme", "Earlier", "Nobody was subscribed.", "--end")
+    first = post(c, "/s/acme/subscribe", email="eve@example.test")
+    link = check(re.search(r"/subscription/\w+", text(mails_to(server, "eve@example.test", 1)[0])), "a link in the mail")[0]
+    check(b"Confirm your subscription" in visit(c, link).body, "the page of the link")
+    anna = subscribe(c, server, "anna@example.test")
+    subscribe(c, server, "bert@example.test")
+    equal(post(c, "/s/acme/subscribe", email="anna@example.test").body, first.body, "the response for a subscribed address")
+    check(b"Unsubscribe" in visit(c, anna).body, "the page of a subscriber")
+    equal(subscribers(c), ["anna@example.test", "bert@example.test"], "the subscribers, whom no GET has changed")
+
+    site.down()
+    down = mails_to(server, "anna@example.test", 2)[1]
+    equal((down["Subject"], down["From"].addresses[0].display_name, down["List-Unsubscribe"], down["List-Unsubscribe-Post"]),
+          ("[ACME <Ltd.>] Shop does not work", "ACME <Ltd.>", f"<https://quorate.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
+    check("front-7" not in text(down) and "Earlier" not in text(down) and "JST" in text(down), f"the text: {text(down)}")
+    mails_to(server, "bert@example.test", 2)
+    wait_for(lambda: c.status()["outbox"]["pending"] == 0, "an empty outbox")
+    c.stop()
+    c.start()
+    cli(lab, c, "notice", "acme", "Orders fail", "Line 1\nLine 2")
+    check("Line 1\nLine 2" in text(mails_to(server, "anna@example.test", 3)[2]).replace("\r", ""), "the notice")
+    site.up()
+    mails_to(server, "bert@example.test", 4)
+    mails_to(server, "anna@example.test", 4)
+
+    one_click = c.api.call("POST", urlparse(down["List-Unsubscribe"][1:-1]).path, key=None, headers={"Content-Type": "multipart/form-data; boundary=b"},
+                           raw=b'--b\r\nContent-Disposition: form-data; name="List-Unsubscribe"\r\n\r\nOne-Click\r\n--b--\r\n')
+    equal((one_click.status, subscribers(c)), (200, ["bert@example.test"]), "the unsubscription")
+    c.api.must("PUT", f"{V1}/organizations/acme", {"title": "さくら", "language": "ja"})
+    cli(lab, c, "notice", "acme", "Orders fail", "直りました。", "--end")
+    equal([m["Subject"].split("] ")[1] for m in mails_to(server, "bert@example.test", 5)],
+          ["Confirm your subscription", "Shop does not work", "Orders fail", "Shop works again", "解決済み：Orders fail"], "all mails to a subscriber")
+    equal([len(mails_to(server, f"{name}@example.test", 1)) for name in ("anna", "eve")], [4, 1], "mails after unsubscribing, and without confirming")
+
+    person = f"{V1}/people/Bert@example.test"
+    equal(c.api.must("GET", person)["registered"], [{"what": "subscriber of the status page", "name": "acme"}], "what is stored about a person")
+    c.api.must("DELETE", person)
+    cli(lab, c, "remove", "acme")
+    c.kill()
+    c.start()
+    equal([c.api.must("GET", f"{V1}/people/{name}@example.test")["registered"] for name in ("bert", "eve")], [[], []], "what is left")
+    check("bert@" not in c.text(), "the log has no address")
+
+
+@needs("netns", "root", "servers", seconds=30)
+def test_status_subscription_limits(lab: Lab) -> None:
+    """Limits by mailbox and by client; refused addresses do not make the channel fail; a customer cannot use the operator's channel."""
+    server = MailServer(lab)
+    server.refuse({"gone@example.test": "550 no such user", "later@example.test": "450 try again"})
+    c = lab.coordinator(channels=[channel(lab, server, "starttls", kinds=["coordinator"])]).start()
+    c.api.must("POST", f"{V1}/organizations", {"name": "acme"})
+    key = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "customer", "role": "editor", "organization": "acme"})["secret"])
+    body = {"name": "own", "components": [{"name": "Shop", "services": ["shop"]}], "email_channel": "mail-starttls"}
+    check(b"no email channel" in c.api.call("POST", f"{V1}/status-pages", body, key=key).body, "the operator's channel for a customer")
+    for name in "abcd":
+        cli(lab, c, "add", name, *SHOP)
+    private = urlparse(cli(lab, c, "add", "hidden", "--private", *SHOP)).path
+    for address in ("", "anna", "root@localhost", "a@example.test\r\nBcc: b@example.test", "a%b@example.test", "a@example.test,b@example.test"):
+        equal(post(c, "/s/a/subscribe", email=address).status, 422, f"the status for {address!r}")
+    for name, local in (("a", "eve"), ("a", "eve+1"), ("b", "Eve"), ("c", "e.ve"), ("d", "eve+2"), ("a", "gone"), ("a", "later")):
+        equal(post(c, f"/s/{name}/subscribe", email=f"{local}@example.test").status, 200, f"the status for {local}")
+    subscribe(c, server, "anna@example.test", private)
+    wait_for(lambda: c.status()["outbox"]["pending"] == 1 and len(server.mails()) >= 4, "the end of all mails but the deferred one")
+    equal(sorted(m["To"].split("@")[0] for m in server.mails()), ["Eve", "anna", "e.ve", "eve"], "three mails for one mailbox")
+    check("450" in read(f"{server.folder}/log") and "notify.failing" not in c.text() and c.status()["outbox"]["dead"] == 0, "the channel works")
+    equal([post(c, "/s/a/subscribe", email="eve@example.test").status for _ in range(3)], [200, 200, 429], "requests 9 to 11 of a client")
+    check("anna@example.test" in cli(lab, c, "subscribers", "hidden"), "the list of subscribers")
+    cli(lab, c, "set", "hidden", "--new-address")
+    equal(subscribers(c, "hidden"), [], "the subscribers after the private address was replaced")
