@@ -436,7 +436,8 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 		{"color", 0, "COLOR", "the color of the title bar, for example '#0b5fff'"},             \
 		{"home", 0, "URL", "the page that the logo and the title link to"},                     \
 		{"contact", 0, "TEXT", "a URL, an email address or a phone number for visitors"},       \
-		{"email-channel", 0, "CHANNEL", "let visitors subscribe by email through this channel"}, \
+		{"email-channel", 0, "CHANNEL",                                                         \
+			"let visitors subscribe by email through this channel"},                        \
 		{"host", 0, "HOST", "a custom host name, for example status.example.com"},              \
 	{                                                                                               \
 		"private", 0, NULL, "serve it at an unguessable URL"                                    \
@@ -491,9 +492,11 @@ const struct command status_page_commands[] = {
 			"  quorate status-page notice acme 'Bookings fail' 'They work again.' --end\n\n"
 			"TEXT is added to the unresolved notice with this title. A notice does not change"
 			" the measured state."},
-	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns, .add_row = add_subscriber_row,
+	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers",
+		.columns = subscriber_columns, .add_row = add_subscriber_row,
 		.summary = "List the email subscribers of a status page"},
-	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .run = command_status_page_unsubscribe, .summary = "End the subscription with this ID"},
+	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .run = command_status_page_unsubscribe,
+		.summary = "End the subscription with this ID"},
 	{"status-page", "export", "DIR [NAME]", 1, 2, .run = command_status_page_export,
 		.summary = "Write status pages as static files for another web server",
 		.details =

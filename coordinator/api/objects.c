@@ -24,6 +24,8 @@ static void check(
 		notify_check_secret(d->registry, secret->name, secret->value, p);
 	else if (type == &status_page_type)
 		statuspages_check_host(arg, d->object, d->old, p);
+	if (type == &status_page_type)
+		statuspages_check_channel(arg, d, p);
 }
 
 struct actor api_actor(const struct api_request *r)

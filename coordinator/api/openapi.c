@@ -128,6 +128,9 @@ static void add_answer(
 {
 	/* While it starts, the coordinator is as healthy as it can be: that is no problem document. */
 	bool is_state = route->gives && strcmp(route->gives, "health") == 0 && status == 503;
+	/* A form is refused with a page, since a person reads it. */
+	bool is_page = route->gives && strcmp(route->gives, "page") == 0 &&
+		       (status == 409 || status == 422 || status == 429);
 	char text[8];
 
 	snprintf(text, sizeof(text), "%d", status);
@@ -138,7 +141,8 @@ static void add_answer(
 					      : "It is at another address."));
 		return;
 	}
-	json_t *answer = status < 400 || is_state ? success(schemas, route) : refusal(status);
+	json_t *answer =
+		status < 400 || is_state || is_page ? success(schemas, route) : refusal(status);
 	if (is_state) /* also the answer of a coordinator that stands by, when none works */
 		json_object_set_new(json_object_get(answer, "content"), "application/problem+json",
 			json_pack("{s:o}", "schema", reference("problem")));

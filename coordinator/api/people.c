@@ -4,6 +4,7 @@
 
 #include "coordinator/registry/object.h"
 #include "coordinator/registry/sessions.h"
+#include "coordinator/statuspages/subscribers.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/rand.h"
@@ -43,6 +44,7 @@ static json_t *mentions_of(struct coordinator *c, const char *person)
 	json_t *mentions = registry_person(c->registry, person);
 
 	invitations_mention(c, person, mentions);
+	subscribers_describe(c->statuspages, person, mentions);
 	OBJECTS_FOREACH (c->registry, &key_type, const struct api_key, key)
 		if (is_held_by(key, person))
 			mention_sessions(c->links, key, mentions);
@@ -108,6 +110,7 @@ static void handle_person_delete(struct api_request *r)
 			sessions_end_all(c->links, b, key);
 	invitations_forget(c, person, SOMEBODY, b);
 	registry_forget_person(c->registry, person, SOMEBODY, b);
+	subscribers_forget(c->statuspages, person, b);
 	alerts_rename_person(c->alerts, person, SOMEBODY);
 	store_rename_person(b, person, SOMEBODY);
 	/* Memory has changed, so a second attempt would not find the objects that have to be stored. */

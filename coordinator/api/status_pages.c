@@ -163,11 +163,13 @@ static void handle_preview_create(struct api_request *r)
 	const struct actor actor = api_actor(r);
 	struct transaction *t = transaction_new(r->coordinator->registry, &actor);
 	struct problems problems = {0};
-	const struct staged *staged = transaction_put(t, &(struct put){.type = &status_page_type, .in = r->body}, &problems);
+	const struct staged *staged = transaction_put(
+		t, &(struct put){.type = &status_page_type, .in = r->body}, &problems);
 	char id[ID_TEXT_SIZE];
 
 	if (staged) {
-		id_format(&statuspages_add_preview(r->coordinator->statuspages, staged->now)->id, id);
+		id_format(
+			&statuspages_add_preview(r->coordinator->statuspages, staged->now)->id, id);
 		api_reply_json(r, 201, json_pack("{s:s}", "id", id));
 	} else {
 		reply_invalid(r, &problems);
@@ -179,7 +181,8 @@ static void handle_preview_get(struct api_request *r)
 {
 	struct statuspages *s = r->coordinator->statuspages;
 	struct id id;
-	const struct status_page *page = id_parse(r->params[0], &id) == 0 ? statuspages_preview(s, &id) : NULL;
+	const struct status_page *page =
+		id_parse(r->params[0], &id) == 0 ? statuspages_preview(s, &id) : NULL;
 
 	if (!page || !object_is_visible(&status_page_type, page, caller_scope(r))) {
 		reply_not_found(r, "preview");
@@ -201,7 +204,9 @@ static void handle_preview_get(struct api_request *r)
 static void set_headers(struct api_request *r, const struct status_page *page,
 	const struct status_made *made, enum status_file file)
 {
-	char *policy = file == STATUS_HTML ? status_page_policy(r->coordinator->statuspages, page, false) : NULL;
+	char *policy = file == STATUS_HTML
+			       ? status_page_policy(r->coordinator->statuspages, page, false)
+			       : NULL;
 
 	api_set_header(r, "Content-Security-Policy",
 		policy ? policy : "default-src 'none'; style-src 'unsafe-inline'");
@@ -328,10 +333,14 @@ static const struct route routes[] = {
 		handle_status_notice_delete, .by_organization = true, .gives = "status_page",
 		.statuses = "503", .view = &view,
 		.summary = "Removes a notice with all its texts."},
-	{"POST", API_V1 "/status-previews", "createStatusPreview", ROLE_EDITOR, handle_preview_create, .by_organization = true, .takes = "status_page",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "status_preview", .status = 201, .statuses = "422",
-		.summary = "Validates the settings of a status page, and prepares a preview without storing them."},
-	{"GET", API_V1 "/status-previews/{preview}", "showStatusPreview", ROLE_EDITOR, handle_preview_get, .by_organization = true, .gives = "page",
+	{"POST", API_V1 "/status-previews", "createStatusPreview", ROLE_EDITOR,
+		handle_preview_create, .by_organization = true, .takes = "status_page",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "status_preview", .status = 201,
+		.statuses = "422",
+		.summary =
+			"Validates the settings of a status page, and prepares a preview without storing them."},
+	{"GET", API_V1 "/status-previews/{preview}", "showStatusPreview", ROLE_EDITOR,
+		handle_preview_get, .by_organization = true, .gives = "page",
 		.summary = "One of the latest previews, as HTML."},
 	{"GET", "/s/{address}", "findStatusPage", NO_KEY, handle_status_address, .query = ANY_QUERY,
 		.gives = "status_file", .statuses = "301",

@@ -27,7 +27,8 @@ static void reply_free(void *arg)
 }
 
 /* Writes the page at once, since PAGE may be gone when the store has committed. */
-static void prepare(struct api_request *r, const struct status_page *page, enum subscription_state state)
+static void prepare(
+	struct api_request *r, const struct status_page *page, enum subscription_state state)
 {
 	struct statuspages *s = r->coordinator->statuspages;
 	struct reply *reply = mem_alloc(sizeof(*reply));
@@ -56,9 +57,12 @@ static void stored_cb(void *r, enum store_error error)
 		reply_not_stored(r);
 }
 
-static void reply_changed(struct api_request *r, const struct status_page *page, enum subscription_state state)
+static void reply_changed(
+	struct api_request *r, const struct status_page *page, enum subscription_state state)
 {
-	static const int refusals[SUBSCRIPTION_STATE_COUNT] = {[SUBSCRIPTION_BAD_ADDRESS] = 422, [SUBSCRIPTION_LIMITED] = 429, [SUBSCRIPTION_FULL] = 409};
+	static const int refusals[SUBSCRIPTION_STATE_COUNT] = {[SUBSCRIPTION_BAD_ADDRESS] = 422,
+		[SUBSCRIPTION_LIMITED] = 429,
+		[SUBSCRIPTION_FULL] = 409};
 
 	prepare(r, page, state);
 	if (state == SUBSCRIPTION_LIMITED)
@@ -76,15 +80,19 @@ static void handle_subscribe(struct api_request *r)
 	struct in6_addr network = client_network(&r->client);
 
 	if (page && page->email_channel)
-		reply_changed(r, page, subscription_request(s, page, member_text_or_empty(r->body, "email"), &network));
+		reply_changed(r, page,
+			subscription_request(
+				s, page, member_text_or_empty(r->body, "email"), &network));
 	else
-		api_problem(r, 404, "not-found", "there is no status page with subscriptions at this URL", NULL);
+		api_problem(r, 404, "not-found",
+			"there is no status page with subscriptions at this URL", NULL);
 }
 
 static void handle_show(struct api_request *r)
 {
 	const struct status_page *page;
-	enum subscription_state state = subscription_find(r->coordinator->statuspages, r->params[0], &page);
+	enum subscription_state state =
+		subscription_find(r->coordinator->statuspages, r->params[0], &page);
 
 	prepare(r, page, state);
 	send_page(r, 200);
@@ -143,18 +151,29 @@ static void handle_remove(struct api_request *r)
 static const struct object_view view = {.type = &status_page_type};
 
 static const struct route routes[] = {
-	{"GET", API_V1 "/status-pages/{page}/subscribers", "listSubscribers", ROLE_EDITOR, handle_list, .by_organization = true, .gives = "[subscriber]", .view = &view,
+	{"GET", API_V1 "/status-pages/{page}/subscribers", "listSubscribers", ROLE_EDITOR,
+		handle_list, .by_organization = true, .gives = "[subscriber]", .view = &view,
 		.summary = "The confirmed subscribers of a status page."},
-	{"DELETE", API_V1 "/status-pages/{page}/subscribers/{subscriber}", "deleteSubscriber", ROLE_EDITOR, handle_remove, .by_organization = true, .statuses = "503", .view = &view,
-		.summary = "Ends a subscription, if it still exists."},
-	{"POST", "/s/{address}/subscribe", "subscribe", NO_KEY, handle_subscribe, .query = ANY_QUERY, .form = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "409 422 429 503",
-		.summary = "The form of a status page: requests a subscription for the field email."},
-	{"GET", SUBSCRIPTION_PREFIX "{subscription}", "showSubscription", NO_KEY, handle_show, .query = ANY_QUERY, .private_path = true, .gives = "page",
-		.summary = "The page that a mail links to, with a button to confirm or unsubscribe."},
-	{"POST", SUBSCRIPTION_PREFIX "{subscription}/confirm", "confirmSubscription", NO_KEY, handle_confirm, .query = ANY_QUERY, .private_path = true, .text = true, .body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "409 503",
-		.summary = "Confirms a subscription."},
+	{"DELETE", API_V1 "/status-pages/{page}/subscribers/{subscriber}", "deleteSubscriber",
+		ROLE_EDITOR, handle_remove, .by_organization = true, .statuses = "503",
+		.view = &view, .summary = "Ends a subscription, if it still exists."},
+	{"POST", "/s/{address}/subscribe", "subscribe", NO_KEY, handle_subscribe,
+		.query = ANY_QUERY, .form = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
+		.statuses = "409 422 429 503",
+		.summary =
+			"The form of a status page: requests a subscription for the field email."},
+	{"GET", SUBSCRIPTION_PREFIX "{subscription}", "showSubscription", NO_KEY, handle_show,
+		.query = ANY_QUERY, .private_path = true, .gives = "page",
+		.summary =
+			"The page that a mail links to, with a button to confirm or unsubscribe."},
+	{"POST", SUBSCRIPTION_PREFIX "{subscription}/confirm", "confirmSubscription", NO_KEY,
+		handle_confirm, .query = ANY_QUERY, .private_path = true, .text = true,
+		.body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
+		.statuses = "409 503", .summary = "Confirms a subscription."},
 	/* RFC 8058 permits two encodings of the body, whose content is always the same. */
-	{"POST", SUBSCRIPTION_PREFIX "{subscription}", "unsubscribe", NO_KEY, handle_cancel, .query = ANY_QUERY, .private_path = true, .text = true, .body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "503",
+	{"POST", SUBSCRIPTION_PREFIX "{subscription}", "unsubscribe", NO_KEY, handle_cancel,
+		.query = ANY_QUERY, .private_path = true, .text = true, .body_optional = true,
+		.body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "503",
 		.summary = "Ends a subscription with one click (RFC 8058)."},
 	{0},
 };

@@ -118,7 +118,9 @@ struct channel_type {
 	struct delivery *(*start)(
 		void *state, const struct outgoing *m, delivery_fn done, void *arg);
 	/* The same for a direct mail; M has no body, and all arguments are borrowed during the call. NULL: the type sends no mail. */
-	struct delivery *(*start_direct)(void *state, const struct outgoing *m, const struct direct_mail *mail, const struct direct_recipient *to, delivery_fn done, void *arg);
+	struct delivery *(*start_direct)(void *state, const struct outgoing *m,
+		const struct direct_mail *mail, const struct direct_recipient *to, delivery_fn done,
+		void *arg);
 	/* Runs before a test message, and detects mistakes that the receiver does not report for messages. It behaves like
 	 * start(), and never returns NULL. NULL: the test message is enough. */
 	struct delivery *(*verify)(void *state, int64_t timeout_ms, delivery_fn done, void *arg);

@@ -46,7 +46,8 @@ static bool is_busy(const struct channel *c)
 	const struct bundle *b = c->bundles;
 	while (b && !b->committing)
 		b = b->next;
-	return b || (c->ready && !c->ready->direct) || c->pace.in_flight > c->direct_sending || (c->again && c->again->next && !c->again->next->direct);
+	return b || (c->ready && !c->ready->direct) || c->pace.in_flight > c->direct_sending ||
+	       (c->again && c->again->next && !c->again->next->direct);
 }
 
 bool digest_gather(struct delivery_queue *queue)

@@ -18,18 +18,26 @@ void direct_set_resolver(struct notify *n, direct_resolve_fn fn, void *arg)
 }
 
 /* The person's id takes the place of an alert's, so the mails to one person stay in order. Returns false if C has no room. */
-static bool add(struct channel *c, struct store_batch *b, struct notify_posting *posting, const struct direct_mail *mail, const struct id *to)
+static bool add(struct channel *c, struct store_batch *b, struct notify_posting *posting,
+	const struct direct_mail *mail, const struct id *to)
 {
 	struct id id = id_new();
 	char person[ID_TEXT_SIZE], event[ID_TEXT_SIZE], at[TIME_TEXT_SIZE];
 	int64_t now_wall_ms = clock_wall_ms();
-	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:s, s:s, s:s, s:b}}", "type", DIRECT_TYPE, "timestamp", time_format(now_wall_ms, at),
-		"data", "id", id_format(to, person), "sender", mail->sender, "subject", mail->subject, "text", mail->text, "unconfirmed", mail->unconfirmed);
+	json_t *body = json_pack("{s:s, s:s, s:{s:s, s:s, s:s, s:s, s:b}}", "type", DIRECT_TYPE,
+		"timestamp", time_format(now_wall_ms, at), "data", "id", id_format(to, person),
+		"sender", mail->sender, "subject", mail->subject, "text", mail->text, "unconfirmed",
+		mail->unconfirmed);
 
 	ensure(body);
 	char *text = wire_tree(body), *key = message_key(id_format(&id, event), c->name);
-	const struct store_message m = {.channel = c->name, .key = key, .body = text, .created_wall_ms = now_wall_ms, .waits_since_wall_ms = now_wall_ms};
-	bool fits = !channel_refuses(c, text, c->notify->room_bytes / 2); /* the other half is for alerts */
+	const struct store_message m = {.channel = c->name,
+		.key = key,
+		.body = text,
+		.created_wall_ms = now_wall_ms,
+		.waits_since_wall_ms = now_wall_ms};
+	bool fits = !channel_refuses(
+		c, text, c->notify->room_bytes / 2); /* the other half is for alerts */
 
 	if (fits) {
 		struct content *content = content_new(text, body);
@@ -50,7 +58,8 @@ static void committed_cb(void *arg, enum store_error error UNUSED)
 	notify_release(posting->notify, posting);
 }
 
-void direct_submit(struct notify *n, struct store_batch *b, const char *channel, const struct direct_mail *mail, const struct id *to, size_t count)
+void direct_submit(struct notify *n, struct store_batch *b, const char *channel,
+	const struct direct_mail *mail, const struct id *to, size_t count)
 {
 	struct channel *c = channel_get(n, channel);
 	struct notify_posting *posting = mem_alloc(sizeof(*posting));
@@ -61,7 +70,9 @@ void direct_submit(struct notify *n, struct store_batch *b, const char *channel,
 	while (added < count && add(c, b, posting, mail, &to[added]))
 		added++;
 	if (added < count)
-		log_error("notify.dropped channel=%s mails=%zu error=\"the outbox has no room for mails to subscribers\"", log_quote(c->name), count - added);
+		log_error(
+			"notify.dropped channel=%s mails=%zu error=\"the outbox has no room for mails to subscribers\"",
+			log_quote(c->name), count - added);
 	store_submit(n->store, b, STORE_EVENTUALLY, committed_cb, posting);
 }
 
@@ -69,15 +80,18 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done)
 {
 	const struct channel *c = queue->channel;
 	const struct notify *n = c->notify;
-	json_t *body = json_loads(queue->first->content->text, 0, NULL), *data = json_object_get(body, "data");
-	const struct direct_mail mail = {member_text_or_empty(data, "sender"), member_text_or_empty(data, "subject"),
-		member_text_or_empty(data, "text"), json_is_true(json_object_get(data, "unconfirmed"))};
+	json_t *body = json_loads(queue->first->content->text, 0, NULL),
+	       *data = json_object_get(body, "data");
+	const struct direct_mail mail = {member_text_or_empty(data, "sender"),
+		member_text_or_empty(data, "subject"), member_text_or_empty(data, "text"),
+		json_is_true(json_object_get(data, "unconfirmed"))};
 	const struct outgoing out = {.key = queue->first->key, .timeout_ms = c->conf->timeout_ms};
 	struct direct_recipient to = {0};
 	struct delivery *d = NULL;
 	struct id id;
 
-	if (n->resolve && id_parse(queue->alert, &id) == 0 && n->resolve(n->resolve_arg, &id, mail.unconfirmed, &to))
+	if (n->resolve && id_parse(queue->alert, &id) == 0 &&
+		n->resolve(n->resolve_arg, &id, mail.unconfirmed, &to))
 		d = c->type->start_direct(c->state, &out, &mail, &to, done, queue);
 	free(to.address);
 	free(to.unsubscribe_url);

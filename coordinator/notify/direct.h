@@ -24,11 +24,13 @@ struct direct_recipient {
 	char *footer;          /* follows the text; it may contain a secret link */
 };
 /* Returns false if the person ID is not to get mail any more. */
-typedef bool (*direct_resolve_fn)(void *arg, const struct id *id, bool unconfirmed, struct direct_recipient *out);
+typedef bool (*direct_resolve_fn)(
+	void *arg, const struct id *id, bool unconfirmed, struct direct_recipient *out);
 /* To be called before the loop runs. */
 void direct_set_resolver(struct notify *notify, direct_resolve_fn fn, void *arg);
 
 /* Commits B together with MAIL for each of the N persons TO, and then sends these mails. Takes B. */
-void direct_submit(struct notify *notify, struct store_batch *b, const char *channel, const struct direct_mail *mail, const struct id *to, size_t n);
+void direct_submit(struct notify *notify, struct store_batch *b, const char *channel,
+	const struct direct_mail *mail, const struct id *to, size_t n);
 
 #endif

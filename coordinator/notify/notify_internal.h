@@ -11,7 +11,7 @@
 /* The messages of one event, until the event is committed. notify_add() makes it, and notify_release() frees it. */
 struct notify_posting {
 	struct notify_posting *prev, *next; /* in notify.postings */
-	struct notify *notify; /* set by direct_submit() only */
+	struct notify *notify;              /* set by direct_submit() only */
 	struct queued_message *first;       /* the list goes on with next_posted */
 };
 
@@ -117,7 +117,7 @@ struct channel {
 	struct delivery_queue *queues; /* all of them, by alert */
 	struct delivery_queue *ready,
 		*again;         /* those in these states, in the order of their turns */
-	int direct_sending; /* queues of direct mails in the state SENDING */
+	int direct_sending;     /* queues of direct mails in the state SENDING */
 	struct pace pace;       /* when the receiver wants the next message */
 	struct timer timer;     /* runs until the pace allows the next message */
 	struct bundle *bundles; /* those that gather, and those that wait to be sent */

@@ -38,14 +38,14 @@ struct status_notice {
 struct status_page {
 	struct id id;
 	char *name, *organization;
-	char *title;   /* NULL: that of the organization */
-	char *host;    /* the host name that belongs to it alone; NULL: it has none */
-	char *logo;    /* see logo.h; this and the next three may be NULL */
-	char *color;   /* "#rrggbb" */
-	char *home;    /* a URL */
-	char *contact; /* a URL, an email address or other text */
+	char *title;         /* NULL: that of the organization */
+	char *host;          /* the host name that belongs to it alone; NULL: it has none */
+	char *logo;          /* see logo.h; this and the next three may be NULL */
+	char *color;         /* "#rrggbb" */
+	char *home;          /* a URL */
+	char *contact;       /* a URL, an email address or other text */
 	char *email_channel; /* NAME or ORGANIZATION/NAME; NULL: visitors cannot subscribe */
-	bool hidden;   /* `private`: nobody finds it who does not know its address */
+	bool hidden;         /* `private`: nobody finds it who does not know its address */
 	char *address; /* SECRET; the part of a private page's address that nobody can guess */
 	struct list components,
 		notices; /* of struct status_component, struct status_notice, the oldest first */

@@ -26,9 +26,11 @@ static char *fill(const char *format, const char *first, const char *second)
 }
 
 /* The link does not contain the address of the page, which may change. */
-static char *link_of(struct statuspages *s, const struct status_page *page, const struct subscriber *one)
+static char *link_of(
+	struct statuspages *s, const struct status_page *page, const struct subscriber *one)
 {
-	return mem_printf("%s%s" SUBSCRIPTION_PREFIX "%s", page->host ? "https://" : "", page->host ? page->host : s->coordinator->conf.url, one->token);
+	return mem_printf("%s%s" SUBSCRIPTION_PREFIX "%s", page->host ? "https://" : "",
+		page->host ? page->host : s->coordinator->conf.url, one->token);
 }
 
 static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct direct_recipient *out)
@@ -41,20 +43,24 @@ static bool resolve(void *arg, const struct id *id, bool unconfirmed, struct dir
 	view_begin(arg, mailing_page(arg, one->mailing), &v);
 	char *link = link_of(arg, v.page, one);
 	out->address = mem_strdup(one->address);
-	out->footer = fill(unconfirmed ? words_of(&v)->confirm_footer : words_of(&v)->news_footer, link, NULL);
+	out->footer = fill(
+		unconfirmed ? words_of(&v)->confirm_footer : words_of(&v)->news_footer, link, NULL);
 	out->unsubscribe_url = unconfirmed ? NULL : mem_strdup(link);
 	free(link);
 	view_clear(&v);
 	return true;
 }
 
-void announce_confirmation(struct statuspages *s, const struct subscriber *one, struct store_batch *b)
+void announce_confirmation(
+	struct statuspages *s, const struct subscriber *one, struct store_batch *b)
 {
 	struct view v;
 
 	view_begin(s, mailing_page(s, one->mailing), &v);
-	char *subject = fill(words_of(&v)->confirm_subject, v.title, NULL), *text = fill(words_of(&v)->confirm_text, v.title, NULL);
-	direct_submit(s->coordinator->notify, b, v.page->email_channel, &(struct direct_mail){v.title, subject, text, true}, &one->id, 1);
+	char *subject = fill(words_of(&v)->confirm_subject, v.title, NULL),
+	     *text = fill(words_of(&v)->confirm_text, v.title, NULL);
+	direct_submit(s->coordinator->notify, b, v.page->email_channel,
+		&(struct direct_mail){v.title, subject, text, true}, &one->id, 1);
 	free(subject);
 	free(text);
 	view_clear(&v);
@@ -62,16 +68,19 @@ void announce_confirmation(struct statuspages *s, const struct subscriber *one, 
 
 /* ---- news */
 
-static void send_news(struct statuspages *s, const struct mailing *m, const struct view *v, const struct news *news, struct store_batch *b)
+static void send_news(struct statuspages *s, const struct mailing *m, const struct view *v,
+	const struct news *news, struct store_batch *b)
 {
-	const struct direct_mail mail = {v->title, buf_text(&news->subject), buf_text(&news->text), false};
+	const struct direct_mail mail = {
+		v->title, buf_text(&news->subject), buf_text(&news->text), false};
 	struct id *to = mem_array(m->n_confirmed, sizeof(*to));
 	size_t n = 0;
 
 	for (const struct subscriber *one = m->subscribers; one; one = one->next)
 		if (one->confirmed)
 			to[n++] = one->id;
-	log_info("statuspage.announced page=%s changes=%zu subscribers=%zu", log_quote(v->page->name), news->n, n);
+	log_info("statuspage.announced page=%s changes=%zu subscribers=%zu",
+		log_quote(v->page->name), news->n, n);
 	direct_submit(s->coordinator->notify, b, v->page->email_channel, &mail, to, n);
 	free(to);
 }
@@ -82,7 +91,8 @@ static bool is_due(struct mailing *m)
 	bool gathered = m->gathering;
 
 	m->gathering = true;
-	return gathered && debt_admit(&m->mail_debt_wall_ms, clock_wall_ms(), MAIL_BURST, MAIL_INTERVAL_MS);
+	return gathered &&
+	       debt_admit(&m->mail_debt_wall_ms, clock_wall_ms(), MAIL_BURST, MAIL_INTERVAL_MS);
 }
 
 static void announce(struct statuspages *s, struct mailing *m, const struct view *v)

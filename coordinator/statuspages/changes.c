@@ -69,15 +69,19 @@ static bool is_own_email(struct registry *r, const char *organization, const cha
 	return false;
 }
 
-void statuspages_check_channel(const struct coordinator *c, const struct draft *d, struct problems *p)
+void statuspages_check_channel(
+	const struct coordinator *c, const struct draft *d, struct problems *p)
 {
 	const struct status_page *page = d->object, *old = d->old;
 	const char *name = page->email_channel;
 
-	if (!name || (old && text_same(old->email_channel, name)) || is_own_email(d->registry, page->organization, name) ||
+	if (!name || (old && text_same(old->email_channel, name)) ||
+		is_own_email(d->registry, page->organization, name) ||
 		(!d->scope && is_operators_email(c, name)))
 		return;
-	problems_add(p, "email_channel", "there is no email channel '%.100s'; accepted: %s/NAME, or with a key for all organizations a channel in coordinator.yml", name, page->organization);
+	problems_add(p, "email_channel",
+		"there is no email channel '%.100s'; accepted: %s/NAME, or with a key for all organizations a channel in coordinator.yml",
+		name, page->organization);
 }
 
 int statuspages_move(struct statuspages *s, const struct status_page *page, struct problems *p,

@@ -56,12 +56,14 @@ static char *form_origin(struct statuspages *s, const struct status_page *page)
 char *status_page_policy(struct statuspages *s, const struct status_page *page, bool framed)
 {
 	static char common[DIGEST_TEXT_SIZE];
-	char own[DIGEST_TEXT_SIZE], style[BRAND_STYLE_SIZE], *origin = page && page->email_channel ? form_origin(s, page) : NULL, *policy;
+	char own[DIGEST_TEXT_SIZE], style[BRAND_STYLE_SIZE],
+		*origin = page && page->email_channel ? form_origin(s, page) : NULL, *policy;
 
 	if (!common[0])
 		digest_style(status_html_style, common);
 	digest_style(brand_style(page, style), own);
-	policy = mem_printf("default-src 'none'; style-src 'sha256-%s' 'sha256-%s'; img-src data:; base-uri 'none'; form-action 'self' %s; frame-ancestors '%s'",
+	policy = mem_printf(
+		"default-src 'none'; style-src 'sha256-%s' 'sha256-%s'; img-src data:; base-uri 'none'; form-action 'self' %s; frame-ancestors '%s'",
 		common, own, origin ? origin : "", framed ? "self" : "none");
 	free(origin);
 	return policy;
@@ -97,12 +99,15 @@ static void make(const struct shown *page, enum status_file file, struct status_
 
 bool shown_refresh(struct shown *page)
 {
-	if (!page->survey && (!page->past || clock_now_ms() - page->past->made_at_ms > PAST_FRESH_MS + PAST_SHARE * page->past->took_ms))
+	if (!page->survey &&
+		(!page->past || clock_now_ms() - page->past->made_at_ms >
+					PAST_FRESH_MS + PAST_SHARE * page->past->took_ms))
 		survey_start(page);
 	return page->past != NULL;
 }
 
-const struct status_made *statuspages_file(struct statuspages *s, const struct status_page *page, enum status_file file)
+const struct status_made *statuspages_file(
+	struct statuspages *s, const struct status_page *page, enum status_file file)
 {
 	struct shown *shown = shown_of(s, page);
 	struct status_made *made = &shown->made[file];

@@ -427,7 +427,8 @@ static void put_places(struct writer *p)
 static void put_form(struct writer *p)
 {
 	put_text(p, "<section><form method=post action=\"", p->v->url, "subscribe\">");
-	markup_put(p->out, "<label for=email>%s</label><input id=email name=email type=email autocomplete=email maxlength=254 required><button>%s</button></form></section>\n",
+	markup_put(p->out,
+		"<label for=email>%s</label><input id=email name=email type=email autocomplete=email maxlength=254 required><button>%s</button></form></section>\n",
 		p->w->subscribe_label, p->w->subscribe);
 }
 

@@ -9,7 +9,7 @@
 #include "proto/base/chore.h"
 
 #define OUTAGES_SHOWN 20
-#define PREVIEWS_MAX 16
+#define PREVIEWS_MAX  16
 
 /* A monitor of a page. */
 struct page_member {

@@ -55,12 +55,17 @@ struct subscriber *subscriber_find(struct statuspages *s, const struct id *id)
 	return one;
 }
 
-struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address, const char *token, const char *access)
+struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address,
+	const char *token, const char *access)
 {
 	struct subscriber *one = mem_alloc(sizeof(*one));
 
-	*one = (struct subscriber){.id = subscriber_id(token), .mailing = m, .address = mem_strdup(address),
-		.mailbox = subscriber_mailbox(address), .access = mem_strdup(access), .created_wall_ms = clock_wall_ms()};
+	*one = (struct subscriber){.id = subscriber_id(token),
+		.mailing = m,
+		.address = mem_strdup(address),
+		.mailbox = subscriber_mailbox(address),
+		.access = mem_strdup(access),
+		.created_wall_ms = clock_wall_ms()};
 	snprintf(one->token, sizeof(one->token), "%s", token);
 	DL_APPEND(m->subscribers, one);
 	HASH_ADD(hh, s->mailings->by_id, id, sizeof(one->id), one);
@@ -70,8 +75,10 @@ struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, cons
 void subscriber_store(const struct subscriber *one, struct store_batch *b)
 {
 	char page[ID_TEXT_SIZE];
-	json_t *document = json_pack("{s:s, s:s, s:s, s:s*, s:b, s:I}", "page", id_format(&one->mailing->page, page), "address", one->address,
-		"token", one->token, "access", one->access, "confirmed", one->confirmed, "created_wall_ms", (json_int_t)one->created_wall_ms);
+	json_t *document = json_pack("{s:s, s:s, s:s, s:s*, s:b, s:I}", "page",
+		id_format(&one->mailing->page, page), "address", one->address, "token", one->token,
+		"access", one->access, "confirmed", one->confirmed, "created_wall_ms",
+		(json_int_t)one->created_wall_ms);
 
 	store_put(b, STORE_SUBSCRIBER, &one->id, "", document);
 	json_decref(document);
@@ -128,7 +135,8 @@ const struct status_page *mailing_page(struct statuspages *s, const struct maili
 
 void mailing_store(const struct mailing *m, struct store_batch *b)
 {
-	json_t *document = json_pack("{s:O, s:I}", "announced", m->announced, "debt_wall_ms", (json_int_t)m->mail_debt_wall_ms);
+	json_t *document = json_pack("{s:O, s:I}", "announced", m->announced, "debt_wall_ms",
+		(json_int_t)m->mail_debt_wall_ms);
 
 	store_put(b, STORE_MAILING, &m->page, "", document);
 	json_decref(document);
@@ -148,7 +156,8 @@ static void mailing_free(struct statuspages *s, struct mailing *m)
 }
 
 /* Mails link to the page, so they would reveal a new private address to people from whom it is to be kept. */
-static bool is_over(const struct subscriber *one, const struct status_page *page, int64_t now_wall_ms)
+static bool is_over(
+	const struct subscriber *one, const struct status_page *page, int64_t now_wall_ms)
 {
 	return !page || (page->hidden && !text_same(one->access, page->address)) ||
 	       (!one->confirmed && now_wall_ms - one->created_wall_ms >= UNCONFIRMED_MS);
@@ -183,8 +192,9 @@ static void load_subscriber(void *arg, const struct id *id UNUSED, const json_t 
 
 	if (id_parse(member_text_or_empty(document, "page"), &page) == -1)
 		return;
-	one = subscriber_add(arg, mailing_get(arg, &page), member_text_or_empty(document, "address"),
-		member_text_or_empty(document, "token"), member_text(document, "access"));
+	one = subscriber_add(arg, mailing_get(arg, &page),
+		member_text_or_empty(document, "address"), member_text_or_empty(document, "token"),
+		member_text(document, "access"));
 	one->created_wall_ms = value_int(document, "created_wall_ms", 0);
 	one->confirmed = json_is_true(json_object_get(document, "confirmed"));
 	one->mailing->n_confirmed += one->confirmed;
@@ -205,7 +215,8 @@ int mailings_open(struct statuspages *s)
 
 	s->mailings = mem_alloc(sizeof(*s->mailings));
 	announce_start(s);
-	if (store_each(store, STORE_SUBSCRIBER, load_subscriber, s) == -1 || store_each(store, STORE_MAILING, load_mailing, s) == -1)
+	if (store_each(store, STORE_SUBSCRIBER, load_subscriber, s) == -1 ||
+		store_each(store, STORE_MAILING, load_mailing, s) == -1)
 		return -1;
 	/* The last run may have ended between the commit of a page's change and that of its consequences. */
 	HASH_ITER (hh, s->mailings->by_page, m, next)

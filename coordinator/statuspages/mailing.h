@@ -26,9 +26,9 @@ struct mailing {
 	struct id page;
 	struct subscriber *subscribers;
 	size_t n_confirmed;
-	json_t *announced;          /* see news_collect(); NULL while n_confirmed is 0 */
-	bool gathering;             /* the last tick has found news */
-	int64_t mail_debt_wall_ms;  /* see debt_admit() */
+	json_t *announced;         /* see news_collect(); NULL while n_confirmed is 0 */
+	bool gathering;            /* the last tick has found news */
+	int64_t mail_debt_wall_ms; /* see debt_admit() */
 	int64_t form_debt_at_ms;
 	UT_hash_handle hh;
 };
@@ -75,13 +75,15 @@ struct id subscriber_id(const char *token);
 uint64_t subscriber_mailbox(const char *address);
 struct subscriber *subscriber_find(struct statuspages *s, const struct id *id);
 /* Adds an unconfirmed one. Copies the texts. */
-struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address, const char *token, const char *access);
+struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address,
+	const char *token, const char *access);
 void subscriber_store(const struct subscriber *one, struct store_batch *b);
 void subscriber_remove(struct statuspages *s, struct subscriber *one, struct store_batch *b);
 
 /* ---- announce.c */
 void announce_start(struct statuspages *s);
 /* Commits B, which it takes, with the mail that asks ONE to confirm. */
-void announce_confirmation(struct statuspages *s, const struct subscriber *one, struct store_batch *b);
+void announce_confirmation(
+	struct statuspages *s, const struct subscriber *one, struct store_batch *b);
 
 #endif

@@ -13,7 +13,8 @@ static json_t *count_updates(const struct status_page *page)
 	char id[ID_TEXT_SIZE];
 
 	for (size_t i = 0; i < page->notices.n; i++)
-		json_object_set_new(out, id_format(&notice[i].id, id), json_integer((json_int_t)notice[i].texts.n));
+		json_object_set_new(out, id_format(&notice[i].id, id),
+			json_integer((json_int_t)notice[i].texts.n));
 	return out;
 }
 
@@ -32,7 +33,8 @@ static void add_heading(struct news *news, const char *format, const char *name)
 }
 
 /* Only checks end an outage: it lasts while the component is unknown, paused or in maintenance. */
-static void add_component(struct news *news, const struct view *v, const struct view_component *c, bool was_down)
+static void add_component(
+	struct news *news, const struct view *v, const struct view_component *c, bool was_down)
 {
 	const struct words *w = words_of(v);
 	bool down = c->condition == BROKEN || (was_down && c->condition > SLOW);
@@ -41,7 +43,11 @@ static void add_component(struct news *news, const struct view *v, const struct 
 		json_object_set_new(json_object_get(news->announced, "down"), c->name, json_true());
 	if (down == was_down)
 		return;
-	add_heading(news, !down ? w->recovered : c->partly ? w->outage_in_part : w->outage_lasts, c->name);
+	add_heading(news,
+		!down       ? w->recovered
+		: c->partly ? w->outage_in_part
+			    : w->outage_lasts,
+		c->name);
 	words_time(&news->text, v, c->since_wall_ms == UNSET ? v->now_wall_ms : c->since_wall_ms);
 	markup_put(&news->text, "\n\n");
 }
@@ -54,10 +60,15 @@ static void add_notices(struct news *news, const struct view *v, const json_t *c
 
 	for (size_t i = v->page->notices.n; i-- > 0;) {
 		const struct status_text *text = notice[i].texts.item;
-		size_t known = (size_t)json_integer_value(json_object_get(counts, id_format(&notice[i].id, id)));
+		size_t known = (size_t)json_integer_value(
+			json_object_get(counts, id_format(&notice[i].id, id)));
 		if (known >= notice[i].texts.n)
 			continue;
-		add_heading(news, notice[i].ended_wall_ms != UNSET ? words_of(v)->resolved : known > 0 ? words_of(v)->updated : "%s", notice[i].title);
+		add_heading(news,
+			notice[i].ended_wall_ms != UNSET ? words_of(v)->resolved
+			: known > 0                      ? words_of(v)->updated
+							 : "%s",
+			notice[i].title);
 		for (size_t k = notice[i].texts.n; left > 0 && k-- > known; left--) {
 			words_time(&news->text, v, text[k].at_wall_ms);
 			markup_put(&news->text, "\n%s\n\n", text[k].text);
@@ -77,7 +88,8 @@ void news_collect(const struct view *v, const json_t *announced, struct news *ou
 	for (int broken = 1; broken >= 0; broken--)
 		for (size_t i = 0; i < v->n; i++)
 			if ((v->component[i].condition == BROKEN) == broken)
-				add_component(out, v, &v->component[i], json_object_get(down, v->component[i].name) != NULL);
+				add_component(out, v, &v->component[i],
+					json_object_get(down, v->component[i].name) != NULL);
 	add_notices(out, v, json_object_get(announced, "notices"));
 	if (out->n > 1)
 		markup_put(&out->subject, " (+%zu)", out->n - 1);

@@ -123,7 +123,8 @@ static void forget(struct statuspages *s, struct shown *shown)
 
 /* ---- previews */
 
-const struct status_page *statuspages_add_preview(struct statuspages *s, const struct status_page *draft)
+const struct status_page *statuspages_add_preview(
+	struct statuspages *s, const struct status_page *draft)
 {
 	struct status_page **slot = &s->preview[s->next_preview++ % PREVIEWS_MAX], *old = *slot;
 

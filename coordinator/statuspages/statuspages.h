@@ -39,7 +39,8 @@ char *statuspages_mount(struct statuspages *s, const char *host, const char *pat
 void statuspages_check_host(const struct coordinator *c, const struct status_page *page,
 	const struct status_page *old, struct problems *p);
 /* Adds a problem if the page of D names a channel that is no email channel, or one that its author may not use. */
-void statuspages_check_channel(const struct coordinator *c, const struct draft *d, struct problems *p);
+void statuspages_check_channel(
+	const struct coordinator *c, const struct draft *d, struct problems *p);
 /* Replaces the address of a private page: the old one ends at once. */
 MUST_CHECK int statuspages_move(struct statuspages *s, const struct status_page *page,
 	struct problems *p, registry_done_fn done, void *arg);
@@ -59,8 +60,10 @@ extern const char *const status_file_types[];
 char *status_page_policy(struct statuspages *s, const struct status_page *page, bool framed);
 
 /* Keeps a copy of DRAFT until newer previews displace it, and returns that copy, which has an id of its own. */
-const struct status_page *statuspages_add_preview(struct statuspages *s, const struct status_page *draft);
-const struct status_page *statuspages_preview(struct statuspages *s, const struct id *id); /* or NULL */
+const struct status_page *statuspages_add_preview(
+	struct statuspages *s, const struct status_page *draft);
+const struct status_page *statuspages_preview(
+	struct statuspages *s, const struct id *id); /* or NULL */
 
 struct status_made {
 	struct buf text, packed; /* the latter: with gzip */

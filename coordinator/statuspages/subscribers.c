@@ -35,9 +35,9 @@ static bool is_address(const char *text)
 	size_t local = strspn(text, ALPHANUMERIC "._+-'=&"), n = strlen(text);
 	const char *domain = text + local + 1;
 
-	return local > 0 && local <= 64 && n <= 254 && text[local] == '@' && !strchr(".-", text[0]) &&
-	       domain[strspn(domain, ALPHANUMERIC ".-")] == '\0' && strchr(domain, '.') && domain[0] != '.' &&
-	       text[n - 1] != '.' && !strstr(text, "..");
+	return local > 0 && local <= 64 && n <= 254 && text[local] == '@' &&
+	       !strchr(".-", text[0]) && domain[strspn(domain, ALPHANUMERIC ".-")] == '\0' &&
+	       strchr(domain, '.') && domain[0] != '.' && text[n - 1] != '.' && !strstr(text, "..");
 }
 
 /* A new client replaces the one with the smallest debt. */
@@ -56,7 +56,8 @@ static int64_t *debt_of(struct mailings *all, const struct in6_addr *network)
 }
 
 /* The subscriber because of whom ADDRESS gets no mail from M now; NULL: there is none. */
-static const struct subscriber *find_obstacle(const struct mailings *all, const struct mailing *m, const char *address)
+static const struct subscriber *find_obstacle(
+	const struct mailings *all, const struct mailing *m, const char *address)
 {
 	uint64_t mailbox = subscriber_mailbox(address);
 	int64_t now_wall_ms = clock_wall_ms();
@@ -67,13 +68,17 @@ static const struct subscriber *find_obstacle(const struct mailings *all, const 
 			continue;
 		if (one->confirmed && one->mailing == m && strcasecmp(one->address, address) == 0)
 			return one;
-		if (!one->confirmed && (++pending == MAILBOX_PENDING_MAX || (one->mailing == m && now_wall_ms - one->created_wall_ms < REPEAT_AFTER_MS)))
+		if (!one->confirmed &&
+			(++pending == MAILBOX_PENDING_MAX ||
+				(one->mailing == m &&
+					now_wall_ms - one->created_wall_ms < REPEAT_AFTER_MS)))
 			return one;
 	}
 	return NULL;
 }
 
-enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page, const char *address, const struct in6_addr *network)
+enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
+	const char *address, const struct in6_addr *network)
 {
 	struct mailing *m = mailing_get(s, &page->id);
 	int64_t now_ms = clock_now_ms();
@@ -110,7 +115,8 @@ static struct subscriber *find_token(struct statuspages *s, const char *token)
 	return subscriber_find(s, &id);
 }
 
-enum subscription_state subscription_find(struct statuspages *s, const char *token, const struct status_page **page)
+enum subscription_state subscription_find(
+	struct statuspages *s, const char *token, const struct status_page **page)
 {
 	const struct subscriber *one = find_token(s, token);
 
@@ -171,7 +177,10 @@ json_t *subscribers_list(struct statuspages *s, const struct status_page *page)
 
 	for (const struct subscriber *one = m ? m->subscribers : NULL; one; one = one->next)
 		if (one->confirmed)
-			json_array_append_new(out, json_pack("{s:s, s:s, s:o}", "id", id_format(&one->id, id), "address", one->address, "created_at", json_time(one->created_wall_ms)));
+			json_array_append_new(
+				out, json_pack("{s:s, s:s, s:o}", "id", id_format(&one->id, id),
+					     "address", one->address, "created_at",
+					     json_time(one->created_wall_ms)));
 	return out;
 }
 
@@ -187,9 +196,12 @@ void subscribers_describe(struct statuspages *s, const char *address, json_t *li
 {
 	for (const struct subscriber *one = s->mailings->by_id; one; one = one->hh.next)
 		if (strcasecmp(one->address, address) == 0)
-			json_array_append_new(list, json_pack("{s:s, s:s}", "what",
-				one->confirmed ? "subscriber of the status page" : "unconfirmed subscriber of the status page",
-				"name", mailing_page(s, one->mailing)->name));
+			json_array_append_new(
+				list, json_pack("{s:s, s:s}", "what",
+					      one->confirmed
+						      ? "subscriber of the status page"
+						      : "unconfirmed subscriber of the status page",
+					      "name", mailing_page(s, one->mailing)->name));
 }
 
 void subscribers_forget(struct statuspages *s, const char *address, struct store_batch *b)

@@ -26,14 +26,17 @@ enum subscription_state {
 };
 
 /* PAGE has an email channel. NETWORK identifies the client, see client_network(). */
-enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page, const char *address, const struct in6_addr *network);
+enum subscription_state subscription_request(struct statuspages *s, const struct status_page *page,
+	const char *address, const struct in6_addr *network);
 /* These three take the secret of a link in a mail. The first sets *PAGE, to NULL with SUBSCRIPTION_NONE. */
-enum subscription_state subscription_find(struct statuspages *s, const char *token, const struct status_page **page);
+enum subscription_state subscription_find(
+	struct statuspages *s, const char *token, const struct status_page **page);
 enum subscription_state subscription_confirm(struct statuspages *s, const char *token);
 void subscription_cancel(struct statuspages *s, const char *token);
 
 /* The HTML for STATE, which the caller frees. JAPANESE counts only if PAGE is NULL. TOKEN is needed for the states with a button. */
-char *subscription_page(struct statuspages *s, const struct status_page *page, enum subscription_state state, const char *token, bool japanese);
+char *subscription_page(struct statuspages *s, const struct status_page *page,
+	enum subscription_state state, const char *token, bool japanese);
 
 /* The confirmed subscribers of PAGE: [{"id", "address", "created_at"}], a new reference. */
 json_t *subscribers_list(struct statuspages *s, const struct status_page *page);

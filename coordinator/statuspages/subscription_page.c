@@ -28,7 +28,8 @@ static const struct text {
 }};
 // clang-format on
 
-static void put_button(struct buf *out, const struct view *v, enum subscription_state state, const char *token)
+static void put_button(
+	struct buf *out, const struct view *v, enum subscription_state state, const char *token)
 {
 	const char *button = texts[v->japanese][state].button;
 
@@ -37,10 +38,12 @@ static void put_button(struct buf *out, const struct view *v, enum subscription_
 	/* The page after a confirmation is one level deeper, so the path is absolute. */
 	markup_put(out, "<form method=post action=\"" SUBSCRIPTION_PREFIX);
 	markup_text(out, token);
-	markup_put(out, "%s\"><button>%s</button></form>", state == SUBSCRIPTION_PENDING ? "/confirm" : "", button);
+	markup_put(out, "%s\"><button>%s</button></form>",
+		state == SUBSCRIPTION_PENDING ? "/confirm" : "", button);
 }
 
-char *subscription_page(struct statuspages *s, const struct status_page *page, enum subscription_state state, const char *token, bool japanese)
+char *subscription_page(struct statuspages *s, const struct status_page *page,
+	enum subscription_state state, const char *token, bool japanese)
 {
 	struct view v = {.japanese = japanese};
 	char style[BRAND_STYLE_SIZE];
@@ -50,8 +53,10 @@ char *subscription_page(struct statuspages *s, const struct status_page *page, e
 		view_begin(s, page, &v);
 	const struct text *text = &texts[v.japanese][state];
 	buf_init(&out, (size_t)1024 * 1024);
-	markup_put(&out, "<!doctype html><html lang=%s><meta charset=utf-8><meta name=viewport content=\"width=device-width,initial-scale=1\">"
-		"<title>%s</title><style>%s</style><style>%s</style>\n<body>", words_of(&v)->language, text->heading, status_html_style, brand_style(page, style));
+	markup_put(&out,
+		"<!doctype html><html lang=%s><meta charset=utf-8><meta name=viewport content=\"width=device-width,initial-scale=1\">"
+		"<title>%s</title><style>%s</style><style>%s</style>\n<body>",
+		words_of(&v)->language, text->heading, status_html_style, brand_style(page, style));
 	if (page) {
 		markup_put(&out, "<header>");
 		brand_put(&out, &v);

@@ -192,10 +192,13 @@ static void take_maintenances(struct registry *r, struct view *v)
 
 void view_begin(struct statuspages *s, const struct status_page *page, struct view *out)
 {
-	const struct organization *o = registry_organization(s->coordinator->registry, page->organization);
+	const struct organization *o =
+		registry_organization(s->coordinator->registry, page->organization);
 
 	*out = (struct view){.page = page,
-		.title = page->title ? page->title : o && o->title ? o->title : page->name,
+		.title = page->title     ? page->title
+			 : o && o->title ? o->title
+					 : page->name,
 		.zone = o && o->time_zone ? o->time_zone : "UTC",
 		.url = statuspages_url(s, page),
 		.japanese = o && o->language == 1,

@@ -12,11 +12,17 @@ static void only_a_measured_change_is_news(void **state UNUSED)
 	static const struct {
 		enum condition now;
 		const char *subject; /* NULL: there is no news */
-	} steps[] = {{SLOW, NULL}, {UNKNOWN, NULL}, {BROKEN, "[ACME] Shop does not work"}, {BROKEN, NULL}, {UNKNOWN, NULL},
-		{NOT_WATCHED, NULL}, {MAINTAINED, NULL}, {BROKEN, NULL}, {SLOW, "[ACME] Shop works again"}, {WORKS, NULL}};
+	} steps[] = {{SLOW, NULL}, {UNKNOWN, NULL}, {BROKEN, "[ACME] Shop does not work"},
+		{BROKEN, NULL}, {UNKNOWN, NULL}, {NOT_WATCHED, NULL}, {MAINTAINED, NULL},
+		{BROKEN, NULL}, {SLOW, "[ACME] Shop works again"}, {WORKS, NULL}};
 	char url[] = "https://status.example.com/";
 	const struct status_page page = {0};
-	struct view v = {.page = &page, .title = "ACME", .zone = "UTC", .url = url, .n = 1, .component = {{.name = "Shop"}}};
+	struct view v = {.page = &page,
+		.title = "ACME",
+		.zone = "UTC",
+		.url = url,
+		.n = 1,
+		.component = {{.name = "Shop"}}};
 	json_t *announced = news_baseline(&page);
 	struct news news;
 
@@ -45,13 +51,17 @@ static void a_burst_is_followed_by_one_for_each_interval(void **state UNUSED)
 
 static void subscribers_are_bounded_and_requests_expire(void **state UNUSED)
 {
-	json_t *in = json_pack("{s:s, s:[{s:s, s:s}]}", "name", "acme", "components", "name", "Shop", "services", "web");
+	json_t *in = json_pack("{s:s, s:[{s:s, s:s}]}", "name", "acme", "components", "name",
+		"Shop", "services", "web");
 	struct statuspages *s = co.statuspages;
 	const struct status_page *page;
 	struct problems p = {0};
 	char token[16], address[32];
 
-	assert_int_equal(registry_put(co.registry, NULL, &(struct put){.type = &status_page_type, .in = in}, &p, NULL, NULL), 0);
+	assert_int_equal(
+		registry_put(co.registry, NULL, &(struct put){.type = &status_page_type, .in = in},
+			&p, NULL, NULL),
+		0);
 	json_decref(in);
 	assert_true(client_wait(&c, (page = statuspages_at(s, "acme")) != NULL));
 	struct mailing *m = mailing_get(s, &page->id);
@@ -59,9 +69,11 @@ static void subscribers_are_bounded_and_requests_expire(void **state UNUSED)
 		snprintf(token, sizeof(token), "%d", i);
 		snprintf(address, sizeof(address), "%d@example.com", i);
 		subscriber_add(s, m, address, token, NULL)->created_wall_ms -= DAY_MS;
-		assert_int_equal(subscription_confirm(s, token), i < SUBSCRIBERS_MAX ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_FULL);
+		assert_int_equal(subscription_confirm(s, token),
+			i < SUBSCRIBERS_MAX ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_FULL);
 	}
-	assert_int_equal(subscription_request(s, page, "anna@example.com", &in6addr_loopback), SUBSCRIPTION_FULL);
+	assert_int_equal(subscription_request(s, page, "anna@example.com", &in6addr_loopback),
+		SUBSCRIPTION_FULL);
 	subscriber_add(s, m, "anna@example.com", "recent", NULL)->created_wall_ms -= 23 * HOUR_MS;
 	mailing_sweep(s, m);
 	assert_int_equal(subscription_find(s, token, &page), SUBSCRIPTION_NONE);
@@ -74,7 +86,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_measured_change_is_news),
 		cmocka_unit_test(a_burst_is_followed_by_one_for_each_interval),
-		cmocka_unit_test_setup_teardown(subscribers_are_bounded_and_requests_expire, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+			subscribers_are_bounded_and_requests_expire, set_up, tear_down),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,9 +10,9 @@
 
 #include <string.h>
 
-#define POLICY                                                                                     \
-	"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src "    \
-	"'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; "                    \
+#define POLICY                                                                                        \
+	"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src " \
+	"'self'; frame-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; "     \
 	"require-trusted-types-for 'script'; trusted-types 'none'"
 
 static const struct web_file *find(const char *name)

@@ -457,17 +457,29 @@ static struct delivery *email_start(
 	if (!mail)
 		return NULL;
 	struct delivery *d = mem_alloc(sizeof(*d));
-	*d = (struct delivery){.email = e, .mail = mail, .to = to, .timeout_ms = m->timeout_ms, .done = done, .arg = arg};
+	*d = (struct delivery){.email = e,
+		.mail = mail,
+		.to = to,
+		.timeout_ms = m->timeout_ms,
+		.done = done,
+		.arg = arg};
 	return begin(d);
 }
 
-static struct delivery *email_start_direct(void *state, const struct outgoing *m, const struct direct_mail *direct, const struct direct_recipient *to, delivery_fn done, void *arg)
+static struct delivery *email_start_direct(void *state, const struct outgoing *m,
+	const struct direct_mail *direct, const struct direct_recipient *to, delivery_fn done,
+	void *arg)
 {
 	struct email *e = state;
 	const struct mail mail = {.from = e->from, .reply_to = e->options->reply_to, .key = m->key};
 	struct delivery *d = mem_alloc(sizeof(*d));
-	*d = (struct delivery){.email = e, .mail = mail_compose_direct(&mail, direct, to), .direct = mem_strdup(to->address),
-		.unconfirmed = direct->unconfirmed, .timeout_ms = m->timeout_ms, .done = done, .arg = arg};
+	*d = (struct delivery){.email = e,
+		.mail = mail_compose_direct(&mail, direct, to),
+		.direct = mem_strdup(to->address),
+		.unconfirmed = direct->unconfirmed,
+		.timeout_ms = m->timeout_ms,
+		.done = done,
+		.arg = arg};
 	recipients_init(&d->to, &(struct strings){&d->direct, 1}, true, NULL);
 	return begin(d);
 }

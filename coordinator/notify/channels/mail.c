@@ -146,7 +146,9 @@ static void put_body(struct buf *out, const char *text, const char *html)
 {
 	/* Nobody's "out of office" should answer (RFC 3834). */
 	put(out, "Auto-Submitted: auto-generated\r\nX-Auto-Response-Suppress: All\r\n");
-	put(out, "MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n boundary=\"" BOUNDARY "\"\r\n\r\n");
+	put(out,
+		"MIME-Version: 1.0\r\nContent-Type: multipart/alternative;\r\n boundary=\"" BOUNDARY
+		"\"\r\n\r\n");
 	put_part(out, "text/plain", text);
 	if (html)
 		put_part(out, "text/html", html);
@@ -160,7 +162,8 @@ static void put_line(struct buf *out, const char *name, const char *text)
 	free(line);
 }
 
-char *mail_compose_direct(const struct mail *mail, const struct direct_mail *direct, const struct direct_recipient *to)
+char *mail_compose_direct(const struct mail *mail, const struct direct_mail *direct,
+	const struct direct_recipient *to)
 {
 	char *text = mem_printf("%s\n%s", direct->text, to->footer);
 	struct buf out;
@@ -173,7 +176,9 @@ char *mail_compose_direct(const struct mail *mail, const struct direct_mail *dir
 	put_line(&out, "Subject", direct->subject);
 	put(&out, "Message-ID: <%s%s>\r\n", mail->key, strchr(mail->from, '@'));
 	if (to->unsubscribe_url)
-		put(&out, "List-Unsubscribe: <%s>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n", to->unsubscribe_url);
+		put(&out,
+			"List-Unsubscribe: <%s>\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click\r\n",
+			to->unsubscribe_url);
 	put_body(&out, text, NULL);
 	free(text);
 	return buf_take(&out);

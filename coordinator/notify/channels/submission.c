@@ -61,6 +61,7 @@ struct smtp_session {
 	int rcpt_status[RECIPIENTS_MAX]; /* of the response to each; 0: there is none */
 	CURLcode code;
 	long status, proxy_status;
+	bool discreet;
 	bool fenced; /* the members up to `way` are set, and say what may be contacted */
 	struct policy policy;
 	struct proxy proxy;
@@ -291,7 +292,7 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 			"the mail server offers no log-in mechanism that the keys auth and oauth permit");
 	else if (!d->answer[0])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", curl_easy_strerror(d->code));
-	else if (d->fenced)
+	else if (d->fenced || d->discreet)
 		snprintf(out, CHANNEL_WHY_SIZE, "the mail server answered with status %.3s",
 			d->answer);
 	else
@@ -398,6 +399,7 @@ struct smtp_session *submission_start(
 	struct smtp_session *d = mem_alloc(sizeof(*d));
 	d->done = done;
 	d->arg = arg;
+	d->discreet = s->discreet;
 	d->recipients = s->to;
 	d->mail = mem_strdup(s->mail);
 	d->size_bytes = strlen(s->mail);
