@@ -27,6 +27,9 @@ static const struct openapi_member parameters[] = {
 		"Its id or name; ORGANIZATION/NAME, with the slash as %2F, where several have "
 		"this name."},
 	{"page", "text", "The name of the status page."},
+	{"subscriber", "id", "Its id."},
+	{"preview", "id", "Its id."},
+	{"subscription", "text", "The secret in the link of a mail."},
 	{"notice", "id", "Its id."},
 	{"address", "text", "The name of the status page; of a private one with its secret part."},
 	{"getStatusFile.file", "text", "feed.atom, status.json, badge.svg or index.html."},

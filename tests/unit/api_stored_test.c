@@ -7,6 +7,8 @@
  */
 #include "tests/unit/api_kit.h"
 
+#include "coordinator/registry/transaction.h"
+#include "coordinator/statuspages/mailing.h"
 #include "coordinator/api/coordinators.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/store/backend.h"
@@ -40,6 +42,7 @@ struct sample {
 #define PAGE(name, part)                                                                           \
 	"{\"name\":\"" name "\",\"private\":true,\"components\":[{\"name\":\"" part                \
 	"\",\"services\":[\"web\"]}]}"
+#define TOKEN  "0123456789abcdef0123456789abcdef"
 #define NOTICE "{\"title\":\"Orders fail\",\"text\":\"We are investigating.\"}"
 #define RECEIVERS                                                                                  \
 	"{\"channels\":[{\"name\":\"hook\",\"webhook\":{\"secret\":\"hook\"}}],\"rotas\":[{\"name\":\"oncall\",\"members\":[\"hook\"],\"from\":\"2020-01-06\"}]}"
@@ -120,11 +123,16 @@ static const struct sample samples[] = {
 	{"reportEventWithUpload", IN_MEMORY, "/beat/$beat/3", "no room", JOB("failed")},
 	{"renewHeartbeatAddress", IN_MEMORY, "monitors/job/heartbeat/address", NULL, "/beat/$beat", "not-found"},
 	{"createRotaFeed", IN_MEMORY, "rotas/oncall/feed", NULL, "/calendar/$feed", "not-found"},
+	{"subscribe", IN_MEMORY, "/s/public/subscribe", "email=anna@example.com", "people/anna@example.com", "unconfirmed subscriber"},
+	{"confirmSubscription", IN_MEMORY, "/subscription/" TOKEN "/confirm", NULL, "status-pages/public/subscribers", "bert@"},
+	{"unsubscribe", IN_MEMORY, "/subscription/" TOKEN, NULL, "people/bert@example.com", "!subscriber"},
+	{"deleteSubscriber", IN_MEMORY, "status-pages/public/subscribers/$subscriber", NULL, "people/bert@example.com", "!subscriber"},
 	{"forgetPerson", IN_MEMORY, "people/anna", NULL, "organizations/acme", "!anna"},
 	{"endSession", IN_MEMORY, "sessions/$session", NULL, "sessions", "!spare", 404},
 	{"deleteInvitation", IN_MEMORY, "invitations/$invitation", NULL, "invitations", "!bert", 404},
 	{"logOut", IN_MEMORY, "session"},
 
+	{"createStatusPreview", STORES_NOTHING, "status-previews", PAGE("new", "Shop")},
 	{"checkMonitor", STORES_NOTHING, "monitors/shop/check"},
 	{"tryMonitor", STORES_NOTHING, "trial", NEW_MONITOR},
 	{"rehearseMonitor", STORES_NOTHING, "monitors/shop/rehearsal", SHOP},
@@ -295,6 +303,26 @@ static void add_monitors(void)
 	add_link();
 }
 
+/* This coordinator has no outbox, so it cannot validate a channel. */
+static void add_subscriber(void)
+{
+	struct store_batch *b = store_batch_new(co.store);
+	struct problems p = {0};
+	char id[ID_TEXT_SIZE];
+
+	must("POST", "status-pages",
+		"{\"name\":\"public\",\"components\":[{\"name\":\"Shop\",\"services\":[\"web\"]}]}");
+	struct status_page *page = object_copy(
+		&status_page_type, objects_named(co.registry, &status_page_type, "public"));
+	const struct subscriber *one = subscriber_add(co.statuspages,
+		mailing_get(co.statuspages, &page->id), "bert@example.com", TOKEN, NULL);
+	json_object_set_new(values, "subscriber", json_string(id_format(&one->id, id)));
+	subscriber_store(one, b);
+	store_submit(co.store, b, STORE_EVENTUALLY, NULL, NULL);
+	page->email_channel = mem_strdup("mail");
+	assert_int_equal(registry_replace(co.registry, &status_page_type, page, &p, NULL, NULL), 0);
+}
+
 static void populate(void)
 {
 	add_probes();
@@ -313,6 +341,7 @@ static void populate(void)
 	must("POST", "status-pages", PAGE("page", "Shop"));
 	must("POST", "status-pages/page/notices", NOTICE);
 	note_first("notice", "notices");
+	add_subscriber();
 	must("POST", "keys", "{\"name\":\"spare\",\"role\":\"viewer\"}");
 	note_member("key", "id");
 	note_member("secret", "secret");
