@@ -441,10 +441,11 @@ static int open_parts(struct program *p)
 	c->objectives = objectives_new(c);
 	if (!(c->jobs = jobs_new(c)))
 		return -1;
+	/* The outbox needs the subscribers as soon as the loop runs, which it may in the next call. */
+	if (!(c->statuspages = statuspages_open(c)))
+		return -1;
 	if (admin_ensure_key(c->loop, c->registry, c->conf.state_dir, p->options.new_admin_key) ==
 		-1)
-		return -1;
-	if (!(c->statuspages = statuspages_open(c)))
 		return -1;
 	c->oidc = oidc_provider_new(
 		c->loop, c->curl, &c->conf.sign_on, c->cluster ? cluster_secret(c->cluster) : NULL);

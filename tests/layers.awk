@@ -77,7 +77,7 @@ BEGIN {
 	allow("coordinator/cluster", "core store notify alerts verdicts fleet door store/postgres")
 	allow("coordinator/jobs", "calendar registry explain alerts verdicts")
 	allow("coordinator/reports", "core calendar store registry explain alerts verdicts")
-	allow("coordinator/statuspages", "core calendar store registry explain alerts verdicts reports")
+	allow("coordinator/statuspages", "core calendar store registry explain notify alerts verdicts reports")
 	allow("coordinator/api", "core calendar store registry signon explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")
 	allow("coordinator/api/overview", "explain api/http verdicts api")
 	allow("coordinator/backup", "store/sqlite store/postgres")

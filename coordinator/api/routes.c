@@ -38,6 +38,7 @@
 	X(seals_resource)                                                                          \
 	X(objectives_resource)                                                                     \
 	X(organizations_resource)                                                                  \
+	X(subscriptions_resource)                                                                  \
 	X(status_pages_resource)                                                                   \
 	X(keys_resource)                                                                           \
 	X(people_resource)                                                                         \

@@ -145,6 +145,18 @@ def use_pages(c: Coordinator) -> None:
         equal(c.api.get(page, key=None).status, 200, page)
 
 
+def use_subscriptions(c: Coordinator) -> None:
+    """No mail is sent: channels of organizations may not contact this port."""
+    must = c.api.must
+    must("POST", f"{V1}/organizations", {"name": "mailer"})
+    must("PUT", f"{V1}/secrets/mailer%2Fto", {"value": "ops@example.test"})
+    mail = {"name": "mail", "email": [{"secret": "mailer/to"}], "from": "status@example.test", "server": f"127.0.0.1:{c.port}"}
+    must("PUT", f"{V1}/receivers/mailer", {"channels": [mail]})
+    must("PUT", f"{V1}/status-pages/mailer", {"organization": "mailer", "email_channel": "mailer/mail", "components": [{"name": "Shop", "services": ["web"]}]})
+    form = {"Content-Type": "application/x-www-form-urlencoded"}
+    equal(c.api.call("POST", "/s/mailer/subscribe", raw=b"email=anna%40example.test", headers=form, key=None).status, 200, "the subscription form")
+
+
 def use_status_pages(c: Coordinator) -> None:
     must, page = c.api.must, f"{V1}/status-pages/acme"
     body: dict[str, object] = {"name": "acme", "private": True, "components": [{"name": "Shop", "services": ["web"]}]}
@@ -156,6 +168,12 @@ def use_status_pages(c: Coordinator) -> None:
     must("GET", f"{page}/files")
     must("PUT", page, dict(body, private=False))
     must("GET", f"{V1}/status-pages")
+    preview = must("POST", f"{V1}/status-previews", body)["id"]
+    equal(c.api.get(f"{V1}/status-previews/{preview}").status, 200, "the preview")
+    must("GET", f"{page}/subscribers")
+    must("DELETE", f"{page}/subscribers/{preview}")
+    for method, path in (("GET", ""), ("POST", "/confirm"), ("POST", "")):
+        equal(c.api.call(method, f"/subscription/unknown{path}", key=None).status, 200, f"{method} of a subscription that has ended")
     for path, status in (("/s/acme", 301), ("/s/acme/", 200), ("/s/acme/feed.atom", 200)):
         equal(c.api.get(path, key=None).status, status, path)
     must("DELETE", page)
@@ -273,6 +291,7 @@ def test_contract_operations(lab: Lab) -> None:
     use_status_pages(c)
     use_organizations(c)
     use_the_rest(lab, c, receiver.channel["name"], probes)
+    use_subscriptions(c)
     equal(contract.unreached(), ["drainCoordinator"], "operations of openapi.json that no test reaches; add them to test_contract.py")
     assert laboratory.watcher  # since there is a contract
     equal(list(laboratory.watcher.complaints), [], "answers that openapi.json does not describe")

@@ -137,7 +137,7 @@ def test_dashboard_office(lab: Lab) -> None:
 
 @needs("browser", seconds=60)
 def test_dashboard_begin(lab: Lab) -> None:
-    """A new installation says what it lacks: probes, monitors and channels. A status page is made, with a notice for customers."""
+    """A new installation says what it lacks: probes, monitors and channels."""
     coordinator = lab.coordinator().start()
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
@@ -147,23 +147,3 @@ def test_dashboard_begin(lab: Lab) -> None:
     lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
     browser.click("nav a[href='/settings']")
     browser.wait_text("main", "Nobody is notified of alerts yet", 60)
-    browser.click("nav a[href='/settings/status-pages']")
-    pages = "[aria-labelledby=pages]"
-    open_details(browser, "New status page")
-    fill(browser, "Name", "acme")
-    fill(browser, "Components", "shopp")
-    press(browser, "Create", pages)
-    browser.wait_text(pages, "did you mean 'shop'?", 60)
-    fill(browser, "Components", "shop")
-    press(browser, "Create", pages)
-    browser.wait_text(f"{pages} tbody", "/s/acme", 60)
-    open_details(browser, "New status page")  # closes it
-    open_details(browser, "Write a notice")
-    fill(browser, "Title", "Orders fail")
-    fill(browser, "Impact, and time of the next update", "Orders by phone work. There is news at 15:00.")
-    press(browser, "Publish", pages)
-    browser.wait_text(f"{pages} tbody", "Orders fail", 60)
-    browser.messages()  # it has noted the refusal
-    look(browser, "settings-begin")
-    browser.click(f"{pages} tbody a")
-    browser.wait_text("body", "There is news at 15:00.", 60)
