@@ -722,6 +722,8 @@ OBJECT(public_status) = {
 	{"notices", "[public_notice]", "What people have written."},
 	{"maintenances", "[public_maintenance]", "Those that were announced."},
 	END};
+OBJECT(status_preview) = {{"id", "id", "For showStatusPreview."}, END};
+OBJECT(subscriber) = {{"id", "id", NULL}, {"address", "text", NULL}, {"created_at", "time", NULL}, END};
 OBJECT(status_files) = {
 	{"index.html", "text", "The page."}, {"feed.atom", "text", NULL}, {"status.json", "text", NULL}, {"badge.svg", "text", NULL}, END};
 
@@ -782,6 +784,8 @@ static const struct object objects[] = {
 	{"health", health, "In a word."},
 	{"openapi", openapi, "An OpenAPI document."},
 	{"public_status", public_status, "What a status page says, for programs."},
+	{"status_preview", status_preview, "A status page that is not stored."},
+	{"subscriber", subscriber, "A person who gets the outages and notices of a status page by email."},
 	{"status_files", status_files, "The files of a status page. Links between them are relative."},
 	{"login_methods", login_methods, "How a browser can log in."},
 	{"session", session, "Who is logged in."},
