@@ -14,4 +14,4 @@ export { Log } from './settings/log.jsx';
 export { Maintenance } from './settings/maintenance.jsx';
 export { Organizations } from './settings/organizations.jsx';
 export { Secrets } from './settings/secrets.jsx';
-export { StatusPages } from './status_pages.jsx';
+export { StatusPages } from './statuspages/status_pages.jsx';

@@ -210,12 +210,6 @@ export interface Maintenance {
   covers: number;
   organizations?: string[];
 }
-export interface StatusPage {
-  name: string;
-  url: string;
-  components: { name: string }[];
-  notices?: { title: string; ended_at?: string }[];
-}
 export interface Key {
   id: string;
   name: string;

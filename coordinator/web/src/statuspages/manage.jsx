@@ -33,7 +33,9 @@ function Write({ id, show, notice }) {
     <Form refusal={refusal} submit={() => publish(false)}>
       {!notice && <Field label={t('notice_title')} required value={title} write={setTitle} error={refusal.say('title')} />}
       <Labelled schema={{}} label={t(notice ? 'sp_update' : 'notice_text')} value={text} error={refusal.say('text')}>
-        {(attributes) => <textarea {...attributes} required rows={3} value={text} onInput={(event) => setText(event.currentTarget.value)} />}
+        {(attributes) => (
+          <textarea {...attributes} required rows={3} value={text} onInput={(event) => setText(event.currentTarget.value)} />
+        )}
       </Labelled>
       <p class="tools">
         <button type="submit" class="main" disabled={busy}>
