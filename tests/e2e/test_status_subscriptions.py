@@ -58,7 +58,8 @@ def test_status_subscription(lab: Lab) -> None:
 
     site.down()
     down = mails_to(server, "anna@example.test", 2)[1]
-    equal((down["Subject"], down["From"].addresses[0].display_name, down["List-Unsubscribe"], down["List-Unsubscribe-Post"]),
+    unsubscribe = down["List-Unsubscribe"].strip()  # the parser keeps the blank of a folded line
+    equal((down["Subject"], down["From"].addresses[0].display_name, unsubscribe, down["List-Unsubscribe-Post"]),
           ("[ACME <Ltd.>] Shop does not work", "ACME <Ltd.>", f"<https://quorate.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
     check("front-7" not in text(down) and "Earlier" not in text(down) and "JST" in text(down), f"the text: {text(down)}")
     mails_to(server, "bert@example.test", 2)
@@ -71,7 +72,7 @@ def test_status_subscription(lab: Lab) -> None:
     mails_to(server, "bert@example.test", 4)
     mails_to(server, "anna@example.test", 4)
 
-    one_click = c.api.call("POST", urlparse(down["List-Unsubscribe"][1:-1]).path, key=None, headers={"Content-Type": "multipart/form-data; boundary=b"},
+    one_click = c.api.call("POST", urlparse(unsubscribe[1:-1]).path, key=None, headers={"Content-Type": "multipart/form-data; boundary=b"},
                            raw=b'--b\r\nContent-Disposition: form-data; name="List-Unsubscribe"\r\n\r\nOne-Click\r\n--b--\r\n')
     equal((one_click.status, subscribers(c)), (200, ["bert@example.test"]), "the unsubscription")
     c.api.must("PUT", f"{V1}/organizations/acme", {"title": "さくら", "language": "ja"})
