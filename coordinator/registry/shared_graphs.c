@@ -92,6 +92,7 @@ const struct object_type shared_graph_type = {
 	.created = OF(created_wall_ms),
 	.personal = {{OF(by), PERSONAL_AUTHOR, "shared the graph"}},
 	.most = 1000,
+	.quota = "status_pages", /* the same number applies to both kinds of public pages */
 	.decode = decode,
 	.check = check,
 };
