@@ -9,8 +9,6 @@ import { duration, lang, t } from './i18n.js';
 
 /** @typedef {{ m: Monitor, changed: () => void }} Subject CHANGED: to be called when the monitor may be another one than before */
 
-const path = (/** @type {Monitor} */ m) => `/monitors/${m.id}`;
-
 /** @typedef {{ for: string | undefined, reason: string }} Wish for how long, and why */
 
 /**
@@ -55,7 +53,11 @@ const Mute = ({ m, changed }) => (
 
 /** @param {Subject} props */
 const Pause = ({ m, changed }) => (
-  <Action title={t('pause')} times={['1h', '8h', '1d', '7d', '']} act={(wish) => send('POST', `${path(m)}/pause`, wish).then(changed)} />
+  <Action
+    title={t('pause')}
+    times={['1h', '8h', '1d', '7d', '']}
+    act={(wish) => send('POST', `/monitors/${m.id}/pause`, wish).then(changed)}
+  />
 );
 
 /** A button that ends what keeps the monitor from telling. @param {{ text: string, to: string, method?: string, changed: () => void }} props */
@@ -82,7 +84,7 @@ export function Actions({ m, mute, changed, onAlert }) {
   if (!may('responder')) return null;
   const check = () => {
     work(true);
-    send('POST', `${path(m)}/check?lang=${lang.value}`, undefined, PATIENCE_MS)
+    send('POST', `/monitors/${m.id}/check?lang=${lang.value}`, undefined, PATIENCE_MS)
       .then(show, (x) => fail(x.message))
       .finally(() => work(false));
   };
@@ -101,7 +103,7 @@ export function Actions({ m, mute, changed, onAlert }) {
         {may('editor') &&
           !onAlert &&
           (m.state === 'paused' ? (
-            <Again text={t('resume')} to={`${path(m)}/resume`} changed={changed} />
+            <Again text={t('resume')} to={`/monitors/${m.id}/resume`} changed={changed} />
           ) : (
             <Pause m={m} changed={changed} />
           ))}

@@ -39,7 +39,10 @@ export function WithReceivers({ children }) {
   if (!all) return <Problem error={error} />;
   const wanted = place.value.searchParams.get('org'),
     receivers = wanted ? all.find((r) => r.organization === wanted) : all[0];
-  return receivers ? children(receivers, () => load().then(replace), all) : <h1>{t('not_found')}</h1>;
+  if (!receivers) return <h1>{t('not_found')}</h1>;
+  const reload = () =>
+    get(`/receivers/${encodeURIComponent(receivers.organization)}`).then((fresh) => replace(all.map((r) => (r === receivers ? fresh : r))));
+  return children(receivers, reload, all);
 }
 
 /** @param {{ receivers: Receivers, all: Receivers[] }} props */

@@ -7,7 +7,7 @@ import { Copy } from '../copy.jsx';
 import { Form, Problem, useRefusal } from '../form.jsx';
 import { Control, Labelled } from '../forms/controls.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
-import { lang, t } from '../i18n.js';
+import { lang, moment, t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, boxes, editedList, namesIn } from './receivers.jsx';
 /** @import { ControlProps } from '../forms/types' */
@@ -173,6 +173,19 @@ const options = (receivers) => ({
   },
 });
 
+/** Who is on call in all organizations at once. VERSION changes when a schedule does. @param {{ version: unknown }} props */
+function Everybody({ version }) {
+  const rotas = useAnswer(() => get('/rotas'), [version], 60000).value?.items ?? [];
+  return rotas.length < 2 ? null : (
+    <Table
+      items={rotas}
+      heads={['f_name', 'rota_everybody', 'until']}
+      id={(r) => `${r.organization}/${r.name}`}
+      row={(r) => [`${r.organization}/${r.name}`, r.on_call.who, moment(r.on_call.to, present())]}
+    />
+  );
+}
+
 export function OnCall() {
   const editing = editedList();
   const fresh = { from: midnight(0).toLocaleDateString('sv'), zone: Intl.DateTimeFormat().resolvedOptions().timeZone }; // sv: YYYY-MM-DD
@@ -193,6 +206,7 @@ export function OnCall() {
               <h1>{t('rota_title')}</h1>
               {receivers.channels.length > 0 && <Create main list="rotas" text={t('rota_new')} />}
             </div>
+            <Everybody version={receivers} />
             <OrganizationChoice {...{ receivers, all }} />
             {receivers.rotas.length === 0 && <p class="quiet">{t(receivers.channels.length ? 'rota_none' : 'route_needs_channel')}</p>}
             {receivers.rotas.map(({ name }) => (

@@ -23,6 +23,7 @@ export default {
   rota_new: 'New schedule',
   rota_none: 'No schedule yet. A schedule puts channels or groups on call in turn; a route then leads to it.',
   rota_now: '{who} is on call until {until}; then {next}.',
+  rota_everybody: 'On call now',
   rota_zone: 'Times are in {zone}.',
   rota_take_over: 'Take over',
   rota_feed: 'New calendar link',

@@ -23,6 +23,7 @@ export default {
   rota_new: '当番表を作成',
   rota_none: '当番表はまだありません。当番表はチャネルやグループを順番に当番にします。ルートの通知先に指定して使います。',
   rota_now: '{until} まで {who} が当番です。次は {next} です。',
+  rota_everybody: '現在の当番',
   rota_zone: '時刻は {zone} です。',
   rota_take_over: '交代する',
   rota_feed: 'カレンダーのリンクを発行',
