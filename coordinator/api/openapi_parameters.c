@@ -47,6 +47,8 @@ static const struct openapi_member parameters[] = {
 	/* in the query, of one operation only */
 	{"endMaintenance.maintenance", "text",
 		"Its id, or the monitor that it is about alone, by id, external_id or name."},
+	{"beginSignOn.next", "text", "The path of the dashboard that opens after the login."},
+	{"beginSignOn.moved", "text", "Set by the redirect to the coordinator's own URL."},
 	{"deleteKey.key", "id", "Its id."},
 	{"listFigures.ids", "text", "Only these monitors: at most 100 ids, separated by commas."},
 	{"listFigures.ledger", "boolean", "Adds hours, down_seconds and available."},

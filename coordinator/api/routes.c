@@ -59,6 +59,7 @@
 	X(invitations_resource)                                                                    \
 	X(sessions_resource)                                                                       \
 	X(session_resource)                                                                        \
+	X(sign_on_resource)                                                                        \
 	X(beats_resource)                                                                          \
 	X(dashboard_resource)                                                                      \
 	X(alert_links_resource)                                                                    \

@@ -3,12 +3,14 @@
 import base64
 import json
 import re
+import signal
 import secrets
 
 import lab as laboratory
 from contract import Contract
 from lab import Coordinator, Lab, Probe, check, equal, free_port, wait_for
 from needs import needs
+from oidc import MockProvider
 from peers import Receiver, Site, Stream
 
 V1 = "/api/v1"
@@ -202,6 +204,14 @@ def use_links(lab: Lab, c: Coordinator, chat: Receiver) -> None:
         equal(c.api.call("POST", f"{link}/{button}", raw=b"confirm=yes", headers=form, key=None).status, status, f"the button for {button}")
 
 
+def use_sign_on(lab: Lab, c: Coordinator) -> None:
+    provider = MockProvider(lab)
+    c.configure(single_sign_on=provider.conf())
+    c.signal(signal.SIGHUP)
+    wait_for(lambda: c.api.must("GET", f"{V1}/session/methods", key=None)["single_sign_on"], "the reload")
+    equal(provider.log_in(c).status, 200, "a login with OpenID Connect")
+
+
 def use_rotas(lab: Lab, c: Coordinator) -> None:
     must = c.api.must
     must("GET", f"{V1}/rotas")
@@ -290,6 +300,7 @@ def test_contract_operations(lab: Lab) -> None:
     use_pages(c)
     use_status_pages(c)
     use_organizations(c)
+    use_sign_on(lab, c)
     use_the_rest(lab, c, receiver.channel["name"], probes)
     use_subscriptions(c)
     equal(contract.unreached(), ["drainCoordinator"], "operations of openapi.json that no test reaches; add them to test_contract.py")

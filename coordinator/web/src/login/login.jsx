@@ -4,6 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { logIn } from '../api.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
+import { SignOn } from '../signon/button.jsx';
 import { ready } from '../store.js';
 import { Invitation } from './invitation.jsx';
 import { invitation, rememberWanted, takeWanted } from './links.js';
@@ -31,6 +32,7 @@ function KeyForm({ problem }) {
     <>
       <h1>{t('log_in')}</h1>
       {ready.value && <p class="lead">{t('log_in_ended')}</p>}
+      <SignOn />
       <form onSubmit={enter}>
         <p class="field">
           <label for="key">{t('key')}</label>

@@ -1,0 +1,4 @@
+// SPDX-License-Identifier: MIT
+export default {
+  sign_on: 'シングルサインオンでログイン',
+};
