@@ -41,7 +41,8 @@ struct probe {
 	bool drained;     /* has a seat only where no other probe can have it */
 	char *join_hash;  /* hex SHA-256 of its join string's secret; SECRET; NULL: none */
 	int64_t join_expires_wall_ms;
-	bool join_used; /* by the token in token_hash */
+	bool join_used;      /* by the token in token_hash */
+	char *enrolment_key; /* the name of the key with which it enrolled; NULL: it was registered */
 	int64_t created_wall_ms;
 	/* When it was first seen; UNSET: never, so its silence is no alert yet. */
 	int64_t joined_wall_ms;
