@@ -44,6 +44,14 @@ struct sign_on_conf {
 /* What happens to messages while the database that coordinators share does not answer for long. */
 enum without_database_choice { WITHOUT_DATABASE_REPORT, WITHOUT_DATABASE_WAIT };
 
+/* Certificates from a certificate authority; the table is in acme/conf.c. */
+struct acme_conf {
+	char *directory; /* NULL: ACME is off */
+	bool agree_to_terms, status_pages;
+	char *email, *ca_file; /* may be NULL */
+	struct strings names;
+};
+
 enum door_tls_min { DOOR_TLS_13, DOOR_TLS_12 };
 
 struct coordinator_conf {
@@ -68,6 +76,7 @@ struct coordinator_conf {
 		int64_t door_connections, door_per_address;
 		struct strings door_proxy_from; /* proxy_protocol_from: networks of fronts */
 		int door_tls_min; /* tls_min: enum door_tls_min, for clients that see door_certificate */
+		struct acme_conf door_acme;
 	};
 	struct allowance_rates limits; /* limits: of each probe */
 	struct quotas quotas;          /* quotas: of each organization */
