@@ -85,6 +85,7 @@ step "calls between folders" calls
 step "make without apt; uninstall" env BUILD="$BUILD" sh tests/make_test.sh
 step "Python" /usr/bin/python3 -m flake8
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
+step "operations that the dashboard uses" python3 tests/web_operations.py
 step "dashboard" sh tests/web/check.sh
 step "translations, and their test" sh -c 'sh tests/translations_test.sh && python3 tests/translations.py'
 step "man pages" man_pages

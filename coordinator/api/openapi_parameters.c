@@ -143,6 +143,7 @@ static const struct openapi_member parameters[] = {
 	{"reason", "text",
 		"The code of the alert's reason, such as dns.timeout. Without it, routes with reasons do not match."},
 	{"at", "time", "When the alert opens; the default is now."},
+	{"listReceivers.sources", "boolean", "Adds the source of each item that comes from a file."},
 	{"dry_run", "boolean", "Only checks the request. The answer has what there would be."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "

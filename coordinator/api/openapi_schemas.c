@@ -102,6 +102,10 @@ static const struct openapi_member organization_more[] = {
 	{"worst?", "worst|null", "The worst state of its monitors."},
 	{NULL, NULL, NULL}};
 
+static const struct openapi_member receivers_more[] = {
+	{"sources?", "{text}", "With ?sources=true: the source with which each item was last applied, by LIST/NAME."},
+	{NULL, NULL, NULL}};
+
 static const struct openapi_member rota_more[] = {
 	{"organization", "text", NULL},
 	{"on_call", "shift", "Who is on call now."},
@@ -139,7 +143,7 @@ static const struct {
 	{"objective", &objective_schema, objective_more, "id name organization target period"},
 	{"status_page", &status_page_schema, NULL, "id name organization components url created_at"},
 	{"status_note", &status_note_schema, NULL, NULL},
-	{"receivers", &receivers_schema, NULL, "organization revision channels groups routes rotas"},
+	{"receivers", &receivers_schema, receivers_more, "organization revision channels groups routes rotas"},
 	{"rota", &rota_schema, rota_more, "name members from turn at zone"},
 	{"take_over", &take_over_schema, NULL, NULL},
 };

@@ -31,9 +31,15 @@ static json_t *show(const struct receivers *rc, const char *organization)
 	return out;
 }
 
-static json_t *receivers_json(struct registry *registry, const char *organization)
+/* The sources are optional, because clients send the document back as they have read it. */
+static json_t *receivers_json(struct registry *registry, const char *organization, bool sources)
 {
-	return show(registry_receivers(registry, organization), organization);
+	const struct receivers *rc = registry_receivers(registry, organization);
+	json_t *out = show(rc, organization);
+
+	if (sources && rc && rc->sources)
+		json_object_set_new(out, "sources", json_deep_copy(rc->sources));
+	return out;
 }
 
 /* What ORGANIZATION would have with IN, which was checked. To be cleared. */
@@ -63,12 +69,16 @@ static void handle_receivers_list(struct api_request *r)
 	struct registry *registry = r->coordinator->registry;
 	const char *scope = caller_scope(r),
 		   *own = scope_is_wide(scope) ? ORGANIZATION_DEFAULT : scope;
+	bool sources;
+	if (!query_bool(r, "sources", &sources))
+		return;
 	json_t *items = json_array();
 	if (registry_owns(scope, own))
-		json_array_append_new(items, receivers_json(registry, own));
+		json_array_append_new(items, receivers_json(registry, own, sources));
 	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(registry, rc));)
 		if (registry_owns(scope, rc->organization) && strcmp(rc->organization, own) != 0)
-			json_array_append_new(items, receivers_json(registry, rc->organization));
+			json_array_append_new(
+				items, receivers_json(registry, rc->organization, sources));
 	reply_list(r, items, NULL);
 }
 
@@ -217,7 +227,7 @@ static const struct route routes[] = {
 		.summary = "The same if its organization had these channels, groups, routes and "
 			   "rotas. Nothing is stored."},
 	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
-		.by_organization = true, .gives = "[receivers]",
+		.by_organization = true, .query = "sources", .gives = "[receivers]",
 		.summary = "The channels, groups, routes and rotas of organizations."},
 	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER,
 		handle_receivers_get, .by_organization = true, .gives = "receivers",

@@ -61,7 +61,7 @@ def test_dashboard_channels(lab: Lab) -> None:
 
 @needs("browser", seconds=60)
 def test_dashboard_channel_states(lab: Lab) -> None:
-    """A channel of coordinator.yml is read-only and shows its failure."""
+    """A channel of coordinator.yml is read-only and shows its failure; one that was applied names its source."""
     hook = Receiver(lab)
     hook.answer = 503
     coordinator = lab.coordinator(channels=[hook.channel]).start()
@@ -76,10 +76,12 @@ def test_dashboard_channel_states(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     open_settings(browser, "channels")
-    for words in ("In coordinator.yml; read-only", "Failing since"):
+    for words in ("In coordinator.yml; read-only", "From git", "Failing since"):
         browser.wait_text("main table", words, 120)
     equal(browser.run("return document.querySelectorAll('main table a').length"), 1, "links to a form")
     look(browser, "channels")
+    edit_row(browser, "default/chat")
+    browser.wait_text("main form", "The next apply overwrites", 60)
 
 
 @needs("browser", seconds=60)

@@ -26,7 +26,7 @@ export const without = (r, list, name) => ({ ...r, [list]: r[list].filter((x) =>
 
 /** The documents of all organizations, also of those that have none yet. @returns {Promise<Receivers[]>} */
 async function load() {
-  const [stored, organizations] = await Promise.all([get('/receivers'), get('/organizations')]);
+  const [stored, organizations] = await Promise.all([get('/receivers?sources=true'), get('/organizations')]);
   const all = new Map(stored.items.map((/** @type {Receivers} */ r) => [r.organization, r]));
   for (const { name } of organizations.items)
     if (!all.has(name)) all.set(name, { organization: name, revision: 0, channels: [], groups: [], routes: [], rotas: [] });
@@ -41,7 +41,9 @@ export function WithReceivers({ children }) {
     receivers = wanted ? all.find((r) => r.organization === wanted) : all[0];
   if (!receivers) return <h1>{t('not_found')}</h1>;
   const reload = () =>
-    get(`/receivers/${encodeURIComponent(receivers.organization)}`).then((fresh) => replace(all.map((r) => (r === receivers ? fresh : r))));
+    get(`/receivers/${encodeURIComponent(receivers.organization)}`).then((fresh) =>
+      replace(all.map((r) => (r === receivers ? { ...r, ...fresh } : r))),
+    );
   return children(receivers, reload, all);
 }
 
