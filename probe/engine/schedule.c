@@ -6,6 +6,7 @@
  */
 #include "probe/engine/schedule.h"
 
+#include "probe/engine/pace.h"
 #include "probe/engine/unsupported.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -28,9 +29,11 @@
 
 /* More monitors are not accepted from the coordinator. */
 #define ENTRIES_MAX 50000
-/* A new monitor with such an interval is checked within a short time for the first time. */
-#define RARE_MS 3600000
-#define SOON_MS 10000
+
+/* A new or changed monitor gets an early check, unless a scheduled one follows within this time. */
+#define EARLY_GAIN_MS 2000
+/* Half of the default of per_destination, so that early checks leave room for scheduled ones. */
+#define EARLY_PER_SECOND 10
 
 struct burst {
 	int64_t first_round, rounds, gap_ms;
@@ -47,7 +50,8 @@ struct entry {
 	struct job *job;               /* packed between its checks */
 	int64_t revision, interval_ms; /* copies of the monitor's, which may be packed */
 	struct cadence cadence;
-	int64_t due_at_ms; /* the next scheduled check, without jitter */
+	int64_t due_at_ms;   /* the next scheduled check, without jitter */
+	int64_t early_at_ms; /* the early check that has not started yet; 0: none */
 	struct timer next;
 	struct burst *burst; /* the last confirmation rounds; NULL: none were ever ordered */
 	bool confirmed;      /* the monitor was part of the snapshot that is being received */
@@ -61,6 +65,7 @@ struct schedule {
 	schedule_drop_fn drop;
 	void *arg;
 	struct entry *entries; /* hash by id */
+	struct bucket early;   /* limits the rate of early checks */
 };
 
 /* ---- cadence */
@@ -99,6 +104,7 @@ static void start_cb(void *arg)
 	struct entry *e = arg;
 	int64_t now_ms = clock_now_ms();
 	int64_t interval_ms = interval_of(e);
+	e->early_at_ms = 0;
 	if (interval_ms != e->cadence.interval_ms) /* min_interval of the local file was changed */
 		e->cadence = (struct cadence){.anchor_at_ms = now_ms, .interval_ms = interval_ms};
 	/* The later of both instants, since a timer that fires a moment early must not start the
@@ -120,15 +126,29 @@ static void set_phase(struct entry *e, int64_t next_in_ms)
 	timer_set(&e->next, next_in_ms);
 }
 
-/* A monitor that is checked once a day is of no use before its first check. */
-static void look_soon(struct entry *e)
+/* Reserves a start before the monitor's phase. Among many new monitors, those whose phase comes
+ * before their turn get none. */
+static void reserve_early(struct entry *e)
 {
-	int64_t left_ms = e->due_at_ms - clock_now_ms();
-	if (interval_of(e) < RARE_MS || left_ms <= SOON_MS)
+	struct schedule *s = e->schedule;
+	struct rate rate = rate_of(EARLY_PER_SECOND);
+	int64_t at_us = bucket_next_us(&s->early, &rate, clock_now_ms() * 1000);
+
+	if (e->early_at_ms != 0 || at_us / 1000 + EARLY_GAIN_MS >= e->due_at_ms)
 		return;
-	left_ms %= SOON_MS;
-	e->due_at_ms = clock_now_ms() + left_ms;
-	timer_set(&e->next, left_ms);
+	bucket_take(&s->early, &rate, at_us);
+	e->early_at_ms = at_us / 1000;
+}
+
+/* The reservation outlasts a new phase: each new session assigns the monitor again. */
+static void keep_early(struct entry *e)
+{
+	int64_t now_ms = clock_now_ms();
+
+	if (e->early_at_ms == 0 || e->early_at_ms >= e->due_at_ms)
+		return;
+	e->due_at_ms = e->early_at_ms;
+	timer_set(&e->next, e->early_at_ms > now_ms ? e->early_at_ms - now_ms : 0);
 }
 
 /* ---- bursts */
@@ -297,7 +317,8 @@ static void assign(struct schedule *s, const struct assignment *order)
 	}
 	set_phase(e, order->next_in_ms);
 	if (!same)
-		look_soon(e);
+		reserve_early(e);
+	keep_early(e);
 }
 
 /* ---- orders */

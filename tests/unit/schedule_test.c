@@ -258,6 +258,41 @@ static void the_first_start_is_within_an_interval(void **state)
 	assert_int_equal(w->run[0].at_ms - began_at_ms, 1000);
 }
 
+static void assign_every(
+	struct world *w, int monitor, int64_t revision, const char *interval, int64_t next_in_ms)
+{
+	order(w, &(struct orders){0}, wire(monitor, revision, interval), 1, next_in_ms);
+}
+
+static void a_new_or_changed_monitor_is_checked_at_once(void **state)
+{
+	struct world *w = *state;
+	int64_t began_at_ms = clock_now_ms();
+	assign_every(w, 1, 1, "60s", 40000);
+	wait_runs(w, 1);
+	assert_int_equal(w->run[0].at_ms, began_at_ms);
+	assign_every(w, 1, 1, "60s", 40000); /* unchanged */
+	test_advance(w->loop, 42000);
+	assert_int_equal(w->n_runs, 2);
+	assert_in_range(w->run[1].at_ms - began_at_ms, 40000, 40000 + JITTER_MS(60000));
+	assign_every(w, 1, 2, "60s", 58000);
+	wait_runs(w, 3);
+	assert_int_equal(w->run[2].at_ms - began_at_ms, 42000);
+}
+
+/* The second round of assignments is that of a coordinator that has restarted. */
+static void early_checks_are_paced_and_outlast_a_new_session(void **state)
+{
+	struct world *w = *state;
+	for (int round = 0; round < 2; round++)
+		for (int i = 0; i < 150; i++)
+			assign_every(w, i, 1, "24h", 80000000);
+	test_advance(w->loop, 5000);
+	assert_in_range(w->n_runs, 50, 61);
+	test_advance(w->loop, 60000);
+	assert_int_equal(w->n_runs, 150);
+}
+
 static void a_burst_runs_its_rounds_beside_the_schedule(void **state)
 {
 	struct world *w = *state;
@@ -369,6 +404,8 @@ int main(void)
 		TEST(a_newer_assignment_sets_the_phase_anew),
 		TEST(the_local_smallest_interval_holds),
 		TEST(the_first_start_is_within_an_interval),
+		TEST(a_new_or_changed_monitor_is_checked_at_once),
+		TEST(early_checks_are_paced_and_outlast_a_new_session),
 		TEST(a_burst_runs_its_rounds_beside_the_schedule),
 		TEST(a_changed_monitor_ends_its_burst),
 		TEST(no_burst_is_faster_than_the_floor),
