@@ -24,7 +24,9 @@
 #include <utlist.h>
 
 #define HOLD_MAX_MS 30000
-#define LAG_MAX_US  2000000
+/* From this interval on, a late first vote is better than waiting for the next check. */
+#define LONG_INTERVAL_MS 300000
+#define LAG_MAX_US       2000000
 /* Evaluations in one turn of the loop, and the time for them: one that opens or closes an alert can take a millisecond. */
 #define SLICE      100
 #define SLICE_US   20000
@@ -445,11 +447,21 @@ static bool is_repeated(const struct watched_monitor *wd, uint32_t key, const st
 	       r->age_ms < watch_fresh_ms(&wd->w->rule);
 }
 
+/* The probe may have been disconnected when it made its first check, or until after the hold. */
+static bool is_awaited(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+{
+	const struct vote *held = &wd->w->voter[watch_find(wd->w, key)].scheduled;
+
+	return wd->w->rule.interval_ms >= LONG_INTERVAL_MS &&
+	       (!held->present || held->revision != wd->w->rule.revision) &&
+	       r->age_ms < watch_fresh_ms(&wd->w->rule);
+}
+
 static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct result *r)
 {
 	int64_t half_ms = wd->w->rule.interval_ms / 2;
 
-	if (is_repeated(wd, key, r))
+	if (is_repeated(wd, key, r) || is_awaited(wd, key, r))
 		return false;
 	/* A probe holds such a result while its self-test times out. The result can decide nothing,
 	 * but it shows why the probe does not vote. */
