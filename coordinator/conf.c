@@ -501,11 +501,18 @@ static const char *runtime_dir(const char *fallback)
 /* The default leads nowhere when the API is behind the door alone. */
 static void lead_links_to_door(struct coordinator_conf *conf)
 {
-	if (!conf->door_listen || conf->door_addresses.n == 0 ||
-		strcmp(conf->url, DEFAULT_URL) != 0)
+	const char *listen = conf->door_listen;
+
+	if (!listen || strcmp(conf->url, DEFAULT_URL) != 0 ||
+		(conf->door_addresses.n == 0 && conf->api_listen && *conf->api_listen))
 		return;
 	free(conf->url);
-	conf->url = mem_printf("https://%s", conf->door_addresses.item[0]);
+	if (conf->door_addresses.n > 0)
+		conf->url = mem_printf("https://%s", conf->door_addresses.item[0]);
+	else if (strncmp(listen, "[::]:", 5) == 0 || strncmp(listen, "0.0.0.0:", 8) == 0)
+		conf->url = mem_printf("https://127.0.0.1%s", strrchr(listen, ':'));
+	else
+		conf->url = mem_printf("https://%s", listen);
 }
 
 int coordinator_conf_load(const char *path, bool missing_ok, struct coordinator_conf *conf)

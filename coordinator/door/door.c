@@ -209,21 +209,59 @@ unsigned door_parse_address(const char *text, struct sockaddr_storage *out)
 	return (unsigned)size;
 }
 
+static bool is_any_ipv6(const struct sockaddr_storage *address)
+{
+	const struct sockaddr_in6 *v6 = (const void *)address;
+
+	return address->ss_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&v6->sin6_addr);
+}
+
+/* [::] means both families, whatever net.ipv6.bindv6only says, and IPv4 in a kernel without IPv6.
+ * Returns the bound socket, or -1 and errno. */
+static int bind_socket(const struct sockaddr_storage *address, socklen_t size)
+{
+	const int type = SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, on = 1, off = 0;
+	const struct sockaddr_in any = {.sin_family = AF_INET,
+		.sin_port = ((const struct sockaddr_in6 *)(const void *)address)->sin6_port};
+	const void *at = address;
+	int fd = socket(address->ss_family, type, 0);
+
+	if (fd == -1 && errno == EAFNOSUPPORT && is_any_ipv6(address)) {
+		log_info("door.ipv4_only msg=\"this machine has no IPv6\"");
+		fd = socket(AF_INET, type, 0);
+		at = &any;
+		size = sizeof(any);
+	} else if (fd != -1 && is_any_ipv6(address)) {
+		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+	}
+	if (fd == -1)
+		return -1;
+	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	if (bind(fd, at, size) == 0)
+		return fd;
+	int error = errno;
+	close(fd);
+	errno = error;
+	return -1;
+}
+
 static int listen_at(struct door *d, const char *text)
 {
 	struct sockaddr_storage address;
 	struct sockaddr_in6 bound = {0}; /* the port stands at the same place in both families */
 	socklen_t size = door_parse_address(text, &address), bound_size = sizeof(bound);
+	int fd = size > 0 ? bind_socket(&address, size) : -1;
 
-	if (size > 0)
-		d->listener = evconnlistener_new_bind(loop_base(d->c->loop), accept_cb, d,
-			LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE,
-			LISTEN_BACKLOG, (struct sockaddr *)&address, (int)size);
+	if (fd != -1)
+		d->listener = evconnlistener_new(loop_base(d->c->loop), accept_cb, d,
+			LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC, LISTEN_BACKLOG, fd);
 	if (!d->listener) {
 		log_errno("door.listen_failed address=%s%s", log_quote(text),
 			errno == EACCES ? " msg=\"ports below 1024 need the drop-in "
 					  "/usr/share/quorate-coordinator/port-443.conf\""
 					: "");
+		if (fd != -1)
+			close(fd);
 		return -1;
 	}
 	evconnlistener_set_error_cb(d->listener, accept_error_cb);

@@ -1,7 +1,7 @@
 # The coordinator's configuration in compose.yml. quorate-coordinator(8) explains each key. After a change:
 # docker compose restart coordinator
 door:
-  listen: 0.0.0.0:7443
+  listen: "[::]:7443"
   addresses: [coordinator:7443]     # as the probes reach it
 url: https://localhost:7443         # what the links to the dashboard begin with
 
