@@ -7,7 +7,7 @@ import { Copy } from '../copy.jsx';
 import { Field, Form, useRefusal } from '../form.jsx';
 import { t } from '../i18n.js';
 import { Mark } from '../marks.jsx';
-import { refresh, regions } from '../store.js';
+import { probes, refresh, regions } from '../store.js';
 
 /** @typedef {{ name: string, token: string, join?: string, heard_at: string | null }} Credentials */
 
@@ -39,6 +39,7 @@ export function AddProbe() {
     [region, writeRegion] = useState(''),
     [added, add] = useState(/** @type {Credentials[]} */ ([])),
     refusal = useRefusal();
+  const voting = new Set([...probes.value.filter((probe) => !probe.organization).map((probe) => probe.region), region].filter(Boolean));
   const create = async () => {
     const isNew = await get(`/regions/${encodeURIComponent(region)}`).then(
       () => false,
@@ -81,6 +82,7 @@ export function AddProbe() {
           write={writeName}
           error={refusal.say('name')}
         />
+        {voting.size === 2 && <p role="note">{t('probe_two_regions')}</p>}
         <button type="submit" class="main">
           {t('probe_add')}
         </button>

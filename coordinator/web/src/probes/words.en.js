@@ -2,6 +2,8 @@
 export default {
   probe_add: 'Add a probe',
   probe_region_hint: 'Where the probe runs, such as tokyo. Each region has one vote. A new name creates the region.',
+  probe_two_regions:
+    'With two regions, both must agree that a monitor is down: while one is offline, an outage is only undetermined. With three, one may fail.',
   probe_name_hint: 'Default: {name}',
   probe_paste: 'Install quorate-probe on the host of {name}, and run this line there. It works once, within an hour.',
   probe_token:

@@ -2,6 +2,8 @@
 export default {
   probe_add: 'プローブを追加',
   probe_region_hint: 'プローブを置く場所（例: tokyo）。投票はリージョンごとに1票です。新しい名前ならリージョンを作成します。',
+  probe_two_regions:
+    'リージョンが2つの場合、ダウンの判定には両方の一致が必要です。片方がオフラインの間は障害を判定できません。3つあれば1つが停止しても判定できます。',
   probe_name_hint: '既定値: {name}',
   probe_paste: '{name} のホストに quorate-probe をインストールし、次の行を実行してください。1時間以内に1回だけ使えます。',
   probe_token:
