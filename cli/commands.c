@@ -4,6 +4,7 @@
 #include "cli/commands/cli.h"
 
 #include "cli/commands/seal.h"
+#include "cli/commands/setup.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -38,7 +39,8 @@ const struct noun cli_nouns[] = {
 	{"report", "Availability reports and excluded periods", "Reporting"},
 	{"objective", "Service level objectives (SLOs)", NULL},
 	{"status-page", "Status pages for customers", NULL},
-	{"probe", "Register, drain and remove probes", "Infrastructure"},
+	{"setup", "Configure the coordinator and a probe on this machine", "Infrastructure"},
+	{"probe", "Register, drain and remove probes", NULL},
 	{"region", "Locations of probes", NULL},
 	{"coordinator", "Active and standby coordinators", NULL},
 	{"door", "The TLS port for probes and clients, and its keys", NULL},
@@ -81,6 +83,7 @@ static const struct command *const tables[] = {
 	channel_commands,
 	route_commands,
 	deadletter_commands,
+	setup_commands,
 	probe_commands,
 	probe_show_commands,
 	coordinator_commands,

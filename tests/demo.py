@@ -7,6 +7,7 @@ a webhook and at `quorate alert follow`; it is started again: the alert closes. 
 Ctrl-C (DEMO_EXIT=1: ends by itself). URL=https://… watches that page, too. Everything is under build/demo.
 """
 import fcntl
+import json
 import os
 import select
 import shutil
@@ -152,7 +153,9 @@ class Demo:
             self.monitors[name] = answer.json["id"]
             say(f"{name:12} {type:9} {target}")
             return True
-        say(f"{name:12} {type:9} {target}: refused with {answer.status}: {answer.body.decode()}", "!")
+        problem = json.loads(answer.body)
+        why = "; ".join(e["message"] for e in problem.get("errors", [])) or problem["detail"]
+        say(f"{name:12} {type:9} {target}: rejected: {why}", "!")
         return False
 
     def add_monitors(self):

@@ -12,6 +12,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 const struct cli_option global_options[] = {
@@ -126,6 +127,21 @@ int cli_print(struct cli *cli, const json_t *document,
 	return CLI_OK;
 }
 
+/* The shell creates the file of `>FILE` with the user's umask. */
+static void warn_if_readable(struct cli *cli)
+{
+	const struct cli_option *options = cli->command ? cli->command->options : NULL;
+	struct stat st;
+
+	if (fstat(fileno(cli->out), &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & S_IROTH))
+		cli_note(cli,
+			"quorate: warning: this secret went to a file that all users can read; "
+			"chmod 600 it%s",
+			args_find(options, NULL, "save", strlen("save"))
+				? ", or use --save FILE next time"
+				: "");
+}
+
 int cli_print_secret(struct cli *cli, const char *secret, const char *save)
 {
 	FILE *file;
@@ -134,6 +150,7 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save)
 	if (!save) {
 		text_print(cli->out, secret);
 		fputc('\n', cli->out);
+		warn_if_readable(cli);
 		return CLI_OK;
 	}
 	fd = open(save, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);

@@ -51,9 +51,16 @@ static void print_tally(struct cli *cli, const json_t *tally)
 
 static void print_burst(struct cli *cli, const json_t *burst)
 {
+	int rounds = (int)value_int(burst, "rounds", 0);
+	char running[TEXT_SIZE], *line;
+
 	if (!json_is_object(burst))
 		return;
-	evidence_members(cli, "confirming", burst);
+	line = mem_printf("that it is %s, in %d round%s of checks; running for %s",
+		value_text(burst, "goal", "?"), rounds, rounds == 1 ? "" : "s",
+		text_duration(running, value_int(burst, "running_ms", 0)));
+	evidence_line(cli, "confirming", line);
+	free(line);
 }
 
 /* Lists probes that could have a seat, but refuse to check this monitor. */

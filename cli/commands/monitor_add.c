@@ -3,6 +3,7 @@
  * sets which member. */
 #include "cli/commands/change.h"
 #include "cli/client/client.h"
+#include "cli/commands/first_verdict.h"
 #include "proto/monitor/files.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -12,6 +13,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
 #define OPTIONS_MAX 192
 
@@ -382,8 +385,8 @@ static void tell_address(struct cli *cli, struct client *client, const json_t *m
 	free(path);
 }
 
-static int post(
-	struct cli *cli, const struct args *args, const json_t *monitor, struct files *files)
+/* Creates MONITOR, and appends the response to CREATED. */
+static int post(struct cli *cli, const json_t *monitor, struct files *files, json_t *created)
 {
 	struct client *client = cli_client(cli);
 	json_t *answer = NULL;
@@ -391,23 +394,22 @@ static int post(
 		client ? client_request(client, "POST", "/api/v1/monitors", monitor, &answer) : -1;
 	bool done = status >= 200 && status <= 299;
 
-	if (done && cli->json)
-		cli_print_json(cli, answer);
-	else if (done)
-		cli_print_warnings(cli, NULL, answer);
-	if (done && !cli->json)
-		cli_note(cli,
-			"Monitor %s is registered; 'quorate explain' shows its votes as they come.",
-			json_string_value(json_object_get(answer, "name")));
+	if (done)
+		json_array_append(created, answer);
+	if (done && !cli->json) {
+		cli_print_warnings(
+			cli, cli->args->n_operands > 1 ? target_of(monitor) : NULL, answer);
+		cli_note(cli, "Monitor %s is registered.", value_text(answer, "name", "?"));
+	}
 	if (done && !cli->json && text_same(value_text(answer, "type", NULL), "heartbeat"))
 		tell_address(cli, client, answer);
 	if (!done && status != -1)
-		print_refusal(cli, client, files, args, status, answer);
+		print_refusal(cli, client, files, cli->args, status, answer);
 	json_decref(answer);
 	return done ? CLI_OK : CLI_FAILED;
 }
 
-static int add_file(struct cli *cli, const struct args *args, json_t *options)
+static int add_file(struct cli *cli, const struct args *args, json_t *options, json_t *created)
 {
 	struct files *files = files_new();
 	int status = CLI_USAGE;
@@ -420,14 +422,14 @@ static int add_file(struct cli *cli, const struct args *args, json_t *options)
 		json_t *monitor = json_deep_copy(json_array_get(files_monitors(files), 0));
 		overlay(monitor, options);
 		if (json_object_size(options) == 0 || check_options(cli, args, monitor) == 0)
-			status = post(cli, args, monitor, files);
+			status = post(cli, monitor, files, created);
 		json_decref(monitor);
 	}
 	files_free(files);
 	return status;
 }
 
-static int add(struct cli *cli, const struct args *args, json_t *monitor)
+static int add(struct cli *cli, const struct args *args, json_t *monitor, json_t *created)
 {
 	const char *name = args->n_operands > 0 ? args->operand[0] : NULL,
 		   *option = args_value(args, "name");
@@ -438,17 +440,77 @@ static int add(struct cli *cli, const struct args *args, json_t *monitor)
 	else if (name && strcmp(name, option) != 0 && !text_same(name, target_of(monitor)))
 		cli_no_effect(cli, "the name '%s' has no effect: --name overrides it", name);
 	if (args_has(args, "file"))
-		return add_file(cli, args, monitor);
-	return check_options(cli, args, monitor) == -1 ? CLI_USAGE : post(cli, args, monitor, NULL);
+		return add_file(cli, args, monitor, created);
+	return check_options(cli, args, monitor) == -1 ? CLI_USAGE
+						       : post(cli, monitor, NULL, created);
+}
+
+static bool has_only_urls(const struct args *args)
+{
+	for (int i = 0; i < args->n_operands; i++)
+		if (strncasecmp(args->operand[i], "http://", 7) != 0 &&
+			strncasecmp(args->operand[i], "https://", 8) != 0)
+			return false;
+	return args->n_operands > 0;
+}
+
+/* One monitor with OPTIONS for each URL, which is also its name. Nothing is sent unless all are
+ * valid; one that the coordinator rejects does not stop the others. */
+static int add_urls(struct cli *cli, const struct args *args, json_t *options, json_t *created)
+{
+	json_t *monitors, *monitor;
+	int status = CLI_OK;
+	size_t i;
+
+	if (!has_only_urls(args) || target_of(options) || args_has(args, "file") ||
+		args_has(args, "name") || args_has(args, "external-id"))
+		return cli_usage(cli, "monitor add: too many arguments; accepted: one NAME, or "
+				      "several URLs without --name, --external-id and --file");
+	monitors = json_array();
+	for (int n = 0; n < args->n_operands && status == CLI_OK; n++) {
+		monitor = json_deep_copy(options);
+		set_member(monitor, "name", TEXT, args->operand[n]);
+		set_member(monitor, "http", TEXT, args->operand[n]);
+		json_array_append_new(monitors, monitor);
+		if (check_options(cli, args, monitor) == -1)
+			status = cli_usage(cli,
+				"URL %d is not valid with these options, so no monitor was created",
+				n + 1);
+	}
+	if (status == CLI_OK && !cli_client(cli))
+		status = CLI_FAILED;
+	if (status == CLI_OK)
+		json_array_foreach (monitors, i, monitor)
+			if (post(cli, monitor, NULL, created) != CLI_OK)
+				status = CLI_FAILED;
+	json_decref(monitors);
+	return status;
+}
+
+/* Scripts that name their monitors keep their speed and their output. */
+static void print_created(struct cli *cli, const struct args *args, json_t *created)
+{
+	if (cli->json && args->n_operands > 1) {
+		json_t *list = json_pack("{s:O}", "items", created);
+		cli_print_json(cli, list);
+		json_decref(list);
+	} else if (cli->json) {
+		cli_print_json(cli, json_array_get(created, 0));
+	} else if (has_only_urls(args) || isatty(fileno(cli->out))) {
+		first_verdicts_print(cli, created);
+	}
 }
 
 static int command_monitor_add(struct cli *cli, const struct args *args)
 {
-	json_t *monitor = json_object();
+	json_t *monitor = json_object(), *created = json_array();
 	int status = read_options(cli, args, monitor);
 
 	if (status == CLI_OK)
-		status = add(cli, args, monitor);
+		status = (args->n_operands > 1 ? add_urls : add)(cli, args, monitor, created);
+	if (json_array_size(created) > 0)
+		print_created(cli, args, created);
+	json_decref(created);
 	json_decref(monitor);
 	return status;
 }
@@ -551,10 +613,11 @@ static void print_options(FILE *out, const struct args *args)
 }
 
 const struct command monitor_add_commands[] = {
-	{"monitor", "add", "NAME", 0, 1, .options = monitor_add_options,
+	{"monitor", "add", "NAME|URL...", 0, ARGS_MAX, .options = monitor_add_options,
 		.print_options = print_options, .run = command_monitor_add,
-		.summary = "Create a monitor",
+		.summary = "Create a monitor, or one for each URL",
 		.details =
+			"  quorate monitor add https://example.com/ https://shop.example.com/\n"
 			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval "
 			"30s --contains 'Add to cart'\n"
 			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"

@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
+#include "cli/commands/region.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
@@ -134,6 +135,8 @@ static int command_probe_add(struct cli *cli, const struct args *args)
 	path = secret_path("/api/v1/probes", NULL, args);
 	if (client && client_call(client, "POST", path, body, &answer) == 0)
 		status = print_token(cli, answer, name, args_value(args, "save"));
+	if (status == CLI_OK && !cli->json && !args_has(args, "org"))
+		region_note_probe(cli, region);
 	json_decref(body);
 	json_decref(answer);
 	free(path);

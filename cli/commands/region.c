@@ -1,11 +1,61 @@
 // SPDX-License-Identifier: MIT
 /* quorate region: the places in which probes are. */
-#include "cli/commands/cli.h"
+#include "cli/commands/region.h"
+
 #include "cli/client/client.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
+
+static void explain_two_regions(struct cli *cli)
+{
+	cli_note(cli,
+		"\nWith probes in two regions, both must agree by default before a monitor is down.\n"
+		"While one is offline, an outage opens an 'undetermined' alert, not a 'down' alert.\n"
+		"Add a third region: then any two decide, and one may fail.");
+}
+
+/* The shared objects at PATH; a new reference. None if the key may not list them. */
+static json_t *list_shared(struct cli *cli, const char *path)
+{
+	json_t *list = NULL, *shared = json_array(), *item;
+	size_t i;
+
+	if (client_request(cli_client(cli), "GET", path, NULL, &list) == 200)
+		json_array_foreach (value_at(list, "items"), i, item)
+			if (!value_text(item, "organization", NULL))
+				json_array_append(shared, item);
+	json_decref(list);
+	return shared;
+}
+
+void region_note_probe(struct cli *cli, const char *region)
+{
+	json_t *probes = list_shared(cli, "/api/v1/probes"), *counts = json_object(), *probe;
+	size_t i;
+
+	json_array_foreach (probes, i, probe) {
+		const char *name = value_text(probe, "region", "");
+		json_object_set_new(counts, name,
+			json_integer(json_integer_value(json_object_get(counts, name)) + 1));
+	}
+	if (json_object_size(counts) == 2 &&
+		json_integer_value(json_object_get(counts, region)) == 1)
+		explain_two_regions(cli);
+	json_decref(counts);
+	json_decref(probes);
+}
+
+static void note_region(struct cli *cli, const json_t *region)
+{
+	json_t *regions = list_shared(cli, "/api/v1/regions");
+
+	cli_note(cli, "Region %s is registered.", value_text(region, "name", "?"));
+	if (json_array_size(regions) == 2 && !value_text(region, "organization", NULL))
+		explain_two_regions(cli);
+	json_decref(regions);
+}
 
 static int command_region_add(struct cli *cli, const struct args *args)
 {
@@ -24,7 +74,7 @@ static int command_region_add(struct cli *cli, const struct args *args)
 	if (cli->json)
 		cli_print_json(cli, answer);
 	else
-		cli_note(cli, "Region %s is registered.", args->operand[0]);
+		note_region(cli, body);
 	json_decref(answer);
 	status = CLI_OK;
 out:

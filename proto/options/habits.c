@@ -221,7 +221,15 @@ static bool has_target(const struct habits *h)
 	return habits_has(h, "file");
 }
 
-/* [NAME] [TYPE] TARGET, where the target is an option and the name the one operand. */
+static bool has_only_urls(const struct habits *h)
+{
+	for (size_t i = 0; i < h->operands.n; i++)
+		if (!is_url(h->operands.item[i]))
+			return false;
+	return true;
+}
+
+/* Several URLs stay operands. Otherwise [NAME] [TYPE] TARGET, where the target is an option and the name the one operand. */
 static int read_add(struct habits *h)
 {
 	size_t n = h->operands.n;
@@ -231,6 +239,10 @@ static int read_add(struct habits *h)
 		return 0;
 	if (n == 1 && !is_url(h->operands.item[0]) && habits_scheme_kind(h->operands.item[0]) == -1)
 		return 0; /* a name alone */
+	if (n > 1 && has_only_urls(h) && !habits_has(h, "name")) {
+		h->kind = CHECK_HTTP;
+		return read_targets(h);
+	}
 	char *name = NULL;
 	if (n > 2 || (n == 2 && (is_url(h->operands.item[1]) ||
 					habits_find_kind(h->operands.item[0]) == -1)))

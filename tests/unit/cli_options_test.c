@@ -48,10 +48,10 @@ static const char *const arguments[][2] = {
 	{"help", "status"},
 };
 
-/* These need more than this mock has: a stream, files of another system, or a login. Their own tests
+/* These need more than this mock has: a stream, files of another system, a login, or a machine of their own. Their own tests
  * cover their options, and the check for unread options runs in them as in all others. */
-static const char *const left_out[] = {
-	"alert follow", "import", "discover", "login", "logout", "coordinator drain", "rehearse"};
+static const char *const left_out[] = {"alert follow", "import", "discover", "login", "logout",
+	"coordinator drain", "rehearse", "setup"};
 
 /* Removes the port of the server, which differs between runs. */
 static void mask(char *text)
@@ -211,6 +211,14 @@ static void combinations(void **state UNUSED)
 		{"monitor add y -f monitors.yml --tcp b.test:2", "\"name\":\"y\"",
 			"\"tcp\":\"b.test:2\""},
 		{"monitor add x dns a.test +trace", "status 0", "warning: +trace has no effect"},
+		{"monitor add http://a.test/ http://b.test/ --interval 5m",
+			"\"name\":\"http://b.test/\"", "\"interval\":\"5m\""},
+		{"monitor add http://a.test/ http://b.test/ -o json", "status 0", "\"items\""},
+		{"monitor add http://a.test/ http://b.test/ --external-id x", "status 2",
+			"too many arguments"},
+		{"monitor add x y --http http://a.test/", "status 2", "too many arguments"},
+		{"monitor add http://a.test/ http://b.test:x/", "status 2",
+			"no monitor was created"},
 		{"alert list --limit 5x", "status 2", "--limit: '5x'"},
 		{"status --version", "status 0", "quorate " QUORATE_VERSION},
 		{"monitor show x -o yaml", "status 0", "\nname: x\n"},

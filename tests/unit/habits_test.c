@@ -244,6 +244,8 @@ static void monitors_are_added_as_checks_are_made(void **state)
 		{"shop https://a.test/", "--http=https://a.test/ -- shop"},
 		{"web https://a.test/", "--http=https://a.test/ -- web"},
 		{"https://a.test/", "--http=https://a.test/ -- https://a.test/"},
+		{"https://a.test/ http://b.test/ -k",
+			"--no-verify -- https://a.test/ http://b.test/"},
 		{"shop ping a.test", "--ping=a.test -- shop"},
 		{"icmp a.test", "--ping=a.test -- a.test"},
 		{"db tcp a.test 5432", "--tcp=a.test:5432 -- db"},

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/first_verdict.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/table.h"
+#include "proto/base/text.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+#define WAIT_MS 15000 /* longer than the default timeout of a check */
+#define POLL_MS 250
+
+/* Whether a probe that takes part has not reported yet. */
+static bool expects_votes(const json_t *explanation)
+{
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (value_at(explanation, "votes"), i, vote)
+		if (text_same(value_text(vote, "fate", NULL), "absent") &&
+			!value_text(vote, "reason", NULL))
+			return true;
+	return false;
+}
+
+/* The detail of a vote that supports the decision, else that of any vote, else the decision in
+ * words. */
+static const char *detail_of(const json_t *explanation, const char *decision)
+{
+	const char *other = NULL;
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (value_at(explanation, "votes"), i, vote) {
+		const char *detail = value_text(vote, "detail", value_text(vote, "reason", NULL));
+		if (detail && text_same(value_text(vote, "verdict", NULL), decision))
+			return detail;
+		other = detail ? detail : other;
+	}
+	return other ? other : value_text(explanation, "sentence", "");
+}
+
+static void print_verdict(struct cli *cli, const json_t *explanation, const char *decision)
+{
+	char word[16];
+
+	snprintf(word, sizeof(word), "%-8s", decision);
+	style_print(cli->out, cli->color, style_of(decision), word);
+	text_printf(cli->out, "  %s  %s\n", value_text(explanation, "monitor.name", "?"),
+		detail_of(explanation, decision));
+	(void)fflush(cli->out);
+}
+
+/* Returns false if MONITOR has to be polled again, which is never the case with LAST. */
+static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last)
+{
+	char *path = client_path("/api/v1/monitors/%s/explain", value_text(monitor, "id", ""));
+	json_t *explanation = NULL;
+	bool done = true;
+
+	if (client_call(cli_client(cli), "GET", path, NULL, &explanation) == 0) {
+		const char *decision = value_text(explanation, "decision", "undetermined");
+		bool decided = !text_same(decision, "undetermined");
+
+		done = decided || last || !expects_votes(explanation);
+		if (done)
+			print_verdict(cli, explanation, decided ? decision : "pending");
+	}
+	json_decref(explanation);
+	free(path);
+	return done;
+}
+
+void first_verdicts_print(struct cli *cli, const json_t *monitors)
+{
+	int64_t until_ms = clock_now_ms() + WAIT_MS;
+	json_t *waiting = json_array(), *monitor;
+	size_t i;
+
+	json_array_foreach (monitors, i, monitor)
+		if (!json_is_false(value_at(monitor, "enabled")) &&
+			!text_same(value_text(monitor, "type", NULL), "heartbeat"))
+			json_array_append(waiting, monitor);
+	for (int polls = 1; json_array_size(waiting) > 0; polls++) {
+		nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
+		bool last = polls >= WAIT_MS / POLL_MS || clock_now_ms() >= until_ms;
+		for (i = 0; i < json_array_size(waiting);)
+			if (poll_monitor(cli, json_array_get(waiting, i), last))
+				json_array_remove(waiting, i);
+			else
+				i++;
+	}
+	json_decref(waiting);
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MIT
+/* The first verdicts of monitors that were just created. */
+#ifndef QUORATE_CLI_FIRST_VERDICT_H
+#define QUORATE_CLI_FIRST_VERDICT_H
+
+#include "cli/commands/cli.h"
+
+/* Prints one line for each of MONITORS (documents of the API) as soon as it has a verdict, or after
+ * a timeout. Paused monitors and heartbeats are skipped. */
+void first_verdicts_print(struct cli *cli, const json_t *monitors);
+
+#endif

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+#include "cli/commands/setup.h"
+
+#include "proto/base/text.h"
+
+#include <unistd.h>
+
+static int check_machine(struct cli *cli)
+{
+	static const char *const packages[] = {"quorate-coordinator", "quorate-probe"};
+
+	if (geteuid() != 0)
+		return cli_fail(cli, "setup changes /etc/quorate and restarts services; "
+				     "run 'sudo quorate setup'");
+	for (size_t i = 0; i < ARRAY_LEN(packages); i++)
+		if (!setup_has_program(packages[i]))
+			return cli_fail(cli,
+				"%s is not installed; install the package of that name, and run "
+				"setup again",
+				packages[i]);
+	if (access("/run/systemd/system", F_OK) == -1) /* the test of sd_booted(3) */
+		return cli_fail(cli,
+			"setup needs systemd, which does not run on this machine; use the "
+			"container images, or start quorate-coordinator and quorate-probe yourself "
+			"(see \"Try it on one machine\" in install.md)");
+	return CLI_OK;
+}
+
+static int print_next_steps(struct cli *cli)
+{
+	json_t *link = NULL;
+
+	if (client_call(cli->client, "POST", "/api/v1/session/link", NULL, &link) == -1)
+		return CLI_FAILED;
+	text_printf(cli->out,
+		"\nOpen the dashboard within two minutes ('sudo quorate dashboard' prints a new link):\n"
+		"  %s\n\n"
+		"Next, add your sites:\n"
+		"  sudo quorate monitor add https://example.com/ https://shop.example.com/\n",
+		value_text(link, "url", ""));
+	json_decref(link);
+	return CLI_OK;
+}
+
+static int command_setup(struct cli *cli, const struct args *args)
+{
+	const char *address = args_value(args, "address"), *region = args_value(args, "region");
+	bool restarted = false;
+	int status = cli_check_unused(cli);
+
+	if (status == CLI_OK && address && !setup_address_is_valid(address))
+		status = cli_usage(cli,
+			"--address: '%s' is not accepted; accepted: HOST or HOST:PORT, such as "
+			"monitor.example.net, 192.0.2.1:8443 or [2001:db8::1]",
+			address);
+	if (status == CLI_OK)
+		status = check_machine(cli);
+	if (status == CLI_OK)
+		status = setup_coordinator(cli, address, &restarted);
+	if (status == CLI_OK)
+		status = setup_probe(cli, region, restarted);
+	return status == CLI_OK ? print_next_steps(cli) : status;
+}
+
+/* ---- the command line */
+
+static const struct cli_option setup_options[] = {
+	{"address", 0, "HOST[:PORT]",
+		"where browsers and probes reach this machine; default: its IP address, port 7443"},
+	{"region", 0, "NAME", "the region of the local probe; default: local"},
+	{0},
+};
+
+const struct command setup_commands[] = {
+	{"setup", NULL, .options = setup_options, .run = command_setup,
+		.summary = "Configure the coordinator and a probe on this machine",
+		.details =
+			"  sudo quorate setup --address monitor.example.net --region tokyo\n\n"
+			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
+			"joins the local probe, and prints a login link for the dashboard. A second run "
+			"changes nothing."},
+	{0},
+};

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MIT
+/*
+ * quorate setup: takes a machine with the three packages to a working coordinator with a local
+ * probe. Each step first examines what is there, so the command can be repeated after any failure.
+ * The functions that return an int return an enum cli_exit, and have reported any error.
+ */
+#ifndef QUORATE_CLI_SETUP_H
+#define QUORATE_CLI_SETUP_H
+
+#include "cli/commands/cli.h"
+
+extern const struct command setup_commands[];
+
+/* ---- setup_text.c: edits that keep the comments and the layout of coordinator.yml */
+
+/* These return the new text, which the caller frees, or NULL if TEXT has a form that they cannot
+ * edit safely. The result is verified to differ from TEXT in this one value. */
+char *setup_text_set_listen(const char *text, const char *listen);
+/* Replaces door.addresses only if it has a single item. */
+char *setup_text_set_address(const char *text, const char *address);
+
+/* ---- setup_system.c */
+
+bool setup_has_program(const char *name);
+/* Runs ARGV with INPUT (may be NULL, and is short) as its standard input, and discards its standard
+ * output. Returns whether it succeeded. */
+bool setup_run(const char *input, const char *const *argv);
+bool setup_restart(const char *unit);
+/* The address of this machine that others most likely reach, in brackets if it is IPv6. The caller
+ * frees it. *IS_PUBLIC: whether it is routed on the internet. */
+char *setup_own_host(bool *is_public);
+bool setup_port_in_use(int port);
+/* Reads the YAML or JSON file PATH; a missing one is empty. A new reference, or NULL after an
+ * error. */
+json_t *setup_read(struct cli *cli, const char *path);
+
+/* ---- setup_door.c */
+
+/* Configures the door, makes sure that the coordinator runs, and connects CLI to it. ADDRESS is
+ * HOST[:PORT] or NULL. *RESTARTED: the coordinator was started anew. */
+int setup_coordinator(struct cli *cli, const char *address, bool *restarted);
+/* Whether TEXT is HOST[:PORT]. */
+bool setup_address_is_valid(const char *text);
+
+/* ---- setup_probe.c */
+
+/* Makes the probe of this machine join and vote. REGION may be NULL. With REJOIN, a probe that has
+ * joined gets the current address of the door. */
+int setup_probe(struct cli *cli, const char *region, bool rejoin);
+
+#endif

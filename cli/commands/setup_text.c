@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: MIT
+/* The edits rely on the usual ways to write YAML. Any other way is detected by parsing the result. */
+#include "cli/commands/setup.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/schema/yaml.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static struct yaml_doc *parse(const char *text)
+{
+	struct yaml_error error;
+	struct yaml_doc *doc;
+
+	return yaml_load_text("", text, strlen(text), &doc, &error) == 0 ? doc : NULL;
+}
+
+/* The start of the line of the value at PATH; *COLUMN counts from 0. */
+static const char *line_of(const char *text, struct yaml_doc *doc, const char *path, int *column)
+{
+	int line;
+
+	yaml_position(doc, path, &line, column);
+	for (; line > 1 && strchr(text, '\n'); line--)
+		text = strchr(text, '\n') + 1;
+	*column = *column > 0 && (size_t)*column <= strlen(text) ? *column - 1 : 0;
+	return text;
+}
+
+static char *replace_scalar(const char *text, struct yaml_doc *doc, const char *path,
+	const char *old, const char *value)
+{
+	int column;
+	const char *line = line_of(text, doc, path, &column);
+	const char *at = old && *old ? strstr(line + column, old) : NULL;
+
+	if (!at || at == text)
+		return NULL;
+	const char *quote = at[-1] == '"' || at[-1] == '\'' ? "" : "\"";
+	return mem_printf(
+		"%.*s%s%s%s%s", (int)(at - text), text, quote, value, quote, at + strlen(old));
+}
+
+/* Adds ENTRY ("key: value") as the first one of door. */
+static char *insert_entry(const char *text, struct yaml_doc *doc, const char *entry)
+{
+	const json_t *door = json_object_get(yaml_root(doc), "door");
+	const char *key = strncmp(text, "door:", 5) == 0 ? text : strstr(text, "\ndoor:");
+
+	if (!door)
+		return mem_printf("%s%sdoor:\n  %s\n", text,
+			*text && text[strlen(text) - 1] != '\n' ? "\n" : "", entry);
+	if (!key)
+		return NULL;
+	const char *rest = strchr(key, ':') + 1, *next;
+	rest += strspn(rest, " ");
+	if (*rest == '{')
+		return mem_printf("%.*s%s%s%s", (int)(rest + 1 - text), text, entry,
+			json_object_size(door) > 0 ? ", " : "", rest + 1);
+	rest += strcspn(rest, "\n");
+	size_t indent = 0;
+	for (next = rest; next && *next && indent == 0; next = strchr(next + 1, '\n')) {
+		size_t n = strspn(next + 1, " ");
+		indent = strchr("#\r\n", next[1 + n]) ? 0 : n;
+	}
+	return mem_printf("%.*s\n%*s%s%s", (int)(rest - text), text,
+		json_object_size(door) > 0 ? (int)indent : 2, "", entry, rest);
+}
+
+/* Returns EDITED if it is the document DOC with door.KEY set to VALUE. Frees DOC and VALUE. */
+static char *verified(char *edited, struct yaml_doc *doc, const char *key, json_t *value)
+{
+	json_t *wanted = json_deep_copy(yaml_root(doc));
+	struct yaml_doc *result = edited ? parse(edited) : NULL;
+
+	if (!json_is_object(json_object_get(wanted, "door")))
+		json_object_set_new(wanted, "door", json_object());
+	json_object_set_new(json_object_get(wanted, "door"), key, value);
+	if (!result || !json_equal(wanted, yaml_root(result))) {
+		free(edited);
+		edited = NULL;
+	}
+	if (result)
+		yaml_doc_free(result);
+	yaml_doc_free(doc);
+	json_decref(wanted);
+	return edited;
+}
+
+char *setup_text_set_listen(const char *text, const char *listen)
+{
+	struct yaml_doc *doc = parse(text);
+
+	if (!doc)
+		return NULL;
+	const char *old = value_text(yaml_root(doc), "door.listen", NULL);
+	char *entry = mem_printf("listen: \"%s\"", listen);
+	char *edited = old ? replace_scalar(text, doc, "door.listen", old, listen)
+			   : insert_entry(text, doc, entry);
+	free(entry);
+	return verified(edited, doc, "listen", json_string(listen));
+}
+
+char *setup_text_set_address(const char *text, const char *address)
+{
+	struct yaml_doc *doc = parse(text);
+
+	if (!doc)
+		return NULL;
+	const json_t *old = value_at(yaml_root(doc), "door.addresses");
+	char *entry = mem_printf("addresses: [\"%s\"]", address);
+	char *edited = old ? replace_scalar(text, doc, "door.addresses[0]",
+				     json_string_value(json_array_get(old, 0)), address)
+			   : insert_entry(text, doc, entry);
+	free(entry);
+	return verified(edited, doc, "addresses", json_pack("[s]", address));
+}

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: MIT
+"""`quorate setup`, the quick start, and first verdicts. The machine has a mock of systemctl: see reader.py."""
+import os
+import re
+import signal
+import socket
+import subprocess
+import time
+
+from lab import Child, Lab, check, equal, read, wait_for, write
+from needs import needs
+from peers import run
+from reader import Machine
+from test_pages import COORDINATOR, blocks
+
+PAGE = "docs/quickstart.md"
+
+
+def installed(lab: Lab) -> Machine:
+    """A machine as the packages leave it: both units run."""
+    m = Machine(lab)
+    os.makedirs("/run/systemd/system")
+    m.sh("systemctl start quorate-coordinator\nsystemctl start quorate-probe", "the units")
+    return m
+
+
+def fails(m: Machine, command: str, *words: str) -> None:
+    done = subprocess.run(["bash", "-c", command], env=m.env, cwd="/", capture_output=True, text=True, timeout=120)
+    check(done.returncode != 0 and all(w in done.stderr for w in words), f"`{command}` ends with {done.returncode}: {done.stderr}")
+
+
+def snapshot(m: Machine) -> list[str]:
+    files = [COORDINATOR, "/run/quorate-coordinator.pid", "/run/quorate-probe.pid", "/var/lib/quorate-probe/coordinator.json"]
+    return [*map(read, files), m.sh("quorate probe list | cut -d' ' -f1; quorate region list", "the lists")]
+
+
+@needs("netns", "root", "peers", "idle", seconds=30)
+def test_page_quickstart(lab: Lab) -> None:
+    """docs/quickstart.md: four commands monitor five sites, and show the first alert."""
+    m = installed(lab)
+    first, *others = [text for _, language, text in blocks(PAGE) if language == "sh"]
+    install, setup, add, follow = re.split(r"(?<!\\)\n", first.strip())
+    began = time.monotonic()
+    m.sh(install, PAGE)
+    shown = m.sh(setup, PAGE, timeout=120)
+    check("https://10.77.0.1:7443/#link=" in shown and "quorate monitor add" in shown, f"the link and the next command: {shown}")
+    added = time.monotonic()
+    shown = m.sh(add, PAGE)
+    lab.bound("s until five first verdicts", round(time.monotonic() - added, 1), at_most=5)
+    equal(len(re.findall(r"(?m)^up +https://\S+ +status 200", shown)), 5, f"first verdicts in {shown}")
+    follower = Child(lab, "follow", ["/usr/bin/quorate", *follow.split()[2:]], env=m.env).start()  # without the stand-in that ends it
+    follower.ends = (-signal.SIGTERM,)
+    wait_for(lambda: "following" in follower.text(), "the stream")
+    m.world.nginx.stop()
+    wait_for(lambda: re.search(r"opened .* critical down: https://", follower.text()), "the first alert", 120)
+    lab.bound("s from the installed packages to the first alert", round(time.monotonic() - began), at_most=120)
+
+    m.world.nginx.start((m.world.address, 443))
+    shown = m.sh(others[0], PAGE)
+    check(re.search(r"(?m)^down +https://example.com/no-such-page .*404", shown) and "first_round" not in shown, shown)
+    wait_for(lambda: re.search(r"opened .* down: https://example.com/no-such-page", follower.text()), "the alert of the missing page", 60)
+    m.sh(others[1], PAGE)
+    wait_for(lambda: re.search(r"closed .* down: https://example.com/no-such-page", follower.text()), "its end")
+    equal(m.sh("exec 2>&1\n" + others[2], PAGE).count("both must agree"), 2, "notes about the second region and its probe")
+    third = m.sh("exec 2>&1; umask 022; quorate region add paris; quorate probe add paris-1 --region paris >paris.join", "a third region")
+    check("both must agree" not in third and "--save" in third, third)
+    equal(set(m.told_elsewhere()), {"apt"}, "what the laboratory cannot run")
+
+
+@needs("netns", "root", "peers", seconds=25)
+def test_setup_again(lab: Lab) -> None:
+    """Setup keeps the user's file, changes nothing the second time, and moves the door to another address."""
+    m = installed(lab)
+    check(m.sh("quorate dashboard", "the link").startswith("https://127.0.0.1:7443/#link="), "the link before setup")
+    before = read(COORDINATOR) + "retention_days: 9  # mine\n"
+    write(COORDINATOR, before)
+    m.sh("quorate setup --address coordinator.example.net --region home", "setup", timeout=120)
+    equal(read(COORDINATOR).replace('  addresses: ["coordinator.example.net:7443"]\n', ""), before, "the rest of the file")
+    for host in ("127.0.0.1", "::1"):
+        socket.create_connection((host, 7443)).close()
+    state = snapshot(m)
+    for options in ("", "--address coordinator.example.net --region home"):
+        check("home-1 votes" in m.sh(f"quorate setup {options}", "setup again"), "the probe")
+    fails(m, "quorate setup --region away", "already in region home")
+    equal(snapshot(m), state, "the machine after further runs")
+    shown = m.sh("quorate setup --address probe.example.net:443", "another address", timeout=120)
+    check("https://probe.example.net:443/#link=" in shown and "home-1 votes" in shown, shown)
+    check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
+
+
+@needs("netns", "root", "peers", seconds=20)
+def test_setup_errors(lab: Lab) -> None:
+    """Each error says what to do, and setup succeeds after it, also with IPv6 disabled."""
+    m = Machine(lab)
+    before = read(COORDINATOR)
+    fails(m, "quorate setup --address https://coordinator.example.net/", "HOST or HOST:PORT")
+    fails(m, "setpriv --reuid 65534 /usr/bin/quorate setup", "sudo quorate setup")
+    fails(m, "quorate setup", "needs systemd")
+    os.makedirs("/run/systemd/system")
+    os.chmod("/usr/bin/quorate-probe", 0o644)
+    fails(m, "PATH=/usr/local/bin:/usr/bin quorate setup", "quorate-probe is not installed")
+    os.chmod("/usr/bin/quorate-probe", 0o755)
+    with socket.create_server(("127.0.0.1", 7443)):
+        fails(m, "quorate setup", "port 7443 is in use", "--address 10.77.0.1:8443")
+    with socket.create_server(("127.0.0.1", 7444)):
+        fails(m, "quorate setup", "did not start", "journalctl")
+    os.remove("/run/quorate-coordinator.pid")  # the mock cannot stop a unit that has failed
+    equal(read(COORDINATOR), before, "the file after the errors")
+    write(COORDINATOR, before + "retention: 9\n")
+    fails(m, "quorate setup", "retention_days", "is unchanged")
+    write(COORDINATOR, before)
+    run("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1", "net.ipv6.bindv6only=1")
+    fails(m, f"quorate setup --address {m.world.address}", "could not join", "--address")
+    check("local-1 votes" in m.sh("quorate setup --address 10.77.0.1", "setup", timeout=120), "the probe, under its first name")
+
+
+@needs(seconds=45)
+def test_first_vote_after_hold(lab: Lab) -> None:
+    """A daily monitor has a verdict at once, and again when its probe returns after the hold of a restarted coordinator."""
+    c = lab.coordinator().start()
+    lab.regions(c, ["tokyo"])
+    probe = lab.probe(c, "tokyo-1", "tokyo").start()
+    lab.wait_connected(c, probe)
+    with socket.create_server(("127.0.0.1", 0)) as target:
+        monitor = lab.monitor(c, "daily", "tcp", f"127.0.0.1:{target.getsockname()[1]}", interval="24h")
+        wait_for(lambda: c.state(monitor) == "up", "the first verdict")
+        os.kill(probe.pid, signal.SIGSTOP)
+        try:
+            c.stop()
+            c.start()
+            wait_for(lambda: not c.status()["hold"], "the end of the hold", 60)
+        finally:
+            os.kill(probe.pid, signal.SIGCONT)
+        wait_for(lambda: c.explain(monitor)["decision"] == "up", "the vote", 60)

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: MIT
+/* The edits of `quorate setup` keep what the user wrote, or are refused. */
+#include <stdarg.h>
+#include <stddef.h>
+#include <setjmp.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "cli/commands/setup.h"
+
+#include <stdlib.h>
+
+static void expect(char *got, const char *wanted)
+{
+	assert_string_equal(got ? got : "refused", wanted);
+	free(got);
+}
+
+static void the_address_is_added_or_replaced(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{"", "door:\n  addresses: [\"new:1\"]\n"},
+		{"url: x # mine", "url: x # mine\ndoor:\n  addresses: [\"new:1\"]\n"},
+		{"door: # a\n\n # b\n    listen: x\n",
+			"door: # a\n    addresses: [\"new:1\"]\n\n # b\n    listen: x\n"},
+		{"door:\n# b\nurl: x\n", "door:\n  addresses: [\"new:1\"]\n# b\nurl: x\n"},
+		{"door: {listen: x}\n", "door: {addresses: [\"new:1\"], listen: x}\n"},
+		{"door: {}", "door: {addresses: [\"new:1\"]}"},
+		{"# old:2\ndoor:\n  addresses: [old:2] # old:2\n",
+			"# old:2\ndoor:\n  addresses: [\"new:1\"] # old:2\n"},
+		{"door:\n  addresses:\n  - 'old:2'\n", "door:\n  addresses:\n  - 'new:1'\n"},
+		{"door: {addresses: [a:1, b:1]}\n", "refused"},
+		{"url: &u old:2\ndoor: {addresses: [*u]}\n", "refused"},
+		{"{\"door\": {\"listen\": \"x\"}}", "refused"},
+		{"door: [", "refused"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		expect(setup_text_set_address(cases[i][0], "new:1"), cases[i][1]);
+}
+
+static void listen_is_added_or_replaced(void **state UNUSED)
+{
+	expect(setup_text_set_listen("# nothing\n", "[::]:1"),
+		"# nothing\ndoor:\n  listen: \"[::]:1\"\n");
+	expect(setup_text_set_listen("door:\n  listen: \"[::]:2\" # a\n", "[::]:1"),
+		"door:\n  listen: \"[::]:1\" # a\n");
+}
+
+static void addresses_are_validated(void **state UNUSED)
+{
+	static const char *const good[] = {"a.test", "192.0.2.1:443", "[2001:db8::1]", "[::1]:1"};
+	static const char *const bad[] = {"", ":1", "a:", "a:0", "a:65536", "a:1x", "https://a",
+		"a/b", "a\"b", "2001:db8::1", "[", "[]", "[a.test]", "[::1]x"};
+
+	for (size_t i = 0; i < ARRAY_LEN(good); i++)
+		assert_true(setup_address_is_valid(good[i]));
+	for (size_t i = 0; i < ARRAY_LEN(bad); i++)
+		if (setup_address_is_valid(bad[i]))
+			fail_msg("%s", bad[i]);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_address_is_added_or_replaced),
+		cmocka_unit_test(listen_is_added_or_replaced),
+		cmocka_unit_test(addresses_are_validated),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
