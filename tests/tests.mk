@@ -133,5 +133,5 @@ lint: | build/deps/lint build/web/.packages
 format:
 	$(Q)clang-format -i $(SOURCES)
 	$(Q)[ ! -e build/web/.packages ] || sh tests/web/check.sh --write
-pages: $(BUILD)/tests/unit/pages_test | $(SHARED)
-	$(Q)PAGES=write $<
+pages: $(addprefix $(BUILD)/tests/unit/,pages_test reference_test) | $(SHARED)
+	$(Q)for generator in $^; do PAGES=write $$generator || exit 1; done

@@ -23,9 +23,9 @@ def rewrite(text: str, target: Callable[[str], str | None]) -> str:
 
 def main(folder: str) -> None:
     """The collection stands in FOLDER; the current folder is the checkout."""
-    pages = {path: path for path in glob.glob("docs/*") if os.path.isfile(path)}
+    pages = {path: path for path in glob.glob("docs/*") + glob.glob("docs/reference/*") if os.path.isfile(path)}
     packed = {**pages, "ansible/README.md": "README.md", "LICENSE": "LICENSE", "ansible/example/inventory.yml": "example/inventory.yml"}
-    os.makedirs(os.path.join(folder, "docs"))
+    os.makedirs(os.path.join(folder, "docs/reference"))
     for source in (*pages, "ansible/README.md"):
         def target(path: str, source: str = source) -> str | None:
             to = packed.get(os.path.normpath(os.path.join(os.path.dirname(source), path)))

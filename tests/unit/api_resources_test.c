@@ -2,6 +2,7 @@
 /* The API's resources. */
 #include "tests/unit/api_kit.h"
 
+#include "coordinator/api/metrics/catalog.h"
 #include "proto/base/rand.h"
 #include "proto/base/version.h"
 
@@ -1350,6 +1351,28 @@ static void test_metrics_limit(void **state UNUSED)
 	}
 }
 
+/* The names of the labels of SAMPLE are those of its row in the catalog, which the manual shows. */
+static void expect_documented_labels(const char *sample, size_t name_bytes)
+{
+	char *name = mem_strndup(sample, name_bytes), labels[256] = "";
+	const struct metric *metric = NULL;
+	const char *p = sample + name_bytes;
+
+	for (int f = 0; f < FAMILY_COUNT; f++)
+		if (strcmp(metric_families[f].name, name) == 0)
+			metric = &metric_families[f];
+	while (*p == '{' || *p == ',') {
+		size_t used = strlen(labels), n = strcspn(++p, "=");
+		snprintf(
+			labels + used, sizeof(labels) - used, "%s%.*s", used ? " " : "", (int)n, p);
+		for (p += n + 2; *p != '"'; p++)
+			p += *p == '\\';
+		p++;
+	}
+	assert_string_equal(labels, (metric ? metric : coordinator_metric(name))->labels);
+	free(name);
+}
+
 static void test_metrics(void **state UNUSED)
 {
 	const char *body;
@@ -1413,6 +1436,7 @@ static void test_metrics(void **state UNUSED)
 		assert_int_equal(count_text(client_body(&c), type_line), 1);
 		body = strchr(line, '\n') + 1;
 		assert_memory_equal(body, line + 7, n);
+		expect_documented_labels(body, n);
 		free(type_line);
 	}
 }

@@ -20,72 +20,13 @@
 #include "proto/options/monitor_options.h"
 #include "quorate/reason.h"
 #include "tests/unit/file_schema.h"
-#include "tests/unit/page_kit.h"
+#include "tests/unit/generate_kit.h"
 
 #include <ctype.h>
 
-#define PAGE_MAX 1000000
 #define SEEN_MAX 64
 
 static const char *const class_names[] = {"ok", "down", "warning", "internal"};
-
-PRINTF_LIKE(2, 3) static void say(struct buf *page, const char *format, ...)
-{
-	va_list args;
-	char *text;
-	va_start(args, format);
-	assert_int_not_equal(vasprintf(&text, format, args), -1);
-	va_end(args);
-	assert_int_equal(buf_add(page, text, strlen(text)), 0);
-	free(text);
-}
-
-/* ---- of one field */
-
-/* What F accepts, as a part of a sentence. */
-static char *accepted(const struct field *f)
-{
-	char text[ACCEPTS_SIZE], value[4096];
-	const char *why = "";
-	if (f->type != FIELD_CUSTOM) {
-		field_accepts(f, text);
-		return mem_strdup(text);
-	}
-	if (f->accepts)
-		return mem_strdup(f->accepts);
-	json_t *nonsense = json_pack("[{}]");
-	f->custom->unset(value);
-	assert_int_equal(f->custom->decode(nonsense, value, &why), -1);
-	if (f->custom->clear)
-		f->custom->clear(value);
-	json_decref(nonsense);
-	return mem_strdup(why);
-}
-
-static char *kinds_of(uint32_t variants)
-{
-	const char *names[CHECK_KIND_COUNT];
-	size_t n = 0;
-	char text[256];
-	for (int kind = 0; kind < CHECK_KIND_COUNT; kind++)
-		if (variants & 1u << kind)
-			names[n++] = check_kind_names[kind];
-	size_t used = 0;
-	for (size_t i = 0; i < n; i++)
-		used += (size_t)snprintf(
-			text + used, sizeof(text) - used, "%s%s", i ? ", " : "", names[i]);
-	return mem_strndup(text, used);
-}
-
-static char *without_quotes(const char *json)
-{
-	char *text = mem_strdup(json), *to = text;
-	for (const char *c = json; *c; c++)
-		if (*c != '"')
-			*to++ = *c;
-	*to = '\0';
-	return text;
-}
 
 /* ---- Markdown: the fields of the wire */
 
@@ -455,10 +396,7 @@ static void mdoc_sources(struct buf *page)
 
 /* ---- the parts */
 
-static const struct part {
-	const char *page, *begin, *end; /* lines, or their beginnings */
-	void (*make)(struct buf *page);
-} parts[] = {
+static const struct part parts[] = {
 	{"docs/protocol.md", "<!-- made from the code: result -->\n", "<!-- end -->\n",
 		markdown_result},
 	{"docs/protocol.md", "<!-- made from the code: monitor -->\n", "<!-- end -->\n",
@@ -480,53 +418,9 @@ static const struct part {
 	{"docs/man/quorate.1", ".\\\" made from the code: sources\n", ".\\\" end\n", mdoc_sources},
 };
 
-static void write_page(const char *path, const char *text)
-{
-	FILE *f = fopen(path, "w");
-	if (!f)
-		fail_msg("%s: cannot be written", path);
-	else
-		fputs(text, f);
-	if (f)
-		fclose(f);
-}
-
-static void compare(const struct part *part, const char *is, size_t n, const char *should)
-{
-	size_t i = 0, line = 0;
-	while (i < n && is[i] == should[i])
-		line = is[i++] == '\n' ? i : line;
-	if (i < n || should[i])
-		fail_msg("%s is behind the code, run `make pages`:\nis:     %.*s\nshould: %.*s",
-			part->page, (int)strcspn(is + line, "\n"), is + line,
-			(int)strcspn(should + line, "\n"), should + line);
-}
-
 static void the_pages_say_what_the_code_says(void **state UNUSED)
 {
-	bool write = getenv("PAGES") && strcmp(getenv("PAGES"), "write") == 0;
-	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-		const struct part *part = &parts[i];
-		char *page = read_page(part->page), *at = strstr(page, part->begin), *end;
-		struct buf made, whole;
-		if (!at || !(end = strstr(at, part->end))) {
-			fail_msg("%s: no part %s", part->page, part->begin);
-			return;
-		}
-		at += strlen(part->begin);
-		buf_init(&made, PAGE_MAX);
-		buf_init(&whole, PAGE_MAX);
-		part->make(&made);
-		if (write) {
-			say(&whole, "%.*s%s%s", (int)(at - page), page, buf_text(&made), end);
-			write_page(part->page, buf_text(&whole));
-		} else {
-			compare(part, at, (size_t)(end - at), buf_text(&made));
-		}
-		buf_clear(&made);
-		buf_clear(&whole);
-		free(page);
-	}
+	generate_parts(parts, ARRAY_LEN(parts));
 }
 
 static void the_json_schema_is_current(void **state UNUSED)

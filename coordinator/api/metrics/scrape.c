@@ -28,15 +28,14 @@ static const char content_type[] = "text/plain; version=0.0.4; charset=utf-8";
 
 /* ---- the coordinator itself */
 
-static void head(struct scrape *s, const char *name, const char *type, const char *help)
+static void head(struct scrape *s, const char *name)
 {
-	metrics_put(s, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+	metrics_put_head(s, coordinator_metric(name));
 }
 
-static void single(
-	struct scrape *s, const char *name, const char *type, const char *help, int64_t value)
+static void single(struct scrape *s, const char *name, int64_t value)
 {
-	head(s, name, type, help);
+	head(s, name);
 	metrics_put(s, "%s %" PRId64 "\n", name, value);
 }
 
@@ -45,35 +44,26 @@ static void verdict_metrics(struct scrape *s, struct coordinator *c)
 	struct verdict_counts n;
 
 	verdicts_counts(c->verdicts, &n);
-	head(s, "quorate_monitors", "gauge", "Registered monitors by state");
+	head(s, "quorate_monitors");
 	for (int state = 0; state <= STATE_MAINTENANCE; state++)
 		metrics_put(s, "quorate_monitors{state=\"%s\"} %" PRId64 "\n",
 			monitor_state_names[state], n.by_state[state]);
-	head(s, "quorate_monitors_margin", "gauge",
-		"Monitors by how many more silent seats their quorum bears; blind: it is out of "
-		"reach");
+	head(s, "quorate_monitors_margin");
 	metrics_put(s,
 		"quorate_monitors_margin{margin=\"blind\"} %" PRId64 "\n"
 		"quorate_monitors_margin{margin=\"0\"} %" PRId64 "\n"
 		"quorate_monitors_margin{margin=\"1\"} %" PRId64 "\n"
 		"quorate_monitors_margin{margin=\"more\"} %" PRId64 "\n",
 		n.blind, n.margin_0, n.margin_1, n.margin_more);
-	single(s, "quorate_sight_lost", "gauge",
-		"1 while more than half of the probes are silent since the same time",
-		n.sight_lost);
-	single(s, "quorate_votes_total", "counter", "Results that became votes", n.votes);
-	single(s, "quorate_bursts_total", "counter", "Confirmation bursts ordered", n.bursts);
-	single(s, "quorate_bursts_denied_total", "counter",
-		"Confirmation bursts that no budget was left for", n.bursts_denied);
-	single(s, "quorate_transitions_total", "counter", "Changes of a monitor's state",
-		n.transitions);
-	single(s, "quorate_hold", "gauge",
-		"1 while alerts are neither opened nor closed after a start", n.held);
-	single(s, "quorate_mass_flip", "gauge",
-		"1 while so many monitors turn that each is looked at once more", n.mass_flip);
-	single(s, "quorate_alerts_open", "gauge", "Open alerts",
-		(int64_t)alerts_count_open(c->alerts));
-	head(s, "quorate_loop_lag_seconds", "gauge", "Worst delay of the event loop lately");
+	single(s, "quorate_sight_lost", n.sight_lost);
+	single(s, "quorate_votes_total", n.votes);
+	single(s, "quorate_bursts_total", n.bursts);
+	single(s, "quorate_bursts_denied_total", n.bursts_denied);
+	single(s, "quorate_transitions_total", n.transitions);
+	single(s, "quorate_hold", n.held);
+	single(s, "quorate_mass_flip", n.mass_flip);
+	single(s, "quorate_alerts_open", (int64_t)alerts_count_open(c->alerts));
+	head(s, "quorate_loop_lag_seconds");
 	metrics_put(s, "quorate_loop_lag_seconds %.6f\n", (double)n.lag_us / 1e6);
 }
 
@@ -81,13 +71,13 @@ static void probe_metrics(struct scrape *s, struct coordinator *c)
 {
 	struct fleet_facts facts;
 
-	head(s, "quorate_probe_voting", "gauge", "1 when the probe is heard and votes");
+	head(s, "quorate_probe_voting");
 	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
 		fleet_facts(c->fleet, p, &facts);
 		metrics_put(s, "quorate_probe_voting{probe=\"%s\",region=\"%s\"} %d\n", p->name,
 			p->region, facts.standing == STANDING_VOTING);
 	}
-	head(s, "quorate_probe_spooled_results", "gauge", "Results that wait on the probe");
+	head(s, "quorate_probe_spooled_results");
 	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
 		fleet_facts(c->fleet, p, &facts);
 		metrics_put(s,
@@ -100,16 +90,14 @@ static void limit_metrics(struct scrape *s, struct coordinator *c)
 {
 	struct fleet_facts facts;
 
-	head(s, "quorate_probe_held_back_seconds_total", "counter",
-		"Time for which the probe was held back since it sent more than its limits");
+	head(s, "quorate_probe_held_back_seconds_total");
 	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
 		fleet_facts(c->fleet, p, &facts);
 		metrics_put(s,
 			"quorate_probe_held_back_seconds_total{probe=\"%s\",region=\"%s\"} %.3f\n",
 			p->name, p->region, (double)facts.held_ms / 1000);
 	}
-	head(s, "quorate_probe_refused_messages_total", "counter",
-		"Messages refused since the probe did not wait");
+	head(s, "quorate_probe_refused_messages_total");
 	for (struct probe *p = NULL; (p = registry_next_probe(c->registry, p));) {
 		fleet_facts(c->fleet, p, &facts);
 		metrics_put(s,
@@ -124,22 +112,15 @@ static void link_metrics(struct scrape *s, struct coordinator *c)
 	struct fleet_counts n;
 
 	fleet_counts(c->fleet, &n);
-	single(s, "quorate_link_sessions", "gauge", "Probes with a session", n.sessions);
-	single(s, "quorate_link_messages_total", "counter", "Messages received from probes",
-		n.messages);
-	single(s, "quorate_link_invalid_messages_total", "counter",
-		"Messages that could not be used", n.invalid_messages);
-	single(s, "quorate_results_total", "counter", "Results received", n.results);
-	single(s, "quorate_results_duplicate_total", "counter", "Results received before",
-		n.duplicate_results);
-	single(s, "quorate_results_late_total", "counter", "Results that came too late to vote",
-		n.late_results);
-	single(s, "quorate_results_foreign_total", "counter",
-		"Results for monitors that the probe was not asked for", n.foreign_results);
-	single(s, "quorate_link_silent_sessions_total", "counter",
-		"Sessions that ended for lack of a heartbeat", n.silent_sessions);
-	single(s, "quorate_results_unstored_total", "counter",
-		"Results that voted but were not stored", n.unstored_results);
+	single(s, "quorate_link_sessions", n.sessions);
+	single(s, "quorate_link_messages_total", n.messages);
+	single(s, "quorate_link_invalid_messages_total", n.invalid_messages);
+	single(s, "quorate_results_total", n.results);
+	single(s, "quorate_results_duplicate_total", n.duplicate_results);
+	single(s, "quorate_results_late_total", n.late_results);
+	single(s, "quorate_results_foreign_total", n.foreign_results);
+	single(s, "quorate_link_silent_sessions_total", n.silent_sessions);
+	single(s, "quorate_results_unstored_total", n.unstored_results);
 }
 
 static void door_metrics(struct scrape *s, struct coordinator *c)
@@ -149,15 +130,14 @@ static void door_metrics(struct scrape *s, struct coordinator *c)
 	if (!c->door)
 		return;
 	door_counts(c->door, &n);
-	head(s, "quorate_door_connections", "gauge", "Connections that came in by the door");
+	head(s, "quorate_door_connections");
 	metrics_put(s,
 		"quorate_door_connections{kind=\"stranger\"} %zu\n"
 		"quorate_door_connections{kind=\"link\"} %zu\n"
 		"quorate_door_connections{kind=\"api\"} %zu\n",
 		n.strangers, n.links, n.api);
-	single(s, "quorate_door_accepted_total", "counter", "Connections that came to the door",
-		n.accepted);
-	head(s, "quorate_door_ended_total", "counter", "Connections of the door, by their end");
+	single(s, "quorate_door_accepted_total", n.accepted);
+	head(s, "quorate_door_ended_total");
 	for (int i = 0; i < DOOR_END_COUNT; i++)
 		metrics_put(s, "quorate_door_ended_total{why=\"%s\"} %" PRId64 "\n",
 			door_end_names[i], n.ended[i]);
@@ -175,32 +155,23 @@ static void store_metrics(struct scrape *s, struct coordinator *c)
 {
 	struct notify_counts n;
 
-	head(s, "quorate_store_ok", "gauge", "1 while the store can commit");
+	head(s, "quorate_store_ok");
 	metrics_put(s,
 		"quorate_store_ok{what=\"state\"} %d\nquorate_store_ok{what=\"results\"} %d\n",
 		!c->store_problem[STORE_PART_STATE], !c->store_problem[STORE_PART_RESULTS]);
 	struct disk_space disk = store_disk(c->store);
-	single(s, "quorate_store_disk_free_bytes", "gauge", "Room on the disk of the store",
-		disk.free_bytes);
-	single(s, "quorate_store_disk_bytes", "gauge", "Size of the disk of the store (0: none)",
-		disk.total_bytes);
-	single(s, "quorate_store_results_queued", "gauge", "Results that wait for their commit",
-		store_results_queued(c->store));
-	single(s, "quorate_backup_ok", "gauge", "0 while the regular backups fail or are missing",
-		!c->backup_problem);
-	single(s, "quorate_standby_ok", "gauge",
-		"0 while no other coordinator would take over, though one should",
-		!c->standby_problem);
-	single(s, "quorate_from_memory", "gauge",
-		"1 while the shared database does not answer, and new outages are told from memory",
-		c->tells_from_memory);
+	single(s, "quorate_store_disk_free_bytes", disk.free_bytes);
+	single(s, "quorate_store_disk_bytes", disk.total_bytes);
+	single(s, "quorate_store_results_queued", store_results_queued(c->store));
+	single(s, "quorate_backup_ok", !c->backup_problem);
+	single(s, "quorate_standby_ok", !c->standby_problem);
+	single(s, "quorate_from_memory", c->tells_from_memory);
 	notify_counts(c->notify, &n);
-	single(s, "quorate_outbox_pending", "gauge", "Messages to be delivered", n.pending);
-	single(s, "quorate_outbox_sent_total", "counter", "Messages delivered", n.sent);
-	single(s, "quorate_outbox_failed_attempts_total", "counter",
-		"Deliveries that failed and are tried again", n.failed_attempts);
-	single(s, "quorate_outbox_dead", "gauge", "Messages that could not be delivered", n.dead);
-	head(s, "quorate_channel_working", "gauge", "0 while a channel cannot deliver");
+	single(s, "quorate_outbox_pending", n.pending);
+	single(s, "quorate_outbox_sent_total", n.sent);
+	single(s, "quorate_outbox_failed_attempts_total", n.failed_attempts);
+	single(s, "quorate_outbox_dead", n.dead);
+	head(s, "quorate_channel_working");
 	notify_each_channel(c->notify, channel_metric, s);
 }
 
@@ -211,19 +182,16 @@ static void api_metrics(struct scrape *s, const struct api *api)
 	if (!api)
 		return;
 	api_counts(api, &n);
-	single(s, "quorate_api_requests_total", "counter", "Requests received", n.requests);
-	head(s, "quorate_api_answers_total", "counter", "Answers by class of their status");
+	single(s, "quorate_api_requests_total", n.requests);
+	head(s, "quorate_api_answers_total");
 	for (int class = 2; class <= 5; class ++)
 		metrics_put(s, "quorate_api_answers_total{class=\"%dxx\"} %" PRId64 "\n", class,
 			n.answers[class]);
-	single(s, "quorate_api_unauthorized_total", "counter",
-		"Requests with a wrong or missing key", n.unauthorized);
-	single(s, "quorate_api_connections", "gauge", "Open connections", (int64_t)n.connections);
-	single(s, "quorate_api_cut_total", "counter", "Connections cut by a deadline or a ceiling",
-		n.cut);
-	single(s, "quorate_api_streams", "gauge", "Open event streams", (int64_t)n.streams);
-	single(s, "quorate_api_streams_dropped_total", "counter",
-		"Streams whose reader was too slow", n.streams_dropped);
+	single(s, "quorate_api_unauthorized_total", n.unauthorized);
+	single(s, "quorate_api_connections", (int64_t)n.connections);
+	single(s, "quorate_api_cut_total", n.cut);
+	single(s, "quorate_api_streams", (int64_t)n.streams);
+	single(s, "quorate_api_streams_dropped_total", n.streams_dropped);
 }
 
 /* ---- a scrape, turn by turn: first the monitors are looked at, then the text is written and sent */
@@ -244,7 +212,7 @@ static void scrape_free(void *arg)
 /* What only the operator sees. */
 static void add_coordinator(struct scrape *s, struct coordinator *c)
 {
-	head(s, "quorate_info", "gauge", "The coordinator's version");
+	head(s, "quorate_info");
 	metrics_put(s, "quorate_info{version=\"%s\"} 1\n", version_of_build);
 	verdict_metrics(s, c);
 	probe_metrics(s, c);
@@ -306,10 +274,7 @@ static void collected(struct scrape *s)
 			NULL);
 		return;
 	}
-	single(s, "quorate_metrics_reduced_monitors", "gauge",
-		"Monitors without metrics of their checks, because there were metrics.series "
-		"already",
-		s->reduced);
+	single(s, "quorate_metrics_reduced_monitors", s->reduced);
 	if (!s->r->scope)
 		add_coordinator(s, s->r->coordinator);
 	timer_set(&s->wait, 0); /* write_on() */

@@ -6,14 +6,6 @@
 
 #include <stdarg.h>
 
-static const struct {
-	const char *name, *type, *help;
-} families[] = {
-#define FAMILY_ROW(e, name, type, help) {name, type, help},
-	FAMILIES(FAMILY_ROW)
-#undef FAMILY_ROW
-};
-
 void metrics_put(struct scrape *s, const char *format, ...)
 {
 	va_list args;
@@ -24,17 +16,23 @@ void metrics_put(struct scrape *s, const char *format, ...)
 	va_end(args);
 }
 
+void metrics_put_head(struct scrape *s, const struct metric *metric)
+{
+	metrics_put(s, "# HELP %s %s\n# TYPE %s %s\n", metric->name, metric->help, metric->name,
+		metric->type);
+}
+
 /* One for each state, since Prometheus has numbers only. */
 static void write_states(struct scrape *s, const char *labels, int now)
 {
 	for (int state = 0; state <= STATE_MAINTENANCE; state++)
-		metrics_put(s, "%s{%s,state=\"%s\"} %d\n", families[FAMILY_STATE].name, labels,
-			monitor_state_names[state], state == now);
+		metrics_put(s, "%s{%s,state=\"%s\"} %d\n", metric_families[FAMILY_STATE].name,
+			labels, monitor_state_names[state], state == now);
 }
 
 static void write_sample(struct scrape *s, const struct sample *one)
 {
-	const char *labels = s->labels.data + one->labels, *name = families[s->family].name;
+	const char *labels = s->labels.data + one->labels, *name = metric_families[s->family].name;
 	enum reason reason = (enum reason)one->extra;
 	char number[32];
 
@@ -48,14 +46,6 @@ static void write_sample(struct scrape *s, const struct sample *one)
 			text_double(number, one->value));
 }
 
-static void write_head(struct scrape *s)
-{
-	const char *name = families[s->family].name;
-
-	metrics_put(s, "# HELP %s %s\n# TYPE %s %s\n", name, families[s->family].help, name,
-		families[s->family].type);
-}
-
 bool metrics_write_samples(struct scrape *s, size_t enough_bytes)
 {
 	for (; s->family < FAMILY_COUNT; s->family++, s->written = 0) {
@@ -67,7 +57,7 @@ bool metrics_write_samples(struct scrape *s, size_t enough_bytes)
 			if (s->out.size_bytes >= enough_bytes)
 				return true;
 			if (s->written == 0)
-				write_head(s);
+				metrics_put_head(s, &metric_families[s->family]);
 			write_sample(s, &all[s->written++]);
 		}
 		buf_clear(b);
