@@ -26,7 +26,11 @@ def test_dashboard_probes(lab: Lab) -> None:
     browser.wait_run("the error at the name", "return document.querySelector('[aria-invalid=true]')?.value === 'no good'")
     equal(c.api.must("GET", "/api/v1/regions")["items"], [], "a refused probe leaves no region behind")
     fill(browser, "Name", "")
-    tokyo, *_ = [add_probe(lab, browser, region) for region in ("tokyo", "frankfurt", "virginia")]
+    tokyo = add_probe(lab, browser, "tokyo")
+    fill(browser, "Region", "frankfurt")
+    browser.wait_text("main", "With two regions, both must agree", 60)
+    for region in ("frankfurt", "virginia"):
+        add_probe(lab, browser, region)
     browser.click("nav a[href='/']")
     browser.wait_run("the first step", DONE, "done,,")
     lab.monitor(c, "shop", "tcp", "127.0.0.1:9")

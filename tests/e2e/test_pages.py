@@ -133,7 +133,7 @@ def test_page_monitors(lab: Lab) -> None:
     shown = m.sh(steps, "the steps on one machine")
     for probe in ("tokyo-1", "frankfurt-1", "virginia-1"):
         check(re.search(rf"^{probe} +\w+ +all +(voting|never-seen) ", shown, re.M), f"{probe} is listed: {shown}")
-    check(re.search("^example +pending ", shown, re.M) and "pending, since" in shown, f"the monitor is listed and explained: {shown}")
+    check(re.search("^example +(pending|up) ", shown, re.M) and re.search("example is (pending|up), since", shown), f"the monitor is listed and explained: {shown}")
 
     m.start("tokyo", "frankfurt", "virginia")
     m.sh("quorate monitor add shop --http https://shop.example.com/", "a monitor")

@@ -4,10 +4,11 @@ import os
 import re
 import signal
 import socket
+import ssl
 import subprocess
 import time
 
-from lab import Child, Lab, check, equal, read, wait_for, write
+from lab import ROOT, Child, Lab, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import run
 from reader import Machine
@@ -132,3 +133,29 @@ def test_first_vote_after_hold(lab: Lab) -> None:
         finally:
             os.kill(probe.pid, signal.SIGCONT)
         wait_for(lambda: c.explain(monitor)["decision"] == "up", "the vote", 60)
+
+
+# Runs its arguments as in a kernel that was booted with ipv6.disable=1.
+WITHOUT_IPV6 = f"""import errno, os, socket, sys
+sys.path.insert(0, "{ROOT}/tests/e2e")
+from confine import ALLOW, EQ, Compare, Filter
+rules = Filter()
+rules.context.value = rules.lib.seccomp_init(ALLOW)
+rules.rule(0x50000 | errno.EAFNOSUPPORT, "socket", Compare(0, EQ, socket.AF_INET6))
+rules.load()
+os.execv(sys.argv[1], sys.argv[1:])
+"""
+
+
+@needs("netns")
+def test_door_families(lab: Lab) -> None:
+    """A door on [::] applies IPv4 rules to IPv4 clients, and also opens in a kernel without IPv6."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    for name, prefix in (("both", ()), ("ipv4", ("python3", "-B", "-c", WITHOUT_IPV6))):
+        port = free_port()
+        c = lab.coordinator(name=name, prefix=prefix, door={"listen": f"[::]:{port}", "proxy_from": ["127.0.0.0/8"]}).start()
+        equal("door.ipv4_only" in c.text(), name == "ipv4", f"{name}: the log")
+        with socket.create_connection(("127.0.0.1", port), timeout=60) as front:
+            front.sendall(b"PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n")  # accepted only from proxy_from
+            equal(context.wrap_socket(front).version(), "TLSv1.3", f"{name}: the connection")

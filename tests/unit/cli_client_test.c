@@ -224,11 +224,14 @@ static void a_wrong_key_is_said(void **state UNUSED)
 	ran_free(&r);
 }
 
+/* After it has added a probe, the command counts the regions that have one. */
+#define NO_PROBES ANSWER("200", "{\"items\": []}")
+
 static void secrets_can_be_saved(void **state UNUSED)
 {
 	static const char *const answers[] = {
-		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\"}"),
-		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\"}"),
+		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\"}"), NO_PROBES,
+		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\"}"), NO_PROBES,
 		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\"}"), NULL};
 	struct recorded server;
 	char *file = file_with("");
@@ -305,6 +308,7 @@ static void a_join_string_stands_alone(void **state UNUSED)
 	static const char *const answers[] = {
 		ANSWER("201", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\", \"join\": "
 			      "\"quorate-join-1:AAAA\"}"),
+		NO_PROBES,
 		ANSWER("200", "{\"name\": \"tokyo-1\", \"token\": \"qpt_secret\", \"join\": "
 			      "\"quorate-join-1:BBBB\"}"),
 		ANSWER("200", "{\"name\": \"tokyo-1\", \"drained\": true}"), NULL};
@@ -322,12 +326,12 @@ static void a_join_string_stands_alone(void **state UNUSED)
 	ran_free(&r);
 	r = run("probe", "token", "tokyo-1");
 	assert_string_equal(r.out, "quorate-join-1:BBBB\n");
-	assert_contains(server.request[1], "POST /api/v1/probes/tokyo-1/token ");
+	assert_contains(server.request[2], "POST /api/v1/probes/tokyo-1/token ");
 	ran_free(&r);
 	r = run("probe", "drain", "tokyo-1");
 	assert_int_equal(r.status, CLI_OK);
 	assert_string_equal(r.out, "");
-	assert_contains(server.request[2], "POST /api/v1/probes/tokyo-1/drain ");
+	assert_contains(server.request[3], "POST /api/v1/probes/tokyo-1/drain ");
 	ran_free(&r);
 	recorded_stop(&server);
 }
