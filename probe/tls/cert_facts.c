@@ -3,6 +3,7 @@
 #include "probe/tls/certs_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/utc.h"
 #include "proto/base/utf8.h"
 #include "quorate/duration.h"
 #include "quorate/monitor.h"
@@ -107,7 +108,7 @@ int64_t cert_wall_ms(const ASN1_TIME *time)
 	struct tm tm;
 	if (time == NULL || ASN1_TIME_to_tm(time, &tm) != 1)
 		return UNSET;
-	return (int64_t)timegm(&tm) * 1000;
+	return utc_seconds(&tm) * 1000;
 }
 
 int64_t cert_days(const struct certificate *facts, int64_t now_wall_ms)

@@ -3,6 +3,7 @@
  * (RFC 3339). */
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/utc.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -98,7 +99,6 @@ static void put_digits(char *to, int n, int value)
 char *time_format(int64_t wall_ms, char text[TIME_TEXT_SIZE])
 {
 	struct tm tm;
-	time_t seconds;
 	int millis;
 
 	if (wall_ms < WALL_MIN_MS)
@@ -106,8 +106,7 @@ char *time_format(int64_t wall_ms, char text[TIME_TEXT_SIZE])
 	if (wall_ms > WALL_MAX_MS)
 		wall_ms = WALL_MAX_MS;
 	millis = (int)(((wall_ms % 1000) + 1000) % 1000);
-	seconds = (time_t)((wall_ms - millis) / 1000);
-	ensure(gmtime_r(&seconds, &tm) != NULL);
+	tm = utc_fields((wall_ms - millis) / 1000);
 	memcpy(text, "0000-00-00T00:00:00.000Z", TIME_TEXT_SIZE);
 	put_digits(text, 4, tm.tm_year + 1900);
 	put_digits(text + 5, 2, tm.tm_mon + 1);
@@ -187,6 +186,6 @@ int time_parse(const char *text, int64_t *out_wall_ms)
 		return -1;
 	tm.tm_year = year - 1900;
 	tm.tm_mon = month - 1;
-	*out_wall_ms = ((int64_t)timegm(&tm) - east * 60) * 1000 + millis;
+	*out_wall_ms = (utc_seconds(&tm) - east * 60) * 1000 + millis;
 	return *out_wall_ms < WALL_MIN_MS || *out_wall_ms > WALL_MAX_MS ? -1 : 0;
 }

@@ -222,7 +222,7 @@ static bool local_time(const char *rfc3339, struct tm *tm, int64_t *wall_ms)
 	if (!rfc3339 || time_parse(rfc3339, wall_ms) == -1)
 		return false;
 	time_t seconds = (time_t)(*wall_ms / 1000);
-	return localtime_r(&seconds, tm) != NULL;
+	return seconds == *wall_ms / 1000 && localtime_r(&seconds, tm) != NULL;
 }
 
 char *text_local(char text[TEXT_SIZE], const char *rfc3339)
