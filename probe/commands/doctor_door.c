@@ -5,6 +5,7 @@
  */
 #include "probe/commands/doctor_internal.h"
 
+#include "probe/net/system_ca.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
@@ -293,7 +294,7 @@ static void tell_unproven(const struct visit *v)
 	if (v->facts.code == CURLE_SSL_CACERT_BADFILE) {
 		doctor_say(v->d, MARK_FAIL, "key",
 			"coordinator.ca: %s cannot be read, or holds no CA",
-			c->ca ? c->ca : "the system's CAs");
+			c->ca ? c->ca : system_ca_file());
 		doctor_advise(v->d, "it is a PEM file that user %s can read", v->d->owner_name);
 	} else if (verify == X509_V_ERR_CERT_HAS_EXPIRED ||
 		   verify == X509_V_ERR_CERT_NOT_YET_VALID) {

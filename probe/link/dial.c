@@ -6,6 +6,7 @@
  */
 #include "probe/link/dial.h"
 
+#include "probe/net/system_ca.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -71,6 +72,8 @@ static void set_trust(CURL *easy, const struct door_address *c)
 	if (c->ca) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, c->ca);
 		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+	} else if (verify) {
+		curl_easy_setopt(easy, CURLOPT_CAINFO, system_ca_file());
 	}
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
@@ -110,6 +113,7 @@ int dial_set(CURL *easy, const struct dial_config *config, const char *address, 
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)DIAL_MS);
 	set_trust(easy, c);
 	curl_easy_setopt(easy, CURLOPT_PROXYAUTH, (long)(CURLAUTH_BASIC | CURLAUTH_DIGEST));
+	curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, system_ca_file());
 	if (c->proxy) /* otherwise libcurl uses that of the environment */
 		proxy_set(easy, c->proxy, config->proxy_password);
 	return 0;

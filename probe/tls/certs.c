@@ -3,6 +3,7 @@
 #include "probe/tls/cert_memo.h"
 
 #include "probe/net/net.h"
+#include "probe/net/system_ca.h"
 #include "probe/tls/crl_cache.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -17,8 +18,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-
-#define SYSTEM_BUNDLE "/etc/ssl/certs/ca-certificates.crt"
 
 struct certs {
 	char *path;
@@ -73,9 +72,7 @@ static void load_if_changed(struct certs *certs)
 struct certs *certs_new(const char *path)
 {
 	struct certs *certs = mem_alloc(sizeof(*certs));
-	if (path == NULL)
-		path = getenv("SSL_CERT_FILE");
-	certs->path = mem_strdup(path != NULL ? path : SYSTEM_BUNDLE);
+	certs->path = mem_strdup(path != NULL ? path : system_ca_file());
 	certs->memo = cert_memo_new(CERT_MEMO_MAX_MS);
 	certs->crls = crl_cache_new(CRL_CACHE_BYTES);
 	certs->seen.st_size = -1; /* differs from any, the absent file included */
