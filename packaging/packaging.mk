@@ -2,7 +2,8 @@
 ## Packaging:
 ## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
 ## make release         what is published, in build/release/: a signed package repository, the Ansible collection, notes, a bill of
-##                      materials and checksums (KEY=…: the gpg key that signs; ARCHES=amd64: without arm64)
+##                      materials and checksums (KEY=…: the gpg key that signs; ARCHES=amd64: without arm64), and the static
+##                      probes (STATIC_ARCHES=amd64: without ARM)
 ## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
 ## make containers      the images, and a test of the Compose file's services (needs root)
 ## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; half an hour)
@@ -14,6 +15,8 @@ PACKAGES_images  := buildah mmdebstrap
 PACKAGES_hosts   := $(PACKAGES_e2e) mmdebstrap systemd-container openssh-client dpkg-dev gpg gpg-agent
 ARCH   ?= $(shell dpkg --print-architecture)
 ARCHES ?= amd64 arm64
+
+include packaging/static/static.mk
 
 .PHONY: install-system deb release images containers packages hosts e2e-ansible
 
@@ -36,7 +39,8 @@ deb: $(filter %files.c,$(WEB_SRC)) | build/deps/deb $(if $(filter arm64,$(ARCH))
 release: | build/deps/release
 	$(Q)sh packaging/release/notes.sh $(RELEASE_VERSION) <CHANGELOG.md >build/NOTES.md
 	+$(Q)for arch in $(ARCHES); do $(MAKE) deb ARCH=$$arch || exit 1; done
-	$(Q)sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
+	+$(Q)$(MAKE) static-all
+	$(Q)STATIC_ARCHES="$(STATIC_ARCHES)" sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
 images: deb | build/deps/images
 	$(Q)sh packaging/containers/images.sh $(VERSION) $(ARCH)
 

@@ -1,13 +1,14 @@
 #!/bin/sh
 # usage: sysroot.sh ARCH PACKAGE…     (by `make deb ARCH=…`) unpacks what a program for ARCH is compiled and linked against
 # under build/deb/sysroot-ARCH, with as much of dpkg's database as dpkg-shlibdeps reads. Nothing is installed: the -dev
-# packages of two architectures cannot stand side by side on one machine.
+# packages of two architectures cannot stand side by side on one machine. SYSROOT_NAME replaces ARCH in the directory's name.
 set -eu
 arch=$1; shift
 cd "$(dirname "$0")/../.."
-root=$PWD/build/deb/sysroot-$arch
+place=build/deb/sysroot-${SYSROOT_NAME:-$arch}
+root=$PWD/$place
 [ "$(cat "$root/.done" 2>/dev/null)" = "$*" ] && exit 0
-echo "Unpacking for $arch under build/deb/sysroot-$arch (its log is build/deb/sysroot-$arch.log)"
+echo "Unpacking for $arch under $place (its log is $place.log)"
 rm -rf "$root"
 mkdir -p "$root/apt/lists/partial" "$root/apt/archives/partial" "$root/var/lib/dpkg/info"
 exec 3>"$root.log"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # usage: release.sh VERSION NOTES [KEY]     (by `make release`) makes build/release/ from the packages of VERSION in build/deb/: what is
 # published. NOTES is the file with the release notes. KEY is the key of gpg that signs, by default gpg's own default.
+# STATIC_ARCHES names the static probes in build/static/ that it includes.
 # Two runs over the same commit differ in the signatures only.
 set -eu
 version=$1 notes=$2 key=${3:-}
@@ -23,7 +24,11 @@ rm -rf "$out/source"
 sh packaging/release/repository.sh "$out/apt" "$key"
 
 cp "$notes" "$out/NOTES.md"
-python3 packaging/release/sbom.py "$version" "$out"/apt/pool/*.deb >"$out/quorate-$version.spdx.json"
+# shellcheck disable=SC2086
+[ -z "${STATIC_ARCHES:-}" ] || sh packaging/static/release.sh "$out/static" "$version" $STATIC_ARCHES
+set -- "$out"/apt/pool/*.deb
+for arch in ${STATIC_ARCHES:-}; do set -- "$@" "$out/static/quorate-probe-$version-linux-$arch"; done
+python3 packaging/release/sbom.py "$version" "$@" >"$out/quorate-$version.spdx.json"
 sh packaging/release/collection.sh "$out"
 cd "$out"
 find . -type f ! -name SHA256SUMS | LC_ALL=C sort | xargs sha256sum >SHA256SUMS

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: MIT
-"""usage: sbom.py VERSION PACKAGE.deb…     Prints the bill of materials of these packages, in the form of SPDX 2.3.
+"""usage: sbom.py VERSION FILE…     Prints the bill of materials of these Debian packages and static probes, in the form of SPDX 2.3.
 
 The libraries are Debian's own packages, and Debian updates them: the list names each with the versions that are accepted. Only the
-macros of uthash are compiled into the programs, and the dashboard's npm packages into the coordinator."""
+macros of uthash are compiled into the programs, and the dashboard's npm packages into the coordinator. A static probe contains the
+libraries that packaging/static/linked.py has recorded."""
 import datetime
 import hashlib
 import json
@@ -50,6 +51,19 @@ def bundled() -> list[dict[str, Any]]:
             for name, x in locked.items()]
 
 
+def static(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]]:
+    """The entry of a static probe, and those of the libraries in it."""
+    architecture = path.rpartition("-")[2]
+    with open(path, "rb") as file:
+        digest = hashlib.sha256(file.read()).hexdigest()
+    with open(os.path.join(os.path.dirname(__file__), "../../build/static", architecture, "linked.json")) as linked:
+        libraries = [debian(x["name"], SPDXID=identifier("source", x["name"], x["version"]), versionInfo=x["version"], licenseDeclared=x["license"],
+                            comment="a source package of Debian's") for x in json.load(linked)]
+    return {"SPDXID": identifier("quorate-probe-static", architecture), "name": f"quorate-probe-linux-{architecture}", "versionInfo": version,
+            "packageFileName": os.path.basename(path), "filesAnalyzed": False, **NOT_KNOWN, "licenseDeclared": "MIT",
+            "checksums": [{"algorithm": "SHA256", "checksumValue": digest}]}, libraries
+
+
 def main(version: str, paths: list[str]) -> None:
     uthash = debian("uthash-dev", versionInfo=output("dpkg-query", "-W", "-f", "${Version}", "uthash-dev"))
     packages: dict[str, dict[str, Any]] = {uthash["SPDXID"]: uthash}
@@ -58,7 +72,13 @@ def main(version: str, paths: list[str]) -> None:
     def relate(a: str, kind: str, b: str) -> None:
         relations.append({"spdxElementId": a, "relationshipType": kind, "relatedSpdxElement": b})
 
-    for path in sorted(paths):
+    for path in sorted(p for p in paths if not p.endswith(".deb")):
+        probe, libraries = static(path, version)
+        packages.update({entry["SPDXID"]: entry for entry in [probe, *libraries]})
+        relate("SPDXRef-DOCUMENT", "DESCRIBES", probe["SPDXID"])
+        for library in libraries:
+            relate(probe["SPDXID"], "STATIC_LINK", library["SPDXID"])
+    for path in sorted(p for p in paths if p.endswith(".deb")):
         package = own(path)
         packages[package["SPDXID"]] = package
         relate("SPDXRef-DOCUMENT", "DESCRIBES", package["SPDXID"])

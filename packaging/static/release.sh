@@ -1,0 +1,26 @@
+#!/bin/sh
+# usage: release.sh DIRECTORY VERSION ARCH…     (by `make release`) fills DIRECTORY with the static probes, the licences of what they
+# contain, and an archive of the files for systemd, which is unpacked in /.
+set -eu
+out=$1 version=$2
+shift 2
+mkdir -p "$out"
+for arch; do
+    name=quorate-probe-$version-linux-$arch
+    cp "build/static/$name" "$out/" || { echo "make release: run make static ARCH=$arch first" >&2; exit 1; }
+    cp "build/static/$arch/licenses.txt" "$out/$name.licenses.txt"
+done
+
+tree=$(mktemp -d)
+trap 'rm -rf "$tree"' EXIT
+put() { install -D -m 644 "packaging/$1" "$tree/$2"; }
+put systemd/quorate-probe.service usr/lib/systemd/system/quorate-probe.service
+put systemd/quorate-probe.sysusers usr/lib/sysusers.d/quorate-probe.conf
+put systemd/quorate-probe.tmpfiles usr/lib/tmpfiles.d/quorate-probe.conf
+put systemd/quorate-probe.sysctl usr/lib/sysctl.d/50-quorate-probe.conf
+put systemd/raw-ping.conf usr/share/quorate-probe/raw-ping.conf
+put systemd/proxy-password.conf usr/share/quorate-probe/proxy-password.conf
+put examples/probe.yml.example usr/share/quorate-probe/probe.yml
+# Files only, so that unpacking changes no existing directory.
+(cd "$tree" && find usr -type f | LC_ALL=C sort | tar -c -T - --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH") |
+    gzip -n >"$out/quorate-probe-$version-systemd.tar.gz"

@@ -1,0 +1,22 @@
+#!/bin/sh
+# usage: sources.sh DIRECTORY     downloads Debian's sources of curl and nanomsg from this machine's mirrors, security updates
+# included, and unpacks them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches; of nanomsg only
+# the upstream archive is used.
+set -eu
+mkdir -p "$1/apt/lists/partial"
+cd "$1"
+suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
+apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
+    awk -v s="$suite" '$2 == s || $2 ~ "^" s "-" { print "deb-src", $1, $2, $3 }' >apt/sources.list
+: >apt/status
+apt() {
+    apt-get -qq -o APT::Sandbox::User="$(id -un)" -o Dir::Etc::SourceList="$PWD/apt/sources.list" -o Dir::Etc::SourceParts=- \
+        -o Dir::State::status="$PWD/apt/status" -o Dir::State::lists="$PWD/apt/lists" -o Dir::Cache="$PWD/apt" -o Debug::NoLocking=1 "$@"
+}
+apt update
+apt --download-only --only-source source curl
+apt --download-only --only-source --tar-only source nanomsg
+rm -rf curl nanomsg
+dpkg-source -q --no-check --extract curl_*.dsc curl
+mkdir nanomsg
+tar -xf nanomsg_*.orig.tar.* -C nanomsg --strip-components=1
