@@ -21,6 +21,7 @@
 #include "coordinator/api/overview/versions.h"
 #include "coordinator/fleet/trial.h"
 #include "coordinator/jobs/jobs.h"
+#include "coordinator/notify/direct.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/log.h"
@@ -320,6 +321,12 @@ static char key_text[ROLE_ADMIN + 1]
 		    [KEY_TEXT_SIZE]; /* by role; the admin of all organizations is an operator */
 static char key_header[ROLE_ADMIN + 1][KEY_TEXT_SIZE + 32];
 static int pending;
+
+void direct_submit(struct notify *n UNUSED, struct store_batch *b, const char *channel UNUSED,
+	const struct direct_mail *mail UNUSED, const struct id *to UNUSED, size_t count UNUSED)
+{
+	store_submit(co.store, b, STORE_EVENTUALLY, NULL, NULL);
+}
 
 static inline void added_cb(void *arg UNUSED, enum store_error error, const struct id *id UNUSED)
 {

@@ -39,7 +39,7 @@ export default {
   'h_http.monitor.expect.body_contains': 'ページが壊れると表示されなくなる文字列（ボタンのラベルなど）。',
   'h_monitor.name': '組織内で一意の名前。',
   'h_monitor.interval': '1 つのプローブがチェックする間隔（1s〜1d）。',
-  'h_monitor.timeout': 'チェック全体の制限時間（100ms〜1m）。',
+  'h_monitor.timeout': 'チェック全体のタイムアウト（100ms〜1m）。',
   'h_monitor.regions': '名前、セット（@name）、またはすべての共有リージョンを表す *。',
   'h_monitor.memo': 'アラートにランブックとして表示されます。',
   'h_monitor.target': 'URL（例：https://shop.example.com/）。',
