@@ -1,6 +1,6 @@
 #!/bin/bash
 # usage: compose.sh      How long does a newcomer need with containers, from a clone of the current commit until the first alert about a site of
-# their own? The commands are those of docs/containers.md, "All on one machine".
+# their own? The commands are those of docs/containers.md, "Docker Compose".
 #
 # Podman and Docker Compose come from conda-forge, into build/podman: the Podman of Debian 12 starts no container where the machine's control
 # groups are of both versions. No registry of images is asked: the base image is made of Debian's packages. What the images need is
