@@ -61,9 +61,11 @@ contents() {
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/coordinator.yml
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/credentials.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/grafana-dashboard.json
+-rw-r--r-- root/root ./usr/share/quorate-coordinator/no-user-namespace.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/port-443.conf
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/prometheus-rules.yml
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/single-sign-on.conf
+-rw-r--r-- root/root ./usr/share/quorate-probe/no-user-namespace.conf
 -rw-r--r-- root/root ./usr/share/quorate-probe/probe.yml
 -rw-r--r-- root/root ./usr/share/quorate-probe/proxy-password.conf
 -rw-r--r-- root/root ./usr/share/quorate-probe/raw-ping.conf
@@ -86,7 +88,7 @@ exposure() { # UNIT LIMIT, ten times the level
 }
 drop_ins() { # the examples beside them say what is true, and cost what is expected
     for pair in quorate-probe/raw-ping quorate-probe/proxy-password quorate-coordinator/port-443 quorate-coordinator/credentials \
-        quorate-coordinator/single-sign-on; do
+        quorate-coordinator/single-sign-on quorate-probe/no-user-namespace quorate-coordinator/no-user-namespace; do
         set -- "${pair%/*}" "$root/usr/share/$pair.conf"
         mkdir -p "$dir/drop"
         # systemd-analyze knows no drop-ins offline: behind the unit's own lines they win as they do there

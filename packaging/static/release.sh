@@ -20,6 +20,7 @@ put systemd/quorate-probe.tmpfiles usr/lib/tmpfiles.d/quorate-probe.conf
 put systemd/quorate-probe.sysctl usr/lib/sysctl.d/50-quorate-probe.conf
 put systemd/raw-ping.conf usr/share/quorate-probe/raw-ping.conf
 put systemd/proxy-password.conf usr/share/quorate-probe/proxy-password.conf
+put systemd/no-user-namespace.conf usr/share/quorate-probe/no-user-namespace.conf
 put examples/probe.yml.example usr/share/quorate-probe/probe.yml
 # Files only, so that unpacking changes no existing directory.
 (cd "$tree" && find usr -type f | LC_ALL=C sort | tar -c -T - --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH") |
