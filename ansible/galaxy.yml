@@ -13,6 +13,6 @@ tags:
   - infrastructure
   - linux
 dependencies: {}
-repository: '@HOMEPAGE@'
+repository: https://quorate.example/
 build_ignore:
   - .ansible-lint

@@ -7,6 +7,7 @@
 ## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
 ## make containers      the images, and a test of the Compose file's services (needs root)
 ## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; half an hour)
+## make e2e-ansible-current   the test of later changes, with the ansible-core of conda-forge (needs root and micromamba)
 
 PACKAGES_deb     := debhelper dpkg-dev fakeroot rsync
 PACKAGES_arm64   := gcc-aarch64-linux-gnu qemu-user-static
@@ -18,16 +19,16 @@ ARCHES ?= amd64 arm64
 
 include packaging/static/static.mk
 
-.PHONY: install-system deb release images containers packages hosts e2e-ansible
+.PHONY: install-system deb release images containers packages hosts e2e-ansible e2e-ansible-current
 
 # What the packages bring besides `make install`: units, their users and directories, examples of configuration.
 systemd = $(addprefix packaging/systemd/,$(1))
 install-system:
 	install -D -m 644 -t $(DESTDIR)/lib/systemd/system $(wildcard $(call systemd,*.service *.timer))
 	install -D -m 644 $(call systemd,quorate-probe.sysctl) $(DESTDIR)/usr/lib/sysctl.d/50-quorate-probe.conf
-	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe $(call systemd,raw-ping.conf proxy-password.conf)
+	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe $(call systemd,raw-ping.conf proxy-password.conf no-user-namespace.conf)
 	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-coordinator $(call systemd,port-443.conf credentials.conf single-sign-on.conf) \
-		$(wildcard packaging/monitoring/*)
+		$(call systemd,no-user-namespace.conf) $(wildcard packaging/monitoring/*)
 	for p in probe coordinator; do \
 		install -D -m 644 packaging/examples/$$p.yml.example $(DESTDIR)/usr/share/quorate-$$p/$$p.yml && \
 		install -D -m 644 packaging/systemd/quorate-$$p.sysusers $(DESTDIR)/usr/lib/sysusers.d/quorate-$$p.conf && \
@@ -52,5 +53,9 @@ hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
-e2e-ansible: hosts
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time
+e2e-ansible: hosts static
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_released ansible_cluster ansible_move hosts_follow_manual ansible_first_time
+e2e-ansible-current: hosts static
+	$(Q)[ -e build/ansible/bin/ansible-playbook ] || \
+		micromamba create --quiet --yes --prefix $(CURDIR)/build/ansible --override-channels --channel conda-forge ansible-core=2.20
+	$(Q)ANSIBLE_BIN=$(CURDIR)/build/ansible/bin $(PYTHON) tests/e2e/run.py ansible_changes

@@ -20,6 +20,10 @@ if [ "${1:-}" = --packages ]; then
         \"cache\": \"$PWD/build/hosts/cache\"}" 2>&1) || { printf '%s\n' "$out"; exit 1; }
     exit 0
 fi
+# They are copies, because ansible-galaxy 2.20 installs a link to a file outside the collection as a dangling link.
+for copy in ansible/roles/probe/files/*; do
+    cmp -s "$copy" "packaging/systemd/${copy##*/}" || { echo "$copy is out of date: cp packaging/systemd/${copy##*/} $copy"; exit 1; }
+done
 stamp=build/lint/ansible
 mkdir -p build/lint
 sum=$(find ansible tests/ansible.sh -type f ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)

@@ -16,7 +16,7 @@
 - name: Probes
   hosts: quorate_probes
   become: true
-  gather_subset: ["!all"]
+  gather_facts: false
   tasks:
     - name: Remove the probe
       ansible.builtin.include_role:

@@ -34,3 +34,32 @@
       ansible.builtin.include_role:
         name: quorate.quorate.coordinator
         tasks_from: register
+
+- name: Probes outside the inventory
+  hosts: quorate_coordinator[0]
+  become: true
+  gather_facts: false
+  tags: [probes]
+  tasks:
+    - name: List the registered probes
+      ansible.builtin.command: quorate probe list -o json
+      register: quorate_registered
+      changed_when: false
+      failed_when: false # in check mode the coordinator may not be installed yet
+      check_mode: false
+
+    - name: Name the probes that the inventory lacks
+      ansible.builtin.debug:
+        msg: >-
+          Registered, but not in the inventory: {{ quorate_strangers | sort | join(', ') }}.
+          'sudo quorate probe remove NAME' on {{ inventory_hostname }} removes one
+      when: quorate_registered.rc == 0 and quorate_strangers | length > 0
+      vars:
+        quorate_declared: >-
+          {{ groups['quorate_probes'] | default([]) | map('extract', hostvars) | selectattr('quorate_probe_name', 'defined')
+             | map(attribute='quorate_probe_name') | list
+             + groups['quorate_probes'] | default([]) | map('extract', hostvars) | rejectattr('quorate_probe_name', 'defined')
+             | map(attribute='inventory_hostname') | list }}
+        quorate_strangers: >-
+          {{ (quorate_registered.stdout | from_json)['items'] | rejectattr('enrolment_key', 'string') | map(attribute='name')
+             | reject('in', quorate_declared) | list }}

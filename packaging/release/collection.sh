@@ -9,7 +9,8 @@ dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 rsync -a --exclude=__pycache__ ansible/ "$dir/ansible/"
 cp LICENSE "$dir/ansible/"
-sh packaging/release/contact.sh <ansible/galaxy.yml | sed "s/^version: .*/version: $(sh packaging/version.sh)/" >"$dir/ansible/galaxy.yml"
+sed "s/^version: .*/version: $(sh packaging/version.sh)/; s/^repository: .*/repository: @HOMEPAGE@/" ansible/galaxy.yml |
+    sh packaging/release/contact.sh >"$dir/ansible/galaxy.yml"
 python3 packaging/release/pages.py "$dir/ansible"
 ansible-galaxy collection build --force --output-path "$dir" "$dir/ansible" >/dev/null
 # Galaxy's archive has the time at which it was made.

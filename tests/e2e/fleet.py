@@ -81,17 +81,20 @@ class Fleet:
             check(len(found) == 1, f"one package of {name} in {built}, and not {found}: make deb")
             shutil.copy(os.path.join(built, found[0]), self.packages)
 
-    def inventory(self):
+    def access(self):
+        """The variables that say how to reach the hosts, and where the packages are."""
         user, known = ssh_keys(self.lab)
-
-        def group(name, **variables):
-            return {"hosts": {name: {"ansible_host": self.hosts[name].address}}, "vars": variables}
-        channel = {"name": "ops", "webhook": self.receiver.url, "secret": "{{ vault_webhook_secret }}"}
-        return {"all": {"vars": {
+        return {
             "ansible_user": "admin", "ansible_ssh_private_key_file": user, "ansible_python_interpreter": "/usr/bin/python3",
             "ansible_ssh_common_args": f"-o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes",
             "quorate_packages": self.packages, "quorate_packages_cache": os.path.join(HOSTS, "cache"),
-        }, "children": {
+        }
+
+    def inventory(self):
+        def group(name, **variables):
+            return {"hosts": {name: {"ansible_host": self.hosts[name].address}}, "vars": variables}
+        channel = {"name": "ops", "webhook": self.receiver.url, "secret": "{{ vault_webhook_secret }}"}
+        return {"all": {"vars": self.access(), "children": {
             "quorate_coordinator": group(self.coordinators[0], quorate_coordinator_addresses=[f"{self.coordinator.address}:443"],
                                          quorate_coordinator_monitors=["monitors.yml"], quorate_coordinator_channels=[channel]),
             "quorate_probes": {"vars": {

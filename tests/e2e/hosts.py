@@ -36,7 +36,7 @@ def ssh_keys(lab):
 class Host:
     """NAME at ADDRESS; site is its end of the wire."""
 
-    def __init__(self, lab, network, name):
+    def __init__(self, lab, network, name, *nspawn_options):
         if os.geteuid() or not os.path.exists(os.path.join(HOSTS, ".done")):
             raise Skip("needs root and the tree of tests/hosttree.sh: make e2e-ansible")
         self.lab, self.name = lab, name
@@ -55,7 +55,7 @@ class Host:
         self.child = Child(lab, "host-" + name, [
             "systemd-nspawn", "-q", "-D", self.root, "-M", re.sub("[^a-z0-9-]", "-", os.path.basename(lab.dir)) + "-" + name, f"--hostname={name}", "--timezone=off", "--boot",
             "--register=no", "--keep-unit", f"--network-namespace-path=/proc/{self.site.holder.pid}/ns/net", "--resolv-conf=off",
-            "--link-journal=no", "--console=pipe", "--capability=CAP_BPF,CAP_PERFMON", "--system-call-filter=bpf",
+            "--link-journal=no", "--console=pipe", "--capability=CAP_BPF,CAP_PERFMON", "--system-call-filter=bpf", *nspawn_options,
         ], env={"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1", "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"},
             prefix=["sh", "-c", f'echo $$ >{self.cgroup}/cgroup.procs; exec "$@"', "sh"])
         self.child.ends = (0, 1, 133, -signal.SIGTERM, -signal.SIGKILL)

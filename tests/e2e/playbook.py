@@ -14,6 +14,8 @@ def environment(lab, **more):
         raise Skip("needs ansible-core")
     collections = subprocess.run(["sh", os.path.join(ROOT, "tests/ansible.sh"), "--collections"], capture_output=True, text=True,
                                  check=True).stdout.strip()
+    other = os.environ.get("ANSIBLE_BIN")  # the folder with the programs of another ansible-core
+    more = {"PATH": f"{other}:{lab.env['PATH']}", **more} if other else more
     return {**lab.env, "ANSIBLE_COLLECTIONS_PATH": collections, "ANSIBLE_COLLECTIONS_PATHS": collections, "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_LOCALHOST_WARNING": "false", "ANSIBLE_NOCOWS": "1", "PYTHONDONTWRITEBYTECODE": "1",
             "ANSIBLE_LOCAL_TEMP": lab.file("ansible"), "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", **more}

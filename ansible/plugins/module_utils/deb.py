@@ -19,6 +19,11 @@ def parts_of(path):
     return (found.group(1), unquote(found.group(2)), found.group(3)) if found else None
 
 
+def version_key(version):
+    """Newer versions are greater, for the versions that we give ourselves."""
+    return [(int(n), text) for text, n in re.findall(r"([^0-9]*)([0-9]+)", version)]
+
+
 def words_of_dpkg(lines):
     """What dpkg itself says is wrong: its errors, each with the indented lines below it."""
     said, below = [], False

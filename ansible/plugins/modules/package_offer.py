@@ -102,14 +102,9 @@ import time
 from urllib.parse import quote
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorate.quorate.plugins.module_utils.deb import DebError, apt_get, last_words, parts_of, simulated
+from ansible_collections.quorate.quorate.plugins.module_utils.deb import DebError, apt_get, last_words, parts_of, simulated, version_key
 
 LISTS_FRESH_S = 3600
-
-
-def version_key(version):
-    """Newer versions are greater, for the versions that we give ourselves."""
-    return [(int(n), text) for text, n in re.findall(r"([^0-9]*)([0-9]+)", version)]
 
 
 def find(folder, name, architecture):

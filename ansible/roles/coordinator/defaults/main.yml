@@ -1,10 +1,11 @@
 ---
-quorate_coordinator_listen: "0.0.0.0:443"
-quorate_coordinator_addresses: "{{ quorate_coordinator_hosts | map('regex_replace', '$', ':' ~ quorate_coordinator_port) | list }}"
+quorate_coordinator_listen: "[::]:443"
+quorate_coordinator_addresses: "{{ quorate_coordinator_doors }}"
 quorate_coordinator_url: "https://{{ quorate_coordinator_addresses | first | regex_replace(':443$', '') }}"
 quorate_coordinator_store: ""
 quorate_coordinator_store_password: ""
-quorate_coordinator_cluster_address: "{{ inventory_hostname ~ ':' ~ quorate_coordinator_port if quorate_coordinator_hosts | length > 1 else '' }}"
+quorate_coordinator_cluster_address: >-
+  {{ quorate_coordinator_doors[quorate_coordinator_hosts.index(inventory_hostname)] if quorate_coordinator_hosts | length > 1 else '' }}
 quorate_coordinator_channels: []
 quorate_coordinator_settings: {}
 quorate_coordinator_monitors: []

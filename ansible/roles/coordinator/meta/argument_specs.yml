@@ -7,11 +7,13 @@ argument_specs:
       - Its first admin key stays on its host, in C(/var/lib/quorate-coordinator/admin.key).
     options: &options
       quorate_coordinator_listen:
-        description: Address and port of its one door. Below 1024 the unit gets the capability for it.
+        description: Address and port of its one door. C([::]) means IPv4 and IPv6. Below 1024 the unit gets the capability for it.
         type: str
-        default: 0.0.0.0:443
+        default: "[::]:443"
       quorate_coordinator_addresses:
-        description: The doors of all coordinators as probes reach them, each as C(HOST:PORT). By default the hosts' names in the inventory.
+        description:
+          - The doors of all coordinators as probes reach them, each as C(HOST:PORT).
+          - By default the hosts' names in the inventory, or C(ansible_host) for a name without a dot.
         type: list
         elements: str
       quorate_coordinator_url:
@@ -28,7 +30,7 @@ argument_specs:
         type: str
         default: ""
       quorate_coordinator_cluster_address:
-        description: Where the other coordinators reach the door of this one, as C(HOST:PORT). By default the host's name in the inventory.
+        description: Where the other coordinators reach the door of this one, as C(HOST:PORT). The default is chosen like that of the addresses.
         type: str
       quorate_coordinator_channels:
         description: Where alerts are sent, as C(channels) in quorate-coordinator(8). Keep their secrets in a vault.

@@ -17,4 +17,4 @@
     mode: "0600"
   loop: "{{ quorate_coordinator_keys.results }}"
   no_log: true
-  notify: Restart the coordinator
+  register: quorate_coordinator_new_keys

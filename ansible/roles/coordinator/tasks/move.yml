@@ -2,6 +2,16 @@
 # The old configuration stays until everything is in the new store, so that a failure leaves what was there.
 - name: Move what it has to the new store
   block:
+    - name: Write the password of the store, for root alone
+      ansible.builtin.copy:
+        content: "{{ quorate_coordinator_password_line }}"
+        dest: /etc/quorate/store.password
+        owner: root
+        group: root
+        mode: "0600"
+      no_log: true
+      when: quorate_coordinator_store_password | length > 0
+
     - name: Write the new configuration beside the old one
       ansible.builtin.template:
         src: coordinator.yml.j2

@@ -1,16 +1,5 @@
 ---
 # A coordinator that has worked with SQLite takes everything along. The others get the keys of the first one.
-- name: Write the password of the store, for root alone
-  ansible.builtin.copy:
-    content: "{{ quorate_coordinator_store_password }}\n"
-    dest: /etc/quorate/store.password
-    owner: root
-    group: root
-    mode: "0600"
-  no_log: true
-  when: quorate_coordinator_store_password | length > 0
-  notify: Restart the coordinator
-
 - name: See which store it has now
   ansible.builtin.command: grep -c '^store:' /etc/quorate/coordinator.yml
   register: quorate_coordinator_stored

@@ -3,6 +3,14 @@ quorate_coordinator_port: "{{ quorate_coordinator_listen | split(':') | last }}"
 # All coordinators. The first one has the keys that the others get.
 quorate_coordinator_hosts: >-
   {{ groups['quorate_coordinator'] if inventory_hostname in groups['quorate_coordinator'] | default([]) else [inventory_hostname] }}
+# HOST:PORT of each. A name without a dot is taken for an alias that only Ansible knows, if the host has ansible_host.
+quorate_coordinator_doors: >-
+  {%- set doors = [] -%}
+  {%- for name in quorate_coordinator_hosts -%}
+  {%- set host = name if '.' in name else hostvars[name].ansible_host | default(name) -%}
+  {%- set _ = doors.append(('[' ~ host ~ ']' if ':' in host else host) ~ ':' ~ quorate_coordinator_port) -%}
+  {%- endfor -%}
+  {{ doors }}
 quorate_coordinator_config: >-
   {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses}, 'url': quorate_coordinator_url}
      | combine({'store': quorate_coordinator_store} if quorate_coordinator_store else {})
@@ -11,8 +19,20 @@ quorate_coordinator_config: >-
      | combine({'channels': quorate_coordinator_channels} if quorate_coordinator_channels else {})
      | combine(quorate_coordinator_settings, recursive=true) }}
 quorate_coordinator_drop_ins: /etc/systemd/system/quorate-coordinator.service.d
-quorate_coordinator_additions: >-
-  {{ (['port.conf'] if quorate_coordinator_port | int < 1024 else []) + (['store.conf'] if quorate_coordinator_store_password else []) }}
+quorate_coordinator_password_line: "{{ quorate_coordinator_store_password }}\n"
+# They are replaced together, and restored together if the coordinator does not start. One without content is removed.
+quorate_coordinator_files:
+  - path: /etc/quorate/coordinator.yml
+    secret: "{{ lookup('ansible.builtin.template', 'coordinator.yml.j2') }}"
+    group: quorate-coordinator
+    mode: "0640"
+  - path: /etc/quorate/store.password
+    secret: "{{ quorate_coordinator_password_line if quorate_coordinator_store_password else '' }}"
+    mode: "0600"
+  - path: "{{ quorate_coordinator_drop_ins }}/store.conf"
+    content: "{{ lookup('ansible.builtin.template', 'store.conf.j2') if quorate_coordinator_store_password else '' }}"
+  - path: "{{ quorate_coordinator_drop_ins }}/port.conf"
+    content: "{{ lookup('ansible.builtin.template', 'port.conf.j2') if quorate_coordinator_port | int < 1024 else '' }}"
 quorate_coordinator_libraries: "{{ ['libpq5'] if quorate_coordinator_store else [] }}"
 # The files of each transaction. Files alone are applied one after the other, so that two of them may have the same monitor.
 quorate_coordinator_transactions: >-

@@ -10,3 +10,5 @@ quorate_probe_egress: []
 quorate_probe_settings: {}
 quorate_probe_coordinator: "{{ groups['quorate_coordinator'] | first }}"
 quorate_probe_patience: 60
+quorate_probe_install: auto
+quorate_probe_static: ../build/static

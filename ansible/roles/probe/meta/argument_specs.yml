@@ -59,13 +59,25 @@ argument_specs:
         description: How many seconds to wait for its first vote. 0 does not wait.
         type: int
         default: 60
+      quorate_probe_install:
+        description:
+          - Whether the host gets the Debian package or the static binary.
+          - C(auto) chooses the binary for hosts without apt, for Debian before 12, for Ubuntu before 24.04, and for 32-bit ARM.
+        type: str
+        choices: [auto, package, static]
+        default: auto
+      quorate_probe_static:
+        description: Folder on the controller with the static binaries, as C(make static) leaves them. Relative to the inventory's folder.
+        type: path
+        default: ../build/static
   turn:
     short_description: See whether the probe runs and would change
     description: Leaves its region in the variable C(quorate_probe_turn) then, and an empty text otherwise. Checks the new configuration.
     options: *options
   upgrade:
-    short_description: Bring the package up to date, restarting the probe
+    short_description: Bring the package or the static binary up to date, restarting the probe
     options: *options
   remove:
     short_description: Remove the probe, here and at the coordinator
+    description: If the host is unreachable, the probe is removed at the coordinator only.
     options: *options

@@ -1,50 +1,26 @@
 ---
-- name: Write the proxy's password, for root alone
-  ansible.builtin.copy:
-    content: "{{ quorate_probe_password_line }}"
-    dest: /etc/quorate/proxy.password
-    owner: root
-    group: root
-    mode: "0600"
-  no_log: true
-  when: quorate_probe_proxy_password | length > 0
-  notify: Restart the probe
+# With quorate_probe_planning it only validates and compares.
+- name: See what it joined as
+  ansible.builtin.command: cat {{ quorate_probe_join_file }}
+  register: quorate_probe_joined
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
+- name: Read the addresses that the coordinator announces
+  ansible.builtin.slurp:
+    src: /etc/quorate/coordinator.yml
+  delegate_to: "{{ quorate_probe_coordinator }}"
+  register: quorate_probe_coordinator_file
+  failed_when: false # a coordinator needs no file
+  no_log: true # it may contain secrets of channels
+  when: quorate_probe_joined.rc == 0 and quorate_probe_url | length == 0
 
 - name: Write its configuration
-  ansible.builtin.template:
-    src: probe.yml.j2
-    dest: /etc/quorate/probe.yml
-    owner: root
-    group: root
-    mode: "0644"
-    validate: quorate-probe --wait --check-config -c %s
-  notify: Restart the probe
-
-- name: Make a place for what is added to the unit
-  ansible.builtin.file:
-    path: "{{ quorate_probe_drop_ins }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-  when: quorate_probe_additions | length > 0
-
-- name: Add to the unit what is wanted
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: "{{ quorate_probe_drop_ins }}/{{ item }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop: "{{ quorate_probe_additions }}"
-  notify: Restart the probe
-
-- name: Remove what is not wanted any more
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: >-
-    {{ ['proxy-password.conf', 'egress.conf'] | difference(quorate_probe_additions)
-       | map('regex_replace', '^', quorate_probe_drop_ins ~ '/') | list
-       + ([] if quorate_probe_proxy_password else ['/etc/quorate/proxy.password']) }}
-  notify: Restart the probe
+  quorate.quorate.service:
+    name: quorate-probe
+    files: "{{ quorate_probe_files + ([quorate_probe_readdressed] if quorate_probe_moves | bool else []) }}"
+    validate: [quorate-probe, --wait, --check-config, -c]
+  check_mode: "{{ ansible_check_mode or quorate_probe_planning | default(false) }}"
+  register: quorate_probe_configured
+  changed_when: quorate_probe_configured.changed and not quorate_probe_planning | default(false)

@@ -1,19 +1,11 @@
 ---
 # A join string is asked for when the probe is new at the coordinator, or when this machine is not joined as what the
-# inventory says; it may know more addresses, from its coordinator. The string goes from the coordinator to the probe's standard
-# input and is kept nowhere.
+# inventory says. The string goes from the coordinator to the probe's standard input and is kept nowhere.
 - name: See whether it has a token
   ansible.builtin.stat:
     path: /var/lib/quorate-probe/token
     get_checksum: false
   register: quorate_probe_token
-
-- name: See what it joined as
-  ansible.builtin.command: cat /var/lib/quorate-probe/coordinator.json
-  register: quorate_probe_joined
-  changed_when: false
-  failed_when: false
-  check_mode: false
 
 - name: Register it at the coordinator
   quorate.quorate.probe:
@@ -23,10 +15,7 @@
     organization: "{{ quorate_probe_organization | default(omit, true) }}"
     create_region: true
     addresses: "{{ quorate_probe_addresses }}"
-    join: "{{ not (quorate_probe_token.stat.exists and quorate_probe_here.probe | default('') == quorate_probe_name
-      and quorate_probe_addresses | difference(quorate_probe_here.addresses) | length == 0) }}"
-  vars:
-    quorate_probe_here: "{{ quorate_probe_joined.stdout | default('{}', true) | from_json }}"
+    join: "{{ not (quorate_probe_token.stat.exists and quorate_probe_here.probe | default('') == quorate_probe_name) }}"
   delegate_to: "{{ quorate_probe_coordinator }}"
   register: quorate_probe_registered
   failed_when: false
@@ -52,5 +41,7 @@
 - name: Say what came of joining
   ansible.builtin.assert:
     that: quorate_probe_join.rc | default(0) == 0
-    fail_msg: "{{ quorate_probe_join.stderr | default('') }}"
+    fail_msg: >-
+      {{ quorate_probe_join.stderr | default('') }}.
+      The probe uses the addresses in quorate_coordinator_addresses, or quorate_probe_url if that is set
     quiet: true

@@ -1,9 +1,17 @@
 ---
-- name: Install the package
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-  vars:
-    quorate_packages_names: [quorate-probe]
+- name: See whether it votes before the change
+  quorate.quorate.probe:
+    name: "{{ quorate_probe_name }}"
+    region: "{{ quorate_probe_region }}"
+    create_region: true
+  delegate_to: "{{ quorate_probe_coordinator }}"
+  check_mode: true
+  changed_when: false
+  register: quorate_probe_before
+  when: quorate_probe_turn | default('') | length > 0
+
+- name: Install the probe
+  ansible.builtin.import_tasks: install.yml
 
 - name: The rest, when the package is there (in check mode it may not be)
   when: not (ansible_check_mode and "none" in quorate_packages_plan.diff.before.values())

@@ -1,4 +1,5 @@
 ---
+# The coordinator comes first, because the host may not exist any more.
 - name: Remove it at the coordinator
   quorate.quorate.probe:
     name: "{{ quorate_probe_name }}"
@@ -6,31 +7,17 @@
   delegate_to: "{{ quorate_probe_coordinator }}"
   when: quorate_probe_coordinator | length > 0
 
-- name: Remove what was added beside the package
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop:
-    - /etc/quorate/proxy.password
-    - /etc/systemd/system/quorate-probe.service.d
+- name: Contact the host
+  ansible.builtin.setup:
+    gather_subset: ["!all"]
+  ignore_unreachable: true
+  register: quorate_probe_contact
 
-- name: Remove the package, with configuration and state
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-    tasks_from: remove
-  vars:
-    quorate_packages_names: [quorate-probe]
+- name: Report a host that is unreachable
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} is unreachable, so nothing was removed from it. If it comes back, run this playbook again"
+  when: quorate_probe_contact is unreachable
 
-- name: Remove its state, if the package was gone before
-  ansible.builtin.file:
-    path: /var/lib/quorate-probe
-    state: absent
-
-- name: Remove its user
-  ansible.builtin.user:
-    name: quorate-probe
-    state: absent
-
-- name: Let systemd forget it
-  ansible.builtin.systemd:
-    daemon_reload: true
+- name: Remove it from the host
+  ansible.builtin.include_tasks: uninstall.yml
+  when: quorate_probe_contact is reachable

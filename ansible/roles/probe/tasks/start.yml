@@ -1,12 +1,6 @@
 ---
-- name: Restart it now if something changed
+- name: Restart it now if it has joined
   ansible.builtin.meta: flush_handlers
-
-- name: Let it run, and start with the machine
-  ansible.builtin.systemd:
-    name: quorate-probe
-    enabled: true
-    state: started
 
 - name: See that it votes
   block:
@@ -21,7 +15,7 @@
   rescue:
     - name: Note that a change has silenced it
       ansible.builtin.set_fact:
-        quorate_probe_silenced: "{{ quorate_probe_turn | default('') | length > 0 and quorate_probe_registered.standing | default('') == 'voting' }}"
+        quorate_probe_silenced: "{{ quorate_probe_before.standing | default('') == 'voting' }}"
 
     - name: Ask on its machine what does not work
       ansible.builtin.command: quorate-probe doctor

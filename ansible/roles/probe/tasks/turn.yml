@@ -1,37 +1,31 @@
 ---
 # Leaves in quorate_probe_turn whose turn it is: that of its region when a running probe would change, "" otherwise.
-- name: See which package it has, and which one it would get
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-    tasks_from: plan
-  vars:
-    quorate_packages_names: [quorate-probe]
+- name: See which version it has, and which one it would get
+  ansible.builtin.import_tasks: plan.yml
 
 - name: Check the configuration that it would get
-  ansible.builtin.command:
-    cmd: quorate-probe --wait --check-config -c -
-    stdin: "{{ lookup('ansible.builtin.template', 'probe.yml.j2') }}"
-  changed_when: false
-  check_mode: false
+  ansible.builtin.include_tasks: configure.yml
+  vars:
+    quorate_probe_planning: true
   when: quorate_packages_plan.diff.before == quorate_packages_plan.diff.after
 
-- name: See what it is configured with
-  ansible.builtin.command: >-
-    sha256sum /etc/quorate/probe.yml /etc/quorate/proxy.password {{ quorate_probe_drop_ins }}/proxy-password.conf
-    {{ quorate_probe_drop_ins }}/egress.conf
-  register: quorate_probe_sums
+# Probes that have lost the coordinator have no votes to protect, and each turn would prolong the outage.
+- name: See whether it still votes at the coordinator's previous address
+  quorate.quorate.probe:
+    name: "{{ quorate_probe_name }}"
+    region: "{{ quorate_probe_region }}"
+    create_region: true
+  delegate_to: "{{ quorate_probe_coordinator }}"
+  check_mode: true
   changed_when: false
-  failed_when: false
-  check_mode: false
-  no_log: true # a password can be guessed from its sum
+  register: quorate_probe_before_move
+  when: quorate_probe_join_file in quorate_probe_configured.paths | default([])
 
 - name: Note whose turn it is
   ansible.builtin.set_fact:
     quorate_probe_silenced: false
     quorate_probe_turn: "{{ quorate_probe_region if quorate_probe_runs and quorate_probe_differs else '' }}"
-  no_log: true
   vars:
-    quorate_probe_runs: "{{ 'none' not in quorate_packages_plan.diff.before.values() }}"
-    quorate_probe_differs: >-
-      {{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after
-         or quorate_probe_sums.stdout_lines | sort != quorate_probe_sums_wanted.splitlines() | sort }}
+    quorate_probe_runs: >-
+      {{ 'none' not in quorate_packages_plan.diff.before.values() and quorate_probe_before_move.standing | default('voting') == 'voting' }}
+    quorate_probe_differs: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after or quorate_probe_configured.paths | length > 0 }}"

@@ -1,9 +1,6 @@
 ---
-- name: Bring the package up to date
-  ansible.builtin.include_role:
-    name: quorate.quorate.packages
-  vars:
-    quorate_packages_names: [quorate-probe]
+- name: Bring the probe up to date
+  ansible.builtin.import_tasks: install.yml
 
 - name: Wait until it votes
   quorate.quorate.probe:

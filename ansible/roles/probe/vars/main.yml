@@ -8,16 +8,53 @@ quorate_probe_config: >-
   {{ ({'coordinator': quorate_probe_way} if quorate_probe_way else {})
      | combine({'allow': quorate_probe_allow_addresses} if quorate_probe_allow_addresses else {})
      | combine(quorate_probe_settings, recursive=true) }}
-quorate_probe_additions: >-
-  {{ (['proxy-password.conf'] if quorate_probe_proxy_password else []) + (['egress.conf'] if quorate_probe_egress else []) }}
 quorate_probe_drop_ins: /etc/systemd/system/quorate-probe.service.d
 quorate_probe_password_line: "{{ quorate_probe_proxy_password }}\n"
-# What sha256sum says on the host when it is configured as the inventory wants it.
-quorate_probe_sums_wanted: |
-  {{ lookup('ansible.builtin.template', 'probe.yml.j2') | hash('sha256') }}  /etc/quorate/probe.yml
-  {% if quorate_probe_proxy_password %}
-  {{ quorate_probe_password_line | hash('sha256') }}  /etc/quorate/proxy.password
-  {% endif %}
-  {% for name in quorate_probe_additions %}
-  {{ lookup('ansible.builtin.template', name ~ '.j2') | hash('sha256') }}  {{ quorate_probe_drop_ins }}/{{ name }}
-  {% endfor %}
+quorate_probe_files:
+  - path: /etc/quorate/probe.yml
+    content: "{{ lookup('ansible.builtin.template', 'probe.yml.j2') }}"
+  - path: /etc/quorate/proxy.password
+    secret: "{{ quorate_probe_password_line if quorate_probe_proxy_password else '' }}"
+    mode: "0600"
+  - path: "{{ quorate_probe_drop_ins }}/proxy-password.conf"
+    content: "{{ lookup('ansible.builtin.template', 'proxy-password.conf.j2') if quorate_probe_proxy_password else '' }}"
+  - path: "{{ quorate_probe_drop_ins }}/egress.conf"
+    content: "{{ lookup('ansible.builtin.template', 'egress.conf.j2') if quorate_probe_egress else '' }}"
+
+# New addresses of the coordinator are written into the probe's state. Joining again would revoke its token before the new address
+# is known to work.
+quorate_probe_join_file: /var/lib/quorate-probe/coordinator.json
+quorate_probe_here: "{{ quorate_probe_joined.stdout | default('{}', true) | from_json }}"
+quorate_probe_announced: >-
+  {{ (quorate_probe_coordinator_file.content | default('') | b64decode | from_yaml | default({}, true)).door.addresses | default([], true) }}
+quorate_probe_moves: >-
+  {{ quorate_probe_here.addresses is defined
+     and (quorate_probe_addresses | difference(quorate_probe_here.addresses) | length > 0
+          or (quorate_probe_announced | length > 0 and quorate_probe_announced | sort != quorate_probe_here.addresses | sort)) }}
+quorate_probe_readdressed:
+  path: "{{ quorate_probe_join_file }}"
+  content: "{{ quorate_probe_here | combine({'addresses': quorate_probe_addresses or quorate_probe_announced}) | to_json }}"
+  owner: quorate-probe
+  group: quorate-probe
+  mode: "0600"
+
+# The static binary. A 64-bit ARM kernel may run a 32-bit system, as on many Raspberry Pis.
+quorate_probe_architectures: {x86_64: amd64, aarch64: arm64, armv7l: armhf, armv8l: armhf}
+quorate_probe_architecture: >-
+  {{ 'armhf' if ansible_facts.architecture == 'aarch64' and ansible_facts.userspace_bits == '32'
+     else quorate_probe_architectures.get(ansible_facts.architecture, ansible_facts.architecture) }}
+quorate_probe_oldest_releases: {Debian: 12, Ubuntu: 24}
+quorate_probe_has_package: >-
+  {{ ansible_facts.pkg_mgr == 'apt' and quorate_probe_architecture != 'armhf'
+     and ansible_facts.distribution_major_version | int(99) >= quorate_probe_oldest_releases.get(ansible_facts.distribution, 0) }}
+quorate_probe_is_static: "{{ quorate_probe_install == 'static' or (quorate_probe_install == 'auto' and not quorate_probe_has_package | bool) }}"
+quorate_probe_static_folder: >-
+  {{ quorate_probe_static if quorate_probe_static is abs or quorate_probe_static.startswith('~')
+     else inventory_dir | default('.', true) ~ '/' ~ quorate_probe_static }}
+quorate_probe_upload: /var/lib/quorate-probe.upload
+quorate_probe_static_files:
+  service: "{{ lookup('ansible.builtin.file', 'quorate-probe.service', rstrip=false) }}"
+  sysusers: "{{ lookup('ansible.builtin.file', 'quorate-probe.sysusers', rstrip=false) }}"
+  tmpfiles: "{{ lookup('ansible.builtin.file', 'quorate-probe.tmpfiles', rstrip=false) }}"
+  sysctl: "{{ lookup('ansible.builtin.file', 'quorate-probe.sysctl', rstrip=false) }}"
+  example: "# Empty until Ansible writes the configuration.\n{}\n"

@@ -1,0 +1,168 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: MIT
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: service
+short_description: Configures and restarts a service of quorate, and rolls back if it does not start
+version_added: 1.0.0
+description:
+  - Used by the roles. Validates the new configuration as the service's user, replaces the files, and restarts the service.
+  - If the service does not start, the previous files are restored, and the task fails with the journal of the failed start.
+  - On a host that does not permit user namespaces, it adds the drop-in C(no-user-namespace.conf).
+author:
+  - the quorate authors
+options:
+  name:
+    description: The name of the unit and of its user.
+    type: str
+    required: true
+  files:
+    description: The files of the service. The first one is its configuration. A file without content is removed.
+    type: list
+    elements: dict
+    required: true
+    suboptions:
+      path: {description: Where the file is., type: path, required: true}
+      content: {description: Its content., type: str, default: ""}
+      secret: {description: Its content if that must not appear in any output., type: str, default: ""}
+      owner: {description: Its owner., type: str, default: root}
+      group: {description: Its group., type: str, default: root}
+      mode: {description: Its permissions in octal., type: str, default: "0644"}
+  validate:
+    description: A command that validates the configuration. The path of a copy is appended. It also runs in check mode.
+    type: list
+    elements: str
+    required: true
+  restart:
+    description: Restart the service even if no file changes.
+    type: bool
+    default: false
+attributes: {}
+notes:
+  - Supports check mode and diff.
+"""
+
+EXAMPLES = r"""
+- name: Configure the probe
+  quorate.quorate.service:
+    name: quorate-probe
+    files:
+      - {path: /etc/quorate/probe.yml, content: "min_interval: 30s\n"}
+    validate: [quorate-probe, --wait, --check-config, -c]
+"""
+
+RETURN = r"""
+paths:
+  description: The files that changed, or would change.
+  returned: success
+  type: list
+  elements: str
+restarted:
+  description: Whether the service was started or restarted, or would be.
+  returned: success
+  type: bool
+"""
+
+import grp
+import os
+import pwd
+import re
+import subprocess
+import tempfile
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorate.quorate.plugins.module_utils.systemd import File, Service, ServiceError, read, write
+
+
+def file_of(option: dict[str, str]) -> File | None:
+    text = option["secret"] or option["content"]
+    if not text:
+        return None
+    return File(text.encode(), int(option["mode"], 8), pwd.getpwnam(option["owner"]).pw_uid, grp.getgrnam(option["group"]).gr_gid)
+
+
+def credentials(service: Service, unit_text: str) -> dict[str, File]:
+    """The files that the service finds by name in $CREDENTIALS_DIRECTORY. Those that are not written yet are offered there, too."""
+    found = {name: read(path) for name, path in re.findall(r"(?m)^\s*LoadCredential\s*=\s*([^:/\s]+):(/.*?)\s*$", unit_text) if not os.path.isdir(path)}
+    found.update({os.path.basename(path): file for path, file in service.wanted.items() if file})
+    return {name: file for name, file in found.items() if file}
+
+
+def validate(service: Service, command: list[str], path: str) -> None:
+    """Runs COMMAND on a copy of the new configuration PATH, with the user, groups and credentials of the unit."""
+    user, unit_text = pwd.getpwnam(service.unit), service.run("systemctl", "cat", service.unit)
+    more = [int(g) if g.isdigit() else grp.getgrnam(g).gr_gid for g in service.property("SupplementaryGroups").split()]
+    groups = os.getgrouplist(user.pw_name, user.pw_gid) + more
+
+    def become_user() -> None:
+        os.setgroups(groups)
+        os.setgid(user.pw_gid)
+        os.setuid(user.pw_uid)
+
+    # Only systemd can provide the other kinds of credentials. Root can at least read the originals.
+    as_user = not re.search(r"(?m)^\s*(SetCredential|ImportCredential|LoadCredentialEncrypted)", unit_text)
+    with tempfile.TemporaryDirectory(prefix="quorate-validate-", dir="/run") as folder:
+        os.chmod(folder, 0o711)
+        for name, file in credentials(service, unit_text).items():
+            write(os.path.join(folder, name), File(file.content, 0o400, user.pw_uid, user.pw_gid))
+        copy = os.path.join(folder, os.path.basename(path))
+        done = subprocess.run([*command, copy], preexec_fn=become_user if as_user else None, cwd="/", check=False,
+                              env={"PATH": os.environ["PATH"], "CREDENTIALS_DIRECTORY": folder},
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    if done.returncode:
+        raise ServiceError(f"{service.unit} rejects its new configuration, so nothing was changed:",
+                           *done.stdout.decode(errors="replace").replace(copy, path).splitlines())
+
+
+def diff_of(service: Service, option: dict[str, str]) -> dict[str, str]:
+    path = option["path"]
+    before = service.previous[path]
+    if option["secret"] or (before and not before.mode & 0o004):
+        return {"prepared": f"{path} changes; its content is not shown"}
+    return {"before_header": path, "after_header": path, "before": before.content.decode(errors="replace") if before else "", "after": option["content"]}
+
+
+def configure(module: Any) -> dict[str, Any]:
+    name, files = module.params["name"], module.params["files"]
+    service = Service(module, name, {f["path"]: file_of(f) for f in files})
+    restart = bool(service.previous) or module.params["restart"] or service.property("ActiveState") != "active"
+    enable = service.property("UnitFileState") != "enabled"
+    result = dict(changed=restart or enable, restarted=restart, paths=sorted(service.previous),
+                  diff=[diff_of(service, f) for f in files if f["path"] in service.previous])
+    if restart:
+        validate(service, module.params["validate"], files[0]["path"])
+    if restart and not module.check_mode:
+        service.commit()
+    if enable and not module.check_mode:
+        service.run("systemctl", "enable", name)
+    return result
+
+
+def main() -> None:
+    file = dict(
+        path=dict(type="path", required=True),
+        content=dict(type="str", default=""),
+        secret=dict(type="str", default="", no_log=True),
+        owner=dict(type="str", default="root"),
+        group=dict(type="str", default="root"),
+        mode=dict(type="str", default="0644"),
+    )
+    spec = dict(
+        name=dict(type="str", required=True),
+        files=dict(type="list", elements="dict", required=True, options=file),
+        validate=dict(type="list", elements="str", required=True),
+        restart=dict(type="bool", default=False),
+    )
+    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
+    try:
+        module.exit_json(**configure(module))
+    except ServiceError as e:
+        module.fail_json(msg="\n".join(e.args))
+    except (OSError, KeyError) as e:
+        module.fail_json(msg=f"{module.params['name']}: {e}")
+
+
+if __name__ == "__main__":
+    main()
