@@ -5,6 +5,7 @@
 #include "coordinator/notify/notify.h"
 #include "coordinator/notify/secret_keys.h"
 
+#include "coordinator/acme/conf.h"
 #include "coordinator/door/door.h"
 #include "coordinator/signon/conf.h"
 
@@ -161,6 +162,11 @@ static const struct field door_fields[] = {
 		.type = FIELD_STRING,
 		.offset = DOOR(door_key),
 		.doc = "PEM file of its key, which others may not read."},
+	{.name = "acme",
+		.type = FIELD_OBJECT,
+		.offset = DOOR(door_acme),
+		.sub = &acme_conf_schema,
+		.doc = "Certificates from a certificate authority, by ACME with TLS-ALPN-01."},
 	{.name = "addresses",
 		.type = FIELD_STRINGS,
 		.offset = DOOR(door_addresses),
@@ -196,7 +202,7 @@ static const struct field door_fields[] = {
 		.names = tls_min_names,
 		.fallback = "\"TLSv1.3\"",
 		.doc = "The oldest version of TLS that clients of the API may speak: TLSv1.3, or "
-		       "TLSv1.2 with door.certificate. Probes always speak TLSv1.3."},
+		       "TLSv1.2 with door.certificate or door.acme. Probes always speak TLSv1.3."},
 };
 static const struct schema door_schema = {.name = "door",
 	.fields = door_fields,
@@ -476,10 +482,12 @@ static void check_conf(const void *object, const char *path, struct problems *pr
 	if (!conf->door_certificate != !conf->door_key)
 		problems_add(problems, conf->door_key ? "door.certificate" : "door.key",
 			"missing; certificate and key go together");
-	if (conf->door_tls_min != DOOR_TLS_13 && !conf->door_certificate)
+	if (conf->door_tls_min != DOOR_TLS_13 && !conf->door_certificate &&
+		!conf->door_acme.directory)
 		problems_add(problems, "door.tls_min",
 			"TLSv1.2 is for clients that see door.certificate, which is missing; "
 			"accepted without it: TLSv1.3");
+	acme_conf_check(conf, problems);
 	for (size_t i = 0; i < conf->channels.n; i++)
 		check_channel(&conf->channels, i, problems);
 }

@@ -4,6 +4,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
+#include "coordinator/door/acme.h"
 #include "coordinator/notify/notify.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -94,6 +95,8 @@ static bool lasts(const struct coordinator *c, const struct incident *one)
 		return notify_has_trouble(c->notify, name);
 	if (strcmp(one->part, "backup") == 0)
 		return c->backup_problem != NULL;
+	if (strcmp(one->part, "certificate") == 0)
+		return door_acme_is_urgent(c->door, name);
 	if (strcmp(one->part, "standby") == 0)
 		return c->cluster && cluster_others(c->cluster) == 0;
 	for (int part = 0; part < STORE_PART_COUNT; part++)

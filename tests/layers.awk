@@ -71,7 +71,8 @@ BEGIN {
 	allow("coordinator/api/pages", "registry signon explain api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")
 	allow("coordinator/fleet", "/proto/link core registry verdicts")
-	allow("coordinator/door", "/proto/link registry fleet")
+	allow("coordinator/acme", "")
+	allow("coordinator/door", "/proto/link registry alerts acme fleet")
 	allow("coordinator/store/sqlite", "store/pack store")
 	allow("coordinator/store/postgres", "core store/pack store store/sqlite")
 	allow("coordinator/cluster", "core store notify alerts verdicts fleet door store/postgres")
@@ -81,7 +82,7 @@ BEGIN {
 	allow("coordinator/api", "core calendar store registry signon explain notify alerts api/http api/pages verdicts fleet door cluster jobs reports statuspages")
 	allow("coordinator/api/overview", "explain api/http verdicts api")
 	allow("coordinator/backup", "store/sqlite store/postgres")
-	allow("coordinator", "/proto/proxy /proto/link core store registry signon notify alerts verdicts fleet door cluster jobs reports statuspages api api/overview backup")
+	allow("coordinator", "/proto/proxy /proto/link core store registry signon notify alerts verdicts fleet acme door cluster jobs reports statuspages api api/overview backup")
 	allow("coordinator/api/metrics", "api/http api")
 	allow("coordinator/notify/channels", "explain notify")
 
@@ -104,7 +105,7 @@ BEGIN {
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request)|cli/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
 	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"

@@ -7,6 +7,7 @@
 #   monitoring  Prometheus, promtool and etcd, in build/peers-monitoring/bin
 #   exporter    blackbox_exporter, in build/peers-exporter/bin
 #   quic        Caddy, in build/peers-quic/bin
+#   acme        Pebble, a certificate authority for tests, and its name server, in build/peers-acme/bin
 #   servers     servers of mail, files, directories and databases, in build/peers-servers/root
 #   pgbouncer   PgBouncer, in build/peers-pgbouncer/bin
 #   bench       what only `make bench` runs, in build/peers-bench/bin
@@ -28,6 +29,7 @@ more)
 monitoring) packages="prometheus etcd-server" linked="bin/prometheus bin/promtool bin/etcd" ;;
 exporter) packages="prometheus-blackbox-exporter" linked="bin/prometheus-blackbox-exporter" ;;
 quic) packages="caddy" linked="bin/caddy" ;;
+acme) packages="pebble" linked="bin/pebble bin/pebble-challtestsrv" ;;
 bench) packages="prometheus-blackbox-exporter fping" linked="bin/prometheus-blackbox-exporter bin/fping" ;;
 pgbouncer) packages="pgbouncer libevent-2.1-7" wrapped="sbin/pgbouncer" ;;
 counted) packages="busybox-static linux-image-amd64" ;;
@@ -38,7 +40,7 @@ servers) # run where they were built for, in a mount namespace
         lua-bitop lua-unbound libunbound8 patroni python3-psycopg2 python3-etcd python3-cdiff python3-click python3-colorama
         python3-dateutil python3-dnspython python3-pkg-resources python3-prettytable python3-psutil python3-six python3-urllib3
         python3-wcwidth" ;;
-*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, servers, pgbouncer, bench, counted" >&2; exit 2 ;;
+*) echo "$0: no set '$set'; accepted: basic, more, monitoring, exporter, quic, acme, servers, pgbouncer, bench, counted" >&2; exit 2 ;;
 esac
 
 fail() { echo "$0: $1" >&2; exit 1; }

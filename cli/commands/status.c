@@ -175,6 +175,17 @@ static void print_margin(struct cli *cli, const json_t *status)
 	}
 }
 
+static void print_acme(struct cli *cli, const json_t *certificate)
+{
+	const char *expires_at = value_text(certificate, "expires_at", NULL);
+	char line[400], when[TEXT_SIZE];
+
+	snprintf(line, sizeof(line), "%s %s%s", value_text(certificate, "name", "?"),
+		expires_at ? "expires at " : "is being ordered",
+		expires_at ? text_local(when, expires_at) : "");
+	evidence_line(cli, "certificate", value_text(certificate, "problem", line));
+}
+
 static void print_door(struct cli *cli, const json_t *status)
 {
 	char line[200];
@@ -188,7 +199,10 @@ static void print_door(struct cli *cli, const json_t *status)
 		value_int(status, "door.strangers", 0),
 		value_int(status, "door.ended.unauthorized", 0));
 	evidence_line(cli, "door", line);
-	if (value_text(status, "door.certificate_problem", NULL))
+	const json_t *acme = value_at(status, "door.acme");
+	for (size_t i = 0; i < json_array_size(acme); i++)
+		print_acme(cli, json_array_get(acme, i));
+	if (!acme)
 		evidence_line(
 			cli, "certificate", value_text(status, "door.certificate_problem", NULL));
 }

@@ -575,10 +575,16 @@ OBJECT(outbox) = {
 OBJECT(verdict_counts) = {
 	{"votes", "integer", NULL}, {"bursts", "integer", NULL}, {"bursts_denied", "integer", NULL}, {"transitions", "integer", NULL},
 	{"mass_flip", "boolean", NULL}, END};
+OBJECT(acme_certificate) = {
+	{"name", "text", "The host name."},
+	{"expires_at", "time|null", "null: it has no certificate yet."},
+	{"problem", "text|null", "Why the certificate was not issued or renewed."},
+	END};
 OBJECT(door_state) = {
 	{"port", "integer", NULL},
 	{"pin", "text", NULL},
-	{"certificate_problem", "text|null", "Why the operator's certificate is not in use."},
+	{"certificate_problem", "text|null", "Why the operator's certificate is not in use, or the first problem of ACME."},
+	{"acme?", "[acme_certificate]", "Only with door.acme."},
 	{"strangers", "integer", NULL}, {"links", "integer", NULL}, {"api", "integer", NULL}, {"accepted", "integer", NULL},
 	{"ended", "{integer}", "Connections by the reason of their end."},
 	END};
@@ -736,7 +742,7 @@ static const struct object objects[] = {
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),
-	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(door_state),
+	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(acme_certificate), PART(door_state),
 	PART(failing_channel), PART(reach),
 	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "What was wrong (RFC 9457)."},

@@ -22,6 +22,7 @@ const struct backup_file backup_files[] = {
 	{"door.key", false, true, false, "the link key: probes trust whoever has it"},
 	{"door.next.key", false, true, false, "the next link key"},
 	{"door.crt", false, false, false, "the certificate of the link key"},
+	{"acme.json", false, true, false, "the ACME account, and the keys of its certificates"},
 	{"admin.key", false, true, false, "an API key with the role admin"},
 	{"results.db", true, false, true, NULL},
 	{"state.db", true, false, true, NULL},

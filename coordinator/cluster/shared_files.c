@@ -7,12 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-#define TEXT_MAX 16384
+#define TEXT_MAX (2 << 20)
 
-/* The present key and the next one. Each coordinator makes the certificate itself. */
-static const char *const names[SHARED_FILES] = {"door.key", "door.next.key"};
+/* The present key and the next one, for which each coordinator makes the certificate itself, and the state of ACME. */
+static const char *const names[SHARED_FILES] = {"door.key", "door.next.key", "acme.json"};
+#define REQUIRED_FILES 2
 
 static void forget(struct shared_files *f, int i)
 {
@@ -31,9 +33,11 @@ void shared_files_clear(struct shared_files *f)
 /* NULL: there is no such file, or it is empty. The caller frees the text. */
 static char *read_file(const char *path)
 {
-	char *text = mem_alloc(TEXT_MAX);
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	ssize_t n = fd != -1 ? read(fd, text, TEXT_MAX - 1) : -1;
+	struct stat facts;
+	bool fits = fd != -1 && fstat(fd, &facts) == 0 && facts.st_size <= TEXT_MAX;
+	char *text = fits ? mem_alloc((size_t)facts.st_size + 1) : NULL;
+	ssize_t n = fits ? read(fd, text, (size_t)facts.st_size) : -1;
 
 	if (fd != -1)
 		close(fd);
@@ -76,7 +80,8 @@ bool shared_files_give(struct shared_files *f, struct runs *runs)
 			forget(f, i);
 			f->text[i] = text;
 		} else {
-			complete = complete && same(text, f->text[i]);
+			complete = complete &&
+				   (same(text, f->text[i]) || (!text && i >= REQUIRED_FILES));
 			free(text);
 		}
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The keys of the door, which all coordinators that share a database have to show: probes know it by them. The coordinator that works
+ * The keys of the door, which all coordinators that share a database have to show: probes know it by them. With
+ * ACME, its keys and certificates are among them. The coordinator that works
  * puts its files into the database, encrypted, and the others keep copies. All functions are for the thread of the beats.
  */
 #ifndef QUORATE_SHARED_FILES_H
@@ -8,7 +9,7 @@
 
 #include "coordinator/store/postgres/runs.h"
 
-#define SHARED_FILES 2
+#define SHARED_FILES 3
 
 struct shared_files {
 	const char *folder;       /* borrowed */

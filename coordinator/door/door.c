@@ -6,6 +6,7 @@
  */
 #include "coordinator/door/internal.h"
 
+#include "coordinator/door/acme.h"
 #include "coordinator/door/client_network.h"
 #include "coordinator/door/handover.h"
 
@@ -362,6 +363,7 @@ int door_open(struct door **out, struct coordinator *c)
 		door_close(d);
 		return -1;
 	}
+	door_acme_configure(d, &c->conf);
 	registry_listen(c->registry, on_registry, d);
 	fleet_set_wire(c->fleet, &(struct fleet_wire){.hold = hold_hook,
 					 .cut_silent = cut_silent_hook,
@@ -429,6 +431,7 @@ int door_open_standby(struct door **out, struct coordinator *c, const struct han
 		door_close(d);
 		return -1;
 	}
+	door_acme_configure(d, &c->conf);
 	log_info("door.opened listen=%s port=%d pin=%s standby=1", log_quote(c->conf.door_listen),
 		d->port, d->tls.pin);
 	*out = d;
@@ -457,6 +460,7 @@ void door_close(struct door *d)
 	timer_clear(&d->resume);
 	timer_clear(&d->turn);
 	public_certificate_stop(d);
+	door_acme_stop(d);
 	door_tls_clear(&d->tls);
 	free(d);
 }
@@ -469,6 +473,7 @@ int door_reload(struct door *d, const struct coordinator_conf *conf)
 		return 0;
 	memcpy(before, d->tls.pin, sizeof(before));
 	int own = door_tls_load_own(&d->tls, conf), public = public_certificate_take(d, conf);
+	door_acme_configure(d, conf);
 	if (own == -1 || public == -1)
 		return -1;
 	if (strcmp(before, d->tls.pin) != 0)
@@ -529,12 +534,15 @@ const char *door_pin(const struct door *d)
 
 const char *door_public_pin(const struct door *d)
 {
-	return d && d->tls.public ? d->tls.public_pin : NULL;
+	if (!d)
+		return NULL;
+	return d->tls.public ? d->tls.public_pin : door_acme_pin(d);
 }
 
 const char *door_certificate_problem(const struct door *d)
 {
-	return d->public_certificate.problem[0] ? d->public_certificate.problem : NULL;
+	return d->public_certificate.problem[0] ? d->public_certificate.problem
+						: door_acme_problem(d);
 }
 
 char *door_certificate(const struct door *d)

@@ -43,6 +43,9 @@ MUST_CHECK int door_tls_load_own(struct door_tls *tls, const struct coordinator_
 /* The same for the operator's certificate, if CONF names one. -1 after writing WHY. */
 MUST_CHECK int door_tls_load_public(
 	struct door_tls *tls, const struct coordinator_conf *conf, char why[DOOR_WHY_SIZE]);
+/* A context for LEAF, its ISSUERS (may be NULL) and KEY, to which it takes references. NULL: OpenSSL rejects them. */
+SSL_CTX *door_tls_context(
+	struct door_tls *tls, X509 *leaf, STACK_OF(X509) * issuers, EVP_PKEY *key);
 void door_tls_clear(struct door_tls *tls);
 /* The own certificate as PEM text, owned by the caller. */
 char *door_tls_certificate(const struct door_tls *tls);
@@ -171,6 +174,7 @@ struct visitor {
 	/* Of the handshake: whether the client speaks the protocol of probes, and whether it was shown
 	 * the operator's certificate. */
 	bool offers_link, sees_public;
+	bool validates; /* the client is a CA, and was shown the certificate of an ACME challenge */
 
 	/* Only for links, that is, connections of probes. */
 	enum link_stream stream;
@@ -226,6 +230,7 @@ struct door {
 	struct coordinator *c;
 	struct door_tls tls;
 	struct public_certificate public_certificate;
+	struct door_acme *acme; /* NULL: ACME is off */
 	struct doubts doubts;
 	struct evconnlistener *listener;
 	struct timer resume; /* accepts again, after a pause for want of file descriptors */

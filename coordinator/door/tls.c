@@ -7,18 +7,25 @@
  * There are two certificates. Probes pin the key of the one that the door made for itself, so they
  * see this one, whatever happens to the other. The operator's certificate ("door.certificate") is for
  * everybody else: browsers, receivers' callbacks and clients of the API, which ask an authority.
+ * With ACME, each host name has such a certificate, and the server name (SNI) selects it.
  */
 #include "coordinator/door/internal.h"
 
+#include "coordinator/door/acme.h"
 #include "proto/base/credential_file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
+#include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
+
+#define ACME_ALPN        "acme-tls/1"
+#define SERVER_NAME_SIZE 256
 
 const char *door_tls_why(void)
 {
@@ -44,53 +51,65 @@ static bool has_protocol(const unsigned char *in, size_t size, const char *name)
 	return false;
 }
 
-static bool offers_link(SSL *ssl)
+static bool offers(SSL *ssl, const char *protocol)
 {
 	const unsigned char *list;
 	size_t size;
 
 	return SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_application_layer_protocol_negotiation,
 		       &list, &size) == 1 &&
-	       size > 2 && has_protocol(list + 2, size - 2, PREFACE_ALPN);
+	       size > 2 && has_protocol(list + 2, size - 2, protocol);
 }
 
-/* Whether the client asks for a server of the name that the own certificate has (SNI, RFC 6066). */
-static bool asks_for_own_name(SSL *ssl)
+/* The server name that the client asks for (SNI, RFC 6066); "": none. */
+static void read_server_name(SSL *ssl, char name[SERVER_NAME_SIZE])
 {
-	static const char name[] = DOOR_OWN_NAME;
 	const size_t before = 5; /* size of the list, type, size of the name */
 	const unsigned char *list;
 	size_t size;
 
-	return SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_server_name, &list, &size) == 1 &&
-	       size == before + strlen(name) && memcmp(list + before, name, strlen(name)) == 0;
+	name[0] = '\0';
+	if (SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_server_name, &list, &size) != 1 ||
+		size <= before || size - before >= SERVER_NAME_SIZE)
+		return;
+	memcpy(name, list + before, size - before);
+	name[size - before] = '\0';
 }
 
 static int choose_certificate(SSL *ssl, int *alert UNUSED, void *arg)
 {
 	const struct door_tls *tls = arg;
 	struct visitor *v = SSL_get_app_data(ssl);
-	bool own;
+	const struct door *d = v->door;
+	char name[SERVER_NAME_SIZE];
 
-	v->offers_link = offers_link(ssl);
-	own = v->offers_link ? !doubts_have(&v->door->doubts, &v->address) : asks_for_own_name(ssl);
-	v->sees_public = tls->public && !own;
-	if (v->sees_public)
-		SSL_set_SSL_CTX(ssl, tls->public);
-	if (v->sees_public && v->door->c->conf.door_tls_min == DOOR_TLS_12)
+	read_server_name(ssl, name);
+	v->offers_link = offers(ssl, PREFACE_ALPN);
+	bool own = v->offers_link ? !doubts_have(&v->door->doubts, &v->address)
+				  : strcmp(name, DOOR_OWN_NAME) == 0;
+	SSL_CTX *challenge = offers(ssl, ACME_ALPN) ? door_acme_context(d, name, true) : NULL;
+	SSL_CTX *public = tls->public ? tls->public : door_acme_context(d, name, false);
+
+	v->validates = challenge != NULL;
+	v->sees_public = public && !own && !challenge;
+	if (v->validates || v->sees_public)
+		SSL_set_SSL_CTX(ssl, v->validates ? challenge : public);
+	/* A CA need not know TLS 1.3 (RFC 8737, section 4). */
+	if (v->validates || (v->sees_public && d->c->conf.door_tls_min == DOOR_TLS_12))
 		ensure(SSL_set_min_proto_version(ssl, TLS1_2_VERSION));
 	return SSL_CLIENT_HELLO_SUCCESS;
 }
 
 /* `quorate/1` is preferred to http/1.1. A client that offers neither gets an alert. */
-static int choose_protocol(SSL *ssl UNUSED, const unsigned char **out, unsigned char *out_size,
+static int choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_size,
 	const unsigned char *in, unsigned in_size, void *arg UNUSED)
 {
-	static const unsigned char ours[] = "\x09" PREFACE_ALPN "\x08http/1.1";
+	const struct visitor *v = SSL_get_app_data(ssl);
+	const char *ours = v->validates ? "\x0a" ACME_ALPN : "\x09" PREFACE_ALPN "\x08http/1.1";
 	unsigned char *chosen;
 
-	if (SSL_select_next_proto(&chosen, out_size, ours, sizeof(ours) - 1, in, in_size) !=
-		OPENSSL_NPN_NEGOTIATED)
+	if (SSL_select_next_proto(&chosen, out_size, (const unsigned char *)ours,
+		    (unsigned)strlen(ours), in, in_size) != OPENSSL_NPN_NEGOTIATED)
 		return SSL_TLSEXT_ERR_ALERT_FATAL;
 	*out = chosen;
 	return SSL_TLSEXT_ERR_OK;
@@ -116,10 +135,32 @@ static SSL_CTX *new_context(struct door_tls *tls)
 	return context;
 }
 
+SSL_CTX *door_tls_context(struct door_tls *tls, X509 *leaf, STACK_OF(X509) * issuers, EVP_PKEY *key)
+{
+	SSL_CTX *context = new_context(tls);
+
+	if (SSL_CTX_use_cert_and_key(context, leaf, key, issuers, 1) == 1)
+		return context;
+	ERR_clear_error();
+	SSL_CTX_free(context);
+	return NULL;
+}
+
+/* OpenSSL would only say "system lib". */
+static bool is_readable(const char *path, char why[DOOR_WHY_SIZE])
+{
+	if (access(path, R_OK) == 0)
+		return true;
+	snprintf(why, DOOR_WHY_SIZE, "cannot read %.180s: %s", path, strerror(errno));
+	return false;
+}
+
 /* A context with the certificate and key of these files, and the key's pin; NULL after writing WHY. */
 static SSL_CTX *load(struct door_tls *tls, const char *certificate, const char *key,
 	char pin[PIN_SIZE], char why[DOOR_WHY_SIZE])
 {
+	if (!is_readable(certificate, why) || !is_readable(key, why))
+		return NULL;
 	SSL_CTX *context = new_context(tls);
 	struct stat facts;
 

@@ -269,7 +269,7 @@ void visitor_refused_certificate(struct visitor *v, bool asks_authority)
 {
 	struct door *d = v->door;
 
-	if (!v->offers_link || !d->tls.public)
+	if (!v->offers_link || !door_public_pin(d))
 		return;
 	if (v->sees_public && !asks_authority)
 		doubts_forget(&d->doubts, &v->address);
@@ -305,6 +305,8 @@ static void handshake_cb(struct bufferevent *bev, short what, void *arg)
 			if (is_about_certificate(error))
 				visitor_refused_certificate(v, true);
 		visitor_end(v, DOOR_END_HANDSHAKE);
+	} else if (v->validates) { /* the handshake was all that the CA wanted */
+		visitor_end(v, DOOR_END_CLOSED);
 	} else if (is_link(v)) {
 		link_await_preface(v);
 	} else {

@@ -304,6 +304,9 @@ static char *part_of(const struct bulletin *n, const json_t *data)
 		return mem_printf(is_japanese(n) ? "チャネル%s" : "the channel %s", channel);
 	if (store)
 		return mem_printf(is_japanese(n) ? "データベース（%s）" : "its store (%s)", store);
+	if (value_text(data, "certificate", NULL))
+		return mem_printf(is_japanese(n) ? "%sの証明書" : "the certificate for %s",
+			value_text(data, "certificate", NULL));
 	if (value_text(data, "standby", NULL))
 		return mem_strdup(
 			is_japanese(n) ? "待機系コーディネーター" : "the second coordinator");

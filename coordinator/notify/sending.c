@@ -96,7 +96,7 @@ bool notify_has_trouble(const struct notify *n, const char *channel)
 
 const char *notify_part_of(const json_t *data)
 {
-	static const char *const parts[] = {"channel", "store", "backup", "standby"};
+	static const char *const parts[] = {"channel", "store", "backup", "standby", "certificate"};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (json_is_string(json_object_get(data, parts[i])))
 			return parts[i];

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The order of one certificate for one host name (RFC 8555, section 7), validated by TLS-ALPN-01 (RFC 8737). It is a state machine
+ * without input, output and clock: it takes a response, and says which request is next. client.c performs the requests.
+ */
+#ifndef QUORATE_ACME_ORDER_H
+#define QUORATE_ACME_ORDER_H
+
+#include <jansson.h>
+#include <openssl/types.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define ACME_RESPONSE_MAX_BYTES 65536
+#define ACME_REQUESTS_MAX       100 /* of one order, with all polls and repetitions */
+#define ACME_WHY_SIZE           400
+
+/* The request that is under way. */
+enum acme_step {
+	ACME_DIRECTORY,
+	ACME_NONCE,
+	ACME_ACCOUNT,
+	ACME_CONTACT,
+	ACME_NEW_ORDER,
+	ACME_AUTHORIZATION,
+	ACME_CHALLENGE,
+	ACME_VALIDATION,
+	ACME_ORDER,
+	ACME_FINALIZE,
+	ACME_DOWNLOAD,
+	ACME_ISSUED,
+	ACME_FAILED
+};
+
+/* The order copies all of it. */
+struct acme_setup {
+	const char *directory, *name;
+	const char *email; /* may be NULL */
+	EVP_PKEY *account_key, *certificate_key;
+};
+
+struct acme_response {
+	long status;
+	const char *nonce, *location; /* headers; NULL: missing */
+	int64_t retry_after_s;        /* 0: missing */
+	const char *body;
+};
+
+/* All pointers are owned. */
+struct acme_order {
+	enum acme_step step;
+	char *name, *email;
+	EVP_PKEY *account_key, *certificate_key;
+	json_t *directory;
+	char *nonce, *account_url, *order_url, *authorization_url;
+	int requests;
+	bool finalized;
+
+	/* The next request, and the time to wait before it. With ACME_FAILED, the CA's wish for the next order. */
+	char *url;
+	json_t *payload;
+	int64_t wait_ms;
+
+	char *key_authorization; /* from ACME_CHALLENGE on, the door has to present it */
+	char *chain;             /* with ACME_ISSUED: PEM, not checked yet */
+	char why[ACME_WHY_SIZE]; /* with ACME_FAILED: printable ASCII */
+};
+
+void acme_order_init(struct acme_order *o, const struct acme_setup *setup);
+void acme_order_clear(struct acme_order *o);
+/* The signed body of the next request, which the caller frees. NULL: the request is a GET. */
+char *acme_order_body(const struct acme_order *o);
+/* Takes the response to that request. */
+void acme_order_take(struct acme_order *o, const struct acme_response *response);
+/* Ends the order because the request got no response. */
+void acme_order_abort(struct acme_order *o, const char *why);
+
+/* Whether URL, which may be NULL, is an https:// URL without credentials and of a reasonable length. */
+bool acme_is_url(const char *url);
+
+#endif

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/acme/state.h"
+
+#include "coordinator/acme/crypto.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define VERSION 1
+
+void acme_state_clear(struct acme_state *state)
+{
+	json_decref(state->document);
+	EVP_PKEY_free(state->account_key);
+	EVP_PKEY_free(state->certificate_key);
+	*state = (struct acme_state){0};
+}
+
+/* Takes DOCUMENT, which may be NULL. Returns whether it is complete. */
+static bool take(struct acme_state *state, json_t *document)
+{
+	*state = (struct acme_state){.document = document,
+		.certificates = json_object_get(document, "certificates"),
+		.account_key = acme_key_parse(value_text(document, "account_key", NULL)),
+		.certificate_key = acme_key_parse(value_text(document, "certificate_key", NULL))};
+	return value_int(document, "version", 0) == VERSION &&
+	       json_is_object(state->certificates) && state->account_key && state->certificate_key;
+}
+
+int acme_state_load(
+	struct acme_state *out, const char *folder, bool create, char why[ACME_WHY_SIZE])
+{
+	char *path = mem_printf("%s/" ACME_STATE_FILE, folder);
+	FILE *f = fopen(path, "re");
+	int rc = -1;
+
+	*out = (struct acme_state){0};
+	if (!f && errno == ENOENT && create) {
+		ensure(take(out, json_pack("{s:i, s:o, s:o, s:{}}", "version", VERSION,
+					 "account_key", acme_key_generate(), "certificate_key",
+					 acme_key_generate(), "certificates")));
+		rc = acme_state_save(out, folder, why);
+	} else if (!f) {
+		snprintf(why, ACME_WHY_SIZE, "cannot read %s: %s", path, strerror(errno));
+	} else if (take(out, json_loadf(f, 0, NULL))) {
+		rc = 0;
+	} else {
+		snprintf(why, ACME_WHY_SIZE,
+			"%s is damaged, or from a newer version; restore or remove it, and reload",
+			path);
+	}
+	if (f)
+		fclose(f);
+	if (rc == -1)
+		acme_state_clear(out);
+	free(path);
+	return rc;
+}
+
+int acme_state_save(const struct acme_state *state, const char *folder, char why[ACME_WHY_SIZE])
+{
+	char *path = mem_printf("%s/" ACME_STATE_FILE, folder), *part = mem_printf("%s.new", path);
+	int fd = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+	FILE *f = fd == -1 ? NULL : fdopen(fd, "w");
+	int rc = -1;
+
+	if (f && json_dumpf(state->document, f, JSON_INDENT(1)) == 0 && fflush(f) == 0 &&
+		fsync(fd) == 0)
+		rc = rename(part, path);
+	if (rc == -1)
+		snprintf(why, ACME_WHY_SIZE, "cannot write %s: %s", path, strerror(errno));
+	if (f)
+		fclose(f);
+	else if (fd != -1)
+		close(fd);
+	free(part);
+	free(path);
+	return rc;
+}
