@@ -78,7 +78,8 @@ export default {
   d_up: '{n} of {of} regions report up; the quorum is {need}.',
   d_warning: '{n} of {of} regions report a warning.',
   d_degraded: '{n} of {of} regions report a problem, fewer than the quorum for down.',
-  d_none: 'Down needs {down} votes and up needs {up}; {d} report down, {u} report up, and {a} have no result.',
+  d_none:
+    'Down needs {down} {down|vote|votes} and up needs {up}; {d} {d|reports|report} down, {u} {u|reports|report} up, and {a} {a|has|have} no result.',
   d_paused: 'Not checked: {why}',
   d_job: 'The job sends heartbeats. Last heartbeat:',
   d_no_job: 'The job has not sent a heartbeat yet.',
