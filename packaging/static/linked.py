@@ -56,7 +56,7 @@ def of_source(name: str) -> Library:
 def main(arch: str) -> None:
     work, root = Path("build/static", arch).resolve(), Path(f"build/deb/sysroot-static-{arch}").resolve()
     libraries = {of_sysroot(root, f"{root}/usr/include/uthash.h")}
-    for archive in map(os.path.realpath, set(re.findall(r"^(\S+\.a)\(", (work / "link.map").read_text(), re.M))):
+    for archive in {os.path.realpath(path) for path in set(re.findall(r"^(\S+\.a)\(", (work / "link.map").read_text(), re.M))}:
         if Path(archive).is_relative_to(root):
             libraries.add(of_sysroot(root, archive))
         elif Path(archive).parent == work / "lib":
