@@ -154,8 +154,8 @@ def test_door_families(lab: Lab) -> None:
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     for name, prefix in (("both", ()), ("ipv4", ("python3", "-B", "-c", WITHOUT_IPV6))):
         port = free_port()
-        c = lab.coordinator(name=name, prefix=prefix, door={"listen": f"[::]:{port}", "proxy_from": ["127.0.0.0/8"]}).start()
+        c = lab.coordinator(name=name, prefix=prefix, door={"listen": f"[::]:{port}", "proxy_protocol_from": ["127.0.0.0/8"]}).start()
         equal("door.ipv4_only" in c.text(), name == "ipv4", f"{name}: the log")
         with socket.create_connection(("127.0.0.1", port), timeout=60) as front:
-            front.sendall(b"PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n")  # accepted only from proxy_from
+            front.sendall(b"PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n")  # accepted only from proxy_protocol_from
             equal(context.wrap_socket(front).version(), "TLSv1.3", f"{name}: the connection")

@@ -290,7 +290,7 @@ static void a_join_string_that_leads_nowhere_is_warned_of(void **state UNUSED)
 
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		char *answer = join_answer(table[i].address);
-		const char *const answers[] = {answer, NULL};
+		const char *const answers[] = {answer, NO_PROBES, NULL};
 		struct recorded server;
 		recorded_start(&server, answers);
 		struct ran r = run("probe", "add", "p", "--region", "tokyo");
