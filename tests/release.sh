@@ -31,7 +31,7 @@ apt() { # FOLDER ARGUMENT…
     shift
     mkdir -p "$dir/apt/lists/partial" "$dir/apt/archives/partial"
     touch "$dir/apt/status"
-    sed -n 's/^echo "\(deb .*\)" >.*/\1/p' "$root/docs/operate.md" | sed "s|/etc/apt/keyrings|$dir/1/apt|; s|https://[^ ]*|file://$repository/apt|; p; s/^deb/deb-src/" >"$dir/apt/sources.list"
+    sed -n 's/^echo "\(deb .*\)" >.*/\1/p' "$root/docs/install.md" | sed "s|/etc/apt/keyrings|$dir/1/apt|; s|https://[^ ]*|file://$repository/apt|; p; s/^deb/deb-src/" >"$dir/apt/sources.list"
     apt-get -qq -o Dir::State="$dir/apt" -o Dir::State::status="$dir/apt/status" -o Dir::Cache="$dir/apt" -o Dir::Etc::SourceList="$dir/apt/sources.list" \
         -o Dir::Etc::SourceParts=- -o APT::Sandbox::User="$(id -un)" -o Debug::NoLocking=1 -o APT::Update::Error-Mode=any "$@"
 }

@@ -82,9 +82,9 @@ def stage_install(r: Reader) -> None:
 
 
 def stage_repository(r: Reader) -> None:
-    """docs/operate.md: the probe's package from a repository"""
+    """docs/install.md: the probe's package from a repository"""
     r.other.sh("apt-get install -y curl ca-certificates")
-    r.paste(r.other, "docs/operate.md", "/etc/apt/keyrings")
+    r.paste(r.other, "docs/install.md", "/etc/apt/keyrings")
     check(r.other.pid("quorate-probe"), "the probe's unit runs")
 
 

@@ -262,8 +262,7 @@ def test_page_remote(lab: Lab) -> None:
 def test_page_operate(lab: Lab) -> None:
     """docs/operate.md: backup, the key for Prometheus, drop-ins and logs."""
     m = Machine(lab).start("tokyo")
-    elsewhere = ["systemctl stop quorate-coordinator",  # test_page_restore runs it
-                 "curl -fsS https://packages.example.net"]  # test_hosts_follow_manual runs it
+    elsewhere = ["systemctl stop quorate-coordinator"]  # test_page_restore runs it
     Page(m, "docs/operate.md").follow(skip=elsewhere)
     equal(set(m.told_elsewhere()), {"journalctl"}, "what the laboratory cannot run")
 
