@@ -16,6 +16,7 @@
 #include "probe/programs/programs.h"
 #include "probe/engine/memory.h"
 #include "probe/link/dial.h"
+#include "probe/link/enroller.h"
 #include "proto/base/version.h"
 #include "proto/fence.h"
 #include "probe/engine/schedule.h"
@@ -52,6 +53,9 @@ struct daemon {
 	const char *conf_path;
 	struct probe_conf conf;
 	char *token;
+	struct enrolment *enrolment; /* NULL: the probe was registered */
+	struct enroller *enroller;
+	bool failed; /* it ends with the status 1 */
 	struct loop *loop;
 	struct policy policy;
 	struct engine *engine;
@@ -61,7 +65,7 @@ struct daemon {
 	/* NULL: the coordinator is on this machine */
 	struct coordinator_addresses *coordinator_addresses;
 	struct uplinks *uplinks; /* NULL: the coordinator is on this machine */
-	struct agent *agent;
+	struct agent *agent;     /* NULL, like the other parts, until the probe has enrolled */
 	struct resolver_guard *resolver_guard;
 	struct anchors *anchors;
 	struct clock_jump clock_jump;
@@ -107,7 +111,7 @@ static void look_for_jump(struct daemon *d)
 	if (kind == CLOCK_JUMP_NONE)
 		return;
 	log_warning("probe.tilt kind=%s gap_ms=%" PRId64, clock_jump_names[kind], gap_ms);
-	if (kind == CLOCK_JUMP_CLOCK && gap_ms > 0) {
+	if (kind == CLOCK_JUMP_CLOCK && gap_ms > 0 && d->agent) {
 		flush_held(d);
 		agent_age(d->agent, gap_ms);
 	}
@@ -318,7 +322,8 @@ static bool pins_cb(void *arg, const struct strings *pins)
 	if (!d->uplinks || !known->n)
 		return true;
 	before = mem_strdup(known->item[0]);
-	bool kept = join_state_repin(&d->conf, pins, why) == 0;
+	bool kept = (d->enrolment ? enrolment_repin(d->enrolment, &d->conf, pins, why)
+				  : join_state_repin(&d->conf, pins, why)) == 0;
 	if (!kept)
 		log_warning("probe.pins note=\"the coordinator's next key is not kept\" error=%s",
 			log_quote(why));
@@ -332,7 +337,9 @@ static void addresses_cb(void *arg, const struct strings *addresses)
 {
 	struct daemon *d = arg;
 	char why[TOKEN_WHY_SIZE];
-	if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1)
+	if (d->enrolment)
+		enrolment_readdress(d->enrolment, &d->conf, addresses);
+	else if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1)
 		log_warning("probe.addresses note=\"the addresses of all coordinators are not "
 			    "kept\" error=%s",
 			log_quote(why));
@@ -365,7 +372,9 @@ static void reload(struct daemon *d)
 {
 	struct probe_conf wanted;
 	char why[TOKEN_WHY_SIZE] = "the file has errors";
-	if (probe_conf_load(d->conf_path, false, &wanted) || join_state_complete(&wanted, why)) {
+	if (probe_conf_load(d->conf_path, d->enrolment != NULL, &wanted) ||
+		(d->enrolment ? enrolment_complete(d->enrolment, &wanted, why)
+			      : join_state_complete(&wanted, why))) {
 		log_error("probe.conf note=\"not changed\" error=%s", log_quote(why));
 		schema_clear(&probe_conf_schema, &wanted);
 		return;
@@ -403,7 +412,7 @@ static void stop_now(void *arg)
 static void stop_cb(void *arg, int signal)
 {
 	struct daemon *d = arg;
-	if (d->stopping) {
+	if (d->stopping || !d->agent) {
 		loop_stop(d->loop);
 		return;
 	}
@@ -421,7 +430,10 @@ static void reload_cb(void *arg, int signal)
 {
 	struct daemon *d = arg;
 	(void)signal;
-	if (d->stopping)
+	if (!d->agent)
+		log_warning(
+			"probe.conf note=\"not changed\" error=\"the probe has not enrolled yet\"");
+	if (d->stopping || !d->agent)
 		return;
 	service_reloading();
 	reload(d);
@@ -440,7 +452,9 @@ static void tick_cb(void *arg)
 static int open_parts(struct daemon *d)
 {
 	char why[TOKEN_WHY_SIZE];
-	if (token_read(d->conf.token_file, &d->token, why)) {
+	if (d->enrolment) {
+		d->token = mem_strdup(d->enrolment->token);
+	} else if (token_read(d->conf.token_file, &d->token, why)) {
 		log_error("probe.token error=%s", log_quote(why));
 		return -1;
 	}
@@ -511,11 +525,36 @@ static void close_parts(struct daemon *d)
 	schema_clear(&probe_conf_schema, &d->conf);
 }
 
+static bool in_session_cb(void *arg)
+{
+	struct daemon *d = arg;
+	return d->agent && agent_in_session(d->agent);
+}
+
+static void decided_cb(void *arg, bool accepted)
+{
+	struct daemon *d = arg;
+	d->failed = !accepted || (!d->agent && open_parts(d));
+	if (d->failed)
+		loop_stop(d->loop);
+}
+
+/* With an enrolment key the parts are opened later, when the coordinator has accepted it. */
+static int begin(struct daemon *d)
+{
+	struct enroller_hooks hooks = {
+		.in_session = in_session_cb, .decided = decided_cb, .arg = d};
+	if (!d->enrolment)
+		return open_parts(d);
+	d->enroller = enroller_new(d->loop, d->enrolment, &d->conf.coordinator, &hooks);
+	return d->enroller ? 0 : -1;
+}
+
 static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 {
 	struct daemon *d = arg;
 	snprintf(text, SERVICE_STATUS_SIZE, "probe %s, %s; %" PRId64 " monitors", d->conf.name,
-		agent_in_session(d->agent) ? "connected" : "not connected",
+		in_session_cb(d) ? "connected" : "not connected",
 		d->schedule ? schedule_count(d->schedule) : 0);
 }
 
@@ -552,25 +591,27 @@ static void dump_no_core(void)
 		log_warning("probe.core_files error=%s", log_quote(strerror(errno)));
 }
 
-int daemon_run(const char *conf_path, struct probe_conf *take)
+int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment *enrolment)
 {
 	struct daemon *d = mem_alloc(sizeof *d);
 	int status = 1;
 	d->conf_path = conf_path;
 	d->conf = *take;
+	d->enrolment = enrolment;
 	*take = (struct probe_conf){0};
 	d->loop = loop_new();
 	(void)journal_attach();
 	log_set_level((enum log_level)d->conf.log_level);
 	dump_no_core();
-	if (open_parts(d) == 0) {
+	if (begin(d) == 0) {
 		watch(d);
 		log_info("probe.started name=%s version=%s", log_quote(d->conf.name),
 			version_of_build);
 		loop_run(d->loop);
+		enroller_leave(d->enroller);
 		unwatch(d);
 		log_info("probe.stopped");
-		status = 0;
+		status = d->failed;
 	}
 	close_parts(d);
 	loop_free(d->loop);

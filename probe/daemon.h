@@ -3,12 +3,13 @@
 #ifndef QUORATE_PROBE_DAEMON_H
 #define QUORATE_PROBE_DAEMON_H
 
-#include "probe/conf/conf.h"
+#include "probe/conf/enrolment.h"
 
 /*
  * Runs until SIGTERM or SIGINT. TAKE is the configuration read from CONF_PATH, which now belongs to
- * this function. SIGHUP reads the file again. Returns the exit status: 0, or 1 after logging why.
+ * this function. SIGHUP reads the file again. ENROLMENT (may be NULL) is borrowed; with it the
+ * probe enrols first, and leaves at the end. Returns the exit status: 0, or 1 after logging why.
  */
-int daemon_run(const char *conf_path, struct probe_conf *take);
+int daemon_run(const char *conf_path, struct probe_conf *take, struct enrolment *enrolment);
 
 #endif

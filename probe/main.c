@@ -50,6 +50,8 @@ static const char usage[] =
 	"      --version       print the version and exit\n"
 	"      --help          print this help and exit\n"
 	"\n"
+	"With an enrolment key in QUORATE_JOIN, the probe registers itself and needs no files.\n"
+	"QUORATE_PROBE_KEY sets KEY of the configuration.\n"
 	"SIGHUP reloads the configuration. See quorate-probe(8).\n";
 
 static const char short_usage[] =
@@ -70,12 +72,13 @@ struct options {
 	bool path_given, check_only, join, wait, doctor, quiet;
 	const char *output; /* NULL: not given */
 	struct join_options joining;
+	struct enrolment *enrolment; /* from the environment; NULL: none */
 };
 
-static int check_config(const char *path, const struct probe_conf *conf)
+static int check_config(const char *path, const struct probe_conf *conf, bool has_token)
 {
 	char why[TOKEN_WHY_SIZE], *token = NULL;
-	if (token_read(conf->token_file, &token, why)) {
+	if (has_token && token_read(conf->token_file, &token, why)) {
 		fprintf(stderr, "%s\n", why);
 		return EXIT_USAGE;
 	}
@@ -209,6 +212,17 @@ static int parse(int argc, char **argv, struct options *o)
 	return -1;
 }
 
+static int run_enrolled(const struct options *o, struct probe_conf *conf)
+{
+	char why[TOKEN_WHY_SIZE] = "--file: not accepted with " ENROLMENT_VARIABLE;
+	if (o->joining.file || enrolment_complete(o->enrolment, conf, why)) {
+		fprintf(stderr, "%s\n", why);
+		return EXIT_USAGE;
+	}
+	return o->check_only ? check_config(o->path, conf, false)
+			     : daemon_run(o->path, conf, o->enrolment);
+}
+
 static int run(const struct options *o, struct probe_conf *conf)
 {
 	char why[TOKEN_WHY_SIZE];
@@ -216,6 +230,8 @@ static int run(const struct options *o, struct probe_conf *conf)
 		return join_run(conf, &o->joining);
 	if (o->check_only)
 		placeholder_warn(stderr, o->path, &conf->anchors);
+	if (o->enrolment)
+		return run_enrolled(o, conf);
 	if (o->wait && !wait_for_join_is_over(conf)) {
 		if (o->check_only) {
 			printf("%s: ok; this machine has not joined yet\n", o->path);
@@ -229,7 +245,7 @@ static int run(const struct options *o, struct probe_conf *conf)
 			conf->name ? "" : ":1:1: ", why);
 		return EXIT_USAGE;
 	}
-	return o->check_only ? check_config(o->path, conf) : daemon_run(o->path, conf);
+	return o->check_only ? check_config(o->path, conf, true) : daemon_run(o->path, conf, NULL);
 }
 
 /* Runs `check`, which may follow after -c FILE. All other words belong to it. Returns -1 if the
@@ -254,24 +270,37 @@ int main(int argc, char **argv)
 {
 	struct options o = {.path = CONF_PATH};
 	struct probe_conf conf;
+	char why[TOKEN_WHY_SIZE];
 	if (helper_is_called(argc, argv))
 		return helper_main(argc, argv);
 	argv = private_args(argc, argv);
+	/* Before `check`, too, whose programs could otherwise find the key in /proc. */
+	bool is_key_wrong = enrolment_take(&o.enrolment, why) == -1;
 	int status = run_check(argc, argv);
 	if (status == -1)
 		status = parse(argc, argv, &o);
-	if (status >= 0)
+	if (status >= 0) {
+		enrolment_free(o.enrolment);
 		return status;
+	}
+	if (is_key_wrong) {
+		fprintf(stderr, "%s\n", why);
+		return o.doctor ? DOCTOR_BROKEN : EXIT_USAGE;
+	}
 	if (o.doctor) {
 		struct doctor_options options = {.conf_path = o.path,
 			.conf_given = o.path_given,
+			.enrolment = o.enrolment,
 			.json = o.output && strcmp(o.output, "json") == 0,
 			.quiet = o.quiet};
-		return doctor_run(&options, stdout);
+		status = doctor_run(&options, stdout);
+		enrolment_free(o.enrolment);
+		return status;
 	}
 	status = EXIT_USAGE;
 	if (probe_conf_load(o.path, !o.path_given, &conf) == 0)
 		status = run(&o, &conf);
 	schema_clear(&probe_conf_schema, &conf);
+	enrolment_free(o.enrolment);
 	return status;
 }

@@ -5,6 +5,7 @@
 #include "proto/base/encoding.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
+#include "proto/enrolment_string.h"
 #include "proto/monitor/monitor.h"
 #include "proto/pin.h"
 #include "quorate/limits.h"
@@ -14,8 +15,6 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define PREFIX_BYTES (sizeof(JOIN_STRING_PREFIX) - 1)
 
 /* ---- rules */
 
@@ -155,6 +154,30 @@ const struct schema join_string_schema = {.name = "join_string",
 	.size_bytes = sizeof(struct join_string),
 	.check = check_join};
 
+/* The last field, "expires", is left out. */
+static const struct schema enrolment_string_schema = {.name = "enrolment_string",
+	.fields = join_fields,
+	.n_fields = ARRAY_LEN(join_fields) - 1,
+	.size_bytes = sizeof(struct join_string),
+	.check = check_join};
+
+/* The two kinds of line. */
+struct form {
+	const char *prefix;
+	const struct schema *schema;
+	const char *other_prefix, *other; /* the error for a line of the other kind */
+	const char *unknown;              /* and for any other text */
+};
+
+static const struct form join_form = {JOIN_STRING_PREFIX, &join_string_schema,
+	ENROLMENT_STRING_PREFIX,
+	"this is an enrolment key: start quorate-probe with it in the environment variable QUORATE_JOIN",
+	"not a join string of this version; accepted: one line that begins with " JOIN_STRING_PREFIX};
+static const struct form enrolment_form = {ENROLMENT_STRING_PREFIX, &enrolment_string_schema,
+	JOIN_STRING_PREFIX,
+	"this is the join string of one probe, for 'quorate-probe join'; accepted: the key that 'quorate enrolment create' prints",
+	"not an enrolment key of this version; accepted: one line that begins with " ENROLMENT_STRING_PREFIX};
+
 static const struct field request_fields[] = {
 	{.name = "probe",
 		.type = FIELD_STRING,
@@ -170,7 +193,7 @@ static const struct field request_fields[] = {
 		.min = 16,
 		.max = JOIN_SECRET_MAX_BYTES,
 		.check = check_word,
-		.doc = "Of the join string; valid once."},
+		.doc = "Of the join string, valid once; or of an enrolment key."},
 	{.name = "token",
 		.type = FIELD_STRING,
 		.offset = offsetof(struct join_request, token),
@@ -202,16 +225,15 @@ static void translate(char *text, size_t n, const char *from, const char *to)
 	}
 }
 
-char *join_string_encode(const struct join_string *j)
+static char *encode(const struct form *form, const struct join_string *j)
 {
-	json_t *object = schema_encode(&join_string_schema, SCHEMA_WIRE, j);
+	json_t *object = schema_encode(form->schema, SCHEMA_WIRE, j);
 	char *json = json_dumps(object, JSON_COMPACT), *line = NULL;
-	size_t n = strlen(json), size = PREFIX_BYTES + (n + 2) / 3 * 4;
+	size_t n = strlen(json), size = strlen(form->prefix) + (n + 2) / 3 * 4;
 
 	if (size <= JOIN_STRING_MAX_BYTES) {
 		line = mem_alloc(size + 1);
-		memcpy(line, JOIN_STRING_PREFIX, PREFIX_BYTES);
-		base64url_encode(line + PREFIX_BYTES, json, n);
+		base64url_encode(stpcpy(line, form->prefix), json, n);
 	}
 	wipe(json);
 	free(json);
@@ -257,11 +279,16 @@ static int refuse(struct problems *p, const char *what)
 	return -1;
 }
 
-/* TEXT in UTF-8, with blanks or line ends around it. */
-static int decode_line(
-	const char *text, size_t size_bytes, struct join_string *out, struct problems *p)
+static bool begins_with(const char *text, size_t size_bytes, const char *prefix)
 {
-	size_t json_size = 0;
+	return size_bytes >= strlen(prefix) && memcmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* TEXT in UTF-8, with blanks or line ends around it. */
+static int decode_line(const struct form *form, const char *text, size_t size_bytes,
+	struct join_string *out, struct problems *p)
+{
+	size_t json_size = 0, prefix_bytes = strlen(form->prefix);
 	json_t *object;
 	char *json;
 	int result;
@@ -275,13 +302,13 @@ static int decode_line(
 				 "add' printed");
 	if (size_bytes > JOIN_STRING_MAX_BYTES)
 		return refuse(p, "longer than 4096 bytes; accepted: one join string");
-	if (size_bytes < PREFIX_BYTES || memcmp(text, JOIN_STRING_PREFIX, PREFIX_BYTES) != 0)
-		return refuse(p, "not a join string of this version; accepted: one line that "
-				 "begins with " JOIN_STRING_PREFIX);
-	json = decode_base64(text + PREFIX_BYTES, size_bytes - PREFIX_BYTES, &json_size);
+	if (!begins_with(text, size_bytes, form->prefix))
+		return refuse(p, begins_with(text, size_bytes, form->other_prefix) ? form->other
+										   : form->unknown);
+	json = decode_base64(text + prefix_bytes, size_bytes - prefix_bytes, &json_size);
 	object = json ? json_loadb(json, json_size, JSON_REJECT_DUPLICATES, NULL) : NULL;
 	if (object)
-		result = schema_decode(&join_string_schema, SCHEMA_WIRE, object, out, p);
+		result = schema_decode(form->schema, SCHEMA_WIRE, object, out, p);
 	else
 		result = refuse(p, "the join string is damaged; copy the whole line");
 	if (json)
@@ -291,8 +318,8 @@ static int decode_line(
 	return result;
 }
 
-int join_string_decode(
-	const char *text, size_t size_bytes, struct join_string *out, struct problems *p)
+static int decode(const struct form *form, const char *text, size_t size_bytes,
+	struct join_string *out, struct problems *p)
 {
 	const char *why;
 	size_t n;
@@ -302,10 +329,32 @@ int join_string_decode(
 	schema_defaults(&join_string_schema, out);
 	if (!line)
 		return refuse(p, why);
-	result = decode_line(line, n, out, p);
+	result = decode_line(form, line, n, out, p);
 	explicit_bzero(line, n);
 	free(line);
 	return result;
+}
+
+char *join_string_encode(const struct join_string *j)
+{
+	return encode(&join_form, j);
+}
+
+char *enrolment_string_encode(const struct join_string *j)
+{
+	return encode(&enrolment_form, j);
+}
+
+int join_string_decode(
+	const char *text, size_t size_bytes, struct join_string *out, struct problems *p)
+{
+	return decode(&join_form, text, size_bytes, out, p);
+}
+
+int enrolment_string_decode(
+	const char *text, size_t size_bytes, struct join_string *out, struct problems *p)
+{
+	return decode(&enrolment_form, text, size_bytes, out, p);
 }
 
 void join_string_clear(struct join_string *j)

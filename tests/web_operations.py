@@ -15,6 +15,7 @@ Operation = tuple[str, str]  # the method, and the path below /api/v1 with {} fo
 EXEMPT = {
     **dict.fromkeys(("getDoor", "rotateDoor", "listCoordinators", "drainCoordinator"), "operation of the coordinator's hosts"),
     "joinProbe": "called by probes",
+    "leaveProbe": "called by probes",
     "getStatusFiles": "for the job that copies a status page to another host",
     "answerCall": "called by the telephone provider",
     "streamAlerts": "for programs; the dashboard has /stream",

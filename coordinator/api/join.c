@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * POST /api/v1/join, the one change that needs no key. A probe sends the secret of its join string
- * and the token that it will use. Wrong guesses get the same answer whether the probe exists or
+ * POST /api/v1/join and /leave, which need no API key. A probe sends the secret of its join string
+ * or enrolment key, and the token that it will use. Wrong guesses get the same answer whether the probe exists or
  * not.
  */
 #include "coordinator/api/handlers.h"
 
+#include "coordinator/registry/enrolment.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/enrolment_string.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -69,11 +71,59 @@ static void answer(struct api_request *r, const char *probe, enum join_outcome o
 	}
 }
 
-static void handle_join(struct api_request *r)
+static void enrol(struct api_request *r, const struct join_request *request)
+{
+	bool full;
+	enum join_outcome outcome =
+		enrolment_join(r->coordinator->registry, request, &full, joined_cb, r);
+
+	if (outcome == JOIN_REFUSED)
+		refuse(r, request->probe, 403, "join-refused",
+			"this enrolment key is revoked, or not valid for this probe; 'quorate enrolment create' prints a new one");
+	else if (outcome == JOIN_EXPIRED)
+		refuse(r, request->probe, 410, "join-expired",
+			"this enrolment key has expired; 'quorate enrolment create' prints a new one");
+	else if (outcome == JOIN_USED)
+		refuse(r, request->probe, 409, "join-used",
+			"a probe of this name is registered with another token");
+	else if (full)
+		refuse(r, request->probe, 409, "enrolment-full",
+			"this enrolment key has reached its limit of probes; try again when one has left");
+	else
+		answer(r, request->probe, outcome);
+}
+
+static void join(struct api_request *r, const struct join_request *request)
+{
+	r->context = mem_strdup(request->probe);
+	r->context_free = free;
+	if (strncmp(request->secret, ENROLMENT_SECRET_PREFIX, strlen(ENROLMENT_SECRET_PREFIX)) == 0)
+		enrol(r, request);
+	else
+		answer(r, request->probe,
+			registry_join_probe(r->coordinator->registry, request, joined_cb, r));
+}
+
+static void leave(struct api_request *r, const struct join_request *request)
+{
+	struct problems problems = {0};
+
+	if (!enrolment_proves(r->coordinator->registry, request)) {
+		refuse(r, request->probe, 403, "join-refused",
+			"no probe of this name is enrolled with this key and token");
+		return;
+	}
+	log_info("probe.left name=%s", request->probe);
+	ensure(registry_remove_probe(
+		       r->coordinator->registry, request->probe, &problems, reply_removed, r) == 0);
+}
+
+/* Calls ACT with the decoded body, within the rate limits. */
+static void handle(struct api_request *r,
+	void (*act)(struct api_request *r, const struct join_request *request))
 {
 	struct problems problems = {0};
 	struct join_request request;
-	enum join_outcome outcome;
 
 	if (!join_gate_admit(api_join_gate(r->coordinator->api), &r->client, clock_now_ms())) {
 		api_set_header(r, "Retry-After", "1");
@@ -82,24 +132,33 @@ static void handle_join(struct api_request *r)
 		api_problem(r, 429, "too-many", "too many probes are joining; try again", NULL);
 		return;
 	}
-	if (schema_decode(&join_request_schema, SCHEMA_STRICT, r->body, &request, &problems) ==
-		-1) {
+	if (schema_decode(&join_request_schema, SCHEMA_STRICT, r->body, &request, &problems) == -1)
 		reply_invalid(r, &problems);
-	} else {
-		r->context = mem_strdup(request.probe);
-		r->context_free = free;
-		outcome = registry_join_probe(r->coordinator->registry, &request, joined_cb, r);
-		answer(r, request.probe, outcome);
-	}
+	else
+		act(r, &request);
 	join_request_clear(&request);
+}
+
+static void handle_join(struct api_request *r)
+{
+	handle(r, join);
+}
+
+static void handle_leave(struct api_request *r)
+{
+	handle(r, leave);
 }
 
 static const struct route routes[] = {
 	{"POST", API_V1 "/join", "joinProbe", NO_KEY, handle_join, .takes = "join",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "joined",
 		.statuses = "403 409 410 422 429 503",
-		.summary = "A probe trades the secret of its join string, once, for a token of "
-			   "its own making."},
+		.summary =
+			"A probe trades the secret of its join string, once, for a token of "
+			"its own making. With the secret of an enrolment key, it registers itself."},
+	{"POST", API_V1 "/leave", "leaveProbe", NO_KEY, handle_leave, .takes = "join",
+		.body_max_bytes = BODY_SMALL_BYTES, .statuses = "403 422 429 503",
+		.summary = "A probe that registered itself with an enrolment key removes itself."},
 	{0},
 };
 const struct api_resource join_resource = {"probes", routes};

@@ -16,6 +16,7 @@ static const struct openapi_member parameters[] = {
 	{"alert", "text", "Its id, or its case, such as K7F-2QX."},
 	{"maintenance", "text", "Its id."},
 	{"mute", "text", "Its id."},
+	{"enrolment_key", "text", "Its name or id."},
 	{"shared_graph", "id", "Its id."},
 	{"graph_secret", "text", "The last part of the URL of a shared graph."},
 	{"session", "text", "Its id."},
@@ -143,7 +144,8 @@ static const struct openapi_member parameters[] = {
 	{"reason", "text",
 		"The code of the alert's reason, such as dns.timeout. Without it, routes with reasons do not match."},
 	{"at", "time", "When the alert opens; the default is now."},
-	{"listReceivers.sources", "boolean", "Adds the source of each item that comes from a file."},
+	{"listReceivers.sources", "boolean",
+		"Adds the source of each item that comes from a file."},
 	{"dry_run", "boolean", "Only checks the request. The answer has what there would be."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "

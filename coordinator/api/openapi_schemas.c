@@ -9,6 +9,7 @@
 #include "coordinator/api/people.h"
 
 #include "coordinator/notify/channel.h"
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/exclusions.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
@@ -79,6 +80,12 @@ static const struct openapi_member coverage_more[] = {
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
+static const struct openapi_member enrolment_key_more[] = {
+	{"probes", "integer", "How many probes are enrolled with it."},
+	{"join?", "text", "The value for QUORATE_JOIN; only when it is created."},
+	{"warnings?", "[mistake]", "When it is created: it expires with the API key that created it."},
+	{NULL, NULL, NULL}};
+
 static const struct openapi_member shared_graph_more[] = {
 	{"url?", "text", "The link; only when it is created."},
 	{NULL, NULL, NULL}};
@@ -124,6 +131,7 @@ static const struct {
 	{"region", &region_schema, NULL, "id"},
 	{"probe", &probe_schema, probe_more, "id drained created_at"},
 	{"key", &api_key_schema, key_more, "id role created_at"},
+	{"enrolment_key", &enrolment_key_schema, enrolment_key_more, "id name region max_probes remove_after created_at"},
 	{"join", &join_request_schema, NULL, NULL},
 	{"secret", &secret_schema, secret_more, "id name revision created_at changed_at"},
 	{"secret_value", &secret_value_schema, NULL, NULL},

@@ -21,6 +21,7 @@
 	X(ledger_resource)                                                                         \
 	X(history_resource)                                                                        \
 	X(graph_resource)                                                                          \
+	X(enrolment_keys_resource)                                                                 \
 	X(shared_graphs_resource)                                                                  \
 	X(recent_availability_resource)                                                            \
 	X(availability_resource)                                                                   \

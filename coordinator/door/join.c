@@ -8,8 +8,9 @@
 #include "coordinator/door/join.h"
 
 #include "coordinator/door/client_network.h"
+#include "coordinator/door/enrolment_line.h"
 #include "proto/base/mem.h"
-#include "proto/joinstring.h"
+#include "proto/enrolment_string.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,7 +75,8 @@ void join_place_free(struct join_place *place)
 	free(place);
 }
 
-char *join_place_line(const struct join_place *place, const struct join_who *who)
+static char *make_line(const struct join_place *place, const struct join_who *who,
+	char *(*encode)(const struct join_string *j))
 {
 	struct join_string j = {.addresses = place->addresses,
 		.pins = place->pins,
@@ -83,7 +85,7 @@ char *join_place_line(const struct join_place *place, const struct join_who *who
 		.organization = mem_strdup(who->organization),
 		.secret = mem_strdup(who->secret),
 		.expires_wall_ms = who->expires_wall_ms};
-	char *line = join_string_encode(&j);
+	char *line = encode(&j);
 
 	ensure(line); /* the configuration limits each part */
 	explicit_bzero(j.secret, strlen(j.secret));
@@ -91,6 +93,16 @@ char *join_place_line(const struct join_place *place, const struct join_who *who
 	free(j.organization);
 	free(j.secret);
 	return line;
+}
+
+char *join_place_line(const struct join_place *place, const struct join_who *who)
+{
+	return make_line(place, who, join_string_encode);
+}
+
+char *enrolment_line(const struct join_place *place, const struct join_who *who)
+{
+	return make_line(place, who, enrolment_string_encode);
 }
 
 /*

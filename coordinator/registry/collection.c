@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is entered. */
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/seals.h"
@@ -11,9 +12,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-const struct object_type *const object_types[] = {&organization_type, &region_type, &probe_type,
-	&key_type, &secret_type, &monitor_type, &maintenance_type, &exclusion_type, &seal_type,
-	&receivers_type, &objective_type, &status_page_type, &mute_type, &shared_graph_type, NULL};
+const struct object_type *const object_types[] = {&organization_type, &region_type,
+	&enrolment_key_type, &probe_type, &key_type, &secret_type, &monitor_type, &maintenance_type,
+	&exclusion_type, &seal_type, &receivers_type, &objective_type, &status_page_type,
+	&mute_type, &shared_graph_type, NULL};
 
 /* ---- one object */
 

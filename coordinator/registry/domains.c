@@ -71,14 +71,32 @@ void registry_check_regions(
 	}
 }
 
-/* The failure domain of PROBE at LEVEL, as a name. */
+/* The first probe in REGION that an operator registered; NULL: there is none. */
+static const struct probe *first_registered(struct registry *r, const char *region)
+{
+	const struct probe *probe = r->probes;
+
+	while (probe && (probe->enrolment_key || strcmp(probe->region, region) != 0))
+		probe = probe->hh.next;
+	return probe;
+}
+
+/*
+ * The failure domain of PROBE at LEVEL, as a name. Anybody with an enrolment key can add probes. So at every level the enrolled
+ * probes of a region are one domain, which they share with a registered probe if the region has one.
+ */
 static const char *domain_name(
 	struct registry *r, const struct probe *probe, enum failure_domain level)
 {
 	const struct region *region = registry_region(r, probe->region);
 
+	if (probe->enrolment_key && level != DOMAIN_REGION) {
+		const struct probe *registered = first_registered(r, probe->region);
+
+		probe = registered ? registered : probe;
+	}
 	if (level == DOMAIN_PROBE)
-		return probe->name;
+		return probe->enrolment_key ? probe->region : probe->name;
 	if (level == DOMAIN_REGION)
 		return probe->region;
 	if (probe->provider)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Regions, and the rules for names and tokens that several kinds of objects share. */
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
 
@@ -155,6 +156,11 @@ static void refuse_removal(struct registry *r, const void *object, struct proble
 	const char *name = object_name(&region_type, object);
 	const struct change *change;
 
+	OBJECTS_FOREACH (r, &enrolment_key_type, const struct enrolment_key, key)
+		if (strcmp(key->region, name) == 0)
+			problems_add(p, "name",
+				"enrolment key '%s' is for region '%s'; revoke it first", key->name,
+				name);
 	OBJECTS_FOREACH (r, &probe_type, const struct probe, probe)
 		if (strcmp(probe->region, name) == 0)
 			problems_add(p, "name", "probe '%s' is in region '%s'; remove it first",

@@ -3,6 +3,7 @@
  * Probes: registered, given a new token, drained, removed; and joining, by which a probe trades the
  * secret of its join string, once, for a token of its own making. Secrets are kept as hashes.
  */
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
 
 #include "proto/base/clock.h"
@@ -70,6 +71,11 @@ static const struct field probe_fields[] = {
 		.type = FIELD_BOOL,
 		.offset = offsetof(struct probe, join_used),
 		.flags = FIELD_WIRE},
+	{.name = "enrolment_key",
+		.type = FIELD_STRING,
+		.offset = offsetof(struct probe, enrolment_key),
+		.flags = FIELD_READONLY,
+		.doc = "The name of the enrolment key with which it registered itself."},
 	{.name = "created_at",
 		.type = FIELD_TIME,
 		.offset = offsetof(struct probe, created_wall_ms),
@@ -276,6 +282,29 @@ int registry_admit_probe(struct registry *r, const json_t *in, struct probe_secr
 		return -1;
 	}
 	issue_secrets(probe, secrets);
+	submit_probe(r, probe, done, arg);
+	return 0;
+}
+
+int registry_admit_enrolled(struct registry *r, const struct enrolment_key *key,
+	const struct join_request *request, const struct id *id, registry_done_fn done, void *arg)
+{
+	json_t *in = json_pack("{s:s, s:s, s:s*}", "name", request->probe, "region", key->region,
+		"organization", key->organization);
+	struct probe *probe = mem_alloc(sizeof(*probe));
+	struct problems problems = {0};
+	int result = read_new(r, in, probe, &problems);
+
+	json_decref(in);
+	if (result == -1) {
+		schema_clear(&probe_schema, probe);
+		free(probe);
+		return -1;
+	}
+	probe->id = *id;
+	probe->enrolment_key = mem_strdup(key->name);
+	probe->token_hash = registry_secret_hash(request->token);
+	log_info("probe.enrolled name=%s key=%s", probe->name, key->name);
 	submit_probe(r, probe, done, arg);
 	return 0;
 }

@@ -20,10 +20,11 @@ static bool is_silent(const struct probe_record *s, int64_t now_ms)
 	return now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS;
 }
 
+/* Enrolled probes come and go in groups, so their silence says nothing about the network. */
 static bool is_missed(const struct probe_record *s, const struct probe *probe)
 {
 	return probe && probe->joined_wall_ms != UNSET && probe->token_hash && !probe->drained &&
-	       s->health.fault != FAULT_LOST;
+	       !probe->enrolment_key && s->health.fault != FAULT_LOST;
 }
 
 /*

@@ -5,6 +5,7 @@
  * decision. A probe with an open alert is a suspect in all watches in which it votes.
  */
 #include "coordinator/core/tolerance.h"
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/verdicts/internal.h"
 
 #include "proto/base/clock.h"
@@ -95,7 +96,7 @@ enum suspect probe_health_suspects(const struct verdicts *v, uint32_t key)
 {
 	const struct probe_record *s = verdicts_record(v, key);
 	const struct probe *probe = registry_probe_by_key(v->c->registry, key);
-	bool never_joined = probe && probe->joined_wall_ms == UNSET;
+	bool never_joined = probe && probe->joined_wall_ms == UNSET && !probe->enrolment_key;
 
 	if (s && probe_health_suspect(&s->health) != SUSPECT_NOT)
 		return probe_health_suspect(&s->health);
@@ -233,11 +234,30 @@ static void carry_out(struct verdicts *v, struct probe_record *s, const struct p
 	json_decref(of_probe);
 }
 
+/* An enrolled probe may vanish without a word. That is no fault, and its seats go to others long before it would count as lost. */
+static bool has_left(const struct probe_record *s, const struct probe *probe, int64_t now_ms)
+{
+	return probe->enrolment_key && now_ms - s->health.heard_at_ms >= MASS_SILENCE_SILENT_MS;
+}
+
+/* Silence counts from the start of the coordinator, and not during a mass silence or a delay of its loop. */
+static void expire(
+	struct verdicts *v, const struct probe_record *s, const struct probe *probe, int64_t now_ms)
+{
+	int64_t since_ms = s->health.heard_at_ms;
+
+	if (s->health.excused_at_ms > since_ms)
+		since_ms = s->health.excused_at_ms;
+	if (v->hold_from_ms > since_ms)
+		since_ms = v->hold_from_ms;
+	enrolment_expire(v->c->registry, probe, now_ms - since_ms);
+}
+
 /* Notes when S has been silent for so long that other probes are preferred for its seats. Returns
  * whether that has changed. */
-static bool update_availability(struct probe_record *s, int64_t now_ms)
+static bool update_availability(struct probe_record *s, const struct probe *probe, int64_t now_ms)
 {
-	bool gone = now_ms - s->health.heard_at_ms > GONE_MS;
+	bool gone = now_ms - s->health.heard_at_ms > GONE_MS || has_left(s, probe, now_ms);
 
 	if (!s->available || !gone)
 		return false;
@@ -254,12 +274,14 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 
 	if (!probe)
 		return false;
+	if (probe->enrolment_key)
+		expire(v, s, probe, now_ms);
 	/* It has never joined, and no monitor needs it yet. */
-	if (probe->joined_wall_ms == UNSET && s->facts.undetermined == 0) {
+	if (probe->joined_wall_ms == UNSET && !probe->enrolment_key && s->facts.undetermined == 0) {
 		probe_health_heard(&s->health, now_ms);
 		return false;
 	}
-	s->facts.drained = probe->drained || !probe->token_hash;
+	s->facts.drained = probe->drained || !probe->token_hash || has_left(s, probe, now_ms);
 	s->facts.quarantined = quarantine_lasts(s);
 	s->facts.quarantine_changed = s->quarantine && s->quarantine->changed;
 	s->facts.floods = v->hooks.floods(v->hooks.arg, s->key);
@@ -274,7 +296,7 @@ static bool judge(struct verdicts *v, struct probe_record *s, int64_t now_ms)
 	if (s->health.fault != before || probe_health_suspect(&s->health) != suspected)
 		probe_health_mark(v, s->key);
 	bool reseat = (before == FAULT_TWINS) != (s->health.fault == FAULT_TWINS);
-	return update_availability(s, now_ms) || reseat;
+	return update_availability(s, probe, now_ms) || reseat;
 }
 
 static bool is_held(const struct verdicts *v)

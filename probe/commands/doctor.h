@@ -12,7 +12,9 @@
 
 #define DOCTOR_MS 28000
 
+struct enrolment;
 struct doctor_options {
+	struct enrolment *enrolment; /* NULL: the probe has a token file */
 	const char *conf_path;
 	bool conf_given; /* false: the file may be missing */
 	bool json;       /* false: prints for people */

@@ -3,6 +3,7 @@
  * of the proxy. Also says what the configuration allows. */
 #include "probe/commands/doctor_internal.h"
 
+#include "probe/conf/enrolment.h"
 #include "probe/conf/join_state.h"
 #include "probe/conf/token.h"
 #include "proto/base/buf.h"
@@ -162,6 +163,19 @@ static void look_at_joined(struct doctor *d)
 	}
 }
 
+/* Name and token of such a probe are known to its own process only. */
+static void look_at_enrolment(struct doctor *d)
+{
+	char why[TOKEN_WHY_SIZE];
+	d->joined = enrolment_complete(d->options->enrolment, &d->conf, why) == 0;
+	if (d->joined)
+		doctor_say(d, MARK_OK, "joined",
+			"with the enrolment key %s; the coordinator is at %s",
+			d->options->enrolment->key.probe, d->conf.coordinator.addresses.item[0]);
+	else
+		doctor_say(d, MARK_FAIL, "joined", "%s", why);
+}
+
 /* ---- the token */
 
 static void judge_token(struct doctor *d, const char *path, const struct stat *st)
@@ -279,9 +293,13 @@ void doctor_conf_report(struct doctor *d)
 	look_at_file(d);
 	if (!d->readable)
 		return;
-	look_at_state(d);
-	look_at_joined(d);
-	look_at_token(d);
+	if (d->options->enrolment) {
+		look_at_enrolment(d);
+	} else {
+		look_at_state(d);
+		look_at_joined(d);
+		look_at_token(d);
+	}
 	look_at_password(d);
 	look_at_allow(d);
 	look_at_bounds(d);

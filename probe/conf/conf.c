@@ -2,6 +2,7 @@
 /* The table of keys in probe.yml. */
 #include "probe/conf/conf.h"
 
+#include "probe/conf/environment.h"
 #include "probe/programs/program.h"
 #include "probe/selftest/anchor.h"
 #include "probe/net/machine_names.h"
@@ -264,7 +265,7 @@ int probe_conf_load(const char *path, bool missing_ok, struct probe_conf *conf)
 
 int probe_conf_load_to(const char *path, bool missing_ok, struct probe_conf *conf, FILE *out)
 {
-	if (conf_load_to(path, missing_ok, &probe_conf_schema, conf, out) == -1)
+	if (environment_load(path, missing_ok, &probe_conf_schema, conf, out) == -1)
 		return -1;
 	if (conf->token_file == NULL)
 		conf->token_file = mem_printf("%s/token", conf->state_dir);

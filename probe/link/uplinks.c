@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The folder for the sockets is created at each start by mkdtemp(), which gives it mode 0700. It is
- * in RUNTIME_DIRECTORY (systemd), XDG_RUNTIME_DIR or /tmp. Its name is short, because nanomsg
- * aborts the process when a path is too long.
+ * in RUNTIME_DIRECTORY (systemd), XDG_RUNTIME_DIR, /tmp, or /dev/shm, which is writable even in a
+ * container with a read-only root. Its name is short, because nanomsg aborts the process when a path is too long.
  */
 #include "probe/link/uplinks.h"
 
@@ -34,7 +34,7 @@ struct uplinks {
 static int make_folder(struct uplinks *u)
 {
 	const char *const bases[] = {
-		getenv("RUNTIME_DIRECTORY"), getenv("XDG_RUNTIME_DIR"), "/tmp"};
+		getenv("RUNTIME_DIRECTORY"), getenv("XDG_RUNTIME_DIR"), "/tmp", "/dev/shm"};
 	for (size_t i = 0; i < ARRAY_LEN(bases); i++) {
 		if (!bases[i] || bases[i][0] != '/')
 			continue;

@@ -124,6 +124,12 @@ def use_probes(lab: Lab, c: Coordinator) -> None:
         must("POST", f"{V1}/probes/attic-1/{act}")
     must("GET", f"{V1}/probes/attic-1")
     must("DELETE", f"{V1}/probes/attic-1")
+    line = lab.secret(must("POST", f"{V1}/enrolment-keys", {"name": "attic", "region": "attic"})["join"]).split(":", 1)[1]
+    secret = json.loads(base64.urlsafe_b64decode(line + "=" * (-len(line) % 4)))["secret"]
+    for act in ("join", "leave"):
+        must("POST", f"{V1}/{act}", {"probe": "attic-2", "secret": secret, "token": token}, key=None)
+    must("GET", f"{V1}/enrolment-keys")
+    must("DELETE", f"{V1}/enrolment-keys/attic")
     must("DELETE", f"{V1}/regions/attic")
     must("GET", f"{V1}/door")
     must("POST", f"{V1}/door/rotate?force=true")

@@ -7,6 +7,7 @@
  */
 #include "tests/unit/api_kit.h"
 
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"
 #include "coordinator/api/coordinators.h"
@@ -42,8 +43,9 @@ struct sample {
 #define PAGE(name, part)                                                                           \
 	"{\"name\":\"" name "\",\"private\":true,\"components\":[{\"name\":\"" part                \
 	"\",\"services\":[\"web\"]}]}"
-#define TOKEN  "0123456789abcdef0123456789abcdef"
-#define NOTICE "{\"title\":\"Orders fail\",\"text\":\"We are investigating.\"}"
+#define TOKEN    "0123456789abcdef0123456789abcdef"
+#define ENROLLED "{\"probe\":\"group-1\",\"secret\":\"qe_" TOKEN "\",\"token\":\"qpt_" TOKEN "\"}"
+#define NOTICE   "{\"title\":\"Orders fail\",\"text\":\"We are investigating.\"}"
 #define RECEIVERS                                                                                  \
 	"{\"channels\":[{\"name\":\"hook\",\"webhook\":{\"secret\":\"hook\"}}],\"rotas\":[{\"name\":\"oncall\",\"members\":[\"hook\"],\"from\":\"2020-01-06\"}]}"
 #define TAKE_OVER    "{\"who\":\"hook\",\"for\":\"2h\"}"
@@ -69,6 +71,9 @@ static const struct sample samples[] = {
 	{"undrainProbe", REFUSED, "probes/drained/undrain"},
 	{"deleteProbe", REFUSED, "probes/tokyo-1"},
 	{"joinProbe", REFUSED, "join", "{\"probe\":\"joining\",\"secret\":\"$join\",\"token\":\"qpt_0123456789abcdef0123456789abcdef0123456789ab\"}"},
+	{"leaveProbe", REFUSED, "leave", ENROLLED},
+	{"createEnrolmentKey", REFUSED, "enrolment-keys", "{\"name\":\"new\",\"region\":\"tokyo\"}"},
+	{"deleteEnrolmentKey", REFUSED, "enrolment-keys/group"},
 	{"drainCoordinator", REFUSED, "coordinators/drain"},
 	{"rotateDoor", REFUSED, "door/rotate"},
 	{"setSecret", REFUSED, "secrets/new", "{\"value\":\"sesame, open\"}", .status = 201},
@@ -290,6 +295,22 @@ static void add_probes(void)
 	must("POST", "regions", "{\"name\":\"empty\"}");
 }
 
+static void add_enrolled_probe(void)
+{
+	json_t *in = json_pack("{s:s, s:s}", "name", "group", "region", "tokyo");
+	struct problems problems = {0};
+
+	pending++;
+	assert_int_equal(
+		registry_put(co.registry, NULL,
+			&(struct put){.type = &enrolment_key_type, .in = in, .name = "qe_" TOKEN},
+			&problems, added_cb, NULL),
+		0);
+	assert_true(client_wait(&c, pending == 0));
+	json_decref(in);
+	must("POST", "join", ENROLLED);
+}
+
 static void add_monitors(void)
 {
 	must("POST", "monitors", "{\"name\":\"shop\",\"tcp\":\"a.example:1\",\"service\":\"web\"}");
@@ -329,6 +350,7 @@ static void add_subscriber(void)
 static void populate(void)
 {
 	add_probes();
+	add_enrolled_probe();
 	add_monitors();
 	must("POST", "maintenances", WINDOW("1h"));
 	note_member("maintenance", "id");
@@ -379,6 +401,8 @@ static int set_up_objects(void **state)
 static int tear_down_objects(void **state)
 {
 	hand_over_free(co.handing_over);
+	join_place_free(co.join);
+	co.join = NULL;
 	json_decref(values);
 	return tear_down(state);
 }
@@ -467,6 +491,9 @@ static int send_sample(const struct sample *s)
 	bool shared = strcmp(s->operation, "drainCoordinator") == 0 ||
 		      strcmp(s->operation, "rotateDoor") == 0;
 
+	if (strcmp(s->operation, "createEnrolmentKey") == 0 && !co.join)
+		co.join = join_place_new(
+			&(struct strings){0}, "https://q", 443, &(struct strings){0});
 	co.door = shared ? (struct door *)&present : NULL;
 	co.cluster = shared ? (struct cluster *)&present : NULL;
 	return request(route_of(s->operation)->method, s->path, "", s->body);

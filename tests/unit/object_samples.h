@@ -3,6 +3,7 @@
 #ifndef QUORATE_TESTS_OBJECT_SAMPLES_H
 #define QUORATE_TESTS_OBJECT_SAMPLES_H
 
+#include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/seals.h"
 #include "coordinator/registry/shared_graphs.h"
@@ -32,6 +33,7 @@ struct sample {
 static const struct sample samples[] = {
 	{&organization_type, "{'name':'$O','title':'$V','contacts':['a','$P','b']}", .changed = "title", .unlimited = true},
 	{&region_type, "{'name':'$N','organization':'$O','title':'$V'}", .changed = "title", .unlimited = true},
+	{&enrolment_key_type, "{'name':'$N','organization':'$O','region':'tokyo'}", "qe_$O$N$V", .unlimited = true, .not_in_files = true},
 	{&key_type, "{'name':'$N','organization':'$O','owner':'$P','purpose':'$V'}", "qk_$O$N", .changed = "purpose", .not_in_files = true},
 	{&secret_type, "{'value':'value-$V'}", .name = "$O/$N", .not_in_files = true},
 	{&maintenance_type, "{'organization':'$O','monitors':['shop'],'from':'2199-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},

@@ -7,6 +7,7 @@ export { Channels } from './notifications/channels.jsx';
 export { OnCall } from './notifications/rotas.jsx';
 export { Routes } from './notifications/routes.jsx';
 export { People } from './people/people.jsx';
+export { EnrolmentKeys } from './probes/enrolment.jsx';
 export { ProbePage, Regions } from './probes/probe.jsx';
 export { Monthly } from './reports/monthly.jsx';
 export { Objectives, Exclusions, Seals } from './reports/objects.jsx';

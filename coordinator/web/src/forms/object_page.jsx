@@ -19,7 +19,7 @@ import { loadSchemas, writable } from './schemas.js';
  * @typedef {FormOptions & { title: string, create: string, none?: string, schema: string, list: string, one: (id: string) => string,
  *   heads: string[], row: (item: any) => ComponentChildren[], id?: (item: any) => string, role?: Role, fresh?: object, fixed?: boolean,
  *   createByPut?: boolean, actions?: (item: any, reload: () => void) => ComponentChildren,
- *   beside?: (value: any, stored: any) => ComponentChildren }} Kind
+ *   created?: (response: any) => void, beside?: (value: any, stored: any) => ComponentChildren }} Kind
  *   FIXED: objects cannot be changed, only created and removed. CREATE_BY_PUT: a new object is sent to ONE of its id.
  */
 
@@ -46,7 +46,7 @@ function Editor({ kind, stored }) {
     const path = kind.one(encodeURIComponent(idOf(kind, stored ?? value)));
     // An organization that is known from its monitors only has neither an id nor an entity tag.
     if (stored) await send('PUT', path, body, undefined, stored.id ? unlessChanged(stored) : {});
-    else await (kind.createByPut ? send('PUT', path, body) : send('POST', kind.list, body));
+    else await (kind.createByPut ? send('PUT', path, body) : send('POST', kind.list, body)).then(kind.created);
     go(listAddress());
   };
   const submit = () => {
