@@ -2,6 +2,7 @@
 /* The nouns of the command line by topic, and the files that have their commands. The help and the
  * shell completion are generated from these tables, and a test compares quorate(1) with them. */
 #include "cli/commands/cli.h"
+#include "cli/commands/enrolment.h"
 
 #include "cli/commands/seal.h"
 #include "cli/commands/setup.h"
@@ -41,6 +42,7 @@ const struct noun cli_nouns[] = {
 	{"status-page", "Status pages for customers", NULL},
 	{"setup", "Configure the coordinator and a probe on this machine", "Infrastructure"},
 	{"probe", "Register, drain and remove probes", NULL},
+	{"enrolment", "Keys with which probes register themselves", NULL},
 	{"region", "Locations of probes", NULL},
 	{"coordinator", "Active and standby coordinators", NULL},
 	{"door", "The TLS port for probes and clients, and its keys", NULL},
@@ -88,6 +90,7 @@ static const struct command *const tables[] = {
 	probe_show_commands,
 	coordinator_commands,
 	door_commands,
+	enrolment_commands,
 	region_commands,
 	person_commands,
 	audit_commands,

@@ -418,7 +418,11 @@ bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key)
 enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
 {
 	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
 
+	/* An enrolled probe that is silent has no alert. */
+	if (s && probe && probe->enrolment_key && !s->available && s->health.fault == FAULT_NONE)
+		return FAULT_LOST;
 	/* The mass silence is not the probe's fault, but no message arrives from it. */
 	if (s && s->in_mass_silence &&
 		(s->health.fault == FAULT_NONE || s->health.fault == FAULT_EXCLUDED))

@@ -120,7 +120,7 @@ def test_enrolment_mistakes(lab: Lab) -> None:
     equal(run("--check-config", QUORATE_PROBE_PORTS="443,8000-8099", QUORATE_PROBE_ANCHORS="[{tcp: '127.0.0.1:1'}]", QUORATE_PROBE_PER_SECOND="5",
               QUORATE_PROBE_NAME_SERVERS="[::1]:53", QUORATE_PROBE_COORDINATOR_PROXY="none", QUORATE_PROBE_TYPES="")[0], 0, "valid settings")
     for variable, value, error in (
-            ("QUORATE_PROBE_ALOW", key, "unknown variable; did you mean 'QUORATE_PROBE_ALLOW'"),
+            ("QUORATE_PROBE_ALOW", key, "unknown variable, did you mean 'QUORATE_PROBE_ALLOW'"),
             ("QUORATE_PROBE_MIN_INTERVAL", "5", "min_interval: "),
             ("QUORATE_PROBE_PER_SECOND", "many", "per_second: "),
             ("QUORATE_PROBE_COORDINATOR_PROXY", "ftp://proxy", "coordinator.proxy: "),

@@ -17,6 +17,13 @@ export default {
   probe_renew_hint: 'Disconnects the probe until it joins again with the new line.',
   probe_revoke: 'Revoke',
   probe_revoke_hint: 'Invalidates its token. Its votes no longer count.',
+  enrol_title: 'Enrolment keys',
+  enrol_create: 'Create an enrolment key',
+  enrol_copy: 'Start probes with this environment variable. It is shown only once. Removing the key removes its probes.',
+  l_region: 'Region',
+  l_max_probes: 'Maximum probes',
+  l_remove_after: 'Remove silent probes after',
+  l_expires_at: 'Expires',
   probe_regions: 'Regions',
   probe_region_create: 'Create a region',
 };

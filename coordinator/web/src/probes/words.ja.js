@@ -17,6 +17,13 @@ export default {
   probe_renew_hint: '新しい行で参加し直すまで、プローブは切断されます。',
   probe_revoke: '失効させる',
   probe_revoke_hint: 'トークンを無効にします。このプローブの票は数えません。',
+  enrol_title: '登録キー',
+  enrol_create: '登録キーを作成',
+  enrol_copy: 'この環境変数でプローブを起動してください。表示は一度だけです。キーを削除すると、そのプローブも削除されます。',
+  l_region: 'リージョン',
+  l_max_probes: 'プローブ数の上限',
+  l_remove_after: '無応答のプローブを削除するまでの時間',
+  l_expires_at: '有効期限',
   probe_regions: 'リージョン',
   probe_region_create: 'リージョンを作成',
 };
