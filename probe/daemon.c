@@ -525,10 +525,10 @@ static void close_parts(struct daemon *d)
 	schema_clear(&probe_conf_schema, &d->conf);
 }
 
-static bool in_session_cb(void *arg)
+static bool is_heard_cb(void *arg)
 {
 	struct daemon *d = arg;
-	return d->agent && agent_in_session(d->agent);
+	return d->agent && agent_is_heard(d->agent);
 }
 
 static void decided_cb(void *arg, bool accepted)
@@ -542,8 +542,7 @@ static void decided_cb(void *arg, bool accepted)
 /* With an enrolment key the parts are opened later, when the coordinator has accepted it. */
 static int begin(struct daemon *d)
 {
-	struct enroller_hooks hooks = {
-		.in_session = in_session_cb, .decided = decided_cb, .arg = d};
+	struct enroller_hooks hooks = {.is_heard = is_heard_cb, .decided = decided_cb, .arg = d};
 	if (!d->enrolment)
 		return open_parts(d);
 	d->enroller = enroller_new(d->loop, d->enrolment, &d->conf.coordinator, &hooks);
@@ -554,7 +553,7 @@ static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 {
 	struct daemon *d = arg;
 	snprintf(text, SERVICE_STATUS_SIZE, "probe %s, %s; %" PRId64 " monitors", d->conf.name,
-		in_session_cb(d) ? "connected" : "not connected",
+		d->agent && agent_in_session(d->agent) ? "connected" : "not connected",
 		d->schedule ? schedule_count(d->schedule) : 0);
 }
 

@@ -413,8 +413,9 @@ static void tell_standing(const struct visit *v)
 static bool judge_token(const struct visit *v)
 {
 	if (!v->d->token) {
-		doctor_say(v->d, MARK_NOTE, "token",
-			"not tried: there is none that can be read, see above");
+		doctor_say(v->d, MARK_NOTE, "token", "not tried: %s",
+			v->d->options->enrolment ? "an enrolled probe keeps it in memory"
+						 : "there is none that can be read, see above");
 		return false;
 	}
 	if (v->silence[0] || !v->introduced) {

@@ -401,6 +401,11 @@ bool agent_in_session(const struct agent *a)
 	return a->state == AGENT_OPEN;
 }
 
+bool agent_is_heard(const struct agent *a)
+{
+	return a->state == AGENT_OPEN && a->silences == 0;
+}
+
 int64_t agent_clock_offset_ms(const struct agent *a)
 {
 	return a->clock_offset_ms;

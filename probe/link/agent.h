@@ -69,6 +69,8 @@ void agent_age(struct agent *a, int64_t gap_ms);
 void agent_drain(struct agent *a, void (*done)(void *arg), void *arg);
 
 bool agent_in_session(const struct agent *a);
+/* A session outlasts its connections. This is also false while a response is overdue. */
+bool agent_is_heard(const struct agent *a);
 /* The coordinator's wall clock minus this machine's, as of the last message; 0: unknown. */
 int64_t agent_clock_offset_ms(const struct agent *a);
 

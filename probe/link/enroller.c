@@ -15,7 +15,7 @@
 #define RESPONSE_MAX_BYTES 16384
 #define REQUEST_MS         (DIAL_MS + 5000)
 #define LEAVE_MS           3000
-#define WATCH_MS           5000 /* between tests whether there is a session */
+#define WATCH_MS           5000 /* between tests whether the coordinator responds */
 #define PAUSE_FIRST        3    /* indexes in the table of agent_backoff_ms(): 1 s to 16 s */
 #define PAUSE_LAST         7
 
@@ -135,7 +135,7 @@ static void attempt_cb(void *arg)
 {
 	struct enroller *en = arg;
 	const struct enrolment *e = en->enrolment;
-	if (en->hooks.in_session(en->hooks.arg)) {
+	if (en->hooks.is_heard(en->hooks.arg)) {
 		en->failures = 0;
 		timer_set(&en->timer, WATCH_MS);
 		return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The requests of a probe with an enrolment key. It enrols before its first session, and again while it has none, since the
+ * The requests of a probe with an enrolment key. It enrols before its first session, and again while it gets no responses, since the
  * coordinator may have removed it. Enrolling twice with the same name and token does no harm.
  */
 #ifndef QUORATE_PROBE_ENROLLER_H
@@ -11,7 +11,7 @@
 
 struct enroller;
 struct enroller_hooks {
-	bool (*in_session)(void *arg);
+	bool (*is_heard)(void *arg);
 	/* The key was accepted; or it was refused for good, which is logged, and no more attempts follow. */
 	void (*decided)(void *arg, bool accepted);
 	void *arg;

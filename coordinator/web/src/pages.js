@@ -43,7 +43,12 @@ export const PAGES = [
   { path: '/settings/people', title: 'people', load: () => import('./management.js').then((m) => m.People) },
 
   { path: '/settings/regions', title: 'probe_regions', load: () => import('./management.js').then((m) => m.Regions), shown: seesAll },
-  { path: '/settings/enrolment-keys', title: 'enrol_title', load: () => import('./management.js').then((m) => m.EnrolmentKeys), shown: () => may('operator') },
+  {
+    path: '/settings/enrolment-keys',
+    title: 'enrol_title',
+    load: () => import('./management.js').then((m) => m.EnrolmentKeys),
+    shown: () => may('operator'),
+  },
 
   { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./management.js').then((m) => m.SharedGraphs) },
 
