@@ -252,7 +252,8 @@ def test_page_remote(lab: Lab) -> None:
     for path, name in zip(files, ("fullchain.pem", "privkey.pem")):
         write(f"{live}/{name}", read(path), 0o600)
     pin = json.loads(m.sh("quorate door show -o json", "the pin"))["pin"]
-    Page(m, "docs/remote.md", [(PIN, pin), ("acme-v02.api.letsencrypt.org", "ca.invalid")], edits=True).follow()
+    Page(m, "docs/remote.md", [(PIN, pin), ("acme-v02.api.letsencrypt.org", "ca.invalid")], edits=True).follow(
+        skip=["# /etc/quorate/coordinator.yml\nurl:"])  # test_reverse_proxy_nginx runs it
     m.sh("quorate logout\nquorate login https://coordinator.example.net:7443 <laptop.key", "a login that needs no pin any more")
     m.sh("systemctl restart quorate-coordinator", "the coordinator's unit")
     wait_for(lambda: " voting " in m.sh("quorate probe list", "the list"), "the probe to be back", 20)

@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: MIT
+"""Certificates by ACME, from Pebble, the test CA of Let's Encrypt. Pebble resolves the names, and validates them at the door."""
+import json
+import os
+import re
+import shutil
+import signal
+import socket
+import ssl
+import subprocess
+import urllib.request
+
+import yaml
+
+from lab import BUILD, PEERS, ROOT, Child, Coordinator, Lab, check, equal, free_port, read, stays, wait_for, write
+from needs import needs
+from peers import Receiver, Site, certificates, port_open
+from playbook import local
+from test_cluster import Pair
+from test_join import Joined, add
+
+PEBBLE = PEERS.replace("build/peers", "build/peers-acme")
+NAME, PAGE = "coordinator.example.net", "status.shop.example"
+
+
+class Pebble:
+    """A CA for which all names lead to 127.0.0.1, and port 443 is DOOR_PORT."""
+
+    def __init__(self, lab: Lab, door_port: int, lifetime_s: int = 90 * 86400) -> None:
+        self.ca_file, cert, key = certificates(lab)
+        self.port, self.management, self.dns_management, dns = (free_port() for _ in range(4))
+        conf = write(lab.file("pebble.json"), json.dumps({"pebble": {
+            "listenAddress": f"127.0.0.1:{self.port}", "managementListenAddress": f"127.0.0.1:{self.management}", "certificate": cert,
+            "privateKey": key, "httpPort": free_port(), "tlsPort": door_port, "certificateValidityPeriod": lifetime_s}}))
+        self.server = Child(lab, "pebble", [f"{PEBBLE}/pebble", "-strict", "-config", conf, "-dnsserver", f"127.0.0.1:{dns}"],
+                            env={"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0", "PEBBLE_WFE_NONCEREJECT": "20"})
+        self.dns = Child(lab, "pebble-dns", [f"{PEBBLE}/pebble-challtestsrv", "-dns01", f"127.0.0.1:{dns}", "-defaultIPv6", "", "-http01", "",
+                                             "-https01", "", "-tlsalpn01", "", "-management", f"127.0.0.1:{self.dns_management}"])
+        self.server.ends = self.dns.ends = (0, -signal.SIGTERM, -signal.SIGKILL)
+        self.root = ""
+
+    def start(self) -> "Pebble":
+        self.dns.start()
+        self.server.start()
+        wait_for(lambda: all(port_open("127.0.0.1", p) for p in (self.port, self.management, self.dns_management)), "Pebble", 60, asserts=False)
+        context = ssl.create_default_context(cafile=self.ca_file)
+        with urllib.request.urlopen(f"https://localhost:{self.management}/roots/0", context=context) as response:
+            self.root = response.read().decode()
+        return self
+
+    def door(self, port: int, **acme: object) -> dict:
+        """The door of the manual's example, with this CA."""
+        example, = re.findall(r"(?s)```yaml\n([^`]*  acme:.*?)```", read(os.path.join(ROOT, "docs/remote.md")))
+        door = yaml.safe_load(example)["door"]
+        door["acme"].update(directory=f"https://localhost:{self.port}/dir", ca_file=self.ca_file, **acme)
+        return {**door, "listen": f"127.0.0.1:{port}"}
+
+    def resolve(self, name: str, works: bool) -> None:
+        url = f"http://127.0.0.1:{self.dns_management}/{'clear' if works else 'set'}-servfail"
+        urllib.request.urlopen(url, json.dumps({"host": name + "."}).encode()).close()
+
+    def serial(self, port: int, name: str = NAME) -> str | None:
+        """Of the certificate that a client which trusts only this CA verifies for NAME; None: it verifies none."""
+        try:
+            with socket.create_connection(("127.0.0.1", port), timeout=60) as raw:
+                with ssl.create_default_context(cadata=self.root).wrap_socket(raw, server_hostname=name) as s:
+                    return (s.getpeercert() or {})["serialNumber"]
+        except (ssl.SSLError, ConnectionError):
+            return None
+
+    def orders(self) -> int:
+        return self.server.text().count("Added order")
+
+    def accounts(self) -> int:
+        return self.server.text().count("accounts in memory")
+
+
+def status(lab: Lab, coordinator: Coordinator) -> str:
+    return " ".join(lab.cli(coordinator, "status").stdout.split())
+
+
+@needs("netns", "acme", seconds=30)
+def test_acme_issue(lab: Lab) -> None:
+    """A CA that is down delays no alert and is notified. Then each name gets its certificate, which survives a restart; probes keep their pin."""
+    port, receiver, shop = free_port(), Receiver(lab), Site(lab, "shop")
+    ca = Pebble(lab, port)
+    door = {**ca.door(port, names=[NAME], status_pages=True), "addresses": [f"127.0.0.1:{port}"]}
+    c = lab.coordinator(door=door, channels=[receiver.channel]).start()
+    problem = receiver.wait("the failure", type="coordinator.degraded", certificate=NAME).alert["detail"]
+    check(problem.startswith(f"{NAME} has no certificate: reading the CA's directory failed: "), problem)
+    check(f"{NAME} has no certificate" in status(lab, c), "quorate status shows the failure")
+    lab.regions(c, ["tokyo"])
+    line, pin = add(lab, c, "tokyo-2", "tokyo"), c.status()["door"]["pin"]
+    probe = lab.probe(c, "tokyo-1", "tokyo", coordinator={"addresses": [f"127.0.0.1:{port}"], "pin": [pin]}).start()
+    shop.down()
+    lab.monitor(c, "shop", "http", shop.url)
+    receiver.wait("an alert while the CA is down", 60, type="alert.opened")
+    equal(c.text().count("acme.ordering"), 1, "orders before the backoff has passed")
+
+    ca.start()
+    c.signal(signal.SIGHUP)
+    serial = wait_for(lambda: ca.serial(port), "a verified certificate", 60)
+    receiver.wait("the recovery", type="coordinator.recovered", certificate=NAME)
+    check(f"certificate {NAME} expires at" in status(lab, c), "quorate status shows the expiry")
+    state = os.path.join(c.dir, "acme.json")
+    equal(os.stat(state).st_mode & 0o777, 0o600, "the mode of the keys")
+    for key in ("account_key", "certificate_key"):
+        lab.secret(json.loads(read(state))[key].split("\n")[2])
+
+    ca.resolve(PAGE, False)
+    c.api.must("POST", "/api/v1/status-pages", {"name": "shop", "host": PAGE, "components": [{"name": "Shop", "monitors": ["shop"]}]})
+    problem = receiver.wait("the failed validation", 60, type="coordinator.degraded", certificate=PAGE).alert["detail"]
+    check("validation failed: the CA must reach the door at port 443" in problem, problem)
+    equal(ca.serial(port), serial, "the other name's certificate")
+    ca.resolve(PAGE, True)
+
+    c.stop()
+    c.start()
+    equal(ca.serial(port), serial, "the certificate after a restart")
+    wait_for(lambda: ca.serial(port, PAGE), "the status page's certificate", 60)
+    receiver.wait("the end of a problem from before the restart", 60, type="coordinator.recovered", certificate=PAGE)
+    equal((ca.orders(), ca.accounts()), (3, 1), "orders (one for the coordinator, two for the page) and accounts")
+    equal(c.status()["door"]["pin"], pin, "the pin")
+    done = Joined(lab, "tokyo-2").join(line)
+    equal(done.returncode, 0, f"a join string from before the certificate: {done.stderr}")
+    lab.wait_connected(c, probe, timeout=60)
+
+    # a damaged file is reported, and left for the operator
+    c.stop()
+    write(state, "{", 0o600)
+    c.start()
+    wait_for(lambda: f"{state} is damaged" in (c.status()["door"]["certificate_problem"] or ""), "the damaged file in the status")
+    equal((read(state), ca.orders()), ("{", 3), "the file, and the orders")
+
+
+@needs("netns", "acme", seconds=70)
+def test_acme_renew(lab: Lab) -> None:
+    """Certificates of 30 s are renewed. A renewal that fails is notified, shows as expired, and recovers without help."""
+    port, receiver = free_port(), Receiver(lab)
+    ca = Pebble(lab, port, lifetime_s=30).start()
+    c = lab.coordinator(door=ca.door(port), channels=[receiver.channel]).start()
+    first = wait_for(lambda: ca.serial(port), "a verified certificate", 60)
+    wait_for(lambda: ca.serial(port) not in (first, None), "the renewed certificate", 60)
+    ca.resolve(NAME, False)
+    wait_for(lambda: [m for m in receiver.messages(type="coordinator.degraded") if "validation failed" in m.alert["detail"]], "the failure", 60)
+    wait_for(lambda: f"the certificate for {NAME} expired at" in status(lab, c), "the expiry in quorate status", 60)
+    ca.resolve(NAME, True)
+    wait_for(lambda: ca.serial(port), "a valid certificate again", 60)
+    receiver.wait("the recovery", type="coordinator.recovered", certificate=NAME)
+    equal(ca.accounts(), 1, "accounts")
+
+
+@needs("netns", "root", "servers", "acme", seconds=60)
+def test_acme_failover(lab: Lab) -> None:
+    """The CA validates at the standby's door. Both doors serve the certificate, and after a failover it stays, with the same account."""
+    pair = Pair(lab)
+    ports = [int(address.split(":")[1]) for address in pair.addresses]
+    ca = Pebble(lab, ports[1]).start()
+
+    def configure(coordinator: Coordinator, port: int, *names: str) -> None:
+        coordinator.configure(door={**ca.door(port, names=names), "addresses": pair.addresses})
+
+    configure(pair.second, ports[1], NAME)
+    pair.second.stop()
+    pair.stand_by(pair.second)
+    configure(pair.first, ports[0], NAME)
+    pair.first.signal(signal.SIGHUP)
+    serial = wait_for(lambda: ca.serial(ports[0]), "the certificate at the active coordinator", 90)
+    wait_for(lambda: ca.serial(ports[1]) == serial, "the certificate at the standby", 60)
+    key = json.loads(read(os.path.join(pair.first.dir, "acme.json")))["account_key"]
+    lab.secret(key.split("\n")[2])
+
+    pair.first.kill()
+    wait_for(lambda: "coordinator.started" in pair.second.text(), "the failover", 60)
+    stays(lambda: ca.serial(ports[1]) == serial, "the certificate after the failover", 3)
+    configure(pair.second, ports[1], NAME, PAGE)
+    pair.second.signal(signal.SIGHUP)
+    wait_for(lambda: ca.serial(ports[1], PAGE), "a certificate that the new active coordinator has ordered", 90)
+    equal((ca.orders(), ca.accounts()), (2, 1), "orders and accounts")
+
+
+@needs(seconds=3)
+def test_acme_configuration(lab: Lab) -> None:
+    """Mistakes in door.acme are rejected with the key and what is accepted."""
+    acme = {"directory": "https://ca.invalid/directory", "agree_to_terms": True, "names": [NAME]}
+    for change, door, message in (
+        ({}, {}, ""),
+        ({"names": None}, {"addresses": [f"{NAME}:443"], "tls_min": "TLSv1.2"}, ""),
+        ({"agree_to_terms": None}, {}, "door.acme.agree_to_terms: the CA issues certificates only under its terms"),
+        ({"agree_to_terms": False}, {}, "door.acme.agree_to_terms"),
+        ({"directory": None}, {}, "door.acme.directory: missing"),
+        ({"directory": "http://ca.invalid/"}, {}, "an https:// URL"),
+        ({"names": ["*.example.net"]}, {}, "without ports, wildcards"),
+        ({"names": ["192.0.2.1"]}, {}, "without ports, wildcards"),
+        ({"names": None}, {"addresses": ["192.0.2.1:443"]}, "door.acme.names: missing"),
+        ({"email": "ops"}, {}, "one email address"),
+        ({}, {"listen": None}, "door.listen: missing"),
+        ({}, {"certificate": "a.pem", "key": "a.key"}, "cannot be combined with door.acme"),
+    ):
+        path = write(lab.file("coordinator.yml"), json.dumps({"door": {"listen": "127.0.0.1:443", "acme": {**acme, **change}, **door}}), 0o600)
+        done = subprocess.run([os.path.join(BUILD, "quorate-coordinator"), "-c", path, "--check-config"], env=lab.env, capture_output=True, text=True)
+        check(bool(done.returncode) == bool(message) and message in done.stdout + done.stderr, f"{change} {door}: {done.returncode} {done.stderr}")
+
+
+@needs("root", seconds=3)
+def test_certificate_unreadable(lab: Lab) -> None:
+    """A certificate that the coordinator may not read is reported with its path."""
+    _, cert, key = certificates(lab)
+    os.chmod(cert, 0)
+    c = lab.coordinator(door={"listen": f"127.0.0.1:{free_port()}", "certificate": cert, "key": key},
+                        prefix=["setpriv", "--bounding-set", "-dac_override,-dac_read_search"]).start()
+    equal(c.status()["door"]["certificate_problem"], f"cannot read {cert}: Permission denied", "the problem")
+
+
+@needs(seconds=15)
+def test_ansible_certificates(lab: Lab) -> None:
+    """The files that the role derives from its variables: one set configures ACME, and with the other a coordinator serves the certificate.
+    The role's tasks need a host with systemd, and do not run here."""
+    role, folder = os.path.join(ROOT, "ansible/roles/coordinator"), lab.file("credentials")
+    shutil.copytree(f"{role}/templates", lab.file("templates"))
+    os.makedirs(folder)
+
+    def files(**variables: object) -> dict:
+        """Writes them to FOLDER, and returns the configuration."""
+        results = local(lab, [("include_vars", {"file": f"{role}/defaults/main.yml"}), ("include_vars", {"file": f"{role}/vars/main.yml"}), {
+            "copy": {"dest": folder + "/{{ item.path | basename }}", "content": "{{ item.secret | default(item.content) }}",
+                     "mode": "{{ item.mode | default('0644') }}"},
+            "loop": "{{ quorate_coordinator_files }}", "when": "item.secret | default(item.content) | length > 0"}],
+            "-e", "@" + write(lab.file("variables.json"), json.dumps({"quorate_coordinator_addresses": [f"{NAME}:443"], **variables}), 0o600))
+        equal([r.get("msg") for r in results if r.get("failed")], [], "tasks that failed")
+        done = subprocess.run([os.path.join(BUILD, "quorate-coordinator"), "-c", f"{folder}/coordinator.yml", "--check-config"],
+                              env=lab.env, capture_output=True, text=True)
+        equal(done.returncode, 0, done.stderr)
+        return yaml.safe_load(read(f"{folder}/coordinator.yml"))
+
+    acme = {"directory": "https://ca.invalid/directory", "agree_to_terms": True}
+    equal(files(quorate_coordinator_acme=acme)["door"]["acme"], acme, "door.acme")
+
+    (ca, cert, key), port = certificates(lab), free_port()
+    door = files(quorate_coordinator_certificate=read(cert), quorate_coordinator_certificate_key=read(key))["door"]
+    c = lab.coordinator(door={**door, "listen": f"127.0.0.1:{port}"})
+    c.env["CREDENTIALS_DIRECTORY"] = folder  # in place of /etc/quorate
+    c.start()
+    with urllib.request.urlopen(f"https://localhost:{port}/healthz", context=ssl.create_default_context(cafile=ca)) as response:
+        equal(response.status, 200, "a verified request")
