@@ -2,6 +2,9 @@
 quorate_coordinator_listen: "[::]:443"
 quorate_coordinator_addresses: "{{ quorate_coordinator_doors }}"
 quorate_coordinator_url: "https://{{ quorate_coordinator_addresses | first | regex_replace(':443$', '') }}"
+quorate_coordinator_acme: {}
+quorate_coordinator_certificate: ""
+quorate_coordinator_certificate_key: ""
 quorate_coordinator_store: ""
 quorate_coordinator_store_password: ""
 quorate_coordinator_cluster_address: >-

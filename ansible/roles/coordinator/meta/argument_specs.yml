@@ -19,6 +19,18 @@ argument_specs:
       quorate_coordinator_url:
         description: What the links in alerts begin with.
         type: str
+      quorate_coordinator_acme:
+        description: Certificates by ACME, as C(door.acme) in quorate-coordinator(8). It needs C(directory) and C(agree_to_terms).
+        type: dict
+        default: {}
+      quorate_coordinator_certificate:
+        description: A certificate for browsers and API clients, followed by its chain, as PEM text. An alternative to ACME.
+        type: str
+        default: ""
+      quorate_coordinator_certificate_key:
+        description: The private key of that certificate, as PEM text. Keep it in a vault.
+        type: str
+        default: ""
       quorate_coordinator_store:
         description:
           - Address of a database of PostgreSQL, C(postgresql://USER@HOST/DATABASE). Several coordinators need one.

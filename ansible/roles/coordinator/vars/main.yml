@@ -13,6 +13,9 @@ quorate_coordinator_doors: >-
   {{ doors }}
 quorate_coordinator_config: >-
   {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses}, 'url': quorate_coordinator_url}
+     | combine({'door': {'acme': quorate_coordinator_acme}} if quorate_coordinator_acme else {}, recursive=true)
+     | combine({'door': {'certificate': '/etc/quorate/ansible-door.crt'}} if quorate_coordinator_certificate else {}, recursive=true)
+     | combine({'door': {'key': '/etc/quorate/ansible-door.key'}} if quorate_coordinator_certificate_key else {}, recursive=true)
      | combine({'store': quorate_coordinator_store} if quorate_coordinator_store else {})
      | combine({'store_password_file': '/etc/quorate/store.password'} if quorate_coordinator_store_password else {})
      | combine({'cluster_address': quorate_coordinator_cluster_address} if quorate_coordinator_cluster_address else {})
@@ -24,6 +27,12 @@ quorate_coordinator_password_line: "{{ quorate_coordinator_store_password }}\n"
 quorate_coordinator_files:
   - path: /etc/quorate/coordinator.yml
     secret: "{{ lookup('ansible.builtin.template', 'coordinator.yml.j2') }}"
+    group: quorate-coordinator
+    mode: "0640"
+  - path: /etc/quorate/ansible-door.crt
+    content: "{{ quorate_coordinator_certificate }}"
+  - path: /etc/quorate/ansible-door.key
+    secret: "{{ quorate_coordinator_certificate_key }}"
     group: quorate-coordinator
     mode: "0640"
   - path: /etc/quorate/store.password
