@@ -205,24 +205,24 @@ static const struct route routes[] = {
 		handle_alert_acknowledge, .by_organization = true, .takes = "alert_note",
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
 		.statuses = "409 422 503",
-		.summary = "Says that somebody is at it; the channels are told once."},
+		.summary = "Acknowledges an alert; the channels are notified once."},
 	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER,
 		handle_alert_comment, .by_organization = true, .takes = "alert_note",
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
 		.statuses = "409 422 503",
-		.summary = "Adds a comment to an alert that is open, or closed by hand while its "
-			   "cause lasts."},
+		.summary =
+			"Adds a comment to an alert that is open, or was closed manually while its cause persists."},
 	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_alert_close,
 		.by_organization = true, .takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES,
 		.body_optional = true, .gives = "alert", .statuses = "409 422 503",
-		.summary = "Closes an alert by hand; the next one opens when its cause ended and "
-			   "came back, or got worse."},
+		.summary =
+			"Closes an alert manually; a new one opens when its cause ends and recurs, or gets worse."},
 	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER,
 		handle_alert_reopen, .by_organization = true, .takes = "alert_note",
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
 		.statuses = "409 422 503",
-		.summary = "Takes back a close by hand while the cause lasts, or an "
-			   "acknowledgement."},
+		.summary =
+			"Reverts an acknowledgement, or a manual close while the cause persists."},
 	{0},
 };
 const struct api_resource alert_people_resource = {"alerts", routes};

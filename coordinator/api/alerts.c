@@ -304,8 +304,8 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/alerts/{alert}/explain", "explainAlert", ROLE_VIEWER, handle_alert_explain,
 		.by_organization = true, .query = "audience lang", .gives = "story",
 		.statuses = "503",
-		.summary = "Why an alert opened, what happened since, why it closed; from what "
-			   "is stored."},
+		.summary =
+			"Why an alert opened, what happened since and why it closed, from stored data."},
 	{0},
 };
 const struct api_resource alerts_resource = {"alerts", routes};

@@ -92,8 +92,8 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/audit", "listChanges", ROLE_ADMIN, handle_audit_list,
 		.by_organization = true, .query = "monitor organization limit cursor",
 		.gives = "[audit_entry]", .statuses = "503",
-		.summary = "Who changed what, newest first: each change with what was there "
-			   "before, without secrets."},
+		.summary =
+			"The audit log, newest first: each change with the previous values, without secrets."},
 	{0},
 };
 const struct api_resource audit_resource = {"coordinator", routes};

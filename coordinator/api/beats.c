@@ -145,17 +145,17 @@ static void handle_beat(struct api_request *r)
 		.statuses = "429"
 static const struct route routes[] = {
 	{"GET", "/beat/{beat}", "reportSuccess", WITHOUT_OUTPUT,
-		.summary = "A job has ended well."},
+		.summary = "Reports that a job has succeeded."},
 	{"POST", "/beat/{beat}", "reportSuccessWithOutput", WITH_OUTPUT,
-		.summary = "The same, with the output of the job."},
+		.summary = "Sends a job's report together with its output."},
 	{"PUT", "/beat/{beat}", "reportSuccessWithUpload", WITH_OUTPUT,
-		.summary = "The same as POST."},
+		.summary = "Sends a job's report with its output, like POST."},
 	{"GET", "/beat/{beat}/{event}", "reportEvent", WITHOUT_OUTPUT,
-		.summary = "What else a job reports."},
+		.summary = "Reports another event of a job, such as its start or its exit status."},
 	{"POST", "/beat/{beat}/{event}", "reportEventWithOutput", WITH_OUTPUT,
-		.summary = "The same, with the output of the job."},
+		.summary = "Sends a job's report together with its output."},
 	{"PUT", "/beat/{beat}/{event}", "reportEventWithUpload", WITH_OUTPUT,
-		.summary = "The same as POST."},
+		.summary = "Sends a job's report with its output, like POST."},
 	{0},
 };
 const struct api_resource beats_resource = {"jobs", routes};

@@ -231,8 +231,8 @@ static const struct route routes[] = {
 			   "ORGANIZATION/NAME, the others are in coordinator.yml."},
 	{"POST", API_V1 "/channels/{channel}/test", "testChannel", ROLE_EDITOR, handle_channel_test,
 		.by_organization = true, .gives = "channel_test",
-		.summary = "Sends a test message through a channel, and waits for the answer of "
-			   "its receiver."},
+		.summary =
+			"Sends a test notification through a channel, and waits for the receiver's response."},
 	{"POST", API_V1 "/calls/{call}", "answerCall", NO_KEY, handle_call, .form = true,
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "xml",
 		.summary = "For Twilio: what a person on the phone hears, and which key was "

@@ -159,11 +159,11 @@ static void handle_coordinators_drain(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/coordinators", "listCoordinators", ROLE_VIEWER, handle_coordinators_list,
 		.gives = "[coordinator]",
-		.summary = "The coordinators that share the store, and which of them works."},
+		.summary = "The coordinators that share the store, and which of them is active."},
 	{"POST", API_V1 "/coordinators/drain", "drainCoordinator", ROLE_OPERATOR,
 		handle_coordinators_drain, .gives = "drained", .statuses = "409 503",
-		.summary = "Lets the coordinator that works hand over to one that stands by, as "
-			   "soon as its messages have arrived."},
+		.summary =
+			"Fails over from the active coordinator to a standby, as soon as its notifications are delivered."},
 	{0},
 };
 const struct api_resource coordinators_resource = {"coordinator", routes};

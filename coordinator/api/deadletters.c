@@ -228,15 +228,17 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/alerts/{alert}/deliveries", "listDeliveries", ROLE_VIEWER,
 		handle_alert_deliveries, .by_organization = true, .gives = "[delivery]",
 		.statuses = "503", .tag = "alerts",
-		.summary = "What became of the messages about an alert, the oldest first."},
+		.summary =
+			"The delivery status of the notifications about an alert, oldest first."},
 	{"GET", API_V1 "/deadletters", "listDeadLetters", ROLE_VIEWER, handle_deadletters,
 		.query = "limit cursor channel", .gives = "[deadletter]", .statuses = "503",
-		.summary = "Messages that could not be delivered, newest first."},
+		.summary =
+			"Notifications that could not be delivered (dead letters), newest first."},
 	{"POST", API_V1 "/deadletters/send", "sendDeadLetters", ROLE_EDITOR,
 		handle_deadletters_send, .query = "channel key", .gives = "deadletter_count",
 		.statuses = "404 409 503",
-		.summary = "Sends the dead letters of a channel again, or the one with a key; "
-			   "each has its old webhook-id."},
+		.summary =
+			"Resends the dead letters of a channel, or the one with a key; each keeps its webhook-id."},
 	{"DELETE", API_V1 "/deadletters", "deleteDeadLetters", ROLE_EDITOR,
 		handle_deadletters_remove, .query = "channel key", .gives = "deadletter_count",
 		.statuses = "404 409 503",

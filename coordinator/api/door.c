@@ -160,12 +160,12 @@ static void handle_door_rotate(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/door", "getDoor", ROLE_OPERATOR, handle_door_get, .gives = "door",
 		.statuses = "404",
-		.summary = "The keys of the door, now and next, and which probes do not know the "
-			   "next one yet."},
+		.summary =
+			"The current and the next key of the door, and which probes do not know the next one yet."},
 	{"POST", API_V1 "/door/rotate", "rotateDoor", ROLE_OPERATOR, handle_door_rotate,
 		.query = "force", .gives = "door", .statuses = "404 409 503",
-		.summary = "Changes to the next key; refused while probes do not know it, unless "
-			   "?force=true."},
+		.summary =
+			"Rotates to the next key; rejected while probes do not know it, unless ?force=true."},
 	{0},
 };
 const struct api_resource door_resource = {"coordinator", routes};

@@ -18,11 +18,11 @@ static const struct object_view view = {.type = &exclusion_type, .to_json = excl
 static const struct route routes[] = {
 	{"GET", API_V1 "/exclusions", "listExclusions", ROLE_VIEWER, object_list,
 		.by_organization = true, .gives = "[exclusion]", .view = &view,
-		.summary = "All times that reports leave out, in the order of their making."},
+		.summary = "All periods that are excluded from reports, in order of creation."},
 	{"POST", API_V1 "/exclusions", "createExclusion", ROLE_EDITOR, object_create,
 		.by_organization = true, .takes = "exclusion", .body_max_bytes = BODY_LARGE_BYTES,
 		.gives = "exclusion", .status = 201, .statuses = "422 503", .view = &view,
-		.summary = "Lets reports leave out a time, for a reason."},
+		.summary = "Excludes a period from reports, with a reason."},
 	{"DELETE", API_V1 "/exclusions/{exclusion}", "deleteExclusion", ROLE_EDITOR, object_delete,
 		.by_organization = true, .statuses = "412 422 503", .view = &view,
 		.summary = "Removes an exclusion: the time counts in reports again."},

@@ -541,7 +541,7 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/invitation/preview", "previewInvitation", NO_KEY,
 		handle_invitation_preview, .takes = "invitation_use",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "invitation", .statuses = "403 422",
-		.summary = "Shows an invitation to whoever has its link, without using it."},
+		.summary = "Shows an invitation to anyone with its link, without using it."},
 	{"POST", API_V1 "/invitation/accept", "acceptInvitation", NO_KEY, handle_invitation_accept,
 		.takes = "invitation_use", .body_max_bytes = BODY_SMALL_BYTES, .gives = "session",
 		.status = 201, .statuses = "403 422",

@@ -154,8 +154,7 @@ static const struct route routes[] = {
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "joined",
 		.statuses = "403 409 410 422 429 503",
 		.summary =
-			"A probe trades the secret of its join string, once, for a token of "
-			"its own making. With the secret of an enrolment key, it registers itself."},
+			"Exchanges the single-use secret of a join string for a token that the probe has generated."},
 	{"POST", API_V1 "/leave", "leaveProbe", NO_KEY, handle_leave, .takes = "join",
 		.body_max_bytes = BODY_SMALL_BYTES, .statuses = "403 422 429 503",
 		.summary = "A probe that registered itself with an enrolment key removes itself."},

@@ -184,7 +184,7 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/keys", "createKey", ROLE_ADMIN, handle_keys_create,
 		.by_organization = true, .takes = "key", .body_max_bytes = BODY_SMALL_BYTES,
 		.gives = "key", .status = 201, .statuses = "422 503", .view = &view,
-		.summary = "Makes an API key; the answer has its secret, this once."},
+		.summary = "Creates an API key; only this response has its secret."},
 	{"DELETE", API_V1 "/keys/{key}", "deleteKey", ROLE_ADMIN, handle_key_delete,
 		.by_organization = true, .statuses = "409 412 422 503", .view = &view,
 		.summary = "Removes an API key, by id."},

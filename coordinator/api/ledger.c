@@ -126,7 +126,7 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/ledger", "listStates", ROLE_VIEWER,
 		handle_monitor_ledger, .by_organization = true, .query = "from to",
 		.gives = "[ledger_entry]", .statuses = "409 503",
-		.summary = "In which state a monitor was, and when, to the second; oldest first."},
+		.summary = "The state history of a monitor, to the second; oldest first."},
 	{0},
 };
 const struct api_resource ledger_resource = {"monitors", routes};

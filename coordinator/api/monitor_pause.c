@@ -115,8 +115,8 @@ static const struct route routes[] = {
 		handle_monitor_pause, .by_organization = true, .takes = "pause_request",
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "monitor",
 		.statuses = "409 422 503",
-		.summary = "Stops checking a monitor, for a while or until it is resumed; its "
-			   "open alerts are closed."},
+		.summary =
+			"Pauses a monitor, for a time or until it is resumed; its open alerts are closed."},
 	{"POST", API_V1 "/monitors/{monitor}/resume", "resumeMonitor", ROLE_EDITOR,
 		handle_monitor_resume, .by_organization = true, .gives = "monitor",
 		.statuses = "409 503", .summary = "Ends a pause."},

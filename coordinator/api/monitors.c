@@ -559,7 +559,7 @@ static const struct route routes[] = {
 		.by_organization = true,
 		.query = "name service state limit cursor effective organization label source",
 		.gives = "[monitor]",
-		.summary = "Monitors with their state, in the order of their making."},
+		.summary = "Monitors with their state, in order of creation."},
 	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create,
 		.by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
@@ -572,7 +572,7 @@ static const struct route routes[] = {
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
 		.statuses = "409 412 422 503",
 		.summary =
-			"Replaces a monitor; If-Match guards against losing another's change. In another organization it gets a new id, and its past stays behind; the former id still selects it."},
+			"Replaces a monitor; If-Match prevents lost updates. If it moves to another organization, it gets a new id and its history stays behind; the former id still selects it."},
 	{"POST", API_V1 "/monitors/{monitor}/dry-run", "dryRunMonitor", ROLE_EDITOR,
 		handle_monitor_dry_run, .by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run", .statuses = "409 422",

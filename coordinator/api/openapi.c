@@ -109,7 +109,7 @@ static const struct {
 	{415, "The body has the wrong type."},
 	{422, "The body can be read, but not accepted. Nothing was changed."},
 	{429, "Too many at once; try again."},
-	{500, "The answer would be too large."},
+	{500, "The response would be too large."},
 	{503, "The coordinator cannot do that now; try again."},
 };
 
@@ -245,20 +245,20 @@ static json_t *paths_json(const json_t *schemas)
 static const struct {
 	const char *name, *doc;
 } tags[] = {
-	{"monitors", "What is checked, and what was found."},
-	{"alerts", "What is wrong, and what people do about it."},
-	{"maintenances", "Planned work: checks go on, and no alert opens."},
-	{"regions", "Where probes are."},
-	{"probes", "The programs that check."},
+	{"monitors", "Monitors, their results and their availability."},
+	{"alerts", "Alerts, and actions on them."},
+	{"maintenances", "Planned work: checks continue, and no alert opens."},
+	{"regions", "The locations of probes."},
+	{"probes", "The agents that run the checks."},
 	{"secrets", "Values for the credentials of monitors."},
-	{"keys", "Who may use the API."},
-	{"organizations", "Customers, or departments, whose monitors are apart."},
-	{"statuspages", "What customers see of their services."},
-	{"channels", "Where messages go."},
-	{"deadletters", "Messages that no channel could deliver."},
+	{"keys", "API keys and access control."},
+	{"organizations", "Customers, or departments, whose monitors are isolated (tenants)."},
+	{"statuspages", "Status pages for customers."},
+	{"channels", "Notification channels, routing and on-call schedules."},
+	{"deadletters", "Notifications that could not be delivered."},
 	{"jobs", "Cron jobs, backups and the like report that they have run."},
 	{"coordinator", "The coordinator itself."},
-	{"sessions", "Browsers log in."},
+	{"sessions", "Login sessions of browsers."},
 	{"pages", "The dashboard, for browsers."},
 };
 
@@ -342,7 +342,7 @@ static void handle_openapi(struct api_request *r)
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/openapi.json", "getDescription", NO_KEY, handle_openapi,
-		.gives = "openapi", .summary = "This document."},
+		.gives = "openapi", .summary = "The OpenAPI description of this API."},
 	{0},
 };
 const struct api_resource openapi_resource = {"coordinator", routes};

@@ -310,9 +310,7 @@ static const struct route routes[] = {
 	{"PUT", API_V1 "/organizations/{organization}", "setOrganization", ROLE_OPERATOR,
 		handle_organization_put, .view = &view, .takes = "organization",
 		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization",
-		.statuses = "412 422 503",
-		.summary = "Gives an organization other settings, and registers it when it is "
-			   "not."},
+		.statuses = "412 422 503", .summary = "Creates or replaces an organization."},
 	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR,
 		handle_organization_delete, .query = "purge", .statuses = "400 412 422 503",
 		.summary = "Removes an organization that has neither monitors nor probes nor "

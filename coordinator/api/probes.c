@@ -300,22 +300,22 @@ static void handle_probe_delete(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/probes", "listProbes", ROLE_VIEWER, handle_probes_list,
 		.by_organization = true, .query = "region standing", .gives = "[probe]",
-		.summary = "All probes and how they are doing."},
+		.summary = "All probes with their status."},
 	{"POST", API_V1 "/probes", "createProbe", ROLE_OPERATOR, handle_probes_create,
 		.query = "valid", .takes = "probe", .body_max_bytes = BODY_SMALL_BYTES,
 		.gives = "probe", .status = 201, .statuses = "422 503",
-		.summary = "Registers a probe; the answer has its token, this once, and with a "
-			   "door its join string, good for ?valid= (1h)."},
+		.summary =
+			"Registers a probe; only this response has its token and, with a door, its join string, which is valid for ?valid= (1h)."},
 	{"GET", API_V1 "/probes/{probe}", "getProbe", ROLE_VIEWER, handle_probe_get,
 		.by_organization = true, .gives = "probe", .summary = "One probe, by name."},
 	{"POST", API_V1 "/probes/{probe}/token", "renewProbeToken", ROLE_OPERATOR,
 		handle_probe_token, .query = "valid", .gives = "probe", .statuses = "422 503",
-		.summary = "Gives a probe a new token, and with a door a join string; the old "
-			   "ones are void, and its session ends."},
+		.summary =
+			"Issues a new token, and with a door a join string; the old ones are revoked, and the probe's session ends."},
 	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke,
 		.gives = "probe", .statuses = "422 503",
-		.summary = "Takes a probe's token and join string away: it is cut, and its votes "
-			   "count no more."},
+		.summary =
+			"Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
 	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain,
 		.gives = "probe", .statuses = "422 503",
 		.summary = "Takes a probe out of service: its seats go to others, its absence is "

@@ -219,13 +219,14 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/receivers", "explainReceivers", ROLE_VIEWER,
 		handle_monitor_receivers, .by_organization = true,
 		.query = "kind severity reason at", .gives = "told", .statuses = "409",
-		.summary = "Which channels would get an alert about a monitor, and when."},
+		.summary =
+			"Which channels would be notified of an alert about a monitor, and when."},
 	{"POST", API_V1 "/monitors/{monitor}/receivers", "tryReceivers", ROLE_EDITOR,
 		handle_monitor_receivers_try, .by_organization = true,
 		.query = "kind severity reason at", .takes = "receivers",
 		.body_max_bytes = BODY_LARGE_BYTES, .gives = "told", .statuses = "409 422",
-		.summary = "The same if its organization had these channels, groups, routes and "
-			   "rotas. Nothing is stored."},
+		.summary =
+			"Which channels would be notified if the monitor's organization had these channels, groups, routes and rotas. Nothing is stored."},
 	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
 		.by_organization = true, .query = "sources", .gives = "[receivers]",
 		.summary = "The channels, groups, routes and rotas of organizations."},

@@ -216,12 +216,12 @@ static void handle_heartbeat_renew(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/heartbeat", "getHeartbeat", ROLE_EDITOR,
 		handle_heartbeat_get, .by_organization = true, .gives = "job", .statuses = "409",
-		.summary = "What is known of the job of a heartbeat, and the address to which it "
-			   "reports."},
+		.summary =
+			"The state of a heartbeat monitor's job, and the URL to which it reports."},
 	{"POST", API_V1 "/monitors/{monitor}/heartbeat/address", "renewHeartbeatAddress",
 		ROLE_EDITOR, handle_heartbeat_renew, .by_organization = true, .gives = "job",
 		.statuses = "409 503",
-		.summary = "Gives a heartbeat another address; the old one is void."},
+		.summary = "Issues a new URL for a heartbeat monitor, and revokes the old one."},
 	{"GET", API_V1 "/monitors/{monitor}/results", "listResults", ROLE_VIEWER,
 		handle_monitor_results, .by_organization = true,
 		.query = "from to limit cursor lang", .gives = "[result]", .statuses = "409 503",

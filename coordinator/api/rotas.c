@@ -316,18 +316,18 @@ static const struct route routes[] = {
 		.summary = "The rotas of organizations, and who is on call now."},
 	{"GET", API_V1 "/rotas/{rota}", "getRota", ROLE_VIEWER, handle_rota_get,
 		.by_organization = true, .query = "from to limit", .gives = "rota",
-		.summary = "One rota, with its next turns."},
+		.summary = "One rota (on-call schedule), with its next shifts."},
 	{"POST", API_V1 "/rotas/{rota}/exceptions", "takeOverRota", ROLE_RESPONDER,
 		handle_rota_take_over, .by_organization = true, .takes = "take_over",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "rota", .statuses = "422 503",
-		.summary = "Lets somebody take over for a while."},
+		.summary = "Adds an on-call override (take-over)."},
 	{"DELETE", API_V1 "/rotas/{rota}/exceptions/{exception}", "cancelTakeOver", ROLE_RESPONDER,
 		handle_rota_cancel, .by_organization = true, .gives = "rota", .statuses = "422 503",
 		.summary = "Cancels a take-over. One that is running ends now."},
 	{"POST", API_V1 "/rotas/{rota}/feed", "createRotaFeed", ROLE_EDITOR, handle_rota_feed,
 		.by_organization = true, .gives = "rota_feed", .status = 201, .statuses = "503",
-		.summary = "Makes an address at which calendar programs read the rota. The last "
-			   "one ends."},
+		.summary =
+			"Creates the URL of a rota's calendar feed, and revokes the previous one."},
 	{0},
 };
 const struct api_resource rotas_resource = {"channels", routes};

@@ -214,8 +214,8 @@ static const struct route routes[] = {
 		.by_organization = true, .query = "dry_run", .takes = "secret_value",
 		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret",
 		.statuses = "201 412 422 503",
-		.summary = "Gives a secret a value, and makes it when there is none (201); the "
-			   "voters of the monitors that use it are told at once."},
+		.summary =
+			"Sets the value of a secret, and creates it if necessary (201); the probes that use it get the value immediately."},
 	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete,
 		.by_organization = true, .statuses = "412 422 503",
 		.summary = "Removes a secret that no monitor uses."},

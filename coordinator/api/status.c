@@ -229,10 +229,10 @@ static void handle_status(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/status", "getStatus", ROLE_VIEWER, handle_status, .by_organization = true,
 		.gives = "status",
-		.summary = "How many monitors, probes and alerts are in which state, and how the "
-			   "coordinator is."},
+		.summary =
+			"The numbers of monitors, probes and alerts by state, and the health of the coordinator."},
 	{"GET", "/healthz", "getHealth", NO_KEY, handle_healthz, .gives = "health",
-		.summary = "200 while the event loop turns."},
+		.summary = "Liveness check: 200 while the event loop is running."},
 	{"GET", "/readyz", "getReadiness", NO_KEY, handle_readyz, .gives = "health",
 		.statuses = "503",
 		.summary = "200 when ready (\"ok\", or \"degraded: store\"), 503 \"starting\" "

@@ -319,8 +319,8 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/stream", "streamEvents", ROLE_VIEWER, handle_stream,
 		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
 		.statuses = "503",
-		.summary = "The same events, and every 5 s one that is called beat: when "
-			   "monitors were last judged."},
+		.summary =
+			"Alert events, and every 5 s a beat event with the time at which monitors were last evaluated."},
 	{0},
 };
 const struct api_resource stream_resource = {"alerts", routes};

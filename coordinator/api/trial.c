@@ -197,19 +197,19 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/monitors/{monitor}/check", "checkMonitor", ROLE_RESPONDER,
 		handle_monitor_check, .by_organization = true, .query = "lang", .gives = "trial",
 		.statuses = "409 422 503",
-		.summary = "Lets one probe of each region check a monitor at once, and answers "
-			   "with what they saw. This is no vote."},
+		.summary =
+			"Checks a monitor now from one probe of each region, and returns the results. They do not vote."},
 	{"POST", API_V1 "/monitors/{monitor}/rehearsal", "rehearseMonitor", ROLE_EDITOR,
 		handle_monitor_rehearsal, .by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "rehearsal",
 		.statuses = "409 422 503",
-		.summary = "Which alerts a monitor would have raised within the last week, had "
-			   "it been like this."},
+		.summary =
+			"Which alerts a monitor would have raised within the last week with these settings."},
 	{"POST", API_V1 "/trial", "tryMonitor", ROLE_EDITOR, handle_trial, .by_organization = true,
 		.query = "lang", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES,
 		.gives = "trial", .statuses = "422 503",
-		.summary = "Lets one probe of each region check a monitor once that is not "
-			   "registered, and answers with what they saw. Nothing is stored."},
+		.summary =
+			"Checks an unregistered monitor once from one probe of each region, and returns the results. Nothing is stored."},
 	{0},
 };
 const struct api_resource trial_resource = {"monitors", routes};

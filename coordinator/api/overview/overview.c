@@ -227,8 +227,8 @@ static void handle_overview(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", API_V1 "/overview", "getOverview", ROLE_VIEWER, handle_overview,
 		.by_organization = true, .query = "since", .gives = "overview",
-		.summary = "All monitors in short, the open alerts, and the votes about what is "
-			   "worst; or what has changed of them."},
+		.summary =
+			"A summary of all monitors, the open alerts, and the votes on the worst monitors; or the changes to these."},
 	{0},
 };
 const struct api_resource overview_resource = {"monitors", routes};

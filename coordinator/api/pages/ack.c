@@ -187,17 +187,16 @@ static void handle_ack_one(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
 		.gives = "page", .statuses = "503",
-		.summary = "The page to which a link in a message leads that acknowledges an "
-			   "alert."},
+		.summary = "The page behind the acknowledgement link of a notification."},
 	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
 		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
-		.summary = "The form of this page: acknowledges the alert, and leads back to the "
-			   "page."},
+		.summary =
+			"The form of the acknowledgement page: acknowledges the alert, and redirects back."},
 	{"POST", "/ack/{link}/{case}", "acknowledgeOneByLink", NO_KEY, handle_ack_one,
 		.query = ANY_QUERY, .form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303,
 		.statuses = "503",
-		.summary = "The same for one of the alerts that the link is about: that of a "
-			   "digest is about several."},
+		.summary =
+			"Acknowledges one of the alerts of a link; the link of a digest covers several."},
 	{0},
 };
 const struct api_resource ack_resource = {"pages", routes};

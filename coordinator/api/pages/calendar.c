@@ -130,7 +130,7 @@ static void handle_calendar(struct api_request *r)
 
 static const struct route routes[] = {
 	{"GET", "/calendar/{calendar}", "getCalendar", NO_KEY, handle_calendar, .gives = "calendar",
-		.summary = "The turns of a rota, as iCalendar."},
+		.summary = "The on-call shifts of a rota, as iCalendar."},
 	{0},
 };
 const struct api_resource calendar_resource = {"channels", routes};

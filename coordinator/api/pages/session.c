@@ -316,19 +316,19 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/session", "logIn", NO_KEY, handle_session_create, .takes = "login",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201,
 		.statuses = "403 422 429",
-		.summary = "Logs a browser in: the answer sets a cookie, which is valid for 12 "
-			   "hours or 30 days."},
+		.summary =
+			"Logs a browser in: the response sets a cookie, which is valid for 12 hours or 30 days."},
 	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get,
 		.by_organization = true, .gives = "session",
-		.summary = "Whose key the request has, and what it may do."},
+		.summary = "The key of the request, and its permissions."},
 	{"DELETE", API_V1 "/session", "logOut", NO_KEY, handle_session_delete,
-		.summary = "Takes the cookie away."},
+		.summary = "Logs a browser out by clearing its cookie."},
 	{"POST", API_V1 "/session/link", "createLink", ROLE_VIEWER, handle_session_link,
 		.by_organization = true, .takes = "link_request",
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "session_link",
 		.status = 201, .statuses = "409 422",
-		.summary = "Makes a link that logs a browser in with this key, once and within "
-			   "two minutes. It replaces the key's previous link."},
+		.summary =
+			"Creates a link that logs a browser in with this key, once and within two minutes. It replaces the key's previous link."},
 	{0},
 };
 const struct api_resource session_resource = {"sessions", routes};
