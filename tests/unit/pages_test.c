@@ -272,11 +272,11 @@ static const char *const advice[REASON_COUNT] = {
 	[REASON_DNS_NXDOMAIN] = "If the name must not exist, expect this: expect.rcode: [NXDOMAIN]",
 	[REASON_DNS_FORBIDDEN_ADDRESS] =
 		"The target redirects there by mistake, or somebody tries to reach your network. "
-		"If the address is meant to be checked, allow it in the probes' own files",
+		"If the address is meant to be checked, allow it in the probes' configuration",
 	[REASON_DNS_UNREACHABLE] =
-		"Look whether the name server runs, and whether a firewall lets port 53 pass",
+		"Check that the name server is running, and that no firewall blocks port 53",
 	[REASON_DNS_TRUNCATED] = "Open port 53 of the name server for TCP as well",
-	[REASON_DNS_BAD_RESPONSE] = "Something between probe and name server changes the answers",
+	[REASON_DNS_BAD_RESPONSE] = "Something between probe and name server alters the responses",
 	[REASON_TCP_SERVICE_REFUSED] =
 		"It may be overloaded, or its list of blocked networks has the probe's address",
 	[REASON_TLS_CLIENT_CERTIFICATE] =
@@ -292,15 +292,16 @@ static const char *const advice[REASON_COUNT] = {
 	[REASON_TLS_WEAK] = "Replace the certificate that has an RSA key below 2048 bits, another "
 			    "key below 224 bits, or a signature with SHA-1 or MD5",
 	[REASON_TLS_REVOKED] = "Its issuer has revoked the certificate: get another one",
-	[REASON_TLS_OLD_VERSION] = "Let the server speak TLS 1.2 or newer",
+	[REASON_TLS_OLD_VERSION] = "Enable TLS 1.2 or newer on the server",
 	[REASON_INTERNAL_PERMISSION] = "quorate-probe doctor says what to set, usually for pings",
-	[REASON_INTERNAL_POLICY] = "The probe's own file does not allow it: allow, ports, types or "
-				   "methods in probe.yml",
+	[REASON_INTERNAL_POLICY] =
+		"The probe's configuration does not allow it: allow, ports, types or "
+		"methods in probe.yml",
 	[REASON_INTERNAL_UNSUPPORTED] = "Upgrade the probe",
-	[REASON_INTERNAL_OVERLOAD] = "The probe's machine is too busy or stood still: give it "
+	[REASON_INTERNAL_OVERLOAD] = "The probe's machine is overloaded or was frozen: give it "
 				     "fewer monitors or more processor time",
-	[REASON_INTERNAL_CLOCK] = "Let the probe's machine synchronize its clock",
-	[REASON_INTERNAL_SELF_TEST] = "Too few anchors answer: look at the probe's own network",
+	[REASON_INTERNAL_CLOCK] = "Enable clock synchronization on the probe's machine",
+	[REASON_INTERNAL_SELF_TEST] = "Too few anchors respond: check the probe's own network",
 };
 
 static void man_reasons(struct buf *page)
