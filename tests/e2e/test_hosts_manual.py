@@ -70,14 +70,14 @@ def bring_packages(host: Host, folder: str) -> None:
 
 
 def stage_install(r: Reader) -> None:
-    """README.md: the packages, the coordinator's address, and a probe that joins and votes"""
+    """docs/separate-hosts.md: the packages, the coordinator's address, and a probe that joins and votes"""
     bring_packages(r.coordinator, "/home/admin/build/deb")
-    r.paste(r.coordinator, "README.md", "apt install ./build", "admin")
-    r.coordinator.put(COORDINATOR, block("README.md", "yaml", "door:"))
-    r.paste(r.coordinator, "README.md", "region add tokyo", "admin")
+    r.paste(r.coordinator, "docs/separate-hosts.md", "apt install ./build", "admin")
+    r.coordinator.put(COORDINATOR, block("docs/separate-hosts.md", "yaml", "door:"))
+    r.paste(r.coordinator, "docs/separate-hosts.md", "region add tokyo", "admin")
     bring_packages(r.probe, "/home/admin")
     shutil.copy(r.coordinator.root + "/home/admin/tokyo-1.join", r.probe.root + "/home/admin")
-    r.paste(r.probe, "README.md", "quorate-probe join", "admin")
+    r.paste(r.probe, "docs/separate-hosts.md", "quorate-probe join", "admin")
     r.wait_voting()
 
 
@@ -164,7 +164,7 @@ def stage_restore(r: Reader) -> None:
 def stage_port_443(r: Reader) -> None:
     """docs/operate.md: the drop-in lets the door listen on port 443"""
     host = r.coordinator
-    host.put(COORDINATOR, block("README.md", "yaml", "door:").replace(":7443", ":443"))
+    host.put(COORDINATOR, block("docs/separate-hosts.md", "yaml", "door:").replace(":7443", ":443"))
     r.paste(host, "docs/operate.md", "port-443.conf")
     check("quorate-coord" in host.sh("ss -Hltnp sport :443"), "the coordinator listens there")
 

@@ -96,15 +96,25 @@ class Page:
 
 
 @needs("netns", "root", "peers")
-def test_page_readme(lab: Lab) -> None:
-    """README.md: from the coordinator's file to a probe that has joined, and a monitor."""
+def test_page_separate_hosts(lab: Lab) -> None:
+    """From the coordinator's file to a probe that has joined, and a monitor."""
     m = Machine(lab)
-    follow_readme(m)
-    equal(set(m.told_elsewhere()), {"make", "apt"}, "what the laboratory cannot run")
+    follow_separate_hosts(m)
+    equal(set(m.told_elsewhere()), {"apt"}, "what the laboratory cannot run")
 
 
-def follow_readme(m: Machine) -> None:
-    page = Page(m, "README.md", edits=True).follow()
+@needs(check=True)
+def test_page_readme(lab: Lab) -> None:
+    """README.md: its targets exist, and its other commands are those that test_page_quickstart runs."""
+    targets, steps = (text for _, _, text in blocks("README.md"))
+    equal(steps, blocks("docs/quickstart.md")[0][2], "the commands of the quick start")
+    known = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    for line in targets.splitlines():
+        check(re.search(rf"(?m)^{line.partition('#')[0].strip()} ", known), f"make help lacks: {line}")
+
+
+def follow_separate_hosts(m: Machine) -> None:
+    page = Page(m, "docs/separate-hosts.md", edits=True).follow()
     check(page.ran >= 4, "blocks of commands")
     m.sh("systemctl start quorate-probe", "the probe's unit, which the package starts")
     wait_for(lambda: " voting " in m.sh("quorate probe list", "the list"), "the probe of the page to vote")
@@ -112,7 +122,7 @@ def follow_readme(m: Machine) -> None:
 
 @needs("netns", "root", "peers", "deb", "by_name")
 def test_page_install(lab: Lab) -> None:
-    """The same with the packages of build/deb, which apt installs as the README says."""
+    """The same with the packages of build/deb, which apt installs as that page says."""
     packages = glob.glob(os.path.join(ROOT, "build/deb/*_amd64.deb"))
     if not packages or os.uname().machine != "x86_64":
         raise Skip("needs the packages for amd64: make deb")
@@ -121,8 +131,8 @@ def test_page_install(lab: Lab) -> None:
     os.symlink(os.path.join(ROOT, "build/deb"), os.path.join(m.home, "build/deb"))
     for path in packages:
         os.symlink(path, os.path.join(m.home, os.path.basename(path)))
-    follow_readme(m)
-    equal(set(m.told_elsewhere()), {"make"}, "what the laboratory cannot run")
+    follow_separate_hosts(m)
+    equal(set(m.told_elsewhere()), set(), "what the laboratory cannot run")
 
 
 @needs("netns", "root", "peers", seconds=12)
