@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // What reports depend on: SLOs with their error budgets, excluded periods, and sealed months.
+import { session } from '../api.js';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
 import { monitors } from '../store.js';
@@ -32,6 +33,7 @@ export const Objectives = () => (
       list: '/objectives',
       one: (id) => `/objectives/${id}`,
       id: (o) => `${o.organization}/${o.name}`,
+      fresh: { organization: session.value?.organizations?.[0] ?? 'default' },
       first: ['name', 'target', 'period', 'organization', 'monitors', 'services', 'labels'],
       heads: ['slo', 'organization', 'monitors', 'slo_target', 'available', 'slo_budget'],
       row: (o) => [
