@@ -2,6 +2,7 @@
 #include "coordinator/api/rehearsal_votes.h"
 
 #include "coordinator/core/assign.h"
+#include "coordinator/registry/enrolment.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "quorate/reason.h"
@@ -142,12 +143,19 @@ static int by_end(const void *a, const void *b)
 	return (x->ended_at_ms > y->ended_at_ms) - (x->ended_at_ms < y->ended_at_ms);
 }
 
-/* A probe that was removed has a failure domain of its own. */
+/* A probe that was removed has a failure domain of its own, unless it was enrolled with a key that still exists. */
 static uint64_t domain_of(struct registry *registry, const struct id *id, enum failure_domain level)
 {
 	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
 		if (id_equal(&p->id, id))
 			return registry_domain(registry, p, level);
+	OBJECTS_FOREACH (registry, &enrolment_key_type, const struct enrolment_key, key) {
+		const struct probe former = {
+			.id = *id, .region = key->region, .enrolment_key = key->name};
+
+		if (enrolment_key_of(registry, &former))
+			return registry_domain(registry, &former, level);
+	}
 	return id_hash(id);
 }
 

@@ -9,7 +9,8 @@ from test_join import add, door_coordinator
 
 V1 = "/api/v1"
 PROBE = os.path.join(BUILD, "quorate-probe")
-SETTINGS = {"QUORATE_PROBE_ALLOW": "127.0.0.0/8, 192.0.2.0/24", "QUORATE_PROBE_MIN_INTERVAL": "1s"}
+SETTINGS = {"QUORATE_PROBE_ALLOW": "127.0.0.0/8, 192.0.2.0/24", "QUORATE_PROBE_MIN_INTERVAL": "1s", "TMPDIR": "/dev/shm",
+            "QUORATE_PROBE_PROGRAMS": """[{name: env, command: [/bin/sh, -c, 'echo OK; test -z "$QUORATE_JOIN"']}]"""}
 # As in a container with a read-only root, where only /dev/shm is writable.
 READ_ONLY = ("unshare", "--mount", "sh", "-ec",
              "mount -t tmpfs none /dev/shm; for d in /tmp /var /run; do mount --rbind $d $d; mount -o remount,bind,ro $d; done; "
@@ -53,6 +54,9 @@ def test_enrolment(lab: Lab) -> None:
         lab.wait_all_votes(c, monitor, 60)
         equal(sorted(v["region"] for v in c.explain(monitor)["votes"]), ["cloud", "osaka", "tokyo"], f"the voters by {domain}")
     equal(c.api.call("POST", f"{V1}/monitors", {"name": "wide", "tcp": "127.0.0.1:1", "quorum": {"domain": "probe", "seats": 5}}).status, 422, "five seats")
+
+    program = lab.monitor(c, "program", "program", "env", regions=["cloud"], quorum={}, timeout="10s", interval="10s")
+    lab.wait_state(c, program, "up", 60)
 
     before = enrolled(c)
     ids = {p["id"] for p in c.api.items(f"{V1}/probes")}
@@ -105,7 +109,7 @@ def test_enrolment_silence(lab: Lab) -> None:
     equal(survivor.stop(), 0, "the exit status")
 
 
-@needs()
+@needs("netns")
 def test_enrolment_mistakes(lab: Lab) -> None:
     """Errors name the variable, and never show a key."""
     c = door_coordinator(lab)
@@ -129,6 +133,8 @@ def test_enrolment_mistakes(lab: Lab) -> None:
             ("QUORATE_JOIN", add(lab, c, "tokyo-1", REGIONS["tokyo"]), "this is the join string of one probe")):
         status, said = run("--check-config", **{variable: value})
         check(status == 2 and f"{variable}: {error}" in said, f"{variable}: {status} {said}")
+    doctor = subprocess.run([PROBE, "doctor", "-o", "json"], env={**lab.env, "QUORATE_JOIN": key}, capture_output=True, text=True, timeout=60).stdout
+    check("with the enrolment key group" in doctor and "keeps it in memory" in doctor, doctor)
     check("names itself" in run(QUORATE_PROBE_NAME="mine")[1], "a name")
     check("this is an enrolment key" in run("join", stdin=key, QUORATE_PROBE_STATE_DIR=lab.file("state"))[1], "join")
 
