@@ -41,6 +41,7 @@ static const char *const arguments[][2] = {
 	{"deadletter send", "--channel x"},
 	{"deadletter remove", "--channel x"},
 	{"probe add", "x --region x"},
+	{"enrolment create", "x --region x"},
 	{"status-page notice", "x x x"},
 	{"apply", "monitors.yml"},
 	{"history", "x --from 2020-01-01T00:00:00Z --to 2020-01-02T00:00:00Z"},
