@@ -454,6 +454,14 @@ static bool has_only_urls(const struct args *args)
 	return args->n_operands > 0;
 }
 
+/* The same URL twice is NAME and target of one monitor, as in earlier releases. */
+static int count_urls(const struct args *args)
+{
+	return args->n_operands == 2 && text_same(args->operand[0], args->operand[1])
+		       ? 1
+		       : args->n_operands;
+}
+
 /* One monitor with OPTIONS for each URL, which is also its name. Nothing is sent unless all are
  * valid; one that the coordinator rejects does not stop the others. */
 static int add_urls(struct cli *cli, const struct args *args, json_t *options, json_t *created)
@@ -467,7 +475,7 @@ static int add_urls(struct cli *cli, const struct args *args, json_t *options, j
 		return cli_usage(cli, "monitor add: too many arguments; accepted: one NAME, or "
 				      "several URLs without --name, --external-id and --file");
 	monitors = json_array();
-	for (int n = 0; n < args->n_operands && status == CLI_OK; n++) {
+	for (int n = 0; n < count_urls(args) && status == CLI_OK; n++) {
 		monitor = json_deep_copy(options);
 		set_member(monitor, "name", TEXT, args->operand[n]);
 		set_member(monitor, "http", TEXT, args->operand[n]);
@@ -490,7 +498,7 @@ static int add_urls(struct cli *cli, const struct args *args, json_t *options, j
 /* Scripts that name their monitors keep their speed and their output. */
 static void print_created(struct cli *cli, const struct args *args, json_t *created)
 {
-	if (cli->json && args->n_operands > 1) {
+	if (cli->json && count_urls(args) > 1) {
 		json_t *list = json_pack("{s:O}", "items", created);
 		cli_print_json(cli, list);
 		json_decref(list);

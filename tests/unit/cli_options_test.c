@@ -214,6 +214,8 @@ static void combinations(void **state UNUSED)
 		{"monitor add x dns a.test +trace", "status 0", "warning: +trace has no effect"},
 		{"monitor add http://a.test/ http://b.test/ --interval 5m",
 			"\"name\":\"http://b.test/\"", "\"interval\":\"5m\""},
+		{"monitor add http://a.test/ http://a.test/ -o json", "status 0",
+			"\"name\":\"http://a.test/\""},
 		{"monitor add http://a.test/ http://b.test/ -o json", "status 0", "\"items\""},
 		{"monitor add http://a.test/ http://b.test/ --external-id x", "status 2",
 			"too many arguments"},
