@@ -19,7 +19,21 @@ from test_pages import COORDINATOR, PAGES, PIN, blocks
 
 HERE = "10.77.0.1"
 NAMES = ("coordinator.example.net", "packages.example.net", "shop.example.com")
+PUBLIC = "11.0.0.80"  # for sites, since a probe contacts no private address by default; it exists only in the test's namespace
+SITES = ("example.com", "www.example.com", "shop.example.com", "blog.example.com", "api.example.com")
 ONLY_ON_HOSTS = ("systemctl ", "journalctl ", "apt install ", "apt-get update ")
+
+
+def furnish(host: Host, debian: str, ca: str, names: str) -> None:
+    shutil.copytree(debian, host.root + "/srv/debian")
+    host.put("/etc/apt/sources.list", "deb [trusted=yes] file:/srv/debian ./\n")
+    host.put("/usr/local/share/ca-certificates/laboratory.crt", read(ca))
+    host.put("/etc/hosts", read(host.root + "/etc/hosts") + names)
+
+
+def as_user(script: str, user: str) -> str:
+    """The command that runs SCRIPT in the home of USER, who answers "y" to apt's question."""
+    return f"echo y | runuser -l {user} -c {shlex.quote('bash -e -c ' + shlex.quote(script))} 2>&1"
 
 
 class Reader:
@@ -33,7 +47,7 @@ class Reader:
         self.pasted: set[str] = set()
         debian = debian_packages(lab)
         for host in (self.coordinator, self.probe, self.other):
-            self._furnish(host, debian)
+            furnish(host, debian, self.ca, f"{self.coordinator.address} {NAMES[0]}\n{HERE} {' '.join(NAMES[1:])}\n")
             host.start()
         os.chmod(lab.dir, 0o711)
         pages = f'location /quorate/ {{ alias {release(lab)}/apt/; }} location / {{ return 200 "welcome\\n"; }}'
@@ -41,17 +55,11 @@ class Reader:
         for host in (self.coordinator, self.probe, self.other):
             host.wait_booted().sh("apt-get update")
 
-    def _furnish(self, host: Host, debian: str) -> None:
-        shutil.copytree(debian, host.root + "/srv/debian")
-        host.put("/etc/apt/sources.list", "deb [trusted=yes] file:/srv/debian ./\n")
-        host.put("/usr/local/share/ca-certificates/laboratory.crt", read(self.ca))
-        host.put("/etc/hosts", read(host.root + "/etc/hosts") + f"{self.coordinator.address} {NAMES[0]}\n{HERE} {' '.join(NAMES[1:])}\n")
-
     def paste(self, host: Host, page: str, words: str, user: str = "root") -> str:
-        """Runs the block of PAGE that has WORDS in the home of USER, who answers "y" to apt's question. Returns what it printed."""
+        """Runs the block of PAGE that has WORDS in the home of USER. Returns what it printed."""
         script = block(page, "sh", words)
         self.pasted.add(script)
-        return host.sh(f"echo y | runuser -l {user} -c {shlex.quote('bash -e -c ' + shlex.quote(script))} 2>&1")
+        return host.sh(as_user(script, user))
 
     def wait_voting(self) -> None:
         wait_for(lambda: " voting " in self.coordinator.sh("quorate probe list"), "the probe to vote", 40)
@@ -173,6 +181,7 @@ def stage_port_443(r: Reader) -> None:
 def test_hosts_follow_manual(lab: Lab) -> None:
     """Each block of the manual with systemctl, journalctl or apt does what its page says."""
     reader = Reader(lab)
+    reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-linux-amd64")}  # the next test
     for name, stage in list(globals().items()):
         if name.startswith("stage_"):
             began = time.monotonic()
@@ -180,3 +189,37 @@ def test_hosts_follow_manual(lab: Lab) -> None:
             print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
     equal([f"{page}:{line}" for page in PAGES for line, language, text in blocks(page)
            if language == "sh" and any(words in text for words in ONLY_ON_HOSTS) and text not in reader.pasted], [], "blocks that no stage has run")
+
+
+@needs("netns", "root", "hosts", "by_name", limit=900)
+def test_hosts_quickstart(lab: Lab) -> None:
+    """The four commands of the quick start lead from a bare host to an alert. The static probe, installed as its page says, joins."""
+    network = Network(lab)
+    run("sysctl", "-qw", "net.ipv4.ip_forward=1")
+    run("ip", "address", "add", f"{PUBLIC}/32", "dev", "lo")
+    ca, *tls = certificates(lab, names=",".join("DNS:" + name for name in SITES))
+    os.chmod(lab.dir, 0o711)
+    nginx = Nginx(lab, "world", [server(f"{PUBLIC}:443", 'return 200 "welcome\\n";', tls)]).start((PUBLIC, 443))
+    first, second, debian = Host(lab, network, "server"), Host(lab, network, "tokyo-1"), debian_packages(lab)
+    for host in (first, second):
+        furnish(host, debian, ca, f"{PUBLIC} {' '.join(SITES)}\n")
+        host.start()
+    bring_packages(first, "/home/admin")
+    first.wait_booted().sh("apt-get update")
+
+    began = time.monotonic()
+    *commands, follow = block("docs/quickstart.md", "sh", "apt install").splitlines()
+    shown = first.sh(as_user("\n".join(commands), "admin"))
+    equal(sum(line.startswith("up ") for line in shown.splitlines()), len(SITES), f"first verdicts in {shown[-1500:]}")
+    first.sh(f"systemd-run --unit=follow -p StandardOutput=file:/run/alerts {follow}")
+    wait_for(lambda: "following" in first.sh("cat /run/alerts"), "the stream")
+    nginx.stop()
+    wait_for(lambda: " down: https://" in first.sh("cat /run/alerts"), "the first alert", 120)
+    lab.bound("s from a bare host to the first alert", round(time.monotonic() - began), at_most=120)
+
+    version = run("sh", "-c", f"dpkg-deb -f {ROOT}/build/deb/quorate_*_amd64.deb Version").strip()
+    run("env", "-C", ROOT, "SOURCE_DATE_EPOCH=0", "sh", "packaging/static/release.sh", second.root + "/root", version, "amd64")
+    second.wait_booted().sh(as_user(block("docs/install.md", "sh", "-linux-amd64"), "root"))
+    second.put("/root/join", lab.secret(first.sh("quorate region add tokyo >&2; quorate probe add tokyo-1 --region tokyo").strip()), 0o600)
+    second.sh("quorate-probe join </root/join")
+    wait_for(lambda: first.sh("quorate probe list").count(" voting ") == 2, "the static probe to vote", 60)
