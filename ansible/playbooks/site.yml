@@ -61,5 +61,5 @@
              + groups['quorate_probes'] | default([]) | map('extract', hostvars) | rejectattr('quorate_probe_name', 'defined')
              | map(attribute='inventory_hostname') | list }}
         quorate_strangers: >-
-          {{ (quorate_registered.stdout | from_json)['items'] | rejectattr('enrolment_key', 'string') | map(attribute='name')
+          {{ (quorate_registered.stdout | from_json)['items'] | rejectattr('enrolment_key', 'defined') | map(attribute='name')
              | reject('in', quorate_declared) | list }}
