@@ -11,6 +11,7 @@ from hosts import Host
 from lab import ROOT, Api, check, equal, read, wait_for, write
 from needs import needs
 from peers import Network, run
+from playbook import local
 
 MONITORS = f"monitors: [{{name: controller, ping: {HERE}, interval: 2s, timeout: 1s}}]\n"
 DROP_IN = "/etc/systemd/system/quorate-probe.service.d/no-user-namespace.conf"
@@ -157,3 +158,17 @@ def test_ansible_changes(lab):
         began = time.monotonic()
         stage(fleet)
         print(f"    {time.monotonic() - began:6.1f} s  {stage.__doc__}", flush=True)
+
+
+@needs()
+def test_ansible_static_choice(lab):
+    """Which hosts get the static binary, and which one. The facts are written here: such hosts cannot be booted."""
+    hosts = {("Debian", "12", "apt", "x86_64", "64"): "False amd64", ("Debian", "NA", "apt", "aarch64", "64"): "False arm64",
+             ("Debian", "11", "apt", "x86_64", "64"): "True amd64", ("Debian", "12", "apt", "aarch64", "32"): "True armhf",
+             ("Debian", "12", "apt", "armv7l", "32"): "True armhf", ("Ubuntu", "22", "apt", "x86_64", "64"): "True amd64",
+             ("Ubuntu", "24", "apt", "x86_64", "64"): "False amd64", ("Amazon", "2023", "dnf", "aarch64", "64"): "True arm64"}
+    keys = ("distribution", "distribution_major_version", "pkg_mgr", "architecture", "userspace_bits")
+    tasks = [("include_vars", {"file": f"{ROOT}/ansible/roles/probe/{folder}/main.yml"}) for folder in ("defaults", "vars")]
+    tasks += [{"debug": {"msg": "{{ quorate_probe_is_static }} {{ quorate_probe_architecture }}"}, "vars": {"ansible_facts": dict(zip(keys, facts))}}
+              for facts in hosts]
+    equal([result["msg"] for result in local(lab, tasks)[2:]], list(hosts.values()), "static or not, and the architecture")

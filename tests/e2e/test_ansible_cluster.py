@@ -29,7 +29,7 @@ class Pair(Fleet):
         inventory: dict[str, Any] = super().inventory()
         group = inventory["all"]["children"]["quorate_coordinator"]
         pair = [self.hosts[name] for name in self.coordinators]
-        group["hosts"] = {h.name: {"ansible_host": h.address, "quorate_coordinator_cluster_address": f"{h.address}:443"} for h in pair}
+        group["hosts"] = {h.name: {"ansible_host": h.address} for h in pair}
         group["vars"] |= {"quorate_coordinator_addresses": [f"{h.address}:443" for h in pair],
                           "quorate_coordinator_store": f"postgresql://quorate@{HERE}/postgres",
                           "quorate_coordinator_store_password": self.database.password}
@@ -109,7 +109,6 @@ def test_ansible_move(lab: Lab) -> None:
     alone = json.loads(json.dumps(both))
     group = alone["all"]["children"]["quorate_coordinator"]
     del group["hosts"]["coordinator-2"]
-    del group["hosts"]["coordinator-1"]["quorate_coordinator_cluster_address"]
     for name in ("store", "store_password"):
         del group["vars"]["quorate_coordinator_" + name]
     path = os.path.join(fleet.folder, "inventory.yml")
