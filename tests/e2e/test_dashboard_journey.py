@@ -7,6 +7,7 @@ from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from oidc import Provider, log_in_with_provider
 from peers import Receiver, Site
+from test_dashboard import log_in, look
 from ui_editor import create_each_type, create_monitor, visit
 from ui_history import show_graph
 from ui_notifications import create_channel, create_rota, create_route
@@ -56,3 +57,23 @@ def test_dashboard_journey(lab: Lab) -> None:
     visit(browser, "/s/public")
     browser.wait_text("body", "Shop", 60)
     equal(hook.problems, [], "wrong signatures")
+
+
+@needs("browser", seconds=40)
+def test_dashboard_lists(lab: Lab) -> None:
+    """The lists that no other test shows to axe keep a user's markup as text."""
+    c, markup = lab.coordinator().start(), "<img src=x onerror=alert(1)>"
+    must = c.api.must
+    must("POST", f"{V1}/organizations", {"name": "acme", "title": markup})
+    must("POST", f"{V1}/regions", {"name": "tokyo", "title": markup})
+    must("PUT", f"{V1}/secrets/acme%2Ftoken", {"value": lab.secret("a value of the test")})
+    monitor = must("POST", f"{V1}/monitors", {"name": markup, "organization": "acme", "tcp": "127.0.0.1:9"})["id"]
+    must("POST", f"{V1}/shared-graphs", {"monitor": monitor})
+    must("POST", f"{V1}/seals", {"organization": "acme", "month": "2020-01", "note": markup})
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    for path, words in (("/settings/organizations", markup), ("/settings/regions", markup), ("/settings/secrets", "acme/token"),
+                        ("/settings/shared-graphs", markup), ("/settings/log", markup), ("/reports/seals", markup)):
+        visit(browser, path)
+        browser.wait_text("main", words, 60)
+        look(browser, path.rpartition("/")[2])
