@@ -201,7 +201,7 @@ static const struct field request_fields[] = {
 		.min = JOIN_TOKEN_MIN_BYTES,
 		.max = JOIN_TOKEN_MAX_BYTES,
 		.check = check_word,
-		.doc = "Made by the probe, which keeps it: its secret from now on."},
+		.doc = "Generated and stored by the probe: its secret from now on."},
 };
 const struct schema join_request_schema = {.name = "join",
 	.fields = request_fields,

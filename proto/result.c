@@ -36,7 +36,7 @@ static const struct field phase_fields[] = {
 	US(resolve_us, "Name lookup."),
 	US(connect_us, "Connection."),
 	US(tls_us, "TLS handshake."),
-	US(first_byte_us, "From the end of the set-up to the first byte of the answer."),
+	US(first_byte_us, "From the end of the set-up to the first byte of the response."),
 	US(transfer_us, "From the first to the last byte."),
 	US(total_us, "The whole check."),
 };
@@ -45,8 +45,8 @@ static const struct schema phases_schema = {.name = "phases", FIELDS(phase_field
 
 #define OF(member) offsetof(struct hop, member)
 static const struct field hop_fields[] = {
-	TEXT(url, URL_MAX_BYTES, "What was asked for."),
-	INT(status, 0, 999, "What was answered."),
+	TEXT(url, URL_MAX_BYTES, "The request."),
+	INT(status, 0, 999, "The response."),
 	TEXT(location, URL_MAX_BYTES, "Where it leads, absolute."),
 	TEXT(address, ADDRESS_MAX, "Address and port really connected."),
 	US(total_us, "Time that it took."),
@@ -60,8 +60,8 @@ static const struct schema hop_schema = {.name = "hop", FIELDS(hop_fields), .siz
 #define OF(member) offsetof(struct step_facts, member)
 static const struct field step_fields[] = {
 	TEXT(name, JOURNEY_NAME_MAX_BYTES, "Name of the step."),
-	TEXT(url, STEP_URL_MAX, "What was asked for, as the monitor says it."),
-	INT(status, 0, 999, "What was answered in the end."),
+	TEXT(url, STEP_URL_MAX, "The request, as the monitor defines it."),
+	INT(status, 0, 999, "The final response."),
 	INT(redirects, 0, HOPS_MAX, "Redirects that were followed."),
 	INT(bytes, 0, COUNT_MAX, "Bytes of the body."),
 	US(total_us, "Time that it took."),
@@ -82,9 +82,10 @@ static const struct schema chained_schema = {.name = "chained", FIELDS(chained_f
 #define OF(member) offsetof(struct ocsp_facts, member)
 static const struct field ocsp_fields[] = {
 	{.name = "status", .type = FIELD_ENUM, .offset = OF(status), .names = ocsp_status_names,
-		.doc = "What its issuer says of the certificate; invalid: it cannot be believed."},
+		.doc = "The certificate's status according to its issuer; invalid: the status "
+		       "cannot be trusted."},
 	{.name = "this_update", .type = FIELD_TIME, .offset = OF(this_update_wall_ms), .doc = "Said at."},
-	{.name = "next_update", .type = FIELD_TIME, .offset = OF(next_update_wall_ms), .doc = "To be asked again at."},
+	{.name = "next_update", .type = FIELD_TIME, .offset = OF(next_update_wall_ms), .doc = "When to query again."},
 };
 static const struct schema ocsp_schema = {.name = "ocsp", FIELDS(ocsp_fields), .size_bytes = sizeof(struct ocsp_facts)};
 #undef OF
@@ -97,9 +98,9 @@ static const struct field certificate_fields[] = {
 	{.name = "not_before", .type = FIELD_TIME, .offset = OF(not_before_wall_ms), .doc = "Valid from."},
 	{.name = "not_after", .type = FIELD_TIME, .offset = OF(not_after_wall_ms), .doc = "Valid until."},
 	{.name = "chain_ends", .type = FIELD_TIME, .offset = OF(chain_ends_wall_ms),
-		.doc = "The verified chain ends before that, with another certificate."},
+		.doc = "The verified chain expires before that, with another certificate."},
 	TEXT(chain_ends_with, CHAINED_NAME_MAX, "Subject of that one."),
-	INT(days, -DAYS_MAX, DAYS_MAX, "Whole days until the verified chain ends, the fewest over all hops."),
+	INT(days, -DAYS_MAX, DAYS_MAX, "Whole days until the verified chain expires, the fewest over all hops."),
 	TEXT(key_type, 32, "Kind of the public key: RSA, EC, ED25519, …"),
 	INT(key_bits, 0, 1000000, "Its size."),
 	TEXT(signature, 64, "Signature algorithm."),
@@ -123,9 +124,9 @@ static const struct field ping_fields[] = {
 	US(avg_us, "Average round trip."),
 	US(max_us, "Longest round trip."),
 	US(stddev_us, "Standard deviation."),
-	US(jitter_us, "Mean difference between the round trips of neighbouring packets (both answered), without sign."),
-	INT(duplicates, 0, COUNT_MAX, "Further replies to a packet that was answered."),
-	INT(strays, 0, COUNT_MAX, "Answers ignored: content or sender are not those of the packet that they name."),
+	US(jitter_us, "Mean absolute difference between the round-trip times of consecutive packets that both got a reply."),
+	INT(duplicates, 0, COUNT_MAX, "Duplicate replies to a packet."),
+	INT(strays, 0, COUNT_MAX, "Replies ignored because their content or sender does not match the packet that they refer to."),
 };
 static const struct schema ping_schema = {.name = "ping", FIELDS(ping_fields), .size_bytes = sizeof(struct ping_facts)};
 #undef OF
@@ -155,7 +156,7 @@ static const struct field dns_fields[] = {
 	TEXT(rcode, 16, "Response code."),
 	{.name = "flags", .type = FIELD_STRINGS, .offset = OF(flags), .max = 8, .doc = "Flags that are set: aa, tc, rd, ra, ad, cd."},
 	{.name = "answers", .type = FIELD_STRINGS, .offset = OF(answers), .max = DNS_ANSWERS_MAX,
-		.doc = "Records of the wanted kind, the first of them."},
+		.doc = "The first records of the queried type."},
 	INT(answer_count, 0, 65535, "How many there are."),
 	{.name = "ttl", .type = FIELD_INT, .offset = OF(ttl_s), .min = 0, .max = 2147483647, .doc = "The shortest time to live, in seconds."},
 	TEXT(transport, 8, "How it came: udp, tcp, tls, https."),
@@ -168,7 +169,7 @@ static const struct schema dns_schema = {.name = "dns", FIELDS(dns_fields), .siz
 static const struct field measure_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = MEASURE_NAME_MAX,
 		.doc = "What was measured."},
-	NUMBER(value, "The number; left out when the program could not determine it."),
+	NUMBER(value, "The number; omitted when the program could not determine it."),
 	TEXT(unit, MEASURE_UNIT_MAX, "Its unit: s, ms, us, %, B, KB, MB, c (a counter), …"),
 	TEXT(warning, MEASURE_RANGE_MAX, "The range outside of which the program warns, as it wrote it."),
 	TEXT(critical, MEASURE_RANGE_MAX, "The range outside of which it is critical."),
@@ -203,17 +204,17 @@ static const struct field result_fields[] = {
 	INT(status, 0, 999, "Status code."),
 	INT(bytes, 0, COUNT_MAX, "Bytes of the body."),
 	{.name = "value", .type = FIELD_CUSTOM, .offset = OF(value), .custom = &number_custom,
-		.doc = "The number that the body told (expect.value)."},
+		.doc = "The number extracted from the body (expect.value)."},
 	TEXT(http_version, 8, "Version of HTTP that was spoken, where it is not 1.1."),
 	TEXT(body_excerpt, BODY_EXCERPT_MAX_BYTES, "Beginning of a body that lacked the expected text."),
 	{.name = "certificate", .type = FIELD_OBJECT, .offset = OF(certificate), .sub = &certificate_schema,
 		.doc = "The server's certificate."},
 	{.name = "ping", .type = FIELD_OBJECT, .offset = OF(ping), .sub = &ping_schema, .doc = "Packets and round trips."},
-	{.name = "dns", .type = FIELD_OBJECT, .offset = OF(dns), .sub = &dns_schema, .doc = "What the name server said."},
+	{.name = "dns", .type = FIELD_OBJECT, .offset = OF(dns), .sub = &dns_schema, .doc = "The name server's response."},
 	{.name = "measures", .type = FIELD_LIST, .offset = OF(measures), .sub = &measure_schema, .max = MEASURES_MAX,
 		.doc = "What a program measured (its performance data), and an ntp check of the clock."},
 	{.name = "hops", .type = FIELD_LIST, .offset = OF(hops), .sub = &hop_schema, .max = HOPS_MAX + 1,
-		.doc = "The redirect chain, the last answer included."},
+		.doc = "The redirect chain, including the final response."},
 	{.name = "journey", .type = FIELD_LIST, .offset = OF(steps), .sub = &step_schema, .max = JOURNEY_STEPS_MAX,
 		.doc = "The steps of a journey, up to the one that failed."},
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,

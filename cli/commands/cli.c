@@ -29,7 +29,7 @@ const struct cli_option global_options[] = {
 	{"ca", 0, "FILE",
 		"trust only the CA certificates in FILE; default: QUORATE_CA, else the system's"},
 	{"watch", 0, "[N]",
-		"of a list: repeat it every N seconds (default: 2), and show each change"},
+		"for a list: repeat it every N seconds (default: 2), and show each change"},
 	{"help", 'h', NULL, "show help and exit"},
 	{"version", 0, NULL, "show the version and exit"},
 	{0},

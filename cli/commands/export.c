@@ -160,7 +160,8 @@ const struct command export_commands[] = {
 	{"export", NULL, .options = export_options, .run = command_export,
 		.summary = "Write monitors, or all objects, as a file that 'quorate apply' reads",
 		.details =
-			"Applied again, the file changes nothing. Credentials that stand in monitors are "
-			"[redacted]: this coordinator keeps them, another one needs them as secrets."},
+			"Applied again, the file changes nothing. Credentials that are written "
+			"inline in monitors are [redacted]: this coordinator keeps them, another "
+			"one needs them as secrets."},
 	{0},
 };

@@ -86,7 +86,7 @@ static const struct cli_option add_options[] = {
 
 const struct command invitation_commands[] = {
 	{"invitation", "add", "NAME", 1, 1, .options = add_options, .run = command_invitation_add,
-		.summary = "Print a link that lets a person or a wall screen in",
+		.summary = "Print an invitation link for a person or a wall screen",
 		.details = "  quorate invitation add 'Alice Sato' --role editor\n\n"
 			   "Accepting the invitation creates an API key with this name, and logs "
 			   "the browser in."},

@@ -32,7 +32,7 @@ static const struct field note_fields[] = {
 		.min = 1,
 		.max = COMMENT_MAX_BYTES,
 		.check = check_comment,
-		.doc = "What whoever looks at the alert next should know."},
+		.doc = "A note for others who handle the alert."},
 };
 const struct schema alert_note_schema = {.name = "note",
 	.fields = note_fields,

@@ -44,7 +44,7 @@ static const struct field request_fields[] = {
 	{.name = "role", .type = FIELD_ENUM, .offset = OF(role), .names = role_names, .fallback = "\"viewer\"",
 	 .doc = "The role of that key."},
 	{.name = "organizations", .type = FIELD_STRINGS, .offset = OF(organizations), .max = 256,
-	 .doc = "The organizations that it sees; those of the inviter if left out."},
+	 .doc = "The organizations that it sees; those of the inviter if omitted."},
 	{.name = "wall", .type = FIELD_BOOL, .offset = OF(wall),
 	 .doc = "For a wall screen: the session is read-only, and lasts until it is revoked."},
 	{.name = "valid", .type = FIELD_DURATION, .offset = OF(valid_ms), .min = 1000, .max = VALID_MAX_MS, .fallback = "\"7d\"",

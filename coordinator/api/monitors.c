@@ -571,8 +571,9 @@ static const struct route routes[] = {
 		.by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
 		.statuses = "409 412 422 503",
-		.summary =
-			"Replaces a monitor; If-Match prevents lost updates. If it moves to another organization, it gets a new id and its history stays behind; the former id still selects it."},
+		.summary = "Replaces a monitor; If-Match prevents lost updates. If it moves to "
+			   "another organization, it gets a new id and its history stays with the "
+			   "former organization; the former id still selects it."},
 	{"POST", API_V1 "/monitors/{monitor}/dry-run", "dryRunMonitor", ROLE_EDITOR,
 		handle_monitor_dry_run, .by_organization = true, .takes = "monitor",
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run", .statuses = "409 422",

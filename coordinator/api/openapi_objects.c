@@ -12,7 +12,7 @@
 #define OBJECT(name) static const struct openapi_member name[]
 #define END {NULL, NULL, NULL}
 
-OBJECT(mistake) = {{"path", "text", "The member, such as monitors[3].interval; empty: the whole."}, {"message", "text", NULL}, END};
+OBJECT(mistake) = {{"path", "text", "The field, such as monitors[3].interval; empty: the whole document."}, {"message", "text", NULL}, END};
 OBJECT(problem) = {
 	{"type", "text", "urn:quorate:problem: and a word for programs."},
 	{"title", "text", "The status code in words."},
@@ -39,9 +39,9 @@ OBJECT(muted) = {
 OBJECT(tolerated) = {{"lying", "integer", NULL}, {"broken_path", "integer", NULL}, {"silent", "integer", NULL}, END};
 OBJECT(rule) = {
 	{"seats", "integer", NULL},
-	{"down", "integer", "So many have to say down."},
-	{"up", "integer", "So many have to say up."},
-	{"requested_seats", "integer", "What its policy asks for."},
+	{"down", "integer", "Votes needed for down."},
+	{"up", "integer", "Votes needed for up."},
+	{"requested_seats", "integer", "What its policy requires."},
 	{"domain", "failure_domain", "What has one seat."},
 	{"tolerates", "tolerated", "The most seats that may be wrong: so many lying; or with none lying, so many with a broken path and so many silent at once."},
 	{"words", "text", NULL},
@@ -58,13 +58,13 @@ OBJECT(subject) = {
 OBJECT(tally) = {
 	{"down", "integer", NULL}, {"up", "integer", NULL}, {"warning", "integer", NULL},
 	{"split", "integer", "Seats whose voters disagree."},
-	{"absent", "integer", "Seats that say nothing."},
+	{"absent", "integer", "Seats without a vote."},
 	END};
 OBJECT(quorum) = {
 	{"seats", "integer", NULL},
-	{"down", "integer", "So many have to say down."},
-	{"up", "integer", "So many have to say up."},
-	{"counted", "tally", "What the seats said."},
+	{"down", "integer", "Votes needed for down."},
+	{"up", "integer", "Votes needed for up."},
+	{"counted", "tally", "The votes of the seats."},
 	{"rounds", "integer", "Rounds of checks that confirmed it."},
 	{"policy_revision", "integer", "Revision of the monitor."},
 	END};
@@ -72,7 +72,7 @@ OBJECT(vote) = {
 	{"probe", "text", "Its name; for customers, only where it is."},
 	{"region", "text", NULL},
 	{"seat", "integer", "Voters with the same number have one vote together."},
-	{"verdict", "verdict|null", "null: nothing was received, or customers are not told."},
+	{"verdict", "verdict|null", "null: nothing was received, or it is hidden from customers."},
 	{"reason", "text|null", "Code of the reason."},
 	{"at", "time|null", "When the check began."},
 	{"age_ms", "integer|null", "Since its end."},
@@ -80,7 +80,7 @@ OBJECT(vote) = {
 	{"private_to?", "text", "The only organization that the probe serves."},
 	{"why?", "text|null", "Why the vote did not count."},
 	{"crossed?", "{severity}", "Thresholds that were crossed, by the kind of their alert."},
-	{"last_said?", "verdict", "What a silent voter said last, which holds an open alert."},
+	{"last_said?", "verdict", "The last vote of a silent voter, which keeps an alert open."},
 	{"detail?", "result", NULL},
 	{"address?", "result", NULL},
 	{"status?", "result|null", NULL},
@@ -133,15 +133,15 @@ OBJECT(missed) = {
 	{"services", "[text]", "The services that it covers."},
 	{"exhausted?", "boolean", "Its error budget is used up."},
 	END};
-OBJECT(path_hop) = {{"address", "text|null", "Of the router, or of the target itself; null: nobody answered."}, {"rtt_us", "integer|null", NULL}, END};
+OBJECT(path_hop) = {{"address", "text|null", "Of the router, or of the target itself; null: no response."}, {"rtt_us", "integer|null", NULL}, END};
 OBJECT(path) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"address", "text|null", "Where it leads."},
-	{"reached", "boolean", "The target answered: it is the last hop."}, {"hops", "[path_hop]", "The nearest first."},
+	{"reached", "boolean", "The target responded: it is the last hop."}, {"hops", "[path_hop]", "The nearest first."},
 	{"error", "text|null", "Why there is no path, or why it ends early."},
 	END};
 OBJECT(paths) = {
-	{"failing", "path|null", "From a probe that says down."}, {"passing", "path|null", "From one that does not."},
-	{"finding", "path_finding", "reached: the fault is not on the way. common: last_common is the last router on both. apart: they have none in common. silent: no router answers the failing probe. unclear: the paths do not tell."},
+	{"failing", "path|null", "From a probe that votes down."}, {"passing", "path|null", "From one that does not."},
+	{"finding", "path_finding", "reached: the fault is not on the path. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
 OBJECT(alert) = {
@@ -184,7 +184,7 @@ OBJECT(alert) = {
 	{"quorum", "quorum|null", NULL},
 	{"url?", "text", "A page for people."},
 	{"labels", "{text}|null", "Those of the monitor."},
-	{"paths?", "paths", "How packets go to the target, when some probes say down and others do not."},
+	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
 	{"monitors?", "[text]", "Of an alert about a probe: monitors that are undetermined without it, the first 100."},
 	{"votes", "[object&vote]", NULL},
 	END};
@@ -208,12 +208,12 @@ OBJECT(turn) = {
 	{"seats", "integer", NULL},
 	{"say", "answer", NULL},
 	{"of", "{integer}", "How many of those that say what now."},
-	{"whoever", "boolean", "Any seats that do not say so yet; 'of' is an example."},
+	{"whoever", "boolean", "Any seats that do not vote this way yet; 'of' is an example."},
 	{"words", "text", NULL},
 	END};
 OBJECT(waiting) = {
 	{"why", "text", "A word for programs, such as maintenance."},
-	{"until", "time|null", "null: something else than time ends it."},
+	{"until", "time|null", "null: it ends on an event, not at a set time."},
 	{"words", "text", NULL},
 	END};
 OBJECT(quarantined) = {
@@ -299,7 +299,7 @@ OBJECT(applied_object) = {
 	{"kind", "plan_kind", NULL},
 	{"name", "text", "For a maintenance or an exclusion, its reason."},
 	{"organization", "text|null", NULL},
-	{"changes", "[change]", "The members that an update changes."},
+	{"changes", "[change]", "The fields that an update changes."},
 	{"warnings?", "[mistake]", NULL},
 	END};
 OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[applied_object]", "All other objects."}, END};
@@ -313,11 +313,11 @@ OBJECT(exported) = {FILE_LISTS, END};
 OBJECT(apply) = {
 	{"monitors?", "[&monitor]", "Required unless there is another list."},
 	FILE_LISTS,
-	{"dry_run?", "flag", "Only says what would change."},
+	{"dry_run?", "flag", "Only reports what would change."},
 	{"source?", "text", "Where the objects are defined."},
 	{"prune?", "flag", "Removes the objects of this source that are missing from the lists. Kinds whose list is absent are not pruned."},
 	{"prune_max?", "count", "The most that it may remove."},
-	{"own_only?", "flag", "Refuses to change objects of another source, or of none."},
+	{"own_only?", "flag", "Rejects changes to objects of another source, or of none."},
 	END};
 OBJECT(audit_entry) = {
 	{"at", "time", NULL},
@@ -328,7 +328,7 @@ OBJECT(audit_entry) = {
 	{"name", "text|null", NULL},
 	{"organization", "text|null", NULL},
 	{"id", "id", "Of what was changed; of a pause, its monitor's."},
-	{"changes", "[change]", "An empty path stands for the whole."},
+	{"changes", "[change]", "An empty path means the whole document."},
 	END};
 OBJECT(mention) = {{"what", "text", "Such as: owner of the key."}, {"name", "text", NULL}, END};
 OBJECT(person) = {
@@ -341,18 +341,18 @@ OBJECT(ledger_entry) = {
 	{"from", "time", NULL},
 	{"to", "time|null", "null: it lasts."},
 	{"seconds", "integer", "Until now, if it lasts."},
-	{"state", "ledger_state", "down_unseen: a down alert was open, and too few probes could say whether the outage was over. It counts as down."},
+	{"state", "ledger_state", "down_unseen: a down alert was open, and too few probes could determine whether the outage was over. It counts as down."},
 	{"case", "text|null", "Of the down alert."},
 	END};
 OBJECT(history_step) = {
 	{"region", "text|null", "null: of a probe that was removed."},
 	{"from", "time", NULL},
-	{"verdict", "verdict", "The worst one; none: no check could look."},
+	{"verdict", "verdict", "The worst one; none: no check could be performed."},
 	{"count", "integer", "How many results there are."},
 	{"p50_us", "integer|null", "Half of the checks took no longer, in microseconds, exact to 1/16; null: none has reached this phase. Failed checks do not count."},
 	{"p95_us", "integer|null", "The same of 95 %."},
 	{"reasons", "{integer}", "How many results have which reason, but for ok."},
-	{"min?", "number|null", "The smallest value of `measure`, if one was asked for; null: no result has it."},
+	{"min?", "number|null", "The smallest value of `measure`, if one was requested; null: no result has it."},
 	{"average?", "number|null", "Their average."},
 	{"max?", "number|null", "The largest value."},
 	END};
@@ -361,7 +361,7 @@ OBJECT(history) = {
 	{"to", "time", NULL},
 	{"step", "text", "Such as 1h."},
 	{"phase", "history_phase", NULL},
-	{"steps", "[history_step]", "By region and time. Steps without a result are left out."},
+	{"steps", "[history_step]", "By region and time. Steps without a result are omitted."},
 	{"states", "[&ledger_entry]", "In which state the monitor was, by the quorum of all regions."},
 	END};
 #define GRAPH_COLUMNS \
@@ -390,13 +390,13 @@ OBJECT(recent_availability) = {
 	END};
 OBJECT(state_seconds) = {
 	{"up", "integer", NULL}, {"degraded", "integer", NULL}, {"down", "integer", "With down_unseen."},
-	{"down_unseen", "integer", "Of the time in down: too few probes could say whether the outage was over."},
+	{"down_unseen", "integer", "Of the time in down: too few probes could determine whether the outage was over."},
 	{"undetermined", "integer", NULL}, {"maintenance", "integer", NULL}, {"paused", "integer", NULL},
-	{"excluded", "integer", "Somebody has said that this time does not count."},
+	{"excluded", "integer", "Time that was excluded from reports."},
 	{"not_watched", "integer", "The coordinator was away, or the monitor did not exist."},
 	END};
 OBJECT(correction) = {
-	{"exclusion", "id", NULL}, {"at", "time", "When it was made."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
+	{"exclusion", "id", NULL}, {"at", "time", "When it was created."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
 	{"reason", "text|null", "null: the exclusion belongs to the operator."},
 	END};
 OBJECT(corrected) = {{"available", "number|null", NULL}, {"observed", "number", NULL}, {"seconds", "state_seconds", NULL}, END};
@@ -444,7 +444,7 @@ OBJECT(worst) = {{"state", "monitor_state", NULL}, {"since", "time|null", NULL},
 OBJECT(delivery) = {
 	{"channel", "text", NULL},
 	{"event", "text", "Such as alert.opened."},
-	{"at", "time", "When the message was made."},
+	{"at", "time", "When the message was created."},
 	{"state", "text", "waiting, sending, delivered, or given up."},
 	{"attempts", "integer", "How many have failed."},
 	{"error", "text|null", "Why the last one failed, or why the channel sends nothing."},
@@ -465,7 +465,7 @@ OBJECT(receiver) = {
 	{"channel", "text", "Its name; with ORGANIZATION/ before it if it is not one of coordinator.yml."},
 	{"route", "text|null", "The route that leads there; null: none is needed."},
 	{"at", "time", "When it gets the alert, if that is still open then and nobody has acknowledged it."},
-	{"told?", "boolean", "It has got the alert."},
+	{"told?", "boolean", "It has been notified of the alert."},
 	{"recoveries", "boolean", "It also learns that the alert is closed."},
 	{"reminders", "boolean", "It gets reminders."},
 	{"customer_links?", "boolean", "Customers, too, get a link that acknowledges the alert."},
@@ -478,7 +478,7 @@ OBJECT(told) = {
 	{"kind", "alert_kind", NULL},
 	{"severity", "severity", NULL},
 	{"at", "time", "When the alert would open."},
-	{"receivers", "[receiver]", "The first to be told stands first."},
+	{"receivers", "[receiver]", "In the order of notification."},
 	END};
 OBJECT(template_texts) = {
 	{"subject", "text", NULL},
@@ -488,7 +488,7 @@ OBJECT(template_texts) = {
 OBJECT(channel_test) = {
 	{"channel", "text", NULL},
 	{"delivered", "boolean", "The receiver took the message."},
-	{"problem", "text|null", "What it answered otherwise, or why it was not reached."},
+	{"problem", "text|null", "Otherwise its response, or why it was unreachable."},
 	END};
 OBJECT(deadletter_count) = {{"messages", "integer", "How many messages it was."}, END};
 OBJECT(job_address) = {
@@ -508,7 +508,7 @@ OBJECT(job) = {
 	{"ended_at", "time|null", NULL},
 	{"ran_ms", "integer|null", "How long the job took; null: its start was not reported."},
 	{"exit_status", "integer|null", NULL},
-	{"output", "text|null", "The end of what the job has written."},
+	{"output", "text|null", "The last part of the job's output."},
 	END};
 OBJECT(joined) = {{"probe", "text", NULL}, END};
 OBJECT(door) = {
@@ -546,15 +546,15 @@ OBJECT(sign_on_state) = {{"problem", "text|null", "Why the OpenID provider could
 OBJECT(coordinator) = {
 	{"address", "text|null", "Where the others reach it, or probes; null: it has no door."},
 	{"version", "text", NULL},
-	{"works", "boolean", "false: it stands by."},
-	{"since", "time", "When it began to work, or to stand by."},
+	{"works", "boolean", "false: it is a standby."},
+	{"since", "time", "When it became active, or a standby."},
 	{"heard_at", "time", "The last sign of life."},
 	{"obstacle", "text|null", "What keeps it from taking over; null: nothing, or it works."},
 	END};
 OBJECT(drained) = {{"successor", "text", "The address of the coordinator that takes over now."}, END};
 OBJECT(standby) = {
 	{"problem", "text|null", "Why no other one would take over."},
-	{"from_memory", "boolean", "The shared database has not answered for long: new outages are told from memory, and all other messages wait."},
+	{"from_memory", "boolean", "The shared database has not responded for a long time: new outages are notified from memory, and all other messages are held."},
 	END};
 OBJECT(channel) = {
 	{"name", "text", NULL},
@@ -586,7 +586,7 @@ OBJECT(door_state) = {
 	{"certificate_problem", "text|null", "Why the operator's certificate is not in use, or the first problem of ACME."},
 	{"acme?", "[acme_certificate]", "Only with door.acme."},
 	{"strangers", "integer", NULL}, {"links", "integer", NULL}, {"api", "integer", NULL}, {"accepted", "integer", NULL},
-	{"ended", "{integer}", "Connections by the reason of their end."},
+	{"ended", "{integer}", "Connections by the reason for which they were closed."},
 	END};
 OBJECT(failing_channel) = {{"name", "text", NULL}, {"since", "time", NULL}, {"pending", "integer", "Notifications that are queued."}, END};
 OBJECT(reach) = {
@@ -638,7 +638,7 @@ OBJECT(rehearsal) = {
 OBJECT(silent_probe) = {{"probe", "text", NULL}, {"region", "text", NULL}, END};
 OBJECT(trial) = {
 	{"results", "[&result_answer]", "One of each region, in the order of their arrival."},
-	{"silent", "[silent_probe]", "Those that have not answered in time."},
+	{"silent", "[silent_probe]", "Those that have not responded in time."},
 	END};
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},
@@ -648,7 +648,7 @@ OBJECT(overview_alert) = {
 	{"opened_at", "time", NULL},
 	{"monitor", "id|null", "null: it is about a probe or an SLO."},
 	{"objective?", "text", "The name of the SLO that it is about."}, {"organization?", "text", "Of the SLO."},
-	{"acknowledged_by", "text|null", "null: nobody, or customers are not told."},
+	{"acknowledged_by", "text|null", "null: nobody, or hidden from customers."},
 	{"text", "text|null", "The reason."}, {"ja", "text|null", "The same in Japanese."}, END};
 OBJECT(overview_vote) = {
 	{"probe", "text", NULL}, {"region", "text", NULL}, {"verdict", "verdict|null", NULL}, {"fate", "fate", NULL}, {"detail?", "text|null", NULL},
@@ -669,21 +669,21 @@ OBJECT(health) = {{"status", "text", NULL}, END};
 OBJECT(openapi) = {END};
 OBJECT(login_methods) = {{"single_sign_on", "boolean", "GET /sign-on begins a login with OpenID Connect."}, END};
 OBJECT(session) = {
-	{"name", "text", "Of the API key, which also says who acknowledged an alert."},
+	{"name", "text", "Of the API key, which also identifies who acknowledged an alert."},
 	{"role", "text", "What the key may do: viewer, responder, editor, admin or operator."},
 	{"organizations", "[text]|null", "Those whose things it sees; null: all."},
-	{"until", "time|null", "The end of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},
-	{"kind?", "text", "Of a stored session: short (12 hours), long (30 days) or wall (read-only, without an end)."},
+	{"until", "time|null", "The expiry of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},
+	{"kind?", "text", "Of a stored session: short (12 hours), long (30 days) or wall (read-only, no expiry)."},
 	{"secret?", "text", "When a person accepts an invitation: the new API key, this once."},
 	{"log_out?", "text|null", "By single sign-on only: where the browser logs out of it; null: nowhere."},
 	END};
-OBJECT(session_link) = {{"url", "text", "The link, with its secret behind the #."}, {"valid_s", "integer", NULL},
+OBJECT(session_link) = {{"url", "text", "The link, with its secret after the #."}, {"valid_s", "integer", NULL},
 	{"replaced", "boolean", "The key had a valid link, which no longer works."}, END};
 OBJECT(listed_session) = {
 	{"id", "id", NULL},
 	{"name", "text", "Of its API key."},
 	{"key", "id", "Of its API key."},
-	{"kind", "text", "short (12 hours), long (30 days) or wall (read-only, without an end)."},
+	{"kind", "text", "short (12 hours), long (30 days) or wall (read-only, no expiry)."},
 	{"device", "text|null", "The browser and system, as the browser has named them."},
 	{"created_at", "time", NULL},
 	{"used_at", "time", "Its last request, exact to five minutes."},
@@ -699,7 +699,7 @@ OBJECT(invitation) = {
 	{"until", "time", "When the link expires."},
 	{"key_expires_at?", "time", "The new key expires then, with that of the inviter."},
 	{"networks?", "[text]", "The new key is limited to them, as that of the inviter is."},
-	{"url?", "text", "When it is created: the link, with its secret behind the #."},
+	{"url?", "text", "When it is created: the link, with its secret after the #."},
 	END};
 
 OBJECT(public_day) = {
@@ -747,12 +747,12 @@ static const struct object objects[] = {
 	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "What was wrong (RFC 9457)."},
 	{"rule", rule, "The quorum with the seats that are registered now, what it bears, and in words."},
-	{"vote", vote, "What one probe said, and whether that counted."},
+	{"vote", vote, "The vote of one probe, and whether it counted."},
 	{"evidence", evidence, "What an alert rested on at one time."},
 	{"alert", alert, "Something that is wrong, or was."},
-	{"event", event, "What the stream and the channels tell."},
-	{"turn", turn, "The fewest seats that would have to say something else for another decision."},
-	{"explanation", explanation, "The decision and everything behind it."},
+	{"event", event, "An event, as sent to the stream and the channels."},
+	{"turn", turn, "The fewest seats that would have to change their vote to change the decision."},
+	{"explanation", explanation, "The decision and its evidence."},
 	{"story", story, "An alert explained."},
 	{"apply", apply, "Objects to create and to update, as in the files of quorate apply."},
 	{"exported", exported, "All objects other than monitors, as in the files of quorate apply."},
@@ -769,7 +769,7 @@ static const struct object objects[] = {
 	{"channel_test", channel_test, "What became of a test message."},
 	{"template_texts", template_texts, "The texts of a message."},
 	{"ledger_entry", ledger_entry, "A time in which a monitor had one state."},
-	{"history", history, "What was found in each region, and what the quorum made of it."},
+	{"history", history, "The results of each region, and the quorum's decision."},
 	{"graph", graph, "The history of a monitor in columns, for a chart."},
 	{"recent_availability", recent_availability, "How available a monitor was in the last days."},
 	{"availability", availability, "How available monitors were, and how much of the time that is known."},
@@ -789,7 +789,7 @@ static const struct object objects[] = {
 	{"trial", trial, "What probes see of something that is not registered."},
 	{"health", health, "In a word."},
 	{"openapi", openapi, "An OpenAPI document."},
-	{"public_status", public_status, "What a status page says, for programs."},
+	{"public_status", public_status, "The content of a status page, in machine-readable form."},
 	{"status_preview", status_preview, "A status page that is not stored."},
 	{"subscriber", subscriber, "A person who gets the outages and notices of a status page by email."},
 	{"status_files", status_files, "The files of a status page. Links between them are relative."},

@@ -82,7 +82,7 @@ static const struct openapi_member parameters[] = {
 	{"viewSharedGraph.to", "time", "The default, and the latest, is that of the link."},
 	{"viewSharedGraph.region", "text", "The phases are those of this region instead of all."},
 	{"getOverview.since", "text",
-		"The revision of an earlier answer: only monitors that have changed since are "
+		"The revision of an earlier response: only monitors that have changed since are "
 		"listed. If it is not known any more, all are."},
 	{"exportObjects.organization", "text", "Only objects of this organization."},
 	{"listProbes.region", "text", "Only probes in this region."},
@@ -97,7 +97,7 @@ static const struct openapi_member parameters[] = {
 	{"limit", "limit", "How many there are on a page."},
 	{"cursor", "text", "The next_cursor of the page before."},
 	{"audience", "audience",
-		"For a customer, probes, people and other tenants are left out. A key of one "
+		"For a customer, probes, people and other tenants are omitted. A key of one "
 		"organization always gets this."},
 	{"lang", "language", "The language of the reasons."},
 	{"from", "time", "Only what began at this time or later."},
@@ -146,7 +146,8 @@ static const struct openapi_member parameters[] = {
 	{"at", "time", "When the alert opens; the default is now."},
 	{"listReceivers.sources", "boolean",
 		"Adds the source of each item that comes from a file."},
-	{"dry_run", "boolean", "Only checks the request. The answer has what there would be."},
+	{"dry_run", "boolean",
+		"Only validates the request. The response shows what the result would be."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "
 		"ORGANIZATION/NAME, with the slash as %2F, for any other."},

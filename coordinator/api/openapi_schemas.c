@@ -48,18 +48,18 @@ static const struct openapi_member probe_more[] = {
 	{"monitors?", "integer", "How many it checks."},
 	{"results?", "integer", "How many results it has sent."},
 	{"spooled?", "integer", "How many results wait on its side."},
-	{"dropped?", "integer", "How many results it had no room for."},
+	{"dropped?", "integer", "How many results it dropped for lack of space."},
 	{"spool_error?", "text|null", "Why it cannot keep results on its disk."},
 	{"self_test", "self_test", "Whether its own network works, by the anchors of its probe.yml; while it failed its votes do not count."},
-	{"held_back?", "boolean", "It sends more than its limits, and is read and answered later."},
+	{"held_back?", "boolean", "It exceeds its rate limits, so its messages are read and replied to with a delay."},
 	{"held_back_ms?", "integer", "For how long, in all."},
-	{"refused_messages?", "integer", "How many messages were refused."},
+	{"refused_messages?", "integer", "How many messages were rejected."},
 	{"loop_lag_ms?", "integer", "How late it is with its own work."},
-	{"token?", "text", "Told once."},
-	{"join?", "text", "Told once, and only when there is a door: the line for quorate-probe join."},
+	{"token?", "text", "Returned only once."},
+	{"join?", "text", "Returned only once, and only if there is a door: the join string for quorate-probe join."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member key_more[] = {
-	{"secret?", "text", "Told once."},
+	{"secret?", "text", "Returned only once."},
 	{"warnings?", "[mistake]", "Of a new key: it got the expiry of the key that created it."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member secret_more[] = {
@@ -93,7 +93,7 @@ static const struct openapi_member shared_graph_more[] = {
 static const struct openapi_member objective_more[] = {
 	{"covers", "integer", "How many monitors it is about."},
 	{"other_organizations?", "[text]", "In the response to a change that names no organization: those whose monitors match, too, and are not covered."},
-	{"standing", "standing_of_objective|null", "How it stands; null: it is being counted."},
+	{"standing", "standing_of_objective|null", "Its current status; null: still being calculated."},
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member organization_more[] = {
@@ -164,7 +164,8 @@ static json_t *announced_schema(void)
 	json_object_set_new(out, "type", json_pack("[s, s]", "object", "null"));
 	json_object_set_new(out, "readOnly", json_true());
 	json_object_set_new(out, "description",
-		json_string("What the probe last said of its machine and its local file."));
+		json_string(
+			"What the probe last reported about its machine and its local configuration."));
 	return out;
 }
 

@@ -71,16 +71,16 @@ static const struct field channel_conf_fields[] = {
 		.type = FIELD_STRINGS,
 		.offset = CONF(formerly),
 		.max = 100,
-		.doc = "Names that the channel had before: it sends the messages that wait for "
+		.doc = "Former names of the channel; it sends the messages that are queued for "
 		       "them."},
 	{.name = "kinds",
 		.type = FIELD_STRINGS,
 		.offset = CONF(kinds),
 		.max = ALERT_KIND_COUNT + 1,
 		.check = check_kinds,
-		.doc = "The kinds of alerts that it wants (down, slow, certificate, loss, value, addresses, "
-		       "failures, regional, undetermined, flapping, probe; "
-		       "coordinator for what the coordinator says of itself). Default: all."},
+		.doc = "The kinds of alerts that it receives (down, slow, certificate, loss, "
+		       "value, addresses, failures, regional, undetermined, flapping, probe; "
+		       "coordinator for messages about the coordinator itself). Default: all."},
 	{.name = "organizations",
 		.type = FIELD_STRINGS,
 		.offset = CONF(organizations),
@@ -92,17 +92,17 @@ static const struct field channel_conf_fields[] = {
 		.offset = CONF(mass_flips),
 		.names = mass_flip_styles,
 		.fallback = "\"each\"",
-		.doc = "For channels without digests: how they are told what a mass flip held "
-		       "back. Each alert by itself; or grouped: one message per organization that "
-		       "names the monitors and their cases."},
+		.doc = "How a channel without digests is notified of the alerts that a mass flip "
+		       "held back. each: one message per alert; grouped: one message per "
+		       "organization that lists the monitors and their cases."},
 	{.name = "digest",
 		.type = FIELD_DURATION,
 		.offset = CONF(digest_ms),
 		.min = 0,
 		.max = DIGEST_MAX_MS,
 		.check = check_digest,
-		.doc = "The first message is sent at once. What follows within this time, 30s to "
-		       "10m, comes as one message. 0s: each message by itself. Default: 1m for "
+		.doc = "The first message is sent immediately; those that follow within this "
+		       "time, 30s to 10m, are combined into one. 0s: no digests. Default: 1m for "
 		       "channels that people read, 0s for programs."},
 	{.name = "timeout",
 		.type = FIELD_DURATION,
@@ -110,7 +110,7 @@ static const struct field channel_conf_fields[] = {
 		.min = 1000,
 		.max = 60000,
 		.fallback = "\"15s\"",
-		.doc = "How long an attempt may take."},
+		.doc = "Timeout of one delivery attempt."},
 };
 
 static void check_channel(const void *object, const char *path, struct problems *problems)

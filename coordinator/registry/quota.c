@@ -35,14 +35,14 @@ static const struct field quotas_fields[] = {
 		.offset = QUOTA(checks),
 		.min = 1,
 		.max = 100000000,
-		.doc = "Checks a minute, by all probes together."},
+		.doc = "Checks per minute, by all probes together."},
 	{.name = "checks_of_host",
 		.type = FIELD_INT,
 		.offset = QUOTA(checks_of_host),
 		.min = 1,
 		.max = 1000000,
-		.doc = "Of these, checks of one host. A host that several organizations check has "
-		       "room for all of them when this is a part of per_target."},
+		.doc = "Checks per minute of one host. Set it to a fraction of per_target, so "
+		       "that several organizations can check the same host."},
 	OBJECT_QUOTA(maintenances, "Maintenances."),
 	OBJECT_QUOTA(mutes, "Mutes."),
 	OBJECT_QUOTA(secrets, "Secrets."),
@@ -61,8 +61,7 @@ static const struct field quotas_fields[] = {
 		.offset = QUOTA(busy_ms),
 		.min = 100,
 		.max = 60000,
-		.doc = "Milliseconds of each minute that its requests may keep the coordinator "
-		       "busy."},
+		.doc = "Milliseconds of coordinator time per minute that its requests may use."},
 };
 const struct schema quotas_schema = {.name = "quotas",
 	.fields = quotas_fields,

@@ -124,19 +124,22 @@ static const struct schema group_schema = {.name = "group", .fields = group_fiel
 
 static const struct field fields[] = {
 	{.name = "socket", .type = FIELD_STRING, .offset = OF(socket), .max = 100, .check = check_absolute,
-	 .doc = "Path of the unix socket for the proxy. The group of its folder may open it. Default: none."},
+	 .doc = "Path of the unix socket for the proxy. The group of its directory may open it. "
+	        "Default: none."},
 	{.name = "header", .type = FIELD_STRING, .offset = OF(header), .fallback = "\"" DEFAULT_HEADER "\"", .max = 64,
-	 .check = check_header, .doc = "The header in which the proxy says who it is."},
+	 .check = check_header, .doc = "The header in which the proxy passes the user name."},
 	{.name = "log_out", .type = FIELD_STRING, .offset = OF(log_out), .max = 500, .check = check_log_out,
-	 .doc = "Where the dashboard leads people who log out. Default: it has no such button for them."},
+	 .doc = "Where the dashboard redirects users who log out. Default: they have no logout "
+	        "button."},
 	{.name = "issuer", .type = FIELD_STRING, .offset = OF(issuer), .max = 500, .check = check_issuer,
 	 .doc = "The issuer URL of the OpenID provider, exactly as the provider writes it. Default: none."},
 	{.name = "client_id", .type = FIELD_STRING, .offset = OF(client_id), .min = 1, .max = 256,
 	 .doc = "The coordinator's client ID at the provider."},
 	{.name = "client_secret_file", .type = FIELD_STRING, .offset = OF(client_secret_file), .min = 1,
-	 .doc = "File with the client secret; refused when group or others have any access."},
+	 .doc = "File with the client secret; rejected if group or others have any access."},
 	{.name = "ca_file", .type = FIELD_STRING, .offset = OF(ca_file), .min = 1,
-	 .doc = "File with the certificate authorities of the provider. Default: those of the system."},
+	 .doc = "File with the CA certificates that verify the provider. Default: those of the "
+	        "system."},
 	{.name = "scopes", .type = FIELD_STRINGS, .offset = OF(scopes), .fallback = "[\"" DEFAULT_SCOPE "\"]", .max = 32,
 	 .check = check_scopes, .doc = "The scopes that are requested besides openid."},
 	{.name = "user_claim", .type = FIELD_STRING, .offset = OF(user_claim), .fallback = "\"" DEFAULT_USER_CLAIM "\"",
@@ -144,7 +147,8 @@ static const struct field fields[] = {
 	{.name = "groups_claim", .type = FIELD_STRING, .offset = OF(groups_claim), .fallback = "\"" DEFAULT_GROUPS_CLAIM "\"",
 	 .min = 1, .max = 256, .doc = "The claim that lists the groups of a person."},
 	{.name = "groups", .type = FIELD_LIST, .offset = OF(groups), .sub = &group_schema, .max = 1000,
-	 .doc = "The rights of people who have no key of their own; the first matching row applies. Default: none."},
+	 .doc = "The permissions of users who have no key of their own; the first matching row "
+	        "applies. Default: none."},
 };
 // clang-format on
 

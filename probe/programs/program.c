@@ -141,13 +141,15 @@ static void check_program(const void *object, const char *path, struct problems 
 #define OF(member) offsetof(struct program, member)
 static const struct field program_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = PROGRAM_NAME_MAX_BYTES,
-	 .check = check_name, .doc = "The name by which monitors choose it."},
+	 .check = check_name, .doc = "The name by which monitors select it."},
 	{.name = "command", .type = FIELD_STRINGS, .offset = OF(command), .flags = FIELD_REQUIRED, .max = COMMAND_MAX, .check = check_command,
-	 .doc = "Its path and its arguments, without a shell. {address}, {host} and {NAME} stand for what a monitor says."},
+	 .doc = "Its path and its arguments, without a shell. {address}, {host} and {NAME} are "
+	        "replaced by the monitor's values."},
 	{.name = "arguments", .type = FIELD_PAIRS, .offset = OF(arguments), .max = PROGRAM_ARGUMENTS_MAX,
-	 .doc = "What a monitor may fill in, as NAME: PATTERN; a value has to match the whole regular expression (PCRE2)."},
+	 .doc = "Arguments that a monitor may set, as NAME: PATTERN; a value must match the "
+	        "whole regular expression (PCRE2)."},
 	{.name = "timeout", .type = FIELD_DURATION, .offset = OF(timeout_ms), .min = TIMEOUT_LEAST_MS, .max = TIMEOUT_MAX_MS,
-	 .fallback = "\"1m\"", .doc = "It is ended after this time, or at the monitor's timeout if that comes first."},
+	 .fallback = "\"1m\"", .doc = "It is terminated after this time, or at the monitor's timeout if that comes first."},
 };
 #undef OF
 // clang-format on

@@ -91,15 +91,15 @@ static const char *const family_names[] = {"auto", "ipv4", "ipv6", NULL};
 
 static const struct field anchor_fields[] = {
 	{.name = "ping", .type = FIELD_STRING, .offset = TARGET(CHECK_PING), .min = 1, .max = URL_MAX_BYTES,
-	 .doc = "A host that answers pings."},
+	 .doc = "A host that responds to pings."},
 	{.name = "tcp", .type = FIELD_STRING, .offset = TARGET(CHECK_TCP), .min = 1, .max = URL_MAX_BYTES,
 	 .doc = "HOST:PORT that accepts connections."},
 	{.name = "http", .type = FIELD_STRING, .offset = TARGET(CHECK_HTTP), .min = 1, .max = URL_MAX_BYTES,
-	 .doc = "URL that is answered with 2xx or 3xx; a certificate has to be valid."},
+	 .doc = "URL that responds with 2xx or 3xx; its certificate must be valid."},
 	{.name = "family", .type = FIELD_ENUM, .offset = offsetof(struct anchor, family), .names = family_names,
-	 .accepts = "ipv4 or ipv6", .doc = "The address family that it stands for; default: its address's own, of a name ipv4."},
+	 .accepts = "ipv4 or ipv6", .doc = "The address family that it tests; default: that of its address, or ipv4 for a host name."},
 	{.name = "proxy", .type = FIELD_STRING, .offset = offsetof(struct anchor, proxy), .min = 1, .max = NAME_MAX_BYTES,
-	 .doc = "With http: the one of proxies to go through, where that is the only way out."},
+	 .doc = "With http: the entry of proxies to use, if there is no direct route."},
 };
 // clang-format on
 

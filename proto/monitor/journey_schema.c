@@ -122,17 +122,19 @@ int journey_method(const struct journey_step *step)
 #define OF(member) offsetof(struct saved_value, member)
 static const struct field saved_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = JOURNEY_NAME_MAX_BYTES,
-		.check = saved_name_check, .doc = "Later steps have the value in place of {{NAME}}."},
+		.check = saved_name_check, .doc = "Later steps refer to the value as {{NAME}}."},
 	{.name = "json", .type = FIELD_STRING, .offset = OF(json), .max = POINTER_MAX_BYTES, .check = pointer_check,
-		.doc = "Where it is in a JSON body, as a JSON Pointer (RFC 6901)."},
+		.doc = "Its location in a JSON body, as a JSON Pointer (RFC 6901)."},
 	{.name = "header", .type = FIELD_STRING, .offset = OF(header), .min = 1, .max = NAME_MAX_BYTES, .check = token_check,
-		.doc = "The header that has it."},
+		.doc = "The header that contains it."},
 	{.name = "cookie", .type = FIELD_STRING, .offset = OF(cookie), .min = 1, .max = NAME_MAX_BYTES, .check = token_check,
-		.doc = "The cookie that has it."},
+		.doc = "The cookie that contains it."},
 	{.name = "regex", .type = FIELD_STRING, .offset = OF(regex), .min = 1, .max = PATTERN_MAX_BYTES, .check = pattern_check,
-		.doc = "A regular expression (PCRE2) that finds it in the body, or in what was named: its first group, or the whole match."},
+		.doc = "A regular expression (PCRE2) that extracts it from the body, or from the "
+		       "given source: its first group, or the whole match."},
 	{.name = "decode", .type = FIELD_ENUM, .offset = OF(decode), .names = value_decoding_names,
-		.doc = "With url, escapes such as %3D are decoded; url for the cookie XSRF-TOKEN, and none for all else, if left out."},
+		.doc = "With url, escapes such as %3D are decoded; by default url for the cookie "
+		       "XSRF-TOKEN, otherwise none."},
 };
 static const struct schema saved_schema = {.name = "saved value", FIELDS(saved_fields), .size_bytes = sizeof(struct saved_value),
 	.check = saved_value_check};
@@ -141,9 +143,9 @@ static const struct schema saved_schema = {.name = "saved value", FIELDS(saved_f
 #define OF(member) offsetof(struct threshold_ms, member)
 static const struct field time_fields[] = {
 	{.name = "warning", .type = FIELD_DURATION, .offset = OF(warning_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A warning begins here."},
+		.doc = "The warning threshold."},
 	{.name = "critical", .type = FIELD_DURATION, .offset = OF(critical_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A critical alert begins here."},
+		.doc = "The critical threshold."},
 };
 static const struct schema time_schema = {.name = "thresholds of a step's time", FIELDS(time_fields),
 	.size_bytes = sizeof(struct threshold_ms), .check = thresholds_ms_check};
@@ -154,7 +156,7 @@ static const struct field step_expect_fields[] = {
 	{.name = "status", .type = FIELD_CUSTOM, .offset = OF(status), .custom = &status_custom,
 		.doc = "Accepted status codes, classes and ranges; 2xx when redirects are followed, 2xx and 3xx when not."},
 	{.name = "follow", .type = FIELD_CUSTOM, .offset = OF(follow), .custom = &follow_custom, .fallback = "5",
-		.doc = "Redirects followed at most; 0 or false: none."},
+		.doc = "Maximum number of redirects to follow; 0 or false: none."},
 	{.name = "body_contains", .type = FIELD_STRINGS, .offset = OF(body_contains), .max = PATTERNS_MAX,
 		.check = patterns_check, .doc = "One or more strings that the body must contain."},
 	{.name = "body_not_contains", .type = FIELD_STRINGS, .offset = OF(body_not_contains), .max = PATTERNS_MAX,
@@ -168,7 +170,7 @@ static const struct field step_expect_fields[] = {
 	{.name = "headers", .type = FIELD_LIST, .offset = OF(headers), .sub = &header_rule_schema, .max = RULES_MAX,
 		.doc = "Headers that the response must or must not have."},
 	{.name = "response_time", .type = FIELD_OBJECT, .offset = OF(response_time), .sub = &time_schema,
-		.doc = "Thresholds of this step's time, its redirects included."},
+		.doc = "Thresholds for the duration of this step, including redirects."},
 };
 static const struct schema step_expect_schema = {.name = "expectations of a step", FIELDS(step_expect_fields),
 	.size_bytes = sizeof(struct expect)};
@@ -178,25 +180,26 @@ static const char *const credential_fields[] = {"password", "passwd", "pass", "p
 #define OF(member) offsetof(struct journey_step, member)
 static const struct field step_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = JOURNEY_NAME_MAX_BYTES,
-		.check = line_check, .doc = "What people call it: alerts say which step has failed."},
+		.check = line_check, .doc = "The name of the step, shown in alerts when it fails."},
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url), .min = 1, .max = URL_MAX_BYTES, .check = step_url_check,
-		.doc = "The URL to request, absolute or relative to the target; the target if left out."},
+		.doc = "The URL to request, absolute or relative to the target; the target if "
+		       "omitted."},
 	{.name = "method", .type = FIELD_ENUM, .offset = OF(method), .names = http_method_names,
-		.doc = "POST for a step that sends something, and GET for others, if left out."},
+		.doc = "The HTTP method; by default POST for a step with a body, otherwise GET."},
 	{.name = "headers", .type = FIELD_CREDENTIALS, .offset = OF(headers), .max = HEADERS_MAX, .sensitive = credential_headers,
 		.check = headers_check, .doc = "Request headers, besides those of request.headers."},
 	{.name = "form", .type = FIELD_CREDENTIALS, .offset = OF(form), .max = FORM_FIELDS_MAX, .sensitive = credential_fields,
-		.doc = "Fields of a form, which it sends as a browser would."},
+		.doc = "Form fields, submitted as a browser would."},
 	{.name = "json", .type = FIELD_CUSTOM, .offset = OF(json), .flags = FIELD_SECRET, .custom = &json_custom,
 		.accepts = "any JSON of at most 65536 bytes",
 		.doc = "The request body as JSON; {secret: NAME} may replace any string in it."},
 	{.name = "json_secrets", .type = FIELD_CREDENTIALS, .offset = OF(json_secrets), .flags = FIELD_WIRE, .max = FORM_FIELDS_MAX,
 		.doc = "The secrets that json names."},
 	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .max = REQUEST_BODY_MAX_BYTES,
-		.doc = "What it sends as it is. Saved values are put into it as they are, too."},
+		.doc = "The raw request body. Saved values are inserted without escaping."},
 	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &step_expect_schema, .doc = "What is expected of the response."},
 	{.name = "save", .type = FIELD_LIST, .offset = OF(save), .sub = &saved_schema, .max = JOURNEY_VALUES_MAX,
-		.doc = "Values that later steps need. No result shows them."},
+		.doc = "Values to save for later steps. They never appear in results."},
 	{.name = "fills", .type = FIELD_BOOL, .offset = OF(fills), .flags = FIELD_WIRE, .fallback = "false",
 		.doc = "Whether {{NAME}} is used outside of the URL and the values that the step sends."},
 };

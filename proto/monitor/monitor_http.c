@@ -274,9 +274,9 @@ json_t *header_rule_word(const char *text)
 #define OF(member) offsetof(struct threshold_number, member)
 static const struct field number_fields[] = {
 	{.name = "warning", .type = FIELD_CUSTOM, .offset = OF(warning), .custom = &number_custom,
-		.doc = "A warning begins here."},
+		.doc = "The warning threshold."},
 	{.name = "critical", .type = FIELD_CUSTOM, .offset = OF(critical), .custom = &number_custom,
-		.doc = "A critical alert begins here."},
+		.doc = "The critical threshold."},
 };
 #undef OF
 static const struct schema above_schema = {.name = "thresholds of a number that is too high", FIELDS(number_fields),
@@ -287,15 +287,16 @@ static const struct schema below_schema = {.name = "thresholds of a number that 
 #define OF(member) offsetof(struct value_rule, member)
 static const struct field value_fields[] = {
 	{.name = "json", .type = FIELD_STRING, .offset = OF(json), .max = POINTER_MAX_BYTES, .check = pointer_check,
-		.doc = "Where the number is in a JSON body, as a JSON Pointer."},
+		.doc = "The location of the number in a JSON body, as a JSON Pointer."},
 	{.name = "regex", .type = FIELD_STRING, .offset = OF(regex), .min = 1, .max = PATTERN_MAX_BYTES, .check = pattern_check,
-		.doc = "A regular expression (PCRE2) that finds it: its first group, or the whole, is the number."},
+		.doc = "A regular expression (PCRE2) that extracts it: its first group, or the "
+		       "whole match, is the number."},
 	{.name = "above", .type = FIELD_OBJECT, .offset = OF(above), .sub = &above_schema,
-		.doc = "Thresholds of a number that is too high."},
+		.doc = "Upper thresholds for the number."},
 	{.name = "below", .type = FIELD_OBJECT, .offset = OF(below), .sub = &below_schema,
-		.doc = "Thresholds of a number that is too low."},
+		.doc = "Lower thresholds for the number."},
 	{.name = "counts_as", .type = FIELD_ENUM, .offset = OF(counts_as), .flags = FIELD_OF_VERDICT, .names = counts_as_names,
-		.fallback = "\"degraded\"", .doc = "What critical is: an alert of its own kind, or downtime (down)."},
+		.fallback = "\"degraded\"", .doc = "How a critical value is treated: as an alert of its own kind, or as downtime (down)."},
 };
 const struct schema value_schema = {.name = "number in the body", FIELDS(value_fields),
 	.size_bytes = sizeof(struct value_rule), .check = value_check};
@@ -304,13 +305,13 @@ const struct schema value_schema = {.name = "number in the body", FIELDS(value_f
 #define OF(member) offsetof(struct json_rule, member)
 static const struct field json_fields[] = {
 	{.name = "pointer", .type = FIELD_STRING, .offset = OF(pointer), .flags = FIELD_REQUIRED, .max = POINTER_MAX_BYTES,
-		.check = pointer_check, .doc = "Which value, as a JSON Pointer (RFC 6901); \"\" is the whole."},
+		.check = pointer_check, .doc = "The value to test, as a JSON Pointer (RFC 6901); \"\" is the whole document."},
 	{.name = "exists", .type = FIELD_BOOL, .offset = OF(exists), .fallback = "true",
 		.doc = "Whether it must be present; false allows no other condition."},
 	{.name = "equals", .type = FIELD_CUSTOM, .offset = OF(equals), .custom = &scalar_custom,
-		.doc = "The text, number, true or false that it must be."},
+		.doc = "The string, number or boolean that it must equal."},
 	{.name = "not_equals", .type = FIELD_CUSTOM, .offset = OF(not_equals), .custom = &scalar_custom,
-		.doc = "What it must not be."},
+		.doc = "A value that it must not equal."},
 	{.name = "less", .type = FIELD_CUSTOM, .offset = OF(less), .custom = &number_custom,
 		.doc = "It must be a number below this."},
 	{.name = "greater", .type = FIELD_CUSTOM, .offset = OF(greater), .custom = &number_custom,
@@ -325,9 +326,9 @@ const struct schema json_rule_schema = {.name = "expected JSON value", FIELDS(js
 #define OF(member) offsetof(struct header_rule, member)
 static const struct field header_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_BYTES,
-		.check = token_check, .doc = "Its name; alone: it must be there."},
+		.check = token_check, .doc = "The header name; without another condition, the header must be present."},
 	{.name = "absent", .type = FIELD_BOOL, .offset = OF(absent), .fallback = "false",
-		.doc = "Whether it must not be there."},
+		.doc = "Whether the header must be absent."},
 	{.name = "equals", .type = FIELD_STRING, .offset = OF(equals), .max = PATTERN_MAX_BYTES, .check = line_check,
 		.doc = "The value that it must have."},
 	{.name = "matches", .type = FIELD_STRING, .offset = OF(matches), .min = 1, .max = PATTERN_MAX_BYTES, .check = pattern_check,
@@ -340,13 +341,13 @@ const struct schema header_rule_schema = {.name = "expected header", FIELDS(head
 #define OF(member) offsetof(struct auth, member)
 static const struct field auth_fields[] = {
 	{.name = "scheme", .type = FIELD_ENUM, .offset = OF(scheme), .names = auth_scheme_names,
-		.doc = "How; bearer with a token and basic with a user, if left out."},
+		.doc = "The scheme; by default bearer with a token, and basic with a user."},
 	{.name = "user", .type = FIELD_STRING, .offset = OF(user), .min = 1, .max = AUTH_USER_MAX_BYTES,
-		.check = auth_user_check, .doc = "User name, of basic and digest."},
+		.check = auth_user_check, .doc = "User name, for basic and digest."},
 	{.name = "password", .type = FIELD_CREDENTIAL, .offset = OF(password), .flags = FIELD_SECRET,
-		.max = HEADER_VALUE_MAX_BYTES, .doc = "Password, of basic and digest."},
+		.max = HEADER_VALUE_MAX_BYTES, .doc = "Password, for basic and digest."},
 	{.name = "token", .type = FIELD_CREDENTIAL, .offset = OF(token), .flags = FIELD_SECRET,
-		.max = HEADER_VALUE_MAX_BYTES, .doc = "Token, of bearer; without the word Bearer."},
+		.max = HEADER_VALUE_MAX_BYTES, .doc = "Token, for bearer; without the word Bearer."},
 	{.name = "token_url", .type = FIELD_STRING, .offset = OF(token_url), .min = 1, .max = URL_MAX_BYTES, .check = url_check,
 		.doc = "Token endpoint for OAuth 2 client credentials: user is the client's id, password its secret."},
 	{.name = "scope", .type = FIELD_STRING, .offset = OF(scope), .min = 1, .max = HEADER_VALUE_MAX_BYTES, .check = line_check,
@@ -356,7 +357,8 @@ static const struct field auth_fields[] = {
 	{.name = "resource", .type = FIELD_STRING, .offset = OF(resource), .min = 1, .max = URL_MAX_BYTES, .check = line_check,
 		.doc = "The resource to request from token_url (RFC 8707)."},
 	{.name = "credentials_in", .type = FIELD_ENUM, .offset = OF(credentials_in), .names = credentials_place_names,
-		.doc = "Where token_url gets the client's id and secret; in the header Authorization if left out."},
+		.doc = "How the client ID and secret are sent to token_url; by default in the "
+		       "Authorization header."},
 };
 const struct schema auth_schema = {.name = "log-in", FIELDS(auth_fields), .size_bytes = sizeof(struct auth),
 	.check = auth_check};

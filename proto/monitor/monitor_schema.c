@@ -16,11 +16,11 @@
 #define OF(member) offsetof(struct threshold_ms, member)
 static const struct field ms_fields[] = {
 	{.name = "warning", .type = FIELD_DURATION, .offset = OF(warning_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A warning begins here."},
+		.doc = "The warning threshold."},
 	{.name = "critical", .type = FIELD_DURATION, .offset = OF(critical_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A critical alert begins here."},
+		.doc = "The critical threshold."},
 	{.name = "counts_as", .type = FIELD_ENUM, .offset = OF(counts_as), .flags = FIELD_OF_VERDICT, .names = counts_as_names,
-		.fallback = "\"degraded\"", .doc = "What critical is: an alert of its own kind, or downtime (down)."},
+		.fallback = "\"degraded\"", .doc = "How a critical value is treated: as an alert of its own kind, or as downtime (down)."},
 };
 static const struct schema ms_schema = {.name = "thresholds of a duration", FIELDS(ms_fields),
 	.size_bytes = sizeof(struct threshold_ms), .check = thresholds_ms_check};
@@ -36,13 +36,14 @@ _Static_assert(offsetof(struct expect, average_over_ms) - offsetof(struct expect
 #define OF(member) offsetof(struct response_limits, member)
 static const struct field response_fields[] = {
 	{.name = "warning", .type = FIELD_DURATION, .offset = OF(limits.warning_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A warning begins here."},
+		.doc = "The warning threshold."},
 	{.name = "critical", .type = FIELD_DURATION, .offset = OF(limits.critical_ms), .min = 1, .max = TIMEOUT_MAX_MS,
-		.doc = "A critical alert begins here."},
+		.doc = "The critical threshold."},
 	{.name = "counts_as", .type = FIELD_ENUM, .offset = OF(limits.counts_as), .flags = FIELD_OF_VERDICT, .names = counts_as_names,
-		.fallback = "\"degraded\"", .doc = "What critical is: an alert of its own kind, or downtime (down)."},
+		.fallback = "\"degraded\"", .doc = "How a critical value is treated: as an alert of its own kind, or as downtime (down)."},
 	{.name = "average_over", .type = FIELD_DURATION, .offset = OF(average_over_ms), .min = 10000, .max = 3600000,
-		.doc = "Evaluates the average of the probe's checks that got a response in this window; each check, if left out."},
+		.doc = "Evaluates the average of the probe's checks that got a response in this "
+		       "window; each check if omitted."},
 };
 static const struct schema response_schema = {.name = "thresholds of the response time", FIELDS(response_fields),
 	.size_bytes = sizeof(struct response_limits), .check = thresholds_ms_check};
@@ -55,7 +56,7 @@ static const struct field days_fields[] = {
 	{.name = "critical", .type = FIELD_INT, .offset = OF(critical_days), .min = 0, .max = 3650,
 		.doc = "A critical alert begins when fewer days are left."},
 	{.name = "counts_as", .type = FIELD_ENUM, .offset = OF(counts_as), .flags = FIELD_OF_VERDICT, .names = counts_as_names,
-		.fallback = "\"degraded\"", .doc = "What critical is: an alert of its own kind, or downtime (down)."},
+		.fallback = "\"degraded\"", .doc = "How a critical value is treated: as an alert of its own kind, or as downtime (down)."},
 };
 static const struct schema days_schema = {.name = "thresholds of days", FIELDS(days_fields),
 	.size_bytes = sizeof(struct threshold_days), .check = thresholds_days_check};
@@ -74,10 +75,10 @@ static const struct schema registration_schema = {.name = "thresholds of a regis
 
 #define OF(member) offsetof(struct threshold_percent, member)
 static const struct field percent_fields[] = {
-	{.name = "warning", .type = FIELD_PERCENT, .offset = OF(warning), .doc = "A warning begins here."},
-	{.name = "critical", .type = FIELD_PERCENT, .offset = OF(critical), .doc = "A critical alert begins here."},
+	{.name = "warning", .type = FIELD_PERCENT, .offset = OF(warning), .doc = "The warning threshold."},
+	{.name = "critical", .type = FIELD_PERCENT, .offset = OF(critical), .doc = "The critical threshold."},
 	{.name = "counts_as", .type = FIELD_ENUM, .offset = OF(counts_as), .flags = FIELD_OF_VERDICT, .names = counts_as_names,
-		.fallback = "\"degraded\"", .doc = "What critical is: an alert of its own kind, or downtime (down)."},
+		.fallback = "\"degraded\"", .doc = "How a critical value is treated: as an alert of its own kind, or as downtime (down)."},
 };
 static const struct schema percent_schema = {.name = "thresholds of a percentage", FIELDS(percent_fields),
 	.size_bytes = sizeof(struct threshold_percent), .check = thresholds_percent_check};
@@ -86,9 +87,9 @@ static const struct schema percent_schema = {.name = "thresholds of a percentage
 #define OF(member) offsetof(struct failures_policy, member)
 static const struct field failures_fields[] = {
 	{.name = "window", .type = FIELD_DURATION, .offset = OF(window_ms), .min = 60000, .max = 86400000,
-		.doc = "The time over which they are counted: at least twelve intervals."},
-	{.name = "warning", .type = FIELD_PERCENT, .offset = OF(warning), .doc = "A warning begins here."},
-	{.name = "critical", .type = FIELD_PERCENT, .offset = OF(critical), .doc = "A critical alert begins here."},
+		.doc = "The window in which failures are counted: at least twelve intervals."},
+	{.name = "warning", .type = FIELD_PERCENT, .offset = OF(warning), .doc = "The warning threshold."},
+	{.name = "critical", .type = FIELD_PERCENT, .offset = OF(critical), .doc = "The critical threshold."},
 };
 static const struct schema failures_schema = {.name = "failures", FIELDS(failures_fields),
 	.size_bytes = sizeof(struct failures_policy), .check = failures_check};
@@ -98,22 +99,25 @@ static const struct schema failures_schema = {.name = "failures", FIELDS(failure
 #define OF(member) offsetof(struct quorum_policy, member)
 static const struct field quorum_fields[] = {
 	{.name = "seats", .type = FIELD_INT, .offset = OF(seats), .min = 1, .max = SEATS_MAX, .fallback = "5",
-		.doc = "Seats of the electorate, each in a failure domain of its own; fewer if there are fewer domains."},
+		.doc = "Number of seats (votes), each in a separate failure domain; fewer if "
+		       "there are fewer domains."},
 	{.name = "per_seat", .type = FIELD_INT, .offset = OF(per_seat), .min = 1, .max = PER_SEAT_MAX, .fallback = "1",
-		.doc = "Probes that share a seat; more than half of them speak for it."},
+		.doc = "Probes that share a seat; their majority decides its vote."},
 	{.name = "down", .type = FIELD_CUSTOM, .offset = OF(down), .custom = &down_custom, .fallback = "\"majority\"",
-		.doc = "Seats that must say down: majority, a number, or a percentage."},
+		.doc = "Seats that must vote down: majority, a number, or a percentage."},
 	{.name = "up", .type = FIELD_CUSTOM, .offset = OF(up), .custom = &up_custom, .fallback = "\"auto\"",
-		.doc = "Seats that must say up again: auto, majority, a number, or a percentage."},
+		.doc = "Seats that must vote up again: auto, majority, a number, or a percentage."},
 	{.name = "rounds", .type = FIELD_INT, .offset = OF(rounds), .min = 0, .max = ROUNDS_MAX, .fallback = "2",
 		.doc = "Rounds of confirmation before a change is accepted; 0: two scheduled evaluations decide (the default for POST, PUT and DELETE)."},
 	{.name = "gap", .type = FIELD_DURATION, .offset = OF(gap_ms), .min = 100, .max = 60000, .fallback = "\"3s\"",
 		.doc = "Time between the starts of two rounds."},
 	{.name = "domain", .type = FIELD_ENUM, .offset = OF(domain), .names = domain_request_names, .fallback = "\"auto\"",
-		.doc = "What a seat of its own is for: region, provider or probe; auto: the coarsest that gives the seats."},
+		.doc = "The failure domain of a seat: region, provider or probe; auto: the "
+		       "coarsest that yields enough seats."},
 	{.name = "undetermined_after", .type = FIELD_DURATION, .offset = OF(undetermined_after_ms), .min = 1000,
 		.max = INTERVAL_MAX_MS,
-		.doc = "How long too few votes may last before that is an alert; two intervals, and 2m at least, if left out."},
+		.doc = "How long there may be too few votes before an alert opens; by default "
+		       "two intervals, and at least 2m."},
 };
 static const struct schema quorum_schema = {.name = "quorum", FIELDS(quorum_fields),
 	.size_bytes = sizeof(struct quorum_policy)};
@@ -122,9 +126,9 @@ static const struct schema quorum_schema = {.name = "quorum", FIELDS(quorum_fiel
 #define OF(member) offsetof(struct flapping_policy, member)
 static const struct field flapping_fields[] = {
 	{.name = "changes", .type = FIELD_INT, .offset = OF(changes), .min = 0, .max = FLAPPING_CHANGES_MAX, .fallback = "6",
-		.check = changes_check, .doc = "So many changes between up and down in the window are flapping; 0: none are."},
+		.check = changes_check, .doc = "Number of changes between up and down within the window that counts as flapping; 0 disables detection."},
 	{.name = "window", .type = FIELD_DURATION, .offset = OF(window_ms), .min = 60000, .max = 86400000,
-		.fallback = "\"1h\"", .doc = "It ends when nothing has changed for a sixth of it."},
+		.fallback = "\"1h\"", .doc = "The detection window; flapping ends after a sixth of it without a change."},
 };
 static const struct schema flapping_schema = {.name = "flapping", FIELDS(flapping_fields),
 	.size_bytes = sizeof(struct flapping_policy)};
@@ -134,9 +138,10 @@ const char *const value_course_names[] = {"month", NULL};
 #define OF(member) offsetof(struct forecast_policy, member)
 static const struct field forecast_fields[] = {
 	{.name = "within", .type = FIELD_DURATION, .offset = OF(within_ms), .min = 86400000,
-		.max = INT64_C(7776000000), .doc = "How long before a threshold is reached there may be an alert."},
+		.max = INT64_C(7776000000), .doc = "How long before a threshold is reached an alert may open."},
 	{.name = "value", .type = FIELD_ENUM, .offset = OF(value), .names = value_course_names,
-		.doc = "The watched value counts from the beginning of each month; it is not looked at if left out."},
+		.doc = "The tracked value accumulates from the start of each month; it is not "
+		       "forecast if omitted."},
 	{.name = "unit", .type = FIELD_STRING, .offset = OF(unit), .min = 1, .max = 16, .check = line_check,
 		.doc = "Unit of the value, for example B."},
 };
@@ -147,15 +152,17 @@ static const struct schema forecast_schema = {.name = "forecast", FIELDS(forecas
 #define OF(member) offsetof(struct alert_policy, member)
 static const struct field alert_fields[] = {
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0,
-		.max = 604800000, .fallback = "\"0s\"", .doc = "How long a decision must have held before its alert opens."},
+		.max = 604800000, .fallback = "\"0s\"", .doc = "How long a decision must persist before its alert opens."},
 	{.name = "recovered_after", .type = FIELD_DURATION, .offset = OF(recovered_after_ms), .min = 0,
-		.max = 604800000, .fallback = "\"0s\"", .doc = "How long it must have been up before its down alert closes."},
+		.max = 604800000, .fallback = "\"0s\"", .doc = "How long the monitor must be up before its down alert closes."},
 	{.name = "remind", .type = FIELD_DURATION, .offset = OF(remind_ms), .min = 10000, .max = INT64_C(2592000000),
-		.doc = "Interval of reminders for an open alert that nobody has acknowledged; none if left out."},
+		.doc = "Interval of reminders for an open alert that nobody has acknowledged; "
+		       "none if omitted."},
 	{.name = "flapping", .type = FIELD_OBJECT, .offset = OF(flapping), .sub = &flapping_schema,
-		.doc = "When one alert replaces many changes of state."},
+		.doc = "Flap detection: one alert replaces many state changes."},
 	{.name = "forecast", .type = FIELD_OBJECT, .offset = OF(forecast), .sub = &forecast_schema, .flags = FIELD_SPARSE,
-		.doc = "Tells before a threshold is reached, if things go on as they have; not if left out."},
+		.doc = "Alerts before a threshold is reached, if the current trend continues; "
+		       "off if omitted."},
 };
 static const struct schema alert_schema = {.name = "alert", FIELDS(alert_fields),
 	.size_bytes = sizeof(struct alert_policy)};
@@ -167,10 +174,10 @@ static const struct field step_fields[] = {
 	{.name = "expect", .type = FIELD_STRING, .offset = OF(expect), .min = 1, .max = PATTERN_MAX_BYTES,
 		.doc = "A string that must be received."},
 	{.name = "expect_regex", .type = FIELD_STRING, .offset = OF(expect_regex), .min = 1, .max = PATTERN_MAX_BYTES,
-		.check = pattern_check, .doc = "A regular expression (PCRE2) that what comes must match."},
+		.check = pattern_check, .doc = "A regular expression (PCRE2) that the received data must match."},
 	{.name = "send", .type = FIELD_CREDENTIAL, .offset = OF(send), .min = 1, .max = SEND_MAX_BYTES,
-		.doc = "What to send, its line end included."},
-	{.name = "starttls", .type = FIELD_BOOL, .offset = OF(starttls), .fallback = "false", .doc = "Whether TLS begins here."},
+		.doc = "The data to send, including its line ending."},
+	{.name = "starttls", .type = FIELD_BOOL, .offset = OF(starttls), .fallback = "false", .doc = "Whether TLS starts at this step."},
 };
 static const struct schema step_schema = {.name = "step of a dialogue", FIELDS(step_fields),
 	.size_bytes = sizeof(struct dialogue_step), .check = dialogue_step_check};
@@ -181,27 +188,29 @@ const char *const credential_headers[] = {"Authorization", "Proxy-Authorization"
 #define OF(member) offsetof(struct request, member)
 static const struct field request_fields[] = {
 	{.name = "method", .type = FIELD_ENUM, .offset = OF(method), .names = http_method_names,
-		.variants = OF_HTTP | OF_REDIRECT, .fallback = "\"GET\"", .doc = "GET or HEAD for redirect."},
+		.variants = OF_HTTP | OF_REDIRECT, .fallback = "\"GET\"", .doc = "The HTTP method; only GET or HEAD for redirect."},
 	{.name = "headers", .type = FIELD_CREDENTIALS, .offset = OF(headers), .max = HEADERS_MAX,
 		.sensitive = credential_headers, .variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = headers_check,
 		.doc = "Request headers, sent as given."},
 	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .max = REQUEST_BODY_MAX_BYTES,
 		.variants = OF_HTTP, .doc = "Request body."},
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .names = address_family_names, .variants = OF_PROBED,
-		.fallback = "\"auto\"", .doc = "Address family to use; both: each of the two must succeed, side by side."},
+		.fallback = "\"auto\"", .doc = "Address family to use; both: IPv4 and IPv6 are checked in parallel, and both must succeed."},
 	{.name = "addresses", .type = FIELD_ENUM, .offset = OF(addresses), .flags = FIELD_SPARSE, .names = address_choice_names,
 		.variants = OF_EVERY_ADDRESS, .fallback = "\"any\"",
 		.doc = "Which addresses of the name are checked; any: the first that accepts a connection; all: each one, 16 at most."},
 	{.name = "verify", .type = FIELD_BOOL, .offset = OF(verify), .variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_REGISTRATION | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET | OF_DNS,
-		.fallback = "true", .doc = "Whether certificates must be valid; their facts are kept either way."},
+		.fallback = "true", .doc = "Whether certificates must be valid; their details are recorded either way."},
 	{.name = "auth", .type = FIELD_OBJECT, .offset = OF(auth), .sub = &auth_schema,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_WEBSOCKET, .doc = "Authentication, sent only to the target's host."},
 	{.name = "client_certificate", .type = FIELD_CREDENTIAL, .offset = OF(client_certificate), .flags = FIELD_SECRET,
 		.min = 1, .max = SECRET_VALUE_MAX_BYTES, .variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET,
-		.doc = "Certificate and private key (PEM, in one text) to show to the target's own host, if it asks for one."},
+		.doc = "Client certificate and private key (PEM, in one string), presented only "
+		       "to the target's host, on request."},
 	{.name = "proxy", .type = FIELD_STRING, .offset = OF(proxy), .min = 1, .max = NAME_MAX_BYTES,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = token_check,
-		.doc = "The HTTP proxy to go through, by its name in the probes' own files; only probes that know it check."},
+		.doc = "The HTTP proxy to use, by its name in the probe configuration; only "
+		       "probes that define it run the check."},
 	{.name = "connect_to", .type = FIELD_STRING, .offset = OF(connect_to), .min = 3, .max = SERVER_MAX_BYTES,
 		.variants = OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .check = connect_to_check,
 		.doc = "The host:port to connect to instead of the URL's; the request and TLS verification still use the URL's host."},
@@ -211,50 +220,55 @@ static const struct field request_fields[] = {
 	{.name = "compression", .type = FIELD_BOOL, .offset = OF(compression), .variants = OF_HTTP | OF_JOURNEY, .fallback = "false",
 		.doc = "Whether to request a compressed body (gzip, deflate); the decompressed body is evaluated."},
 	{.name = "cookies", .type = FIELD_BOOL, .offset = OF(cookies), .variants = OF_HTTP | OF_REDIRECT, .fallback = "false",
-		.doc = "Whether cookies are kept from one redirect to the next, as a browser would, and forgotten at the end."},
+		.doc = "Whether cookies are kept from one redirect to the next, as a browser "
+		       "would, and discarded after the check."},
 	{.name = "packets", .type = FIELD_INT, .offset = OF(packets), .min = 1, .max = 100, .variants = OF_PING,
 		.fallback = "5", .doc = "Packets per check."},
 	{.name = "packet_interval", .type = FIELD_DURATION, .offset = OF(packet_interval_ms), .min = 10, .max = 10000,
 		.variants = OF_PING, .fallback = "\"200ms\"", .doc = "Time between two packets."},
 	{.name = "size", .type = FIELD_INT, .offset = OF(size), .min = PING_SIZE_MIN, .max = PING_SIZE_MAX,
-		.variants = OF_PING, .fallback = "56", .doc = "Bytes of payload; headers of 28 (IPv4) or 48 (IPv6) come on top."},
+		.variants = OF_PING, .fallback = "56", .doc = "Payload size in bytes, excluding headers of 28 (IPv4) or 48 (IPv6) bytes."},
 	{.name = "df", .type = FIELD_BOOL, .offset = OF(df), .variants = OF_PING, .fallback = "false",
-		.doc = "Whether packets must not be fragmented on the way."},
+		.doc = "Whether packets must not be fragmented in transit."},
 	{.name = "ttl", .type = FIELD_INT, .offset = OF(ttl), .min = 1, .max = 255, .variants = OF_PING,
-		.doc = "TTL of the packets, hop limit in IPv6; the system's if left out."},
+		.doc = "TTL of the packets, hop limit in IPv6; the system default if omitted."},
 	{.name = "source", .type = FIELD_STRING, .offset = OF(source), .min = 2, .max = 45, .variants = OF_PROBED & ~OF_PROGRAM,
 		.check = source_check,
-		.doc = "The address to check from, one of the probe's own; the system's choice if left out."},
+		.doc = "The source address, which must belong to the probe; chosen by the system "
+		       "if omitted."},
 	{.name = "tls", .type = FIELD_BOOL, .offset = OF(tls), .variants = OF_TCP | OF_GRPC, .fallback = "false",
-		.doc = "Whether TLS begins at once."},
+		.doc = "Whether TLS starts immediately after connecting."},
 	{.name = "starttls", .type = FIELD_ENUM, .offset = OF(starttls), .names = starttls_names,
-		.variants = OF_TCP | OF_TLS, .doc = "The protocol that upgrades to TLS (STARTTLS); none if left out."},
+		.variants = OF_TCP | OF_TLS, .doc = "The protocol that upgrades to TLS (STARTTLS); none if omitted."},
 	{.name = "server_name", .type = FIELD_STRING, .offset = OF(server_name), .min = 1, .max = HOST_NAME_MAX_BYTES,
 		.variants = OF_TCP | OF_TLS | OF_DNS, .check = host_check,
-		.doc = "The name to ask for (SNI), which the certificate must have; the target's host if left out."},
+		.doc = "The server name (SNI), which the certificate must match; the target's "
+		       "host if omitted."},
 	{.name = "alpn", .type = FIELD_STRINGS, .offset = OF(alpn), .max = ALPN_MAX, .variants = OF_TCP | OF_TLS,
-		.check = alpn_check, .doc = "Application protocols (ALPN) to offer, for example h2; the server must take one."},
+		.check = alpn_check, .doc = "Application protocols (ALPN) to offer, for example h2; the server must accept one."},
 	{.name = "dialogue", .type = FIELD_LIST, .offset = OF(dialogue), .sub = &step_schema, .max = DIALOGUE_STEPS_MAX,
 		.variants = OF_TCP, .doc = "What to expect and to send, step by step."},
 	{.name = "send", .type = FIELD_CREDENTIAL, .offset = OF(send), .min = 1, .max = SEND_MAX_BYTES, .variants = OF_UDP | OF_WEBSOCKET,
 		.doc = "What to send. Over UDP, \\xHH is a byte, and \\r \\n \\t \\0 \\\\ are as in C; an empty datagram if left out."},
 	{.name = "grpc_service", .type = FIELD_STRING, .offset = OF(grpc_service), .min = 1, .max = GRPC_SERVICE_MAX_BYTES,
-		.variants = OF_GRPC, .check = line_check, .doc = "The service whose health is checked; the server as a whole if left out."},
+		.variants = OF_GRPC, .check = line_check, .doc = "The service whose health is checked; the server as a whole if omitted."},
 	{.name = "directory", .type = FIELD_STRING, .offset = OF(directory), .min = 1, .max = URL_MAX_BYTES,
 		.variants = OF_REGISTRATION, .check = url_check,
-		.doc = "The list that says which registry to ask (RFC 9224); IANA's if left out."},
+		.doc = "The RDAP bootstrap list that maps domains to registries (RFC 9224); "
+		       "IANA's if omitted."},
 	{.name = "whois", .type = FIELD_STRING, .offset = OF(whois), .min = 1, .max = HOST_NAME_MAX_BYTES + 6,
 		.variants = OF_REGISTRATION, .check = domain_whois_check,
 		.doc = "The WHOIS server, host or host:port, to query instead of RDAP; with a directory, only for domains that it does not list."},
 	{.name = "host", .type = FIELD_STRING, .offset = OF(host), .min = 1, .max = HOST_NAME_MAX_BYTES, .variants = OF_PROGRAM,
 		.check = target_host_check, .doc = "The host that the program checks, a name or an address, if its command takes one."},
 	{.name = "arguments", .type = FIELD_PAIRS, .offset = OF(arguments), .max = PROGRAM_ARGUMENTS_MAX, .variants = OF_PROGRAM,
-		.check = arguments_check, .doc = "What the monitor fills in of the program's arguments, by their names in the probe's file."},
+		.check = arguments_check, .doc = "Values for the program's arguments, by their names in the probe configuration."},
 	{.name = "server", .type = FIELD_STRING, .offset = OF(server), .min = 1, .max = SERVER_MAX_BYTES,
 		.variants = OF_DNS, .check = server_check,
-		.doc = "The name server: host or host:port (53; 853 for tls), tls://host, or an https:// URL; the probe's own resolver if left out."},
+		.doc = "The name server: host or host:port (53; 853 for tls), tls://host, or an "
+		       "https:// URL; the probe's own resolver if omitted."},
 	{.name = "record", .type = FIELD_ENUM, .offset = OF(record), .names = dns_record_names, .variants = OF_DNS,
-		.fallback = "\"A\"", .doc = "Kind of record to ask for."},
+		.fallback = "\"A\"", .doc = "The record type to query."},
 	{.name = "transport", .type = FIELD_ENUM, .offset = OF(transport), .names = dns_transport_names,
 		.variants = OF_DNS, .fallback = "\"udp\"",
 		.doc = "Transport of the query; udp falls back to tcp when the response is truncated; https uses /dns-query unless server is a URL."},
@@ -268,8 +282,8 @@ static const struct schema request_schema = {.name = "request", FIELDS(request_f
 /* ---- expect */
 #define OF(member) offsetof(struct tls_versions, member)
 static const struct field versions_fields[] = {
-	{.name = "min", .type = FIELD_ENUM, .offset = OF(min), .names = tls_version_names, .doc = "Not older than this."},
-	{.name = "max", .type = FIELD_ENUM, .offset = OF(max), .names = tls_version_names, .doc = "Not newer than this."},
+	{.name = "min", .type = FIELD_ENUM, .offset = OF(min), .names = tls_version_names, .doc = "The minimum version."},
+	{.name = "max", .type = FIELD_ENUM, .offset = OF(max), .names = tls_version_names, .doc = "The maximum version."},
 };
 static const struct schema versions_schema = {.name = "bounds of a TLS version", FIELDS(versions_fields),
 	.size_bytes = sizeof(struct tls_versions), .check = tls_versions_check};
@@ -278,9 +292,9 @@ static const struct schema versions_schema = {.name = "bounds of a TLS version",
 #define OF(member) offsetof(struct expected_hop, member)
 static const struct field hop_fields[] = {
 	{.name = "status", .type = FIELD_INT, .offset = OF(status), .min = 300, .max = 399,
-		.doc = "Status code of the redirect; any if left out."},
+		.doc = "Status code of the redirect; any if omitted."},
 	{.name = "location", .type = FIELD_STRING, .offset = OF(location), .min = 1, .max = URL_MAX_BYTES,
-		.check = url_check, .doc = "The absolute URL that it leads to; any if left out."},
+		.check = url_check, .doc = "The absolute URL that it redirects to; any if omitted."},
 };
 static const struct schema hop_schema = {.name = "expected hop", FIELDS(hop_fields), .size_bytes = sizeof(struct expected_hop)};
 #undef OF
@@ -288,13 +302,13 @@ static const struct schema hop_schema = {.name = "expected hop", FIELDS(hop_fiel
 #define OF(member) offsetof(struct expected_answers, member)
 static const struct field answers_fields[] = {
 	{.name = "all", .type = FIELD_STRINGS, .offset = OF(all), .max = ANSWERS_MAX,
-		.doc = "Each of these is among them."},
+		.doc = "All of these must be present."},
 	{.name = "any", .type = FIELD_STRINGS, .offset = OF(any), .max = ANSWERS_MAX,
-		.doc = "At least one of these is among them."},
+		.doc = "At least one of these must be present."},
 	{.name = "none", .type = FIELD_STRINGS, .offset = OF(none), .max = ANSWERS_MAX,
-		.doc = "None of these is among them."},
+		.doc = "None of these may be present."},
 	{.name = "exactly", .type = FIELD_STRINGS, .offset = OF(exactly), .max = ANSWERS_MAX,
-		.doc = "They are these and no others, in any order."},
+		.doc = "Exactly these must be present, in any order."},
 };
 static const struct schema answers_schema = {.name = "expected answers", FIELDS(answers_fields),
 	.size_bytes = sizeof(struct expected_answers)};
@@ -303,9 +317,9 @@ static const struct schema answers_schema = {.name = "expected answers", FIELDS(
 #define OF(member) offsetof(struct expected_ttl, member)
 static const struct field ttl_fields[] = {
 	{.name = "min", .type = FIELD_DURATION, .offset = OF(min_ms), .min = 0, .max = TTL_MAX_MS,
-		.doc = "Not shorter than this."},
+		.doc = "The minimum TTL."},
 	{.name = "max", .type = FIELD_DURATION, .offset = OF(max_ms), .min = 0, .max = TTL_MAX_MS,
-		.doc = "Not longer than this."},
+		.doc = "The maximum TTL."},
 };
 static const struct schema ttl_schema = {.name = "bounds of a time to live", FIELDS(ttl_fields),
 	.size_bytes = sizeof(struct expected_ttl), .check = ttl_check};
@@ -318,7 +332,7 @@ static const struct field expect_fields[] = {
 	{.name = "status", .type = FIELD_CUSTOM, .offset = OF(status), .custom = &status_custom, .variants = OF_HTTP,
 		.doc = "Accepted status codes, classes and ranges; 2xx when redirects are followed, 2xx and 3xx when not."},
 	{.name = "follow", .type = FIELD_CUSTOM, .offset = OF(follow), .custom = &follow_custom, .variants = OF_HTTP,
-		.fallback = "0", .doc = "Redirects followed at most; true means 5."},
+		.fallback = "0", .doc = "Maximum number of redirects to follow; true means 5."},
 	{.name = "body_contains", .type = FIELD_STRINGS, .offset = OF(body_contains), .max = PATTERNS_MAX,
 		.variants = OF_HTTP | OF_UDP | OF_WEBSOCKET, .check = patterns_check, .doc = "One or more strings that the body must contain."},
 	{.name = "body_not_contains", .type = FIELD_STRINGS, .offset = OF(body_not_contains), .max = PATTERNS_MAX,
@@ -330,34 +344,39 @@ static const struct field expect_fields[] = {
 	{.name = "json", .type = FIELD_LIST, .offset = OF(json), .sub = &json_rule_schema, .max = RULES_MAX,
 		.variants = OF_HTTP, .word = json_rule_word, .word_form = "/status=ok", .doc = "Values that a JSON body must have."},
 	{.name = "value", .type = FIELD_OBJECT, .offset = OF(value), .sub = &value_schema, .variants = OF_HTTP | OF_JOURNEY,
-		.doc = "A number in the body, of a journey in the last one, kept as a metric; thresholds are optional."},
+		.doc = "A number in the body (for a journey, the last body), recorded as a "
+		       "metric; thresholds are optional."},
 	{.name = "headers", .type = FIELD_LIST, .offset = OF(headers), .sub = &header_rule_schema, .max = RULES_MAX,
 		.variants = OF_HTTP, .word = header_rule_word, .word_form = "'NAME: VALUE'", .doc = "Headers that the response must or must not have."},
 	{.name = "http_version", .type = FIELD_ENUM, .offset = OF(http_version), .names = expected_http_version_names,
-		.variants = OF_HTTP, .fallback = "\"any\"", .doc = "HTTP that must be spoken."},
+		.variants = OF_HTTP, .fallback = "\"any\"", .doc = "The required HTTP version."},
 	{.name = "response_time", .type = FIELD_OBJECT, .offset = OF(response_time), .sub = &response_schema,
 		.variants = OF_TCP | OF_HTTP | OF_REDIRECT | OF_TLS | OF_DNS | OF_JOURNEY | OF_UDP | OF_NTP | OF_GRPC | OF_WEBSOCKET,
-		.doc = "Thresholds of the whole check's duration."},
+		.doc = "Thresholds for the total duration of the check."},
 	{.name = "certificate_days", .type = FIELD_OBJECT, .offset = OF(certificate_days), .sub = &days_schema,
 		.variants = OF_HTTP | OF_REDIRECT | OF_TCP | OF_TLS | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET | OF_DNS,
-		.doc = "Thresholds of the certificate's remaining days; {} for none. If left out: warning 21 and critical 7, and in proportion less for a certificate of less than 90 days."},
+		.doc = "Thresholds for the days until the certificate expires; {} for none. If "
+		       "omitted: warning 21 and critical 7, scaled down for a certificate that "
+		       "is valid for less than 90 days."},
 	{.name = "loss", .type = FIELD_OBJECT, .offset = OF(loss), .sub = &percent_schema, .variants = OF_PING,
-		.doc = "Thresholds of lost packets."},
+		.doc = "Thresholds for packet loss."},
 	{.name = "failures", .type = FIELD_OBJECT, .offset = OF(failures), .flags = FIELD_OF_VERDICT, .sub = &failures_schema,
 		.variants = OF_PROBED & ~OF_REGISTRATION,
-		.doc = "Thresholds of failed checks over a window, for what recovers at every re-check."},
+		.doc = "Thresholds for failed checks within a window, to detect intermittent "
+		       "failures that pass every re-check."},
 	{.name = "rtt", .type = FIELD_OBJECT, .offset = OF(rtt), .sub = &ms_schema, .variants = OF_PING,
-		.doc = "Thresholds of the average round trip."},
+		.doc = "Thresholds for the average round-trip time."},
 	{.name = "jitter", .type = FIELD_OBJECT, .offset = OF(jitter), .sub = &ms_schema, .variants = OF_PING,
-		.doc = "Thresholds of the mean difference between the round trips of neighbouring packets."},
+		.doc = "Thresholds for the mean difference between the round-trip times of "
+		       "consecutive packets."},
 	{.name = "hops", .type = FIELD_LIST, .offset = OF(hops), .sub = &hop_schema, .max = HOPS_MAX,
-		.variants = OF_REDIRECT, .doc = "The redirects in their order; any chain if left out."},
+		.variants = OF_REDIRECT, .doc = "The expected redirects, in order; any chain if omitted."},
 	{.name = "final_url", .type = FIELD_STRING, .offset = OF(final_url), .min = 1, .max = URL_MAX_BYTES,
 		.variants = OF_REDIRECT, .check = url_check, .doc = "The URL at which the chain must end."},
 	{.name = "final_status", .type = FIELD_CUSTOM, .offset = OF(final_status), .custom = &status_custom,
-		.variants = OF_REDIRECT, .doc = "Accepted status codes at the end of the chain; 2xx if left out."},
+		.variants = OF_REDIRECT, .doc = "Accepted status codes at the end of the chain; 2xx if omitted."},
 	{.name = "max_hops", .type = FIELD_INT, .offset = OF(max_hops), .min = 1, .max = HOPS_MAX,
-		.variants = OF_REDIRECT, .fallback = "10", .doc = "Redirects in the chain at most."},
+		.variants = OF_REDIRECT, .fallback = "10", .doc = "Maximum number of redirects in the chain."},
 	{.name = "allow_downgrade", .type = FIELD_BOOL, .offset = OF(allow_downgrade), .variants = OF_REDIRECT,
 		.fallback = "false", .doc = "Whether a redirect may lead from https to http."},
 	{.name = "foreign_hosts", .type = FIELD_STRINGS, .offset = OF(foreign_hosts), .max = HOSTS_MAX,
@@ -365,13 +384,14 @@ static const struct field expect_fields[] = {
 		.doc = "Whether redirects may leave the target's host: allow, forbid, or the names of the hosts that they may lead to."},
 	{.name = "working_addresses", .type = FIELD_CUSTOM, .offset = OF(working_addresses), .custom = &working_addresses_custom,
 		.variants = OF_EVERY_ADDRESS,
-		.doc = "With request.addresses: all, the check is down when fewer addresses work: a number, or all; 1 if left out."},
+		.doc = "With request.addresses: all, the check is down when fewer addresses "
+		       "work: a number, or all; 1 if omitted."},
 	{.name = "connect_time", .type = FIELD_OBJECT, .offset = OF(connect_time), .sub = &ms_schema,
-		.variants = OF_TCP | OF_TLS, .doc = "Thresholds of the connection's duration, without name lookup and TLS."},
+		.variants = OF_TCP | OF_TLS, .doc = "Thresholds for the time to connect, excluding name lookup and TLS."},
 	{.name = "tls_version", .type = FIELD_OBJECT, .offset = OF(tls_version), .sub = &versions_schema,
-		.variants = OF_TCP | OF_TLS | OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .doc = "The TLS version that must come out."},
+		.variants = OF_TCP | OF_TLS | OF_HTTP | OF_REDIRECT | OF_JOURNEY | OF_GRPC | OF_WEBSOCKET, .doc = "The TLS version that must be negotiated."},
 	{.name = "issuer", .type = FIELD_STRING, .offset = OF(issuer), .min = 1, .max = PATTERN_MAX_BYTES,
-		.variants = OF_TCP | OF_TLS, .doc = "Text that the name of the certificate's issuer must contain."},
+		.variants = OF_TCP | OF_TLS, .doc = "A string that the name of the certificate's issuer must contain."},
 	{.name = "fingerprint", .type = FIELD_STRING, .offset = OF(fingerprint), .min = 1, .max = 100,
 		.variants = OF_TCP | OF_TLS, .check = fingerprint_check,
 		.doc = "SHA-256 fingerprint that the certificate must have, hexadecimal."},
@@ -379,28 +399,30 @@ static const struct field expect_fields[] = {
 		.check = rcode_check, .fallback = "[\"NOERROR\"]",
 		.doc = "Accepted response codes; NODATA: the name exists, but has no such record."},
 	{.name = "answers", .type = FIELD_OBJECT, .offset = OF(answers), .sub = &answers_schema, .variants = OF_DNS,
-		.doc = "The records of the wanted kind, written as in a zone file."},
+		.doc = "The records of the queried type, in zone file syntax."},
 	{.name = "ttl", .type = FIELD_OBJECT, .offset = OF(ttl), .sub = &ttl_schema, .variants = OF_DNS,
 		.doc = "Bounds of the records' time to live."},
 	{.name = "authoritative", .type = FIELD_BOOL, .offset = OF(authoritative), .variants = OF_DNS,
-		.fallback = "false", .doc = "Whether the answer must be authoritative (flag AA)."},
+		.fallback = "false", .doc = "Whether the response must be authoritative (flag AA)."},
 	{.name = "authenticated", .type = FIELD_BOOL, .offset = OF(authenticated), .variants = OF_DNS,
-		.fallback = "false", .doc = "Whether the server must have validated the answer by DNSSEC (flag AD)."},
+		.fallback = "false", .doc = "Whether the server must have validated the response with DNSSEC (flag AD)."},
 	{.name = "silence", .type = FIELD_BOOL, .offset = OF(silence), .variants = OF_UDP, .fallback = "false",
-		.doc = "Whether no response is a success, too, as with servers that collect logs; an ICMP error is not."},
+		.doc = "Whether no response also counts as success, as for log servers; an ICMP "
+		       "error does not."},
 	{.name = "clock_offset", .type = FIELD_DURATION, .offset = OF(clock_offset_ms), .min = 1, .max = 86400000, .variants = OF_NTP,
 		.fallback = "\"1s\"", .doc = "How much the server's clock may differ from the probe's."},
 	{.name = "root_distance", .type = FIELD_DURATION, .offset = OF(root_distance_ms), .flags = FIELD_SPARSE, .min = 1, .max = 86400000, .variants = OF_NTP,
 		.fallback = "\"3s\"", .doc = "The largest error that the server may report for its own clock: root delay / 2 + root dispersion."},
 	{.name = "registration_days", .type = FIELD_OBJECT, .offset = OF(registration_days), .sub = &registration_schema,
-		.variants = OF_REGISTRATION, .doc = "Thresholds of the days until the registration ends; {warning: 30, critical: 7} if left out, {} for none."},
+		.variants = OF_REGISTRATION, .doc = "Thresholds for the days until the registration expires; {warning: 30, critical: 7} if omitted, {} for none."},
 	{.name = "grace", .type = FIELD_DURATION, .offset = OF(grace_ms), .min = 1000, .max = SCHEDULE_MAX_MS,
 		.variants = OF_HEARTBEAT,
-		.doc = "How late a report may be before that is an alert; the time between two reports, and 1h at most, if left out."},
+		.doc = "How late a report may be before an alert opens; by default the time "
+		       "between two reports, and at most 1h."},
 	{.name = "run_time", .type = FIELD_DURATION, .offset = OF(run_time_ms), .min = 1000, .max = SCHEDULE_MAX_MS,
-		.variants = OF_HEARTBEAT, .doc = "How long the job may run after it has reported its start; the grace time if left out."},
+		.variants = OF_HEARTBEAT, .doc = "How long the job may run after it has reported its start; the grace time if omitted."},
 	{.name = "time_zone", .type = FIELD_STRING, .offset = OF(time_zone), .min = 1, .max = 64, .variants = OF_HEARTBEAT,
-		.check = line_check, .doc = "The time zone of the schedule, such as Asia/Tokyo; the organization's, or UTC, if left out."},
+		.check = line_check, .doc = "The time zone of the schedule, such as Asia/Tokyo; the organization's, or UTC, if omitted."},
 };
 static const struct schema expect_schema = {.name = "expect", FIELDS(expect_fields), .size_bytes = sizeof(struct expect),
 	.whole = true};
@@ -414,38 +436,41 @@ static const struct field monitor_fields[] = {
 		.max = INT64_C(1) << 53, .fallback = "0",
 		.doc = "Rises with every change that a check or a verdict could notice."},
 	{.name = "external_id", .type = FIELD_STRING, .offset = OF(external_id), .min = 1, .max = NAME_MAX_BYTES,
-		.check = line_check, .doc = "A name of yours that stays: a monitor that is renamed keeps its history."},
+		.check = line_check, .doc = "Your own stable ID: a monitor that is renamed keeps its history."},
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1,
-		.max = NAME_MAX_BYTES, .check = line_check, .doc = "What people call it."},
+		.max = NAME_MAX_BYTES, .check = line_check, .doc = "The display name."},
 	{.name = "type", .type = FIELD_ENUM, .offset = OF(type), .flags = FIELD_REQUIRED, .names = check_kind_names,
 		.accepts = CHECK_KIND_NAMES ", or the short form, for example http: https://example.com/",
-		.doc = "What kind of check."},
+		.doc = "The check type."},
 	{.name = "target", .type = FIELD_STRING, .offset = OF(target), .flags = FIELD_REQUIRED, .min = 1,
-		.max = URL_MAX_BYTES, .doc = "A URL (http, redirect, journey, websocket), host:port (tcp, udp, grpc; tls: 443, ntp: 123 if left out), a host (ping), a name to look up (dns), a domain (registration), the name of a program (program), or a schedule (heartbeat)."},
+		.max = URL_MAX_BYTES, .doc = "A URL (http, redirect, journey, websocket), host:port (tcp, udp, grpc; tls: 443, ntp: 123 by default), a host (ping), a name to look up (dns), a domain (registration), the name of a program (program), or a schedule (heartbeat)."},
 	{.name = "interval", .type = FIELD_DURATION, .offset = OF(interval_ms), .min = INTERVAL_MIN_MS,
 		.max = INTERVAL_MAX_MS, .variants = OF_PROBED, .fallback = "\"60s\"", .doc = "Time between two checks of one probe."},
 	{.name = "timeout", .type = FIELD_DURATION, .offset = OF(timeout_ms), .min = TIMEOUT_MIN_MS,
 		.max = TIMEOUT_MAX_MS, .variants = OF_PROBED, .fallback = "\"10s\"",
-		.doc = "For the whole check; the interval if that is shorter than 10s."},
-	{.name = "enabled", .type = FIELD_BOOL, .offset = OF(enabled), .fallback = "true", .doc = "false pauses it."},
+		.doc = "Timeout of the whole check; by default the interval if that is shorter "
+		       "than 10s."},
+	{.name = "enabled", .type = FIELD_BOOL, .offset = OF(enabled), .fallback = "true", .doc = "false pauses the monitor."},
 	{.name = "organization", .type = FIELD_STRING, .offset = OF(organization), .min = 1,
 		.max = ORGANIZATION_MAX_BYTES, .fallback = "\"" ORGANIZATION_DEFAULT "\"", .check = organization_check,
-		.doc = "Whose it is; only probes that serve this organization check it."},
+		.doc = "The organization that owns it; only probes that serve this organization "
+		       "check it."},
 	{.name = "service", .type = FIELD_STRING, .offset = OF(service), .min = 1, .max = NAME_MAX_BYTES,
 		.check = line_check, .doc = "The service that it belongs to."},
 	{.name = "memo", .type = FIELD_STRING, .offset = OF(memo), .max = MEMO_MAX_BYTES,
-		.doc = "Notes for those who get the alert."},
-	{.name = "labels", .type = FIELD_PAIRS, .offset = OF(labels), .max = LABELS_MAX, .doc = "Names and values of yours."},
+		.doc = "Notes for the recipients of its alerts."},
+	{.name = "labels", .type = FIELD_PAIRS, .offset = OF(labels), .max = LABELS_MAX, .doc = "Custom names and values."},
 	{.name = "source", .type = FIELD_STRING, .offset = OF(source), .flags = FIELD_READONLY, .min = 1, .max = NAME_MAX_BYTES,
 		.check = line_check, .doc = "Which `quorate apply --source` it came from."},
 	{.name = "regions", .type = FIELD_STRINGS, .offset = OF(regions), .max = REGIONS_MAX, .variants = OF_PROBED, .fallback = "[\"*\"]",
 		.check = regions_check, .doc = "Where it is checked from: names, sets (@name), or \"*\" for all shared ones."},
 	{.name = "quorum", .type = FIELD_OBJECT, .offset = OF(quorum), .sub = &quorum_schema,
-		.variants = OF_PROBED, .doc = "How many places must agree."},
+		.variants = OF_PROBED, .doc = "How many locations must agree."},
 	{.name = "domain", .type = FIELD_ENUM, .offset = OF(domain), .flags = FIELD_READONLY,
 		.names = failure_domain_names, .doc = "The failure domain of a seat, fixed when the monitor is saved."},
 	{.name = "parents", .type = FIELD_STRINGS, .offset = OF(parents), .max = PARENTS_MAX, .check = parents_check,
-		.doc = "Monitors that this one needs, by name or external_id: while one is down, no alert of this one opens."},
+		.doc = "Monitors that this one depends on, by name or external_id: while one is "
+		       "down, no alert opens for this one."},
 	{.name = "alert", .type = FIELD_OBJECT, .offset = OF(alert), .sub = &alert_schema, .doc = "When notifications are sent."},
 	{.name = "request", .type = FIELD_OBJECT, .offset = OF(request), .sub = &request_schema, .variants = OF_PROBED,
 		.doc = "How it is checked."},
@@ -455,7 +480,7 @@ static const struct field monitor_fields[] = {
 		.flags = FIELD_WIRE | FIELD_SPARSE, .fallback = "false",
 		.doc = "The thresholds 21 and 7 of certificate_days were stated. Otherwise they are the default, which follows the certificate's lifetime."},
 	{.name = "steps", .type = FIELD_LIST, .offset = OF(steps), .sub = &journey_step_schema, .max = JOURNEY_STEPS_MAX,
-		.variants = OF_JOURNEY, .doc = "The requests, one after another. They share cookies and connections."},
+		.variants = OF_JOURNEY, .doc = "The requests, in order. They share cookies and connections."},
 };
 #undef OF
 // clang-format on

@@ -74,16 +74,16 @@ static void names_and_help_read_well(void **state UNUSED)
 	static const struct {
 		const char *name, *path, *value, *help;
 	} cases[] = {
-		{"timeout", "timeout", "TIME", "for the whole check"},
+		{"timeout", "timeout", "TIME", "timeout of the whole check"},
 		{"method", "request.method", "GET|HEAD|POST|PUT|DELETE|OPTIONS",
-			"http, redirect: GET or HEAD"},
+			"http, redirect: the HTTP method; only GET or HEAD"},
 		{"header", "request.headers.Accept", "'NAME: VALUE'", "; may be repeated"},
 		{"no-verify", "request.verify", NULL, "without it, certificates must be valid"},
 		{"expect", "expect.port", "open|closed", "tcp: the port must be open"},
-		{"follow", "expect.follow", "[N]", "http: redirects followed"},
+		{"follow", "expect.follow", "[N]", "http: maximum number of redirects"},
 		{"status", "expect.status[1]", "STATUS", "http: accepted"},
 		{"loss-warning", "expect.loss.warning", "PERCENT",
-			"ping: thresholds of lost packets: a warning begins here"},
+			"ping: thresholds for packet loss: the warning threshold"},
 		{"hop", "expect.hops[0].status", "YAML", "; may be repeated"},
 		{"allow-downgrade", "expect.allow_downgrade", NULL, "redirect: a redirect may"},
 	};

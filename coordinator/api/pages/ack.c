@@ -187,7 +187,7 @@ static void handle_ack_one(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
 		.gives = "page", .statuses = "503",
-		.summary = "The page behind the acknowledgement link of a notification."},
+		.summary = "The page that the acknowledgement link of a notification opens."},
 	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
 		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
 		.summary =

@@ -40,7 +40,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = URL_MAX_BYTES,
 		.check = check_url,
-		.doc = "The URL of an Alertmanager of Prometheus, for example "
+		.doc = "The URL of a Prometheus Alertmanager, for example "
 		       "http://alertmanager.example.com:9093."},
 	{.name = "repeat",
 		.type = FIELD_DURATION,

@@ -87,11 +87,11 @@ BULLETIN_CHECK(struct chat_options)
 		.size_bytes = sizeof(struct chat_options),                                         \
 		.check = check_style}
 
-CHAT_SCHEMA(slack, "The URL of an incoming webhook of Slack.");
-CHAT_SCHEMA(mattermost, "The URL of an incoming webhook of Mattermost.");
+CHAT_SCHEMA(slack, "The URL of a Slack incoming webhook.");
+CHAT_SCHEMA(mattermost, "The URL of a Mattermost incoming webhook.");
 CHAT_SCHEMA(discord,
-	"The URL of a webhook of Discord. For a forum, add ?thread_id= and the id of a post.");
-CHAT_SCHEMA(teams, "The URL of a workflow of Microsoft Teams that posts cards.");
+	"The URL of a Discord webhook. For a forum, add ?thread_id= and the id of a post.");
+CHAT_SCHEMA(teams, "The URL of a Microsoft Teams workflow that posts cards.");
 
 /* ---- a channel */
 

@@ -43,15 +43,14 @@ static const struct field option_fields[] = {
 		.flags = FIELD_REQUIRED,
 		.min = 1,
 		.max = INT64_C(999999999999999),
-		.doc = "The room of Chatwork that they are posted to: the number behind #!rid in "
-		       "its address."},
+		.doc = "The Chatwork room to post to: the number after #!rid in its URL."},
 	{.name = "api_url",
 		.type = FIELD_STRING,
 		.offset = OPTION(api_url),
 		.fallback = "\"" API_URL "\"",
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "Where the API of the service is."},
+		.doc = "Base URL of the service's API."},
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };

@@ -18,7 +18,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "The URL of an incoming webhook of Google Chat."},
+		.doc = "The URL of a Google Chat incoming webhook."},
 	BULLETIN_STYLE_FIELDS(offsetof(struct chat_options, style)),
 	BULLETIN_TEXT_FIELD(offsetof(struct chat_options, style)),
 };

@@ -50,7 +50,7 @@ static const struct field option_fields[] = {
 		.fallback = "\"" API_URL "\"",
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "Where the API of the service is."},
+		.doc = "Base URL of the service's API."},
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };

@@ -39,7 +39,7 @@
 	}
 
 static const struct field option_fields[] = {
-	TEXT("lineworks", room, "The id of a message room of LINE WORKS."),
+	TEXT("lineworks", room, "The ID of a LINE WORKS message room."),
 	{.name = "bot",
 		.type = FIELD_INT,
 		.offset = OPTION(bot),
@@ -53,8 +53,8 @@ static const struct field option_fields[] = {
 	TEXT("service_account", service_account, "The service account of the app."),
 	CHANNEL_SECRET_FIELDS("private_key", OPTION(private_key), CHANNEL_SECRET_REQUIRED,
 		SECRET_MAX_BYTES - 1, "The private RSA key of the service account (PEM)"),
-	URL("api_url", api_url, API_URL, "Where the API of the service is."),
-	URL("auth_url", auth_url, AUTH_URL, "Where access tokens are given."),
+	URL("api_url", api_url, API_URL, "Base URL of the service's API."),
+	URL("auth_url", auth_url, AUTH_URL, "The token endpoint."),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };

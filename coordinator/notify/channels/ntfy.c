@@ -55,7 +55,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = URL_MAX_BYTES,
 		.check = check_url,
-		.doc = "The URL of a topic of ntfy, as https://ntfy.example.net/TOPIC."},
+		.doc = "The URL of an ntfy topic, for example https://ntfy.example.net/TOPIC."},
 	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_OPTIONAL, TOKEN_MAX_BYTES,
 		"The access token for the server"),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),

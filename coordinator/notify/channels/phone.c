@@ -42,7 +42,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = PHONE_NUMBERS_MAX,
 		.check = twilio_check_numbers,
-		.doc = "The telephone numbers to call, one after the other, as +819012345678."},
+		.doc = "The phone numbers to call, in order, for example +819012345678."},
 	{.name = "from",
 		.type = FIELD_STRING,
 		.offset = OPTION(from),
@@ -70,7 +70,7 @@ static const struct field option_fields[] = {
 		.fallback = "\"" TWILIO_API_URL "\"",
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "Where the API of the service is."},
+		.doc = "Base URL of the service's API."},
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };

@@ -59,7 +59,7 @@ static const struct field option_fields[] = {
 		.min = 1,
 		.max = 256,
 		.check = check_token,
-		.doc = "The token of a bot of Telegram, as BotFather shows it."},
+		.doc = "The token of a Telegram bot, as BotFather shows it."},
 	{.name = "to",
 		.type = FIELD_STRING,
 		.offset = OPTION(to),
@@ -80,7 +80,7 @@ static const struct field option_fields[] = {
 		.fallback = "\"" API_URL "\"",
 		.max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "Where the API of the service is."},
+		.doc = "Base URL of the service's API."},
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };

@@ -69,9 +69,9 @@ static const struct field option_fields[] = {
 		.flags = FIELD_SECRET,
 		.max = 1024,
 		.check = check_secret,
-		.doc = "Signs messages: whsec_ and base64 of 24 to 64 bytes; several, with blanks "
-		       "between them, while a "
-		       "key is rotated. Without one messages are not signed."},
+		.doc = "The signing secret: whsec_ and base64 of 24 to 64 bytes; during key "
+		       "rotation, several separated by spaces. If omitted, messages are not "
+		       "signed."},
 	{.name = "secret_file",
 		.type = FIELD_STRING,
 		.offset = offsetof(struct webhook_options, secret_file),
@@ -82,27 +82,27 @@ static const struct field option_fields[] = {
 		.offset = offsetof(struct webhook_options, format),
 		.names = webhook_formats,
 		.fallback = "\"standard\"",
-		.doc = "The form of the messages: that of quorate, of CloudEvents, or as "
-		       "Alertmanager or Mackerel send them to webhooks."},
+		.doc = "The payload format: that of quorate, CloudEvents, or the webhooks of "
+		       "Alertmanager or Mackerel."},
 	{.name = "body",
 		.type = FIELD_CUSTOM,
 		.offset = offsetof(struct webhook_options, body),
 		.flags = FIELD_SECRET,
 		.custom = &own_body_custom,
-		.doc = "A body of your own: the members of a JSON object, or a text. In its texts "
-		       "{{name}} stands for something that the message says."},
+		.doc = "A custom body: the fields of a JSON object, or a string. In its strings, "
+		       "{{name}} is replaced by a value from the message."},
 	{.name = "headers",
 		.type = FIELD_PAIRS,
 		.offset = offsetof(struct webhook_options, headers),
 		.flags = FIELD_SECRET,
 		.max = 20,
-		.doc = "More headers, whose values may have such names, too."},
+		.doc = "Additional headers; their values may also contain such placeholders."},
 	{.name = "method",
 		.type = FIELD_ENUM,
 		.offset = offsetof(struct webhook_options, method),
 		.names = methods,
 		.fallback = "\"POST\"",
-		.doc = "The method of the requests."},
+		.doc = "The HTTP method."},
 };
 
 static const struct schema options_schema = {.name = "webhook",
