@@ -16,6 +16,7 @@ apt() {
 apt update
 apt --download-only --only-source source curl
 apt --download-only --only-source --tar-only source nanomsg
+apt --download-only --only-source --dsc-only source nanomsg # linked.py reads its version
 rm -rf curl nanomsg
 dpkg-source -q --no-check --extract curl_*.dsc curl
 mkdir nanomsg
