@@ -97,5 +97,6 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done)
 	free(to.unsubscribe_url);
 	free(to.footer);
 	json_decref(body);
+	// cppcheck-suppress returnDanglingLifetime ; start_direct() only borrows its arguments
 	return d;
 }

@@ -394,6 +394,7 @@ static void skip_delivery(struct delivery_queue *queue, const char *error)
 static void start_delivery(struct delivery_queue *queue, bool from_memory)
 {
 	struct channel *c = queue->channel;
+	struct outgoing out;
 
 	if (queue->direct && !c->type->start_direct) {
 		skip_delivery(queue, "the channel is no email channel");
@@ -402,7 +403,7 @@ static void start_delivery(struct delivery_queue *queue, bool from_memory)
 	if (queue->direct) {
 		queue->sending = direct_start(queue, on_delivery);
 	} else {
-		struct outgoing out = next_outgoing(queue, from_memory);
+		out = next_outgoing(queue, from_memory);
 		queue->sending = c->type->start(c->state, &out, on_delivery, queue);
 	}
 	if (!queue->sending)
