@@ -53,7 +53,9 @@
         msg: >-
           Registered, but not in the inventory: {{ quorate_strangers | sort | join(', ') }}.
           'sudo quorate probe remove NAME' on {{ inventory_hostname }} removes one
-      when: quorate_registered.rc == 0 and quorate_strangers | length > 0
+      when: # two conditions, because Ansible expands all variables of one before it evaluates it
+        - quorate_registered.rc == 0
+        - quorate_strangers | length > 0
       vars:
         quorate_declared: >-
           {{ groups['quorate_probes'] | default([]) | map('extract', hostvars) | selectattr('quorate_probe_name', 'defined')
