@@ -55,7 +55,7 @@ def test_link_read_only(lab):
     coordinator = with_door(lab)
     lab.regions(coordinator)
     probe = dialler(lab, coordinator, "tokyo-1", REGIONS["tokyo"])
-    closed = "mount --bind /tmp /tmp && mount -o remount,bind,ro /tmp"
+    closed = "for d in /tmp /dev/shm; do mount --bind $d $d && mount -o remount,bind,ro $d || exit 9; done"
     done = subprocess.run(["unshare", "-m", "sh", "-c", f'{closed} && exec "$@"', "sh", *probe.argv], env=lab.env, capture_output=True, text=True, timeout=20)
     equal(done.returncode, 1, "its exit status")
     check("RUNTIME_DIRECTORY" in done.stderr and "mount a tmpfs at /tmp" in done.stderr, f"what it says: {done.stderr}")
