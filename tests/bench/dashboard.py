@@ -48,6 +48,7 @@ def main() -> None:
         b = Bench(lab, int(os.environ.get("MONITORS") or 10000))
         b.add_monitors()
         write_ledgers(b)
+        b.turns.take_longest_ms()  # those of the setup do not count
         played = b.join()
         wait_for(lambda: played.told()["stored"] >= b.monitors * SEATS, "a result from each seat", 300)
         browser = Browser(lab, latency_ms=0)
