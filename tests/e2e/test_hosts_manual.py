@@ -85,6 +85,7 @@ def stage_install(r: Reader) -> None:
     r.paste(r.coordinator, "docs/separate-hosts.md", "region add tokyo", "admin")
     bring_packages(r.probe, "/home/admin")
     shutil.copy(r.coordinator.root + "/home/admin/tokyo-1.join", r.probe.root + "/home/admin")
+    r.probe.sh("chown admin /home/admin/tokyo-1.join")
     r.paste(r.probe, "docs/separate-hosts.md", "quorate-probe join", "admin")
     r.wait_voting()
 
