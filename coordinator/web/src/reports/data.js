@@ -74,7 +74,9 @@ export async function readReport(month, org) {
   const longest = outages.slice(0, ROWS).sort((a, b) => (a.from < b.from ? -1 : 1));
   // The alert may have been deleted with old history; the outage is reported all the same.
   await Promise.allSettled(
-    longest.filter((x) => x.case).map(async (x) => Object.assign(x, { cause: (await get(`/alerts/${x.case}`)).reason?.text })),
+    longest
+      .filter((x) => x.case)
+      .map(async (x) => Object.assign(x, { cause: (await get(`/alerts/${x.case}?lang=${lang.value}`)).reason?.text })),
   );
   const logo = pages.items.find((/** @type {{ organization: string, logo?: string }} */ p) => p.organization === org && p.logo)?.logo;
   return { all, lines, objectives: objectives.items, outages: longest, count: outages.length, logo };

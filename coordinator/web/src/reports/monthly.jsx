@@ -92,8 +92,8 @@ const Monitors = ({ report }) => (
   </section>
 );
 
-/** @param {{ report: Report }} props */
-const Outages = ({ report }) => (
+/** In an OPEN month, an outage that reaches the end of the figures goes on. @param {{ report: Report, open: boolean }} props */
+const Outages = ({ report, open }) => (
   <section aria-labelledby="outages">
     <h2 id="outages">{t('outages')}</h2>
     <Table
@@ -103,7 +103,7 @@ const Outages = ({ report }) => (
       row={(x) => [
         nameIn(report, x.line),
         inZone(x.from, x.line.time_zone, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', timeZoneName: 'short' }),
-        x.to ? long(x.seconds) : t('report_ongoing', { time: long(x.seconds) }),
+        open && (x.to ?? x.line.to) >= x.line.to ? t('report_ongoing', { time: long(x.seconds) }) : long(x.seconds),
         x.cause || '–',
         x.case && (
           <a class="case" href={`/alerts/${x.case}`}>
@@ -158,7 +158,7 @@ function Body({ report, month }) {
       </p>
       {report.objectives.length > 0 && <Objectives report={report} open={open} />}
       <Monitors report={report} />
-      {report.count > 0 && <Outages report={report} />}
+      {report.count > 0 && <Outages report={report} open={open} />}
       <Corrections report={report} />
       <p class="quiet">
         {t('report_rule')} {excluded > 0 && t('report_excluded', { time: long(excluded) })} {t('report_p95_rule')}
