@@ -37,16 +37,6 @@ export interface Monitor {
   pause?: { reason?: string };
   expect?: { response_time?: { warning?: string }; rtt?: { warning?: string } };
 }
-/** A monitor as it was written. */
-export interface Definition extends Omit<Monitor, 'expect'> {
-  revision: number;
-  expect?: {
-    response_time?: { warning?: string };
-    certificate_days?: { warning?: number };
-    body_contains?: string | string[];
-  };
-  alert?: { after?: string };
-}
 export interface Hop {
   url: string;
   status: number;
@@ -190,26 +180,6 @@ export interface Rehearsal {
   total: number;
   alerts: { kind: string; severity: string; opened_at: string; closed_at: string | null }[];
 }
-export interface Channel {
-  name: string;
-  type: string | null;
-  pending: number;
-  problem: string | null;
-}
-export interface DeadLetter {
-  key: string;
-  channel: string;
-  created_at: string;
-  last_error: string | null;
-}
-export interface Maintenance {
-  id: string;
-  reason?: string;
-  on: boolean;
-  window: { from: string; to: string } | null;
-  covers: number;
-  organizations?: string[];
-}
 export interface Key {
   id: string;
   name: string;
@@ -247,58 +217,15 @@ export interface Availability {
   observed: number;
   seconds: Record<'up' | 'degraded' | 'down' | 'undetermined' | 'maintenance' | 'paused' | 'excluded' | 'not_watched', number>;
 }
-export interface Outage {
-  from: string;
-  seconds: number;
-  state: string;
-  case: string | null;
-  monitor: string | null;
-  organization: string;
-}
 export interface Receiver {
   channel: string;
   route: string | null;
   at: string;
 }
-export interface Group {
-  name: string;
-  members: string[];
-}
-export interface RouteStep {
-  to: string[];
-  after: string;
-}
-export interface Route {
-  name: string;
-  to: string[];
-  after?: string;
-  then?: RouteStep[];
-  default?: boolean;
-  services?: string[];
-  labels?: Record<string, string>;
-  kinds?: string[];
-  severities?: string[];
-  reasons?: string[];
-  every?: string[];
-  at?: string;
-  for?: string;
-  zone?: string;
-  recoveries?: boolean;
-  reminders?: boolean;
-}
 /** Who would be told of an alert that opens AT this time. */
 export interface Telling {
   at: string;
   receivers: Receiver[];
-}
-/** To whom the alerts of an organization go. */
-export interface Receivers {
-  organization: string;
-  revision: number;
-  channels: { name: string }[];
-  groups: Group[];
-  routes: Route[];
-  rotas: { name: string; exceptions?: { who: string; from: string; to: string; id?: string }[] }[];
 }
 export interface AlertHead {
   id: string;
