@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 namespace: quorate
 name: quorate
-version: 1.0.0
+version: 0.2.0
 readme: README.md
 authors:
   - the quorate authors

@@ -1,7 +1,9 @@
 #!/bin/sh
-# Tests packaging/version.sh in a repository of its own.
+# Tests packaging/version.sh in a repository of its own, and that the collection has the version of the release.
 set -eu
 script=$PWD/packaging/version.sh
+release=$(sh "$script" | cut -d+ -f1)
+grep -qx "version: $release" ansible/galaxy.yml || { echo "ansible/galaxy.yml: the version is not $release, that of CHANGELOG.md"; exit 1; }
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

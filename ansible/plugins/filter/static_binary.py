@@ -4,7 +4,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: static_binary
 short_description: Finds the newest static probe binary in a folder of the controller
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - The files are named C(quorate-probe-VERSION-linux-ARCHITECTURE), as C(make static) and the releases name them.
 positional: architecture

@@ -4,7 +4,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: unknown_variables
 short_description: Finds variables that are nearly called like one of the collection's
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - A variable with a typing error in its name has no effect, and the host gets a default in its place. This filter finds such names.
   - A name that begins with C(quorate_) and is near to none of the collection's may be meant so. It only gets a warning.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: api_key
 short_description: Creates, replaces and removes an API key
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Creates the key unless one with this name exists. The coordinator reveals a key only once, so the task must either save it with
     I(dest), or have C(no_log) and register the result. A key for single sign-on (I(user)) needs neither.

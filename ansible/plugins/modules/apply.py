@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: apply
 short_description: Creates, updates and prunes objects of every kind
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Applies files and inline data in one transaction, like C(quorate apply). They may have organizations, regions, monitors, channels,
     groups, routes, rotas, maintenances, exclusions, objectives and status pages.

@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: monitor
 short_description: Registers, changes and removes a monitor
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Makes a monitor at the coordinator be what the task says. The coordinator judges the values and names what is wrong.
   - What the task does not say has the coordinator's default, also when the monitor had another value before.

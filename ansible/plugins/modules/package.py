@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: package
 short_description: Installs quorate's packages from files, and removes them with what came along
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Installs packages and their dependencies from a bundle in one go, or brings them to another version.
   - What comes along as a dependency is marked as such and written down in C(/var/lib/quorate-packages), so that removing

@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: package_fetch
 short_description: Downloads quorate's packages from a signed package repository to the controller
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Leaves the newest version of each package in a folder, and removes older ones from there.
   - It uses the controller's apt with lists of its own. Nothing is installed, and root is not needed.

@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: package_offer
 short_description: Finds the packages for a host, and what they depend on, on the controller
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Names the files of quorate's packages for a host's architecture in a folder of the controller.
   - With I(status) it also downloads, with the controller's apt, whatever the host lacks for them, so that the host can

@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: probe
 short_description: Registers, drains and removes a probe at the coordinator
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Makes the coordinator know a probe, and gives its join string when there is need of one.
   - The probe's own machine is the business of the role C(quorate.quorate.probe), which uses this module.

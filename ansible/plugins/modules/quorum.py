@@ -7,7 +7,7 @@ __metaclass__ = type
 DOCUMENTATION = r"""
 module: quorum
 short_description: Waits until enough voters vote on every monitor
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Waits until on every monitor at least as many seats vote as a DOWN verdict needs, and until the coordinator is past the
     time in which it only listens after its start.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: secret
 short_description: Creates, changes and removes a secret
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - 'Stores a credential that monitors and channels refer to as C({secret: NAME}).'
   - The coordinator compares the value with the stored one, so an equal value is no change. No result or diff contains the value.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: service
 short_description: Configures and restarts a service of quorate, and rolls back if it does not start
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Used by the roles. Validates the new configuration as the service's user, replaces the files, and restarts the service.
   - If the service does not start, the previous files are restored, and the task fails with the journal of the failed start.

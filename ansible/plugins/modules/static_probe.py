@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: static_probe
 short_description: Installs or removes the static probe binary, with its unit, user and directories
-version_added: 1.0.0
+version_added: 0.2.0
 description:
   - Used by the role C(quorate.quorate.probe) on hosts for which there is no package.
   - The files have the paths of the Debian package, so that the package can replace them later.
