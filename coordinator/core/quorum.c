@@ -60,6 +60,12 @@ static bool clamp(int *value, int max)
 int quorum_resolve(const struct quorum_policy *policy, int seats, struct quorum_rule *rule)
 {
 	clamp(&seats, SEATS_MAX);
+	return quorum_resolve_unlimited(policy, seats, rule);
+}
+
+int quorum_resolve_unlimited(
+	const struct quorum_policy *policy, int seats, struct quorum_rule *rule)
+{
 	rule->seats = seats;
 	rule->down = share_of(&policy->down, seats, seats / 2 + 1);
 	rule->up = share_of(&policy->up, seats, default_up(seats));

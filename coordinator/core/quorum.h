@@ -97,6 +97,9 @@ struct quorum_view {
  */
 MUST_CHECK int quorum_resolve(
 	const struct quorum_policy *policy, int seats, struct quorum_rule *rule);
+/* The same for any number of SEATS from 1. Such a rule is not for quorum_count(). */
+int quorum_resolve_unlimited(
+	const struct quorum_policy *policy, int seats, struct quorum_rule *rule);
 
 /* Counts N ballots into TALLY, and writes the fate of each to FATES (N entries, may be NULL). Seats
  * without a voter are absent. */

@@ -50,6 +50,8 @@ const char *monitor_organization(const struct monitor *m);
 /* Whether A and B differ in anything that a check or a verdict could notice (so that the revision
  * must rise). */
 bool monitor_same_check(const struct monitor *a, const struct monitor *b);
+/* Whether a check of M changes something at the target, as a POST does, so that it must not be repeated freely. */
+bool monitor_changes_target(const struct monitor *m);
 
 /* The credentials of M that are set, see schema_each_credential(). */
 void monitor_each_credential(

@@ -100,7 +100,5 @@ void monitor_hosts_to_ascii(struct monitor *m);
 /* Whether a monitor of KIND with METHOD changes something at the target: no bursts unless asked
  * for. */
 bool method_changes(int kind, int method);
-/* The same of all requests of M. */
-bool monitor_changes_target(const struct monitor *m);
 
 #endif
