@@ -13,6 +13,7 @@
 #include "probe/tls/certs.h"
 #include "probe/engine/check.h"
 #include "probe/conf/join_state.h"
+#include "probe/engine/browsers.h"
 #include "probe/programs/programs.h"
 #include "probe/engine/memory.h"
 #include "probe/link/dial.h"
@@ -391,6 +392,7 @@ static void reload(struct daemon *d)
 	engine_set_limits(d->engine, &limits);
 	resolver_set_servers(engine_resolver(d->engine), &d->conf.name_servers);
 	programs_set(d->programs, &d->conf.programs, d->conf.programs_at_once);
+	browsers_set(engine_browsers(d->engine), d->conf.browser_socket, d->conf.browsers_at_once);
 	if (d->schedule)
 		schedule_set_min_interval(d->schedule, d->conf.min_interval_ms);
 	anchors_set(d->anchors, &d->conf.anchors);
@@ -476,6 +478,7 @@ static int open_parts(struct daemon *d)
 	engine_set_proxies(d->engine, &d->conf.proxies);
 	d->programs = bounds_open_programs(&d->conf, d->loop);
 	engine_set_programs(d->engine, d->programs);
+	browsers_set(engine_browsers(d->engine), d->conf.browser_socket, d->conf.browsers_at_once);
 	certs_warm(engine_certs(d->engine)); /* done now, so that no check has to wait for it */
 	if (d->conf.coordinator.addresses.n)
 		d->coordinator_addresses = coordinator_addresses_new(d->loop,

@@ -5,6 +5,7 @@
  */
 #include "probe/commands/check_command_internal.h"
 
+#include "probe/engine/browsers.h"
 #include "probe/net/resolver.h"
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
@@ -175,6 +176,7 @@ static int check_all(struct check_command *o)
 	engine_set_proxies(o->engine, &o->conf.proxies);
 	o->programs = bounds_open_programs(&o->conf, o->loop);
 	engine_set_programs(o->engine, o->programs);
+	browsers_set(engine_browsers(o->engine), o->conf.browser_socket, o->conf.browsers_at_once);
 	if (args_has(&o->args, "explain"))
 		engine_trace(o->engine, on_step, o);
 	if (o->form->begin)

@@ -180,6 +180,10 @@ static const struct field conf_fields[] = {
 	        "are allowed."},
 	{.name = "programs_at_once", .type = FIELD_INT, .offset = offsetof(struct probe_conf, programs_at_once), .min = 1,
 	 .max = 64, .fallback = "8", .doc = "Maximum concurrent programs; others wait."},
+	{.name = "browser_socket", .type = FIELD_STRING, .offset = offsetof(struct probe_conf, browser_socket), .min = 1,
+	 .max = 107, .fallback = "\"/run/quorate-browser.socket\"", .doc = "The socket of quorate-browser(8), which browser checks need."},
+	{.name = "browsers_at_once", .type = FIELD_INT, .offset = offsetof(struct probe_conf, browsers_at_once), .min = 0,
+	 .max = 16, .fallback = "1", .doc = "Maximum concurrent browser checks; others wait. 0: this probe runs none."},
 	{.name = "min_interval", .type = FIELD_DURATION, .offset = offsetof(struct probe_conf, min_interval_ms),
 	 .min = INTERVAL_MIN_MS, .max = INTERVAL_MAX_MS, .fallback = "\"10s\"",
 	 .doc = "Minimum check interval; a monitor with a shorter one is checked at this "

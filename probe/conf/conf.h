@@ -38,6 +38,8 @@ struct probe_conf {
 	struct pairs proxies; /* proxies for checks: name -> http://HOST:PORT */
 	struct list programs; /* of struct program, probe/programs/program.h */
 	int64_t programs_at_once;
+	char *browser_socket;
+	int64_t browsers_at_once; /* 0: no browser checks */
 	int64_t min_interval_ms;
 	int64_t in_flight_max, per_second, per_destination, body_max_bytes;
 	/* How long a verified certificate chain is not verified again; 0: it always is. */

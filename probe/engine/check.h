@@ -186,6 +186,9 @@ void check_forget(struct check *check);
 /* Asks for a call of the type's wake() at AT_US (monotonic), unless the deadline comes first. A
  * later call moves the instant. */
 void check_wake_at(struct check *check, int64_t at_us);
+/* Lets CHECK begin now, with its deadline in LIMIT_US: time that the probe itself has needed so far is not
+ * the target's. The check is never reported as late afterwards. */
+void check_restart_clock(struct check *check, int64_t limit_us);
 /* The time until the deadline; 0 when it has passed. */
 int64_t check_left_us(const struct check *check);
 /* The place that a check, or one of its redirects, is about to contact. */

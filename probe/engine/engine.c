@@ -182,6 +182,17 @@ static int64_t wall_ms(struct engine *engine, int64_t now_us)
 	return (last->wall_us + now_us - last->now_us) / 1000;
 }
 
+void check_restart_clock(struct check *check, int64_t limit_us)
+{
+	struct run *run = (struct run *)check;
+	check->started_at_us = clock_now_us();
+	check->deadline_at_us = check->started_at_us + limit_us;
+	check->result.started_wall_ms = wall_ms(check->engine, check->started_at_us);
+	run->late_at_us = NEVER;
+	if (timer_is_set(&run->timer))
+		set_timer(run);
+}
+
 static void begin_one(struct run *run, int64_t now_us)
 {
 	struct check *check = &run->check;
@@ -566,6 +577,7 @@ void engine_free(struct engine *engine)
 	}
 	engine_spare_clear(engine);
 	memos_clear(&engine->memos);
+	browsers_clear(&engine->browsers);
 	paces_clear(&engine->paces);
 	resolver_free(engine->resolver);
 	pinger_free(engine->pinger);

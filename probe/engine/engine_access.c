@@ -117,6 +117,11 @@ struct programs *engine_programs(const struct engine *engine)
 	return engine->programs;
 }
 
+struct browsers *engine_browsers(struct engine *engine)
+{
+	return &engine->browsers;
+}
+
 bool engine_can_ping(const struct engine *engine, int family)
 {
 	return pinger_works(engine->pinger, family);

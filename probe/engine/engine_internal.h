@@ -3,6 +3,7 @@
 #ifndef QUORATE_PROBE_ENGINE_INTERNAL_H
 #define QUORATE_PROBE_ENGINE_INTERNAL_H
 
+#include "probe/engine/browsers.h"
 #include "probe/engine/engine.h"
 #include "probe/engine/lag.h"
 #include "probe/engine/memo.h"
@@ -89,6 +90,7 @@ struct engine {
 	struct certs *certs;
 	struct pinger *pinger;
 	struct memos memos;
+	struct browsers browsers;
 
 	struct list_of_runs runs[N_STATES];       /* every check, by its state */
 	struct spare spare[CHECK_KIND_COUNT + 1]; /* by type, and for address_lookup_type */
