@@ -144,6 +144,8 @@ static const struct field capabilities_fields[] = {
 	 .doc = "Checks that it starts per second towards one host, at most."},
 	{.name = "body_max_bytes", .type = FIELD_INT, .offset = OF(body_max_bytes), .min = 0,
 	 .max = INT64_C(1) << 40, .doc = "Bytes of a response that it reads at most."},
+	{.name = "browser_checks_per_minute", .type = FIELD_INT, .offset = OF(browser_checks_per_minute), .min = 0, .max = 10000,
+	 .doc = "Scheduled checks in a browser that it manages per minute; 0: it has no browser."},
 };
 #undef OF
 // clang-format on
@@ -210,6 +212,8 @@ static bool lists(const struct strings *list, const char *text)
 static const char *method_of(const struct monitor *m, size_t i)
 {
 	const struct journey_step *steps = m->steps.item;
+	if (m->type == CHECK_BROWSER) /* scripts choose their methods, unseen by the probe */
+		return http_method_names[i];
 	if (i < m->steps.n)
 		return http_method_names[journey_method(&steps[i])];
 	if (i > 0 || check_traits(m->type)->target != TARGET_URL)
@@ -289,8 +293,12 @@ enum fence fence_judge(
 	bool is_literal = may_be_literal(m) && literal_of(host, &literal);
 	if (!lists(&can->organizations, organization_of(m)))
 		return FENCE_ORGANIZATION;
+	if (m->type == CHECK_BROWSER && can->browser_checks_per_minute == UNSET)
+		return FENCE_AGE;
 	if (!runs_type(can, m->type))
 		return is_old(can) ? FENCE_AGE : FENCE_TYPE;
+	if (m->type == CHECK_BROWSER && can->browser_checks_per_minute == 0)
+		return FENCE_BROWSER;
 	if (refused_method(can, m) != NULL)
 		return FENCE_METHOD;
 	if (m->interval_ms < can->min_interval_ms)
@@ -368,6 +376,9 @@ char *fence_words_translated(enum fence fence, const struct capabilities *can,
 		break;
 	case FENCE_PROGRAM:
 		tr_format(out, FENCE_WORDS_SIZE, "has no program '%.64s'", m->target);
+		break;
+	case FENCE_BROWSER:
+		tr_format(out, FENCE_WORDS_SIZE, "has no browser (package quorate-browser)");
 		break;
 	}
 	return out;

@@ -23,6 +23,8 @@ struct capabilities {
 	struct strings programs;      /* names; none: none */
 	int64_t min_interval_ms;
 	int64_t per_second, per_destination; /* starts; UNSET: not said, like the next one */
+	/* Checks in a browser that it manages; 0: it has no browser; UNSET: its release has none. */
+	int64_t browser_checks_per_minute;
 	int64_t body_max_bytes;
 };
 extern const struct schema capabilities_schema;
@@ -39,7 +41,8 @@ enum fence {
 	FENCE_ADDRESS,
 	FENCE_PORT,
 	FENCE_PROXY,
-	FENCE_PROGRAM
+	FENCE_PROGRAM,
+	FENCE_BROWSER
 };
 
 /*

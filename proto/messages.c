@@ -131,6 +131,8 @@ static const struct field report_fields[] = {
 	 .doc = "Scheduled checks that have waited for much longer than their targets usually take, and still do; told once each, without delay."},
 	{.name = "traces", .type = FIELD_LIST, .offset = offsetof(struct report, traces), .sub = &trace_schema, .max = TRACES_MAX,
 	 .doc = "Paths that the coordinator has asked for."},
+	{.name = "pictures", .type = FIELD_LIST, .offset = offsetof(struct report, pictures), .sub = &picture_schema, .max = 1,
+	 .doc = "A screenshot that the coordinator has asked for."},
 	{.name = "pins_kept", .type = FIELD_BOOL, .offset = offsetof(struct report, pins_kept),
 	 .doc = "The pins told last are on the probe's disk, or it needs none: a dial to the next key will succeed."},
 	{.name = "self_test", .type = FIELD_ENUM, .offset = offsetof(struct report, self_test), .names = self_test_names,
@@ -244,6 +246,8 @@ static const struct field orders_fields[] = {
 	 .max = ASSIGN_MAX, .doc = "Confirmation bursts to start at once."},
 	{.name = "traces", .type = FIELD_LIST, .offset = offsetof(struct orders, traces), .sub = &trace_order_schema, .max = TRACES_MAX,
 	 .doc = "Hosts to which the probe shall trace the path, once."},
+	{.name = "pictures", .type = FIELD_LIST, .offset = offsetof(struct orders, pictures), .sub = &picture_order_schema,
+	 .max = PICTURE_ORDERS_MAX, .doc = "Monitors for which the probe shall send the screenshot of their last failure."},
 	PINS_FIELD(orders),
 };
 // clang-format on

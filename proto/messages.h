@@ -12,6 +12,7 @@
 
 #include "proto/schema/schema.h"
 #include "proto/fence.h"
+#include "proto/picture.h"
 #include "proto/trace.h"
 #include "quorate/monitor.h"
 #include "quorate/result.h"
@@ -82,6 +83,7 @@ struct report {
 	struct list results;    /* of struct result */
 	struct list suspicions; /* of struct suspicion */
 	struct list traces;     /* of struct trace: answers to the requests in orders */
+	struct list pictures;   /* of struct picture: likewise, one at most */
 	/* The probe has stored the pins that it got last, or does not need them. */
 	bool pins_kept;
 	int self_test; /* enum self_test */
@@ -126,11 +128,12 @@ struct burst_order {
 struct orders {
 	int64_t revision;
 	bool reset, complete, stale_session;
-	struct list assign;  /* of struct assignment */
-	struct strings drop; /* ids of monitors */
-	struct list bursts;  /* of struct burst_order */
-	struct list traces;  /* of struct trace_order */
-	struct strings pins; /* as in welcome, when they changed since */
+	struct list assign;   /* of struct assignment */
+	struct strings drop;  /* ids of monitors */
+	struct list bursts;   /* of struct burst_order */
+	struct list traces;   /* of struct trace_order */
+	struct list pictures; /* of struct picture_order */
+	struct strings pins;  /* as in welcome, when they changed since */
 };
 
 extern const struct schema hello_schema, welcome_schema, refused_schema, report_schema,

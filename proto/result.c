@@ -70,6 +70,15 @@ static const struct field step_fields[] = {
 static const struct schema step_schema = {.name = "step", FIELDS(step_fields), .size_bytes = sizeof(struct step_facts)};
 #undef OF
 
+#define OF(member) offsetof(struct failed_request, member)
+static const struct field failed_fields[] = {
+	TEXT(url, FAILED_URL_MAX_BYTES, "The request without its query, or the host and port of a refused connection."),
+	TEXT(error, FAILED_ERROR_MAX_BYTES, "Why it failed."),
+};
+static const struct schema failed_schema = {.name = "failed request", FIELDS(failed_fields),
+	.size_bytes = sizeof(struct failed_request)};
+#undef OF
+
 #define OF(member) offsetof(struct chained, member)
 static const struct field chained_fields[] = {
 	TEXT(subject, CHAINED_NAME_MAX, "Subject."),
@@ -212,11 +221,13 @@ static const struct field result_fields[] = {
 	{.name = "ping", .type = FIELD_OBJECT, .offset = OF(ping), .sub = &ping_schema, .doc = "Packets and round trips."},
 	{.name = "dns", .type = FIELD_OBJECT, .offset = OF(dns), .sub = &dns_schema, .doc = "The name server's response."},
 	{.name = "measures", .type = FIELD_LIST, .offset = OF(measures), .sub = &measure_schema, .max = MEASURES_MAX,
-		.doc = "What a program measured (its performance data), and an ntp check of the clock."},
+		.doc = "What a program measured (its performance data), an ntp check of the clock, and a browser of the page."},
 	{.name = "hops", .type = FIELD_LIST, .offset = OF(hops), .sub = &hop_schema, .max = HOPS_MAX + 1,
 		.doc = "The redirect chain, including the final response."},
 	{.name = "journey", .type = FIELD_LIST, .offset = OF(steps), .sub = &step_schema, .max = JOURNEY_STEPS_MAX,
-		.doc = "The steps of a journey, up to the one that failed."},
+		.doc = "The steps of a journey or of a browser, up to the one that failed."},
+	{.name = "failed_requests", .type = FIELD_LIST, .offset = OF(failed_requests), .flags = FIELD_SPARSE, .sub = &failed_schema,
+		.max = FAILED_REQUESTS_MAX, .doc = "The first requests of a page that failed in the browser."},
 	{.name = "families", .type = FIELD_LIST, .offset = OF(families), .sub = &family_schema, .max = 2,
 		.doc = "With `request.family: both`, what each family found."},
 	{.name = "addresses", .type = FIELD_LIST, .offset = OF(addresses), .sub = &family_schema, .max = ADDRESSES_MAX,

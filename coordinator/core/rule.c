@@ -8,7 +8,8 @@ static unsigned counts_as_down(const struct monitor *m)
 	const struct expect *e = &m->expect;
 	bool slow = e->response_time.counts_as == COUNTS_AS_DOWN ||
 		    e->connect_time.counts_as == COUNTS_AS_DOWN ||
-		    e->rtt.counts_as == COUNTS_AS_DOWN || e->jitter.counts_as == COUNTS_AS_DOWN;
+		    e->rtt.counts_as == COUNTS_AS_DOWN || e->jitter.counts_as == COUNTS_AS_DOWN ||
+		    e->largest_paint.counts_as == COUNTS_AS_DOWN;
 	unsigned set = slow ? 1U << THRESHOLD_SLOW : 0;
 
 	if (e->certificate_days.counts_as == COUNTS_AS_DOWN)

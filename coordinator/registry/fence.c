@@ -117,6 +117,7 @@ static const char *field_of(enum fence fence)
 		return "organization";
 	case FENCE_AGE:
 	case FENCE_TYPE:
+	case FENCE_BROWSER:
 		return "type";
 	case FENCE_METHOD:
 		return "request.method";

@@ -209,8 +209,10 @@ static void check(const struct draft *d, struct problems *p)
 			o->time_zone);
 	if (json_object_get(o->defaults, "organization") || json_object_get(o->defaults, "name"))
 		problems_add(p, "defaults", "a monitor's name and organization have no default");
+	/* Defaults that were valid before there were browsers, such as family: both, stay valid. */
 	for (int kind = 0; o->defaults && kind < CHECK_KIND_COUNT && !p->total; kind++)
-		check_defaults_of(o, kind, p);
+		if (kind != CHECK_BROWSER)
+			check_defaults_of(o, kind, p);
 }
 
 static void refuse_owned(const char *noun, const char *name, struct problems *p)

@@ -55,6 +55,7 @@ struct watched_monitor {
 	int n_seats;
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
 	bool by_name;         /* its checks need the probe's resolver */
+	int browser_load;     /* on each voter, see browser_load.h */
 
 	/* The keys of the probes that cannot reach the target: changed by unreachable.c. */
 	uint32_t *unreachable;
@@ -129,6 +130,7 @@ struct probe_record {
 	struct probe_health_facts facts, gathered; /* of the last session, and of the running one */
 	int64_t scheduled_per_1000_s,              /* rate of its scheduled checks */
 		gathered_per_1000_s;
+	int64_t browser_load; /* the sum over its monitors */
 	struct participation participation;
 	bool self_test_failed; /* as its last report says */
 	enum reason obstacle;  /* why it is excluded, by the last session; REASON_OK: it votes */
@@ -215,6 +217,7 @@ struct verdicts {
 	struct inquiry *inquiries;
 	int64_t inquiries_since_ms;
 	int n_inquiries;
+	struct picture_request *picture_requests; /* see pictures.c */
 };
 
 /* The registered probe KEY, or the coordinator as a voter; NULL: it was removed. */
@@ -253,6 +256,11 @@ void state_since_stop(struct verdicts *v);
  * path to the target from one of each. */
 void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_t *votes);
 void traces_clear(struct verdicts *v);
+
+/* ---- pictures.c */
+/* An alert about the browser monitor of WD has opened with VOTES. Asks the probes that say down for a screenshot. */
+void pictures_ask(struct watched_monitor *wd, const json_t *votes);
+void pictures_clear(struct verdicts *v);
 
 /* ---- mass_flip.c */
 /* The changes in one organization, or ("") in all of them. */

@@ -28,6 +28,8 @@ struct verdicts_hooks {
 	void (*burst)(void *arg, uint32_t probe_key, const struct burst_order *order);
 	/* Asks the probe for the path to a host. */
 	void (*trace)(void *arg, uint32_t probe_key, const struct trace_order *order);
+	/* Asks the probe for the screenshot of a failure. */
+	void (*picture)(void *arg, uint32_t probe_key, const struct picture_order *order);
 	bool (*floods)(void *arg, uint32_t probe_key);
 	/* Whether the probe has reported since the start, and has too few anchors to judge its own
 	 * network. */
@@ -64,6 +66,8 @@ void verdicts_suspicion(
 	struct verdicts *v, const struct probe *probe, const struct suspicion *suspicion);
 /* PROBE has traced a path that hooks.trace() asked for. */
 void verdicts_trace(struct verdicts *v, const struct probe *probe, const struct trace *trace);
+/* PROBE has responded to hooks.picture(). */
+void verdicts_picture(struct verdicts *v, const struct probe *probe, const struct picture *picture);
 /* The session of PROBE has gone back to a program that had lost it before. */
 void verdicts_takeover(struct verdicts *v, const struct probe *probe);
 /* PROBE has a new token. */

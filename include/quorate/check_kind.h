@@ -98,7 +98,10 @@ struct check_traits {
 		.purpose = "ask a server of gRPC for its health") \
 	X(WEBSOCKET, "websocket", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, \
 		.accepts = "an absolute URL, for example wss://chat.example.com/", \
-		.purpose = "check that a server speaks the WebSocket protocol")
+		.purpose = "check that a server speaks the WebSocket protocol") \
+	X(BROWSER, "browser", .target = TARGET_URL, .word = "URL", .metrics = METRICS_PROGRAM, \
+		.accepts = "the absolute URL of a page, for example https://shop.example.com/", \
+		.purpose = "load this page in a real browser, with its scripts")
 /* The types that are `witnessed`. */
 #define CHECK_WITNESSED_ROWS(X) \
 	X(HEARTBEAT, "heartbeat", .target = TARGET_SCHEDULE, .word = "SCHEDULE", .witnessed = true, \

@@ -56,6 +56,15 @@
 #define MEASURE_UNIT_MAX           16
 #define MEASURE_RANGE_MAX          48
 
+/* Checks in a browser. Their steps have the limits of a journey's. */
+#define BROWSER_INTERVAL_MIN_MS 60000
+#define BROWSER_CONNECTIONS_MAX 200 /* in one check */
+#define SELECTOR_MAX_BYTES      256
+#define FAILED_REQUESTS_MAX     8 /* that a result lists */
+#define FAILED_URL_MAX_BYTES    200
+#define FAILED_ERROR_MAX_BYTES  120
+#define PICTURE_MAX_BYTES       100000 /* a screenshot; in base64 it fits into a message */
+
 /* Secrets. A shorter value could not be told from ordinary text where it has to be hidden. */
 #define SECRET_NAME_MAX_BYTES  129 /* 64/64 */
 #define SECRET_VALUE_MIN_BYTES 4

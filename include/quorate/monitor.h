@@ -267,6 +267,7 @@ struct request {
 	int record;             /* dns: enum dns_record */
 	int transport;          /* dns: enum dns_transport */
 	bool recursion;         /* dns: wanted of the server */
+	struct strings hosts;   /* browser: besides the target's; "*.example.net", "*" */
 };
 
 struct expected_hop {
@@ -330,6 +331,8 @@ struct expect {
 	int64_t clock_offset_ms;  /* ntp: how much the server's clock may differ from the probe's */
 	int64_t root_distance_ms; /* ntp: the largest error that the server may report */
 	struct threshold_days registration_days; /* until the registration of a domain ends */
+	struct strings visible;                  /* browser: CSS selectors */
+	struct threshold_ms largest_paint;       /* browser: of the target's page */
 	/* Of a heartbeat: how late its report may be (UNSET: as long as two are apart, and an hour at most), how long its job
 	 * may run (UNSET: for the grace time), and the time zone of its cron expression (NULL: the organization's). */
 	int64_t grace_ms, run_time_ms;
@@ -344,7 +347,14 @@ struct saved_value {
 	int decode; /* enum value_decoding; UNSET: URL for the cookie XSRF-TOKEN, else NONE */
 };
 
-/* One request of a journey, and what is expected of its answer. */
+/* The element that a browser clicks. At most one member is set. */
+struct click {
+	char *selector; /* CSS */
+	char *text;     /* the visible text of a link or button */
+};
+
+/* One request of a journey, and what is expected of its response. A step in a browser has `name`, `url`, `fill`, `click` and
+ * `expect`, and without `url` it stays on its page. */
 struct journey_step {
 	char *name;
 	char *url;  /* absolute, or relative to the target; NULL: the target */
@@ -356,6 +366,8 @@ struct journey_step {
 	struct pairs form;
 	char *json;
 	struct pairs json_secrets;
+	struct pairs fill; /* CSS selectors, and the credentials that are typed there, in order */
+	struct click click;
 	/* only what step_expect_schema has; the monitor's own is about all steps */
 	struct expect expect;
 	struct list save; /* of struct saved_value */

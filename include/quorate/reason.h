@@ -111,6 +111,10 @@ enum reason_class {
 	X(WEBSOCKET_REFUSED,      "websocket.refused",       DOWN,     "the server does not change to the WebSocket protocol",   "サーバーがWebSocketへの切り替えに応じません") \
 	X(WEBSOCKET_CLOSED,       "websocket.closed",        DOWN,     "the server closed the WebSocket too early",              "サーバーがWebSocketを途中で閉じました") \
 	X(WEBSOCKET_MALFORMED,    "websocket.malformed",     DOWN,     "what the server sends is not valid WebSocket",           "サーバーの送信内容がWebSocketとして不正です") \
+	X(BROWSER_PAGE,           "browser.page",            DOWN,     "the browser could not load the page",                    "ブラウザーでページを読み込めません") \
+	X(BROWSER_TIMEOUT,        "browser.timeout",         DOWN,     "the page did not finish loading in time",                "ページの読み込みが時間内に終わりません") \
+	X(BROWSER_ELEMENT,        "browser.element",         DOWN,     "an element of the page is missing, hidden or cannot be used", "ページの要素がないか、表示されていないか、操作できません") \
+	X(BROWSER_FOREIGN_HOST,   "browser.foreign_host",    DOWN,     "a secret is not entered on another host than the target's", "対象以外のホストにはシークレットを入力しません") \
 	X(CONTENT_MISSING,        "content.missing",         DOWN,     "the body lacks the expected text",                       "本文に期待する文字列がありません") \
 	X(CONTENT_TIMEOUT,        "content.timeout",        DOWN,     "the expected text did not come in time",                   "期待する文字列が時間内に届きません") \
 	X(CONTENT_UNWANTED,       "content.unwanted",        DOWN,     "the body has a text that it must not have",              "本文に含まれてはならない文字列があります") \
@@ -126,6 +130,7 @@ enum reason_class {
 	X(SLOW_CONNECT,           "slow.connect",           WARNING,  "the connection took longer than the threshold",            "接続時間がしきい値を超えました") \
 	X(SLOW_RTT,               "slow.rtt",                WARNING,  "the round trip took longer than the threshold",          "往復時間がしきい値を超えました") \
 	X(SLOW_JITTER,            "slow.jitter",             WARNING,  "the round trips differ by more than the threshold",      "往復時間のゆらぎがしきい値を超えました") \
+	X(SLOW_PAINT,             "slow.paint",              WARNING,  "the page took longer to appear than the threshold",      "ページの表示時間がしきい値を超えました") \
 	X(DOMAIN_UNREGISTERED,    "domain.unregistered",     DOWN,     "the domain is not registered",                           "ドメインが登録されていません") \
 	X(DOMAIN_ON_HOLD,         "domain.on_hold",          DOWN,     "the registry has taken the domain out of the DNS",       "レジストリがドメインの名前解決を停止しています") \
 	X(DOMAIN_EXPIRES,         "domain.expires",          WARNING,  "the registration of the domain ends soon",               "ドメインの登録期限が近づいています") \
@@ -152,6 +157,8 @@ enum reason_class {
 	X(INTERNAL_PROGRAM_KILLED,"internal.program_killed", INTERNAL, "the program was ended by a signal",                      "プログラムがシグナルで終了しました") \
 	X(INTERNAL_PROGRAM_OUTPUT,"internal.program_output", INTERNAL, "the program wrote more than it may",                     "プログラムの出力が上限を超えました") \
 	X(INTERNAL_PROGRAM_MISSING,"internal.program_missing",INTERNAL, "the program could not be started",                      "プログラムを起動できませんでした") \
+	X(INTERNAL_BROWSER,       "internal.browser",        INTERNAL, "the probe's browser did not start, or crashed",          "プローブのブラウザーが起動しないか、異常終了しました") \
+	X(INTERNAL_SELECTOR,      "internal.selector",       INTERNAL, "a selector of the monitor is not valid CSS",             "モニターのセレクターがCSSとして不正です") \
 	X(INTERNAL_ERROR,         "internal.error",          INTERNAL, "the probe met an error of its own",                      "プローブ内部でエラーが発生しました")
 // clang-format on
 

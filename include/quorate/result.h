@@ -47,6 +47,12 @@ struct step_facts {
 	struct phases phases; /* of all its requests; total_us is UNSET */
 };
 
+/* A request of a page that the browser could not complete. */
+struct failed_request {
+	char *url;   /* without the query; host:port of a connection that the probe refused */
+	char *error; /* "status 404", "not in request.hosts" */
+};
+
 /* One certificate of those that a server sent. */
 struct chained {
 	char *subject, *issuer;
@@ -173,9 +179,10 @@ struct result {
 	struct certificate certificate;
 	struct ping_facts ping;
 	struct dns_facts dns;
-	struct list measures;  /* of struct measure: of a program */
-	struct list hops;      /* of struct hop; of a journey: those of the failed step */
-	struct list steps;     /* of struct step_facts */
+	struct list measures;        /* of struct measure: of a program */
+	struct list hops;            /* of struct hop; of a journey: those of the failed step */
+	struct list steps;           /* of struct step_facts */
+	struct list failed_requests; /* of struct failed_request: the first ones of a browser */
 	struct list families;  /* of struct family_finding: with family "both", IPv4 and IPv6 */
 	struct list addresses; /* of struct family_finding: with addresses "all", each one */
 	int64_t addresses_left_out; /* beyond ADDRESSES_MAX */

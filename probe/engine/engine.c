@@ -26,6 +26,7 @@
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
 #include "probe/engine/revocation.h"
+#include "probe/engine/screenshots.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -578,6 +579,7 @@ void engine_free(struct engine *engine)
 	engine_spare_clear(engine);
 	memos_clear(&engine->memos);
 	browsers_clear(&engine->browsers);
+	screenshots_clear(engine);
 	paces_clear(&engine->paces);
 	resolver_free(engine->resolver);
 	pinger_free(engine->pinger);

@@ -91,6 +91,7 @@ struct engine {
 	struct pinger *pinger;
 	struct memos memos;
 	struct browsers browsers;
+	struct screenshot *screenshots; /* see screenshots.h */
 
 	struct list_of_runs runs[N_STATES];       /* every check, by its state */
 	struct spare spare[CHECK_KIND_COUNT + 1]; /* by type, and for address_lookup_type */

@@ -3,6 +3,7 @@
 #ifndef QUORATE_BASE_IMAGE_H
 #define QUORATE_BASE_IMAGE_H
 
+#include <stdbool.h>
 #include <string.h>
 
 /* The media type of DATA, a static text; NULL: it is no PNG, JPEG, GIF or WebP. */
@@ -21,6 +22,13 @@ static inline const char *image_type(const void *data, size_t size_bytes)
 	if (memcmp(bytes, "RIFF", 4) == 0 && memcmp(bytes + 8, "WEBP", 4) == 0)
 		return "image/webp";
 	return NULL;
+}
+
+static inline bool image_is_jpeg(const void *data, size_t size_bytes)
+{
+	const char *type = image_type(data, size_bytes);
+
+	return type != NULL && strcmp(type, "image/jpeg") == 0;
 }
 
 #endif

@@ -85,6 +85,13 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 	/* A general interval is not meant for questions to registries. */
 	if (kind == CHECK_REGISTRATION && !json_object_get(monitor, "interval"))
 		json_object_del(complete, "interval");
+	/* Nor are general times meant for a browser, unless the defaults are those of browsers. */
+	if (kind == CHECK_BROWSER && kind_of(defaults, NULL) != CHECK_BROWSER) {
+		if (!json_object_get(monitor, "interval"))
+			json_object_del(complete, "interval");
+		if (!json_object_get(monitor, "timeout"))
+			json_object_del(complete, "timeout");
+	}
 	if (defaults && kind >= 0 && check_traits(kind)->tls == TLS_WHEN_ASKED &&
 		!monitor_asks_for_tls(json_object_get(complete, "request")))
 		drop_tls(complete, monitor);

@@ -212,6 +212,19 @@ static void learn(struct known *known, const struct journey_step *s, const char 
 	}
 }
 
+void journey_check_name(
+	const struct monitor *m, size_t i, const char *at, struct problems *problems)
+{
+	const struct journey_step *steps = m->steps.item;
+
+	for (size_t k = 0; k < i; k++)
+		if (strcmp(steps[k].name, steps[i].name) == 0)
+			problems_add_at(problems, at, "name",
+				"another step is called '%s', too; accepted: different "
+				"names",
+				steps[i].name);
+}
+
 void journey_check(const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct journey_step *steps = m->steps.item;
@@ -227,12 +240,7 @@ void journey_check(const struct monitor *m, const char *path, struct problems *p
 		snprintf(at, sizeof(at), "%s%ssteps[%zu]", path, *path != '\0' ? "." : "", i);
 		check_uses(&use, &steps[i]);
 		learn(&known, &steps[i], at, problems);
-		for (size_t k = 0; k < i; k++)
-			if (strcmp(steps[k].name, steps[i].name) == 0)
-				problems_add_at(problems, at, "name",
-					"another step is called '%s', too; accepted: different "
-					"names",
-					steps[i].name);
+		journey_check_name(m, i, at, problems);
 	}
 }
 

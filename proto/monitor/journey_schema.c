@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The table of a journey's steps. Rules over several of their fields are in journey_rules.c. */
+/* The table of the steps of a journey or a browser. Rules over several fields are in journey_rules.c and browser_rules.c. */
 #include "proto/monitor/journey.h"
 
 #include "proto/base/dump.h"
@@ -98,6 +98,8 @@ void journey_settle(struct monitor *m)
 {
 	struct journey_step *steps = m->steps.item;
 
+	if (m->type != CHECK_JOURNEY)
+		return;
 	for (size_t i = 0; i < m->steps.n; i++) {
 		json_t *body = steps[i].json != NULL ? json_encode(&steps[i].json) : NULL;
 		(void)each_secret(body, add_secret, &steps[i].json_secrets);
@@ -153,21 +155,23 @@ static const struct schema time_schema = {.name = "thresholds of a step's time",
 
 #define OF(member) offsetof(struct expect, member)
 static const struct field step_expect_fields[] = {
-	{.name = "status", .type = FIELD_CUSTOM, .offset = OF(status), .custom = &status_custom,
+	{.name = "status", .type = FIELD_CUSTOM, .offset = OF(status), .variants = OF_JOURNEY, .custom = &status_custom,
 		.doc = "Accepted status codes, classes and ranges; 2xx when redirects are followed, 2xx and 3xx when not."},
-	{.name = "follow", .type = FIELD_CUSTOM, .offset = OF(follow), .custom = &follow_custom, .fallback = "5",
+	{.name = "follow", .type = FIELD_CUSTOM, .offset = OF(follow), .variants = OF_JOURNEY, .custom = &follow_custom, .fallback = "5",
 		.doc = "Maximum number of redirects to follow; 0 or false: none."},
 	{.name = "body_contains", .type = FIELD_STRINGS, .offset = OF(body_contains), .max = PATTERNS_MAX,
 		.check = patterns_check, .doc = "One or more strings that the body must contain."},
 	{.name = "body_not_contains", .type = FIELD_STRINGS, .offset = OF(body_not_contains), .max = PATTERNS_MAX,
 		.check = patterns_check, .doc = "One or more strings that the body must not contain."},
-	{.name = "body_regex", .type = FIELD_STRINGS, .offset = OF(body_regex), .max = PATTERNS_MAX,
+	{.name = "visible", .type = FIELD_STRINGS, .offset = OF(visible), .variants = OF_BROWSER, .max = PATTERNS_MAX,
+		.check = selectors_check, .doc = "CSS selectors of elements that must be visible."},
+	{.name = "body_regex", .type = FIELD_STRINGS, .offset = OF(body_regex), .variants = OF_JOURNEY, .max = PATTERNS_MAX,
 		.check = regexes_check, .doc = "Regular expression, or several (PCRE2), that the body must match."},
-	{.name = "body_not_regex", .type = FIELD_STRINGS, .offset = OF(body_not_regex), .max = PATTERNS_MAX,
+	{.name = "body_not_regex", .type = FIELD_STRINGS, .offset = OF(body_not_regex), .variants = OF_JOURNEY, .max = PATTERNS_MAX,
 		.check = regexes_check, .doc = "Regular expression, or several, that the body must not match."},
-	{.name = "json", .type = FIELD_LIST, .offset = OF(json), .sub = &json_rule_schema, .max = RULES_MAX,
+	{.name = "json", .type = FIELD_LIST, .offset = OF(json), .variants = OF_JOURNEY, .sub = &json_rule_schema, .max = RULES_MAX,
 		.doc = "Values that a JSON body must have."},
-	{.name = "headers", .type = FIELD_LIST, .offset = OF(headers), .sub = &header_rule_schema, .max = RULES_MAX,
+	{.name = "headers", .type = FIELD_LIST, .offset = OF(headers), .variants = OF_JOURNEY, .sub = &header_rule_schema, .max = RULES_MAX,
 		.doc = "Headers that the response must or must not have."},
 	{.name = "response_time", .type = FIELD_OBJECT, .offset = OF(response_time), .sub = &time_schema,
 		.doc = "Thresholds for the duration of this step, including redirects."},
@@ -177,30 +181,36 @@ static const struct schema step_expect_schema = {.name = "expectations of a step
 #undef OF
 
 static const char *const credential_fields[] = {"password", "passwd", "pass", "pwd", "pin", "secret", "token", NULL};
+static const char *const credential_selectors[] = {"#password", "#passwd", "#pass", "[name=password]", "input[name=password]",
+	"[type=password]", "input[type=password]", NULL};
 #define OF(member) offsetof(struct journey_step, member)
 static const struct field step_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = JOURNEY_NAME_MAX_BYTES,
 		.check = line_check, .doc = "The name of the step, shown in alerts when it fails."},
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url), .min = 1, .max = URL_MAX_BYTES, .check = step_url_check,
-		.doc = "The URL to request, absolute or relative to the target; the target if "
-		       "omitted."},
-	{.name = "method", .type = FIELD_ENUM, .offset = OF(method), .names = http_method_names,
+		.doc = "The URL to request, absolute or relative to the target; if omitted, the target, "
+		       "or in a browser the current page."},
+	{.name = "method", .type = FIELD_ENUM, .offset = OF(method), .variants = OF_JOURNEY, .names = http_method_names,
 		.doc = "The HTTP method; by default POST for a step with a body, otherwise GET."},
-	{.name = "headers", .type = FIELD_CREDENTIALS, .offset = OF(headers), .max = HEADERS_MAX, .sensitive = credential_headers,
+	{.name = "headers", .type = FIELD_CREDENTIALS, .offset = OF(headers), .variants = OF_JOURNEY, .max = HEADERS_MAX, .sensitive = credential_headers,
 		.check = headers_check, .doc = "Request headers, besides those of request.headers."},
-	{.name = "form", .type = FIELD_CREDENTIALS, .offset = OF(form), .max = FORM_FIELDS_MAX, .sensitive = credential_fields,
+	{.name = "form", .type = FIELD_CREDENTIALS, .offset = OF(form), .variants = OF_JOURNEY, .max = FORM_FIELDS_MAX, .sensitive = credential_fields,
 		.doc = "Form fields, submitted as a browser would."},
-	{.name = "json", .type = FIELD_CUSTOM, .offset = OF(json), .flags = FIELD_SECRET, .custom = &json_custom,
+	{.name = "json", .type = FIELD_CUSTOM, .offset = OF(json), .variants = OF_JOURNEY, .flags = FIELD_SECRET, .custom = &json_custom,
 		.accepts = "any JSON of at most 65536 bytes",
 		.doc = "The request body as JSON; {secret: NAME} may replace any string in it."},
-	{.name = "json_secrets", .type = FIELD_CREDENTIALS, .offset = OF(json_secrets), .flags = FIELD_WIRE, .max = FORM_FIELDS_MAX,
+	{.name = "json_secrets", .type = FIELD_CREDENTIALS, .offset = OF(json_secrets), .variants = OF_JOURNEY, .flags = FIELD_WIRE, .max = FORM_FIELDS_MAX,
 		.doc = "The secrets that json names."},
-	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .max = REQUEST_BODY_MAX_BYTES,
+	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .variants = OF_JOURNEY, .max = REQUEST_BODY_MAX_BYTES,
 		.doc = "The raw request body. Saved values are inserted without escaping."},
-	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &step_expect_schema, .doc = "What is expected of the response."},
-	{.name = "save", .type = FIELD_LIST, .offset = OF(save), .sub = &saved_schema, .max = JOURNEY_VALUES_MAX,
+	{.name = "fill", .type = FIELD_CREDENTIALS, .offset = OF(fill), .variants = OF_BROWSER, .max = FORM_FIELDS_MAX,
+		.sensitive = credential_selectors, .check = fill_check, .doc = "CSS selectors of fields, and the text to type into each, in order."},
+	{.name = "click", .type = FIELD_CUSTOM, .offset = OF(click), .variants = OF_BROWSER, .custom = &click_custom,
+		.doc = "The element to click: a CSS selector, or {text: TEXT} for a link or button with this text."},
+	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &step_expect_schema, .doc = "What is expected of the response, or of the page."},
+	{.name = "save", .type = FIELD_LIST, .offset = OF(save), .variants = OF_JOURNEY, .sub = &saved_schema, .max = JOURNEY_VALUES_MAX,
 		.doc = "Values to save for later steps. They never appear in results."},
-	{.name = "fills", .type = FIELD_BOOL, .offset = OF(fills), .flags = FIELD_WIRE, .fallback = "false",
+	{.name = "fills", .type = FIELD_BOOL, .offset = OF(fills), .variants = OF_JOURNEY, .flags = FIELD_WIRE, .fallback = "false",
 		.doc = "Whether {{NAME}} is used outside of the URL and the values that the step sends."},
 };
 const struct schema journey_step_schema = {.name = "step of a journey", FIELDS(step_fields), .size_bytes = sizeof(struct journey_step),

@@ -226,11 +226,11 @@ static void warn_of_text(
 
 	for (struct slot slot; slot_next(rest, &slot); rest = slot.to) {
 		bool date = journey_is_date(slot.name);
-		if (s->m->steps.n == 0 && date)
+		if (s->m->type != CHECK_JOURNEY && date)
 			problems_add_at(s->problems, s->path, field,
 				"{{%s}} is plain text here; dates are replaced in the target and in journeys",
 				slot.name);
-		else if (s->m->steps.n > 0 && !date && !is_saved(s, slot.name))
+		else if (s->m->type == CHECK_JOURNEY && !date && !is_saved(s, slot.name))
 			problems_add_at(s->problems, s->path, field,
 				"{{%s}} is plain text here, since no step saves it", slot.name);
 	}

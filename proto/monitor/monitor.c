@@ -90,7 +90,7 @@ static int method_of(const json_t *request)
 /* Whether one of its requests changes something at the target; monitor_changes_target() says the same of a decoded monitor. */
 static bool changes_target(const json_t *monitor)
 {
-	static const char *const sent[] = {"body", "form", "json"};
+	static const char *const sent[] = {"body", "form", "json", "click"};
 	int kind = kind_of(monitor);
 	const json_t *step;
 	size_t i;
@@ -154,6 +154,19 @@ static void fill_in_registration(json_t *monitor)
 				REGISTRATION_CRITICAL));
 }
 
+/* A probe runs one browser at a time, so a second round would wait for the first one to time out. */
+static void fill_in_browser(json_t *monitor)
+{
+	json_t *quorum = own_object(monitor, "quorum");
+
+	if (!is_given(monitor, "interval"))
+		json_object_set_new(monitor, "interval", json_string("5m"));
+	if (!is_given(monitor, "timeout"))
+		json_object_set_new(monitor, "timeout", json_string("1m"));
+	if (quorum != NULL && !is_given(quorum, "rounds"))
+		json_object_set_new(quorum, "rounds", json_integer(!changes_target(monitor)));
+}
+
 /* wss:// and https:// are the same connection, so the second one is stored. */
 static void settle_scheme(json_t *monitor)
 {
@@ -172,6 +185,8 @@ static void fill_in(json_t *monitor)
 
 	if (kind == CHECK_REGISTRATION)
 		fill_in_registration(monitor);
+	if (kind == CHECK_BROWSER)
+		fill_in_browser(monitor);
 	if (kind == CHECK_WEBSOCKET)
 		settle_scheme(monitor);
 	if (kind == CHECK_DNS && (inner = own_object(monitor, "request")) != NULL)
@@ -288,7 +303,15 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 {
 	json_t *inner, *given;
 
-	if (monitor_changes_target(m) && (inner = own_object(monitor, "quorum")) != NULL)
+	if (m->type == CHECK_BROWSER) {
+		char text[DURATION_TEXT_SIZE];
+		json_object_set_new(
+			monitor, "interval", json_string(duration_format(m->interval_ms, text)));
+		json_object_set_new(
+			monitor, "timeout", json_string(duration_format(m->timeout_ms, text)));
+	}
+	if ((m->type == CHECK_BROWSER || monitor_changes_target(m)) &&
+		(inner = own_object(monitor, "quorum")) != NULL)
 		json_object_set_new(inner, "rounds", json_integer(m->quorum.rounds));
 	if (m->type == CHECK_REGISTRATION && (inner = own_object(monitor, "expect")) != NULL &&
 		!is_given(inner, "registration_days"))

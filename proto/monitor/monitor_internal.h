@@ -59,8 +59,18 @@ void journey_settle(struct monitor *m);
 void saved_value_check(const void *object, const char *path, struct problems *problems);
 void journey_step_check(const void *object, const char *path, struct problems *problems);
 void journey_check(const struct monitor *m, const char *path, struct problems *problems);
+/* Refuses the name of step I, whose path is AT, if an earlier step has it. */
+void journey_check_name(
+	const struct monitor *m, size_t i, const char *at, struct problems *problems);
 /* Adds the name of its step to each of PROBLEMS from FROM on that is about one. IN is the monitor as it was written. */
 void journey_name_problems(struct problems *problems, size_t from, const json_t *in);
+
+/* ---- browser_rules.c */
+extern const struct field_custom click_custom;
+void browser_check(const struct monitor *m, const char *path, struct problems *problems);
+int browser_hosts_check(const void *value, const char **why); /* struct strings */
+int selectors_check(const void *value, const char **why);     /* struct strings */
+int fill_check(const void *value, const char **why);          /* struct pairs */
 
 /* Rules of one field (struct field's check). */
 int saved_name_check(const void *value, const char **why);    /* char * */

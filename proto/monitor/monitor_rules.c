@@ -208,6 +208,7 @@ static void check_times(const struct monitor *m, const char *path, struct proble
 	check_below_timeout(m, &m->expect.rtt, "expect.rtt", path, problems);
 	check_below_timeout(m, &m->expect.jitter, "expect.jitter", path, problems);
 	check_below_timeout(m, &m->expect.connect_time, "expect.connect_time", path, problems);
+	check_below_timeout(m, &m->expect.largest_paint, "expect.largest_paint", path, problems);
 }
 
 static void check_packets(const struct monitor *m, const char *path, struct problems *problems)
@@ -327,7 +328,8 @@ bool monitor_changes_target(const struct monitor *m)
 	const struct journey_step *steps = m->steps.item;
 
 	for (size_t i = 0; i < m->steps.n; i++)
-		if (method_changes(m->type, journey_method(&steps[i])))
+		if (method_changes(m->type, journey_method(&steps[i])) ||
+			steps[i].click.selector != NULL || steps[i].click.text != NULL)
 			return true;
 	return m->type != CHECK_JOURNEY && method_changes(m->type, m->request.method);
 }
@@ -367,6 +369,7 @@ static const struct {
 	{OF_PROGRAM, check_program},
 	{OF_REDIRECT, check_hops},
 	{OF_JOURNEY, journey_check},
+	{OF_BROWSER, browser_check},
 	{OF_EVERY_ADDRESS, addresses_check},
 };
 

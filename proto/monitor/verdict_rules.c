@@ -97,6 +97,8 @@ static void check_counts(const struct monitor *m, const char *path, struct probl
 		{"expect.loss.counts_as", e->loss.counts_as, e->loss.critical >= 0},
 		{"expect.rtt.counts_as", e->rtt.counts_as, e->rtt.critical_ms != UNSET},
 		{"expect.jitter.counts_as", e->jitter.counts_as, e->jitter.critical_ms != UNSET},
+		{"expect.largest_paint.counts_as", e->largest_paint.counts_as,
+			e->largest_paint.critical_ms != UNSET},
 		{"expect.value.counts_as", e->value.counts_as,
 			!isnan(e->value.above.critical) || !isnan(e->value.below.critical)},
 	};
@@ -127,6 +129,8 @@ void verdict_check(const struct monitor *m, const char *path, struct problems *p
 	check_window(m, path, problems);
 	check_counts(m, path, problems);
 	check_same(&e->connect_time, &e->response_time, "expect.connect_time.counts_as",
+		"response_time", path, problems);
+	check_same(&e->largest_paint, &e->response_time, "expect.largest_paint.counts_as",
 		"response_time", path, problems);
 	check_same(&e->jitter, &e->rtt, "expect.jitter.counts_as", "rtt", path, problems);
 }
