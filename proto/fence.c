@@ -347,6 +347,9 @@ char *fence_words_translated(enum fence fence, const struct capabilities *can,
 		tr_format(out, FENCE_WORDS_SIZE, "is too old for checks of type %s",
 			check_kind_names[m->type]);
 		break;
+	case FENCE_SAME:
+		tr_format(out, FENCE_WORDS_SIZE, "is too old for expect.same");
+		break;
 	case FENCE_TYPE:
 		tr_format(out, FENCE_WORDS_SIZE, "runs no checks of type %s",
 			check_kind_names[m->type]);

@@ -14,6 +14,7 @@
 struct capabilities {
 	bool ipv4, ipv6, icmp;
 	bool traces;                  /* finds out the routers on the way to a target */
+	bool compares;                /* its release knows expect.same */
 	struct strings types;         /* names of check kinds; none: all */
 	struct strings methods;       /* of HTTP; none: all */
 	struct strings allow;         /* CIDRs beyond public addresses */
@@ -32,7 +33,8 @@ extern const struct schema capabilities_schema;
 enum fence {
 	FENCE_OPEN = 0,
 	FENCE_ORGANIZATION,
-	FENCE_AGE, /* its release does not know the type yet */
+	FENCE_AGE,  /* its release does not know the type yet */
+	FENCE_SAME, /* or expect.same */
 	FENCE_TYPE,
 	FENCE_METHOD,
 	FENCE_INTERVAL,

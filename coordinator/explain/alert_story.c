@@ -171,6 +171,8 @@ static void (*const why[])(struct buf *words, const json_t *e) = {
 	[ALERT_PROBE] = why_told,
 	[ALERT_OBJECTIVE] = why_objective,
 	[ALERT_FORECAST] = why_told,
+	[ALERT_DIFFERS] = why_told,
+	[ALERT_CHANGED] = why_told,
 };
 
 static void say_why(struct buf *words, const json_t *e)

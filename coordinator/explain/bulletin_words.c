@@ -37,6 +37,10 @@ static const struct kind_words kinds[ALERT_KIND_COUNT] = {
 		{"does not spend its error budget too fast any more", "のエラーバジェットの消費が正常に戻りました"}, {"error budget", "エラーバジェット"}},
 	[ALERT_FORECAST] = {{"will reach a threshold if it goes on as it has", "がこのままではしきい値に達します"},
 		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"}},
+	[ALERT_DIFFERS] = {{"has returned different values to different regions", "の値がリージョンによって異なります"},
+		{"returns the same value to all regions again", "の値がすべてのリージョンで一致しました"}, {"regions differ", "リージョン間の不一致"}},
+	[ALERT_CHANGED] = {{"has returned a new value", "の値が変更されました"},
+		{"returns its accepted value again", "の値が元に戻りました"}, {"value changed", "値の変更"}},
 };
 
 static const struct kind_words exhausted = {{"has used up its error budget; its alert has been open", "がエラーバジェットを使い切りました"},

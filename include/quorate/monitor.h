@@ -145,6 +145,9 @@ struct alert_policy {
 	int64_t remind_ms;          /* of an open alert, again and again; UNSET: not */
 	struct flapping_policy flapping;
 	struct forecast_policy forecast;
+	/* Of expect.same. */
+	int64_t differs_after_ms; /* UNSET: DIFFERS_AFTER_DEFAULT_MS */
+	bool changed;             /* an alert opens when the agreed value changes */
 };
 
 /* Status codes 100 … 999, a bit each: classes beyond 5xx have no meaning of their own, and are
@@ -230,6 +233,22 @@ struct value_rule {
 	int counts_as; /* enum counts_as */
 };
 
+enum same_certificate { SAME_CERTIFICATE_NONE, SAME_CERTIFICATE_KEY, SAME_CERTIFICATE_ISSUER };
+extern const char *const same_certificate_names[]; /* none key issuer */
+
+/* Which value all seats must see alike (quorate/seen.h). One member is set at most. */
+struct same_rule {
+	char *json, *header, *regex;
+	int certificate; /* enum same_certificate */
+	bool body, answers;
+};
+
+static inline bool same_rule_is_set(const struct same_rule *r)
+{
+	return r->json || r->header || r->regex || r->certificate > SAME_CERTIFICATE_NONE ||
+	       r->body || r->answers;
+}
+
 /* How the check is made. Which members apply to which kind is in the field table. */
 struct request {
 	int method;             /* enum http_method */
@@ -302,6 +321,7 @@ struct expect {
 	struct list json;    /* of struct json_rule */
 	struct list headers; /* of struct header_rule */
 	struct value_rule value;
+	struct same_rule same;
 	int http_version; /* enum http_version */
 	struct threshold_ms response_time;
 	int64_t average_over_ms; /* of response_time: judged is the average; not above 0: each one */

@@ -48,6 +48,8 @@ enum alert_kind {
 	ALERT_PROBE,
 	ALERT_OBJECTIVE, /* the error budget of a service level objective is spent too fast */
 	ALERT_FORECAST,  /* a threshold of a monitor will be reached */
+	ALERT_DIFFERS,   /* seats see different values (expect.same) */
+	ALERT_CHANGED,   /* most seats see a new value */
 	ALERT_KIND_COUNT
 };
 /* The kinds below this one are about a monitor, and its watch decides about them by votes. */

@@ -15,6 +15,7 @@ const char *const auth_scheme_names[] = {"basic", "digest", "bearer", NULL};
 const char *const credentials_place_names[] = {"header", "body", NULL};
 const char *const value_decoding_names[] = {"none", "url", NULL};
 const char *const port_expectation_names[] = {"open", "closed", NULL};
+const char *const same_certificate_names[] = {"none", "key", "issuer", NULL};
 const char *const starttls_names[] = {"smtp", "lmtp", "imap", "pop3", "ftp", "nntp", "sieve",
 	"xmpp", "xmpp-server", "ldap", "postgres", "mysql", NULL};
 const char *const tls_version_names[] = {"TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3", NULL};

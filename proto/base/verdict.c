@@ -9,7 +9,8 @@ const char *const severity_names[] = {"none", "unknown", "warning", "critical", 
 const char *const monitor_state_names[] = {
 	"pending", "up", "degraded", "down", "undetermined", "paused", "maintenance", NULL};
 const char *const alert_kind_names[] = {"down", "slow", "certificate", "loss", "value", "addresses",
-	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast", NULL};
+	"failures", "regional", "undetermined", "flapping", "probe", "objective", "forecast",
+	"differs", "changed", NULL};
 const char *const alert_state_names[] = {"open", "acknowledged", "closed", NULL};
 const char *const failure_domain_names[] = {"region", "provider", "probe", NULL};
 const char *const domain_request_names[] = {"region", "provider", "probe", "auto", NULL};
