@@ -144,7 +144,8 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 		return;
 	}
 	audit_secrets(r, m, &planned);
-	t->ends_at_ms = clock_now_ms() + m->timeout_ms + TRAVEL_MS;
+	t->ends_at_ms = clock_now_ms() + m->timeout_ms + TRAVEL_MS +
+			(m->type == CHECK_BROWSER ? BROWSER_DELAY_MAX_MS : 0);
 	timer_set(&t->wait, 0);
 }
 

@@ -95,6 +95,7 @@ const char *const bulletin_labels[LABEL_COUNT][BULLETIN_LANGUAGES] = {
 	[LABEL_MONITORS] = {"Monitors", "モニター"},
 	[LABEL_MEMO] = {"Memo", "メモ"},
 	[LABEL_RESPONSE] = {"Response", "応答の冒頭"},
+	[LABEL_REQUESTS] = {"Failed requests", "失敗したリクエスト"},
 	[LABEL_LINK] = {"Link", "リンク"},
 	[LABEL_COMMON] = {"In common", "共通点"},
 	[LABEL_CRITICAL] = {"Critical", "重大"},

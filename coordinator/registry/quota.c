@@ -15,7 +15,7 @@
 #define RATE_ONE INT64_C(1000000) /* one check in a minute, by one probe */
 
 const struct quotas quotas_none = {
-	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
+	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 
 #define QUOTA(member) offsetof(struct quotas, member)
 #define OBJECT_QUOTA(member, text)                                                                 \
@@ -43,6 +43,12 @@ static const struct field quotas_fields[] = {
 		.max = 1000000,
 		.doc = "Checks per minute of one host. Set it to a fraction of per_target, so "
 		       "that several organizations can check the same host."},
+	{.name = "browser_checks",
+		.type = FIELD_INT,
+		.offset = QUOTA(browser_checks),
+		.min = 0,
+		.max = 1000000,
+		.doc = "Checks in a browser per minute, by all probes together."},
 	OBJECT_QUOTA(maintenances, "Maintenances."),
 	OBJECT_QUOTA(mutes, "Mutes."),
 	OBJECT_QUOTA(secrets, "Secrets."),
@@ -84,7 +90,7 @@ struct quotas quotas_of(const struct registry *r, const char *organization)
 	return out;
 }
 
-/* Of an organization, or ("ORGANIZATION HOST") of what it has on one host. In a plan's table the numbers may be negative. */
+/* Of an organization, or ("ORGANIZATION HOST") of what it has on one host, or ("ORGANIZATION *") of its browser monitors. In a plan's table the numbers may be negative. */
 struct use {
 	int64_t monitors, rate;
 	UT_hash_handle hh;
@@ -127,6 +133,11 @@ static char *key_on_host(const struct monitor *m)
 	return mem_printf("%s %s", m->organization, host);
 }
 
+static char *key_of_browsers(const struct monitor *m)
+{
+	return mem_printf("%s *", m->organization);
+}
+
 void uses_change(struct use **uses, const struct monitor *m, int sign)
 {
 	int64_t rate = m->enabled ? 60000 * RATE_ONE / m->interval_ms * m->quorum.seats *
@@ -140,6 +151,11 @@ void uses_change(struct use **uses, const struct monitor *m, int sign)
 	add(uses, m->organization, sign, sign * rate);
 	add(uses, on_host, sign, sign * rate);
 	free(on_host);
+	if (m->type == CHECK_BROWSER) {
+		char *key = key_of_browsers(m);
+		add(uses, key, sign, sign * rate);
+		free(key);
+	}
 }
 
 void uses_clear(struct use **uses)
@@ -174,6 +190,22 @@ static void check_host(const struct registry *r, const struct use *changes, cons
 	free(key);
 }
 
+/* QUOTA: of its checks in a browser. */
+static void check_browsers(const struct registry *r, const struct use *changes,
+	const struct monitor *m, int64_t quota, const char *path, struct problems *p)
+{
+	char *key = key_of_browsers(m);
+	const struct use *now = find(r->uses, key), *change = find(changes, key);
+
+	if (exceeds(now->rate, change->rate, quota == UNSET ? UNSET : quota * RATE_ONE))
+		problems_add(p, path,
+			"organization '%s' would make %.1f checks in a browser a minute; its quota "
+			"is %lld (quotas.browser_checks in coordinator.yml)",
+			m->organization, (double)(now->rate + change->rate) / RATE_ONE,
+			(long long)quota);
+	free(key);
+}
+
 void quota_check(struct registry *r, const struct use *changes, const struct monitor *m,
 	const char *base, struct problems *p)
 {
@@ -199,6 +231,8 @@ void quota_check(struct registry *r, const struct use *changes, const struct mon
 			m->organization, (long long)((now->rate + change->rate) / RATE_ONE),
 			(long long)quota.checks);
 	check_host(r, changes, m, quota.checks_of_host, path, p);
+	if (m->type == CHECK_BROWSER)
+		check_browsers(r, changes, m, quota.browser_checks, path, p);
 }
 
 static int64_t quota_named(const struct registry *r, const char *organization, const char *name)

@@ -14,6 +14,7 @@ struct quotas {
 		status_pages; /* see object_type.quota */
 	int64_t streams;      /* of events, open at the same time */
 	int64_t busy_ms;      /* of each minute, that its requests may keep the coordinator busy */
+	int64_t browser_checks; /* the part of `checks` that needs a browser */
 };
 extern const struct quotas quotas_none;
 extern const struct schema quotas_schema;

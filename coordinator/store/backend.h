@@ -45,6 +45,7 @@ enum op_kind {
 	OP_PURGE_RECORDS,
 	OP_PURGE_CHANNELS,
 	OP_PURGE_LEDGER,
+	OP_EXPIRE_PICTURES,
 	OP_RESULT,
 	OP_PURGE_RESULTS,
 	OP_KIND_COUNT
@@ -60,7 +61,7 @@ struct op {
 			enum store_kind kind;
 			struct id id;
 			const char *name, *document;
-		} object; /* PUT, REMOVE */
+		} object; /* PUT, REMOVE, EXPIRE_PICTURES */
 		struct {
 			struct id id;
 			const char *case_id, *kind, *monitor_id, *organization, *document;

@@ -57,6 +57,8 @@ static const char of_backend[] = "";
 	"DELETE FROM event WHERE " where " AND sequence < (SELECT max(sequence) FROM event)", \
 	"UPDATE event SET type = '', organization = '', document = '{}' WHERE " where
 #define SOME_ALERTS "(SELECT id FROM alert WHERE organization = $1 ORDER BY id LIMIT 200)"
+#define PICTURES "object WHERE kind = 29"
+_Static_assert(STORE_PICTURE == 29, "the kind in PICTURES");
 
 static const struct {
 	const char *sql[OP_STATEMENTS_MAX];
@@ -159,6 +161,7 @@ static const struct {
 		 ID(organization.no_alert)}},
 	[OP_PURGE_RECORDS] = {
 		{DELETE_EVENTS("alert IN " SOME_ALERTS),
+		 "DELETE FROM " PICTURES " AND id IN " SOME_ALERTS,
 		 "DELETE FROM alert WHERE id IN " SOME_ALERTS,
 		 "DELETE FROM audit WHERE number IN "
 		 "(SELECT number FROM audit WHERE organization = $1 ORDER BY number LIMIT 500)"},
@@ -168,6 +171,11 @@ static const struct {
 		 "DELETE FROM message WHERE " OWN_CHANNEL},
 		{TEXT(organization.name), ID(organization.no_alert)}},
 	[OP_PURGE_LEDGER] = {{"DELETE FROM span WHERE monitor = $1"}, {ID(span.monitor)}},
+	/* The name of a picture is its organization. */
+	[OP_EXPIRE_PICTURES] = {
+		{"DELETE FROM " PICTURES " AND (id < $1 OR name = $2 AND id NOT IN "
+		 "(SELECT id FROM " PICTURES " AND name = $2 ORDER BY id DESC LIMIT 200))"},
+		{ID(object.id), TEXT(object.name)}},
 	[OP_BEAT] = {{of_backend}, {INT(span.from_wall_s)}},
 	[OP_SPANS_END] = {{of_backend}, {{P_END, 0}}},
 };

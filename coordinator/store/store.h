@@ -192,6 +192,9 @@ void store_replace_in_audit(
 /* Of ORGANIZATION, entries of the audit log from before WALL_MS are removed, and so are comments and the names of people from
  * alerts that opened before and are closed. */
 void store_expire_people(struct store_batch *b, const char *organization, int64_t wall_ms);
+/* Removes the objects STORE_PICTURE that are older than 30 days at WALL_MS, and all but the newest 200 of those whose name is
+ * ORGANIZATION, which may be "". */
+void store_expire_pictures(struct store_batch *b, const char *organization, int64_t wall_ms);
 
 /* The alerts, events, messages and audit entries of the organization FROM that began until UNTIL_WALL_MS become those of TO. */
 void store_rename_organization(

@@ -192,6 +192,18 @@ void store_replace_in_audit(
 	op->u.replace.to = op_text(op, to);
 }
 
+void store_expire_pictures(struct store_batch *b, const char *organization, int64_t wall_ms)
+{
+	int64_t until_wall_ms = wall_ms - INT64_C(30) * 86400000;
+	struct op *op = batch_add(b, OP_EXPIRE_PICTURES);
+
+	/* An id begins with its time. */
+	op->u.object.id = (struct id){{0}};
+	for (int i = 0; i < 6 && until_wall_ms > 0; i++)
+		op->u.object.id.byte[i] = (uint8_t)(until_wall_ms >> (40 - 8 * i));
+	op->u.object.name = op_text(op, organization);
+}
+
 void store_expire_people(struct store_batch *b, const char *organization, int64_t wall_ms)
 {
 	struct op *op = batch_add(b, OP_EXPIRE);

@@ -258,8 +258,8 @@ void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_
 void traces_clear(struct verdicts *v);
 
 /* ---- pictures.c */
-/* An alert about the browser monitor of WD has opened with VOTES. Asks the probes that say down for a screenshot. */
-void pictures_ask(struct watched_monitor *wd, const json_t *votes);
+/* An alert about the browser monitor of WD has opened with FACTS. Asks the probes that say down for a screenshot. */
+void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts);
 void pictures_clear(struct verdicts *v);
 
 /* ---- mass_flip.c */

@@ -58,6 +58,8 @@
 
 /* Checks in a browser. Their steps have the limits of a journey's. */
 #define BROWSER_INTERVAL_MIN_MS 60000
+/* How much later than its timeout a result may come: the check before it, the browser's start, the screenshot. */
+#define BROWSER_DELAY_MAX_MS    70000
 #define BROWSER_CONNECTIONS_MAX 200 /* in one check */
 #define SELECTOR_MAX_BYTES      256
 #define FAILED_REQUESTS_MAX     8 /* that a result lists */
