@@ -13,6 +13,12 @@
 
 #define HOURS_KEPT (400 * INT64_C(24)) /* of hourly roll-ups; daily ones stay */
 
+/* The usual time of an hour of the day is this percentile of the response times in that hour and the two beside it, on all days.
+ * There is none unless so many of these hours have a response. */
+#define USUAL_PERCENT   95
+#define USUAL_HOURS_MIN 6
+#define HOURS_OF_DAY    24
+
 struct history_filter {
 	struct id monitor;
 	int64_t from_wall_s,
@@ -22,6 +28,7 @@ struct history_filter {
 	enum rollup_phase phase; /* that p50_us and p95_us are about */
 	/* What a program measured (struct measure), of which the steps have the range. It is made of raw results. "": nothing. */
 	char measure[MEASURE_NAME_MAX + 1];
+	bool usual; /* the response has the usual times, see below; step_s is an hour, and there are 32 days at most */
 	bool columns; /* the response is for a chart, see below; `phase` and `measure` are unused */
 	char region[NAME_MAX_BYTES + 1]; /* whose phases the columns have; "": of all together */
 };
@@ -29,7 +36,8 @@ struct history_filter {
  * [{"region" ("": not known), "from" (seconds), "verdict" (the worst), "count", "p50_us", "p95_us" (null: none), "reasons": {CODE: count}}], and
  * with a measure "min", "average" and "max" (null: none).
  * With `columns`, "p50_us" and "p95_us" are lists with a value for each step, and there is one such row for the response time of each
- * "region", and one for each "phase" (enum rollup_phase) that has a value. */
+ * "region", and one for each "phase" (enum rollup_phase) that has a value.
+ * With `usual`, there is a row for each known region: {"region", "usual_us": [for each hour of the UTC day; null: none]}. */
 void store_query_history(
 	struct store *store, const struct history_filter *filter, store_list_fn done, void *arg);
 

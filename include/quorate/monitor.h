@@ -139,12 +139,19 @@ struct forecast_policy {
 	char *unit;        /* of the value, for people: "B"; NULL */
 };
 
+/* Warning when responses are much slower than usual. Both members are UNSET if it is off. */
+struct unusual_policy {
+	double factor;  /* times the usual response time is the limit */
+	int64_t for_ms; /* how long responses must stay above the limit */
+};
+
 struct alert_policy {
 	int64_t after_ms;           /* a decision must have held this long before its alert opens */
 	int64_t recovered_after_ms; /* and up this long before the down alert closes */
 	int64_t remind_ms;          /* of an open alert, again and again; UNSET: not */
 	struct flapping_policy flapping;
 	struct forecast_policy forecast;
+	struct unusual_policy unusual;
 	/* Of expect.same. */
 	int64_t differs_after_ms; /* UNSET: DIFFERS_AFTER_DEFAULT_MS */
 	bool changed;             /* an alert opens when the agreed value changes */
@@ -412,6 +419,7 @@ struct monitor {
 	/* The check: what, how often, from where, how, and what has to come out. */
 	int type; /* enum check_kind */
 	char *target;
+	int64_t retargeted_wall_ms; /* when the registry last saw type or target change; UNSET: never */
 	int64_t interval_ms, timeout_ms;
 	bool enabled;           /* false: paused by its definition */
 	struct strings regions; /* names, "@set", "*" */

@@ -159,7 +159,8 @@ enum reason_class {
 	X(INTERNAL_PROGRAM_MISSING,"internal.program_missing",INTERNAL, "the program could not be started",                      "プログラムを起動できませんでした") \
 	X(INTERNAL_BROWSER,       "internal.browser",        INTERNAL, "the probe's browser did not start, or crashed",          "プローブのブラウザーが起動しないか、異常終了しました") \
 	X(INTERNAL_SELECTOR,      "internal.selector",       INTERNAL, "a selector of the monitor is not valid CSS",             "モニターのセレクターがCSSとして不正です") \
-	X(INTERNAL_ERROR,         "internal.error",          INTERNAL, "the probe met an error of its own",                      "プローブ内部でエラーが発生しました")
+	X(INTERNAL_ERROR,         "internal.error",          INTERNAL, "the probe met an error of its own",                      "プローブ内部でエラーが発生しました") \
+	X(SLOW_UNUSUAL,           "slow.unusual",            WARNING,  "responses take much longer than usual",                  "応答時間が通常より大幅に長くなっています")
 // clang-format on
 
 enum reason {
