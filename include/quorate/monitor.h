@@ -160,10 +160,11 @@ struct alert_policy {
 /* Status codes 100 … 999, a bit each: classes beyond 5xx have no meaning of their own, and are
  * used. */
 struct status_set {
-	uint64_t bit[15];
+	uint64_t *bit; /* STATUS_WORDS of them; NULL: the set is empty */
 };
-#define STATUS_MIN 100
-#define STATUS_MAX 999
+#define STATUS_MIN   100
+#define STATUS_MAX   999
+#define STATUS_WORDS ((STATUS_MAX - STATUS_MIN) / 64 + 1)
 bool status_set_has(const struct status_set *set, int64_t status);
 bool status_set_is_empty(const struct status_set *set);
 /* Adds "301", "2xx" or "200-204". Returns 0, or -1 when TEXT is none of these. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* The names of the enums in quorate/monitor.h, and sets of status codes. */
 #include "quorate/monitor.h"
+
+#include "proto/base/mem.h"
 #include "quorate/attr.h"
 
 #include <ctype.h>
@@ -27,23 +29,18 @@ const char *const dns_record_names[] = {"A", "AAAA", "CNAME", "MX", "NS", "TXT",
 const char *const dns_transport_names[] = {"udp", "tcp", "tls", "https", NULL};
 
 _Static_assert(sizeof(dns_record_names) / sizeof(char *) == RECORD_COUNT + 1, "a name per record");
-_Static_assert(sizeof(((struct status_set *)0)->bit) * 8 >= STATUS_MAX - STATUS_MIN + 1,
-	"a bit per status");
 
 bool status_set_has(const struct status_set *set, int64_t status)
 {
 	int64_t i = status - STATUS_MIN;
 
-	return status >= STATUS_MIN && status <= STATUS_MAX &&
+	return set->bit && status >= STATUS_MIN && status <= STATUS_MAX &&
 	       (set->bit[i / 64] >> (i % 64) & 1) != 0;
 }
 
 bool status_set_is_empty(const struct status_set *set)
 {
-	for (size_t i = 0; i < ARRAY_LEN(set->bit); i++)
-		if (set->bit[i] != 0)
-			return false;
-	return true;
+	return !set->bit;
 }
 
 /* Reads a status of three digits, the first of which is not 0. Returns -1 for anything else. */
@@ -70,6 +67,8 @@ int status_set_add(struct status_set *set, const char *text)
 		if (first == -1 || last < first || strlen(text) != (text[3] == '-' ? 7 : 3))
 			return -1;
 	}
+	if (!set->bit)
+		set->bit = mem_array(STATUS_WORDS, sizeof(*set->bit));
 	for (int i = first - STATUS_MIN; i <= last - STATUS_MIN; i++)
 		set->bit[i / 64] |= UINT64_C(1) << (i % 64);
 	return 0;

@@ -79,10 +79,17 @@ static void status_unset(void *out)
 	memset(out, 0, sizeof(struct status_set));
 }
 
+static void status_clear(void *out)
+{
+	free(((struct status_set *)out)->bit);
+	status_unset(out);
+}
+
 const struct field_custom status_custom = {
 	.decode = status_decode,
 	.encode = status_encode,
 	.unset = status_unset,
+	.clear = status_clear,
 	.json_schema =
 		"{\"oneOf\": [{\"type\": \"integer\", \"minimum\": 100, \"maximum\": 999},"
 		" {\"type\": \"string\", \"pattern\": \"^[1-9](xx|[0-9]{2}(-[1-9][0-9]{2})?)$\"},"

@@ -75,10 +75,11 @@ static void fill_custom(const struct field *f, void *out)
 		for (int i = (int)luck(4); i > 0; i--) {
 			int first = (int)luck_between(STATUS_MIN, STATUS_MAX),
 			    last = first + (int)luck(150);
+			char range[32];
 
-			for (int s = first; s <= last && s <= STATUS_MAX; s++)
-				set->bit[(s - STATUS_MIN) / 64] |= UINT64_C(1)
-								   << (s - STATUS_MIN) % 64;
+			snprintf(range, sizeof(range), "%d-%d", first,
+				last < STATUS_MAX ? last : STATUS_MAX);
+			ensure(status_set_add(set, range) == 0);
 		}
 	} else if (f->custom == &down_custom || f->custom == &up_custom) {
 		share->kind = (enum share_kind)luck_between(
@@ -329,8 +330,6 @@ static bool same_list(const struct schema *sub, const struct list *a, const stru
 
 static size_t custom_size(const struct field_custom *custom)
 {
-	if (custom == &status_custom)
-		return sizeof(struct status_set);
 	if (custom == &severity_custom)
 		return THRESHOLD_COUNT * sizeof(int);
 	if (custom == &reason_custom)
@@ -345,6 +344,12 @@ static bool same_custom(const struct field_custom *custom, const void *a, const 
 	if (custom == &number_custom)
 		return *(const double *)a == *(const double *)b ||
 		       (isnan(*(const double *)a) && isnan(*(const double *)b));
+	if (custom == &status_custom) {
+		for (int s = STATUS_MIN; s <= STATUS_MAX; s++)
+			if (status_set_has(a, s) != status_set_has(b, s))
+				return false;
+		return true;
+	}
 	return memcmp(a, b, custom_size(custom)) == 0;
 }
 

@@ -13,6 +13,7 @@
 #include "quorate/verdict.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 static void reasons_are_complete(void **state)
@@ -107,7 +108,7 @@ static void status_sets(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct status_set set = {{0}};
+		struct status_set set = {0};
 
 		assert_int_equal(status_set_add(&set, cases[i].text), cases[i].first == 0 ? -1 : 0);
 		assert_int_equal(status_set_is_empty(&set), cases[i].first == 0);
@@ -115,8 +116,9 @@ static void status_sets(void **state)
 			if (status_set_has(&set, s) !=
 				(cases[i].first != 0 && s >= cases[i].first && s <= cases[i].last))
 				fail_msg("%s has %d", cases[i].text, s);
+		assert_false(status_set_has(&set, -1));
+		free(set.bit);
 	}
-	assert_false(status_set_has(&(struct status_set){{UINT64_MAX}}, -1));
 }
 
 int main(void)
