@@ -91,6 +91,7 @@ BEGIN {
 	allow("cli/commands", "/proto/options /coordinator/core /coordinator/explain client import")
 	allow("cli", "/proto/options commands")
 	allow("cli/discover", "commands")
+	allow("cli/gate", "client commands")
 
 	# each outside library has one door: included name -> files
 	n = 0

@@ -6,6 +6,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/utf8.h"
 #include "quorate/limits.h"
 
 #include <errno.h>
@@ -56,6 +57,30 @@ const char *client_url(const struct client *c)
 	return c->url;
 }
 
+void client_set_err(struct client *c, FILE *err)
+{
+	c->err = err;
+}
+
+char *client_one_line(const char *messages)
+{
+	static const char program[] = "quorate: ";
+	struct buf line;
+	char *clean;
+
+	buf_init(&line, SIZE_MAX / 2);
+	for (size_t n; *(messages += strspn(messages, " \n")); messages += n) {
+		if (strncmp(messages, program, strlen(program)) == 0)
+			messages += strlen(program);
+		n = strcspn(messages, "\n");
+		ensure(buf_printf(&line, "%s%.*s", line.size_bytes ? "; " : "", (int)n, messages) ==
+			0);
+	}
+	clean = utf8_clean(buf_text(&line), line.size_bytes, line.size_bytes);
+	buf_clear(&line);
+	return clean;
+}
+
 const char *client_problem(const struct client *c)
 {
 	return c->problem;
@@ -99,8 +124,7 @@ static size_t write_body(char *data, size_t one, size_t n, void *arg)
 	return buf_add(body, data, one * n) == 0 ? n : 0;
 }
 
-/* What all requests have in common. Returns the header list, owned by the caller. */
-static struct curl_slist *prepare(struct client *c, const char *method, const char *path)
+struct curl_slist *client_prepare(struct client *c, const char *method, const char *path)
 {
 	struct curl_slist *headers = NULL;
 	char *url = mem_printf("%s%s", c->base, path);
@@ -193,17 +217,35 @@ static int take_answer(struct client *c, long status, const struct buf *body, js
 	return -1;
 }
 
-/* Performs the request that prepare() has set up. HEADERS is taken. */
+void client_collect(struct client *c, struct buf *body)
+{
+	buf_init(body, ANSWER_MAX_BYTES);
+	curl_easy_setopt(c->curl, CURLOPT_WRITEFUNCTION, write_body);
+	curl_easy_setopt(c->curl, CURLOPT_WRITEDATA, body);
+}
+
+int client_finish(struct client *c, CURLcode code, const struct buf *body, json_t **answer)
+{
+	long status = 0;
+
+	if (code != CURLE_OK) {
+		say_why_not(c, code);
+		return -1;
+	}
+	curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &status);
+	return take_answer(c, status, body, answer);
+}
+
+/* Performs the request that client_prepare() has set up. HEADERS is taken. */
 static int perform(
 	struct client *c, struct curl_slist *headers, const json_t *body, json_t **answer)
 {
 	char *text = NULL;
 	struct buf got;
-	long status = 0;
 	int result = -1;
 
 	*answer = NULL;
-	buf_init(&got, ANSWER_MAX_BYTES);
+	client_collect(c, &got);
 	if (body) {
 		text = dump_json(body, JSON_COMPACT);
 		ensure(text != NULL);
@@ -218,15 +260,7 @@ static int perform(
 	}
 	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, REQUEST_TIMEOUT_MS);
 	curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, headers);
-	curl_easy_setopt(c->curl, CURLOPT_WRITEFUNCTION, write_body);
-	curl_easy_setopt(c->curl, CURLOPT_WRITEDATA, &got);
-	CURLcode code = curl_easy_perform(c->curl);
-	if (code != CURLE_OK) {
-		say_why_not(c, code);
-		goto out;
-	}
-	curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &status);
-	result = take_answer(c, status, &got, answer);
+	result = client_finish(c, curl_easy_perform(c->curl), &got, answer);
 out:
 	curl_slist_free_all(headers);
 	free(text);
@@ -237,7 +271,7 @@ out:
 int client_request(
 	struct client *c, const char *method, const char *path, const json_t *body, json_t **answer)
 {
-	return perform(c, prepare(c, method, path), body, answer);
+	return perform(c, client_prepare(c, method, path), body, answer);
 }
 
 int client_replace(struct client *c, const char *path, const json_t *body, json_t **answer)
@@ -249,7 +283,7 @@ int client_replace(struct client *c, const char *path, const json_t *body, json_
 	/* A proxy that compresses marks the tag as weak, and If-Match would never match that. */
 	if (curl_easy_header(c->curl, "ETag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK)
 		condition = mem_printf("If-Match: %s", etag->value + strcspn(etag->value, "\""));
-	headers = prepare(c, "PUT", path);
+	headers = client_prepare(c, "PUT", path);
 	if (condition)
 		headers = curl_slist_append(headers, condition);
 	free(condition);
@@ -438,7 +472,7 @@ enum stream_end client_stream(struct client *c, const char *path, struct sse *ss
 {
 	struct stream s = {
 		.client = c, .sse = sse, .stop = stop, .connected = connected, .arg = arg};
-	struct curl_slist *headers = prepare(c, "GET", path);
+	struct curl_slist *headers = client_prepare(c, "GET", path);
 	enum stream_end end;
 
 	s.heard_at_ms = clock_now_ms();

@@ -36,6 +36,10 @@ struct client *client_open(const struct client_options *options, FILE *err);
 void client_close(struct client *client);
 /* Where it talks to, for messages. */
 const char *client_url(const struct client *client);
+/* Sends later messages to ERR. */
+void client_set_err(struct client *client, FILE *err);
+/* MESSAGES, as they were printed to an ERR, in one line of UTF-8 without the program's name. The caller frees it. */
+char *client_one_line(const char *messages);
 
 /* An allocated path with each "%s" of FORMAT percent-encoded; FORMAT has only "%s" and at most 4.
  */

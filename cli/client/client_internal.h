@@ -6,6 +6,7 @@
 
 #include "cli/client/client.h"
 #include "cli/client/login_file.h"
+#include "proto/base/buf.h"
 #include "proto/pin.h"
 
 #include <curl/curl.h>
@@ -31,6 +32,13 @@ struct client {
 	char seen_pin[PIN_SIZE]; /* of the server of the last handshake; "": there was none */
 	char problem[CURL_ERROR_SIZE + 128];
 };
+
+/* Sets up what all requests have in common. Returns the header list, owned by the caller. */
+struct curl_slist *client_prepare(struct client *c, const char *method, const char *path);
+/* Initializes BODY, which receives the response. */
+void client_collect(struct client *c, struct buf *body);
+/* The result of a transfer that has ended with CODE, as client_request() returns it. */
+int client_finish(struct client *c, CURLcode code, const struct buf *body, json_t **answer);
 
 /* A line for people, on the client's err. */
 void client_say(const struct client *c, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -21,7 +21,7 @@ enum cli_exit {
 	CLI_OK = 0,
 	CLI_FAILED = 1, /* the command was tried, and failed or was refused */
 	CLI_USAGE = 2,  /* the command line or a file is wrong; nothing was sent */
-	CLI_DOWN = 3    /* `status --exit-code`: something is down */
+	CLI_DOWN = 3    /* `status --exit-code`: something is down; `test`: a test has failed */
 };
 
 struct cli {
@@ -72,13 +72,13 @@ const struct command *cli_commands(void);
 extern const struct command alert_commands[], alert_people_commands[], apply_commands[],
 	audit_commands[], channel_commands[], coordinator_commands[], deadletter_commands[],
 	discover_commands[], door_commands[], explain_commands[], export_commands[],
-	follow_commands[], completion_commands[], help_commands[], graph_commands[],
-	history_commands[], import_commands[], invitation_commands[], key_commands[],
-	login_commands[], maintenance_commands[], monitor_add_commands[], monitor_commands[],
-	mute_commands[], objective_commands[], org_commands[], person_commands[], probe_commands[],
-	probe_show_commands[], receivers_commands[], receivers_change_commands[], region_commands[],
-	rehearse_commands[], report_commands[], route_commands[], secret_commands[],
-	status_commands[], status_page_commands[];
+	follow_commands[], gate_commands[], completion_commands[], help_commands[],
+	graph_commands[], history_commands[], import_commands[], invitation_commands[],
+	key_commands[], login_commands[], maintenance_commands[], monitor_add_commands[],
+	monitor_commands[], mute_commands[], objective_commands[], org_commands[],
+	person_commands[], probe_commands[], probe_show_commands[], receivers_commands[],
+	receivers_change_commands[], region_commands[], rehearse_commands[], report_commands[],
+	route_commands[], secret_commands[], status_commands[], status_page_commands[];
 extern const struct cli_option global_options[];
 
 /* Other words for a verb, for all nouns that have it. The help does not list them. */
@@ -185,6 +185,18 @@ void cli_print_routing(struct cli *cli, const json_t *alert);
 /* Warns of components of the status page NAME that have no monitor. */
 void status_page_warn_empty(struct cli *cli, struct client *client, const char *name);
 /* ---- monitor_filter.c */
+#define MONITOR_FILTER                                                                                                  \
+	{"name", 0, "TEXT",                                                                                             \
+		"monitors whose name contains TEXT; may be repeated, and all must match"},                              \
+		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                                 \
+		{"label", 0, "NAME=VALUE",                                                                              \
+			"monitors with this label; NAME alone matches any value; may be repeated, and all must match"}, \
+		{"state", 0, "STATE",                                                                                   \
+			"monitors in this state, for example down; may be repeated"},                                   \
+		{"source", 0, "NAME", "monitors from this source; may be repeated"},                                    \
+	{                                                                                                               \
+		"org", 0, "ORG", "monitors of this organization; may be repeated"                                       \
+	}
 /* The list of the monitors that the options of ARGS select; a new reference. NULL after an error. */
 json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective);
 bool monitor_filter_given(const struct args *args);

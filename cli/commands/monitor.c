@@ -257,18 +257,6 @@ static int command_monitor_remove(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
-#define MONITOR_FILTER                                                                                                  \
-	{"name", 0, "TEXT",                                                                                             \
-		"monitors whose name contains TEXT; may be repeated, and all must match"},                              \
-		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                                 \
-		{"label", 0, "NAME=VALUE",                                                                              \
-			"monitors with this label; NAME alone matches any value; may be repeated, and all must match"}, \
-		{"state", 0, "STATE",                                                                                   \
-			"monitors in this state, for example down; may be repeated"},                                   \
-		{"source", 0, "NAME", "monitors from this source; may be repeated"},                                    \
-	{                                                                                                               \
-		"org", 0, "ORG", "monitors of this organization; may be repeated"                                       \
-	}
 #define YES                                                                                        \
 	{                                                                                          \
 		"yes", 'y', NULL, "confirm the change of all monitors that match the filter"       \

@@ -636,9 +636,25 @@ OBJECT(rehearsal) = {
 	{"alerts", "[rehearsed_alert]", "The first 200, in the order of their end."},
 	END};
 OBJECT(silent_probe) = {{"probe", "text", NULL}, {"region", "text", NULL}, END};
+OBJECT(trial_value) = {
+	{"hash", "text|null", "The same for equal values. null: there is no value to compare."},
+	{"text", "text|null", "The beginning of the value, or why there is none. null with a hash: the header or member is absent."},
+	{"mixed", "boolean", "The addresses of the target returned different values."},
+	END};
+OBJECT(trial_vote) = {
+	{"region", "text", NULL},
+	{"counts", "boolean", "false: no probe of the region may run the check, and the monitor does not name the region."},
+	{"verdict", "verdict", "none: no vote. A critical threshold with counts_as: down is down."},
+	{"detail", "text", "What the probe found, or why there is no vote. Always in English."},
+	{"value?", "trial_value", "With expect.same, if the probe has responded."},
+	END};
+OBJECT(trial_quorum) = {{"down", "integer", "Votes needed for down."}, {"up", "integer", "Votes needed for up."}, END};
 OBJECT(trial) = {
 	{"results", "[&result_answer]", "One of each region, in the order of their arrival."},
 	{"silent", "[silent_probe]", "Those that have not responded in time."},
+	{"votes", "[trial_vote]", "One for each region of the monitor, including those that could not be asked."},
+	{"quorum", "trial_quorum", "The monitor's quorum for the regions that count."},
+	{"changes_target", "boolean", "The check changes something at the target, as a POST does."},
 	END};
 OBJECT(overview_monitor) = {
 	{"id", "id", NULL}, {"name", "text", NULL}, {"organization", "text", NULL}, {"type", "check_kind", NULL}, {"target", "text", NULL},
@@ -744,7 +760,7 @@ static const struct object objects[] = {
 	PART(correction), PART(corrected), PART(sealed),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(acme_certificate), PART(door_state),
 	PART(failing_channel), PART(reach),
-	PART(silent_probe), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
+	PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
 	{"problem", problem, "What was wrong (RFC 9457)."},
 	{"rule", rule, "The quorum with the seats that are registered now, what it bears, and in words."},
 	{"vote", vote, "The vote of one probe, and whether it counted."},

@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/rehearsal.h"
+#include "coordinator/api/trial_votes.h"
 
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
@@ -27,7 +28,7 @@ struct trying {
 	struct timer wait;
 	bool japanese; /* the reasons in the answer */
 	int64_t ends_at_ms;
-	json_t *results;
+	json_t *results, *votes;
 };
 
 static void release(void *arg)
@@ -39,12 +40,13 @@ static void release(void *arg)
 		trial_stop(t->trial);
 	registry_plan_free(t->plan);
 	json_decref(t->results);
+	json_decref(t->votes);
 	free(t);
 }
 
 static void answer(struct trying *t)
 {
-	json_t *silent = json_array();
+	json_t *silent = json_array(), *response;
 
 	for (int i = 0; i < trial_pending(t->trial); i++) {
 		const struct probe *p = trial_silent(t->trial, i);
@@ -54,7 +56,9 @@ static void answer(struct trying *t)
 	}
 	if (t->japanese)
 		audience_speak_japanese(t->results);
-	api_reply_json(t->r, 200, json_pack("{s:O, s:o}", "results", t->results, "silent", silent));
+	response = json_pack("{s:O, s:o}", "results", t->results, "silent", silent);
+	trial_votes_describe(t->votes, &t->plan->item[0].m, response);
+	api_reply_json(t->r, 200, response);
 }
 
 static void wait_on(void *arg)
@@ -84,6 +88,7 @@ static void result_cb(
 	json_object_set_new(out, "late", json_false());
 	json_object_set_new(out, "started_at", json_time(result->started_wall_ms));
 	json_array_append_new(t->results, out);
+	trial_votes_take(t->votes, &t->plan->item[0].m, probe, result);
 	if (pending == 0)
 		timer_set(&t->wait, 0); /* not from inside of the fleet */
 }
@@ -143,6 +148,7 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 			"too many trials are running; try again in a few seconds", NULL);
 		return;
 	}
+	t->votes = trial_votes_new(r->coordinator->registry, m, t->trial);
 	audit_secrets(r, m, &planned);
 	t->ends_at_ms = clock_now_ms() + m->timeout_ms + TRAVEL_MS +
 			(m->type == CHECK_BROWSER ? BROWSER_DELAY_MAX_MS : 0);

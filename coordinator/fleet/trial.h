@@ -8,7 +8,7 @@
 
 #include "coordinator/fleet/fleet.h"
 
-#define TRIAL_PROBES_MAX 10
+#define TRIAL_PROBES_MAX 50
 #define TRIALS_MAX       20 /* at the same time */
 #define TRIALS_OWN_MAX   5  /* of them, for one organization */
 

@@ -73,7 +73,8 @@ def test_trial(lab: Lab) -> None:
     coordinator = lab.coordinator().start()
     must, site = coordinator.api.must, Site(lab)
     wished = {"name": "shop", "type": "http", "target": site.url}
-    equal(must("POST", f"{V1}/trial", wished), {"results": [], "silent": []}, "a trial without probes")
+    nothing = must("POST", f"{V1}/trial", wished)
+    equal((nothing["results"], nothing["silent"], nothing["votes"]), ([], [], []), "a trial without probes")
     lab.trio(coordinator)
     seen = must("POST", f"{V1}/trial", wished, timeout=40)
     equal(sorted((r["region"], r["verdict"]) for r in seen["results"]), sorted((r["name"], "up") for r in coordinator.api.items(f"{V1}/regions")),

@@ -52,7 +52,7 @@ static const char *const arguments[][2] = {
 /* These need more than this mock has: a stream, files of another system, a login, or a machine of their own. Their own tests
  * cover their options, and the check for unread options runs in them as in all others. */
 static const char *const left_out[] = {"alert follow", "import", "discover", "login", "logout",
-	"coordinator drain", "rehearse", "setup"};
+	"coordinator drain", "rehearse", "setup", "test"};
 
 /* Removes the port of the server, which differs between runs. */
 static void mask(char *text)

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MIT
+/*
+ * quorate test: checks monitors once from every region, as a gate in a pipeline. select.c selects the monitors, run.c schedules
+ * their trials, judge.c decides each outcome, and junit.c writes the report. A test is undetermined until votes decide it.
+ */
+#ifndef QUORATE_CLI_GATE_H
+#define QUORATE_CLI_GATE_H
+
+#include "cli/commands/cli.h"
+
+enum outcome {
+	OUTCOME_UNDETERMINED,
+	OUTCOME_PASSED,
+	OUTCOME_FAILED,
+	OUTCOME_SKIPPED,
+	OUTCOME_COUNT
+};
+
+/* The test of one monitor. It owns what it points to. */
+struct gate_test {
+	char *name, *organization;
+	char *title;  /* the name as it is printed */
+	char *path;   /* of the request that starts a trial */
+	json_t *body; /* of that request; may be NULL */
+	bool needs_browser;
+
+	enum outcome outcome;
+	char *summary; /* the reason for the outcome, in one line */
+	json_t *trial; /* the response that the outcome is based on; may be NULL */
+	int attempts;
+	int64_t duration_ms;
+};
+
+struct gate {
+	struct gate_test *test;
+	size_t n;
+	int title_columns;
+	bool strict;
+	int64_t wait_ms;
+	char *error; /* why the run fails, whatever the outcomes are; may be NULL */
+	int64_t duration_ms;
+};
+
+/* ---- select.c */
+/* Adds at least one test, or none after an error. Returns an enum cli_exit. */
+int gate_select(struct cli *cli, struct gate *gate);
+
+/* ---- judge.c */
+/* Sets the outcome and the summary of TEST from its trial. */
+void gate_judge(struct gate_test *test, bool strict);
+/* What the region of VOTE saw for expect.same; allocated. NULL if that does not apply. */
+char *gate_value_words(const json_t *vote);
+void gate_count(const struct gate *gate, size_t count[OUTCOME_COUNT]);
+
+/* ---- run.c */
+typedef void (*gate_done_fn)(
+	struct cli *cli, const struct gate *gate, const struct gate_test *test);
+/* Runs all tests, and passes each to DONE, in their order. */
+void gate_run(struct cli *cli, struct gate *gate, gate_done_fn done);
+
+/* ---- junit.c */
+/* Why a report must not replace what is at PATH; NULL if it may. */
+const char *junit_check_path(const char *path);
+/* Replaces the file at PATH. Returns 0, or -1 and errno. */
+MUST_CHECK int junit_write(const struct gate *gate, const char *path);
+
+#endif
