@@ -330,7 +330,7 @@ void burst_begin(struct watch *w, struct evaluation *s)
 	w->next_round += w->burst.rounds;
 	for (int i = 0; i < w->n_voters; i++) {
 		w->voter[i].called = due && calls(w, s, i, s->now_ms);
-		for (int r = 0; r < ROUNDS_MAX; r++)
+		for (int r = 0; r < w->round_room; r++)
 			w->voter[i].round[r] = (struct vote){0};
 	}
 	/* If many voters are excluded, the result may be certain already. */

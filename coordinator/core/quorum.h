@@ -29,12 +29,14 @@
 /* A voter's newest result for one monitor, on the coordinator's monotonic clock. */
 struct vote {
 	bool present;
-	int verdict; /* enum verdict; NONE (the probe could not look) never counts */
-	int reason;  /* enum reason */
+	uint8_t verdict; /* enum verdict; NONE (the probe could not look) never counts */
+	uint8_t reason;  /* enum reason */
 	uint8_t severity[THRESHOLD_COUNT];
 	int64_t started_at_ms, ended_at_ms;
 	int64_t revision; /* revision of the monitor that was checked */
 };
+
+_Static_assert(REASON_COUNT <= UINT8_MAX, "a vote has one byte for its reason");
 
 /* Why the votes of a voter do not count, whatever they say. */
 enum exclusion {

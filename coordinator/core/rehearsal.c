@@ -156,8 +156,7 @@ static void play(struct stage *s, int64_t end_ms)
 void rehearsal_play(const struct watch_rule *rule, int per_seat, const struct rehearsal_vote *votes,
 	size_t n, int64_t end_ms, rehearsal_fn fn, void *arg)
 {
-	_Alignas(struct watch) unsigned char
-		memory[sizeof(struct watch) + VOTERS_MAX * sizeof(struct watch_voter)];
+	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
 	struct stage s = {.votes = votes,
 		.n = n,
 		.w = (struct watch *)memory,

@@ -85,21 +85,23 @@ void failures_note(struct watch *w, struct watch_voter *v, int64_t now_ms)
 		return;
 	if (w->failures_from_ms == 0)
 		w->failures_from_ms = now_ms;
-	failures_add(&v->failures, &w->rule.failures, now_ms - w->failures_from_ms,
+	failures_add(v->failures, &w->rule.failures, now_ms - w->failures_from_ms,
 		verdict == VERDICT_DOWN);
 }
 
 void failures_were_an_outage(struct watch *w)
 {
 	for (int i = 0; i < w->n_voters; i++)
-		failures_take_back(&w->voter[i].failures);
+		if (w->voter[i].failures)
+			failures_take_back(w->voter[i].failures);
 }
 
 void failures_forget(struct watch *w)
 {
 	w->failures_from_ms = 0;
 	for (int i = 0; i < w->n_voters; i++)
-		w->voter[i].failures = (struct failure_ring){0};
+		if (w->voter[i].failures)
+			*w->voter[i].failures = (struct failure_ring){0};
 }
 
 struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_ms)
@@ -107,7 +109,7 @@ struct failure_sum watch_failures(const struct watch *w, int index, int64_t now_
 	if (w->rule.failures.window_ms == 0)
 		return (struct failure_sum){0, 0};
 	return failures_in(
-		&w->voter[index].failures, &w->rule.failures, now_ms - w->failures_from_ms);
+		w->voter[index].failures, &w->rule.failures, now_ms - w->failures_from_ms);
 }
 
 /* Turns each voter's rate of failures into a vote about a threshold, so that the quorum judges it

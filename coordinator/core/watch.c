@@ -17,7 +17,36 @@
 
 size_t watch_size(int n_voters)
 {
-	return sizeof(struct watch) + (size_t)n_voters * sizeof(struct watch_voter);
+	return WATCH_SIZE((size_t)n_voters);
+}
+
+/* Makes V a copy of FROM, which has N_ROUNDS. V keeps its own room for rounds and failures. */
+static void set_voter(
+	const struct watch *w, struct watch_voter *v, const struct watch_voter *from, int n_rounds)
+{
+	struct vote *round = v->round;
+	struct failure_ring *failures = v->failures;
+
+	for (int r = 0; r < w->round_room; r++)
+		round[r] = r < n_rounds ? from->round[r] : (struct vote){0};
+	if (failures)
+		*failures = from->failures ? *from->failures : (struct failure_ring){0};
+	*v = *from;
+	v->round = round;
+	v->failures = failures;
+}
+
+/* Divides the memory behind the voters among them. */
+static void lay_out(struct watch *w, int rounds, bool failures)
+{
+	struct vote *votes = (void *)&w->voter[w->n_voters];
+	struct failure_ring *rings = (void *)&votes[(ptrdiff_t)w->n_voters * rounds];
+
+	w->round_room = rounds;
+	for (int i = 0; i < w->n_voters; i++) {
+		w->voter[i].round = &votes[(ptrdiff_t)i * rounds];
+		w->voter[i].failures = failures ? &rings[i] : NULL;
+	}
 }
 
 void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
@@ -25,8 +54,33 @@ void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
 	assert(n_voters >= 0 && n_voters <= VOTERS_MAX);
 	*w = (struct watch){
 		.rule = *rule, .next_round = 1, .decided_at_ms = INT64_MIN, .n_voters = n_voters};
+	lay_out(w, ROUNDS_MAX, true);
 	for (int i = 0; i < n_voters; i++)
-		w->voter[i] = (struct watch_voter){0};
+		set_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
+}
+
+/* The last burst may be from an earlier rule with more rounds. */
+static int rounds_needed(const struct watch *w)
+{
+	int rounds = w->rule.rounds < ROUNDS_MAX ? w->rule.rounds : ROUNDS_MAX;
+
+	return rounds > w->burst.rounds ? rounds : w->burst.rounds;
+}
+
+size_t watch_copy_size(const struct watch *w)
+{
+	size_t each = sizeof(struct watch_voter) + (size_t)rounds_needed(w) * sizeof(struct vote) +
+		      (w->rule.failures.window_ms != 0 ? sizeof(struct failure_ring) : 0);
+
+	return sizeof(*w) + (size_t)w->n_voters * each;
+}
+
+void watch_copy(struct watch *copy, const struct watch *w)
+{
+	*copy = *w;
+	lay_out(copy, rounds_needed(w), w->rule.failures.window_ms != 0);
+	for (int i = 0; i < w->n_voters; i++)
+		set_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
 }
 
 int watch_find(const struct watch *w, uint32_t key)
@@ -39,15 +93,18 @@ int watch_find(const struct watch *w, uint32_t key)
 
 /* Gives the place V to another probe, KEY. The votes stay, but not what was known about the old
  * probe. */
-static void succeed(struct watch_voter *v, uint32_t key)
+static void succeed(const struct watch *w, struct watch_voter *v, uint32_t key)
 {
 	bool vote_stands = v->key != 0 && v->excluded == EXCLUDED_NOT && v->scheduled.present;
 
 	if (!vote_stands)
-		*v = (struct watch_voter){.seat = v->seat,
-			.last_counted = v->last_counted,
-			.last_failing = v->last_failing};
-	v->failures = (struct failure_ring){0};
+		set_voter(w, v,
+			&(struct watch_voter){.seat = v->seat,
+				.last_counted = v->last_counted,
+				.last_failing = v->last_failing},
+			0);
+	if (v->failures)
+		*v->failures = (struct failure_ring){0};
 	v->key = key;
 	v->suspect = SUSPECT_NOT;
 	v->inherited = vote_stands;
@@ -64,7 +121,7 @@ void watch_seat(struct watch *w, int index, int seat, uint32_t key)
 		w->voter[elsewhere] = *v;
 		*v = other;
 	} else if (elsewhere < 0) {
-		succeed(v, key);
+		succeed(w, v, key);
 	}
 	v->seat = seat;
 }
@@ -95,9 +152,9 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 
 	if (!from)
 		return;
-	*v = *from;
+	set_voter(w, v, from, old->round_room);
 	if (at < 0)
-		succeed(v, key);
+		succeed(w, v, key);
 	if (at < 0 || old->rule.revision != w->rule.revision)
 		v->waits_since_ms = 0; /* that check was for another revision or by another probe */
 	v->seat = seat;
@@ -106,11 +163,12 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 void watch_carry(struct watch *w, const struct watch *old)
 {
 	struct watch_rule rule = w->rule;
-	int n_voters = w->n_voters;
+	int n_voters = w->n_voters, round_room = w->round_room;
 
 	*w = *old; /* copies no voters, since a flexible array is not part of an assignment */
 	w->rule = rule;
 	w->n_voters = n_voters;
+	w->round_room = round_room;
 	if (old->rule.revision != rule.revision)
 		w->state = STATE_PENDING;
 	for (int i = 0; i < n_voters; i++)

@@ -124,10 +124,11 @@ struct watch_voter {
 	enum exclusion excluded; /* why its votes do not count */
 
 	/* watch_take() sets these from the results of the probe, and watch_suspicion() the last. */
-	struct vote scheduled;         /* the newest vote, of a round or not */
-	struct vote round[ROUNDS_MAX]; /* its votes in the rounds of `burst` */
-	struct failure_ring failures;
-	bool inherited;         /* `scheduled` is from the probe that had the place before */
+	struct vote scheduled; /* the newest vote, of a round or not */
+	/* These two point behind the voters, see watch_copy(). */
+	struct vote *round;            /* its votes in the rounds of `burst` */
+	struct failure_ring *failures; /* NULL: the rule counts none */
+	bool inherited;                /* `scheduled` is from the probe that had the place before */
 	int64_t waits_since_ms; /* start of a late check that has no result yet; 0: none is late */
 
 	/* burst.c sets these. */
@@ -204,6 +205,7 @@ struct watch {
 	int64_t flap_from_ms;     /* start of the calm: the newest change, or the end of a hold */
 	int64_t failures_from_ms; /* when the rings began to count; 0: nothing is counted yet */
 
+	int round_room; /* entries of each voter's `round` */
 	int n_voters;
 	struct watch_voter voter[]; /* n_voters entries */
 };
@@ -240,7 +242,11 @@ struct watch_actions {
 	int n;
 };
 
-/* The size in bytes of a watch with N_VOTERS (at most VOTERS_MAX). */
+/* The size in bytes of a watch with N_VOTERS (at most VOTERS_MAX) that has room for any rule. */
+#define WATCH_SIZE(n_voters)                                                                       \
+	(sizeof(struct watch) +                                                                    \
+		(n_voters) * (sizeof(struct watch_voter) + ROUNDS_MAX * sizeof(struct vote) +      \
+				     sizeof(struct failure_ring)))
 size_t watch_size(int n_voters);
 /* Initializes W, which must have watch_size(n_voters) bytes. All voters have seat 0 and key 0 until
  * watch_seat() is called for each. */
@@ -251,6 +257,10 @@ void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters);
  * OLD. A new probe inherits the vote of the probe that left its seat.
  */
 void watch_carry(struct watch *w, const struct watch *old);
+/* Copies W to COPY, which has watch_copy_size(W) bytes. The copy has room only for the rounds and failures that W can need, so
+ * its rule must not change. A watch points into itself, and cannot be moved in another way. */
+void watch_copy(struct watch *copy, const struct watch *w);
+size_t watch_copy_size(const struct watch *w);
 /*
  * Puts probe KEY (not 0) into the place of voter INDEX, on SEAT. The vote of the probe that was
  * there before counts until the first result of the new one, unless that probe was excluded. If KEY

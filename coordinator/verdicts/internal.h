@@ -50,7 +50,7 @@ struct watched_monitor {
 
 	/* The voters: set by seating.c. */
 	/* in the order of the watch's voters, then the shadows */
-	struct assigned seats[VOTERS_MAX];
+	struct assigned *seats;
 	int n_seated; /* voters, without the shadows */
 	int n_seats;
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
@@ -90,7 +90,7 @@ struct watched_monitor {
 	struct mass mass; /* the mass flip in which it changed, until that is announced */
 
 	/* Parents: set by parents.c. */
-	struct watched_monitor *ancestor[ANCESTORS_MAX]; /* valid while verdicts.parents_known */
+	struct watched_monitor **ancestor; /* valid while verdicts.parents_known */
 	int n_ancestors;
 	bool has_parents, is_ancestor;
 	struct watched_monitor *prev_relative,

@@ -8,6 +8,7 @@
 #include "coordinator/core/parents.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/mem.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -62,6 +63,8 @@ static void find_ancestors(struct watched_monitor *wd, const struct registered *
 				continue;
 			join_relatives(found);
 			found->is_ancestor = true;
+			wd->ancestor = mem_resize(
+				wd->ancestor, (size_t)wd->n_ancestors + 1, sizeof(void *));
 			wd->ancestor[wd->n_ancestors++] = found;
 		}
 	}

@@ -101,7 +101,7 @@ static void carry_evidence(struct watched_monitor *wd, const struct assigned *ol
 {
 	struct evidence *before = wd->evidence;
 
-	wd->evidence = mem_array((size_t)wd->w->n_voters + 1, sizeof(*before));
+	wd->evidence = mem_array((size_t)wd->w->n_voters, sizeof(*before));
 	for (int i = 0; i < n_old; i++) {
 		int now = watch_find(wd->w, old[i].key);
 		if (now >= 0)
@@ -123,16 +123,33 @@ static bool same_seats(
 	return same;
 }
 
+/* Gives WD a watch for its N new voters, with all that the old one knew. */
+static void replace_watch(struct watched_monitor *wd, const struct monitor *m, int n)
+{
+	_Alignas(struct watch) unsigned char memory[WATCH_SIZE(VOTERS_MAX)];
+	struct watch *w = (struct watch *)memory;
+	struct watch_rule rule;
+
+	rule_of(m, wd->n_seats, &rule);
+	watch_init(w, &rule, n);
+	for (int i = 0; i < n; i++)
+		watch_seat(w, i, wd->seats[i].seat, wd->seats[i].key);
+	/* Numbers of rounds are not used again after a restart. */
+	w->next_round = clock_wall_ms();
+	if (wd->w)
+		watch_carry(w, wd->w);
+	free(wd->w);
+	wd->w = mem_alloc(watch_copy_size(w));
+	watch_copy(wd->w, w);
+}
+
 void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
 {
 	const struct monitor *m = &entry->m;
-	struct assigned seats[VOTERS_MAX] = {{0}}, old[VOTERS_MAX];
+	struct assigned seats[VOTERS_MAX] = {{0}}, *old = wd->seats;
 	int n_old = wd->w ? wd->w->n_voters : 0, old_seats = wd->n_seats, n_seats = 0, n = 0;
 	struct candidate *candidates = NULL;
-	struct watch *before = wd->w;
-	struct watch_rule rule;
 
-	memcpy(old, wd->seats, sizeof(old));
 	if (revised) {
 		wd->by_name = is_by_name(m);
 		wd->n_unreachable = 0;
@@ -150,24 +167,17 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	}
 	if (!revised && same_seats(wd, seats, n, n_seats))
 		return;
-	memcpy(wd->seats, seats, sizeof(seats));
+	wd->seats = mem_array((size_t)n, sizeof(*seats));
+	memcpy(wd->seats, seats, (size_t)n * sizeof(*seats));
 	wd->n_seats = n_seats;
 	wd->seated_at_ms = clock_now_ms();
 	for (wd->n_seated = 0; wd->n_seated < n && !seats[wd->n_seated].shadow;)
 		wd->n_seated++;
-	rule_of(m, n_seats, &rule);
-	wd->w = mem_alloc(watch_size(n));
-	watch_init(wd->w, &rule, n);
-	for (int i = 0; i < n; i++)
-		watch_seat(wd->w, i, seats[i].seat, seats[i].key);
-	/* Numbers of rounds are not used again after a restart. */
-	wd->w->next_round = clock_wall_ms();
-	if (before)
-		watch_carry(wd->w, before);
+	replace_watch(wd, m, n);
 	for (int i = 0; i < n; i++)
 		watch_suspect(wd->w, seats[i].key, probe_health_suspects(wd->v, seats[i].key));
 	quarantine_apply(wd);
-	free(before);
 	carry_evidence(wd, old, n_old);
 	tell_fleet(wd, old, n_old, old_seats, n, revised);
+	free(old);
 }

@@ -176,6 +176,8 @@ static void watched_free(struct watched_monitor *wd)
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
 		free(wd->evidence[i].text);
 	free(wd->evidence);
+	free(wd->seats);
+	free(wd->ancestor);
 	free(wd->unreachable);
 	free(wd->w);
 	free(wd);

@@ -69,8 +69,7 @@ struct play {
 	int64_t outage_at_ms; /* the present or next long outage; -1: there is none */
 	bool detected[METHODS];
 	struct watch *w;
-	_Alignas(max_align_t) unsigned char room[sizeof(struct watch) +
-						 VOTERS * sizeof(struct watch_voter)];
+	_Alignas(max_align_t) unsigned char room[WATCH_SIZE(VOTERS)];
 };
 
 int play_network(int monitor);

@@ -89,6 +89,7 @@ static void seat(struct play *p, const struct assigned *seats, int n, int64_t no
 	bool stays[VOTERS] = {false};
 
 	old.w = (struct watch *)(void *)old.room;
+	watch_copy(old.w, p->w);
 	watch_init(p->w, &play_rule, n);
 	for (int i = 0; i < n; i++) {
 		int before = watch_find(old.w, seats[i].key);

@@ -269,7 +269,7 @@ static void test_failures_while_down(void **state)
 	start_failures(&k, 10, 50);
 	intervals(&k, 0, 9, (int[]){2, 2, 2});
 	for (int i = 0; i < 3; i++)
-		failures_add(&k.w->voter[i].failures, &k.w->rule.failures, 90000, true);
+		failures_add(k.w->voter[i].failures, &k.w->rule.failures, 90000, true);
 	k.w->down = true;
 	kit_tick(&k, k.now_ms + 1);
 	assert_string_equal(severity_of(&k), "closed");
