@@ -20,9 +20,8 @@ static uint64_t weigh(uint64_t monitor_hash, uint64_t what)
 	return mix(monitor_hash ^ mix(what));
 }
 
-/* Whether A goes before B. For equal weights, which in practice means equal hashes, the number
- * itself decides. */
-static bool heavier(uint64_t monitor_hash, uint64_t a, uint64_t b)
+/* For equal weights, which in practice means equal hashes, the number itself decides. */
+bool assign_is_heavier(uint64_t monitor_hash, uint64_t a, uint64_t b)
 {
 	uint64_t weight_a = weigh(monitor_hash, a), weight_b = weigh(monitor_hash, b);
 
@@ -67,7 +66,7 @@ static const struct candidate *best_domain(uint64_t monitor_hash, const struct c
 	for (size_t i = 0; i < n; i++) {
 		if ((available && !c[i].available) || chosen_find(chosen, c[i].domain) >= 0)
 			continue;
-		if (!best || heavier(monitor_hash, c[i].domain, best->domain))
+		if (!best || assign_is_heavier(monitor_hash, c[i].domain, best->domain))
 			best = &c[i];
 	}
 	return best;
@@ -148,7 +147,7 @@ static int fill_seat(uint64_t monitor_hash, const struct candidate *c, size_t n,
 				continue;
 			if (!best || c[i].available > best->available ||
 				(c[i].available == best->available &&
-					heavier(monitor_hash, c[i].hash, best->hash)))
+					assign_is_heavier(monitor_hash, c[i].hash, best->hash)))
 				best = &c[i];
 		}
 		if (!best)

@@ -33,6 +33,8 @@ struct assigned {
 	bool shadow; /* in quarantine: it goes on checking, but another probe has its seat */
 };
 
+/* Whether the domain or probe with the hash A goes before B. */
+bool assign_is_heavier(uint64_t monitor_hash, uint64_t a, uint64_t b);
 /* The number of different failure domains among C. */
 int assign_domains(const struct candidate *c, size_t n);
 

@@ -6,10 +6,9 @@
  */
 #include "coordinator/core/watch_internal.h"
 
-#define SETTLE_MS      500  /* how long a round whose result is certain waits for its last votes */
-#define ROUND_SLACK_MS 2000 /* added to the timeout, for the delivery of order and result */
-#define DENIED_MS      5000 /* pause after a burst that the budget did not allow */
-#define BACKOFF_MAX    8    /* intervals */
+#define SETTLE_MS   500  /* how long a round whose result is certain waits for its last votes */
+#define DENIED_MS   5000 /* pause after a burst that the budget did not allow */
+#define BACKOFF_MAX 8    /* intervals */
 /* The longest pause between two bursts while the scheduled votes reach the goal. */
 #define REACHED_WAIT_MS 60000
 
@@ -67,7 +66,7 @@ static struct round_look look(const struct watch *w, int round, int64_t now_ms)
 	return l;
 }
 
-static int64_t round_deadline(const struct watch *w, int round)
+int64_t burst_deadline(const struct watch *w, int round)
 {
 	return w->burst.started_at_ms + round * w->rule.gap_ms + w->rule.timeout_ms +
 	       ROUND_SLACK_MS;
@@ -75,11 +74,9 @@ static int64_t round_deadline(const struct watch *w, int round)
 
 /* ---- the whole burst */
 
-enum outcome { GOING_ON, CONFIRMED, FAILED };
-
-static enum outcome close_rounds(struct watch *w, int64_t now_ms)
+static enum burst_outcome close_rounds(struct watch *w, int64_t now_ms)
 {
-	enum outcome outcome = CONFIRMED;
+	enum burst_outcome outcome = BURST_CONFIRMED;
 
 	for (int i = 0; i < w->burst.rounds; i++) {
 		struct round_look l = look(w, i, now_ms);
@@ -88,12 +85,12 @@ static enum outcome close_rounds(struct watch *w, int64_t now_ms)
 			*settled_at_ms = 0;
 		else if (*settled_at_ms == 0)
 			*settled_at_ms = now_ms;
-		bool closed = !l.waiting || now_ms >= round_deadline(w, i) ||
+		bool closed = !l.waiting || now_ms >= burst_deadline(w, i) ||
 			      (l.settled && now_ms - *settled_at_ms >= SETTLE_MS);
 		if (closed && !l.reached)
-			return FAILED;
+			return BURST_FAILED;
 		if (!closed)
-			outcome = GOING_ON;
+			outcome = BURST_GOING_ON;
 	}
 	return outcome;
 }
@@ -166,7 +163,7 @@ void burst_cancel(struct watch *w)
 /* Notes a burst that has no answer at the deadline of its first round: its order did not arrive. */
 static void learn_of_answers(struct watch *w, int64_t now_ms)
 {
-	bool unanswered = !w->burst.answered && (w->unanswered || now_ms >= round_deadline(w, 0));
+	bool unanswered = !w->burst.answered && (w->unanswered || now_ms >= burst_deadline(w, 0));
 
 	if (unanswered != w->unanswered)
 		w->agreed_since_ms = 0;
@@ -201,15 +198,19 @@ static void not_so_early(struct watch *w, int64_t now_ms)
 	burst_cancel(w);
 }
 
-static void conclude(struct watch *w, const struct evaluation *s)
+static void conclude(struct watch *w, struct evaluation *s)
 {
-	switch (close_rounds(w, s->now_ms)) {
-	case GOING_ON:
+	enum burst_outcome outcome = close_rounds(w, s->now_ms);
+
+	if (w->opinions && w->burst.goal == BURST_DOWN)
+		outcome = second_opinion_review(w, s, outcome);
+	switch (outcome) {
+	case BURST_GOING_ON:
 		break;
-	case CONFIRMED:
+	case BURST_CONFIRMED:
 		decide(w, s, w->burst.rounds);
 		break;
-	case FAILED:
+	case BURST_FAILED:
 		if (w->burst.goal == BURST_DOWN)
 			w->looked_at_ms = w->burst.started_at_ms;
 		if (w->burst.asked) /* a child asked for this burst, so no vote was wrong */
@@ -232,6 +233,8 @@ void burst_advance(struct watch *w, struct evaluation *s)
 	}
 	if (w->rule.rounds == 0 || w->unanswered)
 		agree(w, s);
+	if (w->opinions)
+		second_opinion_follow(w, s);
 }
 
 /* ---- when a burst begins */
@@ -368,9 +371,11 @@ static void wake_to_begin(const struct watch *w, const struct evaluation *s, int
 void burst_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms)
 {
 	wake_to_begin(w, s, next_ms);
+	if (w->opinions && w->burst.goal == BURST_DOWN)
+		second_opinion_wake(w, s->now_ms, next_ms);
 	wake_at(w->agreed_since_ms + (w->rule.gap_ms > 0 ? w->rule.gap_ms : 1), s->now_ms, next_ms);
 	for (int i = 0; w->burst.goal != BURST_NONE && i < w->burst.rounds; i++) {
-		wake_at(round_deadline(w, i), s->now_ms, next_ms);
+		wake_at(burst_deadline(w, i), s->now_ms, next_ms);
 		wake_at(w->burst.settled_at_ms[i] + SETTLE_MS, s->now_ms, next_ms);
 	}
 }

@@ -3,17 +3,21 @@
 
 bool tolerance_no_false_alert(const struct quorum_rule *rule, const struct seat_faults *f)
 {
-	return rule->down >= f->lying + f->broken + 1;
+	bool disputed = f->lying + f->broken + f->silent < rule->seats;
+
+	return rule->down >= f->lying + f->broken - (disputed ? f->cleared : 0) + 1;
 }
 
 bool tolerance_no_missed_alert(const struct quorum_rule *rule, const struct seat_faults *f)
 {
-	return rule->down <= rule->seats - f->lying - f->silent;
+	int overruled = f->lying > 0 ? f->lying_opinions : 0;
+
+	return rule->down <= rule->seats - f->lying - f->silent - overruled;
 }
 
 bool tolerance_no_false_recovery(const struct quorum_rule *rule, const struct seat_faults *f)
 {
-	return rule->up >= f->lying + 1 || tolerance_no_missed_alert(rule, f);
+	return rule->up >= f->lying + 1 || rule->down <= rule->seats - f->lying - f->silent;
 }
 
 bool tolerance_possible(int seats, const struct seat_faults *f)

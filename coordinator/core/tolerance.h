@@ -7,8 +7,15 @@
  *   no missed alert    <=>  q <= n - b - c
  *   no false recovery  <=>  u >= b + 1  or  q <= n - b - c
  *
- * A rule with the first two exists <=> n >= 2b + p + c + 1. tests/prop/quorum_prop.c compares all
- * of this with the real rule.
+ * With second opinions, let k of the b + p seats have a second probe that sees the truth, and s of
+ * the other seats one that lies. Opinions are requested only if a seat says up, so k counts only if
+ * b + p + c < n, and s only if b > 0:
+ *
+ *   no false alert     <=>  q >= b + p - k + 1
+ *   no missed alert    <=>  q <= n - b - c - s
+ *
+ * Without them, a rule with the first two exists <=> n >= 2b + p + c + 1. 
+ * tests/prop/quorum_prop.c and second_opinion_prop.c compare all of this with the real rule.
  */
 #ifndef QUORATE_CORE_TOLERANCE_H
 #define QUORATE_CORE_TOLERANCE_H
@@ -17,9 +24,11 @@
 
 /* How many seats have which fault; at most rule->seats in all. */
 struct seat_faults {
-	int lying;  /* b: report whatever does the most harm */
-	int broken; /* p: always report down */
-	int silent; /* c: report nothing */
+	int lying;          /* b: report whatever does the most harm */
+	int broken;         /* p: always report down */
+	int silent;         /* c: report nothing */
+	int cleared;        /* k: lying or broken, but a second opinion overrules them */
+	int lying_opinions; /* s: neither lying nor silent, but their second opinion lies */
 };
 
 bool tolerance_no_false_alert(const struct quorum_rule *rule, const struct seat_faults *f);

@@ -4,6 +4,7 @@
  * are made in quorum.c (the rule), burst.c (confirmation) and alerting.c (states and alerts).
  * Invariant: the vote of the check that started last wins, in whatever order votes arrive.
  */
+#include "coordinator/core/second_opinion.h"
 #include "coordinator/core/watch_internal.h"
 
 #include <assert.h>
@@ -403,6 +404,8 @@ void watch_stances(const struct watch *w, int64_t now_ms, enum stance *stances, 
 {
 	enum decision decision = watch_explain(w, now_ms, NULL, tally);
 
+	if (decision == DECISION_DOWN && w->opinions && w->opinions->overruled)
+		decision = DECISION_UP;
 	for (int i = 0; i < w->n_voters; i++) {
 		const struct watch_voter *v = &w->voter[i];
 		stances[i] = STANCE_NONE;
@@ -523,6 +526,14 @@ static void count_as_down(const struct watch_rule *rule, struct vote *vote)
 	}
 }
 
+struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms)
+{
+	struct vote taken = not_after(vote, now_ms);
+
+	count_as_down(&w->rule, &taken);
+	return taken;
+}
+
 bool watch_take(
 	struct watch *w, uint32_t key, int64_t round, const struct vote *vote, int64_t now_ms)
 {
@@ -530,8 +541,7 @@ bool watch_take(
 
 	if (i < 0 || vote->revision != w->rule.revision)
 		return false;
-	struct vote taken = not_after(vote, now_ms);
-	count_as_down(&w->rule, &taken);
+	struct vote taken = watch_admit(w, vote, now_ms);
 	bool in_round = take_round(w, &w->voter[i], round, &taken);
 	bool newest = take_scheduled(w, &w->voter[i], &taken);
 	if (newest && round == 0)

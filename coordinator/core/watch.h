@@ -27,6 +27,7 @@
  * - With rounds = 0 no burst is ordered. The scheduled votes must then give the same decision at
  *   two evaluations that are at least gap_ms apart. They also decide in this way after a burst that
  *   nobody answered, until a burst is answered again: results arrive, but orders seem to be lost.
+ * - If a seat says up against the quorum, second opinions can overrule it (see second_opinion.h).
  * - A vote that crosses a critical threshold of rule.counts_as_down counts as down from the start.
  *
  * DOWN. Only a confirmed up closes a down alert. When votes vanish, the state becomes UNDETERMINED,
@@ -151,6 +152,9 @@ struct watch {
 	/* Set by the caller after a start, until enough probes have reported. Meanwhile no alert
 	 * opens or closes and no burst begins. The caller calls watch_tick() when it ends. */
 	bool held;
+	/* Room for second opinions, which the caller owns, and watch_carry() passes on. NULL: none
+	 * are wanted. */
+	struct second_opinions *opinions;
 
 	/* The result: alerting.c sets these in each evaluation. */
 	enum monitor_state state; /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
@@ -215,7 +219,8 @@ enum watch_action_type {
 	WATCH_STATE,       /* the state has changed: from -> to */
 	WATCH_OPEN,
 	WATCH_CHANGE,
-	WATCH_CLOSE
+	WATCH_CLOSE,
+	WATCH_ASK_OPINIONS /* ask for the second opinions from first_opinion on */
 };
 
 struct watch_action {
@@ -233,6 +238,7 @@ struct watch_action {
 	 * did. */
 	int rounds;
 	int64_t first_round, gap_ms;
+	int first_opinion;
 	int reason; /* enum reason: the most frequent one among the votes for the alert */
 };
 
@@ -364,7 +370,7 @@ bool watch_heard_all(const struct watch *w, int64_t now_ms);
  * UP or DEGRADED and it freshly says down, or when the decision is DOWN and it freshly says that
  * the target works. NONE: there is no decision, or the voter has no fresh vote of its own. A voter
  * in quarantine is compared with what the others decided. TALLY is the same as from
- * watch_explain().
+ * watch_explain(). If second opinions have overruled the quorum, the decision is UP.
  */
 enum stance { STANCE_NONE, STANCE_AGREES, STANCE_DISSENTS };
 void watch_stances(

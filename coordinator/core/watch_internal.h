@@ -29,6 +29,8 @@ static inline bool evaluation_says(const struct evaluation *s, int i, bool down)
 
 /* ---- watch.c */
 struct quorum_view watch_view(const struct watch *w, int64_t now_ms);
+/* VOTE as the watch keeps it: without instants after NOW_MS, and with rule.counts_as_down applied. */
+struct vote watch_admit(const struct watch *w, const struct vote *vote, int64_t now_ms);
 /* Appends an action of TYPE. Its other members are zero. */
 struct watch_action *evaluation_act(struct evaluation *s, enum watch_action_type type);
 /* The decision from the votes whose checks began after SINCE_MS. */
@@ -55,11 +57,23 @@ struct alert_signal remembered_signal(const struct watch *w, int64_t now_ms, enu
 	const struct ballot *ballots, const enum fate *fates);
 
 /* ---- burst.c: confirmation */
+#define ROUND_SLACK_MS 2000 /* added to the timeout, for the delivery of order and result */
+enum burst_outcome { BURST_GOING_ON, BURST_CONFIRMED, BURST_FAILED };
+/* The instant from which ROUND of the running burst waits for no more results. */
+int64_t burst_deadline(const struct watch *w, int round);
 void burst_advance(struct watch *w, struct evaluation *s); /* closes rounds; may change w->down */
 void burst_begin(
 	struct watch *w, struct evaluation *s); /* orders a burst when a vote calls for one */
 void burst_cancel(struct watch *w);
 void burst_wake(const struct watch *w, const struct evaluation *s, int64_t *next_ms);
+
+/* ---- second_opinion.c: only for a watch that has `opinions` */
+/* Returns the outcome of the running burst towards DOWN, whose rounds alone have OUTCOME. */
+enum burst_outcome second_opinion_review(
+	struct watch *w, struct evaluation *s, enum burst_outcome outcome);
+/* Notes when the scheduled votes that were overruled have changed. */
+void second_opinion_follow(struct watch *w, const struct evaluation *s);
+void second_opinion_wake(const struct watch *w, int64_t now_ms, int64_t *next_ms);
 
 /* ---- trends.c: flapping, and the rate of failures */
 void flapping_note(struct watch *w, int64_t now_ms); /* `down` has just changed */

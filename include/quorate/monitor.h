@@ -120,6 +120,7 @@ struct quorum_policy {
 	int64_t rounds; /* of a confirmation burst; 0: no burst, two scheduled evaluations decide */
 	int64_t gap_ms; /* between the starts of two rounds */
 	int domain;     /* enum failure_domain asked for, or DOMAIN_AUTO */
+	bool second_opinion; /* other probes check before a disputed outage is confirmed */
 	int64_t undetermined_after_ms; /* UNSET: max(2 x interval, 120 s) */
 };
 

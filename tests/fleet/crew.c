@@ -149,6 +149,7 @@ static void open_shard(struct shard *sh)
 	sh->counts = must(calloc(2, sh->counts_size));
 	sh->counts_before = sh->counts + sh->counts_size;
 	sh->notes.totals = &sh->totals;
+	sh->notes.quarantines = sh->crew->quarantines;
 	sh->notes.heard = (void *)sh->counts;
 	sh->notes.against = (void *)(sh->counts + networks * PROBES);
 	for (int m = 0; m < s->monitors; m++)
@@ -214,6 +215,7 @@ static void add_totals(struct totals *sum, const struct totals *t)
 	for (enum method m = QUORATE; m < METHODS; m++)
 		add_tally(&sum->of[m], &t->of[m]);
 	sum->bursts += t->bursts;
+	sum->opinions += t->opinions;
 	sum->downward += t->downward;
 	for (int r = 0; r < ROUNDS; r++)
 		sum->reached[r] += t->reached[r];

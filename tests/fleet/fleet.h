@@ -44,6 +44,7 @@ struct fleet_setup {
 	int liar;        /* a probe that says the opposite of what it sees; NOBODY: none */
 	bool quarantine; /* probes are put into quarantine as by the coordinator */
 	bool rivals;
+	bool second_opinion; /* all monitors have this option */
 	/* Nothing is skipped, and each vote is evaluated: slow, but with the same result. */
 	bool every;
 	int workers;   /* number of threads; it does not change the result */
@@ -89,7 +90,7 @@ enum method { QUORATE, SINGLE, TWO_OF_THREE, RESPONDERS, METHODS };
 struct tally_of {
 	int64_t alerts, true_alerts;
 	/* False alerts, by the number of broken seats in the rounds that confirmed them. */
-	int64_t false_inside;  /* fewer seats than the quorum */
+	int64_t false_inside; /* fewer seats than the quorum, without those that were to be overruled */
 	int64_t false_short;   /* enough for the quorum, but no fault was longer than the gap */
 	int64_t false_outside; /* enough for the quorum */
 	/* Outages of OUTAGE_LONG_MS that ended without an alert. */
@@ -99,7 +100,7 @@ struct tally_of {
 
 struct totals {
 	struct tally_of of[METHODS];
-	int64_t bursts;
+	int64_t bursts, opinions;
 	int64_t downward; /* bursts while the target was up and not confirmed as down */
 	/* In how many of these bursts enough seats were broken in each round. */
 	int64_t reached[ROUNDS];

@@ -24,15 +24,73 @@ static int broken_at(const struct play *p, enum method method, int64_t at_ms, bo
 	return broken;
 }
 
+/* Whether PROBE sees a working target up, and is heard, throughout a check that starts at AT_MS. */
+static bool is_sound(const struct play *p, int probe, int64_t at_ms)
+{
+	return probe != p->s->liar && faults_at(p->s, p->monitor, probe, at_ms) == 0 &&
+	       !is_silent(p->s, probe, at_ms) && !is_silent(p->s, probe, at_ms + LATENCY_MS);
+}
+
+/* Whether a seat that counts could dispute the round that began at AT_MS. */
+static bool has_witness(const struct play *p, int64_t first_ms, int64_t at_ms)
+{
+	for (int i = 0; i < p->w->n_voters; i++)
+		if (p->w->voter[i].excluded == EXCLUDED_NOT &&
+			is_sound(p, p->voter[i].probe, at_ms) &&
+			!is_silent(p->s, p->voter[i].probe, first_ms))
+			return true;
+	return false;
+}
+
+/* Whether the world left a second opinion about voter I no way to fail after AT_MS: all other probes
+ * of its region were sound until now. A liar among them is a fault of that seat. */
+static bool is_cleared(const struct play *p, int i, int64_t at_ms)
+{
+	int first = p->voter[i].probe / PROBES_IN_REGION * PROBES_IN_REGION, others = 0;
+
+	for (int probe = first; probe < first + PROBES_IN_REGION; probe++) {
+		if (watch_find(p->w, play_key(probe)) >= 0 ||
+			quarantines_since(
+				p->notes->quarantines, probe, play_organization(p->monitor)))
+			continue;
+		others++;
+		for (int64_t ms = at_ms; ms <= p->now_ms; ms += LINK_MS)
+			if (!is_sound(p, probe, ms))
+				return false;
+	}
+	return others > 0;
+}
+
+/* The number of broken seats in the last round, at AT_MS, that second opinions had to overrule. The
+ * world tells that, not the watch, so a request that was never made counts against the quorum. */
+static int cleared_at(const struct play *p, int64_t first_ms, int64_t at_ms)
+{
+	int cleared = 0;
+
+	for (int i = 0; has_witness(p, first_ms, at_ms) && i < p->w->n_voters; i++) {
+		int probe = p->voter[i].probe;
+		cleared +=
+			p->w->voter[i].excluded == EXCLUDED_NOT &&
+			(probe == p->s->liar || faults_at(p->s, p->monitor, probe, at_ms) != 0) &&
+			is_cleared(p, i, at_ms - LINK_MS);
+	}
+	return cleared;
+}
+
 /* Counts a false alert by whether enough seats were broken in all rounds that confirmed it. */
 static void judge_false(struct play *p, enum method method, int rounds, int64_t first_ms)
 {
 	struct tally_of *t = &p->notes->totals->of[method];
 	bool enough = true, longer = false;
 
-	for (int r = 0; r < rounds; r++)
-		if (broken_at(p, method, first_ms + r * GAP_MS, &longer) < p->w->rule.quorum.down)
+	for (int r = 0; r < rounds; r++) {
+		int64_t at_ms = first_ms + r * GAP_MS;
+		int broken = broken_at(p, method, at_ms, &longer);
+		if (p->s->second_opinion && r == ROUNDS - 1)
+			broken -= cleared_at(p, first_ms, at_ms);
+		if (broken < p->w->rule.quorum.down)
 			enough = false;
+	}
 	if (!enough)
 		t->false_inside++;
 	else if (longer)
@@ -93,7 +151,8 @@ static bool is_set_aside(const struct seated *v, int64_t at_ms)
 	       (v->counted_since_ms < 0 || at_ms < v->excluded_until_ms);
 }
 
-/* Whether enough seats could report the truth during the whole outage. */
+/* Whether enough seats could report the truth during the whole outage. One for which the liar gave a
+ * second opinion could not. */
 static bool was_inside(const struct play *p)
 {
 	for (int64_t at_ms = p->outage_at_ms; at_ms < p->outage_at_ms + OUTAGE_LONG_MS;
@@ -102,6 +161,7 @@ static bool was_inside(const struct play *p)
 		for (int i = 0; i < p->w->n_voters; i++)
 			lost += !p->voter[i].shadow &&
 				(p->voter[i].probe == p->s->liar ||
+					p->voter[i].liar_asked_at_ms > p->outage_at_ms ||
 					is_set_aside(&p->voter[i], at_ms) ||
 					is_silent(p->s, p->voter[i].probe, at_ms));
 		if (lost > SEATS - p->w->rule.quorum.down)

@@ -4,14 +4,15 @@
  *       [-j THREADS] [-e|-c]
  *
  * Counts false alerts and missed outages per monitor and year, in three worlds: without a liar,
- * with one, and with one that can be put into quarantine. Other ways to decide on the same votes
+ * with one, and with one that can be put into quarantine; each also with second opinions. Other ways to decide on the same votes
  * are shown for comparison. The exit status is 1 when the quorum does not keep its promise: no
  * wrong decision while fewer seats are broken than it tolerates, and none because of faults that
  * are shorter than the gap.
  *
  *   -s  the seed; default: SEED of the environment, or 1
  *   -l  only faults of 1, 10, 60 or 600 s
- *   -w  only 0 (nobody lies), 1 (a liar, no quarantine) or 2 (a liar, quarantine)
+ *   -w  only 0 (nobody lies), 1 (a liar, no quarantine) or 2 (a liar, quarantine); 3 to 5: the
+ *       same with second opinions
  *   -e  play and evaluate every check (slow)
  *   -c  compare: the result must be the same with one thread, with three, and with -e
  */
@@ -58,23 +59,32 @@ static void print_method(const char *name, const struct tally_of *t, double year
 }
 
 /* The figures of method M for docs/benchmarks.md, when tests/bench/page.py asks for them. */
-static void tell_figures(const struct fleet_setup *s, enum method m, const struct tally_of *t)
+static void tell_figures(const struct fleet_setup *s, enum method m, const struct totals *totals)
 {
-	static const char *const rows[METHODS][2] = {
-		{"quorate", "quorate, one probe lies, without quarantine"},
+	static const char *const rows[METHODS][2] = {{NULL, NULL},
 		{"one probe alone", "one probe alone, one of 24 lies"},
 		{"two of three probes", "two of three probes, one lies"},
 		{"majority of responses", "majority of responses, one lies"}};
 	static const char *const columns[] = {"false, fewer seats broken than the quorum",
 		"false, enough broken, but not for longer than 3 s",
 		"false, enough broken for longer", "missed, ten minutes long"};
-	const char *row = s->liar == NOBODY ? rows[m][0]
-			  : s->quarantine   ? "quorate, one probe lies"
-					    : rows[m][1];
+	const struct tally_of *t = &totals->of[m];
+	char own[80];
+	const char *row = m == QUORATE ? own : rows[m][s->liar != NOBODY];
 	const int64_t n[] = {t->false_inside, t->false_short, t->false_outside, t->missed_inside};
 
 	if (!getenv("FIGURES"))
 		return;
+	snprintf(own, sizeof(own), "quorate%s%s%s", s->second_opinion ? ", second opinion" : "",
+		s->liar != NOBODY ? ", one probe lies" : "",
+		s->quarantine ? "" : ", without quarantine");
+	if (m == QUORATE)
+		printf("figures: {\"table\": \"fleet costs\", \"rows\": {\"%s\": {"
+		       "\"median to alert\": \"%.1f s\", \"99th percentile\": \"%.1f s\", "
+		       "\"confirmations\": %.3f, \"second opinions\": %.3f}}}\n",
+			row, quantile(t, 0.5), quantile(t, 0.99),
+			(double)totals->bursts / years_of(s),
+			(double)totals->opinions / years_of(s));
 	printf("figures: {\"table\": \"fleet\", \"rows\": {\"%s\": {", row);
 	for (int i = 0; i < 4; i++)
 		printf("%s\"%s\": %.9f", i ? ", " : "", columns[i], (double)n[i] / years_of(s));
@@ -134,10 +144,12 @@ static void print_totals(const struct fleet_setup *s, const struct quarantines *
 
 	for (enum method m = QUORATE; m < (s->rivals ? METHODS : SINGLE); m++) {
 		print_method(names[m], &totals->of[m], years);
-		tell_figures(s, m, &totals->of[m]);
+		tell_figures(s, m, totals);
 	}
 	if (s->quarantine)
 		print_quarantines(s, quarantines, totals);
+	if (s->second_opinion)
+		printf("  %lld second opinions\n", (long long)totals->opinions);
 	if (s->part[FAULT_1S] >= 1)
 		print_short(totals, years);
 	printf("  in %.4g monitor-years (so 0 means: less than %.1g, with 95%% confidence): %lld "
@@ -148,7 +160,7 @@ static void print_totals(const struct fleet_setup *s, const struct quarantines *
 		(long long)totals->evaluations);
 }
 
-/* ---- three worlds */
+/* ---- the worlds */
 
 static bool keeps_promise(const struct tally_of *t)
 {
@@ -183,19 +195,17 @@ static bool play_and_tell(const char *title, const struct fleet_setup *s)
 /* Configures the world with this number and returns its title; NULL: there is none. */
 static const char *world(struct fleet_setup *s, int number)
 {
-	s->liar = number == 0 ? NOBODY : LIAR;
-	s->quarantine = number != 1;
-	s->rivals = number != 2;
-	switch (number) {
-	case 0:
-		return "nobody lies";
-	case 1:
-		return "one of the probes lies, about everything, and there is no quarantine";
-	case 2:
-		return "the same, with quarantine";
-	default:
-		return NULL;
-	}
+	static const char *const titles[] = {"nobody lies",
+		"one of the probes lies, about everything, and there is no quarantine",
+		"the same, with quarantine", "second opinions; nobody lies",
+		"second opinions; one of the probes lies, and there is no quarantine",
+		"second opinions; the same, with quarantine", NULL};
+
+	s->liar = number % 3 == 0 ? NOBODY : LIAR;
+	s->quarantine = number % 3 != 1;
+	s->rivals = number < 2;
+	s->second_opinion = number >= 3;
+	return titles[number];
 }
 
 static void print_setup(const struct fleet_setup *s)

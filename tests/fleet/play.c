@@ -73,19 +73,20 @@ void play_report_stance(
 
 size_t play_contradiction(const struct play *p, int probe, struct contradiction *t)
 {
-	for (int i = 0; i < p->w->n_voters; i++) {
-		const struct seated *v = &p->voter[i];
-		if (v->probe != probe || v->stance == STANCE_NONE)
-			continue;
-		*t = (struct contradiction){
-			.organization = (uint64_t)play_organization(p->monitor) + 1,
-			.network = (uint64_t)play_network(p->monitor) + 1,
-			.dissents = v->stance == STANCE_DISSENTS,
-			.interval_ms = INTERVAL_MS,
-		};
-		return 1;
-	}
-	return 0;
+	int i = watch_find(p->w, play_key(probe));
+	enum stance stance = i >= 0 ? p->voter[i].stance : STANCE_NONE;
+
+	if (stance == STANCE_NONE)
+		stance = p->opinion_stance[probe];
+	if (stance == STANCE_NONE)
+		return 0;
+	*t = (struct contradiction){
+		.organization = (uint64_t)play_organization(p->monitor) + 1,
+		.network = (uint64_t)play_network(p->monitor) + 1,
+		.dissents = stance == STANCE_DISSENTS,
+		.interval_ms = INTERVAL_MS,
+	};
+	return 1;
 }
 
 static int64_t session_after(int64_t at_ms)
@@ -109,6 +110,8 @@ static void report_stances(struct play *p)
 		play_report_stance(p, v->probe, v->stance, stance[i], (int32_t)session);
 		v->stance = stance[i];
 	}
+	if (p->s->second_opinion)
+		opinions_report(p, (int32_t)session);
 }
 
 static void report_before(struct play *p, int64_t at_ms)
@@ -170,6 +173,25 @@ static void push_check(struct play *p, struct seated *v, int64_t round, int64_t 
 		});
 }
 
+void play_push_opinion(struct play *p, int probe, int64_t start_ms)
+{
+	bool hangs;
+	enum view view = seen_at(p->s, p->monitor, probe, start_ms, &hangs);
+	int64_t end_ms = start_ms + (hangs ? TIMEOUT_MS : LATENCY_MS);
+
+	if (view == SEES_NOTHING)
+		return;
+	push(p, &(struct arrival){
+			.at_ms = end_ms + LINK_MS,
+			.started_at_ms = start_ms + LINK_MS,
+			.ended_at_ms = end_ms + LINK_MS,
+			.probe = probe,
+			.round = p->opinions.first_round,
+			.down = view == SEES_DOWN,
+			.opinion = true,
+		});
+}
+
 static void order_burst(struct play *p, const struct watch_action *a)
 {
 	int64_t reach_ms = p->now_ms + LINK_MS;
@@ -224,12 +246,15 @@ void play_evaluate(struct play *p)
 		const struct watch_action *a = &actions.item[i];
 		if (a->type == WATCH_ORDER_BURST)
 			order_burst(p, a);
+		else if (a->type == WATCH_ASK_OPINIONS)
+			opinions_ask(p, a->first_opinion);
 		else if (a->type == WATCH_OPEN && a->kind == ALERT_DOWN)
 			judge_alert(p, QUORATE, a->rounds, began_at(p, a));
 	}
 	if (!p->s->quarantine)
 		return;
 	wake_for_evidence(p);
+	opinions_wake(p);
 	p->evaluated_ms = p->now_ms;
 }
 
@@ -255,7 +280,18 @@ static bool repeats(const struct play *p, const struct watch_voter *v, bool down
 static bool take(struct play *p, const struct arrival *a)
 {
 	int i = watch_find(p->w, play_key(a->probe));
+	struct vote vote = {
+		.present = true,
+		.verdict = a->down ? VERDICT_DOWN : VERDICT_UP,
+		.reason = a->down ? REASON_TCP_TIMEOUT : REASON_OK,
+		.started_at_ms = a->started_at_ms,
+		.ended_at_ms = a->ended_at_ms,
+		.revision = play_rule.revision,
+	};
 
+	if (a->opinion)
+		return second_opinion_take(p->w, play_key(a->probe), a->round, &vote, p->now_ms) >=
+		       0;
 	if (i < 0)
 		return false; /* another probe has the seat now */
 	const struct watch_voter *v = &p->w->voter[i];
@@ -265,14 +301,6 @@ static bool take(struct play *p, const struct arrival *a)
 		watch_suspicion(p->w, v->key, play_rule.revision, p->now_ms);
 		return news;
 	}
-	struct vote vote = {
-		.present = true,
-		.verdict = a->down ? VERDICT_DOWN : VERDICT_UP,
-		.reason = a->down ? REASON_TCP_TIMEOUT : REASON_OK,
-		.started_at_ms = a->started_at_ms,
-		.ended_at_ms = a->ended_at_ms,
-		.revision = play_rule.revision,
-	};
 	watch_take(p->w, v->key, a->round, &vote, p->now_ms);
 	if (a->round == 0 && p->s->rivals && !p->voter[i].shadow)
 		rivals_take(&p->rivals, v->seat, a->down, p->now_ms, rival_opened, p);

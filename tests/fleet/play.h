@@ -5,7 +5,7 @@
 #define QUORATE_TESTS_FLEET_PLAY_H
 
 #include "coordinator/core/assign.h"
-#include "coordinator/core/watch.h"
+#include "coordinator/core/second_opinion.h"
 #include "tests/fleet/fleet.h"
 
 #include <stddef.h>
@@ -20,11 +20,13 @@ struct arrival {
 	int probe;
 	bool down;
 	bool suspicion; /* not a result, but the notice that the check is late */
+	bool opinion;   /* a second opinion for the burst that began with `round` */
 };
 
 /* What all monitors of a thread have in common. */
 struct notes {
 	struct totals *totals;
+	const struct quarantines *quarantines; /* they do not change during a stretch */
 	/* For each network: how many of its monitors a probe votes on, and how many contradict
 	 * it. */
 	uint8_t (*heard)[PROBES], (*against)[PROBES];
@@ -44,6 +46,7 @@ struct seated {
 	int64_t counted_since_ms; /* since when its votes have counted; -1: they do not */
 	/* Start and end of the last time in which they did not count. */
 	int64_t excluded_since_ms, excluded_until_ms;
+	int64_t liar_asked_at_ms; /* for a second opinion about its seat; 0: never */
 };
 
 struct play {
@@ -68,6 +71,8 @@ struct play {
 	struct rivals rivals;
 	int64_t outage_at_ms; /* the present or next long outage; -1: there is none */
 	bool detected[METHODS];
+	struct second_opinions opinions;
+	uint8_t opinion_stance[PROBES]; /* enum stance, at the last session */
 	struct watch *w;
 	_Alignas(max_align_t) unsigned char room[WATCH_SIZE(VOTERS)];
 };
@@ -97,6 +102,19 @@ void play_evaluate(struct play *p);
 /* Notes in SESSION that the stance of PROBE towards this monitor has changed. */
 void play_report_stance(
 	struct play *p, int probe, enum stance from, enum stance to, int32_t session);
+
+/* All probes, of which those in quarantine for this monitor are barred. */
+void play_candidates(
+	const struct play *p, const struct quarantines *quarantines, struct candidate c[PROBES]);
+/* Queues the result of a second opinion that PROBE begins at START_MS, if it will arrive. */
+void play_push_opinion(struct play *p, int probe, int64_t start_ms);
+
+/* ---- opinions.c */
+void opinions_ask(struct play *p, int first);
+/* Notes in SESSION the stances that have changed. */
+void opinions_report(struct play *p, int32_t session);
+/* Has the monitor evaluated when such a stance lapses. */
+void opinions_wake(struct play *p);
 
 /* ---- judge.c */
 /* Counts an alert that METHOD raises now. It rests on ROUNDS rounds, the first of which began at

@@ -43,6 +43,14 @@ static void all_probes(struct candidate c[PROBES])
 			(uint64_t)(i / PROBES_IN_REGION) + 1, .available = true};
 }
 
+void play_candidates(
+	const struct play *p, const struct quarantines *quarantines, struct candidate c[PROBES])
+{
+	all_probes(c);
+	for (int i = 0; i < PROBES; i++)
+		c[i].barred = quarantines_since(quarantines, i, play_organization(p->monitor)) != 0;
+}
+
 /* Seats the voters as if no probe were in quarantine. */
 static int seats_by_right(const struct play *p, struct assigned seats[VOTERS_MAX])
 {
@@ -147,10 +155,7 @@ void play_quarantine(struct play *p, const struct quarantines *quarantines, int6
 		excluded = excluded_of(p, quarantines, seats, n, now_ms, taken);
 		for (int i = 0; i < n; i++)
 			taken[i] = taken[i] && excluded.replaced;
-		all_probes(c);
-		for (int i = 0; i < PROBES; i++)
-			c[i].barred = quarantines_since(
-					      quarantines, i, play_organization(p->monitor)) != 0;
+		play_candidates(p, quarantines, c);
 		n = assign_replace(
 			monitor_hash(p->s, p->monitor), c, PROBES, 1, taken, seats, n, SEATS);
 		seat(p, seats, n, now_ms);
@@ -176,6 +181,7 @@ void play_begin(struct play *p, const struct fleet_setup *s, int monitor, struct
 		.evaluated_ms = -1};
 	p->w = (struct watch *)(void *)p->room;
 	watch_init(p->w, &play_rule, 0);
+	p->w->opinions = s->second_opinion ? &p->opinions : NULL;
 	seat(p, seats, seats_by_right(p, seats), 0);
 	p->n_right = p->w->n_voters;
 	memcpy(p->right, seats, (size_t)p->n_right * sizeof(*seats));

@@ -391,7 +391,7 @@ static void check_case(struct fault_case f)
 	for (f.q = 1; f.q <= f.n; f.q++) {
 		f.u = 1;
 		struct quorum_rule rule = {f.n, f.q, f.u};
-		struct seat_faults faults = {f.b, f.p, f.c};
+		struct seat_faults faults = {.lying = f.b, .broken = f.p, .silent = f.c};
 		bool no_false_alert = !can_become(&f, 'U', down);
 		bool no_missed_alert = !can_become(&f, 'D', ~down);
 		assert_int_equal(no_false_alert, f.q >= f.b + f.p + 1);
@@ -410,8 +410,9 @@ static void check_case(struct fault_case f)
 		check_told(&f, no_false_alert && no_missed_alert);
 	}
 	assert_int_equal(both_possible, f.n >= 2 * f.b + f.p + f.c + 1);
-	assert_int_equal(
-		both_possible, tolerance_possible(f.n, &(struct seat_faults){f.b, f.p, f.c}));
+	assert_int_equal(both_possible,
+		tolerance_possible(
+			f.n, &(struct seat_faults){.lying = f.b, .broken = f.p, .silent = f.c}));
 }
 
 /* Silence seat after seat: as long as the margin says so, q is still in reach when all others say

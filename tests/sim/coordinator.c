@@ -46,6 +46,9 @@ static void carry_out(struct world *wo, int monitor, const struct watch_action *
 		for (int i = 0; i < mo->n_seated; i++)
 			order(wo, monitor, (int)mo->w->voter[i].key - 1, a->first_round, a->rounds);
 		return;
+	case WATCH_ASK_OPINIONS:
+		opinions_ask(wo, monitor, a->first_opinion);
+		return;
 	case WATCH_STATE:
 		world_tell(wo, "%s: %s -> %s", mo->m->name, monitor_state_names[a->from],
 			monitor_state_names[a->to]);
@@ -272,10 +275,25 @@ static struct watch *seat_watch(struct world *wo, struct sim_monitor *mo)
 		watch_seat(w, i, mo->seats[i].seat, mo->seats[i].key);
 	if (mo->w)
 		watch_carry(w, mo->w);
+	else
+		mo->opinions = (struct second_opinions){0};
+	w->opinions = mo->m->policy.second_opinion && rule.rounds > 0 ? &mo->opinions : NULL;
 	for (int i = 0; i < mo->n_voters; i++)
 		watch_suspect(w, mo->seats[i].key, suspect_of(&wo->probe[mo->seats[i].key - 1]));
 	free(mo->w);
 	return w;
+}
+
+void coordinator_candidates(const struct world *wo, int monitor, struct candidate c[SCN_PROBES_MAX])
+{
+	for (int i = 0; i < wo->s->probes; i++)
+		c[i] = (struct candidate){
+			.key = (uint32_t)i + 1,
+			.hash = 0x9e3779b97f4a7c15U * (uint64_t)(i + 1),
+			.domain = (uint64_t)(i % wo->s->regions) + 1000,
+			.available = wo->probe[i].available,
+			.barred = quarantine_since(wo, i, monitor) != 0,
+		};
 }
 
 void coordinator_seat(struct world *wo, int monitor, bool revised)
@@ -286,14 +304,7 @@ void coordinator_seat(struct world *wo, int monitor, bool revised)
 	int n_old = mo->w ? mo->n_voters : 0, old_seats = mo->n_seats;
 
 	memcpy(old, mo->seats, sizeof(old));
-	for (int i = 0; i < wo->s->probes; i++)
-		c[i] = (struct candidate){
-			.key = (uint32_t)i + 1,
-			.hash = 0x9e3779b97f4a7c15U * (uint64_t)(i + 1),
-			.domain = (uint64_t)(i % wo->s->regions) + 1000,
-			.available = wo->probe[i].available,
-			.barred = quarantine_since(wo, i, monitor) != 0,
-		};
+	coordinator_candidates(wo, monitor, c);
 	mo->n_voters = assign_seats(mo->hash, c, (size_t)wo->s->probes, (int)mo->m->policy.seats,
 		(int)mo->m->policy.per_seat, old, n_old, mo->seats, &mo->n_seats);
 	mo->n_voters = quarantine_reseat(wo, monitor, c, mo->n_voters);
@@ -317,29 +328,42 @@ void coordinator_seat(struct world *wo, int monitor, bool revised)
 
 /* ---- health of probes */
 
+enum stance coordinator_stance(const struct world *wo, int monitor, int probe)
+{
+	const struct watch *w = wo->monitor[monitor].w;
+	int voter = watch_find(w, (uint32_t)probe + 1);
+	enum stance stance[VOTERS_MAX];
+	struct tally tally;
+
+	if (voter < 0)
+		return opinions_stance(wo, monitor, probe);
+	watch_stances(w, wo->now_ms, stance, &tally);
+	return stance[voter];
+}
+
 static struct probe_health_facts facts_of(struct world *wo, int probe)
 {
 	struct probe_health_facts f = {.held = wo->now_ms < wo->hold_from_ms + HOLD_MS};
 	const struct probe_health *h = &wo->probe[probe].health;
 	struct participation part = {0};
-	enum stance stance[VOTERS_MAX];
-	struct tally tally;
 
 	for (int i = 0; i < wo->s->n_monitors; i++) {
 		struct sim_monitor *mo = &wo->monitor[i];
 		int voter = watch_find(mo->w, (uint32_t)probe + 1);
-		if (voter < 0)
+		enum stance stance = coordinator_stance(wo, i, probe);
+		if (voter < 0 && stance == STANCE_NONE)
 			continue;
 		f.monitors++;
+		f.dissents += stance == STANCE_DISSENTS;
+		if (mo->m->interval_ms > f.dissent_after_ms)
+			f.dissent_after_ms = mo->m->interval_ms;
+		if (voter < 0)
+			continue;
 		participation_add(&part, mo->w, voter, true,
 			h->heard_since_ms > mo->seated_at_ms ? h->heard_since_ms : mo->seated_at_ms,
 			h->heard_at_ms);
-		watch_stances(mo->w, wo->now_ms, stance, &tally);
-		f.dissents += stance[voter] == STANCE_DISSENTS;
 		f.undetermined += mo->undetermined_explained && mo->w->voter[voter].suspect &&
 				  !wo->probe[probe].in_mass_silence;
-		if (mo->m->interval_ms > f.dissent_after_ms)
-			f.dissent_after_ms = mo->m->interval_ms;
 	}
 	f.excluded = participation_obstacle(&part, false, h->heard_at_ms) != REASON_OK;
 	return f;

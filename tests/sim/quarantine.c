@@ -85,22 +85,17 @@ int quarantine_reseat(struct world *wo, int monitor, struct candidate *c, int n)
 static size_t hear(
 	const struct world *wo, int probe, struct contradiction contradictions[SCN_MONITORS_MAX])
 {
-	enum stance stance[VOTERS_MAX];
-	struct tally tally;
 	size_t n = 0;
 
 	for (int i = 0; i < wo->s->n_monitors; i++) {
 		const struct sim_monitor *mo = &wo->monitor[i];
-		int voter = watch_find(mo->w, (uint32_t)probe + 1);
-		if (voter < 0)
-			continue;
-		watch_stances(mo->w, wo->now_ms, stance, &tally);
-		if (stance[voter] == STANCE_NONE)
+		enum stance stance = coordinator_stance(wo, i, probe);
+		if (stance == STANCE_NONE)
 			continue;
 		contradictions[n++] = (struct contradiction){
 			.organization = (uint64_t)mo->m->organization,
 			.network = (uint64_t)(mo->m->network ? mo->m->network : 1000 + i),
-			.dissents = stance[voter] == STANCE_DISSENTS,
+			.dissents = stance == STANCE_DISSENTS,
 			.interval_ms = mo->m->interval_ms,
 		};
 	}

@@ -82,7 +82,7 @@ static void read_option(struct reader *r, struct scn_monitor *m)
 	static const char *const names[] = {"interval", "timeout", "after", "gap", "rounds",
 		"seats", "per_seat", "down", "up", "undetermined_after", "recovered_after",
 		"flapping", "failures", "slow_is_down", "parent", "organization", "network",
-		"canary", NULL};
+		"canary", "second_opinion", "same_seats", NULL};
 
 	switch (reader_one_of(r, names, reader_next(r))) {
 	case 0:
@@ -146,6 +146,12 @@ static void read_option(struct reader *r, struct scn_monitor *m)
 		break;
 	case 17:
 		m->organization = QUARANTINE_CANARIES;
+		break;
+	case 18:
+		m->policy.second_opinion = true;
+		break;
+	case 19:
+		m->same_seats = true;
 		break;
 	}
 }
@@ -223,7 +229,7 @@ static void read_at_probe(struct reader *r, struct scn_step *step)
 static void read_at(struct reader *r)
 {
 	static const char *const words[] = {
-		"target", "probe", "coordinator", "monitor", "maintenance", NULL};
+		"target", "probe", "coordinator", "monitor", "maintenance", "voter", "spare", NULL};
 	struct scn_step *step = &r->s->step[r->s->n_steps++];
 
 	if (r->s->n_steps == SCN_STEPS_MAX)
@@ -259,6 +265,14 @@ static void read_at(struct reader *r)
 		step->monitor = reader_monitor(r);
 		reader_need(r, "for");
 		step->duration_ms = reader_duration(r);
+		break;
+	case 5:
+		step->role = ROLE_VOTER;
+		read_at_probe(r, step);
+		break;
+	case 6:
+		step->role = ROLE_SPARE;
+		read_at_probe(r, step);
 		break;
 	}
 }

@@ -10,6 +10,7 @@
  *                [recovered_after 0s] [flapping CHANGES WINDOW] (default 6 1h)
  *                [failures WINDOW WARNING% CRITICAL%] [slow_is_down] [parent NAME]
  *                [organization NUMBER] (default 1) [network NUMBER] (default: its own) [canary]
+ *                [second_opinion] [same_seats] (as the first monitor)
  *   monitors N [the same]          named m1 to mN; Q and U: majority, a number or a percentage
  *   latency 80ms                   of a check
  *   end 30m                        default: ten minutes after the last step
@@ -27,6 +28,8 @@
  *   at 10m probe 2 clock ahead|back 1h               its wall clock jumps
  *   at 10m probe 2 busy|idle                         cannot keep its schedule
  *   at 10m probe 2 deaf|hears                        burst orders to it are lost
+ *   at 10m voter 2 ...  or  spare 2 ...              as after "probe 2", for the first probe of
+ *                                                    region 2 with, or without, a seat on the first monitor
  *   at 10m monitor NAME revise                       a new revision
  *   at 10m maintenance NAME|all for 20m
  *   at 10m coordinator restart [for 20s]
@@ -37,7 +40,7 @@
  *   expect no alert KINDS [SUBJECT]
  *   expect exactly|at least|at most N alert KINDS [SUBJECT] [open at 20m]
  *   expect exactly|at least|at most N explained KINDS [SUBJECT]
- *   expect exactly|at least|at most N bursts [MONITOR]
+ *   expect exactly|at least|at most N bursts|opinions [MONITOR]
  *   expect alert|close KINDS [SUBJECT] within 10s    of the last step above
  *   expect state MONITOR|all STATE at 20m
  *   expect quarantine|no quarantine 2 from MONITOR|all at 20m      (probe 2's votes)
@@ -80,6 +83,7 @@ struct scn_monitor {
 	struct quorum_policy policy;
 	int organization; /* QUARANTINE_CANARIES: the operator's canaries */
 	int network;      /* 0: its own */
+	bool same_seats;
 };
 
 /* What a check finds. */
@@ -120,7 +124,11 @@ enum scn_what {
 	AT_MAINTENANCE, /* monitor, duration */
 };
 
+/* What the number after "probe", "voter" or "spare" means. For the last two it is a region. */
+enum scn_role { ROLE_PROBE, ROLE_VOTER, ROLE_SPARE };
+
 struct scn_step {
+	enum scn_role role;
 	int64_t at_ms;
 	enum scn_what what;
 	int probe, monitor;
@@ -139,6 +147,7 @@ enum scn_expectation {
 	EXPECT_STATE,      /* monitor, state, at_ms */
 	EXPECT_SEVERITY,   /* severity, kinds: some alert had it */
 	EXPECT_BURSTS,     /* relation, number */
+	EXPECT_OPINIONS,   /* the same: requests for a second opinion */
 	EXPECT_PROMOTED,   /* monitor */
 	EXPECT_QUARANTINE, /* number: 1 or 0; probe, monitor, at_ms */
 	EXPECT_SEAT,       /* the same */

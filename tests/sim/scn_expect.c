@@ -38,6 +38,8 @@ static void read_counted(struct reader *r, struct scn_expect *e)
 	read_relation(r, e);
 	if (reader_accept(r, "bursts") || reader_accept(r, "burst")) {
 		e->what = EXPECT_BURSTS;
+	} else if (reader_accept(r, "opinions")) {
+		e->what = EXPECT_OPINIONS;
 	} else {
 		e->what = EXPECT_ALERTS;
 		if (reader_accept(r, "explained"))

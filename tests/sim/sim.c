@@ -73,6 +73,8 @@ static int count_of_monitors(
 			continue;
 		if (e->what == EXPECT_BURSTS)
 			n += o->bursts[i];
+		if (e->what == EXPECT_OPINIONS)
+			n += o->opinions[i];
 		for (int kind = 0; e->what == EXPECT_EXPLAINED && kind < ALERT_KIND_COUNT; kind++)
 			if (e->kinds & (1U << kind))
 				n += o->explained[i][kind];
@@ -135,6 +137,7 @@ static bool is_met(const struct scn *s, const struct scn_expect *e, const struct
 		return count_records(e, o) > 0;
 	case EXPECT_EXPLAINED:
 	case EXPECT_BURSTS:
+	case EXPECT_OPINIONS:
 		return compare(e->relation, count_of_monitors(s, e, o), e->number);
 	case EXPECT_STATE:
 		return all_have_state(s, e, o);

@@ -102,8 +102,25 @@ static void take_step_of(struct world *wo, const struct scn_step *step, int moni
 	}
 }
 
-void steps_take(struct world *wo, const struct scn_step *step)
+static int probe_of(struct world *wo, const struct scn_step *step)
 {
+	const struct sim_monitor *mo = &wo->monitor[0];
+
+	if (step->role == ROLE_PROBE)
+		return step->probe;
+	for (int i = step->probe; mo->w && i < wo->s->probes; i += wo->s->regions)
+		if ((watch_find(mo->w, (uint32_t)i + 1) >= 0) == (step->role == ROLE_VOTER))
+			return i;
+	world_broken(wo, "region %d has no such probe", step->probe + 1);
+	return step->probe;
+}
+
+void steps_take(struct world *wo, const struct scn_step *written)
+{
+	struct scn_step resolved = *written;
+	const struct scn_step *step = &resolved;
+
+	resolved.probe = probe_of(wo, written);
 	switch (step->what) {
 	case AT_TARGET:
 	case AT_SIGHT:

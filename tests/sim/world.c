@@ -178,7 +178,7 @@ static void check(struct world *wo, struct event e)
 	int64_t jitter_ms = e.round == 0 ? random_below(wo, m->interval_ms / 50) : 0;
 	int64_t latency_ms = wo->s->latency_ms / 2 + random_below(wo, wo->s->latency_ms);
 	end.type = EV_END;
-	end.revision = pair->revision;
+	end.revision = e.opinion ? e.revision : pair->revision;
 	end.view = look(wo, e.monitor, e.probe);
 	if (end.view.hangs || latency_ms > m->timeout_ms)
 		latency_ms = m->timeout_ms;
@@ -271,7 +271,10 @@ static void arrive(struct world *wo, const struct event *e)
 	vote.severity[THRESHOLD_SLOW] = (uint8_t)e->view.slow;
 	coordinator_heard(wo, e->probe);
 	mo->w->held = wo->now_ms < mo->hold_until_ms;
-	watch_vote(mo->w, (uint32_t)e->probe + 1, e->round, &vote, wo->now_ms, &actions);
+	if (e->opinion)
+		second_opinion_take(mo->w, (uint32_t)e->probe + 1, e->round, &vote, wo->now_ms);
+	else
+		watch_vote(mo->w, (uint32_t)e->probe + 1, e->round, &vote, wo->now_ms, &actions);
 	coordinator_evaluate(wo, e->monitor, &actions);
 }
 
@@ -378,7 +381,9 @@ static void begin(struct world *wo, uint64_t seed)
 	for (int i = 0; i < wo->s->n_monitors; i++)
 		wo->monitor[i] = (struct sim_monitor){
 			.m = &wo->s->monitor[i],
-			.hash = 0xd1342543de82ef95U * ((uint64_t)i + 1 + 1000 * seed),
+			.hash = 0xd1342543de82ef95U *
+				((wo->s->monitor[i].same_seats ? 0 : (uint64_t)i) + 1 +
+					1000 * seed),
 			.revision = 1,
 			.view = {.verdict = VERDICT_UP, .reason = REASON_OK},
 		};

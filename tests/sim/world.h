@@ -45,7 +45,7 @@ struct outcome {
 	int n_states[SCN_MONITORS_MAX];
 	struct standing_record quarantine[WORLD_STANDINGS_MAX], seat[WORLD_STANDINGS_MAX];
 	int n_quarantine, n_seats;
-	int bursts[SCN_MONITORS_MAX];
+	int bursts[SCN_MONITORS_MAX], opinions[SCN_MONITORS_MAX];
 	int explained[SCN_MONITORS_MAX][ALERT_KIND_COUNT];
 	char broken[160]; /* a rule that must hold in every world, and did not; "": none */
 };

@@ -10,6 +10,7 @@
 #include "coordinator/core/mass_silence.h"
 #include "coordinator/core/participation.h"
 #include "coordinator/core/quorum_loss.h"
+#include "coordinator/core/second_opinion.h"
 #include "probe/clock_jump.h"
 
 #define EPOCH_MS        1000000000
@@ -47,6 +48,7 @@ struct event {
 	int64_t started_at_ms, ended_at_ms;
 	int64_t link_ms; /* EV_ARRIVE: time from the probe to the coordinator */
 	struct scn_view view;
+	bool opinion; /* the check is a second opinion for the burst that began with `round` */
 };
 
 struct sim_probe {
@@ -83,6 +85,7 @@ struct sim_monitor {
 	int64_t revision;
 	struct scn_view view;
 	struct watch *w;
+	struct second_opinions opinions;
 	struct assigned seats[VOTERS_MAX];
 	int n_voters, n_seated, n_seats; /* the shadows follow after the n_seated voters */
 	bool seated[SCN_PROBES_MAX];     /* the seats as recorded last */
@@ -143,6 +146,10 @@ void coordinator_start(struct world *wo); /* restores the open alerts, and holds
 void coordinator_stop(struct world *wo);
 void coordinator_hold(struct world *wo, int64_t at_most_ms);
 void coordinator_evaluate(struct world *wo, int monitor, struct watch_actions *actions);
+void coordinator_candidates(
+	const struct world *wo, int monitor, struct candidate c[SCN_PROBES_MAX]);
+/* What PROBE says about MONITOR, as a voter or in a second opinion, compared with the decision. */
+enum stance coordinator_stance(const struct world *wo, int monitor, int probe);
 void coordinator_seat(struct world *wo, int monitor, bool revised);
 /* Tells PROBE its assignment to MONITOR, or that it has none any more. */
 void coordinator_tell(struct world *wo, int monitor, int probe);
@@ -164,6 +171,10 @@ enum quarantine_change { QUARANTINE_SAME, QUARANTINE_CHANGED, QUARANTINE_RESEATS
 enum quarantine_change quarantine_judge(struct world *wo, int probe, bool held);
 /* Restores the quarantine of PROBE after a restart of the coordinator, without its evidence. */
 void quarantine_restart(struct world *wo, int probe);
+
+/* ---- opinions.c */
+void opinions_ask(struct world *wo, int monitor, int first);
+enum stance opinions_stance(const struct world *wo, int monitor, int probe);
 
 /* ---- mass_silence.c */
 /* Finds out whether most probes are silent, which is a single alert. */

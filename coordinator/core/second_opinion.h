@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Second opinions: before a disputed outage is confirmed, other probes check the target. Pure.
+ *
+ * A burst towards DOWN is disputed while q seats say down and another seat says that the target
+ * works, each by its newest vote in that burst. From the start of the last round on, the watch
+ * then wants one opinion for each seat that says down, once per burst (WATCH_ASK_OPINIONS). It
+ * comes from a probe in the same region that has no seat.
+ *
+ * - Only a success within timeout + 2 s overrules the seat. After a failure or silence, and if no
+ *   probe can be asked, its vote stands.
+ * - A disputed burst is confirmed as soon as q votes stand, and fails when that has become
+ *   impossible. A burst that is not disputed, or no longer, waits for nothing.
+ * - An opinion is no vote. It has no part in a recovery, in a threshold or in a regional alert, nor
+ *   in a decision that scheduled votes make without a burst.
+ */
+#ifndef QUORATE_CORE_SECOND_OPINION_H
+#define QUORATE_CORE_SECOND_OPINION_H
+
+#include "coordinator/core/assign.h"
+#include "coordinator/core/watch.h"
+
+struct second_opinion {
+	uint32_t voter; /* key of the voter whose seat says down */
+	uint32_t key;   /* of the probe that was asked, set by the caller; 0: none was */
+	int64_t asked_at_ms;
+	struct vote vote;
+};
+
+/* The opinions of the last burst that wanted any. A zeroed struct has none. */
+struct second_opinions {
+	int64_t first_round; /* of that burst */
+	/* They have prevented a confirmation, and the scheduled votes have said DOWN ever since. */
+	bool overruled;
+	int n;
+	struct second_opinion item[SEATS_MAX];
+};
+
+enum opinion_state {
+	OPINION_UNASKED,
+	OPINION_PENDING,
+	OPINION_SILENT, /* no result in time, or the probe could not check */
+	OPINION_CONFIRMS,
+	OPINION_OVERRULES
+};
+/* unasked pending silent confirms overrules */
+extern const char *const opinion_state_names[];
+enum opinion_state second_opinion_state(const struct watch *w, int index, int64_t now_ms);
+/* The instant from which a result for the opinion INDEX is too late. */
+int64_t second_opinion_deadline(const struct watch *w, int index);
+
+/*
+ * The key of the probe to ask for the opinion INDEX; 0: there is none. C has the eligible probes,
+ * the voters among them, with their regions as domains. The choice differs from burst to burst, so
+ * that a probe which lies cannot overrule the same seat every time.
+ */
+uint32_t second_opinion_choose(const struct watch *w, int index, uint64_t monitor_hash,
+	const struct candidate *c, size_t n);
+
+/* Whether C has a probe that could be asked about the voter KEY. */
+bool second_opinion_is_possible(
+	const struct watch *w, uint32_t key, const struct candidate *c, size_t n);
+
+/* Takes the result of probe KEY, which was asked in the burst that began with FIRST_ROUND. Returns
+ * the index of its opinion, and the caller has to call watch_tick(); or -1 if it does not count. */
+int second_opinion_take(struct watch *w, uint32_t key, int64_t first_round, const struct vote *vote,
+	int64_t now_ms);
+
+/*
+ * Compares the opinion INDEX with the outage that its burst has confirmed, as evidence for a
+ * quarantine. The probe is not asked again, so its stance lasts as long as the outage, but not beyond
+ * second_opinion_lapses_at(), which leaves enough time for a dispute. NONE: the burst confirmed nothing.
+ */
+enum stance second_opinion_stance(const struct watch *w, int index, int64_t now_ms);
+int64_t second_opinion_lapses_at(const struct watch *w, int index);
+
+#endif
