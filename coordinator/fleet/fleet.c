@@ -136,7 +136,8 @@ void fleet_drop(struct fleet *f, uint32_t probe_key, const struct id *monitor)
 
 	if (!m)
 		return;
-	if (order_log_has(&m->orders, monitor, &revision))
+	if (order_log_has(&m->orders, monitor, &revision) &&
+		registry_monitor(f->c->registry, monitor)) /* others have no history */
 		tenure_add(m, monitor);
 	order_log_drop(&m->orders, monitor);
 	fleet_wake(m);
@@ -340,6 +341,21 @@ static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
 	fleet_trace(arg, key, order);
 }
 
+static void check_once_hook(void *arg, uint32_t key, struct monitor *monitor)
+{
+	struct member *m = fleet_member(arg, key);
+
+	order_log_try(&m->orders, monitor);
+	fleet_wake(m);
+}
+
+static bool connected_hook(void *arg, uint32_t key)
+{
+	const struct member *m = fleet_find(arg, key);
+
+	return m && m->session[0];
+}
+
 static bool floods_hook(void *arg, uint32_t key)
 {
 	return fleet_floods(arg, key);
@@ -382,6 +398,8 @@ struct fleet *fleet_open(struct coordinator *c)
 						.drop = drop_hook,
 						.burst = burst_hook,
 						.trace = trace_hook,
+						.check_once = check_once_hook,
+						.connected = connected_hook,
 						.floods = floods_hook,
 						.not_judged = not_judged_hook,
 						.hung_up = hung_up_hook,

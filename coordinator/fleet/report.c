@@ -78,8 +78,11 @@ static bool take_result(struct fleet *f, struct member *m, const struct probe *p
 	f->counts.duplicate_results += repeat;
 	if (trial_take(f, probe, r))
 		return true;
-	if (!registry_monitor(f->c->registry, &r->monitor))
-		return true; /* the monitor was removed meanwhile and has no history any more */
+	if (!registry_monitor(f->c->registry, &r->monitor)) {
+		/* A second opinion, or the monitor was removed meanwhile. Neither has a history. */
+		verdicts_opinion(f->c->verdicts, probe, r);
+		return true;
+	}
 	if (!tenure_covers(m, r)) {
 		f->counts.foreign_results++;
 		return true; /* the probe was not asked to check this monitor */

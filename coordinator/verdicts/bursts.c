@@ -126,3 +126,19 @@ bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost)
 	}
 	return true;
 }
+
+bool bursts_afford_opinion(struct watched_monitor *wd, uint32_t key)
+{
+	struct probe_record *s = verdicts_record(wd->v, key);
+	struct budget *own = &s->budget[BUDGET_CONFIRMATION];
+	int64_t rate = budget_of_probe(s->scheduled_per_1000_s, BUDGET_CONFIRMATION);
+	struct target_budget *target = target_of(wd->v, &wd->entry->m);
+	int64_t now_ms = clock_now_ms();
+
+	if (!budget_has(own, rate, 1, now_ms) ||
+		!budget_has(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms))
+		return false;
+	budget_take(own, rate, 1, now_ms);
+	budget_take(&target->budget, BUDGET_OF_TARGET_PER_1000_S, 1, now_ms);
+	return true;
+}

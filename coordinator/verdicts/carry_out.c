@@ -3,6 +3,7 @@
  * and passes alerts with their evidence to alerts.c. No other file does that. */
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -196,6 +197,9 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 	switch (action->type) {
 	case WATCH_ORDER_BURST:
 		order_burst(wd, action);
+		break;
+	case WATCH_ASK_OPINIONS:
+		second_opinions_ask(wd, action->first_opinion);
 		break;
 	case WATCH_STATE:
 		change_state(wd, m, action);

@@ -217,6 +217,7 @@ struct verdicts {
 	struct inquiry *inquiries;
 	int64_t inquiries_since_ms;
 	int n_inquiries;
+	struct opinion_request *opinion_requests; /* see second_opinions.c */
 	struct picture_request *picture_requests; /* see pictures.c */
 };
 
@@ -225,6 +226,8 @@ const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key);
 struct watched_monitor *verdicts_find(
 	const struct verdicts *v, const struct id *monitor); /* NULL: there is none */
 struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key);
+/* The vote in R, which has arrived at NOW_MS. */
+struct vote verdicts_vote_of(const struct result *r, int64_t now_ms);
 /* Queues WD for an evaluation, in one of the next turns of the loop. */
 void verdicts_evaluate(struct watched_monitor *wd);
 
@@ -295,6 +298,8 @@ _Static_assert(VOTERS_MAX <= 64, "each voter has a bit");
 /* Takes the checks from the budgets of the voters of WD and of its target. Returns false, and takes nothing, if a budget does not
  * have them. */
 bool bursts_afford(struct watched_monitor *wd, const struct burst_cost *cost);
+/* The same for one check by the probe KEY, which is no voter. */
+bool bursts_afford_opinion(struct watched_monitor *wd, uint32_t key);
 /* Drops full budgets; to be called about once a second. */
 void bursts_sweep(struct verdicts *v, int64_t now_ms);
 void bursts_clear(struct verdicts *v);
@@ -435,6 +440,9 @@ void forecasts_soon(struct verdicts *v);
 void forecasts_stop(struct verdicts *v);
 
 /* ---- seating.c */
+/* Lists the probes that may check M, with their failure domains at LEVEL. The caller frees *OUT. */
+size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
+	enum failure_domain level, struct candidate **out);
 /* Determines the voters of WD anew, and tells the fleet what has changed. REVISED: the monitor
  * itself has changed, so all voters are informed. */
 void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised);

@@ -7,6 +7,7 @@
 #include "coordinator/core/tolerance.h"
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -59,6 +60,21 @@ static void gather_participation(struct probe_record *s, const struct watched_mo
 		since_ms > wd->seated_at_ms ? since_ms : wd->seated_at_ms, s->health.heard_at_ms);
 }
 
+/* Counts second opinions about the present outage like votes. */
+static void gather_opinions(const struct watched_monitor *wd)
+{
+	for (int i = 0; wd->w->opinions && i < wd->w->opinions->n; i++) {
+		enum stance stance = second_opinion_stance(wd->w, i, wd->v->session_at_ms);
+		struct probe_record *s = verdicts_record(wd->v, wd->w->opinions->item[i].key);
+		if (!s || stance == STANCE_NONE)
+			continue;
+		s->gathered.monitors++;
+		s->gathered.dissents += stance == STANCE_DISSENTS;
+		if (wd->w->rule.interval_ms > s->gathered.dissent_after_ms)
+			s->gathered.dissent_after_ms = wd->w->rule.interval_ms;
+	}
+}
+
 static void gather(struct watched_monitor *wd)
 {
 	const struct registered *entry = wd->entry;
@@ -88,6 +104,7 @@ static void gather(struct watched_monitor *wd)
 			list(&s->undetermined, &s->gathered.undetermined, &entry->m);
 		unseen |= wd->explained && s->in_mass_silence;
 	}
+	gather_opinions(wd);
 	if (unseen)
 		list(&wd->v->unseen, &wd->v->n_unseen, &entry->m);
 }

@@ -11,6 +11,7 @@
  * count.
  */
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -115,26 +116,39 @@ static void add_contradiction(struct quarantine_case *q, struct contradiction t)
 	q->contradictions[q->n_contradictions++] = t;
 }
 
-void quarantine_gather(struct watched_monitor *wd)
+/* Notes the stance OWN of the probe KEY. VOTERS has those of the voters of WD. */
+static void gather_one(
+	const struct watched_monitor *wd, const enum stance *voters, uint32_t key, enum stance own)
 {
 	const struct monitor *m = &wd->entry->m;
+	struct probe_record *s = verdicts_record(wd->v, key);
+
+	if (!s || !s->quarantine || own == STANCE_NONE)
+		return;
 	uint64_t organization = is_canary(m) ? QUARANTINE_CANARIES
 					     : quarantine_organization(monitor_organization(m));
+	add_contradiction(
+		s->quarantine, (struct contradiction){
+				       .organization = organization,
+				       .network = network_of(wd, m, voters, watch_find(wd->w, key)),
+				       .dissents = own == STANCE_DISSENTS,
+				       .interval_ms = m->interval_ms,
+			       });
+}
+
+void quarantine_gather(struct watched_monitor *wd)
+{
+	const struct watch *w = wd->w;
+	int64_t now_ms = wd->v->session_at_ms;
 	enum stance stance[VOTERS_MAX];
 	struct tally tally;
 
-	watch_stances(wd->w, wd->v->session_at_ms, stance, &tally);
-	for (int i = 0; i < wd->w->n_voters; i++) {
-		struct probe_record *s = verdicts_record(wd->v, wd->w->voter[i].key);
-		if (!s || !s->quarantine || stance[i] == STANCE_NONE)
-			continue;
-		add_contradiction(s->quarantine, (struct contradiction){
-							 .organization = organization,
-							 .network = network_of(wd, m, stance, i),
-							 .dissents = stance[i] == STANCE_DISSENTS,
-							 .interval_ms = m->interval_ms,
-						 });
-	}
+	watch_stances(w, now_ms, stance, &tally);
+	for (int i = 0; i < w->n_voters; i++)
+		gather_one(wd, stance, w->voter[i].key, stance[i]);
+	for (int i = 0; w->opinions && i < w->opinions->n; i++)
+		gather_one(
+			wd, stance, w->opinions->item[i].key, second_opinion_stance(w, i, now_ms));
 }
 
 /* ---- the decision */

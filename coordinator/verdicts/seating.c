@@ -8,6 +8,7 @@
 #include "coordinator/core/watch.h"
 #include "coordinator/core/rule.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -17,7 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static size_t collect(const struct verdicts *v, const struct monitor *m, struct candidate **out)
+size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
+	enum failure_domain level, struct candidate **out)
 {
 	struct registry *r = v->c->registry;
 	struct candidate *list = NULL;
@@ -32,8 +34,7 @@ static size_t collect(const struct verdicts *v, const struct monitor *m, struct 
 		list[n++] = (struct candidate){
 			.key = probe->key,
 			.hash = id_hash(&probe->id),
-			.domain = registry_domain(r, probe,
-				m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain),
+			.domain = registry_domain(r, probe, level),
 			.available = s && s->available && !probe->drained && probe->token_hash &&
 				     s->health.fault != FAULT_TWINS,
 			.barred = quarantine_since(s, m) != 0,
@@ -158,7 +159,9 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 		seats[0].key = verdicts_witness_probe.key;
 		n = n_seats = 1;
 	} else if (registry_is_checked(entry)) {
-		size_t n_candidates = collect(wd->v, m, &candidates);
+		size_t n_candidates = seating_candidates(wd->v, m,
+			m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain,
+			&candidates);
 		n_candidates = keep_reaching(wd, candidates, n_candidates);
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
 			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);
@@ -177,6 +180,7 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	for (int i = 0; i < n; i++)
 		watch_suspect(wd->w, seats[i].key, probe_health_suspects(wd->v, seats[i].key));
 	quarantine_apply(wd);
+	second_opinions_setup(wd, entry);
 	carry_evidence(wd, old, n_old);
 	tell_fleet(wd, old, n_old, old_seats, n, revised);
 	free(old);

@@ -14,6 +14,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -179,6 +180,7 @@ static void watched_free(struct watched_monitor *wd)
 	free(wd->seats);
 	free(wd->ancestor);
 	free(wd->unreachable);
+	second_opinions_free(wd);
 	free(wd->w);
 	free(wd);
 }
@@ -236,6 +238,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 		return;
 	for (int i = 0; i < wd->w->n_voters; i++)
 		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
+	second_opinions_withdraw(wd);
 	withdraw_alerts(wd, "the monitor was deleted");
 	watched_free(wd);
 }
@@ -476,11 +479,8 @@ static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct
 	return r->age_ms > (half_ms < 10000 ? half_ms : 10000);
 }
 
-enum vote_outcome verdicts_result(
-	struct verdicts *v, const struct probe *probe, const struct result *r, const char *text)
+struct vote verdicts_vote_of(const struct result *r, int64_t now_ms)
 {
-	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
-	int64_t now_ms = clock_now_ms();
 	struct vote vote = {
 		.present = true,
 		.verdict = r->verdict,
@@ -490,12 +490,22 @@ enum vote_outcome verdicts_result(
 		.revision = r->monitor_revision,
 	};
 
+	for (int t = 0; t < THRESHOLD_COUNT; t++)
+		vote.severity[t] = (uint8_t)r->severity[t];
+	return vote;
+}
+
+enum vote_outcome verdicts_result(
+	struct verdicts *v, const struct probe *probe, const struct result *r, const char *text)
+{
+	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
+	int64_t now_ms = clock_now_ms();
+
 	if (!wd || watch_find(wd->w, probe->key) < 0)
 		return VOTE_NOT_ASSIGNED;
 	if (is_late(wd, probe->key, r))
 		return VOTE_LATE;
-	for (int t = 0; t < THRESHOLD_COUNT; t++)
-		vote.severity[t] = (uint8_t)r->severity[t];
+	struct vote vote = verdicts_vote_of(r, now_ms);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		keep_evidence(wd, probe->key, r, text);

@@ -26,6 +26,9 @@ struct verdicts_hooks {
 		void *arg, uint32_t probe_key, const struct id *monitor, int seat, int n_seats);
 	void (*drop)(void *arg, uint32_t probe_key, const struct id *monitor);
 	void (*burst)(void *arg, uint32_t probe_key, const struct burst_order *order);
+	/* Lets the probe check M, which is not registered, at once. M is borrowed until drop(). */
+	void (*check_once)(void *arg, uint32_t probe_key, struct monitor *m);
+	bool (*connected)(void *arg, uint32_t probe_key); /* whether it has a session */
 	/* Asks the probe for the path to a host. */
 	void (*trace)(void *arg, uint32_t probe_key, const struct trace_order *order);
 	/* Asks the probe for the screenshot of a failure. */
@@ -55,7 +58,9 @@ void verdicts_capable(struct verdicts *v, const struct probe *probe);
  * result that was delayed does not vote. */
 enum vote_outcome verdicts_result(struct verdicts *v, const struct probe *probe,
 	const struct result *result, const char *text);
-/* The same for what the coordinator itself has seen of a monitor that no probe checks. */
+/* Takes a RESULT about no registered monitor. It counts only if PROBE was asked for it as a second opinion. */
+void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struct result *result);
+/* The same as verdicts_result() for what the coordinator itself has seen of a monitor that no probe checks. */
 void verdicts_witness(struct verdicts *v, const struct result *result, const char *text);
 /* The coordinator as the probe of such results: it has a name and a region, and is not registered. */
 extern const struct probe verdicts_witness_probe;
@@ -134,6 +139,7 @@ int64_t verdicts_worked_at_ms(const struct verdicts *v);
 struct verdict_counts {
 	int64_t by_state[STATE_MAINTENANCE + 1];
 	int64_t votes, bursts, bursts_denied, transitions;
+	int64_t opinions, overruling_opinions; /* second opinions that were requested; successes */
 	/* The number of monitors whose quorum cannot be reached now (blind), or could not if one
 	 * more seat, two more, or even more seats fell silent. Counted once a second, without
 	 * monitors that were never checked. */

@@ -8,6 +8,7 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -175,6 +176,32 @@ static void hold_unanswered(
 				      "answered, scheduled checks confirm in its place");
 }
 
+static void hold_opinions(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
+{
+	const struct watch *w = wd->w;
+	char left[SPAN_SIZE];
+
+	if (!w->opinions || w->burst.goal != BURST_DOWN ||
+		w->opinions->first_round != w->burst.first_round)
+		return;
+	for (int i = 0; i < w->opinions->n; i++)
+		if (second_opinion_state(w, i, now_ms) == OPINION_PENDING)
+			h->until_ms = second_opinion_deadline(w, i);
+	if (h->until_ms != 0)
+		h->words =
+			mem_printf("the outage is disputed, so other probes in the failing regions "
+				   "are checking: for another %s at most",
+				span(h->until_ms - now_ms, left));
+}
+
+static void hold_overruled(struct watched_monitor *wd, int64_t now_ms UNUSED, struct wait_reason *h)
+{
+	if (wd->w->opinions && wd->w->opinions->overruled)
+		h->words =
+			mem_strdup("no down alert opens: other probes in failing regions reached "
+				   "the target (quorum.second_opinion)");
+}
+
 static void hold_backoff(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
 {
 	const struct watch *w = wd->w;
@@ -234,6 +261,8 @@ static const struct {
 	{"silence", hold_silence},
 	{"budget", hold_budget},
 	{"unanswered", hold_unanswered},
+	{"second_opinion", hold_opinions},
+	{"overruled", hold_overruled},
 	{"backoff", hold_backoff},
 	{"undetermined_after", hold_undetermined},
 	{"told_by_probes", hold_told_by_probes},

@@ -29,11 +29,45 @@ static void warn_of_loss(const struct monitor *m, const char *path, struct probl
 			"is reached only when all packets are lost, which is down; raise request.packets");
 }
 
+static void note_secret(void *arg, const struct credential_place *at)
+{
+	*(bool *)arg |= at->secret != NULL;
+}
+
+static bool uses_secrets(const struct monitor *m)
+{
+	bool any = false;
+
+	monitor_each_credential(m, "", note_secret, &any);
+	return any;
+}
+
+const char *monitor_second_opinion_obstacle(const struct monitor *m)
+{
+	if (m->quorum.rounds == 0)
+		return "quorum.rounds is 0, which allows no extra checks";
+	return uses_secrets(m) ? "secrets are sent only to probes with a seat" : NULL;
+}
+
+/* This is no error, so that the option can be a default for monitors of all kinds. */
+static void warn_of_second_opinion(
+	const struct monitor *m, const char *path, struct problems *warnings)
+{
+	if (m->quorum.rounds == 0)
+		problems_add_at(warnings, path, "quorum.second_opinion",
+			"has no effect, because quorum.rounds is 0, which allows no extra checks; set it to false here");
+	else if (uses_secrets(m))
+		problems_add_at(warnings, path, "quorum.second_opinion",
+			"has no effect, because secrets are sent only to probes with a seat; set it to false here");
+}
+
 void monitor_warn_of_check(const struct monitor *m, const char *path, struct problems *warnings)
 {
 	if (m->target == NULL)
 		return;
 	warn_of_family(m, path, warnings);
+	if (m->quorum.second_opinion)
+		warn_of_second_opinion(m, path, warnings);
 	if (m->type == CHECK_PING)
 		warn_of_loss(m, path, warnings);
 	if (m->type == CHECK_REGISTRATION)

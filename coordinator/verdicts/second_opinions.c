@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/verdicts/second_opinions.h"
+
+#include "coordinator/explain/json.h"
+#include "proto/base/buf.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/rand.h"
+#include "proto/monitor/monitor_warnings.h"
+
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define REGIONS_TEXT_MAX_BYTES 2048
+
+/* What the probes were asked to check in one burst. It exists while a result is awaited. */
+struct opinion_request {
+	struct monitor m; /* the copy */
+	struct watched_monitor *wd;
+	int64_t first_round;
+	uint32_t pending[SEATS_MAX]; /* keys of the probes that have the copy */
+	int n_pending;
+	struct timer deadline;
+	UT_hash_handle hh; /* verdicts.opinion_requests, by the id of the copy */
+};
+
+/* The room of one monitor, to whose first member its watch points. */
+struct opinions {
+	struct second_opinions core;
+	char *detail[SEATS_MAX]; /* of the results, in the order of core.item */
+	struct opinion_request *request;
+};
+_Static_assert(offsetof(struct opinions, core) == 0, "opinions_of() casts the pointer");
+
+static struct opinions *opinions_of(const struct watched_monitor *wd)
+{
+	return wd->w ? (struct opinions *)wd->w->opinions : NULL;
+}
+
+/* ---- requests */
+
+static void request_free(struct opinion_request *r)
+{
+	opinions_of(r->wd)->request = NULL;
+	HASH_DEL(r->wd->v->opinion_requests, r);
+	timer_clear(&r->deadline);
+	monitor_clear(&r->m);
+	free(r);
+}
+
+static void request_drop(struct opinion_request *r, int i)
+{
+	const struct verdicts_hooks *probes = &r->wd->v->hooks;
+
+	probes->drop(probes->arg, r->pending[i], &r->m.id);
+	r->pending[i] = r->pending[--r->n_pending];
+}
+
+static void request_end(void *arg)
+{
+	struct opinion_request *r = arg;
+
+	while (r->n_pending > 0)
+		request_drop(r, 0);
+	request_free(r);
+}
+
+static struct opinion_request *request_new(struct watched_monitor *wd)
+{
+	struct opinion_request *r = mem_alloc(sizeof(*r));
+	json_t *wire = monitor_encode(&wd->entry->m, SCHEMA_WIRE);
+	struct problems problems = {0};
+	int error = monitor_decode(wire, SCHEMA_WIRE, "", &r->m, &problems);
+
+	json_decref(wire);
+	if (error) { /* a stored monitor that this version would reject */
+		monitor_clear(&r->m);
+		free(r);
+		return NULL;
+	}
+	r->m.id = id_new();
+	r->wd = wd;
+	r->first_round = wd->w->opinions->first_round;
+	timer_init(&r->deadline, wd->v->c->loop, request_end, r);
+	HASH_ADD(hh, wd->v->opinion_requests, m.id, sizeof(r->m.id), r);
+	return r;
+}
+
+/* ---- the room */
+
+void second_opinions_withdraw(struct watched_monitor *wd)
+{
+	struct opinions *all = opinions_of(wd);
+
+	if (all && all->request)
+		request_end(all->request);
+}
+
+void second_opinions_free(struct watched_monitor *wd)
+{
+	struct opinions *all = opinions_of(wd);
+
+	if (!all)
+		return;
+	if (all->request)
+		request_free(all->request);
+	for (int i = 0; i < SEATS_MAX; i++)
+		free(all->detail[i]);
+	free(all);
+	wd->w->opinions = NULL;
+}
+
+void second_opinions_setup(struct watched_monitor *wd, const struct registered *entry)
+{
+	const struct monitor *m = &entry->m;
+
+	if (!m->quorum.second_opinion || !registry_is_checked(entry) ||
+		monitor_second_opinion_obstacle(m)) {
+		second_opinions_withdraw(wd);
+		second_opinions_free(wd);
+	} else if (!wd->w->opinions) {
+		struct opinions *all = mem_alloc(sizeof(*all));
+		wd->w->opinions = &all->core;
+	}
+}
+
+/* ---- asking */
+
+/* Whether the results of the probe would count if it had a seat. */
+static bool is_credible(const struct watched_monitor *wd, uint32_t key)
+{
+	return quarantine_since(verdicts_record(wd->v, key), &wd->entry->m) == 0 &&
+	       probe_health_exclusion(wd->v, key) == EXCLUDED_NOT;
+}
+
+/* The candidates for seats, by region. An available one can also respond now. The caller frees *OUT. */
+static size_t collect(const struct watched_monitor *wd, struct candidate **out)
+{
+	const struct verdicts *v = wd->v;
+	size_t n = seating_candidates(v, &wd->entry->m, DOMAIN_REGION, out);
+
+	for (struct candidate *c = *out; n > 0 && c < *out + n; c++)
+		c->available = c->available && !unreachable_has(wd, c->key) &&
+			       verdicts_obstacle(v, c->key) == REASON_OK &&
+			       v->hooks.connected(v->hooks.arg, c->key);
+	return n;
+}
+
+static void ask(struct watched_monitor *wd, int index, uint32_t key)
+{
+	struct opinions *all = opinions_of(wd);
+	struct verdicts *v = wd->v;
+
+	if (!all->request)
+		all->request = request_new(wd);
+	if (!all->request)
+		return;
+	all->core.item[index].key = key;
+	all->request->pending[all->request->n_pending++] = key;
+	timer_set(&all->request->deadline, second_opinion_deadline(wd->w, index) - clock_now_ms());
+	v->hooks.check_once(v->hooks.arg, key, &all->request->m);
+	v->counts.opinions++;
+}
+
+void second_opinions_ask(struct watched_monitor *wd, int first)
+{
+	struct opinions *all = opinions_of(wd);
+	struct candidate *c;
+	size_t n = collect(wd, &c);
+
+	if (first == 0) /* the request of an earlier burst is of no use any more */
+		second_opinions_withdraw(wd);
+	for (int i = first; i < all->core.n; i++) {
+		uint32_t key = second_opinion_choose(wd->w, i, id_hash(&wd->id), c, n);
+		mem_set(&all->detail[i], NULL);
+		if (key != 0 && bursts_afford_opinion(wd, key))
+			ask(wd, i, key);
+	}
+	free(c);
+}
+
+static void take(struct watched_monitor *wd, int64_t first_round, const struct probe *probe,
+	const struct result *result)
+{
+	int64_t now_ms = clock_now_ms();
+	struct vote vote = verdicts_vote_of(result, now_ms);
+	int i = second_opinion_take(wd->w, probe->key, first_round, &vote, now_ms);
+
+	if (i < 0)
+		return;
+	enum opinion_state state = second_opinion_state(wd->w, i, now_ms);
+	mem_set(&opinions_of(wd)->detail[i], result->detail);
+	wd->v->counts.overruling_opinions += state == OPINION_OVERRULES;
+	log_info("monitor.second_opinion name=%s probe=%s state=%s", log_quote(wd->entry->m.name),
+		log_quote(probe->name), opinion_state_names[state]);
+	verdicts_evaluate(wd);
+}
+
+void verdicts_opinion(struct verdicts *v, const struct probe *probe, const struct result *result)
+{
+	struct opinion_request *r;
+	int i = 0;
+
+	HASH_FIND(hh, v->opinion_requests, &result->monitor, sizeof(result->monitor), r);
+	while (r && i < r->n_pending && r->pending[i] != probe->key)
+		i++;
+	if (!r || i == r->n_pending)
+		return;
+	request_drop(r, i);
+	if (is_credible(r->wd, probe->key))
+		take(r->wd, r->first_round, probe, result);
+	if (r->n_pending == 0)
+		request_free(r);
+}
+
+/* ---- for people */
+
+/* Whether the opinions are those of the outage, or of the dispute, that lasts now. */
+static bool are_current(const struct watch *w)
+{
+	if (w->down)
+		return w->confirmed_first == w->opinions->first_round;
+	return w->opinions->overruled ||
+	       (w->burst.goal == BURST_DOWN && w->burst.first_round == w->opinions->first_round);
+}
+
+json_t *second_opinions_of_vote(const struct watched_monitor *wd, uint32_t key, int64_t now_ms)
+{
+	const struct opinions *all = opinions_of(wd);
+
+	for (int i = 0; all && are_current(wd->w) && i < all->core.n; i++) {
+		const struct second_opinion *o = &all->core.item[i];
+		if (o->voter != key)
+			continue;
+		const struct probe *probe = registry_probe_by_key(wd->v->c->registry, o->key);
+		enum opinion_state state =
+			o->key != 0 ? second_opinion_state(wd->w, i, now_ms) : OPINION_UNASKED;
+		return json_pack("{s:s, s:o, s:s*, s:s*, s:s*}", "state",
+			opinion_state_names[state], "at",
+			json_time(clock_to_wall_ms(o->asked_at_ms)), "probe",
+			probe ? probe->name : NULL, "reason",
+			o->vote.present ? reason_code((enum reason)o->vote.reason) : NULL, "detail",
+			all->detail[i]);
+	}
+	return NULL;
+}
+
+/* The regions of the voters in which no other probe could be asked now. */
+static json_t *regions_without(const struct watched_monitor *wd, struct buf *text)
+{
+	json_t *out = json_array(), *seen = json_object();
+	struct candidate *c;
+	size_t n = collect(wd, &c);
+
+	for (int i = 0; i < wd->n_seated; i++) {
+		uint32_t key = wd->w->voter[i].key;
+		const struct probe *probe = verdicts_voter(wd->v, key);
+		if (!probe || json_object_get(seen, probe->region) ||
+			second_opinion_is_possible(wd->w, key, c, n))
+			continue;
+		json_object_set_new(seen, probe->region, json_true());
+		json_array_append_new(out, json_string(probe->region));
+		(void)!buf_printf(text, "%s%s", text->size_bytes ? ", " : "", probe->region);
+	}
+	json_decref(seen);
+	free(c);
+	return out;
+}
+
+json_t *second_opinions_explain(const struct watched_monitor *wd)
+{
+	const struct monitor *m = &wd->entry->m;
+	struct buf text;
+
+	if (!m->quorum.second_opinion)
+		return json_null();
+	if (!wd->w->opinions)
+		return json_pack("{s:b, s:[], s:o}", "applies", false, "without", "words",
+			json_sprintf("no second opinion is requested: %s",
+				monitor_second_opinion_obstacle(m)));
+	buf_init(&text, REGIONS_TEXT_MAX_BYTES);
+	json_t *without = regions_without(wd, &text);
+	json_t *words = json_sprintf(
+		"if a seat says up against the quorum, another probe in each failing region checks "
+		"before the alert opens%s%s",
+		text.size_bytes ? "; no other probe is available in " : "", buf_text(&text));
+	buf_clear(&text);
+	return json_pack("{s:b, s:o, s:o}", "applies", true, "without", without, "words", words);
+}
