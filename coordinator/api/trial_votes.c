@@ -54,7 +54,7 @@ static enum verdict verdict_of(const struct monitor *m, const struct result *r)
 	return (enum verdict)r->verdict;
 }
 
-static json_t *value_json(const struct seen *seen)
+static json_t *value_json(const struct seen_value *seen)
 {
 	char hash[2 * sizeof(seen->hash.byte) + 1];
 	bool has_hash = seen_hash_is_set(&seen->hash);

@@ -199,6 +199,8 @@ struct verdicts {
 	void *follow_arg;
 
 	struct forecasts *forecasts; /* NULL until the start; see forecasts.c */
+	/* Of monitors with expect.same, by id; see agreements.c. */
+	struct comparison *comparisons;
 
 	struct mass_silence silence;
 	int n_unseen;   /* monitors that are undetermined because of the mass silence */

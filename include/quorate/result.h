@@ -177,7 +177,7 @@ struct result {
 	double value;       /* the number that the body told; NAN: none */
 	char *http_version; /* that was spoken, where it is not "1.1"; NULL */
 	char *body_excerpt; /* of a failed content check; at most BODY_EXCERPT_MAX_BYTES of UTF-8 */
-	struct seen seen;   /* with expect.same */
+	struct seen_value seen; /* with expect.same */
 	struct certificate certificate;
 	struct ping_facts ping;
 	struct dns_facts dns;

@@ -28,7 +28,7 @@ static inline bool seen_hash_is_set(const struct seen_hash *hash)
 	return !seen_hash_equal(hash, &(struct seen_hash){{0}});
 }
 
-struct seen {
+struct seen_value {
 	struct seen_hash hash;
 	/* The value for people, owned. NULL with a hash: the header or JSON member is absent, which is a value, too. Without a
 	 * hash, the text says why there is no value. */
