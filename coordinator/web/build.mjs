@@ -18,12 +18,16 @@ const TYPES = {
   svg: 'image/svg+xml',
 };
 
+/** A module that exports WORDS. Keys and texts are apart, since each compress better among their like. @param {Record<string, string>} words */
+const catalogue = (words) => `const texts = ${JSON.stringify(Object.values(words))};
+export default Object.fromEntries(${JSON.stringify(Object.keys(words).join('|'))}.split('|').map((key, i) => [key, texts[i]]))`;
+
 /** @type {import('esbuild').Plugin} */
 const catalogues = {
   name: 'catalogues',
   setup: (bundler) =>
     bundler.onLoad({ filter: /words\.\w+\.js$/ }, async ({ path }) => ({
-      contents: `export default ${JSON.stringify(await readWords('src', path.split('.').at(-2) ?? ''))}`,
+      contents: catalogue(await readWords('src', path.split('.').at(-2) ?? '')),
     })),
 };
 
@@ -31,7 +35,7 @@ const { outputFiles, metafile } = await build({
   entryPoints: ['src/app.jsx', 'src/style.css'],
   outdir: 'out',
   bundle: true,
-  splitting: true, // each language and each page has a file of its own
+  splitting: true, // each language and each group of pages has a file of its own
   plugins: [catalogues],
   metafile: true,
   entryNames: 'app.[hash]',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The pages that are not needed during an outage. They share one file, which compresses better than many small ones.
+export { Edit } from './editor/edit.jsx';
 export { Files } from './editor/files.jsx';
 export { New } from './editor/new.jsx';
 export { SharedGraphs } from './history/share.jsx';

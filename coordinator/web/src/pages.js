@@ -16,14 +16,14 @@ export const seesAll = () => session.value?.organizations === null;
 
 /** The first row that matches counts. Each section is in the order of its navigation. @type {Page[]} */
 export const PAGES = [
-  { path: '/monitors/:id', load: () => import('./monitor.jsx').then((m) => m.Monitor) },
-  { path: '/shared/:secret', open: true, load: () => import('./history/share.jsx').then((m) => m.SharedPage) },
+  { path: '/monitors/:id', load: () => import('./details.js').then((m) => m.Monitor) },
+  { path: '/shared/:secret', open: true, load: () => import('./details.js').then((m) => m.SharedPage) },
 
   { path: '/new', load: () => import('./management.js').then((m) => m.New), shown: () => may('editor') },
-  { path: '/monitors/:id/edit', load: () => import('./editor/edit.jsx').then((m) => m.Edit) },
+  { path: '/monitors/:id/edit', load: () => import('./management.js').then((m) => m.Edit) },
 
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
-  { path: '/alerts/:id', load: () => import('./alert.jsx').then((m) => m.Alert) },
+  { path: '/alerts/:id', load: () => import('./details.js').then((m) => m.Alert) },
 
   { path: '/probes', load: () => import('./probes/probes.jsx').then((m) => m.Probes) },
   { path: '/probes/:name', load: () => import('./management.js').then((m) => m.ProbePage) },
