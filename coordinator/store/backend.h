@@ -117,6 +117,8 @@ struct store_batch {
 	struct store_batch *next;
 	struct op *ops;
 	size_t n_ops, room_ops;
+	char *spare; /* room for the documents of further results, which an earlier op owns */
+	size_t spare_bytes;
 	enum queue_kind queue;
 	enum store_mode mode;
 	store_done_fn done; /* at most one of the two */

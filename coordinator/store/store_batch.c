@@ -11,6 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DOCUMENT_BYTES  512 /* of a usual result */
+#define BLOCK_DOCUMENTS 64
+
 struct store_batch *store_batch_new(struct store *store)
 {
 	(void)store;
@@ -276,9 +279,27 @@ void store_end_spans(struct store_batch *b)
 	batch_add(b, OP_SPANS_END);
 }
 
+/* Documents share blocks, which grow with the batch: it is slow to free hundreds of them in another thread. */
+static const char *op_document(struct store_batch *b, struct op *op, const char *text)
+{
+	size_t size_bytes = strlen(text) + 1;
+
+	if (size_bytes > b->spare_bytes) {
+		b->spare_bytes =
+			size_bytes + (b->n_ops < BLOCK_DOCUMENTS ? b->n_ops - 1 : BLOCK_DOCUMENTS) *
+					     DOCUMENT_BYTES;
+		b->spare = mem_resize(NULL, b->spare_bytes, 1);
+		op_keep(op, b->spare);
+	}
+	text = memcpy(b->spare, text, size_bytes);
+	b->spare += size_bytes;
+	b->spare_bytes -= size_bytes;
+	return text;
+}
+
 void store_add_result(struct store_batch *b, const struct store_result *r)
 {
 	struct op *op = batch_add(b, OP_RESULT);
 	op->u.result = *r;
-	op->u.result.document = op_text(op, r->document);
+	op->u.result.document = r->document ? op_document(b, op, r->document) : NULL;
 }

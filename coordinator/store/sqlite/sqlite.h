@@ -47,7 +47,7 @@ void sqlite_index_results(sqlite3 *db);
 
 /* ---- sqlite.c */
 #define RESULTS_DAMAGED "results.damaged" /* the name of a results.db that was put aside */
-enum { RESULT_IDENT_FIND, RESULT_IDENT_ADD, RESULT_ADD, RESULT_STATEMENT_COUNT };
+enum { RESULT_IDENT_FIND, RESULT_IDENT_ADD, RESULT_ADD, RESULT_ADD_MANY, RESULT_STATEMENT_COUNT };
 enum {
 	ROLL_OF_MONITOR,
 	ROLL_OF_SLICE,

@@ -10,13 +10,20 @@
 
 #include <stdio.h>
 
+/* Each statement opens the table and its indexes, and updates sqlite_sequence, which takes a third of the time for a single row.
+ * With OR FAIL a statement keeps no journal of its own; the savepoint of the batch undoes it. */
+#define ADD(rows)                                                                                  \
+	"INSERT OR FAIL INTO result(source, sequence, monitor, started_wall_ms, verdict, reason, " \
+	"late, document) VALUES" rows " ON CONFLICT(source, sequence) DO NOTHING"
+#define ROW       "(?, ?, ?, ?, ?, ?, ?, ?)"
+#define ROWS_5    ROW "," ROW "," ROW "," ROW "," ROW
+#define MANY_ROWS 20
+
 static const char *const result_sql[RESULT_STATEMENT_COUNT] = {
 	[RESULT_IDENT_FIND] = "SELECT id FROM ident WHERE key = ?1",
 	[RESULT_IDENT_ADD] = "INSERT INTO ident(key) VALUES(?1)",
-	[RESULT_ADD] =
-		"INSERT INTO result(source, sequence, monitor, started_wall_ms, verdict, reason, "
-		"late, document) VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) "
-		"ON CONFLICT(source, sequence) DO NOTHING",
+	[RESULT_ADD] = ADD(ROW),
+	[RESULT_ADD_MANY] = ADD(ROWS_5 "," ROWS_5 "," ROWS_5 "," ROWS_5),
 };
 
 int sqlite_prepare(sqlite3 *db, const char *const *sql, sqlite3_stmt **out, size_t n)
@@ -53,29 +60,62 @@ int sqlite_finish(sqlite3_stmt *stmt)
 	return rc == SQLITE_DONE || rc == SQLITE_ROW ? SQLITE_OK : rc;
 }
 
-static int apply_result(struct sqlite_store *s, const struct op *op)
+/* Results that wait to be inserted together. */
+struct rows {
+	struct row {
+		const struct store_result *result;
+		int64_t source, monitor;
+	} row[MANY_ROWS];
+	int n;
+};
+
+/* Inserts the N rows that STMT has room for. */
+static int insert(sqlite3_stmt *stmt, const struct row *row, int n)
+{
+	for (int i = 0, column = 0; i < n; i++) {
+		const struct store_result *r = row[i].result;
+		bind_int(stmt, ++column, row[i].source);
+		bind_int(stmt, ++column, r->sequence);
+		bind_int(stmt, ++column, row[i].monitor);
+		bind_int(stmt, ++column, r->started_wall_ms);
+		bind_int(stmt, ++column, r->verdict);
+		bind_int(stmt, ++column, r->reason);
+		bind_int(stmt, ++column, r->late);
+		bind_text(stmt, ++column, r->document);
+	}
+	return sqlite_finish(stmt);
+}
+
+static int flush(struct sqlite_store *s, struct rows *rows)
+{
+	int rc = SQLITE_OK, n = rows->n;
+	rows->n = 0;
+	if (n == MANY_ROWS)
+		return insert(s->result[RESULT_ADD_MANY], rows->row, n);
+	for (int i = 0; rc == SQLITE_OK && i < n; i++)
+		rc = insert(s->result[RESULT_ADD], &rows->row[i], 1);
+	return rc;
+}
+
+static int apply_result(struct sqlite_store *s, struct rows *rows, const struct op *op)
 {
 	const struct store_result *r = &op->u.result;
-	int64_t source = 0, monitor = 0;
-	if (op->kind == OP_PURGE_RESULTS)
-		return sqlite_purge_results(s->db[QUEUE_RESULTS], &r->monitor);
-	int rc = sqlite_number_of_source(s, &r->probe, &r->boot, &source);
+	struct row row = {.result = r};
+	int rc;
+	if (op->kind == OP_PURGE_RESULTS) {
+		rc = flush(s, rows);
+		return rc == SQLITE_OK ? sqlite_purge_results(s->db[QUEUE_RESULTS], &r->monitor)
+				       : rc;
+	}
+	rc = sqlite_number_of_source(s, &r->probe, &r->boot, &row.source);
 	if (rc == SQLITE_OK)
-		rc = sqlite_number_of_monitor(s, &r->monitor, &monitor);
+		rc = sqlite_number_of_monitor(s, &r->monitor, &row.monitor);
 	if (rc != SQLITE_OK)
 		return rc;
-	if (r->late && sqlite_is_packed(s, source, r->sequence))
+	if (r->late && sqlite_is_packed(s, row.source, r->sequence))
 		return SQLITE_OK; /* the probe repeats it */
-	sqlite3_stmt *stmt = s->result[RESULT_ADD];
-	bind_int(stmt, 1, source);
-	bind_int(stmt, 2, r->sequence);
-	bind_int(stmt, 3, monitor);
-	bind_int(stmt, 4, r->started_wall_ms);
-	bind_int(stmt, 5, r->verdict);
-	bind_int(stmt, 6, r->reason);
-	bind_int(stmt, 7, r->late);
-	bind_text(stmt, 8, r->document);
-	return sqlite_finish(stmt);
+	rows->row[rows->n++] = row;
+	return rows->n == MANY_ROWS ? flush(s, rows) : SQLITE_OK;
 }
 
 /* Whether an error was caused by the content of a batch (true) or by the disk. */
@@ -95,11 +135,14 @@ static bool is_refusal(int rc)
 static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct store_batch *b)
 {
 	sqlite3 *db = s->db[queue];
+	struct rows rows = {.n = 0};
 	int rc = sqlite_run(db, "SAVEPOINT batch");
 	b->sequence = 0; /* an earlier attempt may have set it */
 	for (size_t i = 0; rc == SQLITE_OK && i < b->n_ops; i++)
-		rc = queue == QUEUE_RESULTS ? apply_result(s, &b->ops[i])
+		rc = queue == QUEUE_RESULTS ? apply_result(s, &rows, &b->ops[i])
 					    : sqlite_apply_state(s, b, &b->ops[i]);
+	if (rc == SQLITE_OK)
+		rc = flush(s, &rows);
 	b->error = STORE_OK;
 	if (rc != SQLITE_OK && is_refusal(rc)) {
 		b->error = STORE_FAILED;
