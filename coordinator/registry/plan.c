@@ -9,6 +9,7 @@
 #include "coordinator/registry/names.h"
 #include "coordinator/registry/zones.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -206,6 +207,9 @@ static void plan_identify(struct registry *r, struct plan_item *item, const stru
 	}
 	m->id = old->m.id;
 	m->revision = old->m.revision;
+	m->retargeted_wall_ms = m->type == old->m.type && strcmp(m->target, old->m.target) == 0
+					? old->m.retargeted_wall_ms
+					: clock_wall_ms();
 	m->domain = same_electorate(m, &old->m) ? old->m.domain : (int)registry_choose_domain(r, m);
 	item->kind = same_document(m, &old->m) ? PLAN_UNCHANGED : PLAN_UPDATE;
 	if (!monitor_same_check(m, &old->m))

@@ -132,6 +132,7 @@ json_t *registry_monitor_for_voters(struct registry *r, struct monitor *m)
 	json_t *out = encode_filled(&filling, m);
 
 	json_object_del(out, "source"); /* older probes do not know it, and none needs it */
+	json_object_del(out, "retargeted_at");
 	return out;
 }
 

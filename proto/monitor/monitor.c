@@ -167,6 +167,20 @@ static void fill_in_browser(json_t *monitor)
 		json_object_set_new(quorum, "rounds", json_integer(!changes_target(monitor)));
 }
 
+/* `unusual: {}` turns it on, so its defaults apply only if it is given. */
+static void fill_in_unusual(json_t *monitor)
+{
+	json_t *unusual;
+
+	if (!json_is_object(json_object_get(json_object_get(monitor, "alert"), "unusual")))
+		return;
+	unusual = own_object(own_object(monitor, "alert"), "unusual");
+	if (!is_given(unusual, "factor"))
+		json_object_set_new(unusual, "factor", json_real(1.5));
+	if (!is_given(unusual, "for"))
+		json_object_set_new(unusual, "for", json_string("15m"));
+}
+
 /* wss:// and https:// are the same connection, so the second one is stored. */
 static void settle_scheme(json_t *monitor)
 {
@@ -183,6 +197,7 @@ static void fill_in(json_t *monitor)
 	int64_t interval_ms;
 	json_t *inner;
 
+	fill_in_unusual(monitor);
 	if (kind == CHECK_REGISTRATION)
 		fill_in_registration(monitor);
 	if (kind == CHECK_BROWSER)
@@ -356,7 +371,7 @@ void monitor_clear(struct monitor *m)
 static json_t *check_part(const struct monitor *m)
 {
 	static const char *const others[] = {"id", "revision", "external_id", "name", "service",
-		"memo", "labels", "parents", "alert", "source"};
+		"memo", "labels", "parents", "alert", "source", "retargeted_at"};
 	json_t *part = schema_encode(&monitor_schema, SCHEMA_WIRE | SCHEMA_FULL, m);
 
 	for (size_t i = 0; i < ARRAY_LEN(others); i++)

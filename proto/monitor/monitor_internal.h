@@ -73,9 +73,10 @@ int selectors_check(const void *value, const char **why);     /* struct strings 
 int fill_check(const void *value, const char **why);          /* struct pairs */
 
 /* Rules of one field (struct field's check). */
-int saved_name_check(const void *value, const char **why);    /* char * */
-int step_url_check(const void *value, const char **why);      /* char * */
-int changes_check(const void *value, const char **why);       /* int64_t: of flapping */
+int saved_name_check(const void *value, const char **why); /* char * */
+int step_url_check(const void *value, const char **why);   /* char * */
+int changes_check(const void *value, const char **why);    /* int64_t: of flapping */
+int unusual_factor_check(const void *value, const char **why);
 int parents_check(const void *value, const char **why);       /* struct strings */
 int line_check(const void *value, const char **why);          /* char *: one line */
 int regions_check(const void *value, const char **why);       /* struct strings */

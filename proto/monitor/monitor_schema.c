@@ -152,6 +152,18 @@ static const struct schema forecast_schema = {.name = "forecast", FIELDS(forecas
 	.size_bytes = sizeof(struct forecast_policy)};
 #undef OF
 
+/* No fallbacks: they would turn it on for every monitor. monitor_decode() fills in the defaults. */
+#define OF(member) offsetof(struct unusual_policy, member)
+static const struct field unusual_fields[] = {
+	{.name = "factor", .type = FIELD_NUMBER, .offset = OF(factor), .min = 1, .max = 10, .check = unusual_factor_check,
+		.accepts = "a number from 1.2 to 10", .doc = "The limit as a multiple of the usual response time, at least 1.2; 1.5 if omitted."},
+	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = 300000, .max = 21600000,
+		.doc = "How long all responses must exceed the limit, and for at least three checks; 15m if omitted."},
+};
+static const struct schema unusual_schema = {.name = "unusual", FIELDS(unusual_fields),
+	.size_bytes = sizeof(struct unusual_policy)};
+#undef OF
+
 #define OF(member) offsetof(struct alert_policy, member)
 static const struct field alert_fields[] = {
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0,
@@ -166,6 +178,9 @@ static const struct field alert_fields[] = {
 	{.name = "forecast", .type = FIELD_OBJECT, .offset = OF(forecast), .sub = &forecast_schema, .flags = FIELD_SPARSE,
 		.doc = "Alerts before a threshold is reached, if the current trend continues; "
 		       "off if omitted."},
+	{.name = "unusual", .type = FIELD_OBJECT, .offset = OF(unusual), .sub = &unusual_schema, .flags = FIELD_SPARSE,
+		.variants = OF_PROBED & ~(unsigned)(OF_PROGRAM | OF_REGISTRATION),
+		.doc = "Warns when responses are much slower than usual for the region and the hour of the day; off if omitted."},
 };
 static const struct schema alert_schema = {.name = "alert", FIELDS(alert_fields),
 	.size_bytes = sizeof(struct alert_policy)};
@@ -455,6 +470,8 @@ static const struct field monitor_fields[] = {
 		.doc = "The check type."},
 	{.name = "target", .type = FIELD_STRING, .offset = OF(target), .flags = FIELD_REQUIRED, .min = 1,
 		.max = URL_MAX_BYTES, .doc = "A URL (http, redirect, journey, websocket, browser), host:port (tcp, udp, grpc; tls: 443, ntp: 123 by default), a host (ping), a name to look up (dns), a domain (registration), the name of a program (program), or a schedule (heartbeat)."},
+	{.name = "retargeted_at", .type = FIELD_TIME, .offset = OF(retargeted_wall_ms), .flags = FIELD_WIRE,
+		.doc = "When the type or the target last changed. Earlier response times say nothing about the usual ones."},
 	{.name = "interval", .type = FIELD_DURATION, .offset = OF(interval_ms), .min = INTERVAL_MIN_MS,
 		.max = INTERVAL_MAX_MS, .variants = OF_PROBED, .fallback = "\"60s\"", .doc = "Time between two checks of one probe; 5m by default in a browser."},
 	{.name = "timeout", .type = FIELD_DURATION, .offset = OF(timeout_ms), .min = TIMEOUT_MIN_MS,

@@ -17,6 +17,13 @@ int changes_check(const void *value, const char **why)
 	return changes == 1 ? -1 : 0;
 }
 
+/* The percentiles of roll-ups are exact to 1/16 only, so a smaller factor would not be reliable. */
+int unusual_factor_check(const void *value, const char **why)
+{
+	*why = "a number from 1.2 to 10";
+	return *(const double *)value < 1.2 ? -1 : 0;
+}
+
 int parents_check(const void *value, const char **why)
 {
 	const struct strings *parents = value;
