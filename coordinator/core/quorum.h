@@ -28,7 +28,8 @@
 
 /* A voter's newest result for one monitor, on the coordinator's monotonic clock. */
 struct vote {
-	bool present;
+	bool present : 1;
+	bool unusual : 1; /* it crosses the threshold `slow` only by a learned limit, see unusual.h */
 	uint8_t verdict; /* enum verdict; NONE (the probe could not look) never counts */
 	uint8_t reason;  /* enum reason */
 	uint8_t severity[THRESHOLD_COUNT];

@@ -8,6 +8,7 @@ struct stage {
 	size_t n, at; /* `at`: index of the next vote */
 	struct watch *w;
 	int64_t heard_at_ms[VOTERS_MAX];
+	struct unusual_voter unusual[VOTERS_MAX];
 	int64_t now_ms, next_ms;
 	/* The recorded round that answers for the first round of the running burst; 0: none. */
 	int64_t recorded_first;
@@ -109,8 +110,8 @@ static int64_t round_here(const struct stage *s, int64_t recorded)
 
 /* ---- votes */
 
-/* Gives a new KEY the place in SEAT that is free, or whose probe has been silent for longest. */
-static void sit_down(struct stage *s, uint32_t key, int seat)
+/* Gives a new KEY the place in SEAT that is free, or whose probe has been silent for longest. Returns its place. */
+static int sit_down(struct stage *s, uint32_t key, int seat)
 {
 	int place = watch_find(s->w, key);
 
@@ -120,8 +121,10 @@ static void sit_down(struct stage *s, uint32_t key, int seat)
 				(place < 0 || s->heard_at_ms[i] < s->heard_at_ms[place]))
 				place = i;
 		watch_seat(s->w, place, seat, key);
+		s->unusual[place] = (struct unusual_voter){0};
 	}
 	s->heard_at_ms[place] = s->now_ms;
+	return place;
 }
 
 static void take(struct stage *s, const struct rehearsal_vote *v)
@@ -135,7 +138,8 @@ static void take(struct stage *s, const struct rehearsal_vote *v)
 
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		vote.severity[t] = v->severity[t];
-	sit_down(s, v->key, v->seat);
+	unusual_judge(
+		&s->unusual[sit_down(s, v->key, v->seat)], s->w, &v->sample, v->round == 0, &vote);
 	watch_take(s->w, v->key, round_here(s, v->round), &vote, s->now_ms);
 }
 

@@ -10,7 +10,7 @@
 #ifndef QUORATE_CORE_REHEARSAL_H
 #define QUORATE_CORE_REHEARSAL_H
 
-#include "coordinator/core/watch.h"
+#include "coordinator/core/unusual.h"
 
 #include <stddef.h>
 
@@ -22,6 +22,7 @@ struct rehearsal_vote {
 	int seat;     /* its seat under the rehearsed policy */
 	int verdict, reason;
 	uint8_t severity[THRESHOLD_COUNT];
+	struct unusual_sample sample;
 };
 
 struct rehearsal_alert {

@@ -45,6 +45,7 @@ static bool is_reason_of(int reason, enum threshold t)
 	case REASON_SLOW_CONNECT:
 	case REASON_SLOW_RTT:
 	case REASON_SLOW_JITTER:
+	case REASON_SLOW_UNUSUAL:
 		return t == THRESHOLD_SLOW;
 	case REASON_TLS_EXPIRES_SOON:
 		return t == THRESHOLD_CERTIFICATE;
@@ -72,9 +73,14 @@ static int reason_of(const struct watch *w, const struct evaluation *s, enum thr
 		[THRESHOLD_ADDRESSES] = REASON_ADDRESSES_FAILING};
 	int count[REASON_COUNT] = {0}, best = usual[t];
 
-	for (int i = 0; i < w->n_voters; i++)
-		if (speaks(s, i) && is_reason_of(s->ballot[i].vote.reason, t))
-			count[s->ballot[i].vote.reason]++;
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct vote *vote = &s->ballot[i].vote;
+		int reason =
+			t == THRESHOLD_SLOW && vote->unusual ? REASON_SLOW_UNUSUAL : vote->reason;
+
+		if (speaks(s, i) && is_reason_of(reason, t))
+			count[reason]++;
+	}
 	for (int r = 0; r < REASON_COUNT; r++)
 		if (count[r] > count[best])
 			best = r;

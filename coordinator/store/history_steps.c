@@ -18,6 +18,8 @@ struct history_step {
 	/* Of the filter's measure. */
 	double least, most, sum;
 	int64_t measured;
+	uint32_t
+		days; /* for the usual times: a bit for each day on which the step has a response */
 	int64_t number; /* of the step, from 0 */
 	char *region;   /* the part of KEY behind the number */
 	char key[];     /* the bytes of the number, and the region */
@@ -96,6 +98,19 @@ static struct history_step *step_of(struct history *h, const char *region, int64
 	return step;
 }
 
+/* For the usual times, a step is an hour of the day on all days. */
+static void add_to_hour_of_day(
+	struct history *h, const char *region, int64_t at_wall_s, const struct rollup *r)
+{
+	struct history_step *step;
+
+	if (!region[0] || rollup_quantile_us(r, ROLLUP_RESPONSE, USUAL_PERCENT) < 0)
+		return;
+	step = step_of(h, region, at_wall_s % DAY_S / HOUR_S);
+	step->days |= UINT32_C(1) << ((uint64_t)(at_wall_s / DAY_S) % 32);
+	rollup_merge(&step->rollup, r);
+}
+
 void history_add(struct history *h, const char *region, int64_t at_wall_s, const struct rollup *r)
 {
 	const struct history_filter *f = h->filter;
@@ -103,6 +118,10 @@ void history_add(struct history *h, const char *region, int64_t at_wall_s, const
 
 	if (at_wall_s < f->from_wall_s || f->from_wall_s + number * f->step_s >= f->to_wall_s)
 		return;
+	if (f->usual) {
+		add_to_hour_of_day(h, region, at_wall_s, r);
+		return;
+	}
 	rollup_merge(&step_of(h, region, number)->rollup, r);
 	if (f->columns && (!f->region[0] || strcmp(f->region, region) == 0))
 		rollup_merge(&step_of(h, PHASES_ROW, number)->rollup, r);
@@ -248,16 +267,49 @@ static void add_columns(const struct history *h, const struct history_step *firs
 	}
 }
 
+/* The usual time at HOUR in the region whose steps begin with FIRST. */
+static json_t *usual_json(const struct history_step *first, int64_t hour)
+{
+	struct rollup all = {0};
+	int hours = 0;
+
+	for (const struct history_step *step = first;
+		step && strcmp(step->region, first->region) == 0; step = step->hh.next) {
+		if ((step->number - hour + 1 + HOURS_OF_DAY) % HOURS_OF_DAY > 2)
+			continue;
+		hours += __builtin_popcount(step->days);
+		rollup_merge(&all, &step->rollup);
+	}
+	int64_t us = rollup_quantile_us(&all, ROLLUP_RESPONSE, USUAL_PERCENT);
+	rollup_clear(&all);
+	return hours < USUAL_HOURS_MIN ? json_null() : json_integer(us);
+}
+
+static void add_usual(const struct history_step *first, json_t *list)
+{
+	json_t *times = json_array();
+
+	for (int64_t hour = 0; hour < HOURS_OF_DAY; hour++)
+		json_array_append_new(times, usual_json(first, hour));
+	json_array_append_new(
+		list, json_pack("{s:s, s:o}", "region", first->region, "usual_us", times));
+}
+
 json_t *history_list(struct history *h)
 {
 	json_t *out = json_array();
 
 	HASH_SORT(h->steps, by_region_and_time);
 	for (const struct history_step *step = h->steps, *before = NULL; step;
-		before = step, step = step->hh.next)
-		if (!h->filter->columns)
+		before = step, step = step->hh.next) {
+		bool begins_region = !before || strcmp(before->region, step->region) != 0;
+
+		if (!h->filter->columns && !h->filter->usual)
 			json_array_append_new(out, step_json(h, step));
-		else if (!before || strcmp(before->region, step->region) != 0)
+		else if (begins_region && h->filter->usual)
+			add_usual(step, out);
+		else if (begins_region)
 			add_columns(h, step, out);
+	}
 	return out;
 }
