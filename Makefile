@@ -106,7 +106,7 @@ $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call l
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)
 	$(call link,$^)
 # `quorate rehearse` runs the coordinator's decisions on stored results.
-$(BUILD)/quorate: $(call obj,cli/main.c coordinator/explain/forecast_facts.c) $(call lib,cli core proto)
+$(BUILD)/quorate: $(call obj,cli/main.c coordinator/explain/forecast_facts.c coordinator/explain/usual_times.c) $(call lib,cli core proto)
 	$(call link,$^)
 
 # ---- the two commands

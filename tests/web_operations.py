@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parent.parent
 Operation = tuple[str, str]  # the method, and the path below /api/v1 with {} for each parameter
 EXEMPT = {
     **dict.fromkeys(("getDoor", "rotateDoor", "listCoordinators", "drainCoordinator"), "operation of the coordinator's hosts"),
+    "getUsualTimes": "for `quorate rehearse`; the dashboard shows the limits of the explanation",
     "joinProbe": "called by probes",
     "leaveProbe": "called by probes",
     "getStatusFiles": "for the job that copies a status page to another host",

@@ -33,6 +33,9 @@ static const struct cli_option own_options[] = {
 	{"down", 0, "SHARE", "votes needed for down: majority, a number or a percentage"},
 	{"up", 0, "SHARE", "votes needed for up: auto, majority, a number or a percentage"},
 	{"after", 0, "TIME", "how long it must be down before an alert opens"},
+	{"unusual", 0, "FACTOR",
+		"warn when responses take FACTOR times as long as usual, for example 1.5"},
+	{"unusual-for", 0, "TIME", "how long they must do so; default: 15m"},
 	{"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"},
 	{"service", 0, "TEXT", "the service that it belongs to"},
 	{"label", 0, "NAME=VALUE", "a label; may be repeated"},
@@ -126,6 +129,8 @@ static const struct {
 	{"down", "quorum.down", SHARE},
 	{"up", "quorum.up", SHARE},
 	{"after", "alert.after", TEXT},
+	{"unusual", "alert.unusual.factor", NUMBER},
+	{"unusual-for", "alert.unusual.for", TEXT},
 	{"org", "organization", TEXT},
 	{"service", "service", TEXT},
 	{"label", "labels", PAIR_EQUAL},
@@ -151,7 +156,10 @@ static json_t *number_or_text(const char *text)
 
 	errno = 0;
 	long long number = strtoll(text, &end, 10);
-	return *text && !*end && errno == 0 ? json_integer(number) : json_string(text);
+	if (*text && !*end && errno == 0)
+		return json_integer(number);
+	json_t *real = *end == '.' ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
+	return real ? real : json_string(text);
 }
 
 /* Adds the VALUE of an option to BEFORE, the earlier value of its member. Returns NULL when VALUE

@@ -206,6 +206,20 @@ static void note_history(
 			re->name, (long long)h->late);
 }
 
+/* Says so if results could not be compared, because a rehearsal without alerts would then prove little. */
+static bool set_limits(struct rehearsal *re, struct rehearsal_history *h, const struct id *id,
+	const struct monitor *m)
+{
+	int64_t limited = history_set_limits(re->client, h, id, m);
+
+	if (limited >= 0 && (size_t)limited < h->n)
+		cli_note(re->cli,
+			"%s: %zu of %zu results have no limit for alert.unusual, which needs two days "
+			"of earlier results.",
+			re->name, h->n - (size_t)limited, h->n);
+	return limited >= 0;
+}
+
 static int play(struct rehearsal *re, const json_t *monitor, const struct monitor *m)
 {
 	struct rehearsal_history h;
@@ -218,6 +232,10 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 		return CLI_FAILED;
 	int seats = history_seat(&h, &id, (int)m->quorum.seats);
 	note_history(re, &h, m, seats);
+	if (unusual_is_on(&m->alert.unusual) && !set_limits(re, &h, &id, m)) {
+		history_clear(&h);
+		return CLI_FAILED;
+	}
 	if (h.n > 0) {
 		rule_of(m, seats, &rule);
 		rehearsal_play(&rule, (int)m->quorum.per_seat, h.votes, h.n,

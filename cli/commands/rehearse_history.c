@@ -2,6 +2,7 @@
 #include "cli/commands/rehearse_history.h"
 
 #include "coordinator/core/assign.h"
+#include "coordinator/explain/usual_times.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -50,6 +51,7 @@ static uint32_t key_of(struct rehearsal_history *h, const json_t *monitor, const
 	memset(p, 0, sizeof(*p));
 	probe = registered(probes, name);
 	snprintf(p->name, sizeof(p->name), "%s", name);
+	snprintf(p->region, sizeof(p->region), "%s", value_text(result, "region", ""));
 	snprintf(p->domain, sizeof(p->domain), "%s", domain_of(monitor, result, probe));
 	if (probe && id_parse(value_text(probe, "id", ""), &p->id) == -1)
 		memset(&p->id, 0, sizeof(p->id));
@@ -120,6 +122,7 @@ static void add_result(struct rehearsal_history *h, const json_t *monitor, const
 		.key = key_of(h, monitor, probes, result),
 		.verdict = index_of(verdict_names, value_text(result, "verdict", ""), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
+		.sample.response_us = usual_times_response_us(result),
 	};
 	read_severities(result, v);
 }
@@ -216,6 +219,35 @@ int history_seat(struct rehearsal_history *h, const struct id *monitor, int seat
 	drop_unseated(h);
 	free(c);
 	return n_seats;
+}
+
+/* ---- limits */
+
+int64_t history_set_limits(struct client *client, struct rehearsal_history *h, const struct id *id,
+	const struct monitor *m)
+{
+	char text[ID_TEXT_SIZE], at[TIME_TEXT_SIZE];
+	int64_t limited = 0, until_ms;
+	json_t *times;
+
+	for (size_t i = 0; i < h->n;) {
+		char *path = client_path("/api/v1/monitors/%s/usual-times?at=%s",
+			id_format(id, text), time_format(h->votes[i].ended_at_ms, at));
+		int status = client_call(client, "GET", path, NULL, &times);
+
+		free(path);
+		if (status == -1)
+			return -1;
+		if (time_parse(value_text(times, "valid_until", ""), &until_ms) == -1)
+			until_ms = INT64_MAX;
+		do {
+			usual_times_set_limit(&h->votes[i], &m->alert.unusual,
+				value_at(times, "regions"), h->probes[h->votes[i].key - 1].region);
+			limited += h->votes[i].sample.limit_us >= 0;
+		} while (++i < h->n && h->votes[i].ended_at_ms < until_ms);
+		json_decref(times);
+	}
+	return limited;
 }
 
 void history_clear(struct rehearsal_history *h)

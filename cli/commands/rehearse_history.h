@@ -9,7 +9,7 @@
 #include "quorate/id.h"
 
 struct history_probe {
-	char name[NAME_MAX_BYTES + 1], domain[NAME_MAX_BYTES + 1];
+	char name[NAME_MAX_BYTES + 1], region[NAME_MAX_BYTES + 1], domain[NAME_MAX_BYTES + 1];
 	struct id id; /* zero: the probe is not registered any more */
 	int seat;     /* -1: it has no seat under this policy */
 };
@@ -40,6 +40,10 @@ MUST_CHECK int history_fetch(struct client *client, const json_t *monitor, const
 /* Gives SEATS seats to the failure domains, as the coordinator does for MONITOR, and drops the
  * votes of probes without a seat. Returns the number of seats. */
 int history_seat(struct rehearsal_history *h, const struct id *monitor, int seats);
+/* Gives the votes the limits of M's alert.unusual, as the coordinator would have learned them on each day. Returns how many votes
+ * have a limit, or -1 after saying why on ERR of CLIENT. */
+MUST_CHECK int64_t history_set_limits(struct client *client, struct rehearsal_history *h,
+	const struct id *id, const struct monitor *m);
 void history_clear(struct rehearsal_history *h);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "coordinator/core/watch.h"
 #include "coordinator/explain/json.h"
+#include "coordinator/verdicts/baselines.h"
 #include "proto/base/aside.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -25,6 +26,7 @@ struct rehearsing {
 	struct plan *plan;
 	struct result_filter filter;
 	struct played_votes votes;
+	size_t n_limited; /* the first votes, which have their limits of alert.unusual */
 	struct watch_rule rule;
 	struct aside *aside; /* NULL: it does not play */
 	struct rehearsal_alert alerts[ALERTS_MAX];
@@ -87,6 +89,33 @@ static void answer(void *arg)
 			(json_int_t)re->votes.n, "total", re->n_alerts, "alerts", alerts));
 }
 
+static void read_limits_or_play(struct rehearsing *re);
+
+static void usual_times_cb(void *arg, enum store_error error, const json_t *list)
+{
+	struct rehearsing *re = arg;
+
+	if (error == STORE_FAILED || !list) {
+		api_problem(re->r, 503, "store", "the store cannot be read now", NULL);
+		return;
+	}
+	api_still_working(re->r);
+	re->n_limited = played_votes_set_limits(&re->votes, re->r->coordinator->registry,
+		&re->plan->item[0].m, re->n_limited, list);
+	read_limits_or_play(re);
+}
+
+static void read_limits_or_play(struct rehearsing *re)
+{
+	const struct monitor *m = &re->plan->item[0].m;
+
+	if (unusual_is_on(&m->alert.unusual) && re->n_limited < re->votes.n)
+		baselines_query(re->r->coordinator->store, m,
+			re->votes.votes[re->n_limited].ended_at_ms, usual_times_cb, re);
+	else
+		re->aside = aside_start(re->r->coordinator->loop, play, answer, re);
+}
+
 static void begin(struct rehearsing *re)
 {
 	const struct monitor *m = &re->plan->item[0].m;
@@ -97,7 +126,7 @@ static void begin(struct rehearsing *re)
 		return;
 	}
 	rule_of(m, seats, &re->rule);
-	re->aside = aside_start(re->r->coordinator->loop, play, answer, re);
+	read_limits_or_play(re);
 }
 
 static void results_cb(void *arg, enum store_error error, const json_t *list)

@@ -2,6 +2,7 @@
 #include "coordinator/api/rehearsal_votes.h"
 
 #include "coordinator/core/assign.h"
+#include "coordinator/explain/usual_times.h"
 #include "coordinator/registry/enrolment.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -118,7 +119,8 @@ static void add(
 		.key = key,
 		.verdict = index_of(
 			verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
-		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason};
+		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
+		.sample.response_us = usual_times_response_us(result)};
 	if (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING)
 		judge(v, m, result);
 }
@@ -191,6 +193,32 @@ int played_votes_seat(struct played_votes *p, struct registry *registry, const s
 	if (p->n > 0)
 		qsort(p->votes, p->n, sizeof(*p->votes), by_end);
 	return n_seats;
+}
+
+/* ---- limits */
+
+/* "": the probe was removed. */
+static const char *region_of(struct registry *registry, const struct id *id)
+{
+	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
+		if (id_equal(&p->id, id))
+			return p->region;
+	return "";
+}
+
+size_t played_votes_set_limits(struct played_votes *p, struct registry *registry,
+	const struct monitor *m, size_t first, const json_t *regions)
+{
+	int64_t until_ms = unusual_span_at(m, p->votes[first].ended_at_ms).valid_until_wall_ms;
+	const char *region[PLAYED_PROBES_MAX];
+	size_t i;
+
+	for (i = 0; i < p->n_probes; i++)
+		region[i] = region_of(registry, &p->probes[i]);
+	for (i = first; i < p->n && p->votes[i].ended_at_ms < until_ms; i++)
+		usual_times_set_limit(
+			&p->votes[i], &m->alert.unusual, regions, region[p->votes[i].key - 1]);
+	return i;
 }
 
 void played_votes_clear(struct played_votes *p)

@@ -23,6 +23,10 @@ struct played_votes {
 void played_votes_add(struct played_votes *p, const struct monitor *m, const json_t *row);
 /* Sorts the votes, and gives the probes the seats that they would have for M. Returns the number of seats. */
 int played_votes_seat(struct played_votes *p, struct registry *registry, const struct monitor *m);
+/* Gives the sorted votes from the index FIRST on their limits, as long as the usual times REGIONS apply to them. Returns the index
+ * of the first vote that needs other times. */
+size_t played_votes_set_limits(struct played_votes *p, struct registry *registry,
+	const struct monitor *m, size_t first, const json_t *regions);
 void played_votes_clear(struct played_votes *p);
 
 #endif

@@ -370,7 +370,7 @@ static json_t *sentence(const json_t *text, const json_t *explanation)
 static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "state"},
 	{.name = "since"}, {.name = "rule"}, {.name = "decision"}, {.name = "tally"},
 	{.name = "votes", .inside = vote_shown}, {.name = "burst"}, {.name = "failures"},
-	{.name = "flapping"}, {.name = "held_back"}, {.name = "mute"},
+	{.name = "flapping"}, {.name = "unusual"}, {.name = "held_back"}, {.name = "mute"},
 	{.name = "holding", .make = own_holds}, {.name = "outlook"}, {.name = "without_news"},
 	{.name = "confirmation"}, {.name = "alerts"}, {.name = "closed_by_hand"},
 	{.name = "sentence", .make = sentence}, {0}};

@@ -148,6 +148,8 @@ static void say_in_japanese(json_t *object)
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
 	say_wait(object);
+	if (json_object_get(object, "limit_us"))
+		replace(object, "words", facts_japanese(member_text_or_empty(object, "words")));
 	if (json_object_get(object, "text"))
 		replace(object, "text", audience_reason_japanese(object));
 	if (reason == REASON_OK)

@@ -59,6 +59,8 @@ static const struct {
 		{"has no warning from its program any more", "のプログラムの警告が解消しました"}, {"program warning", "プログラムの警告"}}},
 	{ALERT_SLOW, REASON_SLOW_JITTER, {{"has had too much jitter", "のジッターがしきい値を超えています"},
 		{"has normal jitter again", "のジッターが正常に戻りました"}, {"jitter", "ジッター"}}},
+	{ALERT_SLOW, REASON_SLOW_UNUSUAL, {{"has been slower than usual", "の応答が通常より遅くなっています"},
+		{"is as fast as usual again", "の応答時間が通常に戻りました"}, {"slower than usual", "通常より遅い応答"}}},
 	{ALERT_DOWN, REASON_TCP_OPEN, {{"has had an open port that must be closed", "の閉じているべきポートが開いています"},
 		{"has its port closed again", "のポートが閉じられました"}, {"open port", "ポート開放"}}},
 	{ALERT_DOWN, REASON_DOMAIN_UNREGISTERED, {{"has had no domain registration", "のドメインが登録されていません"},
@@ -79,6 +81,7 @@ static const char *const closings[][BULLETIN_LANGUAGES] = {
 	{"the monitor was deleted", "モニターが削除されました"},
 	{"the monitor was changed", "モニターの設定が変更されました"},
 	{"the monitor does not look ahead any more", "モニターの予測が無効になりました"},
+	{"responses are not faster, but the limit has risen", "応答時間は改善していませんが、学習したしきい値が上がりました"},
 	{"the probe was removed", "プローブが削除されました"},
 	{"the objective was removed", "目標が削除されました"},
 };

@@ -39,6 +39,13 @@ static const struct form sentences[] = {
 	{"the registration of * expired on *, * ago", "$1、期限 $2、@3経過"},
 
 	{"down only as seen from *", "停止を検知したリージョンは $1 のみ"},
+	{"* ms from *, usually below * ms at this hour; * of * seats have been above their limit for *",
+		"$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 票中 $4 票が @6にわたりしきい値を超過"},
+	{"* ms, usually below * ms at this hour", "$1 ms、この時間帯は通常 $2 ms 未満"},
+	{"*: usually below * ms at this hour, limit * ms", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms"},
+	{"*: usually below * ms at this hour, limit * ms; slow", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms（超過中）"},
+	{"*: no limit yet, the history has not been read", "$1：履歴の読み込み前のため、しきい値はまだありません"},
+	{"*: no limit yet, this hour needs two days of results", "$1：しきい値の学習には、この時間帯の結果が 2 日分必要です"},
 	{"* of * checks failed in the last *", "直近 @3のチェック $2 回中 $1 回"},
 	{"changed * times between up and down in the last *", "直近 @2に $1 回"},
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Carries out what a watch has decided: sends bursts to the fleet, writes new states to the log,
  * and passes alerts with their evidence to alerts.c. No other file does that. */
+#include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -84,6 +85,10 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 		break;
 	case ALERT_REGIONAL:
 		seen_from(votes, text, room);
+		break;
+	case ALERT_SLOW:
+		if (action->reason == REASON_SLOW_UNUSUAL)
+			baselines_reason(wd, text, room);
 		break;
 	case ALERT_ADDRESSES:
 		evidence_addresses_add_seats(votes, wd->w->rule.quorum.seats, text, room);
@@ -218,6 +223,9 @@ static void carry_out(struct watched_monitor *wd, const struct monitor *m,
 	case WATCH_CLOSE:
 		if (action->explained)
 			wd->explained &= !undetermined;
+		else if (action->kind == ALERT_SLOW && baselines_are_outgrown(wd))
+			alerts_withdraw(wd->v->c->alerts, ALERT_SLOW, &wd->id,
+				"responses are not faster, but the limit has risen");
 		else if (!action->promoted)
 			with_facts(wd, m, action, alerts_resolve);
 		break;

@@ -4,6 +4,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
 
+#include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
@@ -95,6 +96,8 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 		if ((member = json_object_get(result, shown_members[k])))
 			json_object_set(out, shown_members[k], member);
 	}
+	if (vote->reason == REASON_SLOW_UNUSUAL && (member = baselines_detail(wd, voter->key)))
+		json_object_set_new(out, "detail", member);
 	json_decref(result);
 	return out;
 }
@@ -517,21 +520,21 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	state = verdicts_state(v, monitor, &since_wall_ms);
 	return json_pack(
 		"{s:o, s:s, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-		"s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
+		"s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
 		"monitor", evidence_monitor(&entry->m), "state", monitor_state_names[state],
 		"since", json_time(since_wall_ms), "rule",
 		rule_json(&wd->w->rule.quorum, &entry->m), "decision", decision_names[decision],
 		"tally", json_tally(&tally), "votes", evidence_votes(wd, 0, now_ms), "quarantine",
 		quarantine_explain(wd), "self_test", unjudged_voters_explain(wd), "refusals",
 		explain_refusals(v, &entry->m), "burst", explain_burst(wd, now_ms), "failures",
-		explain_failures(wd, now_ms), "flapping", explain_flapping(wd, now_ms), "held_back",
-		parents_explain(wd), "maintenance", explain_maintenance(v, monitor), "mute",
-		explain_mute(v, &entry->m), "holding", wait_reasons_explain(wd, now_ms), "outlook",
-		explain_outlook(wd, decision, &tally), "without_news",
-		explain_silence(wd, decision, now_ms), "confirmation", explain_confirmation(wd),
-		"alerts", explain_alerts(v, monitor), "closed_by_hand", explain_hushed(v, monitor),
-		"paths", explain_paths(v, monitor), "held", wd->w->held, "sentence",
-		explain_sentence(wd, decision, &tally));
+		explain_failures(wd, now_ms), "flapping", explain_flapping(wd, now_ms), "unusual",
+		baselines_explain(wd), "held_back", parents_explain(wd), "maintenance",
+		explain_maintenance(v, monitor), "mute", explain_mute(v, &entry->m), "holding",
+		wait_reasons_explain(wd, now_ms), "outlook", explain_outlook(wd, decision, &tally),
+		"without_news", explain_silence(wd, decision, now_ms), "confirmation",
+		explain_confirmation(wd), "alerts", explain_alerts(v, monitor), "closed_by_hand",
+		explain_hushed(v, monitor), "paths", explain_paths(v, monitor), "held", wd->w->held,
+		"sentence", explain_sentence(wd, decision, &tally));
 }
 
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor)

@@ -112,6 +112,8 @@ struct watched_monitor {
 	/* No later knowledge changes what the ledger says before this time: then it was not watched, or in maintenance. */
 	int64_t written_from_s;
 
+	struct baseline *baseline; /* of baselines.c; NULL without alert.unusual */
+
 	struct watched_monitor *prev, *next; /* neighbours in verdicts.ready */
 	UT_hash_handle hh;                   /* verdicts.watched */
 };
@@ -199,6 +201,7 @@ struct verdicts {
 	void *follow_arg;
 
 	struct forecasts *forecasts; /* NULL until the start; see forecasts.c */
+	struct learner *learner;     /* NULL until a monitor has alert.unusual; see baselines.c */
 	/* Of monitors with expect.same, by id; see agreements.c. */
 	struct comparison *comparisons;
 

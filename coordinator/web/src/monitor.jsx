@@ -65,6 +65,12 @@ const Outlook = ({ e }) => (
           {t('news', { time: duration(Date.parse(e.without_news.at) - now.value) })}
         </li>
       )}
+      {e.unusual?.map((u) => (
+        <li key={u.words}>
+          <Mark state="degraded" />
+          {u.words}
+        </li>
+      ))}
       {e.holding?.map((h) => (
         <li key={h.why}>
           <Mark state="maintenance" />

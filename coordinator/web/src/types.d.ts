@@ -137,6 +137,7 @@ export interface Explanation {
   decision: string;
   tally: Tally;
   outlook?: { to: string; seats: number; words: string }[];
+  unusual?: { words: string }[];
   holding?: { why: string; words: string }[];
   mute?: { id: string; until: string; alone: boolean } | null;
   without_news?: { at: string } | null;
