@@ -13,8 +13,8 @@
 
 #define AT_ONCE  4 /* an organization may run five trials, and one is left for its dashboard */
 #define RETRY_MS (5 * SECOND_MS)
-/* The longest trial takes somewhat more than the longest check. */
-#define REQUEST_MS (TIMEOUT_MAX_MS + 30 * SECOND_MS)
+/* The longest trial is that of a browser that has to wait for its turn. */
+#define REQUEST_MS (TIMEOUT_MAX_MS + BROWSER_DELAY_MAX_MS + 20 * SECOND_MS)
 /* A busy coordinator is asked for this long, also without --wait: the trials of others have ended by then. */
 #define BUSY_MS (2 * REQUEST_MS)
 

@@ -86,6 +86,8 @@ class Page:
             write("/etc/quorate/discover.yml", text)
         elif keys == {"scrape_configs"}:
             check("quorate_store_ok 1" in self.machine.scrape(text, what), f"{what}: Prometheus gets the metrics")
+        elif keys == {"verify"}:  # a job of a pipeline
+            sh("\n".join(re.findall(r"(?m)^    - (.*)", text)), what)
         elif keys == {"quorate_coordinator"}:  # a group of an inventory
             known = read(os.path.join(ROOT, "ansible/roles/coordinator/meta/argument_specs.yml"))
             for name in re.findall(r"(?m)^ +(quorate_\w+):", text):
@@ -168,6 +170,16 @@ def test_page_quorum(lab: Lab) -> None:
     m.sh("quorate monitor add 'shop front' --http https://shop.example.com/ --interval 1s", "a monitor")
     wait_for(lambda: " up " in m.sh("quorate monitor list", "the list"), "the monitor to be up", 20)
     Page(m, "docs/quorum.md").follow()
+
+
+@needs("netns", "root", "peers")
+def test_page_ci(lab: Lab) -> None:
+    """docs/ci.md: its commands and its job pass for a shop that is up."""
+    m = Machine(lab).start("tokyo", "frankfurt", "virginia")
+    write(os.path.join(m.home, MONITORS), "monitors: [{name: shop front, service: shop, http: 'https://shop.example.com/'}]\n")
+    m.sh(f"quorate apply -f {MONITORS}", "the monitors")
+    Page(m, "docs/ci.md").follow()
+    check('tests="1" failures="0" errors="0"' in read(os.path.join(m.home, "report.xml")), "the report of the job")
 
 
 @needs("netns", "root", "peers", seconds=18)
