@@ -21,6 +21,7 @@
 #include "proto/base/version.h"
 #include "proto/fence.h"
 #include "probe/engine/schedule.h"
+#include "probe/engine/screenshots.h"
 #include "probe/engine/tracer.h"
 #include "probe/clock_jump.h"
 #include "probe/conf/token.h"
@@ -231,6 +232,7 @@ static void drop_cb(void *arg, const struct id *monitor)
 {
 	struct daemon *d = arg;
 	agent_forget(d->agent, monitor);
+	screenshots_set(d->engine, monitor, NULL, 0);
 }
 
 /* ---- requests from the agent */
@@ -250,6 +252,16 @@ static void trace(struct daemon *d, const struct list *wanted)
 			(enum address_family)order[i].family);
 }
 
+/* WANTED: of struct picture_order */
+static void send_pictures(struct daemon *d, const struct list *wanted)
+{
+	for (size_t i = 0; i < wanted->n; i++) {
+		struct picture picture = screenshots_response(
+			d->engine, (const struct picture_order *)wanted->item + i);
+		agent_send_picture(d->agent, &picture);
+	}
+}
+
 static void orders_cb(void *arg, const struct orders *orders)
 {
 	struct daemon *d = arg;
@@ -258,6 +270,7 @@ static void orders_cb(void *arg, const struct orders *orders)
 		return; /* the probe is about to end */
 	schedule_apply(d->schedule, orders);
 	trace(d, &orders->traces);
+	send_pictures(d, &orders->pictures);
 	if (schedule_count(d->schedule) == before)
 		return;
 	log_info("probe.assigned monitors=%" PRId64, schedule_count(d->schedule));

@@ -274,6 +274,28 @@ int client_request(
 	return perform(c, client_prepare(c, method, path), body, answer);
 }
 
+int client_download(struct client *c, const char *path, const char *type, struct buf *out)
+{
+	struct curl_slist *headers = client_prepare(c, "GET", path);
+	const char *got = NULL;
+	json_t *problem = NULL;
+	long status = 0;
+
+	client_collect(c, out);
+	curl_easy_setopt(c->curl, CURLOPT_TIMEOUT_MS, REQUEST_TIMEOUT_MS);
+	curl_easy_setopt(c->curl, CURLOPT_HTTPHEADER, headers);
+	CURLcode code = curl_easy_perform(c->curl);
+	curl_slist_free_all(headers);
+	curl_easy_getinfo(c->curl, CURLINFO_RESPONSE_CODE, &status);
+	curl_easy_getinfo(c->curl, CURLINFO_CONTENT_TYPE, &got);
+	if (code == CURLE_OK && status == 200 && got && strcmp(got, type) == 0)
+		return 0;
+	if (client_finish(c, code, out, &problem) != -1)
+		client_print_problem(c, (int)status, problem);
+	json_decref(problem);
+	return -1;
+}
+
 int client_replace(struct client *c, const char *path, const json_t *body, json_t **answer)
 {
 	struct curl_slist *headers;

@@ -63,6 +63,9 @@ MUST_CHECK int client_call(struct client *client, const char *method, const char
  * coordinator responds with 412 when the object has changed since. */
 MUST_CHECK int client_replace(
 	struct client *client, const char *path, const json_t *body, json_t **answer);
+/* GETs PATH, whose media type is TYPE, into OUT, which the caller clears in any case. 0, or -1 after saying why. */
+MUST_CHECK int client_download(
+	struct client *client, const char *path, const char *type, struct buf *out);
 /* The coordinator's wall clock when it gave the last answer, to the second; -1: it did not say. */
 int64_t client_wall_ms(const struct client *client);
 /* Keeps address, key, and which certificate is believed, for later runs. 0, or -1 after saying what is wrong. */

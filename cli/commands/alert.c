@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* quorate alert list and show: all alerts, and one alert with its evidence. follow.c has the
  * stream. */
+#include "cli/commands/alert_picture.h"
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
@@ -234,6 +235,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	if (is_about_down(alert))
 		evidence_print_quorum(cli, value_at(alert, "quorum"));
 	evidence_print_observed(cli, value_at(alert, "observed"));
+	alert_picture_print(cli, alert);
 	evidence_members(cli, "labels", value_at(alert, "labels"));
 	evidence_list(cli, "monitors", value_at(alert, "monitors"));
 	cli_print_routing(cli, alert);
@@ -279,5 +281,7 @@ const struct command alert_commands[] = {
 		.summary = "List alerts, newest first"},
 	{"alert", "show", "CASE", 1, 1, .run = command_alert_show,
 		.summary = "Show an alert with its evidence"},
+	{"alert", "picture", "CASE FILE", 2, 2, .run = command_alert_picture,
+		.summary = "Save the screenshot of an alert about a browser monitor"},
 	{0},
 };

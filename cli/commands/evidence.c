@@ -100,6 +100,19 @@ static void print_steps(struct cli *cli, const json_t *steps)
 	}
 }
 
+static void print_failed_requests(struct cli *cli, const json_t *requests)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (requests, i, one) {
+		char *line = mem_printf(
+			"%s: %s", value_text(one, "url", "?"), value_text(one, "error", "?"));
+		evidence_line(cli, i == 0 ? "failed" : "", line);
+		free(line);
+	}
+}
+
 static void print_addresses(struct cli *cli, const json_t *addresses)
 {
 	const json_t *one;
@@ -148,7 +161,7 @@ static bool is_known(const char *member)
 			return true;
 	return strcmp(member, "hops") == 0 || strcmp(member, "journey") == 0 ||
 	       strcmp(member, "headers") == 0 || strcmp(member, "certificate") == 0 ||
-	       strcmp(member, "addresses") == 0;
+	       strcmp(member, "addresses") == 0 || strcmp(member, "failed_requests") == 0;
 }
 
 void evidence_print_observed(struct cli *cli, const json_t *observed)
@@ -162,6 +175,7 @@ void evidence_print_observed(struct cli *cli, const json_t *observed)
 		evidence_line(cli, known[i].label, value_text(observed, known[i].member, NULL));
 	print_addresses(cli, value_at(observed, "addresses"));
 	print_steps(cli, value_at(observed, "journey"));
+	print_failed_requests(cli, value_at(observed, "failed_requests"));
 	print_hops(cli, value_at(observed, "hops"));
 	evidence_members(cli, "headers", value_at(observed, "headers"));
 	print_certificate(cli, value_at(observed, "certificate"));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate explain: why a monitor has its state, and why an alert opened and closed. */
+#include "cli/commands/alert_picture.h"
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
@@ -191,6 +192,7 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 			value_text(x, "alert.reason.text", NULL));
 	print_words(cli, "what if", value_at(x, "outlook"));
 	cli_print_routing(cli, value_at(x, "alert"));
+	alert_picture_print(cli, value_at(x, "alert"));
 	print_story(cli, value_at(x, "story"));
 	print_seat_words(cli, "When it opened", value_at(x, "opening"));
 	print_seat_words(cli, "When it changed last", value_at(x, "latest"));

@@ -191,7 +191,7 @@ bool alerts_hold_back(
 	return true;
 }
 
-static struct open_alert *find_outage(const struct alerts *a, const struct id *subject)
+struct open_alert *alert_find_outage(const struct alerts *a, const struct id *subject)
 {
 	struct open_alert *alert = find_open(a, ALERT_DOWN, subject);
 
@@ -200,7 +200,7 @@ static struct open_alert *find_outage(const struct alerts *a, const struct id *s
 
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 {
-	struct open_alert *alert = find_outage(a, subject);
+	struct open_alert *alert = alert_find_outage(a, subject);
 
 	if (!alert)
 		return;
@@ -210,7 +210,7 @@ void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 
 json_t *alerts_paths(const struct alerts *a, const struct id *subject)
 {
-	const struct open_alert *alert = find_outage(a, subject);
+	const struct open_alert *alert = alert_find_outage(a, subject);
 
 	return alert ? json_object_get(alert->document, "paths") : NULL;
 }

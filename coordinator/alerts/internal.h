@@ -120,6 +120,8 @@ void alerts_publish_end(struct alerts *a);
 /* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones; NULL: there is none. */
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject);
+/* The open alert about the monitor SUBJECT being down, everywhere or in some regions; NULL: there is none. */
+struct open_alert *alert_find_outage(const struct alerts *a, const struct id *subject);
 /* Adds a copy of DOCUMENT to the open alerts, without an event. NULL after logging that it is unreadable. */
 struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
 /* Commits ALERT with the event T, which has a plan. */

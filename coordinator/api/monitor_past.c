@@ -42,14 +42,6 @@ static void former_cb(void *arg, enum store_error error UNUSED, const json_t *li
 		lookup.then(r, &lookup.id);
 }
 
-/* The cursor of the store whose next object is ID. */
-static struct id just_before(struct id id)
-{
-	for (size_t i = sizeof(id.byte); i-- > 0 && id.byte[i]-- == 0;)
-		;
-	return id;
-}
-
 bool require_monitor(struct api_request *r, const struct id *monitor)
 {
 	if (!monitor)
@@ -69,11 +61,10 @@ void find_monitor_past(struct api_request *r, monitor_past_fn then)
 		then(r, NULL);
 	} else {
 		struct lookup *lookup = mem_alloc(sizeof(*lookup));
-		const struct id after = just_before(id);
 
 		*lookup = (struct lookup){id, then};
 		r->context = lookup;
 		r->context_free = free;
-		store_query_objects(r->coordinator->store, STORE_FORMER, &after, 1, former_cb, r);
+		store_query_object(r->coordinator->store, STORE_FORMER, &id, former_cb, r);
 	}
 }

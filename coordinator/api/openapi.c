@@ -81,6 +81,10 @@ static json_t *success(const json_t *schemas, const struct route *route)
 			json_pack("{s:o}", "schema", reference("public_status")));
 		return out;
 	}
+	if (strcmp(route->gives, "jpeg") == 0)
+		return content("A JPEG image.", "image/jpeg",
+			json_pack(
+				"{s:s, s:s}", "type", "string", "contentMediaType", "image/jpeg"));
 	if (strcmp(route->gives, "xml") == 0)
 		return content("XML.", "text/xml", json_pack("{s:s}", "type", "string"));
 	if (strcmp(route->gives, "calendar") == 0)

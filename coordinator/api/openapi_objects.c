@@ -103,6 +103,7 @@ OBJECT(observed) = {
 	{"dns", "result|null", NULL},
 	{"hops", "result|null", NULL},
 	{"measures?", "result", NULL},
+	{"failed_requests?", "result", NULL},
 	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
 	END};
@@ -144,6 +145,7 @@ OBJECT(paths) = {
 	{"finding", "path_finding", "reached: the fault is not on the path. common: last_common is the last router on both. apart: they have none in common. silent: no router responds to the failing probe. unclear: the paths are inconclusive."},
 	{"last_common", "text|null", NULL}, {"words", "text", NULL},
 	END};
+OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."}, END};
 OBJECT(alert) = {
 	{"id", "id", NULL},
 	{"case", "text", "A short name for people, such as K7F-2QX."},
@@ -185,6 +187,7 @@ OBJECT(alert) = {
 	{"url?", "text", "A page for people."},
 	{"labels", "{text}|null", "Those of the monitor."},
 	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
+	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
 	{"monitors?", "[text]", "Of an alert about a probe: monitors that are undetermined without it, the first 100."},
 	{"votes", "[object&vote]", NULL},
 	END};
@@ -264,6 +267,7 @@ OBJECT(alert_head) = {
 	{"state", "alert_state", NULL}, {"severity", "severity", NULL}, {"monitor?", "subject|null", NULL},
 	{"probe?", "faulty_probe|null", NULL}, {"objective?", "missed", NULL}, {"reason?", "cause|null", NULL}, {"started_at?", "time|null", NULL},
 	{"opened_at", "time", NULL}, {"closed_at?", "time|null", NULL}, {"url?", "text", NULL}, {"paths?", "paths", NULL},
+	{"picture?", "picture", NULL},
 	{"reaches_nobody?", "boolean", NULL}, {"follows_outages?", "boolean", NULL}, END};
 OBJECT(moment) = {{"at", "time", NULL}, {"words", "text", NULL}, END};
 OBJECT(story) = {
@@ -751,7 +755,7 @@ OBJECT(status_files) = {
 
 #define PART(name) {#name, name, NULL}
 static const struct object objects[] = {
-	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths),
+	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths), PART(picture),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),

@@ -45,6 +45,7 @@
 	X(people_resource)                                                                         \
 	X(audit_resource)                                                                          \
 	X(alerts_resource)                                                                         \
+	X(alert_picture_resource)                                                                  \
 	X(stream_resource)                                                                         \
 	X(deadletters_resource)                                                                    \
 	X(template_preview_resource)                                                               \

@@ -70,7 +70,7 @@ static json_t *show(const json_t *whole, const struct shown *table)
  * between (a resolver, a router, a proxy), so customers get the reason's fixed sentence.
  */
 static const char *const tellable[] = {"ok", "tls.", "http.", "content.", "slow.", "quorum.",
-	"objective.", "forecast.", "ntp.", "grpc.", "websocket.", "domain.expires"};
+	"objective.", "forecast.", "ntp.", "grpc.", "websocket.", "browser.", "domain.expires"};
 
 static bool is_tellable(const char *code)
 {
@@ -118,7 +118,8 @@ static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdic
 static const struct shown observed_shown[] = {{.name = "status"}, {.name = "value"},
 	{.name = "headers"}, {.name = "body_excerpt"}, {.name = "certificate"}, {.name = "ping"},
 	{.name = "dns"}, {.name = "measures"}, {.name = "hops", .inside = hop_shown},
-	{.name = "journey"}, {.name = "families", .inside = family_shown}, {0}};
+	{.name = "journey"}, {.name = "failed_requests"},
+	{.name = "families", .inside = family_shown}, {0}};
 
 /* ---- votes */
 
@@ -176,6 +177,8 @@ static const struct shown evidence_shown[] = {{.name = "at"}, {.name = "kind"},
 static const struct shown monitor_shown[] = {{.name = "id"}, {.name = "name"}, {.name = "type"},
 	{.name = "target"}, {.name = "service"}, {.name = "external_id"}, {0}};
 
+static const struct shown picture_shown[] = {{.name = "region"}, {.name = "taken_at"}, {0}};
+
 static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "organization"}, {.name = "state"}, {.name = "severity"}, {.name = "kind"},
 	{.name = "monitor", .inside = monitor_shown}, {.name = "objective"},
@@ -184,8 +187,9 @@ static const struct shown alert_shown[] = {{.name = "id"}, {.name = "case"},
 	{.name = "closed_because"}, {.name = "time_zone"}, {.name = "reopened_at"},
 	{.name = "reminded_at"}, {.name = "reminders"}, {.name = "held_ms"},
 	{.name = "observed", .inside = observed_shown}, {.name = "quorum"}, {.name = "labels"},
-	{.name = "holds_back"}, {.name = "reaches_nobody"}, {.name = "follows_outages"},
-	{.name = "muted_until"}, {.name = "opening", .inside = evidence_shown},
+	{.name = "picture", .inside = picture_shown}, {.name = "holds_back"},
+	{.name = "reaches_nobody"}, {.name = "follows_outages"}, {.name = "muted_until"},
+	{.name = "opening", .inside = evidence_shown},
 	{.name = "recovery", .inside = evidence_shown}, {.name = "votes", .inside = vote_shown},
 	{0}};
 

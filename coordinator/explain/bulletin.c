@@ -19,7 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TEXT_MAX_BYTES 262144 /* as long as a message of the outbox may be */
+#define TEXT_MAX_BYTES        262144 /* as long as a message of the outbox may be */
+#define FAILED_REQUESTS_SHOWN 3
 
 static const char *const recovered_tags[BULLETIN_LANGUAGES] = {"[Recovered] ", "[復旧] "};
 
@@ -173,6 +174,20 @@ static void add_regions(struct bulletin *n, const json_t *alert)
 	json_decref(seen);
 }
 
+/* The first requests that failed in a browser. */
+static void add_failed_requests(struct bulletin *n, const json_t *alert)
+{
+	const json_t *all = value_at(alert, "observed.failed_requests");
+	struct buf list;
+	buf_init(&list, TEXT_MAX_BYTES);
+	for (size_t i = 0; i < json_array_size(all) && i < FAILED_REQUESTS_SHOWN; i++)
+		ensure(buf_printf(&list, "%s%.200s (%.120s)", i ? ", " : "",
+			       value_text(json_array_get(all, i), "url", "?"),
+			       value_text(json_array_get(all, i), "error", "?")) == 0);
+	bulletin_add_row(n, LABEL_REQUESTS, buf_text(&list));
+	buf_clear(&list);
+}
+
 /* The newest comment, if the event may be about it. */
 static void add_comment(struct bulletin *n, const json_t *alert, const char *type)
 {
@@ -204,8 +219,10 @@ static void add_rows(struct bulletin *n, const json_t *alert, const char *type, 
 		bulletin_add_row(n, LABEL_REASON, bulletin_closed_because(because, n->language));
 	else
 		add_reason(n, alert, customer);
-	if (!closed)
+	if (!closed) {
+		add_failed_requests(n, alert);
 		add_regions(n, alert);
+	}
 	if (!closed && severity != SEVERITY_NONE)
 		bulletin_add_row(n, LABEL_SEVERITY, bulletin_severities[severity][n->language]);
 	bulletin_add_row(n, LABEL_CASE, value_text(alert, "case", NULL));

@@ -29,7 +29,7 @@ struct member *fleet_find(const struct fleet *f, uint32_t key)
 	return m;
 }
 
-void fleet_drop_traces(struct member *m)
+void fleet_drop_requests(struct member *m)
 {
 	struct trace_order *all = m->traces.item;
 
@@ -37,6 +37,8 @@ void fleet_drop_traces(struct member *m)
 		free(all[i].host);
 	free(all);
 	m->traces = (struct list){0};
+	free(m->pictures.item);
+	m->pictures = (struct list){0};
 }
 
 /* ---- answering polls */
@@ -44,7 +46,10 @@ void fleet_drop_traces(struct member *m)
 static void send_orders(struct member *m)
 {
 	struct coordinator *c = m->fleet->c;
-	struct orders along = {.reset = m->reset, .bursts = m->bursts, .traces = m->traces};
+	struct orders along = {.reset = m->reset,
+		.bursts = m->bursts,
+		.traces = m->traces,
+		.pictures = m->pictures};
 	struct link_held *poll = m->poll;
 	char *pins[FLEET_PINS];
 	size_t size_bytes;
@@ -59,7 +64,7 @@ static void send_orders(struct member *m)
 		clock_wall_ms(), &size_bytes);
 	free(m->bursts.item);
 	m->bursts = (struct list){0};
-	fleet_drop_traces(m);
+	fleet_drop_requests(m);
 	if (!text) { /* impossible: the ceiling for one monitor is below that of a message */
 		log_error("orders.too_large probe_key=%u revision=%lld", m->key,
 			(long long)m->poll_revision);
@@ -111,7 +116,7 @@ static void free_member(struct member *m)
 	order_log_clear(&m->orders);
 	schema_clear(&hello_schema, &m->hello);
 	free(m->bursts.item);
-	fleet_drop_traces(m);
+	fleet_drop_requests(m);
 	free(m->token_hash);
 	free(m->pins_told);
 	free(m->spool_error);
@@ -225,7 +230,8 @@ static void on_poll(
 	m->poll_revision = poll->revision;
 	if (poll->revision > 0 && !m->snapshot)
 		order_log_forget(&m->orders, poll->revision);
-	if (!m->snapshot && !m->bursts.n && !m->traces.n && poll->revision >= m->orders.revision)
+	if (!m->snapshot && !m->bursts.n && !m->traces.n && !m->pictures.n &&
+		poll->revision >= m->orders.revision)
 		timer_set(&m->answer, ORDERS_HOLD_MS);
 	else if (limits_wait_ms(m) == 0)
 		send_orders(m);
@@ -356,6 +362,19 @@ static bool connected_hook(void *arg, uint32_t key)
 	return m && m->session[0];
 }
 
+static void picture_hook(void *arg, uint32_t key, const struct picture_order *order)
+{
+	struct member *m = fleet_find(arg, key);
+	struct picture_order *all;
+
+	if (!m || !m->session[0] || m->pictures.n >= PICTURE_ORDERS_MAX)
+		return;
+	all = mem_resize(m->pictures.item, m->pictures.n + 1, sizeof(*all));
+	all[m->pictures.n++] = *order;
+	m->pictures.item = all;
+	fleet_wake(m);
+}
+
 static bool floods_hook(void *arg, uint32_t key)
 {
 	return fleet_floods(arg, key);
@@ -400,6 +419,7 @@ struct fleet *fleet_open(struct coordinator *c)
 						.trace = trace_hook,
 						.check_once = check_once_hook,
 						.connected = connected_hook,
+						.picture = picture_hook,
 						.floods = floods_hook,
 						.not_judged = not_judged_hook,
 						.hung_up = hung_up_hook,

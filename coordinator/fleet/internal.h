@@ -53,9 +53,10 @@ struct member {
 	/* its processes before that one: if one returns, two share a token */
 	struct id past[PAST_BOOTS];
 	unsigned next_past;
-	struct list bursts;  /* of struct burst_order */
-	int64_t burst_at_ms; /* of the oldest in bursts */
-	struct list traces;  /* of struct trace_order */
+	struct list bursts;   /* of struct burst_order */
+	int64_t burst_at_ms;  /* of the oldest in bursts */
+	struct list traces;   /* of struct trace_order */
+	struct list pictures; /* of struct picture_order */
 
 	/* The pin of the door's next key, as sent in this session; NULL: not yet. */
 	char *pins_told;
@@ -119,7 +120,7 @@ struct member *fleet_find(const struct fleet *f, uint32_t key); /* NULL: none */
 struct member *fleet_member(struct fleet *f, uint32_t key);     /* makes one */
 
 /* Forgets the requests for paths that wait for the next orders. */
-void fleet_drop_traces(struct member *m);
+void fleet_drop_requests(struct member *m);
 /* There is something to send. All changes of one turn of the loop go out together. */
 void fleet_wake(struct member *m);
 

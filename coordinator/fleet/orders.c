@@ -217,6 +217,7 @@ char *order_log_encode(struct order_log *log, struct registry *registry, int64_t
 		struct orders orders = {.reset = along->reset,
 			.bursts = along->bursts,
 			.traces = along->traces,
+			.pictures = along->pictures,
 			.pins = along->pins};
 		char *text = encode_some(log, registry, since, limit, &orders, wall_ms, size_bytes);
 		if (!text)

@@ -194,6 +194,8 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	for (size_t i = 0; i < report->traces.n; i++)
 		verdicts_trace(
 			f->c->verdicts, probe, (const struct trace *)report->traces.item + i);
+	if (report->pictures.n > 0)
+		verdicts_picture(f->c->verdicts, probe, report->pictures.item);
 	if (m->looked_around != f->look_around) { /* it hears nothing, and so asks the others */
 		m->looked_around = f->look_around;
 		link_drop(held);

@@ -100,7 +100,7 @@ static void begin_session(struct member *m, struct hello *take)
 	order_log_forget(&m->orders, m->orders.revision);
 	free(m->bursts.item);
 	m->bursts = (struct list){0};
-	fleet_drop_traces(m);
+	fleet_drop_requests(m);
 }
 
 /*

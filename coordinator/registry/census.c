@@ -214,6 +214,18 @@ static void expire_people(struct registry *r, int64_t wall_ms)
 		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
+/* Nothing is written unless there are screenshots. */
+static void expire_pictures_cb(void *arg, enum store_error error UNUSED, const json_t *list)
+{
+	struct store *store = arg;
+
+	if (json_array_size(list) == 0)
+		return;
+	struct store_batch *b = store_batch_new(store);
+	store_expire_pictures(b, "", clock_wall_ms());
+	store_submit(store, b, STORE_OR_FAIL, NULL, NULL);
+}
+
 void registry_take_census(struct registry *r, int64_t wall_ms, census_fn fn, void *arg)
 {
 	char month[TIME_TEXT_SIZE];
@@ -227,6 +239,8 @@ void registry_take_census(struct registry *r, int64_t wall_ms, census_fn fn, voi
 			store(r, c);
 	}
 	expire_people(r, wall_ms);
+	store_query_objects(
+		r->store, STORE_PICTURE, &(struct id){{0}}, 1, expire_pictures_cb, r->store);
 }
 
 /* ---- for people */

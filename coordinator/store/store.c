@@ -406,6 +406,15 @@ void store_query_objects(struct store *store, enum store_kind kind, const struct
 	worker_ask(store->worker, q);
 }
 
+void store_query_object(struct store *store, enum store_kind kind, const struct id *id,
+	store_list_fn done, void *arg)
+{
+	struct id before = *id;
+	for (size_t i = sizeof(before.byte); i-- > 0 && before.byte[i]-- == 0;)
+		;
+	store_query_objects(store, kind, &before, 1, done, arg);
+}
+
 void store_query_spans(
 	struct store *store, const struct span_filter *filter, store_list_fn done, void *arg)
 {

@@ -240,6 +240,10 @@ typedef void (*store_list_fn)(void *arg, enum store_error error, const json_t *l
 void store_query_objects(struct store *store, enum store_kind kind, const struct id *after,
 	int limit, store_list_fn done, void *arg);
 
+/* The same, with one object: that with ID, or else the next one. */
+void store_query_object(struct store *store, enum store_kind kind, const struct id *id,
+	store_list_fn done, void *arg);
+
 struct alert_filter {
 	int state;              /* 1 open (or acknowledged), 0 closed, -1 any */
 	const char *kind;       /* NULL: any */

@@ -165,8 +165,11 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	facts.reason_text = text;
 	fn(wd->v->c->alerts, &facts);
 	if (action->type == WATCH_OPEN &&
-		(action->kind == ALERT_DOWN || action->kind == ALERT_REGIONAL))
+		(action->kind == ALERT_DOWN || action->kind == ALERT_REGIONAL)) {
 		traces_ask(wd, m, votes);
+		if (m->type == CHECK_BROWSER)
+			pictures_ask(wd, &facts);
+	}
 	json_decref(facts.monitor);
 	json_decref(facts.observed);
 	json_decref(facts.quorum);

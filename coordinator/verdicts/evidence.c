@@ -5,6 +5,7 @@
 #include "coordinator/verdicts/internal.h"
 
 #include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
@@ -211,6 +212,8 @@ json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *te
 		member = json_object_get(result, members[k]);
 		json_object_set(out, members[k], member ? member : json_null());
 	}
+	if ((member = json_object_get(result, "failed_requests")))
+		json_object_set(out, "failed_requests", member);
 	if ((member = json_object_get(result, "measures")))
 		json_object_set(out, "measures", member);
 	if ((member = json_object_get(result, "addresses")))
@@ -413,8 +416,14 @@ static json_t *explain_refusals(const struct verdicts *v, const struct monitor *
 	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));) {
 		enum fence fence =
 			registry_serves(r, probe, m) ? registry_fence(probe, m) : FENCE_OPEN;
-		if (fence == FENCE_OPEN || json_array_size(out) == REFUSALS_MAX)
+		if (json_array_size(out) == REFUSALS_MAX)
+			break;
+		if (fence == FENCE_OPEN) {
+			json_t *full = browser_load_explain(v, probe, m);
+			if (full)
+				json_array_append_new(out, full);
 			continue;
+		}
 		json_array_append_new(out, json_pack("{s:s, s:s, s:s, s:s}", "probe", probe->name,
 						   "region", probe->region, "why",
 						   fence_words(fence, &probe->announced, m, words),

@@ -7,6 +7,7 @@
  */
 #include "coordinator/core/watch.h"
 #include "coordinator/core/rule.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
@@ -28,7 +29,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 
 	while ((probe = registry_next_probe(r, probe))) {
 		const struct probe_record *s = verdicts_record(v, probe->key);
-		if (!registry_eligible(r, probe, m))
+		if (!registry_eligible(r, probe, m) || !browser_load_fits(v, probe, m))
 			continue;
 		list = mem_resize(list, n + 1, sizeof(*list));
 		list[n++] = (struct candidate){
@@ -144,7 +145,7 @@ static void replace_watch(struct watched_monitor *wd, const struct monitor *m, i
 	watch_copy(wd->w, w);
 }
 
-void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
+static void assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
 {
 	const struct monitor *m = &entry->m;
 	struct assigned seats[VOTERS_MAX] = {{0}}, *old = wd->seats;
@@ -184,4 +185,11 @@ void seating_assign(struct watched_monitor *wd, const struct registered *entry, 
 	carry_evidence(wd, old, n_old);
 	tell_fleet(wd, old, n_old, old_seats, n, revised);
 	free(old);
+}
+
+void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
+{
+	browser_load_remove(wd);
+	assign(wd, entry, revised);
+	browser_load_add(wd, &entry->m);
 }

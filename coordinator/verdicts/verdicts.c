@@ -13,6 +13,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/shared_graphs.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/second_opinions.h"
 
@@ -167,6 +168,7 @@ static struct watched_monitor *watched_new(struct verdicts *v, const struct moni
 
 static void watched_free(struct watched_monitor *wd)
 {
+	browser_load_remove(wd);
 	walks_leave_out(wd->v, wd);
 	HASH_DEL(wd->v->watched, wd);
 	maintenance_now_leave(wd);
@@ -329,15 +331,26 @@ static bool has_probes(struct registry *r, const struct region *region)
 	return false;
 }
 
+/* A browser monitor that changes or goes may leave room for those that lack seats. */
+static void offer_browsers(struct verdicts *v, const struct registered *entry)
+{
+	const struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
+
+	if (wd && wd->browser_load > 0)
+		reseat_soon(v);
+}
+
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	struct verdicts *v = arg;
 
 	switch (change) {
 	case CHANGED_MONITOR:
+		offer_browsers(v, object);
 		monitor_changed(v, object);
 		break;
 	case REMOVED_MONITOR:
+		offer_browsers(v, object);
 		monitor_removed(v, object);
 		break;
 	case CHANGED_PROBE:
@@ -665,6 +678,7 @@ void verdicts_free(struct verdicts *v)
 	ledger_stop(v);
 	forecasts_stop(v);
 	traces_clear(v);
+	pictures_clear(v);
 	HASH_ITER (hh, v->watched, wd, next)
 		watched_free(wd);
 	HASH_ITER (hh, v->probes, s, s_next)

@@ -3,6 +3,7 @@
 #include "probe/engine/screenshots.h"
 
 #include "probe/engine/engine_internal.h"
+#include "proto/base/encoding.h"
 #include "proto/base/image.h"
 #include "proto/base/mem.h"
 
@@ -45,6 +46,18 @@ const struct screenshot *screenshots_find(const struct engine *engine, const str
 	while (s != NULL && !id_equal(&s->monitor, monitor))
 		s = s->next;
 	return s;
+}
+
+struct picture screenshots_response(const struct engine *engine, const struct picture_order *order)
+{
+	const struct screenshot *s = screenshots_find(engine, &order->monitor);
+	struct picture out = {.id = order->id, .taken_wall_ms = s ? s->taken_wall_ms : UNSET};
+
+	if (s != NULL) {
+		out.jpeg = mem_alloc(BASE64_SIZE(s->size_bytes));
+		base64_encode(out.jpeg, s->jpeg, s->size_bytes);
+	}
+	return out;
 }
 
 void screenshots_clear(struct engine *engine)

@@ -6,7 +6,7 @@
 #ifndef QUORATE_PROBE_SCREENSHOTS_H
 #define QUORATE_PROBE_SCREENSHOTS_H
 
-#include "quorate/id.h"
+#include "proto/picture.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -29,6 +29,8 @@ void screenshots_set(
 	struct engine *engine, const struct id *monitor, const void *jpeg, size_t size_bytes);
 /* The result is borrowed until the next screenshots_set(). NULL: there is none. */
 const struct screenshot *screenshots_find(const struct engine *engine, const struct id *monitor);
+/* The caller frees the member jpeg of the result. */
+struct picture screenshots_response(const struct engine *engine, const struct picture_order *order);
 void screenshots_clear(struct engine *engine);
 
 #endif

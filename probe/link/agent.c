@@ -339,6 +339,7 @@ void agent_close(struct agent *a)
 	timer_clear(&a->poll);
 	timer_clear(&a->write);
 	agent_drop_traces(a);
+	agent_drop_pictures(a);
 	backlog_spool_all(&a->backlog, clock_now_ms());
 	backlog_clear(&a->backlog);
 	spool_close(a->spool);

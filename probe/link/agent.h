@@ -54,6 +54,8 @@ void agent_add(struct agent *a, struct result *take, int64_t ended_at_ms);
 void agent_suspect(struct agent *a, const struct suspicion *s);
 /* Reports a path, whose content now belongs to the agent. Without a session it is dropped. */
 void agent_tell_trace(struct agent *a, struct trace *take);
+/* The same for a screenshot. */
+void agent_send_picture(struct agent *a, struct picture *take);
 /* The probe does not check MONITOR any more. */
 void agent_forget(struct agent *a, const struct id *monitor);
 /* The capabilities have changed: opens a new session. */

@@ -48,6 +48,9 @@ struct agent {
 	size_t n_suspicions;
 	struct trace trace[TRACES_MAX]; /* for the next report */
 	size_t n_traces;
+	struct picture picture[PICTURE_ORDERS_MAX]; /* each gets a report of its own */
+	size_t n_pictures;
+	bool sent_picture; /* with the last report */
 	/* To be confirmed with the next report; confirmed in the present one. */
 	bool pins_kept, pins_said;
 	enum self_test self_test;
@@ -69,6 +72,7 @@ void agent_plan_report(struct agent *a);
 void agent_report_cb(void *arg);
 /* Frees the paths that wait for the next report. */
 void agent_drop_traces(struct agent *a);
+void agent_drop_pictures(struct agent *a);
 void agent_on_receipt(struct agent *a, const struct receipt *receipt);
 /* Sets the timer of the next write to the spool: when the oldest result that is neither stored nor
  * on disk is old enough, but not before AT_LEAST_MS. */

@@ -38,7 +38,7 @@ void agent_plan_report(struct agent *a)
 	const struct backlog *b = &a->backlog;
 	int64_t now_ms = clock_now_ms();
 	int64_t at_ms = a->reported_at_ms + a->heartbeat_ms;
-	if (a->n_suspicions > 0 || a->n_traces > 0)
+	if (a->n_suspicions > 0 || a->n_traces > 0 || a->n_pictures > 0)
 		earlier(&at_ms, now_ms);
 	if (b->waiting &&
 		(backlog_urgent(b, now_ms) || b->n_waiting >= (int64_t)a->batch_max || a->drained))
@@ -75,6 +75,7 @@ static char *encode_report(
 		.self_test = (int)a->self_test,
 		.suspicions = {.item = a->suspicion, .n = a->n_suspicions},
 		.traces = {.item = a->trace, .n = a->n_traces},
+		.pictures = {.item = a->picture, .n = a->sent_picture},
 		.results = {.item = results, .n = n}};
 	a->pins_said = report.pins_kept;
 	char *text = message_encode(MESSAGE_REPORT, &report, size_bytes);
@@ -105,8 +106,12 @@ void agent_report_cb(void *arg)
 
 	size_t size_bytes = 0;
 	char *text;
+	/* A screenshot takes half of a message. It goes without results, and takes turns with them. */
+	a->sent_picture = a->n_pictures > 0 && !a->sent_picture;
 	for (;;) {
-		a->batch = backlog_take(&a->backlog, entry, a->batch_max, n_history, now_ms);
+		a->batch = a->sent_picture ? 0
+					   : backlog_take(&a->backlog, entry, a->batch_max,
+						     n_history, now_ms);
 		text = encode_report(a, entry, a->batch, &size_bytes);
 		if (text)
 			break;
@@ -129,6 +134,10 @@ void agent_report_cb(void *arg)
 	/* Not repeated if they are lost, since the result of the check follows. */
 	a->n_suspicions = 0;
 	agent_drop_traces(a);
+	if (a->sent_picture) {
+		free(a->picture[0].jpeg);
+		memmove(a->picture, a->picture + 1, --a->n_pictures * sizeof(a->picture[0]));
+	}
 	a->lag_us = 0;
 }
 
@@ -160,6 +169,23 @@ void agent_drop_traces(struct agent *a)
 {
 	while (a->n_traces > 0)
 		trace_clear(&a->trace[--a->n_traces]);
+}
+
+void agent_send_picture(struct agent *a, struct picture *take)
+{
+	if (a->state == AGENT_OPEN && a->n_pictures < PICTURE_ORDERS_MAX) {
+		a->picture[a->n_pictures++] = *take;
+		agent_plan_report(a);
+	} else {
+		free(take->jpeg);
+	}
+	take->jpeg = NULL;
+}
+
+void agent_drop_pictures(struct agent *a)
+{
+	while (a->n_pictures > 0)
+		free(a->picture[--a->n_pictures].jpeg);
 }
 
 /* The coordinator could not read the report. It must not be sent again for ever, so the number of

@@ -6,6 +6,7 @@
 #include "coordinator/api/pages/ack_page.h"
 #include "coordinator/api/pages/pages.h"
 
+#include "coordinator/api/alert_picture.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -47,7 +48,7 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 /* Answers with the page about ALERT; NULL: there is none for this link. */
 static void reply_page(struct api_request *r, const json_t *alert)
 {
-	reply_html(r, &(struct ack_page){.alert = alert});
+	reply_html(r, &(struct ack_page){.alert = alert, .secret = r->params[0]});
 }
 
 /* Answers with the alerts of a digest, whose cases are CASES. Those that are not in memory any more are over. */
@@ -107,6 +108,12 @@ static void handle_ack_page(struct api_request *r)
 	else
 		store_query_alert(r->coordinator->store, id, found_cb, r);
 	json_decref(alert);
+}
+
+static void handle_ack_picture(struct api_request *r)
+{
+	if (knows_link(r))
+		reply_alert_picture(r, value_text(r->context, "alert", ""));
 }
 
 /* The page says what has become of the alert, also when somebody else was faster. */
@@ -188,6 +195,9 @@ static const struct route routes[] = {
 	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
 		.gives = "page", .statuses = "503",
 		.summary = "The page that the acknowledgement link of a notification opens."},
+	{"GET", "/ack/{link}/picture", "showAcknowledgementPicture", NO_KEY, handle_ack_picture,
+		.private_path = true, .gives = "jpeg", .statuses = "503",
+		.summary = "The screenshot that the acknowledgement page shows."},
 	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
 		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
 		.summary =

@@ -30,6 +30,7 @@ enum phrase {
 	BY_SOMEBODY,
 	OVER,
 	MORE,
+	PICTURE,
 	LIST_OPEN, /* the headline of a list, if somebody is needed, and if not */
 	LIST_DONE,
 	LIST_MEANS,
@@ -54,6 +55,7 @@ static const char *const phrases[PHRASES][BULLETIN_LANGUAGES] = {
 	[BY_SOMEBODY] = {"Somebody is on it, since {at}. You need not do anything.", "担当者が対応中です（{at}から）。あなたの対応は不要です。"},
 	[OVER] = {"The alert is over. You need not do anything.", "このアラートは終了しました。対応は不要です。"},
 	[MORE] = {"All details (needs a log-in)", "詳細（ログインが必要です）"},
+	[PICTURE] = {"Screenshot of the failed check", "失敗したチェックのスクリーンショット"},
 	[LIST_OPEN] = {"These alerts need somebody", "対応が必要なアラートがあります"},
 	[LIST_DONE] = {"None of these alerts needs anybody any more", "対応が必要なアラートはもうありません"},
 	[LIST_MEANS] = {"Each button acknowledges one alert: the others learn that you take care of it, and nobody else is called for it.",
@@ -71,7 +73,7 @@ static const char style[] =
 	"pre-line}"
 	"button{width:100%;min-height:56px;border:0;border-radius:8px;font:600 19px "
 	"sans-serif;background:#0b62c4;color:#fff}"
-	"a{color:#0b62c4}"
+	"a{color:#0b62c4}img{max-width:100%;outline:1px solid #888}"
 	".bad{border-color:#d13415;background:#fdeeea}.good{border-color:#2b8a3e;background:"
 	"#e9f6ec}.neutral{border-color:#60646c;background:#f0f0f3}"
 	"@media(prefers-color-scheme:dark){body{background:#17181a;color:#edeef0}dt{color:#b0b4ba}"
@@ -96,7 +98,7 @@ const char *ack_page_policy(void)
 	ensure(EVP_Digest(style, sizeof(style) - 1, digest, &size, EVP_sha256(), NULL) == 1);
 	base64_encode(base64, digest, size);
 	snprintf(policy, sizeof(policy),
-		"default-src 'none'; style-src 'sha256-%s'; form-action 'self'; base-uri 'none'; "
+		"default-src 'none'; style-src 'sha256-%s'; img-src 'self'; form-action 'self'; base-uri 'none'; "
 		"frame-ancestors 'none'",
 		base64);
 	return policy;
@@ -223,6 +225,9 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 	else
 		put_who(out, page, page->alert);
 	put_rows(out, b, b->n);
+	if (page->secret && json_object_get(page->alert, "picture"))
+		put(out, "<p><img src=\"/ack/%s/picture\" alt=\"%s\"></p>\n", page->secret,
+			phrases[PICTURE][page->language]);
 	if (b->url) {
 		put(out, "<p><a href=\"");
 		put_text(out, b->url);

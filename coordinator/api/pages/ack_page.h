@@ -13,7 +13,7 @@ struct ack_page {
 	/* The alerts of a digest that are not over; each has a button of its own. NULL: the link is about one alert. */
 	const json_t *list;
 	size_t over;               /* how many alerts of the digest are over */
-	const char *secret;        /* that of the link to a list */
+	const char *secret;        /* of the link; NULL: no screenshot is shown */
 	struct registry *registry; /* has the time zones of organizations; may be NULL */
 	const char *by;            /* in whose name the link acknowledges */
 	bool not_stored; /* the acknowledgement is in effect, and has to be repeated until it is stored */
@@ -21,7 +21,7 @@ struct ack_page {
 };
 /* The caller frees the text. */
 char *ack_page_html(const struct ack_page *page);
-/* What the page may load and do, for the header Content-Security-Policy: nothing but its own style and form. */
+/* What the page may load and do, for the header Content-Security-Policy: nothing but its own style, form and screenshot. */
 const char *ack_page_policy(void);
 /* The style sheet that this policy permits, for other pages without scripts. */
 const char *ack_page_style(void);

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/alerts/pictures.h"
+
+#include "coordinator/alerts/internal.h"
+#include "coordinator/explain/json.h"
+#include "coordinator/registry/registry.h"
+#include "proto/base/clock.h"
+#include "proto/base/encoding.h"
+#include "proto/base/image.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+
+#include <openssl/evp.h>
+#include <stdlib.h>
+#include <string.h>
+
+static int decode(const char *base64, struct buf *jpeg)
+{
+	size_t length = strlen(base64), padding = length - strcspn(base64, "=");
+
+	buf_init(jpeg, PICTURE_MAX_BYTES);
+	if (length % 4 != 0 || length >= BASE64_SIZE(PICTURE_MAX_BYTES) || padding > 2)
+		return -1;
+	unsigned char *bytes = mem_alloc(length + 1);
+	int n = EVP_DecodeBlock(bytes, (const unsigned char *)base64, (int)length) - (int)padding;
+	int result =
+		n > 0 && image_is_jpeg(bytes, (size_t)n) ? buf_add(jpeg, bytes, (size_t)n) : -1;
+	free(bytes);
+	return result;
+}
+
+int alerts_read_picture(const json_t *document, struct buf *jpeg)
+{
+	return decode(member_text_or_empty(document, "jpeg"), jpeg);
+}
+
+/* The alert is stored afterwards, so it never announces a screenshot that is not there yet. */
+static void store_picture(struct alerts *a, const struct open_alert *alert, const char *base64)
+{
+	const char *organization = member_text_or_empty(alert->document, "organization");
+	struct store_batch *b = store_batch_new(a->store);
+	json_t *document = json_pack("{s:s}", "jpeg", base64);
+
+	store_put(b, STORE_PICTURE, &alert->id, organization, document);
+	store_expire_pictures(b, organization, clock_wall_ms());
+	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
+	json_decref(document);
+}
+
+bool alerts_add_picture(struct alerts *a, const struct id *monitor, const struct probe *probe,
+	const struct picture *picture)
+{
+	struct open_alert *alert = alert_find_outage(a, monitor);
+	struct buf jpeg;
+
+	if (!picture->jpeg)
+		return false;
+	bool valid = decode(picture->jpeg, &jpeg) == 0;
+	buf_clear(&jpeg);
+	if (!valid)
+		log_warning("alert.picture probe=%s error=\"not a JPEG\"", log_quote(probe->name));
+	if (!valid || !alert)
+		return valid;
+	store_picture(a, alert, picture->jpeg);
+	json_object_set_new(alert->document, "picture",
+		json_pack("{s:s, s:s, s:o}", "probe", probe->name, "region", probe->region,
+			"taken_at",
+			json_time(picture->taken_wall_ms != UNSET ? picture->taken_wall_ms
+								  : clock_wall_ms())));
+	alert_save(a, alert);
+	return true;
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Fetches the screenshot for an alert about a browser monitor, after the alert has opened. The probes that say down are asked one
+ * after the other, until one has a screenshot. No decision and no notification waits for it.
+ */
+#include "coordinator/verdicts/internal.h"
+
+#include "coordinator/alerts/pictures.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/rand.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <utlist.h>
+
+#define WAIT_MS    10000 /* for one probe */
+#define PROBES_MAX 3
+
+struct picture_request {
+	struct verdicts *v;
+	struct picture_order order;
+	uint32_t probe[PROBES_MAX]; /* keys */
+	int n, asked;
+	struct timer next_probe;
+	struct picture_request *prev, *next;
+};
+
+static void forget(struct picture_request *q)
+{
+	DL_DELETE(q->v->picture_requests, q);
+	timer_clear(&q->next_probe);
+	free(q);
+}
+
+static void ask_next(void *arg)
+{
+	struct picture_request *q = arg;
+
+	if (q->asked == q->n) {
+		forget(q);
+		return;
+	}
+	timer_set(&q->next_probe, WAIT_MS);
+	q->v->hooks.picture(q->v->hooks.arg, q->probe[q->asked++], &q->order);
+}
+
+/* A slow probe's screenshot is still welcome after the next probe was asked. */
+void verdicts_picture(struct verdicts *v, const struct probe *probe, const struct picture *picture)
+{
+	struct picture_request *q;
+	int i = 0;
+
+	DL_FOREACH (v->picture_requests, q)
+		if (id_equal(&q->order.id, &picture->id))
+			break;
+	while (q && i < q->asked && q->probe[i] != probe->key)
+		i++;
+	if (!q || i == q->asked)
+		return;
+	if (alerts_add_picture(v->c->alerts, &q->order.monitor, probe, picture))
+		forget(q);
+	else if (i == q->asked - 1)
+		ask_next(q);
+}
+
+/* Adds the voters whose vote for down counts, with the reason of the alert or, unless SAME_REASON, with another. */
+static void add_probes(struct picture_request *q, const struct alert_facts *facts, bool same_reason)
+{
+	const json_t *vote;
+	size_t i;
+
+	json_array_foreach (facts->votes, i, vote) {
+		const char *fate = member_text_or_empty(vote, "fate");
+		const struct probe *probe =
+			registry_probe(q->v->c->registry, member_text_or_empty(vote, "probe"));
+		if (probe && q->n < PROBES_MAX &&
+			(strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0) &&
+			strcmp(member_text_or_empty(vote, "verdict"),
+				verdict_names[VERDICT_DOWN]) == 0 &&
+			(strcmp(member_text_or_empty(vote, "reason"), facts->reason_code) == 0) ==
+				same_reason)
+			q->probe[q->n++] = probe->key;
+	}
+}
+
+void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts)
+{
+	struct picture_request *q = mem_alloc(sizeof(*q));
+
+	*q = (struct picture_request){.v = wd->v, .order = {.id = id_new(), .monitor = wd->id}};
+	add_probes(q, facts, true);
+	add_probes(q, facts, false);
+	timer_init(&q->next_probe, wd->v->c->loop, ask_next, q);
+	DL_APPEND(wd->v->picture_requests, q);
+	ask_next(q);
+}
+
+void pictures_clear(struct verdicts *v)
+{
+	while (v->picture_requests)
+		forget(v->picture_requests);
+}
