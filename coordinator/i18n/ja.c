@@ -240,6 +240,23 @@ const struct translation catalog_ja[] = {
 	{"may not connect to port %d", "はポート %d が不許可"},
 	{"knows no proxy '%.60s'", "にプロキシ '%.60s' なし"},
 	{"has no program '%.64s'", "にプログラム '%.64s' なし"},
+	{"has no browser (package quorate-browser)", "に quorate-browser なし"},
+
+	/* proto/monitor/browser_rules.c */
+	{"the absolute URL of a page, for example https://shop.example.com/", "ページの絶対 URL（例: https://shop.example.com/）"},
+	{"host names in ASCII or addresses, without scheme and port; *.example.net for all names below one; or \"*\" for all",
+		"スキームとポートを含まない ASCII のホスト名またはアドレス、配下のすべての名前を表す *.example.net、すべてを表す \"*\""},
+	{"CSS selectors of 1 to 256 bytes, each in one line", "1 行で 1〜256 バイトの CSS セレクター"},
+	{"values of one line without control characters", "制御文字を含まない 1 行の値"},
+	{"a CSS selector, or {text: TEXT}, of 1 to 256 bytes in one line", "1 行で 1〜256 バイトの CSS セレクター、または {text: TEXT}"},
+	{"{{%s}} is not replaced in a browser; accepted: a URL without it", "ブラウザーでは {{%s}} は置換されません。これを含まない URL を指定してください"},
+	{"%.80s is not the target's host; accepted: a host of request.hosts", "%.80s は対象のホストではありません。request.hosts に追加してください"},
+	{"%s is too often for a browser; accepted: 1m or more", "%s はブラウザーには短すぎます。1m 以上を指定してください"},
+	{"'both' would need two browsers at once; accepted: auto, ipv4 or ipv6", "ブラウザーでは 'both' は使えません。auto、ipv4、ipv6 のいずれかを指定してください"},
+	{"this alert has no screenshot; only outages of browser monitors have one, for 30 days",
+		"このアラートにはスクリーンショットがありません。ブラウザーのモニターの障害に限り、30 日間保存されます"},
+	{"organization '%s' would make %.1f checks in a browser a minute; its quota is %lld (quotas.browser_checks in coordinator.yml)",
+		"組織 '%s' のブラウザーのチェックが毎分 %.1f 回になり、上限の %lld 回を超えます"},
 
 	/* ---- quotas */
 	{"%s would be checked more often than the probes may; a longer interval helps",

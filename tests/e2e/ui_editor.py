@@ -17,6 +17,7 @@ EXAMPLES: dict[str, tuple[str, dict[str, str]]] = {
     "ntp": ("127.0.0.1:9", {}),
     "grpc": ("127.0.0.1:9", {"gRPC service": "shop.Cart"}),
     "websocket": ("ws://127.0.0.1:9/", {}),
+    "browser": ("http://127.0.0.1:9/", {"The response contains": "Welcome"}),
     "heartbeat": ("1h", {"Grace period": "10m"}),
 }
 TARGET_LABELS = {"heartbeat": "Schedule", "program": "Program"}

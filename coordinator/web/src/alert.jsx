@@ -122,10 +122,16 @@ function Evidence({ a }) {
           ))}
         </tbody>
       </table>
+      {a.picture && (
+        <a class="picture" href={`/api/v1/alerts/${a.id}/picture`} target="_blank" rel="noopener">
+          <img src={`/api/v1/alerts/${a.id}/picture`} alt="" />
+          {t('picture')} · {title(a.picture.region)}
+        </a>
+      )}
       <Decision id={a.case} />
       {a.paths && <Paths paths={a.paths} />}
       {seen && measuresOf(seen).length > 0 && <Measures seen={[seen]} />}
-      {seen?.journey && <Steps steps={seen.journey} failed={a.kind === 'down' || a.kind === 'regional'} />}
+      {seen?.journey && <Steps seen={seen} failed={a.kind === 'down' || a.kind === 'regional'} />}
       {seen?.hops && seen.hops.length > 1 && <Redirects hops={seen.hops} />}
     </section>
   );

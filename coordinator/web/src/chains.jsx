@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Redirects, journeys and certificates, drawn as the chains that they are.
 import { day, t } from './i18n.js';
-/** @import { Certificate, Hop, Step } from './types' */
+/** @import { Certificate, Hop, Seen } from './types' */
 
 /** The common name in a distinguished name. @param {string} dn */
 const commonName = (dn) => /CN=([^,]+)/.exec(dn)?.[1] ?? dn;
@@ -49,12 +49,12 @@ export const Redirects = ({ hops }) => (
   </section>
 );
 
-/** FAILED: the last one did; no further ones were made. @param {{ steps: Step[], failed: boolean }} props */
-export const Steps = ({ steps, failed }) => (
+/** FAILED: the last one did; no further ones were made. @param {{ seen: Seen, failed: boolean }} props */
+export const Steps = ({ seen, failed }) => (
   <section aria-labelledby="steps">
     <h2 id="steps">{t('steps')}</h2>
     <ol class="chain">
-      {steps.map((s, i) => (
+      {seen.journey?.map((s, i, steps) => (
         <li key={s.name} class={failed && i === steps.length - 1 ? 'bad' : ''}>
           <b class="num">{s.status ?? '–'}</b> <bdi>{s.name}</bdi>
           <small>
@@ -63,5 +63,10 @@ export const Steps = ({ steps, failed }) => (
         </li>
       ))}
     </ol>
+    {seen.failed_requests?.map((r) => (
+      <p key={r.url} class="t-down small">
+        <bdi>{`${r.url}: ${r.error}`}</bdi>
+      </p>
+    ))}
   </section>
 );

@@ -10,7 +10,7 @@ import { State, byRegion, sawWords, title } from './marks.jsx';
 /** @import { Trial } from './types' */
 
 /** A check may take long, and its answer comes at its end. */
-export const PATIENCE_MS = 70000;
+export const PATIENCE_MS = 140000;
 export const INTERVALS = ['10s', '30s', '60s', '5m', '15m', '1h'];
 /** @param {string} interval */
 export const everyWords = (interval) => t('each', { time: duration(milliseconds(interval, 0)) });

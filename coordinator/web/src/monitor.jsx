@@ -166,7 +166,7 @@ function Details({ m, e, results, past, told }) {
   return (
     <div class="columns">
       {e.outlook && m.type !== 'heartbeat' && <Outlook e={e} />}
-      {journey?.journey && <Steps steps={journey.journey} failed={journey === failed} />}
+      {journey && <Steps seen={journey} failed={journey === failed} />}
       {newest.some((r) => measuresOf(r).length > 0) && <Measures seen={newest} />}
       {hops && <Redirects hops={hops} />}
       {certificate && <CertificateChain c={{ ...certificate, chain }} />}

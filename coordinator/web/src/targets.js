@@ -86,7 +86,7 @@ export function asType(found, type) {
     url = `${isPlain ? '' : 's'}://${host}${port}${path || '/'}`;
   /** @type {Record<string, string>} */
   const targets = { websocket: `ws${url}`, tls: host + port, ntp: host + port, program: '', heartbeat: '' };
-  for (const name of ['http', 'redirect', 'journey']) targets[name] = `http${url}`;
+  for (const name of ['http', 'redirect', 'journey', 'browser']) targets[name] = `http${url}`;
   for (const name of ['tcp', 'udp', 'grpc']) targets[name] = host + (port || (isPlain ? ':80' : ':443'));
   return { name: found.name, type, target: targets[type] ?? host.replace(/[[\]]/g, '') };
 }

@@ -94,6 +94,7 @@ export interface Seen {
   addresses?: { address: string }[];
   hops?: Hop[] | null;
   journey?: Step[] | null;
+  failed_requests?: { url: string; error: string }[];
   certificate?: Certificate | null;
 }
 export interface Said {
@@ -148,6 +149,7 @@ export interface Evidence {
   quorum?: (Rule & { counted: Tally }) | null;
 }
 export interface Alert extends Evidence {
+  picture?: { region: string };
   paths?: Paths;
   reaches_nobody?: boolean;
   id: string;

@@ -147,6 +147,7 @@ export default {
   alert_older: 'さらに古いアラートを表示',
   timeline: 'タイムライン',
   evidence: '発生時の投票',
+  picture: 'スクリーンショット',
   paths: '経路（traceroute）',
   hop: 'ホップ',
   path_reached: '{a} からの ping は対象に届いています。経路上の障害ではありません。',

@@ -33,6 +33,7 @@ const COMMON = {
   grpc: ['request.tls', 'request.grpc_service'],
   heartbeat: ['expect.grace'],
   journey: ['steps'],
+  browser: ['expect.body_contains', 'request.hosts', 'steps'],
 };
 
 /** @param {ControlProps} props */

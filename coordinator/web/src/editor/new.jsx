@@ -56,8 +56,8 @@ async function study(target) {
 /** @param {{ id: string }} monitor */
 const created = ({ id }) => go(`/monitors/${id}`);
 
-/** Types that cannot be checked with a target alone. */
-const INCOMPLETE = ['journey', 'program', 'heartbeat'];
+/** Types that cannot be checked with a target alone, or not quickly. */
+const INCOMPLETE = ['journey', 'browser', 'program', 'heartbeat'];
 
 /** One address. FAIL gets its errors. @param {{ target: Target, fail: (refused: Refused | null) => void }} props */
 function Studied({ target, fail }) {

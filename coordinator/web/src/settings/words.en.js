@@ -38,6 +38,7 @@ export default {
   'l_organization.quotas': 'Quotas',
   'l_quotas.checks': 'Checks per minute',
   'l_quotas.checks_of_host': 'Checks per minute and host',
+  'l_quotas.browser_checks': 'Browser checks per minute',
   'l_quotas.maintenances': 'Maintenances',
   'l_quotas.mutes': 'Mutes',
   'l_quotas.secrets': 'Secrets',

@@ -38,6 +38,7 @@ export default {
   'l_organization.quotas': 'クォータ',
   'l_quotas.checks': '1 分あたりのチェック数',
   'l_quotas.checks_of_host': 'ホストごとの 1 分あたりのチェック数',
+  'l_quotas.browser_checks': 'ブラウザーのチェック数（毎分）',
   'l_quotas.maintenances': 'メンテナンス',
   'l_quotas.mutes': 'ミュート',
   'l_quotas.secrets': 'シークレット',
