@@ -25,7 +25,7 @@ export function where(changes) {
 
 /** Follows links within the dashboard without loading it again. @param {MouseEvent} event */
 function follow(event) {
-  const link = event.target instanceof Element && event.target.closest('a[href^="/"]');
+  const link = event.target instanceof Element && event.target.closest('a[href^="/"]:not([target])');
   if (!link || event.button !== 0 || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   go(link.getAttribute('href') ?? '/');
