@@ -771,6 +771,14 @@ static void obey_forecast(struct monitor *m)
 		f->value = -1;
 }
 
+static void obey_unusual(struct unusual_policy *u)
+{
+	if (u->factor < 0 || u->for_ms == UNSET)
+		*u = (struct unusual_policy){UNSET, UNSET};
+	else
+		u->factor += 1.2;
+}
+
 static void obey_program(struct request *r)
 {
 	char name[32];
@@ -888,6 +896,7 @@ static void obey(struct monitor *m)
 	obey_addresses(m);
 	obey_verdict(m);
 	obey_forecast(m);
+	obey_unusual(&m->alert.unusual);
 }
 
 static void check_monitor(const struct monitor *m, unsigned encode_flags, unsigned decode_flags)
@@ -902,6 +911,7 @@ static void check_monitor(const struct monitor *m, unsigned encode_flags, unsign
 	if ((decode_flags & SCHEMA_WIRE) == 0) { /* read-only for people */
 		memset(&bare.id, 0, sizeof(bare.id));
 		bare.revision = 0;
+		bare.retargeted_wall_ms = UNSET;
 		bare.domain = UNSET;
 		bare.source = NULL;
 	}
