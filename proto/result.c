@@ -307,11 +307,18 @@ void result_release(struct result *r)
 	schema_release(&result_schema, r);
 }
 
+void result_write(struct buf *text, const struct result *r)
+{
+	if (text->data == NULL)
+		buf_init(text, RESULT_MAX_BYTES);
+	buf_reset(text);
+	ensure(wire_write(text, &result_schema, r) == 0);
+}
+
 char *result_text(const struct result *r)
 {
-	struct buf text;
+	struct buf text = {0};
 
-	buf_init(&text, RESULT_MAX_BYTES);
-	ensure(wire_write(&text, &result_schema, r) == 0);
+	result_write(&text, r);
 	return buf_take(&text);
 }

@@ -53,13 +53,28 @@ static bool window_take(struct member *m, int64_t sequence)
 	return true;
 }
 
+/* Returns whether R belongs in the history, although PROBE does not vote on its monitor. */
+static bool take_without_seat(
+	struct fleet *f, const struct member *m, const struct probe *probe, const struct result *r)
+{
+	if (!registry_monitor(f->c->registry, &r->monitor)) {
+		/* A second opinion, or the monitor was removed meanwhile. Neither has a history. */
+		verdicts_opinion(f->c->verdicts, probe, r);
+		return false;
+	}
+	if (tenure_covers(m, r))
+		return true;
+	f->counts.foreign_results++; /* the probe was not asked to check this monitor */
+	return false;
+}
+
 /*
  * Returns false when the store's queue is full. A repeated result does not vote again, but is
  * given to the store again, which counts it once: the first receipt may have been lost, or
  * the first commit have failed.
  */
 static bool take_result(struct fleet *f, struct member *m, const struct probe *probe,
-	const struct result *r, struct store_batch *b)
+	const struct result *r, struct store_batch *b, struct buf *text)
 {
 	bool earlier = !id_is_zero(&r->boot) && !id_equal(&r->boot, &m->hello.boot);
 	struct store_result row = {.probe = probe->id,
@@ -69,8 +84,6 @@ static bool take_result(struct fleet *f, struct member *m, const struct probe *p
 		.started_wall_ms = r->started_wall_ms,
 		.verdict = r->verdict,
 		.reason = r->reason};
-	char *text;
-
 	bool repeat = !earlier && !window_take(m, r->sequence);
 
 	f->counts.results++;
@@ -78,27 +91,21 @@ static bool take_result(struct fleet *f, struct member *m, const struct probe *p
 	f->counts.duplicate_results += repeat;
 	if (trial_take(f, probe, r))
 		return true;
-	if (!registry_monitor(f->c->registry, &r->monitor)) {
-		/* A second opinion, or the monitor was removed meanwhile. Neither has a history. */
-		verdicts_opinion(f->c->verdicts, probe, r);
+	/* Nearly all results are from voters, and each further lookup would miss the processor's cache. */
+	if (!verdicts_has_voter(f->c->verdicts, &r->monitor, probe->key) &&
+		!take_without_seat(f, m, probe, r))
 		return true;
-	}
-	if (!tenure_covers(m, r)) {
-		f->counts.foreign_results++;
-		return true; /* the probe was not asked to check this monitor */
-	}
-	text = result_text(r);
+	result_write(text, r);
 	/* The age of a result from an earlier boot is not known for sure. */
-	row.late =
-		earlier || repeat || verdicts_result(f->c->verdicts, probe, r, text) != VOTE_TAKEN;
+	row.late = earlier || repeat ||
+		   verdicts_result(f->c->verdicts, probe, r, text->data) != VOTE_TAKEN;
 	f->counts.late_results += row.late && !repeat;
-	row.document = text;
+	row.document = text->data;
 	bool room = store_takes_results(f->c->store);
 	if (room)
 		store_add_result(b, &row);
 	else
 		f->counts.unstored_results++;
-	free(text);
 	return room;
 }
 
@@ -167,6 +174,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	const struct suspicion *suspicions = report->suspicions.item;
 	struct receiving *w;
 	struct store_batch *b;
+	struct buf text = {0};
 	int64_t wait_ms;
 
 	if (!probe || link_pipe(held) != m->pipe) {
@@ -210,7 +218,8 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	w->fleet = f;
 	b = store_batch_new(f->c->store);
 	for (size_t i = 0; i < report->results.n; i++)
-		w->incomplete |= !take_result(f, m, probe, &results[i], b);
+		w->incomplete |= !take_result(f, m, probe, &results[i], b, &text);
+	buf_clear(&text);
 	w->held = held;
 	wait_ms = limits_take(m, ALLOWANCE_RESULTS, (int64_t)report->results.n);
 	w->hold_until_ms = clock_now_ms() + (wait_ms < HOLD_MAX_MS ? wait_ms : HOLD_MAX_MS);

@@ -240,7 +240,7 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 	const struct verdicts *v = arg;
 	/* NULL for the alert of a probe or an objective. */
 	const struct watched_monitor *wd = verdicts_find(v, subject);
-	const struct registered *entry = wd ? registry_monitor(v->c->registry, subject) : NULL;
+	const struct registered *entry = wd ? wd->entry : NULL;
 
 	if (!entry)
 		return (struct alert_condition){0};
@@ -264,10 +264,8 @@ void carry_out_reminders(struct verdicts *v)
 
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions)
 {
-	const struct registered *entry = registry_monitor(wd->v->c->registry, &wd->id);
 	bool promoted = promotes(actions);
 
-	ensure(entry);
 	for (int i = 0; i < actions->n; i++)
-		carry_out(wd, &entry->m, &actions->item[i], promoted);
+		carry_out(wd, &wd->entry->m, &actions->item[i], promoted);
 }

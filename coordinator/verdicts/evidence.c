@@ -3,6 +3,7 @@
  * and what the probes found. Changes nothing. */
 #include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shorthand.h"
 
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -32,7 +33,8 @@ static json_t *result_of(const struct watched_monitor *wd, uint32_t key)
 {
 	int i = watch_find(wd->w, key);
 
-	return i < 0 || !wd->evidence[i].text ? NULL : json_loads(wd->evidence[i].text, 0, NULL);
+	return i < 0 || !wd->evidence[i].shorthand ? NULL
+						   : shorthand_load(wd->evidence[i].shorthand);
 }
 
 /* ---- votes */

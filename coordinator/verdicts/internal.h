@@ -22,9 +22,9 @@
 #include "coordinator/core/watch.h"
 #include "proto/base/chore.h"
 
-/* The newest result of one voter, as JSON text. */
+/* The newest result of one voter. */
 struct evidence {
-	char *text;       /* NULL: there is none */
+	char *shorthand;  /* see shorthand.h; NULL: there is none */
 	uint64_t network; /* hash of the network that it connected to; 0: it did not connect */
 	enum address_family family; /* of that address; FAMILY_AUTO: there is none */
 	struct measured measured;

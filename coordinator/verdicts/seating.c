@@ -109,7 +109,7 @@ static void carry_evidence(struct watched_monitor *wd, const struct assigned *ol
 		if (now >= 0)
 			wd->evidence[now] = before[i];
 		else
-			free(before[i].text);
+			free(before[i].shorthand);
 	}
 	free(before);
 }

@@ -15,6 +15,7 @@
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/shorthand.h"
 #include "coordinator/verdicts/second_opinions.h"
 
 #include "proto/base/clock.h"
@@ -177,7 +178,7 @@ static void watched_free(struct watched_monitor *wd)
 	unready(wd);
 	timer_clear(&wd->timer);
 	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
-		free(wd->evidence[i].text);
+		free(wd->evidence[i].shorthand);
 	free(wd->evidence);
 	free(wd->seats);
 	free(wd->ancestor);
@@ -458,7 +459,7 @@ static void keep_evidence(
 			: strchr(r->address, ':') ? FAMILY_IPV6
 						  : FAMILY_IPV4;
 	place->measured = measured_in(&wd->entry->m, r);
-	mem_set(&place->text, text);
+	shorthand_set(&place->shorthand, text);
 }
 
 /* What a probe repeats after our start counts as long as a vote is fresh, unless there is a newer one. */
@@ -506,6 +507,13 @@ struct vote verdicts_vote_of(const struct result *r, int64_t now_ms)
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		vote.severity[t] = (uint8_t)r->severity[t];
 	return vote;
+}
+
+bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	return wd && watch_find(wd->w, probe_key) >= 0;
 }
 
 enum vote_outcome verdicts_result(

@@ -54,6 +54,7 @@ void verdicts_heard(struct verdicts *v, const struct probe *probe);
 void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed);
 /* The abilities of PROBE have become known, or have changed. */
 void verdicts_capable(struct verdicts *v, const struct probe *probe);
+bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key);
 /* Takes a RESULT that has just arrived from PROBE. TEXT is its JSON, which is kept as evidence. A
  * result that was delayed does not vote. */
 enum vote_outcome verdicts_result(struct verdicts *v, const struct probe *probe,
