@@ -232,6 +232,13 @@ OBJECT(refusal) = {{"probe", "text", NULL}, {"region", "text", NULL}, {"why", "t
 OBJECT(burst) = {{"goal", "text", "down or up."}, {"rounds", "integer", NULL}, {"first_round", "integer", NULL}, {"running_ms", "integer", NULL}, END};
 OBJECT(failures) = {{"window", "text", NULL}, {"checks", "integer", NULL}, {"failed", "integer", NULL}, {"words", "text", NULL}, END};
 OBJECT(flapping) = {{"changes", "integer", NULL}, {"words", "text", NULL}, END};
+OBJECT(learned_limit) = {
+	{"region", "text", NULL},
+	{"usual_us", "integer|null", "The usual response time at this hour; null: not learned yet."},
+	{"limit_us", "integer|null", "Responses above it are unusual."},
+	{"slow", "boolean", "A probe of the region votes for the slow alert because of this limit."},
+	{"words", "text", NULL},
+	END};
 OBJECT(held_back) = {{"by?", "text", "Name of a parent."}, {"since?", "time", NULL}, {"case?", "text|null", NULL}, {"words", "text", NULL}, END};
 OBJECT(silence) = {{"to", "decision", NULL}, {"at", "time", NULL}, {"words", "text", NULL}, END};
 OBJECT(explanation) = {
@@ -249,6 +256,7 @@ OBJECT(explanation) = {
 	{"burst?", "burst|null", "The rounds of checks that confirm a change just now."},
 	{"failures?", "failures|null", NULL},
 	{"flapping?", "flapping|null", NULL},
+	{"unusual?", "[learned_limit]", "With alert.unusual: the limit of each region that votes."},
 	{"held_back?", "held_back|null", "What a parent does to its alerts."},
 	{"maintenance?", "maintained|null", NULL},
 	{"mute?", "muted|null", NULL},
@@ -367,6 +375,16 @@ OBJECT(history) = {
 	{"phase", "history_phase", NULL},
 	{"steps", "[history_step]", "By region and time. Steps without a result are omitted."},
 	{"states", "[&ledger_entry]", "In which state the monitor was, by the quorum of all regions."},
+	END};
+OBJECT(usual_region) = {
+	{"region", "text", NULL},
+	{"usual_us", "[integer|null]", "For each of the 24 hours of the UTC day, the 95th percentile in microseconds; null: too few results."},
+	END};
+OBJECT(usual_times) = {
+	{"from", "time", "The times were learned from the results between from and to."},
+	{"to", "time", NULL},
+	{"valid_until", "time", "When they are learned again."},
+	{"regions", "[usual_region]", NULL},
 	END};
 #define GRAPH_COLUMNS \
 	{"p50_us", "[integer|null]", "The median of each step, in microseconds, exact to 1/16; null: no check has succeeded."}, \
@@ -760,7 +778,7 @@ static const struct object objects[] = {
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
-	PART(graph_region), PART(graph_phase), PART(graph_state),
+	PART(learned_limit), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(acme_certificate), PART(door_state),
 	PART(failing_channel), PART(reach),
@@ -790,6 +808,7 @@ static const struct object objects[] = {
 	{"template_texts", template_texts, "The texts of a message."},
 	{"ledger_entry", ledger_entry, "A time in which a monitor had one state."},
 	{"history", history, "The results of each region, and the quorum's decision."},
+	{"usual_times", usual_times, "The response times from which alert.unusual derives its limits."},
 	{"graph", graph, "The history of a monitor in columns, for a chart."},
 	{"recent_availability", recent_availability, "How available a monitor was in the last days."},
 	{"availability", availability, "How available monitors were, and how much of the time that is known."},

@@ -143,6 +143,8 @@ static const struct openapi_member parameters[] = {
 	{"severity", "severity", "Of the alert; the default is critical."},
 	{"reason", "text",
 		"The code of the alert's reason, such as dns.timeout. Without it, routes with reasons do not match."},
+	{"getUsualTimes.at", "time",
+		"The times that applied to checks at this time; the default is now."},
 	{"at", "time", "When the alert opens; the default is now."},
 	{"listReceivers.sources", "boolean",
 		"Adds the source of each item that comes from a file."},

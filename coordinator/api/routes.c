@@ -20,6 +20,7 @@
 	X(results_resource)                                                                        \
 	X(ledger_resource)                                                                         \
 	X(history_resource)                                                                        \
+	X(usual_times_resource)                                                                    \
 	X(graph_resource)                                                                          \
 	X(enrolment_keys_resource)                                                                 \
 	X(shared_graphs_resource)                                                                  \
