@@ -14,6 +14,7 @@
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -174,6 +175,7 @@ static void watched_free(struct watched_monitor *wd)
 	HASH_DEL(wd->v->watched, wd);
 	maintenance_now_leave(wd);
 	parents_leave(wd);
+	baselines_leave(wd);
 	mass_flips_uncount(wd);
 	unready(wd);
 	timer_clear(&wd->timer);
@@ -200,7 +202,10 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 
 static void note_revision(struct watched_monitor *wd, const struct monitor *m)
 {
-	if (!wd->w || wd->w->rule.revision == m->revision)
+	/* alert.unusual is no part of the check, but without it the next votes close its alert. */
+	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
+
+	if (!wd->w || (wd->w->rule.revision == m->revision && !stops_comparing))
 		return;
 	wd->revised_at_ms = clock_now_ms();
 	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
@@ -227,6 +232,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	if (fresh) /* its pause is over, if there was one */
 		ledger_leave(v, &entry->m.id);
 	maintenance_now_place(wd, &entry->m);
+	baselines_changed(wd);
 	if (entry->m.alert.forecast.within_ms > 0)
 		forecasts_soon(v);
 	verdicts_evaluate(wd);
@@ -527,6 +533,8 @@ enum vote_outcome verdicts_result(
 	if (is_late(wd, probe->key, r))
 		return VOTE_LATE;
 	struct vote vote = verdicts_vote_of(r, now_ms);
+	if (wd->baseline)
+		baselines_judge(wd, probe, r, &vote);
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		keep_evidence(wd, probe->key, r, text);
@@ -666,6 +674,7 @@ void verdicts_start(struct verdicts *v)
 		seating_assign(wd, entry, true);
 		hold(wd);
 		maintenance_now_place(wd, &entry->m);
+		baselines_changed(wd);
 	}
 	alerts_set_conditions(v->c->alerts, carry_out_condition, v);
 	alerts_each_lasting(v->c->alerts, restore_alert, v);
@@ -691,6 +700,7 @@ void verdicts_free(struct verdicts *v)
 		watched_free(wd);
 	HASH_ITER (hh, v->probes, s, s_next)
 		record_free(v, s);
+	baselines_stop(v);
 	json_decref(v->unseen);
 	json_decref(v->without_quorum_names);
 	bursts_clear(v);
