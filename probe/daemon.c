@@ -313,6 +313,7 @@ static void capabilities_cb(void *arg, struct capabilities *out)
 		.icmp = engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
 		.traces =
 			engine_can_ping(d->engine, AF_INET) || engine_can_ping(d->engine, AF_INET6),
+		.compares = true,
 		.types = d->conf.types,
 		.methods = d->conf.methods,
 		.allow = d->conf.allow,

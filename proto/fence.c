@@ -121,6 +121,8 @@ static const struct field capabilities_fields[] = {
 	{.name = "icmp", .type = FIELD_BOOL, .offset = OF(icmp), .doc = "The probe may send pings."},
 	{.name = "traces", .type = FIELD_BOOL, .offset = OF(traces),
 	 .doc = "The probe can trace the path to a target."},
+	{.name = "compares", .type = FIELD_BOOL, .offset = OF(compares),
+	 .doc = "The probe reports the value of `expect.same`. Others get no seat of such a monitor."},
 	{.name = "types", .type = FIELD_STRINGS, .offset = OF(types), .max = 32,
 	 .doc = "Types of check that the probe runs, by their names; none: ping, tcp, http and redirect."},
 	{.name = "methods", .type = FIELD_STRINGS, .offset = OF(methods), .max = 16,
@@ -299,6 +301,8 @@ enum fence fence_judge(
 		return is_old(can) ? FENCE_AGE : FENCE_TYPE;
 	if (m->type == CHECK_BROWSER && can->browser_checks_per_minute == 0)
 		return FENCE_BROWSER;
+	if (!can->compares && same_rule_is_set(&m->expect.same))
+		return FENCE_SAME;
 	if (refused_method(can, m) != NULL)
 		return FENCE_METHOD;
 	if (m->interval_ms < can->min_interval_ms)

@@ -7,6 +7,7 @@
 
 #include "proto/base/mem.h"
 #include "proto/schema/wire.h"
+#include "proto/seen.h"
 
 #include <math.h>
 #include <string.h>
@@ -214,6 +215,8 @@ static const struct field result_fields[] = {
 	INT(bytes, 0, COUNT_MAX, "Bytes of the body."),
 	{.name = "value", .type = FIELD_CUSTOM, .offset = OF(value), .custom = &number_custom,
 		.doc = "The number extracted from the body (expect.value)."},
+	{.name = "seen", .type = FIELD_CUSTOM, .offset = OF(seen), .custom = &seen_custom,
+		.doc = "The value that the seats compare (expect.same)."},
 	TEXT(http_version, 8, "Version of HTTP that was spoken, where it is not 1.1."),
 	TEXT(body_excerpt, BODY_EXCERPT_MAX_BYTES, "Beginning of a body that lacked the expected text."),
 	{.name = "certificate", .type = FIELD_OBJECT, .offset = OF(certificate), .sub = &certificate_schema,

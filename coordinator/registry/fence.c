@@ -119,6 +119,8 @@ static const char *field_of(enum fence fence)
 	case FENCE_TYPE:
 	case FENCE_BROWSER:
 		return "type";
+	case FENCE_SAME:
+		return "expect.same";
 	case FENCE_METHOD:
 		return "request.method";
 	case FENCE_INTERVAL:

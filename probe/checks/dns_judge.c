@@ -2,6 +2,7 @@
 /* Compares the answer with the expectations, the most general ones first. */
 #include "probe/checks/dns_judge.h"
 
+#include "probe/checks/dns_same.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/dns_record.h"
@@ -315,5 +316,7 @@ void dns_judge(struct check *check, const struct dns_question *q, const struct d
 		judge_records(&j);
 	find(&j, REASON_OK, "%s from %s",
 		a->n_records > 0 ? j.shown : dns_rcode_name(a->rcode, name), at);
+	if (j.expect->same.answers)
+		dns_same_take(check, q->record, a);
 	check_end(check, j.reason, "%s", j.detail);
 }

@@ -3,6 +3,7 @@
  * is judged. */
 #include "probe/engine/check.h"
 #include "probe/http/http_judge.h"
+#include "probe/http/http_same.h"
 #include "proto/base/text.h"
 
 #include <math.h>
@@ -45,6 +46,8 @@ static void judge(
 			end += snprintf(end, 40, ", value %.10g", check->result.value);
 		if (chain->hop.body.cut)
 			note_cut(&chain->hop.body, end);
+		if (same_rule_is_set(&check->monitor->expect.same))
+			http_same_take(check, &chain->hop);
 		check_end(check, REASON_OK, "%s", seen);
 	}
 }

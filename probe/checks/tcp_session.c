@@ -18,6 +18,7 @@
 #include "probe/net/net.h"
 #include "probe/dialogue/starttls.h"
 #include "probe/checks/tcp_session_internal.h"
+#include "probe/engine/same.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -177,6 +178,7 @@ static enum turn secured(struct tcp_session *t)
 {
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	cert_check_connected(&t->cert, t->ssl);
+	same_take_certificate(t->check, t->ssl);
 	t->check->result.phases.tls_us = clock_now_us() - t->tls_at_us;
 	check_trace(t->check, "%s stands; the certificate is %s's, for %lld more days",
 		t->cert.facts.tls_version,

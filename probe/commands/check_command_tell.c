@@ -9,6 +9,7 @@
 #include "probe/engine/dual_stack.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/seen.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
@@ -377,6 +378,11 @@ static void print_answer(struct check_command *o, const struct result *r)
 	if (!isnan(r->value)) {
 		snprintf(text, sizeof(text), "%.10g", r->value);
 		line(o, "value", text);
+	}
+	if (seen_hash_is_set(&r->seen.hash)) {
+		char *value = seen_quote(r->seen.text, r->seen.mixed);
+		line(o, "compared", value);
+		free(value);
 	}
 }
 

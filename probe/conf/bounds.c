@@ -70,6 +70,7 @@ enum fence bounds_judge(
 {
 	char *names[PROXIES_MAX], *programs[PROGRAMS_MAX];
 	struct capabilities can = {.ipv4 = true,
+		.compares = true,
 		.ipv6 = true,
 		.icmp = true,
 		.types = conf->types,

@@ -26,6 +26,7 @@
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
 #include "probe/engine/revocation.h"
+#include "probe/engine/same.h"
 #include "probe/engine/screenshots.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
@@ -433,6 +434,9 @@ static void reap(void *arg)
 			if ((run = whole(run)) == NULL)
 				continue;
 		}
+		if (run->check.result.seen.text != NULL ||
+			seen_hash_is_set(&run->check.result.seen.hash))
+			same_conclude(&run->check.result);
 		run->done(run->arg, run->check.job, &run->check.result);
 		run_free(run);
 	}

@@ -6,6 +6,7 @@
 #include "probe/engine/address_merge.h"
 #include "probe/engine/dual_stack.h"
 #include "probe/engine/pinned.h"
+#include "probe/engine/same.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 
@@ -59,14 +60,17 @@ void engine_merge_parts(const struct parts *parts)
 {
 	struct check *first = &parts->run[0]->check;
 	struct result *result[ADDRESSES_MAX];
-	if (parts->addresses == NULL) {
-		dual_stack_merge(&first->result, &parts->run[1]->check.result);
-		return;
-	}
+	struct seen_value seen = {0};
 	for (int i = 0; i < parts->n; i++)
 		result[i] = &parts->run[i]->check.result;
-	address_merge(first->monitor, parts->addresses, result);
-	if (first->result.phases.resolve_us < parts->lookup_us)
+	if (same_rule_is_set(&first->monitor->expect.same))
+		same_merge(result, parts->n, &seen);
+	if (parts->addresses == NULL)
+		dual_stack_merge(&first->result, &parts->run[1]->check.result);
+	else
+		address_merge(first->monitor, parts->addresses, result);
+	first->result.seen = seen;
+	if (parts->addresses != NULL && first->result.phases.resolve_us < parts->lookup_us)
 		first->result.phases.resolve_us = parts->lookup_us;
 }
 

@@ -15,7 +15,8 @@ _Static_assert(CHARSET_HEAD_BYTES >= BODY_EXCERPT_MAX_BYTES, "the excerpt is tak
 static bool needs_whole(const struct expect *e)
 {
 	return e->body_regex.n > 0 || e->body_not_regex.n > 0 || e->json.n > 0 ||
-	       e->value.json != NULL || e->value.regex != NULL;
+	       e->value.json != NULL || e->value.regex != NULL || e->same.json != NULL ||
+	       e->same.regex != NULL || e->same.body;
 }
 
 static bool may_hide(const struct strings *texts)

@@ -15,6 +15,7 @@
 #include "probe/http/http_hop.h"
 
 #include "probe/engine/pinned.h"
+#include "probe/engine/same.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
@@ -156,6 +157,7 @@ static int connected(void *arg, char *ip, char *local_ip UNUSED, int port, int l
 		curl_easy_getinfo(hop->easy, CURLINFO_TLS_SSL_PTR, &tls) == CURLE_OK &&
 		tls != NULL && tls->internals != NULL) {
 		cert_check_connected(&hop->cert, tls->internals);
+		same_take_certificate(hop->check, tls->internals);
 		/* Many servers close without close_notify, which browsers accept and libcurl 8 does not. HTTP's own
 		 * framing still shows a truncated body. */
 		SSL_set_options(tls->internals, SSL_OP_IGNORE_UNEXPECTED_EOF);

@@ -8,6 +8,7 @@
 #include "proto/monitor/address_rules.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/same_rules.h"
 #include "quorate/duration.h"
 
 #include <ctype.h>
@@ -371,6 +372,7 @@ static const struct {
 	{OF_JOURNEY, journey_check},
 	{OF_BROWSER, browser_check},
 	{OF_EVERY_ADDRESS, addresses_check},
+	{OF_SAME, same_check},
 };
 
 void monitor_check(const void *object, const char *path, struct problems *problems)

@@ -8,6 +8,7 @@
 #include "proto/monitor/address_rules.h"
 #include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/monitor/same_rules.h"
 
 // clang-format off
 #define FIELDS(table) .fields = (table), .n_fields = ARRAY_LEN(table)
@@ -173,6 +174,10 @@ static const struct field alert_fields[] = {
 	{.name = "remind", .type = FIELD_DURATION, .offset = OF(remind_ms), .min = 10000, .max = INT64_C(2592000000),
 		.doc = "Interval of reminders for an open alert that nobody has acknowledged; "
 		       "none if omitted."},
+	{.name = "differs_after", .type = FIELD_DURATION, .offset = OF(differs_after_ms), .min = 0, .max = INT64_C(2592000000),
+		.variants = OF_SAME, .doc = "With expect.same, how long seats may see different values before an alert opens; 15m if omitted."},
+	{.name = "changed", .type = FIELD_BOOL, .offset = OF(changed), .flags = FIELD_SPARSE, .variants = OF_SAME, .fallback = "false",
+		.doc = "With expect.same, whether an alert opens when most seats see a new value."},
 	{.name = "flapping", .type = FIELD_OBJECT, .offset = OF(flapping), .sub = &flapping_schema,
 		.doc = "Flap detection: one alert replaces many state changes."},
 	{.name = "forecast", .type = FIELD_OBJECT, .offset = OF(forecast), .sub = &forecast_schema, .flags = FIELD_SPARSE,
@@ -368,6 +373,8 @@ static const struct field expect_fields[] = {
 	{.name = "value", .type = FIELD_OBJECT, .offset = OF(value), .sub = &value_schema, .variants = OF_HTTP | OF_JOURNEY,
 		.doc = "A number in the body (for a journey, the last body), recorded as a "
 		       "metric; thresholds are optional."},
+	{.name = "same", .type = FIELD_OBJECT, .offset = OF(same), .sub = &same_schema, .flags = FIELD_SPARSE, .variants = OF_SAME,
+		.doc = "The value that all seats must agree on; one of these options."},
 	{.name = "headers", .type = FIELD_LIST, .offset = OF(headers), .sub = &header_rule_schema, .max = RULES_MAX,
 		.variants = OF_HTTP, .word = header_rule_word, .word_form = "'NAME: VALUE'", .doc = "Headers that the response must or must not have."},
 	{.name = "http_version", .type = FIELD_ENUM, .offset = OF(http_version), .names = expected_http_version_names,

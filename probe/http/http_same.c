@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: MIT
+#include "probe/http/http_same.h"
+
+#include "probe/engine/same.h"
+#include "probe/http/http_json.h"
+#include "proto/base/mem.h"
+#include "proto/base/pattern.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CUT_OFF        "the body is longer than this probe reads (body_max)"
+#define TREE_MAX_BYTES 65536 /* a larger object is compared as it is written */
+
+/* Several lines of a header mean the same as one with commas (RFC 9110, section 5.3). */
+static void take_header(struct check *check, const struct http_hop *hop, const char *name)
+{
+	struct curl_header *line;
+	struct buf all;
+	size_t n = 0;
+
+	buf_init(&all, 2 * (size_t)HTTP_HEADER_BYTES_MAX);
+	for (; curl_easy_header(hop->easy, name, n, CURLH_HEADER, -1, &line) == CURLHE_OK; n++)
+		if (buf_printf(&all, "%s%s", n > 0 ? ", " : "", http_header_value(line)) == -1)
+			break;
+	if (n > 0)
+		same_take(check, buf_text(&all), all.size_bytes);
+	else
+		same_take_absent(check);
+	buf_clear(&all);
+}
+
+/* Servers differ in escapes, white space and the order of members. A body that is not JSON does not have the member. */
+static void take_json(struct check *check, const char *text, size_t n, const char *pointer)
+{
+	struct http_json_value found;
+
+	if (http_json_find(text, n, pointer, &found) != HTTP_JSON_FOUND) {
+		same_take_absent(check);
+		return;
+	}
+	bool parsed = strchr("\"[{", *found.text) != NULL && found.size_bytes <= TREE_MAX_BYTES;
+	json_t *value =
+		parsed ? json_loadb(found.text, found.size_bytes, JSON_DECODE_ANY, NULL) : NULL;
+	char *sorted = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);
+	if (json_is_string(value))
+		same_take(check, json_string_value(value), json_string_length(value));
+	else if (sorted != NULL)
+		same_take(check, sorted, strlen(sorted));
+	else
+		same_take(check, found.text, found.size_bytes);
+	free(sorted);
+	json_decref(value);
+}
+
+/* A match in a body that was CUT counts, unless the rest could have made it longer. */
+static void take_match(struct check *check, const char *text, size_t n, const char *regex, bool cut)
+{
+	char why[PATTERN_WHY_SIZE];
+	int64_t left_us = PATTERN_BUDGET_US;
+	struct pattern_span spans[2];
+	struct pattern *p = pattern_new(regex, why);
+	enum pattern_found found =
+		p != NULL ? pattern_find(p, text, n, &left_us, spans, 2) : PATTERN_GAVE_UP;
+
+	pattern_free(p);
+	if (found == PATTERN_GAVE_UP) {
+		same_refuse(check, "the body could not be searched within the limits");
+	} else if (cut && (found != PATTERN_FOUND || spans[0].to == n)) {
+		same_refuse(check, CUT_OFF);
+	} else if (found == PATTERN_ABSENT) {
+		same_take_absent(check);
+	} else {
+		const struct pattern_span *at = &spans[spans[1].from != PATTERN_NO_SPAN];
+		same_take(check, text + at->from, at->to - at->from);
+	}
+}
+
+static void take_from_text(
+	struct check *check, const struct http_body *body, const struct same_rule *rule)
+{
+	char why[RESULT_DETAIL_MAX_BYTES];
+	struct buf decoded = {0};
+	const char *text;
+	size_t n;
+
+	if (http_body_decode(body, &decoded, &text, &n, why) != REASON_OK)
+		same_refuse(check, why);
+	else if (rule->json != NULL)
+		take_json(check, text, n, rule->json);
+	else
+		take_match(check, text, n, rule->regex, body->cut);
+	buf_clear(&decoded);
+}
+
+void http_same_take(struct check *check, const struct http_hop *hop)
+{
+	const struct same_rule *rule = &check->monitor->expect.same;
+	size_t n;
+
+	if (rule->header != NULL) {
+		take_header(check, hop, rule->header);
+	} else if (rule->certificate > SAME_CERTIFICATE_NONE) {
+		if (!hop->https) /* otherwise the handshake has taken it */
+			same_take_absent(check);
+	} else if (hop->body.cut && rule->regex == NULL) {
+		same_refuse(check, CUT_OFF);
+	} else if (rule->body) {
+		const char *data = http_body_text(&hop->body, &n);
+		same_take_body(check, data, n);
+	} else {
+		take_from_text(check, &hop->body, rule);
+	}
+}
