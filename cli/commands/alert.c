@@ -269,7 +269,7 @@ static const struct cli_option alert_list_options[] = {
 	{"state", 0, "STATE", "open or closed; default: both"},
 	{"kind", 0, "KIND",
 		"only alerts of this kind: down, slow, certificate, loss, value, addresses, failures, "
-		"regional, undetermined, flapping, probe"},
+		"regional, undetermined, flapping, probe, objective, forecast, differs, changed"},
 	{"monitor", 0, "MONITOR", "only alerts of this monitor: its ID, external_id or name"},
 	{"digest", 0, "ID", "only the alerts of a digest: the ID in its link"},
 	{"limit", 0, "N", "show the newest N; default: 50"},

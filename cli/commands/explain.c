@@ -130,6 +130,7 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_burst(cli, value_at(x, "burst"));
 	evidence_line(cli, "failures", value_text(x, "failures.words", NULL));
 	print_words(cli, "unusual", value_at(x, "unusual"));
+	print_words(cli, "values", value_at(x, "agreement.findings"));
 	evidence_line(cli, "maintenance", value_text(x, "maintenance.words", NULL));
 	evidence_line(cli, "mute", value_text(x, "mute.words", NULL));
 	print_words(cli, "held back", value_at(x, "holding"));

@@ -51,10 +51,9 @@ json_t *alerts_find(const struct alerts *a, const char *id_or_case)
 const char *alerts_hushed_case(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
-	for (const struct open_alert *alert = a->hushed; alert; alert = alert->hh.next)
-		if (alert->kind == kind && id_equal(&alert->subject, subject))
-			return alert->case_id;
-	return NULL;
+	const struct open_alert *alert = alert_find(a->hushed, kind, subject);
+
+	return alert ? alert->case_id : NULL;
 }
 
 /* ---- parts of the document */

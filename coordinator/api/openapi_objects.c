@@ -85,6 +85,7 @@ OBJECT(vote) = {
 	{"address?", "result", NULL},
 	{"status?", "result|null", NULL},
 	{"value?", "result|null", NULL},
+	{"seen?", "result|null", NULL},
 	{"duration_ms?", "result", NULL},
 	{"phases?", "result|null", NULL},
 	{"certificate?", "result|null", NULL},
@@ -92,6 +93,19 @@ OBJECT(vote) = {
 	{"hops?", "result|null", NULL},
 	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
+	END};
+OBJECT(compared) = {
+	{"hash", "text", "The first 32 hexadecimal digits of its SHA-256."},
+	{"text?", "text", "The value, shortened; omitted for an absent header or JSON member."},
+	END};
+OBJECT(agreement_finding) = {
+	{"what", "text", "For programs: values, waiting, silent, restless, no_value, accepted or few_seats."},
+	{"words", "text", NULL},
+	END};
+OBJECT(agreement) = {
+	{"agreed?", "compared|null", "The value of more than half of all seats."},
+	{"accepted?", "compared|null", "With alert.changed: the value that opens no alert."},
+	{"findings", "[agreement_finding]", NULL},
 	END};
 OBJECT(observed) = {
 	{"address?", "result|null", NULL},
@@ -103,6 +117,8 @@ OBJECT(observed) = {
 	{"dns", "result|null", NULL},
 	{"hops", "result|null", NULL},
 	{"measures?", "result", NULL},
+	{"seen?", "result", "Of an alert `changed`: the new value."},
+	{"accepted?", "compared", "Of an alert `changed`: the value before."},
 	{"failed_requests?", "result", NULL},
 	{"addresses?", "result", NULL},
 	{"journey?", "result|null", NULL},
@@ -257,6 +273,7 @@ OBJECT(explanation) = {
 	{"failures?", "failures|null", NULL},
 	{"flapping?", "flapping|null", NULL},
 	{"unusual?", "[learned_limit]", "With alert.unusual: the limit of each region that votes."},
+	{"agreement?", "agreement", "With expect.same: the values that the seats see."},
 	{"held_back?", "held_back|null", "What a parent does to its alerts."},
 	{"maintenance?", "maintained|null", NULL},
 	{"mute?", "muted|null", NULL},
@@ -672,6 +689,7 @@ OBJECT(trial_vote) = {
 	END};
 OBJECT(trial_quorum) = {{"down", "integer", "Votes needed for down."}, {"up", "integer", "Votes needed for up."}, END};
 OBJECT(trial) = {
+	{"agreement?", "agreement", "With expect.same: the values that the regions see."},
 	{"results", "[&result_answer]", "One of each region, in the order of their arrival."},
 	{"silent", "[silent_probe]", "Those that have not responded in time."},
 	{"votes", "[trial_vote]", "One for each region of the monitor, including those that could not be asked."},
@@ -773,7 +791,7 @@ OBJECT(status_files) = {
 
 #define PART(name) {#name, name, NULL}
 static const struct object objects[] = {
-	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(path_hop), PART(path), PART(paths), PART(picture),
+	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),

@@ -7,6 +7,7 @@
 #include "coordinator/api/rehearsal.h"
 #include "coordinator/api/trial_votes.h"
 
+#include "coordinator/explain/agreement_words.h"
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/fleet/trial.h"
@@ -54,9 +55,13 @@ static void answer(struct trying *t)
 			json_array_append_new(silent,
 				json_pack("{s:s, s:s}", "probe", p->name, "region", p->region));
 	}
-	if (t->japanese)
-		audience_speak_japanese(t->results);
 	response = json_pack("{s:O, s:o}", "results", t->results, "silent", silent);
+	if (same_rule_is_set(&t->plan->item[0].m.expect.same))
+		json_object_set_new(response, "agreement",
+			agreement_of_trial(t->results,
+				(int)(json_array_size(t->results) + json_array_size(silent))));
+	if (t->japanese)
+		audience_speak_japanese(response);
 	trial_votes_describe(t->votes, &t->plan->item[0].m, response);
 	api_reply_json(t->r, 200, response);
 }

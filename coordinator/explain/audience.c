@@ -70,7 +70,8 @@ static json_t *show(const json_t *whole, const struct shown *table)
  * between (a resolver, a router, a proxy), so customers get the reason's fixed sentence.
  */
 static const char *const tellable[] = {"ok", "tls.", "http.", "content.", "slow.", "quorum.",
-	"objective.", "forecast.", "ntp.", "grpc.", "websocket.", "browser.", "domain.expires"};
+	"objective.", "forecast.", "same.", "ntp.", "grpc.", "websocket.", "browser.",
+	"domain.expires"};
 
 static bool is_tellable(const char *code)
 {
@@ -116,9 +117,9 @@ static const struct shown family_shown[] = {{.name = "family"}, {.name = "verdic
 	{.name = "rtt_us"}, {0}};
 
 static const struct shown observed_shown[] = {{.name = "status"}, {.name = "value"},
-	{.name = "headers"}, {.name = "body_excerpt"}, {.name = "certificate"}, {.name = "ping"},
-	{.name = "dns"}, {.name = "measures"}, {.name = "hops", .inside = hop_shown},
-	{.name = "journey"}, {.name = "failed_requests"},
+	{.name = "seen"}, {.name = "accepted"}, {.name = "headers"}, {.name = "body_excerpt"},
+	{.name = "certificate"}, {.name = "ping"}, {.name = "dns"}, {.name = "measures"},
+	{.name = "hops", .inside = hop_shown}, {.name = "journey"}, {.name = "failed_requests"},
 	{.name = "families", .inside = family_shown}, {0}};
 
 /* ---- votes */
@@ -163,7 +164,8 @@ static const struct shown vote_shown[] = {{.name = "probe", .make = probe_anonym
 	{.name = "fate"}, {.name = "why", .make = unless_excluded}, {.name = "crossed"},
 	{.name = "last_said"}, {.name = "detail", .make = vote_detail},
 	{.name = "status", .make = unless_excluded}, {.name = "value", .make = unless_excluded},
-	{.name = "duration_ms"}, {.name = "phases", .make = unless_excluded},
+	{.name = "seen", .make = unless_excluded}, {.name = "duration_ms"},
+	{.name = "phases", .make = unless_excluded},
 	{.name = "certificate", .make = unless_excluded}, {.name = "ping", .make = unless_excluded},
 	{.name = "hops", .make = vote_hops}, {.name = "journey", .make = unless_excluded}, {0}};
 
@@ -374,10 +376,10 @@ static json_t *sentence(const json_t *text, const json_t *explanation)
 static const struct shown explanation_shown[] = {{.name = "monitor"}, {.name = "state"},
 	{.name = "since"}, {.name = "rule"}, {.name = "decision"}, {.name = "tally"},
 	{.name = "votes", .inside = vote_shown}, {.name = "burst"}, {.name = "failures"},
-	{.name = "flapping"}, {.name = "unusual"}, {.name = "held_back"}, {.name = "mute"},
-	{.name = "holding", .make = own_holds}, {.name = "outlook"}, {.name = "without_news"},
-	{.name = "confirmation"}, {.name = "alerts"}, {.name = "closed_by_hand"},
-	{.name = "sentence", .make = sentence}, {0}};
+	{.name = "flapping"}, {.name = "agreement"}, {.name = "unusual"}, {.name = "held_back"},
+	{.name = "mute"}, {.name = "holding", .make = own_holds}, {.name = "outlook"},
+	{.name = "without_news"}, {.name = "confirmation"}, {.name = "alerts"},
+	{.name = "closed_by_hand"}, {.name = "sentence", .make = sentence}, {0}};
 
 json_t *audience_explanation(const json_t *explanation)
 {

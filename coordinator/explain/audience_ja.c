@@ -27,6 +27,8 @@ static const char *const other_reasons[][2] = {
 	{"probe.quorum", "投票するプローブが足りないため、判定できないモニターがあります"},
 	{"objective.burn", "エラーバジェットの消費が速すぎます"},
 	{"objective.exhausted", "エラーバジェットを使い切りました"},
+	{"same.differs", "リージョンによって値が異なります"},
+	{"same.changed", "値が変更されました。アラートを終了すると、新しい値を承認します"},
 	{"forecast.certificate", "証明書が予定どおりに更新されていません"},
 	{"forecast.response", "応答時間がしきい値に達する見込みです"},
 	{"forecast.value", "今月の値がしきい値に達する見込みです"},
@@ -148,6 +150,8 @@ static void say_in_japanese(json_t *object)
 	enum reason reason = code ? reason_find(code) : REASON_COUNT;
 
 	say_wait(object);
+	if (member_text(object, "what") && member_text(object, "words"))
+		replace(object, "words", facts_japanese(member_text(object, "words")));
 	if (json_object_get(object, "limit_us"))
 		replace(object, "words", facts_japanese(member_text_or_empty(object, "words")));
 	if (json_object_get(object, "text"))

@@ -137,11 +137,14 @@ static void add_reason(struct bulletin *n, const json_t *alert, bool customer)
 {
 	const char *text = value_text(alert, "reason.text", NULL),
 		   *ja = value_text(alert, "reason.ja", NULL);
-	if (!is_japanese(n) || !ja) {
+	bool compared = strncmp(value_text(alert, "reason.code", ""), "same.", 5) == 0;
+	if (!is_japanese(n) || (!ja && !compared)) {
 		bulletin_add_row(n, LABEL_REASON, text);
 		return;
 	}
-	char *both = customer || !text ? mem_strdup(ja) : mem_printf("%s（%s）", ja, text);
+	char *both = compared ? audience_reason_japanese(json_object_get(alert, "reason"))
+		     : customer || !text ? mem_strdup(ja)
+					 : mem_printf("%s（%s）", ja, text);
 	bulletin_add_row(n, LABEL_REASON, both);
 	free(both);
 }

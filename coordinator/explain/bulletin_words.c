@@ -80,6 +80,7 @@ static const char *const closings[][BULLETIN_LANGUAGES] = {
 	{"the monitor was paused", "モニターが一時停止されました"},
 	{"the monitor was deleted", "モニターが削除されました"},
 	{"the monitor was changed", "モニターの設定が変更されました"},
+	{"a new value was accepted during maintenance", "メンテナンス中に新しい値が承認されました"},
 	{"the monitor does not look ahead any more", "モニターの予測が無効になりました"},
 	{"responses are not faster, but the limit has risen", "応答時間は改善していませんが、学習したしきい値が上がりました"},
 	{"the probe was removed", "プローブが削除されました"},

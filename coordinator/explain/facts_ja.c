@@ -27,6 +27,20 @@ struct form {
 
 // clang-format off
 static const struct form sentences[] = {
+	/* These come first, since their values are a target's text, in which another form could occur. */
+	{"no single value has a majority of the * seats: *", "$1 リージョンの過半数を占める値がありません：$2"},
+	{"* of * seats see *; others: *", "$2 リージョン中 $1 は $3、その他は $4"},
+	{"* of * seats see * in place of *", "$2 リージョン中 $1 で $4 から $3 に変更"},
+	{"* of * seats see *", "$2 リージョン中 $1 は $3"},
+	{"the accepted value is *", "承認済みの値は $1 です"},
+	{"no seat has a value to compare", "比較できる値がありません"},
+	{"no value in *: *", "$1 では値を取得できません（$2）"},
+	{"* has differed for *; an alert opens after *", "$1 の値が @2前から異なります。@3続くとアラートが発生します"},
+	{"the alert stays open, since * has no value now", "$1 の値が不明なため、アラートは終了しません"},
+	{"the value changes too often to be compared in *", "$1 では値の変化が頻繁なため、比較できません"},
+	{"each region sees another value: it may change too often to be compared", "すべてのリージョンで値が異なります。値の変化が頻繁で、比較できない可能性があります"},
+	{"with fewer than 3 seats, no majority can outvote a wrong one", "リージョンが 3 未満のため、誤った値を多数決で除外できません"},
+
 	{"status * from *", "ステータスコード $1、$2"},
 	{"the chain ends with status * at *", "ステータスコード $1、$2"},
 	{"connection refused by *", "$1"},

@@ -32,7 +32,7 @@ static int check_kinds(const void *value, const char **why)
 			k++;
 		if (k == ALERT_KIND_COUNT && strcmp(kinds->item[i], NOTIFY_KIND_COORDINATOR) != 0) {
 			*why = "kinds of alerts: down, slow, certificate, loss, value, addresses, "
-			       "failures, regional, undetermined, flapping, probe, "
+			       "failures, regional, undetermined, flapping, probe, differs, changed, "
 			       "coordinator";
 			return -1;
 		}
@@ -79,7 +79,7 @@ static const struct field channel_conf_fields[] = {
 		.max = ALERT_KIND_COUNT + 1,
 		.check = check_kinds,
 		.doc = "The kinds of alerts that it receives (down, slow, certificate, loss, "
-		       "value, addresses, failures, regional, undetermined, flapping, probe; "
+		       "value, addresses, failures, regional, undetermined, flapping, probe, differs, changed; "
 		       "coordinator for messages about the coordinator itself). Default: all."},
 	{.name = "organizations",
 		.type = FIELD_STRINGS,

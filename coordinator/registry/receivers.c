@@ -32,7 +32,7 @@ static int check_kinds(const void *value, const char **why)
 {
 	const struct strings *kinds = value;
 	*why = "kinds of alerts: down, slow, certificate, loss, value, addresses, failures, regional, "
-	       "undetermined, flapping, probe, objective, forecast";
+	       "undetermined, flapping, probe, objective, forecast, differs, changed";
 	for (size_t i = 0; i < kinds->n; i++)
 		if (!is_one_of(kinds->item[i], alert_kind_names))
 			return -1;

@@ -15,7 +15,8 @@
 static const char *const derived[] = {"quorum.undetermined", "quorum.failures", "quorum.flapping",
 	"probe.lost", "probe.dissent", "probe.twins", "probe.flood", "probe.quarantine",
 	"probe.excluded", "probe.sight", "probe.quorum", "forecast.certificate",
-	"forecast.response", "forecast.value", "objective.burn", "objective.exhausted"};
+	"forecast.response", "forecast.value", "same.differs", "same.changed", "objective.burn",
+	"objective.exhausted"};
 #define CODES_MAX (REASON_COUNT + ARRAY_LEN(derived))
 
 /* A result with an internal reason is no vote, so no alert has such a reason. */

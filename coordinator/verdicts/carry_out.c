@@ -49,7 +49,7 @@ static void change_state(
 		monitor_state_names[action->from], monitor_state_names[action->to]);
 }
 
-static json_t *labels_of(const struct monitor *m)
+json_t *carry_out_labels(const struct monitor *m)
 {
 	json_t *labels = json_object();
 
@@ -126,7 +126,7 @@ static bool told_of_mass(const struct watch_action *action)
 
 /* The part of an alert that describes its monitor. Besides what other answers say, it has the notes
  * for the receivers of alerts. */
-static json_t *monitor_of_alert(const struct monitor *m)
+json_t *carry_out_monitor(const struct monitor *m)
 {
 	json_t *out = evidence_monitor(m);
 
@@ -149,13 +149,13 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 		.severity = action->severity,
 		.subject = wd->id,
 		.organization = m->organization,
-		.monitor = monitor_of_alert(m),
+		.monitor = carry_out_monitor(m),
 		.started_wall_ms =
 			action->started_at_ms ? clock_to_wall_ms(action->started_at_ms) : UNSET,
 		.held_ms = action->held_ms,
 		.observed = evidence_observed(wd, action->reason, text, sizeof(text)),
 		.quorum = evidence_quorum(wd, number, action->rounds, now_ms),
-		.labels = labels_of(m),
+		.labels = carry_out_labels(m),
 		.votes = votes,
 		.mass_flip = told_of_mass(action) ? mass_flips_words(wd) : NULL,
 	};

@@ -7,6 +7,7 @@
 
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/evidence_addresses.h"
 #include "coordinator/verdicts/wait_reasons.h"
 #include "coordinator/explain/json.h"
@@ -39,8 +40,8 @@ static json_t *result_of(const struct watched_monitor *wd, uint32_t key)
 
 /* ---- votes */
 
-static const char *const shown_members[] = {"detail", "address", "status", "value", "duration_ms",
-	"phases", "certificate", "ping", "hops", "journey", "addresses", NULL};
+static const char *const shown_members[] = {"detail", "address", "status", "value", "seen",
+	"duration_ms", "phases", "certificate", "ping", "hops", "journey", "addresses", NULL};
 
 /* Says why a vote did not count; NULL: it did. */
 static const char *fate_why(
@@ -460,7 +461,7 @@ static json_t *explain_hushed(const struct verdicts *v, const struct id *monitor
 
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
 		const char *case_id = alerts_hushed_case(v->c->alerts, kind, monitor);
-		if (case_id)
+		if (case_id && kind != ALERT_CHANGED) /* closing that one has accepted its cause */
 			json_array_append_new(out, json_string(case_id));
 	}
 	return out;
@@ -529,7 +530,7 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		return explain_paused(v, entry);
 	decision = watch_explain(wd->w, now_ms, NULL, &tally);
 	state = verdicts_state(v, monitor, &since_wall_ms);
-	return json_pack(
+	json_t *out = json_pack(
 		"{s:o, s:s, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
 		"s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o}",
 		"monitor", evidence_monitor(&entry->m), "state", monitor_state_names[state],
@@ -546,6 +547,10 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 		explain_confirmation(wd), "alerts", explain_alerts(v, monitor), "closed_by_hand",
 		explain_hushed(v, monitor), "paths", explain_paths(v, monitor), "held", wd->w->held,
 		"sentence", explain_sentence(wd, decision, &tally));
+	json_t *agreement = agreement_evidence_explain(wd, now_ms);
+	if (agreement)
+		json_object_set_new(out, "agreement", agreement);
+	return out;
 }
 
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor)

@@ -247,6 +247,9 @@ void walks_stop(struct verdicts *v);
 /* ---- carry_out.c */
 /* Carries out the actions that the watch of WD returned. */
 void carry_out_actions(struct watched_monitor *wd, const struct watch_actions *actions);
+/* The members "monitor" and "labels" of an alert about M; new references. */
+json_t *carry_out_monitor(const struct monitor *m);
+json_t *carry_out_labels(const struct monitor *m);
 /* The alert_condition_fn of the alerts; ARG is the verdicts. */
 struct alert_condition carry_out_condition(void *arg, const struct id *subject);
 /* Begins a review of the open alerts, which sends later steps and reminders. */

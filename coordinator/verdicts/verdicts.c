@@ -15,6 +15,7 @@
 #include "coordinator/registry/shared_graphs.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/internal.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "coordinator/verdicts/second_opinions.h"
@@ -105,6 +106,7 @@ static void evaluate(struct watched_monitor *wd)
 		next_ms = wd->hold_until_ms;
 	withdraw_revised(wd, &actions, now_ms);
 	carry_out_actions(wd, &actions);
+	next_ms = agreements_judge(wd, now_ms, next_ms);
 	maintenance_now_follow(wd);
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
@@ -222,6 +224,7 @@ static void monitor_changed(struct verdicts *v, const struct registered *entry)
 	parents_changed(wd);
 	mass_flips_count(wd);
 	note_revision(wd, &entry->m);
+	agreements_follow(v, entry);
 	seating_assign(wd, entry, true);
 	if (!registry_is_checked(entry)) {
 		withdraw_alerts(wd, "the monitor was paused");
@@ -242,6 +245,7 @@ static void monitor_removed(struct verdicts *v, const struct registered *entry)
 {
 	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
 
+	agreements_remove(v, &entry->m.id);
 	ledger_leave(v, &entry->m.id);
 	if (!wd)
 		return;
@@ -538,6 +542,7 @@ enum vote_outcome verdicts_result(
 	v->counts.votes++;
 	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
 		keep_evidence(wd, probe->key, r, text);
+		agreements_take(wd, probe->key, &vote, &r->seen);
 		verdicts_evaluate(wd);
 	}
 	return VOTE_TAKEN;
@@ -645,6 +650,10 @@ static void restore_alert(void *arg, enum alert_kind kind, const struct id *subj
 	}
 	if (kind == ALERT_FORECAST)
 		return;
+	if (kind == ALERT_DIFFERS || kind == ALERT_CHANGED) {
+		agreements_restore(v, kind, subject, document);
+		return;
+	}
 	if (!opened || time_parse(opened, &opened_wall_ms) == -1)
 		opened_wall_ms = clock_wall_ms();
 	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
@@ -665,6 +674,7 @@ void verdicts_start(struct verdicts *v)
 		probe_changed(v, probe);
 	quarantine_load(v);
 	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL))) {
+		agreements_follow(v, entry);
 		if (!registry_is_checked(entry))
 			continue;
 		wd = watched_new(v, &entry->m);
@@ -676,6 +686,7 @@ void verdicts_start(struct verdicts *v)
 		maintenance_now_place(wd, &entry->m);
 		baselines_changed(wd);
 	}
+	agreements_load(v);
 	alerts_set_conditions(v->c->alerts, carry_out_condition, v);
 	alerts_each_lasting(v->c->alerts, restore_alert, v);
 	probe_health_load(v);
@@ -695,6 +706,7 @@ void verdicts_free(struct verdicts *v)
 	ledger_stop(v);
 	forecasts_stop(v);
 	traces_clear(v);
+	agreements_clear(v);
 	pictures_clear(v);
 	HASH_ITER (hh, v->watched, wd, next)
 		watched_free(wd);

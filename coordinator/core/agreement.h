@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Compares the values that the seats of a monitor see (expect.same), and decides about the alerts
+ * `differs` and `changed`. Pure. The watch of the monitor says who votes, and whose votes count.
+ *
+ * A seat has the value that more than half of its voters see in fresh, successful checks. The
+ * AGREED value is that of more than half of all seats, including silent ones. A mixed value (the
+ * addresses of one check differ) is never agreed.
+ *
+ * A voter is APART while its seat has its value, that value is not agreed, and it is mixed or
+ * another seat has another one. The time counts from the first such evaluation. It begins anew when
+ * the voter's value changes or is agreed, and runs on during silence and failed checks.
+ *
+ * DIFFERS opens when two checks saw different values, and both began differs_after_ms or more after
+ * one of the voters came apart. The other one must have the agreed value or, if there is none, have
+ * been apart as long. For a mixed value, one such check is enough. So only checks open the alert,
+ * and the passing of time does not. It closes when a value is agreed and no seat has another one. A
+ * silent voter holds it open for REMEMBERED_MS, unless it last saw the agreed value.
+ *
+ * CHANGED opens when the agreed value has not been the accepted one for after_ms, and closes when it
+ * is again. These are accepted: the first agreed value, one that is first agreed during a
+ * maintenance, and that of an alert which a person has closed.
+ *
+ * Laws (tests/prop/agreement_prop.c):
+ * 1. A release that reaches all seats within differs_after_ms opens no `differs`.
+ * 2. A seat that keeps an old value opens `differs` within two more intervals.
+ * 3. Half of the seats, or fewer, cannot open `changed` or get a value accepted.
+ * 4. A value that changes with each check opens nothing.
+ * 5. Silence closes no `changed`, and no `differs` before REMEMBERED_MS.
+ */
+#ifndef QUORATE_CORE_AGREEMENT_H
+#define QUORATE_CORE_AGREEMENT_H
+
+#include "coordinator/core/watch.h"
+#include "quorate/seen.h"
+
+struct agreement_rule {
+	int64_t differs_after_ms;
+	bool changed; /* the monitor wants that alert */
+};
+
+/* The last value that a voter has seen. */
+struct agreement_voter {
+	uint32_t key;
+	struct seen_hash value; /* zero: none so far */
+	bool mixed;
+	bool current;           /* the voter's newest result has this value */
+	uint8_t changes;        /* checks in a row that saw another value than the one before */
+	int64_t checked_at_ms;  /* start of the check */
+	int64_t heard_at_ms;    /* its arrival; without a value, when the voter got its seat */
+	int64_t apart_since_ms; /* 0: it is not apart */
+};
+
+struct agreement {
+	struct seen_hash accepted;  /* zero: none so far */
+	struct seen_hash announced; /* the new value in the alert `changed` */
+	struct seen_hash candidate; /* the last agreed value, and since when it is that */
+	int64_t candidate_since_ms;
+	int n_voters;
+	struct agreement_voter *voter; /* the caller's; in the order of the watch's voters */
+};
+
+/* The state of an alert. DISMISSED: a person has closed it, and its cause has not ended. */
+enum agreement_alert { AGREEMENT_NO_ALERT, AGREEMENT_OPEN, AGREEMENT_DISMISSED };
+
+/* What the seats see at one instant. */
+struct agreement_view {
+	int agreed;              /* a voter that has the agreed value; -1: none is agreed */
+	int agreeing;            /* the number of seats with that value */
+	int speaker[SEATS_MAX];  /* for each seat, a voter that has its value; -1: it has none */
+	bool counts[VOTERS_MAX]; /* the voter has a fresh value, and is not excluded */
+};
+
+struct agreement_actions {
+	struct agreement_view view;
+	/* `accepted` has changed: to the value of the dismissed alert, or to the agreed one. */
+	bool accepted_announced, accepted_agreed;
+	enum alert_step differs, changed;
+	int64_t differs_since_ms; /* with OPEN */
+};
+
+/* Whether the voters of A are those of W. If not, agreement_seat() has to follow. */
+bool agreement_is_seated(const struct agreement *a, const struct watch *w);
+/* Fills VOTERS (w->n_voters entries) for W, with what those that stay have seen, and uses them from now on. */
+void agreement_seat(
+	struct agreement *a, const struct watch *w, struct agreement_voter *voters, int64_t now_ms);
+/* Takes the value of the result that has just become the newest vote of voter INDEX in W. Returns whether it had one. */
+bool agreement_take(struct agreement *a, const struct watch *w, int index,
+	const struct seen_value *seen, int64_t now_ms);
+void agreement_look(const struct agreement *a, const struct watch *w, int64_t now_ms,
+	struct agreement_view *view);
+/* Whether the value of V changes too often to be compared. */
+bool agreement_is_restless(const struct agreement_voter *v);
+/* Whether voter INDEX, whose seat has no value now, keeps an open `differs` from closing. */
+bool agreement_is_awaited(const struct agreement *a, const struct watch *w,
+	const struct agreement_view *view, int index, int64_t now_ms);
+/* Evaluates A, given the states of its two alerts. Returns when to call again if no result arrives; INT64_MAX: never. */
+int64_t agreement_tick(struct agreement *a, const struct agreement_rule *rule,
+	const struct watch *w, enum agreement_alert differs, enum agreement_alert changed,
+	int64_t now_ms, struct agreement_actions *out);
+
+#endif

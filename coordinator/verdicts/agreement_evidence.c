@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: MIT
+/* Describes the comparison of a monitor for `explain`. Names no probe, so customers may read all of it. */
+#include "coordinator/verdicts/agreements.h"
+
+#include "coordinator/explain/agreement_words.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "quorate/duration.h"
+
+#include <stdlib.h>
+
+static const char *region_of(const struct watched_monitor *wd, int voter)
+{
+	const struct probe *probe = verdicts_voter(wd->v, wd->w->voter[voter].key);
+
+	return probe ? probe->region : "?";
+}
+
+json_t *agreement_evidence_seats(const struct watched_monitor *wd, const struct comparison *c,
+	const struct agreement_view *view)
+{
+	json_t *list = json_array();
+
+	for (int s = 0; s < SEATS_MAX; s++)
+		if (view->speaker[s] >= 0)
+			json_array_append_new(list,
+				json_pack("{s:s, s:O}", "region", region_of(wd, view->speaker[s]),
+					"seen", json_array_get(c->seen, (size_t)view->speaker[s])));
+	return list;
+}
+
+static void add_restless(json_t *findings, const struct watched_monitor *wd,
+	const struct comparison *c, const struct agreement_view *view)
+{
+	char *regions = NULL;
+
+	for (int i = 0; i < c->a.n_voters; i++) {
+		if (!view->counts[i] || !agreement_is_restless(&c->a.voter[i]))
+			continue;
+		char *longer = mem_printf(
+			"%s%s%s", regions ? regions : "", regions ? ", " : "", region_of(wd, i));
+		free(regions);
+		regions = longer;
+	}
+	if (regions)
+		agreement_add_finding(findings, "restless",
+			json_sprintf("the value changes too often to be compared in %s", regions));
+	free(regions);
+}
+
+/* Says when `differs` would open, or which seats keep it open although they have no value. */
+static void add_differing(json_t *findings, const struct watched_monitor *wd,
+	const struct comparison *c, const struct agreement_view *view, int64_t now_ms)
+{
+	bool open = agreements_alert(wd->v, ALERT_DIFFERS, &c->id) != AGREEMENT_NO_ALERT;
+	char lasted[TEXT_SIZE], after[DURATION_TEXT_SIZE];
+
+	for (int i = 0; i < c->a.n_voters; i++) {
+		const struct agreement_voter *v = &c->a.voter[i];
+		int speaker = view->speaker[wd->w->voter[i].seat];
+		if (open && speaker < 0 && agreement_is_awaited(&c->a, wd->w, view, i, now_ms))
+			agreement_add_finding(findings, "silent",
+				json_sprintf("the alert stays open, since %s has no value now",
+					region_of(wd, i)));
+		if (!open && speaker == i && v->apart_since_ms != 0 && !agreement_is_restless(v))
+			agreement_add_finding(findings, "waiting",
+				json_sprintf("%s has differed for %s; an alert opens after %s",
+					region_of(wd, i),
+					text_duration(lasted, now_ms - v->apart_since_ms),
+					duration_format(c->rule.differs_after_ms, after)));
+	}
+}
+
+static void add_refusals(json_t *findings, const struct watched_monitor *wd)
+{
+	json_t *results = verdicts_results(wd->v, &wd->id);
+
+	agreement_add_refusals(findings, results);
+	json_decref(results);
+}
+
+json_t *agreement_evidence_explain(const struct watched_monitor *wd, int64_t now_ms)
+{
+	const struct comparison *c = agreements_of(wd);
+	int seats = wd->w->rule.quorum.seats;
+	struct agreement_view view;
+
+	if (!c)
+		return NULL;
+	agreement_look(&c->a, wd->w, now_ms, &view);
+	json_t *findings = json_array(), *list = agreement_evidence_seats(wd, c, &view);
+	json_t *accepted = agreements_alert(wd->v, ALERT_CHANGED, &c->id) == AGREEMENT_DISMISSED
+				   ? c->announced
+				   : c->accepted;
+	agreement_add_finding(findings, "values", agreement_sentence(list, seats));
+	json_decref(list);
+	add_differing(findings, wd, c, &view, now_ms);
+	add_restless(findings, wd, c, &view);
+	add_refusals(findings, wd);
+	if (accepted) {
+		char *value = agreement_quote(accepted);
+		agreement_add_finding(
+			findings, "accepted", json_sprintf("the accepted value is %s", value));
+		free(value);
+	}
+	if (seats < SAME_SEATS_MIN)
+		agreement_add_finding(findings, "few_seats",
+			json_string(
+				"with fewer than 3 seats, no majority can outvote a wrong one"));
+	return json_pack("{s:O?, s:O?, s:o}", "agreed",
+		view.agreed >= 0 ? json_array_get(c->seen, (size_t)view.agreed) : NULL, "accepted",
+		accepted, "findings", findings);
+}

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Only the accepted value is stored here. The new one is in the document of the alert `changed`, and a person accepts it by closing
+ * that alert. So the acceptance is committed with the close, and no crash can separate them.
+ */
+#include "coordinator/verdicts/agreements.h"
+
+#include "coordinator/explain/agreement_words.h"
+#include "proto/base/clock.h"
+#include "proto/base/log.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/seen.h"
+
+#include <stdlib.h>
+
+#define REVISED "the monitor was changed"
+
+static struct comparison *find(const struct verdicts *v, const struct id *monitor)
+{
+	struct comparison *c;
+
+	HASH_FIND(hh, v->comparisons, monitor, sizeof(*monitor), c);
+	return c;
+}
+
+static void set_value(json_t **place, json_t *value)
+{
+	json_incref(value);
+	json_decref(*place);
+	*place = value;
+}
+
+enum agreement_alert agreements_alert(
+	const struct verdicts *v, enum alert_kind kind, const struct id *monitor)
+{
+	if (alerts_case(v->c->alerts, kind, monitor))
+		return AGREEMENT_OPEN;
+	return alerts_hushed_case(v->c->alerts, kind, monitor) ? AGREEMENT_DISMISSED
+							       : AGREEMENT_NO_ALERT;
+}
+
+/* ---- the accepted value */
+
+static void remove_stored(struct verdicts *v, const struct id *monitor)
+{
+	struct store_batch *b = store_batch_new(v->c->store);
+
+	store_remove(b, STORE_ACCEPTED, monitor);
+	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
+static void accept_value(struct verdicts *v, struct comparison *c, json_t *value)
+{
+	struct store_batch *b = store_batch_new(v->c->store);
+	json_t *document =
+		json_pack("{s:I, s:O}", "revision", (json_int_t)c->revision, "value", value);
+
+	set_value(&c->accepted, value);
+	c->a.accepted = seen_hash_in(value);
+	store_put(b, STORE_ACCEPTED, &c->id, NULL, document);
+	store_submit(v->c->store, b, STORE_EVENTUALLY, NULL, NULL);
+	json_decref(document);
+	log_info("monitor.accepted name=%s hash=%s",
+		log_quote(registry_monitor(v->c->registry, &c->id)->m.name),
+		member_text(value, "hash"));
+}
+
+static void forget_accepted(struct verdicts *v, struct comparison *c)
+{
+	if (c->accepted)
+		remove_stored(v, &c->id);
+	set_value(&c->accepted, NULL);
+	c->a.accepted = (struct seen_hash){{0}};
+}
+
+static void load(void *arg, const struct id *id, const json_t *document)
+{
+	struct comparison *c = find(arg, id);
+	const json_t *value = json_object_get(document, "value");
+	struct seen_hash hash = seen_hash_in(value);
+
+	/* The coordinator was stopped between the change of the monitor and the removal of its value. */
+	if (!c || !c->rule.changed || !seen_hash_is_set(&hash) ||
+		c->revision != json_integer_value(json_object_get(document, "revision"))) {
+		remove_stored(arg, id);
+		return;
+	}
+	c->accepted = json_deep_copy(value);
+	c->a.accepted = hash;
+}
+
+void agreements_load(struct verdicts *v)
+{
+	if (store_each(v->c->store, STORE_ACCEPTED, load, v) == -1)
+		log_error("agreements.load msg=\"the accepted values cannot be read, and the next "
+			  "agreed ones take their place\"");
+}
+
+void agreements_restore(
+	struct verdicts *v, enum alert_kind kind, const struct id *monitor, const json_t *alert)
+{
+	struct comparison *c = find(v, monitor);
+	const json_t *value = json_object_get(json_object_get(alert, "observed"), "seen");
+
+	if (!c || (kind == ALERT_CHANGED && (!c->accepted || !value))) {
+		alerts_withdraw(v->c->alerts, kind, monitor, REVISED);
+	} else if (kind == ALERT_CHANGED) {
+		c->announced = json_deep_copy(value);
+		c->a.announced = seen_hash_in(value);
+	}
+}
+
+/* ---- monitors come, change and go */
+
+static void forget_voters(struct comparison *c)
+{
+	free(c->a.voter);
+	c->a = (struct agreement){.accepted = c->a.accepted, .announced = c->a.announced};
+	set_value(&c->seen, NULL);
+}
+
+static void comparison_free(struct verdicts *v, struct comparison *c)
+{
+	HASH_DEL(v->comparisons, c);
+	forget_voters(c);
+	json_decref(c->accepted);
+	json_decref(c->announced);
+	free(c);
+}
+
+void agreements_remove(struct verdicts *v, const struct id *monitor)
+{
+	struct comparison *c = find(v, monitor);
+
+	if (!c)
+		return;
+	forget_accepted(v, c);
+	comparison_free(v, c);
+}
+
+void agreements_follow(struct verdicts *v, const struct registered *entry)
+{
+	const struct monitor *m = &entry->m;
+	struct comparison *c = find(v, &m->id);
+
+	if (c && (c->revision != m->revision || !m->alert.changed)) {
+		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &m->id, REVISED);
+		forget_accepted(v, c);
+	}
+	if (c && c->revision != m->revision) {
+		alerts_withdraw(v->c->alerts, ALERT_DIFFERS, &m->id, REVISED);
+		comparison_free(v, c);
+		c = NULL;
+	}
+	if (!same_rule_is_set(&m->expect.same))
+		return;
+	if (!c) {
+		c = mem_alloc(sizeof(*c));
+		c->id = m->id;
+		c->revision = m->revision;
+		HASH_ADD(hh, v->comparisons, id, sizeof(c->id), c);
+	}
+	c->rule = (struct agreement_rule){.changed = m->alert.changed,
+		.differs_after_ms = m->alert.differs_after_ms != UNSET ? m->alert.differs_after_ms
+								       : DIFFERS_AFTER_DEFAULT_MS};
+	if (registry_is_checked(entry))
+		return;
+	forget_voters(c);
+	if (c->announced && agreements_alert(v, ALERT_CHANGED, &m->id) == AGREEMENT_DISMISSED)
+		accept_value(v, c, c->announced);
+}
+
+void agreements_clear(struct verdicts *v)
+{
+	struct comparison *c, *next;
+
+	HASH_ITER (hh, v->comparisons, c, next)
+		comparison_free(v, c);
+}
+
+/* ---- voters and their values */
+
+static void reseat(struct comparison *c, const struct watch *w)
+{
+	struct agreement old = c->a;
+	json_t *seen = json_array();
+
+	agreement_seat(
+		&c->a, w, mem_array((size_t)w->n_voters + 1, sizeof(*old.voter)), clock_now_ms());
+	for (int i = 0; i < w->n_voters; i++)
+		json_array_append_new(seen, json_null());
+	for (int k = 0; k < old.n_voters; k++) {
+		int i = watch_find(w, old.voter[k].key);
+		if (i >= 0)
+			json_array_set(seen, (size_t)i, json_array_get(c->seen, (size_t)k));
+	}
+	free(old.voter);
+	json_decref(c->seen);
+	c->seen = seen;
+}
+
+struct comparison *agreements_of(const struct watched_monitor *wd)
+{
+	struct comparison *c = find(wd->v, &wd->id);
+
+	if (c && !agreement_is_seated(&c->a, wd->w))
+		reseat(c, wd->w);
+	return c;
+}
+
+void agreements_take(struct watched_monitor *wd, uint32_t key, const struct vote *vote,
+	const struct seen_value *seen)
+{
+	struct comparison *c = agreements_of(wd);
+	int i = c ? watch_find(wd->w, key) : -1;
+
+	/* A late result of a confirmation round is a vote in that round, but not the newest one. */
+	if (i < 0 || wd->w->voter[i].scheduled.started_at_ms != vote->started_at_ms)
+		return;
+	if (agreement_take(&c->a, wd->w, i, seen, clock_now_ms()))
+		json_array_set_new(c->seen, (size_t)i, seen_encode(seen));
+}
+
+/* ---- alerts */
+
+struct outcome {
+	struct watched_monitor *wd;
+	struct comparison *c;
+	struct agreement_actions actions;
+	json_t *agreed; /* borrowed; NULL: no value is */
+	int64_t now_ms;
+};
+
+/* Marks the votes that speak for an alert of KIND, which notifications name under "Seen from". */
+static json_t *marked_votes(const struct outcome *o, enum alert_kind kind)
+{
+	json_t *votes = evidence_votes(o->wd, 0, o->now_ms);
+	struct seen_hash agreed = seen_hash_in(o->agreed);
+
+	for (int i = 0; i < o->c->a.n_voters; i++) {
+		json_t *vote = json_array_get(votes, (size_t)i);
+		if (o->actions.view.counts[i] && seen_hash_equal(&o->c->a.voter[i].value,
+							 &agreed) == (kind == ALERT_CHANGED))
+			json_object_update_missing_new(
+				vote, json_pack("{s:{s:s}}", "crossed", alert_kind_names[kind],
+					      severity_names[SEVERITY_WARNING]));
+	}
+	return votes;
+}
+
+/* Completes F, whose JSON is taken, and carries out STEP with it. */
+static void publish(
+	const struct outcome *o, enum alert_step step, struct alert_facts *f, json_t *text)
+{
+	const struct monitor *m = &o->wd->entry->m;
+	struct alerts *alerts = o->wd->v->c->alerts;
+
+	f->severity = SEVERITY_WARNING;
+	f->subject = m->id;
+	f->organization = m->organization;
+	f->monitor = carry_out_monitor(m);
+	f->labels = carry_out_labels(m);
+	f->quorum = json_null();
+	f->votes = step == ALERT_STEP_CLOSE ? evidence_votes(o->wd, 0, o->now_ms)
+					    : marked_votes(o, f->kind);
+	f->reason_text = json_string_value(text);
+	if (step == ALERT_STEP_OPEN)
+		(void)alerts_raise(alerts, f);
+	else if (step == ALERT_STEP_CHANGE)
+		alerts_change(alerts, f);
+	else
+		alerts_resolve(alerts, f);
+	json_decref(f->monitor);
+	json_decref(f->labels);
+	json_decref(f->votes);
+	json_decref(f->observed);
+	json_decref(text);
+}
+
+static void publish_differs(const struct outcome *o)
+{
+	json_t *seats = agreement_evidence_seats(o->wd, o->c, &o->actions.view);
+	bool opens = o->actions.differs == ALERT_STEP_OPEN;
+	struct alert_facts facts = {.kind = ALERT_DIFFERS,
+		.reason_code = "same.differs",
+		.started_wall_ms = opens ? clock_to_wall_ms(o->actions.differs_since_ms) : UNSET};
+
+	publish(o, o->actions.differs, &facts,
+		agreement_sentence(seats, o->wd->w->rule.quorum.seats));
+	json_decref(seats);
+}
+
+static void publish_changed(const struct outcome *o)
+{
+	struct comparison *c = o->c;
+	char *new = agreement_quote(o->agreed), *old = agreement_quote(c->accepted);
+	bool opens = o->actions.changed == ALERT_STEP_OPEN;
+	struct alert_facts facts = {.kind = ALERT_CHANGED,
+		.reason_code = "same.changed",
+		.started_wall_ms = opens ? clock_to_wall_ms(c->a.candidate_since_ms) : UNSET,
+		/* The first members are those that every "observed" has. */
+		.observed = json_pack("{s:n, s:n, s:n, s:n, s:n, s:n, s:n, s:O, s:O}", "status",
+			"value", "body_excerpt", "certificate", "ping", "dns", "hops", "seen",
+			o->agreed, "accepted", c->accepted)};
+
+	set_value(&c->announced, o->agreed);
+	publish(o, o->actions.changed, &facts,
+		json_sprintf("%d of %d seats see %s in place of %s", o->actions.view.agreeing,
+			o->wd->w->rule.quorum.seats, new, old));
+	free(new);
+	free(old);
+}
+
+int64_t agreements_judge(struct watched_monitor *wd, int64_t now_ms, int64_t next_ms)
+{
+	struct comparison *c = agreements_of(wd);
+	struct verdicts *v = wd->v;
+
+	if (!c)
+		return next_ms;
+	struct outcome o = {.wd = wd, .c = c, .now_ms = now_ms};
+	int64_t due_ms =
+		agreement_tick(&c->a, &c->rule, wd->w, agreements_alert(v, ALERT_DIFFERS, &c->id),
+			agreements_alert(v, ALERT_CHANGED, &c->id), now_ms, &o.actions);
+	if (o.actions.view.agreed >= 0)
+		o.agreed = json_array_get(c->seen, (size_t)o.actions.view.agreed);
+	if (o.actions.accepted_announced || o.actions.accepted_agreed)
+		accept_value(v, c, o.actions.accepted_agreed ? o.agreed : c->announced);
+	if (o.actions.differs != ALERT_STEP_NONE)
+		publish_differs(&o);
+	if (o.actions.changed == ALERT_STEP_CLOSE && o.actions.accepted_agreed)
+		alerts_withdraw(v->c->alerts, ALERT_CHANGED, &c->id,
+			"a new value was accepted during maintenance");
+	else if (o.actions.changed != ALERT_STEP_NONE)
+		publish_changed(&o);
+	return due_ms < next_ms ? due_ms : next_ms;
+}
