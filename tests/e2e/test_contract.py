@@ -12,6 +12,7 @@ from lab import Coordinator, Lab, Probe, check, equal, free_port, wait_for
 from needs import needs
 from oidc import MockProvider
 from peers import Receiver, Site, Stream
+from test_browser_alerts import JPEG, MockProbe, fail, link_in, next_request, picture_of
 
 V1 = "/api/v1"
 
@@ -211,6 +212,16 @@ def use_links(lab: Lab, c: Coordinator, chat: Receiver) -> None:
         equal(c.api.call("POST", f"{link}/{button}", raw=b"confirm=yes", headers=form, key=None).status, status, f"the button for {button}")
 
 
+def use_pictures(lab: Lab, c: Coordinator, chat: Receiver) -> None:
+    probe = MockProbe(lab, c, "lima", browser_checks_per_minute=1)
+    case = fail(c, [probe], "page")["case"]
+    probe.send(next_request([probe])[1], JPEG)
+    picture_of(c, case)
+    equal(c.api.get(link_in(lab, chat, case) + "/picture", key=None).status, 200, "the screenshot of the link")
+    for path in ("monitors/page", "probes/lima", "regions/lima"):
+        c.api.must("DELETE", f"{V1}/{path}")
+
+
 def use_sign_on(lab: Lab, c: Coordinator) -> None:
     provider = MockProvider(lab)
     c.configure(single_sign_on=provider.conf())
@@ -303,6 +314,7 @@ def test_contract_operations(lab: Lab) -> None:
     use_heartbeat(lab, c)
     use_alerts(lab, c, shop)
     use_links(lab, c, chat)
+    use_pictures(lab, c, chat)
     use_probes(lab, c)
     use_pages(c)
     use_status_pages(c)

@@ -503,6 +503,42 @@ static void what_people_did_expires(void **state)
 
 /* ---- the ledger */
 
+static void put_picture(struct store_batch *b, int64_t wall_ms, const char *organization)
+{
+	struct id id = {{0}};
+	json_t *document = json_pack("{s:I}", "at", (json_int_t)wall_ms);
+	for (int i = 0; i < 6; i++)
+		id.byte[i] = (uint8_t)(wall_ms >> (40 - 8 * i));
+	store_put(b, STORE_PICTURE, &id, organization, document);
+	json_decref(document);
+}
+
+static void note_picture(void *list, const struct id *id UNUSED, const json_t *document)
+{
+	json_array_append(list, json_object_get(document, "at"));
+}
+
+static void pictures_expire_by_age_and_number(void **state)
+{
+	const int64_t now_ms = INT64_C(1800000000000), oldest_ms = now_ms - INT64_C(30) * 86400000;
+	struct fixture *f = *state;
+	struct store_batch *b = store_batch_new(f->store);
+	json_t *left = json_array();
+	put(b, STORE_MONITOR, 1, "acme");
+	put_picture(b, oldest_ms - 1, "globex");
+	put_picture(b, oldest_ms, "globex");
+	for (int i = 0; i <= 200; i++)
+		put_picture(b, now_ms - i, "acme");
+	store_expire_pictures(b, "acme", now_ms);
+	commit_ok(f, b);
+	assert_int_equal(store_each(f->store, STORE_PICTURE, note_picture, left), 0);
+	assert_int_equal(json_array_size(left), 201);
+	assert_int_equal(json_integer_value(json_array_get(left, 0)), oldest_ms);
+	assert_int_equal(json_integer_value(json_array_get(left, 1)), now_ms - 199);
+	assert_objects(f, STORE_MONITOR, "1=acme ");
+	json_decref(left);
+}
+
 static void begin_span(struct fixture *f, int monitor, int64_t from_s, int state, const char *name)
 {
 	struct store_batch *b = store_batch_new(f->store);
@@ -1110,6 +1146,7 @@ int main(void)
 		LAW(the_audit_log_is_found_by_filters),
 		LAW(a_person_is_found_and_forgotten),
 		LAW(what_people_did_expires),
+		LAW(pictures_expire_by_age_and_number),
 		LAW(the_ledger_is_a_row_for_each_state),
 		LAW(spans_are_found_by_time_and_number),
 		LAW(an_event_is_numbered_by_its_commit),

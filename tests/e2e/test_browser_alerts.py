@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: MIT
+"""What the coordinator does for browser monitors. The probes are mocks that speak the link, since a real one neither sends a broken
+screenshot nor is of another release; test_browser_quorum.py has real ones."""
+import base64
+import os
+import sqlite3
+import threading
+import time
+from typing import Any
+
+from lab import Coordinator, Lab, check, equal, wait_for
+from needs import needs
+from peers import Receiver
+from wire import Wire, result
+
+V1 = "/api/v1"
+JPEG = b"\xff\xd8\xff\xe0" + bytes(range(256)) * 390 + bytes(154) + b"\xff\xd9"  # as large as one may be
+FAILED = [{"url": "https://shop.test/<app>.js", "error": "status 404"}]
+
+
+class MockProbe:
+    """Joins as NAME in a region of that name, and collects the requests for screenshots."""
+
+    def __init__(self, lab: Lab, c: Coordinator, name: str, **capabilities: Any) -> None:
+        c.api.must("POST", f"{V1}/regions", {"name": name})
+        self.name, self.sequence = name, 0
+        self.token = lab.secret(c.api.must("POST", f"{V1}/probes", {"name": name, "region": name})["token"])
+        self.asked: list[dict[str, str]] = []
+        self.join(c, **capabilities)
+
+    def join(self, c: Coordinator, **capabilities: Any) -> None:
+        self.wire = Wire(c.report_port, timeout=60)
+        self.session = self.wire.hello(self.name, self.token, **{"types": ["http", "browser"], **capabilities})
+        threading.Thread(target=self.poll, args=(Wire(c.orders_port, timeout=60), self.session), daemon=True).start()
+        self.report()
+
+    def poll(self, wire: Wire, session: str) -> None:
+        orders: dict[str, Any] = {}
+        try:
+            while not orders.get("stale_session"):
+                orders = wire.ask({"type": "poll", "session": session, "revision": orders.get("revision", 0)})
+                self.asked += orders.get("pictures", [])
+        except OSError:  # the coordinator has ended
+            wire.close()
+
+    def report(self, **members: Any) -> None:
+        receipt = self.wire.ask({"type": "report", "session": self.session, **members})
+        check(receipt["status"] in ("stored", "seen"), f"the receipt: {receipt}")
+
+    def vote(self, monitor: str, verdict: str, **more: Any) -> None:
+        self.sequence += 1
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        self.report(results=[result(monitor, self.sequence, verdict, started_at=now, **more)])
+
+    def send(self, request: dict[str, str], image: bytes | None) -> None:
+        self.report(pictures=[{"id": request["id"], **({"jpeg": base64.b64encode(image).decode()} if image else {})}])
+
+
+def add_monitor(c: Coordinator, name: str, **more: Any) -> str:
+    return str(c.api.must("POST", f"{V1}/monitors", {"name": name, "browser": "https://shop.test/", **more})["id"])
+
+
+def fail(c: Coordinator, probes: list[MockProbe], name: str, **more: Any) -> dict[str, Any]:
+    """Adds a monitor, and returns the alert about its outage."""
+    monitor = add_monitor(c, name, quorum={"seats": len(probes), "down": len(probes), "rounds": 0, "gap": "100ms"},
+                          regions=[p.name for p in probes], **more)
+    for probe in probes:
+        probe.vote(monitor, "down", reason="content.missing", detail="step 'log in': the page lacks \"Welcome\"", failed_requests=FAILED)
+    return dict(wait_for(lambda: next((a for a in c.alerts(kind="down") if a["monitor"]["id"] == monitor), None), f"the alert about {name}"))
+
+
+def next_request(probes: list[MockProbe]) -> tuple[MockProbe, dict[str, str]]:
+    probe = wait_for(lambda: next((p for p in probes if p.asked), None), "a request for a screenshot")
+    return probe, probe.asked.pop()
+
+
+def picture_of(c: Coordinator, case: str) -> Any:
+    """Waits until the store has the screenshot."""
+    return wait_for(lambda: (response := c.api.get(f"{V1}/alerts/{case}/picture")).status == 200 and response, "the screenshot")
+
+
+def link_in(lab: Lab, chat: Receiver, case: str) -> str:
+    text = wait_for(lambda: next((t for d in list(chat.deliveries) if case in (t := d.json["text"]) and "/ack/" in t), None), "the message")
+    return "/ack/" + str(lab.secret(text.partition("/ack/")[2].split()[0]))
+
+
+@needs(seconds=10)
+def test_browser_picture(lab: Lab) -> None:
+    """The alert is sent before its screenshot exists. Only a JPEG from a probe that was asked is kept, and only its organization gets it."""
+    chat = Receiver(lab, "chat")
+    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url}]).start()
+    probes = [MockProbe(lab, c, name, browser_checks_per_minute=10) for name in ("tokyo", "paris", "lima")]
+    keys = {}
+    for name in ("acme", "globex"):
+        c.api.must("POST", f"{V1}/organizations", {"name": name})
+        keys[name] = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": name, "role": "viewer", "organization": name})["secret"])
+    alert = fail(c, probes, "shop", organization="acme")
+    case, path = alert["case"], f"{V1}/alerts/{alert['case']}/picture"
+    link = link_in(lab, chat, case)
+    for words in ("log in", "Failed requests", "&lt;app&gt;.js (status 404)"):
+        check(words in chat.deliveries[0].json["text"], f"{words} in {chat.deliveries[0].json['text']}")
+    check("has no screenshot" in lab.cli(c, "alert", "picture", case, lab.file("none.jpg")).stderr, "the error without a screenshot")
+    check(not os.path.exists(lab.file("none.jpg")), "no file is made then")
+
+    first, request = next_request(probes)
+    for other in probes:
+        if other is not first:
+            other.send(request, JPEG[:500])
+    first.send(request, b"<html><body>not an image</body></html>")
+    second, request = next_request(probes)
+    second.send(request, None)
+    third, request = next_request(probes)
+    equal({first, second, third}, set(probes), "who was asked")
+    third.send(request, JPEG)
+    got = picture_of(c, case)
+    equal((got.body, got.headers["Content-Type"], got.headers["X-Content-Type-Options"]), (JPEG, "image/jpeg", "nosniff"), "the screenshot")
+
+    own = c.api.must("GET", f"{V1}/alerts/{case}", key=keys["acme"])
+    equal((sorted(own["picture"]), own["picture"]["region"]), (["region", "taken_at"], third.name), "what the customer sees")
+    equal(own["observed"]["failed_requests"], FAILED, "the failed requests")
+    equal([c.api.get(path, key=key).status for key in (keys["acme"], keys["globex"], None)], [200, 404, 401], "who gets it")
+    check(f'<img src="{link}/picture"'.encode() in c.api.get(link, key=None).body, "the page of the link shows it")
+    equal(c.api.get(f"{link}/picture", key=None).body, JPEG, "the screenshot of the link")
+    equal(c.api.get(f"/ack/{'0' * 32}/picture", key=None).status, 404, "another link")
+    for command in (("alert", "show"), ("explain",)):
+        check(f"quorate alert picture {case} FILE" in lab.cli(c, *command, case).stdout, f"the hint of {command}")
+    check("<app>.js: status 404" in lab.cli(c, "alert", "show", case).stdout, "the failed requests in the terminal")
+
+    # An older alert without a screenshot does not get that of the next one.
+    without, newer = fail(c, probes[:1], "blog"), fail(c, probes[1:2], "wiki")
+    probes[1].send(next_request(probes[1:2])[1], JPEG[:100])
+    equal(picture_of(c, newer["case"]).body, JPEG[:100], "the screenshot of another alert")
+    equal(c.api.get(f"{V1}/alerts/{without['case']}/picture").status, 404, "an alert without one")
+
+    c.api.must("DELETE", f"{V1}/monitors/{alert['monitor']['id']}")
+    c.stop()
+    c.start()
+    equal(lab.cli(c, "alert", "picture", case.lower(), lab.file("shop.jpg")).returncode, 0, "saving it, closed and after a restart")
+    with open(lab.file("shop.jpg"), "rb") as file:
+        equal(file.read(), JPEG, "the file")
+    for key in c.api.items(f"{V1}/keys"):
+        if key["name"] == "acme":
+            c.api.must("DELETE", f"{V1}/keys/{key['id']}")
+    c.api.must("DELETE", f"{V1}/organizations/acme?purge=true")
+    wait_for(lambda: not c.api.items(f"{V1}/organizations?removed=true"), "the purge")
+    c.stop()
+    with sqlite3.connect(os.path.join(c.dir, "store", "state.db")) as db:
+        equal(db.execute("SELECT count(*) FROM object WHERE length(document) > 100000").fetchone(), (0,), "screenshots after the purge")
+
+
+@needs(seconds=5)
+def test_browser_capacity(lab: Lab) -> None:
+    """Browser monitors go only to probes that have a browser and room for them, and explain says why the others have none."""
+    c = lab.coordinator(quotas={"browser_checks": 1}).start()
+    MockProbe(lab, c, "old")
+    MockProbe(lab, c, "plain", browser_checks_per_minute=0)
+    MockProbe(lab, c, "strict", browser_checks_per_minute=10, methods=["GET"])
+    refused = c.api.call("POST", f"{V1}/monitors", {"name": "shop", "browser": "https://shop.test/", "regions": ["old", "plain", "strict"]})
+    for words in ("is too old for checks of type browser", "has no browser (package quorate-browser)", "sends no HEAD"):
+        check(refused.status == 422 and words in refused.body.decode(), f"{words}: {refused}")
+
+    small = MockProbe(lab, c, "small", browser_checks_per_minute=1)
+    first, second, third = (add_monitor(c, name, interval="2m") for name in ("first", "second", "third"))
+
+    def voters(monitor: str) -> list[str]:
+        return [vote["probe"] for vote in c.explain(monitor)["votes"]]
+
+    equal([voters(m) for m in (first, second, third)], [["small"], ["small"], []], "the voters")
+    why = {r["probe"]: (r["why"], r["remedy"]) for r in c.explain(third)["refusals"]}
+    equal(why["small"], ("has no browser capacity left (1 per minute)", "browser_checks_per_minute: 2"), "the reason")
+    check("no browser capacity left" in lab.cli(c, "explain", "third").stdout, "the reason in the terminal")
+    check("small" not in [r["probe"] for r in c.explain(first)["refusals"]], "a voter has room for its own monitor")
+    c.api.must("POST", f"{V1}/monitors/first/pause", {"for": "1h"})
+    wait_for(lambda: voters(third) == ["small"], "the room of the paused monitor to be used")
+    c.api.must("POST", f"{V1}/monitors/first/resume")
+    equal([voters(m) for m in (first, second, third)], [[], ["small"], ["small"]], "nobody is displaced")
+    small.join(c, browser_checks_per_minute=2)
+    wait_for(lambda: voters(first) == ["small"], "the larger capacity to be used")
+
+    add_monitor(c, "within", organization="acme", quorum={"seats": 3})
+    over = c.api.call("POST", f"{V1}/monitors", {"name": "over", "organization": "acme", "browser": "https://shop.test/", "quorum": {"seats": 3}})
+    check("would make 1.2 checks in a browser a minute; its quota is 1" in over.body.decode(), f"the quota: {over}")
