@@ -92,7 +92,7 @@ static void print_steps(struct cli *cli, const json_t *steps)
 	json_array_foreach (steps, i, step) {
 		char took[TEXT_SIZE];
 		char *line = mem_printf("%zu. %s: %s in %s, %s", i + 1,
-			value_text(step, "name", "?"), value_text(step, "status", "no answer"),
+			value_text(step, "name", "?"), value_text(step, "status", "no status"),
 			text_duration(took, value_int(step, "total_us", 0) / 1000),
 			value_text(step, "url", "?"));
 		evidence_line(cli, i == 0 ? "steps" : "", line);

@@ -101,6 +101,10 @@ static void print_announced(struct cli *cli, const json_t *x)
 
 	print_line(cli, "network", v4 && v6 ? "IPv4, IPv6" : v4 ? "IPv4" : v6 ? "IPv6" : "none");
 	print_line(cli, "pings", is_true(x, "icmp") ? "yes" : "no");
+	if (value_int(x, "browser_checks_per_minute", 0) > 0)
+		print_number(cli, "browser", x, "browser_checks_per_minute", "checks per minute");
+	else
+		print_line(cli, "browser", "no");
 	print_list(cli, "types", value_at(x, "types"), "all");
 	print_list(cli, "methods", value_at(x, "methods"), "all");
 	print_list(cli, "ports", value_at(x, "ports"), "all");
