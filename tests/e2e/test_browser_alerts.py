@@ -65,7 +65,8 @@ def fail(c: Coordinator, probes: list[MockProbe], name: str, **more: Any) -> dic
     monitor = add_monitor(c, name, quorum={"seats": len(probes), "down": len(probes), "rounds": 0, "gap": "100ms"},
                           regions=[p.name for p in probes], **more)
     for probe in probes:
-        probe.vote(monitor, "down", reason="content.missing", detail="step 'log in': the page lacks \"Welcome\"", failed_requests=FAILED)
+        probe.vote(monitor, "down", reason="content.missing", detail="step 'log in': the page lacks \"Welcome\"", failed_requests=FAILED,
+                   journey=[{"name": "log in", "url": "https://shop.test/", "status": 200, "total_us": 10000}])
     return dict(wait_for(lambda: next((a for a in c.alerts(kind="down") if a["monitor"]["id"] == monitor), None), f"the alert about {name}"))
 
 

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MIT
-"""What the dashboard shows of checks that do more than one thing: steps of a journey, values of a program, and the paths to a target."""
+"""What the dashboard shows of checks that do more than one thing: steps of a journey, values of a program, paths, and screenshots."""
+import base64
+
 from browser import Browser
 from lab import Lab, check, equal, wait_for
 from needs import needs
-from peers import Network, Taker, certificates, in_namespace
+from peers import Network, Receiver, Taker, certificates, in_namespace
 from shop import Shop, journey
+from test_browser_alerts import MockProbe, fail, link_in, next_request, picture_of
 from test_dashboard import log_in, look
 from test_faults import ipc
 from test_programs import script
@@ -71,3 +74,22 @@ def test_dashboard_paths(lab: Lab) -> None:
     rows = browser.run("return [...document.querySelectorAll('[aria-labelledby=paths] tbody tr')].map((x) => [...x.cells].map((y) => y.innerText.split('\\n')[0]))")
     equal((rows[-1][1], rows[-1][2]), ("no response", TARGET), f"how both paths end: {rows}")
     look(browser, "paths")
+
+
+@needs("browser", seconds=20)
+def test_dashboard_picture(lab: Lab) -> None:
+    """The alert of a browser monitor shows its screenshot and the failed requests, and so does the page of its link."""
+    chat = Receiver(lab, "chat")
+    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url}]).start()
+    probe, browser = MockProbe(lab, c, "tokyo", browser_checks_per_minute=1), Browser(lab)
+    log_in(lab, c, browser)
+    jpeg = browser.run("const c = Object.assign(document.createElement('canvas'), {width: 1280, height: 720}), g = c.getContext('2d');"
+                       "g.fillStyle = '#eef'; g.fillRect(0, 0, 1280, 720); return c.toDataURL('image/jpeg').split(',')[1]")
+    case = fail(c, [probe], "shop")["case"]
+    probe.send(next_request([probe])[1], base64.b64decode(jpeg))
+    picture_of(c, case)
+    for path, name in ((f"/alerts/{case}", "picture"), (link_in(lab, chat, case), "picture-link")):
+        browser.open(f"http://127.0.0.1:{c.port}{path}")
+        browser.wait_text("main", "<app>.js", 60)
+        browser.wait_run("the screenshot", "return document.querySelector('main img')?.naturalWidth === 1280")
+        look(browser, name)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A team runs quorate from the dashboard alone."""
 import json
+import socket
 
 from browser import Browser, press
 from lab import Lab, check, equal, free_port, wait_for
@@ -27,9 +28,11 @@ def test_dashboard_journey(lab: Lab) -> None:
     browser.open(c.conf["url"] + "/")
     log_in_with_provider(browser, "alice")
 
+    with socket.socket(socket.AF_UNIX) as unused:  # enough for probes to accept browser monitors
+        unused.bind(lab.file("browser.socket"))
     browser.click(".first-steps a[href='/probes']")
     for region in ("tokyo", "frankfurt", "virginia"):
-        add_probe(lab, browser, region, programs="[{name: check_disk, command: [/bin/true]}]")
+        add_probe(lab, browser, region, programs="[{name: check_disk, command: [/bin/true]}]", browser_socket=lab.file("browser.socket"))
     created = create_each_type(browser)
     types = c.api.must("GET", f"{V1}/openapi.json")["components"]["schemas"]["monitor"]["properties"]["type"]["enum"]
     equal(sorted(created), sorted(types), "the types of the monitors that were created")

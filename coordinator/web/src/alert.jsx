@@ -9,7 +9,7 @@ import { Recipients } from './alert/recipients.jsx';
 import { kindOf, reasonOf, signOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
 import { get, may, send } from './api.js';
-import { Redirects, Steps } from './chains.jsx';
+import { FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Problem } from './form.jsx';
 import { responseMs } from './history.js';
 import { duration, lang, moment, t } from './i18n.js';
@@ -131,7 +131,8 @@ function Evidence({ a }) {
       <Decision id={a.case} />
       {a.paths && <Paths paths={a.paths} />}
       {seen && measuresOf(seen).length > 0 && <Measures seen={[seen]} />}
-      {seen?.journey && <Steps seen={seen} failed={a.kind === 'down' || a.kind === 'regional'} />}
+      {seen?.failed_requests && <FailedRequests seen={seen} />}
+      {seen?.journey && <Steps steps={seen.journey} failed={a.kind === 'down' || a.kind === 'regional'} />}
       {seen?.hops && seen.hops.length > 1 && <Redirects hops={seen.hops} />}
     </section>
   );

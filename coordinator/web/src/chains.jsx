@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Redirects, journeys and certificates, drawn as the chains that they are.
 import { day, t } from './i18n.js';
-/** @import { Certificate, Hop, Seen } from './types' */
+/** @import { Certificate, Hop, Seen, Step } from './types' */
 
 /** The common name in a distinguished name. @param {string} dn */
 const commonName = (dn) => /CN=([^,]+)/.exec(dn)?.[1] ?? dn;
@@ -49,12 +49,12 @@ export const Redirects = ({ hops }) => (
   </section>
 );
 
-/** FAILED: the last one did; no further ones were made. @param {{ seen: Seen, failed: boolean }} props */
-export const Steps = ({ seen, failed }) => (
+/** FAILED: the last one did; no further ones were made. @param {{ steps: Step[], failed: boolean }} props */
+export const Steps = ({ steps, failed }) => (
   <section aria-labelledby="steps">
     <h2 id="steps">{t('steps')}</h2>
     <ol class="chain">
-      {seen.journey?.map((s, i, steps) => (
+      {steps.map((s, i) => (
         <li key={s.name} class={failed && i === steps.length - 1 ? 'bad' : ''}>
           <b class="num">{s.status ?? '–'}</b> <bdi>{s.name}</bdi>
           <small>
@@ -63,10 +63,22 @@ export const Steps = ({ seen, failed }) => (
         </li>
       ))}
     </ol>
-    {seen.failed_requests?.map((r) => (
-      <p key={r.url} class="t-down small">
-        <bdi>{`${r.url}: ${r.error}`}</bdi>
-      </p>
-    ))}
+  </section>
+);
+
+/** @param {{ seen: Seen }} props */
+export const FailedRequests = ({ seen }) => (
+  <section aria-labelledby="requests">
+    <h2 id="requests">{t('failed_requests')}</h2>
+    <ol class="chain">
+      {seen.failed_requests?.map((r) => (
+        <li key={r.url}>
+          <bdi>{r.url}</bdi>
+          <small>
+            <bdi>{r.error}</bdi>
+          </small>
+        </li>
+      ))}
+    </ol>
   </section>
 );

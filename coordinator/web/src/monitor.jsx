@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { Actions } from './actions.jsx';
 import { useAnswer } from './answer.js';
 import { get, present, session } from './api.js';
-import { CertificateChain, Redirects, Steps } from './chains.jsx';
+import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
 import { milliseconds } from './history.js';
 import { Heartbeat } from './history/heartbeat.jsx';
 import { Availability, History } from './history/history.jsx';
@@ -160,13 +160,15 @@ function Details({ m, e, results, past, told }) {
   /** The result that tells most: the one of a region that sees an outage, if it has what is wanted. @param {(r: Result) => unknown} has */
   const find = (has) => (failed && has(failed) ? failed : results.find(has));
   const journey = find((r) => r.journey),
+    requests = [failed, ...newest].find((r) => r?.failed_requests),
     hops = find((r) => (r.hops?.length ?? 0) > 1)?.hops,
     certificate = results.find((r) => r.certificate)?.certificate;
   const chain = past.find((a) => a.observed?.certificate?.chain)?.observed?.certificate?.chain; // results have its first link only
   return (
     <div class="columns">
       {e.outlook && m.type !== 'heartbeat' && <Outlook e={e} />}
-      {journey && <Steps seen={journey} failed={journey === failed} />}
+      {requests && <FailedRequests seen={requests} />}
+      {journey?.journey && <Steps steps={journey.journey} failed={journey === failed} />}
       {newest.some((r) => measuresOf(r).length > 0) && <Measures seen={newest} />}
       {hops && <Redirects hops={hops} />}
       {certificate && <CertificateChain c={{ ...certificate, chain }} />}

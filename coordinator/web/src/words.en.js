@@ -150,6 +150,7 @@ export default {
   evidence: 'Votes when the alert opened',
   paths: 'Traceroute',
   picture: 'Screenshot',
+  failed_requests: 'Failed requests',
   hop: 'Hop',
   path_reached: 'Pings from {a} reach the target, so the fault is not in the network path.',
   path_common: 'The last router on both paths is {router}.',

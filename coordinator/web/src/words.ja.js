@@ -148,6 +148,7 @@ export default {
   timeline: 'タイムライン',
   evidence: '発生時の投票',
   picture: 'スクリーンショット',
+  failed_requests: '失敗したリクエスト',
   paths: '経路（traceroute）',
   hop: 'ホップ',
   path_reached: '{a} からの ping は対象に届いています。経路上の障害ではありません。',
