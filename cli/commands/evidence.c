@@ -254,6 +254,26 @@ static void add_vote(struct table *t, const json_t *vote)
 	free(name);
 }
 
+/* Adds a row for the second opinion about VOTE, if it has one. */
+static void add_opinion(struct table *t, const json_t *vote)
+{
+	const char *state = value_text(vote, "second_opinion.state", NULL);
+	const char *verdict = text_same(state, "confirms")    ? "down"
+			      : text_same(state, "overrules") ? "up"
+							      : NULL;
+
+	if (!state)
+		return;
+	table_add(t, value_text(vote, "second_opinion.probe", NULL));
+	table_add(t, value_text(vote, "region", NULL));
+	table_add(t, NULL);
+	table_add_styled(t, style_of(verdict), verdict);
+	table_add(t, NULL);
+	table_printf(t, "second opinion: %s", state);
+	table_add(t, value_text(vote, "second_opinion.reason", NULL));
+	table_add(t, value_text(vote, "second_opinion.detail", NULL));
+}
+
 void evidence_print_votes(struct cli *cli, const json_t *votes)
 {
 	static const char *const headers[] = {
@@ -265,8 +285,10 @@ void evidence_print_votes(struct cli *cli, const json_t *votes)
 	if (json_array_size(votes) == 0)
 		return;
 	t = table_new(headers);
-	json_array_foreach (votes, i, vote)
+	json_array_foreach (votes, i, vote) {
 		add_vote(t, vote);
+		add_opinion(t, vote);
+	}
 	fputc('\n', cli->out);
 	table_print(t, cli->out, cli->color, 0);
 }

@@ -15,6 +15,7 @@
 #include "proto/base/table.h"
 #include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
+#include "proto/monitor/monitor_warnings.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -201,6 +202,11 @@ static void note_history(
 			"played.",
 			re->name, h->domains, h->domains == 1 ? "place" : "places",
 			(long long)m->quorum.seats, seats);
+	if (m->quorum.second_opinion && !monitor_second_opinion_obstacle(m))
+		cli_note(re->cli,
+			"%s: second opinions are not stored and cannot be replayed; alerts that they "
+			"would have prevented are shown too.",
+			re->name);
 	if (h->late > 0)
 		cli_note(re->cli, "%s: %lld results came too late to vote, and do not vote here.",
 			re->name, (long long)h->late);

@@ -68,6 +68,13 @@ OBJECT(quorum) = {
 	{"rounds", "integer", "Rounds of checks that confirmed it."},
 	{"policy_revision", "integer", "Revision of the monitor."},
 	END};
+OBJECT(second_opinion) = {
+	{"state", "opinion_state", "unasked: the region had no other probe available; silent: no result in time, or the probe could not check."},
+	{"at", "time", "When it was requested."},
+	{"probe?", "text", "The probe that was asked; hidden from customers, as the next two."},
+	{"reason?", "text", "Code of the reason."},
+	{"detail?", "text", NULL},
+	END};
 OBJECT(vote) = {
 	{"probe", "text", "Its name; for customers, only where it is."},
 	{"region", "text", NULL},
@@ -80,6 +87,7 @@ OBJECT(vote) = {
 	{"private_to?", "text", "The only organization that the probe serves."},
 	{"why?", "text|null", "Why the vote did not count."},
 	{"crossed?", "{severity}", "Thresholds that were crossed, by the kind of their alert."},
+	{"second_opinion?", "second_opinion", "The check by another probe of its region, in a disputed outage."},
 	{"last_said?", "verdict", "The last vote of a silent voter, which keeps an alert open."},
 	{"detail?", "result", NULL},
 	{"address?", "result", NULL},
@@ -243,6 +251,11 @@ OBJECT(quarantined) = {
 	{"replaced", "boolean", "Another has its seat meanwhile."},
 	{"words", "text", NULL},
 	END};
+OBJECT(second_opinions) = {
+	{"applies", "boolean", "false: the monitor has secrets, or no rounds."},
+	{"without", "[text]", "Regions in which no other probe is available."},
+	{"words", "text", NULL},
+	END};
 OBJECT(not_judged) = {{"not_judged", "[text]", "Names of probes."}, {"words", "text", NULL}, END};
 OBJECT(refusal) = {{"probe", "text", NULL}, {"region", "text", NULL}, {"why", "text", NULL}, {"remedy", "text", NULL}, END};
 OBJECT(burst) = {{"goal", "text", "down or up."}, {"rounds", "integer", NULL}, {"first_round", "integer", NULL}, {"running_ms", "integer", NULL}, END};
@@ -280,6 +293,7 @@ OBJECT(explanation) = {
 	{"holding?", "[waiting]", "What keeps alerts or their confirmation waiting."},
 	{"outlook?", "[&turn]", "What would change the decision."},
 	{"without_news?", "silence|null", "What the decision becomes, and when, if no newer result arrives."},
+	{"second_opinion?", "second_opinions", "Only with quorum.second_opinion, and not for customers."},
 	{"confirmation?", "text", "What a turn takes besides the votes."},
 	{"alerts?", "[text]", "The cases of its open alerts."},
 	{"closed_by_hand?", "[text]", "The cases of alerts that were closed while their cause lasts."},
@@ -673,6 +687,7 @@ OBJECT(rehearsal) = {
 	{"votes", "integer", "How many results were played."},
 	{"total", "integer", "How many alerts there would have been."},
 	{"alerts", "[rehearsed_alert]", "The first 200, in the order of their end."},
+	{"not_replayed?", "text", "Says that the second opinions which the monitor wants are missing in the replay."},
 	END};
 OBJECT(silent_probe) = {{"probe", "text", NULL}, {"region", "text", NULL}, END};
 OBJECT(trial_value) = {
@@ -792,7 +807,7 @@ OBJECT(status_files) = {
 #define PART(name) {#name, name, NULL}
 static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture),
-	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(quarantined),
+	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
 	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),

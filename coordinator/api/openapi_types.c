@@ -10,6 +10,7 @@
 #include "coordinator/core/outlook.h"
 #include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
+#include "coordinator/core/second_opinion.h"
 #include "coordinator/explain/paths.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/mem.h"
@@ -59,6 +60,7 @@ static const struct {
 	{"language", language_names},
 	{"ledger_state", ledger_state_names},
 	{"monitor_state", monitor_state_names},
+	{"opinion_state", opinion_state_names},
 	{"path_finding", path_finding_names},
 	{"objective_range", objective_range_names},
 	{"plan_kind", plan_kind_names},

@@ -12,7 +12,9 @@
 #include "coordinator/verdicts/baselines.h"
 #include "proto/base/aside.h"
 #include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/monitor_warnings.h"
 #include "quorate/reason.h"
 
 #include <stdlib.h>
@@ -75,6 +77,17 @@ static json_t *alert_json(const struct rehearsal_alert *a)
 		reason_text_en((enum reason)a->reason));
 }
 
+/* NULL: the monitor needs nothing that the history lacks. */
+static const char *not_replayed(const struct rehearsing *re)
+{
+	const struct monitor *m = &re->plan->item[0].m;
+
+	if (!m->quorum.second_opinion || monitor_second_opinion_obstacle(m))
+		return NULL;
+	return i18n_lookup(api_catalog(re->r),
+		"Second opinions cannot be replayed; alerts that they would have prevented are counted too.");
+}
+
 static void answer(void *arg)
 {
 	struct rehearsing *re = arg;
@@ -85,8 +98,9 @@ static void answer(void *arg)
 	for (int i = 0; i < re->n_alerts && i < ALERTS_MAX; i++)
 		json_array_append_new(alerts, alert_json(&re->alerts[i]));
 	api_reply_json(re->r, 200,
-		json_pack("{s:o, s:I, s:i, s:o}", "from", json_time(from_ms), "votes",
-			(json_int_t)re->votes.n, "total", re->n_alerts, "alerts", alerts));
+		json_pack("{s:o, s:I, s:i, s:o, s:s*}", "from", json_time(from_ms), "votes",
+			(json_int_t)re->votes.n, "total", re->n_alerts, "alerts", alerts,
+			"not_replayed", not_replayed(re)));
 }
 
 static void read_limits_or_play(struct rehearsing *re);

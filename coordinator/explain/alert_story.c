@@ -394,7 +394,7 @@ static json_t *head_of(const json_t *alert)
 void alert_keep_opening(json_t *alert)
 {
 	static const char *const kept[] = {"probe", "region", "seat", "verdict", "reason", "at",
-		"age_ms", "fate", "why", NULL};
+		"age_ms", "fate", "why", "second_opinion", NULL};
 	json_t *opening, *slim, *vote, *out, *value;
 	size_t i;
 

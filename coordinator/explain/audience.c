@@ -158,14 +158,16 @@ static json_t *vote_hops(const json_t *hops, const json_t *vote)
 	return out;
 }
 
+static const struct shown opinion_shown[] = {{.name = "state"}, {.name = "at"}, {0}};
+
 static const struct shown vote_shown[] = {{.name = "probe", .make = probe_anonymous},
 	{.name = "region"}, {.name = "seat"}, {.name = "verdict", .make = unless_excluded},
 	{.name = "reason", .make = unless_excluded}, {.name = "at"}, {.name = "age_ms"},
 	{.name = "fate"}, {.name = "why", .make = unless_excluded}, {.name = "crossed"},
-	{.name = "last_said"}, {.name = "detail", .make = vote_detail},
-	{.name = "status", .make = unless_excluded}, {.name = "value", .make = unless_excluded},
-	{.name = "seen", .make = unless_excluded}, {.name = "duration_ms"},
-	{.name = "phases", .make = unless_excluded},
+	{.name = "last_said"}, {.name = "second_opinion", .inside = opinion_shown},
+	{.name = "detail", .make = vote_detail}, {.name = "status", .make = unless_excluded},
+	{.name = "value", .make = unless_excluded}, {.name = "seen", .make = unless_excluded},
+	{.name = "duration_ms"}, {.name = "phases", .make = unless_excluded},
 	{.name = "certificate", .make = unless_excluded}, {.name = "ping", .make = unless_excluded},
 	{.name = "hops", .make = vote_hops}, {.name = "journey", .make = unless_excluded}, {0}};
 
@@ -347,7 +349,8 @@ json_t *audience_event(const json_t *event)
  * of other customers.
  */
 static const char *const tellable_holds[] = {"maintenance", "parent", "flapping", "after",
-	"recovered_after", "silence", "backoff", "undetermined_after"};
+	"recovered_after", "silence", "second_opinion", "overruled", "backoff",
+	"undetermined_after"};
 
 static json_t *own_holds(const json_t *list, const json_t *whole UNUSED)
 {

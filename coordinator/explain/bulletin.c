@@ -157,22 +157,28 @@ static bool speaks_for(const json_t *vote, const char *kind)
 		       json_object_get(json_object_get(vote, "crossed"), kind));
 }
 
-static void add_regions(struct bulletin *n, const json_t *alert)
+static bool has_opinion(const json_t *vote, const char *state)
 {
-	const char *kind = value_text(alert, "kind", "");
+	return strcmp(value_text(vote, "second_opinion.state", ""), state) == 0;
+}
+
+/* Adds a row with the regions of the votes for which IS_LISTED(vote, WORD) holds. */
+static void add_regions(struct bulletin *n, enum bulletin_label label, const json_t *alert,
+	bool (*is_listed)(const json_t *vote, const char *word), const char *word)
+{
 	json_t *votes = json_object_get(alert, "votes"), *vote, *seen = json_object();
 	struct buf list;
 	size_t i;
 	buf_init(&list, TEXT_MAX_BYTES);
 	json_array_foreach (votes, i, vote) {
 		const char *region = value_text(vote, "region", NULL);
-		if (!region || !speaks_for(vote, kind) || json_object_get(seen, region))
+		if (!region || !is_listed(vote, word) || json_object_get(seen, region))
 			continue;
 		json_object_set_new(seen, region, json_true());
 		if (buf_printf(&list, "%s%s", list.size_bytes ? ", " : "", region) == -1)
 			break;
 	}
-	bulletin_add_row(n, LABEL_REGIONS, buf_text(&list));
+	bulletin_add_row(n, label, buf_text(&list));
 	buf_clear(&list);
 	json_decref(seen);
 }
@@ -224,7 +230,9 @@ static void add_rows(struct bulletin *n, const json_t *alert, const char *type, 
 		add_reason(n, alert, customer);
 	if (!closed) {
 		add_failed_requests(n, alert);
-		add_regions(n, alert);
+		add_regions(n, LABEL_REGIONS, alert, speaks_for, value_text(alert, "kind", ""));
+		add_regions(n, LABEL_CONFIRMED, alert, has_opinion, "confirms");
+		add_regions(n, LABEL_OVERRULED, alert, has_opinion, "overrules");
 	}
 	if (!closed && severity != SEVERITY_NONE)
 		bulletin_add_row(n, LABEL_SEVERITY, bulletin_severities[severity][n->language]);

@@ -56,7 +56,7 @@ struct bulletin_row {
 	const char *label; /* static */
 	char *text;        /* owned; only that of the memo may have several lines */
 };
-#define BULLETIN_ROWS_MAX 12
+#define BULLETIN_ROWS_MAX 14
 
 struct bulletin {
 	enum bulletin_language language;

@@ -220,6 +220,8 @@ const struct translation catalog_ja[] = {
 	{"%.60s is not an address of the family '%s', so every check fails", "%.60s は '%s' のアドレスではないため、チェックは常に失敗します"},
 	{"is reached only when all packets are lost, which is down; raise request.packets",
 		"全パケットの損失（ダウン）でしか到達しません。request.packets を増やしてください"},
+	{"Second opinions cannot be replayed; alerts that they would have prevented are counted too.",
+		"別のプローブでの確認は再現できません。それで防げたはずのアラートも数えています。"},
 	{"has no effect, because quorum.rounds is 0, which allows no extra checks; set it to false here",
 		"quorum.rounds が 0 で追加のチェックを行わないため、効果がありません。ここでは false にしてください"},
 	{"has no effect, because secrets are sent only to probes with a seat; set it to false here",

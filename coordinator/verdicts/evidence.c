@@ -3,6 +3,7 @@
  * and what the probes found. Changes nothing. */
 #include "coordinator/registry/mutes.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/second_opinions.h"
 #include "coordinator/verdicts/shorthand.h"
 
 #include "coordinator/verdicts/baselines.h"
@@ -96,6 +97,8 @@ static json_t *one_vote(const struct watched_monitor *wd, int i, const struct ba
 	if (why)
 		json_object_set_new(out, "why", json_string(why));
 	silent_votes_write(voter, fate, out);
+	if ((member = second_opinions_of_vote(wd, voter->key, now_ms)))
+		json_object_set_new(out, "second_opinion", member);
 	for (int k = 0; shown_members[k]; k++) {
 		if ((member = json_object_get(result, shown_members[k])))
 			json_object_set(out, shown_members[k], member);
@@ -330,6 +333,10 @@ static json_t *explain_sentence(
 			"No registered probe is eligible: nobody looks at this monitor.");
 	switch (decision) {
 	case DECISION_DOWN:
+		if (wd->w->opinions && wd->w->opinions->overruled)
+			return json_sprintf("NOT CONFIRMED: %d of %d seats say down, but second "
+					    "opinions leave fewer than the %d that are needed.",
+				t->down, rule->seats, rule->down);
 		return json_sprintf("DOWN: %d of %d seats say down, %d are needed.", t->down,
 			rule->seats, rule->down);
 	case DECISION_UP:
@@ -550,6 +557,8 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor)
 	json_t *agreement = agreement_evidence_explain(wd, now_ms);
 	if (agreement)
 		json_object_set_new(out, "agreement", agreement);
+	if (entry->m.quorum.second_opinion)
+		json_object_set_new(out, "second_opinion", second_opinions_explain(wd));
 	return out;
 }
 

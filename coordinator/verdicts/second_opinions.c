@@ -274,8 +274,6 @@ json_t *second_opinions_explain(const struct watched_monitor *wd)
 	const struct monitor *m = &wd->entry->m;
 	struct buf text;
 
-	if (!m->quorum.second_opinion)
-		return json_null();
 	if (!wd->w->opinions)
 		return json_pack("{s:b, s:[], s:o}", "applies", false, "without", "words",
 			json_sprintf("no second opinion is requested: %s",

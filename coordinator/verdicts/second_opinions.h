@@ -24,8 +24,8 @@ void second_opinions_ask(struct watched_monitor *wd, int first);
 /* The member "second_opinion" for the vote of the voter KEY, as a new reference; NULL: there is no
  * opinion about it in the present outage or dispute. */
 json_t *second_opinions_of_vote(const struct watched_monitor *wd, uint32_t key, int64_t now_ms);
-/* Says whom WD can ask, or why it cannot: {"applies", "without": [regions], "words"}. JSON null: the
- * monitor does not have the option. */
+/* Says where WD, whose monitor has the option, can ask nobody: {"applies", "without": [regions],
+ * "words"}, a new reference. */
 json_t *second_opinions_explain(const struct watched_monitor *wd);
 
 #endif

@@ -41,6 +41,8 @@ const struct metric coordinator_metrics[] = {
 	{"quorate_votes_total", "counter", "", "Results that were counted as votes"},
 	{"quorate_bursts_total", "counter", "", "Confirmation bursts ordered"},
 	{"quorate_bursts_denied_total", "counter", "", "Confirmation bursts denied because their budget was exhausted"},
+	{"quorate_second_opinions_total", "counter", "", "Second opinions requested"},
+	{"quorate_second_opinions_overruling_total", "counter", "", "Second opinions that reached the target"},
 	{"quorate_transitions_total", "counter", "", "State changes of monitors"},
 	{"quorate_hold", "gauge", "", "1 during the hold after a start, in which alerts neither open nor close"},
 	{"quorate_mass_flip", "gauge", "", "1 while so many monitors change state at once that each is checked again"},

@@ -59,6 +59,8 @@ static void verdict_metrics(struct scrape *s, struct coordinator *c)
 	single(s, "quorate_votes_total", n.votes);
 	single(s, "quorate_bursts_total", n.bursts);
 	single(s, "quorate_bursts_denied_total", n.bursts_denied);
+	single(s, "quorate_second_opinions_total", n.opinions);
+	single(s, "quorate_second_opinions_overruling_total", n.overruling_opinions);
 	single(s, "quorate_transitions_total", n.transitions);
 	single(s, "quorate_hold", n.held);
 	single(s, "quorate_mass_flip", n.mass_flip);

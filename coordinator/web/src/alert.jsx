@@ -13,7 +13,7 @@ import { FailedRequests, Redirects, Steps } from './chains.jsx';
 import { Problem } from './form.jsx';
 import { responseMs } from './history.js';
 import { duration, lang, moment, t } from './i18n.js';
-import { Mark, Seats, State, When, byRegion, sawWords, says, title } from './marks.jsx';
+import { Mark, Opinion, Seats, State, When, byRegion, sawWords, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
 import { Paths } from './paths.jsx';
 import { alerts, monitors, now, probeName, refresh } from './store.js';
@@ -78,7 +78,7 @@ function alike(votes) {
   /** @type {Map<string, Vote[]>} */
   const groups = new Map();
   for (const v of [...votes].sort(byRegion)) {
-    const key = JSON.stringify([says(v), sawWords(v) ?? v.why, v.address]);
+    const key = JSON.stringify([says(v), sawWords(v) ?? v.why, v.address, v.second_opinion?.state]);
     groups.set(key, [...(groups.get(key) ?? []), v]);
   }
   return [...groups.values()];
@@ -102,6 +102,7 @@ function Witnesses({ votes }) {
       <td>
         <bdi>{sawWords(v) ?? v.why}</bdi>
         <small class="mono">{[v.address, times.length > 0 && `${range} ms`].filter(Boolean).join(' · ')}</small>
+        <Opinion vote={v} />
       </td>
     </tr>
   );

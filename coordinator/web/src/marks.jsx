@@ -52,6 +52,17 @@ export const State = ({ state }) => (
   </span>
 );
 
+/** What another probe of the region saw in a disputed outage. @param {{ vote: Said | undefined }} props */
+export function Opinion({ vote }) {
+  const state = vote?.second_opinion?.state;
+  if (!state || state === 'unasked') return null;
+  return (
+    <small>
+      {t('opinion')} <State state={state === 'confirms' ? 'down' : state === 'overrules' ? 'up' : 'absent'} />
+    </small>
+  );
+}
+
 /** The name of a region for people. @param {string | null} name */
 export const title = (name) => regions.value.get(name ?? '') ?? name ?? '?';
 

@@ -2,7 +2,7 @@
 // One row for each region: response time above, verdicts below, all on one axis of time that can be looked back on.
 import { TURNS, hasTime, milliseconds, responseMs, turnsByRegion } from './history.js';
 import { clock, duration, t } from './i18n.js';
-import { State, bar, colour, sawWords, says, title } from './marks.jsx';
+import { Opinion, State, bar, colour, sawWords, says, title } from './marks.jsx';
 import { go, place, where } from './place.js';
 import { now, probeName } from './store.js';
 /** @import { Explanation, Monitor, Result, Vote } from './types' */
@@ -81,6 +81,7 @@ function Said({ r, vote }) {
       <td class="num">{ms === undefined ? '–' : t('ms', { n: ms })}</td>
       <td class="c-saw">
         <bdi>{excluded || ((seen && sawWords(seen)) ?? silence)}</bdi>
+        <Opinion vote={vote} />
       </td>
     </>
   );

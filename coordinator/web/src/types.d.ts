@@ -106,6 +106,7 @@ export interface Said {
   ja?: string;
   at: string | null;
   why?: string | null;
+  second_opinion?: { state: string };
 }
 export interface Vote extends Seen, Omit<Said, 'detail'> {}
 export interface Result extends Seen {
@@ -178,6 +179,7 @@ export interface Alert extends Evidence {
 }
 
 export interface Rehearsal {
+  not_replayed?: string;
   from: string;
   votes: number;
   total: number;

@@ -300,6 +300,7 @@ export default {
   v_tried: 'Attempted',
   v_changed: 'Changed',
   v_removed: 'Removed',
+  opinion: 'Second opinion:',
   rehearse: 'Replay past results',
   rehearsed: 'Since {from}, these settings would have raised {n} {n|alert|alerts}; the saved settings, {is}.',
   no_results: 'No results are stored yet to replay.',

@@ -299,6 +299,7 @@ export default {
   v_tried: '試行',
   v_changed: '変更',
   v_removed: '削除',
+  opinion: '別のプローブ:',
   rehearse: '過去のアラートを試算',
   rehearsed: '{from} 以降、この設定では {n} 件のアラートが発生していました。保存済みの設定では {is} 件です。',
   no_results: '試算に使える結果がまだありません。',

@@ -22,6 +22,7 @@ export const tryOut = (monitor) => send('POST', `/trial?lang=${lang.value}`, mon
 const Rehearsed = ({ played: [would, is] }) => (
   <div role="status">
     <p>{would.votes ? t('rehearsed', { from: moment(would.from, now.value), n: would.total, is: is.total }) : t('no_results')}</p>
+    {would.not_replayed && <p>{would.not_replayed}</p>}
     <ul class="plain">
       {would.alerts.slice(-20).map((a) => (
         <li key={a.kind + a.opened_at}>
