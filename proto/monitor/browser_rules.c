@@ -82,7 +82,7 @@ int selectors_check(const void *value, const char **why)
 }
 
 /* WebDriver types a line feed as Enter, which would submit the form of a monitor that is repeated at once. */
-int fill_check(const void *value, const char **why)
+int browser_fill_check(const void *value, const char **why)
 {
 	const struct pairs *fill = value;
 

@@ -204,7 +204,7 @@ static const struct field step_fields[] = {
 	{.name = "body", .type = FIELD_CREDENTIAL, .offset = OF(body), .variants = OF_JOURNEY, .max = REQUEST_BODY_MAX_BYTES,
 		.doc = "The raw request body. Saved values are inserted without escaping."},
 	{.name = "fill", .type = FIELD_CREDENTIALS, .offset = OF(fill), .variants = OF_BROWSER, .max = FORM_FIELDS_MAX,
-		.sensitive = credential_selectors, .check = fill_check, .doc = "CSS selectors of fields, and the text to type into each, in order."},
+		.sensitive = credential_selectors, .check = browser_fill_check, .doc = "CSS selectors of fields, and the text to type into each, in order."},
 	{.name = "click", .type = FIELD_CUSTOM, .offset = OF(click), .variants = OF_BROWSER, .custom = &click_custom,
 		.doc = "The element to click: a CSS selector, or {\"text\": \"Log in\"} for a link or button with this text."},
 	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &step_expect_schema, .doc = "What is expected of the response, or of the page."},

@@ -70,7 +70,7 @@ extern const struct field_custom click_custom;
 void browser_check(const struct monitor *m, const char *path, struct problems *problems);
 int browser_hosts_check(const void *value, const char **why); /* struct strings */
 int selectors_check(const void *value, const char **why);     /* struct strings */
-int fill_check(const void *value, const char **why);          /* struct pairs */
+int browser_fill_check(const void *value, const char **why);  /* struct pairs */
 
 /* Rules of one field (struct field's check). */
 int saved_name_check(const void *value, const char **why); /* char * */
