@@ -1,6 +1,6 @@
 # quorate: a distributed blackbox probe network. Lines that begin with "##", here and in the included files, are `make help`.
 #
-## make                 build build/quorate-coordinator, build/quorate-probe and build/quorate
+## make                 build build/quorate-coordinator, build/quorate-probe, build/quorate-browser and build/quorate
 ## make demo            the main job, step by step (DEMO_EXIT=1: exit at the end; URL=https://… adds your site)
 ## make check           the tests that need no root: unit, property, simulation, corpora, and the main job end to end
 ## make install         into DESTDIR, under PREFIX; make uninstall removes the same files
@@ -47,9 +47,10 @@ SRC_probe       := $(filter-out %/main.c,$(wildcard probe/*.c probe/*/*.c))
 SRC_core        := $(wildcard coordinator/core/*.c)
 SRC_coordinator := $(filter-out %/main.c $(SRC_core),$(wildcard coordinator/*.c coordinator/*/*.c coordinator/*/*/*.c))
 SRC_cli         := $(filter-out %/main.c,$(wildcard cli/*.c cli/*/*.c))
-PARTS    := cli coordinator core probe proto
+SRC_browser     := $(filter-out %/main.c,$(wildcard browser/*.c))
+PARTS    := browser cli coordinator core probe proto
 WEB_SRC  := $(if $(filter 0,$(WEB)),build/web/none.c,build/web/files.c)
-PROGRAMS := quorate quorate-probe quorate-coordinator
+PROGRAMS := quorate quorate-probe quorate-browser quorate-coordinator
 obj       = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 lib       = $(patsubst %,$(BUILD)/lib%.a,$(1))
 
@@ -105,6 +106,9 @@ $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call l
 	$(call link,$(filter %.o %.a,$^))
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)
 	$(call link,$^)
+$(BUILD)/quorate-browser: $(call obj,browser/main.c) $(call lib,browser proto)
+	$(call link,$^)
+$(call obj,browser/page.c): browser/page.js
 # `quorate rehearse` runs the coordinator's decisions on stored results.
 $(BUILD)/quorate: $(call obj,cli/main.c coordinator/explain/forecast_facts.c coordinator/explain/usual_times.c) $(call lib,cli core proto)
 	$(call link,$^)

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Performs the actions of an order, as a visitor would. Each part of an action is tried again until it succeeds,
+ * until the deadline, or until the page has been idle for so long that nothing will change any more.
+ */
+#ifndef QUORATE_BROWSER_ACTIONS_H
+#define QUORATE_BROWSER_ACTIONS_H
+
+#include "browser/page.h"
+
+/* Sets the end, the detail, the actions and the measures of OUT. */
+void actions_perform(
+	struct page *page, const struct browser_order *order, struct browser_outcome *out);
+
+#endif

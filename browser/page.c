@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: MIT
+#include "browser/page.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+
+#include <openssl/evp.h>
+#include <stdlib.h>
+
+#define WIDTH  1280
+#define HEIGHT 720
+
+__asm__(".pushsection .rodata\n"
+	"page_script: .incbin \"browser/page.js\"\n"
+	".byte 0\n"
+	".popsection");
+extern const char page_script[] __attribute__((visibility("hidden")));
+
+/* Returns a copy of the text at PATH in TAKE, or NULL. */
+static char *take_text(json_t *take, const char *path)
+{
+	char *text = mem_strdup(json_string_value(value_at(take, path)));
+	json_decref(take);
+	return text;
+}
+
+static void set_window(struct page *p, int width, int height, double scale)
+{
+	json_decref(driver_devtools(p->driver, "Emulation.setDeviceMetricsOverride",
+		json_pack("{si si sf sb}", "width", width, "height", height, "deviceScaleFactor",
+			scale, "mobile", false)));
+}
+
+int page_init(struct page *p, struct driver *driver)
+{
+	*p = (struct page){.driver = driver};
+	p->frame = take_text(
+		driver_devtools(driver, "Page.getFrameTree", json_object()), "frameTree.frame.id");
+	requests_init(&p->requests, p->frame);
+	if (p->frame == NULL)
+		return -1;
+	set_window(p, WIDTH, HEIGHT, 1);
+	/* The page keeps running and painting when it has opened another tab. */
+	json_decref(driver_devtools(
+		driver, "Emulation.setFocusEmulationEnabled", json_pack("{sb}", "enabled", true)));
+	return 0;
+}
+
+static void forget_document(struct page *p)
+{
+	mem_set(&p->methods, NULL);
+	mem_set(&p->origin, NULL);
+}
+
+void page_clear(struct page *p)
+{
+	forget_document(p);
+	requests_clear(&p->requests);
+	free(p->frame);
+}
+
+void page_follow_requests(struct page *p)
+{
+	json_t *log = driver_post(p->driver, "/se/log", json_pack("{ss}", "type", "performance"));
+	for (size_t i = 0; i < json_array_size(log); i++) {
+		json_t *entry = json_loads(
+			value_text(json_array_get(log, i), "message", ""), JSON_ALLOW_NUL, NULL);
+		requests_note(&p->requests, json_object_get(entry, "message"));
+		json_decref(entry);
+	}
+	json_decref(log);
+}
+
+/* ---- methods */
+
+static json_t *call(struct page *p, const char *function, json_t *take_arguments)
+{
+	return driver_devtools(p->driver, "Runtime.callFunctionOn",
+		json_pack("{ss ss so sb sb}", "objectId", p->methods, "functionDeclaration",
+			function, "arguments", take_arguments, "returnByValue", true,
+			"awaitPromise", true));
+}
+
+const char *page_origin(struct page *p)
+{
+	if (p->origin != NULL)
+		return p->origin;
+	json_t *world = driver_devtools(p->driver, "Page.createIsolatedWorld",
+		json_pack("{ss ss}", "frameId", p->frame, "worldName", "quorate"));
+	forget_document(p);
+	if (world != NULL)
+		p->methods = take_text(
+			driver_devtools(p->driver, "Runtime.evaluate",
+				json_pack("{ss sO?}", "expression", page_script, "contextId",
+					json_object_get(world, "executionContextId"))),
+			"result.objectId");
+	json_decref(world);
+	/* No script can replace location.origin. */
+	if (p->methods != NULL)
+		p->origin =
+			take_text(call(p, "function () { return location.origin; }", json_array()),
+				"result.value");
+	return p->origin;
+}
+
+json_t *page_call(struct page *p, const char *method, json_t *take)
+{
+	json_t *arguments = json_pack("[{ss} {so}]", "value", method, "value", take);
+	json_t *response = NULL, *value = NULL;
+	if (page_origin(p) != NULL)
+		response = call(p, "function (name, list) { return this[name](...list); }",
+			json_incref(arguments));
+	if (response == NULL)
+		forget_document(p);
+	else if (json_object_get(response, "exceptionDetails") == NULL)
+		value = json_incref(value_at(response, "result.value"));
+	json_decref(response);
+	json_decref(arguments);
+	return value;
+}
+
+/* A failure is not repeated, because the click may have had its effect. */
+void page_click(struct page *p, int64_t x, int64_t y)
+{
+	json_t *moves = json_pack("[{ss sI sI si} {ss si} {ss si}]", "type", "pointerMove", "x",
+		(json_int_t)x, "y", (json_int_t)y, "duration", 0, "type", "pointerDown", "button",
+		0, "type", "pointerUp", "button", 0);
+	json_decref(driver_post(p->driver, "/actions",
+		json_pack("{s[{ss ss so}]}", "actions", "type", "pointer", "id", "mouse", "actions",
+			moves)));
+}
+
+/* ---- the picture */
+
+static void *decode_jpeg(const char *base64, size_t *size_bytes)
+{
+	size_t n = strlen(base64);
+	if (n < 4 || n / 4 * 3 > PICTURE_MAX_BYTES)
+		return NULL;
+	unsigned char *jpeg = mem_alloc(n);
+	int decoded = EVP_DecodeBlock(jpeg, (const unsigned char *)base64, (int)n);
+	if (decoded <= 0) {
+		free(jpeg);
+		return NULL;
+	}
+	*size_bytes = (size_t)decoded - (base64[n - 1] == '=') - (base64[n - 2] == '=');
+	return jpeg;
+}
+
+void *page_picture(struct page *p, size_t *size_bytes)
+{
+	static const struct {
+		int quality;
+		double scale;
+	} attempts[] = {{70, 1}, {35, 1}, {50, 0.5}, {20, 0.4}};
+	void *jpeg = NULL;
+	for (size_t i = 0; i < ARRAY_LEN(attempts) && jpeg == NULL; i++) {
+		if (attempts[i].scale != 1)
+			set_window(p, WIDTH, HEIGHT, attempts[i].scale);
+		json_t *shot = driver_devtools(p->driver, "Page.captureScreenshot",
+			json_pack("{ss si}", "format", "jpeg", "quality", attempts[i].quality));
+		jpeg = decode_jpeg(value_text(shot, "data", ""), size_bytes);
+		json_decref(shot);
+	}
+	return jpeg;
+}

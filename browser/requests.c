@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: MIT
+#include "browser/requests.h"
+
+#include "proto/base/mem.h"
+#include "proto/base/text.h"
+#include "proto/base/utf8.h"
+#include "quorate/monitor.h"
+
+#include <stdlib.h>
+
+#define IN_FLIGHT_MAX 2000
+
+char *requests_shown_url(const char *url)
+{
+	char *shown = utf8_clean(url, strcspn(url, "?#"), URL_MAX_BYTES);
+	char *host = strstr(shown, "://");
+	char *at = host != NULL ? memrchr(host, '@', 3 + strcspn(host + 3, "/")) : NULL;
+	if (at != NULL)
+		memmove(host + 3, at + 1, strlen(at + 1) + 1);
+	shown[strnlen(shown, BROWSER_TEXT_MAX_BYTES)] = '\0';
+	return utf8_trim(shown);
+}
+
+static void clear_request(struct browser_request *request)
+{
+	free(request->url);
+	free(request->error);
+	*request = (struct browser_request){.status = UNSET, .total_us = UNSET};
+}
+
+static void set_request(struct browser_request *to, const json_t *request, const char *error)
+{
+	int64_t status = value_int(request, "status", UNSET);
+	clear_request(to);
+	to->url = mem_strdup(value_text(request, "url", ""));
+	to->status = status >= 0 && status <= STATUS_MAX ? status : UNSET;
+	to->error = error != NULL ? utf8_clean(error, strlen(error), BROWSER_TEXT_MAX_BYTES) : NULL;
+}
+
+void requests_init(struct requests *r, const char *frame)
+{
+	*r = (struct requests){.frame = frame, .in_flight = json_object()};
+	clear_request(&r->document);
+}
+
+void requests_clear(struct requests *r)
+{
+	json_decref(r->in_flight);
+	clear_request(&r->document);
+	for (size_t i = 0; i < r->n_failures; i++)
+		clear_request(&r->failures[i]);
+}
+
+static bool is(const json_t *object, const char *flag)
+{
+	return json_is_true(json_object_get(object, flag));
+}
+
+/* The browser asks for /favicon.ico by itself, and many sites have none. */
+static void add_failure(struct requests *r, const json_t *request, const char *error)
+{
+	const char *url = value_text(request, "url", "");
+	if (r->n_failures == FAILED_REQUESTS_MAX || text_same(strrchr(url, '/'), "/favicon.ico"))
+		return;
+	for (size_t i = 0; i < r->n_failures; i++)
+		if (strcmp(r->failures[i].url, url) == 0)
+			return;
+	set_request(&r->failures[r->n_failures++], request, error);
+}
+
+/* A redirect begins the same id again, with its new URL. */
+static void begin(struct requests *r, const char *id, const json_t *params, bool is_socket)
+{
+	const char *url = value_text(params, is_socket ? "url" : "request.url", "");
+	const char *type = value_text(params, "type", "");
+	if (json_object_size(r->in_flight) >= IN_FLIGHT_MAX ||
+		(!is_socket && strncmp(url, "http", 4) != 0))
+		return;
+	char *shown = requests_shown_url(url);
+	json_object_set_new(r->in_flight, id,
+		json_pack("{ss ss sb sb}", "url", shown, "loader",
+			value_text(params, "loaderId", ""), "document",
+			text_same(type, "Document") &&
+				text_same(value_text(params, "frameId", ""), r->frame),
+			"stream", is_socket || text_same(type, "EventSource")));
+	free(shown);
+}
+
+static void respond(struct requests *r, json_t *request, int64_t status)
+{
+	json_object_set_new(request, "status", json_integer(status));
+	if (is(request, "document"))
+		set_request(&r->document, request, NULL);
+	if (status >= 400)
+		add_failure(r, request, NULL);
+}
+
+static void fail(struct requests *r, const json_t *request, const char *error)
+{
+	if (is(request, "document"))
+		set_request(&r->document, request, error);
+	add_failure(r, request, error);
+}
+
+/* Requests of a page that was left do not always get a last event. */
+static void keep_only(struct requests *r, const char *loader)
+{
+	const char *id;
+	json_t *request;
+	void *next;
+	json_object_foreach_safe(r->in_flight, next, id, request)
+	{
+		if (!text_same(value_text(request, "loader", ""), loader))
+			json_object_del(r->in_flight, id);
+	}
+}
+
+static const char *error_of(const json_t *params)
+{
+	const char *error = value_text(params, "errorText", "");
+	return error[0] != '\0' ? error : "blocked by the browser";
+}
+
+/* Returns whether REQUEST is over. */
+static bool go_on(struct requests *r, json_t *request, const char *method, const json_t *params)
+{
+	if (text_same(method, "Network.responseReceived") ||
+		text_same(method, "Network.webSocketHandshakeResponseReceived"))
+		respond(r, request, value_int(params, "response.status", UNSET));
+	else if (text_same(method, "Network.webSocketFrameError"))
+		fail(r, request, value_text(params, "errorMessage", "failed"));
+	else if (text_same(method, "Network.loadingFailed") && !is(params, "canceled"))
+		fail(r, request, error_of(params));
+	return text_same(method, "Network.loadingFailed") ||
+	       text_same(method, "Network.loadingFinished") ||
+	       text_same(method, "Network.webSocketClosed");
+}
+
+void requests_note(struct requests *r, const json_t *event)
+{
+	const char *method = value_text(event, "method", "");
+	const json_t *params = json_object_get(event, "params");
+	const char *id = value_text(params, "requestId", "");
+	json_t *request = json_object_get(r->in_flight, id);
+	r->events++;
+	if (text_same(method, "Network.requestWillBeSent"))
+		begin(r, id, params, false);
+	else if (text_same(method, "Network.webSocketCreated"))
+		begin(r, id, params, true);
+	else if (text_same(method, "Page.frameNavigated") &&
+		 text_same(value_text(params, "frame.id", ""), r->frame))
+		keep_only(r, value_text(params, "frame.loaderId", ""));
+	else if (request != NULL && go_on(r, request, method, params))
+		json_object_del(r->in_flight, id);
+}
+
+size_t requests_in_flight(const struct requests *r, bool with_streams)
+{
+	const char *id;
+	json_t *request;
+	size_t n = 0;
+	json_object_foreach (r->in_flight, id, request) {
+		n += with_streams || !is(request, "stream");
+	}
+	return n;
+}
+
+void requests_give_up(struct requests *r)
+{
+	const char *id;
+	json_t *request;
+	json_object_foreach (r->in_flight, id, request) {
+		if (json_object_get(request, "status") == NULL)
+			add_failure(r, request, "no response");
+	}
+}
