@@ -321,6 +321,9 @@ static void capabilities_cb(void *arg, struct capabilities *out)
 		.organizations = d->conf.organizations,
 		.proxies = bounds_proxies(&d->conf, names),
 		.programs = bounds_programs(&d->conf, programs),
+		.browser_checks_per_minute = browsers_usable(engine_browsers(d->engine))
+						     ? d->conf.browser_checks_per_minute
+						     : 0,
 		.min_interval_ms = d->conf.min_interval_ms,
 		.per_second = d->conf.per_second,
 		.per_destination = d->conf.per_destination,

@@ -16,7 +16,8 @@
 	X(UDP, check_udp)                                                                          \
 	X(NTP, check_ntp)                                                                          \
 	X(GRPC, check_grpc)                                                                        \
-	X(WEBSOCKET, check_websocket)
+	X(WEBSOCKET, check_websocket)                                                              \
+	X(BROWSER, check_browser)
 
 #define DECLARE(e, type) extern const struct check_type type;
 #define ROW(e, type)     [CHECK_##e] = &type,

@@ -6,6 +6,7 @@
 #include "probe/commands/check_command_internal.h"
 
 #include "probe/engine/browsers.h"
+#include "probe/engine/screenshots.h"
 #include "probe/net/resolver.h"
 #include "probe/programs/programs.h"
 #include "proto/base/clock.h"
@@ -165,9 +166,30 @@ static void run(struct check_command *o)
 	watch_signal_stop(&on_term);
 }
 
+/* Returns 0, or -1 with errno. The check's own status stands if the browser has taken no picture. */
+static int save_picture(struct check_command *o, const char *path)
+{
+	const struct screenshot *shot = screenshots_find(o->engine, &o->job[0]->monitor->id);
+	if (shot == NULL) {
+		fputs("quorate-probe: check: warning: there is no picture: the page did not respond, or shows a secret\n",
+			o->err);
+		return 0;
+	}
+	FILE *f = fopen(path, "we");
+	if (f == NULL)
+		return -1;
+	bool is_whole = fwrite(shot->jpeg, shot->size_bytes, 1, f) == 1;
+	return fclose(f) == 0 && is_whole ? 0 : -1;
+}
+
 static int check_all(struct check_command *o)
 {
 	struct engine_limits limits = bounds_limits(&o->conf);
+	const char *picture = args_value(&o->args, "picture");
+	if (picture != NULL &&
+		(!check_command_is_lone(o) || o->job[0]->monitor->type != CHECK_BROWSER))
+		return check_command_complain(
+			o, "--picture: accepted with a single check of type browser");
 	o->loop = loop_new();
 	o->engine = engine_new(o->loop, &o->policy, &limits);
 	if (o->engine == NULL)
@@ -177,6 +199,7 @@ static int check_all(struct check_command *o)
 	o->programs = bounds_open_programs(&o->conf, o->loop);
 	engine_set_programs(o->engine, o->programs);
 	browsers_set(engine_browsers(o->engine), o->conf.browser_socket, o->conf.browsers_at_once);
+	engine_browsers(o->engine)->pictures_of_all = picture != NULL;
 	if (args_has(&o->args, "explain"))
 		engine_trace(o->engine, on_step, o);
 	if (o->form->begin)
@@ -185,6 +208,8 @@ static int check_all(struct check_command *o)
 	o->form->end(o);
 	if (!o->unread && (fflush(o->out) == EOF || ferror(o->out)))
 		return check_command_complain(o, "the results could not be written");
+	if (picture != NULL && save_picture(o, picture) == -1)
+		return check_command_complain(o, "--picture: %s: %s", picture, strerror(errno));
 	return o->form == &check_command_nagios ? (int)o->plugin.worst
 						: (int)check_command_status(o);
 }

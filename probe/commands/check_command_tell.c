@@ -185,6 +185,16 @@ static void print_measures(struct check_command *o, const struct list *measures)
 	}
 }
 
+static void print_failed_requests(struct check_command *o, const struct list *requests)
+{
+	const struct failed_request *request = requests->item;
+	for (size_t i = 0; i < requests->n; i++) {
+		char *text = mem_printf("%s: %s", request[i].url, request[i].error);
+		line(o, i == 0 ? "failed" : "", text);
+		free(text);
+	}
+}
+
 static void print_hops(struct check_command *o, const struct list *hops)
 {
 	static const char *const headers[] = {
@@ -429,6 +439,7 @@ static void print_block(struct check_command *o, const struct job *job, const st
 	print_answer(o, r);
 	print_ping(o, &r->ping);
 	print_dns(o, &r->dns);
+	print_failed_requests(o, &r->failed_requests);
 	print_measures(o, &r->measures);
 	print_phases(o, &r->phases);
 	print_families(o, &r->families);

@@ -31,6 +31,7 @@ static const struct cli_option own_options[] = {
 	{"secret", 0, "NAME=FILE", "the value of {secret: NAME} is in FILE; may be repeated"},
 	{"explain", 0, NULL, "show each step with its time; one check at a time"},
 	{"details", 0, NULL, "show the details of each of several checks"},
+	{"picture", 0, "FILE", "save a screenshot of a browser check as a JPEG"},
 	{"count", 0, "N", "check N times (default: 1)"},
 	{"interval", 0, "TIME", "interval between the checks of --count (default: 1s)"},
 	{"concurrency", 0, "N", "checks of a file that run at the same time (default: 20)"},

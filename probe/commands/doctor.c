@@ -27,6 +27,7 @@ static const struct {
 } steps[] = {
 	{"configuration", doctor_conf_report, false},
 	{"this machine", doctor_machine_report, false},
+	{"this machine", doctor_browser_report, false},
 	{"network", doctor_network_report, true},
 	{"network", doctor_dns_report, true},
 	{"network", doctor_anchors_report, true},

@@ -80,6 +80,7 @@ bool doctor_is_stranger(const struct doctor *d);
 /* ---- the steps: `begin` starts what takes time, and `report` adds the findings */
 void doctor_conf_report(struct doctor *d);
 void doctor_machine_report(struct doctor *d);
+void doctor_browser_report(struct doctor *d);
 void doctor_dns_begin(struct doctor *d);
 void doctor_network_report(struct doctor *d);
 void doctor_dns_report(struct doctor *d);

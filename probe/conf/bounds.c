@@ -75,7 +75,9 @@ enum fence bounds_judge(
 		.icmp = true,
 		.types = conf->types,
 		.methods = conf->methods,
-		.organizations = conf->organizations};
+		.organizations = conf->organizations,
+		.browser_checks_per_minute =
+			conf->browsers_at_once > 0 ? conf->browser_checks_per_minute : 0};
 	can.proxies = bounds_proxies(conf, names);
 	can.programs = bounds_programs(conf, programs);
 	return fence_judge(&can, policy, m);

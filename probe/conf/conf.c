@@ -184,6 +184,8 @@ static const struct field conf_fields[] = {
 	 .max = 107, .fallback = "\"/run/quorate-browser.socket\"", .doc = "The socket of quorate-browser(8), which browser checks need."},
 	{.name = "browsers_at_once", .type = FIELD_INT, .offset = offsetof(struct probe_conf, browsers_at_once), .min = 0,
 	 .max = 16, .fallback = "1", .doc = "Maximum concurrent browser checks; others wait. 0: this probe runs none."},
+	{.name = "browser_checks_per_minute", .type = FIELD_INT, .offset = offsetof(struct probe_conf, browser_checks_per_minute),
+	 .min = 1, .max = 1000, .fallback = "10", .doc = "Scheduled browser checks per minute that the coordinator may assign to this probe."},
 	{.name = "min_interval", .type = FIELD_DURATION, .offset = offsetof(struct probe_conf, min_interval_ms),
 	 .min = INTERVAL_MIN_MS, .max = INTERVAL_MAX_MS, .fallback = "\"10s\"",
 	 .doc = "Minimum check interval; a monitor with a shorter one is checked at this "

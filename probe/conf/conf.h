@@ -40,6 +40,7 @@ struct probe_conf {
 	int64_t programs_at_once;
 	char *browser_socket;
 	int64_t browsers_at_once; /* 0: no browser checks */
+	int64_t browser_checks_per_minute;
 	int64_t min_interval_ms;
 	int64_t in_flight_max, per_second, per_destination, body_max_bytes;
 	/* How long a verified certificate chain is not verified again; 0: it always is. */

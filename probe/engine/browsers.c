@@ -48,13 +48,6 @@ bool browsers_usable(const struct browsers *b)
 	       access(b->socket, W_OK) == 0;
 }
 
-void browsers_on_picture(struct browsers *b, browsers_picture_fn fn, void *arg, bool of_all)
-{
-	b->on_picture = fn;
-	b->on_picture_arg = arg;
-	b->pictures_of_all = of_all;
-}
-
 void browsers_join(struct browsers *b, struct browser_turn *turn, struct check *check)
 {
 	*turn = (struct browser_turn){.check = check};

@@ -15,17 +15,11 @@ struct browser_turn {
 	struct browser_turn *prev, *next;
 };
 
-/* Receives the picture of CHECK, which has ended and whose result is not delivered yet. JPEG is borrowed. */
-typedef void (*browsers_picture_fn)(
-	void *arg, const struct check *check, const void *jpeg, size_t size_bytes);
-
 struct browsers { /* zeroed: there are none */
 	char *socket;
 	int64_t at_once, running;
 	struct browser_turn *waiting;
-	browsers_picture_fn on_picture; /* NULL: no pictures are taken */
-	void *on_picture_arg;
-	bool pictures_of_all; /* also of checks that succeed */
+	bool pictures_of_all; /* a screenshot is taken also of checks that succeed */
 };
 
 struct browsers *engine_browsers(struct engine *engine); /* borrowed */
@@ -35,8 +29,6 @@ void browsers_set(struct browsers *b, const char *socket, int64_t at_once);
 void browsers_clear(struct browsers *b);
 /* Whether browsers are allowed, and this process may use their socket. No browser is started. */
 bool browsers_usable(const struct browsers *b);
-/* Calls FN with the picture of each check that is down; with OF_ALL also of those that succeed. */
-void browsers_on_picture(struct browsers *b, browsers_picture_fn fn, void *arg, bool of_all);
 
 /* Queues CHECK; confirmation rounds go first. When the turn has come, the wake() of the check's type is called. */
 void browsers_join(struct browsers *b, struct browser_turn *turn, struct check *check);

@@ -49,6 +49,7 @@ NEEDS = {
     "servers": Need("mail, directory and database servers", "build/deps/peers-servers", "build/peers-servers/root/usr"),
     "dashboard": Need("a coordinator with the dashboard (not WEB=0)", present=has_dashboard),
     "browser": Need("Chromium and the dashboard (not WEB=0)", "build/deps/browser build/web/.packages", "build/web/.packages", has_dashboard),
+    "chromium": Need("Chromium and ChromeDriver", "build/deps/browser", "/usr/bin/chromedriver"),
     "spreadsheet": Need("Gnumeric", "build/deps/spreadsheet"),
     "client": Need("the generator of API clients", "build/client/.done", "build/client/.done"),
     "providers": Need("the SDKs of notification providers", "build/deps/providers build/providers/.done", "build/providers/.done"),
@@ -84,7 +85,7 @@ class Declaration(NamedTuple):
             return []
         if "long" in self.needs:
             ordinary = "long"
-        elif {"servers", "browser", "client", "providers", "oidc", "ntfy"} & set(self.needs):
+        elif {"servers", "browser", "chromium", "client", "providers", "oidc", "ntfy"} & set(self.needs):
             ordinary = "services"
         else:
             ordinary = "check" if self.check else "e2e"
