@@ -1,230 +1,149 @@
 // SPDX-License-Identifier: MIT
-/* Confirmation without bursts, or while nobody answers them: scheduled votes have to agree twice. The
- * notation is in watch_kit.h. */
+/* Stories of the alerts differs and changed. A step lasts some minutes, with one check of each voter in each. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "tests/unit/watch_kit.h"
+#include "tests/unit/agreement_kit.h"
 
-static void test_without_bursts(void **state)
+/* Besides the letters of agreement_kit.h, a step can be one of the words in act(). */
+struct step {
+	const char *letters;
+	int minutes;
+	const char *log;
+};
+
+// clang-format off
+static const struct story {
+	const char *name;
+	int seats, per_seat;
+	struct step step[9];
+} stories[] = {
+	{"a stale seat", 3, 1, {{"abb", 16, "changed b"}, {"abb", 1, "differs"}, {"bbb", 1, "agrees"}}},
+	{"a seat that is ahead", 3, 1, {{"baa", 16, ""}, {"baa", 1, "differs"}, {"aaa", 1, "agrees"}}},
+	{"one stale seat through several releases", 3, 1, {{"abb", 6, "changed b"}, {"acc", 6, "changed c"}, {"add", 6, "changed d differs"}}},
+	{"a seat that lags, but follows", 3, 1, {{"abb", 10, "changed b"}, {"bcc", 10, "changed c"}, {"cdd", 10, "changed d"}}},
+	{"no majority", 3, 1, {{"abc", 20, "differs"}, {"abb", 1, "changed b"}, {"bbb", 1, "agrees"}}},
+	{"half of the seats are no majority", 4, 1, {{"bbaa", 20, "differs"}, {"bb--", 90, ""}}},
+	{"silent seats count", 5, 1, {{"bb---", 20, ""}, {"bbb--", 1, "changed b"}}},
+	{"addresses differ everywhere", 3, 1, {{"MMM", 16, ""}, {"MMM", 1, "differs"}, {"aaa", 1, "agrees"}}},
+	{"failed checks have no value", 3, 1, {{"Daa", 20, ""}, {"?aa", 20, ""}, {"DDb", 20, ""}}},
+	{"a failed check does not restart the time", 3, 1, {{"baa", 8, ""}, {"Daa", 8, ""}, {"baa", 1, "differs"}}},
+	{"agreement does", 3, 1, {{"baa", 12, ""}, {"aaa", 1, ""}, {"baa", 12, ""}}},
+	{"silence keeps differs open for an hour", 3, 1, {{"baa", 20, "differs"}, {"-aa", 60, ""}, {"-aa", 1, "agrees"}}},
+	{"but not that of a seat which agreed", 3, 1, {{"baa", 20, "differs"}, {"ba-", 2, ""}, {"aa-", 1, "agrees"}}},
+	{"nor that of one in quarantine", 3, 1, {{"baa", 20, "differs"}, {"quarantine", 0, "agrees"}, {"baa", 20, ""}}},
+	{"a quarantined seat changes nothing", 3, 1, {{"quarantine", 0, ""}, {"bba", 5, ""}}},
+	{"after a restart all seats are awaited", 3, 1, {{"baa", 20, "differs"}, {"restart", 0, ""}, {"-aa", 30, ""}, {"aaa", 1, "agrees"}}},
+	{"a dismissed differs stays closed", 3, 1, {{"baa", 20, "differs"}, {"dismiss differs", 0, ""}, {"baa", 40, ""}, {"aaa", 1, "agrees"}}},
+	{"a voter is outvoted in its seat", 3, 3, {{"baaaaaaaa", 20, ""}, {"baabaaaaa", 20, "differs"}}},
+	{"a change is taken back", 3, 1, {{"bbb", 5, "changed b"}, {"---", 90, ""}, {"aaa", 1, "back"}}},
+	{"a change is accepted", 3, 1, {{"bbb", 1, "changed b"}, {"dismiss", 0, ""}, {"bbb", 5, ""}, {"aaa", 1, "accept b changed a"}, {"bbb", 1, "back"}}},
+	{"only the announced value is accepted", 3, 1, {{"bbb", 1, "changed b"}, {"ccc", 1, "changed c"}, {"dismiss", 0, ""}, {"bbb", 1, "accept c changed b"}}},
+	{"reopening takes the acceptance back", 3, 1, {{"bbb", 1, "changed b"}, {"dismiss", 0, ""}, {"bbb", 5, ""}, {"reopen", 0, ""}, {"aaa", 1, "back"}}},
+	{"a change during maintenance", 3, 1, {{"maintenance", 0, ""}, {"abb", 30, "accept b"}, {"free", 0, ""}, {"abb", 15, ""}, {"abb", 1, "differs"}}},
+	{"a change before maintenance", 3, 1, {{"bbb", 1, "changed b"}, {"maintenance", 0, ""}, {"bbb", 5, ""}, {"ccc", 1, "accept c back"}}},
+	{"a parent is down", 3, 1, {{"parent", 0, ""}, {"abb", 30, ""}, {"free", 0, "differs changed b"}}},
+	{"the hold after a start", 3, 1, {{"hold", 0, ""}, {"bbb", 1, ""}, {"free", 0, "changed b"}}},
+	{"alert.after", 3, 1, {{"after", 0, ""}, {"bbb", 4, ""}, {"aaa", 1, ""}, {"bbb", 5, ""}, {"bbb", 1, "changed b"}, {"aaa", 1, "back"}}},
+};
+// clang-format on
+
+static void act(struct jury *j, const char *word)
 {
-	struct kit k;
+	struct watch *w = j->k.w;
 
-	(void)state;
-	kit_start_up(&k);
-	k.w->rule.rounds = 0;
-	k.now_ms += 20000;
-	assert_string_equal(kit_all(&k, 0, "D"), "");
-	k.now_ms += 20000;
-	assert_string_equal(kit_all(&k, 0, "-D"), "");
-	int64_t agreed_ms = k.now_ms;
-	assert_string_equal(kit_tick(&k, agreed_ms + 2999), "");
-	assert_int_equal(k.next_ms, agreed_ms + 3000);
-	k.now_ms = agreed_ms + 3000;
-	k.next_ms = watch_tick(k.w, k.now_ms, &k.actions);
-	assert_int_equal(k.actions.n, 2);
-	assert_int_equal(k.actions.item[1].rounds, 0);
-	assert_int_equal(k.actions.item[1].first_round, 0);
-	assert_int_equal(k.actions.item[1].started_at_ms, agreed_ms - 20000 - k.check_ms);
-	kit_note(&k);
-	assert_string_equal(kit_log(&k), "up>down; open down critical");
-	k.now_ms += 20000;
-	assert_string_equal(kit_all(&k, 0, "UU"), "");
-	assert_string_equal(kit_tick(&k, k.now_ms + 2999), "");
-	assert_string_equal(kit_tick(&k, k.now_ms + 1), "down>up; close down");
-	kit_clear(&k);
-}
-
-static void test_without_bursts_there_is_no_round(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_down(&k);
-	k.w->rule.rounds = 0;
-	k.now_ms += 20000;
-	kit_all(&k, 0, "UUU");
-	watch_tick(k.w, k.now_ms + 3000, &k.actions);
-	assert_int_equal(k.actions.n, 2);
-	assert_int_equal(k.actions.item[1].type, WATCH_CLOSE);
-	assert_int_equal(k.actions.item[1].first_round, 0);
-	kit_clear(&k);
-}
-
-static void test_without_bursts_the_decision_must_stand(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_up(&k);
-	k.w->rule.rounds = 0;
-	k.now_ms += 20000;
-	kit_all(&k, 0, "DD");
-	k.now_ms += 2000;
-	kit_all(&k, 0, "U");
-	k.now_ms += 500;
-	kit_all(&k, 0, "D");
-	int64_t agreed_ms = k.now_ms;
-	assert_string_equal(kit_tick(&k, agreed_ms + 2999), "");
-	assert_string_equal(kit_tick(&k, agreed_ms + 3000), "up>down; open down critical");
-	kit_clear(&k);
-}
-
-static void test_without_bursts_and_gap_two_evaluations(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	kit_start_up(&k);
-	k.w->rule.rounds = 0;
-	k.w->rule.gap_ms = 0;
-	k.now_ms += 20000;
-	assert_string_equal(kit_all(&k, 0, "D"), "");
-	assert_string_equal(kit_says(&k, 2, 0, 'D'), "");
-	struct watch_actions none = {0};
-	assert_int_equal(k.w->agreed_since_ms, k.now_ms);
-	k.w->agreed_since_ms = 0; /* as if the tick below were the first */
-	assert_int_equal(watch_tick(k.w, k.now_ms, &none), k.now_ms + 1);
-	kit_tick(&k, k.now_ms + 1);
-	assert_true(k.w->down);
-	kit_clear(&k);
-}
-
-/* Two of three say down in time, and the burst's orders reach nobody: the deadline of its first round
- * ends it. */
-static void start_unanswered(struct kit *k)
-{
-	kit_start_up(k);
-	k->now_ms += 20000;
-	assert_string_equal(kit_all(k, 0, "DD"), "burst 1+2");
-	int64_t deadline_ms = k->now_ms + 12000;
-	assert_string_equal(kit_run(k, deadline_ms - 1), "");
-	assert_int_equal(k->w->burst.goal, BURST_DOWN);
-	assert_false(k->w->unanswered);
-	assert_string_equal(kit_run(k, deadline_ms), "");
-	assert_int_equal(k->w->burst.goal, BURST_NONE);
-	assert_true(k->w->unanswered);
-}
-
-static void test_unanswered_burst_leaves_it_to_the_scheduled_votes(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	start_unanswered(&k);
-	int64_t ended_ms = k.now_ms;
-	assert_string_equal(kit_run(&k, ended_ms + 2999), "");
-	assert_int_equal(k.next_ms, ended_ms + 3000);
-	k.next_ms = watch_tick(k.w, k.now_ms = ended_ms + 3000, &k.actions);
-	assert_int_equal(k.actions.n, 2);
-	assert_int_equal(k.actions.item[1].rounds, 0);
-	kit_note(&k);
-	assert_string_equal(kit_log(&k), "up>down; open down critical");
-	kit_clear(&k);
-}
-
-/* The way back up is the same: its burst is not answered either, the scheduled votes are there. */
-static void test_unanswered_stays_until_a_burst_is_answered(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	start_unanswered(&k);
-	kit_run(&k, k.now_ms + 3000);
-	assert_true(k.w->down);
-	k.now_ms += 30000;
-	assert_string_equal(kit_all(&k, 0, "UU"), "burst 3+2");
-	assert_string_equal(kit_run(&k, k.now_ms + 3000), "down>up; close down");
-	assert_true(k.w->unanswered);
-	k.now_ms += 60000;
-	assert_string_equal(kit_all(&k, 0, "DD"), "burst 5+2");
-	k.now_ms += 200;
-	kit_says(&k, 3, 5, 'U'); /* somebody heard of it: bursts decide again */
-	assert_false(k.w->unanswered);
-	assert_string_equal(kit_run(&k, k.now_ms + 3000), "");
-	assert_false(k.w->down);
-	kit_clear(&k);
-}
-
-/* What had agreed before an answer came counts for nothing when the next order is lost again. */
-static void test_unanswered_again_agrees_anew(void **state)
-{
-	struct kit k;
-
-	(void)state;
-	start_unanswered(&k);
-	k.now_ms += 1000;
-	assert_string_equal(kit_all(&k, 0, "UUU"), ""); /* over before the gap was */
-	k.now_ms += 60000;
-	assert_string_equal(kit_all(&k, 0, "DD"), "burst 3+2");
-	k.now_ms += 200;
-	kit_says(&k, 3, 3, 'U');
-	assert_false(k.w->unanswered);
-	assert_string_equal(kit_run(&k, k.now_ms + 20000), "");
-	while (k.w->burst.goal == BURST_NONE) { /* the back-off */
-		k.now_ms += 10000;
-		kit_all(&k, 0, "DD");
+	j->log[0] = '\0';
+	w->held = strcmp(word, "hold") == 0;
+	watch_block(w,
+		strcmp(word, "maintenance") == 0 ? BLOCK_MAINTENANCE
+		: strcmp(word, "parent") == 0    ? BLOCK_PARENT
+						 : BLOCK_NONE,
+		j->k.now_ms);
+	if (strcmp(word, "quarantine") == 0)
+		watch_exclude(w, 1, EXCLUDED_QUARANTINE);
+	if (strcmp(word, "dismiss differs") == 0)
+		j->differs = AGREEMENT_DISMISSED;
+	if (strcmp(word, "dismiss") == 0 || strcmp(word, "reopen") == 0)
+		j->changed = word[0] == 'd' ? AGREEMENT_DISMISSED : AGREEMENT_OPEN;
+	if (strcmp(word, "after") == 0)
+		w->rule.after_ms = 300000;
+	if (strcmp(word, "restart") == 0) {
+		j->a = (struct agreement){.accepted = j->a.accepted};
+		agreement_seat(&j->a, w, j->voter, j->k.now_ms);
 	}
-	int64_t deadline_ms = k.now_ms + 12000;
-	assert_string_equal(kit_run(&k, deadline_ms + 2999), "");
-	assert_true(k.w->unanswered);
-	assert_string_equal(kit_run(&k, deadline_ms + 3000), "up>down; open down critical");
-	kit_clear(&k);
+	jury_tick(j);
 }
 
-/* One answer is enough to know that the orders arrive, whatever it says. */
-static void test_a_burst_answered_once_is_answered(void **state)
+static void stories_end_as_told(void **state)
 {
-	static const char answers[] = "DUWn";
+	int wrong = 0;
 
 	(void)state;
-	for (size_t i = 0; answers[i]; i++) {
-		struct kit k;
-		kit_start_up(&k);
-		k.now_ms += 20000;
-		assert_string_equal(kit_all(&k, 0, "DD"), "burst 1+2");
-		k.now_ms += 200;
-		kit_says(&k, 1, 2, answers[i]);
-		kit_run(&k, k.now_ms + 20000);
-		assert_int_equal(k.w->burst.goal, BURST_NONE);
-		assert_false(k.w->unanswered);
-		assert_false(k.w->down);
-		kit_clear(&k);
+	for (size_t i = 0; i < ARRAY_LEN(stories); i++) {
+		const struct story *s = &stories[i];
+		struct jury j;
+		jury_init(&j, s->seats, s->per_seat, 60000);
+		assert_string_equal(
+			jury_live(&j, &"aaaaaaaaa"[9 - s->seats * s->per_seat], 1), "accept a");
+		for (const struct step *step = s->step; step->letters; step++) {
+			if (step->minutes == 0)
+				act(&j, step->letters);
+			else
+				jury_live(&j, step->letters, step->minutes);
+			if (strcmp(j.log, step->log) == 0)
+				continue;
+			print_error("%s, step %d: '%s' in place of '%s'\n", s->name,
+				(int)(step - s->step) + 1, j.log, step->log);
+			wrong++;
+		}
+		kit_clear(&j.k);
 	}
+	assert_int_equal(wrong, 0);
 }
 
-/* A burst that could not succeed at all ends before anybody had the time to answer. */
-static void test_hopeless_burst_is_not_unanswered(void **state)
+static void a_delayed_change_has_a_timer(void **state)
 {
-	struct kit k;
+	struct jury j;
 
 	(void)state;
-	kit_start_up(&k);
-	watch_exclude(k.w, 1, EXCLUDED_CLOCK);
-	watch_exclude(k.w, 2, EXCLUDED_CLOCK);
-	k.now_ms += 20000;
-	assert_string_equal(kit_says(&k, 3, 0, 'D'), "burst 1+2");
-	kit_run(&k, k.now_ms + 500);
-	assert_int_equal(k.w->burst.goal, BURST_NONE);
-	assert_false(k.w->unanswered);
-	kit_clear(&k);
+	jury_init(&j, 3, 1, 3600000);
+	j.k.w->rule.after_ms = 300000;
+	jury_live(&j, "aaa", 1);
+	assert_string_equal(jury_live(&j, "bbb", 1), "");
+	assert_int_equal(j.due_ms, j.k.now_ms + 300000);
+	j.k.now_ms = j.due_ms;
+	jury_tick(&j);
+	assert_string_equal(j.log, "changed b");
+	kit_clear(&j.k);
+}
+
+static void voters_keep_their_values_when_seats_change(void **state)
+{
+	struct agreement_voter other[VOTERS_MAX];
+	struct jury j;
+
+	(void)state;
+	jury_init(&j, 3, 1, 60000);
+	assert_string_equal(jury_live(&j, "baa", 10), "accept a");
+	watch_seat(j.k.w, 2, 2, 1); /* the first and the last voter change places */
+	watch_seat(j.k.w, 0, 0, 3);
+	assert_false(agreement_is_seated(&j.a, j.k.w));
+	agreement_seat(&j.a, j.k.w, other, j.k.now_ms);
+	assert_true(agreement_is_seated(&j.a, j.k.w));
+	assert_string_equal(jury_live(&j, "aab", 8), "differs");
+	kit_clear(&j.k);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_without_bursts),
-		cmocka_unit_test(test_without_bursts_there_is_no_round),
-		cmocka_unit_test(test_without_bursts_the_decision_must_stand),
-		cmocka_unit_test(test_without_bursts_and_gap_two_evaluations),
-		cmocka_unit_test(test_unanswered_burst_leaves_it_to_the_scheduled_votes),
-		cmocka_unit_test(test_unanswered_stays_until_a_burst_is_answered),
-		cmocka_unit_test(test_unanswered_again_agrees_anew),
-		cmocka_unit_test(test_a_burst_answered_once_is_answered),
-		cmocka_unit_test(test_hopeless_burst_is_not_unanswered),
+		cmocka_unit_test(stories_end_as_told),
+		cmocka_unit_test(a_delayed_change_has_a_timer),
+		cmocka_unit_test(voters_keep_their_values_when_seats_change),
 	};
+
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
