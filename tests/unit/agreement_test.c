@@ -120,6 +120,23 @@ static void a_delayed_change_has_a_timer(void **state)
 	kit_clear(&j.k);
 }
 
+/* The majority has the new value after ten minutes, but its next checks come after that of the first seat. */
+static void an_old_vote_of_the_majority_proves_nothing(void **state)
+{
+	struct jury j;
+
+	(void)state;
+	jury_init(&j, 3, 1, 3600000);
+	jury_live(&j, "aaa", 1);
+	jury_live(&j, "b--", 1);
+	j.k.now_ms += 300000;
+	jury_sees(&j, 1, 'a', 0);
+	jury_sees(&j, 2, 'a', 0);
+	j.k.now_ms -= 300000;
+	assert_string_equal(jury_live(&j, "b--", 1), "");
+	kit_clear(&j.k);
+}
+
 static void voters_keep_their_values_when_seats_change(void **state)
 {
 	struct agreement_voter other[VOTERS_MAX];
@@ -142,6 +159,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stories_end_as_told),
 		cmocka_unit_test(a_delayed_change_has_a_timer),
+		cmocka_unit_test(an_old_vote_of_the_majority_proves_nothing),
 		cmocka_unit_test(voters_keep_their_values_when_seats_change),
 	};
 
