@@ -202,7 +202,7 @@ function Actions({ a, changed }) {
         </button>{' '}
         {!a.closed_at && first !== 'close' && (
           <button type="button" disabled={busy} onClick={() => act('close')}>
-            {t('close')}
+            {t(a.kind === 'changed' ? 'accept_value' : 'close')}
           </button>
         )}
       </p>

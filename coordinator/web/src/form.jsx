@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 // What the forms about monitors share: fields, what probes saw, and what has to be true as the API takes it.
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { Agreement } from './agreement.jsx';
 import { inWords } from './api.js';
 import { milliseconds, responseMs } from './history.js';
 import { duration, t } from './i18n.js';
@@ -224,5 +225,6 @@ export const Seen = ({ seen, busy, title: head }) => (
         ))}
       </tbody>
     </table>
+    <Agreement of={seen.agreement} />
   </section>
 );

@@ -70,8 +70,9 @@ export const title = (name) => regions.value.get(name ?? '') ?? name ?? '?';
  * What was seen, in words. Japanese ones have no numbers: the status is added.
  * @param {Seen & { verdict?: string | null }} r
  */
-export function sawWords({ detail, status, verdict }) {
+export function sawWords({ detail, status, verdict, seen }) {
   const code = status ? t('status', { n: status }) : '';
+  if (seen && verdict === 'up') return [code, seen.text ?? t('value_absent')].filter(Boolean).join(' · ');
   if (code && (verdict === 'up' || !detail)) return code;
   return lang.value === 'ja' && code ? `${detail} · ${code}` : detail;
 }

@@ -2,6 +2,7 @@
 // One monitor: is it the site, or the way there? What exactly was seen, and what would change the decision?
 import { useState } from 'preact/hooks';
 import { Actions } from './actions.jsx';
+import { Agreement } from './agreement.jsx';
 import { useAnswer } from './answer.js';
 import { get, present, session } from './api.js';
 import { CertificateChain, FailedRequests, Redirects, Steps } from './chains.jsx';
@@ -166,6 +167,7 @@ function Details({ m, e, results, past, told }) {
   const chain = past.find((a) => a.observed?.certificate?.chain)?.observed?.certificate?.chain; // results have its first link only
   return (
     <div class="columns">
+      <Agreement of={e.agreement} />
       {e.outlook && m.type !== 'heartbeat' && <Outlook e={e} />}
       {requests && <FailedRequests seen={requests} />}
       {journey?.journey && <Steps steps={journey.journey} failed={journey === failed} />}

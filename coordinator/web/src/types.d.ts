@@ -84,6 +84,8 @@ export interface Measure {
   critical?: string;
 }
 export interface Seen {
+  /** The value of expect.same. */
+  seen?: { text?: string } | null;
   value?: number | null;
   measures?: Measure[];
   detail?: string;
@@ -116,7 +118,11 @@ export interface Result extends Seen {
   started_at: string;
 }
 
+export interface Agreement {
+  findings: { words: string }[];
+}
 export interface Trial {
+  agreement?: Agreement;
   results: (Result & { body_excerpt?: string })[];
   silent: { probe: string; region: string }[];
 }
@@ -134,6 +140,7 @@ export interface Rule {
   up: number;
 }
 export interface Explanation {
+  agreement?: Agreement;
   votes: Vote[];
   rule: Rule;
   decision: string;

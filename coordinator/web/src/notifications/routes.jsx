@@ -39,6 +39,8 @@ const KINDS = [
   'probe',
   'objective',
   'forecast',
+  'differs',
+  'changed',
 ];
 const SEVERITIES = ['critical', 'warning', 'unknown'];
 
