@@ -173,6 +173,15 @@ def test_page_quorum(lab: Lab) -> None:
 
 
 @needs("netns", "root", "peers")
+def test_page_agreement(lab: Lab) -> None:
+    """docs/agreement.md: its file applies, and its commands compare the shop's issuer."""
+    m = Machine(lab).start("tokyo", "frankfurt", "virginia")
+    Page(m, "docs/agreement.md").follow()
+    m.sh("quorate monitor set issuer --interval 1s", "a short interval")
+    wait_for(lambda: "the accepted value is" in m.sh("quorate explain issuer", "the explanation"), "an accepted value", 30)
+
+
+@needs("netns", "root", "peers")
 def test_page_ci(lab: Lab) -> None:
     """docs/ci.md: its commands and its job pass for a shop that is up."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")
