@@ -21,6 +21,7 @@ const struct metric metric_families[FAMILY_COUNT] = {
 	[FAMILY_HTTP_BODY] = {"probe_http_uncompressed_body_length", "gauge", "monitor probe region", "Bytes of the response body after decompression"},
 	[FAMILY_IP_PROTOCOL] = {"probe_ip_protocol", "gauge", "monitor probe region", "IP version that was used: 4 or 6"},
 	[FAMILY_TLS_VERSION] = {"probe_tls_version_info", "gauge", "monitor probe region version", "1 for the TLS version that was used"},
+	[FAMILY_SEEN_HASH] = {"quorate_seen_hash", "gauge", "monitor probe region", "The first 32 bits of the SHA-256 of the value that the latest check saw (expect.same)"},
 	[FAMILY_VALUE] = {"quorate_value", "gauge", "monitor probe region", "The number extracted from the response body of the latest check"},
 	[FAMILY_MEASURE] = {"quorate_program_value", "gauge", "monitor probe region name unit", "Latest measurements of the program or ntp check, by name and unit"},
 	[FAMILY_CERTIFICATE] = {"probe_ssl_earliest_cert_expiry", "gauge", "monitor probe region", "Earliest certificate expiry in Unix time"},

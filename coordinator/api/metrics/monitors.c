@@ -6,6 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/seen.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -94,6 +95,17 @@ static void connection_samples(struct scrape *s, uint32_t labels, const json_t *
 	for (size_t i = 0; version && i < ARRAY_LEN(versions); i++)
 		if (strcmp(version, versions[i][0]) == 0)
 			add_value(s, FAMILY_TLS_VERSION, labels, versions[i][1], 1);
+}
+
+static void seen_sample(struct scrape *s, uint32_t labels, const json_t *result)
+{
+	struct seen_hash hash = seen_hash_in(member(result, "seen", NULL));
+	double first = 0;
+
+	for (int i = 0; i < 4; i++)
+		first = 256 * first + hash.byte[i];
+	if (seen_hash_is_set(&hash))
+		add_value(s, FAMILY_SEEN_HASH, labels, "", first);
 }
 
 /* The result of a journey has the hops of a failed step only. */
@@ -220,6 +232,7 @@ static void result_samples(
 	sample(s, FAMILY_DNS, labels, "", member(result, "phases", "resolve_us"), 1e6);
 	certificate_sample(s, labels, result);
 	connection_samples(s, labels, result);
+	seen_sample(s, labels, result);
 	if (type == CHECK_HTTP && !m->request.compression) /* a result has the size as received */
 		sample(s, FAMILY_HTTP_BODY, labels, "", member(result, "bytes", NULL), 1);
 	if (samples_of[check_traits(type)->metrics])
