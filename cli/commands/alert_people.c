@@ -60,7 +60,10 @@ static int command_alert_close(struct cli *cli, const struct args *args)
 	json_t *alert =
 		act(cli, "/api/v1/alerts/%s/close", args->operand[0], args_value(args, "comment"));
 
-	return tell(cli, alert, "is closed", "closed_by");
+	bool accepts = text_same(value_text(alert, "kind", NULL), "changed");
+
+	return tell(cli, alert, accepts ? "is closed and its new value accepted" : "is closed",
+		"closed_by");
 }
 
 static int command_alert_reopen(struct cli *cli, const struct args *args)
@@ -91,7 +94,7 @@ const struct command alert_people_commands[] = {
 		.details =
 			"A new alert opens only if the cause ends and returns, or gets worse: a monitor "
 			"that is down must be up once. Until then, 'quorate alert reopen' undoes the "
-			"close."},
+			"close. Closing an alert of the kind 'changed' accepts its new value."},
 	{"alert", "reopen", "CASE", 1, 1, .options = alert_note_options,
 		.run = command_alert_reopen, .summary = "Undo a manual close or an acknowledgement",
 		.details = "Rejected once the cause has ended: a new alert opens if it returns."},

@@ -207,6 +207,9 @@ static void note_history(
 			"%s: second opinions are not stored and cannot be replayed; alerts that they "
 			"would have prevented are shown too.",
 			re->name);
+	if (same_rule_is_set(&m->expect.same))
+		cli_note(
+			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
 	if (h->late > 0)
 		cli_note(re->cli, "%s: %lld results came too late to vote, and do not vote here.",
 			re->name, (long long)h->late);

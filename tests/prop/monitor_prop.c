@@ -779,6 +779,24 @@ static void obey_unusual(struct unusual_policy *u)
 		u->factor += 1.2;
 }
 
+static void obey_same(struct monitor *m)
+{
+	struct same_rule *r = &m->expect.same;
+	bool wanted = same_rule_is_set(r) && m->quorum.seats >= SAME_SEATS_MIN;
+
+	mem_set(&r->json, NULL);
+	mem_set(&r->regex, NULL);
+	mem_set(&r->header, wanted && m->type == CHECK_HTTP ? "ETag" : NULL);
+	r->body = false;
+	r->answers = wanted && m->type == CHECK_DNS;
+	if (r->certificate > SAME_CERTIFICATE_NONE && !(wanted && m->type == CHECK_TLS))
+		r->certificate = SAME_CERTIFICATE_NONE;
+	if (same_rule_is_set(r))
+		return;
+	m->alert.differs_after_ms = UNSET;
+	m->alert.changed = false;
+}
+
 static void obey_program(struct request *r)
 {
 	char name[32];
@@ -896,6 +914,7 @@ static void obey(struct monitor *m)
 	obey_addresses(m);
 	obey_verdict(m);
 	obey_forecast(m);
+	obey_same(m);
 	obey_unusual(&m->alert.unusual);
 }
 
