@@ -24,7 +24,7 @@ include packaging/static/static.mk
 # What the packages bring besides `make install`: units, their users and directories, examples of configuration.
 systemd = $(addprefix packaging/systemd/,$(1))
 install-system:
-	install -D -m 644 -t $(DESTDIR)/lib/systemd/system $(wildcard $(call systemd,*.service *.timer))
+	install -D -m 644 -t $(DESTDIR)/lib/systemd/system $(wildcard $(call systemd,*.service *.socket *.timer))
 	install -D -m 644 $(call systemd,quorate-probe.sysctl) $(DESTDIR)/usr/lib/sysctl.d/50-quorate-probe.conf
 	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-probe $(call systemd,raw-ping.conf proxy-password.conf no-user-namespace.conf)
 	install -D -m 644 -t $(DESTDIR)/usr/share/quorate-coordinator $(call systemd,port-443.conf credentials.conf single-sign-on.conf) \

@@ -16,15 +16,16 @@ step() { # NAME COMMAND…
 }
 skip() { echo "  SKIP  $1"; }
 names="quorate quorate-probe quorate-coordinator"
+packages="$names browser/quorate-browser" # below build/deb
 root=$dir/root
 mkdir -p "$root/etc"
-for name in $names; do dpkg-deb -x build/deb/"$name"_*_"$arch".deb "$root"; done
+for name in $packages; do dpkg-deb -x build/deb/"$name"_*_"$arch".deb "$root"; done
 units=$(echo "$root"/lib/systemd/system/quorate-*)
 
 # ---- what is in them
 
 lintian_clean() { # shellcheck disable=SC2046
-    lintian --allow-root --fail-on error,warning $(printf "build/deb/%s_*_$arch.deb " $names)
+    lintian --allow-root --fail-on error,warning $(printf "build/deb/%s_*_$arch.deb " $packages)
 }
 depends() { # the probe is a guest: whatever it newly pulls in has to be meant
     local found allowed
@@ -34,14 +35,17 @@ depends() { # the probe is a guest: whatever it newly pulls in has to be meant
     diff <(echo "$allowed") <(echo "$found")
 }
 contents() {
-    diff - <(for name in $names; do dpkg-deb -c build/deb/"$name"_*_"$arch".deb; done |
+    diff - <(for name in $packages; do dpkg-deb -c build/deb/"$name"_*_"$arch".deb; done |
         awk '$1 !~ /^d/ && $6 !~ /\/doc\// { print $1, $2, $6 }' | sort -k3) <<EOF
+-rw-r--r-- root/root ./lib/systemd/system/quorate-browser.socket
+-rw-r--r-- root/root ./lib/systemd/system/quorate-browser@.service
 -rw-r--r-- root/root ./lib/systemd/system/quorate-coordinator-backup.service
 -rw-r--r-- root/root ./lib/systemd/system/quorate-coordinator-backup.timer
 -rw-r--r-- root/root ./lib/systemd/system/quorate-coordinator.service
 -rw-r--r-- root/root ./lib/systemd/system/quorate-discover.service
 -rw-r--r-- root/root ./lib/systemd/system/quorate-probe.service
 -rwxr-xr-x root/root ./usr/bin/quorate
+-rwxr-xr-x root/root ./usr/bin/quorate-browser
 -rwxr-xr-x root/root ./usr/bin/quorate-coordinator
 -rwxr-xr-x root/root ./usr/bin/quorate-probe
 -rw-r--r-- root/root ./usr/lib/sysctl.d/50-quorate-probe.conf
@@ -55,6 +59,7 @@ contents() {
 -rw-r--r-- root/root ./usr/share/fish/vendor_completions.d/quorate.fish
 -rw-r--r-- root/root ./usr/share/man/man1/quorate.1.gz
 -rw-r--r-- root/root ./usr/share/man/man5/quorate-monitors.5.gz
+-rw-r--r-- root/root ./usr/share/man/man8/quorate-browser.8.gz
 -rw-r--r-- root/root ./usr/share/man/man8/quorate-coordinator.8.gz
 -rw-r--r-- root/root ./usr/share/man/man8/quorate-probe.8.gz
 -rw-r--r-- root/root ./usr/share/quorate-coordinator/blackbox-rules.yml
@@ -167,6 +172,7 @@ step "what the probe pulls in" depends
 step "units" verify
 step "exposure of the probe: at most 1.5" exposure quorate-probe 15
 step "exposure of the coordinator: at most 1.2" exposure quorate-coordinator 12
+step "exposure of the browser: at most 2.5" exposure quorate-browser@ 25
 step "exposure of the backup: at most 3" exposure quorate-coordinator-backup 30
 step "exposure of the discovery: at most 1.5" exposure quorate-discover 15
 step "exposure with the example drop-ins: at most 1.5" drop_ins

@@ -37,7 +37,7 @@ apt() { # FOLDER ARGUMENT…
 }
 mkdir "$dir/got"
 apt "$dir/1" update || fail "apt refuses the repository"
-(cd "$dir/got" && apt "$dir/1" download quorate quorate-probe quorate-coordinator && apt "$dir/1" source quorate >/dev/null) || fail "apt does not get the packages"
+(cd "$dir/got" && apt "$dir/1" download quorate quorate-probe quorate-browser quorate-coordinator && apt "$dir/1" source quorate >/dev/null) || fail "apt does not get the packages"
 cmp "$dir/got/quorate-probe_${version}_$arch.deb" "build/deb/quorate-probe_${version}_$arch.deb" || fail "another package than the one that was built"
 [ -x "$dir/got/quorate-$version/debian/rules" ] || fail "the source package has no debian/rules"
 make -q -C "$dir/got/quorate-$version" build/web/files.c || fail "the source package needs Node.js"

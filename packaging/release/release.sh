@@ -15,7 +15,7 @@ esac
 
 rm -rf "$out"
 mkdir -p "$out/apt/pool"
-for package in quorate quorate-probe quorate-coordinator; do
+for package in quorate quorate-probe quorate-coordinator browser/quorate-browser; do
     cp "build/deb/${package}_${version}"_*.deb "$out/apt/pool/" || { echo "make release: no package $package $version in build/deb" >&2; exit 1; }
 done
 sh packaging/debian/tree.sh "$out/source/quorate-$version" "$version"

@@ -80,7 +80,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorate.quorate.plugins.module_utils.deb import DebError, apt_get, last_words, parts_of, simulated
 
 RECORD = "/var/lib/quorate-packages"
-OURS = ("quorate", "quorate-probe", "quorate-coordinator")
+OURS = ("quorate", "quorate-probe", "quorate-browser", "quorate-coordinator")
 APT = ["DPkg::Lock::Timeout=120", "Dpkg::Options::=--force-confold", "APT::Install-Recommends=0", "APT::Get::allow-downgrades=1"]
 NO_SOURCES = ["Dir::Etc::sourcelist=/dev/null", "Dir::Etc::sourceparts=/dev/null"]
 

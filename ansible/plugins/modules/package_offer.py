@@ -109,7 +109,8 @@ LISTS_FRESH_S = 3600
 
 def find(folder, name, architecture):
     """(NAME=VERSION, path) of the newest."""
-    fitting = [(p, path) for path in glob.glob(os.path.join(folder, name + "_*.deb"))
+    # `make deb` puts quorate-browser into a subfolder.
+    fitting = [(p, path) for sub in ("", "browser") for path in glob.glob(os.path.join(folder, sub, name + "_*.deb"))
                for p in [parts_of(path)] if p and p[0] == name and p[2] in (architecture, "all")]
     if not fitting:
         there = sorted(os.path.basename(p) for p in glob.glob(os.path.join(folder, "quorate*.deb")) if "-dbgsym_" not in p)

@@ -48,6 +48,10 @@ argument_specs:
         type: list
         elements: str
         default: []
+      quorate_probe_browser:
+        description: Whether it runs browser checks. Installs or removes the package C(quorate-browser), with Chromium. Not for the static binary.
+        type: bool
+        default: false
       quorate_probe_settings:
         description: 'Further keys of C(probe.yml), for example C({min_interval: 30s}).'
         type: dict

@@ -19,6 +19,9 @@
     - name: Configure it
       ansible.builtin.include_tasks: configure.yml
 
+    - name: Give it a browser, or none
+      ansible.builtin.include_tasks: browser.yml
+
     - name: Let it join the coordinator
       ansible.builtin.include_tasks: join.yml
 

@@ -12,7 +12,7 @@
     name: quorate.quorate.packages
     tasks_from: remove
   vars:
-    quorate_packages_names: [quorate-probe]
+    quorate_packages_names: [quorate-browser, quorate-probe]
   when: ansible_facts.pkg_mgr == "apt"
 
 - name: Remove the static binary, with its unit and configuration

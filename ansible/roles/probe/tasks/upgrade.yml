@@ -9,3 +9,7 @@
     wait: "{{ quorate_probe_patience }}"
     anew: "{{ quorate_packages_plan.diff.before != quorate_packages_plan.diff.after and not ansible_check_mode }}"
   delegate_to: "{{ quorate_probe_coordinator }}"
+
+- name: Bring its browser up to date
+  ansible.builtin.include_tasks: browser.yml
+  when: quorate_probe_browser | bool
