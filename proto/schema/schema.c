@@ -423,7 +423,8 @@ static void clear_owned(const struct schema *schema, void *object)
 		free(text_at(object, owned->text[n - 1]));
 	for (size_t i = 0; i < owned->n; i++) {
 		void *value = (char *)object + owned->item[i].offset;
-		if (*(void **)value != NULL) /* all these values begin with a pointer */
+		/* Except for custom ones, all these values begin with a pointer. */
+		if (*(void **)value != NULL || owned->item[i].field->type == FIELD_CUSTOM)
 			field_clear(owned->item[i].field, value);
 	}
 }
