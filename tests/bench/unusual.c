@@ -195,6 +195,22 @@ static void take_alert(void *arg, const struct rehearsal_alert *alert)
 		found->first_at_ms = alert->opened_at_ms;
 }
 
+/* The index of the first vote of SEAT at AT_MS or later. */
+static size_t index_at(const struct seating *s, int seat, int64_t at_ms)
+{
+	size_t low = 0, high = s->path[seat]->n;
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+
+		if (s->path[seat]->votes[middle].ended_at_ms + s->shift_ms[seat] < at_ms)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 /* Plays the time between from_ms and to_ms of S, with all response times multiplied by TIMES. */
 static struct found play(const struct seating *s, int times)
 {
@@ -204,17 +220,14 @@ static struct found play(const struct seating *s, int times)
 	size_t n = 0, room = 0;
 
 	for (int seat = 0; seat < s->n; seat++)
-		room += s->path[seat]->n;
-	votes = malloc((room + 1) * sizeof(*votes));
-	ensure(votes);
+		room += index_at(s, seat, s->to_ms) - index_at(s, seat, s->from_ms);
+	votes = mem_array(room + 1, sizeof(*votes));
 	for (int seat = 0; seat < s->n; seat++) {
-		for (size_t i = 0; i < s->path[seat]->n; i++) {
-			int64_t at_ms = s->path[seat]->votes[i].ended_at_ms + s->shift_ms[seat];
+		size_t end = index_at(s, seat, s->to_ms);
 
-			if (at_ms < s->from_ms || at_ms >= s->to_ms)
-				continue;
+		for (size_t i = index_at(s, seat, s->from_ms); i < end; i++) {
 			votes[n] = s->path[seat]->votes[i];
-			votes[n].started_at_ms = votes[n].ended_at_ms = at_ms;
+			votes[n].started_at_ms = votes[n].ended_at_ms += s->shift_ms[seat];
 			votes[n].sample.response_us *= times;
 			votes[n].key = (uint32_t)seat + 1;
 			votes[n++].seat = seat;

@@ -151,7 +151,7 @@ static void test_voter(void **state UNUSED)
 		{false, 5, "sssfssss", "-------w"},
 		{false, 5, "ssssfs", "---wR-"},
 		{false, 60, "sss", "--w"},
-		{false, 60, "sbbss", "----w"},
+		{false, 60, "sbss", "---w"},
 		{false, 5, "sdssdb", "---w-w"},
 		{false, 5, "ss....ssss", "---------w"},
 		{false, 5, "sssnssss", "-------w"},
