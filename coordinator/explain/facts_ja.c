@@ -54,7 +54,7 @@ static const struct form sentences[] = {
 
 	{"down only as seen from *", "停止を検知したリージョンは $1 のみ"},
 	{"* ms from *, usually below * ms at this hour; * of * seats have been above their limit for *",
-		"$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 票中 $4 票が @6にわたりしきい値を超過"},
+		"$2 から $1 ms、この時間帯は通常 $3 ms 未満。$5 リージョン中 $4 で @6にわたりしきい値を超過"},
 	{"* ms, usually below * ms at this hour", "$1 ms、この時間帯は通常 $2 ms 未満"},
 	{"*: usually below * ms at this hour, limit * ms", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms"},
 	{"*: usually below * ms at this hour, limit * ms; slow", "$1：この時間帯は通常 $2 ms 未満、しきい値 $3 ms（超過中）"},

@@ -271,6 +271,16 @@ static const struct compared_voter *slow_voter(const struct watched_monitor *wd,
 	return voter && voter->state.slow && voter->usual_us >= 0 ? voter : NULL;
 }
 
+int64_t baselines_slow_since_ms(const struct watched_monitor *wd, int64_t otherwise_ms)
+{
+	int64_t since_ms = 0;
+
+	for (int i = 0; i < wd->w->n_voters; i++)
+		if (slow_voter(wd, i) && slow_voter(wd, i)->state.since_ms > since_ms)
+			since_ms = slow_voter(wd, i)->state.since_ms;
+	return since_ms != 0 ? since_ms : otherwise_ms;
+}
+
 /* The example is the first vote that counts, so that a probe in quarantine cannot put its figures into an alert. */
 void baselines_reason(const struct watched_monitor *wd, char *text, size_t room)
 {

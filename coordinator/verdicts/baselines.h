@@ -31,6 +31,8 @@ void baselines_judge(struct watched_monitor *wd, const struct probe *probe, cons
 /* Whether a slow alert that closes now does so because a limit has risen, and not because responses are faster. */
 bool baselines_are_outgrown(const struct watched_monitor *wd);
 
+/* Since when all voters that are slow have been above their limits; OTHERWISE_MS if that is not known. */
+int64_t baselines_slow_since_ms(const struct watched_monitor *wd, int64_t otherwise_ms);
 /* Writes the reason of an alert with the code slow.unusual to TEXT. TEXT stays as it is if no voter is slow. */
 void baselines_reason(const struct watched_monitor *wd, char *text, size_t room);
 /* The detail of a vote of the probe KEY with that code, a new reference; NULL: there is none. */

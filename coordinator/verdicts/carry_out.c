@@ -161,6 +161,9 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	};
 
 	reason_of(wd, action, votes, text, sizeof(text));
+	if (action->type == WATCH_OPEN && action->reason == REASON_SLOW_UNUSUAL)
+		facts.started_wall_ms =
+			clock_to_wall_ms(baselines_slow_since_ms(wd, action->started_at_ms));
 	facts.reason_code = reason_code_of(action);
 	facts.reason_text = text;
 	fn(wd->v->c->alerts, &facts);
