@@ -248,7 +248,31 @@ static void take_grace(struct import *im, const char *field, const json_t *value
 		"a report may be late by the time of the retries; a reported failure counts at once");
 }
 
+/* ---- a real browser */
+
+static void take_page(struct import *im, const char *field, const json_t *value)
+{
+	import_map(im, field, "browser", json_string(value_text(value, "", "")));
+	import_set(im, "request.hosts", json_pack("[s]", "*")); /* as in Uptime Kuma */
+}
+
+static void take_page_interval(struct import *im, const char *field, const json_t *value)
+{
+	double seconds = json_number_value(value);
+
+	set_seconds(im, "interval", fmin(fmax(seconds, 60), 86400));
+	import_say(im, seconds < 60 || seconds > 86400 ? IMPORT_APPROXIMATED : IMPORT_MAPPED, field,
+		"interval",
+		"from 1m to 1d in a browser; the probes need the package quorate-browser");
+}
+
 /* ---- the tables */
+
+static const struct import_field browser_fields[] = {
+	{.name = "url", .take = take_page},
+	{.name = "interval", .take = take_page_interval},
+	{0},
+};
 
 static const struct import_field push_fields[] = {
 	{.name = "interval", .take = take_period},
@@ -285,7 +309,7 @@ static const struct {
 	{"json-query", kuma_http_fields}, {"websocket-upgrade", kuma_websocket_fields},
 	{"ping", kuma_ping_fields}, {"port", kuma_port_fields}, {"smtp", kuma_smtp_fields},
 	{"ntp", kuma_ntp_fields}, {"dns", kuma_dns_fields}, {"grpc-keyword", kuma_grpc_fields},
-	{"push", push_fields}};
+	{"real-browser", browser_fields}, {"push", push_fields}};
 
 /* ---- a monitor */
 
@@ -365,7 +389,7 @@ static void convert_monitor(struct import *im, const json_t *source)
 	char *field = mem_printf("type: %s", type);
 	import_refuse(im, field,
 		"accepted: http, keyword, json-query, websocket-upgrade, ping, port, smtp, ntp, dns, "
-		"grpc-keyword, push and group. A "
+		"grpc-keyword, real-browser, push and group. A "
 		"server can be checked by its port: quorate monitor add NAME --tcp HOST:PORT");
 	free(field);
 	import_end(im);

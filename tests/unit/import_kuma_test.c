@@ -41,6 +41,9 @@ static const struct import_case cases[] = {
 		WRITTEN("  request:\n    auth:\n      token_url: https://a/t\n      user: me\n      password:\n        secret: shop-client-secret\n"
 			"      audience: api\n      credentials_in: body\n"),
 		{0}},
+	{BACKUP("{\"id\": 1, \"name\": \"page\", \"type\": \"real-browser\", \"url\": \"https://a/\", \"interval\": 20}"),
+		"monitors:\n- name: page\n  browser: https://a/\n  external_id: uptime-kuma-1\n  interval: 1m\n  request:\n    hosts: ['*']\n",
+		{"the package quorate-browser"}},
 	{BACKUP("{\"id\": 1, \"name\": \"job\", \"type\": \"push\", \"interval\": 3600, \"maxretries\": 2, \"retryInterval\": 300}"),
 		"monitors:\n- name: job\n  heartbeat: 1h\n  external_id: uptime-kuma-1\n  expect:\n    grace: 10m\n",
 		{"a new address"}},
