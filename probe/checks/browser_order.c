@@ -4,6 +4,9 @@
 #include "probe/net/url.h"
 #include "proto/base/mem.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 static struct strings copy_strings(const struct strings *from)
 {
 	struct strings to = {mem_array(from->n + 1, sizeof(*to.item)), from->n};
@@ -49,6 +52,15 @@ static struct strings secret_origins(const char *target)
 	return origins;
 }
 
+/* Unlike a request, a page has its #fragment. The caller frees the result. NULL: see *WHY. */
+static char *page_url(const char *base, const char *url, const char **why)
+{
+	char *plain = http_url_normalize(base, url, why);
+	char *whole = plain != NULL ? mem_printf("%s%s", plain, url + strcspn(url, "#")) : NULL;
+	free(plain);
+	return whole;
+}
+
 int browser_order_make(const struct monitor *m, enum browser_picture_wish picture,
 	struct browser_message *out, const char **why)
 {
@@ -59,14 +71,14 @@ int browser_order_make(const struct monitor *m, enum browser_picture_wish pictur
 			.timeout_ms = m->timeout_ms,
 			.verify = m->request.verify,
 			.picture = (int)picture}};
-	if ((actions[0].url = http_url_normalize(NULL, m->target, why)) == NULL)
+	if ((actions[0].url = page_url(NULL, m->target, why)) == NULL)
 		return -1;
 	out->order.secret_origins = secret_origins(actions[0].url);
 	set_expectations(&actions[0], &m->expect);
 	for (size_t i = 0; i < m->steps.n; i++) {
 		struct browser_action *a = &actions[i + 1];
 		if (steps[i].url != NULL &&
-			(a->url = http_url_normalize(actions[0].url, steps[i].url, why)) == NULL)
+			(a->url = page_url(actions[0].url, steps[i].url, why)) == NULL)
 			return -1;
 		set_fill(a, &steps[i].fill);
 		a->click = mem_strdup(steps[i].click.selector);

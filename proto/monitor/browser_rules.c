@@ -141,6 +141,13 @@ const struct field_custom click_custom = {
 
 /* ---- the whole monitor */
 
+char *browser_hide_fragment(char *url)
+{
+	for (char *c = url; (c = strchr(c, '#')) != NULL;)
+		*c = '?';
+	return url;
+}
+
 static void check_url(const struct monitor *m, const char *url, const char *path, const char *name,
 	struct problems *problems)
 {

@@ -54,11 +54,11 @@ static bool has_slot_in_host(const char *url)
 int step_url_check(const void *value, const char **why)
 {
 	const char *url = *(char *const *)value, *ignored;
-	char *plain = without_slots(url), *whole;
+	char *plain = browser_hide_fragment(without_slots(url)), *whole;
 	int result;
 
 	*why = "an absolute http:// or https:// URL, or a path such as /cart, without "
-	       "user, password, #fragment or spaces; a saved value may be the whole URL "
+	       "user, password or spaces; a saved value may be the whole URL "
 	       "or follow the host";
 	whole = strstr(plain, "://") != NULL
 			? mem_strdup(plain)
@@ -238,6 +238,9 @@ void journey_check(const struct monitor *m, const char *path, struct problems *p
 		char at[160];
 		const struct use use = {.known = &known, .path = at, .problems = problems};
 		snprintf(at, sizeof(at), "%s%ssteps[%zu]", path, *path != '\0' ? "." : "", i);
+		if (steps[i].url != NULL && strchr(steps[i].url, '#') != NULL)
+			problems_add_at(problems, at, "url",
+				"has a #fragment, which is never sent to a server");
 		check_uses(&use, &steps[i]);
 		learn(&known, &steps[i], at, problems);
 		journey_check_name(m, i, at, problems);

@@ -68,6 +68,8 @@ void journey_name_problems(struct problems *problems, size_t from, const json_t 
 /* ---- browser_rules.c */
 extern const struct field_custom click_custom;
 void browser_check(const struct monitor *m, const char *path, struct problems *problems);
+/* Lets the #fragment of URL, which applications in a browser use as a path, be checked like a query. Returns URL. */
+char *browser_hide_fragment(char *url);
 int browser_hosts_check(const void *value, const char **why); /* struct strings */
 int selectors_check(const void *value, const char **why);     /* struct strings */
 int browser_fill_check(const void *value, const char **why);  /* struct pairs */

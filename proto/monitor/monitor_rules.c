@@ -5,6 +5,7 @@
  */
 #include "proto/base/utf8.h"
 #include "proto/base/i18n.h"
+#include "proto/base/mem.h"
 #include "proto/monitor/address_rules.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
@@ -15,6 +16,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define SHOWN_MAX                    80
@@ -159,9 +161,12 @@ void thresholds_percent_check(const void *object, const char *path, struct probl
 static void check_target(const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct check_traits *traits = check_traits(m->type);
-	const char *why = target_problem(traits->target, traits->default_port, m->target);
+	char *page = m->type == CHECK_BROWSER ? browser_hide_fragment(mem_strdup(m->target)) : NULL;
+	const char *why =
+		target_problem(traits->target, traits->default_port, page ? page : m->target);
 	char shown[SHOWN_MAX + 8];
 
+	free(page);
 	if (why == NULL)
 		return;
 	snprintf(shown, sizeof(shown), "'%.*s", SHOWN_MAX, m->target);

@@ -67,8 +67,9 @@ def test_browser_quorum(lab: Lab) -> None:
     url = f"http://shop.test:{shop.server_port}/"
     plain = lab.monitor(c, "plain", "http", url, interval="10s", timeout="10s")
     page = c.api.must("POST", f"{V1}/monitors", {
-        "name": "page", "browser": url, "interval": "1m", "quorum": {"seats": 3}, "request": {"hosts": ["*"]},
-        "steps": [{"name": "offers", "expect": {"body_contains": "Today's offers"}}]})["id"]
+        "name": "page", "browser": url + "#/today", "interval": "1m", "quorum": {"seats": 3}, "request": {"hosts": ["*"]},
+        "steps": [{"name": "offers", "expect": {"body_contains": "Offers #/today"}},
+                  {"name": "more", "url": "#/all", "expect": {"body_contains": "Offers #/all"}}]})["id"]
 
     alert = wait_for(lambda: next((a for a in c.alerts(kind="down") if a["monitor"]["id"] == page), None), "the alert", 240)
     equal((c.state(page), c.state(plain)), ("down", "up"), "the states")
@@ -82,10 +83,10 @@ def test_browser_quorum(lab: Lab) -> None:
     jpeg = picture_of(c, alert["case"]).body
     check(min(size_of(jpeg)) >= 400 and jpeg.endswith(b"\xff\xd9"), f"a whole screenshot: {size_of(jpeg)}")
     equal(c.api.get(link_in(lab, chat, alert["case"]) + "/picture", key=None).body, jpeg, "the screenshot behind the message's link")
-    check("app.js" in chat.deliveries[0].json["text"], "the message names the script")
+    check("app.js" in chat.deliveries[0].json["text"].replace("\u200b", ""), "the message names the script")
     print(lab.cli(c, "alert", "show", alert["case"]).stdout)
 
-    shop.files["/app.js"] = ("text/javascript", "app.textContent = \"Today's offers\"")
+    shop.files["/app.js"] = ("text/javascript", "(onhashchange = () => app.textContent = 'Offers ' + location.hash)()")
     lab.wait_state(c, page, "up", 240)
     check(cdn.connections > 0, "the page has reached the allowed host")
     equal(intranet.connections, 0, "connections to the forbidden address")

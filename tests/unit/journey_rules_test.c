@@ -42,6 +42,7 @@ static void mistakes_have_a_step_and_a_key(void **state UNUSED)
 		{"{name: a, url: 'ftp://h/'}", "m.steps[0].url", "accepted: an absolute http"},
 		{"{name: a, url: '//other.test/'}", "m.steps[0].url", "accepted: an absolute http"},
 		{"{name: a, url: /a b}", "m.steps[0].url", "without user, password"},
+		{"{name: a, url: '/a#b'}", "m.steps[0].url", "has a #fragment"},
 		{FIRST "{name: a, url: 'https://{{csrf}}.test/'}", "m.steps[1].url",
 			"follow the host"},
 		{"{name: a}, {name: a}", "m.steps[1].name", "another step is called 'a', too"},
