@@ -137,7 +137,10 @@ static void add_reason(struct bulletin *n, const json_t *alert, bool customer)
 {
 	const char *text = value_text(alert, "reason.text", NULL),
 		   *ja = value_text(alert, "reason.ja", NULL);
-	bool compared = strncmp(value_text(alert, "reason.code", ""), "same.", 5) == 0;
+	const char *code = value_text(alert, "reason.code", "");
+	/* The coordinator writes the texts of these reasons itself, so their details can be translated. */
+	bool compared = strncmp(code, "same.", 5) == 0 ||
+			strcmp(code, reason_code(REASON_SLOW_UNUSUAL)) == 0;
 	if (!is_japanese(n) || (!ja && !compared)) {
 		bulletin_add_row(n, LABEL_REASON, text);
 		return;
