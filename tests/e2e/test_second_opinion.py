@@ -96,7 +96,7 @@ def test_second_opinion_defaults(lab):
     c, site = lab.coordinator().start(), Site(lab)
     lab.trio(c)
     c.api.must("PUT", "/api/v1/secrets/token", {"value": lab.secret("invented-for-this-test")})
-    monitors = [{"name": "plain", "http": site.url}, {"name": "job", "type": "heartbeat", "heartbeat": {"every": "1h"}},
+    monitors = [{"name": "plain", "http": site.url}, {"name": "job", "heartbeat": "30 3 * * *"},
                 {"name": "post", "http": site.url, "request": {"method": "POST"}},
                 {"name": "quiet", "http": site.url, "request": {"method": "POST"}, "quorum": {"second_opinion": False}},
                 {"name": "private", "http": site.url, "request": {"headers": {"X-Token": {"secret": "token"}}}}]
