@@ -378,7 +378,10 @@ static void renew(struct living *v, bool revise, int voter)
 	watch_carry(w, v->k.w);
 	v->next_key += !revise;
 	free(v->k.w);
-	v->k.w = w;
+	v->k.w = malloc(watch_copy_size(w));
+	assert_non_null(v->k.w);
+	watch_copy(v->k.w, w);
+	free(w);
 }
 
 /* The book follows the place: what the predecessor said in a round stands. */

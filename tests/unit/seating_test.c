@@ -225,6 +225,45 @@ static void test_carry_to_a_new_revision(void **state)
 	kit_clear(&k);
 }
 
+/* As in the coordinator: the copy has only the room that it needs, and the original is gone. */
+static void keep_copy(struct kit *k, struct watch *w)
+{
+	struct watch *copy = malloc(watch_copy_size(w));
+
+	assert_non_null(copy);
+	watch_copy(copy, w);
+	memset(w, 0xff, watch_size(w->n_voters));
+	free(w);
+	free(k->w);
+	k->w = copy;
+}
+
+static void test_copy_has_room_for_the_rule_and_the_last_burst(void **state)
+{
+	static const int seats[][2] = {{0, 1}, {1, 2}, {2, 3}};
+	struct watch_rule rule = kit_rule(3, 2, 2);
+	struct ballot ballots[3];
+	struct kit k;
+
+	(void)state;
+	kit_start_down(&k);
+	keep_copy(&k, carried(k.w, &rule, 3, seats));
+	assert_int_equal(k.w->round_room, 2);
+	assert_null(k.w->voter[2].failures);
+	rule.rounds = 1;
+	rule.failures = (struct failure_rule){200000, 10, 50};
+	keep_copy(&k, carried(k.w, &rule, 3, seats));
+	watch_ballots(k.w, k.w->burst.first_round + 1, ballots);
+	assert_int_equal(ballots[0].vote.verdict, VERDICT_DOWN);
+	failures_add(k.w->voter[2].failures, &rule.failures, 0, true);
+	rule.rounds = ROUNDS_MAX;
+	keep_copy(&k, carried(k.w, &rule, 3, seats));
+	assert_int_equal(watch_copy_size(k.w), watch_size(3));
+	assert_int_equal(watch_failures(k.w, 2, k.w->failures_from_ms).failed, 1);
+	assert_false(k.w->voter[0].round[ROUNDS_MAX - 1].present);
+	kit_clear(&k);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -236,6 +275,7 @@ int main(void)
 		cmocka_unit_test(test_carry_inherits_past_those_who_stay),
 		cmocka_unit_test(test_carry_who_waits),
 		cmocka_unit_test(test_carry_to_a_new_revision),
+		cmocka_unit_test(test_copy_has_room_for_the_rule_and_the_last_burst),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

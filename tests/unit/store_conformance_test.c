@@ -857,6 +857,31 @@ static void messages_stay_in_their_bundle(void **state)
 	assert_pending(f, "1.chat in 7 2.chat/0/- ");
 }
 
+/* SQLite inserts several rows with one statement, and documents of any size share blocks of memory. */
+static void a_large_batch_of_results_is_kept_whole(void **state)
+{
+	struct fixture *f = *state;
+	struct store_batch *b = store_batch_new(f->store);
+	for (int n = 1; n <= 93; n++) {
+		char *document = mem_printf("{\"n\":%d,\"a\":\"%*s\"}", n, n * n, "");
+		add_result(b, 1 + n / 50, 1, n, 71, document);
+		if (n % 7 == 0)
+			add_result(b, 1 + n / 50, 1, n, 71, "{\"n\":0}"); /* a repeat */
+		free(document);
+	}
+	commit_ok(f, b);
+	store_query_results(f->store, &(struct result_filter){.monitor = id_of(71), .limit = 200},
+		fixture_on_list, f);
+	fixture_wait_count(f, &f->lists, 1);
+	assert_int_equal(json_array_size(f->list), 93);
+	for (int n = 1; n <= 93; n++) {
+		const json_t *document =
+			json_object_get(json_array_get(f->list, (size_t)(93 - n)), "document");
+		assert_int_equal(json_integer_value(json_object_get(document, "n")), n);
+		assert_int_equal(json_string_length(json_object_get(document, "a")), n * n);
+	}
+}
+
 static void results_are_kept_once(void **state)
 {
 	struct fixture *f = *state;
@@ -1157,6 +1182,7 @@ int main(void)
 		LAW(messages_move_to_another_channel),
 		LAW(messages_stay_in_their_bundle),
 		LAW(alerts_are_found_by_their_bundle),
+		LAW(a_large_batch_of_results_is_kept_whole),
 		LAW(results_are_kept_once),
 		LAW(a_history_has_a_row_for_each_region_and_step),
 		LAW(answers_come_in_order_and_once),
