@@ -18,14 +18,15 @@
 #include <string.h>
 #include <uthash.h>
 
-#define RATE_ONE INT64_C(1000000) /* one check in a minute */
+#define HOST_SIZE 256
+#define RATE_ONE  INT64_C(1000000) /* one check in a minute */
 
 /* The checks of one host. In a plan's table a rate may be negative. */
 struct load {
-	char host[256];
 	int64_t all_rate;  /* by all probes */
 	int64_t each_rate; /* by a probe that votes on every monitor of the host */
 	UT_hash_handle hh;
+	char host[];
 };
 
 void load_host(const struct monitor *m, char *out, size_t room)
@@ -53,14 +54,14 @@ static struct load *load_find(struct load *loads, const char *host)
 static struct load *load_of(struct load **loads, const struct monitor *m)
 {
 	struct load *load;
-	char host[sizeof(load->host)];
+	char host[HOST_SIZE];
 
 	load_host(m, host, sizeof(host));
 	load = load_find(*loads, host);
 	if (load)
 		return load;
-	load = mem_alloc(sizeof(*load));
-	memcpy(load->host, host, sizeof(host));
+	load = mem_alloc(sizeof(*load) + strlen(host) + 1);
+	memcpy(load->host, host, strlen(host) + 1);
 	HASH_ADD_STR(*loads, host, load);
 	return load;
 }
@@ -151,7 +152,7 @@ void load_check(struct registry *r, struct load *changes, const struct monitor *
 	struct problems *p)
 {
 	static const struct load none;
-	char path[REGISTRY_PATH_BYTES], host[sizeof(none.host)];
+	char path[REGISTRY_PATH_BYTES], host[HOST_SIZE];
 
 	load_host(m, host, sizeof(host));
 	const struct load *now = load_find(r->loads, host), *change = load_find(changes, host);
