@@ -193,18 +193,11 @@ static void rephase(void *arg)
 {
 	struct fleet *f = arg;
 	struct member *m, *next;
-	struct order *order, *last, *after;
 
 	HASH_ITER (hh, f->members, m, next) {
 		if (!m->orders.log)
 			continue;
-		last = m->orders.log->prev;
-		for (order = m->orders.log; order; order = after) {
-			after = order == last ? NULL : order->next;
-			if (!order->dropped)
-				order_log_assign(
-					&m->orders, &order->monitor, order->seat, order->n_seats);
-		}
+		order_log_all_again(&m->orders);
 		fleet_wake(m);
 	}
 	timer_set(&f->rephase, REPHASE_MS);

@@ -96,6 +96,18 @@ bool order_log_again(struct order_log *log, const struct id *monitor)
 	return true;
 }
 
+void order_log_all_again(struct order_log *log)
+{
+	int64_t last = log->revision;
+
+	for (struct order *order = log->log, *next; order && order->revision <= last;
+		order = next) {
+		next = order->next;
+		if (!order->dropped)
+			move_to_end(log, order);
+	}
+}
+
 bool order_log_has(const struct order_log *log, const struct id *monitor, int64_t *revision)
 {
 	const struct order *order = find_order(log, monitor);

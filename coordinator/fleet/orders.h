@@ -40,6 +40,8 @@ void order_log_try(struct order_log *log, struct monitor *m);
 void order_log_drop(struct order_log *log, const struct id *monitor);
 /* The same assignment once more, when MONITOR is assigned now: false, it is not. */
 bool order_log_again(struct order_log *log, const struct id *monitor);
+/* The same for all assignments. */
+void order_log_all_again(struct order_log *log);
 /* Whether MONITOR is assigned now, and its revision. */
 bool order_log_has(const struct order_log *log, const struct id *monitor, int64_t *revision);
 /* Forgets dropped orders up to REVISION: the probe has heard of them (or, with a new session, never
