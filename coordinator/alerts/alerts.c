@@ -230,6 +230,14 @@ void alert_log(const struct open_alert *alert, const char *type, const char *fro
 		by ? " by=" : "", by ? log_quote(by) : "");
 }
 
+void alert_count_unreached(struct alerts *a, struct open_alert *alert)
+{
+	a->n_unreached -= alert->unreached;
+	alert->unreached =
+		!alert->hushed && json_is_true(json_object_get(alert->document, "reaches_nobody"));
+	a->n_unreached += alert->unreached;
+}
+
 static void take_out(struct alerts *a, struct open_alert *alert)
 {
 	if (a->next_look == alert)
@@ -242,6 +250,7 @@ void alert_hush(struct alerts *a, struct open_alert *alert)
 	take_out(a, alert);
 	HASH_ADD_STR(a->hushed, key, alert);
 	alert->hushed = true;
+	alert_count_unreached(a, alert);
 }
 
 void alert_unhush(struct alerts *a, struct open_alert *alert)
@@ -249,6 +258,7 @@ void alert_unhush(struct alerts *a, struct open_alert *alert)
 	HASH_DEL(a->hushed, alert);
 	HASH_ADD_STR(a->open, key, alert);
 	alert->hushed = false;
+	alert_count_unreached(a, alert);
 }
 
 static void free_open(struct alerts *a, struct open_alert *alert)
@@ -258,6 +268,7 @@ static void free_open(struct alerts *a, struct open_alert *alert)
 	else
 		take_out(a, alert);
 	HASH_DELETE(hh_case, a->cases, alert);
+	a->n_unreached -= alert->unreached;
 	json_decref(alert->document);
 	json_decref(alert->history);
 	free(alert);
@@ -276,6 +287,7 @@ static struct open_alert *add_open(struct alerts *a, enum alert_kind kind, const
 	make_key(alert->key, kind, subject);
 	HASH_ADD_STR(a->open, key, alert);
 	HASH_ADD(hh_case, a->cases, case_id, strlen(alert->case_id), alert);
+	alert_count_unreached(a, alert);
 	return alert;
 }
 
@@ -621,9 +633,5 @@ size_t alerts_count_open(const struct alerts *a)
 
 size_t alerts_count_unreached(const struct alerts *a)
 {
-	size_t n = 0;
-
-	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
-		n += json_is_true(json_object_get(alert->document, "reaches_nobody"));
-	return n;
+	return a->n_unreached;
 }

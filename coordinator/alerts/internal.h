@@ -23,6 +23,7 @@ struct open_alert {
 	struct id opening_event; /* zero: it was opened in an earlier run */
 	char case_id[ALERT_CASE_SIZE];
 	bool hushed;
+	bool unreached;       /* it counts in alerts.n_unreached */
 	bool kept;            /* the store has it as hushed */
 	int64_t opened_at_ms; /* when it became an alert of its kind in this run; 0: in an earlier one */
 	json_t *history;      /* of the planner, see history.c; NULL: it has not run yet */
@@ -45,6 +46,7 @@ struct alerts {
 	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
 	struct open_alert *cases; /* both, by case id */
+	size_t n_unreached;       /* open ones whose document has reaches_nobody */
 	alert_condition_fn condition;
 	void *condition_arg;
 	struct cached_routing *routings; /* by organization */
@@ -128,6 +130,8 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
+/* To be called when reaches_nobody in the document of ALERT may have changed. */
+void alert_count_unreached(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the hushed ones, and back. */
 void alert_hush(struct alerts *a, struct open_alert *alert);
 void alert_unhush(struct alerts *a, struct open_alert *alert);

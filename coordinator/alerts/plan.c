@@ -305,7 +305,8 @@ static void list_messages(
 	}
 }
 
-static struct alert_plan run(struct open_alert *alert, struct inputs *in, int64_t wall_ms)
+static struct alert_plan run(
+	struct alerts *a, struct open_alert *alert, struct inputs *in, int64_t wall_ms)
 {
 	struct planner_history h = history_decode(alert->history);
 	struct alert_plan plan = {0};
@@ -328,6 +329,7 @@ static struct alert_plan run(struct open_alert *alert, struct inputs *in, int64_
 	if (plan.result.lapsed)
 		alert_lapse_acknowledgement(alert);
 	plan.changed |= show_result(alert, in, &plan.result);
+	alert_count_unreached(a, alert);
 	return plan;
 }
 
@@ -338,7 +340,7 @@ struct alert_plan alert_plan_event(
 
 	in.alert.has_news = true;
 	in.alert.by_person = by_person;
-	return run(alert, &in, wall_ms);
+	return run(a, alert, &in, wall_ms);
 }
 
 void alert_plan_clear(struct alert_plan *plan)
@@ -394,7 +396,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		alert->reviewed_wall_ms = wall_ms;
 		return alert->kind == ALERT_OBJECTIVE;
 	}
-	struct alert_plan plan = run(alert, &in, wall_ms);
+	struct alert_plan plan = run(a, alert, &in, wall_ms);
 	if (plan.result.caught_up)
 		commit_catch_up(a, alert, &plan, wall_ms);
 	if (plan.result.stepped)

@@ -26,7 +26,7 @@ static void release(void *arg)
 
 static void finish(const struct customer_status *s)
 {
-	json_t *alerts = alerts_open_list(s->r->coordinator->alerts), *alert;
+	json_t *alerts = alerts_open_documents(s->r->coordinator->alerts), *alert;
 	json_int_t open = 0, unreached = 0;
 	size_t i;
 

@@ -14,7 +14,8 @@ enum referent {
 	REFERENT_SECRET, /* by secret_name_short() */
 	REFERENT_PARENT, /* as the monitor spells it */
 	REFERENT_SERVICE,
-	REFERENT_LABEL /* by its value */
+	REFERENT_LABEL,     /* by its value */
+	REFERENT_HEARTBEATS /* all of them, by the name "" */
 };
 
 struct reference {

@@ -4,6 +4,7 @@
 #include "coordinator/calendar/zone.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/references.h"
 #include "proto/base/calendar_event.h"
 #include "proto/base/clock.h"
 
@@ -47,13 +48,11 @@ static void note(
 				      name ? name : "", zone, effect));
 }
 
-static void note_monitor(json_t *list, const struct monitor *m)
+static void note_heartbeat(json_t *list, const struct monitor *m)
 {
 	struct calendar_event event;
 	const char *why;
 
-	if (m->type != CHECK_HEARTBEAT)
-		return;
 	bool own = calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0];
 	note(list, "monitor", m->name, own ? event.zone : m->expect.time_zone, AS_UTC);
 }
@@ -80,7 +79,8 @@ json_t *zones_unknown(struct registry *r)
 		note_receivers(list, rc);
 	OBJECTS_FOREACH (r, &maintenance_type, const struct maintenance, mt)
 		note(list, "maintenance", id_format(&mt->id, id), mt->zone, "it never begins");
-	for (const struct registered *entry = NULL; (entry = registry_follow_monitor(r, entry));)
-		note_monitor(list, &entry->m);
+	for (const struct reference *at = references_first(r, REFERENT_HEARTBEATS, ""); at;
+		at = at->next)
+		note_heartbeat(list, &at->entry->m);
 	return list;
 }

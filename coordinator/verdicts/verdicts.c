@@ -33,9 +33,11 @@
 #define LONG_INTERVAL_MS 300000
 #define LAG_MAX_US       2000000
 /* Evaluations in one turn of the loop, and the time for them: one that opens or closes an alert can take a millisecond. */
-#define SLICE      100
-#define SLICE_US   20000
-#define SESSION_MS 1000
+#define SLICE            100
+#define SLICE_US         20000
+#define SESSION_MS       1000
+#define CACHE_LINE_BYTES 64
+#define PREFETCH_BYTES   (sizeof(struct watch) + 3 * sizeof(struct watch_voter))
 
 struct watched_monitor *verdicts_find(const struct verdicts *v, const struct id *monitor)
 {
@@ -523,7 +525,14 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 {
 	const struct watched_monitor *wd = verdicts_find(v, monitor);
 
-	return wd && watch_find(wd->w, probe_key) >= 0;
+	if (!wd)
+		return false;
+	/* The vote follows. With many monitors all of this has left the cache, and is best loaded at once. */
+	__builtin_prefetch(&wd->entry->m.type);
+	__builtin_prefetch(wd->evidence);
+	for (size_t at = 0; at < PREFETCH_BYTES; at += CACHE_LINE_BYTES)
+		__builtin_prefetch((const char *)wd->w + at);
+	return watch_find(wd->w, probe_key) >= 0;
 }
 
 enum vote_outcome verdicts_result(
@@ -748,7 +757,6 @@ bool verdicts_is_blind(const struct verdicts *v)
 
 void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
 {
-	const struct registered *entry = NULL;
 	struct watched_monitor *wd, *next;
 
 	*out = v->counts;
@@ -759,6 +767,7 @@ void verdicts_counts(struct verdicts *v, struct verdict_counts *out)
 		count_margin(wd, out);
 		out->held |= wd->w->held;
 	}
-	while ((entry = registry_follow_monitor(v->c->registry, entry)))
-		out->by_state[STATE_PAUSED] += !registry_is_checked(entry);
+	if (v->started) /* from then on, all other monitors are watched */
+		out->by_state[STATE_PAUSED] =
+			(int64_t)(registry_count_monitors(v->c->registry) - HASH_COUNT(v->watched));
 }

@@ -187,6 +187,15 @@ static void pass(int64_t ms)
 
 /* ---- tests */
 
+static void test_a_closed_alert_is_not_unreached(void **state UNUSED)
+{
+	receivers(ROUTES(ROUTE("a", "chat", ", \"services\": \"blog\"")));
+	(void)raise_alert(SEVERITY_CRITICAL);
+	assert_int_equal(alerts_count_unreached(alerts), 1);
+	resolve();
+	assert_int_equal(alerts_count_unreached(alerts), 0);
+}
+
 static void test_reaches_nobody_until_a_route_matches(void **state UNUSED)
 {
 	receivers(ROUTES(ROUTE("a", "chat", ", \"services\": \"blog\"")));
@@ -462,6 +471,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_reaches_nobody_until_a_route_matches),
+		TEST(test_a_closed_alert_is_not_unreached),
 		TEST(test_clock_stands_still),
 		TEST(test_mute_withholds_changes),
 		TEST(test_worse_than_acknowledged),
