@@ -233,6 +233,21 @@ static void test_phases_spread_over_the_interval(void **state)
 	message_free(m);
 }
 
+static void test_all_again_renews_each_assignment_once(void **state)
+{
+	struct world *w = *state;
+	int64_t revision;
+
+	for (int i = 0; i < 3; i++)
+		order_log_assign(&w->log, &w->id[i], 0, 1);
+	order_log_drop(&w->log, &w->id[1]);
+	order_log_all_again(&w->log);
+	assert_int_equal(w->log.revision, 6);
+	assert_true(order_log_has(&w->log, &w->id[0], &revision));
+	assert_int_equal(revision, 5);
+	assert_false(order_log_has(&w->log, &w->id[1], &revision));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -241,6 +256,7 @@ int main(void)
 		TEST(test_an_empty_snapshot_completes_at_once),
 		TEST(test_only_what_changed_since),
 		TEST(test_dropping_twice_is_one_change),
+		TEST(test_all_again_renews_each_assignment_once),
 		TEST(test_forgetting_keeps_what_was_not_heard),
 		TEST(test_a_deleted_monitor_is_dropped),
 		TEST(test_phases_spread_over_the_interval),
