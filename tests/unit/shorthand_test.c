@@ -8,7 +8,7 @@
 
 #include "coordinator/verdicts/shorthand.h"
 #include "proto/base/mem.h"
-#include "proto/result.h"
+#include "proto/monitor/monitor.h"
 #include "proto/result_text.h"
 
 #include <stdlib.h>
