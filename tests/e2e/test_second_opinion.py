@@ -3,10 +3,12 @@
 import json
 import re
 
+from browser import Browser
 from lab import REGIONS, check, equal, wait_for, write
 from needs import needs
 from peers import Network, Receiver, Site
 from released import NOW, Released, versions
+from test_dashboard import log_in, look, speak
 from test_faults import ipc
 
 BROKEN = "ip daddr 10.77.0.1 meta l4proto tcp reject with tcp reset"
@@ -88,6 +90,25 @@ def test_second_opinion(lab):
 def test_second_opinion_released(lab):
     """Probes of the newest released version give second opinions."""
     Fleet(lab, Released(versions()[-1])).overruled()
+
+
+@needs("netns", "browser", seconds=50)
+def test_second_opinion_dashboard(lab):
+    """The pages of the monitor and of its alert show what the other probes saw."""
+    f = Fleet(lab)
+    f.overruled()
+    browser = Browser(lab)
+    log_in(lab, f.c, browser)
+    browser.open(f"http://127.0.0.1:{f.c.port}/monitors/{f.shop}")
+    browser.wait_text("main", "Second opinion: Up")
+    look(browser, "monitor-overruled")
+    f.cut(f.spares)
+    case = wait_for(lambda: f.c.alerts(kind="down"), "the outage of two regions", 90)[0]["case"]
+    browser.open(f"http://127.0.0.1:{f.c.port}/alerts/{case}")
+    browser.wait_text(".evidence", "Second opinion: Down")
+    look(browser, "alert-second-opinion")
+    speak(browser, "ja")
+    browser.wait_text(".evidence", "別のプローブ")
 
 
 @needs(seconds=4)

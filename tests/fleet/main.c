@@ -78,7 +78,7 @@ static void tell_figures(const struct fleet_setup *s, enum method m, const struc
 	snprintf(own, sizeof(own), "quorate%s%s%s", s->second_opinion ? ", second opinion" : "",
 		s->liar != NOBODY ? ", one probe lies" : "",
 		s->quarantine ? "" : ", without quarantine");
-	if (m == QUORATE)
+	if (m == QUORATE && s->liar == NOBODY)
 		printf("figures: {\"table\": \"fleet costs\", \"rows\": {\"%s\": {"
 		       "\"median to alert\": \"%.1f s\", \"99th percentile\": \"%.1f s\", "
 		       "\"confirmations\": %.3f, \"second opinions\": %.3f}}}\n",

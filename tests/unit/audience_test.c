@@ -32,7 +32,8 @@ static const char *const ours[] = {"tokyo-1", "osaka-9", "globex", "anna", "10.9
 #define COUNTED_VOTE                                                                               \
 	"{\"probe\":\"osaka-9\",\"region\":\"ap-northeast-3\",\"seat\":1,\"verdict\":\"down\","    \
 	"\"reason\":\"http.status\",\"at\":\"2026-11-21T18:30:49.310Z\",\"age_ms\":812,"           \
-	"\"fate\":\"counted\",\"detail\":\"status 503\",\"status\":503}"
+	"\"fate\":\"counted\",\"detail\":\"status 503\",\"status\":503,\"second_opinion\":{"       \
+	"\"state\":\"confirms\",\"probe\":\"tokyo-1\",\"detail\":\"resolver 10.9.8.7\"}}"
 #define QUORUM                                                                                     \
 	"{\"seats\":3,\"down\":2,\"up\":2,\"counted\":{\"down\":2,\"up\":0,\"warning\":0,"         \
 	"\"split\":0,\"absent\":1},\"rounds\":2}"
@@ -104,6 +105,7 @@ static void test_alert(void **state UNUSED)
 	assert_nothing_of_ours(story);
 	assert_says(shown, "\"probe\":\"a probe in ap-northeast-1\"");
 	assert_says(shown, "\"detail\":\"status 503\"");
+	assert_says(shown, "\"second_opinion\":{\"state\":\"confirms\"}");
 	assert_says(shown, "\"detail\":\"no answer from the name server in time\"");
 	assert_says(shown, "\"text\":\"no answer from the name server in time\"");
 	assert_says(shown, "\"verdict\":null,\"reason\":null"); /* of the excluded one */

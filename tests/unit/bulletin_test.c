@@ -30,6 +30,15 @@
 		"counted") "," VOTE("us-east-1", "up", "counted") "," VOTE("sa-east-1", "down",    \
 		"stale") "],\"url\":\"https://q.example/alerts/K7F-2QX\"}}"
 #define OPENED ALERT("alert.opened", "down", "shop front", "")
+#define REVIEWED(region, state)                                                                    \
+	"{\"region\":\"" region                                                                    \
+	"\",\"verdict\":\"down\",\"fate\":\"counted\",\"second_opinion\":{\"state\":\"" state      \
+	"\"}}"
+#define DISPUTED                                                                                   \
+	"{\"type\":\"alert.opened\",\"data\":{\"kind\":\"down\",\"monitor\":{\"name\":\"shop\"},"  \
+	"\"started_at\":\"2026-11-21T18:30:49.310Z\",\"votes\":[" REVIEWED(                        \
+		"tokyo", "confirms") "," REVIEWED("paris", "silent") "," REVIEWED("ohio",          \
+		"overrules") "]}}"
 #define BUNDLE(type, more)                                                                         \
 	"{\"type\":\"" type                                                                        \
 	"\",\"data\":{\"organization\":\"acme\",\"count\":3,\"alerts\":[{\"case\":\"K7F-2QX\","    \
@@ -99,6 +108,16 @@ static const struct {
 		"Seen from: ap-northeast-1, eu-central-1\n"
 		"Severity: critical\n"
 		"Case: K7F-2QX\n"},
+	{EN, CUSTOMER, DISPUTED,
+		"shop has been down since 2026-11-21 18:30:49 UTC\n"
+		"Seen from: tokyo, paris, ohio\n"
+		"Second probe fails: tokyo\n"
+		"Second probe succeeds: ohio\n"},
+	{JA, CUSTOMER, DISPUTED,
+		"shopが停止しています（2026-11-21 18:30:49 UTCから）\n"
+		"検知リージョン: tokyo, paris, ohio\n"
+		"別のプローブも失敗: tokyo\n"
+		"別のプローブは成功: ohio\n"},
 	{EN, CUSTOMER, ALERT("alert.opened", "probe", "", ""), NULL},
 	{EN, OPERATOR, BUNDLE("alerts.opened", "1"),
 		"3 monitors of acme are down\n"
