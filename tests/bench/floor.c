@@ -3,11 +3,15 @@
  * The physical floor: the same work in bare C, without everything that makes a check of it (no deadline,
  * no policy, no reasons, no loop).
  *
- *   floor icmp N AT_A_TIME
- *   floor udp|tcp|tcp20|http|tls|curl|curls N PORT [CA.pem]  on 127.0.0.1; tcp20: 20 at a time, curl: plain libcurl, curls: with TLS
- *   floor million N 0                                  a million instructions, to see what counts them
+ *   floor icmp|icmp_timed N AT_A_TIME     icmp_timed: each reply with its source and the kernel's timestamp
+ *   floor udp|tcp|tcp20|http|tls N PORT [CA.pem]    on 127.0.0.1; tcp20: 20 at a time
+ *   floor curl|curl_headers|curls N PORT [CA.pem]   plain libcurl; with the probe's request headers; with TLS
+ *   floor million N 0                     a million instructions, to see what counts them
  */
 #include "tests/bench/bench_kit.h"
+
+#include "probe/http/http_hop.h"
+#include "probe/tls/openssl_trim.h"
 
 #include <arpa/inet.h>
 #include <curl/curl.h>
@@ -61,6 +65,18 @@ static struct icmphdr icmp_request(uint16_t sequence)
 }
 
 static long batch; /* packets that go with one call; the next follow when all are answered */
+static bool timed;
+
+/* The kernel overwrites the sizes in M, so this comes before each read. */
+static void want_source_and_time(struct msghdr *m, int i)
+{
+	static struct sockaddr_in from[BATCH_MAX];
+	static _Alignas(struct cmsghdr) char stamp[BATCH_MAX][CMSG_SPACE(sizeof(struct timespec))];
+	m->msg_name = &from[i];
+	m->msg_namelen = sizeof(from[i]);
+	m->msg_control = stamp[i];
+	m->msg_controllen = sizeof(stamp[i]);
+}
 
 static long icmp(long n)
 {
@@ -74,6 +90,9 @@ static long icmp(long n)
 	static int fd = -1;
 	if (fd == -1)
 		fd = icmp_socket();
+	if (timed)
+		must(setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, &(int){1}, sizeof(int)) == 0,
+			"SO_TIMESTAMPNS");
 	for (int i = 0; i < BATCH_MAX; i++) {
 		out_at[i] = (struct iovec){&packet[i], sizeof(packet[i])};
 		in_at[i] = (struct iovec){room[i], sizeof(room[i])};
@@ -89,6 +108,8 @@ static long icmp(long n)
 			packet[i].head = icmp_request((uint16_t)(done + i));
 		must(sendmmsg(fd, out, (unsigned)some, 0) == some, "sendmmsg");
 		while (answered < some) {
+			for (int i = 0; timed && i < some; i++)
+				want_source_and_time(&in[i].msg_hdr, i);
 			int got = recvmmsg(fd, in, (unsigned)some, MSG_WAITFORONE, NULL);
 			must(got > 0, "recvmmsg");
 			answered += got;
@@ -187,10 +208,25 @@ static long http(long n)
 	return failed;
 }
 
+/* The probe verifies a chain once in ten minutes, so a floor must not verify it in each handshake. */
+static int verify_once(X509_STORE_CTX *ctx, void *arg UNUSED)
+{
+	static X509 *verified;
+	X509 *leaf = X509_STORE_CTX_get0_cert(ctx);
+	if (verified != NULL)
+		return X509_cmp(leaf, verified) == 0;
+	if (X509_verify_cert(ctx) != 1)
+		return 0;
+	verified = leaf;
+	return X509_up_ref(leaf);
+}
+
 static void tls_begin(void)
 {
+	(void)openssl_trim_use(); /* the probe's library context, which decodes keys faster */
 	tls = SSL_CTX_new(TLS_client_method());
 	must(tls != NULL && SSL_CTX_load_verify_file(tls, ca_file) == 1, "TLS");
+	SSL_CTX_set_cert_verify_callback(tls, verify_once, NULL);
 	SSL_CTX_set_verify(tls, SSL_VERIFY_PEER, NULL);
 	SSL_CTX_set_session_cache_mode(tls, SSL_SESS_CACHE_OFF);
 }
@@ -239,6 +275,13 @@ static void curl_begin(bool with_tls)
 	curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 }
 
+static void curl_add_headers(void)
+{
+	static char agent[] = "User-Agent: " HTTP_USER_AGENT, cache[] = "Cache-Control: no-cache";
+	static struct curl_slist last = {.data = cache}, first = {.data = agent, .next = &last};
+	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &first);
+}
+
 static long curl_loop(long n)
 {
 	long failed = 0, status;
@@ -270,16 +313,17 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		long (*run)(long n);
-	} loops[] = {{"icmp", icmp}, {"udp", udp}, {"tcp", tcp}, {"tcp20", tcp_together},
-		{"http", http}, {"tls", tls_loop}, {"curl", curl_loop}, {"curls", curl_loop},
-		{"million", million}};
+	} loops[] = {{"icmp", icmp}, {"icmp_timed", icmp}, {"udp", udp}, {"tcp", tcp},
+		{"tcp20", tcp_together}, {"http", http}, {"tls", tls_loop}, {"curl", curl_loop},
+		{"curl_headers", curl_loop}, {"curls", curl_loop}, {"million", million}};
 	size_t k = 0;
 	while (argc >= 4 && k < ARRAY_LEN(loops) && strcmp(argv[1], loops[k].name) != 0)
 		k++;
 	if (argc < 4 || k == ARRAY_LEN(loops))
-		return fprintf(stderr, "usage: floor icmp N AT_A_TIME\n"
-				       "       floor udp|tcp|tcp20|http|tls|curl|curls|million N "
-				       "PORT [CA]\n"),
+		return fprintf(stderr,
+			       "usage: floor icmp|icmp_timed N AT_A_TIME\n"
+			       "       floor udp|tcp|tcp20|http|tls|curl|curl_headers|curls|"
+			       "million N PORT [CA]\n"),
 		       3;
 	long n = strtol(argv[2], NULL, 10);
 	to.sin_port = htons((uint16_t)strtol(argv[3], NULL, 10));
@@ -292,9 +336,12 @@ int main(int argc, char **argv)
 	else if (loops[k].run == icmp) {
 		batch = ntohs(to.sin_port);
 		to.sin_port = 0;
+		timed = strcmp(argv[1], "icmp_timed") == 0;
 		if (batch < 1 || batch > BATCH_MAX)
 			return fprintf(stderr, "floor: AT_A_TIME is 1 to %d\n", BATCH_MAX), 3;
 	}
+	if (strcmp(argv[1], "curl_headers") == 0)
+		curl_add_headers();
 	int counter = bench_counter();
 	loops[k].run(n / 10 + 1);
 	struct spent from = bench_spent(counter);

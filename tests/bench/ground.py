@@ -130,6 +130,9 @@ class Ground:
             servers += (f"server {{ listen 0.0.0.0:{port} ssl backlog=4096; ssl_certificate {chain}; ssl_certificate_key {key};"
                         f" ssl_protocols TLSv1.2 TLSv1.3; location / {{ return 200 'hello\\n'; }}"
                         f" location /wait {{ proxy_pass http://127.0.0.1:{self.silent()}; proxy_read_timeout 600s; }} }}\n")
+        self.logging = free_port()  # its own server, so that the log costs the measured ones nothing
+        servers += (f"log_format tls '$ssl_protocol, $ssl_curve, $ssl_cipher'; server {{ listen 127.0.0.1:{self.logging} ssl;"
+                    f" ssl_certificate {chain}; ssl_certificate_key {key}; ssl_protocols TLSv1.2 TLSv1.3; access_log tls.log tls; return 200 'hello'; }}\n")
         join(self.dir, "roots.pem", *roots)
         self.roots = os.path.join(self.dir, "roots.pem")
         with open(os.path.join(self.dir, "nginx.conf"), "w") as f:
@@ -139,6 +142,13 @@ class Ground:
                     "http { access_log off; " + " ".join(f"{kind}_temp_path tmp-{kind};" for kind in
                     ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) + "\n" + servers + "}\n")
         self.start(on(SERVER, [os.path.join(PEERS, "nginx"), "-p", self.dir, "-c", "nginx.conf"]), self.http)
+
+    def negotiated(self, client):
+        """The version, curve and cipher of the handshakes of CLIENT, a function of a port, as nginx has logged them."""
+        with open(os.path.join(self.dir, "tls.log")) as log:
+            log.seek(0, os.SEEK_END)
+            client(self.logging)
+            return wait_for(log.readline, "nginx to log a handshake").strip()
 
     def silent(self):
         """The port of one who takes connections and never says a word."""

@@ -50,7 +50,7 @@ def measure(contestants):
     found = {name: [] for name in contestants}
     for turn in range(ROUNDS):
         for name, run in contestants.items():
-            if run.__name__ == "seldom" and turn % 3:
+            if getattr(run, "__name__", "") == "seldom" and turn % 3:
                 continue
             one = run()
             if one.get("failed"):

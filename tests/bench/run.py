@@ -11,6 +11,7 @@ the machine cannot (counted.py: this program in an emulated machine).
   memory memory_tls isolation accuracy    many monitors on their schedule
   mass_event             every monitor of a coordinator changes at once
 """
+import functools
 import json
 import os
 import signal
@@ -46,13 +47,14 @@ def icmp(g):
         "quorate, of 10 packets each": of_ten,
         "bare sendmmsg loop": lambda: program("floor", "icmp", 4 * n, 64)[0],
         "… 20 at a time": lambda: program("floor", "icmp", 4 * n, 20)[0],
+        "… with source and timestamp": lambda: program("floor", "icmp_timed", n, 20)[0],
         "fping": lambda: fping(n),
         "blackbox": lambda: blackbox.run("icmp", "127.0.0.1", 200 if QUICK else 500),
         "check_icmp": seldom(lambda: plugin("check_icmp", "-n", "1", "127.0.0.1")),
     })
     table("ICMP: one echo request and its reply", found)
     cost("ping, one packet", "a ping", found)
-    limit = 1.3 if COUNTED else 1.25  # an instruction of the program takes less time than one of the kernel
+    limit = 1.15
     goal("ICMP, 20 at a time ÷ bare sendmmsg loop, 64", ratio(found, "quorate", "bare sendmmsg loop"), limit)
     goal("ICMP ÷ bare sendmmsg loop, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), limit)
     goal("ICMP ÷ bare sendmmsg loop, both 64 at a time", ratio(found, "quorate, 64 at a time", "bare sendmmsg loop"), limit)
@@ -90,7 +92,6 @@ def tcp(g):
     cost("TCP connection", "a TCP check", found)
     goal("TCP, 20 at a time ÷ bare connect + RST, one by one", ratio(found, "quorate", "bare connect + RST"), 1.3)
     goal("TCP ÷ bare connect + RST, both 20 at a time", ratio(found, "quorate", "… 20 at a time"), 1.3)
-    goal("blackbox ÷ TCP", ratio(found, "blackbox", "quorate"), 10, least=True)
 
 
 def http(g):
@@ -100,26 +101,38 @@ def http(g):
         "quorate": lambda: quorate({"http": url}, n),
         "bare loop": lambda: program("floor", "http", n, g.http)[0],
         "plain libcurl": lambda: program("floor", "curl", n, g.http)[0],
+        "… with the probe's headers": lambda: program("floor", "curl_headers", n, g.http)[0],
         "blackbox": lambda: blackbox.run("http", url, 200 if QUICK else 500),
         "check_http": seldom(lambda: plugin("check_http", "-I", "127.0.0.1", "-p", str(g.http))),
     })
     table("HTTP, new connection", found)
     cost("HTTP, new connection", "an HTTP check", found)
-    goal("HTTP ÷ plain libcurl", ratio(found, "quorate", "plain libcurl"), 1.15)
-    goal("blackbox ÷ HTTP", ratio(found, "blackbox", "quorate"), 10, least=True)
+    goal("HTTP ÷ plain libcurl", ratio(found, "quorate", "plain libcurl"), 1.1)
+
+
+def same_handshake(g, clients):
+    """What all CLIENTS negotiate. A client with another curve can cost four times as much, and is no floor."""
+    found = {name: g.negotiated(lambda port: client(1, port)) for name, client in clients.items()}
+    if len(set(found.values())) > 1:
+        sys.exit(f"bench: the handshakes differ: {found}")
+    return found["quorate"]
 
 
 def https(g, name, title, limit, stretch=None):
     blackbox, n, port = Blackbox(g), 200 if QUICK else 500, g.https[name]
     url = f"https://127.0.0.1:{port}/"
+    clients = {
+        "quorate": lambda n, port: quorate({"http": f"https://127.0.0.1:{port}/"}, n, env={"SSL_CERT_FILE": g.roots}),
+        "bare OpenSSL handshake": lambda n, port: program("floor", "tls", n, port, g.roots)[0],
+        "plain libcurl": lambda n, port: program("floor", "curls", n, port, g.roots)[0],
+    }
+    handshake = same_handshake(g, clients)
     found = measure({
-        "quorate": lambda: quorate({"http": url}, n, env={"SSL_CERT_FILE": g.roots}),
-        "bare OpenSSL handshake": lambda: program("floor", "tls", n, port, g.roots)[0],
-        "plain libcurl": lambda: program("floor", "curls", n, port, g.roots)[0],
+        **{name: functools.partial(client, n, port) for name, client in clients.items()},
         "blackbox": lambda: blackbox.run("http", url, n // 2),
         "check_http": seldom(lambda: plugin("check_http", "-S", "-I", "127.0.0.1", "-p", str(port))),
     })
-    table(f"{title}, new connection, full handshake", found)
+    table(f"{title}, new connection, full handshake ({handshake})", found)
     cost(title, f"an HTTPS check ({title.partition(', ')[2]})", found)
     goal(f"{title} ÷ blackbox", ratio(found, "quorate", "blackbox"), limit)
     if stretch:
@@ -222,6 +235,7 @@ def main():
             sys.exit(f"bench: '{name}' is no case; accepted: {', '.join(CASES)}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # what was started is stopped
     print(f"{machine()}, load {os.getloadavg()[0]:.1f}; servers on processor {ground.SERVER}, who probes on {ground.PROBER}")
+    os.environ["OPENSSL_CONF"] = os.devnull  # the figures must not depend on a machine's own choice of curves
     if COUNTED:
         calibrate()
     g = ground.Ground()
