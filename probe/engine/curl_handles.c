@@ -6,7 +6,8 @@
 
 #include <stdlib.h>
 
-#define KEPT_MAX 32 /* each takes about 6 kB */
+#define KEPT_MAX     32 /* each takes about 6 kB */
+#define ADDRESS_USES 16 /* transfers with one cache of addresses */
 
 struct curl_handles {
 	struct curl_handle *kept[KEPT_MAX];
@@ -14,7 +15,8 @@ struct curl_handles {
 };
 
 /* After each transfer libcurl walks through its whole cache of addresses. In a common cache, that
- * would be every host of the last minute. So each transfer starts with an empty cache of its own. */
+ * would be every host of the last minute. So each handle has a cache of its own, which is replaced
+ * before it grows long. No transfer uses an old entry: http_hop_pin() replaces that of its host. */
 static void forget_addresses(struct curl_handle *handle)
 {
 	CURLSH *old = handle->addresses;
@@ -66,6 +68,7 @@ void curl_handles_keep(struct curl_handles *handles, struct curl_handle *handle)
 		curl_handle_free(handle);
 		return;
 	}
-	forget_addresses(handle);
+	if (++handle->uses % ADDRESS_USES == 0)
+		forget_addresses(handle);
 	handles->kept[handles->n++] = handle;
 }

@@ -16,8 +16,9 @@
  * transfer only has to change its `owner`. */
 struct curl_handle {
 	CURL *easy;
-	CURLSH *addresses; /* owned: libcurl's cache of addresses, for this transfer only */
-	void *owner;       /* whose transfer it is */
+	CURLSH *addresses; /* owned: libcurl's cache of addresses, for this handle only */
+	unsigned uses;
+	void *owner; /* whose transfer it is */
 };
 
 struct curl_handles;

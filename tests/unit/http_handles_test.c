@@ -267,11 +267,34 @@ static void a_kept_handle_forgets_addresses(void **state UNUSED)
 	struct curl_handle *handle = curl_handle_new();
 	assert_false(knows_the_peer(handle->easy));
 	assert_true(knows_the_peer(handle->easy));
-	curl_handles_keep(handles, handle);
-	assert_ptr_equal(curl_handles_take(handles), handle);
+	for (int i = 0; i < 16; i++) {
+		curl_handles_keep(handles, handle);
+		assert_ptr_equal(curl_handles_take(handles), handle);
+	}
 	assert_false(knows_the_peer(handle->easy));
 	curl_handle_free(handle);
 	curl_handles_free(handles);
+}
+
+/* The second check gets the handle of the first, whose cache still has the old address. */
+static void a_changed_address_is_used_at_once(void **state UNUSED)
+{
+	static const struct dns_entry zones[][2] = {
+		{{.name = "site.test", .a = "127.0.0.1"}, {.rcode = 3}},
+		{{.name = "site.test", .a = "127.0.0.2"}, {.rcode = 3}},
+	};
+	static const char *const reasons[] = {"ok", "tcp.refused"};
+	char target[64];
+	snprintf(target, sizeof(target), "http://site.test:%d/", peer.port);
+	for (size_t i = 0; i < ARRAY_LEN(zones); i++) {
+		struct dns dns;
+		dns_start(&dns, zones[i]);
+		kit_use_dns(&kit, &dns);
+		assert_int_equal(one_is_kept(), i > 0);
+		assert_reason(
+			kit_run(&kit, kit_monitor(CHECK_HTTP, target, KIT_PATIENT_MS)), reasons[i]);
+		dns_stop(&dns);
+	}
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -283,6 +306,7 @@ int main(void)
 		TEST(many_at_a_time),
 		TEST(checks_leave_no_address_behind),
 		TEST(a_kept_handle_forgets_addresses),
+		TEST(a_changed_address_is_used_at_once),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
