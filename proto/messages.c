@@ -274,25 +274,19 @@ const struct schema *message_schema(enum message_type type)
 
 /* ---- encoding */
 
-static int add_chunk(const char *data, size_t size_bytes, void *arg)
-{
-	return buf_add(arg, data, size_bytes);
-}
-
 char *message_encode(enum message_type type, const void *message, size_t *size_bytes)
 {
-	const struct schema *schema = message_schema(type);
-	json_t *body = schema_encode(schema, SCHEMA_WIRE, message);
-	json_t *whole = json_pack("{s:s}", "type", message_type_names[type]);
-	ensure(body && whole);
-	json_object_update(whole, body); /* after "type": members keep their order */
-	json_decref(body);
-
 	struct buf text;
-	buf_init(&text, MESSAGE_MAX_BYTES);
-	int failed = json_dump_callback(whole, add_chunk, &text, JSON_COMPACT);
-	json_decref(whole);
-	if (failed) {
+	/* The limit applies at the end, because wire_write() takes back members that have their default. */
+	buf_init(&text, SIZE_MAX / 2);
+	ensure(buf_printf(&text, "{\"type\":\"%s\"", message_type_names[type]) == 0);
+	size_t body_at = text.size_bytes;
+	ensure(wire_write(&text, message_schema(type), message) == 0);
+	if (text.data[body_at + 1] == '}') /* no other member */
+		memcpy(text.data + --text.size_bytes - 1, "}", 2);
+	else
+		text.data[body_at] = ','; /* in place of the body's brace */
+	if (text.size_bytes > MESSAGE_MAX_BYTES) {
 		buf_clear(&text);
 		return NULL;
 	}

@@ -3,9 +3,9 @@
 
 #include "probe/engine/packed.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
+#include "proto/schema/wire.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,14 +66,14 @@ char *backlog_entry_text(const struct backlog_entry *e, const struct id *boot, s
 	struct result r = *e->result; /* borrowed */
 	r.boot = *boot;
 	r.age_ms = 0;
-	json_t *doc = schema_encode(&result_schema, SCHEMA_WIRE, &r);
-	char *text = dump_json(doc, JSON_COMPACT);
-	json_decref(doc);
-	*size_bytes = text ? strlen(text) : 0;
-	if (*size_bytes <= BACKLOG_TURN_BYTES - 1024)
-		return text;
-	free(text);
-	return NULL;
+	struct buf text;
+	buf_init(&text, BACKLOG_TURN_BYTES - 1024);
+	if (wire_write(&text, &result_schema, &r) == -1) {
+		buf_clear(&text);
+		return NULL;
+	}
+	*size_bytes = text.size_bytes;
+	return buf_take(&text);
 }
 
 /* A result from the disk is old: the monotonic clock of its boot was another one, and the wall

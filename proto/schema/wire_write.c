@@ -31,7 +31,13 @@ static int write_tree(struct pen *pen, const struct field *f, const void *in)
 
 	if (value == NULL)
 		return -1;
-	pen_json(pen, value);
+	if (json_is_object(value)) { /* such as a monitor in an order; jansson would take longer */
+		char *text = wire_tree(value);
+		pen_put(pen, text, strlen(text));
+		free(text);
+	} else {
+		pen_json(pen, value);
+	}
 	json_decref(value);
 	return 0;
 }

@@ -361,7 +361,7 @@ static void same_by_jansson(const json_t *value)
 	free(got);
 }
 
-/* A tree of JSON values becomes the text that jansson makes of it. */
+/* A message says the same as its tree of JSON values, and a tree becomes the text that jansson makes of it. */
 static void same_tree(const struct message *m)
 {
 	size_t size_bytes;
@@ -369,8 +369,12 @@ static void same_tree(const struct message *m)
 	json_t *tree = bytes ? json_loadb(bytes, size_bytes, 0, NULL) : NULL;
 
 	ensure(tree || !bytes); /* no bytes: the message is too large */
-	if (tree)
+	if (tree) {
+		json_t *expected = schema_encode(message_schema(m->type), SCHEMA_WIRE, &m->u);
 		same_by_jansson(tree);
+		ensure(json_object_del(tree, "type") == 0 && json_equal(tree, expected));
+		json_decref(expected);
+	}
 	json_decref(tree);
 	free(bytes);
 }
