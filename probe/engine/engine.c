@@ -34,6 +34,7 @@
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
 #include "proto/monitor/monitor.h"
+#include "proto/seen.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -434,8 +435,8 @@ static void reap(void *arg)
 			if ((run = whole(run)) == NULL)
 				continue;
 		}
-		if (run->check.result.seen.text != NULL ||
-			seen_hash_is_set(&run->check.result.seen.hash))
+		if (same_rule_is_set(&run->check.monitor->expect.same) &&
+			!seen_is_empty(&run->check.result.seen))
 			same_conclude(&run->check.result);
 		run->done(run->arg, run->check.job, &run->check.result);
 		run_free(run);
