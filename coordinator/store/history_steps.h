@@ -21,6 +21,9 @@ void history_steps_clear(struct history *h);
 void history_name_reason(struct history *h, int number, const char *code);
 /* Adds what was found in REGION at AT_WALL_S. Nothing happens if no step has this time. */
 void history_add(struct history *h, const char *region, int64_t at_wall_s, const struct rollup *r);
+/* The same for a stored roll-up. A damaged one is left out. */
+void history_add_stored(struct history *h, const char *region, int64_t at_wall_s,
+	const uint8_t *bytes, size_t size_bytes);
 void history_add_result(struct history *h, const char *region, int64_t started_wall_ms, int verdict,
 	const char *document);
 /* The answer, a new reference. */

@@ -156,7 +156,7 @@ uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes)
 	return out.byte;
 }
 
-int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes)
+int rollup_decode_below(struct rollup *r, const uint8_t *bytes, size_t size_bytes, uint32_t key)
 {
 	struct bits_in in = {.byte = bytes, .end = 8 * size_bytes};
 	const int64_t end = ROLLUP_REASON(ROLLUP_REASON_MAX) + 1;
@@ -166,8 +166,15 @@ int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes)
 		int64_t n = bits_take_gamma(&in);
 		if (n <= 0 || n > STORED_COUNT_MAX || distance > end - next)
 			return -1;
+		if (next + distance > key)
+			return 0;
 		add(r, (uint32_t)(next + distance - 1), n);
 		next += distance;
 	}
 	return (int)distance;
+}
+
+int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes)
+{
+	return rollup_decode_below(r, bytes, size_bytes, UINT32_MAX);
 }

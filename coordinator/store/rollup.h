@@ -69,6 +69,9 @@ int64_t rollup_bucket_us(int bucket);
 uint8_t *rollup_encode(const struct rollup *r, size_t *size_bytes);
 /* Adds what is stored in BYTES to R. -1: they are no roll-up, and R has a part of them. */
 MUST_CHECK int rollup_decode(struct rollup *r, const uint8_t *bytes, size_t size_bytes);
+/* The same for the counters whose keys are smaller than KEY. The other bytes are not read. */
+MUST_CHECK int rollup_decode_below(
+	struct rollup *r, const uint8_t *bytes, size_t size_bytes, uint32_t key);
 
 /* ---- rollup_result.c: the facts of a stored result */
 #define ROLLUP_REASON_SIZE 48

@@ -14,13 +14,11 @@ static void take_reason(void *history, const PGresult *row)
 /* The number of a roll-up counts its hours or days, so the row has the length, too. */
 static void take_rollup(void *history, const PGresult *row)
 {
-	struct rollup r = {0};
 	size_t size_bytes;
 	const void *counts = pg_bytes(row, 3, &size_bytes);
 
-	if (rollup_decode(&r, counts, size_bytes) == 0)
-		history_add(history, pg_text(row, 0), pg_int(row, 1) * pg_int(row, 2), &r);
-	rollup_clear(&r);
+	history_add_stored(
+		history, pg_text(row, 0), pg_int(row, 1) * pg_int(row, 2), counts, size_bytes);
 }
 
 /* ---- packed results, and the regions of their sources */

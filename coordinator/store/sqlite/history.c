@@ -36,13 +36,11 @@ static void take_reason(struct history *h, sqlite3_stmt *row)
 /* The number of a roll-up counts its hours or days, so the row has the length, too. */
 static void take_rollup(struct history *h, sqlite3_stmt *row)
 {
-	struct rollup r = {0};
+	const void *counts = sqlite3_column_blob(row, 3);
 
-	if (rollup_decode(&r, sqlite3_column_blob(row, 3), (size_t)sqlite3_column_bytes(row, 3)) ==
-		0)
-		history_add(h, (const char *)sqlite3_column_text(row, 0),
-			sqlite3_column_int64(row, 1) * sqlite3_column_int64(row, 2), &r);
-	rollup_clear(&r);
+	history_add_stored(h, (const char *)sqlite3_column_text(row, 0),
+		sqlite3_column_int64(row, 1) * sqlite3_column_int64(row, 2), counts,
+		(size_t)sqlite3_column_bytes(row, 3));
 }
 
 static void take_result(struct history *h, sqlite3_stmt *row)
