@@ -80,18 +80,24 @@ static bool settle(struct performance *p)
 {
 	const struct requests *requests = &p->page->requests;
 	int64_t now_ms = clock_now_ms(), half_ms = (p->deadline_at_ms - now_ms) / 2;
-	int64_t until_ms = now_ms + (half_ms < LOAD_MS ? half_ms : LOAD_MS), events = -1;
+	int64_t until_ms = now_ms + (half_ms < LOAD_MS ? half_ms : LOAD_MS);
+	int64_t loading_at_ms = now_ms, events = -1;
 	object(p, BROWSER_END_TIMEOUT, "the page did not load");
 	do {
 		enum readiness ready = readiness(p);
 		page_follow_requests(p->page);
+		if (requests_next_document(requests) != NULL) {
+			set_url(p, requests_next_document(requests));
+			ready = PARSING;
+		}
 		now_ms = clock_now_ms();
+		if (ready != LOADED)
+			loading_at_ms = now_ms;
 		bool is_quiet =
 			requests->events == events && requests_in_flight(requests, false) == 0;
-		if ((ready == LOADED && is_quiet) || (ready != PARSING && now_ms >= until_ms))
+		if ((ready == LOADED && (is_quiet || now_ms >= loading_at_ms + QUIET_MS)) ||
+			(ready != PARSING && now_ms >= until_ms))
 			return document_is_good(p);
-		if (ready == LOADED && now_ms + QUIET_MS < until_ms)
-			until_ms = now_ms + QUIET_MS;
 		events = requests->events;
 	} while (driver_pause(p->page->driver));
 	return false;

@@ -217,7 +217,9 @@ static json_t *arguments(int proxy_port)
 		/* A page that was left must be gone: see page.h. */
 		"--disable-back-forward-cache", "--disable-extensions",
 		"--disable-component-update", "--disable-breakpad",
-		"--disable-features=AutofillServerCommunication"};
+
+		/* An http:// URL is checked as it is written. */
+		"--disable-features=HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,AutofillServerCommunication"};
 	json_t *list =
 		json_pack("[o]", json_sprintf("--proxy-server=socks5://127.0.0.1:%d", proxy_port));
 	for (size_t i = 0; i < ARRAY_LEN(fixed); i++)

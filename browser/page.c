@@ -31,6 +31,17 @@ static void set_window(struct page *p, int width, int height, double scale)
 			scale, "mobile", false)));
 }
 
+/* Sites can recognize the probe as they do for other checks. */
+static void set_user_agent(struct page *p)
+{
+	char *own = take_text(
+		driver_devtools(p->driver, "Browser.getVersion", json_object()), "userAgent");
+	if (own != NULL)
+		json_decref(driver_devtools(p->driver, "Emulation.setUserAgentOverride",
+			json_pack("{ss+}", "userAgent", own, " quorate/" QUORATE_VERSION)));
+	free(own);
+}
+
 int page_init(struct page *p, struct driver *driver)
 {
 	*p = (struct page){.driver = driver};
@@ -40,6 +51,7 @@ int page_init(struct page *p, struct driver *driver)
 	if (p->frame == NULL)
 		return -1;
 	set_window(p, WIDTH, HEIGHT, 1);
+	set_user_agent(p);
 	/* The page keeps running and painting when it has opened another tab. */
 	json_decref(driver_devtools(
 		driver, "Emulation.setFocusEmulationEnabled", json_pack("{sb}", "enabled", true)));

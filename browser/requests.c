@@ -165,6 +165,17 @@ size_t requests_in_flight(const struct requests *r, bool with_streams)
 	return n;
 }
 
+const char *requests_next_document(const struct requests *r)
+{
+	const char *id;
+	json_t *request;
+	json_object_foreach (r->in_flight, id, request) {
+		if (is(request, "document") && json_object_get(request, "status") == NULL)
+			return value_text(request, "url", "");
+	}
+	return NULL;
+}
+
 void requests_give_up(struct requests *r)
 {
 	const char *id;

@@ -22,6 +22,8 @@ void requests_clear(struct requests *r);
 void requests_note(struct requests *r, const json_t *event);
 /* Streams (WebSocket, EventSource) never end, and count only WITH_STREAMS. */
 size_t requests_in_flight(const struct requests *r, bool with_streams);
+/* The URL that the main frame is navigating to, borrowed; NULL: it waits for no response. */
+const char *requests_next_document(const struct requests *r);
 /* Adds the requests that still wait for a response to the failures. */
 void requests_give_up(struct requests *r);
 /* Returns URL as an outcome may have it. The caller frees it. */

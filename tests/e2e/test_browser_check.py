@@ -30,7 +30,7 @@ class Shop:
         self.lab, self.network = lab, Network(lab)
         for address in (CDN, FORBIDDEN):
             run("ip", "address", "add", address + "/32", "dev", "lo")
-        hosts = f"127.0.0.1 localhost\n{SHOP} shop.test\n{CDN} cdn.test other.test\n{FORBIDDEN} inside.test\n"
+        hosts = f"127.0.0.1 localhost\n{SHOP} shop.test shop.example.com\n{CDN} cdn.test other.test\n{FORBIDDEN} inside.test\n"
         run("mount", "--bind", write(lab.file("hosts"), hosts), "/etc/hosts")
         os.makedirs(lab.file("site"))
         for name, text in pages.items():
@@ -87,6 +87,7 @@ def test_browser_login(lab):
     measures = {measure["name"]: measure["value"] for measure in result["measures"]}
     check(0 < measures["first_byte"] < measures["largest_paint"] and measures["layout_shift"] == 0, f"the measures: {measures}")
     equal((result["address"], failed(result)), (SHOP + ":80", {}), "the address, and the failed requests")
+    check(" quorate/" in read(shop.log), "the User-Agent names the probe")
     report = shop.probe("doctor").stdout
     check(any("browser" in line and "Chromium" in line and "starts" in line for line in report.splitlines()), report)
 
@@ -133,12 +134,11 @@ ATTEMPTS = """<link rel=preconnect href=http://{at}><img src=http://{at}/image><
 const over = (thing, ...events) => new Promise(done => events.forEach(e => thing.addEventListener(e, done)));
 const rtc = new RTCPeerConnection({{iceServers: [{{urls: ["stun:{at}", "turn:{at}?transport=tcp"], username: "u", credential: "c"}}]}});
 rtc.createDataChannel("d");
-rtc.setLocalDescription();
 Promise.allSettled([
   fetch("http://127.0.0.1:{driver}/status", {{mode: "no-cors"}}), fetch("http://localhost:{driver}/sessions", {{mode: "no-cors"}}),
   fetch("file:///tmp/"), fetch("/away"), over(new WebSocket("ws://{at}/socket"), "close"),
   over(new Worker(URL.createObjectURL(new Blob(["fetch('http://{at}/worker').finally(() => postMessage(1))"]))), "message"),
-  new Promise(done => rtc.onicegatheringstatechange = () => rtc.iceGatheringState == "complete" && done()),
+  rtc.setLocalDescription(),
 ]).then(all => document.body.append(all.slice(0, 4).some(a => a.status == "fulfilled") ? "reached" : "all tried"));
 </script>"""
 
@@ -190,9 +190,13 @@ def test_browser_secrets(lab):
 @needs("netns", "root", "chromium", seconds=50)
 def test_browser_failures(lab):
     """Failures of the target have their reasons, and mistakes in the monitor are no vote."""
-    shop = Shop(lab, {"login": LOGIN, "covered": "<button>Buy</button><div id=banner style='position: fixed; inset: 0'></div>", "loop": "<script>for (;;);</script>"},
+    shop = Shop(lab, {"login": LOGIN, "covered": "<button>Buy</button><div id=banner style='position: fixed; inset: 0'></div>", "loop": "<script>for (;;);</script>",
+                      "next": "<a href=http://shop.test:8080/>Next</a>", "scheme": "<script>document.write(location.protocol + '!')</script>"},
                 "location = /away { return 302 http://other.test/login; }")
+    Witness(lab, SHOP, 8080)  # never responds
     cases = [
+        ("http://shop.example.com/scheme", {"request": {"verify": False}, "expect": {"body_contains": "http:!"}}, "ok", "loaded"),
+        ("/next", {"timeout": "20s", "steps": [{"name": "next", "click": "a", "expect": {"body_not_contains": "Error"}}]}, "browser.timeout"),
         ("/nothing", {}, "http.status", "status 404"),
         ("http://shop.test:81/", {}, "tcp.refused", SHOP + ":81"),
         ("https://shop.test/login", {}, "tls.unknown_issuer", "ERR_CERT_AUTHORITY_INVALID"),
