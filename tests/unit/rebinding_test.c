@@ -153,9 +153,9 @@ static struct monitor make(int i)
 	bool elsewhere = i % KINDS == CHECK_KIND_COUNT;
 	enum check_kind kind = elsewhere ? CHECK_HTTP : (enum check_kind)(i % KINDS);
 	/* A registration is asked for by HTTP, at hosts that the check chooses. A program connects by itself, and only its
-	 * host is judged (test_programs.py). No probe looks at heartbeats. */
+	 * host is judged (test_programs.py). No probe looks at heartbeats. A browser connects as tcp does. */
 	if (kind == CHECK_REGISTRATION || kind == CHECK_PROGRAM || kind == CHECK_HEARTBEAT ||
-		kind == CHECK_JOURNEY)
+		kind == CHECK_JOURNEY || kind == CHECK_BROWSER)
 		kind = CHECK_HTTP;
 	char *host = mem_printf("%c%d.test:%d", modes[i / KINDS % MODES], i, port);
 	char *target = kind == CHECK_TCP || kind == CHECK_TLS || kind == CHECK_UDP ||
