@@ -54,7 +54,7 @@ hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
 	$(Q)sh tests/ansible.sh --packages
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
 e2e-ansible: hosts static
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time
 e2e-ansible-current: hosts static
 	$(Q)[ -e build/ansible/bin/ansible-playbook ] || \
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ansible --override-channels --channel conda-forge ansible-core=2.20
