@@ -184,7 +184,6 @@ const struct check_type check_browser = {
 	.state_bytes = sizeof(struct browser_check),
 	/* A packet and the connections. The browser's memory is that of another unit. */
 	.memory_kib = 640,
-	.memory_with_tls_kib = 640,
 	.start = browser_start,
 	.stop = browser_stop,
 	.expired = browser_expired,

@@ -42,7 +42,7 @@ static void a_name_is_enough(void **state)
 	assert_string_equal(conf.state_dir, "/var/lib/quorate-probe");
 	assert_int_equal(conf.log_level, LOG_LEVEL_INFO);
 	assert_int_equal(conf.allow.n, 0);
-	assert_int_equal(conf.types.n, 13);
+	assert_int_equal(conf.types.n, 14);
 	assert_int_equal(conf.programs.n, 0);
 	assert_int_equal(conf.programs_at_once, 8);
 	assert_int_equal(conf.min_interval_ms, 10000);
