@@ -88,8 +88,10 @@ def test_dashboard_picture(lab: Lab) -> None:
     case = fail(c, [probe], "shop")["case"]
     probe.send(next_request([probe])[1], base64.b64decode(jpeg))
     picture_of(c, case)
-    for path, name in ((f"/alerts/{case}", "picture"), (link_in(lab, chat, case), "picture-link")):
+    for path in (f"/alerts/{case}", link_in(lab, chat, case)):
         browser.open(f"http://127.0.0.1:{c.port}{path}")
         browser.wait_text("main", "<app>.js", 60)
         browser.wait_run("the screenshot", "return document.querySelector('main img')?.naturalWidth === 1280")
-        look(browser, name)
+        if path.startswith("/alerts"):
+            look(browser, "picture")
+    equal((browser.faults(), browser.messages()), ([], []), "faults and errors of the link's page")

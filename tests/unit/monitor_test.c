@@ -190,7 +190,7 @@ static void says_what_is_wrong(void **state)
 		{"name: a\ntarget: x", "m[3].type",
 			"is required; accepted: ping, tcp, http, redirect, tls, dns, "
 			"registration, program, journey, udp, ntp, grpc, "
-			"websocket, heartbeat, or the short form"},
+			"websocket, browser, heartbeat, or the short form"},
 		{"name: a\ntype: htp\ntarget: http://x", "m[3].type",
 			"'htp' is unknown, did you mean 'http'?"},
 		{"name: a\ntype: http", "m[3].target", "is required"},
