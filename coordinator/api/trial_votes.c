@@ -3,9 +3,11 @@
 
 #include "coordinator/core/rule.h"
 #include "coordinator/registry/registry.h"
+#include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define NO_PROBE "no probe may run this check"
 
@@ -83,8 +85,13 @@ void trial_votes_describe(json_t *votes, const struct monitor *m, json_t *respon
 	int n = 0;
 
 	json_object_foreach (votes, region, vote) {
+		size_t at = json_array_size(list);
+
+		while (at > 0 &&
+			strcmp(value_text(json_array_get(list, at - 1), "region", ""), region) > 0)
+			at--;
+		json_array_insert(list, at, vote);
 		n += json_is_true(json_object_get(vote, "counts"));
-		json_array_append(list, vote);
 	}
 	quorum_resolve_unlimited(&m->quorum, n > 0 ? n : 1, &rule);
 	json_object_set_new(response, "votes", list);

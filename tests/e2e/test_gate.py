@@ -68,7 +68,7 @@ class Shop:
 
     def finish(self, process: subprocess.Popen, status: int, *words: str) -> str:
         out, err = process.communicate(timeout=patient(150))
-        print(f"$ quorate test {' '.join(process.args[4:])}\n{err}{out}")
+        print(f"$ quorate test {' '.join(process.args[4:])}\n{err}{out[:2000]}")
         equal(process.returncode, status, "the exit status")
         for word in words:
             check(word in out + err, f"the output has: {word}")
@@ -137,7 +137,7 @@ def test_gate_registered(lab: Lab) -> None:
     shop.must("POST", f"{V1}/organizations", {"name": "acme", "defaults": {"quorum": {"down": 1}}})
     shop.must("PUT", f"{V1}/secrets/acme%2Fkey", {"value": lab.secret("a-secret-of-acme")})
     guarded = Site(lab, "guarded", rules='if ($http_x_key != "a-secret-of-acme") { return 403; }')
-    private = {"name": "private", "http": guarded.url, "interval": "1h", "request": {"headers": {"X-Key": {"secret": "key"}}}}
+    private = {"name": "private", "http": guarded.url, "interval": "1h", "request": {"headers": {"X-Key": {"secret": "acme/key"}}}}
     front, *_ = [shop.must("POST", f"{V1}/monitors", {"organization": "acme", "service": "shop", **m})["id"]
                  for m in (shop.monitor("front"), private, shop.monitor("old", service="attic"))]
     shop.must("POST", f"{V1}/monitors", shop.monitor("foreign", service="shop"))
@@ -178,7 +178,7 @@ def test_gate_silence(lab: Lab) -> None:
     shop.test(file, 1, "up in 0 of 3 regions", "proxy")
     shop.edges.start()
     shop.must("POST", f"{V1}/probes/virginia/drain")
-    shop.test(file, 0, f"up in 2 of 3 regions; {VIRGINIA}: not asked")
+    shop.test(file, 0, "up in 2 of 3 regions", f"{VIRGINIA}: not asked")
     shop.test([*file, "--strict"], 1, "UNDETERMINED")
     shop.must("POST", f"{V1}/probes/frankfurt/drain")
     shop.test(file, 1, "up in 1 of 3 regions")
@@ -195,16 +195,16 @@ def test_gate_wait(lab: Lab) -> None:
     shop = Shop(lab)
     shop.publish("front")
     shop.publish("new", regions=[TOKYO])
-    file = shop.file(shop.monitor("front"), shop.monitor("new"), shop.monitor("order", request={"method": "POST"}))
+    file = shop.file(shop.monitor("front"), shop.monitor("order", request={"method": "POST"}), shop.monitor("new"))
     process = shop.start(*file, "--wait", "10m")
     await_line(process, "Waiting for new: down in 2 of 3")
-    wait_for(lambda: shop.requests("POST /order") == 3, "the orders")
     equal(process.stdout.readline().split()[:2], ["passed", "front"], "the first line")
+    check("not repeated" in process.stdout.readline(), "the line of the POST")
     shop.coordinator.stop()
     await_line(process, "is quorate-coordinator running")
     shop.publish("new")
     shop.coordinator.start()
-    shop.finish(process, 3, "not repeated")
+    shop.finish(process, 3, "2 passed, 1 failed")
     equal([shop.outcomes()[name] for name in ("front", "new")], ["passed", "passed"], "the report")
     equal((shop.requests("GET /front"), shop.requests("POST /order")), (3, 3), "the requests of the tests that were not repeated")
 
