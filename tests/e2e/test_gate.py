@@ -7,6 +7,7 @@ import socket
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+from browser_socket import BrowserSocket
 from lab import BUILD, REGIONS, Lab, check, equal, free_port, patient, read, wait_for, write
 from needs import needs
 from peers import Nginx, Site, server
@@ -21,7 +22,8 @@ class Shop:
 
     def __init__(self, lab: Lab) -> None:
         self.lab, self.report, self.log = lab, lab.file("report.xml"), lab.file("requests")
-        self.coordinator = lab.coordinator().start()
+        self.door = f"127.0.0.1:{free_port()}"
+        self.coordinator = lab.coordinator(door={"listen": self.door, "addresses": [self.door]}).start()
         self.must = self.coordinator.api.must
         lab.regions(self.coordinator)
         ports = {region: free_port() for region in REGIONS.values()}
@@ -147,6 +149,8 @@ def test_gate_registered(lab: Lab) -> None:
     check("a-secret" not in read(shop.report), "no secret is in the report")
     shop.test(["--service", "shop"], 3, "acme/front", "default/foreign")
     shop.test(["front", "old", "front"], 0, "1 passed, 0 failed, 1 skipped", key=key)
+    pin = json.loads(lab.cli(shop.coordinator, "door", "show", "-o", "json").stdout)["pin"]
+    shop.test(["front", "--url", f"https://{shop.door}", "--pin", pin], 0, "1 passed", key=key)
     shop.test(["foreign"], 1, key=key)
     shop.test(["--service", "shpo"], 1, "no monitor matches", key=key)
     shop.test(["--service", "shop", "--service", "shpo"], 1, "--service 'shpo'", key=key)
@@ -265,3 +269,25 @@ def test_gate_same(lab: Lab) -> None:
     await_line(process, "with different values")
     shop.publish("version", '{"version": "42"}')
     shop.finish(process, 0)
+
+
+@needs("netns", "root", "chromium", seconds=30)
+def test_gate_browser(lab: Lab) -> None:
+    """Browser monitors are tested in the regions that have a browser, and --wait does not repeat a click."""
+    shop = Shop(lab)
+    lab.wait_connected(shop.coordinator, lab.probe(shop.coordinator, "chromium", TOKYO, browser_socket=BrowserSocket(lab).path).start())
+    site = Site(lab, "pages", rules=f"""access_log {shop.log};
+        location = / {{ return 200 '<!doctype html><a href=/order>Buy</a>'; }} location = /order {{ return 503; }}""")
+    buy = {"name": "buy", "click": {"text": "Buy"}, "expect": {"body_contains": "welcome"}}
+    file = shop.file({"name": "page", "browser": site.url}, {"name": "order", "browser": site.url, "steps": [buy]})
+    shop.test([*file, "--wait", "10m"], 3, f"up in 1 of 1 region; {FRANKFURT}, {VIRGINIA}: not counted", "not repeated")
+    equal((shop.outcomes(), shop.requests("GET /order")), ({"page": "passed", "order": "Failure"}, 1), "the report, and the orders")
+
+
+@needs("long", seconds=65)
+def test_gate_longest_timeout(lab: Lab) -> None:
+    """A check that times out after a minute is a failure, and not a timeout of the command's own request."""
+    shop = Shop(lab)
+    with socket.create_server(("127.0.0.1", 0)) as hole:
+        slow = {"name": "slow", "http": f"http://127.0.0.1:{hole.getsockname()[1]}/", "timeout": "60s", "interval": "1h"}
+        shop.test(shop.file(slow), 3, "down in 3 of 3")
