@@ -87,6 +87,9 @@ static const char *const state_steps[] = {
 
 	/* 11: documents have new members, which an older program would drop. */
 	"",
+
+	/* 12: the same. */
+	"",
 };
 
 static const char *const results_steps[] = {
