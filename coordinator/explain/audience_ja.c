@@ -28,7 +28,7 @@ static const char *const other_reasons[][2] = {
 	{"objective.burn", "エラーバジェットの消費が速すぎます"},
 	{"objective.exhausted", "エラーバジェットを使い切りました"},
 	{"same.differs", "リージョンによって値が異なります"},
-	{"same.changed", "値が変更されました。アラートを終了すると、新しい値を承認します"},
+	{"same.changed", "承認されていない値です"},
 	{"forecast.certificate", "証明書が予定どおりに更新されていません"},
 	{"forecast.response", "応答時間がしきい値に達する見込みです"},
 	{"forecast.value", "今月の値がしきい値に達する見込みです"},
