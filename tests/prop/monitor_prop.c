@@ -18,6 +18,7 @@
 #include "proto/monitor/address_rules.h"
 #include "proto/monitor/domain.h"
 #include "proto/monitor/monitor_internal.h"
+#include "proto/seen.h"
 #include "tests/unit/size.h"
 
 #include <math.h>
@@ -103,6 +104,11 @@ static void fill_custom(const struct field *f, void *out)
 		static const char *const bodies[] = {"{\"a\":[1,{\"secret\":\"acme/s1\"}]}",
 			"[{\"secret\":\"s2\"},{\"secret\":\"s2\"}]", "\"text\"", "5"};
 		*(char **)out = mem_strdup(bodies[luck(ARRAY_LEN(bodies))]);
+	} else if (f->custom == &seen_custom) {
+		*(struct seen_value *)out =
+			(struct seen_value){.hash = {{0, (uint8_t)luck(256), 1}},
+				.text = luck(2) ? mem_strdup("a \"b\"\n") : NULL,
+				.mixed = luck(2)};
 	} else if (f->custom == &reason_custom) {
 		*(int *)out = (int)luck(REASON_COUNT);
 	} else {

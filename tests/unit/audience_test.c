@@ -205,7 +205,7 @@ static void test_japanese_keeps_the_facts_of_every_reason(void **state UNUSED)
 {
 	static const char *const others[] = {"quorum.undetermined", "quorum.failures",
 		"quorum.flapping", "probe.sight", "probe.quorum", "objective.burn",
-		"objective.exhausted"};
+		"objective.exhausted", "same.differs", "same.changed"};
 	char code[64];
 
 	for (enum reason r = 0; r < REASON_COUNT; r++)

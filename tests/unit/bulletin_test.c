@@ -39,6 +39,15 @@
 	"\"started_at\":\"2026-11-21T18:30:49.310Z\",\"votes\":[" REVIEWED(                        \
 		"tokyo", "confirms") "," REVIEWED("paris", "silent") "," REVIEWED("ohio",          \
 		"overrules") "]}}"
+#define COMPARED(kind, text)                                                                                 \
+	"{\"type\":\"alert.opened\",\"data\":{\"case\":\"K7F-2QX\",\"kind\":\"" kind                         \
+	"\",\"severity\":\"warning\","                                                                       \
+	"\"monitor\":{\"name\":\"shop\"},\"reason\":{\"code\":\"same." kind "\",\"text\":\"" text            \
+	"\"},"                                                                                               \
+	"\"started_at\":\"2026-11-21T18:30:49.310Z\",\"votes\":[{\"region\":\"tokyo\",\"fate\":\"counted\"," \
+	"\"crossed\":{\"" kind "\":\"warning\"}},{\"region\":\"paris\",\"fate\":\"counted\"}]}}"
+#define DIFFERS COMPARED("differs", "2 of 3 seats see \\\"42\\\"; others: \\\"41\\\" (tokyo)")
+#define CHANGED COMPARED("changed", "2 of 3 seats see \\\"b\\\" in place of (absent)")
 #define BUNDLE(type, more)                                                                         \
 	"{\"type\":\"" type                                                                        \
 	"\",\"data\":{\"organization\":\"acme\",\"count\":3,\"alerts\":[{\"case\":\"K7F-2QX\","    \
@@ -52,6 +61,18 @@ static const struct {
 	int language, audience;
 	const char *body, *text; /* NULL: nothing is said */
 } cases[] = {
+	{EN, CUSTOMER, DIFFERS,
+		"shop has returned different values to different regions since 2026-11-21 18:30:49 UTC\n"
+		"Reason: 2 of 3 seats see \"42\"; others: \"41\" (tokyo)\n"
+		"Seen from: tokyo\nSeverity: warning\nCase: K7F-2QX\n"},
+	{JA, OPERATOR, DIFFERS,
+		"shopの値がリージョンによって異なります（2026-11-21 18:30:49 UTCから）\n"
+		"原因: リージョンによって値が異なります（3 リージョン中 2 は \"42\"、その他は \"41\" (tokyo)）\n"
+		"検知リージョン: tokyo\n重要度: 警告\nケース: K7F-2QX\n"},
+	{JA, CUSTOMER, CHANGED,
+		"shopの値が変更されました（2026-11-21 18:30:49 UTCから）\n"
+		"原因: 承認されていない値です（3 リージョン中 2 で (absent) から \"b\" に変更）\n"
+		"検知リージョン: tokyo\n重要度: 警告\nケース: K7F-2QX\n"},
 	{EN, OPERATOR, OPENED,
 		"shop front of acme has been down since 2026-11-21 18:30:49 UTC\n"
 		"Target: https://shop.example.com/\n"

@@ -44,6 +44,7 @@ static void read_monitor(const char *text, struct monitor *m)
 #define BOTH           "ipv4: true, ipv6: true"
 #define JOURNEY(steps) "{name: a, journey: 'http://a.example/', steps: [" steps "]}"
 #define SHOP           "{name: a, http: 'https://shop.example.com/'}"
+#define SAME           "{name: a, http: 'http://a.example/', expect: {same: {body: true}}}"
 #define INNER          "{name: a, tcp: '10.0.0.5:5432'}"
 
 static const struct {
@@ -52,6 +53,8 @@ static const struct {
 	const char *words, *remedy;
 } cases[] = {
 	{"{" BOTH "}", SHOP, FENCE_OPEN, "may and can", ""},
+	{"{" BOTH "}", SAME, FENCE_SAME, "is too old for expect.same", ""},
+	{"{" BOTH ", compares: true}", SAME, FENCE_OPEN, "may and can", ""},
 	/* organizations */
 	{"{" BOTH ", organizations: [acme]}", SHOP, FENCE_ORGANIZATION,
 		"serves other organizations only", "organizations: [default]"},
