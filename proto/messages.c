@@ -365,6 +365,12 @@ static int type_of(const json_t *root, struct problems *problems)
 	return -1;
 }
 
+/* What message_decode() allocates. */
+struct decoded {
+	struct message message;
+	struct wire_memory memory; /* if it was read by wire_read() */
+};
+
 /* Reports make up most of what a coordinator reads. Returns NULL for another message, and for a report that is not
  * written as probes write it: it is decoded like every other message, and the problems in it are found there. */
 static struct message *read_report(const char *data, size_t size_bytes)
@@ -373,11 +379,12 @@ static struct message *read_report(const char *data, size_t size_bytes)
 	const size_t n = sizeof begin - 1;
 	if (size_bytes < n || size_bytes > MESSAGE_MAX_BYTES || memcmp(data, begin, n) != 0)
 		return NULL;
-	struct message *message = mem_alloc(sizeof *message);
-	message->type = MESSAGE_REPORT;
-	if (wire_read(&report_schema, data + n, size_bytes - n, &message->u.report) == 0)
-		return message;
-	free(message);
+	struct decoded *d = mem_alloc(sizeof *d);
+	d->message.type = MESSAGE_REPORT;
+	if (wire_read(&report_schema, data + n, size_bytes - n, &d->message.u.report, &d->memory) ==
+		0)
+		return &d->message;
+	free(d);
 	return NULL;
 }
 
@@ -391,7 +398,7 @@ struct message *message_decode(const void *data, size_t size_bytes, struct probl
 		return NULL;
 	int type = type_of(root, problems);
 	if (type >= 0) {
-		message = mem_alloc(sizeof *message);
+		message = mem_alloc(sizeof(struct decoded));
 		message->type = (enum message_type)type;
 		if (schema_decode(message_schema(message->type), SCHEMA_WIRE, root, &message->u,
 			    problems)) {
@@ -405,8 +412,13 @@ struct message *message_decode(const void *data, size_t size_bytes, struct probl
 
 void message_free(struct message *message)
 {
+	struct decoded *d = (struct decoded *)message;
+
 	if (!message)
 		return;
-	schema_clear(message_schema(message->type), &message->u);
-	free(message);
+	if (d->memory.texts)
+		wire_memory_clear(&d->memory);
+	else
+		schema_clear(message_schema(message->type), &message->u);
+	free(d);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define ROOM_STEP 24
 #define PHRASE(text)                                                                               \
 	{                                                                                          \
 		text, sizeof(text) - 1                                                             \
@@ -63,13 +64,21 @@ static char *abbreviate(const char *json, const char *end, char *out)
 	return mempcpy(out, json, (size_t)(end - json) + 1);
 }
 
+/* Results of one voter differ by a few digits, so the next one mostly fits into the same room. */
+static size_t room_for(size_t size_bytes)
+{
+	return (size_bytes + ROOM_STEP - 1) / ROOM_STEP * ROOM_STEP;
+}
+
 void shorthand_set(char **place, const char *json)
 {
 	size_t n = strlen(json);
 	char usual[2048], *out = n < sizeof(usual) ? usual : mem_alloc(n + 1);
 
 	n = (size_t)(abbreviate(json, json + n, out) - out);
-	*place = memcpy(mem_resize(*place, n, 1), out, n);
+	if (!*place || room_for(strlen(*place) + 1) != room_for(n))
+		*place = mem_resize(*place, room_for(n), 1);
+	memcpy(*place, out, n);
 	if (out != usual)
 		free(out);
 }

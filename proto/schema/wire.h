@@ -17,14 +17,25 @@
  * would exceed its limit; then it may have a part of the text. */
 MUST_CHECK int wire_write(struct buf *out, const struct schema *schema, const void *object);
 
+/* Owns all that an object from wire_read() points to. A report has a thousand short texts, which malloc() would scatter over
+ * the gaps of the whole heap. */
+struct wire_memory {
+	char *texts; /* one behind the other; NULL: nothing was read */
+	size_t used_bytes;
+	void **others; /* from malloc() */
+	size_t n_others;
+};
+void wire_memory_clear(struct wire_memory *memory);
+
 /*
  * Reads the members of an object from TEXT, which begins behind the opening brace, up to the end of TEXT. Returns 0,
- * and OUT is what schema_decode(SCHEMA_WIRE) would have made of it. Returns -1 for text that is wrong, and for some
- * that is only unusual, such as unknown members: schema_decode() has to judge it then. OUT holds no memory in this
+ * and OUT is what schema_decode(SCHEMA_WIRE) would have made of it, except that it is released with MEMORY, and never by
+ * schema_clear(). Returns -1 for text that is wrong, and for some
+ * that is only unusual, such as unknown members: schema_decode() has to judge it then. MEMORY is cleared in this
  * case.
  */
-MUST_CHECK int wire_read(
-	const struct schema *schema, const char *text, size_t size_bytes, void *out);
+MUST_CHECK int wire_read(const struct schema *schema, const char *text, size_t size_bytes,
+	void *out, struct wire_memory *memory);
 
 /* The text that dump_json(JSON_COMPACT | JSON_ENCODE_ANY) makes of VALUE, which has no circles. The caller frees it. */
 char *wire_tree(const json_t *value);

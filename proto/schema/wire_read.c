@@ -6,6 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema_field.h"
+#include "proto/schema/schema_internal.h"
 #include "quorate/id.h"
 
 #include <stdlib.h>
@@ -18,10 +19,65 @@
 
 struct reader {
 	const char *at, *end;
+	struct wire_memory *memory;
 	struct problems problems; /* only their number is of interest */
 };
 
 static int read_object(struct reader *r, const struct schema *schema, void *out);
+
+/* ---- memory */
+
+static void adopt(struct wire_memory *memory, void *block)
+{
+	size_t n = memory->n_others;
+
+	if (block == NULL)
+		return;
+	if ((n & (n - 1)) == 0) /* the array is full */
+		memory->others = mem_resize(memory->others, n == 0 ? 1 : 2 * n, sizeof(void *));
+	memory->others[memory->n_others++] = block;
+}
+
+/* Whether adopt_value() can take over a value of F. */
+static bool is_adoptable(const struct field *f)
+{
+	switch (f->type) {
+	case FIELD_PAIRS:
+	case FIELD_CREDENTIAL:
+	case FIELD_CREDENTIALS:
+		return false;
+	case FIELD_CUSTOM:
+		return f->custom->clear == NULL;
+	default:
+		return !field_is_secret(f); /* it would have to be wiped */
+	}
+}
+
+static void adopt_value(struct wire_memory *memory, const struct field *f, void *value)
+{
+	const struct strings *strings = value;
+
+	if (f->type == FIELD_STRING)
+		adopt(memory, *(char **)value);
+	if (f->type != FIELD_STRINGS)
+		return;
+	for (size_t i = 0; i < strings->n; i++)
+		adopt(memory, strings->item[i]);
+	adopt(memory, strings->item);
+}
+
+void wire_memory_clear(struct wire_memory *memory)
+{
+	for (size_t i = 0; i < memory->n_others; i++)
+		free(memory->others[i]);
+	free(memory->others);
+	if (memory->texts != NULL)
+		explicit_bzero(memory->texts, memory->used_bytes); /* one may be a secret */
+	free(memory->texts);
+	*memory = (struct wire_memory){0};
+}
+
+/* ---- reading */
 
 /* The next character that is not white space; NUL at the end. */
 static char peek(struct reader *r)
@@ -67,8 +123,10 @@ static int read_tree(struct reader *r, const struct field *f, void *out)
 	json_t *value = json_loadb(r->at, (size_t)(r->end - r->at), flags, &error);
 	int rc = -1;
 
-	if (value != NULL && !json_is_null(value))
+	if (value != NULL && !json_is_null(value) && is_adoptable(f)) {
 		rc = schema_decode_value(f, SCHEMA_WIRE, value, out, &r->problems);
+		adopt_value(r->memory, f, out);
+	}
 	json_decref(value);
 	r->at += rc == 0 ? error.position : 0;
 	return rc;
@@ -102,7 +160,9 @@ static int read_text(struct reader *r, const struct field *f, char **out)
 		return read_tree(r, f, out);
 	if (n > field_max(f) || (f->min > 0 && n < (size_t)f->min))
 		return -1;
-	*out = mem_copy(text, n);
+	*out = memcpy(r->memory->texts + r->memory->used_bytes, text, n);
+	(*out)[n] = '\0';
+	r->memory->used_bytes += n + 1;
 	return 0;
 }
 
@@ -183,6 +243,7 @@ static int read_list(struct reader *r, const struct field *f, struct list *out)
 	blank = mem_alloc(f->sub->size_bytes);
 	schema_defaults(f->sub, blank);
 	rc = read_items(r, f, blank, out);
+	adopt(r->memory, out->item);
 	free(blank);
 	return rc;
 }
@@ -266,16 +327,21 @@ static int read_object(struct reader *r, const struct schema *schema, void *out)
 	return take(r, '{') ? read_members(r, schema, out) : -1;
 }
 
-int wire_read(const struct schema *schema, const char *text, size_t size_bytes, void *out)
+int wire_read(const struct schema *schema, const char *text, size_t size_bytes, void *out,
+	struct wire_memory *memory)
 {
 	struct reader r; /* its problems are large, so it is not zeroed */
 
+	ensure(defaults_are_flat(schema));
+	/* With its NUL a text is shorter than with its quotes. */
+	*memory = (struct wire_memory){.texts = mem_resize(NULL, size_bytes, 1)};
+	r.memory = memory;
 	r.at = text;
 	r.end = text + size_bytes;
 	r.problems.n = r.problems.total = 0;
 	schema_defaults(schema, out);
 	if (read_members(&r, schema, out) == 0 && peek(&r) == '\0' && r.at == r.end)
 		return 0;
-	schema_clear(schema, out);
+	wire_memory_clear(memory);
 	return -1;
 }

@@ -423,7 +423,8 @@ int main(int argc, char **argv)
 		same_text(m);
 		same_tree(m);
 		damaged(m);
-		message_free(m);
+		schema_clear(message_schema(m->type), &m->u);
+		free(m);
 	}
 	edges();
 	unusual_trees();
