@@ -404,7 +404,7 @@ class Network:
         if os.environ.get("QUORATE_LAB_NAMESPACES") != "1":
             raise Skip("needs network namespaces (root, or unprivileged user namespaces)")
         self.lab, self.n = lab, 0
-        run("ip", "address", "add", "10.77.0.1/32", "dev", "lo")
+        run("ip", "address", "replace", "10.77.0.1/32", "dev", "lo")  # a test may have several labs in turn
 
     def site(self, name):
         self.n += 1
@@ -419,6 +419,7 @@ class NetworkSite:
         own = os.readlink("/proc/self/ns/net")
         wait_for(lambda: os.readlink(f"/proc/{self.holder.pid}/ns/net") != own, "a network namespace", asserts=False)
         self.prefix = ["nsenter", "-t", str(self.holder.pid), "-n", "--"]
+        subprocess.run(["ip", "link", "delete", self.wire], capture_output=True)  # the kernel removes that of an earlier lab with a delay
         run("ip", "link", "add", self.wire, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
         run("ip", "address", "add", f"10.77.{number}.1/24", "dev", self.wire)
         run("ip", "link", "set", self.wire, "up")
