@@ -75,6 +75,35 @@ static void drop_tls(json_t *complete, const json_t *own)
 				json_object_get(complete, about_tls[i][0]), about_tls[i][1]);
 }
 
+static bool names_a_value(const json_t *same)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach ((json_t *)(uintptr_t)same, name, value)
+		if (json_is_true(value) ||
+			(json_is_string(value) &&
+				(strcmp(name, "certificate") != 0 ||
+					strcmp(json_string_value(value), "none") != 0)))
+			return true;
+	return false;
+}
+
+/* A monitor compares one value, so its own replaces the default one. Without any, the defaults for its alerts are for others. */
+static void settle_same(json_t *complete, const json_t *own)
+{
+	static const char *const of_alert[] = {"differs_after", "changed"};
+	json_t *same = json_object_get(json_object_get(own, "expect"), "same");
+	json_t *expect = json_object_get(complete, "expect");
+
+	if (names_a_value(same))
+		json_object_set(expect, "same", same);
+	for (size_t i = 0;
+		i < ARRAY_LEN(of_alert) && !names_a_value(json_object_get(expect, "same")); i++)
+		if (!json_object_get(json_object_get(own, "alert"), of_alert[i]))
+			json_object_del(json_object_get(complete, "alert"), of_alert[i]);
+}
+
 json_t *files_complete(const json_t *defaults, const json_t *monitor)
 {
 	int kind = kind_of(defaults, monitor);
@@ -95,6 +124,8 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 	if (defaults && kind >= 0 && check_traits(kind)->tls == TLS_WHEN_ASKED &&
 		!monitor_asks_for_tls(json_object_get(complete, "request")))
 		drop_tls(complete, monitor);
+	if (defaults)
+		settle_same(complete, monitor);
 	return complete;
 }
 

@@ -323,6 +323,14 @@ def test_agreement_options(lab):
     back = c.api.items(f"{V1}/monitors")[0]
     equal((back["expect"], back["alert"]), (made["expect"], made["alert"]), "the monitor from the export")
 
+    defaults = {"enabled": False, "alert": {"differs_after": "1h"}}
+    monitors = [{"name": "plain", "http": "http://localhost:9/"}, {"name": "own", "http": "http://localhost:9/", "expect": VERSION}]
+    for more, expected in (({}, None), ({"expect": {"same": {"body": True}}}, {"differs_after": "1h"})):
+        done = lab.cli(c, "apply", "-f", write(lab.file("defaults.yml"), json.dumps({"defaults": {**defaults, **more}, "monitors": monitors})))
+        equal(done.returncode, 0, done.stderr)
+        made = {m["name"]: m for m in c.api.items(f"{V1}/monitors")}
+        equal((made["plain"].get("alert"), made["own"]["alert"], made["own"]["expect"]), (expected, defaults["alert"], VERSION), "with defaults")
+
 
 @needs("browser", seconds=60)
 def test_agreement_dashboard(lab):
@@ -335,13 +343,12 @@ def test_agreement_dashboard(lab):
     browser = Browser(lab)
     log_in(lab, c, browser)
     differs, changed = (wait_for(lambda: c.alerts(kind=kind), kind, 60)[0]["case"] for kind in ("differs", "changed"))
-    for path, name in ((f"monitors/{monitor}", "monitor"), (f"alerts/{differs}", "differs")):
+    for path in (f"alerts/{differs}", f"monitors/{monitor}"):
         browser.open(f"http://127.0.0.1:{c.port}/{path}")
         browser.wait_text("main", '2 of 3 seats see "<b>42</b>"; others: "41"', 60)
-        look(browser, f"agreement-{name}")
+    look(browser, "agreement-monitor")
     browser.open(f"http://127.0.0.1:{c.port}/alerts/{changed}")
     browser.wait_text("main", 'in place of "41"', 60)
-    look(browser, "agreement-changed")
     press(browser, "Accept the new value")
     wait_accepted(c, monitor, "<b>42</b>")
 
@@ -361,8 +368,8 @@ def test_agreement_released_probes(lab):
         c = lab.coordinator(door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]}).start()
         lab.regions(c)
         joined(lab, c, NOW, Released(version))
-        body = {"name": "key", "type": "tls", "target": f"localhost:{port}", "request": {"verify": False}, "interval": "1s",
-                "expect": {"same": {"certificate": "key"}}}
+        body = {"name": "key", "type": "http", "target": f"https://localhost:{port}/healthz", "request": {"verify": False}, "interval": "10s",
+                "expect": {"status": ["2xx", "4xx"], "same": {"certificate": "key"}}}
         refused = c.api.call("POST", f"{V1}/monitors", body)
         check(refused.status == 422 and "is too old for expect.same" in refused.json["errors"][0]["message"], refused)
         lab.wait_connected(c, lab.probe(c, "tokyo-2", TOKYO).start())
