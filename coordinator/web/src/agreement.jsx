@@ -7,12 +7,10 @@ export const Agreement = ({ of }) =>
   of ? (
     <section aria-labelledby="agreement">
       <h2 id="agreement">{t('agreement')}</h2>
-      <ul class="plain">
-        {of.findings.map((f) => (
-          <li key={f.words}>
-            <bdi>{f.words}</bdi>
-          </li>
-        ))}
-      </ul>
+      {of.findings.map((f) => (
+        <p key={f.words}>
+          <bdi>{f.words}</bdi>
+        </p>
+      ))}
     </section>
   ) : null;
