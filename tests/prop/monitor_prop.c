@@ -109,6 +109,9 @@ static void fill_custom(const struct field *f, void *out)
 			(struct seen_value){.hash = {{0, (uint8_t)luck(256), 1}},
 				.text = luck(2) ? mem_strdup("a \"b\"\n") : NULL,
 				.mixed = luck(2)};
+	} else if (f->custom == &click_custom) {
+		struct click *click = out;
+		*(luck(2) ? &click->text : &click->selector) = luck_text(NAME_LETTERS, 1, 50);
 	} else if (f->custom == &reason_custom) {
 		*(int *)out = (int)luck(REASON_COUNT);
 	} else {
@@ -246,7 +249,7 @@ static void fill_field(const struct field *f, const struct scope *scope, void *o
 			id->byte[i] = (uint8_t)(luck(255) + 1);
 		return;
 	case FIELD_STRINGS:
-		if (f->check == foreign_hosts_check)
+		if (f->check == foreign_hosts_check || f->check == browser_hosts_check)
 			fill_hosts(out);
 		else
 			fill_strings(out, field_max(f));
@@ -766,6 +769,22 @@ static void obey_steps(struct monitor *m)
 	journey_settle(m);
 }
 
+static void obey_browser(struct monitor *m)
+{
+	m->request.family = m->request.family == FAMILY_BOTH ? FAMILY_AUTO : m->request.family;
+	m->expect.largest_paint = m->expect.response_time;
+	for (size_t i = 0; i < m->steps.n; i++) {
+		struct journey_step *s = (struct journey_step *)m->steps.item + i;
+		free(s->name);
+		s->name = mem_printf("step %zu", i);
+		mem_set(&s->url, luck(2) ? "#/cart" : NULL);
+		for (size_t k = 0; k < s->fill.n; k++)
+			if (s->fill.item[k].secret == NULL)
+				mem_set(&s->fill.item[k].value, "typed");
+		order(&s->expect.response_time.warning_ms, &s->expect.response_time.critical_ms);
+	}
+}
+
 static void obey_forecast(struct monitor *m)
 {
 	struct forecast_policy *f = &m->alert.forecast;
@@ -835,7 +854,8 @@ static void obey(struct monitor *m)
 	static const char *const targets[] = {"edge.example.net", "[2001:db8::1]:443",
 		"https://example.com/", "http://x/?y", "mail.example.com", ".", "example.com",
 		"check.ssh_1", "https://example.com/", "[2001:db8::1]:5060", "time.example.net",
-		"[2001:db8::1]:50051", "https://example.com/", "*/5 0-6/2 * jan mon"};
+		"[2001:db8::1]:50051", "https://example.com/", "https://example.com/#/a",
+		"*/5 0-6/2 * jan mon"};
 	struct expect *e = &m->expect;
 
 	mem_set(&m->target,
@@ -854,8 +874,9 @@ static void obey(struct monitor *m)
 		return;
 	}
 	obey_client_certificate(m);
-	m->interval_ms =
-		luck_between(m->type == CHECK_REGISTRATION ? 3600000 : 20000, INTERVAL_MAX_MS);
+	m->interval_ms = luck_between(
+		m->type == CHECK_REGISTRATION || m->type == CHECK_BROWSER ? 3600000 : 20000,
+		INTERVAL_MAX_MS);
 	m->timeout_ms = luck_between(1000, 20000);
 	m->quorum.gap_ms = luck_between(100, 15000);
 	order(&e->response_time.warning_ms, &e->response_time.critical_ms);
@@ -919,6 +940,8 @@ static void obey(struct monitor *m)
 	}
 	obey_addresses(m);
 	obey_verdict(m);
+	if (m->type == CHECK_BROWSER)
+		obey_browser(m);
 	obey_forecast(m);
 	obey_same(m);
 	obey_unusual(&m->alert.unusual);
