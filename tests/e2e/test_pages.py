@@ -182,6 +182,15 @@ def test_page_agreement(lab: Lab) -> None:
 
 
 @needs("netns", "root", "peers")
+def test_page_browser(lab: Lab) -> None:
+    """docs/browser.md: its file and its command make monitors, before there is a probe."""
+    m = Machine(lab).start()
+    m.sh("echo password | quorate secret set shop-monitor", "the secret")
+    Page(m, "docs/browser.md").follow()
+    check("#password" in m.sh("quorate monitor show 'shop in a browser'", "the monitor"), "its steps are shown")
+
+
+@needs("netns", "root", "peers")
 def test_page_ci(lab: Lab) -> None:
     """docs/ci.md: its commands and its job pass for a shop that is up."""
     m = Machine(lab).start("tokyo", "frankfurt", "virginia")

@@ -108,6 +108,7 @@ static void every_option_of_ours_stays(void **state UNUSED)
 	static const char *const targets[CHECK_KIND_COUNT] = {[CHECK_HTTP] = "https://a.test/",
 		[CHECK_REDIRECT] = "https://a.test/",
 		[CHECK_WEBSOCKET] = "wss://a.test/",
+		[CHECK_BROWSER] = "https://a.test/",
 		[CHECK_TCP] = "a.test:1",
 		[CHECK_TLS] = "a.test:1"};
 	struct monitor_options *options = monitor_options_new();
