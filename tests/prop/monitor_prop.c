@@ -350,6 +350,11 @@ static bool same_custom(const struct field_custom *custom, const void *a, const 
 {
 	if (custom == &scalar_custom || strcmp(custom->json_schema, "{}") == 0)
 		return same_texts(*(char *const *)a, *(char *const *)b);
+	if (custom == &click_custom)
+		return same_texts(
+			       ((const struct click *)a)->text, ((const struct click *)b)->text) &&
+		       same_texts(((const struct click *)a)->selector,
+			       ((const struct click *)b)->selector);
 	if (custom == &number_custom)
 		return *(const double *)a == *(const double *)b ||
 		       (isnan(*(const double *)a) && isnan(*(const double *)b));
