@@ -75,6 +75,7 @@ export default {
   no_vote: 'no result',
   silent: 'no result for {time}',
   d_down: '{n} of {of} regions report down; the quorum is {need}.',
+  d_overruled: '{n} of {of} regions report down, but other probes there reach the target.',
   d_up: '{n} of {of} regions report up; the quorum is {need}.',
   d_warning: '{n} of {of} regions report a warning.',
   d_degraded: '{n} of {of} regions report a problem, fewer than the quorum for down.',
