@@ -88,6 +88,8 @@ export default {
   'l_forecast.unit': '単位',
   'l_alert.unusual': '通常より遅い応答',
   'l_unusual.factor': '倍率',
+  'h_unusual.factor': '通常の応答時間に対するしきい値の倍率。1.5 など（1.2〜10）を入力すると有効になります。',
+  'h_unusual.for': 'すべての応答がしきい値を超え続ける時間（5m〜6h、デフォルトは 15m）。',
   'l_unusual.for': '継続時間',
   'l_request.family': 'アドレスファミリー',
   'l_request.addresses': 'チェックするアドレス',
