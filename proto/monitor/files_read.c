@@ -9,6 +9,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
+#include "quorate/duration.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -89,19 +90,26 @@ static bool names_a_value(const json_t *same)
 	return false;
 }
 
-/* A monitor compares one value, so its own replaces the default one. Without any, the defaults for its alerts are for others. */
+/*
+ * A monitor compares one value, so its own replaces the default one. Without any, the defaults for its alerts are for other
+ * monitors. Invalid ones stay, so that they are reported.
+ */
 static void settle_same(json_t *complete, const json_t *own)
 {
-	static const char *const of_alert[] = {"differs_after", "changed"};
 	json_t *same = json_object_get(json_object_get(own, "expect"), "same");
-	json_t *expect = json_object_get(complete, "expect");
+	json_t *expect = json_object_get(complete, "expect"),
+	       *alert = json_object_get(complete, "alert");
+	int64_t ms;
 
 	if (names_a_value(same))
 		json_object_set(expect, "same", same);
-	for (size_t i = 0;
-		i < ARRAY_LEN(of_alert) && !names_a_value(json_object_get(expect, "same")); i++)
-		if (!json_object_get(json_object_get(own, "alert"), of_alert[i]))
-			json_object_del(json_object_get(complete, "alert"), of_alert[i]);
+	if (names_a_value(json_object_get(expect, "same")))
+		return;
+	if (!value_at(own, "alert.changed") && json_is_boolean(json_object_get(alert, "changed")))
+		json_object_del(alert, "changed");
+	if (!value_at(own, "alert.differs_after") &&
+		duration_parse(value_text(alert, "differs_after", ""), &ms) == 0)
+		json_object_del(alert, "differs_after");
 }
 
 json_t *files_complete(const json_t *defaults, const json_t *monitor)
