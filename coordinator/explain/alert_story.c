@@ -237,9 +237,12 @@ static void tell_act(
 }
 
 /* A close by hand while the cause of the alert goes on. */
-static void say_closed_by(struct buf *words, const char *by)
+static void say_closed_by(struct buf *words, const json_t *alert, const char *by)
 {
-	say(words, "closed by hand, by %s, while its cause lasted", by);
+	bool accepts = is(alert, "kind", alert_kind_names[ALERT_CHANGED]);
+
+	say(words, "closed by hand, by %s, %s", by,
+		accepts ? "which accepted the new value" : "while its cause lasted");
 }
 
 /* What people did before the alert was reopened. */
@@ -252,7 +255,7 @@ static void tell_past_acts(json_t *story, const json_t *alert)
 		struct buf words;
 		buf_init(&words, WORDS_MAX_BYTES);
 		if (is(act, "what", "closed"))
-			say_closed_by(&words, member_text(act, "by"));
+			say_closed_by(&words, alert, member_text(act, "by"));
 		else
 			say(&words, "%s by %s", member_text(act, "what"), member_text(act, "by"));
 		add(story, member_text(act, "at"), &words);
@@ -310,7 +313,7 @@ static void tell_close(json_t *story, const json_t *alert)
 
 	buf_init(&words, WORDS_MAX_BYTES);
 	if (by)
-		say_closed_by(&words, by);
+		say_closed_by(&words, alert, by);
 	else if (because)
 		say(&words, "closed, because %s", because);
 	else

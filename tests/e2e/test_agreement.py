@@ -337,7 +337,7 @@ def test_agreement_dashboard(lab):
     """The editor tries a value, the pages show who sees what, and a button accepts a change."""
     c = lab.coordinator().start()
     cdn = Cdn(lab, c)
-    monitor = lab.monitor(c, "release", "http", cdn.url("/stale"), expect=VERSION, alert={"differs_after": "0s", "changed": True}, **PATIENT)
+    monitor = lab.monitor(c, "release", "http", cdn.url("/stale"), expect=VERSION, alert={"differs_after": "3s", "changed": True}, **PATIENT)
     wait_seen(c, monitor, "41")
     cdn.release("<b>42</b>")
     browser = Browser(lab)
