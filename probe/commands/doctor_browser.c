@@ -68,7 +68,7 @@ void doctor_browser_report(struct doctor *d)
 {
 	const char *path = d->conf.browser_socket;
 	struct stat st;
-	if (!d->readable)
+	if (!d->readable || d->options->quiet) /* a browser is too heavy for a health check */
 		return;
 	if (d->conf.browsers_at_once == 0 ||
 		!strings_have(&d->conf.types, check_kind_names[CHECK_BROWSER])) {
