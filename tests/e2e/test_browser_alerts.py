@@ -2,7 +2,9 @@
 """What the coordinator does for browser monitors. The probes are mocks that speak the link, since a real one neither sends a broken
 screenshot nor is of another release; test_browser_quorum.py has real ones."""
 import base64
+import contextlib
 import os
+import re
 import sqlite3
 import threading
 import time
@@ -26,11 +28,15 @@ class MockProbe:
         self.name, self.sequence = name, 0
         self.token = lab.secret(c.api.must("POST", f"{V1}/probes", {"name": name, "region": name})["token"])
         self.asked: list[dict[str, str]] = []
+        self.lock, self.ended = threading.Lock(), threading.Event()
         self.join(c, **capabilities)
+        lab.closers.append(self.ended.set)
+        threading.Thread(target=self.beat, daemon=True).start()
 
     def join(self, c: Coordinator, **capabilities: Any) -> None:
-        self.wire = Wire(c.report_port, timeout=60)
-        self.session = self.wire.hello(self.name, self.token, **{"types": ["http", "browser"], **capabilities})
+        with self.lock:
+            self.wire = Wire(c.report_port, timeout=60)
+            self.session = self.wire.hello(self.name, self.token, **{"types": ["http", "browser"], **capabilities})
         threading.Thread(target=self.poll, args=(Wire(c.orders_port, timeout=60), self.session), daemon=True).start()
         self.report()
 
@@ -43,8 +49,17 @@ class MockProbe:
         except OSError:  # the coordinator has ended
             wire.close()
 
+    def beat(self) -> None:
+        with contextlib.suppress(OSError):  # the coordinator has ended
+            while not self.ended.wait(5):
+                self.ask()
+
+    def ask(self, **members: Any) -> Any:
+        with self.lock:
+            return self.wire.ask({"type": "report", "session": self.session, **members})
+
     def report(self, **members: Any) -> None:
-        receipt = self.wire.ask({"type": "report", "session": self.session, **members})
+        receipt = self.ask(**members)
         check(receipt["status"] in ("stored", "seen"), f"the receipt: {receipt}")
 
     def vote(self, monitor: str, verdict: str, **more: Any) -> None:
@@ -81,15 +96,20 @@ def picture_of(c: Coordinator, case: str) -> Any:
 
 
 def link_in(lab: Lab, chat: Receiver, case: str) -> str:
-    text = wait_for(lambda: next((t for d in list(chat.deliveries) if case in (t := d.json["text"]) and "/ack/" in t), None), "the message")
+    text = wait_for(lambda: next((t for d in list(chat.deliveries) if case in (t := d.json["text"]) and "/ack/" in t), None), "the message", 90)
     return "/ack/" + str(lab.secret(text.partition("/ack/")[2].split()[0]))
 
 
-@needs(seconds=10)
+def pictures_behind(c: Coordinator, link: str) -> list[bytes]:
+    """The screenshots that the page of LINK shows."""
+    return [c.api.get(path, key=None).body for path in re.findall(r'<img [^>]*src="([^"]+)"', c.api.get(link, key=None).body.decode())]
+
+
+@needs(seconds=35)
 def test_browser_picture(lab: Lab) -> None:
     """The alert is sent before its screenshot exists. Only a JPEG from a probe that was asked is kept, and only its organization gets it."""
     chat = Receiver(lab, "chat")
-    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url}]).start()
+    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url, "digest": "30s"}]).start()
     probes = [MockProbe(lab, c, name, browser_checks_per_minute=10) for name in ("tokyo", "paris", "lima")]
     keys = {}
     for name in ("acme", "globex"):
@@ -120,9 +140,8 @@ def test_browser_picture(lab: Lab) -> None:
     equal((sorted(own["picture"]), own["picture"]["region"]), (["region", "taken_at"], third.name), "what the customer sees")
     equal(own["observed"]["failed_requests"], FAILED, "the failed requests")
     equal([c.api.get(path, key=key).status for key in (keys["acme"], keys["globex"], None)], [200, 404, 401], "who gets it")
-    check(f'<img src="{link}/picture"'.encode() in c.api.get(link, key=None).body, "the page of the link shows it")
-    equal(c.api.get(f"{link}/picture", key=None).body, JPEG, "the screenshot of the link")
-    equal(c.api.get(f"/ack/{'0' * 32}/picture", key=None).status, 404, "another link")
+    equal(pictures_behind(c, link), [JPEG], "the screenshot on the page of the link")
+    equal(c.api.get(f"/ack/{'0' * 32}/{alert['id']}/picture", key=None).status, 404, "another link")
     for command in (("alert", "show"), ("explain",)):
         check(f"quorate alert picture {case} FILE" in lab.cli(c, *command, case).stdout, f"the hint of {command}")
     check("<app>.js: status 404" in lab.cli(c, "alert", "show", case).stdout, "the failed requests in the terminal")
@@ -132,10 +151,13 @@ def test_browser_picture(lab: Lab) -> None:
     probes[1].send(next_request(probes[1:2])[1], JPEG[:100])
     equal(picture_of(c, newer["case"]).body, JPEG[:100], "the screenshot of another alert")
     equal(c.api.get(f"{V1}/alerts/{without['case']}/picture").status, 404, "an alert without one")
+    equal(c.api.get(f"{link}/{newer['id']}/picture", key=None).status, 404, "the link of another alert")
+    equal(pictures_behind(c, link_in(lab, chat, newer["case"])), [JPEG[:100]], "the screenshots behind the link of a digest")
 
     c.api.must("DELETE", f"{V1}/monitors/{alert['monitor']['id']}")
     c.stop()
     c.start()
+    equal(pictures_behind(c, link), [JPEG], "the screenshot of the link, after the alert has closed")
     equal(lab.cli(c, "alert", "picture", case.lower(), lab.file("shop.jpg")).returncode, 0, "saving it, closed and after a restart")
     with open(lab.file("shop.jpg"), "rb") as file:
         equal(file.read(), JPEG, "the file")

@@ -9,7 +9,7 @@ from lab import Lab, check, equal, wait_for
 from names import Unbound
 from needs import needs
 from peers import Receiver
-from test_browser_alerts import link_in, picture_of
+from test_browser_alerts import link_in, picture_of, pictures_behind
 
 V1 = "/api/v1"
 
@@ -62,7 +62,7 @@ def test_browser_quorum(lab: Lab) -> None:
     shop.files["/"] = ("text/html", '<!doctype html><link rel=icon href="data:,"><h1>Shop</h1><p id=app>Loading</p><script src=/app.js></script>' +
                        "".join(f"<img src=http://{host}/a.svg>" for host in images))
     chat = Receiver(lab, "chat")
-    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url}]).start()
+    c = lab.coordinator(channels=[{"name": "chat", "slack": chat.url, "digest": "0s"}]).start()
     lab.trio(c, browser_socket=BrowserSocket(lab).path, allow=["127.0.0.1/32", "127.0.0.2/32"], name_servers=[names.address])
     url = f"http://shop.test:{shop.server_port}/"
     plain = lab.monitor(c, "plain", "http", url, interval="10s", timeout="10s")
@@ -82,7 +82,7 @@ def test_browser_quorum(lab: Lab) -> None:
 
     jpeg = picture_of(c, alert["case"]).body
     check(min(size_of(jpeg)) >= 400 and jpeg.endswith(b"\xff\xd9"), f"a whole screenshot: {size_of(jpeg)}")
-    equal(c.api.get(link_in(lab, chat, alert["case"]) + "/picture", key=None).body, jpeg, "the screenshot behind the message's link")
+    equal(pictures_behind(c, link_in(lab, chat, alert["case"])), [jpeg], "the screenshot behind the message's link")
     check("app.js" in chat.deliveries[0].json["text"].replace("\u200b", ""), "the message names the script")
     print(lab.cli(c, "alert", "show", alert["case"]).stdout)
 

@@ -12,7 +12,7 @@ from lab import Coordinator, Lab, Probe, check, equal, free_port, wait_for
 from needs import needs
 from oidc import MockProvider
 from peers import Receiver, Site, Stream
-from test_browser_alerts import JPEG, MockProbe, fail, link_in, next_request, picture_of
+from test_browser_alerts import JPEG, MockProbe, fail, link_in, next_request, picture_of, pictures_behind
 
 V1 = "/api/v1"
 
@@ -25,7 +25,7 @@ def contract_of(c: Coordinator) -> Contract:
 def start(lab: Lab) -> tuple[Coordinator, Receiver, Receiver, Contract, list[Probe]]:
     """A coordinator that has everything its API speaks of: a door, a channel for programs, one for people, and a trio of probes."""
     receiver, chat, port = Receiver(lab), Receiver(lab, "chat"), free_port()
-    channels = [receiver.channel, {"name": "chat", "slack": chat.url}]
+    channels = [receiver.channel, {"name": "chat", "slack": chat.url, "digest": "0s"}]
     coordinator = lab.coordinator(channels=channels, door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]}).start()
     contract = contract_of(coordinator)
     probes = lab.trio(coordinator)
@@ -217,7 +217,7 @@ def use_pictures(lab: Lab, c: Coordinator, chat: Receiver) -> None:
     case = fail(c, [probe], "page")["case"]
     probe.send(next_request([probe])[1], JPEG)
     picture_of(c, case)
-    equal(c.api.get(link_in(lab, chat, case) + "/picture", key=None).status, 200, "the screenshot of the link")
+    equal(pictures_behind(c, link_in(lab, chat, case)), [JPEG], "the screenshot of the link")
     for path in ("monitors/page", "probes/lima", "regions/lima"):
         c.api.must("DELETE", f"{V1}/{path}")
 

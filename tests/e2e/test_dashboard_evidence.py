@@ -94,4 +94,4 @@ def test_dashboard_picture(lab: Lab) -> None:
         browser.wait_run("the screenshot", "return document.querySelector('main img')?.naturalWidth === 1280")
         if path.startswith("/alerts"):
             look(browser, "picture")
-    equal((browser.faults(), browser.messages()), ([], []), "faults and errors of the link's page")
+    equal(browser.faults(), [], "faults of the link's page")

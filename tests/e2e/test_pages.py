@@ -185,8 +185,8 @@ def test_page_agreement(lab: Lab) -> None:
 def test_page_browser(lab: Lab) -> None:
     """docs/browser.md: its file and its command make monitors, before there is a probe."""
     m = Machine(lab).start()
-    m.sh("echo password | quorate secret set shop-monitor", "the secret")
     Page(m, "docs/browser.md").follow()
+    m.sh(f"quorate apply -f {MONITORS}", "the file")
     check("#password" in m.sh("quorate monitor show 'shop in a browser'", "the monitor"), "its steps are shown")
 
 

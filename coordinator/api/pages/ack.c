@@ -110,12 +110,6 @@ static void handle_ack_page(struct api_request *r)
 	json_decref(alert);
 }
 
-static void handle_ack_picture(struct api_request *r)
-{
-	if (knows_link(r))
-		reply_alert_picture(r, value_text(r->context, "alert", ""));
-}
-
 /* The page says what has become of the alert, also when somebody else was faster. */
 static void show_result(struct api_request *r)
 {
@@ -191,12 +185,26 @@ static void handle_ack_one(struct api_request *r)
 		reply_page(r, NULL);
 }
 
+/* The path has the alert's id, by which the link of one alert works also after that has closed. */
+static void handle_ack_picture(struct api_request *r)
+{
+	if (!knows_link(r))
+		return;
+	json_t *alert = alerts_find(r->coordinator->alerts, r->params[1]);
+	if (strcmp(r->params[1], value_text(r->context, "alert", "")) == 0 ||
+		(alert && is_about(r, value_text(alert, "case", ""))))
+		reply_alert_picture(r, r->params[1]);
+	else
+		reply_page(r, NULL);
+	json_decref(alert);
+}
+
 static const struct route routes[] = {
 	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
 		.gives = "page", .statuses = "503",
 		.summary = "The page that the acknowledgement link of a notification opens."},
-	{"GET", "/ack/{link}/picture", "showAcknowledgementPicture", NO_KEY, handle_ack_picture,
-		.private_path = true, .gives = "jpeg", .statuses = "503",
+	{"GET", "/ack/{link}/{alert}/picture", "showAcknowledgementPicture", NO_KEY,
+		handle_ack_picture, .private_path = true, .gives = "jpeg", .statuses = "503",
 		.summary = "The screenshot that the acknowledgement page shows."},
 	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
 		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",

@@ -213,6 +213,14 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 	return b;
 }
 
+static void put_picture(struct buf *out, const struct ack_page *page, const json_t *alert)
+{
+	if (page->secret && json_object_get(alert, "picture"))
+		put(out, "<p><img loading=\"lazy\" src=\"/ack/%s/%s/picture\" alt=\"%s\"></p>\n",
+			page->secret, value_text(alert, "id", ""),
+			phrases[PICTURE][page->language]);
+}
+
 static void put_alert(struct buf *out, const struct ack_page *page, const struct bulletin *b)
 {
 	put_head(out, page, moods[bulletin_color(b)]);
@@ -225,9 +233,7 @@ static void put_alert(struct buf *out, const struct ack_page *page, const struct
 	else
 		put_who(out, page, page->alert);
 	put_rows(out, b, b->n);
-	if (page->secret && json_object_get(page->alert, "picture"))
-		put(out, "<p><img src=\"/ack/%s/picture\" alt=\"%s\"></p>\n", page->secret,
-			phrases[PICTURE][page->language]);
+	put_picture(out, page, page->alert);
 	if (b->url) {
 		put(out, "<p><a href=\"");
 		put_text(out, b->url);
@@ -256,6 +262,7 @@ static void put_item(struct buf *out, const struct ack_page *page, const json_t 
 	else
 		put_who(out, page, alert);
 	put_rows(out, b, ROWS_OF_ITEM);
+	put_picture(out, page, alert);
 	bulletin_free(b);
 }
 
