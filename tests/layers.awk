@@ -73,7 +73,7 @@ BEGIN {
 	allow("coordinator/api/http", "i18n registry")
 	allow("coordinator/api/pages", "registry signon explain api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")
-	allow("coordinator/fleet", "/proto/link core registry verdicts")
+	allow("coordinator/fleet", "/proto/link core store registry verdicts")
 	allow("coordinator/acme", "")
 	allow("coordinator/door", "/proto/link registry alerts acme fleet")
 	allow("coordinator/store/sqlite", "store/pack store")

@@ -5,6 +5,7 @@
  */
 #include "coordinator/fleet/internal.h"
 
+#include "coordinator/store/expect.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -217,6 +218,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	w = mem_alloc(sizeof(*w));
 	w->fleet = f;
 	b = store_batch_new(f->c->store);
+	store_batch_expect(b, report->results.n);
 	for (size_t i = 0; i < report->results.n; i++)
 		w->incomplete |= !take_result(f, m, probe, &results[i], b, &text);
 	buf_clear(&text);

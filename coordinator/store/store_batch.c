@@ -4,6 +4,7 @@
  * writer.
  */
 #include "coordinator/store/backend.h"
+#include "coordinator/store/expect.h"
 
 #include "proto/base/mem.h"
 #include "proto/schema/wire.h"
@@ -11,8 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DOCUMENT_BYTES  512 /* of a usual result */
-#define BLOCK_DOCUMENTS 64
+#define DOCUMENT_BYTES 1024 /* few results have more */
 
 struct store_batch *store_batch_new(struct store *store)
 {
@@ -39,16 +39,20 @@ bool store_batch_is_empty(const struct store_batch *b)
 	return b->n_ops == 0;
 }
 
+void store_batch_expect(struct store_batch *b, size_t n)
+{
+	b->room_ops = b->n_ops + n;
+	b->ops = mem_resize(b->ops, b->room_ops, sizeof(*b->ops));
+}
+
 static struct op *batch_add(struct store_batch *b, enum op_kind kind)
 {
 	enum queue_kind queue =
 		kind == OP_RESULT || kind == OP_PURGE_RESULTS ? QUEUE_RESULTS : QUEUE_STATE;
 	ensure(b->n_ops == 0 || b->queue == queue); /* results or state, not both */
 	b->queue = queue;
-	if (b->n_ops == b->room_ops) {
-		b->room_ops = b->room_ops ? b->room_ops * 2 : 4;
-		b->ops = mem_resize(b->ops, b->room_ops, sizeof(*b->ops));
-	}
+	if (b->n_ops == b->room_ops)
+		store_batch_expect(b, b->n_ops ? b->n_ops : 4);
 	struct op *op = &b->ops[b->n_ops++];
 	memset(op, 0, sizeof(*op));
 	op->kind = kind;
@@ -285,9 +289,9 @@ static const char *op_document(struct store_batch *b, struct op *op, const char 
 	size_t size_bytes = strlen(text) + 1;
 
 	if (size_bytes > b->spare_bytes) {
+		size_t each_bytes = size_bytes < DOCUMENT_BYTES ? size_bytes : DOCUMENT_BYTES;
 		b->spare_bytes =
-			size_bytes + (b->n_ops < BLOCK_DOCUMENTS ? b->n_ops - 1 : BLOCK_DOCUMENTS) *
-					     DOCUMENT_BYTES;
+			size_bytes + (b->room_ops - b->n_ops) * (each_bytes + each_bytes / 8);
 		b->spare = mem_resize(NULL, b->spare_bytes, 1);
 		op_keep(op, b->spare);
 	}

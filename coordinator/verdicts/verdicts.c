@@ -532,7 +532,10 @@ bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint
 	__builtin_prefetch(wd->evidence);
 	for (size_t at = 0; at < PREFETCH_BYTES; at += CACHE_LINE_BYTES)
 		__builtin_prefetch((const char *)wd->w + at);
-	return watch_find(wd->w, probe_key) >= 0;
+	int i = watch_find(wd->w, probe_key);
+	if (i >= 0)
+		__builtin_prefetch(wd->evidence[i].shorthand);
+	return i >= 0;
 }
 
 enum vote_outcome verdicts_result(

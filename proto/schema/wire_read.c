@@ -16,6 +16,7 @@
 #define DIGITS_MAX  18 /* of a number that surely fits */
 #define QUOTED_MAX  40 /* of an id or time */
 #define FIRST_ITEMS 16
+#define GROWTH      32
 
 struct reader {
 	const char *at, *end;
@@ -203,7 +204,9 @@ static int read_items(struct reader *r, const struct field *f, const void *blank
 		if (out->n == field_max(f))
 			return -1;
 		if (out->n == room) {
-			room = room == 0 ? FIRST_ITEMS : 2 * room;
+			/* In few steps: a large block is slow to find when the heap has many gaps. */
+			room = room == 0 ? FIRST_ITEMS : GROWTH * room;
+			room = room < field_max(f) ? room : field_max(f);
 			out->item = mem_resize(out->item, room, size_bytes);
 		}
 		void *item = (char *)out->item + out->n++ * size_bytes;

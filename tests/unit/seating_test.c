@@ -253,6 +253,7 @@ static void test_copy_has_room_for_the_rule_and_the_last_burst(void **state)
 	rule.rounds = 1;
 	rule.failures = (struct failure_rule){200000, 10, 50};
 	keep_copy(&k, carried(k.w, &rule, 3, seats));
+	assert_int_equal(k.w->round_room, 2);
 	watch_ballots(k.w, k.w->burst.first_round + 1, ballots);
 	assert_int_equal(ballots[0].vote.verdict, VERDICT_DOWN);
 	failures_add(k.w->voter[2].failures, &rule.failures, 0, true);
