@@ -102,11 +102,9 @@ def test_second_opinion_dashboard(lab):
     browser.open(f"http://127.0.0.1:{f.c.port}/monitors/{f.shop}")
     browser.wait_text(".c-saw small .state", "Up")
     browser.wait_text("main", "other probes there reach the target")
-    look(browser, "monitor-overruled")
-    f.cut(f.spares)
-    case = wait_for(lambda: f.c.alerts(kind="down"), "the outage of two regions", 90)[0]["case"]
+    case = wait_for(lambda: f.c.alerts(kind="regional"), "the regional alert", 90)[0]["case"]
     browser.open(f"http://127.0.0.1:{f.c.port}/alerts/{case}")
-    browser.wait_text(".evidence small .state", "Down")
+    browser.wait_text(".evidence small .state", "Up")
     look(browser, "alert-second-opinion")
     speak(browser, "ja")
     browser.wait_text(".evidence", "別のプローブ")

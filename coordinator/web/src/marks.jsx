@@ -55,7 +55,7 @@ export const State = ({ state }) => (
 /** What another probe of the region saw in a disputed outage. @param {{ vote: Said | undefined }} props */
 export function Opinion({ vote }) {
   const state = vote?.second_opinion?.state;
-  if (!state || state === 'unasked') return null;
+  if (!state || state === 'unasked' || state === 'pending') return null;
   return (
     <small>
       {t('opinion')} <State state={state === 'confirms' ? 'down' : state === 'overrules' ? 'up' : 'absent'} />
