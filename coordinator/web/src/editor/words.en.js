@@ -87,7 +87,7 @@ export default {
   'l_forecast.unit': 'Unit',
   'l_alert.unusual': 'Slower than usual',
   'l_unusual.factor': 'Factor',
-  'h_unusual.factor': 'The limit as a multiple of the usual response time. Enter 1.5, or another number from 1.2 to 10, to turn the warning on.',
+  'h_unusual.factor': 'The limit as a multiple of the usual response time (1.2 to 10). Enter 1.5, for example, to turn it on.',
   'h_unusual.for': 'How long all responses must exceed the limit (5m to 6h; default 15m).',
   'l_unusual.for': 'Duration',
   'l_request.family': 'Address family',
