@@ -246,6 +246,24 @@ static void test_stances(void **state)
 	assert_int_equal(second_opinion_stance(s.w, 0, last_ms + 1), STANCE_NONE);
 }
 
+/* Otherwise the one probe that is right would be put into quarantine. */
+static void test_overruled_voters_dissent(void **state)
+{
+	enum stance stances[3];
+	struct tally tally;
+	struct stage s;
+
+	(void)state;
+	begin(&s, 2, true, "DDU", "DDU");
+	ask(&s, "UU ");
+	watch_stances(s.w, s.now_ms, stances, &tally);
+	assert_int_equal(stances[0], STANCE_DISSENTS);
+	assert_int_equal(stances[2], STANCE_AGREES);
+	s.now_ms++;
+	say(&s, "UUU", 0);
+	assert_false(s.opinions.overruled);
+}
+
 static void test_choice(void **state)
 {
 	/* The voters 1 and 2 share a region, as with `domain: probe`. */
@@ -273,6 +291,7 @@ int main(void)
 		cmocka_unit_test(test_delays),
 		cmocka_unit_test(test_only_the_requested_result_counts),
 		cmocka_unit_test(test_stances),
+		cmocka_unit_test(test_overruled_voters_dissent),
 		cmocka_unit_test(test_choice),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
