@@ -56,16 +56,36 @@ static bool is(const json_t *object, const char *flag)
 	return json_is_true(json_object_get(object, flag));
 }
 
+/* A missing script explains more than a missing image, and a server's error more than a connection that
+ * was not made: most of those are advertisements that request.hosts leaves out. */
+static int weight_of(const json_t *request, const char *error)
+{
+	return (is(request, "passive") ? 0 : 2) +
+	       (error == NULL || strstr(error, "ERR_SOCKS_") == NULL);
+}
+
 /* The browser asks for /favicon.ico by itself, and many sites have none. */
 static void add_failure(struct requests *r, const json_t *request, const char *error)
 {
 	const char *url = value_text(request, "url", "");
-	if (r->n_failures == FAILED_REQUESTS_MAX || text_same(strrchr(url, '/'), "/favicon.ico"))
-		return;
-	for (size_t i = 0; i < r->n_failures; i++)
+	int weight = weight_of(request, error);
+	size_t at = 0;
+	for (size_t i = 0; i < r->n_failures; i++) {
 		if (strcmp(r->failures[i].url, url) == 0)
 			return;
-	set_request(&r->failures[r->n_failures++], request, error);
+		at += r->weights[i] >= weight;
+	}
+	if (at == FAILED_REQUESTS_MAX || text_same(strrchr(url, '/'), "/favicon.ico"))
+		return;
+	if (r->n_failures == FAILED_REQUESTS_MAX)
+		clear_request(&r->failures[--r->n_failures]);
+	for (size_t i = r->n_failures++; i > at; i--) {
+		r->failures[i] = r->failures[i - 1];
+		r->weights[i] = r->weights[i - 1];
+	}
+	r->failures[at] = (struct browser_request){0};
+	r->weights[at] = weight;
+	set_request(&r->failures[at], request, error);
 }
 
 /* A redirect begins the same id again, with its new URL. */
@@ -78,10 +98,12 @@ static void begin(struct requests *r, const char *id, const json_t *params, bool
 		return;
 	char *shown = requests_shown_url(url);
 	json_object_set_new(r->in_flight, id,
-		json_pack("{ss ss sb sb}", "url", shown, "loader",
+		json_pack("{ss ss sb sb sb}", "url", shown, "loader",
 			value_text(params, "loaderId", ""), "document",
 			text_same(type, "Document") &&
 				text_same(value_text(params, "frameId", ""), r->frame),
+			"passive",
+			text_has_line("Image\nFont\nMedia\nPing\nManifest\nOther\n", type),
 			"stream", is_socket || text_same(type, "EventSource")));
 	free(shown);
 }

@@ -13,6 +13,8 @@ struct requests {
 	struct browser_request
 		document; /* the last one of the main frame that had a response or an error */
 	struct browser_request failures[FAILED_REQUESTS_MAX];
+	int weights
+		[FAILED_REQUESTS_MAX]; /* of the failures, which are sorted by it and then by time */
 	size_t n_failures;
 };
 

@@ -94,7 +94,7 @@ struct browser_outcome {
 	int end; /* enum browser_end */
 	char *detail;
 	struct list actions;  /* of struct browser_request: those that were begun */
-	struct list failures; /* of struct browser_request: the first ones */
+	struct list failures; /* of struct browser_request: the likeliest causes first */
 	char *excerpt;        /* of the visible text, after a failure */
 	/* Of the first page; negative: not measured. */
 	int64_t first_byte_us, largest_paint_us;

@@ -97,13 +97,14 @@ def test_browser_missing_script(lab):
     """A page whose script is missing is up for `http` and down for `browser`, which names the script and takes a picture within the limit."""
     noise = """<canvas id=c width=1280 height=720></canvas><script>const g = c.getContext("2d"), d = g.createImageData(1280, 720);
         for (let i = 0, x = 1; i < d.data.length; i++) d.data[i] = i % 4 == 3 ? 255 : (x = x * 48271 % 2147483647) >> 8 & 255; g.putImageData(d, 0, 0)</script>"""
-    shop = Shop(lab, {"shop": f"<p>Loading</p><script src='/app.js?session=abc'></script><img src=http://cdn.test/a.png>{noise}"})
+    ads = "".join(f"<script src=http://cdn.test/ad{i}.js></script>" for i in range(9))
+    shop = Shop(lab, {"shop": f"<p>Loading</p><img src=/logo.png>{ads}<script src='/app.js?session=abc'></script>{noise}"})
     equal(shop.probe("check", "http://shop.test/shop").returncode, 0, "the status of the http check")
     done = shop.probe("check", "browser", "http://shop.test/shop", "--body-contains", "Welcome", "--picture", lab.file("shop.jpg"))
     equal(done.returncode, 2, f"the status of the browser check: {done.stdout}{done.stderr}")
-    for part in ("content.missing", "does not show 'Welcome'", "http://shop.test/app.js: status 404", "http://cdn.test/a.png: not in request.hosts"):
-        check(part in done.stdout, f"{part!r} is in {done.stdout}")
-    check("session=abc" not in done.stdout and "a.png" not in read(shop.log), "the query is not shown, and the other host is not contacted")
+    for part in ("content.missing", "does not show 'Welcome'; http://shop.test/app.js failed: status 404", ".js: not in request.hosts"):
+        check(part in " ".join(done.stdout.split()), f"{part!r} is in {done.stdout}")
+    check("session=abc" not in done.stdout and "/ad" not in read(shop.log), "the query is not shown, and the other host is not contacted")
     check(is_jpeg(lab.file("shop.jpg")), "the picture is a JPEG of at most 100 kB")
 
 
