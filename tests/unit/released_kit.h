@@ -258,6 +258,22 @@ static void offer_tell(const char *name, const json_t *old, const json_t *now)
 	free(is);
 }
 
+/* OLD's entry NAME, a new reference. If it lists no types and NOW does, it gets those of the field around it: it had no others. */
+static json_t *offer_with_types(const json_t *old, const char *name, const json_t *now)
+{
+	json_t *out = json_copy(json_object_get(old, name));
+	char *outer = mem_strdup(name), *dot;
+	while (json_object_get(now, "of") && !json_object_get(out, "of") &&
+		(dot = strrchr(outer, '.'))) {
+		*dot = '\0';
+		json_t *types = json_object_get(json_object_get(old, outer), "of");
+		if (types)
+			json_object_set(out, "of", types);
+	}
+	free(outer);
+	return out;
+}
+
 /* How many promises of OLD are broken. TELL: each on standard error. */
 static size_t offers_broken(json_t *old, json_t *now, bool tell)
 {
@@ -266,7 +282,9 @@ static size_t offers_broken(json_t *old, json_t *now, bool tell)
 	size_t broken = 0;
 	json_object_foreach (old, name, value) {
 		json_t *other = json_object_get(now, name);
-		bool holds = other && offer_holds(name, value, other);
+		json_t *was = offer_with_types(old, name, other);
+		bool holds = other && offer_holds(name, was, other);
+		json_decref(was);
 		if (!holds && tell)
 			offer_tell(name, value, other);
 		broken += !holds;
