@@ -275,7 +275,7 @@ int self_test_spoils(const struct self_test_state *s, const struct monitor *m,
 		return spoilt_address(s, r, began_at_ms);
 	if (r->families.n)
 		return spoilt_half(s, r, began_at_ms);
-	int part = part_of(r->address, family_asked(m));
+	int part = part_of(r->address, r->address == NULL ? family_asked(m) : FAMILY_AUTO);
 	if (part == -1)
 		return spoilt_any(s, began_at_ms);
 	return is_trusted(s, part, began_at_ms) ? -1 : part;
