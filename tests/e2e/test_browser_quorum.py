@@ -75,6 +75,7 @@ def test_browser_quorum(lab: Lab) -> None:
     equal((c.state(page), c.state(plain)), ("down", "up"), "the states")
     equal(alert["reason"]["code"], "content.missing", "the reason")
     check(alert["reason"]["text"].startswith("step 'offers': "), f"the step in {alert['reason']}")
+    check("app.js" in alert["reason"]["text"], f"the script, and not a refused image, in {alert['reason']}")
     failed = {r["url"]: r["error"] for r in alert["observed"]["failed_requests"]}
     equal(sorted(failed), sorted([f"{url}app.js", *(f"http://{host}/a.svg" for host in images[1:])]), "the failed requests")
     equal(failed[f"{url}app.js"], "status 404", "the error of the script")
