@@ -86,27 +86,30 @@ static void serve(struct program *p)
 	loop_waker_free(p->visited);
 }
 
-/* systemd ignores PrivateNetwork= where it cannot create a namespace. The proxy setting alone would then be all
- * that keeps a page from the probe's network. */
-static bool has_only_loopback(void)
+/* Whether an interface is up whose flag IFF_LOOPBACK is LOOPBACK. */
+static bool has_interface(unsigned loopback)
 {
 	struct ifaddrs *all;
-	bool only = true;
-	if (getifaddrs(&all) == -1)
-		return false;
+	bool has = false;
+	ensure(getifaddrs(&all) == 0);
 	for (const struct ifaddrs *i = all; i != NULL; i = i->ifa_next)
-		only = only && (i->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP;
+		has = has || (i->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == (IFF_UP | loopback);
 	freeifaddrs(all);
-	return only;
+	return has;
 }
 
 static void carry_out(const struct browser_order *order)
 {
 	struct program p = {.order = order, .loop = loop_new()};
-	if (!has_only_loopback())
+	/* systemd ignores PrivateNetwork= where it cannot create a namespace. The proxy setting alone would then be
+	 * all that keeps a page from the probe's network. */
+	if (has_interface(0))
 		visit_decline(PROBE_FD,
 			"quorate-browser has access to a network; it needs a namespace "
 			"with only loopback (PrivateNetwork=yes)");
+	else if (!has_interface(IFF_LOOPBACK))
+		visit_decline(PROBE_FD,
+			"the loopback interface of quorate-browser is down; in a container, systemd needs CAP_NET_ADMIN");
 	else if (geteuid() == 0)
 		visit_decline(
 			PROBE_FD, "quorate-browser runs as root, for whom Chromium has no sandbox");

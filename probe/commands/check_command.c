@@ -171,7 +171,7 @@ static int save_picture(struct check_command *o, const char *path)
 {
 	const struct screenshot *shot = screenshots_find(o->engine, &o->job[0]->monitor->id);
 	if (shot == NULL) {
-		fputs("quorate-probe: check: warning: there is no picture: the page did not respond, or shows a secret\n",
+		fputs("quorate-probe: check: warning: there is no picture: the browser or the page did not respond, or shows a secret\n",
 			o->err);
 		return 0;
 	}

@@ -2,6 +2,7 @@
 """The package quorate-browser and its units, under a real systemd: `make e2e-ansible`."""
 import json
 import os
+import re
 import shutil
 
 from fleet import HERE, Fleet
@@ -18,7 +19,7 @@ class OneHost(Fleet):
 
     def __init__(self, lab):
         self.lab, self.folder, self.packages = lab, lab.file("fleet"), lab.file("packages")
-        self.coordinator = Host(lab, Network(lab), "all-1").start()
+        self.coordinator = Host(lab, Network(lab), "all-1", "--capability=CAP_NET_ADMIN").start()  # for PrivateNetwork=
         shutil.copytree(os.path.join(ROOT, "ansible/example"), self.folder)
         self.write_packages()
         shutil.copytree(os.path.join(ROOT, "build/deb/browser"), self.packages + "/browser")
@@ -48,7 +49,7 @@ def test_ansible_browser(lab):
     equal(fleet.connect().capacity(), 0, "the capacity without the package")
     fleet.deploy("probes", True)
     wait_for(lambda: fleet.capacity() == 10, "the probe to announce its browser")
-    check("starts" in host.sh("quorate-probe doctor | grep browser"), "doctor starts the browser")
+    check(re.search("browser +Chromium .* starts", host.sh("quorate-probe doctor", ok=False)), "doctor starts the browser")
     host.sh(f"quorate-probe check browser http://{HERE}/ --picture /root/page.jpg && test -s /root/page.jpg")
     check("probe's group" in host.sh(f"runuser -u admin -- quorate-probe check browser http://{HERE}/", ok=False), "other users are refused")
 

@@ -212,6 +212,12 @@ def test_browser_failures(lab):
         for case, result in zip(cases, pool.map(lambda case: shop.visit(case[0], **case[1]), cases)):
             ends(result, *case[2:])
 
+    # A private CA, as quorate-browser(8) describes it.
+    run("mount", "-t", "tmpfs", "tmpfs", "/etc/chromium")
+    os.makedirs("/etc/chromium/policies/managed")
+    write("/etc/chromium/policies/managed/ca.json", json.dumps({"CACertificates": ["".join(read(certificates(lab)[0]).splitlines()[1:-1])]}))
+    ends(shop.visit("https://shop.test/login"), "ok")
+
 
 def processes(*names):
     """The live processes of this test with one of NAMES."""
