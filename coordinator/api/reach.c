@@ -13,6 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Monitors in one step. Chores take turns, so with fewer the response would wait for the walks of the verdicts. */
+#define STRIDE    16
 #define NAMED_MAX 20
 
 struct reach_organization {
@@ -134,18 +136,21 @@ static void reach_free(void *arg)
 static bool count_next(void *arg)
 {
 	struct reach *reach = arg;
-	const struct registered *entry =
-		registry_next_monitor(reach->r->coordinator->registry, &reach->last);
+	struct registry *registry = reach->r->coordinator->registry;
+	const struct registered *entry = registry_next_monitor(registry, &reach->last);
 
 	if (!entry) {
 		json_object_set_new(reach->status, "notifications", reach_json(reach));
 		api_reply_json(reach->r, 200, json_incref(reach->status));
 		return false;
 	}
-	reach->last = entry->m.id;
-	if (registry_is_checked(entry) &&
-		registry_sees(caller_scope(reach->r), entry->m.organization))
-		count(reach, entry);
+	for (int i = 0; entry && i < STRIDE;
+		i++, entry = registry_follow_monitor(registry, entry)) {
+		reach->last = entry->m.id;
+		if (registry_is_checked(entry) &&
+			registry_sees(caller_scope(reach->r), entry->m.organization))
+			count(reach, entry);
+	}
 	return true;
 }
 
