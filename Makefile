@@ -43,11 +43,11 @@ ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -I
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 
 SRC_proto       := $(wildcard proto/*/*.c proto/*.c)
-SRC_probe       := $(filter-out %/main.c,$(wildcard probe/*.c probe/*/*.c))
+SRC_probe       := $(filter-out %/main.c probe/browser/%,$(wildcard probe/*.c probe/*/*.c))
 SRC_core        := $(wildcard coordinator/core/*.c)
 SRC_coordinator := $(filter-out %/main.c $(SRC_core),$(wildcard coordinator/*.c coordinator/*/*.c coordinator/*/*/*.c))
 SRC_cli         := $(filter-out %/main.c,$(wildcard cli/*.c cli/*/*.c))
-SRC_browser     := $(filter-out %/main.c,$(wildcard browser/*.c))
+SRC_browser     := $(filter-out %/main.c,$(wildcard probe/browser/*.c))
 PARTS    := browser cli coordinator core probe proto
 WEB_SRC  := $(if $(filter 0,$(WEB)),build/web/none.c,build/web/files.c)
 PROGRAMS := quorate quorate-probe quorate-browser quorate-coordinator
@@ -106,9 +106,9 @@ $(BUILD)/quorate-coordinator: $(call obj,coordinator/main.c $(WEB_SRC)) $(call l
 	$(call link,$(filter %.o %.a,$^))
 $(BUILD)/quorate-probe: $(call obj,probe/main.c) $(call lib,probe proto)
 	$(call link,$^)
-$(BUILD)/quorate-browser: $(call obj,browser/main.c) $(call lib,browser proto)
+$(BUILD)/quorate-browser: $(call obj,probe/browser/main.c) $(call lib,browser proto)
 	$(call link,$^)
-$(call obj,browser/page.c): browser/page.js
+$(call obj,probe/browser/page.c): probe/browser/page.js
 # `quorate rehearse` runs the coordinator's decisions on stored results.
 $(BUILD)/quorate: $(call obj,cli/main.c coordinator/explain/forecast_facts.c coordinator/explain/usual_times.c) $(call lib,cli core proto)
 	$(call link,$^)

@@ -10,7 +10,7 @@ plug='^(check_type_find|channel_types|sqlite_backend|memory_backend|postgres_bac
 
 # The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U).
 names() {
-    (cd "$objects" && find probe browser coordinator cli proto -name '*.o' ! -name main.o -exec nm -A -g "$2" {} +) |
+    (cd "$objects" && find probe coordinator cli proto -name '*.o' ! -name main.o -exec nm -A -g "$2" {} +) |
         awk -v plug="$plug" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) } $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
 }
 dir=$(mktemp -d)
@@ -32,7 +32,7 @@ if ! tsort "$dir/calls" >/dev/null 2>"$dir/circle"; then
     sed -n 's/^tsort: \([^:]*\)$/    \1/p' "$dir/circle"
 fi
 
-# The libraries are made of: proto, probe, browser, core, coordinator (all its other folders), cli.
+# The libraries are made of: proto, probe, core, coordinator (all its other folders), cli.
 twice=$(awk '{ library = $1; sub(/^proto\/.*/, "proto", library); sub(/^probe\/.*/, "probe", library)
     sub(/^cli\/.*/, "cli", library)
     if (library ~ /^coordinator/ && library !~ /\/core$/) library = "coordinator"

@@ -9,7 +9,7 @@ function fault(text) {
 
 # The folder whose rules FILE follows; files of the tests have none.
 function layer_of(file) {
-	if (file !~ /^(include|proto|probe|browser|coordinator|cli)\//) return ""
+	if (file !~ /^(include|proto|probe|coordinator|cli)\//) return ""
 	if (file ~ /^include\//) return "include"
 	sub(/\/[^\/]*$/, "", file)
 	return file
@@ -56,8 +56,7 @@ BEGIN {
 	allow("probe/dialogue", "")
 	allow("probe/http", "net tls engine")
 	allow("probe/checks", "/proto/browser net tls engine programs dialogue http")
-
-	allow("browser", "/proto/browser")
+	allow("probe/browser", "/proto/browser")
 
 	allow("coordinator/core", "")
 	allow("coordinator/calendar", "")
@@ -109,10 +108,10 @@ BEGIN {
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|browser/driver|probe/(link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
-	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|browser|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
-	door[++n] = "^jansson";  at[n] = "^(proto|probe|browser|cli|coordinator/([^c]|c[^o]|co[^r]))"
+	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
+	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
 	door[++n] = "^glib";     at[n] = "^coordinator/(calendar/(recurrence|zone)|registry/names)"
 	doors = n
 	# the only headers of the system that pure code needs

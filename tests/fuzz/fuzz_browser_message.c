@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* A packet between a probe and quorate-browser: whatever is accepted is within its limits. The input also serves as
  * a list of DevTools events, whose texts a page chooses. */
-#include "browser/requests.h"
+#include "probe/browser/requests.h"
 #include "proto/base/mem.h"
 
 static void note_events(const char *text, size_t size_bytes)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What a SOCKS5 client sends: a message ends within the input, and its beginning is never refused or accepted. */
-#include "browser/socks.h"
+#include "probe/browser/socks.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "browser/socks.h"
+#include "probe/browser/socks.h"
 #include "quorate/attr.h"
 
 #define BYTES(text) (const unsigned char *)(text), sizeof(text) - 1

@@ -12,7 +12,7 @@ if [ "${1:-}" = --write ]; then
     exit
 fi
 node_modules/.bin/tsc -p .
-(cd ../../browser && ../build/web/node_modules/.bin/tsc --allowJs --checkJs --noEmit --strict --target esnext page.js)
+(cd ../../probe/browser && ../../build/web/node_modules/.bin/tsc --allowJs --checkJs --noEmit --strict --target esnext page.js)
 node_modules/.bin/biome ci --colors=off .
 node catalogues.mjs src
 node texts.mjs src

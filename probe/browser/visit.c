@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "browser/visit.h"
+#include "probe/browser/visit.h"
 
-#include "browser/actions.h"
+#include "probe/browser/actions.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"

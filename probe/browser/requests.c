@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "browser/requests.h"
+#include "probe/browser/requests.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

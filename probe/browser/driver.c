@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "browser/driver.h"
+#include "probe/browser/driver.h"
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* Carries out an order: starts the browser, performs the actions, and sends READY, OUTCOME and PICTURE to the
  * probe. It blocks, and so has a thread of its own beside the relay. */
-#ifndef QUORATE_BROWSER_VISIT_H
-#define QUORATE_BROWSER_VISIT_H
+#ifndef QUORATE_PROBE_BROWSER_VISIT_H
+#define QUORATE_PROBE_BROWSER_VISIT_H
 
-#include "browser/driver.h"
+#include "probe/browser/driver.h"
 #include "proto/browser/message.h"
 
 void visit_run(

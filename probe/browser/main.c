@@ -4,8 +4,8 @@
  * becomes the standard input (proto/browser/message.h). The main thread relays the browser's connections, and a
  * second thread drives the browser.
  */
-#include "browser/relay.h"
-#include "browser/visit.h"
+#include "probe/browser/relay.h"
+#include "probe/browser/visit.h"
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* The requests of the page, from the events of the DevTools protocol: which are in flight, which have failed,
  * and what became of the page's own document. Chromium's own requests have no such events. */
-#ifndef QUORATE_BROWSER_REQUESTS_H
-#define QUORATE_BROWSER_REQUESTS_H
+#ifndef QUORATE_PROBE_BROWSER_REQUESTS_H
+#define QUORATE_PROBE_BROWSER_REQUESTS_H
 
 #include "proto/browser/message.h"
 

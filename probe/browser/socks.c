@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "browser/socks.h"
+#include "probe/browser/socks.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

@@ -3,8 +3,8 @@
  * ChromeDriver: its process, and a WebDriver session with one Chromium. Commands block, and belong to one
  * thread. The port is fixed, because the network namespace is this program's own.
  */
-#ifndef QUORATE_BROWSER_DRIVER_H
-#define QUORATE_BROWSER_DRIVER_H
+#ifndef QUORATE_PROBE_BROWSER_DRIVER_H
+#define QUORATE_PROBE_BROWSER_DRIVER_H
 
 #include "quorate/attr.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "browser/relay.h"
+#include "probe/browser/relay.h"
 
-#include "browser/socks.h"
+#include "probe/browser/socks.h"
 #include "proto/base/mem.h"
 #include "proto/browser/message.h"
 

@@ -7,11 +7,11 @@
  * The methods belong to one document, and vanish with it. So a value for which page_origin() was checked cannot
  * reach another document, whatever navigation happens in between.
  */
-#ifndef QUORATE_BROWSER_PAGE_H
-#define QUORATE_BROWSER_PAGE_H
+#ifndef QUORATE_PROBE_BROWSER_PAGE_H
+#define QUORATE_PROBE_BROWSER_PAGE_H
 
-#include "browser/driver.h"
-#include "browser/requests.h"
+#include "probe/browser/driver.h"
+#include "probe/browser/requests.h"
 
 struct page {
 	struct driver *driver; /* borrowed */

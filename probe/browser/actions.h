@@ -3,10 +3,10 @@
  * Performs the actions of an order, as a visitor would. Each part of an action is tried again until it succeeds,
  * until the deadline, or until the page has been idle for so long that nothing will change any more.
  */
-#ifndef QUORATE_BROWSER_ACTIONS_H
-#define QUORATE_BROWSER_ACTIONS_H
+#ifndef QUORATE_PROBE_BROWSER_ACTIONS_H
+#define QUORATE_PROBE_BROWSER_ACTIONS_H
 
-#include "browser/page.h"
+#include "probe/browser/page.h"
 
 /* Sets the end, the detail, the actions and the measures of OUT. */
 void actions_perform(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "browser/page.h"
+#include "probe/browser/page.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -11,7 +11,7 @@
 #define HEIGHT 720
 
 __asm__(".pushsection .rodata\n"
-	"page_script: .incbin \"browser/page.js\"\n"
+	"page_script: .incbin \"probe/browser/page.js\"\n"
 	".byte 0\n"
 	".popsection");
 extern const char page_script[] __attribute__((visibility("hidden")));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "browser/actions.h"
+#include "probe/browser/actions.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Parses what a SOCKS5 client sends (RFC 1928). Only CONNECT without authentication is accepted: there is no UDP. */
-#ifndef QUORATE_BROWSER_SOCKS_H
-#define QUORATE_BROWSER_SOCKS_H
+#ifndef QUORATE_PROBE_BROWSER_SOCKS_H
+#define QUORATE_PROBE_BROWSER_SOCKS_H
 
 #include <stddef.h>
 

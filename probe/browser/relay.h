@@ -4,8 +4,8 @@
  * the probe for a connected socket, and copies bytes between that and the browser. The browser does not get the
  * socket itself, because a socket can be connected again, to any address of the probe's network.
  */
-#ifndef QUORATE_BROWSER_RELAY_H
-#define QUORATE_BROWSER_RELAY_H
+#ifndef QUORATE_PROBE_BROWSER_RELAY_H
+#define QUORATE_PROBE_BROWSER_RELAY_H
 
 #include "proto/base/loop.h"
 
