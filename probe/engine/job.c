@@ -70,6 +70,7 @@ static void keep_check(struct monitor *m)
 		.organization = m->organization,
 		.type = m->type,
 		.target = m->target,
+		.retargeted_wall_ms = UNSET,
 		.interval_ms = m->interval_ms,
 		.timeout_ms = m->timeout_ms,
 		.request = m->request,
