@@ -26,7 +26,8 @@ HEADLINES = [
      [("by name", "HTTPS, P-256", column) for column in ("by host name", "blackbox_exporter, by host name")]),
 ]
 # The rows of the simulation whose false alerts of all kinds the README has
-RULES = {"quorate": "quorate", "majority of responses": "a simple majority", "one probe alone": "a single probe"}
+RULES = {"quorate": "quorate", "quorate, second opinion": "with second opinions", "majority of responses": "a simple majority",
+         "one probe alone": "a single probe"}
 
 
 def read(path: str) -> str:
