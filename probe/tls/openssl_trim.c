@@ -9,8 +9,10 @@
 #include <openssl/core_dispatch.h>
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/provider.h>
+#include <openssl/ssl.h>
 
 #include <stddef.h>
 #include <string.h>
@@ -145,7 +147,19 @@ static bool is_version_3_0(void)
 	return OPENSSL_version_major() == 3 && OPENSSL_version_minor() == 0;
 }
 
-static bool make(void)
+/* openssl.cnf may name a group that is left out here. SSL_CTX_new() then succeeds without that
+ * setting and all later ones, and only leaves an error in the queue. Test: openssl_trim_test.c. */
+static bool accepts_configuration(void)
+{
+	ERR_clear_error();
+	SSL_CTX *ctx = SSL_CTX_new_ex(lean, NULL, TLS_client_method());
+	bool accepted = ctx != NULL && ERR_peek_error() == 0;
+	SSL_CTX_free(ctx);
+	ERR_clear_error();
+	return accepted;
+}
+
+static void make(void)
 {
 	static const char *const public_keys[] = {
 		"input=der", "structure=SubjectPublicKeyInfo", NULL};
@@ -155,19 +169,27 @@ static bool make(void)
 		pick(OSSL_OP_DECODER, decoded, public_keys, decoders) != ARRAY_LEN(decoded) - 1 ||
 		pick(OSSL_OP_KEYMGMT, managed, any, key_kinds) != ARRAY_LEN(managed) - 1 ||
 		OSSL_PROVIDER_get_capabilities(base, "TLS-GROUP", keep_group, NULL) != 1)
-		return false; /* another OpenSSL than the one that this was written for */
+		return; /* another OpenSSL than the one that this was written for */
 	lean = OSSL_LIB_CTX_new();
-	if (lean != NULL && OSSL_PROVIDER_add_builtin(lean, "quorate", init) == 1 &&
-		OSSL_PROVIDER_load(lean, "quorate") != NULL)
-		return true;
+	OSSL_PROVIDER *ours = lean != NULL && OSSL_PROVIDER_add_builtin(lean, "quorate", init) == 1
+				      ? OSSL_PROVIDER_load(lean, "quorate")
+				      : NULL;
+	if (ours != NULL && accepts_configuration())
+		return;
+	if (ours != NULL)
+		OSSL_PROVIDER_unload(ours);
 	OSSL_LIB_CTX_free(lean);
 	lean = NULL;
-	return false;
 }
 
 bool openssl_trim_use(void)
 {
-	if (lean == NULL && (!is_version_3_0() || !is_plain() || !make()))
+	static bool tried;
+
+	if (!tried && is_version_3_0() && is_plain())
+		make();
+	tried = true;
+	if (lean == NULL)
 		return false;
 	OSSL_LIB_CTX_set0_default(lean);
 	return true;

@@ -14,6 +14,9 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 /* Only OpenSSL 3.0 is trimmed. What a client sends and reads is tested with every version. */
 static bool trim(void)
@@ -85,6 +88,37 @@ static void it_says_the_same(void **state)
 	assert_memory_equal(lean.data, plain.data, (size_t)lean.n);
 }
 
+/* OpenSSL reads its configuration once in a process, so this test comes first, and uses a child. */
+static void groups_of_the_configuration_are_used(void **state)
+{
+	static const char conf[] = "openssl_conf = init\n[init]\nssl_conf = ssl\n"
+				   "[ssl]\nsystem_default = tls\n[tls]\nGroups = P-384:X25519\n";
+	struct hello *hellos = mmap(NULL, 2 * sizeof(*hellos), PROT_READ | PROT_WRITE,
+		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int fd = memfd_create("openssl.cnf", 0), status;
+	char *path = mem_printf("/proc/self/fd/%d", fd);
+
+	(void)state;
+	assert_int_equal(write(fd, conf, strlen(conf)), strlen(conf));
+	pid_t child = fork();
+	if (child == 0) {
+		setenv("OPENSSL_CONF", path, 1);
+		hello_of(&hellos[0]);
+		(void)openssl_trim_use();
+		hello_of(&hellos[1]);
+		_exit(0);
+	}
+	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_int_equal(status, 0);
+	/* a key share of secp384r1, which has 97 bytes */
+	assert_non_null(memmem(hellos[0].data, (size_t)hellos[0].n, "\0\x18\0\x61", 4));
+	assert_int_equal(hellos[1].n, hellos[0].n);
+	assert_memory_equal(hellos[1].data, hellos[0].data, (size_t)hellos[0].n);
+	munmap(hellos, 2 * sizeof(*hellos));
+	free(path);
+	close(fd);
+}
+
 /* ---- the keys that it may meet */
 
 static void *make_key(void *arg)
@@ -152,6 +186,7 @@ static void what_it_offers_is_few(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(groups_of_the_configuration_are_used),
 		cmocka_unit_test(it_says_the_same),
 		cmocka_unit_test(it_reads_the_keys_of_certificates),
 		cmocka_unit_test(what_it_offers_is_few),
