@@ -90,11 +90,23 @@ static bool names_a_value(const json_t *same)
 	return false;
 }
 
+/* A redirect may lead from http:// to https://. */
+static bool sees_no_certificate(const json_t *complete, int kind)
+{
+	const char *target = value_text(complete, "http", value_text(complete, "target", ""));
+	const json_t *follow = value_at(complete, "expect.follow");
+
+	if (kind == CHECK_HTTP)
+		return strncasecmp(target, "http://", 7) == 0 && !json_is_true(follow) &&
+		       json_integer_value(follow) == 0;
+	return kind == CHECK_TCP && !monitor_asks_for_tls(json_object_get(complete, "request"));
+}
+
 /*
  * A monitor compares one value, so its own replaces the default one. Without any, the defaults for its alerts are for other
  * monitors. Invalid ones stay, so that they are reported.
  */
-static void settle_same(json_t *complete, const json_t *own)
+static void settle_same(json_t *complete, const json_t *own, int kind)
 {
 	json_t *same = json_object_get(json_object_get(own, "expect"), "same");
 	json_t *expect = json_object_get(complete, "expect"),
@@ -103,6 +115,8 @@ static void settle_same(json_t *complete, const json_t *own)
 
 	if (names_a_value(same))
 		json_object_set(expect, "same", same);
+	else if (!json_object_get(same, "certificate") && sees_no_certificate(complete, kind))
+		json_object_del(json_object_get(expect, "same"), "certificate");
 	if (names_a_value(json_object_get(expect, "same")))
 		return;
 	if (!value_at(own, "alert.changed") && json_is_boolean(json_object_get(alert, "changed")))
@@ -133,7 +147,7 @@ json_t *files_complete(const json_t *defaults, const json_t *monitor)
 		!monitor_asks_for_tls(json_object_get(complete, "request")))
 		drop_tls(complete, monitor);
 	if (defaults)
-		settle_same(complete, monitor);
+		settle_same(complete, monitor, kind);
 	return complete;
 }
 

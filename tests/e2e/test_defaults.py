@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: MIT
+"""Options under `defaults:` that only some types of monitors have."""
+import json
+
+import yaml
+
+from lab import Lab, equal, write
+from needs import needs
+from ui_editor import EXAMPLES
+
+DEFAULTS = {"interval": "30s", "quorum": {"second_opinion": True}, "alert": {"unusual": {}, "changed": True, "differs_after": "5m"},
+            "expect": {"same": {"certificate": "issuer"}}}
+
+
+@needs(seconds=3)
+def test_defaults_for_all_types(lab: Lab) -> None:
+    """Each monitor gets the defaults that fit it, and the export changes nothing when it is applied. No probe runs, so nothing is checked."""
+    c = lab.coordinator().start()
+    monitors = [{"name": kind, kind: target} for kind, (target, _) in EXAMPLES.items() if kind not in ("redirect", "udp", "journey")]
+    monitors += [{"name": "udp", "udp": "127.0.0.1:9", "request": {"send": "hello"}},
+                 {"name": "journey", "journey": "http://127.0.0.1:9/", "steps": [{"name": "home"}]},
+                 {"name": "https", "http": "https://127.0.0.1:9/"},
+                 {"name": "follows", "http": "http://127.0.0.1:9/", "expect": {"follow": True}},
+                 {"name": "version", "http": "https://127.0.0.1:9/", "expect": {"same": {"json": "/version"}}},
+                 {"name": "single", "http": "https://127.0.0.1:9/", "expect": {"same": None}, "alert": {"unusual": None}},
+                 {"name": "click", "browser": "http://127.0.0.1:9/", "steps": [{"name": "buy", "click": "#buy"}]}]
+
+    def apply(text: str) -> None:
+        done = lab.cli(c, "apply", "-f", write(lab.file("monitors.yml"), text))
+        equal(done.returncode, 0, done.stdout + done.stderr)
+
+    def having(part: str, option: str) -> set[str]:
+        return {m["name"] for m in c.api.items("/api/v1/monitors") if option in m.get(part, {})}
+
+    apply(json.dumps({"defaults": DEFAULTS, "monitors": monitors}, indent=1))
+    names = {str(m["name"]) for m in monitors}
+    equal(having("expect", "same"), {"tls", "https", "follows", "version"}, "the monitors that compare a value")
+    equal(having("alert", "changed"), {"tls", "https", "follows", "version"}, "the monitors with alert.changed")
+    equal(names - having("alert", "unusual"), {"heartbeat", "program", "registration", "single"}, "the monitors without alert.unusual")
+    equal(names - having("quorum", "second_opinion"), {"heartbeat"}, "the monitors without second opinions")
+    before, exported = c.api.items("/api/v1/monitors?effective=true"), lab.cli(c, "export").stdout
+    equal(len(yaml.safe_load(exported)["monitors"]), len(monitors), "the exported monitors")
+    apply(exported)
+    equal(c.api.items("/api/v1/monitors?effective=true"), before, "the monitors after the export was applied")
