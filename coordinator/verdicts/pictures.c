@@ -3,9 +3,11 @@
  * Fetches the screenshot for an alert about a browser monitor, after the alert has opened. The probes that say down are asked one
  * after the other, until one has a screenshot. No decision and no notification waits for it.
  */
-#include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/pictures.h"
 
 #include "coordinator/alerts/pictures.h"
+#include "coordinator/core/second_opinion.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/rand.h"
@@ -14,14 +16,17 @@
 #include <string.h>
 #include <utlist.h>
 
-#define WAIT_MS    10000 /* for one probe */
-#define PROBES_MAX 3
+#define WAIT_MS     10000 /* for one probe */
+#define RETRY_MS    1000
+#define PATIENCE_MS 300000 /* for probes that are not connected, as after a start */
+#define PROBES_MAX  3
 
 struct picture_request {
 	struct verdicts *v;
 	struct picture_order order;
 	uint32_t probe[PROBES_MAX]; /* keys */
 	int n, asked;
+	int64_t until_ms;
 	struct timer next_probe;
 	struct picture_request *prev, *next;
 };
@@ -36,13 +41,22 @@ static void forget(struct picture_request *q)
 static void ask_next(void *arg)
 {
 	struct picture_request *q = arg;
+	const struct verdicts_hooks *probes = &q->v->hooks;
+	int i = q->asked;
 
-	if (q->asked == q->n) {
+	if (q->asked == q->n || clock_now_ms() >= q->until_ms) {
 		forget(q);
 		return;
 	}
-	timer_set(&q->next_probe, WAIT_MS);
-	q->v->hooks.picture(q->v->hooks.arg, q->probe[q->asked++], &q->order);
+	while (i < q->n && !probes->connected(probes->arg, q->probe[i]))
+		i++;
+	timer_set(&q->next_probe, i < q->n ? WAIT_MS : RETRY_MS);
+	if (i == q->n)
+		return;
+	uint32_t key = q->probe[i];
+	q->probe[i] = q->probe[q->asked];
+	q->probe[q->asked++] = key;
+	probes->picture(probes->arg, key, &q->order);
 }
 
 /* A slow probe's screenshot is still welcome after the next probe was asked. */
@@ -64,6 +78,13 @@ void verdicts_picture(struct verdicts *v, const struct probe *probe, const struc
 		ask_next(q);
 }
 
+/* Such a seat has seen a fault of its own path, and its screenshot shows nothing about the outage. */
+static bool is_overruled(const json_t *vote)
+{
+	return strcmp(member_text_or_empty(json_object_get(vote, "second_opinion"), "state"),
+		       opinion_state_names[OPINION_OVERRULES]) == 0;
+}
+
 /* Adds the voters whose vote for down counts, with the reason of the alert or, unless SAME_REASON, with another. */
 static void add_probes(struct picture_request *q, const struct alert_facts *facts, bool same_reason)
 {
@@ -75,6 +96,7 @@ static void add_probes(struct picture_request *q, const struct alert_facts *fact
 		const struct probe *probe =
 			registry_probe(q->v->c->registry, member_text_or_empty(vote, "probe"));
 		if (probe && q->n < PROBES_MAX &&
+			!(facts->kind == ALERT_DOWN && is_overruled(vote)) &&
 			(strcmp(fate, "counted") == 0 || strcmp(fate, "outvoted") == 0) &&
 			strcmp(member_text_or_empty(vote, "verdict"),
 				verdict_names[VERDICT_DOWN]) == 0 &&
@@ -84,16 +106,35 @@ static void add_probes(struct picture_request *q, const struct alert_facts *fact
 	}
 }
 
-void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts)
+static struct picture_request *request_new(
+	struct watched_monitor *wd, const struct alert_facts *facts)
 {
 	struct picture_request *q = mem_alloc(sizeof(*q));
 
-	*q = (struct picture_request){.v = wd->v, .order = {.id = id_new(), .monitor = wd->id}};
+	*q = (struct picture_request){.v = wd->v,
+		.order = {.id = id_new(), .monitor = wd->id},
+		.until_ms = clock_now_ms() + PATIENCE_MS};
 	add_probes(q, facts, true);
 	add_probes(q, facts, false);
 	timer_init(&q->next_probe, wd->v->c->loop, ask_next, q);
 	DL_APPEND(wd->v->picture_requests, q);
-	ask_next(q);
+	return q;
+}
+
+void pictures_ask(struct watched_monitor *wd, const struct alert_facts *facts)
+{
+	ask_next(request_new(wd, facts));
+}
+
+void pictures_restore(struct watched_monitor *wd, enum alert_kind kind, const json_t *alert)
+{
+	const struct alert_facts facts = {.kind = kind,
+		.votes = json_object_get(alert, "votes"),
+		.reason_code = member_text_or_empty(json_object_get(alert, "reason"), "code")};
+
+	if (wd->entry->m.type == CHECK_BROWSER && (kind == ALERT_DOWN || kind == ALERT_REGIONAL) &&
+		!json_is_object(json_object_get(alert, "picture")))
+		timer_set(&request_new(wd, &facts)->next_probe, RETRY_MS);
 }
 
 void pictures_clear(struct verdicts *v)

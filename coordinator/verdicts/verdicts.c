@@ -17,6 +17,7 @@
 #include "coordinator/verdicts/baselines.h"
 #include "coordinator/verdicts/agreements.h"
 #include "coordinator/verdicts/internal.h"
+#include "coordinator/verdicts/pictures.h"
 #include "coordinator/verdicts/shorthand.h"
 #include "coordinator/verdicts/second_opinions.h"
 
@@ -670,6 +671,7 @@ static void restore_alert(void *arg, enum alert_kind kind, const struct id *subj
 		opened_wall_ms = clock_wall_ms();
 	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
 	silent_votes_load(wd, document);
+	pictures_restore(wd, kind, document);
 	if (kind == ALERT_DOWN)
 		wd->state_since_wall_ms = opened_wall_ms;
 }
