@@ -11,6 +11,7 @@
 #include "coordinator/api/objects.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/apply.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/dump.h"
@@ -69,7 +70,8 @@ struct apply {
 	json_t *inputs; /* the monitors as the registry takes them */
 	struct problems problems;
 	struct planning *planning;
-	struct plan *plan; /* the transaction owns it, if there is one */
+	struct plan *plan;    /* the transaction owns it, if there is one */
+	json_t *browser_load; /* of the items that were shown; NULL before the first browser monitor */
 	size_t shown, cleared;
 	bool settled; /* the plan is what is done: from here on the inputs are not needed any more */
 	bool storing; /* the change is on its way to the disk */
@@ -170,6 +172,8 @@ static void drop_plans(struct apply *a)
 		transaction_free(a->transaction);
 	else if (a->plan)
 		registry_plan_free(a->plan);
+	json_decref(a->browser_load);
+	a->browser_load = NULL;
 	a->planning = NULL;
 	a->objects = NULL;
 	a->transaction = NULL;
@@ -227,13 +231,30 @@ static void refuse_size(struct apply *a)
 		APPLY_ANSWER_MAX_BYTES >> 20);
 }
 
+/* The monitors of one request compete for the room of probes, and those that it removes leave theirs. */
+static void plan_browser(struct apply *a, const struct monitor *m, json_t *shown)
+{
+	const struct verdicts *v = a->r->coordinator->verdicts;
+
+	if (!a->browser_load) {
+		a->browser_load = json_object();
+		for (size_t i = 0; i < a->plan->n; i++)
+			if (a->plan->item[i].kind == PLAN_REMOVE)
+				browser_load_plan_removal(
+					v, &a->plan->item[i].m.id, a->browser_load);
+	}
+	browser_load_plan(v, m, a->browser_load, shown);
+}
+
 static void show_one(struct apply *a)
 {
 	const struct plan_item *item = &a->plan->item[a->shown];
 	json_t *shown =
 		item_json(a->r->coordinator->registry, item, json_array_get(a->inputs, a->shown));
-	char *text = dump_json(shown, JSON_COMPACT);
 
+	if (item->m.type == CHECK_BROWSER && item->kind != PLAN_REMOVE)
+		plan_browser(a, &item->m, shown);
+	char *text = dump_json(shown, JSON_COMPACT);
 	ensure(text);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
 	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "", text) == -1)

@@ -10,6 +10,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
@@ -98,6 +99,16 @@ void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in
 	monitor_warn_of_check(m, "", &warnings);
 	schema_question(&monitor_schema, in, "", &warnings);
 	set_warnings(out, &warnings);
+}
+
+static void set_warnings_of_request(
+	const struct api_request *r, json_t *out, const struct monitor *m)
+{
+	json_t *planned = json_object();
+
+	monitor_set_warnings(out, m, r->body);
+	browser_load_plan(r->coordinator->verdicts, m, planned, out);
+	json_decref(planned);
 }
 
 #define ETAG_SIZE 48
@@ -245,7 +256,7 @@ static void answer_monitor(
 	set_etag(r, &found->m);
 	out = monitor_json(r->coordinator, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
-	monitor_set_warnings(out, &found->m, r->body);
+	set_warnings_of_request(r, out, &found->m);
 	api_reply_json(r, status, out);
 }
 
@@ -514,7 +525,7 @@ static void handle_monitor_dry_run(struct api_request *r)
 	if (!plan)
 		return;
 	out = json_pack("{s:o}", "changes", monitor_changes(&found->m, &plan->item[0].m));
-	monitor_set_warnings(out, &plan->item[0].m, r->body);
+	set_warnings_of_request(r, out, &plan->item[0].m);
 	registry_plan_free(plan);
 	api_reply_json(r, 200, out);
 }

@@ -264,6 +264,8 @@ const struct translation catalog_ja[] = {
 	{"%.80s is not the target's host; accepted: a host of request.hosts", "%.80s は対象のホストではありません。request.hosts に追加してください"},
 	{"%s is too often for a browser; accepted: 1m or more", "%s はブラウザーには短すぎます。1m 以上を指定してください"},
 	{"'both' would need two browsers at once; accepted: auto, ipv4 or ipv6", "ブラウザーでは 'both' は使えません。auto、ipv4、ipv6 のいずれかを指定してください"},
+	{"gets %d of %d seats, because probes have no browser capacity left; raise their browser_checks_per_minute, or the interval",
+		"プローブのブラウザーに空きがないため、%d リージョン（本来は %d）でしかチェックできません。browser_checks_per_minute か間隔を大きくしてください"},
 	{"this alert has no screenshot; only outages of browser monitors have one, for 30 days",
 		"このアラートにはスクリーンショットがありません。ブラウザーのモニターの障害に限り、30 日間保存されます"},
 	{"organization '%s' would make %.1f checks in a browser a minute; its quota is %lld (quotas.browser_checks in coordinator.yml)",

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/verdicts/browser_load.h"
 
+#include "coordinator/verdicts/internal.h"
+#include "proto/base/i18n.h"
+
+#include <stdlib.h>
+
 #define ONE_PER_MINUTE 1000
 
 /* Rounded down, so that three monitors with an interval of 3m fit into one check per minute. */
@@ -41,11 +46,30 @@ static int64_t load_with(
 }
 
 /* A probe that has never connected is taken for able, as in registry_fence(). */
-bool browser_load_fits(const struct verdicts *v, const struct probe *probe, const struct monitor *m)
+static bool fits(const struct verdicts *v, const struct probe *probe, const struct monitor *m,
+	const json_t *planned)
 {
 	return m->type != CHECK_BROWSER || probe->announced_wall_ms == UNSET ||
-	       load_with(v, probe, m) <=
+	       load_with(v, probe, m) + json_integer_value(json_object_get(planned, probe->name)) <=
 		       probe->announced.browser_checks_per_minute * ONE_PER_MINUTE;
+}
+
+bool browser_load_fits(const struct verdicts *v, const struct probe *probe, const struct monitor *m)
+{
+	return fits(v, probe, m, NULL);
+}
+
+size_t browser_load_keep_fitting(const struct verdicts *v, const struct monitor *m,
+	const json_t *planned, struct candidate *c, size_t n)
+{
+	size_t kept = 0;
+
+	if (m->type != CHECK_BROWSER)
+		return n;
+	for (size_t i = 0; i < n; i++)
+		if (fits(v, verdicts_voter(v, c[i].key), m, planned))
+			c[kept++] = c[i];
+	return kept;
 }
 
 json_t *browser_load_explain(
@@ -64,4 +88,64 @@ json_t *browser_load_explain(
 		json_sprintf("browser_checks_per_minute: %lld",
 			(long long)((load_with(v, probe, m) + ONE_PER_MINUTE - 1) /
 				    ONE_PER_MINUTE)));
+}
+
+/* ---- changes that are not stored yet */
+
+static void plan(
+	const struct verdicts *v, const struct assigned *voters, int n, int by, json_t *planned)
+{
+	for (int i = 0; by != 0 && i < n; i++) {
+		const struct probe *probe = verdicts_voter(v, voters[i].key);
+		if (probe)
+			json_object_set_new(planned, probe->name,
+				json_integer(
+					json_integer_value(json_object_get(planned, probe->name)) +
+					by));
+	}
+}
+
+void browser_load_plan_removal(const struct verdicts *v, const struct id *monitor, json_t *planned)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (wd)
+		plan(v, wd->seats, wd->w->n_voters, -wd->browser_load, planned);
+}
+
+static void warn(json_t *out, int seats, int possible)
+{
+	char message[400];
+
+	tr_format(message, sizeof(message),
+		"gets %d of %d seats, because probes have no browser capacity left; raise their browser_checks_per_minute, or the interval",
+		seats, possible);
+	json_object_update_missing_new(out, json_pack("{s:[]}", "warnings"));
+	json_array_append_new(json_object_get(out, "warnings"),
+		json_pack("{s:s, s:s}", "path", "interval", "message", message));
+}
+
+void browser_load_plan(
+	const struct verdicts *v, const struct monitor *m, json_t *planned, json_t *out)
+{
+	const struct watched_monitor *wd = verdicts_find(v, &m->id);
+	struct assigned voters[VOTERS_MAX] = {{0}};
+	int seats = 0, possible = 0;
+	struct candidate *c;
+
+	browser_load_plan_removal(v, &m->id, planned);
+	if (m->type != CHECK_BROWSER || (!wd && registry_monitor(v->c->registry, &m->id)))
+		return; /* the latter is paused */
+	size_t n = seating_candidates(
+		v, m, m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain, &c);
+	(void)assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
+		NULL, 0, voters, &possible);
+	n = browser_load_keep_fitting(v, m, planned, c, n);
+	int n_voters =
+		assign_seats(id_hash(&m->id), c, n, (int)m->quorum.seats, (int)m->quorum.per_seat,
+			wd ? wd->seats : NULL, wd ? wd->w->n_voters : 0, voters, &seats);
+	plan(v, voters, n_voters, load_of(m), planned);
+	if (seats < possible)
+		warn(out, seats, possible);
+	free(c);
 }

@@ -29,7 +29,7 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 
 	while ((probe = registry_next_probe(r, probe))) {
 		const struct probe_record *s = verdicts_record(v, probe->key);
-		if (!registry_eligible(r, probe, m) || !browser_load_fits(v, probe, m))
+		if (!registry_eligible(r, probe, m))
 			continue;
 		list = mem_resize(list, n + 1, sizeof(*list));
 		list[n++] = (struct candidate){
@@ -163,6 +163,7 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		size_t n_candidates = seating_candidates(wd->v, m,
 			m->domain < 0 ? DOMAIN_REGION : (enum failure_domain)m->domain,
 			&candidates);
+		n_candidates = browser_load_keep_fitting(wd->v, m, NULL, candidates, n_candidates);
 		n_candidates = keep_reaching(wd, candidates, n_candidates);
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
 			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);

@@ -2,6 +2,7 @@
 #include "coordinator/verdicts/second_opinions.h"
 
 #include "coordinator/explain/json.h"
+#include "coordinator/verdicts/browser_load.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -144,7 +145,8 @@ static size_t collect(const struct watched_monitor *wd, struct candidate **out)
 	for (struct candidate *c = *out; n > 0 && c < *out + n; c++)
 		c->available = c->available && !unreachable_has(wd, c->key) &&
 			       verdicts_obstacle(v, c->key) == REASON_OK &&
-			       v->hooks.connected(v->hooks.arg, c->key);
+			       v->hooks.connected(v->hooks.arg, c->key) &&
+			       browser_load_fits(v, verdicts_voter(v, c->key), &wd->entry->m);
 	return n;
 }
 

@@ -3,14 +3,16 @@
 screenshot nor is of another release; test_browser_quorum.py has real ones."""
 import base64
 import contextlib
+import json
 import os
 import re
 import sqlite3
+import subprocess
 import threading
 import time
 from typing import Any
 
-from lab import Coordinator, Lab, check, equal, wait_for
+from lab import Coordinator, Lab, check, equal, wait_for, write
 from needs import needs
 from peers import Receiver
 from wire import Wire, result
@@ -21,13 +23,16 @@ FAILED = [{"url": "https://shop.test/<app>.js", "error": "status 404"}]
 
 
 class MockProbe:
-    """Joins as NAME in a region of that name, and collects the requests for screenshots."""
+    """Joins as NAME in REGION, or in a new region of that name, and collects its orders."""
 
-    def __init__(self, lab: Lab, c: Coordinator, name: str, **capabilities: Any) -> None:
-        c.api.must("POST", f"{V1}/regions", {"name": name})
+    def __init__(self, lab: Lab, c: Coordinator, name: str, region: str | None = None, **capabilities: Any) -> None:
+        if not region:
+            c.api.must("POST", f"{V1}/regions", {"name": name})
         self.name, self.sequence = name, 0
-        self.token = lab.secret(c.api.must("POST", f"{V1}/probes", {"name": name, "region": name})["token"])
+        self.token = lab.secret(c.api.must("POST", f"{V1}/probes", {"name": name, "region": region or name})["token"])
         self.asked: list[dict[str, str]] = []
+        self.bursts: list[dict[str, Any]] = []
+        self.assigned: list[str] = []
         self.lock, self.ended = threading.Lock(), threading.Event()
         self.join(c, **capabilities)
         lab.closers.append(self.ended.set)
@@ -46,6 +51,8 @@ class MockProbe:
             while not orders.get("stale_session"):
                 orders = wire.ask({"type": "poll", "session": session, "revision": orders.get("revision", 0)})
                 self.asked += orders.get("pictures", [])
+                self.bursts += orders.get("bursts", [])
+                self.assigned += [order["monitor"]["id"] for order in orders.get("assign", [])]
         except OSError:  # the coordinator has ended
             wire.close()
 
@@ -203,3 +210,76 @@ def test_browser_capacity(lab: Lab) -> None:
     add_monitor(c, "within", organization="acme")
     over = c.api.call("POST", f"{V1}/monitors", {"name": "over", "organization": "acme", "browser": "https://shop.test/", "interval": "1m"})
     check("checks in a browser a minute; its quota is 1" in over.body.decode(), f"the quota: {over}")
+
+
+@needs(seconds=5)
+def test_browser_capacity_warning(lab: Lab) -> None:
+    """A monitor that lacks seats for want of room gets a warning, also if the other monitors of its file take the room."""
+    c = lab.coordinator().start()
+    MockProbe(lab, c, "small", browser_checks_per_minute=1)
+    MockProbe(lab, c, "large", browser_checks_per_minute=2)
+
+    def apply(names: str, *options: str) -> list[tuple[str, str]]:
+        monitors = [{"name": name, "browser": "https://shop.test/", "interval": "1m"} for name in names]
+        done = lab.cli(c, "apply", "-f", write(lab.file("monitors.yml"), json.dumps({"monitors": monitors}, indent=1)), "--source", "git", *options)
+        equal(done.returncode, 0, done.stderr)
+        return re.findall(r"warning: (\w): interval: gets (\d) of 2 seats", done.stderr)
+
+    for when in ("new", "unchanged"):
+        equal(apply("abc"), [("b", "1"), ("c", "0")], f"the warnings about {when} monitors")
+    equal([len(c.explain(name)["votes"]) for name in "abc"], [2, 1, 0], "the seats")
+    done = lab.cli(c, "monitor", "add", "d", "--browser", "https://shop.test/")
+    check(done.returncode == 0 and "gets 0 of 2 seats, because probes have no browser capacity left" in done.stderr, done.stderr)
+    c.api.must("DELETE", f"{V1}/monitors/d")
+    equal(apply("e", "--prune", "--prune-max", "3"), [], "the warnings if removed monitors leave their room")
+
+
+@needs(seconds=8)
+def test_browser_picture_after_restart(lab: Lab) -> None:
+    """A screenshot that had not arrived when the coordinator ended is fetched from the first probe that is back. A backup has it."""
+    c = lab.coordinator().start()
+    probes = [MockProbe(lab, c, name, browser_checks_per_minute=10) for name in ("tokyo", "paris")]
+    case = fail(c, probes, "shop")["case"]
+    first, _ = next_request(probes)
+    other = next(probe for probe in probes if probe is not first)
+    c.stop()
+    c.start()
+    other.join(c, browser_checks_per_minute=10)
+    other.send(next_request([other])[1], JPEG)
+    equal(picture_of(c, case).body, JPEG, "the screenshot")
+
+    new = lab.coordinator(name="new")
+    for coordinator, command in ((c, "backup"), (new, "restore")):
+        subprocess.run([c.argv[0], command, "-c", coordinator.path, lab.file("backup")], check=True, capture_output=True)
+    c.stop()
+    equal(picture_of(new.start(), case).body, JPEG, "the screenshot after a restore")
+
+
+@needs(seconds=8)
+def test_browser_second_opinion(lab: Lab) -> None:
+    """Seats on probes that are full get second opinions too, and the screenshot does not come from a seat that was overruled."""
+    c = lab.coordinator().start()
+    regions = ("lima", "paris", "tokyo")
+    probes = {name: MockProbe(lab, c, name, browser_checks_per_minute=1) for name in regions}
+    probes |= {f"{name}2": MockProbe(lab, c, f"{name}2", name, browser_checks_per_minute=1) for name in regions}
+    probes["oslo"] = MockProbe(lab, c, "oslo", browser_checks_per_minute=1)
+    monitor = add_monitor(c, "shop", interval="1m", quorum={"seats": 4, "down": 2, "second_opinion": True})
+    equal(c.explain(monitor)["second_opinion"]["without"], ["oslo"], "the regions without a second probe")
+
+    voters = {vote["probe"]: vote["region"] for vote in c.explain(monitor)["votes"]}
+    for name in voters:
+        probes[name].vote(monitor, "up") if name == "oslo" else probes[name].vote(monitor, "down", reason="content.missing")
+    for name in voters:
+        number = wait_for(lambda: probes[name].bursts, "the order of a round")[0]["first_round"]
+        if name == "oslo":
+            probes[name].vote(monitor, "up", round=number)
+        else:
+            probes[name].vote(monitor, "down", reason="content.missing", round=number)
+    overruled = next(name for name in voters if name != "oslo")  # would be asked first
+    for name in sorted(set(probes) - set(voters), key=lambda name: not name.startswith(voters[overruled])):
+        copy = wait_for(lambda: [m for m in probes[name].assigned if m != monitor], "the request for an opinion")[0]
+        if name.startswith(voters[overruled]):
+            probes[name].vote(copy, "up")
+        else:
+            probes[name].vote(copy, "down", reason="content.missing")
+    check(next_request(list(probes.values()))[0].name != overruled, "the screenshot is not that of the overruled seat")
