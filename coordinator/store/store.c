@@ -9,11 +9,15 @@
 #include "coordinator/store/verifier.h"
 #include "coordinator/store/worker.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+/* A writer that catches up completes thousands of batches between two turns of the loop. */
+#define NOTICES_SLICE_US 10000
 
 struct store {
 	const struct backend_ops *ops;
@@ -23,6 +27,7 @@ struct store {
 	struct verifier *verifier;
 	char *damage; /* the sentence that was reported last; NULL: there is none */
 	struct loop_waker *waker;
+	struct notice *notices; /* taken from the worker, and not yet delivered */
 	store_health_fn health;
 	void *arg;
 	enum disk_level level;
@@ -131,11 +136,19 @@ static void follow_flood(struct store *store)
 static void run_notices(void *arg)
 {
 	struct store *store = arg;
-	for (struct notice *n = worker_take_notices(store->worker), *next; n; n = next) {
-		next = n->next;
+	int64_t until_us = clock_now_us() + NOTICES_SLICE_US;
+	bool continues = store->notices != NULL;
+
+	if (!continues)
+		store->notices = worker_take_notices(store->worker);
+	while (store->notices && clock_now_us() < until_us) {
+		struct notice *n = store->notices;
+		store->notices = n->next;
 		deliver(store, n);
 		notice_free(n);
 	}
+	if (continues || store->notices) /* newer ones may wait in the worker */
+		loop_waker_wake(store->waker);
 	follow_flood(store);
 }
 
@@ -215,6 +228,10 @@ void store_close(struct store *store)
 		log_error("store.close error=\"the disk does not answer; the last writes are not "
 			  "committed\"");
 		return;
+	}
+	for (struct notice *n; (n = store->notices);) {
+		store->notices = n->next;
+		notice_free(n);
 	}
 	loop_waker_free(store->waker);
 	if (verifier_free(store->verifier))
