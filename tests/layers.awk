@@ -70,7 +70,7 @@ BEGIN {
 	allow("coordinator/alerts", "core calendar store registry explain notify")
 	allow("coordinator/signon", "registry")
 	allow("coordinator/api/http", "i18n registry")
-	allow("coordinator/api/pages", "registry signon explain api/http")
+	allow("coordinator/api/pages", "registry signon explain alerts api/http")
 	allow("coordinator/verdicts", "core calendar store registry explain alerts")
 	allow("coordinator/fleet", "/proto/link core store registry verdicts")
 	allow("coordinator/acme", "")

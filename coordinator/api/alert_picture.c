@@ -1,56 +1,8 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/api/alert_picture.h"
-
-#include "coordinator/alerts/pictures.h"
+/* The API's route to the screenshot of an alert. */
 #include "coordinator/api/handlers.h"
-#include "proto/base/mem.h"
+#include "coordinator/api/pages/picture.h"
 #include "proto/base/member.h"
-
-#include <stdlib.h>
-#include <string.h>
-
-static void reply_none(struct api_request *r)
-{
-	api_problem(r, 404, "not-found",
-		"this alert has no screenshot; only outages of browser monitors have one, for 30 days",
-		NULL);
-}
-
-static void picture_cb(void *arg, enum store_error error UNUSED, const json_t *list)
-{
-	struct api_request *r = arg;
-	const json_t *row = json_array_get(list, 0);
-	struct buf jpeg;
-	struct id id;
-
-	if (!list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
-		return;
-	}
-	if (alerts_read_picture(json_object_get(row, "document"), &jpeg) == 0 &&
-		id_parse(member_text_or_empty(row, "id"), &id) == 0 && id_equal(&id, r->context)) {
-		api_set_header(r, "Content-Security-Policy", "default-src 'none'; sandbox");
-		api_reply_parts(r, 200, "image/jpeg", &jpeg, 1);
-	} else {
-		reply_none(r);
-	}
-	buf_clear(&jpeg);
-}
-
-void reply_alert_picture(struct api_request *r, const char *id)
-{
-	struct id parsed;
-
-	if (id_parse(id, &parsed) == -1) {
-		reply_none(r);
-		return;
-	}
-	if (r->context_free)
-		r->context_free(r->context);
-	r->context = memcpy(mem_alloc(sizeof(parsed)), &parsed, sizeof(parsed));
-	r->context_free = free;
-	store_query_object(r->coordinator->store, STORE_PICTURE, &parsed, picture_cb, r);
-}
 
 static void reply_of(struct api_request *r, const json_t *alert)
 {

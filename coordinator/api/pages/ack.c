@@ -6,7 +6,7 @@
 #include "coordinator/api/pages/ack_page.h"
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/api/alert_picture.h"
+#include "coordinator/api/pages/picture.h"
 #include "coordinator/registry/links.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

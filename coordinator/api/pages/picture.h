@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Serves the screenshot of an alert, to API clients and to the page of an acknowledgement link. */
-#ifndef QUORATE_API_ALERT_PICTURE_H
-#define QUORATE_API_ALERT_PICTURE_H
+#ifndef QUORATE_API_PAGES_PICTURE_H
+#define QUORATE_API_PAGES_PICTURE_H
 
 #include "coordinator/api/api.h"
 
