@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "tests/unit/cli_kit.h"
+#include "tests/unit/page_kit.h"
 
 #include <ctype.h>
 
@@ -188,17 +189,6 @@ static void help_and_usage_errors_are_short(void **state UNUSED)
 
 /* ---- the man page says what the program does */
 
-static char *read_man_page(void)
-{
-	FILE *file = fopen("docs/man/quorate.1", "r");
-	char *text = calloc(1, 1 << 17);
-
-	assert_non_null(file);
-	assert_true(fread(text, 1, (1 << 17) - 1, file) > 0);
-	fclose(file);
-	return text;
-}
-
 static void check_options(const char *page, const struct cli_option *options)
 {
 	char item[64];
@@ -228,7 +218,7 @@ static bool is_option(const char *name)
 
 static void the_man_page_agrees(void **state UNUSED)
 {
-	char *page = read_man_page(), words[96], name[64];
+	char *page = read_page("docs/man/quorate.1"), words[96], name[64];
 
 	check_options(page, global_options);
 	for (const struct command *c = cli_commands(); c->noun; c++) {

@@ -2,6 +2,7 @@
 /* What all formats of `quorate import` share: files that cannot be read, credentials, and where the
  * results go. */
 #include "tests/unit/import_kit.h"
+#include "tests/unit/page_kit.h"
 
 #include "cli/import/import.h"
 
@@ -15,17 +16,6 @@
 	"  http: http://shop.example.com/\n  external_id: a\n"
 
 static const char *const formats[] = {"mackerel", "zabbix", "gatus", "uptime-kuma", "blackbox"};
-
-static char *content_of(const char *path)
-{
-	char *text = calloc(1, 65536);
-	FILE *file = fopen(path, "r");
-
-	assert_non_null(file);
-	assert_true(fread(text, 1, 65535, file) > 0);
-	fclose(file);
-	return text;
-}
 
 /* ---- reading */
 
@@ -134,7 +124,7 @@ static void formats_are_suggested(void **state UNUSED)
 	ran_free(&r);
 	r = run("import", "nagios", "x");
 	struct ran help = run("import", "--help");
-	char *manual = content_of("docs/man/quorate.1");
+	char *manual = read_page("docs/man/quorate.1");
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++) {
 		char heading[64];
 		snprintf(heading, sizeof(heading), "\n.It Cm %s\n", formats[i]);
@@ -253,17 +243,17 @@ static void results_go_to_files(void **state UNUSED)
 	assert_int_equal(r.status, CLI_OK);
 	assert_string_equal(r.out, "");
 	assert_string_equal(r.err, "");
-	char *text = content_of(monitors);
+	char *text = read_page(monitors);
 	assert_contains(text, "organization: acme\ndefaults:\n");
 	assert_contains(text, "secret: acme/shop-authorization\n      Cookie:\n        secret: "
 			      "acme/shop-authorization\n"); /* one value, one name */
 	assert_applies(text);
 	free(text);
-	text = content_of(report);
+	text = read_page(report);
 	assert_contains(text, secrets);
 	assert_lacks(text, "hidden");
 	free(text);
-	text = content_of(secrets);
+	text = read_page(secrets);
 	assert_contains(text, "\nprintf '%s\\n' 'it'\\''s hidden' | quorate secret set "
 			      "acme/shop-authorization\n");
 	free(text);

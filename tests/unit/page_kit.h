@@ -17,6 +17,7 @@ UNUSED static char *read_page(const char *path)
 		fail_msg("%s: run from the top of the repository", path);
 	char *page = mem_alloc(400000);
 	size_t n = fread(page, 1, 399999, f);
+	assert_true(feof(f));
 	fclose(f);
 	page[n] = 0;
 	return page;
