@@ -24,6 +24,7 @@ void evidence_members(struct cli *cli, const char *label, const json_t *object)
 {
 	const char *name;
 	json_t *value;
+	size_t printed = 0;
 
 	json_object_foreach ((json_t *)(uintptr_t)object, name, value) {
 		char *words = value_words(value), *line;
@@ -33,8 +34,7 @@ void evidence_members(struct cli *cli, const char *label, const json_t *object)
 			continue;
 		}
 		line = mem_printf("%s: %s", name, words);
-		evidence_line(cli, label, line);
-		label = "";
+		evidence_line(cli, printed++ ? "" : label, line);
 		free(line);
 		free(words);
 	}
@@ -47,8 +47,7 @@ void evidence_list(struct cli *cli, const char *label, const json_t *list)
 
 	json_array_foreach (list, i, item) {
 		char *words = value_words(json_is_object(item) ? value_at(item, "name") : item);
-		evidence_line(cli, label, words);
-		label = "";
+		evidence_line(cli, i == 0 ? label : "", words);
 		free(words);
 	}
 }
