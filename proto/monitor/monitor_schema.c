@@ -112,7 +112,7 @@ static const struct field quorum_fields[] = {
 		.doc = "Rounds of confirmation before a change is accepted; 0: two scheduled evaluations decide (the default for POST, PUT and DELETE)."},
 	{.name = "gap", .type = FIELD_DURATION, .offset = OF(gap_ms), .min = 100, .max = 60000, .fallback = "\"3s\"",
 		.doc = "Time between the starts of two rounds."},
-	{.name = "second_opinion", .type = FIELD_BOOL, .offset = OF(second_opinion), .fallback = "false",
+	{.name = "second_opinion", .type = FIELD_BOOL, .offset = OF(second_opinion), .flags = FIELD_SPARSE, .fallback = "false",
 		.doc = "Whether another probe in each failing region checks before a disputed outage is "
 		       "confirmed; not with secrets or without rounds."},
 	{.name = "domain", .type = FIELD_ENUM, .offset = OF(domain), .names = domain_request_names, .fallback = "\"auto\"",
