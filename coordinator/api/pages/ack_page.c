@@ -98,7 +98,7 @@ const char *ack_page_policy(void)
 	ensure(EVP_Digest(style, sizeof(style) - 1, digest, &size, EVP_sha256(), NULL) == 1);
 	base64_encode(base64, digest, size);
 	snprintf(policy, sizeof(policy),
-		"default-src 'none'; style-src 'sha256-%s'; img-src 'self'; form-action 'self'; base-uri 'none'; "
+		"default-src 'none'; style-src 'sha256-%s'; img-src 'self' data:; form-action 'self'; base-uri 'none'; "
 		"frame-ancestors 'none'",
 		base64);
 	return policy;
@@ -146,6 +146,7 @@ static void put_head(struct buf *out, const struct ack_page *page, const char *m
 		"<!DOCTYPE html>\n<html lang=\"%s\"><head><meta charset=\"utf-8\">"
 		"<meta name=\"viewport\" content=\"width=device-width\">"
 		"<meta name=\"color-scheme\" content=\"light dark\">"
+		"<link rel=\"icon\" href=\"data:,\">" /* or browsers request /favicon.ico */
 		"<meta name=\"robots\" content=\"noindex\"><title>%s</title>\n<style>%s</style>"
 		"</head>\n<body><main><h1 class=\"%s\">",
 		bulletin_languages[page->language], phrases[TITLE][page->language], style, mood);
