@@ -104,9 +104,10 @@ void monitor_set_warnings(json_t *out, const struct monitor *m, const json_t *in
 static void set_warnings_of_request(
 	const struct api_request *r, json_t *out, const struct monitor *m)
 {
-	json_t *planned = json_object();
-
 	monitor_set_warnings(out, m, r->body);
+	if (m->type != CHECK_BROWSER)
+		return;
+	json_t *planned = json_object();
 	browser_load_plan(r->coordinator->verdicts, m, planned, out);
 	json_decref(planned);
 }
