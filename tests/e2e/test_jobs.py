@@ -80,7 +80,8 @@ def test_job_report_forms(lab: Lab) -> None:
         equal((seen["state"], seen["output"]), (state, output), f"the job after {way}")
 
     job = add(lab, c, "backup", "1d")
-    wait_for(lambda: "429" in curl(job, "/log?msg=disk+full"), "so much output that it is refused")
+    # One curl sends many requests, so that a slow machine exceeds the rate too.
+    wait_for(lambda: "429" in curl(job, "/log?msg=disk+full#[1-100]"), "so much output that it is refused")
     equal(curl(job, "/1"), "OK\n", "the end after it")
     for way in (("-A", "Slackbot-LinkExpanding 1.0 (+https://api.slack.com/robots)"), ("-A", "TelegramBot (like TwitterBot)", "--head"),
                 ("-A", "Mozilla/5.0 (compatible; Discordbot/2.0)"), ("-H", "Sec-Purpose: prefetch;prerender")):
