@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 namespace: quorate
 name: quorate
-version: 0.2.0
+version: 0.2.1
 readme: README.md
 authors:
   - the quorate authors
