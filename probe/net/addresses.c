@@ -61,3 +61,18 @@ void addresses_add_sorted(struct addresses *list, const struct sockaddr *address
 		if (i != dropped)
 			list->item[list->n++] = all[i];
 }
+
+void addresses_interleave(struct addresses *list)
+{
+	struct sockaddr_storage *item = list->item;
+	for (int i = 1; i < list->n; i++) {
+		int other = i;
+		while (other < list->n && item[other].ss_family == item[i - 1].ss_family)
+			other++;
+		if (other == list->n)
+			return;
+		struct sockaddr_storage moved = item[other];
+		memmove(&item[i + 1], &item[i], (size_t)(other - i) * sizeof(*item));
+		item[i] = moved;
+	}
+}

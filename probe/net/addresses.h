@@ -7,6 +7,9 @@
 
 #include <sys/socket.h>
 
+/* The delay between the starts of two attempts, unless the first fails earlier (RFC 8305, section 5). */
+#define ADDRESSES_ATTEMPT_DELAY_MS 250
+
 struct addresses {
 	struct sockaddr_storage item[ADDRESSES_MAX]; /* the port of each is 0 */
 	int n;
@@ -19,5 +22,8 @@ void addresses_add(struct addresses *list, const struct sockaddr *address);
 /* The same for a sorted list, IPv4 first. A full list drops the highest address of the family that
  * has more, so the content does not depend on the order of the calls. */
 void addresses_add_sorted(struct addresses *list, const struct sockaddr *address);
+/* Puts LIST into the order of attempts (RFC 8305, section 4): the families alternate, beginning with that of the
+ * first address, and each keeps its order. */
+void addresses_interleave(struct addresses *list);
 
 #endif
