@@ -356,7 +356,7 @@ static const struct import_field prometheus_fields[] = {
 	IMPORT_NEEDLESS("remote_read"),
 	{.name = "rule_files", .why = OWN_RULES},
 	{.name = "scrape_config_files", .why = "name these files on the command line, too"},
-	{.name = "alerting", .why = "channels are webhooks in coordinator.yml"},
+	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{0},
 };
 

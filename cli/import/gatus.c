@@ -418,7 +418,7 @@ static const struct import_field root_fields[] = {
 	{.name = "external-endpoints", .take = take_lists},
 	{.name = "suites", .take = take_lists},
 	{.name = "maintenance", .take = take_window},
-	{.name = "alerting", .why = "channels are webhooks in coordinator.yml"},
+	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{.name = "security",
 		.why = "who may see what is in the roles of API keys: quorate key add"},
 	{.name = "connectivity",

@@ -78,9 +78,7 @@ void gatus_alerts(
 			import_set(im, "memo", json_string(description));
 	}
 	if (t.alerts == 0) {
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
-			"none: Gatus tells nobody. quorate tells every channel, unless the monitor "
-			"is in maintenance");
+		import_say(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
 		return;
 	}
 	if (import_get(im, "heartbeat"))
@@ -99,8 +97,7 @@ void gatus_alerts(
 			"seconds, and "
 			"the alert opens and closes when they have lasted as long as so many intervals",
 			(long long)t.failures, (long long)t.successes);
-	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL,
-		"channels are webhooks in coordinator.yml, and get the alerts of all monitors");
+	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL, IMPORT_CHANNELS);
 }
 
 void gatus_window(struct import *im, const char *field, const json_t *window, const char *monitor)

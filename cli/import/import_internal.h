@@ -20,6 +20,12 @@ enum import_fate {
 };
 #define IMPORT_FATES 3
 
+/* Sentences of the report that every system needs. */
+#define IMPORT_CHANNELS                                                                            \
+	"notification settings are not imported; see 'quorate channel add' and 'quorate route add'"
+#define IMPORT_NOBODY_NOTIFIED                                                                     \
+	"none: nobody was notified. Here the routes decide, and without routes every channel is notified"
+
 /* ---- formats.c */
 struct import_document {
 	char *name; /* of the file */

@@ -151,13 +151,9 @@ static void take_tags(struct import *im, const char *field, const json_t *value)
 static void take_notifications(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value))
-		import_say(im, IMPORT_APPROXIMATED, field, NULL,
-			"none: Uptime Kuma tells nobody. quorate tells every channel, unless the "
-			"monitor is in maintenance");
+		import_say(im, IMPORT_APPROXIMATED, field, NULL, IMPORT_NOBODY_NOTIFIED);
 	else
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"channels are webhooks in coordinator.yml, and get the alerts of all "
-			"monitors");
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, IMPORT_CHANNELS);
 }
 
 /* The first and the last day on which the setting NAME notifies, as thresholds; NULL: not set. */
@@ -400,7 +396,7 @@ static void convert_monitor(struct import *im, const json_t *source)
 static const struct import_field root_fields[] = {
 	{.name = "version", .take = import_needless},
 	IMPORT_BESIDE("monitorList"),
-	{.name = "notificationList", .why = "channels are webhooks in coordinator.yml"},
+	{.name = "notificationList", .why = IMPORT_CHANNELS},
 	IMPORT_BESIDE("proxyList"),
 	IMPORT_BESIDE("tlsExpiryNotifyDays"),
 	IMPORT_BESIDE("domainExpiryNotifyDays"),

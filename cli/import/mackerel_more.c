@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Mackerel's notification groups and downtimes, as its API answers them. A group becomes a label of
- * its monitors: quorate sends each alert with the labels to all channels, and the receiver chooses. A
- * downtime becomes a command.
+ * its monitors, which a route can select. A downtime becomes a command.
  */
 #include "cli/import/mackerel_internal.h"
 
@@ -47,12 +46,12 @@ static void take_members(struct import *im, const char *field, const json_t *val
 		alone |= json_is_true(json_object_get(member, "skipDefault"));
 	}
 	import_say(im, IMPORT_APPROXIMATED, field, "labels." LABEL,
-		"the monitors have the group's name as a label, which every message to a webhook "
-		"has with it");
+		"the monitors have the names of their groups as a label, which a route can select; "
+		"see 'quorate route add'");
 	if (alone)
 		import_say(im, IMPORT_IMPOSSIBLE, "monitors.skipDefault", NULL,
-			"a channel gets the alerts of all monitors; its receiver has to choose by "
-			"the label");
+			"routes are not imported; a route with 'default: true' gets only the alerts that "
+			"match no other route");
 }
 
 static void take_group_name(struct import *im, const char *field, const json_t *value UNUSED)
@@ -66,17 +65,18 @@ static void take_level(struct import *im, const char *field, const json_t *value
 		import_say(im, IMPORT_MAPPED, field, NULL, "all");
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"a channel gets alerts of every severity; each message says which one it "
-			"has");
+			"routes are not imported; give the group's route 'severities: [critical]'");
 }
 
 static const struct import_field group_fields[] = {
 	{.name = "id", .take = import_needless},
-	{.name = "type", .why = "there is no default group: each channel gets all alerts"},
+	{.name = "type",
+		.why = "routes are not imported; a route without conditions gets all alerts"},
 	{.name = "name", .take = take_group_name},
 	{.name = "notificationLevel", .take = take_level},
-	{.name = "childNotificationGroupIds", .why = "groups have no groups inside of them"},
-	{.name = "childChannelIds", .why = "channels are webhooks in coordinator.yml"},
+	{.name = "childNotificationGroupIds",
+		.why = "groups of channels are not imported; see 'quorate group add'"},
+	{.name = "childChannelIds", .why = IMPORT_CHANNELS},
 	{.name = "monitors", .take = take_members},
 	{.name = "services", .take = take_members},
 	{0},

@@ -135,7 +135,7 @@ static const struct import_field root_fields[] = {
 	IMPORT_BESIDE("templates"),
 	{.name = "triggers",
 		.why = "an alert opens when the quorum says down; thresholds are in expect"},
-	{.name = "media_types", .why = "channels are webhooks in coordinator.yml"},
+	{.name = "media_types", .why = IMPORT_CHANNELS},
 	{0},
 };
 

@@ -10,7 +10,7 @@
 
 static const struct import_case endpoints[] = {
 	{ENDPOINT(STATUS), SHOP EXPECT("200", ""),
-		{"Gatus: 1 found, 1 written\n", "none: Gatus tells nobody"}},
+		{"Gatus: 1 found, 1 written\n", "none: nobody was notified"}},
 	{ENDPOINT("  conditions: ['[STATUS] >= 200', '[STATUS] < 400', '[STATUS] != any(301, "
 		  "302)']\n"),
 		SHOP EXPECT("200-300, 303-399", ""), {0}},

@@ -172,7 +172,7 @@ static void groups_become_labels(void **state UNUSED)
 	assert_int_equal(r.status, CLI_OK);
 	assert_string_equal(
 		r.out, WRITTEN("  service: A\n  labels:\n    notification_group: Ops, Web\n"));
-	assert_contains(r.err, "notificationLevel\n      a channel gets alerts of every severity");
+	assert_contains(r.err, "notificationLevel\n      routes are not imported");
 	assert_contains(r.err, "monitors.skipDefault\n");
 	assert_applies(r.out);
 	ran_free(&r);
