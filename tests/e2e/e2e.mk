@@ -4,7 +4,7 @@
 ## make cluster-mutants shows that the nemesis finds deliberate mistakes
 ## make released        the programs of the versions in tests/released, in build/released/
 
-PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping nftables iptables sqlite3 strace systemd \
+PACKAGES_e2e     := $(PACKAGES_check) python3-icalendar procps jq bind9-dnsutils iproute2 iputils-ping fping nftables iptables sqlite3 strace systemd \
 	dnsmasq-base man-db ansible-core python3-junitparser bash-completion zsh fish
 PACKAGES_long    := kmod $(if $(filter x86_64,$(shell uname -m)),user-mode-linux)
 PACKAGES_browser := chromium chromium-driver fonts-ipafont-gothic

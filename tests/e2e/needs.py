@@ -68,6 +68,7 @@ NEEDS = {
     "played_probes": built("the benchmark's simulated probes", "tests/bench/played_probes", "tests/bench/turns.so"),
     # These only choose sets.
     "idle": Need("an idle machine to judge its Lab.bound() calls: it is in SET=bounds as well"),
+    "e2e": Need("to be in SET=e2e, although it also needs what the services have"),
     "long": Need("many minutes: it is in SET=long"),
     "by_name": Need("a make target of its own: it is in no set"),
 }
@@ -85,6 +86,8 @@ class Declaration(NamedTuple):
             return []
         if "long" in self.needs:
             ordinary = "long"
+        elif "e2e" in self.needs:
+            ordinary = "e2e"
         elif {"servers", "browser", "chromium", "client", "providers", "oidc", "ntfy"} & set(self.needs):
             ordinary = "services"
         else:

@@ -203,15 +203,19 @@ def certificates(lab, days=90, names="DNS:localhost,IP:127.0.0.1,IP:10.77.0.1"):
 
 
 class Nginx(Child):
-    """Debian's nginx in the foreground. SERVERS are server blocks; "listen" lines name the addresses."""
+    """Debian's nginx in the foreground. SERVERS are server blocks; "listen" lines name the addresses. STREAMS are server
+    blocks of its stream module."""
 
-    def __init__(self, lab, name, servers, prefix=()):
+    def __init__(self, lab, name, servers, prefix=(), streams=()):
         folder = lab.file(name)
         os.makedirs(folder, exist_ok=True)
         temp = "".join(f"  {kind}_temp_path {folder}/{kind};\n" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         user = "user root;\n" if os.geteuid() == 0 else ""
+        module = f"load_module {os.path.dirname(PEERS)}/root/usr/lib/nginx/modules/ngx_stream_module.so;\n" if streams else ""
+        stream = f"stream {{\n{''.join(streams)}}}\n" if streams else ""
         conf = write(os.path.join(folder, "nginx.conf"), (
-            f"{user}daemon off;\npid {folder}/pid;\nerror_log stderr warn;\nworker_processes 1;\nevents {{}}\n"
+            f"{module}{user}daemon off;\npid {folder}/pid;\nerror_log stderr warn;\nworker_processes 1;\n"
+            f"events {{ worker_connections {1000 if streams else 512}; }}\n{stream}"
             f"http {{\n  access_log off;\n  server_tokens off;\n  default_type text/html;\n{temp}{''.join(servers)}}}\n"))
         program = os.path.join(PEERS, "nginx")
         if not os.path.exists(program):
@@ -241,9 +245,10 @@ def server(listen, body, tls=None):
 
 
 class Squid(Child):
-    """Debian's squid in the foreground: lets CONNECT pass to PORTS for USER with PASSWORD, nothing else. AUTH is basic or digest."""
+    """Debian's squid in the foreground: lets CONNECT pass to PORTS for USER with PASSWORD, nothing else. AUTH is basic or digest.
+    FIRST are access rules that precede these."""
 
-    def __init__(self, lab, ports, user, password, name="squid", auth="basic"):
+    def __init__(self, lab, ports, user, password, name="squid", auth="basic", first=""):
         folder = lab.file(name)
         os.makedirs(folder, exist_ok=True)
         root = os.path.join(os.path.dirname(PEERS), "root")
@@ -283,6 +288,7 @@ auth_param {auth} realm laboratory
 acl known proxy_auth REQUIRED
 acl ours port {' '.join(map(str, ports))}
 acl connect method CONNECT
+{first}
 http_access deny !connect
 http_access deny !ours
 http_access deny !known
