@@ -33,4 +33,13 @@ extern const struct receivers_list receivers_lists[]; /* ends with name NULL */
 /* Stages the receivers of one organization. Returns false after the last one. */
 bool apply_receivers_step(struct applying *a);
 
+/* ---- rota_change.c */
+
+struct receivers;
+struct rota;
+struct rota_exception;
+/* The next take-over of OLD, behind AFTER (may be NULL), that has not ended at WALL_MS and that no rota of RC has; or NULL. */
+const struct rota_exception *rota_lost_take_over(const struct rota *old,
+	const struct rota_exception *after, const struct receivers *rc, int64_t wall_ms);
+
 #endif

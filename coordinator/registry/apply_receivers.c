@@ -7,6 +7,8 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
+#include "proto/base/clock.h"
+#include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -22,8 +24,9 @@ const struct receivers_list receivers_lists[] = {{"channels", "channel"}, {"grou
 struct merge {
 	struct applying *a;
 	const char *organization;
-	const struct receivers *old; /* NULL: it has none */
-	const json_t *positions;     /* for each list, those of its items in the request */
+	const struct receivers *old;    /* NULL: it has none */
+	const struct receivers *staged; /* the new version, once it is valid */
+	const json_t *positions;        /* for each list, those of its items in the request */
 	json_t *before, *after; /* documents; in `after`, the items of the request come first */
 	json_t *sources;        /* as in struct receivers */
 };
@@ -249,6 +252,24 @@ static json_t *with_source(const json_t *document, const json_t *sources,
 	return item;
 }
 
+/* A file does not have the overrides, so its author does not know that they go with the rota NAME. */
+static void warn_of_overrides(const struct merge *m, const char *name, json_t *result)
+{
+	const struct rota *rota = rota_find(m->old, name);
+	int64_t wall_ms = clock_wall_ms();
+	char until[TIME_TEXT_SIZE], text[320];
+
+	for (const struct rota_exception *e = NULL;
+		rota && (e = rota_lost_take_over(rota, e, m->staged, wall_ms));) {
+		tr_format(text, sizeof(text),
+			"the override by '%s' until %s is removed with the rota; "
+			"`quorate rota take` adds it to another one",
+			e->who, time_format(e->to_wall_ms, until));
+		json_array_append_new(member_or_new(result, "warnings", json_array),
+			json_pack("{s:s, s:s}", "path", "exceptions", "message", text));
+	}
+}
+
 /* NOW is the document as it will be stored. Returns whether the item NAME changes. */
 static bool report_item(struct merge *m, const struct receivers_list *list, const char *name,
 	const json_t *old, const json_t *now, bool is_written)
@@ -260,9 +281,13 @@ static bool report_item(struct merge *m, const struct receivers_list *list, cons
 			      : json_equal(was, is) ? PLAN_UNCHANGED
 						    : PLAN_UPDATE;
 
-	if (is_written || kind != PLAN_UNCHANGED)
-		apply_add_result(m->a, list->noun, kind, m->organization, name,
+	if (is_written || kind != PLAN_UNCHANGED) {
+		json_t *result = apply_add_result(m->a, list->noun, kind, m->organization, name,
 			kind == PLAN_UPDATE ? document_changes(was, is) : NULL);
+
+		if (kind == PLAN_REMOVE && strcmp(list->name, "rotas") == 0)
+			warn_of_overrides(m, name, result);
+	}
 	json_decref(was);
 	json_decref(is);
 	return kind != PLAN_UNCHANGED;
@@ -300,6 +325,7 @@ static enum plan_kind finish(const void *arg, const struct draft *draft, enum pl
 	struct merge *m = (struct merge *)(uintptr_t)arg;
 	struct receivers *rc = draft->object;
 
+	m->staged = rc;
 	json_decref(rc->sources);
 	rc->sources = json_object_size(m->sources) > 0 ? json_incref(m->sources) : NULL;
 	if (!report_changes(m, rc))

@@ -3,16 +3,18 @@
  * The state that a rota keeps when its definition is replaced. A file describes the schedule, and knows neither the take-overs that
  * people have entered since, nor whose turn is running. Applying it must not change who is on call by accident.
  */
+#include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- take-overs */
+/* ---- renames */
 
 static bool has_receiver(const struct receivers *rc, const char *name)
 {
@@ -26,6 +28,98 @@ static bool has_receiver(const struct receivers *rc, const char *name)
 		if (strcmp(groups[i].name, name) == 0)
 			return true;
 	return false;
+}
+
+static bool was_called(const json_t *channel, const char *name)
+{
+	const json_t *formerly = json_object_get(channel, "formerly"), *one;
+	size_t i;
+	json_array_foreach (formerly, i, one)
+		if (text_same(json_string_value(one), name))
+			return true;
+	return text_same(json_string_value(formerly), name);
+}
+
+/* NAME, or the name of the channel of RC that has replaced it with `formerly`. */
+static const char *present_name(const struct receivers *rc, const char *name)
+{
+	const json_t *channel;
+	size_t i;
+	json_array_foreach (has_receiver(rc, name) ? NULL : rc->channels, i, channel)
+		if (was_called(channel, name))
+			return member_text(channel, "name");
+	return name;
+}
+
+static bool same_hand_overs(const struct rota *a, const struct rota *b)
+{
+	return strcmp(a->from, b->from) == 0 && a->turn_ms == b->turn_ms &&
+	       strcmp(a->at, b->at) == 0;
+}
+
+/* Whether ROTA of RC is new, BEFORE of OLD is gone, and both have the same people at the same times. */
+static bool replaces(const struct rota *rota, const struct receivers *rc, const struct rota *before,
+	const struct receivers *old)
+{
+	if (rota_find(old, rota->name) || rota_find(rc, before->name) ||
+		rota->members.n != before->members.n || !same_hand_overs(rota, before) ||
+		!text_same(rota->zone, before->zone))
+		return false;
+	for (size_t i = 0; i < rota->members.n; i++)
+		if (strcmp(rota->members.item[i], present_name(rc, before->members.item[i])) != 0)
+			return false;
+	return true;
+}
+
+/* The rota of OLD (may be NULL) that ROTA is under a new name. NULL: there is none, or the pairing is ambiguous. */
+static const struct rota *renamed_from(
+	const struct rota *rota, const struct receivers *rc, const struct receivers *old)
+{
+	const struct rota *found = NULL;
+	size_t n = 0;
+	for (size_t i = 0; old && i < old->rotas.n; i++)
+		if (replaces(rota, rc, (const struct rota *)old->rotas.item + i, old)) {
+			found = (const struct rota *)old->rotas.item + i;
+			n++;
+		}
+	for (size_t i = 0; found && i < rc->rotas.n; i++)
+		n += replaces((const struct rota *)rc->rotas.item + i, rc, found, old);
+	return n == 2 ? found : NULL; /* one candidate in each direction */
+}
+
+/* ---- take-overs */
+
+static bool has_take_over(const struct rota *rota, const struct id *id)
+{
+	const struct rota_exception *e = rota->exceptions.item;
+	for (size_t i = 0; i < rota->exceptions.n; i++)
+		if (id_equal(&e[i].id, id))
+			return true;
+	return false;
+}
+
+const struct rota_exception *rota_lost_take_over(const struct rota *old,
+	const struct rota_exception *after, const struct receivers *rc, int64_t wall_ms)
+{
+	const struct rota_exception *e = old->exceptions.item;
+	for (size_t i = after ? (size_t)(after - e) + 1 : 0; i < old->exceptions.n; i++) {
+		bool lost = !id_is_zero(&e[i].id) && e[i].to_wall_ms > wall_ms;
+		for (size_t k = 0; lost && k < rc->rotas.n; k++)
+			lost = !has_take_over((const struct rota *)rc->rotas.item + k, &e[i].id);
+		if (lost)
+			return &e[i];
+	}
+	return NULL;
+}
+
+static void follow_channels(struct rota *rota, const struct receivers *rc)
+{
+	struct rota_exception *e = rota->exceptions.item;
+	for (size_t i = 0; i < rota->exceptions.n; i++) {
+		const char *who = present_name(rc, e[i].who);
+		if (!id_is_zero(&e[i].id) && who != e[i].who)
+			mem_set(&e[i].who, who);
+	}
 }
 
 /* Whether the definition of ROTA has an exception with the person and the times of WANTED. */
@@ -44,7 +138,7 @@ static void copy_take_overs(struct rota *rota, const struct rota *old)
 {
 	const struct rota_exception *from = old->exceptions.item;
 	for (size_t i = 0; i < old->exceptions.n; i++) {
-		if (id_is_zero(&from[i].id))
+		if (id_is_zero(&from[i].id) || has_take_over(rota, &from[i].id))
 			continue;
 		struct rota_exception *to =
 			mem_resize(rota->exceptions.item, rota->exceptions.n + 1, sizeof(*to));
@@ -75,12 +169,6 @@ static void drop_take_overs(
 
 /* ---- the running turn */
 
-static bool same_hand_overs(const struct rota *a, const struct rota *b)
-{
-	return strcmp(a->from, b->from) == 0 && a->turn_ms == b->turn_ms &&
-	       strcmp(a->at, b->at) == 0;
-}
-
 /* Whose turn it is, regardless of exceptions. */
 static const char *member_at(const struct rota *rota, const char *zone, int64_t wall_ms)
 {
@@ -89,11 +177,13 @@ static const char *member_at(const struct rota *rota, const char *zone, int64_t 
 	return rota_at(&turns, zone, wall_ms).who;
 }
 
-static void keep_turn(struct rota *rota, const struct rota *old, const char *zone, int64_t wall_ms)
+static void keep_turn(struct rota *rota, const struct rota *old, const struct receivers *rc,
+	const char *zone, int64_t wall_ms)
 {
-	const char *running = member_at(old, zone, wall_ms);
-	if (old->kept_member && strings_have(&rota->members, old->kept_member)) {
-		mem_set(&rota->kept_member, old->kept_member);
+	const char *running = present_name(rc, member_at(old, zone, wall_ms)),
+		   *kept = old->kept_member ? present_name(rc, old->kept_member) : NULL;
+	if (kept && strings_have(&rota->members, kept)) {
+		mem_set(&rota->kept_member, kept);
 		rota->kept_wall_ms = old->kept_wall_ms;
 	}
 	if (strings_have(&rota->members, running) &&
@@ -111,14 +201,16 @@ void rotas_carry_over(
 		const struct rota *before = rota_find(old, rota->name);
 		const json_t *written = json_array_get(json_object_get(in, "rotas"), i),
 			     *exceptions = json_object_get(written, "exceptions");
-		if (!before)
+		bool renamed = !before;
+		if (renamed && !(before = renamed_from(rota, rc, old)))
 			continue;
-		if (written && !json_is_array(exceptions))
+		if (renamed || (written && !json_is_array(exceptions)))
 			copy_take_overs(rota, before);
+		follow_channels(rota, rc);
 		drop_take_overs(rota, before, rc, wall_ms);
 		const char *zone = rota_zone(rota, old);
 		if (rota->members.n > 0 && same_hand_overs(rota, before) &&
 			strcmp(zone, rota_zone(before, old)) == 0)
-			keep_turn(rota, before, zone, wall_ms);
+			keep_turn(rota, before, rc, zone, wall_ms);
 	}
 }

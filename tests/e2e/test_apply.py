@@ -334,3 +334,23 @@ def test_apply_schema(lab: Lab) -> None:
     for wrong in ({"monitor": []}, {"monitors": [{"http": "https://example.com/"}]}, {"defaults": {"interval": 60}}, {"routes": [{"name": "all"}]},
                   {"objectives": [{"name": "shop", "target": "99%", "period": "year"}]}):
         check(not validator.is_valid(wrong), f"{wrong} is rejected")
+
+
+@needs(seconds=5)
+def test_apply_renames_keep_overrides(lab: Lab) -> None:
+    """An override follows the rename of its channel and of its rota. If it is removed with its rota, apply warns."""
+    here = Installation(lab)
+
+    def apply(channel: dict, rota: str, members: list) -> str:
+        channels = [{**one, "organization": "acme", "slack": {"secret": "acme/hook"}} for one in ({"name": "ken"}, channel)]
+        rotas = [{"name": rota, "organization": "acme", "members": members, "from": "2026-01-05"}]
+        done = here.attempt({"channels": channels, "rotas": rotas}, "--source", "git", "--prune")
+        equal(done.returncode, 0, done.stderr)
+        return done.stderr
+
+    apply({"name": "mai"}, "first", ["ken"])
+    here.c.api.must("POST", f"{V1}/rotas/acme%2Ffirst/exceptions", {"who": "mai", "for": "1d"})
+    for rota in ("first", "second"):
+        check("override" not in apply({"name": "may", "formerly": ["mai"]}, rota, ["ken"]), "no warning")
+        equal([e["who"] for e in here.c.api.must("GET", f"{V1}/rotas/acme%2F{rota}")["exceptions"]], ["may"], f"the overrides of {rota}")
+    check("the override by 'may'" in apply({"name": "may"}, "third", ["ken", "may"]), "the warning")

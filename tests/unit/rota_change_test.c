@@ -4,6 +4,7 @@
 
 #include "coordinator/core/forecast.h"
 #include "coordinator/core/probe_health.h"
+#include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/route_reasons.h"
@@ -118,6 +119,58 @@ static void test_take_overs(void **state UNUSED)
 	}
 }
 
+#define RENAMED(channels, rotas)                                                                   \
+	"{'channels': [{'name': 'ken'}, " channels "], 'rotas': [" rotas "]}"
+#define NAMED(name, members, more)                                                                 \
+	"{'name': '" name "', 'from': '2026-01-05', 'members': [" members "]" more "}"
+#define MAI "{'name': 'mai'}"
+#define MAY "{'name': 'may', 'formerly': ['m', 'mai']}"
+
+static void test_renames(void **state UNUSED)
+{
+	static const char taken[] =
+		RENAMED(MAI, NAMED("q", "'ken'", ", 'exceptions': [" NIGHT("mai", TAKEN) "]"));
+	static const struct {
+		const char *definitions[3], *on_call;
+		bool lost;
+	} table[] = {
+		{{ROTA("'ken'", ", 'exceptions': [" NIGHT("mai", TAKEN) "]"),
+			 RENAMED(MAY, NAMED("r", "'ken'", ""))},
+			"may", false},
+		{{ROTA("'ken'", ", 'exceptions': [" NIGHT("mai", TAKEN) "]"),
+			 RENAMED(MAI ", " MAY, NAMED("r", "'ken'", ""))},
+			"mai", false},
+		{{ROTA("'mai', 'ken'", ""), RENAMED(MAY, NAMED("r", "'ken', 'may'", ""))}, "may",
+			false},
+		{{ROTA("'mai', 'ken'", ""), ROTA("'ken', 'mai'", ""),
+			 RENAMED(MAY, NAMED("r", "'ken', 'may'", ""))},
+			"may", false},
+		{{taken, RENAMED(MAI, NAMED("r", "'ken'", ""))}, "mai", false},
+		{{taken, RENAMED(MAI, NAMED("r", "'ken'", ", 'exceptions': []"))}, "mai", false},
+		{{taken, RENAMED("{'name': 'may', 'formerly': 'mai'}", NAMED("r", "'ken'", ""))},
+			"may", false},
+		/* a copy, another schedule and two candidates are no renames */
+		{{taken, RENAMED(MAI, NAMED("q", "'ken'", "") ", " NAMED("r", "'ken'", ""))}, "ken",
+			false},
+		{{taken, RENAMED(MAI, NAMED("r", "'ken', 'mai'", ""))}, "ken", true},
+		{{taken, RENAMED(MAI, NAMED("r", "'ken'", "") ", " NAMED("s", "'ken'", ""))}, "ken",
+			true},
+	};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		struct receivers first = {0}, rc = {0};
+		define(&first, table[i].definitions[0], NOW);
+		for (size_t k = 0; k < 3 && table[i].definitions[k]; k++)
+			define(&rc, table[i].definitions[k], NOW);
+		if (strcmp(on_call(&rc, NOW), table[i].on_call) != 0 ||
+			(rota_lost_take_over(first.rotas.item, NULL, &rc, NOW) != NULL) !=
+				table[i].lost)
+			fail_msg("row %zu: %s", i, on_call(&rc, NOW));
+		assert_null(rota_lost_take_over(first.rotas.item, NULL, &rc, NOW + DAY_MS));
+		schema_clear(&receivers_schema, &first);
+		schema_clear(&receivers_schema, &rc);
+	}
+}
+
 /* ---- stored documents */
 
 #define HOURS "'every': ['day'], 'at': '09:00', 'for': '9h', 'to': ['yuki']"
@@ -201,6 +254,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_running_turn),
 		cmocka_unit_test(test_take_overs),
+		cmocka_unit_test(test_renames),
 		cmocka_unit_test_setup_teardown(test_migration, setup, teardown),
 		cmocka_unit_test(test_derived_reasons),
 	};

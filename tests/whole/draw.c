@@ -176,9 +176,6 @@ void history_draw(struct history *h, uint64_t seed)
 	/* Known limit: an alert that a pause or a changed check closes has the name of its last message. */
 	if (d.weight[DO_RENAME])
 		d.weight[DO_PAUSE] = d.weight[DO_EDIT] = 0;
-	/* Known limit: apply rejects the rename of a channel that has had an override of a rota. */
-	if (d.weight[DO_RENAME_CHANNEL])
-		d.weight[DO_TAKE] = 0;
 	if (d.weight[DO_RESTORE])
 		d.weight[DO_BACKUP] = weights[DO_BACKUP];
 	for (enum verb verb = 0; verb < VERBS; verb++)
