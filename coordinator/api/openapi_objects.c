@@ -597,7 +597,7 @@ OBJECT(store) = {
 	{"results_problem", "text|null", NULL},
 	{"disk_problem", "text|null", NULL},
 	{"speed_problem", "text|null", "More results come than can be written."},
-	{"history_problem", "text|null", "Earlier results were lost because their file was damaged, or a table is damaged now."},
+	{"history_problem", "text|null", "Earlier results were lost because their file was damaged, a table is damaged now, or the database went backwards."},
 	{"disk_free_bytes", "integer", NULL},
 	{"disk_total_bytes", "integer", NULL},
 	{"results_queued", "integer", NULL},

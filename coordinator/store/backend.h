@@ -117,7 +117,8 @@ struct store_batch {
 	struct store_batch *next;
 	struct op *ops;
 	size_t n_ops, room_ops;
-	char *spare; /* room for the documents of further results, which an earlier op owns */
+	size_t *owners; /* how many batches share ops; the last one frees them */
+	char *spare;    /* room for the documents of further results, which an earlier op owns */
 	size_t spare_bytes;
 	enum queue_kind queue;
 	enum store_mode mode;
@@ -128,6 +129,15 @@ struct store_batch {
 	enum store_error error; /* set by commit: whether the content of this batch was refused */
 	int64_t sequence;       /* set by commit: the number of its last event; 0: it has none */
 	int64_t attempt; /* of the backend: the transaction that may have committed the batch, though its answer was lost; 0: none */
+};
+
+/* A new batch with the operations of B, to which nothing may be added any more. One thread has to free both. */
+struct store_batch *store_batch_share(const struct store_batch *b);
+
+/* Commits of state that the database had confirmed, and has lost. */
+struct lost_commits {
+	int64_t repeated; /* how many were made again */
+	bool incomplete;  /* others could not be made again */
 };
 
 enum query_kind {
@@ -193,6 +203,9 @@ struct backend_ops {
 	 */
 	int (*commit)(void *backend, enum queue_kind queue, struct store_batch *first,
 		char why[WHY_SIZE]);
+	/* Returns whether the database has lost commits since the last call. The writer of state calls it after a commit that has
+	 * succeeded. The member is NULL if the database cannot go backwards while it is open. */
+	bool (*take_loss)(void *backend, struct lost_commits *out);
 	/* Removes some of the rows of QUEUE that are kept no longer. Returns whether there are more. */
 	bool (*prune)(void *backend, enum queue_kind queue, const struct expiry *expiry);
 	/* Sums up some results for the history, for some milliseconds. Returns whether there are more. The writer of results calls it.

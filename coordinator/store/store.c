@@ -20,6 +20,8 @@
 
 /* A writer that catches up completes thousands of batches between two turns of the loop. */
 #define NOTICES_SLICE_US 10000
+/* How long a loss of commits that was repaired is reported. */
+#define REPAIRED_LOSS_MS 3600000
 
 struct store {
 	const struct backend_ops *ops;
@@ -29,6 +31,8 @@ struct store {
 	struct worker *worker;
 	struct verifier *verifier;
 	char *damage; /* the sentence that was reported last; NULL: there is none */
+	char *loss; /* the sentence about commits that the database has lost; NULL: there is none */
+	int64_t loss_ends_at_ms; /* INT64_MAX: memory and database differ until a restart */
 	struct loop_waker *waker;
 	struct notice *notices; /* taken from the worker, and not yet delivered */
 	store_health_fn health;
@@ -69,6 +73,10 @@ static void follow_damage(struct store *store, bool put_aside)
 	const char *damage = verifier_poll(store->verifier);
 
 	store->results.damaged = put_aside;
+	if (clock_now_ms() >= store->loss_ends_at_ms)
+		mem_set(&store->loss, NULL);
+	if (!damage)
+		damage = store->loss;
 	if (!damage && put_aside)
 		damage = "results.db was damaged, so earlier results and their history are lost; "
 			 "to clear this warning, remove results.damaged* from the store's folder";
@@ -76,6 +84,24 @@ static void follow_damage(struct store *store, bool put_aside)
 		return;
 	mem_set(&store->damage, damage);
 	tell_health(store, STORE_PART_HISTORY, damage);
+}
+
+static void deliver_loss(struct store *store, const struct lost_commits *lost)
+{
+	bool lasts = lost->incomplete || store->loss_ends_at_ms == INT64_MAX;
+
+	log_error("store.went_backwards repeated=%lld complete=%s", (long long)lost->repeated,
+		lost->incomplete ? "false" : "true");
+	free(store->loss);
+	store->loss = mem_printf(
+		"the database went backwards, as after a failover to an asynchronous standby: %s "
+		"(transactions written again: %lld)",
+		lasts ? "some changes could not be written again; save `quorate export --all`, "
+			"restart the coordinator, apply the file, and check the API keys and probes"
+		      : "all changes and alerts were restored, but results of that time may be missing",
+		(long long)lost->repeated);
+	store->loss_ends_at_ms = lasts ? INT64_MAX : clock_now_ms() + REPAIRED_LOSS_MS;
+	follow_damage(store, store->results.damaged);
 }
 
 static void deliver_disk(struct store *store, const struct notice *n)
@@ -112,6 +138,9 @@ static void deliver(struct store *store, const struct notice *n)
 		break;
 	case NOTICE_DISK:
 		deliver_disk(store, n);
+		break;
+	case NOTICE_LOSS:
+		deliver_loss(store, &n->lost);
 		break;
 	case NOTICE_LIST:
 		if (n->error == STORE_FAILED)
@@ -244,6 +273,7 @@ void store_close(struct store *store)
 		store->ops->close(store->backend);
 	store_clock_free(store->clock);
 	free(store->damage);
+	free(store->loss);
 	free(store);
 }
 

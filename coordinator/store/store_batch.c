@@ -18,7 +18,20 @@
 struct store_batch *store_batch_new(struct store *store)
 {
 	(void)store;
-	return mem_alloc(sizeof(struct store_batch));
+	struct store_batch *b = mem_alloc(sizeof(*b));
+	b->owners = mem_alloc(sizeof(*b->owners));
+	*b->owners = 1;
+	return b;
+}
+
+struct store_batch *store_batch_share(const struct store_batch *b)
+{
+	struct store_batch *twin = mem_alloc(sizeof(*twin));
+
+	*twin = (struct store_batch){
+		.ops = b->ops, .n_ops = b->n_ops, .owners = b->owners, .queue = b->queue};
+	++*b->owners;
+	return twin;
 }
 
 static void op_clear(struct op *op)
@@ -29,9 +42,12 @@ static void op_clear(struct op *op)
 
 void store_batch_free(struct store_batch *b)
 {
-	for (size_t i = 0; i < b->n_ops; i++)
-		op_clear(&b->ops[i]);
-	free(b->ops);
+	if (--*b->owners == 0) {
+		for (size_t i = 0; i < b->n_ops; i++)
+			op_clear(&b->ops[i]);
+		free(b->ops);
+		free(b->owners);
+	}
 	free(b);
 }
 

@@ -9,7 +9,7 @@
 #include "coordinator/store/backend.h"
 
 /* What a thread has to say to the loop's thread. The comments name the kinds that use a member. */
-enum notice_kind { NOTICE_DONE, NOTICE_HEALTH, NOTICE_DISK, NOTICE_LIST };
+enum notice_kind { NOTICE_DONE, NOTICE_HEALTH, NOTICE_DISK, NOTICE_LIST, NOTICE_LOSS };
 
 struct notice {
 	struct notice *next;
@@ -24,6 +24,7 @@ struct notice {
 	enum queue_kind queue; /* HEALTH */
 	enum disk_level level; /* DISK */
 	struct disk_space space;
+	struct lost_commits lost;    /* LOSS */
 	struct results_room results; /* without the limits */
 	char *detail; /* DONE with STORE_FAILED: why; HEALTH: why, or NULL when commits work again; owned */
 };

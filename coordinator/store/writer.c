@@ -73,6 +73,18 @@ static void tell_health(struct writer *w, const char *detail)
 	w->at.tell(w->at.arg, n);
 }
 
+static void tell_loss(struct writer *w)
+{
+	struct lost_commits lost;
+	if (w->at.queue != QUEUE_STATE || !w->at.ops->take_loss ||
+		!w->at.ops->take_loss(w->at.backend, &lost))
+		return;
+	struct notice *n = mem_alloc(sizeof(*n));
+	n->kind = NOTICE_LOSS;
+	n->lost = lost;
+	w->at.tell(w->at.arg, n);
+}
+
 /* ---- batches */
 
 /* Ends a batch that was committed, refused or dropped. Every batch ends here. */
@@ -120,6 +132,7 @@ static void on_committed(struct writer *w, struct store_batch *first)
 			b->error == STORE_OK ? NULL : "the store refused a batch: a repeated key";
 		batch_end(w, b, b->error, detail);
 	}
+	tell_loss(w);
 }
 
 static void on_failed(struct writer *w, struct batches *group, const char *why)
@@ -163,7 +176,7 @@ static void write_some(struct writer *w, bool stopping)
 		answer_degraded(w);
 		return;
 	}
-	char why[WHY_SIZE];
+	char why[WHY_SIZE] = "";
 	struct batches group;
 	write_queue_cut(queue, &group);
 	if (commit_group(w, group.first, why) == 0)

@@ -84,6 +84,30 @@ class CurrentPostgresql(Postgresql):
         return str(write(os.path.join(self.folder, "inside.sh"), f'set -e\nmount --bind {ROOT}/build/postgresql {place}\nexec "$@"\n'))
 
 
+class LaggingStandby(Postgresql):
+    """An asynchronous standby of PRIMARY, whose address names both servers from now on."""
+
+    def __init__(self, lab: Lab, primary: Postgresql, servers: Servers) -> None:
+        self.primary = primary
+        super().__init__(lab, "standby", servers)
+        primary.address += "," + self.folder
+
+    def make_data(self) -> None:
+        self.run("pg_basebackup", "-D", self.data, "-h", self.primary.folder, "-U", "quorate", "-R", "-c", "fast", "--no-sync")
+
+    def fall_behind(self) -> None:
+        """The standby has all commits until now, and gets no later one."""
+        position = self.primary.ask("SELECT pg_current_wal_flush_lsn()")[0][0]
+        wait_for(lambda: self.ask(f"SELECT pg_last_wal_replay_lsn() >= '{position}'") == [["t"]], "the standby to catch up", 60, asserts=False)
+        self.ask("ALTER SYSTEM SET primary_conninfo = ''")
+        self.ask("SELECT pg_reload_conf()")
+        wait_for(lambda: not self.primary.ask("SELECT pid FROM pg_stat_replication"), "the end of the replication", 60, asserts=False)
+
+    def take_over(self) -> None:
+        self.primary.crash()
+        self.ask("SELECT pg_promote()")
+
+
 class Way:
     """A coordinator's own way to SERVER, which can be cut: then bytes of both directions vanish, and nobody is told."""
 

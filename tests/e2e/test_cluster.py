@@ -24,9 +24,9 @@ TAKES_MS = 20000  # the promise is 10 s on a machine that has nothing else to do
 class Pair:
     """Coordinators on one database. The first one works at the beginning."""
 
-    def __init__(self, lab: Lab, alone: bool = False, patience_ms: int = 0, **options: object) -> None:
+    def __init__(self, lab: Lab, alone: bool = False, patience_ms: int = 0, server: Postgresql | None = None, **options: object) -> None:
         """ALONE: only the first one runs, and says nothing of the second. PATIENCE_MS: outages are told without the database after this time."""
-        self.lab, self.server = lab, Postgresql(lab).start()
+        self.lab, self.server = lab, server or Postgresql(lab).start()
         self.addresses = [f"127.0.0.1:{free_port()}" for _ in range(2)]
         self.all = [coordinator_on(lab, self.server, name=name, cluster_address=address,
                                    door={"listen": address, "addresses": self.addresses}, **options)

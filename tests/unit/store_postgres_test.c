@@ -420,6 +420,94 @@ static void damage_is_found(void **state)
 	assert_damage(s, "the table audit");
 }
 
+/* ---- a database that went backwards */
+
+static int64_t commit_event(struct postgres_store *s, int i)
+{
+	char why[WHY_SIZE] = "", key[16];
+	snprintf(key, sizeof(key), "k%d", i);
+	struct store_batch *b = event_batch(key);
+	if (postgres_backend.commit(s, QUEUE_STATE, b, why) == -1)
+		fail_msg("%s", why);
+	int64_t sequence = b->sequence;
+	store_batch_free(b);
+	return sequence;
+}
+
+/* Each transaction of the test has one event, so both have the same number. */
+static void go_back_to(struct postgres_store *s, int n)
+{
+	char *sql = mem_printf(
+		"DELETE FROM event WHERE sequence > %d; DELETE FROM message WHERE sequence > %d; "
+		"UPDATE counter SET n = %d; UPDATE node SET attempt = %d, last_event = %d",
+		n, n, n, n, n);
+	run(s, sql);
+	free(sql);
+	pg_close(&s->writer[QUEUE_STATE]);
+}
+
+/* Four transactions are committed before the loss, and a fifth one after it. */
+static void lost_commits_are_made_again(void **state)
+{
+	static const struct {
+		int kept;
+		size_t limit_bytes;
+		const char *also;
+		struct lost_commits lost;
+		int64_t events;
+	} cases[] = {
+		{4, JOURNAL_BYTES, NULL, {0, false}, 5},
+		{3, JOURNAL_BYTES, NULL, {1, false}, 5},
+		{0, JOURNAL_BYTES, NULL, {4, false}, 5},
+		{0, JOURNAL_BYTES, "UPDATE node SET boot = NULL", {4, false}, 5},
+		{3, 1, NULL, {1, false}, 5},
+		{1, 1, NULL, {1, true}, 3},
+		{2, JOURNAL_BYTES, "UPDATE message SET key = 'k3' WHERE key = 'k1'", {2, true}, 4},
+		{2, JOURNAL_BYTES, "UPDATE message SET key = 'k4' WHERE key = 'k1'", {2, true}, 4},
+	};
+	struct world *w = *state;
+	struct lost_commits lost;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		postgres_backend.close(store_of(state));
+		fixture_empty_database(w->address);
+		open_store(w);
+		struct postgres_store *s = w->store;
+		s->journal.limit_bytes = cases[i].limit_bytes;
+		for (int k = 1; k <= 4; k++)
+			assert_int_equal(commit_event(s, k), k);
+		go_back_to(s, cases[i].kept);
+		if (cases[i].also)
+			run(s, cases[i].also);
+		assert_int_equal(commit_event(s, 5), 5);
+		assert_int_equal(postgres_backend.take_loss(s, &lost), cases[i].kept < 4);
+		assert_int_equal(lost.repeated, cases[i].lost.repeated);
+		assert_int_equal(lost.incomplete, cases[i].lost.incomplete);
+		assert_false(postgres_backend.take_loss(s, &lost));
+		assert_int_equal(number(s, "SELECT count(*) FROM event"), cases[i].events);
+		assert_int_equal(
+			number(s,
+				"SELECT count(*) FROM event WHERE strpos(document, 'k' || sequence) = 0"),
+			0);
+	}
+}
+
+static void results_do_not_rely_on_lost_partitions_and_sources(void **state)
+{
+	struct postgres_store *s = store_of(state);
+	char *sql;
+
+	add_results(s, 1, 3, BEGIN_S, 0, 1);
+	sql = mem_printf("DROP TABLE result_%lld; DELETE FROM packing; DELETE FROM source",
+		(long long)s->hour);
+	run(s, sql);
+	free(sql);
+	pg_close(&s->writer[QUEUE_RESULTS]);
+	add_results(s, 1, 3, BEGIN_S, 1, 1);
+	assert_int_equal(
+		number(s, "SELECT count(*) FROM result JOIN source ON source.id = source"), 1);
+}
+
 /* ---- back to SQLite */
 
 static void ignore_count(void *arg, const char *what, int64_t n)
@@ -707,6 +795,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			results_that_take_too_much_room_go_by_the_day, setup, teardown),
 		cmocka_unit_test_setup_teardown(damage_is_found, setup, teardown),
+		cmocka_unit_test_setup_teardown(lost_commits_are_made_again, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			results_do_not_rely_on_lost_partitions_and_sources, setup, teardown),
 		cmocka_unit_test_setup_teardown(results_move_to_sqlite, setup, teardown),
 		cmocka_unit_test_setup_teardown(who_is_alone_shares_with_nobody, setup, teardown),
 		cmocka_unit_test_setup_teardown(

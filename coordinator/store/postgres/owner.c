@@ -91,17 +91,32 @@ static enum lock lock(struct postgres_store *s, int64_t patience_ms, char why[WH
 	"DELETE FROM run; UPDATE slot SET owner = NULL, epoch = epoch + 1; "                       \
 	"UPDATE node SET boot = NULL WHERE id <> 0"
 
-static void take_found(void *found, const PGresult *row)
+#define NO_BOOT      "'00000000-0000-0000-0000-000000000000'"
+#define SCHEMA_STEPS "(SELECT max(version) FROM schema_step)"
+
+struct start {
+	struct postgres_store *store;
+	bool found;
+};
+
+/* The numbers of transactions continue those of the run before, so that they also show a loss of its commits. */
+static void take_start(void *start, const PGresult *row)
 {
-	(void)row;
-	*(bool *)found = true;
+	struct start *to = start;
+	struct postgres_store *s = to->store;
+
+	to->found = true;
+	s->found.boot = pg_id(row, 0);
+	s->attempt = s->found.attempt = pg_int(row, 1);
+	s->found.schema_steps = pg_int(row, 2);
+	s->journal.end = (struct journal_point){s->attempt, pg_int(row, 3)};
 }
 
 int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	struct pg_args args = {0};
-	bool found = false;
+	struct start start = {.store = s};
 
 	(void)pg_add_id(&args, &s->boot);
 	(void)pg_add_int(&args, s->node);
@@ -112,30 +127,33 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 		return -1;
 	/* When the synchronous standby has confirmed this, it also knows that this run has taken over. */
 	if (pg_ask(session,
-		    "UPDATE node SET boot = $1, attempt = 0 WHERE id = $2 AND (id = 0 OR boot = "
-		    "$1) RETURNING true",
-		    &args, take_found, &found, why) != PG_DONE)
+		    "UPDATE node SET boot = $1 WHERE id = $2 AND (id = 0 OR boot = $1) "
+		    "RETURNING (SELECT boot FROM node WHERE id = $2), attempt, " SCHEMA_STEPS
+		    ", (SELECT n FROM counter WHERE name = 'event')",
+		    &args, take_start, &start, why) != PG_DONE)
 		return -1;
-	if (!found || session->not_replicated)
+	if (!start.found || session->not_replicated)
 		snprintf(why, WHY_SIZE,
-			found ? "the server has not waited for its standby"
-			      : "another coordinator has taken over");
-	return found && !session->not_replicated ? 0 : -1;
+			start.found ? "the server has not waited for its standby"
+				    : "another coordinator has taken over");
+	return start.found && !session->not_replicated ? 0 : -1;
 }
 
 struct settled {
 	bool found;
-	int64_t attempt, last_event;
+	struct journal_point at;
 };
 
 static void take_settled(void *settled, const PGresult *row)
 {
-	*(struct settled *)settled = (struct settled){true, pg_int(row, 0), pg_int(row, 1)};
+	*(struct settled *)settled = (struct settled){true, {pg_int(row, 0), pg_int(row, 1)}};
 }
 
-/* The row is written, and not only read: when the synchronous standby has confirmed this, it has everything that was committed before. */
-int postgres_return(
-	struct postgres_store *s, int64_t *last_attempt, int64_t *last_event, char why[WHY_SIZE])
+/*
+ * The row is written, and not only read: when the synchronous standby has confirmed this, it has everything that was committed before.
+ * A row that names the run before this one, without a new transaction, is no takeover: the database has lost the start of this run.
+ */
+int postgres_return(struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	struct pg_args args = {0};
@@ -143,6 +161,9 @@ int postgres_return(
 
 	(void)pg_add_id(&args, &s->boot);
 	(void)pg_add_int(&args, s->node);
+	(void)pg_add_id(&args, &s->found.boot);
+	(void)pg_add_int(&args, s->found.attempt);
+	(void)pg_add_int(&args, s->found.schema_steps);
 	enum lock locked = lock(s, PATIENCE_MS / 2, why);
 	if (locked == LOCK_OF_ANOTHER)
 		postgres_end_replaced();
@@ -151,8 +172,9 @@ int postgres_return(
 		return -1;
 	}
 	enum pg_end end = pg_ask(session,
-		"UPDATE node SET attempt = attempt WHERE id = $2 AND boot = $1 RETURNING attempt, "
-		"last_event",
+		"UPDATE node SET boot = $1 WHERE id = $2 AND (boot = $1 OR id = 0 AND "
+		"coalesce(boot, " NO_BOOT ") = $3 AND attempt <= $4 AND " SCHEMA_STEPS " = $5) "
+		"RETURNING attempt, last_event",
 		&args, take_settled, &settled, why);
 	if (end == PG_DONE && !settled.found)
 		postgres_end_replaced();
@@ -160,8 +182,7 @@ int postgres_return(
 		pg_close(session);
 		return -1;
 	}
-	*last_attempt = settled.attempt;
-	*last_event = settled.last_event;
+	*now = settled.at;
 	return 0;
 }
 

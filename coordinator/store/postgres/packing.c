@@ -314,6 +314,8 @@ bool postgres_roll_up(void *backend, int64_t now_wall_ms)
 	struct pg_args args = {0};
 	char why[WHY_SIZE];
 
+	if (postgres_open_results(s, why) == -1)
+		return false;
 	if (now_wall_ms / HOUR_MS > s->hour)
 		s->hour_ends_at_ms = 0; /* the next result begins another partition */
 	(void)pg_add_int(&args, s->hour_ends_at_ms ? s->hour : now_wall_ms / HOUR_MS);

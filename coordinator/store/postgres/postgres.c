@@ -168,6 +168,7 @@ static struct postgres_store *new_store(const struct store_place *place)
 	const struct pg_place *at = &s->place;
 
 	name_run(s, place->run);
+	s->journal.limit_bytes = JOURNAL_BYTES;
 	s->place.address = mem_printf("postgresql:%s", place->location);
 	s->opener = (struct pg_session){.place = at, .part = "start", .may_open = true};
 	s->writer[QUEUE_STATE] =
@@ -197,6 +198,7 @@ void postgres_free(struct postgres_store *s)
 	for (size_t i = 0; i < ARRAY_LEN(s->reason); i++)
 		free(s->reason[i]);
 	postgres_forget_sources(s);
+	journal_clear(&s->journal);
 	seal_key_clear(&s->key);
 	free(s);
 }
@@ -243,6 +245,7 @@ const struct backend_ops postgres_backend = {
 	.open = postgres_open,
 	.close = postgres_close,
 	.commit = postgres_commit,
+	.take_loss = postgres_take_loss,
 	.prune = postgres_prune,
 	.roll_up = postgres_roll_up,
 	.space = postgres_space,

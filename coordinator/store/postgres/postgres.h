@@ -10,6 +10,7 @@
 #define QUORATE_STORE_POSTGRES_H
 
 #include "coordinator/store/history.h"
+#include "coordinator/store/postgres/journal.h"
 #include "coordinator/store/postgres/session.h"
 #include "coordinator/store/sql.h"
 
@@ -21,7 +22,16 @@ struct postgres_store {
 	/* Sessions, each for one thread. The opener is for the thread that opens the store and walks through it at the start. */
 	struct pg_session opener, writer[QUEUE_COUNT], reader[QUEUE_COUNT];
 	int64_t attempt; /* the number of the newest transaction of the state writer */
+	struct journal journal;
+	struct lost_commits lost; /* since postgres_take_loss() */
+	bool went_backwards;      /* the same */
+	/* What this run has found at its start. A database that goes back that far has it again. */
+	struct {
+		struct id boot;
+		int64_t attempt, schema_steps;
+	} found;
 	/* of the results writer */
+	int64_t connection;            /* the one in which hour, day and reason were learnt */
 	int64_t hour, hour_ends_at_ms; /* the partition into which results come; 0: none yet */
 	int64_t day;                   /* the partition into which packs come */
 	struct pg_source *sources;     /* uthash: the numbers of probes and their boots */
@@ -42,16 +52,17 @@ MUST_CHECK int postgres_migrate(struct pg_session *s, char why[WHY_SIZE]);
 /* ---- owner.c: which coordinator may write */
 /* Makes sure that this run may write. -1 and WHY: another coordinator works on this database. */
 MUST_CHECK int postgres_own(struct postgres_store *s, char why[WHY_SIZE]);
-/* Opens the state writer's session again after it was lost, and takes the lock. LAST_ATTEMPT and LAST_EVENT get what the newest
- * transaction has left that was committed: its number, and the number of its last event. If another coordinator has taken over meanwhile, the program ends here. */
+/* Opens the state writer's session again after it was lost, and takes the lock. NOW gets what the newest
+ * transaction that was committed has left. If another coordinator has taken over meanwhile, the program ends here. */
 MUST_CHECK int postgres_return(
-	struct postgres_store *s, int64_t *last_attempt, int64_t *last_event, char why[WHY_SIZE]);
+	struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE]);
 /* Ends the program at once: another coordinator has taken over, and this one must not send anything any more. */
 NORETURN void postgres_end_replaced(void);
 
 /* ---- write.c */
 int postgres_commit(
 	void *backend, enum queue_kind queue, struct store_batch *first, char why[WHY_SIZE]);
+bool postgres_take_loss(void *backend, struct lost_commits *out);
 
 /* ---- state.c */
 /* Lets the state writer's session know the statements, unless it does. */
@@ -65,6 +76,9 @@ json_t *postgres_query(void *backend, const struct query *q);
 /* ---- results.c */
 int postgres_commit_results(
 	struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE]);
+/* Opens the results writer's session. With a new connection, the partitions and numbers that the store remembers are looked up again,
+ * because the database may have gone backwards. */
+MUST_CHECK int postgres_open_results(struct postgres_store *s, char why[WHY_SIZE]);
 void postgres_forget_sources(struct postgres_store *s);
 /* Makes the partition TABLE_NUMBER for rows with this number, unless it is there, and notes it in COLUMN of the table LIST. */
 #define PARTITION_SQL_SIZE 600

@@ -49,6 +49,8 @@ struct pg_source {
 	UT_hash_handle hh;
 	struct id key[2]; /* probe, boot */
 	int64_t number;
+	int64_t connection; /* the one in which the number was learnt */
+	char *region;       /* owned; NULL: not known */
 };
 
 void postgres_forget_sources(struct postgres_store *s)
@@ -57,6 +59,7 @@ void postgres_forget_sources(struct postgres_store *s)
 
 	HASH_ITER (hh, s->sources, source, next) {
 		HASH_DEL(s->sources, source);
+		free(source->region);
 		free(source);
 	}
 }
@@ -84,10 +87,11 @@ static void take_number(void *number, const PGresult *row)
 	*(int64_t *)number = pg_int(row, 0);
 }
 
-/* The region is where the probe is now, and stays with what it reports until its next start. */
-static int add_source(
-	struct postgres_store *s, const struct id key[2], int64_t *number, char why[WHY_SIZE])
+/* The region is where the probe is now, and stays with what it reports until its next start. It is remembered, because a database that
+ * went backwards may lack the probe for a moment. */
+static int add_source(struct postgres_store *s, struct pg_source *source, char why[WHY_SIZE])
 {
+	const struct id *key = source->key;
 	struct pg_session *session = &s->writer[QUEUE_RESULTS];
 	static const struct id witness = STORE_WITNESS_ID;
 	struct region_search search = {.store = s, .probe = &key[0]};
@@ -99,14 +103,16 @@ static int add_source(
 		&find, take_region, &search, why);
 	if (id_equal(&key[0], &witness))
 		mem_set(&search.region, STORE_WITNESS_REGION);
+	if (!source->region)
+		mem_set(&source->region, search.region);
 	(void)pg_add_id(&args, &key[0]);
 	(void)pg_add_id(&args, &key[1]);
-	(void)pg_add_text(&args, search.region ? search.region : "");
+	(void)pg_add_text(&args, source->region ? source->region : "");
 	if (end == PG_DONE)
 		end = pg_ask(session,
 			"INSERT INTO source(probe, boot, region) VALUES($1, $2, $3) "
 			"ON CONFLICT(probe, boot) DO UPDATE SET boot = excluded.boot RETURNING id",
-			&args, take_number, number, why);
+			&args, take_number, &source->number, why);
 	free(search.region);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -118,18 +124,17 @@ static int number_source(
 	struct pg_source *source;
 
 	HASH_FIND(hh, s->sources, key, sizeof(key), source);
-	if (source) {
-		*number = source->number;
-		return 0;
+	if (!source) {
+		if (HASH_COUNT(s->sources) >= SOURCES_MAX)
+			postgres_forget_sources(s);
+		source = mem_alloc(sizeof(*source));
+		memcpy(source->key, key, sizeof(key));
+		HASH_ADD(hh, s->sources, key, sizeof(source->key), source);
 	}
-	if (add_source(s, key, number, why) == -1)
+	if (source->connection != s->connection && add_source(s, source, why) == -1)
 		return -1;
-	if (HASH_COUNT(s->sources) >= SOURCES_MAX)
-		postgres_forget_sources(s);
-	source = mem_alloc(sizeof(*source));
-	memcpy(source->key, key, sizeof(key));
-	source->number = *number;
-	HASH_ADD(hh, s->sources, key, sizeof(source->key), source);
+	source->connection = s->connection;
+	*number = source->number;
 	return 0;
 }
 
@@ -185,6 +190,21 @@ static int put_batches(struct postgres_store *s, struct buf *b, int64_t hour,
 
 /* ---- commit */
 
+int postgres_open_results(struct postgres_store *s, char why[WHY_SIZE])
+{
+	struct pg_session *session = &s->writer[QUEUE_RESULTS];
+
+	if (pg_open(session, why) == -1)
+		return -1;
+	if (s->connection == session->connection)
+		return 0;
+	s->connection = session->connection;
+	s->hour = s->hour_ends_at_ms = s->day = 0;
+	for (size_t i = 0; i < ARRAY_LEN(s->reason); i++)
+		mem_set(&s->reason[i], NULL);
+	return 0;
+}
+
 /*
  * A partition is for an hour of this program's time. Its number is the hour since 1970, but never one that is already being packed: so a
  * clock that was set back brings no result into a partition that nobody reads any more.
@@ -216,7 +236,7 @@ static int commit_once(
 	struct pg_session *session = &s->writer[QUEUE_RESULTS];
 	struct buf rows;
 
-	if (begin_hour(s, why) == -1)
+	if (postgres_open_results(s, why) == -1 || begin_hour(s, why) == -1)
 		return -1;
 	if (!first) /* only to find out whether something can be written */
 		return pg_run(session, "UPDATE packing SET hour = hour", why) == PG_DONE ? 0 : -1;

@@ -349,6 +349,7 @@ int pg_open(struct pg_session *s, char why[WHY_SIZE])
 		return -1;
 	}
 	s->conn = connect_to(s);
+	s->connection++;
 	if (libpq.PQstatus(s->conn) != CONNECTION_OK) {
 		(void)lose(s, libpq.PQerrorMessage(s->conn), why);
 		return -1;

@@ -32,6 +32,7 @@ struct pg_session {
 	bool may_open; /* whether a statement may open the session; the state writer's is opened together with its lock only */
 	int64_t patience_ms; /* 0: PATIENCE_MS */
 	PGconn *conn;        /* NULL: there is none */
+	int64_t connection;  /* the number of conn, from 1 */
 	bool begun;          /* whether the result of a flight's BEGIN was taken */
 	bool prepared;       /* whether the connection knows the statements of state.c */
 	bool not_replicated; /* the server gave up waiting for its standby during a commit */

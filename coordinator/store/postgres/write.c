@@ -4,7 +4,8 @@
  * a coordinator that is stopped meanwhile leaves nothing half done.
  *
  * When the connection breaks, nobody knows whether the transaction was committed. Each one has a number, which it leaves in the table node.
- * So the next session can see what became of it, and nothing is written twice.
+ * So the next session can see what became of it, and nothing is written twice. A number that is lower than that of a confirmed
+ * commit shows that the database went backwards: the transactions after it are then made again from the journal, with their old numbers.
  */
 #include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/postgres.h"
@@ -32,7 +33,7 @@ static int send_batch(struct postgres_store *s, const struct store_batch *b)
 	return rc;
 }
 
-static int send_all(struct postgres_store *s, const struct store_batch *first)
+static int send_all(struct postgres_store *s, const struct store_batch *first, int64_t attempt)
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	struct pg_args args = {0};
@@ -42,7 +43,7 @@ static int send_all(struct postgres_store *s, const struct store_batch *first)
 		if (takes_part(b))
 			rc = send_batch(s, b);
 	(void)pg_add_id(&args, &s->boot);
-	(void)pg_add_int(&args, s->attempt);
+	(void)pg_add_int(&args, attempt);
 	(void)pg_add_int(&args, s->node);
 	return rc == 0 && pg_send(session, "SELECT settle($3::int, $1, $2)", &args) == 0
 		       ? pg_sent(session)
@@ -67,15 +68,14 @@ static enum pg_end take_batch(struct pg_session *s, struct store_batch *b, char 
 }
 
 /* Sends all batches that take part. One whose content is refused gets its error; the others have to be sent again without it. */
-static enum pg_end fly(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
+static enum pg_end fly(
+	struct postgres_store *s, struct store_batch *first, int64_t attempt, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
 	enum pg_end end = PG_DONE;
 
-	/* This comes first: a flight that never leaves must not have the number of the last one that was committed. */
-	s->attempt++;
 	if (postgres_prepare(session, why) == -1 || pg_begin(session, why) == -1 ||
-		send_all(s, first) == -1) {
+		send_all(s, first, attempt) == -1) {
 		pg_lose(session, why);
 		return PG_LOST;
 	}
@@ -87,7 +87,64 @@ static enum pg_end fly(struct postgres_store *s, struct store_batch *first, char
 	}
 	if (end == PG_DONE)
 		end = pg_take(session, NULL, NULL, why); /* settle() */
-	return pg_land(session, end, why);
+	end = pg_land(session, end, why);
+	if (end == PG_REPLACED)
+		postgres_end_replaced();
+	return end;
+}
+
+/* ---- after the database went backwards */
+
+/* Events that are lost for good keep their numbers, because clients have seen them. */
+static int skip_events(struct postgres_store *s, int64_t last_event, char why[WHY_SIZE])
+{
+	struct pg_session *session = &s->writer[QUEUE_STATE];
+	struct pg_args args = {0};
+
+	(void)pg_add_int(&args, last_event);
+	return pg_ask(session, "UPDATE counter SET n = $1 WHERE name = 'event' AND n < $1", &args,
+		       NULL, NULL, why) == PG_DONE &&
+			       pg_replicated(session, why)
+		       ? 0
+		       : -1;
+}
+
+static int repeat(struct postgres_store *s, struct journal_entry *e, char why[WHY_SIZE])
+{
+	enum pg_end end;
+
+	if (s->lost.incomplete && skip_events(s, e->before.last_event, why) == -1)
+		return -1;
+	while ((end = fly(s, e->batches, e->attempt, why)) == PG_REFUSED)
+		s->lost.incomplete = true;
+	s->lost.repeated += end == PG_DONE;
+	return end == PG_DONE && s->writer[QUEUE_STATE].conn ? 0 : -1;
+}
+
+/* Makes the transactions after ATTEMPT again. If this is interrupted, the next session continues where the database is then. */
+static int repeat_lost(struct postgres_store *s, int64_t attempt, char why[WHY_SIZE])
+{
+	struct journal_entry *e = journal_after(&s->journal, attempt);
+
+	if (attempt < s->journal.end.attempt) {
+		s->went_backwards = true;
+		s->lost.incomplete |= !e || e->before.attempt != attempt;
+	}
+	for (; e; e = e->next)
+		if (repeat(s, e, why) == -1)
+			return -1;
+	return s->lost.incomplete ? skip_events(s, s->journal.end.last_event, why) : 0;
+}
+
+bool postgres_take_loss(void *backend, struct lost_commits *out)
+{
+	struct postgres_store *s = backend;
+	bool went_backwards = s->went_backwards;
+
+	*out = s->lost;
+	s->lost = (struct lost_commits){0};
+	s->went_backwards = false;
+	return went_backwards;
 }
 
 /* ---- after a connection was lost */
@@ -130,18 +187,39 @@ static void number_batches(struct store_batch *first, int64_t committed, int64_t
 /* Opens the session again. Batches of an attempt that was committed after all take part no more; the others are sent again. */
 static int come_back(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
-	int64_t committed, last_event;
+	struct journal_point now;
 
-	if (postgres_return(s, &committed, &last_event, why) == -1)
+	if (postgres_return(s, &now, why) == -1)
 		return -1;
-	number_batches(first, committed, last_event);
+	journal_settle(&s->journal, now);
+	if (repeat_lost(s, now.attempt, why) == -1) {
+		pg_close(&s->writer[QUEUE_STATE]); /* nothing new may come before the rest */
+		return -1;
+	}
+	number_batches(first, now.attempt, now.last_event);
 	for (struct store_batch *b = first; b; b = b->next)
 		if (b->attempt != COMMITTED)
-			b->attempt = was_in(b, committed) ? COMMITTED : 0;
+			b->attempt = was_in(b, now.attempt) ? COMMITTED : 0;
 	return 0;
 }
 
 /* ---- commit */
+
+static enum pg_end fly_new(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
+{
+	/* A flight that never leaves must not have the number of the last one that was committed either. */
+	struct journal_point after = {++s->attempt, s->journal.end.last_event};
+
+	journal_send(&s->journal, after.attempt, first, takes_part);
+	enum pg_end end = fly(s, first, after.attempt, why);
+	if (end != PG_DONE)
+		return end;
+	for (const struct store_batch *b = first; b; b = b->next)
+		if (takes_part(b) && b->sequence)
+			after.last_event = b->sequence;
+	journal_settle(&s->journal, after);
+	return end;
+}
 
 static int commit_state(struct postgres_store *s, struct store_batch *first, char why[WHY_SIZE])
 {
@@ -150,9 +228,7 @@ static int commit_state(struct postgres_store *s, struct store_batch *first, cha
 	for (int losses = 0; losses < TRIES_MAX;) {
 		if (!s->writer[QUEUE_STATE].conn && come_back(s, first, why) == -1)
 			return -1;
-		enum pg_end end = fly(s, first, why);
-		if (end == PG_REPLACED)
-			postgres_end_replaced();
+		enum pg_end end = fly_new(s, first, why);
 		if (end == PG_DONE || end == PG_FAILED)
 			return end == PG_DONE ? 0 : -1;
 		if (end == PG_LOST) {
