@@ -51,6 +51,21 @@ static void print_rule(struct cli *cli, const json_t *item, bool is_new)
 	fputc('\n', cli->out);
 }
 
+/* Says when a maintenance recurs, and which monitors a maintenance or an exclusion selects. */
+static void print_effect(struct cli *cli, const json_t *item)
+{
+	char *schedule =
+		value_at(item, "schedule") ? cli_schedule_words(value_at(item, "schedule")) : NULL;
+	char *covered = cli_covered_words(item);
+
+	if (schedule)
+		text_printf(cli->out, "      every %s\n", schedule);
+	if (covered)
+		text_printf(cli->out, "      %s\n", covered);
+	free(schedule);
+	free(covered);
+}
+
 /* Whether the monitors belong to several organizations. */
 static bool are_mixed(const json_t *items)
 {
@@ -126,6 +141,7 @@ static void print_item(struct cli *cli, const json_t *item, bool mixed, struct c
 	fputc('\n', cli->out);
 	json_array_foreach (value_at(item, "changes"), i, change)
 		print_change(cli, change);
+	print_effect(cli, item);
 	print_rule(cli, item, strcmp(kind, "create") == 0);
 }
 

@@ -59,9 +59,9 @@ int change_unset(struct cli *cli, json_t *object)
 bool change_is_read_only(const char *field)
 {
 	static const char *const fields[] = {"id", "revision", "state", "since", "pause",
-		"maintenance", "rule", "domain", "source", "warnings", "covers", "standing", "url",
-		"notices", "created_at", "by", "ended_at", "announced_to", "on", "window",
-		"organizations"};
+		"maintenance", "rule", "domain", "source", "warnings", "covers", "covered",
+		"standing", "url", "notices", "created_at", "by", "ended_at", "announced_to", "on",
+		"window", "organizations"};
 
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
 		if (strcmp(fields[i], field) == 0)
@@ -85,7 +85,7 @@ static int print_result(struct cli *cli, const json_t *object)
 	const char *source = value_text(object, "source", NULL);
 	const struct args *args = cli->args;
 
-	cli_print_warnings(cli, NULL, object);
+	cli_note_covered(cli, object);
 	if (cli->json)
 		cli_print_json(cli, object);
 	else

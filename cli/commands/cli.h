@@ -160,20 +160,28 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save);
 ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t room);
 
 /* The options with which cli_coverage() selects monitors. */
-#define MAINTENANCE_SCOPE                                                                          \
-	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                    \
-		{"label", 0, "NAME=VALUE",                                                         \
-			"monitors with this label; may be repeated, and all must match"},          \
-		{"org", 0, "ORG", "all monitors of this organization"},                            \
-	{                                                                                          \
-		"reason", 0, "TEXT", "the reason"                                                  \
-	}
+/* clang-format off */
+#define SELECTOR_OPTIONS \
+	{"service", 0, "SERVICE", "monitors of this service; may be repeated"}, \
+	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"}, \
+	{"match", 0, "all|any", "whether a monitor must match all of names, services and labels; default: any"}
+#define MAINTENANCE_SCOPE \
+	SELECTOR_OPTIONS, \
+	{"org", 0, "ORG", "all monitors of this organization"}, \
+	{"reason", 0, "TEXT", "the reason"}
+/* clang-format on */
 /* The body of a request about monitors and a time, from the options. NULL: what is wrong was said. */
 json_t *cli_coverage(struct cli *cli, const struct args *args);
 /* The same for a command whose first operand names its object, and not a monitor. */
 json_t *cli_named_coverage(struct cli *cli, const struct args *args);
 /* For which monitors something is: "shop, blog; service checkout; label team=web; of acme". The caller frees it. */
 char *cli_coverage_words(const json_t *object);
+/* "monitors: acme/a, acme/b and 3 more; organization: acme"; NULL if OBJECT does not name its monitors. The caller frees it. */
+char *cli_covered_words(const json_t *object);
+/* Prints cli_covered_words() and the warnings of OBJECT to ERR. */
+void cli_note_covered(struct cli *cli, const json_t *object);
+/* "monday, thursday at 02:00 Asia/Tokyo for 2h", or "once". The caller frees it. */
+char *cli_schedule_words(const json_t *maintenance);
 /* Warns of the organizations whose monitors match the selector of OBJECT, but are not covered. */
 void cli_note_others(struct cli *cli, const json_t *object);
 /* ---- print/deliveries.c */

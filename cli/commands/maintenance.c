@@ -50,7 +50,7 @@ static int add_label(struct cli *cli, json_t *body, const char *text)
 json_t *cli_coverage(struct cli *cli, const struct args *args)
 {
 	static const char *const texts[] = {
-		"from", "to", "for", "at", "zone", "reason", "announce"};
+		"from", "to", "for", "at", "zone", "reason", "announce", "match"};
 	json_t *body = json_pack("{s:s*}", "organization", args_value(args, "org"));
 	const char *text;
 
@@ -132,14 +132,15 @@ char *cli_coverage_words(const json_t *mt)
 	     *services = joined(value_at(mt, "services"), "service "),
 	     *labels = labels_words(value_at(mt, "labels"));
 	const char *organization = value_text(mt, "organization", NULL);
+	const char *glue = text_same(value_text(mt, "match", NULL), "all") ? " with " : "; ";
 	bool some = *monitors || *services || *labels;
 	const json_t *matched = value_at(mt, "organizations");
 	char *several = json_array_size(matched) > 1 ? joined(matched, "") : NULL;
 
 	if (several)
 		organization = several;
-	char *out = mem_printf("%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? "; " : "",
-		services, (*monitors || *services) && *labels ? "; " : "", *labels ? "label " : "",
+	char *out = mem_printf("%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? glue : "",
+		services, (*monitors || *services) && *labels ? glue : "", *labels ? "label " : "",
 		labels, organization ? some ? "; of " : "all of " : "",
 		organization ? organization : "");
 
@@ -161,8 +162,38 @@ void cli_note_others(struct cli *cli, const json_t *object)
 	free(others);
 }
 
-/* Returns, for example, "monday, thursday at 02:00 Asia/Tokyo for 2h", or "once". */
-static char *when_words(const json_t *mt)
+char *cli_covered_words(const json_t *object)
+{
+	const json_t *covered = value_at(object, "covered"),
+		     *owners = value_at(object, "organizations");
+	int64_t more = value_int(object, "covers", 0) - (int64_t)json_array_size(covered);
+	char *names, *several, *out, rest[TEXT_SIZE] = "";
+
+	if (json_array_size(covered) == 0)
+		return covered ? mem_strdup("monitors: none yet") : NULL;
+	if (more > 0)
+		snprintf(rest, sizeof(rest), " and %lld more", (long long)more);
+	names = joined(covered, "");
+	several = joined(owners, "");
+	out = mem_printf("monitors: %s%s; organization%s: %s", names, rest,
+		json_array_size(owners) > 1 ? "s" : "",
+		value_text(object, "organization", several));
+	free(names);
+	free(several);
+	return out;
+}
+
+void cli_note_covered(struct cli *cli, const json_t *object)
+{
+	char *words = cli_covered_words(object);
+
+	if (words && value_int(object, "covers", 0) > 0)
+		cli_note(cli, "Selected %s.", words);
+	cli_print_warnings(cli, NULL, object);
+	free(words);
+}
+
+char *cli_schedule_words(const json_t *mt)
 {
 	char *days = joined(value_at(mt, "every"), ""), *out;
 
@@ -193,7 +224,8 @@ static char *window_words(const json_t *mt)
 
 static void tell_made(struct cli *cli, const json_t *mt)
 {
-	char *scope = cli_coverage_words(mt), *window = window_words(mt), *when = when_words(mt);
+	char *scope = cli_coverage_words(mt), *window = window_words(mt),
+	     *when = cli_schedule_words(mt);
 	int64_t covers = value_int(mt, "covers", 0);
 
 	text_print(cli->out, value_text(mt, "id", "?"));
@@ -224,6 +256,7 @@ static int make(struct cli *cli, const struct args *args)
 			cli_print_json(cli, answer);
 		else
 			tell_made(cli, answer);
+		cli_note_covered(cli, answer);
 	}
 	json_decref(answer);
 	json_decref(body);
@@ -299,7 +332,8 @@ static int command_maintenance_end(struct cli *cli, const struct args *args)
 
 static void add_row(struct table *t, const json_t *mt)
 {
-	char *scope = cli_coverage_words(mt), *when = when_words(mt), *window = window_words(mt);
+	char *scope = cli_coverage_words(mt), *when = cli_schedule_words(mt),
+	     *window = window_words(mt);
 
 	table_add(t, value_text(mt, "id", NULL));
 	table_add(t, scope);
@@ -349,8 +383,7 @@ static const struct cli_option maintenance_add_options[] = {
 };
 
 static const struct cli_option maintenance_set_options[] = {
-	{"service", 0, "SERVICE", "monitors of this service; may be repeated"},
-	{"label", 0, "NAME=VALUE", "monitors with this label; may be repeated, and all must match"},
+	SELECTOR_OPTIONS,
 	{"reason", 0, "TEXT", "the reason"},
 	ANNOUNCE,
 	SCHEDULE,
@@ -364,7 +397,7 @@ const struct command maintenance_commands[] = {
 		.summary = "Start a maintenance window now; no alert opens until it ends",
 		.details =
 			"  quorate maintenance start shop --for 2h --reason 'new database'\n"
-			"  quorate maintenance start --label team=web --for 30m\n\n"
+			"  quorate maintenance start --service shop --label env=staging --match all --for 30m\n\n"
 			"Checks continue, and an outage that began earlier still counts. When the window ends, each monitor "
 			"is checked again, and remaining failures raise alerts."},
 	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options,

@@ -36,6 +36,7 @@ static int command_mute_add(struct cli *cli, const struct args *args)
 			cli_print_json(cli, response);
 		else
 			print_created(cli, response);
+		cli_note_covered(cli, response);
 	}
 	json_decref(response);
 	json_decref(body);

@@ -63,6 +63,7 @@ static int command_objective_add(struct cli *cli, const struct args *args)
 			cli_print_json(cli, answer);
 		cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
 			value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
+		cli_print_warnings(cli, NULL, answer);
 		cli_note_others(cli, answer);
 		free(words);
 	}
@@ -142,12 +143,7 @@ static const char *const columns[] = {
 
 #define FIELDS                                                                                     \
 	{"target", 0, "PERCENT", "the availability target, for example 99.9%"},                    \
-		{"period", 0, "PERIOD", "month (default), 28d or 30d"},                            \
-		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},            \
-	{                                                                                          \
-		"label", 0, "NAME=VALUE",                                                          \
-			"monitors with this label; may be repeated, and all must match"            \
-	}
+		{"period", 0, "PERIOD", "month (default), 28d or 30d"}, SELECTOR_OPTIONS
 
 static const struct cli_option set_options[] = {
 	FIELDS,

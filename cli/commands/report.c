@@ -162,6 +162,7 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 			"Reports leave out this time of %s. 'quorate report include ID' takes it "
 			"back.",
 			words);
+		cli_note_covered(cli, answer);
 		free(words);
 	}
 	json_decref(answer);

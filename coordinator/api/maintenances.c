@@ -26,19 +26,18 @@ void coverage_describe(struct registry *r, const struct coverage *c, json_t *out
 {
 	json_t *names = names_of(r, c);
 
-	/* The ids stay if nothing else is left: without them, OUT would describe the whole organization. */
-	if (c->monitors.n > 0 && json_array_size(names) + c->services.n + c->labels.n > 0)
+	/* The ids stay if nothing else is left: without them, OUT would select more monitors. */
+	if (c->monitors.n > 0 && (json_array_size(names) > 0 || coverage_is_union(c)))
 		json_object_set(out, "monitors", names);
 	json_decref(names);
-	json_object_set_new(
-		out, "covers", json_integer((json_int_t)coverage_each(r, c, NULL, NULL)));
-	if (!c->organization)
-		json_object_set_new(out, "organizations", coverage_organizations(r, c));
+	coverage_report(r, c, out);
+	coverage_warn(c, out);
 }
 
 void coverage_describe_others(struct api_request *r, const struct coverage *c, json_t *out)
 {
-	const struct coverage anywhere = {.services = c->services, .labels = c->labels};
+	const struct coverage anywhere = {
+		.services = c->services, .labels = c->labels, .match = c->match};
 	json_t *names, *name;
 	size_t i;
 
@@ -139,7 +138,7 @@ static void handle_maintenance_end(struct api_request *r)
 
 static const struct object_view view = {.type = &maintenance_type,
 	.to_json = maintenance_json,
-	.computed = {"covers", "organizations", "on", "window"}};
+	.computed = {"covers", "covered", "warnings", "organizations", "on", "window"}};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, object_list,

@@ -77,7 +77,7 @@ static void handle_objective_put(struct api_request *r)
 
 static const struct object_view view = {.type = &objective_type,
 	.to_json = objective_json,
-	.computed = {"covers", "standing", "other_organizations"}};
+	.computed = {"covers", "covered", "warnings", "standing", "other_organizations"}};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/objectives", "listObjectives", ROLE_VIEWER, object_list,

@@ -11,7 +11,7 @@ struct object_view {
 	/* Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
 	json_t *(*to_json)(struct api_request *r, const void *object, bool listed);
 	/* Members that `to_json` adds to those of the schema; a PUT ignores them. */
-	const char *computed[4];
+	const char *computed[6];
 	/* Optional. An object that has expired is not listed while it waits for its deletion by the retention clock. */
 	bool (*has_expired)(const void *object, int64_t wall_ms);
 };

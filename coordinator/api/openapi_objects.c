@@ -340,10 +340,15 @@ OBJECT(yaml_input) = {
 	{"file?", "flag", "The text is a file of quorate apply. The value is then the body for applyMonitors, with the defaults filled in."},
 	{"errors?", "[mistake]", "Errors that another operation has reported for the value. The response is 422, and adds their lines."},
 	END};
+OBJECT(schedule) = {{"every", "[text]", NULL}, {"at", "text", NULL}, {"zone", "text", NULL}, {"for", "text", NULL}, END};
 OBJECT(applied_object) = {
 	{"type", "text", "organization, region, channel, group, route, rota, maintenance, exclusion, objective or status_page."},
 	{"kind", "plan_kind", NULL},
-	{"name", "text", "For a maintenance or an exclusion, its reason."},
+	{"name", "text", "For a maintenance or an exclusion, its reason, or else its selector."},
+	{"covers?", "integer", "For a maintenance or an exclusion that is created or updated: the number of its monitors."},
+	{"covered?", "[text]", "The first ten of them, as ORGANIZATION/NAME."},
+	{"organizations?", "[text]", "Their organizations, if the object has none."},
+	{"schedule?", "schedule", "When a recurring maintenance takes place."},
 	{"organization", "text|null", NULL},
 	{"changes", "[change]", "The fields that an update changes."},
 	{"warnings?", "[mistake]", NULL},
@@ -819,7 +824,7 @@ static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
-	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
+	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(learned_limit), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),

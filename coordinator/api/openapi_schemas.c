@@ -68,15 +68,19 @@ static const struct openapi_member secret_more[] = {
 	{"kind?", "text",
 		"Of a dry run only: create, update, or unchanged if the secret has this value already."},
 	{NULL, NULL, NULL}};
+#define COVERED \
+	{"covers", "integer", "How many monitors it is about."}, \
+	{"covered", "[text]", "The first ten of them, as ORGANIZATION/NAME."}, \
+	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one."}
 static const struct openapi_member maintenance_more[] = {
 	{"on", "boolean", "A window is under way."},
 	{"window", "window|null", "The one under way, else the next; null: all are over."},
-	{"covers", "integer", "How many monitors it is about."},
+	COVERED,
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member coverage_more[] = {
-	{"covers", "integer", "How many monitors it is about."},
+	COVERED,
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
 
@@ -91,7 +95,7 @@ static const struct openapi_member shared_graph_more[] = {
 	{NULL, NULL, NULL}};
 
 static const struct openapi_member objective_more[] = {
-	{"covers", "integer", "How many monitors it is about."},
+	COVERED,
 	{"other_organizations?", "[text]", "In the response to a change that names no organization: those whose monitors match, too, and are not covered."},
 	{"standing", "standing_of_objective|null", "Its current status; null: still being calculated."},
 	{NULL, NULL, NULL}};

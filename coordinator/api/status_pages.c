@@ -28,6 +28,9 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 		if (listed)
 			continue;
 		coverage_describe(r->coordinator->registry, &about, json_array_get(components, i));
+		/* Clients send components back as they got them, and the schema refuses unknown members. */
+		json_object_del(json_array_get(components, i), "covered");
+		json_object_del(json_array_get(components, i), "warnings");
 		coverage_describe_others(r, &about, json_array_get(components, i));
 	}
 	json_object_set_new(out, "url", json_string(url));

@@ -3,6 +3,8 @@
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/objectives.h"
 
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
@@ -62,17 +64,55 @@ json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind ki
 	return result;
 }
 
+/* A recurring window is shown with its time zone, because the default differs from that of routes and rotas. */
+static void add_schedule(json_t *result, const struct maintenance *mt)
+{
+	json_t *document = schema_encode(&maintenance_schema, 0, mt);
+
+	if (mt->every.n > 0)
+		json_object_set_new(result, "schedule",
+			json_pack("{s:O, s:s?, s:s, s:O?}", "every",
+				json_object_get(document, "every"), "at", mt->at, "zone",
+				mt->zone ? mt->zone : "UTC", "for",
+				json_object_get(document, "for")));
+	json_decref(document);
+}
+
 static json_t *add_object_result(struct applying *a, const struct object_type *type,
 	enum plan_kind kind, const void *object, json_t *changes)
 {
-	return apply_add_result(a, type->noun, kind, object_owner(type, object),
-		object_title(type, object), changes);
+	const struct coverage *c = type->coverage ? OBJECT_MEMBER(object, type->coverage) : NULL;
+	char *title = mem_strdup(object_title(type, object));
+	json_t *result;
+
+	transaction_enter(a->request.transaction);
+	if (c && !title)
+		title = coverage_title(a->registry, c);
+	result = apply_add_result(a, type->noun, kind, object_owner(type, object), title, changes);
+	if (c && (kind == PLAN_CREATE || kind == PLAN_UPDATE))
+		coverage_report(a->registry, c, result);
+	transaction_leave(a->request.transaction);
+	if (c && kind != PLAN_REMOVE)
+		coverage_warn(c, result);
+	if (type == &objective_type && kind != PLAN_REMOVE)
+		coverage_warn(&((const struct objective *)object)->about, result);
+	if (type == &maintenance_type)
+		add_schedule(result, object);
+	free(title);
+	return result;
+}
+
+void apply_warn(json_t *result, const char *path, const char *message)
+{
+	if (!json_object_get(result, "warnings"))
+		json_object_set_new(result, "warnings", json_array());
+	json_array_append_new(json_object_get(result, "warnings"),
+		json_pack("{s:s, s:s}", "path", path, "message", message));
 }
 
 static void warn(json_t *result, const char *path, const char *message)
 {
-	json_object_set_new(result, "warnings",
-		json_pack("[{s:s, s:s}]", "path", path, "message", tr(message)));
+	apply_warn(result, path, tr(message));
 }
 
 const json_t *apply_results(const struct applying *a)
@@ -317,6 +357,92 @@ static void stage(struct applying *a, const struct object_type *type, const json
 		warn(result, "name", "is defined more than once; the last definition applies");
 }
 
+/* ---- selectors without an organization */
+
+enum ownership {
+	OWNER_AS_WRITTEN,
+	OWNER_DEFAULT, /* like the monitors and routes of its file */
+	OWNER_NONE /* it is stored without one already, or names monitors of other organizations */
+};
+
+static bool has_others(const json_t *organizations)
+{
+	const char *first = json_string_value(json_array_get(organizations, 0));
+
+	return json_array_size(organizations) > 1 ||
+	       (first && strcmp(first, ORGANIZATION_DEFAULT) != 0);
+}
+
+/* Services and labels without an organization would select the monitors of all customers, now or later. */
+static enum ownership find_ownership(
+	struct applying *a, const struct object_type *type, void *written)
+{
+	struct coverage *c = OBJECT_MEMBER(written, type->coverage);
+	struct problems problems = {0};
+	json_t *named;
+	char *identity;
+	bool is_shared;
+
+	if (c->organization || a->request.source->scope || c->services.n + c->labels.n == 0)
+		return OWNER_AS_WRITTEN;
+	coverage_check(a->registry, c, NULL, &problems);
+	identity = identity_of(type, written);
+	named = c->monitors.n > 0 ? coverage_organizations(a->registry,
+					    &(struct coverage){.monitors = c->monitors})
+				  : NULL;
+	is_shared = json_array_size(json_object_get(a->index, identity)) > 0 || has_others(named);
+	json_decref(named);
+	free(identity);
+	return is_shared ? OWNER_NONE : OWNER_DEFAULT;
+}
+
+/* ORGANIZATIONS: those that have matching monitors. */
+static void warn_of_owner(json_t *result, enum ownership ownership, const json_t *organizations)
+{
+	char *words = value_words(organizations), message[1024];
+	size_t n = json_array_size(organizations);
+
+	if (ownership == OWNER_NONE)
+		tr_format(message, sizeof(message),
+			"missing, so monitors of all organizations are selected (now: %.512s); accepted: an organization, or '*' for all",
+			n > 0 ? words : "-");
+	else
+		tr_format(message, sizeof(message),
+			"missing, so only monitors of 'default' are selected, of those that match in %.512s; accepted: an organization, or '*' for all",
+			words);
+	if (ownership == OWNER_NONE || has_others(organizations))
+		apply_warn(result, "organization", message);
+	free(words);
+}
+
+static void stage_selector(struct applying *a, const struct object_type *type, const json_t *in,
+	size_t i, struct problems *p)
+{
+	json_t *own = json_copy((json_t *)(uintptr_t)in), *organizations = NULL;
+	enum ownership ownership = OWNER_AS_WRITTEN;
+	size_t n_results = json_array_size(a->results);
+	struct problems ignored = {0};
+	void *written = object_new(type);
+
+	transaction_enter(a->request.transaction);
+	if (text_same(member_text(in, "organization"), COVERAGE_ANY_ORGANIZATION))
+		json_object_del(own, "organization");
+	else if (schema_decode(type->schema, SCHEMA_STRICT, in, written, &ignored) == 0)
+		ownership = find_ownership(a, type, written);
+	if (ownership != OWNER_AS_WRITTEN)
+		organizations =
+			coverage_organizations(a->registry, OBJECT_MEMBER(written, type->coverage));
+	transaction_leave(a->request.transaction);
+	if (ownership == OWNER_DEFAULT)
+		json_object_set_new(own, "organization", json_string(ORGANIZATION_DEFAULT));
+	stage(a, type, own, i, p);
+	if (organizations && json_array_size(a->results) > n_results)
+		warn_of_owner(json_array_get(a->results, n_results), ownership, organizations);
+	object_free(type, written);
+	json_decref(organizations);
+	json_decref(own);
+}
+
 static void prune(struct applying *a, const struct object_type *type)
 {
 	const struct plan_source *source = a->request.source;
@@ -362,7 +488,8 @@ static bool type_step(struct applying *a, const struct object_type *type, bool m
 	if (!a->index)
 		a->index = type->name ? index_names(list) : index_identities(a, type);
 	if (a->at < json_array_size(list)) {
-		stage(a, type, json_array_get(list, a->at), a->at, &problems);
+		(type->coverage ? stage_selector : stage)(
+			a, type, json_array_get(list, a->at), a->at, &problems);
 		add_problems(&a->problems, &problems, monitors_valid);
 		a->at++;
 		return true;

@@ -4,6 +4,7 @@
  * the items of a request into these documents, and reports changes and problems for the single items again.
  */
 #include "coordinator/registry/apply_internal.h"
+#include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
@@ -265,9 +266,30 @@ static void warn_of_overrides(const struct merge *m, const char *name, json_t *r
 			"the override by '%s' until %s is removed with the rota; "
 			"`quorate rota take` adds it to another one",
 			e->who, time_format(e->to_wall_ms, until));
-		json_array_append_new(member_or_new(result, "warnings", json_array),
-			json_pack("{s:s, s:s}", "path", "exceptions", "message", text));
+		apply_warn(result, "exceptions", text);
 	}
+}
+
+/* A misspelled service is valid, but its route never notifies anybody. */
+static void warn_of_services(struct merge *m, const json_t *route, json_t *result)
+{
+	json_t *value;
+	size_t i;
+
+	transaction_enter(m->a->request.transaction);
+	json_array_foreach (json_object_get(route, "services"), i, value) {
+		char *service = (char *)(uintptr_t)json_string_value(value), message[512];
+		const struct coverage c = {.organization = (char *)(uintptr_t)m->organization,
+			.services = {&service, 1}};
+
+		if (coverage_each_staged(m->a->registry, &c, NULL, NULL) > 0)
+			continue;
+		tr_format(message, sizeof(message),
+			"no monitor of organization '%s' has the service '%s'", m->organization,
+			service);
+		apply_warn(result, "services", message);
+	}
+	transaction_leave(m->a->request.transaction);
 }
 
 /* NOW is the document as it will be stored. Returns whether the item NAME changes. */
@@ -287,6 +309,8 @@ static bool report_item(struct merge *m, const struct receivers_list *list, cons
 
 		if (kind == PLAN_REMOVE && strcmp(list->name, "rotas") == 0)
 			warn_of_overrides(m, name, result);
+		if (strcmp(list->name, "routes") == 0)
+			warn_of_services(m, is, result);
 	}
 	json_decref(was);
 	json_decref(is);

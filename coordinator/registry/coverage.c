@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+const char *const coverage_match_names[] = {"any", "all", NULL};
+
 static bool has_labels(const struct monitor *m, const struct pairs *labels)
 {
 	for (size_t i = 0; i < labels->n; i++) {
@@ -32,20 +34,38 @@ static bool has_service(const struct monitor *m, const struct strings *services)
 	return false;
 }
 
+static bool has_id(const struct monitor *m, const struct strings *ids)
+{
+	char id[ID_TEXT_SIZE];
+
+	return ids->n > 0 && strings_have(ids, id_format(&m->id, id));
+}
+
+static int count_criteria(const struct coverage *c)
+{
+	return (c->monitors.n > 0) + (c->services.n > 0) + (c->labels.n > 0);
+}
+
 static bool names_any(const struct coverage *c)
 {
-	return c->monitors.n > 0 || c->services.n > 0 || c->labels.n > 0;
+	return count_criteria(c) > 0;
+}
+
+bool coverage_is_union(const struct coverage *c)
+{
+	return c->match == COVERAGE_MATCH_ANY && count_criteria(c) > 1;
 }
 
 bool coverage_has(const struct coverage *c, const struct monitor *m)
 {
 	const char *whose = m->organization ? m->organization : ORGANIZATION_DEFAULT;
-	char id[ID_TEXT_SIZE];
+	int matched;
 
 	if (c->organization && strcmp(c->organization, whose) != 0)
 		return false;
-	return !names_any(c) || has_labels(m, &c->labels) || has_service(m, &c->services) ||
-	       (c->monitors.n > 0 && strings_have(&c->monitors, id_format(&m->id, id)));
+	matched =
+		has_labels(m, &c->labels) + has_service(m, &c->services) + has_id(m, &c->monitors);
+	return coverage_is_union(c) ? matched > 0 : matched == count_criteria(c);
 }
 
 struct visiting {
@@ -136,8 +156,44 @@ size_t coverage_each(struct registry *r, const struct coverage *c,
 	return v.n;
 }
 
-static void add_organization(json_t *names, const struct monitor *m)
+struct staged_visiting {
+	struct registry *registry;
+	void (*visit)(void *arg, const struct monitor *m);
+	void *arg;
+	size_t n;
+};
+
+static void offer_staged(struct staged_visiting *v, const struct monitor *m)
 {
+	v->n++;
+	if (v->visit)
+		v->visit(v->arg, m);
+}
+
+static void offer_stored(void *arg, const struct registered *entry)
+{
+	struct staged_visiting *v = arg;
+
+	if (!staged_supersedes(v->registry, &entry->m))
+		offer_staged(v, &entry->m);
+}
+
+size_t coverage_each_staged(struct registry *r, const struct coverage *c,
+	void (*visit)(void *arg, const struct monitor *m), void *arg)
+{
+	const struct plan *plan = r->entered ? r->entered->plan : NULL;
+	struct staged_visiting v = {.registry = r, .visit = visit, .arg = arg};
+
+	(void)coverage_each(r, c, offer_stored, &v);
+	for (size_t i = 0; plan && i < plan->n; i++)
+		if (plan->item[i].kind != PLAN_REMOVE && coverage_has(c, &plan->item[i].m))
+			offer_staged(&v, &plan->item[i].m);
+	return v.n;
+}
+
+static void add_organization(void *arg, const struct monitor *m)
+{
+	json_t *names = arg;
 	size_t low = 0, high = json_array_size(names);
 
 	while (low < high) {
@@ -155,29 +211,12 @@ static void add_organization(json_t *names, const struct monitor *m)
 	json_array_insert_new(names, low, json_string(m->organization));
 }
 
-struct owners {
-	struct registry *registry;
-	json_t *names;
-};
-
-static void add_stored(void *arg, const struct registered *entry)
-{
-	struct owners *owners = arg;
-
-	if (!staged_supersedes(owners->registry, &entry->m))
-		add_organization(owners->names, &entry->m);
-}
-
 json_t *coverage_organizations(struct registry *r, const struct coverage *c)
 {
-	const struct plan *plan = r->entered ? r->entered->plan : NULL;
-	struct owners owners = {r, json_array()};
+	json_t *names = json_array();
 
-	(void)coverage_each(r, c, add_stored, &owners);
-	for (size_t i = 0; plan && i < plan->n; i++)
-		if (plan->item[i].kind != PLAN_REMOVE && coverage_has(c, &plan->item[i].m))
-			add_organization(owners.names, &plan->item[i].m);
-	return owners.names;
+	(void)coverage_each_staged(r, c, add_organization, names);
+	return names;
 }
 
 char *coverage_audience(struct registry *r, const struct coverage *c, struct problems *p)

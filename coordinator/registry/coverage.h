@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: MIT
-/* For which monitors something is: maintenances and exclusions are for monitors that people name, one by one or together. */
+/* The selector of monitors that maintenances, mutes, exclusions, objectives and the components of status pages share. */
 #ifndef QUORATE_REGISTRY_COVERAGE_H
 #define QUORATE_REGISTRY_COVERAGE_H
 
 #include "coordinator/registry/registry.h"
 
 #define COVERAGE_NAMES_MAX 1000 /* monitors, and services */
+#define COVERAGE_SHOWN_MAX 10   /* monitors that a response names */
+/* In a file, the organization of a selector that is meant for all organizations. */
+#define COVERAGE_ANY_ORGANIZATION "*"
+
+/* How the criteria `monitors`, `services` and `labels` are combined. */
+enum coverage_match { COVERAGE_MATCH_ANY, COVERAGE_MATCH_ALL };
+extern const char *const coverage_match_names[];
 
 struct coverage {
 	/* All monitors of this organization, or those of them that are named below. NULL: of all organizations, those that are
@@ -14,38 +21,37 @@ struct coverage {
 	struct strings monitors; /* ids as text, however people named them */
 	struct strings services;
 	struct pairs labels; /* a monitor has to have all of them */
+	int match;           /* enum coverage_match */
 };
 
 /* The rows of a struct coverage that begins AT bytes behind the beginning of the object that a schema describes. */
-#define COVERAGE_FIELDS(at)                                                                        \
-	{.name = "organization",                                                                   \
-		.type = FIELD_STRING,                                                              \
-		.offset = (at) + offsetof(struct coverage, organization),                          \
-		.min = 1,                                                                          \
-		.max = ORGANIZATION_MAX_BYTES,                                                     \
-		.doc = "All monitors of this organization; with names below, only those of "       \
-		       "them."},                                                                   \
-		{.name = "monitors",                                                               \
-			.type = FIELD_STRINGS,                                                     \
-			.offset = (at) + offsetof(struct coverage, monitors),                      \
-			.max = COVERAGE_NAMES_MAX,                                                 \
-			.doc = "These monitors, by name, external_id or id."},                     \
-		{.name = "services",                                                               \
-			.type = FIELD_STRINGS,                                                     \
-			.offset = (at) + offsetof(struct coverage, services),                      \
-			.max = COVERAGE_NAMES_MAX,                                                 \
-			.doc = "The monitors of these services."},                                 \
-	{                                                                                          \
-		.name = "labels", .type = FIELD_PAIRS,                                             \
-		.offset = (at) + offsetof(struct coverage, labels), .max = LABELS_MAX,             \
-		.doc = "The monitors that have all of these labels."                               \
-	}
+/* clang-format off */
+#define COVERAGE_CRITERIA_FIELDS(at) \
+	{.name = "monitors", .type = FIELD_STRINGS, .offset = (at) + offsetof(struct coverage, monitors), .max = COVERAGE_NAMES_MAX, \
+	 .doc = "These monitors, by name, external_id or id."}, \
+	{.name = "services", .type = FIELD_STRINGS, .offset = (at) + offsetof(struct coverage, services), .max = COVERAGE_NAMES_MAX, \
+	 .doc = "The monitors of these services."}, \
+	{.name = "labels", .type = FIELD_PAIRS, .offset = (at) + offsetof(struct coverage, labels), .max = LABELS_MAX, \
+	 .doc = "The monitors that have all of these labels."}, \
+	{.name = "match", .type = FIELD_ENUM, .offset = (at) + offsetof(struct coverage, match), .flags = FIELD_SPARSE, \
+	 .names = coverage_match_names, .fallback = "\"any\"", \
+	 .doc = "Whether a monitor must match all of monitors, services and labels that are given, or any of them."}
+#define COVERAGE_FIELDS(at) \
+	{.name = "organization", .type = FIELD_STRING, .offset = (at) + offsetof(struct coverage, organization), \
+	 .min = 1, .max = ORGANIZATION_MAX_BYTES, .doc = "All monitors of this organization; with names below, only those of them."}, \
+	COVERAGE_CRITERIA_FIELDS(at)
+/* clang-format on */
 
 /* Whether M is one of them. Of M, only id, organization, service and labels are needed. */
 bool coverage_has(const struct coverage *c, const struct monitor *m);
 /* Calls VISIT (may be NULL) once with each registered monitor that C has, and returns their number. */
 size_t coverage_each(struct registry *r, const struct coverage *c,
 	void (*visit)(void *arg, const struct registered *entry), void *arg);
+/* The same for the monitors as they would be after the transaction that is entered, if any. */
+size_t coverage_each_staged(struct registry *r, const struct coverage *c,
+	void (*visit)(void *arg, const struct monitor *m), void *arg);
+/* Whether C has several criteria, of which one is enough. People tend to expect that all are required. */
+bool coverage_is_union(const struct coverage *c);
 /* The names of the organizations that have such monitors, sorted. A new reference. */
 json_t *coverage_organizations(struct registry *r, const struct coverage *c);
 /* A text that is announced for C has to go to one organization. Returns the one that C selects without naming it, to be freed; NULL:
@@ -54,5 +60,14 @@ char *coverage_audience(struct registry *r, const struct coverage *c, struct pro
 /* Looks up what somebody with SCOPE (see registry_sees()) has written. Monitors are remembered by their ids, since they may be
  * renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);
+
+/* ---- coverage_report.c: what people are told about a selector */
+
+/* Sets "covers" in OUT, "covered" with the first monitors as ORGANIZATION/NAME, and "organizations" if C names none. */
+void coverage_report(struct registry *r, const struct coverage *c, json_t *out);
+/* Sets "warnings" in OUT if coverage_is_union(). */
+void coverage_warn(const struct coverage *c, json_t *out);
+/* A title for an object without one: "shop, service db, label env=test". The caller frees it. */
+char *coverage_title(struct registry *r, const struct coverage *c);
 
 #endif

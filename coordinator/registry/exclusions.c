@@ -66,6 +66,8 @@ static void check(const struct draft *d, struct problems *p)
 	e->for_ms = UNSET;
 	if (old && old->to_wall_ms != e->to_wall_ms) /* the rest of its effect is its identity */
 		seals_protect(d->registry, old, "to", p);
+	else if (old && old->about.match != e->about.match)
+		seals_protect(d->registry, old, "match", p);
 }
 
 static void refuse_removal(struct registry *r, const void *exclusion, struct problems *p)

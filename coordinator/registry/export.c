@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Writes objects as files have them, in an order that depends on their content only, so that two exports can be compared. */
 #include "coordinator/registry/apply_internal.h"
+#include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
@@ -112,6 +113,10 @@ static void add_object(
 	json_t *document = schema_encode(type->schema, SCHEMA_REDACT, object);
 
 	to_written(r, type->schema, document, object_owner(type, object));
+	if (type->coverage && !object_owner(type, object) &&
+		(json_object_get(document, "services") || json_object_get(document, "labels")))
+		json_object_set_new(
+			document, "organization", json_string(COVERAGE_ANY_ORGANIZATION));
 	if (type == &receivers_type)
 		add_receivers(lists, object_owner(type, object), document);
 	else

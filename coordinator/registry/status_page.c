@@ -79,12 +79,7 @@ static int check_home(const void *value, const char **why)
 static const struct field component_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_TEXT,
 	 .doc = "What customers call it."},
-	{.name = "monitors", .type = FIELD_STRINGS, .offset = OF(about.monitors), .max = COVERAGE_NAMES_MAX,
-	 .doc = "These monitors, by name, external_id or id."},
-	{.name = "services", .type = FIELD_STRINGS, .offset = OF(about.services), .max = COVERAGE_NAMES_MAX,
-	 .doc = "The monitors of these services."},
-	{.name = "labels", .type = FIELD_PAIRS, .offset = OF(about.labels), .max = LABELS_MAX,
-	 .doc = "The monitors that have all of these labels."},
+	COVERAGE_CRITERIA_FIELDS(OF(about)),
 	{.name = "covers", .type = FIELD_INT, .offset = OF(covers), .flags = FIELD_READONLY, .doc = "How many monitors it is."},
 };
 #undef OF

@@ -47,11 +47,12 @@ static void test_coverage_counts_each_monitor_once(void **state)
 	for (const struct registered *named = NULL;
 		(named = registry_follow_monitor(w->registry, named));) {
 		id_format(&named->m.id, id);
-		for (unsigned with = 0; with < 16; with++) {
+		for (unsigned with = 0; with < 32; with++) {
 			const struct coverage c = {.organization = with & 1 ? acme : NULL,
 				.monitors = {.item = ids, .n = with & 2 ? 2 : 0},
 				.services = {.item = services, .n = with & 4 ? 2 : 0},
-				.labels = {.item = &label, .n = with & 8 ? 1 : 0}};
+				.labels = {.item = &label, .n = with & 8 ? 1 : 0},
+				.match = with & 16 ? COVERAGE_MATCH_ALL : COVERAGE_MATCH_ANY};
 			size_t n = 0;
 
 			for (const struct registered *e = NULL;

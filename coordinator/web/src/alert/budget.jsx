@@ -16,8 +16,12 @@ function covers(o, m) {
   const { monitors: names = [], services = [] } = o,
     labels = Object.entries(o.labels ?? {});
   if (m.organization !== o.organization) return false;
-  if (labels.length > 0 && labels.every(([name, value]) => m.labels?.[name] === value)) return true;
-  return names.length + services.length + labels.length === 0 || names.includes(m.name) || services.includes(m.service ?? '');
+  const criteria = [
+    ...(names.length > 0 ? [names.includes(m.name)] : []),
+    ...(services.length > 0 ? [services.includes(m.service ?? '')] : []),
+    ...(labels.length > 0 ? [labels.every(([name, value]) => m.labels?.[name] === value)] : []),
+  ];
+  return criteria.every(Boolean) || (o.match !== 'all' && criteria.some(Boolean));
 }
 
 /** @param {{ id: string }} props ID: of the SLO, which may have been removed since */

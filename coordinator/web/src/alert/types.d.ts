@@ -27,5 +27,6 @@ export interface Objective {
   monitors?: string[];
   services?: string[];
   labels?: Record<string, string>;
+  match?: 'any' | 'all';
   standing: { budget: { seconds: number; left_seconds: number } } | null;
 }

@@ -28,6 +28,8 @@ export default {
   l_services: 'Services',
   l_monitors: 'Monitors',
   l_labels: 'Labels',
+  l_match: 'Match',
+  h_match: 'all: a monitor must match the monitors, services and labels that are given. any: one of them is enough.',
   l_memo: 'Memo',
   l_regions: 'Regions',
   l_interval: 'Interval',

@@ -28,6 +28,8 @@ export default {
   l_services: 'サービス',
   l_monitors: 'モニター',
   l_labels: 'ラベル',
+  l_match: '条件の組み合わせ',
+  h_match: 'all：指定したモニター、サービス、ラベルのすべてに一致するものが対象です。any：いずれか 1 つに一致すれば対象です。',
   l_memo: 'メモ',
   l_regions: 'リージョン',
   l_interval: '間隔',

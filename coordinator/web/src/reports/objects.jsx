@@ -33,8 +33,8 @@ export const Objectives = () => (
       list: '/objectives',
       one: (id) => `/objectives/${id}`,
       id: (o) => `${o.organization}/${o.name}`,
-      fresh: { organization: session.value?.organizations?.[0] ?? 'default' },
-      first: ['name', 'target', 'period', 'organization', 'monitors', 'services', 'labels'],
+      fresh: { organization: session.value?.organizations?.[0] ?? 'default', match: 'all' },
+      first: ['name', 'target', 'period', 'organization', 'monitors', 'services', 'labels', 'match'],
       heads: ['slo', 'organization', 'monitors', 'slo_target', 'available', 'slo_budget'],
       row: (o) => [
         o.name,
@@ -64,7 +64,8 @@ export const Exclusions = () => (
       list: '/exclusions',
       one: (id) => `/exclusions/${id}`,
       fixed: true,
-      first: ['reason', 'from', 'to', 'organization', 'monitors', 'services', 'labels'],
+      fresh: { match: 'all' },
+      first: ['reason', 'from', 'to', 'organization', 'monitors', 'services', 'labels', 'match'],
       heads: ['why', 'organization', 'monitors', 'from', 'until', 'report_by'],
       row: (x) => [x.reason, x.organization ?? t('all'), coverage(x), moment(x.from, 0), moment(x.to, 0), x.by ?? '–'],
     }}

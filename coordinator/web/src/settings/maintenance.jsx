@@ -55,9 +55,9 @@ const MAINTENANCE = {
   role: 'responder',
   list: '/maintenances',
   one: (id) => `/maintenances/${id}`,
-  fresh: { for: '1h' },
+  fresh: { for: '1h', match: 'all' },
   first: ['reason', 'monitors', 'from', 'for', 'announce'],
-  parts: { plan_select: ['organization', 'services', 'labels'], plan_repeat: ['every', 'at', 'zone', 'to'] },
+  parts: { plan_select: ['organization', 'services', 'labels', 'match'], plan_repeat: ['every', 'at', 'zone', 'to'] },
   controls: {
     monitors: (props) => <MonitorChoice {...props} />,
     every: (props) =>

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: MIT
+/* Describes a selector and its monitors, in the same way for the response to a single change and for the diff of an apply. */
+#include "coordinator/registry/coverage.h"
+
+#include "coordinator/registry/internal.h"
+#include "proto/base/buf.h"
+#include "proto/base/i18n.h"
+#include "proto/base/mem.h"
+
+#include <string.h>
+
+#define TITLE_PARTS_MAX 3
+
+/* The first monitors by organization and name. The last slot takes the one that drops out. */
+struct first {
+	const struct monitor *item[COVERAGE_SHOWN_MAX + 1];
+	size_t n;
+};
+
+static bool precedes(const struct monitor *a, const struct monitor *b)
+{
+	int order = strcmp(a->organization, b->organization);
+
+	return (order ? order : strcmp(a->name, b->name)) < 0;
+}
+
+static void keep_first(void *arg, const struct monitor *m)
+{
+	struct first *first = arg;
+	size_t at = first->n;
+
+	for (; at > 0 && precedes(m, first->item[at - 1]); at--)
+		first->item[at] = first->item[at - 1];
+	first->item[at] = m;
+	if (first->n < COVERAGE_SHOWN_MAX)
+		first->n++;
+}
+
+void coverage_report(struct registry *r, const struct coverage *c, json_t *out)
+{
+	struct first first = {0};
+	size_t n = coverage_each_staged(r, c, keep_first, &first);
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < first.n; i++)
+		json_array_append_new(names,
+			json_sprintf("%s/%s", first.item[i]->organization, first.item[i]->name));
+	json_object_set_new(out, "covers", json_integer((json_int_t)n));
+	json_object_set_new(out, "covered", names);
+	if (!c->organization)
+		json_object_set_new(out, "organizations", coverage_organizations(r, c));
+}
+
+void coverage_warn(const struct coverage *c, json_t *out)
+{
+	if (!coverage_is_union(c))
+		return;
+	json_object_set_new(out, "warnings",
+		json_pack("[{s:s, s:s}]", "path", "match", "message",
+			tr("a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
+}
+
+/* The name of the monitor with the id TEXT; TEXT itself if it was removed, or belongs to another organization now. */
+static const char *name_of(struct registry *r, const struct coverage *c, char *text)
+{
+	const struct coverage one = {.organization = c->organization, .monitors = {&text, 1}};
+	struct first first = {0};
+
+	(void)coverage_each_staged(r, &one, keep_first, &first);
+	return first.n > 0 ? first.item[0]->name : text;
+}
+
+char *coverage_title(struct registry *r, const struct coverage *c)
+{
+	size_t n = c->monitors.n + c->services.n + c->labels.n;
+	struct buf out;
+
+	if (n == 0)
+		return mem_strdup("all monitors");
+	buf_init(&out, SIZE_MAX / 2);
+	for (size_t i = 0; i < n && i < TITLE_PARTS_MAX; i++) {
+		ensure(buf_printf(&out, "%s", i > 0 ? ", " : "") == 0);
+		if (i < c->monitors.n) {
+			ensure(buf_printf(&out, "%s", name_of(r, c, c->monitors.item[i])) == 0);
+		} else if (i < c->monitors.n + c->services.n) {
+			ensure(buf_printf(&out, "service %s",
+				       c->services.item[i - c->monitors.n]) == 0);
+		} else {
+			const struct pair *label =
+				&c->labels.item[i - c->monitors.n - c->services.n];
+			ensure(buf_printf(&out, "label %s=%s", label->name, label->value) == 0);
+		}
+	}
+	ensure(buf_printf(&out, "%s", n > TITLE_PARTS_MAX ? ", …" : "") == 0);
+	return buf_take(&out);
+}
