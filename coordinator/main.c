@@ -169,6 +169,7 @@ static int load_conf(struct options *o, struct coordinator_conf *conf)
 		log_warning(
 			"config.url_has_path url=%s hint=\"the dashboard does not work under a path; use a host name of its own\"",
 			log_quote(conf->url));
+	door_warn_of_change(conf);
 	return 0;
 }
 

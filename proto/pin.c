@@ -5,8 +5,11 @@
 
 #include <ctype.h>
 #include <openssl/evp.h>
+#include <openssl/ssl.h>
 #include <openssl/x509.h>
 #include <string.h>
+
+#define ASKED_MAX 8
 
 #define PREFIX_BYTES (sizeof(PIN_PREFIX) - 1)
 #define DIGEST_BYTES 32
@@ -36,4 +39,22 @@ bool pin_is(const char *text)
 		if (!isalnum((unsigned char)*c) && *c != '+' && *c != '/')
 			return false;
 	return true;
+}
+
+int pin_ask(SSL_CTX *context, const char *pins)
+{
+	static const char http[] = "\x08http/1.1";
+	unsigned char list[sizeof(http) + (size_t)ASKED_MAX * PIN_SIZE];
+	size_t size = sizeof(http) - 1;
+
+	memcpy(list, http, size);
+	for (size_t n; *pins && size + PIN_SIZE <= sizeof(list); pins += n + (pins[n] == ';')) {
+		n = strcspn(pins, ";");
+		if (n != PIN_SIZE - 1)
+			continue;
+		list[size] = (unsigned char)n;
+		memcpy(list + size + 1, pins, n);
+		size += 1 + n;
+	}
+	return SSL_CTX_set_alpn_protos(context, list, (unsigned)size) == 0 ? 0 : -1;
 }

@@ -13,10 +13,17 @@
 #define PIN_SIZE   53 /* the prefix, 44 characters of base64, NUL */
 
 struct evp_pkey_st; /* OpenSSL's EVP_PKEY */
+struct ssl_ctx_st;  /* OpenSSL's SSL_CTX */
 
 /* 0, or -1 and an empty PIN: OpenSSL cannot write KEY, or KEY is NULL. */
 int pin_of_key(const struct evp_pkey_st *key, char pin[PIN_SIZE]);
 /* Whether TEXT has the form of a pin. */
 bool pin_is(const char *text);
+/*
+ * Makes an HTTP client ask for a certificate with one of PINS, which ";" separates. The pins are
+ * offered as protocols (ALPN) after http/1.1, so other servers ignore them, and proxies can still
+ * route by the host name. libcurl's own ALPN must be off. Returns 0, or -1.
+ */
+int pin_ask(struct ssl_ctx_st *context, const char *pins);
 
 #endif

@@ -78,6 +78,10 @@ static int look_at_certificate(int believed, X509_STORE_CTX *store)
 
 static CURLcode on_ssl_ctx(CURL *curl UNUSED, void *context, void *arg)
 {
+	const struct client *c = arg;
+
+	if (c->pins && !c->ca && pin_ask(context, c->pins) == -1)
+		return CURLE_SSL_CONNECT_ERROR;
 	SSL_CTX_set_app_data(context, arg);
 	SSL_CTX_set_verify(context, SSL_CTX_get_verify_mode(context), look_at_certificate);
 	return CURLE_OK;
@@ -94,6 +98,7 @@ void client_set_trust(struct client *c)
 		curl_easy_setopt(c->curl, CURLOPT_CAINFO, c->ca);
 		curl_easy_setopt(c->curl, CURLOPT_CAPATH, NULL);
 	}
+	curl_easy_setopt(c->curl, CURLOPT_SSL_ENABLE_ALPN, verify ? 1L : 0L); /* see pin_ask() */
 	curl_easy_setopt(c->curl, CURLOPT_SSL_VERIFYPEER, verify ? 1L : 0L);
 	curl_easy_setopt(c->curl, CURLOPT_SSL_VERIFYHOST, verify ? 2L : 0L);
 	curl_easy_setopt(c->curl, CURLOPT_SSL_CTX_FUNCTION, on_ssl_ctx);

@@ -42,6 +42,9 @@ static int command_door_rotate(struct cli *cli, const struct args *args)
 	json_t *door = NULL;
 	int status = CLI_FAILED;
 
+	if (client)
+		cli_note(cli, "A rotation invalidates the pins in join strings, enrolment keys, "
+			      "heartbeat scripts and logins from before the previous rotation.");
 	if (client && client_call(client, "POST", path, NULL, &door) == 0) {
 		status = cli_print(cli, door, print_door);
 		cli_note(cli,

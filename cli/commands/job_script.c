@@ -18,11 +18,11 @@ static const char before[] =
 	"#     report-backup --report fail\n"
 	"# The addresses in this file are secret: let only the user of the job read it.\n"
 	"\n"
-	"send() { # ADDRESS PINS [OPTION OF CURL...]; fails if this address has not taken the report\n"
-	"    address=$1 pins=$2\n"
+	"request() { # URL PINS [OPTION OF CURL...]\n"
+	"    url=$1 keys=$2\n"
 	"    shift 2\n"
-	"    code=$(curl --config /dev/fd/3 ${pins:+--insecure --pinnedpubkey \"$pins\"} \"$@\" 2>>\"$folder/errors\" 3<<END\n"
-	"url = \"$address${event:+/$event}\"\n"
+	"    code=$(curl --config /dev/fd/3 ${keys:+--insecure --pinnedpubkey \"$keys\"} \"$@\" 2>>\"$folder/errors\" 3<<END\n"
+	"url = \"$url${event:+/$event}\"\n"
 	"fail\n"
 	"silent\n"
 	"show-error\n"
@@ -31,9 +31,22 @@ static const char before[] =
 	"connect-timeout = 5\n"
 	"max-time = 10\n"
 	"END\n"
-	"    ) && return\n"
+	"    )\n"
 	"    result=$?\n"
+	"}\n"
+	"\n"
+	"send() { # ADDRESS PINS [OPTION OF CURL...]; fails if this address has not taken the report\n"
+	"    address=$1 pins=$2 rest=${1#*://}\n"
+	"    shift 2\n"
+	"    request \"$address\" \"$pins\" \"$@\"\n"
+	"    if [ \"$result\" = 90 ]; then # another key: a proxy or a public certificate, which a CA must verify\n"
+	"        request \"$address\" '' \"$@\"\n"
+	"        case $result in # otherwise the name 'quorate' asks the coordinator for its pinned key\n"
+	"        51 | 60 | 77) request \"https://quorate/${rest#*/}\" \"$pins\" --connect-to \"::${rest%%/*}\" \"$@\" ;;\n"
+	"        esac\n"
+	"    fi\n"
 	"    case $result:$code in\n"
+	"    0:*) ;;\n"
 	"    22:408 | 22:429 | 22:5*) again=yes ;;\n"
 	"    22:* | 60:* | 90:*) ;; # refused, or the wrong certificate\n"
 	"    *) again=yes ;;\n"
@@ -76,10 +89,15 @@ static bool is_plain(const char *text)
 	return true;
 }
 
-static void print_attempt(FILE *out, const json_t *place)
+/* Coordinators up to version 0.2 send no door_pins. */
+static const char *pins_of(const json_t *job, const json_t *place)
 {
-	const char *address = value_text(place, "address", ""),
-		   *pins = value_text(place, "pins", "");
+	return value_text(job, "door_pins", value_text(place, "pins", ""));
+}
+
+static void print_attempt(FILE *out, const json_t *job, const json_t *place)
+{
+	const char *address = value_text(place, "address", ""), *pins = pins_of(job, place);
 
 	if (is_plain(address) && is_plain(pins))
 		fprintf(out, "        send \"%s\" \"%s\" \"$@\" && return\n", address, pins);
@@ -90,11 +108,11 @@ void job_script_print(FILE *out, const json_t *job)
 	const json_t *place;
 	size_t i;
 
-	if (!is_plain(value_text(job, "address", "")) || !is_plain(value_text(job, "pins", "")))
+	if (!is_plain(value_text(job, "address", "")) || !is_plain(pins_of(job, job)))
 		return;
 	fputs(before, out);
-	print_attempt(out, job);
+	print_attempt(out, job, job);
 	json_array_foreach (json_object_get(job, "alternatives"), i, place)
-		print_attempt(out, place);
+		print_attempt(out, job, place);
 	fputs(after, out);
 }

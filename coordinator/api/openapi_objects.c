@@ -561,7 +561,8 @@ OBJECT(job_address) = {
 OBJECT(job) = {
 	{"address", "text", "To which the job reports; it is a secret."},
 	{"pins", "text|null", "For curl --pinnedpubkey; null: authorities vouch for the certificate."},
-	{"alternatives?", "[job_address]", "The same address at the other coordinators, for when this one fails."},
+	{"door_pins?", "text|null", "The door's own keys, which a client gets with the server name quorate whatever the certificate is."},
+	{"alternatives?", "[job_address]", "The same address at the other addresses of the door, for when this one fails."},
 	{"state", "job_state", NULL},
 	{"words", "text", "What was reported last, or is missing."},
 	{"running", "boolean", "A start was reported, and no end since."},

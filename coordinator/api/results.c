@@ -135,23 +135,27 @@ static char *url_for_jobs(const struct coordinator *c)
 	return mem_strdup(c->conf.url);
 }
 
-/* The keys of the door, now and next, as curl compares them, if no authority vouches for its certificate. */
-static json_t *pins_json(const struct coordinator *c, const char *url)
+/* The keys of the door, now and next, as curl compares them. */
+static json_t *door_pins_json(const struct coordinator *c)
 {
 	char *pins[DOOR_PINS];
 
-	if (door_public_pin(c->door) || !url_is_https(url) || door_pins(c->door, pins) == 0)
-		return json_null();
-	return json_sprintf("%s;%s", pins[0], pins[1]);
+	return door_pins(c->door, pins) ? json_sprintf("%s;%s", pins[0], pins[1]) : json_null();
 }
 
-/* ADDRESS, which begins with URL, as it is at the doors of the other coordinators. */
+/* The pins for a client that requests URL as it is, and so cannot ask for a certificate. */
+static json_t *pins_json(const struct coordinator *c, const char *url)
+{
+	return url_is_https(url) && door_shows_own(c->door, url) ? door_pins_json(c) : json_null();
+}
+
+/* ADDRESS, which begins with URL, as it is at the doors: those of other coordinators, or behind a proxy. */
 static json_t *alternatives_json(const struct coordinator *c, const char *url, const char *address)
 {
 	const struct strings *doors = &c->conf.door_addresses;
 	json_t *list = json_array();
 
-	for (size_t i = 0; c->cluster && i < doors->n; i++) {
+	for (size_t i = 0; c->door && i < doors->n; i++) {
 		char *door = mem_printf("https://%s", doors->item[i]);
 		if (strcmp(door, url) != 0)
 			json_array_append_new(
@@ -169,6 +173,7 @@ static void describe(struct api_request *r, const struct id *monitor)
 
 	if (job) {
 		json_object_set_new(job, "pins", pins_json(r->coordinator, url));
+		json_object_set_new(job, "door_pins", door_pins_json(r->coordinator));
 		json_object_set_new(job, "alternatives",
 			alternatives_json(r->coordinator, url,
 				json_string_value(json_object_get(job, "address"))));

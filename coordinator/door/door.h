@@ -76,6 +76,12 @@ char *door_certificate(const struct door *d);
 /* The pin of the operator's certificate, which clients of the API see; NULL: they see the door's own. D
  * may be NULL. */
 const char *door_public_pin(const struct door *d);
+
+/* Whether a client that requests URL sees the door's own certificate now. D may be NULL. */
+bool door_shows_own(const struct door *d, const char *url);
+
+/* Warns if CONF changes the certificate that clients of the door have seen so far. */
+void door_warn_of_change(const struct coordinator_conf *conf);
 /* Why the operator's certificate, as its files are now, is not in use; NULL: all is well. */
 const char *door_certificate_problem(const struct door *d);
 /* The pins of the door's own keys, now and next; returns how many: 0 for no door. */

@@ -7,7 +7,8 @@
  * There are two certificates. Probes pin the key of the one that the door made for itself, so they
  * see this one, whatever happens to the other. The operator's certificate ("door.certificate") is for
  * everybody else: browsers, receivers' callbacks and clients of the API, which ask an authority.
- * With ACME, each host name has such a certificate, and the server name (SNI) selects it.
+ * With ACME, each host name has such a certificate, and the server name (SNI) selects it. A client of
+ * the API that pins the door's key asks for it, by its pin (pin_ask()) or by the name DOOR_OWN_NAME.
  */
 #include "coordinator/door/internal.h"
 
@@ -86,7 +87,7 @@ static int choose_certificate(SSL *ssl, int *alert UNUSED, void *arg)
 	read_server_name(ssl, name);
 	v->offers_link = offers(ssl, PREFACE_ALPN);
 	bool own = v->offers_link ? !doubts_have(&v->door->doubts, &v->address)
-				  : strcmp(name, DOOR_OWN_NAME) == 0;
+				  : strcmp(name, DOOR_OWN_NAME) == 0 || offers(ssl, tls->pin);
 	SSL_CTX *challenge = offers(ssl, ACME_ALPN) ? door_acme_context(d, name, true) : NULL;
 	SSL_CTX *public = tls->public ? tls->public : door_acme_context(d, name, false);
 

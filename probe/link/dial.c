@@ -58,14 +58,34 @@ static int on_socket(void *arg UNUSED, curl_socket_t fd, curlsocktype purpose UN
 	return CURL_SOCKOPT_OK;
 }
 
+/* Initializes PINS. */
+static void write_pins(struct buf *pins, const struct door_address *c)
+{
+	buf_init(pins, 4096);
+	for (size_t i = 0; i < c->pin.n; i++)
+		if (buf_printf(pins, "%s%s", i ? ";" : "", c->pin.item[i]))
+			break; /* cannot happen, since the schema limits the pins */
+}
+
+static CURLcode ask_for_pinned(CURL *easy UNUSED, void *ssl_ctx, void *arg)
+{
+	struct buf pins;
+	write_pins(&pins, arg);
+	int failed = pin_ask(ssl_ctx, buf_text(&pins));
+	buf_clear(&pins);
+	return failed ? CURLE_SSL_CONNECT_ERROR : CURLE_OK;
+}
+
 static void set_trust(CURL *easy, const struct door_address *c)
 {
 	struct buf pins;
-	buf_init(&pins, 4096);
-	for (size_t i = 0; i < c->pin.n; i++)
-		if (buf_printf(&pins, "%s%s", i ? ";" : "", c->pin.item[i]))
-			break; /* cannot happen, since the schema limits the pins */
+	write_pins(&pins, c);
 	long verify = c->pin.n && !c->ca ? 0 : 1;
+	if (!verify) { /* the link replaces the callback, and asks by its protocol */
+		curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L);
+		curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, ask_for_pinned);
+		curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, c);
+	}
 	if (c->pin.n)
 		curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, buf_text(&pins));
 	buf_clear(&pins);

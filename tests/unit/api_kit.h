@@ -189,6 +189,11 @@ char *door_certificate(const struct door *d UNUSED)
 	return mem_strdup("-----BEGIN CERTIFICATE-----\n");
 }
 
+bool door_shows_own(const struct door *d, const char *url UNUSED)
+{
+	return d != NULL;
+}
+
 const char *door_public_pin(const struct door *d UNUSED)
 {
 	return NULL;

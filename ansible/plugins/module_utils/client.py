@@ -85,6 +85,8 @@ class PinnedConnection(http.client.HTTPSConnection):
         context = ssl.create_default_context()
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
+        # The door shows its own certificate to a client that offers its pin as a protocol.
+        context.set_alpn_protocols(["http/1.1"] + [pin for pin in pins if 0 < len(pin) < 256])
         super().__init__(host, port, timeout=timeout, context=context)
         self.pins = pins
 
