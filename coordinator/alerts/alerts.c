@@ -336,19 +336,6 @@ static bool hush_is_outgrown(const struct alerts *a, const struct alert_facts *f
 
 /* ---- transitions */
 
-/* ALERT keeps its evidence, but gets the monitor of F, which may have been renamed. */
-static void close_while_down(
-	struct alerts *a, struct open_alert *alert, const struct alert_facts *f)
-{
-	const struct alert_facts present = {.kind = alert->kind,
-		.severity = alert_view_of(alert->document).severity,
-		.monitor = f->monitor,
-		.started_wall_ms = UNSET};
-
-	alert_fill_document(a, alert, &present);
-	alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
-}
-
 /*
  * Closes the alerts that the down alert of F replaces. They close first, so that the last message of each recipient says that the
  * monitor is down. Returns the history with which the escalation of a flapping alert continues; NULL: there is none.
@@ -361,10 +348,10 @@ static json_t *close_replaced(struct alerts *a, const struct alert_facts *f)
 	if (f->kind != ALERT_DOWN)
 		return NULL;
 	if ((alert = find_open(a, ALERT_UNDETERMINED, &f->subject)))
-		close_while_down(a, alert, f);
+		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 	if ((alert = find_open(a, ALERT_FLAPPING, &f->subject))) {
 		history = history_continue(alert->history);
-		close_while_down(a, alert, f);
+		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
 	}
 	return history;
 }
@@ -475,7 +462,11 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 		return;
 	const struct subject_state subject = alerts_subject_state(a, &f->subject, clock_wall_ms());
 	if (outage_outlasts(&subject.condition.outage, f->kind)) {
-		close_while_down(a, alert, f);
+		alert_withdraw(a, alert, CLOSED_WHILE_DOWN);
+		return;
+	}
+	if (outage_overshadows(&subject.condition.outage, f->kind)) {
+		alert_withdraw(a, alert, CLOSED_IN_OUTAGE);
 		return;
 	}
 	/*
@@ -496,6 +487,9 @@ void alerts_resolve(struct alerts *a, const struct alert_facts *f)
 
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why)
 {
+	if (a->condition)
+		alert_rename_monitor(
+			a, alert, a->condition(a->condition_arg, &alert->subject).name);
 	json_object_set_new(alert->document, "closed_because", json_string(why));
 	close_alert(a, alert, NULL);
 }

@@ -8,6 +8,7 @@
 #include "coordinator/explain/alert_story.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/text.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 
@@ -135,6 +136,23 @@ void alert_change_document(
 	alert_keep_opening(alert->document);
 	json_object_set_new(alert->document, "changed_at", json_time(clock_wall_ms()));
 	alert_fill_document(a, alert, f);
+}
+
+void alert_rename_monitor(const struct alerts *a, struct open_alert *alert, const char *name)
+{
+	json_t *monitor = json_object_get(alert->document, "monitor");
+
+	if (!name || strcmp(value_text(monitor, "name", name), name) == 0)
+		return;
+	/* A copy, because events share the member. */
+	const struct alert_facts present = {.kind = alert->kind,
+		.severity = alert_view_of(alert->document).severity,
+		.monitor = json_copy(monitor),
+		.started_wall_ms = UNSET};
+
+	json_object_set_new(present.monitor, "name", json_string(name));
+	alert_fill_document(a, alert, &present);
+	json_decref(present.monitor);
 }
 
 void alerts_restate(struct alerts *a, const struct alert_facts *f)

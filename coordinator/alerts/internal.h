@@ -154,6 +154,8 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 void alert_publish(struct alerts *a, struct open_alert *alert, struct transition *t);
 /* Closes and frees ALERT; WHY becomes its "closed_because". */
 void alert_withdraw(struct alerts *a, struct open_alert *alert, const char *why);
+/* Gives the monitor in the document of ALERT its present NAME, which may be NULL. The evidence stays. */
+void alert_rename_monitor(const struct alerts *a, struct open_alert *alert, const char *name);
 /* To be called when reaches_nobody in the document of ALERT may have changed. */
 void alert_count_unreached(struct alerts *a, struct open_alert *alert);
 /* Move ALERT from the open alerts to the hushed ones, and back. */

@@ -40,6 +40,7 @@ struct outage outage_of(const struct watch *w, int64_t started_at_ms, int64_t no
 		.since_at_ms = w->down ? w->down_since_ms : 0,
 		.severity = w->down ? SEVERITY_CRITICAL : SEVERITY_NONE,
 		.damped = damped_kinds(w),
+		.flapping = w->slot[ALERT_FLAPPING].open,
 		.unconfirmed = w->held || awaits_votes(w, started_at_ms, now_ms)};
 }
 
@@ -69,6 +70,12 @@ bool outage_supports(const struct outage *o, enum alert_kind kind)
 {
 	return !o->unconfirmed && !(o->damped & 1U << kind) &&
 	       !(kind == ALERT_DOWN && o->phase == OUTAGE_ENDING);
+}
+
+bool outage_overshadows(const struct outage *o, enum alert_kind kind)
+{
+	return (o->phase != OUTAGE_NONE || o->flapping) &&
+	       (kind == ALERT_SLOW || kind == ALERT_LOSS);
 }
 
 bool outage_outlasts(const struct outage *o, enum alert_kind kind)

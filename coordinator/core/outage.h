@@ -31,6 +31,7 @@ struct outage {
 	int64_t since_at_ms;    /* while the monitor is down */
 	enum severity severity; /* the worst confirmed one, which missing votes do not lower */
 	bool unconfirmed;       /* it is known only from before this start, and may be over */
+	bool flapping;          /* it may resume without a message */
 	unsigned damped;        /* 1 << kind for each alert that only damping keeps open */
 
 	/* What handles it. The caller sets these. */
@@ -55,5 +56,7 @@ enum severity outage_severity(const struct outage *o, enum alert_kind kind, enum
 bool outage_supports(const struct outage *o, enum alert_kind kind);
 /* Whether the end of the alert is no recovery, because the monitor is down. */
 bool outage_outlasts(const struct outage *o, enum alert_kind kind);
+/* Whether the end of the alert would read as a recovery, although an outage goes on or may resume without a message. */
+bool outage_overshadows(const struct outage *o, enum alert_kind kind);
 
 #endif

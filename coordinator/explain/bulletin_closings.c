@@ -16,6 +16,7 @@ static const char *const closings[][BULLETIN_LANGUAGES] = {
 	{BY_HAND, "手動で終了しました"},
 	{ACCEPTED, "新しい値が承認されました"},
 	{CLOSED_WHILE_DOWN, "モニターが停止しています"},
+	{CLOSED_IN_OUTAGE, "モニターが停止しているか不安定です"},
 	{"the monitor was paused", "モニターが一時停止されました"},
 	{"the monitor was deleted", "モニターが削除されました"},
 	{"the monitor was moved to another organization", "モニターが別の組織に移動されました"},

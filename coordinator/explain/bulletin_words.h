@@ -19,6 +19,8 @@ const struct kind_words *bulletin_words_of(const json_t *alert);
 bool bulletin_is_withdrawn(const json_t *alert);
 /* The "closed_because" of an alert, such as `flapping`, that has ended although its monitor is down. */
 #define CLOSED_WHILE_DOWN "the monitor is down"
+/* The same for `slow` and `loss`, which also end like this while the monitor flaps or is recovering. */
+#define CLOSED_IN_OUTAGE "the monitor is down or unstable"
 /* Whether ALERT has closed because its new value was accepted. That is its regular end, although it is withdrawn. */
 bool bulletin_is_accepted(const json_t *alert);
 /* Why ALERT was withdrawn, in LANGUAGE; NULL: it was not. */

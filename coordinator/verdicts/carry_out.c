@@ -142,11 +142,33 @@ json_t *carry_out_monitor(const struct monitor *m)
 	return out;
 }
 
+/* The reason of an outage can change without an event. If the votes then expire, the newest of them still has it. */
+static struct watch_action with_last_reason(const struct watch *w, struct watch_action action)
+{
+	const struct vote *last = NULL;
+
+	if (action.type != WATCH_CHANGE || action.kind != ALERT_DOWN || action.reason != REASON_OK)
+		return action;
+	for (int i = 0; i < w->n_voters; i++) {
+		const struct vote *vote = &w->voter[i].scheduled;
+		if (vote->present && vote->verdict == VERDICT_DOWN &&
+			vote->revision == w->rule.revision &&
+			w->voter[i].excluded == EXCLUDED_NOT &&
+			(!last || vote->ended_at_ms > last->ended_at_ms))
+			last = vote;
+	}
+	if (last)
+		action.reason = last->reason;
+	return action;
+}
+
 /* Collects the evidence for an action, and calls FN with it. */
 static void with_facts(struct watched_monitor *wd, const struct monitor *m,
-	const struct watch_action *action,
+	const struct watch_action *decided,
 	void (*fn)(struct alerts *a, const struct alert_facts *facts))
 {
+	const struct watch_action completed = with_last_reason(wd->w, *decided),
+				  *action = &completed;
 	int64_t now_ms = clock_now_ms(),
 		number = action->rounds > 0 ? action->first_round + action->rounds - 1 : 0;
 	char text[DETAIL_BYTES] = "";
@@ -176,7 +198,7 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 	facts.reason_text = text;
 	if (action->type == WATCH_CHANGE &&
 		strcmp(facts.reason_code, reason_code(REASON_OK)) == 0) {
-		/* No fresh vote gives a reason, so the alert keeps what was last seen. */
+		/* No vote gives a reason, so the alert keeps what was last seen. */
 		json_decref(facts.observed);
 		facts.observed = NULL;
 		facts.reason_code = NULL;
@@ -268,6 +290,7 @@ struct alert_condition carry_out_condition(void *arg, const struct id *subject)
 	outage.in_maintenance = wd->maintained;
 	return (struct alert_condition){.outage = outage,
 		.parent = parents_down(wd),
+		.name = entry->m.name,
 		.remind_ms = entry->m.alert.remind_ms != UNSET ? entry->m.alert.remind_ms : 0};
 }
 

@@ -77,18 +77,13 @@ static int draw_operand(struct drawing *d, const struct operand *form)
 	return rng_below(&d->rng, n);
 }
 
-/*
- * Known limit: a slow alert can close between two phases of one outage, and is then the last message
- * while the site is down. So only the wiki is ever slow, and its site does not fail.
- */
+/* The wiki is slow where other sites fail, so that slow alerts also last and repeat without an outage. */
 static void set_site(struct drawing *d, int monitor, int site)
 {
 	bool slow = site == SITE_SLOW || site == SITE_CRAWLS;
 
 	if (monitor == WIKI && site != SITE_UP && site != SITE_CUT_ONCE && !slow)
 		site = site == SITE_503 ? SITE_SLOW : SITE_CRAWLS;
-	else if (monitor != WIKI && slow)
-		site = SITE_REFUSES;
 	add(d, DO_SITE, monitor, site);
 }
 
@@ -173,9 +168,6 @@ void history_draw(struct history *h, uint64_t seed)
 	d.focus = chance(&d, 60) ? SHOP : SWITCH;
 	for (enum verb verb = 0; verb < VERBS; verb++)
 		d.weight[verb] = verb == DO_SITE || chance(&d, 40) ? weights[verb] : 0;
-	/* Known limit: an alert that a pause or a changed check closes has the name of its last message. */
-	if (d.weight[DO_RENAME])
-		d.weight[DO_PAUSE] = d.weight[DO_EDIT] = 0;
 	if (d.weight[DO_RESTORE])
 		d.weight[DO_BACKUP] = weights[DO_BACKUP];
 	for (enum verb verb = 0; verb < VERBS; verb++)
