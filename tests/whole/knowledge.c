@@ -40,6 +40,7 @@ static void act_on_alert(struct judge *j, const struct action *a, const json_t *
 	if (a->object == SLO || (kind != KIND_DOWN && kind != KIND_FLAPPING))
 		return;
 	struct knowledge *k = &j->of[a->object];
+	k->flapping_taken |= kind == KIND_FLAPPING;
 	if (kind == KIND_FLAPPING && k->taken != NO)
 		return;
 	k->taken = a->verb == DO_REOPEN ? MAYBE : kind == KIND_DOWN && critical ? YES : MAYBE;
@@ -182,6 +183,7 @@ static void follow_alert(struct judge *j, int monitor, const struct knowledge *p
 		     judge_case(j, k->taken_case)->kind != KIND_DOWN;
 	if (k->down == NO && !lasts)
 		k->taken = NO;
+	k->flapping_taken &= !open;
 }
 
 static bool is_silenced(const struct judge *j, int monitor)
@@ -222,7 +224,9 @@ void knowledge_step(struct judge *j, int monitor)
 		k->unmuted_s = j->now_s;
 	if (!silenced && k->taken != YES && !cause_handled)
 		k->maybe_unhandled_s = j->now_s;
-	if (silenced || k->taken != NO || (parent && parent->down != NO))
+	/* A flapping alert that a person has acknowledged or closed covers outages until one lasts for a sixth of its window. */
+	bool covered = k->flapping_taken && k->down_for_s <= FLAPPING_CALM_MAX_S + DETECT_S;
+	if (silenced || covered || k->taken != NO || (parent && parent->down != NO))
 		k->maybe_handled_s = j->now_s;
 	bool watched = judge_is_settled(j) && !paused && k->alerted;
 	k->timeline[j->now_s] = k->down == YES && !watched ? MAYBE : k->down;

@@ -16,6 +16,7 @@
 #define SLACK_S   3 /* for things that the coordinator does once a second */
 #define NEVER     (-100000)
 #define CASES_MAX 256
+#define FLAPPING_CALM_MAX_S 600
 
 enum sure { NO, MAYBE, YES };
 
@@ -44,6 +45,7 @@ struct knowledge {
 	bool alerted;    /* a down alert has to be open */
 	enum sure taken; /* a person has acknowledged or closed the alert of the outage */
 	char taken_case[CASE_SIZE];
+	bool flapping_taken; /* the same for a flapping alert, since the last down alert */
 	int maybe_unhandled_s, maybe_handled_s, unsilenced_s, unmuted_s;
 	int renamed_s;
 	unsigned char timeline[HISTORY_MAX_S + 1]; /* enum sure: whether the ledger has downtime */
