@@ -12,10 +12,10 @@
 #include "tests/whole/message.h"
 
 /* A change is known after two intervals (docs/quorum.md), the timeout and the confirmation. */
-#define DETECT_S  (2 * INTERVAL_S + 30)
-#define SLACK_S   3 /* for things that the coordinator does once a second */
-#define NEVER     (-100000)
-#define CASES_MAX 256
+#define DETECT_S            (2 * INTERVAL_S + 30)
+#define SLACK_S             3 /* for things that the coordinator does once a second */
+#define NEVER               (-100000)
+#define CASES_MAX           256
 #define FLAPPING_CALM_MAX_S 600
 
 enum sure { NO, MAYBE, YES };

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#define COLLECT_S 300 /* for which a digest collects regional alerts */
 #define RESEND_S                                                                                   \
 	65 /* after a start, for a message that was in flight; only webhooks have its time */
 
@@ -117,6 +118,8 @@ void laws_of_message(struct judge *j, const struct message *m, const struct case
 		     (m->event == EVENT_TRIGGER && !(c->open & BIT(m->to)));
 	int since_s = m->made_s - SLACK_S;
 
+	if (m->to == TO_CHAT && m->kind == KIND_REGIONAL && m->event == EVENT_OPENING)
+		since_s -= COLLECT_S;
 	require_order(j, m, c);
 	/* The message may have waited in the outbox while the coordinator was stopped, or in a backup. */
 	if (m->subject == -1 || m->made_s < j->world.started_s + (m->to <= TO_PAGER ? RESEND_S : 0))
