@@ -175,7 +175,8 @@ static void follow_alert(struct judge *j, int monitor, const struct knowledge *p
 			     (k->down_for_s > DETECT_S + DISPUTE_S +
 						      AFTER_S * j->world.set.option[OPTION_AFTER] &&
 				     j->now_s - k->suppressed_s > DETECT_S + DISPUTE_S) ||
-			     (k->down_for_s > 0 && j->now_s - k->suppressed_s > k->down_for_s));
+			     (k->down_for_s > 0 && j->now_s - k->suppressed_s > k->down_for_s &&
+				     k->maybe_up_s > k->suppressed_s));
 	if (k->taken == YES && k->down != YES && !(open && strcmp(open->id, k->taken_case) == 0))
 		k->taken = MAYBE;
 	/* The acknowledgement of a flapping alert lasts beyond one outage. */
