@@ -229,6 +229,9 @@ void knowledge_step(struct judge *j, int monitor)
 	bool covered = k->flapping_taken && k->down_for_s <= FLAPPING_CALM_MAX_S + DETECT_S;
 	if (silenced || covered || k->taken != NO || (parent && parent->down != NO))
 		k->maybe_handled_s = j->now_s;
-	bool watched = judge_is_settled(j) && !paused && k->alerted;
+	/* Without votes, only a reported outage continues, and a flapping alert reports none that is held back. */
+	bool unknown = k->blind_s == j->now_s && k->suppressed_s > k->maybe_up_s &&
+		       !judge_open_alert(j, monitor, KIND_DOWN, TO_LOG);
+	bool watched = judge_is_settled(j) && !paused && k->alerted && !unknown;
 	k->timeline[j->now_s] = k->down == YES && !watched ? MAYBE : k->down;
 }
