@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
 """What a selector selects in each kind of object, and what commands and diffs say about it."""
 import json
+import os
+import runpy
 
-from lab import check, equal, write
+from lab import ROOT, check, equal, write
 from needs import needs
 
 V1 = "/api/v1"
@@ -69,6 +71,10 @@ def test_selectors(lab):
     many = [{"name": f"m{i:02}", "service": "many", "heartbeat": "1d"} for i in reversed(range(12))]
     said = site.apply("--dry-run", monitors=many, maintenances=[{"services": ["many"], **DAILY}])
     check(f"monitors: {', '.join(f'default/m{i:02}' for i in range(10))} and 2 more; organization: default" in said, said)
+
+    plan = site.c.api.must("POST", f"{V1}/apply", {"dry_run": True, "monitors": many, "maintenances": [{"services": ["many"], **DAILY}]})
+    diff = runpy.run_path(os.path.join(ROOT, "ansible/plugins/module_utils/plan.py"))["diff_of"](plan["objects"])["prepared"]
+    equal(diff.splitlines()[1:], said.splitlines()[-3:-1], "Ansible's diff says the same")
 
 
 @needs()
