@@ -133,6 +133,62 @@ static int ask_for_yes(struct cli *cli, const json_t *items, const char *done)
 	return CLI_USAGE;
 }
 
+/* Adds STEP to the counter of the parent TEXT of M's organization in COUNTS, and returns the sum. */
+static json_int_t count_parent(json_t *counts, const json_t *m, const char *text, int step)
+{
+	const char *organization = value_text(m, "organization", "default");
+	size_t n = strlen(organization);
+	char *key = strncmp(text, organization, n) == 0 && text[n] == '/'
+			    ? mem_strdup(text)
+			    : mem_printf("%s/%s", organization, text);
+	json_int_t sum = json_integer_value(json_object_get(counts, key)) + step;
+
+	if (step)
+		json_object_set_new(counts, key, json_integer(sum));
+	free(key);
+	return sum;
+}
+
+static void count_parents(json_t *counts, const json_t *m, int step)
+{
+	const json_t *parent;
+	size_t i;
+
+	json_array_foreach (json_object_get(m, "parents"), i, parent)
+		if (json_is_string(parent))
+			(void)count_parent(counts, m, json_string_value(parent), step);
+}
+
+static bool has_children(json_t *counts, const json_t *m)
+{
+	return count_parent(counts, m, value_text(m, "name", ""), 0) ||
+	       count_parent(counts, m, value_text(m, "external_id", ""), 0) ||
+	       count_parent(counts, m, value_text(m, "id", ""), 0);
+}
+
+/* Moves each parent in ITEMS behind its children, because it cannot be removed before them. */
+static void put_children_first(json_t *items)
+{
+	json_t *counts = json_object(), *m;
+	size_t i, n = json_array_size(items), deferred = 0;
+
+	json_array_foreach (items, i, m)
+		count_parents(counts, m, 1);
+	for (i = 0; deferred < n - i;) {
+		m = json_array_get(items, i);
+		if (has_children(counts, m)) {
+			json_array_append(items, m);
+			json_array_remove(items, i);
+			deferred++;
+		} else {
+			count_parents(counts, m, -1);
+			deferred = 0;
+			i++;
+		}
+	}
+	json_decref(counts);
+}
+
 static int change_chosen(struct cli *cli, const struct args *args, const char *done, monitor_fn fn)
 {
 	json_t *list = monitor_filter_list(cli, args, false);
@@ -142,6 +198,7 @@ static int change_chosen(struct cli *cli, const struct args *args, const char *d
 
 	if (!list)
 		return CLI_FAILED;
+	put_children_first(json_object_get(list, "items"));
 	note_organizations(cli, value_at(list, "items"));
 	if (json_array_size(value_at(list, "items")) == 0)
 		cli_note(cli, "No monitor matches; nothing was changed.");

@@ -8,6 +8,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -536,10 +537,15 @@ static void handle_monitor_dry_run(struct api_request *r)
 static void handle_monitor_delete(struct api_request *r)
 {
 	struct registered *found = find_monitor(r);
+	struct problems problems = {0};
 
 	if (!found || !check_if_match(r, &found->m))
 		return;
-	if (registry_remove_monitor(r->coordinator->registry, &found->m.id, reply_removed, r) == -1)
+	referrers_check_removal(r->coordinator->registry, &found->m, &problems);
+	if (problems.total)
+		reply_invalid(r, &problems);
+	else if (registry_remove_monitor(
+			 r->coordinator->registry, &found->m.id, reply_removed, r) == -1)
 		reply_collision(r);
 }
 
@@ -591,8 +597,8 @@ static const struct route routes[] = {
 		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run", .statuses = "409 422",
 		.summary = "What replacing the monitor would change. Nothing is stored."},
 	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
-		handle_monitor_delete, .by_organization = true, .statuses = "409 412 503",
-		.summary = "Removes a monitor."},
+		handle_monitor_delete, .by_organization = true, .statuses = "409 412 422 503",
+		.summary = "Removes a monitor, unless it is in use."},
 	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER,
 		handle_monitor_explain, .by_organization = true, .query = "audience lang",
 		.gives = "explanation", .statuses = "409",

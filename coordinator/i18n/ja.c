@@ -214,6 +214,8 @@ const struct translation catalog_ja[] = {
 		"終了しています。ファイルから削除できます"},
 	{"is defined more than once; the last definition applies",
 		"複数回定義されています。最後の定義が適用されます"},
+	{"%s '%.64s' is in use: %s '%.64s' names it in '%s'; change that first",
+		"%s '%.64s' は使用中です。%s '%.64s' の '%s' で指定されています。先にそちらを変更してください"},
 	{"%s '%s' cannot be removed: %s", "%s '%s' は削除できません：%s"},
 	{"'%s' is registered already, by source %s", "'%s' は登録済みです（ソース：%s）"},
 	{"'%s' is registered already, without a source", "'%s' は登録済みです（ソースなし）"},

@@ -36,10 +36,9 @@ struct registry {
 	struct load *loads;        /* of all monitors */
 	struct use *uses;          /* of their organizations */
 	struct quotas quotas;
-	struct dependents *dependents; /* the same */
-	uint64_t generation;           /* +1 with each change of monitors, regions or secrets */
-	struct loop *loop;             /* for work that is too long for one turn; NULL: none is */
-	struct change *committed;      /* the oldest that is not in memory yet, or not as a whole */
+	uint64_t generation;      /* +1 with each change of monitors, regions or secrets */
+	struct loop *loop;        /* for work that is too long for one turn; NULL: none is */
+	struct change *committed; /* the oldest that is not in memory yet, or not as a whole */
 	struct chore applying;
 	int n_pauses;
 	uint32_t last_key;
@@ -258,12 +257,9 @@ void prune_clear(struct pruning *pruning);
 /* ---- parents.c; MARKS: of the plan that M is in */
 void registry_check_parents(struct registry *r, const struct monitor *m, struct mark *marks,
 	const char *base, struct problems *p);
-/* By which texts monitors name their parents; begins as NULL. */
-struct dependents;
-void dependents_change(struct dependents **all, const struct monitor *m, int sign);
-void dependents_clear(struct dependents **all);
-void registry_check_rename(struct registry *r, const struct monitor *m, struct dependents *changes,
-	struct mark *marks, const char *base, struct problems *p);
+/* The monitor that M names by TEXT once the plan with MARKS is committed; NULL: none. */
+const struct monitor *registry_parent_after(
+	struct registry *r, struct mark *marks, const struct monitor *m, const char *text);
 
 /* ---- domains.c */
 #define REGISTRY_PATH_BYTES 160

@@ -8,6 +8,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/names.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/registry/zones.h"
 
 #include "proto/base/clock.h"
@@ -28,7 +29,7 @@ const char *const plan_kind_names[] = {"create", "update", "unchanged", "remove"
  * A plan that is being made. Each input is taken three times, since a rule may be about monitors that stand
  * further behind. Everything begins anew when the registry has changed between two steps.
  */
-enum pass { PASS_READ, PASS_NOTE, PASS_PRUNE, PASS_CHECK, PASS_END };
+enum pass { PASS_READ, PASS_NOTE, PASS_PRUNE, PASS_CHECK, PASS_LEAVE, PASS_END };
 
 struct planning {
 	struct registry *r;
@@ -44,7 +45,6 @@ struct planning {
 	struct mark *marks;
 	struct load *loads;
 	struct use *uses;
-	struct dependents *dependents;
 };
 
 /* ---- rules over the whole plan */
@@ -90,13 +90,11 @@ static void check_taken(struct mark *marks, const struct plan_item *item,
 		member[0] == 'n' ? item->m.name : item->m.external_id, entry->m.name, id);
 }
 
-/* What the plan changes in the registry's tables: the checks of each host, what organizations use, and who names parents
- * how. */
+/* What the plan changes in the registry's tables: the checks of each host, and what organizations use. */
 static void count_monitor(struct planning *g, const struct monitor *m, int sign)
 {
 	load_change(&g->loads, m, sign);
 	uses_change(&g->uses, m, sign);
-	dependents_change(&g->dependents, m, sign);
 }
 
 static void note_changes(struct planning *g, const struct monitor *m)
@@ -106,6 +104,21 @@ static void note_changes(struct planning *g, const struct monitor *m)
 	if (old)
 		count_monitor(g, &old->m, -1);
 	count_monitor(g, m, 1);
+}
+
+static void check_rename(
+	struct planning *g, const struct monitor *m, const char *base, struct problems *p)
+{
+	const struct registered *old = registry_monitor(g->r, &m->id);
+	char path[REGISTRY_PATH_BYTES];
+
+	if (!old)
+		return;
+	bool same_name = name_same(old->m.name, m->name);
+
+	registry_path(path, base, same_name ? "external_id" : "name");
+	if (!same_name || !text_same(old->m.external_id, m->external_id))
+		referrers_check_monitors(g->r, &old->m, FATE_RENAMED, g->marks, path, p);
 }
 
 static void check_item(
@@ -125,7 +138,7 @@ static void check_item(
 	if (item->kind != PLAN_UNCHANGED)
 		quota_check(r, g->uses, m, base, p);
 	registry_check_parents(r, m, g->marks, base, p);
-	registry_check_rename(r, m, g->dependents, g->marks, base, p);
+	check_rename(g, m, base, p);
 }
 
 /* ---- one input */
@@ -291,7 +304,6 @@ static void clear_planning(struct planning *g)
 	plan_marks_clear(&g->marks);
 	load_clear(&g->loads);
 	uses_clear(&g->uses);
-	dependents_clear(&g->dependents);
 	prune_clear(&g->pruning);
 	if (g->plan)
 		registry_plan_free(g->plan);
@@ -342,6 +354,27 @@ static bool prune_one(struct planning *g, struct problems *p)
 	return true;
 }
 
+/* Checks the references to one monitor that is pruned or moved. Returns false after the last one. */
+static bool leave_one(struct planning *g, struct problems *p)
+{
+	enum referent_fate fate = g->id ? FATE_MOVED : FATE_REMOVED;
+	const char *path = g->id ? "organization" : "prune";
+
+	if (g->at < g->pruning.n) {
+		const struct registered *old =
+			registry_monitor(g->r, &g->pruning.item[g->at++].m.id);
+
+		if (old)
+			referrers_check_monitors(g->r, &old->m, fate, g->marks, path, p);
+		return true;
+	}
+	/* A transaction may still change the other objects, so transaction_check() looks at them. */
+	if (!g->r->entered)
+		referrers_check_objects(g->r, g->pruning.item, g->pruning.n, fate, path, p);
+	g->pass = PASS_END;
+	return false;
+}
+
 static void take_item(struct planning *g, struct problems *p)
 {
 	struct plan_item *item = &g->plan->item[g->at];
@@ -365,6 +398,8 @@ bool registry_plan_step(struct planning *g, struct problems *p)
 		*p = (struct problems){0};
 		begin_anew(g);
 	}
+	if (g->pass == PASS_LEAVE)
+		return leave_one(g, p);
 	if (g->pass == PASS_PRUNE) {
 		if (!g->source.prune || !prune_one(g, p))
 			g->pass++;

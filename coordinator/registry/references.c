@@ -19,9 +19,14 @@ struct referred {
 
 static char *make_key(enum referent kind, const char *name)
 {
-	char *form = kind == REFERENT_SERVICE || kind == REFERENT_LABEL ? name_form(name) : NULL;
-	char *key = mem_printf("%c%s", 'a' + (int)kind, form ? form : name);
+	bool is_name =
+		kind == REFERENT_SERVICE || kind == REFERENT_LABEL || kind == REFERENT_PARENT;
+	char *form = is_name ? name_form(name) : NULL, *key, text[ID_TEXT_SIZE];
+	struct id id;
 
+	if (kind == REFERENT_PARENT && id_parse(name, &id) == 0)
+		name = id_format(&id, text);
+	key = mem_printf("%c%s", 'a' + (int)kind, form ? form : name);
 	free(form);
 	return key;
 }
@@ -50,12 +55,12 @@ size_t references_count(struct registry *r, enum referent kind, const char *name
 	return to ? to->n : 0;
 }
 
-struct referrer {
+struct indexing {
 	struct registry *registry;
 	struct registered *entry;
 };
 
-static void add(const struct referrer *from, enum referent kind, const char *name)
+static void add(const struct indexing *from, enum referent kind, const char *name)
 {
 	struct referred *to = find(from->registry, kind, name);
 	struct reference *reference;
@@ -83,7 +88,7 @@ static void add_secret(void *arg, const struct credential_place *at)
 
 void references_add(struct registry *r, struct registered *entry)
 {
-	struct referrer from = {r, entry};
+	struct indexing from = {r, entry};
 	const struct monitor *m = &entry->m;
 
 	add(&from, REFERENT_ORGANIZATION, m->organization);

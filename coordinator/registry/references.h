@@ -26,8 +26,8 @@ struct reference {
 };
 
 /*
- * The first reference to NAME, or NULL; `next` leads to the others, one for each monitor. Services and labels are compared as
- * by name_same(). Borrowed until a monitor changes.
+ * The first reference to NAME, or NULL; `next` leads to the others, one for each monitor. Services, labels and parents are
+ * compared as by name_same(). Borrowed until a monitor changes.
  */
 const struct reference *references_first(struct registry *r, enum referent kind, const char *name);
 size_t references_count(struct registry *r, enum referent kind, const char *name);

@@ -49,7 +49,6 @@ static void index_monitor(struct registry *r, struct registered *entry)
 {
 	load_change(&r->loads, &entry->m, 1);
 	uses_change(&r->uses, &entry->m, 1);
-	dependents_change(&r->dependents, &entry->m, 1);
 	references_add(r, entry);
 	registry_index_monitor(r, entry);
 }
@@ -58,7 +57,6 @@ static void unindex_monitor(struct registry *r, struct registered *entry)
 {
 	load_change(&r->loads, &entry->m, -1);
 	uses_change(&r->uses, &entry->m, -1);
-	dependents_change(&r->dependents, &entry->m, -1);
 	references_remove(r, entry);
 	registry_unindex_monitor(r, entry);
 }
@@ -134,7 +132,6 @@ void registry_close(struct registry *r)
 		collection_clear(&r->collection[(*type)->kind], *type);
 	load_clear(&r->loads);
 	uses_clear(&r->uses);
-	dependents_clear(&r->dependents);
 	json_decref(r->author);
 	past_close(r);
 	census_clear(r);

@@ -40,8 +40,7 @@ static bool was_called(const json_t *channel, const char *name)
 	return text_same(json_string_value(formerly), name);
 }
 
-/* NAME, or the name of the channel of RC that has replaced it with `formerly`. */
-static const char *present_name(const struct receivers *rc, const char *name)
+const char *receivers_present_name(const struct receivers *rc, const char *name)
 {
 	const json_t *channel;
 	size_t i;
@@ -66,7 +65,8 @@ static bool replaces(const struct rota *rota, const struct receivers *rc, const 
 		!text_same(rota->zone, before->zone))
 		return false;
 	for (size_t i = 0; i < rota->members.n; i++)
-		if (strcmp(rota->members.item[i], present_name(rc, before->members.item[i])) != 0)
+		if (strcmp(rota->members.item[i],
+			    receivers_present_name(rc, before->members.item[i])) != 0)
 			return false;
 	return true;
 }
@@ -116,7 +116,7 @@ static void follow_channels(struct rota *rota, const struct receivers *rc)
 {
 	struct rota_exception *e = rota->exceptions.item;
 	for (size_t i = 0; i < rota->exceptions.n; i++) {
-		const char *who = present_name(rc, e[i].who);
+		const char *who = receivers_present_name(rc, e[i].who);
 		if (!id_is_zero(&e[i].id) && who != e[i].who)
 			mem_set(&e[i].who, who);
 	}
@@ -180,8 +180,8 @@ static const char *member_at(const struct rota *rota, const char *zone, int64_t 
 static void keep_turn(struct rota *rota, const struct rota *old, const struct receivers *rc,
 	const char *zone, int64_t wall_ms)
 {
-	const char *running = present_name(rc, member_at(old, zone, wall_ms)),
-		   *kept = old->kept_member ? present_name(rc, old->kept_member) : NULL;
+	const char *running = receivers_present_name(rc, member_at(old, zone, wall_ms)),
+		   *kept = old->kept_member ? receivers_present_name(rc, old->kept_member) : NULL;
 	if (kept && strings_have(&rota->members, kept)) {
 		mem_set(&rota->kept_member, kept);
 		rota->kept_wall_ms = old->kept_wall_ms;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Stages, validates and commits changes of objects. The rules here hold for every kind. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/referrers.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
@@ -327,6 +328,12 @@ int transaction_check(struct transaction *t, struct problems *p)
 	DL_FOREACH (t->entries, e)
 		if (e->staged.kind == PLAN_REMOVE && e->staged.type->refuse_removal)
 			check_removal(t, e->staged.type, e->staged.old, p);
+	DL_FOREACH (t->entries, e)
+		if (e->staged.type == &receivers_type && e->staged.old)
+			referrers_check_channels(t->registry, e->staged.old, e->staged.now, p);
+	if (t->plan)
+		referrers_check_objects(
+			t->registry, t->plan->item, t->plan->n, FATE_REMOVED, "prune", p);
 	transaction_leave(t);
 	return p->total ? -1 : 0;
 }

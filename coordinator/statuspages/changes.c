@@ -5,10 +5,11 @@
 #include "coordinator/coordinator.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/receivers.h"
+#include "coordinator/registry/referrers.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
+#include "proto/base/text.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -56,20 +57,6 @@ static bool is_operators_email(const struct coordinator *c, const char *name)
 	return false;
 }
 
-static bool is_own_email(struct registry *r, const char *organization, const char *name)
-{
-	const struct receivers *rc = registry_receivers(r, organization);
-	size_t n = strlen(organization), i;
-	const json_t *channel;
-
-	if (!rc || strncmp(name, organization, n) != 0 || name[n] != '/')
-		return false;
-	json_array_foreach (rc->channels, i, channel)
-		if (text_same(member_text(channel, "name"), name + n + 1))
-			return json_object_get(channel, "email") != NULL;
-	return false;
-}
-
 void statuspages_check_channel(
 	const struct coordinator *c, const struct draft *d, struct problems *p)
 {
@@ -77,7 +64,7 @@ void statuspages_check_channel(
 	const char *name = page->email_channel;
 
 	if (!name || (old && text_same(old->email_channel, name)) ||
-		is_own_email(d->registry, page->organization, name) ||
+		referrers_find_email(registry_receivers(d->registry, page->organization), name) ||
 		(!d->scope && is_operators_email(c, name)))
 		return;
 	problems_add(p, "email_channel",

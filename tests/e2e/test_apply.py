@@ -146,7 +146,8 @@ def test_apply_changes(lab: Lab) -> None:
     equal(here.apply(lost, "--source", "git"), [], "changes without --prune")
     equal(here.apply({"monitors": []}, "--source", "other", "--prune"), [], "changes by pruning another source")
     before = here.state()
-    equal(here.c.api.must("POST", f"{V1}/apply", {"monitors": [], "source": "git", "prune": True, "dry_run": True})["objects"], [],
+    used = [{**lost["monitors"][0], "organization": "acme"}]
+    equal(here.c.api.must("POST", f"{V1}/apply", {"monitors": used, "source": "git", "prune": True, "dry_run": True})["objects"], [],
           "a request without other lists prunes monitors only")
     for refused, why in (({**lost, "channels": []}, "no channel"), ({**lost, "organizations": []}, "organization 'acme' cannot be removed"),
                          ({**lost, "regions": [], "monitors": [{**lost["monitors"][0], "regions": ["tokyo"]}]}, "tokyo")):
@@ -354,3 +355,14 @@ def test_apply_renames_keep_overrides(lab: Lab) -> None:
         check("override" not in apply({"name": "may", "formerly": ["mai"]}, rota, ["ken"]), "no warning")
         equal([e["who"] for e in here.c.api.must("GET", f"{V1}/rotas/acme%2F{rota}")["exceptions"]], ["may"], f"the overrides of {rota}")
     check("the override by 'may'" in apply({"name": "may"}, "third", ["ken", "may"]), "the warning")
+
+
+@needs(seconds=5)
+def test_apply_parents_in_use(lab: Lab) -> None:
+    """A parent cannot be removed alone, but a filter removes a whole family."""
+    here = Installation(lab)
+    family = [("a", []), ("b", ["id-a"]), ("c", ["default/b", "a"]), ("d", ["c"])]
+    here.apply({"monitors": [{"name": name, "external_id": f"id-{name}", "heartbeat": "1d", "parents": parents} for name, parents in family]})
+    check("monitor 'd' names it in 'parents'" in lab.cli(here.c, "monitor", "remove", "c").stderr, "the error names the child")
+    here.run("monitor", "remove", "--org", "default", "--yes")
+    equal(here.c.api.items(f"{V1}/monitors"), [], "the monitors that are left")
