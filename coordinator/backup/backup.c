@@ -22,6 +22,8 @@
 #include <unistd.h>
 
 #define PARTIAL ".partial"
+/* Each of several backups has this file. It gives their order, because a wrong clock may have chosen their names. */
+#define NUMBER "number"
 
 /* -1: said why; 1: there is none. */
 static int copy_out(
@@ -92,8 +94,9 @@ static void say_keys(const char *folder, bool secret_key, bool link_key)
 /* Removes a backup, or what an earlier attempt has left behind, and only files that a backup writes. */
 static void remove_backup(const char *folder)
 {
-	for (size_t i = 0; i < backup_files_n; i++) {
-		char *path = mem_printf("%s/%s", folder, backup_files[i].name);
+	for (size_t i = 0; i <= backup_files_n; i++) {
+		char *path = mem_printf(
+			"%s/%s", folder, i < backup_files_n ? backup_files[i].name : NUMBER);
 
 		(void)unlink(path);
 		free(path);
@@ -102,8 +105,22 @@ static void remove_backup(const char *folder)
 	(void)rmdir(folder);
 }
 
-static int make(
-	const struct coordinator_conf *conf, const struct backup_options *o, const char *folder)
+static int write_number(const char *folder, long number)
+{
+	char *path = mem_printf("%s/" NUMBER, folder);
+	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), rc = 0;
+
+	if (fd == -1 || dprintf(fd, "%ld\n", number) < 0 || fsync(fd) == -1)
+		rc = backup_fail("%s: %s", path, strerror(errno));
+	if (fd != -1)
+		close(fd);
+	free(path);
+	return rc;
+}
+
+/* NUMBER is 0 for a backup that is not one of several. */
+static int make(const struct coordinator_conf *conf, const struct backup_options *o,
+	const char *folder, long number)
 {
 	char *part = mem_printf("%s" PARTIAL, folder);
 	bool secret_key = false, link_key = false, complete = true;
@@ -115,7 +132,8 @@ static int make(
 			"%s is there already; accepted: the name of a new folder", folder);
 	else if (mkdir(part, 0700) == -1)
 		(void)backup_fail("%s: %s", part, strerror(errno));
-	else if (copy_all_out(conf, o, part, &complete) == 0)
+	else if ((!number || write_number(part, number) == 0) &&
+		 copy_all_out(conf, o, part, &complete) == 0)
 		rc = backup_describe(part, part, &secret_key, &link_key);
 	if (rc == 0 && rename(part, folder) == -1)
 		rc = backup_fail("%s: %s", folder, strerror(errno));
@@ -150,26 +168,65 @@ static int is_one_of_several(const struct dirent *entry)
 	return 1;
 }
 
-/*
- * Removes the oldest backups beyond KEEP, and whatever an interrupted attempt has left behind. The backup named NEWEST stays, even
- * if a wrong clock has given it the oldest name.
- */
-static void remove_old(const char *folder, const char *newest, int keep)
+struct earlier {
+	char *path;
+	long number; /* 0: an older version made it */
+	bool partial;
+};
+
+static long read_number(const char *folder)
 {
-	struct dirent **entry;
-	int n = scandir(folder, &entry, is_one_of_several, alphasort), whole = 1;
+	char *path = mem_printf("%s/" NUMBER, folder), text[10] = "";
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	long number = fd != -1 && read(fd, text, sizeof(text) - 1) > 0 ? strtol(text, NULL, 10) : 0;
 
-	for (int i = n - 1; i >= 0; i--) {
-		char *path = mem_printf("%s/%s", folder, entry[i]->d_name);
+	if (fd != -1)
+		close(fd);
+	free(path);
+	return number > 0 ? number : 0;
+}
 
-		if (strstr(entry[i]->d_name, PARTIAL) ||
-			(strcmp(entry[i]->d_name, newest) != 0 && ++whole > keep))
-			remove_backup(path);
-		free(path);
+static int newest_first(const void *one, const void *other)
+{
+	const struct earlier *a = one, *b = other;
+
+	return a->number == b->number ? strcmp(b->path, a->path) : a->number < b->number ? 1 : -1;
+}
+
+/* The N backups in FOLDER, the newest first. The caller frees the list and its paths. */
+static struct earlier *list_earlier(const char *folder, size_t *n)
+{
+	struct dirent **entry = NULL;
+	int found = scandir(folder, &entry, is_one_of_several, NULL);
+
+	*n = found > 0 ? (size_t)found : 0;
+	struct earlier *list = mem_array(*n + 1, sizeof(*list));
+	for (size_t i = 0; i < *n; i++) {
+		list[i].path = mem_printf("%s/%s", folder, entry[i]->d_name);
+		list[i].number = read_number(list[i].path);
+		list[i].partial = strstr(entry[i]->d_name, PARTIAL) != NULL;
 		free(entry[i]);
 	}
-	if (n >= 0)
-		free(entry);
+	free(entry);
+	qsort(list, *n, sizeof(*list), newest_first);
+	return list;
+}
+
+/* Makes the backup FOLDER. Then removes the oldest ones beyond o->keep, and whatever an interrupted attempt has left behind. */
+static int make_next(
+	const struct coordinator_conf *conf, const struct backup_options *o, const char *folder)
+{
+	size_t n;
+	struct earlier *list = list_earlier(o->folder, &n);
+	int rc = make(conf, o, folder, list[0].number + 1), whole = 1;
+
+	for (size_t i = 0; i < n; i++) {
+		if (rc == 0 && (list[i].partial || ++whole > o->keep))
+			remove_backup(list[i].path);
+		free(list[i].path);
+	}
+	free(list);
+	return rc;
 }
 
 /* Makes FOLDER if needed, and keeps others from making a backup there: a descriptor, or -1. */
@@ -191,10 +248,8 @@ static int make_one_of_several(const struct coordinator_conf *conf, const struct
 {
 	int64_t now_wall_ms = clock_wall_ms();
 	char *name = name_by_time(now_wall_ms), *folder = mem_printf("%s/%s", o->folder, name);
-	int fd = lock_folder(o->folder), rc = fd == -1 ? -1 : make(conf, o, folder);
+	int fd = lock_folder(o->folder), rc = fd == -1 ? -1 : make_next(conf, o, folder);
 
-	if (rc == 0)
-		remove_old(o->folder, name, o->keep);
 	if (fd != -1)
 		close(fd);
 	backup_record_write(conf->state_dir, now_wall_ms, rc == 0 ? NULL : backup_failure());
@@ -205,7 +260,7 @@ static int make_one_of_several(const struct coordinator_conf *conf, const struct
 
 int backup_make(const struct coordinator_conf *conf, const struct backup_options *o)
 {
-	int rc = o->keep > 0 ? make_one_of_several(conf, o) : make(conf, o, o->folder);
+	int rc = o->keep > 0 ? make_one_of_several(conf, o) : make(conf, o, o->folder, 0);
 
 	return rc == 0 ? 0 : 1;
 }

@@ -173,6 +173,14 @@ def test_backup_several(lab):
     run(coordinator, "backup", "--keep", "1", folder)
     check("whole" in run(coordinator, "check", os.path.join(folder, min(os.listdir(folder)))), "the backup that was just made")
 
+    # The names are in the reverse order of the making.
+    folder, names = lab.file("reverse"), [f"{year}-01-01T00-00-00Z" for year in (2999, 2998, 1971, 1970)]
+    for i, name in enumerate(names):
+        run(coordinator, "backup", "--keep", "2", folder)
+        made, = set(os.listdir(folder)) - set(names)
+        os.rename(os.path.join(folder, made), os.path.join(folder, name))
+        equal(sorted(os.listdir(folder), reverse=True), names[:i + 1][-2:], "the last two that were made")
+
 
 @needs("root")
 def test_backup_link(lab):
