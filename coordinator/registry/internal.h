@@ -153,6 +153,8 @@ void audit_monitor(const struct change *change, struct store_batch *b, const str
 /* ---- pause.c */
 /* PAUSE as ENTRY's (its content is taken; all UNSET and NULL: none). */
 void registry_set_pause(struct registry *r, struct registered *entry, struct pause *take);
+/* Keeps the pause of ENTRY without its effect, if its time is over at WALL_MS. Returns whether it is. */
+bool pause_lapse(struct registered *entry, int64_t wall_ms);
 extern const struct pause pause_none;
 
 /* ---- secrets.c */

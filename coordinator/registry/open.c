@@ -3,6 +3,7 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -61,8 +62,10 @@ static void load_pause(void *arg, const struct id *id, const json_t *doc)
 	struct registered *entry = registry_monitor(l->r, id);
 	struct pause pause = pause_none;
 
-	if (entry && decode(l, &pause_schema, id, doc, &pause))
+	if (entry && decode(l, &pause_schema, id, doc, &pause)) {
 		registry_set_pause(l->r, entry, &pause);
+		(void)pause_lapse(entry, clock_wall_ms());
+	}
 }
 
 static void load_census(void *arg, const struct id *id, const json_t *doc)

@@ -5,6 +5,7 @@
  */
 #include "coordinator/registry/internal.h"
 
+#include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -50,19 +51,43 @@ bool registry_is_checked(const struct registered *entry)
 
 void registry_set_pause(struct registry *r, struct registered *entry, struct pause *take)
 {
-	r->n_pauses -= is_paused(entry);
+	r->n_pauses -= is_paused(entry) || entry->lapsed;
+	if (entry->lapsed)
+		schema_clear(&pause_schema, entry->lapsed);
+	free(entry->lapsed);
+	entry->lapsed = NULL;
 	schema_clear(&pause_schema, &entry->pause);
 	entry->pause = *take;
 	*take = pause_none;
 	r->n_pauses += is_paused(entry);
 }
 
+bool pause_lapse(struct registered *entry, int64_t wall_ms)
+{
+	if (!is_paused(entry) || entry->pause.until_wall_ms == UNSET ||
+		entry->pause.until_wall_ms > wall_ms)
+		return false;
+	entry->lapsed = mem_alloc(sizeof(*entry->lapsed));
+	*entry->lapsed = entry->pause;
+	entry->pause = pause_none;
+	return true;
+}
+
 static void tell_resumed(struct registry *r, struct registered *entry, const char *by)
 {
-	struct pause none = pause_none;
-
 	log_info("monitor.resumed name=%s by=%s", log_quote(entry->m.name), log_quote(by));
-	registry_set_pause(r, entry, &none);
+	registry_tell(r, CHANGED_MONITOR, entry);
+}
+
+static void begin_pause(struct registry *r, struct registered *entry, struct pause *take)
+{
+	char until[TIME_TEXT_SIZE] = "resumed";
+
+	if (take->until_wall_ms != UNSET)
+		time_format(take->until_wall_ms, until);
+	log_info("monitor.paused name=%s by=%s until=%s reason=%s", log_quote(entry->m.name),
+		log_quote(take->by), until, log_quote(take->reason));
+	registry_set_pause(r, entry, take);
 	registry_tell(r, CHANGED_MONITOR, entry);
 }
 
@@ -72,17 +97,9 @@ static void apply_pause(struct change *change)
 {
 	struct registered *entry = registry_monitor(change->registry, &change->id);
 	struct pause *pause = change->object;
-	char until[TIME_TEXT_SIZE] = "resumed";
 
-	if (entry) {
-		if (pause->until_wall_ms != UNSET)
-			time_format(pause->until_wall_ms, until);
-		log_info("monitor.paused name=%s by=%s until=%s reason=%s",
-			log_quote(entry->m.name), log_quote(pause->by), until,
-			log_quote(pause->reason));
-		registry_set_pause(change->registry, entry, pause);
-		registry_tell(change->registry, CHANGED_MONITOR, entry);
-	}
+	if (entry)
+		begin_pause(change->registry, entry, pause);
 	schema_clear(&pause_schema, pause);
 	free(pause);
 }
@@ -96,8 +113,12 @@ static void drop_pause(struct change *change)
 static void apply_resume(struct change *change)
 {
 	struct registered *entry = registry_monitor(change->registry, &change->id);
+	struct pause none = pause_none;
+	bool was_paused = entry && is_paused(entry);
 
-	if (entry && is_paused(entry))
+	if (entry)
+		registry_set_pause(change->registry, entry, &none);
+	if (was_paused)
 		tell_resumed(change->registry, entry, change->object);
 	free(change->object);
 }
@@ -152,19 +173,32 @@ int registry_resume(
 	return 0;
 }
 
+static void follow_lapsed(struct registry *r, struct registered *entry, int64_t wall_ms)
+{
+	struct pause pause = pause_none;
+
+	if (entry->lapsed->until_wall_ms > wall_ms) {
+		pause = *entry->lapsed;
+		*entry->lapsed = pause_none;
+		begin_pause(r, entry, &pause);
+	} else if (entry->lapsed->until_wall_ms <=
+		   store_clock_cutoff(store_clock_of(r->store), 0)) {
+		struct store_batch *b = store_batch_new(r->store);
+
+		store_remove(b, STORE_PAUSE, &entry->m.id);
+		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+		registry_set_pause(r, entry, &pause);
+	}
+}
+
 void registry_end_pauses(struct registry *r, int64_t wall_ms)
 {
 	struct registered *entry = r->n_pauses ? r->monitors : NULL;
 
 	for (; entry; entry = entry->hh.next) {
-		struct store_batch *b;
-
-		if (!is_paused(entry) || entry->pause.until_wall_ms == UNSET ||
-			entry->pause.until_wall_ms > wall_ms)
-			continue;
-		b = store_batch_new(r->store);
-		store_remove(b, STORE_PAUSE, &entry->m.id);
-		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
-		tell_resumed(r, entry, "its time");
+		if (pause_lapse(entry, wall_ms))
+			tell_resumed(r, entry, "its time");
+		if (entry->lapsed)
+			follow_lapsed(r, entry, wall_ms);
 	}
 }

@@ -36,7 +36,7 @@ json_t *registry_person(struct registry *r, const char *person)
 					add(out, type->personal[k].role,
 						object_title(type, object));
 	for (const struct registered *e = r->monitors; e; e = e->hh.next)
-		if (text_same(e->pause.by, person))
+		if (text_same(e->lapsed ? e->lapsed->by : e->pause.by, person))
 			add(out, "paused the monitor", e->m.name);
 	return out;
 }
@@ -156,12 +156,13 @@ void registry_forget_person(
 		forget_in_audit(object_types[i], person, somebody, b);
 	}
 	for (struct registered *e = r->monitors; e; e = e->hh.next) {
+		struct pause *pause = e->lapsed ? e->lapsed : &e->pause;
 		json_t *doc;
 
-		if (!text_same(e->pause.by, person))
+		if (!text_same(pause->by, person))
 			continue;
-		mem_set(&e->pause.by, somebody);
-		doc = schema_encode(&pause_schema, SCHEMA_WIRE, &e->pause);
+		mem_set(&pause->by, somebody);
+		doc = schema_encode(&pause_schema, SCHEMA_WIRE, pause);
 		store_put(b, STORE_PAUSE, &e->m.id, e->m.name, doc);
 		json_decref(doc);
 	}

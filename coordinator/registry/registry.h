@@ -72,6 +72,8 @@ extern const struct schema pause_schema;
 struct registered {
 	struct monitor m;
 	struct pause pause;
+	struct pause *
+		lapsed; /* over by the wall clock, but not yet by the retention clock; owned; NULL: none */
 	struct list tenures;                            /* struct tenure, see former.h */
 	struct registered *prev_changed, *next_changed; /* those with tenures */
 	struct reference *references;                   /* see references.h */
@@ -438,7 +440,8 @@ MUST_CHECK int registry_resume(
 	struct registry *r, const struct id *id, const char *by, registry_done_fn done, void *arg);
 /*
  * Ends the pauses whose time is over at WALL_MS. They end at once even when the store is broken,
- * since a monitor must not stay unwatched because of a disk. To be called about once a second.
+ * since a monitor must not stay unwatched because of a disk. They are deleted by the retention clock, and
+ * apply again if the wall clock returns before that. To be called about once a second.
  */
 void registry_end_pauses(struct registry *r, int64_t wall_ms);
 

@@ -3,6 +3,7 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -47,12 +48,17 @@ uint64_t subscriber_mailbox(const char *address)
 	return hash;
 }
 
+bool subscriber_has_expired(const struct subscriber *one)
+{
+	return !one->confirmed && clock_wall_ms() - one->created_wall_ms >= UNCONFIRMED_MS;
+}
+
 struct subscriber *subscriber_find(struct statuspages *s, const struct id *id)
 {
 	struct subscriber *one;
 
 	HASH_FIND(hh, s->mailings->by_id, id, sizeof(*id), one);
-	return one;
+	return one && !subscriber_has_expired(one) ? one : NULL;
 }
 
 struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address,
@@ -157,21 +163,22 @@ static void mailing_free(struct statuspages *s, struct mailing *m)
 
 /* Mails link to the page, so they would reveal a new private address to people from whom it is to be kept. */
 static bool is_over(
-	const struct subscriber *one, const struct status_page *page, int64_t now_wall_ms)
+	const struct subscriber *one, const struct status_page *page, int64_t cutoff_wall_ms)
 {
 	return !page || (page->hidden && !text_same(one->access, page->address)) ||
-	       (!one->confirmed && now_wall_ms - one->created_wall_ms >= UNCONFIRMED_MS);
+	       (!one->confirmed && one->created_wall_ms < cutoff_wall_ms);
 }
 
 void mailing_sweep(struct statuspages *s, struct mailing *m)
 {
 	const struct status_page *page = mailing_page(s, m);
-	int64_t now_wall_ms = clock_wall_ms();
+	int64_t cutoff_wall_ms =
+		store_clock_cutoff(store_clock_of(s->coordinator->store), UNCONFIRMED_MS);
 	struct store_batch *b = NULL;
 	struct subscriber *one, *next;
 
 	DL_FOREACH_SAFE (m->subscribers, one, next) {
-		if (!is_over(one, page, now_wall_ms))
+		if (!is_over(one, page, cutoff_wall_ms))
 			continue;
 		if (!b)
 			b = store_batch_new(s->coordinator->store);

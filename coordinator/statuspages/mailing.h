@@ -73,6 +73,9 @@ void mailing_sweep(struct statuspages *s, struct mailing *m);
 /* The id for TOKEN. */
 struct id subscriber_id(const char *token);
 uint64_t subscriber_mailbox(const char *address);
+/* Whether ONE was not confirmed in time. It has no effect then, and waits for its deletion by the retention clock. */
+bool subscriber_has_expired(const struct subscriber *one);
+/* NULL: there is none, or it has expired. */
 struct subscriber *subscriber_find(struct statuspages *s, const struct id *id);
 /* Adds an unconfirmed one. Copies the texts. */
 struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, const char *address,

@@ -65,7 +65,7 @@ static const struct subscriber *find_obstacle(
 	int pending = 0;
 
 	for (const struct subscriber *one = all->by_id; one; one = one->hh.next) {
-		if (one->mailbox != mailbox)
+		if (one->mailbox != mailbox || subscriber_has_expired(one))
 			continue;
 		if (one->confirmed && one->mailing == m && strcasecmp(one->address, address) == 0)
 			return one;

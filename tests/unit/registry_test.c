@@ -3,6 +3,7 @@
 #include "tests/unit/registry_kit.h"
 
 #include "coordinator/store/ledger.h"
+#include "coordinator/store/store_clock.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
@@ -406,6 +407,43 @@ static void count_object(void *arg, const struct id *id, const json_t *document)
 	(void)id;
 	(void)document;
 	++*(int *)arg;
+}
+
+/* The commit of a monitor shows that the writes before it are done. */
+static int stored_pauses(struct world *w)
+{
+	int n = 0;
+
+	commit(w, "[{\"name\": \"m\", \"ping\": \"a.example\"}]");
+	commit(w, "[{\"name\": \"m\", \"ping\": \"b.example\"}]");
+	assert_int_equal(store_each(w->store, STORE_PAUSE, count_object, &n), 0);
+	return n;
+}
+
+static void test_a_wrong_clock_deletes_no_pause(void **state)
+{
+	struct world *w = *state;
+	int64_t now_wall_ms = clock_wall_ms(), day_ms = 86400000;
+
+	three_regions(w);
+	assert_int_equal(stored_pauses(w), 0);
+	const struct registered *entry = registry_monitor_by_name(w->registry, NULL, "m");
+	pause_it(w, "m", now_wall_ms + day_ms);
+	registry_end_pauses(w->registry, now_wall_ms + 30 * day_ms);
+	assert_true(registry_is_checked(entry));
+	assert_int_equal(stored_pauses(w), 1);
+
+	struct store_batch *b = store_batch_new(w->store);
+	registry_forget_person(w->registry, "anna", "somebody", b);
+	store_submit(w->store, b, STORE_EVENTUALLY, NULL, NULL);
+	registry_end_pauses(w->registry, now_wall_ms);
+	assert_false(registry_is_checked(entry));
+	assert_string_equal(entry->pause.by, "somebody");
+
+	store_clock_skip(store_clock_of(w->store), 2 * day_ms);
+	registry_end_pauses(w->registry, now_wall_ms + 2 * day_ms);
+	assert_true(registry_is_checked(entry));
+	assert_int_equal(stored_pauses(w), 0);
 }
 
 static void test_a_pause_goes_with_its_monitor(void **state)
@@ -1082,6 +1120,7 @@ int main(void)
 		TEST(test_removal_ends_the_last_span),
 		TEST(test_everything_is_there_again_after_a_restart),
 		TEST(test_a_pause_ends_by_its_time_or_by_hand),
+		TEST(test_a_wrong_clock_deletes_no_pause),
 		TEST(test_a_pause_goes_with_its_monitor),
 		TEST(test_private_probe_serves_its_organization),
 		TEST(test_private_things_are_refused_to_others),

@@ -2,6 +2,7 @@
 /* Subscriptions to status pages: what is news, the limit on mails, the bound on subscribers, and expiry. */
 #include "tests/unit/api_kit.h"
 
+#include "coordinator/store/store_clock.h"
 #include "coordinator/registry/transaction.h"
 #include "coordinator/statuspages/mailing.h"
 #include "coordinator/statuspages/news.h"
@@ -106,9 +107,10 @@ static void subscribers_are_bounded_and_requests_expire(void **state UNUSED)
 	for (int i = 0; i <= SUBSCRIBERS_MAX; i++) {
 		snprintf(token, sizeof(token), "%d", i);
 		snprintf(address, sizeof(address), "%d@example.com", i);
-		subscriber_add(s, m, address, token, NULL)->created_wall_ms -= DAY_MS;
+		struct subscriber *one = subscriber_add(s, m, address, token, NULL);
 		assert_int_equal(subscription_confirm(s, token),
 			i < SUBSCRIBERS_MAX ? SUBSCRIPTION_ACTIVE : SUBSCRIPTION_FULL);
+		one->created_wall_ms -= DAY_MS;
 	}
 	assert_int_equal(subscription_request(s, page, "anna@example.com", &in6addr_loopback),
 		SUBSCRIPTION_FULL);
@@ -117,6 +119,13 @@ static void subscribers_are_bounded_and_requests_expire(void **state UNUSED)
 	assert_int_equal(subscription_find(s, token, &page), SUBSCRIPTION_NONE);
 	assert_int_equal(subscription_find(s, "recent", &page), SUBSCRIPTION_PENDING);
 	assert_int_equal(subscription_find(s, "0", &page), SUBSCRIPTION_ACTIVE);
+
+	/* The expired request cannot be confirmed, but only the retention clock deletes it. */
+	assert_int_equal(subscription_confirm(s, token), SUBSCRIPTION_NONE);
+	assert_int_equal(HASH_COUNT(s->mailings->by_id), SUBSCRIBERS_MAX + 2);
+	store_clock_skip(store_clock_of(co.store), 2 * HOUR_MS);
+	mailing_sweep(s, m);
+	assert_int_equal(HASH_COUNT(s->mailings->by_id), SUBSCRIBERS_MAX);
 }
 
 int main(void)
