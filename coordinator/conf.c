@@ -135,6 +135,17 @@ static int check_door_listen(const void *value, const char **why)
 	return !listen || door_parse_address(listen, &address) ? 0 : -1;
 }
 
+static int check_former_ports(const void *value, const char **why)
+{
+	const struct strings *ports = value;
+
+	*why = "at most 8 ports, without ranges, for example [7443]";
+	for (size_t i = 0; i < ports->n; i++)
+		if (strchr(ports->item[i], '-'))
+			return -1;
+	return ports->n <= DOOR_FORMER_PORTS_MAX ? 0 : -1;
+}
+
 static int check_networks(const void *value, const char **why)
 {
 	const struct strings *networks = value;
@@ -174,8 +185,14 @@ static const struct field door_fields[] = {
 		.offset = DOOR(door_addresses),
 		.max = JOIN_ADDRESSES_MAX,
 		.check = join_check_addresses,
-		.doc = "The door's host:port as probes reach it; sent to probes that join. "
-		       "Default: the host of url, and the port of listen."},
+		.doc = "The door's host:port as probes reach it; probes move to it. "
+		       "Default, only for probes that join: the host of url, and the port of listen."},
+	{.name = "former_ports",
+		.type = FIELD_CUSTOM,
+		.offset = DOOR(door_former_ports),
+		.custom = &fence_ports_custom,
+		.check = check_former_ports,
+		.doc = "Ports that stay open after the port of listen has changed."},
 	{.name = "connections",
 		.type = FIELD_INT,
 		.offset = DOOR(door_connections),

@@ -72,7 +72,8 @@ struct coordinator_conf {
 		char *door_listen;      /* listen: "0.0.0.0:7443"; NULL: no door */
 		char *door_certificate; /* certificate: PEM file; NULL: one of its own, in state_dir */
 		char *door_key;         /* key: PEM file */
-		struct strings door_addresses; /* addresses: host:port as probes reach it */
+		struct strings door_addresses;    /* addresses: host:port as probes reach it */
+		struct strings door_former_ports; /* former_ports: still open after a move */
 		int64_t door_connections, door_per_address;
 		struct strings door_proxy_from; /* proxy_protocol_from: networks of fronts */
 		int door_tls_min; /* tls_min: enum door_tls_min, for clients that see door_certificate */

@@ -27,6 +27,7 @@
 #include "probe/conf/token.h"
 #include "probe/link/uplinks.h"
 #include "probe/link/coordinator_addresses.h"
+#include "probe/link/door_move.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/log_switch.h"
@@ -50,6 +51,8 @@
 /* With a larger difference to the coordinator's clock, the dates of certificates cannot be
  * judged. */
 #define CLOCK_OFF_MS 60000
+/* Between attempts to reach the door at an address that the coordinator has announced. */
+#define MOVE_RETRY_MS 10000
 
 struct daemon {
 	const char *conf_path;
@@ -66,6 +69,7 @@ struct daemon {
 	struct tracer *tracer;
 	/* NULL: the coordinator is on this machine */
 	struct coordinator_addresses *coordinator_addresses;
+	int64_t move_at_ms;      /* the earliest time to try the announced addresses again */
 	struct uplinks *uplinks; /* NULL: the coordinator is on this machine */
 	struct agent *agent;     /* NULL, like the other parts, until the probe has enrolled */
 	struct resolver_guard *resolver_guard;
@@ -262,6 +266,8 @@ static void send_pictures(struct daemon *d, const struct list *wanted)
 	}
 }
 
+static void follow_door(struct daemon *d, const struct strings *announced);
+
 static void orders_cb(void *arg, const struct orders *orders)
 {
 	struct daemon *d = arg;
@@ -271,6 +277,7 @@ static void orders_cb(void *arg, const struct orders *orders)
 	schedule_apply(d->schedule, orders);
 	trace(d, &orders->traces);
 	send_pictures(d, &orders->pictures);
+	follow_door(d, &orders->door_addresses);
 	if (schedule_count(d->schedule) == before)
 		return;
 	log_info("probe.assigned monitors=%" PRId64, schedule_count(d->schedule));
@@ -354,13 +361,50 @@ static bool pins_cb(void *arg, const struct strings *pins)
 static void addresses_cb(void *arg, const struct strings *addresses)
 {
 	struct daemon *d = arg;
+	int skipped;
 	char why[TOKEN_WHY_SIZE];
 	if (d->enrolment)
 		enrolment_readdress(d->enrolment, &d->conf, addresses);
-	else if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1)
-		log_warning("probe.addresses note=\"the addresses of all coordinators are not "
-			    "kept\" error=%s",
-			log_quote(why));
+	else if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1 &&
+		 (skipped = log_ratelimit("probe.addresses", 600000)) >= 0)
+		log_warning("probe.addresses note=\"the coordinator's addresses are not stored\" "
+			    "error=%s skipped=%d",
+			log_quote(why), skipped);
+}
+
+static const char *address_cb(void *arg)
+{
+	const struct daemon *d = arg;
+	return d->uplinks ? uplinks_working_address(d->uplinks) : NULL;
+}
+
+static bool has_all(const struct strings *list, const struct strings *items)
+{
+	for (size_t i = 0; i < items->n; i++)
+		if (!strings_have(list, items->item[i]))
+			return false;
+	return true;
+}
+
+/* Stores the announced addresses, and moves to one of them as soon as it accepts this probe. */
+static void follow_door(struct daemon *d, const struct strings *announced)
+{
+	const struct strings *known = &d->conf.coordinator.addresses;
+	const char *working = address_cb(d);
+	char *room[JOIN_ADDRESSES_MAX];
+	const struct strings wanted = door_move_addresses(announced, working, room);
+
+	if (wanted.n == 0)
+		return;
+	bool is_news = !has_all(known, &wanted);
+	addresses_cb(d, &wanted);
+	if (known->n != wanted.n || !has_all(known, &wanted))
+		return; /* the addresses are from probe.yml, or the disk does not take them */
+	uplinks_relist(d->uplinks);
+	if (strings_have(announced, working) || (!is_news && clock_now_ms() < d->move_at_ms))
+		return;
+	d->move_at_ms = clock_now_ms() + MOVE_RETRY_MS;
+	uplinks_look_around(d->uplinks);
 }
 
 static void silent_cb(void *arg, enum link_stream stream)
@@ -517,6 +561,7 @@ static int open_parts(struct daemon *d)
 		.capabilities = capabilities_cb,
 		.pins = pins_cb,
 		.addresses = addresses_cb,
+		.address = address_cb,
 		.silent = silent_cb,
 		.late = answer_late_cb,
 		.arg = d};

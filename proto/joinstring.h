@@ -57,6 +57,7 @@ void join_request_clear(struct join_request *r); /* wipes both */
 
 /* A field rule: HOST:PORT, [IPV6]:PORT. Of a FIELD_STRINGS: of each. */
 int join_check_addresses(const void *value, const char **why);
+bool join_address_is_loopback(const char *address); /* ADDRESS is HOST:PORT */
 /* A field rule of a FIELD_STRINGS: each is "sha256//" and the base64 of 32 bytes. */
 int join_check_pins(const void *value, const char **why);
 

@@ -133,6 +133,8 @@ static const struct field report_fields[] = {
 	 .doc = "Paths that the coordinator has asked for."},
 	{.name = "pictures", .type = FIELD_LIST, .offset = offsetof(struct report, pictures), .sub = &picture_schema, .max = 1,
 	 .doc = "A screenshot that the coordinator has asked for."},
+	{.name = "address", .type = FIELD_STRING, .offset = offsetof(struct report, address), .max = 300,
+	 .doc = "HOST:PORT through which the probe is connected to the door."},
 	{.name = "pins_kept", .type = FIELD_BOOL, .offset = offsetof(struct report, pins_kept),
 	 .doc = "The pins told last are on the probe's disk, or it needs none: a dial to the next key will succeed."},
 	{.name = "self_test", .type = FIELD_ENUM, .offset = offsetof(struct report, self_test), .names = self_test_names,
@@ -252,6 +254,8 @@ static const struct field orders_fields[] = {
 	{.name = "pictures", .type = FIELD_LIST, .offset = offsetof(struct orders, pictures), .sub = &picture_order_schema,
 	 .max = PICTURE_ORDERS_MAX, .doc = "Monitors for which the probe shall send the screenshot of their last failure."},
 	PINS_FIELD(orders),
+	{.name = "door_addresses", .type = FIELD_STRINGS, .offset = offsetof(struct orders, door_addresses), .max = JOIN_ADDRESSES_MAX,
+	 .check = join_check_addresses, .doc = "HOST:PORT at which the probe should reach the door; none: no change."},
 };
 // clang-format on
 

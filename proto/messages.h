@@ -87,6 +87,7 @@ struct report {
 	/* The probe has stored the pins that it got last, or does not need them. */
 	bool pins_kept;
 	int self_test; /* enum self_test */
+	char *address; /* of the door, as the probe has dialled it; NULL: unknown */
 };
 
 enum receipt_status {
@@ -135,6 +136,9 @@ struct orders {
 	struct list traces;   /* of struct trace_order */
 	struct list pictures; /* of struct picture_order */
 	struct strings pins;  /* as in welcome, when they changed since */
+	/* Where the door should be reached. Unlike with welcome.addresses, a probe keeps the address
+	 * that works until one of these does. */
+	struct strings door_addresses;
 };
 
 extern const struct schema hello_schema, welcome_schema, refused_schema, report_schema,

@@ -14,12 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool is_loopback(const char *address)
-{
-	return strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]:", 6) == 0 ||
-	       strncmp(address, "localhost:", 10) == 0;
-}
-
 /* Such a line works for a probe on the coordinator's own machine only. */
 static void warn_of_loopback(struct cli *cli, const char *line)
 {
@@ -29,7 +23,7 @@ static void warn_of_loopback(struct cli *cli, const char *line)
 		    join.addresses.n > 0;
 
 	for (size_t i = 0; near && i < join.addresses.n; i++)
-		near = is_loopback(join.addresses.item[i]);
+		near = join_address_is_loopback(join.addresses.item[i]);
 	if (near)
 		cli_note(cli,
 			"\nWarning: this line leads to %s, so it works on the coordinator's own "

@@ -3,6 +3,7 @@
 
 #include "proto/base/text.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
 static int check_machine(struct cli *cli)
@@ -45,7 +46,7 @@ static int print_next_steps(struct cli *cli)
 static int command_setup(struct cli *cli, const struct args *args)
 {
 	const char *address = args_value(args, "address"), *region = args_value(args, "region");
-	bool restarted = false;
+	char *local = NULL;
 	int status = cli_check_unused(cli);
 
 	if (status == CLI_OK && address && !setup_address_is_valid(address))
@@ -56,9 +57,10 @@ static int command_setup(struct cli *cli, const struct args *args)
 	if (status == CLI_OK)
 		status = check_machine(cli);
 	if (status == CLI_OK)
-		status = setup_coordinator(cli, address, &restarted);
+		status = setup_coordinator(cli, address, &local);
 	if (status == CLI_OK)
-		status = setup_probe(cli, region, restarted);
+		status = setup_probe(cli, region, local);
+	free(local);
 	return status == CLI_OK ? print_next_steps(cli) : status;
 }
 
@@ -78,6 +80,7 @@ const struct command setup_commands[] = {
 			"  sudo quorate setup --address monitor.example.net --region tokyo\n\n"
 			"Writes the address into /etc/quorate/coordinator.yml, restarts the coordinator, "
 			"joins the local probe, and prints a login link for the dashboard. A second run "
-			"changes nothing."},
+			"changes nothing. After a change of the port, the former one stays open while "
+			"the probes move."},
 	{0},
 };

@@ -18,6 +18,8 @@ extern const struct command setup_commands[];
 char *setup_text_set_listen(const char *text, const char *listen);
 /* Replaces door.addresses only if it has a single item. */
 char *setup_text_set_address(const char *text, const char *address);
+/* PORTS is an array of integers. Replaces door.former_ports only if it is written in brackets. */
+char *setup_text_set_former_ports(const char *text, const json_t *ports);
 
 /* ---- setup_system.c */
 
@@ -30,6 +32,12 @@ bool setup_restart(const char *unit);
  * frees it. *IS_PUBLIC: whether it is routed on the internet. */
 char *setup_own_host(bool *is_public);
 bool setup_port_in_use(int port);
+/* Whether the host of ADDRESS (HOST:PORT) is an IP address of this machine. */
+bool setup_is_own(const char *address);
+/* Whether a TCP connection to ADDRESS (HOST:PORT) succeeds within a few seconds. */
+bool setup_can_reach(const char *address);
+/* Replaces the file PATH atomically, with its owner and mode. A symbolic link is not followed. */
+int setup_write(struct cli *cli, const char *path, const char *text);
 /* Reads the YAML or JSON file PATH; a missing one is empty. A new reference, or NULL after an
  * error. */
 json_t *setup_read(struct cli *cli, const char *path);
@@ -37,15 +45,16 @@ json_t *setup_read(struct cli *cli, const char *path);
 /* ---- setup_door.c */
 
 /* Configures the door, makes sure that the coordinator runs, and connects CLI to it. ADDRESS is
- * HOST[:PORT] or NULL. *RESTARTED: the coordinator was started anew. */
-int setup_coordinator(struct cli *cli, const char *address, bool *restarted);
+ * HOST[:PORT] or NULL. *LOCAL, which the caller frees, is the address of the door for the probe of
+ * this machine; NULL: the same as for other probes. */
+int setup_coordinator(struct cli *cli, const char *address, char **local);
 /* Whether TEXT is HOST[:PORT]. */
 bool setup_address_is_valid(const char *text);
 
 /* ---- setup_probe.c */
 
-/* Makes the probe of this machine join and vote. REGION may be NULL. With REJOIN, a probe that has
- * joined gets the current address of the door. */
-int setup_probe(struct cli *cli, const char *region, bool rejoin);
+/* Makes the probe of this machine join and vote. REGION may be NULL. LOCAL is from
+ * setup_coordinator(). A probe keeps its token unless the coordinator refuses that. */
+int setup_probe(struct cli *cli, const char *region, const char *local);
 
 #endif

@@ -1,18 +1,29 @@
 // SPDX-License-Identifier: MIT
-/* The probe's part of setup. It joins through the door like any other probe. */
+/* The probe's part of setup. It joins through the door like any other probe, but by loopback. */
 #include "cli/commands/setup.h"
 
 #include "cli/commands/region.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
+#include "proto/joinstring.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #define UNIT           "quorate-probe"
 #define DEFAULT_REGION "local"
 #define POLL_MS        200
 #define POLLS_MAX      300
+#define POLLS_SHORT    25 /* until setup looks for the reason why the probe does not vote */
+
+struct local_probe {
+	json_t *conf;  /* probe.yml */
+	json_t *state; /* what an earlier join has stored */
+	char *state_path;
+	const char *address; /* of the door; NULL: those in the join string */
+};
 
 /* Returns the HTTP status, 200 or 404; -1 after an error. */
 static int find(struct cli *cli, const char *format, const char *name, json_t **out)
@@ -48,18 +59,36 @@ static json_t *call(
 	return response;
 }
 
-/* Takes CREDENTIALS, a response with a join string. */
-static int join(struct cli *cli, json_t *credentials)
+/* The join string LINE, with ADDRESS (may be NULL) in place of its addresses. */
+static char *readdressed(const char *line, const char *address)
 {
-	int status = credentials ? CLI_OK : CLI_FAILED;
+	struct problems problems = {0};
+	struct join_string j;
+	char *result = NULL;
 
-	if (credentials && !setup_run(value_text(credentials, "join", ""),
-				   (const char *[]){UNIT, "join", NULL}))
-		status = cli_fail(cli,
-			"the local probe could not join; this machine must reach its own address. "
-			"Correct the error above, or name another one with --address");
+	if (join_string_decode(line, strlen(line), &j, &problems) == 0 && address) {
+		struct join_string local = j;
+		local.addresses = (struct strings){.item = (char **)(uintptr_t)&address, .n = 1};
+		result = join_string_encode(&local);
+	}
+	join_string_clear(&j);
+	return result ? result : mem_strdup(line);
+}
+
+/* Takes CREDENTIALS, a response with a join string. */
+static int join(struct cli *cli, const struct local_probe *local, json_t *credentials)
+{
+	if (!credentials)
+		return CLI_FAILED;
+	char *line = readdressed(value_text(credentials, "join", ""), local->address);
+	bool joined = setup_run(line, (const char *[]){UNIT, "join", NULL});
+
+	explicit_bzero(line, strlen(line));
+	free(line);
 	json_decref(credentials);
-	return status;
+	return joined ? CLI_OK
+		      : cli_fail(cli, "the local probe could not join; correct the error above, "
+				      "and run setup again");
 }
 
 static int ensure_region(struct cli *cli, const char *region)
@@ -97,14 +126,15 @@ static int restart(struct cli *cli)
 }
 
 /* A probe that cannot join is removed again, since it would hold a seat. */
-static int add_probe(struct cli *cli, const char *name, const char *region)
+static int add_probe(
+	struct cli *cli, const struct local_probe *local, const char *name, const char *region)
 {
 	json_t *credentials = call(cli, "POST", "/api/v1/probes", NULL,
 		json_pack("{s:s, s:s}", "name", name, "region", region));
 
 	if (!credentials)
 		return CLI_FAILED;
-	if (join(cli, credentials) != CLI_OK) {
+	if (join(cli, local, credentials) != CLI_OK) {
 		json_decref(call(cli, "DELETE", "/api/v1/probes/%s", name, NULL));
 		return CLI_FAILED;
 	}
@@ -131,7 +161,71 @@ static bool is_ours(struct cli *cli, const json_t *state)
 	return found;
 }
 
-static int keep_probe(struct cli *cli, const json_t *probe, const char *region, bool rejoin)
+/* Returns the probe as soon as it votes, or as it is after POLLS attempts. NULL after an error. */
+static json_t *poll_probe(struct cli *cli, const char *name, int polls)
+{
+	json_t *probe = call(cli, "GET", "/api/v1/probes/%s", name, NULL);
+
+	for (int i = 1; i < polls && probe && !votes(probe); i++) {
+		nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
+		json_decref(probe);
+		probe = call(cli, "GET", "/api/v1/probes/%s", name, NULL);
+	}
+	return probe;
+}
+
+static bool needs_address(const struct local_probe *local)
+{
+	const json_t *known = value_at(local->state, "addresses");
+
+	return local->address && known &&
+	       (json_array_size(known) != 1 ||
+		       !text_same(json_string_value(json_array_get(known, 0)), local->address));
+}
+
+static int store_address(struct cli *cli, const struct local_probe *local)
+{
+	json_object_set_new(local->state, "addresses", json_pack("[s]", local->address));
+	char *text = json_dumps(local->state, JSON_INDENT(1));
+	int status = text ? setup_write(cli, local->state_path, text) : CLI_FAILED;
+
+	free(text);
+	return status;
+}
+
+/* A new token revokes the old one, so it is requested only if that one is of no use. */
+static bool needs_token(const struct local_probe *local)
+{
+	static const char *const is_refused[] = {
+		"sh", "-c", UNIT " doctor | grep -q 'refused: unauthorized'", NULL};
+	char *usual =
+		mem_printf("%s/token", value_text(local->conf, "state_dir", "/var/lib/" UNIT));
+	bool has_token = access(value_text(local->conf, "token_file", usual), F_OK) == 0;
+	bool has_door = value_at(local->state, "addresses") ||
+			value_at(local->conf, "coordinator.addresses");
+
+	free(usual);
+	return !has_token || !has_door || setup_run(NULL, is_refused);
+}
+
+static int repair(struct cli *cli, const struct local_probe *local, const char *name)
+{
+	if (restart(cli) != CLI_OK)
+		return CLI_FAILED;
+	json_t *probe = poll_probe(cli, name, POLLS_SHORT);
+	if (!probe)
+		return CLI_FAILED;
+	bool works = votes(probe);
+	json_decref(probe);
+	if (works || !needs_token(local))
+		return CLI_OK;
+	if (join(cli, local, call(cli, "POST", "/api/v1/probes/%s/token", name, NULL)) != CLI_OK)
+		return CLI_FAILED;
+	return restart(cli);
+}
+
+static int keep_probe(
+	struct cli *cli, const struct local_probe *local, const json_t *probe, const char *region)
 {
 	const char *name = value_text(probe, "name", ""), *has = value_text(probe, "region", "");
 
@@ -143,24 +237,17 @@ static int keep_probe(struct cli *cli, const json_t *probe, const char *region, 
 	if (json_is_true(value_at(probe, "drained")))
 		return cli_fail(
 			cli, "the local probe is drained; run 'quorate probe undrain %s'", name);
-	if (votes(probe) && !rejoin)
-		return CLI_OK;
-	if (join(cli, call(cli, "POST", "/api/v1/probes/%s/token", name, NULL)) != CLI_OK)
-		return CLI_FAILED;
-	return restart(cli);
+	if (!needs_address(local))
+		return votes(probe) ? CLI_OK : repair(cli, local, name);
+	return store_address(cli, local) == CLI_OK ? repair(cli, local, name) : CLI_FAILED;
 }
 
 static int await_vote(struct cli *cli, const char *name)
 {
-	json_t *probe = NULL;
+	json_t *probe = poll_probe(cli, name, POLLS_MAX);
 
-	for (int i = 0; i < POLLS_MAX && !votes(probe); i++) {
-		if (i > 0)
-			nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
-		json_decref(probe);
-		if (!(probe = call(cli, "GET", "/api/v1/probes/%s", name, NULL)))
-			return CLI_FAILED;
-	}
+	if (!probe)
+		return CLI_FAILED;
 	int status = CLI_OK;
 	if (votes(probe))
 		text_printf(cli->out, "Probe %s votes in region %s.\n", name,
@@ -172,16 +259,14 @@ static int await_vote(struct cli *cli, const char *name)
 	return status;
 }
 
-/* CONF is probe.yml, and STATE what an earlier join has stored. */
-static int set_up(
-	struct cli *cli, const json_t *conf, const json_t *state, const char *region, bool rejoin)
+static int set_up(struct cli *cli, const struct local_probe *local, const char *region)
 {
-	const char *joined = value_text(state, "probe", NULL);
-	char *name = mem_strdup(value_text(conf, "name", joined));
+	const char *joined = value_text(local->state, "probe", NULL);
+	char *name = mem_strdup(value_text(local->conf, "name", joined));
 	json_t *probe = NULL;
 	int status = CLI_FAILED;
 
-	if (joined && !is_ours(cli, state)) {
+	if (joined && !is_ours(cli, local->state)) {
 		cli_fail(cli,
 			"the probe of this machine (%s) belongs to another coordinator; to move it: "
 			"quorate probe add NAME --region REGION | quorate-probe join --force",
@@ -189,12 +274,12 @@ static int set_up(
 	} else if (name && find(cli, "/api/v1/probes/%s", name, &probe) == -1) {
 		status = CLI_FAILED;
 	} else if (probe) {
-		status = keep_probe(cli, probe, region, rejoin);
+		status = keep_probe(cli, local, probe, region);
 	} else {
 		region = region ? region : DEFAULT_REGION;
 		if (ensure_region(cli, region) == CLI_OK &&
 			(name || (name = unused_name(cli, region))))
-			status = add_probe(cli, name, region);
+			status = add_probe(cli, local, name, region);
 	}
 	if (status == CLI_OK)
 		status = await_vote(cli, name);
@@ -203,16 +288,18 @@ static int set_up(
 	return status;
 }
 
-int setup_probe(struct cli *cli, const char *region, bool rejoin)
+int setup_probe(struct cli *cli, const char *region, const char *local)
 {
-	json_t *conf = setup_read(cli, "/etc/quorate/probe.yml");
-	char *path =
-		mem_printf("%s/coordinator.json", value_text(conf, "state_dir", "/var/lib/" UNIT));
-	json_t *state = conf ? setup_read(cli, path) : NULL;
-	int status = state ? set_up(cli, conf, state, region, rejoin) : CLI_FAILED;
+	struct local_probe p = {
+		.conf = setup_read(cli, "/etc/quorate/probe.yml"), .address = local};
 
-	json_decref(state);
-	json_decref(conf);
-	free(path);
+	p.state_path = mem_printf(
+		"%s/coordinator.json", value_text(p.conf, "state_dir", "/var/lib/" UNIT));
+	p.state = p.conf ? setup_read(cli, p.state_path) : NULL;
+	int status = p.state ? set_up(cli, &p, region) : CLI_FAILED;
+
+	json_decref(p.state);
+	json_decref(p.conf);
+	free(p.state_path);
 	return status;
 }

@@ -3,6 +3,7 @@
 #include "cli/commands/setup.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/url.h"
 #include "proto/schema/yaml.h"
 
 #include <arpa/inet.h>
@@ -10,11 +11,15 @@
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <net/if.h>
+#include <netdb.h>
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define CONNECT_TIMEOUT_S 3
 
 bool setup_has_program(const char *name)
 {
@@ -129,6 +134,75 @@ bool setup_port_in_use(int port)
 	struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = v4.sin_port};
 
 	return is_bound(AF_INET, &v4, sizeof(v4)) || is_bound(AF_INET6, &v6, sizeof(v6));
+}
+
+/* Whether TEST succeeds with a new socket for one of the IP addresses of ADDRESS. */
+static bool any_address(const char *address, int flags, bool (*test)(int fd, struct addrinfo *one))
+{
+	const struct url url = url_split(address);
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags};
+	char *host = mem_strndup(url.host.at, url.host.n), port[12];
+	struct addrinfo *all = NULL;
+	bool found = false;
+
+	snprintf(port, sizeof(port), "%d", url_port(&url, 0));
+	if (getaddrinfo(host, port, &hints, &all) != 0)
+		all = NULL;
+	for (struct addrinfo *one = all; one && !found; one = one->ai_next) {
+		int fd = socket(one->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+		if (fd == -1)
+			continue;
+		found = test(fd, one);
+		close(fd);
+	}
+	if (all)
+		freeaddrinfo(all);
+	free(host);
+	return found;
+}
+
+static bool binds(int fd, struct addrinfo *one)
+{
+	return bind(fd, one->ai_addr, one->ai_addrlen) == 0 || errno == EADDRINUSE;
+}
+
+static bool connects(int fd, struct addrinfo *one)
+{
+	const struct timeval timeout = {.tv_sec = CONNECT_TIMEOUT_S};
+
+	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
+	return connect(fd, one->ai_addr, one->ai_addrlen) == 0;
+}
+
+bool setup_is_own(const char *address)
+{
+	return any_address(address, AI_NUMERICHOST, binds);
+}
+
+bool setup_can_reach(const char *address)
+{
+	return any_address(address, 0, connects);
+}
+
+int setup_write(struct cli *cli, const char *path, const char *text)
+{
+	char *temporary = mem_printf("%s.XXXXXX", path);
+	struct stat st;
+	int fd = mkstemp(temporary), status = CLI_OK;
+
+	if (lstat(path, &st) == -1 || !S_ISREG(st.st_mode))
+		st = (struct stat){.st_mode = 0644};
+	if (fd == -1 || write(fd, text, strlen(text)) != (ssize_t)strlen(text) ||
+		fchown(fd, st.st_uid, st.st_gid) == -1 || fchmod(fd, st.st_mode & 0777) == -1 ||
+		fsync(fd) == -1 || rename(temporary, path) == -1) {
+		status = cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
+		if (fd != -1)
+			unlink(temporary);
+	}
+	if (fd != -1)
+		close(fd);
+	free(temporary);
+	return status;
 }
 
 json_t *setup_read(struct cli *cli, const char *path)

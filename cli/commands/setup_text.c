@@ -117,3 +117,26 @@ char *setup_text_set_address(const char *text, const char *address)
 	free(entry);
 	return verified(edited, doc, "addresses", json_pack("[s]", address));
 }
+
+char *setup_text_set_former_ports(const char *text, const json_t *ports)
+{
+	struct yaml_doc *doc = parse(text);
+	char *edited = NULL;
+	int column;
+
+	if (!doc)
+		return NULL;
+	char *list = json_dumps(ports, 0), *entry = mem_printf("former_ports: %s", list);
+	if (value_at(yaml_root(doc), "door.former_ports")) {
+		const char *line = line_of(text, doc, "door.former_ports", &column);
+		const char *begin = strchr(line + column, '['),
+			   *end = begin ? strchr(begin, ']') : NULL;
+		if (end)
+			edited = mem_printf("%.*s%s%s", (int)(begin - text), text, list, end + 1);
+	} else {
+		edited = insert_entry(text, doc, entry);
+	}
+	free(entry);
+	free(list);
+	return verified(edited, doc, "former_ports", json_deep_copy(ports));
+}

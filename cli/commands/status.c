@@ -186,6 +186,21 @@ static void print_acme(struct cli *cli, const json_t *certificate)
 	evidence_line(cli, "certificate", value_text(certificate, "problem", line));
 }
 
+static void print_move(struct cli *cli, const json_t *status)
+{
+	const json_t *port;
+	char line[200];
+	size_t i;
+
+	json_array_foreach (value_at(status, "door.former_ports"), i, port) {
+		snprintf(line, sizeof(line),
+			"%d is open; to close it, remove it from door.former_ports and reload",
+			(int)json_integer_value(port));
+		evidence_line(cli, "former port", line);
+	}
+	evidence_list(cli, "not moved", value_at(status, "door.not_moved"));
+}
+
 static void print_door(struct cli *cli, const json_t *status)
 {
 	char line[200];
@@ -199,6 +214,7 @@ static void print_door(struct cli *cli, const json_t *status)
 		value_int(status, "door.strangers", 0),
 		value_int(status, "door.ended.unauthorized", 0));
 	evidence_line(cli, "door", line);
+	print_move(cli, status);
 	const json_t *acme = value_at(status, "door.acme");
 	for (size_t i = 0; i < json_array_size(acme); i++)
 		print_acme(cli, json_array_get(acme, i));

@@ -654,6 +654,8 @@ OBJECT(door_state) = {
 	{"pin", "text", NULL},
 	{"certificate_problem", "text|null", "Why the operator's certificate is not in use, or the first problem of ACME."},
 	{"acme?", "[acme_certificate]", "Only with door.acme."},
+	{"former_ports?", "[integer]", "Those of door.former_ports that are open."},
+	{"not_moved?", "[text]", "Probes that use a former port, or an address that is not in door.addresses."},
 	{"strangers", "integer", NULL}, {"links", "integer", NULL}, {"api", "integer", NULL}, {"accepted", "integer", NULL},
 	{"ended", "{integer}", "Connections by the reason for which they were closed."},
 	END};

@@ -8,6 +8,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/door/acme.h"
+#include "coordinator/door/move.h"
 #include "coordinator/api/reach.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/heartbeats.h"
@@ -187,12 +188,14 @@ static json_t *door_json(struct coordinator *c)
 	ended = json_object();
 	for (int i = 0; i < DOOR_END_COUNT; i++)
 		json_object_set_new(ended, door_end_names[i], json_integer(n.ended[i]));
-	return json_pack("{s:i, s:s, s:s?, s:I, s:I, s:I, s:I, s:o, s:o*}", "port",
+	json_t *out = json_pack("{s:i, s:s, s:s?, s:I, s:I, s:I, s:I, s:o, s:o*}", "port",
 		door_port(c->door), "pin", door_pin(c->door), "certificate_problem",
 		door_certificate_problem(c->door), "strangers", (json_int_t)n.strangers, "links",
 		(json_int_t)n.links, "api", (json_int_t)n.api, "accepted", (json_int_t)n.accepted,
 		"ended", ended, "acme",
 		c->conf.door_acme.directory ? door_acme_status(c->door) : NULL);
+	door_move_status(c->door, out);
+	return out;
 }
 
 /* null without an OpenID provider. */

@@ -143,8 +143,8 @@ static struct in6_addr address_of(const struct sockaddr *peer)
 	return address;
 }
 
-static void accept_cb(struct evconnlistener *listener UNUSED, int fd, struct sockaddr *peer,
-	int size UNUSED, void *arg)
+static void accept_cb(
+	struct evconnlistener *listener, int fd, struct sockaddr *peer, int size UNUSED, void *arg)
 {
 	struct door *d = arg;
 	struct in6_addr address = address_of(peer);
@@ -160,7 +160,7 @@ static void accept_cb(struct evconnlistener *listener UNUSED, int fd, struct soc
 		return;
 	}
 	set_options(fd);
-	visitor_new(d, fd, &address, front);
+	visitor_new(d, fd, &address, front)->at_former_port = listener != d->listener;
 }
 
 /*
@@ -182,6 +182,9 @@ static void resume_cb(void *arg)
 	struct door *d = arg;
 
 	evconnlistener_enable(d->listener);
+	for (size_t i = 0; i < ARRAY_LEN(d->former); i++)
+		if (d->former[i].listener)
+			evconnlistener_enable(d->former[i].listener);
 }
 
 /* ---- opening */
@@ -246,29 +249,42 @@ static int bind_socket(const struct sockaddr_storage *address, socklen_t size)
 	return -1;
 }
 
-static int listen_at(struct door *d, const char *text)
+struct evconnlistener *door_listen(struct door *d, const char *text)
 {
 	struct sockaddr_storage address;
-	struct sockaddr_in6 bound = {0}; /* the port stands at the same place in both families */
-	socklen_t size = door_parse_address(text, &address), bound_size = sizeof(bound);
+	struct evconnlistener *listener = NULL;
+	socklen_t size = door_parse_address(text, &address);
 	int fd = size > 0 ? bind_socket(&address, size) : -1;
 
 	if (fd != -1)
-		d->listener = evconnlistener_new(loop_base(d->c->loop), accept_cb, d,
+		listener = evconnlistener_new(loop_base(d->c->loop), accept_cb, d,
 			LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC, LISTEN_BACKLOG, fd);
-	if (!d->listener) {
+	if (!listener) {
 		log_errno("door.listen_failed address=%s%s", log_quote(text),
 			errno == EACCES ? " msg=\"ports below 1024 need the drop-in "
 					  "/usr/share/quorate-coordinator/port-443.conf\""
 					: "");
 		if (fd != -1)
 			close(fd);
-		return -1;
+		return NULL;
 	}
-	evconnlistener_set_error_cb(d->listener, accept_error_cb);
+	evconnlistener_set_error_cb(listener, accept_error_cb);
+	return listener;
+}
+
+static int listen_at(struct door *d, const char *text)
+{
+	struct sockaddr_in6 bound = {0}; /* the port stands at the same place in both families */
+	socklen_t bound_size = sizeof(bound);
+	const char *colon = strrchr(text, ':');
+
+	if (!colon || !(d->listener = door_listen(d, text)))
+		return -1;
 	if (getsockname(evconnlistener_get_fd(d->listener), (struct sockaddr *)&bound,
 		    &bound_size) == 0)
 		d->port = ntohs(bound.sin6_port);
+	d->host = mem_strndup(text, (size_t)(colon - text));
+	door_set_former_ports(d, &d->c->conf.door_former_ports);
 	return 0;
 }
 
@@ -448,6 +464,8 @@ void door_close(struct door *d)
 		fleet_set_wire(d->c->fleet, &(struct fleet_wire){0});
 	if (d->listener)
 		evconnlistener_free(d->listener);
+	door_set_former_ports(d, &(struct strings){0});
+	free(d->host);
 	for (size_t i = 0; i < ARRAY_LEN(d->local); i++)
 		if (d->local[i])
 			evconnlistener_free(d->local[i]);
@@ -472,6 +490,7 @@ int door_reload(struct door *d, const struct coordinator_conf *conf)
 	if (!d)
 		return 0;
 	memcpy(before, d->tls.pin, sizeof(before));
+	door_set_former_ports(d, &conf->door_former_ports);
 	int own = door_tls_load_own(&d->tls, conf), public = public_certificate_take(d, conf);
 	door_acme_configure(d, conf);
 	if (own == -1 || public == -1)

@@ -23,7 +23,8 @@ struct in6_addr;
 struct sockaddr_storage;
 struct sockaddr_un;
 
-#define DOOR_FRONTS_MAX 64
+#define DOOR_FRONTS_MAX       64
+#define DOOR_FORMER_PORTS_MAX 8
 
 /* Why a connection ended; the names are labels of metrics. */
 #define DOOR_ENDS(X)                                                                               \

@@ -176,6 +176,7 @@ struct visitor {
 	/* Of the handshake: whether the client speaks the protocol of probes, and whether it was shown
 	 * the operator's certificate. */
 	bool offers_link, sees_public;
+	bool at_former_port; /* it came through one of door.former_ports */
 	bool validates; /* the client is a CA, and was shown the certificate of an ACME challenge */
 
 	/* Only for links, that is, connections of probes. */
@@ -189,7 +190,7 @@ struct visitor {
 };
 
 /* Takes FD. FRONT: the address is that of one. */
-void visitor_new(struct door *d, int fd, const struct in6_addr *address, bool front);
+struct visitor *visitor_new(struct door *d, int fd, const struct in6_addr *address, bool front);
 /* Takes FD, a connection from this machine without TLS, for the API. */
 void visitor_new_local(struct door *d, int fd);
 /* Of a silent one that has sent its first byte. */
@@ -218,6 +219,13 @@ void visitor_leave(struct visitor *v, const void *words, size_t size_bytes, enum
 /* Strangers and clients of the API from the same place. */
 int64_t door_count_from(const struct door *d, const struct in6_addr *address);
 
+/* Accepts visitors at TEXT (HOST:PORT). NULL after logging why. */
+struct evconnlistener *door_listen(struct door *d, const char *text);
+
+/* ---- move.c */
+/* Listens on PORTS, and on no other former port. A port that cannot be opened is logged. */
+void door_set_former_ports(struct door *d, const struct strings *ports);
+
 /* ---- link.c: a link, from its handshake to its splice */
 
 void link_await_preface(struct visitor *v);
@@ -235,11 +243,16 @@ struct door {
 	struct door_acme *acme; /* NULL: ACME is off */
 	struct doubts doubts;
 	struct evconnlistener *listener;
+	struct former_port {
+		int port;
+		struct evconnlistener *listener; /* NULL: the entry is free */
+	} former[DOOR_FORMER_PORTS_MAX];
 	struct timer resume; /* accepts again, after a pause for want of file descriptors */
 	struct timer turn;   /* lets the next handshakes begin */
 	int handshakes_left;
 	char *endpoint[LINK_STREAM_COUNT]; /* paths of nanomsg's sockets */
 	char *api_path;                    /* "": there is none */
+	char *host;                        /* of door.listen at the start */
 	int port;
 	struct visitor *visitors; /* oldest first */
 	struct door_counts counts;

@@ -428,7 +428,7 @@ static struct visitor *add_visitor(struct door *d, const struct in6_addr *addres
 	return v;
 }
 
-void visitor_new(struct door *d, int fd, const struct in6_addr *address, bool front)
+struct visitor *visitor_new(struct door *d, int fd, const struct in6_addr *address, bool front)
 {
 	struct visitor *v = add_visitor(d, address);
 
@@ -438,6 +438,7 @@ void visitor_new(struct door *d, int fd, const struct in6_addr *address, bool fr
 	timer_set(&v->deadline, HANDSHAKE_MS);
 	watch_fd_init(&v->first_byte, d->c->loop, fd, first_byte_cb, v);
 	watch_fd_set(&v->first_byte, WATCH_READ);
+	return v;
 }
 
 void visitor_new_local(struct door *d, int fd)

@@ -60,6 +60,10 @@ static void send_orders(struct member *m)
 	if (m->bursts.n && clock_now_ms() - m->burst_at_ms > BURST_STALE_MS)
 		along.bursts = (struct list){0};
 	session_pins(m, &along.pins, pins);
+	/* Every reply has them, so that the probe tries an address again that did not work yet. In a
+	 * cluster, welcome has them instead. */
+	if (c->door && !c->cluster)
+		along.door_addresses = c->conf.door_addresses;
 	text = order_log_encode(&m->orders, c->registry, m->poll_revision, &along, &m->snapshot,
 		clock_wall_ms(), &size_bytes);
 	free(m->bursts.item);
@@ -119,6 +123,7 @@ static void free_member(struct member *m)
 	fleet_drop_requests(m);
 	free(m->token_hash);
 	free(m->pins_told);
+	free(m->address);
 	free(m->spool_error);
 	free(m);
 }
@@ -176,6 +181,14 @@ void fleet_trace(struct fleet *f, uint32_t probe_key, const struct trace_order *
 	all[m->traces.n++].host = mem_strdup(order->host);
 	m->traces.item = all;
 	fleet_wake(m);
+}
+
+const char *fleet_probe_address(const struct fleet *f, uint32_t probe_key)
+{
+	struct member *m;
+
+	HASH_FIND(hh, f->members, &probe_key, sizeof(probe_key), m);
+	return m ? m->address : NULL;
 }
 
 void fleet_tell_pins(struct fleet *f)

@@ -91,6 +91,9 @@ void fleet_trace(struct fleet *f, uint32_t probe_key, const struct trace_order *
 /* To be called after the door's keys have changed: every probe gets the new pins at once. */
 void fleet_tell_pins(struct fleet *f);
 
+/* The address of the door that the probe has last reported, borrowed; NULL: none. */
+const char *fleet_probe_address(const struct fleet *f, uint32_t probe_key);
+
 void fleet_facts(const struct fleet *f, const struct probe *p, struct fleet_facts *out);
 
 struct fleet_counts {

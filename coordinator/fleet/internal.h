@@ -69,6 +69,7 @@ struct member {
 	int64_t opened_at_ms, reported_at_ms; /* the last session, and the last report in it */
 	int64_t loop_lag_us, spooled, dropped, results;
 	char *spool_error;
+	char *address; /* of the door, from the last report; NULL: the probe has not said */
 	enum self_test self_test;
 
 	struct allowance allowance; /* what the probe may send; a new session does not renew it */

@@ -240,7 +240,8 @@ char *order_log_encode(struct order_log *log, struct registry *registry, int64_t
 			.bursts = along->bursts,
 			.traces = along->traces,
 			.pictures = along->pictures,
-			.pins = along->pins};
+			.pins = along->pins,
+			.door_addresses = along->door_addresses};
 		char *text = encode_some(log, registry, since, limit, &orders, wall_ms, size_bytes);
 		if (!text)
 			continue;

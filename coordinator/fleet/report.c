@@ -188,6 +188,7 @@ void report_take(struct fleet *f, struct link_held *held, struct report *report,
 	m->loop_lag_us = report->loop_lag_us;
 	m->spooled = report->spooled;
 	m->dropped = report->dropped;
+	mem_set(&m->address, report->address);
 	note_spool(m, probe, report->spool_error);
 	note_self_test(m, probe, (enum self_test)report->self_test);
 	verdicts_self_test(f->c->verdicts, probe, m->self_test == SELF_FAILED);

@@ -32,6 +32,8 @@ struct agent_hooks {
 	bool (*pins)(void *arg, const struct strings *pins);
 	/* The coordinator has sent the addresses of all coordinators. May be NULL. */
 	void (*addresses)(void *arg, const struct strings *addresses);
+	/* Returns the address of the door that the reports go to, borrowed, or NULL. May be NULL. */
+	const char *(*address)(void *arg);
 	/* There was no answer on STREAM for longer than a working coordinator needs, so the
 	 * connection should be made anew. May be NULL. */
 	void (*silent)(void *arg, enum link_stream stream);

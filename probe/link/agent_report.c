@@ -71,6 +71,7 @@ static char *encode_report(
 		.spooled = backlog_count(&a->backlog) + a->backlog.n_lent - (int64_t)n,
 		.dropped = backlog_dropped(&a->backlog),
 		.spool_error = mem_strdup(spool_error(a->spool)),
+		.address = mem_strdup(a->hooks.address ? a->hooks.address(a->hooks.arg) : NULL),
 		.pins_kept = a->pins_kept,
 		.self_test = (int)a->self_test,
 		.suspicions = {.item = a->suspicion, .n = a->n_suspicions},
@@ -80,6 +81,7 @@ static char *encode_report(
 	a->pins_said = report.pins_kept;
 	char *text = message_encode(MESSAGE_REPORT, &report, size_bytes);
 	free(report.spool_error);
+	free(report.address);
 	free(results);
 	return text;
 }

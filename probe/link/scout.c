@@ -43,6 +43,7 @@ static void on_answer(void *arg, const struct preface_answer *answer, const char
 		ask_next(s);
 		return;
 	}
+	s->address %= s->config->coordinator->addresses.n; /* the list may have changed */
 	log_info("scout.found address=%s",
 		log_quote(s->config->coordinator->addresses.item[s->address]));
 	s->found(s->arg, s->address);

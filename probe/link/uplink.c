@@ -48,6 +48,7 @@ struct uplink {
 	enum uplink_state state;
 	struct timer timer;
 	struct uplink_turn turn;
+	char *dialled; /* the address of the last attempt, which may have left the list since */
 	struct dial *dial;
 	struct relay *relay;
 	struct preface_exchange *introduction; /* valid in PREFACE */
@@ -273,6 +274,7 @@ static void on_dialled(void *arg, const char *error)
 static void dial_now(struct uplink *u)
 {
 	change(u, DIALLING, "attempt");
+	mem_set(&u->dialled, address(u));
 	u->dial = dial_start(u->cl, u->config.dial, address(u), on_dialled, u);
 	timer_set(&u->timer,
 		u->config.dial->coordinator->addresses.n > 1 ? GUARD_SHORT_MS : GUARD_MS);
@@ -300,6 +302,7 @@ void uplink_free(struct uplink *u)
 	timer_clear(&u->timer);
 	for (size_t i = 0; i < UPLINK_ADDRESSES_MAX; i++)
 		free(u->told[i]);
+	free(u->dialled);
 	free(u);
 }
 
@@ -314,11 +317,28 @@ size_t uplink_address(const struct uplink *u)
 	return u->turn.address;
 }
 
+const char *uplink_working_address(const struct uplink *u)
+{
+	return u->state == SPLICED ? u->dialled : NULL;
+}
+
+void uplink_relist(struct uplink *u)
+{
+	const struct strings *addresses = &u->config.dial->coordinator->addresses;
+	size_t i = 0;
+
+	if (u->state == IDLE || u->state == BACK_OFF)
+		return;
+	while (i + 1 < addresses->n && strcmp(addresses->item[i], u->dialled) != 0)
+		i++;
+	u->turn.address = i;
+}
+
 void uplink_move(struct uplink *u, size_t address)
 {
 	if (u->state == SPLICED && u->turn.address == address)
 		return;
-	change(u, BACK_OFF, "another coordinator works now");
+	change(u, BACK_OFF, "the coordinator is at another address");
 	hang_up(u);
 	u->turn = (struct uplink_turn){.address = address};
 	timer_set(&u->timer, 0);

@@ -56,6 +56,11 @@ void uplink_move(struct uplink *u, size_t address);
 /* The index of the address that is dialled or connected. */
 size_t uplink_address(const struct uplink *u);
 
+/* The address that is connected, borrowed until the next attempt; NULL: there is no connection. */
+const char *uplink_working_address(const struct uplink *u);
+/* To be called after the list of addresses has changed. */
+void uplink_relist(struct uplink *u);
+
 /* Milliseconds until the next attempt. A round tries each of the N addresses without a pause. The
  * pauses between rounds are those of agent_backoff_ms(), and stay short while a coordinator stands
  * by. An address whose certificate was turned down is tried twice in a round. RANDOM is any number. */

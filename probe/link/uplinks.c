@@ -121,6 +121,17 @@ void uplinks_cut(struct uplinks *u, enum link_stream stream)
 	uplink_cut(u->uplink[stream]);
 }
 
+const char *uplinks_working_address(const struct uplinks *u)
+{
+	return uplink_working_address(u->uplink[LINK_REPORT]);
+}
+
+void uplinks_relist(struct uplinks *u)
+{
+	for (int i = 0; i < LINK_STREAM_COUNT; i++)
+		uplink_relist(u->uplink[i]);
+}
+
 void uplinks_look_around(struct uplinks *u)
 {
 	scout_ask(u->scout, uplink_address(u->uplink[LINK_REPORT]));

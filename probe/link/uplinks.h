@@ -27,5 +27,9 @@ const char *uplinks_address(const struct uplinks *u, enum link_stream stream);
 void uplinks_cut(struct uplinks *u, enum link_stream stream);
 /* An answer is late: asks whether another coordinator works now, and goes to that one. */
 void uplinks_look_around(struct uplinks *u);
+/* The address of the door that the reports go to, borrowed; NULL: there is no connection. */
+const char *uplinks_working_address(const struct uplinks *u);
+/* To be called after the addresses in CONF may have changed. */
+void uplinks_relist(struct uplinks *u);
 
 #endif

@@ -15,6 +15,7 @@ from reader import Machine
 from test_pages import COORDINATOR, blocks
 
 PAGE = "docs/quickstart.md"
+TOKEN = "/var/lib/quorate-probe/token"
 
 
 def installed(lab: Lab) -> Machine:
@@ -84,8 +85,16 @@ def test_setup_again(lab: Lab) -> None:
         check("home-1 votes" in m.sh(f"quorate setup {options}", "setup again"), "the probe")
     fails(m, "quorate setup --region away", "already in region home")
     equal(snapshot(m), state, "the machine after further runs")
+    token = read(TOKEN)
     shown = m.sh("quorate setup --address probe.example.net:443", "another address", timeout=120)
-    check("https://probe.example.net:443/#link=" in shown and "home-1 votes" in shown, shown)
+    check("https://probe.example.net:443/#link=" in shown and "home-1 votes" in shown and "Port 7443 stays open" in shown, shown)
+    for port, former in ((8443, "[7443, 443]"), (7443, "[443, 8443]")):
+        m.sh(f"quorate setup --address probe.example.net:{port}", "another port", timeout=120)
+        check(f"former_ports: {former}\n" in read(COORDINATOR), read(COORDINATOR))
+    equal(read(TOKEN), token, "the token after the moves")
+    m.sh("quorate probe token home-1", "a revoked token")
+    m.sh("systemctl restart quorate-coordinator", "a coordinator that has not heard the probe")
+    check("home-1 votes" in m.sh("quorate setup", "setup with a revoked token", timeout=120), "the probe has joined again")
     check(m.sh("quorate monitor add https://example.com/", "a monitor").startswith("up "), "the probe checks")
 
 
@@ -111,8 +120,22 @@ def test_setup_errors(lab: Lab) -> None:
     fails(m, "quorate setup", "retention_days", "is unchanged")
     write(COORDINATOR, before)
     run("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1", "net.ipv6.bindv6only=1")
-    fails(m, f"quorate setup --address {m.world.address}", "could not join", "--address")
-    check("local-1 votes" in m.sh("quorate setup --address 10.77.0.1", "setup", timeout=120), "the probe, under its first name")
+    shown = m.sh(f"quorate setup --address {m.world.address} 2>&1", "an address that the machine cannot reach", timeout=120)
+    check("local-1 votes" in shown and f"cannot connect to {m.world.address}:7443" in shown, shown)
+    check(f"runs at {m.world.address}:7443" in m.sh("quorate setup", "setup again"), "a given address stays")
+    check("Warning" not in m.sh("quorate setup --address 10.77.0.1 2>&1", "setup", timeout=120), "an address that works")
+
+
+@needs("netns", "root", "peers", seconds=15)
+def test_setup_new_network(lab: Lab) -> None:
+    """The machine gets another IP address: setup replaces the one that it has detected, and the probe keeps its token."""
+    m = installed(lab)
+    check("runs at 10.77.0.1:7443" in m.sh("quorate setup", "setup", timeout=120), "the detected address")
+    token = read(TOKEN)
+    run("ip", "address", "delete", "10.77.0.1/32", "dev", "lo")
+    shown = m.sh("quorate setup", "setup in the new network", timeout=120)
+    check("runs at 10.77.1.1:7443" in shown and "local-1 votes" in shown, shown)
+    equal(read(TOKEN), token, "the token")
 
 
 @needs(seconds=45)

@@ -14,6 +14,7 @@
 
 #include "tests/unit/api_client.h"
 
+#include "coordinator/door/move.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/api/handlers.h"
 #include "coordinator/api/openapi.h"
@@ -151,6 +152,10 @@ bool door_client(const struct door *d UNUSED, const struct sockaddr_un *peer UNU
 	struct in6_addr *client UNUSED)
 {
 	return false;
+}
+
+void door_move_status(const struct door *d UNUSED, json_t *status UNUSED)
+{
 }
 
 void door_counts(const struct door *d UNUSED, struct door_counts *out)

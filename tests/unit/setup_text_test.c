@@ -47,6 +47,22 @@ static void listen_is_added_or_replaced(void **state UNUSED)
 		"door:\n  listen: \"[::]:1\" # a\n");
 }
 
+static void former_ports_are_added_or_replaced(void **state UNUSED)
+{
+	static const char *const cases[][2] = {
+		{"door:\n  listen: x\n", "door:\n  former_ports: [1, 2]\n  listen: x\n"},
+		{"door:\n  former_ports: [3] # [a]\n", "door:\n  former_ports: [1, 2] # [a]\n"},
+		{"door: {listen: \"[::]:3\", former_ports: []}",
+			"door: {listen: \"[::]:3\", former_ports: [1, 2]}"},
+		{"door:\n  former_ports:\n  - 3\n  addresses: [a:1]\n", "refused"},
+	};
+	json_t *ports = json_pack("[i, i]", 1, 2);
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		expect(setup_text_set_former_ports(cases[i][0], ports), cases[i][1]);
+	json_decref(ports);
+}
+
 static void addresses_are_validated(void **state UNUSED)
 {
 	static const char *const good[] = {"a.test", "192.0.2.1:443", "[2001:db8::1]", "[::1]:1"};
@@ -65,6 +81,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_address_is_added_or_replaced),
 		cmocka_unit_test(listen_is_added_or_replaced),
+		cmocka_unit_test(former_ports_are_added_or_replaced),
 		cmocka_unit_test(addresses_are_validated),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+#include "probe/link/door_move.h"
+
+struct strings door_move_addresses(
+	const struct strings *announced, const char *working, char *room[JOIN_ADDRESSES_MAX])
+{
+	struct strings list = {.item = room};
+
+	if (announced->n == 0 || !working || join_address_is_loopback(working))
+		return list;
+	bool keep = !strings_have(announced, working);
+	for (size_t i = 0; i < announced->n && list.n + keep < JOIN_ADDRESSES_MAX; i++)
+		room[list.n++] = announced->item[i];
+	if (keep)
+		room[list.n++] = (char *)(uintptr_t)working;
+	return list;
+}

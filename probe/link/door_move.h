@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+/* Decides which addresses a probe keeps when the coordinator announces where its door is. */
+#ifndef QUORATE_PROBE_DOOR_MOVE_H
+#define QUORATE_PROBE_DOOR_MOVE_H
+
+#include "proto/joinstring.h"
+
+/*
+ * Returns ANNOUNCED, followed by WORKING if that is not among them: an announced address may be
+ * wrong, or not work yet. Returns an empty list, which means no change, if WORKING is NULL or a
+ * loopback address, since that one survives every change of the network. The items are borrowed,
+ * and the list is in ROOM.
+ */
+struct strings door_move_addresses(
+	const struct strings *announced, const char *working, char *room[JOIN_ADDRESSES_MAX]);
+
+#endif

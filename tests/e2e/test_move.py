@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: MIT
+"""The coordinator gets another address and port, while its probes run on three other hosts."""
+import json
+import signal
+
+from lab import REGIONS, Coordinator, Lab, check, equal, free_port, read, wait_for, write
+from needs import needs
+from peers import Network, run
+from test_enrolment import create, enrolled, start
+from test_join import Joined, add
+from test_spool import stored
+
+
+def announce(c: Coordinator, **door: object) -> None:
+    reloads = c.text().count("config.reloaded")
+    c.configure(door={**c.conf["door"], **door})
+    c.signal(signal.SIGHUP)
+    wait_for(lambda: c.text().count("config.reloaded") > reloads, "the reload")
+
+
+@needs("netns", seconds=40)
+def test_move(lab: Lab) -> None:
+    """Probes follow the door to another host name and port, keep the address that works until then, and lose no result."""
+    network = Network(lab)
+    hosts = "127.0.0.1 localhost\n10.77.0.1 old.example.net\n10.77.0.2 new.example.net\n"
+    run("mount", "--bind", write(lab.file("hosts"), hosts), "/etc/hosts")
+    lab.closers.append(lambda: run("umount", "/etc/hosts"))
+    old_port, new_port = free_port(), free_port()
+    old, new = f"old.example.net:{old_port}", f"new.example.net:{new_port}"
+    c = lab.coordinator(door={"listen": f"0.0.0.0:{old_port}", "addresses": [old]}).start()
+    lab.regions(c, [*REGIONS.values(), "cloud"])
+    probes, sites = [], []
+    for city, region in REGIONS.items():
+        sites.append(network.site(city))
+        probes.append(Joined(lab, f"{city}-1", prefix=sites[-1].prefix))
+        equal(probes[-1].join(add(lab, c, f"{city}-1", region)).returncode, 0, "the join")
+        probes[-1].start()
+    lab.wait_connected(c, *probes, timeout=30)
+    key = create(lab, c, "group", "cloud")
+    monitor = lab.monitor(c, "closed", "tcp", "127.0.0.2:1", regions=list(REGIONS.values()))
+    lab.wait_all_votes(c, monitor, 60)
+
+    def addresses() -> list[list[str]]:
+        return [json.loads(read(f"{p.dir}/coordinator.json"))["addresses"] for p in probes]
+
+    def not_moved() -> list[str]:
+        return sorted(c.status()["door"]["not_moved"])
+
+    # The new address does not exist yet.
+    equal(not_moved(), [], "probes that have not moved, before the change")
+    c.stop()
+    c.configure(door={"listen": f"0.0.0.0:{new_port}", "addresses": [new], "former_ports": [old_port]})
+    c.start()
+    wait_for(lambda: addresses() == [[new, old]] * 3, "both addresses in the probes' files", 60)
+    lab.wait_all_votes(c, monitor, 60)
+    equal(not_moved(), sorted(p.name for p in probes), "probes that have not moved")
+    shown = lab.cli(c, "status").stdout
+    check(all(words in shown for words in ("not moved", f"{old_port} is open", *(p.name for p in probes))), shown)
+
+    # A probe that is away during the move finds the former port open.
+    probes[0].stop()
+    run("ip", "address", "add", "10.77.0.2/32", "dev", "lo")
+    wait_for(lambda: not_moved() == [probes[0].name], "two probes to move", 90)
+    probes[0].start()
+    wait_for(lambda: addresses() == [[new]] * 3 and not not_moved(), "all probes to move", 60)
+
+    # So does an enrolment key that was created before.
+    guest = start(lab, "guest", key, tuple(sites[0].prefix))
+    wait_for(lambda: enrolled(c, "voting") and f'new=spliced address={new}' in guest.text().replace('"', ""), "the enrolled probe to move", 60)
+    wait_for(lambda: not not_moved(), "its report", 30)
+
+    announce(c, former_ports=[])
+    equal(c.status()["door"]["former_ports"], [], "open former ports")
+    run("ip", "address", "delete", "10.77.0.1/32", "dev", "lo")
+    c.stop()
+    c.start()
+    lab.wait_all_votes(c, monitor, 60)
+
+    # A reload is enough for another address, and a wrong one cuts nobody off.
+    wrong = f"10.77.0.3:{new_port}"
+    announce(c, addresses=[wrong])
+    wait_for(lambda: addresses() == [[wrong, new]] * 3, "the wrong address in the probes' files", 60)
+    announce(c, addresses=[new])
+    wait_for(lambda: addresses() == [[new]] * 3, "the wrong address to be forgotten", 60)
+
+    newest = {source: max(numbers) for source, numbers in stored(c).items()}
+    equal(len(newest), 4, "runs of probes with results")
+    wait_for(lambda: all(set(range(1, newest[source])) <= set(numbers) for source, numbers in stored(c).items()), "every result", 60)
