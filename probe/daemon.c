@@ -358,18 +358,23 @@ static bool pins_cb(void *arg, const struct strings *pins)
 	return kept;
 }
 
-static void addresses_cb(void *arg, const struct strings *addresses)
+static void warn_of_addresses(const char *why)
 {
-	struct daemon *d = arg;
-	int skipped;
-	char why[TOKEN_WHY_SIZE];
-	if (d->enrolment)
-		enrolment_readdress(d->enrolment, &d->conf, addresses);
-	else if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1 &&
-		 (skipped = log_ratelimit("probe.addresses", 600000)) >= 0)
+	int skipped = log_ratelimit("probe.addresses", 600000);
+	if (skipped >= 0)
 		log_warning("probe.addresses note=\"the coordinator's addresses are not stored\" "
 			    "error=%s skipped=%d",
 			log_quote(why), skipped);
+}
+
+static void addresses_cb(void *arg, const struct strings *addresses)
+{
+	struct daemon *d = arg;
+	char why[TOKEN_WHY_SIZE];
+	if (d->enrolment)
+		enrolment_readdress(d->enrolment, &d->conf, addresses);
+	else if (d->uplinks && join_state_readdress(&d->conf, addresses, why) == -1)
+		warn_of_addresses(why);
 }
 
 static const char *address_cb(void *arg)
@@ -391,15 +396,19 @@ static void follow_door(struct daemon *d, const struct strings *announced)
 {
 	const struct strings *known = &d->conf.coordinator.addresses;
 	const char *working = address_cb(d);
-	char *room[JOIN_ADDRESSES_MAX];
+	char *room[JOIN_ADDRESSES_MAX], why[TOKEN_WHY_SIZE];
 	const struct strings wanted = door_move_addresses(announced, working, room);
 
 	if (wanted.n == 0)
 		return;
 	bool is_news = !has_all(known, &wanted);
-	addresses_cb(d, &wanted);
+	const char *only_from = door_move_has_host(announced, working) ? NULL : working;
+	if (d->enrolment)
+		enrolment_readdress(d->enrolment, &d->conf, &wanted);
+	else if (join_state_follow(&d->conf, &wanted, only_from, why) == -1)
+		warn_of_addresses(why);
 	if (known->n != wanted.n || !has_all(known, &wanted))
-		return; /* the addresses are from probe.yml, or the disk does not take them */
+		return; /* an operator has chosen the addresses, or the disk is full */
 	uplinks_relist(d->uplinks);
 	if (strings_have(announced, working) || (!is_news && clock_now_ms() < d->move_at_ms))
 		return;

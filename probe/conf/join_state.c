@@ -33,6 +33,7 @@ static const struct field join_state_fields[] = {
 	{.name = "organization", .type = FIELD_STRING, .offset = offsetof(struct join_state, organization), .min = 1,
 	 .max = ORGANIZATION_MAX_BYTES, .check = organization_check},
 	{.name = "string_hash", .type = FIELD_STRING, .offset = offsetof(struct join_state, string_hash), .max = 64},
+	{.name = "announced", .type = FIELD_STRINGS, .offset = offsetof(struct join_state, announced), .max = JOIN_ADDRESSES_MAX},
 };
 // clang-format on
 
@@ -208,6 +209,27 @@ int join_state_readdress(
 	int result = 0;
 	if (same_strings(&j.addresses, known)) {
 		copy_strings(&j.addresses, addresses);
+		result = join_state_write(conf->state_dir, &j, why);
+		if (result == 0)
+			copy_strings(known, addresses);
+	}
+	schema_clear(&join_state_schema, &j);
+	return result;
+}
+
+int join_state_follow(struct probe_conf *conf, const struct strings *addresses,
+	const char *only_from, char why[TOKEN_WHY_SIZE])
+{
+	struct strings *known = &conf->coordinator.addresses;
+	struct join_state j;
+	int found = join_state_read(conf->state_dir, &j, why), result = 0;
+	if (found)
+		return found == JOINED_ABSENT ? 0 : -1;
+	bool is_stored = same_strings(known, addresses) && same_strings(&j.announced, addresses);
+	if (!is_stored && same_strings(&j.addresses, known) &&
+		(!only_from || strings_have(&j.announced, only_from))) {
+		copy_strings(&j.addresses, addresses);
+		copy_strings(&j.announced, addresses);
 		result = join_state_write(conf->state_dir, &j, why);
 		if (result == 0)
 			copy_strings(known, addresses);

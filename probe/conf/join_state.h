@@ -19,6 +19,8 @@ struct join_state {
 	char *name;
 	/* SHA-256 (hexadecimal) of the secret in the join string, to recognize that string. */
 	char *string_hash;
+	/* Those of ADDRESSES that the coordinator has announced at some time. */
+	struct strings announced;
 };
 extern const struct schema join_state_schema;
 
@@ -49,6 +51,14 @@ MUST_CHECK int join_state_repin(
  */
 MUST_CHECK int join_state_readdress(
 	struct probe_conf *conf, const struct strings *addresses, char why[TOKEN_WHY_SIZE]);
+
+/*
+ * Like join_state_readdress(), and notes that ADDRESSES are the coordinator's own. With ONLY_FROM,
+ * nothing changes unless that address has been noted before: an operator may have chosen it for this
+ * probe, such as one in a VPN.
+ */
+MUST_CHECK int join_state_follow(struct probe_conf *conf, const struct strings *addresses,
+	const char *only_from, char why[TOKEN_WHY_SIZE]);
 
 /* Replaces PATH by a file with TEXT that only its owner can read, completely or not at all. If root
  * does this, the owner of the folder becomes the owner of the file. Returns 0, or -1 and WHY. */

@@ -1,6 +1,23 @@
 // SPDX-License-Identifier: MIT
 #include "probe/link/door_move.h"
 
+#include "proto/base/url.h"
+
+#include <string.h>
+
+bool door_move_has_host(const struct strings *announced, const char *address)
+{
+	char host[URL_HOST_SIZE], other[URL_HOST_SIZE];
+
+	url_host(address, host);
+	for (size_t i = 0; i < announced->n; i++) {
+		url_host(announced->item[i], other);
+		if (strcmp(host, other) == 0)
+			return true;
+	}
+	return false;
+}
+
 struct strings door_move_addresses(
 	const struct strings *announced, const char *working, char *room[JOIN_ADDRESSES_MAX])
 {

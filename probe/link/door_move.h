@@ -14,4 +14,7 @@
 struct strings door_move_addresses(
 	const struct strings *announced, const char *working, char *room[JOIN_ADDRESSES_MAX]);
 
+/* Whether ADDRESS differs from one of ANNOUNCED in its port at most. */
+bool door_move_has_host(const struct strings *announced, const char *address);
+
 #endif

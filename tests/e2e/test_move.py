@@ -36,6 +36,18 @@ def test_move(lab: Lab) -> None:
         equal(probes[-1].join(add(lab, c, f"{city}-1", region)).returncode, 0, "the join")
         probes[-1].start()
     lab.wait_connected(c, *probes, timeout=30)
+    private = Joined(lab, "private-1", prefix=sites[0].prefix)
+    equal(private.join(add(lab, c, "private-1", "cloud")).returncode, 0, "the join")
+    state = json.loads(read(f"{private.dir}/coordinator.json")) | {"addresses": [f"10.77.1.1:{old_port}"]}
+    write(f"{private.dir}/coordinator.json", json.dumps(state), 0o600)
+    private.start()
+    wait_for(lambda: c.status()["door"]["not_moved"] == ["private-1"], "the probe with an address of its own", 30)
+    own = lab.monitor(c, "own", "tcp", "127.0.0.2:1", regions=["cloud"], quorum={})
+    lab.wait_all_votes(c, own, 60)
+    equal(json.loads(read(f"{private.dir}/coordinator.json")), state, "its file after it has received orders")
+    private.stop()
+    c.api.must("DELETE", f"/api/v1/monitors/{own}")
+    c.api.must("DELETE", "/api/v1/probes/private-1")
     key = create(lab, c, "group", "cloud")
     monitor = lab.monitor(c, "closed", "tcp", "127.0.0.2:1", regions=list(REGIONS.values()))
     lab.wait_all_votes(c, monitor, 60)
@@ -84,5 +96,5 @@ def test_move(lab: Lab) -> None:
     wait_for(lambda: addresses() == [[new]] * 3, "the wrong address to be forgotten", 60)
 
     newest = {source: max(numbers) for source, numbers in stored(c).items()}
-    equal(len(newest), 4, "runs of probes with results")
+    check(len(newest) >= 4, "four runs of the three probes have results")
     wait_for(lambda: all(set(range(1, newest[source])) <= set(numbers) for source, numbers in stored(c).items()), "every result", 60)
