@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Whatever the coordinator hands out still works after each later change of its certificate or proxy. All clients use a host name."""
+"""Whatever the coordinator hands out still works after each later change of its certificate, proxy or address. All clients use a host name."""
 import itertools
 import os
 import runpy
@@ -19,13 +19,14 @@ from test_join import Joined, add
 from test_reverse_proxy import example
 
 HEARTBEAT = "/api/v1/monitors/backup/heartbeat"
+NEW_NAME = "moved.example.net"
 Use = Callable[[], None]
 
 
 class World:
     def __init__(self, lab: Lab) -> None:
-        self.lab, self.port, self.numbers = lab, free_port(), itertools.count()
-        run("mount", "--bind", write(lab.file("hosts"), f"127.0.0.1 localhost {NAME}\n"), "/etc/hosts")
+        self.lab, self.host, self.port, self.numbers = lab, NAME, free_port(), itertools.count()
+        run("mount", "--bind", write(lab.file("hosts"), f"127.0.0.1 localhost {NAME} {NEW_NAME}\n"), "/etc/hosts")
         ca, self.certificate, self.key = certificates(lab, names=f"DNS:localhost,DNS:{NAME}")
         self.pebble = Pebble(lab, self.port).start()
         self.env = {**lab.env, "TMPDIR": lab.dir, "CURL_CA_BUNDLE": write(lab.file("trusted.pem"), read(ca) + self.pebble.root)}
@@ -95,10 +96,10 @@ def login(w: World) -> Use:
 def ansible_pins(w: World) -> Use:
     with mock.patch.dict(sys.modules, {"ansible.module_utils.basic": mock.Mock()}):  # the connection needs nothing of Ansible
         client = runpy.run_path(os.path.join(ROOT, "ansible/plugins/module_utils/client.py"))
-    door = w.c.api.must("GET", "/api/v1/door")
+    door, host, port = w.c.api.must("GET", "/api/v1/door"), w.host, w.port
 
     def use() -> None:
-        connection = client["PinnedConnection"](NAME, w.port, WAIT_S, [door["pin"], door["next_pin"]])
+        connection = client["PinnedConnection"](host, port, WAIT_S, [door["pin"], door["next_pin"]])
         connection.request("GET", "/healthz")
         equal(connection.getresponse().status, 200, "the status")
         connection.close()
@@ -126,9 +127,16 @@ def new_key_of_unknown_ca(w: World) -> None:
     w.restart(certificate=certificate, key=key)
 
 
+def new_address(w: World) -> None:
+    former, w.host, w.port = w.port, NEW_NAME, free_port()
+    w.door = {"listen": f"127.0.0.1:{w.port}", "addresses": [f"{w.host}:{w.port}"], "former_ports": [former]}
+    w.url = f"https://{w.host}:{w.port}"
+    w.restart(certificate=w.certificate, key=w.key)
+
+
 def acme(w: World) -> None:
     w.restart(acme=w.pebble.door(w.port)["acme"])
-    wait_for(lambda: w.pebble.serial(w.port), "the certificate", 60)
+    wait_for(lambda: w.pebble.serial(w.port, w.host), "the certificate", 60)
     equal(w.c.api.must("GET", HEARTBEAT)["pins"], None, "pins for curl")
 
 
@@ -159,7 +167,7 @@ def rotation(w: World) -> None:
 
 
 THINGS = (script, join_string, enrolment_key, login, ansible_pins)
-CHANGES = (self_signed, own_certificate, new_key_of_unknown_ca, acme, proxy, no_proxy, rotation)
+CHANGES = (self_signed, own_certificate, new_key_of_unknown_ca, new_address, acme, proxy, no_proxy, rotation)
 
 
 @needs("netns", "acme", "released", seconds=60)
