@@ -306,7 +306,7 @@ static void read_files(struct files *files, const struct args *args)
 		files_add(files, path);
 	for (int i = 0; i < args->n_operands; i++) // what a shell makes of -f and a pattern
 		files_add(files, args->operand[i]);
-	files_check(files);
+	files_check_for_apply(files);
 }
 
 static int command_apply(struct cli *cli, const struct args *args)

@@ -102,15 +102,51 @@ static json_t *whole_file(json_t *objects, json_t *monitors)
 	return file;
 }
 
+/* OMISSIONS is NULL if the coordinator is too old to list them. */
+static void note_omissions(struct cli *cli, const json_t *omissions)
+{
+	const json_t *one;
+	size_t i;
+
+	cli_note(cli, "quorate: the file does not carry these to another coordinator:");
+	json_array_foreach (omissions, i, one) {
+		const json_t *names = value_at(one, "names");
+		char *words = json_array_size(names) > 0 ? value_words(names) : NULL;
+
+		cli_note(cli, "  %s (%lld)%s%s", value_text(one, "what", "?"),
+			(long long)json_integer_value(value_at(one, "count")), words ? ": " : "",
+			words ? words : "");
+		free(words);
+	}
+	if (!omissions)
+		cli_note(cli, "  credentials, probes, secret URLs, pauses and on-call overrides");
+	cli_note(cli, "  results, alerts, past maintenance, the audit log and coordinator.yml");
+}
+
+static int request_objects(
+	struct client *client, const char *organization, bool omissions, json_t **objects)
+{
+	char *path = organization ? client_path("/api/v1/export?organization=%s", organization)
+				  : mem_strdup("/api/v1/export");
+	char *longer = mem_printf("%s%comissions=true", path, organization ? '&' : '?');
+	int status = client_request(client, "GET", omissions ? longer : path, NULL, objects);
+
+	free(longer);
+	free(path);
+	return status;
+}
+
 /* A file of monitors does not need the other objects, and an older coordinator cannot export them: then *OBJECTS is NULL. */
 static int fetch_objects(
 	struct client *client, const char *organization, bool all, json_t **objects)
 {
-	char *path = organization ? client_path("/api/v1/export?organization=%s", organization)
-				  : mem_strdup("/api/v1/export");
-	int status = client_request(client, "GET", path, NULL, objects);
+	int status = request_objects(client, organization, all, objects);
 
-	free(path);
+	if (all && status == 400) { /* version 0.2 does not know the parameter */
+		json_decref(*objects);
+		*objects = NULL;
+		status = request_objects(client, organization, false, objects);
+	}
 	if (status == 200)
 		return 0;
 	if (all && status != -1)
@@ -125,7 +161,7 @@ static int command_export(struct cli *cli, const struct args *args)
 	struct client *client = cli_client(cli);
 	const char *organization = args_value(args, "org");
 	bool all = args_has(args, "all");
-	json_t *list, *monitors, *objects = NULL, *file;
+	json_t *list, *monitors, *objects = NULL, *file, *omissions;
 
 	if (!client || client_list(client, "/api/v1/monitors", 0, &list) == -1)
 		return CLI_FAILED;
@@ -133,14 +169,19 @@ static int command_export(struct cli *cli, const struct args *args)
 		json_decref(list);
 		return CLI_FAILED;
 	}
+	omissions = json_incref(json_object_get(objects, "omissions"));
+	json_object_del(objects, "omissions");
 	monitors = sorted(value_at(list, "items"), organization);
 	file = all ? whole_file(objects, monitors) : json_pack("{s:O}", "monitors", monitors);
 	if (cli->json)
 		cli_print_json(cli, file);
 	else
 		yaml_write(file, cli->out);
-	if (!all)
+	if (all)
+		note_omissions(cli, omissions);
+	else
 		note_left_out(cli, objects);
+	json_decref(omissions);
 	json_decref(file);
 	json_decref(monitors);
 	json_decref(objects);
@@ -162,6 +203,7 @@ const struct command export_commands[] = {
 		.details =
 			"Applied again, the file changes nothing. Credentials that are written "
 			"inline in monitors are [redacted]: this coordinator keeps them, another "
-			"one needs them as secrets."},
+			"one needs them as secrets. With --all, standard error lists what the file "
+			"cannot carry to another coordinator."},
 	{0},
 };

@@ -9,6 +9,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/api/objects.h"
+#include "coordinator/api/omissions.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/apply.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -571,15 +572,22 @@ static void handle_apply(struct api_request *r)
 
 static void handle_export(struct api_request *r)
 {
-	const char *organization = api_query(r, "organization");
+	const char *organization = api_query(r, "organization"),
+		   *scope = organization ? organization : caller_scope(r);
+	bool omissions = false;
+	json_t *out;
 
+	if (!query_bool(r, "omissions", &omissions))
+		return;
 	if (organization &&
-		(scope_is_wide(organization) || !registry_owns(caller_scope(r), organization)))
+		(scope_is_wide(organization) || !registry_owns(caller_scope(r), organization))) {
 		api_reply_json(r, 200, json_object());
-	else
-		api_reply_json(r, 200,
-			registry_export(r->coordinator->registry,
-				organization ? organization : caller_scope(r)));
+		return;
+	}
+	out = registry_export(r->coordinator->registry, scope);
+	if (omissions)
+		json_object_set_new(out, "omissions", omissions_list(r->coordinator, scope));
+	api_reply_json(r, 200, out);
 }
 
 static const struct route routes[] = {
@@ -589,7 +597,7 @@ static const struct route routes[] = {
 		.summary =
 			"Creates, updates and prunes monitors and other objects in one transaction."},
 	{"GET", API_V1 "/export", "exportObjects", ROLE_VIEWER, handle_export,
-		.by_organization = true, .query = "organization", .gives = "exported",
+		.by_organization = true, .query = "organization omissions", .gives = "exported",
 		.summary =
 			"Returns all objects other than monitors, in the form that apply takes."},
 	{0},

@@ -6,6 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "proto/monitor/files.h"
+#include "quorate/certificate_days.h"
 
 static const json_t *defaults_of(struct registry *registry, const char *organization)
 {
@@ -49,11 +50,16 @@ static void restate(json_t *shown, const json_t *whole, const json_t *defaults)
 void monitor_restate(struct registry *registry, const struct monitor *m, json_t *shown)
 {
 	const json_t *defaults = defaults_of(registry, m->organization);
-	json_t *whole;
+	json_t *whole, *complete;
 
 	if (!defaults)
 		return;
 	whole = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL);
-	restate(shown, whole, defaults);
+	/* Written out, the built-in thresholds would no longer follow the certificate's lifetime. */
+	if (certificate_days_are_default(&m->expect))
+		json_object_del(json_object_get(whole, "expect"), "certificate_days");
+	complete = files_complete(defaults, shown); /* without the defaults that do not fit M */
+	restate(shown, whole, complete);
+	json_decref(complete);
 	json_decref(whole);
 }

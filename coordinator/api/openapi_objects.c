@@ -360,7 +360,12 @@ OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[ap
 	{"groups?", "[any object]", NULL}, {"routes?", "[any object]", NULL}, {"rotas?", "[any object]", NULL}, \
 	{"maintenances?", "[any object]", NULL}, {"exclusions?", "[any object]", NULL}, {"objectives?", "[any object]", NULL}, \
 	{"status_pages?", "[any object]", NULL}
-OBJECT(exported) = {FILE_LISTS, END};
+OBJECT(omission) = {
+	{"what", "text", "Such as: heartbeat URLs."},
+	{"count", "count", NULL},
+	{"names", "[text]", "The first ten monitors or status pages concerned, as ORGANIZATION/NAME."},
+	END};
+OBJECT(exported) = {FILE_LISTS, {"omissions?", "[omission]", "On request. It is not a list of a file."}, END};
 OBJECT(apply) = {
 	{"monitors?", "[&monitor]", "Required unless there is another list."},
 	FILE_LISTS,
@@ -827,7 +832,7 @@ static const struct object objects[] = {
 	PART(mistake), PART(window), PART(maintained), PART(muted), PART(tolerated), PART(subject), PART(tally), PART(quorum), PART(observed), PART(compared), PART(agreement_finding), PART(agreement), PART(path_hop), PART(path), PART(paths), PART(picture),
 	PART(cause), PART(faulty_probe), PART(past_act), PART(comment), PART(mass_flip), PART(waiting), PART(second_opinion), PART(second_opinions), PART(quarantined),
 	PART(not_judged), PART(refusal), PART(burst), PART(failures), PART(flapping), PART(held_back), PART(silence), PART(alert_head),
-	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
+	PART(moment), PART(receiver), PART(shift), PART(change), PART(applied_one), PART(schedule), PART(applied_object), PART(omission), PART(margin), PART(open_alerts), PART(store), PART(history_step), PART(results_room), PART(retention_clock), PART(backup), PART(sign_on_state), PART(standby), PART(month), PART(state_seconds), PART(missed), PART(budget), PART(pace), PART(standing_of_objective), PART(worst), PART(mention),
 	PART(public_day), PART(public_component), PART(public_text), PART(public_notice), PART(public_maintenance),
 	PART(learned_limit), PART(usual_region), PART(graph_region), PART(graph_phase), PART(graph_state),
 	PART(correction), PART(corrected), PART(sealed),

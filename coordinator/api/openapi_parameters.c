@@ -63,6 +63,8 @@ static const struct openapi_member parameters[] = {
 		"Lists the removed organizations whose history is stored instead."},
 	{"deleteOrganization.purge", "boolean",
 		"Also deletes its history, in the background. The organization may be removed already."},
+	{"exportObjects.omissions", "boolean",
+		"Also lists what a file cannot carry to another coordinator."},
 	{"getReceivers.organization", "text", "The name of the organization."},
 	{"setReceivers.organization", "text", "The name of the organization."},
 	{"explainReceivers.kind", "alert_kind", "Of the alert; the default is down."},

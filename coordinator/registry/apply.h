@@ -38,7 +38,7 @@ bool apply_changes_anything(const struct applying *a);
 
 /*
  * The lists that are not empty, with the objects that SCOPE owns; a new reference. Monitors are referred to by name. State that people
- * add while they operate is left out, such as take-overs and notices.
+ * add while they operate is left out, such as notices, unless it decides who is on call.
  */
 json_t *registry_export(struct registry *r, const char *scope);
 

@@ -119,22 +119,41 @@ static json_t *index_organizations(struct applying *a)
 
 /* ---- merging */
 
-/* A rota that lists exceptions replaces all of them, so the take-overs of OLD (may be NULL) are added to its list. */
+/* The take-over in LIST that has the id of EXCEPTION; NULL: there is none. */
+static json_t *find_take_over(const json_t *list, const json_t *exception)
+{
+	json_t *one;
+	size_t i;
+
+	json_array_foreach (list, i, one)
+		if (json_equal(json_object_get(one, "id"), json_object_get(exception, "id")))
+			return one;
+	return NULL;
+}
+
+/*
+ * A rota that lists exceptions replaces all of them, so the take-overs of OLD (may be NULL) are added to its list. Those of an
+ * export are created only together with their rota: an old file must not bring back one that was cancelled.
+ */
 static void keep_take_overs(json_t *item, const json_t *old)
 {
 	json_t *list = json_object_get(item, "exceptions"), *one;
-	size_t i, n = json_array_size(list);
+	const json_t *stored = json_object_get(old, "exceptions");
+	size_t i;
 
-	json_array_foreach (
-		json_is_array(list) ? json_object_get(old, "exceptions") : NULL, i, one) {
-		const json_t *id = json_object_get(one, "id");
-		size_t k = 0;
+	if (!old || !json_is_array(list))
+		return;
+	for (i = json_array_size(list); i-- > 0;) {
+		const json_t *written = json_array_get(list, i);
 
-		while (k < n && !json_equal(json_object_get(json_array_get(list, k), "id"), id))
-			k++;
-		if (id && k == n)
-			json_array_append(list, one);
+		if ((one = find_take_over(stored, written)))
+			json_array_set(list, i, one);
+		else if (member_text(written, "id"))
+			json_array_remove(list, i);
 	}
+	json_array_foreach (stored, i, one)
+		if (member_text(one, "id") && !find_take_over(list, one))
+			json_array_append(list, one);
 }
 
 static void merge_written(struct merge *m, const struct receivers_list *list, size_t position)

@@ -5,6 +5,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -71,15 +72,16 @@ static void to_written(
 	}
 }
 
-static void drop_take_overs(json_t *rota)
+/* Adds the member who keeps the running turn of ROTA, so that the same person is on call after a move. */
+static void add_kept_turn(json_t *out, const struct rota *rota, const struct receivers *rc)
 {
-	json_t *exceptions = json_object_get(rota, "exceptions");
+	char at[TIME_TEXT_SIZE];
 
-	for (size_t i = json_array_size(exceptions); i-- > 0;)
-		if (json_object_get(json_array_get(exceptions, i), "id"))
-			json_array_remove(exceptions, i);
-	if (json_array_size(exceptions) == 0)
-		json_object_del(rota, "exceptions");
+	if (!rota->kept_member ||
+		!rota_same_turn(rota, rota_zone(rota, rc), rota->kept_wall_ms, clock_wall_ms()))
+		return;
+	json_object_set_new(out, "kept_member", json_string(rota->kept_member));
+	json_object_set_new(out, "kept_at", json_string(time_format(rota->kept_wall_ms, at)));
 }
 
 /* ---- the lists */
@@ -91,7 +93,7 @@ static void append(json_t *lists, const char *name, json_t *take)
 	json_array_append_new(json_object_get(lists, name), take);
 }
 
-static void add_receivers(json_t *lists, const char *organization, const json_t *document)
+static void add_receivers(json_t *lists, const struct receivers *rc, const json_t *document)
 {
 	json_t *item;
 	size_t i;
@@ -99,10 +101,12 @@ static void add_receivers(json_t *lists, const char *organization, const json_t 
 	for (const struct receivers_list *list = receivers_lists; list->name; list++)
 		json_array_foreach (json_object_get(document, list->name), i, item) {
 			json_t *out = json_pack("{s:O, s:s}", "name", json_object_get(item, "name"),
-				"organization", organization);
+				"organization", rc->organization);
+			const struct rota *rota = rota_find(rc, member_text(item, "name"));
 
 			json_object_update_missing(out, item);
-			drop_take_overs(out);
+			if (rota && strcmp(list->name, "rotas") == 0)
+				add_kept_turn(out, rota, rc);
 			append(lists, list->name, out);
 		}
 }
@@ -118,7 +122,7 @@ static void add_object(
 		json_object_set_new(
 			document, "organization", json_string(COVERAGE_ANY_ORGANIZATION));
 	if (type == &receivers_type)
-		add_receivers(lists, object_owner(type, object), document);
+		add_receivers(lists, registry_receivers(r, object_owner(type, object)), document);
 	else
 		append(lists, type->list, json_incref(document));
 	json_decref(document);

@@ -119,6 +119,9 @@ struct rota_shift {
 };
 /* Who is on call at WALL_MS. (rota.c, pure) */
 struct rota_shift rota_at(const struct rota *rota, const char *zone, int64_t wall_ms);
+/* Whether both instants are in one turn of the schedule, regardless of exceptions. */
+bool rota_same_turn(
+	const struct rota *rota, const char *zone, int64_t a_wall_ms, int64_t b_wall_ms);
 /* NULL: RECEIVERS, which may be NULL, have no rota NAME. */
 const struct rota *rota_find(const struct receivers *receivers, const char *name);
 /* The time zone of ROTA, which is one of RECEIVERS. */

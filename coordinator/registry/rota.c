@@ -129,6 +129,11 @@ static int64_t turn_at(const struct rota *rota, const char *zone, int64_t wall_m
 	return n;
 }
 
+bool rota_same_turn(const struct rota *rota, const char *zone, int64_t a_wall_ms, int64_t b_wall_ms)
+{
+	return turn_at(rota, zone, a_wall_ms) == turn_at(rota, zone, b_wall_ms);
+}
+
 /* Lets S, which contains WALL_MS, end or begin at AT_MS if that is nearer. */
 static void cut(struct rota_shift *s, int64_t wall_ms, int64_t at_ms)
 {

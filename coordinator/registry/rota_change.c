@@ -7,6 +7,7 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/receivers.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -193,6 +194,19 @@ static void keep_turn(struct rota *rota, const struct rota *old, const struct re
 	}
 }
 
+/* A new rota that comes from an export continues the turn that was running there. */
+static void adopt_turn(struct rota *rota, const json_t *written)
+{
+	const char *member = member_text(written, "kept_member");
+	int64_t wall_ms;
+
+	if (!member || !strings_have(&rota->members, member) ||
+		time_parse(member_text_or_empty(written, "kept_at"), &wall_ms) == -1 || wall_ms < 0)
+		return;
+	mem_set(&rota->kept_member, member);
+	rota->kept_wall_ms = wall_ms;
+}
+
 void rotas_carry_over(
 	struct receivers *rc, const json_t *in, const struct receivers *old, int64_t wall_ms)
 {
@@ -202,8 +216,10 @@ void rotas_carry_over(
 		const json_t *written = json_array_get(json_object_get(in, "rotas"), i),
 			     *exceptions = json_object_get(written, "exceptions");
 		bool renamed = !before;
-		if (renamed && !(before = renamed_from(rota, rc, old)))
+		if (renamed && !(before = renamed_from(rota, rc, old))) {
+			adopt_turn(rota, written);
 			continue;
+		}
 		if (renamed || (written && !json_is_array(exceptions)))
 			copy_take_overs(rota, before);
 		follow_channels(rota, rc);

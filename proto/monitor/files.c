@@ -271,7 +271,32 @@ void files_set_organizations(struct files *f)
 		set_organization(f, i, monitor);
 }
 
-void files_check(struct files *f)
+static void drop_nulls(json_t *object)
+{
+	const char *name;
+	json_t *value;
+	void *next;
+
+	json_object_foreach_safe(object, next, name, value) if (json_is_null(value))
+		json_object_del(object, name);
+	else drop_nulls(value);
+}
+
+static bool is_valid_without_nulls(const json_t *monitor)
+{
+	json_t *copy = json_deep_copy(monitor);
+	struct problems ignored = {0};
+	struct monitor m;
+	bool valid;
+
+	drop_nulls(copy);
+	valid = monitor_decode(copy, SCHEMA_STRICT, "", &m, &ignored) == 0;
+	monitor_clear(&m);
+	json_decref(copy);
+	return valid;
+}
+
+static void check(struct files *f, bool defers_nulls)
 {
 	json_t *names = json_object(), *external_ids = json_object(), *monitor;
 	size_t i;
@@ -280,7 +305,8 @@ void files_check(struct files *f)
 	json_array_foreach (f->monitors, i, monitor) {
 		struct problems problems = {0};
 		struct monitor m;
-		if (monitor_decode(monitor, SCHEMA_STRICT, "", &m, &problems) == -1)
+		if (monitor_decode(monitor, SCHEMA_STRICT, "", &m, &problems) == -1 &&
+			!(defers_nulls && is_valid_without_nulls(monitor)))
 			for (size_t p = 0; p < problems.n; p++)
 				complain_about(
 					f, i, problems.item[p].path, problems.item[p].message);
@@ -290,4 +316,14 @@ void files_check(struct files *f)
 	}
 	json_decref(names);
 	json_decref(external_ids);
+}
+
+void files_check(struct files *f)
+{
+	check(f, false);
+}
+
+void files_check_for_apply(struct files *f)
+{
+	check(f, true);
 }
