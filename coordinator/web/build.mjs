@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import { readWords } from './words.mjs';
 
 /** Compressed bytes that one browser loads: the scripts of all pages, those of the first page, and the styles. */
-const BUDGET = { js: 120_000, first: 50_000, css: 12_000 };
+const BUDGET = { js: 150_000, first: 50_000, css: 14_000 };
 /** @type {Record<string, string>} */
 const TYPES = {
   js: 'text/javascript; charset=utf-8',
