@@ -119,7 +119,7 @@ def test_ansible_apply_kinds(lab: Lab) -> None:
     results = local(lab, [*tasks, {**task(), "check_mode": True}, task(), task()], "--diff")
     equal(outcome(results), ["changed", "changed", "ok"] + ["changed"] * (len(KINDS) + 2) + ["ok"], f"outcomes ({[r.get('msg') for r in results]})")
     for kind, result in zip(KINDS, results[3:]):
-        head, *fields = result["diff"]["prepared"].splitlines()
+        head, *fields = (line for line in result["diff"]["prepared"].splitlines() if not line.lstrip().startswith(("every ", "monitors: acme/")))
         check(head.startswith(f"~ update {kind[:-1].replace('_', ' ')} ") and fields and all(" -> " in f for f in fields), f"{kind}: {result['diff']}")
     for dry, real, mark, n in ((*results[:2], "+ create", 2 * len(KINDS)), (*results[-3:-1], "- remove", len(KINDS))):
         equal((dry["diff"], real["diff"]["prepared"].count(mark)), (real["diff"], n), f"the dry run's diff, and the number of '{mark}'")

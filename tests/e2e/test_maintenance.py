@@ -38,7 +38,7 @@ def test_maintenance(lab):
     sites["before"].down()
     wait_for(lambda: told("before", "alert.opened") or None, "the alert before the window")
 
-    started = json.loads(run("-o", "json", "maintenance", "start", "--label", "team=web", "--for", "1h", "--reason", "new rack"))
+    started = json.loads(lab.cli(coordinator, "-o", "json", "maintenance", "start", "--label", "team=web", "--for", "1h", "--reason", "new rack").stdout)
     equal((started["covers"], started["on"]), (3, True), "the window")
     check("It covers 1 monitor" in run("maintenance", "start", "timed", "--for", "20s"), "what start says")
     for name in ("inside", "beyond", "timed"):

@@ -65,6 +65,8 @@ def test_selectors(lab):
 
     # The removal of a named monitor must not widen the selection.
     one = site.c.api.must("POST", f"{V1}/maintenances", {"monitors": ["staging"], "services": ["shop"], "match": "all", "for": "1h"})
+    for i in (4, 5):
+        site.run("objective", "remove", f"slo{i}")
     site.run("monitor", "remove", "staging")
     equal([(m["covers"], len(m["monitors"])) for m in site.c.api.items(f"{V1}/maintenances") if m["id"] == one["id"]], [(0, 1)], "without its monitor")
 
