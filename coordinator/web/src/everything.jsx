@@ -3,7 +3,7 @@
 import { computed } from '@preact/signals';
 import { tally } from './headline.js';
 import { number, t } from './i18n.js';
-import { organizationTitle } from './list/titles.js';
+import { organizationTitle } from './organizations.js';
 import { bar, colour } from './marks.jsx';
 import { go, where } from './place.js';
 import { isIll, monitors, rank } from './store.js';

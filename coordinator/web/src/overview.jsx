@@ -6,7 +6,7 @@ import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
 import { MonitorList } from './list/list.jsx';
-import { organizationTitle, organizations } from './list/titles.js';
+import { organizationTitle, organizations } from './organizations.js';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';

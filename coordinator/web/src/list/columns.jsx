@@ -4,7 +4,7 @@ import { present } from '../api.js';
 import { day, duration, number, t } from '../i18n.js';
 import { State, bar, colour } from '../marks.jsx';
 import { rank } from '../store.js';
-import { organizationTitle } from './titles.js';
+import { organizationTitle } from '../organizations.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Monitor } from '../types' */
 /** @import { Figures } from './types' */

@@ -9,7 +9,7 @@ import { lang, t } from '../i18n.js';
 import { go, place, where } from '../place.js';
 import { COLUMNS, sorted } from './columns.jsx';
 import { useAllFigures, useFigures } from './figures.js';
-import { organizationTitle, organizations } from './titles.js';
+import { organizationTitle, organizations } from '../organizations.js';
 /** @import { RefObject } from 'preact' */
 /** @import { Monitor } from '../types' */
 /** @import { Column } from './columns.jsx' */

@@ -6,7 +6,7 @@ import { duration, number, t } from '../i18n.js';
 import { seesAll } from '../pages.js';
 import { place } from '../place.js';
 import { monitors, now, stale } from '../store.js';
-import { organizationTitle } from './titles.js';
+import { organizationTitle } from '../organizations.js';
 /** @import { Reach } from './types' */
 
 const EVERY_MS = 10000;

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MIT
+// The organizations that the session sees. They seldom change, and no page waits for them.
+import { computed, effect, signal } from '@preact/signals';
+import { get, session } from './api.js';
+import { monitors } from './store.js';
+/** @import { List } from './types' */
+
+const EVERY_MS = 60000;
+
+export const organizations = signal(/** @type {Map<string, string>} */ (new Map())); // name -> title, or the name again
+/** @param {string} name */
+export const organizationTitle = (name) => organizations.value.get(name) ?? name;
+
+/** The organization that an object gets if it names none. */
+export const ownOrganization = computed(() => session.value?.organizations?.[0] ?? 'default');
+
+/** Pages and forms show organizations only while this is true. A monitor can create one before the list is read again. */
+export const severalOrganizations = computed(() => {
+  const limited = session.value?.organizations;
+  if (limited) return limited.length > 1;
+  return [...organizations.value.keys()].some((name) => name !== 'default') || monitors.value.some((m) => m.organization !== 'default');
+});
+
+/** A name such as default/mail as pages show it: without its organization while there is only one. @param {string} name */
+export function shortName(name) {
+  const prefix = `${ownOrganization.value}/`;
+  return !severalOrganizations.value && name.startsWith(prefix) ? name.slice(prefix.length) : name;
+}
+
+/** Reads the list again. After an error, pages show names instead of titles. */
+export async function readOrganizations() {
+  const who = session.peek();
+  /** @type {List<{ name: string, title?: string }> | null} */
+  const list = await get('/organizations').catch(() => null);
+  if (!list || session.value !== who) return;
+  const titles = new Map(list.items.map((o) => [o.name, o.title || o.name]));
+  if (String([...titles]) !== String([...organizations.value])) organizations.value = titles;
+}
+
+effect(() => {
+  if (!session.value) return;
+  const timer = setInterval(() => document.hidden || readOrganizations(), EVERY_MS);
+  organizations.value = new Map(); // another key may see less
+  queueMicrotask(readOrganizations);
+  return () => clearInterval(timer);
+});
