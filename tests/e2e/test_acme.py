@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Certificates by ACME, from Pebble, the test CA of Let's Encrypt. Pebble resolves the names, and validates them at the door."""
+import base64
 import json
 import os
 import re
@@ -214,7 +215,7 @@ def test_certificate_unreadable(lab: Lab) -> None:
 
 @needs(seconds=15)
 def test_ansible_certificates(lab: Lab) -> None:
-    """The files that the role derives from its variables: one set configures ACME, and with the other a coordinator serves the certificate.
+    """The files that the role derives from its variables: ACME, the ports that stay open, and a certificate, which a coordinator serves.
     The role's tasks need a host with systemd, and do not run here."""
     role, folder = os.path.join(ROOT, "ansible/roles/coordinator"), lab.file("credentials")
     shutil.copytree(f"{role}/templates", lab.file("templates"))
@@ -235,6 +236,12 @@ def test_ansible_certificates(lab: Lab) -> None:
 
     acme = {"directory": "https://ca.invalid/directory", "agree_to_terms": True}
     equal(files(quorate_coordinator_acme=acme)["door"]["acme"], acme, "door.acme")
+
+    used = {"listen": "[::]:7443", "addresses": [f"{NAME}:7443"]}
+    for installed, variables, former in ((used, {}, [7443]), ({"listen": "[::]:7443"}, {}, None), ({**used, "former_ports": [443, 8443]}, {}, [8443, 7443]),
+                                         (used, {"quorate_coordinator_former_ports": []}, None)):
+        content = base64.b64encode(json.dumps({"door": installed}).encode()).decode()
+        equal(files(quorate_coordinator_installed={"content": content}, **variables)["door"].get("former_ports"), former, f"after {installed}")
 
     (ca, cert, key), port = certificates(lab), free_port()
     door = files(quorate_coordinator_certificate=read(cert), quorate_coordinator_certificate_key=read(key))["door"]

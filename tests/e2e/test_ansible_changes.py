@@ -91,13 +91,16 @@ def stage_again(fleet):
 
 
 def stage_port(fleet):
-    """the coordinator gets another port, and all probes vote there"""
+    """the coordinator gets another port, the probes follow by themselves, and the old port stays open until it is closed"""
     fleet.variables["quorate_coordinator_listen"] = "0.0.0.0:7443"
-    fleet.run("port", "site")
+    fleet.run("port", "site", "--tags", "coordinator")
+    wait_for(lambda: all(json.loads(read(host.root + "/var/lib/quorate-probe/coordinator.json"))["addresses"] == [f"{fleet.coordinator.address}:7443"]
+                         for host in (fleet.debian, fleet.other)) or None, "probes that have moved")
+    equal(fleet.run("moved", "site").sum("changed"), 0, "changes after the move")
+    check(fleet.coordinator.sh("ss -Htln sport = :443"), "the old port was closed")
+    fleet.run("close", "site", "--tags", "coordinator", quorate_coordinator_former_ports=[])
     fleet.wait_votes()
     equal(fleet.coordinator.sh("ss -Htln sport = :443"), "", "listeners on the old port")
-    for host in (fleet.debian, fleet.other):
-        equal(json.loads(read(host.root + "/var/lib/quorate-probe/coordinator.json"))["addresses"], [f"{fleet.coordinator.address}:7443"], host.name)
 
 
 def stage_rollback(fleet):

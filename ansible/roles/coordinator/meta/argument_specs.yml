@@ -10,6 +10,12 @@ argument_specs:
         description: Address and port of its one door. C([::]) means IPv4 and IPv6. Below 1024 the unit gets the capability for it.
         type: str
         default: "[::]:443"
+      quorate_coordinator_former_ports:
+        description:
+          - Ports that stay open after the port has changed, so that probes learn the new one. C([]) closes them.
+          - By default the other ports of the installed configuration.
+        type: list
+        elements: int
       quorate_coordinator_addresses:
         description:
           - The doors of all coordinators as probes reach them, each as C(HOST:PORT).

@@ -17,6 +17,13 @@
 - name: The rest, when the package is there (in check mode it may not be)
   when: not (ansible_check_mode and "none" in quorate_packages_plan.diff.before.values())
   block:
+    - name: Read the installed configuration
+      ansible.builtin.slurp:
+        src: /etc/quorate/coordinator.yml
+      register: quorate_coordinator_installed
+      failed_when: false # a coordinator needs no file
+      no_log: true # it may contain secrets of channels
+
     - name: Prepare the common store
       ansible.builtin.include_tasks: store.yml
       when: quorate_coordinator_store | length > 0

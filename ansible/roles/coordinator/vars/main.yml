@@ -1,5 +1,12 @@
 ---
 quorate_coordinator_port: "{{ quorate_coordinator_listen | split(':') | last }}"
+# The ports of the installed configuration, which probes and enrolment keys may still use. One without addresses is the package's example.
+quorate_coordinator_installed_door: >-
+  {{ (quorate_coordinator_installed.content | default('') | b64decode | from_yaml | default({}, true)).door | default({}, true) }}
+quorate_coordinator_open_ports: >-
+  {{ [quorate_coordinator_installed_door.former_ports | default([], true), quorate_coordinator_installed_door.listen | default('') | split(':') | last]
+     | flatten | map('int') | select | unique | list if quorate_coordinator_installed_door.addresses is defined else [] }}
+quorate_coordinator_lowest_port: "{{ (quorate_coordinator_former_ports + [quorate_coordinator_port]) | map('int') | min }}"
 # All coordinators. The first one has the keys that the others get.
 quorate_coordinator_hosts: >-
   {{ groups['quorate_coordinator'] if inventory_hostname in groups['quorate_coordinator'] | default([]) else [inventory_hostname] }}
@@ -13,6 +20,7 @@ quorate_coordinator_doors: >-
   {{ doors }}
 quorate_coordinator_config: >-
   {{ {'door': {'listen': quorate_coordinator_listen, 'addresses': quorate_coordinator_addresses}, 'url': quorate_coordinator_url}
+     | combine({'door': {'former_ports': quorate_coordinator_former_ports}} if quorate_coordinator_former_ports else {}, recursive=true)
      | combine({'door': {'acme': quorate_coordinator_acme}} if quorate_coordinator_acme else {}, recursive=true)
      | combine({'door': {'certificate': '/etc/quorate/ansible-door.crt'}} if quorate_coordinator_certificate else {}, recursive=true)
      | combine({'door': {'key': '/etc/quorate/ansible-door.key'}} if quorate_coordinator_certificate_key else {}, recursive=true)
@@ -41,7 +49,7 @@ quorate_coordinator_files:
   - path: "{{ quorate_coordinator_drop_ins }}/store.conf"
     content: "{{ lookup('ansible.builtin.template', 'store.conf.j2') if quorate_coordinator_store_password else '' }}"
   - path: "{{ quorate_coordinator_drop_ins }}/port.conf"
-    content: "{{ lookup('ansible.builtin.template', 'port.conf.j2') if quorate_coordinator_port | int < 1024 else '' }}"
+    content: "{{ lookup('ansible.builtin.template', 'port.conf.j2') if quorate_coordinator_lowest_port | int < 1024 else '' }}"
 quorate_coordinator_libraries: "{{ ['libpq5'] if quorate_coordinator_store else [] }}"
 # The files of each transaction. Files alone are applied one after the other, so that two of them may have the same monitor.
 quorate_coordinator_transactions: >-

@@ -21,8 +21,8 @@ quorate_probe_files:
   - path: "{{ quorate_probe_drop_ins }}/egress.conf"
     content: "{{ lookup('ansible.builtin.template', 'egress.conf.j2') if quorate_probe_egress else '' }}"
 
-# New addresses of the coordinator are written into the probe's state. Joining again would revoke its token before the new address
-# is known to work.
+# A probe learns new addresses from the coordinator. If it has not, because the old address is gone or its version is too old, they are
+# written into its state. Joining again would revoke its token before the new address is known to work.
 quorate_probe_join_file: /var/lib/quorate-probe/coordinator.json
 quorate_probe_here: "{{ quorate_probe_joined.stdout | default('{}', true) | from_json }}"
 quorate_probe_announced: >-
