@@ -181,6 +181,7 @@ def test_dashboard_night(lab: Lab) -> None:
     browser.click("h1 a")
     browser.wait_text(".regions", "status 200")
     look(browser, "monitor")
+    browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/probes']")
     browser.wait_text("h1", "All 3 probes vote")
     look(browser, "probes")

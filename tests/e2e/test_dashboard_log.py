@@ -4,6 +4,7 @@ from browser import Browser
 from lab import Lab
 from needs import needs
 from test_dashboard import log_in
+from ui_notifications import open_settings
 
 
 @needs("browser", seconds=30)
@@ -14,7 +15,6 @@ def test_dashboard_log(lab: Lab) -> None:
     coordinator.api.must("PUT", "/api/v1/organizations/acme", {"title": "<b>ACME</b> Ltd.", "people_days": 30})
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
-    browser.click("nav a[href='/settings']")
-    browser.click("nav a[href='/settings/log']")
+    open_settings(browser, "log")
     for words in ("title: ACME → <b>ACME</b> Ltd.", "people_days: – → 30"):
         browser.wait_text("[aria-labelledby=audit]", words, 60)

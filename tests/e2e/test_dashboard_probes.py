@@ -36,6 +36,7 @@ def test_dashboard_probes(lab: Lab) -> None:
     lab.monitor(c, "shop", "tcp", "127.0.0.1:9")
     browser.wait_run("the second step", DONE, "done,done,")
 
+    browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/probes']")
     browser.click("a[href='/probes/tokyo-1']")
     press(browser, "Drain")
@@ -59,7 +60,6 @@ def test_dashboard_probes(lab: Lab) -> None:
     for words in ("Remove", "Remove: really?"):
         press(browser, words)
     browser.wait_text("h1", "2 probes", 60)
-    browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/settings/regions']")
     for words in ("Remove", "Remove: really?"):
         press(browser, words, row="tokyo")

@@ -142,6 +142,7 @@ def test_dashboard_begin(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     browser.wait_text("h1", "No monitors yet", 60)
+    browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/probes']")
     browser.wait_text("h1", "No probe is registered yet")
     lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")

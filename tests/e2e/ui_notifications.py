@@ -2,9 +2,15 @@
 """What a user does in the dashboard to be notified. Each step begins on any page, in English, and ends on its list."""
 from browser import Browser, fill, press
 
+# The tab of a group leads to its first page; these pages are behind it.
+TABS = {"/probes": ("regions", "enrolment-keys"), "/settings/files": ("secrets", "shared-graphs", "organizations", "log")}
+
 
 def open_settings(browser: Browser, page: str) -> None:
     browser.click("header nav a[href='/settings']")
+    for tab, pages in TABS.items():
+        if page in pages:
+            browser.click(f"nav.section a[href='{tab}']")
     browser.click(f"nav.section a[href='/settings/{page}']")
 
 

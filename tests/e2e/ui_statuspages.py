@@ -4,7 +4,6 @@ from browser import Browser, fill, open_details, press
 
 
 def open_status_pages(browser: Browser) -> None:
-    browser.click("nav a[href='/settings']")
     browser.click("nav a[href='/settings/status-pages']")
 
 

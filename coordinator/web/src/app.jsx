@@ -2,7 +2,7 @@
 // The frame around all pages: navigation, search, the bar that says when something is wrong with the view itself, and keys.
 import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
-import { logOut, may, session } from './api.js';
+import { logOut, session } from './api.js';
 /** @import { Refused } from './api.js' */
 import { headline } from './headline.js';
 import { clock, duration, lang, speak, t } from './i18n.js';
@@ -10,10 +10,11 @@ import { ReachBar } from './list/reach.jsx';
 import { findSession } from './login/links.js';
 import { Login } from './login/login.jsx';
 import { Overview } from './overview.jsx';
+import { Navigation } from './frame/navigation.jsx';
 import { LazyPage } from './frame/page.jsx';
 import { findPage } from './pages.js';
 import { followAddress, go, place, where } from './place.js';
-import { alerts, heardAt, monitors, now, ready, stale, start, status } from './store.js';
+import { heardAt, monitors, now, ready, stale, start, status } from './store.js';
 
 const query = new URLSearchParams(location.search);
 const usual = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
@@ -76,37 +77,6 @@ function Banner() {
       {t('hold')}
     </p>
   ) : null;
-}
-
-function Navigation() {
-  const path = place.value.pathname;
-  /** @param {boolean} is @returns {'page' | undefined} */
-  const here = (is) => (is ? 'page' : undefined);
-  return (
-    <nav aria-label={t('menu')}>
-      <a href="/" aria-current={here(path === '/')}>
-        {t('overview')}
-      </a>
-      <a href="/alerts" aria-current={here(path.startsWith('/alerts'))}>
-        {t('alerts')}
-        {alerts.value.length > 0 && <b>{alerts.value.length}</b>}
-      </a>
-      <a href="/probes" aria-current={here(path.startsWith('/probes'))}>
-        {t('probes')}
-      </a>
-      <a href="/reports" aria-current={here(path.startsWith('/reports'))}>
-        {t('reports')}
-      </a>
-      <a href="/settings" aria-current={here(path.startsWith('/settings'))}>
-        {t('settings')}
-      </a>
-      {may('editor') && (
-        <a href="/new" class="add" aria-current={here(path === '/new')}>
-          {t('new')}
-        </a>
-      )}
-    </nav>
-  );
 }
 
 /** @param {string} q */

@@ -7,6 +7,8 @@ import { may, session } from './api.js';
  * @property {string} path A segment that begins with a colon is passed to the component as the property of that name.
  * @property {() => Promise<import('preact').ComponentType<any>>} load
  * @property {string} [title] The key of the page's name. A page with a name is listed in the navigation of its section.
+ * @property {string} [group] The key of the name of the tab that it shares with other pages.
+ * @property {string} [section] The address of its entry in the main navigation; by default the first segment of PATH.
  * @property {() => boolean} [shown] Whether the navigation lists the page for this session. The API enforces the rights.
  * @property {boolean} [open] The page needs no login.
  */
@@ -25,41 +27,69 @@ export const PAGES = [
   { path: '/alerts', load: () => import('./alerts.jsx').then((m) => m.Alerts) },
   { path: '/alerts/:id', load: () => import('./details.js').then((m) => m.Alert) },
 
-  { path: '/probes', load: () => import('./probes/probes.jsx').then((m) => m.Probes) },
-  { path: '/probes/:name', load: () => import('./management.js').then((m) => m.ProbePage) },
+  { path: '/settings/status-pages', section: '/settings/status-pages', load: () => import('./management.js').then((m) => m.StatusPages) },
 
   { path: '/reports', title: 'report_monthly', load: () => import('./management.js').then((m) => m.Monthly) },
   { path: '/reports/slos', title: 'slos', load: () => import('./management.js').then((m) => m.Objectives) },
   { path: '/reports/exclusions', title: 'exclusions', load: () => import('./management.js').then((m) => m.Exclusions) },
   { path: '/reports/seals', title: 'seals', load: () => import('./management.js').then((m) => m.Seals) },
 
-  { path: '/settings/channels', title: 's_channels', load: () => import('./management.js').then((m) => m.Channels) },
-  { path: '/settings/routes', title: 's_ways', load: () => import('./management.js').then((m) => m.Routes) },
-  { path: '/settings/on-call', title: 'rota_title', load: () => import('./management.js').then((m) => m.OnCall) },
+  {
+    path: '/settings/channels',
+    group: 's_notifications',
+    title: 's_channels',
+    load: () => import('./management.js').then((m) => m.Channels),
+  },
+  { path: '/settings/routes', group: 's_notifications', title: 's_ways', load: () => import('./management.js').then((m) => m.Routes) },
+  { path: '/settings/on-call', group: 's_notifications', title: 'rota_title', load: () => import('./management.js').then((m) => m.OnCall) },
   { path: '/settings/maintenance', title: 'maintenance', load: () => import('./management.js').then((m) => m.Maintenance) },
-
-  { path: '/settings/status-pages', title: 's_pages', load: () => import('./management.js').then((m) => m.StatusPages) },
 
   { path: '/settings/people', title: 'people', load: () => import('./management.js').then((m) => m.People) },
 
-  { path: '/settings/regions', title: 'probe_regions', load: () => import('./management.js').then((m) => m.Regions), shown: seesAll },
+  {
+    path: '/probes',
+    section: '/settings',
+    group: 'probes',
+    title: 'probes',
+    load: () => import('./probes/probes.jsx').then((m) => m.Probes),
+  },
+  { path: '/probes/:name', section: '/settings', load: () => import('./management.js').then((m) => m.ProbePage) },
+  {
+    path: '/settings/regions',
+    group: 'probes',
+    title: 'probe_regions',
+    load: () => import('./management.js').then((m) => m.Regions),
+    shown: seesAll,
+  },
   {
     path: '/settings/enrolment-keys',
+    group: 'probes',
     title: 'enrol_title',
     load: () => import('./management.js').then((m) => m.EnrolmentKeys),
     shown: () => may('operator'),
   },
 
-  { path: '/settings/shared-graphs', title: 'share_all', load: () => import('./management.js').then((m) => m.SharedGraphs) },
-
-  { path: '/settings/files', title: 'files_title', load: () => import('./management.js').then((m) => m.Files) },
-  { path: '/settings/secrets', title: 'secret_title', load: () => import('./management.js').then((m) => m.Secrets) },
+  { path: '/settings/files', group: 's_advanced', title: 'files_title', load: () => import('./management.js').then((m) => m.Files) },
+  { path: '/settings/secrets', group: 's_advanced', title: 'secret_title', load: () => import('./management.js').then((m) => m.Secrets) },
+  {
+    path: '/settings/shared-graphs',
+    group: 's_advanced',
+    title: 'share_all',
+    load: () => import('./management.js').then((m) => m.SharedGraphs),
+  },
   {
     path: '/settings/organizations',
+    group: 's_advanced',
     title: 's_organizations',
     load: () => import('./management.js').then((m) => m.Organizations),
   },
-  { path: '/settings/log', title: 's_audit', load: () => import('./management.js').then((m) => m.Log), shown: () => may('admin') },
+  {
+    path: '/settings/log',
+    group: 's_advanced',
+    title: 's_audit',
+    load: () => import('./management.js').then((m) => m.Log),
+    shown: () => may('admin'),
+  },
 ];
 
 /** The page at PATHNAME, and the values of its segments. @param {string} pathname */
@@ -78,5 +108,8 @@ export function findPage(pathname) {
   return null;
 }
 
+/** @param {Page} page */
+export const sectionOf = (page) => page.section ?? `/${page.path.split('/')[1]}`;
+
 /** The pages that the navigation of a section lists. @param {string} section such as /settings */
-export const pagesOf = (section) => PAGES.filter((p) => p.title && `${p.path}/`.startsWith(`${section}/`) && (p.shown?.() ?? true));
+export const pagesOf = (section) => PAGES.filter((p) => p.title && sectionOf(p) === section && (p.shown?.() ?? true));

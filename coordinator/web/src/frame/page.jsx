@@ -4,6 +4,7 @@ import { useAnswer } from '../answer.js';
 import { t } from '../i18n.js';
 import { findPage, pagesOf } from '../pages.js';
 import { place } from '../place.js';
+import { Tabs } from './navigation.jsx';
 /** @import { ComponentType } from 'preact' */
 /** @import { Page } from '../pages.js' */
 
@@ -27,21 +28,6 @@ function Loaded({ page, props }) {
   );
 }
 
-/** @param {{ section: string, current: Page }} props */
-function Section({ section, current }) {
-  const pages = pagesOf(section);
-  const holder = pages.findLast((p) => `${current.path}/`.startsWith(`${p.path}/`));
-  return pages.length < 2 ? null : (
-    <nav class="section" aria-label={t(section.slice(1))}>
-      {pages.map((p) => (
-        <a key={p.path} href={p.path} aria-current={p === holder ? 'page' : undefined}>
-          {t(p.title ?? '')}
-        </a>
-      ))}
-    </nav>
-  );
-}
-
 export function LazyPage() {
   const path = place.value.pathname;
   // The address of a section without a page of its own leads to its first page.
@@ -57,7 +43,7 @@ export function LazyPage() {
     );
   return (
     <>
-      <Section section={`/${path.split('/')[1]}`} current={found.page} />
+      <Tabs current={found.page} />
       <Loaded key={path} {...found} />
     </>
   );

@@ -4,4 +4,6 @@ export default {
   copy: 'Copy',
   copied: 'Copied',
   reload: 'Reload',
+  s_notifications: 'Notifications',
+  s_advanced: 'Advanced',
 };

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: MIT
+"""The navigation of the dashboard, and its words."""
+from browser import Browser
+from lab import Lab, check, equal
+from needs import needs
+from test_dashboard import log_in, look, speak
+
+# Each released address, and the entries that are marked on its page, from the main navigation down.
+PLACES = {
+    "/settings": "Settings › Notifications › Channels",
+    "/settings/channels": "Settings › Notifications › Channels",
+    "/settings/routes": "Settings › Notifications › Routes",
+    "/settings/on-call": "Settings › Notifications › On-call",
+    "/settings/maintenance": "Settings › Maintenance",
+    "/settings/people": "Settings › People",
+    "/probes": "Settings › Probes › Probes",
+    "/settings/regions": "Settings › Probes › Regions",
+    "/settings/enrolment-keys": "Settings › Probes › Enrolment keys",
+    "/settings/status-pages": "Status pages",
+    "/reports/slos": "Reports › SLOs",
+    "/settings/files": "Settings › Advanced › Files and defaults",
+    "/settings/secrets": "Settings › Advanced › Secrets",
+    "/settings/shared-graphs": "Settings › Advanced › Shared graphs",
+    "/settings/log": "Settings › Advanced › Audit log",
+    "/settings/organizations": "Settings › Advanced › Organizations",
+}
+
+
+def visit(browser: Browser, path: str) -> None:
+    """Shows the page at PATH without loading the dashboard again."""
+    browser.run("history.pushState(null, '', arguments[0]); dispatchEvent(new PopStateEvent('popstate'))", path)
+
+
+@needs("browser", seconds=30)
+def test_dashboard_navigation(lab: Lab) -> None:
+    """Every address has its place in the navigation. On a phone, the sections and the groups of the settings take one row each."""
+    coordinator = lab.coordinator().start()
+    browser = Browser(lab)
+    log_in(lab, coordinator, browser)
+    for path, place in PLACES.items():
+        visit(browser, path)
+        browser.wait_run(f"{path} at {place}", """return Boolean(document.querySelector('main h1:not(.unseen)')) &&
+            [...document.querySelectorAll('nav a[aria-current]')].map((a) => a.textContent).join(' › ') === arguments[0]""", place)
+    groups = browser.run("return [...document.querySelector('nav.section').children].map((a) => a.textContent)")
+    equal(groups, ["Notifications", "Maintenance", "People", "Probes", "Advanced"], "the groups of the settings")
+    look(browser, "navigation")
+    browser.resize(390)
+    for language in ("ja", "en"):
+        speak(browser, language)
+        for nav in ("header nav", "nav.section"):
+            check(browser.run("const nav = document.querySelector(arguments[0]); return nav.offsetHeight < 2 * nav.firstChild.offsetHeight - 4", nav),
+                  f"{nav} has one row in {language}")
