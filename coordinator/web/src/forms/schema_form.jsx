@@ -3,8 +3,9 @@
 import { Fragment } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Problem } from '../form.jsx';
-import { has, t } from '../i18n.js';
+import { has, lang, t } from '../i18n.js';
 import { Control, Group, Pairs } from './controls.jsx';
+import { describe, endsOf } from './help.js';
 import { exists, formOf, hasRedacted, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, Refusal, Schema } from './types' */
@@ -21,8 +22,9 @@ const join = (a, b) => (a && b ? `${a}.${b}` : a || b);
 
 /** The most specific text of the catalogue for the field NAME. @param {string} prefix @param {string} name */
 function lookUp(prefix, name) {
-  const words = name.split('.');
-  const key = words.map((_, i) => prefix + words.slice(i).join('.')).find(has);
+  const key = endsOf(name)
+    .map((end) => prefix + end)
+    .find(has);
   return key && t(key);
 }
 
@@ -36,7 +38,7 @@ export const labelOf = (name) =>
 
 /** @param {string} name @param {Schema} schema */
 function hintOf(name, schema) {
-  const text = lookUp('h_', name) ?? schema.description?.replace(/ ?Only of:.*/, '');
+  const text = lookUp('h_', name) ?? describe(name, schema, lang.value);
   const format = schema.format === 'date-time' ? 'form_local_time' : schema.items?.type === 'string' && 'form_lines';
   return [text, format && t(format)].filter(Boolean).join(' ');
 }
@@ -172,8 +174,8 @@ export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ..
   const front = [...new Set([...(first ?? Object.keys(schema.properties ?? {})), ...(schema.required ?? [])])];
   /** @type {Context} */
   const c = {
-    words: typeof wanted === 'string' ? wanted : '',
     ...options,
+    words: join(formOf(plain, value) ?? '', options.words ?? (typeof wanted === 'string' ? wanted : '')), // such as telegram.channels
     variant: value?.[schema['x-selector'] ?? ''],
     taken: [...front, ...Object.values(parts).flat()],
   };
