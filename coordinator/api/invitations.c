@@ -43,7 +43,7 @@ static const struct field request_fields[] = {
 	 .doc = "The name of the person or screen, and of the API key that it gets."},
 	{.name = "role", .type = FIELD_ENUM, .offset = OF(role), .names = role_names, .fallback = "\"viewer\"",
 	 .doc = "The role of that key."},
-	{.name = "organizations", .type = FIELD_STRINGS, .offset = OF(organizations), .max = 256,
+	{.name = "organizations", .type = FIELD_STRINGS, .refers = "organization", .offset = OF(organizations), .max = 256,
 	 .doc = "The organizations that it sees; those of the inviter if omitted."},
 	{.name = "wall", .type = FIELD_BOOL, .offset = OF(wall),
 	 .doc = "For a wall screen: the session is read-only, and lasts until it is revoked."},

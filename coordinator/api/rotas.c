@@ -32,6 +32,7 @@ struct take_over {
 static const struct field take_over_fields[] = {
 	{.name = "who",
 		.type = FIELD_STRING,
+		.refers = "member",
 		.offset = OF(who),
 		.flags = FIELD_REQUIRED,
 		.min = 1,

@@ -27,17 +27,17 @@ struct coverage {
 /* The rows of a struct coverage that begins AT bytes behind the beginning of the object that a schema describes. */
 /* clang-format off */
 #define COVERAGE_CRITERIA_FIELDS(at) \
-	{.name = "monitors", .type = FIELD_STRINGS, .offset = (at) + offsetof(struct coverage, monitors), .max = COVERAGE_NAMES_MAX, \
+	{.name = "monitors", .type = FIELD_STRINGS, .refers = "monitor", .offset = (at) + offsetof(struct coverage, monitors), .max = COVERAGE_NAMES_MAX, \
 	 .doc = "These monitors, by name, external_id or id."}, \
-	{.name = "services", .type = FIELD_STRINGS, .offset = (at) + offsetof(struct coverage, services), .max = COVERAGE_NAMES_MAX, \
+	{.name = "services", .type = FIELD_STRINGS, .refers = "service", .offset = (at) + offsetof(struct coverage, services), .max = COVERAGE_NAMES_MAX, \
 	 .doc = "The monitors of these services."}, \
-	{.name = "labels", .type = FIELD_PAIRS, .offset = (at) + offsetof(struct coverage, labels), .max = LABELS_MAX, \
+	{.name = "labels", .type = FIELD_PAIRS, .refers = "label", .offset = (at) + offsetof(struct coverage, labels), .max = LABELS_MAX, \
 	 .doc = "The monitors that have all of these labels."}, \
 	{.name = "match", .type = FIELD_ENUM, .offset = (at) + offsetof(struct coverage, match), .flags = FIELD_SPARSE, \
 	 .names = coverage_match_names, .fallback = "\"any\"", \
 	 .doc = "Whether a monitor must match all of monitors, services and labels that are given, or any of them."}
 #define COVERAGE_FIELDS(at) \
-	{.name = "organization", .type = FIELD_STRING, .offset = (at) + offsetof(struct coverage, organization), \
+	{.name = "organization", .type = FIELD_STRING, .refers = "organization", .offset = (at) + offsetof(struct coverage, organization), \
 	 .min = 1, .max = ORGANIZATION_MAX_BYTES, .doc = "All monitors of this organization; with names below, only those of them."}, \
 	COVERAGE_CRITERIA_FIELDS(at)
 /* clang-format on */

@@ -37,9 +37,9 @@ static const struct field key_fields[] = {
 	{.name = "role", .type = FIELD_ENUM, .offset = OF(role), .names = role_names, .fallback = "\"viewer\"",
 	 .doc = "viewer reads; responder also acts on alerts and plans maintenance; editor also changes monitors; admin also "
 		"manages keys and secrets; operator everything. An admin of all organizations is an operator."},
-	{.name = "organization", .type = FIELD_STRING, .offset = OF(organization), .min = 1, .max = ORGANIZATION_MAX_BYTES,
+	{.name = "organization", .type = FIELD_STRING, .refers = "organization", .offset = OF(organization), .min = 1, .max = ORGANIZATION_MAX_BYTES,
 	 .check = organization_check, .doc = "The only organization whose objects it sees; all if omitted."},
-	{.name = "organizations", .type = FIELD_STRINGS, .offset = OF(organizations), .max = SEVERAL_MAX,
+	{.name = "organizations", .type = FIELD_STRINGS, .refers = "organization", .offset = OF(organizations), .max = SEVERAL_MAX,
 	 .check = fence_check_organizations, .doc = "The organizations whose things it sees, if there are several."},
 	{.name = "networks", .type = FIELD_STRINGS, .offset = OF(networks), .max = 64, .check = fence_check_allow,
 	 .doc = "Networks (CIDR) from which it may be used; everywhere if omitted."},

@@ -67,6 +67,7 @@ static const struct field fields[] = {
 		.doc = "With every: the time of the day, such as 02:00."},
 	{.name = "zone",
 		.type = FIELD_STRING,
+		.refers = "time_zone",
 		.offset = OF(zone),
 		.min = 1,
 		.max = 64,

@@ -69,7 +69,7 @@ static const struct field organization_fields[] = {
 	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .min = 1, .max = 128, .doc = "Name for people, for example ACME Ltd."},
 	{.name = "language", .type = FIELD_ENUM, .offset = OF(language), .names = language_names, .fallback = "\"en\"",
 	 .doc = "Of explanations that are read with its keys."},
-	{.name = "time_zone", .type = FIELD_STRING, .offset = OF(time_zone), .min = 1, .max = 64,
+	{.name = "time_zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(time_zone), .min = 1, .max = 64,
 	 .doc = "The IANA time zone of its people, such as Asia/Tokyo; UTC if omitted."},
 	{.name = "contacts", .type = FIELD_STRINGS, .offset = OF(contacts), .max = 32, .doc = "Contacts: names, addresses, phone numbers."},
 	{.name = "people_days", .type = FIELD_INT, .offset = OF(people_days), .min = 1, .max = 3650,

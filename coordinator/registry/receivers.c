@@ -126,7 +126,7 @@ static const struct field_custom sources_custom = {
 static const struct field group_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .check = registry_check_name, .doc = "Unique among the groups, rotas and channels of the organization."},
-	{.name = "members", .type = FIELD_STRINGS, .offset = OF(members), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
+	{.name = "members", .type = FIELD_STRINGS, .refers = "member", .offset = OF(members), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
 	 .doc = "Names of channels, and of other groups."},
 };
 #undef OF
@@ -137,7 +137,7 @@ static const struct schema group_schema = {.name = "group",
 static const struct field step_fields[] = {
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .flags = FIELD_REQUIRED, .min = 1000, .max = ROUTE_AFTER_MAX_MS,
 	 .doc = "How long after the step before."},
-	{.name = "to", .type = FIELD_STRINGS, .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
+	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
 	 .doc = "Names of channels, groups and rotas."},
 };
 #undef OF
@@ -150,9 +150,9 @@ static const struct field route_fields[] = {
 	 .check = registry_check_name, .doc = "Unique among the routes of the organization."},
 	{.name = "default", .type = FIELD_BOOL, .offset = OF(fallback), .fallback = "false",
 	 .doc = "For alerts that no other route matches. One route may be the default."},
-	{.name = "services", .type = FIELD_STRINGS, .offset = OF(services), .max = RECEIVERS_MAX,
+	{.name = "services", .type = FIELD_STRINGS, .refers = "service", .offset = OF(services), .max = RECEIVERS_MAX,
 	 .doc = "Only alerts of monitors of these services."},
-	{.name = "labels", .type = FIELD_PAIRS, .offset = OF(labels), .max = LABELS_MAX,
+	{.name = "labels", .type = FIELD_PAIRS, .refers = "label", .offset = OF(labels), .max = LABELS_MAX,
 	 .doc = "Only alerts of monitors that have all of these labels."},
 	{.name = "kinds", .type = FIELD_STRINGS, .offset = OF(kinds), .max = ALERT_KIND_COUNT, .check = check_kinds,
 	 .doc = "Only these kinds of alerts."},
@@ -167,9 +167,9 @@ static const struct field route_fields[] = {
 	 .doc = "With every: when the time begins, such as 18:00."},
 	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = 60000, .max = RECURRENCE_FOR_MAX_MS,
 	 .doc = "With every: how long it lasts by the local clock, so 18:00 for 15h always ends at 09:00."},
-	{.name = "zone", .type = FIELD_STRING, .offset = OF(zone), .min = 1, .max = 64,
+	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
 	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is the one of the organization."},
-	{.name = "to", .type = FIELD_STRINGS, .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
+	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
 	 .doc = "Names of channels, groups and rotas."},
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0, .max = ROUTE_AFTER_MAX_MS, .fallback = "\"0s\"",
 	 .doc = "They get the alert after this time, if it is still open and not acknowledged."},

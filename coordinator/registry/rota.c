@@ -54,7 +54,7 @@ static int check_at(const void *value, const char **why)
 // clang-format off
 #define OF(member) offsetof(struct rota_exception, member)
 static const struct field exception_fields[] = {
-	{.name = "who", .type = FIELD_STRING, .offset = OF(who), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
+	{.name = "who", .type = FIELD_STRING, .refers = "member", .offset = OF(who), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .doc = "The channel or group that is on call instead."},
 	{.name = "from", .type = FIELD_TIME, .offset = OF(from_wall_ms), .flags = FIELD_REQUIRED, .doc = "When this begins."},
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .flags = FIELD_REQUIRED, .doc = "When it ends."},
@@ -70,7 +70,7 @@ static const struct schema exception_schema = {.name = "exception",
 static const struct field rota_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .check = registry_check_name, .doc = "Unique among the rotas, groups and channels of the organization."},
-	{.name = "members", .type = FIELD_STRINGS, .offset = OF(members), .flags = FIELD_REQUIRED, .min = 1, .max = RECEIVERS_MAX,
+	{.name = "members", .type = FIELD_STRINGS, .refers = "member", .offset = OF(members), .flags = FIELD_REQUIRED, .min = 1, .max = RECEIVERS_MAX,
 	 .doc = "The people in the order of their turns: names of channels, and of groups."},
 	{.name = "from", .type = FIELD_STRING, .offset = OF(from), .flags = FIELD_REQUIRED, .min = 1, .max = 10, .check = check_day,
 	 .doc = "The day on which a shift of the first member begins, such as 2026-01-05."},
@@ -78,7 +78,7 @@ static const struct field rota_fields[] = {
 	 .check = check_turn, .doc = "How long a turn lasts: whole days or weeks."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at, .fallback = "\"09:00\"",
 	 .doc = "The time of the day at which the next one takes over."},
-	{.name = "zone", .type = FIELD_STRING, .offset = OF(zone), .min = 1, .max = 64,
+	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
 	 .doc = "The IANA time zone of that time; the default is the one of the organization."},
 	{.name = "exceptions", .type = FIELD_LIST, .offset = OF(exceptions), .sub = &exception_schema, .max = ROTA_EXCEPTIONS_MAX,
 	 .doc = "Who takes over from whom, and when. Of several for the same time, the last one "

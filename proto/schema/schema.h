@@ -110,6 +110,9 @@ struct field {
 	/* What is accepted, in words; NULL: made from type, min, max and names. */
 	const char *accepts;
 	const char *doc; /* one sentence for documentation */
+	/* The kind of thing that the value names, such as "monitor" or "time_zone"; NULL: none. It is "x-refers-to" in the JSON
+	 * Schema, and makes the dashboard offer a list. The kinds are in coordinator/web/src/forms/references.js. */
+	const char *refers;
 	/* LIST: converts a word of a command line to an item, a new reference. NULL: items are
 	 * written as YAML. */
 	json_t *(*word)(const char *text);

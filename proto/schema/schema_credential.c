@@ -20,6 +20,7 @@
 static const struct field credential_fields[] = {
 	{.name = "secret",
 		.type = FIELD_STRING,
+		.refers = "secret",
 		.offset = offsetof(struct credential, secret),
 		.flags = FIELD_REQUIRED,
 		.min = 1,

@@ -130,6 +130,8 @@ static json_t *describe_field(const struct field *f, const struct field *selecto
 		set(out, "description", json_string(text));
 	if (f->variants != 0 && selector != NULL)
 		set(out, "x-only", variant_names(f, selector));
+	if (f->refers != NULL)
+		set(out, "x-refers-to", json_string(f->refers));
 	if (fallback != NULL)
 		set(out, "default", fallback);
 	if ((f->flags & FIELD_READONLY) != 0)

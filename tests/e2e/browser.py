@@ -194,8 +194,18 @@ def remove_row(browser: Browser, within: str, row: str) -> None:
 
 
 def fill(browser: Browser, label: str, value: str) -> None:
-    """Writes VALUE into the first field with this LABEL."""
+    """Writes VALUE into the first field with this LABEL. For a picker, see pick()."""
     browser.wait_run(f"the field {label!r}", """const label = [...document.querySelectorAll('label')].find((x) => x.textContent === arguments[0] && x.checkVisibility());
         if (!label) return false;
         const field = document.getElementById(label.htmlFor); field.value = arguments[1];
         field.dispatchEvent(new Event(field.matches('select') ? 'change' : 'input', { bubbles: true })); return true""", label, value)
+
+
+def pick(browser: Browser, label: str, *names: str) -> None:
+    """Searches the first picker with this LABEL for each of NAMES, and clicks the entry. Fails if the list does not offer it."""
+    for name in names:
+        fill(browser, label, name)
+        browser.wait_run(f"{name!r} in the list of {label!r}", """const [label, name] = arguments;
+            const list = [...document.querySelectorAll('[role=listbox]')].find((x) => x.ariaLabel === label);
+            const found = [...list?.children ?? []].find((x) => x.firstChild.textContent === name);
+            found?.click(); return Boolean(found)""", label, name)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Enrolment keys in the dashboard."""
-from browser import Browser, fill, press, remove_row
+from browser import Browser, fill, pick, press, remove_row
 from lab import Lab, wait_for
 from needs import needs
 from test_dashboard import log_in, look
@@ -16,7 +16,7 @@ def test_dashboard_enrolment(lab: Lab) -> None:
     log_in(lab, c, browser)
     browser.open(f"http://127.0.0.1:{c.port}/settings/enrolment-keys?new=1")
     fill(browser, "Name", "group")
-    fill(browser, "Region", "cloud")
+    pick(browser, "Region", "cloud")
     press(browser, "Create")
     browser.wait_text("main", "QUORATE_JOIN=quorate-enrol-1:", 60)
     browser.wait_text("main", "0 / 20", 60)

@@ -5,7 +5,7 @@ import datetime
 import json
 import os
 
-from browser import Browser, fill, press
+from browser import Browser, fill, pick, press
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from test_clock import noon_of
@@ -38,7 +38,7 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     browser = Browser(lab)
     browser.debug("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
     log_in(lab, c, browser)
-    create_slo(browser, "everything", "50%", "acme")
+    create_slo(browser, "everything", "50%", "ACME <b>Ltd.</b>")
     look(browser, "slos")
     must("DELETE", f"{V1}/objectives/everything")
     browser.click("nav a[href='/reports']")
@@ -58,7 +58,7 @@ def test_dashboard_monthly_report(lab: Lab) -> None:
     browser.click("nav a[href='/reports/seals']")
     press(browser, "Seal a month")
     fill(browser, "Month", "2026-12")
-    fill(browser, "Organization", "acme")
+    pick(browser, "Organization", "ACME <b>Ltd.</b>")
     press(browser, "Create")
     browser.wait_text("main tbody", "December 2026", 60)
     browser.click("nav a[href='/reports/exclusions']")

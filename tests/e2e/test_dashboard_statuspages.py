@@ -24,16 +24,14 @@ def test_dashboard_status_pages(lab: Lab) -> None:
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     open_status_pages(browser)
-    begin_status_page(browser, "acme", "Shop <b>", "shopp")
-    browser.wait_text(".sp-preview", "did you mean 'shop'?", 60)
-    fill(browser, "Monitors", "shop")
+    begin_status_page(browser, "acme", "Shop <b>", "shop")
     browser.wait_run("the preview", f"return {FRAME}?.querySelector('h3')?.textContent === 'Shop <b>'")
     open_details(browser, "Appearance")
     fill(browser, "Color", "#0b5fff")
     browser.run(CHOOSE_NOISE)
     browser.wait_run("the logo in the preview", f"return {FRAME}?.querySelector('.b img')?.naturalHeight === 80")
     equal(coordinator.api.get(PAGE).status, 404, "the page before it is created")
-    browser.messages()  # the refusal
+    browser.messages()  # previews of the unfinished form are refused
     look(browser, "status-page-editor")
     press(browser, "Create")
     browser.wait_text("main tbody", "/s/acme", 60)

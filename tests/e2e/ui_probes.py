@@ -2,7 +2,7 @@
 """The steps by which a person adds a probe and an SLO in the dashboard."""
 import re
 
-from browser import Browser, fill, press
+from browser import Browser, fill, pick, press
 from lab import Failure, Lab, equal
 from test_join import Joined
 
@@ -36,6 +36,6 @@ def create_slo(browser: Browser, name: str, target: str, organization: str = "")
     fill(browser, "Name", name)
     fill(browser, "Target", target)
     if organization:
-        fill(browser, "Organization", organization)
+        pick(browser, "Organization", organization)
     press(browser, "Create")
     browser.wait_text("main tbody", name, 60)

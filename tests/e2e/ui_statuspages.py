@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """What a user does with status pages in the dashboard."""
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, open_details, pick, press
 
 
 def open_status_pages(browser: Browser) -> None:
@@ -10,8 +10,9 @@ def open_status_pages(browser: Browser) -> None:
 def begin_status_page(browser: Browser, name: str, component: str, monitor: str) -> None:
     """Fills in the form, from the list of status pages."""
     press(browser, "New status page")
-    for label, value in (("Name", name), ("Public name", component), ("Monitors", monitor)):
-        fill(browser, label, value)
+    fill(browser, "Name", name)
+    fill(browser, "Public name", component)
+    pick(browser, "Monitors", monitor)
 
 
 def add_status_page(browser: Browser, name: str, component: str, monitor: str) -> None:

@@ -133,6 +133,32 @@ static void test_each_reference_has_a_row(void **state UNUSED)
 	}
 }
 
+/* The field of SCHEMA that holds the names of ROW. It may be in the items of a list. */
+static const struct field *field_of(const struct schema *schema, const struct referrer *row)
+{
+	for (size_t i = 0; row->list && i < schema->n_fields; i++)
+		if (schema->fields[i].type == FIELD_LIST && schema->fields[i].offset == row->list) {
+			schema = schema->fields[i].sub;
+			break;
+		}
+	for (size_t i = 0; i < schema->n_fields; i++)
+		if (schema->fields[i].offset == row->names)
+			return &schema->fields[i];
+	return NULL;
+}
+
+/* Without the mark, the dashboard would ask for a typed name. */
+static void test_each_reference_is_marked(void **state UNUSED)
+{
+	for (const struct referrer *one = referrers; one->from; one++) {
+		const struct field *f = field_of(one->from->schema, one);
+
+		if (!f || !f->refers ||
+			!strstr(f->refers, one->to == &monitor_type ? "monitor" : "channel"))
+			fail_msg("'%s' of a %s lacks .refers", one->member, one->from->noun);
+	}
+}
+
 /* A reference prevents nothing if the same request removes it, or keeps it valid. */
 static void test_changes_together(void **state UNUSED)
 {
@@ -162,6 +188,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_reference_and_change),
 		cmocka_unit_test(test_each_reference_has_a_row),
+		cmocka_unit_test(test_each_reference_is_marked),
 		cmocka_unit_test(test_changes_together),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

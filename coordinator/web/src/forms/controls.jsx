@@ -4,9 +4,12 @@ import { useId, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { has, t } from '../i18n.js';
+import { shortName } from '../organizations.js';
+import { Picker } from './picker.jsx';
+import { Reference } from './reference.jsx';
 import { REDACTED, fromText, isCredential, isObject, toText } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
-/** @import { ControlProps, Schema } from './types' */
+/** @import { ControlProps, Option, Schema } from './types' */
 
 /** Texts that may be longer than this get several lines. */
 const LINE_MAX_BYTES = 2048;
@@ -121,7 +124,7 @@ function Credential(props) {
           {value === REDACTED && <option value="-">{t('form_none')}</option>}
           {names.map((name) => (
             <option key={name} value={name}>
-              {t('form_secret', { name })}
+              {t('form_secret', { name: shortName(name) })}
             </option>
           ))}
         </select>
@@ -133,12 +136,24 @@ function Credential(props) {
 /** @param {ControlProps & { attributes: object }} props */
 function Input(props) {
   if (isCredential(props.schema)) return <Credential {...props} />;
+  if (props.schema['x-refers-to']) return <Reference {...props} />;
   if (props.schema.enum || props.schema.type === 'boolean') return <Select {...props} />;
   return <TextInput {...props} />;
 }
 
-/** Any value that is not an object or a list of objects. @param {ControlProps} props */
+/**
+ * Any value that is not an object or a list of objects. A hand-written form gets a picker with a schema such as
+ * { type: 'array', 'x-refers-to': 'monitor' }.
+ * @param {ControlProps} props
+ */
 export const Control = (props) => <Labelled {...props}>{(attributes) => <Input {...props} attributes={attributes} />}</Labelled>;
+
+/** A picker for OPTIONS that the caller has. @param {Omit<ControlProps, 'schema'> & { options: Option[], multiple?: boolean }} props */
+export const Choice = (props) => (
+  <Labelled {...props} schema={{}}>
+    {(attributes) => <Picker {...props} attributes={attributes} />}
+  </Labelled>
+);
 
 /** @param {{ label: string, hint?: string, error?: string, children: ComponentChildren }} props */
 export const Group = ({ label, hint, error, children }) => (

@@ -4,6 +4,7 @@ import { Fragment } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Problem } from '../form.jsx';
 import { has, lang, t } from '../i18n.js';
+import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe, endsOf } from './help.js';
 import { exists, formOf, hasRedacted, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
@@ -39,7 +40,8 @@ export const labelOf = (name) =>
 /** @param {string} name @param {Schema} schema */
 function hintOf(name, schema) {
   const text = lookUp('h_', name) ?? describe(name, schema, lang.value);
-  const format = schema.format === 'date-time' ? 'form_local_time' : schema.items?.type === 'string' && 'form_lines';
+  const format =
+    schema.format === 'date-time' ? 'form_local_time' : schema.items?.type === 'string' && !schema['x-refers-to'] && 'form_lines';
   return [text, format && t(format)].filter(Boolean).join(' ');
 }
 
@@ -107,6 +109,15 @@ function items(c, node, schema, label) {
   );
 }
 
+/** An object cannot be its own parent or member. */
+const NEVER_ITSELF = ['monitor_name', 'member'];
+
+/** Whether NODE asks for an organization although there is nothing to choose. @param {Node} node */
+const isOnlyOrganization = ({ schema, value }) =>
+  schema['x-refers-to'] === 'organization' &&
+  !severalOrganizations.value &&
+  String(value ?? ownOrganization.value) === ownOrganization.value;
+
 /** The field KEY of PARENT. BARE: without a frame of its own. @param {Context} c @param {Node} parent @param {string} key @param {boolean} [bare] @returns {ComponentChildren} */
 function field(c, parent, key, bare) {
   const node = memberOf(c, parent, key);
@@ -115,7 +126,13 @@ function field(c, parent, key, bare) {
   const full = join(c.words ?? '', name),
     own = c.controls?.[name];
   const props = { schema, value, write, label: labelOf(full), hint: hintOf(full, schema), required: parent.schema.required?.includes(key) };
-  if (own) return <Fragment key={name}>{own({ ...props, error: c.refusal.say(path) })}</Fragment>;
+  const scope = {
+    organization: c.organization,
+    except: NEVER_ITSELF.includes(schema['x-refers-to'] ?? '') ? parent.value?.name : undefined,
+  };
+  if (own) return <Fragment key={name}>{own({ ...props, ...scope, error: c.refusal.say(path) })}</Fragment>;
+  if (isOnlyOrganization(node)) return null;
+  if (schema['x-refers-to']) return <Control key={name} {...props} {...scope} error={c.refusal.say(path)} />;
   if (schema.items?.properties && !isCredential(schema))
     return (
       <Group key={name} {...props} error={c.refusal.sayOwn(path)}>
@@ -176,6 +193,8 @@ export function SchemaForm({ schema: wanted, value, write, first, parts = {}, ..
   const c = {
     ...options,
     words: join(formOf(plain, value) ?? '', options.words ?? (typeof wanted === 'string' ? wanted : '')), // such as telegram.channels
+    organization:
+      value?.organization ?? options.organization ?? (schema.properties?.organization?.default ? ownOrganization.value : undefined),
     variant: value?.[schema['x-selector'] ?? ''],
     taken: [...front, ...Object.values(parts).flat()],
   };

@@ -22,6 +22,8 @@ export interface Schema {
   'x-only'?: string[];
   /** Further members of each form. An object has the form whose name is one of its members. */
   'x-forms'?: Record<string, Schema>;
+  /** The kind of thing that the value names: color, or a key of REFERENCES. */
+  'x-refers-to'?: string;
   'x-secret'?: boolean;
   'x-secret-only'?: boolean;
 }
@@ -40,6 +42,29 @@ export interface ControlProps {
   /** undefined removes the member. */
   write: (value: Json) => void;
   error?: string;
+  /** A reference offers only what this organization can use, and never EXCEPT, which is the object's own name. */
+  organization?: string;
+  except?: string;
+}
+
+/** An entry of a picker. NOTE is shown beside the text, and is searched too. */
+export interface Option {
+  value: string;
+  text: string;
+  note?: string;
+}
+
+export interface ReferenceKind {
+  /** The list in the API whose items OPTIONS gets. */
+  path?: string;
+  options: (items: Json[], organization?: string) => Option[];
+  /** Shows a stored value that is not among the options. */
+  nameOf?: (value: string) => string;
+  /** Whether a typed text may become a new value. */
+  creates?: (text: string) => boolean;
+  /** Keys of the catalogue, for an empty input and for an empty list. */
+  placeholder?: string;
+  none?: string;
 }
 
 /** Fields are named by their path without indexes, such as steps.expect.status. */
@@ -55,4 +80,6 @@ export interface FormOptions {
   words?: string;
   /** What precedes the paths in errors, such as routes[2]. */
   at?: string;
+  /** The organization whose objects are offered, if the value does not name one. */
+  organization?: string;
 }

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+// The input for a value that refers to something. Forms get it through <Control>, with a schema that has "x-refers-to".
+import { useMemo } from 'preact/hooks';
+import { useAnswer } from '../answer.js';
+import { get } from '../api.js';
+import { lang, t } from '../i18n.js';
+import { monitors } from '../store.js';
+import { Picker } from './picker.jsx';
+import { REFERENCES } from './references.js';
+/** @import { ControlProps } from './types' */
+
+/** @param {string} path @returns {Promise<any[]>} */
+async function load(path, cursor = '') {
+  const page = await get(cursor ? `${path}?cursor=${encodeURIComponent(cursor)}` : path);
+  return page.next_cursor ? [...page.items, ...(await load(path, page.next_cursor))] : page.items;
+}
+
+/** @param {ControlProps & { attributes: object }} props */
+function Color({ label, value, write, attributes }) {
+  return (
+    <span class="color">
+      <input {...attributes} type="color" value={value ?? '#ffffff'} onInput={(event) => write(event.currentTarget.value)} />
+      <span class={value ? 'mono' : 'quiet'}>{value ?? t('form_none')}</span>
+      {value && (
+        <button type="button" aria-label={t('form_remove', { name: label })} onClick={() => write(undefined)}>
+          ×
+        </button>
+      )}
+    </span>
+  );
+}
+
+/** Labels are an object, and are picked as NAME=VALUE. @param {Pick<ControlProps, 'value' | 'write'>} props */
+function asList({ value, write }) {
+  const stored = new Map(Object.entries(value ?? {}).map((pair) => [pair.join('='), pair]));
+  const split = (/** @type {string} */ text) => stored.get(text) ?? text.split(/\s*=\s*(.*)/s, 2);
+  return {
+    value: [...stored.keys()],
+    write: (/** @type {string[] | undefined} */ list) => write(list && Object.fromEntries(list.map(split))),
+  };
+}
+
+/** @param {ControlProps & { attributes: object }} props */
+function Listed({ schema, organization, except, label, attributes, ...bound }) {
+  const kind = REFERENCES[schema['x-refers-to'] ?? ''];
+  const { value: items, error } = useAnswer(async () => (kind.path ? load(kind.path) : null), [kind]);
+  const options = useMemo(
+    () => kind.options(items ?? [], organization).filter((o) => o.value !== except),
+    [kind, items, organization, except, monitors.value, lang.value],
+  );
+  const fallback = [schema.default ?? []].flat().map((x) => options.find((o) => o.value === x)?.text ?? x);
+  const { value, write } = schema.type === 'object' ? asList(bound) : bound;
+  return (
+    <Picker
+      {...{ label, attributes, options, value, write }}
+      multiple={schema.type === 'array' || schema.type === 'object'}
+      nameOf={kind.nameOf}
+      creates={kind.creates}
+      placeholder={fallback.length ? t('form_default', { value: fallback.join(', ') }) : kind.placeholder && t(kind.placeholder)}
+      none={error || (kind.none && t(kind.none))}
+    />
+  );
+}
+
+/** @param {ControlProps & { attributes: object }} props */
+export const Reference = (props) => (props.schema['x-refers-to'] === 'color' ? <Color {...props} /> : <Listed {...props} />);

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MIT
+// What each kind of reference offers. A field names its kind with .refers in C, which is "x-refers-to" in openapi.json.
+import { t } from '../i18n.js';
+import { organizationTitle, ownOrganization, severalOrganizations } from '../organizations.js';
+import { monitors } from '../store.js';
+import { timeZones } from './time_zones.js';
+/** @import { Option, ReferenceKind } from './types' */
+
+const order = new Intl.Collator(undefined, { numeric: true });
+
+/** @param {string[]} values @returns {Option[]} */
+const plain = (values) => [...new Set(values)].sort(order.compare).map((value) => ({ value, text: value }));
+
+/** @param {string} [organization] */
+const monitorsOf = (organization) => monitors.value.filter((m) => !organization || m.organization === organization);
+
+/** @param {'id' | 'name'} key @returns {ReferenceKind['options']} */
+const monitorsBy = (key) => (_, organization) => {
+  const mixed = !organization && severalOrganizations.value;
+  return monitorsOf(organization).map((m) => ({
+    value: m[key],
+    text: m.name,
+    note: [mixed && organizationTitle(m.organization), m.target !== m.name && m.target].filter(Boolean).join(' · '),
+  }));
+};
+
+/** @param {string} id */
+export const monitorName = (id) => monitors.value.find((m) => m.id === id)?.name ?? t('pick_removed', { id: id.slice(-8) });
+
+/** NAME without the ORGANIZATION/ before it. @param {string} name */
+const bare = (name) => name.slice(name.indexOf('/') + 1);
+
+/** @type {Record<string, string>} */
+const RECEIVER_WORDS = { channels: 'pick_channels', groups: 'pick_groups', rotas: 'pick_rotas' };
+
+/** @param {string[]} lists of the receivers @returns {ReferenceKind} */
+const receivers = (...lists) => ({
+  path: '/receivers',
+  options(all, organization = ownOrganization.value) {
+    const own = all.find((r) => r.organization === organization);
+    return lists.flatMap((list) =>
+      (own?.[list] ?? []).map((/** @type {{ name: string, title?: string }} */ x) => ({
+        value: x.name,
+        text: x.title ?? x.name,
+        note: t(RECEIVER_WORDS[list]),
+      })),
+    );
+  },
+});
+
+/** @param {any[]} all @param {string} [organization] */
+const usable = (all, organization) => all.filter((r) => !organization || !r.organization || r.organization === organization);
+/** @type {ReferenceKind['options']} */
+const regions = (all, organization) =>
+  usable(all, organization).map((r) => ({ value: r.name, text: r.title ?? r.name, note: r.title && r.name }));
+/** @param {any[]} all @returns {Option[]} */
+const sets = (all) => plain(all.flatMap((r) => r.sets ?? []));
+
+/** @type {Record<string, ReferenceKind>} */
+export const REFERENCES = {
+  monitor: { options: monitorsBy('id'), nameOf: monitorName },
+  monitor_name: { options: monitorsBy('name') },
+  service: { options: (_, organization) => plain(monitorsOf(organization).flatMap((m) => m.service ?? [])), creates: () => true },
+  label: {
+    options: (_, organization) => plain(monitorsOf(organization).flatMap((m) => Object.entries(m.labels ?? {}).map((x) => x.join('=')))),
+    creates: (text) => text.indexOf('=') > 0,
+    placeholder: 'pick_label',
+  },
+  // Members of groups and rotas, and recipients of routes.
+  member: receivers('channels', 'groups'),
+  recipient: receivers('channels', 'groups', 'rotas'),
+  email_channel: {
+    path: '/channels',
+    options: (all, organization = ownOrganization.value) =>
+      all
+        .filter((c) => c.type === 'email' && (!c.name.includes('/') || c.name.startsWith(`${organization}/`)))
+        .map((c) => ({ value: c.name, text: bare(c.name), note: c.name.includes('/') ? '' : 'coordinator.yml' })),
+    nameOf: bare,
+    none: 'pick_no_email',
+  },
+  region: { path: '/regions', options: regions },
+  region_set: { path: '/regions', options: sets, creates: () => true },
+  // Where a monitor is checked from.
+  location: {
+    path: '/regions',
+    options: (all, organization) => [
+      { value: '*', text: t('pick_all_regions') },
+      ...regions(all, organization),
+      ...sets(usable(all, organization)).map(({ value }) => ({ value: `@${value}`, text: `@${value}`, note: t('pick_set') })),
+    ],
+  },
+  organization: {
+    path: '/organizations',
+    options: (all) => all.map((o) => ({ value: o.name, text: o.title || o.name, note: o.title && o.name })),
+  },
+  secret: { path: '/secrets', options: (all) => all.map((s) => ({ value: s.name, text: bare(s.name) })), nameOf: bare },
+  time_zone: { options: () => plain(timeZones()) },
+};
