@@ -16,10 +16,14 @@ export const inWords = (mistakes) => mistakes.map((x) => (x.path ? `${x.path}: $
 
 /** A request was refused: the message is the coordinator's own sentence, or all mistakes in what was sent. */
 export class Refused extends Error {
-  /** @param {{ type?: string, detail?: string, errors?: Mistake[] }} answer */
-  constructor({ type, detail, errors = [] }) {
-    super(inWords(errors) || detail);
-    this.mistakes = errors;
+  /** @param {{ type?: string, status?: number, detail?: string, errors?: Mistake[] }} answer */
+  constructor({ type, status, detail, errors = [] }) {
+    const isChanged = type === 'urn:quorate:problem:changed-meanwhile' || errors.some((x) => x.path === 'revision');
+    super(isChanged ? t('changed_meanwhile') : inWords(errors) || detail);
+    this.mistakes = isChanged ? [] : errors;
+    /** Somebody else has changed the object since it was read. The coordinator's message is meant for programs. */
+    this.isChanged = isChanged;
+    this.isMissing = status === 404;
     /** Single sign-on says who it is, but this person has no key. */
     this.isStranger = type === 'urn:quorate:problem:unknown-user';
     /** The change is in effect, but the database does not have it yet: the request has to be repeated. */
@@ -31,6 +35,13 @@ export class Refused extends Error {
 const tags = new WeakMap();
 /** The headers of a change that is made only if nobody else has changed OBJECT since it was read. @param {object} object */
 export const unlessChanged = (object) => ({ 'If-Match': tags.get(object) ?? '' });
+
+/** Repeats CHANGE, which reads an object and writes it, if somebody else has written in between. @template T @param {() => Promise<T>} change @returns {Promise<T>} */
+export const againIfChanged = (change, attempts = 3) =>
+  change().catch((refused) => {
+    if (!refused.isChanged || attempts === 1) throw refused;
+    return againIfChanged(change, attempts - 1);
+  });
 
 /** @param {Response} answer */
 function readClock(answer) {
@@ -77,6 +88,7 @@ export async function logOut() {
   await send('DELETE', '/session').catch((x) => {
     if (!x.isUnstored) throw x; // the cookie is gone all the same
   });
+  sessionStorage.clear(); // the drafts
   if (elsewhere) location.assign(elsewhere);
   else location.reload(); // with all that the page knows
 }

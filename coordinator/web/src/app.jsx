@@ -4,6 +4,7 @@ import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
 import { logOut, session } from './api.js';
 /** @import { Refused } from './api.js' */
+import { Saved } from './draft/saved.jsx';
 import { headline } from './headline.js';
 import { clock, duration, lang, speak, t } from './i18n.js';
 import { ReachBar } from './list/reach.jsx';
@@ -158,6 +159,7 @@ function App() {
       {inside && <ReachBar />}
       <main id="main" tabIndex={-1}>
         <Page />
+        <Saved />
       </main>
     </>
   );

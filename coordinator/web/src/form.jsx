@@ -55,9 +55,11 @@ export function useRefusal() {
 
 /**
  * A form whose mistakes stand at their fields. When something was refused, the focus goes to the first of them.
- * @param {{ refusal: ReturnType<typeof useRefusal>, submit: () => void, kind?: string, children: ComponentChildren }} props
+ * The other errors are shown at the top, or by BAR at the end.
+ * @param {{ refusal: ReturnType<typeof useRefusal>, submit: () => void, kind?: string, bar?: (rest: string) => ComponentChildren,
+ *   children: ComponentChildren }} props
  */
-export function Form({ refusal, submit, kind = 'fields', children }) {
+export function Form({ refusal, submit, kind = 'fields', bar, children }) {
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   // Fields in child components claim their errors only after this component has been rendered.
   const [rest, showRest] = useState('');
@@ -67,8 +69,8 @@ export function Form({ refusal, submit, kind = 'fields', children }) {
     /** @type {HTMLElement | null | undefined} */
     const field = form.current?.querySelector('[aria-invalid=true]:not(fieldset), [aria-invalid=true] input');
     field?.focus();
-    if (!field) form.current?.querySelector('[role=alert]')?.scrollIntoView({ block: 'nearest' });
-  }, [refusal.refused]);
+    if (!field && rest) form.current?.querySelector(bar ? '.outcome' : '[role=alert]')?.scrollIntoView({ block: 'nearest' });
+  }, [refusal.refused, Boolean(rest)]);
   return (
     <form
       ref={form}
@@ -79,8 +81,9 @@ export function Form({ refusal, submit, kind = 'fields', children }) {
         submit();
       }}
     >
-      <Problem error={rest} />
+      {!bar && <Problem error={rest} />}
       {children}
+      {bar?.(rest)}
     </form>
   );
 }

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+// The state of an editor: what was entered and is not saved yet, and the outcome of the last request. An editor looks like this:
+//
+//   const draft = useDraft({
+//     key: `monitors/${id}`, schema: 'monitor', first: editable(stored),
+//     read: () => get(path), editable,                                   // both are left out for a new object
+//     store: (value, latest) => send('PUT', path, value, undefined, unlessChanged(latest)),
+//     saved: (response) => go('/'),
+//   });
+//   <EditorFrame draft={draft} back="/" tools={<button type="button" onClick={() => draft.run(check)}>…</button>}>
+//     <SchemaForm schema="monitor" value={draft.value} write={draft.write} refusal={draft.refusal} />
+//   </EditorFrame>
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { Refused, againIfChanged } from '../api.js';
+import { useRefusal } from '../form.jsx';
+import { useSchemas } from '../forms/schemas.js';
+import { t } from '../i18n.js';
+import { place } from '../place.js';
+import { changes, merge, same } from './merge.js';
+import { savedAt } from './saved.jsx';
+import { forget, keep, ownKey, recall } from './storage.js';
+/** @import { Json, Schema } from '../forms/types' */
+/** @import { Entry } from './storage.js' */
+
+/**
+ * @typedef {object} Options
+ * @property {string} key Names the object among all editors. It is stored, so it must not contain what the user has typed.
+ * @property {Json} first The value while nothing is entered.
+ * @property {string | Schema} [schema] Identifies credentials. Only texts that it describes as something else outlast a reload.
+ * @property {string} [words] The prefix of the fields' labels, as in SchemaForm. The default is the name of the schema.
+ * @property {() => Promise<Json>} [read] Requests the latest version before each save.
+ * @property {(latest: Json) => Json} [editable] The part of that response which is edited, in the form of FIRST; undefined if it is gone.
+ * @property {(value: Json, latest: Json) => Promise<Json>} store
+ * @property {(response: Json) => unknown} [saved] Leaves the editor, or gives it a new FIRST.
+ * @property {(text: string, use: (value: Json) => Promise<Json>) => Promise<Json>} [parse] Lets the value be a text, such as YAML.
+ *
+ * THEIRS: what others have changed since the draft was begun.
+ * @typedef {{ kind: 'saved' | 'restored' | 'conflict', theirs?: ReturnType<typeof changes>, incomplete?: boolean }} Outcome
+ * @typedef {ReturnType<typeof useDraft>} Draft
+ */
+
+/** The draft that was left under KEY, on top of FIRST. @param {string} key @param {Json} first @returns {{ entry?: Entry, outcome?: Outcome, newer?: { than: Json, value: Json } }} */
+function restore(key, first) {
+  const left = recall(key);
+  if (!left) return {};
+  const { base, value, incomplete } = left;
+  const entry = typeof value === 'string' ? left : { base: first, value: merge(base, value, first), incomplete };
+  if (!incomplete && same(entry.value, first)) return {};
+  // The stored version has an empty text for each credential.
+  const theirs = changes(base, first).filter(({ path }) => path.reduce((x, name) => x?.[name], base) !== '');
+  return { entry, outcome: { kind: 'restored', theirs, incomplete } };
+}
+
+/** @param {Options} options */
+export function useDraft({ key: name, first, schema: wanted, words, read, editable = (x) => x, store, saved, parse }) {
+  const key = ownKey(name),
+    state = useMemo(() => restore(key, first), [key]);
+  const schemas = useSchemas().value,
+    schema = typeof wanted === 'string' ? schemas?.[wanted] : wanted;
+  const [, count] = useState(0),
+    [busy, work] = useState(false),
+    refusal = useRefusal(),
+    open = useRef(true);
+  useEffect(
+    () => () => {
+      open.current = false;
+    },
+    [],
+  );
+  const unchanged = () => (state.newer && same(state.newer.than, first) ? state.newer.value : first);
+  const current = () => state.entry ?? { base: unchanged(), value: unchanged() };
+
+  /** @param {Entry | undefined} entry @param {Outcome} [outcome] */
+  function set(entry, outcome) {
+    state.entry = entry && !same(entry.base, entry.value) ? entry : undefined;
+    state.outcome = outcome;
+    if (state.entry) keep(key, state.entry, schema);
+    else forget(key);
+    count((n) => n + 1);
+  }
+
+  /** Calls ACTION with the value. An error goes to its field or to the bar, and the result is undefined then. @template T @param {(value: Json) => Promise<T>} action @returns {Promise<T | undefined>} */
+  async function run(action) {
+    const { value } = current();
+    refusal.fail(null);
+    work(true);
+    try {
+      return await (parse && typeof value === 'string' ? parse(value, action) : action(value));
+    } catch (error) {
+      refusal.fail(/** @type {Refused} */ (error));
+    } finally {
+      work(false);
+    }
+  }
+
+  /** @param {Json} value @param {typeof store} send */
+  async function attempt(value, send) {
+    const { base, value: entered } = current();
+    const latest = await read?.().catch((/** @type {Refused} */ refused) => {
+      if (!refused.isMissing) throw refused;
+    });
+    const theirs = read ? latest && editable(latest) : base;
+    if (theirs === undefined) throw new Refused({ detail: t('draft_removed') });
+    if (!same(base, theirs)) {
+      state.newer = { than: first, value: theirs };
+      return set({ base: theirs, value: merge(base, value, theirs) }, { kind: 'conflict', theirs: changes(base, theirs) });
+    }
+    const response = await send(value, latest),
+      here = place.value;
+    forget(key);
+    if (open.current) await saved?.(response);
+    if (place.value !== here) savedAt.value = place.value;
+    const typedMeanwhile = read && place.value === here && current().value !== entered && state.entry;
+    if (typedMeanwhile) set({ base: editable(response), value: merge(entered, typedMeanwhile.value, editable(response)) });
+    else set(undefined, { kind: 'saved' });
+  }
+
+  return {
+    value: current().value,
+    /** @param {Json} value */
+    write: (value) => set({ base: current().base, value }, state.outcome?.kind === 'saved' ? undefined : state.outcome),
+    dirty: Boolean(state.entry),
+    outcome: state.outcome,
+    words: words ?? (typeof wanted === 'string' ? wanted : ''),
+    busy,
+    refusal,
+    run,
+    /** @param {typeof store} [send] in place of STORE, for a second button */
+    save(send = store) {
+      state.outcome = undefined;
+      return run((value) => againIfChanged(() => attempt(value, send)));
+    },
+    discard() {
+      refusal.fail(null);
+      set(undefined);
+    },
+  };
+}
