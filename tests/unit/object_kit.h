@@ -52,9 +52,43 @@ static inline void must_refuse(struct transaction *t, const char *message)
 	transaction_free(t);
 }
 
+/* The object that put() has created; NULL: there is none. */
+static inline const struct id *find_unstaged(struct world *w)
+{
+	OBJECTS_FOREACH (w->registry, sample->type, const struct id, object)
+		if (strcmp(object_name(sample->type, object), "n00001") == 0)
+			return object;
+	return NULL;
+}
+
+static inline struct id put_unstaged(
+	struct world *w, const char *organization, const char *value, bool replaces)
+{
+	char *text = sample_fill(sample->in, organization, 1, value),
+	     *list = mem_printf("[%s]", text), token[TOKEN_TEXT_SIZE];
+
+	problems = (struct problems){0};
+	registry_set_author(
+		w->registry, &(struct author){.name = SAMPLE_PERSON, .client = "local"});
+	if (sample->type == &monitor_type) {
+		commit(w, list);
+	} else {
+		int result = replaces ? registry_drain_probe(
+						w->registry, "n00001", true, &problems, on_done, w)
+				      : add_probe(w, text, token, &problems);
+		assert_int_equal(result, 0);
+		settle(w);
+	}
+	free(text);
+	free(list);
+	return *find_unstaged(w);
+}
+
 static inline struct id put(
 	struct world *w, const char *organization, const char *value, const struct id *replaces)
 {
+	if (sample->type->next)
+		return put_unstaged(w, organization, value, replaces != NULL);
 	struct transaction *t = begin(w, NULL);
 	const struct staged *staged = stage(t, sample, organization, 1, value, replaces);
 	struct id id = staged ? *(const struct id *)staged->now : (struct id){{0}};
@@ -65,8 +99,16 @@ static inline struct id put(
 
 static inline void must_remove(struct world *w, const struct object_type *type, const struct id *id)
 {
+	if (type->next) {
+		int result = type == &monitor_type
+				     ? registry_remove_monitor(w->registry, id, on_done, w)
+				     : registry_remove_probe(
+					       w->registry, "n00001", &problems, on_done, w);
+		assert_int_equal(result, 0);
+		settle(w);
+		return;
+	}
 	struct transaction *t = begin(w, NULL);
-
 	transaction_remove(t, type, id, &problems);
 	must_commit(w, t);
 }
@@ -95,6 +137,9 @@ static inline char *everything(struct world *w)
 		OBJECTS_FOREACH (w->registry, samples[i].type, const void, object)
 			json_array_append_new(
 				all, schema_encode(samples[i].type->schema, SCHEMA_WIRE, object));
+	if (sample && sample->type->next && find_unstaged(w))
+		json_array_append_new(
+			all, schema_encode(sample->type->schema, SCHEMA_WIRE, find_unstaged(w)));
 	char *text = json_dumps(all, JSON_COMPACT);
 	json_decref(all);
 	return text;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs every row of object_types[] through the same laws. Monitors and probes have their own way into the registry, and their
- * own tests in registry_test.c.
+ * Runs every row of object_types[] through the same laws. Monitors and probes are not staged like the others, so the laws of
+ * transactions are tested for them in registry_test.c, and those of files in the end-to-end test export_law.
  */
 #include "tests/unit/object_kit.h"
 
@@ -19,7 +19,8 @@ static void survives_a_restart(void **state)
 
 	assert_true(id_equal(&id, &again));
 	restart(w);
-	assert_non_null(objects_get(w->registry, sample->type, &id));
+	assert_non_null(sample->type->next ? find_unstaged(w)
+					   : objects_get(w->registry, sample->type, &id));
 	expect_everything(w, before);
 }
 
@@ -55,10 +56,28 @@ static void the_audit_log_shows_what_changed(void **state)
 	char *path = mem_printf("\"changes\":[{\"path\":\"%s\",", sample->changed);
 	expect_audit(w, "acme", 1, path, true);
 	free(path);
-	struct transaction *t = begin(w, NULL);
-	assert_int_equal(stage(t, sample, "acme", 1, "second", &id)->kind, PLAN_UNCHANGED);
-	must_commit(w, t);
+	if (sample->type->next) {
+		put(w, "acme", "second", &id);
+	} else {
+		struct transaction *t = begin(w, NULL);
+		assert_int_equal(stage(t, sample, "acme", 1, "second", &id)->kind, PLAN_UNCHANGED);
+		must_commit(w, t);
+	}
 	expect_audit(w, "acme", 1, "first", true);
+}
+
+static void it_belongs_to_its_organization_alone(void **state)
+{
+	struct world *w = *state;
+	struct id id = put(w, "acme", "first", NULL);
+	const void *object =
+		sample->type->next ? find_unstaged(w) : objects_get(w->registry, sample->type, &id);
+	char text[ID_TEXT_SIZE];
+
+	assert_true(object_is_owned(sample->type, object, "acme"));
+	assert_false(object_is_owned(sample->type, object, "globex"));
+	assert_false(object_is_visible(sample->type, object, "globex\ninitech"));
+	expect_audit(w, "globex", 10, id_format(&id, text), false);
 }
 
 static void each_organization_has_a_quota(void **state)
@@ -124,8 +143,6 @@ static void another_organization_neither_sees_nor_touches_it(void **state)
 		objects_find(w->registry, sample->type, "acme", id_format(&id, text)), object);
 	assert_null(objects_find(w->registry, sample->type, "globex", text));
 	assert_null(objects_find(w->registry, sample->type, "globex", name ? name : text));
-	assert_false(object_is_visible(sample->type, object, "globex\ninitech"));
-	expect_audit(w, "globex", 10, text, false);
 	t = begin(w, "globex");
 	assert_null(transaction_remove(t, sample->type, &id, &problems));
 	assert_null(stage(t, sample, "acme", 1, "second", &id));
@@ -529,13 +546,16 @@ int main(void)
 	};
 	struct CMUnitTest laws[] = {
 		LAW(survives_a_restart),
-		LAW(a_dry_run_changes_nothing),
 		LAW(the_audit_log_shows_what_changed),
+		LAW(it_belongs_to_its_organization_alone),
+		LAW(a_removed_one_is_gone),
+		LAW(a_forgotten_person_is_nowhere),
+	};
+	struct CMUnitTest transaction_laws[] = {
+		LAW(a_dry_run_changes_nothing),
 		LAW(each_organization_has_a_quota),
 		LAW(the_limit_holds_for_each_organization_alone),
 		LAW(another_organization_neither_sees_nor_touches_it),
-		LAW(a_removed_one_is_gone),
-		LAW(a_forgotten_person_is_nowhere),
 	};
 	struct CMUnitTest file_laws[] = {
 		LAW(applying_an_export_changes_nothing),
@@ -546,8 +566,15 @@ int main(void)
 	};
 	int failed = cmocka_run_group_tests(together, NULL, NULL);
 
+	for (size_t i = 0; i < ARRAY_LEN(unstaged_samples); i++) {
+		print_message("%s\n", unstaged_samples[i].type->plural);
+		set_sample(laws, ARRAY_LEN(laws), &unstaged_samples[i]);
+		failed += cmocka_run_group_tests(laws, NULL, NULL);
+	}
 	for (size_t i = 0; i < ARRAY_LEN(samples); i++) {
 		print_message("%s\n", samples[i].type->plural);
+		set_sample(transaction_laws, ARRAY_LEN(transaction_laws), &samples[i]);
+		failed += cmocka_run_group_tests(transaction_laws, NULL, NULL);
 		set_sample(laws, ARRAY_LEN(laws), &samples[i]);
 		failed += cmocka_run_group_tests(laws, NULL, NULL);
 		set_sample(file_laws, ARRAY_LEN(file_laws), &samples[i]);

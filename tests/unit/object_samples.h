@@ -48,6 +48,11 @@ static const struct sample samples[] = {
 	{&status_page_type, "{'name':'$O-$N','organization':'$O','components':[{'name':'Shop','monitors':['shop'],'services':['$V']}]}",
 		.changed = "components[Shop].services"},
 };
+/* The kinds that have their own tables, and are not staged in a transaction. A second version of a probe is a drained one. */
+static const struct sample unstaged_samples[] = {
+	{&monitor_type, "{'name':'$N','organization':'$O','tcp':'c.example.com:443','service':'$V'}", .changed = "service"},
+	{&probe_type, "{'name':'$N','organization':'$O','region':'tokyo'}", .unlimited = true, .not_in_files = true},
+};
 /* clang-format on */
 
 /* NULL: TYPE has no sample. */
