@@ -64,6 +64,7 @@ static const struct form sentences[] = {
 	{"*: no limit yet, this hour needs two days of results", "$1：しきい値の学習には、この時間帯の結果が 2 日分必要です"},
 	{"* of * checks failed in the last *", "直近 @3のチェック $2 回中 $1 回"},
 	{"changed * times between up and down in the last *", "直近 @2に $1 回"},
+	{"changed repeatedly between up and down", "状態が繰り返し変化"},
 
 	{"nothing heard from probe * (*) for *", "$1、リージョン $2、応答なし @3"},
 	{"probe * (*) is registered but never joined", "$1、リージョン $2、登録後に一度も接続していません"},

@@ -277,9 +277,14 @@ void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *t
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room)
 {
 	char window[DURATION_TEXT_SIZE];
+	int changes = watch_changes(wd->w, now_ms);
 
-	snprintf(text, room, "changed %d times between up and down in the last %s",
-		watch_changes(wd->w, now_ms), duration_format(wd->w->rule.flap_window_ms, window));
+	/* The changes are not stored, so a restart loses their number. */
+	if (changes < 2)
+		snprintf(text, room, "changed repeatedly between up and down");
+	else
+		snprintf(text, room, "changed %d times between up and down in the last %s", changes,
+			duration_format(wd->w->rule.flap_window_ms, window));
 }
 
 /* ---- explain */

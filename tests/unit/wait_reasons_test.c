@@ -68,6 +68,12 @@ static void flapping(struct watched_monitor *wd)
 		wd->w->changed_at_ms[i] = NOW - 60000 * (i + 1);
 }
 
+static void flapping_restored(struct watched_monitor *wd)
+{
+	flapping(wd);
+	memset(wd->w->changed_at_ms, 0, sizeof(wd->w->changed_at_ms));
+}
+
 static void after(struct watched_monitor *wd)
 {
 	wd->w->down = true;
@@ -153,6 +159,9 @@ static const struct {
 	{flapping, "flapping", NOW + 540000,
 		"changed 7 times between up and down in the last 1h: its flapping alert stands "
 		"for all of them, until nothing has changed for 10m"},
+	{flapping_restored, "flapping", NOW + 540000,
+		"changed repeatedly between up and down: its flapping alert stands for all of "
+		"them, until nothing has changed for 10m"},
 	{after, "after", NOW + 240000,
 		"its down alert opens when it has been down for 5m, as its definition asks "
 		"(alert.after): in 4 min"},
