@@ -151,6 +151,24 @@ static void test_flapping_restored(void **state)
 	kit_clear(&k);
 }
 
+/* The target recovered while the coordinator was stopped, and the calm ends before that is confirmed. */
+static void test_a_restored_state_opens_no_down_alert(void **state)
+{
+	struct kit k;
+
+	(void)state;
+	start_flaps(&k, 3);
+	watch_restore(k.w, ALERT_FLAPPING, SEVERITY_CRITICAL, k.now_ms - 500000);
+	watch_restore_down(k.w, k.now_ms - 400000);
+	k.w->flap_from_ms = k.now_ms - watch_calm_ms(&k.w->rule);
+	kit_tick(&k, k.now_ms + 1);
+	assert_false(k.w->flapping);
+	assert_true(k.w->down);
+	assert_false(k.w->slot[ALERT_DOWN].open);
+	assert_non_null(strstr(kit_run(&k, k.now_ms + 1000), "close flapping"));
+	kit_clear(&k);
+}
+
 /* Held for longer than the window (a coordinator that hung): it opens since the newest change. */
 static void test_flapping_after_a_long_hold(void **state)
 {
@@ -227,6 +245,7 @@ int main(void)
 		cmocka_unit_test(test_flapping_limits),
 		cmocka_unit_test(test_recovered_after_keeps_flapping_quiet),
 		cmocka_unit_test(test_flapping_restored),
+		cmocka_unit_test(test_a_restored_state_opens_no_down_alert),
 		cmocka_unit_test(test_flapping_after_a_long_hold),
 		cmocka_unit_test(test_maintenance_forgets_changes),
 		cmocka_unit_test(test_flapping_tells_since_when),

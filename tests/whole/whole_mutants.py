@@ -13,11 +13,11 @@ OUTAGE, PLANNER = "coordinator/core/outage.c", "coordinator/core/planner.c"
 # For each mutant: the law that it breaks, a file, a text in it, and what stands there instead.
 MUTANTS = {
     "flapping_hides_outage": ("notified", OUTAGE, "kind == ALERT_FLAPPING && o->phase == OUTAGE_DOWN", "false"),
-    "flapping_ends_as_recovery": ("true", OUTAGE, "return outage_is_down(o) && (", "return false && ("),
+    "flapping_ends_as_recovery": ("true", "coordinator/alerts/alerts.c", "history);\n\t\talert_withdraw(a, alert, CLOSED_WHILE_DOWN);",
+                                  "history);\n\t\talert_withdraw(a, alert, NULL);"),
     "silence_stops_escalation": ("notified", OUTAGE, "o->severity > shown ? o->severity : shown", "false ? o->severity : shown"),
     "first_member_only": ("notified", PLANNER, "i < target->members.n; i++", "i < target->members.n && i < 1; i++"),
     "steps_without_votes": ("undisturbed", OUTAGE, "w->held || awaits_votes(w, started_at_ms, now_ms)", "w->held"),
-    "opens_without_votes": ("undisturbed", "coordinator/core/alerting.c", "w->flapping || w->restored ||", "w->flapping ||"),
     "ignores_parent": ("undisturbed", "coordinator/alerts/outages.c", "outage_is_handled(&parent.condition.outage)", "false"),
     "pages_while_muted": ("undisturbed", PLANNER, "outage->in_maintenance || outage->muted ||", "outage->in_maintenance ||"),
     "pages_when_acknowledged": ("undisturbed", PLANNER, "state == ALERT_OPEN && !is_suspended", "state != ALERT_CLOSED && !is_suspended"),
