@@ -250,6 +250,58 @@ static json_t *answer_schema(size_t i)
 		"required", required);
 }
 
+static void permit_null(json_t *schema)
+{
+	json_t *type = json_object_get(schema, "type");
+
+	if (json_is_string(type))
+		json_object_set_new(schema, "type", json_pack("[O, s]", type, "null"));
+	else if (type)
+		json_array_append_new(type, json_string("null"));
+	if (json_object_get(schema, "enum"))
+		json_array_append_new(json_object_get(schema, "enum"), json_null());
+	if (json_object_get(schema, "oneOf"))
+		json_array_append_new(
+			json_object_get(schema, "oneOf"), json_pack("{s:s}", "type", "null"));
+}
+
+/* Lets the options of the object SCHEMA, and those of the objects in it, be null. Lists are not merged with defaults. */
+static void permit_null_options(json_t *schema)
+{
+	static const char *const never[] = {"name", "organization", "type", "target"};
+	json_t *option, *entry = json_object_get(schema, "additionalProperties");
+	const char *name;
+
+	if (json_is_object(entry))
+		permit_null(entry);
+	json_object_foreach (json_object_get(schema, "properties"), name, option) {
+		bool fixed = json_object_get(option, "readOnly") != NULL;
+
+		for (size_t i = 0; i < ARRAY_LEN(never); i++)
+			fixed |= json_object_get(schema, "x-selector") &&
+				 strcmp(name, never[i]) == 0;
+		if (fixed)
+			continue;
+		json_object_del(option, "description"); /* the schema `monitor` has it */
+		permit_null(option);
+		permit_null_options(option);
+	}
+}
+
+/* A response has null for a default of the organization that the monitor turns off (monitor_restate()). */
+static void describe_monitor_answer(json_t *schemas)
+{
+	json_t *out = json_deep_copy(json_object_get(schemas, "monitor"));
+
+	json_array_extend(json_object_get(out, "required"),
+		json_object_get(json_object_get(schemas, "monitor_answer"), "required"));
+	permit_null_options(out);
+	json_object_set_new(out, "description",
+		json_string(
+			"A monitor in a response. An option is null if the monitor turns off a default of its organization."));
+	json_object_set_new(schemas, "monitor_answer", out);
+}
+
 static void add_resources(json_t *schemas)
 {
 	for (size_t i = 0; i < ARRAY_LEN(resources); i++) {
@@ -264,6 +316,7 @@ static void add_resources(json_t *schemas)
 		}
 	}
 	set_property(schemas, "monitor", "pause", pause_described());
+	describe_monitor_answer(schemas);
 	set_property(schemas, "probe", "capabilities", announced_schema());
 	json_object_set_new(schemas, "channel_settings", channel_settings());
 }

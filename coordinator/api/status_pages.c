@@ -31,7 +31,8 @@ static json_t *page_json(struct api_request *r, const void *object, bool listed)
 		/* Clients send components back as they got them, and the schema refuses unknown members. */
 		json_object_del(json_array_get(components, i), "covered");
 		json_object_del(json_array_get(components, i), "warnings");
-		coverage_describe_others(r, &about, json_array_get(components, i));
+		if (json_object_get(r->body, "components")) /* a notice selects no monitors */
+			coverage_describe_others(r, &about, json_array_get(components, i));
 	}
 	json_object_set_new(out, "url", json_string(url));
 	free(url);

@@ -81,6 +81,8 @@ static const struct field component_fields[] = {
 	 .doc = "What customers call it."},
 	COVERAGE_CRITERIA_FIELDS(OF(about)),
 	{.name = "covers", .type = FIELD_INT, .offset = OF(covers), .flags = FIELD_READONLY, .doc = "How many monitors it is."},
+	{.name = "other_organizations", .type = FIELD_STRINGS, .offset = OF(other_organizations), .flags = FIELD_READONLY, .max = INT32_MAX,
+	 .doc = "In the response to settings that name no organization: those whose monitors match, too, and are not covered."},
 };
 #undef OF
 static const struct schema component_schema = {.name = "component",

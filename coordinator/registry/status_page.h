@@ -20,7 +20,9 @@ struct status_component {
 	char *name;
 	/* Which monitors it is; its `organization` is not set, since they are always those of the page's. */
 	struct coverage about;
-	int64_t covers; /* monitors, in answers of the API only */
+	bool show_response_time;
+	int64_t covers;                     /* monitors, in answers of the API only */
+	struct strings other_organizations; /* in responses of the API only */
 };
 
 struct status_text {

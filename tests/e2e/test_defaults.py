@@ -42,3 +42,18 @@ def test_defaults_for_all_types(lab: Lab) -> None:
     equal(len(yaml.safe_load(exported)["monitors"]), len(monitors), "the exported monitors")
     apply(exported)
     equal(c.api.items("/api/v1/monitors?effective=true"), before, "the monitors after the export was applied")
+
+
+@needs(seconds=3)
+def test_defaults_turned_off(lab: Lab) -> None:
+    """A response has null for each default of the organization that the monitor turns off. The lab checks it against openapi.json."""
+    c = lab.coordinator().start()
+    defaults = {"service": "shop", "labels": {"tier": "gold"}, "request": {"headers": {"X-Team": "web"}}, "alert": {"unusual": {}},
+                "expect": {"body_contains": "ok", "status": [204], "same": {"certificate": "issuer"}, "response_time": {"warning": "1s"}}}
+    off = {"service": None, "labels": {"tier": None}, "request": {"headers": {"X-Team": None}}, "alert": {"unusual": None},
+           "expect": dict.fromkeys(defaults["expect"])}
+    c.api.must("POST", "/api/v1/organizations", {"name": "acme", "defaults": defaults})
+    made = c.api.must("POST", "/api/v1/monitors", {"name": "shop", "organization": "acme", "http": "https://127.0.0.1:9/", **off})
+    equal((made["service"], made["labels"]["tier"]), (None, None), "options that are turned off")
+    equal(c.api.must("PUT", f"/api/v1/monitors/{made['id']}", made)["revision"], made["revision"], "the revision after it was sent back")
+    equal(len(c.api.items("/api/v1/monitors")), 1, "the list")

@@ -202,6 +202,18 @@ def test_status_page_rights(lab: Lab) -> None:
     equal(api.call("DELETE", f"{V1}/organizations/acme").status, 422, "the removal of an organization that has a page")
 
 
+@needs(seconds=3)
+def test_status_page_other_organizations(lab: Lab) -> None:
+    """Settings without an organization get a warning about the monitors of others, and can be sent back with it. A notice gets none."""
+    coordinator = lab.coordinator().start()
+    must = coordinator.api.must
+    must("POST", f"{V1}/monitors", {"name": "job", "organization": "acme", "service": "shop", "heartbeat": "1d"})
+    made = must("POST", f"{V1}/status-pages", {"name": "own", "components": [{"name": "Shop", "services": ["shop"]}]})
+    equal(made["components"][0]["other_organizations"], ["acme"], "the warning")
+    for response in (must("PUT", f"{V1}/status-pages/own", made), must("POST", f"{V1}/status-pages/own/notices", {"title": "a", "text": "b"})):
+        equal(response["components"], [{"name": "Shop", "services": ["shop"], "covers": 0}], "the components")
+
+
 @needs()
 def test_status_page_export(lab: Lab) -> None:
     """The files work on another host; when the coordinator is away, they say that they are old. `quorate apply` makes pages, too."""

@@ -246,7 +246,7 @@ static void json_value(struct buf *page, const char *before, const json_t *value
 	free(text);
 }
 
-/* The length of a schema's NAME without "_answer": such a companion only has more required fields. */
+/* The length of a schema's NAME without "_answer": such a companion has the same fields. */
 static size_t base_length(const char *name)
 {
 	const char *suffix = strrchr(name, '_');
