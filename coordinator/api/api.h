@@ -70,6 +70,8 @@ struct api_request {
 const char *api_query(const struct api_request *r, const char *name);
 /* A request header's value; NULL: absent. */
 const char *api_header(const struct api_request *r, const char *name);
+/* Whether the client asks for HTML (Accept). */
+bool api_is_browser(const struct api_request *r);
 /* Whether the client prefers Japanese to English (Accept-Language). */
 bool api_prefers_japanese(const struct api_request *r);
 /* The catalog of that language; NULL: English. It is current while the handler or a chore of R runs. */

@@ -117,14 +117,18 @@ static const struct {
 	{503, "The coordinator cannot do that now; try again."},
 };
 
-static json_t *refusal(int status)
+static json_t *refusal(const struct route *route, int status)
 {
 	const char *why = "What was wrong.";
 
 	for (size_t i = 0; i < ARRAY_LEN(refusals); i++)
 		if (refusals[i].status == status)
 			why = refusals[i].why;
-	return content(why, "application/problem+json", reference("problem"));
+	json_t *out = content(why, "application/problem+json", reference("problem"));
+	if (strncmp(route->pattern, API_V1, strlen(API_V1)) != 0) /* a browser gets a page */
+		json_object_set_new(json_object_get(out, "content"), "text/html",
+			json_pack("{s:{s:s}}", "schema", "type", "string"));
+	return out;
 }
 
 static void add_answer(
@@ -145,8 +149,8 @@ static void add_answer(
 					      : "It is at another address."));
 		return;
 	}
-	json_t *answer =
-		status < 400 || is_state || is_page ? success(schemas, route) : refusal(status);
+	json_t *answer = status < 400 || is_state || is_page ? success(schemas, route)
+							     : refusal(route, status);
 	if (is_state) /* also the answer of a coordinator that stands by, when none works */
 		json_object_set_new(json_object_get(answer, "content"), "application/problem+json",
 			json_pack("{s:o}", "schema", reference("problem")));
@@ -175,7 +179,7 @@ static json_t *responses_json(const json_t *schemas, const struct route *route)
 	}
 	for (const char *p = more; *p; p += strcspn(p, " "), p += strspn(p, " "))
 		add_answer(out, schemas, route, atoi(p));
-	json_object_set_new(out, "default", refusal(0));
+	json_object_set_new(out, "default", refusal(route, 0));
 	return out;
 }
 

@@ -118,5 +118,6 @@ int api_open(struct api **out, struct coordinator *coordinator)
 	setup.routes = api_routes();
 	setup.mount = mount;
 	setup.not_found = page_not_found;
+	setup.problem_page = page_problem;
 	return api_open_with(out, coordinator, &setup);
 }

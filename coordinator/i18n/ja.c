@@ -371,6 +371,12 @@ const struct translation catalog_ja[] = {
 	{"single sign-on identifies you as '%.256s', who has no access; an operator can grant it with 'quorate key add --user'",
 		"シングルサインオンで '%.256s' として確認されましたが、ここを見る権限がありません。運用担当者が 'quorate key add' の --user で付与できます"},
 
+	/* ---- error pages */
+	{"Page not found", "ページが見つかりません"},
+	{"Try again in a moment", "しばらくしてからもう一度お試しください"},
+	{"The request failed", "リクエストを処理できませんでした"},
+	{"there is no status page at this URL", "この URL にステータスページはありません"},
+
 	/* ---- OpenID Connect */
 	{"Single sign-on failed", "シングルサインオンに失敗しました"},
 	{"You are logged in", "ログインしました"},

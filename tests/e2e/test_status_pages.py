@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Status pages: what customers see of their services, without a key."""
 import base64
+import contextlib
+import datetime
 import http.client
 import os
 import re
@@ -212,6 +214,32 @@ def test_status_page_other_organizations(lab: Lab) -> None:
     equal(made["components"][0]["other_organizations"], ["acme"], "the warning")
     for response in (must("PUT", f"{V1}/status-pages/own", made), must("POST", f"{V1}/status-pages/own/notices", {"title": "a", "text": "b"})):
         equal(response["components"], [{"name": "Shop", "services": ["shop"], "covers": 0}], "the components")
+
+
+@needs(seconds=3)
+def test_status_page_errors(lab: Lab) -> None:
+    """Outside of the API, a browser gets every error as a page in its language, and other clients get a problem document."""
+    coordinator = lab.coordinator().start()
+    coordinator.api.must("POST", f"{V1}/status-pages", {"name": "own", "host": "status.example.com", "components": [{"name": "A", "services": ["a"]}]})
+
+    def get(path: str, **headers: str) -> tuple[int, str, str]:
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", coordinator.port, timeout=10)) as connection:
+            connection.request("GET", path, headers={name.replace("_", "-"): value for name, value in headers.items()})
+            response = connection.getresponse()
+            return response.status, response.headers.get_content_type(), response.read().decode()
+
+    missing = ("/s/none", "/s/none/", "/s/none/feed.atom", "/s/own/none", "/s/own/a/b", "/s/", "/subscription/a/b", "/alerts/none", "/calendar/none",
+               "/assets/none", "/beat/none")
+    cases = [(path, {}, 404) for path in missing] + [("/subscription/a/confirm", {}, 405), ("/s/%ff/", {}, 400), ("/calendar/a?%3Cb%3E=1", {}, 400)]
+    cases += [(path, {"Host": "status.example.com"}, 404) for path in ("/none", f"{V1}/status", "/subscription/a/b")]
+    for path, host, status in cases:
+        equal(get(path, Accept="*/*", **host)[:2], (status, "application/problem+json"), f"{path} for a program")
+        *head, text = get(path, Accept="text/html,*/*;q=0.8", **host)
+        equal(head, [status, "text/html"], f"{path} for a browser")
+        check("<h1>" in text and not any(word in text for word in ("<script", "<b>", "openapi")), f"{path}: {text}")
+    equal(get(f"{V1}/status-pages/none", Accept="text/html")[:2], (401, "application/problem+json"), "the API for a browser")
+    text = visit(coordinator, "/s/none", Accept="text/html", Accept_Language="ja").body.decode()
+    check(headline(text) == "ページが見つかりません" and "ステータスページはありません" in text, text)
 
 
 @needs()

@@ -283,7 +283,6 @@ static bool check_target(struct exchange *rq)
 						       : "",
 		uri ? evhttp_uri_get_query(uri) : NULL, &rq->target);
 	char allow[ALLOW_TEXT_SIZE];
-	bool own_host = mounted != NULL;
 
 	free(mounted);
 	if (error != TARGET_OK) {
@@ -301,7 +300,7 @@ static bool check_target(struct exchange *rq)
 		api_set_header(&rq->r, "Allow", allow);
 		exchange_refuse(rq, 405, "method-not-allowed",
 			"method %s is not allowed here; accepted: %s", rq->r.method, allow);
-	} else if (own_host || !rq->api->setup.not_found || !rq->api->setup.not_found(&rq->r)) {
+	} else if (!rq->api->setup.not_found || !rq->api->setup.not_found(&rq->r)) {
 		exchange_refuse(rq, 404, "not-found",
 			"there is no such path; /api/v1/openapi.json lists all paths");
 	}

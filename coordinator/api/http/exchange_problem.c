@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Refusals: problem documents (RFC 9457), in English or Japanese. */
+/* Refusals: problem documents (RFC 9457), in English or Japanese. Outside of the API, a browser gets a page instead. */
 #include "coordinator/api/http/server.h"
 
 #include "coordinator/i18n/ja.h"
@@ -7,9 +7,17 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
+#include <event2/http.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+bool api_is_browser(const struct api_request *r)
+{
+	const char *accept = api_header(r, "Accept");
+
+	return accept && strstr(accept, "text/html");
+}
 
 bool api_prefers_japanese(const struct api_request *r)
 {
@@ -45,9 +53,23 @@ static json_t *problem_list(const struct problems *problems)
 	return list;
 }
 
+static bool wants_page(const struct api_request *r)
+{
+	/* A URL that cannot be decoded has no path. */
+	const char *path = r->path ? r->path : evhttp_request_get_uri(exchange_of(r)->ev);
+
+	return api_is_browser(r) && strncmp(path, "/api/", 5) != 0;
+}
+
 void api_problem(struct api_request *r, int status, const char *type, const char *detail,
 	const struct problems *problems)
 {
+	const struct api_setup *setup = &exchange_of(r)->api->setup;
+
+	if (setup->problem_page && wants_page(r)) {
+		setup->problem_page(r, status, i18n_lookup(api_catalog(r), detail));
+		return;
+	}
 	char *uri = mem_printf("urn:quorate:problem:%s", type);
 	json_t *body =
 		json_pack("{s:s, s:s, s:i, s:s}", "type", uri, "title", exchange_phrase(status),

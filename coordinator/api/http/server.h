@@ -34,6 +34,8 @@ struct api_setup {
 	char *(*mount)(const struct api_request *r, const char *path);
 	/* May respond to a request for a path that no route has, and then returns true. May be NULL. */
 	bool (*not_found)(struct api_request *r);
+	/* Responds to a browser with an error outside of the API. DETAIL is translated. NULL: it gets a problem document. */
+	void (*problem_page)(struct api_request *r, int status, const char *detail);
 	int64_t request_ms; /* from a request's first byte to its last, and again to the end of its
 			       answer */
 	int64_t idle_ms;    /* without a request */

@@ -20,19 +20,13 @@ static void context_free(void *context)
 	json_decref(context);
 }
 
-static bool is_browser(const struct api_request *r)
-{
-	const char *accept = api_header(r, "Accept");
-	return accept && strstr(accept, "text/html");
-}
-
 /* Answers with PAGE, of which only what it is about is set. The link's details are the request's context. */
 static void reply_html(struct api_request *r, struct ack_page *page)
 {
 	const json_t *details = r->context;
 	bool found = page->alert || page->list;
 	int status = page->not_stored ? 503 : found ? 200 : 404;
-	if (!found && !is_browser(r)) {
+	if (!found && !api_is_browser(r)) {
 		api_problem(r, 404, "not-found", "there is no such link, or it has expired", NULL);
 		return;
 	}
@@ -133,7 +127,7 @@ static void acted_cb(void *arg, enum store_error error)
 	json_t *alert = alerts_find(r->coordinator->alerts, subject_of(r));
 	if (error == STORE_OK)
 		show_result(r);
-	else if (alert && is_browser(r))
+	else if (alert && api_is_browser(r))
 		reply_html(r, &(struct ack_page){.alert = alert, .not_stored = true});
 	else
 		reply_not_stored(r);

@@ -48,23 +48,21 @@ static bool reply_page(struct api_request *r, int status)
 	return true;
 }
 
-static bool is_browser(const struct api_request *r)
-{
-	const char *accept = api_header(r, "Accept");
-
-	return accept && strstr(accept, "text/html");
-}
-
 bool page_answers(struct api_request *r)
 {
-	return is_browser(r) && reply_page(r, 200);
+	return api_is_browser(r) && reply_page(r, 200);
 }
 
 bool page_not_found(struct api_request *r)
 {
-	/* Visitors of a status page, below /s/, are not shown the login. */
-	return strcmp(r->method, "GET") == 0 && strncmp(r->path, "/api/", 5) != 0 &&
-	       strncmp(r->path, "/s/", 3) != 0 && is_browser(r) && reply_page(r, 404);
+	if (!api_is_browser(r) || strncmp(r->path, "/api/", 5) == 0)
+		return false;
+	/* Visitors of a status page are not shown the login. A page's own host has no other paths than these. */
+	if (strncmp(r->path, "/s/", 3) == 0 || strncmp(r->path, "/subscription/", 14) == 0) {
+		api_problem(r, 404, "not-found", "there is no status page at this URL", NULL);
+		return true;
+	}
+	return strcmp(r->method, "GET") == 0 && reply_page(r, 404);
 }
 
 static void handle_page(struct api_request *r)

@@ -22,8 +22,12 @@ extern const size_t web_files_n;
 /* ---- files.c */
 /* Answers with the dashboard if R comes from a browser. False: it does not, or there is no dashboard; R waits for an answer. */
 bool page_answers(struct api_request *r);
-/* The same with status 404, for an address outside the API that no route has. */
+/* The same with status 404, for an address outside the API that no route has. Visitors of status pages get a plain error page. */
 bool page_not_found(struct api_request *r);
+
+/* ---- problem.c */
+/* Responds with a page that has STATUS and the text DETAIL. */
+void page_problem(struct api_request *r, int status, const char *detail);
 
 /* ---- session.c */
 extern const struct schema login_schema, link_request_schema;

@@ -140,13 +140,6 @@ static void reply_page(struct api_request *r, int status, const char *problem)
 	api_reply_parts(r, status, "text/html; charset=utf-8", &out, 1);
 }
 
-static bool is_browser(const struct api_request *r)
-{
-	const char *accept = api_header(r, "Accept");
-
-	return accept && strstr(accept, "text/html");
-}
-
 static void refuse(struct api_request *r, const struct oidc_error *error)
 {
 	static const struct {
@@ -161,7 +154,7 @@ static void refuse(struct api_request *r, const struct oidc_error *error)
 	if (held_back >= 0)
 		log_warning("sign_on.refused client=%s error=%s held_back=%d", r->client_text,
 			log_quote(error->english), held_back);
-	if (is_browser(r))
+	if (api_is_browser(r))
 		reply_page(r, faults[error->fault].status, error->translated);
 	else
 		api_problem(r, faults[error->fault].status, faults[error->fault].type,
