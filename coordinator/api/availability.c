@@ -159,6 +159,14 @@ static void count(struct availability_report *p, const struct tenure_walk *w,
 		p->reading.n, (struct window){w->begin_s * 1000, w->end_s * 1000});
 }
 
+/* When the monitor was created. Its ledger begins earlier if the clock was set back afterwards. */
+static int64_t creation_s(const struct id *id, const struct ledger_reading *ledger)
+{
+	int64_t at_s = id_wall_ms(id) / 1000;
+
+	return ledger->n > 0 && ledger->span[0].from_s < at_s ? ledger->span[0].from_s : at_s;
+}
+
 /* Nothing that has happened to M after the period may have an effect here. */
 static void add_monitor(
 	struct availability_report *p, const struct id *id, const struct former_monitor *m)
@@ -173,9 +181,12 @@ static void add_monitor(
 	int64_t removed_wall_ms =
 		w.ongoing || m->removed_wall_ms / 1000 < w.to_s ? m->removed_wall_ms : 0;
 	const char *name = last_name(w);
+	int64_t created_s = creation_s(id, &p->reading);
 
 	if (p->reading.n == 0 && (later || removed_wall_ms))
 		return;
+	if (created_s > w.from_s && (!seal || seal->since_creation))
+		w.from_s = created_s;
 	while (tenure_next(&w)) {
 		struct portion s = {.as = &w.as, .removed_wall_ms = removed_wall_ms};
 

@@ -451,7 +451,7 @@ OBJECT(graph) = {
 OBJECT(recent_availability) = {
 	{"days", "integer", "The length of the period, which ends now."},
 	{"available", "number|null", "In percent, as in reports; null: nothing was observed."},
-	{"observed", "number", "How much of the period was up, degraded or down, in percent."},
+	{"observed", "number", "The share of the time that was up, degraded or down, in percent. A monitor counts from its creation to its removal."},
 	{"down_s", "integer", "The downtime in seconds."},
 	END};
 OBJECT(state_seconds) = {

@@ -30,6 +30,8 @@ static const struct field fields[] = {
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .flags = FIELD_READONLY, .doc = "The end of the month."},
 	{.name = "exclusions", .type = FIELD_STRINGS, .offset = OF(exclusions), .flags = FIELD_READONLY, .max = INT32_MAX,
 	 .doc = "The ids of the exclusions that the sealed figures include."},
+	{.name = "since_creation", .type = FIELD_BOOL, .offset = OF(since_creation), .flags = FIELD_WIRE, .fallback = "false",
+	 .doc = "The figures of a monitor begin with its creation."},
 	{.name = "by", .type = FIELD_STRING, .offset = OF(by), .flags = FIELD_READONLY, .doc = "The name of the API key that sealed it."},
 	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was sealed."},
 };
@@ -129,6 +131,7 @@ static void check(const struct draft *d, struct problems *p)
 	mem_set(&seal->time_zone, zone);
 	seal->from_wall_ms = window.from_wall_ms;
 	seal->to_wall_ms = window.to_wall_ms;
+	seal->since_creation = true;
 	list_exclusions(r, seal);
 }
 

@@ -15,6 +15,7 @@ struct sealed_month {
 	char *time_zone;
 	int64_t from_wall_ms, to_wall_ms;
 	struct strings exclusions; /* ids as text */
+	bool since_creation; /* false in seals of version 0.2: the time before a monitor existed is not watched */
 	char *by;
 	int64_t created_wall_ms;
 };

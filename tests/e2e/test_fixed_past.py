@@ -170,7 +170,7 @@ def seals(site: Site) -> None:
     check("2026-12" in site.quorate("report seal january --org acme", status=1), "what is accepted")
     check("acme" in site.quorate("report seal 2026-12 --org acmee", status=1), "an unknown organization")
     site.restart(days_later=18)
-    early = site.quorate("report exclude front --org acme --from 2027-01-02T00:00:00Z --for 1h --reason early").split()[0]
+    early = site.quorate("report exclude front --org acme --from 2027-01-20T00:00:00Z --for 1h --reason early").split()[0]
     unsealed = site.report()[0]
     site.quorate(f"report seal {JANUARY} --org acme --note sent")
     site.quorate(f"report seal {JANUARY} --org acme", status=1)
@@ -189,7 +189,8 @@ def seals(site: Site) -> None:
     seal = row.pop("seal")
     equal(row, unsealed, "the sealed figures after an exclusion, in another time zone")
     equal([(c["exclusion"], c["at"], c["reason"]) for c in seal["corrections"]], [(late["id"], late["created_at"], "power cut")], "corrections")
-    equal((seal["corrected"]["seconds"]["down"], seal["corrected"]["seconds"]["excluded"]), (0, 3600 + 2 * 86400), "the corrected figures")
+    first_day_s = sum(row["seconds"].values()) - 2 * 16 * 86400  # both monitors were created on 15 January
+    equal((seal["corrected"]["seconds"]["down"], seal["corrected"]["seconds"]["excluded"]), (0, 3600 + first_day_s), "the corrected figures")
     table = site.quorate(f"report availability --month {JANUARY} --by service")
     check(all(word in table for word in ("were sealed on 2027-02-0", "CORRECTED", "power cut")), f"the table: {table}")
     check("corrections" in site.quorate(f"report availability --month {JANUARY} --csv"), "the note beside a CSV file")

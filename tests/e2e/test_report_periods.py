@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Reports for other periods than a month, and the file for spreadsheets, which Gnumeric opens here."""
+import contextlib
+import csv
 import datetime
 import gzip
 import json
+import sqlite3
 import subprocess
+import uuid
 from xml.etree import ElementTree
 
 from lab import Lab, check, equal, write
@@ -18,9 +22,13 @@ HOUR = 3600
 @needs(seconds=10)
 def test_report_periods(lab: Lab) -> None:
     """A quarter, a year, any range and business hours are those of the organization's time zone; a wrong period is refused."""
-    c = lab.coordinator(prefix=noon_of(lab, DAY).prefix).start()
+    clock = noon_of(lab, DAY - datetime.timedelta(days=20))
+    c = lab.coordinator(prefix=clock.prefix).start()
     c.api.must("POST", f"{V1}/organizations", {"name": "acme", "time_zone": "Asia/Tokyo"})
     c.api.must("POST", f"{V1}/monitors", {"name": "shop", "organization": "acme", "heartbeat": "1d"})
+    c.stop()
+    clock.set(clock.offset_s + 20 * 24 * HOUR)
+    c.start()
     c.api.must("POST", f"{V1}/exclusions", {"organization": "acme", "from": "2027-01-08T17:00:00+09:00", "for": "2h", "reason": "power cut"})
 
     def report(*argv: str) -> dict:
@@ -40,6 +48,37 @@ def test_report_periods(lab: Lab) -> None:
                         (["--from", "2000-01-01", "--hours", "mon 09:00-10:00"], "at most 3660")):
         done = lab.cli(c, "report", "availability", *argv)
         check(done.returncode != 0 and words in done.stderr, f"{argv}: {done.stderr}")
+
+
+@needs(seconds=10)
+def test_report_new_monitor(lab: Lab) -> None:
+    """The time before a monitor existed is in no column, except in a month that version 0.2 has sealed."""
+    clock = noon_of(lab, DAY)
+    c = lab.coordinator(prefix=clock.prefix).start()
+    c.api.must("POST", f"{V1}/monitors", {"name": "shop", "service": "shop", "heartbeat": "90d"})
+    c.api.must("POST", f"{V1}/exclusions", {"services": ["shop"], "from": "2027-01-08T00:00:00Z", "for": "2h", "reason": "before it existed"})
+
+    def counted(by: str = "monitor") -> tuple[int, int]:
+        """The hours in all columns of the CSV file, and the excluded ones."""
+        row, = csv.DictReader(lab.cli(c, "report", "availability", "--month", "2027-01", "--by", by, "--csv").stdout.splitlines())
+        return round(sum(int(n or 0) for name, n in row.items() if name.endswith("_seconds")) / HOUR), int(row["excluded_seconds"]) // HOUR
+
+    equal([counted(by) for by in ("monitor", "service", "label")], [(0, 0)] * 3, "the first seconds")
+    c.stop()
+    clock.set(clock.offset_s + 18 * 24 * HOUR)
+    c.start()
+    equal(counted(), (16 * 24 + 12, 0), "from noon of 15 January")
+    seal = c.api.must("POST", f"{V1}/seals", {"month": "2027-01"})
+    c.stop()
+    c.start()
+    equal(counted(), (16 * 24 + 12, 0), "the sealed month")
+    c.stop()
+    with contextlib.closing(sqlite3.connect(next(path for path in c.databases() if path.endswith("state.db")))) as db, db:
+        # The response has the fields that version 0.2 stored, and the store still reads documents that are not encrypted.
+        changed = db.execute("UPDATE object SET document = ? WHERE id = ?", (json.dumps(seal).encode(), uuid.UUID(seal["id"]).bytes))
+        equal(changed.rowcount, 1, "stored seals")
+    c.start()
+    equal(counted(), (31 * 24, 2), "the month with a seal as version 0.2 stores it")
 
 
 @needs("spreadsheet", seconds=10)
