@@ -21,7 +21,7 @@ export function Joining({ probe: { name, token, join, heard_at: before } }) {
   // A probe keeps its standing for a while after a new token has disconnected it.
   if (standing === 'voting' && heard_at && Date.parse(heard_at) - Date.parse(before ?? '1970') > HEARD_EXACT_MS)
     return (
-      <p role="status" class="state t-up">
+      <p role="status" class="joined state t-up">
         <Mark state="up" /> {t('probe_votes', { name })}
       </p>
     );
