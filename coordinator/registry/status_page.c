@@ -80,6 +80,8 @@ static const struct field component_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_TEXT,
 	 .doc = "What customers call it."},
 	COVERAGE_CRITERIA_FIELDS(OF(about)),
+	{.name = "show_response_time", .type = FIELD_BOOL, .offset = OF(show_response_time), .flags = FIELD_SPARSE, .fallback = "false",
+	 .doc = "Shows visitors a graph of its response time in the last 24 hours."},
 	{.name = "covers", .type = FIELD_INT, .offset = OF(covers), .flags = FIELD_READONLY, .doc = "How many monitors it is."},
 	{.name = "other_organizations", .type = FIELD_STRINGS, .offset = OF(other_organizations), .flags = FIELD_READONLY, .max = INT32_MAX,
 	 .doc = "In the response to settings that name no organization: those whose monitors match, too, and are not covered."},

@@ -7,6 +7,7 @@
 
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/statuspages/brand.h"
+#include "coordinator/statuspages/graph.h"
 #include "coordinator/statuspages/markup.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -29,6 +30,7 @@ enum omission {
 	OMIT_DATES,    /* of days without an event */
 	OMIT_OLD_DAYS, /* the details of all but a few days */
 	OMIT_DAYS,     /* the details of all days, and old texts of notices */
+	OMIT_GRAPHS,
 	OMIT_BARS,
 	OMIT_TEXTS, /* all but that of the newest notice */
 	OMISSION_COUNT
@@ -330,6 +332,8 @@ static void put_component(struct writer *p, size_t i)
 	markup_put(p->out, "</b>");
 	if (p->v->past->known && p->less < OMIT_BARS)
 		put_past(p, i);
+	if (p->v->past->known && p->less < OMIT_GRAPHS)
+		graph_put(p->out, p->v, i);
 	markup_put(p->out, "</li>\n");
 }
 

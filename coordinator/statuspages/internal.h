@@ -9,6 +9,7 @@
 #include "proto/base/chore.h"
 
 #define OUTAGES_SHOWN 20
+#define STATUS_HOURS  24 /* of a graph; each has a bit of a uint32_t */
 #define PREVIEWS_MAX  16
 
 /* A monitor of a page. */
@@ -23,6 +24,8 @@ struct page_past {
 	int64_t until_s;                  /* what came later is not in it */
 	bool known;                       /* false: the ledgers could not be read */
 	int64_t day_wall_ms[STATUS_DAYS]; /* when each day began, today last */
+	int64_t hours_from_s; /* the graphs have the STATUS_HOURS whole hours from then on */
+	bool hours_unread;    /* the history could not be read */
 	struct page_member *member;
 	size_t n_members;
 	int places; /* from so many each monitor is checked at least; 0: there is none */
@@ -30,6 +33,7 @@ struct page_past {
 		struct status_day day[STATUS_DAYS];
 		struct interval outage[OUTAGES_SHOWN]; /* the newest, in the order of time */
 		size_t n_outages;
+		int64_t response_us[STATUS_HOURS]; /* the median of its slowest monitor; 0: none */
 	} component[STATUS_COMPONENTS_MAX];
 };
 

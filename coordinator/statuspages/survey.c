@@ -2,15 +2,17 @@
 /*
  * Reads the past of a status page: which monitors stand on it, and what their ledgers say of the last days. The monitors are looked
  * at one by one while the loop goes on, and their ledgers are read one after the other. A monitor counts for the time in which it was
- * part of a component, also if it has been changed or removed since.
+ * part of a component, also if it has been changed or removed since. Graphs have whole hours only, which the store has as roll-ups.
  */
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
 #include "coordinator/reports/ledger_reading.h"
 #include "coordinator/calendar/recurrence.h"
+#include "coordinator/store/history.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/check_kind.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,6 +35,8 @@ struct survey {
 	size_t next_former;
 	struct former_monitor former; /* `last`, if that is a removed one */
 	struct times times[STATUS_COMPONENTS_MAX];
+	uint32_t hours
+		[STATUS_COMPONENTS_MAX]; /* a bit for each hour of a graph in which `last` counts */
 	struct survey *prev, *next_survey;
 };
 
@@ -140,6 +144,19 @@ static struct tenure_walk tenures_of(const struct survey *g, const struct former
 		.of = m, .id = g->last, .from_s = g->past->day_wall_ms[0] / 1000, .to_s = g->now_s};
 }
 
+/* The hours of a graph in which the tenure that W is at has a part. */
+static uint32_t hours_of(const struct survey *g, const struct tenure_walk *w)
+{
+	uint32_t hours = 0;
+
+	for (int hour = 0; hour < STATUS_HOURS; hour++) {
+		int64_t from_s = g->past->hours_from_s + hour * HOUR_S;
+		if (w->begin_s < from_s + HOUR_S && w->end_s > from_s)
+			hours |= UINT32_C(1) << hour;
+	}
+	return hours;
+}
+
 static void add_times(struct survey *g, const struct former_monitor *m)
 {
 	const struct status_page *page = g->page->page;
@@ -149,11 +166,72 @@ static void add_times(struct survey *g, const struct former_monitor *m)
 		struct tenure_walk w = tenures_of(g, m);
 
 		g->part.n = 0;
-		while (tenure_next(&w))
-			if (status_component_has(page, &component[i], &w.as))
-				ledger_cut(&g->part, &g->reading, &w);
+		while (tenure_next(&w)) {
+			if (!status_component_has(page, &component[i], &w.as))
+				continue;
+			ledger_cut(&g->part, &g->reading, &w);
+			if (component[i].show_response_time)
+				g->hours[i] |= hours_of(g, &w);
+		}
 		times_add(&g->times[i], g->part.span, g->part.n, w.from_s);
 	}
+}
+
+static void go_on(struct survey *g)
+{
+	memset(g->hours, 0, sizeof(g->hours));
+	chore_start(&g->chore, g->all->coordinator->loop,
+		g->formers ? look_at_former : look_at_next, g);
+}
+
+static void add_medians(struct survey *g, const json_t *medians)
+{
+	for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
+		for (size_t hour = 0; hour < STATUS_HOURS; hour++) {
+			int64_t us = json_integer_value(json_array_get(medians, hour)),
+				*slowest_us = &g->past->component[i].response_us[hour];
+			if ((g->hours[i] >> hour & 1) && us > *slowest_us)
+				*slowest_us = us;
+		}
+}
+
+static void take_history(void *arg, enum store_error error, const json_t *list)
+{
+	struct survey *g = arg;
+
+	if (!is_wanted(g))
+		return;
+	g->past->hours_unread |= error == STORE_FAILED || !list;
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *row = json_array_get(list, i);
+		/* The rows of phases have no region: they are of all regions together. */
+		if (!json_object_get(row, "region") &&
+			json_integer_value(json_object_get(row, "phase")) == ROLLUP_RESPONSE)
+			add_medians(g, json_object_get(row, "p50_us"));
+	}
+	go_on(g);
+}
+
+/* Begins to read the response times of `last` if a graph has them. Returns whether it has. */
+static bool read_history(struct survey *g)
+{
+	const struct history_filter filter = {.monitor = g->last,
+		.from_wall_s = g->past->hours_from_s,
+		.to_wall_s = g->past->hours_from_s + STATUS_HOURS * HOUR_S,
+		.step_s = HOUR_S,
+		.columns = true};
+
+	for (size_t i = 0; i < STATUS_COMPONENTS_MAX; i++)
+		g->asking |= g->hours[i] != 0;
+	if (g->asking)
+		store_query_history(g->all->coordinator->store, &filter, take_history, g);
+	return g->asking;
+}
+
+/* The duration of a job, or of a query to a domain registry, is nothing that a visitor waits for. */
+static bool has_response_time(const struct monitor *m)
+{
+	return !check_traits(m->type)->witnessed && !check_traits(m->type)->counts_days;
 }
 
 /* A monitor that was removed meanwhile comes again with the former ones. Time that is added twice counts once. */
@@ -171,7 +249,9 @@ static void take_ledger(void *arg)
 		struct former_monitor m = former_of(found);
 		add_times(g, &m);
 	}
-	chore_start(&g->chore, c->loop, g->formers ? look_at_former : look_at_next, g);
+	/* The type of a removed monitor is not known. */
+	if (!found || !has_response_time(&found->m) || !read_history(g))
+		go_on(g);
 }
 
 static void miss_ledger(void *arg)
@@ -284,6 +364,7 @@ void survey_start(struct shown *page)
 		.failed = miss_ledger,
 		.arg = g};
 	g->past = mem_alloc(sizeof(*g->past));
+	g->past->hours_from_s = (g->now_s / HOUR_S - STATUS_HOURS) * HOUR_S;
 	wall_days(o ? o->time_zone : NULL, g->now_s * 1000, g->past->day_wall_ms, STATUS_DAYS);
 	chore_start(&g->chore, c->loop, look_at_next, g);
 }

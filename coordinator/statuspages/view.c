@@ -218,6 +218,7 @@ void view_take(const struct shown *page, struct view *out)
 	for (size_t i = 0; i < out->n; i++) {
 		struct view_component *one = &out->component[i];
 		one->name = component[i].name;
+		one->has_graph = component[i].show_response_time;
 		judge(c, page->past, i, blind, one);
 		bring_up_to_date(out, i, one);
 	}

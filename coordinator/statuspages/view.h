@@ -24,7 +24,8 @@ struct view {
 	struct view_component {
 		const char *name;
 		enum condition condition;
-		bool partly;           /* another of its monitors is better */
+		bool partly; /* another of its monitors is better */
+		bool has_graph;
 		int64_t since_wall_ms; /* UNSET: not known */
 		struct status_day today;
 	} component[STATUS_COMPONENTS_MAX];

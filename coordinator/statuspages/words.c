@@ -38,6 +38,10 @@ static const struct words english = {
 	.confirm_footer = "To confirm, open this link within 24 hours:\n%s\n\nIf you did not request this, ignore this mail. You are not subscribed.\n",
 	.news_footer = "Unsubscribe:\n%s\n",
 	.contact = "Contact", .availability = "%s % availability",
+	.response_latest = "Response time, hourly median (latest: %s)",
+	.response_range = "In the last 24 hours, the response time was between %s and %s.",
+	.response_none = "No response times in the last 24 hours. The graph is updated every hour.",
+	.response_unread = "The response times cannot be read at the moment.",
 };
 static const struct words japanese = {
 	.language = "ja",
@@ -67,6 +71,10 @@ static const struct words japanese = {
 	.confirm_footer = "購読するには、24 時間以内に次のリンクを開いてください。\n%s\n\nお心当たりがない場合は、このメールを破棄してください。購読は開始されません。\n",
 	.news_footer = "購読の解除：\n%s\n",
 	.contact = "お問い合わせ", .availability = "稼働率 %s %",
+	.response_latest = "応答時間(1 時間ごとの中央値、最新 %s)",
+	.response_range = "過去 24 時間の応答時間は %s から %s でした。",
+	.response_none = "過去 24 時間の応答時間の記録はありません。グラフは 1 時間ごとに更新されます。",
+	.response_unread = "応答時間を現在読み出せません。",
 };
 // clang-format on
 

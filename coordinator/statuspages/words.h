@@ -33,7 +33,10 @@ struct words {
 	const char *planned_cancelled; /* a format with the times */
 	const char *confirm_subject, *confirm_text;
 	const char *confirm_footer, *news_footer;
-	const char *availability; /* a format with the percentage */
+	const char *availability;    /* a format with the percentage */
+	const char *response_latest; /* a format with a time */
+	const char *response_range;  /* a format with the shortest and the longest time */
+	const char *response_none, *response_unread;
 };
 const struct words *words_of(const struct view *v);
 

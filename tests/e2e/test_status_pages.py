@@ -19,6 +19,8 @@ from browser import Browser
 from lab import ROOT, Coordinator, Lab, Response, check, equal, free_port, read, wait_for, write
 from needs import needs
 from peers import Nginx, Site, certificates
+from test_clock import noon_of
+from ui_history import encode_rollup
 
 V1 = "/api/v1"
 ATOM = "{http://www.w3.org/2005/Atom}"
@@ -288,7 +290,8 @@ def test_status_page_crowd(lab: Lab) -> None:
     port = free_port()
     lab.env["OPENSSL_CONF"] = "/dev/null"  # a machine's own choice of curves may cost four times as much as OpenSSL's
     coordinator, site = set_up(lab, door={"listen": f"127.0.0.1:{port}", "addresses": [f"127.0.0.1:{port}"]})
-    cli(lab, coordinator, "add", "acme", "--org", "acme", "--component", "Shop=service:shop")
+    coordinator.api.must("PUT", f"{V1}/status-pages/acme",
+                         {"organization": "acme", "components": [{"name": "Shop", "services": ["shop"], "show_response_time": True}]})
     page(coordinator, "acme")
 
     def outage() -> float:
@@ -341,10 +344,10 @@ def remember(coordinator: Coordinator, monitor: str, spans: list[tuple[int, int,
     coordinator.start()
 
 
-def look(browser: Browser, name: str) -> None:
-    """No fault, no error, nothing beside the screen, at three widths and in both themes."""
+def look(browser: Browser, name: str, widths: tuple[int, ...] = (390, 1024, 1920)) -> None:
+    """No fault, no error, nothing beside the screen, at each width and in both themes."""
     os.makedirs(PICTURES, exist_ok=True)
-    for width in (390, 1024, 1920):
+    for width in widths:
         browser.resize(width, 1300)
         for theme in ("light", "dark"):
             browser.theme(theme)
@@ -420,3 +423,49 @@ def test_status_page_brand(lab: Lab) -> None:
     check(browser.run(f"const e = {target}, r = e.getBoundingClientRect(); return document.elementFromPoint(r.x + r.width / 2, r.y + r.height / 2) === e"),
           "the day of the outage is under the pointer")
     look(browser, "status-brand")
+
+
+@needs("browser", seconds=20)
+def test_status_page_graph(lab: Lab) -> None:
+    """Only a component that asks for it has a graph: the median of all regions, of its slowest monitor that is no job, without a name of either."""
+    clock = noon_of(lab, datetime.date(2027, 1, 15))
+    coordinator = lab.coordinator(prefix=clock.prefix).start()
+    must, now = coordinator.api.must, int(clock.now()) // 3600
+    ids = {name: must("POST", f"{V1}/monitors", {"name": name, "service": "shop", "tcp": "127.0.0.1:9"})["id"] for name in ("front-7", "cart-7")}
+    ids["job-7"] = must("POST", f"{V1}/monitors", {"name": "job-7", "service": "shop", "heartbeat": "1d"})["id"]
+    ids["late-7"] = must("POST", f"{V1}/monitors", {"name": "late-7", "tcp": "127.0.0.1:9"})["id"]
+    must("PUT", f"{V1}/monitors/late-7", {"name": "late-7", "service": "shop", "tcp": "127.0.0.1:9"})  # it was not a part in those hours
+    coordinator.kill()
+    day = [hour for hour in range(-30, 1) if hour not in (-9, -8, -6, -5)]
+    times_ms = {("front-7", "tokyo"): {hour: 100 + 4 * (hour % 7) for hour in day}, ("front-7", "osaka"): dict.fromkeys(day, 20),
+                ("front-7", "lima"): dict.fromkeys(day, 3000), ("cart-7", "tokyo"): {-25: 9000, -15: 410, -14: 50, -1: 156, 0: 9000},
+                ("job-7", "tokyo"): {-3: 9000}, ("late-7", "tokyo"): {-3: 9000}}
+    with contextlib.closing(sqlite3.connect(next(path for path in coordinator.databases() if path.endswith("results.db")))) as db, db:
+        for (name, region), hours in times_ms.items():
+            series = db.execute("INSERT INTO series(monitor, region) VALUES(?, ?)", (uuid.UUID(ids[name]).bytes, region)).lastrowid
+            db.executemany("INSERT INTO rollup VALUES(?, 0, ?, ?)", [(series, now + hour, encode_rollup([[ms * 1000] * 6])) for hour, ms in hours.items()])
+    coordinator.start()
+    file = write(lab.file("pages.yml"), """status_pages:
+  - name: acme
+    components:
+      - {name: Shop, services: shop, show_response_time: true}
+      - {name: Cart, monitors: cart-7}
+      - {name: Backup, monitors: job-7, show_response_time: true}
+""")
+    equal(lab.cli(coordinator, "apply", "-f", file).returncode, 0, "the exit status of apply")
+    text = page(coordinator, "acme")
+    equal(re.findall("<figcaption>(.*?)<.*?aria-label=\"(.*?)\"", text),
+          [("Response time, hourly median (latest: 156 ms)", "In the last 24 hours, the response time was between 102 ms and 410 ms.")], "the graphs")
+    equal(text.count("No response times"), 1, "components without times")
+    for secret in (*ids, *ids.values(), "127.0.0.1:9", "tokyo", "osaka", "lima", "<script"):
+        check(secret not in text, f"the page has {secret}")
+    browser = Browser(lab)
+    url = f"http://127.0.0.1:{coordinator.port}/s"
+    browser.open(f"{url}/acme/")
+    browser.wait_text("figure", "500 ms")
+    look(browser, "status-graph-en", (390, 1440))
+    must("POST", f"{V1}/organizations", {"name": "default", "language": "ja", "time_zone": "Asia/Tokyo"})
+    wait_for(lambda: "lang=ja" in page(coordinator, "acme"), "the page in Japanese")
+    browser.open(f"{url}/acme/?")
+    browser.wait_text("figure", "最新 156 ms")
+    look(browser, "status-graph-ja", (390, 1440))

@@ -138,6 +138,9 @@ static void fill(struct view *v, char *name, char *text)
 {
 	for (size_t i = 0; i < v->n; i++) {
 		v->component[i].name = name;
+		v->component[i].has_graph = true;
+		for (size_t hour = 0; hour < STATUS_HOURS; hour++)
+			past.component[i].response_us[hour] = 120000;
 		for (size_t day = 0; day < STATUS_DAYS; day++)
 			past.component[i].day[day] =
 				day % 3 == 0   ? (struct status_day){.down_s = 4000}
@@ -216,6 +219,40 @@ static void a_day_has_details_and_a_component_a_percentage(void **state UNUSED)
 	past.component[1].day[0].down_s = 1;
 	assert_int_equal(view_availability(&v, 1), 9999);
 	buf_clear(&out);
+}
+
+static void a_graph_has_its_scale_and_gaps(void **state UNUSED)
+{
+	static const struct {
+		int64_t us[4];
+		bool unread;
+		const char *words, *line;
+	} cases[] = {
+		{{100000, 200000, 0, 50000}, false, "between 50 ms and 200 ms",
+			"\"M1 50h0L3 0M7 75h0\""},
+		{{240}, false, "(latest: 0.24 ms)", "\"M1 76h0\""},
+		{{999700}, false, "(latest: 1 s)", "\"M1 0h0\""},
+		{{2500000, 42000000}, false, "between 2.5 s and 42 s", "\"M1 95h0L3 16\""},
+		{{0}, false, "No response times", NULL},
+		{{100000}, true, "response times cannot be read", NULL},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct view v = view_of(1);
+		struct buf out;
+
+		v.component[0].has_graph = true;
+		past.hours_unread = cases[i].unread;
+		memcpy(past.component[0].response_us, cases[i].us, sizeof(cases[i].us));
+		buf_init(&out, 1 << 20);
+		status_html_write(&out, &v);
+		assert_non_null(strstr(out.data, cases[i].words));
+		if (cases[i].line)
+			assert_non_null(strstr(out.data, cases[i].line));
+		else
+			assert_null(strstr(out.data, "<figure"));
+		buf_clear(&out);
+	}
 }
 
 static void text_on_the_color_is_readable(void **state UNUSED)
@@ -312,6 +349,7 @@ int main(void)
 		cmocka_unit_test(no_page_is_too_large),
 		cmocka_unit_test(a_common_page_is_whole),
 		cmocka_unit_test(a_day_has_details_and_a_component_a_percentage),
+		cmocka_unit_test(a_graph_has_its_scale_and_gaps),
 		cmocka_unit_test(text_on_the_color_is_readable),
 		cmocka_unit_test(a_logo_is_judged_by_its_content),
 		cmocka_unit_test(an_unread_past_is_no_green_past),

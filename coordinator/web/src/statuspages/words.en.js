@@ -24,6 +24,8 @@ export default {
   'h_status_page.components.monitors': 'Names of monitors.',
   'h_status_page.components.services': 'All monitors of these services.',
   'h_status_page.components.labels': 'The monitors that have all of these labels.',
+  'l_status_page.components.show_response_time': 'Show response time',
+  'h_status_page.components.show_response_time': 'Visitors see a graph of the last 24 hours.',
   'l_status_page.logo': 'Logo',
   'h_status_page.logo': 'PNG, JPEG, GIF or WebP. A file over 32 KiB is scaled down.',
   'l_status_page.color': 'Color',

@@ -24,6 +24,8 @@ export default {
   'h_status_page.components.monitors': 'モニターの名前。',
   'h_status_page.components.services': 'これらのサービスのすべてのモニター。',
   'h_status_page.components.labels': 'これらのラベルをすべて持つモニター。',
+  'l_status_page.components.show_response_time': '応答時間を表示',
+  'h_status_page.components.show_response_time': '過去 24 時間のグラフを訪問者に表示します。',
   'l_status_page.logo': 'ロゴ',
   'h_status_page.logo': 'PNG、JPEG、GIF、WebP。32 KiB を超えるファイルは縮小されます。',
   'l_status_page.color': '色',
