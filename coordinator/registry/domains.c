@@ -4,9 +4,12 @@
  * registered probes that may check it. Who is alive has no say in any of it.
  */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/references.h"
+#include "proto/base/mem.h"
 #include "proto/base/nearest.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 void registry_path(char out[REGISTRY_PATH_BYTES], const char *base, const char *member)
@@ -24,6 +27,25 @@ static bool set_exists(struct registry *r, const char *set, const char *organiza
 			return true;
 	}
 	return false;
+}
+
+void registry_check_sets_remain(struct registry *r, const struct region *gone, struct problems *p)
+{
+	for (size_t i = 0; i < gone->sets.n; i++) {
+		const char *set = gone->sets.item[i];
+		char *name = mem_printf("@%s", set);
+
+		for (const struct reference *at = references_first(r, REFERENT_REGION, name); at;
+			at = at->next) {
+			const struct monitor *m = &at->entry->m;
+
+			if (!staged_supersedes(r, m) && !set_exists(r, set, m->organization))
+				problems_add(p, "name",
+					"monitor '%s' uses the set '%s', and '%s' is its last region; change the monitor first",
+					m->name, name, gone->name);
+		}
+		free(name);
+	}
 }
 
 /* Tells of SET, which no region is in, with the nearest that there is. */

@@ -267,6 +267,8 @@ const struct monitor *registry_parent_after(
 #define REGISTRY_PATH_BYTES 160
 /* "BASE.MEMBER" */
 void registry_path(char out[REGISTRY_PATH_BYTES], const char *base, const char *member);
+/* Adds a problem for each monitor that uses a set which is empty without GONE, whose removal is staged. */
+void registry_check_sets_remain(struct registry *r, const struct region *gone, struct problems *p);
 void registry_check_regions(
 	struct registry *r, const struct monitor *m, const char *base, struct problems *p);
 /* The level that M asks for; else the coarsest with at least the requested seats; when none has,

@@ -172,6 +172,7 @@ static void refuse_removal(struct registry *r, const void *object, struct proble
 		if (!staged_supersedes(r, &at->entry->m))
 			refuse_monitor(&at->entry->m, false, name, p);
 	staged_each_monitor(r, refuse_monitor, name, p);
+	registry_check_sets_remain(r, object, p);
 	DL_FOREACH (r->changes, change) {
 		const struct probe *probe = change->kind == STORE_PROBE ? change->object : NULL;
 

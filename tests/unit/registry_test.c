@@ -341,6 +341,22 @@ static void test_a_region_in_use_stays(void **state)
 	assert_null(registry_region(w->registry, "tokyo"));
 }
 
+static void test_the_last_region_of_a_set_in_use_stays(void **state)
+{
+	struct world *w = *state;
+	struct problems p = {0};
+
+	assert_int_equal(add_region(w, "{\"name\": \"tokyo\", \"sets\": [\"japan\"]}", &p), 0);
+	settle(w);
+	assert_int_equal(add_region(w, "{\"name\": \"osaka\", \"sets\": [\"japan\"]}", &p), 0);
+	settle(w);
+	commit(w, "[{\"name\": \"a\", \"tcp\": \"a.example:1\", \"regions\": [\"@japan\"]}]");
+	assert_int_equal(try_remove(w, &region_type, "osaka", &p), 0);
+	settle(w);
+	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), -1);
+	assert_non_null(strstr(p.item[0].message, "monitor 'a' uses the set '@japan'"));
+}
+
 static void pause_it(struct world *w, const char *name, int64_t until_wall_ms)
 {
 	struct pause pause = {
@@ -1117,6 +1133,7 @@ int main(void)
 		TEST(test_plans_refused_and_nothing_kept),
 		TEST(test_two_changes_of_one_monitor_do_not_overtake),
 		TEST(test_a_region_in_use_stays),
+		TEST(test_the_last_region_of_a_set_in_use_stays),
 		TEST(test_removal_ends_the_last_span),
 		TEST(test_everything_is_there_again_after_a_restart),
 		TEST(test_a_pause_ends_by_its_time_or_by_hand),
