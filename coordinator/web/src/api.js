@@ -2,6 +2,7 @@
 // Requests to the coordinator, whose cookie says who is asking, and the log-in that sets this cookie.
 import { signal } from '@preact/signals';
 import { lang, t } from './i18n.js';
+import { pathWords } from './labels.js';
 /** @import { Mistake, Role, Session } from './types' */
 
 /** Who is logged in; null: the browser has no session, or it has ended; undefined: not known yet. */
@@ -12,7 +13,7 @@ let skew = 0;
 export const present = () => Date.now() + skew;
 
 /** @param {Mistake[]} mistakes */
-export const inWords = (mistakes) => mistakes.map((x) => (x.path ? `${x.path}: ${x.message}` : x.message)).join('\n');
+export const inWords = (mistakes) => mistakes.map((x) => (x.path ? `${pathWords(x.path)}: ${x.message}` : x.message)).join('\n');
 
 /** A request was refused: the message is the coordinator's own sentence, or all mistakes in what was sent. */
 export class Refused extends Error {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 // The frame of all editors: a form, and a bar that stays in the window with its buttons and the outcome. draft.js shows how to use it.
 import { Form, Problem } from '../form.jsx';
-import { labelOf } from '../forms/schema_form.jsx';
 import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
+import { labelOf } from '../labels.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Draft, Outcome } from './draft.js' */
 

@@ -3,7 +3,9 @@
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, send, unlessChanged } from '../api.js';
-import { Field, Form, PATIENCE_MS, Problem, useRefusal } from '../form.jsx';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Field, PATIENCE_MS, Problem } from '../form.jsx';
 import { SourceNotice, getAll } from '../forms/object_page.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { loadSchemas, useSchemas, writable } from '../forms/schemas.js';
@@ -11,7 +13,7 @@ import { t } from '../i18n.js';
 import { Do } from '../parts.jsx';
 import { PARTS } from './fields.jsx';
 import { Plan, YamlText, format, withParsed } from './yaml.jsx';
-/** @import { Json } from '../forms/types' */
+/** @import { Json, Schema } from '../forms/types' */
 
 /** Lists are converted in parts of about this many characters, because the size of a request is limited. */
 const PART_LENGTH = 50000;
@@ -51,66 +53,58 @@ async function download(organization) {
 }
 
 function Apply() {
-  const [text, write] = useState(''),
-    [plan, show] = useState(/** @type {{ text: string, items: Json[], done: boolean } | null} */ (null)),
-    [busy, work] = useState(false),
-    refusal = useRefusal();
-  /** @param {boolean} done */
-  const run = (done) => {
-    work(true);
+  const [applied, mark] = useState(''),
+    [plan, show] = useState(/** @type {{ text: string, items: Json[], done: boolean } | null} */ (null));
+  /** @param {string} text @param {boolean} done */
+  const apply = async (text, done) => {
     show(null);
-    withParsed({ text, file: true }, (lists) => send('POST', '/apply', { ...lists, dry_run: !done }, PATIENCE_MS))
-      .then(({ items, objects }) => show({ text, items: [...objects, ...items], done }), refusal.fail)
-      .finally(() => work(false));
+    const { items, objects } = await withParsed({ text, file: true }, (lists) =>
+      send('POST', '/apply', { ...lists, dry_run: !done }, PATIENCE_MS),
+    );
+    show({ text, items: [...objects, ...items], done });
+    return text;
   };
-  const current = plan?.text === text ? plan : null;
+  const draft = useDraft({ key: 'apply', first: applied, store: (x) => apply(x, true), saved: mark });
+  const { value: text, write } = draft,
+    current = plan?.text === text ? plan : null;
+  const dryRun = (
+    <button type="button" disabled={draft.busy || !text} onClick={() => draft.run((x) => apply(x, false))}>
+      {t('editor_dry_run')}
+    </button>
+  );
+  const changesSomething = current && !current.done && current.items.some((x) => x.kind !== 'unchanged');
   return (
     <section aria-labelledby="apply">
       <h2 id="apply">{t('files_apply')}</h2>
-      <Form refusal={refusal} submit={() => run(false)}>
+      <EditorFrame draft={draft} tools={dryRun} button={t('files_apply')} disabled={!changesSomething}>
         <label class="field">
           {t('files_open')}
           <input type="file" accept=".yml,.yaml,.json" onChange={(event) => event.currentTarget.files?.[0]?.text().then(write)} />
         </label>
         <YamlText text={text} write={write} hint={t('files_apply_hint')} />
-        <p class="tools">
-          <button type="submit" disabled={busy || !text}>
-            {t('editor_dry_run')}
-          </button>
-          <button
-            type="button"
-            class="main"
-            disabled={!current || current.done || current.items.every((x) => x.kind === 'unchanged')}
-            onClick={() => run(true)}
-          >
-            {t('files_apply')}
-          </button>
-        </p>
         {current && <Plan items={current.items} done={current.done} />}
-      </Form>
+      </EditorFrame>
     </section>
   );
 }
 
-/** @param {{ name: string }} props */
-function Defaults({ name }) {
-  const path = encodeURIComponent(name);
-  const { value: stored, replace, error } = useAnswer(() => get(`/organizations/${path}`), []);
-  const schemas = useSchemas().value,
-    [edited, write] = useState(/** @type {Json} */ (null)),
-    [saved, mark] = useState(false),
-    refusal = useRefusal();
-  if (!stored || !schemas) return <Problem error={error} />;
-  const value = edited ?? stored.defaults ?? {};
-  const save = () =>
-    send('PUT', `/organizations/${path}`, { ...writable(schemas.organization, stored), defaults: value }, undefined, unlessChanged(stored))
-      .then(replace)
-      .then(() => {
-        write(null);
-        mark(true);
-      }, refusal.fail);
+/** @param {{ path: string, stored: Json, schemas: Record<string, Schema>, saved: (stored: Json) => void }} props */
+function DefaultsEditor({ path, stored, schemas, saved }) {
+  /** @param {Json} organization */
+  const editable = (organization) => organization.defaults ?? {};
+  const draft = useDraft({
+    key: `${path}/defaults`,
+    first: editable(stored),
+    schema: 'monitor',
+    read: () => get(path),
+    editable,
+    store: (defaults, latest) =>
+      send('PUT', path, { ...writable(schemas.organization, latest), defaults }, undefined, unlessChanged(latest)),
+    saved,
+  });
+  const { value, write, refusal } = draft;
   return (
-    <Form refusal={refusal} submit={save}>
+    <EditorFrame draft={draft}>
       <SourceNotice source={stored.source} />
       <SchemaForm
         {...{ value, write, refusal }}
@@ -121,14 +115,16 @@ function Defaults({ name }) {
         parts={PARTS}
         omit={['name', 'type', 'target', 'external_id', 'organization', 'steps']}
       />
-      <p class="tools">
-        <button type="submit" class="main">
-          {t('save')}
-        </button>
-        <span role="status">{saved && !edited && t('saved')}</span>
-      </p>
-    </Form>
+    </EditorFrame>
   );
+}
+
+/** @param {{ name: string }} props */
+function Defaults({ name }) {
+  const path = `/organizations/${encodeURIComponent(name)}`;
+  const { value: stored, replace, error } = useAnswer(() => get(path), []);
+  const schemas = useSchemas().value;
+  return stored && schemas ? <DefaultsEditor {...{ path, stored, schemas }} saved={replace} /> : <Problem error={error} />;
 }
 
 export function Files() {

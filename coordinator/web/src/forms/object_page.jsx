@@ -3,15 +3,17 @@
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, send, unlessChanged } from '../api.js';
-import { Form, Problem, useRefusal } from '../form.jsx';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Problem } from '../form.jsx';
 import { t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { go, place, where } from '../place.js';
 import { SchemaForm } from './schema_form.jsx';
-import { loadSchemas, writable } from './schemas.js';
+import { useSchemas, writable } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { Role } from '../types' */
-/** @import { FormOptions } from './types' */
+/** @import { FormOptions, Schema } from './types' */
 
 /**
  * TITLE, CREATE, NONE and HEADS are keys of the catalogue. LIST and ONE are paths of the API; ONE gets an id that is encoded already.
@@ -35,47 +37,45 @@ export const SourceNotice = ({ source }) =>
 const idOf = (kind, item) => (kind.id ? kind.id(item) : item.id);
 const listAddress = () => where({ edit: '', new: '' });
 
-/** STORED: null for a new object. @param {{ kind: Kind, stored: any }} props */
-function Editor({ kind, stored }) {
-  const [value, write] = useState(stored ?? kind.fresh ?? {}),
-    [busy, work] = useState(false),
-    refusal = useRefusal();
-  const { first, parts, omit, controls, words } = kind;
-  const save = async () => {
-    const body = writable((await loadSchemas())[kind.schema], value);
-    const path = kind.one(encodeURIComponent(idOf(kind, stored ?? value)));
-    // An organization that is known from its monitors only has neither an id nor an entity tag.
-    if (stored) await send('PUT', path, body, undefined, stored.id ? unlessChanged(stored) : {});
-    else await (kind.createByPut ? send('PUT', path, body) : send('POST', kind.list, body)).then(kind.created);
-    go(listAddress());
-  };
-  const submit = () => {
-    work(true);
-    save()
-      .catch(refusal.fail)
-      .finally(() => work(false));
-  };
+/** STORED: null for a new object. @param {{ kind: Kind, schema: Schema, stored: any }} props */
+function Editor({ kind, schema, stored }) {
+  const { first, parts, omit, controls, words = kind.schema } = kind;
+  /** @param {any} item */
+  const pathOf = (item) => kind.one(encodeURIComponent(idOf(kind, item)));
+  /** @param {any} item */
+  const editable = (item) => writable(schema, item);
+  const draft = useDraft({
+    key: stored ? pathOf(stored) : kind.list,
+    first: stored ? editable(stored) : (kind.fresh ?? {}),
+    schema,
+    words,
+    read: stored ? () => get(pathOf(stored)) : undefined,
+    editable,
+    store(value, latest) {
+      // An organization that is known from its monitors only has neither an id nor an entity tag.
+      if (latest) return send('PUT', pathOf(stored), editable(value), undefined, latest.id ? unlessChanged(latest) : {});
+      return (kind.createByPut ? send('PUT', pathOf(value), editable(value)) : send('POST', kind.list, editable(value))).then(kind.created);
+    },
+    saved: () => go(listAddress()),
+  });
+  const { value, write, refusal } = draft;
   return (
     <div class={kind.beside && 'split'}>
-      <Form refusal={refusal} submit={submit}>
+      <EditorFrame draft={draft} button={t(stored ? 'save' : 'make')} back={listAddress()}>
         <SourceNotice source={stored?.source} />
-        <SchemaForm {...{ first, parts, omit, controls, value, write, refusal }} words={words ?? kind.schema} schema={kind.schema} />
-        <p class="tools">
-          <button type="submit" class="main" disabled={busy}>
-            {t(stored ? 'save' : 'make')}
-          </button>
-          <a href={listAddress()}>{t('cancel')}</a>
-        </p>
-      </Form>
+        <SchemaForm {...{ first, parts, omit, controls, words, value, write, refusal }} schema={kind.schema} />
+      </EditorFrame>
       {kind.beside && <div class="beside">{kind.beside(value, stored)}</div>}
     </div>
   );
 }
 
-/** @param {{ kind: Kind, id: string }} props */
-function Stored({ kind, id }) {
-  const { value, error } = useAnswer(() => get(kind.one(encodeURIComponent(id))), [id]);
-  return value ? <Editor kind={kind} stored={value} /> : <Problem error={error} />;
+/** ID is empty for a new object. @param {{ kind: Kind, id: string }} props */
+function Loaded({ kind, id }) {
+  const { value: stored, error } = useAnswer(async () => id && get(kind.one(encodeURIComponent(id))), [id]);
+  const schemas = useSchemas();
+  if (!schemas.value || (id && !stored)) return <Problem error={error || schemas.error} />;
+  return <Editor kind={kind} schema={schemas.value[kind.schema]} stored={stored} />;
 }
 
 /** All pages of a list. @param {string} path */
@@ -127,7 +127,7 @@ export function ObjectPage({ kind, children }) {
           <a href={listAddress()}>{t(kind.title)}</a>
         </p>
         <h1>{t(id ? 'edit' : kind.create)}</h1>
-        {id ? <Stored key={id} kind={kind} id={id} /> : <Editor kind={kind} stored={null} />}
+        <Loaded key={id} kind={kind} id={id || ''} />
       </>
     );
   return (

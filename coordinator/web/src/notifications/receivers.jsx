@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 // Channels, groups, routes and rotas are items of one document per organization. This file reads it, and edits and removes its items.
 // In the address, ?org selects the document, ?list one of its lists, and ?edit=NAME an item; without ?edit the item is new.
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { get, may, send } from '../api.js';
-import { Choices, Field, Form, Problem, useRefusal } from '../form.jsx';
+import { againIfChanged, get, may, send } from '../api.js';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Choices, Field, Problem } from '../form.jsx';
 import { SourceNotice } from '../forms/object_page.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { useSchemas } from '../forms/schemas.js';
@@ -12,6 +14,7 @@ import { t } from '../i18n.js';
 import { Do } from '../parts.jsx';
 import { go, place, where } from '../place.js';
 /** @import { ComponentChildren } from 'preact' */
+/** @import { Draft } from '../draft/draft.js' */
 /** @import { ControlProps, FormOptions, Json, Schema } from '../forms/types' */
 /** @import { List, Receivers } from './types' */
 
@@ -21,6 +24,22 @@ export const bodyOf = ({ channels, groups, routes, rotas, revision }) => ({ chan
 /** The revision makes the coordinator refuse this if somebody else has changed the document. @param {Receivers} r */
 export const store = (r) => send('PUT', `/receivers/${encodeURIComponent(r.organization)}`, bodyOf(r));
 
+/** @param {string} organization @returns {Receivers} */
+const empty = (organization) => ({ organization, revision: 0, channels: [], groups: [], routes: [], rotas: [] });
+
+/** The latest version of the document. @param {string} organization @returns {Promise<Receivers>} */
+export const read = (organization) =>
+  get(`/receivers/${encodeURIComponent(organization)}`).catch((refused) => {
+    if (!refused.isMissing) throw refused;
+    return empty(organization);
+  });
+
+/** Stores CHANGED, which was made from BEFORE. @typedef {(changed: Receivers, before: Receivers) => Promise<unknown>} Save */
+
+/** Applies EDIT to the latest version, so that changes to other items do not conflict with it. @param {string} organization @param {(latest: Receivers) => Receivers} edit @param {Save} [save] */
+export const change = (organization, edit, save = store) =>
+  againIfChanged(() => read(organization).then((latest) => save(edit(latest), latest)));
+
 /** @param {Receivers} r @param {List} list @param {string} name @returns {Receivers} */
 export const without = (r, list, name) => ({ ...r, [list]: r[list].filter((x) => x.name !== name) });
 
@@ -28,8 +47,7 @@ export const without = (r, list, name) => ({ ...r, [list]: r[list].filter((x) =>
 async function load() {
   const [stored, organizations] = await Promise.all([get('/receivers?sources=true'), get('/organizations')]);
   const all = new Map(stored.items.map((/** @type {Receivers} */ r) => [r.organization, r]));
-  for (const { name } of organizations.items)
-    if (!all.has(name)) all.set(name, { organization: name, revision: 0, channels: [], groups: [], routes: [], rotas: [] });
+  for (const { name } of organizations.items) if (!all.has(name)) all.set(name, empty(name));
   return [...all.values()];
 }
 
@@ -40,10 +58,7 @@ export function WithReceivers({ children }) {
   const wanted = place.value.searchParams.get('org'),
     receivers = wanted ? all.find((r) => r.organization === wanted) : all[0];
   if (!receivers) return <h1>{t('not_found')}</h1>;
-  const reload = () =>
-    get(`/receivers/${encodeURIComponent(receivers.organization)}`).then((fresh) =>
-      replace(all.map((r) => (r === receivers ? { ...r, ...fresh } : r))),
-    );
+  const reload = () => read(receivers.organization).then((fresh) => replace(all.map((r) => (r === receivers ? { ...r, ...fresh } : r))));
   return children(receivers, reload, all);
 }
 
@@ -71,7 +86,7 @@ export const Create = ({ list, text, main }) =>
     </button>
   ) : null;
 
-/** @param {{ receivers: Receivers, list: List, name: string, reload: () => Promise<void>, save?: (r: Receivers) => Promise<unknown>, children?: ComponentChildren }} props */
+/** @param {{ receivers: Receivers, list: List, name: string, reload: () => Promise<void>, save?: Save, children?: ComponentChildren }} props */
 export function Actions({ receivers, list, name, reload, save = store, children }) {
   const source = receivers.sources?.[`${list}/${name}`];
   return (
@@ -81,7 +96,7 @@ export function Actions({ receivers, list, name, reload, save = store, children 
       {may('editor') && (
         <>
           <a href={where({ org: receivers.organization, list, edit: name })}>{t('edit')}</a>
-          <Do sure text={t('remove')} act={() => save(without(receivers, list, name)).then(reload)} />
+          <Do sure text={t('remove')} act={() => change(receivers.organization, (r) => without(r, list, name), save).then(reload)} />
         </>
       )}
     </span>
@@ -115,30 +130,39 @@ export function useSettled(value) {
 
 /**
  * The form of the item that the address selects. CREATE is the heading for a new one. BESIDE and SAVE get the document with the item.
+ * TOOLS are further buttons.
  * @param {{ receivers: Receivers, reload: () => Promise<void>, list: List, title: string, create: string, fresh?: object,
  *   options: (item: Json, schema: Schema) => FormOptions, beside?: (changed: Receivers, item: Json) => ComponentChildren,
- *   save?: (changed: Receivers) => Promise<unknown>, children?: ComponentChildren }} props
+ *   save?: Save, tools?: (draft: Draft) => ComponentChildren, children?: ComponentChildren }} props
  */
-export function ItemEditor({ receivers, reload, list, title, create, fresh, options, beside, save = store, children }) {
+export function ItemEditor({ receivers, reload, list, title, create, fresh, options, beside, save = store, tools, children }) {
   const name = place.value.searchParams.get('edit'),
-    /** @type {Json[]} */
-    items = receivers[list];
-  const at = name ? items.findIndex((x) => x.name === name) : items.length;
-  const [item, write] = useState(items[at] ?? fresh ?? {}),
-    [busy, work] = useState(false),
-    refusal = useRefusal(),
-    { value: schemas, error } = useSchemas();
-  if (at < 0) return <h1>{t('not_found')}</h1>;
-  const schema = list === 'channels' ? schemas?.channel_settings : schemas?.receivers.properties?.[list].items;
-  const changed = { ...receivers, [list]: items.toSpliced(at, 1, item) },
     back = where({ list: '', edit: '' });
-  const submit = () => {
-    work(true);
-    save(changed)
-      .then(reload)
-      .then(() => go(back), refusal.fail)
-      .finally(() => work(false));
-  };
+  /** @param {Receivers} r */
+  const indexIn = (r) => (name ? r[list].findIndex((x) => x.name === name) : r[list].length);
+  /** @param {Receivers} r @returns {Json} */
+  const itemOf = (r) => (name ? r[list][indexIn(r)] : (fresh ?? {}));
+  /** @param {Receivers} r @param {Json} x @returns {Receivers} */
+  const withItem = (r, x) => ({ ...r, [list]: r[list].toSpliced(indexIn(r), 1, x) });
+  const { value: schemas, error } = useSchemas(),
+    sent = useRef(/** @type {Receivers | null} */ (null)); // errors name the item by its position in this version
+  const schema = list === 'channels' ? schemas?.channel_settings : schemas?.receivers.properties?.[list].items;
+  const draft = useDraft({
+    key: name ? `${list}/${receivers.organization}/${name}` : list,
+    first: itemOf(receivers),
+    schema,
+    words: list,
+    read: () => read(receivers.organization),
+    editable: itemOf,
+    store(x, latest) {
+      sent.current = latest;
+      return save(withItem(latest, x), latest);
+    },
+    saved: () => reload().then(() => go(back)),
+  });
+  if (indexIn(receivers) < 0) return <h1>{t('not_found')}</h1>;
+  const { value: item, write, refusal } = draft,
+    at = `${list}[${indexIn(sent.current ?? receivers)}]`;
   const own = schema && options(item, schema);
   // Routes, groups and rotas refer to the other items by name, so only a route can be renamed.
   const omit = [...(own?.omit ?? []), ...(name && list !== 'routes' ? ['name'] : [])];
@@ -152,18 +176,20 @@ export function ItemEditor({ receivers, reload, list, title, create, fresh, opti
       </h1>
       <Problem error={error} />
       <div class="split">
-        <Form refusal={refusal} submit={submit}>
+        <EditorFrame draft={draft} back={back} tools={tools?.(draft)}>
           <SourceNotice source={name ? receivers.sources?.[`${list}/${name}`] : undefined} />
           {!name && children}
-          {schema && <SchemaForm {...own} {...{ schema, omit, write, refusal }} value={item} words={list} at={`${list}[${at}]`} />}
-          <p class="tools">
-            <button type="submit" class="main" disabled={busy}>
-              {t('save')}
-            </button>
-            <a href={back}>{t('cancel')}</a>
-          </p>
-        </Form>
-        {beside?.(changed, item)}
+          {schema && (
+            <SchemaForm
+              organization={receivers.organization}
+              {...own}
+              {...{ schema, omit, write, refusal, at }}
+              value={item}
+              words={list}
+            />
+          )}
+        </EditorFrame>
+        {beside?.(withItem(receivers, item), item)}
       </div>
     </>
   );

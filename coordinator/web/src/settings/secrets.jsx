@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 // Secrets: their names and what uses them. A value can be replaced, but never read.
-import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
-import { Form, Problem, useRefusal } from '../form.jsx';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Problem } from '../form.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { moment, number, t } from '../i18n.js';
 import { secretsOf } from '../notifications/channel_secrets.js';
@@ -14,30 +15,32 @@ import { now } from '../store.js';
 /** @import { Receivers } from '../notifications/types' */
 /** @typedef {{ name: string, monitors: number, changed_at: string }} Secret */
 
-const SCHEMA = { required: ['name', 'value'], properties: { name: { type: 'string' }, value: { type: 'string', maxLength: 65536 } } };
+const SCHEMA = {
+  required: ['name', 'value'],
+  properties: { name: { type: 'string' }, value: { type: 'string', maxLength: 65536, 'x-secret': true } },
+};
 
 /** NAME is null for a new secret, which must not replace one of TAKEN. @param {{ name: string | null, taken: string[] }} props */
 function Editor({ name, taken }) {
-  const [secret, write] = useState({ name: name ?? '', value: '' }),
-    refusal = useRefusal();
+  const draft = useDraft({
+    key: `secrets/${name ?? ''}`,
+    first: { name: name ?? '', value: '' },
+    schema: SCHEMA,
+    store: (x) => send('PUT', `/secrets/${encodeURIComponent(x.name)}`, { value: x.value }),
+    saved: () => go('/settings/secrets'),
+  });
+  const { value: secret, write, refusal } = draft;
   const id = encodeURIComponent(secret.name ?? ''),
     users = useAnswer(async () => name && get(`/secrets/${id}`), []).value?.used_by ?? [];
   const exists = !name && taken.includes(secret.name?.replace(/^default\//, ''));
-  const submit = () => send('PUT', `/secrets/${id}`, { value: secret.value }).then(() => go('/settings/secrets'), refusal.fail);
   return (
     <>
       <h1>{name ?? t('secret_new')}</h1>
       {users.length > 0 && <p>{t('secret_users', { names: users.join(', ') })}</p>}
-      <Form refusal={refusal} submit={submit}>
+      <EditorFrame draft={draft} disabled={!id || exists} back="/settings/secrets">
         <SchemaForm schema={SCHEMA} words="secret" value={secret} {...{ write, refusal }} omit={name ? ['name'] : []} />
         <Problem error={exists ? t('secret_exists') : ''} />
-        <p class="tools">
-          <button type="submit" class="main" disabled={!id || exists}>
-            {t('save')}
-          </button>
-          <a href="/settings/secrets">{t('cancel')}</a>
-        </p>
-      </Form>
+      </EditorFrame>
     </>
   );
 }
