@@ -5,6 +5,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/notify/channel.h"
 #include "coordinator/registry/names.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -275,9 +276,18 @@ static void add_targets(struct translation *t, const char *organization)
 	const struct receivers *rc = t->receivers;
 	const struct channel_group *groups = rc->groups.item;
 	const struct rota *rotas = rc->rotas.item;
+	const struct receiver_person *people = rc->people.item;
+	json_t *channels = receivers_channels(rc);
 
-	for (size_t i = 0; i < json_array_size(rc->channels); i++)
-		add_channel(t, organization, json_array_get(rc->channels, i));
+	for (size_t i = 0; i < json_array_size(channels); i++)
+		add_channel(t, organization, json_array_get(channels, i));
+	json_decref(channels);
+	for (size_t i = 0; i < rc->people.n; i++) {
+		const struct strings members = own_strings(t, person_members(&people[i]));
+		const struct planner_indexes indexes = indexes_of(t, &members);
+		add_named(t, TARGET_GROUP, people[i].name, mem_strdup(people[i].name))->members =
+			indexes;
+	}
 	size_t first_group = t->routing.n_targets, first_rota = first_group + rc->groups.n;
 	for (size_t i = 0; i < rc->groups.n; i++)
 		add_named(t, TARGET_GROUP, groups[i].name, mem_strdup(groups[i].name));

@@ -13,6 +13,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/apply.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/dump.h"
@@ -585,6 +586,8 @@ static void handle_export(struct api_request *r)
 		return;
 	}
 	out = registry_export(r->coordinator->registry, scope);
+	if (r->key->rights < ROLE_EDITOR)
+		people_redact(json_object_get(out, "people"));
 	if (omissions)
 		json_object_set_new(out, "omissions", omissions_list(r->coordinator, scope));
 	api_reply_json(r, 200, out);

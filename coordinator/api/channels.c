@@ -6,7 +6,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -56,9 +56,9 @@ static void audit_secrets(struct registry *registry, const char *name)
 	size_t slash = strcspn(name, "/"), i;
 	char *owner = mem_strndup(name, slash);
 	const struct receivers *rc = registry_receivers(registry, owner);
-	json_t *names = json_array(), *channel;
+	json_t *names = json_array(), *channels = rc ? receivers_channels(rc) : NULL, *channel;
 
-	json_array_foreach (rc ? rc->channels : NULL, i, channel) {
+	json_array_foreach (channels, i, channel) {
 		if (strcmp(value_text(channel, "name", ""), name + slash + 1) != 0)
 			continue;
 		const struct audited tried = {.what = "channel",
@@ -69,6 +69,7 @@ static void audit_secrets(struct registry *registry, const char *name)
 		if (json_array_size(names) > 0)
 			registry_audit_trial(registry, &tried, names, json_incref(channel));
 	}
+	json_decref(channels);
 	json_decref(names);
 	free(owner);
 }

@@ -20,7 +20,7 @@ static void check(
 	const struct secret *secret = d->object;
 
 	if (type == &receivers_type)
-		notify_check_channels(d->registry, receivers->channels, p);
+		notify_check_receivers(d->registry, receivers, p);
 	else if (type == &secret_type)
 		notify_check_secret(d->registry, secret->name, secret->value, p);
 	else if (type == &status_page_type)

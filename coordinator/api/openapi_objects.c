@@ -342,7 +342,7 @@ OBJECT(yaml_input) = {
 	END};
 OBJECT(schedule) = {{"every", "[text]", NULL}, {"at", "text", NULL}, {"zone", "text", NULL}, {"for", "text", NULL}, END};
 OBJECT(applied_object) = {
-	{"type", "text", "organization, region, channel, group, route, rota, maintenance, exclusion, objective or status_page."},
+	{"type", "text", "organization, region, sender, channel, person, group, route, rota, maintenance, exclusion, objective or status_page."},
 	{"kind", "plan_kind", NULL},
 	{"name", "text", "For a maintenance or an exclusion, its reason, or else its selector."},
 	{"covers?", "integer", "For a maintenance or an exclusion that is created or updated: the number of its monitors."},
@@ -358,6 +358,7 @@ OBJECT(applied) = {{"items", "[applied_one]", "The monitors."}, {"objects", "[ap
 #define FILE_LISTS \
 	{"organizations?", "[any object]", NULL}, {"regions?", "[any object]", NULL}, {"channels?", "[any object]", NULL}, \
 	{"groups?", "[any object]", NULL}, {"routes?", "[any object]", NULL}, {"rotas?", "[any object]", NULL}, \
+	{"people?", "[any object]", NULL}, {"senders?", "[any object]", NULL}, \
 	{"maintenances?", "[any object]", NULL}, {"exclusions?", "[any object]", NULL}, {"objectives?", "[any object]", NULL}, \
 	{"status_pages?", "[any object]", NULL}
 OBJECT(omission) = {

@@ -7,7 +7,7 @@
 
 #include "coordinator/alerts/routing.h"
 #include "coordinator/explain/json.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -19,24 +19,28 @@
 #include <string.h>
 
 /* RC (NULL: none) as those of ORGANIZATION; a new reference. */
-static json_t *show(const struct receivers *rc, const char *organization)
+static json_t *show(
+	const struct api_request *r, const struct receivers *rc, const char *organization)
 {
 	json_t *out = rc ? schema_encode(&receivers_schema, SCHEMA_FULL, rc)
 			 : json_pack("{s:s, s:i, s:[]}", "organization", organization, "revision",
 				   0, "channels");
-	static const char *const lists[] = {"channels", "groups", "routes", "rotas"};
+	static const char *const lists[] = {
+		"channels", "groups", "routes", "rotas", "people", "senders"};
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
 		if (!json_object_get(out, lists[i]))
 			json_object_set_new(out, lists[i], json_array());
 	json_object_del(out, "id");
+	if (r->key->rights < ROLE_EDITOR)
+		people_redact(json_object_get(out, "people"));
 	return out;
 }
 
 /* The sources are optional, because clients send the document back as they have read it. */
-static json_t *receivers_json(struct registry *registry, const char *organization, bool sources)
+static json_t *receivers_json(const struct api_request *r, const char *organization, bool sources)
 {
-	const struct receivers *rc = registry_receivers(registry, organization);
-	json_t *out = show(rc, organization);
+	const struct receivers *rc = registry_receivers(r->coordinator->registry, organization);
+	json_t *out = show(r, rc, organization);
 
 	if (sources && rc && rc->sources)
 		json_object_set_new(out, "sources", json_deep_copy(rc->sources));
@@ -60,7 +64,7 @@ static void reply_dry(struct api_request *r)
 {
 	struct receivers rc;
 	decode_checked(r->coordinator->registry, r->params[0], r->body, &rc);
-	api_reply_json(r, 200, show(&rc, r->params[0]));
+	api_reply_json(r, 200, show(r, &rc, r->params[0]));
 	schema_clear(&receivers_schema, &rc);
 }
 
@@ -75,11 +79,10 @@ static void handle_receivers_list(struct api_request *r)
 		return;
 	json_t *items = json_array();
 	if (registry_owns(scope, own))
-		json_array_append_new(items, receivers_json(registry, own, sources));
+		json_array_append_new(items, receivers_json(r, own, sources));
 	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(registry, rc));)
 		if (registry_owns(scope, rc->organization) && strcmp(rc->organization, own) != 0)
-			json_array_append_new(
-				items, receivers_json(registry, rc->organization, sources));
+			json_array_append_new(items, receivers_json(r, rc->organization, sources));
 	reply_list(r, items, NULL);
 }
 
@@ -97,7 +100,7 @@ static void reply_receivers(struct api_request *r)
 	const struct receivers *rc = registry_receivers(r->coordinator->registry, r->params[0]);
 
 	object_set_etag(r, &receivers_type, rc);
-	api_reply_json(r, 200, show(rc, r->params[0]));
+	api_reply_json(r, 200, show(r, rc, r->params[0]));
 }
 
 static void handle_receivers_get(struct api_request *r)
@@ -233,16 +236,17 @@ static const struct route routes[] = {
 			"Which channels would be notified if the monitor's organization had these channels, groups, routes and rotas. Nothing is stored."},
 	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
 		.by_organization = true, .query = "sources", .gives = "[receivers]",
-		.summary = "The channels, groups, routes and rotas of organizations."},
+		.summary = "The people, channels, groups, routes and rotas of organizations."},
 	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER,
 		handle_receivers_get, .by_organization = true, .gives = "receivers",
-		.summary = "The channels, groups, routes and rotas of one organization."},
+		.summary = "The people, channels, groups, routes and rotas of one organization."},
 	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR,
 		handle_receivers_put, .by_organization = true, .query = "dry_run",
 		.takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
 		.gives = "receivers", .statuses = "412 422 503",
-		.summary = "Replaces the channels, groups, routes and rotas of an organization, "
-			   "all or nothing."},
+		.summary =
+			"Replaces the people, channels, groups, routes and rotas of an organization, "
+			"all or nothing."},
 	{0},
 };
 const struct api_resource receivers_resource = {"channels", routes};

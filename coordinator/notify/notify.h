@@ -73,6 +73,10 @@ void notify_close(struct notify *notify);
 /* Problems with the keys of CHANNELS, a list as an organization writes it. What else has to hold is checked by
  * registry_set_receivers(). */
 void notify_check_channels(struct registry *registry, const json_t *channels, struct problems *p);
+/* The same for the senders, the channels and the addresses of the people in RECEIVERS. */
+struct receivers;
+void notify_check_receivers(
+	struct registry *registry, const struct receivers *receivers, struct problems *p);
 /* A problem for a channel that could not be used any more if the secret NAME had VALUE. */
 void notify_check_secret(
 	struct registry *registry, const char *name, const char *value, struct problems *p);

@@ -6,9 +6,10 @@
 #include "coordinator/notify/notify_internal.h"
 
 #include "coordinator/registry/past.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "proto/fence.h"
 
 #include <stdio.h>
@@ -168,6 +169,67 @@ void notify_check_channels(struct registry *r, const json_t *channels, struct pr
 	}
 }
 
+/* ---- senders and people */
+
+/* Checks the channel that would reach somebody at ADDRESS. */
+static void check_way(struct registry *r, const struct receivers *rc, const struct way *way,
+	const char *address, const char *path, struct problems *p)
+{
+	json_t *channel = receivers_way_channel(rc, "person", way, address);
+	struct channel_conf conf;
+	(void)!decode(r, channel, ORGANIZATION_DEFAULT, path, &conf, p);
+	schema_clear(&channel_conf_schema, &conf);
+	json_decref(channel);
+}
+
+/* A sender is valid if each type of channel that uses it is. The first type with a problem reports it for all. */
+static void check_sender(
+	struct registry *r, const struct receivers *rc, size_t i, struct problems *p)
+{
+	json_t *sender = json_array_get(rc->senders, i), *value;
+	size_t before = p->total;
+	const char *member;
+	char path[32];
+	snprintf(path, sizeof(path), "senders[%zu]", i);
+	for (const struct way *way = person_ways; way < person_ways + WAY_COUNT; way++) {
+		if (p->total > before || receivers_sender(rc, way) != sender)
+			continue;
+		json_t *empty = json_pack("{s:b}", way->type, true);
+		json_object_foreach (sender, member, value)
+			if (text_same(member, way->type) || text_same(member, "formerly"))
+				problems_add_at(p, path, member,
+					"is for channels and people, not for a sender");
+			else
+				check_member(type_of(empty), member, value, path, p);
+		json_decref(empty);
+		if (p->total == before)
+			check_way(r, rc, way, way->example, path, p);
+	}
+}
+
+void notify_check_receivers(struct registry *r, const struct receivers *rc, struct problems *p)
+{
+	const struct receiver_person *people = rc->people.item;
+	size_t before = p->total, i;
+	json_t *channels, *channel;
+	char path[32];
+	for (i = 0; i < json_array_size(rc->senders); i++)
+		check_sender(r, rc, i, p);
+	if (p->total > before) /* all that use the sender would repeat its problem */
+		return;
+	channels = json_array();
+	json_array_foreach (rc->channels, i, channel)
+		json_array_append_new(channels, receivers_complete_channel(rc, channel));
+	notify_check_channels(r, channels, p);
+	json_decref(channels);
+	for (i = 0; i < rc->people.n; i++) {
+		snprintf(path, sizeof(path), "people[%zu]", i);
+		for (size_t k = 0; k < WAY_COUNT; k++)
+			if (people[i].address[k] && receivers_sender(rc, &person_ways[k]))
+				check_way(r, rc, &person_ways[k], people[i].address[k], path, p);
+	}
+}
+
 /* ---- another value of a secret */
 
 struct search {
@@ -210,10 +272,13 @@ void notify_check_secret(
 {
 	const json_t *channel;
 	size_t i;
-	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(r, rc));)
-		json_array_foreach (rc->channels, i, channel)
+	for (const struct receivers *rc = NULL; (rc = registry_next_receivers(r, rc));) {
+		json_t *channels = receivers_channels(rc);
+		json_array_foreach (channels, i, channel)
 			if (p->total == 0 && uses_secret(channel, name))
 				check_secret_in(r, rc, channel, name, value, p);
+		json_decref(channels);
+	}
 }
 
 /* ---- into the outbox */
@@ -282,15 +347,16 @@ static void report_unusable(struct notify *n, const char *organization, const js
 static void configure(struct notify *n, const struct receivers *rc)
 {
 	struct own_channels *own = own_channels_get(n, rc->organization), old = *own;
-	const json_t *channel;
+	json_t *channels = receivers_channels(rc), *channel;
 	size_t i;
-	own->conf = mem_array(json_array_size(rc->channels) + 1, sizeof(*own->conf));
+	own->conf = mem_array(json_array_size(channels) + 1, sizeof(*own->conf));
 	own->n = 0;
-	json_array_foreach (rc->channels, i, channel)
+	json_array_foreach (channels, i, channel)
 		add_channel(own, n->registry, channel);
 	channels_forget_unusable(n, own->organization);
-	json_array_foreach (rc->channels, i, channel)
+	json_array_foreach (channels, i, channel)
 		report_unusable(n, rc->organization, channel);
+	json_decref(channels);
 	notify_configure_for(n, own->organization, own->conf, own->n);
 	own_channels_clear(&old);
 }
@@ -305,6 +371,8 @@ static void change_secret(struct notify *n, const struct secret *secret)
 		bool found = false;
 		size_t i;
 		json_array_foreach (rc->channels, i, channel)
+			found |= uses_secret(channel, secret->name);
+		json_array_foreach (rc->senders, i, channel)
 			found |= uses_secret(channel, secret->name);
 		if (found)
 			configure(n, rc);

@@ -18,8 +18,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-const struct receivers_list receivers_lists[] = {{"channels", "channel"}, {"groups", "group"},
-	{"routes", "route"}, {"rotas", "rota"}, {NULL, NULL}};
+const struct receivers_list receivers_lists[] = {{"senders", "sender"}, {"channels", "channel"},
+	{"people", "person"}, {"groups", "group"}, {"routes", "route"}, {"rotas", "rota"},
+	{NULL, NULL}};
 
 /* The change of one organization's document. */
 struct merge {
@@ -246,10 +247,13 @@ static void report_problem(struct merge *m, const struct problem *problem)
 		json_object_getn(m->positions, problem->path, (size_t)name_bytes), i);
 	item = json_array_get(json_object_getn(m->after, problem->path, (size_t)name_bytes), i);
 	if (!position) {
+		const struct receivers_list *list = receivers_lists;
+
+		while (list[1].name && strncmp(list->name, problem->path, (size_t)name_bytes) != 0)
+			list++;
 		problems_add(&m->a->problems, "",
-			"stored %.*s '%s/%s', which is not in the files: %s", name_bytes - 1,
-			problem->path, m->organization, member_text_or_empty(item, "name"),
-			problem->message);
+			"stored %s '%s/%s', which is not in the files: %s", list->noun,
+			m->organization, member_text_or_empty(item, "name"), problem->message);
 		return;
 	}
 	path = mem_printf(

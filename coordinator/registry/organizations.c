@@ -118,7 +118,7 @@ static bool each_named(struct registry *r, bool (*fn)(void *arg, const char *nam
 		if (key->organization && fn(arg, key->organization))
 			return true;
 	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
-		if (json_array_size(rc->channels) > 0 && fn(arg, rc->organization))
+		if (receivers_first(rc, NULL) && fn(arg, rc->organization))
 			return true;
 	return false;
 }
@@ -244,10 +244,9 @@ void registry_refuse_organization_removal(struct registry *r, const char *name, 
 			type->pins_owner && (object = objects_next(r, type, object));)
 			if (text_same(object_owner(type, object), name))
 				refuse_owned(type->noun, object_title(type, object), p);
-	if (rc && json_array_size(rc->channels) > 0)
-		refuse_owned("channel",
-			json_string_value(json_object_get(json_array_get(rc->channels, 0), "name")),
-			p);
+	const char *noun, *first = receivers_first(rc, &noun);
+	if (first)
+		refuse_owned(noun, first, p);
 	OBJECTS_FOREACH (r, &key_type, const struct api_key, key)
 		if (key->scope && registry_sees(key->scope, name))
 			problems_add(p, "name", "the API key '%s' is for it; remove it first",

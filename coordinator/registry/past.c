@@ -268,8 +268,7 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 			id_wall_ms(&region->id) <= until_wall_ms)
 			(void)!registry_remove(r, &region_type, &region->id, &in_use, NULL, NULL);
 	}
-	if (rc && json_array_size(rc->channels) == 0 &&
-		rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
+	if (rc && !receivers_first(rc, NULL) && rc->groups.n + rc->routes.n + rc->rotas.n > 0) {
 		json_t *nothing = json_pack("{s:[], s:[]}", "channels", "rotas");
 		struct problems none = {0};
 

@@ -2,7 +2,7 @@
 /* The receivers of an organization: their tables, the way to the disk and back, and their secrets. */
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/links.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/clock.h"
@@ -100,6 +100,24 @@ static const struct field_custom channels_custom = {
 		       "\"additionalProperties\":true}}",
 };
 
+static int senders_decode(const json_t *in, void *out, const char **why)
+{
+	int result = channels_decode(in, out, why);
+	*why = "a list of senders, each with its name and the keys of its account";
+	return result;
+}
+
+static const struct field_custom senders_custom = {
+	.decode = senders_decode,
+	.encode = channels_encode,
+	.unset = channels_unset,
+	.clear = channels_clear,
+	.json_schema =
+		"{\"type\":\"array\",\"items\":{\"type\":\"object\",\"required\":[\"name\"],"
+		"\"properties\":{\"name\":{\"type\":\"string\",\"enum\":[\"email\",\"twilio\"]}},"
+		"\"additionalProperties\":true}}",
+};
+
 /* ---- the sources of the items */
 
 static int sources_decode(const json_t *in, void *out, const char **why)
@@ -127,7 +145,7 @@ static const struct field group_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .check = registry_check_name, .doc = "Unique among the groups, rotas and channels of the organization."},
 	{.name = "members", .type = FIELD_STRINGS, .refers = "member", .offset = OF(members), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
-	 .doc = "Names of channels, and of other groups."},
+	 .doc = "Names of people, channels and other groups."},
 };
 #undef OF
 static const struct schema group_schema = {.name = "group",
@@ -138,7 +156,7 @@ static const struct field step_fields[] = {
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .flags = FIELD_REQUIRED, .min = 1000, .max = ROUTE_AFTER_MAX_MS,
 	 .doc = "How long after the step before."},
 	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
-	 .doc = "Names of channels, groups and rotas."},
+	 .doc = "Names of people, channels, groups and rotas."},
 };
 #undef OF
 static const struct schema step_schema = {.name = "step",
@@ -170,7 +188,7 @@ static const struct field route_fields[] = {
 	{.name = "zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(zone), .min = 1, .max = 64,
 	 .doc = "With every: the IANA time zone, such as Asia/Tokyo; the default is the one of the organization."},
 	{.name = "to", .type = FIELD_STRINGS, .refers = "recipient", .offset = OF(to), .flags = FIELD_REQUIRED, .max = RECEIVERS_MAX,
-	 .doc = "Names of channels, groups and rotas."},
+	 .doc = "Names of people, channels, groups and rotas."},
 	{.name = "after", .type = FIELD_DURATION, .offset = OF(after_ms), .min = 0, .max = ROUTE_AFTER_MAX_MS, .fallback = "\"0s\"",
 	 .doc = "They get the alert after this time, if it is still open and not acknowledged."},
 	{.name = "then", .type = FIELD_LIST, .offset = OF(then), .sub = &step_schema, .max = 20,
@@ -205,6 +223,12 @@ static const struct field receivers_fields[] = {
 	 .doc = "Which alerts go to which channels. Without a route, each channel gets all alerts of the organization."},
 	{.name = "rotas", .type = FIELD_LIST, .offset = OF(rotas), .sub = &rota_schema, .max = RECEIVERS_MAX,
 	 .doc = "Who is on call, in rotation. In a request: if omitted, they stay as they are."},
+	{.name = "people", .type = FIELD_LIST, .offset = OF(people), .sub = &receiver_person_schema, .max = RECEIVERS_MAX,
+	 .doc = "People whom groups, routes and rotas can name. Viewers get [redacted] for their addresses. In a request: if omitted, "
+		"they stay as they are."},
+	{.name = "senders", .type = FIELD_CUSTOM, .offset = OF(senders), .custom = &senders_custom,
+	 .doc = "The mail server (name: email) and the Twilio account (name: twilio), with the keys of such channels but no recipients. "
+		"In a request: if omitted, they stay as they are."},
 	{.name = "sources", .type = FIELD_CUSTOM, .offset = OF(sources), .flags = FIELD_WIRE, .custom = &sources_custom,
 	 .doc = "The source with which each item was last applied."},
 };
@@ -251,6 +275,17 @@ const struct receivers *registry_receivers(struct registry *r, const char *organ
 	if (rc)
 		rc->zone = o ? o->time_zone : NULL;
 	return rc;
+}
+
+const char *receivers_first(const struct receivers *receivers, const char **noun)
+{
+	if (!receivers)
+		return NULL;
+	bool channel = json_array_size(receivers->channels) > 0;
+	if (noun)
+		*noun = channel ? "channel" : "sender";
+	return member_text(
+		json_array_get(channel ? receivers->channels : receivers->senders, 0), "name");
 }
 
 const char *receivers_zone(const struct receivers *receivers, const char *zone)
@@ -338,33 +373,43 @@ static void compare_secret(void *arg, const char *member UNUSED, const char *nam
 	search->found |= strcmp(secret_name_short(name), search->name) == 0;
 }
 
+static void refuse_secret_in(
+	const struct receivers *rc, bool senders, const char *name, struct problems *p)
+{
+	const json_t *item;
+	size_t i;
+	json_array_foreach (senders ? rc->senders : rc->channels, i, item) {
+		struct search search = {.name = name};
+		channel_each_secret(item, compare_secret, &search);
+		if (search.found)
+			problems_add(p, "name",
+				senders ? "sender '%s' of organization '%s' uses the secret '%s'; change it first"
+					: "channel '%s' of organization '%s' uses the secret '%s'; change it first",
+				member_text(item, "name"), rc->organization, name);
+	}
+}
+
 void registry_refuse_channel_secret(struct registry *r, const char *name, struct problems *p)
 {
-	const json_t *channel;
-	size_t i;
-	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc)
-		json_array_foreach (rc->channels, i, channel) {
-			struct search search = {.name = name};
-			channel_each_secret(channel, compare_secret, &search);
-			if (search.found)
-				problems_add(p, "name",
-					"channel '%s' of organization '%s' uses the secret '%s'; "
-					"change it first",
-					json_string_value(json_object_get(channel, "name")),
-					rc->organization, name);
-		}
+	OBJECTS_FOREACH (r, &receivers_type, const struct receivers, rc) {
+		refuse_secret_in(rc, false, name, p);
+		refuse_secret_in(rc, true, name, p);
+	}
 }
 
 /* ---- changing */
 
-/* IN, or a copy of it with the rotas of OLD (may be NULL) if IN says nothing about rotas; a new reference. */
-static json_t *with_rotas(const json_t *in, const struct receivers *old)
+/* IN, or a copy of it with the lists of OLD (may be NULL) that IN omits and older clients do not know; a new reference. */
+static json_t *with_kept_lists(const json_t *in, const struct receivers *old)
 {
-	if (!json_is_object(in) || json_object_get(in, "rotas") || !old || old->rotas.n == 0)
+	static const char *const kept[] = {"rotas", "people", "senders"};
+	if (!json_is_object(in) || !old)
 		return json_incref((json_t *)(uintptr_t)in);
 	json_t *out = json_copy((json_t *)(uintptr_t)in),
 	       *present = schema_encode(&receivers_schema, SCHEMA_WIRE, old);
-	json_object_set(out, "rotas", json_object_get(present, "rotas"));
+	for (size_t i = 0; i < ARRAY_LEN(kept); i++)
+		if (!json_object_get(in, kept[i]) && json_object_get(present, kept[i]))
+			json_object_set(out, kept[i], json_object_get(present, kept[i]));
 	json_decref(present);
 	return out;
 }
@@ -372,7 +417,7 @@ static json_t *with_rotas(const json_t *in, const struct receivers *old)
 int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p)
 {
-	json_t *whole = with_rotas(in, old);
+	json_t *whole = with_kept_lists(in, old);
 	int result = schema_decode(&receivers_schema, SCHEMA_STRICT, whole, out, p);
 	json_decref(whole);
 	if (result == -1)
@@ -453,6 +498,7 @@ static void applied(struct registry *r, void *object, bool removed)
 	struct receivers *rc = object;
 	if (removed) {
 		json_array_clear(rc->channels);
+		json_array_clear(rc->senders);
 		log_info("receivers.removed organization=%s", log_quote(rc->organization));
 	} else {
 		log_info("receivers.set organization=%s channels=%zu groups=%zu routes=%zu",

@@ -4,7 +4,8 @@
  * each other, so each organization has one document with all of them, which is checked and stored as a whole. (Channels in
  * coordinator.yml belong to the operator and are no part of it.)
  *
- * What reaches somebody, such as a URL with a token, stands in a secret. So the document can be shown and kept in git.
+ * A credential, such as a URL with a token, is in a secret, so the document can be shown and kept in git. For its people and senders,
+ * see receivers_people.h.
  */
 #ifndef QUORATE_RECEIVERS_H
 #define QUORATE_RECEIVERS_H
@@ -74,7 +75,9 @@ struct receivers {
 	int64_t format;   /* of the stored document; see receivers.c */
 	json_t *channels; /* a list of objects as in coordinator.yml, with secrets by their names */
 	struct list groups, routes,
-		rotas; /* of struct channel_group, struct alert_route, struct rota */
+		rotas;      /* of struct channel_group, struct alert_route, struct rota */
+	struct list people; /* of struct receiver_person */
+	json_t *senders;    /* a list like `channels`, without recipients; may be NULL */
 	/* {"routes/NAME": SOURCE} for the items that were applied with a source; may be NULL */
 	json_t *sources;
 	/* of the organization, borrowed; NULL: UTC. registry_receivers() sets it. */
@@ -88,16 +91,18 @@ const struct receivers *registry_next_receivers(
 	struct registry *r, const struct receivers *after); /* in no order */
 
 /*
- * IN: {"channels", "groups", "routes", "rotas"}, which replace all that ORGANIZATION has; with "revision", only if this is the
- * present one. Rotas stay if IN has no member for them, because older clients do not know them. The caller has checked the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
+ * IN: {"channels", "groups", "routes", "rotas", "people", "senders"}, which replace all that ORGANIZATION has; with "revision", only if this is the
+ * present one. Rotas, people and senders stay if IN has no member for them, because older clients do not know them. The caller has checked the keys of the channels. With ONLY_CHECK nothing is stored, and DONE is not called.
  */
 MUST_CHECK int registry_set_receivers(struct registry *r, const char *organization,
 	const json_t *in, bool only_check, struct problems *p, registry_done_fn done, void *arg);
 
-/* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): rotas that IN leaves out, take-overs and running turns. The
+/* Decodes IN into OUT, with all that it keeps of OLD (may be NULL): lists that IN leaves out, take-overs and running turns. The
  * caller clears OUT, also after a failure. */
 MUST_CHECK int receivers_decode(
 	const json_t *in, const struct receivers *old, struct receivers *out, struct problems *p);
+/* The first channel or sender of RECEIVERS (may be NULL), and in *NOUN which it is. NULL: nobody can be notified. */
+const char *receivers_first(const struct receivers *receivers, const char **noun);
 /* The time zone of a route or a rota of RECEIVERS whose own is ZONE (NULL: it names none). */
 const char *receivers_zone(const struct receivers *receivers, const char *zone);
 

@@ -2,11 +2,12 @@
 /* What has to hold between the channels, groups and routes of an organization. */
 #include "coordinator/registry/internal.h"
 #include "proto/base/nearest.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/limits.h"
 
 #include <stdio.h>
@@ -31,6 +32,11 @@ static const struct alert_route *route_at(const struct receivers *rc, size_t i)
 static const struct rota *rota_number(const struct receivers *rc, size_t i)
 {
 	return (const struct rota *)rc->rotas.item + i;
+}
+
+static const struct receiver_person *person_at(const struct receivers *rc, size_t i)
+{
+	return (const struct receiver_person *)rc->people.item + i;
 }
 
 /* ---- names */
@@ -90,11 +96,13 @@ static void check_names(const struct receivers *rc, struct problems *p)
 				refuse_name(p, "routes", i, route_at(rc, i)->name);
 }
 
-/* The channel or group, or (ROTAS) rota, whose name is most similar to NAME; NULL: none is. */
+/* The person, channel or group, or (ROTAS) rota, whose name is most similar to NAME; NULL: none is. */
 static const char *nearest(const struct receivers *rc, const char *name, bool rotas)
 {
-	const char *names[3 * RECEIVERS_MAX];
+	const char *names[4 * RECEIVERS_MAX];
 	size_t n = 0;
+	for (size_t i = 0; i < rc->people.n; i++)
+		names[n++] = person_at(rc, i)->name;
 	for (size_t i = 0; i < json_array_size(rc->channels); i++)
 		names[n++] = channel_name(rc, i);
 	for (size_t i = 0; i < rc->groups.n; i++)
@@ -104,25 +112,97 @@ static const char *nearest(const struct receivers *rc, const char *name, bool ro
 	return nearest_name(name, names, n);
 }
 
-/* Whether each of TO is a channel, a group or (ROTAS) a rota. */
+/* Whether each of TO is a person, a channel, a group or (ROTAS) a rota. */
 static void check_names_known(const struct receivers *rc, const struct strings *to, bool rotas,
 	const char *path, struct problems *p)
 {
 	char hint[HINT_SIZE];
 	if (to->n == 0)
 		problems_add(p, path,
-			rotas ? "is empty; accepted: names of channels, groups and rotas"
-			      : "is empty; accepted: names of channels and groups");
+			rotas ? "is empty; accepted: names of people, channels, groups and rotas"
+			      : "is empty; accepted: names of people, channels and groups");
 	for (size_t i = 0; i < to->n; i++) {
 		const char *name = to->item[i];
 		if (!has_channel(rc, json_array_size(rc->channels), name) &&
 			find_group(rc, name) == rc->groups.n &&
+			!people_have_name(rc, rc->people.n, name) &&
 			!(rotas && has_rota(rc, rc->rotas.n, name)))
 			problems_add(p, path,
-				rotas ? "the organization has no channel, no rota and no group '%.64s'%s"
-				      : "the organization has no channel and no group '%.64s'%s",
+				rotas ? "the organization has no person, no channel, no rota and no group '%.64s'%s"
+				      : "the organization has no person, no channel and no group '%.64s'%s",
 				name, nearest_hint(nearest(rc, name, rotas), hint));
 	}
+}
+
+/* ---- people and senders */
+
+static void check_senders(const struct receivers *rc, struct problems *p)
+{
+	const json_t *sender;
+	char path[64];
+	size_t i;
+	json_array_foreach (rc->senders, i, sender) {
+		const char *name = member_text(sender, "name");
+		bool known = false;
+		for (size_t k = 0; k < WAY_COUNT; k++)
+			known |= strcmp(person_ways[k].sender, name) == 0;
+		snprintf(path, sizeof(path), "senders[%zu].name", i);
+		if (!known)
+			problems_add(p, path, "'%.64s' is not accepted; accepted: %s", name,
+				"email, twilio");
+		for (size_t k = 0; k < i; k++)
+			if (strcmp(member_text(json_array_get(rc->senders, k), "name"), name) == 0)
+				refuse_name(p, "senders", i, name);
+	}
+}
+
+/* NAME is that of the I-th person, or of the channel for one of the addresses. */
+static void check_person_name(
+	const struct receivers *rc, size_t i, const char *name, struct problems *p)
+{
+	if (people_have_name(rc, i, name) || has_rota(rc, rc->rotas.n, name) ||
+		find_group(rc, name) < rc->groups.n ||
+		has_channel(rc, json_array_size(rc->channels), name))
+		refuse_name(p, "people", i, name);
+}
+
+static void check_address(const struct receivers *rc, size_t i, const struct way *way,
+	const char *path, struct problems *p)
+{
+	char *name = mem_printf("%s.%s", person_at(rc, i)->name, way->type);
+	if (!people_have_name(rc, i, person_at(rc, i)->name))
+		check_person_name(rc, i, name, p);
+	free(name);
+	if (receivers_sender(rc, way))
+		return;
+	if (way->needs)
+		problems_add_at(p, path, way->type, "needs the sender '%s' with %s; add it first",
+			way->sender, way->needs);
+	else
+		problems_add_at(
+			p, path, way->type, "needs the sender '%s'; add it first", way->sender);
+}
+
+static void check_person(const struct receivers *rc, size_t i, struct problems *p)
+{
+	const struct receiver_person *person = person_at(rc, i);
+	size_t ways = person->channels.n;
+	char path[64];
+	snprintf(path, sizeof(path), "people[%zu]", i);
+	check_person_name(rc, i, person->name, p);
+	for (size_t k = 0; k < WAY_COUNT; k++)
+		if (person->address[k]) {
+			check_address(rc, i, &person_ways[k], path, p);
+			ways++;
+		}
+	for (size_t k = 0; k < person->channels.n; k++)
+		if (!has_channel(rc, json_array_size(rc->channels), person->channels.item[k]))
+			problems_add_at(p, path, "channels",
+				"the organization has no channel '%.64s'",
+				person->channels.item[k]);
+	if (ways == 0)
+		problems_add_at(p, path, "email",
+			"missing; a person needs an email address, a phone number or a channel");
 }
 
 /* ---- groups */
@@ -270,6 +350,7 @@ static void check_routes(const struct receivers *rc, struct problems *p)
 struct looking {
 	struct registry *registry;
 	const char *organization;
+	const char *list;
 	size_t channel;
 	struct problems *problems;
 };
@@ -278,7 +359,7 @@ static void check_secret(void *arg, const char *member, const char *name)
 {
 	const struct looking *l = arg;
 	char path[REGISTRY_PATH_BYTES];
-	snprintf(path, sizeof(path), "channels[%zu].%.64s", l->channel, member);
+	snprintf(path, sizeof(path), "%s[%zu].%.64s", l->list, l->channel, member);
 	if (secret_is_of(name, l->organization))
 		registry_check_secret(l->registry, l->organization, name, path, l->problems);
 	else
@@ -293,9 +374,16 @@ void receivers_check(struct registry *r, const char *organization, const struct 
 	struct looking l = {.registry = r, .organization = organization, .problems = p};
 	const json_t *channel;
 	check_names(rc, p);
+	check_senders(rc, p);
+	for (size_t i = 0; i < rc->people.n; i++)
+		check_person(rc, i, p);
 	check_groups(rc, p);
 	check_rotas(rc, p);
 	check_routes(rc, p);
+	l.list = "senders";
+	json_array_foreach (rc->senders, l.channel, channel)
+		channel_each_secret(channel, check_secret, &l);
+	l.list = "channels";
 	json_array_foreach (rc->channels, l.channel, channel)
 		channel_each_secret(channel, check_secret, &l);
 }

@@ -71,7 +71,7 @@ static const struct field rota_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 	 .check = registry_check_name, .doc = "Unique among the rotas, groups and channels of the organization."},
 	{.name = "members", .type = FIELD_STRINGS, .refers = "member", .offset = OF(members), .flags = FIELD_REQUIRED, .min = 1, .max = RECEIVERS_MAX,
-	 .doc = "The people in the order of their turns: names of channels, and of groups."},
+	 .doc = "The people in the order of their turns: names of people, channels or groups."},
 	{.name = "from", .type = FIELD_STRING, .offset = OF(from), .flags = FIELD_REQUIRED, .min = 1, .max = 10, .check = check_day,
 	 .doc = "The day on which a shift of the first member begins, such as 2026-01-05."},
 	{.name = "turn", .type = FIELD_DURATION, .offset = OF(turn_ms), .min = DAY_MS, .max = 366 * DAY_MS, .fallback = "\"7d\"",

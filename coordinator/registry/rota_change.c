@@ -5,7 +5,7 @@
  */
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -28,7 +28,7 @@ static bool has_receiver(const struct receivers *rc, const char *name)
 	for (i = 0; i < rc->groups.n; i++)
 		if (strcmp(groups[i].name, name) == 0)
 			return true;
-	return false;
+	return people_have_name(rc, rc->people.n, name);
 }
 
 static bool was_called(const json_t *channel, const char *name)

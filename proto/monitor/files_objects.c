@@ -13,7 +13,9 @@
 const struct files_list files_lists[] = {
 	{"organizations", false},
 	{"regions", false},
+	{"senders", true},
 	{"channels", true},
+	{"people", true},
 	{"groups", true},
 	{"routes", true},
 	{"rotas", true},

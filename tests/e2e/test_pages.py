@@ -65,6 +65,9 @@ class Page:
             for name in set(re.findall(r"{secret: ([^}]*)}", text)):
                 sh(f"echo https://chat.example.com/TOKEN | quorate secret set {name}", what)
             write(os.path.join(self.machine.home, "receivers.yml"), text)
+        elif "people" in keys:
+            sh("echo of a test | quorate secret set twilio", what)
+            sh(f"quorate apply -f {write(os.path.join(self.machine.home, 'people.yml'), text)} --dry-run", what)
         elif "objectives" in keys:
             sh(f"quorate apply -f {write(os.path.join(self.machine.home, 'objectives.yml'), text)} --dry-run", what)
         elif keys & {"quorum", "alert", "expect"}:  # of a monitor

@@ -235,6 +235,11 @@ void notify_check_channels(
 {
 }
 
+void notify_check_receivers(
+	struct registry *r UNUSED, const struct receivers *rc UNUSED, struct problems *p UNUSED)
+{
+}
+
 void notify_check_secret(struct registry *r UNUSED, const char *name UNUSED,
 	const char *value UNUSED, struct problems *p UNUSED)
 {

@@ -42,7 +42,8 @@ static const struct sample samples[] = {
 	{&exclusion_type, "{'organization':'$O','monitors':['shop'],'from':'2026-01-05T00:00:00Z','for':'2h','reason':'$V'}", .changed = "reason"},
 	{&seal_type, "{'organization':'$O','month':'2020-01','note':'$V'}", .changed = "note", .unlimited = true, .not_in_files = true},
 	{&receivers_type, "{'channels':[{'name':'ops','type':'email','to':'ops@example.com'}],"
-		"'routes':[{'name':'days','to':['ops']},{'name':'nights','to':['ops'],'services':['$V']}]}",
+		"'senders':[{'name':'email','server':'mail.example.com'}],'people':[{'name':'yuki','email':'yuki@example.com','channels':['ops']}],"
+		"'routes':[{'name':'days','to':['yuki']},{'name':'nights','to':['ops'],'services':['$V']}]}",
 		"$O", .changed = "routes[nights].services", .unlimited = true},
 	{&objective_type, "{'name':'$N','organization':'$O','monitors':['shop'],'services':['$V'],'target':'99.9%'}", .changed = "services"},
 	{&status_page_type, "{'name':'$O-$N','organization':'$O','components':[{'name':'Shop','monitors':['shop'],'services':['$V']}]}",

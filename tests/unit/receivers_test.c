@@ -127,6 +127,37 @@ static const struct {
 	{"{" CHANNELS
 	 ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\", \"default\": true, \"reasons\": \"dns.*\"}]}",
 		"routes[0].default", "has conditions"},
+	{"{" CHANNELS ", \"people\": [{\"name\": \"yuki\"}]}", "people[0].email", "a person needs"},
+	{"{" CHANNELS ", \"people\": [{\"name\": \"yuki\", \"email\": \"y@example.com\"}]}",
+		"people[0].email", "needs the sender 'email'"},
+	{"{" CHANNELS ", \"people\": [{\"name\": \"yuki\", \"sms\": \"+8190123\"}]}",
+		"people[0].sms", "needs the sender 'twilio'"},
+	{"{" CHANNELS
+	 ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"twilio\"}], \"people\": [{\"name\": \"yuki\", \"phone\": \"+8190123\"}]}",
+		"people[0].phone", "'twilio' with callback_url"},
+	{"{" CHANNELS ", \"people\": [{\"name\": \"yuki\", \"channels\": \"yuki\"}]}",
+		"people[0].channels", "no channel 'yuki'"},
+	{"{" CHANNELS ", \"people\": [{\"name\": \"boss\", \"channels\": \"chat\"}]}",
+		"people[0].name", "'boss' is used already"},
+	{"{" CHANNELS
+	 ", \"people\": [{\"name\": \"a\", \"channels\": \"chat\"}, {\"name\": \"a\", \"channels\": \"chat\"}]}",
+		"people[1].name", "'a' is used already"},
+	{"{" CHANNELS
+	 ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"twilio\"}], \"people\": [{\"name\": \"a\", \"sms\": \"+8190123\"}], \"groups\": [{\"name\": \"a.sms\", \"members\": \"a\"}]}",
+		"people[0].name", "'a.sms' is used already"},
+	{"{" CHANNELS
+	 ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"twilio\"}], \"people\": [{\"name\": \"yuki\", \"sms\": \"+8190123\"}], \"routes\": [{\"name\": \"r\", \"to\": \"yuki.email\"}]}",
+		"routes[0].to", "no group 'yuki.email'"},
+	{"{" CHANNELS
+	 ", \"people\": [{\"name\": \"yuki\", \"channels\": \"chat\"}], \"routes\": [{\"name\": \"r\", \"to\": \"yukki\"}]}",
+		"routes[0].to", "did you mean 'yuki'?"},
+	{"{" CHANNELS ", \"senders\": [{\"name\": \"smtp\"}]}", "senders[0].name",
+		"accepted: email, twilio"},
+	{"{" CHANNELS ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"email\"}]}",
+		"senders[1].name", "used already"},
+	{"{" CHANNELS
+	 ", \"senders\": [{\"name\": \"email\", \"password\": {\"secret\": \"globex/hook\"}}]}",
+		"senders[0].password", "is not one of organization 'acme'"},
 	{"{\"revision\": 7}", "revision", "the present one is 0"},
 };
 

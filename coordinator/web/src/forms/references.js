@@ -31,7 +31,7 @@ export const monitorName = (id) => monitors.value.find((m) => m.id === id)?.name
 const bare = (name) => name.slice(name.indexOf('/') + 1);
 
 /** @type {Record<string, string>} */
-const RECEIVER_WORDS = { channels: 'pick_channels', groups: 'pick_groups', rotas: 'pick_rotas' };
+const RECEIVER_WORDS = { people: 'pick_people', channels: 'pick_channels', groups: 'pick_groups', rotas: 'pick_rotas' };
 
 /** @param {string[]} lists of the receivers @returns {ReferenceKind} */
 const receivers = (...lists) => ({
@@ -66,9 +66,10 @@ export const REFERENCES = {
     creates: (text) => text.indexOf('=') > 0,
     placeholder: 'pick_label',
   },
-  // Members of groups and rotas, and recipients of routes.
-  member: receivers('channels', 'groups'),
-  recipient: receivers('channels', 'groups', 'rotas'),
+  // Channels of people, members of groups and rotas, and recipients of routes.
+  channel: receivers('channels'),
+  member: receivers('people', 'channels', 'groups'),
+  recipient: receivers('people', 'channels', 'groups', 'rotas'),
   email_channel: {
     path: '/channels',
     options: (all, organization = ownOrganization.value) =>

@@ -25,6 +25,7 @@ export default {
   pick_no_email: 'There is no email channel yet. Add one in Settings.',
   pick_unfinished: 'Choose an entry from the list, or clear the text.',
   pick_removed: 'Removed monitor ({id})',
+  pick_people: 'Person',
   pick_channels: 'Channel',
   pick_groups: 'Group',
   pick_rotas: 'On-call schedule',

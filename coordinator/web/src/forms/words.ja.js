@@ -25,6 +25,7 @@ export default {
   pick_no_email: 'メールチャネルがまだありません。設定で追加してください。',
   pick_unfinished: '一覧から選択するか、入力を消去してください。',
   pick_removed: '削除されたモニター（{id}）',
+  pick_people: '担当者',
   pick_channels: 'チャネル',
   pick_groups: 'グループ',
   pick_rotas: '当番表',

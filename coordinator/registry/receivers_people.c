@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/registry/receivers_people.h"
+
+#include "coordinator/registry/internal.h"
+#include "proto/base/mem.h"
+#include "proto/base/member.h"
+#include "proto/base/text.h"
+
+#include <string.h>
+
+// clang-format off
+const struct way person_ways[WAY_COUNT] = {
+	[WAY_EMAIL] = {"email", "email", "server", .example = "yuki@example.com"},
+	[WAY_SMS] = {"sms", "twilio", "account", .ignores = "callback_url", .example = "+819012345678"},
+	[WAY_PHONE] = {"phone", "twilio", "account", .needs = "callback_url", .ignores = "most_a_day", .example = "+819012345678"},
+};
+
+#define OF(member) offsetof(struct receiver_person, member)
+static const struct field person_fields[] = {
+	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
+	 .check = registry_check_name, .doc = "A short name such as yuki, by which routes and rotas refer to the person."},
+	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .min = 1, .max = 200,
+	 .doc = "The full name."},
+	{.name = "email", .type = FIELD_STRING, .offset = OF(address[WAY_EMAIL]), .min = 1, .max = 254,
+	 .doc = "The address that receives emails."},
+	{.name = "sms", .type = FIELD_STRING, .offset = OF(address[WAY_SMS]), .min = 1, .max = 32,
+	 .doc = "The phone number that receives SMS, for example +819012345678."},
+	{.name = "phone", .type = FIELD_STRING, .offset = OF(address[WAY_PHONE]), .min = 1, .max = 32,
+	 .doc = "The phone number that is called, for example +819012345678."},
+	{.name = "channels", .type = FIELD_STRINGS, .refers = "channel", .offset = OF(channels), .max = RECEIVERS_MAX,
+	 .doc = "Other channels that reach this person, such as a direct chat."},
+};
+#undef OF
+const struct schema receiver_person_schema = {.name = "person",
+	.fields = person_fields, .n_fields = ARRAY_LEN(person_fields), .size_bytes = sizeof(struct receiver_person)};
+// clang-format on
+
+/* ---- channels */
+
+const json_t *receivers_sender(const struct receivers *rc, const struct way *way)
+{
+	const json_t *sender;
+	size_t i;
+
+	json_array_foreach (rc ? rc->senders : NULL, i, sender)
+		if (text_same(member_text(sender, "name"), way->sender))
+			return !way->needs || json_object_get(sender, way->needs) ? sender : NULL;
+	return NULL;
+}
+
+json_t *receivers_complete_channel(const struct receivers *rc, const json_t *channel)
+{
+	json_t *out = json_deep_copy(channel), *value;
+	const char *key;
+
+	for (const struct way *way = person_ways; way < person_ways + WAY_COUNT; way++) {
+		if (!json_object_get(channel, way->type) || json_object_get(channel, way->account))
+			continue;
+		json_object_foreach ((json_t *)(uintptr_t)receivers_sender(rc, way), key, value)
+			if (!json_object_get(out, key) && !text_same(key, way->ignores))
+				json_object_set(out, key, value);
+	}
+	return out;
+}
+
+json_t *receivers_way_channel(
+	const struct receivers *rc, const char *name, const struct way *way, const char *address)
+{
+	json_t *channel = json_pack("{s:o, s:[s]}", "name", json_sprintf("%s.%s", name, way->type),
+		       way->type, address),
+	       *out = receivers_complete_channel(rc, channel);
+
+	json_decref(channel);
+	return out;
+}
+
+json_t *receivers_channels(const struct receivers *rc)
+{
+	const struct receiver_person *people = rc->people.item;
+	json_t *out = json_array(), *channel;
+	size_t i;
+
+	json_array_foreach (rc->channels, i, channel)
+		json_array_append_new(out, receivers_complete_channel(rc, channel));
+	for (i = 0; i < rc->people.n; i++)
+		for (size_t k = 0; k < WAY_COUNT; k++)
+			if (people[i].address[k] && receivers_sender(rc, &person_ways[k]))
+				json_array_append_new(
+					out, receivers_way_channel(rc, people[i].name,
+						     &person_ways[k], people[i].address[k]));
+	return out;
+}
+
+/* ---- names */
+
+struct strings person_members(const struct receiver_person *person)
+{
+	struct strings out = {mem_array(WAY_COUNT + person->channels.n, sizeof(*out.item)), 0};
+
+	for (size_t k = 0; k < WAY_COUNT; k++)
+		if (person->address[k])
+			out.item[out.n++] = mem_printf("%s.%s", person->name, person_ways[k].type);
+	for (size_t i = 0; i < person->channels.n; i++)
+		out.item[out.n++] = mem_strdup(person->channels.item[i]);
+	return out;
+}
+
+bool person_has_name(const struct receiver_person *person, const char *name)
+{
+	size_t n = strlen(person->name);
+
+	if (strncmp(name, person->name, n) != 0)
+		return false;
+	for (size_t k = 0; k < WAY_COUNT && name[n] == '.'; k++)
+		if (person->address[k] && strcmp(name + n + 1, person_ways[k].type) == 0)
+			return true;
+	return name[n] == '\0';
+}
+
+bool people_have_name(const struct receivers *rc, size_t n, const char *name)
+{
+	const struct receiver_person *people = rc->people.item;
+
+	for (size_t i = 0; i < n; i++)
+		if (person_has_name(&people[i], name))
+			return true;
+	return false;
+}
+
+void people_redact(json_t *people)
+{
+	json_t *person;
+	size_t i;
+
+	json_array_foreach (people, i, person)
+		for (size_t k = 0; k < WAY_COUNT; k++)
+			if (json_is_string(json_object_get(person, person_ways[k].type)))
+				json_object_set_new(
+					person, person_ways[k].type, json_string("[redacted]"));
+}

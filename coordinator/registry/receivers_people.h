@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MIT
+/*
+ * People, and the senders through which they are reached. Both are a short way to write channels and groups: each address of a person
+ * is a channel NAME.email, NAME.sms or NAME.phone, and the person is the group of these. Routing and delivery see only those.
+ */
+#ifndef QUORATE_RECEIVERS_PEOPLE_H
+#define QUORATE_RECEIVERS_PEOPLE_H
+
+#include "coordinator/registry/receivers.h"
+
+enum person_way { WAY_EMAIL, WAY_SMS, WAY_PHONE, WAY_COUNT };
+
+struct way {
+	const char *type;    /* of channels; also the key of the address in a person */
+	const char *sender;  /* the name of the sender that it uses */
+	const char *account; /* a channel without this key takes the keys of the sender */
+	const char *needs;   /* a key of the sender that only this type requires; NULL: none */
+	const char *ignores; /* a key of the sender that is for another type; NULL: none */
+	const char *example; /* a valid address */
+};
+extern const struct way person_ways[WAY_COUNT];
+
+struct receiver_person {
+	char *name;
+	char *title;              /* NULL: none */
+	char *address[WAY_COUNT]; /* NULL: none */
+	struct strings channels;  /* further ways, such as a direct chat */
+};
+extern const struct schema receiver_person_schema;
+
+/* The sender of RC that can deliver by WAY; NULL: there is none. */
+const json_t *receivers_sender(const struct receivers *rc, const struct way *way);
+/* CHANNEL with the keys that it takes from a sender of RC (may be NULL); a new reference. */
+json_t *receivers_complete_channel(const struct receivers *rc, const json_t *channel);
+/* The complete channel through which the person NAME is reached at ADDRESS; a new reference. */
+json_t *receivers_way_channel(
+	const struct receivers *rc, const char *name, const struct way *way, const char *address);
+/* All channels of RC, complete: those that are written, then those of its people; a new reference. */
+json_t *receivers_channels(const struct receivers *rc);
+
+/* The names of the channels of PERSON. The caller frees the list and its items. */
+struct strings person_members(const struct receiver_person *person);
+/* Whether NAME is that of PERSON, or of the channel for one of the person's addresses. */
+bool person_has_name(const struct receiver_person *person, const char *name);
+/* The same for the first N people of RC. */
+bool people_have_name(const struct receivers *rc, size_t n, const char *name);
+
+/* Replaces the addresses in PEOPLE, an encoded list (may be NULL), for callers who may not edit them. */
+void people_redact(json_t *people);
+
+#endif

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MIT
+"""People and senders in files. Twilio is the mock of test_sms_status.py; the dashboard's journey sends their emails."""
+import json
+from typing import Any
+
+from lab import Lab, check, equal, write
+from needs import needs
+from test_mobile_channels import ACCOUNT
+from test_receivers import said
+from test_sms_status import REACHED, MockTwilio
+
+RECEIVERS = "/api/v1/receivers/default"
+MAIL = {"name": "email", "server": "localhost", "from": "quorate@example.test"}
+YUKI = {"name": "yuki", "email": "yuki@example.test", "sms": REACHED}
+
+
+@needs(seconds=10)
+def test_on_call_people(lab: Lab) -> None:
+    """A person is reached through the senders. Only editors read the addresses, and an export applies without a change."""
+    twilio = MockTwilio(lab)
+    c = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [int(twilio.url.rpartition(":")[2])]}).start()
+    account = {"name": "twilio", "account": ACCOUNT, "token": {"secret": "twilio"}, "from": "+815012345678",
+               "api_url": f"{twilio.url}/2010-04-01", "callback_url": "https://localhost", "most_a_day": 10}
+    for name, value in (("twilio", "the first token"), ("desk", "+819000000000")):
+        c.api.must("PUT", f"/api/v1/secrets/{name}", {"value": lab.secret(value) if name == "twilio" else value})
+
+    rejected: list[tuple[dict[str, Any], str, str]] = [
+        ({"senders": [{**MAIL, "server": "a b"}], "people": [{"name": "yuki", "email": "yuki@example.test"}]}, "senders[0].server", "HOST:PORT"),
+        ({"senders": [{**MAIL, "email": "ops@example.test"}]}, "senders[0].email", "not for a sender"),
+        ({"senders": [{**MAIL, "ca_file": lab.file("ca.pem")}]}, "senders[0].ca_file", "names a file"),
+        ({"senders": [{**account, "token": "plain"}]}, "senders[0].token", "must be a secret"),
+        ({"senders": [{**account, "callback_url": "nowhere"}]}, "senders[0].callback_url", "http"),
+        ({"senders": [MAIL, account], "people": [{**YUKI, "email": "[redacted]"}]}, "people[0].email", "plain addresses"),
+        ({"senders": [MAIL, account], "people": [{**YUKI, "sms": "090-1234"}]}, "people[0].sms", "+819012345678"),
+    ]
+    for body, path, words in rejected:
+        errors = c.api.call("PUT", RECEIVERS, body).json["errors"]
+        check([e["path"] for e in errors] == [path] and words in errors[0]["message"], f"{body}: {errors}")
+
+    file = {"senders": [MAIL, account], "people": [{**YUKI, "phone": REACHED}], "channels": [{"name": "desk", "sms": {"secret": "desk"}}],
+            "rotas": [{"name": "weekly", "members": ["yuki"], "from": "2026-01-05"}],
+            "routes": [{"name": "all", "to": ["yuki.email"], "then": [{"after": "5m", "to": ["weekly"]}]}]}
+    check("person default/yuki" in said(lab, c, "apply", "-f", write(lab.file("people.yml"), json.dumps(file))), "what apply creates")
+    c.api.must("POST", "/api/v1/monitors", {"name": "shop", "tcp": "127.0.0.1:9"})
+    told = c.api.must("GET", "/api/v1/monitors/shop/receivers")["receivers"]
+    equal([r["channel"] for r in told], ["default/yuki.email", "default/yuki.phone", "default/yuki.sms"], "who would be notified")
+
+    said(lab, c, "channel", "test", "default/yuki.sms")
+    c.api.must("PUT", "/api/v1/secrets/twilio", {"value": lab.secret("the second token")})
+    said(lab, c, "channel", "test", "default/desk")
+    equal(twilio.numbers, [REACHED, "+819000000000"], "the recipients of the tests")
+    check(twilio.fetches[0][1] != twilio.fetches[-1][1], "a new value of the sender's secret is used")
+    check("sender 'twilio'" in said(lab, c, "secret", "remove", "twilio", code=1), "a secret that a sender uses stays")
+
+    for role, reads in (("viewer", False), ("responder", False), ("editor", True)):
+        key = lab.secret(c.api.must("POST", "/api/v1/keys", {"name": role, "role": role})["secret"])
+        for path in (RECEIVERS, "/api/v1/receivers", "/api/v1/export"):
+            text = json.dumps(c.api.must("GET", path, key=key))
+            equal((YUKI["email"] in text, REACHED in text), (reads, reads), f"whether a {role} reads addresses in {path}")
+
+    again = said(lab, c, "apply", "-f", write(lab.file("export.yml"), lab.cli(c, "export", "--all").stdout))
+    check("unchanged  person default/yuki" in again and "unchanged  sender default/twilio" in again, again)
+    kept = c.api.must("PUT", RECEIVERS, {"channels": [], "groups": [], "routes": []})
+    equal((len(kept["people"]), len(kept["senders"])), (1, 2), "what a client that knows neither list leaves")
