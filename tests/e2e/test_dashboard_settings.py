@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Channels, on-call schedules, maintenance, secrets and organizations in the dashboard."""
-from browser import Browser, fill, open_details, press, remove_row
+from browser import Browser, fill, open_details, pick, press, remove_row
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from peers import Receiver
@@ -130,7 +130,7 @@ def test_dashboard_settings(lab: Lab) -> None:
     open_settings(browser, "maintenance")
     press(browser, "Plan maintenance")
     fill(browser, "Reason", "patches")
-    tick(browser, "Monitors", "shop")
+    pick(browser, "Monitors", "shop")
     fill(browser, "Announcement", "Weekly updates")
     open_details(browser, "Repeat")
     tick(browser, "Days", "Sunday")

@@ -2,7 +2,7 @@
 """Routes and groups of an organization are written in the dashboard."""
 from typing import Any
 
-from browser import Browser, fill, open_details, press, remove_row
+from browser import Browser, fill, open_details, pick, press, remove_row
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from test_dashboard import log_in, look
@@ -42,9 +42,7 @@ def test_routes_written(lab: Lab) -> None:
     fill(browser, "Name", "rest")
     tick(browser, "Notify", "chat")
     open_details(browser, "Match alerts by")
-    browser.click("button[aria-label='Add to Labels']")
-    browser.type("[aria-label='Labels 1: Name']", "tier")
-    browser.type("[aria-label='Labels 1: Value']", "gold")
+    pick(browser, "Labels", "tier=gold")
     press(browser, "Save", routes)
     at = """return [...document.querySelectorAll('.field')].filter((x) => x.querySelector('.t-down')).map((x) => x.querySelector('label, legend').textContent)"""
     wait_for(lambda: browser.run(at) == ["Name"], "the mistake in the name", 60)

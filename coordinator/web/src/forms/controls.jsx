@@ -200,7 +200,11 @@ export function Pairs({ schema, label, hint, value, write, error }) {
             value={x === '' ? undefined : x}
             write={(next) => change(rows.with(i, [name, next]))}
           />
-          <button type="button" aria-label={t('form_remove', { name: `${label} ${i + 1}` })} onClick={() => change(rows.toSpliced(i, 1))}>
+          <button
+            type="button"
+            aria-label={t('form_remove', { name: name || t('form_row', { n: i + 1 }) })}
+            onClick={() => change(rows.toSpliced(i, 1))}
+          >
             ×
           </button>
         </div>

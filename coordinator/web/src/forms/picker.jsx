@@ -26,7 +26,7 @@ function search(options, text) {
 /**
  * Goes into a <Labelled>, which provides ATTRIBUTES. With MULTIPLE, VALUE is a list. NAME_OF shows a value that OPTIONS lack; such a
  * value stays until it is removed. CREATES says whether a typed text may become a new value. NONE is shown if there are no options.
- * @param {{ label: string, attributes?: object, options: Option[], value: any, write: (value: any) => void, multiple?: boolean,
+ * @param {{ label: string, attributes?: { 'aria-required'?: boolean }, options: Option[], value: any, write: (value: any) => void, multiple?: boolean,
  *   nameOf?: (value: string) => string, creates?: (text: string) => boolean, placeholder?: string, none?: string }} props
  */
 export function Picker({ label, attributes, options, value, write, multiple, nameOf = String, creates, placeholder, none }) {
@@ -84,6 +84,7 @@ export function Picker({ label, attributes, options, value, write, multiple, nam
     else if (event.key === 'Escape' && (open || typed !== null)) reset();
     else return;
     event.preventDefault();
+    event.stopPropagation(); // Escape would leave the field, too
   };
   useEffect(() => input.current?.setCustomValidity(text ? t('pick_unfinished') : ''), [text]);
   useEffect(() => {
@@ -141,7 +142,7 @@ export function Picker({ label, attributes, options, value, write, multiple, nam
           onKeyDown={press}
           onBlur={leave}
         />
-        {!multiple && chosen.length > 0 && remove(chosen[0])}
+        {!multiple && chosen.length > 0 && !attributes?.['aria-required'] && remove(chosen[0])}
       </div>
       {/* biome-ignore lint/a11y/noStaticElementInteractions: this only keeps the focus in the input */}
       <div class={open ? 'offers' : undefined} onMouseDown={(event) => event.preventDefault()}>

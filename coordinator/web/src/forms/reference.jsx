@@ -44,9 +44,10 @@ function asList({ value, write }) {
 function Listed({ schema, organization, except, label, attributes, ...bound }) {
   const kind = REFERENCES[schema['x-refers-to'] ?? ''];
   const { value: items, error } = useAnswer(async () => (kind.path ? load(kind.path) : null), [kind]);
+  const texts = new Set(kind.acceptsText ? [bound.value].flat() : []);
   const options = useMemo(
-    () => kind.options(items ?? [], organization).filter((o) => o.value !== except),
-    [kind, items, organization, except, monitors.value, lang.value],
+    () => kind.options(items ?? [], organization).filter((o) => o.value !== except && !texts.has(o.text)),
+    [kind, items, organization, except, String([...texts]), monitors.value, lang.value],
   );
   const fallback = [schema.default ?? []].flat().map((x) => options.find((o) => o.value === x)?.text ?? x);
   const { value, write } = schema.type === 'object' ? asList(bound) : bound;

@@ -3,7 +3,7 @@
 import { t } from '../i18n.js';
 import { organizationTitle, ownOrganization, severalOrganizations } from '../organizations.js';
 import { monitors } from '../store.js';
-import { timeZones } from './time_zones.js';
+import { browserZone, timeZones } from './time_zones.js';
 /** @import { Option, ReferenceKind } from './types' */
 
 const order = new Intl.Collator(undefined, { numeric: true });
@@ -24,8 +24,11 @@ const monitorsBy = (key) => (_, organization) => {
   }));
 };
 
-/** @param {string} id */
-export const monitorName = (id) => monitors.value.find((m) => m.id === id)?.name ?? t('pick_removed', { id: id.slice(-8) });
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** Responses have the names of monitors, and the ids of those that were removed. @param {string} text */
+export const monitorName = (text) =>
+  UUID.test(text) ? (monitors.value.find((m) => m.id === text)?.name ?? t('pick_removed', { id: text.slice(-8) })) : text;
 
 /** NAME without the ORGANIZATION/ before it. @param {string} name */
 const bare = (name) => name.slice(name.indexOf('/') + 1);
@@ -58,7 +61,7 @@ const sets = (all) => plain(all.flatMap((r) => r.sets ?? []));
 
 /** @type {Record<string, ReferenceKind>} */
 export const REFERENCES = {
-  monitor: { options: monitorsBy('id'), nameOf: monitorName },
+  monitor: { options: monitorsBy('id'), nameOf: monitorName, acceptsText: true },
   monitor_name: { options: monitorsBy('name') },
   service: { options: (_, organization) => plain(monitorsOf(organization).flatMap((m) => m.service ?? [])), creates: () => true },
   label: {
@@ -79,7 +82,7 @@ export const REFERENCES = {
     nameOf: bare,
     none: 'pick_no_email',
   },
-  region: { path: '/regions', options: regions },
+  region: { path: '/regions', options: regions, none: 'pick_no_region' },
   region_set: { path: '/regions', options: sets, creates: () => true },
   // Where a monitor is checked from.
   location: {
@@ -95,5 +98,10 @@ export const REFERENCES = {
     options: (all) => all.map((o) => ({ value: o.name, text: o.title || o.name, note: o.title && o.name })),
   },
   secret: { path: '/secrets', options: (all) => all.map((s) => ({ value: s.name, text: bare(s.name) })), nameOf: bare },
-  time_zone: { options: () => plain(timeZones()) },
+  time_zone: {
+    options: () => {
+      const own = browserZone();
+      return [{ value: own, text: own, note: t('pick_browser_zone') }, ...plain(timeZones().filter((zone) => zone !== own))];
+    },
+  },
 };

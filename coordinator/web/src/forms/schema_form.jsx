@@ -8,6 +8,8 @@ import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { Control, Group, Pairs } from './controls.jsx';
 import { describe, endsOf } from './help.js';
 import { exists, formOf, hasRedacted, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
+import { CRITERION_HELP, Matches, NEW_SELECTOR, isSelector } from './selector.jsx';
+import { browserZone } from './time_zones.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FormOptions, Refusal, Schema } from './types' */
 
@@ -59,6 +61,13 @@ export function Fold({ title, refusal, open, children }) {
   );
 }
 
+/** CHANGED, the new value of NODE, with a time zone exactly while it recurs: at first the browser's. @param {Node} node @param {any} changed */
+function withZone({ schema, value }, changed) {
+  const recurs = Boolean(changed?.every?.length);
+  if (!schema.properties?.zone || recurs === Boolean(value?.every?.length)) return changed;
+  return withValue(changed, ['zone'], recurs ? (changed.zone ?? browserZone()) : undefined);
+}
+
 /** The member KEY of PARENT; null if the form does not have it. @param {Context} c @param {Node} parent @param {string} key @returns {Node | null} */
 function memberOf(c, parent, key) {
   const schema = parent.schema.properties?.[key],
@@ -66,7 +75,7 @@ function memberOf(c, parent, key) {
   if (!schema || schema.readOnly || !exists(schema, c.variant) || c.omit?.includes(name)) return null;
   // The member that names the form stays, because the object would lose its form otherwise.
   const empty = parent.schema['x-forms']?.[key] ? '' : undefined;
-  const write = (/** @type {unknown} */ value) => parent.write(withValue(parent.value, [key], value ?? empty));
+  const write = (/** @type {unknown} */ value) => parent.write(withZone(parent, withValue(parent.value, [key], value ?? empty)));
   return { schema, name, write, value: parent.value?.[key], path: join(parent.path, key) };
 }
 
@@ -83,13 +92,15 @@ function items(c, node, schema, label) {
   // The coordinator restores a redacted value of an item without a name by its position.
   const movable = !list.some((x) => isObject(x) && !x.name && hasRedacted(x));
   const write = (/** @type {unknown[]} */ next) => node.write(next.length ? next : undefined);
+  const noun = labelOf(join(c.words ?? '', `${node.name}.item`));
   return (
     <>
       {list.map((value, i) => {
-        const name = `${label} ${i + 1}`,
+        const title = `${noun} ${i + 1}`,
+          name = title.toLowerCase(),
           path = `${node.path}[${i}]`;
         return (
-          <Group key={`${i} ${list.length}`} label={name} error={c.refusal.sayOwn(path)}>
+          <Group key={`${i} ${list.length}`} label={title} error={c.refusal.sayOwn(path)}>
             {members(c, { ...node, schema, value, path, write: (x) => write(list.with(i, x ?? {})) })}
             {i > 0 && movable && (
               <button type="button" aria-label={t('move_up', { name })} onClick={() => write(list.toSpliced(i - 1, 2, value, list[i - 1]))}>
@@ -102,7 +113,11 @@ function items(c, node, schema, label) {
           </Group>
         );
       })}
-      <button type="button" aria-label={t('form_add_to', { name: label })} onClick={() => write([...list, {}])}>
+      <button
+        type="button"
+        aria-label={t('form_add_to', { name: label })}
+        onClick={() => write([...list, isSelector(schema) ? NEW_SELECTOR : {}])}
+      >
         {t('form_add')}
       </button>
     </>
@@ -126,12 +141,15 @@ function field(c, parent, key, bare) {
   const full = join(c.words ?? '', name),
     own = c.controls?.[name];
   const props = { schema, value, write, label: labelOf(full), hint: hintOf(full, schema), required: parent.schema.required?.includes(key) };
+  if (isSelector(parent.schema) && key in CRITERION_HELP) props.hint = t(CRITERION_HELP[key]);
   const scope = {
     organization: c.organization,
     except: NEVER_ITSELF.includes(schema['x-refers-to'] ?? '') ? parent.value?.name : undefined,
   };
-  if (own) return <Fragment key={name}>{own({ ...props, ...scope, error: c.refusal.say(path) })}</Fragment>;
   if (isOnlyOrganization(node)) return null;
+  if (own) return <Fragment key={name}>{own({ ...props, ...scope, error: c.refusal.say(path) })}</Fragment>;
+  if (key === 'match' && isSelector(parent.schema))
+    return <Matches key={name} {...props} {...scope} selector={parent} error={c.refusal.say(path)} />;
   if (schema['x-refers-to']) return <Control key={name} {...props} {...scope} error={c.refusal.say(path)} />;
   if (schema.items?.properties && !isCredential(schema))
     return (

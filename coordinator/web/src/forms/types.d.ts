@@ -60,6 +60,8 @@ export interface ReferenceKind {
   options: (items: Json[], organization?: string) => Option[];
   /** Shows a stored value that is not among the options. */
   nameOf?: (value: string) => string;
+  /** A stored value may also be the text of an option. */
+  acceptsText?: boolean;
   /** Whether a typed text may become a new value. */
   creates?: (text: string) => boolean;
   /** Keys of the catalogue, for an empty input and for an empty list. */

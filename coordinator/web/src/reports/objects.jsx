@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: MIT
 // What reports depend on: SLOs with their error budgets, excluded periods, and sealed months.
-import { session } from '../api.js';
 import { ObjectPage } from '../forms/object_page.jsx';
+import { NEW_SELECTOR, SELECTOR_FIELDS, owner, selectorWords } from '../forms/selector.jsx';
 import { duration, moment, monthName, t } from '../i18n.js';
-import { monitors } from '../store.js';
+import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { percent } from './data.js';
 
-/** @param {{ organization?: string, monitors?: string[], services?: string[], labels?: Record<string, string> }} x */
-function coverage(x) {
-  const names = (x.monitors ?? []).map((id) => monitors.value.find((m) => m.id === id)?.name ?? id);
-  const parts = [...names, ...(x.services ?? []), ...Object.entries(x.labels ?? {}).map((pair) => pair.join('='))];
-  return parts.join(', ') || t('slo_all_monitors');
-}
+/** A column for the organization, unless there is only one. @template T @param {T} cell */
+const ifSeveral = (cell) => (severalOrganizations.value ? [cell] : []);
 
 /** @param {{ budget: { seconds: number, left_seconds: number, left: number } }} props */
 const Budget = ({ budget }) => (
@@ -33,13 +29,14 @@ export const Objectives = () => (
       list: '/objectives',
       one: (id) => `/objectives/${id}`,
       id: (o) => `${o.organization}/${o.name}`,
-      fresh: { organization: session.value?.organizations?.[0] ?? 'default', match: 'all' },
-      first: ['name', 'target', 'period', 'organization', 'monitors', 'services', 'labels', 'match'],
-      heads: ['slo', 'organization', 'monitors', 'slo_target', 'available', 'slo_budget'],
+      fresh: { organization: ownOrganization.value, ...NEW_SELECTOR },
+      controls: { organization: owner },
+      first: ['name', 'target', 'period', ...SELECTOR_FIELDS],
+      heads: ['slo', ...ifSeveral('organization'), 'monitors', 'slo_target', 'available', 'slo_budget'],
       row: (o) => [
         o.name,
-        o.organization,
-        coverage(o),
+        ...ifSeveral(o.organization),
+        selectorWords(o),
         `${Number.parseFloat(o.target)} % · ${o.period === 'month' ? t('seal_month') : duration(Number.parseInt(o.period, 10) * 86400000)}`,
         percent(o.standing?.available),
         o.standing ? <Budget budget={o.standing.budget} /> : '–',
@@ -64,10 +61,10 @@ export const Exclusions = () => (
       list: '/exclusions',
       one: (id) => `/exclusions/${id}`,
       fixed: true,
-      fresh: { match: 'all' },
-      first: ['reason', 'from', 'to', 'organization', 'monitors', 'services', 'labels', 'match'],
-      heads: ['why', 'organization', 'monitors', 'from', 'until', 'report_by'],
-      row: (x) => [x.reason, x.organization ?? t('all'), coverage(x), moment(x.from, 0), moment(x.to, 0), x.by ?? '–'],
+      fresh: NEW_SELECTOR,
+      first: ['reason', 'from', 'to', ...SELECTOR_FIELDS],
+      heads: ['why', ...ifSeveral('organization'), 'monitors', 'from', 'until', 'report_by'],
+      row: (x) => [x.reason, ...ifSeveral(x.organization ?? t('all')), selectorWords(x), moment(x.from, 0), moment(x.to, 0), x.by ?? '–'],
     }}
   />
 );
@@ -83,12 +80,12 @@ export const Seals = () => (
       one: (id) => `/seals/${id}`,
       fixed: true,
       first: ['month', 'organization', 'note'],
-      heads: ['seal_month', 'organization', 'seal_note', 'report_by'],
+      heads: ['seal_month', ...ifSeveral('organization'), 'seal_note', 'report_by'],
       row: (x) => [
         <a key="month" href={`/reports?month=${x.month}&org=${encodeURIComponent(x.organization)}`}>
           {monthName(x.month)}
         </a>,
-        x.organization,
+        ...ifSeveral(x.organization),
         x.note ?? '–',
         x.by ?? '–',
       ],

@@ -34,7 +34,6 @@ export default {
   slo_budget: 'Error budget',
   slo_left: '{left} of {whole} left',
   slo_exhausted: 'Exhausted',
-  slo_all_monitors: 'All monitors',
   exclusions: 'Excluded periods',
   exclusion_create: 'Exclude a period',
   exclusion_none: 'No period is excluded. An excluded period counts neither as up nor as down in reports and SLOs.',

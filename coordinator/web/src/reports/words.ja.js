@@ -34,7 +34,6 @@ export default {
   slo_budget: 'エラーバジェット',
   slo_left: '{whole}のうち残り{left}',
   slo_exhausted: '使い切りました',
-  slo_all_monitors: 'すべてのモニター',
   exclusions: '除外期間',
   exclusion_create: '期間を除外',
   exclusion_none: '除外期間はありません。除外した期間は、レポートとSLOで稼働にも停止にも数えません。',

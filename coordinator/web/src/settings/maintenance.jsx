@@ -1,49 +1,26 @@
 // SPDX-License-Identifier: MIT
 // Planned maintenance, and the mutes that are in effect.
-import { useState } from 'preact/hooks';
 import { may, send } from '../api.js';
-import { Field } from '../form.jsx';
 import { ObjectPage } from '../forms/object_page.jsx';
+import { NEW_SELECTOR, SELECTOR_FIELDS, selectorWords } from '../forms/selector.jsx';
 import { moment, number, t } from '../i18n.js';
 import { DAYS, dayWords } from '../notifications/days.js';
 import { boxes } from '../notifications/receivers.jsx';
+import { severalOrganizations } from '../organizations.js';
 import { Do, Part } from '../parts.jsx';
-import { monitors, now } from '../store.js';
+import { now } from '../store.js';
 /** @import { Kind } from '../forms/object_page.jsx' */
-/** @import { ControlProps } from '../forms/types' */
 /** @typedef {{ id: string, reason?: string, by: string, to: string, covers: number, organization?: string, organizations?: string[], monitors?: string[], services?: string[] }} Coverage */
 
-const OFFERED_MAX = 12;
 const MONTHLY = ['1', '15', 'last'];
 
 /** @param {string | undefined} at */
 const when = (at) => (at ? moment(at, now.value) : '–');
-/** @param {string} id */
-const nameOf = (id) => monitors.value.find((m) => m.id === id)?.name ?? id;
 
 /** @param {Coverage} x */
 function covered(x) {
-  const names = [
-    x.organization ?? x.organizations?.join(', '),
-    ...(x.services ?? []),
-    ...(x.monitors ?? []).slice(0, 3).map(nameOf),
-  ].filter(Boolean);
-  return number(x.covers) + (names.length ? ` (${names.join(' · ')}${x.monitors?.[3] ? ' …' : ''})` : '');
-}
-
-/** @param {ControlProps} props */
-function MonitorChoice(props) {
-  const [text, type] = useState('');
-  const offered = monitors.value.filter((m) => m.name.toLowerCase().includes(text.toLowerCase())).slice(0, OFFERED_MAX);
-  return (
-    <>
-      {monitors.value.length > OFFERED_MAX && <Field label={t('plan_find')} value={text} write={type} />}
-      {boxes(
-        offered.map((m) => m.id),
-        nameOf,
-      )(props)}
-    </>
-  );
+  const whose = severalOrganizations.value && (x.organization ?? x.organizations?.join(', '));
+  return `${number(x.covers)} (${[whose, selectorWords(x)].filter(Boolean).join(' · ')})`;
 }
 
 /** @type {Kind} */
@@ -55,11 +32,10 @@ const MAINTENANCE = {
   role: 'responder',
   list: '/maintenances',
   one: (id) => `/maintenances/${id}`,
-  fresh: { for: '1h', match: 'all' },
-  first: ['reason', 'monitors', 'from', 'for', 'announce'],
-  parts: { plan_select: ['organization', 'services', 'labels', 'match'], plan_repeat: ['every', 'at', 'zone', 'to'] },
+  fresh: { for: '1h', ...NEW_SELECTOR },
+  first: ['reason', ...SELECTOR_FIELDS, 'from', 'for', 'announce'],
+  parts: { plan_repeat: ['every', 'at', 'zone', 'to'] },
   controls: {
-    monitors: (props) => <MonitorChoice {...props} />,
     every: (props) =>
       boxes([...DAYS, ...MONTHLY], (x) => (MONTHLY.includes(x) ? t(x === 'last' ? 'plan_last' : 'plan_day', { n: x }) : dayWords(x)))(
         props,

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 // The list of status pages and their editor. ?page=NAME shows the notices and subscribers of one.
 import { ObjectPage } from '../forms/object_page.jsx';
+import { NEW_SELECTOR, owner } from '../forms/selector.jsx';
 import { t } from '../i18n.js';
+import { ownOrganization } from '../organizations.js';
 import { place, where } from '../place.js';
 import { Logo } from './logo.jsx';
 import { Manage } from './manage.jsx';
@@ -18,10 +20,9 @@ const KIND = {
   list: '/status-pages',
   one: (id) => `/status-pages/${id}`,
   id: (p) => p.name,
-  fresh: { components: [{}] },
   first: ['name', 'organization', 'title', 'components'],
   parts: { sp_appearance: ['logo', 'color', 'home', 'contact'], sp_access: ['email_channel', 'private', 'host'] },
-  controls: { logo: (props) => <Logo {...props} /> },
+  controls: { organization: owner, logo: (props) => <Logo {...props} /> },
   heads: ['l_name', 'shows', 'notices', 'l_url'],
   row: (/** @type {Page} */ p) => [
     p.name,
@@ -40,5 +41,6 @@ const KIND = {
 
 export function StatusPages() {
   const name = place.value.searchParams.get('page');
-  return name ? <Manage key={name} name={name} /> : <ObjectPage kind={KIND} />;
+  const fresh = { organization: ownOrganization.value, components: [NEW_SELECTOR] };
+  return name ? <Manage key={name} name={name} /> : <ObjectPage kind={{ ...KIND, fresh }} />;
 }

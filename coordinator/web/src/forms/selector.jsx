@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+// Selectors of monitors, which maintenances, exclusions, SLOs and the components of status pages share.
+import { useMemo } from 'preact/hooks';
+import { Field } from '../form.jsx';
+import { number, t } from '../i18n.js';
+import { ownOrganization, severalOrganizations } from '../organizations.js';
+import { monitors } from '../store.js';
+import { Control } from './controls.jsx';
+import { monitorName } from './references.js';
+import { withValue } from './schemas.js';
+/** @import { Monitor } from '../types' */
+/** @import { ControlProps, Schema } from './types' */
+/** @typedef {{ organization?: string, monitors?: string[], services?: string[], labels?: Record<string, string>, match?: string }} Selector */
+
+const NAMED_MAX = 8;
+
+/** The fields of a selector, in the order of a form. The matching monitors are shown after the last. */
+export const SELECTOR_FIELDS = ['organization', 'monitors', 'services', 'labels', 'match'];
+
+/** The schemas' help explains how to write names in files. Keys of the catalogue. @type {Record<string, string>} */
+export const CRITERION_HELP = { monitors: '', services: 'select_h_services', labels: 'select_h_labels' };
+
+/** The API's default is "any", but people expect each further criterion to narrow the selection. */
+export const NEW_SELECTOR = { match: 'all' };
+
+/** @param {Schema} schema */
+export const isSelector = ({ properties }) => Boolean(properties?.match && properties.monitors?.['x-refers-to']);
+
+/** The form in which the coordinator compares names. @param {string} name */
+const normal = (name) =>
+  name
+    .normalize()
+    .replace(/(?!\u3000)\p{Zs}/gu, ' ')
+    .trim();
+
+/** A test for each criterion that is given, as in coverage_has(). @param {Selector} selector @returns {((m: Monitor) => boolean)[]} */
+function criteriaOf(selector) {
+  const pairsOf = (/** @type {Selector['labels']} */ labels) => Object.entries(labels ?? {}).map((pair) => pair.map(normal).join('\n'));
+  const named = new Set(selector.monitors),
+    services = new Set(selector.services?.map(normal)),
+    labels = pairsOf(selector.labels);
+  /** @type {((m: Monitor) => boolean)[]} */
+  const criteria = [];
+  if (named.size) criteria.push((m) => named.has(m.id) || named.has(m.name));
+  if (services.size) criteria.push((m) => services.has(normal(m.service ?? '')));
+  if (labels.length) criteria.push((m) => labels.every((pair) => pairsOf(m.labels).includes(pair)));
+  return criteria;
+}
+
+/** @param {string[]} names @param {number} [max] */
+function abridged(names, max = NAMED_MAX) {
+  const text = names.slice(0, max).join(', ');
+  return names.length > max ? t('select_more', { names: text, n: number(names.length - max) }) : text;
+}
+
+/** The criteria of a stored selector, for a cell of a table. @param {Selector} x */
+export function selectorWords(x) {
+  const labels = Object.entries(x.labels ?? {}).map((pair) => pair.join('='));
+  return abridged([...(x.monitors ?? []).map(monitorName), ...(x.services ?? []), ...labels], 3) || t('select_all');
+}
+
+/**
+ * The field "match" of the object SELECTOR, and the monitors that it selects now.
+ * @param {ControlProps & { selector: { schema: Schema, value?: Selector, write: (value: Selector | undefined) => void } }} props
+ */
+export function Matches({ selector: { schema, value = {}, write }, organization, ...match }) {
+  const criteria = useMemo(() => criteriaOf(value), [value.monitors, value.services, value.labels]);
+  // An organization alone selects all its monitors, but a component of a status page needs a criterion.
+  const mayBeAll = criteria.length === 0 && Boolean(schema.properties?.organization);
+  const selects = criteria.length > 0 || (mayBeAll && Boolean(value.organization));
+  const names = useMemo(() => {
+    const combine = value.match !== 'all' && criteria.length ? 'some' : 'every';
+    return monitors.value
+      .filter((m) => selects && (!organization || m.organization === organization) && criteria[combine]((has) => has(m)))
+      .map((m) => m.name);
+  }, [criteria, selects, value.match, organization, monitors.value]);
+  return (
+    <>
+      {criteria.length > 1 && (
+        <Field
+          {...match}
+          value={value.match ?? 'any'}
+          options={[
+            { value: 'all', text: t('select_match_all') },
+            { value: 'any', text: t('select_match_any') },
+          ]}
+        />
+      )}
+      {mayBeAll && !severalOrganizations.value && (
+        <p class="choices">
+          <label>
+            <input
+              type="checkbox"
+              checked={selects}
+              onChange={(event) =>
+                write(withValue(value, ['organization'], event.currentTarget.checked ? ownOrganization.value : undefined))
+              }
+            />{' '}
+            {t('select_all')}
+          </label>
+        </p>
+      )}
+      <p class={selects && names.length === 0 ? 'matches empty' : 'matches'} aria-live="polite">
+        {names.length > 0 && <b>{t('select_matches', { n: names.length, count: number(names.length) })} </b>}
+        <bdi>{abridged(names) || t(selects ? 'select_no_match' : 'select_nothing')}</bdi>
+      </p>
+    </>
+  );
+}
+
+/** For the organization of an object that always has one: without it, the form could not know whose monitors match. @param {ControlProps} props */
+export const owner = (props) => <Control {...props} required write={(name) => props.write(name ?? ownOrganization.value)} />;

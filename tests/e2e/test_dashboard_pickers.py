@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: MIT
+"""Whatever refers to something is chosen from a list, and a selector shows the monitors that it matches."""
+import os
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from browser import Browser, fill, open_details, pick, press
+from lab import ROOT, Lab, check, equal
+from needs import needs
+from test_dashboard import ENTER, log_in, look
+from test_dashboard_words import visit
+from ui_notifications import edit_row, save, tick
+
+V1 = "/api/v1"
+DOWN, ESCAPE = "\ue015", "\ue00c"
+
+# A text field with such a name is a reference, unless it is listed below.
+REFERRING = re.compile(r"(\w+_)?(monitor|parent|service|label|channel|member|region|set|zone|color|organization)s?|to|who")
+NO_REFERENCES = {
+    r".*\.grpc_service": "a name on the target",
+    r"channel_settings\.(line|telegram)\.to": "an ID at the provider",
+    r"channel_settings\.eventbridge\.region": "a region of AWS",
+    r"template_preview\.channel": "set by the channel's editor, and in no form",
+}
+
+
+def text_fields(schema: Any, path: str) -> Iterator[tuple[str, str | None]]:
+    """The path and the mark of each writable field that holds a free text, or several."""
+    if not isinstance(schema, dict) or schema.get("readOnly"):
+        return
+    for name, field in schema.get("properties", {}).items():
+        inner = field.get("items") or field.get("additionalProperties") or field
+        if not field.get("readOnly") and isinstance(inner, dict) and inner.get("type") == "string" and not {"enum", "format"} & set(inner):
+            yield f"{path}.{name}", field.get("x-refers-to")
+        yield from text_fields(field, f"{path}.{name}")
+    for name, form in schema.get("x-forms", {}).items():
+        yield from text_fields(form, f"{path}.{name}")
+    for inner in (schema.get("items"), schema.get("additionalProperties"), *schema.get("oneOf", ())):
+        yield from text_fields(inner, path)
+
+
+@needs("dashboard")
+def test_dashboard_references(lab: Lab) -> None:
+    """Each reference in a request is marked in openapi.json, and the dashboard has a picker for each mark."""
+    document = lab.coordinator().start().api.must("GET", f"{V1}/openapi.json")
+    bodies = str([operation.get("requestBody") for path in document["paths"].values() for operation in path.values() if isinstance(operation, dict)])
+    names = {"channel_settings", *re.findall(r"#/components/schemas/(\w+)", bodies)}
+    fields = dict(field for name in names for field in text_fields(document["components"]["schemas"][name], name))
+    unmarked = [path for path, kind in fields.items() if not kind and REFERRING.fullmatch(path.rpartition(".")[2])]
+    equal([path for path in unmarked if not any(re.fullmatch(x, path) for x in NO_REFERENCES)], [], "references without .refers")
+    with open(os.path.join(ROOT, "coordinator/web/src/forms/references.js")) as f:
+        pickers = re.findall(r"^  (\w+):", f.read().partition("export const REFERENCES")[2], re.MULTILINE)
+    equal(sorted({kind for kind in fields.values() if kind}), sorted(["color", *pickers]), "the kinds of references, and of pickers")
+
+
+def unfold(browser: Browser, path: str) -> None:
+    """Shows the form at PATH with all its fields."""
+    visit(browser, path)
+    browser.wait_run(f"the form at {path}", """document.querySelectorAll('.generated details').forEach((x) => { x.open = true });
+        return Boolean(document.querySelector('.generated'))""")
+
+
+def focus(browser: Browser, label: str) -> None:
+    browser.run("[...document.querySelectorAll('label')].find((x) => x.textContent === arguments[0]).control.focus()", label)
+
+
+@needs("browser", seconds=40)
+def test_dashboard_selector(lab: Lab) -> None:
+    """The form names the monitors that the coordinator then covers. A picker works by keyboard, and never drops or guesses a typed text."""
+    c = lab.coordinator().start()
+    for name, service, env in (("shop <b>", "web", "prod"), ("shop-test", "web", "test"), ("db", "データ", "prod")):
+        lab.monitor(c, name, "tcp", "127.0.0.1:9", service=service, labels={"env": env})
+    browser = Browser(lab)
+    browser.debug("Emulation.setTimezoneOverride", timezoneId="Asia/Kolkata")  # Chromium calls it Asia/Calcutta
+    log_in(lab, c, browser)
+    visit(browser, "/settings/maintenance?new=1")
+    fill(browser, "Reason", "patches")
+    check("Organization" not in browser.text("main form"), "the only organization is asked for")
+    open_details(browser, "Repeat")
+    tick(browser, "Days", "Sunday")
+    fill(browser, "Time of day", "02:00")
+
+    def saved(*names: str) -> dict[str, Any]:
+        """Saves, compares the form's monitors with the coordinator's, and opens the form again."""
+        browser.wait_run(f"the matches {names}", "return document.querySelector('.matches bdi').textContent === arguments[0]", ", ".join(names))
+        save(browser, "Save" if c.api.items(f"{V1}/maintenances") else "Create")
+        stored, = c.api.items(f"{V1}/maintenances")
+        equal(sorted(stored["covered"]), sorted(f"default/{name}" for name in names), "the monitors that are covered")
+        edit_row(browser, "patches")
+        browser.wait_text(".matches", "Matches")
+        return dict(stored)
+
+    browser.click("p.choices input")
+    equal(saved("db", "shop <b>", "shop-test")["zone"], "Asia/Kolkata", "the time zone by default")
+    pick(browser, "Services", "web")
+    pick(browser, "Labels", "env=prod")
+    equal(saved("shop <b>")["match"], "all", "how a new selector combines its criteria")
+    fill(browser, "A monitor must match", "any")
+    saved("db", "shop <b>", "shop-test")
+    browser.click("button[aria-label='Remove env=prod']")
+    browser.click("button[aria-label='Remove web']")
+    focus(browser, "Services")
+    fill(browser, "Services", "テ\u3099ータ")  # decomposed, as macOS writes it
+    browser.press(ENTER)
+    focus(browser, "Monitors")
+    fill(browser, "Monitors", "nothing")
+    browser.wait_text(".offers", "Nothing matches.")
+    press(browser, "Save")
+    equal(browser.run("return document.querySelector('input:invalid')?.value"), "nothing", "the text that prevents saving")
+    for key in (ESCAPE, DOWN, DOWN, DOWN, ENTER, DOWN):
+        browser.press(key)
+    browser.wait_text("[role=listbox]", "shop <b>")
+    look(browser, "selector")
+    saved("db", "shop-test")
+    equal(browser.text(".chip bdi"), "shop-test", "a stored monitor")
+    focus(browser, "Monitors")
+    browser.press(DOWN)
+    browser.wait_text("[role=listbox]", "db")
+    check("shop-test" not in browser.text("[role=listbox]"), "a monitor is offered twice")
+
+
+@needs("browser", seconds=40)
+def test_dashboard_pickers(lab: Lab) -> None:
+    """Each kind of reference is chosen by the name that people know, and is stored as the API names it."""
+    c = lab.coordinator().start()
+    must = c.api.must
+    must("POST", f"{V1}/organizations", {"name": "acme", "title": "ACME Ltd."})
+    must("POST", f"{V1}/regions", {"name": "tokyo", "title": "Tokyo, Japan", "sets": ["asia"]})
+    must("PUT", f"{V1}/secrets/acme%2Fto", {"value": "ops@example.test"})
+    mail = {"name": "mail", "email": [{"secret": "acme/to"}], "from": "status@example.test", "server": f"127.0.0.1:{c.port}"}
+    must("PUT", f"{V1}/receivers/acme", {"channels": [mail]})
+    lab.monitor(c, "elsewhere", "tcp", "127.0.0.1:9")
+    lab.monitor(c, "shop", "tcp", "127.0.0.1:9", organization="acme")
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+
+    unfold(browser, "/settings/status-pages?new=1")
+    fill(browser, "Name", "acme")
+    fill(browser, "Public name", "Shop")
+    pick(browser, "Organization", "ACME Ltd.")
+    fill(browser, "Monitors", "elsewhere")
+    browser.wait_text(".offers", "Nothing matches.")
+    pick(browser, "Monitors", "shop")
+    pick(browser, "Email channel", "mail")
+    fill(browser, "Color", "#0b5fff")
+    browser.click("button[aria-label='Add to Components']")
+    browser.wait_text("main form", "Remove component 2")
+    press(browser, "Remove component 2")
+    browser.wait_run("the preview", "return Boolean(document.querySelector('iframe')) && !document.querySelector('.sp-preview [role=status]').innerText")
+    browser.messages()  # previews of the unfinished form are refused
+    look(browser, "pickers")
+    save(browser, "Create")
+    page = must("GET", f"{V1}/status-pages/acme")
+    equal([page["organization"], page["email_channel"], page["color"], page["components"][0]["monitors"], page["components"][0]["match"]],
+          ["acme", "acme/mail", "#0b5fff", ["shop"], "all"], "the status page")
+
+    # The form, its typed fields, its picker with the entry, and what is stored then.
+    for path, typed, label, entry, resource, key, value in (
+        ("/settings/regions?new=1", {"Name": "osaka"}, "Sets", "asia", "regions/osaka", "sets", ["asia"]),
+        ("/settings/organizations?edit=acme", {}, "Time zone", "Europe/Berlin", "organizations/acme", "time_zone", "Europe/Berlin"),
+    ):
+        unfold(browser, path)
+        for field in typed.items():
+            fill(browser, *field)
+        pick(browser, label, entry)
+        save(browser, "Create" if "new=" in path else "Save")
+        equal(must("GET", f"{V1}/{resource}")[key], value, f"{key} of {resource}")
