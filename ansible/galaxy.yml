@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 namespace: quorate
 name: quorate
-version: 0.2.1
+version: 0.2.1+0.dev
 readme: README.md
 authors:
   - the quorate authors
@@ -13,6 +13,6 @@ tags:
   - infrastructure
   - linux
 dependencies: {}
-repository: https://quorate.example/
+repository: ""  # `make release` sets it
 build_ignore:
   - .ansible-lint

@@ -1,17 +1,28 @@
 #!/bin/sh
-# usage: version.sh     prints the version of this tree. The newest heading of CHANGELOG.md names the release, such as 0.2.0, which is
-# also the version of a tree without git. A later commit is 0.2.0+N.gHASH, where N counts the commits since the release. dpkg and
-# SemVer accept this form, and dpkg sorts it by N.
+# usage: version.sh     prints the version of this tree. The newest heading of CHANGELOG.md names the release, such as 0.3.0.
 #
-# The release's commit is the one in tests/released. A commit cannot name itself, so until that line exists it is the commit with
-# the tag, or else the one that added the heading.
+#   0.3.0              the unchanged commit with the tag v0.3.0, or `git archive` of it
+#   0.3.0+N.gHASH      any other commit. N counts the commits since the release, and is 0 if the history does not reach back to it.
+#   0.3.0+0.dev        any other tree without git
+#
+# dpkg and SemVer accept these forms, and dpkg sorts them by N. The count begins at the commit in tests/released. A commit cannot name
+# itself, so until that line exists it begins at the tag, or else at the commit that added the heading.
 set -eu
 release=$(sed -n 's/^## \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md | head -1)
-released=
-if [ -e .git ] && command -v git >/dev/null; then
+# shellcheck disable=SC2016
+archived='$Format:%D$' # `git archive` puts the names of the commit here (.gitattributes)
+
+commit() { git rev-parse -q --verify "$1^{commit}" 2>/dev/null; }
+if [ ! -e .git ] || ! head=$(commit HEAD); then
+    case "$archived," in
+    *"tag: v$release,"*) echo "$release" ;;
+    *) echo "$release+0.dev" ;;
+    esac
+elif [ "$(commit "refs/tags/v$release")" = "$head" ] && [ -z "$(git --no-optional-locks status --porcelain)" ]; then
+    echo "$release"
+else
     recorded=$(awk -v release="$release" '$1 == release { print $2 }' tests/released 2>/dev/null) || true
-    released=$({ git rev-parse -q --verify "${recorded:-refs/tags/v$release}^{commit}" ||
-        git log -1 --format=%H -S"## [$release]" -- CHANGELOG.md; } 2>/dev/null) || true
+    released=$(commit "${recorded:-refs/tags/v$release}") || [ -n "$recorded" ] ||
+        released=$(git log -1 --format=%H -S"## [$release]" -- CHANGELOG.md)
+    echo "$release+$(git rev-list --count "${released:-HEAD}..HEAD").g$(git rev-parse --short=7 HEAD)"
 fi
-count=$([ -z "$released" ] || git rev-list --count "$released..HEAD")
-if [ "${count:-0}" = 0 ]; then echo "$release"; else echo "$release+$count.g$(git rev-parse --short=7 HEAD)"; fi

@@ -1,16 +1,20 @@
 #!/bin/sh
 # Tests packaging/version.sh in a repository of its own, and that the changelog, the collection and tests/released name the same versions.
 set -eu
-script=$PWD/packaging/version.sh
-release=$(sh "$script" | cut -d+ -f1)
-grep -qx "version: $release" ansible/galaxy.yml || { echo "ansible/galaxy.yml: the version is not $release, that of CHANGELOG.md"; exit 1; }
 
-# Prints the problems of the tree in the current directory. Only the commit of a release may lack its own line in tests/released.
+# Prints the problems of the tree in the current directory. Only the commit of a release may lack its own line in tests/released, and
+# only there does the collection have the release's version: Ansible installs it from git as it is.
 compare_records() {
+    version=$(sh packaging/version.sh)
+    release=${version%%+*}
     headings=$(sed -n 's/^## \[\([0-9.]*\)\].*/\1/p' CHANGELOG.md | tac | xargs)
     records=$(awk '/^[^#]/ { print $1 }' tests/released | xargs)
-    [ "$headings" = "$records" ] || [ "$headings" = "$records $(sh "$script")" ] ||
-        echo "CHANGELOG.md has headings for $headings, but tests/released has lines for $records"
+    case "$headings/$version" in
+    "$records/"*) collection=$release+0.dev ;;
+    "$records $release/$release" | "$records $release/$release+0."*) collection=$release ;;
+    *) collection= && echo "CHANGELOG.md has headings for $headings, but tests/released has lines for $records" ;;
+    esac
+    [ -z "$collection" ] || grep -Fqx "version: $collection" ansible/galaxy.yml || echo "ansible/galaxy.yml: the version must be $collection"
     for version in $records; do
         [ -d "tests/released-interface/$version" ] || echo "tests/released-interface/$version is missing; see CONTRIBUTING.md"
     done
@@ -20,29 +24,57 @@ problems=$(compare_records)
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-cd "$dir"
-expect() { [ "$(sh "$script")" = "$1" ] || { echo "$2: version $(sh "$script"), expected $1"; exit 1; }; }
-commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m "$1"; }
-printf '## Unreleased\n\n## [1.2.0] - 2030-01-01\n\n## [1.1.0]\n' >CHANGELOG.md
+mkdir "$dir/origin"
+cp --parents .gitattributes packaging/version.sh "$dir/origin"
+cd "$dir/origin"
+expect() { # VERSION WHAT [DIRECTORY]
+    found=$(cd "${3:-.}" && sh packaging/version.sh)
+    [ "$found" = "$1" ] || { echo "$2: version $found, expected $1"; exit 1; }
+}
 expect_problems() { [ "$(compare_records | wc -l)" = "$1" ] || { echo "$2: expected $1 problems, found: $(compare_records)"; exit 1; }; }
-expect 1.2.0 "without git"
-mkdir -p tests/released-interface/1.1.0
+commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m "$1"; }
+hash() { git rev-parse --short=7 HEAD; }
+expect_copies() { # OF-AN-ARCHIVE OF-A-SHALLOW-CLONE WHAT
+    rm -rf ../archive ../shallow
+    git archive --prefix=archive/ HEAD | tar -x -C ..
+    git -c advice.detachedHead=false clone -q --depth 1 "file://$PWD" ../shallow
+    expect "$1" "an archive of $3" ../archive
+    expect "$2" "a shallow clone of $3" ../shallow
+}
+
+printf '## Unreleased\n\n## [1.2.0] - 2030-01-01\n\n## [1.1.0]\n' >CHANGELOG.md
+expect 1.2.0+0.dev "without git"
+mkdir -p ansible tests/released-interface/1.1.0
 echo '1.1.0 0123456' >tests/released
+echo 'version: 1.2.0' >ansible/galaxy.yml
 git init -q
 commit release
-expect 1.2.0 "the commit of the release"
-expect_problems 0 "the commit of the release"
+expect "1.2.0+0.g$(hash)" "the commit of the heading"
+expect_problems 0 "the commit of the heading"
 echo '- a change' >>CHANGELOG.md
 commit first
 commit second
-expect "1.2.0+2.g$(git rev-parse --short=7 HEAD)" "two commits later"
+expect "1.2.0+2.g$(hash)" "two commits later"
+expect_copies 1.2.0+0.dev "1.2.0+0.g$(hash)" "a commit without the tag"
 expect_problems 1 "a release that was not recorded"
+
 git tag v1.2.0
-expect 1.2.0 "a commit with the tag"
+expect 1.2.0 "the commit with the tag"
+expect_copies 1.2.0 1.2.0 "the commit with the tag"
+expect_problems 0 "the commit with the tag"
+touch new.c
+expect "1.2.0+0.g$(hash)" "the tag and an untracked file"
+rm new.c
 echo "1.2.0 $(git rev-parse HEAD~1)" >>tests/released
-expect "1.2.0+1.g$(git rev-parse --short=7 HEAD)" "one commit after the recorded one"
-expect_problems 1 "a release without its interface"
+expect "1.2.0+1.g$(hash)" "the tag and a changed file, one commit after the recorded one"
+commit record
+expect_copies 1.2.0+0.dev "1.2.0+0.g$(hash)" "a commit after the release"
 mkdir tests/released-interface/1.2.0 tests/released-interface/1.3.0
+expect_problems 1 "a later collection with the version of the release"
+echo 'version: 1.2.0+0.dev' >ansible/galaxy.yml
 expect_problems 0 "a recorded release"
+rmdir tests/released-interface/1.2.0
+expect_problems 1 "a release without its interface"
+mkdir tests/released-interface/1.2.0
 echo '1.3.0 0123456' >>tests/released
 expect_problems 1 "a release without its heading"

@@ -8,6 +8,7 @@
 #include "probe/net/system_ca.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/base/version.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -364,8 +365,8 @@ static void tell_refusal(const struct visit *v)
 			"restart the probe",
 			d->conf.name);
 	else if (strcmp(v->code, "version") == 0)
-		doctor_advise(
-			d, "upgrade the older of the two; this is quorate-probe " QUORATE_VERSION);
+		doctor_advise(d, "upgrade the older of the two; this is quorate-probe %s",
+			version_of_build);
 	else
 		doctor_advise(d, "again in a minute; if it stays, look into the coordinator's log");
 }

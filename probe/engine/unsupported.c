@@ -2,6 +2,7 @@
 #include "probe/engine/unsupported.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/version.h"
 #include "proto/monitor/monitor.h"
 
 int unsupported_read(const json_t *in, struct monitor *out)
@@ -23,5 +24,5 @@ int unsupported_read(const json_t *in, struct monitor *out)
 char *unsupported_words(const struct problems *problems)
 {
 	return mem_printf("this probe, of version %s, does not know all of the monitor: %s: %s",
-		QUORATE_VERSION, problems->item[0].path, problems->item[0].message);
+		version_of_build, problems->item[0].path, problems->item[0].message);
 }
