@@ -24,6 +24,7 @@ fi
 for copy in ansible/roles/probe/files/*; do
     cmp -s "$copy" "packaging/systemd/${copy##*/}" || { echo "$copy is out of date: cp packaging/systemd/${copy##*/} $copy"; exit 1; }
 done
+cmp -s LICENSE ansible/LICENSE || { echo "ansible/LICENSE is out of date: cp LICENSE ansible/"; exit 1; }
 stamp=build/lint/ansible
 mkdir -p build/lint
 sum=$(find ansible tests/ansible.sh -type f ! -name '*.pyc' | LC_ALL=C sort | xargs cat | cksum)

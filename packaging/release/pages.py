@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""usage: pages.py FOLDER     Puts the manual beside the README.md of the collection in FOLDER, so that its links work without the
+"""usage: pages.py FOLDER     Puts the manual beside the README.md of the collection in FOLDER, for readers without the
 checkout. A link to a file that does not come along becomes plain text."""
 import glob
 import os
@@ -24,9 +24,9 @@ def rewrite(text: str, target: Callable[[str], str | None]) -> str:
 def main(folder: str) -> None:
     """The collection stands in FOLDER; the current folder is the checkout."""
     pages = {path: path for path in glob.glob("docs/*") + glob.glob("docs/reference/*") if os.path.isfile(path)}
-    packed = {**pages, "ansible/README.md": "README.md", "LICENSE": "LICENSE", "ansible/example/inventory.yml": "example/inventory.yml"}
+    packed = {**pages, "LICENSE": "LICENSE", "ansible/example/inventory.yml": "example/inventory.yml"}
     os.makedirs(os.path.join(folder, "docs/reference"))
-    for source in (*pages, "ansible/README.md"):
+    for source in pages:
         def target(path: str, source: str = source) -> str | None:
             to = packed.get(os.path.normpath(os.path.join(os.path.dirname(source), path)))
             return to and os.path.relpath(to, os.path.dirname(packed[source]) or ".")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The commands of ansible/README.md, run as they stand against real hosts: `make e2e-ansible`."""
+"""The commands of docs/ansible.md, run as they stand against real hosts: `make e2e-ansible`."""
 import json
 import os
 import subprocess
@@ -50,8 +50,8 @@ class Controller:
 
 @needs("netns", "root", "peers", "hosts", "by_name", limit=4800)
 def test_ansible_first_time(lab: Lab) -> None:
-    """ansible/README.md: the first run makes a fleet, a secret from a vault signs its messages, and a release has the same example."""
-    first_time, from_release, secrets = (text for _, language, text in blocks("ansible/README.md") if language == "sh")
+    """docs/ansible.md: the first run makes a fleet, a secret from a vault signs its messages, and a release has the same example."""
+    first_time, from_release, secrets = (text for _, language, text in blocks("docs/ansible.md") if language == "sh")
     published, fleet = release(lab), Fleet(lab)
     controller, folder = Controller(lab, fleet), os.path.join(ROOT, "fleet")
 
