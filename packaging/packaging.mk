@@ -1,12 +1,13 @@
 ##
 ## Packaging:
 ## make deb             Debian packages in build/deb/ (ARCH=arm64: cross-built)
-## make release         what is published, in build/release/: a signed package repository, the Ansible collection, notes, a bill of
-##                      materials and checksums (KEY=…: the gpg key that signs; ARCHES=amd64: without arm64), and the static
-##                      probes (STATIC_ARCHES=amd64: without ARM)
+## make release         everything that is published, signed, in build/release/ (needs root). HOMEPAGE=URL: the repository's web page;
+##                      EARLIER=DIRECTORY or none: the packages published so far; KEY=ID: the gpg key; MAINTAINER: instead of the
+##                      key's user; ARCHES=amd64 STATIC_ARCHES=amd64: without ARM
 ## make images          images of probe and coordinator for Docker, Podman and Kubernetes, in build/images/ (ARCH=arm64)
 ## make containers      the images, and a test of the Compose file's services (needs root)
 ## make e2e-ansible     bare Debian hosts with systemd: deployed with Ansible, upgraded, emptied (needs root; half an hour)
+## make e2e-upgrade     a bare host upgrades from the previous release through the package repository, and rolls back (needs root)
 ## make e2e-ansible-current   the test of later changes, with the ansible-core of conda-forge (needs root and micromamba)
 
 PACKAGES_deb     := debhelper dpkg-dev fakeroot rsync
@@ -19,7 +20,7 @@ ARCHES ?= amd64 arm64
 
 include packaging/static/static.mk
 
-.PHONY: install-system deb release images containers packages hosts e2e-ansible e2e-ansible-current
+.PHONY: install-system deb release images containers packages hosts e2e-ansible e2e-ansible-current e2e-upgrade
 
 # What the packages bring besides `make install`: units, their users and directories, examples of configuration.
 systemd = $(addprefix packaging/systemd/,$(1))
@@ -38,10 +39,7 @@ install-system:
 deb: $(filter %files.c,$(WEB_SRC)) | build/deps/deb $(if $(filter arm64,$(ARCH)),build/deps/arm64)
 	$(Q)sh packaging/debian/build.sh $(ARCH) $(VERSION) $(filter %-dev,$(PACKAGES_build))
 release: | build/deps/release
-	$(Q)sh packaging/release/notes.sh $(RELEASE_VERSION) <CHANGELOG.md >build/NOTES.md
-	+$(Q)for arch in $(ARCHES); do $(MAKE) deb ARCH=$$arch || exit 1; done
-	+$(Q)$(MAKE) static-all
-	$(Q)STATIC_ARCHES="$(STATIC_ARCHES)" sh packaging/release/release.sh $(VERSION) build/NOTES.md $(KEY)
+	+$(Q)MAKE="$(MAKE)" ARCHES="$(ARCHES)" STATIC_ARCHES="$(STATIC_ARCHES)" sh packaging/release/make.sh
 images: deb | build/deps/images
 	$(Q)sh packaging/containers/images.sh $(VERSION) $(ARCH)
 
@@ -52,9 +50,12 @@ containers: images | build/deps/e2e $(addprefix build/deps/peers-,basic more)
 hosts: deb | build/deps/hosts $(addprefix build/deps/peers-,basic more servers)
 	$(Q)sh tests/hosttree.sh
 	$(Q)sh tests/ansible.sh --packages
-	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
+e2e-upgrade: hosts
+	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages "$$(tail -n 1 tests/released | cut -d' ' -f1)"
+	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade
 e2e-ansible: hosts static
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart ansible_first_time
+	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart hosts_upgrade ansible_first_time
 e2e-ansible-current: hosts static
 	$(Q)[ -e build/ansible/bin/ansible-playbook ] || \
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ansible --override-channels --channel conda-forge ansible-core=2.20

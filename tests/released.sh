@@ -6,7 +6,7 @@
 #   make released          (MAKE=…: the make that called, whose jobs are shared)
 #
 # With --packages, it also builds what operators installed then: the version's packages, in build/released/VERSION/packages/, and its
-# Ansible collection, in build/released/VERSION/ansible/.
+# Ansible collection, in build/released/VERSION/ansible/. A version after --packages limits the run to that version.
 set -eu
 cd "$(dirname "$0")/.."
 mkdir -p build/released
@@ -63,6 +63,7 @@ package() { # VERSION COMMIT FOLDER
 }
 
 grep -v '^#' tests/released | while read -r version commit; do
+    [ "${2:-$version}" = "$version" ] || continue
     folder=build/released/$version
     [ "$(cat "$folder/.done" 2>/dev/null)" = "$commit" ] || build "$version" "$commit" "$folder"
     if [ "${1:-}" = --packages ] && [ -e "$folder/.done" ] && [ ! -e "$folder/packages" ]; then package "$version" "$commit" "$folder"; fi

@@ -122,7 +122,7 @@ check-all: export SEED := $(or $(SEED),$(shell date +%s))
 check-all:
 	+$(Q)echo "SEED=$$SEED"; failed=; for goal in check check-e2e check-services check-next packages "lint LINT_NODES=225000" \
 		"SANITIZE=address cluster RUNS=30" cluster-mutants whole-mutants "CC=clang CI=true all test-programs" "SANITIZE=address e2e SET=long" \
-		"packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static "fleet MEASURED=" year fuzz; do \
+		"packages ARCH=arm64" "packages PACKAGE_TESTS=all" "packages PACKAGE_TESTS=probe_memory" containers check-static e2e-upgrade "fleet MEASURED=" year fuzz; do \
 		$(MAKE) $$goal || failed="$$failed\n  make $$goal"; \
 	done; [ -z "$$failed" ] || { printf "Failed:$$failed\n"; exit 1; }
 

@@ -33,7 +33,7 @@ static int check_names(const void *value, const char **why)
 {
 	const struct strings *names = value;
 
-	*why = "host names in lower case, such as quorate.example.com, without ports, wildcards "
+	*why = "host names in lower case, such as monitor.example.com, without ports, wildcards "
 	       "and IP addresses";
 	for (size_t i = 0; i < names->n; i++)
 		if (!is_host_name(names->item[i]))
@@ -131,6 +131,6 @@ void acme_conf_check(const struct coordinator_conf *conf, struct problems *probl
 	if (json_object_size(names) == 0 && !conf->door_acme.status_pages)
 		problems_add(problems, "door.acme.names",
 			"missing, and neither url nor door.addresses has a host name; accepted: "
-			"host names such as quorate.example.com");
+			"host names such as monitor.example.com");
 	json_decref(names);
 }

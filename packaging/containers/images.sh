@@ -23,6 +23,7 @@ for program in quorate-probe quorate-coordinator; do
     archive=$out/${program}_${version}_$arch.tar
     images build --isolation chroot --format docker --timestamp "$SOURCE_DATE_EPOCH" --platform "linux/$arch" --layers --pull-never \
         --build-arg "BUILDPLATFORM=linux/$(dpkg --print-architecture)" --build-arg DEBIAN=localhost/debian --build-arg PACKAGES=ready --target "$program" --tag "$program:$tag" \
+        --label "org.opencontainers.image.version=$version" ${HOMEPAGE:+--label "org.opencontainers.image.source=$HOMEPAGE"} \
         --file packaging/containers/Containerfile .
     rm -f "$archive"
     images push "$program:$tag" "docker-archive:$archive:$program:$tag"

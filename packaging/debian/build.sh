@@ -18,14 +18,16 @@ if [ "$arch" != "$(dpkg --print-architecture)" ]; then
     export SYSROOT PKG_CONFIG_SYSROOT_DIR="$SYSROOT" PKG_CONFIG_LIBDIR="$library/pkgconfig:$SYSROOT/usr/share/pkgconfig"
 fi
 
-rm -f "$work"/*.deb "$work"/*.changes "$work"/*.buildinfo "$out"/*_"$arch".deb "$out"/browser/*_"$arch".deb
+rm -f "$work"/*.deb "$work"/*.changes "$work"/*.buildinfo "$out"/*_"$arch".deb "$out"/browser/*_"$arch".deb "$out"/debug/*_"$arch".deb
 cd "$work/quorate"
 dpkg-buildpackage --host-arch "$arch" -b -d -nc -us -uc >"$work/log" 2>&1 || {
     tail -40 "$work/log" >&2
     echo "make deb: the whole log is $work/log" >&2
     exit 1
 }
-# In a folder of its own, so that `apt install ./quorate*.deb` does not install Chromium.
-mkdir -p "$out/browser" && mv "$work"/quorate-browser*.deb "$out/browser/"
+# In directories of their own, so that `apt install ./quorate*.deb` installs neither debug symbols nor Chromium.
+mkdir -p "$out/debug" "$out/browser"
+find "$work" -maxdepth 1 -name '*-dbgsym_*.deb' -exec mv {} "$out/debug/" \;
+mv "$work"/quorate-browser*.deb "$out/browser/"
 mv "$work"/*.deb "$out/"
-(cd "$out" && ls -- *_"$arch".deb browser/*_"$arch".deb | sed 's|^|  build/deb/|')
+(cd "$out" && printf '  build/deb/%s\n' *_"$arch".deb browser/*_"$arch".deb)

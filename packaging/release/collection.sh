@@ -1,6 +1,6 @@
 #!/bin/sh
-# usage: collection.sh FOLDER     packs the Ansible collection into FOLDER: with its licence, and with the pages that its own page links
-# to. The date of all files is SOURCE_DATE_EPOCH.
+# usage: collection.sh FOLDER VERSION     packs the Ansible collection into FOLDER, with the manual. Its repository is HOMEPAGE, and the
+# date of all files is SOURCE_DATE_EPOCH.
 set -eu
 export LC_ALL=C.UTF-8
 cd "$(dirname "$0")/../.."
@@ -8,9 +8,7 @@ out=$(realpath "$1")
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 rsync -a --exclude=__pycache__ ansible/ "$dir/ansible/"
-cp LICENSE "$dir/ansible/"
-sed "s/^version: .*/version: $(sh packaging/version.sh)/; s/^repository: .*/repository: @HOMEPAGE@/" ansible/galaxy.yml |
-    sh packaging/release/contact.sh >"$dir/ansible/galaxy.yml"
+sed "s|^version: .*|version: $2|; s|^repository: .*|repository: '${HOMEPAGE:-}'|" ansible/galaxy.yml >"$dir/ansible/galaxy.yml"
 python3 packaging/release/pages.py "$dir/ansible"
 ansible-galaxy collection build --force --output-path "$dir" "$dir/ansible" >/dev/null
 # Galaxy's archive has the time at which it was made.

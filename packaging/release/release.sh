@@ -1,36 +1,60 @@
 #!/bin/sh
-# usage: release.sh VERSION NOTES [KEY]     (by `make release`) makes build/release/ from the packages of VERSION in build/deb/: what is
-# published. NOTES is the file with the release notes. KEY is the key of gpg that signs, by default gpg's own default.
-# STATIC_ARCHES names the static probes in build/static/ that it includes.
-# Two runs over the same commit differ in the signatures only.
+# usage: release.sh VERSION NOTES     (by make.sh) collects what was built for VERSION in build/release/, or in RELEASE, and signs it.
+# NOTES is the file with the release notes. It reads these variables, which are all optional:
+#
+#   KEY                            the key of gpg that signs, by default gpg's own default
+#   EARLIER                        a directory with the packages of earlier releases, at any depth, or none
+#   STATIC_ARCHES, IMAGE_ARCHES    the static probes in build/static/ and the images in build/images/ that it includes
+#
+# The files are at the top, because the download pages of code hosts have no directories. Two runs differ in the signatures only.
 set -eu
-version=$1 notes=$2 key=${3:-}
+version=$1 notes=$2
 cd "$(dirname "$0")/../.."
-out=${RELEASE:-build/release}
+result=${RELEASE:-build/release}
+out=$result.new # EARLIER may be the previous result
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null) || SOURCE_DATE_EPOCH=$(stat -c %Y CHANGELOG.md)
 export SOURCE_DATE_EPOCH
-case $(sh packaging/release/contact.sh <packaging/debian/control) in *quorate.example*)
-    echo "make release: the contact data are still examples: include/quorate/contact.h" >&2 ;;
-esac
-
 rm -rf "$out"
-mkdir -p "$out/apt/pool"
-for package in quorate quorate-probe quorate-coordinator browser/quorate-browser; do
-    cp "build/deb/${package}_${version}"_*.deb "$out/apt/pool/" || { echo "make release: no package $package $version in build/deb" >&2; exit 1; }
-done
-sh packaging/debian/tree.sh "$out/source/quorate-$version" "$version"
-(cd "$out/source" && dpkg-source -z2 --build "quorate-$version" >/dev/null && mv ./*.dsc ./*.tar.* ../apt/pool/)
-rm -rf "$out/source"
-sh packaging/release/repository.sh "$out/apt" "$key"
+mkdir -p "$out/debug"
 
-cp "$notes" "$out/NOTES.md"
-# shellcheck disable=SC2086
-[ -z "${STATIC_ARCHES:-}" ] || sh packaging/static/release.sh "$out/static" "$version" $STATIC_ARCHES
-set -- "$out"/apt/pool/*.deb
-for arch in ${STATIC_ARCHES:-}; do set -- "$@" "$out/static/quorate-probe-$version-linux-$arch"; done
+for package in quorate quorate-probe quorate-coordinator browser/quorate-browser; do
+    cp "build/deb/${package}_${version}"_*.deb "$out/" || { echo "make release: no package $package $version in build/deb" >&2; exit 1; }
+done
+cp build/deb/debug/*_"$version"_*.deb "$out/debug/"
+sh packaging/debian/tree.sh "$out/source/quorate-$version" "$version"
+(cd "$out/source" && dpkg-source -z2 --build "quorate-$version" >/dev/null && mv ./*.dsc ./*.tar.* ..)
+rm -rf "$out/source"
+set -- "$out"
+[ "${EARLIER:-none}" = none ] || set -- "$@" "$EARLIER"
+sh packaging/release/repository.sh "$out/apt" "$@"
+cp "$out/apt/quorate.asc" "$out/"
+
+set -- "$out"/*.deb
+if [ -n "${STATIC_ARCHES:-}" ]; then
+    # shellcheck disable=SC2086
+    sh packaging/static/release.sh "$out" "$version" $STATIC_ARCHES
+    # shellcheck disable=SC2086
+    sh packaging/static/copyleft.sh "$out/quorate-probe-$version-library-sources.tar" $STATIC_ARCHES
+    for arch in $STATIC_ARCHES; do set -- "$@" "$out/quorate-probe-$version-linux-$arch"; done
+fi
+for arch in ${IMAGE_ARCHES:-}; do
+    for program in quorate-probe quorate-coordinator; do
+        image=$out/$program-$version-image-$arch.tar.gz
+        gzip -n <"build/images/${program}_${version}_$arch.tar" >"$image"
+        set -- "$@" "$image"
+    done
+done
 python3 packaging/release/sbom.py "$version" "$@" >"$out/quorate-$version.spdx.json"
-sh packaging/release/collection.sh "$out"
-cd "$out"
-find . -type f ! -name SHA256SUMS | LC_ALL=C sort | xargs sha256sum >SHA256SUMS
-gpg --batch --yes ${key:+--local-user "$key"} --armor --detach-sign SHA256SUMS
-echo "  $out/: apt/ is a package repository; the notes are in NOTES.md"
+sh packaging/release/collection.sh "$out" "$version"
+cp "$notes" "$out/NOTES.md"
+
+# The repository has a signed index of its own.
+(
+    cd "$out"
+    sums=$(find . -path ./apt -prune -o -type f -printf '%P\n' | LC_ALL=C sort | xargs sha256sum)
+    printf '%s\n' "$sums" >SHA256SUMS
+    gpg --batch --yes ${KEY:+--local-user "$KEY"} --armor --detach-sign SHA256SUMS
+)
+rm -rf "$result"
+mv "$out" "$result"
+echo "  $result/: apt/ is a package repository; the notes are in NOTES.md"

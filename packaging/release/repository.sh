@@ -1,11 +1,20 @@
 #!/bin/sh
-# usage: repository.sh FOLDER [KEY]     makes a signed package repository, `stable main`, of the packages in FOLDER/pool. The date is
-# SOURCE_DATE_EPOCH. FOLDER/quorate.asc is the key that those who install from it need.
+# usage: repository.sh FOLDER DIRECTORY…     makes FOLDER a package repository, `stable main`, of all versions of quorate's binary and source
+# packages below each DIRECTORY. KEY signs it, and the date is SOURCE_DATE_EPOCH. FOLDER/quorate.asc is the key that its users need.
 set -eu
-cd "$1"
-key=${2:-}
+folder=$1 key=${KEY:-}
+shift
+files=$(find -H "$@" -type f \( -name 'quorate*_*.deb' -o -name 'quorate_*.dsc' -o -name 'quorate_*.tar.xz' \) ! -name '*-dbgsym_*')
+mkdir -p "$folder/pool"
+printf '%s\n' "$files" | while read -r file; do
+    copy=$folder/pool/${file##*/}
+    [ -e "$copy" ] || cp "$file" "$copy"
+    cmp -s "$file" "$copy" || { echo "make release: $file differs from another file of this name; a published version must not change" >&2; exit 1; }
+done
+
+cd "$folder"
 index=dists/stable/main
-for arch in $(ls pool/*.deb | sed 's/.*_\(.*\)\.deb/\1/' | sort -u); do
+for arch in $(printf '%s\n' pool/*.deb | sed 's/.*_\(.*\)\.deb/\1/' | sort -u); do
     mkdir -p "$index/binary-$arch"
     dpkg-scanpackages --multiversion --arch "$arch" pool 2>/dev/null >"$index/binary-$arch/Packages"
 done
@@ -19,7 +28,7 @@ cd dists/stable
     echo "Suite: stable"
     echo "Codename: stable"
     echo "Date: $(date -u -R -d "@$SOURCE_DATE_EPOCH" | sed 's/+0000/UTC/')"
-    echo "Architectures: $(ls main | sed -n 's/^binary-//p' | xargs)"
+    echo "Architectures: $(printf '%s\n' main/binary-* | sed 's/.*binary-//' | xargs)"
     echo "Components: main"
     echo "SHA256:"
     find main -type f | LC_ALL=C sort | while read -r file; do

@@ -1,18 +1,21 @@
 # SPDX-License-Identifier: MIT
-"""usage: sbom.py VERSION FILE…     Prints the bill of materials of these Debian packages and static probes, in the form of SPDX 2.3.
+"""usage: sbom.py VERSION FILE…     Prints the bill of materials of these Debian packages, static probes and container images, in the form of SPDX 2.3.
 
 The libraries are Debian's own packages, and Debian updates them: the list names each with the versions that are accepted. Only the
 macros of uthash are compiled into the programs, and the dashboard's npm packages into the coordinator. A static probe contains the
-libraries that packaging/static/linked.py has recorded."""
+libraries that packaging/static/linked.py has recorded, and an image the packages that its var/lib/dpkg/status.d lists."""
 import datetime
+import email
 import hashlib
 import json
 import os
 import re
 import subprocess
 import sys
+import tarfile
+import urllib.parse
 import uuid
-from typing import Any
+from typing import IO, Any
 
 NOT_KNOWN = {"downloadLocation": "NOASSERTION", "licenseConcluded": "NOASSERTION", "licenseDeclared": "NOASSERTION", "copyrightText": "NOASSERTION"}
 
@@ -25,21 +28,30 @@ def identifier(*words: str) -> str:
     return "SPDXRef-" + re.sub(r"[^A-Za-z0-9.-]", "-", "-".join(words))
 
 
+def member(archive: tarfile.TarFile, name: str | tarfile.TarInfo) -> IO[bytes]:
+    return archive.extractfile(name) or sys.exit(f"sbom.py: {name} is not a file")
+
+
+def checksums(path: str) -> list[dict[str, str]]:
+    with open(path, "rb") as file:
+        return [{"algorithm": "SHA256", "checksumValue": hashlib.sha256(file.read()).hexdigest()}]
+
+
 def own(path: str) -> dict[str, Any]:
     """The entry of one of our packages."""
     name, version, architecture, maintainer = (output("dpkg-deb", "-f", path, field) for field in ("Package", "Version", "Architecture", "Maintainer"))
-    with open(path, "rb") as file:
-        digest = hashlib.sha256(file.read()).hexdigest()
     return {"SPDXID": identifier(name, architecture), "name": name, "versionInfo": version, "packageFileName": os.path.basename(path), "filesAnalyzed": False,
             "supplier": "Person: " + re.sub(r"<(.*)>", r"(\1)", maintainer), "downloadLocation": "NOASSERTION", "licenseConcluded": "MIT", "licenseDeclared": "MIT",
-            "copyrightText": "Copyright 2026 The quorate authors", "checksums": [{"algorithm": "SHA256", "checksumValue": digest}],
+            "copyrightText": "Copyright 2026 The quorate authors", "checksums": checksums(path),
             "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:deb/quorate/{name}@{version}?arch={architecture}"}]}
 
 
-def debian(name: str, **more: str) -> dict[str, Any]:
-    """The entry of a package of Debian's."""
+def debian(name: str, version: str = "", **more: str) -> dict[str, Any]:
+    """The entry of a package of Debian's. Vulnerability scanners take its VERSION from the purl."""
+    purl = f"pkg:deb/debian/{name}" + (f"@{urllib.parse.quote(version)}" if version else "")
     return {"SPDXID": identifier("debian", name), "name": name, "filesAnalyzed": False, "supplier": "Organization: Debian", **NOT_KNOWN,
-            "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": f"pkg:deb/debian/{name}"}], **more}
+            "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": purl}],
+            **({"versionInfo": version} if version else {}), **more}
 
 
 def bundled() -> list[dict[str, Any]]:
@@ -54,18 +66,38 @@ def bundled() -> list[dict[str, Any]]:
 def static(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]]:
     """The entry of a static probe, and those of the libraries in it."""
     architecture = path.rpartition("-")[2]
-    with open(path, "rb") as file:
-        digest = hashlib.sha256(file.read()).hexdigest()
     with open(os.path.join(os.path.dirname(__file__), "../../build/static", architecture, "linked.json")) as linked:
-        libraries = [debian(x["name"], SPDXID=identifier("source", x["name"], x["version"]), versionInfo=x["version"], licenseDeclared=x["license"],
+        libraries = [debian(x["name"], x["version"], SPDXID=identifier("source", x["name"], x["version"]), licenseDeclared=x["license"],
                             comment="a source package of Debian's") for x in json.load(linked)]
     return {"SPDXID": identifier("quorate-probe-static", architecture), "name": f"quorate-probe-linux-{architecture}", "versionInfo": version,
             "packageFileName": os.path.basename(path), "filesAnalyzed": False, **NOT_KNOWN, "licenseDeclared": "MIT",
-            "checksums": [{"algorithm": "SHA256", "checksumValue": digest}]}, libraries
+            "checksums": checksums(path)}, libraries
+
+
+def installed(path: str) -> list[dict[str, str]]:
+    """The control fields of each package in the image whose archive is at PATH."""
+    found = []
+    with tarfile.open(path) as archive:
+        for name in json.load(member(archive, "manifest.json"))[0]["Layers"]:
+            with tarfile.open(fileobj=member(archive, name), mode="r|") as layer:
+                found += [dict(email.message_from_bytes(member(layer, entry).read()).items()) for entry in layer
+                          if entry.isfile() and "var/lib/dpkg/status.d/" in entry.name]
+    return sorted(found, key=lambda fields: fields["Package"])
+
+
+def image(path: str, version: str) -> tuple[dict[str, Any], list[dict[str, Any]]]:
+    """The entry of a container image, and those of the packages in it. Ours are only referred to, since own() describes them."""
+    name = os.path.basename(path).removesuffix(".tar.gz").replace(f"-{version}", "")
+    architecture = name.rpartition("-")[2]
+    contents = [{"SPDXID": identifier(x["Package"], architecture)} if x.get("Source", x["Package"]) == "quorate" else
+                debian(x["Package"], x["Version"], SPDXID=identifier("debian", x["Package"], x["Version"], x["Architecture"]),
+                       sourceInfo="Debian's source package " + x.get("Source", x["Package"])) for x in installed(path)]
+    return {"SPDXID": identifier(name), "name": name, "versionInfo": version, "packageFileName": os.path.basename(path), "filesAnalyzed": False,
+            "primaryPackagePurpose": "CONTAINER", **NOT_KNOWN, "checksums": checksums(path)}, contents
 
 
 def main(version: str, paths: list[str]) -> None:
-    uthash = debian("uthash-dev", versionInfo=output("dpkg-query", "-W", "-f", "${Version}", "uthash-dev"))
+    uthash = debian("uthash-dev", output("dpkg-query", "-W", "-f", "${Version}", "uthash-dev"))
     packages: dict[str, dict[str, Any]] = {uthash["SPDXID"]: uthash}
     relations: list[dict[str, str]] = []
 
@@ -73,11 +105,12 @@ def main(version: str, paths: list[str]) -> None:
         relations.append({"spdxElementId": a, "relationshipType": kind, "relatedSpdxElement": b})
 
     for path in sorted(p for p in paths if not p.endswith(".deb")):
-        probe, libraries = static(path, version)
-        packages.update({entry["SPDXID"]: entry for entry in [probe, *libraries]})
-        relate("SPDXRef-DOCUMENT", "DESCRIBES", probe["SPDXID"])
-        for library in libraries:
-            relate(probe["SPDXID"], "STATIC_LINK", library["SPDXID"])
+        describe, relation = (image, "CONTAINS") if path.endswith(".tar.gz") else (static, "STATIC_LINK")
+        whole, parts = describe(path, version)
+        packages.update({entry["SPDXID"]: entry for entry in [whole, *parts]})
+        relate("SPDXRef-DOCUMENT", "DESCRIBES", whole["SPDXID"])
+        for part in parts:
+            relate(whole["SPDXID"], relation, part["SPDXID"])
     for path in sorted(p for p in paths if p.endswith(".deb")):
         package = own(path)
         packages[package["SPDXID"]] = package

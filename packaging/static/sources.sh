@@ -1,11 +1,13 @@
 #!/bin/sh
-# usage: sources.sh DIRECTORY     downloads Debian's sources of curl and nanomsg from this machine's mirrors, security updates
-# included, and unpacks them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches; of nanomsg only
-# the upstream archive is used.
+# usage: sources.sh DIRECTORY [NAME=VERSION…]     downloads Debian's sources of curl and nanomsg from this machine's mirrors, security
+# updates included, and unpacks them in DIRECTORY. apt verifies them against the signed index. curl gets Debian's patches;
+# of nanomsg only the upstream archive is used. With names, it downloads those source packages instead, and unpacks nothing.
 set -eu
 mkdir -p "$1/apt/lists/partial"
 cd "$1"
+shift
 suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
+# shellcheck disable=SC2016
 apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
     awk -v s="$suite" '$2 == s || $2 ~ "^" s "-" { print "deb-src", $1, $2, $3 }' >apt/sources.list
 : >apt/status
@@ -14,6 +16,7 @@ apt() {
         -o Dir::State::status="$PWD/apt/status" -o Dir::State::lists="$PWD/apt/lists" -o Dir::Cache="$PWD/apt" -o Debug::NoLocking=1 "$@"
 }
 apt update
+[ $# = 0 ] || { apt --download-only --only-source source "$@"; exit; }
 apt --download-only --only-source source curl
 apt --download-only --only-source --tar-only source nanomsg
 apt --download-only --only-source --dsc-only source nanomsg # linked.py reads its version

@@ -18,13 +18,12 @@
 #include "probe/net/resolver.h"
 #include "probe/net/url.h"
 #include "probe/tls/guard.h"
-#include "quorate/contact.h"
 
 #include <curl/curl.h>
 
 #define HTTP_READ_BYTES                                                                            \
 	2048L /* libcurl reads this a hundred times before other events have a turn */
-#define HTTP_USER_AGENT       "quorate/" QUORATE_VERSION " (+" QUORATE_HOMEPAGE ")"
+#define HTTP_USER_AGENT       "quorate/" QUORATE_VERSION
 #define HTTP_HEADER_BYTES_MAX 262144 /* as in Chromium */
 #define HTTP_HEADER_LINES_MAX 2000   /* looking up a header in libcurl reads all of them */
 

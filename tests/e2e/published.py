@@ -9,15 +9,15 @@ from lab import ROOT, Lab, check, write
 from peers import run
 
 
-def release(lab: Lab) -> str:
-    """The folder of a release of the packages in build/deb, signed by a key of this test."""
+def release(lab: Lab, earlier: str = "none") -> str:
+    """The folder of a release of the packages in build/deb, with the EARLIER ones in its repository, signed by a key of this test."""
     folder, keys = lab.file("release"), lab.file("gnupg")
     os.makedirs(keys, 0o700)
-    script = ("gpg --batch --quiet --passphrase '' --quick-gen-key 'A test <test@quorate.example>' ed25519 sign never\n"
+    script = ("gpg --batch --quiet --passphrase '' --quick-gen-key 'A test <test@example.net>' ed25519 sign never\n"
               'sh packaging/release/release.sh "$(dpkg-deb -f build/deb/quorate_*_"$(dpkg --print-architecture)".deb Version)" "$1"\n'
               "gpgconf --kill all")
     done = subprocess.run(["sh", "-ec", script, "sh", write(lab.file("notes"), "- a note\n")], cwd=ROOT, capture_output=True, text=True,
-                          env={**lab.env, "GNUPGHOME": keys, "RELEASE": folder})
+                          env={**lab.env, "GNUPGHOME": keys, "RELEASE": folder, "EARLIER": earlier})
     check(done.returncode == 0, f"the release: {done.stdout}{done.stderr}")
     return folder
 

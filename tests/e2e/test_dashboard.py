@@ -62,13 +62,13 @@ def test_dashboard_session(lab: Lab) -> None:
 @needs("dashboard")
 def test_dashboard_link(lab: Lab) -> None:
     """`quorate dashboard` prints a link that logs in once, with the rights of its key; a newer link takes its place."""
-    coordinator = lab.coordinator(url="https://quorate.example:7443").start()
+    coordinator = lab.coordinator(url="https://monitor.example:7443").start()
     links = [lab.cli(coordinator, "dashboard").stdout.strip() for _ in range(2)]
-    check(all(link.startswith("https://quorate.example:7443/#link=") for link in links), f"the links: {links}")
+    check(all(link.startswith("https://monitor.example:7443/#link=") for link in links), f"the links: {links}")
     old, new = (lab.secret(link.partition("#link=")[2]) for link in links)
     refused = lambda link: coordinator.api.call("POST", f"{V1}/session", {"link": link}, key=None).status
     equal(refused(old), 403, "a link with a successor")
-    cookie = begin_session(lab, coordinator, {"link": new}, "https://quorate.example:7443")
+    cookie = begin_session(lab, coordinator, {"link": new}, "https://monitor.example:7443")
     equal(refused(new), 403, "a link that was used")
     equal(refused(""), 422, "no link")
     who = coordinator.api.must("GET", f"{V1}/session", key=None, headers={"Cookie": cookie})

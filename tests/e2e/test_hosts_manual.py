@@ -183,6 +183,7 @@ def test_hosts_follow_manual(lab: Lab) -> None:
     """Each block of the manual with systemctl, journalctl or apt does what its page says."""
     reader = Reader(lab)
     reader.pasted |= {block("docs/quickstart.md", "sh", "apt install"), block("docs/install.md", "sh", "-linux-amd64")}  # the next test
+    reader.pasted |= {block("docs/operate.md", "sh", words) for words in ("--only-upgrade", "--allow-downgrades")}  # test_hosts_upgrade
     for name, stage in list(globals().items()):
         if name.startswith("stage_"):
             began = time.monotonic()

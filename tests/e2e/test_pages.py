@@ -306,7 +306,7 @@ def test_page_remote(lab: Lab) -> None:
 def test_page_operate(lab: Lab) -> None:
     """docs/operate.md: backup, the key for Prometheus, drop-ins and logs."""
     m = Machine(lab).start("tokyo")
-    elsewhere = ["systemctl stop quorate-coordinator"]  # test_page_restore runs it
+    elsewhere = ["systemctl stop quorate-coordinator", "apt-get update"]  # test_page_restore and test_hosts_upgrade run them
     Page(m, "docs/operate.md").follow(skip=elsewhere)
     equal(set(m.told_elsewhere()), {"journalctl"}, "what the laboratory cannot run")
 
@@ -355,10 +355,10 @@ def test_page_containers(lab: Lab) -> None:
 
 @needs("netns", "root", "peers")
 def test_page_ansible(lab: Lab) -> None:
-    """ansible/README.md: names the commands that need hosts, and runs the others."""
+    """docs/ansible.md: names the commands that need hosts, and runs the others."""
     m = Machine(lab)
     os.symlink(os.path.join(ROOT, "ansible"), os.path.join(m.home, "ansible"))
-    Page(m, "ansible/README.md").follow(skip=["ansible-galaxy collection install quorate-quorate"])  # test_ansible_first_time runs it
+    Page(m, "docs/ansible.md").follow(skip=["ansible-galaxy collection install quorate-quorate"])  # test_ansible_first_time runs it
     equal(set(m.told_elsewhere()), {"make", "apt-get", "editor", "ansible-galaxy", "ansible-playbook", "ansible-vault"}, "what the laboratory cannot run")
 
 

@@ -148,18 +148,18 @@ def test_status_page_private(lab: Lab) -> None:
 @needs()
 def test_status_page_host(lab: Lab) -> None:
     """At a host name of its own there is the page and nothing else; only an operator gives one, and never the coordinator's."""
-    coordinator, _ = set_up(lab, url="https://quorate.example:7443")
+    coordinator, _ = set_up(lab, url="https://monitor.example:7443")
     body = {"name": "acme", "organization": "acme", "components": [{"name": "Shop", "services": ["shop"]}]}
     key = coordinator.api.must("POST", f"{V1}/keys", {"name": "customer", "role": "editor", "organization": "acme"})["secret"]
     put = lambda host, key="own": coordinator.api.call("PUT", f"{V1}/status-pages/acme", {**body, "host": host}, key=key)
-    for host, who, why in (("status.acme.example", lab.secret(key), "only a key for all"), ("quorate.example", "own", "the coordinator itself"),
+    for host, who, why in (("status.acme.example", lab.secret(key), "only a key for all"), ("monitor.example", "own", "the coordinator itself"),
                            ("Status.acme.example", "own", "lower case"), ("192.0.2.1", "own", "a host name")):
         answer = put(host, who)
         check(answer.status == 422 and why in answer.body.decode(), f"{host}: {answer}")
     equal(put("status.acme.example").json["url"], "https://status.acme.example/", "the address of the page")
     equal(put("status.acme.example", key).status, 200, "a change by the customer that leaves the host as it is")
     at = lambda path, host="status.acme.example": at_host(coordinator, path, host)
-    equal([at("/"), at("/feed.atom"), at("/", "STATUS.acme.example.:443"), at("/s/acme/", "quorate.example:7443")], [200] * 4, "the page and its files")
+    equal([at("/"), at("/feed.atom"), at("/", "STATUS.acme.example.:443"), at("/s/acme/", "monitor.example:7443")], [200] * 4, "the page and its files")
     for path in (f"{V1}/status", f"{V1}/openapi.json", "/s/acme/", "/healthz", "/metrics", "/alerts", "/../api/v1/status", "/x//"):
         equal(at(path), 404, f"{path} at the host of the page")
 

@@ -45,9 +45,9 @@ def subscribers(c: Coordinator, name: str = "acme") -> list[str]:
 def test_status_subscription(lab: Lab) -> None:
     """From the form to the unsubscription: outages, notices and their end arrive once, also across a restart, and only after a confirmation."""
     server = MailServer(lab)
-    c, site = set_up(lab, channels=[channel(lab, server, "starttls", kinds=["coordinator"])], url="https://quorate.example.test")
+    c, site = set_up(lab, channels=[channel(lab, server, "starttls", kinds=["coordinator"])], url="https://monitor.example.test")
     cli(lab, c, "add", "acme", "--org", "acme", *SHOP)
-    check('action="https://quorate.example.test/s/acme/subscribe"' in page(c, "acme"), "the form")
+    check('action="https://monitor.example.test/s/acme/subscribe"' in page(c, "acme"), "the form")
     cli(lab, c, "notice", "acme", "Earlier", "Nobody was subscribed.", "--end")
     first = post(c, "/s/acme/subscribe", email="eve@example.test")
     link = check(re.search(r"/subscription/\w+", text(mails_to(server, "eve@example.test", 1)[0])), "a link in the mail")[0]
@@ -62,7 +62,7 @@ def test_status_subscription(lab: Lab) -> None:
     down = mails_to(server, "anna@example.test", 2)[1]
     unsubscribe = down["List-Unsubscribe"].strip()  # the parser keeps the blank of a folded line
     equal((down["Subject"], down["From"].addresses[0].display_name, unsubscribe, down["List-Unsubscribe-Post"]),
-          ("[ACME <Ltd.>] Shop does not work", "ACME <Ltd.>", f"<https://quorate.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
+          ("[ACME <Ltd.>] Shop does not work", "ACME <Ltd.>", f"<https://monitor.example.test{anna}>", "List-Unsubscribe=One-Click"), "the headers")
     check("front-7" not in text(down) and "Earlier" not in text(down) and "JST" in text(down), f"the text: {text(down)}")
     mails_to(server, "bert@example.test", 2)
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "an empty outbox")

@@ -6,7 +6,6 @@
 
 #include "tests/unit/bound.h"
 #include "probe/engine/curl_handles.h"
-#include "quorate/contact.h"
 
 #include <linux/sockios.h>
 #include <openssl/ssl.h>
@@ -301,7 +300,7 @@ static void requests_are_as_asked(void **state)
 	assert_reason(r, "ok");
 	assert_int_equal(r->bytes, 0);
 	m = http("http", "site.test", http_port, "/ua");
-	contain(&m, mem_strdup("quorate/" QUORATE_VERSION " (+" QUORATE_HOMEPAGE ")|no-cache"));
+	contain(&m, mem_strdup("quorate/" QUORATE_VERSION "|no-cache"));
 	assert_reason(kit_run(&kit, m), "ok");
 	m = http("http", "site.test", http_port, "/ua");
 	add_header(&m, "user-agent", "mine");

@@ -4,7 +4,7 @@ link: {report: tcp://127.0.0.1:7444, orders: ipc:///run/quorate/orders}
 api: {listen: "127.0.0.1:7443", socket: /run/quorate/api.sock}
 door: {listen: "0.0.0.0:443", certificate: c.pem, key: k.pem, addresses: ["c.example:443"], connections: 1000, per_address: 64}
 limits: {messages: 200, bytes: 8000000, results: 5000}
-url: https://quorate.example.net
+url: https://monitor.example.net
 log_level: warning
 per_target: 1200
 retention_days: 7

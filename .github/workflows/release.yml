@@ -1,0 +1,78 @@
+# A tag such as v0.3.0 is built, signed and published. CONTRIBUTING.md lists the settings that the repository needs.
+name: Release
+
+on:
+  push:
+    tags: ["v[0-9]+.[0-9]+.[0-9]+"]
+
+permissions:
+  contents: read
+
+# Each release must find the previous one.
+concurrency: release
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      options: --privileged # buildah and mmdebstrap mount file systems
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends ca-certificates gh git gpg gpg-agent make
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      # npm runs before the key is on this machine.
+      - run: make build/web/files.c
+      - run: gpg --batch --import <<<"$SIGNING_KEY"
+        env:
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+      - run: sh packaging/release/earlier.sh build/earlier
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+      - run: make release HOMEPAGE="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" EARLIER=build/earlier
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: build/release
+          if-no-files-found: error
+
+  attach:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - run: |
+          mapfile -t files < <(awk '{ print $2 }' SHA256SUMS)
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "quorate ${GITHUB_REF_NAME#v}" --notes-file NOTES.md \
+            SHA256SUMS SHA256SUMS.asc "${files[@]}"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+
+  repository:
+    needs: attach
+    runs-on: ubuntu-24.04
+    permissions:
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: apt
+      - uses: actions/deploy-pages@v4
