@@ -6,6 +6,7 @@
 #include "coordinator/registry/transaction.h"
 #include "coordinator/admin.h"
 
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -28,17 +29,13 @@ static bool has_admin(struct registry *r)
 static int write_file(const char *path, const char *secret)
 {
 	char *line = mem_printf("%s\n", secret);
-	ssize_t size = (ssize_t)strlen(line);
-	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	bool written = fd != -1 && write(fd, line, (size_t)size) == size && fsync(fd) == 0;
+	int rc = file_replace_text(path, line, 0600, 0);
 
-	if (!written)
+	if (rc == -1)
 		log_errno("admin_key.unwritable path=%s", log_quote(path));
-	if (fd != -1)
-		close(fd);
-	explicit_bzero(line, (size_t)size);
+	explicit_bzero(line, strlen(line));
 	free(line);
-	return written ? 0 : -1;
+	return rc;
 }
 
 static int give_name(const char *part, const char *path)
@@ -107,7 +104,7 @@ static void finish(struct registry *r, const char *part, const char *path)
 {
 	char secret[KEY_TEXT_SIZE] = "";
 	int fd = open(part, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	ssize_t size = fd != -1 ? read(fd, secret, sizeof(secret) - 1) : -1;
+	ssize_t size = fd != -1 ? file_read_secret(fd, secret, sizeof(secret) - 1) : -1;
 
 	if (fd == -1)
 		return;

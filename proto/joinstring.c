@@ -2,6 +2,7 @@
 /* The join string's two layers: base64url (RFC 4648, section 5, no padding) around a JSON object. */
 #include "proto/joinstring.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
@@ -222,7 +223,7 @@ static void translate(char *text, size_t n, const char *from, const char *to)
 static char *encode(const struct form *form, const struct join_string *j)
 {
 	json_t *object = schema_encode(form->schema, SCHEMA_WIRE, j);
-	char *json = json_dumps(object, JSON_COMPACT), *line = NULL;
+	char *json = dump_json(object, JSON_COMPACT), *line = NULL;
 	size_t n = strlen(json), size = strlen(form->prefix) + (n + 2) / 3 * 4;
 
 	if (size <= JOIN_STRING_MAX_BYTES) {

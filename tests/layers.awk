@@ -108,7 +108,7 @@ BEGIN {
 	door[++n] = "^idn2";     at[n] = "^proto/monitor/host_name"
 	door[++n] = "^libpsl";   at[n] = "^proto/monitor/domain"
 	door[++n] = "^event2/";  at[n] = "^(proto/base/loop|coordinator/door/|coordinator/api/http/(server|exchange))[_.a-z]*$"
-	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
+	door[++n] = "^curl/";    at[n] = "^(proto/(curl_loop|http_request|proxy/)|probe/(browser/driver|link/dial|commands/join|engine/(engine|curl_handles)|net/url|http/)|coordinator/(notify/|signon/request|acme/client)|cli/)"
 	door[++n] = "^systemd/"; at[n] = "^proto/base/(service|journal)"
 	door[++n] = "^openssl/"; at[n] = "^(proto/(monitor/)?[^/]*|(probe|cli)/.*|coordinator/([^c]|c[^o]|co[^r]).*)$"
 	door[++n] = "^jansson";  at[n] = "^(proto|probe|cli|coordinator/([^c]|c[^o]|co[^r]))"
@@ -177,6 +177,22 @@ layer ~ /^coordinator/ {
 		(code ~ /(alert_kind|alert_state|severity)_names\[|\((kind|state|severity), "[a-z]/ ||
 		code ~ /(alert|opening|data|document|doc), "(kind|state|severity)"|"data\.(kind|state|severity)"/))
 		fault("the kind, state and severity of an alert are compared as enums: see alert_view_of()")
+}
+
+# Each of these jobs is done in one place. The exceptions move files or folders that are complete, or are not HTTP of our own.
+{
+	code = $0
+	gsub(/\/\*.*(\*\/|$)|^[ \t]*\*[ \/].*$/, "", code)
+	if (code ~ /(^|[^A-Za-z0-9_.>])(rename|mko?stemp)\(/ &&
+		FILENAME !~ /^(proto\/base\/file|coordinator\/(admin|backup\/(backup|import|machine_files|restore)|door\/own_certificate|store\/sqlite\/sqlite))\.c$/)
+		fault("files are replaced with file_replace()")
+	if (code ~ /(^|[^A-Za-z0-9_])(fread|getdelim)\(/ && FILENAME != "cli/import/sqlite.c")
+		fault("files are read with file_read()")
+	# http_same.c: probes of all versions must compute the same digest.
+	if (code ~ /(^|[^A-Za-z0-9_])json_dump(s|f|fd)\(/ && FILENAME !~ /^(proto\/base\/dump|probe\/http\/http_same)\.c$/)
+		fault("JSON is written with dump_json(), which keeps decimals short")
+	if (layer ~ /^coordinator/ && code ~ /curl_easy_init\(/ && FILENAME != "coordinator/notify/channels/submission.c")
+		fault("an HTTP request is made with http_request_new()")
 }
 
 END { exit faults }

@@ -92,3 +92,9 @@ expect coordinator/api/x.c 'compared as enums' '	if (strcmp(state, "closed") == 
 expect coordinator/api/x.c 'compared as enums' '	if (strcmp(value_text(alert, "kind", ""), "down") == 0)'
 expect coordinator/api/x.c 'compared as enums' '	if (text_same(name, severity_names[SEVERITY_CRITICAL]))'
 expect coordinator/api/x.c '' '	set(out, "severity", severity_names[view.severity]);'
+
+expect cli/commands/x.c 'replaced with file_replace' '	return rename(part, path);'
+expect cli/commands/x.c 'read with file_read' '	n = fread(text, 1, sizeof(text), file);'
+expect cli/commands/x.c 'written with dump_json' '	char *text = json_dumps(value, 0);'
+expect coordinator/notify/x.c 'made with http_request_new' '	CURL *easy = curl_easy_init();'
+expect cli/commands/x.c '' '	monitor_rename(m); /* not json_dumps() */'

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "cli/client/client_internal.h"
 
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -158,7 +159,7 @@ static int read_key_file(struct client *c, const char *path, bool must_exist)
 			path);
 		goto out;
 	}
-	n = read(fd, text, sizeof(text) - 1);
+	n = file_read_secret(fd, text, sizeof(text) - 1);
 	if (n <= 0) {
 		client_say(c, "the key file %s is empty or cannot be read", path);
 		goto out;

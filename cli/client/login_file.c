@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "cli/client/login_file.h"
 
+#include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema.h"
 #include "proto/base/text.h"
@@ -66,7 +68,7 @@ static enum login_found read_open(struct login *out, int fd, const char *path, F
 {
 	char text[FILE_MAX_BYTES];
 	struct stat st;
-	ssize_t n = read(fd, text, sizeof(text) - 1);
+	ssize_t n = file_read_secret(fd, text, sizeof(text) - 1);
 	enum login_found found = LOGIN_DAMAGED;
 
 	if (n == -1 || fstat(fd, &st) == -1) {
@@ -112,34 +114,17 @@ static void make_folders(char *path)
 	}
 }
 
-/* The file gets its name only when it is complete. */
-static int write_private(const char *path, const char *text)
-{
-	char *part = mem_printf("%s.XXXXXX", path);
-	int fd = mkostemp(part, O_CLOEXEC), rc = -1; /* mode 0600 */
-	ssize_t size = (ssize_t)strlen(text);
-
-	if (fd != -1 && write(fd, text, (size_t)size) == size && fsync(fd) == 0)
-		rc = rename(part, path);
-	if (fd != -1 && rc == -1)
-		(void)unlink(part);
-	if (fd != -1)
-		close(fd);
-	free(part);
-	return rc;
-}
-
 int login_write(const struct login *login, FILE *err)
 {
 	json_t *json = schema_encode(&login_schema, SCHEMA_WIRE, login);
-	char *text = json_dumps(json, JSON_INDENT(1)), *path = login_path();
+	char *text = dump_json(json, JSON_INDENT(1)), *path = login_path();
 	int rc = -1;
 
 	ensure(text);
 	if (path)
 		make_folders(path);
 	if (path)
-		rc = write_private(path, text);
+		rc = file_replace_text(path, text, 0600, 0);
 	if (rc == -1)
 		say(err, path, path ? strerror(errno) : "set HOME");
 	explicit_bzero(text, strlen(text));

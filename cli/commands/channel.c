@@ -2,6 +2,7 @@
 /* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
+#include "proto/base/file.h"
 #include "proto/base/text.h"
 
 #include <errno.h>
@@ -52,25 +53,23 @@ static int command_channel_test(struct cli *cli, const struct args *args)
 /* Sets MEMBER of OUT to the content of the file PATH. NULL: nothing happens. */
 static bool add_file(struct cli *cli, json_t *out, const char *member, const char *path)
 {
-	static char text[TEMPLATE_MAX_BYTES + 1];
-	FILE *file = path ? fopen(path, "re") : NULL;
-	size_t n;
+	struct buf text;
+	bool added = false;
+
 	if (!path)
 		return true;
-	if (!file) {
-		text_printf(cli->err, "%s: %s\n", path, strerror(errno));
-		return false;
-	}
-	n = fread(text, 1, sizeof(text), file);
-	(void)fclose(file);
-	if (n == sizeof(text)) {
-		text_printf(cli->err, "%s is too long for a template; accepted: 64 KiB\n", path);
-		return false;
-	}
-	if (json_object_set_new(out, member, json_stringn(text, n)) == 0)
-		return true;
-	text_printf(cli->err, "%s is no text; accepted: UTF-8\n", path);
-	return false;
+	buf_init(&text, TEMPLATE_MAX_BYTES);
+	if (file_read(path, 0, &text) == -1)
+		text_printf(cli->err, "%s: %s\n", path,
+			errno == EFBIG ? "too long for a template; accepted: 64 KiB"
+				       : strerror(errno));
+	else if (json_object_set_new(out, member, json_stringn(buf_text(&text), text.size_bytes)) ==
+		 -1)
+		text_printf(cli->err, "%s is not text; accepted: UTF-8\n", path);
+	else
+		added = true;
+	buf_clear(&text);
+	return added;
 }
 
 static json_t *make_request(struct cli *cli, const struct args *args)

@@ -3,6 +3,8 @@
  * old one back. */
 #include "cli/commands/setup.h"
 
+#include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -208,18 +210,9 @@ static char *local_address(const json_t *conf, const char *listen)
 /* A missing file is empty. NULL: see errno. */
 static char *read_conf(void)
 {
-	FILE *file = fopen(CONF_FILE, "re");
-	char *text = NULL;
-	size_t size = 0;
+	char *text = file_read_text(CONF_FILE, 0, (size_t)4 << 20 /* as for all YAML */);
 
-	if (!file)
-		return errno == ENOENT ? mem_strdup("") : NULL;
-	if (getdelim(&text, &size, '\0', file) == -1) {
-		free(text);
-		text = ferror(file) ? NULL : mem_strdup("");
-	}
-	(void)fclose(file);
-	return text;
+	return !text && errno == ENOENT ? mem_strdup("") : text;
 }
 
 static int write_conf(struct cli *cli, const char *text)
@@ -333,7 +326,7 @@ static int apply_plan(
 	char *old = read_conf();
 	if (!old)
 		return cli_fail(cli, "cannot read " CONF_FILE ": %s", strerror(errno));
-	char *text = edit_conf(old, plan), *ports = json_dumps(plan->former_ports, 0);
+	char *text = edit_conf(old, plan), *ports = dump_json(plan->former_ports, 0);
 	if (!text)
 		status = cli_fail(cli,
 			"cannot edit " CONF_FILE " without losing some of it; set this yourself, "

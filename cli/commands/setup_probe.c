@@ -3,6 +3,7 @@
 #include "cli/commands/setup.h"
 
 #include "cli/commands/region.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/joinstring.h"
@@ -186,7 +187,7 @@ static bool needs_address(const struct local_probe *local)
 static int store_address(struct cli *cli, const struct local_probe *local)
 {
 	json_object_set_new(local->state, "addresses", json_pack("[s]", local->address));
-	char *text = json_dumps(local->state, JSON_INDENT(1));
+	char *text = dump_json(local->state, JSON_INDENT(1));
 	int status = text ? setup_write(cli, local->state_path, text) : CLI_FAILED;
 
 	free(text);

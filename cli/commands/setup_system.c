@@ -2,6 +2,7 @@
 /* What setup needs of the operating system: programs, addresses, ports and files. */
 #include "cli/commands/setup.h"
 
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/schema/yaml.h"
@@ -15,7 +16,6 @@
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -186,23 +186,9 @@ bool setup_can_reach(const char *address)
 
 int setup_write(struct cli *cli, const char *path, const char *text)
 {
-	char *temporary = mem_printf("%s.XXXXXX", path);
-	struct stat st;
-	int fd = mkstemp(temporary), status = CLI_OK;
-
-	if (lstat(path, &st) == -1 || !S_ISREG(st.st_mode))
-		st = (struct stat){.st_mode = 0644};
-	if (fd == -1 || write(fd, text, strlen(text)) != (ssize_t)strlen(text) ||
-		fchown(fd, st.st_uid, st.st_gid) == -1 || fchmod(fd, st.st_mode & 0777) == -1 ||
-		fsync(fd) == -1 || rename(temporary, path) == -1) {
-		status = cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
-		if (fd != -1)
-			unlink(temporary);
-	}
-	if (fd != -1)
-		close(fd);
-	free(temporary);
-	return status;
+	if (file_replace_text(path, text, 0644, FILE_KEEP_OWNER) == -1)
+		return cli_fail(cli, "cannot write %s: %s", path, strerror(errno));
+	return CLI_OK;
 }
 
 json_t *setup_read(struct cli *cli, const char *path)

@@ -2,6 +2,7 @@
 /* The edits rely on the usual ways to write YAML. Any other way is detected by parsing the result. */
 #include "cli/commands/setup.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
@@ -126,7 +127,7 @@ char *setup_text_set_former_ports(const char *text, const json_t *ports)
 
 	if (!doc)
 		return NULL;
-	char *list = json_dumps(ports, 0), *entry = mem_printf("former_ports: %s", list);
+	char *list = dump_json(ports, 0), *entry = mem_printf("former_ports: %s", list);
 	if (value_at(yaml_root(doc), "door.former_ports")) {
 		const char *line = line_of(text, doc, "door.former_ports", &column);
 		const char *begin = strchr(line + column, '['),

@@ -2,6 +2,7 @@
 #include "cli/commands/site.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
@@ -18,21 +19,6 @@ static int complain(FILE *err, const char *path)
 	return -1;
 }
 
-/* The text has another name until it is on the disk. */
-static int write_file(const char *path, const char *text)
-{
-	char *part = mem_printf("%s.new", path);
-	FILE *file = fopen(part, "we");
-	int rc = -1;
-
-	if (file) {
-		rc = fputs(text, file) == EOF || fflush(file) == EOF || fsync(fileno(file)) == -1;
-		rc = fclose(file) == EOF || rc ? -1 : rename(part, path);
-	}
-	free(part);
-	return rc;
-}
-
 int site_write(const char *folder, const json_t *files, FILE *err)
 {
 	const char *name;
@@ -46,7 +32,7 @@ int site_write(const char *folder, const json_t *files, FILE *err)
 		if (strchr(name, '/') ||
 			!json_is_string(text)) /* no coordinator of ours says that */
 			rc = (errno = EINVAL, complain(err, path));
-		else if (write_file(path, json_string_value(text)) == -1)
+		else if (file_replace_text(path, json_string_value(text), 0666, 0) == -1)
 			rc = complain(err, path);
 		free(path);
 	}
@@ -82,27 +68,16 @@ int site_remove(const char *folder, const json_t *files, FILE *err)
 
 /* ---- old files */
 
-static char *read_file(const char *path)
-{
-	FILE *file = fopen(path, "re");
-	char *text = file ? mem_alloc(FILE_MAX_BYTES + 1) : NULL;
-
-	if (file) {
-		text[fread(text, 1, FILE_MAX_BYTES, file)] = '\0';
-		fclose(file);
-	}
-	return text;
-}
-
 /* The style in the file knows the class `stale`. */
 static int mark(const char *path, const char *plain, const char *stale)
 {
-	char *text = read_file(path), *at = text ? strstr(text, plain) : NULL, *marked;
+	char *text = file_read_text(path, 0, FILE_MAX_BYTES),
+	     *at = text ? strstr(text, plain) : NULL, *marked;
 	int marks = 0;
 
 	if (at) {
 		marked = mem_printf("%.*s%s%s", (int)(at - text), text, stale, at + strlen(plain));
-		marks = write_file(path, marked) == 0;
+		marks = file_replace_text(path, marked, 0666, 0) == 0;
 		free(marked);
 	}
 	free(text);

@@ -5,6 +5,7 @@
 #include "cli/commands/site.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
+#include "proto/base/file.h"
 #include "proto/base/image.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"
@@ -98,26 +99,24 @@ static void set_text(json_t *body, const char *member, const struct args *args, 
 /* Sets the logo of BODY to the image in the file PATH. Returns -1 after printing why it is not accepted. */
 static int set_logo(struct cli *cli, json_t *body, const char *path)
 {
-	char image[LOGO_MAX_BYTES + 1], text[BASE64_SIZE(LOGO_MAX_BYTES)];
-	FILE *file = fopen(path, "re");
-	size_t n;
+	char text[BASE64_SIZE(LOGO_MAX_BYTES)];
+	const char *type = NULL;
+	struct buf image;
 
-	if (!file) {
+	buf_init(&image, LOGO_MAX_BYTES);
+	int rc = file_read(path, 0, &image);
+	if (rc == -1 && errno != EFBIG) {
 		(void)cli_usage(cli, "--logo: cannot read %s: %s", path, strerror(errno));
-		return -1;
-	}
-	n = fread(image, 1, sizeof(image), file);
-	fclose(file);
-	if (n > LOGO_MAX_BYTES || !image_type(image, n)) {
+	} else if (rc == -1 || !(type = image_type(buf_text(&image), image.size_bytes))) {
 		(void)cli_usage(cli,
 			"--logo: %s %s; accepted: a PNG, JPEG, GIF or WebP image of at most 32 KiB",
-			path, image_type(image, n) ? "is too large" : "has another format");
-		return -1;
+			path, rc == -1 ? "is too large" : "has another format");
+	} else {
+		base64_encode(text, image.data, image.size_bytes);
+		json_object_set_new(body, "logo", json_sprintf("data:%s;base64,%s", type, text));
 	}
-	base64_encode(text, image, n);
-	json_object_set_new(
-		body, "logo", json_sprintf("data:%s;base64,%s", image_type(image, n), text));
-	return 0;
+	buf_clear(&image);
+	return type ? 0 : -1;
 }
 
 /* Adds what the options say to BODY. Returns -1 after saying what is wrong. */

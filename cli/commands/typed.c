@@ -1,23 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* Secrets that a person hands over on standard input, by typing them or from a file. */
 #include "cli/commands/cli.h"
+#include "proto/base/file.h"
 
 #include <errno.h>
 #include <termios.h>
 #include <unistd.h>
-
-static ssize_t read_all(char *out, size_t room)
-{
-	size_t size = 0;
-	ssize_t n;
-
-	while (size < room && (n = read(STDIN_FILENO, out + size, room - size)) != 0) {
-		if (n == -1 && errno != EINTR)
-			return -1;
-		size += n == -1 ? 0 : (size_t)n;
-	}
-	return (ssize_t)size;
-}
 
 /* A line that is typed, without showing it. */
 static ssize_t read_typed(struct cli *cli, const char *prompt, char *out, size_t room)
@@ -41,5 +29,6 @@ static ssize_t read_typed(struct cli *cli, const char *prompt, char *out, size_t
 
 ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t room)
 {
-	return isatty(STDIN_FILENO) ? read_typed(cli, prompt, out, room) : read_all(out, room);
+	return isatty(STDIN_FILENO) ? read_typed(cli, prompt, out, room)
+				    : file_read_secret(STDIN_FILENO, out, room);
 }

@@ -2,6 +2,7 @@
 /* Sends the monitors of a source to the coordinator: in parts, and only those that are new or have changed. */
 #include "cli/discover/discover.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/id.h"
@@ -24,7 +25,7 @@ struct sent {
 
 static uint64_t digest_of(const json_t *monitor)
 {
-	char *text = json_dumps(monitor, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = dump_json(monitor, JSON_COMPACT | JSON_SORT_KEYS);
 	uint64_t digest = hash_text(text ? text : "");
 
 	free(text);

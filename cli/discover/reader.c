@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "cli/discover/reader.h"
 
+#include "proto/base/file.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -35,18 +37,11 @@ void reader_forget(struct reader_memory *memory)
 
 static int read_all(int fd, struct text *text, char why[DISCOVER_WHY_SIZE])
 {
-	char part[65536];
-	ssize_t n;
-
-	while ((n = read(fd, part, sizeof(part))) != 0) {
-		if (n == -1 && errno == EINTR)
-			continue;
-		if (n == -1)
-			return reader_fail(why, "cannot read %s: %s", text->name, strerror(errno));
-		if (buf_add(&text->content, part, (size_t)n) == -1)
-			return reader_too_large(why, text->name);
-	}
-	return 0;
+	if (file_read_fd(fd, &text->content) == 0)
+		return 0;
+	if (errno == EFBIG)
+		return reader_too_large(why, text->name);
+	return reader_fail(why, "cannot read %s: %s", text->name, strerror(errno));
 }
 
 static int read_file(const char *path, struct texts *out, char why[DISCOVER_WHY_SIZE])

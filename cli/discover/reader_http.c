@@ -3,6 +3,7 @@
 #include "cli/discover/reader.h"
 
 #include "proto/base/credential_file.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 
@@ -70,7 +71,7 @@ static int read_token(
 		return reader_fail(
 			why, "token_file %s can be read by others; chmod 600 it first", path);
 	}
-	n = read(fd, token, room - 1);
+	n = file_read_secret(fd, token, room - 1);
 	close(fd);
 	n = n > 0 ? input_decode_secret(token, (size_t)n, room, &wrong) : -1;
 	if (n <= 0 || strpbrk(token, "\r\n"))

@@ -5,6 +5,7 @@
  */
 #include "cli/gate/gate.h"
 
+#include "proto/base/file.h"
 #include "proto/base/html.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -152,22 +153,18 @@ const char *junit_check_path(const char *path)
 
 int junit_write(const struct gate *gate, const char *path)
 {
-	char *part = mem_printf("%s.%ld.new", path, (long)getpid());
-	FILE *file = fopen(part, "wxe");
-	int rc = -1, error;
+	char *text;
+	size_t size;
+	FILE *report = open_memstream(&text, &size);
 
-	if (file) {
-		print_report(file, gate);
-		rc = ferror(file);
-		rc = fclose(file) == EOF || rc ? -1 : rename(part, path);
-	}
-	error = errno;
+	ensure(report);
+	print_report(report, gate);
+	ensure(fclose(report) == 0);
+	int rc = file_replace(path, text, size, 0666, FILE_NO_SYNC), error = errno;
 	/* An earlier report must not be taken for this one. */
 	if (rc == -1 && unlink(path) == -1)
 		(void)!truncate(path, 0);
-	if (rc == -1 && file)
-		(void)unlink(part);
-	free(part);
+	free(text);
 	errno = error;
 	return rc;
 }

@@ -7,41 +7,18 @@
 #include "cli/import/import_internal.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define MAX_BYTES ((size_t)IMPORT_MAX_MIB << 20)
-
-static const char too_large[] = "too large";
-
-/* Reads FD to its end. Returns NULL, or what is wrong. A large file is refused before it is read. */
-static const char *read_all(int fd, struct buf *into)
-{
-	static char part[65536];
-	struct stat st;
-	ssize_t n;
-
-	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && (uint64_t)st.st_size > MAX_BYTES)
-		return too_large;
-	while ((n = read(fd, part, sizeof(part))) != 0) {
-		if (n == -1 && errno == EINTR)
-			continue;
-		if (n == -1)
-			return strerrordesc_np(errno);
-		if (buf_add(into, part, (size_t)n) == -1)
-			return too_large;
-	}
-	return NULL;
-}
 
 /* What the text is, if it is neither JSON nor YAML and people may take it for that. */
 static const char *foreign(const char *text)
@@ -119,20 +96,17 @@ json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err
 json_t *import_load(const char *path, FILE *err)
 {
 	bool standard_input = strcmp(path, "-") == 0;
-	const char *name = standard_input ? "standard input" : path, *why;
-	int fd = standard_input ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+	const char *name = standard_input ? "standard input" : path;
 	json_t *root = NULL;
 	struct buf bytes;
 
 	buf_init(&bytes, MAX_BYTES);
-	why = fd == -1 ? strerrordesc_np(errno) : read_all(fd, &bytes);
-	if (fd > STDIN_FILENO)
-		close(fd);
-	if (why == too_large)
+	int rc = standard_input ? file_read_fd(STDIN_FILENO, &bytes) : file_read(path, 0, &bytes);
+	if (rc == -1 && errno == EFBIG)
 		text_printf(
 			err, "%s: larger than %d MiB, which is the limit\n", name, IMPORT_MAX_MIB);
-	else if (why)
-		text_printf(err, "%s: cannot be read: %s\n", name, why);
+	else if (rc == -1)
+		text_printf(err, "%s: cannot be read: %s\n", name, strerrordesc_np(errno));
 	else
 		root = import_parse(name, buf_text(&bytes), bytes.size_bytes, err);
 	buf_clear(&bytes);

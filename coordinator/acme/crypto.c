@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/acme/crypto.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -65,7 +66,7 @@ static char *encode(const void *data, size_t size_bytes)
 
 static char *encode_json(const json_t *value)
 {
-	char *text = json_dumps(value, JSON_COMPACT);
+	char *text = dump_json(value, JSON_COMPACT);
 
 	ensure(text);
 	char *out = encode(text, strlen(text));
@@ -133,7 +134,7 @@ char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char 
 char *acme_key_authorization(EVP_PKEY *account_key, const char *token)
 {
 	json_t *jwk = jwk_of(account_key);
-	char *text = json_dumps(jwk, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = dump_json(jwk, JSON_COMPACT | JSON_SORT_KEYS);
 	unsigned char digest[SHA256_DIGEST_LENGTH];
 	char thumbprint[BASE64_SIZE(SHA256_DIGEST_LENGTH)];
 

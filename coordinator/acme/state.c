@@ -2,15 +2,15 @@
 #include "coordinator/acme/state.h"
 
 #include "coordinator/acme/crypto.h"
+#include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define VERSION 1
 
@@ -65,21 +65,14 @@ int acme_state_load(
 
 int acme_state_save(const struct acme_state *state, const char *folder, char why[ACME_WHY_SIZE])
 {
-	char *path = mem_printf("%s/" ACME_STATE_FILE, folder), *part = mem_printf("%s.new", path);
-	int fd = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	FILE *f = fd == -1 ? NULL : fdopen(fd, "w");
-	int rc = -1;
+	char *path = mem_printf("%s/" ACME_STATE_FILE, folder);
+	char *text = dump_json(state->document, JSON_INDENT(1));
+	int rc = file_replace_text(path, text, 0600, 0);
 
-	if (f && json_dumpf(state->document, f, JSON_INDENT(1)) == 0 && fflush(f) == 0 &&
-		fsync(fd) == 0)
-		rc = rename(part, path);
 	if (rc == -1)
 		snprintf(why, ACME_WHY_SIZE, "cannot write %s: %s", path, strerror(errno));
-	if (f)
-		fclose(f);
-	else if (fd != -1)
-		close(fd);
-	free(part);
+	explicit_bzero(text, strlen(text));
+	free(text);
 	free(path);
 	return rc;
 }

@@ -11,6 +11,7 @@
 #include "coordinator/api/pages/pages.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -530,7 +531,7 @@ void invitations_mention(struct coordinator *c, const char *person, json_t *ment
 static char *name_member(const char *name)
 {
 	json_t *value = json_string(name);
-	char *text = json_dumps(value, JSON_ENCODE_ANY),
+	char *text = dump_json(value, JSON_ENCODE_ANY),
 	     *out = mem_printf("\"name\":%s", text ? text : "\"\"");
 
 	free(text);

@@ -12,6 +12,7 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
@@ -123,7 +124,7 @@ static void set_warnings_of_request(
 static void format_etag(const struct monitor *m, char etag[ETAG_SIZE])
 {
 	json_t *document = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL);
-	char *text = json_dumps(document, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = dump_json(document, JSON_COMPACT | JSON_SORT_KEYS);
 
 	snprintf(etag, ETAG_SIZE, "\"%" PRId64 "-%016" PRIx64 "\"", m->revision,
 		hash_text(text ? text : ""));

@@ -9,6 +9,7 @@
 #include "coordinator/backup/record.h"
 #include "coordinator/store/sqlite/archive.h"
 #include "proto/base/clock.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 
 #include <dirent.h>
@@ -107,13 +108,12 @@ static void remove_backup(const char *folder)
 
 static int write_number(const char *folder, long number)
 {
-	char *path = mem_printf("%s/" NUMBER, folder);
-	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), rc = 0;
+	char *path = mem_printf("%s/" NUMBER, folder), *text = mem_printf("%ld\n", number);
+	int rc = file_replace_text(path, text, 0600, 0);
 
-	if (fd == -1 || dprintf(fd, "%ld\n", number) < 0 || fsync(fd) == -1)
-		rc = backup_fail("%s: %s", path, strerror(errno));
-	if (fd != -1)
-		close(fd);
+	if (rc == -1)
+		(void)backup_fail("%s: %s", path, strerror(errno));
+	free(text);
 	free(path);
 	return rc;
 }
@@ -176,12 +176,11 @@ struct earlier {
 
 static long read_number(const char *folder)
 {
-	char *path = mem_printf("%s/" NUMBER, folder), text[10] = "";
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	long number = fd != -1 && read(fd, text, sizeof(text) - 1) > 0 ? strtol(text, NULL, 10) : 0;
+	char *path = mem_printf("%s/" NUMBER, folder);
+	char *text = file_read_text(path, O_NOFOLLOW | O_NONBLOCK, sizeof("999999999"));
+	long number = text ? strtol(text, NULL, 10) : 0;
 
-	if (fd != -1)
-		close(fd);
+	free(text);
 	free(path);
 	return number > 0 ? number : 0;
 }

@@ -2,6 +2,7 @@
 /* The files of the coordinator's state that a backup has, and how files are copied. */
 #include "coordinator/backup/backup.h"
 
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
@@ -67,18 +68,6 @@ char *backup_own_path(const struct coordinator_conf *conf, const struct backup_f
 
 /* ---- copying */
 
-static int write_new(const char *path, const char *bytes, size_t n)
-{
-	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int rc = fd != -1 && write(fd, bytes, n) == (ssize_t)n && fsync(fd) == 0 ? 0 : -1;
-
-	if (rc == -1)
-		(void)backup_fail("%s: %s", path, strerror(errno));
-	if (fd != -1)
-		close(fd);
-	return rc;
-}
-
 /* Whether root would follow a link that somebody else has made, to a file that is not theirs to read. */
 static bool is_foreign_link(const char *path)
 {
@@ -89,28 +78,24 @@ static bool is_foreign_link(const char *path)
 
 int backup_copy_file(const char *from, const char *to)
 {
-	char *bytes;
-	ssize_t n;
-	int fd, rc;
+	struct buf bytes;
+	int rc = 0;
 
 	if (is_foreign_link(from))
 		return backup_fail("%s is a link that root has not made", from);
-	fd = open(from, O_RDONLY | O_CLOEXEC);
-	if (fd == -1 && errno == ENOENT)
-		return 1;
-	if (fd == -1)
-		return backup_fail("%s: %s", from, strerror(errno));
-	bytes = mem_alloc(FILE_MAX_BYTES + 1);
-	n = read(fd, bytes, FILE_MAX_BYTES + 1);
-	close(fd);
-	if (n == -1)
-		rc = backup_fail("%s: %s", from, strerror(errno));
-	else if (n > FILE_MAX_BYTES)
-		rc = backup_fail("%s: larger than %d bytes", from, FILE_MAX_BYTES);
-	else
-		rc = write_new(to, bytes, (size_t)n);
-	explicit_bzero(bytes, FILE_MAX_BYTES);
-	free(bytes);
+	buf_init(&bytes, FILE_MAX_BYTES);
+	if (file_read(from, 0, &bytes) == -1)
+		rc = errno == ENOENT ? 1
+		     : errno == EFBIG
+			     ? backup_fail("%s: larger than %d bytes", from, FILE_MAX_BYTES)
+			     : backup_fail("%s: %s", from, strerror(errno));
+	else if (backup_is_there(to))
+		rc = backup_fail("%s: %s", to, strerror(EEXIST));
+	else if (file_replace(to, buf_text(&bytes), bytes.size_bytes, 0600, 0) == -1)
+		rc = backup_fail("%s: %s", to, strerror(errno));
+	if (bytes.data)
+		explicit_bzero(bytes.data, bytes.size_bytes);
+	buf_clear(&bytes);
 	return rc;
 }
 

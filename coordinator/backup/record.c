@@ -3,18 +3,17 @@
 
 #include "coordinator/backup/backup.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #define RECORD       "last-backup"
 #define MISSING_MS   (3 * DAY_MS) /* a machine may be off over a weekend */
@@ -29,23 +28,9 @@ static json_t *read_record(const char *state_dir)
 	return record;
 }
 
-/* The coordinator has to be able to read what root writes. */
-static int write_for_owner(const char *path, const char *state_dir, const json_t *record)
-{
-	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600), rc = -1;
-	struct stat owner;
-
-	if (fd == -1)
-		return -1;
-	if (json_dumpfd(record, fd, JSON_INDENT(1)) == 0 && stat(state_dir, &owner) == 0)
-		rc = geteuid() == 0 ? fchown(fd, owner.st_uid, owner.st_gid) : 0;
-	close(fd);
-	return rc;
-}
-
 void backup_record_write(const char *state_dir, int64_t now_wall_ms, const char *problem)
 {
-	char *path = mem_printf("%s/" RECORD, state_dir), *part = mem_printf("%s.new", path);
+	char *path = mem_printf("%s/" RECORD, state_dir);
 	json_t *record = read_record(state_dir);
 	char now[TIME_TEXT_SIZE];
 
@@ -56,11 +41,12 @@ void backup_record_write(const char *state_dir, int64_t now_wall_ms, const char 
 	time_format(now_wall_ms, now);
 	json_object_set_new(record, problem ? "failed_at" : "succeeded_at", json_string(now));
 	json_object_set_new(record, "problem", problem ? json_string(problem) : json_null());
-	(void)unlink(part);
-	if (write_for_owner(part, state_dir, record) == -1 || rename(part, path) == -1)
+	char *text = dump_json(record, JSON_INDENT(1));
+	/* The coordinator has to be able to read what root writes. */
+	if (file_replace_text(path, text, 0600, FILE_FOLDER_OWNER) == -1)
 		(void)backup_fail("%s: %s", path, strerror(errno));
 	json_decref(record);
-	free(part);
+	free(text);
 	free(path);
 }
 

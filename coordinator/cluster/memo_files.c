@@ -2,6 +2,7 @@
 #include "coordinator/cluster/memo_files.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -55,15 +56,12 @@ void memo_files_each(const char *folder, void (*fn)(void *arg, json_t *memo), vo
 /* The loop must not wait for the disk during an outage, so there is no fsync(): the copies cover a power cut. */
 void memo_file_write(const char *folder, const char *alert, const char *text)
 {
-	char *path = mem_printf("%s/%s", folder, alert), *draft = mem_printf("%s/.new", folder);
-	FILE *f = mkdir(folder, 0700) == 0 || errno == EEXIST ? fopen(draft, "we") : NULL;
-	bool written = f && fputs(text, f) != EOF;
+	char *path = mem_printf("%s/%s", folder, alert);
+	bool written = (mkdir(folder, 0700) == 0 || errno == EEXIST) &&
+		       file_replace_text(path, text, 0600, FILE_NO_SYNC) == 0;
 
-	if (f && fclose(f) == EOF)
-		written = false;
-	if ((!written || rename(draft, path) == -1) && log_ratelimit("memo.write", 60000) >= 0)
+	if (!written && log_ratelimit("memo.write", 60000) >= 0)
 		log_errno("memo.write_failed path=%s", log_quote(path));
-	free(draft);
 	free(path);
 }
 

@@ -8,6 +8,7 @@
 #include "coordinator/door/memo_link.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -86,7 +87,7 @@ static bool alert_of(const json_t *document, char alert[ID_TEXT_SIZE])
 static struct memo *keep(struct memos *m, const json_t *document, bool *changed)
 {
 	char alert[ID_TEXT_SIZE],
-		*text = alert_of(document, alert) ? json_dumps(document, JSON_COMPACT) : NULL;
+		*text = alert_of(document, alert) ? dump_json(document, JSON_COMPACT) : NULL;
 	struct memo *memo = text ? find(m, alert) : NULL;
 
 	*changed = false;

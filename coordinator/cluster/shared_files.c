@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/cluster/shared_files.h"
 
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #define TEXT_MAX (2 << 20)
 
@@ -33,33 +32,12 @@ void shared_files_clear(struct shared_files *f)
 /* NULL: there is no such file, or it is empty. The caller frees the text. */
 static char *read_file(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	struct stat facts;
-	bool fits = fd != -1 && fstat(fd, &facts) == 0 && facts.st_size <= TEXT_MAX;
-	char *text = fits ? mem_alloc((size_t)facts.st_size + 1) : NULL;
-	ssize_t n = fits ? read(fd, text, (size_t)facts.st_size) : -1;
+	char *text = file_read_text(path, O_NOFOLLOW, TEXT_MAX);
 
-	if (fd != -1)
-		close(fd);
-	if (n > 0)
+	if (text && *text)
 		return text;
 	free(text);
 	return NULL;
-}
-
-/* The file gets its name only when it is complete. */
-static bool write_file(const char *path, const char *text)
-{
-	char *part = mem_printf("%s.new", path);
-	ssize_t size = (ssize_t)strlen(text);
-	int fd = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-	bool written = fd != -1 && write(fd, text, (size_t)size) == size && fsync(fd) == 0;
-
-	if (fd != -1)
-		close(fd);
-	written = written && rename(part, path) == 0;
-	free(part);
-	return written;
 }
 
 static bool same(const char *a, const char *b)
@@ -91,7 +69,7 @@ bool shared_files_give(struct shared_files *f, struct runs *runs)
 static bool take_one(struct shared_files *f, int i, char *text)
 {
 	char *path = mem_printf("%s/%s", f->folder, names[i]), *own = read_file(path);
-	bool written = same(own, text) || write_file(path, text);
+	bool written = same(own, text) || file_replace_text(path, text, 0600, 0) == 0;
 
 	free(own);
 	free(path);

@@ -6,12 +6,12 @@
  */
 #include "coordinator/door/internal.h"
 
+#include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -25,38 +25,20 @@
 
 /* ---- files */
 
-struct own {
-	EVP_PKEY *key;
-	X509 *certificate;
-};
-
-/* The file gets its name only when it is complete. WRITE returns 1 on success. */
-static int write_pem(const char *path, mode_t mode, const struct own *own,
-	int (*write_own)(FILE *f, const struct own *own))
+/* Writes either KEY or CERTIFICATE. */
+static int write_pem(const char *path, EVP_PKEY *key, X509 *certificate)
 {
-	char *part = mem_printf("%s.new", path);
-	int fd = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, mode);
-	FILE *f = fd == -1 ? NULL : fdopen(fd, "w");
-	int rc = -1;
+	BIO *pem = BIO_new(BIO_s_secmem());
+	char *text;
 
-	if (f && write_own(f, own) == 1 && fflush(f) == 0 && fsync(fd) == 0)
-		rc = rename(part, path);
+	ensure(pem && (key ? PEM_write_bio_PrivateKey(pem, key, NULL, NULL, 0, NULL, NULL)
+			   : PEM_write_bio_X509(pem, certificate)) == 1);
+	long size = BIO_get_mem_data(pem, &text);
+	int rc = file_replace(path, text, (size_t)size, key ? 0600 : 0644, 0);
 	if (rc == -1)
 		log_errno("door.unwritable path=%s", log_quote(path));
-	if (f)
-		fclose(f);
-	free(part);
+	BIO_free(pem);
 	return rc;
-}
-
-static int write_key(FILE *f, const struct own *own)
-{
-	return PEM_write_PrivateKey(f, own->key, NULL, NULL, 0, NULL, NULL);
-}
-
-static int write_certificate(FILE *f, const struct own *own)
-{
-	return PEM_write_X509(f, own->certificate);
 }
 
 static EVP_PKEY *read_key(const char *path)
@@ -120,17 +102,16 @@ static X509 *read_certificate(const char *path)
  */
 static EVP_PKEY *ensure_key(const char *path)
 {
-	struct own own = {0};
 	bool there = access(path, F_OK) == 0;
+	EVP_PKEY *key = there ? read_key(path) : EVP_EC_gen("P-256");
 
-	own.key = there ? read_key(path) : EVP_EC_gen("P-256");
-	if (!own.key)
+	if (!key)
 		log_error("door.key file=%s why=%s", log_quote(path), log_quote(door_tls_why()));
-	else if (!there && write_pem(path, 0600, &own, write_key) == -1) {
-		EVP_PKEY_free(own.key);
+	else if (!there && write_pem(path, key, NULL) == -1) {
+		EVP_PKEY_free(key);
 		return NULL;
 	}
-	return own.key;
+	return key;
 }
 
 /*
@@ -139,25 +120,25 @@ static EVP_PKEY *ensure_key(const char *path)
  */
 static int ensure_certificate(const char *path, EVP_PKEY *key)
 {
-	struct own own = {.key = key, .certificate = read_certificate(path)};
+	X509 *certificate = read_certificate(path);
 	int rc = 0;
 
 	ERR_clear_error();
-	if (own.certificate && X509_check_private_key(own.certificate, key) == 1)
+	if (certificate && X509_check_private_key(certificate, key) == 1)
 		goto out;
 	ERR_clear_error();
-	X509_free(own.certificate);
-	own.certificate = sign_own(key);
-	if (!own.certificate) {
+	X509_free(certificate);
+	certificate = sign_own(key);
+	if (!certificate) {
 		log_error("door.certificate file=%s why=%s", log_quote(path),
 			log_quote(door_tls_why()));
 		return -1;
 	}
-	rc = write_pem(path, 0644, &own, write_certificate);
+	rc = write_pem(path, NULL, certificate);
 	if (rc == 0)
 		log_info("door.certificate_made file=%s", log_quote(path));
 out:
-	X509_free(own.certificate);
+	X509_free(certificate);
 	return rc;
 }
 

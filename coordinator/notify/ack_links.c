@@ -12,6 +12,7 @@
 #include "coordinator/registry/links.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -164,7 +165,7 @@ const char *ack_link_body(struct delivery_queue *queue)
 		return plain;
 	char *url = mem_printf("%s/ack/%s", queue->channel->notify->url, link);
 	json_t *text = json_string(url);
-	char *quoted = json_dumps(text, JSON_ENCODE_ANY);
+	char *quoted = dump_json(text, JSON_ENCODE_ANY);
 	ensure(quoted);
 	queue->linked = mem_printf("{\"acknowledge\":%s,%s", quoted, plain + 1);
 	free(quoted);

@@ -4,6 +4,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/http_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -116,24 +117,11 @@ static size_t on_body(char *data UNUSED, size_t one UNUSED, size_t n UNUSED, voi
 	return 0;
 }
 
-#define SET(easy, option, value)                                                                   \
-	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
-
 static void request(struct heartbeat *b)
 {
-	CURL *easy = curl_easy_init();
-
-	ensure(easy);
-	SET(easy, URL, b->url);
-	SET(easy, USERAGENT, "quorate/" QUORATE_VERSION);
-	SET(easy, PROTOCOLS_STR, "http,https");
-	SET(easy, NOSIGNAL, 1L);
-	SET(easy, QUICK_EXIT, 1L);
-	SET(easy, TIMEOUT_MS, (long)TIMEOUT_MS);
-	SET(easy, WRITEFUNCTION, on_body);
-	SET(easy, CAPATH, NULL); /* see channels/post.c */
-	b->easy = easy;
-	curl_loop_start(b->all->curl, easy, on_answer, b);
+	b->easy = http_request_new(&(struct http_request){.url = b->url});
+	CURL_SET(b->easy, WRITEFUNCTION, on_body);
+	curl_loop_start_within(b->all->curl, b->easy, TIMEOUT_MS, on_answer, b);
 }
 
 static void beat(void *arg)

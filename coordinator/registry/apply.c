@@ -6,6 +6,7 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -178,7 +179,7 @@ static char *identity_of(const struct object_type *type, const void *object)
 	for (const char *const *name = type->identity; *name; name++)
 		if (json_object_get(document, *name))
 			json_object_set(members, *name, json_object_get(document, *name));
-	text = json_dumps(members, JSON_COMPACT | JSON_SORT_KEYS);
+	text = dump_json(members, JSON_COMPACT | JSON_SORT_KEYS);
 	ensure(text);
 	json_decref(members);
 	json_decref(document);

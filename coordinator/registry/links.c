@@ -5,6 +5,7 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
@@ -128,7 +129,7 @@ static struct link *insert(
 	link->id = *id;
 	link->until_wall_ms = use->until_wall_ms;
 	link->what = mem_strdup(use->what);
-	link->details = json_dumps(use->details, JSON_COMPACT | JSON_SORT_KEYS);
+	link->details = dump_json(use->details, JSON_COMPACT | JSON_SORT_KEYS);
 	ensure(link->details);
 	HASH_ADD_STR(links->all, hash, link);
 	HASH_ADD(hh_id, links->by_id, id, sizeof(link->id), link);
@@ -190,7 +191,7 @@ bool links_add(struct links *links, struct store_batch *b, const struct link_use
 void links_remove(
 	struct links *links, struct store_batch *b, const char *what, const json_t *details)
 {
-	char *text = json_dumps(details, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = dump_json(details, JSON_COMPACT | JSON_SORT_KEYS);
 	struct link *link, *next;
 	ensure(text);
 	HASH_ITER (hh, links->all, link, next) {

@@ -11,6 +11,7 @@
 #include "coordinator/registry/receivers.h"
 #include "coordinator/calendar/recurrence.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/fence.h"
@@ -27,7 +28,7 @@ const char *const language_names[] = {"en", "ja", NULL};
 
 static int defaults_decode(const json_t *in, void *out, const char **why)
 {
-	char *text = json_is_object(in) ? json_dumps(in, JSON_COMPACT) : NULL;
+	char *text = json_is_object(in) ? dump_json(in, JSON_COMPACT) : NULL;
 	bool fits = text && strlen(text) <= DEFAULTS_MAX_BYTES;
 
 	*why = "options of a monitor, as under 'defaults' in a file of monitors; at most 16 KiB";

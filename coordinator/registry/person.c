@@ -2,6 +2,7 @@
 /* Where the registry names a person: in the `personal` members of objects, and as the author of pauses. */
 #include "coordinator/registry/internal.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -91,7 +92,7 @@ static void forget_in(struct registry *r, const struct object_type *type, const 
 static char *quoted(const char *before, const char *name, const char *after)
 {
 	json_t *value = json_string(name);
-	char *text = json_dumps(value, JSON_ENCODE_ANY),
+	char *text = dump_json(value, JSON_ENCODE_ANY),
 	     *out = mem_printf("%s%s%s", before, text ? text : "\"\"", after);
 
 	free(text);

@@ -5,6 +5,7 @@
  */
 #include "coordinator/store/backend.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -15,7 +16,7 @@ static const char *const members[PERSON_MEMBERS] = {
 char *person_text(int i, const char *person)
 {
 	json_t *name = json_string(person);
-	char *text = name ? json_dumps(name, JSON_ENCODE_ANY) : mem_strdup("\"\"");
+	char *text = name ? dump_json(name, JSON_ENCODE_ANY) : mem_strdup("\"\"");
 	char *out = mem_printf("\"%s\":%s", members[i], text);
 
 	free(text);

@@ -3,6 +3,7 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -136,7 +137,7 @@ static CURLcode transfer(struct driver *d, const char *path, const json_t *body)
 	if (left_ms <= 0)
 		return CURLE_OPERATION_TIMEDOUT;
 	char *url = mem_printf("http://127.0.0.1:" PORT "/session%s", path);
-	char *text = json_dumps(body, JSON_COMPACT);
+	char *text = dump_json(body, JSON_COMPACT);
 	ensure(text != NULL);
 	buf_reset(&d->response);
 	curl_easy_setopt(d->curl, CURLOPT_URL, url);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/browser/headers.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -133,7 +134,7 @@ static bool open_page(struct driver *d, const char *url)
 /* Replaces all rules with TAKE. The first attempts may come before the extension has been loaded. */
 static int set_rules(struct driver *d, json_t *take)
 {
-	char *rules = json_dumps(take, JSON_COMPACT);
+	char *rules = dump_json(take, JSON_COMPACT);
 	ensure(rules != NULL);
 	char *script = mem_printf(
 		"chrome.declarativeNetRequest.getSessionRules().then(old => chrome.declarativeNetRequest"

@@ -10,11 +10,14 @@
 #include "probe/link/dial.h"
 #include "probe/conf/join_state.h"
 #include "proto/base/buf.h"
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
+#include "proto/http_request.h"
 #include "proto/joinstring.h"
 
 #include <errno.h>
@@ -64,17 +67,13 @@ static int read_string(struct joining *j, const char *path)
 	char text[INPUT_ROOM(JOIN_STRING_MAX_BYTES)];
 	struct problems problems = {0};
 	int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : STDIN_FILENO, result = -1;
-	ssize_t n = 0;
-	size_t size = 0;
 	if (!path && isatty(fd))
 		fputs("Paste the join string, then press Enter and Ctrl-D:\n", stderr);
-	while (fd != -1 && size < sizeof text &&
-		(n = read(fd, text + size, sizeof text - size)) > 0)
-		size += (size_t)n;
-	if (fd == -1 || n == -1)
+	ssize_t size = fd == -1 ? -1 : file_read_secret(fd, text, sizeof text);
+	if (size == -1)
 		snprintf(j->why, sizeof j->why, "%s: %s", path ? path : "standard input",
 			strerror(errno));
-	else if (join_string_decode(text, size, &j->string, &problems))
+	else if (join_string_decode(text, (size_t)size, &j->string, &problems))
 		snprintf(j->why, sizeof j->why, "%s%s%s", problems.item[0].path,
 			problems.item[0].path[0] ? ": " : "", problems.item[0].message);
 	else
@@ -151,47 +150,34 @@ static int keep_token(struct joining *j)
 
 /* ---- the request */
 
-static size_t on_answer(char *data, size_t size, size_t n, void *arg)
-{
-	return buf_add(arg, data, size * n) ? 0 : size * n;
-}
-
 static char *request_text(const struct joining *j)
 {
 	json_t *json = json_pack("{s:s, s:s, s:s}", "probe", j->string.probe, "secret",
 		j->string.secret, "token", j->token);
-	char *text = json_dumps(json, JSON_COMPACT);
+	char *text = dump_json(json, JSON_COMPACT);
 	json_decref(json);
 	return text;
 }
 
 /* Sends the request. Returns the HTTP status; or 0, and in WHY what went wrong. */
 static long post(struct joining *j, const struct dial_config *dial, const char *address,
-	const char *body, struct buf *answer)
+	const char *body, struct http_response *response)
 {
-	char error[CURL_ERROR_SIZE] = "";
 	struct curl_slist *scratch = NULL, *headers = NULL;
 	CURL *easy = curl_easy_init();
 	long status = 0;
 	ensure(easy);
-	buf_reset(answer);
 	if (dial_set(easy, dial, address, "/api/v1/join", &scratch)) {
 		snprintf(j->why, sizeof j->why, "%s: not an address", address);
 		goto out;
 	}
-	headers = curl_slist_append(NULL, "Content-Type: application/json");
-	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
-	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body);
-	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_answer);
-	curl_easy_setopt(easy, CURLOPT_WRITEDATA, answer);
-	curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error);
-	curl_easy_setopt(easy, CURLOPT_USERAGENT, "quorate-probe/" QUORATE_VERSION);
+	headers = dial_post(easy, body, response);
 	CURLcode code = curl_easy_perform(easy);
 	if (code == CURLE_OK)
 		curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
 	else
-		snprintf(j->why, sizeof j->why, "%s: %s", address, dial_error(code, error));
+		snprintf(j->why, sizeof j->why, "%s: %s", address,
+			dial_error(code, response->error));
 out:
 	curl_easy_cleanup(easy);
 	curl_slist_free_all(headers);
@@ -217,13 +203,13 @@ static bool is_busy(long status)
 }
 
 /* Tries each address until one answers. Its answer is final, unless it is busy. */
-static long ask_all(
-	struct joining *j, const struct dial_config *dial, const char *body, struct buf *answer)
+static long ask_all(struct joining *j, const struct dial_config *dial, const char *body,
+	struct http_response *response)
 {
 	long status = 0;
 	for (size_t i = 0; i < j->string.addresses.n && status == 0; i++)
 		for (int k = 0; k <= PATIENCE; k++) {
-			status = post(j, dial, j->string.addresses.item[i], body, answer);
+			status = post(j, dial, j->string.addresses.item[i], body, response);
 			if (!is_busy(status) || k == PATIENCE)
 				break;
 			(void)nanosleep(&(struct timespec){.tv_sec = 1}, NULL);
@@ -240,20 +226,20 @@ static int ask(struct joining *j)
 		.name = j->string.ca_name,
 		.proxy = local->proxy};
 	char *password = NULL, *body;
-	struct buf answer;
+	struct http_response response;
 	if (local->proxy_password_file &&
 		secret_read("password file", local->proxy_password_file, 1, &password, j->why))
 		return -1;
 	struct dial_config dial = {.coordinator = &door, .proxy_password = password};
-	buf_init(&answer, ANSWER_MAX_BYTES);
+	buf_init(&response.body, ANSWER_MAX_BYTES);
 	body = request_text(j);
-	long status = ask_all(j, &dial, body, &answer);
+	long status = ask_all(j, &dial, body, &response);
 	if (status != 200 && status != 0)
-		say_refusal(j, status, &answer);
+		say_refusal(j, status, &response.body);
 	explicit_bzero(body, strlen(body));
 	free(body);
 	token_free(password);
-	buf_clear(&answer);
+	buf_clear(&response.body);
 	return status == 200 ? 0 : -1;
 }
 

@@ -3,6 +3,8 @@
  * content are checked, because a disk can damage it. */
 #include "probe/conf/join_state.h"
 
+#include "proto/base/dump.h"
+#include "proto/base/file.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 #include "proto/joinstring.h"
@@ -10,13 +12,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #define FILE_NAME      "coordinator.json"
 #define FILE_MAX_BYTES 16384
@@ -42,29 +41,19 @@ const struct schema join_state_schema = {.name = FILE_NAME,
 	.n_fields = ARRAY_LEN(join_state_fields),
 	.size_bytes = sizeof(struct join_state)};
 
-static int read_file(const char *path, char text[FILE_MAX_BYTES], char why[TOKEN_WHY_SIZE])
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	if (fd == -1 && errno == ENOENT)
-		return JOINED_ABSENT;
-	ssize_t n = fd == -1 ? -1 : read(fd, text, FILE_MAX_BYTES - 1);
-	if (n == -1)
-		snprintf(why, TOKEN_WHY_SIZE, "%s: %s", path, strerror(errno));
-	else
-		text[n] = 0;
-	if (fd != -1)
-		close(fd);
-	return n == -1 ? -1 : 0;
-}
-
 int join_state_read(const char *state_dir, struct join_state *out, char why[TOKEN_WHY_SIZE])
 {
-	char *path = mem_printf("%s/" FILE_NAME, state_dir), text[FILE_MAX_BYTES];
+	char *path = mem_printf("%s/" FILE_NAME, state_dir);
+	char *text = file_read_text(path, O_NONBLOCK, FILE_MAX_BYTES);
 	struct problems problems = {0};
 	json_t *json;
-	int result = read_file(path, text, why);
-	if (result)
+	int result;
+	if (!text) {
+		result = errno == ENOENT ? JOINED_ABSENT : -1;
+		if (result == -1)
+			snprintf(why, TOKEN_WHY_SIZE, "%s: %s", path, strerror(errno));
 		goto out;
+	}
 	json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
 	*out = (struct join_state){0};
 	result = json ? schema_decode(&join_state_schema, SCHEMA_WIRE, json, out, &problems) : -1;
@@ -75,6 +64,7 @@ int join_state_read(const char *state_dir, struct join_state *out, char why[TOKE
 			path);
 	}
 out:
+	free(text);
 	free(path);
 	return result;
 }
@@ -82,7 +72,7 @@ out:
 int join_state_write(const char *state_dir, const struct join_state *j, char why[TOKEN_WHY_SIZE])
 {
 	json_t *json = schema_encode(&join_state_schema, SCHEMA_WIRE, j);
-	char *text = json_dumps(json, JSON_INDENT(1)), *path;
+	char *text = dump_json(json, JSON_INDENT(1)), *path;
 	path = mem_printf("%s/" FILE_NAME, state_dir);
 	int result = private_write(path, text, why);
 	free(path);
@@ -257,48 +247,13 @@ int join_state_repin(struct probe_conf *conf, const struct strings *pins, char w
 
 /* ---- files */
 
-static int write_all(int fd, const char *text)
-{
-	size_t left = strlen(text);
-	while (left > 0) {
-		ssize_t n = write(fd, text, left);
-		if (n == -1 && errno == EINTR)
-			continue;
-		if (n == -1)
-			return -1;
-		text += n;
-		left -= (size_t)n;
-	}
-	return write(fd, "\n", 1) == 1 ? 0 : -1;
-}
-
-/* Root may run `join` for a probe that belongs to another user. */
-static int give_to_owner(int fd, int folder_fd)
-{
-	struct stat st;
-	if (geteuid() != 0)
-		return 0;
-	return fstat(folder_fd, &st) == -1 ? -1 : fchown(fd, st.st_uid, st.st_gid);
-}
-
 int private_write(const char *path, const char *text, char why[TOKEN_WHY_SIZE])
 {
-	char *temporary = mem_printf("%s.XXXXXX", path), *copy = mem_strdup(path);
-	int folder_fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC), fd, result = -1;
-	fd = folder_fd == -1 ? -1 : mkostemp(temporary, O_CLOEXEC); /* creates it with mode 0600 */
-	if (fd != -1 && give_to_owner(fd, folder_fd) == 0 && write_all(fd, text) == 0 &&
-		fsync(fd) == 0 && rename(temporary, path) == 0 && fsync(folder_fd) == 0)
-		result = 0;
-	else
+	char *line = mem_printf("%s\n", text);
+	int result = file_replace_text(path, line, 0600, FILE_FOLDER_OWNER);
+	if (result == -1)
 		snprintf(why, TOKEN_WHY_SIZE, "%s: %s", path, strerror(errno));
-	if (fd != -1) {
-		if (result)
-			unlink(temporary);
-		close(fd);
-	}
-	if (folder_fd != -1)
-		close(folder_fd);
-	free(temporary);
-	free(copy);
+	explicit_bzero(line, strlen(line));
+	free(line);
 	return result;
 }

@@ -4,6 +4,7 @@
 #include "probe/conf/token.h"
 
 #include "proto/base/credential_file.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
@@ -88,7 +89,7 @@ static ssize_t read_file(
 		return -1;
 	}
 	if (check_file(fd, what, path, file.forbidden, why) == 0) {
-		n = read(fd, text, room - 1);
+		n = file_read_secret(fd, text, room - 1);
 		if (n == -1)
 			snprintf(why, TOKEN_WHY_SIZE, "%s %s: %s", what, path, strerror(errno));
 		else if ((n = input_decode_secret(text, (size_t)n, room, &wrong)) == -1)

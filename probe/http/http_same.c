@@ -47,6 +47,7 @@ static void take_json(struct check *check, const char *text, size_t n, const cha
 	bool parsed = strchr("\"[{", *found.text) != NULL && found.size_bytes <= TREE_MAX_BYTES;
 	json_t *value =
 		parsed ? json_loadb(found.text, found.size_bytes, JSON_DECODE_ANY, NULL) : NULL;
+	/* Not dump_json(): the digest must equal that of released probes. */
 	char *sorted = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);
 	if (json_is_string(value))
 		same_take(check, json_string_value(value), json_string_length(value));

@@ -10,6 +10,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/http_request.h"
 #include "proto/link/preface.h"
 #include "proto/link/thin_stream.h"
 #include "proto/proxy/proxy.h"
@@ -137,6 +138,18 @@ int dial_set(CURL *easy, const struct dial_config *config, const char *address, 
 	if (c->proxy) /* otherwise libcurl uses that of the environment */
 		proxy_set(easy, c->proxy, config->proxy_password);
 	return 0;
+}
+
+struct curl_slist *dial_post(CURL *easy, const char *body, struct http_response *response)
+{
+	struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
+	CURL_SET(easy, HTTPHEADER, headers);
+	CURL_SET(easy, HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	CURL_SET(easy, FORBID_REUSE, 1L);
+	CURL_SET(easy, USERAGENT, "quorate-probe/" QUORATE_VERSION);
+	CURL_SET(easy, POSTFIELDS, body);
+	http_response_attach(easy, response);
+	return headers;
 }
 
 const char *dial_error(CURLcode code, const char *says)

@@ -33,6 +33,9 @@ struct dial_config { /* borrowed as long as the connection exists */
 struct curl_slist;
 MUST_CHECK int dial_set(CURL *easy, const struct dial_config *config, const char *address,
 	const char *path, struct curl_slist **scratch);
+/* Makes EASY a POST of the JSON text BODY. BODY and RESPONSE are borrowed. Returns the headers, which the caller frees after EASY. */
+struct http_response;
+struct curl_slist *dial_post(CURL *easy, const char *body, struct http_response *response);
 /* Explains the error CODE for people. SAYS is the content of CURLOPT_ERRORBUFFER. The text never
  * has a secret. */
 const char *dial_error(CURLcode code, const char *says);

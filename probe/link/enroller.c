@@ -3,11 +3,12 @@
 
 #include "probe/link/agent.h"
 #include "probe/link/dial.h"
-#include "proto/base/buf.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/http_request.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,16 +35,10 @@ struct enroller {
 	CURL *easy;
 	struct curl_slist *scratch, *headers;
 	char *body;
-	struct buf response;
-	char error[CURL_ERROR_SIZE];
+	struct http_response response;
 };
 
 /* ---- one request */
-
-static size_t on_data(char *data, size_t size, size_t n, void *arg)
-{
-	return buf_add(arg, data, size * n) ? 0 : size * n;
-}
 
 static const char *address(const struct enroller *en)
 {
@@ -55,30 +50,20 @@ static const char *address(const struct enroller *en)
 static void request_begin(struct enroller *en, const char *path, json_t *body, int64_t timeout_ms)
 {
 	en->easy = curl_easy_init();
-	en->body = json_dumps(body, JSON_COMPACT);
+	en->body = dump_json(body, JSON_COMPACT);
 	json_decref(body);
 	ensure(en->easy && en->body);
-	en->error[0] = 0;
-	buf_reset(&en->response);
 	if (dial_set(en->easy, &en->dial, address(en), path, &en->scratch))
 		curl_easy_setopt(
 			en->easy, CURLOPT_URL, NULL); /* so the request fails without being sent */
-	en->headers = curl_slist_append(NULL, "Content-Type: application/json");
-	curl_easy_setopt(en->easy, CURLOPT_HTTPHEADER, en->headers);
-	curl_easy_setopt(en->easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	curl_easy_setopt(en->easy, CURLOPT_FORBID_REUSE, 1L);
-	curl_easy_setopt(en->easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
-	curl_easy_setopt(en->easy, CURLOPT_POSTFIELDS, en->body);
-	curl_easy_setopt(en->easy, CURLOPT_WRITEFUNCTION, on_data);
-	curl_easy_setopt(en->easy, CURLOPT_WRITEDATA, &en->response);
-	curl_easy_setopt(en->easy, CURLOPT_ERRORBUFFER, en->error);
-	curl_easy_setopt(en->easy, CURLOPT_USERAGENT, "quorate-probe/" QUORATE_VERSION);
+	en->headers = dial_post(en->easy, en->body, &en->response);
+	CURL_SET(en->easy, TIMEOUT_MS, (long)timeout_ms);
 }
 
 /* Returns the HTTP status, or 0 if there was no response. WHY describes a failure. */
 static long request_end(struct enroller *en, CURLcode code, char why[TOKEN_WHY_SIZE])
 {
-	json_t *json = json_loads(buf_text(&en->response), 0, NULL);
+	json_t *json = json_loads(buf_text(&en->response.body), 0, NULL);
 	const char *detail = json_string_value(json_object_get(json, "detail"));
 	long status = 0;
 	if (code == CURLE_OK) {
@@ -86,7 +71,7 @@ static long request_end(struct enroller *en, CURLcode code, char why[TOKEN_WHY_S
 		snprintf(why, TOKEN_WHY_SIZE, "%.400s (status %ld)",
 			detail ? detail : "no reason given", status);
 	} else {
-		snprintf(why, TOKEN_WHY_SIZE, "%s", dial_error(code, en->error));
+		snprintf(why, TOKEN_WHY_SIZE, "%s", dial_error(code, en->response.error));
 	}
 	json_decref(json);
 	curl_easy_cleanup(en->easy);
@@ -162,7 +147,7 @@ struct enroller *enroller_new(struct loop *loop, const struct enrolment *e,
 		.password = password,
 		.dial = {.coordinator = door, .proxy_password = password},
 		.cl = curl_loop_new(loop)};
-	buf_init(&en->response, RESPONSE_MAX_BYTES);
+	buf_init(&en->response.body, RESPONSE_MAX_BYTES);
 	timer_init(&en->timer, loop, attempt_cb, en);
 	timer_set(&en->timer, 0);
 	return en;
@@ -206,7 +191,7 @@ void enroller_leave(struct enroller *en)
 		leave(en);
 	timer_clear(&en->timer);
 	curl_loop_free(en->cl);
-	buf_clear(&en->response);
+	buf_clear(&en->response.body);
 	token_free(en->password);
 	free(en);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "probe/net/hosts_cache.h"
 
+#include "proto/base/file.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -12,21 +14,6 @@ bool file_is_unchanged(const struct stat *a, const struct stat *b)
 	       a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
 }
 
-static bool read_whole(struct buf *text, const char *path)
-{
-	char line[1024];
-	FILE *f = fopen(path, "re");
-	bool ok = f != NULL;
-	buf_clear(text);
-	buf_init(text, KEPT_MAX_BYTES);
-	while (ok && fgets(line, sizeof(line), f) != NULL)
-		ok = buf_add(text, line, strlen(line)) == 0;
-	ok = ok && ferror(f) == 0;
-	if (f != NULL)
-		fclose(f);
-	return ok;
-}
-
 bool hosts_cache_may_have(struct hosts_cache *c, const char *path, const char *host)
 {
 	struct stat now;
@@ -34,7 +21,9 @@ bool hosts_cache_may_have(struct hosts_cache *c, const char *path, const char *h
 		return true;
 	if (!c->is_whole || !file_is_unchanged(&now, &c->seen)) {
 		c->seen = now;
-		c->is_whole = read_whole(&c->text, path);
+		buf_clear(&c->text);
+		buf_init(&c->text, KEPT_MAX_BYTES);
+		c->is_whole = file_read(path, 0, &c->text) == 0;
 	}
 	return !c->is_whole || strcasestr(buf_text(&c->text), host) != NULL;
 }

@@ -2,6 +2,7 @@
 #include "proto/base/secret.h"
 
 #include "proto/base/credential_file.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 
 #include <errno.h>
@@ -30,7 +31,7 @@ int secret_load(const char *path, char *out, size_t size, char *why, size_t why_
 		snprintf(why, why_size, "%s is not private: chmod 600 it", path);
 		goto fail;
 	}
-	ssize_t n = read(fd, out, size - 1);
+	ssize_t n = file_read_secret(fd, out, size - 1);
 	if (n == -1) {
 		snprintf(why, why_size, "%s: %s", path, strerrordesc_np(errno));
 		goto fail;

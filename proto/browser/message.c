@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "proto/browser/message.h"
 
+#include "proto/base/dump.h"
 #include "proto/base/image.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
@@ -229,7 +230,7 @@ int browser_message_send(int fd, const struct browser_message *m, int passed_fd)
 		return send_packet(
 			fd, (char)m->type, m->picture.jpeg, m->picture.size_bytes, passed_fd);
 	json_t *tree = schema_encode(schema_of(m->type), SCHEMA_WIRE, &m->order);
-	char *text = json_dumps(tree, JSON_COMPACT);
+	char *text = dump_json(tree, JSON_COMPACT);
 	ensure(text != NULL);
 	int status = send_packet(fd, (char)m->type, text, strlen(text), passed_fd), error = errno;
 	explicit_bzero(text, strlen(text));

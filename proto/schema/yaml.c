@@ -2,12 +2,12 @@
 /* Reads YAML files: bytes, encoding and documents. yaml_value.c reads the values in a document. */
 #include "proto/schema/yaml.h"
 #include "proto/base/buf.h"
+#include "proto/base/file.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/schema/yaml_internal.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -183,42 +183,25 @@ int yaml_load_foreign(const char *name, const char *text, size_t size_bytes, str
 	return take_one(load(name, text, size_bytes, &one, error), out);
 }
 
-/* Reads FD to its end, but at most one byte more than is accepted. Returns 0, or -1 with errno. */
-static int read_all(int fd, struct buf *into)
-{
-	char part[16384];
-
-	while (into->size_bytes <= YAML_MAX_BYTES) {
-		ssize_t n = read(fd, part, sizeof(part));
-
-		if (n == -1 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return (int)n;
-		if (buf_add(into, part, (size_t)n) == -1)
-			break;
-	}
-	return 0;
-}
-
 static int load_file(const char *path, struct taker *to, struct yaml_error *error)
 {
 	bool standard_input = strcmp(path, "-") == 0;
 	const char *name = standard_input ? "standard input" : path;
 	struct buf text;
-	int fd, result = -1;
+	int result;
 
 	*error = (struct yaml_error){.line = 0};
 	snprintf(error->file, sizeof(error->file), "%s", name);
-	buf_init(&text, YAML_MAX_BYTES + 65536);
-	fd = standard_input ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
-	if (fd == -1 || read_all(fd, &text) == -1)
+	buf_init(&text, YAML_MAX_BYTES);
+	result = standard_input ? file_read_fd(STDIN_FILENO, &text) : file_read(path, 0, &text);
+	if (result == -1 && errno == EFBIG)
+		snprintf(error->message, sizeof(error->message), "larger than %d MiB",
+			YAML_MAX_BYTES >> 20);
+	else if (result == -1)
 		snprintf(error->message, sizeof(error->message), "cannot be read: %s",
 			strerror(errno));
 	else
 		result = load(name, buf_text(&text), text.size_bytes, to, error);
-	if (fd > STDIN_FILENO)
-		close(fd);
 	buf_clear(&text);
 	return result;
 }

@@ -3,6 +3,7 @@
 #include "coordinator/api/overview/row.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -45,7 +46,7 @@ static bool needs_escapes(const char *text)
 static void put_escaped(struct buf *out, const char *text)
 {
 	json_t *string = json_string(text);
-	char *quoted = json_dumps(string, JSON_ENCODE_ANY);
+	char *quoted = dump_json(string, JSON_ENCODE_ANY);
 
 	ensure(quoted);
 	put(out, quoted);

@@ -3,6 +3,7 @@
 
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/html.h"
 #include "proto/base/mem.h"
@@ -207,7 +208,7 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 	json_t *message = json_pack("{s:s, s:o}", "type",
 		event_type_names[is_in_state(alert, ALERT_CLOSED) ? EVENT_CLOSED : EVENT_OPENED],
 		"data", bulletin_with_zone(alert, page->registry));
-	char *body = json_dumps(message, JSON_COMPACT);
+	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	struct bulletin *b = bulletin_new(body, &how);
 	free(body);

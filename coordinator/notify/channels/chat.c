@@ -7,6 +7,7 @@
 
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/webhook.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -185,7 +186,7 @@ static struct delivery *chat_start(
 	json_t *message = chat->kind->message(text);
 	struct post post = {.url = url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
-		.body = json_dumps(message, JSON_COMPACT),
+		.body = dump_json(message, JSON_COMPACT),
 		.timeout_ms = m->timeout_ms,
 		.judge = chat_judge};
 	ensure(post.body);

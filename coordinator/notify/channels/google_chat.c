@@ -4,6 +4,7 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -67,7 +68,7 @@ static char *make_body(const struct bulletin *bulletin)
 	if (is_in_thread(bulletin))
 		json_object_set_new(
 			message, "thread", json_pack("{s:s}", "threadKey", bulletin->case_id));
-	char *body = json_dumps(message, JSON_COMPACT);
+	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	json_decref(message);
 	free(text);

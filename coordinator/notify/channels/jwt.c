@@ -2,6 +2,7 @@
 #include "coordinator/notify/channels/jwt.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 
@@ -75,7 +76,7 @@ char *jwt_assertion(EVP_PKEY *key, json_t *claims)
 	int64_t now_s = clock_wall_ms() / 1000;
 	json_object_set_new(claims, "iat", json_integer(now_s));
 	json_object_set_new(claims, "exp", json_integer(now_s + ASSERTION_S));
-	char *text = json_dumps(claims, JSON_COMPACT);
+	char *text = dump_json(claims, JSON_COMPACT);
 	ensure(text);
 	/* An organization supplies the key, so a failure must not abort: the server rejects the empty signature. */
 	char *first = encode(head, strlen(head)), *second = encode(text, strlen(text)),

@@ -7,6 +7,7 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
+#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
@@ -120,7 +121,7 @@ static struct delivery *line_start(
 		post_header(headers, mem_printf("Authorization: Bearer %s", line->options->token));
 	struct post post = {.url = url,
 		.headers = post_header(headers, make_retry_key(m->key)),
-		.body = json_dumps(message, JSON_COMPACT),
+		.body = dump_json(message, JSON_COMPACT),
 		.timeout_ms = m->timeout_ms,
 		.judge = line_judge};
 	ensure(post.body);

@@ -8,6 +8,7 @@
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/jwt.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -260,7 +261,7 @@ static struct delivery *lineworks_start(
 	*d = (struct delivery){.lineworks = l,
 		.curl = l->curl,
 		.url = mem_strdup(l->url),
-		.body = json_dumps(message, JSON_COMPACT),
+		.body = dump_json(message, JSON_COMPACT),
 		.token = l->token ? mem_strdup(l->token) : NULL,
 		.timeout_ms = m->timeout_ms,
 		.done = done,

@@ -9,6 +9,7 @@
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/urgency.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -139,7 +140,7 @@ static char *make_body(const char *topic, const struct bulletin *bulletin)
 		json_object_set_new(message, "actions",
 			json_pack("[{s:s, s:s, s:s}]", "action", "view", "label",
 				bulletin->ack_label, "url", bulletin->ack_url));
-	char *body = json_dumps(message, JSON_COMPACT);
+	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	json_decref(message);
 	free(text);

@@ -5,6 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
+#include "proto/http_request.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -143,36 +144,20 @@ int post_check_url(const void *value, const char **why)
 
 /* ---- an attempt */
 
-#define SET(easy, option, value)                                                                   \
-	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
-
 static void set_options(struct delivery *d, const struct post *post)
 {
-	CURL *easy = d->easy;
+	CURL *easy = d->easy = http_request_new(
+		&(struct http_request){.url = post->url, .headers = d->headers, .body = d->body});
 	int64_t connect_ms = post->timeout_ms < CONNECT_MAX_MS ? post->timeout_ms : CONNECT_MAX_MS;
-	SET(easy, URL, post->url);
-	if (d->body) {
-		SET(easy, POST, 1L);
-		SET(easy, POSTFIELDS, d->body);
-		SET(easy, POSTFIELDSIZE_LARGE, (curl_off_t)strlen(d->body));
-	}
 	if (post->method)
-		SET(easy, CUSTOMREQUEST, post->method);
-	SET(easy, HTTPHEADER, d->headers);
-	SET(easy, USERAGENT, "quorate/" QUORATE_VERSION);
-	SET(easy, PROTOCOLS_STR, "http,https");
-	SET(easy, FOLLOWLOCATION, 0L);
-	SET(easy, NOSIGNAL, 1L);
-	SET(easy, CONNECTTIMEOUT_MS, (long)connect_ms);
-	SET(easy, WRITEFUNCTION, on_answer);
-	SET(easy, WRITEDATA, d);
-	/* Debian's default CAPATH switches curl's cache of parsed authorities off (95 ms of CPU per
-	 * connection). */
-	SET(easy, CAPATH, NULL);
+		CURL_SET(easy, CUSTOMREQUEST, post->method);
+	CURL_SET(easy, CONNECTTIMEOUT_MS, (long)connect_ms);
+	CURL_SET(easy, WRITEFUNCTION, on_answer);
+	CURL_SET(easy, WRITEDATA, d);
 	if (post->signer) {
-		SET(easy, AWS_SIGV4, post->signer);
-		SET(easy, USERNAME, post->user);
-		SET(easy, PASSWORD, post->password);
+		CURL_SET(easy, AWS_SIGV4, post->signer);
+		CURL_SET(easy, USERNAME, post->user);
+		CURL_SET(easy, PASSWORD, post->password);
 	}
 }
 
@@ -181,8 +166,6 @@ struct delivery *post_start(
 {
 	struct delivery *d = mem_alloc(sizeof(*d));
 	d->curl = curl;
-	d->easy = curl_easy_init();
-	ensure(d->easy);
 	d->headers =
 		post->signer ? post->headers : post_header(post->headers, mem_strdup("Expect:"));
 	d->body = post->body;

@@ -6,6 +6,7 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
+#include "proto/http_request.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -37,9 +38,6 @@ static const char *const mechanisms[][4] = {[AUTH_AUTO] = {AUTH_USUAL, "AUTH=GSS
 	[AUTH_GSSAPI] = {"AUTH=GSSAPI"}};
 static const char *const mechanisms_without_ticket[] = {AUTH_USUAL, NULL};
 static const char *const mechanisms_for_token[] = {"AUTH=XOAUTH2", NULL};
-
-#define SET(easy, option, value)                                                                   \
-	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
 
 /* The thread alone uses the handles and the members below `stop` until it has ended. */
 struct smtp_session {
@@ -220,7 +218,7 @@ static void transfer(void *arg)
 	while (has_no_mechanism(d) && d->mechanisms[1] && !atomic_load(&d->stop)) {
 		curl_multi_remove_handle(d->multi, d->easy);
 		d->mechanisms++;
-		SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
+		CURL_SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
 		d->code = perform(d);
 	}
 	(void)curl_easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &d->status);
@@ -322,18 +320,18 @@ static void on_end(void *arg)
 
 static void set_server(CURL *easy, const struct submission *s)
 {
-	SET(easy, URL, s->url);
-	SET(easy, PROTOCOLS_STR, "smtp,smtps");
-	SET(easy, USE_SSL, (long)(s->tls ? CURLUSESSL_ALL : CURLUSESSL_NONE));
+	CURL_SET(easy, URL, s->url);
+	CURL_SET(easy, PROTOCOLS_STR, "smtp,smtps");
+	CURL_SET(easy, USE_SSL, (long)(s->tls ? CURLUSESSL_ALL : CURLUSESSL_NONE));
 	if (s->ca_file) {
-		SET(easy, CAINFO, s->ca_file);
-		SET(easy, CAPATH, NULL);
+		CURL_SET(easy, CAINFO, s->ca_file);
+		CURL_SET(easy, CAPATH, NULL);
 	}
-	SET(easy, PROXY, "");
-	SET(easy, NOSIGNAL, 1L);
-	SET(easy, QUICK_EXIT, 1L); /* a cancelled attempt does not wait for a name server */
-	SET(easy, CONNECTTIMEOUT_MS, (long)s->timeout_ms);
-	SET(easy, TIMEOUT_MS, (long)(s->timeout_ms + ANSWER_MS));
+	CURL_SET(easy, PROXY, "");
+	CURL_SET(easy, NOSIGNAL, 1L);
+	CURL_SET(easy, QUICK_EXIT, 1L); /* a cancelled attempt does not wait for a name server */
+	CURL_SET(easy, CONNECTTIMEOUT_MS, (long)s->timeout_ms);
+	CURL_SET(easy, TIMEOUT_MS, (long)(s->timeout_ms + ANSWER_MS));
 }
 
 static void set_login(struct smtp_session *d, const struct submission *s)
@@ -346,12 +344,12 @@ static void set_login(struct smtp_session *d, const struct submission *s)
 		d->mechanisms = mechanisms[s->auth];
 	if (!s->user)
 		return;
-	SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
-	SET(d->easy, USERNAME, s->user);
+	CURL_SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
+	CURL_SET(d->easy, USERNAME, s->user);
 	if (s->token)
-		SET(d->easy, XOAUTH2_BEARER, s->token);
+		CURL_SET(d->easy, XOAUTH2_BEARER, s->token);
 	else
-		SET(d->easy, PASSWORD, s->password);
+		CURL_SET(d->easy, PASSWORD, s->password);
 }
 
 /* One recipient that does not exist must not keep the mail from the others. */
@@ -363,22 +361,22 @@ static void set_mail(struct smtp_session *d, const struct submission *s)
 		d->to = curl_slist_append(d->to, s->to->item[i].address);
 		ensure(d->to);
 	}
-	SET(d->easy, MAIL_FROM, s->from);
-	SET(d->easy, MAIL_RCPT, d->to);
-	SET(d->easy, MAIL_RCPT_ALLLOWFAILS, 1L);
-	SET(d->easy, UPLOAD, 1L);
-	SET(d->easy, INFILESIZE_LARGE, (curl_off_t)d->size_bytes);
-	SET(d->easy, READFUNCTION, read_mail);
-	SET(d->easy, READDATA, d);
-	SET(d->easy, OPENSOCKETFUNCTION, open_socket);
-	SET(d->easy, OPENSOCKETDATA, d);
-	SET(d->easy, CLOSESOCKETFUNCTION, close_socket);
-	SET(d->easy, CLOSESOCKETDATA, d);
-	SET(d->easy, HEADERFUNCTION, on_answer);
-	SET(d->easy, HEADERDATA, d);
-	SET(d->easy, DEBUGFUNCTION, on_trace);
-	SET(d->easy, DEBUGDATA, d);
-	SET(d->easy, VERBOSE, 1L);
+	CURL_SET(d->easy, MAIL_FROM, s->from);
+	CURL_SET(d->easy, MAIL_RCPT, d->to);
+	CURL_SET(d->easy, MAIL_RCPT_ALLLOWFAILS, 1L);
+	CURL_SET(d->easy, UPLOAD, 1L);
+	CURL_SET(d->easy, INFILESIZE_LARGE, (curl_off_t)d->size_bytes);
+	CURL_SET(d->easy, READFUNCTION, read_mail);
+	CURL_SET(d->easy, READDATA, d);
+	CURL_SET(d->easy, OPENSOCKETFUNCTION, open_socket);
+	CURL_SET(d->easy, OPENSOCKETDATA, d);
+	CURL_SET(d->easy, CLOSESOCKETFUNCTION, close_socket);
+	CURL_SET(d->easy, CLOSESOCKETDATA, d);
+	CURL_SET(d->easy, HEADERFUNCTION, on_answer);
+	CURL_SET(d->easy, HEADERDATA, d);
+	CURL_SET(d->easy, DEBUGFUNCTION, on_trace);
+	CURL_SET(d->easy, DEBUGDATA, d);
+	CURL_SET(d->easy, VERBOSE, 1L);
 }
 
 static bool permits(void *policy, const struct sockaddr *address)

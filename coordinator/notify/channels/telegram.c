@@ -8,6 +8,7 @@
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
 #include "coordinator/notify/channels/urgency.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"
@@ -175,7 +176,7 @@ static char *make_body(const struct telegram_options *o, const struct bulletin *
 		urgency_of(bulletin) < URGENCY_NOTICE);
 	if (o->topic > 0)
 		json_object_set_new(message, "message_thread_id", json_integer(o->topic));
-	char *body = json_dumps(message, JSON_COMPACT);
+	char *body = dump_json(message, JSON_COMPACT);
 	ensure(body);
 	json_decref(message);
 	free(text);

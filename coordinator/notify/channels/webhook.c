@@ -10,6 +10,7 @@
 #include "coordinator/notify/channels/signature.h"
 #include "coordinator/explain/bulletin.h"
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
@@ -152,7 +153,7 @@ static char *add_text(const char *body)
 	bulletin->repeated = NULL; /* the receiver knows this from the message's id */
 	char *words = bulletin_text(bulletin);
 	json_t *text = json_string(words);
-	char *quoted = json_dumps(text, JSON_ENCODE_ANY);
+	char *quoted = dump_json(text, JSON_ENCODE_ANY);
 	size_t size_bytes = strlen(body);
 	ensure(quoted && size_bytes > 2 && body[size_bytes - 1] == '}');
 	char *out = mem_printf("%.*s,\"text\":%s}", (int)size_bytes - 1, body, quoted);

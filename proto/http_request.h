@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MIT
+/* The options of libcurl that all of our own HTTP requests share. Checks and SMTP set theirs. */
+#ifndef QUORATE_PROTO_HTTP_REQUEST_H
+#define QUORATE_PROTO_HTTP_REQUEST_H
+
+#include "proto/base/buf.h"
+#include "proto/base/mem.h"
+
+#include <curl/curl.h>
+#include <stdbool.h>
+
+#define CURL_SET(easy, option, value)                                                              \
+	ensure(curl_easy_setopt((easy), CURLOPT_##option, (value)) == CURLE_OK)
+
+struct http_response {
+	struct buf body; /* the caller sets its limit; beyond it, the result is CURLE_WRITE_ERROR */
+	char error[CURL_ERROR_SIZE];
+};
+
+/* Only the URL is required. */
+struct http_request {
+	const char *url;
+	bool https_only;
+	const char *ca_file; /* replaces the trusted certificates of the system */
+	/* These are borrowed until the transfer ends. */
+	struct curl_slist *headers;
+	const char *body;               /* makes it a POST */
+	struct http_response *response; /* NULL: the caller sets CURLOPT_WRITEFUNCTION */
+};
+
+/* A handle for curl_loop_start_within(), which the caller frees. Redirects are not followed. */
+CURL *http_request_new(const struct http_request *request);
+/* Empties RESPONSE, and lets EASY write to it. */
+void http_response_attach(CURL *easy, struct http_response *response);
+/* Describes CODE, which is not CURLE_OK. */
+const char *http_response_error(const struct http_response *response, CURLcode code);
+
+#endif
