@@ -97,6 +97,7 @@ struct registered *find_monitor(struct api_request *r);
  */
 json_t *monitor_input(struct registry *registry, const char *scope, const json_t *in,
 	const struct monitor *stored, const char *path, struct problems *problems);
+bool monitor_input_has_redacted(const json_t *in);
 
 /* ---- monitor_defaults.c */
 /* TAKE with the defaults of its organization where it says nothing; takes it. A new reference. */

@@ -431,7 +431,7 @@ static void set_organization(const char *scope, json_t *out, const struct monito
 	free(words);
 }
 
-static bool has_redacted(const json_t *in)
+bool monitor_input_has_redacted(const json_t *in)
 {
 	const char *name;
 	json_t *value;
@@ -440,10 +440,10 @@ static bool has_redacted(const json_t *in)
 	if (json_is_string(in))
 		return strcmp(json_string_value(in), REDACTED) == 0;
 	json_array_foreach (in, i, value)
-		if (has_redacted(value))
+		if (monitor_input_has_redacted(value))
 			return true;
 	json_object_foreach ((json_t *)(uintptr_t)in, name, value)
-		if (has_redacted(value))
+		if (monitor_input_has_redacted(value))
 			return true;
 	return false;
 }
@@ -463,7 +463,7 @@ static json_t *restore_from(const json_t *in, const struct monitor *stored)
 json_t *monitor_input(struct registry *registry, const char *scope, const json_t *in,
 	const struct monitor *stored, const char *path, struct problems *problems)
 {
-	bool redacted = has_redacted(in);
+	bool redacted = monitor_input_has_redacted(in);
 	json_t *restored =
 		redacted ? restore_from(in, stored) : json_incref((json_t *)(uintptr_t)in);
 	json_t *out = json_is_object(restored) ? json_copy(restored) : json_incref(restored);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * POST /api/v1/trial: what probes see of a monitor before it is registered; and POST /api/v1/monitors/{monitor}/check: what they see
+ * POST /api/v1/trial and /monitors/{monitor}/trial: what probes see of a monitor before it is saved; and POST /api/v1/monitors/{monitor}/check: what they see
  * of a registered one at this moment. The answer comes when all of them have answered, or when they have had the time for it.
  */
 #include "coordinator/api/handlers.h"
@@ -14,6 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 #include "proto/result_text.h"
 #include "quorate/limits.h"
 
@@ -203,6 +204,69 @@ static void handle_monitor_check(struct api_request *r)
 		begin(r, language == 1, plan);
 }
 
+/* The options that decide who receives the credentials of M, by their paths. A new reference. */
+static json_t *destination_of(const struct monitor *m)
+{
+	static const char *const paths[] = {"organization", "type", "target", "request.connect_to",
+		"request.proxy", "request.credential_hosts", "request.hosts",
+		"request.auth.token_url"};
+	json_t *whole = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL), *out = json_object();
+	json_t *urls = json_array(), *step;
+	size_t i;
+
+	for (i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+		const json_t *value = value_at(whole, paths[i]);
+		json_object_set_new(out, paths[i], value ? json_deep_copy(value) : json_null());
+	}
+	json_array_foreach (json_object_get(whole, "steps"), i, step)
+		if (json_object_get(step, "url"))
+			json_array_append(urls, json_object_get(step, "url"));
+	json_object_set_new(out, "steps", urls);
+	json_decref(whole);
+	return out;
+}
+
+/* Saving a new destination is in the audit log. A trial is not, so it must not send hidden credentials there. */
+static void check_destination(
+	const struct monitor *stored, const struct monitor *tried, struct problems *problems)
+{
+	json_t *before = destination_of(stored), *after = destination_of(tried), *value;
+	const char *path;
+
+	json_object_foreach (after, path, value)
+		if (!json_equal(value, json_object_get(before, path)))
+			problems_add(problems, path,
+				"a check sends hidden credentials only to the saved destination; "
+				"enter them again, or save this change first");
+	json_decref(before);
+	json_decref(after);
+}
+
+static void handle_monitor_trial(struct api_request *r)
+{
+	const struct registered *found;
+	struct problems problems = {0};
+	struct plan *plan;
+	json_t *input;
+	int language;
+
+	if (!query_enum(r, "lang", language_names, &language) || !(found = find_monitor(r)))
+		return;
+	input = monitor_input(
+		r->coordinator->registry, caller_scope(r), r->body, &found->m, "", &problems);
+	plan = plan_trial(r, input, &found->m.id, &problems);
+	if (!plan)
+		return;
+	if (monitor_input_has_redacted(r->body))
+		check_destination(&found->m, &plan->item[0].m, &problems);
+	if (problems.total) {
+		registry_plan_free(plan);
+		reply_invalid(r, &problems);
+		return;
+	}
+	begin(r, language == 1, plan);
+}
+
 static void handle_monitor_rehearsal(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
@@ -231,6 +295,13 @@ static const struct route routes[] = {
 		.statuses = "409 422 503",
 		.summary =
 			"Which alerts a monitor would have raised within the last week with these settings."},
+	{"POST", API_V1 "/monitors/{monitor}/trial", "tryMonitorChange", ROLE_EDITOR,
+		handle_monitor_trial, .by_organization = true, .query = "lang", .takes = "monitor",
+		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "trial",
+		.statuses = "409 422 503",
+		.summary =
+			"Checks a monitor once with these settings, and stores nothing. Redacted credentials are filled in as when "
+			"it is replaced, but only if their destination is unchanged."},
 	{"POST", API_V1 "/trial", "tryMonitor", ROLE_EDITOR, handle_trial, .by_organization = true,
 		.query = "lang", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES,
 		.gives = "trial", .statuses = "422 503",

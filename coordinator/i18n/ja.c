@@ -229,6 +229,8 @@ const struct translation catalog_ja[] = {
 		"ほかの人が同じオブジェクトを変更中です。何も保存していません。もう一度お試しください"},
 	{"another request is changing the same monitor; nothing was stored: try again",
 		"ほかの人が同じモニターを変更中です。何も保存していません。もう一度お試しください"},
+	{"a check sends hidden credentials only to the saved destination; enter them again, or save this change first",
+		"非表示の認証情報は、保存済みの送信先にのみ送信されます。認証情報を再入力するか、先にこの変更を保存してください"},
 	{"too many trials are running; try again in a few seconds",
 		"ほかの確認が進行中です。数秒後にもう一度お試しください"},
 	{"the monitor is not paused but disabled in its definition: set 'enabled' to true there",

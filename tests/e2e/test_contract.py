@@ -41,6 +41,7 @@ def use_monitors(lab: Lab, c: Coordinator) -> str:
     must("PUT", f"{V1}/monitors/shop", must("GET", f"{V1}/monitors/shop"))
     equal(len(must("POST", f"{V1}/trial", {"name": "new", "type": "http", "target": site.url}, timeout=30)["results"]), 3, "who has tried")
     equal(len(must("POST", f"{V1}/monitors/shop/check", timeout=30)["results"]), 3, "who has checked")
+    equal(len(must("POST", f"{V1}/monitors/shop/trial", must("GET", f"{V1}/monitors/shop"), timeout=30)["results"]), 3, "the results for a change")
     must("POST", f"{V1}/apply", {"monitors": [{"name": "spare", "type": "tcp", "target": "127.0.0.1:9", "enabled": False}]})
     must("POST", f"{V1}/apply", must("GET", f"{V1}/export"))
     must("POST", f"{V1}/yaml/parse", must("POST", f"{V1}/yaml/format", {"value": {"name": "shop"}}))

@@ -164,6 +164,60 @@ static void test_trials_with_secrets_are_audited(void **state UNUSED)
 	assert_null(strstr(client_body(&c), "rare-text"));
 }
 
+#define KEYED(type, host, key, request, more)                              \
+	"{\"name\":\"t\",\"" type "\":\"https://" host "/\",\"request\":{" \
+	"\"headers\":{\"X-Key\":\"" key "\"}" request "}" more "}"
+#define HIDDEN(request, more) KEYED("http", "a.example", "[redacted]", request, more)
+#define STEP(url)             ",\"steps\":[{\"name\":\"s\",\"url\":\"" url "\"}]"
+#define OAUTH(host) \
+	",\"auth\":{\"scheme\":\"oauth2\",\"user\":\"u\",\"password\":\"p\",\"token_url\":\"https://" host "/\"}"
+
+/* The kit has no fleet, so nothing is contacted. */
+static void test_hidden_credentials_keep_their_destination(void **state UNUSED)
+{
+	static const char plain[] = KEYED("http", "a.example", "rare-text", "", "");
+	static const struct {
+		const char *stored, *tried, *refused; /* the path of the error, or NULL */
+	} rows[] = {
+		{plain, HIDDEN("", ",\"expect\":{\"status\":204}"), NULL},
+		{plain, KEYED("http", "b.example", "typed", "", ""), NULL},
+		{plain, KEYED("http", "b.example", "[redacted]", "", ""), "target"},
+		{plain, KEYED("journey", "a.example", "[redacted]", "", STEP("/")), "type"},
+		{plain, HIDDEN("", ",\"organization\":\"acme\""), "organization"},
+		{plain, HIDDEN(",\"connect_to\":\"b.example:443\"", ""), "request.connect_to"},
+		{plain, HIDDEN(",\"proxy\":\"way\"", ""), "request.proxy"},
+		{plain, HIDDEN(",\"credential_hosts\":[\"b.example\"]", ""),
+			"request.credential_hosts"},
+		{KEYED("http", "a.example", "rare-text", OAUTH("a.example"), ""),
+			HIDDEN(OAUTH("b.example"), ""), "request.auth.token_url"},
+		{KEYED("browser", "a.example", "rare-text", "", ""),
+			KEYED("browser", "a.example", "[redacted]", ",\"hosts\":[\"b.example\"]", ""),
+			"request.hosts"},
+		{KEYED("journey", "a.example", "rare-text", "", STEP("/")),
+			KEYED("journey", "a.example", "[redacted]", "", STEP("https://b.example/")),
+			"steps"},
+	};
+	const char *path = "/api/v1/monitors/t/trial";
+	struct holder acme = new_key(ACME);
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		char error[160];
+
+		expect_status(201, ask("POST", "/api/v1/monitors", rows[i].stored));
+		expect_status(403, ask_as(ROLE_RESPONDER, "POST", path, "", rows[i].tried));
+		expect_status(404, ask_by(&acme, "POST", path, rows[i].tried));
+		expect_status(rows[i].refused ? 422 : 200,
+			ask_as(ROLE_EDITOR, "POST", path, "", rows[i].tried));
+		assert_null(strstr(client_body(&c), "rare-text"));
+		if (rows[i].refused) {
+			snprintf(error, sizeof(error), "\"%s\",\"message\":\"a check sends hidden",
+				rows[i].refused);
+			expect_in_body(error);
+		}
+		expect_status(204, ask("DELETE", "/api/v1/monitors/t", NULL));
+	}
+}
+
 /* ---- shares */
 
 /* The cookie that a released version has set. */
@@ -318,6 +372,7 @@ int main(void)
 		TEST(test_request_in_progress_ends_with_its_key),
 		TEST(test_key_does_not_outlive_its_creator),
 		TEST(test_trials_with_secrets_are_audited),
+		TEST(test_hidden_credentials_keep_their_destination),
 		TEST(test_sessions_have_a_limit),
 		TEST(test_log_outs_have_a_limit),
 		TEST(test_streams_are_shared),

@@ -140,6 +140,7 @@ static const struct sample samples[] = {
 	{"createStatusPreview", STORES_NOTHING, "status-previews", PAGE("new", "Shop")},
 	{"checkMonitor", STORES_NOTHING, "monitors/shop/check"},
 	{"tryMonitor", STORES_NOTHING, "trial", NEW_MONITOR},
+	{"tryMonitorChange", STORES_NOTHING, "monitors/shop/trial", SHOP},
 	{"rehearseMonitor", STORES_NOTHING, "monitors/shop/rehearsal", SHOP},
 	{"dryRunMonitor", STORES_NOTHING, "monitors/shop/dry-run", SHOP},
 	{"parseYaml", STORES_NOTHING, "yaml/parse", "{\"text\":\"a: 1\"}"},
