@@ -219,8 +219,10 @@ static json_t *destination_of(const struct monitor *m)
 		json_object_set_new(out, paths[i], value ? json_deep_copy(value) : json_null());
 	}
 	json_array_foreach (json_object_get(whole, "steps"), i, step)
-		if (json_object_get(step, "url"))
-			json_array_append(urls, json_object_get(step, "url"));
+		if (json_object_get(step, "url")) /* a step gets its credentials by name */
+			json_array_append_new(
+				urls, json_pack("[O?, O]", json_object_get(step, "name"),
+					      json_object_get(step, "url")));
 	json_object_set_new(out, "steps", urls);
 	json_decref(whole);
 	return out;

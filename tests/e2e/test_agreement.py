@@ -9,7 +9,7 @@ import re
 import signal
 import subprocess
 
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, press
 from lab import BUILD, PEERS, REGIONS, Child, check, equal, free_port, patient, wait_for, write
 from names import Unbound
 from needs import needs
@@ -389,8 +389,7 @@ def test_agreement_dashboard(lab):
 
     browser.open(f"http://127.0.0.1:{c.port}/monitors/{monitor}/edit")
     fill(browser, "Target", cdn.url("/random"))
-    open_details(browser, "Expected result")
-    press(browser, "Check now")
+    press(browser, "Run check")
     browser.wait_text("main", "it may change too often to be compared", 60)
     look(browser, "agreement-trial")
 

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: MIT
-"""The monitor editor and the page of files in Chromium, and the operations of the API behind them. No probe runs, so no target is contacted."""
+"""The monitor editor and the page of files in Chromium, and the operations of the API behind them. All targets are on loopback."""
 import os
 
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, press
 from lab import Lab, check, equal, read, wait_for, write
 from needs import needs
+from peers import Site
 from test_dashboard import ENTER, log_in, look
-from ui_editor import create_each_type, edit_monitor, save, visit
+from ui_editor import add_option, create_each_type, edit_monitor, fill_all, labels, save, visit
 
 V1 = "/api/v1"
 RICH = {
@@ -49,14 +50,23 @@ def test_editor_types(lab: Lab) -> None:
     equal(browser.messages(), [], "errors in the browser")
 
     visit(browser, "/new")
+    browser.wait_text(".types", "Website or API (http)")
+    check("_type_" not in browser.text(".types"), f"a type lacks its title or explanation: {browser.text('.types')}")
+    look(browser, "editor-types")
     for kind in ("tls", "udp", "grpc", "ntp"):
-        fill(browser, "A URL or host, or rows of a spreadsheet", f"{kind}://127.0.0.1:9")
-        browser.type("#what", ENTER)
-        browser.wait_text(".types [aria-pressed=true]", kind)
-        wait_for(lambda: value_of(browser, "Target") == "127.0.0.1:9", f"the target of {kind}")
-    press(browser, "websocket", ".types")
+        browser.type("#what", f"{kind}://127.0.0.1:9{ENTER}")
+        wait_for(lambda: (value_of(browser, "Type"), value_of(browser, "Target")) == (kind, "127.0.0.1:9"), f"the form of {kind}")
+        press(browser, "Discard my changes")
+    browser.messages()  # a UDP check without a payload is rejected
+
+    browser.type("#what", f"https://127.0.0.1:9/{ENTER}")
+    fill_all(browser, {"Name": "shop", "Method": "HEAD"})
+    fill(browser, "Type", "websocket")
     wait_for(lambda: value_of(browser, "Target") == "wss://127.0.0.1:9/", "the target for another type")
-    look(browser, "editor-new")
+    equal((value_of(browser, "Name"), value_of(browser, "Method")), ("shop", None), "the entries for another type")
+    fill(browser, "Type", "http")
+    wait_for(lambda: value_of(browser, "Method") == "HEAD", "the option of the first type")
+    press(browser, "Discard my changes")
     fill(browser, "A URL or host, or rows of a spreadsheet", "a\ttls://127.0.0.1\nb\tntp://127.0.0.1")
     browser.type("#what", ENTER)
     browser.wait_text("main", "Create 2 monitors")
@@ -78,22 +88,18 @@ def test_editor_keeps(lab: Lab) -> None:
     edit_monitor(browser, shop, {})
     equal(definition(c, shop), before, "the monitor after saving it unchanged")
     browser.wait_text("p.source", "“git”")
-    edit_monitor(browser, shop, {"Request/Password": "typed", "User": "bob", "Password": ""})
+    edit_monitor(browser, shop, {"Authentication/Password": "typed", "User": "bob", "Password": ""})
     equal(differences(), ["request.auth.user"], "the changes after a password was typed and erased")
 
-    fill(browser, "Interval", "1ms")
-    open_details(browser, "Regions and quorum")
-    fill(browser, "Seats", "many")
-    open_details(browser, "Regions and quorum")
+    fill_all(browser, {"Interval": "1ms", "Confirmation rounds": "many"})
     press(browser, "Save")
     wait_for(lambda: browser.run("return [...document.querySelectorAll('[aria-invalid=true]')].filter((x) => x.checkVisibility()).length") == 2,
-             "both errors at their fields, also in the folded part")
-    equal(browser.text(".fields > [role=alert]"), "", "errors above the form")
+             "both errors at their fields")
+    equal(browser.text(".fields [role=alert]"), "", "errors without a field")
     browser.messages()
-    browser.run("document.querySelectorAll('.generated > details').forEach((x) => { x.open = true })")
     look(browser, "editor")
     fill(browser, "Interval", "5m")
-    fill(browser, "Seats", "")
+    press(browser, "Remove", "[data-option='quorum.rounds']")
 
     press(browser, "YAML")
     text = wait_for(lambda: value_of(browser, "YAML"), "the YAML")
@@ -126,6 +132,90 @@ def test_editor_keeps(lab: Lab) -> None:
     press(browser, "Remove")
     press(browser, "Remove: really?")
     wait_for(lambda: [m["id"] for m in c.api.items(f"{V1}/monitors")] == [shop], "the removal")
+
+
+@needs("browser", seconds=60)
+def test_editor_check(lab: Lab) -> None:
+    """The one check button uses the whole form, hidden headers included, and changes nothing in it. Only what was entered or accepted is saved."""
+    c, browser = start(lab)
+    lab.trio(c)
+    site = Site(lab, rules="""location /orders { if ($http_x_key != sesame) { return 401; } return 200 "<title>Orders ($msec open)</title>"; }
+        location /random { sub_filter_types *; sub_filter_once off; DIGITS return 200 "<title>$request_id</title>"; }
+        """.replace("DIGITS", " ".join(f"sub_filter {digit} {letter};" for digit, letter in enumerate("ghijklmnop"))))
+    browser.click("nav a[href='/new']")
+    browser.type("#what", f"{site.url}orders{ENTER}")
+    browser.wait_text(".trial", "0 of 3 regions report up", 60)
+    equal(labels(browser), ["Type", "Target", "Name", "The page contains", "Response time limit (ms)", "Interval", "Memo", "Follow redirects",
+                            "Add an option"], "the fields")
+    fill(browser, "Name", "Orders")
+    add_option(browser, "request head")
+    browser.click("[aria-label='Add to Request headers']")
+    browser.type("[aria-label='Request headers 1: Name']", "X-Key")
+    browser.type("[aria-label='Request headers 1: Value']", "sesame")
+    browser.wait_text(".trial", "The settings have changed")
+    press(browser, "Run check")
+    browser.wait_text(".offer", "Found in two responses: “Orders”", 60)
+    browser.wait_text(".trial", "3 of 3 regions report up with these settings")
+    equal((value_of(browser, "Name"), value_of(browser, "The page contains")), ("Orders", ""), "the form after the check")
+    look(browser, "editor-new")
+    press(browser, "Create monitor")
+    made = wait_for(lambda: c.api.items(f"{V1}/monitors"), "the monitor")[0]
+    equal((made["expect"], made.get("interval")), ({"follow": 5}, None), "what was saved")
+
+    browser.click(".actions a[href$='/edit']")
+    press(browser, "Run check")
+    press(browser, "Use")
+    browser.wait_text(".trial", "3 of 3 regions report up with these settings", 60)
+    equal(value_of(browser, "The page contains"), "Orders", "the accepted keyword")
+    fill(browser, "The page contains", "Invoices")
+    browser.type(".with-check input", ENTER)
+    browser.wait_text(".trial", "0 of 3 regions report up with these settings", 60)
+    fill(browser, "Target", f"{site.url}other")
+    press(browser, "Run check")
+    browser.wait_text(".with-check", "only to the saved destination")
+    equal(definition(c, made["id"])["revision"], made["revision"], "the revision after the checks")
+    press(browser, "Discard my changes")
+
+    # The title of this page has no digit, and is different in every response.
+    browser.click("nav a[href='/new']")
+    browser.type("#what", f"{site.url}random{ENTER}")
+    browser.wait_text(".trial", "3 of 3 regions report up", 60)
+    equal(browser.text(".offer"), "", "the offer for a page that changes")
+
+
+@needs("browser", seconds=60)
+def test_editor_draft(lab: Lab) -> None:
+    """Defaults are placeholders. Entries outlast navigation, and go on top of somebody else's change, which the bar reports in the window."""
+    c, browser = start(lab)
+    c.api.must("POST", f"{V1}/apply", {"organizations": [{"name": "default", "defaults": {"interval": "5m"}}]})
+    visit(browser, "/new")
+    browser.type("#what", f"https://127.0.0.1:9/{ENTER}")
+    browser.wait_text(".offer", "less if it is short-lived")
+    browser.wait_run("the organization's interval", "return document.querySelector('[data-option=interval] input').placeholder === '5m'")
+    fill(browser, "Memo", "Restart the cache.")
+    browser.click("nav a[href='/alerts']")
+    browser.click("nav a[href='/new']")
+    browser.wait_text(".outcome", "restored")
+    press(browser, "Create monitor")
+    made = wait_for(lambda: c.api.items(f"{V1}/monitors"), "the monitor")[0]
+    equal((made["name"], made["memo"], made["expect"]), ("127.0.0.1:9", "Restart the cache.", {"follow": 5}), "what was saved")
+
+    browser.resize(1280, 600)
+    browser.click(".actions a[href$='/edit']")
+    fill(browser, "The page contains", "Add to cart")
+    browser.click("nav a[href='/alerts']")
+    browser.run("history.back()")
+    wait_for(lambda: value_of(browser, "The page contains") == "Add to cart", "the entry after going back")
+    c.api.must("PUT", f"{V1}/monitors/{made['id']}", {**definition(c, made["id"]), "timeout": "7s"})
+    press(browser, "Save")
+    browser.wait_text(".outcome [role=alert]", "Timeout (now 7s)")
+    check(browser.run("""const box = document.querySelector('.outcome [role=alert]').getBoundingClientRect();
+        return box.top >= 0 && box.bottom <= innerHeight"""), "the message is outside the window")
+    equal(value_of(browser, "Timeout"), "7s", "the option that somebody else has set")
+    press(browser, "Save my changes on top")
+    browser.wait_text(".outcome", "Saved.")
+    after = definition(c, made["id"])
+    equal((after["timeout"], after["expect"]["body_contains"]), ("7s", ["Add to cart"]), "both changes")
 
 
 FILE = """\

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Monitors are registered in the dashboard: from an address, and from the rows of a spreadsheet."""
-from browser import Browser
+from browser import Browser, press
 from lab import Lab, equal, wait_for
 from needs import needs
 from peers import Site
@@ -20,7 +20,8 @@ def test_registration_address(lab: Lab) -> None:
     browser.wait_text("h1", "No monitors yet", 60)
     browser.click("main a[href='/new']")
     browser.type("#what", site.url + ENTER)
-    browser.wait_text(".fields", "The page contains", 60)
+    press(browser, "Use")
+    browser.wait_text(".trial", "3 of 3 regions report up with these settings", 60)
     equal(browser.run("return [...document.querySelectorAll('.evidence .state')].map((x) => x.innerText.trim())"), ["Up"] * 3, "what the regions see")
     text = browser.run("return document.querySelector('.fields textarea').value")
     look(browser, "new")

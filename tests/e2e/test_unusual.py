@@ -180,14 +180,14 @@ def test_unusual_dashboard(lab):
     """The editor turns it on and off, and the monitor's page shows the limit of each region."""
     shop, browser = Shop(lab), Browser(lab)
     log_in(lab, shop.c, browser)
-    edit_monitor(browser, shop.id, {"Alerts/Slower than usual/Factor": "2.5"})
+    edit_monitor(browser, shop.id, {"Slower than usual/Factor": "2.5"})
     equal(shop.c.api.must("GET", f"{V1}/monitors/shop")["alert"]["unusual"], {"factor": 2.5, "for": "15m"}, "what the form saves")
     wait_for(lambda: all(shop.limits()), "the limits")
     visit(browser, f"/monitors/{shop.id}")
     for region in REGIONS.values():
         browser.wait_text("[aria-labelledby=change]", f"{region}: usually below")
     look(browser, "unusual")
-    edit_monitor(browser, shop.id, {"Alerts/Factor": "", "Duration": ""})
+    edit_monitor(browser, shop.id, {"Factor": "", "Duration": ""})
     equal(shop.limits(), [], "limits after the fields were emptied")
 
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The steps of a user in the monitor editor. The browser is logged in as an editor, and shows English."""
-from browser import Browser, fill, open_details, press
+from browser import Browser, fill, press
 
 # For each type: the target, and the other fields that it needs. All targets are on loopback.
 EXAMPLES: dict[str, tuple[str, dict[str, str]]] = {
@@ -8,9 +8,9 @@ EXAMPLES: dict[str, tuple[str, dict[str, str]]] = {
     "tcp": ("127.0.0.1:9", {"Response time limit (ms)": "800"}),
     "http": ("http://127.0.0.1:9/", {"The page contains": "shop\nwelcome"}),
     "redirect": ("http://127.0.0.1:9/old", {"Final URL": "http://127.0.0.1:9/new"}),
-    "tls": ("127.0.0.1:9", {"Certificate valid for at least (days)": "30"}),
+    "tls": ("127.0.0.1:9", {"Certificate expiry (days)/Certificate valid for at least (days)": "30"}),
     "dns": ("shop.test", {"Record type": "MX", "Server": "127.0.0.1:9"}),
-    "registration": ("shop.test", {"Request/RDAP directory": "https://127.0.0.1:9/dns.json"}),
+    "registration": ("shop.test", {"RDAP directory": "https://127.0.0.1:9/dns.json"}),
     "program": ("check_disk", {}),
     "journey": ("http://127.0.0.1:9/", {"Step name": "home"}),
     "udp": ("127.0.0.1:9", {"Send": "hello"}),
@@ -27,19 +27,30 @@ def visit(browser: Browser, path: str) -> None:
     browser.open(browser.run("return location.origin") + path)
 
 
+def labels(browser: Browser) -> list[str]:
+    """Those of the form, in its order."""
+    browser.wait_text(".add-option", "Add an option")
+    return list(browser.run("return [...document.querySelectorAll('.fields label')].filter((x) => x.checkVisibility()).map((x) => x.textContent)"))
+
+
+def add_option(browser: Browser, search: str) -> None:
+    """Takes the best match."""
+    browser.type(".add-option input", search + "\ue007")
+
+
 def fill_all(browser: Browser, fields: dict[str, str]) -> None:
-    """A key is a label, or PART/LABEL for the first field that is set in a folded part."""
+    """A key is a label, or OPTION/LABEL if the option has several fields. An option that the form lacks is added."""
     for key, value in fields.items():
-        *parts, label = key.split("/")
-        for part in parts:
-            open_details(browser, part)
-        fill(browser, label, value)
+        names = key.split("/")
+        if names[-1] not in labels(browser):
+            add_option(browser, names[0])
+        fill(browser, names[-1], value)
 
 
 def create_monitor(browser: Browser, kind: str, name: str, target: str, fields: dict[str, str] | None = None) -> str:
     """Creates a monitor through the form of its type, and returns its id."""
     visit(browser, "/new")
-    press(browser, kind, ".types")
+    browser.click(f".types [value={kind}]")
     fill_all(browser, {"Name": name, TARGET_LABELS.get(kind, "Target"): target, **(fields or {})})
     press(browser, "Create monitor")
     browser.wait_run(f"the response for {name}", "return location.pathname !== '/new' || Boolean(document.querySelector('.fields .t-down'))")
@@ -60,6 +71,6 @@ def save(browser: Browser) -> None:
 
 def edit_monitor(browser: Browser, monitor: str, fields: dict[str, str]) -> None:
     visit(browser, f"/monitors/{monitor}/edit")
-    browser.wait_text(".generated", "Name")
+    browser.wait_text(".options", "Name")
     fill_all(browser, fields)
     save(browser)

@@ -164,13 +164,13 @@ static void test_trials_with_secrets_are_audited(void **state UNUSED)
 	assert_null(strstr(client_body(&c), "rare-text"));
 }
 
-#define KEYED(type, host, key, request, more)                              \
-	"{\"name\":\"t\",\"" type "\":\"https://" host "/\",\"request\":{" \
+#define KEYED(type, host, key, request, more)                                                      \
+	"{\"name\":\"t\",\"" type "\":\"https://" host "/\",\"request\":{"                         \
 	"\"headers\":{\"X-Key\":\"" key "\"}" request "}" more "}"
 #define HIDDEN(request, more) KEYED("http", "a.example", "[redacted]", request, more)
 #define STEP(url)             ",\"steps\":[{\"name\":\"s\",\"url\":\"" url "\"}]"
-#define OAUTH(host) \
-	",\"auth\":{\"scheme\":\"oauth2\",\"user\":\"u\",\"password\":\"p\",\"token_url\":\"https://" host "/\"}"
+#define OAUTH(host)                                                                                \
+	",\"auth\":{\"user\":\"u\",\"password\":\"p\",\"token_url\":\"https://" host "/\"}"
 
 /* The kit has no fleet, so nothing is contacted. */
 static void test_hidden_credentials_keep_their_destination(void **state UNUSED)
@@ -190,9 +190,6 @@ static void test_hidden_credentials_keep_their_destination(void **state UNUSED)
 			"request.credential_hosts"},
 		{KEYED("http", "a.example", "rare-text", OAUTH("a.example"), ""),
 			HIDDEN(OAUTH("b.example"), ""), "request.auth.token_url"},
-		{KEYED("browser", "a.example", "rare-text", "", ""),
-			KEYED("browser", "a.example", "[redacted]", ",\"hosts\":[\"b.example\"]", ""),
-			"request.hosts"},
 		{KEYED("journey", "a.example", "rare-text", "", STEP("/")),
 			KEYED("journey", "a.example", "[redacted]", "", STEP("https://b.example/")),
 			"steps"},

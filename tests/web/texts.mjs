@@ -51,6 +51,20 @@ for (const [html, text] of [
 ])
   deepEqual(textOf(html), text, html);
 
+const { keywordOf } = await load('editor/options.js');
+for (const [text, keyword] of [
+  ['Shop &amp; more', 'Shop &amp; more'],
+  ['Queue (213 waiting)', 'waiting'],
+  ['Release v1.2.3-rc1 of 2027-01-05', 'Release'],
+  ['注文一覧（３件）', '注文一覧'],
+  ['{"time": 1798400881.62, "status": "ok"}', '"status": "ok"'],
+  ['{"id":"a1","healthy":true}', '"healthy":true'],
+  ['{"time": 1}', ''],
+  ['12:30', ''],
+  ['', ''],
+])
+  deepEqual(keywordOf(text), keyword, text);
+
 const seconds = { up: 1, degraded: 2, down: 3, down_unseen: 4, undetermined: 5, maintenance: 6, paused: 7, not_watched: 8, excluded: 9 };
 const item = { organization: 'acme', time_zone: 'UTC', from: 'f', to: 't', monitors: 1, available: null, observed: 99.5, removed_at: null };
 for (const [name, written] of [

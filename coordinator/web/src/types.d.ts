@@ -125,6 +125,8 @@ export interface Trial {
   agreement?: Agreement;
   results: (Result & { body_excerpt?: string })[];
   silent: { probe: string; region: string }[];
+  votes: { counts: boolean; verdict: Verdict }[];
+  changes_target: boolean;
 }
 
 export interface Tally {

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: MIT
 // The editor of one monitor, new or stored, as a form or as YAML. What the form does not show stays as it is.
-import { useState } from 'preact/hooks';
-import { Refused, send, unlessChanged } from '../api.js';
-import { Form, PATIENCE_MS, Seen, useRefusal } from '../form.jsx';
-import { hasRedacted, isObject, loadSchemas } from '../forms/schemas.js';
-import { duration, has, lang, moment, t } from '../i18n.js';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { Refused, get, send, unlessChanged } from '../api.js';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { same } from '../draft/merge.js';
+import { PATIENCE_MS } from '../form.jsx';
+import { isObject, loadSchemas, writable } from '../forms/schemas.js';
+import { duration, has, moment, t } from '../i18n.js';
 import { Mark } from '../marks.jsx';
+import { go } from '../place.js';
 import { now } from '../store.js';
-import { MonitorFields } from './fields.jsx';
+import { MonitorFields, defaultName } from './fields.jsx';
+import { TrialResult, isSameCheck, tally, useTrial } from './trial.jsx';
 import { Plan, YamlText, format, withParsed } from './yaml.jsx';
 /** @import { ComponentChildren } from 'preact' */
-/** @import { Json } from '../forms/types' */
-/** @import { Rehearsal, Trial } from '../types' */
+/** @import { Draft } from '../draft/draft.js' */
+/** @import { Json, Schema } from '../forms/types' */
+/** @import { Rehearsal } from '../types' */
 
 /** @typedef {[Rehearsal, Rehearsal]} Played with the changes, and without */
-
-/** What probes see of MONITOR now. @param {object} monitor @returns {Promise<Trial>} */
-export const tryOut = (monitor) => send('POST', `/trial?lang=${lang.value}`, monitor, PATIENCE_MS);
 
 /** The alerts that there would have been, beside those of the monitor as it is. @param {{ played: Played }} props */
 const Rehearsed = ({ played: [would, is] }) => (
@@ -59,76 +62,128 @@ async function dryRun(monitor, stored) {
   return items[0];
 }
 
+/** A new MONITOR with the name that its form shows as the placeholder. @param {Json} monitor */
+function named(monitor) {
+  if (!isObject(monitor) || monitor.name || typeof monitor.target !== 'string') return monitor;
+  const { name: _, ...rest } = monitor;
+  return { name: defaultName(monitor), ...rest };
+}
+
+/** @type {<T>(text: string, use: (value: Json) => Promise<T>) => Promise<T>} */
+const parse = (text, use) => withParsed({ text }, use);
+
+/** The draft of a monitor that does not exist yet. @param {string} key @param {Json} first */
+export const useNewDraft = (key, first) =>
+  useDraft({
+    key,
+    first,
+    schema: 'monitor',
+    parse,
+    store: (monitor) => send('POST', '/monitors', named(monitor)),
+    saved: ({ id }) => go(`/monitors/${id}`),
+  });
+
+/** @param {Schema} schema @param {Json} stored @param {(response: Json) => void} saved */
+export const useStoredDraft = (schema, stored, saved) =>
+  useDraft({
+    key: `monitors/${stored.id}`,
+    first: writable(schema, stored),
+    schema: 'monitor',
+    words: `${stored.type}.monitor`,
+    parse,
+    read: () => get(`/monitors/${stored.id}`),
+    editable: (latest) => writable(schema, latest),
+    store: (monitor, latest) => send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(latest)),
+    saved,
+  });
+
 /**
- * FIRST is the monitor at the beginning, and STORED the response that it came from. CHILDREN are shown until something is changed.
- * @param {{ first: Json, stored?: Json, seen?: Trial, addresses?: number, saved: (monitor: Json) => unknown, children?: ComponentChildren }} props
+ * The value of DRAFT is a monitor, or its YAML. With CHECK_FIRST, it is checked at once. CHILDREN are shown while nothing is changed.
+ * @param {{ draft: Draft, schema: Schema, stored?: Json, checkFirst?: boolean, children?: ComponentChildren }} props
  */
-export function Editor({ first, stored, seen: firstSeen, addresses, saved, children }) {
-  const [value, write] = useState(first),
-    [text, type] = useState(/** @type {string | null} */ (null)), // null: the form is shown
-    [seen, see] = useState(firstSeen),
-    [result, show] = useState(/** @type {{ of: unknown, view: ComponentChildren }} */ ({ of: first, view: children })),
-    [busy, work] = useState(false),
-    refusal = useRefusal();
-  const draft = text ?? value,
-    down = seen?.results.filter((r) => r.verdict === 'down').length ?? 0;
+export function Editor({ draft, schema, stored, checkFirst, children }) {
+  const { value, write, refusal } = draft,
+    isText = typeof value === 'string';
+  const trial = useTrial(stored?.id),
+    texts = useRef(/** @type {Map<string, Json>} */ (new Map())).current, // the monitors of the YAML that was generated or checked
+    [result, show] = useState(/** @type {{ of?: unknown, view?: ComponentChildren }} */ ({}));
+  const complete = stored ? (/** @type {Json} */ x) => x : named,
+    monitor = isText ? texts.get(value) : value,
+    { checked } = trial;
+  const current = Boolean(checked && monitor && isSameCheck(checked.monitor, monitor)),
+    down = checked && current && tally(checked.seen, 'down'),
+    canCheck = monitor?.type !== 'heartbeat';
+  const offers = checked && ['type', 'target', 'request'].every((key) => same(checked.monitor[key], monitor?.[key])) ? checked : {};
+
+  // A check can take a minute, so the form stays usable meanwhile.
+  /** @param {Json} entered */
+  function check(entered) {
+    const start = (/** @type {Json} */ x) => {
+      if (typeof entered === 'string') texts.set(entered, x);
+      return trial.start(complete(x));
+    };
+    refusal.fail(null);
+    (typeof entered === 'string' ? parse(entered, start) : start(entered)).catch(refusal.fail);
+  }
+  useEffect(() => {
+    if (checkFirst) check(value);
+  }, []);
 
   /** A handler that calls USE with the monitor, and shows what that returns. @param {(monitor: Json) => Promise<any>} use */
-  const action = (use) => () => {
-    refusal.fail(null);
-    work(true);
-    (text === null ? use(value) : withParsed({ text }, use))
-      .then((view) => show({ of: draft, view }), refusal.fail)
-      .finally(() => work(false));
+  const action = (use) => async () => {
+    const view = await draft.run((x) => use(complete(x)));
+    show({ of: value, view });
+    if (view) setTimeout(() => document.getElementById('outlook')?.scrollIntoView({ block: 'center' }));
   };
-  const save = action(async (monitor) => {
-    if (stored) await saved(await send('PUT', `/monitors/${stored.id}`, monitor, PATIENCE_MS, unlessChanged(stored)));
-    else await saved(await send('POST', '/monitors', monitor));
-  });
-  const check = action(async (monitor) => {
-    see(await tryOut(monitor));
-    setTimeout(() => document.getElementById('seen')?.scrollIntoView({ block: 'center' }));
-  });
-  const rehearse = action(async (monitor) => {
-    const [would, is] = await Promise.all([monitor, stored].map((x) => send('POST', `/monitors/${stored.id}/rehearsal`, x, PATIENCE_MS)));
+  const rehearse = action(async (x) => {
+    const [would, is] = await Promise.all([x, stored].map((y) => send('POST', `/monitors/${stored.id}/rehearsal`, y, PATIENCE_MS)));
     return <Rehearsed played={[would, is]} />;
   });
-  const toForm = action(async (monitor) => {
-    write(await longForm(monitor));
-    type(null);
+  const toForm = action(async (x) => write(await longForm(x)));
+  const toYaml = action(async (x) => {
+    const text = await format(x);
+    texts.set(text, x);
+    write(text);
   });
-  const toYaml = action(async (monitor) => type(await format(monitor)));
-  const plan = action(async (monitor) => <Plan items={[await dryRun(monitor, stored)]} />);
+  const plan = action(async (x) => <Plan items={[await dryRun(x, stored)]} />);
   /** @param {string} label @param {() => void} onClick @param {boolean} [pressed] */
   const button = (label, onClick, pressed) => (
-    <button type="button" disabled={busy} aria-pressed={pressed} onClick={pressed ? undefined : onClick}>
+    <button type="button" disabled={draft.busy} aria-pressed={pressed} onClick={pressed ? undefined : onClick}>
       {label}
     </button>
   );
+  const checkButton = canCheck && button(t('new_look'), () => check(value)),
+    seen = canCheck && <TrialResult seen={checked?.seen} current={current} running={trial.running} />;
   return (
-    <>
-      {seen && <Seen seen={seen} busy={busy} />}
+    <EditorFrame draft={draft} button={t(stored ? 'save' : 'watch_it')}>
       <p class="switch">
-        {button(t('editor_form'), toForm, text === null)}
-        {button('YAML', toYaml, text !== null)}
+        {button(t('editor_form'), toForm, !isText)}
+        {button('YAML', toYaml, isText)}
       </p>
-      <Form refusal={refusal} submit={save}>
-        {text === null ? (
-          <MonitorFields {...{ value, write, refusal, addresses }} />
-        ) : (
-          <YamlText text={text} write={type} hint={t('editor_yaml_hint')} />
-        )}
-        {down > 0 && <p class="t-down">{t('down_now', { n: down, of: seen?.results.length ?? 0 })}</p>}
-        <p class="tools">
-          <button type="submit" class="main" disabled={busy}>
-            {t(stored ? 'save' : 'watch_it')}
-          </button>
-          {button(t('editor_dry_run'), plan)}
-          {value.type !== 'heartbeat' && !hasRedacted(draft) && button(t(seen ? 'look_again' : 'check'), check)}
-          {value.type !== 'heartbeat' && stored && button(t('rehearse'), rehearse)}
-        </p>
-        {result.of === draft && result.view}
-      </Form>
-    </>
+      {isText ? (
+        <>
+          <YamlText text={value} write={write} hint={t('editor_yaml_hint')} />
+          {checkButton}
+          {seen}
+        </>
+      ) : (
+        <MonitorFields
+          {...{ schema, value, write, refusal, offers }}
+          isNew={!stored}
+          check={canCheck ? check : undefined}
+          button={checkButton}
+          result={seen}
+        />
+      )}
+      <p class="tools">
+        {button(t('editor_dry_run'), plan)}
+        {canCheck && stored && button(t('rehearse'), rehearse)}
+      </p>
+      <div id="outlook">
+        {result.of === value && result.view}
+        {!draft.dirty && children}
+        {down && down.n > 0 && <p class="t-down">{t('down_now', down)}</p>}
+      </div>
+    </EditorFrame>
   );
 }

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: MIT
-// The arrangement of a monitor's fields. An option that is not named here appears in the part of its object, or under "More options".
+// The form of a monitor. It shows the usual options of the type and those that are set; the others are added by search.
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { session } from '../api.js';
 import { Field } from '../form.jsx';
+import { Choice, Control } from '../forms/controls.jsx';
 import { getAll } from '../forms/object_page.jsx';
-import { SchemaForm } from '../forms/schema_form.jsx';
+import { SchemaForm, labelOf } from '../forms/schema_form.jsx';
+import { exists, withValue } from '../forms/schemas.js';
 import { milliseconds } from '../history.js';
 import { t } from '../i18n.js';
-/** @import { ControlProps, Json, Refusal } from '../forms/types' */
+import { ownOrganization, severalOrganizations } from '../organizations.js';
+import { asType, nameOf, readTarget, withDefaults } from '../targets.js';
+import { isWithin, only, optionsOf, valueAt, withDefaultsOf } from './options.js';
+import { TypeField, typeTitle } from './types.jsx';
+/** @import { ComponentChildren } from 'preact' */
+/** @import { ControlProps, FormOptions, Json, Refusal, Schema } from '../forms/types' */
+/** @import { Offers } from './trial.jsx' */
 
 export const PARTS = {
   editor_request: ['request'],
@@ -17,73 +25,212 @@ export const PARTS = {
   editor_about: ['service', 'labels', 'memo'],
 };
 
-/** Both are shown, because either one replaces both defaults. */
-const CERTIFICATE = ['expect.certificate_days.warning', 'expect.certificate_days.critical'];
+const KEYWORD = 'expect.body_contains',
+  SLOW = 'expect.response_time.warning',
+  CERTIFICATE = 'expect.certificate_days',
+  ADDRESSES = 'request.addresses';
 
 /** The options that most monitors of a type need. @type {Record<string, string[]>} */
-const COMMON = {
-  http: ['expect.body_contains', 'expect.response_time.warning'],
-  tcp: ['expect.response_time.warning'],
-  websocket: ['expect.response_time.warning'],
-  tls: CERTIFICATE,
+const USUAL = {
+  http: [KEYWORD, SLOW],
+  tcp: [SLOW],
+  websocket: [SLOW],
   redirect: ['expect.final_url'],
   dns: ['request.record', 'request.server'],
   program: ['request.host'],
-  udp: ['request.send', 'expect.body_contains'],
+  udp: ['request.send', KEYWORD],
   grpc: ['request.tls', 'request.grpc_service'],
   heartbeat: ['expect.grace'],
   journey: ['steps'],
-  browser: ['expect.body_contains', 'request.hosts', 'steps'],
+  browser: [KEYWORD, 'request.hosts', 'steps'],
 };
 
+/** The name of a new monitor whose name is left empty. @param {Json} monitor */
+export const defaultName = ({ type, target }) => (target && type !== 'heartbeat' ? nameOf(target) : undefined);
+
+/** @param {Json} monitor @param {string} path @param {unknown} value */
+const withOption = (monitor, path, value) => withValue(monitor, path.split('.'), value);
+
+/** MONITOR with another TYPE. Options that the type lacks wait in ASIDE for a type that has them. @param {Schema} schema @param {Json} monitor @param {string} type @param {Map<string, Json>} aside */
+function withType(schema, monitor, type, aside) {
+  for (const [path] of optionsOf(schema, monitor.type)) aside.set(path, valueAt(monitor, path));
+  const found = monitor.target && readTarget(monitor.target);
+  const target = (found && asType({ ...found, name: '' }, type).target) || (found ? undefined : monitor.target);
+  let next = withDefaults({ name: monitor.name, type, target });
+  for (const [path] of optionsOf(schema, type))
+    if (aside.has(path) && path !== 'type' && path !== 'target') next = withOption(next, path, aside.get(path));
+  return next;
+}
+
 /** @param {ControlProps} props */
-function Organization({ label, value, write, error }) {
-  const names = useAnswer(() => getAll('/organizations'), []).value?.map((o) => o.name);
+function ResponseTime({ schema, value, write, error }) {
+  const ms = (/** @type {unknown} */ x) => (/^[\d.]+[a-z]+$/.test(String(x)) ? milliseconds(String(x), 0) : x);
   return (
-    <Field {...{ label, error }} hint={t('default_organization')} list={names} value={value ?? ''} write={(x) => write(x || undefined)} />
+    <Control
+      schema={{ type: 'integer', default: ms(schema.default) ?? t('form_none') }}
+      label={t('f_slow')}
+      hint={t('editor_slow_hint')}
+      value={ms(value)}
+      write={(x) => write(typeof x === 'number' ? `${x}ms` : x)}
+      error={error}
+    />
   );
 }
 
-/** ADDRESSES: how many the target's name has. @param {{ value: Json, write: (value: Json) => void, refusal: Refusal, addresses?: number }} props */
-export function MonitorFields({ addresses = 0, ...form }) {
-  const { type, target } = form.value;
-  const first = ['name', 'target', ...(COMMON[type] ?? [])];
-  if (type === 'http' && /^https:/i.test(target)) first.push(...CERTIFICATE);
-  if (addresses > 1) first.push('request.addresses');
-  /** @type {Record<string, (props: ControlProps) => import('preact').ComponentChildren>} */
+/** @param {ControlProps & { count: number }} props */
+const Addresses = ({ label, value, write, error, count, schema }) => (
+  <Field
+    {...{ label, write, error }}
+    value={value ?? schema.default}
+    hint={count > 1 ? t('f_addresses_hint', { n: count }) : undefined}
+    options={[
+      { value: 'any', text: t('f_addresses_any') },
+      { value: 'all', text: t('f_addresses_all') },
+    ]}
+  />
+);
+
+/** The entry of the option at PATH in the search. An object is also found by its members. @param {string} type @param {[string, Schema]} option */
+function entryOf(type, [path, schema]) {
+  const name = `${type}.monitor.${path}`;
+  const members = Object.entries(schema.properties ?? {}).flatMap(([key, x]) => (exists(x, type) ? labelOf(`${name}.${key}`) : []));
+  return { value: path, text: path === SLOW ? t('f_slow') : labelOf(name), note: [path, members.join(', ')].filter(Boolean).join(' · ') };
+}
+
+/** The place of an option in the search, where the parts keep the order of PARTS. @param {[string, Schema]} option */
+const rank = ([path]) => Object.values(PARTS).findIndex((names) => names.some((name) => isWithin(path, name)));
+
+/**
+ * BUTTON is shown beside the target, and RESULT below it. CHECK runs a check of the monitor that it is given.
+ * @param {{ schema: Schema, value: Json, write: (value: Json) => void, refusal: Refusal, isNew: boolean, offers: Offers,
+ *   check?: (monitor: Json) => void, button: ComponentChildren, result: ComponentChildren }} props
+ */
+export function MonitorFields({ schema: builtIn, value, write, refusal, isNew, offers, check, button, result }) {
+  const { type } = value,
+    organization = value.organization ?? ownOrganization.value;
+  const defaults = useAnswer(() => getAll('/organizations'), []).value?.find((o) => o.name === organization)?.defaults;
+  const schema = withDefaultsOf(builtIn, defaults),
+    options = new Map(optionsOf(schema, type));
+  const root = useRef(/** @type {HTMLDivElement | null} */ (null)),
+    aside = useRef(new Map()).current,
+    // An option stays until it is removed, also while its input is empty.
+    added = useRef(/** @type {Set<string>} */ (new Set())).current,
+    [focus, moveFocus] = useState({ to: isNew ? '.with-check' : '' });
+  useEffect(() => {
+    if (focus.to)
+      /** @type {HTMLElement | null | undefined} */ (
+        root.current?.querySelector(`${focus.to} :is(input, select, textarea, button)`)
+      )?.focus();
+  }, [focus]);
+  useMemo(() => (offers.addresses ?? 0) > 1 && added.add(ADDRESSES), [offers.addresses]);
+
+  const usual = ['name', ...(severalOrganizations.value ? ['organization'] : []), ...(USUAL[type] ?? []), 'interval', 'memo'];
+  const others = [...options].filter(([path]) => !['type', 'target', 'organization', ...usual].includes(path));
+  for (const [path] of others)
+    if (valueAt(value, path) !== undefined || refusal.refused?.mistakes.some((x) => isWithin(x.path, path))) added.add(path);
+  const hasCertificate = options.has(CERTIFICATE) && (type === 'tls' || /^(https|wss):/i.test(value.target));
+
+  /** @param {string} path */
+  const add = (path) => {
+    added.add(path);
+    moveFocus({ to: `[data-option="${path}"]` });
+  };
+  /** @param {string} path */
+  const remove = (path) => {
+    added.delete(path);
+    refusal.fail(null);
+    write(withOption(value, path, undefined));
+    moveFocus({ to: '.add-option' });
+  };
+  const takeKeyword = () => {
+    const next = withOption(value, KEYWORD, [offers.keyword]);
+    write(next);
+    moveFocus({ to: `[data-option="${KEYWORD}"]` });
+    check?.(next);
+  };
+  /** @type {FormOptions['controls']} */
   const controls = {
-    organization: (props) => <Organization {...props} />,
-    'expect.response_time.warning': ({ value, write, error }) => (
-      <Field
-        label={t('f_slow')}
-        type="number"
-        value={value ? String(milliseconds(String(value), 0)) : ''}
-        write={(ms) => write(ms ? `${ms}ms` : undefined)}
-        error={error}
+    name: (props) => (
+      <Control
+        {...props}
+        required={!isNew || !defaultName(value)}
+        schema={{ ...props.schema, default: isNew ? defaultName(value) : undefined }}
       />
     ),
+    [SLOW]: (props) => <ResponseTime {...props} />,
+    [ADDRESSES]: (props) => <Addresses {...props} count={offers.addresses ?? 0} />,
+    'expect.follow': (props) => <Control {...props} value={props.value === true ? 5 : props.value} />,
   };
-  if (addresses > 1)
-    controls['request.addresses'] = ({ label, value, write, error }) => (
-      <Field
-        {...{ label, write, error }}
-        value={value ?? 'any'}
-        hint={t('f_addresses_hint', { n: addresses })}
-        options={[
-          { value: 'any', text: t('f_addresses_any') },
-          { value: 'all', text: t('f_addresses_all') },
-        ]}
-      />
-    );
-  return (
+  /** @param {string} path */
+  const input = (path) => (
     <SchemaForm
-      {...form}
-      schema="monitor"
+      {...{ value, write, refusal, controls, organization }}
+      schema={only(schema, path)}
+      first={[path]}
       words={`${type}.monitor`}
-      first={[...first, 'interval', 'organization']}
-      parts={PARTS}
-      omit={session.value?.organizations?.length === 1 ? ['type', 'organization'] : ['type']}
-      controls={controls}
     />
+  );
+  /** @param {string} path */
+  const row = (path) => (
+    <div class="option" key={path} data-option={path}>
+      {input(path)}
+      {!usual.includes(path) && (
+        <button type="button" aria-label={t('form_remove', { name: entryOf(type, [path, {}]).text })} onClick={() => remove(path)}>
+          {t('remove')}
+        </button>
+      )}
+      {path === KEYWORD && offers.keyword && !valueAt(value, KEYWORD) && (
+        <p class="offer">
+          <bdi>{t('editor_keyword', { text: offers.keyword })}</bdi>{' '}
+          <button type="button" onClick={takeKeyword}>
+            {t('editor_use')}
+          </button>
+        </p>
+      )}
+    </div>
+  );
+  return (
+    <div class="options" ref={root}>
+      {isNew ? (
+        <TypeField schema={schema} type={type} choose={(chosen) => write(withType(schema, value, chosen, aside))} />
+      ) : (
+        <p class="field">
+          <b>{typeTitle(type)}</b> <small>{t(`h_type_${type}`)}</small>
+        </p>
+      )}
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: Enter in the target runs the check, and does not save */}
+      <div
+        class="with-check"
+        onKeyDown={(event) => {
+          if (!check || event.key !== 'Enter' || event.isComposing || event.target instanceof HTMLButtonElement) return;
+          event.preventDefault();
+          check(value);
+        }}
+      >
+        {input('target')}
+        {button}
+      </div>
+      {result}
+      {[...new Set([...usual, ...added])].filter((path) => options.has(path)).map(row)}
+      {hasCertificate && !added.has(CERTIFICATE) && (
+        <p class="offer">
+          {t(defaults?.expect?.certificate_days ? 'editor_certificate_inherited' : 'editor_certificate')}{' '}
+          <button type="button" onClick={() => add(CERTIFICATE)}>
+            {t('editor_change')}
+          </button>
+        </p>
+      )}
+      <div class="add-option">
+        <Choice
+          label={t('editor_add_option')}
+          options={others
+            .filter(([path]) => !added.has(path))
+            .sort((a, b) => rank(a) - rank(b))
+            .map((option) => entryOf(type, option))}
+          value={undefined}
+          write={(path) => path && add(path)}
+        />
+      </div>
+    </div>
   );
 }

@@ -1,128 +1,71 @@
 // SPDX-License-Identifier: MIT
-// Creates monitors: paste an address, see the result of each region, adjust the suggested options, and save. ?from=ID duplicates a monitor.
-import { useEffect, useState } from 'preact/hooks';
+// Creates monitors. A pasted target or a chosen type opens the editor, and pasted rows open their list. ?from=ID duplicates a monitor.
+import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may } from '../api.js';
 import { Form, Problem, useRefusal } from '../form.jsx';
-import { hasRedacted, loadSchemas, useSchemas, writable } from '../forms/schemas.js';
+import { hasRedacted, useSchemas, writable } from '../forms/schemas.js';
 import { t } from '../i18n.js';
-import { go, place } from '../place.js';
-import { asType, isNamed, nameOf, readList, textOf, withDefaults } from '../targets.js';
-import { Editor, tryOut } from './editor.jsx';
+import { place } from '../place.js';
+import { asType, nameOf, readList, withDefaults } from '../targets.js';
+import { Editor, useNewDraft } from './editor.jsx';
 import { List } from './rows.jsx';
-/** @import { Refused } from '../api.js' */
+import { TypeList } from './types.jsx';
+/** @import { Json, Schema } from '../forms/types' */
 /** @import { Target } from '../targets.js' */
-/** @import { Trial } from '../types' */
 
-/** A text that no page has, so that the answer to a check for it begins with the page. */
-const NOWHERE = 'quorate looks for a text of this page';
-
-/** Something to read on the page, as one region sees it. @param {Target} target @param {Trial} seen */
-async function findText(target, seen) {
-  const region = seen.results.find((r) => r.verdict !== 'down')?.region;
-  if (target.type !== 'http' || !region) return '';
-  const { results } = await tryOut({ ...target, regions: [region], expect: { follow: true, body_contains: NOWHERE } });
-  return textOf(results[0]?.body_excerpt ?? '');
+/** The first value of the form. A name that only repeats the target is left to the placeholder. @param {Target} found */
+function formFor(found, type = found.type) {
+  const { name, ...rest } = withDefaults(asType(found, type));
+  return name === nameOf(found.target) ? rest : { name, ...rest };
 }
 
-/** How many addresses one region finds for the name of TARGET. @param {Target} target @param {Trial} seen */
-async function countAddresses(target, seen) {
-  const region = seen.results.find((r) => r.address)?.region;
-  if (!region || !isNamed(target.target)) return 0;
-  const { results } = await tryOut({ ...target, regions: [region], timeout: '2s', request: { ...target.request, addresses: 'all' } });
-  return results[0]?.addresses?.length ?? 0;
-}
-
-/** The result of each region for TARGET, and a monitor with the thresholds that these suggest. @param {Target} target */
-async function study(target) {
-  const monitor = withDefaults(target),
-    seen = await tryOut(monitor);
-  const { properties = {} } = (await loadSchemas()).monitor;
-  const text = await findText(target, seen).catch(() => ''),
-    slowest = Math.max(0, ...seen.results.filter((r) => r.verdict !== 'down').map((r) => r.duration_ms ?? 0));
-  const expect = {
-    ...monitor.expect,
-    body_contains: text ? [text] : undefined,
-    response_time: { warning: `${Math.max(1000, Math.ceil((slowest * 3) / 500) * 500)}ms` },
-    certificate_days: seen.results.some((r) => r.certificate) ? { warning: 21, critical: 7 } : undefined,
-  };
-  return {
-    seen,
-    first: { ...monitor, expect: writable(properties.expect, expect, target.type) },
-    addresses: await countAddresses(target, seen).catch(() => 0),
-  };
-}
-
-/** @param {{ id: string }} monitor */
-const created = ({ id }) => go(`/monitors/${id}`);
-
-/** Types that cannot be checked with a target alone, or not quickly. */
-const INCOMPLETE = ['journey', 'browser', 'program', 'heartbeat'];
-
-/** One address. FAIL gets its errors. @param {{ target: Target, fail: (refused: Refused | null) => void }} props */
-function Studied({ target, fail }) {
-  const { value, refused } = useAnswer(() => study(target), []);
-  useEffect(() => {
-    fail(refused);
-    return () => fail(null);
-  }, [refused]);
-  if (value) return <Editor {...value} saved={created} />;
-  if (!refused) return <p role="status">{t('looking', { target: nameOf(target.target) })}</p>;
-  // If only the check is refused, the monitor can still be created.
-  return refused.mistakes.some((x) => x.path === 'target') ? null : <Editor first={withDefaults(target)} saved={created} />;
-}
-
-/** @param {{ chosen?: string, choose: (type: string) => void }} props */
-function Types({ chosen, choose }) {
-  const { value: schemas, error } = useSchemas();
+/** @param {{ schema: Schema, original: Json }} props */
+function Copy({ schema, original }) {
+  const { external_id: _, ...copy } = writable(schema, original);
+  const draft = useNewDraft(`monitors/copy/${original.id}`, { ...copy, name: t('editor_copy', { name: copy.name }) });
   return (
-    <fieldset class="switch types">
-      <legend>{t('l_type')}</legend>
-      <Problem error={error} />
-      {schemas?.monitor.properties?.type.enum?.map((type) => (
-        <button key={type} type="button" aria-pressed={type === chosen} onClick={() => choose(type)}>
-          {type}
-        </button>
-      ))}
-    </fieldset>
+    <>
+      {hasRedacted(copy) && <p class="source">{t('editor_not_copied')}</p>}
+      <Editor {...{ draft, schema }} />
+    </>
   );
 }
 
-/** @param {{ id: string }} props */
-function Duplicate({ id }) {
-  const { value, error } = useAnswer(async () => {
-    const { external_id: _, ...copy } = writable((await loadSchemas()).monitor, await get(`/monitors/${encodeURIComponent(id)}`));
-    return copy;
-  }, []);
+/** @param {{ schema: Schema, id: string }} props */
+function Duplicate({ schema, id }) {
+  const { value, error } = useAnswer(() => get(`/monitors/${encodeURIComponent(id)}`), []);
   return (
     <>
       <h1>
         <bdi>{value ? t('editor_duplicate_of', { name: value.name }) : t('editor_duplicate')}</bdi>
       </h1>
       <Problem error={error} />
-      {value && hasRedacted(value) && <p class="source">{t('editor_not_copied')}</p>}
-      {value && <Editor first={{ ...value, name: t('editor_copy', { name: value.name }) }} saved={created} />}
+      {value && <Copy schema={schema} original={value} />}
     </>
   );
 }
 
-export function New() {
+/** BEGIN opens the editor, and checks the monitor if it was pasted. @param {{ schema: Schema, begin: (monitor: Json, pasted: boolean) => void }} props */
+function Paste({ schema, begin }) {
   const [text, write] = useState(''),
-    [asked, ask] = useState({ text: '', type: '', turn: 0 }),
+    [asked, ask] = useState({ text: '', turn: 0 }),
     refusal = useRefusal();
-  const { found, unread } = readList(asked.text),
-    from = place.value.searchParams.get('from');
-  if (!may('editor')) return <p class="quiet">{t('no_editor')}</p>;
-  if (from) return <Duplicate key={from} id={from} />;
-  const wrong = refusal.say('target') || (unread.length > 0 && t('unread', { lines: unread.slice(0, 20).join(', ') })),
-    mistake = asked.text === text && wrong;
-  const type = asked.type || found[0]?.type,
-    target = found[0] && asType(found[0], type),
-    key = `${asked.turn} ${type}`;
+  const { found, unread } = readList(asked.text);
+  const mistake = asked.text === text && unread.length > 0 && t('unread', { lines: unread.slice(0, 20).join(', ') });
+  const submit = () => {
+    const list = readList(text);
+    if (list.found.length === 1 && list.unread.length === 0) begin(formFor(list.found[0]), true);
+    else ask({ text, turn: asked.turn + 1 });
+  };
+  /** @param {string} type */
+  const choose = (type) => {
+    const target = text.trim().split('\n')[0];
+    begin(formFor(readList(text).found[0] ?? { name: nameOf(target), type, target }, type), false);
+  };
   return (
     <>
-      <h1>{t('new_title')}</h1>
-      <Form kind="paste" refusal={refusal} submit={() => ask({ text, type: asked.text ? '' : asked.type, turn: asked.turn + 1 })}>
+      <Form kind="paste" refusal={refusal} submit={submit}>
         <label for="what">{t('new_what')}</label>
         <textarea
           id="what"
@@ -147,18 +90,32 @@ export function New() {
         </button>
         <small id="what-hint">{t('new_hint')}</small>
       </Form>
-      {found.length > 1 ? (
-        <List key={asked.turn} found={found} />
-      ) : (
-        <>
-          <Types chosen={type} choose={(chosen) => ask({ ...asked, text, type: chosen })} />
-          {target && !INCOMPLETE.includes(type) ? (
-            <Studied key={key + asked.text} target={target} fail={refusal.fail} />
-          ) : (
-            type && <Editor key={key} first={withDefaults(target ?? { name: '', type, target: '' })} saved={created} />
-          )}
-        </>
-      )}
+      {found.length > 1 ? <List key={asked.turn} found={found} /> : <TypeList {...{ schema, choose }} />}
     </>
   );
+}
+
+/** @param {{ schema: Schema }} props */
+function Add({ schema }) {
+  const draft = useNewDraft('monitors/new', {}),
+    [checkFirst, mark] = useState(false);
+  /** @param {Json} monitor @param {boolean} pasted */
+  const begin = (monitor, pasted) => {
+    mark(pasted);
+    draft.write(monitor);
+  };
+  return (
+    <>
+      <h1>{t('new_title')}</h1>
+      {draft.dirty ? <Editor {...{ draft, schema, checkFirst }} /> : <Paste {...{ schema, begin }} />}
+    </>
+  );
+}
+
+export function New() {
+  const { value: schemas, error } = useSchemas(),
+    from = place.value.searchParams.get('from');
+  if (!may('editor')) return <p class="quiet">{t('no_editor')}</p>;
+  if (!schemas) return <Problem error={error} />;
+  return from ? <Duplicate key={from} schema={schemas.monitor} id={from} /> : <Add schema={schemas.monitor} />;
 }
