@@ -5,7 +5,6 @@
  * outgoing messages, and published afterwards.
  */
 #include "coordinator/alerts/internal.h"
-#include "coordinator/store/hushed.h"
 
 #include "coordinator/explain/bulletin_words.h"
 #include "coordinator/explain/json.h"
@@ -64,8 +63,7 @@ static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 	} while (other);
 }
 
-/* The member NAME of what the alert is about; NULL: there is none. */
-static const char *text_of_subject(const json_t *document, const char *name)
+const char *alert_text_of_subject(const json_t *document, const char *name)
 {
 	static const char *const subjects[] = {"monitor", "probe", "objective"};
 	const char *text = NULL;
@@ -76,11 +74,7 @@ static const char *text_of_subject(const json_t *document, const char *name)
 	return text;
 }
 
-/*
- * The mark lets the coordinator find a hushed alert at the next start. It has no content: a copy of
- * the alert would miss what the store changes in the alert's row, such as a forgotten name.
- */
-static void put_hush_mark(struct store_batch *b, const struct id *alert)
+void alert_put_hush_mark(struct store_batch *b, const struct id *alert)
 {
 	json_t *empty = json_object();
 
@@ -91,7 +85,7 @@ static void put_hush_mark(struct store_batch *b, const struct id *alert)
 static void keep_hush(struct store_batch *b, struct open_alert *alert)
 {
 	if (alert->hushed)
-		put_hush_mark(b, &alert->id);
+		alert_put_hush_mark(b, &alert->id);
 	else if (alert->kept)
 		store_remove(b, STORE_HUSHED, &alert->id);
 	alert->kept = alert->hushed;
@@ -224,7 +218,7 @@ json_t *alerts_paths(const struct alerts *a, const struct id *subject)
 
 void alert_log(const struct open_alert *alert, const char *what, const char *from, const char *by)
 {
-	const char *subject = text_of_subject(alert->document, "name"), *severity = NULL,
+	const char *subject = alert_text_of_subject(alert->document, "name"), *severity = NULL,
 		   *code = NULL;
 
 	(void)json_unpack(
@@ -266,7 +260,7 @@ void alert_unhush(struct alerts *a, struct open_alert *alert)
 	alert_count_unreached(a, alert);
 }
 
-static void free_open(struct alerts *a, struct open_alert *alert)
+void alert_free_open(struct alerts *a, struct open_alert *alert)
 {
 	if (alert->hushed)
 		HASH_DEL(a->hushed, alert);
@@ -279,7 +273,7 @@ static void free_open(struct alerts *a, struct open_alert *alert)
 	free(alert);
 }
 
-static struct open_alert *add_open(struct alerts *a, enum alert_kind kind, const struct id *subject,
+struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const struct id *subject,
 	const struct id *id, const char *case_id, json_t *take)
 {
 	struct open_alert *alert = mem_alloc(sizeof(*alert));
@@ -310,7 +304,7 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
 	store_remove(b, STORE_HUSHED, &alert->id);
 	store_remove(b, STORE_NOTIFIED, &alert->id);
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
-	free_open(a, alert);
+	alert_free_open(a, alert);
 }
 
 /*
@@ -368,7 +362,7 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 	json_t *history = close_replaced(a, f);
 	id = id_new();
 	make_case(a, case_id);
-	alert = add_open(a, f->kind, &f->subject, &id, case_id, json_object());
+	alert = alert_add_open(a, f->kind, &f->subject, &id, case_id, json_object());
 	alert->history = history;
 	alert->opened_at_ms = clock_now_ms();
 	json_object_set_new(alert->document, "id", json_string(id_format(&alert->id, text)));
@@ -449,7 +443,7 @@ static void close_alert(struct alerts *a, struct open_alert *alert, json_t *mass
 	json_object_set_new(alert->document, "closed_at", json_time(clock_wall_ms()));
 	alert_log(alert, event_type_names[EVENT_CLOSED], NULL, NULL);
 	commit_transition(a, alert, EVENT_CLOSED, mass_flip);
-	free_open(a, alert);
+	alert_free_open(a, alert);
 }
 
 void alerts_resolve(struct alerts *a, const struct alert_facts *f)
@@ -539,169 +533,4 @@ void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 	for (const struct open_alert *alert = a->open; alert; alert = alert->hh.next)
 		if (alert->kind == ALERT_DOWN && alert->opened_at_ms >= since_ms)
 			fn(arg, &alert->subject, id_format(&alert->id, text));
-}
-
-/* ---- start and end */
-
-struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document)
-{
-	const char *case_id = member_text(document, "case"),
-		   *subject_text = text_of_subject(document, "id");
-	enum alert_kind kind = alert_view_of(document).kind;
-	struct id subject;
-
-	if (kind == ALERT_KIND_COUNT || !case_id || strlen(case_id) != ALERT_CASE_SIZE - 1 ||
-		!subject_text || id_parse(subject_text, &subject) == -1) {
-		log_error("alert.unreadable case=%s", log_quote(case_id));
-		return NULL;
-	}
-	return add_open(a, kind, &subject, id, case_id, json_deep_copy(document));
-}
-
-static void load_open(void *arg, const struct id *id, const json_t *document)
-{
-	(void)alert_load(arg, id, document);
-}
-
-static void load_hushed(void *arg, const struct id *id, const json_t *document)
-{
-	struct open_alert *alert = alert_load(arg, id, document);
-
-	if (!alert)
-		return;
-	alert_hush(arg, alert);
-	alert->kept = true;
-}
-
-static void empty_hush_mark(void *batch, const struct id *id, const json_t *document)
-{
-	if (json_object_size(document) > 0)
-		put_hush_mark(batch, id);
-}
-
-/* Releases up to 0.2 stored a copy of the alert in its mark. */
-static int empty_hush_marks(struct store *store)
-{
-	struct store_batch *b = store_batch_new(store);
-	int result = store_each(store, STORE_HUSHED, empty_hush_mark, b);
-
-	if (result == 0 && !store_batch_is_empty(b))
-		store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
-	else
-		store_batch_free(b);
-	return result;
-}
-
-static void load_history(void *arg, const struct id *id, const json_t *document)
-{
-	char text[ID_TEXT_SIZE];
-
-	json_object_set_new(arg, id_format(id, text), json_deep_copy(document));
-}
-
-/* A history without an alert is left by an earlier release that has closed the alert. */
-static void remove_histories(struct alerts *a, json_t *histories)
-{
-	struct store_batch *b = store_batch_new(a->store);
-	const char *text;
-	json_t *history;
-	struct id id;
-
-	json_object_foreach (histories, text, history)
-		if (id_parse(text, &id) == 0)
-			store_remove(b, STORE_NOTIFIED, &id);
-	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
-}
-
-static int load_histories(struct alerts *a)
-{
-	json_t *histories = json_object();
-	int result = store_each(a->store, STORE_NOTIFIED, load_history, histories);
-	char text[ID_TEXT_SIZE];
-
-	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
-		alert->history =
-			json_incref(json_object_get(histories, id_format(&alert->id, text)));
-		json_object_del(histories, text);
-	}
-	if (result == 0 && json_object_size(histories) > 0)
-		remove_histories(a, histories);
-	json_decref(histories);
-	return result;
-}
-
-struct alerts *alerts_new(struct store *store, struct notify *notify, const char *url)
-{
-	struct alerts *a = mem_alloc(sizeof(*a));
-
-	a->store = store;
-	a->notify = notify;
-	a->url = mem_strdup(url);
-	a->started_at_ms = clock_now_ms();
-	a->regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS;
-	/*
-	 * The hushed alerts are loaded first, since they pass through the table of the open ones.
-	 */
-	if (store_each_hushed_alert(store, load_hushed, a) == -1 || empty_hush_marks(store) == -1 ||
-		store_each_open_alert(store, load_open, a) == -1 || load_histories(a) == -1) {
-		alerts_free(a);
-		return NULL;
-	}
-	return a;
-}
-
-void alerts_free(struct alerts *a)
-{
-	struct open_alert *alert, *next;
-
-	HASH_ITER (hh, a->open, alert, next)
-		free_open(a, alert);
-	HASH_ITER (hh, a->hushed, alert, next)
-		free_open(a, alert);
-	alerts_plan_end(a);
-	alerts_publish_end(a);
-	free(a->url);
-	free(a);
-}
-
-/* ---- for the API */
-
-static int newer_first(const struct open_alert *a, const struct open_alert *b)
-{
-	return id_compare(&b->id, &a->id);
-}
-
-json_t *alerts_open_list(struct alerts *a)
-{
-	json_t *list = json_array();
-
-	HASH_SORT(a->open, newer_first);
-	for (struct open_alert *alert = a->open; alert; alert = alert->hh.next)
-		json_array_append_new(list, json_deep_copy(alert->document));
-	return list;
-}
-
-json_t *alerts_open_of_channel(void *a, const char *channel)
-{
-	json_t *list = json_array();
-
-	for (struct open_alert *alert = ((struct alerts *)a)->open; alert; alert = alert->hh.next)
-		if (!channel || history_has_notified(alert->history, channel))
-			json_array_append(list, alert->document);
-	return list;
-}
-
-json_t *alerts_open_documents(void *a)
-{
-	return alerts_open_of_channel(a, NULL);
-}
-
-size_t alerts_count_open(const struct alerts *a)
-{
-	return HASH_COUNT(a->open);
-}
-
-size_t alerts_count_unreached(const struct alerts *a)
-{
-	return a->n_unreached;
 }

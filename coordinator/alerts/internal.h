@@ -172,4 +172,16 @@ void alert_commit_plan(struct alerts *a, struct open_alert *alert, enum event_ty
 /* Stores ALERT without an event. */
 void alert_save(struct alerts *a, struct open_alert *alert);
 
+/* ---- alerts.c, for load.c */
+/* The member NAME of what the alert is about; NULL: there is none. */
+const char *alert_text_of_subject(const json_t *document, const char *name);
+/*
+ * The mark lets the coordinator find a hushed alert at the next start. It has no content: a copy of
+ * the alert would miss what the store changes in the alert's row, such as a forgotten name.
+ */
+void alert_put_hush_mark(struct store_batch *b, const struct id *alert);
+void alert_free_open(struct alerts *a, struct open_alert *alert);
+struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const struct id *subject,
+	const struct id *id, const char *case_id, json_t *take);
+
 #endif

@@ -5,18 +5,12 @@
  */
 #include "coordinator/notify/notify_internal.h"
 
-#include "coordinator/explain/audience.h"
-#include "coordinator/notify/channel_view.h"
-#include "proto/alert_view.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
 #include "proto/schema/wire.h"
-#include "quorate/verdict.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
@@ -25,61 +19,6 @@
 
 #define GATHER_QUIET_MS 5000
 #define GATHER_MAX_MS   30000
-
-/* Whether BODY is about another channel of the organization whose channel C is. A channel gets no message about its own
- * trouble, because it could only deliver the message afterwards. */
-static bool is_about_sibling(const struct channel *c, const char *about)
-{
-	size_t size_bytes;
-	const char *owner = channel_owner(c, &size_bytes);
-	return about && owner && strncmp(about, owner, size_bytes + 1) == 0 &&
-	       strcmp(about, c->name) != 0;
-}
-
-/* Earlier releases have stored problems without recipients, and have notified all channels of them. */
-static bool is_recipient(const struct channel *c, const json_t *data)
-{
-	const json_t *recipients = json_object_get(data, "recipients"), *one;
-	size_t i;
-	json_array_foreach (recipients, i, one)
-		if (channel_find(c->notify, json_is_string(one) ? json_string_value(one) : "") == c)
-			return true;
-	return !recipients;
-}
-
-static bool takes(const struct channel_conf *conf, const char *kind, const char *organization)
-{
-	return (conf->kinds.n == 0 || strings_have(&conf->kinds, kind)) &&
-	       (conf->organizations.n == 0 ||
-		       (organization && strings_have(&conf->organizations, organization)));
-}
-
-static bool hears(const struct channel *c, const json_t *body)
-{
-	if (channel_view_is_limited(c) && audience_is_comment(body))
-		return false;
-	return !c->conf || !c->type || !c->type->hears || c->type->hears(c->conf->to.object, body);
-}
-
-/* Whether C gets BODY, for which the planner has not chosen the channels. */
-static bool wants(const struct channel *c, const char *kind, const json_t *body)
-{
-	size_t size_bytes;
-	const json_t *data = json_object_get(body, "data");
-	const char *about = member_text(data, "channel");
-	if (!c->conf || c->unusable ||
-		(channel_owner(c, &size_bytes) &&
-			!(is_about_sibling(c, about) && is_recipient(c, data))))
-		return false;
-	return takes(c->conf, kind, member_text(data, "organization")) &&
-	       (!about || strcmp(about, c->name) != 0) && hears(c, body);
-}
-
-bool notify_accepts_notice(const struct notify *n, const char *channel, const json_t *body)
-{
-	const struct channel *c = channel_find(n, channel);
-	return c && wants(c, NOTIFY_KIND_COORDINATOR, body);
-}
 
 /* ---- the outbox */
 
@@ -164,11 +103,11 @@ struct notify_posting *notify_add(struct notify *n, struct store_batch *b, const
 	DL_APPEND(n->postings, a.posting);
 	for (size_t i = 0; choice && i < choice->channels.n; i++) {
 		struct channel *c = channel_find(n, choice->channels.item[i]);
-		if (!c || hears(c, body))
+		if (!c || channel_hears(c, body))
 			add_message(&a, c ? c->name : choice->channels.item[i], c);
 	}
 	for (struct channel *c = n->channels; c && !choice; c = c->next)
-		if (wants(c, kind, body))
+		if (channel_wants(c, kind, body))
 			add_message(&a, c->name, c);
 	content_unref(a.content);
 	return a.posting;
@@ -377,29 +316,6 @@ void notify_each_channel(
 			.stopped = !c->state};
 		fn(arg, &facts);
 	}
-}
-
-static unsigned ignored_kinds_of(const struct channel *c, const char *organization)
-{
-	unsigned ignored = 0;
-	for (unsigned kind = 0; kind < ALERT_KIND_COUNT; kind++) {
-		json_t *body = json_pack("{s:s, s:{s:s, s:s}}", "type",
-			event_type_names[EVENT_OPENED], "data", "kind", alert_kind_names[kind],
-			"organization", organization);
-		if (!wants(c, alert_kind_names[kind], body))
-			ignored |= 1U << kind;
-		json_decref(body);
-	}
-	return ignored;
-}
-
-void notify_each_operator_channel(
-	const struct notify *n, const char *organization, notify_channel_fn fn, void *arg)
-{
-	size_t size_bytes;
-	for (const struct channel *c = n->channels; c; c = c->next)
-		if (c->conf && !channel_owner(c, &size_bytes))
-			fn(arg, c->conf, ignored_kinds_of(c, organization));
 }
 
 uint64_t notify_revision(const struct notify *n)

@@ -424,4 +424,9 @@ void heard_drop_settled(struct bundle *b);
  * alerts was held back. The caller frees the text. */
 char *bundle_compose(const char *const *body, size_t n, int64_t held_ms);
 
+/* ---- filters.c */
+bool channel_hears(const struct channel *c, const json_t *body);
+/* Whether C gets BODY, for which the planner has not chosen the channels. */
+bool channel_wants(const struct channel *c, const char *kind, const json_t *body);
+
 #endif

@@ -81,6 +81,7 @@ bool change_gathers(const struct registry *r, const struct id *id);
 void change_reserve(struct change *change);
 /* Takes B and CHANGE. */
 void change_submit(struct change *change, struct store_batch *b);
+void change_free(struct change *change);
 /* Calls STEP(arg) until it returns false: at once, or in slices when there are more than a few steps (SIZE). */
 void registry_work(
 	struct registry *r, struct chore *chore, size_t size, bool (*step)(void *arg), void *arg);

@@ -62,7 +62,7 @@ struct watched_monitor {
 	size_t n_unreachable;
 	int64_t unreachable_since_ms;
 
-	/* Results and evaluation: changed by verdicts.c. */
+	/* Results and evaluation: changed by intake.c and verdicts.c. */
 	struct evidence *evidence; /* the newest result of each voter, in their order */
 	struct timer timer;        /* the next evaluation that no vote causes */
 	int64_t revised_at_ms; /* when the check of the monitor last changed; 0: not in this run */
@@ -487,5 +487,18 @@ json_t *evidence_observed(const struct watched_monitor *wd, int reason, char *te
 /* In words: "11 of 75 checks failed in 15m", "changed 6 times between up and down in 1h". */
 void evidence_failures(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
 void evidence_flapping(const struct watched_monitor *wd, int64_t now_ms, char *text, size_t room);
+
+/* ---- verdicts.c, for lifecycle.c and intake.c */
+#define SESSION_MS 1000
+void verdicts_hold(struct watched_monitor *wd);
+void verdicts_unready(struct watched_monitor *wd);
+void verdicts_evaluate_slice(void *arg);
+void verdicts_evaluate_due(void *arg);
+void verdicts_session(void *arg);
+/* Follows when the probes were judged. */
+void verdicts_session_rest(void *arg);
+
+/* ---- lifecycle.c */
+void verdicts_reseat_soon(struct verdicts *v);
 
 #endif

@@ -5,8 +5,6 @@
  * and without SCHEMA_WIRE.
  */
 #include "proto/base/mem.h"
-#include "proto/base/member.h"
-#include "proto/base/url.h"
 #include "proto/monitor/journey.h"
 #include "proto/monitor/monitor_internal.h"
 #include "quorate/certificate_days.h"
@@ -18,26 +16,6 @@
 static void join_path(char out[160], const char *path, const char *name)
 {
 	snprintf(out, 160, "%s%s%s", path, *path == '\0' ? "" : ".", name);
-}
-
-static bool is_given(const json_t *object, const char *name)
-{
-	const json_t *value = json_object_get(object, name);
-
-	return value != NULL && !json_is_null(value);
-}
-
-/* The object NAME inside of MONITOR, as a copy that may be changed; NULL: there is something else.
- */
-static json_t *own_object(json_t *monitor, const char *name)
-{
-	json_t *inner = json_object_get(monitor, name), *copy;
-
-	if (inner != NULL && !json_is_null(inner) && !json_is_object(inner))
-		return NULL;
-	copy = json_is_object(inner) ? json_copy(inner) : json_object();
-	ensure(json_object_set_new(monitor, name, copy) == 0);
-	return copy;
 }
 
 /* "http: URL" -> "type: http", "target: URL". Returns the name of the short form, NULL: there was
@@ -57,166 +35,19 @@ static const char *expand_short_form(json_t *monitor, const char *path, struct p
 		if (form != NULL)
 			problems_add(problems, at,
 				"'%s' is given too; accepted: one of " CHECK_KIND_NAMES, form);
-		else if (is_given(monitor, "type") || is_given(monitor, "target"))
+		else if (monitor_is_given(monitor, "type") || monitor_is_given(monitor, "target"))
 			problems_add(problems, at,
 				"is the short form of 'type' and 'target', which are given too; "
 				"accepted: only one of the two forms");
 		else
 			form = name;
-		if (!is_given(monitor, "type")) /* one sentence about it is enough */
+		if (!monitor_is_given(monitor, "type")) /* one sentence about it is enough */
 			json_object_set_new(monitor, "type", json_string(name));
-		if (!is_given(monitor, "target"))
+		if (!monitor_is_given(monitor, "target"))
 			json_object_set(monitor, "target", target);
 		json_object_del(monitor, name);
 	}
 	return form;
-}
-
-/* The type that is given, or -1. */
-static int kind_of(const json_t *monitor)
-{
-	return check_kind_find(member_text_or_empty(monitor, "type"));
-}
-
-static int method_of(const json_t *request)
-{
-	const char *method = member_text_or_empty(request, "method");
-
-	for (int i = 0; http_method_names[i] != NULL; i++)
-		if (strcmp(method, http_method_names[i]) == 0)
-			return i;
-	return -1;
-}
-
-/* Whether one of its requests changes something at the target; monitor_changes_target() says the same of a decoded monitor. */
-static bool changes_target(const json_t *monitor)
-{
-	static const char *const sent[] = {"body", "form", "json", "click"};
-	int kind = kind_of(monitor);
-	const json_t *step;
-	size_t i;
-
-	json_array_foreach (json_object_get(monitor, "steps"), i, step) {
-		bool sends = false;
-		for (size_t k = 0; k < ARRAY_LEN(sent); k++)
-			sends |= is_given(step, sent[k]);
-		if (method_changes(kind, method_of(step)) || (sends && !is_given(step, "method")))
-			return true;
-	}
-	return method_changes(kind, method_of(json_object_get(monitor, "request")));
-}
-
-static bool dialogue_starts_tls(const json_t *dialogue)
-{
-	for (size_t i = 0; i < json_array_size(dialogue); i++)
-		if (json_is_true(json_object_get(json_array_get(dialogue, i), "starttls")))
-			return true;
-	return false;
-}
-
-bool monitor_asks_for_tls(const json_t *request)
-{
-	return json_is_true(json_object_get(request, "tls")) || is_given(request, "starttls") ||
-	       dns_asks_for_tls(request) ||
-	       dialogue_starts_tls(json_object_get(request, "dialogue"));
-}
-
-/* For a monitor as a person wrote it; monitor_uses_tls() says the same of a decoded one. */
-static bool watches_certificates(const json_t *monitor)
-{
-	switch (check_traits(kind_of(monitor))->tls) {
-	case TLS_NEVER:
-		break;
-	case TLS_WHEN_ASKED:
-		return monitor_asks_for_tls(json_object_get(monitor, "request"));
-	case TLS_BY_SCHEME:
-		return url_is_https(member_text_or_empty(monitor, "target"));
-	case TLS_ALWAYS:
-		return true;
-	}
-	return false;
-}
-
-static json_t *default_certificate_days(void)
-{
-	return json_pack(
-		"{sisi}", "warning", CERTIFICATE_WARNING, "critical", CERTIFICATE_CRITICAL);
-}
-
-static void fill_in_registration(json_t *monitor)
-{
-	json_t *expect = own_object(monitor, "expect");
-
-	if (!is_given(monitor, "interval"))
-		json_object_set_new(monitor, "interval", json_string("1d"));
-	if (expect != NULL && !is_given(expect, "registration_days"))
-		json_object_set_new(expect, "registration_days",
-			json_pack("{sisi}", "warning", REGISTRATION_WARNING, "critical",
-				REGISTRATION_CRITICAL));
-}
-
-/* A probe runs one browser at a time, so a second round would wait for the first one to time out. */
-static void fill_in_browser(json_t *monitor)
-{
-	json_t *quorum = own_object(monitor, "quorum");
-
-	if (!is_given(monitor, "interval"))
-		json_object_set_new(monitor, "interval", json_string("5m"));
-	if (!is_given(monitor, "timeout"))
-		json_object_set_new(monitor, "timeout", json_string("1m"));
-	if (quorum != NULL && !is_given(quorum, "rounds"))
-		json_object_set_new(quorum, "rounds", json_integer(!changes_target(monitor)));
-}
-
-/* `unusual: {}` turns it on, so its defaults apply only if it is given. */
-static void fill_in_unusual(json_t *monitor)
-{
-	json_t *unusual;
-
-	if (!json_is_object(json_object_get(json_object_get(monitor, "alert"), "unusual")))
-		return;
-	unusual = own_object(own_object(monitor, "alert"), "unusual");
-	if (!is_given(unusual, "factor"))
-		json_object_set_new(unusual, "factor", json_real(1.5));
-	if (!is_given(unusual, "for"))
-		json_object_set_new(unusual, "for", json_string("15m"));
-}
-
-/* wss:// and https:// are the same connection, so the second one is stored. */
-static void settle_scheme(json_t *monitor)
-{
-	const char *target = member_text_or_empty(monitor, "target");
-
-	if (url_scheme_is(target, "ws") || url_scheme_is(target, "wss"))
-		json_object_set_new(monitor, "target", json_sprintf("http%s", target + 2));
-}
-
-/* Adds the defaults that depend on other fields. The decoder reports what is wrong in those. */
-static void fill_in(json_t *monitor)
-{
-	int kind = kind_of(monitor);
-	int64_t interval_ms;
-	json_t *inner;
-
-	fill_in_unusual(monitor);
-	if (kind == CHECK_REGISTRATION)
-		fill_in_registration(monitor);
-	if (kind == CHECK_BROWSER)
-		fill_in_browser(monitor);
-	if (kind == CHECK_WEBSOCKET)
-		settle_scheme(monitor);
-	if (kind == CHECK_DNS && (inner = own_object(monitor, "request")) != NULL)
-		dns_settle_server(inner);
-	if (!is_given(monitor, "timeout") &&
-		duration_parse(member_text_or_empty(monitor, "interval"), &interval_ms) == 0 &&
-		interval_ms >= INTERVAL_MIN_MS && interval_ms < TIMEOUT_DEFAULT_MS)
-		json_object_set(monitor, "timeout", json_object_get(monitor, "interval"));
-	if (changes_target(monitor) && (inner = own_object(monitor, "quorum")) != NULL &&
-		!is_given(inner, "rounds"))
-		json_object_set_new(inner, "rounds", json_integer(0));
-	if (watches_certificates(monitor) && (inner = own_object(monitor, "expect")) != NULL &&
-		!is_given(inner, "certificate_days"))
-		json_object_set_new(inner, "certificate_days", default_certificate_days());
 }
 
 /* Problems of the target belong to the key that people wrote it under. */
@@ -286,11 +117,11 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 	json_t *regular = people ? json_copy((json_t *)(uintptr_t)in) : NULL;
 	size_t before = problems->n, total = problems->total;
 	const char *form = NULL;
-	bool stated = is_given(json_object_get(in, "expect"), "certificate_days");
+	bool stated = monitor_is_given(json_object_get(in, "expect"), "certificate_days");
 
 	if (people) {
 		form = expand_short_form(regular, path, problems);
-		fill_in(regular);
+		monitor_add_defaults(regular);
 		in = regular;
 	}
 	if (schema_decode_at(&monitor_schema, flags, in, out, path, problems) == 0) {
@@ -328,14 +159,15 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 			monitor, "timeout", json_string(duration_format(m->timeout_ms, text)));
 	}
 	if ((m->type == CHECK_BROWSER || monitor_changes_target(m)) &&
-		(inner = own_object(monitor, "quorum")) != NULL)
+		(inner = monitor_own_object(monitor, "quorum")) != NULL)
 		json_object_set_new(inner, "rounds", json_integer(m->quorum.rounds));
-	if (m->type == CHECK_REGISTRATION && (inner = own_object(monitor, "expect")) != NULL &&
-		!is_given(inner, "registration_days"))
+	if (m->type == CHECK_REGISTRATION &&
+		(inner = monitor_own_object(monitor, "expect")) != NULL &&
+		!monitor_is_given(inner, "registration_days"))
 		json_object_set_new(inner, "registration_days", json_object());
 	if (!monitor_uses_tls(m))
 		return;
-	inner = own_object(monitor, "expect");
+	inner = monitor_own_object(monitor, "expect");
 	ensure(inner != NULL);
 	given = json_object_get(inner, "certificate_days");
 	if (given == NULL) {

@@ -115,4 +115,12 @@ void monitor_hosts_to_ascii(struct monitor *m);
  * for. */
 bool method_changes(int kind, int method);
 
+/* ---- dependent_defaults.c */
+/* Adds the defaults that depend on other fields. The decoder reports what is wrong in those. */
+void monitor_add_defaults(json_t *monitor);
+bool monitor_is_given(const json_t *object, const char *name);
+/* The object NAME inside of MONITOR, as a copy that may be changed; NULL: there is something else.
+ */
+json_t *monitor_own_object(json_t *monitor, const char *name);
+
 #endif

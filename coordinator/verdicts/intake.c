@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: MIT
+/* What the fleet reports: the state of probes, and results, which become votes. */
+#include "coordinator/verdicts/internal.h"
+
+#include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/early_checks.h"
+#include "coordinator/verdicts/shorthand.h"
+#include "proto/base/clock.h"
+
+#include <string.h>
+
+/* From this interval on, a late first vote is better than waiting for the next check. */
+#define LONG_INTERVAL_MS 300000
+#define CACHE_LINE_BYTES 64
+#define PREFETCH_BYTES   (sizeof(struct watch) + 3 * sizeof(struct watch_voter))
+
+void verdicts_heard(struct verdicts *v, const struct probe *probe)
+{
+	struct probe_record *s = verdicts_record(v, probe->key);
+
+	probe_health_heard(&s->health, clock_now_ms());
+	if (s->available)
+		return;
+	s->available = true;
+	probe_health_mark(v, s->key);
+	verdicts_reseat_soon(v);
+}
+
+void verdicts_self_test(struct verdicts *v, const struct probe *probe, bool failed)
+{
+	verdicts_record(v, probe->key)->self_test_failed = failed;
+}
+
+enum reason verdicts_obstacle(const struct verdicts *v, uint32_t probe_key)
+{
+	const struct probe_record *s = verdicts_record(v, probe_key);
+
+	if (!s)
+		return REASON_OK;
+	return s->self_test_failed ? REASON_INTERNAL_SELF_TEST : s->obstacle;
+}
+
+void verdicts_capable(struct verdicts *v, const struct probe *probe)
+{
+	(void)probe;
+	verdicts_reseat_soon(v);
+}
+
+void verdicts_takeover(struct verdicts *v, const struct probe *probe)
+{
+	probe_health_takeover(&verdicts_record(v, probe->key)->health, clock_now_ms());
+}
+
+void verdicts_renewed(struct verdicts *v, const struct probe *probe)
+{
+	probe_health_forgive(&verdicts_record(v, probe->key)->health);
+}
+
+bool verdicts_token_is_shared(const struct verdicts *v, uint32_t probe_key)
+{
+	const struct probe_record *s = verdicts_record(v, probe_key);
+
+	return s && probe_health_token_is_shared(&s->health, clock_now_ms());
+}
+
+enum probe_fault verdicts_fault(const struct verdicts *v, uint32_t probe_key)
+{
+	const struct probe_record *s = verdicts_record(v, probe_key);
+	const struct probe *probe = registry_probe_by_key(v->c->registry, probe_key);
+
+	/* An enrolled probe that is silent has no alert. */
+	if (s && probe && probe->enrolment_key && !s->available && s->health.fault == FAULT_NONE)
+		return FAULT_LOST;
+	/* The mass silence is not the probe's fault, but no message arrives from it. */
+	if (s && s->in_mass_silence &&
+		(s->health.fault == FAULT_NONE || s->health.fault == FAULT_EXCLUDED))
+		return FAULT_LOST;
+	return s ? s->health.fault : FAULT_NONE;
+}
+
+static void keep_evidence(
+	struct watched_monitor *wd, uint32_t key, const struct result *r, const char *text)
+{
+	struct evidence *place = &wd->evidence[watch_find(wd->w, key)];
+
+	place->network = quarantine_network(r->address);
+	place->family = !r->address               ? FAMILY_AUTO
+			: strchr(r->address, ':') ? FAMILY_IPV6
+						  : FAMILY_IPV4;
+	place->measured = measured_in(&wd->entry->m, r);
+	shorthand_set(&place->shorthand, text);
+}
+
+/* What a probe repeats after our start counts as long as a vote is fresh, unless there is a newer one. */
+static bool is_repeated(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+{
+	return wd->w->held && wd->held_from_ms == wd->v->started_at_ms &&
+	       !wd->w->voter[watch_find(wd->w, key)].scheduled.present &&
+	       r->age_ms < watch_fresh_ms(&wd->w->rule);
+}
+
+/* The probe may have been disconnected when it made its first check, or until after the hold. */
+static bool is_awaited(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+{
+	const struct vote *held = &wd->w->voter[watch_find(wd->w, key)].scheduled;
+
+	return wd->w->rule.interval_ms >= LONG_INTERVAL_MS &&
+	       (!held->present || held->revision != wd->w->rule.revision) &&
+	       r->age_ms < watch_fresh_ms(&wd->w->rule);
+}
+
+static bool is_late(const struct watched_monitor *wd, uint32_t key, const struct result *r)
+{
+	int64_t half_ms = wd->w->rule.interval_ms / 2;
+
+	if (is_repeated(wd, key, r) || is_awaited(wd, key, r))
+		return false;
+	/* A probe holds such a result while its self-test times out. The result can decide nothing,
+	 * but it shows why the probe does not vote. */
+	if (r->verdict == VERDICT_NONE && r->reason == REASON_INTERNAL_SELF_TEST)
+		return r->age_ms > watch_fresh_ms(&wd->w->rule);
+	return r->age_ms > (half_ms < 10000 ? half_ms : 10000);
+}
+
+struct vote verdicts_vote_of(const struct result *r, int64_t now_ms)
+{
+	struct vote vote = {
+		.present = true,
+		.verdict = r->verdict,
+		.reason = r->reason,
+		.refusal = refusal_of_status(r->status),
+		.ended_at_ms = now_ms - r->age_ms,
+		.started_at_ms = now_ms - r->age_ms - r->duration_ms,
+		.revision = r->monitor_revision,
+	};
+
+	for (int t = 0; t < THRESHOLD_COUNT; t++)
+		vote.severity[t] = (uint8_t)r->severity[t];
+	return vote;
+}
+
+bool verdicts_has_voter(const struct verdicts *v, const struct id *monitor, uint32_t probe_key)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	if (!wd)
+		return false;
+	/* The vote follows. With many monitors all of this has left the cache, and is best loaded at once. */
+	__builtin_prefetch(&wd->entry->m.type);
+	__builtin_prefetch(wd->evidence);
+	for (size_t at = 0; at < PREFETCH_BYTES; at += CACHE_LINE_BYTES)
+		__builtin_prefetch((const char *)wd->w + at);
+	int i = watch_find(wd->w, probe_key);
+	if (i >= 0)
+		__builtin_prefetch(wd->evidence[i].shorthand);
+	return i >= 0;
+}
+
+enum vote_outcome verdicts_result(
+	struct verdicts *v, const struct probe *probe, const struct result *r, const char *text)
+{
+	struct watched_monitor *wd = verdicts_find(v, &r->monitor);
+	int64_t now_ms = clock_now_ms();
+
+	if (!wd || watch_find(wd->w, probe->key) < 0)
+		return VOTE_NOT_ASSIGNED;
+	if (is_late(wd, probe->key, r))
+		return VOTE_LATE;
+	struct vote vote = verdicts_vote_of(r, now_ms);
+	if (wd->baseline)
+		baselines_judge(wd, probe, r, &vote);
+	v->counts.votes++;
+	if (watch_take(wd->w, probe->key, r->round, &vote, now_ms)) {
+		keep_evidence(wd, probe->key, r, text);
+		agreements_take(wd, probe->key, &vote, &r->seen);
+		if (vote_is_throttled(&vote))
+			early_checks_throttled(wd, watch_find(wd->w, probe->key));
+		verdicts_evaluate(wd);
+	} else if (vote_is_throttled(&vote)) {
+		verdicts_evaluate(wd);
+	}
+	return VOTE_TAKEN;
+}
+
+const struct probe *verdicts_voter(const struct verdicts *v, uint32_t key)
+{
+	return key == verdicts_witness_probe.key ? &verdicts_witness_probe
+						 : registry_probe_by_key(v->c->registry, key);
+}
+
+const struct probe verdicts_witness_probe = {.id = STORE_WITNESS_ID,
+	.name = (char[]){"coordinator"},
+	.region = (char[]){STORE_WITNESS_REGION},
+	.key = UINT32_MAX};
+
+void verdicts_witness(struct verdicts *v, const struct result *r, const char *text)
+{
+	(void)verdicts_result(v, &verdicts_witness_probe, r, text);
+}
+
+bool verdicts_sight_is_lost(const struct verdicts *v)
+{
+	return v->silence.lost;
+}
+
+void verdicts_suspicion(
+	struct verdicts *v, const struct probe *probe, const struct suspicion *suspicion)
+{
+	struct watched_monitor *wd = verdicts_find(v, &suspicion->monitor);
+
+	if (wd && watch_suspicion(wd->w, probe->key, suspicion->monitor_revision, clock_now_ms()))
+		verdicts_evaluate(wd);
+}

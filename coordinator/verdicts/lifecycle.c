@@ -1,0 +1,392 @@
+// SPDX-License-Identifier: MIT
+/* Creates and frees the watches of monitors and the records of probes: at the start, and when the registry changes. */
+#include "coordinator/verdicts/internal.h"
+
+#include "coordinator/registry/former.h"
+#include "coordinator/verdicts/agreements.h"
+#include "coordinator/verdicts/baselines.h"
+#include "coordinator/verdicts/browser_load.h"
+#include "coordinator/verdicts/pictures.h"
+#include "coordinator/verdicts/second_opinions.h"
+#include "proto/base/clock.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static struct watched_monitor *watched_new(struct verdicts *v, const struct monitor *m)
+{
+	struct watched_monitor *wd = mem_alloc(sizeof(*wd));
+
+	wd->v = v;
+	wd->id = m->id;
+	wd->entry = registry_monitor(v->c->registry, &m->id);
+	wd->state_since_wall_ms = clock_wall_ms();
+	wd->written_from_s = wd->state_since_wall_ms / 1000;
+	wd->held_from_ms = v->hold_from_ms;
+	timer_init(&wd->timer, v->c->loop, verdicts_evaluate_due, wd);
+	HASH_ADD(hh, v->watched, id, sizeof(wd->id), wd);
+	return wd;
+}
+
+static void watched_free(struct watched_monitor *wd)
+{
+	browser_load_remove(wd);
+	walks_leave_out(wd->v, wd);
+	HASH_DEL(wd->v->watched, wd);
+	maintenance_now_leave(wd);
+	parents_leave(wd);
+	baselines_leave(wd);
+	mass_flips_uncount(wd);
+	verdicts_unready(wd);
+	timer_clear(&wd->timer);
+	for (int i = 0; wd->w && i < wd->w->n_voters; i++)
+		free(wd->evidence[i].shorthand);
+	free(wd->evidence);
+	free(wd->seats);
+	free(wd->ancestor);
+	free(wd->unreachable);
+	second_opinions_free(wd);
+	free(wd->w);
+	free(wd);
+}
+
+static void withdraw_alerts(struct watched_monitor *wd, const char *why)
+{
+	if (wd->w && wd->w->down)
+		alerts_note_outage(wd->v->c->alerts, &wd->id, false);
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
+		alerts_withdraw(wd->v->c->alerts, kind, &wd->id, why);
+		if (wd->w && kind < ALERT_VOTED_COUNT)
+			wd->w->slot[kind] = (struct alert_slot){0};
+	}
+	wd->explained = false;
+}
+
+static void note_revision(struct watched_monitor *wd, const struct monitor *m)
+{
+	/* alert.unusual is no part of the check, but without it the next votes close its alert. */
+	bool stops_comparing = wd->baseline && !unusual_is_on(&m->alert.unusual);
+
+	if (!wd->w || (wd->w->rule.revision == m->revision && !stops_comparing))
+		return;
+	wd->revised_at_ms = clock_now_ms();
+	for (enum alert_kind kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		wd->open_when_revised[kind] = wd->w->slot[kind].open;
+}
+
+static void monitor_changed(struct verdicts *v, const struct registered *entry)
+{
+	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
+	bool fresh = !wd;
+
+	if (fresh)
+		wd = watched_new(v, &entry->m);
+	parents_changed(wd);
+	mass_flips_count(wd);
+	note_revision(wd, &entry->m);
+	agreements_follow(v, entry);
+	seating_assign(wd, entry, true);
+	if (!registry_is_checked(entry)) {
+		withdraw_alerts(wd, "the monitor was paused");
+		ledger_pause(v, &entry->m.id);
+		watched_free(wd);
+		return;
+	}
+	if (fresh) /* its pause is over, if there was one */
+		ledger_leave(v, &entry->m.id);
+	maintenance_now_place(wd, &entry->m);
+	baselines_changed(wd);
+	if (entry->m.alert.forecast.within_ms > 0)
+		forecasts_soon(v);
+	verdicts_evaluate(wd);
+}
+
+/* Why the alerts of MONITOR close, which is no longer registered. Alerts stay with their organization. */
+static const char *why_gone(const struct verdicts *v, const struct id *monitor)
+{
+	char id[ID_TEXT_SIZE];
+
+	return tenures_find_moved(v->c->registry, id_format(monitor, id))
+		       ? "the monitor was moved to another organization"
+		       : "the monitor was deleted";
+}
+
+static bool has_alert(const struct verdicts *v, const struct id *monitor)
+{
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
+		if (alerts_case(v->c->alerts, kind, monitor))
+			return true;
+	return false;
+}
+
+static void monitor_removed(struct verdicts *v, const struct registered *entry)
+{
+	struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
+
+	agreements_remove(v, &entry->m.id);
+	ledger_leave(v, &entry->m.id);
+	if (!wd)
+		return;
+	for (int i = 0; i < wd->w->n_voters; i++)
+		v->hooks.drop(v->hooks.arg, wd->w->voter[i].key, &wd->id);
+	second_opinions_withdraw(wd);
+	/* The search for a move is too slow for each of many removed monitors. */
+	withdraw_alerts(wd, has_alert(v, &wd->id) ? why_gone(v, &wd->id) : "");
+	watched_free(wd);
+}
+
+static void reseat_one(struct watched_monitor *wd)
+{
+	seating_assign(wd, wd->entry, false);
+	verdicts_evaluate(wd);
+}
+
+static void reseat_all(void *arg)
+{
+	struct verdicts *v = arg;
+
+	walk_start(v, WALK_SEATS, reseat_one, NULL);
+}
+
+void verdicts_reseat_soon(struct verdicts *v)
+{
+	if (v->started && !timer_is_set(&v->reseat))
+		timer_set(&v->reseat, 50);
+}
+
+struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
+{
+	struct probe_record *s;
+
+	HASH_FIND(hh, v->probes, &key, sizeof(key), s);
+	return s;
+}
+
+static void probe_changed(struct verdicts *v, const struct probe *probe)
+{
+	struct probe_record *s = verdicts_record(v, probe->key);
+
+	if (!s) {
+		s = mem_alloc(sizeof(*s));
+		s->key = probe->key;
+		s->available = probe->joined_wall_ms != UNSET;
+		probe_health_init(&s->health, clock_now_ms());
+		HASH_ADD(hh, v->probes, key, sizeof(s->key), s);
+	}
+	if (v->started)
+		/* The probe may have been revoked, or admitted again. */
+		probe_health_mark(v, probe->key);
+	verdicts_reseat_soon(v);
+}
+
+static void record_free(struct verdicts *v, struct probe_record *s)
+{
+	HASH_DEL(v->probes, s);
+	json_decref(s->undetermined);
+	quarantine_clear(s);
+	free(s);
+}
+
+/* Excludes the votes of a removed probe, so that no other probe inherits them. */
+static void withdraw_votes(struct verdicts *v, uint32_t key)
+{
+	struct watched_monitor *wd, *next;
+
+	HASH_ITER (hh, v->watched, wd, next) {
+		if (watch_find(wd->w, key) < 0)
+			continue;
+		watch_exclude(wd->w, key, EXCLUDED_QUARANTINE);
+		verdicts_evaluate(wd);
+	}
+}
+
+static void probe_removed(struct verdicts *v, const struct probe *probe)
+{
+	struct probe_record *s = verdicts_record(v, probe->key);
+
+	withdraw_votes(v, probe->key);
+	probe_health_withdraw(v, probe);
+	quarantine_forget(v, probe);
+	if (s)
+		record_free(v, s);
+	verdicts_reseat_soon(v);
+}
+
+/* A region without probes has no effect on seats. */
+static bool has_probes(struct registry *r, const struct region *region)
+{
+	for (const struct probe *p = NULL; (p = registry_next_probe(r, p));)
+		if (strcmp(p->region, region->name) == 0)
+			return true;
+	return false;
+}
+
+/* A browser monitor that changes or goes may leave room for those that lack seats. */
+static void offer_browsers(struct verdicts *v, const struct registered *entry)
+{
+	const struct watched_monitor *wd = verdicts_find(v, &entry->m.id);
+
+	if (wd && wd->browser_load > 0)
+		verdicts_reseat_soon(v);
+}
+
+static void on_registry(void *arg, enum registry_change change, void *object)
+{
+	struct verdicts *v = arg;
+
+	switch (change) {
+	case CHANGED_MONITOR:
+		offer_browsers(v, object);
+		monitor_changed(v, object);
+		break;
+	case REMOVED_MONITOR:
+		offer_browsers(v, object);
+		monitor_removed(v, object);
+		break;
+	case CHANGED_PROBE:
+		probe_changed(v, object);
+		break;
+	case REMOVED_PROBE:
+		probe_removed(v, object);
+		break;
+	case CHANGED_MAINTENANCE:
+		/* Also when a monitor was removed, whose maintenance then covers nothing. */
+		if (v->started)
+			maintenance_now_changed(v, object);
+		break;
+	case CHANGED_RECEIVERS:
+	case CHANGED_ORGANIZATION:
+	case CHANGED_OBJECTIVE:
+	case REMOVED_OBJECTIVE:
+	case CHANGED_STATUS_PAGE:
+	case REMOVED_STATUS_PAGE:
+	case CHANGED_SECRET: /* a new secret does not change what is checked, so the votes stay */
+		break;
+	case CHANGED_REGION:
+	case REMOVED_REGION:
+		if (has_probes(v->c->registry, object))
+			verdicts_reseat_soon(v);
+		break;
+	default:
+		verdicts_reseat_soon(v);
+	}
+}
+
+struct verdicts *verdicts_new(struct coordinator *c)
+{
+	struct verdicts *v = mem_alloc(sizeof(*v));
+
+	v->c = c;
+	timer_init(&v->session, c->loop, verdicts_session, v);
+	timer_init(&v->session_rest, c->loop, verdicts_session_rest, v);
+	timer_init(&v->reseat, c->loop, reseat_all, v);
+	timer_init(&v->evaluate, c->loop, verdicts_evaluate_slice, v);
+	registry_listen(c->registry, on_registry, v);
+	return v;
+}
+
+void verdicts_set_hooks(struct verdicts *v, const struct verdicts_hooks *hooks)
+{
+	v->hooks = *hooks;
+}
+
+static void restore_alert(void *arg, enum alert_kind kind, const struct id *subject,
+	enum severity severity, const json_t *document)
+{
+	struct verdicts *v = arg;
+	struct watched_monitor *wd = verdicts_find(v, subject);
+	const char *opened = json_string_value(json_object_get(document, "opened_at"));
+	const char *down_since = json_string_value(json_object_get(document, "down_since"));
+	int64_t opened_wall_ms, down_wall_ms;
+
+	if (alert_traits(kind)->subject != SUBJECT_MONITOR)
+		return;
+	/* The coordinator was stopped between the two commits that removed the monitor. */
+	if (!wd) {
+		alerts_withdraw(v->c->alerts, kind, subject, why_gone(v, subject));
+		return;
+	}
+	if (alert_traits(kind)->compares)
+		agreements_restore(v, kind, subject, document);
+	if (kind >= ALERT_VOTED_COUNT)
+		return;
+	if (!opened || time_parse(opened, &opened_wall_ms) == -1)
+		opened_wall_ms = clock_wall_ms();
+	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
+	if (down_since && time_parse(down_since, &down_wall_ms) == 0)
+		watch_restore_down(wd->w, clock_from_wall_ms(down_wall_ms));
+	if (wd->w->down)
+		alerts_note_outage(v->c->alerts, subject, true);
+	silent_votes_load(wd, document);
+	pictures_restore(wd, kind, document);
+	if (kind == ALERT_DOWN)
+		wd->state_since_wall_ms = opened_wall_ms;
+}
+
+void verdicts_start(struct verdicts *v)
+{
+	struct probe *probe = NULL;
+	struct registered *entry = NULL;
+	struct watched_monitor *wd, *next;
+
+	v->hold_from_ms = v->started_at_ms = clock_now_ms();
+	ledger_start(v);
+	while ((probe = registry_next_probe(v->c->registry, probe)))
+		probe_changed(v, probe);
+	quarantine_load(v);
+	while ((entry = registry_next_monitor(v->c->registry, entry ? &entry->m.id : NULL))) {
+		agreements_follow(v, entry);
+		if (!registry_is_checked(entry))
+			continue;
+		wd = watched_new(v, &entry->m);
+		wd->restarted_wall_s = wd->written_from_s;
+		parents_changed(wd);
+		mass_flips_count(wd);
+		seating_assign(wd, entry, true);
+		verdicts_hold(wd);
+		maintenance_now_place(wd, &entry->m);
+		baselines_changed(wd);
+	}
+	agreements_load(v);
+	alerts_set_conditions(v->c->alerts, carry_out_condition, carry_out_restate, v);
+	alerts_each_lasting(v->c->alerts, restore_alert, v);
+	probe_health_load(v);
+	HASH_ITER (hh, v->watched, wd, next)
+		verdicts_evaluate(wd);
+	v->started = true;
+	forecasts_start(v);
+	timer_set(&v->session, SESSION_MS);
+}
+
+void verdicts_free(struct verdicts *v)
+{
+	struct watched_monitor *wd, *next;
+	struct probe_record *s, *s_next;
+
+	alerts_set_conditions(v->c->alerts, NULL, NULL, NULL);
+	ledger_stop(v);
+	forecasts_stop(v);
+	traces_clear(v);
+	agreements_clear(v);
+	pictures_clear(v);
+	HASH_ITER (hh, v->watched, wd, next)
+		watched_free(wd);
+	HASH_ITER (hh, v->probes, s, s_next)
+		record_free(v, s);
+	baselines_stop(v);
+	json_decref(v->unseen);
+	json_decref(v->without_quorum_names);
+	bursts_clear(v);
+	mass_flips_clear(v);
+	timer_clear(&v->session);
+	timer_clear(&v->session_rest);
+	timer_clear(&v->reseat);
+	walks_stop(v);
+	chore_stop(&v->placing);
+	maintenance_now_stop(v);
+	state_since_stop(v);
+	chore_stop(&v->reminders);
+	timer_clear(&v->evaluate);
+	free(v);
+}
