@@ -107,6 +107,18 @@ struct channel_listing {
 	json_t *items;
 };
 
+/* Recipients are secrets or personal data, which only those who may edit the channel can read. The API edits none of coordinator.yml. */
+static json_t *recipients_json(const struct api_request *r, const struct channel_facts *facts)
+{
+	if (!facts->recipients || !strchr(facts->name, '/') || r->key->rights < ROLE_EDITOR)
+		return NULL;
+	json_t *out = json_array();
+
+	for (size_t i = 0; i < facts->recipients->n; i++)
+		json_array_append_new(out, json_string(facts->recipients->item[i]));
+	return out;
+}
+
 /* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
 static void list_channel(void *arg, const struct channel_facts *facts)
 {
@@ -115,12 +127,12 @@ static void list_channel(void *arg, const struct channel_facts *facts)
 	if (strchr(facts->name, '/') ? !may_use(l->r, facts->name) : caller_scope(l->r) != NULL)
 		return;
 	json_array_append_new(
-		l->items, json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b}", "name", facts->name, "type",
+		l->items, json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b, s:o*}", "name", facts->name, "type",
 				  facts->type, "pending", (json_int_t)facts->pending, "problem",
 				  facts->trouble, "since",
 				  facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms)
 						 : json_null(),
-				  "stopped", facts->stopped));
+				  "stopped", facts->stopped, "recipients", recipients_json(l->r, facts)));
 }
 
 static void handle_channels_list(struct api_request *r)

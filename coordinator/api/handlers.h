@@ -99,6 +99,10 @@ json_t *monitor_input(struct registry *registry, const char *scope, const json_t
 	const struct monitor *stored, const char *path, struct problems *problems);
 bool monitor_input_has_redacted(const json_t *in);
 
+/* ---- secrets.c */
+/* In an organization only its admins change secrets. Returns false after responding. */
+bool may_change_secrets(struct api_request *r);
+
 /* ---- monitor_defaults.c */
 /* TAKE with the defaults of its organization where it says nothing; takes it. A new reference. */
 json_t *monitor_fill_in(struct registry *registry, json_t *take);

@@ -638,6 +638,7 @@ OBJECT(channel) = {
 	{"problem", "text|null", "Why nothing is delivered; null: nothing is known to be wrong."},
 	{"since", "time|null", NULL},
 	{"stopped", "boolean", "Nothing is sent until the configuration is read again."},
+	{"recipients?", "[text]", "The email addresses or phone numbers of an organization's channel, in their order; for editors only."},
 	END};
 OBJECT(heartbeat) = {
 	{"host", "text|null", "Of the service that gets requests."},

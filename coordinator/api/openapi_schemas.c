@@ -319,6 +319,12 @@ static void add_resources(json_t *schemas)
 	describe_monitor_answer(schemas);
 	set_property(schemas, "probe", "capabilities", announced_schema());
 	json_object_set_new(schemas, "channel_settings", channel_settings());
+	json_object_set_new(schemas, "channel_draft",
+		json_pack("{s:s, s:s, s:[s], s:{s:{s:s}}, s:b}", "type", "object", "description",
+			"A channel with the keys of channel_settings. A key that may set secrets can "
+			"give a value in the place of {\"secret\": NAME}.",
+			"required", "name", "properties", "name", "type", "string",
+			"additionalProperties", 1));
 }
 
 json_t *openapi_schemas(void)

@@ -59,8 +59,7 @@ static bool name_secret(struct api_request *r)
 	return true;
 }
 
-/* In an organization only its admins change secrets. Returns false after answering. */
-static bool may_change(struct api_request *r)
+bool may_change_secrets(struct api_request *r)
 {
 	if (!caller_scope(r) || r->key->rights >= ROLE_ADMIN)
 		return true;
@@ -173,7 +172,7 @@ static void handle_secret_put(struct api_request *r)
 {
 	bool dry_run;
 
-	if (!query_bool(r, "dry_run", &dry_run) || !may_change(r) || !name_secret(r))
+	if (!query_bool(r, "dry_run", &dry_run) || !may_change_secrets(r) || !name_secret(r))
 		return;
 	const struct put put = {
 		.type = &secret_type, .in = r->body, .name = r->context, .force = true};
@@ -188,7 +187,7 @@ static void handle_secret_delete(struct api_request *r)
 	struct registry *registry = r->coordinator->registry;
 	struct problems problems = {0};
 
-	if (!may_change(r) || !name_secret(r))
+	if (!may_change_secrets(r) || !name_secret(r))
 		return;
 	const struct secret *secret = registry_secret(registry, r->context);
 	if (!secret)

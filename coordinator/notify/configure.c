@@ -127,7 +127,7 @@ const char *channel_refuses(const struct channel *c, const char *body, int64_t m
 	return NULL;
 }
 
-static const struct channel_type *find_type(const struct channel_conf *conf)
+const struct channel_type *channel_type_of(const struct channel_conf *conf)
 {
 	size_t i = 0;
 	while (channel_types[i] && channel_types[i]->options != conf->to.schema)
@@ -165,7 +165,7 @@ static void channel_close(struct channel *c)
  * that the receiver had asked for is forgotten, because the receiver may be another one. */
 static void channel_open(struct channel *c)
 {
-	const struct channel_type *type = find_type(c->conf);
+	const struct channel_type *type = channel_type_of(c->conf);
 	char why[CHANNEL_WHY_SIZE];
 	int in_flight;
 	channel_close(c);

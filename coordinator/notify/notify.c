@@ -303,6 +303,15 @@ const char *notify_sending(const struct notify *n)
 	return NULL;
 }
 
+/* The key with the name of the type says whom a channel reaches. It is a list only for addresses and numbers, never for a credential. */
+static const struct strings *recipients_of(const struct schema_form *to)
+{
+	for (const struct field *f = to->schema->fields; f < to->schema->fields + to->schema->n_fields; f++)
+		if (strcmp(f->name, to->schema->name) == 0 && f->type == FIELD_STRINGS)
+			return (const void *)((const char *)to->object + f->offset);
+	return NULL;
+}
+
 void notify_each_channel(
 	const struct notify *n, void (*fn)(void *arg, const struct channel_facts *facts), void *arg)
 {
@@ -313,7 +322,8 @@ void notify_each_channel(
 			.pending = c->pending,
 			.trouble = c->trouble[0] ? c->trouble : NULL,
 			.trouble_ms = c->trouble[0] ? now_ms - c->trouble_since_ms : 0,
-			.stopped = !c->state};
+			.stopped = !c->state,
+			.recipients = c->conf ? recipients_of(&c->conf->to) : NULL};
 		fn(arg, &facts);
 	}
 }

@@ -134,6 +134,7 @@ struct channel_facts {
 	const char *trouble; /* why nothing can be delivered; NULL: nothing is known to be wrong */
 	int64_t trouble_ms;  /* how long the trouble has lasted */
 	bool stopped;        /* the channel sends nothing until the configuration is read again */
+	const struct strings *recipients; /* addresses or numbers; NULL: the type has no such list */
 };
 /* How CHANNEL writes: {"organization", "language", "audience", "subject", "text", "html"}, of which it may have only some. A new
  * reference; NULL: no channel has this name. */
@@ -220,5 +221,18 @@ typedef void (*notify_tried_fn)(void *arg, const char *problem, bool confirmed);
  * DONE may be called before this returns, and not after notify_close(). */
 MUST_CHECK bool notify_try(
 	struct notify *notify, const char *channel, notify_tried_fn done, void *arg);
+
+/*
+ * Decodes a draft: a CHANNEL of ORGANIZATION that is not stored. The rules of notify_check_channels() apply, except that a value may
+ * take the place of a secret. The caller has checked that the named secrets are the organization's. -1: P has problems, and OUT
+ * needs no clearing.
+ */
+MUST_CHECK int notify_decode_draft(struct registry *registry, const char *organization,
+	const json_t *channel, struct channel_conf *out, struct problems *p);
+/* Like notify_try() for a decoded draft. Takes the contents of CONF. */
+void notify_try_draft(
+	struct notify *notify, const struct channel_conf *conf, notify_tried_fn done, void *arg);
+/* CHANNEL with "[redacted]" for each member that a stored channel would have to keep in secrets; a new reference. */
+json_t *notify_redact_draft(const json_t *channel);
 
 #endif

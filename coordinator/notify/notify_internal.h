@@ -219,6 +219,7 @@ void registered_close(struct notify *n);
 /* ---- configure.c */
 /* The organization whose channel C is, as the beginning of its name ("acme/chat"), and its length; NULL: C is the operator's. */
 const char *channel_owner(const struct channel *c, size_t *size_bytes);
+const struct channel_type *channel_type_of(const struct channel_conf *conf);
 /* Whether the receiver of C tracks each alert from its opening to its end, so that messages cannot be grouped. */
 bool channel_is_single(const struct channel *c);
 /* The same as notify_configure() for the channels of ORGANIZATION; NULL: for those of the operator. */

@@ -67,12 +67,16 @@ static bool is_secret(const json_t *value)
 }
 
 /* The member with the name of the type says whom the channel reaches; that is always a secret, like what the tables call so. */
+static bool lacks_secret(const struct schema *type, const char *member, const json_t *value)
+{
+	const struct field *field = type ? find_field(type, member) : NULL;
+	return field && ((field->flags & FIELD_SECRET) || strcmp(member, type->name) == 0) &&
+	       !is_secret(value);
+}
+
 static void check_member(const struct schema *type, const char *member, const json_t *value,
 	const char *path, struct problems *p)
 {
-	const struct field *field = type ? find_field(type, member) : NULL;
-	bool confidential =
-		field && ((field->flags & FIELD_SECRET) || strcmp(member, type->name) == 0);
 	if (strcmp(member, "organizations") == 0)
 		problems_add_at(p, path, member,
 			"is for channels in coordinator.yml; this one gets the alerts of its own "
@@ -84,7 +88,7 @@ static void check_member(const struct schema *type, const char *member, const js
 			has_plain_twin(type, member)
 				? "; accepted: the key without _file, with {secret: NAME}"
 				: "");
-	else if (confidential && !is_secret(value))
+	else if (lacks_secret(type, member, value))
 		problems_add_at(p, path, member,
 			"must be a secret: {secret: NAME}; 'quorate secret set NAME' makes it");
 }
@@ -359,6 +363,37 @@ static void configure(struct notify *n, const struct receivers *rc)
 	json_decref(channels);
 	notify_configure_for(n, own->organization, own->conf, own->n);
 	own_channels_clear(&old);
+}
+
+/* ---- channels that are not stored */
+
+json_t *notify_redact_draft(const json_t *channel)
+{
+	json_t *out = json_deep_copy(channel), *value;
+	const char *member;
+	json_object_foreach ((json_t *)(uintptr_t)channel, member, value)
+		if (lacks_secret(type_of(channel), member, value))
+			json_object_set_new(out, member, json_string("[redacted]"));
+	return out;
+}
+
+int notify_decode_draft(struct registry *r, const char *organization, const json_t *channel,
+	struct channel_conf *out, struct problems *p)
+{
+	const struct schema *type = type_of(channel);
+	const char *member;
+	json_t *value;
+	json_object_foreach ((json_t *)(uintptr_t)channel, member, value)
+		if (names_file(member) || !lacks_secret(type, member, value))
+			check_member(type, member, value, "channel", p);
+	if (p->total)
+		return -1;
+	if (decode(r, channel, organization, "channel", out, p) == -1) {
+		schema_clear(&channel_conf_schema, out);
+		return -1;
+	}
+	add_prefix(&out->name, organization);
+	return 0;
 }
 
 /* ---- the registry */

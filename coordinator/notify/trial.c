@@ -17,11 +17,18 @@
 
 enum trial_step { TRIAL_VERIFY, TRIAL_MESSAGE, TRIAL_ENDING, TRIAL_PASSED };
 
+/* A channel that is not stored. The outbox does not list it, so it gets no alerts, and its failure is not reported. */
+struct trial_draft {
+	struct channel channel;
+	struct channel_conf conf;
+};
+
 struct trial {
 	struct trial *prev, *next; /* in notify.trials */
 	struct notify *notify;
 	const struct channel_type *type; /* of the channel when the trial began */
 	char *channel;                   /* its name: the channel may be removed meanwhile */
+	struct trial_draft *draft; /* NULL: the channel is one of the outbox */
 	char began[TIME_TEXT_SIZE]; /* the timestamp of both messages, which identifies the test */
 	enum trial_step step;
 	struct delivery *delivery; /* of this step */
@@ -31,9 +38,19 @@ struct trial {
 	void *arg;
 };
 
+static void draft_free(struct trial_draft *d)
+{
+	if (d->channel.state)
+		d->channel.type->close(d->channel.state);
+	schema_clear(&channel_conf_schema, &d->conf);
+	free(d);
+}
+
 static void trial_free(struct trial *t)
 {
 	DL_DELETE(t->notify->trials, t);
+	if (t->draft)
+		draft_free(t->draft);
 	free(t->channel);
 	free(t->body);
 	free(t);
@@ -102,7 +119,7 @@ static struct delivery *start_step(struct trial *t, const struct channel *c)
 
 static void advance(struct trial *t)
 {
-	struct channel *c = channel_find(t->notify, t->channel);
+	struct channel *c = t->draft ? &t->draft->channel : channel_find(t->notify, t->channel);
 	if (!c || !c->state || c->type != t->type) {
 		finish(t, "the channel was changed or stopped during the test");
 		return;
@@ -110,7 +127,8 @@ static void advance(struct trial *t)
 	for (; t->step != TRIAL_PASSED; t->step++)
 		if ((t->delivery = start_step(t, c)))
 			return;
-	channel_note_success(c);
+	if (!t->draft)
+		channel_note_success(c);
 	finish(t, NULL);
 }
 
@@ -134,23 +152,46 @@ static void on_answer(void *arg, const struct delivery_result *result)
 	free(error);
 }
 
+/* Takes DRAFT, which may be NULL. */
+static void start(const struct channel *c, struct trial_draft *draft, notify_tried_fn done, void *arg)
+{
+	struct trial *t = mem_alloc(sizeof(*t));
+	*t = (struct trial){.notify = c->notify,
+		.type = c->type,
+		.channel = mem_strdup(c->name),
+		.draft = draft,
+		.done = done,
+		.arg = arg};
+	time_format(clock_wall_ms(), t->began);
+	DL_APPEND(c->notify->trials, t);
+	advance(t);
+}
+
 bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, void *arg)
 {
 	const struct channel *c = notify_has_channel(n, channel) ? channel_find(n, channel) : NULL;
 	if (!c)
 		return false;
-	if (!c->state) {
+	if (c->state)
+		start(c, NULL, done, arg);
+	else
 		done(arg, c->trouble, false);
-		return true;
-	}
-	struct trial *t = mem_alloc(sizeof(*t));
-	*t = (struct trial){.notify = n,
-		.type = c->type,
-		.channel = mem_strdup(channel),
-		.done = done,
-		.arg = arg};
-	time_format(clock_wall_ms(), t->began);
-	DL_APPEND(n->trials, t);
-	advance(t);
 	return true;
+}
+
+void notify_try_draft(
+	struct notify *n, const struct channel_conf *conf, notify_tried_fn done, void *arg)
+{
+	struct trial_draft *d = mem_alloc(sizeof(*d));
+	struct channel *c = &d->channel;
+	d->conf = *conf;
+	*c = (struct channel){
+		.notify = n, .type = channel_type_of(conf), .conf = &d->conf, .name = conf->name};
+	c->state = c->type->open(conf->to.object, &n->own_tools, c->trouble);
+	if (c->state) {
+		start(c, d, done, arg);
+		return;
+	}
+	done(arg, c->trouble, false);
+	draft_free(d);
 }

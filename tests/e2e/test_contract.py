@@ -250,6 +250,8 @@ def use_receivers(lab: Lab, c: Coordinator) -> None:
            "rotas": [{"name": "oncall", "members": ["team"], "from": "2026-01-05"}]}
     must("PUT", f"{V1}/receivers/default?dry_run=true", own)
     must("PUT", f"{V1}/receivers/default", own)
+    refused = must("POST", f"{V1}/receivers/default/test", {"name": "new", "slack": f"http://127.0.0.1:{free_port()}/"})
+    equal(refused["delivered"], False, "the test of a channel that may not contact loopback")
     for path in ("channels", "receivers", "receivers/default", "monitors/shop/receivers"):
         must("GET", f"{V1}/{path}")
     other: dict[str, object] = {**own, "routes": [{"name": "all", "to": ["hook"]}]}

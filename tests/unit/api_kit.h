@@ -298,6 +298,23 @@ bool notify_try(struct notify *n, const char *channel, notify_tried_fn done, voi
 	return true;
 }
 
+int notify_decode_draft(struct registry *r UNUSED, const char *organization UNUSED,
+	const json_t *channel UNUSED, struct channel_conf *out UNUSED, struct problems *p UNUSED)
+{
+	return 0;
+}
+
+void notify_try_draft(struct notify *n UNUSED, const struct channel_conf *conf UNUSED,
+	notify_tried_fn done, void *arg)
+{
+	done(arg, NULL, false);
+}
+
+json_t *notify_redact_draft(const json_t *channel)
+{
+	return json_deep_copy(channel);
+}
+
 /* The secret of a call is the alert that it acknowledges: "alert-ID", or "digest-CASE" for one among several. */
 enum callback_verdict notify_answer(
 	struct notify *n UNUSED, const struct callback *callback, struct callback_reaction *out)

@@ -148,6 +148,7 @@ static const struct sample samples[] = {
 	{"tryReceivers", STORES_NOTHING, "monitors/shop/receivers", RECEIVERS},
 	{"previewTemplates", STORES_NOTHING, "alerts/$alert/preview", "{}"},
 	{"testChannel", STORES_NOTHING, "channels/ops/test"},
+	{"testChannelDraft", STORES_NOTHING, "receivers/default/test", "{\"name\":\"new\",\"slack\":{\"secret\":\"hook\"}}"},
 	{"previewInvitation", STORES_NOTHING, "invitation/preview", "{\"secret\":\"$invited\"}"},
 	{"logIn", STORES_NOTHING, "session", "{\"key\":\"$secret\"}"}, /* without a store, the cookie is signed */
 	{"createLink", STORES_NOTHING, "session/link"}, /* valid for two minutes, at this coordinator */

@@ -140,6 +140,19 @@ static const char *try(struct own_stage *s, const char *channel)
 	return s->trouble;
 }
 
+/* The same for CHANNEL of acme, which is not stored. */
+static const char *try_draft(struct own_stage *s, const json_t *channel)
+{
+	struct problems p = {0};
+	struct channel_conf conf;
+	int before = s->done;
+	assert_int_equal(notify_decode_draft(s->registry, "acme", channel, &conf, &p), 0);
+	notify_try_draft(s->notify, &conf, tried_cb, s);
+	if (s->done == before)
+		settle(s);
+	return s->trouble;
+}
+
 #define HOOK "{\"channels\": [{\"name\": \"hook\", \"webhook\": {\"secret\": \"acme/hook\"}}]}"
 
 /* ---- tests */
@@ -433,6 +446,16 @@ static void check_refusals(struct own_stage *s, const struct schema *type, json_
 		json_object_set_new(changed, f->name, json_string("plain"));
 		assert_non_null(strstr(problems_of(s, changed).item[0].message,
 			file ? "names a file" : "must be a secret"));
+		json_t *redacted = notify_redact_draft(changed);
+		struct problems p = {0};
+		struct channel_conf conf;
+		if (file) {
+			assert_int_equal(notify_decode_draft(s->registry, "acme", changed, &conf, &p), -1);
+			assert_non_null(strstr(p.item[0].message, "names a file"));
+		} else {
+			assert_string_equal(json_string_value(json_object_get(redacted, f->name)), "[redacted]");
+		}
+		json_decref(redacted);
 		json_decref(changed);
 	}
 }
@@ -447,6 +470,10 @@ static void test_every_type(void **state)
 		const struct schema *type = channel_types[i]->options;
 		json_t *channel = make_channel(s, type, &samples);
 		check_refusals(s, type, channel);
+		json_t *plain = registry_fill_channel(s->registry, channel);
+		if (!strstr(try_draft(s, plain), CHANNEL_NOT_PERMITTED))
+			fail_msg("a draft of %s is not under the address policy: %s", type->name, s->trouble);
+		json_decref(plain);
 		json_t *in = json_pack("{s:[o], s:[{s:s, s:s}]}", "channels", channel, "routes",
 			"name", "all", "to", type->name);
 		char *text = json_dumps(in, 0), *name = mem_printf("acme/%s", type->name);
