@@ -126,13 +126,13 @@ static void list_channel(void *arg, const struct channel_facts *facts)
 
 	if (strchr(facts->name, '/') ? !may_use(l->r, facts->name) : caller_scope(l->r) != NULL)
 		return;
-	json_array_append_new(
-		l->items, json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b, s:o*}", "name", facts->name, "type",
-				  facts->type, "pending", (json_int_t)facts->pending, "problem",
-				  facts->trouble, "since",
-				  facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms)
-						 : json_null(),
-				  "stopped", facts->stopped, "recipients", recipients_json(l->r, facts)));
+	json_array_append_new(l->items,
+		json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b, s:o*}", "name", facts->name, "type",
+			facts->type, "pending", (json_int_t)facts->pending, "problem",
+			facts->trouble, "since",
+			facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms)
+				       : json_null(),
+			"stopped", facts->stopped, "recipients", recipients_json(l->r, facts)));
 }
 
 static void handle_channels_list(struct api_request *r)

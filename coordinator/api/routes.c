@@ -53,7 +53,7 @@
 	X(alert_people_resource)                                                                   \
 	X(rotas_resource)                                                                          \
 	X(calendar_resource)                                                                       \
-	X(channel_draft_resource) \
+	X(channel_draft_resource)                                                                  \
 	X(channels_resource)                                                                       \
 	X(figures_resource)                                                                        \
 	X(overview_resource)                                                                       \

@@ -306,7 +306,8 @@ const char *notify_sending(const struct notify *n)
 /* The key with the name of the type says whom a channel reaches. It is a list only for addresses and numbers, never for a credential. */
 static const struct strings *recipients_of(const struct schema_form *to)
 {
-	for (const struct field *f = to->schema->fields; f < to->schema->fields + to->schema->n_fields; f++)
+	for (const struct field *f = to->schema->fields;
+		f < to->schema->fields + to->schema->n_fields; f++)
 		if (strcmp(f->name, to->schema->name) == 0 && f->type == FIELD_STRINGS)
 			return (const void *)((const char *)to->object + f->offset);
 	return NULL;

@@ -134,7 +134,8 @@ struct channel_facts {
 	const char *trouble; /* why nothing can be delivered; NULL: nothing is known to be wrong */
 	int64_t trouble_ms;  /* how long the trouble has lasted */
 	bool stopped;        /* the channel sends nothing until the configuration is read again */
-	const struct strings *recipients; /* addresses or numbers; NULL: the type has no such list */
+	const struct strings
+		*recipients; /* addresses or numbers; NULL: the type has no such list */
 };
 /* How CHANNEL writes: {"organization", "language", "audience", "subject", "text", "html"}, of which it may have only some. A new
  * reference; NULL: no channel has this name. */

@@ -28,7 +28,7 @@ struct trial {
 	struct notify *notify;
 	const struct channel_type *type; /* of the channel when the trial began */
 	char *channel;                   /* its name: the channel may be removed meanwhile */
-	struct trial_draft *draft; /* NULL: the channel is one of the outbox */
+	struct trial_draft *draft;       /* NULL: the channel is one of the outbox */
 	char began[TIME_TEXT_SIZE]; /* the timestamp of both messages, which identifies the test */
 	enum trial_step step;
 	struct delivery *delivery; /* of this step */
@@ -153,7 +153,8 @@ static void on_answer(void *arg, const struct delivery_result *result)
 }
 
 /* Takes DRAFT, which may be NULL. */
-static void start(const struct channel *c, struct trial_draft *draft, notify_tried_fn done, void *arg)
+static void start(
+	const struct channel *c, struct trial_draft *draft, notify_tried_fn done, void *arg)
 {
 	struct trial *t = mem_alloc(sizeof(*t));
 	*t = (struct trial){.notify = c->notify,

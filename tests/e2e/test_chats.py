@@ -22,8 +22,11 @@ def units(text: str) -> int:
 
 
 def slack(body: dict[str, Any]) -> tuple[int, str]:
-    """docs.slack.dev, "Incoming webhooks": a text at the top, of 40,000 characters at most."""
+    """docs.slack.dev, "Incoming webhooks": a text at the top, of 40,000 characters at most. "Section block": 1 to 3,000 characters."""
     text = body.get("text")
+    blocks = [block for part in (body, *body.get("attachments", [])) for block in part["blocks"]]
+    if not 0 < len(blocks) <= 50 or not all(0 < units(block["text"]["text"]) <= 3000 for block in blocks):
+        return 400, "invalid_blocks"
     return (400, "no_text") if not isinstance(text, str) or not text else (400, "msg_too_long") if len(text) > 40000 else (200, "ok")
 
 

@@ -44,6 +44,8 @@ class Type(NamedTuple):
 TYPES = {
     "slack": Type('import("@slack/webhook").IncomingWebhookSendArguments & Pick<import("@slack/web-api").ChatPostMessageArguments, "mrkdwn">',
                   {"mrkdwn": "no"}),
+    # The type of a message accepts any block that has a type.
+    "slack block": Type('import("@slack/web-api").SectionBlock', {"text": {"type": "plain_text", "text": "x", "verbatim": True}}),
     "discord": Type('import("discord-api-types/v10").RESTPostAPIWebhookWithTokenJSONBody', {"text": "x"}),
     "line": Type('import("@line/bot-sdk").messagingApi.PushMessageRequest', {"messages": [{"type": "txt", "text": "x"}]}),
     "pagerduty trigger": Type('import("@pagerduty/pdjs/build/src/events").EventPayloadV2', {"payload": {"summary": "x", "source": "x", "severity": "unknown"}}),
@@ -118,6 +120,7 @@ def record(lab: Lab) -> Samples:
     wait_for(lambda: c.status()["outbox"]["pending"] == 0, "an empty outbox", 60)
     c.stop()
     samples = recorder.bodies
+    samples["slack block"] = [block for body in samples["slack"] for part in (body, *body.get("attachments", [])) for block in part["blocks"]]
     events = samples.pop("pagerduty")
     equal({event["event_action"] for event in events}, {"trigger", "acknowledge", "resolve"}, "PagerDuty's actions")
     for event in events:

@@ -7,6 +7,7 @@
 
 #include "coordinator/notify/channels/chat.h"
 #include "coordinator/notify/channels/chat_text.h"
+#include "coordinator/notify/channels/slack_blocks.h"
 #include "proto/base/utf8.h"
 
 #define NAME "*shop* <!channel> & @all"
@@ -44,7 +45,14 @@ static void each_chat_has_its_message(void **state)
 		{&slack_channel,
 			"{\"text\":\"*shop* &lt;!channel&gt; &amp; @all has been down since "
 			"2026-11-21 18:30:49 UTC\\nCase: K7F-2QX\\nLink: "
-			"https://q.example/a_b?c&amp;d\",\"mrkdwn\":false}"},
+			"https://q.example/a_b?c&amp;d\",\"mrkdwn\":false,"
+			"\"blocks\":[{\"type\":\"section\",\"text\":{\"type\":\"plain_text\",\"text\":"
+			"\"*shop* &lt;!channel&gt; &amp; @all has been down since "
+			"2026-11-21 18:30:49 UTC\",\"emoji\":false}}],"
+			"\"attachments\":[{\"color\":\"#d13415\",\"blocks\":[{\"type\":\"section\","
+			"\"text\":{\"type\":\"plain_text\",\"text\":\"Case: K7F-2QX\",\"emoji\":false}},"
+			"{\"type\":\"section\",\"text\":{\"type\":\"mrkdwn\",\"text\":"
+			"\"<https://q.example/a_b?c&amp;d>\",\"verbatim\":true}}]}]}"},
 		{&mattermost_channel,
 			"{\"text\":\"\\\\*shop\\\\* \\\\<!channel\\\\> & @\u200ball has been down "
 			"since 2026-11-21 18:30:49 UTC\\nCase: K7F-2QX\\nLink: "
@@ -219,12 +227,78 @@ static void links_are_whole_or_absent(void **state UNUSED)
 
 #define STAGED(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 
+/* ---- Slack's blocks */
+
+/* The blocks for an event of TYPE about an alert with the members of MORE, which is taken. */
+static json_t *slack_layout(const char *type, json_t *more)
+{
+	json_t *body = json_pack("{s:s, s:{s:s, s:s, s:s, s:{s:s}}}", "type", type, "data", "kind", "down",
+		       "case", "K7F-2QX", "url", "https://q.example/a", "monitor", "name", "shop"),
+	       *out = json_object();
+	json_object_update_new(json_object_get(body, "data"), more);
+	char *text = json_dumps(body, 0);
+	struct bulletin *b = bulletin_new(text, &(struct bulletin_style){0});
+	b->ack_url = mem_strdup("https://q.example/ack/1");
+	b->ack_label = "Acknowledge";
+	slack_blocks_add(out, b);
+	bulletin_free(b);
+	free(text);
+	json_decref(body);
+	return out;
+}
+
+static const json_t *attachment_of(const json_t *message)
+{
+	return json_array_get(json_object_get(message, "attachments"), 0);
+}
+
+static const char *block_text(const json_t *parent, size_t i)
+{
+	return value_text(json_array_get(json_object_get(parent, "blocks"), i), "text.text", "");
+}
+
+static void slack_colors_show_the_state(void **state UNUSED)
+{
+	static const char *const table[][4] = {{"alert.opened", "open", "critical", "#d13415"},
+		{"alert.opened", "open", "warning", "#e8a317"},
+		{"alert.acknowledged", "acknowledged", "critical", "#60646c"},
+		{"alert.closed", "closed", "critical", "#2b8a3e"}};
+	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
+		json_t *message = slack_layout(table[i][0],
+			json_pack("{s:s, s:s}", "state", table[i][1], "severity", table[i][2]));
+		assert_string_equal(value_text(attachment_of(message), "color", ""), table[i][3]);
+		json_decref(message);
+	}
+}
+
+/* The reason stays and the acknowledgement leads the links, however long the name and the memo are. A target's URL is no link. */
+static void slack_blocks_keep_the_limits(void **state UNUSED)
+{
+	static const char *const fillers[] = {"a", "&", "😀", "https://w.example/1 "};
+	for (size_t i = 0; i < ARRAY_LEN(fillers); i++) {
+		char *filler = repeat(fillers[i], 3500);
+		json_t *message = slack_layout("alert.opened",
+			json_pack("{s:{s:s, s:s+}, s:{s:s}}", "monitor", "name", filler, "memo",
+				"https://w.example/1 ", filler, "reason", "text", "*no* https://bait.test"));
+		const char *texts[] = {block_text(message, 0), block_text(attachment_of(message), 0)};
+		for (size_t k = 0; k < ARRAY_LEN(texts); k++)
+			assert_in_range(chat_width(&chat_slack, texts[k]), 1, 3000);
+		assert_non_null(strstr(texts[1], "Reason: *no* https:"));
+		assert_string_equal(block_text(attachment_of(message), 1),
+			"*<https://q.example/ack/1|Acknowledge>*\n<https://q.example/a>\n<https://w.example/1>");
+		json_decref(message);
+		free(filler);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		STAGED(each_chat_has_its_message),
 		STAGED(discord_keeps_the_thread_of_a_forum),
 		cmocka_unit_test(each_answer_has_its_meaning),
+		cmocka_unit_test(slack_colors_show_the_state),
+		cmocka_unit_test(slack_blocks_keep_the_limits),
 		STAGED(a_chat_in_trouble_is_asked_again),
 		STAGED(what_is_not_for_customers_is_not_sent),
 		cmocka_unit_test(long_texts_are_cut_between_characters),

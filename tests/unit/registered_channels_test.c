@@ -450,10 +450,12 @@ static void check_refusals(struct own_stage *s, const struct schema *type, json_
 		struct problems p = {0};
 		struct channel_conf conf;
 		if (file) {
-			assert_int_equal(notify_decode_draft(s->registry, "acme", changed, &conf, &p), -1);
+			assert_int_equal(
+				notify_decode_draft(s->registry, "acme", changed, &conf, &p), -1);
 			assert_non_null(strstr(p.item[0].message, "names a file"));
 		} else {
-			assert_string_equal(json_string_value(json_object_get(redacted, f->name)), "[redacted]");
+			assert_string_equal(json_string_value(json_object_get(redacted, f->name)),
+				"[redacted]");
 		}
 		json_decref(redacted);
 		json_decref(changed);
@@ -472,7 +474,8 @@ static void test_every_type(void **state)
 		check_refusals(s, type, channel);
 		json_t *plain = registry_fill_channel(s->registry, channel);
 		if (!strstr(try_draft(s, plain), CHANNEL_NOT_PERMITTED))
-			fail_msg("a draft of %s is not under the address policy: %s", type->name, s->trouble);
+			fail_msg("a draft of %s is not under the address policy: %s", type->name,
+				s->trouble);
 		json_decref(plain);
 		json_t *in = json_pack("{s:[o], s:[{s:s, s:s}]}", "channels", channel, "routes",
 			"name", "all", "to", type->name);

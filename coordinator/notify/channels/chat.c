@@ -6,6 +6,7 @@
 #include "coordinator/notify/channels/chat.h"
 
 #include "coordinator/notify/channels/chat_text.h"
+#include "coordinator/notify/channels/slack_blocks.h"
 #include "coordinator/notify/channels/webhook.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
@@ -22,6 +23,8 @@ struct chat_kind {
 	json_t *(*message)(const char *text);
 	/* Without wait=true in the URL, the chat reports success before it has saved the message. */
 	bool needs_wait;
+	/* Adds a layout to the message, unless a template has written its text. NULL: the chat shows the text. */
+	void (*add_layout)(json_t *message, const struct bulletin *bulletin);
 };
 
 /* ---- the chats */
@@ -60,10 +63,10 @@ static json_t *teams_message(const char *text)
 		"AdaptiveCard", "version", "1.4", "body", blocks);
 }
 
-static const struct chat_kind slack = {&chat_slack, slack_message, false},
-			      mattermost = {&chat_markdown, mattermost_message, false},
-			      discord = {&chat_discord, discord_message, true},
-			      teams = {&chat_markdown, teams_message, false};
+static const struct chat_kind slack = {&chat_slack, slack_message, false, slack_blocks_add},
+			      mattermost = {&chat_markdown, mattermost_message, false, NULL},
+			      discord = {&chat_discord, discord_message, true, NULL},
+			      teams = {&chat_markdown, teams_message, false, NULL};
 
 /* ---- their keys in coordinator.yml */
 
@@ -184,6 +187,8 @@ static struct delivery *chat_start(
 		return NULL;
 	char *text = chat_text(bulletin, chat->kind->markup), *url = make_url(chat);
 	json_t *message = chat->kind->message(text);
+	if (chat->kind->add_layout && !bulletin->own_text)
+		chat->kind->add_layout(message, bulletin);
 	struct post post = {.url = url,
 		.headers = post_header(NULL, mem_strdup("Content-Type: application/json")),
 		.body = dump_json(message, JSON_COMPACT),
