@@ -5,7 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include "coordinator/registry/receivers.h"
+#include "coordinator/registry/receivers_people.h"
 #include "proto/base/member.h"
 
 #include <string.h>
@@ -70,46 +70,53 @@ static void add_name(void *names, const char *member UNUSED, const char *name)
 }
 
 /* Also a test without stored secrets is recorded, because nothing else shows who has sent a message to its receiver. */
-static void audit(const struct api_request *r, json_t *redacted)
+static void audit(const struct api_request *r, const struct receivers *rc, const json_t *channel)
 {
-	struct registry *registry = r->coordinator->registry;
-	const char *organization = r->params[0];
-	const struct receivers *rc = registry_receivers(registry, organization);
 	const struct audited tried = {.what = "channel",
-		.name = member_text(redacted, "name"),
-		.organization = organization,
+		.name = member_text(channel, "name"),
+		.organization = r->params[0],
 		.id = rc ? rc->id : (struct id){{0}}};
 	json_t *names = json_array();
 
-	channel_each_secret(r->body, add_name, names);
-	registry_audit_trial(registry, &tried, names, json_incref(redacted));
+	channel_each_secret(channel, add_name, names);
+	registry_audit_trial(r->coordinator->registry, &tried, names, notify_redact_draft(channel));
 	json_decref(names);
 }
 
-static void try_channel(struct api_request *r, json_t *redacted)
+static void try_channel(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
+	const struct receivers *rc = registry_receivers(c->registry, r->params[0]);
+	json_t *channel = receivers_complete_channel(rc, r->body);
 	struct problems problems = {0};
 	struct channel_conf conf;
 
 	if (check_references(r, &problems) == -1 ||
-		notify_decode_draft(c->registry, r->params[0], r->body, &conf, &problems) == -1) {
+		notify_decode_draft(c->registry, r->params[0], channel, &conf, &problems) == -1) {
 		reply_problems(r, &problems);
-		return;
+	} else {
+		audit(r, rc, channel);
+		notify_try_draft(c->notify, &conf, reply_tried, r);
 	}
-	audit(r, redacted);
-	notify_try_draft(c->notify, &conf, reply_tried, r);
+	json_decref(channel);
+}
+
+/* Whether CHANNEL has a value where a stored channel would have a secret. */
+static bool has_credentials(const json_t *channel)
+{
+	json_t *redacted = notify_redact_draft(channel);
+	bool found = !json_equal(redacted, channel);
+
+	json_decref(redacted);
+	return found;
 }
 
 static void handle_draft_test(struct api_request *r)
 {
-	json_t *redacted = notify_redact_draft(r->body);
-
 	if (!registry_owns(caller_scope(r), r->params[0]))
 		reply_not_found(r, "organization");
-	else if (json_equal(redacted, r->body) || may_change_secrets(r))
-		try_channel(r, redacted);
-	json_decref(redacted);
+	else if (!has_credentials(r->body) || may_change_secrets(r))
+		try_channel(r);
 }
 
 static const struct route routes[] = {

@@ -13,8 +13,8 @@ V1 = "/api/v1"
 @needs("browser", seconds=60)
 def test_dashboard_channels(lab: Lab) -> None:
     """A channel that is created in an empty coordinator gets the first outage. Its URL is a secret, which is removed with its last use."""
-    hook = Receiver(lab)
-    coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port]}).start()
+    hook, chat = Receiver(lab), Receiver(lab, "chat")
+    coordinator = lab.coordinator(receivers={"allow": ["127.0.0.1/32"], "ports": [hook.port, chat.port]}).start()
     api = coordinator.api
     lab.trio(coordinator)
     browser = Browser(lab)
@@ -30,14 +30,23 @@ def test_dashboard_channels(lab: Lab) -> None:
         return [s["name"] for s in api.items(f"{V1}/secrets")]
 
     first = secrets()
-    edit_row(browser, "default/ops")
-    browser.wait_text("main form", "Secret ops.webhook.auto-", 60)
+    edit_row(browser, "ops")
+    press(browser, "Send a test", "main form")
+    browser.wait_text(".outcome", "Accepted.", 60)
     check(hook.url not in browser.run("return document.body.innerHTML + [...document.querySelectorAll('input')].map((x) => x.value)"), "the URL is hidden")
     save(browser)
     equal(secrets(), first, "the secrets after a change that keeps them")
 
     press(browser, "New channel")
+    fill(browser, "Name", "chat")
+    for url, words in (("no URL", "Correct the marked fields"), (f"http://127.0.0.1:{free_port()}/", "Delivery failed"), (chat.url, "Accepted.")):
+        fill(browser, "Webhook URL", url)
+        press(browser, "Send a test")
+        browser.wait_text(".outcome", words, 60)
+    equal((len(chat.deliveries), secrets()), (1, first), "messages and secrets after the tests of a form")
+    browser.messages()  # it has noted the refusal
     fill(browser, "Type", "email")
+    check("Twilio" not in browser.run("return [...document.querySelectorAll('main .field > small')].map((x) => x.textContent).join()"), "no help of SMS")
     for label, value in (("Recipient", "a@example.com"), ("Recipient 2", "b@example.com"), ("Name", "mail"), ("Sender", "nobody"),
                          ("Server", f"127.0.0.1:{hook.port}")):
         fill(browser, label, value)
@@ -52,10 +61,17 @@ def test_dashboard_channels(lab: Lab) -> None:
     fill(browser, "Sender", "quorate@example.com")
     save(browser)
     equal(len(secrets()), len(first) + 2, "the secrets with one for each address")
+    browser.wait_text("main table", "a@example.com, b@example.com", 60)
+    edit_row(browser, "mail")
+    browser.wait_run("the recipients", "return [...document.querySelectorAll('main input')].some((x) => x.value === 'b@example.com')")
+    fill(browser, "Recipient 2", "c@example.com")
+    save(browser)
+    browser.wait_text("main table", "a@example.com, c@example.com", 60)
+    equal(len(secrets()), len(first) + 2, "the secrets after the change of an address")
     create_route(browser, "all", "ops")
     open_settings(browser, "channels")
     browser.wait_text("main", "No route leads here", 60)
-    remove_row(browser, "main", "default/mail")
+    remove_row(browser, "main", "mail")
     wait_for(lambda: secrets() == first, "the removal of the channel's secrets", 60)
     open_settings(browser, "routes")
     edit_row(browser, "all")
@@ -86,8 +102,23 @@ def test_dashboard_channel_states(lab: Lab) -> None:
         browser.wait_text("main table", words, 120)
     equal(browser.run("return document.querySelectorAll('main table a').length"), 1, "links to a form")
     look(browser, "channels")
-    edit_row(browser, "default/chat")
+    edit_row(browser, "chat")
     browser.wait_text("main form", "The next apply overwrites", 60)
+
+    sender = {"name": "email", "from": "quorate@example.com", "server": f"127.0.0.1:{hook.port}"}
+    coordinator.api.must("PUT", f"{V1}/receivers/default", {"senders": [sender], "people": [{"name": "yuki", "email": "yuki@example.com"}]})
+    open_settings(browser, "routes")
+    open_settings(browser, "channels")
+    browser.wait_text("main table", "An address of yuki", 60)
+    press(browser, "New channel")
+    for label, value in (("Type", "email"), ("Name", "team"), ("Recipient", "team@example.com")):
+        fill(browser, label, value)
+    browser.wait_text("main form", "through the shared mail server", 60)
+    press(browser, "Send a test")
+    browser.wait_text(".outcome", "may not be contacted", 60)
+    look(browser, "channel-form-sender")
+    press(browser, "Use another account")
+    fill(browser, "Server", "mail.example.com")
 
 
 @needs("browser", seconds=60)

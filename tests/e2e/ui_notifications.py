@@ -47,7 +47,7 @@ def create_channel(browser: Browser, name: str, url: str, secret: str = "") -> N
         browser.click("main form > .generated > details:last-child > summary")
         fill(browser, "Signing secret", secret)
     save(browser)
-    browser.wait_text("main table", f"/{name}", 60)
+    browser.wait_text("main table", name, 60)
 
 
 def create_rota(browser: Browser, name: str, *members: str) -> None:

@@ -232,8 +232,9 @@ static void links_are_whole_or_absent(void **state UNUSED)
 /* The blocks for an event of TYPE about an alert with the members of MORE, which is taken. */
 static json_t *slack_layout(const char *type, json_t *more)
 {
-	json_t *body = json_pack("{s:s, s:{s:s, s:s, s:s, s:{s:s}}}", "type", type, "data", "kind", "down",
-		       "case", "K7F-2QX", "url", "https://q.example/a", "monitor", "name", "shop"),
+	json_t *body = json_pack("{s:s, s:{s:s, s:s, s:s, s:{s:s}}}", "type", type, "data", "kind",
+		       "down", "case", "K7F-2QX", "url", "https://q.example/a", "monitor", "name",
+		       "shop"),
 	       *out = json_object();
 	json_object_update_new(json_object_get(body, "data"), more);
 	char *text = json_dumps(body, 0);
@@ -277,10 +278,12 @@ static void slack_blocks_keep_the_limits(void **state UNUSED)
 	static const char *const fillers[] = {"a", "&", "😀", "https://w.example/1 "};
 	for (size_t i = 0; i < ARRAY_LEN(fillers); i++) {
 		char *filler = repeat(fillers[i], 3500);
-		json_t *message = slack_layout("alert.opened",
-			json_pack("{s:{s:s, s:s+}, s:{s:s}}", "monitor", "name", filler, "memo",
-				"https://w.example/1 ", filler, "reason", "text", "*no* https://bait.test"));
-		const char *texts[] = {block_text(message, 0), block_text(attachment_of(message), 0)};
+		json_t *message = slack_layout(
+			"alert.opened", json_pack("{s:{s:s, s:s+}, s:{s:s}}", "monitor", "name",
+						filler, "memo", "https://w.example/1 ", filler,
+						"reason", "text", "*no* https://bait.test"));
+		const char *texts[] = {
+			block_text(message, 0), block_text(attachment_of(message), 0)};
 		for (size_t k = 0; k < ARRAY_LEN(texts); k++)
 			assert_in_range(chat_width(&chat_slack, texts[k]), 1, 3000);
 		assert_non_null(strstr(texts[1], "Reason: *no* https:"));

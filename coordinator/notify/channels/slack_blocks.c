@@ -28,9 +28,9 @@ static const char *color_of(const struct bulletin *b)
 static void add_plain(json_t *blocks, const char *text, size_t n)
 {
 	if (n > 0)
-		json_array_append_new(blocks,
-			json_pack("{s:s, s:{s:s, s:s%, s:b}}", "type", "section", "text", "type",
-				"plain_text", "text", text, n, "emoji", 0));
+		json_array_append_new(
+			blocks, json_pack("{s:s, s:{s:s, s:s%, s:b}}", "type", "section", "text",
+					"type", "plain_text", "text", text, n, "emoji", 0));
 }
 
 /* Adds a line with a link to the N bytes of URL, if OUT has room for it and lacks it. LABEL NULL: the link shows its address. */

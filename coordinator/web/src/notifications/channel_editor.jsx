@@ -4,44 +4,15 @@ import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, send } from '../api.js';
 import { Field, Problem } from '../form.jsx';
-import { Control } from '../forms/controls.jsx';
-import { formOf, useSchemas, withForm } from '../forms/schemas.js';
+import { useSchemas, withForm } from '../forms/schemas.js';
 import { t } from '../i18n.js';
+import { place } from '../place.js';
+import { channelFields } from './channel_fields.jsx';
 import { storeChannels } from './channel_secrets.js';
+import { TestDraft } from './channel_trial.jsx';
 import { ItemEditor, OrganizationChoice, useSettled } from './receivers.jsx';
-/** @import { ControlProps, FormOptions, Json, Schema } from '../forms/types' */
-/** @import { Receivers } from './types' */
-
-/** Addresses or numbers, each of which is a secret. The last input adds one. @param {ControlProps} props */
-function recipients({ label, error, value, write }) {
-  const list = [value || []].flat();
-  return [...list, ''].map((x, i) => (
-    <Control
-      key={i}
-      {...(i === 0 && { error, required: true })}
-      label={i ? `${label} ${i + 1}` : label}
-      schema={{ type: 'string', 'x-secret-only': true }}
-      value={x}
-      write={(next) => {
-        const all = list.toSpliced(i, 1, next ?? '');
-        write(all.slice(0, all.findLastIndex(Boolean) + 1));
-      }}
-    />
-  ));
-}
-
-/** @param {Json} channel @param {Schema} schema @returns {FormOptions} */
-function options(channel, schema) {
-  const type = formOf(schema, channel) ?? '',
-    { required = [], properties = {} } = withForm(schema, channel);
-  const logIn = type === 'email' ? ['user', 'password'] : ['token', 'secret_key', 'client_secret', 'private_key'];
-  return {
-    first: [...required, ...logIn],
-    parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
-    omit: ['formerly', 'headers'], // headers must be a secret, whose text cannot be an object
-    controls: properties[type]?.type === 'array' ? { [type]: recipients } : {},
-  };
-}
+/** @import { Json } from '../forms/types' */
+/** @import { ChannelState, Receivers } from './types' */
 
 /** @param {{ channel: Json, organization: string }} props */
 function Preview({ channel: { language, audience, subject, text, html }, organization }) {
@@ -71,20 +42,41 @@ function Preview({ channel: { language, audience, subject, text, html }, organiz
   );
 }
 
+/** The address behind each secret that is a recipient of the channel STORED. @param {Receivers} receivers @param {Json} stored */
+function useAddresses(receivers, stored) {
+  const { value } = useAnswer(async () => stored && get('/channels'), [receivers, stored]);
+  /** @type {ChannelState | undefined} */
+  const state = value?.items.find((/** @type {ChannelState} */ c) => c.name === `${receivers.organization}/${stored?.name}`);
+  const secrets = [stored?.[state?.type ?? '']].flat();
+  return new Map(state?.recipients?.flatMap((address, i) => (secrets[i]?.secret ? [[secrets[i].secret, address]] : [])));
+}
+
 /** @param {{ receivers: Receivers, all: Receivers[], reload: () => Promise<void> }} props */
 export function ChannelEditor({ receivers, all, reload }) {
-  const schema = useSchemas().value?.channel_settings ?? {};
+  const schemas = useSchemas().value,
+    schema = schemas?.channel_settings ?? {};
+  const { organization, channels, senders = [] } = receivers,
+    stored = channels.find((c) => c.name === place.value.searchParams.get('edit'));
+  const [separate, setSeparate] = useState(false);
+  const context = {
+    stored,
+    senders,
+    separate,
+    makeSeparate: () => setSeparate(true),
+    addresses: useAddresses(receivers, stored),
+    kinds: schemas?.alert?.properties?.kind?.enum ?? [],
+  };
   return (
     <ItemEditor
-      {...{ receivers, reload, options }}
+      {...{ receivers, reload }}
       list="channels"
       title={t('s_channels')}
       create={t('channel_new')}
       fresh={{ slack: '' }}
-      save={(changed) => storeChannels(receivers, changed)}
-      beside={(_, channel) =>
-        withForm(schema, channel).properties?.text && <Preview channel={channel} organization={receivers.organization} />
-      }
+      options={(channel) => channelFields(channel, schema, context)}
+      save={(changed, before) => storeChannels(before, changed)}
+      tools={(draft, at) => <TestDraft {...{ draft, organization, at }} />}
+      beside={(_, channel) => withForm(schema, channel).properties?.text && <Preview {...{ channel, organization }} />}
     >
       <p class="quiet">{t('channel_about')}</p>
       <OrganizationChoice {...{ receivers, all }} />

@@ -5,8 +5,8 @@ import { loadSchemas, withForm } from '../forms/schemas.js';
 import { store } from './receivers.jsx';
 /** @import { Receivers } from './types' */
 
-/** The end of the names that are generated here. Other secrets are never removed. */
-const GENERATED = /\.auto-[0-9a-f]{8}$/;
+/** Whether the name of a secret was generated here. Other secrets are never removed. @param {string} [name] */
+export const isGenerated = (name = '') => /\.auto-[0-9a-f]{8}$/.test(name);
 
 /** The names of the secrets that CHANNELS use. @param {object[]} channels @returns {string[]} */
 export const secretsOf = (channels) => channels.flatMap((c) => Object.values(c).flat()).flatMap((x) => x?.secret ?? []);
@@ -45,5 +45,5 @@ export async function storeChannels(before, changed) {
     throw error;
   }
   const used = secretsOf(channels);
-  await discard(secretsOf(before.channels).filter((name) => GENERATED.test(name) && !used.includes(name)));
+  await discard(secretsOf(before.channels).filter((name) => isGenerated(name) && !used.includes(name)));
 }

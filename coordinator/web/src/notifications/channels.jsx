@@ -5,19 +5,18 @@ import { get, may, send } from '../api.js';
 import { Problem } from '../form.jsx';
 import { valueWords } from '../forms/controls.jsx';
 import { moment, number, t } from '../i18n.js';
+import { shortName } from '../organizations.js';
 import { seesAll } from '../pages.js';
 import { Do, Part, Table } from '../parts.jsx';
 import { now } from '../store.js';
 import { ChannelEditor } from './channel_editor.jsx';
 import { storeChannels } from './channel_secrets.js';
+import { testStored } from './channel_trial.jsx';
 import { Actions, Create, WithReceivers, editedList } from './receivers.jsx';
 /** @import { ChannelState, DeadLetter, Receivers } from './types' */
 
-/** @param {string} channel */
-const test = (channel) =>
-  send('POST', `/channels/${encodeURIComponent(channel)}/test`, undefined, 70000).then((r) =>
-    r.delivered ? t(r.confirmed ? 'test_ok' : 'test_accepted') : t('test_failed', { why: r.problem }),
-  );
+/** The person whose address the channel NAME, such as yuki.email, stands for. @param {Receivers} r @param {string} name */
+const personOf = (r, name) => (r.channels.some((c) => c.name === name) ? undefined : name.replace(/\.\w+$/, ''));
 
 /** Whether a route can lead to the channel NAME. Without routes, each channel gets all alerts. @param {Receivers} r @param {string} name */
 function isRouted(r, name) {
@@ -25,9 +24,10 @@ function isRouted(r, name) {
   for (const x of reached) {
     const rota = r.rotas.find((one) => one.name === x);
     for (const member of (rota ?? r.groups.find((g) => g.name === x))?.members ?? []) reached.add(member);
+    for (const channel of r.people?.find((/** @type {{ name: string }} */ p) => p.name === x)?.channels ?? []) reached.add(channel);
     for (const { who } of rota?.exceptions ?? []) reached.add(who);
   }
-  return r.routes.length === 0 || reached.has(name);
+  return r.routes.length === 0 || reached.has(name) || reached.has(personOf(r, name) ?? name);
 }
 
 /** @param {{ all: Receivers[], reload: () => Promise<void> }} props */
@@ -37,10 +37,14 @@ function States({ all, reload }) {
   const row = (c) => {
     const [organization, name] = c.name.split('/'),
       receivers = name ? all.find((r) => r.organization === organization) : undefined;
-    const tester = may('editor') && c.type && <Do text={t('test')} act={() => test(c.name)} />;
+    const person = receivers && c.type && personOf(receivers, name);
+    const tester = may('editor') && c.type && <Do text={t('test')} act={() => testStored(c.name)} />;
     return [
-      c.name,
-      c.type ? valueWords(c.type) : t('not_configured'),
+      shortName(c.name),
+      <>
+        {c.type ? valueWords(c.type) : t('not_configured')}
+        {c.recipients && <small class="recipients">{c.recipients.join(', ')}</small>}
+      </>,
       c.problem ? (
         <bdi class="t-down">
           {t(c.stopped ? 'channel_stopped' : 'channel_failing', { at: moment(c.since ?? now.value, now.value), why: c.problem })}
@@ -51,14 +55,15 @@ function States({ all, reload }) {
         t('channel_ok')
       ),
       number(c.pending),
-      receivers && c.type ? (
-        <Actions {...{ receivers, name, reload }} list="channels" save={(changed) => storeChannels(receivers, changed)}>
+      receivers && c.type && !person ? (
+        <Actions {...{ receivers, name, reload }} list="channels" save={(changed, before) => storeChannels(before, changed)}>
           {tester}
         </Actions>
       ) : (
         <span class="row-actions">
           {tester}
           {!name && c.type && <small>{t('channel_in_file')}</small>}
+          {person && <small>{t('channel_of_person', { name: person })}</small>}
         </span>
       ),
     ];
@@ -82,7 +87,7 @@ const DeadLetters = () => (
     heads={['channel', 'at_time', 'why']}
     id={(/** @type {DeadLetter} */ d) => d.channel + d.key}
     row={(d, again) => [
-      d.channel,
+      shortName(d.channel),
       moment(d.created_at, now.value),
       d.last_error ?? '–',
       may('editor') && (

@@ -133,7 +133,7 @@ export function useSettled(value) {
  * TOOLS are further buttons.
  * @param {{ receivers: Receivers, reload: () => Promise<void>, list: List, title: string, create: string, fresh?: object,
  *   options: (item: Json, schema: Schema) => FormOptions, beside?: (changed: Receivers, item: Json) => ComponentChildren,
- *   save?: Save, tools?: (draft: Draft) => ComponentChildren, children?: ComponentChildren }} props
+ *   save?: Save, tools?: (draft: Draft, at: string) => ComponentChildren, children?: ComponentChildren }} props
  */
 export function ItemEditor({ receivers, reload, list, title, create, fresh, options, beside, save = store, tools, children }) {
   const name = place.value.searchParams.get('edit'),
@@ -176,7 +176,7 @@ export function ItemEditor({ receivers, reload, list, title, create, fresh, opti
       </h1>
       <Problem error={error} />
       <div class="split">
-        <EditorFrame draft={draft} back={back} tools={tools?.(draft)}>
+        <EditorFrame draft={draft} back={back} tools={tools?.(draft, at)}>
           <SourceNotice source={name ? receivers.sources?.[`${list}/${name}`] : undefined} />
           {!name && children}
           {schema && (

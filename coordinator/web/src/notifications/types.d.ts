@@ -46,6 +46,9 @@ export interface Receivers {
   groups: { name: string; members: string[] }[];
   routes: Route[];
   rotas: Rota[];
+  /** Lists of Contact and Sender. The document of an organization without receivers lacks them. */
+  people?: Json;
+  senders?: Json;
   sources?: Record<string, string>;
 }
 
@@ -56,6 +59,8 @@ export interface ChannelState {
   problem: string | null;
   since: string | null;
   stopped: boolean;
+  /** For editors only. */
+  recipients?: string[];
 }
 
 export interface DeadLetter {

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: MIT
+// Which fields the form of a channel shows, and the inputs for those that are stored as secrets.
+import { may } from '../api.js';
+import { Control, Labelled } from '../forms/controls.jsx';
+import { Picker } from '../forms/picker.jsx';
+import { REDACTED, formOf, withForm } from '../forms/schemas.js';
+import { has, t } from '../i18n.js';
+import { seesAll } from '../pages.js';
+import { isGenerated } from './channel_secrets.js';
+/** @import { ControlProps, FormOptions, Json, Schema } from '../forms/types' */
+
+/**
+ * STORED is the channel before the changes, and ADDRESSES has the recipient behind each of its secrets. SENDERS are those of the
+ * organization. SEPARATE: the user wants an account other than the sender's.
+ * @typedef {{ stored?: Json, addresses: Map<string, string>, kinds: string[], senders: Json[], separate: boolean, makeSeparate: () => void }} Context
+ */
+
+const TWILIO = { sender: 'twilio', key: 'account', logIn: ['token'] };
+/** The types that take their account from a sender, unless they have KEY. @type {Record<string, { sender: string, key: string, logIn: string[] }>} */
+const ACCOUNTS = { email: { sender: 'email', key: 'server', logIn: ['user', 'password'] }, sms: TWILIO, phone: TWILIO };
+
+/** The fields that have no effect with the other values of CHANNEL. @param {string} type @param {Json} channel */
+function unused(type, channel) {
+  if (['pagerduty', 'alertmanager'].includes(type)) return ['digest', 'mass_flips'];
+  if (type !== 'email') return [];
+  const google = ['refresh_token', 'service_account', 'private_key'];
+  if (!channel.oauth) return ['tenant', 'client_id', 'client_secret', 'auth_url', ...google];
+  return ['password', 'auth', ...(channel.oauth === 'google' ? ['tenant'] : google)];
+}
+
+/** Addresses or numbers. The last input adds one. Whoever may not set secrets chooses among the stored ones. @param {Context} c */
+const recipients =
+  ({ addresses }) =>
+  (/** @type {ControlProps} */ { label, error, value, write }) => {
+    const list = [value || []].flat();
+    return [...list, ''].map((x, i) => {
+      const isText = may(seesAll() ? 'editor' : 'admin') && (!x.secret || addresses.has(x.secret));
+      return (
+        <Control
+          key={i}
+          {...(i === 0 && { error, required: true })}
+          label={i ? `${label} ${i + 1}` : label}
+          hint={isText ? undefined : addresses.get(x.secret)}
+          schema={{ type: 'string', 'x-secret-only': !isText }}
+          value={isText && x.secret ? addresses.get(x.secret) : x}
+          write={(next) => {
+            const all = list.toSpliced(i, 1, next ?? '');
+            write(all.slice(0, all.findLastIndex(Boolean) + 1));
+          }}
+        />
+      );
+    });
+  };
+
+/** The generated name of a secret means nothing to the user, so the input only says that a value is stored. @param {Json} stored */
+const credential = (stored) => (/** @type {ControlProps} */ props) => (
+  <Control
+    {...props}
+    value={props.value?.secret === stored.secret ? REDACTED : props.value}
+    write={(next) => props.write(next === REDACTED ? stored : next)}
+  />
+);
+
+/** @param {Context} c */
+const kindPicker =
+  ({ kinds }) =>
+  (/** @type {ControlProps} */ props) => (
+    <Labelled {...props}>
+      {(attributes) => (
+        <Picker
+          multiple
+          {...{ attributes, label: props.label, value: props.value, write: props.write }}
+          options={[
+            ...kinds.map((x) => ({ value: x, text: has(`k_${x}`) ? t(`k_${x}`) : x })),
+            { value: 'coordinator', text: t('channel_coordinator') },
+          ]}
+        />
+      )}
+    </Labelled>
+  );
+
+/** Takes the place of the account's fields. @param {Context} c @param {Json} sender */
+const senderNote = (c, sender) => () => (
+  <p class="sender">
+    <bdi>{t(`channel_by_${sender.name}`, { from: sender.from })}</bdi>{' '}
+    <button type="button" onClick={c.makeSeparate}>
+      {t('channel_separate')}
+    </button>
+  </p>
+);
+
+/** @param {Json} channel @param {Schema} schema @param {Context} c @returns {FormOptions} */
+export function channelFields(channel, schema, c) {
+  const type = formOf(schema, channel) ?? '',
+    { required = [], properties = {} } = withForm(schema, channel);
+  const account = ACCOUNTS[type],
+    sender = account && !c.separate && !channel[account.key] && c.senders.find((s) => s.name === account.sender);
+  const inherited = sender ? [...Object.keys(sender), ...account.logIn, 'tls', 'auth', 'oauth'] : [];
+  const hidden = [...unused(type, channel), ...inherited].filter((key) => !channel[key] && key !== 'name' && key !== account?.key);
+  /** @type {FormOptions['controls']} */
+  const controls = { kinds: kindPicker(c) };
+  for (const [key, value] of Object.entries(c.stored ?? {})) if (isGenerated(value?.secret)) controls[key] = credential(value);
+  if (properties[type]?.type === 'array') controls[type] = recipients(c);
+  if (sender) controls[account.key] = senderNote(c, sender);
+  return {
+    first: [...required, ...(account?.logIn ?? ['token', 'secret_key', 'client_secret', 'private_key'])],
+    parts: { channel_message: ['language', 'audience', 'subject', 'text', 'html'] },
+    omit: ['formerly', 'headers', ...hidden], // headers must be a secret, whose text cannot be an object
+    controls,
+  };
+}

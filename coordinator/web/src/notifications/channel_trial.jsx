@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+// Test messages, through a stored channel and through the one in a form.
+import { useState } from 'preact/hooks';
+import { Refused, send } from '../api.js';
+import { t } from '../i18n.js';
+/** @import { Draft } from '../draft/draft.js' */
+/** @import { Json } from '../forms/types' */
+
+/** A channel's timeout can be 60 s. */
+const TIMEOUT_MS = 70000;
+
+/** @param {{ delivered: boolean, confirmed: boolean, problem: string }} r */
+const resultWords = (r) => (r.delivered ? t(r.confirmed ? 'test_ok' : 'test_accepted') : t('test_failed', { why: r.problem }));
+
+/** @param {string} channel */
+export const testStored = (channel) =>
+  send('POST', `/channels/${encodeURIComponent(channel)}/test`, undefined, TIMEOUT_MS).then(resultWords);
+
+/** A recipient whose input was emptied is left out, as in saving. @param {Json} channel */
+const withoutGaps = (channel) =>
+  Object.fromEntries(Object.entries(channel).map(([key, x]) => [key, Array.isArray(x) ? x.filter(Boolean) : x]));
+
+/** The button in the bar of the form. AT precedes the paths of the form's fields. @param {{ draft: Draft, organization: string, at: string }} props */
+export function TestDraft({ draft, organization, at }) {
+  const [passed, pass] = useState(/** @type {{ channel: Json, words: string } | null} */ (null));
+  /** @param {Json} channel */
+  async function test(channel) {
+    pass(null);
+    const result = await send('POST', `/receivers/${encodeURIComponent(organization)}/test`, withoutGaps(channel), TIMEOUT_MS).catch(
+      (/** @type {Refused} */ refused) => {
+        const errors = refused.mistakes.map((x) => ({ ...x, path: x.path && `${at}.${x.path}` }));
+        throw errors.length ? new Refused({ errors }) : refused;
+      },
+    );
+    if (!result.delivered) throw new Refused({ detail: resultWords(result) });
+    pass({ channel, words: resultWords(result) });
+  }
+  return (
+    <>
+      <button type="button" disabled={draft.busy} onClick={() => draft.run(test)}>
+        {t('test')}
+      </button>
+      <span role="status" class="tested">
+        {JSON.stringify(passed?.channel) === JSON.stringify(draft.value) && passed?.words}
+      </span>
+    </>
+  );
+}
