@@ -74,6 +74,12 @@ symbols() {
     both=$(comm -12 $stamps/ours $stamps/theirs)
     [ -z "$both" ] || { echo "these names are a library's too: $both"; return 1; }
 }
+# The scripts that this pattern names are older than the check.
+shell_scripts() {
+    { find .ci cli packaging tests ansible -type f \( -name '*.sh' -o -name '*.bash' \); grep -rlIE '^#!.*[/ ](ba)?sh$' .ci cli packaging; } |
+        grep -vE '^(\.ci/run|cli/discover/discover-aws|packaging/(debian/sysroot|static/(libraries|sources))\.sh|tests/(ansible|calls|chroot|links_test|lint|make_test|packages|release|summary)\.sh)$' |
+        sort -u | xargs shellcheck --format=gcc
+}
 calls() { sh tests/calls_test.sh && sh tests/calls.sh "$BUILD/obj"; }
 
 step "include layers, and their test" sh -c 'sh tests/layers_test.sh && awk -f tests/layers.awk "$@"' sh "$@"
@@ -83,6 +89,7 @@ step "clang-format" format "$@"
 step "names of libraries" symbols
 step "calls between folders" calls
 step "make without apt; uninstall" env BUILD="$BUILD" sh tests/make_test.sh
+step "shell scripts" shell_scripts
 step "Python" /usr/bin/python3 -m flake8
 step "types of Python" /usr/bin/python3 -m mypy --cache-dir $stamps/mypy
 step "operations that the dashboard uses" python3 tests/web_operations.py

@@ -11,7 +11,10 @@ import Provider from 'oidc-provider';
 /** Read for each use, so that a test can change the accounts. */
 const settings = () => JSON.parse(readFileSync(process.argv[2], 'utf8'));
 const { issuer, port, certificate, key, client } = settings();
-const pair = client.id_token_signed_response_alg === 'ES256' ? generateKeyPairSync('ec', { namedCurve: 'P-256' }) : generateKeyPairSync('rsa', { modulusLength: 2048 });
+const pair =
+  client.id_token_signed_response_alg === 'ES256'
+    ? generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    : generateKeyPairSync('rsa', { modulusLength: 2048 });
 
 const provider = new Provider(issuer, {
   clients: [client],
@@ -32,7 +35,8 @@ async function interact(request, response) {
   const { params } = await provider.interactionDetails(request, response);
   if (request.method !== 'POST') return response.setHeader('Content-Type', 'text/html').end(FORM);
   const form = new URLSearchParams(await text(request));
-  if (form.has('deny')) return provider.interactionFinished(request, response, { error: 'access_denied', error_description: 'cancelled <b>by</b> the user' });
+  if (form.has('deny'))
+    return provider.interactionFinished(request, response, { error: 'access_denied', error_description: 'cancelled <b>by</b> the user' });
   const accountId = form.get('account');
   const grant = new provider.Grant({ accountId, clientId: params.client_id });
   grant.addOIDCScope(params.scope);

@@ -4,11 +4,13 @@
 set -eu
 cd "$(dirname "$0")/../.."
 rm -rf build/web/src && cp -r coordinator/web/. build/web/ && cp tests/web/*.mjs build/web/
+cp tests/oidc/provider.js build/web/oidc_provider.js
 cd build/web
 if [ "${1:-}" = --write ]; then
     node_modules/.bin/biome format --write --colors=off .
     cp -r src build.mjs words.mjs ../../coordinator/web/
     cp catalogues.mjs ../../tests/web/
+    cp oidc_provider.js ../../tests/oidc/provider.js
     exit
 fi
 node_modules/.bin/tsc -p .
