@@ -18,7 +18,7 @@ CHOOSE_NOISE = """const canvas = Object.assign(document.createElement('canvas'),
 
 @needs("browser", seconds=40)
 def test_dashboard_status_pages(lab: Lab) -> None:
-    """The preview follows the form and stores nothing; a large logo is scaled down; a notice is updated and resolved."""
+    """The preview follows the form and stores nothing; a large logo is scaled down; a notice is updated and resolved; drafts outlast a reload."""
     coordinator = lab.coordinator().start()
     lab.monitor(coordinator, "shop", "tcp", f"127.0.0.1:{coordinator.port}")
     browser = Browser(lab)
@@ -31,12 +31,18 @@ def test_dashboard_status_pages(lab: Lab) -> None:
     browser.run(CHOOSE_NOISE)
     browser.wait_run("the logo in the preview", f"return {FRAME}?.querySelector('.b img')?.naturalHeight === 80")
     equal(coordinator.api.get(PAGE).status, 404, "the page before it is created")
+    browser.open(browser.run("return location.href"))
+    browser.wait_run("the logo after a reload", f"return {FRAME}?.querySelector('.b img')?.naturalHeight === 80")
     browser.messages()  # previews of the unfinished form are refused
     look(browser, "status-page-editor")
     press(browser, "Create")
     browser.wait_text("main tbody", "/s/acme", 60)
     write_notice(browser, "acme", "Orders fail", "Orders by phone work.\nNext update at 15:00.")
     fill(browser, "Update", "A server is being replaced.")
+    fill(browser, "Title", "Logins are slow")
+    browser.open(browser.run("return location.href"))
+    browser.wait_text("main article form", "Your unsaved changes were restored.")
+    browser.wait_run("the unfinished notice", "return document.querySelector('main details[open] input')?.value === 'Logins are slow'")
     press(browser, "Add update")
     browser.wait_text("main article", "A server is being replaced.")
     speak(browser, "ja")

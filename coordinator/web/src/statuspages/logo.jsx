@@ -28,7 +28,9 @@ async function toLogo(file) {
 /** @param {ControlProps} props */
 export function Logo({ write, ...props }) {
   const [problem, fail] = useState('');
-  const choose = (/** @type {File | undefined} */ file) => {
+  const choose = (/** @type {HTMLInputElement} */ input) => {
+    const file = input.files?.[0];
+    input.value = ''; // the draft has the logo, and the same file can be chosen again after it was removed or discarded
     fail('');
     if (file) toLogo(file).then(write, () => fail(t('sp_logo_refused', { name: file.name })));
   };
@@ -40,7 +42,7 @@ export function Logo({ write, ...props }) {
             {...attributes}
             type="file"
             accept="image/png,image/jpeg,image/gif,image/webp"
-            onChange={(event) => choose(event.currentTarget.files?.[0])}
+            onChange={(event) => choose(event.currentTarget)}
           />
         )}
       </Labelled>

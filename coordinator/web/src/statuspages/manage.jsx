@@ -1,53 +1,71 @@
 // SPDX-License-Identifier: MIT
 // The notices and the subscribers of a status page.
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, present, send } from '../api.js';
-import { Field, Form, Problem, useRefusal } from '../form.jsx';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Field, Problem } from '../form.jsx';
 import { Labelled } from '../forms/controls.jsx';
 import { day, moment, t } from '../i18n.js';
+import { shortName } from '../organizations.js';
 import { Do, Table } from '../parts.jsx';
 import { where } from '../place.js';
 /** @import { Notice, Page, Subscriber } from './types' */
 
 /** ID is the encoded name of the page. SHOW takes the page after a change. @typedef {{ id: string, show: (page: Page) => void }} Target */
 
+const EMPTY = { title: '', text: '' };
+const SCHEMA = { properties: { title: { type: 'string' }, text: { type: 'string' } } };
+
 /** Begins a notice, or continues NOTICE. @param {Target & { notice?: Notice }} props */
 function Write({ id, show, notice }) {
-  const [title, setTitle] = useState(''),
-    [text, setText] = useState(''),
-    [busy, work] = useState(false),
-    refusal = useRefusal();
-  const publish = (/** @type {boolean} */ ended) => {
-    work(true);
-    refusal.fail(null);
-    send('POST', `/status-pages/${id}/notices`, { title: notice?.title ?? title, text, ended })
-      .then((page) => {
-        setTitle('');
-        setText('');
-        show(page);
-      }, refusal.fail)
-      .finally(() => work(false));
-  };
-  return (
-    <Form refusal={refusal} submit={() => publish(false)}>
-      {!notice && <Field label={t('notice_title')} required value={title} write={setTitle} error={refusal.say('title')} />}
-      <Labelled schema={{}} label={t(notice ? 'sp_update' : 'notice_text')} value={text} error={refusal.say('text')}>
+  /** @param {boolean} ended @returns {(value: typeof EMPTY) => Promise<Page>} */
+  const publish = (ended) => (value) =>
+    send('POST', `/status-pages/${id}/notices`, { title: notice?.title ?? value.title, text: value.text, ended });
+  const draft = useDraft({ key: `notices/${id}/${notice?.id ?? ''}`, first: EMPTY, schema: SCHEMA, store: publish(false), saved: show });
+  const { value, write, refusal } = draft,
+    restored = useRef(draft.dirty).current;
+  const resolve = notice && (
+    <button
+      type="button"
+      disabled={draft.busy}
+      onClick={(event) => event.currentTarget.form?.reportValidity() && draft.save(publish(true))}
+    >
+      {t('sp_resolve')}
+    </button>
+  );
+  const form = (
+    <EditorFrame draft={draft} button={t(notice ? 'sp_add_update' : 'publish')} tools={resolve}>
+      {!notice && (
+        <Field
+          label={t('notice_title')}
+          required
+          value={value.title}
+          write={(title) => write({ ...value, title })}
+          error={refusal.say('title')}
+        />
+      )}
+      <Labelled schema={{}} label={t(notice ? 'sp_update' : 'notice_text')} value={value.text} error={refusal.say('text')}>
         {(attributes) => (
-          <textarea {...attributes} required rows={3} value={text} onInput={(event) => setText(event.currentTarget.value)} />
+          <textarea
+            {...attributes}
+            required
+            rows={3}
+            value={value.text}
+            onInput={(event) => write({ ...value, text: event.currentTarget.value })}
+          />
         )}
       </Labelled>
-      <p class="tools">
-        <button type="submit" class="main" disabled={busy}>
-          {t(notice ? 'sp_add_update' : 'publish')}
-        </button>
-        {notice && (
-          <button type="button" disabled={busy} onClick={(event) => event.currentTarget.form?.reportValidity() && publish(true)}>
-            {t('sp_resolve')}
-          </button>
-        )}
-      </p>
-    </Form>
+    </EditorFrame>
+  );
+  return notice ? (
+    form
+  ) : (
+    <details class="action" open={restored}>
+      <summary>{t('new_notice')}</summary>
+      {form}
+    </details>
   );
 }
 
@@ -78,7 +96,7 @@ function Subscribers({ id, page }) {
     <section aria-labelledby="sp-subscribers">
       <h2 id="sp-subscribers">{t('sp_subscribers', { n: items.length })}</h2>
       <Problem error={error} />
-      <p class="quiet">{page.email_channel ? t('sp_channel', { name: page.email_channel }) : t('sp_no_channel')}</p>
+      <p class="quiet">{page.email_channel ? t('sp_channel', { name: shortName(page.email_channel) }) : t('sp_no_channel')}</p>
       {items.length > 0 && (
         <Table
           items={items}
@@ -115,12 +133,7 @@ export function Manage({ name }) {
           </p>
           <section aria-labelledby="sp-notices">
             <h2 id="sp-notices">{t('notices')}</h2>
-            {may('responder') && (
-              <details class="action">
-                <summary>{t('new_notice')}</summary>
-                <Write {...{ id, show }} />
-              </details>
-            )}
+            {may('responder') && <Write {...{ id, show }} />}
             {notices.map((notice) => (
               <Article key={notice.id} {...{ id, show, notice }} />
             ))}
