@@ -73,6 +73,9 @@ static const struct form sentences[] = {
 	{"* of * probes fell silent at once: *. Nobody knows how the monitors are", "$2 台中 $1 台、@3。モニターの状態は不明です"},
 	{"too few probes voted to confirm an outage", "停止の確認に必要な投票がありませんでした"},
 
+	{"* of downtime in the last *: that is * % of the error budget of *, and the alert threshold is * %; *",
+		"直近 @2の停止時間 @1は、@4のエラーバジェットの $3 %、アラートのしきい値 $5 %。@6"},
+	/* Stored alerts of version 0.2 have this text. */
 	{"* of downtime in the last *: that is * % of the error budget of *, and * % is too much in this time; *",
 		"直近 @2の停止時間 @1は、@4のエラーバジェットの $3 %、上限 $5 %。@6"},
 	{"* of downtime in *; *", "@2の停止時間 @1。@3"},

@@ -295,8 +295,8 @@ void coverage_check(struct registry *r, struct coverage *c, const char *scope, s
 {
 	if (!c->organization && !names_any(c))
 		problems_add(p, "monitors",
-			"missing: for what it is; accepted: monitors, services, labels, or the "
-			"whole of an organization");
+			"nothing is selected; accepted: monitors, services, labels, or a whole "
+			"organization");
 	check_owner(c, scope, p);
 	resolve_monitors(r, c, scope, p);
 }

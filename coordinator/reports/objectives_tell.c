@@ -159,7 +159,7 @@ static char *say_reason(const struct objective *o, const struct standing *s, int
 
 	if (pace < PACE_COUNT)
 		out = mem_printf(
-			"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, and %d %% is too much in this time; %s",
+			"%s of downtime in the last %s: that is %.1f %% of the error budget of %s, and the alert threshold is %d %%; %s",
 			downtime(spent, s->sums.long_s[pace]), windows[pace],
 			percent(s->sums.long_s[pace], b.whole_s), periods[o->period],
 			objective_paces[pace].percent, budget);

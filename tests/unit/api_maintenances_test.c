@@ -131,7 +131,7 @@ static void test_refusals(void **state UNUSED)
 	} rows[] = {
 		{"{\"monitors\":[\"shop\"]}", "for", "how long"},
 		{"{\"monitors\":[\"shp\"],\"for\":\"2h\"}", "monitors", "did you mean 'shop'"},
-		{"{\"for\":\"2h\"}", "monitors", "for what it is"},
+		{"{\"for\":\"2h\"}", "monitors", "nothing is selected"},
 		{"{\"monitors\":[\"shop\"],\"for\":\"a while\"}", "for", "a while"},
 		{"{\"monitors\":[\"shop\"],\"until\":\"tomorrow\"}", "until", "unknown"},
 		{"{\"monitors\":[\"shop\"],\"every\":\"someday\",\"at\":\"02:00\",\"for\":\"2h\"}",

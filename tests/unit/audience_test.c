@@ -235,6 +235,8 @@ static void test_japanese_has_frequent_facts_without_english(void **state UNUSED
 		{"the registration of a.example expires on 2027-01-19, in 23 days", "a.example、期限 2027-01-19、残り 23 日"},
 		{"3 of 20 checks failed in the last 10m", "直近 10 分のチェック 20 回中 3 回"},
 		{"nothing heard from probe p-1 (tokyo) for 44 s", "p-1、リージョン tokyo、応答なし 44 秒"},
+		{"4.0 s of downtime in the last hour: that is 2.1 % of the error budget of the month, and the alert threshold is 2 %; 3m 10s of the budget is left",
+			"直近 1 時間の停止時間 4.0 秒は、今月のエラーバジェットの 2.1 %、アラートのしきい値 2 %。残り 3 分 10 秒"},
 		{"4.0 s of downtime in the last hour: that is 2.1 % of the error budget of the month, and 2 % is too much in this time; 3m 10s of the budget is left",
 			"直近 1 時間の停止時間 4.0 秒は、今月のエラーバジェットの 2.1 %、上限 2 %。残り 3 分 10 秒"},
 		{"50m of downtime in 30 days; the budget is used up, and exceeded by 7m 00s", "30 日の停止時間 50 分。7 分 00 秒の超過"},

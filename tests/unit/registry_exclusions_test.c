@@ -44,7 +44,7 @@ static void mistakes_are_refused(void **state)
 		 ", \"to\": \"2026-12-03T02:00:00Z\", \"reason\": \"x\"}",
 			NULL, "to", "is not after from"},
 		{"{" FROM ", \"for\": \"2h\", \"reason\": \"x\"}", NULL, "monitors",
-			"for what it is"},
+			"nothing is selected"},
 		{"{\"monitors\": [\"shoop\"], " FROM ", \"for\": \"2h\", \"reason\": \"x\"}", NULL,
 			"monitors", "did you mean 'shop'"},
 		{"{\"monitors\": [\"own\"], " FROM ", \"for\": \"2h\", \"reason\": \"x\"}", "acme",

@@ -121,8 +121,9 @@ static const struct {
 	 "\"from\": \"2099-01-06T00:00:00Z\", \"to\": \"2099-01-07T00:00:00Z\"}",
 		NULL, "every", "no window lies between from and to"},
 	/* for whom */
-	{"{\"for\": \"2h\"}", NULL, "monitors", "for what it is; accepted: monitors, services"},
-	{"{\"for\": \"2h\"}", "acme", "monitors", "or the whole of an organization"},
+	{"{\"for\": \"2h\"}", NULL, "monitors",
+		"nothing is selected; accepted: monitors, services"},
+	{"{\"for\": \"2h\"}", "acme", "monitors", "or a whole organization"},
 	{"{\"monitors\": [\"shoop\"], \"for\": \"2h\"}", NULL, "monitors",
 		"there is no monitor 'shoop', did you mean 'shop'?"},
 	{"{\"monitors\": [\"own\"], \"for\": \"2h\", \"organization\": \"acme\"}", NULL, "monitors",

@@ -41,7 +41,7 @@ static void mistakes_are_refused(void **state)
 		{"{\"monitors\": [\"shop\"], \"target\": 99.9}", NULL, "name", "is required"},
 		{"{\"name\": \"Shop Front\", \"monitors\": [\"shop\"], \"target\": 99.9}", NULL,
 			"name", "lower-case"},
-		{"{\"name\": \"all\", \"target\": 99.9}", NULL, "monitors", "for what it is"},
+		{"{\"name\": \"all\", \"target\": 99.9}", NULL, "monitors", "nothing is selected"},
 		{"{\"name\": \"shop\", \"monitors\": [\"shoop\"], \"target\": 99.9}", NULL,
 			"monitors", "did you mean 'shop'"},
 		{"{\"name\": \"own\", \"monitors\": [\"own\"], \"target\": 99.9}", "acme",
