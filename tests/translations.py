@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 """usage: translations.py [ROOT]   checks the Japanese catalog against the sources, and all Japanese against the glossary.
 
-The compiler cannot see either fault: a key that no source has loses its translation in silence, and a translation whose
-conversions do not fit its key makes printf read the wrong arguments. Prints each fault, and exits 1 if there is one."""
+The compiler sees none of these faults: an error of the API has no translation, a key that no source has loses its translation in
+silence, or the conversions of a translation do not fit its key, so that printf reads the wrong arguments. Prints each fault, and exits 1 if there is one."""
 import re
 import sys
 from collections.abc import Iterator
@@ -14,6 +14,11 @@ STRING = r'"(?:\\.|[^"\\\n])*"'
 # Comments and character constants are matched so that quotes in them are skipped.
 TOKEN = re.compile(rf"/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])'|({STRING}(?:\s*(?:{STRING}|PRI[a-zA-Z]\d+))*)", re.S)
 CONVERSION = re.compile(r"%%|%(?:(\d+)\$)?[-+#0]*(\*(?:\d+\$)?|\d*)(?:\.(\*(?:\d+\$)?|\d*))?((?:hh|h|ll|l|z|j|t)?[a-zA-Z]|<PRI\w+>)")
+# The functions that look up a message, and the index of that argument.
+LOOKUPS = {"problems_add": 2, "api_problem": 3, "api_refuse": 3, "exchange_refuse": 3, "tr": 0, "tr_format": 2}
+# The sources of errors that the dashboard can show. Those of configuration files and of the link are in English only.
+TRANSLATED = ("coordinator/alerts", "coordinator/api", "coordinator/notify/registered.c", "coordinator/registry", "coordinator/statuspages",
+              "proto/monitor", "proto/schema")
 
 
 def literals(text: str) -> Iterator[tuple[int, str]]:
@@ -58,6 +63,29 @@ def source_files(root: Path, *suffixes: str) -> list[Path]:
     return sorted(path for folder in SOURCES for path in (root / folder).rglob("*") if path.suffix in suffixes and "node_modules" not in path.parts)
 
 
+def messages(text: str) -> Iterator[tuple[int, str]]:
+    """The position and the content of each string with words that C source passes to one of LOOKUPS as the message."""
+    code = TOKEN.sub(lambda token: " " * len(token[0]), text)
+    for call in re.finditer(rf"\b({'|'.join(LOOKUPS)})\(", code):
+        depth, ends = 1, [call.end()]
+        for mark in re.compile(r"[(),]").finditer(code, call.end()):
+            depth += {"(": 1, ")": -1, ",": 0}[mark[0]]
+            if depth == 0 or (depth == 1 and mark[0] == ","):
+                ends.append(mark.end())
+            if depth == 0:
+                break
+        start, end = ends[LOOKUPS[call[1]]:][:2]
+        yield from ((start + at, found) for at, found in literals(text[start:end]) if re.search(r"[a-z]{2} [a-z]{2}", CONVERSION.sub("", found)))
+
+
+def untranslated(root: Path, keys: set[str]) -> Iterator[str]:
+    for path in source_files(root, ".c"):
+        if (name := str(path.relative_to(root))).startswith(TRANSLATED):
+            text = path.read_text()
+            yield from (f'{name}:{text.count(chr(10), 0, at) + 1}: {CATALOG} has no translation of "{message}"'
+                        for at, message in messages(text) if message not in keys)
+
+
 def catalog_faults(root: Path) -> Iterator[str]:
     known = {text for path in source_files(root, ".c", ".h") if path != root / CATALOG for _, text in literals(path.read_text())}
     catalog = (root / CATALOG).read_text()
@@ -72,6 +100,7 @@ def catalog_faults(root: Path) -> Iterator[str]:
         if why := misfit(key, translation):
             yield f'{place}: the translation of "{key}" does not fit: {why}'
         seen.add(key)
+    yield from untranslated(root, seen)
 
 
 def glossary(root: Path) -> dict[str, str]:

@@ -35,4 +35,8 @@ expect() { # FAULT ENTRIES   FAULT "": none
     expect "mixes" '{"%s has %d", "%1$s %d"}'
     expect "no conversion" '{"%s has %d", "%s 5% d"}'
     expect "write モニター" '{"%s has %d", "監視項目 %s"}'
+    mkdir "$root/coordinator/api"
+    echo 'problems_add(p, f("a path", 1), x ? "is not set, %s" : "%s", "an argument");' >"$root/coordinator/api/b.c"
+    expect "" '{"is not set, %s", "%s"}'
+    expect 'no translation of "is not set, %s"' '{"%s has %d", "%s"}'
 }

@@ -384,7 +384,7 @@ static void refuse_redacted(const json_t *in, const char *path, struct problems 
 
 	if (json_is_string(in) && strcmp(json_string_value(in), REDACTED) == 0)
 		problems_add(problems, path,
-			"'" REDACTED "' stands for a stored secret, but there is none for it here");
+			"'%s' stands for a stored secret, but there is none for it here", REDACTED);
 	json_array_foreach (in, i, value) {
 		char item[160];
 

@@ -33,8 +33,8 @@ static const char *expand_short_form(json_t *monitor, const char *path, struct p
 			continue;
 		join_path(at, path, name);
 		if (form != NULL)
-			problems_add(problems, at,
-				"'%s' is given too; accepted: one of " CHECK_KIND_NAMES, form);
+			problems_add(problems, at, "'%s' is given too; accepted: one of %s", form,
+				CHECK_KIND_NAMES);
 		else if (monitor_is_given(monitor, "type") || monitor_is_given(monitor, "target"))
 			problems_add(problems, at,
 				"is the short form of 'type' and 'target', which are given too; "
