@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: MIT
 """The navigation of the dashboard, and its words."""
+import json
+import subprocess
+
 from browser import Browser
-from lab import Lab, check, equal
+from lab import ROOT, Lab, check, equal
 from needs import needs
 from test_dashboard import log_in, look, speak
 
@@ -50,3 +53,18 @@ def test_dashboard_navigation(lab: Lab) -> None:
         for nav in ("header nav", "nav.section"):
             check(browser.run("const nav = document.querySelector(arguments[0]); return nav.offsetHeight < 2 * nav.firstChild.offsetHeight - 4", nav),
                   f"{nav} has one row in {language}")
+
+
+@needs("browser", seconds=3)
+def test_dashboard_fields_translated(lab: Lab) -> None:
+    """Each field of a generated form has a Japanese label and help. A field without them would appear in English."""
+    document = lab.coordinator().start().api.must("GET", "/api/v1/openapi.json")
+
+    def faults() -> list[str]:
+        return subprocess.run(["node", f"{ROOT}/tests/web/fields.mjs"], input=json.dumps(document), stdout=subprocess.PIPE, encoding="utf-8",
+                              check=True, timeout=60).stdout.splitlines()
+
+    missing = faults()
+    check(not missing, "\n".join(missing))
+    document["components"]["schemas"]["monitor"]["properties"]["untranslated"] = {"type": "string", "description": "A new option."}
+    equal(len(faults()), 2, "the faults of a field without a label and help")

@@ -323,7 +323,12 @@ export default {
   'quotas.streams': '同時に接続できるイベントストリームの数です。',
   'quotas.busy_ms': 'この組織のリクエストが 1 分あたりに使えるコーディネーターの処理時間です。',
 
+  'components.monitors': '対象のモニターです。',
+  'components.services': 'これらのサービスのモニターが対象です。',
+  'components.labels': 'これらのラベルをすべて持つモニターが対象です。',
   'maintenance.monitors': '対象のモニターです。',
+  'maintenance.services': 'これらのサービスのモニターが対象です。',
+  'maintenance.labels': 'これらのラベルをすべて持つモニターが対象です。',
   'maintenance.every': 'これらの日に繰り返します。',
   'objective.name': '組織内で一意の名前です。',
   'objective.organization': 'この組織のすべてのモニター、または選択したものだけが対象です。',
