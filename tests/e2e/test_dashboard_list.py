@@ -158,7 +158,7 @@ def test_dashboard_reach(lab: Lab) -> None:
     browser.click(".reach a")
     browser.wait_run("the page of the channels", "return location.pathname === '/settings/channels'")
 
-    for organization, own, foreign in (("nordwind", "Nobody", "acme"), ("acme", "acme/hook", "Nobody")):
+    for organization, own, foreign in (("nordwind", "Nobody", "acme"), ("acme", "Channel hook", "Nobody")):
         key = lab.secret(must("POST", f"{V1}/keys", {"name": organization, "organization": organization})["secret"])
         browser.debug("Network.clearBrowserCookies")
         browser.open(f"{base}/")

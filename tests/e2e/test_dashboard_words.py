@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
 """The navigation of the dashboard, and its words."""
 import json
+import re
 import subprocess
 
 from browser import Browser
-from lab import ROOT, Lab, check, equal
+from lab import ROOT, Lab, check, equal, free_port, wait_for
 from needs import needs
 from test_dashboard import log_in, look, speak
 
@@ -68,3 +69,37 @@ def test_dashboard_fields_translated(lab: Lab) -> None:
     check(not missing, "\n".join(missing))
     document["components"]["schemas"]["monitor"]["properties"]["untranslated"] = {"type": "string", "description": "A new option."}
     equal(len(faults()), 2, "the faults of a field without a label and help")
+
+
+@needs("browser", seconds=20)
+def test_dashboard_one_organization(lab: Lab) -> None:
+    """No page for reading names the organization until there is a second one."""
+    c = lab.coordinator().start()
+    must = c.api.must
+    must("PUT", "/api/v1/secrets/hook", {"value": f"http://127.0.0.1:{free_port()}/"})
+    must("PUT", "/api/v1/receivers/default", {"channels": [{"name": "chat", "webhook": {"secret": "hook"}}], "routes": [{"name": "all", "to": ["chat"]}]})
+    monitor = must("POST", "/api/v1/monitors", {"name": "backup", "service": "shop", "heartbeat": "1d"})["id"]
+    must("POST", "/api/v1/objectives", {"name": "uptime", "services": ["shop"], "target": "99%"})
+    beat = must("GET", f"/api/v1/monitors/{monitor}/heartbeat")["address"].rpartition("/beat/")[2]
+    equal(c.api.call("POST", f"/beat/{lab.secret(beat)}/fail", key=None).status, 200, "the job's report")
+    case = wait_for(lambda: c.alerts(kind="down"), "the alert", 60)[0]["case"]
+    # Each page, and a text that it has once it is complete.
+    pages = {"/": case, "/alerts": case, f"/alerts/{case}": "chat", f"/monitors/{monitor}": "chat", "/reports/slos": "uptime", "/settings/log": "hook"}
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+
+    def named(path: str) -> list[str]:
+        visit(browser, "/settings/people")  # the previous page may have the same text
+        browser.wait_text("nav.section [aria-current]", "People")
+        visit(browser, path)
+        browser.wait_text("main", pages[path])
+        return re.findall(r".*\bdefault\b.*", browser.run("return document.querySelector('main').innerText"))
+
+    equal({path: named(path) for path in pages}, {path: [] for path in pages}, "the organization on pages")
+    visit(browser, "/")
+    look(browser, "one-organization")
+    visit(browser, "/settings/organizations")
+    browser.wait_text("main h1", "Organizations")
+    must("POST", "/api/v1/organizations", {"name": "acme"})
+    wait_for(lambda: named("/"), "the organization in the overview")
+    equal([path for path in pages if not named(path)], [], "pages without the organization")

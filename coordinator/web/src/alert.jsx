@@ -6,7 +6,7 @@ import { Budget } from './alert/budget.jsx';
 import { Decision, Excerpt, Runbook, SlowPhase } from './alert/cause.jsx';
 import { Graph } from './alert/graph.jsx';
 import { Recipients } from './alert/recipients.jsx';
-import { kindOf, reasonOf, signOf } from './alerts.jsx';
+import { reasonOf, signOf, summaryOf } from './alerts.jsx';
 import { useAnswer } from './answer.js';
 import { get, may, send } from './api.js';
 import { FailedRequests, Redirects, Steps } from './chains.jsx';
@@ -217,7 +217,7 @@ function Head({ a }) {
   return (
     <>
       <p class="crumb">
-        <span class="case big">{a.case}</span> {kindOf(a)} · {t(a.severity)} · <bdi>{a.organization}</bdi>
+        <span class="case big">{a.case}</span> <bdi>{summaryOf(a)}</bdi>
       </p>
       <h1>
         {a.monitor ? (

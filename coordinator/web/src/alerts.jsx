@@ -5,6 +5,7 @@ import { useAnswer } from './answer.js';
 import { get } from './api.js';
 import { clock, day, duration, has, lang, t } from './i18n.js';
 import { Age, Seats } from './marks.jsx';
+import { isNamed } from './organizations.js';
 import { go, place, where } from './place.js';
 import { alerts, ready } from './store.js';
 /** @import { Alert, List } from './types' */
@@ -17,6 +18,9 @@ export const reasonOf = (a) => a.reason?.text ?? '';
 const nameOf = (a) => a.monitor?.name ?? a.probe?.name ?? a.objective?.name ?? '–';
 /** The mark that stands for an alert. @param {Alert} a */
 export const signOf = (a) => (a.severity === 'critical' ? 'down' : a.severity === 'unknown' ? 'undetermined' : 'degraded');
+
+/** @param {Alert} a */
+export const summaryOf = (a) => [kindOf(a), t(a.severity), isNamed(a.organization) && a.organization].filter(Boolean).join(' · ');
 
 /** @param {{ a: Alert }} props */
 const Row = ({ a }) => (
@@ -31,7 +35,7 @@ const Row = ({ a }) => (
         <bdi>{nameOf(a)}</bdi>
       </a>
       <small>
-        {kindOf(a)} · {t(a.severity)} · <bdi>{a.organization}</bdi> ·{' '}
+        <bdi>{summaryOf(a)}</bdi> ·{' '}
         <time dateTime={a.opened_at}>
           {day(a.opened_at)} {clock(a.opened_at)}
         </time>

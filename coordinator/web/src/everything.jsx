@@ -3,7 +3,7 @@
 import { computed } from '@preact/signals';
 import { tally } from './headline.js';
 import { number, t } from './i18n.js';
-import { organizationTitle } from './organizations.js';
+import { isNamed, organizationTitle, severalOrganizations } from './organizations.js';
 import { bar, colour } from './marks.jsx';
 import { go, where } from './place.js';
 import { isIll, monitors, rank } from './store.js';
@@ -87,7 +87,7 @@ function Organization({ group }) {
   return (
     <li class={ill.length ? 'sick' : ''}>
       <a href={where({ org: name })}>
-        <bdi>{organizationTitle(name)}</bdi>{' '}
+        <bdi>{isNamed(name) ? organizationTitle(name) : t('monitors')}</bdi>{' '}
         <span class={ill.length ? `t-${isDown ? 'down' : 'degraded'}` : ''}>{ill.length ? tally(ill) : number(list.length)}</span>
       </a>
       <Marks {...group} />
@@ -99,7 +99,7 @@ function Organization({ group }) {
 export const Everything = ({ listed }) => (
   <section aria-labelledby="every">
     <h2 id="every">
-      {t('everything')}
+      {t(severalOrganizations.value ? 'everything' : 'all_monitors')}
       {!listed && (
         <a class="clear" href="/?sort=name">
           {t('list_show')}

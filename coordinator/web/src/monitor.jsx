@@ -12,6 +12,7 @@ import { Availability, History } from './history/history.jsx';
 import { afterWords, duration, has, lang, moment, t } from './i18n.js';
 import { Mark, When, byRegion, colour, says, title } from './marks.jsx';
 import { Measures, measuresOf } from './measures.jsx';
+import { isNamed, shortName } from './organizations.js';
 import { Regions, refuses } from './regions.jsx';
 import { monitors, now } from './store.js';
 /** @import { Alert, Explanation, Monitor as Registered, Result, Telling } from './types' */
@@ -110,7 +111,7 @@ export const Told = ({ told: { receivers, at } }) => (
     <ul class="plain">
       {receivers.map((r) => (
         <li key={r.channel}>
-          <bdi>{r.channel}</bdi> · {afterWords(Date.parse(r.at) - Date.parse(at))}
+          <bdi>{shortName(r.channel)}</bdi> · {afterWords(Date.parse(r.at) - Date.parse(at))}
         </li>
       ))}
     </ul>
@@ -242,9 +243,13 @@ export function Monitor({ id }) {
   return (
     <>
       <p class="crumb">
-        <a href={`/?org=${encodeURIComponent(m.organization)}`}>
-          <bdi>{m.organization}</bdi>
-        </a>
+        {isNamed(m.organization) ? (
+          <a href={`/?org=${encodeURIComponent(m.organization)}`}>
+            <bdi>{m.organization}</bdi>
+          </a>
+        ) : (
+          <a href="/">{t('overview')}</a>
+        )}
         {m.service && (
           <>
             {' '}

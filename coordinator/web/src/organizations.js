@@ -21,6 +21,9 @@ export const severalOrganizations = computed(() => {
   return [...organizations.value.keys()].some((name) => name !== 'default') || monitors.value.some((m) => m.organization !== 'default');
 });
 
+/** Whether pages name the organization NAME. They always name a former one. @param {string | null | undefined} name */
+export const isNamed = (name) => Boolean(name) && (severalOrganizations.value || name !== ownOrganization.value);
+
 /** A name such as default/mail as pages show it: without its organization while there is only one. @param {string} name */
 export function shortName(name) {
   const prefix = `${ownOrganization.value}/`;
@@ -30,6 +33,7 @@ export function shortName(name) {
 /** Reads the list again. After an error, pages show names instead of titles. */
 export async function readOrganizations() {
   const who = session.peek();
+  if (!who) return;
   /** @type {List<{ name: string, title?: string }> | null} */
   const list = await get('/organizations').catch(() => null);
   if (!list || session.value !== who) return;

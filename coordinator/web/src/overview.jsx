@@ -6,7 +6,7 @@ import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
 import { MonitorList } from './list/list.jsx';
-import { organizationTitle, organizations } from './organizations.js';
+import { isNamed, organizationTitle, organizations, severalOrganizations } from './organizations.js';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';
@@ -139,7 +139,8 @@ function Problem({ m }) {
     open = alerted.value.get(m.id) ?? [],
     state = shownState(m);
   const alert = open.find((a) => a.kind === 'down') ?? open[0],
-    since = isIll(m) ? m.since : alert?.opened_at;
+    since = isIll(m) ? m.since : alert?.opened_at,
+    organization = isNamed(m.organization) && organizationTitle(m.organization);
   return (
     <tr>
       <td class="c-state">
@@ -150,8 +151,8 @@ function Problem({ m }) {
           <bdi>{m.name}</bdi>
         </a>
         <small>
-          <bdi>{organizationTitle(m.organization)}</bdi>
-          <span class="target"> · {m.target}</span>
+          <bdi>{organization}</bdi>
+          <span class="target">{[organization && ' · ', m.target]}</span>
         </small>
       </th>
       <td class="c-votes">{e && <Vote e={e} state={state} />}</td>
@@ -225,7 +226,7 @@ function Problems() {
 function Listed() {
   const id = filtered.value ? 'found' : 'all';
   return (
-    <section aria-labelledby={id}>
+    <section aria-labelledby={id} class={severalOrganizations.value ? undefined : 'one-organization'}>
       <h2 id={id}>
         {filtered.value ? t('matches', { n: number(shown.value.length), of: number(monitors.value.length) }) : t('monitors')}{' '}
         {filtered.value && (
@@ -252,7 +253,7 @@ export function Overview() {
   const many = monitors.value.length > FEW;
   return (
     <>
-      {query('org') && (
+      {isNamed(query('org')) && (
         <p class="crumb">
           <bdi>{organizationTitle(query('org'))}</bdi>
         </p>

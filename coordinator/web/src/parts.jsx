@@ -5,47 +5,55 @@ import { useAnswer } from './answer.js';
 import { get, send } from './api.js';
 import { Field, Form, Problem, useRefusal } from './form.jsx';
 import { t } from './i18n.js';
+import { isNamed, severalOrganizations } from './organizations.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { FieldProps } from './form.jsx' */
 
 /**
- * The last column has what can be done with a row.
+ * The last column has what can be done with a row. The column 'organization' is left out while there is only one.
  * @template T
  * @param {{ items: T[], heads: string[], row: (item: T) => ComponentChildren[], id: (item: T) => string }} props
  */
-export const Table = ({ items, heads, row, id: keyOf }) => (
-  <table class="figures">
-    <thead>
-      <tr>
-        {heads.map((h) => (
-          <th key={h}>{t(h)}</th>
-        ))}
-        {items.some((item) => row(item).length > heads.length) && (
-          <th>
-            <span class="unseen">{t('action')}</span>
-          </th>
-        )}
-      </tr>
-    </thead>
-    <tbody>
-      {items.map((item) => (
-        <tr key={keyOf(item)}>
-          {row(item).map((cell, i) =>
-            i === 0 ? (
-              <th key={heads[i]} scope="row">
-                <bdi>{cell}</bdi>
-              </th>
-            ) : (
-              <td key={heads[i] ?? 'action'} data-head={heads[i] && t(heads[i])}>
-                {typeof cell === 'string' ? <bdi>{cell}</bdi> : cell}
-              </td>
-            ),
+export function Table({ items, heads: all, row: cellsOf, id: keyOf }) {
+  const at = all.indexOf('organization');
+  const isNeeded = (/** @type {T} */ item) => cellsOf(item)[at] !== t('all') && isNamed(String(cellsOf(item)[at]));
+  const hidden = at >= 0 && !severalOrganizations.value && !items.some(isNeeded) ? at : -1;
+  const heads = all.filter((_, i) => i !== hidden),
+    row = (/** @type {T} */ item) => cellsOf(item).filter((_, i) => i !== hidden);
+  return (
+    <table class="figures">
+      <thead>
+        <tr>
+          {heads.map((h) => (
+            <th key={h}>{t(h)}</th>
+          ))}
+          {items.some((item) => row(item).length > heads.length) && (
+            <th>
+              <span class="unseen">{t('action')}</span>
+            </th>
           )}
         </tr>
-      ))}
-    </tbody>
-  </table>
-);
+      </thead>
+      <tbody>
+        {items.map((item) => (
+          <tr key={keyOf(item)}>
+            {row(item).map((cell, i) =>
+              i === 0 ? (
+                <th key={heads[i]} scope="row">
+                  <bdi>{cell}</bdi>
+                </th>
+              ) : (
+                <td key={heads[i] ?? 'action'} data-head={heads[i] && t(heads[i])}>
+                  {typeof cell === 'string' ? <bdi>{cell}</bdi> : cell}
+                </td>
+              ),
+            )}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
 
 /**
  * A list of the API as a table.

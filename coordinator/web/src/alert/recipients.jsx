@@ -4,6 +4,7 @@ import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../form.jsx';
 import { duration, moment, t } from '../i18n.js';
+import { shortName } from '../organizations.js';
 import { now } from '../store.js';
 /** @import { Delivery, Whole } from './types' */
 
@@ -19,7 +20,7 @@ function Channel({ channel, all }) {
   return (
     <tr>
       <th scope="row">
-        <bdi>{channel}</bdi>
+        <bdi>{shortName(channel)}</bdi>
       </th>
       <td>
         {delivered && <div>{t(delivered.confirmed ? 'alert_delivered' : 'alert_accepted', { at: moment(delivered.at, now.value) })}</div>}
@@ -60,7 +61,7 @@ export function Recipients({ a }) {
           {next.map((r) => (
             <tr key={`next ${r.channel}`}>
               <th scope="row">
-                <bdi>{r.channel}</bdi>
+                <bdi>{shortName(r.channel)}</bdi>
               </th>
               <td>{t('alert_next', { time: duration(Date.parse(r.at) - now.value), at: moment(r.at, now.value) })}</td>
             </tr>

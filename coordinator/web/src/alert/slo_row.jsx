@@ -2,6 +2,7 @@
 // The alert of an SLO under Needs attention. It has no monitor, and is open while all monitors may be up.
 import { lang, t } from '../i18n.js';
 import { Age, Mark } from '../marks.jsx';
+import { isNamed } from '../organizations.js';
 /** @import { AlertHead } from '../types' */
 
 /** @param {{ a: AlertHead }} props */
@@ -20,7 +21,7 @@ export function SloRow({ a }) {
           <bdi>{a.objective}</bdi>
         </a>
         <small>
-          <bdi>{a.organization}</bdi> · SLO
+          <bdi>{isNamed(a.organization) && `${a.organization} · `}</bdi>SLO
         </small>
       </th>
       <td class="c-votes" />

@@ -6,7 +6,7 @@ import { duration, number, t } from '../i18n.js';
 import { seesAll } from '../pages.js';
 import { place } from '../place.js';
 import { monitors, now, stale } from '../store.js';
-import { organizationTitle } from '../organizations.js';
+import { isNamed, organizationTitle, shortName } from '../organizations.js';
 /** @import { Reach } from './types' */
 
 const EVERY_MS = 10000;
@@ -18,14 +18,15 @@ const some = (names) => names.slice(0, NAMED).join(', ') + (names.length > NAMED
 /** A customer without monitors is not warned: the operator's channels may cover the first one. @param {Reach} reach */
 function unroutedWords({ has_channel, unrouted_monitors: n, unrouted_organizations }) {
   if (!has_channel) return n > 0 || seesAll() ? t('reach_no_channel') : '';
-  return n > 0 ? t('reach_unrouted', { n, count: number(n), names: some(unrouted_organizations.map(organizationTitle)) }) : '';
+  const names = some(unrouted_organizations.filter(isNamed).map(organizationTitle));
+  return n > 0 ? t(names ? 'reach_unrouted_in' : 'reach_unrouted', { n, count: number(n), names }) : '';
 }
 
 /** @param {Reach['failing_channels']} failing */
 function failingWords(failing) {
   if (!failing.length) return '';
   const since = Math.min(...failing.map((c) => Date.parse(c.since)));
-  return t('reach_failing', { n: failing.length, names: some(failing.map((c) => c.name)), time: duration(now.value - since) });
+  return t('reach_failing', { n: failing.length, names: some(failing.map((c) => shortName(c.name))), time: duration(now.value - since) });
 }
 
 export function ReachBar() {

@@ -4,6 +4,7 @@ import { useAnswer } from '../answer.js';
 import { get } from '../api.js';
 import { Problem } from '../form.jsx';
 import { has, low, moment, t } from '../i18n.js';
+import { isNamed, shortName } from '../organizations.js';
 import { Table } from '../parts.jsx';
 import { place, where } from '../place.js';
 import { now } from '../store.js';
@@ -12,6 +13,9 @@ import { now } from '../store.js';
 /** @param {unknown} value */
 const valueWords = (value) => (value === null ? '–' : typeof value === 'string' ? value : JSON.stringify(value));
 
+/** The receivers have the name of their organization. @param {Change} c */
+const nameOf = ({ what, name }) => (what === 'receivers' && !isNamed(name) ? '' : shortName(name ?? ''));
+
 /** An empty path stands for a whole object, which the verb describes. @param {Change} c */
 const row = (c) => [
   moment(c.at, now.value),
@@ -19,7 +23,7 @@ const row = (c) => [
     <bdi>{c.by}</bdi> {c.client && <small>{c.client}</small>}
   </>,
   <>
-    <bdi>{`${has(`v_${c.verb}`) ? t(`v_${c.verb}`) : c.verb}: ${has(c.what) ? low(c.what) : c.what} ${c.name ?? ''}`}</bdi>
+    <bdi>{`${has(`v_${c.verb}`) ? t(`v_${c.verb}`) : c.verb}: ${has(c.what) ? low(c.what) : c.what} ${nameOf(c)}`}</bdi>
     {c.changes
       .filter((x) => x.path)
       .map((x) => (

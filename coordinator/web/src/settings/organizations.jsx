@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 // Organizations, with their quotas.
+import { useEffect } from 'preact/hooks';
 import { ObjectPage } from '../forms/object_page.jsx';
 import { number, t } from '../i18n.js';
 import { State } from '../marks.jsx';
+import { readOrganizations } from '../organizations.js';
 /** @import { Kind } from '../forms/object_page.jsx' */
 
 /** @type {Kind} */
@@ -27,4 +29,8 @@ const ORGANIZATION = {
   actions: (o) => <a href={`/?org=${encodeURIComponent(o.name)}`}>{t('overview')}</a>,
 };
 
-export const Organizations = () => <ObjectPage kind={ORGANIZATION} />;
+export function Organizations() {
+  // The other pages show organizations as soon as there is a second one.
+  useEffect(() => readOrganizations, []);
+  return <ObjectPage kind={ORGANIZATION} />;
+}
