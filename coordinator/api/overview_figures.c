@@ -13,19 +13,14 @@
 #include <string.h>
 
 #define IDS_MAX  100
-#define AT_ONCE  50 /* ledgers */
+#define AT_ONCE  100 /* ledgers */
 #define HOURS    24
 #define HOUR_S   INT64_C(3600)
 #define PERIOD_S (30 * HOURS * HOUR_S)
 
-struct slot {
-	struct figures *figures;
-	struct ledger_reading reading;
-};
-
 struct figures {
 	struct listing listing;
-	struct slot slots[AT_ONCE];
+	struct ledger_reading slots[AT_ONCE];
 	size_t n_slots, n_reading; /* of the current batch */
 	bool failed;
 	struct id ids[IDS_MAX];
@@ -109,7 +104,7 @@ static void add_item(struct figures *f, const struct registered *entry, struct l
 /* The request must not end while the store still has one of its readings. */
 static void reading_ended(void *arg)
 {
-	struct figures *f = ((struct slot *)arg)->figures;
+	struct figures *f = arg;
 
 	if (--f->n_reading > 0)
 		return;
@@ -121,7 +116,7 @@ static void reading_ended(void *arg)
 
 static void reading_failed(void *arg)
 {
-	((struct slot *)arg)->figures->failed = true;
+	((struct figures *)arg)->failed = true;
 	reading_ended(arg);
 }
 
@@ -148,7 +143,7 @@ static const struct registered *advance(struct figures *f, bool *end)
 /* Takes one ledger of the last batch. Its monitor may have been removed meanwhile. */
 static void take_ledger(struct figures *f)
 {
-	struct ledger_reading *g = &f->slots[--f->n_slots].reading;
+	struct ledger_reading *g = &f->slots[--f->n_slots];
 	const struct registered *entry =
 		registry_monitor(f->listing.r->coordinator->registry, &g->filter.monitor);
 
@@ -159,6 +154,8 @@ static void take_ledger(struct figures *f)
 static bool next_monitors(struct listing *l)
 {
 	struct figures *f = (struct figures *)l;
+	int64_t now_s = f->slots->now_s;
+	size_t asked = 0;
 	bool end = false;
 
 	if (f->n_slots > 0) {
@@ -168,11 +165,15 @@ static bool next_monitors(struct listing *l)
 	for (int i = 0; i < AT_ONCE && !end; i++) {
 		const struct registered *entry = advance(f, &end);
 
-		if (entry && f->with_ledger) {
-			struct ledger_reading *g = &f->slots[f->n_slots++].reading;
-			ledger_read(g, &entry->m.id, g->now_s - PERIOD_S, g->now_s);
-		} else if (entry) {
+		if (entry && f->with_ledger)
+			f->slots[f->n_slots++].filter.monitor = entry->m.id;
+		else if (entry)
 			add_item(f, entry, NULL);
+		/* Only neighbours in the registry share a query, so that it reads no ledgers of other monitors. */
+		if (!entry || f->n_ids > 0 || i + 1 == AT_ONCE) {
+			ledger_read_range(
+				f->slots + asked, f->n_slots - asked, now_s - PERIOD_S, now_s);
+			asked = f->n_slots;
 		}
 	}
 	f->n_reading = f->n_slots;
@@ -204,7 +205,7 @@ static bool query_ids(struct api_request *r, struct figures *f)
 static void clear(struct listing *l)
 {
 	for (int i = 0; i < AT_ONCE; i++)
-		ledger_clear(&((struct figures *)l)->slots[i].reading);
+		ledger_clear(&((struct figures *)l)->slots[i]);
 }
 
 static void handle_figures(struct api_request *r)
@@ -213,12 +214,12 @@ static void handle_figures(struct api_request *r)
 	int64_t now_s = clock_wall_ms() / 1000;
 
 	f->listing.clear = clear;
-	for (struct slot *s = f->slots; s < f->slots + AT_ONCE; s++)
-		*s = (struct slot){f, {.store = r->coordinator->store,
-					      .now_s = now_s,
-					      .done = reading_ended,
-					      .failed = reading_failed,
-					      .arg = s}};
+	for (int i = 0; i < AT_ONCE; i++)
+		f->slots[i] = (struct ledger_reading){.store = r->coordinator->store,
+			.now_s = now_s,
+			.done = reading_ended,
+			.failed = reading_failed,
+			.arg = f};
 	ledger_keep(&f->listing, r);
 	if (query_ids(r, f) && query_bool(r, "ledger", &f->with_ledger))
 		listing_start(&f->listing, r, next_monitors);

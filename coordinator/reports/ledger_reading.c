@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define ROWS_AT_ONCE 500
+#define RANGE_ROWS   5000
 
 void ledger_append(struct ledger_reading *g, const struct span *span)
 {
@@ -16,6 +17,11 @@ void ledger_append(struct ledger_reading *g, const struct span *span)
 		g->span = mem_resize(g->span, g->room, sizeof(*g->span));
 	}
 	g->span[g->n++] = *span;
+}
+
+static bool is_known(int state)
+{
+	return state > LEDGER_NOT_WATCHED && state < LEDGER_EXCLUDED;
 }
 
 static void take_row(struct ledger_reading *g, const json_t *row)
@@ -27,7 +33,7 @@ static void take_row(struct ledger_reading *g, const json_t *row)
 		.to_s = json_is_null(to) ? g->now_s : json_integer_value(to),
 		.state = (enum ledger_state)state};
 
-	if (state <= LEDGER_NOT_WATCHED || state >= LEDGER_EXCLUDED)
+	if (!is_known(state))
 		return;
 	snprintf(span.alert_case, sizeof(span.alert_case), "%s", alert_case ? alert_case : "");
 	ledger_append(g, &span);
@@ -74,6 +80,85 @@ void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t fro
 		.limit = ROWS_AT_ONCE};
 	store_query_spans(g->store, &g->filter, rows_cb, g);
 }
+
+/* ---- many monitors with one query */
+
+static void take_spans(struct ledger_reading *g, const json_t *spans)
+{
+	for (size_t i = 0; i + 2 < json_array_size(spans); i += 3) {
+		int64_t to_s = json_integer_value(json_array_get(spans, i + 1));
+		int state = (int)json_integer_value(json_array_get(spans, i + 2));
+
+		if (is_known(state))
+			ledger_append(g, &(struct span){.from_s = json_integer_value(
+								json_array_get(spans, i)),
+						 .to_s = to_s == -1 ? g->now_s : to_s,
+						 .state = (enum ledger_state)state});
+	}
+}
+
+/* Distributes LIST to the readings of the range that begins at G. Returns how many of them are complete. */
+static size_t take_range(struct ledger_reading *g, const json_t *list)
+{
+	size_t at = 0, rows = 0;
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *item = json_array_get(list, i),
+			     *spans = json_object_get(item, "spans");
+		struct id monitor;
+
+		ensure(id_parse(json_string_value(json_object_get(item, "monitor")), &monitor) ==
+			0);
+		while (at + 1 < g->n_range && id_compare(&g[at].filter.monitor, &monitor) < 0)
+			at++;
+		if (id_equal(&g[at].filter.monitor, &monitor))
+			take_spans(&g[at], spans);
+		rows += json_array_size(spans) / 3;
+	}
+	return rows < RANGE_ROWS ? g->n_range : at;
+}
+
+/* The last callback may free the readings. */
+static void range_cb(void *arg, enum store_error error, const json_t *list)
+{
+	struct ledger_reading *g = arg;
+	const struct span_filter filter = g->filter;
+	bool failed = error == STORE_FAILED || !list;
+	size_t n = g->n_range, ended = failed ? n : take_range(g, list);
+
+	if (ended <
+		n) { /* This ledger may be longer than one response, and ledger_read() can page. */
+		struct id monitor = g[ended].filter.monitor;
+
+		ledger_read(&g[ended], &monitor, filter.from_wall_s, filter.to_wall_s);
+		ledger_read_range(
+			g + ended + 1, n - ended - 1, filter.from_wall_s, filter.to_wall_s);
+	}
+	for (size_t i = 0; i < ended; i++) {
+		resolve(&g[i]);
+		(failed ? g[i].failed : g[i].done)(g[i].arg);
+	}
+}
+
+void ledger_read_range(struct ledger_reading *g, size_t n, int64_t from_s, int64_t to_s)
+{
+	struct ledger_reading *first = g;
+
+	for (size_t i = 0; i < n; i++) {
+		g[i].n = 0;
+		if (i + 1 < n && id_compare(&g[i].filter.monitor, &g[i + 1].filter.monitor) < 0)
+			continue;
+		first->n_range = (size_t)(&g[i + 1] - first);
+		first->filter.from_wall_s = from_s;
+		first->filter.to_wall_s = to_s;
+		first->filter.limit = RANGE_ROWS;
+		store_query_ledgers(
+			g->store, &first->filter, &g[i].filter.monitor, range_cb, first);
+		first = &g[i + 1];
+	}
+}
+
+/* ---- tenures and exclusions */
 
 /* Shortens SPAN to the tenure that W is at. Returns whether something is left. */
 static bool clip(struct span *span, const struct tenure_walk *w)

@@ -21,9 +21,15 @@ struct ledger_reading {
 	struct span_filter filter;
 	struct span *span; /* when all is read: resolved, in the order of time */
 	size_t n, room;
+	size_t n_range; /* ledger_read_range(): the readings that share the query of this one */
 };
 /* Reads the ledger of MONITOR from FROM_S to TO_S. */
 void ledger_read(struct ledger_reading *g, const struct id *monitor, int64_t from_s, int64_t to_s);
+/*
+ * Like ledger_read() for each of the N readings at G, but without the cases of alerts. The caller sets each filter.monitor.
+ * Ascending ids share one query, which also passes over all other ledgers between them.
+ */
+void ledger_read_range(struct ledger_reading *g, size_t n, int64_t from_s, int64_t to_s);
 /* Adds SPAN behind the others, which may overlap it then. */
 void ledger_append(struct ledger_reading *g, const struct span *span);
 /* Appends to OUT what G says about the tenure that W is at. */

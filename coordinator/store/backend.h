@@ -149,6 +149,7 @@ enum query_kind {
 	QUERY_AUDIT,
 	QUERY_PERSON,
 	QUERY_SPANS,
+	QUERY_LEDGERS,
 	QUERY_OBJECTS,
 	QUERY_HISTORY,
 	QUERY_DELIVERIES,
@@ -163,7 +164,8 @@ struct query {
 	struct id before; /* ALERTS; ALERT: the id; AUDIT: the object; OBJECTS: the cursor */
 	struct id bundle; /* ALERTS */
 	struct result_filter results;  /* RESULTS */
-	struct span_filter spans;      /* SPANS */
+	struct span_filter spans;      /* SPANS, LEDGERS */
+	struct id last;                /* LEDGERS */
 	struct history_filter history; /* HISTORY */
 	bool oldest_first;             /* DEAD */
 	int64_t after_sequence;        /* EVENTS; AUDIT: the cursor */

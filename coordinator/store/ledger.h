@@ -33,5 +33,12 @@ struct span_filter {
 /* Answers with spans in the order in which they were written: [{"number", "from", "to" (null: it lasts), "state", "case"}]. */
 void store_query_spans(
 	struct store *store, const struct span_filter *filter, store_list_fn done, void *arg);
+/*
+ * The spans of all monitors from that of FILTER to LAST, in the order of their ids: [{"monitor", "spans": [FROM, TO, STATE, …]}].
+ * TO is -1 while a span lasts. The spans are one flat list, because an object for each would cost more than the query.
+ * The limit counts spans, so the last monitor may be incomplete if it is reached. `after` is not used.
+ */
+void store_query_ledgers(struct store *store, const struct span_filter *filter,
+	const struct id *last, store_list_fn done, void *arg);
 
 #endif

@@ -18,6 +18,8 @@ struct select {
 	struct sql_args args;
 	const struct query *query; /* of sql_query(), like the list */
 	json_t *list;
+	struct id monitor; /* LEDGERS: that of the previous row, and its spans in the list */
+	json_t *spans;
 	enum store_kind kind; /* of objects */
 	document_fn document_fn;
 	message_fn message_fn;
@@ -175,6 +177,17 @@ static void select_spans(struct select *s, const struct query *q)
 	       "AND (to_wall_s IS NULL OR to_wall_s > $4) ORDER BY number");
 }
 
+static void select_ledgers(struct select *s, const struct query *q)
+{
+	ID(s, &q->spans.monitor);
+	ID(s, &q->last);
+	INT(s, q->spans.to_wall_s);
+	INT(s, q->spans.from_wall_s);
+	ADD(s, "SELECT monitor, from_wall_s, coalesce(to_wall_s, -1), state FROM span "
+	       "WHERE monitor BETWEEN $1 AND $2 AND from_wall_s < $3 "
+	       "AND (to_wall_s IS NULL OR to_wall_s > $4) ORDER BY monitor, number");
+}
+
 /* CROSS JOIN makes SQLite begin with the alert's events. All states are listed so that the index message_state can be used. */
 static void select_deliveries(struct select *s, const struct query *q)
 {
@@ -291,6 +304,24 @@ static json_t *span_row(const struct select *s, const void *row)
 		"state", int_at(s, row, 3), "case", text_at(s, row, 4));
 }
 
+/* The rows of one monitor become one item. */
+static void append_ledger_row(void *select, const void *row)
+{
+	struct select *s = select;
+	struct id monitor = id_at(s, row, 0);
+	char text[ID_TEXT_SIZE];
+
+	if (!s->spans || !id_equal(&monitor, &s->monitor)) {
+		s->monitor = monitor;
+		s->spans = json_array();
+		ensure(json_array_append_new(s->list,
+			       json_pack("{s:s, s:o}", "monitor", id_format(&monitor, text),
+				       "spans", s->spans)) == 0);
+	}
+	for (int column = 1; column <= 3; column++)
+		ensure(json_array_append_new(s->spans, json_integer(int_at(s, row, column))) == 0);
+}
+
 static json_t *delivery_row(const struct select *s, const void *row)
 {
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:s?}", "channel", text_at(s, row, 0), "type",
@@ -321,18 +352,20 @@ static json_t *organization_row(const struct select *s, const void *row)
 static const struct {
 	void (*build)(struct select *s, const struct query *q);
 	json_t *(*row)(const struct select *s, const void *row);
+	sql_row_fn append; /* instead of `row`, if a row is not an item of its own */
 } queries[] = {
-	[QUERY_ALERTS] = {select_alerts, alert_row},
-	[QUERY_ALERT] = {select_alert, alert_row},
-	[QUERY_EVENTS] = {select_events, event_row},
-	[QUERY_DEAD] = {select_dead, dead_row},
-	[QUERY_AUDIT] = {select_audit, audit_row},
-	[QUERY_PERSON] = {select_person, person_row},
-	[QUERY_SPANS] = {select_spans, span_row},
-	[QUERY_OBJECTS] = {select_objects, object_row},
-	[QUERY_DELIVERIES] = {select_deliveries, delivery_row},
-	[QUERY_DEAD_COUNT] = {select_dead_count, number_row},
-	[QUERY_ORGANIZATIONS] = {select_organizations, organization_row},
+	[QUERY_ALERTS] = {select_alerts, .row = alert_row},
+	[QUERY_ALERT] = {select_alert, .row = alert_row},
+	[QUERY_EVENTS] = {select_events, .row = event_row},
+	[QUERY_DEAD] = {select_dead, .row = dead_row},
+	[QUERY_AUDIT] = {select_audit, .row = audit_row},
+	[QUERY_PERSON] = {select_person, .row = person_row},
+	[QUERY_SPANS] = {select_spans, .row = span_row},
+	[QUERY_LEDGERS] = {select_ledgers, .append = append_ledger_row},
+	[QUERY_OBJECTS] = {select_objects, .row = object_row},
+	[QUERY_DELIVERIES] = {select_deliveries, .row = delivery_row},
+	[QUERY_DEAD_COUNT] = {select_dead_count, .row = number_row},
+	[QUERY_ORGANIZATIONS] = {select_organizations, .row = organization_row},
 };
 
 static void append_row(void *select, const void *row)
@@ -351,7 +384,7 @@ json_t *sql_query(const struct sql_reader *r, const struct query *q)
 	queries[q->kind].build(&s, q);
 	if (q->kind != QUERY_PERSON && q->kind != QUERY_ORGANIZATIONS)
 		ADD(&s, " LIMIT $%d", INT(&s, q->limit));
-	if (select_run(&s, append_row) == 0)
+	if (select_run(&s, queries[q->kind].row ? append_row : queries[q->kind].append) == 0)
 		return s.list;
 	json_decref(s.list);
 	return NULL;

@@ -489,6 +489,15 @@ void store_query_spans(
 	worker_ask(store->worker, q);
 }
 
+void store_query_ledgers(struct store *store, const struct span_filter *filter,
+	const struct id *last, store_list_fn done, void *arg)
+{
+	struct query *q = query_new(QUERY_LEDGERS, filter->limit, done, arg);
+	q->spans = *filter;
+	q->last = *last;
+	worker_ask(store->worker, q);
+}
+
 void store_query_history(
 	struct store *store, const struct history_filter *filter, store_list_fn done, void *arg)
 {

@@ -16,7 +16,8 @@ from browser import Browser
 from test_dashboard import log_in
 
 DAY, UP, DOWN = 86400, 1, 3
-ROUNDS, USABLE_S, TURN_MS = 5, 1.0, 100
+ROUNDS, USABLE_S, SORT_S, TURN_MS = 5, 1.0, 0.5, 100
+SORTED = ("state", "response", "availability")
 HAS_FIGURES = "document.querySelector('.monitors[aria-busy=false] .l-day svg')"
 
 
@@ -43,6 +44,11 @@ def seconds_until(browser: Browser, condition: str, action: str = "") -> float:
             frame() }})"""))
 
 
+def seconds_to_sort(browser: Browser, column: str) -> float:
+    return seconds_until(browser, f"{HAS_FIGURES} && document.querySelector('.l-{column}[aria-sort]')",
+                         f"document.querySelector('thead .l-{column} button').click()")
+
+
 def main() -> None:
     with Lab() as lab:
         b = Bench(lab, int(os.environ.get("MONITORS") or 10000))
@@ -61,9 +67,10 @@ def main() -> None:
             times.append(seconds_until(browser, HAS_FIGURES))
         usable_s = statistics.median(times)
         b.tell("open the list, until its rows have their figures", f"{usable_s:.2f} s")
-        for column in ("state", "response", "availability"):
-            took = seconds_until(browser, f"{HAS_FIGURES} && document.querySelector('.l-{column}[aria-sort]')",
-                                 f"document.querySelector('thead .l-{column} button').click()")
+        # Each of these columns needs other figures than the one before it, so every click makes its request again.
+        sorts = [[seconds_to_sort(browser, column) for column in SORTED] for _ in range(ROUNDS)]
+        sort_s = [statistics.median(of_column) for of_column in zip(*sorts)]
+        for column, took in zip(SORTED, sort_s):
             b.tell(f"sort by {column}", f"{took:.2f} s")
         last = f"document.querySelector('[aria-rowindex=\"{b.monitors + 1}\"] .l-day svg')"
         b.tell("scroll to the end, until its rows have their figures", f"{seconds_until(browser, last, 'scrollTo(0, 1e9)'):.2f} s")
@@ -71,8 +78,8 @@ def main() -> None:
         b.tell("select all", f"{took:.2f} s")
         turn_ms = b.turns.take_longest_ms()
         b.tell("longest turn of the coordinator's loop meanwhile", f"{turn_ms:.0f} ms")
-    if usable_s > USABLE_S or turn_ms > TURN_MS:
-        sys.exit(f"bench: the list has to be usable within {USABLE_S} s, and a turn may take {TURN_MS} ms")
+    if usable_s > USABLE_S or max(sort_s) > SORT_S or turn_ms > TURN_MS:
+        sys.exit(f"bench: the list has to be usable within {USABLE_S} s, sorting may take {SORT_S} s, and a turn may take {TURN_MS} ms")
 
 
 if __name__ == "__main__":

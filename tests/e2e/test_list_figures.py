@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MIT
 """What the list of monitors and the bar on every page are made of: figures, the start of a state, and who would be notified."""
+import sqlite3
+import time
+import uuid
 from datetime import datetime
 from typing import Any
 
@@ -52,6 +55,33 @@ def test_list_figures(lab: Lab) -> None:
 
     wait_for(lambda: ended <= up_for_s() < began, "the end of the last outage as the start of the state")
     equal(one["available"], 99.93, "the availability after 600 s of outage in 10 days")
+
+
+@needs()
+def test_list_figures_ranges(lab: Lab) -> None:
+    """Monitors whose ledgers are read together each get their own, also beside empty, very long and removed ones, and those of others."""
+    coordinator = lab.coordinator().start()
+    must = coordinator.api.must
+    must("POST", f"{V1}/apply", {"monitors": [
+        {"name": f"m{i}", "tcp": "127.0.0.1:9", "enabled": False, "organization": "acme" if i % 7 else "nordwind"} for i in range(130)]})
+    monitors = sorted(coordinator.api.items(f"{V1}/monitors"), key=lambda m: m["id"])
+    key = lab.secret(must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme"})["secret"])
+    # Seconds of outage, each of which is two spans. One query returns 5,000 spans.
+    outages = {m["id"]: {0: 3000, 10: 0, 20: 3000, 30: 3000, 40: 1300, 41: 1300, 99: 3000, 129: 0}.get(i, i) for i, m in enumerate(monitors)}
+    removed = monitors.pop(30)["id"]
+    must("DELETE", f"{V1}/monitors/{removed}")
+    coordinator.stop()
+    began = int(time.time()) - 5 * HOUR
+    with sqlite3.connect(next(path for path in coordinator.databases() if path.endswith("state.db"))) as db:
+        db.execute("DELETE FROM span")
+        db.executemany("INSERT INTO span VALUES(?, ?, ?, ?, ?, NULL)", [
+            (uuid.UUID(monitor).bytes, n + 1, began + n, began + n + 1, DOWN if n % 2 else UP)
+            for monitor, seconds in outages.items() for n in range(2 * seconds)])
+    db.close()
+    coordinator.start()
+    for who, seen in (("own", monitors), (key, [m for m in monitors if m["organization"] == "acme"])):
+        equal({monitor: f["down_seconds"] for monitor, f in figures(coordinator, "?ledger=true", who).items()},
+              {m["id"]: outages[m["id"]] for m in seen}, "the seconds of outage")
 
 
 @needs()

@@ -622,6 +622,54 @@ static void spans_are_found_by_time_and_number(void **state)
 	}
 }
 
+static void ledgers_are_found_by_a_range_of_monitors(void **state)
+{
+	static const struct {
+		int first, last;
+		int64_t from_s, to_s;
+		int limit;
+		const char *expected;
+	} cases[] = {
+		{1, 9, 0, 1000, 10, "1[100,200,1,200,-1,2] 2[50,-1,3] 4[300,-1,1] "},
+		{2, 4, 0, 1000, 10, "2[50,-1,3] 4[300,-1,1] "},
+		{2, 2, 0, 1000, 10, "2[50,-1,3] "},
+		{3, 3, 0, 1000, 10, ""},
+		{1, 9, 200, 300, 10, "1[200,-1,2] 2[50,-1,3] "},
+		{1, 9, 0, 1000, 1, "1[100,200,1] "},
+	};
+	struct fixture *f = *state;
+	begin_span(f, 4, 300, 1, NULL);
+	begin_span(f, 1, 100, 1, NULL);
+	begin_span(f, 2, 50, 3, NULL);
+	begin_span(f, 1, 200, 2, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct span_filter filter = {
+			id_of(cases[i].first), cases[i].from_s, cases[i].to_s, 0, cases[i].limit};
+		struct id last = id_of(cases[i].last);
+		char text[256] = "", id[ID_TEXT_SIZE];
+		int wanted = f->lists + 1;
+		size_t at = 0;
+
+		store_query_ledgers(f->store, &filter, &last, fixture_on_list, f);
+		fixture_wait_count(f, &f->lists, wanted);
+		for (int n = 1; n <= 9 && at < json_array_size(f->list); n++) {
+			const json_t *item = json_array_get(f->list, at);
+			struct id monitor = id_of(n);
+
+			if (strcmp(json_string_value(json_object_get(item, "monitor")),
+				    id_format(&monitor, id)) != 0)
+				continue;
+			char *spans = json_dumps(json_object_get(item, "spans"), JSON_COMPACT);
+			snprintf(text + strlen(text), sizeof(text) - strlen(text), "%d%s ", n,
+				spans);
+			free(spans);
+			at++;
+		}
+		assert_int_equal(at, json_array_size(f->list));
+		assert_string_equal(text, cases[i].expected);
+	}
+}
+
 static void an_event_is_numbered_by_its_commit(void **state)
 {
 	struct fixture *f = *state;
@@ -1174,6 +1222,7 @@ int main(void)
 		LAW(pictures_expire_by_age_and_number),
 		LAW(the_ledger_is_a_row_for_each_state),
 		LAW(spans_are_found_by_time_and_number),
+		LAW(ledgers_are_found_by_a_range_of_monitors),
 		LAW(an_event_is_numbered_by_its_commit),
 		LAW(a_refused_batch_leaves_no_trace_and_harms_no_other),
 		LAW(messages_are_pending_until_sent_or_dead),

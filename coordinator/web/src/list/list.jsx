@@ -86,13 +86,15 @@ function Check({ list, name, selection: { ids, set } }) {
 const classOf = (c, sortedBy) => `l-${c.id}${c.id === (COLUMNS.indexOf(sortedBy) > 1 ? sortedBy.id : 'day') ? ' l-third' : ''}`;
 
 /**
- * The sorted COLUMN shows the figures that gave the order (SORTING). The cells are kept, since the list is drawn at every key press.
+ * The sorted COLUMN shows the figures that gave the order (SORTING), and so do the others until FRESH ones arrive.
+ * The cells are kept, since the list is drawn at every key press.
  * @param {{ m: Monitor, index: number, column: Column, fresh?: Figures, sorting?: Figures, selection: Selection }} props
  */
 function Row({ m, index, column, fresh, sorting, selection }) {
   /** @param {Column} c */
   function cell(c) {
-    const f = (c === column && sorting) || fresh,
+    const known = column.needs === 'ledger' || c.needs === 'results' ? sorting : undefined,
+      f = c === column ? (sorting ?? fresh) : (fresh ?? known),
       content = (f || !c.needs) && c.cell(m, /** @type {Figures} */ (f));
     return c.id === 'name' ? (
       <th key={c.id} scope="row" class={classOf(c, column)}>
