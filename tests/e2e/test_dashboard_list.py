@@ -2,14 +2,14 @@
 """The lists of monitors and probes in Chromium."""
 import os
 
-from browser import Browser, press
+from browser import Browser, pick, press
 from lab import Lab, check, equal, free_port, wait_for, write
 from needs import needs
 from peers import Nginx, Receiver, Site, certificates, server
 from test_dashboard import ENTER, PICTURES, log_in, look
 from test_rdap import Registry
 from test_status_pages import remember
-from ui_list import act, column, select, sort_by, wait_order
+from ui_list import act, column, confirm, select, sort_by, wait_order
 
 V1 = "/api/v1"
 
@@ -95,8 +95,8 @@ def test_dashboard_bulk(lab: Lab) -> None:
     """Each bulk action changes the selected monitors and no others, and names those that it could not change."""
     coordinator = lab.coordinator().start()
     must = coordinator.api.must
-    for name, organization in (("a", "acme"), ("b", "nordwind"), ("other", "acme")):
-        lab.monitor(coordinator, name, "tcp", "127.0.0.1:9", organization=organization, labels={"team": "ops"})
+    for name, organization, label in (("a", "acme", "old"), ("b", "nordwind", "old"), ("other", "acme", "zone")):
+        lab.monitor(coordinator, name, "tcp", "127.0.0.1:9", organization=organization, labels={"team": "ops", label: "east"})
     must("POST", f"{V1}/monitors", {"name": "domain", "registration": "far.com", "request": {"directory": Registry(lab).url + "/dns.json"}})
     file = write(lab.file("monitors.json"), '{"monitors": [{"name": "filed", "tcp": "127.0.0.1:9"}]}')
     equal(lab.cli(coordinator, "apply", "-f", file, "--source", "infra").returncode, 0, "the exit status of apply")
@@ -119,8 +119,13 @@ def test_dashboard_bulk(lab: Lab) -> None:
     act(browser, "Maintenance", {"Reason": "move"}, "2 of 2")
     wait_for(lambda: having("state", "maintenance") == ["a", "b"], "the maintenance")
     select(browser, "a", "b")
-    act(browser, "Label", {"Label name": "tier", "Label value": "gold"}, "2 of 2")
-    equal(having("labels", {"team": "ops", "tier": "gold"}), ["a", "b"], "what has both labels")
+    press(browser, "Label", ".bulk")
+    pick(browser, "Set labels", "zone=east")
+    browser.type(".bulk [role=combobox]", "tier=gold" + ENTER)
+    pick(browser, "Remove labels", "old")
+    look(browser, "list-labels")
+    confirm(browser, "Label", "2 of 2")
+    equal(having("labels", {"team": "ops", "zone": "east", "tier": "gold"}), ["a", "b"], "what has the kept, the picked and the new label")
 
     select(browser, "a", "domain", "filed")
     act(browser, "Interval", {"Interval": "5m"}, "1 of 3 done. 2 failed")
@@ -135,6 +140,16 @@ def test_dashboard_bulk(lab: Lab) -> None:
     wait_order(browser, "a", "b")
     act(browser, "Remove", {}, "2 of 2")
     equal(sorted(m["name"] for m in coordinator.api.items(f"{V1}/monitors")), ["domain", "filed", "other"], "what the filter has hidden")
+
+    # In the order of the list, each parent comes before its dependent. The dependent of p9 is not selected.
+    chain = [{"name": f"p{i}", "tcp": "127.0.0.1:9", "service": "chain", "parents": [f"p{i - 1}"] if 0 < i < 9 else []} for i in (0, 1, 2, 3, 4, 9)]
+    must("POST", f"{V1}/apply", {"monitors": [*chain, {"name": "kept", "tcp": "127.0.0.1:9", "parents": ["p9"]}]})
+    browser.open(f"http://127.0.0.1:{coordinator.port}/?sort=name&group=service")
+    select(browser, "chain")
+    act(browser, "Remove", {}, "5 of 6 done. 1 failed")
+    browser.wait_text(".bulk li", "'p9' is in use")
+    equal(having("service", "chain"), ["p9"], "what is left of the chain")
+    check(all("422" in message for message in browser.messages()), "the browser complains only of the refusals")
 
 
 @needs("browser", seconds=30)

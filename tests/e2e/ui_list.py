@@ -28,5 +28,9 @@ def act(browser: Browser, action: str, fields: dict[str, str], outcome: str) -> 
     press(browser, action, ".bulk")
     for label, value in fields.items():
         fill(browser, label, value)
+    confirm(browser, action, outcome)
+
+
+def confirm(browser: Browser, action: str, outcome: str) -> None:
     browser.click(".bulk button.main")
     browser.wait_text(".bulk [aria-busy=false]", f"{action}: {outcome}")

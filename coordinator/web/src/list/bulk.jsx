@@ -3,6 +3,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { may } from '../api.js';
 import { Field, INTERVALS, everyWords } from '../form.jsx';
+import { Choice, Control } from '../forms/controls.jsx';
 import { milliseconds } from '../history.js';
 import { duration, number, t } from '../i18n.js';
 import { refresh } from '../store.js';
@@ -12,10 +13,33 @@ import { OPERATIONS, runOn } from './operations.js';
 
 const FAILURES_SHOWN = 100;
 
-/** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, n: number, run: (values: Values) => void }} props */
-function Confirm({ operation: { title, times, hint, edits }, n, run }) {
-  const [values, write] = useState({ time: times?.[0] ?? '', reason: '', name: '', value: '', interval: '60s', withFiles: false });
-  /** @param {Exclude<keyof Values, 'withFiles'>} name */
+/** @param {{ chosen: Monitor[], values: Values, write: (values: Values) => void }} props */
+function Labels({ chosen, values, write }) {
+  const names = [...new Set(chosen.flatMap((m) => Object.keys(m.labels ?? {})))].sort();
+  return (
+    <>
+      <Control
+        schema={{ type: 'object', 'x-refers-to': 'label' }}
+        label={t('bulk_labels_set')}
+        value={values.labels}
+        write={(labels) => write({ ...values, labels })}
+      />
+      <Choice
+        multiple
+        label={t('bulk_labels_remove')}
+        options={names.map((name) => ({ value: name, text: name }))}
+        value={values.unlabel}
+        write={(unlabel) => write({ ...values, unlabel })}
+      />
+    </>
+  );
+}
+
+/** Every action is confirmed here, with the number of its monitors. @param {{ operation: Operation, chosen: Monitor[], run: (values: Values) => void }} props */
+function Confirm({ operation: { title, times, hint, edits }, chosen, run }) {
+  const n = chosen.length;
+  const [values, write] = useState(/** @type {Values} */ ({ time: times?.[0] ?? '', reason: '', interval: '60s', withFiles: false }));
+  /** @param {'time' | 'reason' | 'interval'} name */
   const field = (name) => ({ value: values[name], write: (/** @type {string} */ value) => write({ ...values, [name]: value }) });
   return (
     <form
@@ -36,12 +60,7 @@ function Confirm({ operation: { title, times, hint, edits }, n, run }) {
           <Field label={t('quiet_why')} required {...field('reason')} />
         </>
       )}
-      {title === 'bulk_label' && (
-        <>
-          <Field label={t('bulk_label_name')} required {...field('name')} />
-          <Field label={t('bulk_label_value')} {...field('value')} />
-        </>
-      )}
+      {title === 'bulk_label' && <Labels {...{ chosen, values, write }} />}
       {title === 'interval' && (
         <Field label={t('interval')} options={INTERVALS.map((value) => ({ value, text: everyWords(value) }))} {...field('interval')} />
       )}
@@ -51,7 +70,7 @@ function Confirm({ operation: { title, times, hint, edits }, n, run }) {
           {t('bulk_with_files')}
         </label>
       )}
-      <button type="submit" class="main">
+      <button type="submit" class="main" disabled={title === 'bulk_label' && !values.labels && !values.unlabel}>
         {t(title === 'remove' ? 'bulk_remove' : 'bulk_apply', { n, count: number(n) })}
       </button>
     </form>
@@ -128,7 +147,7 @@ export function Bulk({ chosen, deselect }) {
           {t(job?.running ? 'bulk_stop' : chosen.length ? 'bulk_deselect' : 'bulk_close')}
         </button>
       </div>
-      {open && chosen.length > 0 && <Confirm key={open.title} operation={open} n={chosen.length} run={(values) => run(open, values)} />}
+      {open && chosen.length > 0 && <Confirm key={open.title} operation={open} chosen={chosen} run={(values) => run(open, values)} />}
     </section>
   );
 }

@@ -9,7 +9,7 @@ import { chunks } from './figures.js';
 const AT_ONCE = 3; // a browser has six connections, and the page needs some
 const COVERED_MAX = 1000; // monitors of one mute or maintenance
 
-/** @typedef {{ time: string, reason: string, name: string, value: string, interval: string, withFiles: boolean }} Values of the form */
+/** @typedef {{ time: string, reason: string, labels?: Record<string, string>, unlabel?: string[], interval: string, withFiles: boolean }} Values of the form */
 /**
  * @typedef {object} Operation
  * @property {string} title
@@ -18,6 +18,7 @@ const COVERED_MAX = 1000; // monitors of one mute or maintenance
  * @property {string} [hint]
  * @property {boolean} [together] One request covers many monitors of an organization.
  * @property {boolean} [edits] The next apply of a file would undo it.
+ * @property {boolean} [retried] A monitor that the API rejects may be accepted after the others are done.
  * @property {(batch: Monitor[], values: Values) => Promise<unknown>} run
  */
 
@@ -37,9 +38,9 @@ const edit =
   };
 
 /** @param {Monitor} stored @param {Values} values */
-function labelled(stored, { name, value }) {
-  const { [name]: _, ...others } = stored.labels ?? {};
-  return { labels: value ? { ...others, [name]: value } : others };
+function labelled(stored, { labels, unlabel = [] }) {
+  const kept = Object.entries(stored.labels ?? {}).filter(([name]) => !unlabel.includes(name));
+  return { labels: { ...Object.fromEntries(kept), ...labels } };
 }
 
 /** @param {Monitor[]} batch @param {Values} values */
@@ -83,6 +84,8 @@ export const OPERATIONS = [
     role: 'editor',
     hint: 'bulk_remove_hint',
     edits: true,
+    // A parent cannot be removed before its dependents. Only the API knows which monitors the names of parents refer to.
+    retried: true,
     run: async ([m], values) => send('DELETE', `/monitors/${m.id}`, undefined, undefined, unlessChanged(await read(m, values))),
   },
 ];
@@ -106,17 +109,29 @@ function batchesOf(operation, list) {
  * @param {Operation} operation @param {Monitor[]} list @param {Values} values @param {Progress} progress @param {() => void} changed
  */
 export async function runOn(operation, list, values, progress, changed) {
-  const batches = batchesOf(operation, list);
+  const batches = batchesOf(operation, list),
+    doneBefore = progress.done.length;
+  /** @type {Failure[]} */
+  const rejected = [];
   let next = 0;
   const work = async () => {
     while (next < batches.length && !progress.stopped) {
       const batch = batches[next++];
       await operation.run(batch, values).then(
         () => progress.done.push(...batch),
-        (x) => progress.failures.push(...batch.map((m) => ({ m, why: x.message }))),
+        (x) => (operation.retried && x.mistakes?.length ? rejected : progress.failures).push(...batch.map((m) => ({ m, why: x.message }))),
       );
       changed();
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
+  if (rejected.length && progress.done.length > doneBefore)
+    await runOn(
+      operation,
+      rejected.map(({ m }) => m),
+      values,
+      progress,
+      changed,
+    );
+  else progress.failures = progress.failures.concat(rejected);
 }

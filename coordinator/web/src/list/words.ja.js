@@ -32,9 +32,9 @@ export default {
   bulk_done: '{action}：{of} 件中 {n} 件完了。',
   bulk_failed: '{n} 件失敗：',
   bulk_label: 'ラベル',
-  bulk_label_name: 'ラベル名',
-  bulk_label_value: 'ラベルの値',
-  bulk_label_hint: '値を空にするとラベルを削除します。ほかのラベルは変わりません。',
+  bulk_labels_set: '設定するラベル',
+  bulk_labels_remove: '削除するラベル',
+  bulk_label_hint: '同じ名前のラベルは置き換えられます。ほかのラベルは変わりません。',
   bulk_pause_hint: 'チェックを停止し、未解決のアラートを終了します。',
   bulk_mute_hint: '通知を止めます。チェックは続き、停止時間は可用性に反映されます。',
   bulk_maintenance_hint:
