@@ -76,6 +76,7 @@ static const struct command *const tables[] = {
 	import_commands,
 	discover_commands,
 	monitor_add_commands,
+	monitor_set_commands,
 	monitor_commands,
 	maintenance_commands,
 	mute_commands,

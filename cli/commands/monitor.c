@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* quorate monitor list, show, heartbeat, pause, move and remove. monitor_add.c has the many options of add. */
+/* quorate monitor list, show, heartbeat, pause, move and remove. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
 #include "cli/commands/change.h"

@@ -60,6 +60,10 @@ extern const struct import_format import_mackerel, import_blackbox, import_gatus
 const json_t *import_document(const struct import *im, size_t *at, const char *kind);
 
 /* ---- read.c */
+struct buf;
+/* Reads PATH ("-": standard input) into BYTES, which the caller clears in any case, and sets NAME for
+ * messages. Returns 0, or -1 after printing the error to ERR. */
+int import_read_bytes(const char *path, const char **name, struct buf *bytes, FILE *err);
 /* Returns the content of a file, a new reference, or NULL after saying to ERR what is wrong. */
 json_t *import_load(const char *path, FILE *err);
 /* The same of SIZE bytes in memory. */

@@ -93,21 +93,28 @@ json_t *import_parse(const char *name, const char *bytes, size_t size, FILE *err
 	return root;
 }
 
-json_t *import_load(const char *path, FILE *err)
+int import_read_bytes(const char *path, const char **name, struct buf *bytes, FILE *err)
 {
 	bool standard_input = strcmp(path, "-") == 0;
-	const char *name = standard_input ? "standard input" : path;
-	json_t *root = NULL;
-	struct buf bytes;
 
-	buf_init(&bytes, MAX_BYTES);
-	int rc = standard_input ? file_read_fd(STDIN_FILENO, &bytes) : file_read(path, 0, &bytes);
+	*name = standard_input ? "standard input" : path;
+	buf_init(bytes, MAX_BYTES);
+	int rc = standard_input ? file_read_fd(STDIN_FILENO, bytes) : file_read(path, 0, bytes);
 	if (rc == -1 && errno == EFBIG)
 		text_printf(
-			err, "%s: larger than %d MiB, which is the limit\n", name, IMPORT_MAX_MIB);
+			err, "%s: larger than %d MiB, which is the limit\n", *name, IMPORT_MAX_MIB);
 	else if (rc == -1)
-		text_printf(err, "%s: cannot be read: %s\n", name, strerrordesc_np(errno));
-	else
+		text_printf(err, "%s: cannot be read: %s\n", *name, strerrordesc_np(errno));
+	return rc == -1 ? -1 : 0;
+}
+
+json_t *import_load(const char *path, FILE *err)
+{
+	json_t *root = NULL;
+	const char *name;
+	struct buf bytes;
+
+	if (import_read_bytes(path, &name, &bytes, err) == 0)
 		root = import_parse(name, buf_text(&bytes), bytes.size_bytes, err);
 	buf_clear(&bytes);
 	return root;

@@ -34,11 +34,12 @@ def test_registration_address(lab: Lab) -> None:
 
 @needs("browser", seconds=60)
 def test_registration_rows(lab: Lab) -> None:
-    """Rows of a spreadsheet become monitors, all or none; a row without an address, and one that is refused, are named."""
+    """Rows of a spreadsheet, with a header and quotes, become monitors, all or none; an unreadable row and a rejected one are named."""
     coordinator = lab.coordinator().start()
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
-    rows = ["customer\\taddress", "予約フォーム\\thttps://yoyaku.example.com/", "<img src=x onerror=alert(1)>\\tmail.example.com:25", "router\\t192.0.2.1"]
+    rows = ["customer\\taddress", '"予約\\n""A"", B"\\thttps://yoyaku.example.com/?f=id,name', "ASP.NET\\thttps://app.example.com/",
+            "<img src=x onerror=alert(1)>\\tmail.example.com:25", "router\\t192.0.2.1"]
     browser.click("nav a[href='/new']")
     browser.type("#what", "x")
 
@@ -47,15 +48,16 @@ def test_registration_rows(lab: Lab) -> None:
             box.dispatchEvent(new Event('input', {{ bubbles: true }}))""")
         browser.click(".paste button")
 
-    paste("\\n".join([*rows, "twin\\thttps://a.example.com/", "twin\\thttps://b.example.com/"]))
-    browser.wait_text("[role=alert]", "in these lines: 1")
+    paste("\\n".join([*rows, "no address", "twin\\thttps://a.example.com/", "twin\\thttps://b.example.com/"]))
+    browser.wait_text("[role=alert]", "These lines cannot be read: 7.")
     browser.wait_text("main", "Nothing was saved", 60)
     equal(len(browser.messages()), 1, "complaints of the browser, which notes the refusal")
-    paste("\\n".join(rows[1:]))
-    browser.wait_text("main", "Create 3 monitors")
+    paste("\\n".join(rows))
+    browser.wait_text("main", "Create 4 monitors")
     wait_for(lambda: browser.run("return document.querySelector('section button.main')?.disabled") is False, "the answer to the rehearsal", 60)
     look(browser, "rows")
     browser.click("section button.main")
     browser.wait_text(".organizations", "default", 60)
-    equal(sorted((m["type"], m["target"]) for m in coordinator.api.items(f"{V1}/monitors")),
-          [("http", "https://yoyaku.example.com/"), ("ping", "192.0.2.1"), ("tcp", "mail.example.com:25")], "the monitors")
+    equal(sorted((m["type"], m["target"], m["name"]) for m in coordinator.api.items(f"{V1}/monitors")),
+          [("http", "https://app.example.com/", "ASP.NET"), ("http", "https://yoyaku.example.com/?f=id,name", '予約 "A", B'),
+           ("ping", "192.0.2.1", "router"), ("tcp", "mail.example.com:25", "<img src=x onerror=alert(1)>")], "the monitors")

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
-// usage: node texts.mjs FOLDER    tries what the dashboard, whose sources are in FOLDER, reads from pasted texts, and writes for spreadsheets.
+// usage: node texts.mjs FOLDER LISTS    tries what the dashboard, whose sources are in FOLDER, reads from pasted texts, and writes for spreadsheets.
+// LISTS is lists.json, the cases that tests/unit/target_list_test.c reads too.
 import { deepEqual } from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -23,12 +25,11 @@ for (const [text, type, target] of [
 for (const text of ['', 'shop', 'javascript:alert(1)', '1.5', 'https://', 'a b.example', '予約フォーム'])
   deepEqual(readTarget(text), null, text);
 
-deepEqual(
-  readList('name\taddress\r\n"shop, new"\thttps://a.example/\r\n\r\nhttps://b.example/\r\n').found.map((/** @type {any} */ m) => m.name),
-  ['shop, new', 'b.example'],
-  'names of rows',
-);
-deepEqual(readList('a.example;A\nnothing here\nB,b.example').unread, [2], 'lines without an address');
+for (const { what, text, rows, unread = [] } of JSON.parse(readFileSync(process.argv[3], 'utf8'))) {
+  const list = readList(text),
+    found = list.found.map((/** @type {any} */ m) => [m.name, m.type + (m.request?.tls ? '+tls' : ''), m.target]);
+  deepEqual({ rows: found, unread: list.unread }, { rows, unread: unread.map((/** @type {any} */ x) => x[0]) }, what);
+}
 
 deepEqual(readTarget('tls://a.example:993/'), { type: 'tls', target: 'a.example:993' });
 deepEqual(readTarget('grpcs://a.example:443'), { type: 'grpc', target: 'a.example:443', request: { tls: true } });

@@ -228,7 +228,7 @@ export default {
   new_look: 'Run check',
   new_hint: 'Enter runs a check. Shift+Enter starts a new line.',
   no_editor: 'Changing monitors needs the role editor or higher.',
-  unread: 'No address was found in these lines: {lines}',
+  unread: 'These lines cannot be read: {lines}. Each needs one URL or host. Put a URL with a comma or semicolon in double quotes, or add a header row such as “Name, URL”.',
   nobody_looks: 'No probe can run this check now.',
   status: 'status {n}',
   f_slow: 'Response time limit (ms)',
