@@ -7,6 +7,7 @@
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/text.h"
+#include "proto/base/url.h"
 #include "proto/base/utf8.h"
 
 #include <ctype.h>
@@ -14,7 +15,6 @@
 #include <string.h>
 
 enum form {
-	SCHEME,
 	HTTP,
 	WEBSOCKET,
 	TYPED,
@@ -34,7 +34,6 @@ enum form {
 
 /* clang-format off */
 static const char *const expressions[FORM_COUNT] = {
-	[SCHEME] = "(?i)^[a-z][a-z0-9+.-]*://",
 	[HTTP] = "(?i)^https?://" OF_HOST,
 	[WEBSOCKET] = "(?i)^wss?://" OF_HOST,
 	[TYPED] = "(?i)^(tcp|tls|udp|grpcs?|ntp|dns|ping)://" OF_HOST "+/?$",
@@ -98,7 +97,7 @@ static bool is(const struct reader *r, enum form form, const char *text)
 static json_t *typed_target(const char *text)
 {
 	char *type = mem_strndup(text, strcspn(text, ":"));
-	const char *host = text + strlen(type) + strlen("://");
+	const char *host = url_after_scheme(text);
 
 	for (char *c = type; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
@@ -126,8 +125,11 @@ static json_t *target_of(const struct reader *r, const char *text)
 		return typed_target(text);
 	if (!is(r, HOST, text))
 		return NULL;
-	return json_pack("{s:s, s:s++}", "type", "http", "target", "https://", text,
-		strchr(text, '/') ? "" : "/");
+	char *url = mem_printf("https://%s%s", text, strchr(text, '/') ? "" : "/");
+	json_t *target = json_pack("{s:s, s:s}", "type", "http", "target", url);
+
+	free(url);
+	return target;
 }
 
 static bool is_target(const struct reader *r, const char *text)
@@ -139,14 +141,9 @@ static bool is_target(const struct reader *r, const char *text)
 	return found;
 }
 
-static const char *after_scheme(const struct reader *r, const char *text)
+static json_t *default_name(const char *target)
 {
-	return is(r, SCHEME, text) ? strstr(text, "://") + strlen("://") : text;
-}
-
-static json_t *default_name(const struct reader *r, const char *target)
-{
-	const char *name = after_scheme(r, target);
+	const char *name = url_after_scheme(target);
 	size_t n = strlen(name);
 
 	return json_stringn(name, n - (n > 0 && name[n - 1] == '/'));
@@ -264,19 +261,27 @@ static size_t column_like(const struct reader *r, const struct row *row, enum fo
 	return NO_COLUMN;
 }
 
+static bool has_url(const struct row *row)
+{
+	for (size_t i = 0; i < row->n; i++)
+		if (url_has_scheme(row->cell[i].text))
+			return true;
+	return false;
+}
+
 /* ---- rows */
 
 /* Whether the comma or semicolon after CELL could be a part of its URL. */
-static bool may_continue(const struct reader *r, const struct cell *cell)
+static bool may_continue(const struct cell *cell)
 {
 	if (!cell->following || cell->following[0] == ' ')
 		return false;
 	if (strpbrk(cell->text, "?#"))
 		return true;
 	const char *at = cell->following + strspn(cell->following, ",;");
-	const char *slash = strrchr(after_scheme(r, cell->text), '/');
+	const char *slash = strrchr(url_after_scheme(cell->text), '/');
 	char *next = trimmed(at, strcspn(at, ",;\n"));
-	bool may = next[0] && next[0] != '"' && !strchr(next, ' ') && !is(r, SCHEME, next) &&
+	bool may = next[0] && next[0] != '"' && !strchr(next, ' ') && !url_has_scheme(next) &&
 		   ((slash && slash[1]) || (strchr(cell->text, '/') && strpbrk(next, "=/@")));
 
 	free(next);
@@ -287,13 +292,13 @@ static bool may_continue(const struct reader *r, const struct cell *cell)
  * like a host, such as ASP.NET. */
 static enum row_error find_columns(const struct reader *r, struct row *row)
 {
-	bool has_url = column_like(r, row, SCHEME) != NO_COLUMN, several = false;
+	bool only_urls = has_url(row), several = false;
 
 	row->target = NO_COLUMN;
 	for (size_t i = 0; i < row->n && !several; i++) {
 		const char *text = row->cell[i].text;
 
-		if (has_url ? !is(r, SCHEME, text) : !is_target(r, text))
+		if (only_urls ? !url_has_scheme(text) : !is_target(r, text))
 			continue;
 		if (row->target == NO_COLUMN)
 			row->target = i;
@@ -301,7 +306,7 @@ static enum row_error find_columns(const struct reader *r, struct row *row)
 	}
 	if (row->target == NO_COLUMN || !is_target(r, text_in(row, row->target)))
 		return NO_TARGET;
-	if (row->by != '\t' && may_continue(r, &row->cell[row->target]))
+	if (row->by != '\t' && may_continue(&row->cell[row->target]))
 		return SEPARATOR;
 	row->name = filled_column(row, 0, row->target);
 	return several ? SEVERAL_TARGETS : NONE;
@@ -326,7 +331,7 @@ static bool take_header(struct reader *r, const struct row *row)
 
 	for (enum form f = URL_HEADING; f < NAME_HEADING && target == NO_COLUMN; f++)
 		target = column_like(r, row, f);
-	if (target == NO_COLUMN || column_like(r, row, SCHEME) != NO_COLUMN)
+	if (target == NO_COLUMN || has_url(row))
 		return false;
 	r->header = (struct row){.by = row->by,
 		.n = row->n,
@@ -380,7 +385,7 @@ static void add_item(struct reader *r, const struct row *row, json_int_t line)
 
 	json_object_set_new(item, "line", json_integer(line));
 	json_object_set_new(item, "name",
-		name[0] ? json_string(name) : default_name(r, value_text(item, "target", "")));
+		name[0] ? json_string(name) : default_name(value_text(item, "target", "")));
 	if (row->is_guess)
 		json_array_append(r->guesses, item);
 	json_array_append_new(r->items, item);
