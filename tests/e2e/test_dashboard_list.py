@@ -123,6 +123,7 @@ def test_dashboard_bulk(lab: Lab) -> None:
     pick(browser, "Set labels", "zone=east")
     browser.type(".bulk [role=combobox]", "tier=gold" + ENTER)
     pick(browser, "Remove labels", "old")
+    browser.click(".bulk [role=combobox]")
     look(browser, "list-labels")
     confirm(browser, "Label", "2 of 2")
     equal(having("labels", {"team": "ops", "zone": "east", "tier": "gold"}), ["a", "b"], "what has the kept, the picked and the new label")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Monitors are registered in the dashboard: from an address, and from the rows of a spreadsheet."""
-from browser import Browser, press
+from browser import Browser, pick, press
 from lab import Lab, equal, wait_for
 from needs import needs
 from peers import Site
@@ -36,6 +36,7 @@ def test_registration_address(lab: Lab) -> None:
 def test_registration_rows(lab: Lab) -> None:
     """Rows of a spreadsheet, with a header and quotes, become monitors, all or none; an unreadable row and a rejected one are named."""
     coordinator = lab.coordinator().start()
+    coordinator.api.must("POST", f"{V1}/organizations", {"name": "acme"})
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
     rows = ["customer\\taddress", '"予約\\n""A"", B"\\thttps://yoyaku.example.com/?f=id,name', "ASP.NET\\thttps://app.example.com/",
@@ -55,9 +56,11 @@ def test_registration_rows(lab: Lab) -> None:
     paste("\\n".join(rows))
     browser.wait_text("main", "Create 4 monitors")
     wait_for(lambda: browser.run("return document.querySelector('section button.main')?.disabled") is False, "the answer to the rehearsal", 60)
+    pick(browser, "Organization", "acme")
+    wait_for(lambda: browser.run("return document.querySelector('section button.main')?.disabled") is False, "the plan for acme", 60)
     look(browser, "rows")
     browser.click("section button.main")
-    browser.wait_text(".organizations", "default", 60)
-    equal(sorted((m["type"], m["target"], m["name"]) for m in coordinator.api.items(f"{V1}/monitors")),
+    wait_for(lambda: browser.run("return location.search") == "?org=acme", "the monitors of acme", 60)
+    equal(sorted((m["type"], m["target"], m["name"]) for m in coordinator.api.items(f"{V1}/monitors?organization=acme")),
           [("http", "https://app.example.com/", "ASP.NET"), ("http", "https://yoyaku.example.com/?f=id,name", '予約 "A", B'),
            ("ping", "192.0.2.1", "router"), ("tcp", "mail.example.com:25", "<img src=x onerror=alert(1)>")], "the monitors")

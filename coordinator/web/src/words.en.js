@@ -228,7 +228,8 @@ export default {
   new_look: 'Run check',
   new_hint: 'Enter runs a check. Shift+Enter starts a new line.',
   no_editor: 'Changing monitors needs the role editor or higher.',
-  unread: 'These lines cannot be read: {lines}. Each needs one URL or host. Put a URL with a comma or semicolon in double quotes, or add a header row such as “Name, URL”.',
+  unread:
+    'These lines cannot be read: {lines}. Each needs one URL or host. Put a URL with a comma or semicolon in double quotes, or add a header row such as “Name, URL”.',
   nobody_looks: 'No probe can run this check now.',
   status: 'status {n}',
   f_slow: 'Response time limit (ms)',
@@ -338,7 +339,6 @@ export default {
   taken_over_by: 'Taken over by',
   cancel_take_over: 'Cancel the take-over',
   new_group: 'New group',
-  default_organization: 'Empty: default.',
   secret: 'secret',
   objective: 'objective',
   receivers: 'receivers',

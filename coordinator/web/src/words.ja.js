@@ -227,7 +227,8 @@ export default {
   new_look: 'チェックを実行',
   new_hint: 'Enter でチェック、Shift + Enter で改行します。',
   no_editor: 'モニターの変更には editor 以上のロールが必要です。',
-  unread: '次の行は読み取れません：{lines}。各行に URL またはホストが 1 つ必要です。カンマやセミコロンを含む URL は二重引用符で囲むか、「名前, URL」のような見出し行を追加してください。',
+  unread:
+    '次の行は読み取れません：{lines}。各行に URL またはホストが 1 つ必要です。カンマやセミコロンを含む URL は二重引用符で囲むか、「名前, URL」のような見出し行を追加してください。',
   nobody_looks: '現在チェックを実行できるプローブがありません。',
   status: 'ステータス {n}',
   f_slow: '応答時間の上限（ミリ秒）',
@@ -337,7 +338,6 @@ export default {
   taken_over_by: '交代する人',
   cancel_take_over: '交代を取り消す',
   new_group: '新しいグループ',
-  default_organization: '空欄は default。',
   secret: 'シークレット',
   objective: '目標',
   receivers: '通知先',

@@ -2,9 +2,11 @@
 // Registers the rows of a spreadsheet: first the coordinator says what it would do with each of them, then all are saved, or none.
 import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
-import { send, session } from '../api.js';
-import { Field, Problem, about } from '../form.jsx';
+import { send } from '../api.js';
+import { Problem, about } from '../form.jsx';
+import { Control } from '../forms/controls.jsx';
 import { number, t } from '../i18n.js';
+import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { go } from '../place.js';
 import { withDefaults } from '../targets.js';
 /** @import { Refused } from '../api.js' */
@@ -14,9 +16,9 @@ import { withDefaults } from '../targets.js';
 
 /** @param {{ found: Target[] }} props */
 export function List({ found }) {
-  const [organization, choose] = useState(''),
+  const [organization, choose] = useState(/** @type {string | undefined} */ (undefined)),
     [error, fail] = useState(/** @type {Refused | null} */ (null));
-  const monitors = found.map((target) => ({ ...withDefaults(target), interval: '60s', organization: organization || undefined }));
+  const monitors = found.map((target) => ({ ...withDefaults(target), interval: '60s', organization }));
   const { value: plan, refused } = useAnswer(
     /** @returns {Promise<{ items: Planned[] }>} */ () => send('POST', '/apply', { monitors, dry_run: true }),
     [organization],
@@ -30,8 +32,14 @@ export function List({ found }) {
   return (
     <section aria-labelledby="rows">
       <h2 id="rows">{t('rows', { n: number(found.length) })}</h2>
-      {session.value?.organizations?.length !== 1 && (
-        <Field label={t('organization')} hint={t('default_organization')} value={organization} write={choose} error={wrong?.message} />
+      {severalOrganizations.value && (
+        <Control
+          schema={{ type: 'string', 'x-refers-to': 'organization', default: ownOrganization.value }}
+          label={t('organization')}
+          value={organization}
+          write={choose}
+          error={wrong?.message}
+        />
       )}
       {problem && !wrong && <Problem error={problem.mistakes.length ? t('rows_wrong') : problem.message} />}
       <table class="evidence rows">
@@ -41,7 +49,7 @@ export function List({ found }) {
               <th scope="row">
                 <bdi>{m.name}</bdi>
               </th>
-              <td class="target">
+              <td class="mono">
                 <bdi>{m.target}</bdi>
               </td>
               <td>

@@ -93,7 +93,9 @@ export function Bulk({ chosen, deselect }) {
     stop = () => progress && Object.assign(progress, { stopped: true });
   // Nobody would see the failures after the page was left.
   useEffect(() => () => void stop(), [progress]);
-  useEffect(() => choose(null), [chosen.length === 0]);
+  useEffect(() => {
+    if (!chosen.length) choose(null);
+  }, [chosen.length === 0]);
 
   /** @param {Operation} operation @param {Values} values */
   async function run(operation, values) {
