@@ -46,6 +46,7 @@ def test_dashboard_actions(lab: Lab) -> None:
     after = wait_for(lambda: (m := coordinator.api.must("GET", f"{V1}/monitors/{shop}"))["revision"] > before["revision"] and m, "the change", 60)
     equal(after["expect"], {**before["expect"], "response_time": {"warning": "900ms"}}, "the expectations")
     equal({k for k in after if after[k] != before.get(k)} - {"revision", "expect", "state", "since"}, set(), "what else has changed")
+    browser.run("scrollTo(0, 0)")
     browser.click(".crumb a")
     open_details(browser, "Pause")
     browser.type(".actions details[open] input", "new cable")

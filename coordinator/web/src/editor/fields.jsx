@@ -30,6 +30,9 @@ const KEYWORD = 'expect.body_contains',
   CERTIFICATE = 'expect.certificate_days',
   ADDRESSES = 'request.addresses';
 
+/** These fields mean something only with a token URL. */
+const OAUTH = ['scope', 'audience', 'resource', 'credentials_in'].map((key) => `request.auth.${key}`);
+
 /** The options that most monitors of a type need. @type {Record<string, string[]>} */
 const USUAL = {
   http: [KEYWORD, SLOW],
@@ -148,6 +151,7 @@ export function MonitorFields({ schema: builtIn, value, write, refusal, isNew, o
     moveFocus({ to: `[data-option="${KEYWORD}"]` });
     check?.(next);
   };
+  const omit = valueAt(value, 'request.auth.token_url') ? [] : OAUTH.filter((path) => valueAt(value, path) === undefined);
   /** @type {FormOptions['controls']} */
   const controls = {
     name: (props) => (
@@ -164,7 +168,7 @@ export function MonitorFields({ schema: builtIn, value, write, refusal, isNew, o
   /** @param {string} path */
   const input = (path) => (
     <SchemaForm
-      {...{ value, write, refusal, controls, organization }}
+      {...{ value, write, refusal, controls, omit, organization }}
       schema={only(schema, path)}
       first={[path]}
       words={`${type}.monitor`}
