@@ -34,9 +34,6 @@ enum alert_step { ALERT_STEP_NONE, ALERT_STEP_OPEN, ALERT_STEP_CHANGE, ALERT_STE
 /* Applies SIGNAL at NOW_MS. CHANGE means that the severity of an open alert has changed. */
 enum alert_step alert_step(struct alert_slot *slot, const struct alert_signal *signal,
 	int64_t after_ms, int64_t now_ms);
-/* When to remind people of an open alert of which they were last notified at TOLD_MS. REMIND_MS 0
- * means never. */
-int64_t alert_remind_at(int64_t told_ms, int64_t remind_ms);
 /* The instant at which the passing of time alone would open or close the alert; INT64_MAX: none. */
 int64_t alert_next_at(const struct alert_slot *slot, int64_t after_ms, int64_t clear_after_ms);
 

@@ -111,13 +111,6 @@ struct region *registry_next_region(struct registry *r, const struct region *aft
 	return objects_next(r, &region_type, after);
 }
 
-int registry_add_region(
-	struct registry *r, const json_t *in, struct problems *p, registry_done_fn done, void *arg)
-{
-	return registry_put(r, NULL, &(struct put){.type = &region_type, .in = in, .fresh = true},
-		p, done, arg);
-}
-
 void registry_region_problem(struct registry *r, const char *path, const char *name,
 	const char *organization, struct problems *p)
 {

@@ -336,19 +336,6 @@ int registry_renew_probe(struct registry *r, const char *name, struct probe_secr
 	return 0;
 }
 
-int registry_add_probe(struct registry *r, const json_t *in, bool renew,
-	char token[TOKEN_TEXT_SIZE], struct problems *p, registry_done_fn done, void *arg)
-{
-	struct probe_secrets secrets = {.valid_ms = 0};
-	const char *name = json_string_value(json_object_get(in, "name"));
-	int result = renew ? registry_renew_probe(r, name, &secrets, p, done, arg)
-			   : registry_admit_probe(r, in, &secrets, p, done, arg);
-
-	memcpy(token, secrets.token, TOKEN_TEXT_SIZE);
-	explicit_bzero(&secrets, sizeof(secrets));
-	return result;
-}
-
 int registry_revoke_probe(
 	struct registry *r, const char *name, struct problems *p, registry_done_fn done, void *arg)
 {

@@ -225,9 +225,6 @@ size_t registry_count_monitors(const struct registry *r);
  * or an error when nothing changed. */
 typedef void (*registry_done_fn)(void *arg, enum store_error error, const struct id *id);
 
-/* IN: an object as people write it. Duplicate names are problems. */
-MUST_CHECK int registry_add_region(
-	struct registry *r, const json_t *in, struct problems *p, registry_done_fn done, void *arg);
 #define TOKEN_TEXT_SIZE 49 /* "qpt_" + 44 */
 #define JOIN_TEXT_SIZE  48 /* "qj_" + 44 */
 struct probe_secrets {
@@ -242,9 +239,6 @@ struct probe_secrets {
  */
 MUST_CHECK int registry_admit_probe(struct registry *r, const json_t *in,
 	struct probe_secrets *secrets, struct problems *p, registry_done_fn done, void *arg);
-/* The same, or with RENEW the next one, without a join string. For tests. */
-MUST_CHECK int registry_add_probe(struct registry *r, const json_t *in, bool renew,
-	char token[TOKEN_TEXT_SIZE], struct problems *p, registry_done_fn done, void *arg);
 /* Gives an existing probe other secrets; the old ones are void. */
 MUST_CHECK int registry_renew_probe(struct registry *r, const char *name,
 	struct probe_secrets *secrets, struct problems *p, registry_done_fn done, void *arg);
@@ -321,12 +315,6 @@ void registry_forget_person(
 
 /* ---- secrets (secrets.c) */
 
-/*
- * IN: {"value"}. Makes the secret or gives it another value. Refused when a monitor that uses it
- * could not be checked with this value.
- */
-MUST_CHECK int registry_set_secret(struct registry *r, const char *name, const json_t *in,
-	struct problems *p, registry_done_fn done, void *arg);
 /*
  * M in its wire form, with the values of its secrets, for the probes that check it and nobody
  * else. A new reference.

@@ -340,10 +340,3 @@ const struct object_type secret_type = {
 	.derive = derive,
 	.clear = clear,
 };
-
-int registry_set_secret(struct registry *r, const char *name, const json_t *in, struct problems *p,
-	registry_done_fn done, void *arg)
-{
-	return registry_put(
-		r, NULL, &(struct put){.type = &secret_type, .in = in, .name = name}, p, done, arg);
-}

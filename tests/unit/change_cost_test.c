@@ -12,6 +12,7 @@
 #include "tests/unit/verdicts_walks.h"
 
 #include "coordinator/registry/maintenance.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <dlfcn.h>
 #include <event2/event.h>

@@ -19,6 +19,7 @@
 #include "proto/link/link.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <dirent.h>
 #include <stdio.h>

@@ -6,6 +6,7 @@
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "tests/unit/registry_shortcuts.h"
 
 static char secret[] = "qe_0123456789abcdef", other_secret[] = "qe_fedcba9876543210",
 	    token[] = "qpt_0123456789abcdef";

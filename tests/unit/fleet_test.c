@@ -13,6 +13,7 @@
 #include "proto/base/rand.h"
 #include "tests/prop/rng.h"
 #include "tests/unit/coordinator_kit.h"
+#include "tests/unit/registry_shortcuts.h"
 #include "tests/unit/size.h"
 #include "tests/unit/virtual_time.h"
 

@@ -5,6 +5,7 @@
 #include "coordinator/alerts/routing.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
+#include "tests/unit/registry_shortcuts.h"
 
 static int try_set(struct world *w, const char *organization, const char *text, struct problems *p)
 {

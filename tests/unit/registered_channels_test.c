@@ -8,6 +8,7 @@
 #include "coordinator/notify/channels/post.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/fence.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <openssl/pem.h>
 

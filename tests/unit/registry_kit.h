@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "coordinator/registry/transaction.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "coordinator/registry/transaction.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <stdio.h>
 #include <stdlib.h>

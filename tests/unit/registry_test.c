@@ -7,6 +7,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/text.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <arpa/inet.h>
 

@@ -21,6 +21,7 @@
 #include "proto/fence.h"
 #include "quorate/duration.h"
 #include "tests/unit/bound.h"
+#include "tests/unit/registry_shortcuts.h"
 
 #include <event2/event.h>
 #include <ftw.h>

@@ -5,6 +5,7 @@
 
 #include "coordinator/api/api.h"
 #include "tests/unit/coordinator_kit.h"
+#include "tests/unit/registry_shortcuts.h"
 
 struct world {
 	struct coordinator c;
