@@ -82,7 +82,7 @@ const kindPicker =
 /** Takes the place of the account's fields. @param {Context} c @param {Json} sender */
 const senderNote = (c, sender) => () => (
   <p class="sender">
-    <bdi>{t(`channel_by_${sender.name}`, { from: sender.from })}</bdi>{' '}
+    <bdi>{t(sender.name === 'email' ? 'channel_by_email' : 'channel_by_twilio', { from: sender.from })}</bdi>{' '}
     <button type="button" onClick={c.makeSeparate}>
       {t('channel_separate')}
     </button>
