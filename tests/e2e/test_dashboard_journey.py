@@ -1,19 +1,21 @@
 # SPDX-License-Identifier: MIT
 """A team runs quorate from the dashboard alone."""
+import datetime
 import json
 import socket
 
-from browser import Browser, press
+from browser import Browser, fill, press
 from lab import Lab, check, equal, free_port, wait_for
 from needs import needs
 from oidc import Provider, log_in_with_provider
 from peers import Receiver, Site
 from test_dashboard import log_in, look
+from test_email import PASSWORD, MailServer
 from ui_editor import create_each_type, create_monitor, visit
 from ui_history import show_graph
-from ui_notifications import create_channel, create_rota, create_route
+from ui_notifications import choose, create_channel, create_rota, create_route, edit_row, open_settings, save
 from ui_probes import add_probe, create_slo
-from ui_statuspages import add_status_page
+from ui_statuspages import add_status_page, open_status_pages
 
 V1 = "/api/v1"
 
@@ -60,6 +62,82 @@ def test_dashboard_journey(lab: Lab) -> None:
     visit(browser, "/s/public")
     browser.wait_text("body", "Shop", 60)
     equal(hook.problems, [], "wrong signatures")
+
+
+@needs("browser", "netns", "root", "servers", seconds=60)
+def test_dashboard_journey_people(lab: Lab) -> None:
+    """From an empty coordinator with probes to emails for two people, through Postfix. What exists is chosen from lists, never typed."""
+    postfix, site = MailServer(lab), Site(lab)
+    trusting = ["unshare", "-m", "sh", "-c", f'mount --bind {postfix.ca} /etc/ssl/certs/ca-certificates.crt && exec "$@"', "sh"]
+    c = lab.coordinator(prefix=trusting, receivers={"allow": ["127.0.0.1/32"], "ports": [postfix.ports["starttls"]]}).start()
+    lab.trio(c)
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    shop = create_monitor(browser, "http", "shop", site.url, {"Interval": "10s"})
+
+    open_settings(browser, "contacts")
+    edit_row(browser, "Mail server", "Set up")
+    for label, value in (("Server", f"localhost:{postfix.ports['starttls']}"), ("Sender address", "quorate"), ("User", "quorate"),
+                         ("Password", lab.secret(PASSWORD))):
+        fill(browser, label, value)
+    press(browser, "Save")
+    browser.wait_text("main .field .t-down", "a plain address", 60)
+    browser.messages()  # it has noted the error
+    fill(browser, "Sender address", "quorate@example.test")
+    save(browser)
+    equal(len(c.api.must("GET", f"{V1}/secrets")["items"]), 1, "secrets, after a rejected and an accepted form")
+    edit_row(browser, "Twilio account", "Set up")  # nobody has a number, so it is never used
+    for label, value in (("Account SID", "AC" + "0" * 32), ("Auth token", lab.secret("an invented token")), ("Twilio number", "+815012345678")):
+        fill(browser, label, value)
+    look(browser, "twilio-account")
+    save(browser)
+    ken = "Ken <b>Mori</b>"
+    for name, title in (("ken", ken), ("yuki", "田中 ゆき")):
+        press(browser, "New person")
+        for label, value in (("Full name", title), ("Short name", name), ("Email address", f"{name}@example.test")):
+            fill(browser, label, value)
+        if name == "ken":
+            look(browser, "person")
+        save(browser)
+        browser.wait_text("main table", f"{name}@example.test", 60)
+    look(browser, "contacts")
+
+    open_settings(browser, "on-call")
+    press(browser, "New schedule")
+    fill(browser, "Name", "weekly")
+    choose(browser, "Members, in the order of their turns", "田中 ゆき", ken)
+    fill(browser, "First day", str(datetime.date.today() - datetime.timedelta(days=3)))  # far from a handover in any time zone
+    save(browser)
+    browser.wait_text("section[aria-label=weekly]", "田中 ゆき is on call until", 60)
+
+    open_settings(browser, "routes")
+    press(browser, "New route")
+    fill(browser, "Name", "outages")
+    choose(browser, "Notify", "weekly")
+    browser.click("button[aria-label='Add to Escalation']")
+    browser.type(".nested .nested input[type=text]", "10s")
+    choose(browser, "Escalate to", ken)
+    browser.wait_text("[aria-labelledby=told]", f"{ken} (Email) · after 10 s", 60)
+    save(browser)
+
+    open_status_pages(browser)
+    press(browser, "New status page")
+    fill(browser, "Name", "public")
+    fill(browser, "Public name", "Online store")
+    choose(browser, "Monitors", "shop")
+    press(browser, "Create")
+    browser.wait_text("main tbody", "/s/public", 60)
+
+    lab.wait_state(c, shop, "up", 60)
+    equal(postfix.mails(), [], "emails before the outage")
+    site.down()
+    first, second = wait_for(lambda: len(mails := postfix.mails()) >= 2 and mails, "the alert and its escalation", 120)
+    equal([(mail["Delivered-To"], mail["To"]) for mail in (first, second)], [(f"{name}@example.test",) * 2 for name in ("yuki", "ken")],
+          "the recipients: who is on call, then the escalation")
+    case = c.alerts(kind="down")[0]["case"]
+    equal([mail["Subject"] for mail in (first, second)], [f"shop: down ({case})"] * 2, "the subjects")
+    visit(browser, "/s/public")
+    browser.wait_text("body", "Online store", 60)
 
 
 @needs("browser", seconds=40)

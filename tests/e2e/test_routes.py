@@ -6,7 +6,7 @@ from browser import Browser, fill, open_details, pick, press, remove_row
 from lab import Lab, check, equal, wait_for
 from needs import needs
 from test_dashboard import log_in, look
-from ui_notifications import open_settings, tick
+from ui_notifications import open_settings
 
 V1 = "/api/v1"
 
@@ -33,14 +33,14 @@ def test_routes_written(lab: Lab) -> None:
 
     press(browser, "New group", routes)
     fill(browser, "Name", "team")
-    tick(browser, "Members", "chat", "phone")
+    pick(browser, "Members", "chat", "phone")
     press(browser, "Save", routes)
     browser.wait_text(routes, "chat, phone", 60)
     equal(stored()["groups"], [{"name": "team", "members": ["chat", "phone"]}], "the group")
 
     press(browser, "New route", routes)
     fill(browser, "Name", "rest")
-    tick(browser, "Notify", "chat")
+    pick(browser, "Notify", "chat")
     open_details(browser, "Match alerts by")
     pick(browser, "Labels", "tier=gold")
     press(browser, "Save", routes)
@@ -49,8 +49,8 @@ def test_routes_written(lab: Lab) -> None:
     fill(browser, "Name", "shop")
     browser.click("button[aria-label='Add to Escalation']")
     browser.type(".nested .nested input[type=text]", "10m")
-    tick(browser, "Escalate to", "team")
-    wait_for(lambda: "default/phone · after 10 min" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be told", 60)
+    pick(browser, "Escalate to", "team")
+    wait_for(lambda: "phone · after 10 min" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be told", 60)
     browser.messages()  # it has noted each refusal
     look(browser, "route")
     press(browser, "Save", routes)
@@ -84,14 +84,14 @@ def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     routes = "main"
     press(browser, "New route", routes)
     fill(browser, "Name", "names")
-    tick(browser, "Notify", "oncall")
+    pick(browser, "Notify", "oncall")
     open_details(browser, "Match alerts by")
     fill(browser, "Reasons", "dns.timout")
     press(browser, "Save", routes)
     browser.wait_text(routes, "did you mean 'dns.timeout'?", 60)
     fill(browser, "Reasons", "dns.*\ntls.expired")
     fill(browser, "Reason", "dns.timeout")
-    wait_for(lambda: "default/mai" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be notified", 60)
+    wait_for(lambda: "mai · " in browser.text(f"{routes} [aria-labelledby=told]"), "who would be notified", 60)
     browser.messages()  # it has noted each refusal
     press(browser, "Save", routes)
     browser.wait_text(routes, "dns.* · tls.expired", 60)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """What a user does in the dashboard to be notified. Each step begins on any page, in English, and ends on its list."""
-from browser import Browser, fill, press
+from browser import Browser, fill, pick, press
 
 # The tab of a group leads to its first page; these pages are behind it.
 TABS = {"/probes": ("regions", "enrolment-keys"), "/settings/files": ("secrets", "shared-graphs", "organizations", "log")}
@@ -21,6 +21,16 @@ def tick(browser: Browser, legend: str, *names: str) -> None:
                 x.querySelector('legend').textContent === arguments[0] && x.checkVisibility());
             const box = [...set?.querySelectorAll('label') ?? []].find((x) => x.textContent.trim() === arguments[1])?.querySelector('input');
             box?.click(); return Boolean(box)""", legend, name)
+
+
+def choose(browser: Browser, label: str, *names: str) -> None:
+    """Opens the first picker with this LABEL, and clicks each of NAMES without typing."""
+    for name in names:
+        browser.wait_run(f"{name!r} in the list of {label!r}", """const [words, name] = arguments;
+            const label = [...document.querySelectorAll('label')].find((x) => x.textContent === words && x.checkVisibility());
+            const list = [...document.querySelectorAll('[role=listbox]')].find((x) => x.ariaLabel === words);
+            const found = [...list?.children ?? []].find((x) => x.firstChild.textContent === name);
+            (found ?? label?.control)?.click(); return Boolean(found)""", label, name)
 
 
 def edit_row(browser: Browser, row: str, words: str = "Edit") -> None:
@@ -54,7 +64,7 @@ def create_rota(browser: Browser, name: str, *members: str) -> None:
     open_settings(browser, "on-call")
     press(browser, "New schedule")
     fill(browser, "Name", name)
-    tick(browser, "Members, in the order of their turns", *members)
+    pick(browser, "Members, in the order of their turns", *members)
     save(browser)
     browser.wait_text(f"section[aria-label='{name}']", "is on call until", 60)
 
@@ -64,6 +74,6 @@ def create_route(browser: Browser, name: str, *recipients: str) -> None:
     open_settings(browser, "routes")
     press(browser, "New route")
     fill(browser, "Name", name)
-    tick(browser, "Notify", *recipients)
+    pick(browser, "Notify", *recipients)
     save(browser)
     browser.wait_text("main table", name, 60)

@@ -5,6 +5,7 @@ export { Files } from './editor/files.jsx';
 export { New } from './editor/new.jsx';
 export { SharedGraphs } from './history/share.jsx';
 export { Channels } from './notifications/channels.jsx';
+export { Contacts } from './notifications/contacts.jsx';
 export { OnCall } from './notifications/rotas.jsx';
 export { Routes } from './notifications/routes.jsx';
 export { People } from './people/people.jsx';

@@ -40,6 +40,12 @@ export const PAGES = [
     title: 's_channels',
     load: () => import('./management.js').then((m) => m.Channels),
   },
+  {
+    path: '/settings/contacts',
+    group: 's_notifications',
+    title: 'contact_title',
+    load: () => import('./management.js').then((m) => m.Contacts),
+  },
   { path: '/settings/routes', group: 's_notifications', title: 's_ways', load: () => import('./management.js').then((m) => m.Routes) },
   { path: '/settings/on-call', group: 's_notifications', title: 'rota_title', load: () => import('./management.js').then((m) => m.OnCall) },
   { path: '/settings/maintenance', title: 'maintenance', load: () => import('./management.js').then((m) => m.Maintenance) },

@@ -5,11 +5,12 @@ import { useAnswer } from '../answer.js';
 import { get, may, present, send } from '../api.js';
 import { Copy } from '../copy.jsx';
 import { Form, Problem, useRefusal } from '../form.jsx';
-import { Control, Labelled } from '../forms/controls.jsx';
+import { Labelled } from '../forms/controls.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { lang, moment, t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
-import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, boxes, editedList, namesIn } from './receivers.jsx';
+import { hasRecipients, recipientWords } from './contacts.js';
+import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, editedList } from './receivers.jsx';
 /** @import { ControlProps } from '../forms/types' */
 /** @import { Receivers, RotaState, Shift } from './types' */
 
@@ -24,8 +25,8 @@ function midnight(n) {
   return new Date(today.getFullYear(), today.getMonth(), today.getDate() - ((today.getDay() + 6) % 7) + n);
 }
 
-/** PICK gets the day that was chosen. @param {{ rota: RotaState, pick?: (from: Date, to: Date) => void }} props */
-function Calendar({ rota, pick }) {
+/** PICK gets the day that was chosen. @param {{ rota: RotaState, words: (name: string) => string, pick?: (from: Date, to: Date) => void }} props */
+function Calendar({ rota, words, pick }) {
   const now = present();
   /** @param {number} n */
   const cell = (n) => {
@@ -41,7 +42,7 @@ function Calendar({ rota, pick }) {
             .map((s) => (
               <span key={s.from} class={`shift member-${rota.members.indexOf(s.who) % 4}`}>
                 {Date.parse(s.from) > +from && <small>{format(s.from, { timeStyle: 'short' })} </small>}
-                <bdi>{s.who}</bdi>
+                <bdi>{words(s.who)}</bdi>
               </span>
             ))}
         </Day>
@@ -68,17 +69,16 @@ function Calendar({ rota, pick }) {
   );
 }
 
-/** @param {{ id: string, names: string[], period: Partial<Shift>, close: () => void, reload: () => Promise<void> }} props */
-function TakeOver({ id, names, period, close, reload }) {
+/** @param {{ id: string, organization: string, period: Partial<Shift>, close: () => void, reload: () => Promise<void> }} props */
+function TakeOver({ id, organization, period, close, reload }) {
   const [value, write] = useState(period),
     refusal = useRefusal(),
     box = useRef(/** @type {HTMLDivElement | null} */ (null));
   useEffect(() => box.current?.focus(), []);
-  const who = (/** @type {ControlProps} */ props) => <Control {...props} schema={{ enum: names }} />;
   return (
     <div ref={box} tabIndex={-1} class="take-over">
       <Form refusal={refusal} submit={() => send('POST', `/rotas/${id}/exceptions`, value).then(reload).then(close, refusal.fail)}>
-        <SchemaForm schema="take_over" {...{ value, write, refusal }} omit={['for']} controls={{ who }} />
+        <SchemaForm schema="take_over" {...{ value, write, refusal, organization }} omit={['for']} />
         <button type="submit" class="main">
           {t('save')}
         </button>
@@ -102,6 +102,7 @@ function Schedule({ receivers, name, reload }) {
   const [period, propose] = useState(/** @type {Partial<Shift> | null} */ (null)),
     [feed, showFeed] = useState('');
   if (!rota) return <Problem error={error} />;
+  const words = (/** @type {string} */ who) => recipientWords(receivers, who);
   const takeOvers = (rota.exceptions ?? []).filter((e) => e.id && Date.parse(e.to) > present());
   /** @param {Date} from @param {Date} to */
   const pick = (from, to) => propose({ from: +from > present() ? from.toISOString() : undefined, to: to.toISOString() });
@@ -111,7 +112,7 @@ function Schedule({ receivers, name, reload }) {
         <bdi>{name}</bdi>
       </h2>
       <Problem error={error} />
-      <p>{t('rota_now', { who: rota.on_call.who, until: when(rota.on_call.to), next: rota.next.who })}</p>
+      <p>{t('rota_now', { who: words(rota.on_call.who), until: when(rota.on_call.to), next: words(rota.next.who) })}</p>
       <Actions {...{ receivers, name, reload }} list="rotas">
         {may('responder') && (
           <button type="button" onClick={() => propose({ to: rota.on_call.to })}>
@@ -130,18 +131,18 @@ function Schedule({ receivers, name, reload }) {
         <TakeOver
           key={JSON.stringify(period)}
           {...{ id, period, reload }}
-          names={namesIn(receivers, 'channels', 'groups')}
+          organization={receivers.organization}
           close={() => propose(null)}
         />
       )}
-      <Calendar rota={rota} pick={may('responder') ? pick : undefined} />
+      <Calendar rota={rota} words={words} pick={may('responder') ? pick : undefined} />
       {takeOvers.length > 0 && (
         <Table
           items={takeOvers}
           heads={['taken_over_by', 'from', 'until']}
           id={(e) => e.id ?? ''}
           row={(e) => [
-            e.who,
+            words(e.who),
             when(e.from),
             when(e.to),
             may('responder') && (
@@ -154,15 +155,10 @@ function Schedule({ receivers, name, reload }) {
   );
 }
 
-/** @param {Receivers} receivers */
-const options = (receivers) => ({
+const options = () => ({
   first: ['name', 'members', 'from', 'turn', 'at', 'zone'],
   omit: ['exceptions'],
   controls: {
-    members: (/** @type {ControlProps} */ props) =>
-      boxes(namesIn(receivers, 'channels', 'groups'), (x) => (props.value?.includes(x) ? `${x} (${props.value.indexOf(x) + 1})` : x))(
-        props,
-      ),
     from: (/** @type {ControlProps} */ { write, ...props }) => (
       <Labelled {...props}>
         {(attributes) => (
@@ -173,15 +169,17 @@ const options = (receivers) => ({
   },
 });
 
-/** Who is on call in all organizations at once. VERSION changes when a schedule does. @param {{ version: unknown }} props */
-function Everybody({ version }) {
-  const rotas = useAnswer(() => get('/rotas'), [version], 60000).value?.items ?? [];
+/** Who is on call in all organizations at once. @param {{ all: Receivers[] }} props */
+function Everybody({ all }) {
+  const rotas = useAnswer(() => get('/rotas'), [all], 60000).value?.items ?? [];
+  /** @param {RotaState} rota */
+  const who = ({ organization, on_call }) => recipientWords(all.find((r) => r.organization === organization) ?? all[0], on_call.who);
   return rotas.length < 2 ? null : (
     <Table
       items={rotas}
       heads={['f_name', 'rota_everybody', 'until']}
       id={(r) => `${r.organization}/${r.name}`}
-      row={(r) => [`${r.organization}/${r.name}`, r.on_call.who, moment(r.on_call.to, present())]}
+      row={(r) => [all.length > 1 ? `${r.organization}/${r.name}` : r.name, who(r), moment(r.on_call.to, present())]}
     />
   );
 }
@@ -193,22 +191,16 @@ export function OnCall() {
     <WithReceivers>
       {(receivers, reload, all) =>
         editing ? (
-          <ItemEditor
-            {...{ receivers, reload, fresh }}
-            list="rotas"
-            title={t('rota_title')}
-            create={t('rota_new')}
-            options={() => options(receivers)}
-          />
+          <ItemEditor {...{ receivers, reload, fresh }} list="rotas" title={t('rota_title')} create={t('rota_new')} options={options} />
         ) : (
           <>
             <div class="head">
               <h1>{t('rota_title')}</h1>
-              {receivers.channels.length > 0 && <Create main list="rotas" text={t('rota_new')} />}
+              {hasRecipients(receivers) && <Create main list="rotas" text={t('rota_new')} />}
             </div>
-            <Everybody version={receivers} />
+            <Everybody all={all} />
             <OrganizationChoice {...{ receivers, all }} />
-            {receivers.rotas.length === 0 && <p class="quiet">{t(receivers.channels.length ? 'rota_none' : 'route_needs_channel')}</p>}
+            {receivers.rotas.length === 0 && <p class="quiet">{t(hasRecipients(receivers) ? 'rota_none' : 'route_needs_channel')}</p>}
             {receivers.rotas.map(({ name }) => (
               <Schedule key={`${receivers.organization}/${name}`} {...{ receivers, name, reload }} />
             ))}

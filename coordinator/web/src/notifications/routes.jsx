@@ -4,11 +4,13 @@ import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { may, send } from '../api.js';
 import { Field } from '../form.jsx';
+import { Control } from '../forms/controls.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { milliseconds } from '../history.js';
 import { afterWords, duration, has, t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { monitors } from '../store.js';
+import { hasRecipients, recipientWords } from './contacts.js';
 import { DAYS, dayWords } from './days.js';
 import {
   Actions,
@@ -18,9 +20,8 @@ import {
   WithReceivers,
   bodyOf,
   boxes,
+  change,
   editedList,
-  namesIn,
-  store,
   useSettled,
 } from './receivers.jsx';
 /** @import { Telling } from '../types' */
@@ -49,22 +50,24 @@ const aboutWords = (r) =>
     .filter(Boolean)
     .join(' · ') || t('every_alert');
 
-/** @param {Route} r */
-const toWords = (r) =>
+/** @param {Receivers} receivers @param {string[]} names */
+const namesWords = (receivers, names) => names.map((name) => recipientWords(receivers, name)).join(', ');
+
+/** @param {Receivers} receivers @param {Route} r */
+const toWords = (receivers, r) =>
   [{ to: r.to, after: r.after ?? '0s' }, ...(r.then ?? [])]
-    .map((step, i) => (i || milliseconds(step.after, 0) ? `${later(step.after)}: ` : '') + step.to.join(', '))
+    .map((step, i) => (i || milliseconds(step.after, 0) ? `${later(step.after)}: ` : '') + namesWords(receivers, step.to))
     .join(' · ');
 
 /** Who would be notified of an alert of one monitor if the organization had RECEIVERS. @param {{ receivers: Receivers }} props */
 function Recipients({ receivers }) {
   const own = monitors.value.filter((m) => m.organization === receivers.organization);
   const kinds = useKinds();
-  const [typed, choose] = useState(/** @type {string | null} */ (null)),
+  const [chosen, choose] = useState(/** @type {string | null} */ (null)),
     [severity, grade] = useState('critical'),
     [kind, setKind] = useState('down'),
     [reason, setReason] = useState('');
-  const name = typed ?? own[0]?.name ?? '',
-    id = own.find((m) => m.name === name)?.id;
+  const id = chosen ?? own[0]?.id;
   const asked = useSettled({ receivers, query: `${new URLSearchParams({ severity, kind, ...(reason && { reason }) })}` });
   const complete = asked.receivers.routes.every((r) => r.name && r.to) && asked.receivers.groups.every((g) => g.name && g.members);
   const { value, error } = useAnswer(
@@ -82,14 +85,12 @@ function Recipients({ receivers }) {
   return (
     <section class="beside fields" aria-labelledby="told">
       <h2 id="told">{t('route_recipients')}</h2>
-      <Field
+      <Control
         label={t('monitor')}
-        value={name}
-        write={choose}
-        list={own
-          .filter((m) => m.name.includes(name))
-          .slice(0, 50)
-          .map((m) => m.name)}
+        schema={{ type: 'string', 'x-refers-to': 'monitor' }}
+        organization={receivers.organization}
+        value={id}
+        write={(next) => choose(next ?? '')}
       />
       <Field label={t('severity')} options={SEVERITIES.map((x) => ({ value: x, text: t(x) }))} value={severity} write={grade} />
       {receivers.routes.some((r) => r.kinds?.length) && (
@@ -102,7 +103,8 @@ function Recipients({ receivers }) {
       {told?.receivers.length === 0 && <p class="t-degraded">{t('route_nobody')}</p>}
       {told?.receivers.map((r) => (
         <div key={r.channel}>
-          <bdi>{r.channel}</bdi> · {afterWords(Date.parse(r.at) - Date.parse(told.at))}
+          <bdi>{recipientWords(receivers, r.channel.replace(`${receivers.organization}/`, ''))}</bdi> ·{' '}
+          {afterWords(Date.parse(r.at) - Date.parse(told.at))}
         </div>
       ))}
     </section>
@@ -114,22 +116,17 @@ function Recipients({ receivers }) {
 /** @param {Props & { list: string }} props */
 function Editor({ receivers, reload, list }) {
   const kinds = useKinds();
-  const to = boxes(namesIn(receivers, 'channels', 'groups', 'rotas'));
   const common = { receivers, reload, title: t('s_ways'), beside: (/** @type {Receivers} */ r) => <Recipients receivers={r} /> };
-  /** @param {{ name?: string }} group */
-  const groupOptions = (group) => ({
-    controls: { members: boxes(namesIn(receivers, 'channels', 'groups').filter((name) => name !== group.name)) },
-  });
   const routeOptions = () => ({
     first: ['name', 'to', 'after', 'then'],
     parts: {
       only_these: ['severities', 'kinds', 'services', 'labels', 'reasons', 'default'],
       route_hours: ['every', 'at', 'for', 'zone'],
     },
-    controls: { to, 'then.to': to, severities: boxes(SEVERITIES, t), kinds: boxes(kinds, kindWords), every: boxes(DAYS, dayWords) },
+    controls: { severities: boxes(SEVERITIES, t), kinds: boxes(kinds, kindWords), every: boxes(DAYS, dayWords) },
   });
   return list === 'groups' ? (
-    <ItemEditor {...common} list="groups" create={t('new_group')} options={groupOptions} />
+    <ItemEditor {...common} list="groups" create={t('new_group')} options={() => ({})} />
   ) : (
     <ItemEditor {...common} list="routes" create={t('new_route')} options={routeOptions} />
   );
@@ -137,18 +134,23 @@ function Editor({ receivers, reload, list }) {
 
 /** @param {Props & { all: Receivers[] }} props */
 function Lists({ receivers, reload, all }) {
-  const { routes, groups, channels } = receivers;
-  /** @param {number} i */
-  const moveUp = (i) => store({ ...receivers, routes: routes.toSpliced(i - 1, 2, routes[i], routes[i - 1]) }).then(reload);
+  const { routes, groups } = receivers,
+    ready = hasRecipients(receivers);
+  /** @param {string} name */
+  const moveUp = (name) =>
+    change(receivers.organization, (latest) => {
+      const i = latest.routes.findIndex((r) => r.name === name);
+      return i < 1 ? latest : { ...latest, routes: latest.routes.toSpliced(i - 1, 2, latest.routes[i], latest.routes[i - 1]) };
+    }).then(reload);
   return (
     <>
       <div class="head">
         <h1>{t('s_ways')}</h1>
-        {channels.length > 0 && <Create main list="routes" text={t('new_route')} />}
+        {ready && <Create main list="routes" text={t('new_route')} />}
       </div>
       <OrganizationChoice {...{ receivers, all }} />
       {routes.length === 0 ? (
-        <p class="quiet">{t(channels.length ? 'no_routes' : 'route_needs_channel')}</p>
+        <p class="quiet">{t(ready ? 'no_routes' : 'route_needs_channel')}</p>
       ) : (
         <Table
           items={routes}
@@ -157,16 +159,14 @@ function Lists({ receivers, reload, all }) {
           row={(r) => [
             r.name,
             aboutWords(r),
-            toWords(r),
+            toWords(receivers, r),
             <Actions key="actions" {...{ receivers, reload }} list="routes" name={r.name}>
-              {may('editor') && r !== routes[0] && (
-                <Do text="↑" name={t('move_up', { name: r.name })} act={() => moveUp(routes.indexOf(r))} />
-              )}
+              {may('editor') && r !== routes[0] && <Do text="↑" name={t('move_up', { name: r.name })} act={() => moveUp(r.name)} />}
             </Actions>,
           ]}
         />
       )}
-      {channels.length > 0 && (
+      {ready && (
         <section aria-labelledby="groups">
           <h2 id="groups">{t('route_groups')}</h2>
           {groups.length > 0 && (
@@ -174,7 +174,11 @@ function Lists({ receivers, reload, all }) {
               items={groups}
               heads={['group', 'members']}
               id={(g) => g.name}
-              row={(g) => [g.name, g.members.join(', '), <Actions key="actions" {...{ receivers, reload }} list="groups" name={g.name} />]}
+              row={(g) => [
+                g.name,
+                namesWords(receivers, g.members),
+                <Actions key="actions" {...{ receivers, reload }} list="groups" name={g.name} />,
+              ]}
             />
           )}
           <p class="tools">

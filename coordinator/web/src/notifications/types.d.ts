@@ -3,6 +3,16 @@ import type { Json } from '../forms/types';
 
 export type List = 'channels' | 'groups' | 'routes' | 'rotas';
 
+export type Way = 'email' | 'sms' | 'phone';
+
+export interface Contact extends Partial<Record<Way, string>> {
+  name: string;
+  title?: string;
+  channels?: string[];
+}
+
+export type Sender = { name: string } & Record<string, Json>;
+
 export interface Route {
   name: string;
   to: string[];
@@ -46,9 +56,8 @@ export interface Receivers {
   groups: { name: string; members: string[] }[];
   routes: Route[];
   rotas: Rota[];
-  /** Lists of Contact and Sender. The document of an organization without receivers lacks them. */
-  people?: Json;
-  senders?: Json;
+  people?: Contact[];
+  senders?: Sender[];
   sources?: Record<string, string>;
 }
 
