@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 // The people whom routes and rotas can name, and the senders through which they are reached.
-import { may, send } from '../api.js';
+import { may } from '../api.js';
 import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { place, where } from '../place.js';
+import { testStored } from './channel_trial.jsx';
 import { SENDERS, WAYS, WAY_WORDS, canSend, senderOf, storeSenders, storeWithPeople, waysOf } from './contacts.js';
 import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, editedList } from './receivers.jsx';
 import { SenderEditor } from './sender_editor.jsx';
@@ -45,12 +46,6 @@ function PersonEditor({ receivers, reload }) {
   );
 }
 
-/** @param {string} channel */
-const test = (channel) =>
-  send('POST', `/channels/${encodeURIComponent(channel)}/test`, undefined, 70000).then((r) =>
-    r.delivered ? t(r.confirmed ? 'test_ok' : 'test_accepted') : t('test_failed', { why: r.problem }),
-  );
-
 /** @param {{ person: Contact, organization: string }} props */
 const Ways = ({ person, organization }) => (
   <>
@@ -59,7 +54,7 @@ const Ways = ({ person, organization }) => (
         <span>
           <small>{t(WAY_WORDS[way])}</small> {person[way] !== REDACTED && <bdi>{person[way]}</bdi>}
         </span>
-        {may('editor') && <Do text={t('test')} act={() => test(`${organization}/${person.name}.${way}`)} />}
+        {may('editor') && <Do text={t('test')} act={() => testStored(`${organization}/${person.name}.${way}`)} />}
       </div>
     ))}
     {person.channels?.map((name) => (
