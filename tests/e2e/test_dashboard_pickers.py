@@ -10,6 +10,8 @@ from lab import ROOT, Lab, check, equal
 from needs import needs
 from test_dashboard import ENTER, log_in, look
 from test_dashboard_words import visit
+from test_join import door_coordinator
+from ui_editor import add_option
 from ui_notifications import edit_row, save, tick
 
 V1 = "/api/v1"
@@ -122,16 +124,19 @@ def test_dashboard_selector(lab: Lab) -> None:
 
 @needs("browser", seconds=40)
 def test_dashboard_pickers(lab: Lab) -> None:
-    """Each kind of reference is chosen by the name that people know, and is stored as the API names it."""
-    c = lab.coordinator().start()
+    """Each kind of reference is chosen by the name that people know, and is stored as the API names it. The test above has services and labels."""
+    c = door_coordinator(lab)
     must = c.api.must
     must("POST", f"{V1}/organizations", {"name": "acme", "title": "ACME Ltd."})
     must("POST", f"{V1}/regions", {"name": "tokyo", "title": "Tokyo, Japan", "sets": ["asia"]})
     must("PUT", f"{V1}/secrets/acme%2Fto", {"value": "ops@example.test"})
     mail = {"name": "mail", "email": [{"secret": "acme/to"}], "from": "status@example.test", "server": f"127.0.0.1:{c.port}"}
-    must("PUT", f"{V1}/receivers/acme", {"channels": [mail]})
+    must("PUT", f"{V1}/receivers/acme", {
+        "channels": [mail, {**mail, "name": "pager"}], "people": [{"name": "yuki", "title": "Yuki Sato", "channels": ["mail"]}],
+        "groups": [{"name": "team", "members": ["mail"]}], "routes": [{"name": "all", "to": ["mail"]}]})
     lab.monitor(c, "elsewhere", "tcp", "127.0.0.1:9")
-    lab.monitor(c, "shop", "tcp", "127.0.0.1:9", organization="acme")
+    lab.monitor(c, "router", "tcp", "127.0.0.1:9", organization="acme")
+    shop = lab.monitor(c, "shop", "tcp", "127.0.0.1:9", organization="acme")
     browser = Browser(lab)
     log_in(lab, c, browser)
 
@@ -144,7 +149,7 @@ def test_dashboard_pickers(lab: Lab) -> None:
     pick(browser, "Monitors", "shop")
     pick(browser, "Email channel", "mail")
     fill(browser, "Color", "#0b5fff")
-    browser.click("button[aria-label='Add to Components']")
+    press(browser, "Add", "main form")
     browser.wait_text("main form", "Remove component 2")
     press(browser, "Remove component 2")
     browser.wait_run("the preview", "return Boolean(document.querySelector('iframe')) && !document.querySelector('.sp-preview [role=status]').innerText")
@@ -155,14 +160,39 @@ def test_dashboard_pickers(lab: Lab) -> None:
     equal([page["organization"], page["email_channel"], page["color"], page["components"][0]["monitors"], page["components"][0]["match"]],
           ["acme", "acme/mail", "#0b5fff", ["shop"], "all"], "the status page")
 
-    # The form, its typed fields, its picker with the entry, and what is stored then.
-    for path, typed, label, entry, resource, key, value in (
-        ("/settings/regions?new=1", {"Name": "osaka"}, "Sets", "asia", "regions/osaka", "sets", ["asia"]),
-        ("/settings/organizations?edit=acme", {}, "Time zone", "Europe/Berlin", "organizations/acme", "time_zone", "Europe/Berlin"),
+    unfold(browser, "/settings/regions?new=1")
+    fill(browser, "Name", "osaka")
+    pick(browser, "Sets", "asia")
+    save(browser, "Create")
+    equal(must("GET", f"{V1}/regions/osaka")["sets"], ["asia"], "the sets of the region")
+
+    unfold(browser, "/settings/enrolment-keys?new=1")
+    fill(browser, "Name", "fleet")
+    pick(browser, "Region", "Tokyo, Japan")
+    save(browser, "Create")
+    equal(c.api.items(f"{V1}/enrolment-keys")[0]["region"], "tokyo", "the region of the enrolment key")
+
+    unfold(browser, "/settings/organizations?edit=acme")
+    pick(browser, "Time zone", "Europe/Berlin")
+    save(browser)
+    equal(must("GET", f"{V1}/organizations/acme")["time_zone"], "Europe/Berlin", "the time zone")
+
+    for section, items, name, label, entry, key, value in (
+        ("contacts", "people", "yuki", "Other channels", "pager", "channels", ["mail", "pager"]),
+        ("routes", "groups", "team", "Members", "Yuki Sato", "members", ["mail", "yuki"]),
+        ("routes", "routes", "all", "Notify", "team", "to", ["mail", "team"]),
     ):
-        unfold(browser, path)
-        for field in typed.items():
-            fill(browser, *field)
+        unfold(browser, f"/settings/{section}?org=acme&list={items}&edit={name}")
         pick(browser, label, entry)
-        save(browser, "Create" if "new=" in path else "Save")
-        equal(must("GET", f"{V1}/{resource}")[key], value, f"{key} of {resource}")
+        save(browser)
+        equal(must("GET", f"{V1}/receivers/acme")[items][0][key], value, f"the {key} of {name}")
+
+    visit(browser, f"/monitors/{shop}/edit")
+    browser.wait_text(".add-option", "Add an option")
+    for label, entry in (("Regions", "@asia"), ("Depends on", "router")):
+        add_option(browser, label)
+        pick(browser, label, entry)
+    press(browser, "Save")
+    browser.wait_text(".fields", "Saved.")
+    monitor = must("GET", f"{V1}/monitors/{shop}")
+    equal([monitor["regions"], monitor["parents"]], [["@asia"], ["router"]], "the monitor")
