@@ -23,7 +23,7 @@ def test_routes_written(lab: Lab) -> None:
     lab.monitor(coordinator, "shop front", "tcp", "127.0.0.1:9", service="shop", labels={"tier": "gold"})
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
-    browser.wait_text(".organizations", "default", 60)
+    browser.wait_text("main", "shop front", 60)
     open_settings(browser, "routes")
     routes = "main"
     browser.wait_text(routes, "alerts that match no other route", 60)
@@ -79,7 +79,7 @@ def test_routes_reasons_and_take_overs(lab: Lab) -> None:
     lab.monitor(coordinator, "shop", "tcp", "127.0.0.1:9")
     browser = Browser(lab)
     log_in(lab, coordinator, browser)
-    browser.wait_text(".organizations", "default", 60)
+    browser.wait_text("main", "shop", 60)
     open_settings(browser, "routes")
     routes = "main"
     press(browser, "New route", routes)

@@ -137,7 +137,7 @@ def test_sign_on_dashboard(lab: Lab) -> None:
     browser.open(f"http://127.0.0.1:{desk.port}/")
     browser.wait_text("h1", "No monitors yet", 60)
     lab.monitor(desk.coordinator, "shop", "http", Site(lab).url)
-    browser.wait_text(".organizations", "default", 60)
+    browser.wait_text("main", "shop", 60)
     browser.click("header button[title]")  # which logs out
     browser.wait_text("h1", "No alert is open", 60)
     equal(browser.run("return location.search"), "?bye=1", "where the log-out leads")
