@@ -98,7 +98,9 @@ class Browser:
     def _use(self, selector: str, command: str, body: dict[str, Any]) -> None:
         """Gives COMMAND to the first element that SELECTOR finds, as soon as there is one that is not disabled."""
         def used() -> bool:
-            found = self.run("const x = document.querySelector(arguments[0]); return x && !x.disabled ? x : null", selector)
+            found = self.run("""const x = document.querySelector(arguments[0]);
+                if (document.querySelector('form > .outcome')) x?.scrollIntoView({ block: 'nearest' }); // from under the bar of an editor
+                return x && !x.disabled ? x : null""", selector)
             if found:
                 with contextlib.suppress(Replaced):
                     self.call("POST", f"{self.session}/element/{found[ELEMENT]}/{command}", body)

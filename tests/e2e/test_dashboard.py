@@ -121,6 +121,8 @@ def look(browser: Browser, name: str) -> None:
     screen."""
     os.makedirs(PICTURES, exist_ok=True)
     language = browser.run("return document.documentElement.lang")
+    place_bars = "for (const bar of document.querySelectorAll('form > .outcome')) bar.style.position = arguments[0]"
+    browser.run(place_bars, "static")  # the bar of an editor would hide the fields at the window's lower edge
     for width, theme, words in VIEWS:
         browser.resize(width)
         speak(browser, words)
@@ -130,6 +132,7 @@ def look(browser: Browser, name: str) -> None:
         equal(browser.faults(), [], f"what axe finds: {name}, {width} px, {theme}, {words}")
         wide = browser.run("return document.documentElement.scrollWidth")
         check(wide <= width, f"{name} in {words} is {wide} px wide in a window of {width}")
+    browser.run(place_bars, "")
     speak(browser, language)
     browser.resize(1440)
     equal(browser.messages(), [], f"what the browser complains about: {name}")

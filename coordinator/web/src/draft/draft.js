@@ -30,6 +30,7 @@ import { forget, keep, ownKey, recall } from './storage.js';
  * @property {string} [words] The prefix of the fields' labels, as in SchemaForm. The default is the name of the schema.
  * @property {() => Promise<Json>} [read] Requests the latest version before each save.
  * @property {(latest: Json) => Json} [editable] The part of that response which is edited, in the form of FIRST; undefined if it is gone.
+ *   Only changes to this part conflict.
  * @property {(value: Json, latest: Json) => Promise<Json>} store
  * @property {(response: Json) => unknown} [saved] Leaves the editor, or gives it a new FIRST.
  * @property {(text: string, use: (value: Json) => Promise<Json>) => Promise<Json>} [parse] Lets the value be a text, such as YAML.
@@ -39,22 +40,26 @@ import { forget, keep, ownKey, recall } from './storage.js';
  * @typedef {ReturnType<typeof useDraft>} Draft
  */
 
-/** The draft that was left under KEY, on top of FIRST. @param {string} key @param {Json} first @returns {{ entry?: Entry, outcome?: Outcome, newer?: { than: Json, value: Json } }} */
-function restore(key, first) {
+/**
+ * The draft that was left under KEY, on top of FIRST. EXISTS: the object is not a new one.
+ * @param {string} key @param {Json} first @param {boolean} exists
+ * @returns {{ entry?: Entry, outcome?: Outcome, newer?: { than: Json, value: Json } }}
+ */
+function restore(key, first, exists) {
   const left = recall(key);
   if (!left) return {};
   const { base, value, incomplete } = left;
   const entry = typeof value === 'string' ? left : { base: first, value: merge(base, value, first), incomplete };
   if (!incomplete && same(entry.value, first)) return {};
-  // The stored version has an empty text for each credential.
-  const theirs = changes(base, first).filter(({ path }) => path.reduce((x, name) => x?.[name], base) !== '');
-  return { entry, outcome: { kind: 'restored', theirs, incomplete } };
+  // The tab's storage has empty texts in place of credentials, which are not changes by others.
+  const theirs = changes(base, first).filter(({ path }) => !JSON.stringify(path.reduce((x, name) => x?.[name], base))?.includes('""'));
+  return { entry, outcome: { kind: 'restored', theirs: exists ? theirs : [], incomplete } };
 }
 
 /** @param {Options} options */
-export function useDraft({ key: name, first, schema: wanted, words, read, editable = (x) => x, store, saved, parse }) {
+export function useDraft({ key: name, first, schema: wanted, words, read, editable, store, saved, parse }) {
   const key = ownKey(name),
-    state = useMemo(() => restore(key, first), [key]);
+    state = useMemo(() => restore(key, first, Boolean(editable)), [key]);
   const schemas = useSchemas().value,
     schema = typeof wanted === 'string' ? schemas?.[wanted] : wanted;
   const [, count] = useState(0),
@@ -99,7 +104,7 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
     const latest = await read?.().catch((/** @type {Refused} */ refused) => {
       if (!refused.isMissing) throw refused;
     });
-    const theirs = read ? latest && editable(latest) : base;
+    const theirs = editable ? latest && editable(latest) : base;
     if (theirs === undefined) throw new Refused({ detail: t('draft_removed') });
     if (!same(base, theirs)) {
       state.newer = { than: first, value: theirs };
@@ -110,8 +115,9 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
     forget(key);
     if (open.current) await saved?.(response);
     if (place.value !== here) savedAt.value = place.value;
-    const typedMeanwhile = read && place.value === here && current().value !== entered && state.entry;
-    if (typedMeanwhile) set({ base: editable(response), value: merge(entered, typedMeanwhile.value, editable(response)) });
+    const typedMeanwhile = place.value === here && state.entry?.value !== entered && state.entry,
+      now = typedMeanwhile && response && editable?.(response);
+    if (now) set({ base: now, value: merge(entered, typedMeanwhile.value, now) });
     else set(undefined, { kind: 'saved' });
   }
 

@@ -14,21 +14,36 @@ const memory = new Map();
 /** @param {string} key */
 export const ownKey = (key) => `draft ${JSON.stringify([session.value?.name, key])}`;
 
-/** A URL with a user or a query may contain a password or a token. */
-const SENSITIVE_URL = /:\/\/[^/\s]*@|:\/\/\S*\?\S/;
+/** The user or the query of a URL may contain a password or a token. */
+const SENSITIVE_URL = /:\/\/[^/\s]*@|^\w+:\/\/\S*\?\S+$/;
 
-/** VALUE with empty texts in place of credentials, and of texts that SCHEMA does not describe. @param {Schema | undefined} schema @param {Json} value @returns {Json} */
-function withoutCredentials(schema, value) {
-  if (value === REDACTED || (isObject(value) && same(Object.keys(value), ['secret']))) return value;
-  const known = schema && !isCredential(schema) && !schema['x-secret'] ? withForm(schema, isObject(value) && value) : undefined;
-  if (Array.isArray(value)) return value.map((x) => withoutCredentials(known?.items ?? known, x));
-  if (!isObject(value)) return typeof value === 'string' && (!known || SENSITIVE_URL.test(value)) ? '' : value;
-  const other = isObject(known?.additionalProperties) ? known.additionalProperties : undefined;
-  return Object.fromEntries(Object.entries(value).map(([key, x]) => [key, withoutCredentials(known?.properties?.[key] ?? other, x)]));
+/** Whether VALUE stands for a credential that the coordinator has. @param {Json} value */
+const isConcealed = (value) =>
+  value === REDACTED || (isObject(value) && typeof value.secret === 'string' && Object.keys(value).length === 1);
+
+/**
+ * VALUE without credentials, and without texts that SCHEMA does not describe. Each becomes the concealed one of BASE, or an empty text.
+ * @param {Schema | undefined} schema @param {Json} value @param {Json} [base] @returns {Json}
+ */
+function withoutCredentials(schema, value, base) {
+  const secret = schema && (isCredential(schema) || schema['x-secret']);
+  if (value === REDACTED || (secret && isConcealed(value))) return value;
+  const known = schema && !secret ? withForm(schema, isObject(value) && value) : undefined;
+  if (Array.isArray(value)) return value.map((x) => withoutCredentials(secret ? schema : (known?.items ?? known), x));
+  if (typeof value === 'string' ? !known || SENSITIVE_URL.test(value) : typeof value === 'number' && secret)
+    return value !== '' && isConcealed(base) ? base : '';
+  if (!isObject(value)) return value;
+  const other = secret ? schema : isObject(known?.additionalProperties) ? known.additionalProperties : undefined;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, x]) => [key, withoutCredentials(known?.properties?.[key] ?? other, x, base?.[key])]),
+  );
 }
 
 /** @param {string} key @returns {Entry | undefined} */
-export const recall = (key) => memory.get(key) ?? JSON.parse(sessionStorage.getItem(key) ?? 'null') ?? undefined;
+const stored = (key) => JSON.parse(sessionStorage.getItem(key) ?? 'null') ?? undefined;
+
+/** @param {string} key @returns {Entry | undefined} */
+export const recall = (key) => memory.get(key) ?? stored(key);
 
 /** @param {string} key */
 export function forget(key) {
@@ -39,9 +54,10 @@ export function forget(key) {
 /** @param {string} key @param {Entry} entry @param {Schema | undefined} schema */
 export function keep(key, entry, schema) {
   memory.set(key, entry);
-  // Credentials cannot be found in a text that is being typed, so the storage keeps the last version of the form.
-  if (!schema || typeof entry.value === 'string') return;
-  const [base, value] = [entry.base, entry.value].map((x) => withoutCredentials(schema, x));
+  if (!schema) return;
+  const base = withoutCredentials(schema, entry.base);
+  // Credentials cannot be found in YAML that is being typed, so the storage keeps the last version of the form.
+  const value = typeof entry.value === 'string' ? (stored(key)?.value ?? base) : withoutCredentials(schema, entry.value, entry.base);
   const incomplete = entry.incomplete || !same(merge(base, value, entry.base), entry.value);
   try {
     sessionStorage.setItem(key, JSON.stringify({ base, value, incomplete }));

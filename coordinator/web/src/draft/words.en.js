@@ -3,7 +3,7 @@ export default {
   draft_unsaved: 'Unsaved changes',
   draft_busy: 'Working…',
   draft_restored: 'Your unsaved changes were restored.',
-  draft_incomplete: 'Credentials, and URLs that may contain them, are not kept. Enter them again.',
+  draft_incomplete: 'Credentials are not kept, nor URLs and YAML that may contain them. Enter these again.',
   draft_theirs: 'Somebody else has changed: {theirs}.',
   draft_conflict: 'Not saved. Somebody else has changed: {theirs}. The form now shows that version with your changes on top.',
   draft_change: '{name} (now {value})',

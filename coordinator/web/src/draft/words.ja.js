@@ -3,7 +3,7 @@ export default {
   draft_unsaved: '未保存の変更があります',
   draft_busy: '処理中…',
   draft_restored: '未保存の変更を復元しました。',
-  draft_incomplete: '認証情報と、それを含む可能性のある URL は保持されません。もう一度入力してください。',
+  draft_incomplete: '認証情報と、それを含む可能性のある URL や YAML は保持されません。もう一度入力してください。',
   draft_theirs: '他のユーザーによる変更：{theirs}。',
   draft_conflict: '保存していません。他のユーザーによる変更：{theirs}。フォームには、最新の内容に自分の変更を重ねて表示しています。',
   draft_change: '{name}（現在は {value}）',

@@ -153,7 +153,7 @@ export function ItemEditor({ receivers, reload, list, title, create, fresh, opti
     schema,
     words: list,
     read: () => read(receivers.organization),
-    editable: itemOf,
+    editable: name ? itemOf : undefined,
     store(x, latest) {
       sent.current = latest;
       return save(withItem(latest, x), latest);
