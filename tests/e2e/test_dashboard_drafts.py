@@ -35,10 +35,11 @@ def prepare(c: Coordinator) -> list[Editor]:
     create("/organizations", name="default", defaults={"interval": "5m"})
     shop = create("/monitors", name="shop", type="http", target="http://127.0.0.1:9/", request={"auth": {"user": "ann", "password": "invented-old"}})
     window = create("/maintenances", reason="patches", monitors=[shop], **{"from": "2099-01-01T00:00:00Z", "for": "1h"})
-    slo = create("/objectives", name="web", target="99%", monitors=[shop])
+    create("/objectives", name="web", target="99%", monitors=[shop])
     create("/status-pages", name="acme", components=[{"name": "Shop", "monitors": [shop]}])
     c.api.must("PUT", V1 + RECEIVERS, {
         "channels": [{"name": name, "slack": {"secret": "hook"}} for name in ("ops", "dev", "old", "older")],
+        "senders": [{"name": "email", "server": "mail.test", "from": "quorate@example.com"}], "people": [{"name": "mai", "email": "mai@example.com"}],
         "groups": [{"name": "team", "members": ["ops"]}], "routes": [{"name": "all", "to": ["ops"]}],
         "rotas": [{"name": "week", "members": ["ops", "dev"], "from": "2026-01-05"}]})
     return [
@@ -46,8 +47,10 @@ def prepare(c: Coordinator) -> list[Editor]:
         Editor("/settings/channels?list=channels&edit=ops", "Text template", "Help", RECEIVERS, ("channels", 0), "text", "language", "ja"),
         Editor("/settings/routes?list=routes&edit=all", "Name", "every", RECEIVERS, ("routes", 0), "name", "to", ["ops", "dev"]),
         Editor("/settings/on-call?list=rotas&edit=week", "Handover time", "08:30", RECEIVERS, ("rotas", 0), "at", "zone", "Asia/Tokyo"),
-        Editor(f"/settings/maintenance?edit={window}", "Reason", "kernel", f"/maintenances/{window}", (), "reason", "for", "2h"),
-        Editor("/reports/slos?edit=default/web", "Name", "site", f"/objectives/{slo}", (), "name", "period", "7d"),
+        Editor("/settings/contacts?list=people&edit=mai", "Full name", "Mai Ito", RECEIVERS, ("people", 0), "title", "email", "ito@example.com"),
+        Editor("/settings/contacts?list=senders&edit=email", "Sender address", "noc@example.com", RECEIVERS, ("senders", 0), "from", "language", "ja"),
+        Editor(f"/settings/maintenance?edit={window}", "Reason", "kernel", f"/maintenances/{window}", (), "reason", "announce", "Updates"),
+        Editor("/reports/slos?edit=default/web", "Target", "99.5%", "/objectives/default%2Fweb", (), "target", "period", "7d"),
         Editor("/settings/status-pages?edit=acme", "Title", "ACME", "/status-pages/acme", (), "title", "color", "#0b5fff"),
         Editor("/settings/files", "Timeout", "7s", "/organizations/default", ("defaults",), "timeout", "interval", "15m"),
         Editor("/settings/organizations?edit=default", "Display name", "We", "/organizations/default", (), "title", "language", "ja"),
@@ -116,10 +119,10 @@ def start(lab: Lab) -> tuple[Coordinator, Browser, list[Editor]]:
 def test_dashboard_drafts(lab: Lab) -> None:
     """Entries outlast navigation whole, and a new login without credentials. Another person does not get them, and logging out removes them."""
     c, browser, editors = start(lab)
-    monitor = editors[0]
+    monitor, copy = editors[0], next(e.page for e in editors if e.page.startswith("/new"))
     credentials = {monitor.page: "Password", "/settings/channels?list=channels": "Webhook URL", "/settings/secrets?new=1": "Value"}
     typed = [*((e.page, e.label, e.text) for e in editors), *((page, label, CREDENTIAL) for page, label in credentials.items()),
-             ("/settings/files", "YAML", f"password: {CREDENTIAL}"), (editors[9].page, "Target", f"http://127.0.0.1:9/?token={CREDENTIAL}")]
+             ("/settings/files", "YAML", f"password: {CREDENTIAL}"), (copy, "Target", f"http://127.0.0.1:9/?token={CREDENTIAL}")]
     for page, label, text in typed:
         go(browser, page)
         enter(browser, label, text)
@@ -139,7 +142,7 @@ def test_dashboard_drafts(lab: Lab) -> None:
     for e in editors:
         go(browser, e.page)
         wait_value(browser, e.label, e.text)
-        equal("Credentials are not kept" in browser.text("main"), e.page in (*credentials, editors[9].page), f"the notice of {e.page}")
+        equal("Credentials are not kept" in browser.text("main"), e.page in (*credentials, copy), f"the notice of {e.page}")
 
     go(browser, monitor.page)
     wait_outcome(browser, "Credentials are not kept")
@@ -194,6 +197,10 @@ def test_dashboard_conflicts(lab: Lab) -> None:
     remove_row(browser, "main", "first")
     wait_for(lambda: names("routes") == ["mine"], "the removal of the route")
     equal((names("channels"), names("groups")), (["ops", "dev"], []), "the others' changes")
+
+    go(browser, "/settings/channels")
+    remove_row(browser, "main", "dev")
+    browser.wait_text("main table", "Schedule 1 › Members")  # the refusal names the field by its label
 
     go(browser, "/settings/routes?list=routes&edit=mine")
     enter(browser, "Name", "discarded")

@@ -16,12 +16,17 @@ export const labelOf = (name) =>
     .replaceAll('_', ' ')
     .replace(/^./, (c) => c.toUpperCase());
 
-/** The labels along a path such as routes[0].to, with items counted from 1. @param {string} path */
+/** The labels along a path such as routes[0].to[2]. An item that has a noun of its own is counted from 1. @param {string} path */
 export const pathWords = (path) =>
   path
     .split('.')
     .map((step, i, steps) => {
-      const name = steps.slice(0, i + 1).join('.');
-      return [labelOf(name.replace(/\[\d+\]/g, '')), ...(step.match(/(?<=\[)\d+(?=\])/g) ?? []).map((n) => Number(n) + 1)].join(' ');
+      const name = steps
+          .slice(0, i + 1)
+          .join('.')
+          .replace(/\[\d+\]/g, ''),
+        index = /\[(\d+)\]$/.exec(step)?.[1],
+        noun = labelOf(`${name}.item`);
+      return index && noun !== labelOf('item') ? `${noun} ${Number(index) + 1}` : labelOf(name);
     })
     .join(' › ');

@@ -8,7 +8,8 @@ import { labelOf } from '../labels.js';
 /** @import { Draft, Outcome } from './draft.js' */
 
 const CHANGES_MAX = 4;
-const VALUE_MAX = 40;
+/** Shorter than an id, which would mean nothing to the reader. */
+const VALUE_MAX = 32;
 
 /** What others have changed. Long and nested values are only named. @param {Outcome['theirs']} theirs @param {string} words */
 function theirWords(theirs = [], words) {

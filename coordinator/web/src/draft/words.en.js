@@ -14,4 +14,12 @@ export default {
   draft_removed: 'Not saved. Somebody else has removed or renamed this.',
   draft_see_fields: 'Not saved. Correct the marked fields.',
   changed_meanwhile: 'Somebody else changed this at the same time. Try again.',
+  'l_monitors.item': 'Monitor',
+  'l_channels.item': 'Channel',
+  'l_groups.item': 'Group',
+  'l_routes.item': 'Route',
+  'l_rotas.item': 'Schedule',
+  'l_people.item': 'Person',
+  'l_senders.item': 'Sender',
+  l_defaults: 'Defaults',
 };

@@ -14,4 +14,12 @@ export default {
   draft_removed: '保存していません。他のユーザーが削除したか、名前を変更しました。',
   draft_see_fields: '保存していません。エラーのある項目を修正してください。',
   changed_meanwhile: '他のユーザーが同時に変更しました。もう一度お試しください。',
+  'l_monitors.item': 'モニター',
+  'l_channels.item': 'チャネル',
+  'l_groups.item': 'グループ',
+  'l_routes.item': 'ルート',
+  'l_rotas.item': '当番表',
+  'l_people.item': '担当者',
+  'l_senders.item': '送信元',
+  l_defaults: 'デフォルト',
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // YAML, which the coordinator reads and writes, and the result of a dry run.
-import { send } from '../api.js';
+import { inWords, send } from '../api.js';
 import { Labelled } from '../forms/controls.jsx';
 import { t } from '../i18n.js';
 /** @import { Refused } from '../api.js' */
@@ -45,7 +45,7 @@ export const Warnings = ({ warnings }) => (
   <>
     {warnings?.map((w) => (
       <p key={w.path + w.message} class="t-degraded">
-        <bdi>{[w.path, w.message].filter(Boolean).join(': ')}</bdi>
+        <bdi>{inWords([w])}</bdi>
       </p>
     ))}
   </>

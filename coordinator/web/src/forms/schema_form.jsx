@@ -3,10 +3,11 @@
 import { Fragment } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Problem } from '../form.jsx';
-import { has, lang, t } from '../i18n.js';
+import { lang, t } from '../i18n.js';
+import { labelOf, lookUp } from '../labels.js';
 import { ownOrganization, severalOrganizations } from '../organizations.js';
 import { Control, Group, Pairs } from './controls.jsx';
-import { describe, endsOf } from './help.js';
+import { describe } from './help.js';
 import { exists, formOf, hasRedacted, isCredential, isObject, useSchemas, withForm, withValue } from './schemas.js';
 import { CRITERION_HELP, Matches, NEW_SELECTOR, isSelector } from './selector.jsx';
 import { browserZone } from './time_zones.js';
@@ -22,22 +23,6 @@ import { browserZone } from './time_zones.js';
 
 /** @param {string} a @param {string} b */
 const join = (a, b) => (a && b ? `${a}.${b}` : a || b);
-
-/** The most specific text of the catalogue for the field NAME. @param {string} prefix @param {string} name */
-function lookUp(prefix, name) {
-  const key = endsOf(name)
-    .map((end) => prefix + end)
-    .find(has);
-  return key && t(key);
-}
-
-/** The label of a field such as monitor.expect.status. @param {string} name */
-export const labelOf = (name) =>
-  lookUp('l_', name) ??
-  name
-    .replace(/.*\./, '')
-    .replaceAll('_', ' ')
-    .replace(/^./, (c) => c.toUpperCase());
 
 /** @param {string} name @param {Schema} schema */
 function hintOf(name, schema) {

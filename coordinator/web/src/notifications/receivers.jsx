@@ -115,9 +115,6 @@ export const boxes =
     />
   );
 
-/** @param {Receivers} r @param {List[]} lists */
-export const namesIn = (r, ...lists) => lists.flatMap((list) => r[list].map((x) => x.name));
-
 /** VALUE as soon as it has not changed for a moment. @template T @param {T} value */
 export function useSettled(value) {
   const [settled, set] = useState(value);

@@ -4,7 +4,9 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, present, send } from '../api.js';
 import { Copy } from '../copy.jsx';
-import { Form, Problem, useRefusal } from '../form.jsx';
+import { useDraft } from '../draft/draft.js';
+import { EditorFrame } from '../draft/frame.jsx';
+import { Problem } from '../form.jsx';
 import { Labelled } from '../forms/controls.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { lang, moment, t } from '../i18n.js';
@@ -71,21 +73,21 @@ function Calendar({ rota, words, pick }) {
 
 /** @param {{ id: string, organization: string, period: Partial<Shift>, close: () => void, reload: () => Promise<void> }} props */
 function TakeOver({ id, organization, period, close, reload }) {
-  const [value, write] = useState(period),
-    refusal = useRefusal(),
+  const draft = useDraft({
+    key: `rotas/${id}/exceptions`,
+    first: period,
+    schema: 'take_over',
+    store: (takeOver) => send('POST', `/rotas/${id}/exceptions`, takeOver),
+    saved: () => reload().then(close),
+  });
+  const { value, write, refusal } = draft,
     box = useRef(/** @type {HTMLDivElement | null} */ (null));
   useEffect(() => box.current?.focus(), []);
   return (
     <div ref={box} tabIndex={-1} class="take-over">
-      <Form refusal={refusal} submit={() => send('POST', `/rotas/${id}/exceptions`, value).then(reload).then(close, refusal.fail)}>
+      <EditorFrame draft={draft} back={close}>
         <SchemaForm schema="take_over" {...{ value, write, refusal, organization }} omit={['for']} />
-        <button type="submit" class="main">
-          {t('save')}
-        </button>
-        <button type="button" onClick={close}>
-          {t('cancel')}
-        </button>
-      </Form>
+      </EditorFrame>
     </div>
   );
 }

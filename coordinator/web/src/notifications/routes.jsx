@@ -75,7 +75,7 @@ function Recipients({ receivers }) {
     async () => {
       if (!id || !complete) return null;
       return may('editor')
-        ? send('POST', `/monitors/${id}/receivers?${asked.query}`, bodyOf(asked.receivers))
+        ? send('POST', `/monitors/${id}/receivers?${asked.query}`, { ...bodyOf(asked.receivers), revision: undefined })
         : send('GET', `/monitors/${id}/receivers?${asked.query}`);
     },
     [id, asked],
