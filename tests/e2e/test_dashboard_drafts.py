@@ -50,7 +50,7 @@ def prepare(c: Coordinator) -> list[Editor]:
         Editor("/settings/contacts?list=people&edit=mai", "Full name", "Mai Ito", RECEIVERS, ("people", 0), "title", "email", "ito@example.com"),
         Editor("/settings/contacts?list=senders&edit=email", "Sender address", "noc@example.com", RECEIVERS, ("senders", 0), "from", "language", "ja"),
         Editor(f"/settings/maintenance?edit={window}", "Reason", "kernel", f"/maintenances/{window}", (), "reason", "announce", "Updates"),
-        Editor("/reports/slos?edit=default/web", "Target", "99.5%", "/objectives/default%2Fweb", (), "target", "period", "7d"),
+        Editor("/reports/slos?edit=default/web", "Target", "99.5%", "/objectives/default%2Fweb", (), "target", "period", "28d"),
         Editor("/settings/status-pages?edit=acme", "Title", "ACME", "/status-pages/acme", (), "title", "color", "#0b5fff"),
         Editor("/settings/files", "Timeout", "7s", "/organizations/default", ("defaults",), "timeout", "interval", "15m"),
         Editor("/settings/organizations?edit=default", "Display name", "We", "/organizations/default", (), "title", "language", "ja"),

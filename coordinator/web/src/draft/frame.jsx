@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The frame of all editors: a form, and a bar that stays in the window with its buttons and the outcome. draft.js shows how to use it.
+import { useEffect, useRef } from 'preact/hooks';
 import { Form, Problem } from '../form.jsx';
 import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
@@ -42,14 +43,20 @@ function statusWords({ outcome, dirty, busy, words, refusal }) {
  */
 export function EditorFrame({ draft, button = t('save'), submit = () => draft.save(), disabled, back, tools, children }) {
   const { outcome, refusal } = draft,
-    conflict = outcome?.kind === 'conflict';
+    conflict = outcome?.kind === 'conflict',
+    element = useRef(/** @type {HTMLDivElement | null} */ (null));
+  // The bar leaves the window with its form, which may be one of several on the page.
+  useEffect(() => {
+    const box = outcome && outcome.kind !== 'restored' && element.current?.getBoundingClientRect();
+    if (box && (box.top < innerHeight / 4 || box.bottom > innerHeight + 1)) element.current?.scrollIntoView({ block: 'nearest' });
+  }, [outcome]);
   const cancel = () => {
     draft.discard();
     if (typeof back === 'function') back();
   };
   /** @param {string} rest */
   const bar = (rest) => (
-    <div class="outcome">
+    <div class="outcome" ref={element}>
       {conflict && <Problem error={t('draft_conflict', { theirs: theirWords(outcome.theirs, draft.words) })} />}
       <Problem error={rest} />
       {refusal.refused && !rest && <p class="t-down">{t('draft_see_fields')}</p>}
