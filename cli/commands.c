@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The nouns of the command line by topic, and the files that have their commands. The help and the
- * shell completion are generated from these tables, and a test compares quorate(1) with them. */
+ * shell completion are generated from these tables, and so is quorate(1). */
 #include "cli/commands/cli.h"
 #include "cli/commands/enrolment.h"
 

@@ -101,6 +101,22 @@ static void compare(const struct part *part, const char *is, size_t n, const cha
 			(int)strcspn(should + line, "\n"), should + line);
 }
 
+/* A generated part of a man page may contain handwritten notes, which its generator copies. */
+#define NOTES_BEGIN ".\\\" notes on "
+#define NOTES_END   ".\\\" end of notes\n"
+
+static void require_notes(
+	const struct part *part, const char *at, const char *end, const char *made)
+{
+	for (; (at = strstr(at, NOTES_BEGIN)) && at < end; at++) {
+		char *head = mem_strndup(at, strcspn(at, "\n") + 1);
+		if (!strstr(made, head) || strstr(at + 1, head))
+			fail_msg("%s: these notes have no entry or no end, or occur twice: %s",
+				part->page, head);
+		free(head);
+	}
+}
+
 static void generate_parts(const struct part *parts, size_t n)
 {
 	bool write = getenv("PAGES") && strcmp(getenv("PAGES"), "write") == 0;
@@ -116,6 +132,7 @@ static void generate_parts(const struct part *parts, size_t n)
 		buf_init(&made, PART_MAX_BYTES);
 		buf_init(&whole, PART_MAX_BYTES);
 		part->make(&made);
+		require_notes(part, at, end, buf_text(&made));
 		if (write) {
 			say(&whole, "%.*s%s%s", (int)(at - page), page, buf_text(&made), end);
 			write_page(part->page, buf_text(&whole));

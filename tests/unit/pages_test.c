@@ -12,6 +12,7 @@
 
 #include "cli/commands/cli.h"
 #include "cli/discover/conf.h"
+#include "coordinator/conf.h"
 #include "proto/base/buf.h"
 #include "proto/schema/schema_internal.h"
 #include "proto/base/dump.h"
@@ -160,17 +161,18 @@ static void man_text(struct buf *page, const char *text, bool minus)
 static void man_sentence(struct buf *page, const char *head, const char *text)
 {
 	size_t n = strlen(text);
-	say(page, "%s", head);
+	say(page, "%s", !*head && strspn(text, ".'") ? "\\&" : head);
 	man_text(page, text, false);
-	say(page, "%s\n", n && text[n - 1] == '.' ? "" : ".");
+	say(page, "%s\n", n && strchr(".:", text[n - 1]) ? "" : ".");
 }
 
-/* The help of an option, as a sentence; "http, redirect: …" begins with types, which keep their letters. */
+/* The help of an option, as a sentence. A leading value, as in "http: …" or "en or ja", keeps its case. */
 static void man_help(struct buf *page, const char *help)
 {
 	char *text = mem_strdup(help);
 	size_t n = strcspn(text, " ");
-	if (n && text[n - 1] != ':' && text[n - 1] != ',')
+	if (n && !strchr(":,", text[n - 1]) && strncmp(text + n, " (", 2) != 0 &&
+		strncmp(text + n, " or ", 4) != 0)
 		text[0] = (char)toupper((unsigned char)text[0]);
 	man_sentence(page, "", text);
 	free(text);
@@ -340,7 +342,24 @@ static void man_check_options(struct buf *page)
 	monitor_options_free(options);
 }
 
-/* ---- quorate(1), which is written with the other set of macros */
+/* ---- quorate(1) and quorate-coordinator(8), which are written with the mdoc macros */
+
+#define CLI_PAGE         "docs/man/quorate.1"
+#define COORDINATOR_PAGE "docs/man/quorate-coordinator.8"
+
+/*
+ * Copies the handwritten notes on the entry PREFIX NAME from the page's present text OLD, after
+ * the line LEAD. generate_parts() fails if any notes are left over.
+ */
+static void mdoc_notes(
+	struct buf *page, const char *old, const char *lead, const char *prefix, const char *name)
+{
+	char *head = mem_printf(NOTES_BEGIN "%s%s\n", prefix, name);
+	const char *begin = strstr(old, head), *end = begin ? strstr(begin, NOTES_END) : NULL;
+	if (end)
+		say(page, "%s%.*s" NOTES_END, lead, (int)(end - begin), begin);
+	free(head);
+}
 
 static void mdoc_option(struct buf *page, const struct cli_option *o)
 {
@@ -365,24 +384,126 @@ static void mdoc_monitor_add(struct buf *page)
 		mdoc_option(page, o);
 }
 
-/* The keys of a file, those of the items of a list behind it. */
+static void mdoc_global_options(struct buf *page)
+{
+	char *old = read_page(CLI_PAGE);
+	for (const struct cli_option *o = global_options; o->name; o++) {
+		mdoc_option(page, o);
+		mdoc_notes(page, old, "", "--", o->name);
+	}
+	free(old);
+}
+
+/* Each line is a paragraph, except that indented lines are examples. */
+static void mdoc_details(struct buf *page, const char *text)
+{
+	bool in_example = false;
+	for (size_t n; text && *text; text += n + (text[n] == '\n')) {
+		n = strcspn(text, "\n");
+		char *line = mem_strndup(text, n);
+		if (*line == ' ') {
+			say(page, "%s", in_example ? "" : ".Bd -literal\n");
+			man_text(page, line, true);
+			in_example = text[n] && text[n + 1] == ' ';
+			say(page, "\n%s", in_example ? "" : ".Ed\n");
+		} else if (*line) {
+			say(page, ".Pp\n");
+			man_sentence(page, "", line);
+		}
+		free(line);
+	}
+}
+
+static void mdoc_command(struct buf *page, const char *old, const struct command *c)
+{
+	char *name = mem_printf("%s%s%s", c->noun, c->verb ? " " : "", c->verb ? c->verb : "");
+	say(page, ".It Cm %s%s%s%s\n", name, c->operands ? " Ar " : "",
+		c->operands ? c->operands : "", c->options ? " Op Ar options" : "");
+	man_sentence(page, "", c->summary);
+	mdoc_details(page, c->details);
+	mdoc_notes(page, old, c->details ? ".Pp\n" : "", "", name);
+	if (c->options && !c->print_options) { /* the options of monitors have their own section */
+		say(page, ".Bl -tag -width Ds\n");
+		for (const struct cli_option *o = c->options; o->name; o++)
+			mdoc_option(page, o);
+		say(page, ".El\n");
+	}
+	free(name);
+}
+
+static void mdoc_commands(struct buf *page)
+{
+	char *old = read_page(CLI_PAGE);
+	for (const struct noun *noun = cli_nouns; noun->name; noun++) {
+		if (noun->topic)
+			say(page, ".Ss %s\n.Bl -tag -width Ds\n", noun->topic);
+		for (const struct command *c = cli_commands(); c->noun; c++)
+			if (strcmp(c->noun, noun->name) == 0)
+				mdoc_command(page, old, c);
+		if (!noun[1].name || noun[1].topic)
+			say(page, ".El\n");
+	}
+	free(old);
+}
+
+static void mdoc_key(struct buf *page, const struct field *f, const char *prefix)
+{
+	char *accepts = accepted(f), *fallback = f->fallback ? without_quotes(f->fallback) : NULL;
+	say(page, ".It Cm %s%s\n", prefix, f->name);
+	man_sentence(page, "", f->doc);
+	if (f->type != FIELD_STRING && f->type != FIELD_CUSTOM && f->type != FIELD_OBJECT)
+		man_sentence(page, "Accepted: ", accepts);
+	if (fallback)
+		man_sentence(page, "Default: ", fallback);
+	else if (f->flags & FIELD_REQUIRED)
+		say(page, "Required.\n");
+	free(accepts);
+	free(fallback);
+}
+
 static void mdoc_keys(struct buf *page, const struct schema *schema)
 {
-	for (size_t i = 0; i < schema->n_fields; i++) {
-		const struct field *f = &schema->fields[i];
-		char *accepts = accepted(f),
-		     *fallback = f->fallback ? without_quotes(f->fallback) : NULL;
-		say(page, ".It Cm %s\n", f->name);
-		man_sentence(page, "", f->doc);
-		if (f->type != FIELD_STRING && f->type != FIELD_CUSTOM)
-			man_sentence(page, "Accepted: ", accepts);
-		if (fallback)
-			man_sentence(page, "Default: ", fallback);
-		else if (f->flags & FIELD_REQUIRED)
-			say(page, "Required.\n");
-		free(accepts);
-		free(fallback);
+	for (size_t i = 0; i < schema->n_fields; i++)
+		mdoc_key(page, &schema->fields[i], "");
+}
+
+/* A form is a type of channel. Its notes are named like "email: tls". */
+static void mdoc_form(struct buf *page, const char *old, const struct schema *form)
+{
+	char *prefix = mem_printf("%s: ", form->name);
+	say(page, ".Ss Channel type %s\n.Bl -tag -width Ds\n", form->name);
+	for (size_t i = 0; i < form->n_fields; i++) {
+		mdoc_key(page, &form->fields[i], "");
+		mdoc_notes(page, old, "", prefix, form->fields[i].name);
 	}
+	say(page, ".El\n");
+	free(prefix);
+}
+
+static void mdoc_nested_keys(
+	struct buf *page, const char *old, const struct schema *schema, const char *prefix)
+{
+	for (const struct field *f = schema->fields; f < schema->fields + schema->n_fields; f++) {
+		char *inner =
+			mem_printf("%s%s%s.", prefix, f->name, f->type == FIELD_LIST ? "[]" : "");
+		mdoc_key(page, f, prefix);
+		mdoc_notes(page, old, "", prefix, f->name);
+		if (f->sub)
+			mdoc_nested_keys(page, old, f->sub, inner);
+		free(inner);
+	}
+}
+
+static void mdoc_coordinator_keys(struct buf *page)
+{
+	const struct schema *channel = field_find(&coordinator_conf_schema, "channels")->sub;
+	char *old = read_page(COORDINATOR_PAGE);
+	say(page, ".Bl -tag -width Ds\n");
+	mdoc_nested_keys(page, old, &coordinator_conf_schema, "");
+	say(page, ".El\n");
+	for (size_t i = 0; channel->form(i); i++)
+		mdoc_form(page, old, channel->form(i));
+	free(old);
 }
 
 static void mdoc_discovery(struct buf *page)
@@ -397,26 +518,25 @@ static void mdoc_sources(struct buf *page)
 
 /* ---- the parts */
 
+// clang-format off
+#define MARKDOWN(page, name, make) {page, "<!-- made from the code: " name " -->\n", "<!-- end -->\n", make}
+#define MAN(page, name, make) {page, ".\\\" made from the code: " name "\n", ".\\\" end\n", make}
+// clang-format on
+
 static const struct part parts[] = {
-	{"docs/protocol.md", "<!-- made from the code: result -->\n", "<!-- end -->\n",
-		markdown_result},
-	{"docs/protocol.md", "<!-- made from the code: monitor -->\n", "<!-- end -->\n",
-		markdown_monitor},
-	{"docs/protocol.md", "<!-- made from the code: reasons -->\n", "<!-- end -->\n",
-		markdown_reasons},
-	{"docs/man/quorate-monitors.5", ".\\\" made from the code: kinds\n", ".\\\" end\n",
-		man_kinds},
-	{"docs/man/quorate-monitors.5", ".\\\" made from the code: options\n", ".\\\" end\n",
-		man_monitor},
-	{"docs/man/quorate-monitors.5", ".\\\" made from the code: reasons\n", ".\\\" end\n",
-		man_reasons},
-	{"docs/man/quorate-probe.8", ".\\\" made from the code: options of the check\n",
-		".\\\" end\n", man_check_options},
-	{"docs/man/quorate.1", ".\\\" made from the code: options of monitor add\n", ".\\\" end\n",
-		mdoc_monitor_add},
-	{"docs/man/quorate.1", ".\\\" made from the code: discover.yml\n", ".\\\" end\n",
-		mdoc_discovery},
-	{"docs/man/quorate.1", ".\\\" made from the code: sources\n", ".\\\" end\n", mdoc_sources},
+	MARKDOWN("docs/protocol.md", "result", markdown_result),
+	MARKDOWN("docs/protocol.md", "monitor", markdown_monitor),
+	MARKDOWN("docs/protocol.md", "reasons", markdown_reasons),
+	MAN("docs/man/quorate-monitors.5", "kinds", man_kinds),
+	MAN("docs/man/quorate-monitors.5", "options", man_monitor),
+	MAN("docs/man/quorate-monitors.5", "reasons", man_reasons),
+	MAN("docs/man/quorate-probe.8", "options of the check", man_check_options),
+	MAN(CLI_PAGE, "global options", mdoc_global_options),
+	MAN(CLI_PAGE, "commands", mdoc_commands),
+	MAN(CLI_PAGE, "options of monitor add", mdoc_monitor_add),
+	MAN(CLI_PAGE, "discover.yml", mdoc_discovery),
+	MAN(CLI_PAGE, "sources", mdoc_sources),
+	MAN(COORDINATOR_PAGE, "keys", mdoc_coordinator_keys),
 };
 
 static void the_pages_say_what_the_code_says(void **state UNUSED)
