@@ -49,8 +49,7 @@ static int check_listen(const void *value, const char **why)
 
 	if (!listen || strncmp(listen, "127.", 4) == 0 || strncmp(listen, "[::1]:", 6) == 0)
 		return 0;
-	*why = "a loopback address and a port, for example 127.0.0.1:7443 (without TLS; "
-	       "networks come in by the door)";
+	*why = "a loopback address and a port, for example 127.0.0.1:7443 (without TLS; remote clients use the door)";
 	return -1;
 }
 
@@ -61,8 +60,8 @@ static int check_store(const void *value, const char **why)
 	if (!store || strcmp(store, "memory:") == 0 || strncmp(store, "sqlite:/", 8) == 0 ||
 		url_after(store, POSTGRESQL))
 		return 0;
-	*why = "sqlite: and an absolute folder, for example sqlite:/var/lib/quorate-coordinator; "
-	       "postgresql:// and the rest of an address; or memory: (forgets everything)";
+	*why = "sqlite: and an absolute directory, for example sqlite:/var/lib/quorate-coordinator; postgresql:// "
+	       "and the rest of a connection URI; or memory: (not persistent)";
 	return -1;
 }
 
@@ -488,8 +487,7 @@ static void check_channel(const struct list *channels, size_t i, struct problems
 	for (size_t k = 0; k < c->formerly.n; k++)
 		if (find_channel(channel, channels->n, c->formerly.item[k]) < channels->n)
 			problems_add(problems, where,
-				"'%s' is the name of a channel; accepted: names that no channel "
-				"has any more",
+				"'%s' is the name of a channel; accepted: names that are no longer in use",
 				c->formerly.item[k]);
 }
 
@@ -508,7 +506,7 @@ static void check_conf(const void *object, const char *path, struct problems *pr
 			"with store: postgresql://… and door.listen");
 	if (!conf->door_certificate != !conf->door_key)
 		problems_add(problems, conf->door_key ? "door.certificate" : "door.key",
-			"missing; certificate and key go together");
+			"missing; certificate and key must both be set");
 	if (conf->door_tls_min != DOOR_TLS_13 && !conf->door_certificate &&
 		!conf->door_acme.directory)
 		problems_add(problems, "door.tls_min",

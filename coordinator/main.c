@@ -89,18 +89,16 @@ struct program {
 static void usage(FILE *out)
 {
 	fputs("Usage: quorate-coordinator [-c FILE] [--check-config] [--new-admin-key]\n"
-	      "       quorate-coordinator backup|restore|check|import …   (--help says more)\n"
+	      "       quorate-coordinator backup|restore|check|import …   (see their --help)\n"
 	      "\n"
 	      "  -c, --config FILE   configuration (default: " DEFAULT_CONFIG
-	      "; all of it has defaults)\n"
-	      "      --check-config  read the configuration, say what is wrong with it, and end\n"
-	      "      --new-admin-key make another admin key and write it to admin.key in the state "
-	      "folder\n"
-	      "      --version       print the version\n"
-	      "  -h, --help          print this\n"
+	      "; every key has a default)\n"
+	      "      --check-config  validate the configuration and exit\n"
+	      "      --new-admin-key create another admin key, and write it to admin.key in state_dir\n"
+	      "      --version       print the version and exit\n"
+	      "  -h, --help          print this help and exit\n"
 	      "\n"
-	      "SIGTERM ends it, SIGHUP reads the configuration again. See "
-	      "quorate-coordinator(8).\n",
+	      "SIGTERM stops it, and SIGHUP reloads the configuration. See quorate-coordinator(8).\n",
 		out);
 }
 
@@ -242,7 +240,8 @@ static void reload(struct program *p)
 	struct coordinator_conf *old = &p->c.conf, conf;
 
 	if (load_conf(&p->options, &conf) == -1) {
-		log_error("config.refused file=%s msg=\"the configuration in force stays\"",
+		log_error(
+			"config.refused file=%s msg=\"the previous configuration stays in effect\"",
 			log_quote(p->options.config));
 		return;
 	}
@@ -350,7 +349,8 @@ static void read_again(struct program *p)
 	struct coordinator_conf conf;
 
 	if (load_conf(&p->options, &conf) == -1) {
-		log_error("config.refused file=%s msg=\"the configuration in force stays\"",
+		log_error(
+			"config.refused file=%s msg=\"the previous configuration stays in effect\"",
 			log_quote(p->options.config));
 		return;
 	}
@@ -553,7 +553,7 @@ int main(int argc, char **argv)
 	if (load_conf(&p.options, &p.c.conf) == -1)
 		return 1;
 	if (p.options.check_config) {
-		printf("%s: the configuration is fine\n", p.options.config);
+		printf("%s: the configuration is valid\n", p.options.config);
 		coordinator_conf_clear(&p.c.conf);
 		return 0;
 	}

@@ -54,7 +54,7 @@ static void add_monitors(char text[SERVICE_STATUS_SIZE], const struct coordinato
 		sign = ",";
 	}
 	if (counts.held)
-		add(text, "; listening before it speaks");
+		add(text, "; collecting votes after the start");
 }
 
 void status_line(const struct coordinator *c, char text[SERVICE_STATUS_SIZE])
@@ -67,7 +67,7 @@ void status_line(const struct coordinator *c, char text[SERVICE_STATUS_SIZE])
 	if (open)
 		add(text, "; %zu alert%s open", open, plural((int64_t)open));
 	if (c->tells_from_memory)
-		add(text, "; outages are told from memory");
+		add(text, "; outages are notified from memory");
 	for (int part = 0; part < STORE_PART_COUNT; part++)
 		if (c->store_problem[part])
 			add(text, "; store: %s: %s", store_part_names[part],

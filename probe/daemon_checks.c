@@ -75,7 +75,7 @@ static void judge_clocks(struct daemon *d, struct result *r, int64_t now_ms)
 				"the probe's clock jumped during the check");
 		else
 			discard_vote(r, REASON_INTERNAL_OVERLOAD,
-				"the probe stood still during the check");
+				"the probe was frozen during the check");
 	} else if ((offset_ms > CLOCK_OFF_MS || offset_ms < -CLOCK_OFF_MS) && judged_by_dates(r)) {
 		discard_vote(
 			r, REASON_INTERNAL_CLOCK, "the probe's clock is off by more than a minute");
@@ -92,9 +92,9 @@ bool daemon_believed_cb(void *arg, const struct result *r)
 void daemon_judged_cb(void *arg, struct result *r, int64_t ended_at_ms, int failed)
 {
 	static const char *const details[] = {
-		"the probe's self-test fails: too few of its IPv4 anchors answer",
-		"the probe's self-test fails: too few of its IPv6 anchors answer",
-		"the probe's self-test fails: its resolver finds no name"};
+		"the probe's self-test fails: too few of its IPv4 anchors respond",
+		"the probe's self-test fails: too few of its IPv6 anchors respond",
+		"the probe's self-test fails: its resolver resolves no name"};
 	struct daemon *d = arg;
 	if (failed >= 0)
 		discard_vote(r, REASON_INTERNAL_SELF_TEST, details[failed]);

@@ -176,7 +176,7 @@ bool daemon_pins_cb(void *arg, const struct strings *pins)
 	bool kept = (d->enrolment ? enrolment_repin(d->enrolment, &d->conf, pins, why)
 				  : join_state_repin(&d->conf, pins, why)) == 0;
 	if (!kept)
-		log_warning("probe.pins note=\"the coordinator's next key is not kept\" error=%s",
+		log_warning("probe.pins note=\"the coordinator's next key is not stored\" error=%s",
 			log_quote(why));
 	else if (strcmp(before, known->item[0]) != 0)
 		log_info("probe.pins note=\"the coordinator has its next key\"");

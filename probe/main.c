@@ -186,8 +186,7 @@ static int parse(int argc, char **argv, struct options *o)
 		optind++;
 	}
 	if (optind < argc && o->join) {
-		fputs("quorate-probe: join: the join string is a secret: not an argument, but "
-		      "standard input or --file FILE\n",
+		fputs("quorate-probe: join: the join string is a secret: pass it on standard input or with --file FILE, not as an argument\n",
 			stderr);
 		return EXIT_USAGE;
 	}

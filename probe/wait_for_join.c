@@ -139,8 +139,7 @@ static void status_cb(void *arg, char text[SERVICE_STATUS_SIZE])
 {
 	(void)arg;
 	snprintf(text, SERVICE_STATUS_SIZE,
-		"waiting to join: 'quorate-probe join' takes the line that 'quorate probe add' "
-		"prints");
+		"waiting to join: 'quorate-probe join' reads the line that 'quorate probe add' prints");
 }
 
 int wait_for_join_run(const char *path, const char *join_file, struct probe_conf *conf)
@@ -151,12 +150,12 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 		.conf = conf,
 		.loop = loop_new()};
 	if (join_file)
-		log_info("probe.waiting file=%s msg=\"the line that 'quorate probe add' prints "
-			 "belongs into this file\"",
+		log_info(
+			"probe.waiting file=%s msg=\"the line that 'quorate probe add' prints belongs in this file\"",
 			log_quote(join_file));
 	else
-		log_info("probe.waiting token=%s msg=\"'quorate-probe join' takes the line that "
-			 "'quorate probe add' prints\"",
+		log_info(
+			"probe.waiting token=%s msg=\"'quorate-probe join' reads the line that 'quorate probe add' prints\"",
 			log_quote(conf->token_file));
 	watch_signal_start(&w.on_term, w.loop, SIGTERM, stop_cb, &w);
 	watch_signal_start(&w.on_int, w.loop, SIGINT, stop_cb, &w);

@@ -142,13 +142,13 @@ static const struct field capabilities_fields[] = {
 	 .max = INTERVAL_MAX_MS, .fallback = "10000",
 	 .doc = "The smallest interval at which the probe repeats a check."},
 	{.name = "per_second", .type = FIELD_INT, .offset = OF(per_second), .min = 0, .max = 1000000,
-	 .doc = "Checks that it starts per second in all, at most."},
+	 .doc = "Checks that it starts per second in total, at most."},
 	{.name = "per_destination", .type = FIELD_INT, .offset = OF(per_destination), .min = 0, .max = 1000000,
 	 .doc = "Checks that it starts per second towards one host, at most."},
 	{.name = "body_max_bytes", .type = FIELD_INT, .offset = OF(body_max_bytes), .min = 0,
 	 .max = INT64_C(1) << 40, .doc = "Bytes of a response that it reads at most."},
 	{.name = "browser_checks_per_minute", .type = FIELD_INT, .offset = OF(browser_checks_per_minute), .min = 0, .max = 10000,
-	 .doc = "Scheduled checks in a browser that it manages per minute; 0: it has no browser."},
+	 .doc = "Scheduled checks in a browser that it can run per minute; 0: it has no browser."},
 };
 #undef OF
 // clang-format on

@@ -61,7 +61,7 @@ static const struct field hello_fields[] = {
 	{.name = "token", .type = FIELD_STRING, .offset = offsetof(struct hello, token),
 	 .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 16, .max = 256, .doc = "The probe's secret. Never logged by either side."},
 	{.name = "boot", .type = FIELD_ID, .offset = offsetof(struct hello, boot), .flags = FIELD_REQUIRED,
-	 .doc = "Made anew at each start of the probe: (probe, boot, sequence) names a result for ever."},
+	 .doc = "Generated at each start of the probe: (probe, boot, sequence) identifies a result permanently."},
 	{.name = "software", .type = FIELD_STRING, .offset = offsetof(struct hello, software), .max = 128,
 	 .doc = "Program and version, for people."},
 	{.name = "capabilities", .type = FIELD_OBJECT, .offset = offsetof(struct hello, capabilities),
@@ -76,7 +76,7 @@ static const struct field welcome_fields[] = {
 	{.name = "probe_id", .type = FIELD_ID, .offset = offsetof(struct welcome, probe_id), .flags = FIELD_REQUIRED,
 	 .doc = "Id of the probe at the coordinator."},
 	{.name = "heartbeat_ms", .type = FIELD_INT, .offset = offsetof(struct welcome, heartbeat_ms), .min = 1000,
-	 .max = 60000, .fallback = "10000", .doc = "A report at least this often, empty if there is nothing to say."},
+	 .max = 60000, .fallback = "10000", .doc = "The maximum time between two reports; an empty one is sent if there are no results."},
 	{.name = "now_wall_ms", .type = FIELD_INT, .offset = offsetof(struct welcome, now_wall_ms), .min = 0, .max = BIG,
 	 .doc = "The coordinator's wall clock, milliseconds since 1970."},
 	PINS_FIELD(welcome),
@@ -91,7 +91,7 @@ static const struct field refused_fields[] = {
 	{.name = "code", .type = FIELD_STRING, .offset = offsetof(struct refused, code), .flags = FIELD_REQUIRED,
 	 .min = 1, .max = 64, .doc = "For programs: unauthorized, version, twins, busy; others may come."},
 	{.name = "detail", .type = FIELD_STRING, .offset = offsetof(struct refused, detail), .max = 512,
-	 .doc = "A sentence for the probe's operator."},
+	 .doc = "A message for the probe's operator."},
 };
 
 const struct schema refused_schema = {
@@ -128,7 +128,7 @@ static const struct field report_fields[] = {
 	 .max = RESULTS_PER_REPORT_MAX, .doc = "Failures first, then the newest first. Empty: a heartbeat."},
 	{.name = "suspicions", .type = FIELD_LIST, .offset = offsetof(struct report, suspicions), .sub = &suspicion_schema,
 	 .max = SUSPICIONS_PER_REPORT_MAX,
-	 .doc = "Scheduled checks that have waited for much longer than their targets usually take, and still do; told once each, without delay."},
+	 .doc = "Scheduled checks that have waited for much longer than their targets usually take, and still do; reported once each, without delay."},
 	{.name = "traces", .type = FIELD_LIST, .offset = offsetof(struct report, traces), .sub = &trace_schema, .max = TRACES_MAX,
 	 .doc = "Paths that the coordinator has asked for."},
 	{.name = "pictures", .type = FIELD_LIST, .offset = offsetof(struct report, pictures), .sub = &picture_schema, .max = 1,
@@ -136,7 +136,7 @@ static const struct field report_fields[] = {
 	{.name = "address", .type = FIELD_STRING, .offset = offsetof(struct report, address), .max = 300,
 	 .doc = "HOST:PORT through which the probe is connected to the door."},
 	{.name = "pins_kept", .type = FIELD_BOOL, .offset = offsetof(struct report, pins_kept),
-	 .doc = "The pins told last are on the probe's disk, or it needs none: a dial to the next key will succeed."},
+	 .doc = "The latest pins are on the probe's disk, or it needs none: a dial to the next key will succeed."},
 	{.name = "self_test", .type = FIELD_ENUM, .offset = offsetof(struct report, self_test), .names = self_test_names,
 	 .fallback = "\"not_judged\"", .doc = "Whether the probe's own network works, by its anchors."},
 };
@@ -148,7 +148,7 @@ static const struct field receipt_fields[] = {
 	{.name = "status", .type = FIELD_ENUM, .offset = offsetof(struct receipt, status), .flags = FIELD_REQUIRED,
 	 .names = receipt_status_names, .doc = "What became of the report, see below."},
 	{.name = "detail", .type = FIELD_STRING, .offset = offsetof(struct receipt, detail), .max = 512,
-	 .doc = "A sentence for the probe's log."},
+	 .doc = "A message for the probe's log."},
 	{.name = "now_wall_ms", .type = FIELD_INT, .offset = offsetof(struct receipt, now_wall_ms), .min = 0, .max = BIG,
 	 .doc = "The coordinator's wall clock."},
 };
@@ -236,13 +236,13 @@ static const struct schema burst_schema = {
 #define ASSIGN_MAX 2000 /* a reply reaches its size limit long before */
 static const struct field orders_fields[] = {
 	{.name = "revision", .type = FIELD_INT, .offset = offsetof(struct orders, revision), .min = 0, .max = BIG,
-	 .fallback = "0", .doc = "Of the last change in this reply: the next poll says it."},
+	 .fallback = "0", .doc = "Of the last change in this reply: the next poll repeats it."},
 	{.name = "reset", .type = FIELD_BOOL, .offset = offsetof(struct orders, reset),
 	 .doc = "First part of a snapshot: what the probe had before is unconfirmed."},
 	{.name = "complete", .type = FIELD_BOOL, .offset = offsetof(struct orders, complete),
 	 .doc = "Last part of a snapshot: what was not confirmed since reset is dropped."},
 	{.name = "stale_session", .type = FIELD_BOOL, .offset = offsetof(struct orders, stale_session),
-	 .doc = "The session is over; nothing else in this reply counts."},
+	 .doc = "The session has ended; nothing else in this reply counts."},
 	{.name = "assign", .type = FIELD_LIST, .offset = offsetof(struct orders, assign), .sub = &assignment_schema,
 	 .max = ASSIGN_MAX, .doc = "Assignments, new or changed or confirmed."},
 	{.name = "drop", .type = FIELD_STRINGS, .offset = offsetof(struct orders, drop), .max = 5000,

@@ -83,8 +83,7 @@ int cidr_parse(const char *text, struct cidr *out, const char **why)
 		return -1;
 	}
 	if (!host_bits_zero(out)) {
-		*why = "a network's own address, without bits behind the prefix (10.0.0.0/8, not "
-		       "10.0.0.1/8)";
+		*why = "a network's own address, without host bits (10.0.0.0/8, not 10.0.0.1/8)";
 		return -1;
 	}
 	return 0;

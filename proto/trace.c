@@ -9,9 +9,9 @@
 // clang-format off
 #define OF(member) offsetof(struct trace_order, member)
 static const struct field order_fields[] = {
-	{.name = "id", .type = FIELD_ID, .offset = OF(id), .flags = FIELD_REQUIRED, .doc = "Of the request; the answer carries it back."},
+	{.name = "id", .type = FIELD_ID, .offset = OF(id), .flags = FIELD_REQUIRED, .doc = "Of the request; the response carries it back."},
 	{.name = "host", .type = FIELD_STRING, .offset = OF(host), .flags = FIELD_REQUIRED, .min = 1, .max = HOST_NAME_MAX_BYTES,
-	 .doc = "A name or an address, which the probe's own file has to allow."},
+	 .doc = "A name or an address, which the probe's configuration has to allow."},
 	{.name = "family", .type = FIELD_ENUM, .offset = OF(family), .names = address_family_names, .fallback = "\"auto\"",
 	 .doc = "Address family to use."},
 };
@@ -22,7 +22,7 @@ const struct schema trace_order_schema = {.name = "trace request", .fields = ord
 #define OF(member) offsetof(struct trace_hop, member)
 static const struct field hop_fields[] = {
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .min = 1, .max = ADDRESS_MAX,
-	 .doc = "Of the router that answered, or of the host; absent: nobody did."},
+	 .doc = "Of the router that responded, or of the host; absent: none did."},
 	{.name = "rtt_us", .type = FIELD_INT, .offset = OF(rtt_us), .min = 0, .max = RTT_MAX_US, .doc = "Its round trip."},
 };
 #undef OF
@@ -33,9 +33,9 @@ static const struct schema hop_schema = {.name = "hop of a trace", .fields = hop
 static const struct field trace_fields[] = {
 	{.name = "id", .type = FIELD_ID, .offset = OF(id), .flags = FIELD_REQUIRED, .doc = "Of the request."},
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .min = 1, .max = ADDRESS_MAX, .doc = "Where the path leads."},
-	{.name = "reached", .type = FIELD_BOOL, .offset = OF(reached), .doc = "The host itself answered: it is the last hop."},
+	{.name = "reached", .type = FIELD_BOOL, .offset = OF(reached), .doc = "The host itself responded: it is the last hop."},
 	{.name = "hops", .type = FIELD_LIST, .offset = OF(hops), .sub = &hop_schema, .max = TRACE_HOPS_MAX,
-	 .doc = "The nearest first, up to the last one that answered."},
+	 .doc = "The nearest first, up to the last one that responded."},
 	{.name = "error", .type = FIELD_STRING, .offset = OF(error), .max = TRACE_ERROR_BYTES,
 	 .doc = "Why there is no path, or why it ends early."},
 };

@@ -180,8 +180,7 @@ static void say_why_not(struct client *c, CURLcode code)
 			c->socket);
 	else if (code == CURLE_COULDNT_CONNECT && c->socket && access(c->socket, F_OK) == -1)
 		client_say(c,
-			"there is no socket %s: is quorate-coordinator running here? (--url or "
-			"QUORATE_URL says where it is)",
+			"the socket %s does not exist: is quorate-coordinator running here? (--url or QUORATE_URL sets its address)",
 			c->socket);
 	else if (code == CURLE_COULDNT_CONNECT && c->socket && access(c->socket, W_OK) == -1)
 		client_say(c,
@@ -189,15 +188,14 @@ static void say_why_not(struct client *c, CURLcode code)
 			c->socket);
 	else if (code == CURLE_COULDNT_CONNECT && os_errno == ECONNREFUSED)
 		client_say(c,
-			"nothing answers at %s: is quorate-coordinator running? (--url or "
-			"QUORATE_URL says where it is)",
+			"nothing is listening at %s: is quorate-coordinator running? (--url or QUORATE_URL sets its address)",
 			c->url);
 	else if (code == CURLE_OPERATION_TIMEDOUT)
-		client_say(c, "no answer from %s in time: %s", c->url, curl_says);
+		client_say(c, "timeout waiting for a response from %s: %s", c->url, curl_says);
 	else if (code == CURLE_WRITE_ERROR)
-		client_say(c, "the answer of %s is larger than this program accepts", c->url);
+		client_say(c, "the response of %s is larger than this program accepts", c->url);
 	else
-		client_say(c, "cannot talk to %s: %s", c->url, curl_says);
+		client_say(c, "cannot communicate with %s: %s", c->url, curl_says);
 }
 
 static int take_answer(struct client *c, long status, const struct buf *body, json_t **answer)
@@ -212,7 +210,7 @@ static int take_answer(struct client *c, long status, const struct buf *body, js
 		return (int)status;
 	if (!say_denied(c))
 		client_say(c,
-			"%s answered with status %ld and no JSON: is that a quorate coordinator?",
+			"%s responded with status %ld and no JSON: is that a quorate coordinator?",
 			c->url, status);
 	return -1;
 }
@@ -251,7 +249,7 @@ static int perform(
 		ensure(text != NULL);
 		if (strlen(text) > API_BODY_MAX_BYTES) {
 			client_say(c,
-				"this is %zu bytes, and the coordinator takes %d at once: split it",
+				"the request has %zu bytes, and the coordinator accepts at most %d: split it",
 				strlen(text), API_BODY_MAX_BYTES);
 			goto out;
 		}
@@ -318,9 +316,8 @@ static void say_unauthorized(const struct client *c)
 		client_say(c, "the coordinator does not know the key from %s", c->key_from);
 	else if (!say_denied(c))
 		client_say(c,
-			"a key is needed: 'quorate login' keeps one; or set QUORATE_API_KEY, or "
-			"name a file with --key-file or QUORATE_API_KEY_FILE; the first admin key "
-			"is in admin.key in the coordinator's state folder (%s)",
+			"an API key is required: save one with 'quorate login', set QUORATE_API_KEY, or name a file with "
+			"--key-file or QUORATE_API_KEY_FILE; the first admin key is in admin.key in the coordinator's state directory (%s)",
 			CLIENT_KEY_FILE);
 }
 
@@ -339,7 +336,7 @@ void client_print_problem(struct client *c, int status, const json_t *answer)
 	if (detail)
 		text_print(c->err, detail);
 	else
-		fprintf(c->err, "the coordinator answered with status %d", status);
+		fprintf(c->err, "the coordinator responded with status %d", status);
 	fputc('\n', c->err);
 	one = json_array_get(errors, 0); /* often the detail has it all */
 	if (json_array_size(errors) == 1 && detail &&
@@ -476,11 +473,11 @@ static enum stream_end end_stream(struct stream *s, CURLcode code)
 		return STREAM_REFUSED;
 	}
 	if (code == CURLE_ABORTED_BY_CALLBACK)
-		snprintf(c->problem, sizeof(c->problem), "nothing was heard for %d s",
+		snprintf(c->problem, sizeof(c->problem), "no data was received for %d s",
 			STREAM_SILENCE_MS / 1000);
 	else if (code == CURLE_OK && status != 200)
-		snprintf(c->problem, sizeof(c->problem), "the coordinator answered with status %ld",
-			status);
+		snprintf(c->problem, sizeof(c->problem),
+			"the coordinator responded with status %ld", status);
 	else if (code == CURLE_OK || code == CURLE_PARTIAL_FILE || code == CURLE_RECV_ERROR ||
 		 code == CURLE_GOT_NOTHING)
 		snprintf(c->problem, sizeof(c->problem), "it closed the connection");

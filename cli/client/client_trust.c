@@ -24,8 +24,7 @@ static int check_pins(const struct client *c, const char *pins, const char *from
 		;
 	if (one)
 		client_say(c,
-			"%s: '%s' is no pin; accepted: sha256// and 44 characters, as "
-			"'quorate door show' prints it",
+			"%s: '%s' is not a pin; accepted: sha256// and 44 characters, as 'quorate door show' prints it",
 			from, one);
 	free(copy);
 	return one ? -1 : 0;
@@ -44,7 +43,7 @@ int client_take_trust(struct client *c, const struct client_options *options)
 	const char *ca = options->ca ? options->ca : variable("QUORATE_CA");
 
 	if ((options->pin || options->ca) && !client_has_tls(c)) {
-		client_say(c, "%s proves who answers at https://, but %s has no TLS",
+		client_say(c, "%s applies only to https://, and %s does not use TLS",
 			options->pin ? "--pin" : "--ca", c->url);
 		return -1;
 	}
@@ -121,8 +120,7 @@ bool client_say_distrust(struct client *c, CURLcode code, const char *curl_says)
 {
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
 		client_say(c,
-			"the key of %s is not the pinned one: it was changed ('quorate door "
-			"rotate'), or somebody else answers",
+			"the key of %s is not the pinned one: it was changed ('quorate door rotate'), or another server responds",
 			c->url);
 	else if (code == CURLE_PEER_FAILED_VERIFICATION)
 		client_say(c, "the certificate of %s is not trusted: %s", c->url, curl_says);

@@ -94,21 +94,19 @@ int client_take_url(struct client *c, const struct client_options *options)
 		if (c->socket[0] == '/')
 			return 0;
 		client_say(c,
-			"'%s' is no address: accepted is unix: and an absolute path, for example "
-			"unix:/run/quorate-coordinator/api.sock",
+			"'%s' is not an address; accepted: unix: and an absolute path, for example unix:/run/quorate-coordinator/api.sock",
 			c->url);
 		return -1;
 	}
 	c->base = mem_strndup(c->url, length_without_slashes(c->url));
 	if (strchr(c->url, '@')) {
-		client_say(c, "an address with a user or password in it is refused; keys go into "
-			      "QUORATE_API_KEY or a file");
+		client_say(c,
+			"an address must not contain a user or password; put the key in QUORATE_API_KEY or a file");
 		return -1;
 	}
 	if (!url_is_http(c->url)) {
 		client_say(c,
-			"'%s' is no address: accepted are http://, https:// and unix:, for example "
-			"%s",
+			"'%s' is not an address; accepted: http://, https:// and unix:, for example %s",
 			c->url, default_url);
 		return -1;
 	}
@@ -153,10 +151,7 @@ static int read_key_file(struct client *c, const char *path, bool must_exist)
 		return must_exist ? -1 : 0;
 	}
 	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && (st.st_mode & 0004)) {
-		client_say(c,
-			"the key file %s can be read by everybody on this machine; chmod 600 it "
-			"first",
-			path);
+		client_say(c, "the key file %s is readable by all users; chmod 600 it first", path);
 		goto out;
 	}
 	n = file_read_secret(fd, text, sizeof(text) - 1);
@@ -203,15 +198,13 @@ static int check_key(struct client *c)
 {
 	for (const char *k = c->key; k && *k; k++) {
 		if (*k < 0x21 || *k > 0x7e) {
-			client_say(c, "the key from %s has a character in it that no key has",
-				c->key_from);
+			client_say(c, "the key from %s contains an invalid character", c->key_from);
 			return -1;
 		}
 	}
 	if (c->key && !c->local && !client_has_tls(c)) {
 		client_say(c,
-			"a key is not sent over the network in the clear; use https:// or a tunnel "
-			"instead of %s",
+			"a key is not sent over the network unencrypted; use https:// or a tunnel instead of %s",
 			c->url);
 		return -1;
 	}

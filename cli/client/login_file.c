@@ -45,7 +45,7 @@ char *login_path(void)
 
 static void say(FILE *err, const char *path, const char *what)
 {
-	text_printf(err, "quorate: %s: %s\n", path ? path : "there is no home folder", what);
+	text_printf(err, "quorate: %s: %s\n", path ? path : "there is no home directory", what);
 }
 
 /* ---- reading */
@@ -60,7 +60,7 @@ static enum login_found decode(struct login *out, const char *text, const char *
 	if (!failed)
 		return LOGIN_FOUND;
 	login_clear(out);
-	say(err, path, "damaged; 'quorate login' writes it anew, and 'quorate logout' removes it");
+	say(err, path, "damaged; 'quorate login' rewrites it, and 'quorate logout' removes it");
 	return LOGIN_DAMAGED;
 }
 
@@ -74,8 +74,7 @@ static enum login_found read_open(struct login *out, int fd, const char *path, F
 	if (n == -1 || fstat(fd, &st) == -1) {
 		say(err, path, strerror(errno));
 	} else if (st.st_mode & (S_IRWXG | S_IRWXO)) {
-		say(err, path,
-			"others on this machine have access to the key in it; chmod 600 it first");
+		say(err, path, "other users can access the key in it; chmod 600 it first");
 	} else {
 		text[n] = '\0';
 		found = decode(out, text, path, err);

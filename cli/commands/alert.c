@@ -198,7 +198,7 @@ void cli_print_routing(struct cli *cli, const json_t *alert)
 
 	if (json_is_true(value_at(alert, "reaches_nobody")))
 		evidence_line(
-			cli, "routing", "it reaches nobody: no route leads to a channel for it");
+			cli, "routing", "nobody is notified: no route leads to a channel for it");
 	if (json_is_true(value_at(alert, "follows_outages")))
 		evidence_line(cli, "routing",
 			"no escalation: its outages are acknowledged, muted or in maintenance");

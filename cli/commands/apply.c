@@ -181,7 +181,7 @@ static int print_refusal(struct cli *cli, struct client *client, struct files *f
 			files, value_text(error, "path", ""), value_text(error, "message", "?"));
 	files_print_complaints(files, cli->err);
 	if (!partial)
-		cli_note(cli, "quorate: the coordinator refused this; nothing was changed");
+		cli_note(cli, "quorate: the coordinator rejected the change; nothing was changed");
 	return CLI_FAILED;
 }
 
@@ -197,7 +197,7 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 		return -1;
 	}
 	if (!source && (max || args_has(args, "prune"))) {
-		(void)cli_usage(cli, "apply --prune: of which source? --source NAME");
+		(void)cli_usage(cli, "apply: --prune requires --source NAME");
 		return -1;
 	}
 	if (max && !args_has(args, "prune"))
@@ -316,7 +316,7 @@ static int command_apply(struct cli *cli, const struct args *args)
 
 	if (!args_has(args, "file") && args->n_operands == 0)
 		return cli_usage(cli,
-			"apply: which file? quorate apply -f FILE; '-f -' reads standard input");
+			"apply: a file is required: quorate apply -f FILE; '-f -' reads standard input");
 	files = files_new();
 	read_files(files, args);
 	if (files_complaints(files) > 0) {

@@ -105,8 +105,8 @@ static int command_template_preview(struct cli *cli, const struct args *args)
 	int status = CLI_FAILED;
 	char *path;
 	if (!case_id) {
-		text_printf(cli->err, "--case is missing: the alert to show, for example K7F-2QX; "
-				      "'quorate alert list' has some\n");
+		text_printf(cli->err,
+			"--case is missing: the alert to show, for example K7F-2QX; 'quorate alert list' lists them\n");
 		return CLI_USAGE;
 	}
 	client = cli_client(cli);

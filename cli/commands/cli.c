@@ -157,8 +157,8 @@ int cli_print_secret(struct cli *cli, const char *secret, const char *save)
 	file = fd == -1 ? NULL : fdopen(fd, "w");
 	if (!file) {
 		cli_fail(cli,
-			"cannot make %s: %s; here is the secret, which is told only this once:",
-			save, strerror(errno));
+			"cannot create %s: %s; here is the secret, which is shown only once:", save,
+			strerror(errno));
 		fprintf(cli->out, "%s\n", secret);
 		return CLI_FAILED;
 	}

@@ -73,13 +73,12 @@ static int command_coordinator_drain(struct cli *cli, const struct args *args UN
 	const char *successor = value_text(answer, "successor", "?");
 	if (!await(cli, successor)) {
 		cli_fail(cli,
-			"%s was given the work, and does not say yet that it works; see 'quorate "
-			"coordinator list'",
+			"%s was asked to take over, and has not reported that it is active yet; see 'quorate coordinator list'",
 			successor);
 	} else {
 		if (cli->json)
 			cli_print_json(cli, answer);
-		cli_note(cli, "%s works now. The other one stands by.", successor);
+		cli_note(cli, "%s is now active. The other coordinator is the standby.", successor);
 		status = CLI_OK;
 	}
 	json_decref(answer);

@@ -58,7 +58,7 @@ static int command_deadletter_list(struct cli *cli, const struct args *args)
 	if (cli->json)
 		cli_print_json(cli, list);
 	else if (json_array_size(value_at(list, "items")) == 0)
-		cli_note(cli, "No message was given up.");
+		cli_note(cli, "There are no undeliverable messages.");
 	else
 		print_letters(cli, value_at(list, "items"));
 	json_decref(list);

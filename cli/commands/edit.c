@@ -132,7 +132,7 @@ static void merge(
 			merge(theirs, was, mine, inner, p);
 		else
 			problems_add(p, inner,
-				"somebody else has changed this field meanwhile; undo your change, or start a new edit");
+				"another user has changed this field in the meantime; undo your change, or start a new edit");
 		free(inner);
 	}
 	json_decref(names);

@@ -87,8 +87,8 @@ static void print_hushed(struct cli *cli, const json_t *cases)
 	size_t i;
 
 	json_array_foreach (cases, i, one) {
-		char *words = mem_printf("%s was closed by hand, and its cause lasts: no other "
-					 "opens until it has ended or gets worse",
+		char *words = mem_printf(
+			"%s was closed manually, and its cause persists: no new alert opens until the cause ends or gets worse",
 			json_string_value(one) ? json_string_value(one) : "?");
 		evidence_line(cli, i == 0 ? "quiet" : "", words);
 		free(words);
@@ -197,7 +197,7 @@ static void print_alert_page(struct cli *cli, const json_t *x)
 	alert_picture_print(cli, value_at(x, "alert"));
 	print_story(cli, value_at(x, "story"));
 	print_seat_words(cli, "When it opened", value_at(x, "opening"));
-	print_seat_words(cli, "When it changed last", value_at(x, "latest"));
+	print_seat_words(cli, "When it last changed", value_at(x, "latest"));
 	print_seat_words(cli, "When it closed", value_at(x, "closing"));
 	evidence_print_paths(cli, value_at(x, "alert.paths"));
 }

@@ -108,7 +108,7 @@ static void note_omissions(struct cli *cli, const json_t *omissions)
 	const json_t *one;
 	size_t i;
 
-	cli_note(cli, "quorate: the file does not carry these to another coordinator:");
+	cli_note(cli, "quorate: the file does not include the following:");
 	json_array_foreach (omissions, i, one) {
 		const json_t *names = value_at(one, "names");
 		char *words = json_array_size(names) > 0 ? value_words(names) : NULL;
@@ -201,9 +201,8 @@ const struct command export_commands[] = {
 	{"export", NULL, .options = export_options, .run = command_export,
 		.summary = "Write monitors, or all objects, as a file that 'quorate apply' reads",
 		.details =
-			"Applied again, the file changes nothing. Credentials that are written "
-			"inline in monitors are [redacted]: this coordinator keeps them, another "
-			"one needs them as secrets. With --all, standard error lists what the file "
-			"cannot carry to another coordinator."},
+			"Applied again, the file changes nothing. Credentials that are written inline in monitors are "
+			"[redacted]: this coordinator keeps them, another one needs them as secrets. With --all, standard "
+			"error lists what the file cannot include."},
 	{0},
 };

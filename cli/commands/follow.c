@@ -155,7 +155,8 @@ static void connected_cb(void *arg)
 	if (f->lost)
 		cli_note(f->cli, "quorate: connected again; nothing was missed");
 	else if (!f->connected)
-		cli_note(f->cli, "quorate: following %s; Ctrl-C ends", client_url(f->cli->client));
+		cli_note(f->cli, "quorate: following %s; press Ctrl-C to stop",
+			client_url(f->cli->client));
 	f->connected = true;
 	f->lost = false;
 	f->wait_ms = 0;
@@ -189,8 +190,8 @@ static int follow(struct follow *f, struct client *client, struct sse *sse)
 			return cli_fail(f->cli, "cannot follow %s: %s", client_url(client),
 				client_problem(client));
 		if (!f->lost)
-			cli_note(f->cli, "quorate: lost %s (%s); trying again", client_url(client),
-				client_problem(client));
+			cli_note(f->cli, "quorate: lost the connection to %s (%s); reconnecting",
+				client_url(client), client_problem(client));
 		f->lost = true;
 		wait_before_retry(f, sse);
 	}

@@ -66,8 +66,7 @@ static int write_monitors(struct cli *cli, const struct import *im, const char *
 
 	if (!path && import_parts(im) > 1)
 		return cli_usage(cli,
-			"import: %zu files are needed, since 'quorate apply' takes 4 MiB at once: "
-			"-o FILE",
+			"import: %zu files are needed, since 'quorate apply' accepts at most 4 MiB: -o FILE",
 			import_parts(im));
 	if (!path)
 		print_monitors(cli, im, 0);
@@ -97,7 +96,7 @@ static int write_secrets(struct cli *cli, const struct import *im, const char *p
 	FILE *out = fd == -1 ? NULL : fdopen(fd, "w");
 
 	if (!out)
-		return cli_fail(cli, "cannot make %s: %s; accepted: the name of a new file", path,
+		return cli_fail(cli, "cannot create %s: %s; accepted: the name of a new file", path,
 			strerror(errno));
 	import_print_secrets(im, out);
 	return close_file(cli, out, path);
@@ -124,7 +123,7 @@ static int refuse_format(struct cli *cli, const char *format)
 {
 	char hint[HINT_SIZE];
 
-	cli_usage(cli, "import: '%s' is no format%s; accepted:", format,
+	cli_usage(cli, "import: '%s' is not a known format%s; accepted:", format,
 		nearest_hint(import_nearest_format(format), hint));
 	import_print_formats(cli->err);
 	return CLI_USAGE;
@@ -156,8 +155,7 @@ static int command_import(struct cli *cli, const struct args *args)
 		return cli_usage(cli, "import: --org: accepted: %s", why);
 	if (options.zone && !is_zone(options.zone))
 		return cli_usage(cli,
-			"import: --zone: '%s' is no time zone of this system; accepted: an IANA "
-			"name such as Asia/Tokyo",
+			"import: --zone: '%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo",
 			options.zone);
 	im = import_new(format, &options);
 	if (!im)

@@ -68,15 +68,13 @@ static int command_key_add(struct cli *cli, const struct args *args)
 	cli_print_warnings(cli, NULL, answer);
 	secret = value_text(answer, "secret", value_text(answer, "key", NULL));
 	if (!secret) {
-		status = cli_fail(cli, "the coordinator's answer has no key in it");
+		status = cli_fail(cli, "the coordinator's response has no key");
 	} else if (cli->json && !save) {
 		status = cli_print_json(cli, answer);
 	} else {
 		status = cli_print_secret(cli, secret, save);
 		if (status == CLI_OK)
-			cli_note(cli,
-				"This is the only time that the key can be seen%s%s. Its role is "
-				"%s.",
+			cli_note(cli, "The key is shown only once%s%s. Its role is %s.",
 				save ? "; it is in " : "", save ? save : "",
 				value_text(answer, "role", "viewer"));
 	}
@@ -137,12 +135,12 @@ static char *find_id(struct cli *cli, struct client *client, const char *name)
 	if (near)
 		cli_fail(cli, "there is no key '%s'; did you mean '%s'?", name, near);
 	else if (matches == 0)
-		cli_fail(cli, "there is no key '%s'; 'quorate key list' shows what there is", name);
+		cli_fail(cli, "there is no key '%s'; 'quorate key list' lists the keys", name);
 	json_decref(list); /* the list owns the names */
 	if (matches < 2)
 		return found;
 	free(found);
-	cli_fail(cli, "%d keys are named '%s'; say which by its id ('quorate key list')", matches,
+	cli_fail(cli, "%d keys are named '%s'; select one by its ID ('quorate key list')", matches,
 		name);
 	return NULL;
 }

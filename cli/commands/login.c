@@ -67,8 +67,8 @@ static int read_key(struct cli *cli, char key[KEY_ROOM])
 	if (n == -1)
 		return cli_usage(cli, "login: the key on standard input is %s", why);
 	if (n == 0)
-		return cli_usage(cli, "login: there is no key on standard input; 'quorate key add "
-				      "NAME' makes one");
+		return cli_usage(cli,
+			"login: there is no key on standard input; 'quorate key add NAME' creates one");
 	return CLI_OK;
 }
 
@@ -81,8 +81,7 @@ static int command_login(struct cli *cli, const struct args *args)
 
 	if (args->n_operands > 1)
 		return cli_usage(cli,
-			"login: the key does not belong on the command line, where others can "
-			"read it, but on standard input: quorate login URL <FILE");
+			"login: other users can read command lines, so pass the key on standard input: quorate login URL <FILE");
 	if (options.url && strcmp(options.url, args->operand[0]) != 0)
 		cli_no_effect(cli, "--url has no effect: login uses its argument");
 	options.url = args->operand[0];
@@ -107,9 +106,10 @@ static int command_logout(struct cli *cli, const struct args *args UNUSED)
 
 	if (found == LOGIN_DAMAGED)
 		return CLI_FAILED;
-	cli_note(cli, found == LOGIN_ABSENT ? "You were not logged in."
-					    : "Logged out. The key itself is still valid: 'quorate "
-					      "key remove' ends it.");
+	cli_note(cli,
+		found == LOGIN_ABSENT
+			? "You were not logged in."
+			: "Logged out. The key itself is still valid: 'quorate key remove' revokes it.");
 	return CLI_OK;
 }
 

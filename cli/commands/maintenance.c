@@ -237,7 +237,7 @@ static void tell_made(struct cli *cli, const json_t *mt)
 		cli_note(cli, "No monitor is covered yet.");
 	else
 		cli_note(cli,
-			"It covers %lld %s: checked as ever, but no alert opens before it ends.",
+			"It covers %lld %s: checks continue, but no alert opens before it ends.",
 			(long long)covers, covers == 1 ? "monitor" : "monitors");
 	free(scope);
 	free(window);
@@ -266,17 +266,17 @@ static int make(struct cli *cli, const struct args *args)
 static int command_maintenance_add(struct cli *cli, const struct args *args)
 {
 	if (!args_has(args, "from") && !args_has(args, "every"))
-		return cli_usage(cli, "maintenance add: when is it? accepted: --from TIME, or "
-				      "--every DAYS --at TIME; what begins now is "
-				      "'quorate maintenance start'");
+		return cli_usage(cli,
+			"maintenance add: the time is missing; accepted: --from TIME, or --every DAYS --at TIME; to start "
+			"now, use 'quorate maintenance start'");
 	return make(cli, args);
 }
 
 static int command_maintenance_start(struct cli *cli, const struct args *args)
 {
 	if (!args_has(args, "for") && !args_has(args, "to"))
-		return cli_usage(cli, "maintenance start: how long? accepted: --for DURATION, for "
-				      "example 2h, or --to TIME");
+		return cli_usage(cli,
+			"maintenance start: the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME");
 	return make(cli, args);
 }
 
@@ -318,8 +318,7 @@ static int command_maintenance_end(struct cli *cli, const struct args *args)
 	} else if (!failed) {
 		char *scope = cli_coverage_words(answer), *window = window_words(answer);
 		cli_note(cli,
-			"Maintenance of %s is ended: it is looked at now, and what is wrong "
-			"is told.%s%s",
+			"Maintenance of %s has ended: it is checked now, and remaining failures raise alerts.%s%s",
 			scope, strcmp(window, "over") == 0 ? "" : " Its next window: ",
 			strcmp(window, "over") == 0 ? "" : window);
 		free(scope);

@@ -303,7 +303,7 @@ static int print_moved(struct cli *cli, const json_t *monitor)
 		value_text(monitor, "organization", "?"));
 	if (text_same(value_text(monitor, "type", NULL), "heartbeat"))
 		cli_note(cli,
-			"Its job has to report to the URL that 'quorate monitor heartbeat' shows now.");
+			"Its job must report to the URL that 'quorate monitor heartbeat' shows now.");
 	return CLI_OK;
 }
 

@@ -49,8 +49,7 @@ static void tell_address(struct cli *cli, struct client *client, const json_t *m
 
 	if (client_call(client, "GET", path, NULL, &job) == 0) {
 		cli_note(cli,
-			"Its job has to report to the address that follows, which is a secret; "
-			"'quorate monitor heartbeat %s --script' prints a script for that.",
+			"Its job must report to the following secret URL; 'quorate monitor heartbeat %s --script' prints a script for that.",
 			value_text(monitor, "id", ""));
 		text_printf(cli->out, "%s\n", value_text(job, "address", ""));
 	}

@@ -222,8 +222,7 @@ int monitor_each(struct cli *cli, const struct args *args, const char *done, mon
 		return cli_usage(cli, "a name and a filter are both given; accepted: one of them");
 	if (args->n_operands == 0 && !given)
 		return cli_usage(cli,
-			"which monitor? its name; or a filter, such as --service SHOP or --label "
-			"NAME=VALUE");
+			"a monitor is required: its name, or a filter such as --service SHOP or --label NAME=VALUE");
 	return given ? change_chosen(cli, args, done, fn)
 		     : fn(cli, args, args->operand[0], args->operand[0]);
 }

@@ -327,7 +327,7 @@ void monitor_flags_print_problem(
 	if (generated || check_kind_find(path) != -1)
 		cli_usage(cli, "--%s: %s", generated ? generated : path, message);
 	else if (strcmp(path, "type") == 0 || strcmp(path, "target") == 0)
-		cli_usage(cli, "what should be checked? accepted: one of " OPTIONS_OF_TYPES);
+		cli_usage(cli, "the target is missing; accepted: one of " OPTIONS_OF_TYPES);
 	else
 		cli_usage(cli, "%s%s%s", path, *path ? ": " : "", message);
 }

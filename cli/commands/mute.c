@@ -24,7 +24,7 @@ static int command_mute_add(struct cli *cli, const struct args *args)
 {
 	if (!args_has(args, "for") && !args_has(args, "to"))
 		return cli_usage(cli,
-			"mute add: how long? accepted: --for DURATION, for example 2h, or --to TIME");
+			"mute add: the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME");
 
 	json_t *body = cli_coverage(cli, args), *response = NULL;
 	struct client *client = body ? cli_client(cli) : NULL;

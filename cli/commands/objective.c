@@ -97,7 +97,8 @@ static void print_objective(struct cli *cli, const json_t *o)
 	style_print(cli->out, cli->color, STYLE_BOLD, value_text(o, "name", "?"));
 	text_printf(cli->out, ": %s\n", words);
 	text_printf(cli->out, "%s\n",
-		value_text(standing, "sentence", "It is being counted; ask again."));
+		value_text(standing, "sentence",
+			"The figures are being computed; try again shortly."));
 	if (value_text(standing, "alert", NULL))
 		text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
 			value_text(standing, "alert", "?"), value_text(standing, "alert", "?"));

@@ -26,12 +26,11 @@ static void warn_of_loopback(struct cli *cli, const char *line)
 		near = join_address_is_loopback(join.addresses.item[i]);
 	if (near)
 		cli_note(cli,
-			"\nWarning: this line leads to %s, so it works on the coordinator's own "
-			"machine only.\nFor other machines, write into coordinator.yml where "
-			"probes reach this one:\n"
+			"\n"
+			"Warning: this join string points to %s, so it works only on the coordinator's machine.\n"
+			"For other machines, set the coordinator's public address in coordinator.yml:\n"
 			"  door: {addresses: [HOST:PORT]}\n"
-			"then 'systemctl reload quorate-coordinator', and 'quorate probe token' "
-			"for another line.",
+			"then run 'systemctl reload quorate-coordinator', and 'quorate probe token' for a new join string.",
 			join.addresses.item[0]);
 	join_string_clear(&join);
 }
@@ -52,8 +51,8 @@ static int print_join(struct cli *cli, const json_t *answer, const char *name, c
 			name, save, save);
 	else
 		cli_note(cli,
-			"\nThis lets one program join as probe %s, once and for a time. On the "
-			"probe's machine\n"
+			"\n"
+			"This join string lets one host join as probe %s. It works once, and expires. On the probe's machine\n"
 			"'quorate-probe join' reads it from standard input.",
 			name);
 	warn_of_loopback(cli, value_text(answer, "join", ""));
@@ -68,7 +67,7 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 	int status;
 
 	if (!token)
-		return cli_fail(cli, "the coordinator's answer has no token in it");
+		return cli_fail(cli, "the coordinator's response has no token");
 	if (args_has(cli->args, "valid") && !value_text(answer, "join", NULL))
 		cli_no_effect(cli,
 			"--valid has no effect: this coordinator issues tokens, which do not expire");
@@ -84,8 +83,8 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 			save);
 	else
 		cli_note(cli,
-			"\nThis is the token of probe %s, told only this once. On the probe's "
-			"machine, put it into a\n"
+			"\n"
+			"This is the token of probe %s, shown only once. On the probe's machine, put it into a\n"
 			"file that only the probe can read (mode 0600).",
 			name);
 	cli_note(cli,
@@ -121,8 +120,8 @@ static int command_probe_add(struct cli *cli, const struct args *args)
 	char *path;
 
 	if (!region)
-		return cli_usage(cli, "probe add: --region is missing: the place that the probe "
-				      "stands in ('quorate region list')");
+		return cli_usage(cli,
+			"probe add: --region is missing: the location of the probe ('quorate region list')");
 	client = cli_client(cli);
 	body = json_pack("{s:s, s:s, s:s*, s:s*}", "name", name, "region", region, "provider",
 		args_value(args, "provider"), "organization", args_value(args, "org"));
@@ -200,7 +199,7 @@ const struct command probe_commands[] = {
 		.run = command_probe_token,
 		.summary = "Issue a new join string; the old token and its session are revoked"},
 	{"probe", "revoke", "PROBE", 1, 1, .call = "POST /probes/%s/revoke",
-		.done = "Probe %s is shut out: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
+		.done = "Probe %s is revoked: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
 		.summary = "Revoke a probe's token and discard its votes; it stays registered",
 		.details = "'quorate probe token PROBE' prints a new join string."},
 	{"probe", "drain", "PROBE", 1, 1, .call = "POST /probes/%s/drain",

@@ -18,7 +18,7 @@ static void print_kept_results(struct cli *cli, const json_t *probe)
 	const char *error = value_text(probe, "spool_error", NULL);
 	char line[512];
 
-	snprintf(line, sizeof(line), "%lld wait on the probe, %lld lost there%s%.300s",
+	snprintf(line, sizeof(line), "%lld buffered on the probe, %lld dropped%s%.300s",
 		(long long)value_int(probe, "spooled", 0),
 		(long long)value_int(probe, "dropped", 0),
 		error ? "; its disk cannot keep them: " : "", error ? error : "");
@@ -33,7 +33,7 @@ static void print_limits(struct cli *cli, const json_t *probe)
 	if (held_ms == 0 && value_int(probe, "refused_messages", 0) == 0)
 		snprintf(line, sizeof(line), "kept");
 	else
-		snprintf(line, sizeof(line), "%s for %s in all; %lld messages refused",
+		snprintf(line, sizeof(line), "%s for %s in total; %lld messages rejected",
 			json_is_true(value_at(probe, "held_back")) ? "held back now, and"
 								   : "held back",
 			text_duration(text, held_ms),
@@ -47,9 +47,9 @@ static void print_self_test(struct cli *cli, const json_t *probe)
 	const char *words =
 		strcmp(state, "failed") == 0 ? "failed: its anchors or name servers do not "
 					       "respond; run 'quorate-probe doctor' on it"
-		: strcmp(state, "ok") == 0   ? "ok"
-					     : "not judged: fewer than three anchors of an address "
-					       "family in its probe.yml, or none could be asked yet";
+		: strcmp(state, "ok") == 0
+			? "ok"
+			: "not run: fewer than three anchors of an address family in its probe.yml, or none could be checked yet";
 
 	evidence_line(cli, "self-test", words);
 }
@@ -111,7 +111,7 @@ static void print_announced(struct cli *cli, const json_t *x)
 	print_list(cli, "allow", value_at(x, "allow"), "public addresses only");
 	print_list(cli, "organizations", value_at(x, "organizations"), "all");
 	print_line(cli, "min_interval", text_duration(text, value_int(x, "min_interval_ms", 0)));
-	print_number(cli, "per_second", x, "per_second", "checks in all");
+	print_number(cli, "per_second", x, "per_second", "checks in total");
 	print_number(cli, "per_destination", x, "per_destination", "checks per second");
 	print_number(cli, "body_max", x, "body_max_bytes", "bytes");
 }
@@ -134,11 +134,10 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	print_limits(cli, probe);
 	print_self_test(cli, probe);
 	if (!json_is_object(announced)) {
-		fputs("\nIt has not announced anything of itself yet.\n", cli->out);
+		fputs("\nIt has not reported its capabilities yet.\n", cli->out);
 		return;
 	}
-	text_printf(cli->out,
-		"\nIts machine and its probe.yml, as it announced %s; nothing here changes it:\n\n",
+	text_printf(cli->out, "\nIts machine and its probe.yml, as reported %s (read-only):\n\n",
 		text_ago(text, value_text(probe, "announced_at", NULL)));
 	print_announced(cli, announced);
 }

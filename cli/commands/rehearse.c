@@ -61,7 +61,7 @@ static void check_members(const json_t *policy, struct problems *problems)
 		json_object_foreach (value, member, inner)
 			if (strcmp(member, "failures") != 0)
 				problems_add(problems, "expect",
-					"'%s' was judged by the probes, then; accepted: failures",
+					"'%s' was evaluated by the probes at the time; accepted: failures",
 					member);
 	}
 }
@@ -96,7 +96,7 @@ static bool decode_policy(struct rehearsal *re, const json_t *monitor, struct mo
 	json_t *whole;
 
 	if (policy && !json_is_object(policy))
-		problems_add(&problems, "", "is no object; accepted: quorum, alert, expect");
+		problems_add(&problems, "", "is not an object; accepted: quorum, alert, expect");
 	else if (policy)
 		check_members(policy, &problems);
 	whole = merged(monitor, problems.total > 0 ? NULL : policy);
@@ -196,11 +196,10 @@ static void note_history(
 	struct rehearsal *re, const struct rehearsal_history *h, const struct monitor *m, int seats)
 {
 	if (h->n == 0)
-		cli_note(re->cli, "%s: no results of this time are stored.", re->name);
+		cli_note(re->cli, "%s: no results are stored for this period.", re->name);
 	else if (seats < m->quorum.seats)
 		cli_note(re->cli,
-			"%s: its results came from %d %s; the policy asks for %lld seats, %d are "
-			"played.",
+			"%s: its results came from %d %s; the policy requires %lld seats, and %d are replayed.",
 			re->name, h->domains, h->domains == 1 ? "place" : "places",
 			(long long)m->quorum.seats, seats);
 	if (m->quorum.second_opinion == SECOND_OPINION_ON && !monitor_second_opinion_obstacle(m))
@@ -212,7 +211,7 @@ static void note_history(
 		cli_note(
 			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
 	if (h->late > 0)
-		cli_note(re->cli, "%s: %lld results came too late to vote, and do not vote here.",
+		cli_note(re->cli, "%s: %lld results arrived too late to vote, and are ignored.",
 			re->name, (long long)h->late);
 }
 
@@ -336,7 +335,7 @@ static void print_rehearsal(struct rehearsal *re)
 	json_array_foreach (re->alerts, i, one)
 		add_row(t, one);
 	table_print(t, re->cli->out, re->cli->color, 0);
-	cli_note(re->cli, "%d %s under this policy; %d really.", re->raised,
+	cli_note(re->cli, "%d %s under this policy; %d actually opened.", re->raised,
 		re->raised == 1 ? "alert" : "alerts", re->really);
 }
 

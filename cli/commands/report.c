@@ -159,8 +159,7 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 		else
 			text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
 		cli_note(cli,
-			"Reports leave out this time of %s. 'quorate report include ID' takes it "
-			"back.",
+			"Reports exclude this period of %s. 'quorate report include ID' undoes that.",
 			words);
 		cli_note_covered(cli, answer);
 		free(words);
@@ -227,7 +226,7 @@ const struct command report_commands[] = {
 	{"report", "excluded", .call = "GET /exclusions", .columns = exclusion_columns,
 		.add_row = add_exclusion, .summary = "List the periods excluded from reports"},
 	{"report", "include", "ID", 1, 1, .call = "DELETE /exclusions/%s",
-		.done = "The time counts in reports again.",
+		.done = "The period counts in reports again.",
 		.summary = "Include an excluded period in reports again"},
 	{0},
 };

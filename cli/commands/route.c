@@ -228,8 +228,7 @@ static int cancel(
 	if (client_call(client, "DELETE", path, NULL, &answer) == 0) {
 		status = cli->json ? cli_print_json(cli, answer) : CLI_OK;
 		if (!cli->json)
-			cli_note(cli,
-				"The take-over by %s is cancelled. On call now: %s, until %s.",
+			cli_note(cli, "The override by %s is cancelled. On call now: %s, until %s.",
 				value_text(take_over, "who", "?"),
 				value_text(answer, "on_call.who", "?"),
 				text_local(until, value_text(answer, "on_call.to", "")));
@@ -255,10 +254,10 @@ static int command_rota_cancel(struct cli *cli, const struct args *args)
 		status = cancel(cli, client, path, json_array_get(found, 0));
 	} else if (json_array_size(found) == 0) {
 		cli_fail(cli,
-			"rota '%s' has no running or future take-over '%s'; an exception from a file is removed in that file",
+			"rota '%s' has no current or future override '%s'; an override from a file must be removed in that file",
 			args->operand[0], which);
 	} else {
-		cli_fail(cli, "'%s' has several take-overs; name one by its id:", which);
+		cli_fail(cli, "'%s' has several overrides; select one by its ID:", which);
 		print_take_overs(cli, found);
 	}
 out:
@@ -280,8 +279,8 @@ static int command_rota_feed(struct cli *cli, const struct args *args)
 			cli_print_json(cli, answer);
 		} else {
 			fprintf(cli->out, "%s\n", value_text(answer, "url", ""));
-			cli_note(cli, "Whoever has this address can read the calendar. Its last "
-				      "address does not work any more.");
+			cli_note(cli,
+				"Anyone with this URL can read the calendar. The previous URL no longer works.");
 		}
 	}
 	json_decref(answer);

@@ -175,8 +175,7 @@ static void start_what_may_run(struct runner *r)
 			start(r, job);
 		if (hindrance != HINDRANCE_LIMIT)
 			continue;
-		say(r, job,
-			"the program has run too often for this; it is not run again for a while");
+		say(r, job, "the program has reached its rate limit, and is paused");
 		job_free(r, job);
 	}
 }
@@ -192,10 +191,10 @@ static void reap(struct runner *r, struct runner_job *job)
 	close(job->ended);
 	job->ended = -1;
 	if (WIFSIGNALED(status))
-		snprintf(
-			what, sizeof(what), "the program was ended by signal %d", WTERMSIG(status));
+		snprintf(what, sizeof(what), "the program was killed by signal %d",
+			WTERMSIG(status));
 	else
-		snprintf(what, sizeof(what), "the program ended with status %d",
+		snprintf(what, sizeof(what), "the program exited with status %d",
 			WEXITSTATUS(status));
 	if (status != 0)
 		say(r, job, what);
@@ -293,7 +292,7 @@ void runner_add(struct runner *r, const char *subject, const char *type, const c
 	pthread_mutex_lock(&r->lock);
 	DL_APPEND(r->jobs, job);
 	if (++r->waiting > WAITING_MAX) {
-		say(r, job, "too many events wait; the program is not run for this one");
+		say(r, job, "too many events are queued; the program is not run for this one");
 		job_free(r, job);
 	}
 	pthread_mutex_unlock(&r->lock);

@@ -40,8 +40,8 @@ static json_t *read_value(struct cli *cli, const char *name)
 						     : "too long",
 			SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 	else if (memchr(text, '\0', (size_t)n) || !(value = json_stringn(text, (size_t)n)))
-		cli_usage(
-			cli, "secret set: the value on standard input is no text; accepted: UTF-8");
+		cli_usage(cli,
+			"secret set: the value on standard input is not text; accepted: UTF-8");
 	explicit_bzero(text, sizeof(text));
 	return value ? json_pack("{s:o}", "value", value) : NULL;
 }
@@ -56,9 +56,7 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 
 	if (args->n_operands > 1)
 		return cli_usage(cli,
-			"secret set: the value does not belong on the command line, "
-			"where others can read it, but on standard input: quorate "
-			"secret set %s <FILE",
+			"secret set: other users can read command lines, so pass the value on standard input: quorate secret set %s <FILE",
 			name);
 	body = read_value(cli, name);
 	if (!body)
@@ -76,7 +74,8 @@ static int command_secret_set(struct cli *cli, const struct args *args)
 			"it now.",
 			name, value_text(answer, "monitors", "?"));
 	else
-		cli_note(cli, "Secret %s is kept. Monitors name it as {secret: %s}.", name, name);
+		cli_note(cli, "Secret %s is stored. Monitors refer to it as {secret: %s}.", name,
+			name);
 out:
 	json_decref(body);
 	json_decref(answer);

@@ -117,11 +117,10 @@ static void print_troubles(struct cli *cli, const json_t *status)
 
 	if (json_is_true(value_at(status, "held")) || json_is_true(value_at(status, "hold")))
 		evidence_line(cli, "hold",
-			"just started: no alert is opened or closed until enough was heard");
+			"just started: no alert opens or closes until enough votes have arrived");
 	if (json_is_true(value_at(status, "verdicts.mass_flip")))
 		evidence_line(cli, "mass flip",
-			"very many monitors turned within a minute: each is looked at once more, "
-			"ten seconds later or more, before it is told");
+			"many monitors changed state within a minute: each is checked again after at least ten seconds before anyone is notified");
 	if (json_is_false(value_at(status, "store.ok"))) {
 		evidence_line(cli, "store", value_text(status, "store.problem", NULL));
 		evidence_line(cli, "results", value_text(status, "store.results_problem", NULL));
@@ -134,11 +133,11 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	evidence_line(cli, "standby", value_text(status, "standby.problem", NULL));
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",
-			"it does not answer: new outages are reported from memory, and all other "
-			"messages wait");
+			"it does not respond: new outages are reported from memory, and all other messages wait");
 	if (pending > 0 || dead > 0) {
 		snprintf(line, sizeof(line),
-			"%" PRId64 " waiting to be delivered, %" PRId64 " given up", pending, dead);
+			"%" PRId64 " waiting to be delivered, %" PRId64 " undeliverable", pending,
+			dead);
 		evidence_line(cli, "messages", line);
 	}
 	print_unrouted(cli, value_at(status, "notifications"));
@@ -163,7 +162,7 @@ static void print_margin(struct cli *cli, const json_t *status)
 
 	if (none > 0) {
 		snprintf(line, sizeof(line),
-			"%" PRId64 " monitor%s could not be judged if one more probe fell silent",
+			"%" PRId64 " monitor%s would lose the quorum if one more probe failed",
 			none, none == 1 ? "" : "s");
 		evidence_line(cli, "margin", line);
 	}
@@ -208,8 +207,8 @@ static void print_door(struct cli *cli, const json_t *status)
 	if (!json_is_object(value_at(status, "door")))
 		return;
 	snprintf(line, sizeof(line),
-		"%" PRId64 " links, %" PRId64 " API clients, %" PRId64 " strangers; %" PRId64
-		" turned away as unauthorized",
+		"%" PRId64 " links, %" PRId64 " API clients, %" PRId64 " unauthenticated; %" PRId64
+		" rejected as unauthorized",
 		value_int(status, "door.links", 0), value_int(status, "door.api", 0),
 		value_int(status, "door.strangers", 0),
 		value_int(status, "door.ended.unauthorized", 0));
@@ -232,7 +231,7 @@ static void print_history(struct cli *cli, const json_t *results)
 	if (!oldest)
 		return;
 	snprintf(line, sizeof(line),
-		"%.1f of %.1f GiB; the oldest result came %s, the limit is %" PRId64 " days",
+		"%.1f of %.1f GiB; the oldest result arrived %s, the limit is %" PRId64 " days",
 		(double)value_int(results, "used_bytes", 0) / GIB,
 		(double)value_int(results, "limit_bytes", 0) / GIB, text_ago(ago, oldest),
 		value_int(results, "limit_days", 0));
@@ -249,7 +248,7 @@ static void print_retention_clock(struct cli *cli, const json_t *clock)
 	text_duration(left, value_int(clock, "adopt_in_ms", 0));
 	if (ahead_ms == 0)
 		snprintf(line, sizeof(line),
-			"deletion by age starts in %s, when the system clock has held for a day",
+			"deletion by age starts in %s, when the system clock has been stable for a day",
 			left);
 	else
 		snprintf(line, sizeof(line),

@@ -157,8 +157,7 @@ static void tell_empty(struct cli *cli, const json_t *page)
 		cli_note_others(cli, component);
 		if (value_int(component, "covers", 1) == 0)
 			cli_note(cli,
-				"quorate: warning: '%s' has no monitor; the page says that it is "
-				"not watched",
+				"quorate: warning: '%s' has no monitor; the page shows it as not monitored",
 				value_text(component, "name", "?"));
 	}
 }
@@ -312,8 +311,8 @@ static int command_status_page_notice(struct cli *cli, const struct args *args)
 	int status = CLI_FAILED;
 
 	if (args->n_operands < 3 && !args_has(args, "remove"))
-		return cli_usage(cli, "status-page notice: what should customers read? quorate "
-				      "status-page notice PAGE TITLE TEXT");
+		return cli_usage(cli,
+			"status-page notice: a title and a text are required: quorate status-page notice PAGE TITLE TEXT");
 	client = cli_client(cli);
 	if (!client)
 		return CLI_FAILED;
@@ -406,8 +405,7 @@ static void grow_old(struct cli *cli, const char *folder)
 	free(entry);
 	if (n > 0)
 		cli_note(cli,
-			"Files that were exported more than five minutes ago say now that they "
-			"are old.");
+			"Files that were exported more than five minutes ago are now marked as stale.");
 }
 
 static int command_status_page_export(struct cli *cli, const struct args *args)

@@ -79,27 +79,27 @@ static const struct field source_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_ROOM_BYTES,
 		.check = check_name, .doc = "Its name. The monitors have the source discover/NAME."},
 	{.name = "file_sd", .type = FIELD_STRINGS, .offset = OF(file_sd), .max = 100,
-		.doc = "Files of targets, JSON or YAML; * and ? stand for any characters."},
+		.doc = "Files of targets, JSON or YAML; * and ? are wildcards."},
 	{.name = "http_sd", .type = FIELD_STRING, .offset = OF(http_sd), .max = URL_MAX_BYTES, .check = check_url,
-		.doc = "Or a URL that answers with the targets."},
+		.doc = "Or a URL that returns the targets."},
 	{.name = "program", .type = FIELD_STRINGS, .offset = OF(program), .max = 100,
-		.doc = "Or a program that prints them, and its arguments; no shell reads them."},
+		.doc = "Or a program that prints them, and its arguments; they are not passed to a shell."},
 	{.name = "token_file", .type = FIELD_STRING, .offset = OF(token_file), .min = 1,
 		.doc = "A file with a token that is sent to http_sd (Authorization: Bearer)."},
 	{.name = "interval", .type = FIELD_DURATION, .offset = OF(interval_ms), .min = 1000, .max = 86400000, .fallback = "\"60s\"",
 		.doc = "How often the source is read."},
 	{.name = "timeout", .type = FIELD_DURATION, .offset = OF(timeout_ms), .min = 100, .max = 600000, .fallback = "\"30s\"",
-		.doc = "How long http_sd or the program may take."},
+		.doc = "The timeout of http_sd or the program."},
 	{.name = "organization", .type = FIELD_STRING, .offset = OF(organization), .min = 1, .max = ORGANIZATION_MAX_BYTES,
-		.doc = "Whose monitors they are; the key's, if left out, or default."},
+		.doc = "The organization of the monitors; by default that of the key, or default."},
 	{.name = "template", .type = FIELD_CUSTOM, .offset = OF(template), .flags = FIELD_REQUIRED, .custom = &template_custom,
 		.doc = "The monitor that each target becomes."},
 	{.name = "remove_after", .type = FIELD_DURATION, .offset = OF(remove_after_ms), .min = 0, .max = INT64_C(31622400000),
 		.fallback = "\"7d\"", .doc = "How long a monitor stays paused after its target has disappeared, before it is removed."},
 	{.name = "max_loss", .type = FIELD_PERCENT, .offset = OF(max_loss), .fallback = "\"20%\"",
-		.doc = "If more of the monitors than this lose their targets at once, nothing is changed. A single one may always go."},
+		.doc = "If more of the monitors than this lose their targets at once, nothing is changed. The loss of a single target is always accepted."},
 	{.name = "max_targets", .type = FIELD_INT, .offset = OF(max_targets), .min = 1, .max = DISCOVER_TARGETS_MAX, .fallback = "10000",
-		.doc = "A source with more targets than this, or with more than 4 MiB, is refused."},
+		.doc = "A source with more targets than this, or with more than 4 MiB, is rejected."},
 };
 #undef OF
 // clang-format on
@@ -112,8 +112,8 @@ static void check_source(const void *object, const char *path, struct problems *
 
 	if (kinds != 1)
 		problems_add(problems, path, "%s; accepted: one of file_sd, http_sd and program",
-			kinds ? "several kinds of source in one"
-			      : "nothing says where the targets come from");
+			kinds ? "the source has several kinds"
+			      : "the source of the targets is missing");
 	if (s->token_file && !s->http_sd)
 		problems_add_at(problems, path, "token_file", "accepted: with http_sd only");
 	if (s->template) {
@@ -136,12 +136,12 @@ static const struct schema source_schema = {.name = "source",
 #define OF(member) offsetof(struct discover_conf, member)
 static const struct field conf_fields[] = {
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url),
-		.doc = "Where the coordinator is, as --url says it. An option of the command goes before the file."},
+		.doc = "The URL of the coordinator, as with --url. A command-line option overrides the file."},
 	{.name = "key_file", .type = FIELD_STRING, .offset = OF(key_file), .doc = "The file with the API key, as with --key-file. The role editor is enough."},
 	{.name = "pin", .type = FIELD_STRING, .offset = OF(pin), .doc = "The pin of the coordinator's key, as with --pin."},
-	{.name = "ca", .type = FIELD_STRING, .offset = OF(ca), .doc = "The authorities that are believed, as with --ca."},
+	{.name = "ca", .type = FIELD_STRING, .offset = OF(ca), .doc = "The trusted CA certificates, as with --ca."},
 	{.name = "sources", .type = FIELD_LIST, .offset = OF(sources), .flags = FIELD_REQUIRED, .min = 1, .max = SOURCES_MAX,
-		.sub = &source_schema, .doc = "From where monitors come."},
+		.sub = &source_schema, .doc = "The sources of targets."},
 };
 #undef OF
 // clang-format on
@@ -153,7 +153,7 @@ static void check_conf(const void *object, const char *path UNUSED, struct probl
 	char at[48];
 
 	if (conf->sources.n == 0)
-		problems_add(problems, "sources", "accepted: a list with a source or more");
+		problems_add(problems, "sources", "accepted: a list with at least one source");
 	for (size_t i = 0; i < conf->sources.n; i++)
 		for (size_t j = 0; j < i; j++)
 			if (all[i].name && all[j].name && strcmp(all[i].name, all[j].name) == 0) {

@@ -122,8 +122,8 @@ static int apply_part(struct look *look, json_t *part, char why[DISCOVER_WHY_SIZ
 		/* Something is wrong with all of them, for example a region that does not exist. */
 		if (tries == REFUSALS_MAX) {
 			look->hopeless = true;
-			reader_fail(why, "the coordinator refuses too many monitors; the others "
-					 "were not sent");
+			reader_fail(why,
+				"the coordinator rejected too many monitors; the others were not sent");
 			break;
 		}
 		json_decref(answer);

@@ -136,8 +136,8 @@ static int decide(struct look *look, char why[DISCOVER_WHY_SIZE])
 	if (!loss.refused)
 		return 0;
 	snprintf(why, DISCOVER_WHY_SIZE,
-		"%zu of %zu monitors have lost their targets at once, so nothing was changed; "
-		"accepted: max_loss, %g %%; if it is true: quorate discover --once --any-loss",
+		"%zu of %zu monitors have lost their targets at once, so nothing was changed; accepted: max_loss, %g "
+		"%%; to confirm it: quorate discover --once --any-loss",
 		loss.lost, loss.of, conf->max_loss);
 	return -1;
 }

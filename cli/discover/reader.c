@@ -52,7 +52,7 @@ static int read_file(const char *path, struct texts *out, char why[DISCOVER_WHY_
 	if (fd == -1)
 		return reader_fail(why, "cannot open %s: %s", path, strerror(errno));
 	if (fstat(fd, &st) == -1 || !S_ISREG(st.st_mode))
-		result = reader_fail(why, "%s is no file", path);
+		result = reader_fail(why, "%s is not a regular file", path);
 	else
 		result = read_all(fd, texts_add(out, path), why);
 	close(fd);
@@ -70,7 +70,7 @@ static int read_pattern(const char *pattern, struct texts *out, char why[DISCOVE
 	if (status == GLOB_NOMATCH)
 		return reader_fail(why, "there is no file %s", pattern);
 	if (status != 0)
-		return reader_fail(why, "cannot look for files %s", pattern);
+		return reader_fail(why, "cannot search for files %s", pattern);
 	for (size_t i = 0; i < found.gl_pathc && result == 0; i++)
 		result = read_file(found.gl_pathv[i], out, why);
 	globfree(&found);

@@ -69,7 +69,7 @@ static int read_token(
 	if (fstat(fd, &st) == 0 && (st.st_mode & file.forbidden)) {
 		close(fd);
 		return reader_fail(
-			why, "token_file %s can be read by others; chmod 600 it first", path);
+			why, "token_file %s is readable by other users; chmod 600 it first", path);
 	}
 	n = file_read_secret(fd, token, room - 1);
 	close(fd);
@@ -117,7 +117,7 @@ static int take_answer(long status, const struct answer *a, struct reader_memory
 	}
 	if (status != 200)
 		return reader_fail(
-			why, "%s answers with status %ld; accepted: 200", a->text->name, status);
+			why, "%s responded with status %ld; accepted: 200", a->text->name, status);
 	reader_forget(memory);
 	if (a->etag[0]) {
 		memory->etag = mem_strdup(a->etag);

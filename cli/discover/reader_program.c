@@ -88,8 +88,7 @@ static int listen_to(struct program *p, struct text *text, char why[DISCOVER_WHY
 		if (n == -1 && errno != EINTR)
 			return reader_fail(why, "cannot wait for %s: %s", p->name, strerror(errno));
 		if (n == 0)
-			return reader_fail(
-				why, "%s takes longer than its timeout, and was ended", p->name);
+			return reader_fail(why, "%s exceeded its timeout, and was killed", p->name);
 		if (n > 0 && fds[0].revents) {
 			ssize_t got = read(p->output, part, sizeof(part));
 			if (got <= 0)
@@ -121,8 +120,8 @@ int reader_program(
 	close(p.output);
 	close(p.ended);
 	if (result == 0 && WIFSIGNALED(status))
-		return reader_fail(why, "%s was ended by signal %d", p.name, WTERMSIG(status));
+		return reader_fail(why, "%s was killed by signal %d", p.name, WTERMSIG(status));
 	if (result == 0 && WEXITSTATUS(status) != 0)
-		return reader_fail(why, "%s ended with status %d", p.name, WEXITSTATUS(status));
+		return reader_fail(why, "%s exited with status %d", p.name, WEXITSTATUS(status));
 	return result;
 }

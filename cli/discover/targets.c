@@ -77,10 +77,9 @@ static int add_target(struct targets *targets, const json_t *address, const json
 	const char *text = json_string_value(address);
 
 	if (!text || !*text)
-		return refuse(at, path, "accepted: a text such as \"shop.example.com:443\"");
+		return refuse(at, path, "accepted: a string such as \"shop.example.com:443\"");
 	if (targets->n == targets->max)
-		return refuse(at, path,
-			"more than %zu targets; accepted: at most so many (max_targets)",
+		return refuse(at, path, "more than %zu targets, which is the limit (max_targets)",
 			targets->max);
 	if (targets->n == targets->room) {
 		targets->room = targets->room ? 2 * targets->room : 64;
@@ -97,10 +96,10 @@ static int check_labels(const json_t *labels, const struct place *at, const char
 	json_t *value;
 
 	if (labels && !json_is_object(labels))
-		return refuse(at, path, "accepted: an object of texts, {name: value}");
+		return refuse(at, path, "accepted: an object of strings, {name: value}");
 	json_object_foreach ((json_t *)(uintptr_t)labels, name, value) {
 		if (json_is_object(value) || json_is_array(value))
-			return refuse(at, path, "the value of '%.64s' is no text", name);
+			return refuse(at, path, "the value of '%.64s' is not a string", name);
 	}
 	return 0;
 }

@@ -265,7 +265,7 @@ void template_check(const json_t *template, const char *path, struct problems *p
 	check_placeholders(&c, template, path);
 	if (json_object_get(template, "organization"))
 		problems_add_at(problems, path, "organization",
-			"accepted: beside the template, for the whole source");
+			"accepted: next to the template, for the whole source");
 	if (problems->total == before)
 		check_monitor(template, &sample, path, problems);
 	json_decref(c.labels);

@@ -90,8 +90,7 @@ static void convert_target(
 	free(safe);
 	if (!module) {
 		import_refuse(im, "module",
-			"the monitor is left out: its module is in none of the files; name "
-			"blackbox.yml, too");
+			"the monitor is skipped: its module is in none of the files; also pass blackbox.yml");
 	} else {
 		blackbox_module(im, module, target, value_text(labels, "__param_hostname", ""));
 		add_times(im, labels, module);
@@ -237,8 +236,7 @@ static void take_discovery(struct import *im, const char *field, const json_t *v
 		import_say(im, IMPORT_MAPPED, field, NULL, "the files of targets that were given");
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"%zu sources whose files were not given; name them on the command line, "
-			"too",
+			"%zu sources whose files were not given; pass them on the command line, too",
 			json_array_size(value));
 }
 
@@ -275,7 +273,7 @@ static void report_job(struct import *im, const json_t *config)
 	free(item);
 	if (!is_of_exporter(config))
 		import_say(im, IMPORT_IMPOSSIBLE, "scrape_configs", NULL,
-			"no job of blackbox_exporter: its metrics_path is not /probe");
+			"not a job of blackbox_exporter: its metrics_path is not /probe");
 	else
 		import_fields(im, config, "scrape_configs.", job_fields);
 	import_end_other(im);
@@ -344,9 +342,9 @@ static void report_files(struct import *im, bool prometheus)
 
 /* ---- the format */
 
-#define OWN_RULES                                                                                  \
-	"an alert opens when the quorum says down; thresholds are in expect, and 'for' is "        \
-	"alert.after. Certificates have thresholds by default (expect.certificate_days)"
+#define OWN_RULES                                                                                         \
+	"an alert opens when the quorum votes down; thresholds are in expect, and 'for' is alert.after. " \
+	"Certificates have thresholds by default (expect.certificate_days)"
 
 static const struct import_field prometheus_fields[] = {
 	IMPORT_BESIDE("global"),
@@ -355,7 +353,7 @@ static const struct import_field prometheus_fields[] = {
 	IMPORT_NEEDLESS("remote_write"),
 	IMPORT_NEEDLESS("remote_read"),
 	{.name = "rule_files", .why = OWN_RULES},
-	{.name = "scrape_config_files", .why = "name these files on the command line, too"},
+	{.name = "scrape_config_files", .why = "pass these files on the command line, too"},
 	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{0},
 };
@@ -393,9 +391,9 @@ static const char *convert(struct import *im)
 	report_files(im, prometheus);
 	if (im->n_found > 0)
 		report_modules(im);
-	return im->n_found > 0 ? NULL
-			       : "no target is here; accepted: blackbox.yml together with "
-				 "prometheus.yml, or with a file of targets (file_sd_configs)";
+	return im->n_found > 0
+		       ? NULL
+		       : "no target was found; accepted: blackbox.yml together with prometheus.yml, or with a file of targets (file_sd_configs)";
 }
 
 const struct import_format import_blackbox = {

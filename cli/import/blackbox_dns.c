@@ -87,7 +87,7 @@ static void take_records(struct import *im, const char *field, const json_t *val
 				"only the data of records of the queried type is compared, not their name or TTL");
 		} else {
 			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-				"expression %zu is about more than the data of a record; write it in expect.answers",
+				"expression %zu matches more than the data of a record; write it in expect.answers",
 				i + 1);
 		}
 		free(data);
@@ -113,7 +113,7 @@ static void take_class(struct import *im, const char *field, const json_t *value
 	if (import_is_empty(value) || strcmp(value_text(value, "", ""), "IN") == 0)
 		import_say(im, IMPORT_MAPPED, field, NULL, "IN, as without the option");
 	else
-		import_refuse(im, field, "the monitor is left out; accepted: the class IN");
+		import_refuse(im, field, "the monitor is skipped; accepted: the class IN");
 }
 
 #define ANSWER_ONLY "only the answer section is evaluated"
@@ -170,5 +170,5 @@ void blackbox_dns(struct import *im, const json_t *options, const char *target)
 	add_rcodes(im, options);
 	if (!import_get(im, "dns"))
 		import_refuse(
-			im, "dns.query_name", "the monitor is left out: there is no name to query");
+			im, "dns.query_name", "the monitor is skipped: there is no name to query");
 }

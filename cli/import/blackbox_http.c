@@ -239,7 +239,7 @@ static void take_http2(struct import *im, const char *field, const json_t *value
 	if (import_flag(value) == 0)
 		import_map(im, field, "request.http_version", json_string("1.1"));
 	else
-		import_say(im, IMPORT_MAPPED, field, NULL, "true: HTTP/2 where TLS settles on it");
+		import_say(im, IMPORT_MAPPED, field, NULL, "true: HTTP/2 if TLS negotiates it");
 }
 
 static void take_compression(struct import *im, const char *field, const json_t *value)
@@ -277,18 +277,17 @@ static void take_ssl(struct import *im, const char *field, const json_t *value)
 	bool https = url_is_https(value_text(im->monitor, "http", ""));
 
 	if (import_flag(value) != 1)
-		import_say(im, IMPORT_MAPPED, field, NULL, "false: not asked for");
+		import_say(im, IMPORT_MAPPED, field, NULL, "false: not requested");
 	else if (!https && !strstr(field, "not_ssl") && !follows(im->source))
 		import_say(im, IMPORT_MAPPED, field, NULL, "an http:// target has no TLS");
 	else if (https && strstr(field, "not_ssl"))
 		require_tls(im, field);
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"whether an http:// target ends with TLS is what a monitor of the type "
-			"redirect says: final_url");
+			"to check whether an http:// target ends with TLS, use a monitor of the type redirect with final_url");
 }
 
-#define CEL_WHY "CEL is not known here; expect.json judges single values"
+#define CEL_WHY "CEL is not supported; expect.json evaluates single values"
 
 static const struct import_field http_fields[] = {
 	{.name = "valid_status_codes", .take = take_status},
@@ -296,7 +295,7 @@ static const struct import_field http_fields[] = {
 	{.name = "method", .take = import_method},
 	{.name = "headers", .take = import_headers},
 	{.name = "http_headers", .take = take_http_headers},
-	{.name = "body_size_limit", .why = "the probes' own files limit bodies"},
+	{.name = "body_size_limit", .why = "the probes' configuration limits the size of bodies"},
 	{.name = "compression", .take = take_compression},
 	{.name = "follow_redirects", .take = take_follow},
 	{.name = "no_follow_redirects", .take = take_follow},
@@ -314,13 +313,13 @@ static const struct import_field http_fields[] = {
 	{.name = "bearer_token", .take = take_token},
 	{.name = "bearer_token_file", .take = take_token},
 	{.name = "proxy_url", .take = take_proxy},
-	{.name = "no_proxy", .why = "proxies are in the probes' own files"},
-	{.name = "proxy_from_environment", .why = "proxies are in the probes' own files"},
-	{.name = "proxy_connect_header", .why = "proxies are in the probes' own files"},
+	{.name = "no_proxy", .why = "proxies are in the probes' configuration"},
+	{.name = "proxy_from_environment", .why = "proxies are in the probes' configuration"},
+	{.name = "proxy_connect_header", .why = "proxies are in the probes' configuration"},
 	IMPORT_NEEDLESS("skip_resolve_phase_with_proxy"),
 	{.name = "oauth2", .take = take_oauth},
 	{.name = "enable_http2", .take = take_http2},
-	{.name = "enable_http3", .why = "checks speak HTTP/1.1 and HTTP/2"},
+	{.name = "enable_http3", .why = "checks use HTTP/1.1 and HTTP/2"},
 	BLACKBOX_FAMILY,
 	{.name = "body", .take = take_body},
 	{.name = "body_file", .why = BLACKBOX_OWN_FILE "; write the body into request.body"},

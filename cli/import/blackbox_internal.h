@@ -20,7 +20,7 @@ void blackbox_family(struct import *im, const char *field, const json_t *value);
 	{                                                                                          \
 		.name = "ip_protocol_fallback", .take = blackbox_family                            \
 	}
-#define BLACKBOX_OWN_FILE "it names a file of the exporter's machine"
+#define BLACKBOX_OWN_FILE "it names a file on the exporter's machine"
 /* Sends the texts of the list VALUES as one header. */
 void blackbox_header(struct import *im, const char *field, const char *name, const json_t *values);
 /* REGEX of Go as PCRE2 means the same, a new reference. WHOLE: it searches a text of many lines. */

@@ -101,9 +101,8 @@ static const struct import_field tls_fields[] = {
 	{.name = "insecure_skip_verify", .take = import_insecure},
 	{.name = "ca_file",
 		.why = BLACKBOX_OWN_FILE
-		": let the probes trust this authority (SSL_CERT_FILE, /etc/ssl/certs)"},
-	{.name = "ca",
-		.why = "let the probes trust this authority (SSL_CERT_FILE, /etc/ssl/certs)"},
+		": let the probes trust this CA (SSL_CERT_FILE, /etc/ssl/certs)"},
+	{.name = "ca", .why = "let the probes trust this CA (SSL_CERT_FILE, /etc/ssl/certs)"},
 	IMPORT_BESIDE("cert"),
 	IMPORT_BESIDE("key"),
 	IMPORT_BESIDE("cert_file"),
@@ -382,5 +381,5 @@ void blackbox_module(
 			return;
 		}
 	import_refuse(im, "prober",
-		"the monitor is left out; accepted: http, tcp, icmp, dns, grpc and websocket");
+		"the monitor is skipped; accepted: http, tcp, icmp, dns, grpc and websocket");
 }

@@ -269,7 +269,7 @@ static void give_up_option(struct import *im, const struct problem *p)
 	char *message;
 
 	if (is_essential(p->path) || !remove_option(im->monitor, p->path, 0)) {
-		message = mem_printf("the monitor is left out: %s%s%s", p->path,
+		message = mem_printf("the monitor is skipped: %s%s%s", p->path,
 			*p->path ? ": " : "", p->message);
 		import_refuse(im, line ? line->field : p->path, message);
 		free(message);
@@ -342,10 +342,10 @@ static void settle_name(struct import *im)
 	if (line && strcmp(name, given) != 0) {
 		line->fate = IMPORT_APPROXIMATED;
 		free(line->words);
-		line->words = mem_strdup(strcmp(name, proper) == 0
-						 ? "a name is one line of at most 128 bytes"
-						 : "another monitor has the same name: this one "
-						   "has a number behind it");
+		line->words = mem_strdup(
+			strcmp(name, proper) == 0
+				? "a name is one line of at most 128 bytes"
+				: "another monitor has the same name: a number is appended to this one");
 	}
 	import_set(im, "name", json_string(name));
 	free(proper);
@@ -388,10 +388,10 @@ static int64_t shorten(struct import *im, const char *path, int64_t most_ms)
 	if (line && line->fate == IMPORT_MAPPED) {
 		line->fate = IMPORT_APPROXIMATED;
 		free(line->words);
-		line->words = mem_printf("shortened to %s, the most that is accepted here", text);
+		line->words = mem_printf("shortened to %s, which is the maximum", text);
 	} else {
 		import_say(im, IMPORT_APPROXIMATED, path, path,
-			"shortened to %s, the most that is accepted here", text);
+			"shortened to %s, which is the maximum", text);
 	}
 	return most_ms;
 }

@@ -127,11 +127,10 @@ void import_heartbeat(struct import *im, const char *field, json_t *period)
 {
 	if (!period) {
 		import_refuse(im, field,
-			"the monitor is left out: a heartbeat needs the time between two reports");
+			"the monitor is skipped: a heartbeat needs the time between two reports");
 		return;
 	}
 	import_set(im, "heartbeat", period);
 	import_say(im, IMPORT_APPROXIMATED, field, "heartbeat",
-		"the job has to report to a new address, which 'quorate monitor heartbeat NAME' shows. "
-		"A report may be late by expect.grace");
+		"the job must report to a new URL, which 'quorate monitor heartbeat NAME' shows. A report may be late by expect.grace");
 }

@@ -108,7 +108,7 @@ static json_t *converted(const json_t *value, enum import_as as)
 static const char *accepted(enum import_as as)
 {
 	return as == AS_TEXT || as == AS_LIST ? "a text"
-	       : as == AS_TEXTS               ? "a list of texts"
+	       : as == AS_TEXTS               ? "a list of strings"
 	       : as == AS_FLAG                ? "true or false"
 	       : as == AS_NUMBER              ? "a number"
 					      : "a number above 0";
@@ -116,8 +116,8 @@ static const char *accepted(enum import_as as)
 
 void import_needless(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	import_say(im, IMPORT_MAPPED, field, NULL,
-		"has no use here, and changes no check and no alert");
+	import_say(
+		im, IMPORT_MAPPED, field, NULL, "has no equivalent, and affects no check or alert");
 }
 
 void import_beside(struct import *im, const char *field, const json_t *value UNUSED)
@@ -154,8 +154,7 @@ static void map_field(
 	if (!to) {
 		bool unset = row->as >= AS_MS && is_zero(value);
 		import_say(im, unset ? IMPORT_MAPPED : IMPORT_IMPOSSIBLE, field, row->to,
-			unset ? "0: not set" : "not the value that it should be; expected: %s",
-			accepted(row->as));
+			unset ? "0: not set" : "invalid value; expected: %s", accepted(row->as));
 		return;
 	}
 	to = cut(to, row->max_bytes, &shorter);
@@ -164,7 +163,8 @@ static void map_field(
 		return;
 	}
 	import_set(im, row->to, to);
-	import_say(im, IMPORT_APPROXIMATED, field, row->to, "cut after %zu bytes", row->max_bytes);
+	import_say(im, IMPORT_APPROXIMATED, field, row->to, "truncated after %zu bytes",
+		row->max_bytes);
 }
 
 static void take_field(
@@ -196,10 +196,9 @@ void import_fields(struct import *im, const json_t *object, const char *prefix,
 			take_field(im, field, value, row);
 		else
 			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-				"this field is not known here; its value was not used");
+				"unknown field; its value was not used");
 		if (im->n_lines == before && !im->refused) /* each field has its line */
-			import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-				"not the kind of value that it should be");
+			import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "a value of the wrong type");
 		free(field);
 	}
 }

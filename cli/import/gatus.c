@@ -101,8 +101,7 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 			return;
 		}
 	import_refuse(im, field,
-		"the monitor is left out; accepted: http, https, ws, wss, tcp, udp, grpc, tls, "
-		"starttls, ssh and icmp, and name servers");
+		"the monitor is skipped; accepted: http, https, ws, wss, tcp, udp, grpc, tls, starttls, ssh and icmp, and name servers");
 }
 
 static const struct import_field dns_fields[] = {
@@ -243,7 +242,7 @@ static const struct import_field client_fields[] = {
 	{.name = "store-cookies", .to = "request.cookies", .as = AS_FLAG},
 	{.name = "network", .take = take_network},
 	{.name = "proxy-url", .take = take_proxy},
-	{.name = "dns-resolver", .why = "a check asks the name servers of its probe"},
+	{.name = "dns-resolver", .why = "a check uses the name servers of its probe"},
 	{.name = "oauth2", .take = take_oauth},
 	{.name = "identity-aware-proxy",
 		.why = "Google's credentials are not used; request.auth.token can be a secret"},
@@ -400,7 +399,7 @@ static void convert_external(struct import *im, const json_t *endpoint, const js
 
 static void take_lists(struct import *im, const char *field, const json_t *value UNUSED)
 {
-	import_say(im, IMPORT_MAPPED, field, NULL, "each by itself");
+	import_say(im, IMPORT_MAPPED, field, NULL, "each separately");
 }
 
 static void take_window(struct import *im, const char *field, const json_t *value)
@@ -416,10 +415,9 @@ static const struct import_field root_fields[] = {
 	{.name = "maintenance", .take = take_window},
 	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{.name = "security",
-		.why = "who may see what is in the roles of API keys: quorate key add"},
-	{.name = "connectivity",
-		.why = "a probe looks after its own network: anchors in probe.yml"},
-	{.name = "remote", .why = "name the other instance's configuration on the command line"},
+		.why = "access is controlled by the roles of API keys: quorate key add"},
+	{.name = "connectivity", .why = "a probe tests its own network: anchors in probe.yml"},
+	{.name = "remote", .why = "pass the other instance's configuration on the command line"},
 	{.name = "tunneling", .why = "there are no tunnels: a probe in that network can check"},
 	IMPORT_NEEDLESS("debug"),
 	IMPORT_NEEDLESS("metrics"),
@@ -486,7 +484,7 @@ static const char *convert(struct import *im)
 	for (at = 0; (root = import_document(im, &at, "config"));)
 		convert_file(im, root, alerting);
 	json_decref(alerting);
-	return im->n_found > 0 ? NULL : "no endpoint is here; accepted: config.yaml of Gatus";
+	return im->n_found > 0 ? NULL : "no endpoint was found; accepted: config.yaml of Gatus";
 }
 
 const struct import_format import_gatus = {

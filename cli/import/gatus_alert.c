@@ -93,9 +93,8 @@ void gatus_alerts(
 			"the first failed or missing report opens the alert");
 	else
 		import_say(im, IMPORT_APPROXIMATED, field, t.failures > 1 ? "alert.after" : NULL,
-			"%lld failures in a row, and %lld successes: the quorum confirms both within "
-			"seconds, and "
-			"the alert opens and closes when they have lasted as long as so many intervals",
+			"%lld failures in a row, and %lld successes: the quorum confirms both within seconds, and the alert "
+			"opens and closes when they have lasted for that many intervals",
 			(long long)t.failures, (long long)t.successes);
 	import_say(im, IMPORT_IMPOSSIBLE, "alerts.type", NULL, IMPORT_CHANNELS);
 }

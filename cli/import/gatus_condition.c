@@ -131,8 +131,7 @@ static const char *about_connection(struct import *im, const struct gatus_condit
 		import_set(im, "expect.port", json_string("closed"));
 	else
 		import_refuse(im, "conditions: [CONNECTED]",
-			"the monitor is left out: only a TCP port can be expected to be unreachable "
-			"(expect.port: closed)");
+			"the monitor is skipped: only a TCP port can be expected to be unreachable (expect.port: closed)");
 	return NULL;
 }
 
@@ -305,7 +304,7 @@ static void settle_status(struct import *im, const json_t *conditions)
 	}
 	if (!import_get(im, "expect.status"))
 		import_refuse(im, "conditions: [STATUS]",
-			"the monitor is left out: no HTTP status fulfils the conditions");
+			"the monitor is skipped: no HTTP status fulfils the conditions");
 }
 
 /* A response without records is NOERROR in Gatus, and NODATA here. */
@@ -323,7 +322,7 @@ static void settle_rcode(struct import *im, const json_t *conditions)
 		import_append(im, "expect.rcode", json_string("NODATA"));
 	if (!import_get(im, "expect.rcode"))
 		import_refuse(im, "conditions: [DNS_RCODE]",
-			"the monitor is left out: no response code fulfils the conditions");
+			"the monitor is skipped: no response code fulfils the conditions");
 }
 
 /* ---- all conditions */
@@ -337,8 +336,8 @@ static bool take_condition(struct import *im, const char *field, const char *tex
 		char *rest = gatus_replaced(text, "[STATUS]", "");
 		import_say(im, strchr(rest, '[') ? IMPORT_IMPOSSIBLE : IMPORT_APPROXIMATED, field,
 			NULL,
-			"Gatus has no && and ||, so there this condition always holds or always fails. "
-			"Here its parts about [STATUS] are judged as written, and others are left out");
+			"Gatus has no && and ||, so there this condition always holds or always fails. Here its parts about "
+			"[STATUS] are evaluated as written, and others are skipped");
 		free(rest);
 		return true;
 	}
@@ -352,7 +351,7 @@ static bool take_condition(struct import *im, const char *field, const char *tex
 		char *name = mem_printf("%s: %s", field, subjects[i].left);
 		size_t before = im->n_lines;
 		const char *why = is_placeholder(c.right) || strstr(c.right, "{{")
-					  ? "accepted: a value that stands in the condition itself"
+					  ? "accepted: a literal value in the condition"
 					  : subjects[i].take(im, &c);
 		if (why || im->n_lines == before)
 			import_say(im, why ? IMPORT_IMPOSSIBLE : IMPORT_MAPPED, name, NULL, "%s",
@@ -360,7 +359,7 @@ static bool take_condition(struct import *im, const char *field, const char *tex
 		free(name);
 		return subjects[i].unreachable && !holds(&c, subjects[i].unreachable);
 	}
-	import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "not known: what is on the left side");
+	import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the left side is not known");
 	return true;
 }
 

@@ -66,7 +66,7 @@ void import_step_field(struct import *im, const char *field, const char *name, c
 		json_object_set_new(
 			import_get(im, "form"), name, text_or_secret(im, name, value)) == -1)
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"a field is left out; accepted: each name once, and text in UTF-8");
+			"a field is skipped; accepted: each name once, and text in UTF-8");
 }
 
 static void add_fields(struct import *im, const char *field, const char *body)
@@ -99,7 +99,7 @@ void import_step_body(struct import *im, const char *field, const char *body)
 		add_fields(im, field, body);
 	else
 		import_refuse(im, field,
-			"the monitor is left out: a body with saved values and a credential must be JSON or a form");
+			"the monitor is skipped: a body with saved values and a credential must be JSON or a form");
 	json_decref(json);
 }
 
@@ -164,7 +164,7 @@ void import_end_step(struct import *im, const char *name)
 		json_object_set_new(expect, "follow", json_integer(0));
 	if (!json_object_get(step, "url"))
 		import_refuse(
-			im, "url", "the monitor is left out: each step needs an http or https URL");
+			im, "url", "the monitor is skipped: each step needs an http or https URL");
 	json_object_set_new(step, "expect", expect);
 	if (json_array_size(im->steps) <=
 		JOURNEY_STEPS_MAX) /* one too many is enough for the schema's error */

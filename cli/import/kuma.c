@@ -213,8 +213,7 @@ static void take_upside_down(struct import *im, const char *field, const json_t 
 		import_map(im, field, "expect.port", json_string("closed"));
 	else
 		import_refuse(im, field,
-			"the monitor is left out: only a TCP port can be expected to be down "
-			"(expect.port: closed)");
+			"the monitor is skipped: only a TCP port can be expected to be down (expect.port: closed)");
 }
 
 /* ---- push */
@@ -238,7 +237,7 @@ static void take_grace(struct import *im, const char *field, const json_t *value
 	}
 	set_seconds(im, "expect.grace", seconds);
 	import_say(im, IMPORT_APPROXIMATED, field, "expect.grace",
-		"a report may be late by the time of the retries; a reported failure counts at once");
+		"a report may be late by the time of the retries; a reported failure counts immediately");
 }
 
 /* ---- a real browser */
@@ -344,7 +343,7 @@ static void take_fields(struct import *im, const json_t *source, const struct im
 			continue;
 		if (!kuma_is_field(name)) {
 			import_say(im, IMPORT_IMPOSSIBLE, name, NULL,
-				"this field is not known here; its value was not used");
+				"unknown field; its value was not used");
 			continue;
 		}
 		longer = mem_printf("%s%s%s", names, *names ? ", " : "", name);
@@ -443,7 +442,7 @@ static const char *convert(struct import *im)
 	}
 	return im->n_found > 0
 		       ? NULL
-		       : "no monitor is here; accepted: the database or a backup of Uptime Kuma";
+		       : "no monitor was found; accepted: the database or a backup of Uptime Kuma";
 }
 
 const struct import_format import_kuma = {

@@ -107,7 +107,7 @@ static void take_proxy(struct import *im, const char *field, const json_t *value
 		import_proxy(im, field, url);
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"this proxy is not in the file; proxies are in the probes' own files, and request.proxy names one");
+			"this proxy is not in the file; proxies are in the probes' configuration, and request.proxy names one");
 	free(url);
 }
 
@@ -228,7 +228,7 @@ static void take_json_path(struct import *im, const char *field, const json_t *v
 				 : "the whole body is compared, and must be JSON");
 	else
 		import_refuse(im, field,
-			"the monitor is left out: JSONata is not known here; expect.json judges single values");
+			"the monitor is skipped: JSONata is not supported; expect.json evaluates single values");
 	free(pointer);
 }
 
@@ -262,7 +262,7 @@ static void take_handshake(struct import *im, const char *field, const json_t *v
 static void take_close_codes(struct import *im, const char *field, const json_t *value UNUSED)
 {
 	import_say(im, IMPORT_APPROXIMATED, field, NULL,
-		"the handshake is judged, and not the code with which the server closes");
+		"the handshake is evaluated, and not the code with which the server closes");
 }
 
 /* ---- the tables. Fields are converted in this order. */

@@ -63,7 +63,7 @@ static void take_alert(struct import *im, const char *field, const json_t *value
 		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
 	else
 		import_refuse(im, field,
-			"the monitor is left out: a TLS handshake cannot be expected to fail");
+			"the monitor is skipped: a TLS handshake cannot be expected to fail");
 }
 
 static void take_smtp_host(struct import *im, const char *field, const json_t *value)
@@ -167,7 +167,7 @@ static void take_conditions(struct import *im, const char *field, const json_t *
 			json_pack("[o]", json_sprintf("/^%s%s/", skip, regex)));
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"accepted: comparisons of texts, for other records than SOA and CAA");
+			"accepted: string comparisons, for other records than SOA and CAA");
 	free(regex);
 }
 
@@ -185,8 +185,7 @@ static void take_grpc_url(struct import *im, const char *field, const json_t *va
 		import_map(im, field, "grpc", json_incref((json_t *)(uintptr_t)value));
 	else
 		import_refuse(im, field,
-			"the monitor is left out: of gRPC, only the health check can be called "
-			"(grpc.health.v1.Health/Check)");
+			"the monitor is skipped: of gRPC, only the health check can be called (grpc.health.v1.Health/Check)");
 }
 
 /* Uptime Kuma does not watch the expiry of a gRPC server's certificate. */
@@ -216,7 +215,7 @@ static void take_grpc_keyword(struct import *im, const char *field, const json_t
 	bool serving = strstr("{\"status\":\"SERVING\"}", value_text(value, "", "")) != NULL;
 
 	if (serving == kuma_is_set(im, "invertKeyword"))
-		import_refuse(im, field, "the monitor is left out: a gRPC check expects SERVING");
+		import_refuse(im, field, "the monitor is skipped: a gRPC check expects SERVING");
 	else
 		import_say(im, IMPORT_APPROXIMATED, field, NULL,
 			"the status must be SERVING; NOT_SERVING fails");

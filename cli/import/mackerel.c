@@ -25,13 +25,13 @@ static const struct {
 	{"host", "a metric of a host, which Mackerel's agent measures there. quorate checks from "
 		 "outside and has no agent on the hosts"},
 	{"connectivity",
-		"says that Mackerel's agent on a host is silent. quorate has no agent on the "
-		"hosts; it can ping them: quorate monitor add NAME --ping HOST"},
-	{"service", "a metric that is posted to Mackerel. quorate judges only what it has checked "
-		    "itself"},
+		"reports that Mackerel's agent on a host is silent. quorate has no agent on the hosts; it can ping "
+		"them: quorate monitor add NAME --ping HOST"},
+	{"service",
+		"a metric that is posted to Mackerel. quorate evaluates only what it has checked itself"},
 	{"expression", "calculates with metrics that are in Mackerel"},
 	{"anomalyDetection", "compares metrics that are in Mackerel with their past"},
-	{"query", "asks for metrics that are in Mackerel"},
+	{"query", "queries metrics that are in Mackerel"},
 };
 
 static void take_type(struct import *im, const char *field, const json_t *value)
@@ -63,7 +63,7 @@ static void take_url(struct import *im, const char *field, const json_t *value)
 	if (url && *url)
 		import_url(im, field, url);
 	else
-		import_refuse(im, field, "the monitor is left out: there is no URL");
+		import_refuse(im, field, "the monitor is skipped: there is no URL");
 }
 
 static void take_muted(struct import *im, const char *field, const json_t *value)
@@ -74,9 +74,8 @@ static void take_muted(struct import *im, const char *field, const json_t *value
 	}
 	import_set(im, "enabled", json_false());
 	import_say(im, IMPORT_APPROXIMATED, field, "enabled",
-		"a muted monitor is checked, and nobody is told. Here it is paused. To have it "
-		"checked without notifications, remove 'enabled: false' and run: quorate mute "
-		"add MONITOR --for 30d");
+		"a muted monitor is checked, and nobody is notified. Here it is paused. To have it checked without "
+		"notifications, remove 'enabled: false' and run: quorate mute add MONITOR --for 30d");
 }
 
 /* Whether a check of SOURCE may change something on its target. Then quorate does not repeat it at
@@ -111,10 +110,9 @@ static void take_attempts(struct import *im, const char *field, const json_t *va
 			"seconds");
 	else if (slowly)
 		import_say(im, IMPORT_APPROXIMATED, field, minutes > 0 ? "alert.after" : NULL,
-			"%lld for a method that may change something: the quorum wants two checks, "
-			"a minute apart%s",
+			"%lld for a method that may change something: the quorum requires two checks, a minute apart%s",
 			(long long)attempts,
-			minutes > 0 ? ", and the rest of the time is waited" : "");
+			minutes > 0 ? ", and the alert waits for the rest of the time" : "");
 	else
 		import_say(im, IMPORT_APPROXIMATED, field, "alert.after",
 			"%lld failures, a minute apart: the quorum confirms an outage within "
@@ -139,7 +137,7 @@ static void take_response_time(struct import *im, const char *field, const json_
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, path,
-			"a check ends after 15 s, here and in Mackerel; expected: 1 to 14999");
+			"a check times out after 15 s, here and in Mackerel; expected: 1 to 14999");
 }
 
 static void take_average(struct import *im, const char *field, const json_t *value)
@@ -153,9 +151,9 @@ static void take_average(struct import *im, const char *field, const json_t *val
 			"each probe has its own average");
 	} else if (minutes > 60) {
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"each check is judged by itself; expected: 1 to 60 minutes");
+			"each check is evaluated separately; expected: 1 to 60 minutes");
 	} else {
-		import_say(im, IMPORT_MAPPED, field, NULL, "each check is judged by itself");
+		import_say(im, IMPORT_MAPPED, field, NULL, "each check is evaluated separately");
 	}
 }
 
@@ -250,7 +248,7 @@ static void convert_monitor(struct import *im, const json_t *written, size_t i)
 	} else {
 		import_fields(im, source, "", external_fields);
 		if (!import_get(im, "http"))
-			import_refuse(im, "url", "the monitor is left out: there is no URL");
+			import_refuse(im, "url", "the monitor is skipped: there is no URL");
 		import_no_certificate_days(im, "certificationExpirationWarning");
 		mackerel_label(im);
 	}
@@ -297,15 +295,14 @@ static const char *convert(struct import *im)
 		mackerel_downtimes(im, root);
 	return im->n_found > 0
 		       ? NULL
-		       : "no monitor is here; accepted: {\"monitors\": [...]}, as 'mkr monitors "
-			 "pull' writes it";
+		       : "no monitor was found; accepted: {\"monitors\": [...]}, as 'mkr monitors pull' writes it";
 }
 
 const struct import_format import_mackerel = {
 	.name = "mackerel",
 	.title = "Mackerel",
-	.reads = "monitors.json of 'mkr monitors pull', and what its API answers for downtimes and "
-		 "notification-groups",
+	.reads =
+		"monitors.json of 'mkr monitors pull', and what its API returns for downtimes and notification-groups",
 	.recognize = recognize,
 	.convert = convert,
 };

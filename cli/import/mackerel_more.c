@@ -166,7 +166,7 @@ static const char *out_of_scope(const json_t *source, const json_t *monitors)
 	if (some && json_array_size(monitors) == 0)
 		return "none of its monitors was imported";
 	if (!some && !services && !import_is_empty(json_object_get(source, "roleScopes")))
-		return "it is about roles, which have hosts and no external monitors";
+		return "it applies to roles, which have hosts and no external monitors";
 	return NULL;
 }
 
@@ -195,10 +195,10 @@ static const char *convert_downtime(struct import *im, json_t *monitors)
 	if (why)
 		return why;
 	if (!has_times(&w))
-		return "start and duration are no times; a window has at most 366 days";
+		return "start and duration are not valid times; a window has at most 366 days";
 	if (import_is_empty(recurrence)) {
 		if ((w.start_s + w.minutes * 60) * 1000 < clock_wall_ms())
-			return "it is over";
+			return "it has ended";
 	} else {
 		w.every = every = days_of(im, recurrence, &why);
 		if (!every)
@@ -207,8 +207,7 @@ static const char *convert_downtime(struct import *im, json_t *monitors)
 	import_window(im, &w);
 	if (every && !im->options.zone)
 		import_say(im, IMPORT_APPROXIMATED, "recurrence", NULL,
-			"its days and hours are taken as those of UTC; --zone says another time "
-			"zone");
+			"its days and hours are taken as those of UTC; --zone sets another time zone");
 	free(every);
 	return NULL;
 }
@@ -224,7 +223,7 @@ static void take_scope(struct import *im, const char *field, const json_t *value
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (both)
 		import_say(im, IMPORT_APPROXIMATED, field, NULL,
-			"the window is about the monitors that are named, of whatever service");
+			"the window covers the named monitors, regardless of their service");
 	else
 		import_say(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
 }
@@ -234,7 +233,7 @@ static void take_mentioned(struct import *im, const char *field, const json_t *v
 	import_say(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
 }
 
-#define NO_EXCEPTIONS "a window has no exceptions: what it would leave out is covered, too"
+#define NO_EXCEPTIONS "a window has no exceptions: the excluded monitors are covered, too"
 
 static const struct import_field downtime_fields[] = {
 	{.name = "id", .take = import_needless},

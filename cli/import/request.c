@@ -73,7 +73,7 @@ void import_login(struct import *im, const char *field, const char *user, const 
 		return;
 	}
 	if (has_login(im)) {
-		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "there is another log-in already");
+		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "there is another login already");
 		return;
 	}
 	if (is_user(user) && is_text(password))
@@ -242,8 +242,7 @@ void import_no_certificate_days(struct import *im, const char *field)
 		return;
 	import_set(im, "expect.certificate_days", json_object());
 	import_say(im, IMPORT_MAPPED, field, "expect.certificate_days",
-		"not set: {}, no alert before a certificate ends. Without this line quorate warns "
-		"21 and 7 days before");
+		"not set: {}, no alert before a certificate expires. Without this line quorate warns 21 and 7 days before");
 }
 
 void import_insecure(struct import *im, const char *field, const json_t *value)
@@ -286,8 +285,7 @@ static const char *header_problem(const json_t *headers, const char *name, const
 		return "not a header: a name of letters, digits and -, and a value of one line";
 	json_object_foreach ((json_t *)(uintptr_t)headers, other, unused)
 		if (strcasecmp(name, other) == 0)
-			return "a header with the same name is there already; quorate sends one of "
-			       "each";
+			return "a header with the same name already exists; quorate sends each only once";
 	return NULL;
 }
 
@@ -315,7 +313,7 @@ void import_header(struct import *im, const char *field, const char *name, const
 	const char *problem = header_problem(headers, name, value);
 
 	if (!problem && strcasecmp(name, "Authorization") == 0 && has_login(im))
-		problem = "there is another log-in already";
+		problem = "there is another login already";
 
 	if (problem) {
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "%s: %s", name, problem);

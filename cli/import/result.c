@@ -120,8 +120,8 @@ void import_print_report(
 	print_secrets(im, out, secrets_file);
 	if (im->n_parts > 1)
 		fprintf(out,
-			"\nThe monitors are in %zu files, because 'quorate apply' takes 4 MiB at "
-			"once. Apply one after the other.\n",
+			"\n"
+			"The monitors are in %zu files, because 'quorate apply' accepts at most 4 MiB. Apply one after the other.\n",
 			im->n_parts);
 	if (im->n_commands > 0)
 		fputs("\nAfter 'quorate apply', run:\n", out);

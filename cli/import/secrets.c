@@ -189,7 +189,7 @@ static bool is_unknown(const char *value)
 
 void import_print_secrets(const struct import *im, FILE *out)
 {
-	fputs("# Credentials in the clear. Run this file with sh, and then remove it.\nset -eu\n",
+	fputs("# Credentials in plain text. Run this file with sh, and then remove it.\nset -eu\n",
 		out);
 	for (size_t i = 0; i < im->n_secrets; i++) {
 		if (im->secret[i].in_files) {

@@ -83,8 +83,9 @@ static const struct import_field host_fields[] = {
 	IMPORT_BESIDE("items"),
 	IMPORT_BESIDE("httptests"),
 	IMPORT_BESIDE("status"),
-	{.name = "discovery_rules", .why = "monitors are in files; a program can write them"},
-	{.name = "proxy", .why = "regions say from where a monitor is checked"},
+	{.name = "discovery_rules",
+		.why = "monitors are defined in files, which a program can generate"},
+	{.name = "proxy", .why = "regions determine where a monitor is checked from"},
 	IMPORT_NEEDLESS("description"),
 	IMPORT_NEEDLESS("groups"),
 	IMPORT_NEEDLESS("tags"),
@@ -134,7 +135,7 @@ static const struct import_field root_fields[] = {
 	IMPORT_BESIDE("hosts"),
 	IMPORT_BESIDE("templates"),
 	{.name = "triggers",
-		.why = "an alert opens when the quorum says down; thresholds are in expect"},
+		.why = "an alert opens when the quorum votes down; thresholds are in expect"},
 	{.name = "media_types", .why = IMPORT_CHANNELS},
 	{0},
 };
@@ -176,8 +177,7 @@ static const char *convert(struct import *im)
 	json_decref(used);
 	return im->n_found > 0
 		       ? NULL
-		       : "no check of a host is here; accepted: an export of hosts, and of the "
-			 "templates that they use";
+		       : "no check of a host was found; accepted: an export of hosts, and of the templates that they use";
 }
 
 const struct import_format import_zabbix = {

@@ -123,7 +123,7 @@ static void make_service(struct import *im, const char *key)
 	while (i < ARRAY_LEN(services) && strcmp(name, services[i].name) != 0)
 		i++;
 	if (i == ARRAY_LEN(services)) {
-		import_refuse(im, "key", "the monitor is left out: this service is not known here");
+		import_refuse(im, "key", "the monitor is skipped: this service is not supported");
 	} else {
 		char *address = mem_printf(strchr(host, ':') ? "[%s]:%ld" : "%s:%ld", host,
 			*port ? strtol(port, NULL, 10) : services[i].port);
@@ -170,10 +170,9 @@ static const struct import_field fields[] = {
 	{.name = "status", .take = zabbix_status},
 	{.name = "description", .to = "memo"},
 	IMPORT_BESIDE("triggers"),
-	{.name = "preprocessing",
-		.why = "a check has a result, not a value that is calculated with"},
-	{.name = "username", .why = "simple checks of TCP and ping have no log-in"},
-	{.name = "password", .why = "simple checks of TCP and ping have no log-in"},
+	{.name = "preprocessing", .why = "a check has a result, not a value for calculations"},
+	{.name = "username", .why = "simple checks of TCP and ping have no login"},
+	{.name = "password", .why = "simple checks of TCP and ping have no login"},
 	IMPORT_NEEDLESS("uuid"),
 	IMPORT_NEEDLESS("history"),
 	IMPORT_NEEDLESS("trends"),

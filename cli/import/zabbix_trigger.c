@@ -71,7 +71,7 @@ static bool take_state(struct import *im, const struct trigger *t, const json_t 
 		return false;
 	if (fires(t, 1) && !import_get(im, "tcp"))
 		import_refuse(im, FIELD,
-			"the monitor is left out: only a TCP port can be expected to be unreachable (expect.port: closed)");
+			"the monitor is skipped: only a TCP port can be expected to be unreachable (expect.port: closed)");
 	if (fires(t, 1)) {
 		json_decref(import_take(im, "request.dialogue"));
 		import_map(im, FIELD, "expect.port", json_string("closed"));
@@ -81,8 +81,8 @@ static bool take_state(struct import *im, const struct trigger *t, const json_t 
 		import_say(im, IMPORT_APPROXIMATED, FIELD, "alert.after",
 			"the alert opens when the outage has lasted as long as the trigger's period");
 	} else {
-		import_say(
-			im, IMPORT_MAPPED, FIELD, NULL, "an alert opens when the quorum says down");
+		import_say(im, IMPORT_MAPPED, FIELD, NULL,
+			"an alert opens when the quorum votes down");
 	}
 	return true;
 }
@@ -97,7 +97,7 @@ static bool take_threshold(struct import *im, const struct trigger *t, const cha
 			text_same(option, "expect.loss") ? json_sprintf("%g%%", t->bound)
 							 : json_sprintf("%.0fms", t->bound * 1000));
 		import_say(im, IMPORT_APPROXIMATED, FIELD, path,
-			"each check is judged, without the trigger's period; the quorum confirms it");
+			"each check is evaluated, without the trigger's period; the quorum confirms it");
 	}
 	free(path);
 	return possible;
@@ -139,5 +139,5 @@ void zabbix_triggers(struct import *im, const json_t *item)
 	json_array_foreach (json_object_get(item, "triggers"), i, trigger)
 		if (!zabbix_is_disabled(trigger) && !take_trigger(im, item, trigger))
 			import_say(im, IMPORT_IMPOSSIBLE, FIELD, NULL,
-				"a trigger is left out; accepted: last, min, max or avg of a simple check, compared with a number");
+				"a trigger is skipped; accepted: last, min, max or avg of a simple check, compared with a number");
 }

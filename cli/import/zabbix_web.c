@@ -46,7 +46,7 @@ static void set_variables(struct import *im, const char *field, const json_t *va
 			import_append(im, "expect.json", json_pack("{s:s}", "pointer", place));
 		else if (json || strncmp(written, "xmlxpath:", 9) == 0)
 			import_refuse(im, field,
-				"the monitor is left out; accepted: a text, regex:, or jsonpath: with names and indexes");
+				"the monitor is skipped; accepted: a text, regex:, or jsonpath: with names and indexes");
 		json_object_set_new(im->notes, name,
 			place ? json_sprintf("{{%s}}", saved) : json_string(value));
 		free(value);
@@ -194,7 +194,7 @@ static void take_required(struct import *im, const char *field, const json_t *va
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	} else if (text_same(mode_of(im->source), "HEADERS")) {
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-			"the headers are not searched as one text; expect.headers judges single ones");
+			"the headers are not searched as one text; expect.headers evaluates individual ones");
 	} else {
 		import_append(im, "expect.body_regex",
 			json_sprintf("%s%s", strpbrk(regex, "^$") ? "(?m)" : "", regex));
@@ -245,7 +245,7 @@ static void take_agent(struct import *im, const char *field, const json_t *value
 static void take_attempts(struct import *im, const char *field, const json_t *value UNUSED)
 {
 	import_say(im, IMPORT_MAPPED, field, NULL,
-		"Zabbix tries again at once; here several places confirm an outage within seconds");
+		"Zabbix retries immediately; here several regions confirm an outage within seconds");
 }
 
 static void take_login(struct import *im, const char *field, const json_t *value)

@@ -113,7 +113,7 @@ bool alerts_adopt(struct alerts *a, const json_t *memo, bool goes_on)
 			return true;
 	const struct open_alert *other = make_way(a, &monitor, &id, goes_on);
 	if (other)
-		snprintf(why, sizeof(why), "it goes on as case %s", other->case_id);
+		snprintf(why, sizeof(why), "it continues as case %s", other->case_id);
 	if (!(alert = alert_load(a, &id, json_object_get(memo, "alert"))))
 		return false;
 	alert->history = json_deep_copy(json_object_get(memo, "history"));

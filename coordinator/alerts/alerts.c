@@ -298,7 +298,7 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
 
 	if (!alert)
 		return;
-	log_info("alert.over case=%s kind=%s msg=\"closed by hand earlier\"", alert->case_id,
+	log_info("alert.over case=%s kind=%s msg=\"closed manually earlier\"", alert->case_id,
 		alert_kind_names[kind]);
 	b = store_batch_new(a->store);
 	store_remove(b, STORE_HUSHED, &alert->id);

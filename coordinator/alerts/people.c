@@ -222,14 +222,14 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 {
 	if (act->verb == VERB_ACKNOWLEDGE && alert->hushed) {
 		tr_format(why, ALERT_WHY_SIZE,
-			"alert %s was closed by hand, by %.128s; reopen it first", alert->case_id,
+			"alert %s was closed manually by %.128s; reopen it first", alert->case_id,
 			text_in(alert, "closed_by"));
 		return true;
 	}
 	if (commented &&
 		json_array_size(json_object_get(alert->document, "comments")) >= COMMENTS_MAX) {
 		tr_format(why, ALERT_WHY_SIZE,
-			"alert %s has %d comments already, which is the most; nothing was changed",
+			"alert %s has reached the limit of %d comments; nothing was changed",
 			alert->case_id, COMMENTS_MAX);
 		return true;
 	}

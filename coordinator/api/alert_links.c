@@ -35,11 +35,12 @@ static void handle_alert_link(struct api_request *r)
 	if (page_answers(r))
 		return;
 	text = mem_printf(
-		"Alert %s of quorate\n\n"
+		"Alert %s of quorate\n"
+		"\n"
 		"What happened, and why:  quorate explain %s\n"
-		"To say that you are at it:  quorate alert ack %s\n\n"
-		"Both work on the coordinator's machine, as root, and wherever the command "
-		"line has an API key.\n",
+		"To acknowledge it:        quorate alert ack %s\n"
+		"\n"
+		"Both work on the coordinator's machine, as root, and wherever the command line has an API key.\n",
 		id, id, id);
 	api_reply_text(r, 200, "text/plain; charset=utf-8", text);
 	free(text);
@@ -59,12 +60,12 @@ static void handle_alerts_link(struct api_request *r)
 static const struct route routes[] = {
 	{"GET", "/alerts", "showAlerts", NO_KEY, handle_alerts_link, .query = ANY_QUERY,
 		.gives = "page",
-		.summary = "The dashboard's page about alerts; for other clients than browsers, "
-			   "how to see them."},
+		.summary =
+			"The dashboard's page about alerts; for clients that are not browsers, how to show them."},
 	{"GET", "/alerts/{alert}", "showAlert", NO_KEY, handle_alert_link, .query = ANY_QUERY,
 		.gives = "page",
-		.summary = "The dashboard's page about an alert, to which messages link; for "
-			   "other clients than browsers, how to see it."},
+		.summary =
+			"The dashboard's page about an alert, to which messages link; for clients that are not browsers, how to show it."},
 	{0},
 };
 const struct api_resource alert_links_resource = {"pages", routes};

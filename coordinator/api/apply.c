@@ -108,7 +108,7 @@ static void read_option(
 	} else if (strcmp(name, "source") == 0) {
 		source->name = json_string_value(value);
 		if (!is_source(value))
-			problems_add(p, name, "accepted: a text of 1 to %d bytes in one line",
+			problems_add(p, name, "accepted: a single line of 1 to %d bytes",
 				NAME_MAX_BYTES);
 	} else if (strcmp(name, "prune_max") == 0) {
 		source->prune_max = json_integer_value(value);
@@ -229,7 +229,7 @@ static void read_one(struct apply *a)
 static void refuse_size(struct apply *a)
 {
 	problems_add(&a->problems, "monitors",
-		"the answer would be larger than %d MiB; apply them in several parts",
+		"the response would be larger than %d MiB; apply them in several parts",
 		APPLY_ANSWER_MAX_BYTES >> 20);
 }
 
@@ -324,8 +324,7 @@ static void set_author(struct apply *a)
 static void reply_conflict(struct apply *a)
 {
 	api_problem(a->r, 409, "conflict",
-		"somebody else is changing one of these objects right now; nothing was "
-		"stored: try again",
+		"another request is changing one of these objects; nothing was stored: try again",
 		NULL);
 }
 

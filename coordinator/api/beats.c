@@ -101,7 +101,7 @@ static void handle_beat(struct api_request *r)
 
 	if (is_preview(r)) {
 		api_problem(r, 403, "forbidden",
-			"a link preview is no report of a job; accepted: another User-Agent, or POST",
+			"a link preview is not a job report; accepted: another User-Agent, or POST",
 			NULL);
 		return;
 	}
@@ -118,8 +118,8 @@ static void handle_beat(struct api_request *r)
 		break;
 	case JOB_UNKNOWN:
 		if (log_ratelimit("heartbeat.unknown", 60000) >= 0)
-			log_warning("heartbeat.unknown client=%s msg=\"a job reports to an address "
-				    "that no heartbeat has\"",
+			log_warning(
+				"heartbeat.unknown client=%s msg=\"a job reports to an unknown URL\"",
 				r->client_text);
 		api_problem(r, 404, "not-found",
 			"no heartbeat monitor has this URL; 'quorate monitor heartbeat NAME' "
@@ -129,7 +129,7 @@ static void handle_beat(struct api_request *r)
 	case JOB_TOO_OFTEN:
 		api_set_header(r, "Retry-After", "5");
 		api_problem(r, 429, "too-many",
-			"this job reports too often; accepted: one report a second, and 30 at once",
+			"this job reports too often; accepted: one report per second, with bursts of 30",
 			NULL);
 		break;
 	}

@@ -28,7 +28,7 @@ static json_t *member_json(const struct member_facts *m)
 	const char *obstacle = m->run.obstacle[0] ? m->run.obstacle : NULL;
 
 	if (m->silent_ms)
-		obstacle = "it gives no sign of life";
+		obstacle = "it does not respond";
 	return json_pack("{s:s, s:s, s:b, s:o, s:o, s:s?}", "address", m->run.address, "version",
 		m->run.version, "works", m->works, "since", json_time(m->run.since_wall_ms),
 		"heard_at", json_time(now_wall_ms - (clock_boot_ms() - m->heard_at_ms)), "obstacle",

@@ -565,8 +565,7 @@ static const struct route routes[] = {
 		.by_organization = true, .takes = "invitation_request",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "invitation", .status = 201,
 		.statuses = "422",
-		.summary =
-			"Invites a person or a wall screen; the response has the link, this once."},
+		.summary = "Invites a person or a wall screen; only this response has the link."},
 	{"DELETE", API_V1 "/invitations/{invitation}", "deleteInvitation", ROLE_ADMIN,
 		handle_invitation_delete, .by_organization = true,
 		.summary = "Revokes an invitation."},

@@ -44,11 +44,11 @@ static void check_end(struct pause_request *q, struct problems *problems)
 	int64_t now_wall_ms = clock_wall_ms();
 
 	if (q->for_ms != UNSET && q->until_wall_ms != UNSET)
-		problems_add(problems, "until", "for says already how long; accepted: one of them");
+		problems_add(problems, "until", "'for' is also given; accepted: one of them");
 	else if (q->for_ms != UNSET)
 		q->until_wall_ms = now_wall_ms + q->for_ms;
 	else if (q->until_wall_ms != UNSET && q->until_wall_ms <= now_wall_ms)
-		problems_add(problems, "until", "that is over; accepted: a time to come");
+		problems_add(problems, "until", "is in the past; accepted: a future time");
 	else if (q->until_wall_ms != UNSET && q->until_wall_ms > now_wall_ms + PAUSE_MAX_MS)
 		problems_add(problems, "until", "accepted: at most 366 days ahead");
 }

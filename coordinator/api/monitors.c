@@ -384,7 +384,8 @@ static void refuse_redacted(const json_t *in, const char *path, struct problems 
 
 	if (json_is_string(in) && strcmp(json_string_value(in), REDACTED) == 0)
 		problems_add(problems, path,
-			"'%s' stands for a stored secret, but there is none for it here", REDACTED);
+			"'%s' is a placeholder for a stored secret, but no such secret is stored",
+			REDACTED);
 	json_array_foreach (in, i, value) {
 		char item[160];
 
@@ -603,8 +604,8 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER,
 		handle_monitor_explain, .by_organization = true, .query = "audience lang",
 		.gives = "explanation", .statuses = "409",
-		.summary = "The votes, their fates, the rule, the decision and what would change "
-			   "it."},
+		.summary =
+			"The votes, whether they count, the rule, the decision and what would change it."},
 	{0},
 };
 const struct api_resource monitors_resource = {"monitors", routes};

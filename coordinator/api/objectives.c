@@ -27,7 +27,7 @@ static void set_from_address(
 	json_t *own = json_object_get(body, name), *value = json_stringn(text, n);
 
 	if (own && !json_is_null(own) && !json_equal(own, value))
-		problems_add(p, name, "is not the one in the address, '%.64s'",
+		problems_add(p, name, "differs from the name in the URL, '%.64s'",
 			json_string_value(value));
 	json_object_set_new(body, name, value);
 }

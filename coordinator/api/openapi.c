@@ -44,7 +44,8 @@ static json_t *answer_schema(const json_t *schemas, const char *gives)
 	return json_pack("{s:s, s:[s, s], s:{s:{s:s, s:o}, s:{s:[s, s], s:s}}}", "type", "object",
 		"required", "items", "next_cursor", "properties", "items", "type", "array", "items",
 		answer_reference(schemas, name), "next_cursor", "type", "string", "null",
-		"description", "For ?cursor= of the next page; null: this is the last one.");
+		"description",
+		"The value of ?cursor= for the next page; null: this is the last page.");
 }
 
 static json_t *content(const char *description, const char *type, json_t *schema)
@@ -91,9 +92,9 @@ static json_t *success(const json_t *schemas, const struct route *route)
 		return content("A calendar (RFC 5545).", "text/calendar",
 			json_pack("{s:s}", "type", "string"));
 	if (strcmp(route->gives, "event-stream") == 0)
-		return content("Server-sent events, without end.", "text/event-stream",
+		return content("An endless stream of server-sent events.", "text/event-stream",
 			json_pack("{s:s, s:s}", "type", "string", "description",
-				"The data of each event is JSON, as the schema 'event' says."));
+				"The data of each event is JSON, with the schema 'event'."));
 	return content("Done.", "application/json", answer_schema(schemas, route->gives));
 }
 
@@ -101,25 +102,24 @@ static const struct {
 	int status;
 	const char *why;
 } refusals[] = {
-	{400, "The address, a parameter or the body cannot be read."},
+	{400, "The URL, a parameter or the body is malformed."},
 	{401, "There is no API key, or it is not known."},
-	{403, "This key may not do that."},
-	{404, "There is nothing of this name."},
-	{409, "Its state does not allow that, somebody else is changing it, or several have this "
-	      "name."},
-	{410, "It is too old."},
-	{412, "Somebody else has changed it."},
+	{403, "The key lacks the permission."},
+	{404, "The object does not exist."},
+	{409, "The state of the object does not allow this, another request is changing it, or the name is ambiguous."},
+	{410, "It has expired."},
+	{412, "The object has changed since it was read."},
 	{413, "The body is too large."},
 	{415, "The body has the wrong type."},
-	{422, "The body can be read, but not accepted. Nothing was changed."},
-	{429, "Too many at once; try again."},
+	{422, "The body is well-formed, but not valid. Nothing was changed."},
+	{429, "Too many requests; try again."},
 	{500, "The response would be too large."},
-	{503, "The coordinator cannot do that now; try again."},
+	{503, "The service is temporarily unavailable; try again."},
 };
 
 static json_t *refusal(const struct route *route, int status)
 {
-	const char *why = "What was wrong.";
+	const char *why = "The error.";
 
 	for (size_t i = 0; i < ARRAY_LEN(refusals); i++)
 		if (refusals[i].status == status)
@@ -145,8 +145,7 @@ static void add_answer(
 	if (status / 100 == 3) {
 		json_object_set_new(responses, text,
 			json_pack("{s:s}", "description",
-				status == 304 ? "The client has it already."
-					      : "It is at another address."));
+				status == 304 ? "Not modified." : "A redirect."));
 		return;
 	}
 	json_t *answer = status < 400 || is_state || is_page ? success(schemas, route)
@@ -264,7 +263,7 @@ static const struct {
 	{"statuspages", "Status pages for customers."},
 	{"channels", "Notification channels, routing and on-call schedules."},
 	{"deadletters", "Notifications that could not be delivered."},
-	{"jobs", "Cron jobs, backups and the like report that they have run."},
+	{"jobs", "Reports of cron jobs, backups and similar tasks."},
 	{"coordinator", "The coordinator itself."},
 	{"sessions", "Login sessions of browsers."},
 	{"pages", "The dashboard, for browsers."},

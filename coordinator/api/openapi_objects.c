@@ -14,11 +14,11 @@
 
 OBJECT(mistake) = {{"path", "text", "The field, such as monitors[3].interval; empty: the whole document."}, {"message", "text", NULL}, END};
 OBJECT(problem) = {
-	{"type", "text", "urn:quorate:problem: and a word for programs."},
-	{"title", "text", "The status code in words."},
+	{"type", "text", "urn:quorate:problem: followed by an error code."},
+	{"title", "text", "The reason phrase of the status code."},
 	{"status", "integer", "The status code."},
-	{"detail?", "text", "What was wrong, in a sentence."},
-	{"errors?", "[mistake]", "Each mistake in the body, the first 16."},
+	{"detail?", "text", "The error message."},
+	{"errors?", "[mistake]", "The first 16 errors in the body."},
 	END};
 OBJECT(window) = {{"from", "time", NULL}, {"to", "time", NULL}, END};
 OBJECT(maintained) = {
@@ -43,7 +43,7 @@ OBJECT(rule) = {
 	{"up", "integer", "Votes needed for up."},
 	{"requested_seats", "integer", "What its policy requires."},
 	{"domain", "failure_domain", "What has one seat."},
-	{"tolerates", "tolerated", "The most seats that may be wrong: so many lying; or with none lying, so many with a broken path and so many silent at once."},
+	{"tolerates", "tolerated", "The fault tolerance: the number of lying seats; or, with none lying, the numbers of seats with a broken path and of silent seats at the same time."},
 	{"words", "text", NULL},
 	END};
 OBJECT(subject) = {
@@ -53,7 +53,7 @@ OBJECT(subject) = {
 	{"target", "text", NULL},
 	{"service", "text|null", NULL},
 	{"external_id", "text|null", NULL},
-	{"memo?", "text", "What those who get its alerts should know."},
+	{"memo?", "text", "A note for the recipients of its alerts."},
 	END};
 OBJECT(tally) = {
 	{"down", "integer", NULL}, {"up", "integer", NULL}, {"warning", "integer", NULL},
@@ -71,7 +71,7 @@ OBJECT(quorum) = {
 OBJECT(second_opinion) = {
 	{"state", "opinion_state", "unasked: the region had no other probe available; silent: no result in time, or the probe could not check."},
 	{"at", "time", "When it was requested."},
-	{"probe?", "text", "The probe that was asked; hidden from customers, as the next two."},
+	{"probe?", "text", "The probe that was asked; hidden from customers, like the next two fields."},
 	{"reason?", "text", "Code of the reason."},
 	{"detail?", "text", NULL},
 	END};
@@ -82,7 +82,7 @@ OBJECT(vote) = {
 	{"verdict", "verdict|null", "null: nothing was received, or it is hidden from customers."},
 	{"reason", "text|null", "Code of the reason."},
 	{"at", "time|null", "When the check began."},
-	{"age_ms", "integer|null", "Since its end."},
+	{"age_ms", "integer|null", "The time since the check ended."},
 	{"fate", "fate", "Whether the vote counted."},
 	{"private_to?", "text", "The only organization that the probe serves."},
 	{"why?", "text|null", "Why the vote did not count."},
@@ -133,7 +133,7 @@ OBJECT(observed) = {
 	END};
 OBJECT(cause) = {
 	{"code", "text", "For programs, such as tcp.refused."},
-	{"text?", "text", "What was seen."},
+	{"text?", "text", "What was observed."},
 	{"class?", "reason_class", "Absent when the reason is not that of a check."},
 	{"ja?", "text", "The same in Japanese."},
 	{"blocked?", "boolean", "Present if all seats got status 403 or 429, or a bot challenge: the probes may be blocked."},
@@ -150,7 +150,7 @@ OBJECT(faulty_probe) = {
 	{"id", "id", NULL},
 	{"name", "text", NULL},
 	{"region", "text", "* for several probes."},
-	{"fault", "text", "What is wrong with it: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; quorum: too few vote to confirm an outage."},
+	{"fault", "text", "The problem: lost, dissent, twins, flood, quarantine, excluded; sight: several are silent at once; quorum: too few vote to confirm an outage."},
 	END};
 OBJECT(past_act) = {{"what", "text", "acknowledged, closed or reopened."}, {"at", "time", NULL}, {"by", "text", NULL}, END};
 OBJECT(comment) = {{"at", "time", NULL}, {"by", "text", NULL}, {"text", "text", NULL}, END};
@@ -161,7 +161,7 @@ OBJECT(missed) = {
 	END};
 OBJECT(path_hop) = {{"address", "text|null", "Of the router, or of the target itself; null: no response."}, {"rtt_us", "integer|null", NULL}, END};
 OBJECT(path) = {
-	{"probe", "text", NULL}, {"region", "text", NULL}, {"address", "text|null", "Where it leads."},
+	{"probe", "text", NULL}, {"region", "text", NULL}, {"address", "text|null", "The destination."},
 	{"reached", "boolean", "The target responded: it is the last hop."}, {"hops", "[path_hop]", "The nearest first."},
 	{"error", "text|null", "Why there is no path, or why it ends early."},
 	END};
@@ -173,7 +173,7 @@ OBJECT(paths) = {
 OBJECT(picture) = {{"probe?", "text", NULL}, {"region", "text", NULL}, {"taken_at", "time", "By the probe's clock."}, END};
 OBJECT(alert) = {
 	{"id", "id", NULL},
-	{"case", "text", "A short name for people, such as K7F-2QX."},
+	{"case", "text", "A short identifier, such as K7F-2QX."},
 	{"organization", "text", NULL},
 	{"state", "alert_state", NULL},
 	{"severity", "severity", NULL},
@@ -187,21 +187,21 @@ OBJECT(alert) = {
 	{"acknowledged_at", "time|null", NULL},
 	{"acknowledged_by?", "text|null", "The name of an API key."},
 	{"closed_at", "time|null", NULL},
-	{"closed_by?", "text|null", "Who closed it by hand; null: the quorum did."},
-	{"closed_because?", "text", "When it was not the quorum."},
-	{"action_requested_at?", "time", "When a person on the phone asked for the action that is set up for it."},
+	{"closed_by?", "text|null", "Who closed it manually; null: the quorum did."},
+	{"closed_because?", "text", "The reason, if the quorum did not close it."},
+	{"action_requested_at?", "time", "When a person on the phone requested its configured action."},
 	{"action_requested_by?", "text", NULL},
 	{"reopened_at?", "time", NULL},
 	{"reopened_by?", "text", NULL},
 	{"past_acts?", "[past_act]", "What people did before it was reopened, the last 20."},
 	{"held_ms?", "integer", "For how long it was held back before it opened."},
 	{"superseded?", "[any]", "The kind, severity, labels and names that it had earlier, each with `until`; the latest 16."},
-	{"holds_back?", "[text]", "Monitors that need this one and open no alert of their own meanwhile: their names, the first 50."},
+	{"holds_back?", "[text]", "Dependent monitors whose alerts are suppressed: their names, the first 50."},
 	{"changed_at?", "time", NULL},
-	{"opening?", "object&evidence", "What it was opened with, once it changed."},
+	{"opening?", "object&evidence", "Its evidence at the opening, if it has changed since."},
 	{"recovery?", "object&evidence", "The quorum and the votes that closed it."},
-	{"receivers?", "[receiver]", "The channels of its organization that get it."},
-	{"reaches_nobody?", "boolean", "No channel has got it, and no route is going to send it."},
+	{"receivers?", "[receiver]", "The channels of its organization that receive it."},
+	{"reaches_nobody?", "boolean", "No channel has received it, and no route will send it."},
 	{"follows_outages?", "boolean", "Of an objective: it does not escalate, because its outages are acknowledged, muted or in maintenance."},
 	{"muted_until?", "time", "Its monitor is muted until then."},
 	{"delayed_until?", "time", "Of a regional alert: it is not sent to people before this time."},
@@ -209,9 +209,9 @@ OBJECT(alert) = {
 	{"reminded_at?", "time", NULL},
 	{"reminders?", "integer", "How many were sent."},
 	{"comments?", "[comment]", "At most 20."},
-	{"observed", "observed|null", "What a check found that saw it."},
+	{"observed", "observed|null", "The result of a check that observed it."},
 	{"quorum", "quorum|null", NULL},
-	{"url?", "text", "A page for people."},
+	{"url?", "text", "The URL of its page in the dashboard."},
 	{"labels", "{text}|null", "Those of the monitor."},
 	{"paths?", "paths", "The network paths to the target, when some probes vote down and others do not."},
 	{"picture?", "picture", "Of a browser monitor: a screenshot was stored, shortly after the alert opened. See getAlertPicture."},
@@ -222,7 +222,7 @@ OBJECT(event) = {
 	{"type", "text", "alert.opened, alert.changed, alert.acknowledged, alert.action, alert.reminder, alert.escalated, alert.closed, coordinator.degraded, coordinator.recovered or organization.jumped."},
 	{"timestamp", "time", NULL},
 	{"data", "any object", "Of alert.*: the alert. Of coordinator.*: which part it is, and detail; for a channel also the critical_alert that depends on it, and the recipients in its organization."},
-	{"mass_flip?", "mass_flip", "The many changes at once that held it back."},
+	{"mass_flip?", "mass_flip", "The mass flip that delayed it."},
 	{"acknowledgement_lapsed?", "boolean", "Of alert.changed: the alert is worse than what was acknowledged, or reports another value, and is open again."},
 	END};
 OBJECT(mass_flip) = {
@@ -230,19 +230,19 @@ OBJECT(mass_flip) = {
 	{"of", "text", "all or organization."},
 	{"since", "time", NULL},
 	{"changed", "integer", "Monitors that changed."},
-	{"monitors", "integer", "Of so many."},
+	{"monitors", "integer", "The total number of monitors."},
 	END};
 
 OBJECT(turn) = {
 	{"to", "decision", NULL},
 	{"seats", "integer", NULL},
 	{"say", "answer", NULL},
-	{"of", "{integer}", "How many of those that say what now."},
+	{"of", "{integer}", "The number of those monitors in each state now."},
 	{"whoever", "boolean", "Any seats that do not vote this way yet; 'of' is an example."},
 	{"words", "text", NULL},
 	END};
 OBJECT(waiting) = {
-	{"why", "text", "A word for programs, such as maintenance."},
+	{"why", "text", "A machine-readable code, such as maintenance."},
 	{"until", "time|null", "null: it ends on an event, not at a set time."},
 	{"words", "text", NULL},
 	END};
@@ -251,7 +251,7 @@ OBJECT(quarantined) = {
 	{"region", "text", NULL},
 	{"since", "time", NULL},
 	{"set_aside", "boolean", "Its votes do not count here."},
-	{"replaced", "boolean", "Another has its seat meanwhile."},
+	{"replaced", "boolean", "Another probe has its seat meanwhile."},
 	{"words", "text", NULL},
 	END};
 OBJECT(second_opinions) = {
@@ -282,25 +282,25 @@ OBJECT(explanation) = {
 	{"rule?", "&rule", NULL},
 	{"decision?", "decision", "Absent, as all below, while the monitor is paused."},
 	{"tally?", "tally", NULL},
-	{"quarantine?", "[quarantined]", "Who of its voters is under sentence, for operators."},
-	{"self_test?", "not_judged|null", "The voters whose own network is not judged, for want of anchors; null: all are."},
+	{"quarantine?", "[quarantined]", "The voters that are in quarantine; for operators."},
+	{"self_test?", "not_judged|null", "The voters whose network self-test does not run, for lack of anchors; null: there are none."},
 	{"refusals?", "[refusal]", "Probes that would have a seat, but cannot check it."},
-	{"burst?", "burst|null", "The rounds of checks that confirm a change just now."},
+	{"burst?", "burst|null", "The confirmation rounds in progress."},
 	{"failures?", "failures|null", NULL},
 	{"flapping?", "flapping|null", NULL},
 	{"unusual?", "[learned_limit]", "With alert.unusual: the limit of each region that votes."},
 	{"agreement?", "agreement", "With expect.same: the values that the seats see."},
-	{"held_back?", "held_back|null", "What a parent does to its alerts."},
+	{"held_back?", "held_back|null", "How a parent suppresses its alerts."},
 	{"maintenance?", "maintained|null", NULL},
 	{"mute?", "muted|null", NULL},
-	{"holding?", "[waiting]", "What keeps alerts or their confirmation waiting."},
+	{"holding?", "[waiting]", "What delays alerts or their confirmation."},
 	{"outlook?", "[&turn]", "What would change the decision."},
 	{"without_news?", "silence|null", "What the decision becomes, and when, if no newer result arrives."},
 	{"second_opinion?", "second_opinions", "Only with quorum.second_opinion, and not for customers."},
-	{"confirmation?", "text", "What a turn takes besides the votes."},
+	{"confirmation?", "text", "What a change of state requires besides the votes."},
 	{"alerts?", "[text]", "The cases of its open alerts."},
-	{"closed_by_hand?", "[text]", "The cases of alerts that were closed while their cause lasts."},
-	{"paths?", "paths|null", "Of its open alert: how packets go to the target from a probe that fails, and from one that does not."},
+	{"closed_by_hand?", "[text]", "The cases of alerts that were closed while their cause persists."},
+	{"paths?", "paths|null", "Of its open alert: the network paths to the target from a probe that fails, and from one that does not."},
 	{"held?", "boolean", "No alert is opened or closed: the coordinator has just started."},
 	END};
 
@@ -319,7 +319,7 @@ OBJECT(story) = {
 	{"opening", "object&evidence", NULL},
 	{"latest", "evidence|null", "null: it has not changed."},
 	{"closing", "evidence|null", NULL},
-	{"outlook", "[&turn]", "What would have turned the decision when it opened."},
+	{"outlook", "[&turn]", "What would have changed the decision when it opened."},
 	END};
 
 OBJECT(change) = {{"path", "text", NULL}, {"from", "any", NULL}, {"to", "any", NULL}, END};
@@ -373,7 +373,7 @@ OBJECT(apply) = {
 	{"dry_run?", "flag", "Only reports what would change."},
 	{"source?", "text", "Where the objects are defined."},
 	{"prune?", "flag", "Removes the objects of this source that are missing from the lists. Kinds whose list is absent are not pruned."},
-	{"prune_max?", "count", "The most that it may remove."},
+	{"prune_max?", "count", "The maximum number of objects to remove."},
 	{"own_only?", "flag", "Rejects changes to objects of another source, or of none."},
 	END};
 OBJECT(audit_entry) = {
@@ -396,8 +396,8 @@ OBJECT(person) = {
 	END};
 OBJECT(ledger_entry) = {
 	{"from", "time", NULL},
-	{"to", "time|null", "null: it lasts."},
-	{"seconds", "integer", "Until now, if it lasts."},
+	{"to", "time|null", "null: it continues."},
+	{"seconds", "integer", "Until now, if it continues."},
 	{"state", "ledger_state", "down_unseen: a down alert was open, and too few probes could determine whether the outage was over. It counts as down."},
 	{"case", "text|null", "Of the down alert."},
 	END};
@@ -406,9 +406,9 @@ OBJECT(history_step) = {
 	{"from", "time", NULL},
 	{"verdict", "verdict", "The worst one; none: no check could be performed."},
 	{"count", "integer", "How many results there are."},
-	{"p50_us", "integer|null", "Half of the checks took no longer, in microseconds, exact to 1/16; null: none has reached this phase. Failed checks do not count."},
-	{"p95_us", "integer|null", "The same of 95 %."},
-	{"reasons", "{integer}", "How many results have which reason, but for ok."},
+	{"p50_us", "integer|null", "The median in microseconds, accurate to 1/16; null: none has reached this phase. Failed checks do not count."},
+	{"p95_us", "integer|null", "The 95th percentile."},
+	{"reasons", "{integer}", "The number of results for each reason other than ok."},
 	{"min?", "number|null", "The smallest value of `measure`, if one was requested; null: no result has it."},
 	{"average?", "number|null", "Their average."},
 	{"max?", "number|null", "The largest value."},
@@ -432,7 +432,7 @@ OBJECT(usual_times) = {
 	{"regions", "[usual_region]", NULL},
 	END};
 #define GRAPH_COLUMNS \
-	{"p50_us", "[integer|null]", "The median of each step, in microseconds, exact to 1/16; null: no check has succeeded."}, \
+	{"p50_us", "[integer|null]", "The median of each step, in microseconds, accurate to 1/16; null: no check has succeeded."}, \
 	{"p95_us", "[integer|null]", "The 95th percentile."}
 OBJECT(graph_region) = {{"region", "text|null", "null: of a probe that was removed."}, {"title", "text|null", NULL}, GRAPH_COLUMNS, END};
 OBJECT(graph_phase) = {{"phase", "history_phase", NULL}, GRAPH_COLUMNS, END};
@@ -460,7 +460,7 @@ OBJECT(state_seconds) = {
 	{"down_unseen", "integer", "Of the time in down: too few probes could determine whether the outage was over."},
 	{"undetermined", "integer", NULL}, {"maintenance", "integer", NULL}, {"paused", "integer", NULL},
 	{"excluded", "integer", "Time that was excluded from reports."},
-	{"not_watched", "integer", "The coordinator was away, or the monitor did not exist."},
+	{"not_watched", "integer", "The coordinator was not running, or the monitor did not exist."},
 	END};
 OBJECT(correction) = {
 	{"exclusion", "id", NULL}, {"at", "time", "When it was created."}, {"from", "time", "The excluded time."}, {"to", "time", NULL},
@@ -490,21 +490,21 @@ OBJECT(availability) = {
 	{"seconds", "state_seconds", "Of all monitors together."},
 	END};
 OBJECT(budget) = {
-	{"seconds", "integer", "So much downtime the whole period may have, of all monitors together."},
-	{"spent_seconds", "integer", NULL}, {"left_seconds", "integer", "Negative: more than all was spent."},
+	{"seconds", "integer", "The error budget: the permitted downtime of all monitors together in the whole period."},
+	{"spent_seconds", "integer", NULL}, {"left_seconds", "integer", "Negative: the budget is exceeded."},
 	{"left", "number", "In percent."},
 	END};
 OBJECT(pace) = {
 	{"window", "text", "Such as 1h: the time before now."},
-	{"limit", "integer", "So much of the budget, in percent, opens an alert when it is spent in this time and the outage goes on."},
+	{"limit", "integer", "The share of the budget, in percent, that opens an alert if it is spent within this window and the outage continues."},
 	{"spent", "number", "How much was spent, in percent."}, {"severity", "severity", "Of the alert."},
 	END};
 OBJECT(standing_of_objective) = {
-	{"at", "time", "When it was counted."}, {"from", "time", "The period."}, {"to", "time", NULL},
+	{"at", "time", "When it was computed."}, {"from", "time", "The period."}, {"to", "time", NULL},
 	{"monitors", "integer", NULL},
 	{"available", "number|null", "As in the report about availability; null: nothing was observed."}, {"observed", "number", NULL},
 	{"budget", "budget", NULL}, {"paces", "[pace]", NULL},
-	{"alert", "text|null", "The case of its open alert."}, {"sentence", "text", "All of this in words."},
+	{"alert", "text|null", "The case of its open alert."}, {"sentence", "text", "A summary as text."},
 	END};
 OBJECT(month) = {{"month", "text", "Such as 2026-12."}, {"monitors", "integer", NULL}, {"probes", "integer", NULL}, END};
 OBJECT(worst) = {{"state", "monitor_state", NULL}, {"since", "time|null", NULL}, {"monitors", "integer", "How many are in it."}, END};
@@ -532,10 +532,10 @@ OBJECT(rota_feed) = {{"url", "text", "The address, with its secret."}, END};
 OBJECT(receiver) = {
 	{"channel", "text", "Its name; with ORGANIZATION/ before it if it is not one of coordinator.yml."},
 	{"route", "text|null", "The route that leads there; null: none is needed."},
-	{"at", "time", "When it gets the alert, if that is still open then and nobody has acknowledged it."},
+	{"at", "time", "When it is notified, if the alert is still open and unacknowledged."},
 	{"told?", "boolean", "It has been notified of the alert."},
-	{"recoveries", "boolean", "It also learns that the alert is closed."},
-	{"reminders", "boolean", "It gets reminders."},
+	{"recoveries", "boolean", "It is also notified when the alert closes."},
+	{"reminders", "boolean", "It receives reminders."},
 	{"customer_links?", "boolean", "Customers, too, get a link that acknowledges the alert."},
 	{"rota?", "text", "The rota that leads there."},
 	{"on_call?", "shift", "Who is on call at that time."},
@@ -559,21 +559,21 @@ OBJECT(channel_test) = {
 	{"confirmed", "boolean", "The provider has confirmed the delivery to the people. Only SMS and phone calls can be confirmed."},
 	{"problem", "text|null", "Otherwise its response, or why it was unreachable."},
 	END};
-OBJECT(deadletter_count) = {{"messages", "integer", "How many messages it was."}, END};
+OBJECT(deadletter_count) = {{"messages", "integer", "The number of messages."}, END};
 OBJECT(job_address) = {
 	{"address", "text", "It is a secret."},
-	{"pins", "text|null", "For curl --pinnedpubkey; null: authorities vouch for the certificate."},
+	{"pins", "text|null", "For curl --pinnedpubkey; null: a CA has issued the certificate."},
 	END};
 OBJECT(job) = {
 	{"address", "text", "To which the job reports; it is a secret."},
-	{"pins", "text|null", "For curl --pinnedpubkey; null: authorities vouch for the certificate."},
+	{"pins", "text|null", "For curl --pinnedpubkey; null: a CA has issued the certificate."},
 	{"door_pins?", "text|null", "The door's own keys, which a client gets with the server name quorate whatever the certificate is."},
 	{"alternatives?", "[job_address]", "The same address at the other addresses of the door, for when this one fails."},
 	{"state", "job_state", NULL},
 	{"words", "text", "What was reported last, or is missing."},
 	{"running", "boolean", "A start was reported, and no end since."},
 	{"due_at", "time|null", "When the next report is due."},
-	{"alert_at", "time|null", "When silence becomes an alert; null: there is one already."},
+	{"alert_at", "time|null", "When a missing report opens an alert; null: one is open already."},
 	{"started_at", "time|null", NULL},
 	{"ended_at", "time|null", NULL},
 	{"ran_ms", "integer|null", "How long the job took; null: its start was not reported."},
@@ -592,12 +592,12 @@ OBJECT(door) = {
 	END};
 
 OBJECT(margin) = {{"blind", "integer", NULL}, {"none", "integer", NULL}, {"one", "integer", NULL}, {"more", "integer", NULL}, END};
-OBJECT(open_alerts) = {{"open", "integer", NULL}, {"reach_nobody?", "integer", "How many of them no channel has got or is going to get."}, END};
+OBJECT(open_alerts) = {{"open", "integer", NULL}, {"reach_nobody?", "integer", "How many of them no channel has received or will receive."}, END};
 OBJECT(results_room) = {
-	{"used_bytes", "integer", "What stored results take on the disk."},
-	{"limit_bytes", "integer", "What they may take: results_gib in coordinator.yml."},
+	{"used_bytes", "integer", "The disk space that stored results use."},
+	{"limit_bytes", "integer", "Their limit: results_gib in coordinator.yml."},
 	{"limit_days", "integer", "How long they are kept at most: retention_days in coordinator.yml."},
-	{"oldest_at", "time|null", "When the oldest stored result came; null: there is none."},
+	{"oldest_at", "time|null", "When the oldest stored result arrived; null: there is none."},
 	END};
 OBJECT(retention_clock) = {
 	{"wall_ahead_ms", "integer|null", "How far the wall clock is ahead of it; negative if it is behind. null: the retention clock is not set yet."},
@@ -608,7 +608,7 @@ OBJECT(store) = {
 	{"problem", "text|null", "Why nothing can be changed."},
 	{"results_problem", "text|null", NULL},
 	{"disk_problem", "text|null", NULL},
-	{"speed_problem", "text|null", "More results come than can be written."},
+	{"speed_problem", "text|null", "Results arrive faster than they can be written."},
 	{"history_problem", "text|null", "Earlier results were lost because their file was damaged, a table is damaged now, or the database went backwards."},
 	{"disk_free_bytes", "integer", NULL},
 	{"disk_total_bytes", "integer", NULL},
@@ -623,8 +623,8 @@ OBJECT(coordinator) = {
 	{"version", "text", NULL},
 	{"works", "boolean", "false: it is a standby."},
 	{"since", "time", "When it became active, or a standby."},
-	{"heard_at", "time", "The last sign of life."},
-	{"obstacle", "text|null", "What keeps it from taking over; null: nothing, or it works."},
+	{"heard_at", "time", "Its last heartbeat."},
+	{"obstacle", "text|null", "Why it cannot take over; null: it can, or it is active."},
 	END};
 OBJECT(drained) = {{"successor", "text", "The address of the coordinator that takes over now."}, END};
 OBJECT(standby) = {
@@ -633,7 +633,7 @@ OBJECT(standby) = {
 	END};
 OBJECT(channel) = {
 	{"name", "text", NULL},
-	{"type", "text|null", "null: the channel is not configured any more, and messages wait for it."},
+	{"type", "text|null", "null: the channel is no longer configured, and messages wait for it."},
 	{"pending", "integer", NULL},
 	{"problem", "text|null", "Why nothing is delivered; null: nothing is known to be wrong."},
 	{"since", "time|null", NULL},
@@ -641,9 +641,9 @@ OBJECT(channel) = {
 	{"recipients?", "[text]", "The email addresses or phone numbers of an organization's channel, in their order; for editors only."},
 	END};
 OBJECT(heartbeat) = {
-	{"host", "text|null", "Of the service that gets requests."},
-	{"taken_at", "time|null", "When it last took one; null: never."},
-	{"problem", "text|null", "Why it did not take the newest one."},
+	{"host", "text|null", "The host of the service that receives the requests."},
+	{"taken_at", "time|null", "When it last accepted a request; null: never."},
+	{"problem", "text|null", "Why the latest request failed."},
 	END};
 OBJECT(outbox) = {
 	{"pending", "integer", NULL}, {"sent", "integer", NULL}, {"failed_attempts", "integer", NULL}, {"dead", "integer", NULL},
@@ -676,7 +676,7 @@ OBJECT(reach) = {
 OBJECT(figures) = {
 	{"id", "id", "Of the monitor."},
 	{"response_us", "integer|null", "The median of the newest results of its probes; failed checks do not count."},
-	{"expires_at", "time|null", "The earliest expiry of its certificates, or that of its domain, which is exact to a day."},
+	{"expires_at", "time|null", "The earliest expiry of its certificates, or that of its domain, which is accurate to a day."},
 	{"hours?", "text", "The worst state in each of the last 24 hours, oldest first: d down, g degraded, ? undetermined, m maintenance, u up, p paused, - no data."},
 	{"down_seconds?", "integer", "In those hours."},
 	{"available?", "number|null", "In the last 30 days, in percent, counted as in reports."},
@@ -685,18 +685,18 @@ OBJECT(status) = {
 	{"status", "text", "ok, starting, or degraded: and a part (store, quorum)."},
 	{"version", "text", NULL},
 	{"started_at?", "time", NULL},
-	{"monitors", "{integer}", "How many are in which state, and in all."},
-	{"margin?", "margin", "Monitors by how many more silent seats their quorum bears; blind: it is out of reach."},
+	{"monitors", "{integer}", "The number in each state, and the total."},
+	{"margin?", "margin", "Monitors by the number of further silent seats that their quorum tolerates; blind: the quorum is unreachable."},
 	{"sight_lost?", "boolean", "More than half of the probes fell silent at once."},
-	{"probes?", "{integer}", "How many are doing how, and in all."},
+	{"probes?", "{integer}", "The number in each state, and the total."},
 	{"alerts", "open_alerts", NULL},
-	{"notifications", "reach", "Whether alerts would reach somebody."},
+	{"notifications", "reach", "Whether anyone would be notified of an alert."},
 	{"hold?", "boolean", "No alert is opened or closed: the coordinator has just started."},
 	{"loop_lag_ms?", "integer", NULL},
 	{"store?", "store", NULL},
 	{"backup?", "backup", NULL},
 	{"single_sign_on?", "sign_on_state|null", "null: no OpenID provider is configured."},
-	{"standby?", "standby", "Of the coordinators that share the work."},
+	{"standby?", "standby", "Of the coordinators that share the store."},
 	{"outbox?", "outbox", NULL},
 	{"heartbeats?", "[heartbeat]", NULL},
 	{"unknown_time_zones?", "[text]", "Up to 20 stored objects whose time zone this machine does not have."},
@@ -708,8 +708,8 @@ OBJECT(rehearsed_alert) = {
 	{"kind", "alert_kind", NULL}, {"severity", "severity", NULL}, {"opened_at", "time", NULL},
 	{"closed_at", "time|null", "null: it would be open now."}, {"reason", "text", "Its code."}, {"text", "text", NULL}, END};
 OBJECT(rehearsal) = {
-	{"from", "time", "When the oldest result began that was played."},
-	{"votes", "integer", "How many results were played."},
+	{"from", "time", "The start of the oldest result that was replayed."},
+	{"votes", "integer", "The number of replayed results."},
 	{"total", "integer", "How many alerts there would have been."},
 	{"alerts", "[rehearsed_alert]", "The first 200, in the order of their end."},
 	{"not_replayed?", "text", "Says that the second opinions which the monitor wants are missing in the replay."},
@@ -753,11 +753,11 @@ OBJECT(attention) = {
 	{"monitor", "id", NULL}, {"seats", "integer", NULL}, {"tally", "tally", NULL}, {"votes", "[overview_vote]", NULL}, END};
 OBJECT(overview) = {
 	{"at", "time", NULL},
-	{"judged_at", "time", "When monitors were last judged. If this is long ago, the states are old."},
+	{"judged_at", "time", "When monitors were last evaluated. If this is long ago, the states are stale."},
 	{"whole", "boolean", "false: only monitors that have changed since the given revision are listed."},
 	{"monitors", "[overview_monitor]", NULL},
 	{"revision", "text", "For the next request."},
-	{"total", "integer", "How many monitors there are. A reader that knows more has some that were removed."},
+	{"total", "integer", "The number of monitors. If a client has more, some were removed."},
 	{"alerts", "[overview_alert]", "Those that are open."},
 	{"attention", "[attention]", "The votes about the 40 monitors that are worst."},
 	END};
@@ -767,10 +767,10 @@ OBJECT(login_methods) = {{"single_sign_on", "boolean", "GET /sign-on begins a lo
 OBJECT(session) = {
 	{"name", "text", "Of the API key, which also identifies who acknowledged an alert."},
 	{"role", "text", "What the key may do: viewer, responder, editor, admin or operator."},
-	{"organizations", "[text]|null", "Those whose things it sees; null: all."},
+	{"organizations", "[text]|null", "The organizations that it can access; null: all."},
 	{"until", "time|null", "The expiry of the session; null: it has none, or the request has a key instead, or comes by single sign-on."},
 	{"kind?", "text", "Of a stored session: short (12 hours), long (30 days) or wall (read-only, no expiry)."},
-	{"secret?", "text", "When a person accepts an invitation: the new API key, this once."},
+	{"secret?", "text", "When a person accepts an invitation: the new API key, which is returned only once."},
 	{"log_out?", "text|null", "By single sign-on only: where the browser logs out of it; null: nowhere."},
 	END};
 OBJECT(session_link) = {{"url", "text", "The link, with its secret after the #."}, {"valid_s", "integer", NULL},
@@ -782,7 +782,7 @@ OBJECT(listed_session) = {
 	{"kind", "text", "short (12 hours), long (30 days) or wall (read-only, no expiry)."},
 	{"device", "text|null", "The browser and system, as the browser has named them."},
 	{"created_at", "time", NULL},
-	{"used_at", "time", "Its last request, exact to five minutes."},
+	{"used_at", "time", "Its last request, accurate to five minutes."},
 	{"until", "time|null", "null: it lasts until it is revoked."},
 	{"current", "boolean", "This request has its cookie."},
 	END};
@@ -800,28 +800,28 @@ OBJECT(invitation) = {
 
 OBJECT(public_day) = {
 	{"date", "text", "In the time zone of the page."},
-	{"down_s", "integer", "For so many seconds one of its monitors was down."},
+	{"down_s", "integer", "The number of seconds for which one of its monitors was down."},
 	{"not_observed_s", "integer", NULL},
 	{"maintenance_s", "integer", NULL},
 	END};
 OBJECT(public_component) = {
 	{"name", "text", NULL},
 	{"state", "text", "works, slow, not_watched, maintenance, unknown or down."},
-	{"partly", "boolean", "Another of its monitors is better."},
+	{"partly", "boolean", "Another of its monitors is in a better state."},
 	{"since", "time|null", NULL},
 	{"days", "[public_day]|null", "The last 90, today last; null: they cannot be read now."},
 	END};
 OBJECT(public_text) = {{"at", "time", NULL}, {"text", "text", NULL}, END};
-OBJECT(public_notice) = {{"title", "text", NULL}, {"ended_at", "time|null", "null: it is not over."}, {"texts", "[public_text]", NULL}, END};
+OBJECT(public_notice) = {{"title", "text", NULL}, {"ended_at", "time|null", "null: it is not resolved."}, {"texts", "[public_text]", NULL}, END};
 OBJECT(public_maintenance) = {{"from", "time", NULL}, {"to", "time", NULL}, {"text", "text", NULL}, END};
 OBJECT(public_status) = {
 	{"title", "text", NULL},
 	{"url", "text", NULL},
-	{"made_at", "time", "When all this was true."},
+	{"made_at", "time", "When the page was generated."},
 	{"time_zone", "text", NULL},
 	{"state", "text", "The worst one of a component."},
 	{"components", "[public_component]", NULL},
-	{"notices", "[public_notice]", "What people have written."},
+	{"notices", "[public_notice]", "The incident notices."},
 	{"maintenances", "[public_maintenance]", "Those that were announced."},
 	END};
 OBJECT(status_preview) = {{"id", "id", "For showStatusPreview."}, END};
@@ -841,18 +841,18 @@ static const struct object objects[] = {
 	PART(outbox), PART(heartbeat), PART(verdict_counts), PART(acme_certificate), PART(door_state),
 	PART(failing_channel), PART(reach),
 	PART(silent_probe), PART(trial_value), PART(trial_vote), PART(trial_quorum), PART(rehearsed_alert), PART(overview_monitor), PART(overview_alert), PART(overview_vote), PART(attention),
-	{"problem", problem, "What was wrong (RFC 9457)."},
-	{"rule", rule, "The quorum with the seats that are registered now, what it bears, and in words."},
+	{"problem", problem, "An error (RFC 9457)."},
+	{"rule", rule, "The quorum with the seats that are registered now, its fault tolerance, and a description."},
 	{"vote", vote, "The vote of one probe, and whether it counted."},
-	{"evidence", evidence, "What an alert rested on at one time."},
-	{"alert", alert, "Something that is wrong, or was."},
+	{"evidence", evidence, "The evidence of an alert at one time."},
+	{"alert", alert, "An open or closed alert."},
 	{"event", event, "An event, as sent to the stream and the channels."},
 	{"turn", turn, "The fewest seats that would have to change their vote to change the decision."},
 	{"explanation", explanation, "The decision and its evidence."},
 	{"story", story, "An alert explained."},
 	{"apply", apply, "Objects to create and to update, as in the files of quorate apply."},
 	{"exported", exported, "All objects other than monitors, as in the files of quorate apply."},
-	{"applied", applied, "What happened to each, or would happen."},
+	{"applied", applied, "The outcome for each object, or what it would be."},
 	{"dry_run", dry_run, "What replacing a monitor would change."},
 	{"yaml_input", yaml_input, "YAML to be parsed."},
 	{"yaml_text", yaml_text, "A YAML document."},
@@ -860,30 +860,30 @@ static const struct object objects[] = {
 	{"audit_entry", audit_entry, "Who changed what."},
 	{"person", person, "What is stored about a person."},
 	{"told", told, "Which channels would get an alert."},
-	{"rota_feed", rota_feed, "Where calendar programs read a rota."},
+	{"rota_feed", rota_feed, "The URL of a rota's calendar."},
 	{"channel", channel, "The state of a channel."},
-	{"channel_test", channel_test, "What became of a test message."},
+	{"channel_test", channel_test, "The result of a test message."},
 	{"template_texts", template_texts, "The texts of a message."},
-	{"ledger_entry", ledger_entry, "A time in which a monitor had one state."},
+	{"ledger_entry", ledger_entry, "A period in which a monitor had one state."},
 	{"history", history, "The results of each region, and the quorum's decision."},
 	{"usual_times", usual_times, "The response times from which alert.unusual derives its limits."},
 	{"graph", graph, "The history of a monitor in columns, for a chart."},
-	{"recent_availability", recent_availability, "How available a monitor was in the last days."},
-	{"availability", availability, "How available monitors were, and how much of the time that is known."},
-	{"delivery", delivery, "What became of a message about an alert."},
+	{"recent_availability", recent_availability, "The availability of a monitor in recent days."},
+	{"availability", availability, "The availability of monitors, and the share of the time that was observed."},
+	{"delivery", delivery, "The delivery status of a message about an alert."},
 	{"deadletter", deadletter, "A message that no channel could deliver."},
-	{"deadletter_count", deadletter_count, "How much was sent again or removed."},
+	{"deadletter_count", deadletter_count, "The number of messages that were resent or removed."},
 	{"job_address", job_address, "An address to which a job can report."},
-	{"job", job, "What is known of the job of a heartbeat."},
+	{"job", job, "The status of the job of a heartbeat monitor."},
 	{"joined", joined, "The probe that has joined."},
 	{"door", door, "The keys of the door."},
 	{"coordinator", coordinator, "One of the coordinators that share a store."},
 	{"drained", drained, "Who takes over."},
-	{"status", status, "How the coordinator is; for a customer's key, only how its own monitors are."},
+	{"status", status, "The health of the coordinator; for a customer's key, only the state of its own monitors."},
 	{"figures", figures, "What the list of monitors shows beside the state."},
-	{"overview", overview, "How all monitors are, in short."},
-	{"rehearsal", rehearsal, "Alerts that there would have been."},
-	{"trial", trial, "What probes see of something that is not registered."},
+	{"overview", overview, "A summary of all monitors."},
+	{"rehearsal", rehearsal, "The alerts that would have opened."},
+	{"trial", trial, "The results of probes for a monitor that is not registered."},
 	{"health", health, "In a word."},
 	{"openapi", openapi, "An OpenAPI document."},
 	{"public_status", public_status, "The content of a status page, in machine-readable form."},

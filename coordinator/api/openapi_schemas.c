@@ -30,7 +30,7 @@ static const struct openapi_member monitor_more[] = {
 	{"since", "time|null", "Since when it is in this state."},
 	{"maintenance?", "maintained", "The maintenance that it is in now; absent in none."},
 	{"rule?", "&rule", NULL},
-	{"warnings?", "[mistake]", "After a change: what was accepted, but should be corrected. Always: an unknown time zone, or a schedule that is over."},
+	{"warnings?", "[mistake]", "After a change: what was accepted, but should be corrected. Always: an unknown time zone, or a schedule that has ended."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member result_more[] = {
 	{"probe", "text", "Name of the probe; of a removed one, its id."},
@@ -39,22 +39,22 @@ static const struct openapi_member result_more[] = {
 	{"late", "boolean", "It came too late to be a vote."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member probe_more[] = {
-	{"standing", "standing", "How it is doing."},
+	{"standing", "standing", "Its status."},
 	{"warnings?", "[mistake]", "With a new join string: it expires early, with the key that created it."},
 	{"excluded_because", "text|null", "With the standing excluded: the reason why its results are not votes, such as internal.self_test."},
-	{"heard_at", "time|null", "When it was last heard."},
+	{"heard_at", "time|null", "When its last message arrived."},
 	{"session_age_ms?", "integer", "For how long it had been connected at its last report."},
 	{"software", "text|null", "Its version."},
-	{"monitors?", "integer", "How many it checks."},
+	{"monitors?", "integer", "The number of monitors that it checks."},
 	{"results?", "integer", "How many results it has sent."},
-	{"spooled?", "integer", "How many results wait on its side."},
+	{"spooled?", "integer", "The number of results that it has buffered."},
 	{"dropped?", "integer", "How many results it dropped for lack of space."},
 	{"spool_error?", "text|null", "Why it cannot keep results on its disk."},
 	{"self_test", "self_test", "Whether its own network works, by the anchors of its probe.yml; while it failed its votes do not count."},
 	{"held_back?", "boolean", "It exceeds its rate limits, so its messages are read and replied to with a delay."},
-	{"held_back_ms?", "integer", "For how long, in all."},
+	{"held_back_ms?", "integer", "The total time."},
 	{"refused_messages?", "integer", "How many messages were rejected."},
-	{"loop_lag_ms?", "integer", "How late it is with its own work."},
+	{"loop_lag_ms?", "integer", "Its scheduling delay."},
 	{"token?", "text", "Returned only once."},
 	{"join?", "text", "Returned only once, and only if there is a door: the join string for quorate-probe join."},
 	{NULL, NULL, NULL}};
@@ -63,18 +63,18 @@ static const struct openapi_member key_more[] = {
 	{"warnings?", "[mistake]", "Of a new key: it got the expiry of the key that created it."},
 	{NULL, NULL, NULL}};
 static const struct openapi_member secret_more[] = {
-	{"monitors", "integer", "How many use it."},
+	{"monitors", "integer", "The number of monitors that use it."},
 	{"used_by?", "[text]", "Their names, the first 100; of one secret only."},
 	{"kind?", "text",
 		"Of a dry run only: create, update, or unchanged if the secret has this value already."},
 	{NULL, NULL, NULL}};
 #define COVERED \
-	{"covers", "integer", "How many monitors it is about."}, \
+	{"covers", "integer", "The number of monitors that it covers."}, \
 	{"covered", "[text]", "The first ten of them, as ORGANIZATION/NAME."}, \
 	{"warnings?", "[mistake]", "It has several criteria, of which a monitor needs only one."}
 static const struct openapi_member maintenance_more[] = {
-	{"on", "boolean", "A window is under way."},
-	{"window", "window|null", "The one under way, else the next; null: all are over."},
+	{"on", "boolean", "A window is in progress."},
+	{"window", "window|null", "The current window, else the next; null: all have ended."},
 	COVERED,
 	{"organizations?", "[text]", "Without organization: those whose monitors it covers."},
 	{NULL, NULL, NULL}};
@@ -120,8 +120,8 @@ static const struct openapi_member receivers_more[] = {
 static const struct openapi_member rota_more[] = {
 	{"organization", "text", NULL},
 	{"on_call", "shift", "Who is on call now."},
-	{"next", "shift", "Who is on call then."},
-	{"shifts?", "[shift]", "The turns; of one rota only."},
+	{"next", "shift", "Who is on call next."},
+	{"shifts?", "[shift]", "The shifts; only for a single rota."},
 	{NULL, NULL, NULL}};
 
 static const struct {

@@ -318,8 +318,8 @@ static const struct route routes[] = {
 			"Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
 	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain,
 		.gives = "probe", .statuses = "422 503",
-		.summary = "Takes a probe out of service: its seats go to others, its absence is "
-			   "no alert."},
+		.summary =
+			"Takes a probe out of service: other probes take over its seats, and its absence raises no alert."},
 	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR,
 		handle_probe_undrain, .gives = "probe", .statuses = "422 503",
 		.summary = "Puts a drained probe back into service."},

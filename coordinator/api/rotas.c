@@ -252,7 +252,7 @@ static void handle_rota_cancel(struct api_request *r)
 	const struct rota_exception *e = find_take_over(f.rota, r->params[1], now_wall_ms);
 	if (!e) {
 		api_problem(r, 404, "not-found",
-			"the rota has no running or future take-over with this id", NULL);
+			"the rota has no current or future override with this id", NULL);
 		return;
 	}
 	size_t number = (size_t)(e - (const struct rota_exception *)f.rota->exceptions.item);
@@ -321,10 +321,10 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/rotas/{rota}/exceptions", "takeOverRota", ROLE_RESPONDER,
 		handle_rota_take_over, .by_organization = true, .takes = "take_over",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "rota", .statuses = "422 503",
-		.summary = "Adds an on-call override (take-over)."},
+		.summary = "Adds an on-call override."},
 	{"DELETE", API_V1 "/rotas/{rota}/exceptions/{exception}", "cancelTakeOver", ROLE_RESPONDER,
 		handle_rota_cancel, .by_organization = true, .gives = "rota", .statuses = "422 503",
-		.summary = "Cancels a take-over. One that is running ends now."},
+		.summary = "Cancels an override. One that is in effect ends now."},
 	{"POST", API_V1 "/rotas/{rota}/feed", "createRotaFeed", ROLE_EDITOR, handle_rota_feed,
 		.by_organization = true, .gives = "rota_feed", .status = 201, .statuses = "503",
 		.summary =

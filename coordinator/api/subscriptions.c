@@ -165,7 +165,7 @@ static const struct route routes[] = {
 	{"GET", SUBSCRIPTION_PREFIX "{subscription}", "showSubscription", NO_KEY, handle_show,
 		.query = ANY_QUERY, .private_path = true, .gives = "page",
 		.summary =
-			"The page that a mail links to, with a button to confirm or unsubscribe."},
+			"The page that an email links to, with a button to confirm or unsubscribe."},
 	{"POST", SUBSCRIPTION_PREFIX "{subscription}/confirm", "confirmSubscription", NO_KEY,
 		handle_confirm, .query = ANY_QUERY, .private_path = true, .text = true,
 		.body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",

@@ -129,7 +129,7 @@ static int make(const struct coordinator_conf *conf, const struct backup_options
 	remove_backup(part);
 	if (backup_is_there(folder))
 		(void)backup_fail(
-			"%s is there already; accepted: the name of a new folder", folder);
+			"%s already exists; accepted: the name of a new directory", folder);
 	else if (mkdir(part, 0700) == -1)
 		(void)backup_fail("%s: %s", part, strerror(errno));
 	else if ((!number || write_number(part, number) == 0) &&
@@ -275,7 +275,7 @@ int backup_check(const struct coordinator_conf *conf, const struct backup_option
 	int rc;
 
 	if (backup_is_there(mark))
-		rc = backup_fail("a restore into %s did not end: run it again", folder);
+		rc = backup_fail("a restore into %s did not finish: run it again", folder);
 	else
 		rc = backup_describe(folder, door, &secret_key, &link_key);
 	free(mark);

@@ -142,10 +142,9 @@ int backup_main(int argc, char **argv)
 		status = commands[command].run(&conf, &o);
 	else if (strncmp(conf.store, "postgresql:", 11) == 0)
 		status = -backup_fail(
-			"the store is a database of PostgreSQL: use pg_dump, and keep a copy "
-			"of state.key, door.key and coordinator.yml beside the dump");
+			"the store is a PostgreSQL database: use pg_dump, and keep a copy of state.key, door.key and coordinator.yml beside the dump");
 	else
-		status = -backup_fail("store: %s keeps nothing on a disk", conf.store);
+		status = -backup_fail("store: %s stores nothing on disk", conf.store);
 	coordinator_conf_clear(&conf);
 	return status;
 }

@@ -15,13 +15,13 @@
 #define NAME_COLUMNS 16
 
 static const char *const object_names[] = {"regions", "probes", "monitors", "API keys", "secrets",
-	"pauses", "alerts closed by hand", "maintenances", "probes in quarantine", "organizations",
-	"counts of organizations", "former monitors", "times that reports leave out",
+	"pauses", "alerts closed manually", "maintenances", "probes in quarantine", "organizations",
+	"counts of organizations", "former monitors", "periods excluded from reports",
 	"organizations with receivers", "objectives", "status pages", "heartbeats",
 	"links with a secret", "problems of the coordinator", "notification histories",
 	"former organizations", "earlier versions of monitors", "sealed months", "digest windows",
 	"mutes", "shared graphs", "subscribers", "status pages with subscribers", "enrolment keys",
-	"screenshots", "accepted values", "budgets of mails to subscribers"};
+	"screenshots", "accepted values", "budgets of emails to subscribers"};
 _Static_assert(ARRAY_LEN(object_names) == STORE_KIND_COUNT, "each kind has a name");
 
 static bool has_bytes(const char *folder, const char *name)
@@ -42,7 +42,7 @@ static void print_state(const struct archive_state *s)
 	for (size_t i = 0; s->key == KEY_FITS && i < ARRAY_LEN(object_names); i++)
 		printf("%" PRId64 " %s, ", s->objects[i], object_names[i]);
 	printf("%" PRId64 " alerts (%" PRId64 " open), %" PRId64 " messages waiting, %" PRId64
-	       " given up\n",
+	       " undeliverable\n",
 		s->alerts, s->open_alerts, s->pending, s->dead);
 }
 

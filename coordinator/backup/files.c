@@ -19,8 +19,8 @@
 
 /* In the order in which they are restored: state.db, without which nothing starts, comes last. */
 const struct backup_file backup_files[] = {
-	{"state.key", true, true, false, "the secret key: opens the secrets in state.db"},
-	{"door.key", false, true, false, "the link key: probes trust whoever has it"},
+	{"state.key", true, true, false, "the secret key: decrypts the secrets in state.db"},
+	{"door.key", false, true, false, "the link key: probes trust anyone who has it"},
 	{"door.next.key", false, true, false, "the next link key"},
 	{"door.crt", false, false, false, "the certificate of the link key"},
 	{"acme.json", false, true, false, "the ACME account, and the keys of its certificates"},
@@ -82,7 +82,7 @@ int backup_copy_file(const char *from, const char *to)
 	int rc = 0;
 
 	if (is_foreign_link(from))
-		return backup_fail("%s is a link that root has not made", from);
+		return backup_fail("%s is a symbolic link that root does not own", from);
 	buf_init(&bytes, FILE_MAX_BYTES);
 	if (file_read(from, 0, &bytes) == -1)
 		rc = errno == ENOENT ? 1

@@ -60,7 +60,7 @@ static int check_free(const char *store)
 		char *path = mem_printf("%s/%s", store, databases[i]);
 		if (backup_is_there(path))
 			rc = backup_fail(
-				"import: %s is there already: move state.db* and results.db* out of this folder first",
+				"import: %s already exists: move state.db* and results.db* out of this directory first",
 				path);
 		free(path);
 	}
@@ -168,10 +168,10 @@ int import_run(const struct coordinator_conf *conf, const struct backup_options 
 			conf->store,
 			begins(o->folder, SQLITE)
 				? "the address of an empty database, postgresql://…"
-				: "sqlite: and the folder of the new store");
+				: "sqlite: and the directory of the new store");
 	else
 		rc = backup_fail(
-			"import: '%s'; accepted: sqlite: and the folder of a store, or postgresql://…",
+			"import: '%s'; accepted: sqlite: and the directory of a store, or postgresql://…",
 			o->folder);
 	return rc == 0 ? 0 : 1;
 }

@@ -65,9 +65,9 @@ static void print_port(const struct coordinator_conf *conf)
 static void print_addresses(const struct coordinator_conf *conf)
 {
 	if (conf->door_listen && conf->door_addresses.n == 0)
-		item("Let the host of %s lead to this machine: the probes dial it.", conf->url);
+		item("Point the host of %s to this machine: the probes connect to it.", conf->url);
 	for (size_t i = 0; conf->door_listen && i < conf->door_addresses.n; i++)
-		item("Let %s lead to this machine: the probes dial it.",
+		item("Point %s to this machine: the probes connect to it.",
 			conf->door_addresses.item[i]);
 }
 
@@ -79,10 +79,10 @@ static void print_files(const struct backup_options *o, const struct machine_fil
 		const char *path = files->different.item[i];
 
 		if (strcmp(path, o->config) == 0)
-			item("Compare %s, which was there already, with %s.", path, copy);
+			item("Compare %s, which already existed, with %s.", path, copy);
 		else
-			item("Compare %s, which was there already, with %s/files%s.", path,
-				o->folder, path);
+			item("Compare %s, which already existed, with %s/files%s.", path, o->folder,
+				path);
 	}
 	if (!backup_is_there(copy))
 		item("Write %s as it was: the backup has no configuration.", o->config);
@@ -93,12 +93,12 @@ void remaining_print(const struct coordinator_conf *conf, const struct backup_op
 	const struct machine_files *files)
 {
 	for (size_t i = 0; i < files->placed.n; i++)
-		printf("%s is put into place.\n", files->placed.item[i]);
+		printf("%s is installed.\n", files->placed.item[i]);
 	puts("\nWhat remains to do:");
 	print_files(o, files);
 	if (o->of_unit)
 		print_port(conf);
-	item("Stop the old coordinator for good, if it still runs.");
+	item("Stop the old coordinator permanently, if it is still running.");
 	item("Resolve the incidents that were opened after the backup, in PagerDuty and similar services: "
 	     "their alerts are lost, so nothing closes them.");
 	print_addresses(conf);

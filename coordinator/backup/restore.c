@@ -47,7 +47,7 @@ static int give_away(const struct restore *r, const char *path)
 {
 	if (geteuid() != 0 || chown(path, r->owner.st_uid, r->owner.st_gid) == 0)
 		return 0;
-	return backup_fail("%s cannot be given to its owner: %s", path, strerror(errno));
+	return backup_fail("the owner of %s cannot be set: %s", path, strerror(errno));
 }
 
 /* Takes the coordinator's own lock: 0, or -1 when the coordinator runs. */
@@ -95,7 +95,8 @@ static int check_place(struct restore *r)
 
 	if (backup_is_there(state) && !backup_is_there(r->mark) && !r->o->replace &&
 		!is_unused(r->store))
-		rc = backup_fail("%s holds a coordinator's state already; --replace puts it aside",
+		rc = backup_fail(
+			"%s already contains a coordinator's state; --replace moves it aside",
 			r->store);
 	free(state);
 	return rc;
@@ -309,7 +310,7 @@ static int restore_machine(struct restore *r, struct machine_files *files)
 		return -1;
 	r->conf = &r->restored;
 	if (!backup_store_folder(r->conf))
-		return backup_fail("store: %s keeps nothing on a disk", r->conf->store);
+		return backup_fail("store: %s stores nothing on disk", r->conf->store);
 	leave_place(r);
 	find_place(r);
 	return own_folder(r);
@@ -319,7 +320,7 @@ static int restore_state(struct restore *r)
 {
 	if (backup_is_there(r->aside) && !backup_is_there(r->mark))
 		return backup_fail(
-			"%s is still there, from an earlier restore: move it away first", r->aside);
+			"%s still exists from an earlier restore: move it away first", r->aside);
 	if (check_place(r) == -1 || prepare(r) == -1)
 		return -1;
 	return swap(r);
@@ -337,7 +338,7 @@ int backup_restore(const struct coordinator_conf *conf, const struct backup_opti
 	if (rc == 0) {
 		printf("\nRestored into %s.", r.store);
 		if (backup_is_there(r.aside))
-			printf(" What was there is in %s.", r.aside);
+			printf(" The previous state is in %s.", r.aside);
 		putchar('\n');
 		if (r.keeps_results)
 			puts("results.db was intact and stays in place, with the history of the backup added.");

@@ -159,11 +159,11 @@ static const char *obstacle(const struct cluster *m, char words[RUNS_OBSTACLE_SI
 		return NULL;
 	if (m->answered_after_ms > m->rules.prompt_ms)
 		snprintf(words, RUNS_OBSTACLE_SIZE,
-			"the database answers it only after %" PRId64 " ms", m->answered_after_ms);
+			"the database responds to it only after %" PRId64 " ms",
+			m->answered_after_ms);
 	else if (!shared_files_are_there(&m->files))
 		snprintf(words, RUNS_OBSTACLE_SIZE,
-			"it has not got the keys of the door yet, which the coordinator that works "
-			"puts into the database");
+			"it has not received the keys of the door yet, which the active coordinator stores in the database");
 	else
 		return NULL;
 	return words;
@@ -273,8 +273,8 @@ static void end_if_hung(struct cluster *m)
 		!cluster_may_act(m))
 		return;
 	atomic_store(&m->valid_until_ms, INT64_MIN / 2);
-	log_error("cluster.hangs error=\"the main thread of this program does not go on; it ends, "
-		  "and another coordinator takes over\"");
+	log_error(
+		"cluster.hangs error=\"the main thread of this program is frozen; it exits, and another coordinator takes over\"");
 	runs_leave(m->runs);
 	_exit(1);
 }
@@ -398,8 +398,9 @@ static bool end_thread(struct cluster *m)
 	pthread_mutex_unlock(&m->lock);
 	if (pthread_clockjoin_np(m->thread, NULL, CLOCK_MONOTONIC, &until) == 0)
 		return true;
-	log_warning("cluster.left error=\"the database does not answer, so others notice only "
-		    "after some seconds that this coordinator has ended\"");
+	log_warning(
+		"cluster.left error=\"the database does not respond, so others notice only after some seconds that "
+		"this coordinator has stopped\"");
 	pthread_detach(m->thread);
 	return false;
 }
@@ -413,7 +414,7 @@ void cluster_stop(struct cluster *m)
 void cluster_hand_over(struct cluster *m)
 {
 	struct lease_moves moves;
-	char why[WHY_SIZE] = "no other one is there any more";
+	char why[WHY_SIZE] = "no other coordinator remains";
 
 	if (!end_thread(m))
 		return;
@@ -483,12 +484,11 @@ void cluster_members(struct cluster *m, struct members *out)
 /* Writes why none of the others can take over. */
 static void say_obstacles(const struct members *members, char why[CLUSTER_WHY_SIZE])
 {
-	size_t n = (size_t)snprintf(why, CLUSTER_WHY_SIZE, "no other coordinator stands by");
+	size_t n = (size_t)snprintf(why, CLUSTER_WHY_SIZE, "there is no standby");
 
 	for (int i = 0; i < members->n && n < CLUSTER_WHY_SIZE; i++) {
 		const struct member_facts *one = &members->one[i];
-		const char *obstacle =
-			one->silent_ms ? "it gives no sign of life" : one->run.obstacle;
+		const char *obstacle = one->silent_ms ? "it does not respond" : one->run.obstacle;
 		if (!one->works && obstacle[0])
 			n += (size_t)snprintf(why + n, CLUSTER_WHY_SIZE - n,
 				" that could take over; %.120s: %s", one->run.address, obstacle);

@@ -153,8 +153,7 @@ static void look_for_others(void *arg)
 	timer_set(&w->timer, WATCH_MS);
 	if (alone == !!c->standby_problem)
 		return;
-	c->standby_problem =
-		alone ? "no other coordinator stands by: nobody would take over" : NULL;
+	c->standby_problem = alone ? "there is no standby: no failover is possible" : NULL;
 	alerts_announce(c->alerts, alone ? EVENT_DEGRADED : EVENT_RECOVERED,
 		json_pack("{s:s, s:s?}", "standby", "missing", "detail", c->standby_problem));
 }

@@ -54,8 +54,8 @@ static void note(struct without_database *w, bool tells)
 		return;
 	c->tells_from_memory = tells;
 	if (tells)
-		log_warning("coordinator.without_database msg=\"new outages are told from memory; "
-			    "all other messages wait\"");
+		log_warning(
+			"coordinator.without_database msg=\"new outages are notified from memory; all other messages wait\"");
 	else
 		log_info("coordinator.with_database");
 }

@@ -23,10 +23,9 @@ static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
 /* Nobody works at the moment: another coordinator takes over within seconds. */
 static void turn_back(struct visitor *v, const char *why)
 {
-	static const char body[] = "{\"type\":\"urn:quorate:problem:standby\",\"title\":\"Service "
-				   "Unavailable\",\"status\":503,\"detail\":"
-				   "\"no coordinator works at the moment; another one takes over "
-				   "within seconds\"}";
+	static const char body[] =
+		"{\"type\":\"urn:quorate:problem:standby\",\"title\":\"Service "
+		"Unavailable\",\"status\":503,\"detail\":\"no coordinator is active at the moment; another one takes over within seconds\"}";
 	char later[512];
 	int size = snprintf(later, sizeof(later),
 		"HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nContent-Type: "
@@ -41,7 +40,7 @@ static void turn_back(struct visitor *v, const char *why)
 
 void handover_late(struct visitor *v)
 {
-	turn_back(v, "the other coordinator does not answer in time");
+	turn_back(v, "the other coordinator timed out");
 }
 
 static void take_answer(struct visitor *v, const char *line, size_t size_bytes)
@@ -55,7 +54,7 @@ static void take_answer(struct visitor *v, const char *line, size_t size_bytes)
 	if (accepted)
 		(void)visitor_splice(v, VISITOR_API, NULL);
 	else
-		turn_back(v, "the other coordinator refuses");
+		turn_back(v, "the other coordinator rejects the connection");
 }
 
 static void answer_cb(struct bufferevent *far, void *arg)
@@ -69,7 +68,7 @@ static void answer_cb(struct bufferevent *far, void *arg)
 		evbuffer_drain(in, (size_t)(end + 1 - line));
 		take_answer(arg, line, (size_t)(end + 1 - line));
 	} else if (n == (ev_ssize_t)sizeof(line)) {
-		turn_back(arg, "the other coordinator answers something else");
+		turn_back(arg, "the other coordinator sent an unexpected response");
 	}
 }
 
@@ -105,7 +104,7 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 	struct visitor *v = arg;
 
 	if (!(what & BEV_EVENT_CONNECTED))
-		turn_back(v, "the other coordinator does not answer");
+		turn_back(v, "the other coordinator does not respond");
 	else if (!handover_is_partner(v->far, v->door->tls.pin, v->door->tls.next_pin))
 		turn_back(v, "the other coordinator has another door.key");
 	else

@@ -42,22 +42,20 @@
 /* ---- refusing */
 
 #define STANDBY_DETAIL                                                                             \
-	"this coordinator stands by; another one works, or this one takes over within seconds"
+	"this coordinator is a standby; another one is active, or this one takes over within seconds"
 
 static const struct {
 	enum door_end end;
 	const char *code, *detail;
 } refusals[] = {
 	{DOOR_END_MALFORMED, "malformed",
-		"the first line is no preface of the link; is this another program's port?"},
+		"the first line is not a preface of the link; is this another program's port?"},
 	{DOOR_END_VERSION, "version",
 		"this coordinator speaks version 1 of the link; upgrade the older side"},
 	{DOOR_END_UNAUTHORIZED, "unauthorized",
-		"no probe of this name is registered with this token; 'quorate probe token NAME' "
-		"makes a new token"},
+		"no probe of this name is registered with this token; 'quorate probe token NAME' issues a new token"},
 	{DOOR_END_BUSY, "busy",
-		"the coordinator cannot take this connection now, or has only just taken another "
-		"one of this probe"},
+		"the coordinator cannot accept this connection now, or has just accepted another one from this probe"},
 	{DOOR_END_STANDBY, PREFACE_STANDBY, STANDBY_DETAIL},
 };
 

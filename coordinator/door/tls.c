@@ -35,7 +35,7 @@ const char *door_tls_why(void)
 
 	ERR_error_string_n(error, text, sizeof(text));
 	ERR_clear_error();
-	return error ? text : "it is not what it should be";
+	return error ? text : "it is invalid";
 }
 
 /* ---- what the client asks for */
@@ -168,7 +168,7 @@ static SSL_CTX *load(struct door_tls *tls, const char *certificate, const char *
 	ERR_clear_error();
 	if (stat(key, &facts) == 0 && (facts.st_mode & S_IROTH))
 		snprintf(why, DOOR_WHY_SIZE,
-			"others can read the key %.100s; accepted: mode 0600 or 0640", key);
+			"other users can read the key %.100s; accepted: mode 0600 or 0640", key);
 	else if (SSL_CTX_use_certificate_chain_file(context, certificate) != 1)
 		snprintf(why, DOOR_WHY_SIZE, "%.100s: %.120s", certificate, door_tls_why());
 	else if (SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) != 1 ||
@@ -184,7 +184,7 @@ static SSL_CTX *load(struct door_tls *tls, const char *certificate, const char *
 int door_tls_load_own(struct door_tls *tls, const struct coordinator_conf *conf)
 {
 	struct own_certificate own;
-	char pin[PIN_SIZE], why[DOOR_WHY_SIZE] = "it cannot be made";
+	char pin[PIN_SIZE], why[DOOR_WHY_SIZE] = "it cannot be generated";
 	SSL_CTX *fresh = NULL;
 
 	if (own_certificate_ensure(conf, &own) == 0)

@@ -377,8 +377,8 @@ static bool take_front(struct visitor *v)
 	v->front = NULL;
 	if (state == PROXYPROTO_BAD) {
 		if (log_ratelimit("door.front", 60000) >= 0)
-			log_warning("door.front address=%s msg=\"no header of the PROXY protocol, "
-				    "which door.proxy_protocol_from asks of this address\"",
+			log_warning(
+				"door.front address=%s msg=\"no header of the PROXY protocol, which door.proxy_protocol_from requires from this address\"",
 				visitor_address(v));
 		visitor_end(v, DOOR_END_FRONT);
 		return false;

@@ -99,7 +99,7 @@ static void why_down(struct buf *words, const json_t *e)
 {
 	const json_t *quorum = json_object_get(e, "quorum");
 
-	say(words, "it is DOWN: %d of %d seats said down, %d are needed",
+	say(words, "it is DOWN: %d of %d seats voted down, %d are needed",
 		int_of(json_object_get(quorum, "counted"), "down"), int_of(quorum, "seats"),
 		int_of(quorum, "down"));
 	say_rounds(words, int_of(quorum, "rounds"));
@@ -113,7 +113,7 @@ static void why_regional(struct buf *words, const json_t *e)
 
 	int down = int_of(json_object_get(quorum, "counted"), "down");
 
-	say(words, "%d of %d seats kept saying down, ", down, int_of(quorum, "seats"));
+	say(words, "%d of %d seats kept voting down, ", down, int_of(quorum, "seats"));
 	if (down < int_of(quorum, "down"))
 		say(words, "fewer than the %d that make it DOWN", int_of(quorum, "down"));
 	else
@@ -128,8 +128,7 @@ static void why_undetermined(struct buf *words, const json_t *e)
 		     *counted = json_object_get(quorum, "counted");
 
 	say(words,
-		"nobody could tell: of %d seats %d said up (%d are needed), %d said down (%d are "
-		"needed), %d were silent",
+		"the state was undetermined: of %d seats %d voted up (%d are needed), %d voted down (%d are needed), %d were silent",
 		int_of(quorum, "seats"), int_of(counted, "up") + int_of(counted, "warning"),
 		int_of(quorum, "up"), int_of(counted, "down"), int_of(quorum, "down"),
 		int_of(counted, "absent") + int_of(counted, "split"));
@@ -149,7 +148,7 @@ static void why_told(struct buf *words, const json_t *e)
 {
 	const char *text = member_text(json_object_get(e, "reason"), "text");
 
-	say(words, "%s", text ? text : "no reason is kept");
+	say(words, "%s", text ? text : "no reason was recorded");
 }
 
 /* The budget, which follows the semicolon, would be out of date in a story. */
@@ -238,8 +237,8 @@ static void say_closed_by(struct buf *words, const json_t *alert, const char *by
 {
 	bool accepts = alert_traits(alert_view_of(alert).kind)->close_accepts;
 
-	say(words, "closed by hand, by %s, %s", by,
-		accepts ? "which accepted the new value" : "while its cause lasted");
+	say(words, "closed manually by %s, %s", by,
+		accepts ? "which accepted the new value" : "while its cause persisted");
 }
 
 /* What people did before the alert was reopened. */
@@ -293,10 +292,10 @@ static void say_recovery(struct buf *words, const json_t *alert)
 	const json_t *quorum = json_object_get(json_object_get(alert, "recovery"), "quorum"),
 		     *counted = json_object_get(quorum, "counted");
 
-	say(words, "closed, because it was over");
+	say(words, "closed, because its cause ended");
 	if (!quorum || alert_view_of(alert).kind != ALERT_DOWN)
 		return;
-	say(words, ": %d of %d seats said up, %d are needed, and %d said down",
+	say(words, ": %d of %d seats voted up, %d are needed, and %d voted down",
 		int_of(counted, "up") + int_of(counted, "warning"), int_of(quorum, "seats"),
 		int_of(quorum, "up"), int_of(counted, "down"));
 	say_rounds(words, int_of(quorum, "rounds"));

@@ -369,7 +369,7 @@ static json_t *sentence(const json_t *text, const json_t *explanation)
 	const char *state = member_text(explanation, "state");
 
 	if (state && strcmp(state, monitor_state_names[STATE_PAUSED]) == 0)
-		return json_string("PAUSED: nobody checks it.");
+		return json_string("PAUSED: it is not checked.");
 	return json_deep_copy(text);
 }
 

@@ -26,20 +26,19 @@ struct bulletin_style {
 };
 extern const char *const bulletin_languages[], *const bulletin_audiences[];
 /* The rows of these two keys for the table of a channel type, whose struct has a bulletin_style at OFFSET. */
-#define BULLETIN_STYLE_FIELDS(at)                                                                  \
-	{.name = "language",                                                                       \
-		.type = FIELD_ENUM,                                                                \
-		.offset = (at) + offsetof(struct bulletin_style, language),                        \
-		.names = bulletin_languages,                                                       \
-		.fallback = "\"en\"",                                                              \
-		.doc = "The language of the messages."},                                           \
-	{                                                                                          \
-		.name = "audience", .type = FIELD_ENUM,                                            \
-		.offset = (at) + offsetof(struct bulletin_style, audience),                        \
-		.names = bulletin_audiences, .fallback = "\"operator\"",                           \
-		.doc = "For a customer, names of probes and people, internal addresses, memos "    \
-		       "and links are left out, and so are messages about probes and the "         \
-		       "coordinator."                                                              \
+#define BULLETIN_STYLE_FIELDS(at)                                                                                             \
+	{.name = "language",                                                                                                  \
+		.type = FIELD_ENUM,                                                                                           \
+		.offset = (at) + offsetof(struct bulletin_style, language),                                                   \
+		.names = bulletin_languages,                                                                                  \
+		.fallback = "\"en\"",                                                                                         \
+		.doc = "The language of the messages."},                                                                      \
+	{                                                                                                                     \
+		.name = "audience", .type = FIELD_ENUM,                                                                       \
+		.offset = (at) + offsetof(struct bulletin_style, audience),                                                   \
+		.names = bulletin_audiences, .fallback = "\"operator\"",                                                      \
+		.doc = "For a customer, names of probes and people, internal addresses, memos and links are omitted, and so " \
+		       "are messages about probes and the coordinator."                                                       \
 	}
 
 /* The row of the key `text`, for types whose receivers show the whole text. */

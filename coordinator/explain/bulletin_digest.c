@@ -146,7 +146,7 @@ static char *say_headline(const struct bulletin *n, const json_t *data, size_t n
 {
 	static const char *const brief[] = {" alert has opened and closed",
 		" alerts have opened and closed", "件のアラートが発生し、すでに終了しました"},
-				 *const changed[] = {" alert has news", " alerts have news",
+				 *const changed[] = {" alert was updated", " alerts were updated",
 					 "件のアラートに更新があります"},
 				 *const withdrawn[] = {" alert is closed without recovery",
 					 " alerts are closed without recovery",

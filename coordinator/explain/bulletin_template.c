@@ -52,7 +52,7 @@ static bool check_name(void *arg UNUSED, const char *name, const char *const *ar
 		(depth > 0 && strcmp(name, ".") == 0) || (list && is_listed(whole)) ||
 		(is_listed(name) && !strchr(name, '.')))
 		return true;
-	snprintf(fault->why, sizeof(fault->why), "'%.40s' is not known here%s", name,
+	snprintf(fault->why, sizeof(fault->why), "'%.40s' is not a known name%s", name,
 		nearest_hint(
 			nearest_name(name, bulletin_names, ARRAY_LEN(bulletin_names) - 1), hint));
 	return false;
@@ -291,7 +291,7 @@ char *bulletin_fill(const struct bulletin *n, const char *template, enum bulleti
 		out = mustache_render(t, values, put_values[place]);
 		json_decref(values);
 		if (!out)
-			log_warning("template.too_long case=%s msg=\"the usual text is sent\"",
+			log_warning("template.too_long case=%s msg=\"the default text is sent\"",
 				n->case_id ? n->case_id : "none");
 	}
 	mustache_free(t);

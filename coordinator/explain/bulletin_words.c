@@ -19,24 +19,24 @@ static const struct kind_words kinds[] = {
 	[ALERT_DOWN] = {{"has been down", "が停止しています"}, {"works again", "が復旧しました"}, {"down", "停止"}},
 	[ALERT_SLOW] = {{"has been slow", "の応答が遅くなっています"}, {"is fast again", "の応答時間が正常に戻りました"}, {"slow", "応答遅延"}},
 	[ALERT_CERTIFICATE] = {{"has had a problem with its certificate", "の証明書に問題があります"},
-		{"has a good certificate again", "の証明書の問題が解消しました"}, {"certificate", "証明書"}},
-	[ALERT_LOSS] = {{"has lost packets", "でパケット損失が発生しています"}, {"loses no packets any more", "のパケット損失が解消しました"}, {"packet loss", "パケット損失"}},
+		{"has a valid certificate again", "の証明書の問題が解消しました"}, {"certificate", "証明書"}},
+	[ALERT_LOSS] = {{"has lost packets", "でパケット損失が発生しています"}, {"no longer loses packets", "のパケット損失が解消しました"}, {"packet loss", "パケット損失"}},
 	[ALERT_VALUE] = {{"has had a value beyond its threshold", "の値がしきい値を超えています"},
 		{"has its value within the threshold again", "の値が正常に戻りました"}, {"value", "値の異常"}},
 	[ALERT_ADDRESSES] = {{"has been failing at some of its addresses", "の一部のアドレスで障害が発生しています"},
-		{"has no partial failure of its addresses any more", "の一部のアドレスの障害が解消しました"}, {"some addresses fail", "一部のアドレスで障害"}},
+		{"no longer fails at some of its addresses", "の一部のアドレスの障害が解消しました"}, {"some addresses fail", "一部のアドレスで障害"}},
 	[ALERT_FAILURES] = {{"has failed some of its checks", "のチェックが一部失敗しています"},
 		{"passes its checks again", "のチェックが正常に戻りました"}, {"some checks fail", "一部のチェックが失敗"}},
 	[ALERT_REGIONAL] = {{"has been down in some regions", "が一部のリージョンから利用できません"},
 		{"works again in all regions", "がすべてのリージョンから利用できるようになりました"}, {"down in some regions", "一部のリージョンで停止"}},
 	[ALERT_UNDETERMINED] = {{"has been in an unknown state", "の状態を判定できません"},
 		{"is in a known state again", "の状態を判定できるようになりました"}, {"unknown state", "状態不明"}},
-	[ALERT_FLAPPING] = {{"has changed between up and down again and again", "が停止と復旧を繰り返しています"},
-		{"has calmed down", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}},
-	[ALERT_PROBE] = {{"has had a problem", "に問題があります"}, {"has no problem any more", "の問題が解消しました"}, {"problem", "問題"}},
+	[ALERT_FLAPPING] = {{"has been flapping between up and down", "が停止と復旧を繰り返しています"},
+		{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}},
+	[ALERT_PROBE] = {{"has had a problem", "に問題があります"}, {"no longer has a problem", "の問題が解消しました"}, {"problem", "問題"}},
 	[ALERT_OBJECTIVE] = {{"has spent its error budget too fast", "がエラーバジェットを速く消費しすぎています"},
-		{"does not spend its error budget too fast any more", "のエラーバジェットの消費が正常に戻りました"}, {"error budget", "エラーバジェット"}},
-	[ALERT_FORECAST] = {{"will reach a threshold if it goes on as it has", "がこのままではしきい値に達します"},
+		{"no longer spends its error budget too fast", "のエラーバジェットの消費が正常に戻りました"}, {"error budget", "エラーバジェット"}},
+	[ALERT_FORECAST] = {{"will reach a threshold if its trend continues", "がこのままではしきい値に達します"},
 		{"will not reach its threshold soon", "がしきい値に達する見込みはなくなりました"}, {"forecast", "予測"}},
 	[ALERT_DIFFERS] = {{"has returned different values to different regions", "の値がリージョンによって異なります"},
 		{"returns the same value to all regions again", "の値がすべてのリージョンで一致しました"}, {"regions differ", "リージョン間の不一致"}},
@@ -52,8 +52,8 @@ static const struct kind_words exhausted = {{"has used up its error budget; its 
 	{"has no recent downtime (its error budget stays used up)", "の停止は収まりましたが、エラーバジェットは残っていません"},
 	{"error budget used up", "エラーバジェットの枯渇"}};
 
-static const struct kind_words flapping_down = {{"is down, and has changed between up and down again and again", "が停止と復旧を繰り返し、現在は停止しています"},
-	{"has calmed down", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}};
+static const struct kind_words flapping_down = {{"is down, and has been flapping between up and down", "が停止と復旧を繰り返し、現在は停止しています"},
+	{"is stable again", "の状態が安定しました"}, {"flapping", "停止と復旧の繰り返し"}};
 
 /* The reasons for which the words of the kind would mislead. */
 static const struct {
@@ -64,7 +64,7 @@ static const struct {
 	{ALERT_VALUE, REASON_DOMAIN_EXPIRES, {{"has had a domain registration close to expiry", "のドメインの登録期限が近づいています"},
 		{"has a domain registration that is no longer close to expiry", "のドメインの登録期限の問題が解消しました"}, {"domain expires", "ドメインの登録期限"}}},
 	{ALERT_VALUE, REASON_PROGRAM_WARNING, {{"has had a warning from its program", "のプログラムが警告を出しています"},
-		{"has no warning from its program any more", "のプログラムの警告が解消しました"}, {"program warning", "プログラムの警告"}}},
+		{"no longer has a warning from its program", "のプログラムの警告が解消しました"}, {"program warning", "プログラムの警告"}}},
 	{ALERT_SLOW, REASON_SLOW_JITTER, {{"has had too much jitter", "のジッターがしきい値を超えています"},
 		{"has normal jitter again", "のジッターが正常に戻りました"}, {"jitter", "ジッター"}}},
 	{ALERT_SLOW, REASON_SLOW_UNUSUAL, {{"has been slower than usual", "の応答が通常より遅くなっています"},
@@ -118,7 +118,7 @@ const char *const bulletin_repeated[BULLETIN_LANGUAGES] = {
 	"This message may have reached you before: quorate was interrupted while sending it.",
 	"このメッセージは送信中に中断されたため、重複して届いている可能性があります。"};
 const char *const bulletin_from_memory[BULLETIN_LANGUAGES] = {
-	"The database of quorate does not answer. This was reported from memory, and may be reported again.",
+	"The database of quorate does not respond. This was reported from memory, and may be reported again.",
 	"quorateのデータベースが応答しないため、メモリー上の情報から通知しています。同じ内容が再度届く可能性があります。"};
 // clang-format on
 

@@ -141,8 +141,7 @@ static char *trimmed(const char *from, const char *to)
 static bool begin_section(struct reader *r, enum piece_kind kind, char *name, const char *at)
 {
 	if (r->depth == MUSTACHE_DEPTH_MAX) {
-		(void)refuse(
-			r, at, "'", name, "' is too deep inside of other sections; accepted: 16");
+		(void)refuse(r, at, "'", name, "' is nested too deeply; accepted: 16 levels");
 		free(name);
 		return false;
 	}
@@ -156,11 +155,10 @@ static bool end_section(struct reader *r, char *name, const char *at)
 	struct piece *section = r->depth ? &r->out->piece[r->open[r->depth - 1]] : NULL;
 	if (!section || strcmp(section->text, name) != 0) {
 		if (section)
-			(void)refuse(r, at, "this ends another section than '", section->text,
+			(void)refuse(r, at, "this closes a different section than '", section->text,
 				"', which is open");
 		else
-			(void)refuse(
-				r, at, "'", name, "' is the end of a section that has not begun");
+			(void)refuse(r, at, "'", name, "' closes a section that is not open");
 		free(name);
 		return false;
 	}
@@ -200,7 +198,7 @@ static bool read_tag(struct reader *r, const char *from, const char *inside, con
 	bool signed_tag = sign == '#' || sign == '^' || sign == '/';
 	char *name = trimmed(inside + signed_tag, to);
 	if (!is_name(name)) {
-		(void)refuse(r, from, "'", name, "' is no name");
+		(void)refuse(r, from, "'", name, "' is not a name");
 		free(name);
 		return false;
 	}
@@ -229,7 +227,7 @@ static bool read_next(struct reader *r)
 	}
 	to = strstr(from + 2, "}}");
 	if (!to)
-		return refuse(r, from, "'{{' has no '}}' behind it", "", "");
+		return refuse(r, from, "'{{' has no closing '}}'", "", "");
 	next = to + 2;
 	begin = from;
 	if (strchr("#^/!", from[2]) && !has_line(r, from, to + 2, &begin, &next))

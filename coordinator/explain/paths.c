@@ -74,8 +74,8 @@ static char *end_of(const json_t *failing, const char *common)
 	const char *last = last_router(failing, NULL), *probe = member_text(failing, "probe");
 
 	if (common != NULL && strcmp(common, last) == 0)
-		return mem_printf("behind it, nobody answers %s", probe);
-	return mem_printf("the last one that answers %s is %s (hop %zu)", probe, last,
+		return mem_printf("no later hop responds to %s", probe);
+	return mem_printf("the last hop that responds to %s is %s (hop %zu)", probe, last,
 		place_of(failing, last));
 }
 
@@ -85,13 +85,13 @@ static char *words_of(const char *finding, const json_t *failing, const json_t *
 	char *end, *words;
 
 	if (failing == NULL)
-		return mem_strdup("the failing probe did not say how its packets go");
+		return mem_strdup("the failing probe did not report its path");
 	if (strcmp(finding, "reached") == 0)
 		return mem_printf(
-			"pings of %s reach the target, so the fault is not on the way there", a);
+			"pings of %s reach the target, so the fault is not on the path", a);
 	if (strcmp(finding, "silent") == 0)
-		return mem_printf("no router answers %s: the fault is near that probe, or the "
-				  "routers do not answer",
+		return mem_printf(
+			"no router responds to %s: the fault is near that probe, or the routers do not respond",
 			a);
 	common = passing != NULL ? last_router(failing, passing) : NULL;
 	if (strcmp(finding, "unclear") == 0 && passing != NULL)

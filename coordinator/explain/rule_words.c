@@ -49,7 +49,7 @@ json_t *rule_of_monitor(struct registry *r, const struct monitor *m)
 	out = rule_json(&rule, m);
 	if (seats == 0 && !check_traits(m->type)->witnessed)
 		json_object_set_new(out, "words",
-			json_string("no probe that may check it is registered: nobody looks"));
+			json_string("no registered probe may check it: it is not monitored"));
 	return out;
 }
 

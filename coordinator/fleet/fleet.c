@@ -279,7 +279,8 @@ static void on_request(void *arg, enum link_stream stream, struct link_held *hel
 	else if (stream == LINK_ORDERS && message->type == MESSAGE_POLL)
 		on_poll(f, held, &message->u.poll, size_bytes);
 	else
-		on_unusable(f, stream, held, "a message of this type has no place on this stream");
+		on_unusable(
+			f, stream, held, "a message of this type is not allowed on this stream");
 	message_free(message);
 }
 

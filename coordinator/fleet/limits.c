@@ -18,8 +18,7 @@
 /* ---- how much */
 
 const char limits_words[] =
-	"this probe sends more than it may, without waiting for answers; 'limits' in the "
-	"coordinator's configuration says how much that is";
+	"this probe exceeds its rate limit without waiting for responses; see 'limits' in the coordinator's configuration";
 
 int64_t limits_wait_ms(const struct member *m)
 {

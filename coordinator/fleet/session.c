@@ -45,7 +45,7 @@ void session_silent(void *arg)
 	struct fleet *f = m->fleet;
 	const struct probe *probe = registry_probe_by_key(f->c->registry, m->key);
 
-	log_warning("probe.silent name=%s silent_ms=%d msg=\"no heartbeat: its session is over\"",
+	log_warning("probe.silent name=%s silent_ms=%d msg=\"no heartbeat: its session has ended\"",
 		log_quote(probe ? probe->name : NULL), SESSION_SILENT_MS);
 	f->counts.silent_sessions++;
 	session_end(m);
@@ -136,8 +136,7 @@ static bool has_twins(struct fleet *f, struct member *m, const struct probe *pro
 	session_end(
 		m); /* their connections may stay, since nothing that comes on them is believed */
 	refuse(held, "twins",
-		"another program uses this probe's token too, so that neither is believed; "
-		"'quorate probe token NAME' makes a new one",
+		"another program uses this probe's token too, so both are rejected; 'quorate probe token NAME' issues a new one",
 		hello);
 	return true;
 }
@@ -169,8 +168,8 @@ void session_hello(struct fleet *f, struct link_held *held, struct hello *hello,
 	}
 	if (!probe || !registry_token_fits(probe, hello->token)) {
 		refuse(held, "unauthorized",
-			"no probe of this name is registered with this token; 'quorate probe add "
-			"NAME' registers one, 'quorate probe token NAME' makes a new token",
+			"no probe of this name is registered with this token; 'quorate probe add NAME' registers one, "
+			"'quorate probe token NAME' issues a new token",
 			hello);
 		return;
 	}

@@ -227,9 +227,9 @@ static void missing_words(
 
 	time_format(job_due(job, s), due);
 	if (job->ended_wall_ms == UNSET)
-		snprintf(text, room, "a report was due at %s, and none has ever come", due);
+		snprintf(text, room, "a report was due at %s, and none has ever arrived", due);
 	else
-		snprintf(text, room, "a report was due at %s; the last one came at %s", due,
+		snprintf(text, room, "a report was due at %s; the last one arrived at %s", due,
 			time_format(job->ended_wall_ms, last));
 }
 
@@ -243,12 +243,12 @@ const char *job_words(
 		missing_words(job, s, text, room);
 		break;
 	case JOB_TOO_LONG:
-		snprintf(text, room, "started at %s, and has not ended within %s",
+		snprintf(text, room, "started at %s, and has not finished within %s",
 			time_format(running_since(job), started),
 			duration_format(run_time_ms(job, s), within));
 		break;
 	case JOB_NEW:
-		snprintf(text, room, "no end of the job was reported yet");
+		snprintf(text, room, "the job has not reported its completion yet");
 		break;
 	default:
 		ended_words(job, text, room);

@@ -100,7 +100,7 @@ static void text_end(struct buf *text, size_t more, int64_t held_ms, const char 
 {
 	if (more > 0)
 		say(text, " and %zu more", more);
-	say(text, ". So many changed at once that each was looked at once more before it was told");
+	say(text, ". So many changed at once that each was checked again before this notification");
 	if (held_ms > 0)
 		say(text, ", for up to %lld s", (long long)(held_ms + 999) / 1000);
 	say(text, ".%s%s", url ? " " : "", url ? url : "");

@@ -20,7 +20,7 @@
 
 /* The error when the proxy on the way to the receiver makes no tunnel. The number is the status of its answer. */
 #define CHANNEL_PROXY_REFUSES                                                                      \
-	"the proxy does not connect to the receiver: it answers with HTTP status %ld"
+	"the proxy does not connect to the receiver: it responded with HTTP status %ld"
 
 /*
  * What the response of a receiver means. Each type judges by the documents of its receivers. A refusal concerns either the message

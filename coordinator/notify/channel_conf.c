@@ -125,10 +125,10 @@ static void check_channel(const void *object, const char *path, struct problems 
 		return;
 	if (conf->mass_flips == MASS_FLIPS_GROUPED)
 		problems_add_at(problems, path, "mass_flips",
-			"the receiver takes one alert at a time; accepted: each");
+			"the receiver accepts one alert at a time; accepted: each");
 	if (conf->digest_ms != UNSET && conf->digest_ms > 0)
 		problems_add_at(problems, path, "digest",
-			"the receiver takes one alert at a time; accepted: 0s");
+			"the receiver accepts one alert at a time; accepted: 0s");
 }
 
 const struct schema channel_conf_schema = {.name = "channel",

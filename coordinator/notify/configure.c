@@ -17,7 +17,7 @@
 #define BODY_MAX_BYTES 262144
 
 static const char unconfigured[] =
-	"not configured any more; its messages wait for a channel with 'formerly' and this name";
+	"no longer configured; its messages wait for a channel with 'formerly' and this name";
 
 /* ---- finding */
 
@@ -123,7 +123,7 @@ const char *channel_refuses(const struct channel *c, const char *body, int64_t m
 	if (strlen(body) > BODY_MAX_BYTES)
 		return "the message is too large";
 	if (c->pending_bytes + more_bytes + message_size(body) > c->notify->room_bytes)
-		return "the messages that wait for this channel take all the room that they may";
+		return "the queue of this channel has reached its size limit";
 	return NULL;
 }
 
@@ -147,8 +147,8 @@ static void warn_of_grouping(const struct channel *c)
 {
 	if (c->type->ignores_grouping && ((c->conf->digest_ms != UNSET && c->conf->digest_ms > 0) ||
 						 c->conf->mass_flips == MASS_FLIPS_GROUPED))
-		log_warning("notify.not_grouped channel=%s msg=\"digest and mass_flips have no "
-			    "effect: %s takes one alert at a time\"",
+		log_warning(
+			"notify.not_grouped channel=%s msg=\"digest and mass_flips have no effect: %s accepts one alert at a time\"",
 			log_quote(c->name), c->type->options->name);
 }
 

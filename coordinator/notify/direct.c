@@ -79,7 +79,7 @@ void direct_submit(struct notify *n, struct store_batch *b, const char *channel,
 		added++;
 	if (added < count)
 		log_error(
-			"notify.dropped channel=%s mails=%zu error=\"the outbox has no room for mails to subscribers\"",
+			"notify.dropped channel=%s mails=%zu error=\"the outbox is too full for emails to subscribers\"",
 			log_quote(c->name), count - added);
 	store_submit(n->store, b, STORE_EVENTUALLY, committed_cb, posting);
 }

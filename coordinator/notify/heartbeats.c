@@ -131,8 +131,8 @@ static void beat(void *arg)
 
 	timer_set(&b->timer, b->every_ms);
 	if (clock_now_ms() - h->worked(h->arg) > WORKED_MS)
-		note(b, mem_strdup("withheld, because monitors are not judged or the store does "
-				   "not answer"));
+		note(b, mem_strdup(
+				"withheld, because monitors are not being evaluated or the store does not respond"));
 	else if (!b->easy) /* a service has one request at a time */
 		request(b);
 }
@@ -189,8 +189,8 @@ void heartbeats_configure(struct heartbeats *h, const struct heartbeat_conf *con
 		timer_set(&b->timer, 0);
 	}
 	if (n == 0)
-		log_warning("heartbeats.none msg=\"nothing would notice the end of this "
-			    "coordinator; see `heartbeats` in quorate-coordinator(8)\"");
+		log_warning(
+			"heartbeats.none msg=\"a failure of this coordinator would go unnoticed; see `heartbeats` in quorate-coordinator(8)\"");
 }
 
 void heartbeats_each(const struct heartbeats *h,

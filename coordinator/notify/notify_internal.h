@@ -307,7 +307,7 @@ struct delivery *direct_start(struct delivery_queue *queue, delivery_fn done);
 
 /* ---- mail_budget.c */
 #define BUDGET_RECHECK_MS 60000
-#define BUDGET_EXHAUSTED  "the limit of mails to subscribers is reached (subscribers_a_day)"
+#define BUDGET_EXHAUSTED  "the limit of emails to subscribers is reached (subscribers_a_day)"
 /* Whether C may begin one more direct mail now. */
 bool mail_budget_admits(struct channel *c);
 /* Whether C has used more than half of its budget. */

@@ -83,14 +83,13 @@ static void check_member(const struct schema *type, const char *member, const js
 			"organization");
 	else if (names_file(member))
 		problems_add_at(p, path, member,
-			"names a file of the coordinator's machine, which is for channels in "
-			"coordinator.yml only%s",
+			"names a file on the coordinator's machine, which only channels in coordinator.yml may do%s",
 			has_plain_twin(type, member)
 				? "; accepted: the key without _file, with {secret: NAME}"
 				: "");
 	else if (lacks_secret(type, member, value))
 		problems_add_at(p, path, member,
-			"must be a secret: {secret: NAME}; 'quorate secret set NAME' makes it");
+			"must be a secret: {secret: NAME}; 'quorate secret set NAME' creates it");
 }
 
 static bool has_secret(const json_t *value)
@@ -115,7 +114,7 @@ static void report(
 		const struct field *field =
 			value && type_of(channel) ? find_field(type_of(channel), member) : NULL;
 		if (has_secret(value) && (field || find_field(&channel_conf_schema, member)))
-			problems_add(p, at, "the value of its secret does not fit. %s",
+			problems_add(p, at, "the value of its secret is not valid. %s",
 				field && field->doc ? field->doc : "");
 		else
 			problems_add(p, at, "%s", found->item[i].message);
@@ -266,7 +265,7 @@ static void check_secret_in(struct registry *r, const struct receivers *rc, cons
 		rc->organization, "channel", &conf, &after);
 	schema_clear(&channel_conf_schema, &conf);
 	if (after.total && !before.total)
-		problems_add(p, "value", "does not fit into channel '%s/%s': %s: %s",
+		problems_add(p, "value", "is not valid for channel '%s/%s': %s: %s",
 			rc->organization, json_string_value(json_object_get(channel, "name")),
 			after.item[0].path, after.item[0].message);
 }

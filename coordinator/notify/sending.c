@@ -423,7 +423,7 @@ static void start_delivery(struct delivery_queue *queue, bool from_memory)
 	struct outgoing out;
 
 	if (queue->direct && !c->type->start_direct) {
-		skip_delivery(queue, "the channel is no email channel");
+		skip_delivery(queue, "the channel is not an email channel");
 		return;
 	}
 	if (queue->direct) {
@@ -589,7 +589,8 @@ static void give_up(struct delivery_queue *queue)
 	if (!error && queue->direct && c->budget.exhausted)
 		error = BUDGET_EXHAUSTED;
 	if (!error)
-		error = c->trouble[0] ? c->trouble : "others went first all the time";
+		error = c->trouble[0] ? c->trouble
+				      : "messages of higher priority were always ahead of it";
 	snprintf(why, sizeof(why), "%s", error);
 	end_messages(queue, why);
 }

@@ -250,7 +250,7 @@ static bool match(struct applying *a, struct put *put, struct problems *p)
 		type->check_in_file(written, put->path, p);
 	if (stages && type->is_over && type->is_over(written, old)) {
 		warn(add_object_result(a, type, PLAN_UNCHANGED, written, NULL), "to",
-			"is over, and can be removed from the file");
+			"has ended, and can be removed from the file");
 		if (old)
 			keep(a, old);
 		stages = false;

@@ -71,7 +71,7 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 
 	if (!member_text(item, "name") || (!missing && !owner)) {
 		problems_add(&a->problems, path,
-			"accepted: an object with the texts 'name' and, optionally, 'organization'");
+			"accepted: an object with the strings 'name' and, optionally, 'organization'");
 		return NULL;
 	}
 	if (missing)

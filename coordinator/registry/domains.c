@@ -62,8 +62,7 @@ static void refuse_set(struct registry *r, const char *path, const char *set,
 				names[n++] = e->sets.item[i];
 	near = nearest_name(set, names, n);
 	problems_add(p, path,
-		"no registered region is in the set '@%s'%s; 'quorate region add NAME --set %s' "
-		"puts one in",
+		"no registered region is in the set '@%s'%s; 'quorate region add NAME --set %s' adds one",
 		set, nearest_hint(near, hint), set);
 }
 
@@ -215,8 +214,7 @@ void registry_check_policy(struct registry *r, const struct monitor *m, bool sea
 	if (seats_given && n < m->quorum.seats) {
 		registry_path(path, base, "quorum.seats");
 		problems_add(p, path,
-			"%d seats need as many %s; %d %s with a registered probe that may check "
-			"it; accepted: at most %d, or no number: as many as there are",
+			"%d seats need as many %s; %d %s with a registered probe that may check it; accepted: at most %d, or no number, which uses all",
 			(int)m->quorum.seats, domains_word(level, 2), n,
 			n == 1 ? "is there" : "are there", n);
 		return; /* what follows from it needs no sentence of its own */

@@ -132,7 +132,7 @@ static void check(const struct draft *d, struct problems *p)
 
 	registry_check_organization(d->registry, "organization", key->organization, p);
 	if (key->expires_wall_ms != UNSET && key->expires_wall_ms <= key->created_wall_ms)
-		problems_add(p, "expires_at", "this time is over");
+		problems_add(p, "expires_at", "is in the past; accepted: a future time");
 }
 
 static void cascade(struct registry *r, const void *old, const void *now, struct store_batch *b)

@@ -19,21 +19,21 @@ static const struct field fields[] = {
 		.type = FIELD_TIME,
 		.offset = OF(from_wall_ms),
 		.flags = FIELD_REQUIRED,
-		.doc = "When the time begins that reports leave out."},
+		.doc = "The start of the excluded period."},
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .doc = "When it ends."},
 	{.name = "for",
 		.type = FIELD_DURATION,
 		.offset = OF(for_ms),
 		.min = 1000,
 		.max = EXCLUSION_MAX_MS,
-		.doc = "Or how long it takes."},
+		.doc = "Or its duration."},
 	{.name = "reason",
 		.type = FIELD_STRING,
 		.offset = OF(reason),
 		.flags = FIELD_REQUIRED,
 		.min = 1,
 		.max = REASON_MAX,
-		.doc = "Why the time does not count."},
+		.doc = "Why the period is excluded."},
 	{.name = "by",
 		.type = FIELD_STRING,
 		.offset = OF(by),
@@ -58,11 +58,11 @@ static void check(const struct draft *d, struct problems *p)
 
 	coverage_check(d->registry, &e->about, d->scope, p);
 	if ((e->to_wall_ms == UNSET) == (e->for_ms == UNSET))
-		problems_add(p, "to", "accepted: either to, when it ends, or for, how long it is");
+		problems_add(p, "to", "accepted: either 'to' (the end) or 'for' (the duration)");
 	else if (e->to_wall_ms == UNSET)
 		e->to_wall_ms = e->from_wall_ms + e->for_ms;
 	else if (e->to_wall_ms <= e->from_wall_ms)
-		problems_add(p, "to", "is not after from");
+		problems_add(p, "to", "must be later than 'from'");
 	e->for_ms = UNSET;
 	if (old && old->to_wall_ms != e->to_wall_ms) /* the rest of its effect is its identity */
 		seals_protect(d->registry, old, "to", p);
@@ -87,7 +87,7 @@ const struct object_type exclusion_type = {
 	.owner = OF(about.organization),
 	.title = OF(reason),
 	.created = OF(created_wall_ms),
-	.personal = {{OF(by), PERSONAL_AUTHOR, "took out of the reports"}},
+	.personal = {{OF(by), PERSONAL_AUTHOR, "excluded from reports"}},
 	.most = 10000,
 	.quota = "exclusions",
 	.check = check,

@@ -172,5 +172,5 @@ void registry_judge(
 		tr_format(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);
 	snprintf(path, sizeof(path), "%s%s%s", base, base[0] ? "." : "", field_of(all.fence));
 	problems_add(p, path, "no probe of its regions would check it: %s%s%s%s", all.text, more,
-		all.remedy[0] ? tr("; what opens it is in their probe.yml: ") : "", all.remedy);
+		all.remedy[0] ? tr("; their probe.yml would need: ") : "", all.remedy);
 }

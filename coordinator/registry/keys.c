@@ -30,7 +30,7 @@ static const struct field key_fields[] = {
 	{.name = "owner", .type = FIELD_STRING, .offset = OF(owner), .min = 1, .max = 128, .doc = "Who is responsible for it."},
 	{.name = "purpose", .type = FIELD_STRING, .offset = OF(purpose), .min = 1, .max = 512, .doc = "What it is for."},
 	{.name = "user", .type = FIELD_STRING, .offset = OF(user), .min = 1, .max = 256,
-	 .doc = "Who has it by single sign-on, as the provider or the proxy names the person. Only a key of all organizations can give it."},
+	 .doc = "The single sign-on user name, from the provider or the proxy. Only a key for all organizations can set it."},
 	{.name = "subject", .type = FIELD_STRING, .offset = OF(subject), .flags = FIELD_WIRE | FIELD_SECRET, .max = 64},
 	{.name = "group", .type = FIELD_STRING, .offset = OF(group), .flags = FIELD_READONLY, .max = 256,
 	 .doc = "The group at the OpenID provider for which a login created the key. Each login renews such a key for 12 hours."},
@@ -40,14 +40,14 @@ static const struct field key_fields[] = {
 	{.name = "organization", .type = FIELD_STRING, .refers = "organization", .offset = OF(organization), .min = 1, .max = ORGANIZATION_MAX_BYTES,
 	 .check = organization_check, .doc = "The only organization whose objects it sees; all if omitted."},
 	{.name = "organizations", .type = FIELD_STRINGS, .refers = "organization", .offset = OF(organizations), .max = SEVERAL_MAX,
-	 .check = fence_check_organizations, .doc = "The organizations whose things it sees, if there are several."},
+	 .check = fence_check_organizations, .doc = "The organizations that it can access, if there are several."},
 	{.name = "networks", .type = FIELD_STRINGS, .offset = OF(networks), .max = 64, .check = fence_check_allow,
 	 .doc = "Networks (CIDR) from which it may be used; everywhere if omitted."},
 	{.name = "expires_at", .type = FIELD_TIME, .offset = OF(expires_wall_ms), .doc = "Its expiry; none if omitted."},
 	{.name = "hash", .type = FIELD_STRING, .offset = OF(hash), .flags = FIELD_WIRE | FIELD_SECRET, .max = 64},
 	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was created."},
 	{.name = "used_at", .type = FIELD_TIME, .offset = OF(used_wall_ms), .flags = FIELD_READONLY,
-	 .doc = "When it was used last, exact to an hour."},
+	 .doc = "When it was used last, accurate to an hour."},
 };
 // clang-format on
 const struct schema api_key_schema = {.name = "key",
@@ -212,7 +212,7 @@ static void check_user(struct registry *r, const char *user, struct problems *p)
 			change->transaction && (s = transaction_next(change->transaction, s));)
 			if (s->type == &key_type && s->now &&
 				is_same_user(((const struct api_key *)s->now)->user, user))
-				problems_add(p, "user", "'%.128s' is getting another key just now",
+				problems_add(p, "user", "another key for '%.128s' is being created",
 					user);
 }
 
@@ -228,11 +228,10 @@ static void check(const struct draft *d, struct problems *p)
 			"'operator' is for all organizations; accepted for some: viewer, "
 			"responder, editor, admin");
 	if (key->expires_wall_ms != UNSET && key->expires_wall_ms <= clock_wall_ms())
-		problems_add(p, "expires_at", "this time is over");
+		problems_add(p, "expires_at", "is in the past; accepted: a future time");
 	if (key->user && key->networks.n > 0)
 		problems_add(p, "networks",
-			"single sign-on does not tell from where somebody comes; accepted: either "
-			"user or networks");
+			"single sign-on does not provide the client's address; accepted: either user or networks");
 	if (key->organizations.n != 1 || !text_same(key->organization, key->organizations.item[0]))
 		registry_check_organization(d->registry, "organization", key->organization, p);
 	for (size_t i = 0; i < key->organizations.n; i++)
@@ -266,7 +265,7 @@ const struct object_type key_type = {
 	.title = OF(name),
 	.created = OF(created_wall_ms),
 	.personal = {{OF(owner), PERSONAL_OPTIONAL, "owner of the key"},
-		{OF(user), PERSONAL_OPTIONAL, "has by single sign-on the key"},
+		{OF(user), PERSONAL_OPTIONAL, "single sign-on user of the key"},
 		{OF(name), PERSONAL_KEPT, "name of the key"}},
 	.most = 10000,
 	.quota = "keys",

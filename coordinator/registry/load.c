@@ -120,15 +120,13 @@ static void check_each(struct registry *r, const char *host, double all, double 
 		return;
 	if (is_customers(m)) {
 		problems_add(p, path,
-			"%s would be checked more often than the probes may; a longer interval "
-			"helps",
+			"%s would be checked more often than the probes permit; use a longer interval",
 			host);
 		return;
 	}
 	problems_add(p, path,
-		"all monitors of %s would make %.1f checks a second from each probe, and %s starts "
-		"at most %lld towards one host (per_destination in its probe.yml); a longer "
-		"interval or more probes help, too",
+		"all monitors of %s would make %.1f checks per second from each probe, and %s starts at most %lld "
+		"towards one host (per_destination in its probe.yml); more probes also raise the limit",
 		host, share / 60, probe->name, (long long)probe->announced.per_destination);
 }
 
@@ -147,13 +145,12 @@ void load_check(struct registry *r, struct load *changes, const struct monitor *
 	registry_path(path, base, "interval");
 	if (all > (double)r->per_target && is_customers(m))
 		problems_add(p, path,
-			"%s would be checked more often than %lld times a minute, which is the "
-			"most that all monitors together may; a longer interval helps",
+			"%s would be checked more often than %lld times per minute, which is the limit for all monitors "
+			"together; use a longer interval",
 			host, (long long)r->per_target);
 	else if (all > (double)r->per_target)
 		problems_add(p, path,
-			"all monitors of %s would make %.0f checks a minute; at most %lld are "
-			"allowed (per_target in coordinator.yml)",
+			"all monitors of %s would make %.0f checks per minute; at most %lld are allowed (per_target in coordinator.yml)",
 			host, all, (long long)r->per_target);
 	else if (m->enabled)
 		check_each(r, host, all, each, m, path, p);

@@ -26,7 +26,7 @@ static int check_every(const void *value, const char **why)
 
 static int check_at(const void *value, const char **why)
 {
-	*why = "a time of the day such as 02:00";
+	*why = "a time of day such as 02:00";
 	return recurrence_minute(*(char *const *)value) >= 0 ? 0 : -1;
 }
 
@@ -51,20 +51,20 @@ static const struct field fields[] = {
 		.offset = OF(for_ms),
 		.min = MAINTENANCE_FOR_MIN_MS,
 		.max = MAINTENANCE_FOR_MAX_MS,
-		.doc = "Or how long it takes. With every: each window."},
+		.doc = "Or its duration. With every: that of each window."},
 	{.name = "every",
 		.type = FIELD_STRINGS,
 		.offset = OF(every),
 		.max = RECURRENCE_DAYS_MAX,
 		.check = check_every,
-		.doc = "It comes again on these days: " RECURRENCE_DAYS "."},
+		.doc = "It recurs on these days: " RECURRENCE_DAYS "."},
 	{.name = "at",
 		.type = FIELD_STRING,
 		.offset = OF(at),
 		.min = 1,
 		.max = 5,
 		.check = check_at,
-		.doc = "With every: the time of the day, such as 02:00."},
+		.doc = "With every: the time of day, such as 02:00."},
 	{.name = "zone",
 		.type = FIELD_STRING,
 		.refers = "time_zone",
@@ -106,7 +106,7 @@ static const struct field fields[] = {
 		.type = FIELD_TIME,
 		.offset = OF(ended_wall_ms),
 		.flags = FIELD_READONLY,
-		.doc = "When a window was last ended by hand."},
+		.doc = "When a window was last ended manually."},
 	SOURCE_FIELD(OF(source)),
 };
 const struct schema maintenance_schema = {.name = "maintenance",
@@ -217,20 +217,21 @@ static void check_when(struct maintenance *mt, struct problems *p)
 		mt->from_wall_ms = now_wall_ms;
 	if (mt->at || mt->zone)
 		problems_add(p, mt->at ? "at" : "zone",
-			"is for windows that come again: 'every' says on which days");
+			"applies only to recurring windows, which need 'every'");
 	if (mt->for_ms == UNSET && mt->to_wall_ms == UNSET)
-		problems_add(p, "for", "missing: how long, for example 2h, or 'to': until when");
+		problems_add(
+			p, "for", "missing; accepted: a duration such as 2h, or 'to' with the end");
 	else if (mt->for_ms != UNSET && mt->to_wall_ms != UNSET)
-		problems_add(p, "to", "for says already how long; accepted: one of them");
+		problems_add(p, "to", "'for' is also given; accepted: one of them");
 	else if (mt->to_wall_ms == UNSET)
 		mt->to_wall_ms = mt->from_wall_ms + mt->for_ms;
 	mt->for_ms = UNSET;
 	if (p->total)
 		return;
 	if (mt->to_wall_ms <= mt->from_wall_ms)
-		problems_add(p, "to", "is not after from");
+		problems_add(p, "to", "must be later than 'from'");
 	else if (mt->to_wall_ms <= now_wall_ms)
-		problems_add(p, "to", "that is over; accepted: a time to come");
+		problems_add(p, "to", "is in the past; accepted: a future time");
 	else if (mt->to_wall_ms - mt->from_wall_ms > MAINTENANCE_FOR_MAX_MS)
 		problems_add(p, "to", "accepted: at most 366 days after from");
 }
@@ -238,19 +239,19 @@ static void check_when(struct maintenance *mt, struct problems *p)
 static void check_again(struct maintenance *mt, struct problems *p)
 {
 	if (!mt->at)
-		problems_add(p, "at", "missing: at which time of the day, for example 02:00");
+		problems_add(p, "at", "missing; accepted: a time of day such as 02:00");
 	if (mt->for_ms == UNSET)
-		problems_add(p, "for", "missing: how long each window is, for example 2h");
+		problems_add(
+			p, "for", "missing; accepted: the duration of each window, such as 2h");
 	else if (mt->for_ms > RECURRENCE_FOR_MAX_MS)
 		problems_add(p, "for", "accepted with every: at most 31 days");
 	if (mt->to_wall_ms != UNSET && mt->to_wall_ms <= mt->created_wall_ms)
-		problems_add(p, "to", "that is over; accepted: a time to come");
+		problems_add(p, "to", "is in the past; accepted: a future time");
 	if (!mt->zone)
 		mt->zone = mem_strdup("UTC");
 	else if (!recurrence_zone_known(mt->zone)) /* no field rule: what is stored must load */
 		problems_add(p, "zone",
-			"'%s' is no time zone of this system; accepted: an IANA name such as "
-			"Asia/Tokyo or Europe/Berlin",
+			"'%s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo or Europe/Berlin",
 			mt->zone);
 	if (p->total)
 		return;

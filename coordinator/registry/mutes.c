@@ -30,7 +30,7 @@ static const struct field fields[] = {
 		.offset = OF(reason),
 		.min = 1,
 		.max = REASON_MAX,
-		.doc = "Why nobody is to be notified."},
+		.doc = "The reason for the mute."},
 	{.name = "by",
 		.type = FIELD_STRING,
 		.offset = OF(by),
@@ -53,11 +53,11 @@ static void check(const struct draft *d, struct problems *p)
 
 	coverage_check(d->registry, &mute->about, d->scope, p);
 	if ((mute->to_wall_ms == UNSET) == (mute->for_ms == UNSET))
-		problems_add(p, "to", "accepted: either to, when it ends, or for, how long it is");
+		problems_add(p, "to", "accepted: either 'to' (the end) or 'for' (the duration)");
 	else if (mute->to_wall_ms == UNSET)
 		mute->to_wall_ms = mute->created_wall_ms + mute->for_ms;
 	else if (mute->to_wall_ms <= mute->created_wall_ms)
-		problems_add(p, "to", "that is over; accepted: a time to come");
+		problems_add(p, "to", "is in the past; accepted: a future time");
 	else if (mute->to_wall_ms - mute->created_wall_ms > MUTE_MAX_MS)
 		problems_add(p, "to", "accepted: at most 366 days from now");
 	mute->for_ms = UNSET;

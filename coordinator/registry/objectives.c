@@ -11,9 +11,7 @@ const char *const objective_range_names[] = {"month", "28d", "30d", NULL};
 static int check_target(const void *value, const char **why)
 {
 	double thousandths = *(const double *)value * 1000;
-	*why = "a percentage from 1% to 99.999%, such as 99.9%: more than that leaves no budget "
-	       "for "
-	       "errors";
+	*why = "a percentage from 1% to 99.999%, such as 99.9%: a higher target leaves no error budget";
 	return thousandths >= 1000 && thousandths <= 99999 &&
 			       fabs(thousandths - round(thousandths)) < 1e-6
 		       ? 0
@@ -41,8 +39,7 @@ static const struct field fields[] = {
 		.offset = OF(target),
 		.flags = FIELD_REQUIRED,
 		.check = check_target,
-		.doc = "How much of the observed time the monitors have to be available, such as "
-		       "99.9%."},
+		.doc = "The availability target, as a share of the observed time, such as 99.9%."},
 	{.name = "period",
 		.type = FIELD_ENUM,
 		.offset = OF(period),

@@ -48,13 +48,13 @@ static const struct field region_fields[] = {
 		.type = FIELD_STRING,
 		.offset = offsetof(struct region, title),
 		.max = 128,
-		.doc = "Name for people, for example Tokyo."},
+		.doc = "Display name, for example Tokyo."},
 	{.name = "provider",
 		.type = FIELD_STRING,
 		.offset = offsetof(struct region, provider),
 		.max = 64,
 		.check = NULL,
-		.doc = "Whose network it is in; the default for its probes."},
+		.doc = "Its network provider; the default for its probes."},
 	{.name = "organization",
 		.type = FIELD_STRING,
 		.refers = "organization",
@@ -139,7 +139,7 @@ static void refuse_monitor(
 		return;
 	if (in_flight)
 		problems_add(p, "name",
-			"monitor '%s', which is being registered just now, names region '%s'",
+			"monitor '%s', which is being registered right now, names region '%s'",
 			m->name, region);
 	else
 		problems_add(p, "name", "monitor '%s' names region '%s'; change it first", m->name,
@@ -171,7 +171,7 @@ static void refuse_removal(struct registry *r, const void *object, struct proble
 
 		if (probe && probe->region && strcmp(probe->region, name) == 0)
 			problems_add(p, "name",
-				"probe '%s', which is being registered just now, is in region '%s'",
+				"probe '%s', which is being registered right now, is in region '%s'",
 				probe->name, name);
 	}
 }

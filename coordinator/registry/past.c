@@ -390,7 +390,7 @@ int past_remove(struct registry *r, const char *name, bool purge, struct problem
 		return registry_remove_organization(r, name, p, done, arg);
 	DL_FOREACH (r->past->removals, removal)
 		if (strcmp(removal->name, name) == 0)
-			problems_add(p, "name", "'%s' is being changed just now; try again", name);
+			problems_add(p, "name", "'%s' is being changed right now; try again", name);
 	registry_refuse_organization_removal(r, name, p);
 	if (p->total)
 		return -1;

@@ -70,7 +70,7 @@ static void check_unique(
 			p, path, "'%s' is used by an earlier monitor of this request", m->name);
 	else if ((other = plan_mark(marks, 'i', id_format(&m->id, id), item)) ||
 		 (m->external_id && (other = plan_mark(marks, 'e', m->external_id, item))))
-		problems_add(p, path, "'%s' means the same monitor as '%s' of this request",
+		problems_add(p, path, "'%s' refers to the same monitor as '%s' of this request",
 			m->name, other->m.name);
 }
 
@@ -243,7 +243,7 @@ static void tidy_name(struct registry *r, struct monitor *m, const char *base, s
 		*name = form;
 	}
 	if (!**name)
-		problems_add(p, path, "is blank; accepted: a text that can be seen");
+		problems_add(p, path, "is blank; accepted: visible text");
 	else if (strlen(*name) > NAME_MAX_BYTES) /* the form may be longer than what was written */
 		problems_add(p, path, "'%s' is %zu bytes long; accepted: at most %d", *name,
 			strlen(*name), NAME_MAX_BYTES);

@@ -41,7 +41,7 @@ static const struct field probe_fields[] = {
 		.type = FIELD_STRING,
 		.offset = offsetof(struct probe, provider),
 		.max = 64,
-		.doc = "Whose network it is in; default: its region's."},
+		.doc = "Its network provider; default: that of its region."},
 	{.name = "organization",
 		.type = FIELD_STRING,
 		.refers = "organization",
@@ -102,7 +102,7 @@ static const struct field probe_fields[] = {
 		.type = FIELD_TIME,
 		.offset = offsetof(struct probe, announced_wall_ms),
 		.flags = FIELD_READONLY,
-		.doc = "When it last announced something new of itself."},
+		.doc = "When it last reported a change of its capabilities."},
 };
 const struct schema probe_schema = {.name = "probe",
 	.fields = probe_fields,
@@ -249,7 +249,7 @@ static int read_new(struct registry *r, const json_t *in, struct probe *probe, s
 	if ((old = registry_probe(r, probe->name)))
 		check_taken(old, probe, p);
 	if (change_reserves(r, STORE_PROBE, probe->name))
-		problems_add(p, "name", "'%s' is being registered just now", probe->name);
+		problems_add(p, "name", "'%s' is being registered right now", probe->name);
 	check_place(r, probe, p);
 	probe->id = id_new();
 	probe->created_wall_ms = clock_wall_ms();
@@ -319,7 +319,7 @@ static struct probe *copy_to_change(struct registry *r, const char *name, struct
 	if (!probe)
 		problems_add(p, "name", "'%s' is not a registered probe", name);
 	else if (change_reserves(r, STORE_PROBE, name))
-		problems_add(p, "name", "'%s' is being changed just now; try again", name);
+		problems_add(p, "name", "'%s' is being changed right now; try again", name);
 	return p->total ? NULL : copy_probe(probe);
 }
 

@@ -184,8 +184,7 @@ static void check_host(const struct registry *r, const struct use *changes, cons
 
 	if (exceeds(now->rate, change->rate, quota == UNSET ? UNSET : quota * RATE_ONE))
 		problems_add(p, path,
-			"organization '%s' would check %s %lld times a minute; its quota is %lld "
-			"(quotas.checks_of_host in coordinator.yml)",
+			"organization '%s' would check %s %lld times per minute; its quota is %lld (quotas.checks_of_host in coordinator.yml)",
 			m->organization, strchr(key, ' ') + 1,
 			(long long)((now->rate + change->rate) / RATE_ONE), (long long)quota);
 	free(key);
@@ -200,8 +199,7 @@ static void check_browsers(const struct registry *r, const struct use *changes,
 
 	if (exceeds(now->rate, change->rate, quota == UNSET ? UNSET : quota * RATE_ONE))
 		problems_add(p, path,
-			"organization '%s' would make %.1f checks in a browser a minute; its quota "
-			"is %lld (quotas.browser_checks in coordinator.yml)",
+			"organization '%s' would make %.1f browser checks per minute; its quota is %lld (quotas.browser_checks in coordinator.yml)",
 			m->organization, (double)(now->rate + change->rate) / RATE_ONE,
 			(long long)quota);
 	free(key);
@@ -227,8 +225,8 @@ void quota_check(struct registry *r, const struct use *changes, const struct mon
 	if (exceeds(now->rate, change->rate,
 		    quota.checks == UNSET ? UNSET : quota.checks * RATE_ONE))
 		problems_add(p, path,
-			"organization '%s' would make %lld checks a minute; its quota is %lld "
-			"(quotas.checks in coordinator.yml); a longer interval helps",
+			"organization '%s' would make %lld checks per minute; its quota is %lld (quotas.checks in "
+			"coordinator.yml); use a longer interval",
 			m->organization, (long long)((now->rate + change->rate) / RATE_ONE),
 			(long long)quota.checks);
 	check_host(r, changes, m, quota.checks_of_host, path, p);

@@ -70,7 +70,7 @@ static void refuse_name(struct problems *p, const char *list, size_t i, const ch
 {
 	char path[64];
 	snprintf(path, sizeof(path), "%s[%zu].name", list, i);
-	problems_add(p, path, "'%.64s' is used already; accepted: a name for each", name);
+	problems_add(p, path, "'%.64s' is already in use; accepted: a unique name", name);
 }
 
 static void check_names(const struct receivers *rc, struct problems *p)
@@ -251,8 +251,7 @@ static void check_zone(const char *zone, const char *path, struct problems *p)
 {
 	if (zone && !recurrence_zone_known(zone))
 		problems_add_at(p, path, "zone",
-			"'%.64s' is no time zone of this system; accepted: an IANA name such as "
-			"Asia/Tokyo",
+			"'%.64s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo",
 			zone);
 }
 
@@ -293,12 +292,13 @@ static void check_hours(const struct alert_route *route, const char *path, struc
 	bool recurs = route->every.n > 0;
 	if (!recurs && (route->at || route->zone || route->for_ms != UNSET))
 		problems_add_at(p, path, "every",
-			"missing: on which days the time begins, for example day or monday");
+			"missing; accepted: the days on which the period begins, such as day or monday");
 	if (recurs && !route->at)
-		problems_add_at(p, path, "at", "missing: when the time begins, for example 18:00");
-	if (recurs && route->for_ms == UNSET)
 		problems_add_at(
-			p, path, "for", "missing: how long the time lasts, for example 14h");
+			p, path, "at", "missing; accepted: the start of the period, such as 18:00");
+	if (recurs && route->for_ms == UNSET)
+		problems_add_at(p, path, "for",
+			"missing; accepted: the duration of the period, such as 14h");
 	check_zone(route->zone, path, p);
 }
 
@@ -316,7 +316,7 @@ static void check_default(
 		return;
 	if (has_conditions(route_at(rc, i)))
 		problems_add_at(p, path, "default",
-			"the route has conditions; the default takes what no other route matches");
+			"the route has conditions; the default route has none, and receives what no other route matches");
 	for (size_t k = 0; k < i; k++)
 		if (route_at(rc, k)->fallback)
 			problems_add_at(p, path, "default",
@@ -364,7 +364,7 @@ static void check_secret(void *arg, const char *member, const char *name)
 		registry_check_secret(l->registry, l->organization, name, path, l->problems);
 	else
 		problems_add(l->problems, path,
-			"the secret '%.64s' is not one of organization '%s', whose channel this is",
+			"the secret '%.64s' does not belong to organization '%s', which owns this channel",
 			name, l->organization);
 }
 

@@ -35,7 +35,7 @@ static const struct field secret_fields[] = {
 		.min = 1,
 		.max = SECRET_NAME_MAX_BYTES,
 		.check = secret_name_check,
-		.doc = "What monitors name: NAME or ORGANIZATION/NAME."},
+		.doc = "The name by which monitors refer to it: NAME or ORGANIZATION/NAME."},
 	{.name = "value",
 		.type = FIELD_STRING,
 		.offset = offsetof(struct secret, value),
@@ -47,7 +47,7 @@ static const struct field secret_fields[] = {
 		.flags = FIELD_READONLY,
 		.min = 0,
 		.max = INT64_C(1) << 53,
-		.doc = "Rises with every new value."},
+		.doc = "Increases with each new value."},
 	{.name = "created_at",
 		.type = FIELD_TIME,
 		.offset = offsetof(struct secret, created_wall_ms),
@@ -57,7 +57,7 @@ static const struct field secret_fields[] = {
 		.type = FIELD_TIME,
 		.offset = offsetof(struct secret, changed_wall_ms),
 		.flags = FIELD_READONLY,
-		.doc = "When it got its value."},
+		.doc = "When its value was set."},
 };
 const struct schema secret_schema = {.name = "secret",
 	.fields = secret_fields,
@@ -178,14 +178,15 @@ void registry_check_secret(struct registry *r, const char *organization, const c
 	if (registry_secret(r, name) && !change_reserves(r, STORE_SECRET, secret_name_short(name)))
 		return;
 	if (registry_secret(r, name)) {
-		problems_add(p, path, "the secret '%s' is being changed just now; try again", name);
+		problems_add(
+			p, path, "the secret '%s' is being changed right now; try again", name);
 		return;
 	}
 	near = registry_nearest(r, STORE_SECRET, secret_name_short(name), organization);
 	if (near)
 		problems_add(p, path, "there is no secret '%s'; did you mean '%s'?", name, near);
 	else
-		problems_add(p, path, "there is no secret '%s'; 'quorate secret set %s' makes it",
+		problems_add(p, path, "there is no secret '%s'; 'quorate secret set %s' creates it",
 			name, name);
 }
 
@@ -201,7 +202,7 @@ static void check_named(void *arg, const struct credential_place *at)
 			at->path, checking->problems);
 	else
 		problems_add(checking->problems, at->path,
-			"the secret '%s' is not one of organization '%s', whose monitor this is",
+			"the secret '%s' does not belong to organization '%s', which owns this monitor",
 			at->secret, checking->organization);
 }
 
@@ -228,7 +229,7 @@ static void refuse_monitor(
 		return;
 	if (in_flight)
 		problems_add(p, "name",
-			"monitor '%s', which is being registered just now, uses the secret '%s'",
+			"monitor '%s', which is being registered right now, uses the secret '%s'",
 			m->name, name);
 	else
 		problems_add(p, "name", "monitor '%s' uses the secret '%s'; change it first",
@@ -268,7 +269,7 @@ static void check_users(struct registry *r, const struct secret *secret, struct 
 		misfits = found;
 	}
 	if (oldest)
-		problems_add(p, "value", "does not fit into monitor '%s': %s: %s", oldest->name,
+		problems_add(p, "value", "is not valid for monitor '%s': %s: %s", oldest->name,
 			misfits.item[0].path, misfits.item[0].message);
 }
 

@@ -94,7 +94,7 @@ static void check(const struct draft *d, struct problems *p)
 	else if (!fixed && g->last_ms == UNSET)
 		g->last_ms = LAST_DEFAULT_MS;
 	if (g->expires_wall_ms != UNSET && g->expires_wall_ms <= g->created_wall_ms)
-		problems_add(p, "expires_at", "this time is over");
+		problems_add(p, "expires_at", "is in the past; accepted: a future time");
 }
 
 const struct object_type shared_graph_type = {

@@ -82,7 +82,7 @@ static const struct field component_fields[] = {
 	COVERAGE_CRITERIA_FIELDS(OF(about)),
 	{.name = "show_response_time", .type = FIELD_BOOL, .offset = OF(show_response_time), .flags = FIELD_SPARSE, .fallback = "false",
 	 .doc = "Shows visitors a graph of its response time in the last 24 hours."},
-	{.name = "covers", .type = FIELD_INT, .offset = OF(covers), .flags = FIELD_READONLY, .doc = "How many monitors it is."},
+	{.name = "covers", .type = FIELD_INT, .offset = OF(covers), .flags = FIELD_READONLY, .doc = "The number of its monitors."},
 	{.name = "other_organizations", .type = FIELD_STRINGS, .offset = OF(other_organizations), .flags = FIELD_READONLY, .max = INT32_MAX,
 	 .doc = "In the response to settings that name no organization: those whose monitors match, too, and are not covered."},
 };
@@ -106,7 +106,7 @@ static const struct field notice_fields[] = {
 	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_TEXT,
 	 .doc = "What is wrong, for customers."},
 	{.name = "texts", .type = FIELD_LIST, .offset = OF(texts), .sub = &text_schema, .max = STATUS_TEXTS_MAX,
-	 .doc = "What people wrote, the oldest first."},
+	 .doc = "The updates, oldest first."},
 	{.name = "ended_at", .type = FIELD_TIME, .offset = OF(ended_wall_ms), .doc = "When it was marked as resolved."},
 };
 #undef OF
@@ -135,13 +135,13 @@ static const struct field page_fields[] = {
 	{.name = "email_channel", .type = FIELD_STRING, .refers = "email_channel", .offset = OF(email_channel), .min = 1, .max = 200,
 	 .doc = "Lets visitors subscribe by email through this channel: ORGANIZATION/NAME, or NAME for one in coordinator.yml."},
 	{.name = "private", .type = FIELD_BOOL, .offset = OF(hidden), .fallback = "false",
-	 .doc = "Its address cannot be guessed."},
+	 .doc = "Its URL cannot be guessed."},
 	{.name = "address", .type = FIELD_STRING, .offset = OF(address), .flags = FIELD_SECRET | FIELD_WIRE, .max = 64,
 	 .doc = "The secret part of the address."},
 	{.name = "components", .type = FIELD_LIST, .offset = OF(components), .sub = &component_schema, .max = STATUS_COMPONENTS_MAX,
 	 .doc = "What is shown on the page, in this order."},
 	{.name = "notices", .type = FIELD_LIST, .offset = OF(notices), .sub = &notice_schema, .flags = FIELD_READONLY,
-	 .max = STATUS_NOTICES_MAX, .doc = "What people have written beside the measured states, the oldest first."},
+	 .max = STATUS_NOTICES_MAX, .doc = "Incident notices, oldest first."},
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url), .flags = FIELD_READONLY, .doc = "Where customers see it."},
 	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was created."},
 	SOURCE_FIELD(offsetof(struct status_page, source)),
@@ -153,10 +153,10 @@ const struct schema status_page_schema = {.name = "status_page",
 #define OF(member) offsetof(struct status_note, member)
 static const struct field note_fields[] = {
 	{.name = "title", .type = FIELD_STRING, .offset = OF(title), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_TEXT,
-	 .doc = "What is wrong, for customers. A notice that is not over and has this title gets the text."},
+	 .doc = "What is wrong, for customers. The text is added to the unresolved notice with this title."},
 	{.name = "text", .type = FIELD_STRING, .offset = OF(text), .flags = FIELD_REQUIRED, .min = 1, .max = TEXT_MAX_BYTES,
 	 .doc = "What is affected, what to do meanwhile, and when there will be news. Plain text."},
-	{.name = "ended", .type = FIELD_BOOL, .offset = OF(ended), .fallback = "false", .doc = "It is over."},
+	{.name = "ended", .type = FIELD_BOOL, .offset = OF(ended), .fallback = "false", .doc = "The incident is resolved."},
 };
 #undef OF
 const struct schema status_note_schema = {.name = "status_note",
@@ -193,7 +193,7 @@ static void check_component(struct registry *r, const struct status_page *page, 
 	snprintf(path, sizeof(path), "components[%zu]", i);
 	if (about.monitors.n + about.services.n + about.labels.n == 0)
 		problems_add_at(p, path, "monitors",
-			"missing: what '%.80s' is; accepted: monitors, services or labels",
+			"missing: the monitors of '%.80s'; accepted: monitors, services or labels",
 			component->name);
 	else
 		coverage_check(r, &about, scope, &own);
@@ -206,8 +206,7 @@ static void check_components(
 {
 	if (page->components.n == 0)
 		problems_add(p, "components",
-			"missing: what stands on the page, for example {name: Shop, services: "
-			"shop}; customers see nothing else");
+			"missing; accepted: the components of the page, for example {name: Shop, services: shop}; customers see nothing else");
 	for (size_t i = 0; i < page->components.n; i++)
 		check_component(r, page, i, scope, p);
 }

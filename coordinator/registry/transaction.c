@@ -106,7 +106,7 @@ static const char *label(const struct object_type *type, const void *object)
 
 static void refuse_busy(const struct object_type *type, const void *object, struct problems *p)
 {
-	problems_add(p, "name", "'%s' is being changed just now; try again", label(type, object));
+	problems_add(p, "name", "'%s' is being changed right now; try again", label(type, object));
 }
 
 /* Two changes of one object must not be staged together or be in flight together: the second would not know of the first. */

@@ -15,8 +15,7 @@ static void check_zone(const char *zone, const char *path, const char *member, s
 {
 	if (zone && *zone && !recurrence_zone_known(zone))
 		problems_add_at(p, path, member,
-			"'%.64s' is no time zone of this system; accepted: an IANA name such as "
-			"Asia/Tokyo",
+			"'%.64s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo",
 			zone);
 }
 

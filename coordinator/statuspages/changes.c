@@ -146,13 +146,13 @@ static void add_note(json_t *document, const struct status_note *note, struct pr
 	notice = open_notice(notices, note->title, &open);
 	if (!notice && open >= STATUS_NOTICES_OPEN)
 		problems_add(p, "title",
-			"there are %d notices that are not over, which is the most; end one first",
+			"the page has reached the limit of %d unresolved notices; resolve one first",
 			open);
 	if (!notice && p->total == 0)
 		notice = begin_notice(notices, note->title);
 	if (json_array_size(json_object_get(notice, "texts")) >= STATUS_TEXTS_MAX)
 		problems_add(p, "text",
-			"the notice has %d texts, which is the most; end it, and begin another one",
+			"the notice has reached the limit of %d updates; resolve it, and post a new one",
 			STATUS_TEXTS_MAX);
 	if (p->total)
 		return;

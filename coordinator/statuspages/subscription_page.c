@@ -10,7 +10,7 @@
 static const struct text {
 	const char *heading, *detail, *button;
 } texts[2][SUBSCRIPTION_STATE_COUNT] = {{
-	[SUBSCRIPTION_REQUESTED] = {"Check your email", "Unless this address is subscribed already or got such a mail recently, it gets a link to confirm the subscription. The link is valid for 24 hours.", NULL},
+	[SUBSCRIPTION_REQUESTED] = {"Check your email", "Unless this address is subscribed already or got such an email recently, it gets a link to confirm the subscription. The link is valid for 24 hours.", NULL},
 	[SUBSCRIPTION_BAD_ADDRESS] = {"This is not a valid email address", "Go back and enter an address such as name@example.com.", NULL},
 	[SUBSCRIPTION_LIMITED] = {"Too many requests", "Try again in a few minutes.", NULL},
 	[SUBSCRIPTION_FULL] = {"This page accepts no more subscribers", "You can follow its Atom feed instead.", NULL},

@@ -35,7 +35,7 @@ static const struct words english = {
 	.planned_cancelled = "Maintenance cancelled: %s",
 	.confirm_subject = "[%s] Confirm your subscription",
 	.confirm_text = "This address was entered on the status page of %s to get outages and notices by email.\n",
-	.confirm_footer = "To confirm, open this link within 24 hours:\n%s\n\nIf you did not request this, ignore this mail. You are not subscribed.\n",
+	.confirm_footer = "To confirm, open this link within 24 hours:\n%s\n\nIf you did not request this, ignore this email. You are not subscribed.\n",
 	.news_footer = "Unsubscribe:\n%s\n",
 	.contact = "Contact", .availability = "%s % availability",
 	.response_latest = "Response time, hourly median (latest: %s)",

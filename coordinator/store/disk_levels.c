@@ -12,9 +12,9 @@ static const struct {
 	const char *what;
 } levels[] = {
 	[DISK_FINE] = {100, NULL},
-	[DISK_LOW] = {15, "make room; below 7 % the oldest results are removed"},
+	[DISK_LOW] = {15, "free some space; below 7 % the oldest results are removed"},
 	[DISK_SHRINK] = {7, "the oldest results are being removed; below 3 % no more are written"},
-	[DISK_CLOSED] = {3, "results are not written; votes count and alerts go out as before"},
+	[DISK_CLOSED] = {3, "results are not written; votes count and alerts are sent as before"},
 };
 
 /* In hundredths of a percent, so that nothing overflows and 2.99 % is not 3 %. */

@@ -78,8 +78,9 @@ static void follow_damage(struct store *store, bool put_aside)
 	if (!damage)
 		damage = store->loss;
 	if (!damage && put_aside)
-		damage = "results.db was damaged, so earlier results and their history are lost; "
-			 "to clear this warning, remove results.damaged* from the store's folder";
+		damage =
+			"results.db was damaged, so earlier results and their history are lost; to clear this warning, "
+			"remove results.damaged* from the store's directory";
 	if (strcmp(damage ? damage : "", store->damage ? store->damage : "") == 0)
 		return;
 	mem_set(&store->damage, damage);
@@ -160,8 +161,7 @@ static void follow_flood(struct store *store)
 		return;
 	store->flooded = flooded;
 	tell_health(store, STORE_PART_SPEED,
-		flooded ? "results come faster than they can be written: all of them vote, and "
-			  "probes keep those without room until later"
+		flooded ? "results arrive faster than they can be written: all of them vote, and probes buffer those that cannot be stored yet"
 			: NULL);
 }
 

@@ -93,8 +93,8 @@ static void load(void *arg, const struct id *id, const json_t *document)
 void agreements_load(struct verdicts *v)
 {
 	if (store_each(v->c->store, STORE_ACCEPTED, load, v) == -1)
-		log_error("agreements.load msg=\"the accepted values cannot be read, and the next "
-			  "agreed ones take their place\"");
+		log_error(
+			"agreements.load msg=\"the accepted values cannot be read, and the next agreed ones replace them\"");
 }
 
 void agreements_restore(

@@ -88,7 +88,7 @@ static void reason_of(const struct watched_monitor *wd, const struct watch_actio
 {
 	switch (action->kind) {
 	case ALERT_UNDETERMINED:
-		snprintf(text, room, "too few votes to tell whether it is up or down");
+		snprintf(text, room, "too few votes to determine whether it is up or down");
 		break;
 	case ALERT_REGIONAL:
 		seen_from(votes, text, room);

@@ -52,9 +52,9 @@ static const char *fate_why(
 	case FATE_COUNTED:
 		return NULL;
 	case FATE_SAME_SEAT:
-		return "its seat is counted once already";
+		return "its seat is already counted";
 	case FATE_OUTVOTED:
-		return "the other voters of its seat say otherwise";
+		return "the other voters of its seat disagree";
 	case FATE_STALE:
 		return "too old";
 	case FATE_ABSENT:
@@ -63,7 +63,7 @@ static const char *fate_why(
 		return "made for an earlier revision of the monitor";
 	default:
 		if (voter->excluded == EXCLUDED_REPLACED)
-			return "quarantine, and another has its seat";
+			return "quarantined, and another probe has its seat";
 		if (voter->excluded != EXCLUDED_NOT)
 			return exclusion_names[voter->excluded];
 		if (vote->present && vote->reason == REASON_INTERNAL_SELF_TEST)
@@ -312,7 +312,7 @@ static json_t *explain_flapping(const struct watched_monitor *wd, int64_t now_ms
 	evidence_flapping(wd, now_ms, words, sizeof(words));
 	used = strlen(words);
 	snprintf(words + used, sizeof(words) - used,
-		": its flapping alert stands for all of them, until nothing has changed for %s",
+		": one flapping alert covers them, until the state has been stable for %s",
 		duration_format(watch_calm_ms(&wd->w->rule), calm));
 	return json_pack("{s:i, s:s}", "changes", watch_changes(wd->w, now_ms), "words", words);
 }
@@ -340,7 +340,7 @@ static json_t *explain_job(const struct watched_monitor *wd, enum decision decis
 	const char *detail = json_string_value(json_object_get(result, "detail"));
 
 	out = detail ? json_sprintf("%s: %s.", decision == DECISION_DOWN ? "DOWN" : "UP", detail)
-		     : json_string("PENDING: the job has not reported yet that it has ended.");
+		     : json_string("PENDING: the job has not reported its completion yet.");
 	json_decref(result);
 	return out;
 }
@@ -354,8 +354,7 @@ static json_t *explain_sentence(
 	if (is_witnessed(wd))
 		return explain_job(wd, decision);
 	if (wd->w->n_voters == 0)
-		return json_string(
-			"No registered probe is eligible: nobody looks at this monitor.");
+		return json_string("No registered probe is eligible: this monitor is not checked.");
 	switch (decision) {
 	case DECISION_DOWN:
 		if (wd->w->opinions && wd->w->opinions->overruled)
@@ -380,9 +379,9 @@ static json_t *explain_sentence(
 			rule->seats, t->warning, rule->up, t->down, rule->down);
 	default:
 		if (quorum_decide(rule, t) != DECISION_UNDETERMINED)
-			return json_sprintf("UNDETERMINED: %d of %d seats say up and %d say down, "
-					    "but others that said down are silent, and silence "
-					    "ends no outage.",
+			return json_sprintf(
+				"UNDETERMINED: %d of %d seats say up and %d say down, but others that said down are silent, and "
+				"silence does not end an outage.",
 				t->up + t->warning, rule->seats, t->down);
 		return json_sprintf("UNDETERMINED: %d of %d seats say down (%d are needed), %d say "
 				    "up (%d are needed), %d are absent, %d split.",
@@ -435,16 +434,16 @@ static json_t *explain_confirmation(const struct watched_monitor *wd)
 	char gap[DURATION_TEXT_SIZE];
 
 	if (is_witnessed(wd))
-		return json_string("what the job reports counts at once");
+		return json_string("a report of the job takes effect immediately");
 	duration_format(rule->gap_ms, gap);
 	if (rule->rounds == 0)
-		return json_sprintf("a turn counts once scheduled checks have said so at two "
-				    "looks, %s apart or more",
+		return json_sprintf(
+			"a change of state is confirmed by two scheduled checks, at least %s apart",
 			gap);
 	if (rule->rounds == 1)
-		return json_string("a turn counts once one more round of checks has said the same");
-	return json_sprintf("a turn counts once %d rounds of checks, started %s apart, have all "
-			    "said the same",
+		return json_string("a change of state is confirmed by one more round of checks");
+	return json_sprintf(
+		"a change of state is confirmed by %d rounds of checks, started %s apart",
 		rule->rounds, gap);
 }
 
@@ -511,13 +510,13 @@ static json_t *explain_hushed(const struct verdicts *v, const struct id *monitor
 static json_t *paused_sentence(const struct registered *entry)
 {
 	const struct pause *p = &entry->pause;
-	char until[TIME_TEXT_SIZE] = "somebody resumes it";
+	char until[TIME_TEXT_SIZE] = "it is resumed";
 
 	if (p->at_wall_ms == UNSET)
-		return json_string("PAUSED by its definition (enabled: false): nobody checks it.");
+		return json_string("PAUSED by its definition (enabled: false): it is not checked.");
 	if (p->until_wall_ms != UNSET)
 		time_format(p->until_wall_ms, until);
-	return json_sprintf("PAUSED by %s until %s: nobody checks it.%s%s", p->by, until,
+	return json_sprintf("PAUSED by %s until %s: it is not checked.%s%s", p->by, until,
 		p->reason ? " Reason: " : "", p->reason ? p->reason : "");
 }
 

@@ -211,8 +211,8 @@ void ledger_session(struct verdicts *v, int64_t now_ms)
 	int64_t now_s = wall_s(), passed_s = now_s - v->ledger_wall_s;
 
 	if (passed_s < -1 || passed_s > GAP_S) {
-		log_warning("ledger.gap passed_s=%lld msg=\"the clock was changed, or this machine "
-			    "was stopped; this time counts as not watched\"",
+		log_warning(
+			"ledger.gap passed_s=%lld msg=\"the clock was changed, or this machine was stopped; this time counts as not monitored\"",
 			(long long)passed_s);
 		store_beat(notes(v), v->ledger_wall_s);
 		begin(v);

@@ -267,7 +267,7 @@ json_t *verdicts_maintenance(struct verdicts *v, const struct id *monitor)
 	return json_pack("{s:s, s:o, s:s, s:s?, s:s, s:s, s:o}", "id", id_format(&mt->id, id),
 		"from", json_time(mt->window.from_wall_ms), "until", until, "reason", mt->reason,
 		"by", mt->by, "finds", monitor_state_names[wd->w->state], "words",
-		json_sprintf("until %s%s%s%s: no alert opens meanwhile; its checks say %s", until,
+		json_sprintf("until %s%s%s%s: no alert opens meanwhile; its checks show %s", until,
 			mt->reason ? " (" : "", mt->reason ? mt->reason : "", mt->reason ? ")" : "",
 			monitor_state_names[wd->w->state]));
 }

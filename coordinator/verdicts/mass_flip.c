@@ -126,8 +126,7 @@ static void begin(struct verdicts *v, struct mass_flips *f, int changed, int64_t
 		.monitors = f->enabled,
 	};
 	log_warning(
-		"verdicts.mass_flip of=%s changed=%d monitors=%d msg=\"each is looked at once more "
-		"before it is told\"",
+		"verdicts.mass_flip of=%s changed=%d monitors=%d msg=\"each is checked again before anyone is notified\"",
 		f->organization[0] ? log_quote(f->organization) : "all", changed, f->enabled);
 	HASH_ITER (hh, v->watched, wd, next)
 		if (wd->w->turning &&

@@ -200,12 +200,12 @@ static json_t *held_by(
 
 	if (!down)
 		return json_pack("{s:s, s:o}", "by", name, "words",
-			json_sprintf("parent %s is looked at first", name));
+			json_sprintf("parent %s is checked first", name));
 	time_format(which->state_since_wall_ms, since);
 	return json_pack("{s:s, s:s, s:s?, s:o}", "by", name, "since", since, "case", case_id,
 		"words",
 		json_sprintf(
-			"parent %s is down since %s%s%s%s: meanwhile no alert of this one opens",
+			"parent %s is down since %s%s%s%s: this monitor's alerts are suppressed",
 			name, since, case_id ? " (" : "", case_id ? case_id : "",
 			case_id ? ")" : ""));
 }
@@ -222,7 +222,6 @@ json_t *parents_explain(struct watched_monitor *wd)
 		return held_by(wd, which, block == BLOCK_PARENT);
 	if (watch_is_released(wd->w) && wd->w->down && !wd->maintained && !wd->w->recheck)
 		return json_pack("{s:s}", "words",
-			"its parent is up again: what is still down opens when newer checks say "
-			"so");
+			"its parent is up again: an alert opens if newer checks still fail");
 	return json_null();
 }

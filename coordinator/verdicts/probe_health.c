@@ -185,8 +185,7 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 			probe->region, (long long)silent_s);
 	else if (fault == FAULT_TWINS)
 		snprintf(text, room,
-			"token used twice: two programs say that they are probe %s (%s); both are "
-			"shut out. 'quorate probe token %s' makes a new token",
+			"token used twice: two programs claim to be probe %s (%s); both are rejected. 'quorate probe token %s' issues a new token",
 			probe->name, probe->region, probe->name);
 	else if (fault == FAULT_EXCLUDED)
 		snprintf(text, room,
@@ -197,8 +196,7 @@ static void describe(const struct verdicts *v, const struct probe_record *s,
 						      : reason_text_en(s->last_obstacle));
 	else if (fault == FAULT_FLOOD)
 		snprintf(text, room,
-			"probe %s (%s) sends more than its limits allow, and is held back; "
-			"'limits' in the coordinator's configuration sets them",
+			"probe %s (%s) exceeds its rate limits, and is throttled; 'limits' in the coordinator's configuration sets them",
 			probe->name, probe->region);
 	else
 		snprintf(text, room,

@@ -70,15 +70,13 @@ static const char *outcome_words(const struct watched_monitor *wd, int i)
 {
 	switch (wd->w->voter[i].excluded) {
 	case EXCLUDED_REPLACED:
-		return "its votes do not count until it agrees again, and another has its seat "
-		       "meanwhile";
+		return "its votes do not count until it agrees again, and another probe has its seat meanwhile";
 	case EXCLUDED_QUARANTINE:
 		return "its votes do not count until it agrees again";
 	default:
-		return wd->n_seats < 4 ? "its votes count here all the same: fewer than four seats "
-					 "can spare nobody"
-				       : "its votes count here all the same: no more than one seat "
-					 "is set aside at a time";
+		return wd->n_seats < 4
+			       ? "its votes still count here: with fewer than four seats, none can be excluded"
+			       : "its votes still count here: only one seat is excluded at a time";
 	}
 }
 
@@ -88,8 +86,8 @@ static json_t *explain_one(const struct watched_monitor *wd, int i, const struct
 	const struct probe_record *s, int64_t since_ms)
 {
 	enum exclusion excluded = wd->w->voter[i].excluded;
-	const char *what =
-		s->facts.dissents > 0 ? "contradicts the quorum" : "contradicted the quorum lately";
+	const char *what = s->facts.dissents > 0 ? "contradicts the quorum"
+						 : "recently contradicted the quorum";
 
 	return json_pack("{s:s, s:s, s:o, s:b, s:b, s:o}", "probe", probe->name, "region",
 		probe->region, "since", json_time(clock_to_wall_ms(since_ms)), "set_aside",
@@ -234,5 +232,5 @@ void quarantine_load(struct verdicts *v)
 {
 	if (store_each(v->c->store, STORE_QUARANTINE, load, v) == -1)
 		log_error(
-			"quarantine.load msg=\"who was set aside before the start is not known\"");
+			"quarantine.load msg=\"the quarantines from before the start cannot be read\"");
 }

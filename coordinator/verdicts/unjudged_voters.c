@@ -19,9 +19,9 @@ static json_t *words_of(const json_t *names)
 		free(list);
 		list = more;
 	}
-	out = json_sprintf("not judged for %s: fewer than three anchors of an address family in "
-			   "probe.yml, or none could be asked yet; an outage of %s own counts as "
-			   "the target's",
+	out = json_sprintf(
+		"not run for %s: fewer than three anchors of an address family in probe.yml, or none could be "
+		"checked yet; an outage of %s own counts as the target's",
 		list, json_array_size(names) == 1 ? "its" : "their");
 	free(list);
 	return out;

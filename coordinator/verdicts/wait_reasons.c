@@ -49,8 +49,8 @@ static void hold_start(struct watched_monitor *wd, int64_t now_ms, struct wait_r
 	if (!wd->w->held)
 		return;
 	h->until_ms = wd->hold_until_ms;
-	h->words = mem_printf("no alert opens or closes for another %s: the coordinator has just "
-			      "started, or stood still itself, and listens before it judges",
+	h->words = mem_printf(
+		"no alert opens or closes for another %s: the coordinator has just started, or was frozen, and is collecting votes",
 		span(wd->hold_until_ms - now_ms, left));
 }
 
@@ -62,12 +62,12 @@ static void hold_maintenance(
 
 	if (wd->maintained) {
 		h->until_ms = clock_from_wall_ms(wd->maintained_until_wall_ms);
-		h->words = mem_printf("no alert opens before %s, when its maintenance ends; then "
-				      "it is looked at once more, and what is wrong is told",
+		h->words = mem_printf(
+			"no alert opens before %s, when its maintenance ends; then it is checked again, and remaining failures raise alerts",
 			time_format(wd->maintained_until_wall_ms, until));
 	} else if (watch_is_released(wd->w) && wd->w->recheck) {
-		h->words = mem_strdup("its maintenance is over: what is wrong opens when newer "
-				      "checks say so, too");
+		h->words = mem_strdup(
+			"its maintenance has ended: an alert opens if newer checks still fail");
 	}
 }
 
@@ -91,8 +91,8 @@ static void hold_mass_flip(struct watched_monitor *wd, int64_t now_ms, struct wa
 	if (wd->w->doubt_since_ms == 0)
 		return;
 	h->until_ms = wd->w->doubt_since_ms + DOUBT_MAX_MS;
-	h->words = mem_printf("many monitors changed at once, so this one is looked at once more "
-			      "before its down alert %s; in %s it is told all the same",
+	h->words = mem_printf(
+		"many monitors changed at once, so this one is checked again before its down alert %s; that takes %s at most",
 		wd->w->slot[ALERT_DOWN].open ? "closes" : "opens",
 		span(h->until_ms - now_ms, left));
 }
@@ -105,9 +105,9 @@ static void hold_flapping(struct watched_monitor *wd, int64_t now_ms, struct wai
 		return;
 	evidence_flapping(wd, now_ms, words, sizeof(words));
 	h->until_ms = wd->w->flap_from_ms + watch_calm_ms(&wd->w->rule);
-	h->words = mem_printf("%s: its flapping alert stands for all of them, until nothing has "
-			      "changed for %s",
-		words, duration_format(watch_calm_ms(&wd->w->rule), calm));
+	h->words = mem_printf(
+		"%s: one flapping alert covers them, until the state has been stable for %s", words,
+		duration_format(watch_calm_ms(&wd->w->rule), calm));
 }
 
 static void hold_damped(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
@@ -135,8 +135,8 @@ static void hold_after(struct watched_monitor *wd, int64_t now_ms, struct wait_r
 	if (slot->open || slot->since_ms == 0 || now_ms >= slot->since_ms + wd->w->rule.after_ms)
 		return;
 	h->until_ms = slot->since_ms + wd->w->rule.after_ms;
-	h->words = mem_printf("its down alert opens when it has been down for %s, as its "
-			      "definition asks (alert.after): in %s",
+	h->words = mem_printf(
+		"its down alert opens when it has been down for %s, as configured (alert.after): in %s",
 		duration_format(wd->w->rule.after_ms, after), span(h->until_ms - now_ms, left));
 }
 
@@ -149,8 +149,8 @@ static void hold_recovery(struct watched_monitor *wd, int64_t now_ms, struct wai
 	if (!slot->open || slot->clear_since_ms == 0 || now_ms >= slot->clear_since_ms + after_ms)
 		return;
 	h->until_ms = slot->clear_since_ms + after_ms;
-	h->words = mem_printf("its down alert closes when it has been up for %s, as its "
-			      "definition asks (alert.recovered_after): in %s",
+	h->words = mem_printf(
+		"its down alert closes when it has been up for %s, as configured (alert.recovered_after): in %s",
 		duration_format(after_ms, after), span(h->until_ms - now_ms, left));
 }
 
@@ -164,8 +164,8 @@ static void hold_silence(struct watched_monitor *wd, int64_t now_ms, struct wait
 		silent_votes_regions(wd, now_ms, regions, sizeof(regions)) == 0)
 		return;
 	const char *case_id = alerts_case(wd->v->c->alerts, ALERT_DOWN, &wd->id);
-	h->words = mem_printf("its down alert stays open: nothing is heard from %s, and silence "
-			      "ends no outage; a person can%s%s",
+	h->words = mem_printf(
+		"its down alert stays open: no votes arrive from %s, and silence does not end an outage; you can%s%s",
 		regions, case_id ? ": quorate alert close " : "", case_id ? case_id : "");
 }
 
@@ -180,9 +180,9 @@ static void hold_budget(struct watched_monitor *wd, int64_t now_ms, struct wait_
 		return;
 	if (wd->w->denied_until_ms > now_ms)
 		h->until_ms = wd->w->denied_until_ms;
-	h->words = mem_printf("the last confirmation burst could not be afforded, %s ago: too many "
-			      "were under way for its probes or its target; scheduled checks "
-			      "confirm in its place",
+	h->words = mem_printf(
+		"the last confirmation burst was skipped %s ago: too many were running for its probes or its target; "
+		"scheduled checks confirm instead",
 		span(now_ms - wd->denied_at_ms, left));
 }
 
@@ -190,8 +190,8 @@ static void hold_unanswered(
 	struct watched_monitor *wd, int64_t now_ms UNUSED, struct wait_reason *h)
 {
 	if (wd->w->unanswered && wd->denied_at_ms == 0)
-		h->words = mem_strdup("nobody answered its last confirmation burst: until one is "
-				      "answered, scheduled checks confirm in its place");
+		h->words = mem_strdup(
+			"no probe responded to its last confirmation burst: until one does, scheduled checks confirm instead");
 }
 
 static void hold_opinions(struct watched_monitor *wd, int64_t now_ms, struct wait_reason *h)
@@ -270,8 +270,8 @@ static void hold_backoff(struct watched_monitor *wd, int64_t now_ms, struct wait
 		w->no_burst_before_ms <= now_ms)
 		return;
 	h->until_ms = w->no_burst_before_ms;
-	h->words = mem_printf("the last burst did not confirm that it is %s, which some votes "
-			      "still say: the next one comes in %s at the latest",
+	h->words = mem_printf(
+		"the last burst did not confirm that it is %s, which some votes still report: the next one starts in %s at the latest",
 		w->down ? "up" : "down", span(h->until_ms - now_ms, left));
 }
 
@@ -288,8 +288,8 @@ static void hold_undetermined(struct watched_monitor *wd, int64_t now_ms, struct
 		return;
 	h->until_ms = w->undetermined_since_ms + w->rule.undetermined_after_ms;
 	if (h->until_ms > now_ms)
-		h->words = mem_printf("it has been undetermined for %s: an alert says so when that "
-				      "lasts, in %s",
+		h->words = mem_printf(
+			"it has been undetermined for %s: an alert opens if that persists, in %s",
 			span(now_ms - w->undetermined_since_ms, (char[SPAN_SIZE]){0}),
 			span(h->until_ms - now_ms, left));
 }
@@ -298,11 +298,11 @@ static void hold_told_by_probes(
 	struct watched_monitor *wd, int64_t now_ms UNUSED, struct wait_reason *h)
 {
 	if (wd->w->explained[ALERT_UNDETERMINED])
-		h->words = mem_strdup("that it is undetermined has no alert of its own: the alerts "
-				      "about the probes that are silent tell it");
+		h->words = mem_strdup(
+			"no separate undetermined alert opens: the alerts about the silent probes cover it");
 	else if (wd->w->explained[ALERT_REGIONAL])
-		h->words = mem_strdup("that some see it down has no alert of its own: the alerts "
-				      "about the probes that see it so tell it");
+		h->words = mem_strdup(
+			"no separate regional alert opens: the alerts about the probes that see it down cover it");
 }
 
 /* In the order of the answer. */

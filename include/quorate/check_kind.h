@@ -70,7 +70,7 @@ struct check_traits {
 #define CHECK_KIND_ROWS(FIRST, X) \
 	FIRST(PING, "ping", .target = TARGET_HOST, .word = "HOST", .metrics = METRICS_PING, .needs_icmp = true, .measures_rtt = true, \
 		.accepts = "a host name or an IPv4 or IPv6 address, for example edge.example.net", \
-		.purpose = "check that pings are answered") \
+		.purpose = "check that the host responds to pings") \
 	X(TCP, "tcp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example db.example.com:5432", \
 		.purpose = "check that a connection is accepted (--closed: that it is not)") \
@@ -81,29 +81,29 @@ struct check_traits {
 		.accepts = "an absolute URL, for example https://shop.example.com/", \
 		.purpose = "check a chain of redirects") \
 	X(TLS, "tls", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 443, .tls = TLS_ALWAYS, \
-		.accepts = "host, host:port or [IPv6 address]:port (443 if left out), for example mail.example.com:993", \
-		.purpose = "check TLS and its certificate, on any port (443 if left out)") \
+		.accepts = "host, host:port or [IPv6 address]:port (443 by default), for example mail.example.com:993", \
+		.purpose = "check TLS and its certificate, on any port (443 by default)") \
 	X(DNS, "dns", .target = TARGET_NAME, .word = "NAME", .default_port = 53, .tls = TLS_WHEN_ASKED, .metrics = METRICS_DNS, \
-		.accepts = "a name to look up, for example example.com; the name server to ask is request.server", \
-		.purpose = "check what name servers say of this name") \
+		.accepts = "a name to look up, for example example.com; request.server selects the name server", \
+		.purpose = "query DNS records") \
 	X(REGISTRATION, "registration", .target = TARGET_NAME, .word = "DOMAIN", .counts_days = true, \
-		.accepts = "a domain as it is registered, for example example.com", \
-		.purpose = "watch when the registration of this domain ends") \
+		.accepts = "a registered domain, for example example.com", \
+		.purpose = "monitor the expiry of a domain registration") \
 	X(PROGRAM, "program", .target = TARGET_PROGRAM, .word = "NAME", .metrics = METRICS_PROGRAM, \
-		.accepts = "the name that a program has in the probes' own files, for example ssh", \
-		.purpose = "run the program that the probes' own files call NAME, such as a Nagios plugin") \
+		.accepts = "the name of a program in the probes' configuration, for example ssh", \
+		.purpose = "run the program NAME from the probes' configuration, such as a Nagios plugin") \
 	X(JOURNEY, "journey", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .has_steps = true, \
-		.accepts = "the absolute URL where it begins, for example https://shop.example.com/", \
-		.purpose = "make several requests, each with values from the answers before") \
+		.accepts = "the absolute URL of the first request, for example https://shop.example.com/", \
+		.purpose = "send a sequence of requests, each with values from earlier responses") \
 	X(UDP, "udp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example game.example.com:27015", \
-		.purpose = "check that a datagram is answered") \
+		.purpose = "check that a UDP datagram gets a response") \
 	X(NTP, "ntp", .target = TARGET_HOST_PORT, .word = "HOST[:PORT]", .default_port = 123, .metrics = METRICS_PROGRAM, \
-		.accepts = "host, host:port or [IPv6 address]:port (123 if left out), for example time.example.net", \
-		.purpose = "check that a time server (NTP) tells the right time") \
+		.accepts = "host, host:port or [IPv6 address]:port (123 by default), for example time.example.net", \
+		.purpose = "check the time of an NTP server") \
 	X(GRPC, "grpc", .target = TARGET_HOST_PORT, .word = "HOST:PORT", .tls = TLS_WHEN_ASKED, \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example api.example.com:50051", \
-		.purpose = "ask a server of gRPC for its health") \
+		.purpose = "run a gRPC health check") \
 	X(WEBSOCKET, "websocket", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, \
 		.accepts = "an absolute URL, for example wss://chat.example.com/", \
 		.purpose = "check that a server speaks the WebSocket protocol") \

@@ -110,7 +110,7 @@ static bool document_is_good(struct performance *p)
 		return follow_downgrade(p);
 	if (is_blocked(p)) {
 		object(p, BROWSER_END_NOT_LOADED,
-			"the way leads from https to http, where request.headers are not sent; see expect.allow_downgrade");
+			"a redirect leads from https to http, where request.headers are not sent; see expect.allow_downgrade");
 		return blame(p, BROWSER_CAUSE_DOWNGRADE);
 	}
 	if (document->status >= 400)
@@ -331,7 +331,7 @@ static bool may_get_secret(struct performance *p, const char *origin)
 		return true;
 	return object(p, BROWSER_END_FOREIGN, "the page is on %.100s; secrets are %s", origin,
 		p->page->requests.downgraded
-			? "not filled in after the way has led from https to http"
+			? "not filled in after a redirect from https to http"
 			: "filled in only on the target's origin and on request.credential_hosts");
 }
 

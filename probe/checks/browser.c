@@ -47,7 +47,7 @@ static bool take_message(struct browser_check *b, struct browser_message *m)
 		b->phase = PHASE_VISITING;
 		check_restart_clock(
 			check, (check->monitor->timeout_ms + BROWSER_AFTERMATH_MS) * 1000);
-		check_trace(check, "%s has started; the time begins again", m->ready.version);
+		check_trace(check, "%s has started; the timer restarts", m->ready.version);
 	} else if (m->type == BROWSER_OUTCOME &&
 		   (b->phase == PHASE_VISITING ||
 			   (b->phase == PHASE_STARTING && m->outcome.end == BROWSER_END_BROKEN))) {

@@ -140,7 +140,7 @@ static void succeed(struct check *check, const struct browser_outcome *o, int64_
 		snprintf(requests, sizeof(requests), "; %zu%s request%s failed", failed,
 			failed == FAILED_REQUESTS_MAX ? " or more" : "", failed == 1 ? "" : "s");
 	check_end(check, REASON_OK, "%s%s%s%s", done, requests,
-		o->busy ? "; times are not judged, because the probe is busy" : "", exception);
+		o->busy ? "; times are not evaluated, because the probe is busy" : "", exception);
 }
 
 /* ---- failure */

@@ -100,10 +100,10 @@ static enum reason explain_way(
 		 strncmp(reason_code(reason), "tcp.", 4) == 0)
 		reason = REASON_DNS_TIMEOUT;
 	*detail = mem_printf("%s: %s%s%s%s", s->base.at,
-		reason == REASON_DNS_UNREACHABLE ? "nothing answers to DNS there"
+		reason == REASON_DNS_UNREACHABLE ? "no DNS server is listening there"
 						 : reason_text_en(reason),
 		by != NULL ? ", says " : "", by != NULL ? by : "",
-		s->truncated ? "; its answer over UDP was cut off" : "");
+		s->truncated ? "; its UDP response was truncated" : "");
 	return s->truncated && reason_class(reason) == REASON_CLASS_DOWN ? REASON_DNS_TRUNCATED
 									 : reason;
 }
@@ -139,12 +139,11 @@ static enum reason explain_silence(struct race_attempt *base, char **detail)
 						  : REASON_DNS_TIMEOUT,
 			NULL, detail);
 	if (s->foreign > 0) {
-		*detail =
-			mem_printf("%s answered %d times, but never to the question that was asked",
-				base->at, s->foreign);
+		*detail = mem_printf(
+			"%s responded %d times, but never to this query", base->at, s->foreign);
 		return REASON_DNS_BAD_RESPONSE;
 	}
-	*detail = mem_printf("no answer from %s to %d questions", base->at, s->tries);
+	*detail = mem_printf("no response from %s to %d queries", base->at, s->tries);
 	return REASON_DNS_TIMEOUT;
 }
 
@@ -183,21 +182,22 @@ static bool take_answer(struct dns_attempt *s, const void *data, size_t size_byt
 	enum dns_parsed parsed = dns_answer_parse(&s->question, data, size_bytes, &a, &why);
 	if (parsed == DNS_PARSED && a.tc && !udp) {
 		parsed = DNS_BAD;
-		why = "it is cut off, and that over TCP";
+		why = "it is truncated, even over TCP";
 	}
 	if (parsed == DNS_FOREIGN && udp) {
 		s->foreign++;
 		used = false;
 	} else if (parsed != DNS_PARSED) {
 		race_fail(&s->base, REASON_DNS_BAD_RESPONSE,
-			mem_printf("the answer of %s makes no sense: %s", s->base.at,
-				parsed == DNS_BAD ? why : "it is to another question"));
+			mem_printf("the response of %s is invalid: %s", s->base.at,
+				parsed == DNS_BAD ? why : "it belongs to another query"));
 	} else if (a.tc) {
-		check_trace(s->check, "the answer of %s is cut off: again over TCP", s->base.at);
+		check_trace(
+			s->check, "the response of %s is truncated: retrying over TCP", s->base.at);
 		s->truncated = true;
 		ask_tcp(s);
 	} else if ((a.rcode == 1 || a.rcode == 4) && s->question.edns && !a.edns) {
-		check_trace(s->check, "%s does not know EDNS: again without", s->base.at);
+		check_trace(s->check, "%s does not support EDNS: retrying without it", s->base.at);
 		s->question.edns = false;
 		if (udp)
 			ask_udp(s);
@@ -235,7 +235,7 @@ static void send_question(void *arg)
 	if (s->check->ended || s->way != WAY_UDP)
 		return;
 	s->tries++;
-	check_trace(s->check, "asking %s over UDP", s->base.at);
+	check_trace(s->check, "querying %s over UDP", s->base.at);
 	if (send(s->fd, s->query + 2, s->query_bytes - 2, MSG_NOSIGNAL) == -1 && errno != EAGAIN) {
 		failed_with(s, errno);
 		return;
@@ -396,7 +396,7 @@ static void ask_tcp(struct dns_attempt *s)
 	s->began_at_us = clock_now_us();
 	if (open_socket(s, SOCK_STREAM, on_stream) != 0)
 		return;
-	check_trace(s->check, "asking %s over TCP", s->base.at);
+	check_trace(s->check, "querying %s over TCP", s->base.at);
 	watch_fd_set(&s->watch, WATCH_WRITE);
 }
 
@@ -464,7 +464,7 @@ static void dns_start(struct check *check)
 	s->question.recursion = r->recursion;
 	s->question.authenticated = check->monitor->expect.authenticated;
 	if (dns_question_write(&s->question, query) == 0) {
-		check_end(check, REASON_INTERNAL_ERROR, "the target is no name in the DNS");
+		check_end(check, REASON_INTERNAL_ERROR, "the target is not a DNS name");
 		return;
 	}
 	if (r->transport == TRANSPORT_HTTPS) {

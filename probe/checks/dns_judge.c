@@ -204,11 +204,11 @@ static void judge_rcode(struct judging *j)
 	if (strings_have(&j->expect->rcode, name) || (j->expect->rcode.n == 0 && rcode == 0))
 		return;
 	if (rcode == DNS_NODATA && a->aliases > 0)
-		find(j, REASON_DNS_NO_RECORD, "%.90s has no %s record behind its alias %.90s",
-			target, record, a->owner);
+		find(j, REASON_DNS_NO_RECORD, "%.90s has no %s record at its alias %.90s", target,
+			record, a->owner);
 	else if (rcode == DNS_NODATA)
-		find(j, REASON_DNS_NO_RECORD, "%.120s has no %s record, says %s", target, record,
-			j->at);
+		find(j, REASON_DNS_NO_RECORD, "%.120s has no %s record, according to %s", target,
+			record, j->at);
 	else if (rcode == 0)
 		find(j, REASON_DNS_RCODE, "%.80s must not have such a record, but has %.120s",
 			target, j->shown);
@@ -220,9 +220,9 @@ static void judge_rcode(struct judging *j)
 static void judge_flags(struct judging *j)
 {
 	if (j->expect->authoritative && !j->answer->aa)
-		find(j, REASON_DNS_NOT_AUTHORITATIVE, "%s answers without the flag AA", j->at);
+		find(j, REASON_DNS_NOT_AUTHORITATIVE, "%s responds without the flag AA", j->at);
 	if (j->expect->authenticated && !j->answer->ad)
-		find(j, REASON_DNS_NOT_AUTHENTICATED, "%s answers without the flag AD", j->at);
+		find(j, REASON_DNS_NOT_AUTHENTICATED, "%s responds without the flag AD", j->at);
 }
 
 /* An expectation may depend on the records that were not kept. */
@@ -252,7 +252,8 @@ static void judge_any(struct judging *j)
 	if (found)
 		return;
 	need_all_records(j);
-	find(j, REASON_DNS_ANSWER, "none of the expected is there; found: %.190s", j->shown);
+	find(j, REASON_DNS_ANSWER, "none of the expected records is present; found: %.190s",
+		j->shown);
 }
 
 static void judge_unwanted(struct judging *j)
@@ -264,9 +265,9 @@ static void judge_unwanted(struct judging *j)
 	mark_listed(j, &e->exactly, expected);
 	for (size_t i = 0; i < records->n && j->reason == REASON_OK; i++) {
 		if (forbidden[i])
-			find(j, REASON_DNS_ANSWER, "%.120s must not be there", records->item[i]);
+			find(j, REASON_DNS_ANSWER, "%.120s must not be present", records->item[i]);
 		else if (e->exactly.n > 0 && !expected[i])
-			find(j, REASON_DNS_ANSWER, "%.120s is there, but is not expected",
+			find(j, REASON_DNS_ANSWER, "%.120s is present, but is not expected",
 				records->item[i]);
 	}
 	if (e->exactly.n > 0 || e->none.n > 0)
@@ -280,10 +281,10 @@ static void judge_ttl(struct judging *j)
 	if (a->ttl_min_s == UNSET)
 		return;
 	if (e->min_ms != UNSET && a->ttl_min_s * 1000 < e->min_ms)
-		find(j, REASON_DNS_TTL, "the time to live is %lld s, expected: %lld s at least",
+		find(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at least %lld s",
 			(long long)a->ttl_min_s, (long long)e->min_ms / 1000);
 	if (e->max_ms != UNSET && a->ttl_max_s * 1000 > e->max_ms)
-		find(j, REASON_DNS_TTL, "the time to live is %lld s, expected: %lld s at most",
+		find(j, REASON_DNS_TTL, "the TTL is %lld s; expected: at most %lld s",
 			(long long)a->ttl_max_s, (long long)e->max_ms / 1000);
 }
 
@@ -317,7 +318,7 @@ void dns_judge(struct check *check, const struct dns_question *q, const struct d
 	keep_facts(&check->result.dns, a);
 	list_records(&j);
 	if (a->alias_loop && a->n_records == 0)
-		find(&j, REASON_DNS_CNAME_LOOP, "the aliases of %.150s go round in a loop",
+		find(&j, REASON_DNS_CNAME_LOOP, "the aliases of %.150s form a loop",
 			check->monitor->target);
 	judge_referral(&j);
 	judge_rcode(&j);

@@ -533,7 +533,7 @@ enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,
 	if (size_bytes < NS_HFIXEDSZ || size_bytes > NS_MAXMSG || (h[2] & 0x80) == 0 ||
 		(h[0] << 8 | h[1]) != q->id)
 		return DNS_FOREIGN;
-	*why = "the message is cut off or badly made";
+	*why = "the message is truncated or malformed";
 	read_flags(h, out);
 	if (out->tc) /* a truncated answer may end anywhere, so its records are not read */
 		return DNS_PARSED;
@@ -545,7 +545,7 @@ enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,
 		return DNS_FOREIGN;
 	if (read_opt(&m, out) != 0 || follow_aliases(&m, q, out) != 0)
 		return DNS_BAD;
-	*why = "a record's data does not fit its kind";
+	*why = "a record's data is not valid for its type";
 	return read_records(&m, q, out) != 0 ? DNS_BAD : DNS_PARSED;
 }
 

@@ -43,8 +43,8 @@ static enum reason explain_silence(struct race_attempt *base, char **detail)
 {
 	struct exchange_attempt *a = (struct exchange_attempt *)base;
 	a->was_silent = true;
-	*detail = mem_printf(
-		"no answer from %s to %d datagram%s", base->at, a->tries, a->tries == 1 ? "" : "s");
+	*detail = mem_printf("no response from %s to %d datagram%s", base->at, a->tries,
+		a->tries == 1 ? "" : "s");
 	return REASON_UDP_NO_ANSWER;
 }
 
@@ -85,7 +85,7 @@ static void on_datagram(void *arg, int fd, int what UNUSED)
 			fail_with(a, errno);
 			return;
 		}
-		check_trace(x->race.check, "%s answers with %zd bytes", a->base.at, n);
+		check_trace(x->race.check, "%s responds with %zd bytes", a->base.at, n);
 		x->client->take(x->arg, a, data, (size_t)n);
 		if (is_running(a) && ++a->answers == IGNORED_MAX)
 			give_up(a);

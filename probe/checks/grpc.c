@@ -55,7 +55,7 @@ static void judge_serving(struct check *check, const struct http_hop *hop)
 	const char *body = http_body_text(&hop->body, &n);
 	if (!grpc_answer_read(body, n, &serving))
 		check_end(check, REASON_GRPC_MALFORMED,
-			"the answer (%zu bytes) is no status of a health check", n);
+			"the response (%zu bytes) is not a health check status", n);
 	else if (serving == GRPC_SERVING)
 		check_end(check, REASON_OK, "%s is SERVING", subject_of(check, subject));
 	else
@@ -72,9 +72,8 @@ static void judge_status(struct check *check, const struct http_hop *hop, int st
 							      : REASON_GRPC_STATUS;
 	const char *name = grpc_status_name(status);
 	char *message = http_hop_header(hop, "grpc-message"), subject[160];
-	check_end(check, reason, "asked for %s, it answers %s (%d)%s%.100s",
-		subject_of(check, subject),
-		name != NULL ? name : "a status that gRPC does not have", status,
+	check_end(check, reason, "for %s, the server reports %s (%d)%s%.100s",
+		subject_of(check, subject), name != NULL ? name : "an unknown gRPC status", status,
 		message != NULL ? ": " : "", message != NULL ? message : "");
 	free(message);
 }
@@ -85,14 +84,14 @@ static void judge_answer(struct check *check, const struct http_hop *hop)
 	long status = text != NULL ? strtol(text, &end, 10) : 0;
 	if (hop->status != 200)
 		check_end(check, REASON_HTTP_STATUS,
-			"status %lld of HTTP; a server of gRPC answers with 200",
+			"HTTP status %lld; a gRPC server responds with 200",
 			(long long)hop->status);
 	else if (hop->body.cut)
 		check_end(check, REASON_HTTP_TOO_LARGE,
 			"the response has more than %zu bytes (body_max)", hop->body.bytes);
 	else if (end == text || *end != '\0')
 		check_end(check, REASON_GRPC_MALFORMED,
-			"the answer has no grpc-status: the server does not speak gRPC");
+			"the response has no grpc-status: the server does not support gRPC");
 	else if (status == 0)
 		judge_serving(check, hop);
 	else

@@ -21,10 +21,10 @@ static void show_body(struct check *check, const struct http_hop *hop)
 static void note_cut(const struct http_body *body, char *end)
 {
 	if (body->total_bytes > (int64_t)body->bytes)
-		snprintf(end, 100, "; of the body's %lld bytes the first %zu were read",
+		snprintf(end, 100, "; of the body's %lld bytes, the first %zu were read",
 			(long long)body->total_bytes, body->bytes);
 	else
-		snprintf(end, 100, "; of the body the first %zu bytes were read", body->bytes);
+		snprintf(end, 100, "; the first %zu bytes of the body were read", body->bytes);
 }
 
 static void judge(

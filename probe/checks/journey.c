@@ -139,7 +139,7 @@ static void succeed(struct journey *j)
 	char value[48] = "";
 	if (!isnan(check->result.value))
 		snprintf(value, sizeof(value), ", value %.10g", check->result.value);
-	check_end(check, REASON_OK, "%zu steps, status %lld in the end%s", check->monitor->steps.n,
+	check_end(check, REASON_OK, "%zu steps, final status %lld%s", check->monitor->steps.n,
 		(long long)j->chain.hop.status, value);
 }
 

@@ -59,8 +59,8 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 		credentials_may_go(target, &m->request.credential_hosts, r->url, false))
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-		"the URL %.100s leads away from the target's host, which alone may get the "
-		"credentials of this step; request.credential_hosts names others",
+		"the URL %.100s is not on the target's host, which alone may receive the credentials of this step; "
+		"request.credential_hosts names others",
 		step->url);
 	return REASON_HTTP_REDIRECT_FOREIGN;
 }

@@ -107,8 +107,8 @@ static enum reason find_header(struct answer *a, const struct saved_value *v, st
 	struct curl_header *line;
 	if (curl_easy_header(a->chain->hop.easy, v->header, 0, CURLH_HEADER, -1, &line) !=
 		CURLHE_OK)
-		return say(
-			a, "'%s' cannot be saved: the answer has no header %s", v->name, v->header);
+		return say(a, "'%s' cannot be saved: the response has no header %s", v->name,
+			v->header);
 	out->text = http_header_value(line);
 	out->n = strlen(out->text);
 	return REASON_OK;

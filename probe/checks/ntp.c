@@ -118,7 +118,8 @@ static void backoff_fail(struct race_attempt *server, const struct backoff *b, i
 {
 	race_fail(server,
 		strcmp(b->code, "RATE") == 0 ? REASON_INTERNAL_RATE_LIMITED : REASON_NTP_REFUSED,
-		mem_printf("%s answers %s: %s; the next request is sent in %lld s at the earliest",
+		mem_printf(
+			"%s responds with %s: %s; the next request is sent in %lld s at the earliest",
 			server->at, b->code, ntp_refusal(b->code),
 			(long long)(left_ms + 999) / 1000));
 }
@@ -274,7 +275,7 @@ static void ntp_failed(void *arg, const struct exchange_attempt *server)
 
 	if (server->base.reason == REASON_UDP_NO_ANSWER && server->answers > 0)
 		check_end(s->check, REASON_NTP_MALFORMED,
-			"%s answered %d times, but never as a time server to this question",
+			"%s responded %d times, but never with a valid NTP response to this request",
 			server->base.at, server->answers);
 	else
 		check_end(s->check, server->base.reason, "%s", server->base.detail);

@@ -88,13 +88,13 @@ const char *ntp_refusal(const char *code)
 	static const struct {
 		const char *code, *meaning;
 	} refusals[] = {
-		{"RATE", "it is asked too often"},
+		{"RATE", "it limits the request rate"},
 		{"DENY", "it does not serve this client"},
 		{"RSTR", "it does not serve this client"},
-		{"AUTH", "it wants authentication"},
-		{"CRYP", "it wants authentication"},
-		{"NTSN", "it wants authentication"},
-		{"NKEY", "it wants authentication"},
+		{"AUTH", "it requires authentication"},
+		{"CRYP", "it requires authentication"},
+		{"NTSN", "it requires authentication"},
+		{"NKEY", "it requires authentication"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(refusals); i++)

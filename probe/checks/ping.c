@@ -180,8 +180,7 @@ static char *describe_error(const struct series *s)
 			"%s: %s, says %s", s->at, reason_text_en(s->error), teller(s, by));
 	int headers = s->packet.to->sa_family == AF_INET6 ? 48 : 28;
 	return mem_printf(
-		"%s: a packet of %d bytes (%d of payload) must be fragmented to fit into %lld, "
-		"says %s",
+		"%s: a packet of %d bytes (%d of payload) must be fragmented to fit into %lld, according to %s",
 		s->at, s->packet.size + headers, s->packet.size, (long long)s->error_mtu,
 		teller(s, by));
 }
@@ -196,8 +195,8 @@ static char *describe_success(const struct series *s)
 	end = stpcpy(stpcpy(end, s->at), ", ");
 	end = stpcpy(text_put_ms(end, s->check->result.ping.avg_us), " ms on average");
 	if (s->under_way > 0)
-		end += sprintf(
-			end, "; %lld more under way at the time-out", (long long)s->under_way);
+		end += sprintf(end, "; %lld more were outstanding at the timeout",
+			(long long)s->under_way);
 	return mem_copy(text, (size_t)(end - text));
 }
 
@@ -205,8 +204,8 @@ static char *describe_success(const struct series *s)
 static enum reason failure_of(struct series *s, char **detail)
 {
 	if (lost_here(s)) {
-		*detail = mem_printf("%lld of %lld answered by %s: others were dropped unread by "
-				     "this machine",
+		*detail = mem_printf(
+			"%lld of %lld replies from %s: this machine dropped others before reading them",
 			(long long)s->received, (long long)s->sent, s->at);
 		return REASON_INTERNAL_OVERLOAD;
 	}
@@ -216,7 +215,7 @@ static enum reason failure_of(struct series *s, char **detail)
 		*detail = describe_error(s);
 		return s->error;
 	}
-	*detail = mem_printf("none of %lld pings was answered by %s", (long long)s->sent, s->at);
+	*detail = mem_printf("none of %lld pings got a reply from %s", (long long)s->sent, s->at);
 	return REASON_L3_NO_REPLY;
 }
 

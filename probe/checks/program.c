@@ -33,7 +33,7 @@ static void judge_status(struct check *check, int status, const char *text)
 		REASON_OK, REASON_OK, REASON_PROGRAM_CRITICAL, REASON_INTERNAL_PROGRAM_UNKNOWN};
 	if (status < 0 || status > 3) {
 		check_end(check, REASON_INTERNAL_PROGRAM_STATUS,
-			"status %d, where 0 to 3 have a meaning%s%s", status,
+			"exit status %d; only 0 to 3 are defined%s%s", status,
 			text[0] != '\0' ? ": " : "", text);
 		return;
 	}
@@ -54,8 +54,7 @@ static void tell_not_started(struct program_check *p, int error)
 static void tell_not_caged(struct check *check, int error)
 {
 	check_end(check, REASON_INTERNAL_PERMISSION,
-		"no program runs here, since it could not be kept from this probe's secrets "
-		"(Landlock): %s",
+		"programs are disabled, because they cannot be isolated from this probe's secrets (Landlock): %s",
 		strerror(error));
 }
 
@@ -70,9 +69,9 @@ static void tell_timeout(struct program_check *p, const char *text)
 			"%.64s",
 			(long long)waited_us / 1000, p->name);
 	else
-		check_end(check, REASON_PROGRAM_TIMEOUT, "%.64s was ended after %lld ms%s%s",
+		check_end(check, REASON_PROGRAM_TIMEOUT, "%.64s was killed after %lld ms%s%s",
 			p->name, (long long)ran_us / 1000,
-			text[0] != '\0' ? "; it had written: " : "", text);
+			text[0] != '\0' ? "; its output so far: " : "", text);
 }
 
 static void judge(struct program_check *p, const struct program_answer *a, const char *text)
@@ -84,7 +83,7 @@ static void judge(struct program_check *p, const struct program_answer *a, const
 		return;
 	case PROGRAM_KILLED:
 		check_end(check, REASON_INTERNAL_PROGRAM_KILLED,
-			"%.64s was ended by signal %d (%s)", p->name, a->number,
+			"%.64s was killed by signal %d (%s)", p->name, a->number,
 			strsignal(a->number));
 		return;
 	case PROGRAM_TIMED_OUT:

@@ -256,7 +256,7 @@ static void take_directory(
 {
 	if (d->hop.status != 200 || !json_is_array(json_object_get(directory, "services"))) {
 		check_end(d->check, REASON_INTERNAL_REGISTRY,
-			"%.100s gave no list of registries: status %lld", d->hop.host,
+			"%.100s returned no list of registries: status %lld", d->hop.host,
 			(long long)d->hop.status);
 		return;
 	}

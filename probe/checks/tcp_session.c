@@ -181,7 +181,7 @@ static enum turn begin_tls(struct tcp_session *t)
 	const struct credential *identity = &t->check->monitor->request.client_certificate;
 	if (identity->secret != NULL && identity->value == NULL)
 		return conclude(t, REASON_INTERNAL_ERROR,
-			"the value of the client certificate's secret did not come with the orders");
+			"the value of the client certificate's secret was not sent by the coordinator");
 	check_trace(t->check, "TLS begins");
 	tls_stream_open(&t->tls, t->check, t->host, t->fd, &t->watch);
 	t->phase = PHASE_HANDSHAKE;
@@ -202,7 +202,7 @@ static void on_silence(void *arg)
 	struct tcp_session *t = arg;
 	if (t->check->ended)
 		return;
-	check_trace(t->check, "the server says nothing against it");
+	check_trace(t->check, "the server sent no error");
 	(void)succeed(t);
 	watch_fd_set(&t->watch, 0);
 }
@@ -298,7 +298,7 @@ static enum turn flush(struct tcp_session *t)
 	ssize_t n = t->tls.ssl != NULL ? tls_stream_write(&t->tls, data, left)
 				       : send(t->fd, data, left, MSG_NOSIGNAL);
 	if (n > 0) {
-		check_trace(t->check, "%zd bytes go out", n);
+		check_trace(t->check, "%zd bytes are sent", n);
 		t->sent += (size_t)n;
 		if (t->sent == t->out.size_bytes) {
 			explicit_bzero(t->out.data, t->out.size_bytes); /* it may have a password */
@@ -395,7 +395,7 @@ struct tcp_session *tcp_session_start(
 			&t->starttls, (enum starttls_protocol)request->starttls, t->host, t->self);
 		t->phase = PHASE_STARTTLS;
 		t->tls_at_us = t->ready_at_us;
-		check_trace(check, "asking for TLS in %s", starttls_names[request->starttls]);
+		check_trace(check, "requesting TLS in %s", starttls_names[request->starttls]);
 	}
 	if (tls && request->starttls < 0)
 		t->next = NEXT_TLS;
@@ -436,8 +436,8 @@ enum reason tcp_session_expired(struct tcp_session *t)
 	}
 	if (t->phase == PHASE_STARTTLS)
 		snprintf(detail, sizeof(detail), "%s %s", t->at,
-			t->starttls.came == 0 ? "said nothing; TLS could not be asked for"
-					      : "gave no go-ahead for TLS in time");
+			t->starttls.came == 0 ? "sent nothing, so TLS could not be requested"
+					      : "did not accept the TLS request in time");
 	else
 		snprintf(detail, sizeof(detail), "%s did not finish the TLS handshake in time",
 			t->at);

@@ -92,7 +92,8 @@ int tls_stream_handshake(struct tls_stream *s)
 	s->established = true;
 	tls_setup_established(&s->cert, s->ssl);
 	same_take_certificate(s->check, s->ssl);
-	check_trace(s->check, "%s stands; the certificate is %s's, for %lld more days",
+	check_trace(s->check,
+		"%s is established; the certificate of %s is valid for %lld more days",
 		facts->tls_version, facts->subject != NULL ? facts->subject : "?",
 		(long long)facts->days);
 	s->reason = tls_judge(&s->check->monitor->expect, &s->cert, s->ssl, s->detail);

@@ -130,7 +130,7 @@ static void succeed(struct udp_state *s, const struct exchange_attempt *a, size_
 	check->result.bytes = (int64_t)n;
 	check->result.phases.first_byte_us = took_us;
 	check_judge_response(check, clock_now_us() - check->started_at_us, true, "the answer");
-	check_end(check, REASON_OK, "%s answers with %zu bytes in %lld.%03lld ms%s", a->base.at, n,
+	check_end(check, REASON_OK, "%s responds with %zu bytes in %lld.%03lld ms%s", a->base.at, n,
 		(long long)took_us / 1000, (long long)took_us % 1000,
 		a->tries > 1 ? "; an earlier datagram was lost" : "");
 }
@@ -164,8 +164,8 @@ static void udp_failed(void *arg, const struct exchange_attempt *a)
 	if (s->reason != REASON_OK)
 		check_end(s->check, s->reason, "%s", s->detail);
 	else if (a->was_silent && s->check->monitor->expect.silence)
-		check_end(
-			s->check, REASON_OK, "%s refuses nothing, and does not answer", a->base.at);
+		check_end(s->check, REASON_OK, "%s sends neither a response nor an ICMP error",
+			a->base.at);
 	else
 		check_end(s->check, a->base.reason, "%s", a->base.detail);
 }

@@ -107,7 +107,7 @@ static void make_headers(struct websocket_state *s, const struct pairs *own)
 	for (size_t i = 0; i < own->n; i++)
 		if (is_of_handshake(own->item[i].name))
 			check_trace(s->chain.check,
-				"the handshake is the check's own: the monitor's header %s is not sent",
+				"the check generates the handshake: the monitor's header %s is not sent",
 				own->item[i].name);
 		else if (own->item[i].value != NULL)
 			add_header(&s->headers, own->item[i].name, own->item[i].value);
@@ -215,7 +215,7 @@ static void begin(struct websocket_state *s)
 {
 	const struct monitor *m = s->chain.check->monitor;
 	const char *text = m->request.send.value;
-	check_trace(s->chain.check, "the server speaks the WebSocket protocol");
+	check_trace(s->chain.check, "the server supports the WebSocket protocol");
 	if (text != NULL)
 		write_frame(s, WEBSOCKET_TEXT, text, strlen(text));
 	if (!expects_message(m))
@@ -259,7 +259,7 @@ static void talk_take(void *arg, const char *data, size_t n)
 		case WEBSOCKET_TOO_LARGE: /* cannot happen, since the reader holds one piece */
 		case WEBSOCKET_INVALID:
 			fail(s, REASON_WEBSOCKET_MALFORMED,
-				"what comes breaks the rules of the WebSocket protocol");
+				"the received data violates the WebSocket protocol");
 			break;
 		}
 	}
@@ -295,10 +295,10 @@ static const struct http_talk talk = {
 static void succeed(struct check *check, const struct websocket_state *s)
 {
 	if (s->message_bytes > 0 || expects_message(check->monitor))
-		check_end(check, REASON_OK, "a message of %zu bytes came as expected",
+		check_end(check, REASON_OK, "a message of %zu bytes arrived as expected",
 			s->message_bytes);
 	else
-		check_end(check, REASON_OK, "the server speaks the WebSocket protocol");
+		check_end(check, REASON_OK, "the server supports the WebSocket protocol");
 }
 
 static void judge(struct check *check, struct websocket_state *s)
@@ -308,19 +308,17 @@ static void judge(struct check *check, struct websocket_state *s)
 	accept_of(s->key, wanted);
 	if (hop->status != 101)
 		check_end(check, REASON_WEBSOCKET_REFUSED,
-			"status %lld instead of 101: the server does not change to "
-			"WebSocket%s%.100s",
-			(long long)hop->status, hop->location != NULL ? ", but leads to " : "",
+			"status %lld instead of 101: the server does not upgrade to WebSocket%s%.100s",
+			(long long)hop->status, hop->location != NULL ? ", but redirects to " : "",
 			hop->location != NULL ? hop->location : "");
 	else if (accept == NULL || strcmp(accept, wanted) != 0)
 		check_end(check, REASON_WEBSOCKET_REFUSED,
-			"the server changes the protocol, but does not answer to the key "
-			"(Sec-WebSocket-Accept)");
+			"the server upgrades the protocol, but its Sec-WebSocket-Accept does not match the key");
 	else if (s->reason != REASON_OK)
 		check_end(check, s->reason, "%s", s->detail);
 	else if (!s->closing)
 		check_end(check, REASON_WEBSOCKET_CLOSED,
-			"the connection ended before a message came");
+			"the connection closed before a message arrived");
 	else
 		succeed(check, s);
 	free(accept);
@@ -383,10 +381,10 @@ static enum reason websocket_expired(struct check *check)
 		return reason;
 	if (s->reason != REASON_OK)
 		check_end(check, REASON_CONTENT_TIMEOUT,
-			"%d messages came, and none is as expected; the first one: %.160s",
+			"%d messages arrived, and none is as expected; the first one: %.160s",
 			s->judged, s->detail);
 	else
-		check_end(check, REASON_CONTENT_TIMEOUT, "no message came in time");
+		check_end(check, REASON_CONTENT_TIMEOUT, "no message arrived in time");
 	return REASON_CONTENT_TIMEOUT;
 }
 

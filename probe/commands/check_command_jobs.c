@@ -81,14 +81,13 @@ static int complain_kind(struct check_command *o, const char *word)
 	int port;
 	if (near)
 		return check_command_complain(
-			o, "'%s' is no kind of check; did you mean '%s'?", word, near);
+			o, "'%s' is not a type of check; did you mean '%s'?", word, near);
 	if (net_split_target(word, host, &port) == 0)
 		return check_command_complain(o,
-			"'%s': what kind of check? accepted: tcp %s, or a URL such as http://%s/",
+			"'%s': the type of check is missing; accepted: tcp %s, or a URL such as http://%s/",
 			word, word, word);
 	return check_command_complain(o,
-		"'%s': what kind of check? accepted: ping %s, dns %s, tcp HOST:PORT, or a URL such "
-		"as https://%s/",
+		"'%s': the type of check is missing; accepted: ping %s, dns %s, tcp HOST:PORT, or a URL such as https://%s/",
 		word, word, word, word);
 }
 
@@ -150,7 +149,7 @@ static int add_target(struct check_command *o, const char *kind, const char *tar
 	if (monitor_options_apply(o->options, &o->args, in, &wrong) == -1)
 		status = check_command_complain(o, "--%s: accepted: 'NAME: VALUE'", wrong);
 	else if (!json_object_get(in, "target")) /* json_string() accepts only UTF-8 */
-		status = check_command_complain(o, "a target is no text; accepted: UTF-8");
+		status = check_command_complain(o, "a target is not text; accepted: UTF-8");
 	else if (monitor_decode(in, SCHEMA_STRICT, "", &m, &problems) == -1)
 		status = complain_problems(o, target, &problems);
 	else if (check_command_fill_secrets(o, &m, path, why))
@@ -172,9 +171,8 @@ static int add_targets(struct check_command *o)
 		return check_command_complain(
 			o, "%s: no probe checks this; its job reports to the coordinator", first);
 	if (check_kind_find(first) == CHECK_JOURNEY)
-		return check_command_complain(o, "journey: its steps stand in a file; accepted: "
-						 "journey FILE, with a monitor as for "
-						 "'quorate apply'");
+		return check_command_complain(o,
+			"journey: its steps are defined in a file; accepted: journey FILE, with a monitor as for 'quorate apply'");
 	if (typed && o->args.n_operands == 1)
 		return check_command_complain(
 			o, "%s: the target is missing; accepted: %s TARGET", first, first);
@@ -285,7 +283,7 @@ int check_command_make_jobs(struct check_command *o)
 		for (size_t i = 0; i < o->n_secrets; i++)
 			if (!o->secret[i].used)
 				return check_command_complain(o,
-					"--secret %s: nothing that is checked here names it",
+					"--secret %s: none of these checks uses it",
 					o->secret[i].name);
 	return status;
 }

@@ -112,7 +112,7 @@ static void print_ping(struct check_command *o, const struct ping_facts *p)
 	char *text;
 	if (p->sent < 1)
 		return;
-	text = mem_printf("%" PRId64 " sent, %" PRId64 " answered, %.0f%% lost", p->sent,
+	text = mem_printf("%" PRId64 " sent, %" PRId64 " received, %.0f%% lost", p->sent,
 		p->received, 100.0 * (double)(p->sent - p->received) / (double)p->sent);
 	line(o, "packets", text);
 	free(text);
@@ -124,13 +124,13 @@ static void print_ping(struct check_command *o, const struct ping_facts *p)
 	}
 	if (p->received < 1)
 		return;
-	text = mem_printf("%.3f / %.3f / %.3f ms (shortest, average, longest), deviation %.3f ms",
+	text = mem_printf("%.3f / %.3f / %.3f ms (min, avg, max), deviation %.3f ms",
 		(double)p->min_us / 1000, (double)p->avg_us / 1000, (double)p->max_us / 1000,
 		(double)p->stddev_us / 1000);
 	line(o, "round trip", text);
 	free(text);
 	if (p->jitter_us != UNSET) {
-		text = mem_printf("%.3f ms between neighbouring packets, on average",
+		text = mem_printf("%.3f ms between consecutive packets, on average",
 			(double)p->jitter_us / 1000);
 		line(o, "jitter", text);
 		free(text);
@@ -222,7 +222,7 @@ static void print_hops(struct check_command *o, const struct list *hops)
 	table_print(t, o->out, o->color, 0);
 	const char *location = ((const struct hop *)hops->item)[hops->n - 1].location;
 	if (location) {
-		char *next = mem_printf("it leads on to %s", location);
+		char *next = mem_printf("it redirects to %s", location);
 		line(o, "", next);
 		free(next);
 	}
@@ -408,10 +408,10 @@ static void print_remedy(struct check_command *o, const struct monitor *m, const
 	bool of_address = fence == FENCE_ADDRESS || (fence == FENCE_OPEN && o->policy.n_ports == 0);
 	if (of_address || r->reason == REASON_DNS_FORBIDDEN_ADDRESS) {
 		line(o, "to allow it",
-			"in this run: --allow ADDRESS; always: 'allow' in the probe's own file");
+			"in this run: --allow ADDRESS; always: 'allow' in the probe's configuration");
 		return;
 	}
-	snprintf(text, sizeof(text), "in the probe's own file: %s",
+	snprintf(text, sizeof(text), "in the probe's configuration: %s",
 		fence == FENCE_OPEN ? "allow, or ports" : fence_remedy(fence, m, option));
 	line(o, "to allow it", text);
 }
@@ -512,7 +512,7 @@ static void table_end(struct check_command *o)
 		separator = ", ";
 	}
 	if (o->timed)
-		fprintf(o->out, "; %.1f / %.1f / %.1f ms (shortest, average, longest of those up)",
+		fprintf(o->out, "; %.1f / %.1f / %.1f ms (min, avg, max of those up)",
 			(double)o->min_us / 1000, (double)o->sum_us / (double)o->timed / 1000,
 			(double)o->max_us / 1000);
 	fputc('\n', o->out);

@@ -197,15 +197,13 @@ static int read_combination(struct check_command *o)
 	if (o->file != NULL &&
 		(of_check || args_has(&o->args, "ipv4") || args_has(&o->args, "ipv6")))
 		return check_command_complain(o,
-			"--%s: with -f the options of a check stand in the file, as 'request' and "
-			"'expect' of its monitors",
+			"--%s: with -f the options of a check belong in the file, as 'request' and 'expect' of its monitors",
 			of_check                     ? of_check
 			: args_has(&o->args, "ipv4") ? "ipv4"
 						     : "ipv6");
 	if (o->file == NULL && o->args.n_operands == 0)
 		return check_command_complain(o,
-			"what should be checked? accepted: a URL, TYPE TARGET, or "
-			"-f FILE; --help tells more");
+			"the target is missing; accepted: a URL, TYPE TARGET, or -f FILE; see --help");
 	if (args_has(&o->args, "explain") && !o->form->step)
 		return check_command_complain(o, "--explain: accepted with -o table and -o ndjson");
 	return -1;

@@ -32,7 +32,7 @@ static void on_done(void *arg, struct job *job, struct result *r)
 	(void)job;
 	a->seen.seen = self_test_see(r, a->seen.name != NULL);
 	a->what = a->seen.seen == SEEN_ANSWER
-			  ? mem_printf("answers in %lld ms", (long long)r->duration_ms)
+			  ? mem_printf("responds in %lld ms", (long long)r->duration_ms)
 			  : mem_strdup(r->detail ? r->detail : reason_text_en(r->reason));
 	a->over = true;
 	doctor_done(a->d);
@@ -71,8 +71,8 @@ static void tell_one(struct doctor *d, const struct doctor_anchor *a)
 	doctor_say(d, ok ? MARK_OK : MARK_WARN, "anchor", "%s (%s): %s", anchor_target(a->conf),
 		self_part_names[a->seen.family], a->over ? a->what : "no answer");
 	if (!ok)
-		doctor_advise(d, "an anchor should answer always: name another one in anchors:, "
-				 "unless this probe's own network is ill");
+		doctor_advise(d,
+			"an anchor should always respond: choose another one in anchors:, unless this probe's network is faulty");
 }
 
 static void tell_family(struct doctor *d, const struct seen_anchor *seen, int n, int family)
@@ -84,17 +84,16 @@ static void tell_family(struct doctor *d, const struct seen_anchor *seen, int n,
 	}
 	if (!self_test_judges(family, seen, n)) {
 		doctor_say(d, MARK_NOTE, "anchors",
-			"%d for %s: the self-test is not judged there with fewer than %d", anchors,
+			"%d for %s: the self-test does not run with fewer than %d", anchors,
 			self_part_names[family], ANCHORS_MIN);
 	} else if (3 * answer >= 2 * anchors) {
-		doctor_say(d, MARK_OK, "anchors", "%d of %d for %s answer", answer, anchors,
+		doctor_say(d, MARK_OK, "anchors", "%d of %d for %s respond", answer, anchors,
 			self_part_names[family]);
 	} else {
 		doctor_say(d, MARK_FAIL, "anchors",
-			"%d of %d for %s answer: fewer than two thirds, so that its votes do not "
-			"count",
+			"%d of %d for %s respond: fewer than two thirds, so its votes do not count",
 			answer, anchors, self_part_names[family]);
-		doctor_advise(d, "repair this machine's network, or name anchors that answer");
+		doctor_advise(d, "repair this machine's network, or choose anchors that respond");
 	}
 }
 
@@ -106,7 +105,7 @@ void doctor_anchors_report(struct doctor *d)
 		return;
 	if (!all) {
 		doctor_say(d, MARK_NOTE, "anchors",
-			"not configured: the self-test is not judged (anchors: in the file)");
+			"not configured: the self-test does not run (anchors: in the file)");
 		return;
 	}
 	for (int i = 0; i < all->n; i++) {
@@ -117,7 +116,7 @@ void doctor_anchors_report(struct doctor *d)
 	tell_family(d, seen, all->n, SELF_TEST_IPV6);
 	if (!self_test_judges(SELF_TEST_RESOLVER, seen, all->n))
 		doctor_say(d, MARK_NOTE, "anchors",
-			"the resolver is not judged with fewer than %d names among them",
+			"the resolver is not tested with fewer than %d names among them",
 			NAMES_MIN);
 }
 

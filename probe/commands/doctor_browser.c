@@ -49,7 +49,7 @@ static void try_browser(struct doctor *d, int fd)
 	await_start(fd, &m);
 	if (m.type == BROWSER_READY) {
 		doctor_say(d, MARK_OK, "browser",
-			"%s starts; %" PRId64 " at a time, %" PRId64 " checks a minute",
+			"%s starts; %" PRId64 " at a time, %" PRId64 " checks per minute",
 			m.ready.version, d->conf.browsers_at_once,
 			d->conf.browser_checks_per_minute);
 	} else {

@@ -24,7 +24,7 @@
 
 static void advise_sudo(struct doctor *d, const char *what)
 {
-	doctor_advise(d, "run it as root, or as the probe's user, to look at %s", what);
+	doctor_advise(d, "run it as root, or as the probe's user, to inspect %s", what);
 }
 
 /* ---- the file */
@@ -35,7 +35,7 @@ static void say_problems(struct doctor *d, char *text)
 	for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		doctor_say(d, MARK_FAIL, "file", "%s", line);
 		doctor_advise(d,
-			"quorate-probe(8) lists every key; nothing else can be looked at before");
+			"quorate-probe(8) lists every key; nothing else can be checked until this is fixed");
 	}
 }
 
@@ -61,12 +61,11 @@ static void look_at_file(struct doctor *d)
 	if (!d->readable && access(path, F_OK) == -1) {
 		doctor_say(d, MARK_FAIL, "file", "%s: %s", path, strerror(errno));
 		doctor_advise(d, "-c names the configuration; without it, " CONF_PATH_DEFAULT
-				 " is read, and need not be there");
+				 " is read if it exists");
 	} else if (!d->readable) {
 		say_problems(d, text);
 	} else if (access(path, F_OK) == -1)
-		doctor_say(
-			d, MARK_NOTE, "file", "there is no %s: everything has its default", path);
+		doctor_say(d, MARK_NOTE, "file", "there is no %s: the defaults apply", path);
 	else if (d->readable)
 		doctor_say(d, MARK_OK, "file", "%s", path);
 	free(text);
@@ -91,22 +90,21 @@ static void look_at_state(struct doctor *d)
 	struct stat st;
 	if (stat(path, &st) == -1 && errno == EACCES) {
 		d->hidden = true;
-		doctor_say(
-			d, MARK_WARN, "state", "%s cannot be seen by user %s", path, d->our_name);
+		doctor_say(d, MARK_WARN, "state", "%s is not accessible to user %s", path,
+			d->our_name);
 		advise_sudo(d, "it");
 		return;
 	}
 	if (stat(path, &st) == -1) {
 		doctor_say(d, MARK_FAIL, "state", "%s: %s", path, strerror(errno));
 		doctor_advise(d,
-			"'quorate-probe join' makes it; without joining: install -d -m 700 -o USER "
-			"%s",
+			"'quorate-probe join' creates it; without joining: install -d -m 700 -o USER %s",
 			path);
 		return;
 	}
 	learn_owner(d, &st);
 	if (!S_ISDIR(st.st_mode)) {
-		doctor_say(d, MARK_FAIL, "state", "%s is no folder", path);
+		doctor_say(d, MARK_FAIL, "state", "%s is not a directory", path);
 		doctor_advise(d, "move it away, or give state_dir another path");
 		return;
 	}
@@ -114,13 +112,13 @@ static void look_at_state(struct doctor *d)
 	d->hidden = !d->seen;
 	if (st.st_mode & (S_IWGRP | S_IWOTH)) {
 		doctor_say(d, MARK_FAIL, "state",
-			"%s, of %s: mode %04o lets others put files there", path, d->owner_name,
-			(unsigned)st.st_mode & 07777);
+			"%s, of %s: mode %04o lets other users create files there", path,
+			d->owner_name, (unsigned)st.st_mode & 07777);
 		doctor_advise(d, "chmod 700 %s", path);
 	} else if (!d->seen) {
-		doctor_say(d, MARK_WARN, "state", "%s, of %s, cannot be looked into by user %s",
-			path, d->owner_name, d->our_name);
-		advise_sudo(d, "token, spool and what it joined");
+		doctor_say(d, MARK_WARN, "state", "%s, of %s, is not accessible to user %s", path,
+			d->owner_name, d->our_name);
+		advise_sudo(d, "token, spool and join state");
 	} else {
 		doctor_say(d, MARK_OK, "state", "%s, of %s, mode %04o", path, d->owner_name,
 			(unsigned)st.st_mode & 07777);
@@ -139,7 +137,7 @@ static void say_joined(struct doctor *d)
 	else
 		snprintf(how, sizeof how, "%s%s%s", c->ca ? "the CA of " : "the system's CAs",
 			c->ca ? c->ca : "", c->name ? ", by name" : "");
-	doctor_say(d, MARK_OK, "joined", "as %s; the coordinator is at %s%s, proven by %s",
+	doctor_say(d, MARK_OK, "joined", "as %s; the coordinator is at %s%s, verified by %s",
 		d->conf.name, c->addresses.item[0],
 		c->addresses.n > 1 ? " and other addresses" : "", how);
 }
@@ -153,7 +151,7 @@ static void look_at_joined(struct doctor *d)
 		say_joined(d);
 	} else if (complete) {
 		doctor_say(d, MARK_OK, "joined",
-			"as %s; no address of a coordinator: it is looked for on this machine",
+			"as %s; no coordinator address is set, so the local socket is used",
 			d->conf.name);
 	} else if (!d->hidden) {
 		bool damaged = strstr(why, "coordinator.json") != NULL;
@@ -182,7 +180,8 @@ static void judge_token(struct doctor *d, const char *path, const struct stat *s
 {
 	char why[TOKEN_WHY_SIZE];
 	if (st->st_mode & (S_IRWXG | S_IRWXO)) {
-		doctor_say(d, MARK_FAIL, "token", "%s: mode %04o lets others at the secret", path,
+		doctor_say(d, MARK_FAIL, "token",
+			"%s: mode %04o lets other users access the secret", path,
 			(unsigned)st->st_mode & 07777);
 		doctor_advise(d,
 			"chmod 600 %s; and since others may have read it, replace it: on the "
@@ -199,8 +198,7 @@ static void judge_token(struct doctor *d, const char *path, const struct stat *s
 			d->conf.name ? d->conf.name : "NAME");
 	} else if (st->st_uid != d->owner) {
 		doctor_say(d, MARK_FAIL, "token",
-			"%s does not belong to %s, who owns the state folder and so is the probe's "
-			"user",
+			"%s does not belong to %s, who owns the state directory and so is the probe's user",
 			path, d->owner_name);
 		doctor_advise(d, "chown %s %s", d->owner_name, path);
 	} else {
@@ -217,7 +215,7 @@ static void look_at_token(struct doctor *d)
 		judge_token(d, path, &st);
 	} else if (errno == EACCES) {
 		if (d->seen) { /* otherwise the problem was reported for the folder */
-			doctor_say(d, MARK_WARN, "token", "%s cannot be seen by user %s", path,
+			doctor_say(d, MARK_WARN, "token", "%s is not accessible to user %s", path,
 				d->our_name);
 			advise_sudo(d, "it");
 		}
@@ -268,7 +266,7 @@ static void look_at_allow(struct doctor *d)
 			"%s: checks may contact every address, this machine's own and the cloud's "
 			"metadata too",
 			networks);
-		doctor_advise(d, "name in allow: the networks that are meant");
+		doctor_advise(d, "list only the intended networks in allow:");
 	} else {
 		doctor_say(d, MARK_OK, "allow", "checks may contact public addresses%s%s",
 			allow->n ? ", and " : "; none of this machine's, no private ones",
@@ -281,7 +279,7 @@ static void look_at_bounds(struct doctor *d)
 {
 	char *types = join_words(&d->conf.types);
 	doctor_say(d, MARK_OK, "bounds",
-		"%s; each after %" PRId64 " s at the earliest; at most %" PRId64
+		"%s; minimum interval %" PRId64 " s; at most %" PRId64
 		" starts per second, %" PRId64 " to one host, %" PRId64 " at a time",
 		types, d->conf.min_interval_ms / 1000, d->conf.per_second, d->conf.per_destination,
 		d->conf.in_flight_max);

@@ -155,12 +155,12 @@ static void tell_one(struct doctor *d, const struct dns_server *s, bool another)
 			   : d->options->resolv_conf ? d->options->resolv_conf
 						     : "/etc/resolv.conf";
 	if (answers_well(s)) {
-		doctor_say(d, MARK_OK, "dns", "%s answers, in %.1f ms", s->name,
+		doctor_say(d, MARK_OK, "dns", "%s responds in %.1f ms", s->name,
 			(double)s->took_us / 1000);
 		return;
 	}
 	if (s->took_us >= 0)
-		doctor_say(d, another ? MARK_WARN : MARK_FAIL, "dns", "%s answers, but with %s",
+		doctor_say(d, another ? MARK_WARN : MARK_FAIL, "dns", "%s responds, but with %s",
 			s->name, s->code < (int)ARRAY_LEN(codes) ? codes[s->code] : "an error");
 	else
 		doctor_say(d, another ? MARK_WARN : MARK_FAIL, "dns", "%s does not answer%s%s",
@@ -168,12 +168,12 @@ static void tell_one(struct doctor *d, const struct dns_server *s, bool another)
 			s->error ? strerror(s->error) : "");
 	if (another)
 		doctor_advise(d,
-			"take it out of %s, or repair it: names take longer while it is asked "
-			"first",
+			"remove it from %s, or repair it: lookups are slower while it is queried first",
 			file);
 	else
 		doctor_advise(d,
-			"%s has to name a server that answers: checks of names fail without", file);
+			"%s must name a server that responds; otherwise checks of host names fail",
+			file);
 }
 
 static void report_control(struct doctor *d)
@@ -191,8 +191,8 @@ static void report_control(struct doctor *d)
 		doctor_say(d, MARK_WARN, "control",
 			"the control query for a random name failed with %s",
 			reason_code(c->reason));
-		doctor_advise(d,
-			"check the resolver's upstream: until then, failed look-ups are no votes");
+		doctor_advise(
+			d, "check the resolver's upstream: until then, failed lookups do not vote");
 	}
 }
 

@@ -51,12 +51,11 @@ static bool judge_name(const struct visit *v)
 	if (v->facts.code == CURLE_COULDNT_RESOLVE_HOST || (timed_out(v) && !v->facts.looked_up)) {
 		doctor_say(d, MARK_FAIL, "name", "%s: %s", v->host,
 			v->resolved && v->reason != REASON_OK ? reason_text_en(v->reason)
-							      : "it leads to no address");
+							      : "it resolves to no address");
 		doctor_advise(d,
-			"%s; try: getent hosts %s. In a network where only a proxy knows names, "
-			"name it: coordinator.proxy",
-			v->reason == REASON_DNS_NXDOMAIN ? "is it spelled as it should be?"
-							 : "do the name servers above answer?",
+			"%s; try: getent hosts %s. In a network where only a proxy can resolve names, set it: coordinator.proxy",
+			v->reason == REASON_DNS_NXDOMAIN ? "check its spelling"
+							 : "check the name servers above",
 			v->host);
 		return false;
 	}
@@ -65,8 +64,7 @@ static bool judge_name(const struct visit *v)
 		doctor_say(d, MARK_OK, "name", "%s is %s", v->host, list);
 	else
 		doctor_say(d, MARK_NOTE, "name",
-			"%s is %s by this system's own ways; the name servers, which checks ask, "
-			"say: %s",
+			"%s is %s according to this system's resolver; the name servers that checks use return: %s",
 			v->host, v->facts.address, reason_text_en(v->reason));
 	return true;
 }
@@ -99,7 +97,7 @@ static void tell_authentication(const struct visit *v, const char *proxy)
 	bool user = c->proxy && strchr(c->proxy, '@');
 	if (!ours) {
 		fail_proxy(
-			v, proxy, "it asks for an authentication that is neither Basic nor Digest");
+			v, proxy, "it requires an authentication that is neither Basic nor Digest");
 		doctor_advise(v->d,
 			"ask the proxy's operator for Basic or Digest, or for an exception "
 			"for %s:%d",
@@ -107,11 +105,10 @@ static void tell_authentication(const struct visit *v, const char *proxy)
 	} else if (user && v->d->password) {
 		fail_proxy(v, proxy, "it does not accept this user with this password (407)");
 		doctor_advise(v->d,
-			"look at the user in coordinator.proxy, and at %s, which holds the "
-			"password",
+			"check the user in coordinator.proxy, and %s, which holds the password",
 			c->proxy_password_file);
 	} else {
-		fail_proxy(v, proxy, "it asks for user and password (407)");
+		fail_proxy(v, proxy, "it requires a user and password (407)");
 		doctor_advise(v->d,
 			"in %s: coordinator: {proxy: \"http://USER@%s\", "
 			"proxy_password_file: FILE}; FILE holds the password, mode 0600",
@@ -127,13 +124,13 @@ static void tell_proxy_status(const struct visit *v, const char *proxy)
 		tell_authentication(v, proxy);
 		return;
 	}
-	snprintf(
-		text, sizeof text, "it answers %ld when asked for %s:%d", status, v->host, v->port);
+	snprintf(text, sizeof text, "it responds with %ld to a request for %s:%d", status, v->host,
+		v->port);
 	fail_proxy(v, proxy, text);
 	if (status >= 500)
 		doctor_advise(v->d,
-			"the proxy cannot reach the coordinator: is the address right, does "
-			"the coordinator run, may the proxy go there?");
+			"the proxy cannot reach the coordinator: check the address, that the coordinator is running, and "
+			"that the proxy may connect to it");
 	else
 		doctor_advise(v->d, "ask the proxy's operator to allow CONNECT to %s:%d%s", v->host,
 			v->port,
@@ -149,30 +146,27 @@ static bool judge_proxy(const struct visit *v)
 		return true;
 	write_proxy(v, proxy, sizeof proxy);
 	if (v->facts.code == CURLE_COULDNT_RESOLVE_PROXY) {
-		fail_proxy(v, proxy, "its name leads to no address");
-		doctor_advise(
-			v->d, "is it spelled as it should be? do the name servers above answer?");
+		fail_proxy(v, proxy, "its name resolves to no address");
+		doctor_advise(v->d, "check its spelling, and the name servers above");
 	} else if (!v->facts.connected) {
 		fail_proxy(v, proxy, v->error);
 		doctor_advise(v->d,
-			"is it the proxy's address and port? May this machine go there? "
-			"Without a proxy: coordinator.proxy: none");
+			"check the proxy's address and port, and that this machine may connect to it. Without a proxy: coordinator.proxy: none");
 	} else if (v->facts.proxy_status / 100 != 2 && v->facts.proxy_status) {
 		tell_proxy_status(v, proxy);
 	} else if (!v->facts.proxy_status) {
-		fail_proxy(v, proxy, v->error[0] ? v->error : "no answer to CONNECT");
-		doctor_advise(v->d, "somebody is there, but is it an HTTP proxy?");
+		fail_proxy(v, proxy, v->error[0] ? v->error : "no response to CONNECT");
+		doctor_advise(v->d, "a server is listening, but it may not be an HTTP proxy");
 	} else if (file) {
-		doctor_say(
-			v->d, MARK_OK, "proxy", "%s, from coordinator.proxy, lets us pass", proxy);
+		doctor_say(v->d, MARK_OK, "proxy",
+			"%s, from coordinator.proxy, accepts the connection", proxy);
 		return true;
 	} else {
 		doctor_say(v->d, MARK_WARN, "proxy",
-			"%s, from %s of this environment, lets us pass", proxy,
+			"%s, from %s of this environment, accepts the connection", proxy,
 			v->facts.proxy_variable);
 		doctor_advise(v->d,
-			"the service has an environment of its own: name the proxy in %s, "
-			"coordinator: {proxy: \"http://%s\"}",
+			"the service has a different environment: set the proxy in %s, coordinator: {proxy: \"http://%s\"}",
 			v->d->options->conf_path, proxy);
 		return true;
 	}
@@ -191,21 +185,19 @@ static bool judge_tcp(const struct visit *v)
 		return true;
 	}
 	if (timed_out(v)) {
-		doctor_say(v->d, MARK_FAIL, "tcp", "no answer from %s:%d within %d s", v->host,
+		doctor_say(v->d, MARK_FAIL, "tcp", "no response from %s:%d within %d s", v->host,
 			v->port, DIAL_MS / 1000);
 		doctor_advise(v->d,
-			"somebody drops it on the way: let this machine connect to %s:%d, or "
-			"name the HTTP proxy that leads out: coordinator.proxy",
+			"a firewall may drop the packets: allow this machine to connect to %s:%d, or set the outbound HTTP proxy in coordinator.proxy",
 			v->host, v->port);
 	} else if (v->facts.os_errno == ECONNREFUSED) {
-		doctor_say(v->d, MARK_FAIL, "tcp", "nobody listens at %s:%d: connection refused",
-			v->host, v->port);
+		doctor_say(v->d, MARK_FAIL, "tcp",
+			"nothing is listening at %s:%d: connection refused", v->host, v->port);
 		doctor_advise(v->d,
-			"is it the door's port (door.listen of the coordinator), and does the "
-			"coordinator run?");
+			"check that this is the door's port (door.listen of the coordinator), and that the coordinator is running");
 	} else {
 		doctor_say(v->d, MARK_FAIL, "tcp", "%s", v->error);
-		doctor_advise(v->d, "is there a route from here to %s? ip route get", v->host);
+		doctor_advise(v->d, "check the route to %s: ip route get", v->host);
 	}
 	return false;
 }
@@ -218,30 +210,26 @@ static bool judge_tls(const struct visit *v)
 	if (v->facts.tls || v->facts.verify || v->facts.code == CURLE_SSL_CACERT_BADFILE)
 		return true; /* the certificate is judged in the step "key" */
 	if (says(v, "wrong version number") || says(v, "packet length") || says(v, "bad record")) {
-		doctor_say(d, MARK_FAIL, "tls", "what answers at %s:%d does not speak TLS", v->host,
+		doctor_say(d, MARK_FAIL, "tls", "the server at %s:%d does not support TLS", v->host,
 			v->port);
 		doctor_advise(d,
-			"is it the door's port (door.listen of the coordinator), and not that of "
-			"another program?");
+			"check that this is the door's port (door.listen of the coordinator), and not that of another program");
 	} else if (says(v, "protocol version")) {
 		doctor_say(d, MARK_FAIL, "tls", "TLS 1.3 is refused");
 		doctor_advise(d,
-			"somebody older sits in between, or it is not the coordinator's door: ask "
-			"for an exception for %s:%d",
+			"a middlebox without TLS 1.3 intercepts the connection, or this is not the coordinator's door: ask for an exception for %s:%d",
 			v->host, v->port);
 	} else if (says(v, "application protocol")) {
 		doctor_say(d, MARK_FAIL, "tls",
-			"what answers does not know the protocol " PREFACE_ALPN);
+			"the server does not support the protocol " PREFACE_ALPN);
 		doctor_advise(d,
-			"it is another server, or somebody who ends TLS before the coordinator: "
-			"%s:%d has to reach its door as TCP, untouched",
+			"it is another server, or a proxy terminates TLS before the coordinator: %s:%d must reach its door as unmodified TCP",
 			v->host, v->port);
 	} else {
 		doctor_say(d, MARK_FAIL, "tls", "%s",
 			timed_out(v) ? "connected, but no TLS handshake in time" : v->error);
 		doctor_advise(d,
-			"a firewall that looks into TLS may end it: ask for an exception for "
-			"%s:%d; or it is not the coordinator's door",
+			"a TLS-inspecting firewall may block it: ask for an exception for %s:%d; or it is not the coordinator's door",
 			v->host, v->port);
 	}
 	return false;
@@ -252,27 +240,27 @@ static bool judge_tls(const struct visit *v)
 static void advise_interception(const struct visit *v, const char *otherwise)
 {
 	doctor_advise(v->d,
-		"a TLS-inspecting proxy sits in between: ask for an exception for %s:%d%s", v->host,
-		v->port, otherwise);
+		"a TLS-inspecting proxy intercepts the connection: ask for an exception for %s:%d%s",
+		v->host, v->port, otherwise);
 }
 
 static void say_certificate(const struct visit *v, const char *what)
 {
 	doctor_say(v->d, MARK_FAIL, "key",
-		"%s: the certificate shown is of \"%s\", issued by \"%s\"%s%s", what,
-		v->facts.subject, v->facts.issuer, v->facts.pin[0] ? ", key " : "", v->facts.pin);
+		"%s: the certificate is for \"%s\", issued by \"%s\"%s%s", what, v->facts.subject,
+		v->facts.issuer, v->facts.pin[0] ? ", key " : "", v->facts.pin);
 }
 
 static void tell_other_key(const struct visit *v)
 {
 	bool own = strcmp(v->facts.subject, DIAL_OWN_SUBJECT) == 0 &&
 		   strcmp(v->facts.issuer, DIAL_OWN_SUBJECT) == 0;
-	say_certificate(v, "it is none of the pinned keys");
+	say_certificate(v, "it matches none of the pinned keys");
 	if (own)
 		doctor_advise(v->d,
-			"it looks like a coordinator's own: was it set up anew, was its key "
-			"changed twice while this probe was away, or is it another one? If it is "
-			"meant: 'quorate probe token %s' there, 'quorate-probe join' here",
+			"it looks like a coordinator's own certificate: the coordinator was reinstalled, its key was rotated "
+			"twice while this probe was offline, or it is another one. If that is intended: 'quorate probe token "
+			"%s' there, 'quorate-probe join' here",
 			v->d->conf.name);
 	else
 		advise_interception(v, "");
@@ -284,8 +272,7 @@ static void tell_dates(const struct visit *v)
 				   ? "by this machine's clock the certificate has expired"
 				   : "by this machine's clock the certificate is not valid yet");
 	doctor_advise(v->d,
-		"is the clock right? timedatectl. If it is, the coordinator needs a new "
-		"certificate");
+		"check the clock with timedatectl. If it is right, the coordinator needs a new certificate");
 }
 
 static void tell_unproven(const struct visit *v)
@@ -296,18 +283,19 @@ static void tell_unproven(const struct visit *v)
 		doctor_say(v->d, MARK_FAIL, "key",
 			"coordinator.ca: %s cannot be read, or holds no CA",
 			c->ca ? c->ca : system_ca_file());
-		doctor_advise(v->d, "it is a PEM file that user %s can read", v->d->owner_name);
+		doctor_advise(
+			v->d, "it must be a PEM file that user %s can read", v->d->owner_name);
 	} else if (verify == X509_V_ERR_CERT_HAS_EXPIRED ||
 		   verify == X509_V_ERR_CERT_NOT_YET_VALID) {
 		tell_dates(v);
 	} else if (verify) {
-		say_certificate(v, c->ca ? "no CA of coordinator.ca vouches for it"
-					 : "no CA of this system vouches for it");
+		say_certificate(v, c->ca ? "it is not issued by a CA of coordinator.ca"
+					 : "it is not issued by a CA of this system");
 		advise_interception(v,
 			"; or, if that issuer is the coordinator's own CA, name its file "
 			"in coordinator.ca");
 	} else {
-		say_certificate(v, "the name does not fit");
+		say_certificate(v, "the name does not match");
 		doctor_advise(v->d,
 			"coordinator.name is the name in the coordinator's certificate, when it "
 			"is not %s",
@@ -328,9 +316,9 @@ static bool judge_key(const struct visit *v)
 	}
 	if (c->pin.n)
 		doctor_say(v->d, MARK_OK, "tls",
-			"TLS 1.3 to the pinned key; nobody decrypts it in between");
+			"TLS 1.3 to the pinned key; the connection is not intercepted");
 	else
-		doctor_say(v->d, MARK_OK, "tls", "TLS 1.3 to \"%s\", for which \"%s\" vouches",
+		doctor_say(v->d, MARK_OK, "tls", "TLS 1.3 to \"%s\", issued by \"%s\"",
 			v->facts.subject, v->facts.issuer);
 	return true;
 }
@@ -341,8 +329,7 @@ static bool judge_protocol(const struct visit *v)
 		return true;
 	doctor_say(v->d, MARK_FAIL, "protocol", "%s", v->error);
 	doctor_advise(v->d,
-		"somebody ends TLS before the coordinator, or it is another server: %s:%d has "
-		"to reach the door as TCP, untouched",
+		"a proxy terminates TLS before the coordinator, or it is another server: %s:%d must reach the door as unmodified TCP",
 		v->host, v->port);
 	return false;
 }
@@ -353,8 +340,8 @@ static void tell_refusal(const struct visit *v)
 {
 	struct doctor *d = v->d;
 	if (strcmp(v->code, "malformed") == 0) {
-		doctor_say(d, MARK_WARN, "token", "the coordinator is too old to be asked");
-		doctor_advise(d, "upgrade the coordinator, or look into the probe's log");
+		doctor_say(d, MARK_WARN, "token", "the coordinator is too old for this test");
+		doctor_advise(d, "upgrade the coordinator, or see the probe's log");
 		return;
 	}
 	doctor_say(d, MARK_FAIL, "token", "refused: %s: %s", v->code, v->detail);
@@ -368,7 +355,8 @@ static void tell_refusal(const struct visit *v)
 		doctor_advise(d, "upgrade the older of the two; this is quorate-probe %s",
 			version_of_build);
 	else
-		doctor_advise(d, "again in a minute; if it stays, look into the coordinator's log");
+		doctor_advise(
+			d, "try again in a minute; if it persists, see the coordinator's log");
 }
 
 static void tell_standing(const struct visit *v)
@@ -378,20 +366,18 @@ static void tell_standing(const struct visit *v)
 		enum doctor_mark mark;
 		const char *text, *remedy;
 	} table[] = {
-		{"voting", MARK_OK, "accepted; the coordinator hears this probe, which votes",
-			NULL},
-		{"drained", MARK_NOTE, "accepted; the probe is drained, so that it gets no checks",
+		{"voting", MARK_OK, "accepted; the probe is connected and votes", NULL},
+		{"drained", MARK_NOTE, "accepted; the probe is drained, so it gets no checks",
 			"quorate probe undrain %s, when the maintenance is over"},
-		{"never-seen", MARK_NOTE, "accepted; the coordinator has not heard this probe yet",
+		{"never-seen", MARK_NOTE, "accepted; the probe has not connected yet",
 			"start it: systemctl start quorate-probe; its log: journalctl -u "
 			"quorate-probe"},
-		{"lost", MARK_WARN,
-			"accepted; but the coordinator does not hear this probe any more",
+		{"lost", MARK_WARN, "accepted; but the probe is no longer connected",
 			"start it: systemctl restart quorate-probe; its log: journalctl -u "
 			"quorate-probe"},
 		{"excluded", MARK_WARN, "accepted; but the results of this probe are not votes",
 			"on the coordinator, quorate probe show %s gives the reason"},
-		{"twins", MARK_FAIL, "two programs use this token, so that neither is believed",
+		{"twins", MARK_FAIL, "two programs use this token, so both are rejected",
 			"on the coordinator: quorate probe token %s; here: quorate-probe join; and "
 			"find the other one"},
 	};
@@ -421,8 +407,9 @@ static bool judge_token(const struct visit *v)
 	}
 	if (v->silence[0] || !v->introduced) {
 		doctor_say(v->d, MARK_FAIL, "token", "%s",
-			v->silence[0] ? v->silence : "no answer to the preface");
-		doctor_advise(v->d, "is it the coordinator's door? Then its log says more");
+			v->silence[0] ? v->silence : "no response to the preface");
+		doctor_advise(
+			v->d, "check that this is the coordinator's door; if so, see its log");
 		return false;
 	}
 	if (v->accepted)
@@ -449,7 +436,7 @@ static void judge_clock(const struct visit *v)
 	if (mark != MARK_OK)
 		doctor_advise(v->d, "let NTP set it: timedatectl set-ntp true (or chrony); %s",
 			mark == MARK_FAIL
-				? "with more than 60 s the probe does not judge certificates"
+				? "with more than 60 s the probe does not evaluate certificates"
 				: "compare the coordinator's, too");
 }
 
@@ -460,9 +447,9 @@ void doctor_door_report(struct doctor *d)
 		char *group = mem_printf("coordinator %s", v->address);
 		d->group = group;
 		if (!v->dialled) {
-			doctor_say(d, MARK_FAIL, "tcp", "nothing happened in time");
-			doctor_advise(
-				d, "somebody drops it on the way: let this machine connect there");
+			doctor_say(d, MARK_FAIL, "tcp", "the attempt timed out");
+			doctor_advise(d,
+				"a firewall may drop the packets: allow this machine to connect there");
 		} else if (judge_name(v) && judge_proxy(v) && judge_tcp(v) && judge_tls(v) &&
 			   judge_key(v) && judge_protocol(v) && judge_token(v)) {
 			judge_clock(v);

@@ -55,7 +55,7 @@ static const char *greet(const char *text)
 		why = strerror(errno);
 	else if (recv(fd, greeting, sizeof greeting, MSG_WAITALL) != sizeof greeting ||
 		 !greeting_is(greeting, GREETING_REP))
-		why = "somebody is there, but no coordinator";
+		why = "a server is listening, but it is not a coordinator";
 	close(fd);
 	return why;
 }
@@ -69,8 +69,8 @@ static void look_at_stream(struct doctor *d, const char *step, const char *addre
 	}
 	doctor_say(d, MARK_FAIL, step, "%s: %s", address, why);
 	doctor_advise(d,
-		"does quorate-coordinator run on this machine, with link.%s the same as here? "
-		"One that is elsewhere is joined: quorate-probe join",
+		"check that quorate-coordinator runs on this machine, with the same link.%s as here. For a remote "
+		"coordinator, run quorate-probe join",
 		step);
 }
 

@@ -26,7 +26,7 @@ static void look_at_files(struct doctor *d)
 		return;
 	if (r.rlim_max == RLIM_INFINITY || r.rlim_max >= (rlim_t)wanted) {
 		doctor_say(d, MARK_OK, "files",
-			"enough of them may be open for %" PRId64 " checks at a time",
+			"the limit is sufficient for %" PRId64 " concurrent checks",
 			d->conf.in_flight_max);
 		return;
 	}
@@ -129,8 +129,8 @@ static void judge_space(struct doctor *d, const char *path)
 		path, free_text, max_text);
 	if (!enough)
 		doctor_advise(d,
-			"make room there, or set a smaller spool_max: with a full disk results "
-			"are kept in memory only while the coordinator is away");
+			"free some space, or set a smaller spool_max: with a full disk results are kept in memory only while "
+			"the coordinator is unreachable");
 }
 
 static void look_at_spool(struct doctor *d)
@@ -140,11 +140,10 @@ static void look_at_spool(struct doctor *d)
 	bool there = stat(path, &st) == 0;
 	if (d->conf.spool_max_bytes == 0) {
 		doctor_say(d, MARK_NOTE, "spool",
-			"spool_max is 0: results are kept in memory only while the coordinator is "
-			"away");
+			"spool_max is 0: results are kept in memory only while the coordinator is unreachable");
 	} else if (there && (st.st_uid != d->owner || !S_ISDIR(st.st_mode))) {
-		doctor_say(d, MARK_FAIL, "spool", "%s is no folder of %s, the probe's user", path,
-			d->owner_name);
+		doctor_say(d, MARK_FAIL, "spool",
+			"%s is not a directory owned by %s, the probe's user", path, d->owner_name);
 		doctor_advise(d, "chown -R %s %s, or remove it while the probe does not run",
 			d->owner_name, path);
 	} else if (access(there ? path : d->conf.state_dir, W_OK) == -1) {

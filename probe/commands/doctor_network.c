@@ -52,16 +52,15 @@ static void look_at_way_out(struct doctor *d, int family, const char *step, cons
 	if (family == AF_INET6 && (reach = doctor_visits_ipv6(d, &to)) == REACH_UNTRIED)
 		reach = doctor_dns_ipv6(d, &to);
 	if (reach == REACH_FAILS) {
-		doctor_say(d, MARK_WARN, step, "%s, with a route, but %s does not answer", address,
+		doctor_say(d, MARK_WARN, step, "%s, with a route, but %s does not respond", address,
 			to);
 		doctor_advise(d,
-			"repair IPv6 here, or take its route away: checks of IPv6 targets would "
-			"fail at this probe");
+			"repair IPv6 here, or remove its route: checks of IPv6 targets would fail at this probe");
 	} else if (reach == REACH_WORKS) {
-		doctor_say(d, MARK_OK, step, "%s, with a route; %s answers", address, to);
+		doctor_say(d, MARK_OK, step, "%s, with a route; %s responds", address, to);
 	} else {
 		doctor_say(d, MARK_OK, step, "%s, with a route%s", address,
-			family == AF_INET6 ? "; there is nothing here to try it with" : "");
+			family == AF_INET6 ? "; there is no target to test it with" : "");
 	}
 }
 
@@ -82,9 +81,8 @@ void doctor_network_report(struct doctor *d)
 {
 	char address[NET_ADDRESS_SIZE];
 	if (!own_address(AF_INET, address) && !own_address(AF_INET6, address)) {
-		doctor_say(
-			d, MARK_WARN, "address", "this machine has none but those of its loopback");
-		doctor_advise(d, "is its network up? ip address");
+		doctor_say(d, MARK_WARN, "address", "this machine has only loopback addresses");
+		doctor_advise(d, "check that its network is up: ip address");
 		return;
 	}
 	look_at_family(d, AF_INET, "ipv4");

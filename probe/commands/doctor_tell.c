@@ -72,7 +72,7 @@ void doctor_tell_end(const struct doctor *d, FILE *out)
 		fputs(", ", out);
 	if (warnings)
 		tell_number(out, warnings, "warning");
-	fputs(failures || warnings ? "\n" : "All is well.\n", out);
+	fputs(failures || warnings ? "\n" : "All checks passed.\n", out);
 }
 
 int doctor_exit(const struct doctor *d)

@@ -135,7 +135,7 @@ static void on_patience(void *arg)
 {
 	struct visit *v = arg;
 	v->introduced = true;
-	snprintf(v->silence, sizeof v->silence, "no answer within %d s", PREFACE_MS / 1000);
+	snprintf(v->silence, sizeof v->silence, "no response within %d s", PREFACE_MS / 1000);
 	end_introduction(v);
 }
 

@@ -190,7 +190,7 @@ static void say_refusal(struct joining *j, long status, const struct buf *answer
 {
 	json_t *json = json_loads(buf_text(answer), 0, NULL);
 	const char *detail = json_string_value(json_object_get(json, "detail"));
-	snprintf(j->why, sizeof j->why, "the coordinator refused: %s (status %ld)",
+	snprintf(j->why, sizeof j->why, "the coordinator rejected the request: %s (status %ld)",
 		detail ? detail : "it gave no reason", status);
 	/* The answer may come from another program. */
 	utf8_replace_controls(utf8_trim(j->why), '?');
@@ -277,9 +277,9 @@ int join_run(const struct probe_conf *conf, const struct join_options *options)
 	else
 		printf("Joined as probe %s; its token is in %s.%s\n", j.string.probe,
 			conf->token_file,
-			j.in_place ? ""
-				   : " A probe that waits for it begins by itself; "
-				     "one that ran before needs a restart.");
+			j.in_place
+				? ""
+				: " A waiting probe starts automatically; one that was already running needs a restart.");
 	token_free(j.token);
 	free(j.pending);
 	join_string_clear(&j.string);

@@ -93,6 +93,6 @@ void bounds_refuse(const struct probe_conf *conf, struct result *r, const struct
 	r->started_wall_ms = clock_wall_ms();
 	r->verdict = VERDICT_NONE;
 	r->reason = REASON_INTERNAL_POLICY;
-	r->detail = mem_printf(
-		"this probe %s, says its own file", fence_words(fence, &can, job->monitor, words));
+	r->detail = mem_printf("this probe %s, according to its configuration",
+		fence_words(fence, &can, job->monitor, words));
 }

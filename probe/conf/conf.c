@@ -70,7 +70,7 @@ static int check_proxies(const void *value, const char **why)
 	const struct pairs *proxies = value;
 	char host[NET_HOST_SIZE];
 	int port;
-	*why = "NAME: http://HOST:PORT, without a path or a log-in";
+	*why = "NAME: http://HOST:PORT, without a path or credentials";
 	for (size_t i = 0; i < proxies->n; i++) {
 		const char *address = proxies->item[i].value;
 		if (strncmp(address, "http://", 7) != 0 || strchr(address, '@') != NULL ||
@@ -262,8 +262,7 @@ static void check_conf(const void *object, const char *path, struct problems *pr
 		snprintf(name, sizeof name, "anchors[%zu].proxy", i);
 		if (!known)
 			problems_add_at(problems, path, name,
-				"'%s' is none of this file's proxies; accepted: a name of proxies: "
-				"{NAME: http://HOST:PORT}",
+				"'%s' is not one of this file's proxies; accepted: a name of proxies: {NAME: http://HOST:PORT}",
 				anchor[i].proxy);
 	}
 }

@@ -110,7 +110,7 @@ int enrolment_repin(struct enrolment *e, struct probe_conf *conf, const struct s
 	struct strings *known = &conf->coordinator.pin;
 	size_t shared = count_shared(pins, known);
 	if (shared == 0) {
-		snprintf(why, TOKEN_WHY_SIZE, "none of them is one of ours");
+		snprintf(why, TOKEN_WHY_SIZE, "this probe has none of them");
 		return -1;
 	}
 	/* The key ends with the pin of a public certificate, if there is one. It is needed to enrol again and to leave. */

@@ -171,12 +171,11 @@ static int repin(struct probe_conf *conf, struct join_state *j, const struct str
 	struct strings *known = &conf->coordinator.pin;
 	if (!same_strings(&j->pin, known)) {
 		snprintf(why, TOKEN_WHY_SIZE,
-			"coordinator.pin stands in probe.yml: put the coordinator's next key "
-			"there, which 'quorate door show' prints");
+			"coordinator.pin is set in probe.yml: put the coordinator's next key there, which 'quorate door show' prints");
 		return -1;
 	}
 	if (shared(known, pins) == 0) {
-		snprintf(why, TOKEN_WHY_SIZE, "none of them is one of ours");
+		snprintf(why, TOKEN_WHY_SIZE, "this probe has none of them");
 		return -1;
 	}
 	copy_strings(&j->pin, pins);

@@ -33,8 +33,8 @@ static int check_file(
 	}
 	if (st.st_mode & forbidden) {
 		snprintf(why, TOKEN_WHY_SIZE,
-			"%s %s: mode %03o lets others at the secret; run: chmod 600 %s", what, path,
-			(unsigned)st.st_mode & 0777, path);
+			"%s %s: mode %03o lets other users access the secret; run: chmod 600 %s",
+			what, path, (unsigned)st.st_mode & 0777, path);
 		return -1;
 	}
 	return 0;
@@ -67,7 +67,7 @@ static int check_text(
 	}
 	if (n < min_bytes || n > TOKEN_MAX_BYTES) {
 		snprintf(why, TOKEN_WHY_SIZE,
-			"%s %s: a text of %zu characters; accepted: %zu to %d", what, path, n,
+			"%s %s: a string of %zu characters; accepted: %zu to %d", what, path, n,
 			min_bytes, TOKEN_MAX_BYTES);
 		return -1;
 	}
@@ -122,10 +122,10 @@ int secret_value_read(const char *what, const char *path, char **out, char why[T
 	if (n == -1)
 		return -1;
 	if (size < SECRET_VALUE_MIN_BYTES || size > SECRET_VALUE_MAX_BYTES) {
-		snprintf(why, TOKEN_WHY_SIZE, "%s %s: a text of %zu bytes; accepted: %d to %d",
+		snprintf(why, TOKEN_WHY_SIZE, "%s %s: a string of %zu bytes; accepted: %d to %d",
 			what, path, size, SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
 	} else if (!is_utf8(text, size)) {
-		snprintf(why, TOKEN_WHY_SIZE, "%s %s: is no text; accepted: UTF-8", what, path);
+		snprintf(why, TOKEN_WHY_SIZE, "%s %s: is not text; accepted: UTF-8", what, path);
 	} else {
 		*out = mem_strdup(text);
 		result = 0;

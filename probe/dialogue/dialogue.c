@@ -107,7 +107,7 @@ static void instead_text(const struct dialogue *d, char out[SHOWN_BYTES])
 enum reason dialogue_give_up(struct dialogue *d, bool ended)
 {
 	char step[2 * SHOWN_BYTES], instead[SHOWN_BYTES];
-	const char *end = ended ? "the connection ended" : "the time was over";
+	const char *end = ended ? "the connection ended" : "the timeout expired";
 	if (d->at >= d->n_steps || d->steps[d->at].starttls ||
 		(d->steps[d->at].expect == NULL && d->steps[d->at].expect_regex == NULL)) {
 		(void)fail(d, ended ? REASON_TCP_CLOSED_EARLY : REASON_CONTENT_TIMEOUT,
@@ -118,10 +118,11 @@ enum reason dialogue_give_up(struct dialogue *d, bool ended)
 	instead_text(d, instead);
 	if (d->excerpt_bytes == 0)
 		(void)fail(d, ended ? REASON_TCP_CLOSED_EARLY : REASON_CONTENT_TIMEOUT,
-			"%s before %s came (step %zu): nothing did", end, step, d->at + 1);
+			"%s before %s arrived (step %zu): nothing was received", end, step,
+			d->at + 1);
 	else
 		(void)fail(d, ended ? REASON_CONTENT_MISSING : REASON_CONTENT_TIMEOUT,
-			"%s before %s came (step %zu); instead: \"%s\"", end, step, d->at + 1,
+			"%s before %s arrived (step %zu); instead: \"%s\"", end, step, d->at + 1,
 			instead);
 	return d->reason;
 }
@@ -243,7 +244,7 @@ static enum dialogue_state take_step(struct dialogue *d, struct buf *out)
 		step_forward(d, 0);
 		if (d->in.size_bytes > 0)
 			return fail(d, REASON_TLS_STARTTLS_UNEXPECTED,
-				"the server says more in plain text before TLS begins (step %zu)",
+				"the server sends more in plain text before TLS begins (step %zu)",
 				d->at);
 		return DIALOGUE_TLS;
 	}
@@ -270,7 +271,7 @@ enum dialogue_state dialogue_take(struct dialogue *d, const void *data, size_t n
 	d->came += n;
 	add(d->excerpt, &d->excerpt_bytes, sizeof(d->excerpt), n > 0 ? data : "", n);
 	if (n > 0 && buf_add(&d->in, data, n < room ? n : room) != 0)
-		return fail(d, REASON_INTERNAL_ERROR, "no room for what came");
+		return fail(d, REASON_INTERNAL_ERROR, "the response exceeds the buffer");
 	while (state == DIALOGUE_DONE && d->at < d->n_steps)
 		state = take_step(d, out);
 	return state;

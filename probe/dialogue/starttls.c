@@ -67,10 +67,10 @@ enum starttls_state starttls_take(struct starttls *s, const void *data, size_t n
 	s->came += n;
 	if (s->came > STARTTLS_MAX_BYTES || (n > 0 && buf_add(&s->in, data, n) != 0))
 		return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
-			"the server says more than %d bytes before TLS", STARTTLS_MAX_BYTES);
+			"the server sends more than %d bytes before TLS", STARTTLS_MAX_BYTES);
 	enum starttls_state state = protocols[s->protocol](s, out);
 	if (state == STARTTLS_READY && s->in.size_bytes > 0)
 		return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
-			"the server says more in plain text after its go-ahead for TLS");
+			"the server sends more in plain text after accepting the TLS request");
 	return state;
 }

@@ -34,8 +34,7 @@ static int next_line(struct starttls *s, char line[LINE_MAX_BYTES])
 static enum starttls_state unexpected(struct starttls *s, const char *line)
 {
 	return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
-		"\"" SHOWN "\" is no answer of %s to be expected here", line,
-		starttls_names[s->protocol]);
+		"\"" SHOWN "\" is not a valid %s response here", line, starttls_names[s->protocol]);
 }
 
 static enum starttls_state refused(struct starttls *s, const char *line)
@@ -47,8 +46,8 @@ static enum starttls_state refused(struct starttls *s, const char *line)
 /* For a refusal instead of a greeting: the server has no service for this client. */
 static enum starttls_state turned_away(struct starttls *s, const char *line)
 {
-	return starttls_fail(
-		s, REASON_TCP_SERVICE_REFUSED, "the server refuses us: \"" SHOWN "\"", line);
+	return starttls_fail(s, REASON_TCP_SERVICE_REFUSED,
+		"the server rejects the client: \"" SHOWN "\"", line);
 }
 
 static enum starttls_state not_offered(struct starttls *s)
@@ -74,7 +73,7 @@ static enum starttls_state each_line(struct starttls *s, struct buf *out, line_f
 		state = fn(s, line, out);
 	if (rc == -1)
 		return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
-			"a line of more than %d bytes is no answer of %s", LINE_MAX_BYTES,
+			"a line of more than %d bytes is not a valid %s response", LINE_MAX_BYTES,
 			starttls_names[s->protocol]);
 	return state;
 }

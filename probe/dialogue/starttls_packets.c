@@ -18,7 +18,7 @@ static enum starttls_state say(struct starttls *s, struct buf *out, const void *
 static enum starttls_state unexpected(struct starttls *s)
 {
 	return starttls_fail(s, REASON_TLS_STARTTLS_UNEXPECTED,
-		"the server's answer is not one of %s", starttls_names[s->protocol]);
+		"the server's response is not valid %s", starttls_names[s->protocol]);
 }
 
 /* ---- ldap: an extended request, and its response (RFC 4511, sections 4.12 and 4.14) */

@@ -51,7 +51,7 @@ static void keep_reachable(const struct check *check, struct addresses *list)
 		if ((list->item[i].ss_family == AF_INET) == v4)
 			list->item[n++] = list->item[i];
 	list->n = n;
-	check_trace(check, "%s is left out: this probe has no route", v4 ? "IPv6" : "IPv4");
+	check_trace(check, "%s is skipped: this probe has no route", v4 ? "IPv6" : "IPv4");
 }
 
 /* Ends the check if the name lacks addresses that the monitor asks for. */

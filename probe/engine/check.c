@@ -277,12 +277,12 @@ static enum reason refuse_way(
 	const char *from = is_literal ? "a redirect" : way->host;
 	if (way->redirect)
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-			"%.150s leads to %s, which must not be contacted", from, address);
+			"%.150s resolves to %s, which must not be contacted", from, address);
 	else if (is_literal)
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "this probe may not contact %s", address);
 	else
 		snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-			"%.100s leads to %s, which this probe may not contact", from, address);
+			"%.100s resolves to %s, which this probe may not contact", from, address);
 	return way->redirect ? REASON_DNS_FORBIDDEN_ADDRESS : REASON_INTERNAL_POLICY;
 }
 

@@ -282,7 +282,7 @@ static void overloaded(struct run *run)
 	struct check *check = &run->check;
 	check->result.started_wall_ms = clock_wall_ms();
 	check_end(check, REASON_INTERNAL_OVERLOAD,
-		"it waited for %lld ms, half of its interval, to be started",
+		"it waited for %lld ms, half of its interval, before it could start",
 		(long long)check->monitor->interval_ms / 2);
 }
 

@@ -253,7 +253,7 @@ void tracer_start(
 	DL_APPEND2(t->paths, p, prev, next_path);
 	t->n_paths++;
 	if (!take_place(t)) {
-		fail(p, "this probe has traced too many paths a moment ago");
+		fail(p, "this probe has reached its rate limit for traces");
 		return;
 	}
 	p->query = resolver_find(engine_resolver(t->engine), p->host,

@@ -23,6 +23,7 @@ int unsupported_read(const json_t *in, struct monitor *out)
 
 char *unsupported_words(const struct problems *problems)
 {
-	return mem_printf("this probe, of version %s, does not know all of the monitor: %s: %s",
+	return mem_printf(
+		"this probe, of version %s, does not support all options of the monitor: %s: %s",
 		version_of_build, problems->item[0].path, problems->item[0].message);
 }

@@ -241,7 +241,7 @@ static enum reason judge_found(struct judge *j, const struct json_rule *r,
 	double number = number_value(found, seen);
 
 	if (!r->exists)
-		return say(j, REASON_CONTENT_JSON, "%s is there (%.*s) and must not be",
+		return say(j, REASON_CONTENT_JSON, "%s is present (%.*s) and must not be",
 			shown(r->pointer), n, found->text);
 	if (r->equals != NULL && !equals(found, seen, r->equals))
 		return say(j, REASON_CONTENT_JSON, "%s is %.*s instead of %.*s", shown(r->pointer),
@@ -312,7 +312,7 @@ static enum reason value_of_json(struct judge *j, double *value)
 	*value = number_of(found.text + text, found.size_bytes - (text ? 2 : 0));
 	if (!isnan(*value))
 		return REASON_OK;
-	return say(j, REASON_CONTENT_NO_VALUE, "%s is %.*s, which is no number", shown(pointer),
+	return say(j, REASON_CONTENT_NO_VALUE, "%s is %.*s, which is not a number", shown(pointer),
 		(int)(found.size_bytes < SHOWN_MAX ? found.size_bytes : SHOWN_MAX), found.text);
 }
 
@@ -335,7 +335,7 @@ static enum reason value_of_regex(struct judge *j, double *value)
 	*value = number_of(j->text + at->from, n);
 	if (!isnan(*value))
 		return REASON_OK;
-	return say(j, REASON_CONTENT_NO_VALUE, "what matches \"%.*s\" is no number: \"%.*s\"",
+	return say(j, REASON_CONTENT_NO_VALUE, "the match of \"%.*s\" is not a number: \"%.*s\"",
 		SHOWN_MAX, regex, (int)(n < SHOWN_MAX ? n : SHOWN_MAX), j->text + at->from);
 }
 

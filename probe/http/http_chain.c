@@ -157,7 +157,7 @@ static void explain_loop(const struct http_chain *chain, const char *target, cha
 	bool wants = chain->shared == NULL && curl_easy_header(chain->hop.easy, "Set-Cookie", 0,
 						      CURLH_HEADER, -1, &header) == CURLHE_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES, "redirected to %.100s again%s", target,
-		wants ? "; the answer sets a cookie, which request.cookies would keep"
+		wants ? "; the response sets a cookie, which request.cookies would keep"
 		      : cookie_note(chain));
 }
 
@@ -401,7 +401,7 @@ static void on_token(void *arg, enum reason reason, const char *detail)
 	if (reason == REASON_OK)
 		reason = http_token_take(&chain->hop, words);
 	else
-		snprintf(words, sizeof(words), "asking %.100s for an access token: %.120s",
+		snprintf(words, sizeof(words), "requesting an access token from %.100s: %.120s",
 			chain->hop.host, detail != NULL ? detail : reason_text_en(reason));
 	if (reason != REASON_OK) {
 		record(chain, NULL);
@@ -465,7 +465,7 @@ int http_chain_open(struct http_chain *chain, struct check *check)
 	chain->check = check;
 	if (missing != NULL) {
 		check_end(check, REASON_INTERNAL_ERROR,
-			"the value of the secret '%s' did not come with the orders", missing);
+			"the value of the secret '%s' was not sent by the coordinator", missing);
 		return -1;
 	}
 	if (chain->target_url == NULL)

@@ -311,15 +311,13 @@ void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out,
 		snprintf(out, room, "%s: %s", hop->tried,
 			hop->too_large[0] != '\0'
 				? hop->too_large
-				: "a header line exceeds libcurl's limit of 100 KiB, or the "
-				  "Content-Length is no 64-bit number");
+				: "a header line exceeds libcurl's limit of 100 KiB, or the Content-Length is not a 64-bit number");
 		break;
 	case REASON_HTTP_NO_RESPONSE:
 		if (hop->cert.facts.alpn != NULL && strcmp(hop->cert.facts.alpn, "h2") == 0) {
 			/* libcurl also reports this for an answer that violates HTTP/2. */
 			snprintf(out, room,
-				"no valid answer over HTTP/2; request.http_version: 1.1 shows "
-				"whether the site answers without it");
+				"no valid response over HTTP/2; request.http_version: 1.1 shows whether the site responds without it");
 			break;
 		}
 		/* fall through */

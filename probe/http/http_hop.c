@@ -111,15 +111,16 @@ static void trace_connection(const struct http_hop *hop)
 {
 	const struct certificate *seen = &hop->cert.facts;
 	if (hop->reused) {
-		check_trace(hop->check, "the connection to %s is still open; the request goes out",
+		check_trace(hop->check, "the connection to %s is still open; sending the request",
 			hop->address);
 		return;
 	}
 	if (hop->https && hop->cert.seen)
-		check_trace(hop->check, "%s stands; the certificate is %s's, for %lld more days",
+		check_trace(hop->check,
+			"%s is established; the certificate of %s is valid for %lld more days",
 			seen->tls_version != NULL ? seen->tls_version : "TLS",
 			seen->subject != NULL ? seen->subject : "?", (long long)seen->days);
-	check_trace(hop->check, "connected to %s; the request goes out", hop->address);
+	check_trace(hop->check, "connected to %s; sending the request", hop->address);
 }
 
 /* Notes that an earlier request of this check has opened the connection. */
@@ -176,7 +177,7 @@ static CURLcode prepare_tls(CURL *easy UNUSED, void *ctx, void *arg)
 	hop->tls_at_us = clock_now_us();
 	if (hop->stands_at_us == 0)
 		hop->stands_at_us = hop->tls_at_us;
-	check_trace(hop->check, "the connection stands; TLS begins");
+	check_trace(hop->check, "connected; starting TLS");
 	tls_setup_attach(engine_certs(hop->check->engine), ctx, &hop->cert, &hop->guard);
 	return CURLE_OK;
 }
@@ -185,7 +186,7 @@ static void trace_status(const struct http_hop *hop, const char *line, size_t n)
 {
 	while (n > 0 && strchr("\r\n", line[n - 1]) != NULL)
 		n--;
-	check_trace(hop->check, "the answer begins: %.*s", (int)n, line);
+	check_trace(hop->check, "the response begins: %.*s", (int)n, line);
 }
 
 /* Returns the value that makes libcurl end the transfer. */
@@ -553,8 +554,8 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 	}
 	const char *proxy = check->monitor->request.proxy;
 	if (proxy != NULL && (hop->proxy = engine_proxy(check->engine, proxy)) == NULL) {
-		http_hop_finish(
-			hop, REASON_INTERNAL_POLICY, "this probe's file names no such proxy");
+		http_hop_finish(hop, REASON_INTERNAL_POLICY,
+			"this probe's configuration has no such proxy");
 		return;
 	}
 	tls_setup_init(&hop->cert, check->monitor, hop->host, request->shows_certificate);

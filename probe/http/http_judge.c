@@ -77,7 +77,7 @@ static enum reason judge_header(
 	while (curl_easy_header(hop->easy, rule->name, n, CURLH_HEADER, -1, &line) == CURLHE_OK) {
 		n++;
 		if (rule->absent) {
-			snprintf(detail, room, "the header %s is there (%.*s) and must not be",
+			snprintf(detail, room, "the header %s is present (%.*s) and must not be",
 				rule->name, SHOWN_MAX, http_header_value(line));
 			return REASON_HTTP_HEADER;
 		}
@@ -94,7 +94,7 @@ static enum reason judge_header(
 	if (rule->absent)
 		return REASON_OK;
 	if (n == 0)
-		snprintf(detail, room, "the answer has no header %s", rule->name);
+		snprintf(detail, room, "the response has no header %s", rule->name);
 	else
 		snprintf(detail, room, "the header %s is \"%.*s\", which %s \"%.*s\"", rule->name,
 			SHOWN_MAX, http_header_value(line),
@@ -169,7 +169,7 @@ enum reason http_judge(struct http_chain *chain, char detail[RESULT_DETAIL_MAX_B
 		return REASON_HTTP_STATUS;
 	}
 	if (!version_is_expected(expect, hop)) {
-		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "HTTP/%s was spoken instead of HTTP/%s",
+		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "HTTP/%s was used instead of HTTP/%s",
 			hop->http_version != NULL ? hop->http_version : "?",
 			http_version_names[expect->http_version]);
 		return REASON_HTTP_VERSION;

@@ -38,8 +38,8 @@ void http_proxy_find(struct http_hop *hop)
 		http_hop_finish(hop, REASON_INTERNAL_PROXY, "the proxy's address cannot be used");
 		return;
 	}
-	check_trace(hop->check, "asking the proxy %s at %s", hop->check->monitor->request.proxy,
-		hop->proxy);
+	check_trace(hop->check, "connecting through the proxy %s at %s",
+		hop->check->monitor->request.proxy, hop->proxy);
 	hop->query = resolver_find(
 		engine_resolver(hop->check->engine), host, FAMILY_AUTO, on_found, hop);
 }
@@ -129,7 +129,7 @@ void http_proxy_explain(const struct http_hop *hop, enum reason reason, char *ou
 		      : hop->status > 0 ? (long)hop->status
 					: 0;
 	if (status > 0)
-		snprintf(out, room, "the proxy %.80s (%s) answers with %ld for %.80s:%d", name,
+		snprintf(out, room, "the proxy %.80s (%s) responds with %ld for %.80s:%d", name,
 			hop->tried, status, hop->to, hop->port);
 	else
 		snprintf(out, room, "the proxy %.80s (%s): %s%s%.100s", name, hop->tried,

@@ -101,7 +101,7 @@ void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done,
 	hop->own_body = body_of(auth);
 	request.authorization = hop->own_authorization;
 	request.body = hop->own_body;
-	check_trace(check, "asking %s for an access token", auth->token_url);
+	check_trace(check, "requesting an access token from %s", auth->token_url);
 	http_hop_start(hop, check, &request, done, arg);
 }
 
@@ -143,7 +143,7 @@ static void explain(const struct http_hop *hop, char detail[RESULT_DETAIL_MAX_BY
 {
 	char *error = text_at(hop, "/error"), *more = text_at(hop, "/error_description");
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-		"%.100s gave no access token: status %lld%s%.40s%s%.60s", hop->host,
+		"%.100s issued no access token: status %lld%s%.40s%s%.60s", hop->host,
 		(long long)hop->status, error != NULL ? ", " : "", error != NULL ? error : "",
 		more != NULL ? ": " : "", more != NULL ? more : "");
 	utf8_trim(detail);

@@ -211,7 +211,7 @@ static void on_silence(struct agent *a)
 {
 	if (!a->silence_told)
 		log_warning("agent.silence what=%s",
-			log_quote("the coordinator does not answer; trying on"));
+			log_quote("the coordinator does not respond; retrying"));
 	a->silence_told = true;
 	if (a->hooks.late)
 		a->hooks.late(a->hooks.arg);

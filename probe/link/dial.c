@@ -155,7 +155,7 @@ struct curl_slist *dial_post(CURL *easy, const char *body, struct http_response 
 const char *dial_error(CURLcode code, const char *says)
 {
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
-		return "the server's key is none of the pinned ones";
+		return "the server's key matches none of the pinned keys";
 	return says && says[0] ? says : curl_easy_strerror(code);
 }
 
@@ -225,14 +225,14 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) {
 		char why[2 * sizeof d->seen.subject + 200];
 		bool own = strcmp(d->seen.subject, DIAL_OWN_SUBJECT) == 0;
-		snprintf(why, sizeof why, "%s; its certificate is of \"%s\", issued by \"%s\"%s",
+		snprintf(why, sizeof why, "%s; its certificate is for \"%s\", issued by \"%s\"%s",
 			dial_error(code, NULL), d->seen.subject, d->seen.issuer,
-			own ? ": changed twice meanwhile? join anew ('quorate probe token')" : "");
+			own ? ": if it was rotated twice, join again ('quorate probe token')" : "");
 		d->done(d->arg, utf8_trim(why));
 	} else if (code != CURLE_OK)
 		d->done(d->arg, dial_error(code, d->error));
 	else if (!d->spoken_to)
-		d->done(d->arg, "the server does not speak " PREFACE_ALPN);
+		d->done(d->arg, "the server does not support " PREFACE_ALPN);
 	else if (dial_fd(d) == -1)
 		d->done(d->arg, "the connection closed at once");
 	else

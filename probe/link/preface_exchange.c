@@ -34,7 +34,7 @@ static void on_answer(struct preface_exchange *i)
 		return;
 	if (!newline || newline + 1 != i->line + i->line_bytes ||
 		preface_answer_decode(i->line, i->line_bytes, &answer, &problems))
-		say(i, NULL, "the server's answer is not that of a coordinator");
+		say(i, NULL, "the server's response is not that of a coordinator");
 	else
 		say(i, &answer, NULL);
 	preface_answer_clear(&answer);

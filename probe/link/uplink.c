@@ -181,7 +181,7 @@ static void on_timer(void *arg)
 		give_up(u, UPLINK_FAILED, "no connection in time");
 		break;
 	case PREFACE:
-		give_up(u, UPLINK_FAILED, "no answer to the preface in time");
+		give_up(u, UPLINK_FAILED, "no response to the preface in time");
 		break;
 	case ACCEPTED:
 		give_up(u, UPLINK_FAILED, "the local side did not connect in time");
@@ -215,7 +215,7 @@ static void accepted(struct uplink *u)
 	u->introduction = NULL;
 	u->relay = relay_open(u->loop, u->config.path, u->dial, &hooks);
 	if (!u->relay) {
-		give_up(u, UPLINK_FAILED, "the local socket could not be made");
+		give_up(u, UPLINK_FAILED, "the local socket could not be created");
 		return;
 	}
 	change(u, ACCEPTED, "accepted");
@@ -309,7 +309,7 @@ void uplink_free(struct uplink *u)
 void uplink_cut(struct uplink *u)
 {
 	if (u->state == SPLICED && clock_now_ms() - u->spliced_at_ms >= CUT_AFTER_MS)
-		give_up(u, UPLINK_FAILED, "the coordinator does not answer");
+		give_up(u, UPLINK_FAILED, "the coordinator does not respond");
 }
 
 size_t uplink_address(const struct uplink *u)

@@ -43,8 +43,9 @@ static int make_folder(struct uplinks *u)
 		if (n < FOLDER_MAX && mkdtemp(u->folder))
 			return 0;
 	}
-	log_errno("uplinks.folder path=%s msg=\"the probe needs a folder that it may write to, for "
-		  "its sockets: name one in RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
+	log_errno(
+		"uplinks.folder path=%s msg=\"the probe needs a writable directory for its sockets: set one in "
+		"RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
 		log_quote(u->folder));
 	u->folder[0] = 0;
 	return -1;
@@ -103,9 +104,9 @@ void uplinks_close(struct uplinks *u)
 		uplink_free(u->uplink[i]);
 	curl_loop_free(u->cl);
 	if (u->folder[0] && rmdir(u->folder) == -1)
-		log_errno("uplinks.folder path=%s msg=\"the probe needs a folder that it may write "
-			  "to, for its "
-			  "sockets: name one in RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
+		log_errno(
+			"uplinks.folder path=%s msg=\"the probe needs a writable directory for its sockets: set one in "
+			"RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
 			log_quote(u->folder));
 	token_free(u->password);
 	free(u);

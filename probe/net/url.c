@@ -104,7 +104,7 @@ char *http_url_normalize(const char *base, const char *text, const char **why)
 	*why = TOO_LONG;
 	if (strlen(text) > HTTP_URL_MAX_BYTES)
 		goto out;
-	*why = "it is no URL";
+	*why = "it is not a URL";
 	if (base != NULL && curl_url_set(url, CURLUPART_URL, base, flags) != CURLUE_OK)
 		goto out;
 	if (curl_url_set(url, CURLUPART_URL, text, flags) != CURLUE_OK)
@@ -112,7 +112,7 @@ char *http_url_normalize(const char *base, const char *text, const char **why)
 	*why = "its scheme is neither http nor https";
 	if (!scheme_is_http(url))
 		goto out;
-	*why = "its host is no name or address";
+	*why = "its host is not a name or address";
 	if (canonical_host(url) != 0 || read_again(url) != 0)
 		goto out;
 	canonical_port(url);

@@ -73,8 +73,8 @@ static int check_name(const void *value, const char **why)
 static int check_command(const void *value, const char **why)
 {
 	const struct strings *command = value;
-	*why = "a list that begins with the absolute path of a program; no shell reads it, for "
-	       "example [/usr/lib/nagios/plugins/check_ssh, \"{address}\"]";
+	*why = "a list that begins with the absolute path of a program; it is not passed to a shell, for example "
+	       "[/usr/lib/nagios/plugins/check_ssh, \"{address}\"]";
 	return command->n > 0 && command->item[0][0] == '/' ? 0 : -1;
 }
 
@@ -100,13 +100,12 @@ static void check_arguments(const struct program *p, const char *path, struct pr
 		struct pattern *pattern = whole_pattern(a->value, why);
 		if (is_about_host(a->name))
 			problems_add_at(problems, path, at,
-				"is always there; {host} and {address} stand for the monitor's "
-				"request.host");
+				"is predefined; {host} and {address} stand for the monitor's request.host");
 		else if (pattern == NULL)
-			problems_add_at(problems, path, at, "is no regular expression: %s", why);
+			problems_add_at(problems, path, at, "is not a regular expression: %s", why);
 		else if (!uses(p, a->name))
 			problems_add_at(problems, path, at,
-				"stands nowhere in the command; accepted: {%s} in it", a->name);
+				"is not used in the command; accepted: {%s} in it", a->name);
 		pattern_free(pattern);
 	}
 }
@@ -119,8 +118,7 @@ static void check_placeholders(const struct program *p, const char *path, struct
 			if (placeholder(at, name) > 0 && !is_about_host(name) &&
 				pair_find(&p->arguments, name) == NULL)
 				problems_add_at(problems, path, "command",
-					"{%s} is none of arguments; accepted: {host}, {address}, "
-					"and names of arguments: {NAME: PATTERN}",
+					"{%s} is not in arguments; accepted: {host}, {address}, and names of arguments: {NAME: PATTERN}",
 					name);
 }
 
@@ -131,7 +129,7 @@ static void check_program(const void *object, const char *path, struct problems 
 	if (p->command.n > 0 && strchr(p->command.item[0], '{') != NULL &&
 		placeholder(strchr(p->command.item[0], '{'), name) > 0)
 		problems_add_at(problems, path, "command",
-			"no monitor may choose the program itself; accepted: {%s} behind the path",
+			"no monitor may choose the program itself; accepted: {%s} after the path",
 			name);
 	check_placeholders(p, path, problems);
 	check_arguments(p, path, problems);
@@ -243,7 +241,7 @@ int program_make_command(const struct program *p, const struct program_values *v
 	const char *unknown = superfluous(p, values);
 	*out = (struct strings){0};
 	if (unknown != NULL) {
-		snprintf(why, PROGRAM_WHY_SIZE, "the command of %.64s has no place for '%.64s'",
+		snprintf(why, PROGRAM_WHY_SIZE, "the command of %.64s does not use '%.64s'",
 			p->name, unknown);
 		return -1;
 	}

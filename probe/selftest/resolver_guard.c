@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-#define UNTESTED "the look-up failed, and the probe could not test its own resolver"
+#define UNTESTED "the lookup failed, and the probe could not test its own resolver"
 
 struct resolver_guard {
 	struct resolver *resolver;

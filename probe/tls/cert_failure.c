@@ -79,7 +79,7 @@ const char *cert_check_identity_note(
 enum reason cert_check_no_alpn(const struct cert_check *check, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	size_t n = (size_t)snprintf(detail, RESULT_DETAIL_MAX_BYTES,
-		"the server takes none of the application protocols:");
+		"the server supports none of the application protocols:");
 	for (size_t i = 0; i < check->alpn->n && n < RESULT_DETAIL_MAX_BYTES; i++)
 		n += (size_t)snprintf(detail + n, RESULT_DETAIL_MAX_BYTES - n, "%s %s",
 			i > 0 ? "," : "", check->alpn->item[i]);
@@ -108,7 +108,7 @@ enum reason cert_check_failure(
 	switch (reason) {
 	case REASON_TLS_ALERT:
 	case REASON_TLS_CLIENT_CERTIFICATE:
-		snprintf(detail, room, "%s: it answered with the alert \"%s\" (%d)%s",
+		snprintf(detail, room, "%s: it responded with the alert \"%s\" (%d)%s",
 			*note != '\0' && reason == REASON_TLS_CLIENT_CERTIFICATE
 				? "the server refuses the client"
 				: reason_text_en(reason),
@@ -116,10 +116,10 @@ enum reason cert_check_failure(
 		break;
 	case REASON_TLS_OLD_VERSION:
 		if (check->oldest_version < TLS_VERSION_1_2)
-			snprintf(detail, room, "the server speaks no version from %s to TLSv1.3",
+			snprintf(detail, room, "the server supports no version from %s to TLSv1.3",
 				tls_version_names[check->oldest_version]);
 		else
-			snprintf(detail, room, "the server speaks neither TLS 1.2 nor TLS 1.3%s",
+			snprintf(detail, room, "the server supports neither TLS 1.2 nor TLS 1.3%s",
 				check->has_version_option
 					? "; expect.tls_version.min permits older versions"
 					: "");

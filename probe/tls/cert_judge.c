@@ -111,7 +111,8 @@ static void add_issuer(struct flaws *f, X509 *x, int depth)
 {
 	const X509_NAME *issuer = X509_get_issuer_name(x);
 	if (depth == 0 && tells_issuer(x))
-		add_name(f, INCOMPLETE, "comes without the one of its issuer: ", issuer, "");
+		add_name(f, INCOMPLETE, "is sent without the certificate of its issuer: ", issuer,
+			"");
 	else if (depth == 0)
 		add_name(f, UNKNOWN_ISSUER, "is issued by ", issuer, ", which is not trusted");
 	else

@@ -25,11 +25,12 @@ enum reason tls_judge_version(const struct expect *expect, const struct certific
 	while (tls_version_names[version] != NULL && strcmp(tls_version_names[version], seen) != 0)
 		version++;
 	if (expected->min >= 0 && version < expected->min)
-		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "%s came out; expected: at least %s",
-			seen, tls_version_names[expected->min]);
+		snprintf(detail, RESULT_DETAIL_MAX_BYTES,
+			"%s was negotiated; expected: at least %s", seen,
+			tls_version_names[expected->min]);
 	else if (expected->max >= 0 && version > expected->max)
-		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "%s came out; expected: at most %s", seen,
-			tls_version_names[expected->max]);
+		snprintf(detail, RESULT_DETAIL_MAX_BYTES, "%s was negotiated; expected: at most %s",
+			seen, tls_version_names[expected->max]);
 	else
 		return REASON_OK;
 	return REASON_TLS_VERSION;

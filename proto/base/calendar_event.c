@@ -15,7 +15,7 @@
 #define KEY            "OnCalendar="
 
 static const char no_event[] =
-	"is no duration, cron expression of five fields, or calendar event of systemd";
+	"is not a duration, cron expression of five fields, or calendar event of systemd";
 
 struct unit {
 	int min, max;
@@ -239,7 +239,7 @@ int calendar_event_parse(const char *text, struct calendar_event *out, const cha
 	}
 	if (read_words(word, n, out, why) == -1)
 		return -1;
-	*why = "means a day that no year has";
+	*why = "specifies a date that does not exist";
 	return calendar_event_next(out, 0) == INT64_MAX ? -1 : 0;
 }
 

@@ -134,7 +134,7 @@ int cron_parse(const char *text, struct cron *out, const char **why)
 		return -1;
 	if (out->weekdays >> 7 & 1) /* both are Sunday */
 		out->weekdays |= 1;
-	*why = "means a day that no year has";
+	*why = "specifies a date that does not exist";
 	return comes(out) ? 0 : -1;
 }
 

@@ -51,7 +51,7 @@ const char *date_text_problem(const char *text)
 	for (const char *from = text, *to; (from = strstr(from, "{{")); from = to + 2) {
 		to = strstr(from, "}}");
 		if (!to)
-			return "has '{{' without '}}' behind it";
+			return "has '{{' without a closing '}}'";
 		if (find(from + 2, (size_t)(to - from - 2)) == ARRAY_LEN(names))
 			return "has a date in {{…}} that is not known; accepted: " DATE_TEXT_NAMES;
 	}

@@ -61,7 +61,7 @@ static void explain(const char *text, int error, size_t at, char why[PATTERN_WHY
 	if (at == 0)
 		snprintf(why, PATTERN_WHY_SIZE, "%s at its beginning", (char *)words);
 	else
-		snprintf(why, PATTERN_WHY_SIZE, "%s at character %zu, behind '%s%.*s'",
+		snprintf(why, PATTERN_WHY_SIZE, "%s at character %zu, after '%s%.*s'",
 			(char *)words, characters(text, at), from > 0 ? "…" : "", (int)(at - from),
 			text + from);
 	utf8_trim(why);

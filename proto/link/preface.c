@@ -37,7 +37,7 @@ static const struct field refusal_fields[] = {
 	{.name = "code", .type = FIELD_STRING, .offset = offsetof(struct preface_answer, code), .flags = FIELD_REQUIRED,
 	 .min = 1, .max = 64, .doc = "For programs: unauthorized, version, busy, malformed, standby; others may come."},
 	{.name = "detail", .type = FIELD_STRING, .offset = offsetof(struct preface_answer, detail), .max = 512,
-	 .doc = "A sentence for the probe's operator."},
+	 .doc = "A message for the probe's operator."},
 };
 // clang-format on
 

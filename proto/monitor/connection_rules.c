@@ -104,7 +104,7 @@ static void check_once(const struct monitor *m, const char *path, struct problem
 
 	if (m->request.tls && m->request.starttls >= 0)
 		problems_add_at(problems, path, "request.starttls",
-			"TLS has begun already with request.tls; accepted: one of both");
+			"TLS has begun already with request.tls; accepted: only one of the two");
 	for (size_t i = 0; i < m->request.dialogue.n; i++) {
 		char name[64];
 

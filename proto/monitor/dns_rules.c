@@ -104,8 +104,7 @@ static void check_answers(
 	snprintf(at, sizeof(at), "%s%sexpect.answers", path, *path == '\0' ? "" : ".");
 	if (n > 0 && !strings_have(&m->expect.rcode, "NOERROR"))
 		problems_add(problems, at,
-			"are only there with the response code NOERROR, which expect.rcode does "
-			"not accept");
+			"exist only with the response code NOERROR, which expect.rcode does not accept");
 }
 
 /* ---- the server */

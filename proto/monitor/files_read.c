@@ -339,8 +339,7 @@ static void add_folder(struct files *f, const char *folder)
 		files_complain_of(f, f->n, folder, 0, 0, "", strerrordesc_np(errno));
 	if (n == 0)
 		files_complain_of(f, f->n, folder, 0, 0, "",
-			"no file of monitors is in this folder; accepted: names that end in .yml, "
-			".yaml or .json");
+			"this directory has no file of monitors; accepted: names that end in .yml, .yaml or .json");
 	for (int i = 0; i < n; i++) {
 		char *path = mem_printf("%s%s%s", folder, slash, entry[i]->d_name);
 		add_file(f, path);
@@ -369,7 +368,7 @@ void files_add_one(struct files *f, const char *path)
 	if (f->n_complaints > 0 || f->n_origins == 1)
 		return;
 	snprintf(message, sizeof(message),
-		"%zu monitors are here; accepted: one ('quorate apply -f' registers many)",
+		"%zu monitors were found; accepted: one ('quorate apply -f' registers many)",
 		f->n_origins);
 	files_complain_of(f, 0, path, 0, 0, "", message);
 }

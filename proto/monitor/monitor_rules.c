@@ -117,8 +117,8 @@ static void refuse_order(struct problems *problems, const char *path, const char
 	const char *critical, const char *must)
 {
 	problems_add_at(problems, path, "warning",
-		"%s is not milder than critical (%s): the warning must be %s", warning, critical,
-		tr(must));
+		"%s is not less severe than critical (%s): the warning must be %s", warning,
+		critical, tr(must));
 }
 
 void thresholds_ms_check(const void *object, const char *path, struct problems *problems)
@@ -316,7 +316,7 @@ static void check_forecast(const struct monitor *m, const char *path, struct pro
 
 	if (f->within_ms == UNSET && (f->value >= 0 || f->unit != NULL))
 		problems_add_at(problems, path, "alert.forecast.within",
-			"missing: how long before a threshold is reached, for example 14d");
+			"missing; accepted: the warning period before a threshold is reached, such as 14d");
 	if (f->value >= 0 && isnan(above->warning) && isnan(above->critical))
 		problems_add_at(problems, path, "alert.forecast.value",
 			"there is no limit that the value could reach: expect.value.above has "

@@ -17,8 +17,8 @@ static void refuse_order(struct problems *problems, const char *path,
 	const struct threshold_number *t, const char *must)
 {
 	problems_add_at(problems, path, "warning",
-		"%.10g is not milder than critical (%.10g): the warning must be %s", t->warning,
-		t->critical, tr(must));
+		"%.10g is not less severe than critical (%.10g): the warning must be %s",
+		t->warning, t->critical, tr(must));
 }
 
 /* Comparisons with NAN are false. */
@@ -178,7 +178,7 @@ static void check_average(const struct monitor *m, const char *path, struct prob
 
 	if (over_ms > 0 && over_ms < 2 * m->interval_ms)
 		problems_add_at(problems, path, "expect.response_time.average_over",
-			"%s holds one check only; accepted: two intervals at least (%s)",
+			"%s contains only one check; accepted: at least two intervals (%s)",
 			duration_format(over_ms, over), duration_format(2 * m->interval_ms, least));
 }
 

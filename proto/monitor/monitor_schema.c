@@ -279,7 +279,7 @@ static const struct field request_fields[] = {
 	{.name = "dialogue", .type = FIELD_LIST, .offset = OF(dialogue), .sub = &step_schema, .max = DIALOGUE_STEPS_MAX,
 		.variants = OF_TCP, .doc = "What to expect and to send, step by step."},
 	{.name = "send", .type = FIELD_CREDENTIAL, .offset = OF(send), .min = 1, .max = SEND_MAX_BYTES, .variants = OF_UDP | OF_WEBSOCKET,
-		.doc = "What to send. Over UDP, \\xHH is a byte, and \\r \\n \\t \\0 \\\\ are as in C; an empty datagram if left out."},
+		.doc = "What to send. Over UDP, \\xHH is a byte, and \\r \\n \\t \\0 \\\\ are as in C; an empty datagram if omitted."},
 	{.name = "grpc_service", .type = FIELD_STRING, .offset = OF(grpc_service), .min = 1, .max = GRPC_SERVICE_MAX_BYTES,
 		.variants = OF_GRPC, .check = line_check, .doc = "The service whose health is checked; the server as a whole if omitted."},
 	{.name = "directory", .type = FIELD_STRING, .offset = OF(directory), .min = 1, .max = URL_MAX_BYTES,
@@ -474,10 +474,10 @@ static const struct schema expect_schema = {.name = "expect", FIELDS(expect_fiel
 /* ---- monitor */
 #define OF(member) offsetof(struct monitor, member)
 static const struct field monitor_fields[] = {
-	{.name = "id", .type = FIELD_ID, .offset = OF(id), .flags = FIELD_READONLY, .doc = "Given by the coordinator."},
+	{.name = "id", .type = FIELD_ID, .offset = OF(id), .flags = FIELD_READONLY, .doc = "Assigned by the coordinator."},
 	{.name = "revision", .type = FIELD_INT, .offset = OF(revision), .flags = FIELD_READONLY, .min = 0,
 		.max = INT64_C(1) << 53, .fallback = "0",
-		.doc = "Rises with every change that a check or a verdict could notice."},
+		.doc = "Increases with each change that affects a check or a verdict."},
 	{.name = "external_id", .type = FIELD_STRING, .offset = OF(external_id), .min = 1, .max = NAME_MAX_BYTES,
 		.check = line_check, .doc = "Your own stable ID: a monitor that is renamed keeps its history."},
 	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 1,

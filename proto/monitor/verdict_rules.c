@@ -63,8 +63,8 @@ void failures_check(const void *object, const char *path, struct problems *probl
 	if (f->warning < 0 || f->critical < 0 || f->warning < f->critical)
 		return;
 	snprintf(text, sizeof(text),
-		"%g%% is not milder than critical (%g%%): the warning must be less", f->warning,
-		f->critical);
+		"%g%% is not less severe than critical (%g%%): the warning must be less",
+		f->warning, f->critical);
 	say(problems, path, "warning", text);
 }
 

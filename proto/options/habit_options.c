@@ -94,8 +94,9 @@ static int header_or_host(struct habits *h, const struct habit *row, const char 
 {
 	if (strchr(value, ':') != NULL)
 		return add(h, row->ours, value);
-	return habits_fail(h, "-H %.80s: the target stands by itself; accepted: 'https://%.80s/'",
-		value, value);
+	return habits_fail(h,
+		"-H %.80s: the target is a separate argument; accepted: 'https://%.80s/'", value,
+		value);
 }
 
 /* Another option has the same name and no value: curl's -s makes it silent, that of check_http is a text to look
@@ -216,8 +217,8 @@ static int count_or_threshold(struct habits *h, const struct habit *row, const c
 	if (h->kind == CHECK_PING || habits_has(h, "response-time-warning"))
 		return threshold(h, row, value);
 	return habits_fail(h,
-		"-c %.40s: -c names the probe's own file; accepted: --count %.40s for "
-		"so many checks, --response-time-critical %.40ss for a threshold",
+		"-c %.40s: -c names the probe's configuration; accepted: --count %.40s for so many checks, "
+		"--response-time-critical %.40ss for a threshold",
 		value, value, value);
 }
 
@@ -228,7 +229,7 @@ static int dialogue(struct habits *h, const struct habit *row, const char *value
 	char *text = step != NULL ? dump_json(step, JSON_COMPACT) : NULL;
 
 	if (text == NULL)
-		return habits_fail(h, "%s: accepted: a text in UTF-8", row->typed);
+		return habits_fail(h, "%s: accepted: UTF-8 text", row->typed);
 	add(h, "--dialogue", text);
 	free(text);
 	json_decref(step);
@@ -283,7 +284,7 @@ static const struct habit habits[] = {
 	{OF_WEB, "--http2", ALONE, same, "--http-version=2"},
 	{OF_HTTP, "--compressed", ALONE, same, "--compression"},
 	{OF_WEB, "--resolve", VALUE, resolve, "--connect-to"},
-	{OF_WEB, "-x", VALUE, advise, "a proxy is named in the probe's own file (proxies), and chosen by --proxy NAME"},
+	{OF_WEB, "-x", VALUE, advise, "a proxy is named in the probe's configuration (proxies), and chosen by --proxy NAME"},
 	{OF_WEB, "-s", A_TEXT, if_value, "--body-contains"},
 	{OF_HTTP, "--contains", VALUE, same, "--body-contains"},
 	{OF_HTTP, "--string", VALUE, same, "--body-contains"},

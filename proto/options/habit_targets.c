@@ -138,7 +138,7 @@ static int refuse_url(struct habits *h, const char *word)
 
 	if (mended == NULL)
 		return 0;
-	(void)habits_fail(h, "'%.120s' is no URL; did you mean '%.120s'?", word, mended);
+	(void)habits_fail(h, "'%.120s' is not a URL; did you mean '%.120s'?", word, mended);
 	free(mended);
 	return -1;
 }
@@ -219,10 +219,10 @@ static int refuse_service(struct habits *h, const char *word, const char *host)
 	for (int i = 0; i < STARTTLS_COUNT; i++)
 		if (strcasecmp(word, starttls_names[i]) == 0)
 			(void)habits_fail(h,
-				"'%s' is no type of check; accepted: tcp %.100s:%d, or tls "
-				"%.100s:%d --starttls %s",
+				"'%s' is not a type of check; accepted: tcp %.100s:%d, or tls %.100s:%d --starttls %s",
 				word, host, port, host, port, starttls_names[i]);
-	(void)habits_fail(h, "'%s' is no type of check; accepted: tcp %.100s:%d", word, host, port);
+	(void)habits_fail(
+		h, "'%s' is not a type of check; accepted: tcp %.100s:%d", word, host, port);
 	return -1;
 }
 
@@ -283,7 +283,7 @@ static int read_scheme(struct habits *h, const char *target, const struct url *u
 
 	if (connects && !can_carry(h->kind, service.carrier))
 		return habits_fail(h,
-			"a check of type %s does not speak %s://; accepted: %s %s, or another type",
+			"a check of type %s does not support %s://; accepted: %s %s, or another type",
 			check_kind_names[h->kind], scheme_of(target, scheme),
 			check_kind_names[h->kind], traits->word);
 	if (habits_scheme_kind(target) == h->kind)
@@ -342,8 +342,9 @@ static char *fix_url(struct habits *h, const char *target, const struct url *url
 		return mem_strdup(target);
 	if (h->wants_https)
 		return mem_printf("https://%s", target);
-	(void)habits_fail(h, "'%.80s' is no URL; did you mean 'https://%.80s', or 'http://%.80s'?",
-		target, target, target);
+	(void)habits_fail(h,
+		"'%.80s' is not a URL; did you mean 'https://%.80s', or 'http://%.80s'?", target,
+		target, target);
 	return NULL;
 }
 

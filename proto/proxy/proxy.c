@@ -32,8 +32,7 @@ int proxy_check(const void *value, const char **why)
 	const char *rest = url_after(proxy, "http");
 	if (!rest || !*rest || strpbrk(proxy, " \t\r\n"))
 		return -1;
-	*why = "http://USER@HOST:PORT; the password stands in the file that "
-	       "proxy_password_file names";
+	*why = "http://USER@HOST:PORT; the password belongs in the file that proxy_password_file names";
 	/* A password may have a slash, which url_split() would take for the path. */
 	const char *at = strrchr(rest, '@');
 	return at && memchr(rest, ':', (size_t)(at - rest)) ? -1 : 0;

@@ -78,8 +78,8 @@ static char char_at(const struct reader *r, const yaml_mark_t *mark)
 static const struct {
 	const char *bytes, *name;
 } lookalikes[] = {
-	{"\xc2\xa0", "a no-break space (U+00A0); write a common one"},
-	{"\xe3\x80\x80", "an ideographic space (U+3000); write a common one"},
+	{"\xc2\xa0", "a no-break space (U+00A0); use an ordinary space"},
+	{"\xe3\x80\x80", "an ideographic space (U+3000); use an ordinary space"},
 	{"\xef\xbc\x9a", "a wide colon (U+FF1A); write ': '"},
 };
 

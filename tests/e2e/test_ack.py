@@ -76,7 +76,7 @@ def test_ack_link(lab: Lab) -> None:
     equal(browser.messages(), [], "what the browser complains about")
     equal(c.alerts(kind="down")[0]["acknowledged_by"], "yuki (link)", "who has acknowledged it")
     page = c.api.get(path_of(his), key=None, headers=HTML).body.decode()
-    check("yuki (link) is on it, since " in page and "<button" not in page, page)
+    check("yuki (link) acknowledged it at " in page and "<button" not in page, page)
     equal(c.api.call("POST", path_of(his), raw=b"confirm=yes", headers=FORM, key=None).status, 303, "the button that was open for too long")
     equal(c.alerts(kind="down")[0]["acknowledged_by"], "yuki (link)", "who has acknowledged it, after another tried to")
 
@@ -85,7 +85,7 @@ def test_ack_link(lab: Lab) -> None:
     c.kill()  # the links are good after a restart, too
     c.start()
     page = c.api.get(path_of(his), key=None, headers=HTML).body.decode()
-    check("works again" in page and "The alert is over." in page, page)
+    check("works again" in page and "The alert is closed." in page, page)
     equal(c.api.call("POST", path_of(his), raw=b"confirm=yes", headers=FORM, key=None).status, 303, "the button of an alert that is over")
     browser.open(his)
     look(browser, "over")
@@ -128,18 +128,18 @@ def test_ack_digest(lab: Lab) -> None:
 
     browser = Browser(lab)
     browser.open(link)
-    browser.wait_text("h1", "These alerts need somebody")
+    browser.wait_text("h1", "These alerts are not acknowledged")
     look(browser, "digest")
     browser.click("button")
-    browser.wait_text("main", "You are on it")
+    browser.wait_text("main", "You acknowledged it")
     equal((len(taken()), browser.messages()), (1, []), "what one button acknowledges, and what the browser complains about")
     browser.click("button")
-    browser.wait_text("h1", "None of these alerts needs anybody any more")
+    browser.wait_text("h1", "All of these alerts are acknowledged or closed")
     equal(taken(), set(cases), "what is acknowledged in the end")
     site.up()
     wait_for(lambda: not c.alerts(kind="down", state="acknowledged"), "the recovery", 60)
     browser.open(link)
-    browser.wait_text("main", "Alerts that are over: 2")
+    browser.wait_text("main", "Closed alerts: 2")
 
 
 @needs(seconds=40)
@@ -169,7 +169,7 @@ routes:
     check("/ack/" not in message, message)
     c.api.must("POST", f"/api/v1/alerts/{case}/ack")
     page = c.api.get(link, key=None, headers=HTML).body.decode()
-    check("Somebody is on it, since " in page and "admin" not in page, page)
+    check("It was acknowledged at " in page and "admin" not in page, page)
     invented = "/ack/" + "0" * 32
     equal([c.api.call(method, invented, raw=raw, key=None, headers=FORM).status for method, raw in (("GET", None), ("POST", b"confirm=yes"))],
           [404, 404], "an invented link")

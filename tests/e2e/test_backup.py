@@ -51,7 +51,7 @@ def test_backup_restore(lab):
     equal(stat.S_IMODE(os.stat(folder).st_mode), 0o700, "the folder's mode")
     for name in os.listdir(folder):
         equal(stat.S_IMODE(os.stat(os.path.join(folder, name)).st_mode), 0o600, f"mode of {name}")
-    check("is there already" in run(old, "backup", folder, status=1), "a backup is not overwritten")
+    check("already exists" in run(old, "backup", folder, status=1), "a backup is not overwritten")
     check("stop it first" in run(old, "restore", folder, status=1), "no restore under a running coordinator")
     equal([m.type for m in receiver.messages()], ["alert.opened"], "messages before the loss")
     other.down()
@@ -94,7 +94,7 @@ def test_restore_interrupted(lab):
     before = events(store)
     check("damaged" in run(coordinator, "check", damaged, status=1), "check of a damaged backup")
     run(coordinator, "restore", "--replace", damaged, status=1)
-    check("--replace puts it aside" in run(coordinator, "restore", folder, status=1), "what is there is not overwritten unasked")
+    check("--replace moves it aside" in run(coordinator, "restore", folder, status=1), "what is there is not overwritten unasked")
     equal(events(store), before, "the state after what was refused")
 
     swaps = 0
@@ -104,7 +104,7 @@ def test_restore_interrupted(lab):
                                PROGRAM, "restore", "-c", coordinator.path, "--replace", folder], capture_output=True, text=True, timeout=60, env=no_ptrace)
         if done.returncode == 0:
             break
-        check("before-restore is still there" not in done.stderr, done.stderr)
+        check("before-restore still exists" not in done.stderr, done.stderr)
         swaps += 1
         failed = subprocess.run([PROGRAM, "-c", coordinator.path], capture_output=True, text=True, timeout=20)
         equal((failed.returncode, "run it again" in failed.stderr), (1, True), f"start after an interrupted restore: {failed.stderr}")
@@ -192,4 +192,4 @@ def test_backup_link(lab):
     os.symlink("/etc/hostname", link)
     run(coordinator, "backup", lab.file("one"))
     os.lchown(link, 990, 990)
-    check("door.crt is a link that root has not made" in run(coordinator, "backup", lab.file("two"), status=1), "a foreign link")
+    check("door.crt is a symbolic link that root does not own" in run(coordinator, "backup", lab.file("two"), status=1), "a foreign link")

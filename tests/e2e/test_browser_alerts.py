@@ -209,7 +209,7 @@ def test_browser_capacity(lab: Lab) -> None:
 
     add_monitor(c, "within", organization="acme")
     over = c.api.call("POST", f"{V1}/monitors", {"name": "over", "organization": "acme", "browser": "https://shop.test/", "interval": "1m"})
-    check("checks in a browser a minute; its quota is 1" in over.body.decode(), f"the quota: {over}")
+    check("browser checks per minute; its quota is 1" in over.body.decode(), f"the quota: {over}")
 
 
 @needs(seconds=5)

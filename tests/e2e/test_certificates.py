@@ -100,7 +100,7 @@ def rows(bank):
         (issue("own", None), [], (), "tls.self_signed", "is self-signed (CN=own)", True),
         (issue("foreign", "stranger"), [], (), "tls.unknown_issuer", "is issued by CN=stranger", True),
         (issue("foreign-root", "stranger"), ["stranger"], (), "tls.unknown_issuer", "leads to CN=stranger", True),
-        (issue("alone", "via", more=AIA), [], (), "tls.incomplete_chain", "comes without the one of its issuer: CN=via", True),
+        (issue("alone", "via", more=AIA), [], (), "tls.incomplete_chain", "is sent without the certificate of its issuer: CN=via", True),
         (issue("alone-silent", "via"), [], (), "tls.unknown_issuer", "is issued by CN=via", True),
         (issue("short-key", "via", key=rsa), ["via"], WEAK, "tls.weak", "has a key of 1024 bits", True),
         (issue("sha1", "via", md="-sha1"), ["via"], WEAK, "tls.weak", "sha1", True),

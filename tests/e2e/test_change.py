@@ -128,7 +128,7 @@ def test_change_maintenance(lab: Lab) -> None:
     del longer["announce"], longer["announced_to"]
     equal(show(lab, c, "maintenance", "list")["items"], [{**longer, "reason": "after"}], "the maintenances")
     refused = lab.cli(c, "maintenance", "set", made["id"], "--to", "2098-01-01T00:00:00Z")
-    check(refused.returncode == 1 and "is not after from" in refused.stderr, refused.stderr)
+    check(refused.returncode == 1 and "must be later than 'from'" in refused.stderr, refused.stderr)
 
 
 @needs()

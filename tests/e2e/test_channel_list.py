@@ -47,7 +47,7 @@ def test_channel_draft(lab: Lab) -> None:
         ("viewer", "acme", stored, 403, "editor"),
         ("admin", "globex", plain, 404, "organization"),
         ("admin", "acme", {**plain, "webhook": f"http://127.0.0.1:{free_port()}/"}, 200, "may not be contacted"),
-        ("admin", "acme", {**plain, "webhook": {"secret": "globex/hook"}}, 422, "is not one of organization"),
+        ("admin", "acme", {**plain, "webhook": {"secret": "globex/hook"}}, 422, "does not belong to organization"),
         ("admin", "acme", {**plain, "webhook": {"secret": "acme/none"}}, 422, "there is no secret"),
         ("admin", "acme", {**plain, "secret_file": lab.file("key")}, 422, "names a file"),
         ("admin", "acme", {**plain, "organizations": ["globex"]}, 422, '"path":"organizations"'),

@@ -146,7 +146,7 @@ def test_check_command(lab):
     equal(sorted(r["sequence"] for r in found), list(range(1, 42)), "their numbers")
     equal(json.loads(c.run("-o", "ndjson", "-f", "-", "vault", status=2, input=text).stdout)["name"], "vault", "one by its name")
     lines = c.run("-f", path, status=2).stdout.splitlines()
-    check(re.fullmatch(r"41 checks: 40 up, 1 down; [\d.]+ / [\d.]+ / [\d.]+ ms \(shortest, average, longest of those up\)", lines[-1]), lines[-1])
+    check(re.fullmatch(r"41 checks: 40 up, 1 down; [\d.]+ / [\d.]+ / [\d.]+ ms \(min, avg, max of those up\)", lines[-1]), lines[-1])
     wrong = c.run("-f", write(lab.file("wrong.yml"), "monitors:\n- name: x\n  tcp: a:1\n  expect: {prt: closed}\n"), status=3)
     check("wrong.yml:4:" in wrong.stderr and "did you mean 'port'?" in wrong.stderr, f"a mistake in a file: {wrong.stderr}")
 

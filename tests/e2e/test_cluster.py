@@ -324,7 +324,7 @@ def test_cluster_drains(lab: Lab) -> None:
     wait_for(lambda: coordinators(first) == {pair.addresses[0]: (False, None), pair.addresses[1]: (True, None)}, "the first one to stand by", 30)
 
     run = lab.cli(first, "coordinator", "drain", timeout=90)
-    check(run.returncode == 0 and f"{pair.addresses[0]} works now" in run.stderr, f"back again: {run.stdout}{run.stderr}")
+    check(run.returncode == 0 and f"{pair.addresses[0]} is now active" in run.stderr, f"back again: {run.stdout}{run.stderr}")
     for site in (shop, blog):
         site.up()
     receiver.wait("the end of both alerts", 60, count=2, type="alert.closed")
@@ -334,6 +334,6 @@ def test_cluster_drains(lab: Lab) -> None:
     second.kill()
     wait_for(lambda: coordinators(first).get(pair.addresses[1]) != (False, None), "the first to notice that the second is gone", 30)
     run = lab.cli(first, "coordinator", "drain")
-    check(run.returncode == 1 and "no other coordinator stands by" in run.stderr, f"a refusal: {run.stderr}")
+    check(run.returncode == 1 and "there is no standby" in run.stderr, f"a refusal: {run.stderr}")
     check(pair.addresses[0] in lab.cli(first, "coordinator", "list").stdout, "the list for people")
     lab.wait_state(first, monitors["shop"], "up", 30)

@@ -235,7 +235,7 @@ def test_disk_ladder(lab):
         stream.wait(words, lambda e: e[1] == "coordinator.degraded" and words in e[2]["data"]["detail"], 30)
 
     leave_free(folder, 12)
-    wait_warning("make room")
+    wait_warning("free some space")
     equal(readiness(coordinator), "ok", "/readyz while nothing is lost")
     check(results()[-1]["started_at"] == first, "nothing was removed yet")
 

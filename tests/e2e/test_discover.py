@@ -91,7 +91,7 @@ def test_discover(lab: Lab) -> None:
     d.look()
     equal(d.monitors(), {**on(*"cdef"), "a": GONE, "b": "rack 7"}, "a person's pause stays")
     coordinator.kill()
-    check("nothing answers" in d.look(code=1), "a coordinator that is away")
+    check("nothing is listening" in d.look(code=1), "a coordinator that is away")
     coordinator.start()
     clock.set(6 * DAY)
     d.look()
@@ -221,7 +221,7 @@ def test_discover_service(lab: Lab) -> None:
     inventory.names.append("b")
     wait_for(lambda: sorted(d.monitors()) == ["a.example", "b.example"], "another target")
     inventory.token += "x"
-    wait_for(lambda: "answers with status 401" in service.text(), "a refusal by the source")
+    wait_for(lambda: "responded with status 401" in service.text(), "a refusal by the source")
     seen = len(inventory.answers)
     wait_for(lambda: len(inventory.answers) >= seen + 2, "two more looks")
     equal(service.text().count("status 401"), 1, "reports of it")
@@ -230,13 +230,13 @@ def test_discover_service(lab: Lab) -> None:
 
 PROGRAMS = {
     "echo '[{\"targets\": [\"a.example\"]}]'": (0, "1 created"),
-    "echo '[{\"targets\": [\"a.example\"]}]'; exit 3": (1, "ended with status 3"),
+    "echo '[{\"targets\": [\"a.example\"]}]'; exit 3": (1, "exited with status 3"),
     "echo '[{\"targets\": [\"a.example\"]}]'; sleep 60 & exit 0": (0, "1 targets"),
-    "sleep 60": (1, "takes longer than its timeout"),
-    "while :; do echo y; sleep 0.1; done": (1, "longer than its timeout"),
+    "sleep 60": (1, "exceeded its timeout"),
+    "while :; do echo y; sleep 0.1; done": (1, "exceeded its timeout"),
     "cat /dev/zero": (1, "too large"),
-    "kill -9 $$": (1, "was ended by signal 9"),
-    "test -z \"$QUORATE_API_KEY\" || exit 4; exit 5": (1, "ended with status 5"),
+    "kill -9 $$": (1, "was killed by signal 9"),
+    "test -z \"$QUORATE_API_KEY\" || exit 4; exit 5": (1, "exited with status 5"),
 }
 
 
@@ -266,7 +266,7 @@ def test_discover_refused(lab: Lab) -> None:
     d = Discovery(lab, coordinator, template={"name": "{label name}", "tcp": "{host}:443", "regions": ["osaka"]})
     d.list("a", "b", *(f"x{i}" for i in range(100)))
     said = d.look(code=1)
-    check("'osaka'" in said and "refuses too many monitors" in said and said.count("no monitor") == 10, said)
+    check("'osaka'" in said and "rejected too many monitors" in said and said.count("no monitor") == 10, said)
 
 
 # A mock: there is no AWS here. It wants the arguments that `aws` has to get, and prints what aws-cli 1.45 prints for them when a

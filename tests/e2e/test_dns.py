@@ -281,7 +281,7 @@ def test_dns_words(lab):
         (("example.com", "--record", "MX", "--answers-all", "mail.example.com"), "is not a valid MX record; accepted: for example 10 mail"),
         (("example.com", "--answers-any", "/(/"), "is not a regular expression"),
         (("example.com", "--rcode", "nxdomain"), "one or more of NOERROR, NODATA, NXDOMAIN"),
-        (("example.com", "--rcode", "NXDOMAIN", "--answers-all", "192.0.2.1"), "only there with the response code NOERROR"),
+        (("example.com", "--rcode", "NXDOMAIN", "--answers-all", "192.0.2.1"), "only with the response code NOERROR"),
         (("example.com", "--server", "a b"), "host, host:port or [IPv6 address]:port of a name server"),
         (("example.com", "--record", "MX", "--answers-none", "mail.example.com 10"), "is not a valid MX record"),
         (("example.com", "--record", "HTTPS", "--answers-none", "1 . alnp=h2"), "is not a valid HTTPS record"),

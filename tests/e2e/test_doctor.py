@@ -85,7 +85,7 @@ def test_doctor(lab):
         for step in ("file", "state", "joined", "token", "allow", "bounds", "files", "ping", "spool", "dns", "tcp", "tls", "clock"):
             check((step, "ok") in found, f"{step} is not ok in {found}")
         check("votes" in found["token", "ok"][1], f"as the coordinator sees it: {found}")
-        check("not judged" in found["anchors", "note"][0], f"anchors: {found}")
+        check("does not run" in found["anchors", "note"][0], f"anchors: {found}")
     link, ended = c.status()["link"], c.status()["door"]["ended"]
     equal((link["sessions"], before[0]["sessions"]), (1, 1), "sessions")
     equal([ended[k] - before[1][k] for k in ("closed", "busy", "replaced", "cut")], [3, 0, 0, 0], "connections that ended")
@@ -95,7 +95,7 @@ def test_doctor(lab):
     done = subprocess.run([p.argv[0], "doctor", "-c", p.path], env=p.lab.env, capture_output=True, text=True, timeout=40)
     equal((done.returncode, done.stderr), (0, ""), "for people")
     lines = done.stdout.splitlines()
-    check(lines[0] == "configuration" and lines[-1] == "All is well.", f"its first and last line: {done.stdout}")
+    check(lines[0] == "configuration" and lines[-1] == "All checks passed.", f"its first and last line: {done.stdout}")
     check(any(line.startswith("  ok    clock      the same as the coordinator's") for line in lines), f"aligned: {done.stdout}")
     check("\x1b" not in done.stdout, "colours in a file")
     for argv in (["doctor", "all"], ["doctor", "-o", "yaml"], ["doctor", "--unknown"], ["--force", "doctor"]):
@@ -205,11 +205,11 @@ def test_doctor_faults(lab):
 
     here = f"10.77.0.1:{port}"
     cases = [  # what is wrong, lines of the configuration, options of doctor(), step, mark, words
-        ("wrong port", coordinator(f"10.77.0.1:{nobody}"), {}, "tcp", "fail", ["nobody listens", "door.listen"]),
-        ("not TLS", coordinator(f"10.77.0.1:{plain_server(lab, '10.77.0.1')}"), {}, "tls", "fail", ["does not speak TLS", "door's port"]),
+        ("wrong port", coordinator(f"10.77.0.1:{nobody}"), {}, "tcp", "fail", ["nothing is listening", "door.listen"]),
+        ("not TLS", coordinator(f"10.77.0.1:{plain_server(lab, '10.77.0.1')}"), {}, "tls", "fail", ["does not support TLS", "door's port"]),
         ("no such name", coordinator("coordinator.invalid:443"), {}, "name", "fail", ["coordinator.invalid", "getent hosts"]),
         ("intercepted", coordinator(f"10.77.0.1:{gateway.port}"), {}, "key", "fail",
-         ["CN = coordinator", "ACME Web Gateway", "TLS-inspecting proxy sits in between", f"exception for 10.77.0.1:{gateway.port}"]),
+         ["CN = coordinator", "ACME Web Gateway", "TLS-inspecting proxy intercepts the connection", f"exception for 10.77.0.1:{gateway.port}"]),
         ("intercepted, with CAs", coordinator(f"10.77.0.1:{gateway.port}", pin=[]), {}, "key", "fail",
          ["ACME Web Gateway", "TLS-inspecting", f"exception for 10.77.0.1:{gateway.port}", "coordinator.ca"]),
         ("interception believed", coordinator(f"10.77.0.1:{gateway.port}", pin=[], ca=gateway.ca), {}, "tls", "ok", ["ACME Web Gateway"]),
@@ -221,7 +221,7 @@ def test_doctor_faults(lab):
          ["403", f"CONNECT to 10.77.0.1:{nobody}", "443"]),
         ("no proxy there", coordinator(here, proxy=f"http://10.77.0.1:{nobody}"), {}, "proxy", "fail", ["coordinator.proxy", "none"]),
         ("environment's proxy", "", {"env": {"https_proxy": f"http://probe:correct-horse-battery@10.77.0.1:{squid.port}"}}, "proxy", "warn",
-         ["https_proxy", "environment of its own", "coordinator: {proxy:"]),
+         ["https_proxy", "environment", "coordinator: {proxy:"]),
         ("clock 30 s ahead", "", {"env": fake_clock(30)}, "clock", "warn", ["30.", "ahead of", "timedatectl"]),
         ("clock 120 s behind", "", {"env": fake_clock(-120)}, "clock", "fail", ["120.", "behind", "timedatectl", "certificates"]),
         ("no pings", "", {"prefix": ["setpriv", "--bounding-set", "-net_raw", "--"]}, "ping", "warn",
@@ -255,7 +255,7 @@ def test_doctor_faults(lab):
     os.chmod(p.dir, 0o700)
     os.chmod(lab.dir, 0o755)
     found, done = doctor(p, prefix=["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--"], env={"ASAN_OPTIONS": ""}, status=1)
-    expect(("another user", "", {}, "state", "warn", ["cannot be looked into", "root"]), found, done)
+    expect(("another user", "", {}, "state", "warn", ["is not accessible to", "root"]), found, done)
     equal(lab.cli(c, "probe", "token", "tokyo-1").returncode, 0, "another token")
     expect(("revoked", "", {}, "token", "fail", ["unauthorized", "quorate probe token tokyo-1", "quorate-probe join"]), *doctor(p, status=2))
     stranger = Joined(lab, "stranger", prefix=site.prefix)

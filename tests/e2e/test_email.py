@@ -190,7 +190,7 @@ def test_email_mechanisms(lab: Lab) -> None:
     c = lab.coordinator(channels=[{**good, "name": auth, "auth": auth} for auth in ("auto", "cram-md5", "plain")]).start()
     auto, chosen, missing = (lab.cli(c, "channel", "test", name) for name in ("auto", "cram-md5", "plain"))
     equal((auto.returncode, chosen.returncode), (0, 0), f"offered mechanisms: {auto.stderr}{chosen.stderr}")
-    check(missing.returncode == 1 and "offers no log-in mechanism" in missing.stderr, missing.stderr)
+    check(missing.returncode == 1 and "offers no login mechanism" in missing.stderr, missing.stderr)
     wait_for(lambda: server.logins() == ["LOGIN", "CRAM-MD5"], "the mechanisms in the log of Postfix")
 
 
@@ -255,5 +255,5 @@ def test_email_proxy(lab: Lab) -> None:
         equal(tried.returncode, 0, f"{name}: {tried.stderr}")
     wait_for(lambda: len(server.mails()) == 2, "both mails", 20)
     refused = lab.cli(c, "channel", "test", "acme/stranger", timeout=60)
-    check("the mail server answered with status 535" in refused.stderr, refused.stderr)
+    check("the mail server responded with status 535" in refused.stderr, refused.stderr)
     equal(set(re.findall(r"CONNECT (\S+)", read(squid.access_log))), {f"127.0.0.1:{port}" for port in ports}, "what the proxy was asked for")

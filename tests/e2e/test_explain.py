@@ -33,16 +33,16 @@ def test_explain(lab):
     lab.wait_settled(coordinator)
     wait_for(lambda: [v["fate"] for v in coordinator.explain(shop)["votes"]] == ["counted"] * 3, "three votes")
     says(run("shop"), "2 seats saying down make it DOWN", "2 of the 3 up seats falling silent make it UNDETERMINED",
-         "without any newer result it is UNDETERMINED in", "a turn counts once one more round of checks has said the same")
+         "without any newer result it is UNDETERMINED in", "a change of state is confirmed by one more round of checks")
     site.down()
     case = receiver.wait("the alert", type="alert.opened").alert["case"]
-    says(run(case), "It opened because it is DOWN:", "of 3 seats said down, 2 are needed, confirmed by a round of checks: ", probes[0],
+    says(run(case), "It opened because it is DOWN:", "of 3 seats voted down, 2 are needed, confirmed by a round of checks: ", probes[0],
          "(tcp.refused)", "down seats saying up make it UP", "When it opened:")
     site.up()
     receiver.wait("its close", type="alert.closed")
     coordinator.kill()
     coordinator.start()
-    says(run(case.lower()), "closed, because it was over:", "of 3 seats said up, 2 are needed", "When it closed:")
+    says(run(case.lower()), "closed, because its cause ended:", "of 3 seats voted up, 2 are needed", "When it closed:")
     ja = run(case, "--audience", "customer", "--lang", "ja")
     says(ja, "a probe in ", "接続が拒否されました")
     seen = [ja, run("shop", "--audience", "customer")]

@@ -102,14 +102,14 @@ def test_job_time_zones(lab: Lab) -> None:
 
     for zone in ("Asia/Tokio", "asia/tokyo", "JST", "+09:00", "Asia"):
         refused = lab.cli(c, "monitor", "add", "job", "--heartbeat", "0 3 * * *", "--time-zone", zone)
-        check(refused.returncode != 0 and f"'{zone}' is no time zone" in refused.stderr, refused.stderr)
-    for path, body, error in (("monitors", {"heartbeat": "03:00 Asia/Tokio"}, "no time zone"),
+        check(refused.returncode != 0 and f"'{zone}' is not a time zone" in refused.stderr, refused.stderr)
+    for path, body, error in (("monitors", {"heartbeat": "03:00 Asia/Tokio"}, "not a time zone"),
                               ("monitors", {"heartbeat": "2020-*-* 03:00"}, "no time in the future"),
-                              ("organizations", {"defaults": {"expect": {"time_zone": "JST"}}}, "no time zone")):
+                              ("organizations", {"defaults": {"expect": {"time_zone": "JST"}}}, "not a time zone")):
         response = c.api.call("POST", f"{V1}/{path}", {"name": "wrong", **body})
         check(response.status >= 400 and error in str(response.json), f"{body}: {response.json}")
     refused = lab.cli(c, "import", "mackerel", write(lab.file("monitors.json"), '{"monitors": []}'), "--zone", "Asia/Tokio")
-    check(refused.returncode != 0 and "no time zone" in refused.stderr, refused.stderr)
+    check(refused.returncode != 0 and "not a time zone" in refused.stderr, refused.stderr)
 
     add(lab, c, "timer", "Mon..Fri *-*-* 03:00 Asia/Tokyo")
     add(lab, c, "cron", "0 3 * * *", time_zone="Asia/Seoul")
@@ -131,7 +131,7 @@ def test_stored_time_zone(lab: Lab) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "none", "/usr/share/zoneinfo/Asia"], check=True)  # in the test's own namespace
     c.start()
     equal(c.api.must("GET", f"{V1}/monitors/old/heartbeat")["due_at"][11:16], "03:00", "when the job is due, in UTC")
-    check("'Asia/Seoul' is no time zone" in lab.cli(c, "monitor", "show", "old").stdout, "it has a warning")
+    check("'Asia/Seoul' is not a time zone" in lab.cli(c, "monitor", "show", "old").stdout, "it has a warning")
     status = " ".join(lab.cli(c, "status").stdout.split())
     for text in ("monitor 'old' has the unknown time zone 'Asia/Seoul'", "organization 'acme' has the unknown time zone 'Asia/Seoul'"):
         check(text in status, status)

@@ -177,7 +177,7 @@ def test_join_refusals(lab):
     check(done.returncode == 2 and "no join string" in done.stderr, f"nothing: {done}")
     done = subprocess.run([p.argv[0], "join", "-c", p.path, "quorate-join-1:e30"], env=lab.env, stdin=subprocess.DEVNULL,
                           capture_output=True, text=True, timeout=WAIT_S)
-    check(done.returncode == 2 and "not an argument" in done.stderr, f"an argument: {done}")
+    check(done.returncode == 2 and "pass it on" in done.stderr, f"an argument: {done}")
 
     def expired():
         done = p.join(line)
@@ -314,7 +314,7 @@ def test_token_used_twice(lab):
     equal((alert["reason"]["code"], alert["probe"]["fault"]), ("probe.twins", "twins"), "what it says")
     check("token used twice" in alert["reason"]["text"], f"its text: {alert['reason']['text']}")
     twin.stop()
-    equal(p.join(line_of(lab, lab.cli(c, "probe", "token", "tokyo-1"))).returncode, 0, "join anew")
+    equal(p.join(line_of(lab, lab.cli(c, "probe", "token", "tokyo-1"))).returncode, 0, "join again")
     p.stop()
     sessions = p.text().count("new=open")
     p.start()
@@ -401,9 +401,9 @@ def test_pin_rotation(lab):
     equal(door(c, lab)[0], third, "the key after a refused rotation")
     equal(lab.cli(c, "door", "rotate", "--force").returncode, 0, "the same, forced")
     away.start()
-    wait_for(lambda: "none of the pinned ones" in away.text() and "join anew" in away.text(), "the one that missed two to say so")
+    wait_for(lambda: "none of the pinned keys" in away.text() and "join again" in away.text(), "the one that missed two to say so")
     says = subprocess.run([away.argv[0], "doctor", "-c", away.path], env=lab.env, capture_output=True, text=True, timeout=60)
-    check("none of the pinned keys" in says.stdout and "changed twice" in says.stdout and "quorate-probe join" in says.stdout, f"the doctor: {says.stdout}")
+    check("none of the pinned keys" in says.stdout and "rotated twice" in says.stdout and "quorate-probe join" in says.stdout, f"the doctor: {says.stdout}")
     equal(away.join(line_of(lab, lab.cli(c, "probe", "token", away.name))).returncode, 0, "joining anew")
     away.token()
     away.stop()
@@ -443,7 +443,7 @@ def test_pin_rotation_refused(lab):
     write(p.path, read(p.path) + f"coordinator: {{addresses: ['{address}'], pin: ['{pin}']}}\n")
     p.start()
     lab.wait_connected(c, p)
-    wait_for(lambda: "pin stands in probe.yml" in p.text(), "the probe to say that its file lacks the next key")
+    wait_for(lambda: "pin is set in probe.yml" in p.text(), "the probe to say that its file lacks the next key")
     equal(read(os.path.join(p.dir, "coordinator.json")), before, "what joining left")
     done = lab.cli(c, "door", "rotate")
     check(done.returncode == 1 and "tokyo-1" in done.stderr, f"rotating in spite of it: {done}")

@@ -85,7 +85,7 @@ def test_postgresql_round_trip(lab):
         before = rows(site)
         check(before["pack"] and before["rollup"] and before["span"], "the sample has a past")
         c.configure(store=sqlite)
-        check("state.db is there already" in run(c, "import", server.address, status=1), "a store is not overwritten")
+        check("state.db already exists" in run(c, "import", server.address, status=1), "a store is not overwritten")
         remove(site, "*.db*")
         run(c, "import", server.address)
         after = rows(site)

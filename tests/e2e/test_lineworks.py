@@ -104,4 +104,4 @@ def test_lineworks(lab: Lab) -> None:
     wait_for(lambda: lab.cli(c, "channel", "test", "works").returncode == 0, "a new token", asserts=False)
     equal(len(works.messages), 3, "the messages")
     said = lab.cli(c, "channel", "test", "wrong")
-    check("gives no access token" in said.stdout + said.stderr, f"a wrong secret: {said.stdout}{said.stderr}")
+    check("issued no access token" in said.stdout + said.stderr, f"a wrong secret: {said.stdout}{said.stderr}")

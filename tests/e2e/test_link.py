@@ -32,7 +32,7 @@ def to_door(coordinator, host="127.0.0.1", port=None, **more):
     return {"addresses": [f"{host}:{port or coordinator.door_port}"], "pin": [coordinator.pin], **more}
 
 
-SILENT = 'why="the coordinator does not answer"'  # the uplink's word when it is told that nobody answers
+SILENT = 'why="the coordinator does not respond"'  # the uplink's word when it is told that nobody answers
 NOWHERE = {"report": "ipc:///nonexistent/report", "orders": "ipc:///nonexistent/orders"}
 
 

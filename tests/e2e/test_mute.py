@@ -33,7 +33,7 @@ def test_mute(lab: Lab) -> None:
         return {a["monitor"]["name"]: a for a in c.alerts(kind="down") if a["state"] != "closed"}
 
     check("--for" in run("mute", "add", "shop", status=2), "a mute needs an end")
-    check("a time to come" in run("mute", "add", "shop", "--to", "2020-01-01T00:00:00Z", status=1), "an end in the past")
+    check("a future time" in run("mute", "add", "shop", "--to", "2020-01-01T00:00:00Z", status=1), "an end in the past")
     check("'shop'" in run("mute", "add", "shopp", "--for", "1h", status=1), "a wrong name")
     mute = json.loads(run("-o", "json", "mute", "add", "shop", "brief", "--for", "1h", "--reason", "known"))
     check("known" in run("mute", "list") and "muted" in run("explain", "shop"), "list and explain show the mute")

@@ -267,7 +267,7 @@ def test_oidc_configuration(lab: Lab) -> None:
     """Mistakes in single_sign_on are refused with their key."""
     good = {"issuer": "https://localhost/realm", "client_id": "quorate", "client_secret_file": write(lab.file("secret"), "of a test\n", 0o600)}
     c = lab.coordinator()
-    for conf, words in ((good, "is fine"), ({**good, "issuer": "http://localhost"}, "issuer: "), ({**good, "issuer": "https://a@localhost"}, "issuer: "),
+    for conf, words in ((good, "is valid"), ({**good, "issuer": "http://localhost"}, "issuer: "), ({**good, "issuer": "https://a@localhost"}, "issuer: "),
                         ({**good, "issuer": "https://localhost/?a"}, "issuer: "), ({**good, "socket": lab.file("s")}, "socket: is for a proxy"),
                         ({**good, "log_out": "/bye"}, "log_out: is for a proxy"), ({"groups": GROUPS}, "groups: is for an OpenID provider"),
                         ({"user_claim": "sub"}, "user_claim: is for an OpenID provider"), ({**good, "client_id": None}, "client_id: missing"),

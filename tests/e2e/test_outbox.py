@@ -97,7 +97,7 @@ def test_renamed_channel(lab: Lab) -> None:
     renamed = {**receiver.channel, "name": "alarms"}
     reload(coordinator, channels=[renamed])
     said = lab.cli(coordinator, "status").stdout
-    check("ops: not configured any more" in said and "'formerly'" in said, f"status: {said}")
+    check("ops: no longer configured" in said and "'formerly'" in said, f"status: {said}")
     receiver.answer = 200
     reload(coordinator, channels=[{**renamed, "formerly": ["ops"]}])
     message = receiver.wait("the alert", 10, type="alert.opened")  # it may also be told that the old name was in trouble
@@ -152,7 +152,7 @@ def test_dead_letters(lab: Lab) -> None:
     coordinator.start()
     equal(dead(), given_up, "dead letters after the crash")
     listed = lab.cli(coordinator, "deadletter", "list").stdout
-    equal(listed.count("take all the room"), given_up, f"what is listed: {listed}")
+    equal(listed.count("has reached its size limit"), given_up, f"what is listed: {listed}")
     receiver.start()
     wait_for(lambda: len(receiver.messages()) == made - given_up or None, "the messages that found room", 60)
     equal(lab.cli(coordinator, "deadletter", "send", "--channel", "ops").returncode, 0, "sending again")

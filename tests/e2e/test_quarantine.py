@@ -58,7 +58,7 @@ class Court:
 
 
 COUNTED, SET_ASIDE = ("down", "counted", None), ("down", "excluded", "quarantine")
-REPLACED = ("down", "excluded", "quarantine, and another has its seat")
+REPLACED = ("down", "excluded", "quarantined, and another probe has its seat")
 
 
 @needs("netns", seconds=60)
@@ -105,7 +105,7 @@ def test_quarantine(lab):
     check("excluded: quarantine" in court.said("explain", "globex") and
           "mars-1 (mars) contradicts the quorum: its votes do not count until it agrees again" in court.said("explain", "globex"),
           f"quorate explain: {court.said('explain', 'globex')}")
-    check("its votes count here all the same: fewer than four seats can spare nobody" in court.said("explain", "three seats"), "explain of three seats")
+    check("its votes still count here: with fewer than four seats, none can be excluded" in court.said("explain", "three seats"), "explain of three seats")
     wait_for(lambda: margin() == (7, 0), "all monitors to bear one more loss")
     page = court.said("status")
     check("5 voting, 1 quarantined" in page and "margin" not in page, f"quorate status: {page}")
@@ -129,6 +129,6 @@ def test_quarantine(lab):
         wait_for(lambda: votes_of(coordinator, court.monitors[name])["mars-2"]["fate"] == "counted", f"mars-2 to vote on {name}", 20)
     wait_for(lambda: margin() == (1, 6), "the margin to be what it was")
     wait_for(lambda: court.fate("three seats") == COUNTED, "its vote where there are three seats")
-    check("and another has its seat meanwhile" in court.said("explain", "initech"), "explain tells of the seat")
+    check("and another probe has its seat meanwhile" in court.said("explain", "initech"), "explain tells of the seat")
     equal([a["case"] for a in alerts(state="open")], [case], "the open alert")
     equal([a["kind"] for a in coordinator.alerts() if a["id"] not in [o["id"] for o in others]], ["probe", "probe"], "all other alerts")

@@ -152,7 +152,7 @@ def test_receivers_proxy(lab: Lab) -> None:
     cases: list[tuple[dict[str, object], str]] = [
         ({"allow": []}, "may not be contacted by channels of organizations"),
         ({"proxy": "none"}, "connect"),
-        ({"proxy_password_file": wrong}, "the proxy does not connect to the receiver: it answers with HTTP status 407")]
+        ({"proxy_password_file": wrong}, "the proxy does not connect to the receiver: it responded with HTTP status 407")]
     for change, words in cases:
         reload(coordinator, receivers={**rules, **change})
         refused = said(lab, coordinator, "channel", "test", "acme/chat", code=1)

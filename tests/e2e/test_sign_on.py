@@ -122,7 +122,7 @@ def test_sign_on_header(lab: Lab) -> None:
     admin = lab.secret(c.api.must("POST", f"{V1}/keys", {"name": "acme", "organization": "acme", "role": "admin"})["secret"])
     equal([e["path"] for e in make(admin, user="carol").json["errors"]], ["user"], "a customer's key for somebody of single sign-on")
     said = c.api.must("GET", f"{V1}/people/bob")["registered"]
-    equal(said, [{"what": "has by single sign-on the key", "name": "Bob"}], "what is stored about bob")
+    equal(said, [{"what": "single sign-on user of the key", "name": "Bob"}], "what is stored about bob")
     c.api.must("DELETE", f"{V1}/people/bob")
     equal(proxy.call("GET", f"{V1}/session", headers=bob).status, 403, "bob, who was forgotten")
 

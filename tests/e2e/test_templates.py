@@ -27,7 +27,7 @@ def test_templates(lab: Lab) -> None:
     path = lab.file("acme.yml")
     write(path, FILE.replace("{{reason}}", "{{raeson}}"))
     refused = said(lab, c, "apply", "-f", path, code=1)
-    check("line 2, column 9: 'raeson' is not known here, did you mean 'reason'?" in " ".join(refused.split()), refused)
+    check("line 2, column 9: 'raeson' is not a known name, did you mean 'reason'?" in " ".join(refused.split()), refused)
     write(path, FILE)
     said(lab, c, "apply", "-f", path)
     lab.trio(c)

@@ -22,7 +22,7 @@ def test_unreached(lab: Lab) -> None:
     lab.monitor(c, "shop", "http", Site(lab, rules="return 503;").url)
     wait_for(c.alerts, "the alert", 40)
     case = c.alerts()[0]["case"]
-    commands = {("alert", "show", case): "reaches nobody", ("explain", case): "reaches nobody", ("status",): "1 of them with no channel"}
+    commands = {("alert", "show", case): "nobody is notified", ("explain", case): "nobody is notified", ("status",): "1 of them with no channel"}
     for command, words in commands.items():
         output = lab.cli(c, *command).stdout
         check(words in output, f"{command}: {output}")

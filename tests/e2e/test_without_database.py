@@ -180,5 +180,5 @@ def test_cluster_adopts_late(lab: Lab) -> None:
     other = next(a["case"] for a in pair.second.alerts() if a["kind"] == "down")
     pair.stand_by(pair.first)
     closes_the_same_cases(pair.second, receiver, told)
-    equal(pair.second.api.must("GET", f"{V1}/alerts/{told['shop']['case']}")["closed_because"], f"it goes on as case {other}", "the reason")
+    equal(pair.second.api.must("GET", f"{V1}/alerts/{told['shop']['case']}")["closed_because"], f"it continues as case {other}", "the reason")
     equal(pair.second.api.must("GET", f"{V1}/alerts/{other}")["state"], "open", "the other case")

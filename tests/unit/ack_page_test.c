@@ -36,21 +36,21 @@ static const struct {
 	{EN, false, OPEN,
 		{"&lt;b&gt;shop has been down since 2026-11-21 18:30:49 UTC", "<button",
 			"acknowledges the alert K7F-2QX:", "?a=1&amp;b"},
-		{"<b>", "<script", "is on it"}},
+		{"<b>", "<script", "It was acknowledged at"}},
 	{JA, false, OPEN, {"lang=\"ja\"", "対応を始める</button>", "アラートK7F-2QXを"}, {"<b>"}},
-	{EN, false, TAKEN("ken (link)"), {"<p>You are on it, since 2026-11-21 18:40:00 UTC."},
+	{EN, false, TAKEN("ken (link)"), {"<p>You acknowledged it at 2026-11-21 18:40:00 UTC."},
 		{"<button"}},
-	{EN, false, TAKEN("<i>"), {"<p>&lt;i&gt; is on it, since 2026-11-21 18:40:00 UTC."},
+	{EN, false, TAKEN("<i>"), {"<p>&lt;i&gt; acknowledged it at 2026-11-21 18:40:00 UTC."},
 		{"<button", "<i>"}},
 	{JA, false, TAKEN("yuki"), {"<p>yukiが対応中です（2026-11-21 18:40:00 UTCから）。"},
 		{"<button"}},
-	{EN, true, TAKEN("yuki"), {"<p>Somebody is on it, since "}, {"yuki", "q.example"}},
-	{EN, false, OVER, {"&lt;b&gt;shop works again, after 3m 18s", "<p>The alert is over."},
+	{EN, true, TAKEN("yuki"), {"<p>It was acknowledged at "}, {"yuki", "q.example"}},
+	{EN, false, OVER, {"&lt;b&gt;shop works again, after 3m 18s", "<p>The alert is closed."},
 		{"<button"}},
 	{JA, true, OVER, {"<p>このアラートは終了しました。"}, {"<button", "q.example"}},
 	{EN, false, ALERT("open", RESPONSE), {"&lt;h1&gt;No database"}, {"<h1>No database"}},
-	{EN, false, ALERT("closed", RESPONSE), {"<p>The alert is over."}, {"No database"}},
-	{EN, false, NULL, {"This link does not work any more"}, {"<button", "<dl"}},
+	{EN, false, ALERT("closed", RESPONSE), {"<p>The alert is closed."}, {"No database"}},
+	{EN, false, NULL, {"This link no longer works"}, {"<button", "<dl"}},
 	{JA, false, NULL, {"このリンクは無効です"}, {"<button"}},
 };
 
@@ -92,18 +92,19 @@ static void test_list(void **state UNUSED)
 	char *html = ack_page_html(&page);
 	const char *first = strstr(html, "action=\"/ack/5ec4e7/OPE-N11\""),
 		   *second = strstr(html, "action=\"/ack/5ec4e7/OPE-N22\""),
-		   *taken = strstr(html, "yuki is on it, since ");
+		   *taken = strstr(html, "yuki acknowledged it at ");
 	if (!first || !second || !taken || !(first < second && second < taken) ||
-		!strstr(html, "These alerts need somebody") || !strstr(html, "are over: 4<") ||
-		strstr(html, "<b>") || strstr(html, "/TAK-EN1"))
+		!strstr(html, "These alerts are not acknowledged") ||
+		!strstr(html, "Closed alerts: 4<") || strstr(html, "<b>") ||
+		strstr(html, "/TAK-EN1"))
 		fail_msg("%s", html);
 	free(html);
 	json_array_remove(list, 2);
 	json_array_remove(list, 1);
 	page.customer = true;
 	html = ack_page_html(&page);
-	if (!strstr(html, "None of these alerts needs anybody") || strstr(html, "<button") ||
-		strstr(html, "yuki"))
+	if (!strstr(html, "All of these alerts are acknowledged or closed") ||
+		strstr(html, "<button") || strstr(html, "yuki"))
 		fail_msg("%s", html);
 	free(html);
 	json_decref(list);

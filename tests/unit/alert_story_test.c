@@ -50,7 +50,7 @@ static const struct {
 	{"{" HEAD("down", "critical") REASON("tcp.refused",
 		 "connection refused by x") "'held_ms':0,"
 					    "'quorum':" QUORUM("3", "1", "2") "," VOTES "}",
-		"It opened because it is DOWN: 3 of 5 seats said down, 3 are needed, in each of 2 "
+		"It opened because it is DOWN: 3 of 5 seats voted down, 3 are needed, in each of 2 "
 		"rounds: tokyo-1, osaka-1 (tcp.refused); paris-1 (tcp.timeout). Seen: connection "
 		"refused by x (tcp.refused).",
 		"49.310 the first check that showed it began\n"
@@ -63,14 +63,14 @@ static const struct {
 		      "'recovery':{'quorum':" QUORUM("1", "4",
 			      "2") "},"
 				   "'closed_at':'2026-11-21T18:30:59.000Z','closed_by':null}",
-		"It opened because it is DOWN: 4 of 5 seats said down, 3 are needed, by scheduled "
+		"It opened because it is DOWN: 4 of 5 seats voted down, 3 are needed, by scheduled "
 		"checks.",
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: critical down, after it had been held back for 12 s\n"
 		"54.000 ben: the switch\n"
 		"55.000 acknowledged by anna\n"
 		"56.000 the last of 3 reminders was sent\n"
-		"59.000 closed, because it was over: 4 of 5 seats said up, 2 are needed, and 1 "
+		"59.000 closed, because its cause ended: 4 of 5 seats voted up, 2 are needed, and 1 "
 		"said "
 		"down, in each of 2 rounds\n"},
 	{"{" HEAD("down", "unknown") "'quorum':" QUORUM(
@@ -79,14 +79,14 @@ static const struct {
 				"'warning','quorum':" QUORUM("1", "4", "0") "," REASON(
 					"tcp.refused", "from r") VOTES
 		"},'closed_at':'2026-11-21T18:30:59.000Z','closed_by':'anna'}",
-		"It opened because 1 of 5 seats kept saying down, fewer than the 3 that make it "
+		"It opened because 1 of 5 seats kept voting down, fewer than the 3 that make it "
 		"DOWN: tokyo-1, osaka-1 (tcp.refused); paris-1 (tcp.timeout). Seen: from r "
 		"(tcp.refused).",
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning regional\n"
-		"55.000 changed, now unknown down, because it is DOWN: 0 of 5 seats said down, 3 "
+		"55.000 changed, now unknown down, because it is DOWN: 0 of 5 seats voted down, 3 "
 		"are needed, confirmed by a round of checks\n"
-		"59.000 closed by hand, by anna, while its cause lasted\n"},
+		"59.000 closed manually by anna, while its cause persisted\n"},
 	{"{" HEAD("slow", "warning") REASON("slow.response", "1.2 s") "'quorum':" QUORUM(
 		 "0", "5", "0") ",'closed_at':'2026-11-21T18:30:59.000Z',"
 				"'closed_because':'the monitor was deleted'}",
@@ -97,7 +97,7 @@ static const struct {
 		"59.000 closed, because the monitor was deleted\n"},
 	{"{" HEAD("undetermined", "unknown") "'quorum':{'seats':5,'down':3,'up':2,'counted':"
 					     "{'down':1,'up':1,'warning':0,'split':1,'absent':2}}}",
-		"It opened because nobody could tell: of 5 seats 1 said up (2 are needed), 1 said "
+		"It opened because the state was undetermined: of 5 seats 1 voted up (2 are needed), 1 said "
 		"down (3 are needed), 3 were silent.",
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: unknown undetermined\n"},
@@ -107,7 +107,7 @@ static const struct {
 		"It opened because 11 of 75 checks failed in the last 15m.",
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning failures\n"
-		"59.000 closed, because it was over\n"},
+		"59.000 closed, because its cause ended\n"},
 	{"{" HEAD("probe", "warning") REASON("probe.lost",
 		 "it is gone") "'reopened_at':'2026-11-21T18:30:57.000Z','reopened_by':'ben',"
 			       "'acknowledged_at':null,'closed_at':null,'past_acts':["
@@ -118,10 +118,10 @@ static const struct {
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: warning probe\n"
 		"54.000 acknowledged by anna\n"
-		"55.000 closed by hand, by anna, while its cause lasted\n"
+		"55.000 closed manually by anna, while its cause persisted\n"
 		"57.000 reopened by ben\n"},
 	/* of what is not there nothing is said */
-	{"{'kind':'flapping'}", "It opened because no reason is kept.", ""},
+	{"{'kind':'flapping'}", "It opened because no reason was recorded.", ""},
 };
 
 static void test_stories(void **state UNUSED)

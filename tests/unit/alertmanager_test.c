@@ -221,8 +221,8 @@ static void it_takes_no_grouped_messages(void **state UNUSED)
 		schema_decode(&coordinator_conf_schema, SCHEMA_STRICT, in, &conf, &problems), -1);
 	assert_int_equal(problems.n, 2);
 	assert_string_equal(problems.item[0].path, "channels[0].mass_flips");
-	assert_string_equal(
-		problems.item[0].message, "the receiver takes one alert at a time; accepted: each");
+	assert_string_equal(problems.item[0].message,
+		"the receiver accepts one alert at a time; accepted: each");
 	assert_string_equal(problems.item[1].path, "channels[1].alertmanager");
 	schema_clear(&coordinator_conf_schema, &conf);
 	json_decref(in);

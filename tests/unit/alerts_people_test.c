@@ -388,7 +388,7 @@ static void comments_have_a_ceiling(void **state UNUSED)
 	}
 	assert_int_equal(json_array_size(json_object_get(after, "comments")), COMMENTS_MAX);
 	assert_int_equal(act(case_id, VERB_CLOSE, "anna", "one more"), ALERT_REFUSED);
-	assert_non_null(strstr(why, "has 20 comments already"));
+	assert_non_null(strstr(why, "has reached the limit of 20 comments"));
 	assert_int_equal(alerts_count_open(alerts), 1); /* whole or not at all */
 	assert_int_equal(act(case_id, VERB_CLOSE, "anna", NULL), ALERT_ACTED);
 	forget();

@@ -918,7 +918,7 @@ static void test_alerts(void **state UNUSED)
 		path, sizeof(path), "/api/v1/alerts/%s/explain?audience=customer&lang=ja", case_id);
 	expect_status(200, ask("GET", path, NULL)); /* of a closed one, from the store */
 	assert_non_null(strstr(client_body(&c), "\"sentence\":\"It opened because it is DOWN"));
-	assert_non_null(strstr(client_body(&c), "closed, because it was over"));
+	assert_non_null(strstr(client_body(&c), "closed, because its cause ended"));
 	assert_null(strstr(client_body(&c), "\"url\""));
 	expect_status(400, ask("GET", "/api/v1/alerts/K7F-2QX?audience=press", NULL));
 	assert_non_null(strstr(client_body(&c), "accepted: operator, customer"));
@@ -1025,7 +1025,7 @@ static void test_pausing(void **state UNUSED)
 		{"{\"for\":\"2\"}", "needs a unit"},
 		{"{\"for\":\"400d\"}", "for: "},
 		{"{\"fro\":\"2h\"}", "did you mean 'for'?"},
-		{"{\"until\":\"2001-01-01T00:00:00Z\"}", "until: that is over"},
+		{"{\"until\":\"2001-01-01T00:00:00Z\"}", "until: is in the past"},
 		{"{\"until\":\"9001-01-01T00:00:00Z\"}", "at most 366 days"},
 		{"{\"for\":\"2h\",\"until\":\"2101-01-01T00:00:00Z\"}", "one of them"},
 		{"{\"reason\":\"\"}", "reason: "},
@@ -1122,7 +1122,7 @@ static void test_people_and_alerts(void **state UNUSED)
 	assert_int_equal(count_items("/api/v1/alerts?state=open"), 0);
 	assert_int_equal(count_items("/api/v1/alerts?state=closed"), 1);
 	expect_status(409, ask("POST", path[0], NULL));
-	assert_non_null(strstr(client_body(&c), "closed by hand, by admin; reopen it first"));
+	assert_non_null(strstr(client_body(&c), "closed manually by admin; reopen it first"));
 	expect_status(200, ask("POST", path[3], NULL));
 	expect_member("state", "open");
 

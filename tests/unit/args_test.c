@@ -141,7 +141,7 @@ static void exit_statuses(void **state UNUSED)
 		{{"alert", "list", "--limit", "0"}, CLI_USAGE, "", "--limit: '0'"},
 		{{"alert", "follow", "--count", "0"}, CLI_USAGE, "", "--count: '0'"},
 		{{"alert", "follow", "--after", "x"}, CLI_USAGE, "", "--after: 'x'"},
-		{{"apply"}, CLI_USAGE, "", "which file?"},
+		{{"apply"}, CLI_USAGE, "", "a file is required"},
 		{{"monitor", "add", "shop"}, CLI_USAGE, "",
 			"one of --ping, --tcp, --http, --redirect, --tls, --dns"},
 		{{"monitor", "add", "shop", "--http", "ftp://x/"}, CLI_USAGE, "", "--http: "},

@@ -106,8 +106,8 @@ static void test_alert(void **state UNUSED)
 	assert_says(shown, "\"probe\":\"a probe in ap-northeast-1\"");
 	assert_says(shown, "\"detail\":\"status 503\"");
 	assert_says(shown, "\"second_opinion\":{\"state\":\"confirms\"}");
-	assert_says(shown, "\"detail\":\"no answer from the name server in time\"");
-	assert_says(shown, "\"text\":\"no answer from the name server in time\"");
+	assert_says(shown, "\"detail\":\"the DNS query timed out\"");
+	assert_says(shown, "\"text\":\"the DNS query timed out\"");
 	assert_says(shown, "\"verdict\":null,\"reason\":null"); /* of the excluded one */
 	assert_says(shown, "\"organization\":\"acme\"");
 	assert_says(story, "a probe in ap-northeast-1 (dns.timeout); a probe in ap-northeast-3 "
@@ -130,7 +130,7 @@ static void test_explanation(void **state UNUSED)
 	json_t *x = parsed(EXPLANATION), *shown = audience_explanation(x);
 
 	assert_nothing_of_ours(shown);
-	assert_says(shown, "\"sentence\":\"PAUSED: nobody checks it.\"");
+	assert_says(shown, "\"sentence\":\"PAUSED: it is not checked.\"");
 	assert_says(shown, "parent router is down");
 	assert_says(shown, "\"external_id\":\"7\"");
 	assert_says(shown, "1 more");

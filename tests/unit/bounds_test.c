@@ -109,7 +109,7 @@ static void monitors(void **state UNUSED)
 			bounds_refuse(&conf, &r, job, 2, cases[i].fence);
 			assert_int_equal(r.verdict, VERDICT_NONE);
 			assert_int_equal(r.reason, REASON_INTERNAL_POLICY);
-			assert_non_null(strstr(r.detail, "says its own file"));
+			assert_non_null(strstr(r.detail, "according to its configuration"));
 			if (cases[i].fence == FENCE_METHOD)
 				assert_non_null(strstr(r.detail, "sends no POST"));
 			assert_int_equal(r.monitor_revision, 4);

@@ -92,9 +92,9 @@ static void mistakes_are_reported(void **state UNUSED)
 	} table[] = {
 		{"{{monitor}}{{#alerts}}{{event}}{{monitor}}{{/alerts}}{{label.x}}", NULL},
 		{"{{#rows}}{{label}}{{.}}{{/rows}}", NULL},
-		{"a\n {{moniter}}", "line 2, column 2: 'moniter' is not known here, did you mean "
+		{"a\n {{moniter}}", "line 2, column 2: 'moniter' is not a known name, did you mean "
 				    "'monitor'?"},
-		{"{{label}}", "line 1, column 1: 'label' is not known here"},
+		{"{{label}}", "line 1, column 1: 'label' is not a known name"},
 		{"{{#x}}", "line 1, column 1: {{#x}} has no {{/x}}"},
 		{"a\001", "has a control character"},
 	};

@@ -264,7 +264,7 @@ static void subjects_and_headlines_are_true(void **state UNUSED)
 		{EN, BULLETIN_BAD,
 			ABOUT("opened", "flapping", "quorum.flapping",
 				"\"down_since\":\"2026-07-01T11:59:00Z\","),
-			"m: flapping (K)", "m is down, and has changed between up and down"},
+			"m: flapping (K)", "m is down, and has been flapping between up and down"},
 		{JA, BULLETIN_NEUTRAL, PAUSED, "[終了] m: 停止（K）",
 			"mのアラートは終了しました\n原因: モニターが一時停止されました\n"},
 		{EN, BULLETIN_NEUTRAL,

@@ -55,7 +55,7 @@ static bool by_us(const char *text, const char *zone, int64_t wall_ms, char list
 	const char *why;
 
 	if (calendar_event_parse(text, &event, &why) == -1)
-		return strstr(why, "no year") !=
+		return strstr(why, "does not exist") !=
 		       NULL; /* systemd accepts it, and never runs the job */
 	schedule_open(&s, &m, zone);
 	for (int i = 0; i < TIMES && (wall_ms = schedule_next(&s, wall_ms)) != INT64_MAX; i++) {
@@ -171,9 +171,9 @@ static void test_random(void **state UNUSED)
 
 static void test_errors(void **state UNUSED)
 {
-	static const char *const rows[][2] = {{"often", "is no duration"}, {"*:*/5", "0/N"},
+	static const char *const rows[][2] = {{"often", "is not a duration"}, {"*:*/5", "0/N"},
 		{"25:00", "an hour"}, {"0:0:1.5", "whole number"}, {"Fri..Mon", "days of the week"},
-		{"*:0/90", "repetition"}, {"*-02-30", "no year"}};
+		{"*:0/90", "repetition"}, {"*-02-30", "does not exist"}};
 	struct calendar_event event;
 	const char *why;
 

@@ -131,7 +131,7 @@ static const struct {
 	{VIA_UNSENT, "DNS:a.test", -1, 30, "a.test", "tls.unknown_issuer",
 		"is issued by CN=Intermediate, which is not trusted", PLAIN},
 	{VIA_UNSENT, "DNS:a.test", -1, 30, "a.test", "tls.incomplete_chain",
-		"comes without the one of its issuer: CN=Intermediate", WITH_AIA},
+		"is sent without the certificate of its issuer: CN=Intermediate", WITH_AIA},
 	{VIA_UNSENT, "DNS:a.test", -30, -1, "a.test", "tls.incomplete_chain", "; it expired on 20",
 		WITH_AIA},
 	{VIA, "DNS:a.test", -1, 30, "a.test", "ok", "", WITH_AIA},

@@ -256,7 +256,7 @@ static void the_local_file_bounds_it(void **state UNUSED)
 		nginx.dir);
 	struct ran r = run_with(narrow, narrowed[0].line);
 	assert_int_equal(r.status, 3);
-	expect_text("tcp", "output", r.out, "says its own file");
+	expect_text("tcp", "output", r.out, "according to its configuration");
 	ran_free(&r);
 	narrowed[0] = narrowed[1];
 	narrowed[1] = narrowed[2];
@@ -266,7 +266,7 @@ static void the_local_file_bounds_it(void **state UNUSED)
 static void wrong_words_are_named(void **state UNUSED)
 {
 	static const struct outcome cases[] = {
-		REFUSED("", "what should be checked?"),
+		REFUSED("", "the target is missing;"),
 		REFUSED("tcp", "the target is missing; accepted: tcp TARGET"),
 		REFUSED("tpc localhost:1", "did you mean 'tcp'?"),
 		REFUSED("localhost:1", "accepted: tcp localhost:1"),
@@ -293,7 +293,7 @@ static void wrong_words_are_named(void **state UNUSED)
 		REFUSED("-f /nonexistent", "/nonexistent"),
 		REFUSED("-f %m -c /nonexistent", "/nonexistent"),
 		SAID("tcp a:1 -o nagios --timout 1s", 3, "QUORATE UNKNOWN - unknown option"),
-		REFUSED("http://localhost/ --secret a=%k", "nothing that is checked here"),
+		REFUSED("http://localhost/ --secret a=%k", "none of these checks uses"),
 		REFUSED("http://localhost/ --secret a", "accepted: --secret NAME=FILE"),
 		REFUSED("http://localhost/ --secret a=/nonexistent", "/nonexistent"),
 		SAID("--help", 0, "--body-contains TEXT"),
@@ -371,11 +371,10 @@ static void steps_come_in_their_order(void **state UNUSED)
 {
 	static const char *const steps[] = {"redirect check of http://localhost:", "begins at 20",
 		"hop 1: GET", "looking up localhost", "localhost is 127.0.0.1",
-		"connecting to 127.0.0.1:", "the request goes out",
-		"the answer begins: HTTP/1.1 301", "status 301 leads to https://",
-		"hop 2: GET https://", "TLS begins",
-		"stands; the certificate is CN=localhost's, for 15 more days",
-		"the answer begins: HTTP/", "the body begins", "ends: warning, tls.expires_soon",
+		"connecting to 127.0.0.1:", "the request", "the response begins: HTTP/1.1 301",
+		"status 301 leads to https://", "hop 2: GET https://", "TLS begins",
+		"is established; the certificate of CN=localhost's, for 15 more days",
+		"the response begins: HTTP/", "the body begins", "ends: warning, tls.expires_soon",
 		"WARNING "};
 	struct ran r = run("redirect http://localhost:%p/up --explain "
 			   "--certificate-days-warning 20");
@@ -425,7 +424,7 @@ static void secrets_come_from_files_and_stay_hidden(void **state UNUSED)
 	assert_int_equal(chmod(secret_file, 0644), 0);
 	r = run("http://localhost:%p/ --header Authorization:~{secret:~token} --secret token=%k");
 	assert_int_equal(r.status, 3);
-	expect_text("0644", "errors", r.err, "lets others at the secret");
+	expect_text("0644", "errors", r.err, "lets other users access the secret");
 	ran_free(&r);
 	assert_int_equal(chmod(secret_file, 0600), 0);
 }

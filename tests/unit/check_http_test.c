@@ -569,7 +569,7 @@ static void a_secret_without_a_value_is_no_vote(void **state)
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "internal.error");
 	assert_string_equal(
-		r->detail, "the value of the secret 'acme/key' did not come with the orders");
+		r->detail, "the value of the secret 'acme/key' was not sent by the coordinator");
 	assert_null(r->address);
 }
 

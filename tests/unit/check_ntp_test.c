@@ -137,7 +137,7 @@ static void servers_without_time_are_told_apart(void **state)
 		{{.leap = 3, .stratum = 3, .reference = ""}, "ntp.unsynchronized",
 			"not synchronized"},
 		{{.leap = 3, .stratum = 0, .reference = "RATE"}, "internal.rate_limited",
-			"asked too often"},
+			"limits the request rate"},
 		{{.stratum = 2, .reference = "", .dispersion_s = 3}, "ok", "stratum 2"},
 		{{.stratum = 2, .reference = "", .dispersion_s = 4}, "ntp.root_distance",
 			"4000 ms"},

@@ -167,7 +167,7 @@ static void a_router_tells_its_mtu_and_the_end_of_the_ttl(void **state)
 		{"2001:db8:5::2", PING_SIZE_MAX, UNSET, false, "ok", "2 of 2"},
 		{"198.18.5.2", PING_SIZE_MIN, 1, true, "ok", "2 of 2"},
 		{"2001:db8:5::2", PING_SIZE_MIN, 1, true, "ok", "2 of 2"},
-		{"198.18.9.1", 1400, UNSET, false, "l3.no_reply", "none of 2 pings was answered"},
+		{"198.18.9.1", 1400, UNSET, false, "l3.no_reply", "none of 2 pings got a reply"},
 	};
 	(void)state;
 	NETNS_OR_SKIP();
@@ -444,7 +444,7 @@ static void a_packet_under_way_is_not_lost(void **state)
 	snprintf(told, sizeof(told), "1 of 1 answered by 127.0.0.1, %d",
 		(int)(r->ping.avg_us / 1000));
 	assert_non_null(strstr(r->detail, told));
-	assert_non_null(strstr(r->detail, "; 1 more under way at the time-out"));
+	assert_non_null(strstr(r->detail, "; 1 more were outstanding at the timeout"));
 }
 
 static void stray_replies_are_ignored(void **state)

@@ -158,7 +158,7 @@ static void a_delayed_probe_accepts_silence(void **state)
 	connect_delay_ms = 0;
 	udp_server_stop(&s);
 	assert_reason(r, "ok");
-	assert_non_null(strstr(r->detail, "refuses nothing"));
+	assert_non_null(strstr(r->detail, "neither a response nor an ICMP error"));
 }
 
 static void an_error_is_not_silence(void **state)

@@ -396,7 +396,7 @@ static void one_monitor_from_a_file(void **state UNUSED)
 	r = run("monitor", "add", "-f", path);
 	assert_int_equal(r.status, CLI_USAGE);
 	assert_contains(
-		r.err, "2 monitors are here; accepted: one ('quorate apply -f' registers many)");
+		r.err, "2 monitors were found; accepted: one ('quorate apply -f' registers many)");
 	ran_free(&r);
 	file_remove(path);
 }

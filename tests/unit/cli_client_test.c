@@ -46,10 +46,10 @@ static void problems_are_for_people(void **state UNUSED)
 			 "{\"status\": 422, \"detail\": \"bad\", \"errors\": [{\"path\": \"a.b\", "
 			 "\"message\": \"m\"}, {\"path\": \"\", \"message\": \"n\"}]}"),
 			"quorate: bad\n  a.b: m\n  n\n"},
-		{ANSWER("500", "{}"), "quorate: the coordinator answered with status 500\n"},
+		{ANSWER("500", "{}"), "quorate: the coordinator responded with status 500\n"},
 		{ANSWER("200", "<html>"), "no JSON: is that a quorate coordinator?"},
 		{ANSWER("404", "{\"detail\": \"evil \\u001b[2J\"}"), "evil \xef\xbf\xbd[2J"},
-		{"HTTP/1.1", "cannot talk to http://127.0.0.1:"},
+		{"HTTP/1.1", "cannot communicate with http://127.0.0.1:"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		const char *const answers[] = {cases[i].answer, NULL};
@@ -84,14 +84,15 @@ static void nobody_there(void **state UNUSED)
 		const char *url, *wanted;
 	} cases[] = {
 		{"http://127.0.0.1:1",
-			"nothing answers at http://127.0.0.1:1: is quorate-coordinator running?"},
-		{"unix:/nonexistent/api.sock", "there is no socket /nonexistent/api.sock: is "
-					       "quorate-coordinator running here?"},
-		{"unix:relative", "accepted is unix: and an absolute path"},
-		{"ftp://x/", "accepted are http://, https:// and unix:"},
-		{"127.0.0.1:7443", "accepted are http://, https:// and unix:"},
+			"nothing is listening at http://127.0.0.1:1: is quorate-coordinator running?"},
+		{"unix:/nonexistent/api.sock",
+			"the socket /nonexistent/api.sock does not exist: is "
+			"quorate-coordinator running here?"},
+		{"unix:relative", "unix: and an absolute path"},
+		{"ftp://x/", "http://, https:// and unix:"},
+		{"127.0.0.1:7443", "http://, https:// and unix:"},
 		{"http://user:secret@127.0.0.1/",
-			"an address with a user or password in it is refused"},
+			"an address must not contain a user or password; put the key in"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct ran r = run("monitor", "list", "--url", cases[i].url);
@@ -190,13 +191,13 @@ static void keys_come_from_safe_places(void **state UNUSED)
 	chmod(file, 0644);
 	r = run("region", "list", "--key-file", file);
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_contains(r.err, "can be read by everybody");
+	assert_contains(r.err, "is readable by all users");
 	assert_lacks(r.err, "qk_");
 	ran_free(&r);
 
 	r = run("region", "list", "--url", "http://192.0.2.1:7443");
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_contains(r.err, "not sent over the network in the clear");
+	assert_contains(r.err, "not sent over the network unencrypted");
 	assert_lacks(r.err, "qk_");
 	ran_free(&r);
 
@@ -295,8 +296,8 @@ static void a_join_string_that_leads_nowhere_is_warned_of(void **state UNUSED)
 		recorded_start(&server, answers);
 		struct ran r = run("probe", "add", "p", "--region", "tokyo");
 		assert_int_equal(r.status, CLI_OK);
-		assert_int_equal(
-			strstr(r.err, "Warning: this line leads to ") != NULL, table[i].warned);
+		assert_int_equal(strstr(r.err, "Warning: this join string points to ") != NULL,
+			table[i].warned);
 		ran_free(&r);
 		recorded_stop(&server);
 		free(answer);
@@ -491,7 +492,7 @@ static void a_monitor_is_explained(void **state UNUSED)
 			"\"holding\": [{\"why\": \"parent\", \"words\": \"parent router is "
 			"down\"}], \"outlook\": [{\"words\": \"1 more seat saying down makes "
 			"it DOWN\"}], \"without_news\": {\"words\": \"without any newer result "
-			"it is UNDETERMINED in 40 s\"}, \"confirmation\": \"a turn counts once\", "
+			"it is UNDETERMINED in 40 s\"}, \"confirmation\": \"a change of state is confirmed by\", "
 			"\"votes\": [{\"probe\": \"tokyo-1\", \"region\": \"tokyo\","
 			"\"seat\": 0, \"verdict\": \"up\", \"reason\": \"ok\", \"detail\": "
 			"\"200 in 12 ms\", \"age_ms\": 3210, \"fate\": \"counted\","
@@ -512,7 +513,7 @@ static void a_monitor_is_explained(void **state UNUSED)
 	assert_contains(r.out, "held back  parent router is down\n");
 	assert_contains(r.out, "what if    1 more seat saying down makes it DOWN\n"
 			       "           without any newer result it is UNDETERMINED in 40 s\n"
-			       "           a turn counts once\n");
+			       "           a change of state is confirmed by\n");
 	assert_contains(r.out, "alerts     K7F-2QX\n");
 	assert_contains(
 		r.out, "tokyo-1  tokyo      0  up       3.2 s  counted  ok      200 in 12 ms\n");
@@ -647,7 +648,7 @@ static void follow_reconnects_with_the_last_id(void **state UNUSED)
 		"connection was refused, 3 of 3 seats say down\n");
 	assert_contains(r.out, "closed        K7F-2QX  critical down: shop front "
 			       "(https://shop.example.com/), after 60 s\n");
-	assert_contains(r.err, "trying again");
+	assert_contains(r.err, "reconnecting");
 	assert_contains(r.err, "connected again; nothing was missed");
 	ran_free(&r);
 }
@@ -689,7 +690,7 @@ static void follow_runs_a_program(void **state UNUSED)
 	recorded_stop(&server);
 	unlink(path);
 	assert_int_equal(r.status, CLI_OK);
-	assert_contains(r.err, "alert.opened of /shop: the program ended with status 7\n");
+	assert_contains(r.err, "alert.opened of /shop: the program exited with status 7\n");
 	ran_free(&r);
 }
 
@@ -703,7 +704,7 @@ static void follow_ends_where_trying_is_useless(void **state UNUSED)
 	r = run("alert", "follow");
 	recorded_stop(&server);
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_contains(r.err, "a key is needed");
+	assert_contains(r.err, "an API key is required");
 	ran_free(&r);
 	r = run("alert", "follow", "--url", "http://127.0.0.1:1");
 	assert_int_equal(r.status, CLI_FAILED);

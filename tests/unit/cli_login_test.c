@@ -130,12 +130,12 @@ static void a_wrong_file_is_named(void **state UNUSED)
 		int mode;
 		const char *wanted;
 	} table[] = {
-		{"{\"url\": ", 0600, "damaged; 'quorate login' writes it anew"},
+		{"{\"url\": ", 0600, "damaged; 'quorate login' rewrites it"},
 		{"{\"url\": \"https://127.0.0.1:1\"}", 0600, "damaged"},
 		{"{\"url\": \"https://127.0.0.1:1\", \"key\": \"qk_x\"}", 0640,
 			"chmod 600 it first"},
 		{"{\"url\": \"https://127.0.0.1:1\", \"key\": \"qk_x\"}", 0600,
-			"nothing answers at https://127.0.0.1:1"},
+			"nothing is listening at https://127.0.0.1:1"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		FILE *f = fopen(file, "w");

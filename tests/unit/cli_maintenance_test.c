@@ -62,9 +62,9 @@ static void what_is_not_even_asked(void **state UNUSED)
 		const char *says;
 	} cases[] = {
 		{{"quorate", "maintenance", "start", "shop"},
-			"how long? accepted: --for DURATION, for example 2h, or --to TIME"},
+			"the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME"},
 		{{"quorate", "maintenance", "add", "shop", "--for", "2h"},
-			"when is it? accepted: --from TIME, or --every DAYS --at TIME"},
+			"the time is missing; accepted: --from TIME, or --every DAYS --at TIME"},
 		{{"quorate", "maintenance", "start", "--label", "web", "--for", "2h"},
 			"--label 'web' is not accepted; accepted: NAME=VALUE"},
 		{{"quorate", "maintenance", "start", "--label", "=web", "--for", "2h"},
@@ -115,7 +115,7 @@ static void what_people_read(void **state UNUSED)
 	r = AGAINST(ANSWER("201", MT("")), request, "start", "shop", "--for", "2h");
 	assert_contains(r.err, "Maintenance of shop: now, until ");
 	assert_contains(
-		r.err, "It covers 1 monitor: checked as ever, but no alert opens before it ends.");
+		r.err, "It covers 1 monitor: checks continue, but no alert opens before it ends.");
 	ran_free(&r);
 
 	r = AGAINST(
@@ -135,8 +135,8 @@ static void what_people_read(void **state UNUSED)
 		request, "end", "shop front");
 	assert_int_equal(r.status, CLI_OK);
 	assert_contains(request, "POST /api/v1/maintenances/shop%20front/end HTTP/1.1");
-	assert_contains(r.err, "Maintenance of shop is ended: it is looked at now, and what is "
-			       "wrong is told.\n");
+	assert_contains(r.err, "Maintenance of shop has ended: it is checked now, and remaining "
+			       "failures raise alerts.\n");
 	ran_free(&r);
 
 	r = AGAINST(
@@ -193,13 +193,13 @@ static void refusals_are_read_out(void **state UNUSED)
 	struct ran r = AGAINST("HTTP/1.1 422 X\r\nContent-Type: application/problem+json\r\n"
 			       "Connection: close\r\n\r\n{\"type\":\"about:blank\",\"title\":"
 			       "\"invalid\",\"status\":422,\"detail\":\"1 problem\",\"errors\":[{"
-			       "\"path\":\"zone\",\"message\":\"'Tokyo' is no time zone of this "
-			       "system\"}]}",
+			       "\"path\":\"zone\",\"message\":\"'Tokyo' is not a time zone of "
+			       "this system\"}]}",
 		request, "add", "shop", "--every", "day", "--at", "02:00", "--zone", "Tokyo",
 		"--for", "1h");
 
 	assert_int_equal(r.status, CLI_FAILED);
-	assert_contains(r.err, "'Tokyo' is no time zone");
+	assert_contains(r.err, "'Tokyo' is not a time zone");
 	assert_string_equal(r.out, "");
 	ran_free(&r);
 }

@@ -14,7 +14,7 @@ static void a_value_is_read_from_standard_input(void **state UNUSED)
 		const char *input, *sent, *answer, *says;
 	} cases[] = {
 		{"Bearer x\n", "{\"value\":\"Bearer x\"}", TAKEN,
-			"Secret acme/t is kept. Monitors name it as {secret: acme/t}."},
+			"Secret acme/t is stored. Monitors refer to it as {secret: acme/t}."},
 		{"\xef\xbb\xbf"
 		 "Bearer x\r\n",
 			"{\"value\":\"Bearer x\"}", TAKEN, "is kept"},
@@ -55,8 +55,8 @@ static void what_is_no_value_is_not_sent(void **state UNUSED)
 		{"abc\n", 4, "too short"},
 		{big, sizeof(big), "too long"},
 		{big, 8193, "too long"},
-		{"a\xff\xfe z", 5, "is no text; accepted: UTF-8"},
-		{"ab\0cde", 6, "is no text"},
+		{"a\xff\xfe z", 5, "is not text; accepted: UTF-8"},
+		{"ab\0cde", 6, "is not text"},
 	};
 
 	memset(big, 'x', sizeof(big));

@@ -59,7 +59,7 @@ static void a_narrow_margin_is_told(void **state UNUSED)
 	} table[] = {
 		{STATUS_WITH("{}", ",\"margin\":{\"blind\":0,\"none\":0}"), NULL},
 		{STATUS_WITH("{}", ",\"margin\":{\"blind\":0,\"none\":1}"),
-			"1 monitor could not be judged if one more probe fell silent\n"},
+			"1 monitor would lose the quorum if one more probe failed\n"},
 		{STATUS_WITH("{}", ",\"margin\":{\"blind\":2,\"none\":0}"),
 			"2 monitors cannot be judged: too few probes vote\n"},
 	};
@@ -79,7 +79,7 @@ static void the_room_of_the_history_is_told(void **state UNUSED)
 	char *page = status_page(STATUS_WITH("{}",
 		",\"store\":{\"results\":{\"used_bytes\":1288490189,\"limit_bytes\":4294967296,"
 		"\"limit_days\":7,\"oldest_at\":\"2026-11-21T18:30:49Z\"}}"));
-	assert_contains(page, "1.2 of 4.0 GiB; the oldest result came ");
+	assert_contains(page, "1.2 of 4.0 GiB; the oldest result arrived ");
 	assert_contains(page, " ago, the limit is 7 days\n");
 	free(page);
 	page = status_page(STATUS_WITH("{}", ",\"store\":{\"results\":{\"oldest_at\":null}}"));

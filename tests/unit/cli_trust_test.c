@@ -110,9 +110,9 @@ static void wrong_settings_are_explained(void **state UNUSED)
 	static const struct {
 		const char *url, *option, *value, *wanted;
 	} table[] = {
-		{"https://127.0.0.1:1", "--pin", "sha256//short=", "'sha256//short=' is no pin"},
-		{"https://127.0.0.1:1", "--pin", OTHER_PIN ";", "'' is no pin"},
-		{"https://127.0.0.1:1", "--pin", OTHER_PIN "=", "is no pin"},
+		{"https://127.0.0.1:1", "--pin", "sha256//short=", "'sha256//short=' is not a pin"},
+		{"https://127.0.0.1:1", "--pin", OTHER_PIN ";", "'' is not a pin"},
+		{"https://127.0.0.1:1", "--pin", OTHER_PIN "=", "is not a pin"},
 		{"http://127.0.0.1:1", "--pin", OTHER_PIN, "has no TLS"},
 		{"unix:/run/none", "--ca", "/etc/ca.pem", "has no TLS"},
 	};

@@ -116,8 +116,8 @@ static void test_refused(void **state UNUSED)
 		{"0 0 * january *", "month"},
 		{"0 0 * * 8", "day of the week"},
 		{"0 0 * * fri#2", "day of the week"},
-		{"0 0 30 2 *", "no year"},
-		{"0 0 31 apr,jun *", "no year"},
+		{"0 0 30 2 *", "does not exist"},
+		{"0 0 31 apr,jun *", "does not exist"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {

@@ -48,10 +48,10 @@ static const struct talk {
 	{{SEND("a"), SEND("b"), SEND("c\r\n")}, 3, "", DIALOGUE_DONE, "abc\r\n", NULL, NULL},
 	{{EXPECT("a"), EXPECT("a"), EXPECT("b")}, 3, "xaab", DIALOGUE_DONE, "", NULL, NULL},
 	{{EXPECT("b"), EXPECT("a")}, 2, "ab", DIALOGUE_WAIT, "", "tcp.closed_early",
-		"before \"a\" came (step 2): nothing did"},
+		"before \"a\" arrived (step 2): nothing was received"},
 	{{EXPECT("220")}, 1, "554 go away\r\nbye\r\n", DIALOGUE_WAIT, "", "content.missing",
-		"before \"220\" came (step 1); instead: \"554 go away\""},
-	{{EXPECT("220")}, 1, "", DIALOGUE_WAIT, "", "tcp.closed_early", "nothing did"},
+		"before \"220\" arrived (step 1); instead: \"554 go away\""},
+	{{EXPECT("220")}, 1, "", DIALOGUE_WAIT, "", "tcp.closed_early", "nothing was received"},
 	/* a line matches; the others are passed over */
 	{{REGEX("^220 "), SEND("EHLO x\r\n"), REGEX("^250 ")}, 3,
 		"220-a\r\n220 b\r\n250-STARTTLS\r\n250 HELP\r\n", DIALOGUE_DONE, "EHLO x\r\n", NULL,
@@ -62,7 +62,7 @@ static const struct talk {
 	{{REGEX("^b")}, 1, "ab\r\nab", DIALOGUE_WAIT, "", "content.missing", "before /^b/ came"},
 	{{REGEX("login: $"), SEND("me\r\n")}, 2, "Debian\r\n\r\nlogin: ", DIALOGUE_DONE, "me\r\n",
 		NULL, NULL}, /* a prompt */
-	{{REGEX("^x*$")}, 1, "", DIALOGUE_WAIT, "", "tcp.closed_early", "nothing did"},
+	{{REGEX("^x*$")}, 1, "", DIALOGUE_WAIT, "", "tcp.closed_early", "nothing was received"},
 	{{EXPECT("\xe5\x9c\xa8"), REGEX("庫$")}, 2, "在庫\n", DIALOGUE_DONE, "", NULL, NULL},
 	/* TLS begins, and the rest comes after it */
 	{{REGEX("^220 "), TLS}, 2, "220 go\r\n", DIALOGUE_TLS, "", NULL, NULL},
@@ -133,8 +133,8 @@ static void time_that_is_over_is_told(void **state)
 	dialogue_init(&d, &list, 1000);
 	assert_int_equal(feed(&d, "421 busy", 8, 3, &out), DIALOGUE_WAIT);
 	assert_int_equal(dialogue_give_up(&d, false), REASON_CONTENT_TIMEOUT);
-	assert_string_equal(
-		d.detail, "the time was over before \"220\" came (step 1); instead: \"421 busy\"");
+	assert_string_equal(d.detail,
+		"the timeout expired before \"220\" arrived (step 1); instead: \"421 busy\"");
 	assert_int_equal(d.excerpt_bytes, 8);
 	dialogue_clear(&d);
 	buf_clear(&out);

@@ -245,7 +245,7 @@ static void it_reads_well(void **state)
 		"Critical: shop <b> (K7F-2QX), shop <b> (K7F-2QX), shop <b> (K7F-2QX)\n");
 	assert_text(mixed, ARRAY_LEN(mixed), &english,
 		"3 new alerts, 1 critical; 1 monitor works again; 1 alert has opened and closed; "
-		"1 alert has news; 1 message about quorate\n"
+		"1 alert was updated; 1 message about quorate\n"
 		"In common: the address 192.0.2.10 (3 of 3)\n"
 		"Critical: acme/shop <b> (K7F-2QX)\n"
 		"New: shop <b>: certificate (K7F-2QX), shop <b>: certificate (K7F-2QX)\n"
@@ -289,9 +289,8 @@ static void a_common_reason_comes_first(void **state)
 {
 	(void)state;
 	assert_common(4, &english,
-		"\nIn common: no answer from the name server in time (4 of 5); the address 192.0.2.10 (5 of 5)\n");
-	assert_common(
-		5, &customer, "\nIn common: no answer from the name server in time (5 of 5)\n");
+		"\nIn common: the DNS query timed out (4 of 5); the address 192.0.2.10 (5 of 5)\n");
+	assert_common(5, &customer, "\nIn common: the DNS query timed out (5 of 5)\n");
 	assert_common(3, &english, "\nIn common: the address 192.0.2.10 (5 of 5)\n");
 	assert_common(4, &japanese, "（4件／5件）、アドレス192.0.2.10（5件／5件）\n");
 	assert_common(4, &japanese, reason_text_ja(REASON_DNS_TIMEOUT));

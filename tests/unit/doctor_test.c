@@ -211,7 +211,7 @@ static void configurations_are_judged(void **state)
 			"quorate-probe join"},
 		{"name: tokyo-1\ncoordinator: {proxy_password_file: /nowhere/pw}\n", "password",
 			"fail", "/nowhere/pw", "0600"},
-		{"name: tokyo-1\n", "anchors", "note", "not judged", NULL},
+		{"name: tokyo-1\n", "anchors", "note", "does not run", NULL},
 	};
 	struct world *w = *state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
@@ -242,20 +242,21 @@ static void the_state_folder_is_judged(void **state)
 	snprintf(path, sizeof path, "%s/spool", w->state);
 	put(path, "", 0600);
 	see(w, conf);
-	expect(w, "a spool that is a file", "spool", "fail", "no folder", "remove it");
+	expect(w, "a spool that is a file", "spool", "fail", "not a directory", "remove it");
 	snprintf(path, sizeof path, "%s/coordinator.json", w->state);
 	put(path, "{}", 0600);
 	see(w, "");
 	expect(w, "a damaged coordinator.json", "joined", "fail", "damaged", "quorate-probe join");
 	remove_all(w->state);
 	see(w, conf);
-	expect(w, "no folder", "state", "fail", "No such file", "quorate-probe join");
+	expect(w, "not a directory", "state", "fail", "No such file", "quorate-probe join");
 	see(w, "");
 	expect(w, "neither folder nor name", "joined", "fail", "has not joined",
 		"quorate probe add");
 	put(w->state, "", 0600);
 	see(w, conf);
-	expect(w, "a file for a folder", "state", "fail", "is no folder", "state_dir");
+	expect(w, "a file for a folder", "state", "fail", "is not a directory owned by",
+		"state_dir");
 	unlink(w->state);
 }
 
@@ -275,7 +276,7 @@ static void name_servers_are_judged(void **state)
 		{"nameserver 127.0.0.1\n", -1, "fail", "does not answer within", "resolv.conf"},
 		{"nameserver 127.0.0.2\n", 0, "fail", "refused", "resolv.conf"},
 		{"nameserver 127.0.0.2\nnameserver 127.0.0.1\n", 0, "warn", "127.0.0.2",
-			"asked first"},
+			"queried first"},
 	};
 	struct world *w = *state;
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
@@ -396,8 +397,8 @@ static void what_the_door_knows_is_told(void **state)
 		{"voting", 59500, "clock", "warn", "59.5 s behind", "timedatectl"},
 		{"voting", 60500, "clock", "fail", "60.5 s behind", "certificates"},
 		{"voting", -60500, "clock", "fail", "60.5 s ahead of", "certificates"},
-		{"lost", 0, "token", "warn", "does not hear", "systemctl restart"},
-		{"never-seen", 0, "token", "note", "has not heard", "systemctl start"},
+		{"lost", 0, "token", "warn", "no longer connected", "systemctl restart"},
+		{"never-seen", 0, "token", "note", "has not connected", "systemctl start"},
 		{"drained", 0, "token", "note", "drained", "quorate probe undrain tokyo-1"},
 		{"twins", 0, "token", "fail", "two programs", "quorate probe token tokyo-1"},
 		{"of tomorrow", 0, "token", "ok", "accepted", NULL},
@@ -427,10 +428,11 @@ static void people_get_a_line_each(void **state)
 	char *text = run(w, "name: tokyo-1\nallow: ['::/0']\n", false);
 	assert_int_equal(strncmp(text, "configuration\n  ok    file       /", 34), 0);
 	assert_non_null(strstr(text, "\n  warn  allow      ::/0: checks may"));
-	assert_non_null(strstr(text, "\n                   -> name in allow:"));
+	assert_non_null(
+		strstr(text, "\n                   -> list only the intended networks in allow:"));
 	assert_non_null(strstr(text, "\n\nthis machine\n"));
 	assert_non_null(strstr(text, "\n  FAIL  report     "));
-	bool offline = strstr(text, "\n  warn  address    this machine has none but those of its");
+	bool offline = strstr(text, "\n  warn  address    this machine has only");
 	bool no_ping = strstr(text, "\n  warn  ping       user ");
 	static const char *const totals[] = {"\n2 failures, 1 warning\n",
 		"\n2 failures, 2 warnings\n", "\n2 failures, 3 warnings\n"};

@@ -223,29 +223,31 @@ static void options_of_other_programs(void **state)
 static void sentences_say_what_to_type(void **state)
 {
 	static const struct line lines[] = {
-		{"htps://a.test/", "'htps://a.test/' is no URL; did you mean 'https://a.test/'?"},
-		{"http:/a.test/", "'http:/a.test/' is no URL; did you mean 'http://a.test/'?"},
-		{"a.test/x", "'a.test/x' is no URL; did you mean 'https://a.test/x'?"},
+		{"htps://a.test/",
+			"'htps://a.test/' is not a URL; did you mean 'https://a.test/'?"},
+		{"http:/a.test/", "'http:/a.test/' is not a URL; did you mean 'http://a.test/'?"},
+		{"a.test/x", "'a.test/x' is not a URL; did you mean 'https://a.test/x'?"},
 		{"http a.test",
-			"'a.test' is no URL; did you mean 'https://a.test', or 'http://a.test'?"},
+			"'a.test' is not a URL; did you mean 'https://a.test', or 'http://a.test'?"},
 		{"ping a.test:80", "a ping has no port; accepted: ping a.test, or tcp a.test:80"},
 		{"smtp a.test",
-			"'smtp' is no type of check; accepted: tcp a.test:25, or tls a.test:25 "
+			"'smtp' is not a type of check; accepted: tcp a.test:25, or tls a.test:25 "
 			"--starttls smtp"},
 		{"tcp tls://a.test:1 b.test:2",
 			"only some of the targets have a scheme that means --tls; accepted: one command for each scheme"},
 		{"tcp://a.test:1 udp://a.test:1",
-			"a check of type tcp does not speak udp://; accepted: tcp HOST:PORT, or another type"},
+			"a check of type tcp does not support udp://; accepted: tcp HOST:PORT, or another type"},
 		{"dns://192.0.2.1/a.test",
 			"the target has a name server and a name; accepted: dns NAME --server HOST"},
-		{"ssh a.test", "'ssh' is no type of check; accepted: tcp a.test:22"},
-		{"https://a.test/ -c 3", "-c 3: -c names the probe's own file; accepted: --count 3 "
-					 "for so many checks, "
-					 "--response-time-critical 3s for a threshold"},
+		{"ssh a.test", "'ssh' is not a type of check; accepted: tcp a.test:22"},
+		{"https://a.test/ -c 3",
+			"-c 3: -c names the probe's configuration; accepted: --count 3 "
+			"for so many checks, "
+			"--response-time-critical 3s for a threshold"},
 		{"https://a.test/ -p 8443",
 			"-p: the port belongs to the target: HOST:PORT, or https://HOST:PORT/"},
 		{"-H a.test",
-			"-H a.test: the target stands by itself; accepted: 'https://a.test/'"},
+			"-H a.test: the target is a separate argument; accepted: 'https://a.test/'"},
 		{"https://a.test/ -X", "-X needs a value"},
 	};
 	(void)state;

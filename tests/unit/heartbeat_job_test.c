@@ -365,7 +365,7 @@ static void test_words(void **state UNUSED)
 	assert_string_equal(job_words(&job, &s, text, sizeof(text)), "the job reported success");
 	job_tick(&job, &s, at(NEXT("04:30:00")));
 	assert_string_equal(job_words(&job, &s, text, sizeof(text)),
-		"a report was due at 2026-12-25T03:30:00.000Z; the last one came at "
+		"a report was due at 2026-12-25T03:30:00.000Z; the last one arrived at "
 		"2026-12-24T03:40:00.000Z");
 	schedule_close(&s);
 }

@@ -364,9 +364,9 @@ static void numbers_are_kept_and_judged(void **state UNUSED)
 			 "the number in the body is -3.5, warning from -3 down"},
 			-3.5, SEVERITY_WARNING},
 		{{"/", VALUE("json: /status"), "content.no_value",
-			 "/status is \"ok\", which is no number"},
+			 "/status is \"ok\", which is not a number"},
 			NAN, SEVERITY_NONE},
-		{{"/", VALUE("json: /big"), "content.no_value", "which is no number"}, NAN,
+		{{"/", VALUE("json: /big"), "content.no_value", "which is not a number"}, NAN,
 			SEVERITY_NONE},
 		{{"/", VALUE("json: /missing"), "content.no_value",
 			 "the JSON body has no /missing"},
@@ -376,7 +376,7 @@ static void numbers_are_kept_and_judged(void **state UNUSED)
 			 "nothing in the body"},
 			NAN, SEVERITY_NONE},
 		{{"/text", VALUE("regex: 'Add (\\w+)'"), "content.no_value",
-			 "what matches \"Add (\\w+)\" is no number: \"to\""},
+			 "what matches \"Add (\\w+)\" is not a number: \"to\""},
 			NAN, SEVERITY_NONE},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -407,7 +407,7 @@ static void headers_are_judged(void **state UNUSED)
 		{"/text", HEADER("{name: Server, absent: true}"), "http.header",
 			"the header Server is there (nginx"},
 		{"/text", HEADER("{name: Strict-Transport-Security}"), "http.header",
-			"the answer has no header Strict-Transport-Security"},
+			"the response has no header Strict-Transport-Security"},
 		{"/text", HEADER("{name: X-One, equals: \"2\"}"), "ok", NULL}, /* either line */
 		{"/text", HEADER("{name: X-One, equals: \"3\"}"), "http.header", NULL},
 		{"/login",
@@ -450,7 +450,7 @@ static void versions_are_asked_for_and_judged(void **state UNUSED)
 				{"/", "expect: {body_contains: HTTP/2.0, http_version: 2}", "ok",
 					NULL},
 				{"/", "expect: {http_version: 1.1}", "http.version",
-					"HTTP/2 was spoken instead of HTTP/1.1"},
+					"HTTP/2 was used instead of HTTP/1.1"},
 				{"/",
 					"request: {http_version: 1.1}\nexpect: {body_contains: "
 					"HTTP/1.1, http_version: 1.1}",
@@ -594,7 +594,7 @@ static void a_loop_is_the_same_request_again(void **state UNUSED)
 			"ok", NULL},
 		{"/wall", KEPT "expect: {follow: 1, body_contains: welcome}", "ok", NULL},
 		{"/wall", "expect: {follow: 5}", "http.redirect_loop",
-			"/wall again; the answer sets a cookie, which request.cookies would keep"},
+			"/wall again; the response sets a cookie, which request.cookies would keep"},
 		{"/round", KEPT "expect: {follow: 20}", "http.redirect_loop", "/round again"},
 		{"/round",
 			"request: {method: POST, body: a=1, cookies: true}\nexpect: {follow: 20}",
@@ -726,7 +726,7 @@ static void tls_versions_are_judged(void **state UNUSED)
 	static const struct judged cases[] = {
 		{"/", "expect: {tls_version: {min: TLSv1.3}}", "ok", NULL},
 		{"/", "expect: {tls_version: {max: TLSv1.2}}", "tls.version",
-			"TLSv1.3 came out; expected: at most TLSv1.2"},
+			"TLSv1.3 was negotiated; expected: at most TLSv1.2"},
 	};
 	check_cases("https", tls_port, cases, ARRAY_LEN(cases));
 }

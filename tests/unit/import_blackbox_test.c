@@ -94,7 +94,7 @@ static const struct {
 		{"the dialogue ends in row 1"}},
 	{MODULE("ws://chat/", "{prober: websocket, retries: 1}"),
 		"monitors:\n- name: ws://chat/\n  websocket: ws://chat/\n  service: j\n",
-		{"this field is not known here"}},
+		{"unknown field"}},
 };
 
 /* Runs the import of two files. */
@@ -143,7 +143,7 @@ static void targets_come_from_files_too(void **state UNUSED)
 	r = import_text("blackbox", modules);
 	assert_int_equal(r.status, CLI_USAGE);
 	assert_contains(
-		r.err, "no target is here; accepted: blackbox.yml together with prometheus.yml");
+		r.err, "no target was found; accepted: blackbox.yml together with prometheus.yml");
 	ran_free(&r);
 }
 
@@ -160,7 +160,7 @@ static void jobs_give_interval_and_module(void **state UNUSED)
 		"monitors:\n- name: a.example\n  ping: a.example\n  interval: 15s\n"
 		"  timeout: 5s\n  service: a\n");
 	assert_contains(r.err, "its module is in none of the files");
-	assert_contains(r.err, "no job of blackbox_exporter");
+	assert_contains(r.err, "not a job of blackbox_exporter");
 	assert_contains(r.err, "1 sources whose files were not given");
 	assert_contains(r.err, "the job sets no __param_target");
 	assert_applies(r.out);

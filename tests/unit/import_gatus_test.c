@@ -43,7 +43,7 @@ static const struct import_case endpoints[] = {
 		SHOP EXPECT("200",
 			"") "- name: registration of example.com\n  registration: example.com\n"
 			    "  expect:\n    registration_days:\n      critical: 30\n",
-		{"a value that stands in the condition itself", "expected: VALUE == VALUE"}},
+		{"a literal value in the condition", "expected: VALUE == VALUE"}},
 	{ENDPOINT("  conditions: ['[STATUS] >= 200 && [STATUS] < 300 || [STATUS] == 404']\n"),
 		SHOP EXPECT("200-299, 404", ""), {"Gatus has no && and ||"}},
 	{ENDPOINT("  conditions: ['[STATUS] >= 300 && [STATUS] < 400']\n"),

@@ -35,10 +35,10 @@ static const struct import_case cases[] = {
 		{"at most 20 redirects"}},
 	/* A redirect may lead to https, in whichever order the fields are. */
 	{SHOP(", \"expiryNotification\": false, \"maxredirects\": 10"), NULL,
-		{"no alert before a certificate ends"}},
+		{"no alert before a certificate expires"}},
 	{SHOP(", \"active\": \"0\", \"maxretries\": \"2\", \"fromVersion9\": 1"), NULL,
 		{"active -> enabled", "2 retries, 60 s apart",
-			"fromVersion9\n      this field is not known"}},
+			"fromVersion9\n      unknown field"}},
 	{SHOP(", \"authMethod\": \"oauth2-cc\", \"oauth_token_url\": \"https://a/t\", \"oauth_client_id\": \"me\", "
 	      "\"oauth_client_secret\": \"hidden\", \"oauth_audience\": \"api\", \"oauth_auth_method\": \"client_secret_post\""),
 		WRITTEN("  request:\n    auth:\n      token_url: https://a/t\n      user: me\n      password:\n        secret: shop-client-secret\n"
@@ -49,7 +49,7 @@ static const struct import_case cases[] = {
 		{"the package quorate-browser"}},
 	{BACKUP("{\"id\": 1, \"name\": \"job\", \"type\": \"push\", \"interval\": 3600, \"maxretries\": 2, \"retryInterval\": 300}"),
 		"monitors:\n- name: job\n  heartbeat: 1h\n  external_id: uptime-kuma-1\n  expect:\n    grace: 10m\n",
-		{"a new address"}},
+		{"a new URL"}},
 	{SHOP(", \"authMethod\": \"basic\", \"basic_auth_user\": \"me\", \"basic_auth_pass\": "
 	      "\"secret1\""),
 		WRITTEN("  request:\n    auth:\n      user: me\n      password:\n        secret: "
@@ -79,7 +79,7 @@ static const struct import_case cases[] = {
 		"- name: c\n  http: https://a/\n  external_id: uptime-kuma-4\n  expect:\n    "
 		"json:\n"
 		"    - pointer: /data/status\n      equals: ok\n",
-		{"4 found, 3 written, 1 not possible", "JSONata is not known here"}},
+		{"4 found, 3 written, 1 not possible", "JSONata is not supported"}},
 	{BACKUP("{\"id\": 1, \"name\": \"a\", \"type\": \"grpc-keyword\", \"grpcUrl\": "
 		"\"a.example:50051\", \"grpcServiceName\": \"Health\", \"grpcMethod\": \"check\", "
 		"\"grpcEnableTls\": true, \"keyword\": \"SERVING\"},"

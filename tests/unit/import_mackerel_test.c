@@ -17,10 +17,10 @@ static const struct import_case externals[] = {
 		{"Approximated:\n  maxCheckAttempts -> alert.after\n", "when it has lasted 2m"}},
 	{EXTERNAL(", \"maxCheckAttempts\": 1"), WRITTEN(""), {"maxCheckAttempts (1): 1: "}},
 	{EXTERNAL(", \"method\": \"POST\", \"maxCheckAttempts\": 2"),
-		WRITTEN("  request:\n    method: POST\n"), {"the quorum wants two checks"}},
+		WRITTEN("  request:\n    method: POST\n"), {"the quorum requires two checks"}},
 	{EXTERNAL(", \"method\": \"POST\", \"maxCheckAttempts\": 5"),
 		WRITTEN("  alert:\n    after: 3m\n  request:\n    method: POST\n"),
-		{"the rest of the time is waited"}},
+		{"the rest of the time"}},
 	{EXTERNAL(", \"maxCheckAttempts\": \"3\""), WRITTEN("  alert:\n    after: 2m\n"), {0}},
 	{EXTERNAL(", \"maxCheckAttempts\": \"three\""), WRITTEN(""),
 		{"Not possible:\n  maxCheckAttempts\n      expected: a number"}},
@@ -35,14 +35,14 @@ static const struct import_case externals[] = {
 	{EXTERNAL(", \"responseTimeWarning\": 5000, \"responseTimeCritical\": 20000, "
 		  "\"responseTimeDuration\": 1"),
 		WRITTEN("  expect:\n    response_time:\n      warning: 5s\n"),
-		{"responseTimeCritical -> expect.response_time.critical\n      a check ends after "
-		 "15 s",
-			"each check is judged by itself"}},
+		{"responseTimeCritical -> expect.response_time.critical\n      a check times out "
+		 "after 15 s",
+			"each check is evaluated separately"}},
 	/* The schema refuses what Mackerel accepts, and the report says so. */
 	{EXTERNAL(", \"responseTimeWarning\": 5000, \"responseTimeCritical\": 5000"),
 		WRITTEN("  expect:\n    response_time:\n      critical: 5s\n"),
 		{"Not possible:\n  responseTimeWarning -> expect.response_time.warning\n",
-			"is not milder than critical"}},
+			"is not less severe than critical"}},
 	{EXTERNAL(", \"containsString\": \"カート\", \"expectedStatusCode\": 200, "
 		  "\"followRedirect\": true, \"skipCertificateVerification\": true"),
 		WRITTEN("  expect:\n    body_contains: [カート]\n    status: 200\n    follow: 2\n"
@@ -59,7 +59,7 @@ static const struct import_case externals[] = {
 	{EXTERNAL(", \"requestBody\": \"ping\""), WRITTEN(""),
 		{"requestBody -> request.body\n      a GET request has no body"}},
 	{EXTERNAL(", \"retries\": 4711"), WRITTEN(""),
-		{"Not possible:\n  retries\n      this field is not known here"}},
+		{"Not possible:\n  retries\n      unknown field"}},
 	/* The other types, each with its reason. */
 	{"{\"monitors\": [{\"id\": \"a\", \"type\": \"connectivity\", \"scopes\": []},"
 	 "{\"id\": \"b\", \"name\": \"disk\", \"type\": \"host\", \"metric\": \"disk%\"},"
@@ -82,7 +82,7 @@ static const struct import_case externals[] = {
 		"  http: http://a.example/\n  external_id: a\n- name: x-2\n  http: "
 		"http://b.example/\n",
 		{"4 found, 2 written, 2 not possible", "another monitor has the same name",
-			"there is no URL", "the monitor is left out: http: 'gopher://z'"}},
+			"there is no URL", "the monitor is skipped: http: 'gopher://z'"}},
 };
 
 static void fields_keep_their_meaning(void **state UNUSED)
@@ -136,13 +136,13 @@ static void downtimes_become_commands(void **state UNUSED)
 		{"\"start\": 1765000000, \"duration\": 60, \"recurrence\": {\"type\": \"daily\", "
 		 "\"interval\": 2}",
 			"no window: windows repeat on days of the week"},
-		{"\"start\": 1765000000, \"duration\": 60", "no window: it is over"},
+		{"\"start\": 1765000000, \"duration\": 60", "no window: it has ended"},
 		{"\"start\": 4070908800, \"duration\": 60, \"monitorScopes\": [\"x\"]",
 			"no window: none of its monitors was imported"},
 		{"\"start\": 4070908800, \"duration\": 60, \"roleScopes\": [\"A:db\"]",
-			"no window: it is about roles"},
+			"no window: it applies to roles"},
 		{"\"start\": 15637000000000000, \"duration\": 60",
-			"no window: start and duration are no times"},
+			"no window: start and duration are not valid times"},
 	};
 	char *monitors = file_with(EXTERNAL(""));
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

@@ -36,7 +36,7 @@ static void broken_files_have_a_place(void **state UNUSED)
 		{"hello",
 			": not a file of Mackerel; accepted: monitors.json of 'mkr monitors pull'"},
 		{"[1]", ": not a file of Mackerel"},
-		{"{\"monitors\": []}", ": no monitor is here; accepted: "},
+		{"{\"monitors\": []}", ": no monitor was found; accepted: "},
 		{"{\"monitors\": {}}", ": not a file of Mackerel"},
 		{"endpoints: []\n", ": it looks like one of Gatus: quorate import gatus "},
 		{"{\"monitorList\": []}",
@@ -120,7 +120,7 @@ static void formats_are_suggested(void **state UNUSED)
 {
 	struct ran r = run("import", "mackrel", "x");
 	assert_int_equal(r.status, CLI_USAGE);
-	assert_contains(r.err, "'mackrel' is no format, did you mean 'mackerel'?");
+	assert_contains(r.err, "'mackrel' is not a known format, did you mean 'mackerel'?");
 	ran_free(&r);
 	r = run("import", "nagios", "x");
 	struct ran help = run("import", "--help");

@@ -145,7 +145,7 @@ static const struct import_case cases[] = {
 		"      warning: 20%\n"
 		"    rtt:\n"
 		"      critical: 150ms\n",
-		{"a trigger is left out"}},
+		{"a trigger is skipped"}},
 	/* Checks of a template are checks of the host. */
 	{HOST("    templates: [{name: ICMP}, {name: Linux}]\n") "  templates:\n  - template: "
 								"ICMP\n    items: "

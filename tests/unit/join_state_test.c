@@ -135,7 +135,7 @@ static void keys_without_any_of_ours_are_refused(void **state)
 	leave(w, JOINED(""));
 	assert_int_equal(join_state_complete(&w->conf, why), 0);
 	assert_int_equal(join_state_repin(&w->conf, &fresh, why), -1);
-	assert_non_null(strstr(why, "none of them is one of ours"));
+	assert_non_null(strstr(why, "this probe has none of them"));
 	expect_kept(w, A, B);
 	assert_string_equal(w->conf.coordinator.pin.item[0], A);
 }
@@ -197,7 +197,7 @@ static void pins_of_the_file_are_the_operators(void **state)
 	mem_set(&w->conf.name, "tokyo-1");
 	assert_int_equal(join_state_complete(&w->conf, why), 0);
 	assert_int_equal(join_state_repin(&w->conf, &fresh, why), -1);
-	assert_non_null(strstr(why, "stands in probe.yml"));
+	assert_non_null(strstr(why, "is set in probe.yml"));
 	expect_kept(w, A, B);
 	assert_int_equal(w->conf.coordinator.pin.n, 1);
 	add(&w->conf.coordinator.pin, C); /* as asked for */

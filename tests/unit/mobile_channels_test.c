@@ -189,7 +189,7 @@ static void a_refused_number_holds_back_no_other(void **state)
 	assert_int_equal(lone_send(&c, "a", OPENED), DELIVERY_DONE);
 	assert_int_equal(lone_send(&c, "b", TEST), DELIVERY_DEAD);
 	assert_string_equal(c.result.error,
-		"HTTP status 400: Twilio refuses the SMS to …0002 with its error 21211");
+		"HTTP status 400: Twilio rejected the SMS to …0002 with its error 21211");
 	assert_int_equal(lone_send(&c, "c", OPENED), DELIVERY_DEAD);
 	assert_numbers(s, "123123123");
 	lone_close(&c);

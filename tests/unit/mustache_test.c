@@ -104,21 +104,21 @@ static void mistakes_have_a_place(void **state UNUSED)
 		int line, column;
 		const char *why;
 	} table[] = {
-		{"a\nb {{x", 2, 3, "'{{' has no '}}' behind it"},
+		{"a\nb {{x", 2, 3, "'{{' has no closing '}}'"},
 		{"日本 {{{x}}}", 1, 4, "values are always escaped; write {{name}}"},
 		{"{{&x}}", 1, 1, "values are always escaped; write {{name}}"},
 		{"\n\n {{> x}}", 3, 2, "templates cannot contain other templates"},
 		{"{{=<% %>=}}", 1, 1, "the delimiters cannot be changed"},
 		{"{{#x}}\n{{#y}}{{/y}}", 1, 1, "{{#x}} has no {{/x}}"},
 		{"{{^x}}", 1, 1, "{{^x}} has no {{/x}}"},
-		{"1{{/x}}", 1, 2, "'x' is the end of a section that has not begun"},
+		{"1{{/x}}", 1, 2, "'x' closes a section that is not open"},
 		{"{{#x}}{{#y}}{{/x}}{{/y}}", 1, 13,
-			"this ends another section than 'y', which is open"},
-		{"{{}}", 1, 1, "'' is no name"},
-		{"{{a b}}", 1, 1, "'a b' is no name"},
-		{"{{a..b}}", 1, 1, "'a..b' is no name"},
-		{"{{.a}}", 1, 1, "'.a' is no name"},
-		{"{{a(1)}}", 1, 1, "'a(1)' is no name"},
+			"this closes a different section than 'y', which is open"},
+		{"{{}}", 1, 1, "'' is not a name"},
+		{"{{a b}}", 1, 1, "'a b' is not a name"},
+		{"{{a..b}}", 1, 1, "'a..b' is not a name"},
+		{"{{.a}}", 1, 1, "'.a' is not a name"},
+		{"{{a(1)}}", 1, 1, "'a(1)' is not a name"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct mustache_fault fault;

@@ -459,8 +459,7 @@ static void it_reads_well(void **state)
 	assert_string_equal(
 		json_string_value(json_object_get(json_object_get(body, "data"), "text")),
 		"2 monitors of acme are down: shop 1 (AAA-001), shop 2 (AAA-002). So many changed "
-		"at "
-		"once that each was looked at once more before it was told, for up to 15 s. "
+		"at once that each was checked again before this notification, for up to 15 s. "
 		"https://q.example.net/alerts");
 	json_decref(body);
 	free(text);
@@ -469,8 +468,7 @@ static void it_reads_well(void **state)
 	assert_string_equal(
 		json_string_value(json_object_get(json_object_get(body, "data"), "text")),
 		"2 monitors of acme are up again: shop 1 (AAA-001), shop 2 (AAA-002). So many "
-		"changed "
-		"at once that each was looked at once more before it was told. "
+		"changed at once that each was checked again before this notification. "
 		"https://q.example.net/alerts");
 	json_decref(body);
 	free(text);

@@ -543,7 +543,7 @@ static void assert_unconfigured(const struct stage *s, const char *name, int pen
 	struct channel_facts facts = find_trouble(s);
 	assert_non_null(facts.name);
 	assert_string_equal(facts.name, name);
-	assert_non_null(strstr(facts.trouble, "not configured any more"));
+	assert_non_null(strstr(facts.trouble, "no longer configured"));
 	assert_null(facts.type);
 	assert_int_equal(facts.pending, pending);
 }
@@ -563,7 +563,7 @@ static void messages_of_a_removed_channel_wait_for_it(void **state)
 	assert_unconfigured(s, "chat", 1);
 	told[0] = '\0';
 	notify_on_trouble(s->notify, on_trouble, NULL);
-	assert_non_null(strstr(told, "chat: not configured any more"));
+	assert_non_null(strstr(told, "chat: no longer configured"));
 	notify_configure(s->notify, s->channel, 1);
 	assert_null(find_trouble(s).name);
 	fixture_wait(s->f, has_ended, s);

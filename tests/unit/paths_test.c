@@ -43,21 +43,22 @@ static void test_findings(void **state UNUSED)
 		const char *failing, *passing, *finding, *common, *words;
 	} rows[] = {
 		{"10.0.1.1 10.0.9.1", "10.0.2.1 10.0.9.1 192.0.2.1 !", "common", "10.0.9.1",
-			"10.0.9.1 (hop 2 of a, hop 2 of b); behind it, nobody answers a"},
+			"10.0.9.1 (hop 2 of a, hop 2 of b); no later hop responds to a"},
 		{"10.0.1.1 * 10.0.9.1 * 10.0.3.1 *", "10.0.9.1 10.0.4.1 192.0.2.1 !", "common",
 			"10.0.9.1",
-			"10.0.9.1 (hop 3 of a, hop 1 of b); the last one that answers a is "
+			"10.0.9.1 (hop 3 of a, hop 1 of b); the last hop that responds to a is "
 			"10.0.3.1 (hop 5)"},
 		{"10.0.1.1", "10.0.2.1 192.0.2.1 !", "apart", NULL, "no router in common"},
-		{"10.0.1.1 192.0.2.1 !", "10.0.2.1 192.0.2.1 !", "reached", NULL, "not on the way"},
-		{"192.0.2.1 !", "192.0.2.1 !", "reached", NULL, "not on the way"},
-		{"* *", "10.0.2.1 192.0.2.1 !", "silent", NULL, "no router answers a"},
-		{"", "10.0.2.1", "silent", NULL, "no router answers a"},
+		{"10.0.1.1 192.0.2.1 !", "10.0.2.1 192.0.2.1 !", "reached", NULL,
+			"not on the path"},
+		{"192.0.2.1 !", "192.0.2.1 !", "reached", NULL, "not on the path"},
+		{"* *", "10.0.2.1 192.0.2.1 !", "silent", NULL, "no router responds to a"},
+		{"", "10.0.2.1", "silent", NULL, "no router responds to a"},
 		/* the target answers no pings at all */
 		{"10.0.1.1 10.0.9.1", "10.0.2.1 10.0.9.1", "unclear", NULL,
 			"do not show the fault"},
 		{"10.0.1.1", NULL, "unclear", NULL, "answers a is 10.0.1.1 (hop 1)"},
-		{NULL, "10.0.1.1 192.0.2.1 !", "unclear", NULL, "did not say"},
+		{NULL, "10.0.1.1 192.0.2.1 !", "unclear", NULL, "did not report"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		json_t *failing = path_of("a", rows[i].failing),

@@ -43,15 +43,15 @@ static void test_file(void **state UNUSED)
 			"command", "no monitor may choose the program"},
 		{"{\"name\": \"a\", \"command\": [\"/a\", \"{prot}\"], \"arguments\": {\"port\": "
 		 "\"1\"}}",
-			"command", "{prot} is none of arguments"},
+			"command", "{prot} is not in arguments"},
 		{"{\"name\": \"a\", \"command\": [\"/a\"], \"arguments\": {\"port\": \"1\"}}",
-			"arguments.port", "stands nowhere"},
+			"arguments.port", "is not used"},
 		{"{\"name\": \"a\", \"command\": [\"/a\", \"{port}\"], \"arguments\": {\"port\": "
 		 "\"(\"}}",
-			"arguments.port", "no regular expression"},
+			"arguments.port", "not a regular expression"},
 		{"{\"name\": \"a\", \"command\": [\"/a\", \"{host}\"], \"arguments\": {\"host\": "
 		 "\".\"}}",
-			"arguments.host", "always there"},
+			"arguments.host", "predefined"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
 		struct problems problems = {0};
@@ -99,7 +99,7 @@ static void test_command(void **state UNUSED)
 		{"a.example", "ssh1", "a", NULL, "is not accepted", -1},
 		{"a.example", "22", NULL, NULL, "lacks request.arguments.text", -1},
 		{NULL, "22", "a", NULL, "lacks request.host", -1},
-		{"a.example", "22", "a", "verbose", "no place for 'verbose'", -1},
+		{"a.example", "22", "a", "verbose", "does not use 'verbose'", -1},
 	};
 	struct problems problems = {0};
 	struct program p;

@@ -73,7 +73,7 @@ static const struct {
 		"routes[0].at", "missing"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"all\", \"to\": \"chat\", \"every\": \"day\", "
 	 "\"at\": \"18:00\", \"for\": \"14h\", \"zone\": \"Tokyo\"}]}",
-		"routes[0].zone", "'Tokyo' is no time zone"},
+		"routes[0].zone", "'Tokyo' is not a time zone"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"all\", \"to\": \"chat\", \"default\": true, "
 	 "\"services\": \"shop\"}]}",
 		"routes[0].default", "has conditions"},
@@ -84,7 +84,8 @@ static const struct {
 	 "\"to\": \"chat\"}]}",
 		"routes[1].name", "'a' is used already"},
 	{"{\"channels\": [{\"name\": \"chat\", \"slack\": {\"secret\": \"globex/hook\"}}]}",
-		"channels[0].slack", "is not one of organization 'acme', whose channel this is"},
+		"channels[0].slack",
+		"does not belong to organization 'acme', which owns this channel"},
 	{"{\"channels\": [{\"name\": \"chat\", \"slack\": {\"secret\": \"acme/hok\"}}]}",
 		"channels[0].slack", "did you mean 'acme/hook'?"},
 	{"{\"channels\": [{\"name\": \"mail\", \"email\": [{\"secret\": \"acme/x\"}]}]}",
@@ -103,7 +104,7 @@ static const struct {
 		"rotas[0].turn", "whole days or weeks"},
 	{"{" CHANNELS ", \"rotas\": [{\"name\": \"r\", \"members\": \"boss\", \"from\": "
 	 "\"2026-01-05\", \"zone\": \"Tokyo\"}]}",
-		"rotas[0].zone", "'Tokyo' is no time zone"},
+		"rotas[0].zone", "'Tokyo' is not a time zone"},
 	{"{" CHANNELS ", \"rotas\": [{\"name\": \"r\", \"members\": \"boss\", \"from\": "
 	 "\"2026-01-05\", \"exceptions\": [{\"who\": \"r\", \"from\": \"2026-01-05T00:00:00Z\", "
 	 "\"to\": \"2026-01-06T00:00:00Z\"}]}]}",
@@ -158,8 +159,8 @@ static const struct {
 		"senders[1].name", "used already"},
 	{"{" CHANNELS
 	 ", \"senders\": [{\"name\": \"email\", \"password\": {\"secret\": \"globex/hook\"}}]}",
-		"senders[0].password", "is not one of organization 'acme'"},
-	{"{\"revision\": 7}", "revision", "the present one is 0"},
+		"senders[0].password", "does not belong to organization 'acme'"},
+	{"{\"revision\": 7}", "revision", "the current one is 0"},
 };
 
 static void test_refusals(void **state)

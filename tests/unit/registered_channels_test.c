@@ -241,7 +241,7 @@ static void test_unfitting_secret(void **state)
 	notify_check_secret(s->registry, "acme/hook", "no URL", &p);
 	assert_int_equal(p.total, 1);
 	assert_string_equal(p.item[0].path, "value");
-	assert_non_null(strstr(p.item[0].message, "does not fit into channel 'acme/hook'"));
+	assert_non_null(strstr(p.item[0].message, "is not valid for channel 'acme/hook'"));
 	assert_null(strstr(p.item[0].message, "no URL"));
 }
 
@@ -301,9 +301,9 @@ static void test_refusals(void **state)
 			"channels[0].secret", "must be a secret"},
 		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"secret_file\": "
 		 "\"/etc/shadow\"}",
-			"channels[0].secret_file", "names a file of the coordinator's machine"},
+			"channels[0].secret_file", "names a file on the coordinator's machine"},
 		{"{\"name\": \"x\", \"email\": {\"secret\": \"acme/hook\"}, \"ca_file\": \"/x\"}",
-			"channels[0].ca_file", "names a file of the coordinator's machine"},
+			"channels[0].ca_file", "names a file on the coordinator's machine"},
 		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"organizations\": "
 		 "[\"globex\"]}",
 			"channels[0].organizations", "for channels in coordinator.yml"},
@@ -311,9 +311,9 @@ static void test_refusals(void **state)
 			"channels[0].colour", "unknown option"},
 		{"{\"name\": \"x\", \"email\": {\"secret\": \"acme/hook\"}, \"from\": "
 		 "\"b@example.com\", \"server\": \"mail.example.com\"}",
-			"channels[0].email", "the value of its secret does not fit"},
+			"channels[0].email", "the value of its secret is not valid"},
 		{"{\"name\": \"x\", \"webhook\": {\"secret\": \"acme/hook\"}, \"formerly\": [{\"secret\": \"acme/hook\"}, 1]}",
-			"channels[0].formerly[1]", "the value of its secret does not fit"},
+			"channels[0].formerly[1]", "the value of its secret is not valid"},
 		{"{\"name\": \"x\"}", "channels[0]", "webhook"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

@@ -36,13 +36,13 @@ static void mistakes_are_refused(void **state)
 		{"{\"monitors\": [\"shop\"], \"for\": \"2h\", \"reason\": \"x\"}", NULL, "from",
 			"is required"},
 		{"{\"monitors\": [\"shop\"], " FROM ", \"reason\": \"x\"}", NULL, "to",
-			"or for, how long"},
+			"or 'for' (the duration)"},
 		{"{\"monitors\": [\"shop\"], " FROM
 		 ", \"to\": \"2026-12-03T03:00:00Z\", \"for\": \"1h\", \"reason\": \"x\"}",
-			NULL, "to", "or for, how long"},
+			NULL, "to", "or 'for' (the duration)"},
 		{"{\"monitors\": [\"shop\"], " FROM
 		 ", \"to\": \"2026-12-03T02:00:00Z\", \"reason\": \"x\"}",
-			NULL, "to", "is not after from"},
+			NULL, "to", "must be later than 'from'"},
 		{"{" FROM ", \"for\": \"2h\", \"reason\": \"x\"}", NULL, "monitors",
 			"nothing is selected"},
 		{"{\"monitors\": [\"shoop\"], " FROM ", \"for\": \"2h\", \"reason\": \"x\"}", NULL,

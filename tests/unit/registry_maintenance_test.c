@@ -64,10 +64,9 @@ static const struct {
 	const char *body, *organization; /* of the key; NULL: all */
 	const char *path, *says;
 } refusals[] = {
-	{"{\"monitors\": [\"shop\"]}", NULL, "for",
-		"how long, for example 2h, or 'to': until when"},
+	{"{\"monitors\": [\"shop\"]}", NULL, "for", "a duration such as 2h, or 'to' with the end"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"2h\", \"to\": \"2099-01-01T00:00:00Z\"}", NULL,
-		"to", "for says already how long; accepted: one of them"},
+		"to", "'for' is also given; accepted: one of them"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"0s\"}", NULL, "for", "1s to"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"367d\"}", NULL, "for", "1s to"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"2\"}", NULL, "for", "needs a unit"},
@@ -78,23 +77,23 @@ static const struct {
 		"from", "2026-12-24 02:00"},
 	{"{\"monitors\": [\"shop\"], \"from\": \"2099-01-02T00:00:00Z\", \"to\": "
 	 "\"2099-01-01T00:00:00Z\"}",
-		NULL, "to", "is not after from"},
+		NULL, "to", "must be later than 'from'"},
 	{"{\"monitors\": [\"shop\"], \"from\": \"2099-01-01T00:00:00Z\", \"to\": "
 	 "\"2099-01-01T00:00:00Z\"}",
-		NULL, "to", "is not after from"},
+		NULL, "to", "must be later than 'from'"},
 	{"{\"monitors\": [\"shop\"], \"from\": \"2001-01-01T00:00:00Z\", \"for\": \"2h\"}", NULL,
-		"to", "that is over"},
+		"to", "that has ended"},
 	{"{\"monitors\": [\"shop\"], \"to\": \"2199-01-01T00:00:00Z\"}", NULL, "to",
 		"at most 366 days after from"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"2h\", \"at\": \"02:00\"}", NULL, "at",
-		"is for windows that come again"},
+		"applies only to recurring windows, which need"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"2h\", \"zone\": \"UTC\"}", NULL, "zone",
-		"is for windows that come again"},
+		"applies only to recurring windows, which need"},
 	/* again and again */
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"for\": \"2h\"}", NULL, "at",
-		"at which time of the day"},
+		"a time of day"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\"}", NULL, "for",
-		"how long each window is"},
+		"the duration of each window"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"32d\"}",
 		NULL, "for", "at most 31 days"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"funday\", \"at\": \"02:00\", \"for\": \"2h\"}",
@@ -106,17 +105,17 @@ static const struct {
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"zone\": \"Tokyo\"}",
 		NULL, "zone",
-		"'Tokyo' is no time zone of this system; accepted: an IANA name such as "},
+		"'Tokyo' is not a time zone of this system; accepted: an IANA name such as "},
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"zone\": \"UTC+9\"}",
-		NULL, "zone", "'UTC+9' is no time zone"},
+		NULL, "zone", "'UTC+9' is not a time zone"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"zone\": \"../../etc/passwd\"}",
-		NULL, "zone", "is no time zone"},
+		NULL, "zone", "is not a time zone"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"to\": "
 	 "\"2001-01-01T00:00:00Z\"}",
-		NULL, "to", "that is over"},
+		NULL, "to", "that has ended"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"monday\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"from\": \"2099-01-06T00:00:00Z\", \"to\": \"2099-01-07T00:00:00Z\"}",
 		NULL, "every", "no window lies between from and to"},

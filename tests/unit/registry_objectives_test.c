@@ -34,7 +34,7 @@ static void mistakes_are_refused(void **state)
 		const char *body, *scope, *path, *says;
 	} cases[] = {
 		{"{" SHOP "}", NULL, "target", "is required"},
-		{"{" SHOP ", \"target\": \"100%\"}", NULL, "target", "no budget"},
+		{"{" SHOP ", \"target\": \"100%\"}", NULL, "target", "no error budget"},
 		{"{" SHOP ", \"target\": 99.9995}", NULL, "target", "99.999%"},
 		{"{" SHOP ", \"target\": 0.5}", NULL, "target", "from 1%"},
 		{"{" SHOP ", \"target\": 99.9, \"period\": \"week\"}", NULL, "period", "28d"},

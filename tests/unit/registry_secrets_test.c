@@ -163,9 +163,9 @@ static void test_a_monitor_names_what_there_is(void **state)
 	refuse_monitor(w, MONITOR("a", HEADER("../x")), "request.headers.Authorization.secret",
 		"NAME or ORGANIZATION/NAME");
 	refuse_monitor(w, MONITOR("a", HEADER("acme/shop-token")), path,
-		"the secret 'acme/shop-token' is not one of organization 'default'");
+		"the secret 'acme/shop-token' does not belong to organization 'default'");
 	refuse_monitor(w, MONITOR("a", HEADER("plain") ACME), path,
-		"the secret 'plain' is not one of organization 'acme'");
+		"the secret 'plain' does not belong to organization 'acme'");
 	must_add(w, MONITOR("a", HEADER("acme/shop-token") ACME));
 	must_add(w, MONITOR("b", HEADER("plain")));
 	must_add(w, MONITOR("c", HEADER("default/plain"))); /* the same one */
@@ -191,7 +191,7 @@ static void test_a_value_has_to_fit_where_it_goes(void **state)
 	must_add(w, MONITOR("the user", HEADER("token")));
 	assert_int_equal(set(w, "token", "one\ntwo", &p), -1);
 	assert_string_equal(p.item[0].path, "value");
-	assert_non_null(strstr(p.item[0].message, "does not fit into monitor 'the user': "));
+	assert_non_null(strstr(p.item[0].message, "is not valid for monitor 'the user': "));
 	assert_null(strstr(p.item[0].message, "two"));
 	assert_string_equal(registry_secret(w->registry, "token")->value, "12345");
 	free(big);
@@ -299,7 +299,7 @@ static void test_a_used_one_is_not_removed(void **state)
 	assert_int_equal(registry_remove(w->registry, &secret_type,
 				 &registry_secret(w->registry, "other")->id, &p, on_done, w),
 		-1);
-	assert_non_null(strstr(p.item[0].message, "'late', which is being registered just now"));
+	assert_non_null(strstr(p.item[0].message, "'late', which is being registered right now"));
 	memset(&p, 0, sizeof(p));
 	loop_run(w->loop);
 	assert_int_equal(registry_remove_monitor(w->registry, &id, on_done, w), 0);
@@ -309,7 +309,7 @@ static void test_a_used_one_is_not_removed(void **state)
 		0);
 	/* and one on its way out is not used any more */
 	refuse_monitor(w, MONITOR("x", HEADER("t")), "request.headers.Authorization",
-		"is being changed just now");
+		"is being changed right now");
 	loop_run(w->loop);
 	assert_null(registry_secret(w->registry, "t"));
 	assert_int_equal(registry_remove(w->registry, &secret_type, &id, &p, on_done, w), -1);

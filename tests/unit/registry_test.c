@@ -267,12 +267,12 @@ static void test_plans_refused_and_nothing_kept(void **state)
 		 " {\"name\": \"y\", \"tcp\": \"x.example:2\", \"interval\": \"1s\", \"timeout\": "
 		 "\"1s\","
 		 " \"quorum\": {\"per_seat\": 3}}]",
-			"monitors[0].interval", "checks a minute"},
+			"monitors[0].interval", "checks per minute"},
 		{"[{\"name\": \"x\", \"tcp\": \"x.example:1\", \"quorum\": {\"seats\": 4}}]",
 			"monitors[0].quorum.seats",
 			"4 seats need as many regions; 3 are there with a registered probe that "
 			"may "
-			"check it; accepted: at most 3, or no number: as many as there are"},
+			"check it; accepted: at most 3, or no number, which uses all"},
 		{"[{\"name\": \"x\", \"tcp\": \"x.example:1\", \"quorum\": {\"seats\": 4, "
 		 "\"down\": 4}}]",
 			"monitors[0].quorum.seats", "4 seats need as many regions"},
@@ -722,7 +722,7 @@ static void test_changes_at_the_same_time(void **state)
 	assert_int_equal(registry_commit(w->registry, one, on_done, w), 0);
 	assert_int_equal(registry_commit(w->registry, two, on_done, w), -1);
 	assert_int_equal(try_remove(w, &region_type, "tokyo", &p), -1);
-	assert_non_null(strstr(p.item[0].message, "which is being registered just now"));
+	assert_non_null(strstr(p.item[0].message, "which is being registered right now"));
 	settle(w);
 	assert_int_equal(registry_remove_monitor(w->registry, &monitor(w, "a")->id, on_done, w), 0);
 	settle(w);
@@ -776,18 +776,18 @@ static void test_quotas(void **state)
 	quotas.checks = 3;
 	registry_set_quotas(w->registry, &quotas);
 	commit(w, third);
-	expect_refused(w, "[" ACME("d", "") "]", "would make 4 checks a minute; its quota is 3");
+	expect_refused(w, "[" ACME("d", "") "]", "would make 4 checks per minute; its quota is 3");
 	expect_refused(w, "[" ACME("d", ", \"request\": {\"addresses\": \"all\"}") "]",
 		"would make 7 checks a minute");
 	commit(w, "[" ACME("d", ", \"enabled\": false") "]");
 	quotas = quotas_none;
 	quotas.checks_of_host = 3;
 	registry_set_quotas(w->registry, &quotas);
-	expect_refused(w, "[" ACME("e", "") "]", "would check a.example 4 times a minute");
+	expect_refused(w, "[" ACME("e", "") "]", "would check a.example 4 times per minute");
 	expect_refused(w,
 		"[{\"name\": \"e\", \"http\": \"http://A.Example.:81/\", \"organization\": \"acme\", "
 		"\"interval\": \"60s\", \"quorum\": {\"seats\": 1}}]",
-		"would check a.example 4 times a minute");
+		"would check a.example 4 times per minute");
 
 	quotas = quotas_none;
 	quotas.secrets = 1;
@@ -825,7 +825,7 @@ static void test_what_nobody_would_check_is_refused(void **state)
 		"no probe of its regions would check it: osaka-1 (osaka) runs no checks of type "
 		"tcp, "
 		"tokyo-1 (tokyo) may not contact 10.0.0.5, virginia-1 (virginia) may not contact "
-		"10.0.0.5; what opens it is in their probe.yml: types: [tcp]");
+		"10.0.0.5; their probe.yml would need: types: [tcp]");
 	/* paused: nobody is asked yet */
 	assert_int_equal(plan(w,
 				 "[{\"name\": \"m\", \"tcp\": \"10.0.0.5:80\", \"enabled\": "
@@ -925,9 +925,9 @@ static void test_a_schedule_that_probes_cannot_keep_is_refused(void **state)
 	assert_int_equal(plan_of_one_host(w, 5, &made, &p), -1);
 	assert_string_equal(p.item[0].path, "monitors[0].interval");
 	assert_string_equal(p.item[0].message,
-		"all monitors of x.example would make 5.0 checks a second from each probe, and "
-		"osaka-1 starts at most 4 towards one host (per_destination in its probe.yml); a "
-		"longer interval or more probes help, too");
+		"all monitors of x.example would make 5.0 checks per second from each probe, and "
+		"osaka-1 starts at most 4 towards one host (per_destination in its probe.yml); "
+		"more probes also raise the limit");
 }
 
 static void test_an_announcement_is_kept(void **state)

@@ -77,9 +77,8 @@ static void one_runs_at_a_time_and_three_in_all(void **state UNUSED)
 	runner_add(r, "shop", "closed", "5");
 	runner_end(r);
 	assert_string_equal(read_log(), "1 none\n2 none\n3 none\n5 none\n");
-	assert_string_equal(notes,
-		"shop opened: the program has run too often for this; it is not run "
-		"again for a while\n");
+	assert_string_equal(notes, "shop opened: the program has reached its rate limit, and is "
+				   "paused\n");
 	free(program);
 }
 
@@ -125,7 +124,7 @@ static void failures_are_told(void **state UNUSED)
 	runner_add(r, "shop", "opened", "");
 	runner_end(r);
 	assert_string_equal(notes,
-		"shop opened: the program ended with status 3\n"
+		"shop opened: the program exited with status 3\n"
 		"shop opened: cannot run the program: No such file or directory\n");
 	free(program);
 }

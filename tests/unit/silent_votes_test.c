@@ -176,12 +176,12 @@ static void test_silent_regions_are_named(void **state)
 	assert_string_equal(json_string_value(json_object_get(x, "decision")), "undetermined");
 	assert_string_equal(json_string_value(json_object_get(x, "sentence")),
 		"UNDETERMINED: 2 of 5 seats say up and 2 say down, but others that said down are "
-		"silent, and silence ends no outage.");
+		"silent, and silence does not end an outage.");
 	assert_int_equal(json_array_size(json_object_get(x, "outlook")), 0);
 	holding = json_array_get(json_object_get(x, "holding"), 0);
 	assert_string_equal(json_string_value(json_object_get(holding, "why")), "silence");
-	words = mem_printf("its down alert stays open: nothing is heard from region-3, and silence "
-			   "ends no outage; a person can: quorate alert close %s",
+	words = mem_printf("its down alert stays open: no votes arrive from region-3, and silence "
+			   "does not end an outage; you can: quorate alert close %s",
 		case_id);
 	assert_string_equal(json_string_value(json_object_get(holding, "words")), words);
 	free(words);

@@ -415,10 +415,10 @@ static void bad_locations_are_refused(void **state)
 	struct store *none;
 	for (size_t i = 0; i < ARRAY_LEN(bad); i++)
 		assert_int_equal(store_open(&none, f->loop, bad[i], NULL, NULL), -1);
-	assert_refused("/dev/null", "not a folder");
+	assert_refused("/dev/null", "not a directory");
 	fixture_close(f);
 	assert_int_equal(chmod(f->folder, 0770), 0);
-	assert_refused(f->folder, "others may write");
+	assert_refused(f->folder, "other users can write");
 	assert_int_equal(chmod(f->folder, 0700), 0);
 	fixture_open(f);
 }

@@ -276,7 +276,7 @@ static void a_server_of_another_kind_is_refused(void **state)
 	struct world *w = *state;
 	door_open(&w->door, w->dir, 0, false);
 	configure(w, NULL);
-	assert_string_equal(dial_one(w), "the server does not speak quorate/1");
+	assert_string_equal(dial_one(w), "the server does not support quorate/1");
 }
 
 static void nobody_there_is_said(void **state)
@@ -405,7 +405,7 @@ static void a_silent_coordinator_is_cut_after_its_time(void **state)
 	uplink_cut(w->uplink);
 	ask(w, 100);
 	assert_int_equal(w->door.prefaces, 2);
-	assert_non_null(strstr(log_text(w), "the coordinator does not answer"));
+	assert_non_null(strstr(log_text(w), "the coordinator does not respond"));
 }
 
 /* ---- doors that do not open */
@@ -448,7 +448,7 @@ static void a_door_that_says_nothing_is_left(void **state)
 	struct world *w = *state;
 	start(w, DOOR_SILENT);
 	wait_for(w, prefaces_n, 1);
-	assert_int_equal(wait_log(w, "no answer to the preface in time"), 10000);
+	assert_int_equal(wait_log(w, "no response to the preface in time"), 10000);
 	w->door.act = DOOR_HOLD;
 	advance_to(w, is_listening, 0);
 }

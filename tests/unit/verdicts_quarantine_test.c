@@ -496,11 +496,11 @@ static void test_replaced_after_five_minutes(void **state)
 	const json_t *last = json_array_get(votes, SEATS);
 	assert_string_equal(json_string_value(json_object_get(last, "fate")), "excluded");
 	assert_string_equal(json_string_value(json_object_get(last, "why")),
-		"quarantine, and another has its seat");
+		"quarantined, and another probe has its seat");
 	json_array_foreach (lines, i, line)
 		assert_string_equal(json_string_value(json_object_get(line, "words")),
 			"probe-0 (region-0) contradicts the quorum: its votes do not count until "
-			"it agrees again, and another has its seat meanwhile");
+			"it agrees again, and another probe has its seat meanwhile");
 	assert_int_equal(i, 1);
 	json_decref(explained);
 

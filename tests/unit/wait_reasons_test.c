@@ -141,52 +141,51 @@ static const struct {
 	{nothing, NULL, 0, NULL},
 	{start, "start", NOW + 29001,
 		"no alert opens or closes for another 30 s: the coordinator has just started, or "
-		"stood still itself, and listens before it judges"},
+		"was frozen, and is collecting votes"},
 	{maintenance, "maintenance", AT_2100,
 		"no alert opens before 2100-01-01T00:00:00.000Z, when its maintenance ends; then "
-		"it "
-		"is looked at once more, and what is wrong is told"},
+		"it is checked again, and remaining failures raise alerts"},
 	{maintenance_over, "maintenance", 0,
-		"its maintenance is over: what is wrong opens when newer checks say so, too"},
+		"its maintenance has ended: an alert opens if newer checks still fail"},
 	{released, "parent", 0,
-		"its parent is up again: what is still down opens when newer checks say so"},
+		"its parent is up again: an alert opens if newer checks still fail"},
 	{mass_flip, "mass_flip", NOW + 50000,
-		"many monitors changed at once, so this one is looked at once more before its "
-		"down alert opens; in 50 s it is told all the same"},
+		"many monitors changed at once, so this one is checked again before its down "
+		"alert opens; in 50 s at most"},
 	{mass_return, "mass_flip", NOW + 50000,
-		"many monitors changed at once, so this one is looked at once more before its "
-		"down alert closes; in 50 s it is told all the same"},
+		"many monitors changed at once, so this one is checked again before its down "
+		"alert closes; in 50 s at most"},
 	{flapping, "flapping", NOW + 540000,
-		"changed 7 times between up and down in the last 1h: its flapping alert stands "
-		"for all of them, until nothing has changed for 10m"},
+		"changed 7 times between up and down in the last 1h: one flapping alert covers "
+		"them, until the state has been stable for 10m"},
 	{flapping_restored, "flapping", NOW + 540000,
-		"changed repeatedly between up and down: its flapping alert stands for all of "
-		"them, until nothing has changed for 10m"},
+		"changed repeatedly between up and down: one flapping alert covers them, until "
+		"the state has been stable for 10m"},
 	{after, "after", NOW + 240000,
-		"its down alert opens when it has been down for 5m, as its definition asks "
-		"(alert.after): in 4 min"},
+		"its down alert opens when it has been down for 5m, as configured (alert.after): "
+		"in 4 min"},
 	{recovered, "recovered_after", NOW + 1,
-		"its down alert closes when it has been up for 2m, as its definition asks "
+		"its down alert closes when it has been up for 2m, as configured "
 		"(alert.recovered_after): in 1 s"},
 	{budget, "budget", NOW + 3000,
-		"the last confirmation burst could not be afforded, 2 s ago: too many were under "
-		"way for its probes or its target; scheduled checks confirm in its place"},
+		"the last confirmation burst was skipped 2 s ago: too many were running "
+		"for its probes or its target; scheduled checks confirm instead"},
 	{budget_of_old, NULL, 0, NULL},
 	{unanswered, "unanswered", 0,
-		"nobody answered its last confirmation burst: until one is answered, scheduled "
-		"checks confirm in its place"},
+		"no probe responded to its last confirmation burst: until one does, scheduled "
+		"checks confirm instead"},
 	{backoff, "backoff", NOW + 45000,
-		"the last burst did not confirm that it is down, which some votes still say: the "
-		"next one comes in 45 s at the latest"},
+		"the last burst did not confirm that it is down, which some votes still report: "
+		"the next one starts in 45 s at the latest"},
 	{backoff_and_calm, NULL, 0, NULL},
 	{undetermined, "undetermined_after", NOW + 90000,
-		"it has been undetermined for 30 s: an alert says so when that lasts, in 90 s"},
+		"it has been undetermined for 30 s: an alert opens if that persists, in 90 s"},
 	{undetermined_told, "told_by_probes", 0,
-		"that it is undetermined has no alert of its own: the alerts about the probes that "
-		"are silent tell it"},
+		"no separate undetermined alert opens: the alerts about the silent probes cover "
+		"it"},
 	{regional_told, "told_by_probes", 0,
-		"that some see it down has no alert of its own: the alerts about the probes that "
-		"see it so tell it"},
+		"no separate regional alert opens: the alerts about the probes that see it down "
+		"cover it"},
 };
 
 static void check_until(const json_t *until, int64_t until_ms)

@@ -208,17 +208,17 @@ static void mistakes_are_named(void **state UNUSED)
 		const char *keys, *path, *why;
 	} cases[] = {
 		{"\"body\":{\"a\":[\"{{mnitor}}\"]}", "body.a[0]", "did you mean 'monitor'"},
-		{"\"body\":\"{{case\"", "body", "'{{' has no '}}' behind it"},
-		{"\"body\":7", "body", "the members of a JSON body, or a text"},
+		{"\"body\":\"{{case\"", "body", "'{{' has no closing '}}'"},
+		{"\"body\":7", "body", "the fields of a JSON body, or a string"},
 		{"\"body\":\"{}\",\"headers\":{\"content-type\":\"application/json\"}", "body",
-			"a text cannot be filled in safely as JSON"},
+			"placeholders in a string cannot be escaped as JSON"},
 		{"\"headers\":{\"Host\":\"x\"}", "headers.Host", "this header cannot be set"},
 		{"\"headers\":{\"A b\":\"x\"}", "headers.A b", "this header cannot be set"},
-		{"\"headers\":{\"A\":\"x\\ny\"}", "headers.A", "a header has one line"},
+		{"\"headers\":{\"A\":\"x\\ny\"}", "headers.A", "a header must be a single line"},
 		{"\"headers\":{\"A\":\"{{label.}}\"}", "headers.A", "{{label.}} is not known"},
 		{"\"format\":\"mackerel\",\"body\":{}", "format", "body is given too"},
 		{"\"format\":\"mackerel\",\"mass_flips\":\"grouped\"", "mass_flips",
-			"the receiver takes one alert at a time"},
+			"the receiver accepts one alert at a time"},
 		{"\"method\":\"GET\"", "method", "POST, PUT or PATCH"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

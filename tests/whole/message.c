@@ -80,7 +80,7 @@ static void read_headline(struct message *m, const char *line)
 		{"works again in all", KIND_REGIONAL, true}, {"has been down", KIND_DOWN, false},
 		{"works again", KIND_DOWN, true}, {"has been slow", KIND_SLOW, false},
 		{"is fast again", KIND_SLOW, true}, {"between up and down", KIND_FLAPPING, false},
-		{"calmed down", KIND_FLAPPING, true},
+		{"stable again", KIND_FLAPPING, true},
 		{"an unknown state", KIND_UNDETERMINED, false},
 		{"a known state", KIND_UNDETERMINED, true},
 		{"error budget", KIND_OBJECTIVE, false}};

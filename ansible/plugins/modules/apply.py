@@ -104,7 +104,7 @@ from ansible_collections.quorate.quorate.plugins.module_utils.client import ApiE
 from ansible_collections.quorate.quorate.plugins.module_utils.plan import diff_of
 
 MEMORY = "/dev/shm"
-NOT_ERRORS = ("quorate: warning: ", "quorate: the coordinator refused this;", "… and ")
+NOT_ERRORS = ("quorate: warning: ", "quorate: the coordinator refused this;", "quorate: the coordinator rejected the change;", "… and ")
 
 
 def options_of(module: AnsibleModule) -> list[str]:

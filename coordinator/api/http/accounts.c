@@ -69,8 +69,9 @@ static bool check_time(struct exchange *rq)
 	snprintf(text, sizeof(text), "%" PRId64, (a->minute_ms + MINUTE_MS - now_ms) / 1000 + 1);
 	api_set_header(&rq->r, "Retry-After", text);
 	exchange_refuse(rq, 429, "busy",
-		"the requests of organization '%.64s' have kept the coordinator busy for %" PRId64
-		" ms of this minute, which is its quota (quotas.busy_ms in coordinator.yml)",
+		"the requests of organization '%.64s' have used %" PRId64
+		" ms of coordinator time in this minute, "
+		"which is its quota (quotas.busy_ms in coordinator.yml)",
 		a->organization, quota_ms);
 	return false;
 }

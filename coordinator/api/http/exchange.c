@@ -457,7 +457,7 @@ static bool refuse_scope(struct exchange *rq)
 	char *words = scope_words(rq->scope);
 
 	exchange_refuse(rq, 403, "forbidden",
-		"this is about all organizations, and the key belongs to %s, '%.200s'",
+		"this operation concerns all organizations, and the key belongs to %s, '%.200s'",
 		scope_is_wide(rq->scope) ? "some" : "one", words);
 	free(words);
 	return false;

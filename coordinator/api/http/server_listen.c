@@ -107,8 +107,9 @@ int api_listen_tcp(struct api *api, const char *text)
 	socklen_t size_bytes = parse_loopback(text, &address);
 
 	if (size_bytes == 0) {
-		log_error("api.listen_refused address=%s accepted=\"a loopback address with a "
-			  "port, for example 127.0.0.1:7443; until the door has TLS nothing else\"",
+		log_error(
+			"api.listen_refused address=%s accepted=\"a loopback address with a port, for example "
+			"127.0.0.1:7443; other addresses need the door, which has TLS\"",
 			log_quote(text));
 		return -1;
 	}

@@ -121,7 +121,7 @@ static void handle_calendar(struct api_request *r)
 		free(text);
 	} else {
 		api_problem(r, 404, "not-found",
-			"there is no such calendar; 'quorate rota feed NAME' makes a new address",
+			"there is no such calendar; 'quorate rota feed NAME' creates a new URL",
 			NULL);
 	}
 	json_decref(details);

@@ -143,7 +143,7 @@ static void *teams_open(
 static const struct {
 	const char *code, *meaning;
 } account_errors[] = {
-	{"web.incoming_webhook.invalid.app_error", "Mattermost knows no such webhook"},
+	{"web.incoming_webhook.invalid.app_error", "the Mattermost webhook does not exist"},
 	{"WorkflowTriggerIsNotEnabled", "the Teams workflow is turned off or deleted"},
 	{"API key not valid", "Google Chat does not accept the key in the URL"},
 };

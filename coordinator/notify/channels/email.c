@@ -81,13 +81,13 @@ static void check_login(const struct email_options *o, const char *path, struct 
 	     oauth = o->oauth.provider != OAUTH_NONE;
 	if (!o->user != !(password || oauth))
 		problems_add_at(problems, path, o->user ? "password_file" : "user",
-			"missing; a log-in needs user, and password, password_file or oauth");
+			"missing; a login needs user, and password, password_file or oauth");
 	if (password && oauth)
 		problems_add_at(problems, path, "oauth",
-			"a password is given too; accepted: one of the two");
+			"a password is also given; accepted: one of the two");
 	if (!password && o->auth != AUTH_AUTO)
 		problems_add_at(problems, path, "auth",
-			"is for a log-in with a password; accepted without one: auto");
+			"is for a login with a password; accepted without one: auto");
 }
 
 static void check_options(const void *object, const char *path, struct problems *problems)
@@ -101,8 +101,7 @@ static void check_options(const void *object, const char *path, struct problems 
 	oauth_check(&o->oauth, path, problems);
 	if (o->user && o->tls == TLS_NONE)
 		problems_add_at(problems, path, "tls",
-			"none would show the password to others; accepted with user: auto, "
-			"starttls or implicit");
+			"none would send the password unencrypted; accepted with user: auto, starttls or implicit");
 	if (!o->password.value &&
 		channel_secret_read(&o->password, password, sizeof(password), why) == -1)
 		problems_add_at(problems, path, "password_file", "%s", why);

@@ -133,7 +133,7 @@ static void judge_entry(const char *text, struct delivery_result *out)
 	if (value_int(answer, "FailedEntryCount", 0) > 0) {
 		out->outcome = outcome_of_entry(code);
 		snprintf(out->error, sizeof(out->error),
-			"EventBridge has not taken the event: %.60s", code ? code : "no reason");
+			"EventBridge did not accept the event: %.60s", code ? code : "no reason");
 	}
 	json_decref(answer);
 }
@@ -152,7 +152,7 @@ static void judge(const struct post_answer *answer, struct delivery_result *out)
 		post_explain(out, "EventBridge does not accept this event");
 	} else if (status == 400 || status == 403) {
 		post_deny(answer,
-			"AWS does not accept the access key, its rights, or the name of the bus",
+			"AWS does not accept the access key, its permissions, or the name of the bus",
 			out);
 	} else if (status == 413) {
 		out->outcome = DELIVERY_DEAD;

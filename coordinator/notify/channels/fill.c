@@ -221,6 +221,6 @@ int fill_check(const char *template, char why[FILL_WHY_SIZE])
 	}
 	if (!strstr(template, "{{"))
 		return 0;
-	snprintf(why, FILL_WHY_SIZE, "'{{' has no '}}' behind it");
+	snprintf(why, FILL_WHY_SIZE, "'{{' has no closing '}}'");
 	return -1;
 }

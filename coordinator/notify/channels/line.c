@@ -23,7 +23,7 @@
 static int check_token(const void *value, const char **why)
 {
 	const char *token = *(char *const *)value;
-	*why = "a channel access token, without blanks";
+	*why = "a channel access token, without spaces";
 	return !token || !strpbrk(token, " \t\r\n") ? 0 : -1;
 }
 
@@ -88,7 +88,7 @@ void line_judge(const struct post_answer *answer, struct delivery_result *out)
 	if (status == 409) {
 		*out = (struct delivery_result){.outcome = DELIVERY_DONE};
 	} else if (status == 429 && strstr(answer->text, "monthly limit")) {
-		post_deny(answer, "the account has used up its messages of this month", out);
+		post_deny(answer, "the account has reached its monthly message limit", out);
 	}
 }
 

@@ -200,7 +200,8 @@ static void judge_token(const struct post_answer *answer, struct delivery_result
 	struct delivery *d = answer->arg;
 	chat_judge(answer, out);
 	if (out->outcome == DELIVERY_DEAD || out->outcome == DELIVERY_DENIED)
-		post_deny(answer, "LINE WORKS gives no access token for this service account", out);
+		post_deny(
+			answer, "LINE WORKS issued no access token for this service account", out);
 	if (out->outcome != DELIVERY_DONE)
 		return;
 	json_t *body = json_loads(answer->text, 0, NULL);
@@ -210,7 +211,7 @@ static void judge_token(const struct post_answer *answer, struct delivery_result
 	} else {
 		out->outcome = DELIVERY_FAILED;
 		snprintf(out->error, sizeof(out->error),
-			"the answer of LINE WORKS has no access token");
+			"the response of LINE WORKS has no access token");
 	}
 	json_decref(body);
 }

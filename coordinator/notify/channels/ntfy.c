@@ -96,7 +96,7 @@ static void *ntfy_open(
 		if (!strpbrk(ntfy->token, " \t\r\n"))
 			return ntfy;
 		snprintf(why, CHANNEL_WHY_SIZE,
-			"the token has a blank or a line break; accepted: an access token, as tk_…");
+			"the token has a space or a line break; accepted: an access token, as tk_…");
 	}
 	ntfy_close(ntfy);
 	return NULL;

@@ -45,11 +45,11 @@ void oauth_check(const struct oauth_options *o, const char *path, struct problem
 {
 	static const char *const needs[] = {
 		[GRANT_CLIENT] =
-			"oauth: microsoft takes client_id, client_secret, and tenant or auth_url",
+			"oauth: microsoft requires client_id, client_secret, and tenant or auth_url",
 		[GRANT_REFRESH] =
-			"oauth: google takes client_id, client_secret and refresh_token, or service_account and private_key",
+			"oauth: google requires client_id, client_secret and refresh_token, or service_account and private_key",
 		[GRANT_ACCOUNT] =
-			"oauth: google with a service account takes service_account and private_key"};
+			"oauth: google with a service account requires service_account and private_key"};
 	enum grant grant = grant_of(o);
 	bool client = grant == GRANT_CLIENT || grant == GRANT_REFRESH;
 	const struct {

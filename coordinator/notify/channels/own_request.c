@@ -13,7 +13,7 @@
 
 static int body_decode(const json_t *in, void *out, const char **why)
 {
-	*why = "the members of a JSON body, or a text";
+	*why = "the fields of a JSON body, or a string";
 	if (!json_is_object(in) && !json_is_array(in) && !json_is_string(in))
 		return -1;
 	*(json_t **)out = json_deep_copy(in);
@@ -116,7 +116,7 @@ static void check_headers(const struct pairs *headers, const char *path, struct 
 				"this header cannot be set; accepted: all names of headers but "
 				"those of the transport and of the signature");
 		if (strpbrk(header->value, "\r\n"))
-			problems_add_at(problems, path, place, "a header has one line");
+			problems_add_at(problems, path, place, "a header must be a single line");
 		check_names(header->value, path, place, problems);
 		free(place);
 	}
@@ -132,8 +132,7 @@ void own_request_check(const json_t *body, const struct pairs *headers, const ch
 	check_value(body, path, "body", problems);
 	if (json_is_string(body) && type && strcasestr(type, "json"))
 		problems_add_at(problems, path, "body",
-			"a text cannot be filled in safely as JSON; write the members of the JSON "
-			"body as keys of the configuration");
+			"placeholders in a string cannot be escaped as JSON; write the fields of the JSON body as keys of the configuration");
 }
 
 /* ---- requests */

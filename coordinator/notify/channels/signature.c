@@ -16,8 +16,7 @@
 #define PREFIX         "whsec_"
 #define BLANKS         " \t\r\n"
 #define FILE_MAX_BYTES 1024
-#define ACCEPTED                                                                                   \
-	"whsec_ followed by base64 of 24 to 64 bytes; at most four, with blanks between them"
+#define ACCEPTED       "whsec_ followed by base64 of 24 to 64 bytes; at most four, separated by spaces"
 
 /* TEXT: SIZE_BYTES of base64. */
 static int decode_key(const char *text, size_t size_bytes, struct signing_keys *out)

@@ -371,7 +371,7 @@ static void poll_next(struct delivery *d)
 static void judge_sending(const struct post_answer *answer, struct delivery_result *out)
 {
 	struct delivery *d = answer->arg;
-	char *refusal = mem_printf("Twilio refuses the SMS to …%s", last_digits(d, d->next));
+	char *refusal = mem_printf("Twilio rejected the SMS to …%s", last_digits(d, d->next));
 	d->message[d->next].error = twilio_judge(answer, refusal, out);
 	free(refusal);
 	if (out->outcome != DELIVERY_DONE)

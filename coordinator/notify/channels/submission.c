@@ -291,11 +291,11 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 		snprintf(out, CHANNEL_WHY_SIZE, CHANNEL_PROXY_REFUSES, d->proxy_status);
 	else if (has_no_mechanism(d))
 		snprintf(out, CHANNEL_WHY_SIZE,
-			"the mail server offers no log-in mechanism that the keys auth and oauth permit");
+			"the mail server offers no login mechanism that the keys auth and oauth permit");
 	else if (!d->answer[0])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", curl_easy_strerror(d->code));
 	else if (d->fenced || d->discreet)
-		snprintf(out, CHANNEL_WHY_SIZE, "the mail server answered with status %.3s",
+		snprintf(out, CHANNEL_WHY_SIZE, "the mail server responded with status %.3s",
 			d->answer);
 	else
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", d->answer);

@@ -108,7 +108,7 @@ static const struct {
 	{"rights", DELIVERY_DENIED, NO_RIGHTS},
 	{"CHAT_WRITE_FORBIDDEN", DELIVERY_DENIED, NO_RIGHTS},
 	{"CHAT_RESTRICTED", DELIVERY_DENIED, NO_RIGHTS},
-	{"chat not found", DELIVERY_DENIED, "the bot knows no chat with the id in 'to'"},
+	{"chat not found", DELIVERY_DENIED, "the bot cannot find a chat with the id in 'to'"},
 	{"thread not found", DELIVERY_DENIED, NO_TOPIC},
 	{"TOPIC_CLOSED", DELIVERY_DENIED, NO_TOPIC},
 	{"too long", DELIVERY_DEAD, "the message is too long for Telegram"},

@@ -18,14 +18,14 @@ static bool is_number(const char *text)
 int twilio_check_number(const void *value, const char **why)
 {
 	const char *text = *(char *const *)value;
-	*why = "a telephone number as +819012345678";
+	*why = "a phone number such as +819012345678";
 	return !text || is_number(text) ? 0 : -1;
 }
 
 int twilio_check_numbers(const void *value, const char **why)
 {
 	const struct strings *numbers = value;
-	*why = "telephone numbers as +819012345678";
+	*why = "phone numbers such as +819012345678";
 	for (size_t i = 0; i < numbers->n; i++)
 		if (!is_number(numbers->item[i]))
 			return -1;

@@ -277,7 +277,7 @@ int postgres_import(const char *folder, const struct store_place *to, import_fn 
 			rc = import_into(&im, told, arg);
 		else
 			snprintf(why, WHY_SIZE,
-				"%s is another key than %s/state.key: put that one in its place",
+				"%s differs from %s/state.key: replace it with that one",
 				to->key_file, folder);
 		postgres_backend.close(store);
 	}

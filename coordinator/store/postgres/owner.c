@@ -81,7 +81,7 @@ static enum lock lock(struct postgres_store *s, int64_t patience_ms, char why[WH
 	s->writer[QUEUE_STATE].may_open = false;
 	if (rc == -1 || holder.free)
 		return rc == -1 ? LOCK_UNKNOWN : LOCK_TAKEN;
-	snprintf(why, WHY_SIZE, "another coordinator is using this database (%.150s): only one can",
+	snprintf(why, WHY_SIZE, "another coordinator is using this database (%.150s): only one may",
 		holder.name);
 	return holder.mine ? LOCK_UNKNOWN : LOCK_OF_ANOTHER;
 }
@@ -188,7 +188,8 @@ int postgres_return(struct postgres_store *s, struct journal_point *now, char wh
 
 void postgres_end_replaced(void)
 {
-	log_error("store.replaced error=\"another coordinator has taken over the database; this "
-		  "one ends, so that nothing is decided or sent twice\"");
+	log_error(
+		"store.replaced error=\"another coordinator has taken over the database; this one exits, so that "
+		"nothing is decided or sent twice\"");
 	_exit(1);
 }

@@ -104,7 +104,7 @@ static bool await(struct pg_session *s, char why[WHY_SIZE])
 			.events = (short)(POLLIN | (unsent ? POLLOUT : 0))};
 		left_ms = until_ms - clock_now_ms();
 		if (left_ms <= 0)
-			return lose(s, "the server does not answer", why);
+			return lose(s, "the server does not respond", why);
 		if (poll(&fd, 1, (int)left_ms) > 0 && (fd.revents & ~POLLOUT) &&
 			!libpq.PQconsumeInput(s->conn))
 			return lose(s, libpq.PQerrorMessage(s->conn), why);

@@ -125,15 +125,15 @@ static int make_folder(const char *folder, char why[WHY_SIZE])
 {
 	struct stat st;
 	if (mkdir(folder, 0700) == -1 && errno != EEXIST) {
-		snprintf(why, WHY_SIZE, "%s cannot be made: %s", folder, strerrordesc_np(errno));
+		snprintf(why, WHY_SIZE, "%s cannot be created: %s", folder, strerrordesc_np(errno));
 		return -1;
 	}
 	if (stat(folder, &st) == -1 || !S_ISDIR(st.st_mode)) {
-		snprintf(why, WHY_SIZE, "%s is not a folder", folder);
+		snprintf(why, WHY_SIZE, "%s is not a directory", folder);
 		return -1;
 	}
 	if (st.st_mode & (S_IWGRP | S_IWOTH)) {
-		snprintf(why, WHY_SIZE, "others may write into %s: chmod 700 it", folder);
+		snprintf(why, WHY_SIZE, "other users can write to %s: chmod 700 it", folder);
 		return -1;
 	}
 	return 0;
@@ -175,9 +175,8 @@ static int check_new(const struct sqlite_store *s, const char *condition, char w
 	if (!sign)
 		return 0;
 	snprintf(why, WHY_SIZE,
-		"state.db is %s, but %s shows that this folder was in use: restore a backup "
-		"(quorate-coordinator restore --replace BACKUP), or move all files out of the "
-		"folder to start a new installation",
+		"state.db is %s, but %s shows that this directory was in use: restore a backup (quorate-coordinator "
+		"restore --replace BACKUP), or move all files out of the directory to start a new installation",
 		condition, sign);
 	return -1;
 }
@@ -308,7 +307,7 @@ static int open_results(struct sqlite_store *s, char why[WHY_SIZE])
 		char name[32] = RESULTS_DAMAGED;
 		for (int i = 2; sqlite_file_bytes(s, name) != -1; i++) /* an earlier one stays */
 			snprintf(name, sizeof(name), RESULTS_DAMAGED ".%d", i);
-		snprintf(damage, sizeof(damage), "%.200s; it was put aside as %s", why, name);
+		snprintf(damage, sizeof(damage), "%.200s; it was moved aside as %s", why, name);
 		if (put_results_aside(s, name, why) == -1)
 			return -1;
 		rc = open_queue(s, QUEUE_RESULTS, why);
@@ -440,7 +439,7 @@ static int check_restored(const struct sqlite_store *s, char why[WHY_SIZE])
 {
 	if (sqlite_file_bytes(s, RESTORE_MARK) == -1)
 		return 0;
-	snprintf(why, WHY_SIZE, "a restore into %s did not end: run it again", s->folder);
+	snprintf(why, WHY_SIZE, "a restore into %s did not finish: run it again", s->folder);
 	return -1;
 }
 
@@ -457,7 +456,7 @@ static int sqlite_open(void **out, const struct store_place *place, char why[WHY
 {
 	if (!place->location[0]) {
 		snprintf(why, WHY_SIZE,
-			"sqlite: needs a folder, for example sqlite:/var/lib/quorate-coordinator");
+			"sqlite: needs a directory, for example sqlite:/var/lib/quorate-coordinator");
 		return -1;
 	}
 	struct sqlite_store *s = mem_alloc(sizeof(*s));
