@@ -59,7 +59,7 @@ function restore(key, first, exists) {
 /** @param {Options} options */
 export function useDraft({ key: name, first, schema: wanted, words, read, editable, store, saved, parse }) {
   const key = ownKey(name),
-    state = useMemo(() => restore(key, first, Boolean(editable)), [key]);
+    state = useMemo(() => restore(key, first, Boolean(read && editable)), [key]);
   const schemas = useSchemas().value,
     schema = typeof wanted === 'string' ? schemas?.[wanted] : wanted;
   const [, count] = useState(0),
@@ -104,7 +104,7 @@ export function useDraft({ key: name, first, schema: wanted, words, read, editab
     const latest = await read?.().catch((/** @type {Refused} */ refused) => {
       if (!refused.isMissing) throw refused;
     });
-    const theirs = editable ? latest && editable(latest) : base;
+    const theirs = read && editable ? latest && editable(latest) : base;
     if (theirs === undefined) throw new Refused({ detail: t('draft_removed') });
     if (!same(base, theirs)) {
       state.newer = { than: first, value: theirs };
