@@ -5,9 +5,11 @@
 #include "cli/commands/change.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/job_script.h"
+#include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,10 +26,14 @@ static bool has_organizations(const json_t *items)
 	return false;
 }
 
+static const char *state_of(const json_t *m)
+{
+	return json_is_false(value_at(m, "enabled")) ? "paused" : value_text(m, "state", NULL);
+}
+
 static void add_row(struct table *t, const json_t *m, bool organizations)
 {
-	const char *state =
-		json_is_false(value_at(m, "enabled")) ? "paused" : value_text(m, "state", NULL);
+	const char *state = state_of(m);
 	const char *until = value_text(m, "pause.until", value_text(m, "maintenance.until", NULL));
 	char text[TEXT_SIZE], *words;
 
@@ -74,6 +80,20 @@ static int command_monitor_list(struct cli *cli, const struct args *args)
 	return CLI_OK;
 }
 
+/* ---- show */
+
+static void print_moment(
+	struct cli *cli, const char *name, const json_t *object, const char *member)
+{
+	const char *at = value_text(object, member, NULL);
+	char local[TEXT_SIZE], ago[TEXT_SIZE], text[2 * TEXT_SIZE + 4];
+
+	if (!at)
+		return;
+	snprintf(text, sizeof(text), "%s (%s)", text_local(local, at), text_ago(ago, at));
+	evidence_line(cli, name, text);
+}
+
 /* Prints a line for each value, such as "expect.status: [2xx]", with the names that files use. */
 static void print_leaves(struct cli *cli, const char *path, const json_t *value)
 {
@@ -96,37 +116,110 @@ static void print_leaves(struct cli *cli, const char *path, const json_t *value)
 	}
 }
 
-static int command_monitor_show(struct cli *cli, const struct args *args)
+/* Prints a line for each channel in ROUTING, a response of GET /monitors/{monitor}/receivers. */
+static void print_recipients(struct cli *cli, const json_t *routing)
+{
+	int64_t opens_wall_ms = 0, sent_wall_ms;
+	const json_t *one;
+	size_t i;
+
+	if (!json_is_array(value_at(routing, "receivers")) ||
+		time_parse(value_text(routing, "at", ""), &opens_wall_ms) == -1)
+		return;
+	json_array_foreach (value_at(routing, "receivers"), i, one) {
+		const char *rota = value_text(one, "rota", NULL);
+		char delay[DURATION_TEXT_SIZE];
+		bool later = time_parse(value_text(one, "at", ""), &sent_wall_ms) == 0 &&
+			     sent_wall_ms > opens_wall_ms;
+		char *line = mem_printf("%s%s%s%s%s", value_text(one, "channel", "?"),
+			rota ? ", on call in " : "", rota ? rota : "", later ? ", after " : "",
+			later ? duration_format(sent_wall_ms - opens_wall_ms, delay) : "");
+		evidence_line(cli, i == 0 ? "notifies" : "", line);
+		free(line);
+	}
+	if (i == 0)
+		evidence_line(cli, "notifies", "nobody");
+}
+
+/* M has all defaults. */
+static void print_summary(struct cli *cli, const json_t *m, const json_t *routing)
+{
+	const json_t *warning;
+	size_t i;
+
+	evidence_line(cli, "name", value_text(m, "name", NULL));
+	evidence_line(cli, "state", state_of(m));
+	print_moment(cli, "since", m, "since");
+	evidence_line(cli, "paused by", value_text(m, "pause.by", NULL));
+	print_moment(cli, "until", m, "pause.until");
+	evidence_line(cli, "reason", value_text(m, "pause.reason", NULL));
+	evidence_line(cli, "", value_text(m, "maintenance.words", NULL));
+	evidence_line(cli, "type", value_text(m, "type", NULL));
+	evidence_line(cli, "target", value_text(m, "target", NULL));
+	evidence_line(cli, "interval", value_text(m, "interval", NULL));
+	evidence_line(cli, "timeout", value_text(m, "timeout", NULL));
+	print_recipients(cli, routing);
+	evidence_line(cli, "quorum", value_text(m, "rule.words", NULL));
+	json_array_foreach (value_at(m, "warnings"), i, warning)
+		evidence_line(cli, "warning", value_text(warning, "message", NULL));
+	evidence_line(cli, "id", value_text(m, "id", NULL));
+}
+
+/* Prints the settings that the summary lacks, and removes the other fields from M. */
+static void print_settings(struct cli *cli, json_t *m)
+{
+	static const char *const omitted[] = {"name", "state", "since", "pause", "maintenance",
+		"type", "target", "interval", "timeout", "rule", "warnings", "id", "revision",
+		"domain"};
+
+	for (size_t i = 0; i < ARRAY_LEN(omitted); i++)
+		json_object_del(m, omitted[i]);
+	if (json_object_size(m) > 0) {
+		fputc('\n', cli->out);
+		print_leaves(cli, "", m);
+	}
+}
+
+/* Prints the monitor M, which is at PATH. FULL says whether M has its defaults. */
+static int print_monitor(struct cli *cli, const char *path, json_t *m, bool full)
 {
 	struct client *client = cli_client(cli);
-	char *plain = client_path("/api/v1/monitors/%s", args->operand[0]);
-	char *path =
-		mem_printf("%s%s", plain, args_has(args, "effective") ? "?effective=true" : "");
-	json_t *m = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &m) == -1;
+	char *full_path = mem_printf("%s?effective=true", path),
+	     *routing_path = mem_printf("%s/receivers", path);
+	json_t *effective = full ? json_incref(m) : NULL, *routing = NULL;
+	/* An error response about the routing only omits its line: older coordinators lack the route. */
+	bool failed = (!full && client_call(client, "GET", full_path, NULL, &effective) == -1) ||
+		      client_request(client, "GET", routing_path, NULL, &routing) == -1;
 
-	if (!failed && cli->json)
-		cli_print_json(cli, m);
-	else if (!failed)
-		print_leaves(cli, "", m);
-	json_decref(m);
-	free(path);
-	free(plain);
+	if (!failed) {
+		print_summary(cli, effective, routing);
+		print_settings(cli, m);
+	}
+	json_decref(routing);
+	json_decref(effective);
+	free(routing_path);
+	free(full_path);
 	return failed ? CLI_FAILED : CLI_OK;
 }
 
-/* ---- heartbeats */
-
-static void print_moment(struct cli *cli, const char *name, const json_t *job, const char *member)
+static int command_monitor_show(struct cli *cli, const struct args *args)
 {
-	const char *at = value_text(job, member, NULL);
-	char local[TEXT_SIZE], ago[TEXT_SIZE], text[2 * TEXT_SIZE + 4];
+	struct client *client = cli_client(cli);
+	bool full = args_has(args, "effective");
+	char *plain = client_path("/api/v1/monitors/%s", args->operand[0]);
+	char *path = mem_printf("%s%s", plain, full ? "?effective=true" : "");
+	json_t *m = NULL;
+	int status = CLI_FAILED;
 
-	if (!at)
-		return;
-	snprintf(text, sizeof(text), "%s (%s)", text_local(local, at), text_ago(ago, at));
-	evidence_line(cli, name, text);
+	if (client && client_call(client, "GET", path, NULL, &m) == 0)
+		status = cli->json ? cli_print_json(cli, m) : print_monitor(cli, plain, m, full);
+	json_decref(m);
+	free(path);
+	free(plain);
+	return status;
 }
+
+/* ---- heartbeats */
 
 static void print_lines(FILE *out, const char *text)
 {
@@ -322,7 +415,10 @@ const struct command monitor_commands[] = {
 	{"monitor", "list", .options = monitor_list_options, .run = command_monitor_list,
 		.summary = "List monitors and their states"},
 	{"monitor", "show", "MONITOR", 1, 1, .options = monitor_show_options,
-		.run = command_monitor_show, .summary = "Show a monitor"},
+		.run = command_monitor_show,
+		.summary = "Show the state, the recipients and the settings of a monitor",
+		.details =
+			"The recipients are those of a critical down alert that opens now; 'quorate route explain' shows other cases."},
 	{"monitor", "heartbeat", "MONITOR", 1, 1, .options = monitor_heartbeat_options,
 		.run = command_monitor_heartbeat,
 		.summary = "Show the job status and the report URL of a heartbeat monitor",

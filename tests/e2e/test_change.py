@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""`quorate KIND set` and `quorate KIND edit` against a real coordinator. Shell scripts stand in for the editor."""
+"""`quorate KIND set`, `quorate KIND edit` and `quorate monitor show` against a real coordinator. Shell scripts stand in for the editor."""
 import json
 import os
 import pty
@@ -53,6 +53,29 @@ def test_monitor_set(lab: Lab) -> None:
     equal(show(lab, c, "monitor", "show", "shop")["revision"], after["revision"], "the revision after the errors")
     moved = show(lab, c, "monitor", "set", "shop", "--name", "db", "--tcp", "127.0.0.1:9", "--unset=request", "--unset=expect", "--unset=labels.b.c")
     equal([moved[k] for k in ("id", "name", "type", "labels")], [before["id"], "db", "tcp", {"a": "1"}], "the monitor with another name and type")
+
+
+@needs(seconds=2)
+def test_monitor_show(lab: Lab) -> None:
+    """The summary has the defaults and the recipients. Below it are only the monitor's other settings."""
+    def shown(*options: str) -> tuple[list[str], list[str]]:
+        summary, settings = must(lab, c, "monitor", "show", "shop", *options).split("\n\n")
+        return [" ".join(line.split()) for line in summary.splitlines()], settings.splitlines()
+
+    c = with_shop(lab)
+    summary, settings = shown()
+    equal([line for line in summary if not line.startswith("since")][:7],
+          ["name shop", "state paused", "type http", "target http://127.0.0.1:9/", "interval 1m", "timeout 10s", "notifies nobody"], "the summary")
+    equal({line.split(":")[0] for line in settings},
+          {"enabled", "memo", "labels.a", "request.headers.Authorization", "expect.body_contains"}, "the settings")
+    check("quorum.seats: 5" in shown("--effective")[1], "--effective has the defaults")
+
+    for name in ("chat", "pager"):
+        equal(lab.cli(c, "secret", "set", name, input="https://hooks.example.com/" + name).returncode, 0, "secret set")
+        must(lab, c, "channel", "add", name, f"slack={{secret: {name}}}")
+    must(lab, c, "rota", "add", "duty", "members=[pager]", "from=2026-01-05")
+    must(lab, c, "route", "add", "all", "to=chat", "then=[{after: 5m, to: duty}]")
+    check("notifies default/chat\ndefault/pager, on call in duty, after 5m\n" in "\n".join(shown()[0]), f"the recipients: {shown()[0]}")
 
 
 @needs(seconds=6)

@@ -66,7 +66,8 @@ static void problems_are_for_people(void **state UNUSED)
 
 static void names_are_encoded(void **state UNUSED)
 {
-	static const char *const answers[] = {ANSWER("200", "{\"name\": \"x\"}"), NULL};
+	static const char *const answers[] = {
+		ANSWER("200", "{\"name\": \"x\"}"), ANSWER("404", "{}"), NULL};
 	struct recorded server;
 
 	recorded_start(&server, answers);
@@ -74,7 +75,7 @@ static void names_are_encoded(void **state UNUSED)
 	recorded_stop(&server);
 	assert_contains(server.request[0],
 		"GET /api/v1/monitors/shop%20front%2F%C3%A4%3F?effective=true HTTP/1.1");
-	assert_string_equal(r.out, "name: x\n");
+	assert_string_equal(r.out, "name       x\n");
 	ran_free(&r);
 }
 
@@ -107,16 +108,14 @@ static void nobody_there(void **state UNUSED)
 static void no_answer_steers_a_terminal(void **state UNUSED)
 {
 #define EVIL "x\\u001b[2J\\u009b1m\\u202ecod"
-	static const char *const answers[] = {
-		ANSWER("200",
-			"{\"items\": [{\"name\": \"" EVIL "\", \"id\": \"" EVIL
-			"\", \"state\": \"" EVIL "\", \"type\": \"" EVIL "\", \"version\": \"" EVIL
-			"\", \"region\": \"" EVIL "\", \"kind\": \"" EVIL "\", \"case\": \"" EVIL
-			"\", \"token\": \"" EVIL "\"}], \"name\": \"" EVIL
-			"\", \"version\": \"" EVIL "\", \"state\": \"" EVIL "\", \"" EVIL
-			"\": 1, \"token\": \"" EVIL "\", \"key\": \"" EVIL "\", \"id\": \"" EVIL
-			"\"}"),
-		NULL};
+	static const char response[] = ANSWER("200",
+		"{\"items\": [{\"name\": \"" EVIL "\", \"id\": \"" EVIL "\", \"state\": \"" EVIL
+		"\", \"type\": \"" EVIL "\", \"version\": \"" EVIL "\", \"region\": \"" EVIL
+		"\", \"kind\": \"" EVIL "\", \"case\": \"" EVIL "\", \"token\": \"" EVIL
+		"\"}], \"name\": \"" EVIL "\", \"version\": \"" EVIL "\", \"state\": \"" EVIL
+		"\", \"" EVIL "\": 1, \"token\": \"" EVIL "\", \"key\": \"" EVIL
+		"\", \"id\": \"" EVIL "\"}");
+	static const char *const answers[] = {response, response, response, NULL};
 	static const char *const commands_run[][5] = {{"monitor", "list"}, {"monitor", "show", "x"},
 		{"monitor", "pause", "x"}, {"monitor", "resume", "x"}, {"probe", "list"},
 		{"probe", "show", "x"}, {"probe", "add", "x", "--region", "y"}, {"region", "list"},
