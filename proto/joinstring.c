@@ -13,7 +13,6 @@
 #include "quorate/limits.h"
 
 #include <ctype.h>
-#include <openssl/evp.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -211,15 +210,6 @@ static void wipe(char *text)
 		explicit_bzero(text, strlen(text));
 }
 
-static void translate(char *text, size_t n, const char *from, const char *to)
-{
-	for (size_t i = 0; i < n; i++) {
-		const char *found = strchr(from, text[i]);
-		if (found && text[i])
-			text[i] = to[found - from];
-	}
-}
-
 static char *encode(const struct form *form, const struct join_string *j)
 {
 	json_t *object = schema_encode(form->schema, SCHEMA_WIRE, j);
@@ -239,33 +229,16 @@ static char *encode(const struct form *form, const struct join_string *j)
 /* The JSON text of the base64url TEXT, NUL-terminated; NULL: it is none. */
 static char *decode_base64(const char *text, size_t n, size_t *out_size)
 {
-	static const char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-				       "0123456789-_";
-	size_t padded = (n + 3) / 4 * 4;
-	unsigned char *out;
-	char *in;
-	int size;
+	char *out = mem_alloc(n + 1);
+	ssize_t size_bytes = base64url_decode(out, text, n);
 
-	if (n == 0 || n % 4 == 1)
-		return NULL;
-	for (size_t i = 0; i < n; i++) {
-		if (!text[i] || !strchr(alphabet, text[i]))
-			return NULL;
-	}
-	in = mem_alloc(padded + 1);
-	memset(in, '=', padded);
-	memcpy(in, text, n);
-	translate(in, n, "-_", "+/");
-	out = mem_alloc(padded / 4 * 3 + 1);
-	size = EVP_DecodeBlock(out, (unsigned char *)in, (int)padded);
-	explicit_bzero(in, padded);
-	free(in);
-	if (size < 0) {
+	if (size_bytes <= 0) {
+		explicit_bzero(out, n);
 		free(out);
 		return NULL;
 	}
-	*out_size = (size_t)size - (padded - n); /* the padding was decoded as zeros */
-	return (char *)out;
+	*out_size = (size_t)size_bytes;
+	return out;
 }
 
 static int refuse(struct problems *p, const char *what)

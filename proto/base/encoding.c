@@ -2,6 +2,7 @@
 #include "proto/base/encoding.h"
 
 #include <stdint.h>
+#include <string.h>
 
 #define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
@@ -36,6 +37,28 @@ size_t base64_encode(char *out, const void *data, size_t size_bytes)
 size_t base64url_encode(char *out, const void *data, size_t size_bytes)
 {
 	return encode(out, data, size_bytes, ALPHANUMERIC "-_");
+}
+
+ssize_t base64url_decode(void *out, const char *text, size_t length)
+{
+	static const char digits[] = ALPHANUMERIC "-_";
+	uint8_t *bytes = out;
+	unsigned value = 0, bits = 0;
+	ssize_t size_bytes = 0;
+
+	for (size_t i = 0; i < length; i++) {
+		const char *digit = memchr(digits, text[i], sizeof(digits) - 1);
+
+		if (!digit)
+			return -1;
+		value = (value << 6 | (unsigned)(digit - digits)) & 0xffff;
+		bits += 6;
+		if (bits >= 8) {
+			bits -= 8;
+			bytes[size_bytes++] = (uint8_t)(value >> bits);
+		}
+	}
+	return bits < 6 ? size_bytes : -1;
 }
 
 void hex_encode(char *out, const void *data, size_t size_bytes)
