@@ -48,7 +48,8 @@ enum without_database_choice { WITHOUT_DATABASE_REPORT, WITHOUT_DATABASE_WAIT };
 struct acme_conf {
 	char *directory; /* NULL: ACME is off */
 	bool agree_to_terms, status_pages;
-	char *email, *ca_file; /* may be NULL */
+	char *email, *ca_file;           /* may be NULL */
+	char *eab_key_id, *eab_key_file; /* both NULL: no external account binding */
 	struct strings names;
 };
 

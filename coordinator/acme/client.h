@@ -12,7 +12,7 @@ struct loop;
 struct acme_hooks {
 	/* The door has to present KEY_AUTHORIZATION from now on. Returns how long to wait before the CA validates it. */
 	int64_t (*challenge)(void *arg, const char *key_authorization);
-	/* Comes once, with ACME_ISSUED or ACME_FAILED. The client is freed afterwards. */
+	/* Comes once, with ACME_ISSUED, ACME_INFORMED or ACME_FAILED. The client is freed afterwards. */
 	void (*done)(void *arg, const struct acme_order *order);
 	void *arg;
 };

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/acme/conf.h"
 
-#include "coordinator/acme/order.h"
+#include "coordinator/acme/crypto.h"
 #include "proto/base/mem.h"
+#include "proto/base/secret.h"
 #include "proto/base/url.h"
 
 #include <ctype.h>
+#include <openssl/evp.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,16 +60,53 @@ static int check_email(const void *value, const char **why)
 	return !email || (at && at > email && at[1] && !strpbrk(email, " ,?:")) ? 0 : -1;
 }
 
+static int check_key_id(const void *value, const char **why)
+{
+	*why = "the key identifier from the CA, in printable ASCII";
+	for (const char *p = *(char *const *)value; p && *p; p++)
+		if (*p < ' ' || *p > '~')
+			return -1;
+	return 0;
+}
+
+EVP_PKEY *acme_conf_eab_key(const struct acme_conf *conf, char why[ACME_WHY_SIZE])
+{
+	char text[1024];
+	EVP_PKEY *key = NULL;
+
+	if (secret_load(conf->eab_key_file, text, sizeof(text), why, ACME_WHY_SIZE) == 0 &&
+		!(key = acme_eab_key_parse(text)))
+		snprintf(why, ACME_WHY_SIZE,
+			"%s contains no valid key; accepted: the CA's HMAC key in base64url or base64",
+			conf->eab_key_file);
+	explicit_bzero(text, sizeof(text));
+	return key;
+}
+
+static void check_eab(const struct acme_conf *conf, const char *path, struct problems *problems)
+{
+	char why[ACME_WHY_SIZE];
+	EVP_PKEY *key = NULL;
+
+	if (!conf->eab_key_id != !conf->eab_key_file)
+		problems_add_at(problems, path, conf->eab_key_id ? "eab_key_file" : "eab_key_id",
+			"missing; external account binding requires both eab_key_id and eab_key_file");
+	else if (conf->eab_key_file && !(key = acme_conf_eab_key(conf, why)))
+		problems_add_at(problems, path, "eab_key_file", "%s", why);
+	EVP_PKEY_free(key);
+}
+
 static void check_acme(const void *object, const char *path, struct problems *problems)
 {
 	const struct acme_conf *conf = object;
 
+	check_eab(conf, path, problems);
 	if (conf->directory && !conf->agree_to_terms)
 		problems_add_at(problems, path, "agree_to_terms",
 			"the CA issues certificates only under its terms of service, which its "
 			"directory links to; accepted: true, if you agree to them");
 	if (!conf->directory && (conf->agree_to_terms || conf->status_pages || conf->email ||
-					conf->ca_file || conf->names.n > 0))
+					conf->ca_file || conf->eab_key_id || conf->names.n > 0))
 		problems_add_at(problems, path, "directory",
 			"missing; accepted: the URL of the CA's ACME directory");
 }
@@ -85,6 +125,10 @@ static const struct field fields[] = {
 	 .doc = "Whether the host names of status pages get certificates, too. Default: false."},
 	{.name = "ca_file", .type = FIELD_STRING, .offset = OF(ca_file), .min = 1,
 	 .doc = "File with the root certificates for connections to a private CA. Default: those of the system."},
+	{.name = "eab_key_id", .type = FIELD_STRING, .offset = OF(eab_key_id), .min = 1, .max = 500, .check = check_key_id,
+	 .doc = "The key identifier for a CA that requires external account binding (EAB). Default: none."},
+	{.name = "eab_key_file", .type = FIELD_STRING, .offset = OF(eab_key_file), .min = 1,
+	 .doc = "File with the HMAC key of eab_key_id, in base64url or base64; it must not be readable by others."},
 };
 // clang-format on
 const struct schema acme_conf_schema = {.name = "acme",

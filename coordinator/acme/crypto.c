@@ -54,6 +54,26 @@ EVP_PKEY *acme_key_parse(const char *pem)
 	return key;
 }
 
+EVP_PKEY *acme_eab_key_parse(const char *text)
+{
+	size_t length = strlen(text), room = length + 1;
+	char *digits = mem_strdup(text);
+	unsigned char *bytes = mem_alloc(room);
+
+	while (length > 0 && digits[length - 1] == '=')
+		length--;
+	for (char *p = digits; (p = strpbrk(p, "+/"));)
+		*p = *p == '+' ? '-' : '_';
+	ssize_t n = base64url_decode(bytes, digits, length);
+	EVP_PKEY *key =
+		n > 0 ? EVP_PKEY_new_raw_private_key(EVP_PKEY_HMAC, NULL, bytes, (size_t)n) : NULL;
+	OPENSSL_cleanse(digits, room);
+	OPENSSL_cleanse(bytes, room);
+	free(digits);
+	free(bytes);
+	return key;
+}
+
 /* ---- JSON web signatures (RFC 7515, 7518 and 7638) */
 
 static char *encode(const void *data, size_t size_bytes)
@@ -94,22 +114,42 @@ static json_t *jwk_of(EVP_PKEY *key)
 		coordinate(key, OSSL_PKEY_PARAM_EC_PUB_Y));
 }
 
-/* OpenSSL writes the two numbers in DER, and ES256 wants them side by side. */
-static char *es256(EVP_PKEY *key, const char *text)
+/* By ES256, or by HS256 if KEY is an HMAC key. */
+static char *signature_of(EVP_PKEY *key, const char *text)
 {
-	unsigned char der[SIGNATURE_MAX], raw[2 * NUMBER_BYTES];
-	const unsigned char *at = der;
-	size_t n = sizeof(der);
+	unsigned char bytes[SIGNATURE_MAX], raw[2 * NUMBER_BYTES];
+	const unsigned char *at = bytes;
+	size_t n = sizeof(bytes);
 	EVP_MD_CTX *context = EVP_MD_CTX_new();
 
 	ensure(context && EVP_DigestSignInit(context, NULL, EVP_sha256(), NULL, key) == 1 &&
-		EVP_DigestSign(context, der, &n, (const unsigned char *)text, strlen(text)) == 1);
+		EVP_DigestSign(context, bytes, &n, (const unsigned char *)text, strlen(text)) == 1);
+	EVP_MD_CTX_free(context);
+	if (EVP_PKEY_is_a(key, "HMAC"))
+		return encode(bytes, n);
+	/* OpenSSL writes the two numbers in DER, and ES256 wants them side by side. */
 	ECDSA_SIG *pair = d2i_ECDSA_SIG(NULL, &at, (long)n);
 	ensure(pair && BN_bn2binpad(ECDSA_SIG_get0_r(pair), raw, NUMBER_BYTES) > 0 &&
 		BN_bn2binpad(ECDSA_SIG_get0_s(pair), raw + NUMBER_BYTES, NUMBER_BYTES) > 0);
 	ECDSA_SIG_free(pair);
-	EVP_MD_CTX_free(context);
 	return encode(raw, sizeof(raw));
+}
+
+/* Takes HEADER. */
+static json_t *jws_of(EVP_PKEY *key, json_t *header, const json_t *payload)
+{
+	char *first = encode_json(header),
+	     *second = payload ? encode_json(payload) : mem_strdup("");
+	char *both = mem_printf("%s.%s", first, second), *signature = signature_of(key, both);
+	json_t *jws = json_pack(
+		"{s:s, s:s, s:s}", "protected", first, "payload", second, "signature", signature);
+
+	json_decref(header);
+	free(first);
+	free(second);
+	free(both);
+	free(signature);
+	return jws;
 }
 
 char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char *nonce,
@@ -117,18 +157,22 @@ char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char 
 {
 	json_t *header = json_pack("{s:s, s:s, s:s, s:o}", "alg", "ES256", "nonce", nonce, "url",
 		url, account ? "kid" : "jwk", account ? json_string(account) : jwk_of(key));
-	char *first = encode_json(header),
-	     *second = payload ? encode_json(payload) : mem_strdup("");
-	char *both = mem_printf("%s.%s", first, second), *signature = es256(key, both);
-	char *body = mem_printf("{\"protected\":\"%s\",\"payload\":\"%s\",\"signature\":\"%s\"}",
-		first, second, signature);
+	json_t *jws = jws_of(key, header, payload);
+	char *body = dump_json(jws, JSON_COMPACT);
 
-	json_decref(header);
-	free(first);
-	free(second);
-	free(both);
-	free(signature);
+	ensure(body);
+	json_decref(jws);
 	return body;
+}
+
+json_t *acme_eab(EVP_PKEY *eab_key, const char *key_id, const char *url, EVP_PKEY *account_key)
+{
+	json_t *jwk = jwk_of(account_key);
+	json_t *jws = jws_of(eab_key,
+		json_pack("{s:s, s:s, s:s}", "alg", "HS256", "kid", key_id, "url", url), jwk);
+
+	json_decref(jwk);
+	return jws;
 }
 
 char *acme_key_authorization(EVP_PKEY *account_key, const char *token)
@@ -227,6 +271,27 @@ static bool read_time(const ASN1_TIME *when, int64_t *wall_ms)
 	return valid;
 }
 
+/* RFC 9773, 4.1. The serial number is in DER without its tag and its length, which is one byte up to 127. */
+static char *certificate_id(X509 *x)
+{
+	const ASN1_OCTET_STRING *issuer = X509_get0_authority_key_id(x);
+	unsigned char *der = NULL;
+	int size = i2d_ASN1_INTEGER(X509_get0_serialNumber(x), &der);
+	char *id = NULL;
+
+	if (issuer && size > 2 && size - 2 <= 127) {
+		char *first =
+			encode(ASN1_STRING_get0_data(issuer), (size_t)ASN1_STRING_length(issuer));
+		char *second = encode(der + 2, (size_t)size - 2);
+
+		id = mem_printf("%s.%s", first, second);
+		free(first);
+		free(second);
+	}
+	OPENSSL_free(der);
+	return id;
+}
+
 static const char *check_leaf(struct acme_chain *chain, const char *name, EVP_PKEY *key)
 {
 	if (!chain->leaf)
@@ -257,6 +322,7 @@ const char *acme_chain_parse(
 		ensure(sk_X509_push(out->issuers, x) > 0);
 	bool complete = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
 	const char *why = check_leaf(out, name, key);
+	out->id = why ? NULL : certificate_id(out->leaf);
 	BIO_free(bio);
 	ERR_clear_error();
 	return why || complete ? why : "its chain is damaged";
@@ -264,6 +330,7 @@ const char *acme_chain_parse(
 
 void acme_chain_clear(struct acme_chain *chain)
 {
+	free(chain->id);
 	X509_free(chain->leaf);
 	sk_X509_pop_free(chain->issuers, X509_free);
 	*chain = (struct acme_chain){0};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The keys, signatures and certificates of ACME (RFC 8555 and 8737). All keys are P-256. The caller frees each result. */
+/* The keys, signatures and certificates of ACME (RFC 8555 and 8737). All key pairs are P-256. The caller frees each result. */
 #ifndef QUORATE_ACME_CRYPTO_H
 #define QUORATE_ACME_CRYPTO_H
 
@@ -13,11 +13,15 @@
 json_t *acme_key_generate(void);
 /* NULL: PEM, which may be NULL, is no P-256 key. */
 EVP_PKEY *acme_key_parse(const char *pem);
+/* The HMAC key of an external account. NULL: TEXT is neither base64url nor base64. */
+EVP_PKEY *acme_eab_key_parse(const char *text);
 
 /* The body of a request to URL (RFC 8555, 6.2). ACCOUNT is the account's URL, or NULL before it is known. PAYLOAD NULL makes a
  * POST-as-GET. */
 char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char *nonce,
 	const json_t *payload);
+/* The value of `externalAccountBinding` in a request to URL (RFC 8555, 7.3.4). */
+json_t *acme_eab(EVP_PKEY *eab_key, const char *key_id, const char *url, EVP_PKEY *account_key);
 /* RFC 8555, 8.1 */
 char *acme_key_authorization(EVP_PKEY *account_key, const char *token);
 /* A certificate request for NAME, in base64url. */
@@ -29,6 +33,7 @@ struct acme_chain {
 	X509 *leaf;
 	STACK_OF(X509) * issuers;
 	int64_t not_before_wall_ms, not_after_wall_ms;
+	char *id; /* of the leaf, for renewal information; NULL: it has no authority key identifier */
 };
 /* Reads the certificates in PEM, of which the first must be for NAME and KEY. Returns NULL, or a static text that says what is
  * wrong. OUT must be cleared in both cases. */

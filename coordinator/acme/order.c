@@ -2,7 +2,9 @@
 #include "coordinator/acme/order.h"
 
 #include "coordinator/acme/crypto.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "quorate/attr.h"
 #include "quorate/duration.h"
@@ -12,14 +14,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define URL_MAX_BYTES   2048
-#define TOKEN_MAX_BYTES 512
-#define POLL_MS         2000
-#define POLL_MAX_MS     30000
-#define BAD_NONCE       "urn:ietf:params:acme:error:badNonce"
-#define BASE64URL       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
+#define URL_MAX_BYTES    2048
+#define TOKEN_MAX_BYTES  512
+#define POLL_MS          2000
+#define POLL_MAX_MS      30000
+#define ERROR_TYPE(name) "urn:ietf:params:acme:error:" name
+#define BASE64URL        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 
 static const char *const step_names[] = {[ACME_DIRECTORY] = "reading the CA's directory",
+	[ACME_RENEWAL_INFO] = "reading the renewal information",
 	[ACME_NONCE] = "getting a nonce",
 	[ACME_ACCOUNT] = "registering the account",
 	[ACME_CONTACT] = "updating the account",
@@ -104,24 +107,59 @@ static json_t *contact_of(const struct acme_order *o)
 
 static void take_directory(struct acme_order *o, json_t *body)
 {
+	const char *base = text_of(body, "renewalInfo");
+
 	o->directory = json_incref(body);
-	if (json_is_true(json_object_get(json_object_get(body, "meta"), "externalAccountRequired")))
-		fail(o, "the CA requires an external account binding, which is not supported");
-	else
+	if (!*base)
+		mem_set(&o->certificate_id, NULL);
+	if (!o->query) {
 		request(o, ACME_NONCE, text_of(body, "newNonce"), NULL);
+	} else if (!o->certificate_id) {
+		o->step = ACME_INFORMED;
+	} else {
+		char *url = mem_printf("%s%s%s", base, base[strlen(base) - 1] == '/' ? "" : "/",
+			o->certificate_id);
+
+		request(o, ACME_RENEWAL_INFO, url, NULL);
+		free(url);
+	}
 }
 
-/* For a key that it knows, the CA returns the existing account, so its URL need not be stored. */
+static void take_renewal_info(struct acme_order *o, const json_t *body)
+{
+	const json_t *window = json_object_get(body, "suggestedWindow");
+	struct acme_window w;
+
+	if (time_parse(text_of(window, "start"), &w.start_wall_ms) == -1 ||
+		time_parse(text_of(window, "end"), &w.end_wall_ms) == -1 ||
+		w.start_wall_ms >= w.end_wall_ms) {
+		fail(o, "the response has no valid suggestedWindow");
+		return;
+	}
+	o->window = w;
+	if (acme_is_url(text_of(body, "explanationURL")))
+		mem_set(&o->explanation_url, text_of(body, "explanationURL"));
+	o->step = ACME_INFORMED;
+}
+
+/* For a key that it knows, the CA returns the existing account, so its URL need not be stored. It then ignores the binding, whose
+ * key may have been valid only once (section 7.3.1). */
 static void register_account(struct acme_order *o)
 {
-	request(o, ACME_ACCOUNT, text_of(o->directory, "newAccount"),
-		json_pack("{s:b, s:o*}", "termsOfServiceAgreed", 1, "contact", contact_of(o)));
+	const char *url = text_of(o->directory, "newAccount");
+
+	request(o, ACME_ACCOUNT, url,
+		json_pack("{s:b, s:o*, s:o*}", "termsOfServiceAgreed", 1, "contact", contact_of(o),
+			"externalAccountBinding",
+			o->eab_key ? acme_eab(o->eab_key, o->eab_key_id, url, o->account_key)
+				   : NULL));
 }
 
 static void place_order(struct acme_order *o)
 {
 	request(o, ACME_NEW_ORDER, text_of(o->directory, "newOrder"),
-		json_pack("{s:[{s:s, s:s}]}", "identifiers", "type", "dns", "value", o->name));
+		json_pack("{s:[{s:s, s:s}], s:s*}", "identifiers", "type", "dns", "value", o->name,
+			"replaces", o->certificate_id));
 }
 
 static void take_account(struct acme_order *o, const struct acme_response *r, const json_t *body)
@@ -206,6 +244,9 @@ static void advance(struct acme_order *o, const struct acme_response *r, json_t 
 	case ACME_DIRECTORY:
 		take_directory(o, body);
 		break;
+	case ACME_RENEWAL_INFO:
+		take_renewal_info(o, body);
+		break;
 	case ACME_NONCE:
 		register_account(o);
 		break;
@@ -235,8 +276,32 @@ static void advance(struct acme_order *o, const struct acme_response *r, json_t 
 		o->step = ACME_ISSUED;
 		break;
 	case ACME_ISSUED:
+	case ACME_INFORMED:
 	case ACME_FAILED:
 		break;
+	}
+}
+
+static void take_error(struct acme_order *o, long status, const json_t *body)
+{
+	/* A CA need not use the type of error for it, so the directory counts too. */
+	bool needs_binding =
+		has(body, "type", ERROR_TYPE("externalAccountRequired")) ||
+		(status >= 400 && status <= 403 &&
+			json_is_true(value_at(o->directory, "meta.externalAccountRequired")));
+
+	if (o->step == ACME_NEW_ORDER && o->certificate_id && status != 429 && status != 503) {
+		/* `replaces` must not prevent a renewal. CAs reject it with various errors: after an interrupted order, for a
+		 * certificate of another account, or for one that they have forgotten. */
+		mem_set(&o->certificate_id, NULL);
+		place_order(o);
+	} else if (o->step == ACME_ACCOUNT && needs_binding && !o->eab_key) {
+		fail(o, "the CA requires an external account binding; set door.acme.eab_key_id and "
+			"door.acme.eab_key_file");
+	} else {
+		o->temporary = status >= 500;
+		fail(o, "HTTP status %ld: %s", status,
+			*text_of(body, "detail") ? text_of(body, "detail") : "no details");
 	}
 }
 
@@ -253,20 +318,19 @@ void acme_order_take(struct acme_order *o, const struct acme_response *r)
 					      : 0;
 	if (++o->requests >= ACME_REQUESTS_MAX)
 		fail(o, "no result after %d requests", ACME_REQUESTS_MAX);
-	else if (r->status == 400 && has_nonce && has(body, "type", BAD_NONCE))
+	else if (r->status == 400 && has_nonce && has(body, "type", ERROR_TYPE("badNonce")))
 		o->wait_ms = 0; /* the same request again, with the new nonce (section 6.5) */
 	else if (r->status < 200 || r->status > 299)
-		fail(o, "HTTP status %ld: %s", r->status,
-			*text_of(body, "detail") ? text_of(body, "detail") : "no details");
+		take_error(o, r->status, body);
 	else if (o->step == ACME_NONCE && !has_nonce)
 		fail(o, "the response has no valid Replay-Nonce");
 	else if (o->step != ACME_NONCE && o->step != ACME_DOWNLOAD && !json_is_object(body))
 		fail(o, "the response is not a JSON object");
 	else
 		advance(o, r, body);
-	if (o->step != ACME_FAILED && o->step != ACME_ORDER && o->step != ACME_VALIDATION)
+	if (o->step <= ACME_ISSUED && o->step != ACME_ORDER && o->step != ACME_VALIDATION)
 		o->wait_ms = 0;
-	if (o->step != ACME_FAILED && o->wait_ms > POLL_MAX_MS)
+	if (o->step <= ACME_ISSUED && o->wait_ms > POLL_MAX_MS)
 		o->wait_ms = POLL_MAX_MS;
 	json_decref(body);
 }
@@ -274,6 +338,7 @@ void acme_order_take(struct acme_order *o, const struct acme_response *r)
 void acme_order_abort(struct acme_order *o, const char *why)
 {
 	o->wait_ms = 0;
+	o->temporary = true;
 	fail(o, "%s", why);
 }
 
@@ -286,9 +351,14 @@ char *acme_order_body(const struct acme_order *o)
 
 void acme_order_init(struct acme_order *o, const struct acme_setup *setup)
 {
-	*o = (struct acme_order){
-		.account_key = setup->account_key, .certificate_key = setup->certificate_key};
+	*o = (struct acme_order){.account_key = setup->account_key,
+		.certificate_key = setup->certificate_key,
+		.eab_key = setup->eab_key,
+		.query = setup->query};
 	ensure(EVP_PKEY_up_ref(o->account_key) && EVP_PKEY_up_ref(o->certificate_key));
+	ensure(!o->eab_key || EVP_PKEY_up_ref(o->eab_key));
+	mem_set(&o->eab_key_id, setup->eab_key_id);
+	mem_set(&o->certificate_id, setup->certificate_id);
 	mem_set(&o->name, setup->name);
 	mem_set(&o->email, setup->email);
 	mem_set(&o->url, setup->directory);
@@ -296,13 +366,15 @@ void acme_order_init(struct acme_order *o, const struct acme_setup *setup)
 
 void acme_order_clear(struct acme_order *o)
 {
-	char *texts[] = {o->name, o->email, o->nonce, o->account_url, o->order_url,
-		o->authorization_url, o->url, o->key_authorization, o->chain};
+	char *texts[] = {o->name, o->email, o->eab_key_id, o->certificate_id, o->explanation_url,
+		o->nonce, o->account_url, o->order_url, o->authorization_url, o->url,
+		o->key_authorization, o->chain};
 
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
 		free(texts[i]);
 	EVP_PKEY_free(o->account_key);
 	EVP_PKEY_free(o->certificate_key);
+	EVP_PKEY_free(o->eab_key);
 	json_decref(o->directory);
 	json_decref(o->payload);
 }

@@ -2,9 +2,12 @@
 /*
  * The order of one certificate for one host name (RFC 8555, section 7), validated by TLS-ALPN-01 (RFC 8737). It is a state machine
  * without input, output and clock: it takes a response, and says which request is next. client.c performs the requests.
+ * With `query`, it reads a certificate's renewal information (RFC 9773) instead, which begins at the same directory.
  */
 #ifndef QUORATE_ACME_ORDER_H
 #define QUORATE_ACME_ORDER_H
+
+#include "coordinator/acme/schedule.h"
 
 #include <jansson.h>
 #include <openssl/types.h>
@@ -18,6 +21,7 @@
 /* The request that is under way. */
 enum acme_step {
 	ACME_DIRECTORY,
+	ACME_RENEWAL_INFO,
 	ACME_NONCE,
 	ACME_ACCOUNT,
 	ACME_CONTACT,
@@ -29,6 +33,7 @@ enum acme_step {
 	ACME_FINALIZE,
 	ACME_DOWNLOAD,
 	ACME_ISSUED,
+	ACME_INFORMED, /* the end of a query */
 	ACME_FAILED
 };
 
@@ -37,6 +42,11 @@ struct acme_setup {
 	const char *directory, *name;
 	const char *email; /* may be NULL */
 	EVP_PKEY *account_key, *certificate_key;
+	const char *eab_key_id; /* NULL: no external account binding */
+	EVP_PKEY *eab_key;
+	const char *
+		certificate_id; /* of the certificate that is replaced or queried; may be NULL in an order */
+	bool query;
 };
 
 struct acme_response {
@@ -49,21 +59,24 @@ struct acme_response {
 /* All pointers are owned. */
 struct acme_order {
 	enum acme_step step;
-	char *name, *email;
-	EVP_PKEY *account_key, *certificate_key;
+	char *name, *email, *eab_key_id, *certificate_id;
+	EVP_PKEY *account_key, *certificate_key, *eab_key;
 	json_t *directory;
 	char *nonce, *account_url, *order_url, *authorization_url;
 	int requests;
-	bool finalized;
+	bool query, finalized;
 
-	/* The next request, and the time to wait before it. With ACME_FAILED, the CA's wish for the next order. */
+	/* The next request, and the time to wait before it. At the end, the CA's wish for the next order or query. */
 	char *url;
 	json_t *payload;
 	int64_t wait_ms;
 
-	char *key_authorization; /* from ACME_CHALLENGE on, the door has to present it */
-	char *chain;             /* with ACME_ISSUED: PEM, not checked yet */
-	char why[ACME_WHY_SIZE]; /* with ACME_FAILED: printable ASCII */
+	char *key_authorization;   /* from ACME_CHALLENGE on, the door has to present it */
+	char *chain;               /* with ACME_ISSUED: PEM, not checked yet */
+	char why[ACME_WHY_SIZE];   /* with ACME_FAILED: printable ASCII */
+	bool temporary;            /* with ACME_FAILED: there was no response, or a server error */
+	struct acme_window window; /* with ACME_INFORMED */
+	char *explanation_url;     /* of the window; may be NULL */
 };
 
 void acme_order_init(struct acme_order *o, const struct acme_setup *setup);

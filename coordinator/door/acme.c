@@ -13,6 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/base/rand.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -30,6 +31,9 @@ struct host {
 	char *name;
 	SSL_CTX *context; /* NULL: it has no certificate */
 	struct acme_validity validity;
+	char *certificate_id; /* NULL: the certificate can have no renewal information */
+	int64_t query_at_ms;  /* when that information is read next */
+	int query_failures;   /* temporary ones in a row */
 	bool other_ca; /* the certificate is from another directory than the configured one */
 	int failures;  /* orders in a row */
 	int64_t retry_at_ms;
@@ -46,8 +50,8 @@ struct door_acme {
 	char pin[PIN_SIZE];
 	struct host *hosts;
 	struct timer review;
-	struct acme_client *client; /* NULL: no order is under way */
-	struct host *ordering;      /* the host of that order */
+	struct acme_client *client; /* NULL: no order or query is under way */
+	struct host *ordering;      /* the host of that order or query */
 	SSL_CTX *challenge;         /* for the challenge in the state; NULL: there is none */
 };
 
@@ -82,7 +86,8 @@ static const char *install(struct door_acme *a, struct host *h, const char *pem,
 {
 	struct acme_chain chain;
 	const char *why = acme_chain_parse(&chain, pem, h->name, a->state.certificate_key);
-	struct acme_validity validity = {chain.not_before_wall_ms, chain.not_after_wall_ms};
+	struct acme_validity validity = {
+		.from_wall_ms = chain.not_before_wall_ms, .until_wall_ms = chain.not_after_wall_ms};
 	SSL_CTX *context = NULL;
 
 	if (!why && is_new && acme_is_due(validity, clock_wall_ms()))
@@ -93,7 +98,11 @@ static const char *install(struct door_acme *a, struct host *h, const char *pem,
 	if (context) {
 		SSL_CTX_free(h->context);
 		h->context = context;
-		h->validity = validity;
+		if (!chain.id || !text_same(chain.id, h->certificate_id))
+			h->validity = validity; /* otherwise its window stays */
+		mem_set(&h->certificate_id, chain.id);
+		h->query_at_ms = 0;
+		h->query_failures = 0;
 	}
 	acme_chain_clear(&chain);
 	return why;
@@ -196,9 +205,44 @@ static void take_certificate(struct door_acme *a, struct host *h, const char *pe
 	a->unsaved = true;
 	h->other_ca = false;
 	h->failures = 0;
+	/* A CA that wants every certificate renewed at once must not cause a flood of orders. */
+	h->retry_at_ms = clock_now_ms() + acme_backoff_ms(h->validity, ACME_BACKOFF_MAX_FAILURES);
 	mem_set(&h->failure, NULL);
 	log_info("acme.issued name=%s expires=%s", log_quote(h->name),
 		time_format(h->validity.until_wall_ms, until));
+}
+
+/* A window that has not changed keeps its time, since repeated draws would favor early ones. */
+static void take_window(struct host *h, struct acme_window w, const char *explanation_url)
+{
+	struct acme_validity *v = &h->validity;
+	char at[TIME_TEXT_SIZE];
+
+	if (w.start_wall_ms == v->window.start_wall_ms && w.end_wall_ms == v->window.end_wall_ms)
+		return;
+	v->window = w;
+	if (acme_has_window(w))
+		v->chosen_wall_ms =
+			w.start_wall_ms +
+			(int64_t)rand_below((uint64_t)(w.end_wall_ms - w.start_wall_ms));
+	log_info("acme.renewal_scheduled name=%s at=%s explanation=%s", log_quote(h->name),
+		time_format(acme_renewal_wall_ms(*v), at),
+		log_quote(explanation_url ? explanation_url : ""));
+}
+
+/* A failed query leaves the schedule as it is, and is no problem for people: the certificate is renewed anyway. */
+static void take_query(struct host *h, const struct acme_order *query)
+{
+	h->query_failures = query->temporary ? h->query_failures + 1 : 0;
+	int64_t delay_ms = acme_query_delay_ms(query->wait_ms, h->query_failures);
+
+	h->query_at_ms = clock_now_ms() + delay_ms;
+	if (query->step == ACME_INFORMED)
+		take_window(h, query->window, query->explanation_url);
+	else
+		log_warning("acme.renewal_info_failed name=%s error=%s retry_s=%lld",
+			log_quote(h->name), log_quote(query->why),
+			(long long)(delay_ms / SECOND_MS));
 }
 
 static void done_cb(void *arg, const struct acme_order *order)
@@ -209,7 +253,9 @@ static void done_cb(void *arg, const struct acme_order *order)
 	a->client = NULL;
 	a->ordering = NULL;
 	end_challenge(a);
-	if (order->step == ACME_ISSUED)
+	if (order->query)
+		take_query(h, order);
+	else if (order->step == ACME_ISSUED)
 		take_certificate(a, h, order->chain);
 	else
 		note_failure(h, order->why, order->wait_ms);
@@ -233,7 +279,7 @@ static int64_t challenge_cb(void *arg, const char *key_authorization)
 	return REPLICATION_MS;
 }
 
-static void start_order(struct door_acme *a, struct host *h)
+static void start_client(struct door_acme *a, struct host *h, bool query, EVP_PKEY *eab_key)
 {
 	struct coordinator *c = a->door->c;
 	const struct acme_conf *conf = &c->conf.door_acme;
@@ -241,18 +287,42 @@ static void start_order(struct door_acme *a, struct host *h)
 		.name = h->name,
 		.email = conf->email,
 		.account_key = a->state.account_key,
-		.certificate_key = a->state.certificate_key};
+		.certificate_key = a->state.certificate_key,
+		.eab_key_id = conf->eab_key_id,
+		.eab_key = eab_key,
+		.certificate_id = h->other_ca ? NULL : h->certificate_id,
+		.query = query};
+
+	a->ordering = h;
+	a->client = acme_client_start(c->loop, c->curl, &setup, conf->ca_file,
+		&(struct acme_hooks){.challenge = challenge_cb, .done = done_cb, .arg = a});
+}
+
+static void start_order(struct door_acme *a, struct host *h)
+{
+	const struct acme_conf *conf = &conf_of(a)->door_acme;
+	EVP_PKEY *eab_key = NULL;
+	char why[ACME_WHY_SIZE];
 
 	if (json_object_size(a->state.certificates) >= CERTIFICATES_MAX &&
 		!json_object_get(a->state.certificates, h->name)) {
 		note_failure(h, "the limit of 64 certificates is reached", 0);
 		return;
 	}
+	if (conf->eab_key_file && !(eab_key = acme_conf_eab_key(conf, why))) {
+		note_failure(h, why, 0);
+		return;
+	}
 	log_info("acme.ordering name=%s directory=%s", log_quote(h->name),
 		log_quote(conf->directory));
-	a->ordering = h;
-	a->client = acme_client_start(c->loop, c->curl, &setup, conf->ca_file,
-		&(struct acme_hooks){.challenge = challenge_cb, .done = done_cb, .arg = a});
+	start_client(a, h, false, eab_key);
+	EVP_PKEY_free(eab_key);
+}
+
+static bool needs_query(const struct host *h)
+{
+	return h->certificate_id && !h->other_ca && clock_now_ms() >= h->query_at_ms &&
+	       clock_wall_ms() < h->validity.until_wall_ms;
 }
 
 static void cancel_order(struct door_acme *a)
@@ -272,6 +342,7 @@ static void remove_host(struct door_acme *a, struct host *h)
 	DL_DELETE(a->hosts, h);
 	SSL_CTX_free(h->context);
 	free(h->name);
+	free(h->certificate_id);
 	free(h->failure);
 	free(h->problem);
 	free(h);
@@ -339,6 +410,9 @@ static void review_cb(void *arg)
 			start_order(a, h);
 		review_problem(a, h);
 	}
+	DL_FOREACH (a->hosts, h) /* orders come first */
+		if (!a->client && needs_query(h))
+			start_client(a, h, true, NULL);
 	timer_set(&a->review, REVIEW_MS);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The door's certificates from ACME (`door.acme`). Each host name has a certificate of its own, so that a name that fails
- * validation does not affect the others. One order runs at a time. A standby orders nothing: it serves the certificates and the
+ * validation does not affect the others. One order or query runs at a time. A standby orders nothing: it serves the certificates and the
  * challenge in the file that it receives from the active coordinator.
  */
 #ifndef QUORATE_DOOR_ACME_H
@@ -30,7 +30,7 @@ const char *door_acme_problem(const struct door *d);
 
 /* A new list with the name, the expiry and the problem of each certificate. */
 json_t *door_acme_status(const struct door *d);
-/* Whether NAME should have a certificate, and has none or one that expires soon. D may be NULL. */
+/* Whether NAME should have a certificate, and has none or one whose renewal is overdue. D may be NULL. */
 bool door_acme_is_urgent(const struct door *d, const char *name);
 
 #endif

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: MIT
 """Certificates by ACME, from Pebble, the test CA of Let's Encrypt. Pebble resolves the names, and validates them at the door."""
 import base64
+import datetime
+import http.client
+import http.server
 import json
 import os
 import re
@@ -9,6 +12,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import threading
 import urllib.request
 
 import yaml
@@ -27,12 +31,12 @@ NAME, PAGE = "coordinator.example.net", "status.shop.example"
 class Pebble:
     """A CA for which all names lead to 127.0.0.1, and port 443 is DOOR_PORT."""
 
-    def __init__(self, lab: Lab, door_port: int, lifetime_s: int = 90 * 86400) -> None:
+    def __init__(self, lab: Lab, door_port: int, lifetime_s: int = 90 * 86400, **settings: object) -> None:
         self.ca_file, cert, key = certificates(lab)
         self.port, self.management, self.dns_management, dns = (free_port() for _ in range(4))
         conf = write(lab.file("pebble.json"), json.dumps({"pebble": {
             "listenAddress": f"127.0.0.1:{self.port}", "managementListenAddress": f"127.0.0.1:{self.management}", "certificate": cert,
-            "privateKey": key, "httpPort": free_port(), "tlsPort": door_port, "certificateValidityPeriod": lifetime_s}}))
+            "privateKey": key, "httpPort": free_port(), "tlsPort": door_port, "certificateValidityPeriod": lifetime_s, **settings}}))
         self.server = Child(lab, "pebble", [f"{PEBBLE}/pebble", "-strict", "-config", conf, "-dnsserver", f"127.0.0.1:{dns}"],
                             env={"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0", "PEBBLE_WFE_NONCEREJECT": "20"})
         self.dns = Child(lab, "pebble-dns", [f"{PEBBLE}/pebble-challtestsrv", "-dns01", f"127.0.0.1:{dns}", "-defaultIPv6", "", "-http01", "",
@@ -74,6 +78,68 @@ class Pebble:
 
     def accounts(self) -> int:
         return self.server.text().count("accounts in memory")
+
+
+def decode(base64url: str) -> bytes:
+    return base64.urlsafe_b64decode(base64url + "==")
+
+
+class RenewalInfoMock:
+    """A mock of RFC 9773, which Debian 12's Pebble lacks. It responds to the queries itself, and passes all other requests to Pebble."""
+
+    def __init__(self, lab: Lab, ca: Pebble) -> None:
+        self.ca, self.port = ca, free_port()
+        self.windows: dict[str, tuple[int, int]] = {}  # by serial number, in days from now; others get status 500
+        self.replaces: list[str | None] = []  # the serial number in each order that was accepted or rejected
+        self.rejects_replacements = False
+        mock = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self) -> None:
+                code, headers, body = mock.respond(self, self.rfile.read(int(self.headers.get("content-length", 0))))
+                self.send_response(code)
+                for name, value in {**headers, "Content-Length": str(len(body))}.items():
+                    self.send_header(name, value)
+                self.end_headers()
+                self.wfile.write(body)
+
+            do_POST = do_GET
+
+            def log_message(self, *_: object) -> None:
+                pass
+
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(*certificates(lab)[1:])
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", self.port), Handler)
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        lab.closers.append(server.shutdown)
+
+    @staticmethod
+    def serial_of(certificate_id: str) -> str:
+        return decode(certificate_id.split(".")[1]).lstrip(b"\0").hex().upper()
+
+    def respond(self, request: http.server.BaseHTTPRequestHandler, body: bytes) -> tuple[int, dict[str, str], bytes]:
+        if request.path.startswith("/renewal-info/"):
+            days, now = self.windows.get(self.serial_of(request.path)), datetime.datetime.now(datetime.timezone.utc)
+            if not days:
+                return 500, {}, b""
+            window = {name: (now + datetime.timedelta(days=n)).isoformat() for name, n in zip(("start", "end"), days)}
+            return 200, {"Retry-After": "21600"}, json.dumps({"suggestedWindow": window, "explanationURL": "https://ca.invalid/why"}).encode()
+        replaces = json.loads(decode(json.loads(body)["payload"])).get("replaces") if request.path == "/order-plz" else None
+        if replaces and self.rejects_replacements:
+            self.replaces.append(self.serial_of(replaces))
+            return 409, {}, b'{"type": "urn:ietf:params:acme:error:alreadyReplaced"}'
+        pebble = http.client.HTTPSConnection("localhost", self.ca.port, context=ssl.create_default_context(cafile=self.ca.ca_file))
+        pebble.request(request.command, request.path, body or None, dict(request.headers))  # Pebble's URLs follow the header Host
+        response = pebble.getresponse()
+        body = response.read()
+        pebble.close()
+        if request.path == "/dir":
+            body = json.dumps({**json.loads(body), "renewalInfo": f"https://localhost:{self.port}/renewal-info"}).encode()
+        if request.path == "/order-plz" and response.status == 201:
+            self.replaces.append(replaces and self.serial_of(replaces))
+        return response.status, {name: response.headers[name] for name in ("Location", "Replay-Nonce") if name in response.headers}, body
 
 
 def status(lab: Lab, coordinator: Coordinator) -> str:
@@ -151,6 +217,56 @@ def test_acme_renew(lab: Lab) -> None:
     equal(ca.accounts(), 1, "accounts")
 
 
+@needs("netns", "acme", seconds=20)
+def test_acme_renewal_info(lab: Lab) -> None:
+    """A window in the past, as for a revoked certificate, starts a renewal, and its failure is notified. The CA's windows are a mock's."""
+    port, receiver = free_port(), Receiver(lab)
+    ca = Pebble(lab, port).start()
+    mock, door = RenewalInfoMock(lab, ca), ca.door(port)
+    door["acme"]["directory"] = f"https://localhost:{mock.port}/dir"
+    c = lab.coordinator(door=door, channels=[receiver.channel]).start()
+    first = wait_for(lambda: ca.serial(port), "a verified certificate", 60)
+    wait_for(lambda: re.search(r"acme.renewal_info_failed .*HTTP status 500.* retry_s=120", c.text()), "the failed query", 60)
+    equal(c.status()["door"]["certificate_problem"], None, "the problem after a failed query")
+
+    mock.windows[first] = (30, 31)
+    c.signal(signal.SIGHUP)
+    at, = wait_for(lambda: re.findall(r"acme.renewal_scheduled .* at=(\S+) explanation=.?https://ca.invalid/why", c.text()), "the window", 60)
+    check((datetime.datetime.fromisoformat(at) - datetime.datetime.now(datetime.timezone.utc)).days in (29, 30), f"the renewal at {at}")
+
+    mock.windows[first] = (-2, -1)
+    ca.resolve(NAME, False)
+    c.signal(signal.SIGHUP)
+    receiver.wait("the failed renewal", 60, type="coordinator.degraded", certificate=NAME)
+    equal(mock.replaces, [None, first], "the certificates that the orders replace")
+
+    mock.rejects_replacements = True
+    ca.resolve(NAME, True)
+    c.signal(signal.SIGHUP)
+    receiver.wait("the recovery", 60, type="coordinator.recovered", certificate=NAME)
+    check(ca.serial(port) not in (first, None), "the renewed certificate")
+    equal(mock.replaces, [None, first, first, None], "the certificates that the orders replace")
+
+
+@needs("netns", "acme", seconds=10)
+def test_acme_external_account(lab: Lab) -> None:
+    """A CA that requires an external account rejects a missing and a wrong key, and accepts its own. Later orders need no key."""
+    port, key = free_port(), lab.secret(base64.urlsafe_b64encode(b"\xfb\xff" + os.urandom(30)).decode().rstrip("="))
+    ca = Pebble(lab, port, externalAccountBindingRequired=True, externalAccountMACKeys={"customer-1": key}).start()
+    c = lab.coordinator(door=ca.door(port)).start()
+    wait_for(lambda: "set door.acme.eab_key_id" in status(lab, c), "the missing binding in quorate status", 60)
+    path = write(lab.file("eab.key"), key[::-1] + "\n", 0o600)
+    c.configure(door=ca.door(port, eab_key_id="customer-1", eab_key_file=path))
+    c.signal(signal.SIGHUP)
+    wait_for(lambda: "binding JWS verification error" in status(lab, c), "the wrong key in quorate status", 60)
+    write(path, key + "\n", 0o600)
+    c.signal(signal.SIGHUP)
+    wait_for(lambda: ca.serial(port), "a verified certificate", 60)
+    c.configure(door=ca.door(port, names=[PAGE]))
+    c.signal(signal.SIGHUP)
+    wait_for(lambda: ca.serial(port, PAGE), "a certificate for the bound account", 60)
+
+
 @needs("netns", "root", "servers", "acme", seconds=60)
 def test_acme_failover(lab: Lab) -> None:
     """The CA validates at the standby's door. Both doors serve the certificate, and after a failover it stays, with the same account."""
@@ -184,6 +300,7 @@ def test_acme_failover(lab: Lab) -> None:
 def test_acme_configuration(lab: Lab) -> None:
     """Mistakes in door.acme are rejected with the key and what is accepted."""
     acme = {"directory": "https://ca.invalid/directory", "agree_to_terms": True, "names": [NAME]}
+    key, bad, public = (write(lab.file(n), text, mode) for n, text, mode in (("key", "YQ==\n", 0o600), ("bad", "a b", 0o600), ("public", "YQ", 0o644)))
     for change, door, message in (
         ({}, {}, ""),
         ({"names": None}, {"addresses": [f"{NAME}:443"], "tls_min": "TLSv1.2"}, ""),
@@ -195,6 +312,13 @@ def test_acme_configuration(lab: Lab) -> None:
         ({"names": ["192.0.2.1"]}, {}, "without ports, wildcards"),
         ({"names": None}, {"addresses": ["192.0.2.1:443"]}, "door.acme.names: missing"),
         ({"email": "ops"}, {}, "one email address"),
+        ({"eab_key_id": "k", "eab_key_file": key}, {}, ""),
+        ({"eab_key_id": "k"}, {}, "door.acme.eab_key_file: missing"),
+        ({"eab_key_file": key}, {}, "door.acme.eab_key_id: missing"),
+        ({"eab_key_id": "k\u00e9", "eab_key_file": key}, {}, "printable ASCII"),
+        ({"eab_key_id": "k", "eab_key_file": bad}, {}, f"{bad} contains no valid key"),
+        ({"eab_key_id": "k", "eab_key_file": public}, {}, "chmod 600"),
+        ({"eab_key_id": "k", "eab_key_file": key + "s"}, {}, "No such file"),
         ({}, {"listen": None}, "door.listen: missing"),
         ({}, {"certificate": "a.pem", "key": "a.key"}, "cannot be combined with door.acme"),
     ):

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The responses of a CA to one order. Each is "STATUS RETRY-AFTER NONCE LOCATION", a line break and the body; a form feed separates
- * them. The order requests only https:// URLs, waits for a limited time, and fails with printable text.
+ * them. An input that begins with "?" is for a query of renewal information.
+ * The order requests only https:// URLs, waits for a limited time, and fails with printable text.
  */
 #include "coordinator/acme/crypto.h"
 #include "coordinator/acme/order.h"
@@ -38,18 +39,20 @@ static void respond(struct acme_order *o, char *text)
 	ensure(acme_is_url(o->url));
 	free(acme_order_body(o));
 	acme_order_take(o, &r);
-	ensure(o->wait_ms >= 0 && o->wait_ms <= (o->step == ACME_FAILED ? DAY_MS : MINUTE_MS));
+	ensure(o->wait_ms >= 0 && o->wait_ms <= (o->step > ACME_ISSUED ? DAY_MS : MINUTE_MS));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 {
-	char *all = mem_strndup((const char *)data, size_bytes), *rest = all;
+	char *all = mem_strndup((const char *)data, size_bytes), *rest = all + (*all == '?');
 	struct acme_order o;
 	struct acme_chain chain;
 
 	acme_order_init(&o, &(struct acme_setup){.directory = "https://ca.invalid/",
 				    .name = "a.example",
 				    .email = "ops@a.example",
+				    .certificate_id = "AQ.Ag",
+				    .query = *all == '?',
 				    .account_key = the_key(),
 				    .certificate_key = the_key()});
 	while (rest && o.step < ACME_ISSUED)
@@ -57,6 +60,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	ensure(o.requests <= ACME_REQUESTS_MAX && (o.step == ACME_FAILED) == (o.why[0] != '\0'));
 	for (const char *p = o.why; *p; p++)
 		ensure(*p >= ' ' && *p <= '~');
+	ensure(o.window.start_wall_ms <= o.window.end_wall_ms);
 	if (o.step == ACME_ISSUED) { /* the fuzzer cannot know the key */
 		ensure(acme_chain_parse(&chain, o.chain, o.name, the_key()));
 		acme_chain_clear(&chain);
