@@ -45,11 +45,19 @@ struct registration_check {
 
 static void on_response(void *arg, enum reason reason, const char *detail);
 
+/* RFC 7480, section 4.2. The directory is plain JSON. */
+static char accept_name[] = "Accept", accept_value[] = "application/rdap+json, application/json";
+static struct pair accept_header = {.name = accept_name, .value = accept_value};
+static const struct pairs headers = {.item = &accept_header, .n = 1};
+
 /* URL is taken. */
 static void fetch(struct registration_check *d, enum stage stage, char *url)
 {
-	struct http_request request = {
-		.url = url, .method = METHOD_GET, .first = true, .expect = http_body_whole()};
+	struct http_request request = {.url = url,
+		.method = METHOD_GET,
+		.headers = &headers,
+		.first = true,
+		.expect = http_body_whole()};
 	if (d->hop.check != NULL)
 		http_hop_clear(&d->hop);
 	memset(&d->hop, 0, sizeof(d->hop));

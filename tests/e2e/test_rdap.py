@@ -32,7 +32,7 @@ class Registry:
                     self.send_header("content-length", "0")
                     self.end_headers()
                     return
-                status, answer = owner.answer(self.path)
+                status, answer = owner.answer(self.path) if "application/rdap+json" in self.headers["accept"] else (406, {})
                 data = HOSTILE.get(self.path.split("/")[1], json.dumps(answer).encode())
                 self.send_response(status)
                 self.send_header("content-type", "application/rdap+json")
