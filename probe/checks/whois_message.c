@@ -53,11 +53,15 @@ static void copy_line(const char *data, size_t n, char line[WHOIS_LINE_SIZE])
 	line[length > 0 && line[length - 1] == ' ' ? length - 1 : length] = '\0';
 }
 
-/* Splits "key....: value" or "a. [key] value" in place. Returns the key, or NULL. */
+/* Splits "key....: value", "a. [key] value" or "record expires on value" in place. Returns the key, or NULL. */
 static const char *split_line(char *line, const char **value)
 {
+	static const char sentence[] = "record expires on ";
 	char *key = line, *end;
 
+	if (strncmp(line, sentence, strlen(sentence)) == 0 &&
+		isalnum((unsigned char)line[strlen(sentence)]))
+		line[strlen(sentence) - 1] = ':';
 	if (line[0] != '\0' && strncmp(line + 1, ". [", 3) == 0)
 		key += 3;
 	end = *key == '[' ? strchr(++key, ']') : strchr(key, ':');
@@ -75,27 +79,46 @@ static bool says_unregistered(const char *line, const char *domain)
 {
 	static const char *const phrases[] = {"no match", "not found", "no entries found",
 		"error:101: no entries found", "no data found", "no object found", "nothing found",
-		"the queried object does not exist"};
+		"the queried object does not exist", "object does not exist", "no found",
+		"nincs talalat", "the domain name is not registered",
+		"the domain has not been registered", "this domain name has not been registered",
+		"error:103: domain is not registered", "the requested domain was not found",
+		"no information available about domain name", "query_status: 220 available"};
 	size_t n = strlen(domain);
 
-	line += strspn(line, "%# ");
+	line += strspn(line, "%#*> ");
 	if (strncmp(line, "domain ", 7) == 0)
-		line += 7;
-	if (strncmp(line, domain, n) == 0 && line[n] == ' ')
-		line += n + 1;
+		line += 7 + (line[7] == '"');
+	if (strncmp(line, domain, n) == 0 && (line[n] == ' ' || line[n] == '"'))
+		line += n + strspn(line + n, "\" ");
 	for (size_t i = 0; i < ARRAY_LEN(phrases); i++)
 		if (strncmp(line, phrases[i], strlen(phrases[i])) == 0)
 			return true;
-	return strcmp(line, "is free") == 0;
+	return IS_ONE_OF(line, "is free", "is available for registration");
 }
 
 /* ---- fields */
 
-static void take_date(struct whois_response *r, const char *value, int64_t *wall_ms)
+/* 03/04/2027 is ambiguous, unless the registry is known to put the day (.hk) or the month (.tk) first. */
+static int64_t parse_date(const char *text, const char *domain)
+{
+	bool day_first = is_under(domain, "hk");
+	char iso[sizeof("2027-04-03")];
+
+	if ((!day_first && !is_under(domain, "tk")) || strlen(text) != sizeof(iso) - 1 ||
+		!ispunct((unsigned char)text[2]) || text[5] != text[2])
+		return registration_parse_date(text);
+	snprintf(iso, sizeof(iso), "%.4s-%.2s-%.2s", text + 6, day_first ? text + 3 : text,
+		day_first ? text : text + 3);
+	return registration_parse_date(iso);
+}
+
+static void take_date(
+	struct whois_response *r, const char *value, const char *domain, int64_t *wall_ms)
 {
 	if (*wall_ms != UNSET) /* later dates are those of contacts or options */
 		return;
-	*wall_ms = registration_parse_date(value);
+	*wall_ms = parse_date(value, domain);
 	r->unreadable_date |= *wall_ms == UNSET && strpbrk(value, "0123456789") != NULL;
 }
 
@@ -108,7 +131,7 @@ static void take_status(struct whois_response *r, const char *value, const char 
 	registration_add_status(&r->facts, value);
 	/* Domains such as co.jp have their expiry date here: "Connected (2027/03/31)". */
 	if (date != NULL && is_under(domain, "jp"))
-		take_date(r, date + 1, &r->facts.ends_wall_ms);
+		take_date(r, date + 1, domain, &r->facts.ends_wall_ms);
 }
 
 static void take_field(
@@ -119,10 +142,11 @@ static void take_field(
 	else if (IS_ONE_OF(key, "registry expiry date", "expiry date", "expiration date",
 			 "expiration time", "expire date", "expire-date", "expires", "expires on",
 			 "expire", "expiry", "paid-till", "renewal date", "valid until",
-			 "domain expires", "domain expiration date", "record expires on"))
-		take_date(r, value, &r->facts.ends_wall_ms);
+			 "domain expires", "domain expiration date", "record expires on",
+			 "record will expire on"))
+		take_date(r, value, domain, &r->facts.ends_wall_ms);
 	else if (strcmp(key, "registrar registration expiration date") == 0)
-		take_date(r, value, &r->facts.registrar_ends_wall_ms);
+		take_date(r, value, domain, &r->facts.registrar_ends_wall_ms);
 	else if (IS_ONE_OF(key, "refer", "whois") && r->referral[0] == '\0')
 		snprintf(r->referral, sizeof(r->referral), "%s", value);
 }
@@ -140,14 +164,18 @@ static bool names(const char *text, const char *domain)
 static void take_line(struct whois_response *r, char *line, const char *domain)
 {
 	const char *key, *value;
+	size_t n = strlen(domain);
 
 	if (!r->found && says_unregistered(line, domain))
 		r->unregistered = true;
-	if (strcmp(line, domain) == 0) /* the value is on the line below its key */
+	/* The name is on the line below its key. */
+	if (strncmp(line, domain, n) == 0 && IS_ONE_OF(line + n, "", " is active"))
 		r->found = true;
 	if ((key = split_line(line, &value)) == NULL)
 		return;
-	if (IS_ONE_OF(key, "domain", "domain name", "domainname", "domain-name", "** domain name"))
+	if (IS_ONE_OF(
+		    key, "domain", "domain name", "domainname", "domain-name", "** domain name") ||
+		(strcmp(key, "name") == 0 && is_under(domain, "ee")))
 		r->found |= names(value, domain);
 	else
 		take_field(r, key, value, domain);
