@@ -23,7 +23,7 @@ jobs:
         cc: [gcc, clang]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make clang libclang-rt-14-dev
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: make deps && make clean && useradd --create-home tester && chown -R tester .
       - run: runuser -u tester -- env CC=${{ matrix.cc }} .ci/run check
 
@@ -40,10 +40,12 @@ jobs:
         job: [lint, check-e2e, check-services, packages]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the tests build released versions from the history
       - run: git config --global --add safe.directory "$PWD"
+      - name: Allow the user namespaces of Chromium's sandbox, which Ubuntu restricts
+        run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e "$f" ] || echo 0 >"$f"
       - run: .ci/run ${{ matrix.job }}
 
   # A library update reaches all probes at once, so it has to be noticed on the day that it is published.
@@ -56,9 +58,11 @@ jobs:
       options: --privileged
     steps:
       - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
-      - uses: mamba-org/setup-micromamba@v2
+      - name: Allow the user namespaces of Chromium's sandbox, which Ubuntu restricts
+        run: f=/proc/sys/kernel/apparmor_restrict_unprivileged_userns; [ ! -e "$f" ] || echo 0 >"$f"
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run check-all
