@@ -113,7 +113,13 @@ class Play:
             print(f"    {at - true_time - self.stage.began:6.1f} s  {place} took over")
         databases = {s.site.address for s in self.stage.databases.servers}
         lost = [(since, until, place, "had no lease", databases) for since, until, place in self.books.silences()]
-        lost += [(at - DISTURBED_S, at, place, "was replaced", set()) for at, place in self.books.replaced()]
+        for at, place in self.books.replaced():
+            since = at - DISTURBED_S
+            # No failover completes without the database, so the harm may have preceded its outage.
+            for d in reversed(nemesis.done if nemesis else []):
+                if d.began < at - true_time and d.until > since - true_time and any(s.address in databases for s in d.sites):
+                    since = min(since, d.began + true_time - DISTURBED_S)
+            lost.append((since, at, place, "was replaced", set()))
         for since, until, place, what, others in lost:
             harms = [d for d in (nemesis.done if nemesis else []) if d.began < until - true_time and d.until > since - true_time]
             check(any(s.address in {place, *others} for d in harms for s in d.sites),
