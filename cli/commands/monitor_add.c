@@ -288,7 +288,7 @@ const struct command monitor_add_commands[] = {
 			"  quorate monitor add -f monitor.yml\n"
 			"  quorate monitor add --list sites.csv --service shop\n\n"
 			"Other users can read command lines, so store a credential with "
-			"'quorate secret set' and refer to it:\n"
+			"'quorate secret set':\n"
 			"  quorate monitor add shop --http https://shop.example.com/ --header-secret "
 			"'Authorization: shop-token'"},
 	{0},

@@ -21,8 +21,7 @@
 static const struct cli_option own_options[] = {
 	{"file", 'f', "FILE",
 		"read the monitor from FILE (YAML or JSON), or - for standard input; other options override it"},
-	{"list", 0, "FILE",
-		"create a monitor for each row of FILE (CSV or tab-separated), or - for standard input"},
+	{"list", 0, "FILE", "one monitor per row of a CSV or TSV file; - is standard input"},
 	{"name", 0, "NAME", "the name of the monitor"},
 	{"interval", 0, "TIME", "time between the checks of each probe: 30s, 5m"},
 	{"region", 0, "REGION", "check from this region, @set or *; may be repeated"},
