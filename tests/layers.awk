@@ -195,4 +195,11 @@ layer ~ /^coordinator/ {
 		fault("an HTTP request is made with http_request_new()")
 }
 
+# clang-format would give each member of a row its own line, and the table could no longer be read as one.
+FNR == 1 || /clang-format on/ { unformatted = 0 }
+/clang-format off/ { unformatted = 1 }
+/struct field [a-z0-9_#]+\[[A-Z_]*\] = [{][ \\]*$/ && !unformatted || /^[ \t]*\.type = FIELD_[A-Z_]+,[ \\]*$/ {
+	fault("a table of fields is written under `// clang-format off`, with several members on a line")
+}
+
 END { exit faults }

@@ -98,3 +98,9 @@ expect cli/commands/x.c 'read with file_read' '	n = fread(text, 1, sizeof(text),
 expect cli/commands/x.c 'written with dump_json' '	char *text = json_dumps(value, 0);'
 expect coordinator/notify/x.c 'made with http_request_new' '	CURL *easy = curl_easy_init();'
 expect cli/commands/x.c '' '	monitor_rename(m); /* not json_dumps() */'
+
+expect coordinator/registry/x.c 'several members on a line' 'static const struct field fields[] = {'
+expect coordinator/registry/x.c 'several members on a line' '		.type = FIELD_STRING,'
+expect coordinator/registry/x.c '' '// clang-format off
+static const struct field fields[] = {
+	{.name = "id", .type = FIELD_ID,'

@@ -10,11 +10,9 @@
 #include "cli/commands/cli.h"
 #include "proto/schema/schema.h"
 
-#define CHANGE_UNSET                                                                                        \
-	{                                                                                                   \
-		"unset", 0, "FIELD",                                                                        \
-			"remove a field, such as labels.team, so that its default applies; may be repeated" \
-	}
+// clang-format off
+#define CHANGE_UNSET {"unset", 0, "FIELD", "remove a field, such as labels.team, so that its default applies; may be repeated"}
+// clang-format on
 
 struct cli_change {
 	const char *path; /* of the object in the API */

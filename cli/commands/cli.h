@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The command line `quorate NOUN VERB`. One table of commands determines what runs and the help,
- * and the man page is compared with it. Commands write data to `out` and messages to `err`, and
+ * The command line `quorate NOUN VERB`. One table of commands determines what runs, the help
+ * and the man page. Commands write data to `out` and messages to `err`, and
  * return the exit status of the program.
  */
 #ifndef QUORATE_CLI_H
@@ -194,18 +194,15 @@ void cli_print_routing(struct cli *cli, const json_t *alert);
 /* Warns of components of the status page NAME that have no monitor. */
 void status_page_warn_empty(struct cli *cli, struct client *client, const char *name);
 /* ---- monitor_filter.c */
-#define MONITOR_FILTER                                                                                                  \
-	{"name", 0, "TEXT",                                                                                             \
-		"monitors whose name contains TEXT; may be repeated, and all must match"},                              \
-		{"service", 0, "SERVICE", "monitors of this service; may be repeated"},                                 \
-		{"label", 0, "NAME=VALUE",                                                                              \
-			"monitors with this label; NAME alone matches any value; may be repeated, and all must match"}, \
-		{"state", 0, "STATE",                                                                                   \
-			"monitors in this state, for example down; may be repeated"},                                   \
-		{"source", 0, "NAME", "monitors from this source; may be repeated"},                                    \
-	{                                                                                                               \
-		"org", 0, "ORG", "monitors of this organization; may be repeated"                                       \
-	}
+// clang-format off
+#define MONITOR_FILTER \
+	{"name", 0, "TEXT", "monitors whose name contains TEXT; may be repeated, and all must match"}, \
+	{"service", 0, "SERVICE", "monitors of this service; may be repeated"}, \
+	{"label", 0, "NAME=VALUE", "monitors with this label; NAME alone matches any value; may be repeated, and all must match"}, \
+	{"state", 0, "STATE", "monitors in this state, for example down; may be repeated"}, \
+	{"source", 0, "NAME", "monitors from this source; may be repeated"}, \
+	{"org", 0, "ORG", "monitors of this organization; may be repeated"}
+// clang-format on
 /* The list of the monitors that the options of ARGS select; a new reference. NULL after an error. */
 json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective);
 bool monitor_filter_given(const struct args *args);

@@ -175,30 +175,22 @@ static int command_import(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
+// clang-format off
 static const struct cli_option import_options[] = {
 	{"save", 'o', "FILE", "write the monitors to FILE; default: standard output"},
-	{"report", 0, "FILE",
-		"write the report to FILE, with the names of all monitors; default: standard "
-		"error"},
-	{"secrets", 0, "FILE",
-		"write the credentials to the new FILE (0600) as a shell script; default: omit "
-		"them"},
+	{"report", 0, "FILE", "write the report to FILE, with the names of all monitors; default: standard error"},
+	{"secrets", 0, "FILE", "write the credentials to the new FILE (0600) as a shell script; default: omit them"},
 	{"org", 0, "ORG", "the organization that the monitors belong to"},
-	{"zone", 0, "ZONE",
-		"the time zone of the other system, for its maintenance windows: Asia/Tokyo; "
-		"default UTC"},
+	{"zone", 0, "ZONE", "the time zone of the other system, for its maintenance windows: Asia/Tokyo; default UTC"},
 	{0},
 };
 
 const struct command import_commands[] = {
-	{"import", NULL, "FORMAT FILE...", 2, ARGS_MAX, .options = import_options,
-		.run = command_import,
-		.summary =
-			"Convert the configuration of another system to a file for 'quorate apply'",
-		.details =
-			"  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n\n"
+	{"import", NULL, "FORMAT FILE...", 2, ARGS_MAX, .options = import_options, .run = command_import,
+		.summary = "Convert the configuration of another system to a file for 'quorate apply'",
+		.details = "  quorate import mackerel monitors.json -o monitors.yml --secrets secrets.sh\n\n"
 			"FORMAT is mackerel, zabbix, gatus, uptime-kuma or blackbox.\n"
-			"The report lists how each field was converted. No coordinator is needed, and "
-			"nothing is changed."},
+			"The report lists how each field was converted. No coordinator is needed, and nothing is changed."},
 	{0},
 };
+// clang-format on

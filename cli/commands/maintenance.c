@@ -349,10 +349,9 @@ static const char *const columns[] = {"ID", "FOR", ">MONITORS", "WHEN", "WINDOW"
 
 /* ---- the command line */
 
-#define ANNOUNCE                                                                                   \
-	{                                                                                          \
-		"announce", 0, "TEXT", "the announcement on status pages"                          \
-	}
+// clang-format off
+#define ANNOUNCE {"announce", 0, "TEXT", "the announcement on status pages"}
+// clang-format on
 
 /* clang-format off */
 #define SCHEDULE \
@@ -390,45 +389,36 @@ static const struct cli_option maintenance_set_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command maintenance_commands[] = {
 	{"maintenance", "start", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_start_options,
-		.run = command_maintenance_start,
-		.summary = "Start a maintenance window now; no alert opens until it ends",
-		.details =
-			"  quorate maintenance start shop --for 2h --reason 'new database'\n"
+		.run = command_maintenance_start, .summary = "Start a maintenance window now; no alert opens until it ends",
+		.details = "  quorate maintenance start shop --for 2h --reason 'new database'\n"
 			"  quorate maintenance start --service shop --label env=staging --match all --for 30m\n\n"
 			"Checks continue, and an outage that began earlier still counts. When the window ends, each monitor "
 			"is checked again, and remaining failures raise alerts."},
-	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options,
-		.run = command_maintenance_add,
+	{"maintenance", "add", "[MONITOR...]", 0, ARGS_MAX, .options = maintenance_add_options, .run = command_maintenance_add,
 		.summary = "Schedule a single or recurring maintenance window",
-		.details =
-			"  quorate maintenance add shop --from 2026-12-24T02:00:00+09:00 --for 2h\n"
-			"  quorate maintenance add --service checkout --every monday,thursday --at 02:00 "
-			"--zone Asia/Tokyo --for 2h\n"
-			"  quorate maintenance add --org acme --every second-tuesday --at 18:00 --for "
-			"6h\n\n"
+		.details = "  quorate maintenance add shop --from 2026-12-24T02:00:00+09:00 --for 2h\n"
+			"  quorate maintenance add --service checkout --every monday,thursday --at 02:00 --zone Asia/Tokyo --for 2h\n"
+			"  quorate maintenance add --org acme --every second-tuesday --at 18:00 --for 6h\n\n"
 			"A window keeps its duration across daylight saving changes. A skipped start time"
 			" means the first time after it; a repeated one means its first occurrence."},
-	{"maintenance", "set", "ID [MONITOR...]", 1, ARGS_MAX, .options = maintenance_set_options,
-		.call = "PUT /maintenances/%s", .run = command_maintenance_set,
-		.summary = "Change settings of a maintenance",
-		.details =
-			"  quorate maintenance set ID --for 3h\n\n"
+	{"maintenance", "set", "ID [MONITOR...]", 1, ARGS_MAX, .options = maintenance_set_options, .call = "PUT /maintenances/%s",
+		.run = command_maintenance_set, .summary = "Change settings of a maintenance",
+		.details = "  quorate maintenance set ID --for 3h\n\n"
 			"--for counts from the start of the window. Given monitors or services replace "
 			"the present ones; labels are merged by name."},
 	{"maintenance", "edit", "ID", 1, 1, .call = "PUT /maintenances/%s", .run = edit_run,
 		.summary = "Edit a maintenance in your editor"},
-	{"maintenance", "end", "ID", 1, 1, .run = command_maintenance_end,
-		.summary = "End the current maintenance window",
-		.details =
-			"ID may also be a monitor, if the maintenance covers only that one. The monitors "
+	{"maintenance", "end", "ID", 1, 1, .run = command_maintenance_end, .summary = "End the current maintenance window",
+		.details = "ID may also be a monitor, if the maintenance covers only that one. The monitors "
 			"are checked, and remaining failures raise alerts."},
 	{"maintenance", "list", .call = "GET /maintenances", .columns = columns, .add_row = add_row,
 		.empty = "No maintenance is planned: quorate maintenance start MONITOR --for 2h",
 		.summary = "List maintenances with their current or next window"},
-	{"maintenance", "remove", "ID", 1, 1, .call = "DELETE /maintenances/%s",
-		.done = "Maintenance %s is removed.",
+	{"maintenance", "remove", "ID", 1, 1, .call = "DELETE /maintenances/%s", .done = "Maintenance %s is removed.",
 		.summary = "Remove a maintenance with all its windows"},
 	{0},
 };
+// clang-format on

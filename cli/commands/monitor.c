@@ -350,10 +350,9 @@ static int command_monitor_remove(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
-#define YES                                                                                        \
-	{                                                                                          \
-		"yes", 'y', NULL, "confirm the change of all monitors that match the filter"       \
-	}
+// clang-format off
+#define YES {"yes", 'y', NULL, "confirm the change of all monitors that match the filter"}
+// clang-format on
 
 static const struct cli_option monitor_list_options[] = {MONITOR_FILTER, {0}};
 
@@ -411,34 +410,30 @@ static int command_monitor_move(struct cli *cli, const struct args *args UNUSED)
 	return status;
 }
 
+// clang-format off
 const struct command monitor_commands[] = {
 	{"monitor", "list", .options = monitor_list_options, .run = command_monitor_list,
 		.summary = "List monitors and their states"},
-	{"monitor", "show", "MONITOR", 1, 1, .options = monitor_show_options,
-		.run = command_monitor_show,
+	{"monitor", "show", "MONITOR", 1, 1, .options = monitor_show_options, .run = command_monitor_show,
 		.summary = "Show the state, the recipients and the settings of a monitor",
-		.details =
-			"The recipients are those of a critical down alert that opens now; 'quorate route explain' shows other cases."},
-	{"monitor", "heartbeat", "MONITOR", 1, 1, .options = monitor_heartbeat_options,
-		.run = command_monitor_heartbeat,
+		.details = "The recipients are those of a critical down alert that opens now; 'quorate route explain' shows other cases."},
+	{"monitor", "heartbeat", "MONITOR", 1, 1, .options = monitor_heartbeat_options, .run = command_monitor_heartbeat,
 		.summary = "Show the job status and the report URL of a heartbeat monitor",
 		.details = "The job sends requests to the URL, or runs under a generated script:\n"
-			   "  curl -fsS -m 10 --retry 5 ADDRESS/start\n"
-			   "  curl -fsS -m 10 --retry 5 ADDRESS/$?\n"
-			   "  quorate monitor heartbeat 'nightly backup' --script >report-backup"},
-	{"monitor", "pause", "[MONITOR]", 0, 1, .options = monitor_pause_options,
-		.run = command_monitor_pause,
+			"  curl -fsS -m 10 --retry 5 ADDRESS/start\n"
+			"  curl -fsS -m 10 --retry 5 ADDRESS/$?\n"
+			"  quorate monitor heartbeat 'nightly backup' --script >report-backup"},
+	{"monitor", "pause", "[MONITOR]", 0, 1, .options = monitor_pause_options, .run = command_monitor_pause,
 		.summary = "Stop checking a monitor, for a period or until it is resumed",
-		.details =
-			"Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
+		.details = "Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
 	{"monitor", "resume", "[MONITOR]", 0, 1, .options = monitor_choice_options,
 		.run = command_monitor_resume, .summary = "Resume the checks of a paused monitor"},
-	{"monitor", "move", "MONITOR ORG", 2, 2, .call = "PUT /monitors/%s",
-		.run = command_monitor_move, .summary = "Move a monitor to another organization",
-		.details =
-			"  quorate monitor move acme/shop globex\n\n"
+	{"monitor", "move", "MONITOR ORG", 2, 2, .call = "PUT /monitors/%s", .run = command_monitor_move,
+		.summary = "Move a monitor to another organization",
+		.details = "  quorate monitor move acme/shop globex\n\n"
 			"The monitor gets a new id. Its reports, alerts and results stay with the former organization."},
 	{"monitor", "remove", "[MONITOR]", 0, 1, .options = monitor_choice_options,
 		.run = command_monitor_remove, .summary = "Remove a monitor"},
 	{0},
 };
+// clang-format on

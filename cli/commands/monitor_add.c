@@ -273,23 +273,19 @@ static int command_monitor_add(struct cli *cli, const struct args *args)
 	return status;
 }
 
+// clang-format off
 const struct command monitor_add_commands[] = {
-	{"monitor", "add", "NAME|URL...", 0, ARGS_MAX, .options = monitor_add_options,
-		.print_options = monitor_flags_print_help, .run = command_monitor_add,
-		.summary = "Create a monitor, or one for each URL or row of a list",
-		.details =
-			"  quorate monitor add https://example.com/ https://shop.example.com/\n"
-			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval "
-			"30s --contains 'Add to cart'\n"
+	{"monitor", "add", "NAME|URL...", 0, ARGS_MAX, .options = monitor_add_options, .print_options = monitor_flags_print_help,
+		.run = command_monitor_add, .summary = "Create a monitor, or one for each URL or row of a list",
+		.details = "  quorate monitor add https://example.com/ https://shop.example.com/\n"
+			"  quorate monitor add 'shop front' --http https://shop.example.com/ --interval 30s --contains 'Add to cart'\n"
 			"  quorate monitor add database --tcp db.example.com:5432 --closed\n"
-			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls "
-			"smtp\n"
+			"  quorate monitor add 'mail certificate' --tls mail.example.com:587 --starttls smtp\n"
 			"  quorate monitor add 'nightly backup' --heartbeat '30 3 * * *' --grace 2h\n"
 			"  quorate monitor add -f monitor.yml\n"
 			"  quorate monitor add --list sites.csv --service shop\n\n"
-			"Other users can read command lines, so store a credential with "
-			"'quorate secret set':\n"
-			"  quorate monitor add shop --http https://shop.example.com/ --header-secret "
-			"'Authorization: shop-token'"},
+			"Other users can read command lines, so store a credential with 'quorate secret set':\n"
+			"  quorate monitor add shop --http https://shop.example.com/ --header-secret 'Authorization: shop-token'"},
 	{0},
 };
+// clang-format on

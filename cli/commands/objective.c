@@ -159,27 +159,23 @@ static const struct cli_option objective_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command objective_commands[] = {
-	{"objective", "add", "NAME [MONITOR...]", 1, ARGS_MAX, .options = objective_options,
-		.run = command_objective_add,
+	{"objective", "add", "NAME [MONITOR...]", 1, ARGS_MAX, .options = objective_options, .run = command_objective_add,
 		.summary = "Create a service level objective (SLO) with burn rate alerts",
-		.details =
-			"  quorate objective add checkout --service checkout --target 99.9% --period 30d"},
+		.details = "  quorate objective add checkout --service checkout --target 99.9% --period 30d"},
 	{"objective", "list", .call = "GET /objectives", .columns = columns, .add_row = add_row,
-		.empty =
-			"There are no objectives: quorate objective add NAME MONITOR --target 99.9%",
+		.empty = "There are no objectives: quorate objective add NAME MONITOR --target 99.9%",
 		.summary = "List objectives and their remaining error budgets"},
 	{"objective", "show", "NAME", 1, 1, .call = "GET /objectives/%s", .print = print_objective,
 		.summary = "Show an objective and its burn rates"},
-	{"objective", "set", "NAME [MONITOR...]", 1, ARGS_MAX, .options = set_options,
-		.call = "PUT /objectives/%s", .run = command_objective_set,
-		.summary = "Change settings of an objective",
-		.details =
-			"Given monitors or services replace the present ones; labels are merged by name."},
+	{"objective", "set", "NAME [MONITOR...]", 1, ARGS_MAX, .options = set_options, .call = "PUT /objectives/%s",
+		.run = command_objective_set, .summary = "Change settings of an objective",
+		.details = "Given monitors or services replace the present ones; labels are merged by name."},
 	{"objective", "edit", "NAME", 1, 1, .call = "PUT /objectives/%s", .run = edit_run,
 		.summary = "Edit an objective in your editor"},
-	{"objective", "remove", "NAME", 1, 1, .call = "DELETE /objectives/%s",
-		.done = "Objective %s is removed.",
+	{"objective", "remove", "NAME", 1, 1, .call = "DELETE /objectives/%s", .done = "Objective %s is removed.",
 		.summary = "Remove an objective and close its alert"},
 	{0},
 };
+// clang-format on

@@ -186,17 +186,15 @@ static const struct cli_option probe_token_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command probe_commands[] = {
 	{"probe", "add", "NAME", 1, 1, .options = probe_add_options, .run = command_probe_add,
 		.summary = "Register a probe and print its join string",
-		.details =
-			"A coordinator without a TLS port (door) returns a token for the probe's "
-			"token_file instead."},
+		.details = "A coordinator without a TLS port (door) returns a token for the probe's token_file instead."},
 	{"probe", "list", .call = "GET /probes", .columns = columns, .add_row = add_row,
 		.empty = "No probe is registered yet: quorate probe add NAME --region REGION",
 		.summary = "List probes and their health"},
-	{"probe", "token", "PROBE", 1, 1, .options = probe_token_options,
-		.run = command_probe_token,
+	{"probe", "token", "PROBE", 1, 1, .options = probe_token_options, .run = command_probe_token,
 		.summary = "Issue a new join string; the old token and its session are revoked"},
 	{"probe", "revoke", "PROBE", 1, 1, .call = "POST /probes/%s/revoke",
 		.done = "Probe %s is revoked: its token and its join string are no longer valid. 'quorate probe token' lets it join again.",
@@ -205,11 +203,10 @@ const struct command probe_commands[] = {
 	{"probe", "drain", "PROBE", 1, 1, .call = "POST /probes/%s/drain",
 		.done = "Probe %s is drained: its seats go to others. Stop it now, or 'quorate probe undrain' it.",
 		.summary = "Take a probe out of service; other probes take over its checks"},
-	{"probe", "undrain", "PROBE", 1, 1, .call = "POST /probes/%s/undrain",
-		.done = "Probe %s is in service again.",
+	{"probe", "undrain", "PROBE", 1, 1, .call = "POST /probes/%s/undrain", .done = "Probe %s is in service again.",
 		.summary = "Return a drained probe to service"},
 	{"probe", "remove", "PROBE", 1, 1, .call = "DELETE /probes/%s",
-		.done = "Probe %s is removed; its token is no longer valid.",
-		.summary = "Remove a probe and revoke its token"},
+		.done = "Probe %s is removed; its token is no longer valid.", .summary = "Remove a probe and revoke its token"},
 	{0},
 };
+// clang-format on

@@ -262,39 +262,32 @@ static const struct cli_option receivers_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command receivers_commands[] = {
-	{"channel", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options,
-		.run = command_channel_add,
+	{"channel", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_channel_add,
 		.summary = "Create or replace a notification channel of an organization",
-		.details =
-			"  quorate channel add chat 'slack={secret: chat-hook}' digest=5m\n\n"
+		.details = "  quorate channel add chat 'slack={secret: chat-hook}' digest=5m\n\n"
 			"The keys are those of channels in coordinator.yml. URLs, addresses and tokens are "
 			"secrets: 'quorate secret set chat-hook'."},
-	{"channel", "list", .run = command_channel_list,
-		.summary = "List the channels and groups of organizations"},
+	{"channel", "list", .run = command_channel_list, .summary = "List the channels and groups of organizations"},
 	{"channel", "remove", "NAME", 1, 1, .options = receivers_options,
 		.run = command_channel_remove, .summary = "Remove a channel of an organization"},
-	{"group", "add", "NAME MEMBER...", 2, ARGS_MAX, .options = receivers_options,
-		.run = command_group_add,
+	{"group", "add", "NAME MEMBER...", 2, ARGS_MAX, .options = receivers_options, .run = command_group_add,
 		.summary = "Create or replace a group of channels or groups"},
 	{"group", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_group_remove,
 		.summary = "Remove a group, but not its channels"},
-	{"route", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options,
-		.run = command_route_add,
+	{"route", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_route_add,
 		.summary = "Create or replace a route from alerts to channels",
-		.details =
-			"  quorate route add night every=day at=18:00 for=15h zone=Asia/Tokyo to=phone"},
+		.details = "  quorate route add night every=day at=18:00 for=15h zone=Asia/Tokyo to=phone"},
 	{"route", "list", .run = command_route_list, .summary = "List the routes of organizations"},
-	{"route", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_route_remove,
-		.summary = "Remove a route"},
-	{"rota", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options,
-		.run = command_rota_add, .summary = "Create or replace an on-call schedule",
-		.details =
-			"  quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05 turn=1w "
-			"at=09:00\n\n"
+	{"route", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_route_remove, .summary = "Remove a route"},
+	{"rota", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_rota_add,
+		.summary = "Create or replace an on-call schedule",
+		.details = "  quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05 turn=1w at=09:00\n\n"
 			"Members are channels or groups; 'from' is a day on which a shift of the first "
 			"member starts. Routes refer to a rota as they do to a group."},
 	{"rota", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_rota_remove,
 		.summary = "Remove a rota that no route uses"},
 	{0},
 };
+// clang-format on

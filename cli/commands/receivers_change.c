@@ -99,10 +99,9 @@ static int command_edit(struct cli *cli, const struct args *args UNUSED)
 
 /* ---- the command line */
 
-#define ORG                                                                                        \
-	{                                                                                          \
-		"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"    \
-	}
+// clang-format off
+#define ORG {"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"}
+// clang-format on
 
 static const struct cli_option set_options[] = {ORG, CHANGE_UNSET, {0}};
 static const struct cli_option edit_options[] = {ORG, {0}};

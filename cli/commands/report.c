@@ -208,25 +208,22 @@ static const struct cli_option exclude_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command report_commands[] = {
 	{"report", "availability", .options = report_options, .run = command_report_availability,
 		.summary = "Report the availability and observed time of monitors in a period",
-		.details =
-			"  quorate report availability --month 2026-12 --org acme --by service\n"
+		.details = "  quorate report availability --month 2026-12 --org acme --by service\n"
 			"  quorate report availability --quarter 2026-Q4 --hours 'mon-fri 09:00-18:00'\n\n"
-			"Availability is (up + degraded) / (up + degraded + down). Days and hours are in the "
-			"organization's time zone."},
-	{"report", "exclude", "[MONITOR...]", 0, ARGS_MAX, .options = exclude_options,
-		.run = command_report_exclude, .summary = "Exclude a period from reports",
-		.details =
-			"  quorate report exclude shop --from 2026-12-03T02:00:00+09:00 --for 2h --reason"
+			"Availability is (up + degraded) / (up + degraded + down). Days and hours are in the organization's time zone."},
+	{"report", "exclude", "[MONITOR...]", 0, ARGS_MAX, .options = exclude_options, .run = command_report_exclude,
+		.summary = "Exclude a period from reports",
+		.details = "  quorate report exclude shop --from 2026-12-03T02:00:00+09:00 --for 2h --reason"
 			" 'power cut at the customer'\n\n"
-			"The measured states are kept. The reason and your key are recorded in the audit "
-			"log."},
+			"The measured states are kept. The reason and your key are recorded in the audit log."},
 	{"report", "excluded", .call = "GET /exclusions", .columns = exclusion_columns,
 		.add_row = add_exclusion, .summary = "List the periods excluded from reports"},
-	{"report", "include", "ID", 1, 1, .call = "DELETE /exclusions/%s",
-		.done = "The period counts in reports again.",
+	{"report", "include", "ID", 1, 1, .call = "DELETE /exclusions/%s", .done = "The period counts in reports again.",
 		.summary = "Include an excluded period in reports again"},
 	{0},
 };
+// clang-format on

@@ -290,10 +290,9 @@ static int command_rota_feed(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
-#define ROTA_ORG                                                                                   \
-	{                                                                                          \
-		"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"    \
-	}
+// clang-format off
+#define ROTA_ORG {"org", 0, "ORG", "the organization; default: that of the API key, or 'default'"}
+// clang-format on
 
 static const struct cli_option route_explain_options[] = {
 	{"kind", 0, "KIND", "the kind of alert; default: down"},

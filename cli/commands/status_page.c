@@ -424,21 +424,19 @@ static int command_status_page_export(struct cli *cli, const struct args *args)
 
 /* ---- the command line */
 
-#define STATUS_PAGE                                                                                     \
-	{"title", 0, "TEXT", "the page title; default: the title of the organization"},                 \
-		{"component", 0, "NAME=WHAT",                                                           \
-			"a component and its public name; WHAT is service:SERVICE, monitor:MONITOR or " \
-			"label:NAME=VALUE; may be repeated"},                                           \
-		{"logo", 0, "FILE", "a PNG, JPEG, GIF or WebP image of at most 32 KiB"},                \
-		{"color", 0, "COLOR", "the color of the title bar, for example '#0b5fff'"},             \
-		{"home", 0, "URL", "the page that the logo and the title link to"},                     \
-		{"contact", 0, "TEXT", "a URL, an email address or a phone number for visitors"},       \
-		{"email-channel", 0, "CHANNEL",                                                         \
-			"let visitors subscribe by email through this channel"},                        \
-		{"host", 0, "HOST", "a custom host name, for example status.example.com"},              \
-	{                                                                                               \
-		"private", 0, NULL, "serve it at an unguessable URL"                                    \
-	}
+// clang-format off
+#define STATUS_PAGE \
+	{"title", 0, "TEXT", "the page title; default: the title of the organization"}, \
+	{"component", 0, "NAME=WHAT", \
+		"a component and its public name; WHAT is service:SERVICE, monitor:MONITOR or label:NAME=VALUE; may be repeated"}, \
+	{"logo", 0, "FILE", "a PNG, JPEG, GIF or WebP image of at most 32 KiB"}, \
+	{"color", 0, "COLOR", "the color of the title bar, for example '#0b5fff'"}, \
+	{"home", 0, "URL", "the page that the logo and the title link to"}, \
+	{"contact", 0, "TEXT", "a URL, an email address or a phone number for visitors"}, \
+	{"email-channel", 0, "CHANNEL", "let visitors subscribe by email through this channel"}, \
+	{"host", 0, "HOST", "a custom host name, for example status.example.com"}, \
+	{"private", 0, NULL, "serve it at an unguessable URL"}
+// clang-format on
 
 static const struct cli_option status_page_add_options[] = {
 	STATUS_PAGE,
@@ -460,45 +458,38 @@ static const struct cli_option notice_options[] = {
 	{0},
 };
 
+// clang-format off
 const struct command status_page_commands[] = {
-	{"status-page", "add", "NAME", 1, 1, .options = status_page_add_options,
-		.run = command_status_page_add,
+	{"status-page", "add", "NAME", 1, 1, .options = status_page_add_options, .run = command_status_page_add,
 		.summary = "Create a status page, which needs no login",
-		.details =
-			"  quorate status-page add acme --org acme --component 'Shop=service:shop' "
+		.details = "  quorate status-page add acme --org acme --component 'Shop=service:shop' "
 			"--component 'Booking form=monitor:form'\n\n"
 			"The page shows the states that the quorum measured; they cannot be edited."},
 	{"status-page", "list", .call = "GET /status-pages", .columns = columns, .add_row = add_row,
 		.summary = "List status pages"},
 	{"status-page", "show", "NAME", 1, 1, .call = "GET /status-pages/%s",
 		.print = cli_print_yaml, .summary = "Show a status page with its notices"},
-	{"status-page", "set", "NAME", 1, 1, .options = status_page_set_options,
-		.run = command_status_page_set, .summary = "Change a status page",
-		.details = "An empty value removes a setting: --host ''. --component replaces all "
-			   "components."},
+	{"status-page", "set", "NAME", 1, 1, .options = status_page_set_options, .run = command_status_page_set,
+		.summary = "Change a status page",
+		.details = "An empty value removes a setting: --host ''. --component replaces all components."},
 	{"status-page", "edit", "NAME", 1, 1, .call = "PUT /status-pages/%s", .run = edit_run,
 		.summary = "Edit a status page in your editor"},
-	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s",
-		.done = "Status page %s is removed.",
+	{"status-page", "remove", "NAME", 1, 1, .call = "DELETE /status-pages/%s", .done = "Status page %s is removed.",
 		.summary = "Remove a status page with its notices and subscribers"},
-	{"status-page", "notice", "PAGE TITLE [TEXT]", 2, 3, .options = notice_options,
-		.run = command_status_page_notice, .summary = "Post or update an incident notice",
-		.details =
-			"  quorate status-page notice acme 'Bookings fail' 'We are looking for the "
-			"cause.'\n"
+	{"status-page", "notice", "PAGE TITLE [TEXT]", 2, 3, .options = notice_options, .run = command_status_page_notice,
+		.summary = "Post or update an incident notice",
+		.details = "  quorate status-page notice acme 'Bookings fail' 'We are looking for the cause.'\n"
 			"  quorate status-page notice acme 'Bookings fail' 'They work again.' --end\n\n"
-			"TEXT is added to the unresolved notice with this title. A notice does not change"
-			" the measured state."},
-	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers",
-		.columns = subscriber_columns, .add_row = add_subscriber_row,
-		.summary = "List the email subscribers of a status page"},
+			"TEXT is added to the unresolved notice with this title. A notice does not change the measured state."},
+	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns,
+		.add_row = add_subscriber_row, .summary = "List the email subscribers of a status page"},
 	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .run = command_status_page_unsubscribe,
 		.summary = "End the subscription with this ID"},
 	{"status-page", "export", "DIR [NAME]", 1, 2, .run = command_status_page_export,
 		.summary = "Write status pages as static files for another web server",
-		.details =
-			"With NAME, the page is DIR/index.html; otherwise each public page gets a "
+		.details = "With NAME, the page is DIR/index.html; otherwise each public page gets a "
 			"directory under DIR. Run it every minute: if the coordinator is unreachable for "
 			"five minutes, the files are marked as stale."},
 	{0},
 };
+// clang-format on

@@ -220,14 +220,10 @@ void import_needless(struct import *im, const char *field, const json_t *value);
 /* For fields that are read when another one is. */
 void import_beside(struct import *im, const char *field, const json_t *value);
 /* Rows of a table for such fields. */
-#define IMPORT_BESIDE(field)                                                                       \
-	{                                                                                          \
-		.name = (field), .take = import_beside                                             \
-	}
-#define IMPORT_NEEDLESS(field)                                                                     \
-	{                                                                                          \
-		.name = (field), .take = import_needless                                           \
-	}
+// clang-format off
+#define IMPORT_BESIDE(field) {.name = (field), .take = import_beside}
+#define IMPORT_NEEDLESS(field) {.name = (field), .take = import_needless}
+// clang-format on
 /* VALUE as a duration, a new reference: UNIT_MS is what 1 means. NULL: it is no positive number. */
 json_t *import_duration(const json_t *value, double unit_ms);
 /* VALUE as a number, also if it is in quotes; NAN: it is none. */

@@ -25,19 +25,14 @@ static int check_comment(const void *value, const char **why)
 	return 0;
 }
 
+// clang-format off
 static const struct field note_fields[] = {
-	{.name = "comment",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct note, comment),
-		.min = 1,
-		.max = COMMENT_MAX_BYTES,
-		.check = check_comment,
-		.doc = "A note for others who handle the alert."},
+	{.name = "comment", .type = FIELD_STRING, .offset = offsetof(struct note, comment), .min = 1, .max = COMMENT_MAX_BYTES,
+		.check = check_comment, .doc = "A note for others who handle the alert."},
 };
-const struct schema alert_note_schema = {.name = "note",
-	.fields = note_fields,
-	.n_fields = ARRAY_LEN(note_fields),
+const struct schema alert_note_schema = {.name = "note", .fields = note_fields, .n_fields = ARRAY_LEN(note_fields),
 	.size_bytes = sizeof(struct note)};
+// clang-format on
 
 static void context_free(void *context)
 {
@@ -200,29 +195,23 @@ static void handle_alert_reopen(struct api_request *r)
 	act_with_note(r, VERB_REOPEN);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"POST", API_V1 "/alerts/{alert}/ack", "acknowledgeAlert", ROLE_RESPONDER,
-		handle_alert_acknowledge, .by_organization = true, .takes = "alert_note",
-		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+	{"POST", API_V1 "/alerts/{alert}/ack", "acknowledgeAlert", ROLE_RESPONDER, handle_alert_acknowledge,
+		.by_organization = true, .takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true,
+		.gives = "alert", .statuses = "409 422 503", .summary = "Acknowledges an alert; the channels are notified once."},
+	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER, handle_alert_comment, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
 		.statuses = "409 422 503",
-		.summary = "Acknowledges an alert; the channels are notified once."},
-	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER,
-		handle_alert_comment, .by_organization = true, .takes = "alert_note",
-		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.summary = "Adds a comment to an alert that is open, or was closed manually while its cause persists."},
+	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_alert_close, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
 		.statuses = "409 422 503",
-		.summary =
-			"Adds a comment to an alert that is open, or was closed manually while its cause persists."},
-	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_alert_close,
-		.by_organization = true, .takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES,
-		.body_optional = true, .gives = "alert", .statuses = "409 422 503",
-		.summary =
-			"Closes an alert manually; a new one opens when its cause ends and recurs, or gets worse."},
-	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER,
-		handle_alert_reopen, .by_organization = true, .takes = "alert_note",
-		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
-		.statuses = "409 422 503",
-		.summary =
-			"Reverts an acknowledgement, or a manual close while the cause persists."},
+		.summary = "Closes an alert manually; a new one opens when its cause ends and recurs, or gets worse."},
+	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER, handle_alert_reopen, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.statuses = "409 422 503", .summary = "Reverts an acknowledgement, or a manual close while the cause persists."},
 	{0},
 };
+// clang-format on
 const struct api_resource alert_people_resource = {"alerts", routes};

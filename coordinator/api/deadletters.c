@@ -227,25 +227,21 @@ static void handle_alert_deliveries(struct api_request *r)
 	json_decref(open);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/alerts/{alert}/deliveries", "listDeliveries", ROLE_VIEWER,
-		handle_alert_deliveries, .by_organization = true, .gives = "[delivery]",
-		.statuses = "503", .tag = "alerts",
-		.summary =
-			"The delivery status of the notifications about an alert, oldest first."},
-	{"GET", API_V1 "/deadletters", "listDeadLetters", ROLE_VIEWER, handle_deadletters,
-		.query = "limit cursor channel", .gives = "[deadletter]", .statuses = "503",
-		.summary =
-			"Notifications that could not be delivered (dead letters), newest first."},
-	{"POST", API_V1 "/deadletters/send", "sendDeadLetters", ROLE_EDITOR,
-		handle_deadletters_send, .query = "channel key", .gives = "deadletter_count",
-		.statuses = "404 409 503",
-		.summary =
-			"Resends the dead letters of a channel, or the one with a key; each keeps its webhook-id."},
-	{"DELETE", API_V1 "/deadletters", "deleteDeadLetters", ROLE_EDITOR,
-		handle_deadletters_remove, .query = "channel key", .gives = "deadletter_count",
-		.statuses = "404 409 503",
+	{"GET", API_V1 "/alerts/{alert}/deliveries", "listDeliveries", ROLE_VIEWER, handle_alert_deliveries,
+		.by_organization = true, .gives = "[delivery]", .statuses = "503", .tag = "alerts",
+		.summary = "The delivery status of the notifications about an alert, oldest first."},
+	{"GET", API_V1 "/deadletters", "listDeadLetters", ROLE_VIEWER, handle_deadletters, .query = "limit cursor channel",
+		.gives = "[deadletter]", .statuses = "503",
+		.summary = "Notifications that could not be delivered (dead letters), newest first."},
+	{"POST", API_V1 "/deadletters/send", "sendDeadLetters", ROLE_EDITOR, handle_deadletters_send, .query = "channel key",
+		.gives = "deadletter_count", .statuses = "404 409 503",
+		.summary = "Resends the dead letters of a channel, or the one with a key; each keeps its webhook-id."},
+	{"DELETE", API_V1 "/deadletters", "deleteDeadLetters", ROLE_EDITOR, handle_deadletters_remove, .query = "channel key",
+		.gives = "deadletter_count", .statuses = "404 409 503",
 		.summary = "Removes the dead letters of a channel, or the one with a key."},
 	{0},
 };
+// clang-format on
 const struct api_resource deadletters_resource = {"deadletters", routes};

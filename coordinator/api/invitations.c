@@ -557,26 +557,22 @@ void invitations_forget(
 	json_decref(found);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/invitations", "listInvitations", ROLE_ADMIN, handle_invitations_list,
-		.by_organization = true, .gives = "[invitation]",
-		.summary = "The invitations that can still be accepted, without their links."},
-	{"POST", API_V1 "/invitations", "createInvitation", ROLE_ADMIN, handle_invitations_create,
-		.by_organization = true, .takes = "invitation_request",
-		.body_max_bytes = BODY_SMALL_BYTES, .gives = "invitation", .status = 201,
-		.statuses = "422",
-		.summary = "Invites a person or a wall screen; only this response has the link."},
-	{"DELETE", API_V1 "/invitations/{invitation}", "deleteInvitation", ROLE_ADMIN,
-		handle_invitation_delete, .by_organization = true,
-		.summary = "Revokes an invitation."},
-	{"POST", API_V1 "/invitation/preview", "previewInvitation", NO_KEY,
-		handle_invitation_preview, .takes = "invitation_use",
+	{"GET", API_V1 "/invitations", "listInvitations", ROLE_ADMIN, handle_invitations_list, .by_organization = true,
+		.gives = "[invitation]", .summary = "The invitations that can still be accepted, without their links."},
+	{"POST", API_V1 "/invitations", "createInvitation", ROLE_ADMIN, handle_invitations_create, .by_organization = true,
+		.takes = "invitation_request", .body_max_bytes = BODY_SMALL_BYTES, .gives = "invitation", .status = 201,
+		.statuses = "422", .summary = "Invites a person or a wall screen; only this response has the link."},
+	{"DELETE", API_V1 "/invitations/{invitation}", "deleteInvitation", ROLE_ADMIN, handle_invitation_delete,
+		.by_organization = true, .summary = "Revokes an invitation."},
+	{"POST", API_V1 "/invitation/preview", "previewInvitation", NO_KEY, handle_invitation_preview, .takes = "invitation_use",
 		.body_max_bytes = BODY_SMALL_BYTES, .gives = "invitation", .statuses = "403 422",
 		.summary = "Shows an invitation to anyone with its link, without using it."},
-	{"POST", API_V1 "/invitation/accept", "acceptInvitation", NO_KEY, handle_invitation_accept,
-		.takes = "invitation_use", .body_max_bytes = BODY_SMALL_BYTES, .gives = "session",
-		.status = 201, .statuses = "403 422",
+	{"POST", API_V1 "/invitation/accept", "acceptInvitation", NO_KEY, handle_invitation_accept, .takes = "invitation_use",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201, .statuses = "403 422",
 		.summary = "Uses an invitation: creates its API key, and logs the browser in."},
 	{0},
 };
+// clang-format on
 const struct api_resource invitations_resource = {"keys", routes};

@@ -140,34 +140,28 @@ static const struct object_view view = {.type = &maintenance_type,
 	.to_json = maintenance_json,
 	.computed = {"covers", "covered", "warnings", "organizations", "on", "window"}};
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, object_list,
-		.by_organization = true, .gives = "[maintenance]", .view = &view,
-		.summary =
-			"All maintenances, with their current or next window, in order of creation."},
-	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER, object_create,
-		.by_organization = true, .takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "maintenance", .status = 201, .statuses = "422 503", .view = &view,
-		.summary =
-			"Schedules a one-time or recurring maintenance: its monitors are checked, but no alert opens."},
-	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER, object_get,
-		.by_organization = true, .gives = "maintenance", .view = &view,
-		.summary = "One maintenance, by id."},
-	{"PUT", API_V1 "/maintenances/{maintenance}", "setMaintenance", ROLE_RESPONDER,
-		handle_maintenance_put, .by_organization = true, .takes = "maintenance",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance",
+	{"GET", API_V1 "/maintenances", "listMaintenances", ROLE_VIEWER, object_list, .by_organization = true,
+		.gives = "[maintenance]", .view = &view,
+		.summary = "All maintenances, with their current or next window, in order of creation."},
+	{"POST", API_V1 "/maintenances", "createMaintenance", ROLE_RESPONDER, object_create, .by_organization = true,
+		.takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance", .status = 201,
+		.statuses = "422 503", .view = &view,
+		.summary = "Schedules a one-time or recurring maintenance: its monitors are checked, but no alert opens."},
+	{"GET", API_V1 "/maintenances/{maintenance}", "getMaintenance", ROLE_VIEWER, object_get, .by_organization = true,
+		.gives = "maintenance", .view = &view, .summary = "One maintenance, by id."},
+	{"PUT", API_V1 "/maintenances/{maintenance}", "setMaintenance", ROLE_RESPONDER, handle_maintenance_put,
+		.by_organization = true, .takes = "maintenance", .body_max_bytes = BODY_LARGE_BYTES, .gives = "maintenance",
 		.statuses = "412 422 503", .view = &view,
-		.summary =
-			"Replaces the settings of a maintenance. Without `from`, it begins when it was created."},
-	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER,
-		handle_maintenance_end, .by_organization = true, .gives = "maintenance",
-		.statuses = "409 503", .view = &view,
-		.summary =
-			"Ends the current window: its monitors are checked again, and failures are notified. By id, or by monitor if the window covers only that one."},
-	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER,
-		object_delete, .by_organization = true, .statuses = "412 422 503", .view = &view,
-		.summary =
-			"Removes a maintenance with all its windows, including the current one."},
+		.summary = "Replaces the settings of a maintenance. Without `from`, it begins when it was created."},
+	{"POST", API_V1 "/maintenances/{maintenance}/end", "endMaintenance", ROLE_RESPONDER, handle_maintenance_end,
+		.by_organization = true, .gives = "maintenance", .statuses = "409 503", .view = &view,
+		.summary = "Ends the current window: its monitors are checked again, and failures are notified. By id, or by monitor if the window covers only that one."},
+	{"DELETE", API_V1 "/maintenances/{maintenance}", "deleteMaintenance", ROLE_RESPONDER, object_delete,
+		.by_organization = true, .statuses = "412 422 503", .view = &view,
+		.summary = "Removes a maintenance with all its windows, including the current one."},
 	{0},
 };
+// clang-format on
 const struct api_resource maintenances_resource = {"maintenances", routes};

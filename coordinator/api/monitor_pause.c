@@ -16,28 +16,17 @@ struct pause_request {
 	char *reason;
 };
 
+// clang-format off
 static const struct field request_fields[] = {
-	{.name = "for",
-		.type = FIELD_DURATION,
-		.offset = offsetof(struct pause_request, for_ms),
-		.min = PAUSE_MIN_MS,
-		.max = PAUSE_MAX_MS,
-		.doc = "How long; the default is until it is resumed."},
-	{.name = "until",
-		.type = FIELD_TIME,
-		.offset = offsetof(struct pause_request, until_wall_ms),
-		.doc = "Or until when."},
-	{.name = "reason",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct pause_request, reason),
-		.min = 1,
-		.max = REASON_MAX,
+	{.name = "for", .type = FIELD_DURATION, .offset = offsetof(struct pause_request, for_ms), .min = PAUSE_MIN_MS,
+		.max = PAUSE_MAX_MS, .doc = "How long; the default is until it is resumed."},
+	{.name = "until", .type = FIELD_TIME, .offset = offsetof(struct pause_request, until_wall_ms), .doc = "Or until when."},
+	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct pause_request, reason), .min = 1, .max = REASON_MAX,
 		.doc = "What for."},
 };
-const struct schema pause_request_schema = {.name = "pause request",
-	.fields = request_fields,
-	.n_fields = ARRAY_LEN(request_fields),
-	.size_bytes = sizeof(struct pause_request)};
+const struct schema pause_request_schema = {.name = "pause request", .fields = request_fields,
+	.n_fields = ARRAY_LEN(request_fields), .size_bytes = sizeof(struct pause_request)};
+// clang-format on
 
 static void check_end(struct pause_request *q, struct problems *problems)
 {

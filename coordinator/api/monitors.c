@@ -574,38 +574,30 @@ static void handle_monitor_explain(struct api_request *r)
 	api_reply_json(r, 200, shown);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/monitors", "listMonitors", ROLE_VIEWER, handle_monitors_list,
-		.by_organization = true,
-		.query = "name service state limit cursor effective organization label source",
-		.gives = "[monitor]",
+	{"GET", API_V1 "/monitors", "listMonitors", ROLE_VIEWER, handle_monitors_list, .by_organization = true,
+		.query = "name service state limit cursor effective organization label source", .gives = "[monitor]",
 		.summary = "Monitors with their state, in order of creation."},
-	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create,
-		.by_organization = true, .takes = "monitor",
-		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
+	{"POST", API_V1 "/monitors", "createMonitor", ROLE_EDITOR, handle_monitors_create, .by_organization = true,
+		.takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .status = 201,
 		.statuses = "409 422 503", .summary = "Registers a monitor."},
-	{"GET", API_V1 "/monitors/{monitor}", "getMonitor", ROLE_VIEWER, handle_monitor_get,
-		.by_organization = true, .query = "effective", .gives = "monitor",
-		.statuses = "409", .summary = "One monitor, by id, external_id or name."},
-	{"PUT", API_V1 "/monitors/{monitor}", "replaceMonitor", ROLE_EDITOR, handle_monitor_put,
-		.by_organization = true, .takes = "monitor",
-		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor",
-		.statuses = "409 412 422 503",
+	{"GET", API_V1 "/monitors/{monitor}", "getMonitor", ROLE_VIEWER, handle_monitor_get, .by_organization = true,
+		.query = "effective", .gives = "monitor", .statuses = "409", .summary = "One monitor, by id, external_id or name."},
+	{"PUT", API_V1 "/monitors/{monitor}", "replaceMonitor", ROLE_EDITOR, handle_monitor_put, .by_organization = true,
+		.takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "monitor", .statuses = "409 412 422 503",
 		.summary = "Replaces a monitor; If-Match prevents lost updates. If it moves to "
-			   "another organization, it gets a new id and its history stays with the "
-			   "former organization; the former id still selects it."},
-	{"POST", API_V1 "/monitors/{monitor}/dry-run", "dryRunMonitor", ROLE_EDITOR,
-		handle_monitor_dry_run, .by_organization = true, .takes = "monitor",
-		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run", .statuses = "409 422",
-		.summary = "What replacing the monitor would change. Nothing is stored."},
-	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR,
-		handle_monitor_delete, .by_organization = true, .statuses = "409 412 422 503",
-		.summary = "Removes a monitor, unless it is in use."},
-	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER,
-		handle_monitor_explain, .by_organization = true, .query = "audience lang",
-		.gives = "explanation", .statuses = "409",
-		.summary =
-			"The votes, whether they count, the rule, the decision and what would change it."},
+			"another organization, it gets a new id and its history stays with the "
+			"former organization; the former id still selects it."},
+	{"POST", API_V1 "/monitors/{monitor}/dry-run", "dryRunMonitor", ROLE_EDITOR, handle_monitor_dry_run,
+		.by_organization = true, .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run",
+		.statuses = "409 422", .summary = "What replacing the monitor would change. Nothing is stored."},
+	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR, handle_monitor_delete, .by_organization = true,
+		.statuses = "409 412 422 503", .summary = "Removes a monitor, unless it is in use."},
+	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER, handle_monitor_explain,
+		.by_organization = true, .query = "audience lang", .gives = "explanation", .statuses = "409",
+		.summary = "The votes, whether they count, the rule, the decision and what would change it."},
 	{0},
 };
+// clang-format on
 const struct api_resource monitors_resource = {"monitors", routes};

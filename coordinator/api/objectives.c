@@ -79,25 +79,22 @@ static const struct object_view view = {.type = &objective_type,
 	.to_json = objective_json,
 	.computed = {"covers", "covered", "warnings", "standing", "other_organizations"}};
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/objectives", "listObjectives", ROLE_VIEWER, object_list,
-		.by_organization = true, .gives = "[objective]", .view = &view,
-		.summary =
-			"All service level objectives (SLOs), with their remaining error budgets, in order of creation."},
-	{"POST", API_V1 "/objectives", "createObjective", ROLE_EDITOR, object_create,
-		.by_organization = true, .takes = "objective", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "objective", .status = 201, .statuses = "422 503", .view = &view,
+	{"GET", API_V1 "/objectives", "listObjectives", ROLE_VIEWER, object_list, .by_organization = true, .gives = "[objective]",
+		.view = &view,
+		.summary = "All service level objectives (SLOs), with their remaining error budgets, in order of creation."},
+	{"POST", API_V1 "/objectives", "createObjective", ROLE_EDITOR, object_create, .by_organization = true, .takes = "objective",
+		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .status = 201, .statuses = "422 503", .view = &view,
 		.summary = "Defines a service level objective."},
-	{"GET", API_V1 "/objectives/{objective}", "getObjective", ROLE_VIEWER, object_get,
-		.by_organization = true, .gives = "objective", .view = &view,
-		.summary = "One objective, with its remaining error budget."},
-	{"PUT", API_V1 "/objectives/{objective}", "setObjective", ROLE_EDITOR, handle_objective_put,
-		.by_organization = true, .query = "dry_run", .takes = "objective",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "objective", .statuses = "412 422 503",
-		.view = &view, .summary = "Creates or replaces an objective."},
-	{"DELETE", API_V1 "/objectives/{objective}", "deleteObjective", ROLE_EDITOR, object_delete,
-		.by_organization = true, .statuses = "412 422 503", .view = &view,
-		.summary = "Removes an objective. Its alert closes."},
+	{"GET", API_V1 "/objectives/{objective}", "getObjective", ROLE_VIEWER, object_get, .by_organization = true,
+		.gives = "objective", .view = &view, .summary = "One objective, with its remaining error budget."},
+	{"PUT", API_V1 "/objectives/{objective}", "setObjective", ROLE_EDITOR, handle_objective_put, .by_organization = true,
+		.query = "dry_run", .takes = "objective", .body_max_bytes = BODY_LARGE_BYTES, .gives = "objective",
+		.statuses = "412 422 503", .view = &view, .summary = "Creates or replaces an objective."},
+	{"DELETE", API_V1 "/objectives/{objective}", "deleteObjective", ROLE_EDITOR, object_delete, .by_organization = true,
+		.statuses = "412 422 503", .view = &view, .summary = "Removes an objective. Its alert closes."},
 	{0},
 };
+// clang-format on
 const struct api_resource objectives_resource = {"monitors", routes};

@@ -7,12 +7,11 @@
 
 #include <string.h>
 
+// clang-format off
 /* NAME: "state"; "listAlerts.state" is the parameter of this operation only, and stands first. */
 static const struct openapi_member parameters[] = {
 	/* in the path */
-	{"monitor", "text",
-		"Its id, external_id or name; ORGANIZATION/NAME, with the slash as %2F, where "
-		"several have this name."},
+	{"monitor", "text", "Its id, external_id or name; ORGANIZATION/NAME, with the slash as %2F, where several have this name."},
 	{"alert", "text", "Its id, or its case, such as K7F-2QX."},
 	{"maintenance", "text", "Its id."},
 	{"mute", "text", "Its id."},
@@ -24,9 +23,7 @@ static const struct openapi_member parameters[] = {
 	{"exclusion", "text", "Its id."},
 	{"seal", "text", "Its month, ORGANIZATION/MONTH, or its id."},
 	{"setObjective.objective", "text", "NAME, or ORGANIZATION/NAME with the slash as %2F."},
-	{"objective", "text",
-		"Its id or name; ORGANIZATION/NAME, with the slash as %2F, where several have "
-		"this name."},
+	{"objective", "text", "Its id or name; ORGANIZATION/NAME, with the slash as %2F, where several have this name."},
 	{"page", "text", "The name of the status page."},
 	{"subscriber", "id", "Its id."},
 	{"preview", "id", "Its id."},
@@ -42,12 +39,9 @@ static const struct openapi_member parameters[] = {
 	{"view", "text", "The name of a page of the dashboard."},
 	{"item", "text", "The name or id of the object that the page shows."},
 	{"beat", "text", "The secret of the heartbeat."},
-	{"event", "text",
-		"start, fail, log (only output), or the exit status: 0 to 255, where 0 is a "
-		"success."},
+	{"event", "text", "start, fail, log (only output), or the exit status: 0 to 255, where 0 is a success."},
 	/* in the query, of one operation only */
-	{"endMaintenance.maintenance", "text",
-		"Its id, or the monitor that it is about alone, by id, external_id or name."},
+	{"endMaintenance.maintenance", "text", "Its id, or the monitor that it is about alone, by id, external_id or name."},
 	{"beginSignOn.next", "text", "The path of the dashboard that opens after the login."},
 	{"beginSignOn.moved", "text", "Set by the redirect to the coordinator's own URL."},
 	{"deleteKey.key", "id", "Its id."},
@@ -59,18 +53,15 @@ static const struct openapi_member parameters[] = {
 	{"getOrganization.organization", "text", "The name of the organization."},
 	{"setOrganization.organization", "text", "The name of the organization."},
 	{"deleteOrganization.organization", "text", "The name of the organization."},
-	{"listOrganizations.removed", "boolean",
-		"Lists the removed organizations whose history is stored instead."},
+	{"listOrganizations.removed", "boolean", "Lists the removed organizations whose history is stored instead."},
 	{"deleteOrganization.purge", "boolean",
 		"Also deletes its history, in the background. The organization may be removed already."},
-	{"exportObjects.omissions", "boolean",
-		"Also lists what a file cannot carry to another coordinator."},
+	{"exportObjects.omissions", "boolean", "Also lists what a file cannot carry to another coordinator."},
 	{"getReceivers.organization", "text", "The name of the organization."},
 	{"setReceivers.organization", "text", "The name of the organization."},
 	{"explainReceivers.kind", "alert_kind", "Of the alert; the default is down."},
 	{"listChanges.organization", "text", "Only changes of objects of this organization."},
-	{"listChanges.monitor", "text",
-		"Only changes of this monitor: id, external_id or name; of a removed one, its id."},
+	{"listChanges.monitor", "text", "Only changes of this monitor: id, external_id or name; of a removed one, its id."},
 	{"listStates.from", "time", "Only from this time on."},
 	{"listStates.to", "time", "Only until this time; the default is now."},
 	{"getHistory.from", "time",
@@ -99,16 +90,14 @@ static const struct openapi_member parameters[] = {
 	{"limit", "limit", "The number of items on a page."},
 	{"cursor", "text", "The next_cursor of the previous page."},
 	{"audience", "audience",
-		"For a customer, probes, people and other tenants are omitted. A key of one "
-		"organization always gets this."},
+		"For a customer, probes, people and other tenants are omitted. A key of one organization always gets this."},
 	{"lang", "language", "The language of the reasons."},
 	{"from", "time", "Only what began at this time or later."},
 	{"to", "time", "Only what began at this time or earlier."},
 	{"step", "text",
 		"How long a step is; the default is 1h. Accepted: from 1m to 366d, and from 1h on "
-		"whole hours. Steps of less than an hour reach back as far as single results are "
-		"kept, and steps of whole UTC days as far as the monitor was checked; all others "
-		"400 days."},
+			"whole hours. Steps of less than an hour reach back as far as single results are "
+			"kept, and steps of whole UTC days as far as the monitor was checked; all others 400 days."},
 	{"phase", "history_phase", "The phase of p50_us and p95_us; the default is response."},
 	{"measure", "text",
 		"The name of a value that a program measures, such as time: each step has its "
@@ -116,52 +105,43 @@ static const struct openapi_member parameters[] = {
 	{"month", "text", "Such as 2026-12; the default is the present one."},
 	{"quarter", "text", "Such as 2026-Q4, instead of a month."},
 	{"year", "text", "Such as 2026, instead of a month."},
-	{"reportAvailability.from", "text",
-		"The first day of the period, such as 2026-04-01, or a time; instead of a month."},
-	{"reportAvailability.to", "text",
-		"The last day of the period, or a time; the default is now. Only with from."},
+	{"reportAvailability.from", "text", "The first day of the period, such as 2026-04-01, or a time; instead of a month."},
+	{"reportAvailability.to", "text", "The last day of the period, or a time; the default is now. Only with from."},
 	{"hours", "text",
 		"Only these business hours count, such as 'mon-fri 09:00-18:00, sat 10:00-14:00'. Accepted for periods of at most 3660 days."},
 	{"by", "availability_by", "The grouping; the default is monitor."},
 	{"standing", "standing", "Only probes with this status."},
 	{"valid", "text", "The lifetime of the join string: from 1s to 30d; the default is 1h."},
-	{"force", "boolean",
-		"Rotates even if some probes do not know the next key; they must join again."},
-	{"last_event_id", "count",
-		"The same as Last-Event-ID, for clients that cannot set headers."},
+	{"force", "boolean", "Rotates even if some probes do not know the next key; they must join again."},
+	{"last_event_id", "count", "The same as Last-Event-ID, for clients that cannot set headers."},
 	{"kind", "alert_kind", "Only alerts of this kind."},
 	{"call", "text", "The secret of the call."},
 	{"link", "text", "The secret of the link."},
 	{"case", "text", "The case of one of its alerts, such as K7F-2QX."},
 	{"calendar", "text", "The secret of the calendar, and .ics."},
 	{"rota", "text",
-		"The name of a rota of the caller's organization; ORGANIZATION/NAME, with the "
-		"slash as %2F, for any other."},
+		"The name of a rota of the caller's organization; ORGANIZATION/NAME, with the slash as %2F, for any other."},
 	{"exception", "id", "The id of the override, among the exceptions of the rota."},
 	{"getRota.from", "time", "The first shift is the one at this time; the default is now."},
-	{"getRota.to", "time",
-		"The last shift begins before this time; the default is four weeks later."},
+	{"getRota.to", "time", "The last shift begins before this time; the default is four weeks later."},
 	{"severity", "severity", "Of the alert; the default is critical."},
 	{"reason", "text",
 		"The code of the alert's reason, such as dns.timeout, or blocked. Without it, routes with reasons do not match."},
-	{"getUsualTimes.at", "time",
-		"The times that applied to checks at this time; the default is now."},
+	{"getUsualTimes.at", "time", "The times that applied to checks at this time; the default is now."},
 	{"at", "time", "When the alert opens; the default is now."},
-	{"listReceivers.sources", "boolean",
-		"Adds the source of each item that comes from a file."},
-	{"dry_run", "boolean",
-		"Only validates the request. The response shows what the result would be."},
+	{"listReceivers.sources", "boolean", "Adds the source of each item that comes from a file."},
+	{"dry_run", "boolean", "Only validates the request. The response shows what the result would be."},
 	{"testChannel.channel", "text",
 		"The name of a channel in coordinator.yml, or of one of the caller's organization; "
 		"ORGANIZATION/NAME, with the slash as %2F, for any other."},
-	{"channel", "text",
-		"The name of a channel in coordinator.yml, or ORGANIZATION/NAME of another."},
+	{"channel", "text", "The name of a channel in coordinator.yml, or ORGANIZATION/NAME of another."},
 	{"key", "text", "Only the one with this webhook-id."},
 	/* headers */
 	{"Last-Event-ID", "count", "The events after this one are sent first."},
 	{"If-Match", "text",
 		"The ETag of the object as it was read. If it has changed since, the response is 412 and nothing is stored."},
 };
+// clang-format on
 
 static const struct openapi_member *find(const char *name, size_t size)
 {

@@ -294,27 +294,23 @@ static void handle_organization_delete(struct api_request *r)
 
 static const struct object_view view = {.type = &organization_type, .to_json = organization_json};
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/organizations", "listOrganizations", ROLE_VIEWER,
-		handle_organizations_list, .by_organization = true, .gives = "[organization]",
-		.query = "removed",
-		.summary = "All organizations, with the number of their monitors, probes and "
-			   "keys, and the worst state of a monitor."},
-	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR, object_create,
-		.view = &view, .takes = "organization", .body_max_bytes = BODY_LARGE_BYTES,
-		.gives = "organization", .status = 201, .statuses = "422 503",
-		.summary = "Registers an organization."},
-	{"GET", API_V1 "/organizations/{organization}", "getOrganization", ROLE_VIEWER,
-		handle_organization_get, .view = &view, .by_organization = true,
-		.gives = "organization", .summary = "One organization, by name."},
-	{"PUT", API_V1 "/organizations/{organization}", "setOrganization", ROLE_OPERATOR,
-		handle_organization_put, .view = &view, .takes = "organization",
-		.body_max_bytes = BODY_LARGE_BYTES, .gives = "organization",
-		.statuses = "412 422 503", .summary = "Creates or replaces an organization."},
-	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR,
-		handle_organization_delete, .query = "purge", .statuses = "400 412 422 503",
-		.summary = "Removes an organization that has neither monitors nor probes nor "
-			   "keys."},
+	{"GET", API_V1 "/organizations", "listOrganizations", ROLE_VIEWER, handle_organizations_list, .by_organization = true,
+		.gives = "[organization]", .query = "removed",
+		.summary = "All organizations, with the number of their monitors, probes and keys, and the worst state of a monitor."},
+	{"POST", API_V1 "/organizations", "createOrganization", ROLE_OPERATOR, object_create, .view = &view,
+		.takes = "organization", .body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .status = 201,
+		.statuses = "422 503", .summary = "Registers an organization."},
+	{"GET", API_V1 "/organizations/{organization}", "getOrganization", ROLE_VIEWER, handle_organization_get, .view = &view,
+		.by_organization = true, .gives = "organization", .summary = "One organization, by name."},
+	{"PUT", API_V1 "/organizations/{organization}", "setOrganization", ROLE_OPERATOR, handle_organization_put, .view = &view,
+		.takes = "organization", .body_max_bytes = BODY_LARGE_BYTES, .gives = "organization", .statuses = "412 422 503",
+		.summary = "Creates or replaces an organization."},
+	{"DELETE", API_V1 "/organizations/{organization}", "deleteOrganization", ROLE_OPERATOR, handle_organization_delete,
+		.query = "purge", .statuses = "400 412 422 503",
+		.summary = "Removes an organization that has neither monitors nor probes nor keys."},
 	{0},
 };
+// clang-format on
 const struct api_resource organizations_resource = {"organizations", routes};

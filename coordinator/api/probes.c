@@ -297,34 +297,29 @@ static void handle_probe_delete(struct api_request *r)
 		reply_invalid(r, &problems);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/probes", "listProbes", ROLE_VIEWER, handle_probes_list,
-		.by_organization = true, .query = "region standing", .gives = "[probe]",
-		.summary = "All probes with their status."},
-	{"POST", API_V1 "/probes", "createProbe", ROLE_OPERATOR, handle_probes_create,
-		.query = "valid", .takes = "probe", .body_max_bytes = BODY_SMALL_BYTES,
-		.gives = "probe", .status = 201, .statuses = "422 503",
-		.summary =
-			"Registers a probe; only this response has its token and, with a door, its join string, which is valid for ?valid= (1h)."},
+	{"GET", API_V1 "/probes", "listProbes", ROLE_VIEWER, handle_probes_list, .by_organization = true,
+		.query = "region standing", .gives = "[probe]", .summary = "All probes with their status."},
+	{"POST", API_V1 "/probes", "createProbe", ROLE_OPERATOR, handle_probes_create, .query = "valid", .takes = "probe",
+		.body_max_bytes = BODY_SMALL_BYTES, .gives = "probe", .status = 201, .statuses = "422 503",
+		.summary = "Registers a probe; only this response has its token and, with a door, its join string, which is valid for ?valid= (1h)."},
 	{"GET", API_V1 "/probes/{probe}", "getProbe", ROLE_VIEWER, handle_probe_get,
 		.by_organization = true, .gives = "probe", .summary = "One probe, by name."},
-	{"POST", API_V1 "/probes/{probe}/token", "renewProbeToken", ROLE_OPERATOR,
-		handle_probe_token, .query = "valid", .gives = "probe", .statuses = "422 503",
-		.summary =
-			"Issues a new token, and with a door a join string; the old ones are revoked, and the probe's session ends."},
-	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke,
+	{"POST", API_V1 "/probes/{probe}/token", "renewProbeToken", ROLE_OPERATOR, handle_probe_token, .query = "valid",
 		.gives = "probe", .statuses = "422 503",
-		.summary =
-			"Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
-	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain,
-		.gives = "probe", .statuses = "422 503",
-		.summary =
-			"Takes a probe out of service: other probes take over its seats, and its absence raises no alert."},
-	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR,
-		handle_probe_undrain, .gives = "probe", .statuses = "422 503",
-		.summary = "Puts a drained probe back into service."},
+		.summary = "Issues a new token, and with a door a join string; the old ones are revoked, and the probe's session ends."},
+	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke, .gives = "probe",
+		.statuses = "422 503",
+		.summary = "Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
+	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain, .gives = "probe",
+		.statuses = "422 503",
+		.summary = "Takes a probe out of service: other probes take over its seats, and its absence raises no alert."},
+	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR, handle_probe_undrain, .gives = "probe",
+		.statuses = "422 503", .summary = "Puts a drained probe back into service."},
 	{"DELETE", API_V1 "/probes/{probe}", "deleteProbe", ROLE_OPERATOR, handle_probe_delete,
 		.statuses = "422 503", .summary = "Removes a probe."},
 	{0},
 };
+// clang-format on
 const struct api_resource probes_resource = {"probes", routes};

@@ -222,31 +222,25 @@ static void handle_monitor_receivers_try(struct api_request *r)
 	schema_clear(&receivers_schema, &rc);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/monitors/{monitor}/receivers", "explainReceivers", ROLE_VIEWER,
-		handle_monitor_receivers, .by_organization = true,
-		.query = "kind severity reason at", .gives = "told", .statuses = "409",
-		.summary =
-			"Which channels would be notified of an alert about a monitor, and when."},
-	{"POST", API_V1 "/monitors/{monitor}/receivers", "tryReceivers", ROLE_EDITOR,
-		handle_monitor_receivers_try, .by_organization = true,
-		.query = "kind severity reason at", .takes = "receivers",
+	{"GET", API_V1 "/monitors/{monitor}/receivers", "explainReceivers", ROLE_VIEWER, handle_monitor_receivers,
+		.by_organization = true, .query = "kind severity reason at", .gives = "told", .statuses = "409",
+		.summary = "Which channels would be notified of an alert about a monitor, and when."},
+	{"POST", API_V1 "/monitors/{monitor}/receivers", "tryReceivers", ROLE_EDITOR, handle_monitor_receivers_try,
+		.by_organization = true, .query = "kind severity reason at", .takes = "receivers",
 		.body_max_bytes = BODY_LARGE_BYTES, .gives = "told", .statuses = "409 422",
-		.summary =
-			"Which channels would be notified if the monitor's organization had these channels, groups, routes and rotas. Nothing is stored."},
+		.summary = "Which channels would be notified if the monitor's organization had these channels, groups, routes and rotas. Nothing is stored."},
 	{"GET", API_V1 "/receivers", "listReceivers", ROLE_VIEWER, handle_receivers_list,
 		.by_organization = true, .query = "sources", .gives = "[receivers]",
 		.summary = "The people, channels, groups, routes and rotas of organizations."},
-	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER,
-		handle_receivers_get, .by_organization = true, .gives = "receivers",
-		.summary = "The people, channels, groups, routes and rotas of one organization."},
-	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR,
-		handle_receivers_put, .by_organization = true, .query = "dry_run",
-		.takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
+	{"GET", API_V1 "/receivers/{organization}", "getReceivers", ROLE_VIEWER, handle_receivers_get, .by_organization = true,
+		.gives = "receivers", .summary = "The people, channels, groups, routes and rotas of one organization."},
+	{"PUT", API_V1 "/receivers/{organization}", "setReceivers", ROLE_EDITOR, handle_receivers_put, .by_organization = true,
+		.query = "dry_run", .takes = "receivers", .body_max_bytes = BODY_LARGE_BYTES, .body_optional = true,
 		.gives = "receivers", .statuses = "412 422 503",
-		.summary =
-			"Replaces the people, channels, groups, routes and rotas of an organization, "
-			"all or nothing."},
+		.summary = "Replaces the people, channels, groups, routes and rotas of an organization, all or nothing."},
 	{0},
 };
+// clang-format on
 const struct api_resource receivers_resource = {"channels", routes};

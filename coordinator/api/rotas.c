@@ -29,31 +29,18 @@ struct take_over {
 };
 
 #define OF(member) offsetof(struct take_over, member)
+// clang-format off
 static const struct field take_over_fields[] = {
-	{.name = "who",
-		.type = FIELD_STRING,
-		.refers = "member",
-		.offset = OF(who),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 64,
+	{.name = "who", .type = FIELD_STRING, .refers = "member", .offset = OF(who), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 		.doc = "The channel or group that is on call instead."},
-	{.name = "from",
-		.type = FIELD_TIME,
-		.offset = OF(from_wall_ms),
-		.doc = "When this begins; the default is now."},
+	{.name = "from", .type = FIELD_TIME, .offset = OF(from_wall_ms), .doc = "When this begins; the default is now."},
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .doc = "When it ends."},
-	{.name = "for",
-		.type = FIELD_DURATION,
-		.offset = OF(for_ms),
-		.min = 60000,
-		.max = TAKE_OVER_MAX_MS,
+	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = 60000, .max = TAKE_OVER_MAX_MS,
 		.doc = "Or how long it lasts."},
 };
-const struct schema take_over_schema = {.name = "take_over",
-	.fields = take_over_fields,
-	.n_fields = ARRAY_LEN(take_over_fields),
+const struct schema take_over_schema = {.name = "take_over", .fields = take_over_fields, .n_fields = ARRAY_LEN(take_over_fields),
 	.size_bytes = sizeof(struct take_over)};
+// clang-format on
 
 /* ---- finding */
 

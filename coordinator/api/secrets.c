@@ -201,23 +201,19 @@ static void handle_secret_delete(struct api_request *r)
 /* JSON may take six bytes for one. */
 #define SECRET_BODY_BYTES ((size_t)6 * SECRET_VALUE_MAX_BYTES + 64)
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/secrets", "listSecrets", ROLE_VIEWER, handle_secrets_list,
-		.by_organization = true, .gives = "[secret]",
+	{"GET", API_V1 "/secrets", "listSecrets", ROLE_VIEWER, handle_secrets_list, .by_organization = true, .gives = "[secret]",
 		.summary = "All secrets, without their values, and how many monitors use each."},
-	{"GET", API_V1 "/secrets/{secret}", "getSecret", ROLE_VIEWER, handle_secret_get,
-		.by_organization = true, .gives = "secret",
-		.summary = "One secret, by name (a slash in it as %2F), without its value; and "
-			   "who uses it."},
-	{"PUT", API_V1 "/secrets/{secret}", "setSecret", ROLE_EDITOR, handle_secret_put,
-		.by_organization = true, .query = "dry_run", .takes = "secret_value",
-		.body_max_bytes = SECRET_BODY_BYTES, .gives = "secret",
+	{"GET", API_V1 "/secrets/{secret}", "getSecret", ROLE_VIEWER, handle_secret_get, .by_organization = true, .gives = "secret",
+		.summary = "One secret, by name (a slash in it as %2F), without its value; and who uses it."},
+	{"PUT", API_V1 "/secrets/{secret}", "setSecret", ROLE_EDITOR, handle_secret_put, .by_organization = true,
+		.query = "dry_run", .takes = "secret_value", .body_max_bytes = SECRET_BODY_BYTES, .gives = "secret",
 		.statuses = "201 412 422 503",
-		.summary =
-			"Sets the value of a secret, and creates it if necessary (201); the probes that use it get the value immediately."},
-	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete,
-		.by_organization = true, .statuses = "412 422 503",
-		.summary = "Removes a secret that no monitor uses."},
+		.summary = "Sets the value of a secret, and creates it if necessary (201); the probes that use it get the value immediately."},
+	{"DELETE", API_V1 "/secrets/{secret}", "deleteSecret", ROLE_EDITOR, handle_secret_delete, .by_organization = true,
+		.statuses = "412 422 503", .summary = "Removes a secret that no monitor uses."},
 	{0},
 };
+// clang-format on
 const struct api_resource secrets_resource = {"secrets", routes};

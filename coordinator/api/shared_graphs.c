@@ -135,26 +135,22 @@ static bool has_expired(const void *object, int64_t wall_ms)
 static const struct object_view view = {
 	.type = &shared_graph_type, .to_json = shared_graph_json, .has_expired = has_expired};
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/shared-graphs", "listSharedGraphs", ROLE_VIEWER, object_list,
-		.by_organization = true, .gives = "[shared_graph]", .view = &view,
-		.summary = "The links to graphs, without their URLs."},
-	{"POST", API_V1 "/shared-graphs", "createSharedGraph", ROLE_EDITOR, handle_create,
-		.by_organization = true, .takes = "shared_graph",
-		.body_max_bytes = BODY_SMALL_BYTES, .gives = "shared_graph", .status = 201,
+	{"GET", API_V1 "/shared-graphs", "listSharedGraphs", ROLE_VIEWER, object_list, .by_organization = true,
+		.gives = "[shared_graph]", .view = &view, .summary = "The links to graphs, without their URLs."},
+	{"POST", API_V1 "/shared-graphs", "createSharedGraph", ROLE_EDITOR, handle_create, .by_organization = true,
+		.takes = "shared_graph", .body_max_bytes = BODY_SMALL_BYTES, .gives = "shared_graph", .status = 201,
 		.statuses = "422 503", .view = &view,
-		.summary = "Creates a link that shows the graph of a monitor without a login. Only "
-			   "this response has its URL."},
-	{"DELETE", API_V1 "/shared-graphs/{shared_graph}", "deleteSharedGraph", ROLE_EDITOR,
-		object_delete, .by_organization = true, .statuses = "412 422 503", .view = &view,
-		.summary = "Revokes a link to a graph."},
-	{"GET", API_V1 "/shared/{graph_secret}", "viewSharedGraph", NO_KEY, handle_view,
-		.private_path = true, .query = "from to region", .gives = "graph",
-		.statuses = "429 503",
+		.summary = "Creates a link that shows the graph of a monitor without a login. Only this response has its URL."},
+	{"DELETE", API_V1 "/shared-graphs/{shared_graph}", "deleteSharedGraph", ROLE_EDITOR, object_delete, .by_organization = true,
+		.statuses = "412 422 503", .view = &view, .summary = "Revokes a link to a graph."},
+	{"GET", API_V1 "/shared/{graph_secret}", "viewSharedGraph", NO_KEY, handle_view, .private_path = true,
+		.query = "from to region", .gives = "graph", .statuses = "429 503",
 		.summary = "The data of a shared graph, within the period of its link."},
-	{"GET", "/shared/{graph_secret}", "showSharedGraph", NO_KEY, handle_page,
-		.private_path = true, .query = ANY_QUERY, .gives = "page", .tag = "pages",
-		.summary = "The page of a shared graph."},
+	{"GET", "/shared/{graph_secret}", "showSharedGraph", NO_KEY, handle_page, .private_path = true, .query = ANY_QUERY,
+		.gives = "page", .tag = "pages", .summary = "The page of a shared graph."},
 	{0},
 };
+// clang-format on
 const struct api_resource shared_graphs_resource = {"monitors", routes};

@@ -150,31 +150,26 @@ static void handle_remove(struct api_request *r)
 
 static const struct object_view view = {.type = &status_page_type};
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/status-pages/{page}/subscribers", "listSubscribers", ROLE_EDITOR,
-		handle_list, .by_organization = true, .gives = "[subscriber]", .view = &view,
-		.summary = "The confirmed subscribers of a status page."},
-	{"DELETE", API_V1 "/status-pages/{page}/subscribers/{subscriber}", "deleteSubscriber",
-		ROLE_EDITOR, handle_remove, .by_organization = true, .statuses = "503",
-		.view = &view, .summary = "Ends a subscription, if it still exists."},
-	{"POST", "/s/{address}/subscribe", "subscribe", NO_KEY, handle_subscribe,
-		.query = ANY_QUERY, .form = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
-		.statuses = "409 422 429 503",
-		.summary =
-			"The form of a status page: requests a subscription for the field email."},
-	{"GET", SUBSCRIPTION_PREFIX "{subscription}", "showSubscription", NO_KEY, handle_show,
-		.query = ANY_QUERY, .private_path = true, .gives = "page",
-		.summary =
-			"The page that an email links to, with a button to confirm or unsubscribe."},
-	{"POST", SUBSCRIPTION_PREFIX "{subscription}/confirm", "confirmSubscription", NO_KEY,
-		handle_confirm, .query = ANY_QUERY, .private_path = true, .text = true,
-		.body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
+	{"GET", API_V1 "/status-pages/{page}/subscribers", "listSubscribers", ROLE_EDITOR, handle_list, .by_organization = true,
+		.gives = "[subscriber]", .view = &view, .summary = "The confirmed subscribers of a status page."},
+	{"DELETE", API_V1 "/status-pages/{page}/subscribers/{subscriber}", "deleteSubscriber", ROLE_EDITOR, handle_remove,
+		.by_organization = true, .statuses = "503", .view = &view, .summary = "Ends a subscription, if it still exists."},
+	{"POST", "/s/{address}/subscribe", "subscribe", NO_KEY, handle_subscribe, .query = ANY_QUERY, .form = true,
+		.body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "409 422 429 503",
+		.summary = "The form of a status page: requests a subscription for the field email."},
+	{"GET", SUBSCRIPTION_PREFIX "{subscription}", "showSubscription", NO_KEY, handle_show, .query = ANY_QUERY,
+		.private_path = true, .gives = "page",
+		.summary = "The page that an email links to, with a button to confirm or unsubscribe."},
+	{"POST", SUBSCRIPTION_PREFIX "{subscription}/confirm", "confirmSubscription", NO_KEY, handle_confirm, .query = ANY_QUERY,
+		.private_path = true, .text = true, .body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
 		.statuses = "409 503", .summary = "Confirms a subscription."},
 	/* RFC 8058 permits two encodings of the body, whose content is always the same. */
-	{"POST", SUBSCRIPTION_PREFIX "{subscription}", "unsubscribe", NO_KEY, handle_cancel,
-		.query = ANY_QUERY, .private_path = true, .text = true, .body_optional = true,
-		.body_max_bytes = FORM_MAX_BYTES, .gives = "page", .statuses = "503",
-		.summary = "Ends a subscription with one click (RFC 8058)."},
+	{"POST", SUBSCRIPTION_PREFIX "{subscription}", "unsubscribe", NO_KEY, handle_cancel, .query = ANY_QUERY,
+		.private_path = true, .text = true, .body_optional = true, .body_max_bytes = FORM_MAX_BYTES, .gives = "page",
+		.statuses = "503", .summary = "Ends a subscription with one click (RFC 8058)."},
 	{0},
 };
+// clang-format on
 const struct api_resource subscriptions_resource = {"statuspages", routes};

@@ -19,38 +19,21 @@ struct preview {
 };
 
 #define OF(member) offsetof(struct preview, member)
+// clang-format off
 static const struct field preview_fields[] = {
-	{.name = "channel",
-		.type = FIELD_STRING,
-		.offset = OF(channel),
-		.min = 1,
-		.max = 200,
-		.doc = "The channel whose templates, language and audience are used where the "
-		       "request has none."},
-	{.name = "language",
-		.type = FIELD_ENUM,
-		.offset = OF(style.language),
-		.names = bulletin_languages,
+	{.name = "channel", .type = FIELD_STRING, .offset = OF(channel), .min = 1, .max = 200,
+		.doc = "The channel whose templates, language and audience are used where the request has none."},
+	{.name = "language", .type = FIELD_ENUM, .offset = OF(style.language), .names = bulletin_languages,
 		.doc = "The language of names that stand for words."},
-	{.name = "audience",
-		.type = FIELD_ENUM,
-		.offset = OF(style.audience),
-		.names = bulletin_audiences,
+	{.name = "audience", .type = FIELD_ENUM, .offset = OF(style.audience), .names = bulletin_audiences,
 		.doc = "The audience of the message."},
-	{.name = "subject",
-		.type = FIELD_STRING,
-		.offset = OF(subject),
-		.min = 1,
-		.max = 1000,
+	{.name = "subject", .type = FIELD_STRING, .offset = OF(subject), .min = 1, .max = 1000,
 		.doc = "A template for the subject."},
 	BULLETIN_TEXT_FIELD(OF(style)),
-	{.name = "html",
-		.type = FIELD_STRING,
-		.offset = OF(html),
-		.min = 1,
-		.max = BULLETIN_TEMPLATE_MAX_BYTES,
+	{.name = "html", .type = FIELD_STRING, .offset = OF(html), .min = 1, .max = BULLETIN_TEMPLATE_MAX_BYTES,
 		.doc = "A template for HTML."},
 };
+// clang-format on
 #undef OF
 
 static void check_templates(const void *object, const char *path, struct problems *problems)

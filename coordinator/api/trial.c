@@ -285,30 +285,24 @@ static void handle_monitor_rehearsal(struct api_request *r)
 		rehearsal_answer(r, plan, &found->m.id);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"POST", API_V1 "/monitors/{monitor}/check", "checkMonitor", ROLE_RESPONDER,
-		handle_monitor_check, .by_organization = true, .query = "lang", .gives = "trial",
+	{"POST", API_V1 "/monitors/{monitor}/check", "checkMonitor", ROLE_RESPONDER, handle_monitor_check, .by_organization = true,
+		.query = "lang", .gives = "trial", .statuses = "409 422 503",
+		.summary = "Checks a monitor now from one probe of each region, and returns the results. They do not vote."},
+	{"POST", API_V1 "/monitors/{monitor}/rehearsal", "rehearseMonitor", ROLE_EDITOR, handle_monitor_rehearsal,
+		.by_organization = true, .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "rehearsal",
 		.statuses = "409 422 503",
-		.summary =
-			"Checks a monitor now from one probe of each region, and returns the results. They do not vote."},
-	{"POST", API_V1 "/monitors/{monitor}/rehearsal", "rehearseMonitor", ROLE_EDITOR,
-		handle_monitor_rehearsal, .by_organization = true, .takes = "monitor",
-		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "rehearsal",
+		.summary = "Which alerts a monitor would have raised within the last week with these settings."},
+	{"POST", API_V1 "/monitors/{monitor}/trial", "tryMonitorChange", ROLE_EDITOR, handle_monitor_trial, .by_organization = true,
+		.query = "lang", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "trial",
 		.statuses = "409 422 503",
-		.summary =
-			"Which alerts a monitor would have raised within the last week with these settings."},
-	{"POST", API_V1 "/monitors/{monitor}/trial", "tryMonitorChange", ROLE_EDITOR,
-		handle_monitor_trial, .by_organization = true, .query = "lang", .takes = "monitor",
-		.body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "trial",
-		.statuses = "409 422 503",
-		.summary =
-			"Checks a monitor once with these settings, and stores nothing. Redacted credentials are filled in as when "
+		.summary = "Checks a monitor once with these settings, and stores nothing. Redacted credentials are filled in as when "
 			"it is replaced, but only if their destination is unchanged."},
-	{"POST", API_V1 "/trial", "tryMonitor", ROLE_EDITOR, handle_trial, .by_organization = true,
-		.query = "lang", .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES,
-		.gives = "trial", .statuses = "422 503",
-		.summary =
-			"Checks an unregistered monitor once from one probe of each region, and returns the results. Nothing is stored."},
+	{"POST", API_V1 "/trial", "tryMonitor", ROLE_EDITOR, handle_trial, .by_organization = true, .query = "lang",
+		.takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "trial", .statuses = "422 503",
+		.summary = "Checks an unregistered monitor once from one probe of each region, and returns the results. Nothing is stored."},
 	{0},
 };
+// clang-format on
 const struct api_resource trial_resource = {"monitors", routes};

@@ -26,29 +26,20 @@ struct bulletin_style {
 };
 extern const char *const bulletin_languages[], *const bulletin_audiences[];
 /* The rows of these two keys for the table of a channel type, whose struct has a bulletin_style at OFFSET. */
-#define BULLETIN_STYLE_FIELDS(at)                                                                                             \
-	{.name = "language",                                                                                                  \
-		.type = FIELD_ENUM,                                                                                           \
-		.offset = (at) + offsetof(struct bulletin_style, language),                                                   \
-		.names = bulletin_languages,                                                                                  \
-		.fallback = "\"en\"",                                                                                         \
-		.doc = "The language of the messages."},                                                                      \
-	{                                                                                                                     \
-		.name = "audience", .type = FIELD_ENUM,                                                                       \
-		.offset = (at) + offsetof(struct bulletin_style, audience),                                                   \
-		.names = bulletin_audiences, .fallback = "\"operator\"",                                                      \
+// clang-format off
+#define BULLETIN_STYLE_FIELDS(at) \
+	{.name = "language", .type = FIELD_ENUM, .offset = (at) + offsetof(struct bulletin_style, language), \
+		.names = bulletin_languages, .fallback = "\"en\"", .doc = "The language of the messages."}, \
+	{.name = "audience", .type = FIELD_ENUM, .offset = (at) + offsetof(struct bulletin_style, audience), \
+		.names = bulletin_audiences, .fallback = "\"operator\"", \
 		.doc = "For a customer, names of probes and people, internal addresses, memos and links are omitted, and so " \
-		       "are messages about probes and the coordinator."                                                       \
-	}
+			"are messages about probes and the coordinator."}
 
 /* The row of the key `text`, for types whose receivers show the whole text. */
-#define BULLETIN_TEXT_FIELD(at)                                                                    \
-	{                                                                                          \
-		.name = "text", .type = FIELD_STRING,                                              \
-		.offset = (at) + offsetof(struct bulletin_style, text), .min = 1,                  \
-		.max = BULLETIN_TEMPLATE_MAX_BYTES,                                                \
-		.doc = "A template for the text of the messages."                                  \
-	}
+#define BULLETIN_TEXT_FIELD(at) \
+	{.name = "text", .type = FIELD_STRING, .offset = (at) + offsetof(struct bulletin_style, text), .min = 1, \
+		.max = BULLETIN_TEMPLATE_MAX_BYTES, .doc = "A template for the text of the messages."}
+// clang-format on
 #define BULLETIN_TEMPLATE_MAX_BYTES 65536
 
 enum bulletin_mood { BULLETIN_BAD, BULLETIN_GOOD, BULLETIN_NEUTRAL };

@@ -55,59 +55,27 @@ static const struct schema *type_options(size_t i)
 
 static const char *const mass_flip_styles[] = {"each", "grouped", NULL};
 
+// clang-format off
 static const struct field channel_conf_fields[] = {
-	{.name = "name",
-		.type = FIELD_STRING,
-		.offset = CONF(name),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = NAME_MAX_BYTES,
-		.check = check_name,
-		.doc = "The channel's name: unique, of letters, digits, '.', '_' and '-'."},
-	{.name = "formerly",
-		.type = FIELD_STRINGS,
-		.offset = CONF(formerly),
-		.max = 100,
-		.doc = "Former names of the channel; it sends the messages that are queued for "
-		       "them."},
-	{.name = "kinds",
-		.type = FIELD_STRINGS,
-		.offset = CONF(kinds),
-		.max = ALERT_KIND_COUNT + 1,
-		.check = check_kinds,
-		.doc = "The kinds of alerts that it receives (" ALERT_KIND_NAMES
-		       "; coordinator for messages about the coordinator itself). Default: all."},
-	{.name = "organizations",
-		.type = FIELD_STRINGS,
-		.offset = CONF(organizations),
-		.max = 1000,
+	{.name = "name", .type = FIELD_STRING, .offset = CONF(name), .flags = FIELD_REQUIRED, .min = 1, .max = NAME_MAX_BYTES,
+		.check = check_name, .doc = "The channel's name: unique, of letters, digits, '.', '_' and '-'."},
+	{.name = "formerly", .type = FIELD_STRINGS, .offset = CONF(formerly), .max = 100,
+		.doc = "Former names of the channel; it sends the messages that are queued for them."},
+	{.name = "kinds", .type = FIELD_STRINGS, .offset = CONF(kinds), .max = ALERT_KIND_COUNT + 1, .check = check_kinds,
+		.doc = "The kinds of alerts that it receives (" ALERT_KIND_NAMES "; coordinator for messages about the coordinator itself). Default: all."},
+	{.name = "organizations", .type = FIELD_STRINGS, .offset = CONF(organizations), .max = 1000,
 		.doc = "Only alerts of these organizations go to the channel, and nothing about "
-		       "probes or the coordinator. Default: everything."},
-	{.name = "mass_flips",
-		.type = FIELD_ENUM,
-		.offset = CONF(mass_flips),
-		.names = mass_flip_styles,
-		.fallback = "\"each\"",
+			"probes or the coordinator. Default: everything."},
+	{.name = "mass_flips", .type = FIELD_ENUM, .offset = CONF(mass_flips), .names = mass_flip_styles, .fallback = "\"each\"",
 		.doc = "How a channel without digests is notified of the alerts that a mass flip "
-		       "held back. each: one message per alert; grouped: one message per "
-		       "organization that lists the monitors and their cases."},
-	{.name = "digest",
-		.type = FIELD_DURATION,
-		.offset = CONF(digest_ms),
-		.min = 0,
-		.max = DIGEST_MAX_MS,
-		.check = check_digest,
+			"held back. each: one message per alert; grouped: one message per organization that lists the monitors and their cases."},
+	{.name = "digest", .type = FIELD_DURATION, .offset = CONF(digest_ms), .min = 0, .max = DIGEST_MAX_MS, .check = check_digest,
 		.doc = "The first message is sent immediately; those that follow within this "
-		       "time, 30s to 10m, are combined into one. 0s: no digests. Default: 1m for "
-		       "channels that people read, 0s for programs."},
-	{.name = "timeout",
-		.type = FIELD_DURATION,
-		.offset = CONF(timeout_ms),
-		.min = 1000,
-		.max = 60000,
-		.fallback = "\"15s\"",
+			"time, 30s to 10m, are combined into one. 0s: no digests. Default: 1m for channels that people read, 0s for programs."},
+	{.name = "timeout", .type = FIELD_DURATION, .offset = CONF(timeout_ms), .min = 1000, .max = 60000, .fallback = "\"15s\"",
 		.doc = "Timeout of one delivery attempt."},
 };
+// clang-format on
 
 static void check_channel(const void *object, const char *path, struct problems *problems)
 {

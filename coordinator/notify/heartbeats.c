@@ -59,27 +59,16 @@ static int check_url(const void *value, const char **why)
 	return fine ? 0 : -1;
 }
 
+// clang-format off
 static const struct field heartbeat_conf_fields[] = {
-	{.name = "url",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct heartbeat_conf, url),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 2000,
-		.check = check_url,
-		.doc = "The URL that receives a GET request."},
-	{.name = "every",
-		.type = FIELD_DURATION,
-		.offset = offsetof(struct heartbeat_conf, every_ms),
-		.min = 10000,
-		.max = 3600000,
-		.fallback = "\"30s\"",
-		.doc = "The time between two requests."},
+	{.name = "url", .type = FIELD_STRING, .offset = offsetof(struct heartbeat_conf, url), .flags = FIELD_REQUIRED, .min = 1,
+		.max = 2000, .check = check_url, .doc = "The URL that receives a GET request."},
+	{.name = "every", .type = FIELD_DURATION, .offset = offsetof(struct heartbeat_conf, every_ms), .min = 10000, .max = 3600000,
+		.fallback = "\"30s\"", .doc = "The time between two requests."},
 };
-const struct schema heartbeat_conf_schema = {.name = "heartbeat",
-	.fields = heartbeat_conf_fields,
-	.n_fields = ARRAY_LEN(heartbeat_conf_fields),
-	.size_bytes = sizeof(struct heartbeat_conf)};
+const struct schema heartbeat_conf_schema = {.name = "heartbeat", .fields = heartbeat_conf_fields,
+	.n_fields = ARRAY_LEN(heartbeat_conf_fields), .size_bytes = sizeof(struct heartbeat_conf)};
+// clang-format on
 
 /* ---- requests */
 

@@ -8,31 +8,19 @@
 
 #include <stddef.h>
 
+// clang-format off
 static const struct field fields[] = {
-	{.name = "organization",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct former_monitor, organization)},
+	{.name = "organization", .type = FIELD_STRING, .offset = offsetof(struct former_monitor, organization)},
 	{.name = "name", .type = FIELD_STRING, .offset = offsetof(struct former_monitor, name)},
-	{.name = "service",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct former_monitor, service)},
-	{.name = "labels",
-		.type = FIELD_PAIRS,
-		.offset = offsetof(struct former_monitor, labels),
-		.max = LABELS_MAX},
-	{.name = "removed_wall_ms",
-		.type = FIELD_INT,
-		.offset = offsetof(struct former_monitor, removed_wall_ms)},
-	{.name = "tenures",
-		.type = FIELD_LIST,
-		.offset = offsetof(struct former_monitor, tenures),
-		.sub = &tenure_schema,
+	{.name = "service", .type = FIELD_STRING, .offset = offsetof(struct former_monitor, service)},
+	{.name = "labels", .type = FIELD_PAIRS, .offset = offsetof(struct former_monitor, labels), .max = LABELS_MAX},
+	{.name = "removed_wall_ms", .type = FIELD_INT, .offset = offsetof(struct former_monitor, removed_wall_ms)},
+	{.name = "tenures", .type = FIELD_LIST, .offset = offsetof(struct former_monitor, tenures), .sub = &tenure_schema,
 		.max = INT32_MAX},
 };
-const struct schema former_monitor_schema = {.name = "former_monitor",
-	.fields = fields,
-	.n_fields = ARRAY_LEN(fields),
+const struct schema former_monitor_schema = {.name = "former_monitor", .fields = fields, .n_fields = ARRAY_LEN(fields),
 	.size_bytes = sizeof(struct former_monitor)};
+// clang-format on
 
 int former_decode(struct registry *r, const json_t *document, struct former_monitor *out)
 {

@@ -45,7 +45,7 @@ static const struct field key_fields[] = {
 	 .doc = "Networks (CIDR) from which it may be used; everywhere if omitted."},
 	{.name = "expires_at", .type = FIELD_TIME, .offset = OF(expires_wall_ms), .doc = "Its expiry; none if omitted."},
 	{.name = "hash", .type = FIELD_STRING, .offset = OF(hash), .flags = FIELD_WIRE | FIELD_SECRET, .max = 64},
-	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was created."},
+	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),
 	{.name = "used_at", .type = FIELD_TIME, .offset = OF(used_wall_ms), .flags = FIELD_READONLY,
 	 .doc = "When it was used last, accurate to an hour."},
 };

@@ -32,11 +32,13 @@ struct draft {
 	const void *old; /* the version that it replaces; NULL: there is none */
 };
 
-#define SOURCE_FIELD(at)                                                                           \
-	{                                                                                          \
-		.name = "source", .type = FIELD_STRING, .offset = (at), .flags = FIELD_READONLY,   \
-		.doc = "The source with which it was last applied."                                \
-	}
+/* Rows that the tables of several kinds have. AT is the offset of the member, and WORDS its description. */
+// clang-format off
+#define READONLY_FIELD(key, form, at, words) {.name = (key), .type = (form), .offset = (at), .flags = FIELD_READONLY, .doc = (words)}
+#define BY_FIELD(at, words)         READONLY_FIELD("by", FIELD_STRING, at, words)
+#define CREATED_AT_FIELD(at, words) READONLY_FIELD("created_at", FIELD_TIME, at, words)
+#define SOURCE_FIELD(at)            READONLY_FIELD("source", FIELD_STRING, at, "The source with which it was last applied.")
+// clang-format on
 
 /* Offsets are those of members of the object; 0: it has no such member. All functions are optional. */
 struct object_type {

@@ -79,7 +79,7 @@ static const struct field organization_fields[] = {
 	 .doc = "Its own quotas, in place of those in coordinator.yml."},
 	{.name = "defaults", .type = FIELD_CUSTOM, .offset = OF(defaults), .custom = &defaults_custom,
 	 .doc = "Default settings for its monitors, for example {\"interval\": \"30s\"}."},
-	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was registered."},
+	CREATED_AT_FIELD(OF(created_wall_ms), "When it was registered."),
 	SOURCE_FIELD(OF(source)),
 };
 // clang-format on

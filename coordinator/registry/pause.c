@@ -13,30 +13,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+// clang-format off
 static const struct field pause_fields[] = {
-	{.name = "at",
-		.type = FIELD_TIME,
-		.offset = offsetof(struct pause, at_wall_ms),
-		.flags = FIELD_REQUIRED,
+	{.name = "at", .type = FIELD_TIME, .offset = offsetof(struct pause, at_wall_ms), .flags = FIELD_REQUIRED,
 		.doc = "Since when."},
-	{.name = "until",
-		.type = FIELD_TIME,
-		.offset = offsetof(struct pause, until_wall_ms),
+	{.name = "until", .type = FIELD_TIME, .offset = offsetof(struct pause, until_wall_ms),
 		.doc = "When it ends; absent: when it is resumed."},
-	{.name = "by",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct pause, by),
-		.flags = FIELD_REQUIRED,
+	{.name = "by", .type = FIELD_STRING, .offset = offsetof(struct pause, by), .flags = FIELD_REQUIRED,
 		.doc = "Who paused it: the name of an API key."},
-	{.name = "reason",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct pause, reason),
-		.doc = "What for."},
+	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct pause, reason), .doc = "What for."},
 };
-const struct schema pause_schema = {.name = "pause",
-	.fields = pause_fields,
-	.n_fields = ARRAY_LEN(pause_fields),
+const struct schema pause_schema = {.name = "pause", .fields = pause_fields, .n_fields = ARRAY_LEN(pause_fields),
 	.size_bytes = sizeof(struct pause)};
+// clang-format on
 const struct pause pause_none = {.at_wall_ms = UNSET, .until_wall_ms = UNSET};
 
 static bool is_paused(const struct registered *entry)

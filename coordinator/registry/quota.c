@@ -19,36 +19,17 @@ const struct quotas quotas_none = {
 	UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 
 #define QUOTA(member) offsetof(struct quotas, member)
-#define OBJECT_QUOTA(member, text)                                                                 \
-	{                                                                                          \
-		.name = #member, .type = FIELD_INT, .offset = QUOTA(member), .min = 1,             \
-		.max = 10000, .doc = (text)                                                        \
-	}
+// clang-format off
+#define OBJECT_QUOTA(member, text) \
+	{.name = #member, .type = FIELD_INT, .offset = QUOTA(member), .min = 1, .max = 10000, .doc = (text)}
 static const struct field quotas_fields[] = {
-	{.name = "monitors",
-		.type = FIELD_INT,
-		.offset = QUOTA(monitors),
-		.min = 1,
-		.max = 1000000,
-		.doc = "Monitors."},
-	{.name = "checks",
-		.type = FIELD_INT,
-		.offset = QUOTA(checks),
-		.min = 1,
-		.max = 100000000,
+	{.name = "monitors", .type = FIELD_INT, .offset = QUOTA(monitors), .min = 1, .max = 1000000, .doc = "Monitors."},
+	{.name = "checks", .type = FIELD_INT, .offset = QUOTA(checks), .min = 1, .max = 100000000,
 		.doc = "Checks per minute, by all probes together."},
-	{.name = "checks_of_host",
-		.type = FIELD_INT,
-		.offset = QUOTA(checks_of_host),
-		.min = 1,
-		.max = 1000000,
+	{.name = "checks_of_host", .type = FIELD_INT, .offset = QUOTA(checks_of_host), .min = 1, .max = 1000000,
 		.doc = "Checks per minute of one host. Set it to a fraction of per_target, so "
-		       "that several organizations can check the same host."},
-	{.name = "browser_checks",
-		.type = FIELD_INT,
-		.offset = QUOTA(browser_checks),
-		.min = 0,
-		.max = 1000000,
+			"that several organizations can check the same host."},
+	{.name = "browser_checks", .type = FIELD_INT, .offset = QUOTA(browser_checks), .min = 0, .max = 1000000,
 		.doc = "Checks in a browser per minute, by all probes together."},
 	OBJECT_QUOTA(maintenances, "Maintenances."),
 	OBJECT_QUOTA(mutes, "Mutes."),
@@ -57,23 +38,14 @@ static const struct field quotas_fields[] = {
 	OBJECT_QUOTA(exclusions, "Periods excluded from reports."),
 	OBJECT_QUOTA(objectives, "Service level objectives."),
 	OBJECT_QUOTA(status_pages, "Status pages."),
-	{.name = "streams",
-		.type = FIELD_INT,
-		.offset = QUOTA(streams),
-		.min = 1,
-		.max = 10000,
+	{.name = "streams", .type = FIELD_INT, .offset = QUOTA(streams), .min = 1, .max = 10000,
 		.doc = "Event streams at the same time."},
-	{.name = "busy_ms",
-		.type = FIELD_INT,
-		.offset = QUOTA(busy_ms),
-		.min = 100,
-		.max = 60000,
+	{.name = "busy_ms", .type = FIELD_INT, .offset = QUOTA(busy_ms), .min = 100, .max = 60000,
 		.doc = "Milliseconds of coordinator time per minute that its requests may use."},
 };
-const struct schema quotas_schema = {.name = "quotas",
-	.fields = quotas_fields,
-	.n_fields = ARRAY_LEN(quotas_fields),
+const struct schema quotas_schema = {.name = "quotas", .fields = quotas_fields, .n_fields = ARRAY_LEN(quotas_fields),
 	.size_bytes = sizeof(struct quotas)};
+// clang-format on
 
 static int64_t *quota_at(const struct quotas *quotas, size_t i)
 {

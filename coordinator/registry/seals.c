@@ -32,8 +32,8 @@ static const struct field fields[] = {
 	 .doc = "The ids of the exclusions that the sealed figures include."},
 	{.name = "since_creation", .type = FIELD_BOOL, .offset = OF(since_creation), .flags = FIELD_WIRE, .fallback = "false",
 	 .doc = "The figures of a monitor begin with its creation."},
-	{.name = "by", .type = FIELD_STRING, .offset = OF(by), .flags = FIELD_READONLY, .doc = "The name of the API key that sealed it."},
-	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was sealed."},
+	BY_FIELD(OF(by), "The name of the API key that sealed it."),
+	CREATED_AT_FIELD(OF(created_wall_ms), "When it was sealed."),
 };
 const struct schema sealed_month_schema = {.name = "seal",
 	.fields = fields, .n_fields = ARRAY_LEN(fields), .size_bytes = sizeof(struct sealed_month)};

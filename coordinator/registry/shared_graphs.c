@@ -28,8 +28,8 @@ static const struct field fields[] = {
 	{.name = "to", .type = FIELD_TIME, .offset = OF(to_wall_ms), .doc = "Its end."},
 	{.name = "expires_at", .type = FIELD_TIME, .offset = OF(expires_wall_ms), .doc = "When the link stops working; never if omitted."},
 	{.name = "hash", .type = FIELD_STRING, .offset = OF(hash), .flags = FIELD_WIRE | FIELD_SECRET, .max = 64},
-	{.name = "by", .type = FIELD_STRING, .offset = OF(by), .flags = FIELD_READONLY, .doc = "The name of the API key that created it."},
-	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was created."},
+	BY_FIELD(OF(by), "The name of the API key that created it."),
+	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),
 };
 // clang-format on
 const struct schema shared_graph_schema = {.name = "shared graph",

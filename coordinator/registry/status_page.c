@@ -143,7 +143,7 @@ static const struct field page_fields[] = {
 	{.name = "notices", .type = FIELD_LIST, .offset = OF(notices), .sub = &notice_schema, .flags = FIELD_READONLY,
 	 .max = STATUS_NOTICES_MAX, .doc = "Incident notices, oldest first."},
 	{.name = "url", .type = FIELD_STRING, .offset = OF(url), .flags = FIELD_READONLY, .doc = "Where customers see it."},
-	{.name = "created_at", .type = FIELD_TIME, .offset = OF(created_wall_ms), .flags = FIELD_READONLY, .doc = "When it was created."},
+	CREATED_AT_FIELD(OF(created_wall_ms), "When it was created."),
 	SOURCE_FIELD(offsetof(struct status_page, source)),
 };
 #undef OF

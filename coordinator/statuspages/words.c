@@ -89,24 +89,19 @@ const struct words *words_of(const struct view *v)
 struct sentence {
 	const char *one, *several, *all;
 };
+// clang-format off
 static const struct sentence sentences[2][CONDITION_COUNT] = {
 	{{"", "", "Everything works"},
-		{"%s is slower than usual", "%s are slower than usual",
-			"Everything works, but slower than usual"},
+		{"%s is slower than usual", "%s are slower than usual", "Everything works, but slower than usual"},
 		{"Not watched now: %s", "Not watched now: %s", "Nothing is watched now"},
 		{"Maintenance: %s", "Maintenance: %s", "Maintenance"},
 		{"Not known now: %s", "Not known now: %s", "The present state is not known"},
 		{"%s does not work", "%s do not work", "Nothing works"}},
-	{{"", "", "すべて利用できます"},
-		{"%sの応答が遅くなっています", "%sの応答が遅くなっています",
-			"すべて利用できますが、応答が遅くなっています"},
-		{"%sを現在監視していません", "%sを現在監視していません",
-			"現在何も監視していません"},
-		{"%sはメンテナンス中です", "%sはメンテナンス中です", "メンテナンス中です"},
-		{"%sの状況を確認できません", "%sの状況を確認できません",
-			"現在の状況を確認できません"},
-		{"%sが利用できません", "%sが利用できません", "すべて利用できません"}},
+	{{"", "", "すべて利用できます"}, {"%sの応答が遅くなっています", "%sの応答が遅くなっています", "すべて利用できますが、応答が遅くなっています"},
+		{"%sを現在監視していません", "%sを現在監視していません", "現在何も監視していません"}, {"%sはメンテナンス中です", "%sはメンテナンス中です", "メンテナンス中です"},
+		{"%sの状況を確認できません", "%sの状況を確認できません", "現在の状況を確認できません"}, {"%sが利用できません", "%sが利用できません", "すべて利用できません"}},
 };
+// clang-format on
 
 /* Whether all that have the worst condition have it only in part. */
 static bool only_in_part(const struct view *v)

@@ -8,10 +8,9 @@
 #include <string.h>
 
 #define ROOM_STEP 24
-#define PHRASE(text)                                                                               \
-	{                                                                                          \
-		text, sizeof(text) - 1                                                             \
-	}
+// clang-format off
+#define PHRASE(text) {text, sizeof(text) - 1}
+// clang-format on
 /* The character I + 1 stands for phrase I. They are in the order of result_schema, which only matters for speed. */
 static const struct phrase {
 	const char *text;

@@ -17,26 +17,17 @@
 #define PATH_SIZE sizeof(((struct problem *)0)->path)
 #define PART_MAX  ((SECRET_NAME_MAX_BYTES - 1) / 2)
 
+// clang-format off
 static const struct field credential_fields[] = {
-	{.name = "secret",
-		.type = FIELD_STRING,
-		.refers = "secret",
-		.offset = offsetof(struct credential, secret),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = SECRET_NAME_MAX_BYTES,
-		.check = secret_name_check,
+	{.name = "secret", .type = FIELD_STRING, .refers = "secret", .offset = offsetof(struct credential, secret),
+		.flags = FIELD_REQUIRED, .min = 1, .max = SECRET_NAME_MAX_BYTES, .check = secret_name_check,
 		.doc = "Name of a secret that the coordinator keeps."},
-	{.name = "value",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct credential, value),
-		.flags = FIELD_WIRE | FIELD_SECRET,
+	{.name = "value", .type = FIELD_STRING, .offset = offsetof(struct credential, value), .flags = FIELD_WIRE | FIELD_SECRET,
 		.max = SECRET_VALUE_MAX_BYTES},
 };
-const struct schema credential_schema = {.name = "credential",
-	.fields = credential_fields,
-	.n_fields = ARRAY_LEN(credential_fields),
-	.size_bytes = sizeof(struct credential)};
+const struct schema credential_schema = {.name = "credential", .fields = credential_fields,
+	.n_fields = ARRAY_LEN(credential_fields), .size_bytes = sizeof(struct credential)};
+// clang-format on
 
 /* ---- names */
 

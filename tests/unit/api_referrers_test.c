@@ -18,15 +18,10 @@ struct call {
 	"{'name': '" name                                                                          \
 	"', 'email': 'smtps://mail.example', 'from': 'q@a.example', 'to': ['a@a.example']" more    \
 	"}"
-#define APPLY(lists)                                                                               \
-	{                                                                                          \
-		"POST", "apply", "{'source': 'git', 'prune': true, " lists "}"                     \
-	}
-#define CHILD(parent)                                                                              \
-	{                                                                                          \
-		"POST", "monitors",                                                                \
-			"{'name': 'shop', 'tcp': 'b.example:1', 'parents': ['" parent "']}"        \
-	}
+// clang-format off
+#define APPLY(lists) {"POST", "apply", "{'source': 'git', 'prune': true, " lists "}"}
+#define CHILD(parent) {"POST", "monitors", "{'name': 'shop', 'tcp': 'b.example:1', 'parents': ['" parent "']}"}
+// clang-format on
 #define PAGE(members) "{'name': 'page', " members "}"
 #define BY_NAME                                                                                    \
 	"'components': [{'name': 'A', 'services': ['a']}, {'name': 'B', 'monitors': ['router']}]"

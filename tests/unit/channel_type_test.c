@@ -28,17 +28,13 @@ static char written[512]; /* on all walls */
 static const char *refusal;
 static int open_walls, deliveries;
 
+// clang-format off
 static const struct field wall_fields[] = {
-	{.name = "wall",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct wall_options, wall),
-		.flags = FIELD_REQUIRED,
-		.max = 20},
+	{.name = "wall", .type = FIELD_STRING, .offset = offsetof(struct wall_options, wall), .flags = FIELD_REQUIRED, .max = 20},
 };
-static const struct schema wall_schema = {.name = "wall",
-	.fields = wall_fields,
-	.n_fields = ARRAY_LEN(wall_fields),
+static const struct schema wall_schema = {.name = "wall", .fields = wall_fields, .n_fields = ARRAY_LEN(wall_fields),
 	.size_bytes = sizeof(struct wall_options)};
+// clang-format on
 
 static void *wall_open(
 	const void *options, const struct channel_tools *tools, char why[CHANNEL_WHY_SIZE])

@@ -153,18 +153,11 @@ struct outcome {
 	const char *err;
 };
 
-#define SAID(line, status, out)                                                                    \
-	{                                                                                          \
-		line, status, out, NULL, NULL                                                      \
-	}
-#define TOLD(line, status, out, more)                                                              \
-	{                                                                                          \
-		line, status, out, more, NULL                                                      \
-	}
-#define REFUSED(line, err)                                                                         \
-	{                                                                                          \
-		line, 3, "", NULL, err                                                             \
-	}
+// clang-format off
+#define SAID(line, status, out) {line, status, out, NULL, NULL}
+#define TOLD(line, status, out, more) {line, status, out, more, NULL}
+#define REFUSED(line, err) {line, 3, "", NULL, err}
+// clang-format on
 
 static void expect_outcomes(const char *local_file, const struct outcome *cases, size_t n)
 {

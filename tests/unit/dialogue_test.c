@@ -16,22 +16,12 @@
 #include <string.h>
 
 #define STEPS 4
-#define EXPECT(t)                                                                                  \
-	{                                                                                          \
-		.expect = (char *)(uintptr_t)(t)                                                   \
-	}
-#define REGEX(t)                                                                                   \
-	{                                                                                          \
-		.expect_regex = (char *)(uintptr_t)(t)                                             \
-	}
-#define SEND(t)                                                                                    \
-	{                                                                                          \
-		.send = {.value = (char *)(uintptr_t)(t) }                                         \
-	}
-#define TLS                                                                                        \
-	{                                                                                          \
-		.starttls = true                                                                   \
-	}
+// clang-format off
+#define EXPECT(t) {.expect = (char *)(uintptr_t)(t)}
+#define REGEX(t) {.expect_regex = (char *)(uintptr_t)(t)}
+#define SEND(t) {.send = {.value = (char *)(uintptr_t)(t) }}
+#define TLS {.starttls = true}
+// clang-format on
 
 static const struct talk {
 	struct dialogue_step steps[STEPS];

@@ -26,38 +26,23 @@ struct thing {
 	struct list list; /* of struct inner */
 };
 
+// clang-format off
 static const struct field inner_fields[] = {
 	{.name = "password", .type = FIELD_CREDENTIAL, .offset = offsetof(struct inner, password)},
 };
-static const struct schema inner_schema = {.name = "login",
-	.fields = inner_fields,
-	.n_fields = ARRAY_LEN(inner_fields),
+static const struct schema inner_schema = {.name = "login", .fields = inner_fields, .n_fields = ARRAY_LEN(inner_fields),
 	.size_bytes = sizeof(struct inner)};
 
 static const struct field thing_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = offsetof(struct thing, name)},
-	{.name = "key",
-		.type = FIELD_CREDENTIAL,
-		.offset = offsetof(struct thing, key),
-		.min = 2,
-		.max = 10},
-	{.name = "headers",
-		.type = FIELD_CREDENTIALS,
-		.offset = offsetof(struct thing, headers),
-		.max = 2},
-	{.name = "login",
-		.type = FIELD_OBJECT,
-		.offset = offsetof(struct thing, login),
-		.sub = &inner_schema},
-	{.name = "list",
-		.type = FIELD_LIST,
-		.offset = offsetof(struct thing, list),
-		.sub = &inner_schema},
+	{.name = "key", .type = FIELD_CREDENTIAL, .offset = offsetof(struct thing, key), .min = 2, .max = 10},
+	{.name = "headers", .type = FIELD_CREDENTIALS, .offset = offsetof(struct thing, headers), .max = 2},
+	{.name = "login", .type = FIELD_OBJECT, .offset = offsetof(struct thing, login), .sub = &inner_schema},
+	{.name = "list", .type = FIELD_LIST, .offset = offsetof(struct thing, list), .sub = &inner_schema},
 };
-static const struct schema thing_schema = {.name = "thing",
-	.fields = thing_fields,
-	.n_fields = ARRAY_LEN(thing_fields),
+static const struct schema thing_schema = {.name = "thing", .fields = thing_fields, .n_fields = ARRAY_LEN(thing_fields),
 	.size_bytes = sizeof(struct thing)};
+// clang-format on
 
 static int decode(const char *text, unsigned flags, struct thing *out, struct problems *p)
 {

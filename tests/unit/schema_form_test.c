@@ -26,18 +26,13 @@ struct shape {
 	struct schema_form form;
 };
 
+// clang-format off
 static const struct field circle_fields[] = {
-	{.name = "circle",
-		.type = FIELD_INT,
-		.offset = offsetof(struct circle, radius),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
+	{.name = "circle", .type = FIELD_INT, .offset = offsetof(struct circle, radius), .flags = FIELD_REQUIRED, .min = 1,
 		.max = 9},
-	{.name = "secret",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct circle, secret),
-		.flags = FIELD_SECRET},
+	{.name = "secret", .type = FIELD_STRING, .offset = offsetof(struct circle, secret), .flags = FIELD_SECRET},
 };
+// clang-format on
 
 static void square_check(const void *object, const char *path, struct problems *problems)
 {
@@ -46,21 +41,15 @@ static void square_check(const void *object, const char *path, struct problems *
 		problems_add_at(problems, path, "corners", "a square has four");
 }
 
+// clang-format off
 static const struct field square_fields[] = {
-	{.name = "square",
-		.type = FIELD_INT,
-		.offset = offsetof(struct square, side),
-		.flags = FIELD_REQUIRED},
-	{.name = "corners",
-		.type = FIELD_INT,
-		.offset = offsetof(struct square, corners),
-		.fallback = "4"},
+	{.name = "square", .type = FIELD_INT, .offset = offsetof(struct square, side), .flags = FIELD_REQUIRED},
+	{.name = "corners", .type = FIELD_INT, .offset = offsetof(struct square, corners), .fallback = "4"},
 };
 
-static const struct schema circle_schema = {.name = "circle",
-	.fields = circle_fields,
-	.n_fields = ARRAY_LEN(circle_fields),
+static const struct schema circle_schema = {.name = "circle", .fields = circle_fields, .n_fields = ARRAY_LEN(circle_fields),
 	.size_bytes = sizeof(struct circle)};
+// clang-format on
 static const struct schema square_schema = {.name = "square",
 	.fields = square_fields,
 	.n_fields = ARRAY_LEN(square_fields),
@@ -78,16 +67,14 @@ static const struct schema *round_form(size_t i)
 	return i == 0 ? &circle_schema : NULL;
 }
 
+// clang-format off
 static const struct field shape_fields[] = {
 	{.name = "name", .type = FIELD_STRING, .offset = offsetof(struct shape, name)},
 };
 
-static const struct schema shape_schema = {.name = "shape",
-	.fields = shape_fields,
-	.n_fields = ARRAY_LEN(shape_fields),
-	.size_bytes = sizeof(struct shape),
-	.form = shape_form,
-	.form_offset = offsetof(struct shape, form)};
+static const struct schema shape_schema = {.name = "shape", .fields = shape_fields, .n_fields = ARRAY_LEN(shape_fields),
+	.size_bytes = sizeof(struct shape), .form = shape_form, .form_offset = offsetof(struct shape, form)};
+// clang-format on
 static const struct schema round_schema = {.name = "round",
 	.fields = shape_fields,
 	.n_fields = ARRAY_LEN(shape_fields),

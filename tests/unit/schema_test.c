@@ -44,18 +44,12 @@ static int even_check(const void *value, const char **why)
 	return *(const int64_t *)value % 2 == 0 ? 0 : -1;
 }
 
+// clang-format off
 static const struct field part_fields[] = {
-	{.name = "size",
-		.type = FIELD_INT,
-		.offset = offsetof(struct part, size),
-		.min = 1,
-		.max = 9,
-		.fallback = "3"},
-	{.name = "label",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct part, label),
-		.variants = 1u << BLUE},
+	{.name = "size", .type = FIELD_INT, .offset = offsetof(struct part, size), .min = 1, .max = 9, .fallback = "3"},
+	{.name = "label", .type = FIELD_STRING, .offset = offsetof(struct part, label), .variants = 1u << BLUE},
 };
+// clang-format on
 
 static void part_check(const void *object, const char *path, struct problems *problems)
 {
@@ -70,66 +64,30 @@ static const struct schema part_schema = {.name = "part",
 	.check = part_check};
 
 #define OF(member) offsetof(struct thing, member)
+// clang-format off
 static const struct field fields[] = {
-	{.name = "kind",
-		.type = FIELD_ENUM,
-		.offset = OF(kind),
-		.names = kind_names,
-		.fallback = "\"red\""},
+	{.name = "kind", .type = FIELD_ENUM, .offset = OF(kind), .names = kind_names, .fallback = "\"red\""},
 	{.name = "flag", .type = FIELD_BOOL, .offset = OF(flag), .fallback = "true"},
-	{.name = "count",
-		.type = FIELD_INT,
-		.offset = OF(count),
-		.min = -5,
-		.max = 5,
-		.check = even_check},
+	{.name = "count", .type = FIELD_INT, .offset = OF(count), .min = -5, .max = 5, .check = even_check},
 	{.name = "free_count", .type = FIELD_INT, .offset = OF(free_count)},
-	{.name = "span",
-		.type = FIELD_DURATION,
-		.offset = OF(span),
-		.min = 1000,
-		.max = 60000,
-		.fallback = "\"60s\""},
+	{.name = "span", .type = FIELD_DURATION, .offset = OF(span), .min = 1000, .max = 60000, .fallback = "\"60s\""},
 	{.name = "at", .type = FIELD_TIME, .offset = OF(at_wall_ms)},
-	{.name = "ours",
-		.type = FIELD_INT,
-		.offset = OF(ours),
-		.flags = FIELD_READONLY,
-		.fallback = "1"},
+	{.name = "ours", .type = FIELD_INT, .offset = OF(ours), .flags = FIELD_READONLY, .fallback = "1"},
 	{.name = "wire", .type = FIELD_INT, .offset = OF(wire), .flags = FIELD_WIRE},
 	{.name = "ratio", .type = FIELD_NUMBER, .offset = OF(ratio), .min = 0, .max = 2},
 	{.name = "share", .type = FIELD_PERCENT, .offset = OF(share)},
-	{.name = "name",
-		.type = FIELD_STRING,
-		.offset = OF(name),
-		.flags = FIELD_REQUIRED,
-		.min = 2,
-		.max = 4},
-	{.name = "secret",
-		.type = FIELD_STRING,
-		.offset = OF(secret),
-		.flags = FIELD_SECRET,
-		.max = 8},
-	{.name = "hue",
-		.type = FIELD_STRING,
-		.offset = OF(hue),
-		.variants = 1u << BLUE,
-		.fallback = "\"sky\""},
+	{.name = "name", .type = FIELD_STRING, .offset = OF(name), .flags = FIELD_REQUIRED, .min = 2, .max = 4},
+	{.name = "secret", .type = FIELD_STRING, .offset = OF(secret), .flags = FIELD_SECRET, .max = 8},
+	{.name = "hue", .type = FIELD_STRING, .offset = OF(hue), .variants = 1u << BLUE, .fallback = "\"sky\""},
 	{.name = "id", .type = FIELD_ID, .offset = OF(id)},
-	{.name = "words",
-		.type = FIELD_STRINGS,
-		.offset = OF(words),
-		.max = 2,
-		.fallback = "[\"*\"]"},
+	{.name = "words", .type = FIELD_STRINGS, .offset = OF(words), .max = 2, .fallback = "[\"*\"]"},
 	{.name = "pairs", .type = FIELD_PAIRS, .offset = OF(pairs), .max = 2},
 	{.name = "part", .type = FIELD_OBJECT, .offset = OF(part), .sub = &part_schema},
 	{.name = "parts", .type = FIELD_LIST, .offset = OF(parts), .sub = &part_schema, .max = 2},
 };
-static const struct schema schema = {.name = "thing",
-	.fields = fields,
-	.n_fields = ARRAY_LEN(fields),
-	.size_bytes = sizeof(struct thing),
-	.selector = "kind"};
+static const struct schema schema = {.name = "thing", .fields = fields, .n_fields = ARRAY_LEN(fields),
+	.size_bytes = sizeof(struct thing), .selector = "kind"};
+// clang-format on
 
 static struct problems problems;
 

@@ -1153,10 +1153,9 @@ static void a_large_group_is_cut_and_all_of_it_arrives(void **state)
 	assert_int_equal(json_array_size(f->list), 6000);
 }
 
-#define LAW(test)                                                                                  \
-	{                                                                                          \
-#test, test, setup, teardown, NULL                                                 \
-	}
+// clang-format off
+#define LAW(test) {#test, test, setup, teardown, NULL}
+// clang-format on
 
 static void put_probe(struct store_batch *b, int n, const char *region)
 {

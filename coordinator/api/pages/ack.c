@@ -194,22 +194,19 @@ static void handle_ack_picture(struct api_request *r)
 	json_decref(alert);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "503",
-		.summary = "The page that the acknowledgement link of a notification opens."},
-	{"GET", "/ack/{link}/{alert}/picture", "showAcknowledgementPicture", NO_KEY,
-		handle_ack_picture, .private_path = true, .gives = "jpeg", .statuses = "503",
-		.summary = "The screenshot that the acknowledgement page shows."},
-	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY,
-		.form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
-		.summary =
-			"The form of the acknowledgement page: acknowledges the alert, and redirects back."},
-	{"POST", "/ack/{link}/{case}", "acknowledgeOneByLink", NO_KEY, handle_ack_one,
-		.query = ANY_QUERY, .form = true, .body_max_bytes = BODY_SMALL_BYTES, .status = 303,
-		.statuses = "503",
-		.summary =
-			"Acknowledges one of the alerts of a link; the link of a digest covers several."},
+	{"GET", "/ack/{link}", "showAcknowledgement", NO_KEY, handle_ack_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "503", .summary = "The page that the acknowledgement link of a notification opens."},
+	{"GET", "/ack/{link}/{alert}/picture", "showAcknowledgementPicture", NO_KEY, handle_ack_picture, .private_path = true,
+		.gives = "jpeg", .statuses = "503", .summary = "The screenshot that the acknowledgement page shows."},
+	{"POST", "/ack/{link}", "acknowledgeByLink", NO_KEY, handle_ack, .query = ANY_QUERY, .form = true,
+		.body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
+		.summary = "The form of the acknowledgement page: acknowledges the alert, and redirects back."},
+	{"POST", "/ack/{link}/{case}", "acknowledgeOneByLink", NO_KEY, handle_ack_one, .query = ANY_QUERY, .form = true,
+		.body_max_bytes = BODY_SMALL_BYTES, .status = 303, .statuses = "503",
+		.summary = "Acknowledges one of the alerts of a link; the link of a digest covers several."},
 	{0},
 };
+// clang-format on
 const struct api_resource ack_resource = {"pages", routes};

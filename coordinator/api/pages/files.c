@@ -85,6 +85,7 @@ static void handle_web_file(struct api_request *r)
 		api_problem(r, 404, "not-found", "the dashboard has no file of this name", NULL);
 }
 
+// clang-format off
 static const struct route routes[] = {
 	{"GET", "/", "showOverview", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
 		.statuses = "404", .summary = "The dashboard."},
@@ -92,31 +93,25 @@ static const struct route routes[] = {
 		.gives = "page", .summary = "The dashboard's page about a monitor."},
 	{"GET", "/probes", "showProbes", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
 		.statuses = "404", .summary = "The dashboard's page about probes."},
-	{"GET", "/new", "showRegistration", NO_KEY, handle_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "404",
+	{"GET", "/new", "showRegistration", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "The dashboard's page that registers monitors."},
 	{"GET", "/reports", "showReports", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
 		.statuses = "404", .summary = "The dashboard's page about the availability."},
-	{"GET", "/settings", "showSettings", NO_KEY, handle_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "404",
+	{"GET", "/settings", "showSettings", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "The dashboard's page about settings."},
-	{"GET", "/monitors/{monitor}/{view}", "showMonitorView", NO_KEY, handle_page,
-		.query = ANY_QUERY, .gives = "page", .statuses = "404",
-		.summary = "Another page of the dashboard about a monitor."},
-	{"GET", "/probes/{probe}", "showProbe", NO_KEY, handle_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "404",
+	{"GET", "/monitors/{monitor}/{view}", "showMonitorView", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "404", .summary = "Another page of the dashboard about a monitor."},
+	{"GET", "/probes/{probe}", "showProbe", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "The dashboard's page about a probe."},
-	{"GET", "/reports/{view}", "showReportsView", NO_KEY, handle_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "404",
+	{"GET", "/reports/{view}", "showReportsView", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "A page of the dashboard's reports."},
-	{"GET", "/settings/{view}", "showSettingsView", NO_KEY, handle_page, .query = ANY_QUERY,
-		.gives = "page", .statuses = "404",
+	{"GET", "/settings/{view}", "showSettingsView", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page", .statuses = "404",
 		.summary = "A page of the dashboard's settings."},
-	{"GET", "/settings/{view}/{item}", "showSettingsItem", NO_KEY, handle_page,
-		.query = ANY_QUERY, .gives = "page", .statuses = "404",
-		.summary = "The dashboard's page about one object of the settings."},
+	{"GET", "/settings/{view}/{item}", "showSettingsItem", NO_KEY, handle_page, .query = ANY_QUERY, .gives = "page",
+		.statuses = "404", .summary = "The dashboard's page about one object of the settings."},
 	{"GET", "/assets/{file}", "getFile", NO_KEY, handle_web_file, .gives = "file",
 		.summary = "A file that the dashboard uses."},
 	{0},
 };
+// clang-format on
 const struct api_resource dashboard_resource = {"pages", routes};

@@ -22,32 +22,20 @@ struct login {
 	char *key, *link;
 	bool stay;
 };
-#define STAY_FIELD                                                                                 \
-	{                                                                                          \
-		.name = "stay", .type = FIELD_BOOL, .offset = offsetof(struct login, stay),        \
-		.doc = "The session lasts 30 days instead of 12 hours."                            \
-	}
+// clang-format off
+#define STAY_FIELD \
+	{.name = "stay", .type = FIELD_BOOL, .offset = offsetof(struct login, stay), \
+		.doc = "The session lasts 30 days instead of 12 hours."}
 static const struct field login_fields[] = {
-	{.name = "key",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct login, key),
-		.flags = FIELD_SECRET,
-		.min = 1,
-		.max = 128,
+	{.name = "key", .type = FIELD_STRING, .offset = offsetof(struct login, key), .flags = FIELD_SECRET, .min = 1, .max = 128,
 		.doc = "An API key."},
-	{.name = "link",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct login, link),
-		.flags = FIELD_SECRET,
-		.min = 1,
-		.max = 128,
+	{.name = "link", .type = FIELD_STRING, .offset = offsetof(struct login, link), .flags = FIELD_SECRET, .min = 1, .max = 128,
 		.doc = "Or the secret of a link that 'quorate dashboard' has printed."},
 	STAY_FIELD,
 };
-const struct schema login_schema = {.name = "login",
-	.fields = login_fields,
-	.n_fields = ARRAY_LEN(login_fields),
+const struct schema login_schema = {.name = "login", .fields = login_fields, .n_fields = ARRAY_LEN(login_fields),
 	.size_bytes = sizeof(struct login)};
+// clang-format on
 static const struct field link_request_fields[] = {STAY_FIELD};
 const struct schema link_request_schema = {.name = "link_request",
 	.fields = link_request_fields,
@@ -312,23 +300,20 @@ static void handle_session_delete(struct api_request *r)
 	store_submit(r->coordinator->store, b, STORE_EVENTUALLY, ended_cb, r);
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"POST", API_V1 "/session", "logIn", NO_KEY, handle_session_create, .takes = "login",
-		.body_max_bytes = BODY_SMALL_BYTES, .gives = "session", .status = 201,
-		.statuses = "403 422 429",
-		.summary =
-			"Logs a browser in: the response sets a cookie, which is valid for 12 hours or 30 days."},
-	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get,
-		.by_organization = true, .gives = "session",
+	{"POST", API_V1 "/session", "logIn", NO_KEY, handle_session_create, .takes = "login", .body_max_bytes = BODY_SMALL_BYTES,
+		.gives = "session", .status = 201, .statuses = "403 422 429",
+		.summary = "Logs a browser in: the response sets a cookie, which is valid for 12 hours or 30 days."},
+	{"GET", API_V1 "/session", "getSession", ROLE_VIEWER, handle_session_get, .by_organization = true, .gives = "session",
 		.summary = "The key of the request, and its permissions."},
 	{"DELETE", API_V1 "/session", "logOut", NO_KEY, handle_session_delete,
 		.summary = "Logs a browser out by clearing its cookie."},
-	{"POST", API_V1 "/session/link", "createLink", ROLE_VIEWER, handle_session_link,
-		.by_organization = true, .takes = "link_request",
-		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "session_link",
+	{"POST", API_V1 "/session/link", "createLink", ROLE_VIEWER, handle_session_link, .by_organization = true,
+		.takes = "link_request", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "session_link",
 		.status = 201, .statuses = "409 422",
-		.summary =
-			"Creates a link that logs a browser in with this key, once and within two minutes. It replaces the key's previous link."},
+		.summary = "Creates a link that logs a browser in with this key, once and within two minutes. It replaces the key's previous link."},
 	{0},
 };
+// clang-format on
 const struct api_resource session_resource = {"sessions", routes};

@@ -383,19 +383,16 @@ static void handle_methods(struct api_request *r)
 		json_pack("{s:b}", "single_sign_on", oidc_is_enabled(r->coordinator->oidc)));
 }
 
+// clang-format off
 static const struct route routes[] = {
-	{"GET", API_V1 "/session/methods", "getLoginMethods", NO_KEY, handle_methods,
-		.gives = "login_methods",
+	{"GET", API_V1 "/session/methods", "getLoginMethods", NO_KEY, handle_methods, .gives = "login_methods",
 		.summary = "How a browser can log in without an API key."},
-	{"GET", "/sign-on", "beginSignOn", NO_KEY, handle_start, .query = "next moved",
-		.status = 303,
-		.summary = "Begins a login with OpenID Connect: redirects the browser to the "
-			   "provider."},
+	{"GET", "/sign-on", "beginSignOn", NO_KEY, handle_start, .query = "next moved", .status = 303,
+		.summary = "Begins a login with OpenID Connect: redirects the browser to the provider."},
 	/* Providers add parameters of their own. */
-	{"GET", "/sign-on/back", "finishSignOn", NO_KEY, handle_back, .query = ANY_QUERY,
-		.gives = "page", .statuses = "403",
-		.summary = "The redirect URI of OpenID Connect: sets the cookie of a session, and "
-			   "continues to the dashboard."},
+	{"GET", "/sign-on/back", "finishSignOn", NO_KEY, handle_back, .query = ANY_QUERY, .gives = "page", .statuses = "403",
+		.summary = "The redirect URI of OpenID Connect: sets the cookie of a session, and continues to the dashboard."},
 	{0},
 };
+// clang-format on
 const struct api_resource sign_on_resource = {"sessions", routes};

@@ -33,30 +33,20 @@ static int check_url(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct alertmanager_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "alertmanager",
-		.type = FIELD_STRING,
-		.offset = OPTION(url),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = URL_MAX_BYTES,
-		.check = check_url,
-		.doc = "The URL of a Prometheus Alertmanager, for example "
-		       "http://alertmanager.example.com:9093."},
-	{.name = "repeat",
-		.type = FIELD_DURATION,
-		.offset = OPTION(repeat_ms),
-		.min = 1000,
-		.max = 60 * MINUTE_MS,
+	{.name = "alertmanager", .type = FIELD_STRING, .offset = OPTION(url), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1,
+		.max = URL_MAX_BYTES, .check = check_url,
+		.doc = "The URL of a Prometheus Alertmanager, for example http://alertmanager.example.com:9093."},
+	{.name = "repeat", .type = FIELD_DURATION, .offset = OPTION(repeat_ms), .min = 1000, .max = 60 * MINUTE_MS,
 		.fallback = "\"1m\"",
 		.doc = "How often open alerts are sent to Alertmanager again. This must be much "
-		       "less than its resolve_timeout, which is 5 minutes by default."},
+			"less than its resolve_timeout, which is 5 minutes by default."},
 };
 
-static const struct schema options_schema = {.name = "alertmanager",
-	.fields = option_fields,
-	.n_fields = ARRAY_LEN(option_fields),
+static const struct schema options_schema = {.name = "alertmanager", .fields = option_fields, .n_fields = ARRAY_LEN(option_fields),
 	.size_bytes = sizeof(struct alertmanager_options)};
+// clang-format on
 
 /* ---- labels */
 

@@ -15,20 +15,13 @@ struct channel_secret {
 };
 
 /* The two rows for the struct channel_secret at the offset AT. NEED is CHANNEL_SECRET_REQUIRED or _OPTIONAL; WHAT begins a sentence. */
-#define CHANNEL_SECRET_FIELDS(key, at, need, max_bytes, what)                                      \
-	{.name = key,                                                                              \
-		.type = FIELD_STRING,                                                              \
-		.offset = (at) + offsetof(struct channel_secret, value),                           \
-		.flags = FIELD_SECRET | (need),                                                    \
-		.min = 1,                                                                          \
-		.max = (max_bytes),                                                                \
-		.doc = what "."},                                                                  \
-	{                                                                                          \
-		.name = key "_file", .type = FIELD_STRING,                                         \
-		.offset = (at) + offsetof(struct channel_secret, file),                            \
-		.doc = what " is read from this file, which others must not be able to read "      \
-			    "(mode 0600)."                                                         \
-	}
+// clang-format off
+#define CHANNEL_SECRET_FIELDS(key, at, need, max_bytes, what) \
+	{.name = key, .type = FIELD_STRING, .offset = (at) + offsetof(struct channel_secret, value), .flags = FIELD_SECRET | (need), \
+		.min = 1, .max = (max_bytes), .doc = what "."}, \
+	{.name = key "_file", .type = FIELD_STRING, .offset = (at) + offsetof(struct channel_secret, file), \
+		.doc = what " is read from this file, which others must not be able to read (mode 0600)."}
+// clang-format on
 
 static inline bool channel_secret_is_set(const struct channel_secret *secret)
 {

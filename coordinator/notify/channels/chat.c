@@ -73,23 +73,16 @@ static const struct chat_kind slack = {&chat_slack, slack_message, false, slack_
 BULLETIN_CHECK(struct chat_options)
 
 /* The table of a type, whose first key has the type's name. */
-#define CHAT_SCHEMA(chat, words)                                                                   \
-	static const struct field chat##_fields[] = {                                              \
-		{.name = #chat,                                                                    \
-			.type = FIELD_STRING,                                                      \
-			.offset = offsetof(struct chat_options, url),                              \
-			.flags = FIELD_REQUIRED | FIELD_SECRET,                                    \
-			.min = 1,                                                                  \
-			.max = URL_MAX_BYTES,                                                      \
-			.check = post_check_url,                                                   \
-			.doc = words},                                                             \
-		BULLETIN_STYLE_FIELDS(offsetof(struct chat_options, style)),                       \
-		BULLETIN_TEXT_FIELD(offsetof(struct chat_options, style))};                        \
-	static const struct schema chat##_schema = {.name = #chat,                                 \
-		.fields = chat##_fields,                                                           \
-		.n_fields = ARRAY_LEN(chat##_fields),                                              \
-		.size_bytes = sizeof(struct chat_options),                                         \
-		.check = check_style}
+// clang-format off
+#define CHAT_SCHEMA(chat, words) \
+	static const struct field chat##_fields[] = { \
+		{.name = #chat, .type = FIELD_STRING, .offset = offsetof(struct chat_options, url), \
+			.flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1, .max = URL_MAX_BYTES, .check = post_check_url, .doc = words}, \
+		BULLETIN_STYLE_FIELDS(offsetof(struct chat_options, style)), \
+		BULLETIN_TEXT_FIELD(offsetof(struct chat_options, style))}; \
+	static const struct schema chat##_schema = {.name = #chat, .fields = chat##_fields, .n_fields = ARRAY_LEN(chat##_fields), \
+		.size_bytes = sizeof(struct chat_options), .check = check_style}
+// clang-format on
 
 CHAT_SCHEMA(slack, "The URL of a Slack incoming webhook.");
 CHAT_SCHEMA(mattermost, "The URL of a Mattermost incoming webhook.");

@@ -28,32 +28,17 @@ static int check_token(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct chatwork_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "chatwork",
-		.type = FIELD_STRING,
-		.offset = OPTION(token),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = 256,
-		.check = check_token,
-		.doc = "The API token of the Chatwork account that posts the messages."},
-	{.name = "room",
-		.type = FIELD_INT,
-		.offset = OPTION(room),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = INT64_C(999999999999999),
-		.doc = "The Chatwork room to post to: the number after #!rid in its URL."},
-	{.name = "api_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(api_url),
-		.fallback = "\"" API_URL "\"",
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Base URL of the service's API."},
+	{.name = "chatwork", .type = FIELD_STRING, .offset = OPTION(token), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1,
+		.max = 256, .check = check_token, .doc = "The API token of the Chatwork account that posts the messages."},
+	{.name = "room", .type = FIELD_INT, .offset = OPTION(room), .flags = FIELD_REQUIRED, .min = 1,
+		.max = INT64_C(999999999999999), .doc = "The Chatwork room to post to: the number after #!rid in its URL."},
+	POST_API_URL_FIELD(OPTION(api_url), API_URL),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct chatwork_options)
 

@@ -38,45 +38,22 @@ static int check_access_key(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct eventbridge_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "eventbridge",
-		.type = FIELD_STRING,
-		.offset = OPTION(bus),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 1600,
+	{.name = "eventbridge", .type = FIELD_STRING, .offset = OPTION(bus), .flags = FIELD_REQUIRED, .min = 1, .max = 1600,
 		.doc = "The name or ARN of an Amazon EventBridge event bus."},
-	{.name = "region",
-		.type = FIELD_STRING,
-		.offset = OPTION(region),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 64,
-		.check = check_region,
-		.doc = "The AWS region of the bus, for example ap-northeast-1."},
-	{.name = "access_key",
-		.type = FIELD_STRING,
-		.offset = OPTION(access_key),
-		.flags = FIELD_REQUIRED,
-		.min = 16,
-		.max = 128,
-		.check = check_access_key,
-		.doc = "The ID of an access key with the permission events:PutEvents."},
-	CHANNEL_SECRET_FIELDS("secret_key", OPTION(secret_key), CHANNEL_SECRET_REQUIRED,
-		SECRET_MAX_BYTES, "The secret access key"),
-	{.name = "endpoint",
-		.type = FIELD_STRING,
-		.offset = OPTION(endpoint),
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Where events are sent, for a private endpoint. Default: that of the "
-		       "region."},
+	{.name = "region", .type = FIELD_STRING, .offset = OPTION(region), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
+		.check = check_region, .doc = "The AWS region of the bus, for example ap-northeast-1."},
+	{.name = "access_key", .type = FIELD_STRING, .offset = OPTION(access_key), .flags = FIELD_REQUIRED, .min = 16, .max = 128,
+		.check = check_access_key, .doc = "The ID of an access key with the permission events:PutEvents."},
+	CHANNEL_SECRET_FIELDS("secret_key", OPTION(secret_key), CHANNEL_SECRET_REQUIRED, SECRET_MAX_BYTES, "The secret access key"),
+	{.name = "endpoint", .type = FIELD_STRING, .offset = OPTION(endpoint), .max = URL_MAX_BYTES, .check = post_check_url,
+		.doc = "Where events are sent, for a private endpoint. Default: that of the region."},
 };
 
-static const struct schema options_schema = {.name = "eventbridge",
-	.fields = option_fields,
-	.n_fields = ARRAY_LEN(option_fields),
+static const struct schema options_schema = {.name = "eventbridge", .fields = option_fields, .n_fields = ARRAY_LEN(option_fields),
 	.size_bytes = sizeof(struct eventbridge_options)};
+// clang-format on
 
 /* ---- a channel */
 

@@ -11,18 +11,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "google_chat",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct chat_options, url),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
+	{.name = "google_chat", .type = FIELD_STRING, .offset = offsetof(struct chat_options, url),
+		.flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1, .max = URL_MAX_BYTES, .check = post_check_url,
 		.doc = "The URL of a Google Chat incoming webhook."},
 	BULLETIN_STYLE_FIELDS(offsetof(struct chat_options, style)),
 	BULLETIN_TEXT_FIELD(offsetof(struct chat_options, style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct chat_options)
 

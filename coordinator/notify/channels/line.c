@@ -29,32 +29,17 @@ static int check_token(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct line_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "line",
-		.type = FIELD_STRING,
-		.offset = OPTION(token),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = 1024,
-		.check = check_token,
-		.doc = "The channel access token of a LINE Official Account (Messaging API)."},
-	{.name = "to",
-		.type = FIELD_STRING,
-		.offset = OPTION(to),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 64,
+	{.name = "line", .type = FIELD_STRING, .offset = OPTION(token), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1,
+		.max = 1024, .check = check_token, .doc = "The channel access token of a LINE Official Account (Messaging API)."},
+	{.name = "to", .type = FIELD_STRING, .offset = OPTION(to), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
 		.doc = "The id of the person, group or room on LINE that gets the messages."},
-	{.name = "api_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(api_url),
-		.fallback = "\"" API_URL "\"",
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Base URL of the service's API."},
+	POST_API_URL_FIELD(OPTION(api_url), API_URL),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct line_options)
 

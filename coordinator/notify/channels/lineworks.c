@@ -27,26 +27,14 @@
 /* ---- its keys in coordinator.yml */
 
 #define OPTION(member) offsetof(struct lineworks_options, member)
-#define TEXT(key, member, words)                                                                   \
-	{                                                                                          \
-		.name = (key), .type = FIELD_STRING, .offset = OPTION(member),                     \
-		.flags = FIELD_REQUIRED, .min = 1, .max = 256, .doc = (words)                      \
-	}
-#define URL(key, member, usual, words)                                                             \
-	{                                                                                          \
-		.name = (key), .type = FIELD_STRING, .offset = OPTION(member),                     \
-		.fallback = "\"" usual "\"", .max = URL_MAX_BYTES, .check = post_check_url,        \
-		.doc = (words)                                                                     \
-	}
+// clang-format off
+#define TEXT(key, member, words) \
+	{.name = (key), .type = FIELD_STRING, .offset = OPTION(member), .flags = FIELD_REQUIRED, .min = 1, .max = 256, \
+		.doc = (words)}
 
 static const struct field option_fields[] = {
 	TEXT("lineworks", room, "The ID of a LINE WORKS message room."),
-	{.name = "bot",
-		.type = FIELD_INT,
-		.offset = OPTION(bot),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = INT64_C(999999999999),
+	{.name = "bot", .type = FIELD_INT, .offset = OPTION(bot), .flags = FIELD_REQUIRED, .min = 1, .max = INT64_C(999999999999),
 		.doc = "The id of the bot that posts the messages; it must be in the room."},
 	TEXT("client_id", client_id, "The client ID of the app in the Developer Console."),
 	CHANNEL_SECRET_FIELDS("client_secret", OPTION(client_secret), CHANNEL_SECRET_REQUIRED,
@@ -54,11 +42,12 @@ static const struct field option_fields[] = {
 	TEXT("service_account", service_account, "The service account of the app."),
 	CHANNEL_SECRET_FIELDS("private_key", OPTION(private_key), CHANNEL_SECRET_REQUIRED,
 		SECRET_MAX_BYTES - 1, "The private RSA key of the service account (PEM)"),
-	URL("api_url", api_url, API_URL, "Base URL of the service's API."),
-	URL("auth_url", auth_url, AUTH_URL, "The token endpoint."),
+	POST_API_URL_FIELD(OPTION(api_url), API_URL),
+	POST_URL_FIELD("auth_url", OPTION(auth_url), AUTH_URL, "The token endpoint."),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 static void check_options(const void *object, const char *path, struct problems *problems)
 {

@@ -48,20 +48,16 @@ static int check_url(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct ntfy_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "ntfy",
-		.type = FIELD_STRING,
-		.offset = OPTION(url),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = URL_MAX_BYTES,
-		.check = check_url,
+	{.name = "ntfy", .type = FIELD_STRING, .offset = OPTION(url), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1,
+		.max = URL_MAX_BYTES, .check = check_url,
 		.doc = "The URL of an ntfy topic, for example https://ntfy.example.net/TOPIC."},
-	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_OPTIONAL, TOKEN_MAX_BYTES,
-		"The access token for the server"),
+	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_OPTIONAL, TOKEN_MAX_BYTES, "The access token for the server"),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct ntfy_options)
 

@@ -24,29 +24,19 @@
 
 #define PAGER(member) offsetof(struct pager_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "pagerduty",
-		.type = FIELD_STRING,
-		.offset = PAGER(key),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = KEY_CHARS,
-		.max = KEY_CHARS,
-		.doc = "The integration key (Events API v2) of a PagerDuty service."},
-	{.name = "events_url",
-		.type = FIELD_STRING,
-		.offset = PAGER(url),
-		.fallback = "\"" EVENTS_URL "\"",
-		.max = URL_MAX_BYTES,
+	{.name = "pagerduty", .type = FIELD_STRING, .offset = PAGER(key), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = KEY_CHARS,
+		.max = KEY_CHARS, .doc = "The integration key (Events API v2) of a PagerDuty service."},
+	{.name = "events_url", .type = FIELD_STRING, .offset = PAGER(url), .fallback = "\"" EVENTS_URL "\"", .max = URL_MAX_BYTES,
 		.check = post_check_url,
-		.doc = "Where events are sent. Accounts in Europe: "
-		       "https://events.eu.pagerduty.com/v2/enqueue."},
+		.doc = "Where events are sent. Accounts in Europe: https://events.eu.pagerduty.com/v2/enqueue."},
 	BULLETIN_STYLE_FIELDS(PAGER(style)),
 };
 
-static const struct schema options_schema = {.name = "pagerduty",
-	.fields = option_fields,
-	.n_fields = ARRAY_LEN(option_fields),
+static const struct schema options_schema = {.name = "pagerduty", .fields = option_fields, .n_fields = ARRAY_LEN(option_fields),
 	.size_bytes = sizeof(struct pager_options)};
+// clang-format on
 
 /* ---- events */
 

@@ -34,46 +34,25 @@
 
 #define OPTION(member) offsetof(struct phone_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "phone",
-		.type = FIELD_STRINGS,
-		.offset = OPTION(phone),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = PHONE_NUMBERS_MAX,
-		.check = twilio_check_numbers,
+	{.name = "phone", .type = FIELD_STRINGS, .offset = OPTION(phone), .flags = FIELD_REQUIRED, .min = 1,
+		.max = PHONE_NUMBERS_MAX, .check = twilio_check_numbers,
 		.doc = "The phone numbers to call, in order, for example +819012345678."},
-	{.name = "from",
-		.type = FIELD_STRING,
-		.offset = OPTION(from),
-		.flags = FIELD_REQUIRED,
-		.check = twilio_check_number,
+	{.name = "from", .type = FIELD_STRING, .offset = OPTION(from), .flags = FIELD_REQUIRED, .check = twilio_check_number,
 		.doc = "The number of the Twilio account that calls."},
-	{.name = "account",
-		.type = FIELD_STRING,
-		.offset = OPTION(account),
-		.flags = FIELD_REQUIRED,
-		.check = twilio_check_account,
+	{.name = "account", .type = FIELD_STRING, .offset = OPTION(account), .flags = FIELD_REQUIRED, .check = twilio_check_account,
 		.doc = "The SID of the Twilio account."},
 	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_REQUIRED,
 		TWILIO_TOKEN_MAX_BYTES, "The auth token of the account"),
-	{.name = "callback_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(callback_url),
-		.flags = FIELD_REQUIRED,
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
+	{.name = "callback_url", .type = FIELD_STRING, .offset = OPTION(callback_url), .flags = FIELD_REQUIRED,
+		.max = URL_MAX_BYTES, .check = post_check_url,
 		.doc = "The address at which Twilio reaches the door of this coordinator."},
-	{.name = "api_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(api_url),
-		.fallback = "\"" TWILIO_API_URL "\"",
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Base URL of the service's API."},
+	POST_API_URL_FIELD(OPTION(api_url), TWILIO_API_URL),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct phone_options)
 

@@ -37,6 +37,13 @@ struct post {
 
 /* A rule for a field with the URL of a receiver. */
 int post_check_url(const void *value, const char **why);
+/* The row of a URL at the offset AT, whose default is the string literal USUAL. */
+// clang-format off
+#define POST_URL_FIELD(key, at, usual, words) \
+	{.name = (key), .type = FIELD_STRING, .offset = (at), .fallback = "\"" usual "\"", .max = URL_MAX_BYTES, \
+		.check = post_check_url, .doc = (words)}
+#define POST_API_URL_FIELD(at, usual) POST_URL_FIELD("api_url", at, usual, "Base URL of the service's API.")
+// clang-format on
 /* Begins an attempt, as start() of a channel type does. Redirects are not followed, because they would carry the message to
  * another place. */
 struct delivery *post_start(

@@ -55,46 +55,23 @@ struct sms_options {
 
 #define OPTION(member) offsetof(struct sms_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "sms",
-		.type = FIELD_STRINGS,
-		.offset = OPTION(numbers),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = NUMBERS_MAX,
-		.check = twilio_check_numbers,
-		.doc = "The phone numbers that receive an SMS, for example +819012345678."},
-	{.name = "from",
-		.type = FIELD_STRING,
-		.offset = OPTION(from),
-		.flags = FIELD_REQUIRED,
-		.check = twilio_check_number,
+	{.name = "sms", .type = FIELD_STRINGS, .offset = OPTION(numbers), .flags = FIELD_REQUIRED, .min = 1, .max = NUMBERS_MAX,
+		.check = twilio_check_numbers, .doc = "The phone numbers that receive an SMS, for example +819012345678."},
+	{.name = "from", .type = FIELD_STRING, .offset = OPTION(from), .flags = FIELD_REQUIRED, .check = twilio_check_number,
 		.doc = "The number of the Twilio account that sends."},
-	{.name = "account",
-		.type = FIELD_STRING,
-		.offset = OPTION(account),
-		.flags = FIELD_REQUIRED,
-		.check = twilio_check_account,
+	{.name = "account", .type = FIELD_STRING, .offset = OPTION(account), .flags = FIELD_REQUIRED, .check = twilio_check_account,
 		.doc = "The SID of the Twilio account."},
 	CHANNEL_SECRET_FIELDS("token", OPTION(token), CHANNEL_SECRET_REQUIRED,
 		TWILIO_TOKEN_MAX_BYTES, "The auth token of the account"),
-	{.name = "most_a_day",
-		.type = FIELD_INT,
-		.offset = OPTION(most_a_day),
-		.min = 1,
-		.max = 10000,
-		.fallback = "100",
+	{.name = "most_a_day", .type = FIELD_INT, .offset = OPTION(most_a_day), .min = 1, .max = 10000, .fallback = "100",
 		.doc = "Maximum messages to each number in 24 hours."},
-	{.name = "api_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(api_url),
-		.fallback = "\"" TWILIO_API_URL "\"",
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Base URL of the service's API."},
+	POST_API_URL_FIELD(OPTION(api_url), TWILIO_API_URL),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct sms_options)
 

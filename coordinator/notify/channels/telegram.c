@@ -52,39 +52,19 @@ static int check_chat(const void *value, const char **why)
 
 #define OPTION(member) offsetof(struct telegram_options, member)
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "telegram",
-		.type = FIELD_STRING,
-		.offset = OPTION(token),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = 256,
-		.check = check_token,
-		.doc = "The token of a Telegram bot, as BotFather shows it."},
-	{.name = "to",
-		.type = FIELD_STRING,
-		.offset = OPTION(to),
-		.flags = FIELD_REQUIRED,
-		.min = 1,
-		.max = 64,
-		.check = check_chat,
-		.doc = "The id of the chat that gets the messages, or the @name of a public one."},
-	{.name = "topic",
-		.type = FIELD_INT,
-		.offset = OPTION(topic),
-		.min = 1,
-		.max = INT32_MAX,
+	{.name = "telegram", .type = FIELD_STRING, .offset = OPTION(token), .flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1,
+		.max = 256, .check = check_token, .doc = "The token of a Telegram bot, as BotFather shows it."},
+	{.name = "to", .type = FIELD_STRING, .offset = OPTION(to), .flags = FIELD_REQUIRED, .min = 1, .max = 64,
+		.check = check_chat, .doc = "The id of the chat that gets the messages, or the @name of a public one."},
+	{.name = "topic", .type = FIELD_INT, .offset = OPTION(topic), .min = 1, .max = INT32_MAX,
 		.doc = "The id of a topic, if the chat is a forum."},
-	{.name = "api_url",
-		.type = FIELD_STRING,
-		.offset = OPTION(api_url),
-		.fallback = "\"" API_URL "\"",
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "Base URL of the service's API."},
+	POST_API_URL_FIELD(OPTION(api_url), API_URL),
 	BULLETIN_STYLE_FIELDS(OPTION(style)),
 	BULLETIN_TEXT_FIELD(OPTION(style)),
 };
+// clang-format on
 
 BULLETIN_CHECK(struct telegram_options)
 

@@ -54,63 +54,33 @@ static void check_options(const void *object, const char *path, struct problems 
 
 static const char *const methods[] = {"POST", "PUT", "PATCH", NULL};
 
+// clang-format off
 static const struct field option_fields[] = {
-	{.name = "webhook",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct webhook_options, webhook),
-		.flags = FIELD_REQUIRED | FIELD_SECRET,
-		.min = 1,
-		.max = URL_MAX_BYTES,
-		.check = post_check_url,
-		.doc = "The http:// or https:// URL that messages are posted to, as Standard "
-		       "Webhooks 1.0.0."},
-	{.name = "secret",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct webhook_options, secret),
-		.flags = FIELD_SECRET,
-		.max = 1024,
-		.check = check_secret,
+	{.name = "webhook", .type = FIELD_STRING, .offset = offsetof(struct webhook_options, webhook),
+		.flags = FIELD_REQUIRED | FIELD_SECRET, .min = 1, .max = URL_MAX_BYTES, .check = post_check_url,
+		.doc = "The http:// or https:// URL that messages are posted to, as Standard Webhooks 1.0.0."},
+	{.name = "secret", .type = FIELD_STRING, .offset = offsetof(struct webhook_options, secret), .flags = FIELD_SECRET,
+		.max = 1024, .check = check_secret,
 		.doc = "The signing secret: whsec_ and base64 of 24 to 64 bytes; during key "
-		       "rotation, several separated by spaces. If omitted, messages are not "
-		       "signed."},
-	{.name = "secret_file",
-		.type = FIELD_STRING,
-		.offset = offsetof(struct webhook_options, secret_file),
-		.doc = "The secret is read from this file instead, which others must not be able "
-		       "to read (mode 0600)."},
-	{.name = "format",
-		.type = FIELD_ENUM,
-		.offset = offsetof(struct webhook_options, format),
-		.names = webhook_formats,
+			"rotation, several separated by spaces. If omitted, messages are not signed."},
+	{.name = "secret_file", .type = FIELD_STRING, .offset = offsetof(struct webhook_options, secret_file),
+		.doc = "The secret is read from this file instead, which others must not be able to read (mode 0600)."},
+	{.name = "format", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, format), .names = webhook_formats,
 		.fallback = "\"standard\"",
-		.doc = "The payload format: that of quorate, CloudEvents, or the webhooks of "
-		       "Alertmanager or Mackerel."},
-	{.name = "body",
-		.type = FIELD_CUSTOM,
-		.offset = offsetof(struct webhook_options, body),
-		.flags = FIELD_SECRET,
+		.doc = "The payload format: that of quorate, CloudEvents, or the webhooks of Alertmanager or Mackerel."},
+	{.name = "body", .type = FIELD_CUSTOM, .offset = offsetof(struct webhook_options, body), .flags = FIELD_SECRET,
 		.custom = &own_body_custom,
 		.doc = "A custom body: the fields of a JSON object, or a string. In its strings, "
-		       "{{name}} is replaced by a value from the message."},
-	{.name = "headers",
-		.type = FIELD_PAIRS,
-		.offset = offsetof(struct webhook_options, headers),
-		.flags = FIELD_SECRET,
-		.max = 20,
-		.doc = "Additional headers; their values may also contain such placeholders."},
-	{.name = "method",
-		.type = FIELD_ENUM,
-		.offset = offsetof(struct webhook_options, method),
-		.names = methods,
-		.fallback = "\"POST\"",
-		.doc = "The HTTP method."},
+			"{{name}} is replaced by a value from the message."},
+	{.name = "headers", .type = FIELD_PAIRS, .offset = offsetof(struct webhook_options, headers), .flags = FIELD_SECRET,
+		.max = 20, .doc = "Additional headers; their values may also contain such placeholders."},
+	{.name = "method", .type = FIELD_ENUM, .offset = offsetof(struct webhook_options, method), .names = methods,
+		.fallback = "\"POST\"", .doc = "The HTTP method."},
 };
 
-static const struct schema options_schema = {.name = "webhook",
-	.fields = option_fields,
-	.n_fields = ARRAY_LEN(option_fields),
-	.size_bytes = sizeof(struct webhook_options),
-	.check = check_options};
+static const struct schema options_schema = {.name = "webhook", .fields = option_fields, .n_fields = ARRAY_LEN(option_fields),
+	.size_bytes = sizeof(struct webhook_options), .check = check_options};
+// clang-format on
 
 /* ---- what a channel keeps */
 

@@ -14,31 +14,27 @@
 
 #define COLUMNS_MAX 16
 
+// clang-format off
 /* TO is a whole statement here; NULL: the rows are packs. Packs contain the numbers of sources, so these keep their numbers, and come before the monitors. */
 static const struct move_table results_tables[] = {
 	{NULL, QUEUE_STATE, "SELECT max(beat_wall_s) FROM node", "UPDATE beat SET wall_s = ?", "8"},
-	{NULL, QUEUE_RESULTS, "SELECT id, uuid_send(probe) || uuid_send(boot) FROM source",
-		"INSERT INTO ident VALUES(?, ?)", "8b"},
-	{NULL, QUEUE_RESULTS, "SELECT monitor FROM pack UNION SELECT monitor FROM result",
-		"INSERT INTO ident(key) VALUES(?)", "b"},
+	{NULL, QUEUE_RESULTS, "SELECT id, uuid_send(probe) || uuid_send(boot) FROM source", "INSERT INTO ident VALUES(?, ?)", "8b"},
+	{NULL, QUEUE_RESULTS, "SELECT monitor FROM pack UNION SELECT monitor FROM result", "INSERT INTO ident(key) VALUES(?)", "b"},
 	{NULL, QUEUE_RESULTS, "SELECT probe, region FROM source ORDER BY region <> '', id",
 		"REPLACE INTO place VALUES(?, ?)", "bt"},
-	{NULL, QUEUE_RESULTS, "SELECT number, code FROM reason", "INSERT INTO reason VALUES(?, ?)",
-		"4t"},
+	{NULL, QUEUE_RESULTS, "SELECT number, code FROM reason", "INSERT INTO reason VALUES(?, ?)", "4t"},
 	{NULL, QUEUE_RESULTS, "SELECT DISTINCT monitor, region FROM rollup",
 		"INSERT INTO series(monitor, region) VALUES(?, ?)", "bt"},
-	{"sums for the history", QUEUE_RESULTS,
-		"SELECT monitor, region, daily, number, counts FROM rollup",
-		"INSERT INTO rollup VALUES((SELECT id FROM series WHERE monitor = ? AND region = ?), ?, ?, ?)",
-		"bt14b"},
-	{"packs of results", QUEUE_RESULTS,
-		"SELECT monitor, from_wall_ms, to_wall_ms, content FROM pack ORDER BY to_wall_ms",
-		NULL, "b88b"},
+	{"sums for the history", QUEUE_RESULTS, "SELECT monitor, region, daily, number, counts FROM rollup",
+		"INSERT INTO rollup VALUES((SELECT id FROM series WHERE monitor = ? AND region = ?), ?, ?, ?)", "bt14b"},
+	{"packs of results", QUEUE_RESULTS, "SELECT monitor, from_wall_ms, to_wall_ms, content FROM pack ORDER BY to_wall_ms", NULL,
+		"b88b"},
 	{"results that are not packed yet", QUEUE_RESULTS, SELECT_RESULTS,
 		"INSERT INTO result(id, source, sequence, started_wall_ms, verdict, reason, late, document, monitor) "
 		"VALUES(?, ?, ?, ?, ?, ?, ?, ?, (SELECT id FROM ident WHERE key = ?)) ON CONFLICT DO NOTHING",
 		"8888241tb"},
 };
+// clang-format on
 
 struct export
 {

@@ -19,45 +19,34 @@
 #define COPY_BYTES_MAX (4 << 20)
 
 /* Both databases have the same names for these columns, but not the same order. */
-#define STATE_TABLE(what, name, columns, types)                                                    \
-	{                                                                                          \
-		what, QUEUE_STATE, "SELECT " columns " FROM " name, name "(" columns ")", types    \
-	}
+// clang-format off
+#define STATE_TABLE(what, name, columns, types) {what, QUEUE_STATE, "SELECT " columns " FROM " name, name "(" columns ")", types}
 
 const struct move_table import_tables[] = {
-	STATE_TABLE("monitors, probes, keys and other objects", "object",
-		"kind, id, name, document", "2bts"),
-	STATE_TABLE("alerts", "alert",
-		"id, case_id, open, opened_wall_ms, kind, monitor_id, organization, document",
-		"bt18tttt"),
-	STATE_TABLE("events", "event", "sequence, type, alert, wall_ms, document, organization",
-		"8tb8tt"),
+	STATE_TABLE("monitors, probes, keys and other objects", "object", "kind, id, name, document", "2bts"),
+	STATE_TABLE("alerts", "alert", "id, case_id, open, opened_wall_ms, kind, monitor_id, organization, document", "bt18tttt"),
+	STATE_TABLE("events", "event", "sequence, type, alert, wall_ms, document, organization", "8tb8tt"),
 	STATE_TABLE("messages", "message",
-		"key, sequence, channel, body, created_wall_ms, state, attempts, "
-		"waits_since_wall_ms, last_error, bundle",
+		"key, sequence, channel, body, created_wall_ms, state, attempts, waits_since_wall_ms, last_error, bundle",
 		"t8tt8288tb"),
-	STATE_TABLE("changes in the audit log", "audit",
-		"number, wall_ms, organization, object, document", "88tbt"),
-	STATE_TABLE("spans of the ledger", "span",
-		"monitor, number, from_wall_s, to_wall_s, state, alert_case", "b8882t"),
+	STATE_TABLE("changes in the audit log", "audit", "number, wall_ms, organization, object, document", "88tbt"),
+	STATE_TABLE("spans of the ledger", "span", "monitor, number, from_wall_s, to_wall_s, state, alert_case", "b8882t"),
 	{NULL, QUEUE_RESULTS,
 		"SELECT id, substr(key, 1, 16), substr(key, 17, 16), coalesce((SELECT region FROM "
 		"place WHERE probe = substr(key, 1, 16)), '') FROM ident WHERE length(key) = 32",
 		"source", "8bbt"},
 	{NULL, QUEUE_RESULTS, "SELECT number, code FROM reason", "reason", "4t"},
 	{"sums for the history", QUEUE_RESULTS,
-		"SELECT s.monitor, r.daily, r.number, s.region, r.counts FROM rollup r JOIN series "
-		"s ON s.id = r.series",
-		"rollup", "b14tb"},
+		"SELECT s.monitor, r.daily, r.number, s.region, r.counts FROM rollup r JOIN series s ON s.id = r.series", "rollup",
+		"b14tb"},
 	{"packs of results", QUEUE_RESULTS,
 		"SELECT p.to_wall_ms / 86400000, m.key, p.from_wall_ms, p.to_wall_ms, p.content "
 		"FROM pack p JOIN ident m ON m.id = p.monitor",
 		"pack", "4b88b"},
 	{"results that are not packed yet", QUEUE_RESULTS, sqlite_export_results,
-		"result(id, monitor, started_wall_ms, source, sequence, verdict, reason, late, "
-		"document, hour)",
-		"8b888241t"},
+		"result(id, monitor, started_wall_ms, source, sequence, verdict, reason, late, document, hour)", "8b888241t"},
 };
+// clang-format on
 const size_t import_tables_n = ARRAY_LEN(import_tables);
 
 struct import {
