@@ -91,10 +91,10 @@ struct check_traits {
 		.purpose = "monitor the expiry of a domain registration") \
 	X(PROGRAM, "program", .target = TARGET_PROGRAM, .word = "NAME", .metrics = METRICS_PROGRAM, \
 		.accepts = "the name of a program in the probes' configuration, for example ssh", \
-		.purpose = "run the program NAME from the probes' configuration, such as a Nagios plugin") \
+		.purpose = "run a program from probe.yml, such as a Nagios plugin") \
 	X(JOURNEY, "journey", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, .has_steps = true, \
 		.accepts = "the absolute URL of the first request, for example https://shop.example.com/", \
-		.purpose = "send a sequence of requests, each with values from earlier responses") \
+		.purpose = "send a sequence of requests that share values") \
 	X(UDP, "udp", .target = TARGET_HOST_PORT, .word = "HOST:PORT", \
 		.accepts = "host:port or [IPv6 address]:port with a port from 1 to 65535, for example game.example.com:27015", \
 		.purpose = "check that a UDP datagram gets a response") \
@@ -106,7 +106,7 @@ struct check_traits {
 		.purpose = "run a gRPC health check") \
 	X(WEBSOCKET, "websocket", .target = TARGET_URL, .word = "URL", .tls = TLS_BY_SCHEME, .metrics = METRICS_HTTP, \
 		.accepts = "an absolute URL, for example wss://chat.example.com/", \
-		.purpose = "check that a server speaks the WebSocket protocol") \
+		.purpose = "check that a server supports the WebSocket protocol") \
 	X(BROWSER, "browser", .target = TARGET_URL, .word = "URL", .metrics = METRICS_PROGRAM, .needs_browser = true, .max_delay_ms = BROWSER_DELAY_MAX_MS, \
 		.accepts = "the absolute URL of a page, for example https://shop.example.com/", \
 		.purpose = "load this page in a real browser, with its scripts")

@@ -250,7 +250,7 @@ def test_apply_keeps_operations(lab: Lab) -> None:
     here, file = Installation(lab), whole_file()
     file["maintenances"] = [{"services": ["web"], "every": ["day"], "at": "00:00", "for": "24h"},
                             {"monitors": ["shop"], "from": "2020-01-01T00:00:00Z", "for": "1h"}]
-    check("is over" in here.attempt(file).stderr, "a maintenance that is over is only a warning")
+    check("has ended" in here.attempt(file).stderr, "a maintenance that is over is only a warning")
     here.run("monitor", "pause", "shop")
     here.c.api.must("POST", f"{V1}/rotas/acme%2Foncall/exceptions", {"who": "team", "for": "1d"})
     here.run("status-page", "notice", "acme", "Slow", "We know.")

@@ -240,7 +240,7 @@ def test_doctor_faults(lab):
         q.path = write(lab.file(what.replace(" ", "-") + ".yml"), base + lines)
         return doctor(q, **options)
 
-    black_hole = ("black hole", coordinator("10.77.0.3:443"), {}, "tcp", "fail", ["no answer from 10.77.0.3:443", "coordinator.proxy"])
+    black_hole = ("black hole", coordinator("10.77.0.3:443"), {}, "tcp", "fail", ["no response from 10.77.0.3:443", "coordinator.proxy"])
     pool = concurrent.futures.ThreadPoolExecutor(3)
     slow = pool.submit(one, black_hole)
     for case, (found, done) in zip(cases, pool.map(one, cases)):

@@ -97,7 +97,7 @@ static const struct {
 		"59.000 closed, because the monitor was deleted\n"},
 	{"{" HEAD("undetermined", "unknown") "'quorum':{'seats':5,'down':3,'up':2,'counted':"
 					     "{'down':1,'up':1,'warning':0,'split':1,'absent':2}}}",
-		"It opened because the state was undetermined: of 5 seats 1 voted up (2 are needed), 1 said "
+		"It opened because the state was undetermined: of 5 seats 1 voted up (2 are needed), 1 voted "
 		"down (3 are needed), 3 were silent.",
 		"49.310 the first check that showed it began\n"
 		"53.156 opened: unknown undetermined\n"},

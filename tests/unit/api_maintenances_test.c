@@ -129,7 +129,7 @@ static void test_refusals(void **state UNUSED)
 	static const struct {
 		const char *body, *path, *says;
 	} rows[] = {
-		{"{\"monitors\":[\"shop\"]}", "for", "how long"},
+		{"{\"monitors\":[\"shop\"]}", "for", "for: missing"},
 		{"{\"monitors\":[\"shp\"],\"for\":\"2h\"}", "monitors", "did you mean 'shop'"},
 		{"{\"for\":\"2h\"}", "monitors", "nothing is selected"},
 		{"{\"monitors\":[\"shop\"],\"for\":\"a while\"}", "for", "a while"},

@@ -11,7 +11,7 @@ static void pings_are_reported(void **state UNUSED)
 		const char *words, *out[2];
 	} cases[] = {
 		{"ping 127.0.0.1 --packets 2 --packet-interval 10ms",
-			{"UP ", "2 sent, 2 answered, 0% lost"}},
+			{"UP ", "2 sent, 2 received, 0% lost"}},
 		{"-o nagios ping 127.0.0.1 --packets 1 --loss-warning 20% --rtt-critical 2s",
 			{"PING OK - ", "ms;;2000;0; pl=0%;20;;0;100 rtmax="}},
 		{"ping 127.0.0.1 --packets 1 --explain",

@@ -365,8 +365,8 @@ static void steps_come_in_their_order(void **state UNUSED)
 	static const char *const steps[] = {"redirect check of http://localhost:", "begins at 20",
 		"hop 1: GET", "looking up localhost", "localhost is 127.0.0.1",
 		"connecting to 127.0.0.1:", "the request", "the response begins: HTTP/1.1 301",
-		"status 301 leads to https://", "hop 2: GET https://", "TLS begins",
-		"is established; the certificate of CN=localhost's, for 15 more days",
+		"status 301 leads to https://", "hop 2: GET https://", "starting TLS",
+		"is established; the certificate of CN=localhost is valid for 15 more days",
 		"the response begins: HTTP/", "the body begins", "ends: warning, tls.expires_soon",
 		"WARNING "};
 	struct ran r = run("redirect http://localhost:%p/up --explain "

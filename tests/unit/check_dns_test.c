@@ -238,9 +238,9 @@ static void silence_ends_in_time(void **state)
 		int transport;
 		const char *reason, *detail;
 	} cases[] = {
-		{"mute.test", TRANSPORT_UDP, "dns.timeout", "to 3 questions"},
+		{"mute.test", TRANSPORT_UDP, "dns.timeout", "to 3 queries"},
 		{"strangers.test", TRANSPORT_UDP, "dns.bad_response",
-			"answered 3 times, but never to this query"},
+			"responded 3 times, but never to this query"},
 		{"hang.test", TRANSPORT_TCP, "dns.timeout", "in time"},
 		{"hang.test", TRANSPORT_UDP, "dns.truncated", "UDP response was truncated"},
 	};

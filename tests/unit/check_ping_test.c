@@ -149,16 +149,16 @@ static void a_router_tells_its_mtu_and_the_end_of_the_ttl(void **state)
 	} cases[] = {
 		{"198.18.9.1", 1273, UNSET, true, "l3.fragmentation_needed",
 			"a packet of 1301 bytes (1273 of payload) must be fragmented to fit into "
-			"1300, says 198.18.5.2"},
+			"1300, according to 198.18.5.2"},
 		{"2001:db8:9::1", 1253, UNSET, true, "l3.fragmentation_needed",
 			"a packet of 1301 bytes (1253 of payload) must be fragmented to fit into "
-			"1300, says 2001:db8:5::2"},
+			"1300, according to 2001:db8:5::2"},
 		{"198.18.5.2", 1473, UNSET, true, "l3.fragmentation_needed",
 			"a packet of 1501 bytes (1473 of payload) must be fragmented to fit into "
-			"1500, says this machine"},
+			"1500, according to this machine"},
 		{"2001:db8:5::2", 1453, UNSET, true, "l3.fragmentation_needed",
 			"a packet of 1501 bytes (1453 of payload) must be fragmented to fit into "
-			"1500, says this machine"},
+			"1500, according to this machine"},
 		{"198.18.9.1", UNSET, 1, false, "l3.ttl_exceeded", "says 198.18.5.2"},
 		{"2001:db8:9::1", UNSET, 1, false, "l3.ttl_exceeded", "says 2001:db8:5::2"},
 		{"198.18.5.2", 1472, UNSET, true, "ok", "2 of 2"},

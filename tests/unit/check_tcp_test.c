@@ -221,7 +221,7 @@ static void refused_addresses_are_not_contacted(void **state)
 	struct result *r = kit_run(&kit, tcp("private.test", port, PORT_OPEN, KIT_PATIENT_MS));
 	assert_reason(r, "internal.policy");
 	assert_int_equal(r->verdict, VERDICT_NONE);
-	assert_non_null(strstr(r->detail, "private.test leads to "));
+	assert_non_null(strstr(r->detail, "private.test resolves to "));
 	assert_null(r->address);
 	assert_int_equal(r->phases.connect_us, UNSET);
 	r = kit_run(&kit, tcp("127.0.0.2", port, PORT_OPEN, KIT_PATIENT_MS));

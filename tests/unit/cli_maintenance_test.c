@@ -143,7 +143,7 @@ static void what_people_read(void **state UNUSED)
 		ANSWER("200", "{\"monitors\":[\"shop\"],\"on\":false,\"window\":{\"from\":"
 			      "\"2026-11-23T00:00:00.000Z\",\"to\":\"2026-11-23T02:00:00.000Z\"}}"),
 		request, "end", "x");
-	assert_contains(r.err, "is told. Its next window: 2026-11-2");
+	assert_contains(r.err, "raise alerts. Its next window: 2026-11-2");
 	ran_free(&r);
 
 	r = AGAINST(ANSWER("204", ""), request, "remove", "x");

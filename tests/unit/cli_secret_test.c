@@ -17,9 +17,9 @@ static void a_value_is_read_from_standard_input(void **state UNUSED)
 			"Secret acme/t is stored. Monitors refer to it as {secret: acme/t}."},
 		{"\xef\xbb\xbf"
 		 "Bearer x\r\n",
-			"{\"value\":\"Bearer x\"}", TAKEN, "is kept"},
-		{"no newline", "{\"value\":\"no newline\"}", TAKEN, "is kept"},
-		{"two\nlines\n\n", "{\"value\":\"two\\nlines\\n\"}", TAKEN, "is kept"},
+			"{\"value\":\"Bearer x\"}", TAKEN, "is stored"},
+		{"no newline", "{\"value\":\"no newline\"}", TAKEN, "is stored"},
+		{"two\nlines\n\n", "{\"value\":\"two\\nlines\\n\"}", TAKEN, "is stored"},
 		{"pässwörd\n", "{\"value\":\"pässwörd\"}", ROTATED,
 			"on its monitors (3) get it now"},
 	};

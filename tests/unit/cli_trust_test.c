@@ -113,8 +113,8 @@ static void wrong_settings_are_explained(void **state UNUSED)
 		{"https://127.0.0.1:1", "--pin", "sha256//short=", "'sha256//short=' is not a pin"},
 		{"https://127.0.0.1:1", "--pin", OTHER_PIN ";", "'' is not a pin"},
 		{"https://127.0.0.1:1", "--pin", OTHER_PIN "=", "is not a pin"},
-		{"http://127.0.0.1:1", "--pin", OTHER_PIN, "has no TLS"},
-		{"unix:/run/none", "--ca", "/etc/ca.pem", "has no TLS"},
+		{"http://127.0.0.1:1", "--pin", OTHER_PIN, "does not use TLS"},
+		{"unix:/run/none", "--ca", "/etc/ca.pem", "does not use TLS"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(table); i++) {
 		struct ran r = run(

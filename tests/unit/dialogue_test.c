@@ -49,7 +49,7 @@ static const struct talk {
 	{{REGEX("^220 .*b$"), REGEX("^250-STARTTLS$")}, 2, "220 b\r\n250-STARTTLS\r\n",
 		DIALOGUE_DONE, "", NULL, NULL},
 	{{REGEX("^SSH-2\\.0-")}, 1, "Welcome\r\nSSH-2.0-x\r\n", DIALOGUE_DONE, "", NULL, NULL},
-	{{REGEX("^b")}, 1, "ab\r\nab", DIALOGUE_WAIT, "", "content.missing", "before /^b/ came"},
+	{{REGEX("^b")}, 1, "ab\r\nab", DIALOGUE_WAIT, "", "content.missing", "before /^b/ arrived"},
 	{{REGEX("login: $"), SEND("me\r\n")}, 2, "Debian\r\n\r\nlogin: ", DIALOGUE_DONE, "me\r\n",
 		NULL, NULL}, /* a prompt */
 	{{REGEX("^x*$")}, 1, "", DIALOGUE_WAIT, "", "tcp.closed_early", "nothing was received"},

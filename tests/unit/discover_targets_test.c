@@ -52,7 +52,7 @@ static void texts_of_targets(void **state UNUSED)
 		{"{\"targets\": []}", -1, "t.yml:1:1: accepted: a list of groups"},
 		{"[{\"target\": [\"a\"]}]", -1, "t.yml:1:2: [0]: accepted: an object {targets"},
 		{"- targets: [a]\n- targets: [b, [c]]\n", -1,
-			"t.yml:2:16: [1].targets[1]: accepted: a text"},
+			"t.yml:2:16: [1].targets[1]: accepted: a string"},
 		{"[{\"targets\": [\"a\"], \"labels\": [1]}]", -1,
 			"[0].labels: accepted: an object"},
 		{"[{\"targets\": [\"a\"], \"labels\": {\"b\": {}}}]", -1,

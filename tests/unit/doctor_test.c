@@ -198,7 +198,7 @@ static void configurations_are_judged(void **state)
 		{"name: [", "file", "fail", "probe.yml:", "quorate-probe(8)"},
 		{"nam: tokyo-1\n", "file", "fail", "name", "quorate-probe(8)"},
 		{"", "joined", "fail", "has not joined", "quorate probe add"},
-		{"name: tokyo-1\n", "joined", "ok", "on this machine", NULL},
+		{"name: tokyo-1\n", "joined", "ok", "the local socket", NULL},
 		{"name: tokyo-1\n", "token", "ok", "0600", NULL},
 		{"name: tokyo-1\n", "allow", "ok", "no private ones", NULL},
 		{"name: tokyo-1\nallow: [10.0.0.0/8]\n", "allow", "ok", "10.0.0.0/8", NULL},
@@ -255,8 +255,7 @@ static void the_state_folder_is_judged(void **state)
 		"quorate probe add");
 	put(w->state, "", 0600);
 	see(w, conf);
-	expect(w, "a file for a folder", "state", "fail", "is not a directory owned by",
-		"state_dir");
+	expect(w, "a file for a folder", "state", "fail", "is not a directory", "state_dir");
 	unlink(w->state);
 }
 
@@ -270,7 +269,7 @@ static void name_servers_are_judged(void **state)
 		const char *mark, *words, *remedy;
 	} table[] = {
 		{"nameserver 127.0.0.1\n", 0, "ok", "127.0.0.1", NULL},
-		{"nameserver 127.0.0.1\n", 3, "ok", "answers", NULL},
+		{"nameserver 127.0.0.1\n", 3, "ok", "responds", NULL},
 		{"nameserver 127.0.0.1\n", 2, "fail", "SERVFAIL", "resolv.conf"},
 		{"nameserver 127.0.0.1\n", 5, "fail", "REFUSED", "resolv.conf"},
 		{"nameserver 127.0.0.1\n", -1, "fail", "does not answer within", "resolv.conf"},
@@ -359,7 +358,7 @@ static void doors_are_judged(void **state)
 		{"old TLS", DOOR_HOLD, TLS1_2_VERSION, true, true, "tls", "fail", "TLS 1.3",
 			"exception"},
 		{"other protocol", DOOR_HOLD, 0, false, true, "protocol", "fail", "quorate/1",
-			"untouched"},
+			"unmodified"},
 		{"other key", DOOR_HOLD, 0, true, false, "key", "fail", "door CA",
 			"TLS-inspecting proxy"},
 	};

@@ -238,7 +238,7 @@ static void large_bodies_are_judged_by_what_was_read(void **state UNUSED)
 {
 	static const struct judged cases[] = {
 		{"/large", "", "ok",
-			"status 200; of the body's 150000 bytes the first 100000 were read"},
+			"status 200; of the body's 150000 bytes, the first 100000 were read"},
 		{"/large", "expect: {body_contains: start}", "ok", NULL},
 		{"/large", "expect: {body_contains: [start, end]}", "internal.limit",
 			"\"end\" needs all of the body: this probe reads 100000 bytes of one "
@@ -320,7 +320,7 @@ static void json_values_are_judged(void **state UNUSED)
 		{"/", JSON("{pointer: /list, equals: 1}"), "content.json", "/list is [{\"ok\""},
 		{"/", JSON("{pointer: /error, exists: false}"), "ok", NULL},
 		{"/", JSON("{pointer: /none, exists: false}"), "content.json",
-			"/none is there (null) and must not be"},
+			"/none is present (null) and must not be"},
 		{"/", JSON("{pointer: /none, matches: ^null$}"), "ok", NULL},
 		{"/", JSON("{pointer: /text, matches: ^a .$}"), "ok", NULL},
 		{"/", JSON("{pointer: /status, matches: '^(ok|fine)$'}"), "ok", NULL},
@@ -376,7 +376,7 @@ static void numbers_are_kept_and_judged(void **state UNUSED)
 			 "nothing in the body"},
 			NAN, SEVERITY_NONE},
 		{{"/text", VALUE("regex: 'Add (\\w+)'"), "content.no_value",
-			 "what matches \"Add (\\w+)\" is not a number: \"to\""},
+			 "the match of \"Add (\\w+)\" is not a number: \"to\""},
 			NAN, SEVERITY_NONE},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -405,7 +405,7 @@ static void headers_are_judged(void **state UNUSED)
 		{"/text", HEADER("{name: Server, matches: '^Apache'}"), "http.header",
 			"which does not match \"^Apache\""},
 		{"/text", HEADER("{name: Server, absent: true}"), "http.header",
-			"the header Server is there (nginx"},
+			"the header Server is present (nginx"},
 		{"/text", HEADER("{name: Strict-Transport-Security}"), "http.header",
 			"the response has no header Strict-Transport-Security"},
 		{"/text", HEADER("{name: X-One, equals: \"2\"}"), "ok", NULL}, /* either line */
@@ -433,7 +433,7 @@ static void an_empty_header_is_empty(void **state UNUSED)
 			NULL},
 		{"/", HEADER("{name: X-Empty, matches: .}"), "http.header",
 			"X-Empty is \"\", which"},
-		{"/", HEADER("{name: X-Empty, absent: true}"), "http.header", "is there () and"},
+		{"/", HEADER("{name: X-Empty, absent: true}"), "http.header", "is present () and"},
 		{"/", "expect: {follow: 3}", "http.status", "status 302 from"},
 	};
 	struct peer p;
@@ -829,10 +829,10 @@ static void proxies_of_the_file_are_asked(void **state UNUSED)
 	assert_reason(get_by("http://gone.test:80/", "dmz", true), "ok"); /* the proxy knows it */
 	r = get_by("https://forbidden.test/", "dmz", true);
 	assert_reason(r, "internal.proxy");
-	assert_non_null(strstr(r->detail, "answers with 403 for forbidden.test:443"));
+	assert_non_null(strstr(r->detail, "responds with 403 for forbidden.test:443"));
 	r = get_by("https://lost.test/", "dmz", true);
 	assert_reason(r, "http.proxy");
-	assert_non_null(strstr(r->detail, "answers with 503 for lost.test:443"));
+	assert_non_null(strstr(r->detail, "responds with 503 for lost.test:443"));
 	assert_reason(get_by("http://login.test:80/", "dmz", true), "internal.proxy");
 	before = asked;
 	assert_reason(get_by("https://site.test/", "dead", true), "internal.proxy");

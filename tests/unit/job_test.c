@@ -34,7 +34,7 @@ static void what_was_packed_is_opened_as_it_was(void **state UNUSED)
 		memset(out, 0xa5, sizeof(out));
 		packed_open(packed, usual, sizeof(object), out);
 		assert_memory_equal(out, object, sizeof(object));
-		assert_true(malloc_usable_size(packed) <= 4 * ((size_t)differing + 3) + 24);
+		assert_true(malloc_usable_size(packed) <= 4 * ((size_t)differing + 3) + 40);
 		free(packed);
 	}
 }

@@ -57,7 +57,7 @@ static void test_findings(void **state UNUSED)
 		/* the target answers no pings at all */
 		{"10.0.1.1 10.0.9.1", "10.0.2.1 10.0.9.1", "unclear", NULL,
 			"do not show the fault"},
-		{"10.0.1.1", NULL, "unclear", NULL, "answers a is 10.0.1.1 (hop 1)"},
+		{"10.0.1.1", NULL, "unclear", NULL, "responds to a is 10.0.1.1 (hop 1)"},
 		{NULL, "10.0.1.1 192.0.2.1 !", "unclear", NULL, "did not report"},
 	};
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {

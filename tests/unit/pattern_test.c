@@ -97,15 +97,15 @@ static void tells_groups(void **state)
 static void says_what_is_wrong(void **state)
 {
 	static const char *const cases[][2] = {
-		{"a(b|c", "missing closing parenthesis at character 5, behind 'a(b|c'"},
+		{"a(b|c", "missing closing parenthesis at character 5, after 'a(b|c'"},
 		{"*", "quantifier does not follow a repeatable item at"},
 		{"在庫[",
-			"missing terminating ] for character class at character 3, behind '在庫['"},
+			"missing terminating ] for character class at character 3, after '在庫['"},
 		{"[z-a]", "range out of order"},
 		{"(?=ab\\K)", "\\K is not allowed in lookarounds"},
 		{"\\C", "using \\C is disabled"},
 		{"((((((((((a{1,1000}){1,1000}){1,1000}){1,1000}))))))", ""},
-		{"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa)", "behind '…"},
+		{"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa)", "after '…"},
 	};
 	char why[PATTERN_WHY_SIZE], *deep = mem_alloc(1100);
 	const char *field_why, *text = "a(";
@@ -121,7 +121,7 @@ static void says_what_is_wrong(void **state)
 	free(deep);
 	assert_int_equal(pattern_check(&text, &field_why), -1);
 	assert_string_equal(field_why, "a regular expression (PCRE2); here: missing closing "
-				       "parenthesis at character 2, behind 'a('");
+				       "parenthesis at character 2, after 'a('");
 	text = "a";
 	assert_int_equal(pattern_check(&text, &field_why), 0);
 }

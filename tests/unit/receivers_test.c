@@ -44,9 +44,9 @@ static const struct {
 	{"{\"channels\": {}}", "channels", "a list of at most 100 channels"},
 	{"{\"channels\": [{\"slack\": \"x\"}]}", "channels", "a list of at most 100 channels"},
 	{"{\"channels\": [{\"name\": \"chat\"}, {\"name\": \"chat\"}]}", "channels[1].name",
-		"'chat' is used already"},
+		"'chat' is already in use"},
 	{"{" CHANNELS ", \"groups\": [{\"name\": \"chat\", \"members\": [\"boss\"]}]}",
-		"groups[0].name", "'chat' is used already"},
+		"groups[0].name", "'chat' is already in use"},
 	{"{" CHANNELS ", \"groups\": [{\"name\": \"team\", \"members\": [\"chatt\"]}]}",
 		"groups[0].members", "no group 'chatt', did you mean 'chat'?"},
 	{"{" CHANNELS ", \"groups\": [{\"name\": \"team\", \"members\": []}]}", "groups[0].members",
@@ -82,7 +82,7 @@ static const struct {
 		"routes[1].default", "route 'a' is the default already"},
 	{"{" CHANNELS ", \"routes\": [{\"name\": \"a\", \"to\": \"chat\"}, {\"name\": \"a\", "
 	 "\"to\": \"chat\"}]}",
-		"routes[1].name", "'a' is used already"},
+		"routes[1].name", "'a' is already in use"},
 	{"{\"channels\": [{\"name\": \"chat\", \"slack\": {\"secret\": \"globex/hook\"}}]}",
 		"channels[0].slack",
 		"does not belong to organization 'acme', which owns this channel"},
@@ -92,7 +92,7 @@ static const struct {
 		"channels[0].email", "there is no secret 'acme/x'"},
 	{"{" CHANNELS ", \"rotas\": [{\"name\": \"chat\", \"members\": \"boss\", \"from\": "
 	 "\"2026-01-05\"}]}",
-		"rotas[0].name", "'chat' is used already"},
+		"rotas[0].name", "'chat' is already in use"},
 	{"{" CHANNELS ", \"rotas\": [{\"name\": \"r\", \"members\": \"bos\", \"from\": "
 	 "\"2026-01-05\"}]}",
 		"rotas[0].members", "no group 'bos', did you mean 'boss'?"},
@@ -140,13 +140,13 @@ static const struct {
 	{"{" CHANNELS ", \"people\": [{\"name\": \"yuki\", \"channels\": \"yuki\"}]}",
 		"people[0].channels", "no channel 'yuki'"},
 	{"{" CHANNELS ", \"people\": [{\"name\": \"boss\", \"channels\": \"chat\"}]}",
-		"people[0].name", "'boss' is used already"},
+		"people[0].name", "'boss' is already in use"},
 	{"{" CHANNELS
 	 ", \"people\": [{\"name\": \"a\", \"channels\": \"chat\"}, {\"name\": \"a\", \"channels\": \"chat\"}]}",
-		"people[1].name", "'a' is used already"},
+		"people[1].name", "'a' is already in use"},
 	{"{" CHANNELS
 	 ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"twilio\"}], \"people\": [{\"name\": \"a\", \"sms\": \"+8190123\"}], \"groups\": [{\"name\": \"a.sms\", \"members\": \"a\"}]}",
-		"people[0].name", "'a.sms' is used already"},
+		"people[0].name", "'a.sms' is already in use"},
 	{"{" CHANNELS
 	 ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"twilio\"}], \"people\": [{\"name\": \"yuki\", \"sms\": \"+8190123\"}], \"routes\": [{\"name\": \"r\", \"to\": \"yuki.email\"}]}",
 		"routes[0].to", "no group 'yuki.email'"},
@@ -156,7 +156,7 @@ static const struct {
 	{"{" CHANNELS ", \"senders\": [{\"name\": \"smtp\"}]}", "senders[0].name",
 		"accepted: email, twilio"},
 	{"{" CHANNELS ", \"senders\": [{\"name\": \"email\"}, {\"name\": \"email\"}]}",
-		"senders[1].name", "used already"},
+		"senders[1].name", "already in use"},
 	{"{" CHANNELS
 	 ", \"senders\": [{\"name\": \"email\", \"password\": {\"secret\": \"globex/hook\"}}]}",
 		"senders[0].password", "does not belong to organization 'acme'"},

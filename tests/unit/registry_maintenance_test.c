@@ -82,7 +82,7 @@ static const struct {
 	 "\"2099-01-01T00:00:00Z\"}",
 		NULL, "to", "must be later than 'from'"},
 	{"{\"monitors\": [\"shop\"], \"from\": \"2001-01-01T00:00:00Z\", \"for\": \"2h\"}", NULL,
-		"to", "that has ended"},
+		"to", "is in the past"},
 	{"{\"monitors\": [\"shop\"], \"to\": \"2199-01-01T00:00:00Z\"}", NULL, "to",
 		"at most 366 days after from"},
 	{"{\"monitors\": [\"shop\"], \"for\": \"2h\", \"at\": \"02:00\"}", NULL, "at",
@@ -115,7 +115,7 @@ static const struct {
 	{"{\"monitors\": [\"shop\"], \"every\": \"day\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"to\": "
 	 "\"2001-01-01T00:00:00Z\"}",
-		NULL, "to", "that has ended"},
+		NULL, "to", "is in the past"},
 	{"{\"monitors\": [\"shop\"], \"every\": \"monday\", \"at\": \"02:00\", \"for\": \"2h\", "
 	 "\"from\": \"2099-01-06T00:00:00Z\", \"to\": \"2099-01-07T00:00:00Z\"}",
 		NULL, "every", "no window lies between from and to"},

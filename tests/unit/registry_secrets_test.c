@@ -155,7 +155,7 @@ static void test_a_monitor_names_what_there_is(void **state)
 	const char *path = "request.headers.Authorization";
 
 	refuse_monitor(w, MONITOR("a", HEADER("shop-token")), path,
-		"there is no secret 'shop-token'; 'quorate secret set shop-token' makes it");
+		"there is no secret 'shop-token'; 'quorate secret set shop-token' creates it");
 	must_set(w, "acme/shop-token", "Bearer 123456");
 	must_set(w, "default/plain", "Bearer 123456");
 	refuse_monitor(w, MONITOR("a", HEADER("acme/shop-tokn") ACME), path,

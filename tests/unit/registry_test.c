@@ -778,7 +778,7 @@ static void test_quotas(void **state)
 	commit(w, third);
 	expect_refused(w, "[" ACME("d", "") "]", "would make 4 checks per minute; its quota is 3");
 	expect_refused(w, "[" ACME("d", ", \"request\": {\"addresses\": \"all\"}") "]",
-		"would make 7 checks a minute");
+		"would make 7 checks per minute");
 	commit(w, "[" ACME("d", ", \"enabled\": false") "]");
 	quotas = quotas_none;
 	quotas.checks_of_host = 3;

@@ -110,7 +110,7 @@ static void after_the_period_it_runs_again(void **state UNUSED)
 	assert_true(clock_now_ms() - began_at_ms >= 300);
 	runner_end(r);
 	assert_true(strncmp(read_log(), "run\nrun\n", 8) == 0);
-	assert_non_null(strstr(notes, "too often"));
+	assert_non_null(strstr(notes, "rate limit"));
 	free(program);
 }
 

@@ -260,7 +260,7 @@ static const struct {
 		"nothing was received", NULL, false},
 	{TCP(",\"timeout\":\"300ms\",\"request\":{\"dialogue\":[{\"expect\":\"220\"}]}"),
 		{{{SAY, "\xff\1hm\r\n"}, {WAIT, NULL}}, NULL, 0}, "content.timeout",
-		"the timeout expired before \"220\" came", "?\1hm\r\n", false},
+		"the timeout expired before \"220\" arrived", "?\1hm\r\n", false},
 	{STEPS("{\"expect\":\"220\"}"), {{{FLOOD, "abcdefghijklmnopqrstuvwxyz"}}, NULL, 0},
 		"internal.limit", "not among the first 65536 bytes", "abcdef", false},
 	{TCP(",\"timeout\":\"300ms\",\"request\":{\"dialogue\":[{\"expect\":\"220\"}]}"),

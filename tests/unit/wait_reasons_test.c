@@ -151,10 +151,10 @@ static const struct {
 		"its parent is up again: an alert opens if newer checks still fail"},
 	{mass_flip, "mass_flip", NOW + 50000,
 		"many monitors changed at once, so this one is checked again before its down "
-		"alert opens; in 50 s at most"},
+		"alert opens; that takes 50 s at most"},
 	{mass_return, "mass_flip", NOW + 50000,
 		"many monitors changed at once, so this one is checked again before its down "
-		"alert closes; in 50 s at most"},
+		"alert closes; that takes 50 s at most"},
 	{flapping, "flapping", NOW + 540000,
 		"changed 7 times between up and down in the last 1h: one flapping alert covers "
 		"them, until the state has been stable for 10m"},
