@@ -221,7 +221,7 @@ def test_doctor_faults(lab):
          ["403", f"CONNECT to 10.77.0.1:{nobody}", "443"]),
         ("no proxy there", coordinator(here, proxy=f"http://10.77.0.1:{nobody}"), {}, "proxy", "fail", ["coordinator.proxy", "none"]),
         ("environment's proxy", "", {"env": {"https_proxy": f"http://probe:correct-horse-battery@10.77.0.1:{squid.port}"}}, "proxy", "warn",
-         ["https_proxy", "environment", "coordinator: {proxy:"]),
+         ["https_proxy", "different environment", "coordinator: {proxy:"]),
         ("clock 30 s ahead", "", {"env": fake_clock(30)}, "clock", "warn", ["30.", "ahead of", "timedatectl"]),
         ("clock 120 s behind", "", {"env": fake_clock(-120)}, "clock", "fail", ["120.", "behind", "timedatectl", "certificates"]),
         ("no pings", "", {"prefix": ["setpriv", "--bounding-set", "-net_raw", "--"]}, "ping", "warn",

@@ -55,4 +55,4 @@ def test_heartbeats(lab: Lab) -> None:
     check(set(service.paths) == {"/TOKEN-of-the-service"}, f"what was requested: {service.paths}")
     coordinator.stop()
     silent = lab.coordinator().start()
-    check("a failure" in silent.text(), "a coordinator that is not watched says so")
+    check("would go unnoticed" in silent.text(), "a coordinator that is not watched says so")

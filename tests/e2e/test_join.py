@@ -177,7 +177,7 @@ def test_join_refusals(lab):
     check(done.returncode == 2 and "no join string" in done.stderr, f"nothing: {done}")
     done = subprocess.run([p.argv[0], "join", "-c", p.path, "quorate-join-1:e30"], env=lab.env, stdin=subprocess.DEVNULL,
                           capture_output=True, text=True, timeout=WAIT_S)
-    check(done.returncode == 2 and "pass it on" in done.stderr, f"an argument: {done}")
+    check(done.returncode == 2 and "not as an argument" in done.stderr, f"an argument: {done}")
 
     def expired():
         done = p.join(line)

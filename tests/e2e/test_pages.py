@@ -336,7 +336,7 @@ def test_page_restore(lab: Lab) -> None:
     equal(remaining[:-2], ["Stop the old coordinator permanently, if it is still running.",
                            "Resolve the incidents that were opened after the backup, in PagerDuty and similar services: "
                            "their alerts are lost, so nothing closes them.",
-                           "Let coordinator.example.net:443 to this machine: the probes connect to it."], "what is left to the operator")
+                           "Point coordinator.example.net:443 to this machine: the probes connect to it."], "what is left to the operator")
     m.sh("\n".join(remaining[-2:]), "the last commands of the list")
     wait_for(lambda: m.sh("quorate probe list", "the list").count(" voting ") == 2 or None, "the probes to be back", 40)
     m.env["QUORATE_API_KEY"] = key

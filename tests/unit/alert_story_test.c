@@ -71,7 +71,7 @@ static const struct {
 		"55.000 acknowledged by anna\n"
 		"56.000 the last of 3 reminders was sent\n"
 		"59.000 closed, because its cause ended: 4 of 5 seats voted up, 2 are needed, and 1 "
-		"said "
+		"voted "
 		"down, in each of 2 rounds\n"},
 	{"{" HEAD("down", "unknown") "'quorum':" QUORUM(
 		 "0", "0", "1") ",'changed_at':'2026-11-21T18:30:55.000Z','opening':{'kind':'"

@@ -241,7 +241,7 @@ static void silence_ends_in_time(void **state)
 		{"mute.test", TRANSPORT_UDP, "dns.timeout", "to 3 queries"},
 		{"strangers.test", TRANSPORT_UDP, "dns.bad_response",
 			"responded 3 times, but never to this query"},
-		{"hang.test", TRANSPORT_TCP, "dns.timeout", "in time"},
+		{"hang.test", TRANSPORT_TCP, "dns.timeout", "timed out"},
 		{"hang.test", TRANSPORT_UDP, "dns.truncated", "UDP response was truncated"},
 	};
 	(void)state;
