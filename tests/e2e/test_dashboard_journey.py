@@ -114,7 +114,7 @@ def test_dashboard_journey_people(lab: Lab) -> None:
     press(browser, "New route")
     fill(browser, "Name", "outages")
     choose(browser, "Notify", "weekly")
-    browser.click("button[aria-label='Add to Escalation']")
+    press(browser, "Add step")
     browser.type(".nested .nested input[type=text]", "10s")
     choose(browser, "Escalate to", ken)
     browser.wait_text("[aria-labelledby=told]", f"{ken} (Email) · after 10 s", 60)

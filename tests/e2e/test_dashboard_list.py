@@ -164,6 +164,7 @@ def test_dashboard_reach(lab: Lab) -> None:
     browser, base = Browser(lab), f"http://127.0.0.1:{coordinator.port}"
     log_in(lab, coordinator, browser)
     browser.wait_text(".reach", "there is no channel")
+    equal(browser.text(".reach a[href='/settings/contacts']"), "Add people", "the link to the people")
     hook.answer = 500
     must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": hook.url})
     must("PUT", f"{V1}/receivers/acme", {"channels": [{"name": "hook", "webhook": {"secret": "acme/hook"}}]})

@@ -149,7 +149,7 @@ def test_dashboard_pickers(lab: Lab) -> None:
     pick(browser, "Monitors", "shop")
     pick(browser, "Email channel", "mail")
     fill(browser, "Color", "#0b5fff")
-    press(browser, "Add", "main form")
+    press(browser, "Add component")
     browser.wait_text("main form", "Remove component 2")
     press(browser, "Remove component 2")
     browser.wait_run("the preview", "return Boolean(document.querySelector('iframe')) && !document.querySelector('.sp-preview [role=status]').innerText")

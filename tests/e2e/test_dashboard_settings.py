@@ -121,9 +121,46 @@ def test_dashboard_channel_states(lab: Lab) -> None:
     fill(browser, "Server", "mail.example.com")
 
 
+@needs("browser", seconds=30)
+def test_dashboard_contacts(lab: Lab) -> None:
+    """A person is edited and removed. A sender's password is a generated secret, which no form offers and which goes with the sender."""
+    c, receivers = lab.coordinator().start(), f"{V1}/receivers/default"
+    must, ken = c.api.must, {"name": "ken", "email": "ken@example.com", "channels": []}
+    must("PUT", f"{V1}/secrets/shared", {"value": lab.secret("a shared password")})
+    must("PUT", receivers, {"senders": [{"name": "email", "from": "quorate@example.com", "server": "127.0.0.1:9"}],
+                            "people": [ken, {"name": "mai", "email": "mai@example.com"}], "routes": [{"name": "all", "to": ["ken"]}]})
+    browser = Browser(lab)
+    log_in(lab, c, browser)
+    open_settings(browser, "contacts")
+    edit_row(browser, "mai")
+    fill(browser, "Full name", "Mai Ito")
+    fill(browser, "Email address", "ito@example.com")
+    save(browser)
+    equal(must("GET", receivers)["people"], [ken, {**ken, "name": "mai", "title": "Mai Ito", "email": "ito@example.com"}], "the people after a change")
+
+    edit_row(browser, "Mail server")
+    fill(browser, "User", "quorate")
+    fill(browser, "Password", lab.secret("a typed password"))
+    save(browser)
+    edit_row(browser, "Mail server")
+    browser.wait_run("the stored secrets", "return document.querySelector('main option[value=shared]') !== null")
+    check(".auto-" not in browser.run("return document.querySelector('main').innerHTML"), "the form names the generated secret")
+    open_settings(browser, "secrets")
+    browser.wait_text("main table", "Mail server", 60)
+
+    open_settings(browser, "contacts")
+    remove_row(browser, "main", "ken")
+    browser.wait_text("main table", "Route 1 › Notify", 60)  # the refusal
+    remove_row(browser, "main", "Mai Ito")
+    wait_for(lambda: must("GET", receivers)["people"] == [ken], "the removal of a person", 60)
+    must("PUT", receivers, {"people": []})
+    remove_row(browser, "main", "Mail server")
+    wait_for(lambda: [s["name"] for s in c.api.items(f"{V1}/secrets")] == ["shared"], "the removal of the generated secret", 60)
+
+
 @needs("browser", seconds=60)
 def test_dashboard_on_call(lab: Lab) -> None:
-    """A schedule is created, a day of it is taken over, and the take-over is cancelled."""
+    """A schedule is created, a day of it gets an override, and that is cancelled."""
     hook = Receiver(lab)
     coordinator = lab.coordinator().start()
     must = coordinator.api.must
@@ -134,19 +171,19 @@ def test_dashboard_on_call(lab: Lab) -> None:
     create_rota(browser, "oncall", "yuki", "mai")
     equal(must("GET", f"{V1}/rotas/oncall")["members"], ["yuki", "mai"], "the members, in the order in which they were chosen")
     browser.click(".calendar [aria-current] button")
-    pick(browser, "Taken over by", "ken")
+    pick(browser, "On call instead", "ken")
     save(browser)
     browser.wait_text("main", "ken is on call until", 60)
     browser.wait_text(".calendar [aria-current]", "ken", 60)
     for words in ("New calendar link", "New calendar link: really?"):
         press(browser, words)
     browser.wait_text("main", "/calendar/", 60)
-    press(browser, "Take over")
+    press(browser, "Add an override")
     look(browser, "on-call")
-    for words in ("Cancel the take-over", "Cancel the take-over: really?"):
+    for words in ("Cancel the override", "Cancel the override: really?"):
         press(browser, words)
-    wait_for(lambda: "take-over" not in browser.text("main"), "the take-over to leave the list", 60)
-    check(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"] != "ken", "the take-over has ended")
+    wait_for(lambda: "Cancel the override" not in browser.text("main"), "the override to leave the list", 60)
+    check(must("GET", f"{V1}/rotas/oncall")["on_call"]["who"] != "ken", "the override has ended")
 
 
 @needs("browser", seconds=60)

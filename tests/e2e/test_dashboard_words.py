@@ -4,7 +4,7 @@ import json
 import re
 import subprocess
 
-from browser import Browser
+from browser import Browser, fill, open_details, pick, press
 from lab import ROOT, Lab, check, equal, free_port, wait_for
 from needs import needs
 from test_dashboard import log_in, look, speak
@@ -16,7 +16,7 @@ PLACES = {
     "/settings/routes": "Settings › Notifications › Routes",
     "/settings/on-call": "Settings › Notifications › On-call",
     "/settings/maintenance": "Settings › Maintenance",
-    "/settings/people": "Settings › People",
+    "/settings/people": "Settings › Users",
     "/probes": "Settings › Probes › Probes",
     "/settings/regions": "Settings › Probes › Regions",
     "/settings/enrolment-keys": "Settings › Probes › Enrolment keys",
@@ -46,7 +46,7 @@ def test_dashboard_navigation(lab: Lab) -> None:
         browser.wait_run(f"{path} at {place}", """return Boolean(document.querySelector('main h1:not(.unseen)')) &&
             [...document.querySelectorAll('nav a[aria-current]')].map((a) => a.textContent).join(' › ') === arguments[0]""", place)
     groups = browser.run("return [...document.querySelector('nav.section').children].map((a) => a.textContent)")
-    equal(groups, ["Notifications", "Maintenance", "People", "Probes", "Advanced"], "the groups of the settings")
+    equal(groups, ["Notifications", "Maintenance", "Users", "Probes", "Advanced"], "the groups of the settings")
     look(browser, "navigation")
     browser.resize(390)
     for language in ("ja", "en"):
@@ -90,7 +90,7 @@ def test_dashboard_one_organization(lab: Lab) -> None:
 
     def named(path: str) -> list[str]:
         visit(browser, "/settings/people")  # the previous page may have the same text
-        browser.wait_text("nav.section [aria-current]", "People")
+        browser.wait_text("nav.section [aria-current]", "Users")
         visit(browser, path)
         browser.wait_text("main", pages[path])
         return re.findall(r".*\bdefault\b.*", browser.run("return document.querySelector('main').innerText"))
@@ -103,3 +103,12 @@ def test_dashboard_one_organization(lab: Lab) -> None:
     must("POST", "/api/v1/organizations", {"name": "acme"})
     wait_for(lambda: named("/"), "the organization in the overview")
     equal([path for path in pages if not named(path)], [], "pages without the organization")
+
+    visit(browser, "/settings/people")
+    for form, label, button, path in (("Invite a person", "Organizations", "Create link", "invitations"), ("New key", "Organization", "Create", "keys")):
+        open_details(browser, form)
+        fill(browser, "Name", path)
+        pick(browser, label, "acme")
+        press(browser, button)
+        browser.wait_text(f"[aria-labelledby={path}] tbody", "acme")
+        open_details(browser, form)  # closes it

@@ -47,7 +47,7 @@ def test_routes_written(lab: Lab) -> None:
     at = """return [...document.querySelectorAll('.field')].filter((x) => x.querySelector('.t-down')).map((x) => x.querySelector('label, legend').textContent)"""
     wait_for(lambda: browser.run(at) == ["Name"], "the mistake in the name", 60)
     fill(browser, "Name", "shop")
-    browser.click("button[aria-label='Add to Escalation']")
+    press(browser, "Add step")
     browser.type(".nested .nested input[type=text]", "10m")
     pick(browser, "Escalate to", "team")
     wait_for(lambda: "phone · after 10 min" in browser.text(f"{routes} [aria-labelledby=told]"), "who would be told", 60)

@@ -13,9 +13,9 @@ import { duration, lang, t } from './i18n.js';
 
 /**
  * A form behind a button.
- * @param {{ title: string, times: string[], act: (wish: Wish) => Promise<unknown> }} props
+ * @param {{ title: string, about: string, times: string[], act: (wish: Wish) => Promise<unknown> }} props
  */
-function Action({ title, times, act }) {
+function Action({ title, about, times, act }) {
   const [time, choose] = useState(times[0]),
     [reason, write] = useState(''),
     refusal = useRefusal();
@@ -24,6 +24,7 @@ function Action({ title, times, act }) {
     <details class="action">
       <summary>{title}</summary>
       <Form kind="brief" refusal={refusal} submit={begin}>
+        <small>{about}</small>
         <Field
           label={t('pause_for')}
           options={times.map((x) => ({ value: x, text: x ? duration(milliseconds(x, 0)) : t('until_resumed') }))}
@@ -46,6 +47,7 @@ function Action({ title, times, act }) {
 const Mute = ({ m, changed }) => (
   <Action
     title={t('mute')}
+    about={t('mute_about')}
     times={['30m', '1h', '2h', '8h']}
     act={(wish) => send('POST', '/mutes', { monitors: [m.id], ...wish }).then(changed)}
   />
@@ -55,6 +57,7 @@ const Mute = ({ m, changed }) => (
 const Pause = ({ m, changed }) => (
   <Action
     title={t('pause')}
+    about={t('pause_about')}
     times={['1h', '8h', '1d', '7d', '']}
     act={(wish) => send('POST', `/monitors/${m.id}/pause`, wish).then(changed)}
   />

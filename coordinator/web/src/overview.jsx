@@ -6,7 +6,7 @@ import { Everything } from './everything.jsx';
 import { countStates, headline } from './headline.js';
 import { lang, low, number, t } from './i18n.js';
 import { MonitorList } from './list/list.jsx';
-import { isNamed, organizationTitle, organizations, severalOrganizations } from './organizations.js';
+import { isNamed, organizationTitle, organizations } from './organizations.js';
 import { Age, Mark, Seats, State, says } from './marks.jsx';
 import { place, where } from './place.js';
 import { Steps } from './start/steps.jsx';
@@ -226,7 +226,7 @@ function Problems() {
 function Listed() {
   const id = filtered.value ? 'found' : 'all';
   return (
-    <section aria-labelledby={id} class={severalOrganizations.value ? undefined : 'one-organization'}>
+    <section aria-labelledby={id}>
       <h2 id={id}>
         {filtered.value ? t('matches', { n: number(shown.value.length), of: number(monitors.value.length) }) : t('monitors')}{' '}
         {filtered.value && (

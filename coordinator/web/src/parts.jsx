@@ -2,12 +2,11 @@
 // What the settings are made of: tables, and buttons that say what came of them.
 import { useState } from 'preact/hooks';
 import { useAnswer } from './answer.js';
-import { get, send } from './api.js';
-import { Field, Form, Problem, useRefusal } from './form.jsx';
+import { get } from './api.js';
+import { Problem } from './form.jsx';
 import { t } from './i18n.js';
 import { isNamed, severalOrganizations } from './organizations.js';
 /** @import { ComponentChildren } from 'preact' */
-/** @import { FieldProps } from './form.jsx' */
 
 /**
  * The last column has what can be done with a row. The column 'organization' is left out while there is only one.
@@ -76,46 +75,6 @@ export function Part({ name, path, heads, row, id, pick, none, children, heading
       {items.length > 0 && <Table items={items} heads={heads} row={(item) => row(item, again)} id={id} />}
       {children?.(again, items)}
     </section>
-  );
-}
-
-/**
- * A form that makes something. FIELDS: the properties of each by the name that the API has for it, and `first`, its value at the beginning.
- * BODY makes what is sent of the values of those that are not empty. A key has a secret, which is shown this once.
- * @param {{ title: string, path: string | ((values: Record<string, string>) => string), fields: Record<string, FieldProps & { first?: string }>,
- *   again: () => void, button?: string, body?: (values: Record<string, string>) => object }} props
- */
-export function Make({ title, path, fields, again, button = t('make'), body = (values) => values }) {
-  const empty = Object.fromEntries(Object.entries(fields).map(([name, f]) => [name, f.first ?? '']));
-  const [w, write] = useState(empty),
-    [secret, show] = useState(''),
-    refusal = useRefusal();
-  const make = () =>
-    send('POST', typeof path === 'string' ? path : path(w), body(Object.fromEntries(Object.entries(w).filter(([, value]) => value)))).then(
-      (made) => {
-        show(made.secret);
-        write(empty);
-        again();
-      },
-      refusal.fail,
-    );
-  return (
-    <details class="action">
-      <summary>{title}</summary>
-      <Form refusal={refusal} submit={make}>
-        {Object.entries(fields).map(([name, f]) => (
-          <Field key={name} {...f} value={w[name]} write={(value) => write({ ...w, [name]: value })} error={refusal.say(name)} />
-        ))}
-        <button type="submit" class="main">
-          {button}
-        </button>
-        {secret && (
-          <p role="status">
-            {t('secret_once')} <code>{secret}</code>
-          </p>
-        )}
-      </Form>
-    </details>
   );
 }
 

@@ -336,8 +336,6 @@ export default {
   new_route: 'New route',
   route_reason: 'Reason',
   rota: 'On-call schedule',
-  taken_over_by: 'Taken over by',
-  cancel_take_over: 'Cancel the take-over',
   new_group: 'New group',
   secret: 'secret',
   objective: 'objective',

@@ -335,8 +335,6 @@ export default {
   new_route: '新しいルート',
   route_reason: 'アラートの理由',
   rota: '当番表',
-  taken_over_by: '交代する人',
-  cancel_take_over: '交代を取り消す',
   new_group: '新しいグループ',
   secret: 'シークレット',
   objective: '目標',

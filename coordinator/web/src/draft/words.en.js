@@ -12,7 +12,7 @@ export default {
   draft_on_top: 'Save my changes on top',
   draft_discard: 'Discard my changes',
   draft_removed: 'Not saved. Somebody else has removed or renamed this.',
-  draft_see_fields: 'Not saved. Correct the marked fields.',
+  draft_see_fields: 'Correct the marked fields.',
   changed_meanwhile: 'Somebody else changed this at the same time. Try again.',
   'l_monitors.item': 'Monitor',
   'l_channels.item': 'Channel',

@@ -12,7 +12,7 @@ export default {
   draft_on_top: '自分の変更を重ねて保存',
   draft_discard: '自分の変更を破棄',
   draft_removed: '保存していません。他のユーザーが削除したか、名前を変更しました。',
-  draft_see_fields: '保存していません。エラーのある項目を修正してください。',
+  draft_see_fields: 'エラーのある項目を修正してください。',
   changed_meanwhile: '他のユーザーが同時に変更しました。もう一度お試しください。',
   'l_monitors.item': 'モニター',
   'l_channels.item': 'チャネル',

@@ -178,6 +178,7 @@ export function Editor({ draft, schema, stored, checkFirst, children }) {
       <p class="tools">
         {button(t('editor_dry_run'), plan)}
         {canCheck && stored && button(t('rehearse'), rehearse)}
+        <small>{t('editor_dry_run_hint')}</small>
       </p>
       <div id="outlook">
         {result.of === value && result.view}

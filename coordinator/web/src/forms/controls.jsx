@@ -7,7 +7,7 @@ import { has, t } from '../i18n.js';
 import { shortName } from '../organizations.js';
 import { Picker } from './picker.jsx';
 import { Reference } from './reference.jsx';
-import { REDACTED, fromText, isCredential, isObject, toText } from './schemas.js';
+import { REDACTED, fromText, isCredential, isGeneratedSecret, isObject, toText } from './schemas.js';
 /** @import { ComponentChildren } from 'preact' */
 /** @import { ControlProps, Option, Schema } from './types' */
 
@@ -110,7 +110,8 @@ function Credential(props) {
   const { schema, value, write, label, attributes } = props;
   const secrets = useAnswer(() => get('/secrets'), []).value?.items ?? [];
   const chosen = isObject(value) ? value.secret : '';
-  const names = [...new Set([chosen, ...secrets.map((/** @type {{ name: string }} */ s) => s.name)])].filter(Boolean);
+  const shared = secrets.flatMap((/** @type {{ name: string }} */ s) => (isGeneratedSecret(s.name) ? [] : s.name));
+  const names = [...new Set([chosen, ...shared])].filter(Boolean);
   return (
     <span class="pair">
       {!chosen && <TextInput {...props} schema={schema.oneOf?.[0] ?? schema} />}
@@ -120,11 +121,11 @@ function Credential(props) {
           value={chosen}
           onChange={({ currentTarget: { value: secret } }) => write(secret && secret !== '-' ? { secret } : undefined)}
         >
-          <option value="">{t('l_value')}</option>
+          <option value="">{t('form_typed')}</option>
           {value === REDACTED && <option value="-">{t('form_none')}</option>}
           {names.map((name) => (
             <option key={name} value={name}>
-              {t('form_secret', { name: shortName(name) })}
+              {isGeneratedSecret(name) ? t('form_generated') : t('form_secret', { name: shortName(name) })}
             </option>
           ))}
         </select>

@@ -3,6 +3,7 @@
 import { t } from '../i18n.js';
 import { organizationTitle, ownOrganization, severalOrganizations } from '../organizations.js';
 import { monitors } from '../store.js';
+import { isGeneratedSecret } from './schemas.js';
 import { browserZone, timeZones } from './time_zones.js';
 /** @import { Option, ReferenceKind } from './types' */
 
@@ -97,7 +98,11 @@ export const REFERENCES = {
     path: '/organizations',
     options: (all) => all.map((o) => ({ value: o.name, text: o.title || o.name, note: o.title && o.name })),
   },
-  secret: { path: '/secrets', options: (all) => all.map((s) => ({ value: s.name, text: bare(s.name) })), nameOf: bare },
+  secret: {
+    path: '/secrets',
+    options: (all) => all.flatMap((s) => (isGeneratedSecret(s.name) ? [] : { value: s.name, text: bare(s.name) })),
+    nameOf: bare,
+  },
   time_zone: {
     options: () => {
       const own = browserZone();

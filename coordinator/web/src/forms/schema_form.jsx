@@ -70,8 +70,8 @@ const members = (c, node) =>
     .map((key) => !c.taken.includes(join(node.name, key)) && field(c, node, key))
     .filter(Boolean);
 
-/** @param {Context} c @param {Node} node @param {Schema} schema of an item @param {string} label */
-function items(c, node, schema, label) {
+/** @param {Context} c @param {Node} node @param {Schema} schema of an item */
+function items(c, node, schema) {
   /** @type {unknown[]} */
   const list = Array.isArray(node.value) ? node.value : [];
   // The coordinator restores a redacted value of an item without a name by its position.
@@ -98,12 +98,8 @@ function items(c, node, schema, label) {
           </Group>
         );
       })}
-      <button
-        type="button"
-        aria-label={t('form_add_to', { name: label })}
-        onClick={() => write([...list, isSelector(schema) ? NEW_SELECTOR : {}])}
-      >
-        {t('form_add')}
+      <button type="button" onClick={() => write([...list, isSelector(schema) ? NEW_SELECTOR : {}])}>
+        {t('form_add_item', { name: noun.toLowerCase() })}
       </button>
     </>
   );
@@ -139,7 +135,7 @@ function field(c, parent, key, bare) {
   if (schema.items?.properties && !isCredential(schema))
     return (
       <Group key={name} {...props} error={c.refusal.sayOwn(path)}>
-        {items(c, node, schema.items, props.label)}
+        {items(c, node, schema.items)}
       </Group>
     );
   if (!schema.properties || isCredential(schema)) {

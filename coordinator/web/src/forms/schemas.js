@@ -96,3 +96,6 @@ export function fromText(schema, text) {
   }
   return text;
 }
+
+/** Whether a form has stored a typed value under this name. Such a secret has one use, and is removed with it. @param {string} [name] */
+export const isGeneratedSecret = (name = '') => /\.auto-[0-9a-f]{8}$/.test(name);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // A list of monitors of any length: only the rows that can be seen exist. Its order and grouping are in the address.
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { may } from '../api.js';
@@ -9,7 +9,7 @@ import { lang, t } from '../i18n.js';
 import { go, place, where } from '../place.js';
 import { COLUMNS, sorted } from './columns.jsx';
 import { useAllFigures, useFigures } from './figures.js';
-import { organizationTitle, organizations } from '../organizations.js';
+import { organizationTitle, organizations, severalOrganizations } from '../organizations.js';
 /** @import { RefObject } from 'preact' */
 /** @import { Monitor } from '../types' */
 /** @import { Column } from './columns.jsx' */
@@ -18,6 +18,7 @@ import { organizationTitle, organizations } from '../organizations.js';
 const HEIGHT = 33; // of a row, as in list.css
 const SPARE = 3; // rows above and below those that can be seen
 const top = signal(0);
+const columns = computed(() => COLUMNS.filter((c) => c.id !== 'organization' || severalOrganizations.value));
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 /** Keeps TOP up to date while the window scrolls. @param {RefObject<HTMLElement | null>} ref */
@@ -106,7 +107,7 @@ function Row({ m, index, column, fresh, sorting, selection }) {
       </td>
     );
   }
-  const cells = useMemo(() => COLUMNS.map(cell), [m, column, fresh, sorting, lang.value, organizations.value]);
+  const cells = useMemo(() => columns.value.map(cell), [m, column, fresh, sorting, lang.value, organizations.value, columns.value]);
   return (
     <tr aria-rowindex={index}>
       <Check list={[m]} name={m.name} selection={selection} />
@@ -147,12 +148,12 @@ export function MonitorList({ list }) {
     sort = place.value.searchParams.get('sort') ?? '',
     by = place.value.searchParams.get('group') ?? '',
     descending = sort[0] === '-',
-    column = COLUMNS.find((c) => sortValue(c, descending) === sort) ?? COLUMNS[1],
+    column = columns.value.find((c) => sortValue(c, descending) === sort) ?? COLUMNS[1],
     all = useAllFigures(column.needs);
   useScroll(ref);
   const rows = useMemo(
     () => grouped(sorted(list, column, descending, all.value), by),
-    [list, sort, by, all.value, organizations.value, lang.value],
+    [list, column, descending, by, all.value, organizations.value, lang.value],
   );
   // Actions never reach monitors that the filter hides.
   const chosen = useMemo(() => (selection.ids.size ? list.filter((m) => selection.ids.has(m.id)) : []), [list, selection.ids]);
@@ -165,14 +166,14 @@ export function MonitorList({ list }) {
   return (
     <>
       <p class="l-tools" hidden={!list.length}>
-        <Choice name="sort" label={t('list_sort')} value={sortValue(column)} options={COLUMNS.map((c) => [sortValue(c), c.title])} />
+        <Choice name="sort" label={t('list_sort')} value={sortValue(column)} options={columns.value.map((c) => [sortValue(c), c.title])} />
         <Choice
           name="group"
           label={t('list_group')}
           value={by}
           options={[
             ['', 'list_ungrouped'],
-            ['organization', 'organization'],
+            ...(severalOrganizations.value ? [['organization', 'organization']] : []),
             ['service', 'list_service'],
           ]}
         />
@@ -192,7 +193,7 @@ export function MonitorList({ list }) {
         <thead>
           <tr aria-rowindex={1}>
             <Check list={list} name={t('list_all')} selection={selection} />
-            {COLUMNS.map((c) => (
+            {columns.value.map((c) => (
               <th
                 key={c.id}
                 scope="col"
@@ -221,7 +222,7 @@ export function MonitorList({ list }) {
             ) : (
               <tr key={`group ${row.members[0].id}`} class="l-group" aria-rowindex={from + i + 2}>
                 <Check list={row.members} name={row.title || t('list_no_service')} selection={selection} />
-                <td colSpan={COLUMNS.length}>
+                <td colSpan={columns.value.length}>
                   <bdi>{row.title || t('list_no_service')}</bdi> <small>{tally(row.members)}</small>
                 </td>
               </tr>

@@ -41,7 +41,8 @@ export function ReachBar() {
     failing = failingWords(value.reach.failing_channels);
   return unrouted || failing ? (
     <aside class="reach" aria-label={t('reach_title')}>
-      <bdi>{`${unrouted} ${failing}`}</bdi> <a href="/settings/channels">{t('reach_channels')}</a>
+      <bdi>{`${unrouted} ${failing}`}</bdi> <a href="/settings/channels">{t('reach_channels')}</a>{' '}
+      {!value.reach.has_channel && <a href="/settings/contacts">{t('reach_people')}</a>}
     </aside>
   ) : null;
 }

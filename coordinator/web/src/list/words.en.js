@@ -5,6 +5,7 @@ export default {
   reach_unrouted: 'Nobody would be notified of an outage of {count} {n|monitor|monitors}.',
   reach_unrouted_in: 'Nobody would be notified of an outage of {count} {n|monitor|monitors} ({names}).',
   reach_failing: '{n|Channel|Channels} {names} {n|has|have} been failing for {time}.',
+  reach_people: 'Add people',
   reach_channels: 'Go to channels',
   list_show: 'Show as a list',
   list_day: 'Last 24 hours',

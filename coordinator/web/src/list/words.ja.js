@@ -5,6 +5,7 @@ export default {
   reach_unrouted: '{count} {n|件|件}のモニターは、停止しても誰にも通知されません。',
   reach_unrouted_in: '{count} {n|件|件}のモニター（{names}）は、停止しても誰にも通知されません。',
   reach_failing: '{n|チャネル|チャネル} {names} への送信が {time}前から失敗しています。',
+  reach_people: '担当者を追加',
   reach_channels: 'チャネルの設定へ',
   list_show: '一覧で表示',
   list_day: '過去 24 時間',

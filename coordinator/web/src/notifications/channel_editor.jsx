@@ -8,7 +8,7 @@ import { useSchemas, withForm } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { place } from '../place.js';
 import { channelFields } from './channel_fields.jsx';
-import { storeChannels } from './channel_secrets.js';
+import { storeWithSecrets } from './channel_secrets.js';
 import { TestDraft } from './channel_trial.jsx';
 import { ItemEditor, OrganizationChoice, useSettled } from './receivers.jsx';
 /** @import { Json } from '../forms/types' */
@@ -55,7 +55,7 @@ function useAddresses(receivers, stored) {
 export function ChannelEditor({ receivers, all, reload }) {
   const schemas = useSchemas().value,
     schema = schemas?.channel_settings ?? {};
-  const { organization, channels, senders = [] } = receivers,
+  const { organization, channels, senders } = receivers,
     stored = channels.find((c) => c.name === place.value.searchParams.get('edit'));
   const [separate, setSeparate] = useState(false);
   const context = {
@@ -74,7 +74,7 @@ export function ChannelEditor({ receivers, all, reload }) {
       create={t('channel_new')}
       fresh={{ slack: '' }}
       options={(channel) => channelFields(channel, schema, context)}
-      save={(changed, before) => storeChannels(before, changed)}
+      save={storeWithSecrets}
       tools={(draft, at) => <TestDraft {...{ draft, organization, at }} />}
       beside={(_, channel) => withForm(schema, channel).properties?.text && <Preview {...{ channel, organization }} />}
     >

@@ -3,10 +3,9 @@
 import { may } from '../api.js';
 import { Control, Labelled } from '../forms/controls.jsx';
 import { Picker } from '../forms/picker.jsx';
-import { REDACTED, formOf, withForm } from '../forms/schemas.js';
+import { REDACTED, formOf, isGeneratedSecret, withForm } from '../forms/schemas.js';
 import { has, t } from '../i18n.js';
 import { seesAll } from '../pages.js';
-import { isGenerated } from './channel_secrets.js';
 /** @import { ControlProps, FormOptions, Json, Schema } from '../forms/types' */
 
 /**
@@ -61,6 +60,10 @@ const credential = (stored) => (/** @type {ControlProps} */ props) => (
   />
 );
 
+/** The controls for the generated secrets of a STORED channel or sender. @param {Json} [stored] */
+export const credentialControls = (stored = {}) =>
+  Object.fromEntries(Object.entries(stored).flatMap(([key, x]) => (isGeneratedSecret(x?.secret) ? [[key, credential(x)]] : [])));
+
 /** @param {Context} c */
 const kindPicker =
   ({ kinds }) =>
@@ -98,8 +101,7 @@ export function channelFields(channel, schema, c) {
   const inherited = sender ? [...Object.keys(sender), ...account.logIn, 'tls', 'auth', 'oauth'] : [];
   const hidden = [...unused(type, channel), ...inherited].filter((key) => !channel[key] && key !== 'name' && key !== account?.key);
   /** @type {FormOptions['controls']} */
-  const controls = { kinds: kindPicker(c) };
-  for (const [key, value] of Object.entries(c.stored ?? {})) if (isGenerated(value?.secret)) controls[key] = credential(value);
+  const controls = { kinds: kindPicker(c), ...credentialControls(c.stored) };
   if (properties[type]?.type === 'array') controls[type] = recipients(c);
   if (sender) controls[account.key] = senderNote(c, sender);
   return {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: MIT
-// Channels refer to URLs, addresses and passwords as secrets. What a user types is stored as one, and removed with its last use.
+// Channels and senders refer to URLs, addresses and passwords as secrets. What a user types is stored as one, and removed with its last use.
 import { send } from '../api.js';
-import { loadSchemas, withForm } from '../forms/schemas.js';
+import { isGeneratedSecret, loadSchemas, withForm } from '../forms/schemas.js';
+import { senderSchema } from './contacts.js';
 import { store } from './receivers.jsx';
 /** @import { Receivers } from './types' */
-
-/** Whether the name of a secret was generated here. Other secrets are never removed. @param {string} [name] */
-export const isGenerated = (name = '') => /\.auto-[0-9a-f]{8}$/.test(name);
 
 /** The names of the secrets that CHANNELS use. @param {object[]} channels @returns {string[]} */
 export const secretsOf = (channels) => channels.flatMap((c) => Object.values(c).flat()).flatMap((x) => x?.secret ?? []);
@@ -14,10 +12,10 @@ export const secretsOf = (channels) => channels.flatMap((c) => Object.values(c).
 /** The coordinator refuses to remove a secret that is in use. One that stays is listed under Secrets. @param {string[]} names */
 const discard = (names) => Promise.allSettled(names.map((name) => send('DELETE', `/secrets/${encodeURIComponent(name)}`)));
 
-/** Replaces BEFORE by CHANGED. Each value gets a new secret, so a refused change leaves the channel as it was. @param {Receivers} before @param {Receivers} changed */
-export async function storeChannels(before, changed) {
+/** Replaces BEFORE by CHANGED. Each value gets a new secret, so a refused change leaves all as it was. @param {Receivers} changed @param {Receivers} before */
+export async function storeWithSecrets(changed, before) {
   const schema = (await loadSchemas()).channel_settings,
-    channels = structuredClone(changed.channels),
+    { channels, senders } = structuredClone(changed),
     prefix = changed.organization === 'default' ? '' : `${changed.organization}/`;
   /** @type {string[]} */
   const created = [];
@@ -30,20 +28,24 @@ export async function storeChannels(before, changed) {
     created.push(secret);
     return { secret };
   };
+  const forms = [
+    ...channels.map((item) => ({ item, form: withForm(schema, item) })),
+    ...senders.map((item) => ({ item, form: senderSchema(schema, item.name) })),
+  ];
   try {
-    for (const channel of channels)
-      for (const [key, member] of Object.entries(withForm(schema, channel).properties ?? {})) {
-        if (!member['x-secret-only'] || !channel[key]) continue;
+    for (const { item, form } of forms)
+      for (const [key, member] of Object.entries(form.properties ?? {})) {
+        if (!member['x-secret-only'] || !item[key]) continue;
         const values = [];
-        for (const value of member.type === 'array' ? [channel[key]].flat().filter(Boolean) : [channel[key]])
-          values.push(await conceal(`${channel.name ?? ''}.${key}`, value));
-        channel[key] = member.type === 'array' ? values : values[0];
+        for (const value of member.type === 'array' ? [item[key]].flat().filter(Boolean) : [item[key]])
+          values.push(await conceal(`${item.name ?? ''}.${key}`, value));
+        item[key] = member.type === 'array' ? values : values[0];
       }
-    await store({ ...changed, channels });
+    await store({ ...changed, channels, senders });
   } catch (error) {
     await discard(created);
     throw error;
   }
-  const used = secretsOf(channels);
-  await discard(secretsOf(before.channels).filter((name) => isGenerated(name) && !used.includes(name)));
+  const used = secretsOf([...channels, ...senders]);
+  await discard(secretsOf([...before.channels, ...before.senders]).filter((name) => isGeneratedSecret(name) && !used.includes(name)));
 }

@@ -10,7 +10,7 @@ import { seesAll } from '../pages.js';
 import { Do, Part, Table } from '../parts.jsx';
 import { now } from '../store.js';
 import { ChannelEditor } from './channel_editor.jsx';
-import { storeChannels } from './channel_secrets.js';
+import { storeWithSecrets } from './channel_secrets.js';
 import { testStored } from './channel_trial.jsx';
 import { Actions, Create, WithReceivers, editedList } from './receivers.jsx';
 /** @import { ChannelState, DeadLetter, Receivers } from './types' */
@@ -24,7 +24,7 @@ function isRouted(r, name) {
   for (const x of reached) {
     const rota = r.rotas.find((one) => one.name === x);
     for (const member of (rota ?? r.groups.find((g) => g.name === x))?.members ?? []) reached.add(member);
-    for (const channel of r.people?.find((/** @type {{ name: string }} */ p) => p.name === x)?.channels ?? []) reached.add(channel);
+    for (const channel of r.people.find((p) => p.name === x)?.channels ?? []) reached.add(channel);
     for (const { who } of rota?.exceptions ?? []) reached.add(who);
   }
   return r.routes.length === 0 || reached.has(name) || reached.has(personOf(r, name) ?? name);
@@ -56,7 +56,7 @@ function States({ all, reload }) {
       ),
       number(c.pending),
       receivers && c.type && !person ? (
-        <Actions {...{ receivers, name, reload }} list="channels" save={(changed, before) => storeChannels(before, changed)}>
+        <Actions {...{ receivers, name, reload }} list="channels" save={storeWithSecrets}>
           {tester}
         </Actions>
       ) : (

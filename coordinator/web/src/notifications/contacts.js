@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: MIT
 // People who can be notified. The coordinator makes a channel NAME.WAY of each address, and the person is the group of these.
-import { send } from '../api.js';
-import { loadSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
-import { isGenerated, secretsOf } from './channel_secrets.js';
-import { bodyOf } from './receivers.jsx';
 /** @import { Schema } from '../forms/types' */
 /** @import { Contact, Receivers, Way } from './types' */
 
@@ -40,43 +36,14 @@ export function senderSchema(channel, name) {
   return { type: 'object', properties, required: forms[0].required?.filter((key) => key in properties) };
 }
 
-/** @param {Receivers} r */
-export const storeWithPeople = (r) =>
-  send('PUT', `/receivers/${encodeURIComponent(r.organization)}`, { ...bodyOf(r), people: r.people, senders: r.senders });
-
-/** As for channels, each typed credential becomes a new secret, and generated secrets go with their last use. @param {Receivers} changed @param {Receivers} before */
-export async function storeSenders(changed, before) {
-  const schemas = await loadSchemas(),
-    senders = structuredClone(changed.senders ?? []),
-    prefix = changed.organization === 'default' ? '' : `${changed.organization}/`;
-  const path = (/** @type {string} */ name) => `/secrets/${encodeURIComponent(name)}`;
-  let stored = before.senders ?? [];
-  const generated = secretsOf(stored).filter((name) => isGenerated(name));
-  try {
-    for (const sender of senders)
-      for (const [key, member] of Object.entries(senderSchema(schemas.channel_settings, sender.name).properties ?? {})) {
-        if (!member['x-secret-only'] || !sender[key] || sender[key].secret) continue;
-        const random = crypto.getRandomValues(new Uint32Array(1))[0].toString(16).padStart(8, '0');
-        const secret = `${prefix}${sender.name}.${key}.auto-${random}`;
-        await send('PUT', path(secret), { value: sender[key] });
-        generated.push(secret);
-        sender[key] = { secret };
-      }
-    await storeWithPeople({ ...changed, senders });
-    stored = senders;
-  } finally {
-    await Promise.allSettled(generated.filter((name) => !secretsOf(stored).includes(name)).map((name) => send('DELETE', path(name))));
-  }
-}
-
 /** @param {Receivers} r @param {string} name */
-export const senderOf = (r, name) => r.senders?.find((s) => s.name === name);
+export const senderOf = (r, name) => r.senders.find((s) => s.name === name);
 
 /** Whether R has a sender that can deliver by WAY. @param {Receivers} r @param {Way} way */
 export const canSend = (r, way) => Boolean(senderOf(r, way === 'email' ? 'email' : 'twilio')?.[way === 'phone' ? 'callback_url' : 'name']);
 
 /** Whether R has anybody whom a route or a rota could name. @param {Receivers} r */
-export const hasRecipients = (r) => r.channels.length > 0 || Boolean(r.people?.length);
+export const hasRecipients = (r) => r.channels.length > 0 || r.people.length > 0;
 
 /** @param {Contact} person */
 export const waysOf = (person) => WAYS.filter((way) => person[way]);
@@ -86,7 +53,7 @@ export const channelsOf = (person) => [...waysOf(person).map((way) => `${person.
 
 /** NAME as people know it: the full name of a person, with the way if it is the channel of an address. @param {Receivers} r @param {string} name */
 export function recipientWords(r, name) {
-  for (const person of r.people ?? []) {
+  for (const person of r.people) {
     const who = person.title ?? person.name,
       way = waysOf(person).find((x) => name === `${person.name}.${x}`);
     if (name === person.name) return who;

@@ -5,16 +5,14 @@ import { REDACTED } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { place, where } from '../place.js';
+import { storeWithSecrets } from './channel_secrets.js';
 import { testStored } from './channel_trial.jsx';
-import { SENDERS, WAYS, WAY_WORDS, canSend, senderOf, storeSenders, storeWithPeople, waysOf } from './contacts.js';
+import { SENDERS, WAYS, WAY_WORDS, canSend, senderOf, waysOf } from './contacts.js';
 import { Actions, Create, ItemEditor, OrganizationChoice, WithReceivers, editedList } from './receivers.jsx';
 import { SenderEditor } from './sender_editor.jsx';
-/** @import { Contact, List, Receivers } from './types' */
+/** @import { Contact, Receivers } from './types' */
 
 /** @typedef {{ receivers: Receivers, reload: () => Promise<void> }} Props */
-
-/** Contacts() adds these lists to a document that lacks them. */
-const [PEOPLE, SENDER_LIST] = /** @type {List[]} */ (/** @type {string[]} */ (['people', 'senders']));
 
 /** @param {Receivers} r @param {string} name */
 const senderAddress = (r, name) => where({ org: r.organization, list: 'senders', edit: name });
@@ -37,10 +35,9 @@ function PersonEditor({ receivers, reload }) {
   return (
     <ItemEditor
       {...{ receivers, reload, beside }}
-      list={PEOPLE}
+      list="people"
       title={t('contact_title')}
       create={t('contact_new')}
-      save={storeWithPeople}
       options={() => ({ first: ['title', 'name', ...WAYS, 'channels'], omit })}
     />
   );
@@ -75,7 +72,7 @@ function Senders({ receivers, reload }) {
       t(SENDERS[name].title),
       sender ? settings.join(' · ') : t('sender_none'),
       sender ? (
-        <Actions {...{ receivers, reload, name }} list={SENDER_LIST} save={storeSenders} />
+        <Actions {...{ receivers, reload, name }} list="senders" save={storeWithSecrets} />
       ) : (
         may('editor') && <a href={senderAddress(receivers, name)}>{t('sender_set_up')}</a>
       ),
@@ -91,13 +88,13 @@ function Senders({ receivers, reload }) {
 
 /** @param {Props & { all: Receivers[] }} props */
 function Lists({ receivers, reload, all }) {
-  const { people = [], senders = [], channels, organization } = receivers,
+  const { people, senders, channels, organization } = receivers,
     reachable = senders.length + channels.length > 0;
   return (
     <>
       <div class="head">
         <h1>{t('contact_title')}</h1>
-        {reachable && <Create main list={PEOPLE} text={t('contact_new')} />}
+        {reachable && <Create main list="people" text={t('contact_new')} />}
       </div>
       <OrganizationChoice {...{ receivers, all }} />
       {people.length === 0 ? (
@@ -110,7 +107,7 @@ function Lists({ receivers, reload, all }) {
           row={(p) => [
             p.title ?? p.name,
             <Ways key="ways" person={p} organization={organization} />,
-            <Actions key="actions" {...{ receivers, reload }} list={PEOPLE} name={p.name} save={storeWithPeople} />,
+            <Actions key="actions" {...{ receivers, reload }} list="people" name={p.name} />,
           ]}
         />
       )}
@@ -124,8 +121,7 @@ export function Contacts() {
     name = place.value.searchParams.get('edit') ?? '';
   return (
     <WithReceivers>
-      {(stored, reload, all) => {
-        const receivers = { people: [], senders: [], ...stored };
+      {(receivers, reload, all) => {
         if (list === 'senders' && Object.hasOwn(SENDERS, name)) return <SenderEditor key={name} {...{ receivers, reload, name }} />;
         return list === 'people' ? <PersonEditor {...{ receivers, reload }} /> : <Lists {...{ receivers, reload, all }} />;
       }}

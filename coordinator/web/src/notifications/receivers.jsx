@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-// Channels, groups, routes and rotas are items of one document per organization. This file reads it, and edits and removes its items.
+// People, senders, channels, groups, routes and rotas are items of one document per organization.
+// This file reads it, and edits and removes its items.
 // In the address, ?org selects the document, ?list one of its lists, and ?edit=NAME an item; without ?edit the item is new.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
@@ -19,13 +20,21 @@ import { go, place, where } from '../place.js';
 /** @import { List, Receivers } from './types' */
 
 /** What the API accepts. @param {Receivers} r */
-export const bodyOf = ({ channels, groups, routes, rotas, revision }) => ({ channels, groups, routes, rotas, revision });
+export const bodyOf = ({ channels, groups, routes, rotas, people, senders, revision }) => ({
+  channels,
+  groups,
+  routes,
+  rotas,
+  people,
+  senders,
+  revision,
+});
 
 /** The revision makes the coordinator refuse this if somebody else has changed the document. @param {Receivers} r */
 export const store = (r) => send('PUT', `/receivers/${encodeURIComponent(r.organization)}`, bodyOf(r));
 
 /** @param {string} organization @returns {Receivers} */
-const empty = (organization) => ({ organization, revision: 0, channels: [], groups: [], routes: [], rotas: [] });
+const empty = (organization) => ({ organization, revision: 0, channels: [], groups: [], routes: [], rotas: [], people: [], senders: [] });
 
 /** The latest version of the document. @param {string} organization @returns {Promise<Receivers>} */
 export const read = (organization) =>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-// On-call schedules: four weeks of each as a calendar, take-overs, and the link for calendar programs.
+// On-call schedules: four weeks of each as a calendar, overrides, and the link for calendar programs.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, present, send } from '../api.js';
@@ -9,6 +9,7 @@ import { EditorFrame } from '../draft/frame.jsx';
 import { Problem } from '../form.jsx';
 import { Labelled } from '../forms/controls.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
+import { browserZone } from '../forms/time_zones.js';
 import { lang, moment, t } from '../i18n.js';
 import { Do, Table } from '../parts.jsx';
 import { hasRecipients, recipientWords } from './contacts.js';
@@ -54,7 +55,7 @@ function Calendar({ rota, words, pick }) {
   const week = [0, 1, 2, 3, 4, 5, 6];
   return (
     <table class="calendar">
-      <caption>{t('rota_zone', { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })}</caption>
+      <caption>{t('rota_zone', { zone: browserZone() })}</caption>
       <thead>
         <tr>
           {week.map((n) => (
@@ -72,19 +73,19 @@ function Calendar({ rota, words, pick }) {
 }
 
 /** @param {{ id: string, organization: string, period: Partial<Shift>, close: () => void, reload: () => Promise<void> }} props */
-function TakeOver({ id, organization, period, close, reload }) {
+function Override({ id, organization, period, close, reload }) {
   const draft = useDraft({
     key: `rotas/${id}/exceptions`,
     first: period,
     schema: 'take_over',
-    store: (takeOver) => send('POST', `/rotas/${id}/exceptions`, takeOver),
+    store: (override) => send('POST', `/rotas/${id}/exceptions`, override),
     saved: () => reload().then(close),
   });
   const { value, write, refusal } = draft,
     box = useRef(/** @type {HTMLDivElement | null} */ (null));
   useEffect(() => box.current?.focus(), []);
   return (
-    <div ref={box} tabIndex={-1} class="take-over">
+    <div ref={box} tabIndex={-1} class="override">
       <EditorFrame draft={draft} back={close}>
         <SchemaForm schema="take_over" {...{ value, write, refusal, organization }} omit={['for']} />
       </EditorFrame>
@@ -105,7 +106,7 @@ function Schedule({ receivers, name, reload }) {
     [feed, showFeed] = useState('');
   if (!rota) return <Problem error={error} />;
   const words = (/** @type {string} */ who) => recipientWords(receivers, who);
-  const takeOvers = (rota.exceptions ?? []).filter((e) => e.id && Date.parse(e.to) > present());
+  const overrides = (rota.exceptions ?? []).filter((e) => e.id && Date.parse(e.to) > present());
   /** @param {Date} from @param {Date} to */
   const pick = (from, to) => propose({ from: +from > present() ? from.toISOString() : undefined, to: to.toISOString() });
   return (
@@ -118,7 +119,7 @@ function Schedule({ receivers, name, reload }) {
       <Actions {...{ receivers, name, reload }} list="rotas">
         {may('responder') && (
           <button type="button" onClick={() => propose({ to: rota.on_call.to })}>
-            {t('rota_take_over')}
+            {t('rota_override')}
           </button>
         )}
         {may('editor') && <Do sure text={t('rota_feed')} act={() => send('POST', `/rotas/${id}/feed`).then((r) => showFeed(r.url))} />}
@@ -130,7 +131,7 @@ function Schedule({ receivers, name, reload }) {
         </div>
       )}
       {period && (
-        <TakeOver
+        <Override
           key={JSON.stringify(period)}
           {...{ id, period, reload }}
           organization={receivers.organization}
@@ -138,17 +139,17 @@ function Schedule({ receivers, name, reload }) {
         />
       )}
       <Calendar rota={rota} words={words} pick={may('responder') ? pick : undefined} />
-      {takeOvers.length > 0 && (
+      {overrides.length > 0 && (
         <Table
-          items={takeOvers}
-          heads={['taken_over_by', 'from', 'until']}
+          items={overrides}
+          heads={['l_take_over.who', 'from', 'until']}
           id={(e) => e.id ?? ''}
           row={(e) => [
             words(e.who),
             when(e.from),
             when(e.to),
             may('responder') && (
-              <Do sure text={t('cancel_take_over')} act={() => send('DELETE', `/rotas/${id}/exceptions/${e.id}`).then(reload)} />
+              <Do sure text={t('rota_cancel_override')} act={() => send('DELETE', `/rotas/${id}/exceptions/${e.id}`).then(reload)} />
             ),
           ]}
         />
@@ -188,7 +189,7 @@ function Everybody({ all }) {
 
 export function OnCall() {
   const editing = editedList();
-  const fresh = { from: midnight(0).toLocaleDateString('sv'), zone: Intl.DateTimeFormat().resolvedOptions().timeZone }; // sv: YYYY-MM-DD
+  const fresh = { from: midnight(0).toLocaleDateString('sv'), zone: browserZone() }; // sv: YYYY-MM-DD
   return (
     <WithReceivers>
       {(receivers, reload, all) =>

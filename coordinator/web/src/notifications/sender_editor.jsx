@@ -9,7 +9,9 @@ import { SchemaForm } from '../forms/schema_form.jsx';
 import { useSchemas } from '../forms/schemas.js';
 import { t } from '../i18n.js';
 import { go, where } from '../place.js';
-import { SENDERS, senderOf, senderSchema, storeSenders } from './contacts.js';
+import { credentialControls } from './channel_fields.jsx';
+import { storeWithSecrets } from './channel_secrets.js';
+import { SENDERS, senderOf, senderSchema } from './contacts.js';
 import { read } from './receivers.jsx';
 /** @import { Receivers } from './types' */
 
@@ -30,9 +32,9 @@ export function SenderEditor({ receivers, reload, name }) {
     read: () => read(receivers.organization),
     editable,
     store(sender, /** @type {Receivers} */ latest) {
-      const others = (latest.senders ?? []).filter((s) => s.name !== name);
+      const others = latest.senders.filter((s) => s.name !== name);
       position.current = others.length;
-      return storeSenders({ ...latest, senders: [...others, sender] }, latest);
+      return storeWithSecrets({ ...latest, senders: [...others, sender] }, latest);
     },
     saved: () => reload().then(() => go(back)),
   });
@@ -51,6 +53,7 @@ export function SenderEditor({ receivers, reload, name }) {
             <SchemaForm
               {...{ schema, words, first }}
               parts={{ channel_message: ['language', 'audience', 'subject', 'text', 'html'] }}
+              controls={credentialControls(senderOf(receivers, name))}
               value={draft.value}
               write={draft.write}
               refusal={draft.refusal}

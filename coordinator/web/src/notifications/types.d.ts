@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 import type { Json } from '../forms/types';
 
-export type List = 'channels' | 'groups' | 'routes' | 'rotas';
+export type List = 'channels' | 'groups' | 'routes' | 'rotas' | 'people' | 'senders';
 
 export type Way = 'email' | 'sms' | 'phone';
 
@@ -56,8 +56,8 @@ export interface Receivers {
   groups: { name: string; members: string[] }[];
   routes: Route[];
   rotas: Rota[];
-  people?: Contact[];
-  senders?: Sender[];
+  people: Contact[];
+  senders: Sender[];
   sources?: Record<string, string>;
 }
 

@@ -3,7 +3,9 @@ import { useState } from 'preact/hooks';
 import { get, send, session } from '../api.js';
 import { Copy } from '../copy.jsx';
 import { Field, Form, useRefusal } from '../form.jsx';
+import { Control } from '../forms/controls.jsx';
 import { t } from '../i18n.js';
+import { severalOrganizations } from '../organizations.js';
 import { Do } from '../parts.jsx';
 import { List, ROLES, when } from './list.jsx';
 /** @import { Invitation } from './types' */
@@ -12,12 +14,12 @@ import { List, ROLES, when } from './list.jsx';
 function Invite({ wall, again }) {
   const [name, setName] = useState(''),
     [role, setRole] = useState('viewer'),
-    [sees, setSees] = useState(''),
+    [sees, setSees] = useState(/** @type {string[] | undefined} */ (undefined)),
     [made, show] = useState(/** @type {Invitation | null} */ (null)),
     refusal = useRefusal();
   const own = session.value?.organizations;
   const invite = () =>
-    send('POST', '/invitations', { name, role, wall, organizations: sees.split(/[\s,]+/).filter(Boolean) }).then((invitation) => {
+    send('POST', '/invitations', { name, role, wall, organizations: sees ?? [] }).then((invitation) => {
       show(invitation);
       setName('');
       again();
@@ -30,8 +32,9 @@ function Invite({ wall, again }) {
         {!wall && (
           <Field label={t('role')} hint={t('invite_roles')} options={ROLES} value={role} write={setRole} error={refusal.say('role')} />
         )}
-        {own?.length !== 1 && (
-          <Field
+        {severalOrganizations.value && (
+          <Control
+            schema={{ type: 'array', 'x-refers-to': 'organization' }}
             label={t('invite_organizations')}
             hint={t('invite_organizations_hint', { sees: own?.join(', ') ?? t('all') })}
             value={sees}

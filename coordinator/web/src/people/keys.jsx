@@ -1,10 +1,62 @@
 // SPDX-License-Identifier: MIT
 // API keys.
+import { useState } from 'preact/hooks';
 import { get, send, session } from '../api.js';
+import { Field, Form, useRefusal } from '../form.jsx';
+import { Control } from '../forms/controls.jsx';
 import { t } from '../i18n.js';
-import { Do, Make } from '../parts.jsx';
+import { severalOrganizations } from '../organizations.js';
+import { Do } from '../parts.jsx';
 import { List, ROLES, when } from './list.jsx';
 /** @import { Key } from '../types' */
+
+/** @type {{ name: string, role: string, organization?: string }} */
+const EMPTY = { name: '', role: 'viewer' };
+
+/** @param {{ again: () => void }} props */
+function NewKey({ again }) {
+  const [key, write] = useState(EMPTY),
+    [secret, show] = useState(''),
+    refusal = useRefusal();
+  /** @param {keyof typeof EMPTY} name */
+  const field = (name) => ({
+    value: key[name] ?? '',
+    write: (/** @type {string} */ x) => write({ ...key, [name]: x }),
+    error: refusal.say(name),
+  });
+  const create = () =>
+    send('POST', '/keys', key).then((made) => {
+      show(made.secret);
+      write(EMPTY);
+      again();
+    }, refusal.fail);
+  return (
+    <details class="action">
+      <summary>{t('new_key')}</summary>
+      <Form refusal={refusal} submit={create}>
+        <Field label={t('f_name')} required {...field('name')} />
+        <Field label={t('role')} hint={t('invite_roles')} options={ROLES} {...field('role')} />
+        {severalOrganizations.value && (
+          <Control
+            label={t('organization')}
+            hint={t('all_organizations')}
+            schema={{ type: 'string', 'x-refers-to': 'organization' }}
+            {...field('organization')}
+            value={key.organization}
+          />
+        )}
+        <button type="submit" class="main">
+          {t('make')}
+        </button>
+        {secret && (
+          <p role="status">
+            {t('secret_once')} <code>{secret}</code>
+          </p>
+        )}
+      </Form>
+    </details>
+  );
+}
 
 export const Keys = () => (
   <List
@@ -20,17 +72,6 @@ export const Keys = () => (
       k.name !== session.value?.name && <Do sure key="remove" text={t('remove')} act={() => send('DELETE', `/keys/${k.id}`).then(again)} />,
     ]}
   >
-    {(again) => (
-      <Make
-        title={t('new_key')}
-        path="/keys"
-        again={again}
-        fields={{
-          name: { label: t('f_name'), required: true },
-          role: { label: t('role'), options: ROLES, first: 'viewer' },
-          ...(session.value?.organizations?.length !== 1 && { organization: { label: t('organization'), hint: t('all_organizations') } }),
-        }}
-      />
-    )}
+    {(again) => <NewKey again={again} />}
   </List>
 );

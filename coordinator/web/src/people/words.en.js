@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 export default {
-  people: 'People',
+  people: 'Users',
   sessions: 'Sessions',
   session_device: 'Device',
   session_began: 'Logged in',
@@ -17,7 +17,7 @@ export default {
   invite_wall: 'Add a wall screen',
   invite_roles: 'viewer reads; responder also handles alerts; editor also changes monitors; admin also manages people.',
   invite_organizations: 'Organizations',
-  invite_organizations_hint: 'Separated by commas. Empty: {sees}.',
+  invite_organizations_hint: 'Empty: {sees}.',
   invite_create: 'Create link',
   invite_made: 'Send this link to {name}. It works once, until {at}, and is shown only now.',
   invite_made_wall: 'Open this link on {name}. It works once, until {at}, and is shown only now.',

@@ -17,7 +17,7 @@ export default {
   invite_wall: '壁面ディスプレイを追加',
   invite_roles: 'viewer は閲覧のみ、responder はアラート対応も、editor はモニターの変更も、admin はユーザーの管理もできます。',
   invite_organizations: '組織',
-  invite_organizations_hint: 'カンマ区切り。空欄の場合: {sees}。',
+  invite_organizations_hint: '空欄の場合：{sees}。',
   invite_create: 'リンクを作成',
   invite_made: 'このリンクを {name} に送ってください。{at} まで 1 回だけ使えます。表示は今回限りです。',
   invite_made_wall: 'このリンクを {name} で開いてください。{at} まで 1 回だけ使えます。表示は今回限りです。',

@@ -2,6 +2,7 @@
 // Organizations, with their quotas.
 import { useEffect } from 'preact/hooks';
 import { ObjectPage } from '../forms/object_page.jsx';
+import { browserZone } from '../forms/time_zones.js';
 import { number, t } from '../i18n.js';
 import { State } from '../marks.jsx';
 import { readOrganizations } from '../organizations.js';
@@ -16,7 +17,7 @@ const ORGANIZATION = {
   list: '/organizations',
   one: (name) => `/organizations/${name}`,
   id: (o) => o.name,
-  fresh: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone },
+  fresh: { time_zone: browserZone() },
   first: ['name', 'title', 'time_zone', 'language'],
   omit: ['defaults'], // they have a form of their own, under Files and defaults
   parts: { 'l_organization.quotas': ['quotas'] },

@@ -8,6 +8,8 @@ import { Problem } from '../form.jsx';
 import { SchemaForm } from '../forms/schema_form.jsx';
 import { moment, number, t } from '../i18n.js';
 import { secretsOf } from '../notifications/channel_secrets.js';
+import { SENDERS } from '../notifications/contacts.js';
+import { shortName } from '../organizations.js';
 import { seesAll } from '../pages.js';
 import { Do, Table } from '../parts.jsx';
 import { go, place, where } from '../place.js';
@@ -35,7 +37,10 @@ function Editor({ name, taken }) {
   const exists = !name && taken.includes(secret.name?.replace(/^default\//, ''));
   return (
     <>
-      <h1>{name ?? t('secret_new')}</h1>
+      <p class="crumb">
+        <a href="/settings/secrets">{t('secret_title')}</a>
+      </p>
+      <h1>{name ? shortName(name) : t('secret_new')}</h1>
       {users.length > 0 && <p>{t('secret_users', { names: users.join(', ') })}</p>}
       <EditorFrame draft={draft} disabled={!id || exists} back="/settings/secrets">
         <SchemaForm schema={SCHEMA} words="secret" value={secret} {...{ write, refusal }} omit={name ? ['name'] : []} />
@@ -54,9 +59,15 @@ export function Secrets() {
   /** @type {[{ items: Secret[] }, { items: Receivers[] }]} */
   const [{ items }, receivers] = value;
   if (editable && (query.has('new') || query.has('edit'))) return <Editor name={query.get('edit')} taken={items.map((s) => s.name)} />;
-  /** @param {string} name */
-  const channels = (name) =>
-    receivers.items.flatMap((r) => r.channels.filter((c) => secretsOf([c]).includes(name)).map((c) => `${r.organization}/${c.name}`));
+  /** The channels and senders that use the secret NAME. @param {string} name */
+  const users = (name) => {
+    const uses = (/** @type {object} */ item) => secretsOf([item]).includes(name);
+    return receivers.items.flatMap((r) =>
+      [...r.channels.filter(uses).map((c) => c.name), ...r.senders.filter(uses).map((s) => t(SENDERS[s.name].title))].map((user) =>
+        shortName(`${r.organization}/${user}`),
+      ),
+    );
+  };
   return (
     <>
       <div class="head">
@@ -72,12 +83,12 @@ export function Secrets() {
       {items.length > 0 && (
         <Table
           items={items}
-          heads={['f_name', 'monitors', 's_channels', 'v_changed']}
+          heads={['f_name', 'monitors', 'secret_channels', 'v_changed']}
           id={(s) => s.name}
           row={(s) => [
-            s.name,
+            shortName(s.name),
             number(s.monitors),
-            channels(s.name).join(', ') || '–',
+            users(s.name).join(', ') || '–',
             moment(s.changed_at, now.value),
             editable && (
               <span class="row-actions">
