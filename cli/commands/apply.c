@@ -233,6 +233,20 @@ static void print_notes(struct cli *cli, struct client *client, const json_t *an
 	}
 }
 
+/* Removes from WHOLE the lists that BODY lacks and that RESPONSE rejects: an older coordinator has no such kind. */
+static bool drop_unknown_lists(json_t *whole, const json_t *body, const json_t *response)
+{
+	const json_t *errors = value_at(response, "errors");
+	bool dropped = false;
+
+	for (size_t i = 0; i < json_array_size(errors); i++) {
+		const char *name = value_text(json_array_get(errors, i), "path", "");
+
+		dropped |= !json_object_get(body, name) && json_object_del(whole, name) == 0;
+	}
+	return dropped;
+}
+
 /* The coordinator prunes the kinds whose lists the request has, so lists that the files lack are sent empty. */
 static int request(struct client *client, const json_t *body, json_t **answer, bool *partial)
 {
@@ -249,6 +263,9 @@ static int request(struct client *client, const json_t *body, json_t **answer, b
 	if (status == 422 && has_lists && apply_legacy_is_needed(client)) {
 		json_decref(*answer);
 		status = apply_legacy_request(client, body, answer, partial);
+	} else if (status == 422 && drop_unknown_lists(whole, body, *answer)) {
+		json_decref(*answer);
+		status = client_request(client, "POST", "/api/v1/apply", whole, answer);
 	}
 	json_decref(whole);
 	return status;
