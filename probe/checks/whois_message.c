@@ -183,7 +183,7 @@ static void take_line(struct whois_response *r, char *line, const char *domain)
 
 void whois_response_read(const char *data, size_t n, const char *domain, struct whois_response *out)
 {
-	char line[WHOIS_LINE_SIZE];
+	char line[WHOIS_LINE_SIZE] = "";
 
 	*out = (struct whois_response){.facts = REGISTRATION_NONE};
 	for (size_t at = 0, length; at < n; at += length + 1) {
