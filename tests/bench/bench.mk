@@ -10,12 +10,13 @@
 ## make bench-bounds    the tests that have bounds on real time, with these bounds enforced
 ## make bench-load      100,000 monitors for ten minutes with faults: is each acknowledged result stored? (MONITORS=1000 SECONDS=60: less)
 ## make bench-detect    the time from an outage to its webhook: 480 targets broken and repaired at random (18 minutes)
+## make bench-churn     do memory, descriptors and files stay flat while monitors, probes, sessions and alerts come and go? (SECONDS=1800)
 
 PACKAGES_counted := qemu-system-x86
 MEASURED = $(PYTHON) tests/bench/page.py
 BENCH_PROGRAMS := $(call program,$(wildcard tests/bench/*.c))
 
-.PHONY: bench bench-checks bench-coordinator bench-changes bench-dashboard bench-unusual bench-replay bench-learning bench-bounds bench-load bench-detect
+.PHONY: bench bench-checks bench-coordinator bench-changes bench-dashboard bench-unusual bench-replay bench-learning bench-bounds bench-load bench-detect bench-churn
 
 $(BENCH_PROGRAMS): $(BUILD)/%: $(BUILD)/obj/%.o $(STATIC)
 	$(call link,$< $(USE_STATIC))
@@ -41,6 +42,8 @@ bench-learning: all | build/deps/peers-servers
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/unusual_learning.py
 bench-load: $(addprefix $(BUILD)/tests/bench/,played_probes turns.so)
 	+$(Q)$(MAKE) e2e TEST=load_with_faults
+bench-churn: all | build/deps/peers-basic
+	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/churn.py $(or $(SECONDS),1800)
 bench-detect:
 	+$(Q)$(MEASURED) $(MAKE) e2e TEST=detection_long
 
