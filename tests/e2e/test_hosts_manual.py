@@ -73,7 +73,7 @@ def block(page: str, language: str, words: str) -> str:
 
 def bring_packages(host: Host, folder: str) -> None:
     os.makedirs(host.root + folder, exist_ok=True)
-    for path in glob.glob(os.path.join(ROOT, "build/deb/*.deb")):
+    for path in glob.glob(os.path.join(ROOT, f"build/deb/*_{run('dpkg', '--print-architecture').strip()}.deb")):
         shutil.copy(path, host.root + folder)
 
 
