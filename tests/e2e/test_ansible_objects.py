@@ -120,7 +120,8 @@ def test_ansible_apply_kinds(lab: Lab) -> None:
     equal(outcome(results), ["changed", "changed", "ok"] + ["changed"] * (len(KINDS) + 2) + ["ok"], f"outcomes ({[r.get('msg') for r in results]})")
     for kind, result in zip(KINDS, results[3:]):
         head, *fields = (line for line in result["diff"]["prepared"].splitlines() if not line.lstrip().startswith(("every ", "monitors: acme/")))
-        check(head.startswith(f"~ update {kind[:-1].replace('_', ' ')} ") and fields and all(" -> " in f for f in fields), f"{kind}: {result['diff']}")
+        noun = "person" if kind == "people" else kind[:-1].replace("_", " ")
+        check(head.startswith(f"~ update {noun} ") and fields and all(" -> " in f for f in fields), f"{kind}: {result['diff']}")
     for dry, real, mark, n in ((*results[:2], "+ create", 2 * len(KINDS)), (*results[-3:-1], "- remove", len(KINDS))):
         equal((dry["diff"], real["diff"]["prepared"].count(mark)), (real["diff"], n), f"the dry run's diff, and the number of '{mark}'")
     equal(names(c, "monitors"), ["shop"], "monitors")

@@ -31,6 +31,11 @@ ROWS = {
                  {"name": "spare", "tcp": "127.0.0.1:9", "enabled": False}, {"memo": "changed"}, {"regions": ["nowhere"]}),
     "channels": ({"name": "chat", "slack": {"secret": "acme/hook"}}, {"name": "spare-channel", "slack": {"secret": "acme/hook"}},
                  {"language": "ja"}, {"slack": {"secret": "acme/missing"}}),
+    "senders": ({"name": "email", "server": "mail.invalid", "from": "quorate@example.com"},
+                {"name": "twilio", "account": "AC" + 32 * "0", "token": {"secret": "acme/hook"}, "from": "+815012345678"},
+                {"from": "+815087654321"}, {"token": {"secret": "acme/missing"}}),
+    "people": ({"name": "yuki", "email": "yuki@example.com"}, {"name": "spare-person", "email": "spare@example.com"},
+               {"title": "Spare"}, {"channels": ["nobody"]}),
     "groups": ({"name": "team", "members": ["chat"]}, {"name": "spare-group", "members": ["chat"]}, {"members": ["team"]}, {"members": ["nobody"]}),
     "routes": ({"name": "web", "services": ["web"], "to": ["oncall"]}, {"name": "spare", "to": ["team"]}, {"after": "5m"}, {"to": ["nobody"]}),
     "rotas": ({"name": "oncall", "members": ["chat", "team"], "from": "2020-01-06",
@@ -84,7 +89,8 @@ class Installation:
             if more:
                 equal(self.state(), before, "a dry run changes nothing")
         equal(results[0], results[1], "the dry run and the real run")
-        changes = [(r["type"] + "s", r["kind"], r["name"], [c["path"] for c in r["changes"]]) for r in results[1] if r["kind"] != "unchanged"]
+        changes = [("people" if r["type"] == "person" else r["type"] + "s", r["kind"], r["name"], [c["path"] for c in r["changes"]])
+                   for r in results[1] if r["kind"] != "unchanged"]
         equal(self.state() != before, bool(changes), "something is written if and only if a change is reported")
         return changes
 
@@ -165,7 +171,7 @@ def test_apply_changes(lab: Lab) -> None:
     equal(here.apply(file, *prune), [], "changes after a restart")
     spares = {**file, **{kind: [ROWS[kind][1]] for kind in KINDS}}
     equal({tuple(c[3]) for c in here.apply(spares, "--source", "git")}, {("source",)}, "what changes when a source adopts objects")
-    equal(len(here.apply(file, *prune)), len(KINDS), "adopted objects that are pruned")
+    equal(len(here.apply(file, *prune, "--prune-max", "99")), len(KINDS), "adopted objects that are pruned")
 
 
 @needs(seconds=20)
@@ -189,7 +195,7 @@ def test_apply_is_atomic(lab: Lab) -> None:
     other = Installation(lab, name="other")
     other.apply(whole_file())
     stored_kinds = set(run_sql(other, "SELECT kind FROM object")) - set(run_sql(here, "SELECT kind FROM object"))
-    equal(len(stored_kinds), len(KINDS) - 3, "kinds in the store, where the four lists of receivers are one")
+    equal(len(stored_kinds), len(KINDS) - 5, "kinds in the store, where the six lists of receivers are one")
     for kind, in sorted(stored_kinds):
         run_sql(here, "DROP TRIGGER IF EXISTS fail",
                 f"CREATE TRIGGER fail BEFORE INSERT ON object WHEN NEW.kind = {kind} BEGIN SELECT RAISE(ABORT, 'injected'); END")
