@@ -109,7 +109,7 @@ static void remove_backup(const char *folder)
 static int write_number(const char *folder, long number)
 {
 	char *path = mem_printf("%s/" NUMBER, folder), *text = mem_printf("%ld\n", number);
-	int rc = file_replace_text(path, text, 0600, 0);
+	int rc = file_create(path, text, strlen(text), 0600);
 
 	if (rc == -1)
 		(void)backup_fail("%s: %s", path, strerror(errno));

@@ -89,9 +89,7 @@ int backup_copy_file(const char *from, const char *to)
 		     : errno == EFBIG
 			     ? backup_fail("%s: larger than %d bytes", from, FILE_MAX_BYTES)
 			     : backup_fail("%s: %s", from, strerror(errno));
-	else if (backup_is_there(to))
-		rc = backup_fail("%s: %s", to, strerror(EEXIST));
-	else if (file_replace(to, buf_text(&bytes), bytes.size_bytes, 0600, 0) == -1)
+	else if (file_create(to, buf_text(&bytes), bytes.size_bytes, 0600) == -1)
 		rc = backup_fail("%s: %s", to, strerror(errno));
 	if (bytes.data)
 		explicit_bzero(bytes.data, bytes.size_bytes);

@@ -29,5 +29,7 @@ enum file_flags {
 MUST_CHECK int file_replace(
 	const char *path, const void *data, size_t size_bytes, mode_t mode, unsigned flags);
 MUST_CHECK int file_replace_text(const char *path, const char *text, mode_t mode, unsigned flags);
+/* Creates PATH, which must not exist, durably but not atomically: for a folder that gets its name when it is complete. */
+MUST_CHECK int file_create(const char *path, const void *data, size_t size_bytes, mode_t mode);
 
 #endif
