@@ -130,8 +130,9 @@ def run_child(command, file, name, timeout, seed):
         out += f"    logs: {laboratory.preserve(folder, name)}\n"
     finally:
         shutil.rmtree(folder, ignore_errors=True)
-    out, _, processor = out.partition(PROCESSOR)
-    return name, code, out, time.monotonic() - began, float(processor or 0)
+    out, _, rest = out.partition(PROCESSOR)
+    processor, _, late = rest.partition("\n")  # a thread of a failed test may print after it
+    return name, code, out + late, time.monotonic() - began, float(processor or 0)
 
 
 def run_all(tests: dict[str, Callable[[Lab], None]], names: list[str], jobs: int) -> Iterator[tuple[str, int, str, float, float]]:
@@ -156,7 +157,7 @@ def main():
     argv, jobs, chosen_set, only_prerequisites = sys.argv[1:], 0, None, False
     if argv[:1] == ["--here"]:
         code = run_here(*argv[1:])
-        print(end=f"{PROCESSOR}{processor_s():.2f}", flush=True)
+        print(end=f"{PROCESSOR}{processor_s():.2f}\n", flush=True)
         return code
     while argv and argv[0].startswith("-"):
         option = argv.pop(0)

@@ -92,7 +92,7 @@ def test_monitor_edit(lab: Lab) -> None:
     equal(os.listdir(lab.file("tmp")), [], "temporary files")
 
     for line, more, message in (("interval: soon", "", r"monitor.yml:\d+:\d+: interval: "), ("a: [", "", r"monitor.yml:\d+:\d+: "), ("state: up", "", "read-only"),
-                                ("service: mine", f"{QUORATE} monitor set shop --service theirs", "service: somebody else")):
+                                ("service: mine", f"{QUORATE} monitor set shop --service theirs", "service: another user")):
         done = edit(lab, c, f'echo "{line}" >>"$1"; {more}', "monitor", "edit", "shop", input="")
         check(done.returncode != 0 and re.search(message, done.stderr), f"{line}: {done.stderr}")
         check(line in read(done.stderr.partition("it is saved in ")[2].strip()), f"{line}: the edit is lost")

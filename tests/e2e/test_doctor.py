@@ -248,10 +248,10 @@ def test_doctor_faults(lab):
         check("correct-horse-battery" not in done.stdout + done.stderr, "the proxy's password was printed")
 
     os.chmod(p.token_file, 0o644)
-    expect(("token", "", {}, "token", "fail", ["others", f"chmod 600 {p.token_file}", "quorate probe token tokyo-1"]), *doctor(p))
+    expect(("token", "", {}, "token", "fail", ["other users", f"chmod 600 {p.token_file}", "quorate probe token tokyo-1"]), *doctor(p))
     os.chmod(p.token_file, 0o600)
     os.chmod(p.dir, 0o777)
-    expect(("state", "", {}, "state", "fail", ["others", f"chmod 700 {p.dir}"]), *doctor(p))
+    expect(("state", "", {}, "state", "fail", ["other users", f"chmod 700 {p.dir}"]), *doctor(p))
     os.chmod(p.dir, 0o700)
     os.chmod(lab.dir, 0o755)
     found, done = doctor(p, prefix=["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--"], env={"ASAN_OPTIONS": ""}, status=1)
