@@ -35,8 +35,9 @@ static json_t *result_of(const struct watched_monitor *wd, uint32_t key)
 {
 	int i = watch_find(wd->w, key);
 
-	return i < 0 || !wd->evidence[i].shorthand ? NULL
-						   : shorthand_load(wd->evidence[i].shorthand);
+	return i < 0 || !wd->evidence[i].shorthand
+		       ? NULL
+		       : shorthand_load(wd->evidence[i].shorthand, &wd->id);
 }
 
 /* ---- votes */
@@ -608,4 +609,20 @@ json_t *verdicts_results(struct verdicts *v, const struct id *monitor)
 		json_array_append_new(list, result);
 	}
 	return list;
+}
+
+void verdicts_each_result(
+	struct verdicts *v, const struct id *monitor, voter_result_fn fn, void *arg)
+{
+	const struct watched_monitor *wd = verdicts_find(v, monitor);
+
+	for (int i = 0; wd && i < wd->w->n_voters; i++) {
+		const struct probe *probe = verdicts_voter(v, wd->w->voter[i].key);
+		struct shorthand_result read;
+		if (!probe || !wd->evidence[i].shorthand)
+			continue;
+		shorthand_read(wd->evidence[i].shorthand, monitor, &read);
+		fn(arg, probe->name, probe->region, &read.result);
+		shorthand_result_clear(&read);
+	}
 }

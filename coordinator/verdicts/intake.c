@@ -89,7 +89,7 @@ static void keep_evidence(
 			: strchr(r->address, ':') ? FAMILY_IPV6
 						  : FAMILY_IPV4;
 	place->measured = measured_in(&wd->entry->m, r);
-	shorthand_set(&place->shorthand, text);
+	shorthand_set(&place->shorthand, &wd->id, text);
 }
 
 /* What a probe repeats after our start counts as long as a vote is fresh, unless there is a newer one. */

@@ -2,18 +2,21 @@
 /* JSON text has no control characters, so these can stand for the most frequent phrases. */
 #include "coordinator/verdicts/shorthand.h"
 
+#include "proto/base/log.h"
 #include "proto/base/mem.h"
+#include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define ROOM_STEP 24
+#define PHRASE_SIZE 32
+#define ROOM_STEP   24
 // clang-format off
 #define PHRASE(text) {text, sizeof(text) - 1}
 // clang-format on
 /* The character I + 1 stands for phrase I. They are in the order of result_schema, which only matters for speed. */
 static const struct phrase {
-	const char *text;
+	char text[PHRASE_SIZE];
 	size_t n;
 } phrases[] = {
 	// clang-format off
@@ -27,7 +30,18 @@ static const struct phrase {
 	// clang-format on
 };
 #define N_PHRASES ARRAY_LEN(phrases)
-_Static_assert(N_PHRASES < ' ', "each phrase has a control character");
+/* This character stands for the beginning of a result, up to the end of the id of its monitor. */
+#define HEAD_MARK  (N_PHRASES + 1)
+#define HEAD_START "{\"monitor\":\""
+#define HEAD_SIZE  (sizeof(HEAD_START) - 1 + ID_TEXT_SIZE)
+_Static_assert(HEAD_MARK < ' ', "each phrase has a control character");
+
+/* Writes HEAD_SIZE bytes, the last of which is a NUL. Returns its place. */
+static char *write_head(char *out, const struct id *monitor)
+{
+	id_format(monitor, mempcpy(out, HEAD_START, sizeof(HEAD_START) - 1));
+	return out + HEAD_SIZE - 1;
+}
 
 /* The phrase with which the LEFT bytes of TEXT begin; N_PHRASES: none. The search begins with phrase FIRST. */
 static size_t find(const char *text, size_t left, size_t first)
@@ -69,12 +83,19 @@ static size_t room_for(size_t size_bytes)
 	return (size_bytes + ROOM_STEP - 1) / ROOM_STEP * ROOM_STEP;
 }
 
-void shorthand_set(char **place, const char *json)
+void shorthand_set(char **place, const struct id *monitor, const char *json)
 {
 	size_t n = strlen(json);
 	char usual[2048], *out = n < sizeof(usual) ? usual : mem_alloc(n + 1);
+	char head[HEAD_SIZE], *to = out;
+	const char *from = json;
 
-	n = (size_t)(abbreviate(json, json + n, out) - out);
+	write_head(head, monitor);
+	if (strncmp(json, head, HEAD_SIZE - 1) == 0) {
+		*to++ = (char)HEAD_MARK;
+		from += HEAD_SIZE - 1;
+	}
+	n = (size_t)(abbreviate(from, json + n, to) - out);
 	if (!*place || room_for(strlen(*place) + 1) != room_for(n))
 		*place = mem_resize(*place, room_for(n), 1);
 	memcpy(*place, out, n);
@@ -82,23 +103,67 @@ void shorthand_set(char **place, const char *json)
 		free(out);
 }
 
-json_t *shorthand_load(const char *shorthand)
+/* The caller frees the result. */
+static char *expand(const char *shorthand, const struct id *monitor)
 {
-	const unsigned char *begin = (const unsigned char *)shorthand;
-	size_t n = 0;
-	char *json, *to;
-	json_t *value;
+	const unsigned char *at = (const unsigned char *)shorthand;
+	char *json = mem_resize(NULL, strlen(shorthand) * PHRASE_SIZE + HEAD_SIZE, 1), *to = json;
 
-	for (const unsigned char *at = begin; *at; at++)
-		n += *at <= N_PHRASES ? phrases[*at - 1].n : 1;
-	json = to = mem_alloc(n + 1);
-	for (const unsigned char *at = begin; *at; at++) {
-		if (*at <= N_PHRASES)
-			to = mempcpy(to, phrases[*at - 1].text, phrases[*at - 1].n);
-		else
-			*to++ = (char)*at;
+	if (*at == HEAD_MARK) {
+		to = write_head(to, monitor);
+		at++;
 	}
-	value = json_loads(json, 0, NULL);
+	for (; *at; at++) {
+		if (*at > N_PHRASES) {
+			*to++ = (char)*at;
+			continue;
+		}
+		memcpy(to, phrases[*at - 1].text, PHRASE_SIZE); /* a fixed size needs no call */
+		to += phrases[*at - 1].n;
+	}
+	*to = '\0';
+	return json;
+}
+
+json_t *shorthand_load(const char *shorthand, const struct id *monitor)
+{
+	char *json = expand(shorthand, monitor);
+	json_t *value = json_loads(json, 0, NULL);
+
 	free(json);
 	return value;
+}
+
+static void decode(const char *json, struct result *out)
+{
+	json_t *value = json_loads(json, 0, NULL);
+	struct problems problems = {0};
+
+	if (schema_decode(&result_schema, SCHEMA_WIRE, value, out, &problems) == -1)
+		log_debug("result.incomplete path=%s", log_quote(problems.item[0].path));
+	json_decref(value);
+}
+
+void shorthand_read(const char *shorthand, const struct id *monitor, struct shorthand_result *out)
+{
+	static struct result blank;
+	static bool has_blank;
+	char *json = expand(shorthand, monitor);
+
+	if (!has_blank)
+		schema_defaults(&result_schema, &blank);
+	has_blank = true;
+	*out = (struct shorthand_result){.result = blank};
+	if (json[0] != '{' || wire_read_over(&result_schema, json + 1, strlen(json + 1),
+				      &out->result, &out->memory) == -1)
+		decode(json, &out->result);
+	free(json);
+}
+
+void shorthand_result_clear(struct shorthand_result *r)
+{
+	if (r->memory.texts)
+		wire_memory_clear(&r->memory);
+	else
+		result_release(&r->result);
 }

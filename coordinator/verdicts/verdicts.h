@@ -121,6 +121,11 @@ json_t *verdicts_explain(struct verdicts *v, const struct id *monitor);
 /* The newest result of each voter of MONITOR, with the members "probe" and "region", as a new
  * reference. */
 json_t *verdicts_results(struct verdicts *v, const struct id *monitor);
+/* Calls FN with each of the same results, which is many times faster. All pointers are borrowed. */
+typedef void (*voter_result_fn)(
+	void *arg, const char *probe, const char *region, const struct result *result);
+void verdicts_each_result(
+	struct verdicts *v, const struct id *monitor, voter_result_fn fn, void *arg);
 
 /* Tells FN what the ledger says from now on: from FROM_S on, whatever was said before about that time, MONITOR (NULL: each of
  * them) is in STATE. */

@@ -36,6 +36,9 @@ void wire_memory_clear(struct wire_memory *memory);
  */
 MUST_CHECK int wire_read(const struct schema *schema, const char *text, size_t size_bytes,
 	void *out, struct wire_memory *memory);
+/* The same, if OUT has what schema_defaults() sets. To copy that for each of many objects is much faster. */
+MUST_CHECK int wire_read_over(const struct schema *schema, const char *text, size_t size_bytes,
+	void *out, struct wire_memory *memory);
 
 /* The text that dump_json(JSON_COMPACT | JSON_ENCODE_ANY) makes of VALUE, which has no circles. The caller frees it. */
 char *wire_tree(const json_t *value);

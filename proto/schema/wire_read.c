@@ -330,21 +330,27 @@ static int read_object(struct reader *r, const struct schema *schema, void *out)
 	return take(r, '{') ? read_members(r, schema, out) : -1;
 }
 
-int wire_read(const struct schema *schema, const char *text, size_t size_bytes, void *out,
+int wire_read_over(const struct schema *schema, const char *text, size_t size_bytes, void *out,
 	struct wire_memory *memory)
 {
 	struct reader r; /* its problems are large, so it is not zeroed */
 
-	ensure(defaults_are_flat(schema));
 	/* With its NUL a text is shorter than with its quotes. */
 	*memory = (struct wire_memory){.texts = mem_resize(NULL, size_bytes, 1)};
 	r.memory = memory;
 	r.at = text;
 	r.end = text + size_bytes;
 	r.problems.n = r.problems.total = 0;
-	schema_defaults(schema, out);
 	if (read_members(&r, schema, out) == 0 && peek(&r) == '\0' && r.at == r.end)
 		return 0;
 	wire_memory_clear(memory);
 	return -1;
+}
+
+int wire_read(const struct schema *schema, const char *text, size_t size_bytes, void *out,
+	struct wire_memory *memory)
+{
+	ensure(defaults_are_flat(schema));
+	schema_defaults(schema, out);
+	return wire_read_over(schema, text, size_bytes, out, memory);
 }

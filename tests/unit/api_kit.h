@@ -25,6 +25,7 @@
 #include "coordinator/notify/direct.h"
 #include "coordinator/reports/objectives.h"
 #include "coordinator/statuspages/statuspages.h"
+#include "coordinator/verdicts/shorthand.h"
 #include "proto/base/log.h"
 #include "proto/pin.h"
 
@@ -65,6 +66,25 @@ json_t *verdicts_explain(struct verdicts *v UNUSED, const struct id *monitor)
 json_t *verdicts_results(struct verdicts *v UNUSED, const struct id *monitor UNUSED)
 {
 	return results ? json_incref(results) : json_array();
+}
+
+void verdicts_each_result(
+	struct verdicts *v UNUSED, const struct id *monitor, voter_result_fn fn, void *arg)
+{
+	const json_t *one;
+	size_t i;
+
+	json_array_foreach (results, i, one) {
+		char *text = json_dumps(one, JSON_COMPACT), *shorthand = NULL;
+		struct shorthand_result read;
+		shorthand_set(&shorthand, monitor, text);
+		shorthand_read(shorthand, monitor, &read);
+		fn(arg, json_string_value(json_object_get(one, "probe")),
+			json_string_value(json_object_get(one, "region")), &read.result);
+		shorthand_result_clear(&read);
+		free(shorthand);
+		free(text);
+	}
 }
 
 json_t *objectives_describe(const struct objectives *os UNUSED, const struct objective *o UNUSED)

@@ -2,7 +2,8 @@
 /* The API's resources. */
 #include "tests/unit/api_kit.h"
 
-#include "coordinator/api/metrics/catalog.h"
+#include "coordinator/api/metrics/scrape.h"
+#include "proto/base/text.h"
 #include "proto/base/rand.h"
 #include "proto/base/version.h"
 
@@ -1302,6 +1303,20 @@ static bool has_line(const char *line)
 	return at && at[-1] == '\n' && at[strlen(line)] == '\n';
 }
 
+static void test_metrics_numbers(void **state UNUSED)
+{
+	static const double values[] = {0, -0.0, 1, 10, 1.1, 0.25, 0.000099, 0.0001, 0.000101,
+		100.000001, 1.0 / 3, 0.1 + 0.2, -2.5, 999999999.999999, 1e9, 1861920000, 1e300};
+	char expected[32], text[32];
+
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		assert_string_equal(
+			metrics_number(text, values[i]), text_double(expected, values[i]));
+	for (int us = 0; us < 3000000; us += 997)
+		assert_string_equal(
+			metrics_number(text, us / 1e6), text_double(expected, us / 1e6));
+}
+
 /* Chosen labels are at all metrics of the monitor. As much as a monitor may have fits, and harms no other. */
 static void test_metrics_labels(void **state UNUSED)
 {
@@ -1550,6 +1565,7 @@ int main(void)
 		TEST(test_status),
 		TEST(test_channel_test),
 		TEST(test_metrics),
+		cmocka_unit_test(test_metrics_numbers),
 		TEST(test_metrics_labels),
 		TEST(test_metrics_limit),
 		TEST(test_many_monitors_are_scraped_in_turns),

@@ -14,12 +14,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+static struct id monitor;
+
 static void assert_kept(char **place, const char *json)
 {
 	json_t *expected = json_loads(json, 0, NULL), *found;
 
-	shorthand_set(place, json);
-	found = shorthand_load(*place);
+	shorthand_set(place, &monitor, json);
+	found = shorthand_load(*place, &monitor);
 	assert_non_null(expected);
 	assert_true(json_equal(expected, found));
 	json_decref(expected);
@@ -57,13 +59,22 @@ static void a_usual_result_takes_half(void **state)
 	json_t *tree = json_loads(usual, 0, NULL);
 	struct problems problems = {0};
 	char *place = NULL, *text;
+	struct shorthand_result read;
 	struct result r;
 
 	(void)state;
 	assert_int_equal(schema_decode(&result_schema, SCHEMA_WIRE, tree, &r, &problems), 0);
 	text = result_text(&r);
+	assert_kept(&place, text); /* as a result of another monitor */
+	monitor = r.monitor;
 	assert_kept(&place, text);
-	assert_in_range(strlen(place), 1, strlen(text) / 2);
+	assert_in_range(strlen(place), 1, strlen(text) * 2 / 5);
+	shorthand_read(place, &monitor, &read);
+	char *again = result_text(&read.result);
+	assert_string_equal(again, text);
+	assert_non_null(read.memory.texts); /* it was read without a tree */
+	shorthand_result_clear(&read);
+	free(again);
 	result_clear(&r);
 	json_decref(tree);
 	free(text);

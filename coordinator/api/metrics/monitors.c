@@ -3,31 +3,49 @@
 #include "coordinator/api/metrics/labels.h"
 #include "coordinator/api/metrics/scrape.h"
 
-#include "proto/base/clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
 #include "proto/base/url.h"
-#include "proto/seen.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Keeps TEXT for the samples that have these labels. */
-static uint32_t keep_labels(struct scrape *s, const char *text)
+static void add_text(struct scrape *s, const char *text)
 {
-	size_t place = s->labels.size_bytes;
-
-	if (buf_add(&s->labels, text, strlen(text) + 1) == -1)
+	if (buf_add(&s->labels, text, strlen(text)) == -1)
 		s->overflow = true;
-	return (uint32_t)place;
+}
+
+/* Begins a new set of labels with TEXT. Returns its place, for the samples that have these labels. */
+static uint32_t begin_labels(struct scrape *s, const char *text)
+{
+	if (buf_add(&s->labels, "", 1) == -1) /* ends the previous set */
+		s->overflow = true;
+	uint32_t place = (uint32_t)s->labels.size_bytes;
+
+	add_text(s, text);
+	return place;
+}
+
+/* Extends the newest set. START is the text before VALUE, with the opening quote. */
+static void add_label(struct scrape *s, const char *start, const char *value)
+{
+	char *escaped = metrics_label(value);
+
+	add_text(s, start);
+	add_text(s, escaped);
+	add_text(s, "\"");
+	free(escaped);
 }
 
 static uint32_t find_extra(struct scrape *s, const char *extra)
 {
 	int i = 0;
 
-	while (i < s->n_extras && s->extras[i] != extra && strcmp(s->extras[i], extra) != 0)
+	for (int k = 0; k < s->n_extras; k++)
+		if (s->extras[k] == extra)
+			return (uint32_t)k;
+	while (i < s->n_extras && strcmp(s->extras[i], extra) != 0)
 		i++;
 	ensure(i < EXTRAS_MAX);
 	s->extras[i] = extra;
@@ -53,203 +71,159 @@ static void add_value(
 
 /* ---- one result */
 
-static const json_t *member(const json_t *object, const char *a, const char *b)
-{
-	const json_t *inner = json_object_get(object, a);
-
-	return b ? json_object_get(inner, b) : inner;
-}
-
-/* Adds a sample with VALUE divided by DIVISOR, or nothing when VALUE is not a number. */
+/* Adds a sample with VALUE divided by DIVISOR, or nothing when VALUE is UNSET. */
 static void sample(struct scrape *s, enum family f, uint32_t labels, const char *extra,
-	const json_t *value, double divisor)
+	int64_t value, double divisor)
 {
-	if (json_is_number(value))
-		add_value(s, f, labels, extra, json_number_value(value) / divisor);
+	if (value != UNSET)
+		add_value(s, f, labels, extra, (double)value / divisor);
 }
 
 /* Of the certificate that ends first, which may be another one of its chain. */
-static void certificate_sample(struct scrape *s, uint32_t labels, const json_t *result)
+static void certificate_sample(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	const json_t *chain_ends = member(result, "certificate", "chain_ends");
-	const json_t *not_after =
-		chain_ends != NULL ? chain_ends : member(result, "certificate", "not_after");
-	int64_t wall_ms;
+	int64_t wall_ms = certificate_ends_wall_ms(&r->certificate);
 
-	if (json_is_string(not_after) && time_parse(json_string_value(not_after), &wall_ms) == 0)
-		add_value(s, FAMILY_CERTIFICATE, labels, "",
-			(double)(wall_ms - wall_ms % 1000) / 1000);
+	if (wall_ms != UNSET)
+		sample(s, FAMILY_CERTIFICATE, labels, "", wall_ms - wall_ms % 1000, 1000);
 }
 
-static void connection_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void connection_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
 	static const char *const versions[][2] = {{"TLSv1", ",version=\"TLS 1.0\""},
 		{"TLSv1.1", ",version=\"TLS 1.1\""}, {"TLSv1.2", ",version=\"TLS 1.2\""},
 		{"TLSv1.3", ",version=\"TLS 1.3\""}};
-	const char *address = json_string_value(member(result, "address", NULL));
-	const char *version = json_string_value(member(result, "certificate", "tls_version"));
+	const char *version = r->certificate.tls_version;
 
-	if (address) /* it may have a port, so only two colons mean IPv6 */
+	if (r->address) /* it may have a port, so only two colons mean IPv6 */
 		add_value(s, FAMILY_IP_PROTOCOL, labels, "",
-			strchr(address, ':') != strrchr(address, ':') ? 6 : 4);
+			strchr(r->address, ':') != strrchr(r->address, ':') ? 6 : 4);
 	for (size_t i = 0; version && i < ARRAY_LEN(versions); i++)
 		if (strcmp(version, versions[i][0]) == 0)
 			add_value(s, FAMILY_TLS_VERSION, labels, versions[i][1], 1);
 }
 
-static void seen_sample(struct scrape *s, uint32_t labels, const json_t *result)
+static void seen_sample(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	struct seen_hash hash = seen_hash_in(member(result, "seen", NULL));
 	double first = 0;
 
 	for (int i = 0; i < 4; i++)
-		first = 256 * first + hash.byte[i];
-	if (seen_hash_is_set(&hash))
+		first = 256 * first + r->seen.hash.byte[i];
+	if (seen_hash_is_set(&r->seen.hash))
 		add_value(s, FAMILY_SEEN_HASH, labels, "", first);
 }
 
-/* The result of a journey has the hops of a failed step only. */
-static void redirect_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void response_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	const json_t *hops = member(result, "hops", NULL);
-	size_t redirects = json_array_size(hops) > 0 ? json_array_size(hops) - 1 : 0;
-	const char *url = json_string_value(member(json_array_get(hops, redirects), "url", NULL));
+	const struct hop *hops = r->hops.item;
+	size_t redirects = r->hops.n > 0 ? r->hops.n - 1 : 0;
+	const char *url = r->hops.n > 0 ? hops[redirects].url : NULL;
 
-	if (!member(result, "status", NULL) || member(result, "steps", NULL))
-		return;
+	sample(s, FAMILY_HTTP_STATUS, labels, "", r->status, 1);
+	add_value(s, FAMILY_HTTP_VERSION, labels, "",
+		r->http_version ? strtod(r->http_version, NULL) : 1.1);
 	add_value(s, FAMILY_HTTP_REDIRECTS, labels, "", (double)redirects);
 	add_value(s, FAMILY_HTTP_SSL, labels, "",
-		url ? url_is_https(url) : member(result, "phases", "tls_us") != NULL);
+		url ? url_is_https(url) : r->phases.tls_us != UNSET);
 }
 
-static void http_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void http_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	static const char *const phases[][2] = {{"resolve_us", ",phase=\"resolve\""},
-		{"connect_us", ",phase=\"connect\""}, {"tls_us", ",phase=\"tls\""},
-		{"first_byte_us", ",phase=\"processing\""}, {"transfer_us", ",phase=\"transfer\""}};
+	const struct phases *p = &r->phases;
 
-	for (size_t i = 0; i < ARRAY_LEN(phases); i++)
-		sample(s, FAMILY_HTTP_DURATION, labels, phases[i][1],
-			member(result, "phases", phases[i][0]), 1e6);
-	sample(s, FAMILY_HTTP_STATUS, labels, "", member(result, "status", NULL), 1);
-	const json_t *version = member(result, "http_version", NULL);
-	if (member(result, "status", NULL))
-		add_value(s, FAMILY_HTTP_VERSION, labels, "",
-			version ? strtod(json_string_value(version), NULL) : 1.1);
-	redirect_samples(s, labels, result);
-	sample(s, FAMILY_VALUE, labels, "", member(result, "value", NULL), 1);
+	sample(s, FAMILY_HTTP_DURATION, labels, ",phase=\"resolve\"", p->resolve_us, 1e6);
+	sample(s, FAMILY_HTTP_DURATION, labels, ",phase=\"connect\"", p->connect_us, 1e6);
+	sample(s, FAMILY_HTTP_DURATION, labels, ",phase=\"tls\"", p->tls_us, 1e6);
+	sample(s, FAMILY_HTTP_DURATION, labels, ",phase=\"processing\"", p->first_byte_us, 1e6);
+	sample(s, FAMILY_HTTP_DURATION, labels, ",phase=\"transfer\"", p->transfer_us, 1e6);
+	if (r->status != UNSET)
+		response_samples(s, labels, r);
+	if (!isnan(r->value))
+		add_value(s, FAMILY_VALUE, labels, "", r->value);
 }
 
-static void ping_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void ping_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	int64_t sent = json_integer_value(member(result, "ping", "sent"));
-	int64_t received = json_integer_value(member(result, "ping", "received"));
+	int64_t sent = r->ping.sent, received = r->ping.received > 0 ? r->ping.received : 0;
 
-	sample(s, FAMILY_ICMP_DURATION, labels, ",phase=\"rtt\"", member(result, "ping", "avg_us"),
-		1e6);
+	sample(s, FAMILY_ICMP_DURATION, labels, ",phase=\"rtt\"", r->ping.avg_us, 1e6);
 	if (sent > 0)
 		add_value(s, FAMILY_LOSS, labels, "",
 			round((double)(sent - received) / (double)sent * 1e6) / 1e6);
 }
 
-static void dns_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void dns_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	static const char *const phases[][2] = {{"resolve_us", ",phase=\"resolve\""},
-		{"connect_us", ",phase=\"connect\""}, {"first_byte_us", ",phase=\"request\""}};
+	const struct phases *p = &r->phases;
 
-	for (size_t i = 0; i < ARRAY_LEN(phases); i++)
-		sample(s, FAMILY_DNS_DURATION, labels, phases[i][1],
-			member(result, "phases", phases[i][0]), 1e6);
-	add_value(s, FAMILY_DNS_ANSWERED, labels, "", member(result, "dns", "rcode") != NULL);
-	sample(s, FAMILY_DNS_ANSWERS, labels, "", member(result, "dns", "answer_count"), 1);
+	sample(s, FAMILY_DNS_DURATION, labels, ",phase=\"resolve\"", p->resolve_us, 1e6);
+	sample(s, FAMILY_DNS_DURATION, labels, ",phase=\"connect\"", p->connect_us, 1e6);
+	sample(s, FAMILY_DNS_DURATION, labels, ",phase=\"request\"", p->first_byte_us, 1e6);
+	add_value(s, FAMILY_DNS_ANSWERED, labels, "", r->dns.rcode != NULL);
+	sample(s, FAMILY_DNS_ANSWERS, labels, "", r->dns.answer_count, 1);
 }
 
 /* Names of measures come from programs, so each has labels of its own. */
-static void program_samples(struct scrape *s, uint32_t labels, const json_t *result)
+static void program_samples(struct scrape *s, uint32_t labels, const struct result *r)
 {
-	const json_t *measures = member(result, "measures", NULL), *one;
-	size_t i;
+	const struct measure *measures = r->measures.item;
 
-	json_array_foreach (measures, i, one) {
-		const char *unit = json_string_value(member(one, "unit", NULL));
-		char *name = metrics_label(json_string_value(member(one, "name", NULL)));
-		char *unit_text = metrics_label(unit ? unit : "");
-		char *text = mem_printf(
-			"%s,name=\"%s\",unit=\"%s\"", s->labels.data + labels, name, unit_text);
-		if (json_is_number(member(one, "value", NULL)))
-			sample(s, FAMILY_MEASURE, keep_labels(s, text), "",
-				member(one, "value", NULL), 1);
-		free(text);
-		free(unit_text);
-		free(name);
+	for (size_t i = 0; i < r->measures.n; i++) {
+		const struct measure *one = &measures[i];
+		if (isnan(one->value))
+			continue;
+		char *before =
+			mem_strdup(s->labels.data + labels); /* the labels move when they grow */
+		uint32_t own = begin_labels(s, before);
+		add_label(s, ",name=\"", one->name);
+		add_label(s, ",unit=\"", one->unit ? one->unit : "");
+		add_value(s, FAMILY_MEASURE, own, "", one->value);
+		free(before);
 	}
 }
 
-/* The reason as a label, to count and route by. A result without a reason is a good one. */
-static void reason_sample(struct scrape *s, uint32_t labels, const json_t *result)
+/* The monitor whose results are added. */
+struct subject {
+	struct scrape *s;
+	const struct monitor *m;
+	const char *identity;
+};
+
+static void result_samples(void *arg, const char *probe, const char *region, const struct result *r)
 {
-	const char *code = json_string_value(member(result, "reason", NULL));
-	enum reason reason = code ? reason_find(code) : REASON_OK;
-
-	if (reason != REASON_COUNT)
-		add(s, FAMILY_REASON,
-			&(struct sample){.labels = labels, .extra = (uint32_t)reason});
-}
-
-/* Most of a ping check's duration is the pauses between its packets, so the round trip is used. */
-static const json_t *response_us(const json_t *result)
-{
-	const json_t *round_trip = member(result, "ping", "avg_us");
-
-	return round_trip ? round_trip : member(result, "phases", "total_us");
-}
-
-static void result_samples(
-	struct scrape *s, const char *identity, const struct monitor *m, const json_t *result)
-{
-	enum check_kind type = m->type;
 	static void (*const samples_of[METRICS_GROUP_COUNT])(
-		struct scrape *, uint32_t labels, const json_t *result) = {
+		struct scrape *, uint32_t labels, const struct result *r) = {
 		[METRICS_HTTP] = http_samples,
 		[METRICS_PING] = ping_samples,
 		[METRICS_DNS] = dns_samples,
 		[METRICS_PROGRAM] = program_samples,
 	};
-	const char *verdict = json_string_value(member(result, "verdict", NULL));
-	const char *probe = json_string_value(member(result, "probe", NULL));
-	const char *region = json_string_value(member(result, "region", NULL));
-	char *probe_name = metrics_label(probe ? probe : "");
-	char *region_name = metrics_label(region ? region : "");
-	char *text = mem_printf("%s,probe=\"%s\",region=\"%s\"", identity, probe_name, region_name);
-	uint32_t labels = keep_labels(s, text);
+	const struct subject *of = arg;
+	enum check_kind type = of->m->type;
+	struct scrape *s = of->s;
+	uint32_t labels = begin_labels(s, of->identity);
 
-	if (verdict && strcmp(verdict, verdict_names[VERDICT_NONE]) != 0)
-		add_value(s, FAMILY_SUCCESS, labels, "",
-			strcmp(verdict, verdict_names[VERDICT_DOWN]) != 0);
-	reason_sample(s, labels, result);
-	sample(s, FAMILY_DURATION, labels, "", response_us(result), 1e6);
-	sample(s, FAMILY_DNS, labels, "", member(result, "phases", "resolve_us"), 1e6);
-	certificate_sample(s, labels, result);
-	connection_samples(s, labels, result);
-	seen_sample(s, labels, result);
+	add_label(s, ",probe=\"", probe);
+	add_label(s, ",region=\"", region);
+	if (s->overflow)
+		return;
+	if (r->verdict != UNSET && r->verdict != VERDICT_NONE)
+		add_value(s, FAMILY_SUCCESS, labels, "", r->verdict != VERDICT_DOWN);
+	if (r->reason >= 0 && r->reason < REASON_COUNT)
+		add(s, FAMILY_REASON,
+			&(struct sample){.labels = labels, .extra = (uint32_t)r->reason});
+	/* Most of a ping check's duration is the pauses between its packets, so the round trip is used. */
+	sample(s, FAMILY_DURATION, labels, "",
+		r->ping.avg_us != UNSET ? r->ping.avg_us : r->phases.total_us, 1e6);
+	sample(s, FAMILY_DNS, labels, "", r->phases.resolve_us, 1e6);
+	certificate_sample(s, labels, r);
+	connection_samples(s, labels, r);
+	seen_sample(s, labels, r);
 	if (check_traits(type)->one_response &&
-		!m->request.compression) /* a result has the size as received */
-		sample(s, FAMILY_HTTP_BODY, labels, "", member(result, "bytes", NULL), 1);
+		!of->m->request.compression) /* a result has the size as received */
+		sample(s, FAMILY_HTTP_BODY, labels, "", r->bytes, 1);
 	if (samples_of[check_traits(type)->metrics])
-		samples_of[check_traits(type)->metrics](s, labels, result);
-	free(text);
-	free(probe_name);
-	free(region_name);
-}
-
-static void add_results(struct scrape *s, const char *identity, const struct monitor *m)
-{
-	json_t *results = verdicts_results(s->r->coordinator->verdicts, &m->id), *result;
-	size_t i;
-
-	json_array_foreach (results, i, result)
-		result_samples(s, identity, m, result);
-	json_decref(results);
+		samples_of[check_traits(type)->metrics](s, labels, r);
 }
 
 void metrics_add_monitor(struct scrape *s, const struct monitor *m)
@@ -259,15 +233,15 @@ void metrics_add_monitor(struct scrape *s, const struct monitor *m)
 	enum monitor_state now = verdicts_state(c->verdicts, &m->id, &since_wall_ms);
 	char *identity = metrics_identity(m, &c->conf.metrics.labels);
 	char *info = metrics_info(m, identity);
-	char *typed = mem_printf("%s,type=\"%s\"", identity, check_kind_names[m->type]);
 
-	add_value(s, FAMILY_INFO, keep_labels(s, info), "", 1);
-	add_value(s, FAMILY_STATE, keep_labels(s, typed), "", now);
+	add_value(s, FAMILY_INFO, begin_labels(s, info), "", 1);
+	add_value(s, FAMILY_STATE, begin_labels(s, identity), "", now);
+	add_label(s, ",type=\"", check_kind_names[m->type]);
 	if (s->series < c->conf.metrics.series)
-		add_results(s, identity, m);
+		verdicts_each_result(
+			c->verdicts, &m->id, result_samples, &(struct subject){s, m, identity});
 	else
 		s->reduced++;
 	free(identity);
 	free(info);
-	free(typed);
 }

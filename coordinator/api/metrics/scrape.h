@@ -44,6 +44,8 @@ struct scrape {
 void metrics_put(struct scrape *s, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Adds the HELP and TYPE lines. */
 void metrics_put_head(struct scrape *s, const struct metric *metric);
+/* What text_double() writes, faster for whole numbers of millionths. The result points into TEXT. */
+const char *metrics_number(char text[32], double value);
 /* Collects what there is to say of M. */
 void metrics_add_monitor(struct scrape *s, const struct monitor *m);
 /* Adds the lines of the next samples to the text, until it has ENOUGH_BYTES. Returns false when there are no more. */
