@@ -209,7 +209,7 @@ static void rephase(void *arg)
 	struct member *m, *next;
 
 	HASH_ITER (hh, f->members, m, next) {
-		if (!m->orders.log)
+		if (!m->orders.by_monitor)
 			continue;
 		order_log_all_again(&m->orders);
 		fleet_wake(m);

@@ -7,7 +7,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <utlist.h>
 
 /*
  * The number of orders to try first; it is halved until the message fits. One monitor takes at
@@ -28,7 +27,6 @@ static void free_order(struct order_log *log, struct order *order)
 	if (log->told == order)
 		log->told = NULL;
 	HASH_DEL(log->by_monitor, order);
-	DL_DELETE(log->log, order);
 	free(order);
 }
 
@@ -45,26 +43,34 @@ static void move_to_end(struct order_log *log, struct order *order)
 {
 	if (log->told == order)
 		log->told = NULL;
-	DL_DELETE(log->log, order);
 	order->revision = ++log->revision;
-	DL_APPEND(log->log, order);
+	if (!order->hh.next)
+		return;
+	HASH_DEL(log->by_monitor, order);
+	HASH_ADD(hh, log->by_monitor, monitor, sizeof(order->monitor), order);
+}
+
+static struct order *add_order(struct order_log *log, const struct id *monitor, bool is_trial)
+{
+	struct order *order = mem_alloc(sizeof(*order) + (is_trial ? sizeof(struct monitor *) : 0));
+
+	order->monitor = *monitor;
+	order->dropped = true;
+	order->is_trial = is_trial;
+	HASH_ADD(hh, log->by_monitor, monitor, sizeof(order->monitor), order);
+	return order;
 }
 
 void order_log_assign(struct order_log *log, const struct id *monitor, int seat, int n_seats)
 {
 	struct order *order = find_order(log, monitor);
 
-	if (!order) {
-		order = mem_alloc(sizeof(*order));
-		order->monitor = *monitor;
-		order->dropped = true;
-		HASH_ADD(hh, log->by_monitor, monitor, sizeof(order->monitor), order);
-		DL_APPEND(log->log, order);
-	}
+	if (!order)
+		order = add_order(log, monitor, false);
 	log->n_assigned += order->dropped;
 	order->dropped = false;
-	order->seat = seat;
-	order->n_seats = n_seats;
+	order->seat = (uint8_t)seat;
+	order->n_seats = (uint8_t)n_seats;
 	move_to_end(log, order);
 }
 
@@ -75,8 +81,14 @@ void order_log_delay_early(struct order_log *log, const struct id *monitor, int6
 
 void order_log_try(struct order_log *log, struct monitor *m)
 {
+	struct order *earlier = find_order(log, &m->id);
+
+	if (earlier) {
+		log->n_assigned -= !earlier->dropped;
+		free_order(log, earlier);
+	}
+	add_order(log, &m->id, true)->trial[0] = m;
 	order_log_assign(log, &m->id, 0, 1);
-	find_order(log, &m->id)->trial = m;
 }
 
 void order_log_drop(struct order_log *log, const struct id *monitor)
@@ -87,7 +99,7 @@ void order_log_drop(struct order_log *log, const struct id *monitor)
 		return;
 	log->n_assigned--;
 	order->dropped = true;
-	order->trial = NULL;
+	order->is_trial = false;
 	move_to_end(log, order);
 }
 
@@ -105,9 +117,9 @@ void order_log_all_again(struct order_log *log)
 {
 	int64_t last = log->revision;
 
-	for (struct order *order = log->log, *next; order && order->revision <= last;
+	for (struct order *order = log->by_monitor, *next; order && order->revision <= last;
 		order = next) {
-		next = order->next;
+		next = order->hh.next;
 		if (!order->dropped)
 			move_to_end(log, order);
 	}
@@ -129,7 +141,7 @@ void order_log_forget(struct order_log *log, int64_t revision)
 
 	if ((int)HASH_COUNT(log->by_monitor) == log->n_assigned)
 		return; /* none is dropped */
-	DL_FOREACH_SAFE (log->log, order, next) {
+	HASH_ITER (hh, log->by_monitor, order, next) {
 		if (order->revision > revision)
 			return;
 		if (order->dropped)
@@ -139,9 +151,17 @@ void order_log_forget(struct order_log *log, int64_t revision)
 
 /* ---- encoding */
 
+/* The log is not empty. */
+static struct order *newest(const struct order_log *log)
+{
+	const UT_hash_table *table = log->by_monitor->hh.tbl;
+
+	return ELMT_FROM_HH(table, table->tail);
+}
+
 bool order_log_has_after(const struct order_log *log, int64_t since)
 {
-	return log->log && log->log->prev->revision > since;
+	return log->by_monitor && newest(log)->revision > since;
 }
 
 static struct order *first_after(const struct order_log *log, int64_t since)
@@ -151,12 +171,12 @@ static struct order *first_after(const struct order_log *log, int64_t since)
 	if (!order_log_has_after(log, since))
 		return NULL;
 	if (since == 0)
-		return log->log;
+		return log->by_monitor;
 	if (log->told && log->told->revision == since)
-		return log->told->next;
-	order = log->log->prev; /* searched from the end, since few changes are new */
-	while (order != log->log && order->prev->revision > since)
-		order = order->prev;
+		return log->told->hh.next;
+	order = newest(log); /* searched from the end, since few changes are new */
+	for (struct order *before; (before = order->hh.prev) && before->revision > since;)
+		order = before;
 	return order;
 }
 
@@ -173,7 +193,7 @@ static void add_assignment(struct orders *orders, struct registry *registry,
 	a->monitor = registry_monitor_for_voters(registry, m);
 	a->assignment = order->revision;
 	a->early_in_ms = order->early_in_ms;
-	a->next_in_ms = order->trial ? 0 : assign_next_in_ms(phase_ms, m->interval_ms, wall_ms);
+	a->next_in_ms = order->is_trial ? 0 : assign_next_in_ms(phase_ms, m->interval_ms, wall_ms);
 }
 
 /* NULL: the probe is to forget it. */
@@ -181,8 +201,10 @@ static struct monitor *monitor_of(const struct order *order, struct registry *re
 {
 	struct registered *entry;
 
-	if (order->dropped || order->trial)
-		return order->trial;
+	if (order->dropped)
+		return NULL;
+	if (order->is_trial)
+		return order->trial[0];
 	entry = registry_monitor(registry, &order->monitor);
 	return entry ? &entry->m : NULL;
 }
@@ -215,7 +237,7 @@ static char *encode_some(struct order_log *log, struct registry *registry, int64
 	char *text;
 
 	orders->revision = since;
-	for (; order && limit > 0; order = order->next, limit--) {
+	for (; order && limit > 0; order = order->hh.next, limit--) {
 		struct monitor *m = monitor_of(order, registry);
 		if (m)
 			add_assignment(orders, registry, order, m, wall_ms);

@@ -11,23 +11,22 @@
 #include "coordinator/registry/registry.h"
 #include "proto/messages.h"
 
+/* There is one for each seat of each monitor, so its size matters. */
 struct order {
 	struct id monitor;
 	int64_t revision;
-	bool dropped;
-	int seat, n_seats;
 	int32_t early_in_ms; /* see struct assignment */
-	/* Of a trial: what is to be checked, at once, since the registry does not know it; otherwise NULL. Borrowed until
-	 * it is dropped. */
-	struct monitor *trial;
+	uint8_t seat, n_seats;
+	bool dropped, is_trial;
 	UT_hash_handle hh;
-	struct order *prev, *next; /* by revision */
+	/* Only a trial has room for this one entry: what is to be checked, at once, since the registry does not know it. Borrowed
+	 * until it is dropped. */
+	struct monitor *trial[];
 };
 
 struct order_log {
-	struct order *by_monitor;
-	struct order *log;
-	int64_t revision; /* of the newest change */
+	struct order *by_monitor; /* its list is the log, in the order of the revisions */
+	int64_t revision;         /* of the newest change */
 	int n_assigned;
 	/* The last order that was encoded: the next message mostly begins behind it. NULL: it has to be searched. */
 	const struct order *told;

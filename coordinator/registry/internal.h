@@ -26,9 +26,9 @@ struct registry {
 	struct probe *probe_keys;    /* by key */
 	struct registered *monitors; /* by id, in the order of ids */
 	struct registered *changed;  /* those with tenures, see former.h */
-	struct registered *monitor_names;
-	struct registered *monitor_externals;
-	struct registered *monitor_forms;
+	struct monitor_key *monitor_names;
+	struct monitor_key *monitor_externals;
+	struct monitor_key *monitor_forms;
 	struct referred *referred; /* see references.h */
 	struct owner *owners;      /* the organizations that have monitors */
 	struct census *censuses;   /* of all organizations, by name */

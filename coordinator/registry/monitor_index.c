@@ -55,68 +55,80 @@ bool owners_count(
 	return false;
 }
 
+/* An entry of one of the tables. It is not part of the monitor, because most monitors are only in one of them. */
+struct monitor_key {
+	struct registered *entry;
+	UT_hash_handle hh;
+	char text[];
+};
+
 /* TEXT may be NULL. */
-static char *owned(const struct monitor *m, const char *text)
+static struct monitor_key *add_key(
+	struct monitor_key **table, struct registered *entry, const char *text)
 {
-	return text ? mem_printf("%s/%s", m->organization, text) : NULL;
+	if (!text)
+		return NULL;
+	size_t size_bytes = strlen(entry->m.organization) + strlen(text) + 2;
+	struct monitor_key *key = mem_alloc(sizeof(*key) + size_bytes);
+
+	key->entry = entry;
+	snprintf(key->text, size_bytes, "%s/%s", entry->m.organization, text);
+	HASH_ADD_STR(*table, text, key);
+	return key;
 }
 
-#define INDEX(table, hh, entry, key)                                                               \
-	do {                                                                                       \
-		if ((entry)->key)                                                                  \
-			HASH_ADD_KEYPTR(hh, (table), (entry)->key, strlen((entry)->key), (entry)); \
-	} while (0)
-#define UNINDEX(table, hh, entry, key)                                                             \
-	do {                                                                                       \
-		if ((entry)->key)                                                                  \
-			HASH_DELETE(hh, (table), (entry));                                         \
-		free((entry)->key);                                                                \
-		(entry)->key = NULL;                                                               \
-	} while (0)
+static void remove_key(struct monitor_key **table, struct monitor_key **place)
+{
+	struct monitor_key *key = *place;
+
+	if (key)
+		HASH_DEL(*table, key);
+	free(key);
+	*place = NULL;
+}
 
 void registry_index_monitor(struct registry *r, struct registered *entry)
 {
 	char *form = name_form(entry->m.name);
 
-	entry->key_name = owned(&entry->m, entry->m.name);
-	entry->key_external = owned(&entry->m, entry->m.external_id);
-	entry->key_form = owned(&entry->m, form);
+	entry->key_name = add_key(&r->monitor_names, entry, entry->m.name);
+	entry->key_external = add_key(&r->monitor_externals, entry, entry->m.external_id);
+	entry->key_form = add_key(&r->monitor_forms, entry, form);
 	free(form);
-	INDEX(r->monitor_names, hh_name, entry, key_name);
-	INDEX(r->monitor_externals, hh_external, entry, key_external);
-	INDEX(r->monitor_forms, hh_form, entry, key_form);
 	count_owner(r, entry->m.organization, 1);
 }
 
 void registry_unindex_monitor(struct registry *r, struct registered *entry)
 {
-	UNINDEX(r->monitor_names, hh_name, entry, key_name);
-	UNINDEX(r->monitor_externals, hh_external, entry, key_external);
-	UNINDEX(r->monitor_forms, hh_form, entry, key_form);
+	remove_key(&r->monitor_names, &entry->key_name);
+	remove_key(&r->monitor_externals, &entry->key_external);
+	remove_key(&r->monitor_forms, &entry->key_form);
 	count_owner(r, entry->m.organization, -1);
 }
 
 /* ---- within one organization */
 
+static struct registered *find_in(
+	struct monitor_key *table, const char *organization, const char *text)
+{
+	char *wanted = mem_printf("%s/%s", organization, text);
+	struct monitor_key *key;
+
+	HASH_FIND_STR(table, wanted, key);
+	free(wanted);
+	return key ? key->entry : NULL;
+}
+
 static struct registered *exactly(struct registry *r, const char *organization, const char *name)
 {
-	struct registered *entry;
-	char *key = mem_printf("%s/%s", organization, name);
-
-	HASH_FIND(hh_name, r->monitor_names, key, strlen(key), entry);
-	free(key);
-	return entry;
+	return find_in(r->monitor_names, organization, name);
 }
 
 static struct registered *by_form(struct registry *r, const char *organization, const char *form)
 {
 	struct registered *entry = exactly(r, organization, form);
-	char *key = mem_printf("%s/%s", organization, form);
 
-	if (!entry)
-		HASH_FIND(hh_form, r->monitor_forms, key, strlen(key), entry);
-	free(key);
-	return entry;
+	return entry ? entry : find_in(r->monitor_forms, organization, form);
 }
 
 static struct registered *by_name(struct registry *r, const char *organization, const char *name)
@@ -133,12 +145,7 @@ static struct registered *by_name(struct registry *r, const char *organization, 
 static struct registered *by_external_id(
 	struct registry *r, const char *organization, const char *external_id)
 {
-	struct registered *entry;
-	char *key = mem_printf("%s/%s", organization, external_id);
-
-	HASH_FIND(hh_external, r->monitor_externals, key, strlen(key), entry);
-	free(key);
-	return entry;
+	return find_in(r->monitor_externals, organization, external_id);
 }
 
 static struct registered *by_either(struct registry *r, const char *organization, const char *text)

@@ -78,12 +78,9 @@ struct registered {
 	struct registered *prev_changed, *next_changed; /* those with tenures */
 	struct reference *references;                   /* see references.h */
 	UT_hash_handle hh;                              /* by id */
-	UT_hash_handle hh_name;
-	UT_hash_handle hh_external; /* those with an external_id */
-	UT_hash_handle hh_form;     /* those with a form */
 	/* By what monitor_index.c finds it: "ORGANIZATION/NAME", the same with the external_id (NULL: there is none), and
 	 * with the form of a name that was stored before names had one form (NULL: the name has it), see names.h. */
-	char *key_name, *key_external, *key_form;
+	struct monitor_key *key_name, *key_external, *key_form;
 };
 
 /*
