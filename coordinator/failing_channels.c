@@ -23,21 +23,8 @@ json_t *failing_channel_data(const char *channel, const char *why)
 /* An unhandled critical alert that was sent to the channel of DATA, preferably the one that DATA names. A new reference, or NULL. */
 static json_t *find_critical(const struct coordinator *c, const json_t *data)
 {
-	json_t *alerts = alerts_open_of_channel(c->alerts, value_text(data, "channel", "")), *alert,
-	       *found = NULL;
-	const char *named = value_text(data, "critical_alert.case", "");
-	size_t i;
-
-	json_array_foreach (alerts, i, alert) {
-		struct alert_view view = alert_view_of(alert);
-		if (view.severity == SEVERITY_CRITICAL && view.state == ALERT_OPEN &&
-			!json_object_get(alert, "muted_until") &&
-			(!found || strcmp(value_text(alert, "case", "?"), named) == 0))
-			found = alert;
-	}
-	json_incref(found);
-	json_decref(alerts);
-	return found;
+	return alerts_find_urgent(c->alerts, value_text(data, "channel", ""),
+		value_text(data, "critical_alert.case", ""));
 }
 
 bool failing_channel_is_worse(const struct coordinator *c, const json_t *announced)

@@ -422,7 +422,7 @@ static int open_parts(struct program *p)
 	notify_set_room(c->notify, c->conf.outbox_mib * MIB);
 	if (!(c->alerts = alerts_new(c->store, c->notify, c->conf.url)))
 		return -1;
-	notify_set_open_alerts(c->notify, alerts_open_of_channel, c->alerts);
+	notify_set_open_alerts(c->notify, alerts_open_of_channel, alerts_hold_item, c->alerts);
 	alerts_set_regional_delay(c->alerts, c->conf.regional_delay_ms);
 	alerts_set_registry(c->alerts, c->registry);
 	if (!(p->incidents = incidents_open(c)))

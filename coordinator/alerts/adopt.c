@@ -25,9 +25,9 @@ static void add_waiting(void *memo, const char *channel, bool opening)
 		json_object_get(memo, opening ? "unopened" : "behind"), json_string(channel));
 }
 
-json_t *alerts_memo(const struct alerts *a, const struct id *monitor)
+json_t *alerts_memo(struct alerts *a, const struct id *monitor)
 {
-	const struct open_alert *alert = alert_find(a->open, ALERT_DOWN, monitor);
+	const struct open_alert *alert = alert_unpack(a, alert_find(a->open, ALERT_DOWN, monitor));
 	char text[ID_TEXT_SIZE];
 	json_t *memo;
 

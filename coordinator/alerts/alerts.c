@@ -44,9 +44,9 @@ struct open_alert *alert_find(
 }
 
 static struct open_alert *find_open(
-	const struct alerts *a, enum alert_kind kind, const struct id *subject)
+	struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
-	return alert_find(a->open, kind, subject);
+	return alert_unpack(a, alert_find(a->open, kind, subject));
 }
 
 /* Six characters that cannot be mistaken for each other on the phone. */
@@ -190,7 +190,7 @@ bool alerts_hold_back(
 	return true;
 }
 
-struct open_alert *alert_find_outage(const struct alerts *a, const struct id *subject)
+struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject)
 {
 	struct open_alert *alert = find_open(a, ALERT_DOWN, subject);
 
@@ -207,7 +207,7 @@ void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths)
 	alert_save(a, alert);
 }
 
-json_t *alerts_paths(const struct alerts *a, const struct id *subject)
+json_t *alerts_paths(struct alerts *a, const struct id *subject)
 {
 	const struct open_alert *alert = alert_find_outage(a, subject);
 
@@ -267,9 +267,10 @@ void alert_free_open(struct alerts *a, struct open_alert *alert)
 	else
 		take_out(a, alert);
 	HASH_DELETE(hh_case, a->cases, alert);
+	HASH_DELETE(hh_id, a->ids, alert);
 	a->n_unreached -= alert->unreached;
-	json_decref(alert->document);
-	json_decref(alert->history);
+	alert_packing_remove(a, alert);
+	free(alert->organization);
 	free(alert);
 }
 
@@ -283,9 +284,12 @@ struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const 
 	snprintf(alert->case_id, sizeof(alert->case_id), "%s", case_id);
 	alert->subject = *subject;
 	alert->document = take;
+	alert->organization = mem_strdup(member_text(take, "organization"));
+	alert_packing_add(a, alert);
 	make_key(alert->key, kind, subject);
 	HASH_ADD_STR(a->open, key, alert);
 	HASH_ADD(hh_case, a->cases, case_id, strlen(alert->case_id), alert);
+	HASH_ADD(hh_id, a->ids, id, sizeof(alert->id), alert);
 	alert_count_unreached(a, alert);
 	return alert;
 }
@@ -311,9 +315,10 @@ static void end_hush(struct alerts *a, enum alert_kind kind, const struct id *su
  * The cause of an alert that was closed by hand has become worse since then; for a probe's alert:
  * the fault is another one.
  */
-static bool hush_is_outgrown(const struct alerts *a, const struct alert_facts *f)
+static bool hush_is_outgrown(struct alerts *a, const struct alert_facts *f)
 {
-	const struct open_alert *alert = alert_find(a->hushed, f->kind, &f->subject);
+	const struct open_alert *alert =
+		alert_unpack(a, alert_find(a->hushed, f->kind, &f->subject));
 	const char *code;
 
 	if (!alert)
@@ -362,14 +367,12 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 	json_t *history = close_replaced(a, f);
 	id = id_new();
 	make_case(a, case_id);
-	alert = alert_add_open(a, f->kind, &f->subject, &id, case_id, json_object());
+	alert = alert_add_open(a, f->kind, &f->subject, &id, case_id,
+		json_pack("{s:s, s:s, s:s, s:s}", "id", id_format(&id, text), "case", case_id,
+			"organization", f->organization ? f->organization : ORGANIZATION_DEFAULT,
+			"state", alert_state_names[ALERT_OPEN]));
 	alert->history = history;
 	alert->opened_at_ms = clock_now_ms();
-	json_object_set_new(alert->document, "id", json_string(id_format(&alert->id, text)));
-	json_object_set_new(alert->document, "case", json_string(alert->case_id));
-	json_object_set_new(alert->document, "organization",
-		json_string(f->organization ? f->organization : ORGANIZATION_DEFAULT));
-	json_object_set_new(alert->document, "state", json_string(alert_state_names[ALERT_OPEN]));
 	alert_fill_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_OPENED], NULL, NULL);
 	alert->opening_event = id_new();
@@ -500,7 +503,7 @@ void alerts_withdraw(
 
 const char *alerts_case(const struct alerts *a, enum alert_kind kind, const struct id *subject)
 {
-	const struct open_alert *alert = find_open(a, kind, subject);
+	const struct open_alert *alert = alert_find(a->open, kind, subject);
 
 	return alert ? alert->case_id : NULL;
 }
@@ -508,21 +511,25 @@ const char *alerts_case(const struct alerts *a, enum alert_kind kind, const stru
 typedef void (*each_fn)(void *arg, enum alert_kind kind, const struct id *subject,
 	enum severity severity, const json_t *document);
 
-static void each_in(struct open_alert *table, each_fn fn, void *arg)
+static void each_in(struct open_alert *table, enum alert_subject about, each_fn fn, void *arg)
 {
 	struct open_alert *alert, *next;
 
 	HASH_ITER (hh, table, alert, next) {
-		enum severity severity = alert_view_of(alert->document).severity;
+		if (alert_traits(alert->kind)->subject != about)
+			continue;
+		json_t *document = alert_peek(alert);
+		enum severity severity = alert_view_of(document).severity;
 		fn(arg, alert->kind, &alert->subject,
-			severity == SEVERITY_NONE ? SEVERITY_WARNING : severity, alert->document);
+			severity == SEVERITY_NONE ? SEVERITY_WARNING : severity, document);
+		json_decref(document);
 	}
 }
 
-void alerts_each_lasting(const struct alerts *a, each_fn fn, void *arg)
+void alerts_each_lasting(const struct alerts *a, enum alert_subject about, each_fn fn, void *arg)
 {
-	each_in(a->open, fn, arg);
-	each_in(a->hushed, fn, arg);
+	each_in(a->open, about, fn, arg);
+	each_in(a->hushed, about, fn, arg);
 }
 
 void alerts_each_outage(const struct alerts *a, int64_t since_ms,

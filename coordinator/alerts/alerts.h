@@ -72,7 +72,7 @@ bool alerts_hold_back(
 /* Keeps PATHS (paths_compare()), which is borrowed, in the open alert about monitor SUBJECT being down, everywhere or in some
  * regions; no message. The second function finds them again, borrowed; NULL: there are none. */
 void alerts_add_paths(struct alerts *a, const struct id *subject, json_t *paths);
-json_t *alerts_paths(const struct alerts *a, const struct id *subject);
+json_t *alerts_paths(struct alerts *a, const struct id *subject);
 /* What the verdicts know about the subject of an alert. */
 struct alert_condition {
 	struct outage outage;    /* of what handles it, only in_maintenance is set */
@@ -101,15 +101,15 @@ bool alerts_review(struct alerts *a, int64_t wall_ms);
 void alerts_each_outage(const struct alerts *a, int64_t since_ms,
 	void (*fn)(void *arg, const struct id *monitor, const char *alert), void *arg);
 /* All that another run needs to go on with the open alert about MONITOR being down; a new reference. NULL: there is no such alert. */
-json_t *alerts_memo(const struct alerts *a, const struct id *monitor);
+json_t *alerts_memo(struct alerts *a, const struct id *monitor);
 /* Commits the alert of MEMO, which the store does not have, and sends the messages that had not arrived. Unless it GOES_ON, which
  * is possible only before the verdicts start, it is closed at once. False: MEMO is of no use. */
 bool alerts_adopt(struct alerts *a, const json_t *memo, bool goes_on);
 /* The case id of the open one, or NULL. */
 const char *alerts_case(const struct alerts *a, enum alert_kind kind, const struct id *subject);
-/* Walks what has to be restored at start-up: the open alerts, and those that people closed while
+/* Walks what has to be restored at start-up: the open alerts ABOUT one kind of subject, and those that people closed while
  * their cause lasts. FN may withdraw the one it is given. */
-void alerts_each_lasting(const struct alerts *a,
+void alerts_each_lasting(const struct alerts *a, enum alert_subject about,
 	void (*fn)(void *arg, enum alert_kind kind, const struct id *subject,
 		enum severity severity, const json_t *document),
 	void *arg);
@@ -162,12 +162,21 @@ json_t *alerts_find(const struct alerts *a, const char *id_or_case);
 const char *alerts_hushed_case(
 	const struct alerts *a, enum alert_kind kind, const struct id *subject);
 
-/* The open alerts now, newest first; a new reference. (Closed ones: store_query_alerts.) */
-json_t *alerts_open_list(struct alerts *a);
-/* The same without an order, fast: the list has the documents themselves, which go on changing. A is a struct alerts. */
+/* The open alerts that F selects, newest first; a new reference. A limit of 0 is none. (Closed ones: store_query_alerts.) */
+json_t *alerts_open_list(struct alerts *a, const struct alert_filter *f);
+/* All of them without an order, fast: the list has the documents themselves, which go on changing. Of thousands of alerts, it has
+ * most only as an outline, {"id", "state"}. A is a struct alerts. */
 json_t *alerts_open_documents(void *a);
 /* Those of them of which CHANNEL has got an opening; NULL: all. */
 json_t *alerts_open_of_channel(void *a, const char *channel);
+/* The whole document of an ITEM of these lists, a new reference; NULL: the alert of an outline has ended. The result of the second
+ * function, which is slower, goes on changing while it is held. */
+json_t *alerts_read_item(const struct alerts *a, json_t *item);
+json_t *alerts_hold_item(void *a, json_t *item);
+/* An unhandled critical alert of which CHANNEL has got an opening, if possible the case PREFERRED. A new reference, or NULL. */
+json_t *alerts_find_urgent(const struct alerts *a, const char *channel, const char *preferred);
+/* The number of open alerts that SCOPE owns, and how many of them reach nobody. */
+size_t alerts_count_owned(const struct alerts *a, const char *scope, size_t *unreached);
 size_t alerts_count_open(const struct alerts *a);
 /* The open alerts that no channel has got or is going to get. */
 size_t alerts_count_unreached(const struct alerts *a);

@@ -157,7 +157,7 @@ void alert_rename_monitor(const struct alerts *a, struct open_alert *alert, cons
 
 void alerts_restate(struct alerts *a, const struct alert_facts *f)
 {
-	struct open_alert *alert = alert_find(a->open, f->kind, &f->subject);
+	struct open_alert *alert = alert_unpack(a, alert_find(a->open, f->kind, &f->subject));
 
 	if (!alert)
 		return;

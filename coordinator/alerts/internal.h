@@ -31,9 +31,24 @@ struct open_alert {
 	int64_t reviewed_wall_ms; /* when the review last found nothing due, or the planner ran */
 	int64_t next_wall_ms;     /* when the planner has to run again */
 	json_t *document;         /* the alert as the API shows it */
+	char *organization;       /* as in the document */
+	struct packed_alert
+		*packed; /* not NULL: it has `document` and `history`, which are NULL here */
+	struct open_alert *prev, *next; /* neighbours in alerts.unpacked, unless it is packed */
 	UT_hash_handle hh;
 	UT_hash_handle hh_case;
+	UT_hash_handle hh_id;
 };
+
+/* The document and the history of an alert as compressed text, and what is asked about all alerts at once. See packing.c. */
+struct packed_alert {
+	enum alert_state state;
+	bool is_urgent;    /* see alert_is_urgent() */
+	bool names_people; /* somebody has acted on it */
+	uint32_t notified_bytes, text_bytes;
+	char data[]; /* the channels that have got an opening, each with a NUL; then the text */
+};
+#define UNPACKED_MAX 4096
 
 /* All alerts that are open or hushed, and who listens to their events. */
 struct alerts {
@@ -46,8 +61,11 @@ struct alerts {
 	struct open_alert *hushed; /* by key */
 	/* where alerts_review() goes on in `open`; NULL: with the first one */
 	struct open_alert *next_look;
-	struct open_alert *cases; /* both, by case id */
-	size_t n_unreached;       /* open ones whose document has reaches_nobody */
+	struct open_alert *cases;    /* both, by case id */
+	struct open_alert *ids;      /* both, by id */
+	struct open_alert *unpacked; /* the least recently used one first */
+	size_t n_unpacked;
+	size_t n_unreached; /* open ones whose document has reaches_nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	void *condition_arg;             /* of both */
@@ -85,6 +103,22 @@ bool history_has_notified(const json_t *stored, const char *channel);
 json_t *history_recover(const json_t *document, const struct planner_alert *alert,
 	const struct planner_routing *routing, int64_t wall_ms);
 
+/* ---- packing.c */
+/* Gives ALERT, which may be NULL, its document and its history, and returns it. They stay until a thousand others were used. */
+struct open_alert *alert_unpack(struct alerts *a, struct open_alert *alert);
+/* Packs ALERT unless somebody else holds its document, or it is of a kind that is never packed. Returns whether it did. */
+bool alert_pack(struct alerts *a, struct open_alert *alert);
+/* To be called when ALERT is new, and before it is freed. */
+void alert_packing_add(struct alerts *a, struct open_alert *alert);
+void alert_packing_remove(struct alerts *a, struct open_alert *alert);
+/* The following ones leave a packed alert as it is. */
+/* The document, which is only to be read; a new reference. */
+json_t *alert_peek(const struct open_alert *alert);
+enum alert_state alert_state_of(const struct open_alert *alert);
+/* Whether ALERT is critical, and is neither acknowledged nor muted. */
+bool alert_is_urgent(const struct open_alert *alert);
+bool alert_has_notified(const struct open_alert *alert, const char *channel);
+
 /* ---- outages.c */
 struct objective;
 /* The present state of what an alert is about. All pointers are borrowed. */
@@ -118,7 +152,8 @@ void alert_plan_clear(struct alert_plan *plan);
 void alerts_plan_end(struct alerts *a);
 
 /* ---- people.c */
-enum alert_state alert_state_of(const struct open_alert *alert);
+/* The open or hushed alert with this id or case, which may be packed; NULL: there is none. */
+struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_case);
 /* ALERT has become worse than what was acknowledged, and is open again. */
 void alert_lapse_acknowledgement(struct open_alert *alert);
 
@@ -143,11 +178,11 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct transi
 void alerts_publish_end(struct alerts *a);
 
 /* ---- alerts.c */
-/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones; NULL: there is none. */
+/* The alert of KIND about SUBJECT in TABLE, which is that of the open or of the hushed ones. It may be packed. NULL: there is none. */
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject);
 /* The open alert about the monitor SUBJECT being down, everywhere or in some regions; NULL: there is none. */
-struct open_alert *alert_find_outage(const struct alerts *a, const struct id *subject);
+struct open_alert *alert_find_outage(struct alerts *a, const struct id *subject);
 /* Adds a copy of DOCUMENT to the open alerts, without an event. NULL after logging that it is unreadable. */
 struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_t *document);
 /* Commits ALERT with the event T, which has a plan. */

@@ -27,18 +27,37 @@ struct open_alert *alert_load(struct alerts *a, const struct id *id, const json_
 	return alert_add_open(a, kind, &subject, id, case_id, json_deep_copy(document));
 }
 
+struct loading {
+	struct alerts *alerts;
+	json_t *histories; /* by the id of the alert, until that is loaded */
+};
+
+/* An alert gets its history at once, since it cannot be packed without one. */
+static struct open_alert *load(const struct loading *l, const struct id *id, const json_t *document)
+{
+	struct open_alert *alert = alert_load(l->alerts, id, document);
+	char text[ID_TEXT_SIZE];
+
+	if (alert) {
+		alert->history = json_incref(json_object_get(l->histories, id_format(id, text)));
+		json_object_del(l->histories, text);
+	}
+	return alert;
+}
+
 static void load_open(void *arg, const struct id *id, const json_t *document)
 {
-	(void)alert_load(arg, id, document);
+	(void)load(arg, id, document);
 }
 
 static void load_hushed(void *arg, const struct id *id, const json_t *document)
 {
-	struct open_alert *alert = alert_load(arg, id, document);
+	const struct loading *l = arg;
+	struct open_alert *alert = load(l, id, document);
 
 	if (!alert)
 		return;
-	alert_hush(arg, alert);
+	alert_hush(l->alerts, alert);
 	alert->kept = true;
 }
 
@@ -82,21 +101,19 @@ static void remove_histories(struct alerts *a, json_t *histories)
 	store_submit(a->store, b, STORE_EVENTUALLY, NULL, NULL);
 }
 
-static int load_histories(struct alerts *a)
+/* The hushed alerts are loaded first, since they pass through the table of the open ones. */
+static bool load_all(struct alerts *a)
 {
-	json_t *histories = json_object();
-	int result = store_each(a->store, STORE_NOTIFIED, load_history, histories);
-	char text[ID_TEXT_SIZE];
+	struct loading l = {.alerts = a, .histories = json_object()};
+	bool loaded = store_each(a->store, STORE_NOTIFIED, load_history, l.histories) == 0 &&
+		      store_each_hushed_alert(a->store, load_hushed, &l) == 0 &&
+		      empty_hush_marks(a->store) == 0 &&
+		      store_each_open_alert(a->store, load_open, &l) == 0;
 
-	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next) {
-		alert->history =
-			json_incref(json_object_get(histories, id_format(&alert->id, text)));
-		json_object_del(histories, text);
-	}
-	if (result == 0 && json_object_size(histories) > 0)
-		remove_histories(a, histories);
-	json_decref(histories);
-	return result;
+	if (loaded && json_object_size(l.histories) > 0)
+		remove_histories(a, l.histories);
+	json_decref(l.histories);
+	return loaded;
 }
 
 struct alerts *alerts_new(struct store *store, struct notify *notify, const char *url)
@@ -108,11 +125,7 @@ struct alerts *alerts_new(struct store *store, struct notify *notify, const char
 	a->url = mem_strdup(url);
 	a->started_at_ms = clock_now_ms();
 	a->regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS;
-	/*
-	 * The hushed alerts are loaded first, since they pass through the table of the open ones.
-	 */
-	if (store_each_hushed_alert(store, load_hushed, a) == -1 || empty_hush_marks(store) == -1 ||
-		store_each_open_alert(store, load_open, a) == -1 || load_histories(a) == -1) {
+	if (!load_all(a)) {
 		alerts_free(a);
 		return NULL;
 	}

@@ -29,24 +29,23 @@ static struct open_alert *find_by_case(const struct alerts *a, const char *text)
 	return alert;
 }
 
-static struct open_alert *find(const struct alerts *a, const char *text)
+struct open_alert *alert_find_named(const struct alerts *a, const char *text)
 {
 	struct open_alert *alert = find_by_case(a, text);
 	struct id id;
 
-	if (alert || id_parse(text, &id) == -1)
-		return alert;
-	for (alert = a->cases; alert; alert = alert->hh_case.next)
-		if (id_equal(&alert->id, &id))
-			return alert;
-	return NULL;
+	if (!alert && id_parse(text, &id) == 0)
+		HASH_FIND(hh_id, a->ids, &id, sizeof(id), alert);
+	return alert;
 }
 
 json_t *alerts_find(const struct alerts *a, const char *id_or_case)
 {
-	const struct open_alert *alert = find(a, id_or_case);
+	const struct open_alert *alert = alert_find_named(a, id_or_case);
 
-	return alert ? json_deep_copy(alert->document) : NULL;
+	if (!alert)
+		return NULL;
+	return alert->packed ? alert_peek(alert) : json_deep_copy(alert->document);
 }
 
 const char *alerts_hushed_case(
@@ -62,11 +61,6 @@ const char *alerts_hushed_case(
 static const char *text_in(const struct open_alert *alert, const char *name)
 {
 	return json_string_value(json_object_get(alert->document, name));
-}
-
-enum alert_state alert_state_of(const struct open_alert *alert)
-{
-	return member_enum(alert->document, "state", alert_state_names, ALERT_OPEN);
 }
 
 static void set_state(struct open_alert *alert, enum alert_state state)
@@ -239,7 +233,7 @@ static bool is_refused(const struct open_alert *alert, const struct alert_act *a
 enum alert_outcome alerts_act(struct alerts *a, const char *id_or_case, const struct alert_act *act,
 	json_t **document, char why[ALERT_WHY_SIZE], alert_done_fn done, void *arg)
 {
-	struct open_alert *alert = find(a, id_or_case);
+	struct open_alert *alert = alert_unpack(a, alert_find_named(a, id_or_case));
 	enum event_type type;
 	bool commented;
 
@@ -284,8 +278,7 @@ static void rename_in(json_t *value, const char *person, const char *somebody)
 
 void alerts_rename_person(struct alerts *a, const char *person, const char *somebody)
 {
-	for (struct open_alert *alert = a->open; alert; alert = alert->hh.next)
-		rename_in(alert->document, person, somebody);
-	for (struct open_alert *alert = a->hushed; alert; alert = alert->hh.next)
-		rename_in(alert->document, person, somebody);
+	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
+		if (!alert->packed || alert->packed->names_people)
+			rename_in(alert_unpack(a, alert)->document, person, somebody);
 }

@@ -87,7 +87,7 @@ static void drop_routing(struct alerts *a, struct cached_routing *c)
 static const struct cached_routing *routing_of(
 	struct alerts *a, const struct open_alert *alert, int64_t wall_ms)
 {
-	const char *organization = member_text_or_empty(alert->document, "organization");
+	const char *organization = alert->organization ? alert->organization : "";
 	const struct receivers *rc =
 		a->registry ? registry_receivers(a->registry, organization) : NULL;
 	uint64_t source = source_of(a, rc);
@@ -360,7 +360,7 @@ static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 		alert->reviewed_wall_ms = wall_ms;
 		return alert->kind == ALERT_OBJECTIVE;
 	}
-	struct alert_plan plan = run(a, alert, &in, wall_ms);
+	struct alert_plan plan = run(a, alert_unpack(a, alert), &in, wall_ms);
 	if (a->restate && (plan.result.caught_up || plan.result.stepped || plan.result.reminded))
 		a->restate(a->condition_arg, alert->kind, &alert->subject);
 	if (plan.result.caught_up)
@@ -416,7 +416,7 @@ void alerts_set_registry(struct alerts *a, struct registry *registry)
 {
 	a->registry = registry;
 	for (struct open_alert *alert = a->cases; alert; alert = alert->hh_case.next)
-		if (!alert->history)
+		if (!alert->packed && !alert->history)
 			recover_history(a, alert, clock_wall_ms());
 }
 

@@ -54,25 +54,6 @@ bool alert_is_of(const json_t *alert, const char *scope)
 	return registry_owns(scope, json_string_value(json_object_get(alert, "organization")));
 }
 
-static bool alert_fits(const json_t *alert, const struct alert_filter *f)
-{
-	const char *kind = json_string_value(json_object_get(alert, "kind"));
-	const char *monitor =
-		json_string_value(json_object_get(json_object_get(alert, "monitor"), "id"));
-	struct id id;
-
-	if (f->kind && (!kind || strcmp(kind, f->kind) != 0))
-		return false;
-	if (!alert_is_of(alert, f->scope))
-		return false;
-	if (f->monitor_id && (!monitor || strcmp(monitor, f->monitor_id) != 0))
-		return false;
-	if (id_is_zero(&f->before))
-		return true;
-	return id_parse(json_string_value(json_object_get(alert, "id")), &id) == 0 &&
-	       id_compare(&id, &f->before) < 0;
-}
-
 /* Version 0.1.0 stored alerts about probes with null in place of an empty list of votes. */
 static json_t *with_votes(const json_t *alert)
 {
@@ -96,8 +77,7 @@ json_t *alert_for_caller(const struct api_request *r, const json_t *alert)
  * Answers with at most LIMIT alerts of LIST, which may hold one more. In that case the cursor is
  * the id of the last one. Customers do not see alerts about shared probes.
  */
-static void reply_page(
-	struct api_request *r, const json_t *list, const struct alert_filter *f, int limit)
+static void reply_page(struct api_request *r, const json_t *list, int limit)
 {
 	json_t *items = json_array(), *alert, *last = NULL;
 	const char *cursor = NULL;
@@ -105,8 +85,6 @@ static void reply_page(
 	int n = 0, language; /* it was validated before */
 
 	json_array_foreach ((json_t *)(uintptr_t)list, i, alert) {
-		if (!alert_fits(alert, f))
-			continue;
 		if (n++ == limit) {
 			cursor = json_string_value(json_object_get(last, "id"));
 			break;
@@ -126,14 +104,13 @@ static void reply_page(
 
 static void list_cb(void *arg, enum store_error error, const json_t *list)
 {
-	static const struct alert_filter all = {.state = -1};
 	struct api_request *r = arg;
 
 	if (error == STORE_FAILED || !list)
 		api_problem(r, 503, "store",
 			"the store cannot be read now; ?state=open is served from memory", NULL);
 	else
-		reply_page(r, list, &all, (int)(intptr_t)r->context);
+		reply_page(r, list, (int)(intptr_t)r->context);
 }
 
 /* Reads the digest to filter by. Returns false after answering with an error. */
@@ -166,37 +143,28 @@ static void handle_alerts_list(struct api_request *r)
 		return;
 	f.kind = kind >= 0 ? alert_kind_names[kind] : NULL;
 	f.scope = caller_scope(r);
+	f.limit = (int)limit + 1; /* one more than asked for tells whether there is a next page */
 	if (want == WANT_OPEN && id_is_zero(&f.bundle)) {
-		open = alerts_open_list(r->coordinator->alerts);
-		reply_page(r, open, &f, (int)limit);
+		open = alerts_open_list(r->coordinator->alerts, &f);
+		reply_page(r, open, (int)limit);
 		json_decref(open);
 		return;
 	}
 	f.state = want == WANT_CLOSED ? 0 : want == WANT_OPEN ? 1 : -1;
-	f.limit = (int)limit + 1; /* one more than asked for tells whether there is a next page */
 	r->context = (void *)(intptr_t)limit;
 	store_query_alerts(r->coordinator->store, &f, list_cb, r);
 }
 
 /* ---- one, by id or case */
 
-static bool text_is(const json_t *alert, const char *member, const char *text)
-{
-	const char *value = json_string_value(json_object_get(alert, member));
-
-	return value && strcasecmp(value, text) == 0;
-}
-
 json_t *alert_find_open(struct alerts *alerts, const char *text)
 {
-	json_t *open = alerts_open_list(alerts), *found = NULL, *alert;
-	size_t i;
+	json_t *found = alerts_find(alerts, text);
 
-	json_array_foreach (open, i, alert)
-		if (!found && (text_is(alert, "id", text) || text_is(alert, "case", text)))
-			found = json_incref(alert);
-	json_decref(open);
-	return found;
+	if (found && alert_view_of(found).state != ALERT_CLOSED)
+		return found;
+	json_decref(found);
+	return NULL;
 }
 
 /* How to show the alert that was asked for; packed into the request's context. */

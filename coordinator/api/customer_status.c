@@ -26,21 +26,13 @@ static void release(void *arg)
 
 static void finish(const struct customer_status *s)
 {
-	json_t *alerts = alerts_open_documents(s->r->coordinator->alerts), *alert;
-	json_int_t open = 0, unreached = 0;
-	size_t i;
+	size_t unreached, open = alerts_count_owned(
+				  s->r->coordinator->alerts, caller_scope(s->r), &unreached);
 
-	json_array_foreach (alerts, i, alert) {
-		if (!alert_is_of(alert, caller_scope(s->r)))
-			continue;
-		open++;
-		unreached += json_is_true(json_object_get(alert, "reaches_nobody"));
-	}
-	json_decref(alerts);
 	reach_reply(s->r,
 		json_pack("{s:s, s:s, s:o, s:{s:I, s:I}}", "status", "ok", "version",
 			version_of_build, "monitors", monitor_counts_json(&s->counts, s->total),
-			"alerts", "open", open, "reach_nobody", unreached));
+			"alerts", "open", (json_int_t)open, "reach_nobody", (json_int_t)unreached));
 }
 
 static bool count_next(void *arg)

@@ -274,9 +274,11 @@ void notify_on_trouble(struct notify *n, notify_trouble_fn fn, void *arg)
 		channel_tell_trouble(c);
 }
 
-void notify_set_open_alerts(struct notify *n, notify_open_alerts_fn fn, void *arg)
+void notify_set_open_alerts(
+	struct notify *n, notify_open_alerts_fn fn, notify_whole_alert_fn whole, void *arg)
 {
 	n->open_alerts = fn;
+	n->whole_alert = whole;
 	n->open_alerts_arg = arg;
 }
 

@@ -123,7 +123,10 @@ bool notify_has_trouble(const struct notify *notify, const char *channel);
 /* Returns the documents of the open alerts of which CHANNEL has got an opening (NULL: of all) in a new array. The documents go on
  * changing with their alerts, also behind their end. They are sent again to receivers that would forget them. */
 typedef json_t *(*notify_open_alerts_fn)(void *arg, const char *channel);
-void notify_set_open_alerts(struct notify *notify, notify_open_alerts_fn fn, void *arg);
+/* An ITEM of that array may have only "id" and "state". Returns its whole document, a new reference; NULL: the alert has ended. */
+typedef json_t *(*notify_whole_alert_fn)(void *arg, json_t *item);
+void notify_set_open_alerts(
+	struct notify *notify, notify_open_alerts_fn fn, notify_whole_alert_fn whole, void *arg);
 
 /* The condition of a channel. Texts are borrowed. */
 struct channel_facts {

@@ -194,6 +194,7 @@ struct notify {
 	notify_trouble_fn on_trouble;      /* is called with trouble of channels; may be NULL */
 	void *arg;                         /* its argument */
 	notify_open_alerts_fn open_alerts; /* may be NULL */
+	notify_whole_alert_fn whole_alert;
 	void *open_alerts_arg;
 	bool (*may_send)(void *arg); /* see struct notify_setup */
 	void *may_send_arg;

@@ -43,13 +43,28 @@ static void end_round(struct repeating *r)
 	timer_set(&r->timer, r->every_ms);
 }
 
+/* Replaces the next items of the round by whole documents, and removes those of which there are none. */
+static void complete_slice(struct repeating *r)
+{
+	const struct notify *n = r->channel->notify;
+	json_t *item;
+	for (r->n = 0; r->n < SLICE_MAX && (item = json_array_get(r->alerts, r->sent + r->n));) {
+		json_t *alert = n->whole_alert(n->open_alerts_arg, item);
+		if (alert) {
+			json_array_set_new(r->alerts, r->sent + r->n++, alert);
+			continue;
+		}
+		size_t last = json_array_size(r->alerts) - 1;
+		json_array_set(r->alerts, r->sent + r->n, json_array_get(r->alerts, last));
+		json_array_remove(r->alerts, last);
+	}
+}
+
 /* The next alerts of the round as a message. */
 static char *make_body(struct repeating *r)
 {
 	char now[TIME_TEXT_SIZE];
 	json_t *slice = json_array();
-	size_t left = json_array_size(r->alerts) - r->sent;
-	r->n = left < SLICE_MAX ? left : SLICE_MAX;
 	for (size_t i = 0; i < r->n; i++) {
 		json_t *alert = json_array_get(r->alerts, r->sent + i);
 		r->open[i] = is_open(alert);
@@ -73,6 +88,8 @@ static void repeat_ends(struct repeating *r)
 		json_t *alert = json_array_get(r->alerts, r->sent + i);
 		if (r->open[i] && !is_open(alert))
 			json_array_append(r->alerts, alert);
+		json_array_set_new(
+			r->alerts, r->sent + i, json_null()); /* so it can be packed again */
 	}
 }
 
@@ -100,7 +117,8 @@ static void on_answer(void *arg, const struct delivery_result *result)
 static void send_slice(struct repeating *r)
 {
 	struct channel *c = r->channel;
-	if (!c->state || !notify_may_send(c->notify) || r->sent == json_array_size(r->alerts)) {
+	complete_slice(r);
+	if (!c->state || !notify_may_send(c->notify) || r->n == 0) {
 		end_round(r);
 		return;
 	}

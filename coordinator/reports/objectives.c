@@ -336,8 +336,6 @@ static void restore(void *arg, enum alert_kind kind, const struct id *subject,
 {
 	struct objectives *os = arg;
 
-	if (kind != ALERT_OBJECTIVE)
-		return;
 	if (!objects_get(os->c->registry, &objective_type, subject)) {
 		alerts_withdraw(os->c->alerts, kind, subject, "the objective was removed");
 		return;
@@ -354,7 +352,7 @@ struct objectives *objectives_new(struct coordinator *c)
 
 	os->c = c;
 	timer_init(&os->timer, c->loop, begin, os);
-	alerts_each_lasting(c->alerts, restore, os);
+	alerts_each_lasting(c->alerts, SUBJECT_OBJECTIVE, restore, os);
 	registry_listen(c->registry, on_registry, os);
 	verdicts_follow_ledger(c->verdicts, on_ledger, os);
 	objectives_count(os);

@@ -300,8 +300,6 @@ static void restore_alert(void *arg, enum alert_kind kind, const struct id *subj
 	const char *down_since = json_string_value(json_object_get(document, "down_since"));
 	int64_t opened_wall_ms, down_wall_ms;
 
-	if (alert_traits(kind)->subject != SUBJECT_MONITOR)
-		return;
 	/* The coordinator was stopped between the two commits that removed the monitor. */
 	if (!wd) {
 		alerts_withdraw(v->c->alerts, kind, subject, why_gone(v, subject));
@@ -350,7 +348,7 @@ void verdicts_start(struct verdicts *v)
 	}
 	agreements_load(v);
 	alerts_set_conditions(v->c->alerts, carry_out_condition, carry_out_restate, v);
-	alerts_each_lasting(v->c->alerts, restore_alert, v);
+	alerts_each_lasting(v->c->alerts, SUBJECT_MONITOR, restore_alert, v);
 	probe_health_load(v);
 	HASH_ITER (hh, v->watched, wd, next)
 		verdicts_evaluate(wd);

@@ -365,15 +365,13 @@ static enum probe_fault fault_of(const char *name)
 	return FAULT_LOST;
 }
 
-static void restore(void *arg, enum alert_kind kind, const struct id *subject,
+static void restore(void *arg, enum alert_kind kind UNUSED, const struct id *subject,
 	enum severity severity, const json_t *document)
 {
 	struct verdicts *v = arg;
 	struct probe *probe = NULL;
 	struct watched_monitor *wd, *next;
 
-	if (kind != ALERT_PROBE)
-		return;
 	if (mass_silence_is_subject(subject)) {
 		mass_silence_restore(&v->silence, severity, clock_now_ms());
 		return;
@@ -401,7 +399,7 @@ static void restore(void *arg, enum alert_kind kind, const struct id *subject,
 
 void probe_health_load(struct verdicts *v)
 {
-	alerts_each_lasting(v->c->alerts, restore, v);
+	alerts_each_lasting(v->c->alerts, SUBJECT_PROBE, restore, v);
 }
 
 void probe_health_withdraw(struct verdicts *v, const struct probe *probe)

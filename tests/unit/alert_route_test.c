@@ -258,7 +258,7 @@ static void open_alert(struct alerts *a, const struct alert_facts *f)
 
 static bool shows_delay(void)
 {
-	json_t *list = alerts_open_list(alerts);
+	json_t *list = alerts_open_list(alerts, &(struct alert_filter){0});
 	bool shown = json_object_get(json_array_get(list, 0), "delayed_until") != NULL;
 	json_decref(list);
 	return shown;

@@ -111,6 +111,11 @@ static json_t *open_alerts(void *arg UNUSED, const char *channel)
 	return list;
 }
 
+static json_t *whole_alert(void *arg UNUSED, json_t *item)
+{
+	return json_object_get(item, "ended") ? NULL : json_incref(item);
+}
+
 static json_t *add_document(const char *name, const char *organization)
 {
 	json_t *alert = json_pack("{s:s, s:s, s:s, s:{s:s}}", "kind", "down", "state", "open",
@@ -146,7 +151,7 @@ static void begin(struct stage *s, struct alertmanager_options *options)
 	s->channel[0].to = (struct schema_form){alertmanager_channel.options, options};
 	s->channel[0].organizations = (struct strings){acme, 1};
 	open_now = json_array();
-	notify_set_open_alerts(s->notify, open_alerts, NULL);
+	notify_set_open_alerts(s->notify, open_alerts, whole_alert, NULL);
 	notify_configure(s->notify, s->channel, 1);
 }
 
@@ -169,6 +174,7 @@ static void open_alerts_are_sent_again(void **state)
 	begin(s, &options);
 	add_document("shop", "acme");
 	add_document("other", "umbrella");
+	json_object_set_new(add_document("gone", "acme"), "ended", json_true());
 	SCRIPT(s, OK200, ERROR500, OK200);
 	wait_requests(s, 2);
 	fixture_wait(s->f, has_trouble, s);

@@ -117,7 +117,7 @@ static struct found alert(const struct world *w)
 {
 	struct found f = {0};
 
-	alerts_each_lasting(w->k.c.alerts, find_cb, &f);
+	alerts_each_lasting(w->k.c.alerts, SUBJECT_PROBE, find_cb, &f);
 	return f;
 }
 

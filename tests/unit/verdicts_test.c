@@ -141,7 +141,7 @@ static void test_an_alert_has_memo_service_and_labels(void **state)
 
 	kit_report(&w->k, 0, &entry->m, 0, VERDICT_DOWN);
 	wait_for_alerts(w, 1);
-	alerts = alerts_open_list(w->k.c.alerts);
+	alerts = alerts_open_list(w->k.c.alerts, &(struct alert_filter){0});
 	assert_int_equal(
 		json_unpack(json_array_get(alerts, 0), "{s:{s:s, s:s}, s:{s:s}}", "monitor", "memo",
 			&memo, "service", &service, "labels", "tier", &tier),

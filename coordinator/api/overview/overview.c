@@ -127,10 +127,12 @@ static json_t *shown(const char *scope, const json_t *alert)
 	return registry_owns(scope, owner) ? audience_own_alert(alert) : NULL;
 }
 
-static void add_alert(struct overview *o, const json_t *alert)
+static void add_alert(struct overview *o, json_t *item)
 {
-	json_t *seen = shown(o->r->scope, alert);
+	json_t *alert = alerts_read_item(o->r->coordinator->alerts, item);
+	json_t *seen = alert ? shown(o->r->scope, alert) : NULL;
 
+	json_decref(alert);
 	if (!seen)
 		return;
 	attention_add_alert(&o->attention, seen);
@@ -158,7 +160,7 @@ static bool write_attention(void *arg)
 static bool write_alerts(void *arg)
 {
 	struct overview *o = arg;
-	const json_t *alert;
+	json_t *alert;
 
 	api_still_working(o->r);
 	for (int i = 0; i < STRIDE; i++) {
