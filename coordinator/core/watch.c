@@ -38,25 +38,27 @@ static void set_voter(
 	v->failures = failures;
 }
 
-/* Divides the memory behind the voters among them. */
-static void lay_out(struct watch *w, int rounds, bool failures)
+/* The memory behind the voters has their rings of failures. Returns its end. */
+static void *lay_out_failures(struct watch *w, bool failures)
 {
-	struct vote *votes = (void *)&w->voter[w->n_voters];
-	struct failure_ring *rings = (void *)&votes[(ptrdiff_t)w->n_voters * rounds];
+	struct failure_ring *rings = (void *)&w->voter[w->n_voters];
 
-	w->round_room = rounds;
-	for (int i = 0; i < w->n_voters; i++) {
-		w->voter[i].round = &votes[(ptrdiff_t)i * rounds];
+	for (int i = 0; i < w->n_voters; i++)
 		w->voter[i].failures = failures ? &rings[i] : NULL;
-	}
+	return &rings[failures ? w->n_voters : 0];
 }
 
 void watch_init(struct watch *w, const struct watch_rule *rule, int n_voters)
 {
 	assert(n_voters >= 0 && n_voters <= VOTERS_MAX);
-	*w = (struct watch){
-		.rule = *rule, .next_round = 1, .decided_at_ms = INT64_MIN, .n_voters = n_voters};
-	lay_out(w, ROUNDS_MAX, true);
+	*w = (struct watch){.rule = *rule,
+		.next_round = 1,
+		.decided_at_ms = INT64_MIN,
+		.round_room = ROUNDS_MAX,
+		.n_voters = n_voters};
+	struct watch_notes *notes = lay_out_failures(w, true);
+	*notes = (struct watch_notes){0};
+	watch_set_notes(w, notes);
 	for (int i = 0; i < n_voters; i++)
 		set_voter(w, &w->voter[i], &(struct watch_voter){0}, 0);
 }
@@ -69,20 +71,33 @@ static int rounds_needed(const struct watch *w)
 	return rounds > w->burst.rounds ? rounds : w->burst.rounds;
 }
 
-size_t watch_copy_size(const struct watch *w)
+size_t watch_bare_size(const struct watch *w)
 {
-	size_t each = sizeof(struct watch_voter) + (size_t)rounds_needed(w) * sizeof(struct vote) +
+	size_t each = sizeof(struct watch_voter) +
 		      (w->rule.failures.window_ms != 0 ? sizeof(struct failure_ring) : 0);
 
 	return sizeof(*w) + (size_t)w->n_voters * each;
 }
 
-void watch_copy(struct watch *copy, const struct watch *w)
+size_t watch_copy_size(const struct watch *w)
+{
+	return watch_bare_size(w) + NOTES_SIZE((size_t)w->n_voters * (size_t)rounds_needed(w));
+}
+
+void watch_copy_apart(struct watch *copy, struct watch_notes *notes, const struct watch *w)
 {
 	*copy = *w;
-	lay_out(copy, rounds_needed(w), w->rule.failures.window_ms != 0);
+	copy->round_room = rounds_needed(w);
+	(void)lay_out_failures(copy, w->rule.failures.window_ms != 0);
+	watch_set_notes(copy, notes);
+	notes_copy(copy, notes, w);
 	for (int i = 0; i < w->n_voters; i++)
 		set_voter(copy, &copy->voter[i], &w->voter[i], w->round_room);
+}
+
+void watch_copy(struct watch *copy, const struct watch *w)
+{
+	watch_copy_apart(copy, (void *)((char *)copy + watch_bare_size(w)), w);
 }
 
 int watch_find(const struct watch *w, uint32_t key)
@@ -167,12 +182,14 @@ static void carry_voter(struct watch *w, int index, const struct watch *old)
 void watch_carry(struct watch *w, const struct watch *old)
 {
 	struct watch_rule rule = w->rule;
+	struct watch_notes *notes = watch_notes(w);
 	int n_voters = w->n_voters, round_room = w->round_room;
 
 	*w = *old; /* copies no voters, since a flexible array is not part of an assignment */
 	w->rule = rule;
 	w->n_voters = n_voters;
 	w->round_room = round_room;
+	notes_copy(w, notes, old);
 	if (old->rule.revision != rule.revision) {
 		w->state = STATE_PENDING;
 		w->disputed_since_ms = 0;

@@ -91,12 +91,12 @@ struct watch_rule {
 	int64_t dispute_ms; /* how long a dispute has to last without second opinions */
 	int64_t gap_ms;     /* between the starts of two rounds */
 	int64_t after_ms, recovered_after_ms; /* delays before a down alert opens and closes */
-	int flap_changes; /* so many changes of `down` within the window are flapping; 0: never */
 	int64_t flap_window_ms;
+	int flap_changes; /* so many changes of `down` within the window are flapping; 0: never */
 	unsigned counts_as_down; /* a bit for each threshold whose critical severity means down */
+	bool witnessed;          /* the coordinator itself votes, whenever its finding changes */
 	struct failure_rule failures;
 	int64_t undetermined_after_ms; /* WATCH_NEVER_MS: it has no such alert */
-	bool witnessed; /* the coordinator itself votes, whenever its finding changes */
 };
 #define WATCH_NEVER_MS (INT64_MAX / 4)
 
@@ -142,15 +142,14 @@ struct watch_voter {
 	enum exclusion excluded; /* why its votes do not count */
 
 	/* watch_take() sets these from the results of the probe, and watch_suspicion() the last. */
-	struct vote scheduled; /* the newest vote, of a round or not */
-	/* These two point behind the voters, see watch_copy(). */
-	struct vote *round;            /* its votes in the rounds of `burst` */
-	struct failure_ring *failures; /* NULL: the rule counts none */
-	bool inherited;                /* `scheduled` is from the probe that had the place before */
-	/* Of the newest check that was no round, for this revision. */
-	uint8_t regular_verdict;
-	int64_t regular_started_ms;
+	struct vote scheduled;         /* the newest vote, of a round or not */
+	struct vote *round;            /* its votes in the rounds of `burst`; in the notes */
+	struct failure_ring *failures; /* behind the voters; NULL: the rule counts none */
 	int64_t waits_since_ms; /* start of a late check that has no result yet; 0: none is late */
+	/* Of the newest check that was no round, for this revision. */
+	int64_t regular_started_ms;
+	uint8_t regular_verdict;
+	bool inherited; /* `scheduled` is from the probe that had the place before */
 
 	/* burst.c sets these. */
 	bool called;  /* called for the present or last burst */
@@ -158,8 +157,17 @@ struct watch_voter {
 
 	/* remembered.c sets these. While an alert is open and the voter is silent, it counts as
 	 * what they say. */
-	struct vote last_counted;
 	enum severity last_failing; /* severity of its rate of failures */
+	struct vote last_counted;
+};
+
+/* The part of a watch that is all zero while its monitor has no trouble. It is half of the watch, so the caller may keep it
+ * apart, and only while it is needed: see watch_set_notes(). */
+struct watch_notes {
+	struct alert_slot slot[ALERT_VOTED_COUNT];
+	struct damper damper[ALERT_VOTED_COUNT];
+	int64_t changed_at_ms[FLAPPING_CHANGES_MAX];
+	struct vote round[]; /* `round_room` entries for each voter */
 };
 
 /*
@@ -169,28 +177,29 @@ struct watch_voter {
  */
 struct watch {
 	struct watch_rule rule;
-	/* Set by the caller after a start, until enough probes have reported. Meanwhile no alert
-	 * opens or closes and no burst begins. The caller calls watch_tick() when it ends. */
-	bool held;
 	/* Room for second opinions, which the caller owns, and watch_carry() passes on. It is needed
 	 * from the order of a burst towards DOWN on. NULL: none are wanted. */
 	struct second_opinions *opinions;
 	struct damper forecast_damper; /* for the caller, which decides about that alert */
 
 	/* The result: alerting.c sets these in each evaluation. */
-	enum monitor_state state; /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
-	struct alert_slot slot[ALERT_VOTED_COUNT];
-	struct damper damper[ALERT_VOTED_COUNT];
+	struct alert_slot *slot;           /* by kind; in the notes */
+	struct damper *damper;             /* likewise */
+	enum monitor_state state;          /* PENDING, UP, DEGRADED, DOWN or UNDETERMINED */
 	bool explained[ALERT_VOTED_COUNT]; /* reported as explained by alerts about probes */
+
+	/* Set by the caller after a start, until enough probes have reported. Meanwhile no alert
+	 * opens or closes and no burst begins. The caller calls watch_tick() when it ends. */
+	bool held;
 
 	/* The confirmed state: burst.c sets it when a burst, or the scheduled votes, confirm a
 	 * change. */
 	bool down;
 	bool restored; /* it has alerts from before a restart, and no decision has agreed with `down` since */
+	int confirmed_rounds; /* number of rounds that confirmed the change; 0: scheduled votes did */
+	int64_t confirmed_first; /* number of the first of these rounds */
 	int64_t decided_at_ms;   /* last change of `down`; INT64_MIN: none yet */
 	int64_t down_since_ms;   /* start of the earliest vote that helped to confirm down */
-	int64_t confirmed_first; /* number of the first round that confirmed the change */
-	int confirmed_rounds;    /* number of these rounds; 0: scheduled votes confirmed it */
 	int64_t suspected_at_ms; /* start of the burst or agreement that led to `down` */
 
 	/* Bursts: changed by burst.c. */
@@ -198,7 +207,6 @@ struct watch {
 	/* The number of the next burst's first round: 1 at first. After watch_init() the caller may
 	 * set a higher one, so that numbers are not used again after a restart. */
 	int64_t next_round;
-	bool unanswered; /* nobody answered the last burst, so scheduled votes decide */
 	int64_t backoff_ms, no_burst_before_ms;
 	int64_t no_early_before_ms; /* the last early burst found nothing */
 	int64_t denied_until_ms;    /* the budget had no room for the last burst */
@@ -206,13 +214,14 @@ struct watch {
 	/* Without bursts: since when the scheduled votes have called for a change of `down`; 0:
 	 * they do not. */
 	int64_t agreed_since_ms;
-
-	int64_t disputed_since_ms; /* dispute.c; 0: no dispute holds back a confirmation */
+	bool unanswered; /* nobody answered the last burst, so scheduled votes decide */
 
 	/* Changed by pace.c. */
 	uint8_t pace; /* enum confirm_pace */
 	int64_t paced_at_ms;
 	int64_t steady_since_ms; /* since when the scheduled checks contradict `down`; 0: they do not */
+
+	int64_t disputed_since_ms; /* dispute.c; 0: no dispute holds back a confirmation */
 
 	/* Timers towards an alert: alerting.c starts and stops them. 0: the condition is not
 	 * met. */
@@ -227,15 +236,15 @@ struct watch {
 
 	/* Parents and maintenance: set by watch_block() and watch_ask(), and cleared when a check
 	 * has given the answer. */
-	enum watch_block block;
 	int64_t released_at_ms; /* end of a block whose effect still lasts; 0: none */
-	bool recheck;           /* a maintenance has ended: all voters are to check at once */
-	bool asked;             /* a child needs to know the state */
 	int64_t looked_at_ms;   /* start of the last burst that did not find the monitor down */
+	enum watch_block block;
+	bool recheck; /* a maintenance has ended: all voters are to check at once */
+	bool asked;   /* a child needs to know the state */
 
 	/* Flapping and failures: changed by trends.c. */
 	bool flapping;
-	int64_t changed_at_ms[FLAPPING_CHANGES_MAX]; /* changes of `down`, the newest first */
+	int64_t *changed_at_ms;   /* changes of `down`, the newest first; in the notes */
 	int64_t flap_from_ms;     /* start of the calm: the newest change, or the end of a hold */
 	int64_t failures_from_ms; /* when the rings began to count; 0: nothing is counted yet */
 
@@ -283,7 +292,7 @@ struct watch_actions {
 
 /* The size in bytes of a watch with N_VOTERS (at most VOTERS_MAX) that has room for any rule. */
 #define WATCH_SIZE(n_voters)                                                                       \
-	(sizeof(struct watch) +                                                                    \
+	(sizeof(struct watch) + sizeof(struct watch_notes) +                                       \
 		(n_voters) * (sizeof(struct watch_voter) + ROUNDS_MAX * sizeof(struct vote) +      \
 				     sizeof(struct failure_ring)))
 size_t watch_size(int n_voters);
@@ -300,6 +309,17 @@ void watch_carry(struct watch *w, const struct watch *old);
  * its rule must not change. A watch points into itself, and cannot be moved in another way. */
 void watch_copy(struct watch *copy, const struct watch *w);
 size_t watch_copy_size(const struct watch *w);
+/* The same, with the notes in other memory. COPY has watch_bare_size(W) bytes, and NOTES watch_notes_size(W). */
+void watch_copy_apart(struct watch *copy, struct watch_notes *notes, const struct watch *w);
+size_t watch_bare_size(const struct watch *w);
+size_t watch_notes_size(const struct watch *w);
+/* Makes such a copy use NOTES, which the caller owns. With NULL it gets empty notes that are read-only: watch_tick(),
+ * watch_block(), watch_restore() and watch_seat() must not be called then. */
+void watch_set_notes(struct watch *w, struct watch_notes *notes);
+/* The notes of W; NULL: it has the read-only ones. */
+struct watch_notes *watch_notes(const struct watch *w);
+/* Whether the notes say anything that can still have an effect. */
+bool watch_needs_notes(const struct watch *w, int64_t now_ms);
 /*
  * Puts probe KEY (not 0) into the place of voter INDEX, on SEAT. The vote of the probe that was
  * there before counts until the first result of the new one, unless that probe was excluded. If KEY

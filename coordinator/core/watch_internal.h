@@ -39,6 +39,11 @@ enum decision evaluation_decision_since(
 /* Sets *NEXT_MS to AT_MS if that is earlier, and later than NOW_MS. */
 void wake_at(int64_t at_ms, int64_t now_ms, int64_t *next_ms);
 
+/* ---- notes.c */
+#define NOTES_SIZE(votes) (sizeof(struct watch_notes) + (votes) * sizeof(struct vote))
+/* Makes W use NOTES, and copies those of FROM there. The votes of rounds are left as they are. */
+void notes_copy(struct watch *w, struct watch_notes *notes, const struct watch *from);
+
 /* ---- remembered.c: how silent voters count while an alert is open */
 #define REMEMBERED_MS 3600000
 /* Whether a vote with this fate is fresh and counts, even if its seat answers otherwise. */

@@ -55,6 +55,7 @@ struct watched_monitor {
 	int n_seats;
 	int64_t seated_at_ms; /* when the voters or the monitor last changed */
 	bool by_name;         /* its checks need the probe's resolver */
+	bool has_vacancy;     /* even a probe that is not available could get a seat */
 	int browser_load;     /* on each voter, see browser_load.h */
 
 	/* The keys of the probes that cannot reach the target: changed by unreachable.c. */
@@ -68,34 +69,34 @@ struct watched_monitor {
 	int64_t revised_at_ms; /* when the check of the monitor last changed; 0: not in this run */
 	bool open_when_revised[ALERT_VOTED_COUNT]; /* the alerts that have been open since then */
 	bool ready;                                /* waits in the queue verdicts.ready */
+	bool lacks_quorum;                         /* quorum_loss_add() at the last session */
+	int margin;                                /* tolerance_margin() at the last session */
 	/* No decisions before hold_until_ms. It follows from verdicts.hold_from_ms, as it was at held_from_ms. */
 	int64_t hold_until_ms, held_from_ms;
-	int margin;        /* tolerance_margin() at the last session */
-	bool lacks_quorum; /* quorum_loss_add() at the last session */
 
 	/* Actions of the watch: noted by carry_out.c. */
 	int64_t state_since_wall_ms;
 	int64_t restarted_wall_s; /* when the coordinator started; 0 after the first state, and for later monitors */
 	int64_t denied_at_ms; /* when the budgets did not allow the last burst; 0: they did */
-	bool explained;       /* undetermined, and listed in the alerts of its probes */
 	int64_t asked_at_ms;  /* when verdicts_confirm_down() last let the voters check */
+	bool explained;       /* undetermined, and listed in the alerts of its probes */
 
 	/* Mass flips: changed by mass_flip.c. */
-	struct mass_flips *counted; /* where it counts as enabled */
-	int64_t turned_at_ms;       /* when it last counted for a mass flip; 0: never */
-	bool looked_again;          /* was checked once more since the doubt began */
+	bool looked_again; /* was checked once more since the doubt began */
 	/* Neighbours in verdicts.looks, while the budgets do not allow that check. */
 	bool waits_for_look;
 	struct watched_monitor *look_prev, *look_next;
-	struct mass mass; /* the mass flip in which it changed, until that is announced */
+	struct mass_flips *counted; /* where it counts as enabled */
+	int64_t turned_at_ms;       /* when it last counted for a mass flip; 0: never */
+	struct mass mass;           /* the mass flip in which it changed, until that is announced */
 
 	/* Parents: set by parents.c. */
+	/* Neighbours in verdicts.relatives, if it has parents or is an ancestor. */
+	struct watched_monitor *prev_relative, *next_relative;
 	struct watched_monitor **ancestor; /* valid while verdicts.parents_known */
 	int n_ancestors;
 	bool has_parents, is_ancestor;
-	struct watched_monitor *prev_relative,
-		*next_relative; /* neighbours in verdicts.relatives; if it has one of both */
-	bool listed;            /* named in the alert of the parent that holds it back */
+	bool listed; /* named in the alert of the parent that holds it back */
 
 	/* Maintenance: set by maintenance_now.c. */
 	bool maintained;
@@ -124,6 +125,7 @@ struct probe_record {
 	uint32_t key;
 	struct probe_health health; /* changed through the functions of core/probe_health.h */
 	bool available;             /* false: other probes are preferred for its seats */
+	bool was_seated;            /* it has been a voter in this run; set by seating.c */
 	/* for checks beyond the schedule; taken by bursts.c */
 	struct budget budget[BUDGET_PURPOSE_COUNT];
 	bool in_mass_silence;               /* its silence is explained; set by mass_silence.c */
@@ -147,12 +149,13 @@ struct maintenance;
 
 /* What a walk through all watched monitors is for. There is one walk of each kind. */
 enum walk_purpose {
-	WALK_SEATS,  /* determines their voters anew */
-	WALK_HOLD,   /* evaluates them after a long delay of the loop */
-	WALK_FACTS,  /* collects what the session needs to know about the probes */
-	WALK_CASES,  /* the same, for quarantines */
-	WALK_LEDGER, /* begins the ledger anew */
-	WALK_MARKS,  /* tells their watches which probes are suspects, or excluded */
+	WALK_SEATS,     /* determines their voters anew */
+	WALK_VACANCIES, /* the same, only of those that have a vacancy */
+	WALK_HOLD,      /* evaluates them after a long delay of the loop */
+	WALK_FACTS,     /* collects what the session needs to know about the probes */
+	WALK_CASES,     /* the same, for quarantines */
+	WALK_LEDGER,    /* begins the ledger anew */
+	WALK_MARKS,     /* tells their watches which probes are suspects, or excluded */
 	N_WALKS,
 };
 
@@ -179,6 +182,7 @@ struct verdicts {
 	struct timer session;      /* once a second: judges the probes and counts */
 	struct timer session_rest; /* the second half of that, in a turn of its own */
 	struct timer reseat;       /* soon: determines the voters of all monitors anew */
+	bool reseats_all;          /* false: only of those that have a vacancy */
 	struct walk walk[N_WALKS];
 	struct outage_lookup *outage_lookups; /* queries of maintenance_now.c in the store */
 	struct since_lookup *since_lookups;   /* the queue of state_since.c */
@@ -459,6 +463,11 @@ size_t seating_candidates(const struct verdicts *v, const struct monitor *m,
 /* Determines the voters of WD anew, and tells the fleet what has changed. REVISED: the monitor
  * itself has changed, so all voters are informed. */
 void seating_assign(struct watched_monitor *wd, const struct registered *entry, bool revised);
+
+/* The watch of WD has notes only while it needs them (core/watch.h). Whoever may write to them calls the first function before. */
+void seating_acquire_notes(struct watched_monitor *wd);
+void seating_release_notes(struct watched_monitor *wd, int64_t now_ms);
+void seating_free_watch(struct watched_monitor *wd);
 
 /* ---- probe_health.c */
 /* Gathers facts about all probes in the next turns of the loop, judges them, and sets the timer session_rest. */

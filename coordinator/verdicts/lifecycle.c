@@ -47,7 +47,7 @@ static void watched_free(struct watched_monitor *wd)
 	free(wd->ancestor);
 	free(wd->unreachable);
 	second_opinions_free(wd);
-	free(wd->w);
+	seating_free_watch(wd);
 	free(wd);
 }
 
@@ -57,7 +57,7 @@ static void withdraw_alerts(struct watched_monitor *wd, const char *why)
 		alerts_note_outage(wd->v->c->alerts, &wd->id, false);
 	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++) {
 		alerts_withdraw(wd->v->c->alerts, kind, &wd->id, why);
-		if (wd->w && kind < ALERT_VOTED_COUNT)
+		if (wd->w && watch_notes(wd->w) && kind < ALERT_VOTED_COUNT)
 			wd->w->slot[kind] = (struct alert_slot){0};
 	}
 	wd->explained = false;
@@ -142,17 +142,33 @@ static void reseat_one(struct watched_monitor *wd)
 	verdicts_evaluate(wd);
 }
 
-static void reseat_all(void *arg)
+static void fill_vacancy(struct watched_monitor *wd)
+{
+	if (wd->has_vacancy)
+		reseat_one(wd);
+}
+
+static void reseat(void *arg)
 {
 	struct verdicts *v = arg;
 
-	walk_start(v, WALK_SEATS, reseat_one, NULL);
+	if (v->reseats_all)
+		walk_start(v, WALK_SEATS, reseat_one, NULL);
+	else
+		walk_start(v, WALK_VACANCIES, fill_vacancy, NULL);
+	v->reseats_all = false;
+}
+
+static void fill_vacancies_soon(struct verdicts *v)
+{
+	if (v->started && !timer_is_set(&v->reseat))
+		timer_set(&v->reseat, 50);
 }
 
 void verdicts_reseat_soon(struct verdicts *v)
 {
-	if (v->started && !timer_is_set(&v->reseat))
-		timer_set(&v->reseat, 50);
+	v->reseats_all |= v->started;
+	fill_vacancies_soon(v);
 }
 
 struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
@@ -161,6 +177,12 @@ struct probe_record *verdicts_record(const struct verdicts *v, uint32_t key)
 
 	HASH_FIND(hh, v->probes, &key, sizeof(key), s);
 	return s;
+}
+
+/* Such a probe has no votes, and can only get a seat that no available probe takes. This is so until a new probe joins. */
+static bool is_bystander(const struct probe_record *s)
+{
+	return s && !s->available && !s->was_seated;
 }
 
 static void probe_changed(struct verdicts *v, const struct probe *probe)
@@ -173,6 +195,10 @@ static void probe_changed(struct verdicts *v, const struct probe *probe)
 		s->available = probe->joined_wall_ms != UNSET;
 		probe_health_init(&s->health, clock_now_ms());
 		HASH_ADD(hh, v->probes, key, sizeof(s->key), s);
+	}
+	if (is_bystander(s)) {
+		fill_vacancies_soon(v);
+		return;
 	}
 	if (v->started)
 		/* The probe may have been revoked, or admitted again. */
@@ -205,12 +231,16 @@ static void probe_removed(struct verdicts *v, const struct probe *probe)
 {
 	struct probe_record *s = verdicts_record(v, probe->key);
 
-	withdraw_votes(v, probe->key);
+	if (is_bystander(s)) {
+		fill_vacancies_soon(v);
+	} else {
+		withdraw_votes(v, probe->key);
+		verdicts_reseat_soon(v);
+	}
 	probe_health_withdraw(v, probe);
 	quarantine_forget(v, probe);
 	if (s)
 		record_free(v, s);
-	verdicts_reseat_soon(v);
 }
 
 /* A region without probes has no effect on seats. */
@@ -280,7 +310,7 @@ struct verdicts *verdicts_new(struct coordinator *c)
 	v->c = c;
 	timer_init(&v->session, c->loop, verdicts_session, v);
 	timer_init(&v->session_rest, c->loop, verdicts_session_rest, v);
-	timer_init(&v->reseat, c->loop, reseat_all, v);
+	timer_init(&v->reseat, c->loop, reseat, v);
 	timer_init(&v->evaluate, c->loop, verdicts_evaluate_slice, v);
 	registry_listen(c->registry, on_registry, v);
 	return v;
@@ -311,6 +341,7 @@ static void restore_alert(void *arg, enum alert_kind kind, const struct id *subj
 		return;
 	if (!opened || time_parse(opened, &opened_wall_ms) == -1)
 		opened_wall_ms = clock_wall_ms();
+	seating_acquire_notes(wd);
 	watch_restore(wd->w, kind, severity, clock_from_wall_ms(opened_wall_ms));
 	if (down_since && time_parse(down_since, &down_wall_ms) == 0)
 		watch_restore_down(wd->w, clock_from_wall_ms(down_wall_ms));

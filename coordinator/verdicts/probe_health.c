@@ -330,6 +330,7 @@ static void judge_all(struct verdicts *v)
 	quorum_loss_session(v, is_held(v), now_ms);
 	HASH_ITER (hh, v->probes, s, next)
 		reseat |= judge(v, s, now_ms);
+	v->reseats_all |= reseat;
 	if (reseat && !timer_is_set(&v->reseat))
 		timer_set(&v->reseat, 0);
 	timer_set(&v->session_rest, 0);

@@ -126,6 +126,29 @@ static bool same_seats(
 	return same;
 }
 
+void seating_acquire_notes(struct watched_monitor *wd)
+{
+	if (!watch_notes(wd->w))
+		watch_set_notes(wd->w, mem_alloc(watch_notes_size(wd->w)));
+}
+
+void seating_release_notes(struct watched_monitor *wd, int64_t now_ms)
+{
+	struct watch_notes *notes = watch_notes(wd->w);
+
+	if (watch_needs_notes(wd->w, now_ms))
+		return;
+	watch_set_notes(wd->w, NULL);
+	free(notes);
+}
+
+void seating_free_watch(struct watched_monitor *wd)
+{
+	if (wd->w)
+		free(watch_notes(wd->w));
+	free(wd->w);
+}
+
 /* Gives WD a watch for its N new voters, with all that the old one knew. */
 static void replace_watch(struct watched_monitor *wd, const struct monitor *m, int n)
 {
@@ -141,9 +164,31 @@ static void replace_watch(struct watched_monitor *wd, const struct monitor *m, i
 	w->next_round = clock_wall_ms();
 	if (wd->w)
 		watch_carry(w, wd->w);
-	free(wd->w);
-	wd->w = mem_alloc(watch_copy_size(w));
-	watch_copy(wd->w, w);
+	seating_free_watch(wd);
+	wd->w = mem_alloc(watch_bare_size(w));
+	watch_copy_apart(wd->w, mem_alloc(watch_notes_size(w)), w);
+	seating_release_notes(wd, clock_now_ms());
+}
+
+/* Available probes are always preferred. So a probe that is not available matters only where they do not fill all places. */
+static bool has_vacancy(const struct watched_monitor *wd, const struct candidate *c,
+	size_t n_candidates, const struct assigned *seats, int n)
+{
+	const struct quorum_policy *wanted = &wd->entry->m.quorum;
+	int available = 0;
+
+	for (size_t i = 0; i < n_candidates; i++)
+		available += c[i].available && seat_of(seats, n, c[i].key);
+	return available < n || n < wanted->seats * wanted->per_seat || wd->n_unreachable > 0;
+}
+
+static void note_voter(struct watched_monitor *wd, uint32_t key)
+{
+	struct probe_record *s = verdicts_record(wd->v, key);
+
+	if (s)
+		s->was_seated = true;
+	watch_suspect(wd->w, key, probe_health_suspects(wd->v, key));
 }
 
 static void assign(struct watched_monitor *wd, const struct registered *entry, bool revised)
@@ -169,6 +214,7 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
 			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);
 		n = quarantine_reseat(wd->v, m, candidates, n_candidates, seats, n, n_seats);
+		wd->has_vacancy = has_vacancy(wd, candidates, n_candidates, seats, n);
 		free(candidates);
 	}
 	if (!revised && same_seats(wd, seats, n, n_seats))
@@ -181,7 +227,7 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		wd->n_seated++;
 	replace_watch(wd, m, n);
 	for (int i = 0; i < n; i++)
-		watch_suspect(wd->w, seats[i].key, probe_health_suspects(wd->v, seats[i].key));
+		note_voter(wd, seats[i].key);
 	quarantine_apply(wd);
 	second_opinions_setup(wd, entry);
 	carry_evidence(wd, old, n_old);

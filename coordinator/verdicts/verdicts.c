@@ -90,6 +90,7 @@ static void evaluate(struct watched_monitor *wd)
 	bool was_turning = wd->w->turning;
 	bool was_down = wd->w->down, was_looking = watch_is_looking(wd->w);
 
+	seating_acquire_notes(wd);
 	overtake_walks(wd);
 	maintenance_now_judge(wd, now_ms);
 	wd->w->held = now_ms < wd->hold_until_ms && !has_heard_all(wd, now_ms);
@@ -106,6 +107,7 @@ static void evaluate(struct watched_monitor *wd)
 	ledger_follow(wd, now_ms);
 	mass_flips_follow(wd, was_turning, now_ms);
 	parents_follow(wd, was_down, was_looking);
+	seating_release_notes(wd, now_ms);
 	if (next_ms == INT64_MAX)
 		timer_stop(&wd->timer);
 	else

@@ -18,6 +18,7 @@
 #include <event2/event.h>
 
 static int examined;
+static int offered; /* pairs of a monitor and a probe that were considered for a seat */
 
 /* Counts the call, and declares `real`, the library's own FUNCTION. */
 #define COUNT(function)                                                                            \
@@ -40,6 +41,14 @@ const struct maintenance *registry_maintenance_of(struct registry *r, const stru
 {
 	COUNT(registry_maintenance_of);
 	return real(r, m);
+}
+
+bool registry_eligible(struct registry *r, const struct probe *probe, const struct monitor *m)
+{
+	__typeof__(registry_eligible) *real = dlsym(RTLD_NEXT, "registry_eligible");
+
+	offered++;
+	return real(r, probe, m);
 }
 
 static bool counts_objectives;
@@ -148,10 +157,52 @@ static void test_objective_counts_its_own_monitors(void **state UNUSED)
 	kit_close(&k);
 }
 
+static void reseat_now(struct verdicts *v)
+{
+	timer_stop(&v->reseat);
+	v->reseat.run(v);
+	finish_walks(v);
+}
+
+/* Of all monitors only "vacant" wants more seats than the available probes can fill. */
+static void test_new_probe_is_offered_only_vacancies(void **state UNUSED)
+{
+	json_t *vacant = json_pack("[{s:s, s:s}]", "name", "vacant", "tcp", "a.example:1");
+	struct coordinator_kit k;
+	struct problems p = {0};
+	struct plan *plan;
+
+	kit_open(&k, "memory:", NULL);
+	struct registry *r = k.c.registry;
+	struct verdicts *v = k.c.verdicts;
+	for (int i = 0; i < 2; i++)
+		kit_add_probe(&k, i);
+	kit_add_monitors(&k, 300, json_pack("{s:{s:i}}", "quorum", "seats", 2));
+	assert_int_equal(registry_plan(r, vacant, NULL, "", &plan, &p), 0);
+	finish(&k, registry_commit(r, plan, kit_done, &k));
+	verdicts_heard(v, registry_probe(r, "probe-0"));
+	verdicts_heard(v, registry_probe(r, "probe-1"));
+	reseat_now(v);
+
+	offered = 0;
+	kit_add_probe(&k, 2);
+	reseat_now(v);
+	assert_in_range(offered, 1, 30);
+	assert_int_equal(
+		verdicts_find(v, &registry_monitor_by_name(r, NULL, "vacant")->m.id)->n_seats, 3);
+
+	verdicts_heard(v, registry_probe(r, "probe-2")); /* now it takes its share of all seats */
+	reseat_now(v);
+	assert_in_range(offered, 3 * 300, INT32_MAX);
+	json_decref(vacant);
+	kit_close(&k);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_work_does_not_grow),
+		cmocka_unit_test(test_new_probe_is_offered_only_vacancies),
 		cmocka_unit_test(test_objective_counts_its_own_monitors),
 	};
 

@@ -167,6 +167,7 @@ static void test_silent_regions_are_named(void **state)
 	json_t *x, *holding;
 	char *words;
 
+	seating_acquire_notes(wd);
 	watch_restore(wd->w, ALERT_DOWN, SEVERITY_CRITICAL, clock_now_ms());
 	voter(k, 3)->last_counted = down;
 	for (int i = 0; i < PROBES; i++)

@@ -171,7 +171,8 @@ static void test_voter(void **state UNUSED)
 	};
 
 	for (size_t t = 0; t < ARRAY_LEN(table); t++) {
-		struct watch w = {.rule = rule};
+		struct alert_slot slot[ALERT_VOTED_COUNT] = {{0}};
+		struct watch w = {.rule = rule, .slot = slot};
 		struct unusual_voter voter = {0};
 		char votes[32] = "";
 

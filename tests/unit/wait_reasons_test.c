@@ -71,7 +71,7 @@ static void flapping(struct watched_monitor *wd)
 static void flapping_restored(struct watched_monitor *wd)
 {
 	flapping(wd);
-	memset(wd->w->changed_at_ms, 0, sizeof(wd->w->changed_at_ms));
+	memset(wd->w->changed_at_ms, 0, FLAPPING_CHANGES_MAX * sizeof(int64_t));
 }
 
 static void after(struct watched_monitor *wd)

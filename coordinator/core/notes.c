@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+/* Where the notes of a watch are, and how long it needs them. The caller of the core allocates them. */
+#include "coordinator/core/watch_internal.h"
+
+#include "quorate/duration.h"
+
+/* All watches without notes share these. They are constant, so that a write faults and cannot change other monitors. */
+static const int64_t empty[NOTES_SIZE((size_t)VOTERS_MAX * ROUNDS_MAX) / sizeof(int64_t)] = {0};
+
+static struct watch_notes *notes_of(const struct watch *w)
+{
+	return (void *)w->slot;
+}
+
+static void point_to(struct watch *w, struct watch_notes *notes)
+{
+	w->slot = notes->slot;
+	w->damper = notes->damper;
+	w->changed_at_ms = notes->changed_at_ms;
+}
+
+void notes_copy(struct watch *w, struct watch_notes *notes, const struct watch *from)
+{
+	*notes = *notes_of(from);
+	point_to(w, notes);
+}
+
+size_t watch_notes_size(const struct watch *w)
+{
+	return NOTES_SIZE((size_t)w->n_voters * (size_t)w->round_room);
+}
+
+void watch_set_notes(struct watch *w, struct watch_notes *notes)
+{
+	if (!notes)
+		notes = (void *)(uintptr_t)empty;
+	point_to(w, notes);
+	for (int i = 0; i < w->n_voters; i++)
+		w->voter[i].round = &notes->round[(ptrdiff_t)i * w->round_room];
+}
+
+struct watch_notes *watch_notes(const struct watch *w)
+{
+	return (const void *)w->slot == (const void *)empty ? NULL : notes_of(w);
+}
+
+/* Changes and falls count within the windows of the rule. The hour covers a rule that has none, or that gets longer ones. */
+static bool is_recent(const struct watch *w, int64_t at_ms, int64_t now_ms)
+{
+	return at_ms != 0 &&
+	       (now_ms - at_ms <= HOUR_MS || now_ms - at_ms <= w->rule.flap_window_ms ||
+		       now_ms - at_ms <= watch_damping(&w->rule).window_ms);
+}
+
+bool watch_needs_notes(const struct watch *w, int64_t now_ms)
+{
+	if (w->down || w->flapping || w->burst.goal != BURST_NONE ||
+		is_recent(w, w->burst.started_at_ms, now_ms) ||
+		is_recent(w, w->changed_at_ms[0], now_ms))
+		return true;
+	for (int kind = 0; kind < ALERT_VOTED_COUNT; kind++)
+		if (w->slot[kind].open || w->slot[kind].since_ms != 0 || w->damper[kind].holds ||
+			is_recent(w, w->damper[kind].fell_at_ms, now_ms))
+			return true;
+	return false;
+}
