@@ -30,7 +30,7 @@ bench-checks: all $(BENCH_PROGRAMS) | $(addprefix build/deps/peers-,basic more b
 		$(PYTHON) tests/bench/$(if $(filter counted,$(BENCH)),counted,run).py $(T)
 bench-coordinator: all $(addprefix $(BUILD)/tests/bench/,played_probes result_floor turns.so)
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(if $(filter quick,$(BENCH)),,$(MEASURED)) $(PYTHON) tests/bench/coordinator.py
-bench-changes: all
+bench-changes: all $(BUILD)/tests/bench/played_probes
 	$(Q)BUILD=$(BUILD) $(PYTHON) tests/bench/changes.py
 bench-dashboard: all $(addprefix $(BUILD)/tests/bench/,played_probes turns.so) | build/deps/browser
 	$(Q)BUILD=$(BUILD) MONITORS=$(MONITORS) $(PYTHON) tests/bench/dashboard.py

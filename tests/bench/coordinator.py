@@ -58,6 +58,10 @@ def rounded(seconds: float) -> str:
     return f"{seconds:.2g}" if seconds < 99 else f"{seconds:.0f}"
 
 
+def show(what: str, text: str) -> None:
+    print(f"  {what:76} {text}", flush=True)
+
+
 class Turns:
     """The turns of the coordinator's loop, which preload/turns.c writes down."""
 
@@ -130,7 +134,7 @@ class Bench:
 
     def tell(self, what: str, text: str) -> None:
         self.figures[what] = text
-        print(f"  {what:76} {text}", flush=True)
+        show(what, text)
 
     def cpu_s(self) -> float:
         return seconds_of(self.c.pid)
@@ -185,6 +189,11 @@ class Bench:
         self.tell("API latency meanwhile, 99th percentile", f"{reader.p99_ms():.1f} ms")
         self.tell_longest_turn("results of each minute")
 
+    def await_all_results(self, played: Played) -> None:
+        """The newest result of each seat stays in memory."""
+        wait_for(lambda: played.told()["stored"] >= self.monitors * SEATS, "a result from each seat", 300)
+        show("memory with a result from each seat", f"{memory_mb(self.c.pid):.0f} MB")
+
     def scrape(self) -> None:
         began, spent = time.monotonic(), loop_s(self.c)
         answer = self.c.api.call("GET", "/metrics", timeout=300)
@@ -203,6 +212,8 @@ class Bench:
             wait_for(lambda: self.c.status()["alerts"]["open"] == wanted, title, 600)
             self.tell_time(title, loop_s(self.c) - spent, began)
             self.tell_longest_turn(name)
+            if wanted:
+                show("memory while all monitors are down", f"{memory_mb(self.c.pid):.0f} MB (peak {memory_mb(self.c.pid, 'VmHWM'):.0f} MB)")
 
     def full_speed(self, seconds: float) -> None:
         """As many results as the coordinator takes, and beside it the least that they can cost."""
@@ -234,6 +245,7 @@ def costs(lab: Lab, monitors: int) -> dict[str, str]:
     played = b.join()
     b.steady(15)
     b.scrape()
+    b.await_all_results(played)
     b.outage(played)
     played.stop()
     b.full_speed(10)
