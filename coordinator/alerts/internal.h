@@ -48,7 +48,7 @@ struct packed_alert {
 	uint32_t notified_bytes, text_bytes;
 	char data[]; /* the channels that have got an opening, each with a NUL; then the text */
 };
-#define UNPACKED_MAX 4096
+#define UNPACKED_MAX 2048
 
 /* All alerts that are open or hushed, and who listens to their events. */
 struct alerts {
@@ -104,7 +104,7 @@ json_t *history_recover(const json_t *document, const struct planner_alert *aler
 	const struct planner_routing *routing, int64_t wall_ms);
 
 /* ---- packing.c */
-/* Gives ALERT, which may be NULL, its document and its history, and returns it. They stay until a thousand others were used. */
+/* Gives ALERT, which may be NULL, its document and its history, and returns it. They stay until hundreds of others were used. */
 struct open_alert *alert_unpack(struct alerts *a, struct open_alert *alert);
 /* Packs ALERT unless somebody else holds its document, or it is of a kind that is never packed. Returns whether it did. */
 bool alert_pack(struct alerts *a, struct open_alert *alert);
