@@ -183,6 +183,7 @@ struct verdicts {
 	struct timer session_rest; /* the second half of that, in a turn of its own */
 	struct timer reseat;       /* soon: determines the voters of all monitors anew */
 	bool reseats_all;          /* false: only of those that have a vacancy */
+	int n_vacant;              /* monitors that have one */
 	struct walk walk[N_WALKS];
 	struct outage_lookup *outage_lookups; /* queries of maintenance_now.c in the store */
 	struct since_lookup *since_lookups;   /* the queue of state_since.c */

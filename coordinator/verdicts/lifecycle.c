@@ -33,6 +33,7 @@ static void watched_free(struct watched_monitor *wd)
 {
 	browser_load_remove(wd);
 	walks_leave_out(wd->v, wd);
+	wd->v->n_vacant -= wd->has_vacancy;
 	HASH_DEL(wd->v->watched, wd);
 	maintenance_now_leave(wd);
 	parents_leave(wd);
@@ -154,7 +155,7 @@ static void reseat(void *arg)
 
 	if (v->reseats_all)
 		walk_start(v, WALK_SEATS, reseat_one, NULL);
-	else
+	else if (v->n_vacant > 0)
 		walk_start(v, WALK_VACANCIES, fill_vacancy, NULL);
 	v->reseats_all = false;
 }

@@ -214,7 +214,9 @@ static void assign(struct watched_monitor *wd, const struct registered *entry, b
 		n = assign_seats(id_hash(&m->id), candidates, n_candidates, (int)m->quorum.seats,
 			(int)m->quorum.per_seat, old, n_old, seats, &n_seats);
 		n = quarantine_reseat(wd->v, m, candidates, n_candidates, seats, n, n_seats);
+		wd->v->n_vacant -= wd->has_vacancy;
 		wd->has_vacancy = has_vacancy(wd, candidates, n_candidates, seats, n);
+		wd->v->n_vacant += wd->has_vacancy;
 		free(candidates);
 	}
 	if (!revised && same_seats(wd, seats, n, n_seats))
