@@ -56,12 +56,13 @@ def monitor(w: World, n: int) -> Life:
     if mute and n % 5:  # the others expire
         w.api.call("DELETE", f"{V1}/mutes/{mute['id']}")
     w.api.must("GET", f"{path}/explain")
-    for alert in w.api.items(f"{V1}/alerts?monitor={name}") if n % 7 < 2 else ():
-        w.api.must("POST", f"{V1}/alerts/{alert['case']}/ack", {"comment": "on it"})
     yield 3
     if n % 3 == 1:
         os.remove(flag)
-    yield 10
+    yield 7
+    for alert in w.api.items(f"{V1}/alerts?monitor={name}") if n % 6 == 2 else ():
+        w.api.must("POST", f"{V1}/alerts/{alert['case']}/ack", {"comment": "on it"})
+    yield 3
     w.api.must("GET", f"{path}/results")
     w.api.must("DELETE", path)
     if n % 3 == 2:
