@@ -327,6 +327,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		secret_changed(f, object);
 	if (change == CHANGED_PROBE)
 		probe_changed(f, probe);
+	if (change == REMOVED_MONITOR) /* the verdicts listen first, and have dropped its seats */
+		tenure_forget(f, &((const struct registered *)object)->m.id);
 	if (change != REMOVED_PROBE)
 		return;
 	if ((m = fleet_find(f, probe->key)))

@@ -161,6 +161,8 @@ int64_t limits_wait_ms(const struct member *m);
 /* Notes that MONITOR is no longer assigned to the probe. Results of checks that began before now
  * are still stored. */
 void tenure_add(struct member *m, const struct id *monitor);
+/* Forgets a removed MONITOR for all probes, because its late results have no history. */
+void tenure_forget(struct fleet *f, const struct id *monitor);
 void tenure_clear(struct member *m);
 /* Whether R is about a monitor that is assigned to the probe, or was when the check began. */
 bool tenure_covers(const struct member *m, const struct result *r);

@@ -124,6 +124,16 @@ void tenure_add(struct member *m, const struct id *monitor)
 	HASH_ADD(hh, m->tenures, monitor, sizeof(t->monitor), t);
 }
 
+void tenure_forget(struct fleet *f, const struct id *monitor)
+{
+	for (struct member *m = f->members; m; m = m->hh.next) {
+		struct probe_tenure *t = find_tenure(m, monitor);
+
+		if (t)
+			end_tenure(m, t);
+	}
+}
+
 void tenure_clear(struct member *m)
 {
 	while (m->tenures)

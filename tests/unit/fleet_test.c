@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/fleet/internal.h"
 #include "coordinator/store/backend.h"
 #include "proto/base/rand.h"
 #include "tests/prop/rng.h"
@@ -784,6 +785,13 @@ static void test_results_are_taken_for_assigned_monitors_only(void **state)
 	fleet_counts(w->c.fleet, &counts);
 	assert_int_equal(counts.foreign_results, 2);
 	assert_int_equal(counts.late_results, 1);
+
+	/* Neither the former nor the present voter remembers a removed monitor. */
+	assert_int_equal(registry_remove_monitor(w->c.registry, &r.monitor, on_done, w), 0);
+	wait_for(w);
+	for (int i = 0; i < 2; i++)
+		assert_null(fleet_find(w->c.fleet, registry_probe(w->c.registry, names[i])->key)
+				    ->tenures);
 }
 
 /* Beyond the limits answers wait; who does not wait for them is refused; a new session changes
