@@ -20,7 +20,7 @@ const char *http_response_error(const struct http_response *response, CURLcode c
 	return response->error[0] ? response->error : curl_easy_strerror(code);
 }
 
-CURL *http_request_new(const struct http_request *request)
+CURL *http_request_new(const struct http_call *request)
 {
 	CURL *easy = curl_easy_init();
 

@@ -18,7 +18,7 @@ struct http_response {
 };
 
 /* Only the URL is required. */
-struct http_request {
+struct http_call {
 	const char *url;
 	bool https_only;
 	const char *ca_file; /* replaces the trusted certificates of the system */
@@ -29,7 +29,7 @@ struct http_request {
 };
 
 /* A handle for curl_loop_start_within(), which the caller frees. Redirects are not followed. */
-CURL *http_request_new(const struct http_request *request);
+CURL *http_request_new(const struct http_call *request);
 /* Empties RESPONSE, and lets EASY write to it. */
 void http_response_attach(CURL *easy, struct http_response *response);
 /* Describes CODE, which is not CURLE_OK. */

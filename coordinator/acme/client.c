@@ -90,7 +90,7 @@ static void send_cb(void *arg)
 	struct acme_client *c = arg;
 	char *body = acme_order_body(&c->order);
 
-	c->easy = http_request_new(&(struct http_request){.url = c->order.url,
+	c->easy = http_request_new(&(struct http_call){.url = c->order.url,
 		.https_only = true,
 		.ca_file = c->ca_file,
 		.headers = body ? c->headers : NULL,

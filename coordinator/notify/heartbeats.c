@@ -108,7 +108,7 @@ static size_t on_body(char *data UNUSED, size_t one UNUSED, size_t n UNUSED, voi
 
 static void request(struct heartbeat *b)
 {
-	b->easy = http_request_new(&(struct http_request){.url = b->url});
+	b->easy = http_request_new(&(struct http_call){.url = b->url});
 	CURL_SET(b->easy, WRITEFUNCTION, on_body);
 	curl_loop_start_within(b->all->curl, b->easy, TIMEOUT_MS, on_answer, b);
 }

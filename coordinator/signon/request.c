@@ -99,7 +99,7 @@ struct oidc_request *oidc_request_start(struct curl_loop *curl,
 		.arg = arg};
 	ensure(q->headers);
 	buf_init(&q->response.body, OIDC_RESPONSE_MAX_BYTES);
-	CURL *easy = q->easy = http_request_new(&(struct http_request){.url = q->url,
+	CURL *easy = q->easy = http_request_new(&(struct http_call){.url = q->url,
 		.https_only = true,
 		.ca_file = setup->ca_file,
 		.headers = q->headers,

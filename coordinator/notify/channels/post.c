@@ -147,7 +147,7 @@ int post_check_url(const void *value, const char **why)
 static void set_options(struct delivery *d, const struct post *post)
 {
 	CURL *easy = d->easy = http_request_new(
-		&(struct http_request){.url = post->url, .headers = d->headers, .body = d->body});
+		&(struct http_call){.url = post->url, .headers = d->headers, .body = d->body});
 	int64_t connect_ms = post->timeout_ms < CONNECT_MAX_MS ? post->timeout_ms : CONNECT_MAX_MS;
 	if (post->method)
 		CURL_SET(easy, CUSTOMREQUEST, post->method);
