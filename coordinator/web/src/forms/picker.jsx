@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // Chooses one value or several from a list that can be searched: a combobox as in the ARIA Authoring Practices.
-import { useEffect, useId, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { number, t } from '../i18n.js';
 /** @import { Option } from './types' */
 
@@ -86,7 +86,8 @@ export function Picker({ label, attributes, options, value, write, multiple, nam
     event.preventDefault();
     event.stopPropagation(); // Escape would leave the field, too
   };
-  useEffect(() => input.current?.setCustomValidity(text ? t('pick_unfinished') : ''), [text]);
+  // Before the next event: a click on Save may follow the choice at once.
+  useLayoutEffect(() => input.current?.setCustomValidity(text ? t('pick_unfinished') : ''), [text]);
   useEffect(() => {
     document.getElementById(`${id}-${active}`)?.scrollIntoView({ block: 'nearest' });
   }, [active]);
