@@ -40,6 +40,10 @@ LISTS = {
     "probe list": ("standing", "heard_at", "software", "monitors", "results", "spooled", "loop_lag_ms", "self_test", "session_age_ms"),
 }
 
+# Phrases that are not stored, but generated from what is, and their current wording.
+REWORDED = {" said down": " voted down", " said up": " voted up", "closed by hand, by": "closed manually by",
+            "while its cause lasted": "while its cause persisted", "because it was over": "because its cause ended"}
+
 
 def lacks(old: Any, now: Any, path: str) -> Iterator[str]:
     """Where NOW has not what is in OLD; it may have more."""
@@ -49,7 +53,7 @@ def lacks(old: Any, now: Any, path: str) -> Iterator[str]:
     elif isinstance(old, list) and isinstance(now, list) and len(old) == len(now):
         for i, value in enumerate(old):
             yield from lacks(value, now[i], f"{path}[{i}]")
-    elif old != now:
+    elif old != now and not (isinstance(old, str) and re.sub("|".join(REWORDED), lambda m: REWORDED[m[0]], old) == now):
         yield f"{path}: {old!r}, now {now!r}"
 
 
