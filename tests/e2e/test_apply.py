@@ -290,7 +290,7 @@ def test_apply_released(lab: Lab) -> None:
     released.run(old)
     old.start()
     old.api.must("PUT", f"{V1}/secrets/acme%2Fhook", {"value": "https://chat.invalid/hook-of-acme"})
-    file = {key: value for key, value in whole_file().items() if key not in (*OPERATORS, "maintenances", "exclusions")}
+    file = {key: value for key, value in whole_file().items() if key not in (*OPERATORS, "senders", "people", "maintenances", "exclusions")}
     del file["monitors"][0]["regions"]
 
     def apply(file: dict, *argv: str):
