@@ -48,6 +48,7 @@ struct packed_alert {
 	uint32_t notified_bytes, text_bytes;
 	char data[]; /* the channels that have got an opening, each with a NUL; then the text */
 };
+#define PACKING_FROM 12000
 #define UNPACKED_MAX 2048
 
 /* All alerts that are open or hushed, and who listens to their events. */
@@ -65,7 +66,8 @@ struct alerts {
 	struct open_alert *ids;      /* both, by id */
 	struct open_alert *unpacked; /* the least recently used one first */
 	size_t n_unpacked;
-	size_t n_unreached; /* open ones whose document has reaches_nobody */
+	size_t packing_from; /* with fewer alerts, none is packed */
+	size_t n_unreached;  /* open ones whose document has reaches_nobody */
 	alert_condition_fn condition;
 	alert_restate_fn restate;
 	void *condition_arg;             /* of both */

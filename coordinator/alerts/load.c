@@ -124,6 +124,7 @@ struct alerts *alerts_new(struct store *store, struct notify *notify, const char
 	a->notify = notify;
 	a->url = mem_strdup(url);
 	a->started_at_ms = clock_now_ms();
+	a->packing_from = PACKING_FROM;
 	a->regional_delay_ms = REGIONAL_DELAY_DEFAULT_MS;
 	if (!load_all(a)) {
 		alerts_free(a);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * As trees of JSON values, the document and the history of an alert take 18 kB, and in a large outage nearly all alerts are only
- * waiting for its end. So beyond UNPACKED_MAX alerts, the least recently used ones are kept as compressed text, which takes 1 kB.
+ * waiting for its end. So from PACKING_FROM alerts on, all but the UNPACKED_MAX most recently used ones are kept as compressed text,
+ * which takes 1 kB. Smaller outages are not worth it: a packed alert takes several times as long to change.
  */
 #include "coordinator/alerts/internal.h"
 
@@ -136,7 +137,9 @@ static void note_use(struct alerts *a, struct open_alert *alert)
 
 void alert_packing_add(struct alerts *a, struct open_alert *alert)
 {
-	for (int i = 0; i < ATTEMPTS && a->n_unpacked >= UNPACKED_MAX; i++)
+	bool packs = HASH_CNT(hh_id, a->ids) >= a->packing_from;
+
+	for (int i = 0; packs && i < ATTEMPTS && a->n_unpacked >= UNPACKED_MAX; i++)
 		if (!alert_pack(a, a->unpacked))
 			note_use(a, a->unpacked);
 	DL_APPEND(a->unpacked, alert);

@@ -219,6 +219,7 @@ static void test_few_alerts_are_unpacked(void **state UNUSED)
 {
 	start();
 	json_t *held = alerts_open_documents(alerts);
+	alerts->packing_from = UNPACKED_MAX;
 	for (int i = 0; i < UNPACKED_MAX + 10; i++) {
 		facts.subject = id_new();
 		(void)alerts_raise(alerts, &facts);
