@@ -192,7 +192,7 @@ class Bench:
     def await_all_results(self, played: Played) -> None:
         """The newest result of each seat stays in memory."""
         wait_for(lambda: played.told()["stored"] >= self.monitors * SEATS, "a result from each seat", 300)
-        show("memory with a result from each seat", f"{memory_mb(self.c.pid):.0f} MB")
+        self.tell("memory with a result from each seat", f"{memory_mb(self.c.pid):.0f} MB")
 
     def scrape(self) -> None:
         began, spent = time.monotonic(), loop_s(self.c)
@@ -213,7 +213,7 @@ class Bench:
             self.tell_time(title, loop_s(self.c) - spent, began)
             self.tell_longest_turn(name)
             if wanted:
-                show("memory while all monitors are down", f"{memory_mb(self.c.pid):.0f} MB (peak {memory_mb(self.c.pid, 'VmHWM'):.0f} MB)")
+                self.tell("memory while all monitors are down", f"{memory_mb(self.c.pid):.0f} MB (peak {memory_mb(self.c.pid, 'VmHWM'):.0f} MB)")
 
     def full_speed(self, seconds: float) -> None:
         """As many results as the coordinator takes, and beside it the least that they can cost."""
