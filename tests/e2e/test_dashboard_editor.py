@@ -189,7 +189,11 @@ def test_editor_draft(lab: Lab) -> None:
     c, browser = start(lab)
     c.api.must("POST", f"{V1}/apply", {"organizations": [{"name": "default", "defaults": {"interval": "5m"}}]})
     visit(browser, "/new")
+    browser.run("""new MutationObserver(() => {
+        if (document.querySelector('.with-check')) window.firstFocus ??= document.activeElement.labels?.[0].textContent ?? 'none';
+    }).observe(document.body, { childList: true, subtree: true })""")
     browser.type("#what", f"https://127.0.0.1:9/{ENTER}")
+    equal(wait_for(lambda: browser.run("return window.firstFocus"), "the form"), "Target", "the focus before a key can reach the new form")
     browser.wait_text(".offer", "less if it is short-lived")
     browser.wait_run("the organization's interval", "return document.querySelector('[data-option=interval] input').placeholder === '5m'")
     fill(browser, "Memo", "Restart the cache.")

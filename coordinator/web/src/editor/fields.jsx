@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The form of a monitor. It shows the usual options of the type and those that are set; the others are added by search.
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { Field } from '../form.jsx';
 import { Choice, Control } from '../forms/controls.jsx';
@@ -120,7 +120,8 @@ export function MonitorFields({ schema: builtIn, value, write, refusal, isNew, o
     // An option stays until it is removed, also while its input is empty.
     added = useRef(/** @type {Set<string>} */ (new Set())).current,
     [focus, moveFocus] = useState({ to: isNew ? '.with-check' : '' });
-  useEffect(() => {
+  // At once: useEffect() runs after the next frame, and would take the focus from a field in which the user is typing by then.
+  useLayoutEffect(() => {
     if (focus.to)
       /** @type {HTMLElement | null | undefined} */ (
         root.current?.querySelector(`${focus.to} :is(input, select, textarea, button)`)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // On-call schedules: four weeks of each as a calendar, overrides, and the link for calendar programs.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, present, send } from '../api.js';
 import { Copy } from '../copy.jsx';
@@ -83,7 +83,7 @@ function Override({ id, organization, period, close, reload }) {
   });
   const { value, write, refusal } = draft,
     box = useRef(/** @type {HTMLDivElement | null} */ (null));
-  useEffect(() => box.current?.focus(), []);
+  useLayoutEffect(() => box.current?.focus(), []);
   return (
     <div ref={box} tabIndex={-1} class="override">
       <EditorFrame draft={draft} back={close}>
