@@ -22,11 +22,16 @@ static struct order *find_order(const struct order_log *log, const struct id *mo
 	return order;
 }
 
+static void unlink_order(struct order_log *log, struct order *order)
+{
+	if (log->cursor == order)
+		log->cursor = order->hh.prev;
+	HASH_DEL(log->by_monitor, order);
+}
+
 static void free_order(struct order_log *log, struct order *order)
 {
-	if (log->told == order)
-		log->told = NULL;
-	HASH_DEL(log->by_monitor, order);
+	unlink_order(log, order);
 	free(order);
 }
 
@@ -41,12 +46,10 @@ void order_log_clear(struct order_log *log)
 
 static void move_to_end(struct order_log *log, struct order *order)
 {
-	if (log->told == order)
-		log->told = NULL;
 	order->revision = ++log->revision;
 	if (!order->hh.next)
 		return;
-	HASH_DEL(log->by_monitor, order);
+	unlink_order(log, order);
 	HASH_ADD(hh, log->by_monitor, monitor, sizeof(order->monitor), order);
 }
 
@@ -135,15 +138,25 @@ bool order_log_has(const struct order_log *log, const struct id *monitor, int64_
 	return true;
 }
 
+/* The oldest order after SINCE; NULL: there is none. */
+static struct order *first_after(struct order_log *log, int64_t since)
+{
+	struct order *next;
+
+	for (; log->cursor && log->cursor->revision > since; log->n_visits++)
+		log->cursor = log->cursor->hh.prev;
+	next = log->cursor ? log->cursor->hh.next : log->by_monitor;
+	for (; next && next->revision <= since; next = next->hh.next, log->n_visits++)
+		log->cursor = next;
+	return next;
+}
+
 void order_log_forget(struct order_log *log, int64_t revision)
 {
-	struct order *order, *next;
-
-	if ((int)HASH_COUNT(log->by_monitor) == log->n_assigned)
-		return; /* none is dropped */
-	HASH_ITER (hh, log->by_monitor, order, next) {
-		if (order->revision > revision)
-			return;
+	for (struct order *order = first_after(log, log->forgotten), *next;
+		order && order->revision <= revision; order = next, log->n_visits++) {
+		next = order->hh.next;
+		log->forgotten = order->revision;
 		if (order->dropped)
 			free_order(log, order);
 	}
@@ -162,22 +175,6 @@ static struct order *newest(const struct order_log *log)
 bool order_log_has_after(const struct order_log *log, int64_t since)
 {
 	return log->by_monitor && newest(log)->revision > since;
-}
-
-static struct order *first_after(const struct order_log *log, int64_t since)
-{
-	struct order *order;
-
-	if (!order_log_has_after(log, since))
-		return NULL;
-	if (since == 0)
-		return log->by_monitor;
-	if (log->told && log->told->revision == since)
-		return log->told->hh.next;
-	order = newest(log); /* searched from the end, since few changes are new */
-	for (struct order *before; (before = order->hh.prev) && before->revision > since;)
-		order = before;
-	return order;
 }
 
 static void add_assignment(struct orders *orders, struct registry *registry,
@@ -233,7 +230,7 @@ static void clear_orders(struct orders *orders)
 static char *encode_some(struct order_log *log, struct registry *registry, int64_t since, int limit,
 	struct orders *orders, int64_t wall_ms, size_t *size_bytes)
 {
-	const struct order *order = first_after(log, since), *last = NULL;
+	const struct order *order = first_after(log, since);
 	char *text;
 
 	orders->revision = since;
@@ -244,12 +241,9 @@ static char *encode_some(struct order_log *log, struct registry *registry, int64
 		else
 			add_drop(orders, order);
 		orders->revision = order->revision;
-		last = order;
 	}
 	orders->complete = order == NULL;
 	text = message_encode(MESSAGE_ORDERS, orders, size_bytes);
-	if (text && last)
-		log->told = last;
 	clear_orders(orders);
 	return text;
 }

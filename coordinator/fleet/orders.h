@@ -28,8 +28,10 @@ struct order_log {
 	struct order *by_monitor; /* its list is the log, in the order of the revisions */
 	int64_t revision;         /* of the newest change */
 	int n_assigned;
-	/* The last order that was encoded: the next message mostly begins behind it. NULL: it has to be searched. */
-	const struct order *told;
+	int64_t forgotten; /* no order up to this revision is dropped */
+	/* Where the last search for a revision ended, since the next one is usually near. NULL: before the oldest order. */
+	struct order *cursor;
+	int64_t n_visits; /* the orders that searches have passed; tests bound it */
 };
 
 void order_log_clear(struct order_log *log);

@@ -248,6 +248,26 @@ static void test_all_again_renews_each_assignment_once(void **state)
 	assert_false(order_log_has(&w->log, &w->id[1], &revision));
 }
 
+static void test_a_change_does_not_visit_the_other_orders(void **state)
+{
+	struct world *w = *state;
+	bool snapshot = false;
+
+	for (int i = 0; i < MONITORS; i++)
+		order_log_assign(&w->log, &w->id[i], 0, 1);
+	order_log_forget(&w->log, w->log.revision);
+	for (int i = 0; i < 10; i++) {
+		int64_t since = w->log.revision, visits = w->log.n_visits;
+
+		order_log_drop(&w->log, &w->id[MONITORS - 1 - 20 * i]);
+		message_free(fetch(w, since, false, &snapshot));
+		order_log_forget(&w->log, w->log.revision);
+		assert_int_equal(HASH_COUNT(w->log.by_monitor), MONITORS - 1 - i);
+		if (i > 0) /* the first search has no earlier one to continue */
+			assert_in_range(w->log.n_visits - visits, 1, 4);
+	}
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -258,6 +278,7 @@ int main(void)
 		TEST(test_dropping_twice_is_one_change),
 		TEST(test_all_again_renews_each_assignment_once),
 		TEST(test_forgetting_keeps_what_was_not_heard),
+		TEST(test_a_change_does_not_visit_the_other_orders),
 		TEST(test_a_deleted_monitor_is_dropped),
 		TEST(test_phases_spread_over_the_interval),
 	};
