@@ -288,6 +288,8 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		break;
 	case CHANGED_RECEIVERS:
 	case CHANGED_ORGANIZATION:
+	case RENAMED_ORGANIZATION: /* both concern the history of one that is gone */
+	case PURGED_ORGANIZATION:
 	case CHANGED_OBJECTIVE:
 	case REMOVED_OBJECTIVE:
 	case CHANGED_STATUS_PAGE:
@@ -299,8 +301,6 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 		if (has_probes(v->c->registry, object))
 			verdicts_reseat_soon(v);
 		break;
-	default:
-		verdicts_reseat_soon(v);
 	}
 }
 

@@ -11,7 +11,9 @@
 #include "coordinator/registry/transaction.h"
 #include "tests/unit/verdicts_walks.h"
 
+#include "coordinator/registry/links.h"
 #include "coordinator/registry/maintenance.h"
+#include "coordinator/registry/past.h"
 #include "tests/unit/registry_shortcuts.h"
 
 #include <dlfcn.h>
@@ -78,7 +80,7 @@ static void change_each_kind(struct coordinator_kit *k)
 		       "service", "shop", "http", "https://shop.example/", "request", "headers",
 		       "Authorization", "secret", "token"),
 	       *maintenance = json_pack("{s:[s], s:s}", "services", "shop", "for", "1h"),
-	       *region = json_pack("{s:s}", "name", "new");
+	       *named = json_pack("{s:s}", "name", "new");
 
 	finish(k, registry_set_secret(r, "token", secret, &p, kit_done, k));
 	assert_int_equal(registry_plan(r, monitors, NULL, "", &plan, &p), 0);
@@ -96,15 +98,20 @@ static void change_each_kind(struct coordinator_kit *k)
 	finish(k, registry_remove_monitor(r, &shop, kit_done, k));
 	finish(k, registry_remove(r, &secret_type, objects_named(r, &secret_type, "token"), &p,
 			  kit_done, k));
-	finish(k, registry_add_region(r, region, &p, kit_done, k));
+	finish(k, registry_add_region(r, named, &p, kit_done, k));
 	assert_false(timer_is_set(&k->c.verdicts->reseat)); /* which would walk all monitors */
 	finish(k, registry_remove(
 			  r, &region_type, objects_named(r, &region_type, "new"), &p, kit_done, k));
 	assert_false(timer_is_set(&k->c.verdicts->reseat));
+	finish(k, registry_put(r, NULL,
+			  &(struct put){.type = &organization_type, .in = named, .fresh = true}, &p,
+			  kit_done, k));
+	finish(k, past_remove(r, "new", true, &p, kit_done, k));
+	assert_false(timer_is_set(&k->c.verdicts->reseat));
 	json_decref(secret);
 	json_decref(monitors);
 	json_decref(maintenance);
-	json_decref(region);
+	json_decref(named);
 }
 
 static int work_among(int monitors)
@@ -113,12 +120,16 @@ static int work_among(int monitors)
 	int work;
 
 	kit_open(&k, "memory:", NULL);
+	struct links *links = links_open(k.c.loop, k.c.store);
+	registry_set_links(k.c.registry, links);
+	assert_int_equal(past_open(k.c.registry), 0);
 	kit_add_monitors(&k, monitors, json_object());
 	finish_walks(k.c.verdicts);
 	timer_stop(&k.c.verdicts->reseat);
 	examined = 0;
 	change_each_kind(&k);
 	work = examined;
+	links_close(links);
 	kit_close(&k);
 	return work;
 }
