@@ -8,6 +8,7 @@
  */
 #include "proto/curl_loop.h"
 
+#include "proto/base/arrival.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
@@ -33,9 +34,7 @@ struct watched {
 	struct watched *next, *prev;
 	struct watch_once watch;
 	struct curl_loop *cl;
-	int what;                  /* WATCH_READ | WATCH_WRITE */
-	void (*before)(void *arg); /* see curl_loop_before(); NULL: nobody asked for it */
-	void *arg;
+	int what; /* WATCH_READ | WATCH_WRITE */
 };
 
 struct curl_loop {
@@ -46,6 +45,9 @@ struct curl_loop {
 	struct watched *watched;
 	struct watched *at_work; /* curl acts on it, and may change what it waits for; NULL: none */
 	uint64_t turn;
+	bool stamps;           /* see curl_loop_stamp_arrivals() */
+	int ready_fd;          /* the socket for which curl was called */
+	int64_t arrived_at_us; /* of the bytes that waited in it; 0: unknown, or curl has returned */
 	const struct way_rules *rules; /* see curl_loop_fence(); NULL: every address is permitted */
 };
 
@@ -106,8 +108,9 @@ static void on_ready(void *arg, int fd, int what)
 	struct curl_loop *cl = w->cl;
 	if ((what & WATCH_FAILED) != 0) /* curl finds out what is possible by trying */
 		what = w->what;
-	if (w->before != NULL && (what & WATCH_READ) != 0)
-		w->before(w->arg);
+	if (cl->stamps && (what & WATCH_READ) != 0)
+		cl->arrived_at_us = arrival_newest_us(fd, &(size_t){0});
+	cl->ready_fd = fd;
 	cl->at_work = w;
 	act(cl, fd,
 		((what & WATCH_READ) != 0 ? CURL_CSELECT_IN : 0) |
@@ -115,18 +118,17 @@ static void on_ready(void *arg, int fd, int what)
 	if (cl->at_work != NULL && w->what != 0)
 		watch_once_again(&w->watch, w->what);
 	cl->at_work = NULL;
+	cl->arrived_at_us = 0;
 }
 
-void curl_loop_before(struct curl_loop *cl, int fd, void (*before)(void *arg), void *arg)
+void curl_loop_stamp_arrivals(struct curl_loop *cl)
 {
-	struct watched *w;
-	DL_FOREACH (cl->watched, w) {
-		if (w->watch.fd != fd)
-			continue;
-		w->before = before;
-		w->arg = arg;
-		return;
-	}
+	cl->stamps = true;
+}
+
+int64_t curl_loop_arrival_us(const struct curl_loop *cl, int fd)
+{
+	return fd == cl->ready_fd ? cl->arrived_at_us : 0;
 }
 
 static int timer_cb(CURLM *multi UNUSED, long timeout_ms, void *arg)

@@ -37,9 +37,10 @@ void curl_loop_start_within(
 void curl_loop_connect(struct curl_loop *cl, CURL *easy, curl_done_fn done, void *arg);
 /* Takes EASY out; no callback afterwards. */
 void curl_loop_cancel(struct curl_loop *cl, CURL *easy);
-/* Calls BEFORE(arg) each time before libcurl reads from the socket FD, which it waits for already. That ends with the
- * socket. */
-void curl_loop_before(struct curl_loop *cl, int fd, void (*before)(void *arg), void *arg);
+/* Makes CL read the kernel's timestamp each time before libcurl reads from a socket. */
+void curl_loop_stamp_arrivals(struct curl_loop *cl);
+/* For callbacks: when the bytes arrived that libcurl is reading from FD. 0: unknown. */
+int64_t curl_loop_arrival_us(const struct curl_loop *cl, int fd);
 /*
  * A number that changes whenever curl is called anew. Between two changes nothing else on the loop
  * has had a turn. The pointer is valid as long as CL.

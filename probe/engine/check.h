@@ -126,8 +126,8 @@ struct check {
 	/* When the answer was complete, if the type has just read the clock anyway; 0: at
 	 * check_end(). */
 	int64_t ended_at_us;
-	/* Time spent on addresses that failed, before the attempt that succeeded. It counts against the deadline, but is
-	 * not part of the response time. */
+	/* Time spent on addresses that failed, or in which the probe was too busy to proceed. It counts against the deadline,
+	 * but is not part of the response time. */
 	int64_t lost_us;
 	char *passed_over; /* owned: see check_pass_over(); NULL: no address has failed */
 	bool ended;        /* check_end() was called; later findings are ignored */
@@ -274,8 +274,6 @@ void engine_use_resolver(struct engine *engine, struct resolver *take);
 /* The engine's parts, for check types. All are borrowed. */
 struct resolver *engine_resolver(struct engine *engine);
 struct curl_loop *engine_curl(struct engine *engine);
-/* Whether the loop was late by several milliseconds lately. */
-bool engine_is_late(const struct engine *engine);
 struct curl_handles *engine_http_handles(struct engine *engine);
 /* The bytes that bodies hold beyond body_max_bytes, which http_body.c counts. */
 size_t *engine_extended_bytes(struct engine *engine);

@@ -557,6 +557,7 @@ struct engine *engine_new(
 	engine->certs = certs_new(NULL);
 	engine_set_limits(engine, limits);
 	engine->curl = curl_loop_new(loop);
+	curl_loop_stamp_arrivals(engine->curl);
 	engine->handles = curl_handles_new();
 	engine->pinger = pinger_new(loop);
 	engine->resolver = resolver_new(loop);

@@ -12,8 +12,6 @@
 
 #include <stdlib.h>
 
-#define LATE_US 5000 /* beyond it, the clock of the kernel is asked when an answer came */
-
 void engine_on_late(struct engine *engine, engine_late_fn fn, void *arg)
 {
 	engine->on_late = fn;
@@ -130,9 +128,4 @@ struct browsers *engine_browsers(struct engine *engine)
 bool engine_can_ping(const struct engine *engine, int family)
 {
 	return pinger_works(engine->pinger, family);
-}
-
-bool engine_is_late(const struct engine *engine)
-{
-	return engine->lag.worst_us > LATE_US;
 }

@@ -53,15 +53,15 @@ static void measure(struct http_hop *hop, int64_t ended_at_us)
 {
 	struct phases *p = &hop->phases;
 	int64_t now_us = clock_now_us(), connected = connected_at(hop);
-	int64_t secured = mark(hop, CURLINFO_APPCONNECT_TIME_T, now_us);
 	int64_t asked = hop->asked_at_us;
-	int64_t first = first_at(hop, now_us);
+	int64_t secured = mark(hop, CURLINFO_APPCONNECT_TIME_T, asked != 0 ? asked : now_us);
+	int64_t first = first_at(hop, ended_at_us);
 	if (!hop->reused)
 		p->connect_us = hop->connector.took_us + tunnel_us(hop, now_us);
 	if (connected == 0)
 		return;
 	if (hop->https && !hop->reused)
-		p->tls_us = (secured > 0 ? secured : now_us) - connected;
+		p->tls_us = (secured > 0 ? secured : now_us) - connected - hop->tls_unread_us;
 	if (hop->https && !hop->reused && secured == 0)
 		return;
 	if (asked == 0)

@@ -46,18 +46,15 @@ static struct curl_handles *handles_of(const struct http_hop *hop)
 
 /* ---- the end */
 
-void http_hop_finish(struct http_hop *hop, enum reason reason, const char *detail)
+static int64_t elapsed_us(const struct http_hop *hop)
 {
-	hop->phases.total_us = clock_now_us() - hop->began_at_us - hop->connector.race.lost_us;
-	hop->done(hop->arg, reason, detail);
+	return clock_now_us() - hop->began_at_us - (hop->check->lost_us - hop->lost_before_us);
 }
 
-/* When the answer ended. A complete answer ended when its last bytes arrived, not when the loop has
- * read them. */
-static int64_t ended_at(const struct http_hop *hop, CURLcode code)
+void http_hop_finish(struct http_hop *hop, enum reason reason, const char *detail)
 {
-	bool known = code == CURLE_OK && hop->guard.came_at_us != 0;
-	return known ? hop->guard.came_at_us : clock_now_us();
+	hop->phases.total_us = elapsed_us(hop);
+	hop->done(hop->arg, reason, detail);
 }
 
 static void connect_after_all(struct http_hop *hop);
@@ -72,7 +69,12 @@ static void on_done(void *arg, CURL *easy UNUSED, CURLcode code)
 	}
 	hop->went_well = code == CURLE_OK && hop->headers_ended;
 	code = http_hop_settle_body(hop, code);
-	http_hop_keep_facts(hop, ended_at(hop, code));
+	/* A complete response ended when its last bytes arrived, not when the loop has read them. */
+	int64_t arrived_at_us = code == CURLE_OK ? http_socket_arrival_us(hop) : 0,
+		now_us = clock_now_us();
+	if (arrived_at_us != 0)
+		hop->check->lost_us += now_us - arrived_at_us;
+	http_hop_keep_facts(hop, arrived_at_us != 0 ? arrived_at_us : now_us);
 	enum reason reason = http_hop_reason(hop, code);
 	const char *fault = http_hop_library_fault(hop, code);
 	if (fault != NULL && http_proxy_reason(hop, reason) == reason &&
@@ -157,14 +159,15 @@ static int connected(void *arg, char *ip, char *local_ip UNUSED, int port, int l
 		tls != NULL && tls->internals != NULL) {
 		tls_setup_established(&hop->cert, tls->internals);
 		same_take_certificate(hop->check, tls->internals);
+		if (hop->asked_at_us == 0 && hop->guard.came_at_us >= hop->tls_at_us) {
+			hop->tls_unread_us = hop->guard.unread_us;
+			hop->check->lost_us += hop->tls_unread_us;
+		}
 	}
-	if (hop->https) {
+	if (hop->https)
 		timer_set(&hop->long_wait, LONG_WAIT_MS);
-		hop->guard.fd = hop->fd;
-		hop->guard.timed = hop->guard.fd != -1;
-	} else if (engine_is_late(hop->check->engine)) {
-		http_socket_date(hop);
-	}
+	hop->guard.fd = hop->fd;
+	hop->guard.timed = hop->fd != -1;
 	trace_connection(hop);
 	hop->first_at_us = 0; /* earlier bytes belonged to TLS or the proxy */
 	hop->asked_at_us = clock_now_us();
@@ -177,6 +180,8 @@ static CURLcode prepare_tls(CURL *easy UNUSED, void *ctx, void *arg)
 	hop->tls_at_us = clock_now_us();
 	if (hop->stands_at_us == 0)
 		hop->stands_at_us = hop->tls_at_us;
+	hop->guard.fd = hop->fd;
+	hop->guard.timed = hop->fd != -1;
 	check_trace(hop->check, "connected; starting TLS");
 	tls_setup_attach(engine_certs(hop->check->engine), ctx, &hop->cert, &hop->guard);
 	return CURLE_OK;
@@ -206,7 +211,7 @@ static size_t count_header(char *data, size_t size, size_t n, void *arg)
 	if (begins && data[5] == '2')
 		http_socket_await_headers(hop);
 	if (hop->first_at_us == 0)
-		hop->first_at_us = hop->guard.came_at_us;
+		hop->first_at_us = http_socket_arrival_us(hop);
 	hop->header_bytes += size * n;
 	hop->header_lines++;
 	hop->headers_ended = !begins && (hop->headers_ended || size * n <= 2 /* an empty line */);
@@ -449,7 +454,7 @@ static void connect_after_all(struct http_hop *hop)
 {
 	hop->wants_fd = hop->reused = hop->headers_ended = false;
 	hop->header_bytes = hop->header_lines = 0;
-	hop->asked_at_us = hop->received_before = 0;
+	hop->asked_at_us = hop->received_before = hop->tls_unread_us = 0;
 	hop->address[0] = hop->error[0] = '\0';
 	hop->guard = (struct tls_guard){.turn = hop->guard.turn};
 	timer_stop(&hop->long_wait);
@@ -542,6 +547,7 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 	hop->done = done;
 	hop->arg = arg;
 	hop->began_at_us = clock_now_us();
+	hop->lost_before_us = check->lost_us;
 	hop->phases = (struct phases){UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 	hop->status = hop->bytes = UNSET;
 	hop->fd = -1;
@@ -609,7 +615,7 @@ void http_hop_clear(struct http_hop *hop)
 
 enum reason http_hop_expired(struct http_hop *hop)
 {
-	hop->phases.total_us = clock_now_us() - hop->began_at_us - hop->connector.race.lost_us;
+	hop->phases.total_us = elapsed_us(hop);
 	if (connector_is_running(&hop->connector)) {
 		connector_expire(&hop->connector);
 		return keep_failure(hop);

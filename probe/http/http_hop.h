@@ -82,6 +82,8 @@ struct http_hop {
 	struct curl_slist *headers, *pins, *connect_to;
 	struct timer long_wait; /* for https only */
 	int64_t began_at_us, transfer_at_us;
+	int64_t lost_before_us; /* the check's `lost_us` at the start */
+	int64_t tls_unread_us; /* how long the server's last part of the handshake waited for the probe */
 	int64_t tls_at_us; /* start of TLS, when the connection is open; 0: not yet */
 	/* When libcurl took the socket, and when the connection was ready for the request or for TLS, which is later
 	 * with a proxy's tunnel. 0: not yet, or an existing connection is used. */
@@ -209,8 +211,8 @@ void http_socket_attach(struct http_hop *hop);
 void http_socket_clear(struct http_hop *hop);
 /* The connection FD was opened by an earlier request of the check. */
 void http_socket_adopt(struct http_hop *hop, int fd);
-/* The loop is late: from now on the arrival of the answer is dated by the kernel's clock. HTTPS always has that (guard.h). */
-void http_socket_date(struct http_hop *hop);
+/* For libcurl's callbacks: when the bytes of the response arrived that it has read last, by the kernel's clock. 0: unknown. */
+int64_t http_socket_arrival_us(const struct http_hop *hop);
 /* Makes libcurl look at the transfer in DELAY_US, and ends its pause. */
 void http_socket_go_on(struct http_hop *hop, int64_t delay_us);
 /* To be called at the status line of HTTP/2. Makes libcurl deliver headers that are larger than its buffer. */

@@ -4,7 +4,6 @@
  * bypass the address policy, and all received bytes can be counted.
  */
 #include "probe/http/http_hop.h"
-#include "proto/base/arrival.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/curl_loop.h"
@@ -46,6 +45,7 @@ static curl_socket_t open_socket(
 	if (hop->offers_fd) {
 		hop->offers_fd = false;
 		hop->opened_at_us = clock_now_us();
+		hop->check->lost_us += hop->opened_at_us - hop->transfer_at_us;
 	} else if (hop->opened_at_us != 0) {
 		hop->fd = open_again(hop, &address->addr);
 	} else {
@@ -106,20 +106,12 @@ void http_socket_go_on(struct http_hop *hop, int64_t delay_us)
 	timer_set_us(&hop->go_on, delay_us);
 }
 
-static void date_arrival(void *arg)
+int64_t http_socket_arrival_us(const struct http_hop *hop)
 {
-	struct http_hop *hop = arg;
-	size_t waiting = 0;
-	int64_t at_us = arrival_newest_us(hop->guard.fd, &waiting);
-	if (waiting > 0)
-		hop->guard.came_at_us = at_us;
-}
-
-void http_socket_date(struct http_hop *hop)
-{
-	hop->guard.fd = hop->fd;
-	if (hop->guard.fd != -1)
-		curl_loop_before(engine_curl(hop->check->engine), hop->guard.fd, date_arrival, hop);
+	int64_t at_us =
+		hop->https ? hop->guard.came_at_us
+			   : curl_loop_arrival_us(engine_curl(hop->check->engine), hop->guard.fd);
+	return hop->asked_at_us != 0 && at_us >= hop->asked_at_us ? at_us : 0;
 }
 
 bool http_socket_must_rest(struct http_hop *hop)

@@ -6,6 +6,7 @@
 #include "probe/tls/guard.h"
 
 #include "proto/base/arrival.h"
+#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/attr.h"
 
@@ -21,8 +22,10 @@ static void look(struct tls_guard *guard)
 	if (!guard->timed || guard->looked_at > 0)
 		return;
 	int64_t at_us = arrival_newest_us(guard->fd, &guard->looked_at);
-	if (guard->looked_at > 0)
-		guard->came_at_us = at_us;
+	if (guard->looked_at == 0)
+		return;
+	guard->came_at_us = at_us;
+	guard->unread_us = at_us != 0 ? clock_now_us() - at_us : 0;
 }
 
 static int guard_read(BIO *bio, char *data, int n)
@@ -43,6 +46,8 @@ static int guard_read(BIO *bio, char *data, int n)
 	int got = BIO_read(BIO_next(bio), data, n);
 	BIO_copy_next_retry(bio);
 	size_t read = got > 0 ? (size_t)got : 0;
+	if (got == 0 || read > guard->looked_at) /* the end of the stream, or newer bytes */
+		guard->came_at_us = 0;
 	guard->taken += read;
 	guard->looked_at -= read < guard->looked_at ? read : guard->looked_at;
 	return got;

@@ -25,6 +25,7 @@ struct tls_guard {
 	bool timed;         /* it matters when bytes come: */
 	int fd;             /* from here; borrowed */
 	int64_t came_at_us; /* those that were read last, by the kernel's clock; 0: not known */
+	int64_t unread_us;  /* how long they had waited */
 	size_t looked_at;   /* bytes that came no later, and are not read yet */
 };
 

@@ -93,8 +93,8 @@ class Capture:
             print(f"  {said.strip()}")
 
     def connections(self):
-        """{target: [{"syn", "synack", "sent1", …, "answer"} in us]}, and {target: [us of the reply - of the request]}. What
-        is sent again, since the other side is slow to say that it has it, came before."""
+        """{target: [{"syn", "synack", "sent1", …, "answer"} in us]}, and {target: [us of the reply - of the request]}. "waited" is the
+        time in which it was the server's turn. What is sent again, since the other side is slow to say that it has it, came before."""
         self.file.seek(0)
         tcp, open_now, pings, asked = collections.defaultdict(list), {}, collections.defaultdict(list), {}
         for line in self.file:
@@ -108,19 +108,23 @@ class Capture:
                 continue
             sport, dport, flags, payload, sequence = words[3], words[5], int(words[6], 16), int(words[7]), int(words[8])
             if flags & 0x12 == 0x02:
-                one = open_now[source, sport, dest, dport] = {"syn": at, "sent": 0, "seen": set()}
+                one = open_now[source, sport, dest, dport] = {"syn": at, "sent": 0, "seen": set(), "last": at, "waited": 0.0}
                 tcp[f"{dest}:{dport}"].append(one)
             elif (one := open_now.get((source, sport, dest, dport))) is not None:  # from the prober
                 if payload and again(one, "c", sequence):
                     continue
                 if payload:
                     one["sent"] += 1
-                    one[f"sent{one['sent']}"] = at
+                    one[f"sent{one['sent']}"] = one["last"] = at
             elif (one := open_now.get((dest, dport, source, sport))) is not None:  # from the server
-                if flags & 0x12 == 0x12:
-                    one.setdefault("synack", at)
+                if flags & 0x12 == 0x12 and "synack" not in one:
+                    one["synack"] = at
                 elif payload and one["sent"] <= 3 and not again(one, "s", sequence):  # not what follows our goodbye
                     one["answer"] = at
+                else:
+                    continue
+                one["waited"] += at - one["last"]
+                one["last"] = at
         return tcp, pings
 
 
@@ -155,21 +159,20 @@ def errors_of(rows, tcp, pings):
         c = tcp[at][k]
         found[f"{kind} connect"].append(abs(r.connect_us - (c["synack"] - c["syn"])))
         request = {"HTTP": 1, "HTTPS": 3}.get(kind)  # ClientHello; Finished; the request
+        if request is None:
+            found["TCP response time"].append(abs(r.total_us - c["waited"]))
         if request is None or c["sent"] < request or "answer" not in c:
             continue
-        if kind == "HTTPS":
-            found["HTTPS handshake"].append(abs(r.tls_us - (c["sent2"] - c["synack"])))
         found[f"{kind} first byte"].append(abs(r.first_byte_us - (c["answer"] - c[f"sent{request}"])))  # the only packet
-        whole = sum(us for us in (r.connect_us, r.tls_us, r.first_byte_us, r.transfer_us) if us > 0)
-        found[f"{kind} connect to last byte"].append(abs(whole - (c["answer"] - c["syn"])))
+        found[f"{kind} response time"].append(abs(r.total_us - c["waited"]))  # of HTTPS: with the probe's cryptography
     return found
 
 
 # The page's rows. Of ICMP and TCP connections the later measurement counts: with HTTPS checks beside them.
 ERRORS = {"ICMP round trip": "error of a ping's round trip, compared with a packet capture, 99th percentile",
-          "TCP connect": "error of a TCP connection's time, 99th percentile",
-          "HTTPS connect to last byte": "error of an HTTPS check's time, 99th percentile",
-          "HTTP connect to last byte": "error of an HTTP check's time, 99th percentile"}
+          "TCP response time": "error of a TCP check's time, 99th percentile",
+          "HTTPS response time": "error of an HTTPS check's time, 99th percentile",
+          "HTTP response time": "error of an HTTP check's time, 99th percentile"}
 
 
 def accuracy(g):

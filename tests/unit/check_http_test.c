@@ -7,7 +7,9 @@
 #include "tests/unit/bound.h"
 #include "probe/engine/curl_handles.h"
 
+#include <fcntl.h>
 #include <linux/sockios.h>
+#include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
@@ -208,33 +210,6 @@ static void a_page_is_up(void **state)
 	assert_int_equal(r->hops.n, 0);
 	assert_null(r->certificate.subject);
 	assert_int_equal(r->certificate.days, UNSET);
-}
-
-#define LAG_MS 60
-
-/* Whoever is late sees the answer later; it came when it came. nginx may be late, too, and curl may find the answer
- * before the loop has another turn: hence most of several. */
-static void count_prompt(const char *scheme, int port)
-{
-	struct kit_lag lag;
-	int prompt = 0;
-	kit_lag_start(&lag, &kit, LAG_MS);
-	for (int i = 0; i < 9; i++) {
-		struct result *r = kit_run(&kit, http(scheme, "site.test", port, "/"));
-		assert_reason(r, "ok");
-		assert_true(r->phases.first_byte_us >= 0 && r->phases.transfer_us >= 0);
-		if (r->phases.first_byte_us + r->phases.transfer_us < LAG_MS * 500)
-			prompt++;
-	}
-	kit_lag_stop(&lag);
-	assert_bound("responses of 9 that include the lag of the loop", 9 - prompt, 4);
-}
-
-static void an_answer_ends_when_it_came(void **state)
-{
-	(void)state;
-	count_prompt("https", https_port);
-	count_prompt("http", http_port);
 }
 
 static void statuses_are_judged(void **state)
@@ -865,21 +840,134 @@ static void tls_to_no_tls(void **state)
 	peer_stop(&p);
 }
 
-/* Sends the response in ARG over TLS, and closes the connection without close_notify. */
-static void close_tls_abruptly(int fd, void *arg)
+static SSL *accept_tls(int fd)
 {
-	char path[128], request[4096];
+	char path[128];
 	SSL_CTX *ctx = SSL_CTX_new(TLS_server_method());
 	snprintf(path, sizeof(path), "%s/site.test.crt", nginx.dir);
 	SSL_CTX_use_certificate_file(ctx, path, SSL_FILETYPE_PEM);
 	snprintf(path, sizeof(path), "%s/site.test.key", nginx.dir);
 	SSL_CTX_use_PrivateKey_file(ctx, path, SSL_FILETYPE_PEM);
 	SSL *ssl = SSL_new(ctx);
+	SSL_CTX_free(ctx);
 	SSL_set_fd(ssl, fd);
+	return ssl;
+}
+
+/* Sends the response in ARG over TLS, and closes the connection without close_notify. */
+static void close_tls_abruptly(int fd, void *arg)
+{
+	char request[4096];
+	SSL *ssl = accept_tls(fd);
 	if (SSL_accept(ssl) == 1 && SSL_read(ssl, request, sizeof(request)) > 0)
 		SSL_write(ssl, arg, (int)strlen(arg));
 	SSL_free(ssl);
-	SSL_CTX_free(ctx);
+}
+
+#define PAUSE_US 20000
+
+/* A server that takes PAUSE_US, and a loop that is busy for as long each time that the server has sent something. */
+static struct busy {
+	bool tls, until_close; /* the end of the connection, a pause later, ends the body */
+	int server_fd;         /* of a socket pair: "stop", "stopped", "sent" */
+} busy;
+
+static void exchange_byte(int fd)
+{
+	char byte = 0;
+	ensure(write(fd, &byte, 1) == 1 && read(fd, &byte, 1) == 1);
+}
+
+static void keep_loop_busy(void *arg UNUSED, int fd, int what UNUSED)
+{
+	char byte;
+	ensure(read(fd, &byte, 1) == 1);
+	exchange_byte(fd);
+	usleep(PAUSE_US);
+}
+
+/* Called by a server's thread after it has stopped the loop with exchange_byte(). */
+static void release_loop(int fd)
+{
+	int unsent;
+	while (ioctl(fd, SIOCOUTQNSD, &unsent) == 0 && unsent > 0)
+		usleep(100);
+	ensure(write(busy.server_fd, "", 1) == 1);
+}
+
+static void serve_busy_loop(int fd, void *arg UNUSED)
+{
+	const char *response = busy.until_close ? "HTTP/1.1 200 OK\r\n\r\nall"
+						: "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nall";
+	char request[4096];
+	SSL *ssl = busy.tls ? accept_tls(fd) : NULL;
+	ensure(setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0);
+	if (busy.tls) {
+		ensure(recv(fd, request, 1, MSG_PEEK) == 1);
+		exchange_byte(busy.server_fd);
+		ensure(fcntl(fd, F_SETFL, O_NONBLOCK) == 0 && SSL_accept(ssl) == -1 &&
+			fcntl(fd, F_SETFL, 0) == 0);
+		release_loop(fd);
+		ensure(SSL_read(ssl, request, sizeof(request)) > 0);
+	} else {
+		ensure(peer_read_request(fd, NULL, 0));
+	}
+	usleep(PAUSE_US);
+	exchange_byte(busy.server_fd);
+	ensure(busy.tls ? SSL_write(ssl, response, (int)strlen(response)) > 0
+			: peer_say(fd, response));
+	release_loop(fd);
+	if (busy.until_close)
+		usleep(2 * PAUSE_US);
+	else
+		peer_wait_for_end(fd);
+	SSL_free(ssl);
+}
+
+/* Returns how much of the check's duration is not in its response time, at most. */
+static int64_t time_left_out_us(void)
+{
+	struct peer p;
+	peer_start(&p, serve_busy_loop, NULL);
+	const struct result *r =
+		kit_run(&kit, http(busy.tls ? "https" : "http", "site.test", p.port, "/"));
+	const struct phases *t = &r->phases;
+	peer_stop(&p);
+	assert_reason(r, "ok");
+	assert_true(t->first_byte_us >= PAUSE_US);
+	assert_true(
+		t->first_byte_us + t->transfer_us >= (busy.until_close ? 3 : 1) * PAUSE_US - 1000);
+	assert_true(t->resolve_us + t->connect_us + (busy.tls ? t->tls_us : 0) + t->first_byte_us +
+			    t->transfer_us <=
+		    t->total_us);
+	return (r->duration_ms + 1) * 1000 - t->total_us;
+}
+
+static void a_busy_loop_is_no_response_time(void **state)
+{
+	static const struct {
+		bool tls, until_close;
+		int pauses_left_out;
+	} cases[] = {{false, false, 1}, {true, false, 2}, {false, true, 0}, {true, true, 1}};
+	struct watch_fd watch;
+	int pair[2];
+	(void)state;
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair), 0);
+	watch_fd_init(&watch, kit.loop, pair[1], keep_loop_busy, NULL);
+	watch_fd_set(&watch, WATCH_READ);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		busy = (struct busy){cases[i].tls, cases[i].until_close, pair[0]};
+		/* The kernel begins to stamp packets only shortly after the first request to do so. */
+		for (int tries = 1; time_left_out_us() < cases[i].pauses_left_out * PAUSE_US;
+			tries++)
+			if (tries == 50)
+				fail_msg(
+					"case %zu: the response time includes the delay of the loop",
+					i);
+	}
+	watch_fd_clear(&watch);
+	close(pair[0]);
+	close(pair[1]);
 }
 
 static void close_notify_is_not_needed(void **state)
@@ -958,7 +1046,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_page_is_up),
-		TEST(an_answer_ends_when_it_came),
+		TEST(a_busy_loop_is_no_response_time),
 		TEST(statuses_are_judged),
 		TEST(bodies_are_searched),
 		TEST(requests_are_as_asked),

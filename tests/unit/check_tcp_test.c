@@ -67,6 +67,7 @@ static void the_loop_may_be_late(void **state)
 	assert_reason(&kit.result, "ok");
 	assert_true(kit.result.phases.connect_us > 0);
 	assert_bound("connect, us", kit.result.phases.connect_us, 10000);
+	assert_true(kit.result.phases.total_us < (kit.result.duration_ms - 28) * 1000);
 	kit_lag_stop(&lag);
 	close(fd);
 }
