@@ -23,7 +23,7 @@ jobs:
         shell: bash
     steps:
       - run: apt-get update && apt-get dist-upgrade -y && apt-get install -y --no-install-recommends ca-certificates gh git gpg gpg-agent make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -38,7 +38,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
       - run: make release HOMEPAGE="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" EARLIER=build/earlier
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: build/release
@@ -50,7 +50,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - run: |
@@ -69,10 +69,10 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: apt
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
