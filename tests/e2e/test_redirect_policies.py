@@ -28,4 +28,4 @@ def test_redirect_policies_released_probes(lab):
 
             wait_for(as_expected, f"three results of {kind} with {options}")
 
-    each_version(lab, test)
+    each_version(lab, test, without="request.credential_hosts")
