@@ -108,7 +108,7 @@ static bool ask(struct certs *certs, struct staple *staple, int version, struct 
 
 /* From OpenSSL 3.6 on, the test's server sends no staple that is malformed or about another certificate. These
  * are therefore also given to the parser directly. */
-#define UNSUITABLE_IS (OPENSSL_VERSION_PREREQ(3, 6) ? UNSET : OCSP_INVALID)
+#define UNSUITABLE_IS (OpenSSL_version_num() >= 0x30600000 ? UNSET : OCSP_INVALID)
 
 static int status_without_handshake(const struct staple *staple)
 {
