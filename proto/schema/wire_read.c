@@ -277,15 +277,19 @@ static int read_value(struct reader *r, const struct field *f, void *out)
 
 /* Members mostly come in the order of the table, so the search goes on behind the last one. Returns the place in the
  * table; -1: there is no such member. */
-static int find(const struct schema *schema, const char *name, size_t size_bytes, int last)
+static int take_name(struct reader *r, const struct schema *schema, int last)
 {
-	int n = (int)schema->n_fields;
+	int n = take(r, '"') ? (int)schema->n_fields : 0;
 
 	for (int k = 1; k <= n; k++) {
 		int i = last + k < n ? last + k : last + k - n;
-		const char *known = schema->fields[i].name;
-		if (strncmp(known, name, size_bytes) == 0 && known[size_bytes] == '\0')
+		const char *known = schema->fields[i].name, *at = r->at;
+		for (; *known != '\0' && at < r->end && *at == *known; at++)
+			known++;
+		if (*known == '\0' && at < r->end && *at == '"') {
+			r->at = at + 1;
 			return i;
+		}
 	}
 	return -1;
 }
@@ -304,14 +308,12 @@ static int read_member(struct reader *r, const struct schema *schema, void *out,
 static int read_members(struct reader *r, const struct schema *schema, void *out)
 {
 	uint64_t seen = 0;
-	size_t size_bytes;
 	int i = -1;
 
 	ensure(schema->selector == NULL && schema->form == NULL && schema->n_fields <= FIELDS_MAX);
 	if (peek(r) != '}') {
 		do {
-			const char *name = take_plain(r, &size_bytes);
-			i = name == NULL ? -1 : find(schema, name, size_bytes, i);
+			i = take_name(r, schema, i);
 			if (i == -1 || (seen >> i & 1) != 0 || read_member(r, schema, out, i) == -1)
 				return -1;
 			seen |= UINT64_C(1) << i;
