@@ -29,7 +29,8 @@ static const struct phrase {
 	PHRASE(",\"signature\":\""), PHRASE(",\"tls_version\":\""), PHRASE(",\"cipher\":\""), PHRASE(",\"loop_lag_us\":"),
 	// clang-format on
 };
-#define N_PHRASES ARRAY_LEN(phrases)
+#define N_PHRASES    ARRAY_LEN(phrases)
+#define VERDICT_MARK 7 /* the character of the phrase "verdict" */
 /* This character stands for the beginning of a result, up to the end of the id of its monitor. */
 #define HEAD_MARK  (N_PHRASES + 1)
 #define HEAD_START "{\"monitor\":\""
@@ -107,7 +108,12 @@ void shorthand_set(char **place, const struct id *monitor, const char *json)
 static char *expand(const char *shorthand, const struct id *monitor)
 {
 	const unsigned char *at = (const unsigned char *)shorthand;
-	char *json = mem_resize(NULL, strlen(shorthand) * PHRASE_SIZE + HEAD_SIZE, 1), *to = json;
+	size_t room =
+		HEAD_SIZE + PHRASE_SIZE; /* nearly exact, since malloc() is slow for large blocks */
+
+	for (const unsigned char *c = at; *c; c++)
+		room += *c > N_PHRASES ? 1 : phrases[*c - 1].n;
+	char *json = mem_resize(NULL, room, 1), *to = json;
 
 	if (*at == HEAD_MARK) {
 		to = write_head(to, monitor);
@@ -134,9 +140,9 @@ json_t *shorthand_load(const char *shorthand, const struct id *monitor)
 	return value;
 }
 
-static void decode(const char *json, struct result *out)
+/* Takes VALUE. */
+static void decode(json_t *value, struct result *out)
 {
-	json_t *value = json_loads(json, 0, NULL);
 	struct problems problems = {0};
 
 	if (schema_decode(&result_schema, SCHEMA_WIRE, value, out, &problems) == -1)
@@ -147,16 +153,20 @@ static void decode(const char *json, struct result *out)
 void shorthand_read(const char *shorthand, const struct id *monitor, struct shorthand_result *out)
 {
 	static struct result blank;
-	static bool has_blank;
-	char *json = expand(shorthand, monitor);
+	static struct schema findings; /* the fields from the verdict on */
+	const char *verdict = strchr(shorthand, VERDICT_MARK);
+	char *json = expand(verdict ? verdict : "", monitor);
 
-	if (!has_blank)
+	if (!findings.fields) {
 		schema_defaults(&result_schema, &blank);
-	has_blank = true;
+		for (findings = result_schema; strcmp(findings.fields->name, "verdict") != 0;
+			findings.fields++)
+			findings.n_fields--;
+	}
 	*out = (struct shorthand_result){.result = blank};
-	if (json[0] != '{' || wire_read_over(&result_schema, json + 1, strlen(json + 1),
-				      &out->result, &out->memory) == -1)
-		decode(json, &out->result);
+	if (!verdict || wire_read_over(&findings, json + 1, strlen(json + 1), &out->result,
+				&out->memory) == -1)
+		decode(shorthand_load(shorthand, monitor), &out->result);
 	free(json);
 }
 

@@ -18,7 +18,7 @@ struct shorthand_result {
 	struct result result;
 	struct wire_memory memory; /* empty: `result` owns what it points to */
 };
-/* Members that are missing or not valid are unset in OUT. */
+/* Reads what the check found: the verdict and the members after it. Those that are missing or not valid are unset in OUT. */
 void shorthand_read(const char *shorthand, const struct id *monitor, struct shorthand_result *out);
 void shorthand_result_clear(struct shorthand_result *r);
 

@@ -16,6 +16,8 @@ static void begin(struct exchange *rq, const char *content_type)
 	exchange_begin(rq, 200, content_type);
 	evhttp_send_reply_start(rq->ev, 200, exchange_phrase(200));
 	rq->in_parts = true;
+	if (rq->conn) /* the default is 16 KiB in each turn of the loop */
+		(void)bufferevent_set_max_single_write(rq->conn->bev, UNREAD_MAX_BYTES);
 }
 
 void api_reply_part(struct api_request *r, const char *content_type, struct buf *part)

@@ -22,7 +22,8 @@
 
 #define PART_BYTES     ((size_t)1024 * 1024)
 #define STEP_BYTES     ((size_t)64 * 1024) /* written in less than a millisecond */
-#define READER_WAIT_MS 20
+#define STRIDE         16                  /* monitors in a step */
+#define READER_WAIT_MS 2
 
 static const char content_type[] = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -256,6 +257,7 @@ static bool write_step(void *arg)
 	if (s->out.size_bytes < PART_BYTES)
 		return true;
 	api_reply_part(s->r, content_type, &s->out);
+	buf_expect(&s->out, PART_BYTES);
 	s->in_parts = true;
 	return true;
 }
@@ -285,16 +287,19 @@ static void collected(struct scrape *s)
 static bool scrape_step(void *arg)
 {
 	struct scrape *s = arg;
-	struct registered *m = registry_next_monitor(s->r->coordinator->registry, &s->last);
+	struct registry *registry = s->r->coordinator->registry;
+	struct registered *m = registry_next_monitor(registry, &s->last);
 
 	if (!m || s->overflow) {
 		collected(s);
 		return false;
 	}
 	api_still_working(s->r);
-	if (registry_sees(s->r->scope, m->m.organization))
-		metrics_add_monitor(s, &m->m);
-	s->last = m->m.id;
+	for (int i = 0; m && i < STRIDE; i++, m = registry_follow_monitor(registry, m)) {
+		if (registry_sees(s->r->scope, m->m.organization))
+			metrics_add_monitor(s, &m->m);
+		s->last = m->m.id;
+	}
 	return true;
 }
 

@@ -18,7 +18,8 @@
 
 struct sample {
 	uint32_t labels; /* place in scrape.labels */
-	uint32_t extra;  /* of REASON: the reason; of others: place in scrape.extras */
+	uint32_t labels_bytes : 22;
+	uint32_t extra : 10; /* of REASON: the reason; of others: place in scrape.extras */
 	double value;
 };
 
@@ -30,7 +31,8 @@ struct scrape {
 	bool overflow;
 	int64_t series; /* so far, about monitors */
 	int64_t reduced; /* monitors that have no metrics of their checks, since there were too many series */
-	struct buf labels;                /* texts, each with a NUL */
+	struct buf labels;                /* sets of labels, one after the other */
+	size_t newest;                    /* the place of the last set, which new samples get */
 	struct buf samples[FAMILY_COUNT]; /* of struct sample */
 	const char *extras[EXTRAS_MAX];
 	int n_extras;

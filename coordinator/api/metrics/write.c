@@ -25,15 +25,6 @@ void metrics_put_head(struct scrape *s, const struct metric *metric)
 		metric->type);
 }
 
-/* A large scrape has millions of lines, and printf() would take most of its time. So they are joined from pieces. */
-static inline void put(struct scrape *s, const char *text)
-{
-	struct pen pen = {.out = &s->out};
-
-	pen_put(&pen, text, strlen(text));
-	s->overflow |= pen.full;
-}
-
 const char *metrics_number(char text[32], double value)
 {
 	bool usual =
@@ -60,57 +51,67 @@ const char *metrics_number(char text[32], double value)
 	return at;
 }
 
-static inline void begin_line(struct scrape *s, const struct sample *one)
+/* A large scrape has millions of lines, and printf() would take most of its time. So they are joined from pieces. */
+static inline void put(struct pen *pen, const char *text)
 {
-	put(s, metric_families[s->family].name);
-	put(s, "{");
-	put(s, s->labels.data + one->labels);
+	pen_put(pen, text, strlen(text));
+}
+
+static inline void begin_line(
+	const struct scrape *s, struct pen *pen, const struct sample *one, size_t name_bytes)
+{
+	pen_put(pen, metric_families[s->family].name, name_bytes);
+	put(pen, "{");
+	pen_put(pen, s->labels.data + one->labels, one->labels_bytes);
 }
 
 /* One line for each state, since Prometheus has numbers only. */
-static void write_states(struct scrape *s, const struct sample *one)
+static void write_states(
+	const struct scrape *s, struct pen *pen, const struct sample *one, size_t name_bytes)
 {
 	for (int state = 0; state <= STATE_MAINTENANCE; state++) {
-		begin_line(s, one);
-		put(s, ",state=\"");
-		put(s, monitor_state_names[state]);
-		put(s, state == (int)one->value ? "\"} 1\n" : "\"} 0\n");
+		begin_line(s, pen, one, name_bytes);
+		put(pen, ",state=\"");
+		put(pen, monitor_state_names[state]);
+		pen_put(pen, state == (int)one->value ? "\"} 1\n" : "\"} 0\n", 5);
 	}
 }
 
-static void write_reason(struct scrape *s, const struct sample *one)
+static void end_reason(struct pen *pen, enum reason reason)
 {
-	enum reason reason = (enum reason)one->extra;
-
-	begin_line(s, one);
-	put(s, ",reason=\"");
-	put(s, reason_code(reason));
-	put(s, "\",class=\"");
-	put(s, reason_class_names[reason_class(reason)]);
-	put(s, "\"} 1\n");
+	put(pen, ",reason=\"");
+	put(pen, reason_code(reason));
+	put(pen, "\",class=\"");
+	put(pen, reason_class_names[reason_class(reason)]);
+	put(pen, "\"} 1\n");
 }
 
-static void write_value(struct scrape *s, const struct sample *one)
+static void end_value(struct pen *pen, const char *extra, double value)
 {
 	char text[32];
 
-	begin_line(s, one);
-	put(s, s->extras[one->extra]);
-	put(s, "} ");
-	put(s, metrics_number(text, one->value));
-	put(s, "\n");
+	if (extra[0])
+		put(pen, extra);
+	put(pen, "} ");
+	put(pen, metrics_number(text, value));
+	put(pen, "\n");
 }
 
-static void write_sample(struct scrape *s, const struct sample *one)
+static void write_sample(struct scrape *s, const struct sample *one, size_t name_bytes)
 {
-	if (s->family == FAMILY_STATE)
-		write_states(s, one);
-	else if (s->family == FAMILY_REASON)
-		write_reason(s, one);
-	else
-		write_value(s, one);
-	if (buf_add(&s->out, "", 0) == -1) /* a pen does not end the text with a NUL */
-		s->overflow = true;
+	struct pen pen = {.out = &s->out};
+
+	if (s->family == FAMILY_STATE) {
+		write_states(s, &pen, one, name_bytes);
+	} else {
+		begin_line(s, &pen, one, name_bytes);
+		if (s->family == FAMILY_REASON)
+			end_reason(&pen, (enum reason)one->extra);
+		else
+			end_value(&pen, s->extras[one->extra], one->value);
+	}
+	s->overflow |= pen.full;
+	s->out.data[s->out.size_bytes] = '\0'; /* which a pen does not write */
 }
 
 bool metrics_write_samples(struct scrape *s, size_t enough_bytes)
@@ -119,13 +120,14 @@ bool metrics_write_samples(struct scrape *s, size_t enough_bytes)
 		struct buf *b = &s->samples[s->family];
 		const struct sample *all = (const struct sample *)(const void *)b->data;
 		size_t n = b->size_bytes / sizeof(*all);
+		size_t name_bytes = strlen(metric_families[s->family].name);
 
 		while (s->written < n) {
 			if (s->out.size_bytes >= enough_bytes)
 				return true;
 			if (s->written == 0)
 				metrics_put_head(s, &metric_families[s->family]);
-			write_sample(s, &all[s->written++]);
+			write_sample(s, &all[s->written++], name_bytes);
 		}
 		buf_clear(b);
 	}
