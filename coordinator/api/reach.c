@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
  * The planner decides, as it would for a real alert. For a customer the operator's channels count, too, since somebody is notified
- * then; but nothing else is disclosed about them.
+ * then; but nothing else is disclosed about them. Dashboards poll the status, so the operator's count is reused until its sources change.
  */
 #include "coordinator/api/reach.h"
 
 #include "coordinator/alerts/routing.h"
+#include "coordinator/api/http/server.h"
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +33,7 @@ struct reach {
 	struct chore chore;
 	struct id last; /* the monitor that was counted last */
 	struct reach_organization *organizations;
-	int64_t reached, unreached; /* monitors */
+	uint64_t source; /* source_of() when the count began */
 };
 
 static struct reach_organization *organization_of(struct reach *reach, const char *name)
@@ -71,13 +73,10 @@ static void count(struct reach *reach, const struct registered *entry)
 {
 	struct reach_organization *o = organization_of(reach, entry->m.organization);
 
-	if (is_reached(o, &entry->m)) {
+	if (is_reached(o, &entry->m))
 		o->reached++;
-		reach->reached++;
-	} else {
+	else
 		o->unreached++;
-		reach->unreached++;
-	}
 }
 
 struct channel_walk {
@@ -104,18 +103,52 @@ static void add_channel(void *arg, const struct channel_facts *facts)
 					    "pending", (json_int_t)facts->pending));
 }
 
-static json_t *reach_json(const struct reach *reach)
+/* Changes with all that a count depends on. The hours of routes begin at full minutes. */
+static uint64_t source_of(const struct coordinator *c)
 {
-	struct channel_walk w = {.scope = caller_scope(reach->r), .failing = json_array()};
-	json_t *names = json_array();
+	return (registry_count_changes(c->registry) + notify_revision(c->notify)) << 32 |
+	       (uint32_t)(clock_wall_ms() / MINUTE_MS);
+}
 
-	notify_each_channel(reach->r->coordinator->notify, add_channel, &w);
-	for (const struct reach_organization *o = reach->organizations; o; o = o->hh.next)
+static json_t *count_json(const struct reach *reach)
+{
+	json_t *names = json_array();
+	json_int_t reached = 0, unreached = 0;
+
+	for (const struct reach_organization *o = reach->organizations; o; o = o->hh.next) {
+		reached += o->reached;
+		unreached += o->unreached;
 		if (o->unreached > 0 && json_array_size(names) < NAMED_MAX)
 			json_array_append_new(names, json_string(o->name));
-	return json_pack("{s:b, s:I, s:o, s:o}", "has_channel", w.found || reach->reached > 0,
-		"unrouted_monitors", (json_int_t)reach->unreached, "unrouted_organizations", names,
-		"failing_channels", w.failing);
+	}
+	return json_pack("{s:b, s:I, s:o}", "has_channel", reached > 0, "unrouted_monitors",
+		unreached, "unrouted_organizations", names);
+}
+
+/* Takes STATUS and COUNTED. */
+static void reply(struct api_request *r, json_t *status, json_t *counted)
+{
+	struct channel_walk w = {.scope = caller_scope(r), .failing = json_array()};
+
+	notify_each_channel(r->coordinator->notify, add_channel, &w);
+	if (w.found)
+		json_object_set_new(counted, "has_channel", json_true());
+	json_object_set_new(counted, "failing_channels", w.failing);
+	json_object_set_new(status, "notifications", counted);
+	api_reply_json(r, 200, status);
+}
+
+static void finish(const struct reach *reach)
+{
+	struct api *api = exchange_of(reach->r)->api;
+	json_t *counted = count_json(reach);
+
+	if (!caller_scope(reach->r)) {
+		json_decref(api->reach);
+		api->reach = json_copy(counted);
+		api->reach_source = reach->source;
+	}
+	reply(reach->r, json_incref(reach->status), counted);
 }
 
 static void reach_free(void *arg)
@@ -140,8 +173,7 @@ static bool count_next(void *arg)
 	const struct registered *entry = registry_next_monitor(registry, &reach->last);
 
 	if (!entry) {
-		json_object_set_new(reach->status, "notifications", reach_json(reach));
-		api_reply_json(reach->r, 200, json_incref(reach->status));
+		finish(reach);
 		return false;
 	}
 	for (int i = 0; entry && i < STRIDE;
@@ -156,9 +188,17 @@ static bool count_next(void *arg)
 
 void reach_reply(struct api_request *r, json_t *status)
 {
+	const struct api *api = exchange_of(r)->api;
+	uint64_t source = source_of(r->coordinator);
+
+	if (!caller_scope(r) && api->reach && api->reach_source == source) {
+		reply(r, status, json_copy(api->reach));
+		return;
+	}
 	struct reach *reach = mem_alloc(sizeof(*reach));
 
 	reach->r = r;
+	reach->source = source;
 	reach->status = status;
 	if (r->context_free)
 		r->context_free(r->context);

@@ -44,6 +44,7 @@ struct registry {
 	uint32_t last_key;
 	struct listener listener[REGISTRY_LISTENERS_MAX];
 	int n_listeners;
+	uint64_t n_told;        /* changes that listeners were called for */
 	struct change *changes; /* submitted, not yet committed, oldest first */
 	json_t *author;         /* of the next changes, as in struct change */
 };

@@ -138,12 +138,18 @@ void registry_listen(struct registry *r, registry_listener_fn fn, void *arg)
 
 void registry_tell(struct registry *r, enum registry_change what, void *object)
 {
+	r->n_told++;
 	r->generation += what == CHANGED_MONITOR || what == REMOVED_MONITOR ||
 			 what == CHANGED_REGION || what == REMOVED_REGION ||
 			 what == CHANGED_SECRET || what == REMOVED_PROBE ||
 			 what == RENAMED_ORGANIZATION || what == PURGED_ORGANIZATION;
 	for (int i = 0; i < r->n_listeners; i++)
 		r->listener[i].fn(r->listener[i].arg, what, object);
+}
+
+uint64_t registry_count_changes(const struct registry *r)
+{
+	return r->n_told;
 }
 
 /* ---- finding and walking */

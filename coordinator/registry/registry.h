@@ -175,6 +175,8 @@ void registry_set_links(struct registry *r, struct links *links);
 void registry_set_per_target(struct registry *r, int64_t per_target);
 void registry_set_quotas(struct registry *r, const struct quotas *quotas);
 void registry_listen(struct registry *r, registry_listener_fn listener, void *arg); /* at most 8 */
+/* The number of changes that listeners were called for. */
+uint64_t registry_count_changes(const struct registry *r);
 
 /* ---- finding; NULL when there is none. Borrowed until the loop turns. */
 struct region *registry_region(struct registry *r, const char *name);

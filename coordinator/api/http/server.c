@@ -402,6 +402,7 @@ void api_close(struct api *api)
 		free(api->socket_path[i]);
 	}
 	accounts_free(api);
+	json_decref(api->reach);
 	free(api);
 }
 

@@ -141,6 +141,9 @@ struct api {
 	size_t unread_bytes; /* of all streams */
 	struct api_counts counts;
 	struct join_gate join_gate; /* limits how often joining is tried */
+	/* The last count of all monitors by api/reach.c, which may be NULL, and what it is valid for. */
+	json_t *reach;
+	uint64_t reach_source;
 };
 
 /* server.c */
