@@ -25,21 +25,17 @@
 
 /* ---- names */
 
-static void make_key(char key[ALERT_KEY_BYTES], enum alert_kind kind, const struct id *subject)
-{
-	char text[ID_TEXT_SIZE];
-
-	snprintf(key, ALERT_KEY_BYTES, "%s:%s", alert_kind_names[kind], id_format(subject, text));
-}
+#define KEY_BYTES offsetof(struct open_alert, id)
+_Static_assert(KEY_BYTES == sizeof(enum alert_kind) + sizeof(struct id), "a key has no padding");
 
 struct open_alert *alert_find(
 	struct open_alert *table, enum alert_kind kind, const struct id *subject)
 {
-	struct open_alert *alert;
-	char key[ALERT_KEY_BYTES];
+	struct open_alert key, *alert;
 
-	make_key(key, kind, subject);
-	HASH_FIND_STR(table, key, alert);
+	key.kind = kind;
+	key.subject = *subject;
+	HASH_FIND(hh, table, &key, KEY_BYTES, alert);
 	return alert;
 }
 
@@ -53,11 +49,13 @@ static struct open_alert *find_open(
 static void make_case(const struct alerts *a, char case_id[ALERT_CASE_SIZE])
 {
 	static const char letters[] = "23456789ABCDEFGHJKMNPQRSTVWXYZ";
+	const size_t n = sizeof(letters) - 1;
 	const struct open_alert *other;
 
 	do {
-		for (int i = 0; i < ALERT_CASE_SIZE - 1; i++)
-			case_id[i] = i == 3 ? '-' : letters[rand_below(sizeof(letters) - 1)];
+		uint64_t digits = rand_below(UINT64_MAX); /* each call is a system call */
+		for (int i = 0; i < ALERT_CASE_SIZE - 1; i++, digits /= n)
+			case_id[i] = i == 3 ? '-' : letters[digits % n];
 		case_id[ALERT_CASE_SIZE - 1] = '\0';
 		HASH_FIND(hh_case, a->cases, case_id, ALERT_CASE_SIZE - 1, other);
 	} while (other);
@@ -247,7 +245,7 @@ static void take_out(struct alerts *a, struct open_alert *alert)
 void alert_hush(struct alerts *a, struct open_alert *alert)
 {
 	take_out(a, alert);
-	HASH_ADD_STR(a->hushed, key, alert);
+	HASH_ADD_KEYPTR(hh, a->hushed, alert, KEY_BYTES, alert);
 	alert->hushed = true;
 	alert_count_unreached(a, alert);
 }
@@ -255,7 +253,7 @@ void alert_hush(struct alerts *a, struct open_alert *alert)
 void alert_unhush(struct alerts *a, struct open_alert *alert)
 {
 	HASH_DEL(a->hushed, alert);
-	HASH_ADD_STR(a->open, key, alert);
+	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 	alert->hushed = false;
 	alert_count_unreached(a, alert);
 }
@@ -286,8 +284,7 @@ struct open_alert *alert_add_open(struct alerts *a, enum alert_kind kind, const 
 	alert->document = take;
 	alert->organization = mem_strdup(member_text(take, "organization"));
 	alert_packing_add(a, alert);
-	make_key(alert->key, kind, subject);
-	HASH_ADD_STR(a->open, key, alert);
+	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 	HASH_ADD(hh_case, a->cases, case_id, strlen(alert->case_id), alert);
 	HASH_ADD(hh_id, a->ids, id, sizeof(alert->id), alert);
 	alert_count_unreached(a, alert);
@@ -381,6 +378,9 @@ const char *alerts_raise(struct alerts *a, const struct alert_facts *f)
 			.wall_ms = clock_wall_ms(),
 			.event = alert->opening_event,
 			.mass_flip = f->mass_flip});
+	/* Packing is much faster while the document is still in the processor's cache. */
+	if (HASH_CNT(hh_id, a->ids) > a->packing_from)
+		(void)alert_pack(a, alert);
 	return alert->case_id;
 }
 
@@ -433,8 +433,7 @@ void alerts_promote(struct alerts *a, enum alert_kind from, const struct alert_f
 	take_out(a, alert);
 	alert->kind = f->kind;
 	alert->opened_at_ms = clock_now_ms();
-	make_key(alert->key, f->kind, &f->subject);
-	HASH_ADD_STR(a->open, key, alert);
+	HASH_ADD_KEYPTR(hh, a->open, alert, KEY_BYTES, alert);
 	alert_change_document(a, alert, f);
 	alert_log(alert, event_type_names[EVENT_CHANGED], alert_kind_names[from], NULL);
 	commit_transition(a, alert, EVENT_CHANGED, f->mass_flip);

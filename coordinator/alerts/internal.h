@@ -8,7 +8,6 @@
 
 #include <uthash.h>
 
-#define ALERT_KEY_BYTES 56
 #define ALERT_CASE_SIZE 8
 
 /*
@@ -17,9 +16,8 @@
  * alert, not even after a restart. alerts.c changes alerts for the verdicts, people.c for people.
  */
 struct open_alert {
-	char key[ALERT_KEY_BYTES]; /* "down:UUID of its subject" */
-	enum alert_kind kind;
-	struct id id, subject;
+	enum alert_kind kind; /* this and the subject are its key */
+	struct id subject, id;
 	struct id opening_event; /* zero: it was opened in an earlier run */
 	char case_id[ALERT_CASE_SIZE];
 	bool hushed;
@@ -140,6 +138,9 @@ struct planner_causes alerts_count_causes(
 void alerts_forget_outages(struct alerts *a, bool all);
 
 /* ---- plan.c */
+/* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
+#define REVIEWS_PER_S 2000
+#define REVIEW_MAX_S  10
 #define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
 /* What a run of the planner has found. */
 struct alert_plan {

@@ -124,17 +124,18 @@ struct inputs {
 	const struct planner_routing *routing;
 	const struct monitor *monitor; /* NULL: the alert is about something else, or it is gone */
 	int64_t muted_until_wall_ms;   /* 0: it is not muted */
-	uint64_t fingerprint;          /* of all that can change without an event of the alert */
+	uint64_t routing_number;
 };
 
-static uint64_t fingerprint_of(const struct inputs *in, uint64_t routing)
+/* Covers all that can change without an event of the alert. */
+static uint64_t fingerprint_of(const struct inputs *in)
 {
 	const struct outage *o = &in->alert.outage;
 	const struct planner_causes *causes = &in->alert.causes;
 	const bool flags[] = {o->unconfirmed, o->in_maintenance, o->parent_handled,
 		causes->handled > 0, causes->unconfirmed > 0, causes->unhandled > 0};
-	const uint64_t numbers[] = {routing, o->phase, o->damped, (uint64_t)in->muted_until_wall_ms,
-		(uint64_t)in->alert.remind_ms};
+	const uint64_t numbers[] = {in->routing_number, o->phase, o->damped,
+		(uint64_t)in->muted_until_wall_ms, (uint64_t)in->alert.remind_ms};
 	uint64_t sum = mix(mix(FINGERPRINT_START, numbers, sizeof(numbers)), flags, sizeof(flags));
 
 	return in->monitor ? mix_labels(mix_text(sum, in->monitor->service), &in->monitor->labels)
@@ -157,6 +158,7 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 			: NULL;
 	const struct subject_state subject = alerts_subject_state(a, &alert->subject, wall_ms);
 	struct inputs in = {.routing = cached->routing,
+		.routing_number = cached->number,
 		.monitor = subject.monitor,
 		.muted_until_wall_ms = subject.muted_until_wall_ms,
 		.alert = {.kind = alert->kind,
@@ -166,7 +168,6 @@ static struct inputs gather(struct alerts *a, const struct open_alert *alert, in
 	in.alert.outage.unconfirmed |= awaits_source(a, alert);
 	if (objective)
 		in.alert.causes = alerts_count_causes(a, objective, !alert->history, wall_ms);
-	in.fingerprint = fingerprint_of(&in, cached->number);
 	return in;
 }
 
@@ -290,7 +291,7 @@ static struct alert_plan run(
 	plan.changed |= !alert->history || !history_same(alert->history, stored);
 	json_decref(alert->history);
 	alert->history = stored;
-	alert->fingerprint = in->fingerprint;
+	alert->fingerprint = fingerprint_of(in);
 	alert->next_wall_ms = plan.result.next_wall_ms;
 	if (plan.result.lapsed)
 		alert_lapse_acknowledgement(alert);
@@ -350,13 +351,33 @@ static void commit_reminder(
 	alert_commit_plan(a, alert, EVENT_REMINDER, &plan, wall_ms);
 }
 
+/*
+ * Whether IN differs from the inputs of the last run. The beginning of a recovery is no change: it only withholds what becomes due,
+ * and the planner runs at that time anyway. So the end of a large outage does not unpack each alert twice.
+ */
+static bool has_changed(const struct open_alert *alert, struct inputs in)
+{
+	if (fingerprint_of(&in) == alert->fingerprint)
+		return false;
+	if (alert->kind != ALERT_DOWN || in.alert.outage.phase != OUTAGE_ENDING)
+		return true;
+	in.alert.outage.phase = OUTAGE_DOWN;
+	return fingerprint_of(&in) != alert->fingerprint;
+}
+
 /* Returns whether this took more than a few lookups. */
 static bool review(struct alerts *a, struct open_alert *alert, int64_t wall_ms)
 {
+	bool is_due = wall_ms < alert->reviewed_wall_ms || wall_ms >= alert->next_wall_ms;
+	int64_t pause_s = HASH_COUNT(a->open) / REVIEWS_PER_S;
+
+	if (pause_s > REVIEW_MAX_S)
+		pause_s = REVIEW_MAX_S;
+	if (!is_due && wall_ms - alert->reviewed_wall_ms < pause_s * 1000)
+		return false;
 	struct inputs in = gather(a, alert, wall_ms);
 
-	if (in.fingerprint == alert->fingerprint && wall_ms >= alert->reviewed_wall_ms &&
-		wall_ms < alert->next_wall_ms) {
+	if (!is_due && !has_changed(alert, in)) {
 		alert->reviewed_wall_ms = wall_ms;
 		return alert->kind == ALERT_OBJECTIVE;
 	}

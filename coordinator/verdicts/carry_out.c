@@ -183,7 +183,9 @@ static void with_facts(struct watched_monitor *wd, const struct monitor *m,
 			action->started_at_ms ? clock_to_wall_ms(action->started_at_ms) : UNSET,
 		.held_ms = action->held_ms,
 		.blocked = action->kind == ALERT_DOWN && evidence_blocked(wd, number, now_ms),
-		.observed = evidence_observed(wd, action->reason, text, sizeof(text)),
+		.observed = action->type == WATCH_CLOSE
+				    ? NULL /* the alert keeps that of the failure */
+				    : evidence_observed(wd, action->reason, text, sizeof(text)),
 		.quorum = evidence_quorum(wd, number, action->rounds, now_ms),
 		.labels = carry_out_labels(m),
 		.votes = votes,

@@ -214,17 +214,22 @@ static void test_packing_changes_nothing(void **state UNUSED)
 	free(found);
 }
 
+static void raise_many(int n)
+{
+	for (int i = 0; i < n; i++) {
+		facts.subject = id_new();
+		(void)alerts_raise(alerts, &facts);
+	}
+}
+
 /* The first alert is the least recently used one, but its document is held. */
 static void test_few_alerts_are_unpacked(void **state UNUSED)
 {
 	start();
 	json_t *held = alerts_open_documents(alerts);
 	alerts->packing_from = UNPACKED_MAX;
-	for (int i = 0; i < UNPACKED_MAX + 10; i++) {
-		facts.subject = id_new();
-		(void)alerts_raise(alerts, &facts);
-	}
-	assert_int_equal(alerts->n_unpacked, UNPACKED_MAX);
+	raise_many(UNPACKED_MAX + 10);
+	assert_int_equal(alerts->n_unpacked, UNPACKED_MAX - 1); /* a new one is packed at once */
 	assert_null(alerts->open->packed);
 	assert_non_null(((struct open_alert *)alerts->open->hh.next)->packed);
 	json_t *page = alerts_open_list(alerts, &(struct alert_filter){.limit = 3});
@@ -234,11 +239,61 @@ static void test_few_alerts_are_unpacked(void **state UNUSED)
 	stop();
 }
 
+static struct alert_condition condition;
+static size_t n_compared;
+
+static struct alert_condition condition_cb(void *arg UNUSED, const struct id *subject UNUSED)
+{
+	n_compared++;
+	return condition;
+}
+
+/* Returns the number of alerts whose inputs were compared. */
+static size_t review_all(int64_t wall_ms)
+{
+	n_compared = 0;
+	while (alerts_review(alerts, wall_ms))
+		;
+	return n_compared;
+}
+
+static void test_many_alerts_are_reviewed_less_often(void **state UNUSED)
+{
+	start();
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	raise_many(REVIEWS_PER_S - 1);
+	int64_t wall_ms = clock_wall_ms() + 1000;
+	assert_int_equal(review_all(wall_ms), REVIEWS_PER_S);
+	assert_int_equal(review_all(wall_ms + 1), 0);
+	alerts->open->next_wall_ms = wall_ms + 2;
+	assert_int_equal(review_all(wall_ms + 2), 1);
+	assert_int_equal(review_all(wall_ms + 1002), REVIEWS_PER_S);
+	stop();
+}
+
+static void test_the_beginning_of_a_recovery_unpacks_nothing(void **state UNUSED)
+{
+	start();
+	alerts_set_conditions(alerts, condition_cb, NULL, NULL);
+	condition.outage.phase = OUTAGE_DOWN;
+	(void)review_all(clock_wall_ms());
+	assert_true(alert_pack(alerts, alerts->open));
+	condition.outage.phase = OUTAGE_ENDING;
+	(void)review_all(clock_wall_ms());
+	assert_non_null(alerts->open->packed);
+	condition.outage.in_maintenance = true;
+	(void)review_all(clock_wall_ms());
+	assert_null(alerts->open->packed);
+	stop();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_packing_changes_nothing),
 		cmocka_unit_test(test_few_alerts_are_unpacked),
+		cmocka_unit_test(test_many_alerts_are_reviewed_less_often),
+		cmocka_unit_test(test_the_beginning_of_a_recovery_unpacks_nothing),
 	};
 
 	log_set_level(LOG_LEVEL_ERROR);
