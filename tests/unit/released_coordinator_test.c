@@ -134,14 +134,21 @@ static void everything_released_is_there(void **state UNUSED)
 
 /* ---- files */
 
-/* The sample names a file with a secret, which only its owner may read: it lies where systemd would have put it. */
-static void write_credential(const char *folder)
+/* The samples name files with secrets, which only their owner may read. They are where systemd would have put them. */
+static const struct {
+	const char *name, *text;
+} credentials[] = {
+	{"people.secret", "whsec_aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=\n"},
+	{"eab.key", "aW52ZW50ZWQgZm9yIHRlc3RzLCBub3QgYSBrZXkgISE\n"},
+};
+
+static void write_credential(const char *folder, const char *name, const char *text)
 {
-	char *path = mem_printf("%s/people.secret", folder);
+	char *path = mem_printf("%s/%s", folder, name);
 	FILE *file = fopen(path, "w");
 	assert_non_null(file);
 	assert_int_equal(fchmod(fileno(file), 0600), 0);
-	fputs("whsec_aW52ZW50ZWQgZm9yIHRlc3RzLCBubyBzZWNyZXQ=\n", file);
+	fputs(text, file);
 	assert_int_equal(fclose(file), 0);
 	free(path);
 }
@@ -157,12 +164,16 @@ static void its_file_means_what_it_did(void **state UNUSED)
 		"coordinator.yml", "quorate-coordinator", load_conf, decode_coordinator_conf};
 	char folder[] = "/tmp/quorate-released.XXXXXX", path[sizeof(folder) + 32];
 	assert_non_null(mkdtemp(folder));
-	write_credential(folder);
+	for (size_t i = 0; i < ARRAY_LEN(credentials); i++)
+		write_credential(folder, credentials[i].name, credentials[i].text);
 	setenv("CREDENTIALS_DIRECTORY", folder, 1);
 	each_release(check_sample, &sample);
 	unsetenv("CREDENTIALS_DIRECTORY");
-	snprintf(path, sizeof(path), "%s/people.secret", folder);
-	assert_int_equal(unlink(path) + rmdir(folder), 0);
+	for (size_t i = 0; i < ARRAY_LEN(credentials); i++) {
+		snprintf(path, sizeof(path), "%s/%s", folder, credentials[i].name);
+		assert_int_equal(unlink(path), 0);
+	}
+	assert_int_equal(rmdir(folder), 0);
 }
 
 static json_t *load_monitors(const char *path)
