@@ -2,8 +2,8 @@
 """Samples of what a released coordinator stored for organizations, routing, objectives and status pages: as SQLite files, as a
 backup, and as a dump of PostgreSQL. They are in tests/released-interface, so no old program is needed.
 
-With RELEASED=VERSION (tests/released-interface/make.sh) that version first writes the samples that it lacks. The monitors are
-heartbeats, which need no probes; stored.py has the state of probes.
+With RELEASED=VERSION (tests/released-interface/make.sh) that version first writes the samples that it lacks, so FILE and COMMANDS
+may use whatever is new. The enabled monitors are heartbeats, which need no probes; stored.py has the state of probes.
 """
 import calendar
 import contextlib
@@ -31,26 +31,42 @@ organization: acme
 monitors:
   - {name: taken, heartbeat: 30d, service: shop}
   - {name: waiting, heartbeat: 30d, service: shop}
-  - {name: steady, heartbeat: 30d, service: office, labels: {team: office}}
+  - {name: steady, heartbeat: 30d, service: office, labels: {team: office}, expect: {early: 2m}}
   - {name: former, heartbeat: 30d}
+  - {name: moved, http: "https://example.com/", enabled: false, quorum: {second_opinion: false, dispute: 2m},
+     request: {credential_hosts: [www.example.com]}, expect: {follow: true, allow_downgrade: true}}
+  - {name: banner, browser: "https://example.com/", enabled: false, interval: 10m, steps: [{name: accept, click: "#accept", optional: true}]}
 channels:
   - {name: chat, webhook: {secret: acme/chat}, secret: {secret: acme/key}}
   - {name: yuki, webhook: {secret: acme/yuki}, secret: {secret: acme/key}}
   - {name: ken, webhook: {secret: acme/ken}, secret: {secret: acme/key}}
+senders:
+  - {name: email, server: mail.example.com, from: quorate@example.com, subscribers_a_day: 500}
+  - {name: twilio, account: AC0123456789abcdef0123456789abcdef, token: {secret: acme/key}, from: "+815012345678", callback_url: "https://example.com"}
+people:
+  - {name: aiko, channels: [yuki]}
+  - {name: ben, channels: [ken]}
+  - {name: unrouted, title: Chie Sato, email: chie@example.com, sms: "+819012345678", phone: "+819012345678"}
 groups:
   - {name: team, members: [yuki, ken]}
 rotas:
-  - {name: oncall, members: [yuki, ken], from: 2026-12-14, turn: 1w, at: "09:00"}
+  - {name: oncall, members: [aiko, ben], from: 2026-12-14, turn: 1w, at: "09:00"}
 routes:
   - {name: shop, services: [shop], to: [chat], then: [{after: 1h, to: [oncall]}]}
   - {name: night, labels: {team: office}, every: day, at: "18:00", for: 15h, zone: Asia/Tokyo, severities: [critical], to: [team], reminders: false}
+  - {name: firewall, reasons: [blocked], to: [aiko]}
   - {name: rest, default: true, to: [chat], after: 5m, recoveries: false}
+status_pages:
+  - {name: office, components: [{name: Office, services: office, labels: {team: office}, match: all, show_response_time: true}]}
 """
 COMMANDS = (
-    "rota take oncall ken --for 12h --org acme",
+    "rota take oncall ben --for 12h --org acme",
     "monitor remove former",
     "maintenance add steady --every sunday --at 02:00 --zone Asia/Tokyo --for 2h --reason disks --announce Disks",
-    "objective add office --service office --org acme --target 99.9%",
+    "maintenance add --service office --label team=office --match all --org acme --from 2027-01-03T02:00:00Z --for 2h",
+    "mute add --service office --label team=office --match all --org acme --for 7d",
+    "report seal 2026-11 --org acme",
+    "objective add office --service office --label team=office --match all --org acme --target 99.9%",
     "report exclude steady --from 2026-12-03T02:00:00Z --for 2h --reason power",
     "status-page add acme --org acme --component Shop=service:shop --component Office=monitor:steady",
     "status-page notice acme Bookings Investigating",
@@ -60,7 +76,7 @@ SHOWN = {
     "org show acme": (), "channel list": (), "route list": (), "rota list": (), "secret list": (), "maintenance list": (),
     "rota show oncall --org acme --from 2026-12-14T00:00:00Z --to 2027-01-14T00:00:00Z": (),
     "objective list": ("standing",), "report excluded": (), "status-page show acme": (), "monitor list": ("since",), "alert list": (),
-    "audit --org acme": (),
+    "audit --org acme": (), "status-page list": (), "mute list": (), "report sealed": (),
 }
 
 
@@ -102,6 +118,7 @@ class Installation:
     def documents(self) -> dict[str, Any]:
         out = {c: without(json.loads(self.quorate("-o", "json", *c.split())), names) for c, names in SHOWN.items()}
         out["results"] = without(self.coordinator.api.items(f"{V1}/monitors/steady/results"), ("row",))
+        out["receivers"] = self.coordinator.api.must("GET", f"{V1}/receivers/acme")
         return out
 
 
@@ -206,7 +223,7 @@ def goes_on(site: Installation, facts: dict[str, Any]) -> None:
 
 @needs("released")
 def test_released_objects(lab: Lab) -> None:
-    """Organizations, routes, rotas, objectives, status pages, packed results and a pending escalation in SQLite are opened whole."""
+    """Organizations, people, routes, rotas, objectives, status pages, packed results and a pending escalation in SQLite are opened whole."""
     each_sample(lab, "objects.tar.xz", write_sqlite, lambda lab, facts: goes_on(Installation(lab, facts["ports"]), facts))
 
 

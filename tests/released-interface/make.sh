@@ -7,7 +7,8 @@
 # Run it in a checkout of that commit; only tests/ may differ from it.
 #
 # coordinator.yml, probe.yml, monitors.yml and `commands` there are written by hand, and use everything. Copy those of the version
-# before, with the files that they name, and add what is new: the tests name what is missing.
+# before, with the files that they name, and add what is new: the tests name what is missing. Add new kinds of stored objects
+# and their new fields to FILE or COMMANDS in tests/e2e/test_released_objects.py.
 set -eu
 cd "$(dirname "$0")/../.."
 [ $# = 1 ] || { echo "usage: $0 VERSION" >&2; exit 2; }
