@@ -26,6 +26,7 @@
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/incidents.h"
+#include "coordinator/json_spares.h"
 #include "coordinator/cluster/stand_by.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/status_line.h"
@@ -563,6 +564,7 @@ int main(int argc, char **argv)
 	raise_limits();
 	make_state_dir(p.c.conf.state_dir);
 	json_object_seed(0); /* before the store's thread begins */
+	json_spares_start();
 	curl_global_init(CURL_GLOBAL_DEFAULT);
 	do {
 		status = open_parts(&p);
