@@ -221,7 +221,7 @@ static const char *method_of(const struct monitor *m, size_t i)
 		return http_method_names[journey_method(&steps[i])];
 	if (i > 0 || check_traits(m->type)->target != TARGET_URL)
 		return NULL;
-	return http_method_names[m->request.method < 0 ? METHOD_GET : m->request.method];
+	return http_method_names[m->request->method < 0 ? METHOD_GET : m->request->method];
 }
 
 /* A method that M needs and a probe with these capabilities does not send; NULL: there is none. */
@@ -273,12 +273,12 @@ static const char *organization_of(const struct monitor *m)
 static bool may_be_literal(const struct monitor *m)
 {
 	enum target_form form = check_traits(m->type)->target;
-	const char *to = m->request.connect_to ? m->request.connect_to : m->target;
+	const char *to = m->request->connect_to ? m->request->connect_to : m->target;
 	const char *host = url_after_scheme(to);
 	if (form == TARGET_NAME)
-		host = m->request.server ? m->request.server : "";
+		host = m->request->server ? m->request->server : "";
 	if (form == TARGET_PROGRAM)
-		host = m->request.host ? m->request.host : "";
+		host = m->request->host ? m->request->host : "";
 	bool may_lack_brackets =
 		form == TARGET_HOST || form == TARGET_NAME || form == TARGET_PROGRAM;
 	return *host == '[' || (*host >= '0' && *host <= '9') ||
@@ -302,13 +302,13 @@ enum fence fence_judge(
 		return is_old(can) ? FENCE_AGE : FENCE_TYPE;
 	if (m->type == CHECK_BROWSER && can->browser_checks_per_minute == 0)
 		return FENCE_BROWSER;
-	if (!can->compares && same_rule_is_set(&m->expect.same))
+	if (!can->compares && same_rule_is_set(&m->expect->same))
 		return FENCE_SAME;
 	if (refused_method(can, m) != NULL)
 		return FENCE_METHOD;
 	if (m->interval_ms < can->min_interval_ms)
 		return FENCE_INTERVAL;
-	if (m->request.proxy && !strings_have(&can->proxies, m->request.proxy))
+	if (m->request->proxy && !strings_have(&can->proxies, m->request->proxy))
 		return FENCE_PROXY;
 	if (check_traits(m->type)->target == TARGET_PROGRAM &&
 		!strings_have(&can->programs, m->target))
@@ -380,7 +380,7 @@ char *fence_words_translated(enum fence fence, const struct capabilities *can,
 		tr_format(out, FENCE_WORDS_SIZE, "may not connect to port %d", port);
 		break;
 	case FENCE_PROXY:
-		tr_format(out, FENCE_WORDS_SIZE, "knows no proxy '%.60s'", m->request.proxy);
+		tr_format(out, FENCE_WORDS_SIZE, "knows no proxy '%.60s'", m->request->proxy);
 		break;
 	case FENCE_PROGRAM:
 		tr_format(out, FENCE_WORDS_SIZE, "has no program '%.64s'", m->target);
@@ -430,7 +430,7 @@ char *fence_remedy(enum fence fence, const struct monitor *m, char out[FENCE_WOR
 		break;
 	case FENCE_PROXY:
 		snprintf(out, FENCE_WORDS_SIZE, "proxies: {%.40s: \"http://HOST:PORT\"}",
-			m->request.proxy);
+			m->request->proxy);
 		break;
 	case FENCE_PROGRAM:
 		snprintf(out, FENCE_WORDS_SIZE, "programs: [{name: %.64s, command: [...]}]",

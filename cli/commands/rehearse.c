@@ -207,7 +207,7 @@ static void note_history(
 			"%s: second opinions are not stored and cannot be replayed; alerts that they "
 			"would have prevented are shown too.",
 			re->name);
-	if (same_rule_is_set(&m->expect.same))
+	if (same_rule_is_set(&m->expect->same))
 		cli_note(
 			re->cli, "%s: the alerts differs and changed are not rehearsed.", re->name);
 	if (h->late > 0)
@@ -293,10 +293,9 @@ static int rehearse_one(struct rehearsal *re, const char *name)
 	status = CLI_FAILED;
 	if (client_list(re->client, alerts, 0, &re->actual) == 0) {
 		status = CLI_USAGE;
-		if (decode_policy(re, monitor, &m)) {
+		if (decode_policy(re, monitor, &m))
 			status = play(re, monitor, &m);
-			monitor_clear(&m);
-		}
+		monitor_clear(&m);
 		json_decref(re->actual);
 	}
 	free(alerts);

@@ -152,7 +152,7 @@ void graph_reply(struct api_request *r, const struct graph_query *q)
 {
 	const struct monitor *m = q->monitor;
 	const struct threshold_ms *limits =
-		check_traits(m->type)->measures_rtt ? &m->expect.rtt : &m->expect.response_time;
+		check_traits(m->type)->measures_rtt ? &m->expect->rtt : &m->expect->response_time;
 	const char *region = api_query(r, "region");
 	int64_t now_s = clock_wall_ms() / 1000;
 	struct graph *g;

@@ -56,7 +56,7 @@ void monitor_restate(struct registry *registry, const struct monitor *m, json_t 
 		return;
 	whole = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL);
 	/* Written out, the built-in thresholds would no longer follow the certificate's lifetime. */
-	if (certificate_days_are_default(&m->expect))
+	if (certificate_days_are_default(m->expect))
 		json_object_del(json_object_get(whole, "expect"), "certificate_days");
 	complete = files_complete(defaults, shown); /* without the defaults that do not fit M */
 	restate(shown, whole, complete);

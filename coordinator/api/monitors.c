@@ -44,8 +44,8 @@ static void show_default_status(json_t *out, const struct monitor *m)
 
 	if (check_traits(m->type)->one_response && expect && !json_object_get(expect, "status"))
 		json_object_set_new(expect, "status",
-			m->expect.follow > 0 ? json_pack("[s]", "2xx")
-					     : json_pack("[s, s]", "2xx", "3xx"));
+			m->expect->follow > 0 ? json_pack("[s]", "2xx")
+					      : json_pack("[s, s]", "2xx", "3xx"));
 }
 
 static void set_warnings(json_t *out, const struct problems *warnings)

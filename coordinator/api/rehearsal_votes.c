@@ -68,11 +68,11 @@ static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		v->severity[t] = (uint8_t)name_index(severity_names,
 			member_text_or_empty(said, alert_kind_names[ALERT_SLOW + t]), 0);
-	if (m->expect.average_over_ms <= 0)
+	if (m->expect->average_over_ms <= 0)
 		v->severity[THRESHOLD_SLOW] =
-			judge_time(&m->expect.response_time, v->ended_at_ms - v->started_at_ms);
+			judge_time(&m->expect->response_time, v->ended_at_ms - v->started_at_ms);
 	v->severity[THRESHOLD_CERTIFICATE] =
-		judge_days(&m->expect, json_object_get(result, "certificate"), v->started_at_ms);
+		judge_days(m->expect, json_object_get(result, "certificate"), v->started_at_ms);
 	for (int t = 0; t < THRESHOLD_COUNT; t++)
 		crossed |= v->severity[t] != SEVERITY_NONE;
 	if (v->reason == REASON_SLOW_RESPONSE || v->reason == REASON_TLS_EXPIRES_SOON)

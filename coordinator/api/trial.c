@@ -61,7 +61,7 @@ static void answer(struct trying *t)
 				json_pack("{s:s, s:s}", "probe", p->name, "region", p->region));
 	}
 	response = json_pack("{s:O, s:o}", "results", t->results, "silent", silent);
-	if (same_rule_is_set(&t->plan->item[0].m.expect.same))
+	if (same_rule_is_set(&t->plan->item[0].m.expect->same))
 		json_object_set_new(response, "agreement",
 			agreement_of_trial(t->results,
 				(int)(json_array_size(t->results) + json_array_size(silent))));

@@ -72,7 +72,7 @@ void trial_votes_take(
 {
 	set_vote(votes, probe->region, true, verdict_of(m, r),
 		r->detail && *r->detail ? r->detail : reason_text_en((enum reason)r->reason));
-	if (same_rule_is_set(&m->expect.same))
+	if (same_rule_is_set(&m->expect->same))
 		json_object_set_new(
 			json_object_get(votes, probe->region), "value", value_json(&r->seen));
 }

@@ -7,7 +7,7 @@
 /* Returns a bit for each threshold whose critical severity counts as down. */
 static unsigned counts_as_down(const struct monitor *m)
 {
-	const struct expect *e = &m->expect;
+	const struct expect *e = m->expect;
 	bool slow = e->response_time.counts_as == COUNTS_AS_DOWN ||
 		    e->connect_time.counts_as == COUNTS_AS_DOWN ||
 		    e->rtt.counts_as == COUNTS_AS_DOWN || e->jitter.counts_as == COUNTS_AS_DOWN ||
@@ -51,9 +51,9 @@ void rule_of(const struct monitor *m, int n_seats, struct watch_rule *rule)
 	if (check_traits(m->type)->witnessed)
 		believe(rule);
 	dispute_resolve(&m->quorum, rule);
-	if (m->expect.failures.window_ms != UNSET)
-		rule->failures = (struct failure_rule){m->expect.failures.window_ms,
-			m->expect.failures.warning, m->expect.failures.critical};
+	if (m->expect->failures.window_ms != UNSET)
+		rule->failures = (struct failure_rule){m->expect->failures.window_ms,
+			m->expect->failures.warning, m->expect->failures.critical};
 	/* The policy was accepted for the number of seats that it asks for. If the registered
 	 * domains give fewer, q and u are limited to them. */
 	(void)!quorum_resolve(&m->quorum, n_seats > 0 ? n_seats : 1, &rule->quorum);

@@ -30,15 +30,15 @@ static double first_number(const struct threshold_number *t)
 bool forecast_rule_of(const struct monitor *m, struct forecast_rule *out)
 {
 	const struct forecast_policy *policy = &m->alert.forecast;
-	const struct threshold_days *days = &m->expect.certificate_days;
+	const struct threshold_days *days = &m->expect->certificate_days;
 	bool ping = check_traits(m->type)->measures_rtt;
 
 	*out = (struct forecast_rule){.within_s = policy->within_ms / 1000,
 		.certificate_days =
 			days->warning_days != UNSET ? days->warning_days : days->critical_days,
-		.certificate_scaled = certificate_days_are_default(&m->expect),
-		.response_us = 1000 * first_ms(ping ? &m->expect.rtt : &m->expect.response_time),
-		.value = policy->value == VALUE_OF_MONTH ? first_number(&m->expect.value.above)
+		.certificate_scaled = certificate_days_are_default(m->expect),
+		.response_us = 1000 * first_ms(ping ? &m->expect->rtt : &m->expect->response_time),
+		.value = policy->value == VALUE_OF_MONTH ? first_number(&m->expect->value.above)
 							 : NAN};
 	return policy->within_ms != UNSET;
 }

@@ -13,11 +13,11 @@
 
 void schedule_open(struct schedule *s, const struct monitor *m, const char *zone)
 {
-	const char *why, *name = m->expect.time_zone ? m->expect.time_zone : zone;
+	const char *why, *name = m->expect->time_zone ? m->expect->time_zone : zone;
 
-	*s = (struct schedule){.grace_ms = m->expect.grace_ms,
-		.early_ms = m->expect.early_ms,
-		.run_time_ms = m->expect.run_time_ms};
+	*s = (struct schedule){.grace_ms = m->expect->grace_ms,
+		.early_ms = m->expect->early_ms,
+		.run_time_ms = m->expect->run_time_ms};
 	if (duration_parse(m->target, &s->every_ms) == 0)
 		return;
 	s->every_ms = 0;

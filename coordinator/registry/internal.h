@@ -29,6 +29,7 @@ struct registry {
 	struct monitor_key *monitor_names;
 	struct monitor_key *monitor_externals;
 	struct monitor_key *monitor_forms;
+	struct shared_options *options;
 	struct referred *referred; /* see references.h */
 	struct owner *owners;      /* the organizations that have monitors */
 	struct census *censuses;   /* of all organizations, by name */
@@ -97,6 +98,10 @@ void registry_forget_probe(struct registry *r, struct probe *probe);
 void registry_forget_monitor(struct registry *r, struct registered *monitor);
 /* Tells the listeners first. */
 void registry_drop_monitor(struct registry *r, const struct id *id);
+/* ---- options.c */
+/* Replaces the `request` and `expect` of M by shared ones, which options_release() takes away before M is cleared. */
+void options_share(struct registry *r, struct monitor *m);
+void options_release(struct registry *r, struct monitor *m);
 /* ---- monitor_index.c */
 void registry_index_monitor(struct registry *r, struct registered *entry);
 void registry_unindex_monitor(struct registry *r, struct registered *entry);

@@ -52,7 +52,7 @@ static struct load *load_of(struct load **loads, const struct monitor *m)
 
 int load_weight(const struct monitor *m)
 {
-	return m->request.addresses == ADDRESSES_ALL ? 4 : 1;
+	return m->request->addresses == ADDRESSES_ALL ? 4 : 1;
 }
 
 void load_change(struct load **loads, const struct monitor *m, int sign)

@@ -281,7 +281,7 @@ static void plan_input(struct planning *g, const json_t *in, const char *base,
 	check_owner(g, old, base, p);
 	/* A schedule that is stored already gets a warning instead, so that the monitor can still be changed and applied. */
 	if (!old || strcmp(old->m.target, item->m.target) != 0 ||
-		!text_same(old->m.expect.time_zone, item->m.expect.time_zone))
+		!text_same(old->m.expect->time_zone, item->m.expect->time_zone))
 		zones_check_monitor(&item->m, base, p);
 	mem_set(&item->m.source, g->source.name ? g->source.name : old ? old->m.source : NULL);
 	/* Results, alerts and the ledger are stored by the id, so with a new id the past stays with the former organization. */

@@ -57,6 +57,7 @@ struct registered *registry_insert_monitor(struct registry *r, struct monitor *t
 
 	if (entry) {
 		unindex_monitor(r, entry);
+		options_release(r, &entry->m);
 		monitor_clear(&entry->m);
 		entry->m = *take;
 	} else {
@@ -66,6 +67,7 @@ struct registered *registry_insert_monitor(struct registry *r, struct monitor *t
 		HASH_ADD(hh, r->monitors, m.id, sizeof(entry->m.id), entry);
 	}
 	memset(take, 0, sizeof(*take));
+	options_share(r, &entry->m);
 	index_monitor(r, entry);
 	return entry;
 }
@@ -87,6 +89,7 @@ void registry_forget_monitor(struct registry *r, struct registered *entry)
 	tenures_clear(r, entry);
 	HASH_DELETE(hh, r->monitors, entry);
 	unindex_monitor(r, entry);
+	options_release(r, &entry->m);
 	monitor_clear(&entry->m);
 	free(entry);
 }

@@ -26,11 +26,11 @@ void zones_check_monitor(const struct monitor *m, const char *path, struct probl
 
 	if (!check_traits(m->type)->witnessed)
 		return;
-	check_zone(m->expect.time_zone, path, "expect.time_zone", p);
+	check_zone(m->expect->time_zone, path, "expect.time_zone", p);
 	if (calendar_event_parse(m->target, &event, &why) == -1)
 		return;
 	check_zone(event.zone, path, "target", p);
-	struct zone *zone = zone_or_utc(event.zone[0] ? event.zone : m->expect.time_zone);
+	struct zone *zone = zone_or_utc(event.zone[0] ? event.zone : m->expect->time_zone);
 	if (calendar_event_next(&event, zone_local_s(zone, clock_wall_ms())) == INT64_MAX)
 		problems_add_at(p, path, "target",
 			"'%.64s' has no time in the future, so no report would ever be due",
@@ -53,7 +53,7 @@ static void note_heartbeat(json_t *list, const struct monitor *m)
 	const char *why;
 
 	bool own = calendar_event_parse(m->target, &event, &why) == 0 && event.zone[0];
-	note(list, "monitor", m->name, own ? event.zone : m->expect.time_zone, AS_UTC);
+	note(list, "monitor", m->name, own ? event.zone : m->expect->time_zone, AS_UTC);
 }
 
 static void note_receivers(json_t *list, const struct receivers *rc)

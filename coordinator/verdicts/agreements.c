@@ -155,7 +155,7 @@ void agreements_follow(struct verdicts *v, const struct registered *entry)
 		comparison_free(v, c);
 		c = NULL;
 	}
-	if (!same_rule_is_set(&m->expect.same))
+	if (!same_rule_is_set(&m->expect->same))
 		return;
 	if (!c) {
 		c = mem_alloc(sizeof(*c));

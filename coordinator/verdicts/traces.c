@@ -123,7 +123,7 @@ void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_
 	int port;
 
 	monitor_destination(m, host, &port);
-	if (!probe[FAILING] || !probe[PASSING] || !host[0] || m->request.proxy || !afford(v))
+	if (!probe[FAILING] || !probe[PASSING] || !host[0] || m->request->proxy || !afford(v))
 		return;
 	struct inquiry *q = mem_alloc(sizeof(*q));
 	struct trace_order order = {.id = id_new(), .host = host, .family = monitor_family(m)};

@@ -432,8 +432,9 @@ struct monitor {
 	int64_t interval_ms, timeout_ms;
 	bool enabled;           /* false: paused by its definition */
 	struct strings regions; /* names, "@set", "*" */
-	struct request request;
-	struct expect expect;
+	/* Decoding allocates both. Registered monitors share equal ones, so these are never changed in the registry. */
+	struct request *request;
+	struct expect *expect;
 	struct list steps; /* of struct journey_step */
 
 	/* The decision, and its alerts. */

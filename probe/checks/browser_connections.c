@@ -111,7 +111,7 @@ void browser_connections_open(
 	const struct monitor *m = all->check->monitor;
 	const char *host = request->host;
 	if (is_chromiums_own(host) && !browser_is_own_host(m, host) &&
-		!strings_have(&m->request.hosts, host)) {
+		!strings_have(&m->request->hosts, host)) {
 		respond(all, request->id, -1);
 	} else if (!browser_allows_host(m, host)) {
 		refuse(all, request, REASON_HTTP_REDIRECT_FOREIGN, "not in request.hosts");

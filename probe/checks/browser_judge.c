@@ -101,7 +101,7 @@ static void judge_times(struct check *check, const struct browser_outcome *o, in
 	const struct step_facts *facts = check->result.steps.item;
 	char what[JOURNEY_NAME_MAX_BYTES + 16];
 	if (o->largest_paint_us != UNSET)
-		check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect.largest_paint,
+		check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect->largest_paint,
 			o->largest_paint_us, REASON_SLOW_PAINT, "the largest paint");
 	for (size_t i = 0; i < check->result.steps.n; i++) {
 		snprintf(what, sizeof(what), "step '%s'", facts[i].name);

@@ -80,15 +80,15 @@ int browser_order_make(const struct monitor *m, enum browser_picture_wish pictur
 	*out = (struct browser_message){.type = BROWSER_ORDER,
 		.order = {.actions = {actions, m->steps.n + 1},
 			.timeout_ms = m->timeout_ms,
-			.verify = m->request.verify,
-			.credential_hosts = copy_strings(&m->request.credential_hosts),
-			.headers = copy_headers(&m->request.headers),
-			.allow_downgrade = m->expect.allow_downgrade,
+			.verify = m->request->verify,
+			.credential_hosts = copy_strings(&m->request->credential_hosts),
+			.headers = copy_headers(&m->request->headers),
+			.allow_downgrade = m->expect->allow_downgrade,
 			.picture = (int)picture}};
 	if ((actions[0].url = page_url(NULL, m->target, why)) == NULL)
 		return -1;
 	out->order.secret_origins = secret_origins(actions[0].url);
-	set_expectations(&actions[0], &m->expect);
+	set_expectations(&actions[0], m->expect);
 	for (size_t i = 0; i < m->steps.n; i++) {
 		struct browser_action *a = &actions[i + 1];
 		if (steps[i].url != NULL &&

@@ -17,7 +17,7 @@ static void on_done(void *arg, int fd)
 		c->failed(c->arg, outcome->reason, true, outcome->detail);
 		return;
 	}
-	check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect.connect_time,
+	check_judge_time(check, THRESHOLD_SLOW, &check->monitor->expect->connect_time,
 		outcome->took_us, REASON_SLOW_CONNECT, "the connection");
 	c->connected(c->arg, fd);
 }

@@ -265,7 +265,7 @@ static int open_socket(struct dns_attempt *s, int type, void (*ready)(void *arg,
 	}
 	net_want_icmp_errors(s->fd, to->sa_family);
 	watch_fd_init(&s->watch, s->check->loop, s->fd, ready, s);
-	const char *source = s->check->monitor->request.source;
+	const char *source = s->check->monitor->request->source;
 	if (net_bind_source(s->fd, source) == -1) {
 		race_fail(&s->base, REASON_INTERNAL_SOURCE,
 			mem_printf("this probe cannot check from %s: %s", source, strerror(errno)));
@@ -350,7 +350,7 @@ static void handshake(struct dns_attempt *s)
 static void connected(struct dns_attempt *s)
 {
 	struct check *check = s->check;
-	bool tls = check->monitor->request.transport == TRANSPORT_TLS;
+	bool tls = check->monitor->request->transport == TRANSPORT_TLS;
 	int error = 0;
 	socklen_t n = sizeof(error);
 	if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &n) == -1)
@@ -406,7 +406,7 @@ static void start_attempt(struct race_attempt *base)
 {
 	struct dns_attempt *s = (struct dns_attempt *)base;
 	const struct dns_state *state = base->race->arg;
-	const struct request *r = &base->race->check->monitor->request;
+	const struct request *r = base->race->check->monitor->request;
 	s->check = base->race->check;
 	s->question = state->question;
 	s->question.edns = true;
@@ -456,13 +456,13 @@ static void ask_own_servers(struct check *check, struct race *race)
 static void dns_start(struct check *check)
 {
 	struct dns_state *s = check->state;
-	const struct request *r = &check->monitor->request;
+	const struct request *r = check->monitor->request;
 	unsigned char query[DNS_QUERY_MAX];
 	int port;
 	dns_question_init(&s->question, check->monitor->target,
 		r->record < 0 ? RECORD_A : (enum dns_record)r->record);
 	s->question.recursion = r->recursion;
-	s->question.authenticated = check->monitor->expect.authenticated;
+	s->question.authenticated = check->monitor->expect->authenticated;
 	if (dns_question_write(&s->question, query) == 0) {
 		check_end(check, REASON_INTERNAL_ERROR, "the target is not a DNS name");
 		return;

@@ -71,8 +71,8 @@ static char *server_url(const struct monitor *m, const char **why)
 {
 	char host[MONITOR_HOST_SIZE];
 	int port;
-	if (url_has_scheme(m->request.server))
-		return http_url_normalize(NULL, m->request.server, why);
+	if (url_has_scheme(m->request->server))
+		return http_url_normalize(NULL, m->request->server, why);
 	monitor_destination(m, host, &port);
 	char *written = mem_printf(strchr(host, ':') != NULL ? "https://[%s]:%d" USUAL_PATH
 							     : "https://%s:%d" USUAL_PATH,

@@ -308,7 +308,7 @@ void dns_judge(struct check *check, const struct dns_question *q, const struct d
 	const char *at)
 {
 	struct judging j = {.check = check,
-		.expect = &check->monitor->expect,
+		.expect = check->monitor->expect,
 		.question = q,
 		.answer = a,
 		.at = at,

@@ -16,7 +16,7 @@ struct dns_tls {
 
 struct dns_tls *dns_tls_new(struct check *check, int fd, struct watch_fd *watch)
 {
-	const char *server_name = check->monitor->request.server_name;
+	const char *server_name = check->monitor->request->server_name;
 	struct dns_tls *t = mem_alloc(sizeof(*t));
 	int port;
 	if (server_name != NULL)

@@ -117,7 +117,7 @@ static bool open_socket(struct exchange_attempt *a)
 {
 	const struct check *check = a->base.race->check;
 	const struct sockaddr *to = a->base.to;
-	const char *source = check->monitor->request.source;
+	const char *source = check->monitor->request->source;
 	a->fd = socket(to->sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (a->fd == -1) {
 		fail_with(a, errno);

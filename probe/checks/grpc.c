@@ -30,7 +30,7 @@ struct grpc_state {
 
 static const char *service_of(const struct check *check)
 {
-	const char *service = check->monitor->request.grpc_service;
+	const char *service = check->monitor->request->grpc_service;
 	return service != NULL ? service : "";
 }
 
@@ -133,14 +133,14 @@ static void grpc_start(struct check *check)
 	static const struct chain_rules rules = {0};
 	struct grpc_state *s = check->state;
 	const struct monitor *m = check->monitor;
-	const char *scheme = m->request.tls ? "https" : "http", *why;
+	const char *scheme = m->request->tls ? "https" : "http", *why;
 	char *base = mem_printf("%s://%s/", scheme, m->target);
 	s->chain.target_url = http_url_normalize(NULL, base, &why);
 	free(base);
 	if (http_chain_open(&s->chain, check) == -1)
 		return;
 	s->url = http_url_normalize(s->chain.target_url, METHOD, &why);
-	add_headers(s, &m->request.headers);
+	add_headers(s, &m->request->headers);
 	const struct chain_request request = {.url = s->url,
 		.method = METHOD_POST,
 		.body = (const char *)s->question,

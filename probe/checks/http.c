@@ -46,7 +46,7 @@ static void judge(
 			end += snprintf(end, 40, ", value %.10g", check->result.value);
 		if (chain->hop.body.cut)
 			note_cut(&chain->hop.body, end);
-		if (same_rule_is_set(&check->monitor->expect.same))
+		if (same_rule_is_set(&check->monitor->expect->same))
 			http_same_take(check, &chain->hop);
 		check_end(check, REASON_OK, "%s", seen);
 	}
@@ -54,7 +54,7 @@ static void judge(
 
 static void http_start(struct check *check)
 {
-	const struct expect *expect = &check->monitor->expect;
+	const struct expect *expect = check->monitor->expect;
 	struct chain_rules rules = {
 		.follow = expect->follow > 0 ? expect->follow : 0,
 		.allow_downgrade = expect->allow_downgrade,

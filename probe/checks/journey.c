@@ -212,7 +212,7 @@ static void begin_step(struct journey *j)
 	journey_pages_refer(&j->pages, step, &j->request);
 	const struct chain_rules rules = {
 		.follow = step->expect.follow > 0 ? step->expect.follow : 0,
-		.allow_downgrade = check->monitor->expect.allow_downgrade,
+		.allow_downgrade = check->monitor->expect->allow_downgrade,
 		.expect = &j->filled.expect,
 		.extends_body = true};
 	const struct chain_request request = {.url = j->request.url,

@@ -56,7 +56,7 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 		return REASON_CONTENT_UNSAVED;
 	}
 	if (!r->is_told || !(r->body_is_secret || some_secret(&step->headers)) ||
-		credentials_may_go(target, &m->request.credential_hosts, r->url, false))
+		credentials_may_go(target, &m->request->credential_hosts, r->url, false))
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
 		"the URL %.100s is not on the target's host, which alone may receive the credentials of this step; "
@@ -125,10 +125,10 @@ static enum reason add_own(struct journey_request *r, const struct journey_step 
 static enum reason add_common(struct journey_request *r, const struct monitor *m,
 	const char *target, const struct journey_values *values, char *detail)
 {
-	bool own = credentials_may_go(target, &m->request.credential_hosts, r->url, false);
+	bool own = credentials_may_go(target, &m->request->credential_hosts, r->url, false);
 	enum reason reason = REASON_OK;
-	for (size_t i = 0; reason == REASON_OK && i < m->request.headers.n; i++) {
-		const struct pair *h = &m->request.headers.item[i];
+	for (size_t i = 0; reason == REASON_OK && i < m->request->headers.n; i++) {
+		const struct pair *h = &m->request->headers.item[i];
 		if (!has_header(&r->headers, h->name) &&
 			(own || http_header_is_harmless(h->name)) &&
 			(h->secret != NULL || journey_values_suffice(values, m, h->value)))
@@ -157,7 +157,7 @@ static enum reason make_body(struct journey_request *r, const struct monitor *m,
 	const char *type = NULL;
 	if (step->json != NULL) {
 		r->body = journey_fill_json(values, step->json, &step->json_secrets);
-		type = type_of_json(&m->request.headers);
+		type = type_of_json(&m->request->headers);
 	} else if (step->form.n > 0) {
 		r->body = journey_fill_form(values, &step->form);
 		type = "application/x-www-form-urlencoded";

@@ -56,7 +56,7 @@ enum reason filled_step_make(struct filled_step *out, const struct monitor *m, s
 	}
 	out->expect = out->step->expect;
 	if (index + 1 == m->steps.n)
-		fill_value(out, &m->expect.value, &f);
+		fill_value(out, &m->expect->value, &f);
 	if (f.too_long == NULL)
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,

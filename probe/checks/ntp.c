@@ -196,8 +196,8 @@ static void refuse(struct ntp_state *s, const struct ntp_answer *a)
 static void judge(struct ntp_state *s, const struct ntp_answer *a, const struct comparison *c)
 {
 	struct check *check = s->check;
-	int64_t limit_ms = check->monitor->expect.clock_offset_ms;
-	int64_t given_ms = check->monitor->expect.root_distance_ms;
+	int64_t limit_ms = check->monitor->expect->clock_offset_ms;
+	int64_t given_ms = check->monitor->expect->root_distance_ms;
 	int64_t distance_max_ms = given_ms > 0 ? given_ms : ROOT_DISTANCE_DEFAULT_MS;
 	const char *at = s->exchange.race.winner->at;
 	char words[64];

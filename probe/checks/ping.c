@@ -118,7 +118,7 @@ static void keep_facts(struct series *s)
 
 static void judge_loss(struct series *s)
 {
-	const struct threshold_percent *t = &s->check->monitor->expect.loss;
+	const struct threshold_percent *t = &s->check->monitor->expect->loss;
 	int64_t lost = counted(s) - s->received;
 	if (lost == 0)
 		return;
@@ -148,7 +148,7 @@ static void judge_jitter(struct series *s, const struct threshold_ms *t, int64_t
 static void judge_times(struct series *s)
 {
 	const struct ping_facts *f = &s->check->result.ping;
-	const struct expect *expect = &s->check->monitor->expect;
+	const struct expect *expect = s->check->monitor->expect;
 	check_judge_time(s->check, THRESHOLD_SLOW, &expect->rtt, f->avg_us, REASON_SLOW_RTT,
 		"the average round trip");
 	if (f->jitter_us != UNSET)
@@ -285,7 +285,7 @@ static void not_sent(struct series *s, enum reason reason)
 {
 	end_series(s, reason,
 		reason == REASON_INTERNAL_SOURCE ? mem_printf("this probe has no address %s",
-							   s->check->monitor->request.source)
+							   s->check->monitor->request->source)
 						 : mem_printf("%s: the ping could not be sent: %s",
 							   s->at, reason_text_en(reason)));
 }
@@ -323,7 +323,7 @@ static int64_t larger(int64_t a, int64_t b)
 
 static int64_t wait_for_last_ms(const struct series *s)
 {
-	const struct threshold_ms *t = &s->check->monitor->expect.rtt;
+	const struct threshold_ms *t = &s->check->monitor->expect->rtt;
 	int64_t largest_ms = larger(t->critical_ms, t->warning_ms);
 	return 2 * largest_ms > WAIT_FOR_LAST_MS ? 2 * largest_ms : WAIT_FOR_LAST_MS;
 }
@@ -380,7 +380,7 @@ static void take_source(struct series *s, const char *text)
 static void series_init(
 	struct series *s, struct check *check, const struct sockaddr *to, const char *at)
 {
-	const struct request *request = &check->monitor->request;
+	const struct request *request = check->monitor->request;
 	s->check = check;
 	s->packet.to = to;
 	s->at = at;

@@ -127,7 +127,7 @@ static void start_program(
 	struct program_check *p, const struct program *program, const char *address)
 {
 	struct check *check = p->check;
-	const struct request *request = &check->monitor->request;
+	const struct request *request = check->monitor->request;
 	struct program_values values = {
 		.host = request->host, .address = address, .arguments = &request->arguments};
 	char why[PROGRAM_WHY_SIZE];
@@ -169,7 +169,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 	struct check *check = p->check;
 	struct addresses permitted;
 	char detail[RESULT_DETAIL_MAX_BYTES], text[NET_ADDRESS_SIZE];
-	struct check_way way = {.host = check->monitor->request.host};
+	struct check_way way = {.host = check->monitor->request->host};
 	p->query = NULL;
 	check->result.phases.resolve_us = clock_now_us() - check->started_at_us;
 	if (reason != REASON_OK) {
@@ -191,7 +191,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 static void program_start(struct check *check)
 {
 	struct program_check *p = check->state;
-	const char *host = check->monitor->request.host;
+	const char *host = check->monitor->request->host;
 	p->check = check;
 	p->name = check->monitor->target;
 	const struct program *program = find_program(p);

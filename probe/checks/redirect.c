@@ -33,7 +33,7 @@ static void describe(const struct expected_hop *hop, char *out, size_t room)
 static enum reason redirected(struct check *check, int index, int64_t status, const char *target,
 	char detail[RESULT_DETAIL_MAX_BYTES])
 {
-	const struct list *hops = &check->monitor->expect.hops;
+	const struct list *hops = &check->monitor->expect->hops;
 	if (hops->n == 0)
 		return REASON_OK;
 	if ((size_t)index >= hops->n) {
@@ -63,7 +63,7 @@ static bool final_status_fits(const struct expect *expect, int64_t status)
 static void judge(
 	struct check *check, struct http_chain *chain, enum reason reason, const char *detail)
 {
-	const struct expect *expect = &check->monitor->expect;
+	const struct expect *expect = check->monitor->expect;
 	size_t followed = check->result.hops.n > 0 ? check->result.hops.n - 1 : 0;
 	int64_t status = chain->hop.status;
 	char wanted[128];
@@ -90,7 +90,7 @@ static void judge(
 
 static void redirect_start(struct check *check)
 {
-	const struct expect *expect = &check->monitor->expect;
+	const struct expect *expect = check->monitor->expect;
 	int64_t max_hops = expect->max_hops > 0 ? expect->max_hops : HOPS_MAX;
 	struct chain_rules rules = {.follow = max_hops,
 		.allow_downgrade = expect->allow_downgrade,

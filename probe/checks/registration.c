@@ -77,14 +77,14 @@ static const char *server_of(const struct registration_check *d)
 
 static bool watches_expiry(const struct check *check)
 {
-	const struct threshold_days *t = &check->monitor->expect.registration_days;
+	const struct threshold_days *t = &check->monitor->expect->registration_days;
 	return t->warning_days != UNSET || t->critical_days != UNSET;
 }
 
 static void judge_days(struct registration_check *d, int64_t ends_wall_ms)
 {
 	struct check *check = d->check;
-	const struct threshold_days *t = &check->monitor->expect.registration_days;
+	const struct threshold_days *t = &check->monitor->expect->registration_days;
 	int64_t left_ms = ends_wall_ms - clock_wall_ms();
 	long long days = llabs(left_ms) / DAY_MS;
 	int64_t left_days = left_ms >= 0 ? days : -1 - (-left_ms - 1) / DAY_MS;
@@ -188,7 +188,7 @@ static void on_whois(void *arg, const struct whois_response *r, const char *erro
 
 static void query_whois(struct registration_check *d)
 {
-	const struct request *request = &d->check->monitor->request;
+	const struct request *request = d->check->monitor->request;
 	d->stage = STAGE_WHOIS;
 	d->domain = d->registrable;
 	if (d->domain == NULL)
@@ -343,7 +343,7 @@ static void find_directory(struct check *check)
 static void registration_start(struct check *check)
 {
 	struct registration_check *d = check->state;
-	const struct request *request = &check->monitor->request;
+	const struct request *request = check->monitor->request;
 	const char *why;
 	bool plain = domain_normalize(check->monitor->target, d->name);
 	d->check = check;

@@ -24,7 +24,7 @@ struct tcp_state {
 
 static bool must_be_closed(const struct check *check)
 {
-	return check->monitor->expect.port == PORT_CLOSED;
+	return check->monitor->expect->port == PORT_CLOSED;
 }
 
 static void hang_up(int fd)
@@ -48,7 +48,7 @@ static void on_connected(void *arg, int fd)
 	struct check *check = s->check;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (!must_be_closed(check) && tcp_session_is_wanted(check->monitor)) {
-		s->session = tcp_session_start(check, fd, check->monitor->request.tls,
+		s->session = tcp_session_start(check, fd, check->monitor->request->tls,
 			s->connect.host, s->connect.connector.at);
 		return;
 	}

@@ -62,7 +62,7 @@ struct tcp_session {
 
 bool tcp_session_is_wanted(const struct monitor *m)
 {
-	return m->request.tls || m->request.starttls >= 0 || m->request.dialogue.n > 0;
+	return m->request->tls || m->request->starttls >= 0 || m->request->dialogue.n > 0;
 }
 
 /* ---- the end */
@@ -178,7 +178,7 @@ static enum turn handshake(struct tcp_session *t)
 
 static enum turn begin_tls(struct tcp_session *t)
 {
-	const struct credential *identity = &t->check->monitor->request.client_certificate;
+	const struct credential *identity = &t->check->monitor->request->client_certificate;
 	if (identity->secret != NULL && identity->value == NULL)
 		return conclude(t, REASON_INTERNAL_ERROR,
 			"the value of the client certificate's secret was not sent by the coordinator");
@@ -376,7 +376,7 @@ static size_t max_bytes(const struct check *check)
 struct tcp_session *tcp_session_start(
 	struct check *check, int fd, bool tls, const char *host, const char *at)
 {
-	const struct request *request = &check->monitor->request;
+	const struct request *request = check->monitor->request;
 	struct tcp_session *t = mem_alloc(sizeof(*t));
 	t->check = check;
 	t->fd = fd;

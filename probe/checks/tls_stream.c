@@ -96,7 +96,7 @@ int tls_stream_handshake(struct tls_stream *s)
 		"%s is established; the certificate of %s is valid for %lld more days",
 		facts->tls_version, facts->subject != NULL ? facts->subject : "?",
 		(long long)facts->days);
-	s->reason = tls_judge(&s->check->monitor->expect, &s->cert, s->ssl, s->detail);
+	s->reason = tls_judge(s->check->monitor->expect, &s->cert, s->ssl, s->detail);
 	return s->reason == REASON_OK ? 1 : fail_with(EPROTO);
 }
 

@@ -140,7 +140,7 @@ static void udp_take(void *arg, struct exchange_attempt *a, const void *data, si
 	struct udp_state *s = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	race_win(&a->base);
-	enum reason reason = compare(&s->check->monitor->expect, data, n, detail);
+	enum reason reason = compare(s->check->monitor->expect, data, n, detail);
 	if (reason == REASON_OK) {
 		succeed(s, a, n);
 		return;
@@ -163,7 +163,7 @@ static void udp_failed(void *arg, const struct exchange_attempt *a)
 	struct udp_state *s = arg;
 	if (s->reason != REASON_OK)
 		check_end(s->check, s->reason, "%s", s->detail);
-	else if (a->was_silent && s->check->monitor->expect.silence)
+	else if (a->was_silent && s->check->monitor->expect->silence)
 		check_end(s->check, REASON_OK, "%s sends neither a response nor an ICMP error",
 			a->base.at);
 	else
@@ -183,13 +183,14 @@ static void udp_start(struct check *check)
 	int port;
 	s->check = check;
 	buf_init(&s->send, SEND_MAX_BYTES);
-	if (m->request.send.value != NULL && escape_decode(m->request.send.value, &s->send) != 0) {
+	if (m->request->send.value != NULL &&
+		escape_decode(m->request->send.value, &s->send) != 0) {
 		check_end(check, REASON_INTERNAL_ERROR, "request.send has an unknown escape");
 		return;
 	}
-	if (m->request.send.secret != NULL)
+	if (m->request->send.secret != NULL)
 		hide(s);
-	s->exchange.silence_us = m->expect.silence ? SILENCE_US : 0;
+	s->exchange.silence_us = m->expect->silence ? SILENCE_US : 0;
 	if (net_split_target(m->target, host, &port) == 0)
 		exchange_start(&s->exchange, check, host, port, &client, s);
 	else

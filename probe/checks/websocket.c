@@ -117,8 +117,8 @@ static void make_headers(struct websocket_state *s, const struct pairs *own)
 
 static bool expects_message(const struct monitor *m)
 {
-	const struct expect *e = &m->expect;
-	return m->request.send.value != NULL || e->body_contains.n > 0 ||
+	const struct expect *e = m->expect;
+	return m->request->send.value != NULL || e->body_contains.n > 0 ||
 	       e->body_not_contains.n > 0 || e->body_regex.n > 0 || e->body_not_regex.n > 0;
 }
 
@@ -214,7 +214,7 @@ static void server_closed(struct websocket_state *s)
 static void begin(struct websocket_state *s)
 {
 	const struct monitor *m = s->chain.check->monitor;
-	const char *text = m->request.send.value;
+	const char *text = m->request->send.value;
 	check_trace(s->chain.check, "the server supports the WebSocket protocol");
 	if (text != NULL)
 		write_frame(s, WEBSOCKET_TEXT, text, strlen(text));
@@ -342,13 +342,13 @@ static void on_end(
 
 static void websocket_start(struct check *check)
 {
-	const struct chain_rules rules = {.expect = &check->monitor->expect, .extends_body = true};
+	const struct chain_rules rules = {.expect = check->monitor->expect, .extends_body = true};
 	struct websocket_state *s = check->state;
 	buf_init(&s->out, OUT_MAX_BYTES);
 	websocket_reader_init(&s->reader, PIECE_BYTES);
 	if (http_chain_open(&s->chain, check) == -1)
 		return;
-	make_headers(s, &check->monitor->request.headers);
+	make_headers(s, &check->monitor->request->headers);
 	const struct chain_request request = {.url = s->chain.target_url,
 		.method = METHOD_GET,
 		.headers = &s->headers,

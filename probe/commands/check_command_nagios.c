@@ -90,8 +90,8 @@ static char *seconds_or_nothing(int64_t ms)
 
 static void add_time(const struct perf *p, const struct monitor *m, int64_t us)
 {
-	char *warning = seconds_or_nothing(m->expect.response_time.warning_ms);
-	char *critical = seconds_or_nothing(m->expect.response_time.critical_ms);
+	char *warning = seconds_or_nothing(m->expect->response_time.warning_ms);
+	char *critical = seconds_or_nothing(m->expect->response_time.critical_ms);
 	add_label(p, "time");
 	fprintf(p->to, "%.6fs;%s;%s;0.000000;%.6f", (double)us / 1e6, warning, critical,
 		(double)m->timeout_ms / 1000);
@@ -121,7 +121,7 @@ static void add_phases(const struct perf *p, const struct monitor *m, const stru
 static void add_days(const struct perf *p, const struct monitor *m, const struct certificate *c)
 {
 	struct certificate_limits t = certificate_limits_of(
-		&m->expect, (c->not_after_wall_ms - c->not_before_wall_ms) / 1000);
+		m->expect, (c->not_after_wall_ms - c->not_before_wall_ms) / 1000);
 	int64_t days = c->days;
 	char warning[32] = "", critical[32] = "";
 	if (t.warning_days >= 0)
@@ -148,7 +148,7 @@ static void add_range(FILE *to, double low, double high)
 
 static void add_value(const struct perf *p, const struct monitor *m, double value)
 {
-	const struct value_rule *rule = &m->expect.value;
+	const struct value_rule *rule = &m->expect->value;
 	add_label(p, "value");
 	fprintf(p->to, "%.10g", value);
 	add_range(p->to, rule->below.warning, rule->above.warning);
@@ -163,7 +163,7 @@ static char *number_or_nothing(double number)
 
 static void add_ping(const struct perf *p, const struct monitor *m, const struct ping_facts *f)
 {
-	const struct threshold_ms *rtt = &m->expect.rtt;
+	const struct threshold_ms *rtt = &m->expect->rtt;
 	char *warning = number_or_nothing((double)rtt->warning_ms);
 	char *critical = number_or_nothing((double)rtt->critical_ms);
 	if (f->received > 0) {
@@ -173,15 +173,15 @@ static void add_ping(const struct perf *p, const struct monitor *m, const struct
 	free(warning);
 	free(critical);
 	if (f->jitter_us != UNSET) {
-		warning = number_or_nothing((double)m->expect.jitter.warning_ms);
-		critical = number_or_nothing((double)m->expect.jitter.critical_ms);
+		warning = number_or_nothing((double)m->expect->jitter.warning_ms);
+		critical = number_or_nothing((double)m->expect->jitter.critical_ms);
 		add_label(p, "jitter");
 		fprintf(p->to, "%.3fms;%s;%s;0;", (double)f->jitter_us / 1000, warning, critical);
 		free(warning);
 		free(critical);
 	}
-	warning = number_or_nothing(m->expect.loss.warning);
-	critical = number_or_nothing(m->expect.loss.critical);
+	warning = number_or_nothing(m->expect->loss.warning);
+	critical = number_or_nothing(m->expect->loss.critical);
 	add_label(p, "pl");
 	fprintf(p->to, "%.0f%%;%s;%s;0;100",
 		100.0 * (double)(f->sent - f->received) / (double)f->sent, warning, critical);

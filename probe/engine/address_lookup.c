@@ -58,7 +58,7 @@ static void keep_reachable(const struct check *check, struct addresses *list)
 static void judge_name(struct lookup *l, const struct addresses *found)
 {
 	struct check *check = l->check;
-	int64_t needed = check->monitor->expect.working_addresses;
+	int64_t needed = check->monitor->expect->working_addresses;
 	bool v4 = has_family(found, AF_INET);
 	if (check->family == FAMILY_BOTH && !(v4 && has_family(found, AF_INET6)))
 		check_end(check, REASON_DNS_NO_ADDRESS, "%.150s has no %s address", l->host,
@@ -73,7 +73,7 @@ static void judge_name(struct lookup *l, const struct addresses *found)
 static void judge_probe(struct lookup *l, const struct addresses *usable)
 {
 	struct check *check = l->check;
-	int64_t needed = check->monitor->expect.working_addresses;
+	int64_t needed = check->monitor->expect->working_addresses;
 	struct check_way way = {.host = l->host, .port = l->port};
 	struct addresses permitted;
 	char detail[RESULT_DETAIL_MAX_BYTES];

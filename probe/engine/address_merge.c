@@ -149,8 +149,8 @@ static void warn(struct result *out)
 void address_merge(
 	const struct monitor *m, const struct addresses *checked, struct result *const *part)
 {
-	int64_t needed = m->expect.working_addresses;
-	bool both = m->request.family == FAMILY_BOTH;
+	int64_t needed = m->expect->working_addresses;
+	bool both = m->request->family == FAMILY_BOTH;
 	struct merge g = {.checked = checked,
 		.finding = mem_array((size_t)checked->n, sizeof(*g.finding)),
 		.needed = needed > checked->n ? checked->n

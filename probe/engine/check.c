@@ -94,14 +94,14 @@ static struct average *average_of(struct check *check)
 	struct job *job = check->job;
 	if (job->average == NULL) {
 		job->average = mem_alloc(sizeof(*job->average));
-		average_init(job->average, check->monitor->expect.average_over_ms);
+		average_init(job->average, check->monitor->expect->average_over_ms);
 	}
 	return job->average;
 }
 
 void check_judge_response(struct check *check, int64_t took_us, bool answered, const char *what)
 {
-	const struct expect *expect = &check->monitor->expect;
+	const struct expect *expect = check->monitor->expect;
 	char over[DURATION_TEXT_SIZE], on_average[96];
 	int64_t now_ms = clock_now_ms(), n;
 	took_us -= check->lost_us;

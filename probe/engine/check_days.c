@@ -12,7 +12,7 @@
 static struct certificate_limits limits_of(
 	const struct check *check, const struct certificate *cert)
 {
-	return certificate_limits_of(&check->monitor->expect,
+	return certificate_limits_of(check->monitor->expect,
 		(cert->not_after_wall_ms - cert->not_before_wall_ms) / 1000);
 }
 

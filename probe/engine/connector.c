@@ -114,7 +114,7 @@ static void start_attempt(struct race_attempt *base)
 {
 	struct attempt *a = (struct attempt *)base;
 	const struct check *check = base->race->check;
-	const char *source = check->monitor->request.source;
+	const char *source = check->monitor->request->source;
 	const struct sockaddr *to = base->to;
 	a->fd = -1;
 	if (!connector_permits(base->race->arg, to)) {

@@ -109,7 +109,7 @@ static int64_t late_at_us(const struct check *check)
 	int64_t timeout_us = check->monitor->timeout_ms * 1000, late_us = 0;
 	/* With `addresses: all`, one address that does not respond is no sign of an outage. */
 	if (check->engine->on_late != NULL && check->result.round == 0 &&
-		check->monitor->request.addresses != ADDRESSES_ALL)
+		check->monitor->request->addresses != ADDRESSES_ALL)
 		late_us = usual_time_late_us(&check->job->habit, timeout_us);
 	return late_us > 0 ? check->started_at_us + late_us : NEVER;
 }
@@ -435,7 +435,7 @@ static void reap(void *arg)
 			if ((run = whole(run)) == NULL)
 				continue;
 		}
-		if (same_rule_is_set(&run->check.monitor->expect.same) &&
+		if (same_rule_is_set(&run->check.monitor->expect->same) &&
 			!seen_is_empty(&run->check.result.seen))
 			same_conclude(&run->check.result);
 		run->done(run->arg, run->check.job, &run->check.result);
@@ -507,7 +507,7 @@ void engine_run(
 {
 	const struct monitor *m = job->monitor;
 	const struct check_type *type = check_type_find((enum check_kind)m->type);
-	bool looks_up = m->request.addresses == ADDRESSES_ALL;
+	bool looks_up = m->request->addresses == ADDRESSES_ALL;
 	int64_t now_us = clock_now_us();
 	struct run *run =
 		engine_run_new(engine, looks_up ? &address_lookup_type : type, job, round);

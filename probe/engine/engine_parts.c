@@ -63,7 +63,7 @@ void engine_merge_parts(const struct parts *parts)
 	struct seen_value seen = {0};
 	for (int i = 0; i < parts->n; i++)
 		result[i] = &parts->run[i]->check.result;
-	if (same_rule_is_set(&first->monitor->expect.same))
+	if (same_rule_is_set(&first->monitor->expect->same))
 		same_merge(result, parts->n, &seen);
 	if (parts->addresses == NULL)
 		dual_stack_merge(&first->result, &parts->run[1]->check.result);

@@ -77,45 +77,70 @@ static void keep_check(struct monitor *m)
 		.expect = m->expect,
 		.steps = m->steps};
 	m->organization = m->target = NULL;
-	m->request = (struct request){0};
-	m->expect = (struct expect){0};
+	m->request = NULL;
+	m->expect = NULL;
 	m->steps = (struct list){0};
 	monitor_clear(m);
 	*m = check;
 }
 
+/* A monitor in one piece, as it is packed. */
+struct flat_monitor {
+	struct monitor m; /* without `request` and `expect` */
+	struct request request;
+	struct expect expect;
+};
+
+static void flatten(struct monitor *m, struct flat_monitor *out)
+{
+	keep_check(m);
+	memcpy(&out->m, m, sizeof(*m));
+	memcpy(&out->request, m->request, sizeof(out->request));
+	memcpy(&out->expect, m->expect, sizeof(out->expect));
+	out->m.request = NULL;
+	out->m.expect = NULL;
+}
+
 /* A monitor with nothing but defaults, which others are compared with to store only the
  * differences. */
-static const struct monitor *usual(void)
+static const struct flat_monitor *usual(void)
 {
 	static struct monitor m;
+	static struct flat_monitor flat;
+	if (flat.m.target != NULL)
+		return &flat;
 	struct problems problems = {0};
-	if (m.target != NULL)
-		return &m;
 	json_t *in = json_pack("{ssssss}", "name", "-", "type", "http", "target", "http://a/");
 	ensure(monitor_decode(in, SCHEMA_WIRE, "", &m, &problems) == 0);
 	json_decref(in);
-	keep_check(&m);
-	return &m;
+	flatten(&m, &flat);
+	return &flat;
 }
 
 static void fall_asleep(struct job *job)
 {
+	free(job->monitor->request);
+	free(job->monitor->expect);
 	free(job->monitor);
 	job->monitor = NULL;
 }
 
 static void wake_up(struct job *job)
 {
-	job->monitor = mem_alloc(sizeof(*job->monitor));
-	packed_open(job->packed, usual(), sizeof(*job->monitor), job->monitor);
+	struct flat_monitor flat;
+	packed_open(job->packed, usual(), sizeof(flat), &flat);
+	flat.m.request =
+		memcpy(mem_alloc(sizeof(flat.request)), &flat.request, sizeof(flat.request));
+	flat.m.expect = memcpy(mem_alloc(sizeof(flat.expect)), &flat.expect, sizeof(flat.expect));
+	job->monitor = memcpy(mem_alloc(sizeof(flat.m)), &flat.m, sizeof(flat.m));
 }
 
 void job_rest(struct job *job)
 {
+	struct flat_monitor flat;
 	ensure(!job->rests && job->packed == NULL);
-	keep_check(job->monitor);
-	job->packed = packed_new(job->monitor, usual(), sizeof(*job->monitor));
+	flatten(job->monitor, &flat);
+	job->packed = packed_new(&flat, usual(), sizeof(flat));
 	job->rests = true;
 	if (job->refs == 1)
 		fall_asleep(job);

@@ -185,7 +185,7 @@ static void collect_all(
 	struct needles *needles, const struct monitor *m, const struct strings *learned)
 {
 	monitor_each_credential(m, "", collect, needles);
-	add_login(needles, &m->request.auth);
+	add_login(needles, &m->request->auth);
 	for (size_t i = 0; i < learned->n; i++)
 		add_value(needles, learned->item[i]);
 }

@@ -55,7 +55,7 @@ static void download(const struct check *check, struct crl_source *source, const
 	struct monitor m;
 	json_t *in = json_pack("{ssssssssss s{ss*}}", "name", "crl", "type", "http", "target", url,
 		"interval", "60s", "timeout", "30s", "request", "proxy",
-		check->monitor->request.proxy);
+		check->monitor->request->proxy);
 	int error = monitor_decode(in, SCHEMA_WIRE, "", &m, &problems);
 	json_decref(in);
 	if (error != 0) {

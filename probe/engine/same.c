@@ -137,7 +137,7 @@ static void take_issuer(struct check *check, const X509 *leaf)
 
 void same_take_certificate(struct check *check, const SSL *ssl)
 {
-	int part = check->monitor->expect.same.certificate;
+	int part = check->monitor->expect->same.certificate;
 	const X509 *leaf = part > SAME_CERTIFICATE_NONE ? SSL_get0_peer_certificate(ssl) : NULL;
 
 	if (leaf != NULL && part == SAME_CERTIFICATE_KEY)

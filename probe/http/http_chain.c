@@ -164,7 +164,7 @@ static void explain_loop(const struct http_chain *chain, const char *target, cha
 /* Whether TARGET is on a host to which redirects are not allowed. */
 static bool is_foreign(const struct http_chain *chain, const char *target)
 {
-	const struct strings *hosts = &chain->check->monitor->expect.foreign_hosts;
+	const struct strings *hosts = &chain->check->monitor->expect->foreign_hosts;
 	char own[NET_HOST_SIZE], host[NET_HOST_SIZE];
 	int port;
 	if (hosts->n == 0 || strings_have(hosts, "allow"))
@@ -283,7 +283,7 @@ static enum reason judge_unfollowed(
 static enum reason judge_hop(const struct http_chain *chain, char detail[RESULT_DETAIL_MAX_BYTES])
 {
 	const struct expect *expect =
-		chain->rules.expect != NULL ? chain->rules.expect : &chain->check->monitor->expect;
+		chain->rules.expect != NULL ? chain->rules.expect : chain->check->monitor->expect;
 	enum reason reason = http_challenge_judge(&chain->hop, expect, detail);
 	return reason == REASON_OK ? judge_unfollowed(chain, detail) : reason;
 }
@@ -299,7 +299,7 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 		chain->rules.follow > 0 && is_redirect(&chain->hop))
 		reason = REASON_OK;
 	/* The handshake came first, so its version counts however the request has ended. */
-	if (tls_judge_version(&chain->check->monitor->expect, &chain->hop.cert.facts, seen) !=
+	if (tls_judge_version(chain->check->monitor->expect, &chain->hop.cert.facts, seen) !=
 		REASON_OK) {
 		chain->hop.talks =
 			false; /* a WebSocket check must not judge its messages instead */
@@ -322,8 +322,8 @@ static void on_hop(void *arg, enum reason reason, const char *detail)
 static bool may_send(const struct http_chain *chain, const char *url)
 {
 	return chain->url == url || /* as with every first hop */
-	       credentials_may_go(url, &chain->check->monitor->request.credential_hosts, chain->url,
-		       chain->downgraded);
+	       credentials_may_go(url, &chain->check->monitor->request->credential_hosts,
+		       chain->url, chain->downgraded);
 }
 
 static bool may_hold_credentials(const struct pairs *headers)
@@ -348,7 +348,7 @@ static void start_hop(struct http_chain *chain)
 {
 	const struct chain_request *asked = &chain->request;
 	bool own = may_send(chain, asked->url), target = may_send(chain, chain->target_url);
-	chain->withheld = (!target && has_credentials(&chain->check->monitor->request)) ||
+	chain->withheld = (!target && has_credentials(chain->check->monitor->request)) ||
 			  (!own && (may_hold_credentials(asked->headers) ||
 					   (chain->with_body && asked->body_is_secret)));
 	struct http_request request = {
@@ -475,7 +475,7 @@ int http_chain_open(struct http_chain *chain, struct check *check)
 		return -1;
 	}
 	chain->keeps_connections = check->monitor->type == CHECK_JOURNEY;
-	if (check->monitor->request.cookies || chain->keeps_connections)
+	if (check->monitor->request->cookies || chain->keeps_connections)
 		share(chain);
 	return 0;
 }
@@ -513,7 +513,7 @@ void http_chain_ask(struct http_chain *chain, const struct chain_rules *rules,
 void http_chain_start(struct http_chain *chain, struct check *check,
 	const struct chain_rules *rules, http_chain_fn done)
 {
-	const struct request *r = &check->monitor->request;
+	const struct request *r = check->monitor->request;
 	if (http_chain_open(chain, check) == -1)
 		return;
 	if (check->job->download != NULL) {

@@ -30,6 +30,6 @@ void http_download(struct http_chain *chain)
 		.follow = 3, .allow_downgrade = true, .expect = http_body_whole()};
 	const struct chain_request request = {.url = chain->target_url,
 		.method = METHOD_GET,
-		.headers = &chain->check->monitor->request.headers};
+		.headers = &chain->check->monitor->request->headers};
 	http_chain_ask(chain, &rules, &request, downloaded);
 }

@@ -363,7 +363,7 @@ static void pin(struct http_hop *hop)
 static void set_way(struct http_hop *hop)
 {
 	char way[NET_HOST_SIZE + 16];
-	if (hop->check->monitor->request.connect_to == NULL || !hop->request.own_host)
+	if (hop->check->monitor->request->connect_to == NULL || !hop->request.own_host)
 		return;
 	snprintf(way, sizeof(way), "::%s:%d", hop->to, hop->port);
 	hop->connect_to = curl_slist_append(NULL, way);
@@ -443,7 +443,7 @@ static void on_connection(void *arg, int fd)
 	}
 	if (hop->proxy != NULL)
 		snprintf(detail, sizeof(detail), "the proxy %.80s: %.160s",
-			hop->check->monitor->request.proxy, hop->connector.detail);
+			hop->check->monitor->request->proxy, hop->connector.detail);
 	else
 		snprintf(detail, sizeof(detail), "%s", hop->connector.detail);
 	http_hop_finish(hop, keep_failure(hop), detail);
@@ -516,7 +516,7 @@ static void on_resolved(void *arg, enum reason reason, const struct addresses *f
 static int find_way(struct http_hop *hop)
 {
 	char url[NET_HOST_SIZE + 16];
-	const char *connect_to = hop->check->monitor->request.connect_to;
+	const char *connect_to = hop->check->monitor->request->connect_to;
 	if (connect_to == NULL || !hop->request.own_host) {
 		memcpy(hop->to, hop->host, sizeof(hop->to));
 		return 0;
@@ -558,7 +558,7 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 		http_hop_finish(hop, REASON_INTERNAL_ERROR, "the URL cannot be used");
 		return;
 	}
-	const char *proxy = check->monitor->request.proxy;
+	const char *proxy = check->monitor->request->proxy;
 	if (proxy != NULL && (hop->proxy = engine_proxy(check->engine, proxy)) == NULL) {
 		http_hop_finish(hop, REASON_INTERNAL_POLICY,
 			"this probe's configuration has no such proxy");

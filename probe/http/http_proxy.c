@@ -21,7 +21,7 @@ static void on_found(void *arg, enum reason reason, const struct addresses *foun
 	hop->query = NULL;
 	if (reason != REASON_OK) {
 		snprintf(detail, sizeof(detail), "the proxy %.80s (%.100s): %s",
-			hop->check->monitor->request.proxy, hop->proxy, reason_text_en(reason));
+			hop->check->monitor->request->proxy, hop->proxy, reason_text_en(reason));
 		http_hop_finish(hop, REASON_INTERNAL_PROXY, detail);
 		return;
 	}
@@ -39,7 +39,7 @@ void http_proxy_find(struct http_hop *hop)
 		return;
 	}
 	check_trace(hop->check, "connecting through the proxy %s at %s",
-		hop->check->monitor->request.proxy, hop->proxy);
+		hop->check->monitor->request->proxy, hop->proxy);
 	hop->query = resolver_find(
 		engine_resolver(hop->check->engine), host, FAMILY_AUTO, on_found, hop);
 }
@@ -124,7 +124,7 @@ enum reason http_proxy_reason(const struct http_hop *hop, enum reason reason)
 
 void http_proxy_explain(const struct http_hop *hop, enum reason reason, char *out, size_t room)
 {
-	const char *name = hop->check->monitor->request.proxy;
+	const char *name = hop->check->monitor->request->proxy;
 	long status = needs_tunnel(hop) ? connect_status(hop)
 		      : hop->status > 0 ? (long)hop->status
 					: 0;

@@ -51,7 +51,7 @@ static const struct pairs *headers_of(const struct http_hop *hop)
 
 static bool asks_for_compression(const struct http_hop *hop)
 {
-	return hop->check->monitor->request.compression &&
+	return hop->check->monitor->request->compression &&
 	       header_find(headers_of(hop), "Accept-Encoding") == NULL;
 }
 
@@ -99,7 +99,7 @@ static void set_method(struct http_hop *hop)
 /* Sets the login (RFC 7616, 7617 and 6750). */
 static int set_auth(struct http_hop *hop)
 {
-	const struct auth *auth = &hop->check->monitor->request.auth;
+	const struct auth *auth = &hop->check->monitor->request->auth;
 	if (hop->request.authorization != NULL)
 		header_add(hop, "Authorization", hop->request.authorization);
 	if (!hop->request.logs_in || auth->token_url != NULL)
@@ -128,7 +128,7 @@ static void set_version(struct http_hop *hop)
 {
 	int version = hop->request.http_version != HTTP_ANY
 			      ? hop->request.http_version
-			      : hop->check->monitor->request.http_version;
+			      : hop->check->monitor->request->http_version;
 	long asked = version == HTTP_1_1                ? CURL_HTTP_VERSION_1_1
 		     : version == HTTP_2 && !hop->https ? CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE
 							: CURL_HTTP_VERSION_2TLS;
@@ -137,7 +137,7 @@ static void set_version(struct http_hop *hop)
 
 bool http_request_is_usual(const struct http_hop *hop)
 {
-	const struct request *r = &hop->check->monitor->request;
+	const struct request *r = hop->check->monitor->request;
 	return hop->request.method == METHOD_GET && hop->request.body == NULL &&
 	       headers_of(hop)->n == 0 && r->auth.user == NULL && r->auth.token.value == NULL &&
 	       !r->compression && hop->request.shared == NULL && hop->proxy == NULL &&

@@ -101,7 +101,7 @@ static void take_from_text(
 
 void http_same_take(struct check *check, const struct http_hop *hop)
 {
-	const struct same_rule *rule = &check->monitor->expect.same;
+	const struct same_rule *rule = &check->monitor->expect->same;
 	size_t n;
 
 	if (rule->header != NULL) {

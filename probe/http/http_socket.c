@@ -29,7 +29,7 @@ static int open_again(struct http_hop *hop, const struct sockaddr *to)
 		!connector_permits(&hop->connector, to))
 		return -1;
 	int fd = socket(to->sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (fd != -1 && net_bind_source(fd, hop->check->monitor->request.source) == 0)
+	if (fd != -1 && net_bind_source(fd, hop->check->monitor->request->source) == 0)
 		return fd;
 	hop->socket_errno = errno;
 	if (fd != -1)

@@ -27,7 +27,7 @@ static bool stays_with_http(const struct http_hop *hop)
 {
 	long status = status_of(hop);
 	return status >= 200 &&
-	       (status != 401 || hop->check->monitor->request.auth.scheme != AUTH_DIGEST);
+	       (status != 401 || hop->check->monitor->request->auth.scheme != AUTH_DIGEST);
 }
 
 /* libcurl asks for more to send. There is nothing until the server has answered; and nothing at all if

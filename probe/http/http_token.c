@@ -21,7 +21,7 @@
 bool http_token_is_missing(const struct check *check)
 {
 	const struct job *job = check->job;
-	return check->monitor->request.auth.token_url != NULL &&
+	return check->monitor->request->auth.token_url != NULL &&
 	       (job->access_token == NULL || clock_now_ms() >= job->access_until_ms);
 }
 
@@ -87,13 +87,13 @@ static char *body_of(const struct auth *auth)
 
 void http_token_ask(struct http_hop *hop, struct check *check, http_hop_fn done, void *arg)
 {
-	const struct auth *auth = &check->monitor->request.auth;
+	const struct auth *auth = &check->monitor->request->auth;
 	struct http_request request = {.url = auth->token_url,
 		.method = METHOD_POST,
 		.first = true,
 		.shows_certificate = credentials_may_go(check->monitor->target,
-			&check->monitor->request.credential_hosts, auth->token_url, false),
-		.headers = &check->monitor->request.headers,
+			&check->monitor->request->credential_hosts, auth->token_url, false),
+		.headers = &check->monitor->request->headers,
 		.expect = http_body_whole()};
 	http_token_forget(check->job);
 	if (auth->credentials_in != CREDENTIALS_IN_BODY)

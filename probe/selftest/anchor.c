@@ -131,7 +131,7 @@ bool anchor_name(const struct anchor *a, char out[MONITOR_HOST_SIZE])
 {
 	struct monitor m = {.type = kind_of(a), .target = a->target[kind_of(a)]};
 	int port;
-	monitor_destination(&m, out, &port);
+	monitor_named_host(&m, out, &port);
 	return a->proxy == NULL && address_family_of(out) == FAMILY_AUTO;
 }
 

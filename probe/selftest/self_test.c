@@ -256,7 +256,7 @@ static int spoilt_any(const struct self_test_state *s, int64_t began_at_ms)
 /* Whether R speaks of this machine's resolver, not of a name server that the monitor itself names. */
 static bool is_of_our_resolver(const struct monitor *m, const struct result *r)
 {
-	return is_of_dns(r) && !(m->request.server && r->address);
+	return is_of_dns(r) && !(m->request->server && r->address);
 }
 
 bool self_test_suspects_resolver(const struct monitor *m, const struct result *r)

@@ -25,11 +25,11 @@ static int oldest_version(const struct tls_versions *expected)
 void tls_setup_init(
 	struct cert_check *check, const struct monitor *m, const char *host, bool with_identity)
 {
-	cert_check_init(check, host, m->request.verify);
-	check->identity = with_identity ? m->request.client_certificate.value : NULL;
-	check->oldest_version = oldest_version(&m->expect.tls_version);
+	cert_check_init(check, host, m->request->verify);
+	check->identity = with_identity ? m->request->client_certificate.value : NULL;
+	check->oldest_version = oldest_version(&m->expect->tls_version);
 	check->has_version_option = m->type != CHECK_DNS && m->type != CHECK_REGISTRATION;
-	check->alpn = m->request.alpn.n > 0 ? &m->request.alpn : NULL;
+	check->alpn = m->request->alpn.n > 0 ? &m->request->alpn : NULL;
 }
 
 /* OpenSSL needs 3 % of a handshake's time to build the list, and a new context nearly always has it already. */

@@ -49,11 +49,12 @@ const struct field_custom working_addresses_custom = {
  * is none. */
 static const char *conflicting_option(const struct monitor *m)
 {
-	if (m->request.connect_to != NULL)
+	if (m->request->connect_to != NULL)
 		return "request.connect_to";
-	if (m->request.proxy != NULL)
+	if (m->request->proxy != NULL)
 		return "request.proxy";
-	return m->type == CHECK_TCP && m->expect.port == PORT_CLOSED ? "expect.port: closed" : NULL;
+	return m->type == CHECK_TCP && m->expect->port == PORT_CLOSED ? "expect.port: closed"
+								      : NULL;
 }
 
 void addresses_check(const struct monitor *m, const char *path, struct problems *problems)
@@ -62,8 +63,8 @@ void addresses_check(const struct monitor *m, const char *path, struct problems 
 	char host[MONITOR_HOST_SIZE];
 	int port;
 
-	if (m->request.addresses != ADDRESSES_ALL) {
-		if (m->expect.working_addresses > 0)
+	if (m->request->addresses != ADDRESSES_ALL) {
+		if (m->expect->working_addresses > 0)
 			problems_add_at(problems, path, "expect.working_addresses",
 				"has no effect when one address is checked; accepted with "
 				"request.addresses: all");
@@ -81,5 +82,5 @@ void addresses_check(const struct monitor *m, const char *path, struct problems 
 		problems_add_at(problems, path, "request.addresses",
 			"'all' would repeat the %s request at each address; accepted with: GET, "
 			"HEAD or OPTIONS",
-			http_method_names[m->request.method]);
+			http_method_names[m->request->method]);
 }

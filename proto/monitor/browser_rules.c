@@ -45,11 +45,11 @@ bool browser_allows_host(const struct monitor *m, const char *host)
 	char own[MONITOR_HOST_SIZE];
 	int port;
 
-	for (size_t i = 0; i < m->request.credential_hosts.n; i++)
-		if (strcasecmp(m->request.credential_hosts.item[i], host) == 0)
+	for (size_t i = 0; i < m->request->credential_hosts.n; i++)
+		if (strcasecmp(m->request->credential_hosts.item[i], host) == 0)
 			return true;
-	for (size_t i = 0; i < m->request.hosts.n; i++)
-		if (covers(m->request.hosts.item[i], host))
+	for (size_t i = 0; i < m->request->hosts.n; i++)
+		if (covers(m->request->hosts.item[i], host))
 			return true;
 	monitor_named_host(m, own, &port);
 	return strcasecmp(own, host) == 0 || is_www_of(host, own) || is_www_of(own, host);
@@ -185,8 +185,8 @@ static void check_url(const struct monitor *m, const char *url, const char *path
 
 static void check_headers(const struct monitor *m, const char *path, struct problems *problems)
 {
-	for (size_t i = 0; i < m->request.headers.n; i++)
-		if (strcasecmp(m->request.headers.item[i].name, "Host") == 0)
+	for (size_t i = 0; i < m->request->headers.n; i++)
+		if (strcasecmp(m->request->headers.item[i].name, "Host") == 0)
 			problems_add_at(problems, path, "request.headers",
 				"a browser sets Host itself; accepted: other headers");
 }
@@ -200,7 +200,7 @@ void browser_check(const struct monitor *m, const char *path, struct problems *p
 		problems_add_at(problems, path, "interval",
 			"%s is too often for a browser; accepted: 1m or more",
 			duration_format(m->interval_ms, interval));
-	if (m->request.family == FAMILY_BOTH)
+	if (m->request->family == FAMILY_BOTH)
 		problems_add_at(problems, path, "request.family",
 			"'both' would need two browsers at once; accepted: auto, ipv4 or ipv6");
 	check_url(m, m->target, path, "target", problems);

@@ -72,9 +72,9 @@ void dialogue_step_check(const void *object, const char *path, struct problems *
 /* The step of the dialogue that begins TLS; -1 when there is none. */
 static int starttls_step(const struct monitor *m)
 {
-	const struct dialogue_step *steps = m->request.dialogue.item;
+	const struct dialogue_step *steps = m->request->dialogue.item;
 
-	for (size_t i = 0; i < m->request.dialogue.n; i++)
+	for (size_t i = 0; i < m->request->dialogue.n; i++)
 		if (steps[i].starttls)
 			return (int)i;
 	return -1;
@@ -86,8 +86,8 @@ bool monitor_uses_tls(const struct monitor *m)
 	case TLS_NEVER:
 		break;
 	case TLS_WHEN_ASKED:
-		return m->request.tls || m->request.starttls >= 0 || starttls_step(m) >= 0 ||
-		       (m->type == CHECK_DNS && m->request.transport >= TRANSPORT_TLS);
+		return m->request->tls || m->request->starttls >= 0 || starttls_step(m) >= 0 ||
+		       (m->type == CHECK_DNS && m->request->transport >= TRANSPORT_TLS);
 	case TLS_BY_SCHEME:
 		return url_is_https(m->target);
 	case TLS_ALWAYS:
@@ -98,14 +98,14 @@ bool monitor_uses_tls(const struct monitor *m)
 
 static void check_once(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct dialogue_step *steps = m->request.dialogue.item;
-	bool tls = m->request.tls || m->request.starttls >= 0;
+	const struct dialogue_step *steps = m->request->dialogue.item;
+	bool tls = m->request->tls || m->request->starttls >= 0;
 	int first = -1;
 
-	if (m->request.tls && m->request.starttls >= 0)
+	if (m->request->tls && m->request->starttls >= 0)
 		problems_add_at(problems, path, "request.starttls",
 			"TLS has begun already with request.tls; accepted: only one of the two");
-	for (size_t i = 0; i < m->request.dialogue.n; i++) {
+	for (size_t i = 0; i < m->request->dialogue.n; i++) {
 		char name[64];
 
 		if (!steps[i].starttls)
@@ -114,9 +114,9 @@ static void check_once(const struct monitor *m, const char *path, struct problem
 		if (tls || first >= 0)
 			problems_add_at(problems, path, name,
 				"TLS has begun already with %s; accepted: once",
-				first >= 0       ? "an earlier step"
-				: m->request.tls ? "request.tls"
-						 : "request.starttls");
+				first >= 0        ? "an earlier step"
+				: m->request->tls ? "request.tls"
+						  : "request.starttls");
 		first = (int)i;
 	}
 }
@@ -128,15 +128,15 @@ static void check_use(const struct monitor *m, const char *path, struct problems
 		bool given;
 		const char *name;
 	} of_tls[] = {
-		{m->request.server_name != NULL, "request.server_name"},
-		{m->request.alpn.n > 0, "request.alpn"},
-		{m->expect.certificate_days.warning_days != UNSET ||
-				m->expect.certificate_days.critical_days != UNSET,
+		{m->request->server_name != NULL, "request.server_name"},
+		{m->request->alpn.n > 0, "request.alpn"},
+		{m->expect->certificate_days.warning_days != UNSET ||
+				m->expect->certificate_days.critical_days != UNSET,
 			"expect.certificate_days"},
-		{m->expect.tls_version.min >= 0 || m->expect.tls_version.max >= 0,
+		{m->expect->tls_version.min >= 0 || m->expect->tls_version.max >= 0,
 			"expect.tls_version"},
-		{m->expect.issuer != NULL, "expect.issuer"},
-		{m->expect.fingerprint != NULL, "expect.fingerprint"},
+		{m->expect->issuer != NULL, "expect.issuer"},
+		{m->expect->fingerprint != NULL, "expect.fingerprint"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(of_tls) && !monitor_uses_tls(m); i++)
@@ -146,7 +146,7 @@ static void check_use(const struct monitor *m, const char *path, struct problems
 				m->type == CHECK_GRPC ? ""
 						      : ", request.starttls or a starttls "
 							"step of the dialogue");
-	if (m->expect.port == PORT_CLOSED && (monitor_uses_tls(m) || m->request.dialogue.n > 0))
+	if (m->expect->port == PORT_CLOSED && (monitor_uses_tls(m) || m->request->dialogue.n > 0))
 		problems_add_at(problems, path, "expect.port",
 			"'closed' cannot be combined with TLS or a dialogue; accepted: open, or "
 			"no TLS and no dialogue");
@@ -174,7 +174,7 @@ static bool has_unwritten(const char *text)
 
 void datagram_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const char *send = m->request.send.value,
+	const char *send = m->request->send.value,
 		   *unknown = send != NULL ? escape_unknown(send) : NULL;
 
 	if (unknown != NULL)

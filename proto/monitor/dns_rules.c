@@ -85,7 +85,7 @@ static void check_answer(
 static void check_answers(
 	const struct monitor *m, bool is_input, const char *path, struct problems *problems)
 {
-	const struct expected_answers *e = &m->expect.answers;
+	const struct expected_answers *e = &m->expect->answers;
 	const struct {
 		const char *name;
 		const struct strings *list;
@@ -99,10 +99,10 @@ static void check_answers(
 			snprintf(at, sizeof(at), "%s%sexpect.answers.%s[%zu]", path,
 				*path == '\0' ? "" : ".", lists[i].name, k);
 			check_answer(
-				m->request.record, lists[i].list->item[k], is_input, at, problems);
+				m->request->record, lists[i].list->item[k], is_input, at, problems);
 		}
 	snprintf(at, sizeof(at), "%s%sexpect.answers", path, *path == '\0' ? "" : ".");
-	if (n > 0 && !strings_have(&m->expect.rcode, "NOERROR"))
+	if (n > 0 && !strings_have(&m->expect->rcode, "NOERROR"))
 		problems_add(problems, at,
 			"exist only with the response code NOERROR, which expect.rcode does not accept");
 }
@@ -139,8 +139,8 @@ void dns_settle_server(json_t *request)
 
 static void check_transport(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct request *r = &m->request;
-	const struct threshold_days *days = &m->expect.certificate_days;
+	const struct request *r = m->request;
+	const struct threshold_days *days = &m->expect->certificate_days;
 
 	if (monitor_uses_tls(m) && r->server == NULL)
 		problems_add_at(problems, path, "request.transport", "%s needs request.server",
@@ -175,7 +175,7 @@ void dns_check(const struct monitor *m, const char *path, struct problems *probl
 	check_answers(m, false, path, problems);
 	check_transport(m, path, problems);
 	snprintf(at, sizeof(at), "%s%starget", path, *path == '\0' ? "" : ".");
-	if (m->request.record != RECORD_PTR && address_family_of(m->target) != FAMILY_AUTO)
+	if (m->request->record != RECORD_PTR && address_family_of(m->target) != FAMILY_AUTO)
 		problems_add(problems, at,
 			"'%s' is an address, which only a PTR record belongs to; accepted: a name "
 			"to look up, or record: PTR",

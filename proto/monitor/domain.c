@@ -81,7 +81,7 @@ static bool publishes_no_date(const char *tld)
 
 void domain_warn(const struct monitor *m, const char *path, struct problems *warnings)
 {
-	const struct threshold_days *days = &m->expect.registration_days;
+	const struct threshold_days *days = &m->expect->registration_days;
 	char name[DOMAIN_SIZE];
 
 	domain_normalize(m->target, name);
@@ -96,7 +96,7 @@ void domain_warn(const struct monitor *m, const char *path, struct problems *war
 		problems_add_at(warnings, path, "target",
 			"%.100s is a subdomain: the registration of %.100s is checked", name,
 			domain);
-	if (m->request.directory != NULL || m->request.whois != NULL)
+	if (m->request->directory != NULL || m->request->whois != NULL)
 		return;
 	const char *tld = strrchr(domain, '.') + 1;
 	if (!has_public_registry(domain))

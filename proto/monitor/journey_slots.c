@@ -113,7 +113,7 @@ static void search_all(struct search *s, const char *path, journey_text_fn fn)
 	const struct monitor *m = s->m;
 	const struct journey_step *steps = m->steps.item;
 	const struct visit v = {fn, s};
-	struct value_rule value = m->expect.value;
+	struct value_rule value = m->expect->value;
 
 	for (s->step = 0; s->step < m->steps.n; s->step++) {
 		snprintf(s->path, sizeof(s->path), "%s%ssteps[%zu]", path, *path != '\0' ? "." : "",
@@ -124,9 +124,9 @@ static void search_all(struct search *s, const char *path, journey_text_fn fn)
 	s->step = m->steps.n - 1;
 	visit(&v, "expect.value.json", &value.json, SYNTAX_POINTER);
 	visit(&v, "expect.value.regex", &value.regex, SYNTAX_REGEX);
-	for (size_t i = 0; i < m->request.headers.n; i++)
-		if (m->request.headers.item[i].secret == NULL)
-			visit(&v, "request.headers", &m->request.headers.item[i].value,
+	for (size_t i = 0; i < m->request->headers.n; i++)
+		if (m->request->headers.item[i].secret == NULL)
+			visit(&v, "request.headers", &m->request->headers.item[i].value,
 				SYNTAX_TEXT);
 }
 
@@ -202,7 +202,7 @@ static void refuse_saved(struct search *s, const char *field, const char *text)
 
 void journey_check_slots(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct auth *a = &m->request.auth;
+	const struct auth *a = &m->request->auth;
 	struct search s = {.m = m, .problems = problems};
 
 	if (m->steps.n == 0)
@@ -240,10 +240,10 @@ void journey_warn_of_slots(const struct monitor *m, const char *path, struct pro
 {
 	struct search s = {.m = m, .problems = warnings};
 	const struct visit v = {warn_of_text, &s};
-	struct credential body = m->request.body;
+	struct credential body = m->request->body;
 
 	search_all(&s, path, warn_of_text);
-	visit_expect(&v, &m->expect);
+	visit_expect(&v, m->expect);
 	if (body.secret == NULL)
 		visit(&v, "request.body", &body.value, SYNTAX_TEXT);
 }

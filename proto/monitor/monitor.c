@@ -133,8 +133,8 @@ int monitor_decode(const json_t *in, unsigned flags, const char *path, struct mo
 			journey_check_slots(out, path, problems);
 	}
 	if (people)
-		out->expect.certificate_days_stated =
-			stated && certificate_days_are_default(&out->expect);
+		out->expect->certificate_days_stated =
+			stated && certificate_days_are_default(out->expect);
 	monitor_settle(out);
 	if (form != NULL)
 		rename_target(problems, before, path, form);
@@ -172,7 +172,7 @@ static void say_what_differs(json_t *monitor, const struct monitor *m, unsigned 
 	given = json_object_get(inner, "certificate_days");
 	if (given == NULL) {
 		json_object_set_new(inner, "certificate_days", json_object());
-	} else if ((flags & SCHEMA_FULL) == 0 && certificate_days_are_default(&m->expect)) {
+	} else if ((flags & SCHEMA_FULL) == 0 && certificate_days_are_default(m->expect)) {
 		json_object_del(inner, "certificate_days");
 		if (json_object_size(inner) == 0)
 			json_object_del(monitor, "expect");

@@ -17,7 +17,7 @@ enum { CHECK_KIND_TABLE(OF_BIT) };
 /* All types that probes run. */
 #define OF_PROBED ((1u << CHECK_PROBED_COUNT) - 1)
 
-extern const struct schema monitor_schema;
+extern const struct schema monitor_schema, monitor_request_schema, monitor_expect_schema;
 extern const struct schema result_schema; /* struct result, quorate/result.h */
 
 /*

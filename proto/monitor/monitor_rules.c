@@ -210,30 +210,30 @@ static void check_times(const struct monitor *m, const char *path, struct proble
 			"to the last round",
 			m->quorum.rounds, duration_format(m->quorum.gap_ms, first),
 			duration_format(spread_ms, second));
-	check_below_timeout(m, &m->expect.response_time, "expect.response_time", path, problems);
-	check_below_timeout(m, &m->expect.rtt, "expect.rtt", path, problems);
-	check_below_timeout(m, &m->expect.jitter, "expect.jitter", path, problems);
-	check_below_timeout(m, &m->expect.connect_time, "expect.connect_time", path, problems);
-	check_below_timeout(m, &m->expect.largest_paint, "expect.largest_paint", path, problems);
+	check_below_timeout(m, &m->expect->response_time, "expect.response_time", path, problems);
+	check_below_timeout(m, &m->expect->rtt, "expect.rtt", path, problems);
+	check_below_timeout(m, &m->expect->jitter, "expect.jitter", path, problems);
+	check_below_timeout(m, &m->expect->connect_time, "expect.connect_time", path, problems);
+	check_below_timeout(m, &m->expect->largest_paint, "expect.largest_paint", path, problems);
 }
 
 static void check_packets(const struct monitor *m, const char *path, struct problems *problems)
 {
-	int64_t takes_ms = (m->request.packets - 1) * m->request.packet_interval_ms;
+	int64_t takes_ms = (m->request->packets - 1) * m->request->packet_interval_ms;
 	char gap[DURATION_TEXT_SIZE], takes[DURATION_TEXT_SIZE], timeout[DURATION_TEXT_SIZE];
 
 	if (takes_ms >= m->timeout_ms)
 		problems_add_at(problems, path, "request.packets",
 			"%" PRId64 " packets %s apart take %s: they must fit into the timeout (%s)",
-			m->request.packets, duration_format(m->request.packet_interval_ms, gap),
+			m->request->packets, duration_format(m->request->packet_interval_ms, gap),
 			duration_format(takes_ms, takes), duration_format(m->timeout_ms, timeout));
 }
 
 static void check_jitter(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct threshold_ms *t = &m->expect.jitter;
+	const struct threshold_ms *t = &m->expect->jitter;
 
-	if (m->request.packets == 1 && (t->warning_ms != UNSET || t->critical_ms != UNSET))
+	if (m->request->packets == 1 && (t->warning_ms != UNSET || t->critical_ms != UNSET))
 		problems_add_at(problems, path, "expect.jitter",
 			"needs at least two packets; accepted with request.packets from 2");
 }
@@ -246,22 +246,22 @@ static const char *family_shown(enum address_family family)
 /* Address family, source and a literal target have to fit together. */
 static void check_family(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const char *source = m->request.source;
+	const char *source = m->request->source;
 	enum address_family from = source == NULL ? FAMILY_AUTO : address_family_of(source), to;
 	char host[MONITOR_HOST_SIZE];
 	int port;
 
 	monitor_destination(m, host, &port);
 	to = address_family_of(host);
-	if (m->request.family == FAMILY_BOTH && to != FAMILY_AUTO)
+	if (m->request->family == FAMILY_BOTH && to != FAMILY_AUTO)
 		problems_add_at(problems, path, "request.family",
 			"'both' needs a name as target: %.60s is an address of one family", host);
 	if (from == FAMILY_AUTO)
 		return;
-	if (m->request.family > FAMILY_AUTO && m->request.family != (int)from)
+	if (m->request->family > FAMILY_AUTO && m->request->family != (int)from)
 		problems_add_at(problems, path, "request.source",
 			"%s is an %s address, but request.family is '%s'", source,
-			family_shown(from), address_family_names[m->request.family]);
+			family_shown(from), address_family_names[m->request->family]);
 	else if (to != FAMILY_AUTO && to != from)
 		problems_add_at(problems, path, "request.source",
 			"%s is an %s address, but the target %.60s is an %s address", source,
@@ -285,34 +285,34 @@ static bool sends_body(int method)
 
 static void check_method(const struct monitor *m, const char *path, struct problems *problems)
 {
-	if (sends_body(m->request.method))
+	if (sends_body(m->request->method))
 		problems_add_at(problems, path, "request.method",
 			"'%s' is not for redirects; accepted: GET or HEAD",
-			http_method_names[m->request.method]);
+			http_method_names[m->request->method]);
 }
 
 static void check_body(const struct monitor *m, const char *path, struct problems *problems)
 {
-	bool given = m->request.body.value != NULL || m->request.body.secret != NULL;
+	bool given = m->request->body.value != NULL || m->request->body.secret != NULL;
 
-	if (given && !sends_body(m->request.method))
+	if (given && !sends_body(m->request->method))
 		problems_add_at(problems, path, "request.body",
 			"a %s request has no body; accepted with: POST, PUT, DELETE or OPTIONS",
-			http_method_names[m->request.method]);
+			http_method_names[m->request->method]);
 }
 
 static void check_hops(const struct monitor *m, const char *path, struct problems *problems)
 {
-	if ((int64_t)m->expect.hops.n > m->expect.max_hops)
+	if ((int64_t)m->expect->hops.n > m->expect->max_hops)
 		problems_add_at(problems, path, "expect.hops",
-			"%zu hops are more than max_hops (%" PRId64 ")", m->expect.hops.n,
-			m->expect.max_hops);
+			"%zu hops are more than max_hops (%" PRId64 ")", m->expect->hops.n,
+			m->expect->max_hops);
 }
 
 static void check_forecast(const struct monitor *m, const char *path, struct problems *problems)
 {
 	const struct forecast_policy *f = &m->alert.forecast;
-	const struct threshold_number *above = &m->expect.value.above;
+	const struct threshold_number *above = &m->expect->value.above;
 
 	if (f->within_ms == UNSET && (f->value >= 0 || f->unit != NULL))
 		problems_add_at(problems, path, "alert.forecast.within",
@@ -337,7 +337,7 @@ bool monitor_changes_target(const struct monitor *m)
 		if (method_changes(m->type, journey_method(&steps[i])) ||
 			steps[i].click.selector != NULL || steps[i].click.text != NULL)
 			return true;
-	return m->type != CHECK_JOURNEY && method_changes(m->type, m->request.method);
+	return m->type != CHECK_JOURNEY && method_changes(m->type, m->request->method);
 }
 
 /* Registries answer few questions, and the end of a registration is no news. */
@@ -353,7 +353,7 @@ static void check_registration(const struct monitor *m, const char *path, struct
 
 static void check_program(const struct monitor *m, const char *path, struct problems *problems)
 {
-	if (m->request.host == NULL && m->request.family > FAMILY_AUTO)
+	if (m->request->host == NULL && m->request->family > FAMILY_AUTO)
 		problems_add_at(problems, path, "request.family",
 			"applies to the host that the program checks; accepted with request.host");
 }

@@ -128,15 +128,15 @@ void auth_check(const void *object, const char *path, struct problems *problems)
 
 static bool has_header(const struct monitor *m, const char *name)
 {
-	for (size_t i = 0; i < m->request.headers.n; i++)
-		if (strcasecmp(m->request.headers.item[i].name, name) == 0)
+	for (size_t i = 0; i < m->request->headers.n; i++)
+		if (strcasecmp(m->request->headers.item[i].name, name) == 0)
 			return true;
 	return false;
 }
 
 static void check_body(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct expect *e = &m->expect;
+	const struct expect *e = m->expect;
 	const char *name = e->body_contains.n > 0       ? "body_contains"
 			   : e->body_not_contains.n > 0 ? "body_not_contains"
 			   : e->body_regex.n > 0        ? "body_regex"
@@ -147,7 +147,7 @@ static void check_body(const struct monitor *m, const char *path, struct problem
 							: NULL;
 	char at[64];
 
-	if (m->type != CHECK_HTTP || m->request.method != METHOD_HEAD || name == NULL)
+	if (m->type != CHECK_HTTP || m->request->method != METHOD_HEAD || name == NULL)
 		return;
 	snprintf(at, sizeof(at), "expect.%s", name);
 	problems_add_at(
@@ -158,14 +158,14 @@ static void check_body(const struct monitor *m, const char *path, struct problem
 static void check_versions(const struct monitor *m, const char *path, struct problems *problems)
 {
 	bool plain = url_scheme_is(m->target, "http");
-	const struct expect *e = &m->expect;
+	const struct expect *e = m->expect;
 
 	if (m->type != CHECK_HTTP || e->follow > 0)
 		return;
 	if (plain && (e->tls_version.min >= 0 || e->tls_version.max >= 0))
 		problems_add_at(problems, path, "expect.tls_version",
 			"an http:// target has no TLS; accepted with: https://, or 'follow'");
-	if (plain && e->http_version == HTTP_2 && m->request.http_version != HTTP_2)
+	if (plain && e->http_version == HTTP_2 && m->request->http_version != HTTP_2)
 		problems_add_at(problems, path, "expect.http_version",
 			"http:// uses HTTP/1.1; accepted with: request.http_version: 2, or https://");
 }
@@ -174,7 +174,7 @@ static void check_versions(const struct monitor *m, const char *path, struct pro
 static void check_average(const struct monitor *m, const char *path, struct problems *problems)
 {
 	char over[DURATION_TEXT_SIZE], least[DURATION_TEXT_SIZE];
-	int64_t over_ms = m->expect.average_over_ms;
+	int64_t over_ms = m->expect->average_over_ms;
 
 	if (over_ms > 0 && over_ms < 2 * m->interval_ms)
 		problems_add_at(problems, path, "expect.response_time.average_over",
@@ -185,7 +185,7 @@ static void check_average(const struct monitor *m, const char *path, struct prob
 static void check_client_certificate(
 	const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct credential *c = &m->request.client_certificate;
+	const struct credential *c = &m->request->client_certificate;
 	const char *why = c->value != NULL ? client_certificate_problem(c->value) : NULL;
 
 	if (given(c) && !monitor_uses_tls(m))
@@ -202,7 +202,7 @@ static void check_client_certificate(
 
 void http_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct auth *a = &m->request.auth;
+	const struct auth *a = &m->request->auth;
 
 	check_average(m, path, problems);
 	check_client_certificate(m, path, problems);
@@ -214,17 +214,17 @@ void http_check(const struct monitor *m, const char *path, struct problems *prob
 	if ((a->user != NULL || given(&a->token)) && has_header(m, "authorization"))
 		problems_add_at(problems, path, "request.auth",
 			"conflicts with the header Authorization; accepted: only one of the two");
-	if (m->request.proxy != NULL && m->request.connect_to != NULL)
+	if (m->request->proxy != NULL && m->request->connect_to != NULL)
 		problems_add_at(problems, path, "request.proxy",
 			"connect_to has no effect with a proxy; accepted: only one of the two");
-	if (m->request.http_version == HTTP_1_1 && m->expect.http_version == HTTP_2)
+	if (m->request->http_version == HTTP_1_1 && m->expect->http_version == HTTP_2)
 		problems_add_at(problems, path, "expect.http_version",
 			"2 is impossible, since request.http_version is 1.1");
-	if (m->type == CHECK_HTTP && m->request.cookies && m->expect.follow <= 0)
+	if (m->type == CHECK_HTTP && m->request->cookies && m->expect->follow <= 0)
 		problems_add_at(problems, path, "request.cookies",
 			"are kept from hop to hop, and no redirect is followed; accepted with: "
 			"expect.follow");
-	if (has_header(m, "accept-encoding") && m->request.compression)
+	if (has_header(m, "accept-encoding") && m->request->compression)
 		problems_add_at(problems, path, "request.compression",
 			"conflicts with the header Accept-Encoding; accepted: only one of the two");
 }

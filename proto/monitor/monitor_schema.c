@@ -307,7 +307,7 @@ static const struct field request_fields[] = {
 	{.name = "hosts", .type = FIELD_STRINGS, .offset = OF(hosts), .max = HOSTS_MAX, .variants = OF_BROWSER, .check = browser_hosts_check,
 		.doc = "Hosts that the page may load from, besides the target's with and without www: names, *.example.net for all below a name, or \"*\" for all."},
 };
-static const struct schema request_schema = {.name = "request", FIELDS(request_fields),
+const struct schema monitor_request_schema = {.name = "request", FIELDS(request_fields),
 	.size_bytes = sizeof(struct request), .whole = true};
 #undef OF
 
@@ -467,7 +467,7 @@ static const struct field expect_fields[] = {
 	{.name = "time_zone", .type = FIELD_STRING, .refers = "time_zone", .offset = OF(time_zone), .min = 1, .max = 64, .variants = OF_HEARTBEAT,
 		.check = line_check, .doc = "The time zone of the schedule, such as Asia/Tokyo; the organization's, or UTC, if omitted."},
 };
-static const struct schema expect_schema = {.name = "expect", FIELDS(expect_fields), .size_bytes = sizeof(struct expect),
+const struct schema monitor_expect_schema = {.name = "expect", FIELDS(expect_fields), .size_bytes = sizeof(struct expect),
 	.whole = true};
 #undef OF
 
@@ -517,11 +517,12 @@ static const struct field monitor_fields[] = {
 		.doc = "Monitors that this one depends on, by name or external_id: while one is "
 		       "down, no alert opens for this one."},
 	{.name = "alert", .type = FIELD_OBJECT, .offset = OF(alert), .sub = &alert_schema, .doc = "When notifications are sent."},
-	{.name = "request", .type = FIELD_OBJECT, .offset = OF(request), .sub = &request_schema, .variants = OF_PROBED,
+	{.name = "request", .type = FIELD_OBJECT, .behind = OF(request), .sub = &monitor_request_schema, .variants = OF_PROBED,
 		.doc = "How it is checked."},
-	{.name = "expect", .type = FIELD_OBJECT, .offset = OF(expect), .sub = &expect_schema, .doc = "What is evaluated."},
+	{.name = "expect", .type = FIELD_OBJECT, .behind = OF(expect), .sub = &monitor_expect_schema, .doc = "What is evaluated."},
 	/* Not in `expect`: an older probe may skip it, since it scales no thresholds. */
-	{.name = "certificate_days_stated", .type = FIELD_BOOL, .offset = OF(expect.certificate_days_stated),
+	{.name = "certificate_days_stated", .type = FIELD_BOOL, .behind = OF(expect),
+		.offset = offsetof(struct expect, certificate_days_stated),
 		.flags = FIELD_WIRE | FIELD_SPARSE, .fallback = "false",
 		.doc = "The thresholds 21 and 7 of certificate_days were stated. Otherwise they are the default, which follows the certificate's lifetime."},
 	{.name = "steps", .type = FIELD_LIST, .offset = OF(steps), .sub = &journey_step_schema, .max = JOURNEY_STEPS_MAX,

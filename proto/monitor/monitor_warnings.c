@@ -15,20 +15,21 @@ static void warn_of_family(const struct monitor *m, const char *path, struct pro
 
 	monitor_destination(m, host, &port);
 	int family = (int)address_family_of(host);
-	if (family != FAMILY_AUTO && m->request.family > FAMILY_AUTO && m->request.family != family)
+	if (family != FAMILY_AUTO && m->request->family > FAMILY_AUTO &&
+		m->request->family != family)
 		problems_add_at(warnings, path, "request.family",
 			"%.60s is not an address of the family '%s', so every check fails", host,
-			address_family_names[m->request.family]);
+			address_family_names[m->request->family]);
 }
 
 /* A check that loses all packets is down, so a threshold has to be reached with fewer. */
 static void warn_of_loss(const struct monitor *m, const char *path, struct problems *warnings)
 {
-	const struct threshold_percent *t = &m->expect.loss;
+	const struct threshold_percent *t = &m->expect->loss;
 	double lowest = t->warning >= 0 ? t->warning : t->critical;
-	double packets = (double)m->request.packets;
+	double packets = (double)m->request->packets;
 
-	if (lowest >= 0 && (m->request.packets == 1 || lowest > 100 * (packets - 1) / packets))
+	if (lowest >= 0 && (m->request->packets == 1 || lowest > 100 * (packets - 1) / packets))
 		problems_add_at(warnings, path, "expect.loss",
 			"is reached only when all packets are lost, which is down; raise request.packets");
 }
@@ -37,7 +38,7 @@ static void warn_of_early(const struct monitor *m, const char *path, struct prob
 {
 	int64_t every_ms;
 
-	if (m->expect.early_ms != UNSET && duration_parse(m->target, &every_ms) == 0)
+	if (m->expect->early_ms != UNSET && duration_parse(m->target, &every_ms) == 0)
 		problems_add_at(warnings, path, "expect.early",
 			"has no effect, because the schedule is a duration, which accepts a report at any time");
 }

@@ -61,7 +61,7 @@ static void check_unused(const struct monitor *m, const char *path, struct probl
 
 void same_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct same_rule *r = &m->expect.same;
+	const struct same_rule *r = &m->expect->same;
 
 	if (!same_rule_is_set(r)) {
 		check_unused(m, path, problems);
@@ -73,10 +73,10 @@ void same_check(const struct monitor *m, const char *path, struct problems *prob
 			"expect.same: 3 or more",
 			m->quorum.seats);
 	if (r->certificate > SAME_CERTIFICATE_NONE && !monitor_uses_tls(m) &&
-		(m->type != CHECK_HTTP || m->expect.follow <= 0))
+		(m->type != CHECK_HTTP || m->expect->follow <= 0))
 		problems_add_at(problems, path, "expect.same.certificate",
 			"the check sees no certificate; accepted with: an https:// URL, or TLS");
-	if ((r->json || r->regex || r->body) && m->request.method == METHOD_HEAD)
+	if ((r->json || r->regex || r->body) && m->request->method == METHOD_HEAD)
 		problems_add_at(problems, path, "expect.same",
 			"the response to a HEAD request has no body; use method GET");
 }

@@ -289,9 +289,9 @@ int source_check(const void *value, const char **why)
 
 enum address_family monitor_family(const struct monitor *m)
 {
-	if (m->request.family > FAMILY_AUTO)
-		return (enum address_family)m->request.family;
-	return m->request.source != NULL ? address_family_of(m->request.source) : FAMILY_AUTO;
+	if (m->request->family > FAMILY_AUTO)
+		return (enum address_family)m->request->family;
+	return m->request->source != NULL ? address_family_of(m->request->source) : FAMILY_AUTO;
 }
 
 int host_check(const void *value, const char **why)
@@ -346,15 +346,15 @@ void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], i
 		break;
 	case TARGET_NAME:
 		if (monitor_uses_tls(m) && m->type == CHECK_DNS)
-			*port = m->request.transport == TRANSPORT_TLS ? 853 : 443;
-		if (m->request.server != NULL)
-			split(m->request.server, host, port);
+			*port = m->request->transport == TRANSPORT_TLS ? 853 : 443;
+		if (m->request->server != NULL)
+			split(m->request->server, host, port);
 		else
 			*port = 0;
 		break;
 	case TARGET_PROGRAM:
 		snprintf(host, MONITOR_HOST_SIZE, "%s",
-			m->request.host != NULL ? m->request.host : "");
+			m->request->host != NULL ? m->request->host : "");
 		break;
 	case TARGET_SCHEDULE: /* nothing is contacted */
 		break;
@@ -363,7 +363,7 @@ void monitor_named_host(const struct monitor *m, char host[MONITOR_HOST_SIZE], i
 
 void monitor_destination(const struct monitor *m, char host[MONITOR_HOST_SIZE], int *port)
 {
-	const char *instead = m->request.connect_to;
+	const char *instead = m->request->connect_to;
 
 	if (instead == NULL) {
 		monitor_named_host(m, host, port);
@@ -396,18 +396,18 @@ static void host_to_ascii(char **text)
 
 void monitor_hosts_to_ascii(struct monitor *m)
 {
-	struct expected_hop *hops = m->expect.hops.item;
+	struct expected_hop *hops = m->expect->hops.item;
 
 	host_to_ascii(&m->target);
-	host_to_ascii(&m->request.host);
-	host_to_ascii(&m->request.connect_to);
-	host_to_ascii(&m->request.server);
-	host_to_ascii(&m->request.server_name);
-	host_to_ascii(&m->expect.final_url);
-	for (size_t i = 0; i < m->expect.hops.n; i++)
+	host_to_ascii(&m->request->host);
+	host_to_ascii(&m->request->connect_to);
+	host_to_ascii(&m->request->server);
+	host_to_ascii(&m->request->server_name);
+	host_to_ascii(&m->expect->final_url);
+	for (size_t i = 0; i < m->expect->hops.n; i++)
 		host_to_ascii(&hops[i].location);
-	for (size_t i = 0; i < m->request.credential_hosts.n; i++)
-		host_to_ascii(&m->request.credential_hosts.item[i]);
-	for (size_t i = 0; i < m->expect.foreign_hosts.n; i++)
-		host_to_ascii(&m->expect.foreign_hosts.item[i]);
+	for (size_t i = 0; i < m->request->credential_hosts.n; i++)
+		host_to_ascii(&m->request->credential_hosts.item[i]);
+	for (size_t i = 0; i < m->expect->foreign_hosts.n; i++)
+		host_to_ascii(&m->expect->foreign_hosts.item[i]);
 }

@@ -70,7 +70,7 @@ void failures_check(const void *object, const char *path, struct problems *probl
 
 static void check_window(const struct monitor *m, const char *path, struct problems *problems)
 {
-	int64_t window_ms = m->expect.failures.window_ms,
+	int64_t window_ms = m->expect->failures.window_ms,
 		least_ms = FAILURE_INTERVALS_MIN * m->interval_ms;
 	char window[DURATION_TEXT_SIZE], interval[DURATION_TEXT_SIZE], least[DURATION_TEXT_SIZE];
 	char text[200];
@@ -89,7 +89,7 @@ static void check_window(const struct monitor *m, const char *path, struct probl
 
 static void check_counts(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct expect *e = &m->expect;
+	const struct expect *e = m->expect;
 	const struct {
 		const char *name;
 		int counts_as;
@@ -131,7 +131,7 @@ static void check_same(const struct threshold_ms *a, const struct threshold_ms *
 
 void verdict_check(const struct monitor *m, const char *path, struct problems *problems)
 {
-	const struct expect *e = &m->expect;
+	const struct expect *e = m->expect;
 
 	check_window(m, path, problems);
 	check_counts(m, path, problems);

@@ -218,8 +218,13 @@ void field_accepts(const struct field *f, char out[ACCEPTS_SIZE])
 
 static void unset_fields(const struct schema *schema, void *object)
 {
-	for (size_t i = 0; i < schema->n_fields; i++)
-		field_unset(&schema->fields[i], field_at(&schema->fields[i], object));
+	for (size_t i = 0; i < schema->n_fields; i++) {
+		const struct field *f = &schema->fields[i];
+
+		if (f->behind && f->type == FIELD_OBJECT)
+			*(void **)((char *)object + f->behind) = mem_alloc(f->sub->size_bytes);
+		field_unset(f, field_at(f, object));
+	}
 }
 
 void field_unset(const struct field *f, void *value)
@@ -272,8 +277,17 @@ static void clear_fields(const struct schema *schema, void *object)
 {
 	const struct schema_form *form = form_at(schema, object);
 
-	for (size_t i = 0; i < schema->n_fields; i++)
-		field_clear(&schema->fields[i], field_at(&schema->fields[i], object));
+	for (size_t i = 0; i < schema->n_fields; i++) {
+		const struct field *f = &schema->fields[i];
+		void *apart = f->behind ? *(void **)((char *)object + f->behind) : NULL;
+
+		if (!f->behind) {
+			field_clear(f, field_at(f, object));
+		} else if (f->type == FIELD_OBJECT && apart != NULL) {
+			clear_fields(f->sub, apart);
+			free(apart);
+		}
+	}
 	if (form == NULL || form->schema == NULL)
 		return;
 	clear_fields(form->schema, form->object);
@@ -370,6 +384,7 @@ static void find_owned(const struct schema *schema, size_t offset, struct schema
 	ensure(schema->form == NULL);
 	for (size_t i = 0; i < schema->n_fields; i++) {
 		const struct field *f = &schema->fields[i];
+		ensure(!f->behind);
 		if (f->type == FIELD_OBJECT)
 			find_owned(f->sub, offset + f->offset, out);
 		if (!owns_memory(f))

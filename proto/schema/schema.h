@@ -93,6 +93,9 @@ struct field {
 	const char *name;
 	enum field_type type;
 	size_t offset;
+	/* Not 0: the place of a pointer in the struct, from whose target `offset` counts. An OBJECT owns that target. Other
+	 * fields follow that OBJECT in the table, and own no memory. */
+	size_t behind;
 	unsigned flags;
 	/* Both 0: numbers have no bounds, and texts and lists have the general limit. */
 	int64_t min, max;

@@ -17,12 +17,12 @@ MUST_CHECK int schema_decode_value(const struct field *f, unsigned flags, const 
 
 static inline void *field_at(const struct field *f, void *object)
 {
-	return (char *)object + f->offset;
+	return (f->behind ? *(char **)((char *)object + f->behind) : (char *)object) + f->offset;
 }
 
 static inline const void *field_in(const struct field *f, const void *object)
 {
-	return (const char *)object + f->offset;
+	return field_at(f, (void *)(uintptr_t)object);
 }
 
 #endif

@@ -45,13 +45,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size_bytes)
 	size_t rest = line < size_bytes ? line + 1 : size_bytes;
 	struct pair *pair = mem_alloc(sizeof(*pair));
 	struct hop *hop = mem_alloc(sizeof(*hop));
-	struct monitor m = {.type = CHECK_HTTP};
+	struct monitor m = {.type = CHECK_HTTP,
+		.request = mem_alloc(sizeof(struct request)),
+		.expect = mem_alloc(sizeof(struct expect))};
 	struct result r = {.hops = {hop, 1}};
 
 	*pair = (struct pair){.name = mem_strdup("X"),
 		.value = utf8_clean((const char *)data, line, SECRET_VALUE_MAX_BYTES),
 		.secret = mem_strdup("s")};
-	m.request.headers = (struct pairs){pair, 1};
+	m.request->headers = (struct pairs){pair, 1};
 	r.body_excerpt =
 		utf8_clean((const char *)data + rest, size_bytes - rest, BODY_EXCERPT_MAX_BYTES);
 	hop->location = utf8_clean((const char *)data + rest, size_bytes - rest, URL_MAX_BYTES);

@@ -87,12 +87,11 @@ static void check_same_host(const char *a, const char *b)
 /* What the coordinator knows of a check's destination is where the probe goes. */
 static void check_target(const char *target)
 {
-	struct monitor m;
+	struct monitor m = {
+		.type = CHECK_HTTP, .request = &(struct request){0}, .expect = &(struct expect){0}};
 	char host[MONITOR_HOST_SIZE];
 	int port;
 	const char *why;
-	memset(&m, 0, sizeof(m));
-	m.type = CHECK_HTTP;
 	if (target_problem(TARGET_URL, 0, target) != NULL)
 		return;
 	m.target = mem_strdup(target);

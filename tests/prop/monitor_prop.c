@@ -301,6 +301,7 @@ static void random_object(const struct schema *schema, void *out)
 	const struct scope all = {.mask = UINT32_MAX};
 
 	memset(out, 0, schema->size_bytes);
+	field_unset(&(struct field){.type = FIELD_OBJECT, .sub = schema}, out);
 	fill_object(schema, all, out);
 }
 
@@ -482,39 +483,39 @@ static void obey_dialogue(struct list *dialogue, bool *tls)
 
 static void forget_tls(struct monitor *m)
 {
-	mem_set(&m->request.server_name, NULL);
-	for (size_t i = 0; i < m->request.alpn.n; i++)
-		free(m->request.alpn.item[i]);
-	free(m->request.alpn.item);
-	m->request.alpn = (struct strings){NULL, 0};
-	m->expect.certificate_days =
+	mem_set(&m->request->server_name, NULL);
+	for (size_t i = 0; i < m->request->alpn.n; i++)
+		free(m->request->alpn.item[i]);
+	free(m->request->alpn.item);
+	m->request->alpn = (struct strings){NULL, 0};
+	m->expect->certificate_days =
 		(struct threshold_days){.warning_days = UNSET, .critical_days = UNSET};
-	m->expect.tls_version = (struct tls_versions){UNSET, UNSET};
-	mem_set(&m->expect.issuer, NULL);
-	mem_set(&m->expect.fingerprint, NULL);
+	m->expect->tls_version = (struct tls_versions){UNSET, UNSET};
+	mem_set(&m->expect->issuer, NULL);
+	mem_set(&m->expect->fingerprint, NULL);
 }
 
 static void obey_connection(struct monitor *m)
 {
 	bool tls;
 
-	if (m->expect.tls_version.min > m->expect.tls_version.max)
-		m->expect.tls_version.max = UNSET;
+	if (m->expect->tls_version.min > m->expect->tls_version.max)
+		m->expect->tls_version.max = UNSET;
 	if (m->type == CHECK_GRPC) {
-		mem_set(&m->request.proxy, NULL);
-		if (!m->request.tls)
+		mem_set(&m->request->proxy, NULL);
+		if (!m->request->tls)
 			forget_tls(m);
 	}
 	if (m->type != CHECK_TCP)
 		return;
-	if (m->request.tls)
-		m->request.starttls = UNSET;
-	tls = m->request.tls || m->request.starttls >= 0;
-	obey_dialogue(&m->request.dialogue, &tls);
+	if (m->request->tls)
+		m->request->starttls = UNSET;
+	tls = m->request->tls || m->request->starttls >= 0;
+	obey_dialogue(&m->request->dialogue, &tls);
 	if (!tls)
 		forget_tls(m);
-	if (tls || m->request.dialogue.n > 0)
-		m->expect.port = PORT_OPEN;
+	if (tls || m->request->dialogue.n > 0)
+		m->expect->port = PORT_OPEN;
 }
 
 static void obey_datagram(struct credential *send)
@@ -525,19 +526,19 @@ static void obey_datagram(struct credential *send)
 
 static void obey_dns(struct monitor *m)
 {
-	struct expect *e = &m->expect;
+	struct expect *e = m->expect;
 
 	mem_set(&m->target, "_dmarc.example.com.");
-	mem_set(&m->request.server, luck(2) ? "[2001:db8::53]:5353" : NULL);
+	mem_set(&m->request->server, luck(2) ? "[2001:db8::53]:5353" : NULL);
 	for (size_t i = 0; i < e->rcode.n; i++)
 		mem_set(&e->rcode.item[i], i == 0 ? "NOERROR" : luck(2) ? "NXDOMAIN" : "NODATA");
-	if (m->request.server == NULL)
-		m->request.transport %= TRANSPORT_TLS;
-	if (m->request.transport != TRANSPORT_TLS)
-		mem_set(&m->request.server_name, NULL);
+	if (m->request->server == NULL)
+		m->request->transport %= TRANSPORT_TLS;
+	if (m->request->transport != TRANSPORT_TLS)
+		mem_set(&m->request->server_name, NULL);
 	if (!monitor_uses_tls(m))
 		e->certificate_days.warning_days = e->certificate_days.critical_days = UNSET;
-	m->request.record = RECORD_TXT; /* takes any answer */
+	m->request->record = RECORD_TXT; /* takes any answer */
 	order(&e->ttl.min_ms, &e->ttl.max_ms);
 }
 
@@ -557,7 +558,7 @@ static void same_counts(struct threshold_ms *a, struct threshold_ms *b)
 
 static void obey_verdict(struct monitor *m)
 {
-	struct expect *e = &m->expect;
+	struct expect *e = m->expect;
 	struct failures_policy *f = &e->failures;
 	const int64_t least_ms = FAILURE_INTERVALS_MIN * m->interval_ms;
 
@@ -624,7 +625,7 @@ static void obey_auth(struct auth *a)
 /* Only the name of a secret: a random text is no certificate. */
 static void obey_client_certificate(struct monitor *m)
 {
-	struct credential *c = &m->request.client_certificate;
+	struct credential *c = &m->request->client_certificate;
 
 	mem_set(&c->value, NULL);
 	if (!monitor_uses_tls(m))
@@ -666,25 +667,25 @@ static void obey_json(struct json_rule *r)
 
 static void obey_http(struct monitor *m)
 {
-	struct expect *e = &m->expect;
+	struct expect *e = m->expect;
 
-	obey_auth(&m->request.auth);
+	obey_auth(&m->request->auth);
 	for (size_t i = 0; i < e->json.n; i++)
 		obey_json((struct json_rule *)e->json.item + i);
 	for (size_t i = 0; i < e->headers.n; i++) {
 		struct header_rule *r = (struct header_rule *)e->headers.item + i;
 		r->absent = r->absent && r->equals == NULL && r->matches == NULL;
 	}
-	if (m->request.proxy != NULL)
-		mem_set(&m->request.connect_to, NULL);
-	if (m->request.http_version == HTTP_1_1 ||
-		(m->request.http_version != HTTP_2 && e->http_version == HTTP_2))
+	if (m->request->proxy != NULL)
+		mem_set(&m->request->connect_to, NULL);
+	if (m->request->http_version == HTTP_1_1 ||
+		(m->request->http_version != HTTP_2 && e->http_version == HTTP_2))
 		e->http_version = HTTP_ANY;
 	if (e->follow <= 0) {
-		m->request.cookies = false;
+		m->request->cookies = false;
 		e->tls_version = (struct tls_versions){UNSET, UNSET};
 	}
-	if (m->request.method != METHOD_HEAD) {
+	if (m->request->method != METHOD_HEAD) {
 		obey_value(&e->value);
 		return;
 	}
@@ -782,8 +783,8 @@ static void obey_steps(struct monitor *m)
 
 static void obey_browser(struct monitor *m)
 {
-	m->request.family = m->request.family == FAMILY_BOTH ? FAMILY_AUTO : m->request.family;
-	m->expect.largest_paint = m->expect.response_time;
+	m->request->family = m->request->family == FAMILY_BOTH ? FAMILY_AUTO : m->request->family;
+	m->expect->largest_paint = m->expect->response_time;
 	for (size_t i = 0; i < m->steps.n; i++) {
 		struct journey_step *s = (struct journey_step *)m->steps.item + i;
 		free(s->name);
@@ -800,7 +801,7 @@ static void obey_browser(struct monitor *m)
 static void obey_forecast(struct monitor *m)
 {
 	struct forecast_policy *f = &m->alert.forecast;
-	const struct threshold_number *above = &m->expect.value.above;
+	const struct threshold_number *above = &m->expect->value.above;
 
 	if (f->within_ms == UNSET)
 		f->within_ms = 86400000;
@@ -818,7 +819,7 @@ static void obey_unusual(struct unusual_policy *u)
 
 static void obey_same(struct monitor *m)
 {
-	struct same_rule *r = &m->expect.same;
+	struct same_rule *r = &m->expect->same;
 	bool wanted = same_rule_is_set(r) && m->quorum.seats >= SAME_SEATS_MIN;
 
 	mem_set(&r->json, NULL);
@@ -856,8 +857,8 @@ static void obey_addresses(struct monitor *m)
 	addresses_check(m, "", &problems);
 	if (problems.total == 0)
 		return;
-	m->request.addresses = ADDRESSES_ANY;
-	m->expect.working_addresses = UNSET;
+	m->request->addresses = ADDRESSES_ANY;
+	m->expect->working_addresses = UNSET;
 }
 
 /* Bends a random monitor to the rules that no table says. */
@@ -868,7 +869,7 @@ static void obey(struct monitor *m)
 		"check.ssh_1", "https://example.com/", "[2001:db8::1]:5060", "time.example.net",
 		"[2001:db8::1]:50051", "https://example.com/", "https://example.com/#/a",
 		"*/5 0-6/2 * jan mon"};
-	struct expect *e = &m->expect;
+	struct expect *e = m->expect;
 
 	mem_set(&m->target,
 		targets[m->type == CHECK_REDIRECT || (m->type == CHECK_HTTP && luck(2)) ? 3
@@ -878,8 +879,8 @@ static void obey(struct monitor *m)
 	if (m->type == CHECK_DNS)
 		obey_dns(m);
 	if (m->type == CHECK_PROGRAM)
-		obey_program(&m->request);
-	obey_datagram(&m->request.send);
+		obey_program(m->request);
+	obey_datagram(&m->request->send);
 	monitor_settle(m);
 	if (m->type == CHECK_HEARTBEAT) {
 		obey_verdict(m);
@@ -912,42 +913,42 @@ static void obey(struct monitor *m)
 		e->connect_time = (struct threshold_ms){.warning_ms = 1, .critical_ms = UNSET};
 	obey_connection(m);
 	if (m->type == CHECK_PING &&
-		(m->request.packets - 1) * m->request.packet_interval_ms >= m->timeout_ms)
-		m->request.packet_interval_ms = 10;
+		(m->request->packets - 1) * m->request->packet_interval_ms >= m->timeout_ms)
+		m->request->packet_interval_ms = 10;
 	order(&e->jitter.warning_ms, &e->jitter.critical_ms);
-	if (m->request.packets == 1)
+	if (m->request->packets == 1)
 		e->jitter = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
 	if (e->jitter.warning_ms >= m->timeout_ms || e->jitter.critical_ms >= m->timeout_ms)
 		e->jitter = (struct threshold_ms){
-			.warning_ms = m->request.packets > 1 ? 2 : UNSET, .critical_ms = UNSET};
-	if (address_family_of(host_of(m)) != FAMILY_AUTO && m->request.family == FAMILY_BOTH)
-		m->request.family = FAMILY_AUTO;
-	mem_set(&m->request.source, m->request.family == FAMILY_IPV4   ? "192.0.2.7"
-				    : m->request.family == FAMILY_IPV6 ? "2001:db8::7"
-								       : NULL);
+			.warning_ms = m->request->packets > 1 ? 2 : UNSET, .critical_ms = UNSET};
+	if (address_family_of(host_of(m)) != FAMILY_AUTO && m->request->family == FAMILY_BOTH)
+		m->request->family = FAMILY_AUTO;
+	mem_set(&m->request->source, m->request->family == FAMILY_IPV4   ? "192.0.2.7"
+				     : m->request->family == FAMILY_IPV6 ? "2001:db8::7"
+									 : NULL);
 	if (address_family_of(host_of(m)) != FAMILY_AUTO || m->type == CHECK_PROGRAM)
-		mem_set(&m->request.source, NULL);
+		mem_set(&m->request->source, NULL);
 	if (m->type == CHECK_REDIRECT)
-		m->request.method = (int)luck_between(METHOD_GET, METHOD_HEAD);
+		m->request->method = (int)luck_between(METHOD_GET, METHOD_HEAD);
 	if (m->type == CHECK_REDIRECT && (int64_t)e->hops.n > e->max_hops)
 		e->max_hops = HOPS_MAX;
-	if (m->type == CHECK_HTTP && m->request.method <= METHOD_HEAD) {
-		mem_set(&m->request.body.value, NULL);
-		mem_set(&m->request.body.secret, NULL);
+	if (m->type == CHECK_HTTP && m->request->method <= METHOD_HEAD) {
+		mem_set(&m->request->body.value, NULL);
+		mem_set(&m->request->body.secret, NULL);
 	}
 	if (m->type == CHECK_REDIRECT) {
-		obey_auth(&m->request.auth);
-		mem_set(&m->request.proxy, NULL);
+		obey_auth(&m->request->auth);
+		mem_set(&m->request->proxy, NULL);
 	}
 	if (m->type == CHECK_HTTP)
 		obey_http(m);
 	if (m->type == CHECK_WEBSOCKET) {
-		obey_auth(&m->request.auth);
-		mem_set(&m->request.proxy, NULL);
+		obey_auth(&m->request->auth);
+		mem_set(&m->request->proxy, NULL);
 	}
 	if (m->type == CHECK_JOURNEY) {
-		obey_auth(&m->request.auth);
-		mem_set(&m->request.proxy, NULL);
+		obey_auth(&m->request->auth);
+		mem_set(&m->request->proxy, NULL);
 		obey_value(&e->value);
 		obey_steps(m);
 	}

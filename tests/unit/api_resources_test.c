@@ -173,7 +173,7 @@ static void test_put(void **state UNUSED)
 	char *body = json_dumps(m, 0);
 	expect_status(200, ask_as(ROLE_EDITOR, "PUT", "/api/v1/monitors/acme%2F1", match, body));
 	assert_string_equal(registry_monitor_by_name(co.registry, NULL, "shop front")
-				    ->m.request.headers.item[0]
+				    ->m.request->headers.item[0]
 				    .value,
 		"s3cret");
 	assert_string_equal(
@@ -783,8 +783,9 @@ static void test_warnings_about_literals(void **state UNUSED)
 	/* what was answered can be sent back, and keeps the literal */
 	text = json_dumps(m, 0);
 	expect_status(200, ask("PUT", "/api/v1/monitors/acme%2F1", text));
-	assert_string_equal(
-		registry_monitor_find(co.registry, NULL, "acme/1")->m.request.headers.item[0].value,
+	assert_string_equal(registry_monitor_find(co.registry, NULL, "acme/1")
+				    ->m.request->headers.item[0]
+				    .value,
 		"s3cret");
 	free(text);
 	json_decref(m);

@@ -67,6 +67,8 @@ static void journeys_need_all_their_methods(void **state UNUSED)
 	struct journey_step steps[] = {{.method = METHOD_GET}, {.method = METHOD_POST}};
 	const struct monitor m = {.type = CHECK_JOURNEY,
 		.target = (char *)(uintptr_t) "http://8.8.8.8/",
+		.request = &(struct request){0},
+		.expect = &(struct expect){0},
 		.steps = {steps, 2}};
 	struct probe_conf conf;
 	struct policy policy = {0};
@@ -99,9 +101,12 @@ static void monitors(void **state UNUSED)
 	load("{types: [http], methods: [GET], ports: [80]}", &conf);
 	bounds_policy(&conf, &policy);
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		struct monitor m = {.type = cases[i].type, .target = mem_strdup(cases[i].target)};
+		struct monitor m = {.type = cases[i].type,
+			.target = mem_strdup(cases[i].target),
+			.request = mem_alloc(sizeof(struct request)),
+			.expect = mem_alloc(sizeof(struct expect))};
 		struct result r;
-		m.request.method = cases[i].method;
+		m.request->method = cases[i].method;
 		m.revision = 4;
 		struct job *job = job_new(&m, 9);
 		assert_int_equal(bounds_judge(&conf, &policy, job->monitor), cases[i].fence);

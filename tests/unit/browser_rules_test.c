@@ -143,8 +143,8 @@ static void general_headers_are_not_for_a_browser(void **state UNUSED)
 		struct problems p = {0};
 		struct monitor m;
 		assert_int_equal(decode(rows[i].defaults, rows[i].members, &m, &p), 0);
-		assert_int_equal(m.request.headers.n, rows[i].headers);
-		assert_int_equal(m.expect.allow_downgrade, rows[i].allow_downgrade);
+		assert_int_equal(m.request->headers.n, rows[i].headers);
+		assert_int_equal(m.expect->allow_downgrade, rows[i].allow_downgrade);
 		monitor_clear(&m);
 	}
 }

@@ -48,7 +48,7 @@ static bool by_systemd(const char *text, const char *zone, int64_t wall_ms, char
 
 static bool by_us(const char *text, const char *zone, int64_t wall_ms, char list[LIST_SIZE])
 {
-	const struct monitor m = {.target = (char *)(uintptr_t)text};
+	const struct monitor m = {.target = (char *)(uintptr_t)text, .expect = &(struct expect){0}};
 	char time[TIME_TEXT_SIZE];
 	struct calendar_event event;
 	struct schedule s;

@@ -169,8 +169,8 @@ static int teardown(void **state)
 static struct monitor question(const char *name, int port, int64_t timeout_ms)
 {
 	struct monitor m = kit_monitor(CHECK_DNS, name, timeout_ms);
-	m.request.server = mem_printf("127.0.0.1:%d", port);
-	m.request.recursion = true;
+	m.request->server = mem_printf("127.0.0.1:%d", port);
+	m.request->recursion = true;
 	return m;
 }
 
@@ -218,7 +218,7 @@ static void answers_are_told_apart(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = question(cases[i].name, server.port, 3000);
-		m.request.transport = cases[i].transport;
+		m.request->transport = cases[i].transport;
 		const struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0 ||
 			!strstr(r->detail, cases[i].detail))
@@ -247,7 +247,7 @@ static void silence_ends_in_time(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = question(cases[i].name, server.port, 300);
-		m.request.transport = cases[i].transport;
+		m.request->transport = cases[i].transport;
 		const struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0 ||
 			!strstr(r->detail, cases[i].detail))
@@ -266,7 +266,7 @@ static void nobody_there(void **state)
 		kit_run(&kit, question("ok.test", udp_free_port(), KIT_PATIENT_MS));
 	assert_reason(r, "dns.unreachable");
 	struct monitor m = question("ok.test", free_port(), KIT_PATIENT_MS);
-	m.request.transport = TRANSPORT_TCP;
+	m.request->transport = TRANSPORT_TCP;
 	assert_reason(kit_run(&kit, m), "tcp.refused");
 	r = kit_run(&kit, question("cut.test", udp_only.port, KIT_PATIENT_MS));
 	assert_reason(r, "dns.truncated");
@@ -295,7 +295,7 @@ static void facts_are_kept(void **state)
 	assert_int_equal(r->dns.answers.n, DNS_ANSWERS_MAX);
 	assert_int_equal(r->dns.answer_count, 4094);
 	struct monitor m = question("flags.test", server.port, KIT_PATIENT_MS);
-	m.request.recursion = false;
+	m.request->recursion = false;
 	r = kit_run(&kit, m);
 	assert_true(strings_have(&r->dns.flags, "aa") && !strings_have(&r->dns.flags, "rd"));
 }
@@ -360,14 +360,14 @@ static void expectations_are_judged(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = question(cases[i].name, server.port, 3000);
-		set_list(&m.expect.answers.all, cases[i].all);
-		set_list(&m.expect.answers.any, cases[i].any);
-		set_list(&m.expect.answers.none, cases[i].none);
-		set_list(&m.expect.answers.exactly, cases[i].exactly);
-		set_list(&m.expect.rcode, cases[i].rcode);
-		m.expect.ttl = (struct expected_ttl){cases[i].ttl_min_ms, cases[i].ttl_max_ms};
-		m.expect.authoritative = cases[i].authoritative;
-		m.expect.authenticated = cases[i].authenticated;
+		set_list(&m.expect->answers.all, cases[i].all);
+		set_list(&m.expect->answers.any, cases[i].any);
+		set_list(&m.expect->answers.none, cases[i].none);
+		set_list(&m.expect->answers.exactly, cases[i].exactly);
+		set_list(&m.expect->rcode, cases[i].rcode);
+		m.expect->ttl = (struct expected_ttl){cases[i].ttl_min_ms, cases[i].ttl_max_ms};
+		m.expect->authoritative = cases[i].authoritative;
+		m.expect->authenticated = cases[i].authenticated;
 		const struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0 ||
 			!strstr(r->detail, cases[i].detail))
@@ -381,7 +381,7 @@ static void slowness_is_a_warning(void **state)
 {
 	(void)state;
 	struct monitor m = question("lost.test", server.port, 7000); /* sent again after 1 s */
-	m.expect.response_time = (struct threshold_ms){.warning_ms = 20, .critical_ms = 60000};
+	m.expect->response_time = (struct threshold_ms){.warning_ms = 20, .critical_ms = 60000};
 	if (__atomic_load_n(&server.questions, __ATOMIC_SEQ_CST) % 2 == 1)
 		kit_run(&kit, question("ok.test", server.port, KIT_PATIENT_MS));
 	const struct result *r = kit_run(&kit, m);

@@ -175,14 +175,14 @@ static struct result *get(const char *path)
 /* Takes TEXT. */
 static void contain(struct monitor *m, char *text)
 {
-	struct strings *texts = &m->expect.body_contains;
+	struct strings *texts = &m->expect->body_contains;
 	texts->item = mem_resize(texts->item, texts->n + 1, sizeof(*texts->item));
 	texts->item[texts->n++] = text;
 }
 
 static void add_header(struct monitor *m, const char *name, const char *value)
 {
-	struct pairs *h = &m->request.headers;
+	struct pairs *h = &m->request->headers;
 	h->item = mem_resize(h->item, h->n + 1, sizeof(*h->item));
 	h->item[h->n++] = (struct pair){.name = mem_strdup(name), .value = mem_strdup(value)};
 }
@@ -226,7 +226,7 @@ static void statuses_are_judged(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = http("http", "site.test", http_port, cases[i].path);
 		if (cases[i].expected != NULL)
-			assert_int_equal(status_set_add(&m.expect.status, cases[i].expected), 0);
+			assert_int_equal(status_set_add(&m.expect->status, cases[i].expected), 0);
 		struct result *r = kit_run(&kit, m);
 		assert_reason(r, cases[i].reason);
 		assert_int_equal(r->status, cases[i].status);
@@ -255,8 +255,8 @@ static void requests_are_as_asked(void **state)
 {
 	(void)state;
 	struct monitor m = http("http", "site.test", http_port, "/");
-	m.request.method = METHOD_PUT;
-	m.request.body.value = mem_strdup("some bytes");
+	m.request->method = METHOD_PUT;
+	m.request->body.value = mem_strdup("some bytes");
 	add_header(&m, "X-Key", "abc");
 	add_header(&m, "Host", "virtual.test");
 	contain(&m, mem_strdup("PUT abc virtual.test"));
@@ -265,12 +265,12 @@ static void requests_are_as_asked(void **state)
 		METHOD_GET, METHOD_POST, METHOD_DELETE, METHOD_OPTIONS};
 	for (size_t i = 0; i < ARRAY_LEN(methods); i++) {
 		m = http("http", "site.test", http_port, "/");
-		m.request.method = (int)methods[i];
+		m.request->method = (int)methods[i];
 		contain(&m, mem_printf("nginx: %s ", http_method_names[methods[i]]));
 		assert_reason(kit_run(&kit, m), "ok");
 	}
 	m = http("http", "site.test", http_port, "/");
-	m.request.method = METHOD_HEAD;
+	m.request->method = METHOD_HEAD;
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->bytes, 0);
@@ -322,13 +322,13 @@ static void slow_is_a_warning(void **state)
 {
 	(void)state;
 	struct monitor m = http("http", "site.test", http_port, "/");
-	m.expect.response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = UNSET};
+	m.expect->response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = UNSET};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "slow.response");
 	assert_int_equal(r->verdict, VERDICT_WARNING);
 	assert_int_equal(r->severity[THRESHOLD_SLOW], SEVERITY_WARNING);
 	m = http("http", "site.test", http_port, "/500");
-	m.expect.response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 0};
+	m.expect->response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 0};
 	r = kit_run(&kit, m);
 	assert_reason(r, "http.status"); /* down outranks slow, which is kept beside it */
 	assert_int_equal(r->verdict, VERDICT_DOWN);
@@ -385,7 +385,7 @@ static void verification_may_be_off(void **state)
 {
 	(void)state;
 	struct monitor m = http("https", "self.test", https_port, "/");
-	m.request.verify = false;
+	m.request->verify = false;
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->certificate.days, 30);
@@ -404,7 +404,7 @@ static void few_days_left_is_a_warning(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = http("https", "soon.test", https_port, "/");
-		m.expect.certificate_days = (struct threshold_days){
+		m.expect->certificate_days = (struct threshold_days){
 			.warning_days = cases[i].warning, .critical_days = cases[i].critical};
 		struct result *r = kit_run(&kit, m);
 		assert_reason(r, cases[i].reason);
@@ -414,7 +414,8 @@ static void few_days_left_is_a_warning(void **state)
 	}
 	/* an expired one is down, and still critical as a certificate */
 	struct monitor m = http("https", "expired.test", https_port, "/");
-	m.expect.certificate_days = (struct threshold_days){.warning_days = 21, .critical_days = 7};
+	m.expect->certificate_days =
+		(struct threshold_days){.warning_days = 21, .critical_days = 7};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "tls.expired");
 	assert_int_equal(r->severity[THRESHOLD_CERTIFICATE], SEVERITY_CRITICAL);
@@ -425,7 +426,7 @@ static void few_days_left_is_a_warning(void **state)
 static struct result *follow(const char *scheme, int port, const char *path, int64_t n)
 {
 	struct monitor m = http(scheme, "site.test", port, path);
-	m.expect.follow = n;
+	m.expect->follow = n;
 	return kit_run(&kit, m);
 }
 
@@ -479,7 +480,7 @@ static void secrets_stay_with_their_host(void **state)
 {
 	(void)state;
 	struct monitor m = http("http", "site.test", http_port, "/other");
-	m.expect.follow = 3;
+	m.expect->follow = 3;
 	add_header(&m, "Authorization", "Bearer s3cret");
 	add_header(&m, "Cookie", "session=s3cret");
 	add_header(&m, "X-Key", "s3cret");
@@ -500,9 +501,9 @@ static void post_becomes_get_where_it_must(void **state)
 	} cases[] = {{"/see", "nginx: GET "}, {"/moved", "nginx: GET "}, {"/b", "nginx: POST "}};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = http("http", "site.test", http_port, cases[i].path);
-		m.request.method = METHOD_POST;
-		m.request.body.value = mem_strdup("x=1");
-		m.expect.follow = 1;
+		m.request->method = METHOD_POST;
+		m.request->body.value = mem_strdup("x=1");
+		m.expect->follow = 1;
 		contain(&m, mem_strdup(cases[i].seen));
 		assert_reason(kit_run(&kit, m), "ok");
 	}
@@ -513,7 +514,7 @@ static void post_becomes_get_where_it_must(void **state)
 static void add_secret_header(struct monitor *m, const char *name, const char *value)
 {
 	add_header(m, name, value != NULL ? value : "");
-	struct pair *h = &m->request.headers.item[m->request.headers.n - 1];
+	struct pair *h = &m->request->headers.item[m->request->headers.n - 1];
 	h->secret = mem_strdup("acme/key");
 	if (value == NULL)
 		mem_set(&h->value, NULL);
@@ -556,10 +557,10 @@ static void a_secret_body_stays_with_its_host(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = http("http", "site.test", http_port, "/keep");
-		m.request.method = METHOD_POST;
-		m.request.body.value = mem_strdup("u=a&p=bcd");
-		m.request.body.secret = mem_strdup(cases[i].secret);
-		m.expect.follow = 1;
+		m.request->method = METHOD_POST;
+		m.request->body.value = mem_strdup("u=a&p=bcd");
+		m.request->body.secret = mem_strdup(cases[i].secret);
+		m.expect->follow = 1;
 		contain(&m, mem_strdup(cases[i].seen));
 		assert_reason(kit_run(&kit, m), "ok");
 	}
@@ -733,8 +734,8 @@ static void hostile_peers_end_in_time(void **state)
 		peer_start(&p, hostile[i].serve, text);
 		struct monitor m = http("http", "127.0.0.1", p.port, "/");
 		m.timeout_ms = hostile[i].to_deadline ? 400 : KIT_PATIENT_MS;
-		m.expect.follow = 5;
-		m.request.compression = true;
+		m.expect->follow = 5;
+		m.request->compression = true;
 		struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), hostile[i].reason) != 0)
 			fail_msg("%s: %s (%s) instead of %s", hostile[i].name,
@@ -777,7 +778,7 @@ static void a_bomb_is_stopped_while_it_unfolds(void **state)
 		_exit(0);
 	}
 	struct monitor m = http("http", "127.0.0.1", port, "/");
-	m.request.compression = true;
+	m.request->compression = true;
 	contain(&m, mem_strdup("needle"));
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "internal.limit"); /* the kit's ceiling is 100,000 bytes */

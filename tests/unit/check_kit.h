@@ -99,19 +99,21 @@ UNUSED static struct monitor kit_monitor(
 	m.target = mem_strdup(target);
 	m.interval_ms = 60000;
 	m.timeout_ms = timeout_ms;
-	m.request.verify = true;
-	m.request.packets = UNSET;
-	m.expect.response_time = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
-	m.expect.rtt = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
-	m.expect.jitter = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
-	m.expect.certificate_days =
+	m.request = mem_alloc(sizeof(*m.request));
+	m.expect = mem_alloc(sizeof(*m.expect));
+	m.request->verify = true;
+	m.request->packets = UNSET;
+	m.expect->response_time = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
+	m.expect->rtt = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
+	m.expect->jitter = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
+	m.expect->certificate_days =
 		(struct threshold_days){.warning_days = UNSET, .critical_days = UNSET};
-	m.expect.loss = (struct threshold_percent){.warning = -1, .critical = -1};
-	m.expect.max_hops = UNSET;
-	m.request.starttls = UNSET;
-	m.expect.connect_time = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
-	m.expect.tls_version = (struct tls_versions){UNSET, UNSET};
-	m.expect.ttl = (struct expected_ttl){UNSET, UNSET};
+	m.expect->loss = (struct threshold_percent){.warning = -1, .critical = -1};
+	m.expect->max_hops = UNSET;
+	m.request->starttls = UNSET;
+	m.expect->connect_time = (struct threshold_ms){.warning_ms = UNSET, .critical_ms = UNSET};
+	m.expect->tls_version = (struct tls_versions){UNSET, UNSET};
+	m.expect->ttl = (struct expected_ttl){UNSET, UNSET};
 	return m;
 }
 

@@ -75,8 +75,8 @@ static const struct result *check_server(
 	snprintf(target, sizeof(target), "127.0.0.1:%d", s->port);
 	struct monitor m = kit_monitor(CHECK_NTP, target, timeout_ms);
 	m.revision = revision;
-	m.expect.clock_offset_ms = 1000;
-	m.expect.root_distance_ms = 3000;
+	m.expect->clock_offset_ms = 1000;
+	m.expect->root_distance_ms = 3000;
 	return kit_run(&kit, m);
 }
 

@@ -41,8 +41,8 @@ static struct monitor ping(
 	const char *target, int64_t packets, int64_t spacing_ms, int64_t timeout_ms)
 {
 	struct monitor m = kit_monitor(CHECK_PING, target, timeout_ms);
-	m.request.packets = packets;
-	m.request.packet_interval_ms = spacing_ms;
+	m.request->packets = packets;
+	m.request->packet_interval_ms = spacing_ms;
 	return m;
 }
 
@@ -83,10 +83,10 @@ static void a_family_may_be_asked_for(void **state)
 	(void)state;
 	NETNS_OR_SKIP();
 	struct monitor m = ping("localhost", 1, 10, 2000);
-	m.request.family = FAMILY_IPV4;
+	m.request->family = FAMILY_IPV4;
 	assert_string_equal(kit_run(&kit, m)->address, "127.0.0.1");
 	m = ping("localhost", 1, 10, 2000);
-	m.request.family = FAMILY_IPV6;
+	m.request->family = FAMILY_IPV6;
 	assert_string_equal(kit_run(&kit, m)->address, "::1");
 }
 
@@ -173,9 +173,9 @@ static void a_router_tells_its_mtu_and_the_end_of_the_ttl(void **state)
 	NETNS_OR_SKIP();
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = ping(cases[i].target, 2, 10, 300);
-		m.request.size = cases[i].size;
-		m.request.ttl = cases[i].ttl;
-		m.request.df = cases[i].df;
+		m.request->size = cases[i].size;
+		m.request->ttl = cases[i].ttl;
+		m.request->df = cases[i].df;
 		struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0 ||
 			strstr(r->detail, cases[i].says) == NULL)
@@ -207,8 +207,8 @@ static void sizes_do_not_mix(void **state)
 	struct tally tally = {kit.loop, 40, 0};
 	for (int i = 0; i < tally.left; i++) {
 		struct monitor m = ping("198.18.5.2", 1, 10, 3000);
-		m.request.size = i % 4 == 0 ? 1473 : 1400;
-		m.request.df = i % 2 == 0;
+		m.request->size = i % 4 == 0 ? 1473 : 1400;
+		m.request->df = i % 2 == 0;
 		struct job *job = job_new(&m, 1);
 		engine_run(kit.engine, job, 0, tally_cb, &tally);
 		job_unref(job);
@@ -230,7 +230,7 @@ static void a_source_has_to_be_ones_own(void **state)
 	NETNS_OR_SKIP();
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = ping(cases[i].target, 2, 10, 3000);
-		mem_set(&m.request.source, cases[i].source);
+		mem_set(&m.request->source, cases[i].source);
 		struct result *r = kit_run(&kit, m);
 		assert_reason(r, cases[i].reason);
 		if (r->reason != REASON_OK)
@@ -243,7 +243,7 @@ static void slow_is_a_warning(void **state)
 	(void)state;
 	NETNS_OR_SKIP();
 	struct monitor m = ping("127.0.0.1", 2, 10, 5000);
-	m.expect.rtt = (struct threshold_ms){.warning_ms = 0, .critical_ms = 1000};
+	m.expect->rtt = (struct threshold_ms){.warning_ms = 0, .critical_ms = 1000};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "slow.rtt");
 	assert_int_equal(r->verdict, VERDICT_WARNING);
@@ -410,7 +410,7 @@ static void loss_is_counted_and_judged(void **state)
 		struct responder responder;
 		responder_start(&responder, LOSE_ODD);
 		struct monitor m = ping("127.0.0.1", 6, 5, 1500);
-		m.expect.loss = (struct threshold_percent){
+		m.expect->loss = (struct threshold_percent){
 			.warning = cases[i].warning, .critical = cases[i].critical};
 		struct result *r = kit_run(&kit, m);
 		responder_stop(&responder);
@@ -432,7 +432,7 @@ static void a_packet_under_way_is_not_lost(void **state)
 	NETNS_OR_SKIP();
 	responder_start(&responder, LATE_ALL);
 	struct monitor m = ping("127.0.0.1", 2, 1200, 1500);
-	m.expect.loss = (struct threshold_percent){.warning = 1, .critical = 2};
+	m.expect->loss = (struct threshold_percent){.warning = 1, .critical = 2};
 	struct result *r = kit_run(&kit, m);
 	responder_stop(&responder);
 	assert_reason(r, "ok");
@@ -493,10 +493,10 @@ static void packets_are_as_asked_for(void **state)
 		struct responder responder;
 		responder_start(&responder, TWICE);
 		struct monitor m = ping("127.0.0.1", 1, 10, 2000);
-		m.request.size = cases[i].size;
-		m.request.ttl = cases[i].ttl;
-		m.request.df = cases[i].df;
-		mem_set(&m.request.source, cases[i].source);
+		m.request->size = cases[i].size;
+		m.request->ttl = cases[i].ttl;
+		m.request->df = cases[i].df;
+		mem_set(&m.request->source, cases[i].source);
 		struct result *r = kit_run(&kit, m);
 		responder_stop(&responder);
 		assert_reason(r, "ok");
@@ -513,7 +513,7 @@ static struct result *ping_with_late_odd_answers(int packets)
 	struct responder responder;
 	responder_start(&responder, LATE_ODD);
 	struct monitor m = ping("127.0.0.1", packets, 40, 3000);
-	m.expect.jitter = (struct threshold_ms){.warning_ms = 10, .critical_ms = 2000};
+	m.expect->jitter = (struct threshold_ms){.warning_ms = 10, .critical_ms = 2000};
 	struct result *r = kit_run(&kit, m);
 	responder_stop(&responder);
 	return r;

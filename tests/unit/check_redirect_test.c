@@ -99,11 +99,11 @@ static struct monitor redirect(const char *path)
 
 static void expect_hop(struct monitor *m, int64_t status, const char *location)
 {
-	struct expected_hop *hops =
-		mem_resize(m->expect.hops.item, m->expect.hops.n + 1, sizeof(struct expected_hop));
-	hops[m->expect.hops.n++] = (struct expected_hop){
+	struct expected_hop *hops = mem_resize(
+		m->expect->hops.item, m->expect->hops.n + 1, sizeof(struct expected_hop));
+	hops[m->expect->hops.n++] = (struct expected_hop){
 		.status = status, .location = location != NULL ? url(location) : NULL};
-	m->expect.hops.item = hops;
+	m->expect->hops.item = hops;
 }
 
 static void a_chain_is_walked_and_recorded(void **state)
@@ -194,13 +194,13 @@ static void contracts_are_kept(void **state)
 		struct monitor m = redirect(contracts[i].path);
 		for (const struct wanted *w = contracts[i].hops; w->status != 0; w++)
 			expect_hop(&m, w->status, w->location);
-		m.expect.final_url =
+		m.expect->final_url =
 			contracts[i].final_url != NULL ? url(contracts[i].final_url) : NULL;
 		if (contracts[i].final_status != NULL)
 			assert_int_equal(
-				status_set_add(&m.expect.final_status, contracts[i].final_status),
+				status_set_add(&m.expect->final_status, contracts[i].final_status),
 				0);
-		m.expect.max_hops = contracts[i].max_hops;
+		m.expect->max_hops = contracts[i].max_hops;
 		struct result *r = kit_run(&kit, m);
 		const char *got = reason_code((enum reason)r->reason);
 		if (strcmp(got, contracts[i].reason) != 0)
@@ -218,15 +218,16 @@ static void a_downgrade_may_be_allowed(void **state)
 {
 	(void)state;
 	struct monitor m = redirect("s:/down");
-	m.expect.allow_downgrade = true;
+	m.expect->allow_downgrade = true;
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->certificate.days, 15); /* of the first hop */
 	assert_int_equal(((struct hop *)r->hops.item)[0].certificate_days, 15);
 	assert_int_equal(((struct hop *)r->hops.item)[1].certificate_days, UNSET);
 	m = redirect("s:/down");
-	m.expect.allow_downgrade = true;
-	m.expect.certificate_days = (struct threshold_days){.warning_days = 21, .critical_days = 7};
+	m.expect->allow_downgrade = true;
+	m.expect->certificate_days =
+		(struct threshold_days){.warning_days = 21, .critical_days = 7};
 	r = kit_run(&kit, m);
 	assert_reason(r, "tls.expires_soon");
 	assert_int_equal(r->verdict, VERDICT_WARNING);

@@ -27,7 +27,7 @@ static struct monitor tcp(const char *host, int port, int expectation, int64_t t
 	char target[128];
 	snprintf(target, sizeof(target), "%s:%d", host, port);
 	struct monitor m = kit_monitor(CHECK_TCP, target, timeout_ms);
-	m.expect.port = expectation;
+	m.expect->port = expectation;
 	return m;
 }
 
@@ -203,7 +203,7 @@ static void every_address_is_tried(void **state)
 	r = kit_run(&kit, tcp("both.test", port, PORT_CLOSED, KIT_PATIENT_MS));
 	assert_reason(r, "tcp.open");
 	struct monitor m = tcp("both.test", port, PORT_OPEN, KIT_PATIENT_MS);
-	m.request.family = FAMILY_IPV6;
+	m.request->family = FAMILY_IPV6;
 	r = kit_run(&kit, m);
 	assert_reason(r, "tcp.refused");
 	assert_non_null(strstr(r->address, "[::1]:"));
@@ -265,7 +265,7 @@ static void slow_is_a_warning(void **state)
 	int port, fd = peer_listen(&port);
 	(void)state;
 	struct monitor m = tcp("127.0.0.1", port, PORT_OPEN, KIT_PATIENT_MS);
-	m.expect.response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 60000};
+	m.expect->response_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 60000};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "slow.response");
 	assert_int_equal(r->verdict, VERDICT_WARNING);

@@ -92,8 +92,8 @@ static void escapes_become_bytes(void **state)
 	(void)state;
 	udp_server_start(&s, echo, NULL);
 	struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
-	m.request.send.value = mem_strdup("\\xff\\xFF\\0get\\r\\n\\\\");
-	expect_text(&m.expect.body_regex, "^\\xff\\xff\\x00get\\r\\n\\x5c$");
+	m.request->send.value = mem_strdup("\\xff\\xFF\\0get\\r\\n\\\\");
+	expect_text(&m.expect->body_regex, "^\\xff\\xff\\x00get\\r\\n\\x5c$");
 	const struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->bytes, 9);
@@ -125,7 +125,7 @@ static void silence_is_no_answer(void **state)
 	assert_reason(r, "udp.no_answer");
 	assert_non_null(strstr(r->detail, "to 3 datagrams"));
 	struct monitor m = MONITOR(&s, 300);
-	m.expect.silence = true;
+	m.expect->silence = true;
 	assert_reason(kit_run(&kit, m), "ok");
 	udp_server_stop(&s);
 }
@@ -152,7 +152,7 @@ static void a_delayed_probe_accepts_silence(void **state)
 	(void)state;
 	udp_server_start(&s, mute, NULL);
 	struct monitor m = MONITOR(&s, 1000);
-	m.expect.silence = true;
+	m.expect->silence = true;
 	connect_delay_ms = 20;
 	const struct result *r = kit_run(&kit, m);
 	connect_delay_ms = 0;
@@ -165,7 +165,7 @@ static void an_error_is_not_silence(void **state)
 {
 	(void)state;
 	struct monitor m = monitor_of(udp_free_port(), KIT_PATIENT_MS);
-	m.expect.silence = true;
+	m.expect->silence = true;
 	connect_error = EPROTO;
 	const struct result *r = kit_run(&kit, m);
 	connect_error = 0;
@@ -180,9 +180,9 @@ static void datagrams_are_bytes(void **state)
 	udp_server_start(&s, echo, NULL);
 	for (int forbids = 0; forbids < 2; forbids++) {
 		struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
-		m.request.send.value = mem_strdup("\\xfe\\xff\\0map\\r\\n");
-		expect_text(&m.expect.body_regex, "map");
-		expect_text(forbids ? &m.expect.body_not_contains : &m.expect.body_contains,
+		m.request->send.value = mem_strdup("\\xfe\\xff\\0map\\r\\n");
+		expect_text(&m.expect->body_regex, "map");
+		expect_text(forbids ? &m.expect->body_not_contains : &m.expect->body_contains,
 			"\\xff\\0map\\r");
 		assert_reason(kit_run(&kit, m), forbids ? "content.unwanted" : "ok");
 	}
@@ -194,7 +194,7 @@ static void a_refusal_is_told_from_silence(void **state)
 	(void)state;
 	for (int silence = 0; silence < 2; silence++) {
 		struct monitor m = monitor_of(udp_free_port(), KIT_PATIENT_MS);
-		m.expect.silence = silence;
+		m.expect->silence = silence;
 		const struct result *r = kit_run(&kit, m);
 		assert_reason(r, "udp.refused");
 		assert_non_null(strstr(r->detail, "says 127.0.0.1"));
@@ -227,11 +227,11 @@ static void answers_are_judged(void **state)
 		struct monitor m =
 			MONITOR(&s, cases[i].answer == from_elsewhere ? 300 : KIT_PATIENT_MS);
 		if (cases[i].contains)
-			expect_text(&m.expect.body_contains, cases[i].contains);
+			expect_text(&m.expect->body_contains, cases[i].contains);
 		if (cases[i].not_contains)
-			expect_text(&m.expect.body_not_contains, cases[i].not_contains);
+			expect_text(&m.expect->body_not_contains, cases[i].not_contains);
 		if (cases[i].regex)
-			expect_text(&m.expect.body_regex, cases[i].regex);
+			expect_text(&m.expect->body_regex, cases[i].regex);
 		const struct result *r = kit_run(&kit, m);
 		assert_reason(r, cases[i].reason);
 		if (strncmp(cases[i].reason, "content.", 8) == 0)
@@ -246,9 +246,9 @@ static void a_secret_that_comes_back_is_hidden(void **state)
 	(void)state;
 	udp_server_start(&s, echo, NULL);
 	struct monitor m = MONITOR(&s, KIT_PATIENT_MS);
-	m.request.send.value = mem_strdup("\\xff\\xffadmin\\0status\\xff");
-	m.request.send.secret = mem_strdup("game/rcon");
-	expect_text(&m.expect.body_contains, "map");
+	m.request->send.value = mem_strdup("\\xff\\xffadmin\\0status\\xff");
+	m.request->send.secret = mem_strdup("game/rcon");
+	expect_text(&m.expect->body_contains, "map");
 	const struct result *r = kit_run(&kit, m);
 	assert_reason(r, "content.missing");
 	assert_null(strstr(r->body_excerpt, "admin"));

@@ -132,7 +132,7 @@ static void a_long_sentence_is_cut(void **state)
 static struct monitor both(enum check_kind kind, const char *target, int64_t timeout_ms)
 {
 	struct monitor m = kit_monitor(kind, target, timeout_ms);
-	m.request.family = FAMILY_BOTH;
+	m.request->family = FAMILY_BOTH;
 	return m;
 }
 
@@ -180,11 +180,11 @@ static void a_port_must_be_closed_for_both(void **state)
 	(void)state;
 	snprintf(target, sizeof(target), "localhost:%d", port);
 	struct monitor m = both(CHECK_TCP, target, KIT_PATIENT_MS);
-	m.expect.port = PORT_CLOSED;
+	m.expect->port = PORT_CLOSED;
 	assert_reason(kit_run(&kit, m), "tcp.open");
 	close(v4);
 	m = both(CHECK_TCP, target, KIT_PATIENT_MS);
-	m.expect.port = PORT_CLOSED;
+	m.expect->port = PORT_CLOSED;
 	assert_reason(kit_run(&kit, m), "ok");
 }
 

@@ -171,7 +171,8 @@ static void the_addresses_make_one_vote(void **state)
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-		const struct monitor m = {.expect = {.working_addresses = cases[i].needed}};
+		const struct monitor m = {.request = &(struct request){0},
+			.expect = &(struct expect){.working_addresses = cases[i].needed}};
 		struct addresses checked = {.n = 0};
 		struct result result[ADDRESSES_MAX], *part[ADDRESSES_MAX], *r = &result[0];
 		char crossed[64] = "";
@@ -231,7 +232,7 @@ static void start_checks(struct tally *tally, int64_t in_flight_max, int64_t per
 	engine_set_limits(kit.engine, &limits);
 	for (int k = tally->left; k > 0; k--) {
 		struct monitor m = kit_monitor(CHECK_TCP, "localhost:1", KIT_PATIENT_MS);
-		m.request.addresses = ADDRESSES_ALL;
+		m.request->addresses = ADDRESSES_ALL;
 		m.interval_ms = per_destination == 1 ? 1000 : 60000;
 		struct job *job = job_new(&m, 1);
 		engine_run(kit.engine, job, 0, tally_cb, tally);

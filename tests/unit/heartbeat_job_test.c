@@ -26,7 +26,8 @@ static int64_t at(const char *text)
 static struct schedule schedule_of(const char *target, const char *zone, int64_t grace_ms)
 {
 	const struct monitor m = {.target = (char *)(uintptr_t)target,
-		.expect = {.grace_ms = grace_ms, .early_ms = UNSET, .run_time_ms = UNSET}};
+		.expect = &(struct expect){
+			.grace_ms = grace_ms, .early_ms = UNSET, .run_time_ms = UNSET}};
 	struct schedule s;
 
 	schedule_open(&s, &m, zone);

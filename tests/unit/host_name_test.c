@@ -84,11 +84,11 @@ static void so_do_other_members(void **state UNUSED)
 	struct yaml_error error;
 	assert_int_equal(yaml_load_text("", text, strlen(text), &doc, &error), 0);
 	assert_int_equal(monitor_decode(yaml_root(doc), SCHEMA_STRICT, "", &m, &problems), 0);
-	assert_string_equal(m.request.connect_to, "xn--9ca.example:80");
-	assert_string_equal(m.expect.final_url, "https://xn--9ca.example/");
+	assert_string_equal(m.request->connect_to, "xn--9ca.example:80");
+	assert_string_equal(m.expect->final_url, "https://xn--9ca.example/");
 	assert_string_equal(
-		((struct expected_hop *)m.expect.hops.item)->location, "http://xn--9ca.example/é");
-	assert_string_equal(m.expect.foreign_hosts.item[0], "*.xn--9ca.example");
+		((struct expected_hop *)m.expect->hops.item)->location, "http://xn--9ca.example/é");
+	assert_string_equal(m.expect->foreign_hosts.item[0], "*.xn--9ca.example");
 	monitor_clear(&m);
 	yaml_doc_free(doc);
 }

@@ -63,60 +63,60 @@ static bool one_is_kept(void)
 
 static void with_header(struct monitor *m)
 {
-	m->request.headers.item = mem_alloc(sizeof(*m->request.headers.item));
-	m->request.headers.item[0] =
+	m->request->headers.item = mem_alloc(sizeof(*m->request->headers.item));
+	m->request->headers.item[0] =
 		(struct pair){.name = mem_strdup("X-Key"), .value = mem_strdup("s3cret")};
-	m->request.headers.n = 1;
+	m->request->headers.n = 1;
 }
 
 static void with_password(struct monitor *m)
 {
-	m->request.auth.user = mem_strdup("user");
-	m->request.auth.password.value = mem_strdup("s3cret");
+	m->request->auth.user = mem_strdup("user");
+	m->request->auth.password.value = mem_strdup("s3cret");
 }
 
 static void with_digest(struct monitor *m)
 {
 	with_password(m);
-	m->request.auth.scheme = AUTH_DIGEST;
+	m->request->auth.scheme = AUTH_DIGEST;
 }
 
 static void with_token(struct monitor *m)
 {
-	m->request.auth.token.value = mem_strdup("s3cret");
+	m->request->auth.token.value = mem_strdup("s3cret");
 }
 
 static void with_cookies(struct monitor *m)
 {
-	m->request.cookies = true;
-	m->expect.follow = 1;
+	m->request->cookies = true;
+	m->expect->follow = 1;
 }
 
 static void with_body(struct monitor *m)
 {
-	m->request.method = METHOD_POST;
-	m->request.body.value = mem_strdup("s3cret");
+	m->request->method = METHOD_POST;
+	m->request->body.value = mem_strdup("s3cret");
 }
 
 static void with_head(struct monitor *m)
 {
-	m->request.method = METHOD_HEAD;
+	m->request->method = METHOD_HEAD;
 }
 
 static void with_compression(struct monitor *m)
 {
-	m->request.compression = true;
+	m->request->compression = true;
 }
 
 static void with_source(struct monitor *m)
 {
-	m->request.source = mem_strdup("127.0.0.2");
+	m->request->source = mem_strdup("127.0.0.2");
 }
 
 static void with_another_way(struct monitor *m)
 {
 	mem_set(&m->target, "http://127.0.0.9:1/");
-	m->request.connect_to = mem_printf("127.0.0.1:%d", peer.port);
+	m->request->connect_to = mem_printf("127.0.0.1:%d", peer.port);
 }
 
 static void with_path(struct monitor *m)

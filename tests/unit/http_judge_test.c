@@ -619,7 +619,7 @@ static void the_average_of_a_job_is_judged(void **state UNUSED)
 {
 	struct monitor m = http_with("http", plain_port, "/text",
 		"expect: {response_time: {warning: 1s, average_over: 10m}}");
-	m.expect.response_time.warning_ms = 0;
+	m.expect->response_time.warning_ms = 0;
 	struct job *job = job_new(&m, 1), *again;
 	assert_non_null(strstr(run_job(job)->detail, ", on average over 10m (1 check), took "));
 	assert_reason(&kit.result, "slow.response");
@@ -632,7 +632,7 @@ static void the_average_of_a_job_is_judged(void **state UNUSED)
 		"expect: {response_time: {warning: 1s, average_over: 10m}}");
 	again = job_new(&m, 2);
 	job_inherit(again, job);
-	again->monitor->expect.response_time.warning_ms = 0;
+	again->monitor->expect->response_time.warning_ms = 0;
 	assert_non_null(strstr(run_job(again)->detail, "(4 checks)"));
 	job_unref(job);
 	job_unref(again);
@@ -740,14 +740,14 @@ static void nothing_of_ours_follows_to_another_host(void **state UNUSED)
 			BASIC "  # \n"
 			      "expect: {follow: 1, body_regex: '^\\|\\|\\|$', body_not_contains: "
 			      "s3cr3t}");
-		struct pairs *h = &m.request.headers;
+		struct pairs *h = &m.request->headers;
 		h->item = mem_array(2, sizeof(*h->item));
 		h->item[h->n++] = (struct pair){mem_strdup("X-Key"), mem_strdup("s3cr3t"), NULL};
 		h->item[h->n++] = (struct pair){mem_strdup("Cookie"), mem_strdup("a=s3cr3t"), NULL};
-		m.request.cookies = true;
-		m.request.method = METHOD_POST;
-		m.request.body.value = mem_strdup("password=s3cr3t");
-		m.request.body.secret = mem_strdup("login");
+		m.request->cookies = true;
+		m.request->method = METHOD_POST;
+		m.request->body.value = mem_strdup("password=s3cr3t");
+		m.request->body.secret = mem_strdup("login");
 		struct result *r = kit_run(&kit, m);
 		assert_reason(r, "ok");
 		assert_int_equal(r->hops.n, 2);
@@ -804,8 +804,8 @@ static void proxy(int fd, void *arg)
 static struct result *get_by(const char *url, const char *proxy_name, bool verify)
 {
 	struct monitor m = kit_monitor(CHECK_HTTP, url, KIT_PATIENT_MS);
-	m.request.proxy = mem_strdup(proxy_name);
-	m.request.verify = verify;
+	m.request->proxy = mem_strdup(proxy_name);
+	m.request->verify = verify;
 	return kit_run(&kit, m);
 }
 

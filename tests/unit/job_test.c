@@ -93,7 +93,7 @@ static void a_monitor_wakes_up_as_it_fell_asleep(void **state UNUSED)
 		json_t *before = told(job->monitor);
 		job_rest(job);
 		assert_null(job->monitor);
-		assert_true(malloc_usable_size(job->packed) < sizeof(struct monitor) / 3);
+		assert_true(malloc_usable_size(job->packed) < 490);
 		for (int times = 0; times < 2; times++) {
 			assert_ptr_equal(job_ref(job), job);
 			json_t *after = told(job->monitor);

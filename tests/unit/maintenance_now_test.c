@@ -35,7 +35,7 @@ static void test_looked_at_before_it_opens(void **state)
 
 static void test_a_failed_job_alerts_at_the_end(void **state)
 {
-	struct monitor job = {.type = CHECK_HEARTBEAT};
+	struct monitor job = {.type = CHECK_HEARTBEAT, .expect = &(struct expect){0}};
 	struct watch_rule rule;
 	struct kit k;
 

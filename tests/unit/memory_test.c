@@ -93,19 +93,21 @@ static void what_is_left_for_checks(void **state)
 static void what_a_check_takes(void **state)
 {
 	struct dialogue_step steps[] = {{.expect = (char[]){"x"}}, {.starttls = true}};
-	struct monitor m = {.type = CHECK_TCP, .request.starttls = -1};
+	struct monitor m = {.type = CHECK_TCP,
+		.request = &(struct request){.starttls = -1},
+		.expect = &(struct expect){0}};
 	(void)state;
 	int64_t plain = memory_of_check(&m);
-	m.request.tls = true;
+	m.request->tls = true;
 	assert_true(memory_of_check(&m) > 4 * plain);
-	m.request.tls = false;
-	m.request.dialogue.item = steps;
-	m.request.dialogue.n = 1;
+	m.request->tls = false;
+	m.request->dialogue.item = steps;
+	m.request->dialogue.n = 1;
 	assert_int_equal(memory_of_check(&m), plain);
-	m.request.dialogue.n = 2;
+	m.request->dialogue.n = 2;
 	assert_true(memory_of_check(&m) > 4 * plain);
-	m.request.dialogue.n = 0;
-	m.request.starttls = STARTTLS_SMTP;
+	m.request->dialogue.n = 0;
+	m.request->starttls = STARTTLS_SMTP;
 	assert_true(memory_of_check(&m) > 4 * plain);
 	m.type = CHECK_HTTP;
 	assert_true(memory_of_check(&m) > 6 * plain);

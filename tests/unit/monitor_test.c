@@ -58,33 +58,33 @@ static void gives_defaults(void **state)
 	assert_int_equal(m.quorum.rounds, 2);
 	assert_int_equal(m.quorum.gap_ms, 3000);
 	assert_int_equal(m.alert.after_ms, 0);
-	assert_int_equal(m.request.method, METHOD_GET);
-	assert_true(m.request.verify);
-	assert_int_equal(m.request.family, FAMILY_AUTO);
-	assert_int_equal(m.request.packets, UNSET);
-	assert_int_equal(m.expect.follow, 0);
-	assert_int_equal(m.expect.port, -1);
-	assert_true(status_set_is_empty(&m.expect.status));
-	assert_int_equal(m.expect.certificate_days.warning_days, 21);
-	assert_int_equal(m.expect.certificate_days.critical_days, 7);
-	assert_int_equal(m.expect.response_time.warning_ms, UNSET);
+	assert_int_equal(m.request->method, METHOD_GET);
+	assert_true(m.request->verify);
+	assert_int_equal(m.request->family, FAMILY_AUTO);
+	assert_int_equal(m.request->packets, UNSET);
+	assert_int_equal(m.expect->follow, 0);
+	assert_int_equal(m.expect->port, -1);
+	assert_true(status_set_is_empty(&m.expect->status));
+	assert_int_equal(m.expect->certificate_days.warning_days, 21);
+	assert_int_equal(m.expect->certificate_days.critical_days, 7);
+	assert_int_equal(m.expect->response_time.warning_ms, UNSET);
 	assert_int_equal(m.domain, -1);
 	assert_int_equal(m.revision, 0);
 	assert_true(id_is_zero(&m.id));
 	assert_null(m.service);
 	monitor_clear(&m);
 	must_decode("{name: r, redirect: 'http://example.com/'}", &m);
-	assert_int_equal(m.expect.max_hops, 10);
-	assert_false(m.expect.allow_downgrade);
-	assert_int_equal(m.expect.certificate_days.warning_days, UNSET);
+	assert_int_equal(m.expect->max_hops, 10);
+	assert_false(m.expect->allow_downgrade);
+	assert_int_equal(m.expect->certificate_days.warning_days, UNSET);
 	monitor_clear(&m);
 	must_decode("{name: p, ping: '2001:db8::1'}", &m);
-	assert_int_equal(m.request.packets, 5);
-	assert_int_equal(m.request.packet_interval_ms, 200);
-	assert_int_equal(m.request.method, -1);
+	assert_int_equal(m.request->packets, 5);
+	assert_int_equal(m.request->packet_interval_ms, 200);
+	assert_int_equal(m.request->method, -1);
 	monitor_clear(&m);
 	must_decode("{name: t, type: tcp, target: '[2001:db8::1]:5432'}", &m);
-	assert_int_equal(m.expect.port, PORT_OPEN);
+	assert_int_equal(m.expect->port, PORT_OPEN);
 	monitor_clear(&m);
 }
 
@@ -104,25 +104,27 @@ static void defaults_follow_other_fields(void **state)
 	assert_int_equal(m.quorum.rounds, 1);
 	monitor_clear(&m);
 	must_decode("{name: a, http: 'https://x', expect: {certificate_days: {}}}", &m);
-	assert_int_equal(m.expect.certificate_days.warning_days, UNSET);
+	assert_int_equal(m.expect->certificate_days.warning_days, UNSET);
 	monitor_clear(&m);
 	must_decode("{name: a, http: 'https://x', expect: {certificate_days: {warning: 30}}}", &m);
-	assert_int_equal(m.expect.certificate_days.warning_days, 30);
-	assert_int_equal(m.expect.certificate_days.critical_days, UNSET);
+	assert_int_equal(m.expect->certificate_days.warning_days, 30);
+	assert_int_equal(m.expect->certificate_days.critical_days, UNSET);
 	monitor_clear(&m);
 	must_decode(
 		"{name: a, http: 'http://x', expect: {follow: true, status: [2xx, 301, 304-308]}}",
 		&m);
-	assert_int_equal(m.expect.follow, 5);
-	assert_true(status_set_has(&m.expect.status, 200) && status_set_has(&m.expect.status, 299));
-	assert_true(status_set_has(&m.expect.status, 301) && status_set_has(&m.expect.status, 308));
-	assert_false(status_set_has(&m.expect.status, 300) ||
-		     status_set_has(&m.expect.status, 303) ||
-		     status_set_has(&m.expect.status, 309));
+	assert_int_equal(m.expect->follow, 5);
+	assert_true(
+		status_set_has(&m.expect->status, 200) && status_set_has(&m.expect->status, 299));
+	assert_true(
+		status_set_has(&m.expect->status, 301) && status_set_has(&m.expect->status, 308));
+	assert_false(status_set_has(&m.expect->status, 300) ||
+		     status_set_has(&m.expect->status, 303) ||
+		     status_set_has(&m.expect->status, 309));
 	monitor_clear(&m);
 	must_decode("{name: a, http: 'http://x', expect: {status: 404, follow: 20}}", &m);
-	assert_true(status_set_has(&m.expect.status, 404));
-	assert_int_equal(m.expect.follow, 20);
+	assert_true(status_set_has(&m.expect->status, 404));
+	assert_int_equal(m.expect->follow, 20);
 	monitor_clear(&m);
 }
 

@@ -56,7 +56,7 @@ static void errors_of_routers(void **state)
 	NETNS_OR_SKIP();
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct monitor m = kit_monitor(CHECK_TCP, cases[i].target, cases[i].timeout_ms);
-		m.expect.port = cases[i].port;
+		m.expect->port = cases[i].port;
 		struct result *r = kit_run(&kit, m);
 		if (strcmp(reason_code((enum reason)r->reason), cases[i].reason) != 0)
 			fail_msg("%s: %s (%s) instead of %s", cases[i].target,

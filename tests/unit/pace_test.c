@@ -41,7 +41,7 @@ static struct place *place_at(const char *host)
 {
 	char target[32];
 	snprintf(target, sizeof(target), "%s", host);
-	struct monitor m = {.type = CHECK_PING, .target = target};
+	struct monitor m = {.type = CHECK_PING, .target = target, .request = &(struct request){0}};
 	return place_new(&m);
 }
 

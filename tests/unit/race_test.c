@@ -101,12 +101,12 @@ static struct monitor monitor_of(const struct type *t, int64_t timeout_ms)
 		t->port != NULL ? mem_printf("host.test:%d", *t->port) : mem_strdup("host.test");
 	struct monitor m =
 		kit_monitor(t->kind, t->kind == CHECK_DNS ? "www.test" : host, timeout_ms);
-	mem_set(&m.request.server, t->kind == CHECK_DNS ? host : NULL);
-	m.request.transport = t->transport;
-	m.request.packets = 1;
-	m.expect.clock_offset_ms = 5000;
-	m.expect.response_time.warning_ms = 100;
-	m.expect.loss.warning = 1;
+	mem_set(&m.request->server, t->kind == CHECK_DNS ? host : NULL);
+	m.request->transport = t->transport;
+	m.request->packets = 1;
+	m.expect->clock_offset_ms = 5000;
+	m.expect->response_time.warning_ms = 100;
+	m.expect->loss.warning = 1;
 	free(host);
 	return m;
 }
@@ -198,7 +198,7 @@ static void loss_counts_only_the_address_that_won(void **state UNUSED)
 	NETNS_OR_SKIP();
 	addresses = UNREACHABLE " " SILENT " " ALIVE;
 	struct monitor m = monitor_of(&types[0], 10000);
-	m.request.packets = 5;
+	m.request->packets = 5;
 	const struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->ping.sent, 5);
@@ -212,7 +212,7 @@ static void expected_silence_needs_only_one_address(void **state UNUSED)
 	NETNS_OR_SKIP();
 	addresses = UNREACHABLE " " SILENT " " ALIVE;
 	struct monitor m = monitor_of(&types[1], 10000);
-	m.expect.silence = true;
+	m.expect->silence = true;
 	const struct result *r = kit_run(&kit, m);
 	assert_reason(r, "ok");
 	assert_int_equal(r->duration_ms, 2000);

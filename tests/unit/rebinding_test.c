@@ -171,14 +171,14 @@ static struct monitor make(int i)
 		: kind == CHECK_TLS || kind == CHECK_GRPC                   ? 50
 									    : 2000);
 	if (kind == CHECK_DNS)
-		m.request.server = mem_strdup(host);
+		m.request->server = mem_strdup(host);
 	if (elsewhere)
-		m.request.connect_to = mem_strdup(host);
+		m.request->connect_to = mem_strdup(host);
 	if (kind == CHECK_PING)
-		m.request.packets = 1;
-	m.request.transport = i % 2;
-	m.expect.follow = 5;
-	m.expect.max_hops = 5;
+		m.request->packets = 1;
+	m.request->transport = i % 2;
+	m.expect->follow = 5;
+	m.expect->max_hops = 5;
 	free(host);
 	free(target);
 	return m;

@@ -21,13 +21,15 @@
 /* A monitor whose header NAME is VALUE, the value of a secret when SECRET. */
 static struct monitor with_header(const char *name, const char *value, bool secret)
 {
-	struct monitor m = {.type = CHECK_HTTP};
+	struct monitor m = {.type = CHECK_HTTP,
+		.request = mem_alloc(sizeof(struct request)),
+		.expect = mem_alloc(sizeof(struct expect))};
 	struct pair *pair = mem_alloc(sizeof(*pair));
 
 	*pair = (struct pair){.name = mem_strdup(name),
 		.value = mem_strdup(value),
 		.secret = secret ? mem_strdup("acme/x") : NULL};
-	m.request.headers = (struct pairs){pair, 1};
+	m.request->headers = (struct pairs){pair, 1};
 	return m;
 }
 
@@ -118,14 +120,14 @@ static void test_what_is_a_credential(void **state)
 	check(&m, "no text/html, what else here", "no text/html, what else here");
 	monitor_clear(&m);
 	m = with_header("Accept", "text/html", false);
-	m.request.body.value = mem_strdup("{\"status\": \"ok\"}");
+	m.request->body.value = mem_strdup("{\"status\": \"ok\"}");
 	check(&m, "{\"status\": \"down\"}", "{\"status\": \"down\"}");
 	check(&m, "got {\"status\": \"ok\"}", "got [redacted]");
-	m.request.body.secret = mem_strdup("login");
+	m.request->body.secret = mem_strdup("login");
 	check(&m, "{\"status\": \"down\"}", "[redacted]down\"}");
 	monitor_clear(&m);
 	m = with_header("Authorization", "x", true);
-	mem_set(&m.request.headers.item[0].value, NULL);
+	mem_set(&m.request->headers.item[0].value, NULL);
 	check(&m, "a secret without a value hides nothing",
 		"a secret without a value hides nothing");
 	monitor_clear(&m);

@@ -258,7 +258,7 @@ static void test_only_voters_are_told(void **state)
 	value = told_voters(w, entry);
 	assert_string_equal(value, "Bearer old-one");
 	free(value);
-	assert_null(entry->m.request.headers.item[0].value); /* it was only lent */
+	assert_null(entry->m.request->headers.item[0].value); /* it was only lent */
 	for (unsigned flags = 0; flags < 8; flags++) {
 		shown = monitor_encode(&entry->m, flags);
 		text = json_dumps(shown, 0);

@@ -75,11 +75,14 @@ static void stage_close(struct stage *s)
 /* SERVER: the monitor names a name server of its own, which has been reached. */
 static void take(struct stage *s, enum reason reason, bool server)
 {
-	struct monitor m = {
-		.type = CHECK_DNS, .target = mem_strdup("shop.test"), .interval_ms = 60000};
+	struct monitor m = {.type = CHECK_DNS,
+		.target = mem_strdup("shop.test"),
+		.interval_ms = 60000,
+		.request = mem_alloc(sizeof(struct request)),
+		.expect = mem_alloc(sizeof(struct expect))};
 	struct result r = {.verdict = VERDICT_DOWN, .reason = (int)reason, .duration_ms = 60000};
 	if (server) {
-		m.request.server = mem_strdup("192.0.2.53");
+		m.request->server = mem_strdup("192.0.2.53");
 		r.address = mem_strdup("192.0.2.53:53");
 	}
 	struct job *job = job_new(&m, 0);

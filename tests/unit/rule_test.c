@@ -10,6 +10,7 @@
 #include "coordinator/core/rule.h"
 #include "quorate/attr.h"
 
+static struct expect no_failures = {.failures.window_ms = UNSET};
 static const struct monitor usual = {.type = CHECK_HTTP,
 	.revision = 7,
 	.interval_ms = 90000,
@@ -18,7 +19,7 @@ static const struct monitor usual = {.type = CHECK_HTTP,
 	.alert = {.after_ms = 10000,
 		.recovered_after_ms = 20000,
 		.flapping = {.changes = 4, .window_ms = 600000}},
-	.expect.failures = {.window_ms = UNSET}};
+	.expect = &no_failures};
 
 static struct watch_rule rule_for(const struct monitor *m, int n_seats)
 {
@@ -64,19 +65,18 @@ static void the_quorum_is_that_of_the_seats(void **state)
 static void each_threshold_can_count_as_down(void **state)
 {
 	struct monitor m = usual;
+	struct expect e = no_failures;
 	const struct {
 		int *counts_as, threshold;
-	} cases[] = {{&m.expect.response_time.counts_as, THRESHOLD_SLOW},
-		{&m.expect.connect_time.counts_as, THRESHOLD_SLOW},
-		{&m.expect.rtt.counts_as, THRESHOLD_SLOW},
-		{&m.expect.jitter.counts_as, THRESHOLD_SLOW},
-		{&m.expect.largest_paint.counts_as, THRESHOLD_SLOW},
-		{&m.expect.certificate_days.counts_as, THRESHOLD_CERTIFICATE},
-		{&m.expect.loss.counts_as, THRESHOLD_LOSS},
-		{&m.expect.value.counts_as, THRESHOLD_VALUE}};
+	} cases[] = {{&e.response_time.counts_as, THRESHOLD_SLOW},
+		{&e.connect_time.counts_as, THRESHOLD_SLOW}, {&e.rtt.counts_as, THRESHOLD_SLOW},
+		{&e.jitter.counts_as, THRESHOLD_SLOW}, {&e.largest_paint.counts_as, THRESHOLD_SLOW},
+		{&e.certificate_days.counts_as, THRESHOLD_CERTIFICATE},
+		{&e.loss.counts_as, THRESHOLD_LOSS}, {&e.value.counts_as, THRESHOLD_VALUE}};
 	unsigned so_far = 0;
 
 	(void)state;
+	m.expect = &e;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) { /* each by itself */
 		*cases[i].counts_as = COUNTS_AS_DOWN;
 		assert_int_equal(rule_for(&m, 3).counts_as_down, 1U << cases[i].threshold);
@@ -94,8 +94,7 @@ static void failures_are_counted_if_there_is_a_window(void **state)
 	struct monitor m = usual;
 
 	(void)state;
-	m.expect.failures =
-		(struct failures_policy){.window_ms = 60000, .warning = 5, .critical = 9};
+	m.expect = &(struct expect){.failures = {.window_ms = 60000, .warning = 5, .critical = 9}};
 	struct failure_rule failures = rule_for(&m, 3).failures;
 	assert_int_equal(failures.window_ms, 60000);
 	assert_true(failures.warning == 5 && failures.critical == 9);

@@ -143,7 +143,7 @@ static void apply(struct self_test_state *s, const char *anchors, int64_t began_
 static bool counts(const struct self_test_state *s, int64_t began_at_ms)
 {
 	char target[] = "192.0.2.7:80", address[] = "192.0.2.7:80";
-	struct monitor m = {.type = CHECK_TCP, .target = target};
+	struct monitor m = {.type = CHECK_TCP, .target = target, .request = &(struct request){0}};
 	struct result r = {
 		.verdict = VERDICT_DOWN, .reason = REASON_TCP_TIMEOUT, .address = address};
 	return self_test_spoils(s, &m, &r, began_at_ms) == -1;
@@ -246,7 +246,7 @@ static void a_result_belongs_to_its_family(void **state)
 			strcpy(address, table[i].address);
 		struct monitor m = {.type = table[i].type,
 			.target = target,
-			.request = {.family = table[i].family,
+			.request = &(struct request){.family = table[i].family,
 				.server = table[i].server ? server : NULL}};
 		struct result r = {.verdict = table[i].verdict,
 			.reason = table[i].reason,
@@ -279,8 +279,9 @@ static void of_both_families_one_that_failed_and_is_believed_is_enough(void **st
 		struct family_finding half[2] = {{.family = FAMILY_IPV4, .verdict = table[i].v4},
 			{.family = FAMILY_IPV6, .verdict = table[i].v6}};
 		bool up = table[i].v4 == VERDICT_UP && table[i].v6 == VERDICT_UP;
-		struct monitor m = {
-			.type = CHECK_TCP, .target = target, .request = {.family = FAMILY_BOTH}};
+		struct monitor m = {.type = CHECK_TCP,
+			.target = target,
+			.request = &(struct request){.family = FAMILY_BOTH}};
 		struct result r = {.verdict = up ? VERDICT_UP : VERDICT_DOWN,
 			.reason = up ? REASON_OK : REASON_TCP_TIMEOUT,
 			.families = {.item = half, .n = 2}};

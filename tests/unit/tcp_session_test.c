@@ -444,7 +444,7 @@ static void secrets_are_not_repeated(void **state)
 	struct monitor m = monitor_of(STEPS("{\"send\":\"AUTH \"},{\"send\":{\"secret\":\"a/b\"}},"
 					    "{\"send\":\"\\r\\n\"},{\"expect\":\"+OK\"}"),
 		peer.port);
-	struct dialogue_step *steps = m.request.dialogue.item;
+	struct dialogue_step *steps = m.request->dialogue.item;
 	mem_set(&steps[1].send.value, "hunter2hunter2");
 	struct result *r = kit_run(&kit, m);
 	peer_stop(&peer);
@@ -459,7 +459,7 @@ static void a_slow_connection_is_a_warning(void **state)
 	int port, fd = peer_listen(&port);
 	(void)state;
 	struct monitor m = monitor_of(TCP(""), port);
-	m.expect.connect_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 60000};
+	m.expect->connect_time = (struct threshold_ms){.warning_ms = 0, .critical_ms = 60000};
 	struct result *r = kit_run(&kit, m);
 	assert_reason(r, "slow.connect");
 	assert_int_equal(r->severity[THRESHOLD_SLOW], SEVERITY_WARNING);
@@ -475,8 +475,8 @@ static void the_average_is_of_answers(void **state)
 	(void)state;
 	peer_start(&peer, serve, (void *)(uintptr_t)&fails);
 	struct monitor m = monitor_of(STEPS("{\"expect\":\"220\"}"), peer.port);
-	m.expect.response_time.warning_ms = 0;
-	m.expect.average_over_ms = 600000;
+	m.expect->response_time.warning_ms = 0;
+	m.expect->average_over_ms = 600000;
 	struct job *job = job_new(&m, 1);
 	engine_run(kit.engine, job, 0, kit_done_cb, &kit);
 	loop_run(kit.loop);

@@ -257,7 +257,7 @@ static void result_samples(void *arg, const char *probe, const char *region, con
 	connection_samples(s, r);
 	seen_sample(s, r);
 	if (check_traits(type)->one_response &&
-		!of->m->request.compression) /* a result has the size as received */
+		!of->m->request->compression) /* a result has the size as received */
 		sample(s, FAMILY_HTTP_BODY, "", r->bytes, 1);
 	if (samples_of[check_traits(type)->metrics])
 		samples_of[check_traits(type)->metrics](s, r);
