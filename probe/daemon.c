@@ -213,7 +213,7 @@ static void close_parts(struct daemon *d)
 	agent_close(d->agent);
 	uplinks_close(d->uplinks);
 	policy_clear(&d->policy);
-	token_free(d->token);
+	mem_free_secret(d->token);
 	schema_clear(&probe_conf_schema, &d->conf);
 }
 

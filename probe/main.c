@@ -14,6 +14,7 @@
 #include "probe/selftest/placeholder.h"
 #include "probe/wait_for_join.h"
 #include "proto/base/args.h"
+#include "proto/base/mem.h"
 #include "proto/base/version.h"
 #include "proto/schema/yaml.h"
 #include "proto/options/private_args.h"
@@ -82,14 +83,14 @@ static int check_config(const char *path, const struct probe_conf *conf, bool ha
 		fprintf(stderr, "%s\n", why);
 		return EXIT_USAGE;
 	}
-	token_free(token);
+	mem_free_secret(token);
 	const char *password_file = conf->coordinator.proxy_password_file;
 	if (password_file && secret_read("password file", password_file, 1, &token, why)) {
 		fprintf(stderr, "%s\n", why);
 		return EXIT_USAGE;
 	}
 	if (password_file)
-		token_free(token);
+		mem_free_secret(token);
 	printf("%s: ok\n", path);
 	return EXIT_SUCCESS;
 }

@@ -39,9 +39,7 @@ void client_close(struct client *c)
 	if (!c)
 		return;
 	curl_easy_cleanup(c->curl);
-	if (c->key)
-		explicit_bzero(c->key, strlen(c->key));
-	free(c->key);
+	mem_free_secret(c->key);
 	free(c->key_from);
 	free(c->url);
 	free(c->base);
@@ -146,8 +144,7 @@ struct curl_slist *client_prepare(struct client *c, const char *method, const ch
 	if (c->key) {
 		char *authorization = mem_printf("Authorization: Bearer %s", c->key);
 		headers = curl_slist_append(headers, authorization);
-		explicit_bzero(authorization, strlen(authorization));
-		free(authorization);
+		mem_free_secret(authorization);
 	}
 	headers = curl_slist_append(headers, "Expect:");
 	free(url);

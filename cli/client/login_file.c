@@ -126,8 +126,7 @@ int login_write(const struct login *login, FILE *err)
 		rc = file_replace_text(path, text, 0600, 0);
 	if (rc == -1)
 		say(err, path, path ? strerror(errno) : "set HOME");
-	explicit_bzero(text, strlen(text));
-	free(text);
+	mem_free_secret(text);
 	free(path);
 	json_decref(json);
 	return rc;

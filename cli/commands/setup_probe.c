@@ -84,8 +84,7 @@ static int join(struct cli *cli, const struct local_probe *local, json_t *creden
 	char *line = readdressed(value_text(credentials, "join", ""), local->address);
 	bool joined = setup_run(line, (const char *[]){UNIT, "join", NULL});
 
-	explicit_bzero(line, strlen(line));
-	free(line);
+	mem_free_secret(line);
 	json_decref(credentials);
 	return joined ? CLI_OK
 		      : cli_fail(cli, "the local probe could not join; correct the error above, "

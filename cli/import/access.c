@@ -46,8 +46,7 @@ void import_certificate(
 	else
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "the client certificate %s",
 			problem ? problem : "is too large for a secret");
-	explicit_bzero(pem, strlen(pem));
-	free(pem);
+	mem_free_secret(pem);
 }
 
 void import_certificate_files(

@@ -57,8 +57,7 @@ void import_free(struct import *im)
 		json_decref(im->document[i].root);
 	}
 	for (size_t i = 0; i < im->n_secrets; i++) {
-		explicit_bzero(im->secret[i].value, strlen(im->secret[i].value));
-		free(im->secret[i].value);
+		mem_free_secret(im->secret[i].value);
 		free(im->secret[i].name);
 		free(im->secret[i].use);
 	}

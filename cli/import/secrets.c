@@ -203,7 +203,6 @@ void import_print_secrets(const struct import *im, FILE *out)
 			fprintf(out, "# its value is not in the imported files: ");
 		fprintf(out, "printf '%%s\\n' %s | quorate secret set %s\n", word,
 			im->secret[i].name);
-		explicit_bzero(word, strlen(word));
-		free(word);
+		mem_free_secret(word);
 	}
 }

@@ -16,12 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void wipe(char *text)
-{
-	explicit_bzero(text, strlen(text));
-	free(text);
-}
-
 void journey_values_set(struct journey_values *values, const char *name, char *take, bool bare)
 {
 	size_t i = 0;
@@ -29,7 +23,7 @@ void journey_values_set(struct journey_values *values, const char *name, char *t
 		i++;
 	ensure(i < JOURNEY_VALUES_MAX); /* the schema has counted them */
 	if (i < values->n)
-		wipe(values->item[i].text);
+		mem_free_secret(values->item[i].text);
 	else
 		values->n++;
 	values->item[i] = (struct journey_value){.text = take, .bare = bare};
@@ -39,7 +33,7 @@ void journey_values_set(struct journey_values *values, const char *name, char *t
 void journey_values_clear(struct journey_values *values)
 {
 	while (values->n > 0)
-		wipe(values->item[--values->n].text);
+		mem_free_secret(values->item[--values->n].text);
 }
 
 /* NULL: there is none with this name. */
@@ -71,7 +65,7 @@ static char *text_of(const struct journey_values *values, const struct slot *slo
 static char *escape(char *text)
 {
 	char *out = http_url_escape(text);
-	wipe(text);
+	mem_free_secret(text);
 	return out;
 }
 
@@ -85,7 +79,7 @@ static char *escape_regex(char *text)
 		*end++ = (char)*c;
 	}
 	*end = ')';
-	wipe(text);
+	mem_free_secret(text);
 	return out;
 }
 
@@ -99,7 +93,7 @@ static char *escape_pointer(char *text)
 		else
 			*end++ = *c;
 	}
-	wipe(text);
+	mem_free_secret(text);
 	return out;
 }
 
@@ -120,7 +114,7 @@ static char *fill(const struct journey_values *values, const char *text, char *(
 		rc = buf_add(&out, from, (size_t)(slot.from - from));
 		if (rc == 0)
 			rc = buf_add(&out, value, strlen(value));
-		wipe(value);
+		mem_free_secret(value);
 		from = slot.to;
 	}
 	if (rc == 0 && buf_add(&out, from, strlen(from)) == 0)
@@ -151,7 +145,7 @@ static int add_field(const struct journey_values *values, const struct pair *fie
 	value = escape(value);
 	int rc = buf_printf(out, "%s%s=%s", out->size_bytes > 0 ? "&" : "", name, value);
 	free(name);
-	wipe(value);
+	mem_free_secret(value);
 	return rc;
 }
 
@@ -194,7 +188,7 @@ static json_t *fill_string(struct json_filling *f, const char *text)
 	f->too_long |= filled == NULL;
 	json_t *out = json_text(filled != NULL ? filled : "");
 	if (filled != NULL)
-		wipe(filled);
+		mem_free_secret(filled);
 	return out;
 }
 
@@ -251,7 +245,7 @@ char *journey_fill_json(
 	json_decref(body);
 	if (out == NULL || strlen(out) <= JOURNEY_FILLED_MAX_BYTES)
 		return out;
-	wipe(out);
+	mem_free_secret(out);
 	return NULL;
 }
 

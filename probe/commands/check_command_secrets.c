@@ -45,7 +45,7 @@ void check_command_drop_secrets(struct check_command *o)
 {
 	for (size_t i = 0; i < o->n_secrets; i++) {
 		free(o->secret[i].name);
-		token_free(o->secret[i].value);
+		mem_free_secret(o->secret[i].value);
 	}
 	free(o->secret);
 }

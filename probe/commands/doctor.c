@@ -122,8 +122,8 @@ static void clear(struct doctor *d)
 	resolver_free(d->checks_resolver);
 	curl_loop_free(d->cl);
 	loop_free(d->loop);
-	token_free(d->token);
-	token_free(d->password);
+	mem_free_secret(d->token);
+	mem_free_secret(d->password);
 	schema_clear(&probe_conf_schema, &d->conf);
 }
 

@@ -236,9 +236,8 @@ static int ask(struct joining *j)
 	long status = ask_all(j, &dial, body, &response);
 	if (status != 200 && status != 0)
 		say_refusal(j, status, &response.body);
-	explicit_bzero(body, strlen(body));
-	free(body);
-	token_free(password);
+	mem_free_secret(body);
+	mem_free_secret(password);
 	buf_clear(&response.body);
 	return status == 200 ? 0 : -1;
 }
@@ -280,7 +279,7 @@ int join_run(const struct probe_conf *conf, const struct join_options *options)
 			j.in_place
 				? ""
 				: " A waiting probe starts automatically; one that was already running needs a restart.");
-	token_free(j.token);
+	mem_free_secret(j.token);
 	free(j.pending);
 	join_string_clear(&j.string);
 	curl_global_cleanup();

@@ -48,7 +48,7 @@ void enrolment_free(struct enrolment *e)
 	if (!e)
 		return;
 	join_string_clear(&e->key);
-	token_free(e->token);
+	mem_free_secret(e->token);
 	free(e->name);
 	free(e);
 }

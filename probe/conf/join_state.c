@@ -252,7 +252,6 @@ int private_write(const char *path, const char *text, char why[TOKEN_WHY_SIZE])
 	int result = file_replace_text(path, line, 0600, FILE_FOLDER_OWNER);
 	if (result == -1)
 		snprintf(why, TOKEN_WHY_SIZE, "%s: %s", path, strerror(errno));
-	explicit_bzero(line, strlen(line));
-	free(line);
+	mem_free_secret(line);
 	return result;
 }

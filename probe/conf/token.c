@@ -138,10 +138,3 @@ int token_read(const char *path, char **out, char why[TOKEN_WHY_SIZE])
 {
 	return secret_read("token file", path, TOKEN_MIN_BYTES, out, why);
 }
-
-void token_free(char *token)
-{
-	if (token)
-		explicit_bzero(token, strlen(token));
-	free(token);
-}

@@ -151,10 +151,8 @@ void check_hide(struct check *check, const char *text)
 
 void check_forget(struct check *check)
 {
-	for (size_t i = 0; i < check->learned.n; i++) {
-		explicit_bzero(check->learned.item[i], strlen(check->learned.item[i]));
-		free(check->learned.item[i]);
-	}
+	for (size_t i = 0; i < check->learned.n; i++)
+		mem_free_secret(check->learned.item[i]);
 	free(check->learned.item);
 	check->learned = (struct strings){0};
 	free(check->passed_over);

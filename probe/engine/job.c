@@ -46,9 +46,7 @@ static void job_free(struct job *job)
 	if (job->download != NULL)
 		buf_clear(&job->download->body);
 	free(job->download);
-	if (job->access_token != NULL)
-		explicit_bzero(job->access_token, strlen(job->access_token));
-	free(job->access_token);
+	mem_free_secret(job->access_token);
 	free(job);
 }
 

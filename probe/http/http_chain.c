@@ -546,9 +546,7 @@ void http_chain_stop(struct http_chain *chain)
 	free(chain->moved);
 	free(chain->target_url);
 	free(chain->certificate_host);
-	if (chain->bearer != NULL)
-		explicit_bzero(chain->bearer, strlen(chain->bearer));
-	free(chain->bearer);
+	mem_free_secret(chain->bearer);
 	for (int i = 0; i < chain->n_hops; i++) {
 		free(chain->hops[i].url);
 		free(chain->hops[i].location);

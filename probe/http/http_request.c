@@ -112,8 +112,7 @@ static int set_auth(struct http_hop *hop)
 			token += 7;
 		char *value = mem_printf("Bearer %s", token);
 		header_add(hop, "Authorization", value);
-		explicit_bzero(value, strlen(value));
-		free(value);
+		mem_free_secret(value);
 	}
 	if (auth->user == NULL || auth->password.value == NULL)
 		return 0;

@@ -27,9 +27,7 @@ bool http_token_is_missing(const struct check *check)
 
 void http_token_forget(struct job *job)
 {
-	if (job->access_token != NULL)
-		explicit_bzero(job->access_token, strlen(job->access_token));
-	free(job->access_token);
+	mem_free_secret(job->access_token);
 	job->access_token = NULL;
 }
 

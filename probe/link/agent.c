@@ -94,9 +94,8 @@ static void send_hello(struct agent *a)
 	a->hooks.capabilities(a->hooks.arg, &hello.capabilities);
 	size_t size_bytes = 0;
 	char *text = message_encode(MESSAGE_HELLO, &hello, &size_bytes);
-	explicit_bzero(hello.token, strlen(hello.token));
 	free(hello.probe);
-	free(hello.token);
+	mem_free_secret(hello.token);
 	free(hello.software);
 	ensure(text); /* all parts have limits far below that of a message */
 

@@ -77,7 +77,7 @@ static long request_end(struct enroller *en, CURLcode code, char why[TOKEN_WHY_S
 	curl_easy_cleanup(en->easy);
 	curl_slist_free_all(en->headers);
 	curl_slist_free_all(en->scratch);
-	token_free(en->body);
+	mem_free_secret(en->body);
 	en->easy = NULL;
 	en->scratch = NULL;
 	return status;
@@ -192,6 +192,6 @@ void enroller_leave(struct enroller *en)
 	timer_clear(&en->timer);
 	curl_loop_free(en->cl);
 	buf_clear(&en->response.body);
-	token_free(en->password);
+	mem_free_secret(en->password);
 	free(en);
 }

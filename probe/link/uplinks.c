@@ -108,7 +108,7 @@ void uplinks_close(struct uplinks *u)
 			"uplinks.folder path=%s msg=\"the probe needs a writable directory for its sockets: set one in "
 			"RUNTIME_DIRECTORY, or mount a tmpfs at /tmp\"",
 			log_quote(u->folder));
-	token_free(u->password);
+	mem_free_secret(u->password);
 	free(u);
 }
 

@@ -93,16 +93,21 @@ char *mem_copy(const char *text, size_t n)
 	return copy;
 }
 
+char *mem_vprintf(const char *format, va_list args)
+{
+	char *text = NULL;
+
+	ensure(vasprintf(&text, format, args) != -1);
+	return text;
+}
+
 char *mem_printf(const char *format, ...)
 {
 	va_list args;
-	char *text = NULL;
-	int n;
 
 	va_start(args, format);
-	n = vasprintf(&text, format, args);
+	char *text = mem_vprintf(format, args);
 	va_end(args);
-	ensure(n != -1);
 	return text;
 }
 
@@ -112,4 +117,24 @@ void mem_set(char **place, const char *text)
 
 	free(*place);
 	*place = copy;
+}
+
+void mem_append(char **text, const char *format, ...)
+{
+	size_t n = *text ? strlen(*text) : 0;
+	va_list args;
+
+	va_start(args, format);
+	char *more = mem_vprintf(format, args);
+	va_end(args);
+	*text = mem_resize(*text, n + strlen(more) + 1, 1);
+	memcpy(*text + n, more, strlen(more) + 1);
+	free(more);
+}
+
+void mem_free_secret(char *text)
+{
+	if (text != NULL)
+		explicit_bzero(text, strlen(text));
+	free(text);
 }

@@ -9,6 +9,7 @@
 
 #include "quorate/attr.h"
 
+#include <stdarg.h>
 #include <stddef.h>
 
 void *mem_alloc(size_t size_bytes);           /* zeroed */
@@ -21,8 +22,13 @@ char *mem_strndup(const char *text, size_t n);
 /* Copies the N bytes of TEXT, none of which is 0, and adds a NUL. */
 char *mem_copy(const char *text, size_t n);
 char *mem_printf(const char *format, ...) PRINTF_LIKE(1, 2);
+char *mem_vprintf(const char *format, va_list args) PRINTF_LIKE(1, 0);
 /* Replaces *PLACE, which is freed, by a copy of TEXT. */
 void mem_set(char **place, const char *text);
+/* Adds to the end of the allocated *TEXT, which may be NULL. The arguments may point into it. */
+void mem_append(char **text, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Overwrites the secret TEXT, which may be NULL, and frees it. */
+void mem_free_secret(char *text);
 
 /* An assertion against programming errors, which is never compiled out. */
 #define ensure(condition) ((condition) ? (void)0 : ensure_failed(#condition, __FILE__, __LINE__))

@@ -233,8 +233,7 @@ int browser_message_send(int fd, const struct browser_message *m, int passed_fd)
 	char *text = dump_json(tree, JSON_COMPACT);
 	ensure(text != NULL);
 	int status = send_packet(fd, (char)m->type, text, strlen(text), passed_fd), error = errno;
-	explicit_bzero(text, strlen(text));
-	free(text);
+	mem_free_secret(text);
 	json_decref(tree);
 	errno = error;
 	return status;

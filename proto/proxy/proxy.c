@@ -16,9 +16,7 @@ void proxy_copy(struct proxy *to, const struct proxy *from)
 
 void proxy_clear(struct proxy *proxy)
 {
-	if (proxy->password)
-		explicit_bzero(proxy->password, strlen(proxy->password));
-	free(proxy->password);
+	mem_free_secret(proxy->password);
 	free(proxy->address);
 	*proxy = (struct proxy){0};
 }

@@ -308,19 +308,11 @@ static void clear_strings(struct strings *list)
 	free(list->item);
 }
 
-/* Overwrites a secret before it is freed, because the memory is used again. */
-static void wipe(char *text)
-{
-	if (text != NULL)
-		explicit_bzero(text, strlen(text));
-	free(text);
-}
-
 static void clear_pairs(struct pairs *pairs)
 {
 	for (size_t i = 0; i < pairs->n; i++) {
 		free(pairs->item[i].name);
-		wipe(pairs->item[i].value);
+		mem_free_secret(pairs->item[i].value);
 		free(pairs->item[i].secret);
 	}
 	free(pairs->item);
@@ -332,7 +324,7 @@ void field_clear(const struct field *f, void *value)
 	switch (f->type) {
 	case FIELD_STRING:
 		if (field_is_secret(f))
-			wipe(*(char **)value);
+			mem_free_secret(*(char **)value);
 		else
 			free(*(char **)value);
 		return;
@@ -344,7 +336,7 @@ void field_clear(const struct field *f, void *value)
 		clear_pairs(value);
 		return;
 	case FIELD_CREDENTIAL:
-		wipe(((struct credential *)value)->value);
+		mem_free_secret(((struct credential *)value)->value);
 		free(((struct credential *)value)->secret);
 		return;
 	case FIELD_LIST:

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "probe/conf/token.h"
+#include "proto/base/mem.h"
 #include "quorate/limits.h"
 
 #include <stdio.h>
@@ -87,7 +88,7 @@ static void contents_are_judged(void **state)
 			assert_non_null(strstr(why, path));
 			assert_null(strstr(why, "SECRET"));
 		}
-		token_free(token);
+		mem_free_secret(token);
 	}
 }
 
@@ -107,7 +108,7 @@ static void others_must_have_no_access(void **state)
 		snprintf(command, sizeof command, "chmod 600 %s", path);
 		if (table[i].expected)
 			assert_non_null(strstr(why, command));
-		token_free(token);
+		mem_free_secret(token);
 	}
 }
 
@@ -132,7 +133,7 @@ static void what_was_handed_over_may_be_readable_by_a_group(void **state)
 	setenv("CREDENTIALS_DIRECTORY", "/tmp", 1);
 	assert_int_equal(token_read(strrchr(path, '/') + 1, &token, why), 0);
 	assert_string_equal(token, SECRET);
-	token_free(token);
+	mem_free_secret(token);
 	assert_int_equal(chmod(path, 0444), 0);
 	assert_int_equal(token_read(path, &token, why), -1);
 	unsetenv("CREDENTIALS_DIRECTORY");
@@ -162,7 +163,7 @@ static void values_of_secrets(void **state)
 			assert_int_equal(strlen(value), table[i].bytes);
 		else
 			assert_non_null(strstr(why, path));
-		token_free(value);
+		mem_free_secret(value);
 	}
 	char why[TOKEN_WHY_SIZE], *value = NULL;
 	fill("with\0NUL", 8, 0600);
