@@ -63,19 +63,16 @@ void client_set_err(struct client *c, FILE *err)
 char *client_one_line(const char *messages)
 {
 	static const char program[] = "quorate: ";
-	struct buf line;
-	char *clean;
+	char *line = mem_strdup(""), *clean;
 
-	buf_init(&line, SIZE_MAX / 2);
 	for (size_t n; *(messages += strspn(messages, " \n")); messages += n) {
 		if (strncmp(messages, program, strlen(program)) == 0)
 			messages += strlen(program);
 		n = strcspn(messages, "\n");
-		ensure(buf_printf(&line, "%s%.*s", line.size_bytes ? "; " : "", (int)n, messages) ==
-			0);
+		mem_append(&line, "%s%.*s", *line ? "; " : "", (int)n, messages);
 	}
-	clean = utf8_clean(buf_text(&line), line.size_bytes, line.size_bytes);
-	buf_clear(&line);
+	clean = utf8_clean(line, strlen(line), strlen(line));
+	free(line);
 	return clean;
 }
 

@@ -74,13 +74,8 @@ static void note_left_out(struct cli *cli, json_t *objects)
 	const char *name;
 	json_t *list;
 
-	json_object_foreach (objects, name, list) {
-		char *longer = mem_printf("%s%s%s (%zu)", lists ? lists : "", lists ? ", " : "",
-			name, json_array_size(list));
-
-		free(lists);
-		lists = longer;
-	}
+	json_object_foreach (objects, name, list)
+		mem_append(&lists, "%s%s (%zu)", lists ? ", " : "", name, json_array_size(list));
 	if (lists)
 		cli_note(cli, "quorate: not exported: %s; 'quorate export --all' includes them",
 			lists);

@@ -95,54 +95,35 @@ json_t *cli_named_coverage(struct cli *cli, const struct args *args)
 
 /* ---- a maintenance in words */
 
-static char *joined(const json_t *list, const char *prefix)
-{
-	char *out = mem_strdup("");
-	const json_t *one;
-	size_t i;
-
-	json_array_foreach (list, i, one) {
-		char *more = mem_printf("%s%s%s%s", out, i > 0 ? ", " : "", prefix,
-			json_string_value(one) ? json_string_value(one) : "?");
-		free(out);
-		out = more;
-	}
-	return out;
-}
-
 static char *labels_words(const json_t *labels)
 {
 	char *out = mem_strdup("");
 	const char *name;
 	json_t *value;
 
-	json_object_foreach ((json_t *)(uintptr_t)labels, name, value) {
-		char *more = mem_printf("%s%s%s=%s", out, *out ? " and " : "", name,
-			json_string_value(value) ? json_string_value(value) : "?");
-		free(out);
-		out = more;
-	}
+	json_object_foreach ((json_t *)(uintptr_t)labels, name, value)
+		mem_append(&out, "%s%s=%s", *out ? " and " : "", name, value_text(value, "", "?"));
 	return out;
 }
 
 /* Returns, for example, "shop, blog; service checkout; label team=web; of acme". */
 char *cli_coverage_words(const json_t *mt)
 {
-	char *monitors = joined(value_at(mt, "monitors"), ""),
-	     *services = joined(value_at(mt, "services"), "service "),
+	char *monitors = value_join(value_at(mt, "monitors"), ", "),
+	     *services = value_join(value_at(mt, "services"), ", service "),
 	     *labels = labels_words(value_at(mt, "labels"));
 	const char *organization = value_text(mt, "organization", NULL);
 	const char *glue = text_same(value_text(mt, "match", NULL), "all") ? " with " : "; ";
 	bool some = *monitors || *services || *labels;
 	const json_t *matched = value_at(mt, "organizations");
-	char *several = json_array_size(matched) > 1 ? joined(matched, "") : NULL;
+	char *several = json_array_size(matched) > 1 ? value_join(matched, ", ") : NULL;
 
 	if (several)
 		organization = several;
-	char *out = mem_printf("%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? glue : "",
-		services, (*monitors || *services) && *labels ? glue : "", *labels ? "label " : "",
-		labels, organization ? some ? "; of " : "all of " : "",
-		organization ? organization : "");
+	char *out = mem_printf("%s%s%s%s%s%s%s%s%s", monitors, *monitors && *services ? glue : "",
+		*services ? "service " : "", services,
+		(*monitors || *services) && *labels ? glue : "", *labels ? "label " : "", labels,
+		organization ? some ? "; of " : "all of " : "", organization ? organization : "");
 
 	free(several);
 	free(monitors);
@@ -153,7 +134,7 @@ char *cli_coverage_words(const json_t *mt)
 
 void cli_note_others(struct cli *cli, const json_t *object)
 {
-	char *others = joined(value_at(object, "other_organizations"), "");
+	char *others = value_join(value_at(object, "other_organizations"), ", ");
 
 	if (*others)
 		cli_note(cli,
@@ -173,8 +154,8 @@ char *cli_covered_words(const json_t *object)
 		return covered ? mem_strdup("monitors: none yet") : NULL;
 	if (more > 0)
 		snprintf(rest, sizeof(rest), " and %lld more", (long long)more);
-	names = joined(covered, "");
-	several = joined(owners, "");
+	names = value_join(covered, ", ");
+	several = value_join(owners, ", ");
 	out = mem_printf("monitors: %s%s; organization%s: %s", names, rest,
 		json_array_size(owners) > 1 ? "s" : "",
 		value_text(object, "organization", several));
@@ -195,7 +176,7 @@ void cli_note_covered(struct cli *cli, const json_t *object)
 
 char *cli_schedule_words(const json_t *mt)
 {
-	char *days = joined(value_at(mt, "every"), ""), *out;
+	char *days = value_join(value_at(mt, "every"), ", "), *out;
 
 	if (*days)
 		out = mem_printf("%s at %s %s for %s", days, value_text(mt, "at", "?"),

@@ -98,19 +98,18 @@ static void note_organizations(struct cli *cli, const json_t *items)
 {
 	size_t n = json_array_size(items), distinct = 0;
 	const char **names = mem_array(n + 1, sizeof(*names));
-	struct buf words;
+	char *words = NULL;
 
 	for (size_t i = 0; i < n; i++)
 		names[i] = value_text(json_array_get(items, i), "organization", "default");
 	qsort(names, n, sizeof(*names), by_text);
-	buf_init(&words, SIZE_MAX / 2);
 	for (size_t i = 0; i < n; i++)
 		if (i == 0 || strcmp(names[i], names[i - 1]) != 0)
-			ensure(buf_printf(&words, "%s%s", distinct++ ? ", " : "", names[i]) == 0);
+			mem_append(&words, "%s%s", distinct++ ? ", " : "", names[i]);
 	if (distinct > 1)
 		cli_note(cli, "quorate: monitors of %zu organizations match: %s; --org selects one",
-			distinct, buf_text(&words));
-	buf_clear(&words);
+			distinct, words);
+	free(words);
 	free(names);
 }
 

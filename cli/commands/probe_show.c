@@ -11,8 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LINE_MAX_BYTES 16384
-
 static void print_kept_results(struct cli *cli, const json_t *probe)
 {
 	const char *error = value_text(probe, "spool_error", NULL);
@@ -67,16 +65,10 @@ static void print_line(struct cli *cli, const char *label, const char *text)
 static void print_list(
 	struct cli *cli, const char *label, const json_t *list, const char *otherwise)
 {
-	struct buf all;
-	const json_t *item;
-	size_t i;
+	char *all = value_join(list, ", ");
 
-	buf_init(&all, LINE_MAX_BYTES);
-	json_array_foreach (list, i, item)
-		if (buf_printf(&all, "%s%s", i ? ", " : "", json_string_value(item)))
-			break;
-	print_line(cli, label, i ? buf_text(&all) : otherwise);
-	buf_clear(&all);
+	print_line(cli, label, json_array_size(list) > 0 ? all : otherwise);
+	free(all);
 }
 
 static void print_number(

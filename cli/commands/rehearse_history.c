@@ -134,15 +134,12 @@ static char *page_path(
 {
 	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
 	char *path = client_path("/api/v1/monitors/%s/results?from=%s&to=%s&limit=500",
-		     value_text(monitor, "id", ""), time_format(from_wall_ms, from),
-		     time_format(to_wall_ms, to)),
-	     *whole;
+		value_text(monitor, "id", ""), time_format(from_wall_ms, from),
+		time_format(to_wall_ms, to));
 
-	if (!cursor)
-		return path;
-	whole = mem_printf("%s&cursor=%s", path, cursor);
-	free(path);
-	return whole;
+	if (cursor)
+		mem_append(&path, "&cursor=%s", cursor);
+	return path;
 }
 
 int history_fetch(struct client *client, const json_t *monitor, const json_t *probes,

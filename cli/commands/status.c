@@ -32,19 +32,16 @@ static void print_headline(struct cli *cli, const json_t *status)
 static void print_counts(
 	struct cli *cli, const char *label, const json_t *counts, const char *const *names)
 {
-	const char *separator = ": ";
-	struct buf line;
+	char *line = mem_printf("%" PRId64, value_int(counts, "total", 0));
 
-	buf_init(&line, 4096);
-	if (buf_printf(&line, "%" PRId64, value_int(counts, "total", 0)) == -1)
-		return;
 	for (; *names; names++) {
 		int64_t n = value_int(counts, *names, 0);
-		if (n > 0 && buf_printf(&line, "%s%" PRId64 " %s", separator, n, *names) == 0)
-			separator = ", ";
+		if (n > 0)
+			mem_append(&line, "%s %" PRId64 " %s", strchr(line, ':') ? "," : ":", n,
+				*names);
 	}
-	evidence_line(cli, label, buf_text(&line));
-	buf_clear(&line);
+	evidence_line(cli, label, line);
+	free(line);
 }
 
 /* Prints, for example, "chat: HTTP status 500; began 3m ago, 12 waiting". */

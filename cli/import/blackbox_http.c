@@ -199,16 +199,8 @@ static void take_oauth(struct import *im, const char *field, const json_t *value
 	const char *file = value_text(value, "client_secret_file", ""),
 		   *url = value_text(value, "token_url", ""),
 		   *client = value_text(value, "client_id", "");
-	char *scopes = mem_strdup("");
-	const json_t *scope;
-	size_t i;
+	char *scopes = value_join(json_object_get(value, "scopes"), " ");
 
-	json_array_foreach (json_object_get(value, "scopes"), i, scope) {
-		char *longer =
-			mem_printf("%s%s%s", scopes, i ? " " : "", value_text(scope, "", ""));
-		free(scopes);
-		scopes = longer;
-	}
 	if (*file)
 		auth_from_file(im, field,
 			json_pack("{s:s, s:s, s:s*}", "token_url", url, "user", client, "scope",

@@ -48,16 +48,8 @@ json_t *blackbox_regex(struct import *im, const char *field, const char *regex, 
 
 void blackbox_header(struct import *im, const char *field, const char *name, const json_t *values)
 {
-	char *joined = mem_strdup("");
-	const json_t *value;
-	size_t i;
+	char *joined = value_join(values, ", ");
 
-	json_array_foreach (values, i, value) {
-		char *longer =
-			mem_printf("%s%s%s", joined, i ? ", " : "", value_text(value, "", ""));
-		free(joined);
-		joined = longer;
-	}
 	import_header(im, field, name, joined);
 	free(joined);
 }

@@ -156,12 +156,10 @@ void import_say(struct import *im, enum import_fate fate, const char *field, con
 	const char *format, ...)
 {
 	va_list args;
-	char *words;
 
 	va_start(args, format);
-	ensure(vasprintf(&words, format, args) != -1);
+	add_line(im, fate, field, to, mem_vprintf(format, args));
 	va_end(args);
-	add_line(im, fate, field, to, words);
 }
 
 void import_map(struct import *im, const char *field, const char *path, json_t *value)
@@ -321,9 +319,7 @@ char *import_unique(json_t *used, const char *text, size_t max_bytes)
 		free(name);
 		name = mem_strndup(text, keep);
 		utf8_trim(name);
-		char *numbered = mem_printf("%s%s", name, number);
-		free(name);
-		name = numbered;
+		mem_append(&name, "%s", number);
 	}
 	if (next)
 		json_object_set_new(used, text, json_integer(n));

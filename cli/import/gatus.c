@@ -208,15 +208,8 @@ static const struct import_field oauth_fields[] = {IMPORT_BESIDE("token-url"),
 
 static void take_oauth(struct import *im, const char *field, const json_t *value)
 {
-	char *scope = mem_strdup(""), *longer;
-	const json_t *one;
-	size_t i;
+	char *scope = value_join(json_object_get(value, "scopes"), " ");
 
-	json_array_foreach (json_object_get(value, "scopes"), i, one) {
-		longer = mem_printf("%s%s%s", scope, i > 0 ? " " : "", value_text(one, "", ""));
-		free(scope);
-		scope = longer;
-	}
 	import_oauth(im, field, value_text(value, "token-url", ""),
 		value_text(value, "client-id", ""), value_text(value, "client-secret", ""), scope);
 	import_fields(im, value, "client.oauth2.", oauth_fields);

@@ -48,11 +48,9 @@ static char *regex_of(const struct gatus_condition *c)
 	size_t i;
 
 	json_array_foreach (values, i, value) {
-		char *one = import_regex_quote(json_string_value(value), json_string_length(value)),
-		     *longer = mem_printf("%s%s%s", out ? out : "", out ? "|" : "", one);
+		char *one = import_regex_quote(json_string_value(value), json_string_length(value));
+		mem_append(&out, "%s%s", out ? "|" : "", one);
 		free(one);
-		free(out);
-		out = longer;
 	}
 	json_decref(values);
 	free(pattern);

@@ -16,7 +16,7 @@
 /* TEXT with the suite's own values, and {{NAME}} for those that steps store. The caller frees it. */
 static char *with_context(const char *text, const json_t *context)
 {
-	char *out = mem_strdup(""), *longer;
+	char *out = mem_strdup("");
 
 	for (const char *at; (at = strstr(text, CONTEXT)) && strlen(out) < TEXT_MAX_BYTES;) {
 		const char *name = at + strlen(CONTEXT);
@@ -26,17 +26,14 @@ static char *with_context(const char *text, const json_t *context)
 		char *path = mem_strndup(name, n), *saved = import_saved_name(name, n);
 		const json_t *own = n > 0 ? value_at(context, path) : NULL;
 		char *value = own ? value_words(own) : mem_printf("{{%s}}", saved);
-		longer = mem_printf("%s%.*s%s", out, (int)(at - text), text, value);
+		mem_append(&out, "%.*s%s", (int)(at - text), text, value);
 		free(path);
 		free(saved);
 		free(value);
-		free(out);
-		out = longer;
 		text = name + n;
 	}
-	longer = mem_printf("%s%s", out, text);
-	free(out);
-	return longer;
+	mem_append(&out, "%s", text);
+	return out;
 }
 
 /* Replaces [CONTEXT] in all texts below VALUE. */

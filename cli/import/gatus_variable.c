@@ -29,7 +29,7 @@ static size_t variable(const char *text, char name[128])
 /* The caller frees the result. *MISSING: a variable was not set. */
 static char *expanded(const char *text, bool *missing)
 {
-	char *out = mem_strdup(""), *longer, name[128];
+	char *out = mem_strdup(""), name[128];
 
 	while (*text) {
 		size_t plain = strcspn(text, "$"),
@@ -40,10 +40,8 @@ static char *expanded(const char *text, bool *missing)
 			n = 2, value = "$";
 		if (!value) /* not set, or no variable */
 			n = text[plain] ? (n > 0 ? n : 1) : 0;
-		longer = mem_printf("%s%.*s%.*s", out, (int)plain, text,
-			value ? (int)strlen(value) : (int)n, value ? value : text + plain);
-		free(out);
-		out = longer;
+		mem_append(&out, "%.*s%.*s", (int)plain, text, value ? (int)strlen(value) : (int)n,
+			value ? value : text + plain);
 		text += plain + n;
 	}
 	return out;
@@ -77,16 +75,12 @@ json_t *gatus_expand(const json_t *value, bool *missing)
 
 char *gatus_replaced(const char *text, const char *place, const char *value)
 {
-	char *out = mem_strdup(""), *longer;
+	char *out = mem_strdup("");
 
 	/* A text beyond the limit is refused later anyway, so it need not grow further. */
 	for (const char *at; (at = strstr(text, place)) && strlen(out) < REPLACED_MAX_BYTES;
-		text = at + strlen(place)) {
-		longer = mem_printf("%s%.*s%s", out, (int)(at - text), text, value);
-		free(out);
-		out = longer;
-	}
-	longer = mem_printf("%s%s", out, text);
-	free(out);
-	return longer;
+		text = at + strlen(place))
+		mem_append(&out, "%.*s%s", (int)(at - text), text, value);
+	mem_append(&out, "%s", text);
+	return out;
 }

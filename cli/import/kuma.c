@@ -328,7 +328,7 @@ static void take_table(struct import *im, json_t *rest, const struct import_fiel
 static void take_fields(struct import *im, const json_t *source, const struct import_field *table)
 {
 	json_t *rest = json_copy((json_t *)(uintptr_t)source), *value;
-	char *names = mem_strdup(""), *longer;
+	char *names = mem_strdup("");
 	const char *name;
 
 	if (table == kuma_http_fields &&
@@ -346,9 +346,7 @@ static void take_fields(struct import *im, const json_t *source, const struct im
 				"unknown field; its value was not used");
 			continue;
 		}
-		longer = mem_printf("%s%s%s", names, *names ? ", " : "", name);
-		free(names);
-		names = longer;
+		mem_append(&names, "%s%s", *names ? ", " : "", name);
 	}
 	if (*names)
 		import_say(im, IMPORT_MAPPED, "other fields", NULL,

@@ -4,6 +4,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -83,16 +84,8 @@ static void add_scope(const struct import *im, const struct import_window *w, ch
 
 char *import_weekdays(const json_t *days)
 {
-	char *out = mem_strdup(""), *longer;
-	const json_t *day;
-	size_t i;
+	char *out = value_join(days, ",");
 
-	json_array_foreach (days, i, day) {
-		longer = mem_printf("%s%s%s", out, i > 0 ? "," : "",
-			json_string_value(day) ? json_string_value(day) : "");
-		free(out);
-		out = longer;
-	}
 	for (char *c = out; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
 	return out;

@@ -65,7 +65,7 @@ void zabbix_set_macros(struct import *im, const json_t *host, const json_t *temp
 
 char *zabbix_expand(struct import *im, const char *text)
 {
-	char *out = mem_strdup(""), *longer, name[128];
+	char *out = mem_strdup(""), name[128];
 
 	while (*text) {
 		size_t plain = strcspn(text, "{"), n = strcspn(text + plain, "}");
@@ -85,10 +85,8 @@ char *zabbix_expand(struct import *im, const char *text)
 				json_object_set_new(im->notes, MISSING, json_true());
 		}
 		n = value ? n + 1 : text[plain] != '\0';
-		longer = mem_printf("%s%.*s%s", out, (int)(value ? plain : plain + n), text,
-			value ? value : "");
-		free(out);
-		out = longer;
+		mem_append(
+			&out, "%.*s%s", (int)(value ? plain : plain + n), text, value ? value : "");
 		text += plain + n;
 	}
 	return out;

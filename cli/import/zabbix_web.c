@@ -60,36 +60,29 @@ static void set_variables(struct import *im, const char *field, const json_t *va
 /* Adds TEXT as it stands in a URL. The place of a saved value stays. */
 static void add_escaped(char **out, const char *text)
 {
-	char *escaped = mem_alloc(3 * strlen(text) + 1), *to = escaped, *longer;
+	char *escaped = mem_alloc(3 * strlen(text) + 1), *to = escaped;
 
 	for (bool slot = strstr(text, "{{") != NULL; *text; text++)
 		if (isalnum((unsigned char)*text) || strchr(slot ? "-_.~{}" : "-_.~", *text))
 			*to++ = *text;
 		else
 			to += sprintf(to, "%%%02X", (unsigned char)*text);
-	longer = mem_printf("%s%s", *out, escaped);
+	mem_append(out, "%s", escaped);
 	free(escaped);
-	free(*out);
-	*out = longer;
 }
 
 /* [{name: a, value: b}] as "a=b". The caller frees it. */
 static char *form_of(struct import *im, const json_t *pairs)
 {
-	char *out = mem_strdup(""), *longer, *value;
+	char *out = mem_strdup(""), *value;
 	const json_t *pair;
 	size_t i;
 
 	json_array_foreach (pairs, i, pair) {
-		if (i > 0) {
-			longer = mem_printf("%s&", out);
-			free(out);
-			out = longer;
-		}
+		if (i > 0)
+			mem_append(&out, "&");
 		add_escaped(&out, value_text(pair, "name", ""));
-		longer = mem_printf("%s=", out);
-		free(out);
-		out = longer;
+		mem_append(&out, "=");
 		value = zabbix_expand(im, value_text(pair, "value", ""));
 		add_escaped(&out, value);
 		free(value);

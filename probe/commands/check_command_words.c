@@ -49,9 +49,8 @@ static const struct check_command_form *const forms[] = {
 int check_command_complain(struct check_command *o, const char *format, ...)
 {
 	va_list arguments;
-	char *text = NULL;
 	va_start(arguments, format);
-	ensure(vasprintf(&text, format, arguments) != -1);
+	char *text = mem_vprintf(format, arguments);
 	va_end(arguments);
 	if (o->form == &check_command_nagios) {
 		check_command_nagios_unknown(o->out, text);

@@ -85,14 +85,6 @@ static int worst_working(const struct merge *g, struct result *const *part)
 
 /* ---- the sentence */
 
-static void append(char **text, char *take)
-{
-	char *both = mem_printf("%s%s", *text, take);
-	free(*text);
-	free(take);
-	*text = both;
-}
-
 /* "192.0.2.12 fails (status 503), as does 192.0.2.13; " */
 static char *describe_failures(const struct merge *g, struct result *const *part)
 {
@@ -104,11 +96,11 @@ static char *describe_failures(const struct merge *g, struct result *const *part
 	free(cause);
 	for (int i = 1; i < failed->n && i < NAMED_MAX; i++) {
 		const char *before = i > 1 ? "" : failed->n > 2 ? "as do " : "as does ";
-		append(&text, mem_printf(", %s%s", before, g->finding[failed->index[i]].address));
+		mem_append(&text, ", %s%s", before, g->finding[failed->index[i]].address);
 	}
 	if (failed->n > NAMED_MAX)
-		append(&text, mem_printf(" and %d more", failed->n - NAMED_MAX));
-	append(&text, mem_strdup("; "));
+		mem_append(&text, " and %d more", failed->n - NAMED_MAX);
+	mem_append(&text, "; ");
 	return text;
 }
 
@@ -118,17 +110,16 @@ static char *describe(const struct merge *g, struct result *const *part, int sho
 	const struct result *r = part[shown];
 	int n = g->checked->n;
 	char *text = g->failed.n > 0 ? describe_failures(g, part) : mem_strdup("");
-	append(&text, mem_printf("%d of %d %s", g->working.n, n,
-			      n == 1 ? "address works" : "addresses work"));
+	mem_append(
+		&text, "%d of %d %s", g->working.n, n, n == 1 ? "address works" : "addresses work");
 	if (r->verdict == VERDICT_DOWN && g->dead_family != FAMILY_AUTO)
-		append(&text,
-			mem_printf(", none over IPv%d", g->dead_family == FAMILY_IPV6 ? 6 : 4));
+		mem_append(&text, ", none over IPv%d", g->dead_family == FAMILY_IPV6 ? 6 : 4);
 	else if (r->verdict == VERDICT_DOWN && g->working.n > 0)
-		append(&text, mem_printf(", %d must", g->needed));
+		mem_append(&text, ", %d must", g->needed);
 	if (g->checked->left_out > 0)
-		append(&text, mem_printf(" (%d more not checked)", g->checked->left_out));
+		mem_append(&text, " (%d more not checked)", g->checked->left_out);
 	if (r->verdict == VERDICT_WARNING || r->verdict == VERDICT_NONE)
-		append(&text, mem_printf("; %s: %s", g->finding[shown].address, part_text(r)));
+		mem_append(&text, "; %s: %s", g->finding[shown].address, part_text(r));
 	char *cut = utf8_clean(text, strlen(text), RESULT_DETAIL_MAX_BYTES);
 	free(text);
 	return cut;

@@ -171,11 +171,9 @@ static struct seen_value mix(struct result *const *sorted, size_t n)
 		if (i > 0 && by_hash(&sorted[i - 1], &sorted[i]) == 0)
 			continue;
 		char *value = seen_quote(sorted[i]->seen.text, false);
-		char *longer = mem_printf("%s%s%s at %s", text, i > 0 ? " and " : "", value,
+		mem_append(&text, "%s%s at %s", i > 0 ? " and " : "", value,
 			sorted[i]->address != NULL ? sorted[i]->address : "?");
 		free(value);
-		free(text);
-		text = longer;
 		hashes[distinct++] = sorted[i]->seen.hash;
 	}
 	struct seen_value out = {

@@ -60,10 +60,8 @@ void text_print(FILE *out, const char *text)
 void text_vprintf(FILE *out, const char *format, va_list args)
 {
 	bool lines = strchr(format, '\n') != NULL; /* otherwise all line breaks come from outside */
-	char *text = NULL, *next;
-	int size = vasprintf(&text, format, args);
+	char *text = mem_vprintf(format, args), *next;
 
-	ensure(size != -1);
 	for (char *line = text; line; line = next) {
 		next = lines ? strchr(line, '\n') : NULL;
 		if (next)
@@ -317,6 +315,16 @@ char *value_words(const json_t *value)
 	words = mem_strdup(text);
 	free(text);
 	return words;
+}
+
+char *value_join(const json_t *list, const char *separator)
+{
+	char *all = mem_strdup("");
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		mem_append(&all, "%s%s", i > 0 ? separator : "",
+			value_text(json_array_get(list, i), "", ""));
+	return all;
 }
 
 bool text_same(const char *a, const char *b)

@@ -63,5 +63,7 @@ int64_t value_int(const json_t *document, const char *path, int64_t otherwise);
 /* Any value in few words: a list as "[a, b]", an object as JSON, null as "none". The caller frees
  * the result. */
 char *value_words(const json_t *value);
+/* The value_text() of each item of LIST, with SEPARATOR between them. The caller frees the result. */
+char *value_join(const json_t *list, const char *separator);
 
 #endif

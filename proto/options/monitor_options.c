@@ -108,11 +108,8 @@ static char *joined(const char *const *words, const char *separator)
 {
 	char *all = mem_strdup("");
 
-	for (size_t i = 0; words[i]; i++) {
-		char *longer = mem_printf("%s%s%s", all, i ? separator : "", words[i]);
-		free(all);
-		all = longer;
-	}
+	for (size_t i = 0; words[i]; i++)
+		mem_append(&all, "%s%s", i ? separator : "", words[i]);
 	return all;
 }
 
