@@ -16,6 +16,7 @@
 #include "probe/link/door_move.h"
 #include "probe/link/uplinks.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/fence.h"
@@ -63,14 +64,6 @@ static void warn_of_addresses(const char *why)
 			log_quote(why), skipped);
 }
 
-static bool has_all(const struct strings *list, const struct strings *items)
-{
-	for (size_t i = 0; i < items->n; i++)
-		if (!strings_have(list, items->item[i]))
-			return false;
-	return true;
-}
-
 /* Stores the announced addresses, and moves to one of them as soon as it accepts this probe. */
 static void follow_door(struct daemon *d, const struct strings *announced)
 {
@@ -81,13 +74,13 @@ static void follow_door(struct daemon *d, const struct strings *announced)
 
 	if (wanted.n == 0)
 		return;
-	bool is_news = !has_all(known, &wanted);
+	bool is_news = strings_count_shared(&wanted, known) < wanted.n;
 	const char *only_from = door_move_has_host(announced, working) ? NULL : working;
 	if (d->enrolment)
 		enrolment_readdress(d->enrolment, &d->conf, &wanted);
 	else if (join_state_follow(&d->conf, &wanted, only_from, why) == -1)
 		warn_of_addresses(why);
-	if (known->n != wanted.n || !has_all(known, &wanted))
+	if (!strings_same(&wanted, known))
 		return; /* an operator has chosen the addresses, or the disk is full */
 	uplinks_relist(d->uplinks);
 	if (strings_have(announced, working) || (!is_news && clock_now_ms() < d->move_at_ms))

@@ -3,6 +3,7 @@
 #include "proto/fence.h"
 
 #include "proto/base/i18n.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/monitor/journey.h"
@@ -44,11 +45,7 @@ static void ports_unset(void *out)
 
 static void ports_clear(void *out)
 {
-	struct strings *ports = out;
-	for (size_t i = 0; i < ports->n; i++)
-		free(ports->item[i]);
-	free(ports->item);
-	ports_unset(ports);
+	strings_clear(out);
 }
 
 static int ports_decode(const json_t *in, void *out, const char **why)
@@ -68,8 +65,7 @@ static int ports_decode(const json_t *in, void *out, const char **why)
 			ports_clear(ports);
 			return -1;
 		}
-		ports->item = mem_resize(ports->item, ports->n + 1, sizeof(*ports->item));
-		ports->item[ports->n++] = text;
+		strings_add(ports, text);
 	}
 	return 0;
 }

@@ -2,6 +2,7 @@
 #include "probe/checks/browser_order.h"
 
 #include "probe/net/url.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
@@ -10,9 +11,8 @@
 
 static struct strings copy_strings(const struct strings *from)
 {
-	struct strings to = {mem_array(from->n + 1, sizeof(*to.item)), from->n};
-	for (size_t i = 0; i < from->n; i++)
-		to.item[i] = mem_strdup(from->item[i]);
+	struct strings to = {0};
+	strings_set(&to, from);
 	return to;
 }
 

@@ -3,6 +3,7 @@
 #include "probe/checks/dns_judge.h"
 
 #include "probe/checks/dns_same.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/dns_record.h"
@@ -19,8 +20,7 @@
 
 static void add_text(struct strings *list, const char *text, size_t max_bytes)
 {
-	list->item = mem_resize(list->item, list->n + 1, sizeof(*list->item));
-	list->item[list->n++] = utf8_clean(text, strlen(text), max_bytes);
+	strings_add(list, utf8_clean(text, strlen(text), max_bytes));
 }
 
 static void keep_facts(struct dns_facts *f, const struct dns_answer *a)

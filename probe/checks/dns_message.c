@@ -4,6 +4,7 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/dns_record.h"
 
@@ -432,9 +433,7 @@ static int take_records(ns_msg *m, ns_sect section, enum dns_record wanted, stru
 		char *text = record_text(m, &rr, dns_record_forms[wanted].fields);
 		if (text == NULL)
 			return -1;
-		a->records.item =
-			mem_resize(a->records.item, a->records.n + 1, sizeof(*a->records.item));
-		a->records.item[a->records.n++] = text;
+		strings_add(&a->records, text);
 	}
 	return 0;
 }
@@ -551,10 +550,7 @@ enum dns_parsed dns_answer_parse(const struct dns_question *q, const void *data,
 
 void dns_answer_clear(struct dns_answer *a)
 {
-	for (size_t i = 0; i < a->records.n; i++)
-		free(a->records.item[i]);
-	free(a->records.item);
-	a->records = (struct strings){0};
+	strings_clear(&a->records);
 }
 
 char *dns_rcode_name(int rcode, char out[DNS_RCODE_SIZE])

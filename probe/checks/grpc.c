@@ -7,6 +7,7 @@
 #include "probe/checks/grpc_health.h"
 #include "probe/engine/check.h"
 #include "probe/http/http_chain.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <stdio.h>
@@ -111,21 +112,14 @@ static void on_answer(
 
 /* ---- the question */
 
-static void add_header(struct pairs *headers, const char *name, const char *value)
-{
-	headers->item = mem_resize(headers->item, headers->n + 1, sizeof(*headers->item));
-	headers->item[headers->n++] =
-		(struct pair){.name = mem_strdup(name), .value = mem_strdup(value)};
-}
-
 /* The headers of the monitor are what gRPC calls metadata. */
 static void add_headers(struct grpc_state *s, const struct pairs *own)
 {
-	add_header(&s->headers, "Content-Type", "application/grpc");
-	add_header(&s->headers, "TE", "trailers");
+	pairs_add(&s->headers, "Content-Type", mem_strdup("application/grpc"));
+	pairs_add(&s->headers, "TE", mem_strdup("trailers"));
 	for (size_t i = 0; i < own->n; i++)
 		if (own->item[i].value != NULL)
-			add_header(&s->headers, own->item[i].name, own->item[i].value);
+			pairs_add(&s->headers, own->item[i].name, mem_strdup(own->item[i].value));
 }
 
 static void grpc_start(struct check *check)
@@ -156,12 +150,7 @@ static void grpc_stop(struct check *check)
 	struct grpc_state *s = check->state;
 	http_chain_stop(&s->chain);
 	free(s->url);
-	for (size_t i = 0; i < s->headers.n; i++) {
-		free(s->headers.item[i].name);
-		explicit_bzero(s->headers.item[i].value, strlen(s->headers.item[i].value));
-		free(s->headers.item[i].value);
-	}
-	free(s->headers.item);
+	pairs_clear(&s->headers);
 }
 
 static enum reason grpc_expired(struct check *check)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/checks/journey_request.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/slot.h"
 #include "proto/base/utf8.h"
@@ -67,32 +68,17 @@ static enum reason make_url(struct journey_request *r, const struct monitor *m,
 
 /* ---- headers */
 
-static bool has_header(const struct pairs *headers, const char *name)
-{
-	for (size_t i = 0; i < headers->n; i++)
-		if (strcasecmp(headers->item[i].name, name) == 0)
-			return true;
-	return false;
-}
-
-/* VALUE is taken. */
-static void add_header(struct pairs *headers, const char *name, char *value)
-{
-	headers->item = mem_resize(headers->item, headers->n + 1, sizeof(*headers->item));
-	headers->item[headers->n++] = (struct pair){.name = mem_strdup(name), .value = value};
-}
-
 bool journey_request_has(const struct journey_request *r, const char *header)
 {
-	return has_header(&r->headers, header);
+	return pairs_have_header(&r->headers, header);
 }
 
 void journey_request_default(struct journey_request *r, const char *name, char *take)
 {
-	if (has_header(&r->headers, name))
+	if (pairs_have_header(&r->headers, name))
 		free(take);
 	else
-		add_header(&r->headers, name, take);
+		pairs_add(&r->headers, name, take);
 }
 
 static enum reason add_filled(struct journey_request *r, const struct pair *h,
@@ -101,7 +87,7 @@ static enum reason add_filled(struct journey_request *r, const struct pair *h,
 	char *value = h->secret != NULL ? mem_strdup(h->value) : journey_fill(values, h->value);
 	if (value == NULL)
 		return too_long(h->name, detail);
-	add_header(&r->headers, h->name, value);
+	pairs_add(&r->headers, h->name, value);
 	if (!utf8_has_control(value))
 		return REASON_OK;
 	snprintf(detail, RESULT_DETAIL_MAX_BYTES,
@@ -129,7 +115,7 @@ static enum reason add_common(struct journey_request *r, const struct monitor *m
 	enum reason reason = REASON_OK;
 	for (size_t i = 0; reason == REASON_OK && i < m->request->headers.n; i++) {
 		const struct pair *h = &m->request->headers.item[i];
-		if (!has_header(&r->headers, h->name) &&
+		if (!pairs_have_header(&r->headers, h->name) &&
 			(own || http_header_is_harmless(h->name)) &&
 			(h->secret != NULL || journey_values_suffice(values, m, h->value)))
 			reason = add_filled(r, h, values, detail);
@@ -168,8 +154,8 @@ static enum reason make_body(struct journey_request *r, const struct monitor *m,
 	} else {
 		return REASON_OK;
 	}
-	if (type != NULL && !has_header(&r->headers, "Content-Type"))
-		add_header(&r->headers, "Content-Type", mem_strdup(type));
+	if (type != NULL && !pairs_have_header(&r->headers, "Content-Type"))
+		pairs_add(&r->headers, "Content-Type", mem_strdup(type));
 	return r->body != NULL ? REASON_OK : too_long("the body", detail);
 }
 
@@ -187,21 +173,10 @@ enum reason journey_request_make(struct journey_request *r, const struct monitor
 	return reason;
 }
 
-static void wipe(char **text)
-{
-	if (*text != NULL)
-		explicit_bzero(*text, strlen(*text));
-	mem_set(text, NULL);
-}
-
 void journey_request_clear(struct journey_request *r)
 {
-	wipe(&r->url);
-	wipe(&r->body);
-	for (size_t i = 0; i < r->headers.n; i++) {
-		free(r->headers.item[i].name);
-		wipe(&r->headers.item[i].value);
-	}
-	free(r->headers.item);
-	r->headers = (struct pairs){0};
+	mem_free_secret(r->url);
+	mem_free_secret(r->body);
+	r->url = r->body = NULL;
+	pairs_clear(&r->headers);
 }

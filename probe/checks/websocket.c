@@ -14,6 +14,7 @@
 #include "probe/http/http_talk.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/utf8.h"
@@ -78,13 +79,6 @@ static void accept_of(const char *key, char out[ACCEPT_SIZE])
 	base64_encode(out, digest, n);
 }
 
-static void add_header(struct pairs *headers, const char *name, const char *value)
-{
-	headers->item = mem_resize(headers->item, headers->n + 1, sizeof(*headers->item));
-	headers->item[headers->n++] =
-		(struct pair){.name = mem_strdup(name), .value = mem_strdup(value)};
-}
-
 /* Headers that were copied from a browser include those of its own handshake, which servers refuse to get twice. With its
  * extensions they would compress their messages. */
 static bool is_of_handshake(const char *name)
@@ -100,17 +94,17 @@ static bool is_of_handshake(const char *name)
 static void make_headers(struct websocket_state *s, const struct pairs *own)
 {
 	make_key(s->key);
-	add_header(&s->headers, "Connection", "Upgrade");
-	add_header(&s->headers, "Upgrade", "websocket");
-	add_header(&s->headers, "Sec-WebSocket-Version", "13");
-	add_header(&s->headers, "Sec-WebSocket-Key", s->key);
+	pairs_add(&s->headers, "Connection", mem_strdup("Upgrade"));
+	pairs_add(&s->headers, "Upgrade", mem_strdup("websocket"));
+	pairs_add(&s->headers, "Sec-WebSocket-Version", mem_strdup("13"));
+	pairs_add(&s->headers, "Sec-WebSocket-Key", mem_strdup(s->key));
 	for (size_t i = 0; i < own->n; i++)
 		if (is_of_handshake(own->item[i].name))
 			check_trace(s->chain.check,
 				"the check generates the handshake: the monitor's header %s is not sent",
 				own->item[i].name);
 		else if (own->item[i].value != NULL)
-			add_header(&s->headers, own->item[i].name, own->item[i].value);
+			pairs_add(&s->headers, own->item[i].name, mem_strdup(own->item[i].value));
 }
 
 /* ---- the talk */
@@ -364,12 +358,7 @@ static void websocket_stop(struct check *check)
 	http_chain_stop(&s->chain);
 	websocket_reader_clear(&s->reader);
 	buf_clear(&s->out);
-	for (size_t i = 0; i < s->headers.n; i++) {
-		free(s->headers.item[i].name);
-		explicit_bzero(s->headers.item[i].value, strlen(s->headers.item[i].value));
-		free(s->headers.item[i].value);
-	}
-	free(s->headers.item);
+	pairs_clear(&s->headers);
 }
 
 static enum reason websocket_expired(struct check *check)

@@ -8,6 +8,7 @@
 
 #include "probe/engine/dual_stack.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/seen.h"
 #include "proto/base/table.h"
@@ -137,22 +138,11 @@ static void print_ping(struct check_command *o, const struct ping_facts *p)
 	}
 }
 
-static char *joined(const struct strings *list, const char *separator)
-{
-	char *all = mem_strdup("");
-	for (size_t i = 0; i < list->n; i++) {
-		char *longer = mem_printf("%s%s%s", all, i > 0 ? separator : "", list->item[i]);
-		free(all);
-		all = longer;
-	}
-	return all;
-}
-
 static void print_dns(struct check_command *o, const struct dns_facts *d)
 {
 	if (!d->rcode)
 		return;
-	char *flags = joined(&d->flags, " "),
+	char *flags = strings_join(&d->flags, " "),
 	     *text = mem_printf("%s over %s, flags %s", d->rcode, d->transport, flags);
 	line(o, "answer", text);
 	free(text);

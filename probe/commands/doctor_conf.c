@@ -7,6 +7,7 @@
 #include "probe/conf/join_state.h"
 #include "probe/conf/token.h"
 #include "proto/base/buf.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <errno.h>
@@ -247,20 +248,10 @@ static void look_at_password(struct doctor *d)
 
 /* ---- what the configuration allows */
 
-static char *join_words(const struct strings *words)
-{
-	struct buf b;
-	buf_init(&b, 512);
-	for (size_t i = 0; i < words->n; i++)
-		if (buf_printf(&b, "%s%s", i ? ", " : "", words->item[i]))
-			break; /* incomplete, but only for people */
-	return buf_take(&b);
-}
-
 static void look_at_allow(struct doctor *d)
 {
 	const struct strings *allow = &d->conf.allow;
-	char *networks = join_words(allow);
+	char *networks = strings_join(allow, ", ");
 	if (strings_have(allow, "0.0.0.0/0") || strings_have(allow, "::/0")) {
 		doctor_say(d, MARK_WARN, "allow",
 			"%s: checks may contact every address, this machine's own and the cloud's "
@@ -277,7 +268,7 @@ static void look_at_allow(struct doctor *d)
 
 static void look_at_bounds(struct doctor *d)
 {
-	char *types = join_words(&d->conf.types);
+	char *types = strings_join(&d->conf.types, ", ");
 	doctor_say(d, MARK_OK, "bounds",
 		"%s; minimum interval %" PRId64 " s; at most %" PRId64
 		" starts per second, %" PRId64 " to one host, %" PRId64 " at a time",

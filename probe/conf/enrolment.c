@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/conf/enrolment.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -53,24 +54,6 @@ void enrolment_free(struct enrolment *e)
 	free(e);
 }
 
-static void copy_strings(struct strings *to, const struct strings *from)
-{
-	for (size_t i = 0; i < to->n; i++)
-		free(to->item[i]);
-	to->item = mem_resize(to->item, from->n + 1, sizeof(*to->item));
-	to->n = from->n;
-	for (size_t i = 0; i < from->n; i++)
-		to->item[i] = mem_strdup(from->item[i]);
-}
-
-static size_t count_shared(const struct strings *a, const struct strings *b)
-{
-	size_t n = 0;
-	for (size_t i = 0; i < a->n; i++)
-		n += strings_have(b, a->item[i]);
-	return n;
-}
-
 int enrolment_complete(struct enrolment *e, struct probe_conf *conf, char why[TOKEN_WHY_SIZE])
 {
 	struct door_address *door = &conf->coordinator;
@@ -88,19 +71,19 @@ int enrolment_complete(struct enrolment *e, struct probe_conf *conf, char why[TO
 		return -1;
 	}
 	if (e->key.organization)
-		copy_strings(&conf->organizations,
+		strings_set(&conf->organizations,
 			&(struct strings){.item = &e->key.organization, .n = 1});
 	conf->name = mem_strdup(e->name);
 	conf->spool_max_bytes = 0;
 	/* With other addresses, the key still says how the coordinator is recognized. */
 	if (!door->pin.n && !door->name && !(door->ca && door->addresses.n)) {
-		copy_strings(&door->pin, &e->key.pins);
+		strings_set(&door->pin, &e->key.pins);
 		mem_set(&door->name, e->key.ca_name);
 		if (door->pin.n)
 			mem_set(&door->ca, NULL);
 	}
 	if (!door->addresses.n)
-		copy_strings(&door->addresses, &e->key.addresses);
+		strings_set(&door->addresses, &e->key.addresses);
 	return 0;
 }
 
@@ -108,22 +91,18 @@ int enrolment_repin(struct enrolment *e, struct probe_conf *conf, const struct s
 	char why[TOKEN_WHY_SIZE])
 {
 	struct strings *known = &conf->coordinator.pin;
-	size_t shared = count_shared(pins, known);
+	size_t shared = strings_count_shared(pins, known);
 	if (shared == 0) {
 		snprintf(why, TOKEN_WHY_SIZE, "this probe has none of them");
 		return -1;
 	}
 	/* The key ends with the pin of a public certificate, if there is one. It is needed to enrol again and to leave. */
 	if (shared < pins->n) {
-		struct strings all = {.item = mem_array(pins->n + known->n, sizeof(char *))};
-		for (size_t i = 0; i < pins->n; i++)
-			all.item[all.n++] = pins->item[i];
-		if (e->key.pins.n > pins->n &&
-			!strings_have(pins, e->key.pins.item[e->key.pins.n - 1]))
-			all.item[all.n++] = e->key.pins.item[e->key.pins.n - 1];
-		copy_strings(known, &all);
-		copy_strings(&e->key.pins, known);
-		free(all.item);
+		const struct strings *own = &e->key.pins;
+		strings_set(known, pins);
+		if (own->n > pins->n && !strings_have(pins, own->item[own->n - 1]))
+			strings_add(known, mem_strdup(own->item[own->n - 1]));
+		strings_set(&e->key.pins, known);
 	}
 	return 0;
 }
@@ -132,11 +111,8 @@ void enrolment_readdress(
 	struct enrolment *e, struct probe_conf *conf, const struct strings *addresses)
 {
 	struct strings *known = &conf->coordinator.addresses;
-	bool from_key = known->n == e->key.addresses.n &&
-			count_shared(known, &e->key.addresses) == known->n;
-	bool same = known->n == addresses->n && count_shared(known, addresses) == known->n;
-	if (!from_key || same)
+	if (!strings_same(known, &e->key.addresses) || strings_same(known, addresses))
 		return;
-	copy_strings(known, addresses);
-	copy_strings(&e->key.addresses, addresses);
+	strings_set(known, addresses);
+	strings_set(&e->key.addresses, addresses);
 }

@@ -5,6 +5,7 @@
 
 #include "proto/base/dump.h"
 #include "proto/base/file.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/monitor/monitor.h"
 #include "proto/joinstring.h"
@@ -102,11 +103,8 @@ static int keep_private(struct probe_conf *conf, struct join_state *j, char why[
 			j->organization);
 		return -1;
 	}
-	for (size_t i = 0; i < served->n; i++)
-		free(served->item[i]);
-	served->item = mem_resize(served->item, 1, sizeof(*served->item));
-	served->item[0] = mem_strdup(j->organization);
-	served->n = 1;
+	strings_clear(served);
+	strings_add(served, mem_strdup(j->organization));
 	return 0;
 }
 
@@ -142,46 +140,23 @@ int join_state_complete(struct probe_conf *conf, char why[TOKEN_WHY_SIZE])
 
 /* ---- new keys of the coordinator */
 
-static size_t shared(const struct strings *a, const struct strings *b)
-{
-	size_t n = 0;
-	for (size_t i = 0; i < a->n; i++)
-		n += strings_have(b, a->item[i]);
-	return n;
-}
-
-static bool same_strings(const struct strings *a, const struct strings *b)
-{
-	return a->n == b->n && shared(a, b) == a->n;
-}
-
-static void copy_strings(struct strings *to, const struct strings *from)
-{
-	for (size_t i = 0; i < to->n; i++)
-		free(to->item[i]);
-	to->item = mem_resize(to->item, from->n, sizeof(*to->item));
-	to->n = from->n;
-	for (size_t i = 0; i < from->n; i++)
-		to->item[i] = mem_strdup(from->item[i]);
-}
-
 static int repin(struct probe_conf *conf, struct join_state *j, const struct strings *pins,
 	char why[TOKEN_WHY_SIZE])
 {
 	struct strings *known = &conf->coordinator.pin;
-	if (!same_strings(&j->pin, known)) {
+	if (!strings_same(&j->pin, known)) {
 		snprintf(why, TOKEN_WHY_SIZE,
 			"coordinator.pin is set in probe.yml: put the coordinator's next key there, which 'quorate door show' prints");
 		return -1;
 	}
-	if (shared(known, pins) == 0) {
+	if (strings_count_shared(known, pins) == 0) {
 		snprintf(why, TOKEN_WHY_SIZE, "this probe has none of them");
 		return -1;
 	}
-	copy_strings(&j->pin, pins);
+	strings_set(&j->pin, pins);
 	if (join_state_write(conf->state_dir, j, why))
 		return -1;
-	copy_strings(known, pins);
+	strings_set(known, pins);
 	return 0;
 }
 
@@ -190,17 +165,17 @@ int join_state_readdress(
 {
 	struct strings *known = &conf->coordinator.addresses;
 	struct join_state j;
-	if (same_strings(known, addresses))
+	if (strings_same(known, addresses))
 		return 0;
 	int found = join_state_read(conf->state_dir, &j, why);
 	if (found)
 		return found == JOINED_ABSENT ? 0 : -1;
 	int result = 0;
-	if (same_strings(&j.addresses, known)) {
-		copy_strings(&j.addresses, addresses);
+	if (strings_same(&j.addresses, known)) {
+		strings_set(&j.addresses, addresses);
 		result = join_state_write(conf->state_dir, &j, why);
 		if (result == 0)
-			copy_strings(known, addresses);
+			strings_set(known, addresses);
 	}
 	schema_clear(&join_state_schema, &j);
 	return result;
@@ -214,14 +189,14 @@ int join_state_follow(struct probe_conf *conf, const struct strings *addresses,
 	int found = join_state_read(conf->state_dir, &j, why), result = 0;
 	if (found)
 		return found == JOINED_ABSENT ? 0 : -1;
-	bool is_stored = same_strings(known, addresses) && same_strings(&j.announced, addresses);
-	if (!is_stored && same_strings(&j.addresses, known) &&
+	bool is_stored = strings_same(known, addresses) && strings_same(&j.announced, addresses);
+	if (!is_stored && strings_same(&j.addresses, known) &&
 		(!only_from || strings_have(&j.announced, only_from))) {
-		copy_strings(&j.addresses, addresses);
-		copy_strings(&j.announced, addresses);
+		strings_set(&j.addresses, addresses);
+		strings_set(&j.announced, addresses);
 		result = join_state_write(conf->state_dir, &j, why);
 		if (result == 0)
-			copy_strings(known, addresses);
+			strings_set(known, addresses);
 	}
 	schema_clear(&join_state_schema, &j);
 	return result;
@@ -231,7 +206,7 @@ int join_state_repin(struct probe_conf *conf, const struct strings *pins, char w
 {
 	struct join_state j;
 	const struct strings *known = &conf->coordinator.pin;
-	bool all_known = shared(pins, known) == pins->n;
+	bool all_known = strings_count_shared(pins, known) == pins->n;
 	if (all_known && known->n == pins->n)
 		return 0;
 	int found = join_state_read(conf->state_dir, &j, why);

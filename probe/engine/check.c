@@ -8,6 +8,7 @@
 #include "probe/net/net.h"
 #include "probe/net/resolver.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
@@ -142,11 +143,8 @@ void check_trace_lookup(const struct check *check, const char *host)
 
 void check_hide(struct check *check, const char *text)
 {
-	struct strings *learned = &check->learned;
-	if (strings_have(learned, text))
-		return;
-	learned->item = mem_resize(learned->item, learned->n + 1, sizeof(*learned->item));
-	learned->item[learned->n++] = mem_strdup(text);
+	if (!strings_have(&check->learned, text))
+		strings_add(&check->learned, mem_strdup(text));
 }
 
 void check_forget(struct check *check)

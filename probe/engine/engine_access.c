@@ -8,6 +8,7 @@
 #include "probe/net/pinger.h"
 #include "probe/engine/redact.h"
 #include "probe/net/resolver.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -104,10 +105,7 @@ void engine_set_proxies(struct engine *engine, const struct pairs *proxies)
 
 const char *engine_proxy(const struct engine *engine, const char *name)
 {
-	for (size_t i = 0; engine->proxies != NULL && i < engine->proxies->n; i++)
-		if (strcmp(engine->proxies->item[i].name, name) == 0)
-			return engine->proxies->item[i].value;
-	return NULL;
+	return pairs_value(engine->proxies, name);
 }
 
 void engine_set_programs(struct engine *engine, struct programs *programs)

@@ -2,6 +2,7 @@
 /* Prepares a request: method, headers, login and version of HTTP. */
 #include "probe/http/http_hop.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -18,14 +19,6 @@ bool http_header_is_harmless(const char *name)
 		if (strcasecmp(name, harmless[i]) == 0)
 			return true;
 	return false;
-}
-
-static const struct pair *header_find(const struct pairs *headers, const char *name)
-{
-	for (size_t i = 0; i < headers->n; i++)
-		if (strcasecmp(headers->item[i].name, name) == 0)
-			return &headers->item[i];
-	return NULL;
 }
 
 static void header_add(struct http_hop *hop, const char *name, const char *value)
@@ -52,7 +45,7 @@ static const struct pairs *headers_of(const struct http_hop *hop)
 static bool asks_for_compression(const struct http_hop *hop)
 {
 	return hop->check->monitor->request->compression &&
-	       header_find(headers_of(hop), "Accept-Encoding") == NULL;
+	       !pairs_have_header(headers_of(hop), "Accept-Encoding");
 }
 
 static int set_headers(struct http_hop *hop)
@@ -70,9 +63,9 @@ static int set_headers(struct http_hop *hop)
 		if (hop->request.own_headers || http_header_is_harmless(h->name))
 			header_add(hop, h->name, h->value);
 	}
-	if (header_find(own, "User-Agent") == NULL)
+	if (!pairs_have_header(own, "User-Agent"))
 		header_add(hop, "User-Agent", HTTP_USER_AGENT);
-	if (header_find(own, "Cache-Control") == NULL)
+	if (!pairs_have_header(own, "Cache-Control"))
 		header_add(hop, "Cache-Control", "no-cache");
 	return 0;
 }

@@ -6,6 +6,7 @@
 #include "probe/programs/program.h"
 
 #include "proto/base/buf.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/monitor/monitor.h"
@@ -32,14 +33,6 @@ static size_t placeholder(const char *at, char name[PROGRAM_NAME_MAX_BYTES + 1])
 	memcpy(name, at + 1, n);
 	name[n] = '\0';
 	return n + 2;
-}
-
-static const char *pair_find(const struct pairs *pairs, const char *name)
-{
-	for (size_t i = 0; pairs != NULL && i < pairs->n; i++)
-		if (strcmp(pairs->item[i].name, name) == 0)
-			return pairs->item[i].value;
-	return NULL;
 }
 
 static bool is_about_host(const char *name)
@@ -116,7 +109,7 @@ static void check_placeholders(const struct program *p, const char *path, struct
 	for (size_t i = 0; i < p->command.n; i++)
 		for (const char *at = p->command.item[i]; *at != '\0'; at++)
 			if (placeholder(at, name) > 0 && !is_about_host(name) &&
-				pair_find(&p->arguments, name) == NULL)
+				pairs_value(&p->arguments, name) == NULL)
 				problems_add_at(problems, path, "command",
 					"{%s} is not in arguments; accepted: {host}, {address}, and names of arguments: {NAME: PATTERN}",
 					name);
@@ -185,9 +178,9 @@ static const char *value_of(const struct program *p, const struct program_values
 	const char *name, char why[PROGRAM_WHY_SIZE])
 {
 	bool host = is_about_host(name);
-	const char *pattern = pair_find(&p->arguments, name);
+	const char *pattern = pairs_value(&p->arguments, name);
 	const char *value = host ? (strcmp(name, HOST) == 0 ? values->host : values->address)
-				 : pair_find(values->arguments, name);
+				 : pairs_value(values->arguments, name);
 	if (value == NULL)
 		snprintf(why, PROGRAM_WHY_SIZE, "the monitor lacks request.%s%s",
 			host ? "" : "arguments.", host ? HOST : name);
@@ -230,7 +223,7 @@ static const char *superfluous(const struct program *p, const struct program_val
 	if (values->host != NULL && !program_has_host(p))
 		return HOST;
 	for (size_t i = 0; values->arguments != NULL && i < values->arguments->n; i++)
-		if (pair_find(&p->arguments, values->arguments->item[i].name) == NULL)
+		if (pairs_value(&p->arguments, values->arguments->item[i].name) == NULL)
 			return values->arguments->item[i].name;
 	return NULL;
 }

@@ -4,6 +4,7 @@
 #include "proto/options/habits_internal.h"
 
 #include "proto/base/dump.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
@@ -40,7 +41,7 @@ static bool is_decimal(const char *text)
 
 static int add(struct habits *h, const char *option, const char *value)
 {
-	habits_add(&h->options,
+	strings_add(&h->options,
 		value != NULL ? mem_printf("%s=%s", option, value) : mem_strdup(option));
 	return 0;
 }
@@ -61,7 +62,7 @@ static int implied(
 
 static int ignore(struct habits *h, const struct habit *row, const char *value UNUSED)
 {
-	habits_add(&h->ignored, mem_strdup(row->typed));
+	strings_add(&h->ignored, mem_strdup(row->typed));
 	return 0;
 }
 
@@ -184,7 +185,7 @@ static int threshold(struct habits *h, const struct habit *row, const char *valu
 	if (comma == NULL && h->kind != CHECK_PING) {
 		text = mem_printf(
 			"--response-time-%s=%s%s", row->ours, value, is_decimal(value) ? "s" : "");
-		habits_add(&h->options, text);
+		strings_add(&h->options, text);
 		return 0;
 	}
 	if (comma == NULL)
@@ -192,9 +193,9 @@ static int threshold(struct habits *h, const struct habit *row, const char *valu
 			"%s %.40s: accepted: --rtt-%s TIME, --loss-%s PERCENT, or "
 			"both as in 100.0,20%%",
 			row->typed, value, row->ours, row->ours);
-	habits_add(&h->options,
+	strings_add(&h->options,
 		mem_printf("--rtt-%s=%.*sms", row->ours, (int)strcspn(value, ".,"), value));
-	habits_add(&h->options, mem_printf("--loss-%s=%s", row->ours, comma + 1));
+	strings_add(&h->options, mem_printf("--loss-%s=%s", row->ours, comma + 1));
 	return 0;
 }
 
@@ -238,7 +239,7 @@ static int dialogue(struct habits *h, const struct habit *row, const char *value
 
 static int target(struct habits *h, const struct habit *row UNUSED, const char *value)
 {
-	habits_add(&h->operands, mem_strdup(value));
+	strings_add(&h->operands, mem_strdup(value));
 	return 0;
 }
 
@@ -381,8 +382,8 @@ static int copy_known(
 			  (!optional || next[strspn(next, "0123456789")] == '\0');
 	const char *value = inside != NULL ? inside : takes_next ? next : NULL;
 
-	habits_add(&h->options, value != NULL ? mem_printf("--%s=%s", o->name, value)
-					      : mem_printf("--%s", o->name));
+	strings_add(&h->options, value != NULL ? mem_printf("--%s=%s", o->name, value)
+					       : mem_printf("--%s", o->name));
 	return takes_next ? 2 : 1;
 }
 
@@ -425,7 +426,7 @@ static int take_long(struct habits *h, const char *word, const char *next)
 		return take(h, row, inside, next);
 	if (known != NULL)
 		return copy_known(h, known, inside, next);
-	habits_add(&h->options, mem_strdup(word));
+	strings_add(&h->options, mem_strdup(word));
 	h->has_unknown = true;
 	return 1;
 }
@@ -446,7 +447,7 @@ static int take_letters(struct habits *h, const char *word, const char *next)
 			read = copy_known(
 				h, known, takes_value ? rest : NULL, rest != NULL ? NULL : next);
 		else {
-			habits_add(&h->options, mem_strdup(typed));
+			strings_add(&h->options, mem_strdup(typed));
 			h->has_unknown = true;
 		}
 		if (read != 1 || takes_value)

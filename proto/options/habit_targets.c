@@ -2,6 +2,7 @@
 /* Types and targets by the names that they have elsewhere: "icmp", "mx", "tcp://db:5432", "ping https://…". */
 #include "proto/options/habits_internal.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/nearest.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
@@ -85,7 +86,7 @@ int habits_take_kind(struct habits *h, const char *word)
 	char *option = option_of_kind(h, word);
 
 	if (option != NULL)
-		habits_add(&h->options, option);
+		strings_add(&h->options, option);
 	if (strcasecmp(word, "https") == 0)
 		h->wants_https = true;
 	return habits_find_kind(word);
@@ -238,7 +239,8 @@ int habits_refuse_word(struct habits *h, size_t at)
 /* The warning names the part and does not repeat it, because a path or a query may hold a secret. */
 static void ignore(struct habits *h, const struct url *url, const char *part)
 {
-	habits_add(&h->ignored, mem_printf("the %s in the target %.*s", part, URL_PART(url->host)));
+	strings_add(
+		&h->ignored, mem_printf("the %s in the target %.*s", part, URL_PART(url->host)));
 }
 
 /* Options apply to all targets, so all schemes have to stand for the same one. OPTION is taken; NULL: none. */
@@ -248,7 +250,7 @@ static int take_scheme_option(struct habits *h, char *option)
 
 	if (first && option != NULL) {
 		h->of_scheme = mem_strdup(option);
-		habits_add(&h->options, option);
+		strings_add(&h->options, option);
 		return 0;
 	}
 	if (!first && !text_same(option, h->of_scheme))
@@ -324,7 +326,7 @@ static char *fix_host(struct habits *h, const char *target, const struct url *ur
 	char *host = is_url ? mem_strndup(url->host.at, url->host.n) : mem_strdup(target);
 	if (h->kind == CHECK_DNS && address_family_of(host) != FAMILY_AUTO &&
 		!habits_has(h, "record"))
-		habits_add(&h->options, mem_strdup("--record=PTR"));
+		strings_add(&h->options, mem_strdup("--record=PTR"));
 	return host;
 }
 

@@ -2,6 +2,7 @@
 /* The course of it: options are translated one by one, operands are gathered and understood together. */
 #include "proto/options/habits_internal.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
@@ -12,12 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-
-void habits_add(struct strings *list, char *take)
-{
-	list->item = mem_resize(list->item, list->n + 1, sizeof(*list->item));
-	list->item[list->n++] = take;
-}
 
 int habits_fail(struct habits *h, const char *format, ...)
 {
@@ -42,14 +37,6 @@ bool habits_has(const struct habits *h, const char *name)
 			return true;
 	}
 	return false;
-}
-
-static void clear(struct strings *list)
-{
-	for (size_t i = 0; i < list->n; i++)
-		free(list->item[i]);
-	free(list->item);
-	*list = (struct strings){0};
 }
 
 static bool is_number(const char *word)
@@ -114,7 +101,7 @@ static void add_record(struct habits *h, char *take)
 {
 	for (char *c = take; *c != '\0'; c++)
 		*c = (char)toupper((unsigned char)*c);
-	habits_add(&h->options, mem_printf("--record=%s", take));
+	strings_add(&h->options, mem_printf("--record=%s", take));
 	free(take);
 }
 
@@ -128,17 +115,17 @@ static void read_dig(struct habits *h)
 			continue;
 		}
 		if (word[0] == '@')
-			habits_add(&h->options, mem_printf("--server=%s", word + 1));
+			strings_add(&h->options, mem_printf("--server=%s", word + 1));
 		else if (strcmp(word, "+tcp") == 0 || strcmp(word, "+vc") == 0)
-			habits_add(&h->options, mem_strdup("--transport=tcp"));
+			strings_add(&h->options, mem_strdup("--transport=tcp"));
 		else if (strcmp(word, "+tls") == 0 || strcmp(word, "+https") == 0)
-			habits_add(&h->options, mem_printf("--transport=%s", word + 1));
+			strings_add(&h->options, mem_printf("--transport=%s", word + 1));
 		else if (strncmp(word, "+tls-hostname=", 14) == 0)
-			habits_add(&h->options, mem_printf("--server-name=%s", word + 14));
+			strings_add(&h->options, mem_printf("--server-name=%s", word + 14));
 		else if (strncmp(word, "+norec", 6) == 0)
-			habits_add(&h->options, mem_strdup("--no-recursion"));
+			strings_add(&h->options, mem_strdup("--no-recursion"));
 		else
-			habits_add(&h->ignored, mem_strdup(word));
+			strings_add(&h->ignored, mem_strdup(word));
 		free(take_operand(h, i));
 	}
 	size_t n = h->operands.n;
@@ -200,7 +187,7 @@ static int read_check(struct habits *h)
 	}
 	h->kind = kind;
 	status = at == 0 ? read_targets(h) : 0;
-	habits_add(&h->operands, mem_strdup(check_kind_names[kind]));
+	strings_add(&h->operands, mem_strdup(check_kind_names[kind]));
 	for (size_t i = h->operands.n - 1; i > at; i--) { /* the type comes before its targets */
 		char *word = h->operands.item[i];
 		h->operands.item[i] = h->operands.item[i - 1];
@@ -251,12 +238,12 @@ static int read_add(struct habits *h)
 	h->kind = kind;
 	if (kind == -1 || read_targets(h) == -1 || h->operands.n != 1) {
 		if (name != NULL)
-			habits_add(&h->operands, name);
+			strings_add(&h->operands, name);
 		return h->problem[0] != '\0' ? -1 : 0; /* the command says what it takes */
 	}
 	char *target = take_operand(h, 0);
-	habits_add(&h->options, mem_printf("--%s=%s", check_kind_names[kind], target));
-	habits_add(&h->operands, name != NULL ? name : mem_strdup(target));
+	strings_add(&h->options, mem_printf("--%s=%s", check_kind_names[kind], target));
+	strings_add(&h->operands, name != NULL ? name : mem_strdup(target));
 	free(target);
 	return 0;
 }
@@ -269,11 +256,11 @@ static int read_words(struct habits *h, int n, char *const *words)
 		read = 1;
 		if (strcmp(words[i], "--") == 0) {
 			while (++i < n)
-				habits_add(&h->operands, mem_strdup(words[i]));
+				strings_add(&h->operands, mem_strdup(words[i]));
 			break;
 		}
 		if (words[i][0] != '-' || words[i][1] == '\0')
-			habits_add(&h->operands, mem_strdup(words[i]));
+			strings_add(&h->operands, mem_strdup(words[i]));
 		else if ((read = habits_take_option(h, n - i, words + i)) == -1)
 			return -1;
 	}
@@ -294,10 +281,10 @@ struct habits *habits_new(enum habits_of program, const struct cli_option *own,
 	if (read_words(h, n, words) == -1)
 		return h;
 	for (size_t i = 0; i < h->options.n; i++)
-		habits_add(&h->words, mem_strdup(h->options.item[i]));
-	habits_add(&h->words, mem_strdup("--"));
+		strings_add(&h->words, mem_strdup(h->options.item[i]));
+	strings_add(&h->words, mem_strdup("--"));
 	for (size_t i = 0; i < h->operands.n; i++)
-		habits_add(&h->words, mem_strdup(h->operands.item[i]));
+		strings_add(&h->words, mem_strdup(h->operands.item[i]));
 	return h;
 }
 
@@ -305,10 +292,10 @@ void habits_free(struct habits *h)
 {
 	if (h == NULL)
 		return;
-	clear(&h->options);
-	clear(&h->operands);
-	clear(&h->words);
-	clear(&h->ignored);
+	strings_clear(&h->options);
+	strings_clear(&h->operands);
+	strings_clear(&h->words);
+	strings_clear(&h->ignored);
 	free(h->of_scheme);
 	free(h);
 }

@@ -21,7 +21,6 @@ struct habits {
 	char problem[320];       /* "": none */
 };
 
-void habits_add(struct strings *list, char *take);
 /* Keeps the first problem. Returns -1. */
 int habits_fail(struct habits *h, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Whether the option NAME is among the translated ones. */

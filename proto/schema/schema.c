@@ -3,6 +3,7 @@
  * has to be freed. Also the list of problems. */
 #include "proto/schema/schema.h"
 #include "proto/base/i18n.h"
+#include "proto/base/lists.h"
 #include "proto/base/login.h"
 #include "proto/base/mem.h"
 #include "proto/schema/schema_internal.h"
@@ -301,23 +302,6 @@ static void clear_list(const struct schema *sub, struct list *list)
 	free(list->item);
 }
 
-static void clear_strings(struct strings *list)
-{
-	for (size_t i = 0; i < list->n; i++)
-		free(list->item[i]);
-	free(list->item);
-}
-
-static void clear_pairs(struct pairs *pairs)
-{
-	for (size_t i = 0; i < pairs->n; i++) {
-		free(pairs->item[i].name);
-		mem_free_secret(pairs->item[i].value);
-		free(pairs->item[i].secret);
-	}
-	free(pairs->item);
-}
-
 /* Frees a value. Afterwards it must be set to "not set", or its memory to zero. */
 void field_clear(const struct field *f, void *value)
 {
@@ -329,11 +313,11 @@ void field_clear(const struct field *f, void *value)
 			free(*(char **)value);
 		return;
 	case FIELD_STRINGS:
-		clear_strings(value);
+		strings_clear(value);
 		return;
 	case FIELD_PAIRS:
 	case FIELD_CREDENTIALS:
-		clear_pairs(value);
+		pairs_clear(value);
 		return;
 	case FIELD_CREDENTIAL:
 		mem_free_secret(((struct credential *)value)->value);
