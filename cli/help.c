@@ -114,17 +114,13 @@ static void print_versions(struct cli *cli, const json_t *versions)
 
 static int command_version(struct cli *cli, const struct args *args UNUSED)
 {
-	struct client *client = cli_client(cli);
-	json_t *status = NULL, *versions;
-
-	if (!client || client_call(client, "GET", "/api/v1/status", NULL, &status) == -1)
-		cli_note(cli, "The version of the coordinator is unknown.");
-	versions = json_pack("{s:s, s:s?}", "client", version_of_build, "coordinator",
+	json_t *status = cli_call(cli, NULL, "GET /status");
+	json_t *versions = json_pack("{s:s, s:s?}", "client", version_of_build, "coordinator",
 		value_text(status, "version", NULL));
-	cli_print(cli, versions, print_versions);
-	json_decref(versions);
-	json_decref(status);
-	return CLI_OK;
+
+	if (cli_finish(status) != CLI_OK)
+		cli_note(cli, "The version of the coordinator is unknown.");
+	return cli_show(cli, versions, print_versions);
 }
 
 /* ---- the command line */

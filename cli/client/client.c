@@ -81,33 +81,40 @@ const char *client_problem(const struct client *c)
 	return c->problem;
 }
 
-char *client_path(const char *format, ...)
+char *client_vpath(const char *format, va_list args)
 {
-	struct buf path;
-	va_list ap;
+	char *path = mem_strdup("");
+	size_t parameter_at = 0;
 
-	buf_init(&path, 65536);
-	va_start(ap, format);
 	for (const char *p = format; *p; p++) {
-		char *encoded = NULL;
-		if (p[0] == '%' && p[1] == 's')
-			encoded = curl_easy_escape(NULL, va_arg(ap, const char *), 0);
-		int full = encoded ? buf_printf(&path, "%s", encoded) : buf_add(&path, p, 1);
-		ensure(full == 0);
-		p += encoded != NULL;
-		curl_free(encoded);
+		if (*p == '?' || *p == '&') {
+			parameter_at = strlen(path);
+			mem_append(&path, "%c", strchr(path, '?') ? '&' : '?');
+		} else if (p[0] == '%' && p[1] == 's') {
+			const char *value = va_arg(args, const char *);
+			char *encoded = value ? curl_easy_escape(NULL, value, 0) : NULL;
+			ensure(encoded || parameter_at > 0);
+			if (encoded)
+				mem_append(&path, "%s", encoded);
+			else
+				path[parameter_at] = '\0';
+			curl_free(encoded);
+			p++;
+		} else {
+			mem_append(&path, "%c", *p);
+		}
 	}
-	va_end(ap);
-	return buf_take(&path);
+	return path;
 }
 
-void client_add_query(struct buf *path, const char *name, const char *value)
+char *client_path(const char *format, ...)
 {
-	char *encoded = value ? client_path("%s", value) : NULL;
+	va_list args;
 
-	if (encoded && buf_printf(path, "&%s=%s", name, encoded) == -1)
-		ensure(!"a query fits");
-	free(encoded);
+	va_start(args, format);
+	char *path = client_vpath(format, args);
+	va_end(args);
+	return path;
 }
 
 /* ---- a transfer */
@@ -380,14 +387,10 @@ int client_list(struct client *c, const char *path, size_t max, json_t **list)
 
 	*list = NULL;
 	do {
-		char *escaped = cursor ? client_path("cursor=%s", cursor) : mem_strdup("");
-		char *full = mem_printf("%s%s%s", path,
-			!cursor             ? ""
-			: strchr(path, '?') ? "&"
-					    : "?",
-			escaped);
+		char *format = mem_printf("%s&cursor=%%s", path),
+		     *full = client_path(format, cursor);
 		int failed = client_call(c, "GET", full, NULL, &page);
-		free(escaped);
+		free(format);
 		free(full);
 		free(cursor);
 		cursor = NULL;

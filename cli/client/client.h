@@ -14,6 +14,7 @@
 #include "quorate/attr.h"
 
 #include <jansson.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -41,12 +42,11 @@ void client_set_err(struct client *client, FILE *err);
 /* MESSAGES, as they were printed to an ERR, in one line of UTF-8 without the program's name. The caller frees it. */
 char *client_one_line(const char *messages);
 
-/* An allocated path with each "%s" of FORMAT percent-encoded; FORMAT has only "%s" and at most 4.
- */
+/* An allocated path with each "%s" of FORMAT percent-encoded; FORMAT has no other conversion. A query
+ * parameter whose value is NULL is left out. */
 char *client_path(const char *format, ...);
+char *client_vpath(const char *format, va_list args);
 struct buf;
-/* Adds "&NAME=VALUE" to PATH, escaped; nothing if VALUE is NULL. */
-void client_add_query(struct buf *path, const char *name, const char *value);
 
 /*
  * One request. BODY (borrowed) may be NULL. Returns the HTTP status and *ANSWER (a new reference;

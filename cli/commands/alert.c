@@ -76,35 +76,26 @@ void evidence_alerts(struct cli *cli, const json_t *alerts)
 	table_print(t, cli->out, cli->color, 0);
 }
 
+static void print_list(struct cli *cli, const json_t *list)
+{
+	evidence_alerts(cli, value_at(list, "items"));
+	if (json_array_size(value_at(list, "items")) == 0)
+		cli_note(cli, "No alert.");
+}
+
 static int command_alert_list(struct cli *cli, const struct args *args)
 {
 	long max = LIST_DEFAULT;
-	struct client *client;
-	struct buf path;
-	json_t *list;
+	char page[TEXT_SIZE];
 
 	if (!cli_read_number(cli, "limit", 100000, &max))
 		return CLI_USAGE;
-	buf_init(&path, 8192);
-	ensure(buf_printf(&path, "/api/v1/alerts?limit=%ld", max < 500 ? max : 500) == 0);
-	client_add_query(&path, "state", args_value(args, "state"));
-	client_add_query(&path, "kind", args_value(args, "kind"));
-	client_add_query(&path, "monitor", args_value(args, "monitor"));
-	client_add_query(&path, "digest", args_value(args, "digest"));
-	client = cli_client(cli);
-	int failed = !client || client_list(client, buf_text(&path), (size_t)max, &list) == -1;
-	buf_clear(&path);
-	if (failed)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		evidence_alerts(cli, value_at(list, "items"));
-		if (json_array_size(value_at(list, "items")) == 0)
-			cli_note(cli, "No alert.");
-	}
-	json_decref(list);
-	return CLI_OK;
+	text_put_number(page, max < 500 ? max : 500);
+	json_t *list = cli_list(cli, (size_t)max,
+		"GET /alerts?limit=%s&state=%s&kind=%s&monitor=%s&digest=%s", page,
+		args_value(args, "state"), args_value(args, "kind"), args_value(args, "monitor"),
+		args_value(args, "digest"));
+	return cli_show(cli, list, print_list);
 }
 
 /* ---- one alert */
@@ -242,24 +233,7 @@ static void print_page(struct cli *cli, const json_t *alert)
 	evidence_line(cli, "page", value_text(alert, "url", NULL));
 	evidence_print_votes(cli, value_at(alert, "votes"));
 	evidence_print_paths(cli, value_at(alert, "paths"));
-}
-
-static int command_alert_show(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/alerts/%s", args->operand[0]);
-	json_t *alert = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &alert) == -1;
-
-	if (!failed && cli->json)
-		cli_print_json(cli, alert);
-	else if (!failed) {
-		print_page(cli, alert);
-		cli_print_deliveries(cli, client, args->operand[0]);
-	}
-	json_decref(alert);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	cli_print_deliveries(cli, cli->args->operand[0]);
 }
 
 /* ---- the command line */
@@ -276,7 +250,7 @@ static const struct cli_option alert_list_options[] = {
 const struct command alert_commands[] = {
 	{"alert", "list", .options = alert_list_options, .run = command_alert_list,
 		.summary = "List alerts, newest first"},
-	{"alert", "show", "CASE", 1, 1, .run = command_alert_show,
+	{"alert", "show", "CASE", 1, 1, .call = "GET /alerts/%s", .print = print_page,
 		.summary = "Show an alert with its evidence"},
 	{"alert", "picture", "CASE FILE", 2, 2, .run = command_alert_picture,
 		.summary = "Save the screenshot of an alert about a browser monitor"},

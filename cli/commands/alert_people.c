@@ -8,58 +8,40 @@
 
 #include <stdlib.h>
 
-/* Sends a request about an alert. Returns the changed alert, or NULL after saying what went
- * wrong. */
-static json_t *act(
-	struct cli *cli, const char *path_format, const char *case_id, const char *comment)
+/* Posts VERB for the alert of the first operand. Returns the changed alert, or NULL after an error. */
+static json_t *act(struct cli *cli, const char *verb, const char *comment)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path(path_format, case_id);
-	json_t *body = comment ? json_pack("{s:s}", "comment", comment) : NULL, *alert = NULL;
+	json_t *body = comment ? json_pack("{s:s}", "comment", comment) : NULL;
 
-	if (comment && !body)
-		(void)cli_usage(cli, "the comment is not accepted; accepted: UTF-8 text");
-	else if (client && client_call(client, "POST", path, body, &alert) == -1)
-		alert = NULL;
-	json_decref(body);
-	free(path);
-	return alert;
+	if (!comment || body)
+		return cli_call(cli, body, "POST /alerts/%s/%s", cli->args->operand[0], verb);
+	(void)cli_usage(cli, "the comment is not accepted; accepted: UTF-8 text");
+	return NULL;
 }
 
 static int tell(struct cli *cli, json_t *alert, const char *sentence, const char *by)
 {
-	if (!alert)
-		return CLI_FAILED;
-	if (cli->json)
-		cli_print_json(cli, alert);
-	else if (value_text(alert, by, NULL))
-		cli_note(cli, "Alert %s %s, by %s.", value_text(alert, "case", "?"), sentence,
-			value_text(alert, by, "?"));
-	else
-		cli_note(cli, "Alert %s %s.", value_text(alert, "case", "?"), sentence);
-	json_decref(alert);
-	return CLI_OK;
+	return cli_confirm(cli, alert, "Alert %s %s%s%s.", value_text(alert, "case", "?"), sentence,
+		value_text(alert, by, NULL) ? ", by " : "", value_text(alert, by, ""));
 }
 
 static int command_alert_ack(struct cli *cli, const struct args *args)
 {
-	json_t *alert =
-		act(cli, "/api/v1/alerts/%s/ack", args->operand[0], args_value(args, "comment"));
+	json_t *alert = act(cli, "ack", args_value(args, "comment"));
 
 	return tell(cli, alert, "is acknowledged", "acknowledged_by");
 }
 
 static int command_alert_comment(struct cli *cli, const struct args *args)
 {
-	json_t *alert = act(cli, "/api/v1/alerts/%s/comment", args->operand[0], args->operand[1]);
+	json_t *alert = act(cli, "comment", args->operand[1]);
 
 	return tell(cli, alert, "has your comment", "");
 }
 
 static int command_alert_close(struct cli *cli, const struct args *args)
 {
-	json_t *alert =
-		act(cli, "/api/v1/alerts/%s/close", args->operand[0], args_value(args, "comment"));
+	json_t *alert = act(cli, "close", args_value(args, "comment"));
 
 	bool accepts = alert_traits(alert_view_of(alert).kind)->close_accepts;
 
@@ -69,8 +51,7 @@ static int command_alert_close(struct cli *cli, const struct args *args)
 
 static int command_alert_reopen(struct cli *cli, const struct args *args)
 {
-	json_t *alert =
-		act(cli, "/api/v1/alerts/%s/reopen", args->operand[0], args_value(args, "comment"));
+	json_t *alert = act(cli, "reopen", args_value(args, "comment"));
 
 	return tell(cli, alert, "is open", "reopened_by");
 }

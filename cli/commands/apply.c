@@ -211,7 +211,7 @@ static int add_source(struct cli *cli, const struct args *args, json_t *body)
 	return 0;
 }
 
-static void print_notes(struct cli *cli, struct client *client, const json_t *answer, bool dry_run)
+static void print_notes(struct cli *cli, const json_t *answer, bool dry_run)
 {
 	json_t *item;
 	size_t i;
@@ -225,11 +225,11 @@ static void print_notes(struct cli *cli, struct client *client, const json_t *an
 		free(title);
 		if (!dry_run && !cli->json && text_same(value_text(item, "type", NULL), "rota") &&
 			text_same(value_text(item, "kind", NULL), "update"))
-			receivers_note_on_call(cli, client, value_text(item, "organization", ""),
+			receivers_note_on_call(cli, value_text(item, "organization", ""),
 				value_text(item, "name", ""));
 		if (!dry_run && text_same(value_text(item, "type", NULL), "status_page") &&
 			!text_same(value_text(item, "kind", NULL), "remove"))
-			status_page_warn_empty(cli, client, value_text(item, "name", ""));
+			status_page_warn_empty(cli, value_text(item, "name", ""));
 	}
 }
 
@@ -284,7 +284,7 @@ static int send_body(
 			cli_print_json(cli, answer);
 		else
 			print_plan(cli, answer, dry_run);
-		print_notes(cli, client, answer, dry_run);
+		print_notes(cli, answer, dry_run);
 	} else if (status != -1) {
 		result = print_refusal(cli, client, files, status, answer, partial);
 	}

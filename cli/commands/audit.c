@@ -82,32 +82,26 @@ static void print_entry(struct cli *cli, const json_t *entry)
 	print_changes(cli, entry);
 }
 
+static void print_entries(struct cli *cli, const json_t *list)
+{
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach (value_at(list, "items"), i, entry)
+		print_entry(cli, entry);
+}
+
 static int command_audit(struct cli *cli, const struct args *args)
 {
 	long max = LIST_DEFAULT;
-	struct client *client;
-	json_t *list, *entry;
-	struct buf path;
-	size_t i;
+	char page[TEXT_SIZE];
 
 	if (!cli_read_number(cli, "limit", 100000, &max))
 		return CLI_USAGE;
-	client = cli_client(cli);
-	buf_init(&path, 8192);
-	ensure(buf_printf(&path, "/api/v1/audit?limit=%ld", max < 500 ? max : 500) == 0);
-	client_add_query(&path, "monitor", args_value(args, "monitor"));
-	client_add_query(&path, "organization", args_value(args, "org"));
-	int failed = !client || client_list(client, buf_text(&path), (size_t)max, &list) == -1;
-	buf_clear(&path);
-	if (failed)
-		return CLI_FAILED;
-	if (cli->json)
-		cli_print_json(cli, list);
-	else
-		json_array_foreach (value_at(list, "items"), i, entry)
-			print_entry(cli, entry);
-	json_decref(list);
-	return CLI_OK;
+	text_put_number(page, max < 500 ? max : 500);
+	json_t *list = cli_list(cli, (size_t)max, "GET /audit?limit=%s&monitor=%s&organization=%s",
+		page, args_value(args, "monitor"), args_value(args, "org"));
+	return cli_show(cli, list, print_entries);
 }
 
 /* ---- the command line */

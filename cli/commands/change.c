@@ -10,10 +10,16 @@
 #define ATTEMPTS_MAX 8
 #define AGAIN        (-1) /* in place of an enum cli_exit */
 
-char *change_path(const struct cli *cli)
+char *change_name(const struct cli *cli)
 {
 	const char *org = args_value(cli->args, "org"), *operand = cli->args->operand[0];
-	char *name = org ? mem_printf("%s/%s", org, operand) : mem_strdup(operand),
+
+	return org ? mem_printf("%s/%s", org, operand) : mem_strdup(operand);
+}
+
+char *change_path(const struct cli *cli)
+{
+	char *name = change_name(cli),
 	     *format = mem_printf("/api/v1%s", strchr(cli->command->call, ' ') + 1),
 	     *path = client_path(format, name);
 

@@ -27,6 +27,8 @@ struct cli_change {
 
 /* Stores the change, and prints the result. Returns an enum cli_exit. */
 int change_run(struct cli *cli, const struct cli_change *change);
+/* The first operand, with the organization of --org before it. The caller frees it. */
+char *change_name(const struct cli *cli);
 /* The path of the object that the first operand and --org name, by `call` of the command. The caller frees it. */
 char *change_path(const struct cli *cli);
 /* Copies FIELDS into OBJECT: maps are merged, lists and other values are replaced. */

@@ -30,21 +30,10 @@ static void print_answer(struct cli *cli, const json_t *answer)
 
 static int command_channel_test(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/channels/%s/test", args->operand[0]);
-	json_t *answer = NULL;
-	int status = CLI_FAILED;
+	json_t *answer = cli_call(cli, NULL, "POST /channels/%s/test", args->operand[0]);
+	int status = json_is_true(value_at(answer, "delivered")) ? CLI_OK : CLI_FAILED;
 
-	if (client && client_call(client, "POST", path, NULL, &answer) == 0) {
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			print_answer(cli, answer);
-		if (json_is_true(value_at(answer, "delivered")))
-			status = CLI_OK;
-	}
-	json_decref(answer);
-	free(path);
+	cli_show(cli, answer, print_answer);
 	return status;
 }
 
@@ -100,29 +89,16 @@ static void print_texts(struct cli *cli, const json_t *answer)
 static int command_template_preview(struct cli *cli, const struct args *args)
 {
 	const char *case_id = args_value(args, "case");
-	json_t *request = NULL, *answer = NULL;
-	struct client *client;
-	int status = CLI_FAILED;
-	char *path;
 	if (!case_id) {
 		text_printf(cli->err,
 			"--case is missing: the alert to show, for example K7F-2QX; 'quorate alert list' lists them\n");
 		return CLI_USAGE;
 	}
-	client = cli_client(cli);
-	path = client_path("/api/v1/alerts/%s/preview", case_id);
-	if (client && (request = make_request(cli, args)) &&
-		client_call(client, "POST", path, request, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			print_texts(cli, answer);
-	}
-	json_decref(answer);
-	json_decref(request);
-	free(path);
-	return status;
+	json_t *request = cli_client(cli) ? make_request(cli, args) : NULL;
+	if (!request)
+		return CLI_FAILED;
+	return cli_show(
+		cli, cli_call(cli, request, "POST /alerts/%s/preview", case_id), print_texts);
 }
 
 /* ---- the command line */

@@ -118,15 +118,6 @@ void cli_print_yaml(struct cli *cli, const json_t *document)
 	yaml_write(document, cli->out);
 }
 
-int cli_print(struct cli *cli, const json_t *document,
-	void (*print)(struct cli *cli, const json_t *document))
-{
-	if (cli->json)
-		return cli_print_json(cli, document);
-	print(cli, document);
-	return CLI_OK;
-}
-
 /* The shell creates the file of `>FILE` with the user's umask. */
 static void warn_if_readable(struct cli *cli)
 {

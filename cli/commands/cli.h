@@ -50,7 +50,7 @@ struct command {
 	void (*print_options)(FILE *out, const struct args *args);
 	int (*run)(struct cli *cli, const struct args *args); /* NULL: a plain command */
 
-	/* A plain command is one request, such as "DELETE /regions/%s", with its operand for "%s".
+	/* A plain command is one request, such as "DELETE /regions/%s", with its operands for "%s".
 	 * One of the following shows the response; without any, it is printed as JSON. In the commands
 	 * `set` and `edit`, it names the object for change_path(). */
 	const char *call;
@@ -112,6 +112,23 @@ int cli_check_unused(struct cli *cli);
 bool watch_accepts(const struct command *command);
 int watch_run(struct cli *cli, int (*run)(struct cli *));
 
+/* ---- request.c */
+/*
+ * Sends REQUEST, such as "POST /alerts/%s/ack", whose path is below /api/v1 and is filled as by
+ * client_path(). BODY is taken, and may be NULL. Returns a new reference to the response, which is
+ * JSON null if it has no body; or NULL after printing the error.
+ */
+json_t *cli_call(struct cli *cli, json_t *body, const char *request, ...);
+/* The same for all pages of a list, up to MAX items (0: all). */
+json_t *cli_list(struct cli *cli, size_t max, const char *request, ...);
+/* These three take RESPONSE, and return CLI_FAILED without any output if it is NULL. */
+int cli_finish(json_t *response);
+/* Prints RESPONSE in the format of --output: as a table, that is with PRINT. */
+int cli_show(
+	struct cli *cli, json_t *response, void (*print)(struct cli *cli, const json_t *response));
+/* The same, with a note in place of the table. */
+int cli_confirm(struct cli *cli, json_t *response, const char *format, ...) PRINTF_LIKE(3, 4);
+
 /* ---- plain.c */
 int plain_run(struct cli *cli, const struct command *command, const struct args *args);
 
@@ -146,9 +163,6 @@ bool cli_set_format(struct cli *cli, const char *name);
 /* Prints a document of the API to OUT: as YAML with -o yaml, otherwise as JSON. Returns CLI_OK. */
 int cli_print_json(struct cli *cli, const json_t *document);
 void cli_print_yaml(struct cli *cli, const json_t *document);
-/* Prints DOCUMENT in the format of --output: as a table, that is with PRINT. Returns CLI_OK. */
-int cli_print(struct cli *cli, const json_t *document,
-	void (*print)(struct cli *cli, const json_t *document));
 /* Prints "quorate: warning: [NAME: ]PATH: MESSAGE" to ERR for each member of "warnings" in
  * OBJECT. */
 void cli_print_warnings(struct cli *cli, const char *name, const json_t *object);
@@ -173,7 +187,10 @@ ssize_t cli_read_secret(struct cli *cli, const char *prompt, char *out, size_t r
 /* clang-format on */
 /* The body of a request about monitors and a time, from the options. NULL: what is wrong was said. */
 json_t *cli_coverage(struct cli *cli, const struct args *args);
-/* The same for a command whose first operand names its object, and not a monitor. */
+/* Sends that body with REQUEST, prints the response like cli_show(), and notes what it covers. */
+int cli_add_coverage(struct cli *cli, const char *request,
+	void (*print)(struct cli *cli, const json_t *response));
+/* Like cli_coverage(), for a command whose first operand names its object, and not a monitor. */
 json_t *cli_named_coverage(struct cli *cli, const struct args *args);
 /* For which monitors something is: "shop, blog; service checkout; label team=web; of acme". The caller frees it. */
 char *cli_coverage_words(const json_t *object);
@@ -187,12 +204,12 @@ char *cli_schedule_words(const json_t *maintenance);
 void cli_note_others(struct cli *cli, const json_t *object);
 /* ---- print/deliveries.c */
 /* Prints what became of the messages about ALERT; nothing if there are none. */
-void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert);
+void cli_print_deliveries(struct cli *cli, const char *alert);
 /* Says if ALERT reaches nobody, or does not escalate. */
 void cli_print_routing(struct cli *cli, const json_t *alert);
 
 /* Warns of components of the status page NAME that have no monitor. */
-void status_page_warn_empty(struct cli *cli, struct client *client, const char *name);
+void status_page_warn_empty(struct cli *cli, const char *name);
 /* ---- monitor_filter.c */
 // clang-format off
 #define MONITOR_FILTER \

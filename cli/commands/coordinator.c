@@ -64,11 +64,10 @@ static bool await(struct cli *cli, const char *address)
 
 static int command_coordinator_drain(struct cli *cli, const struct args *args UNUSED)
 {
-	struct client *client = cli_client(cli);
-	json_t *answer = NULL;
+	json_t *answer = cli_call(cli, NULL, "POST /coordinators/drain");
 	int status = CLI_FAILED;
 
-	if (!client || client_call(client, "POST", PATH "/drain", NULL, &answer) == -1)
+	if (!answer)
 		return CLI_FAILED;
 	const char *successor = value_text(answer, "successor", "?");
 	if (!await(cli, successor)) {

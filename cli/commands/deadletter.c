@@ -21,7 +21,7 @@ static char *subject_of(const json_t *letter)
 	return subject;
 }
 
-static void print_letters(struct cli *cli, const json_t *items)
+static void print_letters(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "MESSAGE", "MADE", ">ATTEMPTS", "ERROR", "KEY", NULL};
@@ -30,7 +30,7 @@ static void print_letters(struct cli *cli, const json_t *items)
 	json_t *letter;
 	size_t i;
 
-	json_array_foreach ((json_t *)(uintptr_t)items, i, letter) {
+	json_array_foreach (value_at(list, "items"), i, letter) {
 		char *subject = subject_of(letter);
 		table_add(t, value_text(letter, "channel", NULL));
 		table_add(t, subject);
@@ -45,62 +45,35 @@ static void print_letters(struct cli *cli, const json_t *items)
 
 static int command_deadletter_list(struct cli *cli, const struct args *args)
 {
-	const char *channel = args_value(args, "channel");
-	struct client *client = cli_client(cli);
-	char *path = channel ? client_path("/api/v1/deadletters?channel=%s", channel)
-			     : mem_strdup("/api/v1/deadletters");
-	json_t *list;
-	int failed = !client || client_list(client, path, 0, &list) == -1;
+	json_t *list = cli_list(cli, 0, "GET /deadletters?channel=%s", args_value(args, "channel"));
 
-	free(path);
-	if (failed)
-		return CLI_FAILED;
-	if (cli->json)
-		cli_print_json(cli, list);
-	else if (json_array_size(value_at(list, "items")) == 0)
-		cli_note(cli, "There are no undeliverable messages.");
-	else
-		print_letters(cli, value_at(list, "items"));
-	json_decref(list);
-	return CLI_OK;
+	if (json_array_size(value_at(list, "items")) == 0)
+		return cli_confirm(cli, list, "There are no undeliverable messages.");
+	return cli_show(cli, list, print_letters);
 }
 
-/* Calls METHOD PATH for the dead letter or the channel that was named, and says DONE of the messages. */
-static int treat(struct cli *cli, const struct args *args, const char *method, const char *path,
-	const char *done)
+/* Sends REQUEST for the dead letter or the channel that was named, and says DONE of the messages. */
+static int treat(struct cli *cli, const struct args *args, const char *request, const char *done)
 {
 	const char *key = args->n_operands ? args->operand[0] : NULL,
 		   *channel = args_value(args, "channel");
-	struct client *client;
-	json_t *answer = NULL;
-	char *choice, *full;
-	int failed;
 
 	if (!key == !channel)
 		return cli_usage(
 			cli, "name one message by its KEY, or all of a channel: --channel NAME");
-	client = cli_client(cli);
-	choice = key ? client_path("key=%s", key) : client_path("channel=%s", channel);
-	full = mem_printf("%s?%s", path, choice);
-	failed = !client || client_call(client, method, full, NULL, &answer) == -1;
-	if (!failed && cli->json)
-		cli_print_json(cli, answer);
-	else if (!failed)
-		cli_note(cli, "Messages %s: %" PRId64 ".", done, value_int(answer, "messages", 0));
-	json_decref(answer);
-	free(choice);
-	free(full);
-	return failed ? CLI_FAILED : CLI_OK;
+	json_t *answer = cli_call(cli, NULL, request, key, channel);
+	return cli_confirm(
+		cli, answer, "Messages %s: %" PRId64 ".", done, value_int(answer, "messages", 0));
 }
 
 static int command_deadletter_send(struct cli *cli, const struct args *args)
 {
-	return treat(cli, args, "POST", "/api/v1/deadletters/send", "that are sent again");
+	return treat(cli, args, "POST /deadletters/send?key=%s&channel=%s", "that are sent again");
 }
 
 static int command_deadletter_remove(struct cli *cli, const struct args *args)
 {
-	return treat(cli, args, "DELETE", "/api/v1/deadletters", "removed");
+	return treat(cli, args, "DELETE /deadletters?key=%s&channel=%s", "removed");
 }
 
 /* ---- the command line */

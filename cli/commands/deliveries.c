@@ -23,7 +23,7 @@ static const char *state_of(const json_t *delivery)
 		       : state;
 }
 
-void cli_print_deliveries(struct cli *cli, struct client *client, const char *alert)
+void cli_print_deliveries(struct cli *cli, const char *alert)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "MESSAGE", "STATE", ">FAILED", "WHEN", "PROBLEM", NULL};
@@ -32,7 +32,7 @@ void cli_print_deliveries(struct cli *cli, struct client *client, const char *al
 	struct table *t;
 	size_t i;
 	/* Older coordinators do not know it. */
-	if (client_request(client, "GET", path, NULL, &answer) == 200 &&
+	if (client_request(cli->client, "GET", path, NULL, &answer) == 200 &&
 		json_array_size(value_at(answer, "items")) > 0) {
 		t = table_new(headers);
 		json_array_foreach (value_at(answer, "items"), i, one) {

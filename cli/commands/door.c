@@ -19,40 +19,29 @@ static void print_door(struct cli *cli, const json_t *door)
 
 static int command_door_certificate(struct cli *cli, const struct args *args UNUSED)
 {
-	struct client *client = cli_client(cli);
-	json_t *door = NULL;
-	const char *pem;
-	size_t size;
+	json_t *door = cli_call(cli, NULL, "GET /door");
+	const char *pem = value_text(door, "certificate", "");
+	size_t size = strlen(pem);
 
-	if (!client || client_call(client, "GET", "/api/v1/door", NULL, &door) == -1)
-		return CLI_FAILED;
-	pem = value_text(door, "certificate", "");
-	size = strlen(pem);
-	text_printf(cli->out, "%.*s\n", (int)(size > 0 && pem[size - 1] == '\n' ? size - 1 : size),
-		pem);
-	json_decref(door);
-	return CLI_OK;
+	if (door)
+		text_printf(cli->out, "%.*s\n",
+			(int)(size > 0 && pem[size - 1] == '\n' ? size - 1 : size), pem);
+	return cli_finish(door);
 }
 
 static int command_door_rotate(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	const char *path =
-		args_has(args, "force") ? "/api/v1/door/rotate?force=true" : "/api/v1/door/rotate";
-	json_t *door = NULL;
-	int status = CLI_FAILED;
-
-	if (client)
-		cli_note(cli, "A rotation invalidates the pins in join strings, enrolment keys, "
-			      "heartbeat scripts and logins from before the previous rotation.");
-	if (client && client_call(client, "POST", path, NULL, &door) == 0) {
-		status = cli_print(cli, door, print_door);
-		cli_note(cli,
-			"The door has the next key now. Probes that are connected learn the one "
-			"after it within seconds.");
-	}
-	json_decref(door);
-	return status;
+	if (!cli_client(cli))
+		return CLI_FAILED;
+	cli_note(cli, "A rotation invalidates the pins in join strings, enrolment keys, "
+		      "heartbeat scripts and logins from before the previous rotation.");
+	json_t *door = cli_call(
+		cli, NULL, "POST /door/rotate?force=%s", args_has(args, "force") ? "true" : NULL);
+	if (cli_show(cli, door, print_door) != CLI_OK)
+		return CLI_FAILED;
+	cli_note(cli, "The door has the next key now. Probes that are connected learn the one "
+		      "after it within seconds.");
+	return CLI_OK;
 }
 
 /* ---- the command line */

@@ -51,8 +51,7 @@ static int command_enrolment_create(struct cli *cli, const struct args *args)
 {
 	const char *region = args_value(args, "region"), *most = args_value(args, "max-probes"),
 		   *expires = args_value(args, "expires");
-	json_t *body, *response = NULL;
-	int status = CLI_FAILED;
+	json_t *body;
 
 	if (!region)
 		return cli_usage(cli,
@@ -65,12 +64,9 @@ static int command_enrolment_create(struct cli *cli, const struct args *args)
 		json_decref(body);
 		return cli_usage(cli, "enrolment create: an argument is not valid UTF-8");
 	}
-	struct client *client = cli_client(cli);
-
-	if (client && client_call(client, "POST", "/api/v1/enrolment-keys", body, &response) == 0)
-		status = print_created(cli, response, args_value(args, "save"));
-	json_decref(response);
-	json_decref(body);
+	json_t *key = cli_call(cli, body, "POST /enrolment-keys");
+	int status = key ? print_created(cli, key, args_value(args, "save")) : CLI_FAILED;
+	json_decref(key);
 	return status;
 }
 

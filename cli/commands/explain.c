@@ -215,32 +215,17 @@ static bool is_case(const char *text)
 	return text[CASE_SIZE] == '\0';
 }
 
-static void add_option(struct buf *path, const struct args *args, const char *name)
-{
-	char *value = args_value(args, name) ? client_path("%s", args_value(args, name)) : NULL;
-
-	if (value)
-		ensure(buf_printf(path, "%c%s=%s", strchr(buf_text(path), '?') ? '&' : '?', name,
-			       value) == 0);
-	free(value);
-}
-
 /* Prints the explanation of the operand. Returns 1 if there is no such object, which is reported
  * only with LAST. */
-static int explain(struct cli *cli, const struct args *args, const char *format, bool last,
+static int explain(struct cli *cli, const struct args *args, const char *kind, bool last,
 	void (*print)(struct cli *cli, const json_t *x))
 {
 	struct client *client = cli_client(cli);
-	char *about = client_path(format, args->operand[0]);
+	char *path = client_path("/api/v1/%s/%s/explain?audience=%s&lang=%s", kind,
+		args->operand[0], args_value(args, "audience"), args_value(args, "lang"));
 	json_t *x = NULL;
-	struct buf path;
-	int status;
+	int status = client ? client_request(client, "GET", path, NULL, &x) : -1;
 
-	buf_init(&path, 8192);
-	ensure(buf_printf(&path, "%s", about) == 0);
-	add_option(&path, args, "audience");
-	add_option(&path, args, "lang");
-	status = client ? client_request(client, "GET", buf_text(&path), NULL, &x) : -1;
 	if (status == 200 && cli->json)
 		cli_print_json(cli, x);
 	else if (status == 200)
@@ -248,8 +233,7 @@ static int explain(struct cli *cli, const struct args *args, const char *format,
 	else if (status != -1 && (status != 404 || last))
 		client_print_problem(client, status, x);
 	json_decref(x);
-	buf_clear(&path);
-	free(about);
+	free(path);
 	if (status == 404)
 		return 1;
 	return status == 200 ? 0 : -1;
@@ -257,21 +241,19 @@ static int explain(struct cli *cli, const struct args *args, const char *format,
 
 static int command_explain(struct cli *cli, const struct args *args)
 {
-	static const char monitor[] = "/api/v1/monitors/%s/explain";
-	static const char alert[] = "/api/v1/alerts/%s/explain";
 	const char *name = args->operand[0];
 	int failed;
 
 	if (is_case(name)) {
-		failed = explain(cli, args, alert, false, print_alert_page);
+		failed = explain(cli, args, "alerts", false, print_alert_page);
 		if (!failed && !cli->json && !args_has(args, "audience"))
-			cli_print_deliveries(cli, cli_client(cli), name);
+			cli_print_deliveries(cli, name);
 		if (failed == 1)
-			failed = explain(cli, args, monitor, false, print_page);
+			failed = explain(cli, args, "monitors", false, print_page);
 	} else {
-		failed = explain(cli, args, monitor, strlen(name) != ID_SIZE, print_page);
+		failed = explain(cli, args, "monitors", strlen(name) != ID_SIZE, print_page);
 		if (failed == 1 && strlen(name) == ID_SIZE)
-			failed = explain(cli, args, alert, false, print_alert_page);
+			failed = explain(cli, args, "alerts", false, print_alert_page);
 	}
 	if (failed == 1 && (is_case(name) || strlen(name) == ID_SIZE))
 		cli_fail(cli, "there is neither an alert nor a monitor '%s'", name);

@@ -118,29 +118,20 @@ static void note_omissions(struct cli *cli, const json_t *omissions)
 	cli_note(cli, "  results, alerts, past maintenance, the audit log and coordinator.yml");
 }
 
-static int request_objects(
-	struct client *client, const char *organization, bool omissions, json_t **objects)
-{
-	char *path = organization ? client_path("/api/v1/export?organization=%s", organization)
-				  : mem_strdup("/api/v1/export");
-	char *longer = mem_printf("%s%comissions=true", path, organization ? '&' : '?');
-	int status = client_request(client, "GET", omissions ? longer : path, NULL, objects);
-
-	free(longer);
-	free(path);
-	return status;
-}
-
 /* A file of monitors does not need the other objects, and an older coordinator cannot export them: then *OBJECTS is NULL. */
 static int fetch_objects(
 	struct client *client, const char *organization, bool all, json_t **objects)
 {
-	int status = request_objects(client, organization, all, objects);
+	char *path = client_path(
+		"/api/v1/export?organization=%s&omissions=%s", organization, all ? "true" : NULL);
+	int status = client_request(client, "GET", path, NULL, objects);
 
+	free(path);
 	if (all && status == 400) { /* version 0.2 does not know the parameter */
 		json_decref(*objects);
-		*objects = NULL;
-		status = request_objects(client, organization, false, objects);
+		path = client_path("/api/v1/export?organization=%s", organization);
+		status = client_request(client, "GET", path, NULL, objects);
+		free(path);
 	}
 	if (status == 200)
 		return 0;

@@ -91,11 +91,11 @@ static bool is_forbidden(const json_t *explanation)
 /* Returns false if MONITOR has to be polled again, which is never the case with LAST. Sets *FORBIDDEN if no probe may check it. */
 static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool *forbidden)
 {
-	char *path = client_path("/api/v1/monitors/%s/explain", value_text(monitor, "id", ""));
-	json_t *explanation = NULL;
+	json_t *explanation =
+		cli_call(cli, NULL, "GET /monitors/%s/explain", value_text(monitor, "id", ""));
 	bool done = true;
 
-	if (client_call(cli_client(cli), "GET", path, NULL, &explanation) == 0) {
+	if (explanation) {
 		const char *decision = value_text(explanation, "decision", "undetermined");
 		bool decided = !text_same(decision, "undetermined");
 
@@ -107,7 +107,6 @@ static bool poll_monitor(struct cli *cli, const json_t *monitor, bool last, bool
 		}
 	}
 	json_decref(explanation);
-	free(path);
 	return done;
 }
 

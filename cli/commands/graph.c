@@ -31,21 +31,15 @@ static void print_created(struct cli *cli, const json_t *graph)
 static int command_graph_share(struct cli *cli, const struct args *args)
 {
 	json_t *body = json_pack("{s:s, s:s*, s:s*, s:s*}", "monitor", args->operand[0], "title",
-		       args_value(args, "title"), "last", args_value(args, "last"), "expires_at",
-		       args_value(args, "expires")),
-	       *response = NULL;
+		args_value(args, "title"), "last", args_value(args, "last"), "expires_at",
+		args_value(args, "expires"));
 
 	if (!body)
 		return cli_usage(cli, "graph share: an argument is not valid UTF-8");
-	bool valid = add_instant(cli, args, "from", body) && add_instant(cli, args, "to", body);
-	struct client *client = valid ? cli_client(cli) : NULL;
-	int status = valid ? CLI_FAILED : CLI_USAGE;
-
-	if (client && client_call(client, "POST", "/api/v1/shared-graphs", body, &response) == 0)
-		status = cli_print(cli, response, print_created);
-	json_decref(response);
+	if (add_instant(cli, args, "from", body) && add_instant(cli, args, "to", body))
+		return cli_show(cli, cli_call(cli, body, "POST /shared-graphs"), print_created);
 	json_decref(body);
-	return status;
+	return CLI_USAGE;
 }
 
 static void add_row(struct table *t, const json_t *graph)

@@ -113,44 +113,30 @@ static void print_states(struct cli *cli, const json_t *states)
 	table_print(t, cli->out, cli->color, 0);
 }
 
+static void print_history(struct cli *cli, const json_t *history)
+{
+	print_steps(cli, value_at(history, "steps"), args_value(cli->args, "measure"));
+	fputc('\n', cli->out);
+	print_states(cli, value_at(history, "states"));
+}
+
 static int command_history(struct cli *cli, const struct args *args)
 {
-	const char *step = args_value(args, "step"), *measure = args_value(args, "measure");
-	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE], *path;
+	const char *step = args_value(args, "step"), *phase = args_value(args, "phase");
+	char from[TIME_TEXT_SIZE], to[TIME_TEXT_SIZE];
 	int64_t from_wall_ms, to_wall_ms;
-	struct client *client;
-	json_t *history;
 
 	if (!cli_read_instant(cli, args, "from", DAY_MS, &from_wall_ms) ||
 		!cli_read_instant(cli, args, "to", 0, &to_wall_ms))
 		return CLI_USAGE;
 	if (from_wall_ms >= to_wall_ms)
 		return cli_usage(cli, "--from is not before --to");
-	path = client_path("/api/v1/monitors/%s/history?from=%s&to=%s&step=%s&phase=%s",
+	json_t *history = cli_call(cli, NULL,
+		"GET /monitors/%s/history?from=%s&to=%s&step=%s&phase=%s&measure=%s",
 		args->operand[0], time_format(from_wall_ms, from), time_format(to_wall_ms, to),
-		step ? step : usual_step(to_wall_ms - from_wall_ms),
-		args_value(args, "phase") ? args_value(args, "phase") : "response");
-	if (measure) {
-		char *more = client_path("&measure=%s", measure),
-		     *longer = mem_printf("%s%s", path, more);
-		free(more);
-		free(path);
-		path = longer;
-	}
-	client = cli_client(cli);
-	int failed = !client || client_call(client, "GET", path, NULL, &history) == -1;
-	free(path);
-	if (failed)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, history);
-	} else {
-		print_steps(cli, value_at(history, "steps"), measure);
-		fputc('\n', cli->out);
-		print_states(cli, value_at(history, "states"));
-	}
-	json_decref(history);
-	return CLI_OK;
+		step ? step : usual_step(to_wall_ms - from_wall_ms), phase ? phase : "response",
+		args_value(args, "measure"));
+	return cli_show(cli, history, print_history);
 }
 
 /* ---- the command line */

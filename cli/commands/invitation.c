@@ -24,10 +24,8 @@ static void print_invitation(struct cli *cli, const json_t *invitation)
 
 static int command_invitation_add(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	json_t *organizations = json_array(), *response = NULL;
+	json_t *organizations = json_array();
 	const char *name;
-	int status = CLI_FAILED;
 
 	for (int i = 0; (name = args_nth(args, "org", i)); i++)
 		json_array_append_new(organizations, json_string(name));
@@ -35,11 +33,7 @@ static int command_invitation_add(struct cli *cli, const struct args *args)
 		args_value(args, "role"), "organizations", organizations, "wall",
 		args_has(args, "wall"), "valid", args_value(args, "valid"));
 
-	if (client && client_call(client, "POST", "/api/v1/invitations", body, &response) == 0)
-		status = cli_print(cli, response, print_invitation);
-	json_decref(response);
-	json_decref(body);
-	return status;
+	return cli_show(cli, cli_call(cli, body, "POST /invitations"), print_invitation);
 }
 
 static const char *const invitation_columns[] = {"NAME", "ROLE", "SEES", "EXPIRES", "ID", NULL};

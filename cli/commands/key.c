@@ -58,13 +58,12 @@ static json_t *request(const struct args *args)
 
 static int command_key_add(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	const char *save = args_value(args, "save"), *secret;
-	json_t *body = request(args), *answer = NULL;
-	int status = CLI_FAILED;
+	json_t *answer = cli_call(cli, request(args), "POST /keys");
+	int status;
 
-	if (!client || client_call(client, "POST", "/api/v1/keys", body, &answer) == -1)
-		goto out;
+	if (!answer)
+		return CLI_FAILED;
 	cli_print_warnings(cli, NULL, answer);
 	secret = value_text(answer, "secret", value_text(answer, "key", NULL));
 	if (!secret) {
@@ -78,8 +77,6 @@ static int command_key_add(struct cli *cli, const struct args *args)
 				save ? "; it is in " : "", save ? save : "",
 				value_text(answer, "role", "viewer"));
 	}
-out:
-	json_decref(body);
 	json_decref(answer);
 	return status;
 }
@@ -112,15 +109,15 @@ static void add_row(struct table *t, const json_t *key)
 
 /* Finds the id of a key by its id or name. A name is accepted only if a single key has it. Returns
  * a new text, or NULL after saying why. */
-static char *find_id(struct cli *cli, struct client *client, const char *name)
+static char *find_id(struct cli *cli, const char *name)
 {
 	const char *near, *names[NAMES_MAX];
-	json_t *list, *key;
+	json_t *list = cli_list(cli, 0, "GET /keys"), *key;
 	char *found = NULL;
 	int matches = 0;
 	size_t i;
 
-	if (client_list(client, "/api/v1/keys", 0, &list) == -1)
+	if (!list)
 		return NULL;
 	json_array_foreach (value_at(list, "items"), i, key) {
 		const char *id = value_text(key, "id", "");
@@ -147,21 +144,13 @@ static char *find_id(struct cli *cli, struct client *client, const char *name)
 
 static int command_key_remove(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *id = client ? find_id(cli, client, args->operand[0]) : NULL, *path;
-	json_t *answer = NULL;
-	int failed;
+	char *id = find_id(cli, args->operand[0]);
+	json_t *response = id ? cli_call(cli, NULL, "DELETE /keys/%s", id) : NULL;
 
-	if (!id)
-		return CLI_FAILED;
-	path = client_path("/api/v1/keys/%s", id);
-	failed = client_call(client, "DELETE", path, NULL, &answer) == -1;
-	if (!failed)
+	if (response)
 		cli_note(cli, "Key %s is removed.", args->operand[0]);
-	json_decref(answer);
-	free(path);
 	free(id);
-	return failed ? CLI_FAILED : CLI_OK;
+	return cli_finish(response);
 }
 
 /* ---- the command line */

@@ -123,17 +123,10 @@ static void print_link(struct cli *cli, const json_t *link)
 
 static int command_dashboard(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	/* An older coordinator accepts no body. */
-	json_t *body = args_has(args, "stay") ? json_pack("{s:b}", "stay", true) : NULL,
-	       *link = NULL;
-	int status = CLI_FAILED;
+	json_t *body = args_has(args, "stay") ? json_pack("{s:b}", "stay", true) : NULL;
 
-	if (client && client_call(client, "POST", "/api/v1/session/link", body, &link) == 0)
-		status = cli_print(cli, link, print_link);
-	json_decref(link);
-	json_decref(body);
-	return status;
+	return cli_show(cli, cli_call(cli, body, "POST /session/link"), print_link);
 }
 
 /* ---- the command line */

@@ -225,23 +225,17 @@ static void tell_made(struct cli *cli, const json_t *mt)
 	free(when);
 }
 
-static int make(struct cli *cli, const struct args *args)
+int cli_add_coverage(struct cli *cli, const char *request,
+	void (*print)(struct cli *cli, const json_t *response))
 {
-	json_t *body = cli_coverage(cli, args), *answer = NULL;
-	struct client *client = body ? cli_client(cli) : NULL;
-	int status = body ? CLI_FAILED : CLI_USAGE;
+	json_t *body = cli_coverage(cli, cli->args);
 
-	if (client && client_call(client, "POST", "/api/v1/maintenances", body, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			tell_made(cli, answer);
-		cli_note_covered(cli, answer);
-	}
-	json_decref(answer);
-	json_decref(body);
-	return status;
+	if (!body)
+		return CLI_USAGE;
+	json_t *response = cli_call(cli, body, request);
+	cli_show(cli, json_incref(response), print);
+	cli_note_covered(cli, response);
+	return cli_finish(response);
 }
 
 static int command_maintenance_add(struct cli *cli, const struct args *args)
@@ -250,7 +244,7 @@ static int command_maintenance_add(struct cli *cli, const struct args *args)
 		return cli_usage(cli,
 			"maintenance add: the time is missing; accepted: --from TIME, or --every DAYS --at TIME; to start "
 			"now, use 'quorate maintenance start'");
-	return make(cli, args);
+	return cli_add_coverage(cli, "POST /maintenances", tell_made);
 }
 
 static int command_maintenance_start(struct cli *cli, const struct args *args)
@@ -258,7 +252,7 @@ static int command_maintenance_start(struct cli *cli, const struct args *args)
 	if (!args_has(args, "for") && !args_has(args, "to"))
 		return cli_usage(cli,
 			"maintenance start: the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME");
-	return make(cli, args);
+	return cli_add_coverage(cli, "POST /maintenances", tell_made);
 }
 
 static int set_cb(struct cli *cli, json_t *mt, void *fields)
@@ -287,27 +281,16 @@ static int command_maintenance_set(struct cli *cli, const struct args *args)
 	return status;
 }
 
-static int command_maintenance_end(struct cli *cli, const struct args *args)
+static void print_ended(struct cli *cli, const json_t *mt)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/maintenances/%s/end", args->operand[0]);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "POST", path, NULL, &answer) == -1;
+	char *scope = cli_coverage_words(mt), *window = window_words(mt);
 
-	if (!failed && cli->json) {
-		cli_print_json(cli, answer);
-	} else if (!failed) {
-		char *scope = cli_coverage_words(answer), *window = window_words(answer);
-		cli_note(cli,
-			"Maintenance of %s has ended: it is checked now, and remaining failures raise alerts.%s%s",
-			scope, strcmp(window, "over") == 0 ? "" : " Its next window: ",
-			strcmp(window, "over") == 0 ? "" : window);
-		free(scope);
-		free(window);
-	}
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	cli_note(cli,
+		"Maintenance of %s has ended: it is checked now, and remaining failures raise alerts.%s%s",
+		scope, strcmp(window, "over") == 0 ? "" : " Its next window: ",
+		strcmp(window, "over") == 0 ? "" : window);
+	free(scope);
+	free(window);
 }
 
 static void add_row(struct table *t, const json_t *mt)
@@ -392,7 +375,8 @@ const struct command maintenance_commands[] = {
 			"the present ones; labels are merged by name."},
 	{"maintenance", "edit", "ID", 1, 1, .call = "PUT /maintenances/%s", .run = edit_run,
 		.summary = "Edit a maintenance in your editor"},
-	{"maintenance", "end", "ID", 1, 1, .run = command_maintenance_end, .summary = "End the current maintenance window",
+	{"maintenance", "end", "ID", 1, 1, .call = "POST /maintenances/%s/end", .print = print_ended,
+		.summary = "End the current maintenance window",
 		.details = "ID may also be a monitor, if the maintenance covers only that one. The monitors "
 			"are checked, and remaining failures raise alerts."},
 	{"maintenance", "list", .call = "GET /maintenances", .columns = columns, .add_row = add_row,

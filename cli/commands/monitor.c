@@ -51,33 +51,30 @@ static void add_row(struct table *t, const json_t *m, bool organizations)
 	table_add(t, value_text(m, "service", NULL));
 }
 
-static int command_monitor_list(struct cli *cli, const struct args *args)
+static void print_list(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {"ORGANIZATION", "NAME", "STATE", "SINCE", "TYPE",
 		"TARGET", "INTERVAL", "SERVICE", NULL};
-	/* People also see the defaults. Programs get what was registered. */
-	json_t *list = monitor_filter_list(cli, args, !cli->json), *m;
+	bool organizations = has_organizations(value_at(list, "items"));
+	struct table *t = table_new(organizations ? headers : headers + 1);
+	const json_t *m;
 	size_t i;
 
-	if (!list)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, list);
-	} else {
-		bool organizations = has_organizations(value_at(list, "items"));
-		struct table *t = table_new(organizations ? headers : headers + 1);
-		json_array_foreach (value_at(list, "items"), i, m)
-			add_row(t, m, organizations);
-		table_print(t, cli->out, cli->color, 0);
-		bool none = json_array_size(value_at(list, "items")) == 0;
-		if (none && monitor_filter_given(args))
-			cli_note(cli, "No monitor matches.");
-		else if (none)
-			cli_note(cli, "No monitor is registered yet: quorate monitor add NAME "
-				      "--http URL, or quorate apply -f FILE");
-	}
-	json_decref(list);
-	return CLI_OK;
+	json_array_foreach (value_at(list, "items"), i, m)
+		add_row(t, m, organizations);
+	table_print(t, cli->out, cli->color, 0);
+	bool none = json_array_size(value_at(list, "items")) == 0;
+	if (none && monitor_filter_given(cli->args))
+		cli_note(cli, "No monitor matches.");
+	else if (none)
+		cli_note(cli, "No monitor is registered yet: quorate monitor add NAME "
+			      "--http URL, or quorate apply -f FILE");
+}
+
+static int command_monitor_list(struct cli *cli, const struct args *args)
+{
+	/* People also see the defaults. Programs get what was registered. */
+	return cli_show(cli, monitor_filter_list(cli, args, !cli->json), print_list);
 }
 
 /* ---- show */
@@ -180,16 +177,15 @@ static void print_settings(struct cli *cli, json_t *m)
 	}
 }
 
-/* Prints the monitor M, which is at PATH. FULL says whether M has its defaults. */
-static int print_monitor(struct cli *cli, const char *path, json_t *m, bool full)
+/* Prints the monitor M, which NAME finds. FULL says whether M has its defaults. */
+static int print_monitor(struct cli *cli, const char *name, json_t *m, bool full)
 {
-	struct client *client = cli_client(cli);
-	char *full_path = mem_printf("%s?effective=true", path),
-	     *routing_path = mem_printf("%s/receivers", path);
-	json_t *effective = full ? json_incref(m) : NULL, *routing = NULL;
+	char *path = client_path("/api/v1/monitors/%s/receivers", name);
+	json_t *effective = full ? json_incref(m)
+				 : cli_call(cli, NULL, "GET /monitors/%s?effective=true", name),
+	       *routing = NULL;
 	/* An error response about the routing only omits its line: older coordinators lack the route. */
-	bool failed = (!full && client_call(client, "GET", full_path, NULL, &effective) == -1) ||
-		      client_request(client, "GET", routing_path, NULL, &routing) == -1;
+	bool failed = !effective || client_request(cli->client, "GET", path, NULL, &routing) == -1;
 
 	if (!failed) {
 		print_summary(cli, effective, routing);
@@ -197,25 +193,21 @@ static int print_monitor(struct cli *cli, const char *path, json_t *m, bool full
 	}
 	json_decref(routing);
 	json_decref(effective);
-	free(routing_path);
-	free(full_path);
+	free(path);
 	return failed ? CLI_FAILED : CLI_OK;
 }
 
 static int command_monitor_show(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	bool full = args_has(args, "effective");
-	char *plain = client_path("/api/v1/monitors/%s", args->operand[0]);
-	char *path = mem_printf("%s%s", plain, full ? "?effective=true" : "");
-	json_t *m = NULL;
-	int status = CLI_FAILED;
+	json_t *m = cli_call(
+		cli, NULL, "GET /monitors/%s?effective=%s", args->operand[0], full ? "true" : NULL);
 
-	if (client && client_call(client, "GET", path, NULL, &m) == 0)
-		status = cli->json ? cli_print_json(cli, m) : print_monitor(cli, plain, m, full);
+	if (!m)
+		return CLI_FAILED;
+	int status =
+		cli->json ? cli_print_json(cli, m) : print_monitor(cli, args->operand[0], m, full);
 	json_decref(m);
-	free(path);
-	free(plain);
 	return status;
 }
 
@@ -244,63 +236,34 @@ static void print_heartbeat(struct cli *cli, const json_t *job)
 
 static int command_monitor_heartbeat(struct cli *cli, const struct args *args)
 {
-	bool renew = args_has(args, "new-address");
-	struct client *client = cli_client(cli);
-	char *path = client_path(
-		renew ? "/api/v1/monitors/%s/heartbeat/address" : "/api/v1/monitors/%s/heartbeat",
-		args->operand[0]);
-	json_t *job = NULL;
-	int failed = !client || client_call(client, renew ? "POST" : "GET", path, NULL, &job) == -1;
+	const char *request = args_has(args, "new-address") ? "POST /monitors/%s/heartbeat/address"
+							    : "GET /monitors/%s/heartbeat";
+	json_t *job = cli_call(cli, NULL, request, args->operand[0]);
 
-	if (!failed && cli->json)
-		cli_print_json(cli, job);
-	else if (!failed && args_has(args, "script"))
-		job_script_print(cli->out, job);
-	else if (!failed)
-		print_heartbeat(cli, job);
-	json_decref(job);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	if (!job || cli->json || !args_has(args, "script"))
+		return cli_show(cli, job, print_heartbeat);
+	job_script_print(cli->out, job);
+	return cli_finish(job);
 }
 
 /* ---- pause, resume, remove */
-
-static int change(
-	struct cli *cli, const char *format, const char *name, const json_t *body, json_t **answer)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path(format, name);
-	int failed = !client || client_call(client, "POST", path, body, answer) == -1;
-
-	if (!failed && cli->json)
-		cli_print_json(cli, *answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
 
 static int pause_one(
 	struct cli *cli, const struct args *args, const char *monitor, const char *name UNUSED)
 {
 	const char *duration = args_value(args, "for"), *reason = args_value(args, "reason");
 	json_t *body = json_pack("{s:s*, s:s*}", "for", duration, "reason", reason);
-	json_t *m = NULL;
-	const char *until;
 	char local[TEXT_SIZE], ago[TEXT_SIZE];
-	int status;
 
 	if (!body)
 		return cli_usage(cli, "--for or --reason is not accepted; accepted: UTF-8 text");
-	status = change(cli, "/api/v1/monitors/%s/pause", monitor, body, &m);
-	until = value_text(m, "pause.until", NULL);
-	if (status == CLI_OK && !cli->json && until)
-		cli_note(cli, "Monitor %s is paused until %s (%s).", value_text(m, "name", "?"),
-			text_local(local, until), text_ago(ago, until));
-	else if (status == CLI_OK && !cli->json)
-		cli_note(cli, "Monitor %s is paused until you resume it.",
-			value_text(m, "name", "?"));
-	json_decref(m);
-	json_decref(body);
-	return status;
+	json_t *m = cli_call(cli, body, "POST /monitors/%s/pause", monitor);
+	const char *until = value_text(m, "pause.until", NULL);
+	if (until)
+		return cli_confirm(cli, m, "Monitor %s is paused until %s (%s).",
+			value_text(m, "name", "?"), text_local(local, until), text_ago(ago, until));
+	return cli_confirm(
+		cli, m, "Monitor %s is paused until you resume it.", value_text(m, "name", "?"));
 }
 
 static int command_monitor_pause(struct cli *cli, const struct args *args)
@@ -311,16 +274,11 @@ static int command_monitor_pause(struct cli *cli, const struct args *args)
 static int resume_one(struct cli *cli, const struct args *args UNUSED, const char *monitor,
 	const char *name UNUSED)
 {
-	json_t *m = NULL;
-	int status = change(cli, "/api/v1/monitors/%s/resume", monitor, NULL, &m);
+	json_t *m = cli_call(cli, NULL, "POST /monitors/%s/resume", monitor);
 
-	if (status == CLI_OK && !cli->json)
-		cli_note(cli, "Monitor %s is checked%s.", value_text(m, "name", "?"),
-			json_is_false(value_at(m, "enabled")) ? " when it is enabled in its "
-								"definition"
-							      : " again");
-	json_decref(m);
-	return status;
+	return cli_confirm(cli, m, "Monitor %s is checked%s.", value_text(m, "name", "?"),
+		json_is_false(value_at(m, "enabled")) ? " when it is enabled in its definition"
+						      : " again");
 }
 
 static int command_monitor_resume(struct cli *cli, const struct args *args)
@@ -331,16 +289,11 @@ static int command_monitor_resume(struct cli *cli, const struct args *args)
 static int remove_one(
 	struct cli *cli, const struct args *args UNUSED, const char *monitor, const char *name)
 {
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/monitors/%s", monitor);
-	json_t *answer = NULL;
-	int failed = !client || client_call(client, "DELETE", path, NULL, &answer) == -1;
+	json_t *response = cli_call(cli, NULL, "DELETE /monitors/%s", monitor);
 
-	if (!failed)
+	if (response)
 		cli_note(cli, "Monitor %s is removed.", name);
-	json_decref(answer);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
+	return cli_finish(response);
 }
 
 static int command_monitor_remove(struct cli *cli, const struct args *args)

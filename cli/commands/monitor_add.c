@@ -41,20 +41,18 @@ static void print_refusal(struct cli *cli, struct client *client, struct files *
 }
 
 /* Says where the job of a heartbeat has to report. */
-static void tell_address(struct cli *cli, struct client *client, const json_t *monitor)
+static void tell_address(struct cli *cli, const json_t *monitor)
 {
-	char *path = client_path(
-		"/api/v1/monitors/%s/heartbeat", json_string_value(json_object_get(monitor, "id")));
-	json_t *job = NULL;
+	json_t *job =
+		cli_call(cli, NULL, "GET /monitors/%s/heartbeat", value_text(monitor, "id", ""));
 
-	if (client_call(client, "GET", path, NULL, &job) == 0) {
+	if (job) {
 		cli_note(cli,
 			"Its job must report to the following secret URL; 'quorate monitor heartbeat %s --script' prints a script for that.",
 			value_text(monitor, "id", ""));
 		text_printf(cli->out, "%s\n", value_text(job, "address", ""));
 	}
 	json_decref(job);
-	free(path);
 }
 
 /* Creates MONITOR, and appends the response to CREATED. */
@@ -77,7 +75,7 @@ static int post(struct cli *cli, const json_t *monitor, struct files *files, jso
 		cli_note(cli, "Monitor %s is registered.", value_text(answer, "name", "?"));
 	}
 	if (done && !cli->json && text_same(value_text(answer, "type", NULL), "heartbeat"))
-		tell_address(cli, client, answer);
+		tell_address(cli, answer);
 	if (!done && status != -1)
 		print_refusal(cli, client, files, cli->args, status, answer);
 	json_decref(answer);

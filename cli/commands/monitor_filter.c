@@ -20,11 +20,9 @@ static const struct filter {
 
 /* Counts in MATCHES, by ID, the monitors that match VALUE of FILTER. */
 static int count_matches(
-	struct client *client, const struct filter *filter, const char *value, json_t *matches)
+	struct cli *cli, const struct filter *filter, const char *value, json_t *matches)
 {
-	char *path = client_path("/api/v1/monitors?%s=%s", filter->parameter, value);
-	json_t *list, *m;
-	int rc = client_list(client, path, 0, &list);
+	json_t *list = cli_list(cli, 0, "GET /monitors?%s=%s", filter->parameter, value), *m;
 	size_t i;
 
 	json_array_foreach (value_at(list, "items"), i, m) {
@@ -32,21 +30,18 @@ static int count_matches(
 		json_object_set_new(matches, id,
 			json_integer(json_integer_value(json_object_get(matches, id)) + 1));
 	}
-	json_decref(list);
-	free(path);
-	return rc;
+	return cli_finish(list);
 }
 
 /* The API takes one value for each parameter, so a repeated option needs a request per value. */
-static int narrow(
-	struct client *client, const struct args *args, const struct filter *filter, json_t *items)
+static int narrow(struct cli *cli, const struct filter *filter, json_t *items)
 {
 	json_t *matches = json_object();
 	const char *value;
-	int n = 0, rc = 0;
+	int n = 0, rc = CLI_OK;
 
-	while (rc == 0 && (value = args_nth(args, filter->option, n++)))
-		rc = count_matches(client, filter, value, matches);
+	while (rc == CLI_OK && (value = args_nth(cli->args, filter->option, n++)))
+		rc = count_matches(cli, filter, value, matches);
 	for (size_t i = json_array_size(items); i-- > 0;) {
 		const char *id = value_text(json_array_get(items, i), "id", "");
 		if (json_integer_value(json_object_get(matches, id)) < (filter->all ? n - 1 : 1))
@@ -58,26 +53,24 @@ static int narrow(
 
 json_t *monitor_filter_list(struct cli *cli, const struct args *args, bool effective)
 {
-	struct client *client = cli_client(cli);
-	json_t *list = NULL;
-	struct buf path;
-	int rc;
+	char *request = mem_printf("GET /monitors?effective=%s", effective ? "true" : "false");
 
-	buf_init(&path, 8192);
-	ensure(buf_printf(&path, "/api/v1/monitors?effective=%s", effective ? "true" : "false") ==
-		0);
-	for (const struct filter *f = filters; f < filters + ARRAY_LEN(filters); f++)
-		if (!args_nth(args, f->option, 1))
-			client_add_query(&path, f->parameter, args_value(args, f->option));
-	rc = client ? client_list(client, buf_text(&path), 0, &list) : -1;
-	buf_clear(&path);
-	for (const struct filter *f = filters; rc == 0 && f < filters + ARRAY_LEN(filters); f++)
-		if (args_nth(args, f->option, 1))
-			rc = narrow(client, args, f, value_at(list, "items"));
-	if (rc == 0)
-		return list;
-	json_decref(list);
-	return NULL;
+	for (const struct filter *f = filters; f < filters + ARRAY_LEN(filters); f++) {
+		if (!args_nth(args, f->option, 0) || args_nth(args, f->option, 1))
+			continue;
+		char *value = client_path("%s", args_value(args, f->option));
+		mem_append(&request, "&%s=%s", f->parameter, value);
+		free(value);
+	}
+	json_t *list = cli_list(cli, 0, request);
+	free(request);
+	for (const struct filter *f = filters; list && f < filters + ARRAY_LEN(filters); f++)
+		if (args_nth(args, f->option, 1) &&
+			narrow(cli, f, value_at(list, "items")) != CLI_OK) {
+			json_decref(list);
+			return NULL;
+		}
+	return list;
 }
 
 bool monitor_filter_given(const struct args *args)

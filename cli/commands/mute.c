@@ -26,21 +26,7 @@ static int command_mute_add(struct cli *cli, const struct args *args)
 		return cli_usage(cli,
 			"mute add: the duration is missing; accepted: --for DURATION, for example 2h, or --to TIME");
 
-	json_t *body = cli_coverage(cli, args), *response = NULL;
-	struct client *client = body ? cli_client(cli) : NULL;
-	int status = body ? CLI_FAILED : CLI_USAGE;
-
-	if (client && client_call(client, "POST", "/api/v1/mutes", body, &response) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, response);
-		else
-			print_created(cli, response);
-		cli_note_covered(cli, response);
-	}
-	json_decref(response);
-	json_decref(body);
-	return status;
+	return cli_add_coverage(cli, "POST /mutes", print_created);
 }
 
 static void add_row(struct table *t, const json_t *mute)

@@ -48,28 +48,23 @@ static int command_objective_set(struct cli *cli, const struct args *args)
 
 static int command_objective_add(struct cli *cli, const struct args *args)
 {
-	json_t *body = read_fields(cli, args), *answer = NULL;
-	struct client *client;
-	int status = CLI_FAILED;
+	json_t *body = read_fields(cli, args);
 
 	if (!body)
 		return CLI_USAGE;
 	json_object_set_new(body, "name", json_string(args->operand[0]));
-	client = cli_client(cli);
-	if (client && client_call(client, "POST", "/api/v1/objectives", body, &answer) == 0) {
-		char *words = words_of(answer);
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
-			value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
-		cli_print_warnings(cli, NULL, answer);
-		cli_note_others(cli, answer);
-		free(words);
-	}
-	json_decref(answer);
-	json_decref(body);
-	return status;
+	json_t *answer = cli_call(cli, body, "POST /objectives");
+	if (!answer)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, answer);
+	char *words = words_of(answer);
+	cli_note(cli, "Objective %s: %s.%s", value_text(answer, "name", "?"), words,
+		value_int(answer, "covers", 0) == 0 ? " No monitor is covered yet." : "");
+	cli_print_warnings(cli, NULL, answer);
+	cli_note_others(cli, answer);
+	free(words);
+	return cli_finish(answer);
 }
 
 static void print_paces(struct cli *cli, const json_t *standing)

@@ -101,25 +101,14 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 
 static int command_org_add(struct cli *cli, const struct args *args)
 {
-	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
-	struct client *client;
-	int status = CLI_FAILED;
+	json_t *body = json_pack("{s:s}", "name", args->operand[0]);
 
 	if (read_options(cli, args, body) == -1) {
 		json_decref(body);
 		return CLI_USAGE;
 	}
-	client = cli_client(cli);
-	if (client && client_call(client, "POST", "/api/v1/organizations", body, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			cli_note(cli, "Organization %s is registered.", args->operand[0]);
-	}
-	json_decref(answer);
-	json_decref(body);
-	return status;
+	return cli_confirm(cli, cli_call(cli, body, "POST /organizations"),
+		"Organization %s is registered.", args->operand[0]);
 }
 
 static int set_cb(struct cli *cli, json_t *organization, void *arg UNUSED)

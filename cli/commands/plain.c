@@ -47,25 +47,14 @@ static void print_response(struct cli *cli, const struct command *command, const
 
 int plain_run(struct cli *cli, const struct command *command, const struct args *args)
 {
-	const char *space = strchr(command->call, ' '),
-		   *operand = args->n_operands > 0 ? args->operand[0] : "";
-	char *method = mem_strndup(command->call, (size_t)(space - command->call)),
-	     *format = mem_printf("/api/v1%s", space + 1), *path = client_path(format, operand);
-	struct client *client = cli_client(cli);
-	json_t *response = NULL;
-	int rc = -1;
+	const char *const *operand = args->operand;
+	json_t *response = command->columns
+				   ? cli_list(cli, 0, command->call, operand[0])
+				   : cli_call(cli, NULL, command->call, operand[0], operand[1]);
 
-	if (client && command->columns)
-		rc = client_list(client, path, 0, &response);
-	else if (client)
-		rc = client_call(client, method, path, NULL, &response);
-	if (rc == 0 && response)
+	if (response && !json_is_null(response))
 		print_response(cli, command, response);
-	if (rc == 0 && command->done)
-		print_done(cli, command->done, operand);
-	json_decref(response);
-	free(path);
-	free(format);
-	free(method);
-	return rc == 0 ? CLI_OK : CLI_FAILED;
+	if (response && command->done)
+		print_done(cli, command->done, operand[0]);
+	return cli_finish(response);
 }

@@ -96,57 +96,31 @@ static int print_token(struct cli *cli, const json_t *answer, const char *name, 
 	return CLI_OK;
 }
 
-/* Puts NAME into FORMAT, and adds ?valid= if the option is given. The caller frees the result. */
-static char *secret_path(const char *format, const char *name, const struct args *args)
-{
-	const char *valid = args_value(args, "valid");
-	char *path = name ? client_path(format, name) : mem_strdup(format), *query, *whole;
-
-	if (!valid)
-		return path;
-	query = client_path("?valid=%s", valid);
-	whole = mem_printf("%s%s", path, query);
-	free(path);
-	free(query);
-	return whole;
-}
-
 static int command_probe_add(struct cli *cli, const struct args *args)
 {
 	const char *region = args_value(args, "region"), *name = args->operand[0];
-	json_t *body, *answer = NULL;
-	struct client *client;
-	int status = CLI_FAILED;
-	char *path;
 
 	if (!region)
 		return cli_usage(cli,
 			"probe add: --region is missing: the location of the probe ('quorate region list')");
-	client = cli_client(cli);
-	body = json_pack("{s:s, s:s, s:s*, s:s*}", "name", name, "region", region, "provider",
-		args_value(args, "provider"), "organization", args_value(args, "org"));
-	path = secret_path("/api/v1/probes", NULL, args);
-	if (client && client_call(client, "POST", path, body, &answer) == 0)
-		status = print_token(cli, answer, name, args_value(args, "save"));
+	json_t *body = json_pack("{s:s, s:s, s:s*, s:s*}", "name", name, "region", region,
+		"provider", args_value(args, "provider"), "organization", args_value(args, "org"));
+	json_t *answer = cli_call(cli, body, "POST /probes?valid=%s", args_value(args, "valid"));
+	int status = answer ? print_token(cli, answer, name, args_value(args, "save")) : CLI_FAILED;
 	if (status == CLI_OK && !cli->json && !args_has(args, "org"))
 		region_note_probe(cli, region);
-	json_decref(body);
 	json_decref(answer);
-	free(path);
 	return status;
 }
 
 static int command_probe_token(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *path = secret_path("/api/v1/probes/%s/token", args->operand[0], args);
-	json_t *answer = NULL;
-	int status = CLI_FAILED;
+	const char *name = args->operand[0];
+	json_t *answer = cli_call(
+		cli, NULL, "POST /probes/%s/token?valid=%s", name, args_value(args, "valid"));
+	int status = answer ? print_token(cli, answer, name, args_value(args, "save")) : CLI_FAILED;
 
-	if (client && client_call(client, "POST", path, NULL, &answer) == 0)
-		status = print_token(cli, answer, args->operand[0], args_value(args, "save"));
 	json_decref(answer);
-	free(path);
 	return status;
 }
 

@@ -134,26 +134,10 @@ static void print_probe(struct cli *cli, const json_t *probe)
 	print_announced(cli, announced);
 }
 
-static int command_probe_show(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path("/api/v1/probes/%s", args->operand[0]);
-	json_t *probe = NULL;
-	int failed = !client || client_call(client, "GET", path, NULL, &probe) == -1;
-
-	if (!failed && cli->json)
-		cli_print_json(cli, probe);
-	else if (!failed)
-		print_probe(cli, probe);
-	json_decref(probe);
-	free(path);
-	return failed ? CLI_FAILED : CLI_OK;
-}
-
 /* ---- the command line */
 
 const struct command probe_show_commands[] = {
-	{"probe", "show", "PROBE", 1, 1, .run = command_probe_show,
+	{"probe", "show", "PROBE", 1, 1, .call = "GET /probes/%s", .print = print_probe,
 		.summary = "Show the health, capabilities and restrictions of a probe"},
 	{0},
 };

@@ -71,24 +71,21 @@ static int store(struct client *client, const json_t *document, json_t **answer)
 	return status;
 }
 
-void receivers_note_on_call(
-	struct cli *cli, struct client *client, const char *organization, const char *rota)
+void receivers_note_on_call(struct cli *cli, const char *organization, const char *rota)
 {
-	char *name = mem_printf("%s/%s", organization, rota),
-	     *path = client_path("/api/v1/rotas/%s?limit=1", name), until[TEXT_SIZE];
-	json_t *answer = NULL;
-	if (client_call(client, "GET", path, NULL, &answer) == 0)
+	char *name = mem_printf("%s/%s", organization, rota), until[TEXT_SIZE];
+	json_t *answer = cli_call(cli, NULL, "GET /rotas/%s?limit=1", name);
+
+	if (answer)
 		cli_note(cli, "On call in %s: %s, until %s; then %s.", name,
 			value_text(answer, "on_call.who", "?"),
 			text_local(until, value_text(answer, "on_call.to", "")),
 			value_text(answer, "next.who", "?"));
 	json_decref(answer);
-	free(path);
 	free(name);
 }
 
-static void note_changed_rotas(
-	struct cli *cli, struct client *client, const json_t *before, const json_t *after)
+static void note_changed_rotas(struct cli *cli, const json_t *before, const json_t *after)
 {
 	const json_t *old = value_at(before, "rotas"), *rota;
 	size_t i;
@@ -96,8 +93,7 @@ static void note_changed_rotas(
 		const char *name = value_text(rota, "name", "");
 		const json_t *was = json_array_get(old, find(old, name));
 		if (was && !json_equal(was, rota))
-			receivers_note_on_call(
-				cli, client, value_text(after, "organization", ""), name);
+			receivers_note_on_call(cli, value_text(after, "organization", ""), name);
 	}
 }
 
@@ -134,7 +130,7 @@ static int change(
 		cli_note(cli, "%.*s %s/%s is %s.", (int)strlen(list) - 1, list,
 			value_text(document, "organization", "?"), name, item ? "kept" : "removed");
 	if (result == CLI_OK && !cli->json)
-		note_changed_rotas(cli, client, before, answer);
+		note_changed_rotas(cli, before, answer);
 out:
 	json_decref(before);
 	json_decref(document);
@@ -223,26 +219,19 @@ static void add_rows(struct table *t, const json_t *document, const char *list)
 static int print_lists(struct cli *cli, const char *first, const char *second)
 {
 	static const char *const headers[] = {"NAME", "KEYS", NULL};
-	struct client *client = cli_client(cli);
-	json_t *answer, *document;
-	struct table *t;
+	json_t *answer = cli_list(cli, 0, "GET /receivers"), *document;
 	size_t i;
-	if (!client || client_list(client, "/api/v1/receivers", 0, &answer) == -1)
-		return CLI_FAILED;
-	if (cli->json) {
-		cli_print_json(cli, answer);
-		json_decref(answer);
-		return CLI_OK;
-	}
-	t = table_new(headers);
+
+	if (!answer || cli->json)
+		return cli_show(cli, answer, NULL);
+	struct table *t = table_new(headers);
 	json_array_foreach (value_at(answer, "items"), i, document) {
 		add_rows(t, document, first);
 		if (second)
 			add_rows(t, document, second);
 	}
 	table_print(t, cli->out, cli->color, 0);
-	json_decref(answer);
-	return CLI_OK;
+	return cli_finish(answer);
 }
 
 static int command_channel_list(struct cli *cli, const struct args *args UNUSED)

@@ -10,7 +10,6 @@ json_t *receivers_fetch(struct client *client, const char *organization);
 /* Puts ITEM at the place of the one in LIST with its name, or at the end. */
 void receivers_put(json_t *list, json_t *item);
 /* Says who is on call now and next, which the definition of a changed rota does not show. */
-void receivers_note_on_call(
-	struct cli *cli, struct client *client, const char *organization, const char *rota);
+void receivers_note_on_call(struct cli *cli, const char *organization, const char *rota);
 
 #endif

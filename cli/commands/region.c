@@ -59,27 +59,21 @@ static void note_region(struct cli *cli, const json_t *region)
 
 static int command_region_add(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	json_t *body, *answer, *sets = json_array();
+	json_t *body, *sets = json_array();
 	const char *set;
-	int status = CLI_FAILED;
 
 	for (int i = 0; (set = args_nth(args, "set", i)); i++)
 		json_array_append_new(sets, json_string(set[0] == '@' ? set + 1 : set));
 	body = json_pack("{s:s, s:s*, s:s*, s:s*, s:o}", "name", args->operand[0], "title",
 		args_value(args, "title"), "provider", args_value(args, "provider"), "organization",
 		args_value(args, "org"), "sets", sets);
-	if (!client || client_call(client, "POST", "/api/v1/regions", body, &answer) == -1)
-		goto out;
-	if (cli->json)
+	json_t *answer = cli_call(cli, json_incref(body), "POST /regions");
+	if (answer && cli->json)
 		cli_print_json(cli, answer);
-	else
+	else if (answer)
 		note_region(cli, body);
-	json_decref(answer);
-	status = CLI_OK;
-out:
 	json_decref(body);
-	return status;
+	return cli_finish(answer);
 }
 
 static const char *const columns[] = {"NAME", "TITLE", "PROVIDER", "SERVES", "SETS", NULL};

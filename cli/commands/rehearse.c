@@ -257,21 +257,12 @@ static int play(struct rehearsal *re, const json_t *monitor, const struct monito
 	return status == 0 ? CLI_OK : CLI_FAILED;
 }
 
-static json_t *get_monitor(struct rehearsal *re, const char *name, const char *effective)
-{
-	char *path = client_path("/api/v1/monitors/%s?effective=%s", name, effective);
-	json_t *monitor = NULL;
-	int status = client_call(re->client, "GET", path, NULL, &monitor);
-
-	free(path);
-	return status == -1 ? NULL : monitor;
-}
-
 /* With all defaults but the certificate thresholds: written out, those would not follow the certificate's lifetime. */
 static json_t *get_with_defaults(struct rehearsal *re, const char *name)
 {
-	json_t *plain = get_monitor(re, name, "false");
-	json_t *monitor = plain ? get_monitor(re, name, "true") : NULL;
+	json_t *plain = cli_call(re->cli, NULL, "GET /monitors/%s?effective=false", name);
+	json_t *monitor =
+		plain ? cli_call(re->cli, NULL, "GET /monitors/%s?effective=true", name) : NULL;
 
 	if (!value_at(plain, "expect.certificate_days"))
 		json_object_del(json_object_get(monitor, "expect"), "certificate_days");
@@ -283,22 +274,18 @@ static int rehearse_one(struct rehearsal *re, const char *name)
 {
 	json_t *monitor = get_with_defaults(re, name);
 	struct monitor m = {0};
-	char *alerts;
-	int status;
+	int status = CLI_FAILED;
 
 	if (!monitor)
 		return CLI_FAILED;
 	re->name = value_text(monitor, "name", name);
-	alerts = client_path("/api/v1/alerts?limit=500&monitor=%s", value_text(monitor, "id", ""));
-	status = CLI_FAILED;
-	if (client_list(re->client, alerts, 0, &re->actual) == 0) {
-		status = CLI_USAGE;
-		if (decode_policy(re, monitor, &m))
-			status = play(re, monitor, &m);
+	re->actual = cli_list(
+		re->cli, 0, "GET /alerts?limit=500&monitor=%s", value_text(monitor, "id", ""));
+	if (re->actual) {
+		status = decode_policy(re, monitor, &m) ? play(re, monitor, &m) : CLI_USAGE;
 		monitor_clear(&m);
-		json_decref(re->actual);
 	}
-	free(alerts);
+	json_decref(re->actual);
 	json_decref(monitor);
 	return status;
 }
@@ -340,10 +327,10 @@ static void print_rehearsal(struct rehearsal *re)
 
 static int rehearse_all(struct rehearsal *re, const struct args *args)
 {
-	json_t *probes = NULL;
+	json_t *probes = cli_list(re->cli, 0, "GET /probes");
 	int status = CLI_OK;
 
-	if (client_list(re->client, "/api/v1/probes", 0, &probes) == -1)
+	if (!probes)
 		return CLI_FAILED;
 	re->probes = value_at(probes, "items");
 	re->alerts = json_array();

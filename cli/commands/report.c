@@ -114,59 +114,41 @@ static void print_table(struct cli *cli, const json_t *list)
 
 static int command_report_availability(struct cli *cli, const struct args *args)
 {
-	static const char *const period[] = {"month", "quarter", "year", "from", "to", "hours"};
 	const char *by = args_value(args, "by");
-	struct client *client = cli_client(cli);
-	struct buf path;
-	json_t *list;
-	char *first = client_path("/api/v1/reports/availability?by=%s", by ? by : "monitor");
+	json_t *list = cli_call(cli, NULL,
+		"GET /reports/availability?by=%s&month=%s&quarter=%s&year=%s&from=%s&to=%s&hours=%s&organization=%s",
+		by ? by : "monitor", args_value(args, "month"), args_value(args, "quarter"),
+		args_value(args, "year"), args_value(args, "from"), args_value(args, "to"),
+		args_value(args, "hours"), args_value(args, "org"));
 
-	buf_init(&path, 8192);
-	ensure(buf_printf(&path, "%s", first) == 0);
-	free(first);
-	for (size_t i = 0; i < ARRAY_LEN(period); i++)
-		client_add_query(&path, period[i], args_value(args, period[i]));
-	client_add_query(&path, "organization", args_value(args, "org"));
-	int failed = !client || client_call(client, "GET", buf_text(&path), NULL, &list) == -1;
-	buf_clear(&path);
-	if (failed)
-		return CLI_FAILED;
-	if (cli->json)
-		cli_print_json(cli, list);
-	else if (args_has(args, "csv"))
-		print_csv(cli->out, list, args_has(args, "spreadsheet"));
-	else
-		print_table(cli, list);
-	if (!cli->json && args_has(args, "csv"))
-		seal_note_corrections(cli, list);
-	json_decref(list);
-	return CLI_OK;
+	if (!list || cli->json || !args_has(args, "csv"))
+		return cli_show(cli, list, print_table);
+	print_csv(cli->out, list, args_has(args, "spreadsheet"));
+	seal_note_corrections(cli, list);
+	return cli_finish(list);
 }
 
 /* ---- times that do not count */
 
 static int command_report_exclude(struct cli *cli, const struct args *args)
 {
-	json_t *body = cli_coverage(cli, args), *answer = NULL;
-	struct client *client = body ? cli_client(cli) : NULL;
-	int status = body ? CLI_FAILED : CLI_USAGE;
+	json_t *body = cli_coverage(cli, args);
 
-	if (client && client_call(client, "POST", "/api/v1/exclusions", body, &answer) == 0) {
-		char *words = cli_coverage_words(answer);
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
-		cli_note(cli,
-			"Reports exclude this period of %s. 'quorate report include ID' undoes that.",
-			words);
-		cli_note_covered(cli, answer);
-		free(words);
-	}
-	json_decref(answer);
-	json_decref(body);
-	return status;
+	if (!body)
+		return CLI_USAGE;
+	json_t *answer = cli_call(cli, body, "POST /exclusions");
+	if (!answer)
+		return CLI_FAILED;
+	if (cli->json)
+		cli_print_json(cli, answer);
+	else
+		text_printf(cli->out, "%s\n", value_text(answer, "id", "?"));
+	char *words = cli_coverage_words(answer);
+	cli_note(cli, "Reports exclude this period of %s. 'quorate report include ID' undoes that.",
+		words);
+	cli_note_covered(cli, answer);
+	free(words);
+	return cli_finish(answer);
 }
 
 static void add_exclusion(struct table *t, const json_t *exclusion)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Whom alerts reach. quorate route explain: who would be told of an alert about a monitor, and when. quorate rota: who is on call.
  * Routes and rotas themselves are registered in receivers.c. */
+#include "cli/commands/change.h"
 #include "cli/commands/cli.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
@@ -65,44 +66,27 @@ static void print_told(struct cli *cli, const json_t *answer)
 static int command_route_explain(struct cli *cli, const struct args *args)
 {
 	const char *kind = args_value(args, "kind");
-	struct client *client = cli_client(cli);
-	char *base = client_path(
-		"/api/v1/monitors/%s/receivers?kind=%s", args->operand[0], kind ? kind : "down");
-	json_t *answer = NULL;
-	int status = CLI_FAILED;
-	struct buf path;
-	buf_init(&path, 4096);
-	ensure(buf_printf(&path, "%s", base) == 0);
-	client_add_query(&path, "severity", args_value(args, "severity"));
-	client_add_query(&path, "reason", args_value(args, "reason"));
-	client_add_query(&path, "at", args_value(args, "at"));
-	if (client && client_call(client, "GET", buf_text(&path), NULL, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			print_told(cli, answer);
-	}
-	json_decref(answer);
-	buf_clear(&path);
-	free(base);
-	return status;
+	json_t *answer = cli_call(cli, NULL,
+		"GET /monitors/%s/receivers?kind=%s&severity=%s&reason=%s&at=%s", args->operand[0],
+		kind ? kind : "down", args_value(args, "severity"), args_value(args, "reason"),
+		args_value(args, "at"));
+
+	return cli_show(cli, answer, print_told);
 }
 
 /* ---- rotas */
 
-#define SHIFTS_MAX 100
+#define SHIFTS_MAX "100"
 
-/* The path of the rota that ARGS names, of the organization of --org; with REST behind it. The caller frees it. */
-static char *path_of(const struct args *args, const char *rest)
+/* Like cli_call(). The first "%s" of REQUEST is the rota that the arguments name; A and B may follow. */
+static json_t *call_rota(
+	struct cli *cli, json_t *body, const char *request, const char *a, const char *b)
 {
-	const char *org = args_value(args, "org");
-	char *name = org ? mem_printf("%s/%s", org, args->operand[0])
-			 : mem_strdup(args->operand[0]),
-	     *path = client_path("/api/v1/rotas/%s", name), *out = mem_printf("%s%s", path, rest);
-	free(path);
+	char *name = change_name(cli);
+	json_t *response = cli_call(cli, body, request, name, a, b);
+
 	free(name);
-	return out;
+	return response;
 }
 
 static void add_local_time(struct table *t, const json_t *object, const char *member)
@@ -140,52 +124,35 @@ static void print_shifts(struct cli *cli, const json_t *rota)
 
 static int command_rota_show(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *base = path_of(args, "");
-	json_t *answer = NULL;
-	struct buf path;
-	int status = CLI_FAILED;
-	buf_init(&path, 4096);
-	ensure(buf_printf(&path, "%s?limit=%d", base, SHIFTS_MAX) == 0);
-	client_add_query(&path, "from", args_value(args, "from"));
-	client_add_query(&path, "to", args_value(args, "to"));
-	if (client && client_call(client, "GET", buf_text(&path), NULL, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json)
-			cli_print_json(cli, answer);
-		else
-			print_shifts(cli, answer);
-	}
-	json_decref(answer);
-	buf_clear(&path);
-	free(base);
-	return status;
+	json_t *rota = call_rota(cli, NULL, "GET /rotas/%s?limit=" SHIFTS_MAX "&from=%s&to=%s",
+		args_value(args, "from"), args_value(args, "to"));
+
+	return cli_show(cli, rota, print_shifts);
 }
 
 /* ---- changes */
 
+/* Prints ROTA, which is taken, after the override by WHO has changed. */
+static int confirm(
+	struct cli *cli, json_t *rota, const char *before, const char *who, const char *after)
+{
+	char until[TEXT_SIZE];
+
+	return cli_confirm(cli, rota, "%s%s %s. On call now: %s, until %s.", before, who, after,
+		value_text(rota, "on_call.who", "?"),
+		text_local(until, value_text(rota, "on_call.to", "")));
+}
+
 static int command_rota_take(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *path = path_of(args, "/exceptions"), until[TEXT_SIZE];
 	json_t *body = json_pack("{s:s, s:s*, s:s*, s:s*}", "who", args->operand[1], "from",
-		       args_value(args, "from"), "to", args_value(args, "to"), "for",
-		       args_value(args, "for")),
-	       *answer = NULL;
-	int status = CLI_FAILED;
+		args_value(args, "from"), "to", args_value(args, "to"), "for",
+		args_value(args, "for"));
+
 	if (!body)
-		status = cli_usage(cli, "the arguments are not accepted; accepted: UTF-8 text");
-	else if (client && client_call(client, "POST", path, body, &answer) == 0) {
-		status = cli->json ? cli_print_json(cli, answer) : CLI_OK;
-		if (!cli->json)
-			cli_note(cli, "%s takes over. On call now: %s, until %s.", args->operand[1],
-				value_text(answer, "on_call.who", "?"),
-				text_local(until, value_text(answer, "on_call.to", "")));
-	}
-	json_decref(answer);
-	json_decref(body);
-	free(path);
-	return status;
+		return cli_usage(cli, "the arguments are not accepted; accepted: UTF-8 text");
+	json_t *rota = call_rota(cli, body, "POST /rotas/%s/exceptions", NULL, NULL);
+	return confirm(cli, rota, "", args->operand[1], "takes over");
 }
 
 /* The take-overs of ROTA that have not ended and have WHICH as their person or id; a new reference. */
@@ -218,40 +185,27 @@ static void print_take_overs(struct cli *cli, const json_t *list)
 	table_print(t, cli->err, false, 2);
 }
 
-static int cancel(
-	struct cli *cli, struct client *client, const char *rota_path, const json_t *take_over)
+static int cancel(struct cli *cli, const json_t *take_over)
 {
-	char *rest = client_path("/exceptions/%s", value_text(take_over, "id", "")),
-	     *path = mem_printf("%s%s", rota_path, rest), until[TEXT_SIZE];
-	json_t *answer = NULL;
-	int status = CLI_FAILED;
-	if (client_call(client, "DELETE", path, NULL, &answer) == 0) {
-		status = cli->json ? cli_print_json(cli, answer) : CLI_OK;
-		if (!cli->json)
-			cli_note(cli, "The override by %s is cancelled. On call now: %s, until %s.",
-				value_text(take_over, "who", "?"),
-				value_text(answer, "on_call.who", "?"),
-				text_local(until, value_text(answer, "on_call.to", "")));
-	}
-	json_decref(answer);
-	free(path);
-	free(rest);
-	return status;
+	json_t *rota = call_rota(
+		cli, NULL, "DELETE /rotas/%s/exceptions/%s", value_text(take_over, "id", ""), NULL);
+
+	return confirm(
+		cli, rota, "The override by ", value_text(take_over, "who", "?"), "is cancelled");
 }
 
 static int command_rota_cancel(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	const char *which = args->operand[1];
-	char *path = path_of(args, "");
-	json_t *rota = NULL, *found = NULL;
+	json_t *rota = call_rota(cli, NULL, "GET /rotas/%s", NULL, NULL), *found;
 	int status = CLI_FAILED;
-	if (!client || client_call(client, "GET", path, NULL, &rota) == -1)
-		goto out;
+
+	if (!rota)
+		return CLI_FAILED;
 	/* The coordinator's time is rounded down to the second, and a take-over that was just cancelled has ended since. */
-	found = find_take_overs(rota, which, client_wall_ms(client) + 999);
+	found = find_take_overs(rota, which, client_wall_ms(cli->client) + 999);
 	if (json_array_size(found) == 1) {
-		status = cancel(cli, client, path, json_array_get(found, 0));
+		status = cancel(cli, json_array_get(found, 0));
 	} else if (json_array_size(found) == 0) {
 		cli_fail(cli,
 			"rota '%s' has no current or future override '%s'; an override from a file must be removed in that file",
@@ -260,32 +214,21 @@ static int command_rota_cancel(struct cli *cli, const struct args *args)
 		cli_fail(cli, "'%s' has several overrides; select one by its ID:", which);
 		print_take_overs(cli, found);
 	}
-out:
 	json_decref(found);
 	json_decref(rota);
-	free(path);
 	return status;
 }
 
-static int command_rota_feed(struct cli *cli, const struct args *args)
+static void print_feed(struct cli *cli, const json_t *feed)
 {
-	struct client *client = cli_client(cli);
-	char *path = path_of(args, "/feed");
-	json_t *answer = NULL;
-	int status = CLI_FAILED;
-	if (client && client_call(client, "POST", path, NULL, &answer) == 0) {
-		status = CLI_OK;
-		if (cli->json) {
-			cli_print_json(cli, answer);
-		} else {
-			fprintf(cli->out, "%s\n", value_text(answer, "url", ""));
-			cli_note(cli,
-				"Anyone with this URL can read the calendar. The previous URL no longer works.");
-		}
-	}
-	json_decref(answer);
-	free(path);
-	return status;
+	text_printf(cli->out, "%s\n", value_text(feed, "url", ""));
+	cli_note(cli,
+		"Anyone with this URL can read the calendar. The previous URL no longer works.");
+}
+
+static int command_rota_feed(struct cli *cli, const struct args *args UNUSED)
+{
+	return cli_show(cli, call_rota(cli, NULL, "POST /rotas/%s/feed", NULL, NULL), print_feed);
 }
 
 /* ---- the command line */

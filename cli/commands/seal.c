@@ -100,33 +100,22 @@ void seal_note_corrections(struct cli *cli, const json_t *list)
 static int command_report_seal(struct cli *cli, const struct args *args)
 {
 	json_t *body = json_pack("{s:s, s:s*, s:s*}", "month", args->operand[0], "organization",
-		       args_value(args, "org"), "note", args_value(args, "note")),
-	       *seal = NULL;
-	struct client *client = cli_client(cli);
-	bool done = client && client_call(client, "POST", "/api/v1/seals", body, &seal) == 0;
+		args_value(args, "org"), "note", args_value(args, "note"));
+	json_t *seal = cli_call(cli, body, "POST /seals");
 
-	if (done && cli->json)
-		cli_print_json(cli, seal);
-	else if (done)
-		cli_note(cli, "Sealed %s of %s. Later exclusions are shown as corrections.",
-			value_text(seal, "month", "?"), value_text(seal, "organization", "?"));
-	json_decref(seal);
-	json_decref(body);
-	return done ? CLI_OK : CLI_FAILED;
+	return cli_confirm(cli, seal, "Sealed %s of %s. Later exclusions are shown as corrections.",
+		value_text(seal, "month", "?"), value_text(seal, "organization", "?"));
 }
 
 static int command_report_unseal(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	char *path = change_path(cli);
-	json_t *response = NULL;
-	bool done = client && client_call(client, "DELETE", path, NULL, &response) == 0;
+	char *name = change_name(cli);
+	json_t *response = cli_call(cli, NULL, cli->command->call, name);
 
-	if (done)
+	if (response)
 		cli_note(cli, "The figures of %s include all exclusions again.", args->operand[0]);
-	json_decref(response);
-	free(path);
-	return done ? CLI_OK : CLI_FAILED;
+	free(name);
+	return cli_finish(response);
 }
 
 static void add_seal(struct table *t, const json_t *seal)

@@ -49,38 +49,21 @@ static json_t *read_value(struct cli *cli, const char *name)
 static int command_secret_set(struct cli *cli, const struct args *args)
 {
 	const char *name = args->operand[0];
-	struct client *client;
-	json_t *body, *answer = NULL;
-	char *path;
-	int status = CLI_FAILED;
 
 	if (args->n_operands > 1)
 		return cli_usage(cli,
 			"secret set: other users can read command lines, so pass the value on standard input: quorate secret set %s <FILE",
 			name);
-	body = read_value(cli, name);
+	json_t *body = read_value(cli, name);
 	if (!body)
 		return CLI_USAGE;
-	client = cli_client(cli);
-	path = client_path("/api/v1/secrets/%s", name);
-	if (!client || client_call(client, "PUT", path, body, &answer) == -1)
-		goto out;
-	status = CLI_OK;
-	if (cli->json)
-		cli_print_json(cli, answer);
-	else if (value_int(answer, "monitors", 0) > 0)
-		cli_note(cli,
-			"Secret %s has a new value; the probes that vote on its monitors (%s) get "
-			"it now.",
+	json_t *answer = cli_call(cli, body, "PUT /secrets/%s", name);
+	if (value_int(answer, "monitors", 0) > 0)
+		return cli_confirm(cli, answer,
+			"Secret %s has a new value; the probes that vote on its monitors (%s) get it now.",
 			name, value_text(answer, "monitors", "?"));
-	else
-		cli_note(cli, "Secret %s is stored. Monitors refer to it as {secret: %s}.", name,
-			name);
-out:
-	json_decref(body);
-	json_decref(answer);
-	free(path);
-	return status;
+	return cli_confirm(cli, answer,
+		"Secret %s is stored. Monitors refer to it as {secret: %s}.", name, name);
 }
 
 static const char *const columns[] = {"NAME", ">MONITORS", "CHANGED", NULL};

@@ -29,9 +29,9 @@ static int check_machine(struct cli *cli)
 
 static int print_next_steps(struct cli *cli)
 {
-	json_t *link = NULL;
+	json_t *link = cli_call(cli, NULL, "POST /session/link");
 
-	if (client_call(cli->client, "POST", "/api/v1/session/link", NULL, &link) == -1)
+	if (!link)
 		return CLI_FAILED;
 	text_printf(cli->out,
 		"\nOpen the dashboard within two minutes ('sudo quorate dashboard' prints a new link):\n"
@@ -39,8 +39,7 @@ static int print_next_steps(struct cli *cli)
 		"Next, add your sites:\n"
 		"  sudo quorate monitor add https://example.com/ https://shop.example.com/\n",
 		value_text(link, "url", ""));
-	json_decref(link);
-	return CLI_OK;
+	return cli_finish(link);
 }
 
 static int command_setup(struct cli *cli, const struct args *args)

@@ -44,22 +44,6 @@ static int find(struct cli *cli, const char *format, const char *name, json_t **
 	return status;
 }
 
-/* Takes BODY, which may be NULL. Returns the response, or NULL after an error. */
-static json_t *call(
-	struct cli *cli, const char *method, const char *format, const char *name, json_t *body)
-{
-	char *path = client_path(format, name);
-	json_t *response = NULL;
-
-	if (client_call(cli->client, method, path, body, &response) == -1) {
-		json_decref(response);
-		response = NULL;
-	}
-	json_decref(body);
-	free(path);
-	return response;
-}
-
 /* The join string LINE, with ADDRESS (may be NULL) in place of its addresses. */
 static char *readdressed(const char *line, const char *address)
 {
@@ -97,11 +81,7 @@ static int ensure_region(struct cli *cli, const char *region)
 
 	if (found != 404)
 		return found == 200 ? CLI_OK : CLI_FAILED;
-	json_t *created =
-		call(cli, "POST", "/api/v1/regions", NULL, json_pack("{s:s}", "name", region));
-	int status = created ? CLI_OK : CLI_FAILED;
-	json_decref(created);
-	return status;
+	return cli_finish(cli_call(cli, json_pack("{s:s}", "name", region), "POST /regions"));
 }
 
 /* REGION-1, or the next name that no probe has. NULL after an error. */
@@ -129,13 +109,13 @@ static int restart(struct cli *cli)
 static int add_probe(
 	struct cli *cli, const struct local_probe *local, const char *name, const char *region)
 {
-	json_t *credentials = call(cli, "POST", "/api/v1/probes", NULL,
-		json_pack("{s:s, s:s}", "name", name, "region", region));
+	json_t *credentials = cli_call(
+		cli, json_pack("{s:s, s:s}", "name", name, "region", region), "POST /probes");
 
 	if (!credentials)
 		return CLI_FAILED;
 	if (join(cli, local, credentials) != CLI_OK) {
-		json_decref(call(cli, "DELETE", "/api/v1/probes/%s", name, NULL));
+		json_decref(cli_call(cli, NULL, "DELETE /probes/%s", name));
 		return CLI_FAILED;
 	}
 	region_note_probe(cli, region);
@@ -151,7 +131,7 @@ static bool votes(const json_t *probe)
 /* Whether the join state STATE has a pin of this coordinator. */
 static bool is_ours(struct cli *cli, const json_t *state)
 {
-	json_t *door = call(cli, "GET", "/api/v1/door", NULL, NULL), *pin;
+	json_t *door = cli_call(cli, NULL, "GET /door"), *pin;
 	bool found = json_array_size(value_at(state, "pin")) == 0;
 	size_t i;
 
@@ -164,12 +144,12 @@ static bool is_ours(struct cli *cli, const json_t *state)
 /* Returns the probe as soon as it votes, or as it is after POLLS attempts. NULL after an error. */
 static json_t *poll_probe(struct cli *cli, const char *name, int polls)
 {
-	json_t *probe = call(cli, "GET", "/api/v1/probes/%s", name, NULL);
+	json_t *probe = cli_call(cli, NULL, "GET /probes/%s", name);
 
 	for (int i = 1; i < polls && probe && !votes(probe); i++) {
 		nanosleep(&(struct timespec){.tv_nsec = POLL_MS * 1000000L}, NULL);
 		json_decref(probe);
-		probe = call(cli, "GET", "/api/v1/probes/%s", name, NULL);
+		probe = cli_call(cli, NULL, "GET /probes/%s", name);
 	}
 	return probe;
 }
@@ -219,7 +199,7 @@ static int repair(struct cli *cli, const struct local_probe *local, const char *
 	json_decref(probe);
 	if (works || !needs_token(local))
 		return CLI_OK;
-	if (join(cli, local, call(cli, "POST", "/api/v1/probes/%s/token", name, NULL)) != CLI_OK)
+	if (join(cli, local, cli_call(cli, NULL, "POST /probes/%s/token", name)) != CLI_OK)
 		return CLI_FAILED;
 	return restart(cli);
 }

@@ -279,7 +279,7 @@ static void print_page(struct cli *cli, const json_t *status)
 	print_retention_clock(cli, value_at(status, "store.retention_clock"));
 	print_troubles(cli, status);
 	if (value_int(status, "alerts.open", 0) > 0 &&
-		client_list(cli->client, "/api/v1/alerts?state=open", 20, &alerts) == 0) {
+		(alerts = cli_list(cli, 20, "GET /alerts?state=open"))) {
 		fputc('\n', cli->out);
 		evidence_alerts(cli, value_at(alerts, "items"));
 		json_decref(alerts);
@@ -288,18 +288,11 @@ static void print_page(struct cli *cli, const json_t *status)
 
 static int command_status(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
-	json_t *status;
-	int64_t down;
+	json_t *status = cli_call(cli, NULL, "GET /status");
+	int64_t down = value_int(status, "monitors.down", 0);
 
-	if (!client || client_call(client, "GET", "/api/v1/status", NULL, &status) == -1)
+	if (cli_show(cli, status, print_page) != CLI_OK)
 		return CLI_FAILED;
-	if (cli->json)
-		cli_print_json(cli, status);
-	else
-		print_page(cli, status);
-	down = value_int(status, "monitors.down", 0);
-	json_decref(status);
 	return args_has(args, "exit-code") && down > 0 ? CLI_DOWN : CLI_OK;
 }
 

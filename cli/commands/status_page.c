@@ -17,7 +17,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PAGES          "/api/v1/status-pages"
 #define OLD_MS         300000
 #define LOGO_MAX_BYTES 32768
 #define A_SYNTAX       "accepted: NAME=service:SERVICE, NAME=monitor:MONITOR or NAME=label:NAME=VALUE"
@@ -162,37 +161,28 @@ static void tell_empty(struct cli *cli, const json_t *page)
 	}
 }
 
-void status_page_warn_empty(struct cli *cli, struct client *client, const char *name)
+void status_page_warn_empty(struct cli *cli, const char *name)
 {
-	char *path = client_path(PAGES "/%s", name);
-	json_t *page = NULL;
+	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", name);
 
-	if (client_call(client, "GET", path, NULL, &page) == 0)
-		tell_empty(cli, page);
+	tell_empty(cli, page);
 	json_decref(page);
-	free(path);
 }
 
-static int show_made(struct cli *cli, const json_t *page)
+static void print_page(struct cli *cli, const json_t *page)
 {
-	if (cli->json)
-		return cli_print_json(cli, page);
 	text_printf(cli->out, "%s\n", value_text(page, "url", "?"));
 	tell_empty(cli, page);
-	return CLI_OK;
 }
 
 static int command_status_page_add(struct cli *cli, const struct args *args)
 {
-	json_t *body = json_pack("{s:s}", "name", args->operand[0]), *answer = NULL;
-	int status = read_options(cli, args, body) == -1 ? CLI_USAGE : CLI_FAILED;
-	struct client *client = status == CLI_FAILED ? cli_client(cli) : NULL;
+	json_t *body = json_pack("{s:s}", "name", args->operand[0]);
 
-	if (client && client_call(client, "POST", PAGES, body, &answer) == 0)
-		status = show_made(cli, answer);
-	json_decref(answer);
+	if (read_options(cli, args, body) == 0)
+		return cli_show(cli, cli_call(cli, body, "POST /status-pages"), print_page);
 	json_decref(body);
-	return status;
+	return CLI_USAGE;
 }
 
 static int set_cb(struct cli *cli, json_t *page, void *arg UNUSED)
@@ -202,22 +192,17 @@ static int set_cb(struct cli *cli, json_t *page, void *arg UNUSED)
 
 static int show_changed(struct cli *cli, const json_t *page)
 {
-	char *path = client_path(PAGES "/%s/address", cli->args->operand[0]);
-	json_t *renewed = NULL;
-	int status = CLI_FAILED;
+	json_t *latest = args_has(cli->args, "new-address")
+				 ? cli_call(cli, NULL, "POST /status-pages/%s/address",
+					   cli->args->operand[0])
+				 : json_deep_copy(page);
 
-	if (!args_has(cli->args, "new-address"))
-		status = show_made(cli, page);
-	else if (client_call(cli->client, "POST", path, NULL, &renewed) == 0)
-		status = show_made(cli, renewed);
-	json_decref(renewed);
-	free(path);
-	return status;
+	return cli_show(cli, latest, print_page);
 }
 
 static int command_status_page_set(struct cli *cli, const struct args *args)
 {
-	char *path = client_path(PAGES "/%s", args->operand[0]);
+	char *path = client_path("/api/v1/status-pages/%s", args->operand[0]);
 	int status = change_run(
 		cli, &(struct cli_change){.path = path, .apply = set_cb, .print = show_changed});
 
@@ -275,111 +260,66 @@ static const char *notice_id(const json_t *page, const char *title)
 	return id;
 }
 
-static int remove_notice(struct cli *cli, struct client *client, const struct args *args)
+static int remove_notice(struct cli *cli, const char *name, const char *title)
 {
-	char *path = client_path(PAGES "/%s", args->operand[0]);
-	json_t *page = NULL, *answer = NULL;
-	int status = CLI_FAILED;
-	const char *id;
+	json_t *page = cli_call(cli, NULL, "GET /status-pages/%s", name), *answer = NULL;
+	const char *id = notice_id(page, title);
 
-	if (client_call(client, "GET", path, NULL, &page) == -1)
-		goto out;
-	id = notice_id(page, args->operand[1]);
-	if (!id) {
-		cli_fail(cli, "status page '%s' has no notice '%s'", args->operand[0],
-			args->operand[1]);
-		goto out;
-	}
-	free(path);
-	path = client_path(PAGES "/%s/notices/%s", args->operand[0], id);
-	if (client_call(client, "DELETE", path, NULL, &answer) == 0) {
+	if (id)
+		answer = cli_call(cli, NULL, "DELETE /status-pages/%s/notices/%s", name, id);
+	else if (page)
+		cli_fail(cli, "status page '%s' has no notice '%s'", name, title);
+	if (answer)
 		cli_note(cli, "The notice is removed.");
-		status = CLI_OK;
-	}
-out:
 	json_decref(page);
-	json_decref(answer);
-	free(path);
-	return status;
+	return cli_finish(answer);
 }
 
 static int command_status_page_notice(struct cli *cli, const struct args *args)
 {
-	struct client *client;
-	json_t *body, *answer = NULL;
-	char *path;
-	int status = CLI_FAILED;
-
 	if (args->n_operands < 3 && !args_has(args, "remove"))
 		return cli_usage(cli,
 			"status-page notice: a title and a text are required: quorate status-page notice PAGE TITLE TEXT");
-	client = cli_client(cli);
-	if (!client)
+	if (!cli_client(cli))
 		return CLI_FAILED;
 	if (args_has(args, "remove") && args->n_operands == 3)
 		cli_no_effect(cli, "TEXT has no effect with --remove");
 	if (args_has(args, "remove"))
-		return remove_notice(cli, client, args);
-	body = json_pack("{s:s, s:s, s:b}", "title", args->operand[1], "text", args->operand[2],
-		"ended", args_has(args, "end"));
+		return remove_notice(cli, args->operand[0], args->operand[1]);
+	json_t *body = json_pack("{s:s, s:s, s:b}", "title", args->operand[1], "text",
+		args->operand[2], "ended", args_has(args, "end"));
 	if (!body)
 		return cli_usage(cli, "the notice is not accepted; accepted: UTF-8 text");
-	path = client_path(PAGES "/%s/notices", args->operand[0]);
-	if (client_call(client, "POST", path, body, &answer) == 0)
-		status = show_made(cli, answer);
-	json_decref(answer);
-	json_decref(body);
-	free(path);
-	return status;
-}
-
-static int command_status_page_unsubscribe(struct cli *cli, const struct args *args)
-{
-	struct client *client = cli_client(cli);
-	char *path = client_path(PAGES "/%s/subscribers/%s", args->operand[0], args->operand[1]);
-	json_t *response = NULL;
-	int rc = client ? client_call(client, "DELETE", path, NULL, &response) : -1;
-
-	if (rc == 0)
-		cli_note(cli, "The page has no subscriber with this ID any more.");
-	json_decref(response);
-	free(path);
-	return rc == 0 ? CLI_OK : CLI_FAILED;
+	return cli_show(cli, cli_call(cli, body, "POST /status-pages/%s/notices", args->operand[0]),
+		print_page);
 }
 
 /* ---- another host */
 
 /* Calls ACTION with the files of the page NAME. */
-static int with_files(struct client *client, const char *name, const char *folder, FILE *err,
+static int with_files(struct cli *cli, const char *name, const char *folder,
 	int (*action)(const char *folder, const json_t *files, FILE *err))
 {
-	char *path = client_path(PAGES "/%s/files", name);
-	json_t *files = NULL;
-	int rc = client_call(client, "GET", path, NULL, &files);
+	json_t *files = cli_call(cli, NULL, "GET /status-pages/%s/files", name);
+	int rc = files ? action(folder, files, cli->err) : -1;
 
-	if (rc == 0)
-		rc = action(folder, files, err);
 	json_decref(files);
-	free(path);
 	return rc;
 }
 
 /* Nobody finds a private page by chance, so it is written only if somebody names it, and a copy from its public time is removed. */
-static int export_all(struct cli *cli, struct client *client, const char *folder)
+static int export_all(struct cli *cli, const char *folder)
 {
-	json_t *list = NULL, *page;
+	json_t *list = cli_list(cli, 0, "GET /status-pages"), *page;
+	int rc = list ? site_write(folder, NULL, cli->err) : -1;
 	size_t i;
-	int rc = client_list(client, PAGES, 0, &list);
 
-	if (rc == 0)
-		rc = site_write(folder, NULL, cli->err);
 	json_array_foreach (value_at(list, "items"), i, page) {
 		const char *name = value_text(page, "name", "?");
 		char *own = mem_printf("%s/%s", folder, name);
 		bool private = json_is_true(value_at(page, "private"));
 		if ((!private || site_exists(own)) &&
-			with_files(client, name, own, cli->err,
-				private ? site_remove : site_write) == -1)
+			with_files(cli, name, own, private ? site_remove : site_write) == -1)
 			rc = -1;
 		free(own);
 	}
@@ -410,12 +350,9 @@ static void grow_old(struct cli *cli, const char *folder)
 
 static int command_status_page_export(struct cli *cli, const struct args *args)
 {
-	struct client *client = cli_client(cli);
 	const char *folder = args->operand[0],
 		   *name = args->n_operands > 1 ? args->operand[1] : NULL;
-	int rc = !client ? -1
-		 : name  ? with_files(client, name, folder, cli->err, site_write)
-			 : export_all(cli, client, folder);
+	int rc = name ? with_files(cli, name, folder, site_write) : export_all(cli, folder);
 
 	if (rc == -1)
 		grow_old(cli, folder);
@@ -483,7 +420,8 @@ const struct command status_page_commands[] = {
 			"TEXT is added to the unresolved notice with this title. A notice does not change the measured state."},
 	{"status-page", "subscribers", "PAGE", 1, 1, .call = "GET /status-pages/%s/subscribers", .columns = subscriber_columns,
 		.add_row = add_subscriber_row, .summary = "List the email subscribers of a status page"},
-	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .run = command_status_page_unsubscribe,
+	{"status-page", "unsubscribe", "PAGE ID", 2, 2, .call = "DELETE /status-pages/%s/subscribers/%s",
+		.done = "The page has no subscriber with this ID any more.",
 		.summary = "End the subscription with this ID"},
 	{"status-page", "export", "DIR [NAME]", 1, 2, .run = command_status_page_export,
 		.summary = "Write status pages as static files for another web server",

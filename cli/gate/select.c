@@ -157,16 +157,11 @@ static int get_matching(struct cli *cli, json_t *monitors)
 
 static int get_named(struct cli *cli, const char *name, json_t *monitors)
 {
-	char *path = client_path("/api/v1/monitors/%s", name);
-	struct client *client = cli_client(cli);
-	json_t *monitor = NULL;
-	bool found = client && client_call(client, "GET", path, NULL, &monitor) == 0;
+	json_t *monitor = cli_call(cli, NULL, "GET /monitors/%s", name);
 
-	if (found && !has_value(monitors, "id", value_text(monitor, "id", NULL)))
+	if (monitor && !has_value(monitors, "id", value_text(monitor, "id", NULL)))
 		json_array_append(monitors, monitor);
-	json_decref(monitor);
-	free(path);
-	return found ? CLI_OK : CLI_FAILED;
+	return cli_finish(monitor);
 }
 
 static int select_registered(struct cli *cli, struct gate *gate)
