@@ -118,53 +118,31 @@ static void print_headline(struct cli *cli, const json_t *alert)
 static void print_subject(struct cli *cli, const json_t *alert)
 {
 	const json_t *monitor = value_at(alert, "monitor"), *probe = value_at(alert, "probe");
-	char *line;
 
 	if (json_is_object(monitor)) {
-		line = mem_printf("%s  (%s %s)", value_text(monitor, "name", "?"),
+		evidence_printf(cli, "monitor", "%s  (%s %s)", value_text(monitor, "name", "?"),
 			value_text(monitor, "type", ""), value_text(monitor, "target", ""));
-		evidence_line(cli, "monitor", line);
-		free(line);
 		evidence_line(cli, "service", value_text(monitor, "service", NULL));
 		evidence_line(cli, "memo", value_text(monitor, "memo", NULL));
 	}
-	if (json_is_object(probe)) {
-		line = mem_printf("%s  (%s)", value_text(probe, "name", "?"),
+	if (json_is_object(probe))
+		evidence_printf(cli, "probe", "%s  (%s)", value_text(probe, "name", "?"),
 			value_text(probe, "region", "?"));
-		evidence_line(cli, "probe", line);
-		free(line);
-	}
 	if (json_is_string(probe))
 		evidence_line(cli, "probe", json_string_value(probe));
 }
 
-static void print_time(struct cli *cli, const json_t *alert, const char *label, const char *path)
-{
-	const char *at = value_text(alert, path, NULL);
-	char local[TEXT_SIZE], ago[TEXT_SIZE], *line;
-
-	if (!at)
-		return;
-	line = mem_printf("%s  (%s)", text_local(local, at), text_ago(ago, at));
-	evidence_line(cli, label, line);
-	free(line);
-}
-
 /* Prints, for example, "2026-11-21 18:31  (2 min ago), by anna". */
-static void print_act(struct cli *cli, const json_t *alert, const char *label, const char *what)
+static void print_act(struct cli *cli, const json_t *alert, const char *label, const char *at_path,
+	const char *by_path)
 {
-	char *at_name = mem_printf("%s_at", what), *by_name = mem_printf("%s_by", what), *line;
-	const char *at = value_text(alert, at_name, NULL), *by = value_text(alert, by_name, NULL);
+	const char *at = value_text(alert, at_path, NULL),
+		   *by = by_path ? value_text(alert, by_path, NULL) : NULL;
 	char local[TEXT_SIZE], ago[TEXT_SIZE];
 
-	if (at) {
-		line = mem_printf("%s  (%s)%s%s", text_local(local, at), text_ago(ago, at),
-			by ? ", by " : "", by ? by : "");
-		evidence_line(cli, label, line);
-		free(line);
-	}
-	free(at_name);
-	free(by_name);
+	if (at)
+		evidence_printf(cli, label, "%s  (%s)%s%s", text_local(local, at),
+			text_ago(ago, at), by ? ", by " : "", by ? by : "");
 }
 
 static void print_comments(struct cli *cli, const json_t *comments)
@@ -174,11 +152,9 @@ static void print_comments(struct cli *cli, const json_t *comments)
 
 	json_array_foreach (comments, i, one) {
 		char local[TEXT_SIZE];
-		char *line =
-			mem_printf("%s  %s: %s", text_local(local, value_text(one, "at", NULL)),
-				value_text(one, "by", "?"), value_text(one, "text", ""));
-		evidence_line(cli, i == 0 ? "comments" : "", line);
-		free(line);
+		evidence_printf(cli, i == 0 ? "comments" : "", "%s  %s: %s",
+			text_local(local, value_text(one, "at", NULL)), value_text(one, "by", "?"),
+			value_text(one, "text", ""));
 	}
 }
 
@@ -193,32 +169,29 @@ void cli_print_routing(struct cli *cli, const json_t *alert)
 	if (json_is_true(value_at(alert, "follows_outages")))
 		evidence_line(cli, "routing",
 			"no escalation: its outages are acknowledged, muted or in maintenance");
-	if (value_text(alert, "delayed_until", NULL)) {
-		char *line = mem_printf("it is regional: people are notified if it lasts until %s",
+	if (value_text(alert, "delayed_until", NULL))
+		evidence_printf(cli, "routing",
+			"it is regional: people are notified if it lasts until %s",
 			text_local(text, value_text(alert, "delayed_until", NULL)));
-		evidence_line(cli, "routing", line);
-		free(line);
-	}
 	if (muted_until)
 		evidence_line(cli, "muted until", text_local(text, muted_until));
 }
 
 static void print_page(struct cli *cli, const json_t *alert)
 {
-	char lasted[TEXT_SIZE], *reason;
+	char lasted[TEXT_SIZE];
 
 	print_headline(cli, alert);
 	print_subject(cli, alert);
-	reason = mem_printf("%s  (%s)", value_text(alert, "reason.text", "?"),
-		value_text(alert, "reason.code", "?"));
-	evidence_line(cli, "reason", value_at(alert, "reason.code") ? reason : NULL);
-	free(reason);
-	print_time(cli, alert, "began", "started_at");
-	print_time(cli, alert, "opened", "opened_at");
-	print_time(cli, alert, "reminded", "reminded_at");
-	print_act(cli, alert, "taken", "acknowledged");
-	print_act(cli, alert, "closed", "closed");
-	print_act(cli, alert, "reopened", "reopened");
+	if (value_at(alert, "reason.code"))
+		evidence_printf(cli, "reason", "%s  (%s)", value_text(alert, "reason.text", "?"),
+			value_text(alert, "reason.code", "?"));
+	print_act(cli, alert, "began", "started_at", NULL);
+	print_act(cli, alert, "opened", "opened_at", NULL);
+	print_act(cli, alert, "reminded", "reminded_at", NULL);
+	print_act(cli, alert, "taken", "acknowledged_at", "acknowledged_by");
+	print_act(cli, alert, "closed", "closed_at", "closed_by");
+	print_act(cli, alert, "reopened", "reopened_at", "reopened_by");
 	evidence_line(cli, "because", bulletin_closed_because(alert, BULLETIN_ENGLISH));
 	evidence_line(cli, "lasted", alert_lasted(alert, lasted));
 	print_comments(cli, value_at(alert, "comments"));

@@ -20,10 +20,8 @@ void alert_picture_print(struct cli *cli, const json_t *alert)
 
 	if (!region)
 		return;
-	char *line = mem_printf("taken in %s; save it with: quorate alert picture %s FILE", region,
-		value_text(alert, "case", "CASE"));
-	evidence_line(cli, "picture", line);
-	free(line);
+	evidence_printf(cli, "picture", "taken in %s; save it with: quorate alert picture %s FILE",
+		region, value_text(alert, "case", "CASE"));
 }
 
 /* The page may be behind a login, so only the user may read a new file. */

@@ -20,6 +20,17 @@ void evidence_line(struct cli *cli, const char *label, const char *text)
 	fputc('\n', cli->out);
 }
 
+void evidence_printf(struct cli *cli, const char *label, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	char *text = mem_vprintf(format, args);
+	va_end(args);
+	evidence_line(cli, label, text);
+	free(text);
+}
+
 void evidence_members(struct cli *cli, const char *label, const json_t *object)
 {
 	const char *name;
@@ -27,15 +38,10 @@ void evidence_members(struct cli *cli, const char *label, const json_t *object)
 	size_t printed = 0;
 
 	json_object_foreach ((json_t *)(uintptr_t)object, name, value) {
-		char *words = value_words(value), *line;
-		if (json_is_null(value) ||
-			(json_is_object(value) && json_object_size(value) == 0)) {
-			free(words);
+		if (json_is_null(value) || (json_is_object(value) && json_object_size(value) == 0))
 			continue;
-		}
-		line = mem_printf("%s: %s", name, words);
-		evidence_line(cli, printed++ ? "" : label, line);
-		free(line);
+		char *words = value_words(value);
+		evidence_printf(cli, printed++ ? "" : label, "%s: %s", name, words);
 		free(words);
 	}
 }
@@ -55,18 +61,16 @@ void evidence_list(struct cli *cli, const char *label, const json_t *list)
 void evidence_print_quorum(struct cli *cli, const json_t *quorum)
 {
 	int64_t rounds = value_int(quorum, "rounds", 0);
-	char *line, how[64] = "by scheduled votes";
+	char how[64] = "by scheduled votes";
 
 	if (!json_is_object(quorum))
 		return;
 	if (rounds > 0)
 		snprintf(how, sizeof(how), "confirmed in %d round%s", (int)rounds,
 			rounds == 1 ? "" : "s");
-	line = mem_printf("%s of %s seats say down, %s are needed; %s",
+	evidence_printf(cli, "quorum", "%s of %s seats say down, %s are needed; %s",
 		value_text(quorum, "counted.down", "?"), value_text(quorum, "seats", "?"),
 		value_text(quorum, "down", "?"), how);
-	evidence_line(cli, "quorum", line);
-	free(line);
 }
 
 static void print_hops(struct cli *cli, const json_t *hops)
@@ -76,10 +80,9 @@ static void print_hops(struct cli *cli, const json_t *hops)
 
 	json_array_foreach (hops, i, hop) {
 		const char *to = value_text(hop, "location", NULL);
-		char *line = mem_printf("%s %s%s%s", value_text(hop, "status", "-"),
-			value_text(hop, "url", "?"), to ? " -> " : "", to ? to : "");
-		evidence_line(cli, i == 0 ? "redirects" : "", line);
-		free(line);
+		evidence_printf(cli, i == 0 ? "redirects" : "", "%s %s%s%s",
+			value_text(hop, "status", "-"), value_text(hop, "url", "?"),
+			to ? " -> " : "", to ? to : "");
 	}
 }
 
@@ -90,12 +93,10 @@ static void print_steps(struct cli *cli, const json_t *steps)
 
 	json_array_foreach (steps, i, step) {
 		char took[TEXT_SIZE];
-		char *line = mem_printf("%zu. %s: %s in %s, %s", i + 1,
+		evidence_printf(cli, i == 0 ? "steps" : "", "%zu. %s: %s in %s, %s", i + 1,
 			value_text(step, "name", "?"), value_text(step, "status", "no status"),
 			text_duration(took, value_int(step, "total_us", 0) / 1000),
 			value_text(step, "url", "?"));
-		evidence_line(cli, i == 0 ? "steps" : "", line);
-		free(line);
 	}
 }
 
@@ -104,12 +105,9 @@ static void print_failed_requests(struct cli *cli, const json_t *requests)
 	const json_t *one;
 	size_t i;
 
-	json_array_foreach (requests, i, one) {
-		char *line = mem_printf(
-			"%s: %s", value_text(one, "url", "?"), value_text(one, "error", "?"));
-		evidence_line(cli, i == 0 ? "failed" : "", line);
-		free(line);
-	}
+	json_array_foreach (requests, i, one)
+		evidence_printf(cli, i == 0 ? "failed" : "", "%s: %s", value_text(one, "url", "?"),
+			value_text(one, "error", "?"));
 }
 
 static void print_addresses(struct cli *cli, const json_t *addresses)
@@ -117,12 +115,10 @@ static void print_addresses(struct cli *cli, const json_t *addresses)
 	const json_t *one;
 	size_t i;
 
-	json_array_foreach (addresses, i, one) {
-		char *line = mem_printf("%s %s: %s", value_text(one, "address", "?"),
-			value_text(one, "verdict", "?"), value_text(one, "detail", "-"));
-		evidence_line(cli, i == 0 ? "addresses" : "", line);
-		free(line);
-	}
+	json_array_foreach (addresses, i, one)
+		evidence_printf(cli, i == 0 ? "addresses" : "", "%s %s: %s",
+			value_text(one, "address", "?"), value_text(one, "verdict", "?"),
+			value_text(one, "detail", "-"));
 }
 
 static void print_certificate(struct cli *cli, const json_t *certificate)
@@ -134,12 +130,9 @@ static void print_certificate(struct cli *cli, const json_t *certificate)
 
 	json_object_del(rest, "chain");
 	evidence_members(cli, "certif.", rest);
-	json_array_foreach (sent, i, one) {
-		char *line = mem_printf("chain %zu: %s, until %.10s", i + 1,
+	json_array_foreach (sent, i, one)
+		evidence_printf(cli, "", "chain %zu: %s, until %.10s", i + 1,
 			value_text(one, "subject", "?"), value_text(one, "not_after", "?"));
-		evidence_line(cli, "", line);
-		free(line);
-	}
 	json_decref(rest);
 }
 

@@ -8,6 +8,7 @@
 
 /* Prints "label      TEXT", wrapped. Prints nothing when TEXT is NULL or empty. */
 void evidence_line(struct cli *cli, const char *label, const char *text);
+void evidence_printf(struct cli *cli, const char *label, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Prints the members of an object as "name: value", one on each line. */
 void evidence_members(struct cli *cli, const char *label, const json_t *object);
 /* Prints a list of texts, or of objects with a name, one on each line. */
@@ -16,9 +17,9 @@ void evidence_list(struct cli *cli, const char *label, const json_t *list);
 void evidence_print_quorum(struct cli *cli, const json_t *quorum);
 /* Prints the "observed" of an alert: address, status, headers, certificate, redirects, excerpt. */
 void evidence_print_observed(struct cli *cli, const json_t *observed);
-/* Prints votes as a table with their age and fate. */
 /* The paths to the target, side by side, from a probe that fails and from one that does not. */
 void evidence_print_paths(struct cli *cli, const json_t *paths);
+/* Prints votes as a table with their age and fate. */
 void evidence_print_votes(struct cli *cli, const json_t *votes);
 /* Prints alerts as a table. */
 void evidence_alerts(struct cli *cli, const json_t *alerts);

@@ -25,43 +25,36 @@ static void print_headline(struct cli *cli, const json_t *x)
 	fputs("\n\n", cli->out);
 }
 
-static char *rule_words(const json_t *rule)
+static void print_rule(struct cli *cli, const json_t *rule)
 {
-	const char *words = value_text(rule, "words", NULL);
-
-	if (words)
-		return mem_strdup(words);
-	return mem_printf("down when %s of %s seats say so, up when %s do; one seat per %s",
-		value_text(rule, "down", "?"), value_text(rule, "seats", "?"),
-		value_text(rule, "up", "?"), value_text(rule, "domain", "region"));
+	if (value_text(rule, "words", NULL))
+		evidence_line(cli, "rule", value_text(rule, "words", NULL));
+	else if (rule)
+		evidence_printf(cli, "rule",
+			"down when %s of %s seats say so, up when %s do; one seat per %s",
+			value_text(rule, "down", "?"), value_text(rule, "seats", "?"),
+			value_text(rule, "up", "?"), value_text(rule, "domain", "region"));
 }
 
 static void print_tally(struct cli *cli, const json_t *tally)
 {
-	char *line;
-
-	if (!json_is_object(tally))
-		return;
-	line = mem_printf("%s down, %s up, %s warning, %s split, %s absent",
-		value_text(tally, "down", "0"), value_text(tally, "up", "0"),
-		value_text(tally, "warning", "0"), value_text(tally, "split", "0"),
-		value_text(tally, "absent", "0"));
-	evidence_line(cli, "seats", line);
-	free(line);
+	if (json_is_object(tally))
+		evidence_printf(cli, "seats", "%s down, %s up, %s warning, %s split, %s absent",
+			value_text(tally, "down", "0"), value_text(tally, "up", "0"),
+			value_text(tally, "warning", "0"), value_text(tally, "split", "0"),
+			value_text(tally, "absent", "0"));
 }
 
 static void print_burst(struct cli *cli, const json_t *burst)
 {
 	int rounds = (int)value_int(burst, "rounds", 0);
-	char running[TEXT_SIZE], *line;
+	char running[TEXT_SIZE];
 
 	if (!json_is_object(burst))
 		return;
-	line = mem_printf("that it is %s, in %d round%s of checks; running for %s",
+	evidence_printf(cli, "confirming", "that it is %s, in %d round%s of checks; running for %s",
 		value_text(burst, "goal", "?"), rounds, rounds == 1 ? "" : "s",
 		text_duration(running, value_int(burst, "running_ms", 0)));
-	evidence_line(cli, "confirming", line);
-	free(line);
 }
 
 /* Lists probes that could have a seat, but refuse to check this monitor. */
@@ -72,11 +65,10 @@ static void print_refusals(struct cli *cli, const json_t *refusals)
 
 	json_array_foreach (refusals, i, one) {
 		const char *remedy = value_text(one, "remedy", "");
-		char *words = mem_printf("%s (%s) %s%s%s", value_text(one, "probe", "?"),
-			value_text(one, "region", "?"), value_text(one, "why", "?"),
-			remedy[0] ? "; its probe.yml would need " : "", remedy);
-		evidence_line(cli, i == 0 ? "refused by" : "", words);
-		free(words);
+		evidence_printf(cli, i == 0 ? "refused by" : "", "%s (%s) %s%s%s",
+			value_text(one, "probe", "?"), value_text(one, "region", "?"),
+			value_text(one, "why", "?"), remedy[0] ? "; its probe.yml would need " : "",
+			remedy);
 	}
 }
 
@@ -86,13 +78,10 @@ static void print_hushed(struct cli *cli, const json_t *cases)
 	const json_t *one;
 	size_t i;
 
-	json_array_foreach (cases, i, one) {
-		char *words = mem_printf(
+	json_array_foreach (cases, i, one)
+		evidence_printf(cli, i == 0 ? "quiet" : "",
 			"%s was closed manually, and its cause persists: no new alert opens until the cause ends or gets worse",
 			json_string_value(one) ? json_string_value(one) : "?");
-		evidence_line(cli, i == 0 ? "quiet" : "", words);
-		free(words);
-	}
 }
 
 /* Prints the "words" of each member of LIST on a line. */
@@ -120,12 +109,9 @@ static void print_outlook(struct cli *cli, const json_t *x)
 
 static void print_page(struct cli *cli, const json_t *x)
 {
-	char *rule = rule_words(value_at(x, "rule"));
-
 	print_headline(cli, x);
 	evidence_line(cli, "decision", value_text(x, "sentence", value_text(x, "decision", NULL)));
-	if (value_at(x, "rule"))
-		evidence_line(cli, "rule", rule);
+	print_rule(cli, value_at(x, "rule"));
 	print_tally(cli, value_at(x, "tally"));
 	print_burst(cli, value_at(x, "burst"));
 	evidence_line(cli, "failures", value_text(x, "failures.words", NULL));
@@ -143,7 +129,6 @@ static void print_page(struct cli *cli, const json_t *x)
 	print_refusals(cli, value_at(x, "refusals"));
 	evidence_print_votes(cli, value_at(x, "votes"));
 	evidence_print_paths(cli, value_at(x, "paths"));
-	free(rule);
 }
 
 /* ---- an alert */
@@ -165,10 +150,9 @@ static void print_story(struct cli *cli, const json_t *story)
 
 	json_array_foreach (story, i, one) {
 		char local[TEXT_SIZE];
-		char *line = mem_printf("%s: %s", text_local(local, value_text(one, "at", NULL)),
+		evidence_printf(cli, i == 0 ? "story" : "", "%s: %s",
+			text_local(local, value_text(one, "at", NULL)),
 			value_text(one, "words", "?"));
-		evidence_line(cli, i == 0 ? "story" : "", line);
-		free(line);
 	}
 }
 

@@ -83,12 +83,10 @@ static void print_moment(
 	struct cli *cli, const char *name, const json_t *object, const char *member)
 {
 	const char *at = value_text(object, member, NULL);
-	char local[TEXT_SIZE], ago[TEXT_SIZE], text[2 * TEXT_SIZE + 4];
+	char local[TEXT_SIZE], ago[TEXT_SIZE];
 
-	if (!at)
-		return;
-	snprintf(text, sizeof(text), "%s (%s)", text_local(local, at), text_ago(ago, at));
-	evidence_line(cli, name, text);
+	if (at)
+		evidence_printf(cli, name, "%s (%s)", text_local(local, at), text_ago(ago, at));
 }
 
 /* Prints a line for each value, such as "expect.status: [2xx]", with the names that files use. */
@@ -128,11 +126,10 @@ static void print_recipients(struct cli *cli, const json_t *routing)
 		char delay[DURATION_TEXT_SIZE];
 		bool later = time_parse(value_text(one, "at", ""), &sent_wall_ms) == 0 &&
 			     sent_wall_ms > opens_wall_ms;
-		char *line = mem_printf("%s%s%s%s%s", value_text(one, "channel", "?"),
-			rota ? ", on call in " : "", rota ? rota : "", later ? ", after " : "",
+		evidence_printf(cli, i == 0 ? "notifies" : "", "%s%s%s%s%s",
+			value_text(one, "channel", "?"), rota ? ", on call in " : "",
+			rota ? rota : "", later ? ", after " : "",
 			later ? duration_format(sent_wall_ms - opens_wall_ms, delay) : "");
-		evidence_line(cli, i == 0 ? "notifies" : "", line);
-		free(line);
 	}
 	if (i == 0)
 		evidence_line(cli, "notifies", "nobody");

@@ -14,29 +14,26 @@
 static void print_kept_results(struct cli *cli, const json_t *probe)
 {
 	const char *error = value_text(probe, "spool_error", NULL);
-	char line[512];
 
-	snprintf(line, sizeof(line), "%lld buffered on the probe, %lld dropped%s%.300s",
+	evidence_printf(cli, "results", "%lld buffered on the probe, %lld dropped%s%.300s",
 		(long long)value_int(probe, "spooled", 0),
 		(long long)value_int(probe, "dropped", 0),
 		error ? "; its disk cannot keep them: " : "", error ? error : "");
-	evidence_line(cli, "results", line);
 }
 
 static void print_limits(struct cli *cli, const json_t *probe)
 {
 	int64_t held_ms = value_int(probe, "held_back_ms", 0);
-	char line[200], text[TEXT_SIZE];
+	char text[TEXT_SIZE];
 
 	if (held_ms == 0 && value_int(probe, "refused_messages", 0) == 0)
-		snprintf(line, sizeof(line), "kept");
+		evidence_line(cli, "limits", "kept");
 	else
-		snprintf(line, sizeof(line), "%s for %s in total; %lld messages rejected",
+		evidence_printf(cli, "limits", "%s for %s in total; %lld messages rejected",
 			json_is_true(value_at(probe, "held_back")) ? "held back now, and"
 								   : "held back",
 			text_duration(text, held_ms),
 			(long long)value_int(probe, "refused_messages", 0));
-	evidence_line(cli, "limits", line);
 }
 
 static void print_self_test(struct cli *cli, const json_t *probe)
@@ -111,15 +108,14 @@ static void print_announced(struct cli *cli, const json_t *x)
 static void print_probe(struct cli *cli, const json_t *probe)
 {
 	const json_t *announced = value_at(probe, "capabilities");
-	char line[200], text[TEXT_SIZE];
+	char text[TEXT_SIZE];
 
 	evidence_line(cli, "name", value_text(probe, "name", NULL));
 	evidence_line(cli, "region", value_text(probe, "region", NULL));
 	evidence_line(cli, "serves", value_text(probe, "organization", "all organizations"));
 	evidence_line(cli, "standing", value_text(probe, "standing", NULL));
 	evidence_line(cli, "because", value_text(probe, "excluded_because", NULL));
-	snprintf(line, sizeof(line), "%s", text_ago(text, value_text(probe, "heard_at", NULL)));
-	evidence_line(cli, "heard", line);
+	evidence_line(cli, "heard", text_ago(text, value_text(probe, "heard_at", NULL)));
 	evidence_line(cli, "software", value_text(probe, "software", "-"));
 	evidence_line(cli, "monitors", value_text(probe, "monitors", NULL));
 	print_kept_results(cli, probe);

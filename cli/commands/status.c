@@ -52,18 +52,16 @@ static void print_channels(struct cli *cli, const json_t *channels, const char *
 
 	json_array_foreach ((json_t *)(uintptr_t)channels, i, channel) {
 		const char *problem = value_text(channel, "problem", default_problem);
-		char *line, ago[TEXT_SIZE];
+		char ago[TEXT_SIZE];
 
 		if (!problem)
 			continue;
-		line = mem_printf("%s: %s; began %s, %" PRId64 " waiting%s",
+		evidence_printf(cli, "channel", "%s: %s; began %s, %" PRId64 " waiting%s",
 			value_text(channel, "name", "?"), problem,
 			text_ago(ago, value_text(channel, "since", NULL)),
 			value_int(channel, "pending", 0),
 			json_is_true(value_at(channel, "stopped")) ? "; stopped until a reload"
 								   : "");
-		evidence_line(cli, "channel", line);
-		free(line);
 	}
 }
 
@@ -71,24 +69,18 @@ static void print_unrouted(struct cli *cli, const json_t *notifications)
 {
 	const json_t *names = value_at(notifications, "unrouted_organizations");
 	int64_t n = value_int(notifications, "unrouted_monitors", 0);
-	struct buf line;
 
 	if (n == 0)
 		return;
-	buf_init(&line, 8192);
-	bool fits = buf_printf(&line,
-			    "nobody would be notified of an outage of %" PRId64 " monitor%s in", n,
-			    n == 1 ? "" : "s") == 0;
-	for (size_t i = 0; fits && i < json_array_size(names); i++) {
-		const char *name = json_string_value(json_array_get(names, i));
-		fits = buf_printf(&line, "%s %s", i > 0 ? "," : "", name ? name : "?") == 0;
-	}
-	evidence_line(cli, "unrouted", buf_text(&line));
+	char *organizations = value_join(names, ", ");
+	evidence_printf(cli, "unrouted",
+		"nobody would be notified of an outage of %" PRId64 " monitor%s in %s", n,
+		n == 1 ? "" : "s", organizations);
 	evidence_line(cli, "",
 		json_is_true(value_at(notifications, "has_channel"))
 			? "see quorate route explain MONITOR"
 			: "there is no channel; see quorate channel add --help");
-	buf_clear(&line);
+	free(organizations);
 }
 
 static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
@@ -96,13 +88,11 @@ static void print_heartbeats(struct cli *cli, const json_t *heartbeats)
 	const json_t *heartbeat;
 	size_t i;
 
-	json_array_foreach ((json_t *)(uintptr_t)heartbeats, i, heartbeat) {
-		char *line = mem_printf("%s: %s", value_text(heartbeat, "host", "?"),
-			value_text(heartbeat, "problem", ""));
+	json_array_foreach ((json_t *)(uintptr_t)heartbeats, i, heartbeat)
 		if (value_text(heartbeat, "problem", NULL))
-			evidence_line(cli, "heartbeat", line);
-		free(line);
-	}
+			evidence_printf(cli, "heartbeat", "%s: %s",
+				value_text(heartbeat, "host", "?"),
+				value_text(heartbeat, "problem", ""));
 }
 
 /* Prints what needs the attention of an operator. */
@@ -110,7 +100,6 @@ static void print_troubles(struct cli *cli, const json_t *status)
 {
 	int64_t dead = value_int(status, "outbox.dead", 0),
 		pending = value_int(status, "outbox.pending", 0);
-	char line[200];
 
 	if (json_is_true(value_at(status, "held")) || json_is_true(value_at(status, "hold")))
 		evidence_line(cli, "hold",
@@ -131,12 +120,10 @@ static void print_troubles(struct cli *cli, const json_t *status)
 	if (json_is_true(value_at(status, "standby.from_memory")))
 		evidence_line(cli, "database",
 			"it does not respond: new outages are reported from memory, and all other messages wait");
-	if (pending > 0 || dead > 0) {
-		snprintf(line, sizeof(line),
+	if (pending > 0 || dead > 0)
+		evidence_printf(cli, "messages",
 			"%" PRId64 " waiting to be delivered, %" PRId64 " undeliverable", pending,
 			dead);
-		evidence_line(cli, "messages", line);
-	}
 	print_unrouted(cli, value_at(status, "notifications"));
 	/* A key of organizations does not see the outbox. */
 	if (value_at(status, "outbox"))
@@ -155,20 +142,15 @@ static void print_margin(struct cli *cli, const json_t *status)
 {
 	int64_t none = value_int(status, "margin.none", 0),
 		blind = value_int(status, "margin.blind", 0);
-	char line[200];
 
-	if (none > 0) {
-		snprintf(line, sizeof(line),
+	if (none > 0)
+		evidence_printf(cli, "margin",
 			"%" PRId64 " monitor%s would lose the quorum if one more probe failed",
 			none, none == 1 ? "" : "s");
-		evidence_line(cli, "margin", line);
-	}
-	if (blind > 0) {
-		snprintf(line, sizeof(line),
+	if (blind > 0)
+		evidence_printf(cli, none > 0 ? "" : "margin",
 			"%" PRId64 " monitor%s cannot be judged: too few probes vote", blind,
 			blind == 1 ? "" : "s");
-		evidence_line(cli, none > 0 ? "" : "margin", line);
-	}
 }
 
 static void print_acme(struct cli *cli, const json_t *certificate)
@@ -185,31 +167,25 @@ static void print_acme(struct cli *cli, const json_t *certificate)
 static void print_move(struct cli *cli, const json_t *status)
 {
 	const json_t *port;
-	char line[200];
 	size_t i;
 
-	json_array_foreach (value_at(status, "door.former_ports"), i, port) {
-		snprintf(line, sizeof(line),
+	json_array_foreach (value_at(status, "door.former_ports"), i, port)
+		evidence_printf(cli, "former port",
 			"%d is open; to close it, remove it from door.former_ports and reload",
 			(int)json_integer_value(port));
-		evidence_line(cli, "former port", line);
-	}
 	evidence_list(cli, "not moved", value_at(status, "door.not_moved"));
 }
 
 static void print_door(struct cli *cli, const json_t *status)
 {
-	char line[200];
-
 	if (!json_is_object(value_at(status, "door")))
 		return;
-	snprintf(line, sizeof(line),
+	evidence_printf(cli, "door",
 		"%" PRId64 " links, %" PRId64 " API clients, %" PRId64 " unauthenticated; %" PRId64
 		" rejected as unauthorized",
 		value_int(status, "door.links", 0), value_int(status, "door.api", 0),
 		value_int(status, "door.strangers", 0),
 		value_int(status, "door.ended.unauthorized", 0));
-	evidence_line(cli, "door", line);
 	print_move(cli, status);
 	const json_t *acme = value_at(status, "door.acme");
 	for (size_t i = 0; i < json_array_size(acme); i++)
@@ -223,36 +199,34 @@ static void print_door(struct cli *cli, const json_t *status)
 static void print_history(struct cli *cli, const json_t *results)
 {
 	const char *oldest = value_text(results, "oldest_at", NULL);
-	char line[200], ago[TEXT_SIZE];
+	char ago[TEXT_SIZE];
 
 	if (!oldest)
 		return;
-	snprintf(line, sizeof(line),
+	evidence_printf(cli, "history",
 		"%.1f of %.1f GiB; the oldest result arrived %s, the limit is %" PRId64 " days",
 		(double)value_int(results, "used_bytes", 0) / GIB,
 		(double)value_int(results, "limit_bytes", 0) / GIB, text_ago(ago, oldest),
 		value_int(results, "limit_days", 0));
-	evidence_line(cli, "history", line);
 }
 
 static void print_retention_clock(struct cli *cli, const json_t *clock)
 {
 	int64_t ahead_ms = value_int(clock, "wall_ahead_ms", 0);
-	char line[200], difference[TEXT_SIZE], left[TEXT_SIZE];
+	char difference[TEXT_SIZE], left[TEXT_SIZE];
 
 	if (!json_is_object(clock))
 		return;
 	text_duration(left, value_int(clock, "adopt_in_ms", 0));
 	if (ahead_ms == 0)
-		snprintf(line, sizeof(line),
+		evidence_printf(cli, "retention",
 			"deletion by age starts in %s, when the system clock has been stable for a day",
 			left);
 	else
-		snprintf(line, sizeof(line),
+		evidence_printf(cli, "retention",
 			"the system clock is %s %s the retention clock, which adopts it in %s",
 			text_duration(difference, ahead_ms > 0 ? ahead_ms : -ahead_ms),
 			ahead_ms > 0 ? "ahead of" : "behind", left);
-	evidence_line(cli, "retention", line);
 }
 
 static void print_page(struct cli *cli, const json_t *status)
@@ -262,18 +236,15 @@ static void print_page(struct cli *cli, const json_t *status)
 	static const char *const standings[] = {"voting", "excluded", "lost", "quarantined",
 		"twins", "drained", "revoked", "never-seen", "private", NULL};
 	json_t *alerts;
-	char line[64];
 
 	print_headline(cli, status);
 	print_counts(cli, "monitors", value_at(status, "monitors"), states);
 	print_margin(cli, status);
 	print_counts(cli, "probes", value_at(status, "probes"), standings);
-	snprintf(line, sizeof(line), "%" PRId64 " open", value_int(status, "alerts.open", 0));
-	evidence_line(cli, "alerts", line);
-	snprintf(line, sizeof(line), "%" PRId64 " of them with no channel to notify",
-		value_int(status, "alerts.reach_nobody", 0));
+	evidence_printf(cli, "alerts", "%" PRId64 " open", value_int(status, "alerts.open", 0));
 	if (value_int(status, "alerts.reach_nobody", 0) > 0)
-		evidence_line(cli, "", line);
+		evidence_printf(cli, "", "%" PRId64 " of them with no channel to notify",
+			value_int(status, "alerts.reach_nobody", 0));
 	print_door(cli, status);
 	print_history(cli, value_at(status, "store.results"));
 	print_retention_clock(cli, value_at(status, "store.retention_clock"));
