@@ -3,6 +3,7 @@
 
 #include "cli/client/client.h"
 #include "proto/base/clock.h"
+#include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 #include "quorate/duration.h"
@@ -116,6 +117,16 @@ int cli_print_json(struct cli *cli, const json_t *document)
 void cli_print_yaml(struct cli *cli, const json_t *document)
 {
 	yaml_write(document, cli->out);
+}
+
+void cli_print_table(struct cli *cli, const char *const *columns, const json_t *items,
+	void (*add_row)(struct table *t, const json_t *item))
+{
+	struct table *t = table_new(columns);
+
+	for (size_t i = 0; i < json_array_size(items); i++)
+		add_row(t, json_array_get(items, i));
+	table_print(t, cli->out, cli->color, 0);
 }
 
 /* The shell creates the file of `>FILE` with the user's umask. */

@@ -163,6 +163,9 @@ bool cli_set_format(struct cli *cli, const char *name);
 /* Prints a document of the API to OUT: as YAML with -o yaml, otherwise as JSON. Returns CLI_OK. */
 int cli_print_json(struct cli *cli, const json_t *document);
 void cli_print_yaml(struct cli *cli, const json_t *document);
+/* Prints a table with the rows that ADD_ROW makes of each of ITEMS. */
+void cli_print_table(struct cli *cli, const char *const *columns, const json_t *items,
+	void (*add_row)(struct table *t, const json_t *item));
 /* Prints "quorate: warning: [NAME: ]PATH: MESSAGE" to ERR for each member of "warnings" in
  * OBJECT. */
 void cli_print_warnings(struct cli *cli, const char *name, const json_t *object);
@@ -202,7 +205,9 @@ void cli_note_covered(struct cli *cli, const json_t *object);
 char *cli_schedule_words(const json_t *maintenance);
 /* Warns of the organizations whose monitors match the selector of OBJECT, but are not covered. */
 void cli_note_others(struct cli *cli, const json_t *object);
-/* ---- print/deliveries.c */
+/* Adds a cell with an availability, after the text BEFORE, or "no figure". */
+void report_add_percent(struct table *t, const json_t *value, const char *before);
+/* ---- deliveries.c */
 /* Prints what became of the messages about ALERT; nothing if there are none. */
 void cli_print_deliveries(struct cli *cli, const char *alert);
 /* Says if ALERT reaches nobody, or does not escalate. */

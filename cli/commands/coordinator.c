@@ -15,14 +15,13 @@
 
 static void add_row(struct table *t, const json_t *one)
 {
-	char since[TEXT_SIZE], heard[TEXT_SIZE];
 	bool works = json_is_true(value_at(one, "works"));
 
 	table_add(t, value_text(one, "address", NULL));
 	table_add(t, value_text(one, "version", NULL));
 	table_add_styled(t, works ? STYLE_GOOD : STYLE_PLAIN, works ? "works" : "stands by");
-	table_add(t, text_ago(since, value_text(one, "since", NULL)));
-	table_add(t, text_ago(heard, value_text(one, "heard_at", NULL)));
+	table_add_ago(t, value_text(one, "since", NULL));
+	table_add_ago(t, value_text(one, "heard_at", NULL));
 	table_add(t, value_text(one, "obstacle", NULL));
 }
 

@@ -10,37 +10,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What a message is about: "alert.opened K7F-2QX". The caller frees it. */
-static char *subject_of(const json_t *letter)
+static void add_row(struct table *t, const json_t *letter)
 {
 	json_t *body = json_loads(value_text(letter, "body", ""), 0, NULL);
-	char *subject = mem_printf(
-		"%s %s", value_text(body, "type", "?"), value_text(body, "data.case", ""));
 
+	table_add(t, value_text(letter, "channel", NULL));
+	table_printf(t, "%s %s", value_text(body, "type", "?"), value_text(body, "data.case", ""));
+	table_add_ago(t, value_text(letter, "created_at", NULL));
+	table_add(t, value_text(letter, "attempts", NULL));
+	table_add(t, value_text(letter, "last_error", NULL));
+	table_add(t, value_text(letter, "key", NULL));
 	json_decref(body);
-	return subject;
 }
 
 static void print_letters(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "MESSAGE", "MADE", ">ATTEMPTS", "ERROR", "KEY", NULL};
-	struct table *t = table_new(headers);
-	char ago[TEXT_SIZE];
-	json_t *letter;
-	size_t i;
 
-	json_array_foreach (value_at(list, "items"), i, letter) {
-		char *subject = subject_of(letter);
-		table_add(t, value_text(letter, "channel", NULL));
-		table_add(t, subject);
-		table_add(t, text_ago(ago, value_text(letter, "created_at", NULL)));
-		table_add(t, value_text(letter, "attempts", NULL));
-		table_add(t, value_text(letter, "last_error", NULL));
-		table_add(t, value_text(letter, "key", NULL));
-		free(subject);
-	}
-	table_print(t, cli->out, cli->color, 0);
+	cli_print_table(cli, headers, value_at(list, "items"), add_row);
 }
 
 static int command_deadletter_list(struct cli *cli, const struct args *args)

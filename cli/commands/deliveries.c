@@ -27,7 +27,7 @@ void cli_print_deliveries(struct cli *cli, const char *alert)
 {
 	static const char *const headers[] = {
 		"CHANNEL", "MESSAGE", "STATE", ">FAILED", "WHEN", "PROBLEM", NULL};
-	char *path = client_path("/api/v1/alerts/%s/deliveries", alert), ago[TEXT_SIZE];
+	char *path = client_path("/api/v1/alerts/%s/deliveries", alert);
 	json_t *answer = NULL, *one;
 	struct table *t;
 	size_t i;
@@ -40,7 +40,7 @@ void cli_print_deliveries(struct cli *cli, const char *alert)
 			table_add(t, short_type(value_text(one, "event", "?")));
 			table_add(t, state_of(one));
 			table_add(t, value_text(one, "attempts", NULL));
-			table_add(t, text_ago(ago, value_text(one, "at", NULL)));
+			table_add_ago(t, value_text(one, "at", NULL));
 			table_add(t, value_text(one, "error", NULL));
 		}
 		fputs("\nMessages\n", cli->out);

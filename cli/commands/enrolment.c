@@ -72,15 +72,12 @@ static int command_enrolment_create(struct cli *cli, const struct args *args)
 
 static void add_row(struct table *t, const json_t *key)
 {
-	const char *expires = value_text(key, "expires_at", NULL);
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(key, "name", NULL));
 	table_add(t, value_text(key, "region", NULL));
 	table_add(t, value_text(key, "organization", "all"));
 	table_add(t, value_text(key, "probes", NULL));
 	table_add(t, value_text(key, "max_probes", NULL));
-	table_add(t, expires ? text_local(text, expires) : NULL);
+	table_add_local(t, value_text(key, "expires_at", NULL));
 	table_add(t, value_text(key, "by", NULL));
 }
 

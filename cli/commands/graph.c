@@ -44,17 +44,12 @@ static int command_graph_share(struct cli *cli, const struct args *args)
 
 static void add_row(struct table *t, const json_t *graph)
 {
-	static const char *const times[] = {"from", "to", "expires_at"};
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(graph, "id", NULL));
 	table_add(t, value_text(graph, "title", NULL));
 	table_add(t, value_text(graph, "last", NULL));
-	for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++) {
-		const char *at = value_text(graph, times[i], NULL);
-
-		table_add(t, at ? text_local(text, at) : NULL);
-	}
+	table_add_local(t, value_text(graph, "from", NULL));
+	table_add_local(t, value_text(graph, "to", NULL));
+	table_add_local(t, value_text(graph, "expires_at", NULL));
 	table_add(t, value_text(graph, "by", NULL));
 }
 

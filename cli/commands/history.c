@@ -76,13 +76,12 @@ static void print_steps(struct cli *cli, const json_t *steps, const char *measur
 	const char *const measured[] = {
 		"FROM", "REGION", "VERDICT", ">CHECKS", ">P50", ">P95", measure, "REASONS", NULL};
 	struct table *t = table_new(measure ? measured : plain);
-	char text[TEXT_SIZE];
 	const json_t *step;
 	size_t i;
 
 	json_array_foreach ((json_t *)(uintptr_t)steps, i, step) {
 		const char *verdict = value_text(step, "verdict", "?");
-		table_add(t, text_local(text, value_text(step, "from", NULL)));
+		table_add_local(t, value_text(step, "from", NULL));
 		table_add(t, value_text(step, "region", NULL));
 		table_add_styled(t, style_of(verdict), verdict);
 		table_printf(t, "%" PRId64, value_int(step, "count", 0));
@@ -95,29 +94,24 @@ static void print_steps(struct cli *cli, const json_t *steps, const char *measur
 	table_print(t, cli->out, cli->color, 0);
 }
 
-static void print_states(struct cli *cli, const json_t *states)
+static void add_state(struct table *t, const json_t *state)
 {
-	static const char *const headers[] = {"FROM", "STATE", ">FOR", "ALERT", NULL};
-	struct table *t = table_new(headers);
+	const char *name = value_text(state, "state", "?");
 	char text[TEXT_SIZE];
-	const json_t *state;
-	size_t i;
 
-	json_array_foreach ((json_t *)(uintptr_t)states, i, state) {
-		const char *name = value_text(state, "state", "?");
-		table_add(t, text_local(text, value_text(state, "from", NULL)));
-		table_add_styled(t, style_of(name), name);
-		table_add(t, text_duration(text, value_int(state, "seconds", 0) * 1000));
-		table_add(t, value_text(state, "case", NULL));
-	}
-	table_print(t, cli->out, cli->color, 0);
+	table_add_local(t, value_text(state, "from", NULL));
+	table_add_styled(t, style_of(name), name);
+	table_add(t, text_duration(text, value_int(state, "seconds", 0) * 1000));
+	table_add(t, value_text(state, "case", NULL));
 }
 
 static void print_history(struct cli *cli, const json_t *history)
 {
+	static const char *const headers[] = {"FROM", "STATE", ">FOR", "ALERT", NULL};
+
 	print_steps(cli, value_at(history, "steps"), args_value(cli->args, "measure"));
 	fputc('\n', cli->out);
-	print_states(cli, value_at(history, "states"));
+	cli_print_table(cli, headers, value_at(history, "states"), add_state);
 }
 
 static int command_history(struct cli *cli, const struct args *args)

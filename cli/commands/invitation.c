@@ -41,15 +41,14 @@ static const char *const invitation_columns[] = {"NAME", "ROLE", "SEES", "EXPIRE
 static void add_invitation(struct table *t, const json_t *invitation)
 {
 	const json_t *organizations = value_at(invitation, "organizations");
-	char text[TEXT_SIZE],
-		*sees = json_is_array(organizations) ? value_words(organizations) : NULL;
+	char *sees = json_is_array(organizations) ? value_words(organizations) : NULL;
 
 	table_add(t, value_text(invitation, "name", NULL));
 	table_add(t, json_is_true(value_at(invitation, "wall"))
 			     ? "wall screen"
 			     : value_text(invitation, "role", NULL));
 	table_add(t, sees ? sees : "all");
-	table_add(t, text_ago(text, value_text(invitation, "until", NULL)));
+	table_add_ago(t, value_text(invitation, "until", NULL));
 	table_add(t, value_text(invitation, "id", NULL));
 	free(sees);
 }
@@ -64,8 +63,8 @@ static void add_session(struct table *t, const json_t *session)
 
 	table_add(t, value_text(session, "name", NULL));
 	table_add(t, value_text(session, "device", "-"));
-	table_add(t, text_ago(text, value_text(session, "created_at", NULL)));
-	table_add(t, text_ago(text, value_text(session, "used_at", NULL)));
+	table_add_ago(t, value_text(session, "created_at", NULL));
+	table_add_ago(t, value_text(session, "used_at", NULL));
 	table_add(t, until ? text_ago(text, until) : "never");
 	table_add(t, value_text(session, "id", NULL));
 }

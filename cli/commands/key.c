@@ -96,14 +96,12 @@ static const char *const columns[] = {
 
 static void add_row(struct table *t, const json_t *key)
 {
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(key, "name", NULL));
 	table_add(t, value_text(key, "role", NULL));
 	add_sees(t, key);
 	table_add(t, value_text(key, "owner", "-"));
-	table_add(t, text_ago(text, value_text(key, "used_at", NULL)));
-	table_add(t, text_ago(text, value_text(key, "expires_at", NULL)));
+	table_add_ago(t, value_text(key, "used_at", NULL));
+	table_add_ago(t, value_text(key, "expires_at", NULL));
 	table_add(t, value_text(key, "id", NULL));
 }
 

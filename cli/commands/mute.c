@@ -31,12 +31,12 @@ static int command_mute_add(struct cli *cli, const struct args *args)
 
 static void add_row(struct table *t, const json_t *mute)
 {
-	char *scope = cli_coverage_words(mute), until[TEXT_SIZE];
+	char *scope = cli_coverage_words(mute);
 
 	table_add(t, value_text(mute, "id", NULL));
 	table_add(t, scope);
 	table_add(t, value_text(mute, "covers", NULL));
-	table_add(t, text_local(until, value_text(mute, "to", NULL)));
+	table_add_local(t, value_text(mute, "to", NULL));
 	table_add(t, value_text(mute, "by", NULL));
 	table_add(t, value_text(mute, "reason", NULL));
 	free(scope);

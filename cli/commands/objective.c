@@ -67,25 +67,18 @@ static int command_objective_add(struct cli *cli, const struct args *args)
 	return cli_finish(answer);
 }
 
-static void print_paces(struct cli *cli, const json_t *standing)
+static void add_pace(struct table *t, const json_t *pace)
 {
-	static const char *const headers[] = {
-		"IN THE LAST", ">BUDGET SPENT", ">TOO MUCH", "ALERT", NULL};
-	struct table *t = table_new(headers);
-	const json_t *pace;
-	size_t i;
-
-	json_array_foreach (value_at(standing, "paces"), i, pace) {
-		table_add(t, value_text(pace, "window", NULL));
-		table_printf(t, "%.1f %%", json_number_value(value_at(pace, "spent")));
-		table_printf(t, "%s %%", value_text(pace, "limit", "?"));
-		table_add(t, value_text(pace, "severity", NULL));
-	}
-	table_print(t, cli->out, cli->color, 0);
+	table_add(t, value_text(pace, "window", NULL));
+	table_printf(t, "%.1f %%", json_number_value(value_at(pace, "spent")));
+	table_printf(t, "%s %%", value_text(pace, "limit", "?"));
+	table_add(t, value_text(pace, "severity", NULL));
 }
 
 static void print_objective(struct cli *cli, const json_t *o)
 {
+	static const char *const headers[] = {
+		"IN THE LAST", ">BUDGET SPENT", ">TOO MUCH", "ALERT", NULL};
 	const json_t *standing = value_at(o, "standing");
 	char *words = words_of(o);
 
@@ -98,7 +91,7 @@ static void print_objective(struct cli *cli, const json_t *o)
 		text_printf(cli->out, "Alert: %s ('quorate explain %s')\n",
 			value_text(standing, "alert", "?"), value_text(standing, "alert", "?"));
 	fputc('\n', cli->out);
-	print_paces(cli, standing);
+	cli_print_table(cli, headers, value_at(standing, "paces"), add_pace);
 	free(words);
 }
 
@@ -121,10 +114,7 @@ static void add_row(struct table *t, const json_t *o)
 		table_add(t, NULL);
 		table_add(t, NULL);
 	} else {
-		if (json_is_number(available))
-			table_printf(t, "%.3f %%", json_number_value(available));
-		else
-			table_add(t, "no figure");
+		report_add_percent(t, available, "");
 		table_add_styled(t, left_s < 0 ? STYLE_BAD : STYLE_PLAIN,
 			left_s < 0 ? "none" : text_duration(text, left_s * 1000));
 		table_printf(t, "%.1f %%", left_s < 0 ? 0 : json_number_value(left));

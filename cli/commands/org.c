@@ -129,18 +129,12 @@ static int command_org_set(struct cli *cli, const struct args *args)
 static void add_worst(struct table *t, const json_t *organization)
 {
 	const char *state = value_text(organization, "worst.state", NULL);
-	char *text;
 
-	if (!state) {
-		table_add(t, NULL);
-		return;
-	}
-	text = strcmp(state, "up") == 0
-		       ? mem_strdup("all up")
-		       : mem_printf("%" PRId64 " %s", value_int(organization, "worst.monitors", 0),
-				 state);
-	table_add(t, text);
-	free(text);
+	if (!state || strcmp(state, "up") == 0)
+		table_add(t, state ? "all up" : NULL);
+	else
+		table_printf(
+			t, "%" PRId64 " %s", value_int(organization, "worst.monitors", 0), state);
 }
 
 /* "143", or "143, before 120" with the highest number of the month before. */
@@ -173,12 +167,10 @@ static const char *const columns[] = {
 
 static void add_row(struct table *t, const json_t *o)
 {
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(o, "name", NULL));
 	table_add(t, value_text(o, "title", NULL));
 	add_worst(t, o);
-	table_add(t, text_ago(text, value_text(o, "worst.since", NULL)));
+	table_add_ago(t, value_text(o, "worst.since", NULL));
 	add_monitors(t, o);
 	table_add(t, value_text(o, "probes", "0"));
 	add_keys(t, o);
@@ -188,12 +180,9 @@ static const char *const removed_columns[] = {"NAME", "ORIGINAL NAME", "UNTIL", 
 
 static void add_removed_row(struct table *t, const json_t *o)
 {
-	const char *until = value_text(o, "until", NULL);
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(o, "name", NULL));
 	table_add(t, value_text(o, "original_name", NULL));
-	table_add(t, until ? text_local(text, until) : NULL);
+	table_add_local(t, value_text(o, "until", NULL));
 	table_add(t, json_is_true(value_at(o, "purging")) ? "being purged" : "stored");
 }
 

@@ -10,13 +10,7 @@
 
 static void print_list(struct cli *cli, const struct command *command, const json_t *items)
 {
-	struct table *t = table_new(command->columns);
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach (items, i, item)
-		command->add_row(t, item);
-	table_print(t, cli->out, cli->color, 0);
+	cli_print_table(cli, command->columns, items, command->add_row);
 	if (command->empty && json_array_size(items) == 0)
 		cli_note(cli, "%s", command->empty);
 }

@@ -127,13 +127,12 @@ static int command_probe_token(struct cli *cli, const struct args *args)
 static void add_row(struct table *t, const json_t *probe)
 {
 	const char *standing = value_text(probe, "standing", NULL);
-	char text[TEXT_SIZE];
 
 	table_add(t, value_text(probe, "name", NULL));
 	table_add(t, value_text(probe, "region", NULL));
 	table_add(t, value_text(probe, "organization", "all"));
 	table_add_styled(t, style_of(standing), standing);
-	table_add(t, text_ago(text, value_text(probe, "heard_at", NULL)));
+	table_add_ago(t, value_text(probe, "heard_at", NULL));
 	table_add(t, value_text(probe, "monitors", NULL));
 	table_add(t, value_text(probe, "software", NULL));
 }

@@ -294,13 +294,13 @@ static int rehearse_one(struct rehearsal *re, const char *name)
 
 static void add_row(struct table *t, const json_t *a)
 {
-	char local[TEXT_SIZE], lasted[TEXT_SIZE];
+	char lasted[TEXT_SIZE];
 
 	table_add_styled(t, STYLE_BOLD, value_text(a, "monitor", NULL));
 	table_add(t, value_text(a, "kind", NULL));
 	table_add_styled(
 		t, style_of(value_text(a, "severity", "")), value_text(a, "severity", NULL));
-	table_add(t, text_local(local, value_text(a, "opened_at", NULL)));
+	table_add_local(t, value_text(a, "opened_at", NULL));
 	if (value_text(a, "closed_at", NULL))
 		table_add(t, text_duration(lasted, instant_of(a, "closed_at", 0) -
 							   instant_of(a, "opened_at", 0)));
@@ -314,13 +314,8 @@ static void print_rehearsal(struct rehearsal *re)
 {
 	static const char *const headers[] = {
 		"MONITOR", "KIND", "SEVERITY", "WOULD OPEN", "LASTED", "REASON", "REALLY", NULL};
-	struct table *t = table_new(headers);
-	json_t *one;
-	size_t i;
 
-	json_array_foreach (re->alerts, i, one)
-		add_row(t, one);
-	table_print(t, re->cli->out, re->cli->color, 0);
+	cli_print_table(re->cli, headers, re->alerts, add_row);
 	cli_note(re->cli, "%d %s under this policy; %d actually opened.", re->raised,
 		re->raised == 1 ? "alert" : "alerts", re->really);
 }

@@ -60,7 +60,7 @@ static void print_csv(FILE *out, const json_t *list, bool spreadsheet)
 
 /* ---- the table */
 
-static void add_percent(struct table *t, const json_t *value, const char *before)
+void report_add_percent(struct table *t, const json_t *value, const char *before)
 {
 	if (json_is_number(value))
 		table_printf(t, "%s%.3f %%", before, json_number_value(value));
@@ -92,8 +92,8 @@ static void add_row(struct table *t, const json_t *item)
 	else
 		table_add(t, name);
 	table_add(t, value_text(item, "organization", NULL));
-	add_percent(t, json_object_get(item, "available"), "");
-	add_percent(t, observed, json_number_value(observed) < 100 ? "only " : "");
+	report_add_percent(t, json_object_get(item, "available"), "");
+	report_add_percent(t, observed, json_number_value(observed) < 100 ? "only " : "");
 	for (size_t i = 0; i < ARRAY_LEN(shown); i++)
 		add_time(t, item, shown[i]);
 }
@@ -102,13 +102,8 @@ static void print_table(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED", ">DOWN",
 		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT WATCHED", ">EXCLUDED", NULL};
-	struct table *t = table_new(headers);
-	const json_t *item;
-	size_t i;
 
-	json_array_foreach (value_at(list, "items"), i, item)
-		add_row(t, item);
-	table_print(t, cli->out, cli->color, 0);
+	cli_print_table(cli, headers, value_at(list, "items"), add_row);
 	seal_print_corrections(cli, list);
 }
 
@@ -153,12 +148,12 @@ static int command_report_exclude(struct cli *cli, const struct args *args)
 
 static void add_exclusion(struct table *t, const json_t *exclusion)
 {
-	char *words = cli_coverage_words(exclusion), from[TEXT_SIZE], to[TEXT_SIZE];
+	char *words = cli_coverage_words(exclusion);
 
 	table_add(t, value_text(exclusion, "id", NULL));
 	table_add(t, words);
-	table_add(t, text_local(from, value_text(exclusion, "from", NULL)));
-	table_add(t, text_local(to, value_text(exclusion, "to", NULL)));
+	table_add_local(t, value_text(exclusion, "from", NULL));
+	table_add_local(t, value_text(exclusion, "to", NULL));
 	table_add(t, value_text(exclusion, "by", NULL));
 	table_add(t, value_text(exclusion, "reason", NULL));
 	free(words);

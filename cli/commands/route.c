@@ -89,12 +89,6 @@ static json_t *call_rota(
 	return response;
 }
 
-static void add_local_time(struct table *t, const json_t *object, const char *member)
-{
-	char text[TEXT_SIZE];
-	table_add(t, text_local(text, value_text(object, member, "")));
-}
-
 /* ---- lists */
 
 static const char *const rota_columns[] = {"NAME", "ON CALL", "UNTIL", "THEN", NULL};
@@ -104,7 +98,7 @@ static void add_rota(struct table *t, const json_t *one)
 	table_printf(
 		t, "%s/%s", value_text(one, "organization", "?"), value_text(one, "name", "?"));
 	table_add(t, value_text(one, "on_call.who", NULL));
-	add_local_time(t, value_at(one, "on_call"), "to");
+	table_add_local(t, value_text(one, "on_call.to", NULL));
 	table_add(t, value_text(one, "next.who", NULL));
 }
 
@@ -115,8 +109,8 @@ static void print_shifts(struct cli *cli, const json_t *rota)
 	const json_t *one;
 	size_t i;
 	json_array_foreach (value_at(rota, "shifts"), i, one) {
-		add_local_time(t, one, "from");
-		add_local_time(t, one, "to");
+		table_add_local(t, value_text(one, "from", NULL));
+		table_add_local(t, value_text(one, "to", NULL));
 		table_add(t, value_text(one, "who", NULL));
 	}
 	table_print(t, cli->out, cli->color, 0);
@@ -179,8 +173,8 @@ static void print_take_overs(struct cli *cli, const json_t *list)
 	size_t i;
 	json_array_foreach (list, i, one) {
 		table_add(t, value_text(one, "id", NULL));
-		add_local_time(t, one, "from");
-		add_local_time(t, one, "to");
+		table_add_local(t, value_text(one, "from", NULL));
+		table_add_local(t, value_text(one, "to", NULL));
 	}
 	table_print(t, cli->err, false, 2);
 }

@@ -23,28 +23,17 @@ static bool has_corrections(const json_t *list)
 	return false;
 }
 
-static void add_available(struct table *t, const json_t *figures)
-{
-	const json_t *available = json_object_get(figures, "available");
-
-	if (json_is_number(available))
-		table_printf(t, "%.3f %%", json_number_value(available));
-	else
-		table_add(t, "no figure");
-}
-
 static void add_corrections(struct table *t, const json_t *item)
 {
 	const json_t *seal = json_object_get(item, "seal"), *correction;
-	char at[TEXT_SIZE];
 	size_t i;
 
 	json_array_foreach (json_object_get(seal, "corrections"), i, correction) {
 		table_add(t, value_text(item, "name", NULL));
 		table_add(t, value_text(item, "organization", NULL));
-		add_available(t, item);
-		add_available(t, json_object_get(seal, "corrected"));
-		table_add(t, text_local(at, value_text(correction, "at", NULL)));
+		report_add_percent(t, value_at(item, "available"), "");
+		report_add_percent(t, value_at(seal, "corrected.available"), "");
+		table_add_local(t, value_text(correction, "at", NULL));
 		table_add(t, value_text(correction, "reason", NULL));
 	}
 }
@@ -75,17 +64,12 @@ void seal_print_corrections(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {
 		"NAME", "ORG", ">SEALED", ">CORRECTED", "CORRECTION OF", "REASON", NULL};
-	const json_t *item;
-	size_t i;
 
 	print_seals(cli, list);
 	if (!has_corrections(list))
 		return;
-	struct table *t = table_new(headers);
-	json_array_foreach (value_at(list, "items"), i, item)
-		add_corrections(t, item);
 	fputc('\n', cli->out);
-	table_print(t, cli->out, cli->color, 0);
+	cli_print_table(cli, headers, value_at(list, "items"), add_corrections);
 }
 
 void seal_note_corrections(struct cli *cli, const json_t *list)
@@ -120,12 +104,10 @@ static int command_report_unseal(struct cli *cli, const struct args *args)
 
 static void add_seal(struct table *t, const json_t *seal)
 {
-	char at[TEXT_SIZE];
-
 	table_add(t, value_text(seal, "month", NULL));
 	table_add(t, value_text(seal, "organization", NULL));
 	table_add(t, value_text(seal, "time_zone", NULL));
-	table_add(t, text_local(at, value_text(seal, "created_at", NULL)));
+	table_add_local(t, value_text(seal, "created_at", NULL));
 	table_add(t, value_text(seal, "by", NULL));
 	table_add(t, value_text(seal, "note", NULL));
 }

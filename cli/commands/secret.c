@@ -70,11 +70,9 @@ static const char *const columns[] = {"NAME", ">MONITORS", "CHANGED", NULL};
 
 static void add_row(struct table *t, const json_t *secret)
 {
-	char text[TEXT_SIZE];
-
 	table_add(t, value_text(secret, "name", NULL));
 	table_add(t, value_text(secret, "monitors", NULL));
-	table_add(t, text_ago(text, value_text(secret, "changed_at", NULL)));
+	table_add_ago(t, value_text(secret, "changed_at", NULL));
 }
 
 /* ---- the command line */

@@ -238,10 +238,8 @@ static const char *const subscriber_columns[] = {"ADDRESS", "SINCE", "ID", NULL}
 
 static void add_subscriber_row(struct table *t, const json_t *subscriber)
 {
-	char since[TEXT_SIZE];
-
 	table_add(t, value_text(subscriber, "address", NULL));
-	table_add(t, text_local(since, value_text(subscriber, "created_at", "")));
+	table_add_local(t, value_text(subscriber, "created_at", ""));
 	table_add(t, value_text(subscriber, "id", NULL));
 }
 

@@ -97,6 +97,20 @@ void table_add(struct table *t, const char *text)
 	table_add_styled(t, STYLE_PLAIN, text);
 }
 
+void table_add_ago(struct table *t, const char *rfc3339)
+{
+	char text[TEXT_SIZE];
+
+	table_add(t, text_ago(text, rfc3339));
+}
+
+void table_add_local(struct table *t, const char *rfc3339)
+{
+	char text[TEXT_SIZE];
+
+	table_add(t, text_local(text, rfc3339));
+}
+
 void table_printf(struct table *t, const char *format, ...)
 {
 	char text[512];

@@ -25,6 +25,9 @@ struct table *table_new(const char *const *headers);
 void table_add(struct table *t, const char *text);
 void table_add_styled(struct table *t, enum style style, const char *text);
 void table_printf(struct table *t, const char *format, ...) PRINTF_LIKE(2, 3);
+/* These add an RFC 3339 time, which may be NULL, as text_ago() and text_local() write it. */
+void table_add_ago(struct table *t, const char *rfc3339);
+void table_add_local(struct table *t, const char *rfc3339);
 /* Prints all rows, and the header if there are any, each with INDENT blanks before it. Frees T. */
 void table_print(struct table *t, FILE *out, bool color, int indent);
 
