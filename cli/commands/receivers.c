@@ -97,24 +97,31 @@ static void note_changed_rotas(struct cli *cli, const json_t *before, const json
 	}
 }
 
+json_t *receivers_list(const json_t *document, const char *noun)
+{
+	char name[32];
+
+	snprintf(name, sizeof(name), "%ss", noun);
+	return json_object_get(document, name);
+}
+
 /* ---- one item */
 
-/* Adds ITEM to the list LIST, or (ITEM NULL) removes NAME from it. */
-static int change(
-	struct cli *cli, const struct args *args, const char *list, const char *name, json_t *item)
+/* Adds ITEM to the list of the command's noun, or (ITEM NULL) removes the item that the operand names. */
+static int change(struct cli *cli, const struct args *args, json_t *item)
 {
+	const char *noun = cli->command->noun, *name = args->operand[0];
 	struct client *client = cli_client(cli);
 	json_t *document = client ? receivers_fetch(client, args_value(args, "org")) : NULL,
 	       *answer = NULL;
-	json_t *before = json_deep_copy(document), *items = json_object_get(document, list);
+	json_t *before = json_deep_copy(document), *items = receivers_list(document, noun);
 	size_t i = find(items, name);
 	int status, result = CLI_FAILED;
 	if (!document)
 		goto out;
 	if (!item && i == json_array_size(items)) {
-		cli_fail(cli, "organization '%s' has no %.*s '%s'",
-			value_text(document, "organization", "?"), (int)strlen(list) - 1, list,
-			name);
+		cli_fail(cli, "organization '%s' has no %s '%s'",
+			value_text(document, "organization", "?"), noun, name);
 		goto out;
 	}
 	if (item)
@@ -127,8 +134,8 @@ static int change(
 	else if (status != -1)
 		client_print_problem(client, status, answer);
 	if (result == CLI_OK && !cli->json)
-		cli_note(cli, "%.*s %s/%s is %s.", (int)strlen(list) - 1, list,
-			value_text(document, "organization", "?"), name, item ? "kept" : "removed");
+		cli_note(cli, "%s %s/%s is %s.", noun, value_text(document, "organization", "?"),
+			name, item ? "kept" : "removed");
 	if (result == CLI_OK && !cli->json)
 		note_changed_rotas(cli, before, answer);
 out:
@@ -138,47 +145,17 @@ out:
 	return result;
 }
 
-static int add(struct cli *cli, const struct args *args, const char *list)
+static int command_add(struct cli *cli, const struct args *args)
 {
 	json_t *item = json_pack("{s:s}", "name", args->operand[0]);
-	int result = CLI_USAGE;
-	for (int i = 1; i < args->n_operands; i++)
-		if (receivers_read_field(cli, item, args->operand[i]) != CLI_OK)
-			goto out;
-	result = change(cli, args, list, args->operand[0], item);
-out:
+	int result = CLI_OK;
+
+	for (int i = 1; result == CLI_OK && i < args->n_operands; i++)
+		result = receivers_read_field(cli, item, args->operand[i]);
+	if (result == CLI_OK)
+		result = change(cli, args, item);
 	json_decref(item);
 	return result;
-}
-
-static int command_channel_add(struct cli *cli, const struct args *args)
-{
-	return add(cli, args, "channels");
-}
-
-static int command_channel_remove(struct cli *cli, const struct args *args)
-{
-	return change(cli, args, "channels", args->operand[0], NULL);
-}
-
-static int command_route_add(struct cli *cli, const struct args *args)
-{
-	return add(cli, args, "routes");
-}
-
-static int command_route_remove(struct cli *cli, const struct args *args)
-{
-	return change(cli, args, "routes", args->operand[0], NULL);
-}
-
-static int command_rota_add(struct cli *cli, const struct args *args)
-{
-	return add(cli, args, "rotas");
-}
-
-static int command_rota_remove(struct cli *cli, const struct args *args)
-{
-	return change(cli, args, "rotas", args->operand[0], NULL);
 }
 
 static int command_group_add(struct cli *cli, const struct args *args)
@@ -187,24 +164,25 @@ static int command_group_add(struct cli *cli, const struct args *args)
 	for (int i = 1; i < args->n_operands; i++)
 		json_array_append_new(members, json_string(args->operand[i]));
 	item = json_pack("{s:s, s:o}", "name", args->operand[0], "members", members);
-	int result = change(cli, args, "groups", args->operand[0], item);
+	int result = change(cli, args, item);
 	json_decref(item);
 	return result;
 }
 
-static int command_group_remove(struct cli *cli, const struct args *args)
+static int command_remove(struct cli *cli, const struct args *args)
 {
-	return change(cli, args, "groups", args->operand[0], NULL);
+	return change(cli, args, NULL);
 }
 
 /* ---- lists */
 
-/* Adds the items of LIST to T, each with its keys in words. */
-static void add_rows(struct table *t, const json_t *document, const char *list)
+/* Adds the items of the kind NOUN to T, each with its keys in words. */
+static void add_rows(struct table *t, const json_t *document, const char *noun)
 {
 	const json_t *item;
 	size_t i;
-	json_array_foreach (value_at(document, list), i, item) {
+
+	json_array_foreach (receivers_list(document, noun), i, item) {
 		json_t *rest = json_copy((json_t *)(uintptr_t)item);
 		json_object_del(rest, "name");
 		char *words = dump_json(rest, JSON_COMPACT | JSON_ENCODE_ANY);
@@ -216,32 +194,24 @@ static void add_rows(struct table *t, const json_t *document, const char *list)
 	}
 }
 
-static int print_lists(struct cli *cli, const char *first, const char *second)
+/* Groups are listed with the channels. */
+static void print_lists(struct cli *cli, const json_t *answer)
 {
-	static const char *const headers[] = {"NAME", "KEYS", NULL};
-	json_t *answer = cli_list(cli, 0, "GET /receivers"), *document;
+	struct table *t = table_new((const char *const[]){"NAME", "KEYS", NULL});
+	const json_t *document;
 	size_t i;
 
-	if (!answer || cli->json)
-		return cli_show(cli, answer, NULL);
-	struct table *t = table_new(headers);
 	json_array_foreach (value_at(answer, "items"), i, document) {
-		add_rows(t, document, first);
-		if (second)
-			add_rows(t, document, second);
+		add_rows(t, document, cli->command->noun);
+		if (text_same(cli->command->noun, "channel"))
+			add_rows(t, document, "group");
 	}
 	table_print(t, cli->out, cli->color, 0);
-	return cli_finish(answer);
 }
 
-static int command_channel_list(struct cli *cli, const struct args *args UNUSED)
+static int command_list(struct cli *cli, const struct args *args UNUSED)
 {
-	return print_lists(cli, "channels", "groups");
-}
-
-static int command_route_list(struct cli *cli, const struct args *args UNUSED)
-{
-	return print_lists(cli, "routes", NULL);
+	return cli_show(cli, cli_list(cli, 0, "GET /receivers"), print_lists);
 }
 
 /* ---- the command line */
@@ -253,29 +223,29 @@ static const struct cli_option receivers_options[] = {
 
 // clang-format off
 const struct command receivers_commands[] = {
-	{"channel", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_channel_add,
+	{"channel", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
 		.summary = "Create or replace a notification channel of an organization",
 		.details = "  quorate channel add chat 'slack={secret: chat-hook}' digest=5m\n\n"
 			"The keys are those of channels in coordinator.yml. URLs, addresses and tokens are "
 			"secrets: 'quorate secret set chat-hook'."},
-	{"channel", "list", .run = command_channel_list, .summary = "List the channels and groups of organizations"},
+	{"channel", "list", .run = command_list, .summary = "List the channels and groups of organizations"},
 	{"channel", "remove", "NAME", 1, 1, .options = receivers_options,
-		.run = command_channel_remove, .summary = "Remove a channel of an organization"},
+		.run = command_remove, .summary = "Remove a channel of an organization"},
 	{"group", "add", "NAME MEMBER...", 2, ARGS_MAX, .options = receivers_options, .run = command_group_add,
 		.summary = "Create or replace a group of channels or groups"},
-	{"group", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_group_remove,
+	{"group", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove,
 		.summary = "Remove a group, but not its channels"},
-	{"route", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_route_add,
+	{"route", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
 		.summary = "Create or replace a route from alerts to channels",
 		.details = "  quorate route add night every=day at=18:00 for=15h zone=Asia/Tokyo to=phone"},
-	{"route", "list", .run = command_route_list, .summary = "List the routes of organizations"},
-	{"route", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_route_remove, .summary = "Remove a route"},
-	{"rota", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_rota_add,
+	{"route", "list", .run = command_list, .summary = "List the routes of organizations"},
+	{"route", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove, .summary = "Remove a route"},
+	{"rota", "add", "NAME KEY=VALUE...", 2, ARGS_MAX, .options = receivers_options, .run = command_add,
 		.summary = "Create or replace an on-call schedule",
 		.details = "  quorate rota add oncall 'members=[yuki, ken]' from=2026-01-05 turn=1w at=09:00\n\n"
 			"Members are channels or groups; 'from' is a day on which a shift of the first "
 			"member starts. Routes refer to a rota as they do to a group."},
-	{"rota", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_rota_remove,
+	{"rota", "remove", "NAME", 1, 1, .options = receivers_options, .run = command_remove,
 		.summary = "Remove a rota that no route uses"},
 	{0},
 };

@@ -7,6 +7,8 @@
 
 /* What ORGANIZATION has (NULL: the one that the key is for, else "default"); a new reference. NULL after saying what is wrong. */
 json_t *receivers_fetch(struct client *client, const char *organization);
+/* The list of DOCUMENT that has the items of the kind NOUN, such as "route"; borrowed. */
+json_t *receivers_list(const json_t *document, const char *noun);
 /* Puts ITEM at the place of the one in LIST with its name, or at the end. */
 void receivers_put(json_t *list, json_t *item);
 /* Says who is on call now and next, which the definition of a changed rota does not show. */

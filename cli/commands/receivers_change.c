@@ -3,6 +3,7 @@
  * organization has, since they refer to each other. */
 #include "cli/commands/change.h"
 
+#include "cli/commands/receivers.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
@@ -52,12 +53,10 @@ int receivers_read_field(struct cli *cli, json_t *item, const char *word)
 static int set_cb(struct cli *cli, json_t *document, void *fields)
 {
 	const char *noun = cli->command->noun, *name = cli->args->operand[0];
-	char list[32];
 	json_t *item;
 	size_t i;
 
-	snprintf(list, sizeof(list), "%ss", noun);
-	json_array_foreach (json_object_get(document, list), i, item) {
+	json_array_foreach (receivers_list(document, noun), i, item) {
 		if (!text_same(value_text(item, "name", NULL), name))
 			continue;
 		int status = change_unset(cli, item);
