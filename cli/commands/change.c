@@ -120,11 +120,11 @@ static int report_failure(
 	return CLI_FAILED;
 }
 
-static int store(
-	struct cli *cli, const struct cli_change *change, const json_t *document, bool last)
+static int store(struct cli *cli, const struct cli_change *change, const char *path,
+	const json_t *document, bool last)
 {
 	json_t *response;
-	int status = client_replace(cli->client, change->path, document, &response), result;
+	int status = client_replace(cli->client, path, document, &response), result;
 
 	if (status >= 200 && status <= 299)
 		result = (change->print ? change->print : print_result)(cli, response);
@@ -138,21 +138,25 @@ static int store(
 
 int change_run(struct cli *cli, const struct cli_change *change)
 {
+	char *path = change->path ? mem_strdup(change->path) : change_path(cli);
 	struct client *client = cli_client(cli);
 	int status = AGAIN;
 
 	for (int attempt = 1; status == AGAIN; attempt++) {
 		json_t *document;
-		if (!client || client_call(client, "GET", change->path, NULL, &document) == -1)
-			return CLI_FAILED;
+		if (!client || client_call(client, "GET", path, NULL, &document) == -1) {
+			status = CLI_FAILED;
+			break;
+		}
 		/* An objective is rejected with these; other read-only fields are ignored. */
 		json_object_del(document, "covers");
 		json_object_del(document, "standing");
 		status = change->apply(cli, document, change->arg);
 		if (status == CLI_OK)
-			status = store(cli, change, document, attempt == ATTEMPTS_MAX);
+			status = store(cli, change, path, document, attempt == ATTEMPTS_MAX);
 		json_decref(document);
 	}
+	free(path);
 	return status;
 }
 
@@ -175,12 +179,7 @@ static int set_cb(struct cli *cli, json_t *document, void *fields)
 
 int change_set(struct cli *cli, json_t *fields)
 {
-	char *path = change_path(cli);
-	int status = change_require(cli, fields);
-
-	if (status == CLI_OK)
-		status = change_run(
-			cli, &(struct cli_change){.path = path, .apply = set_cb, .arg = fields});
-	free(path);
-	return status;
+	if (change_require(cli, fields) != CLI_OK)
+		return CLI_USAGE;
+	return change_run(cli, &(struct cli_change){.apply = set_cb, .arg = fields});
 }

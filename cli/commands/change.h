@@ -15,7 +15,7 @@
 // clang-format on
 
 struct cli_change {
-	const char *path; /* of the object in the API */
+	const char *path; /* of the object in the API; NULL: change_path() */
 	/* Changes DOCUMENT, and may run several times. Returns an enum cli_exit, after reporting errors. */
 	int (*apply)(struct cli *cli, json_t *document, void *arg);
 	void *arg;

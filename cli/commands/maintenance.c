@@ -271,13 +271,10 @@ static int command_maintenance_set(struct cli *cli, const struct args *args)
 {
 	json_t *fields = cli_named_coverage(cli, args);
 	int status = fields ? change_require(cli, fields) : CLI_USAGE;
-	char *path = change_path(cli);
 
 	if (status == CLI_OK)
-		status = change_run(
-			cli, &(struct cli_change){.path = path, .apply = set_cb, .arg = fields});
+		status = change_run(cli, &(struct cli_change){.apply = set_cb, .arg = fields});
 	json_decref(fields);
-	free(path);
 	return status;
 }
 

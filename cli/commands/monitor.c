@@ -351,13 +351,8 @@ static int print_moved(struct cli *cli, const json_t *monitor)
 
 static int command_monitor_move(struct cli *cli, const struct args *args UNUSED)
 {
-	char *path = change_path(cli);
-	int status = change_run(
-		cli, &(struct cli_change){
-			     .path = path, .apply = set_organization, .print = print_moved});
-
-	free(path);
-	return status;
+	return change_run(
+		cli, &(struct cli_change){.apply = set_organization, .print = print_moved});
 }
 
 // clang-format off

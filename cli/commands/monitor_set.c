@@ -17,22 +17,19 @@ static int command_monitor_set(struct cli *cli, const struct args *args)
 {
 	struct problems rejected = {0};
 	json_t *options = json_object();
-	char *path = change_path(cli);
 	int status = monitor_flags_read(cli, args, options);
 
 	json_object_del(options, "organization");
 	if (status == CLI_OK)
 		status = change_require(cli, options);
 	if (status == CLI_OK)
-		status = change_run(cli, &(struct cli_change){.path = path,
-						 .apply = set_cb,
-						 .arg = options,
-						 .rejected = &rejected});
+		status = change_run(
+			cli, &(struct cli_change){
+				     .apply = set_cb, .arg = options, .rejected = &rejected});
 	for (size_t i = 0; i < rejected.n; i++)
 		monitor_flags_print_problem(
 			cli, args, rejected.item[i].path, rejected.item[i].message);
 	json_decref(options);
-	free(path);
 	return status;
 }
 

@@ -116,13 +116,9 @@ static int set_cb(struct cli *cli, json_t *organization, void *arg UNUSED)
 	return read_options(cli, cli->args, organization) == -1 ? CLI_USAGE : CLI_OK;
 }
 
-static int command_org_set(struct cli *cli, const struct args *args)
+static int command_org_set(struct cli *cli, const struct args *args UNUSED)
 {
-	char *path = client_path("/api/v1/organizations/%s", args->operand[0]);
-	int status = change_run(cli, &(struct cli_change){.path = path, .apply = set_cb});
-
-	free(path);
-	return status;
+	return change_run(cli, &(struct cli_change){.apply = set_cb});
 }
 
 /* "2 down", or "all up" */
@@ -239,7 +235,8 @@ const struct command org_commands[] = {
 		.summary = "List organizations with their worst state, monitors, probes and keys"},
 	{"org", "show", "NAME", 1, 1, .call = "GET /organizations/%s", .print = cli_print_yaml,
 		.summary = "Show the settings of an organization"},
-	{"org", "set", "NAME", 1, 1, .options = org_options, .run = command_org_set,
+	{"org", "set", "NAME", 1, 1, .options = org_options, .call = "PUT /organizations/%s",
+		.run = command_org_set,
 		.summary = "Change an organization, creating it if necessary",
 		.details = "An empty value removes a setting: --title ''."},
 	{"org", "edit", "NAME", 1, 1, .call = "PUT /organizations/%s", .run = edit_run,

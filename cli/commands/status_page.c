@@ -200,14 +200,9 @@ static int show_changed(struct cli *cli, const json_t *page)
 	return cli_show(cli, latest, print_page);
 }
 
-static int command_status_page_set(struct cli *cli, const struct args *args)
+static int command_status_page_set(struct cli *cli, const struct args *args UNUSED)
 {
-	char *path = client_path("/api/v1/status-pages/%s", args->operand[0]);
-	int status = change_run(
-		cli, &(struct cli_change){.path = path, .apply = set_cb, .print = show_changed});
-
-	free(path);
-	return status;
+	return change_run(cli, &(struct cli_change){.apply = set_cb, .print = show_changed});
 }
 
 /* ---- looking */
@@ -404,8 +399,8 @@ const struct command status_page_commands[] = {
 		.summary = "List status pages"},
 	{"status-page", "show", "NAME", 1, 1, .call = "GET /status-pages/%s",
 		.print = cli_print_yaml, .summary = "Show a status page with its notices"},
-	{"status-page", "set", "NAME", 1, 1, .options = status_page_set_options, .run = command_status_page_set,
-		.summary = "Change a status page",
+	{"status-page", "set", "NAME", 1, 1, .options = status_page_set_options, .call = "PUT /status-pages/%s",
+		.run = command_status_page_set, .summary = "Change a status page",
 		.details = "An empty value removes a setting: --host ''. --component replaces all components."},
 	{"status-page", "edit", "NAME", 1, 1, .call = "PUT /status-pages/%s", .run = edit_run,
 		.summary = "Edit a status page in your editor"},
