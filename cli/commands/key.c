@@ -7,6 +7,7 @@
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/schema/schema.h"
 #include "quorate/duration.h"
 
@@ -18,14 +19,10 @@
 /* Adds all values of OPTION to BODY as MEMBER; none: nothing. */
 static void add_all(json_t *body, const char *member, const struct args *args, const char *option)
 {
-	json_t *list = json_array();
 	const char *text;
 
 	for (int i = 0; (text = args_nth(args, option, i)); i++)
-		json_array_append_new(list, json_string(text));
-	if (json_array_size(list) > 0)
-		json_object_set(body, member, list);
-	json_decref(list);
+		json_array_append_new(member_or_add(body, member, json_array), json_string(text));
 }
 
 /* "90d" from now on, or a time as it is. */

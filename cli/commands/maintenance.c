@@ -4,6 +4,7 @@
 #include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
@@ -14,13 +15,9 @@
 
 static void add_words(json_t *body, const char *member, const char *words)
 {
-	json_t *list = json_object_get(body, member);
+	json_t *list = member_or_add(body, member, json_array);
 
-	if (!list) {
-		list = json_array();
-		json_object_set_new(body, member, list);
-	}
-	for (size_t n; words && *words; words += n + (words[n] == ',')) {
+	for (size_t n; *words; words += n + (words[n] == ',')) {
 		n = strcspn(words, ",");
 		json_array_append_new(list, json_stringn(words, n));
 	}
@@ -30,20 +27,13 @@ static void add_words(json_t *body, const char *member, const char *words)
 static int add_label(struct cli *cli, json_t *body, const char *text)
 {
 	const char *equal = strchr(text, '=');
-	json_t *labels = json_object_get(body, "labels");
-	char *name;
 
 	if (!equal || equal == text) {
 		cli_usage(cli, "--label '%.64s' is not accepted; accepted: NAME=VALUE", text);
 		return -1;
 	}
-	if (!labels) {
-		labels = json_object();
-		json_object_set_new(body, "labels", labels);
-	}
-	name = mem_printf("%.*s", (int)(equal - text), text);
-	json_object_set_new(labels, name, json_string(equal + 1));
-	free(name);
+	json_object_setn_new(member_or_add(body, "labels", json_object), text,
+		(size_t)(equal - text), json_string(equal + 1));
 	return 0;
 }
 
@@ -63,15 +53,12 @@ json_t *cli_coverage(struct cli *cli, const struct args *args)
 		if ((text = args_value(args, texts[i])))
 			json_object_set_new(body, texts[i], json_string(text));
 	/* Not split at commas, since names may have some. */
-	for (int i = 0; i < args->n_operands; i++) {
-		add_words(body, "monitors", NULL);
+	for (int i = 0; i < args->n_operands; i++)
 		json_array_append_new(
-			json_object_get(body, "monitors"), json_string(args->operand[i]));
-	}
-	for (int i = 0; (text = args_nth(args, "service", i)); i++) {
-		add_words(body, "services", NULL);
-		json_array_append_new(json_object_get(body, "services"), json_string(text));
-	}
+			member_or_add(body, "monitors", json_array), json_string(args->operand[i]));
+	for (int i = 0; (text = args_nth(args, "service", i)); i++)
+		json_array_append_new(
+			member_or_add(body, "services", json_array), json_string(text));
 	for (int i = 0; (text = args_nth(args, "every", i)); i++)
 		add_words(body, "every", text);
 	for (int i = 0; (text = args_nth(args, "label", i)); i++) {

@@ -3,6 +3,7 @@
 
 #include "cli/commands/change.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
@@ -216,19 +217,14 @@ static void set_member(json_t *object, const char *path, enum form form, const c
 {
 	size_t length = strcspn(path, ".");
 	char name[64];
-	json_t *inner;
 
 	snprintf(name, sizeof(name), "%.*s", (int)length, path);
-	inner = json_object_get(object, name);
-	if (path[length] == '\0') {
-		json_object_set_new(object, name, make_value(form, value, inner));
-		return;
-	}
-	if (!inner) {
-		inner = json_object();
-		json_object_set_new(object, name, inner);
-	}
-	set_member(inner, path + length + 1, form, value);
+	if (path[length] == '\0')
+		json_object_set_new(
+			object, name, make_value(form, value, json_object_get(object, name)));
+	else
+		set_member(
+			member_or_add(object, name, json_object), path + length + 1, form, value);
 }
 
 /* Whether AFTER lacks something of BEFORE. Lists only grow. */

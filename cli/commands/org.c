@@ -3,6 +3,7 @@
 #include "cli/commands/change.h"
 #include "cli/client/client.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
@@ -39,8 +40,7 @@ static void set_contacts(json_t *body, const struct args *args)
 static int set_quota(struct cli *cli, json_t *body, const char *text)
 {
 	const char *equal = strchr(text, '=');
-	char *name, *end;
-	json_t *quotas;
+	char *end;
 	long long n;
 
 	if (!equal)
@@ -49,15 +49,11 @@ static int set_quota(struct cli *cli, json_t *body, const char *text)
 	n = strtoll(equal + 1, &end, 10);
 	if (*end)
 		return cli_usage(cli, "--quota: '%s' is not a whole number", equal + 1);
-	if (!json_object_get(body, "quotas"))
-		json_object_set_new(body, "quotas", json_object());
-	quotas = json_object_get(body, "quotas");
-	name = mem_strndup(text, (size_t)(equal - text));
+	json_t *quotas = member_or_add(body, "quotas", json_object);
 	if (equal[1])
-		json_object_set_new(quotas, name, json_integer(n));
+		json_object_setn_new(quotas, text, (size_t)(equal - text), json_integer(n));
 	else
-		json_object_del(quotas, name);
-	free(name);
+		json_object_deln(quotas, text, (size_t)(equal - text));
 	return 0;
 }
 

@@ -4,6 +4,7 @@
 #include "cli/commands/change.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
@@ -91,7 +92,7 @@ static void note_changed_rotas(struct cli *cli, const json_t *before, const json
 	size_t i;
 	json_array_foreach (value_at(after, "rotas"), i, rota) {
 		const char *name = value_text(rota, "name", "");
-		const json_t *was = json_array_get(old, find(old, name));
+		const json_t *was = item_with(old, "name", name);
 		if (was && !json_equal(was, rota))
 			receivers_note_on_call(cli, value_text(after, "organization", ""), name);
 	}

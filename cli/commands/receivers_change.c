@@ -5,6 +5,7 @@
 
 #include "cli/commands/receivers.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 
@@ -53,18 +54,14 @@ int receivers_read_field(struct cli *cli, json_t *item, const char *word)
 static int set_cb(struct cli *cli, json_t *document, void *fields)
 {
 	const char *noun = cli->command->noun, *name = cli->args->operand[0];
-	json_t *item;
-	size_t i;
+	json_t *item = item_with(receivers_list(document, noun), "name", name);
 
-	json_array_foreach (receivers_list(document, noun), i, item) {
-		if (!text_same(value_text(item, "name", NULL), name))
-			continue;
-		int status = change_unset(cli, item);
-		change_merge(item, fields);
-		return status;
-	}
-	return cli_fail(cli, "organization '%s' has no %s '%s'",
-		value_text(document, "organization", "?"), noun, name);
+	if (!item)
+		return cli_fail(cli, "organization '%s' has no %s '%s'",
+			value_text(document, "organization", "?"), noun, name);
+	int status = change_unset(cli, item);
+	change_merge(item, fields);
+	return status;
 }
 
 static int command_set(struct cli *cli, const struct args *args)

@@ -14,17 +14,6 @@
 
 /* ---- probes */
 
-static const json_t *registered(const json_t *probes, const char *name)
-{
-	json_t *one;
-	size_t i;
-
-	json_array_foreach ((json_t *)(uintptr_t)probes, i, one)
-		if (strcmp(value_text(one, "name", ""), name) == 0)
-			return one;
-	return NULL;
-}
-
 /* The failure domain of the probe that sent RESULT, by the level that the monitor uses. */
 static const char *domain_of(const json_t *monitor, const json_t *result, const json_t *probe)
 {
@@ -50,7 +39,7 @@ static uint32_t key_of(struct rehearsal_history *h, const json_t *monitor, const
 	h->probes = mem_resize(h->probes, h->n_probes + 1, sizeof(*h->probes));
 	p = &h->probes[h->n_probes++];
 	memset(p, 0, sizeof(*p));
-	probe = registered(probes, name);
+	probe = item_with(probes, "name", name);
 	snprintf(p->name, sizeof(p->name), "%s", name);
 	snprintf(p->region, sizeof(p->region), "%s", value_text(result, "region", ""));
 	snprintf(p->domain, sizeof(p->domain), "%s", domain_of(monitor, result, probe));

@@ -8,6 +8,7 @@
 #include "proto/base/file.h"
 #include "proto/base/image.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
@@ -26,15 +27,9 @@
 /* The component NAME of LIST, which is made if it is missing. Borrowed. */
 static json_t *component_of(json_t *list, const char *name)
 {
-	json_t *component;
-	size_t i;
-
-	json_array_foreach (list, i, component)
-		if (text_same(value_text(component, "name", NULL), name))
-			return component;
-	component = json_pack("{s:s}", "name", name);
-	json_array_append_new(list, component);
-	return component;
+	if (!item_with(list, "name", name))
+		json_array_append_new(list, json_pack("{s:s}", "name", name));
+	return item_with(list, "name", name);
 }
 
 /* Adds VALUE to the list MEMBER of COMPONENT, or NAME=VALUE to its labels. */
@@ -46,18 +41,13 @@ static bool add_part(json_t *component, const char *kind, const char *value)
 			     : strcmp(kind, "monitor") == 0 ? "monitors"
 							    : NULL,
 		   *equal = strchr(value, '=');
-	char *name;
 
 	if (!member || !*value || (is_label && !equal))
 		return false;
-	if (!json_object_get(component, member))
-		json_object_set_new(component, member, is_label ? json_object() : json_array());
+	json_t *part = member_or_add(component, member, is_label ? json_object : json_array);
 	if (!is_label)
-		return json_array_append_new(
-			       json_object_get(component, member), json_string(value)) == 0;
-	name = mem_strndup(value, (size_t)(equal - value));
-	json_object_set_new(json_object_get(component, member), name, json_string(equal + 1));
-	free(name);
+		return json_array_append_new(part, json_string(value)) == 0;
+	json_object_setn_new(part, value, (size_t)(equal - value), json_string(equal + 1));
 	return true;
 }
 

@@ -3,6 +3,7 @@
 #include "cli/gate/gate.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/monitor/files.h"
 #include "proto/monitor/monitor.h"
@@ -116,17 +117,6 @@ static int select_files(struct cli *cli, struct gate *gate, struct files *files)
 
 /* ---- registered monitors */
 
-static bool has_value(const json_t *monitors, const char *member, const char *value)
-{
-	const json_t *monitor;
-	size_t i;
-
-	json_array_foreach (monitors, i, monitor)
-		if (text_same(value_text(monitor, member, NULL), value))
-			return true;
-	return false;
-}
-
 /* A misspelled value must not pass only because another value of its option matches. */
 static int check_matches(struct cli *cli, const json_t *monitors)
 {
@@ -138,7 +128,7 @@ static int check_matches(struct cli *cli, const json_t *monitors)
 		return cli_fail(cli, "no monitor matches");
 	for (size_t a = 0; a < ARRAY_LEN(alternatives); a++)
 		for (int i = 0; (value = args_nth(cli->args, alternatives[a][0], i)); i++)
-			if (!has_value(monitors, alternatives[a][1], value))
+			if (!item_with(monitors, alternatives[a][1], value))
 				return cli_fail(cli, "no monitor matches --%s '%s'",
 					alternatives[a][0], value);
 	return CLI_OK;
@@ -159,7 +149,7 @@ static int get_named(struct cli *cli, const char *name, json_t *monitors)
 {
 	json_t *monitor = cli_call(cli, NULL, "GET /monitors/%s", name);
 
-	if (monitor && !has_value(monitors, "id", value_text(monitor, "id", NULL)))
+	if (monitor && !item_with(monitors, "id", value_text(monitor, "id", "")))
 		json_array_append(monitors, monitor);
 	return cli_finish(monitor);
 }

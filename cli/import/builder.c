@@ -7,6 +7,7 @@
 
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
@@ -66,18 +67,12 @@ static const char *first_step(const char *path, char key[128])
 
 void import_set(struct import *im, const char *path, json_t *value)
 {
-	json_t *object = im->monitor, *inner;
+	json_t *object = im->monitor;
 	char key[128];
 	const char *rest = first_step(path, key);
 
-	for (; *rest; rest = first_step(rest, key)) {
-		inner = json_object_get(object, key);
-		if (!inner) {
-			inner = json_object();
-			json_object_set_new(object, key, inner);
-		}
-		object = inner;
-	}
+	for (; *rest; rest = first_step(rest, key))
+		object = member_or_add(object, key, json_object);
 	ensure(value);
 	json_object_set_new(object, key, value);
 }

@@ -5,6 +5,7 @@
  */
 #include "cli/import/zabbix_internal.h"
 
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 
 #include <string.h>
@@ -12,14 +13,12 @@
 static json_t *find_template(const struct import *im, const char *name)
 {
 	const json_t *root;
-	json_t *template;
-	size_t at = 0, i;
+	json_t *template = NULL;
+	size_t at = 0;
 
-	while ((root = import_document(im, &at, "zabbix_export")))
-		json_array_foreach (value_at(root, "zabbix_export.templates"), i, template)
-			if (text_same(name, value_text(template, "template", "")))
-				return template;
-	return NULL;
+	while (!template && (root = import_document(im, &at, "zabbix_export")))
+		template = item_with(value_at(root, "zabbix_export.templates"), "template", name);
+	return template;
 }
 
 /* The templates that HOST is linked to, and then those that these are linked to; a new reference.

@@ -7,6 +7,7 @@
 #include "probe/conf/join_state.h"
 #include "probe/net/net.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/base/url.h"
 #include "proto/base/utf8.h"
@@ -116,12 +117,9 @@ static void set_family(const struct check_command *o, json_t *m)
 	const char *family = args_has(&o->args, "ipv4")   ? "ipv4"
 			     : args_has(&o->args, "ipv6") ? "ipv6"
 							  : NULL;
-	json_t *request = json_object_get(m, "request");
-	if (!family)
-		return;
-	if (!request)
-		json_object_set_new(m, "request", request = json_object());
-	json_object_set_new(request, "family", json_string(family));
+	if (family)
+		json_object_set_new(
+			member_or_add(m, "request", json_object), "family", json_string(family));
 }
 
 static json_t *describe(struct check_command *o, const char *kind, const char *target)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Text members of JSON objects. Unlike in value_text(), a name is no path and numbers are not converted. */
+/* Members of JSON objects. Unlike in value_text(), a name is no path and numbers are not converted. */
 #ifndef QUORATE_BASE_MEMBER_H
 #define QUORATE_BASE_MEMBER_H
 
@@ -18,6 +18,23 @@ static inline const char *member_text_or_empty(const json_t *object, const char 
 	const char *text = member_text(object, name);
 
 	return text ? text : "";
+}
+
+/* The member NAME of OBJECT, borrowed. If it is absent, MAKE (json_object or json_array) creates it. */
+static inline json_t *member_or_add(json_t *object, const char *name, json_t *(*make)(void))
+{
+	if (!json_object_get(object, name))
+		json_object_set_new(object, name, make());
+	return json_object_get(object, name);
+}
+
+/* The first item of LIST whose member NAME is TEXT, borrowed, or NULL. */
+static inline json_t *item_with(const json_t *list, const char *name, const char *text)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (strcmp(member_text_or_empty(json_array_get(list, i), name), text) == 0)
+			return json_array_get(list, i);
+	return NULL;
 }
 
 /* The index of NAME in NAMES, which NULL ends. OTHERWISE if NAME is NULL or not among them. */

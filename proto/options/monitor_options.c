@@ -2,6 +2,7 @@
 #include "proto/options/monitor_options.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
 
@@ -433,19 +434,11 @@ static void set(json_t *object, const char *path, const struct field *f, const c
 {
 	size_t n = strcspn(path, ".");
 	char name[TEXT_SIZE];
-	json_t *inner;
-
 	snprintf(name, sizeof(name), "%.*s", (int)n, path);
-	inner = json_object_get(object, name);
-	if (!path[n]) {
-		json_object_set_new(object, name, value_of(f, inner, text));
-		return;
-	}
-	if (!inner) {
-		inner = json_object();
-		json_object_set_new(object, name, inner);
-	}
-	set(inner, path + n + 1, f, text);
+	if (!path[n])
+		json_object_set_new(object, name, value_of(f, json_object_get(object, name), text));
+	else
+		set(member_or_add(object, name, json_object), path + n + 1, f, text);
 }
 
 static bool is_pair(const struct field *f)
