@@ -103,11 +103,6 @@ static const struct import_field answer_fields[] = {
 	{0},
 };
 
-static void take_answers(struct import *im, const char *field, const json_t *value)
-{
-	blackbox_inner(im, field, value, answer_fields);
-}
-
 static void take_class(struct import *im, const char *field, const json_t *value)
 {
 	if (import_is_empty(value) || strcmp(value_text(value, "", ""), "IN") == 0)
@@ -129,7 +124,7 @@ static const struct import_field dns_fields[] = {
 	{.name = "query_class", .take = take_class},
 	{.name = "recursion_desired", .to = "request.recursion", .as = AS_FLAG},
 	IMPORT_BESIDE("valid_rcodes"),
-	{.name = "validate_answer_rrs", .take = take_answers},
+	{.name = "validate_answer_rrs", .inner = answer_fields},
 	{.name = "validate_authority_rrs", .why = ANSWER_ONLY},
 	{.name = "validate_additional_rrs", .why = ANSWER_ONLY},
 	{0},

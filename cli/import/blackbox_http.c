@@ -12,10 +12,7 @@
 
 #define REDIRECTS 10
 
-static void take_follow(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_MAPPED, field, NULL, "at most 10 redirects, if they are followed");
-}
+#define FOLLOWED "at most 10 redirects, if they are followed"
 
 static void take_versions(struct import *im, const char *field, const json_t *value)
 {
@@ -178,18 +175,13 @@ static const struct import_field parameter_fields[] = {
 	{0},
 };
 
-static void take_parameters(struct import *im, const char *field, const json_t *value)
-{
-	blackbox_inner(im, field, value, parameter_fields);
-}
-
 static const struct import_field oauth_fields[] = {
 	IMPORT_BESIDE("client_id"),
 	IMPORT_BESIDE("client_secret"),
 	IMPORT_BESIDE("client_secret_file"),
 	IMPORT_BESIDE("token_url"),
 	IMPORT_BESIDE("scopes"),
-	{.name = "endpoint_params", .take = take_parameters},
+	{.name = "endpoint_params", .inner = parameter_fields},
 	{.name = "tls_config", .why = "the token is requested with the TLS options of the monitor"},
 	{0},
 };
@@ -209,7 +201,7 @@ static void take_oauth(struct import *im, const char *field, const json_t *value
 	if (*file || import_is_empty(value) ||
 		import_oauth(
 			im, field, url, client, value_text(value, "client_secret", ""), scopes))
-		blackbox_inner(im, field, value, oauth_fields);
+		import_inner(im, field, value, oauth_fields);
 	free(scopes);
 }
 
@@ -289,8 +281,8 @@ static const struct import_field http_fields[] = {
 	{.name = "http_headers", .take = take_http_headers},
 	{.name = "body_size_limit", .why = "the probes' configuration limits the size of bodies"},
 	{.name = "compression", .take = take_compression},
-	{.name = "follow_redirects", .take = take_follow},
-	{.name = "no_follow_redirects", .take = take_follow},
+	{.name = "follow_redirects", .fate = IMPORT_MAPPED, .note = FOLLOWED},
+	{.name = "no_follow_redirects", .fate = IMPORT_MAPPED, .note = FOLLOWED},
 	{.name = "fail_if_ssl", .take = take_ssl},
 	{.name = "fail_if_not_ssl", .take = take_ssl},
 	{.name = "fail_if_body_json_matches_cel", .why = CEL_WHY},
@@ -374,11 +366,6 @@ void blackbox_http_host(struct import *im, const json_t *options, const char *ho
 
 /* ---- websocket */
 
-static void take_client(struct import *im, const char *field, const json_t *value)
-{
-	blackbox_inner(im, field, value, http_fields);
-}
-
 /* A check sends one message, and then waits for one. */
 static void take_messages(struct import *im, const char *field, const json_t *value)
 {
@@ -405,7 +392,7 @@ static void take_messages(struct import *im, const char *field, const json_t *va
 
 static const struct import_field websocket_fields[] = {
 	BLACKBOX_FAMILY,
-	{.name = "http_config", .take = take_client},
+	{.name = "http_config", .inner = http_fields},
 	{.name = "headers", .take = take_http_headers},
 	{.name = "query_response", .take = take_messages},
 	{0},

@@ -9,9 +9,6 @@
 /* Makes the options of the current monitor from MODULE and the target of the scrape. */
 void blackbox_module(struct import *im, const json_t *module, const char *target,
 	const char *hostname); /* the scrape's parameter of that name, or "" */
-/* Reports the members of the object VALUE with their whole names, such as "http.tls_config.ca_file". */
-void blackbox_inner(struct import *im, const char *field, const json_t *value,
-	const struct import_field *table);
 /* Functions of struct import_field for the fields that several probers have. */
 void blackbox_tls_config(struct import *im, const char *field, const json_t *value);
 void blackbox_family(struct import *im, const char *field, const json_t *value);

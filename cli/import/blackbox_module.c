@@ -105,24 +105,12 @@ static const struct import_field tls_fields[] = {
 	{0},
 };
 
-void blackbox_inner(
-	struct import *im, const char *field, const json_t *value, const struct import_field *table)
-{
-	char *prefix = mem_printf("%s.", field);
-
-	if (import_is_empty(value))
-		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
-	else
-		import_fields(im, value, prefix, table);
-	free(prefix);
-}
-
 void blackbox_tls_config(struct import *im, const char *field, const json_t *value)
 {
 	const char *file = value_text(value, "cert_file", ""),
 		   *text = value_text(value, "cert", "");
 
-	blackbox_inner(im, field, value, tls_fields);
+	import_inner(im, field, value, tls_fields);
 	if (*file)
 		import_certificate_files(im, field, file, value_text(value, "key_file", ""));
 	else if (*text)
@@ -242,7 +230,7 @@ static void take_dialogue(struct import *im, const char *field, const json_t *va
 		const char *expect = value_text(row, "expect", ""),
 			   *bytes = value_text(row, "expect_bytes", ""),
 			   *send = value_text(row, "send", ""), *problem = send_problem(row);
-		blackbox_inner(im, field, row, row_fields);
+		import_inner(im, field, row, row_fields);
 		if (*expect)
 			import_append(im, steps,
 				json_pack("{s:o}", "expect_regex",

@@ -172,8 +172,7 @@ void import_withdraw(struct import *im, const char *field, const char *path, con
 		struct import_line *line = &im->line[i];
 		if (!line->to || strcmp(line->to, path) != 0)
 			continue;
-		free(line->words);
-		line->words = mem_strdup(why);
+		mem_set(&line->words, why);
 		line->fate = IMPORT_APPROXIMATED;
 		reported = true;
 	}
@@ -246,8 +245,7 @@ static void report_removal(struct import *im, const char *path, const char *mess
 		struct import_line *line = &im->line[i];
 		if (!line->to || line->fate == IMPORT_IMPOSSIBLE || import_get(im, line->to))
 			continue;
-		free(line->words);
-		line->words = mem_strdup(message);
+		mem_set(&line->words, message);
 		line->fate = IMPORT_IMPOSSIBLE;
 		told = true;
 	}
@@ -332,8 +330,7 @@ static void settle_name(struct import *im)
 
 	if (line && strcmp(name, given) != 0) {
 		line->fate = IMPORT_APPROXIMATED;
-		free(line->words);
-		line->words = mem_strdup(
+		mem_set(&line->words,
 			strcmp(name, proper) == 0
 				? "a name is one line of at most 128 bytes"
 				: "another monitor has the same name: a number is appended to this one");
@@ -358,8 +355,7 @@ static void settle_external_id(struct import *im)
 	json_object_del(im->monitor, "external_id");
 	if (line) {
 		line->fate = IMPORT_IMPOSSIBLE;
-		free(line->words);
-		line->words = mem_strdup("another monitor in these files has the same one");
+		mem_set(&line->words, "another monitor in these files has the same one");
 	}
 }
 

@@ -172,6 +172,10 @@ static void take_field(
 {
 	if (row->take)
 		row->take(im, field, value);
+	else if (row->inner)
+		import_inner(im, field, value, row->inner);
+	else if (row->note)
+		import_say(im, row->fate, field, NULL, "%s", row->note);
 	else if (import_is_empty(value))
 		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
 	else if (row->to)
@@ -201,4 +205,16 @@ void import_fields(struct import *im, const json_t *object, const char *prefix,
 			import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "a value of the wrong type");
 		free(field);
 	}
+}
+
+void import_inner(
+	struct import *im, const char *field, const json_t *value, const struct import_field *table)
+{
+	char *prefix = mem_printf("%s.", field);
+
+	if (import_is_empty(value))
+		import_say(im, IMPORT_MAPPED, field, NULL, "empty: not set");
+	else
+		import_fields(im, value, prefix, table);
+	free(prefix);
 }

@@ -181,11 +181,6 @@ static void take_alerts(
 	import_say(im, IMPORT_MAPPED, field, NULL, "%s", "the policy of alerts");
 }
 
-static void take_redirects(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_MAPPED, field, NULL, "redirects are followed, or not, as before");
-}
-
 static void take_network(struct import *im, const char *field, const json_t *value)
 {
 	const char *network = json_string_value(value) ? json_string_value(value) : "";
@@ -231,7 +226,9 @@ static void take_tls(struct import *im, const char *field, const json_t *value)
 static const struct import_field client_fields[] = {
 	{.name = "timeout", .to = "timeout"},
 	{.name = "insecure", .take = import_insecure},
-	{.name = "ignore-redirect", .take = take_redirects},
+	{.name = "ignore-redirect",
+		.fate = IMPORT_MAPPED,
+		.note = "redirects are followed, or not, as before"},
 	{.name = "store-cookies", .to = "request.cookies", .as = AS_FLAG},
 	{.name = "network", .take = take_network},
 	{.name = "proxy-url", .take = take_proxy},
@@ -390,10 +387,7 @@ static void convert_external(struct import *im, const json_t *endpoint, const js
 
 /* ---- the whole file */
 
-static void take_lists(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_MAPPED, field, NULL, "each separately");
-}
+#define SEPARATELY "each separately"
 
 static void take_window(struct import *im, const char *field, const json_t *value)
 {
@@ -401,10 +395,12 @@ static void take_window(struct import *im, const char *field, const json_t *valu
 }
 
 static const struct import_field root_fields[] = {
-	{.name = "endpoints", .take = take_lists},
-	{.name = "services", .take = take_lists}, /* the name of endpoints before version 3.3 */
-	{.name = "external-endpoints", .take = take_lists},
-	{.name = "suites", .take = take_lists},
+	{.name = "endpoints", .fate = IMPORT_MAPPED, .note = SEPARATELY},
+	{.name = "services",
+		.fate = IMPORT_MAPPED,
+		.note = SEPARATELY}, /* the name of endpoints before version 3.3 */
+	{.name = "external-endpoints", .fate = IMPORT_MAPPED, .note = SEPARATELY},
+	{.name = "suites", .fate = IMPORT_MAPPED, .note = SEPARATELY},
 	{.name = "maintenance", .take = take_window},
 	{.name = "alerting", .why = IMPORT_CHANNELS},
 	{.name = "security",

@@ -203,17 +203,23 @@ enum import_as {
 
 struct import_field {
 	const char *name;
-	/* Says what becomes of the value, at least once. NULL: `to` or `why` do. */
+	/* Says what becomes of the value, at least once. NULL: one of the following does. */
 	void (*take)(struct import *im, const char *field, const json_t *value);
 	const char *to; /* the option that means the same */
 	enum import_as as;
-	size_t max_bytes; /* of a text; 0: as the schema has it */
-	const char *why;  /* there is no such option */
+	size_t max_bytes;                 /* of a text; 0: as the schema has it */
+	const char *why;                  /* there is no such option */
+	const struct import_field *inner; /* the fields of the value, which is an object */
+	const char *note;                 /* for the report, with `fate`, whatever the value is */
+	enum import_fate fate;
 };
 
 /* Says what becomes of each member of OBJECT. TABLE ends with name NULL. PREFIX ("client.") stands
  * before the names in the report. */
 void import_fields(struct import *im, const json_t *object, const char *prefix,
+	const struct import_field *table);
+/* The same for the VALUE of FIELD, which may be empty. */
+void import_inner(struct import *im, const char *field, const json_t *value,
 	const struct import_field *table);
 /* For fields that only the other system itself needs: its ids, colours and pages. */
 void import_needless(struct import *im, const char *field, const json_t *value);

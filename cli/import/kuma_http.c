@@ -259,12 +259,6 @@ static void take_handshake(struct import *im, const char *field, const json_t *v
 		import_say(im, IMPORT_MAPPED, field, NULL, "not set");
 }
 
-static void take_close_codes(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_APPROXIMATED, field, NULL,
-		"the handshake is evaluated, and not the code with which the server closes");
-}
-
 /* ---- the tables. Fields are converted in this order. */
 
 #define LOGIN_FIELDS                                                                               \
@@ -303,7 +297,9 @@ const struct import_field kuma_websocket_fields[] = {
 	{.name = "headers", .take = take_headers},
 	{.name = "wsSubprotocol", .take = take_subprotocol},
 	{.name = "wsIgnoreSecWebsocketAcceptHeader", .take = take_handshake},
-	{.name = "accepted_statuscodes", .take = take_close_codes},
+	{.name = "accepted_statuscodes",
+		.fate = IMPORT_APPROXIMATED,
+		.note = "the handshake is evaluated, and not the code with which the server closes"},
 	LOGIN_FIELDS,
 	{.name = "ignoreTls", .take = import_insecure},
 	{.name = "expiryNotification", .take = kuma_expiry},

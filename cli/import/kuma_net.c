@@ -86,11 +86,7 @@ static void take_smtp_host(struct import *im, const char *field, const json_t *v
 			"QUIT\r\n"));
 }
 
-static void take_ntp_limit(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_IMPOSSIBLE, field, NULL,
-		"there is no such threshold; the server must be synchronized");
-}
+#define NO_THRESHOLD "there is no such threshold; the server must be synchronized"
 
 /* ---- dns */
 
@@ -251,8 +247,8 @@ const struct import_field kuma_ntp_fields[] = {
 	{.name = "hostname", .take = take_host},
 	IMPORT_BESIDE("port"),
 	{.name = "ntpTimeOffsetThreshold", .to = "expect.clock_offset", .as = AS_MS},
-	{.name = "ntpStratumThreshold", .take = take_ntp_limit},
-	{.name = "ntpRootDispersionThreshold", .take = take_ntp_limit},
+	{.name = "ntpStratumThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
+	{.name = "ntpRootDispersionThreshold", .fate = IMPORT_IMPOSSIBLE, .note = NO_THRESHOLD},
 	{0},
 };
 

@@ -228,20 +228,15 @@ static void take_scope(struct import *im, const char *field, const json_t *value
 		import_say(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
 }
 
-static void take_mentioned(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_MAPPED, field, NULL, IN_COMMAND);
-}
-
 #define NO_EXCEPTIONS "a window has no exceptions: the excluded monitors are covered, too"
 
 static const struct import_field downtime_fields[] = {
 	{.name = "id", .take = import_needless},
-	{.name = "name", .take = take_mentioned},
+	{.name = "name", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
 	{.name = "memo", .why = "a window has one text, its reason: the name is in it"},
-	{.name = "start", .take = take_mentioned},
-	{.name = "duration", .take = take_mentioned},
-	{.name = "recurrence", .take = take_mentioned},
+	{.name = "start", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
+	{.name = "duration", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
+	{.name = "recurrence", .fate = IMPORT_MAPPED, .note = IN_COMMAND},
 	{.name = "serviceScopes", .take = take_scope},
 	{.name = "serviceExcludeScopes", .why = NO_EXCEPTIONS},
 	{.name = "roleScopes",

@@ -235,12 +235,6 @@ static void take_agent(struct import *im, const char *field, const json_t *value
 	free(agent);
 }
 
-static void take_attempts(struct import *im, const char *field, const json_t *value UNUSED)
-{
-	import_say(im, IMPORT_MAPPED, field, NULL,
-		"Zabbix retries immediately; here several regions confirm an outage within seconds");
-}
-
 static void take_login(struct import *im, const char *field, const json_t *value)
 {
 	const char *scheme = value_text(value, "", "NONE");
@@ -303,7 +297,9 @@ static const struct import_field scenario_fields[] = {
 	IMPORT_NEEDLESS("tags"),
 	IMPORT_BESIDE("name"),
 	{.name = "delay", .take = zabbix_delay},
-	{.name = "attempts", .take = take_attempts},
+	{.name = "attempts",
+		.fate = IMPORT_MAPPED,
+		.note = "Zabbix retries immediately; here several regions confirm an outage within seconds"},
 	{.name = "agent", .take = take_agent},
 	IMPORT_BESIDE("variables"),
 	IMPORT_BESIDE("headers"),
