@@ -17,19 +17,6 @@
 
 #define LIST_DEFAULT 50
 
-/* Whether the alerts belong to several organizations. */
-static bool are_mixed(const json_t *alerts)
-{
-	const json_t *alert;
-	size_t i;
-
-	json_array_foreach (alerts, i, alert)
-		if (strcmp(value_text(alert, "organization", ""),
-			    value_text(json_array_get(alerts, 0), "organization", "")) != 0)
-			return true;
-	return false;
-}
-
 /* What the alert is about, as other commands accept it. MIXED: monitors of several organizations are listed. */
 static char *subject_of(const json_t *alert, bool mixed)
 {
@@ -67,7 +54,7 @@ void evidence_alerts(struct cli *cli, const json_t *alerts)
 	static const char *const headers[] = {
 		"CASE", "STATE", "SEVERITY", "KIND", "ABOUT", "OPENED", "LASTED", "REASON", NULL};
 	struct table *t = table_new(headers);
-	bool mixed = are_mixed(alerts);
+	bool mixed = cli_are_mixed(alerts);
 	const json_t *alert;
 	size_t i;
 

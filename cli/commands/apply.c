@@ -66,19 +66,6 @@ static void print_effect(struct cli *cli, const json_t *item)
 	free(covered);
 }
 
-/* Whether the monitors belong to several organizations. */
-static bool are_mixed(const json_t *items)
-{
-	const char *first = value_text(json_array_get(items, 0), "organization", "");
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach (items, i, item)
-		if (strcmp(value_text(item, "organization", ""), first) != 0)
-			return true;
-	return false;
-}
-
 /* "status page acme/shop" for an object other than a monitor; allocated. */
 static char *object_title(const json_t *object)
 {
@@ -147,7 +134,7 @@ static void print_item(struct cli *cli, const json_t *item, bool mixed, struct c
 
 static void print_plan(struct cli *cli, const json_t *answer, bool dry_run)
 {
-	bool mixed = are_mixed(value_at(answer, "items"));
+	bool mixed = cli_are_mixed(value_at(answer, "items"));
 	struct counts n = {0};
 	json_t *item;
 	size_t i;

@@ -205,18 +205,43 @@ bool cli_read_number(struct cli *cli, const char *name, long max, long *out)
 	return false;
 }
 
+void cli_set_text(json_t *body, const char *member, const struct args *args, const char *option)
+{
+	const char *text = args_value(args, option);
+
+	if (text && !*text)
+		json_object_del(body, member);
+	else if (text)
+		json_object_set_new(body, member, json_string(text));
+}
+
+json_t *cli_expiry_json(const char *text)
+{
+	char at[TIME_TEXT_SIZE];
+	int64_t ms;
+
+	return json_string(
+		duration_parse(text, &ms) == 0 ? time_format(clock_wall_ms() + ms, at) : text);
+}
+
+bool cli_are_mixed(const json_t *items)
+{
+	const char *first = value_text(json_array_get(items, 0), "organization", "");
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach (items, i, item)
+		if (strcmp(value_text(item, "organization", ""), first) != 0)
+			return true;
+	return false;
+}
+
 void cli_print_warnings(struct cli *cli, const char *name, const json_t *object)
 {
 	json_t *warning;
 	size_t i;
 
-	json_array_foreach (json_object_get(object, "warnings"), i, warning) {
-		fputs("quorate: warning: ", cli->err);
-		text_print(cli->err, name ? name : "");
-		fputs(name ? ": " : "", cli->err);
-		text_print(cli->err, value_text(warning, "path", ""));
-		fputs(": ", cli->err);
-		text_print(cli->err, value_text(warning, "message", "?"));
-		fputc('\n', cli->err);
-	}
+	json_array_foreach (json_object_get(object, "warnings"), i, warning)
+		cli_note(cli, "quorate: warning: %s%s%s: %s", name ? name : "", name ? ": " : "",
+			value_text(warning, "path", ""), value_text(warning, "message", "?"));
 }

@@ -158,6 +158,13 @@ bool cli_read_instant(
 /* Sets *OUT to the option NAME, from 1 to MAX, if it is given. False after an error. */
 bool cli_read_number(struct cli *cli, const char *name, long max, long *out);
 
+/* Sets MEMBER of BODY to the value of OPTION, if it is given; an empty value removes the member. */
+void cli_set_text(json_t *body, const char *member, const struct args *args, const char *option);
+/* The time that is the duration TEXT from now. Other TEXT stays as it is, for the coordinator to validate. */
+json_t *cli_expiry_json(const char *text);
+/* Whether ITEMS belong to several organizations. */
+bool cli_are_mixed(const json_t *items);
+
 /* Sets the format that --output names. Returns false if there is no such format. */
 bool cli_set_format(struct cli *cli, const char *name);
 /* Prints a document of the API to OUT: as YAML with -o yaml, otherwise as JSON. Returns CLI_OK. */

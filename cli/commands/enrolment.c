@@ -10,22 +10,13 @@
 
 #include <stdlib.h>
 
-/* In both functions a value of the wrong form is sent as it is, so that the coordinator says what is accepted. */
+/* A value of the wrong form is sent as it is, so that the coordinator says what is accepted. */
 static json_t *number_json(const char *text)
 {
 	char *end;
 	long long n = strtoll(text, &end, 10);
 
 	return end != text && !*end ? json_integer(n) : json_string(text);
-}
-
-static json_t *expiry_json(const char *text)
-{
-	char at[TIME_TEXT_SIZE];
-	int64_t ms;
-
-	return json_string(
-		duration_parse(text, &ms) == 0 ? time_format(clock_wall_ms() + ms, at) : text);
 }
 
 static int print_created(struct cli *cli, const json_t *key, const char *save)
@@ -60,7 +51,7 @@ static int command_enrolment_create(struct cli *cli, const struct args *args)
 		"organization", args_value(args, "org"), "remove_after",
 		args_value(args, "remove-after"));
 	if (!body || (most && json_object_set_new(body, "max_probes", number_json(most))) ||
-		(expires && json_object_set_new(body, "expires_at", expiry_json(expires)))) {
+		(expires && json_object_set_new(body, "expires_at", cli_expiry_json(expires)))) {
 		json_decref(body);
 		return cli_usage(cli, "enrolment create: an argument is not valid UTF-8");
 	}

@@ -39,11 +39,8 @@ static void print_subject(struct cli *cli, const json_t *alert)
 			value_text(alert, "probe.name",
 				value_text(alert, "objective.name",
 					value_text(alert, "probe", "?")))));
-	if (value_at(alert, "monitor.target")) {
-		fputs(" (", cli->out);
-		text_print(cli->out, value_text(alert, "monitor.target", ""));
-		fputs(")", cli->out);
-	}
+	if (value_at(alert, "monitor.target"))
+		text_printf(cli->out, " (%s)", value_text(alert, "monitor.target", ""));
 }
 
 /* Prints, for example, "18:30:53  OPENED  K7F-2QX  critical down: shop front (https://…):
@@ -57,22 +54,16 @@ static void print_alert(struct cli *cli, const char *what, const json_t *alert)
 
 	snprintf(word, sizeof(word), "%-12s", what);
 	style_print(cli->out, cli->color, closed ? STYLE_GOOD : style_of(severity), word);
-	fputs("  ", cli->out);
-	text_print(cli->out, value_text(alert, "case", "-"));
-	fputs("  ", cli->out);
+	text_printf(cli->out, "  %s  ", value_text(alert, "case", "-"));
 	style_print(cli->out, cli->color, closed ? STYLE_PLAIN : style_of(severity), severity);
-	fprintf(cli->out, " ");
-	text_print(cli->out, value_text(alert, "kind", "?"));
-	fputs(": ", cli->out);
+	text_printf(cli->out, " %s: ", value_text(alert, "kind", "?"));
 	print_subject(cli, alert);
 	if (closed) {
 		text_printf(cli->out, ", after %s", alert_lasted(alert, lasted));
 		return;
 	}
-	if (reason) {
-		fputs(": ", cli->out);
-		text_print(cli->out, reason);
-	}
+	if (reason)
+		text_printf(cli->out, ": %s", reason);
 	if (json_is_object(value_at(alert, "quorum.counted")))
 		text_printf(cli->out, ", %s of %s seats say down",
 			value_text(alert, "quorum.counted.down", "?"),

@@ -25,17 +25,6 @@ static void add_all(json_t *body, const char *member, const struct args *args, c
 		json_array_append_new(member_or_add(body, member, json_array), json_string(text));
 }
 
-/* "90d" from now on, or a time as it is. */
-static json_t *end_json(const char *text)
-{
-	char at[TIME_TEXT_SIZE];
-	int64_t valid_ms;
-
-	if (duration_parse(text, &valid_ms) == -1)
-		return json_string(text);
-	return json_string(time_format(clock_wall_ms() + valid_ms, at));
-}
-
 static json_t *request(const struct args *args)
 {
 	json_t *body = json_pack("{s:s, s:s*, s:s*, s:s*, s:s*}", "name", args->operand[0], "role",
@@ -49,7 +38,8 @@ static json_t *request(const struct args *args)
 		json_object_set_new(body, "organization", json_string(args_value(args, "org")));
 	add_all(body, "networks", args, "network");
 	if (args_value(args, "expires"))
-		json_object_set_new(body, "expires_at", end_json(args_value(args, "expires")));
+		json_object_set_new(
+			body, "expires_at", cli_expiry_json(args_value(args, "expires")));
 	return body;
 }
 

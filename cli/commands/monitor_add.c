@@ -26,15 +26,14 @@ static void print_refusal(struct cli *cli, struct client *client, struct files *
 		return;
 	}
 	json_array_foreach (errors, i, error) {
-		const char *path = json_string_value(json_object_get(error, "path"));
-		const char *message = json_string_value(json_object_get(error, "message"));
+		const char *path = value_text(error, "path", ""),
+			   *message = value_text(error, "message", "?");
 		if (files)
-			files_complain(files, path ? path : "", message ? message : "?");
-		else if (path && (strcmp(path, "type") == 0 || strcmp(path, "target") == 0))
-			cli_usage(cli, "%s", message ? message : "?");
+			files_complain(files, path, message);
+		else if (strcmp(path, "type") == 0 || strcmp(path, "target") == 0)
+			cli_usage(cli, "%s", message);
 		else
-			monitor_flags_print_problem(
-				cli, args, path ? path : "", message ? message : "?");
+			monitor_flags_print_problem(cli, args, path, message);
 	}
 	if (files)
 		files_print_complaints(files, cli->err);

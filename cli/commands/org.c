@@ -12,17 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Sets MEMBER of BODY to the value of OPTION, if it was given; an empty one takes the member away. */
-static void set_text(json_t *body, const char *member, const struct args *args, const char *option)
-{
-	const char *text = args_value(args, option);
-
-	if (text && !*text)
-		json_object_del(body, member);
-	else if (text)
-		json_object_set_new(body, member, json_string(text));
-}
-
 static void set_contacts(json_t *body, const struct args *args)
 {
 	json_t *contacts = json_array();
@@ -82,9 +71,9 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 {
 	const char *text;
 
-	set_text(body, "title", args, "title");
-	set_text(body, "language", args, "language");
-	set_text(body, "time_zone", args, "zone");
+	cli_set_text(body, "title", args, "title");
+	cli_set_text(body, "language", args, "language");
+	cli_set_text(body, "time_zone", args, "zone");
 	set_contacts(body, args);
 	if (args_value(args, "people-days"))
 		json_object_set_new(

@@ -6,6 +6,7 @@
 #include "quorate/duration.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -51,7 +52,8 @@ struct runner {
 
 /* ---- programs */
 
-char **runner_environment(void)
+/* Our own variables without the API key. The caller frees the array, but not its items. */
+static char **environment(void)
 {
 	static const char key[] = "QUORATE_API_KEY=";
 	size_t n = 0, kept = 0;
@@ -78,22 +80,26 @@ static int make_input(const char *text)
 	return -1;
 }
 
-/* Ctrl-C ends the caller only, so the program has a process group of its own. Returns 0 or an errno. */
-static int spawn(const char *program, int input, pid_t *pid)
+int runner_spawn(char *const *argv, int input, int output, pid_t *pid)
 {
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attributes;
-	char **env = runner_environment(), *argv[] = {(char *)(uintptr_t)program, NULL};
+	char **env = environment();
 	sigset_t usual;
 
 	sigemptyset(&usual);
 	sigaddset(&usual, SIGPIPE);
 	posix_spawn_file_actions_init(&files);
-	posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+	if (input == -1)
+		posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+	else
+		posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+	if (output != -1)
+		posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
 	posix_spawnattr_init(&attributes);
 	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
 	posix_spawnattr_setsigdefault(&attributes, &usual);
-	int error = posix_spawnp(pid, program, &files, &attributes, argv, env);
+	int error = posix_spawnp(pid, argv[0], &files, &attributes, argv, env);
 	posix_spawnattr_destroy(&attributes);
 	posix_spawn_file_actions_destroy(&files);
 	free(env);
@@ -119,9 +125,9 @@ static void job_free(struct runner *r, struct runner_job *job)
 
 static void start(struct runner *r, struct runner_job *job)
 {
-	char why[160];
+	char why[160], *argv[] = {(char *)(uintptr_t)r->program, NULL};
 	int input = make_input(job->text),
-	    error = input == -1 ? errno : spawn(r->program, input, &job->pid);
+	    error = input == -1 ? errno : runner_spawn(argv, input, -1, &job->pid);
 
 	if (input != -1)
 		close(input);

@@ -10,6 +10,7 @@
 #include "quorate/attr.h"
 
 #include <stdint.h>
+#include <sys/types.h>
 
 struct runner_limits {
 	int runs;          /* for a subject and a type of event … */
@@ -29,8 +30,10 @@ void runner_add(struct runner *r, const char *subject, const char *type, const c
 /* Waits until the program has run for all events, and frees R. */
 void runner_end(struct runner *r);
 
-/* The environment for programs of a user: ours without the key for the coordinator, which is not their business. The caller
- * frees the list, and not the texts in it. */
-char **runner_environment(void);
+/*
+ * Starts a program without the API key in its environment, and in a process group of its own, so that
+ * Ctrl-C ends only the caller. INPUT -1: /dev/null; OUTPUT -1: ours. Returns 0 or an errno.
+ */
+int runner_spawn(char *const *argv, int input, int output, pid_t *pid);
 
 #endif

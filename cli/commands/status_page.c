@@ -74,17 +74,6 @@ static int add_component(struct cli *cli, json_t *list, const char *text)
 
 /* ---- settings */
 
-/* Sets MEMBER of BODY to the value of OPTION, if it was given; an empty one takes the member away. */
-static void set_text(json_t *body, const char *member, const struct args *args, const char *option)
-{
-	const char *text = args_value(args, option);
-
-	if (text && !*text)
-		json_object_del(body, member);
-	else if (text)
-		json_object_set_new(body, member, json_string(text));
-}
-
 /* Sets the logo of BODY to the image in the file PATH. Returns -1 after printing why it is not accepted. */
 static int set_logo(struct cli *cli, json_t *body, const char *path)
 {
@@ -115,15 +104,15 @@ static int read_options(struct cli *cli, const struct args *args, json_t *body)
 	const char *text, *logo = args_value(args, "logo");
 	int rc = logo && *logo ? set_logo(cli, body, logo) : 0;
 
-	set_text(body, "title", args, "title");
+	cli_set_text(body, "title", args, "title");
 	if (logo && !*logo)
 		json_object_del(body, "logo");
-	set_text(body, "color", args, "color");
-	set_text(body, "home", args, "home");
-	set_text(body, "contact", args, "contact");
-	set_text(body, "email_channel", args, "email-channel");
-	set_text(body, "host", args, "host");
-	set_text(body, "organization", args, "org");
+	cli_set_text(body, "color", args, "color");
+	cli_set_text(body, "home", args, "home");
+	cli_set_text(body, "contact", args, "contact");
+	cli_set_text(body, "email_channel", args, "email-channel");
+	cli_set_text(body, "host", args, "host");
+	cli_set_text(body, "organization", args, "org");
 	if (args_has(args, "private") && args_has(args, "public"))
 		cli_no_effect(cli, "--public has no effect with --private");
 	if (args_has(args, "private") || args_has(args, "public"))

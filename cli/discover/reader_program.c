@@ -27,30 +27,6 @@ struct program {
 	int64_t deadline_at_ms;
 };
 
-/* Returns 0 or an errno. */
-static int spawn(struct program *p, char *const *argv, int output)
-{
-	posix_spawn_file_actions_t files;
-	posix_spawnattr_t attributes;
-	char **env = runner_environment();
-	sigset_t usual;
-	int error;
-
-	sigemptyset(&usual);
-	sigaddset(&usual, SIGPIPE);
-	posix_spawn_file_actions_init(&files);
-	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-	posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-	posix_spawnattr_init(&attributes);
-	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
-	posix_spawnattr_setsigdefault(&attributes, &usual);
-	error = posix_spawnp(&p->pid, p->name, &files, &attributes, argv, env);
-	posix_spawnattr_destroy(&attributes);
-	posix_spawn_file_actions_destroy(&files);
-	free(env);
-	return error;
-}
-
 static int start(
 	struct program *p, const struct discover_source *source, char why[DISCOVER_WHY_SIZE])
 {
@@ -61,7 +37,7 @@ static int start(
 		argv[i] = source->program.item[i];
 	error = pipe2(ends, O_CLOEXEC) == -1 ? errno : 0;
 	if (error == 0) {
-		error = spawn(p, argv, ends[1]);
+		error = runner_spawn(argv, -1, ends[1], &p->pid);
 		close(ends[1]);
 		p->output = ends[0];
 	}
