@@ -34,13 +34,11 @@ json_t *talk_monitors(struct talk *talk, const char *source, char why[DISCOVER_W
 
 /* ---- discover_look.c */
 
-struct sent; /* by external_id: a monitor as the coordinator has taken it */
-
 /* A source over many looks. Nothing here is needed after a restart: it only saves work. */
 struct watched_source {
 	const struct discover_source *conf;
 	struct reader_memory memory;
-	struct sent *sent;
+	json_t *sent; /* by external_id: the digest of a monitor as the coordinator has taken it */
 	uint64_t digest;             /* of the texts with which everything was done; 0: not yet */
 	int64_t all_again_at_ms;     /* then everything is sent again */
 	int64_t refused_again_at_ms; /* then what was refused is tried again */

@@ -9,7 +9,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <uthash.h>
 
 #define PART_MONITORS 500 /* in one request: another client's requests come in between */
 #define PART_BYTES    (2 << 20)
@@ -17,54 +16,35 @@
 
 /* ---- what the coordinator has already taken */
 
-struct sent {
-	char *external_id;
-	uint64_t digest;
-	UT_hash_handle hh;
-};
-
-static uint64_t digest_of(const json_t *monitor)
+static json_int_t digest_of(const json_t *monitor)
 {
 	char *text = dump_json(monitor, JSON_COMPACT | JSON_SORT_KEYS);
 	uint64_t digest = hash_text(text ? text : "");
 
 	free(text);
-	return digest;
+	return (json_int_t)digest;
 }
 
 static bool was_sent(const struct look *look, const json_t *monitor)
 {
-	const char *id = value_text(monitor, "external_id", "");
-	struct sent *found;
+	const json_t *digest =
+		json_object_get(look->source->sent, value_text(monitor, "external_id", ""));
 
-	HASH_FIND_STR(look->source->sent, id, found);
-	return found && found->digest == digest_of(monitor);
+	return digest && json_integer_value(digest) == digest_of(monitor);
 }
 
 static void remember_sent(struct look *look, const json_t *monitor)
 {
-	const char *id = value_text(monitor, "external_id", "");
-	struct sent *found;
-
-	HASH_FIND_STR(look->source->sent, id, found);
-	if (!found) {
-		found = mem_alloc(sizeof(*found));
-		found->external_id = mem_strdup(id);
-		HASH_ADD_KEYPTR(hh, look->source->sent, found->external_id,
-			strlen(found->external_id), found);
-	}
-	found->digest = digest_of(monitor);
+	if (!look->source->sent)
+		look->source->sent = json_object();
+	json_object_set_new(look->source->sent, value_text(monitor, "external_id", ""),
+		json_integer(digest_of(monitor)));
 }
 
 void look_forget_sent(struct watched_source *source)
 {
-	struct sent *sent, *next;
-
-	HASH_ITER (hh, source->sent, sent, next) {
-		HASH_DEL(source->sent, sent);
-		free(sent->external_id);
-		free(sent);
-	}
+	json_decref(source->sent);
+	source->sent = NULL;
 }
 
 /* ---- in parts */

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uthash.h>
 
 const char *made_text(const struct made_monitor *made, const char *member)
 {
@@ -57,27 +56,19 @@ static bool check(const struct made_monitor *made, made_complain_fn complain, vo
 	return false;
 }
 
-struct seen {
-	const char *external_id;
-	const json_t *monitor;
-	UT_hash_handle hh;
-};
-
 void monitors_make(const struct discover_source *source, const struct targets *targets,
 	struct made_monitors *out, made_complain_fn complain, void *arg)
 {
-	struct seen *room = mem_array(targets->n + 1, sizeof(*room)), *index = NULL, *earlier;
+	json_t *by_external_id = json_object();
 
 	*out = (struct made_monitors){.item = mem_array(targets->n + 1, sizeof(*out->item))};
 	for (size_t i = 0; i < targets->n; i++) {
 		struct made_monitor *made = &out->item[out->n];
-		const char *external_id;
-
 		made->monitor = make(source, &targets->item[i]);
-		external_id = made_text(made, "external_id");
-		HASH_FIND_STR(index, external_id, earlier);
+		const char *external_id = made_text(made, "external_id");
+		const json_t *earlier = json_object_get(by_external_id, external_id);
 		if (earlier) {
-			if (!json_equal(earlier->monitor, made->monitor))
+			if (!json_equal(earlier, made->monitor))
 				complain(arg, made_text(made, "name"),
 					"two targets have the same external_id but different "
 					"options; a label in the "
@@ -85,14 +76,11 @@ void monitors_make(const struct discover_source *source, const struct targets *t
 			json_decref(made->monitor);
 			continue;
 		}
-		room[out->n] = (struct seen){.external_id = external_id, .monitor = made->monitor};
-		HASH_ADD_KEYPTR(
-			hh, index, room[out->n].external_id, strlen(external_id), &room[out->n]);
+		json_object_set(by_external_id, external_id, made->monitor);
 		made->valid = check(made, complain, arg);
 		out->n++;
 	}
-	HASH_CLEAR(hh, index);
-	free(room);
+	json_decref(by_external_id);
 }
 
 void monitors_clear(struct made_monitors *made)

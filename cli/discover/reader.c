@@ -77,7 +77,7 @@ static int read_pattern(const char *pattern, struct texts *out, char why[DISCOVE
 	return result;
 }
 
-int reader_files(
+static int reader_files(
 	const struct discover_source *source, struct texts *out, char why[DISCOVER_WHY_SIZE])
 {
 	for (size_t i = 0; i < source->file_sd.n; i++)

@@ -18,9 +18,7 @@ void reader_forget(struct reader_memory *memory);
 MUST_CHECK int reader_read(const struct discover_source *source, struct reader_memory *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE]);
 
-/* The three ways. */
-MUST_CHECK int reader_files(
-	const struct discover_source *source, struct texts *out, char why[DISCOVER_WHY_SIZE]);
+/* The sources other than files. */
 MUST_CHECK int reader_http(const struct discover_source *source, struct reader_memory *memory,
 	struct texts *out, char why[DISCOVER_WHY_SIZE]);
 MUST_CHECK int reader_program(
