@@ -3,6 +3,7 @@
 #include "cli/commands/cli.h"
 
 #include "proto/base/nearest.h"
+#include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/version.h"
 
@@ -70,16 +71,13 @@ static int refuse_format(struct cli *cli, const char *output)
 
 static int take_output(struct cli *cli, const struct args *args)
 {
-	const char *output = args_peek(args, "output"), *no_color = getenv("NO_COLOR"),
-		   *term = getenv("TERM");
-	int fd = fileno(cli->out);
+	const char *output = args_peek(args, "output");
 
 	if (output && !cli_set_format(cli, output))
 		return refuse_format(cli, output);
 	if (!cli->json)
 		(void)args_value(args, "output"); /* "table" is the default of every command */
-	cli->color = fd >= 0 && isatty(fd) && !(no_color && *no_color) &&
-		     !(term && strcmp(term, "dumb") == 0);
+	cli->color = style_has_color(cli->out) && !text_same(getenv("TERM"), "dumb");
 	return CLI_OK;
 }
 

@@ -2,6 +2,7 @@
 #include "cli/commands/change.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 
 #include <stdlib.h>
@@ -67,12 +68,9 @@ bool change_is_read_only(const char *field)
 	static const char *const fields[] = {"id", "revision", "state", "since", "pause",
 		"maintenance", "rule", "domain", "source", "warnings", "covers", "covered",
 		"standing", "url", "notices", "created_at", "by", "ended_at", "announced_to", "on",
-		"window", "organizations"};
+		"window", "organizations", NULL};
 
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
-		if (strcmp(fields[i], field) == 0)
-			return true;
-	return false;
+	return name_index(fields, field, -1) != -1;
 }
 
 /* ---- requests */

@@ -17,17 +17,6 @@
 
 #define IN_PLACE_OF_KEY "PUT-THE-KEY-HERE"
 
-/* Whether TEXT is UTF-8. The escapes of a URL can be any bytes. */
-static bool is_text(const char *text)
-{
-	size_t left = strlen(text), n;
-
-	for (; left > 0; text += n, left -= n)
-		if ((n = utf8_length(text, left)) == 0)
-			return false;
-	return true;
-}
-
 /* ---- log-in */
 
 static bool has_login(const struct import *im)
@@ -61,7 +50,8 @@ static void login_by_header(
 static bool is_user(const char *user)
 {
 	return *user && strlen(user) <= AUTH_USER_MAX_BYTES && !strchr(user, ':') &&
-	       !utf8_has_control(user) && is_text(user) && !import_is_secret(user);
+	       !utf8_has_control(user) && utf8_is_text(user, strlen(user)) &&
+	       !import_is_secret(user);
 }
 
 void import_login(struct import *im, const char *field, const char *user, const char *password)
@@ -76,7 +66,7 @@ void import_login(struct import *im, const char *field, const char *user, const 
 		import_say(im, IMPORT_IMPOSSIBLE, field, NULL, "there is another login already");
 		return;
 	}
-	if (is_user(user) && is_text(password))
+	if (is_user(user) && utf8_is_text(password, strlen(password)))
 		secret = import_secret(im, "password", password);
 	if (!secret)
 		login_by_header(im, field, user, password);
@@ -92,11 +82,9 @@ char *import_unescaped(const char *text, size_t n)
 	char *out = mem_alloc(n + 1), *to = out;
 
 	for (size_t i = 0; i < n; i++) {
-		char digits[3] = "";
-		if (text[i] == '%' && i + 2 < n && isxdigit((unsigned char)text[i + 1]) &&
-			isxdigit((unsigned char)text[i + 2])) {
-			memcpy(digits, text + i + 1, 2);
-			*to = (char)strtol(digits, NULL, 16);
+		if (text[i] == '%' && i + 2 < n && hex_digit(text[i + 1]) != -1 &&
+			hex_digit(text[i + 2]) != -1) {
+			*to = (char)(hex_digit(text[i + 1]) * 16 + hex_digit(text[i + 2]));
 			i += 2;
 		} else {
 			*to = text[i];

@@ -5,6 +5,7 @@
 #include "probe/net/url.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/monitor/browser.h"
 
 #include <errno.h>
@@ -30,11 +31,9 @@ static bool is_chromiums_own(const char *host)
 		"content-autofill.googleapis.com", "passwordsleakcheck-pa.googleapis.com",
 		"optimizationguide-pa.googleapis.com", "safebrowsing.googleapis.com",
 		"clientservices.googleapis.com", "clients2.google.com",
-		"android.clients.google.com", "mtalk.google.com"};
-	for (size_t i = 0; i < ARRAY_LEN(hosts); i++)
-		if (strcmp(host, hosts[i]) == 0)
-			return true;
-	return false;
+		"android.clients.google.com", "mtalk.google.com", NULL};
+
+	return name_index(hosts, host, -1) != -1;
 }
 
 static void respond(struct browser_connections *all, int64_t id, int fd)

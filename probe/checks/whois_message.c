@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "probe/checks/whois_message.h"
 
+#include "proto/base/member.h"
 #include "quorate/attr.h"
 
 #include <ctype.h>
@@ -29,14 +30,7 @@ void whois_query_write(const char *host, const char *domain, char out[WHOIS_QUER
 
 /* ---- lines */
 
-#define IS_ONE_OF(text, ...) is_one_of(text, (const char *const[]){__VA_ARGS__, NULL})
-
-static bool is_one_of(const char *text, const char *const *words)
-{
-	while (*words != NULL && strcmp(text, *words) != 0)
-		words++;
-	return *words != NULL;
-}
+#define IS_ONE_OF(text, ...) (name_index((const char *const[]){__VA_ARGS__, NULL}, text, -1) != -1)
 
 /* Copies the N bytes at DATA in lower case, with single spaces between words and none around them. */
 static void copy_line(const char *data, size_t n, char line[WHOIS_LINE_SIZE])

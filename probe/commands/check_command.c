@@ -46,7 +46,7 @@ enum check_command_exit check_command_worse(enum check_command_exit a, enum chec
 	return rank[a] > rank[b] ? a : b;
 }
 
-enum check_command_exit check_command_status(const struct check_command *o)
+static enum check_command_exit check_command_status(const struct check_command *o)
 {
 	enum check_command_exit worst = CHECK_COMMAND_UP;
 	bool any = false;

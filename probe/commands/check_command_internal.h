@@ -85,7 +85,6 @@ struct check_command {
 int check_command_complain(struct check_command *o, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Reads the words of the command line. Returns -1 to continue, otherwise the exit status. */
 int check_command_read_words(struct check_command *o, int n, char *const *words);
-void check_command_print_help(struct check_command *o);
 /* Reads the probe's configuration, and makes jobs from the operands or the file. Returns -1 to
  * continue, otherwise the exit status. */
 int check_command_make_jobs(struct check_command *o);
@@ -101,7 +100,6 @@ MUST_CHECK int check_command_fill_secrets(
 enum check_command_exit check_command_exit_of(const struct result *result);
 /* Returns the worse of two statuses. */
 enum check_command_exit check_command_worse(enum check_command_exit a, enum check_command_exit b);
-enum check_command_exit check_command_status(const struct check_command *o);
 /* Whether there is only one check, so that its result is printed in detail. */
 bool check_command_is_lone(const struct check_command *o);
 

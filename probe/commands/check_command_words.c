@@ -4,6 +4,7 @@
 #include "probe/commands/check_command_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/base/version.h"
@@ -93,7 +94,7 @@ static void print_help_of(struct check_command *o, int kind)
 	free(options);
 }
 
-void check_command_print_help(struct check_command *o)
+static void check_command_print_help(struct check_command *o)
 {
 	if (named_kind(o) != -1) {
 		print_help_of(o, named_kind(o));
@@ -225,13 +226,6 @@ static void warn_of_unused(struct check_command *o)
 		fprintf(o->err, WARNING "--details has no effect with -o %s\n", o->form->name);
 }
 
-static bool has_color(FILE *out)
-{
-	const char *no = getenv("NO_COLOR");
-	int fd = fileno(out);
-	return fd >= 0 && isatty(fd) && !(no && *no);
-}
-
 int check_command_read_words(struct check_command *o, int n, char *const *words)
 {
 	const char *why;
@@ -256,7 +250,7 @@ int check_command_read_words(struct check_command *o, int n, char *const *words)
 		return CHECK_COMMAND_UP;
 	}
 	o->details = args_has(&o->args, "details");
-	o->color = has_color(o->out);
+	o->color = style_has_color(o->out);
 	find_file(o);
 	if ((status = read_form(o)) != -1 ||
 		(status = read_number(o, "count", 1, COUNT_MAX, &o->count)) != -1 ||

@@ -3,6 +3,7 @@
 #include "probe/commands/doctor_internal.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/version.h"
 
@@ -17,15 +18,9 @@ static const char *const mark_names[] = {"ok", "note", "warn", "fail"};
 static const char *const mark_words[] = {"ok", "note", "warn", "FAIL"};
 static const char *const mark_colours[] = {"\033[32m", "\033[2m", "\033[33m", "\033[1;31m"};
 
-static bool has_colour(FILE *out)
-{
-	const char *no = getenv("NO_COLOR");
-	return isatty(fileno(out)) && !(no && *no);
-}
-
 static void tell_one(const struct finding *f, FILE *out)
 {
-	bool colour = has_colour(out);
+	bool colour = style_has_color(out);
 	fprintf(out, "  %s%-*s%s%-*s  %s\n", colour ? mark_colours[f->mark] : "", MARK_COLUMNS,
 		mark_words[f->mark], colour ? "\033[0m" : "", STEP_COLUMNS, f->step, f->text);
 	if (f->remedy)

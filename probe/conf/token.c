@@ -40,15 +40,6 @@ static int check_file(
 	return 0;
 }
 
-static bool is_utf8(const char *text, size_t size)
-{
-	size_t n;
-	for (size_t i = 0; i < size; i += n)
-		if (!text[i] || !(n = utf8_length(text + i, size - i)))
-			return false;
-	return true;
-}
-
 /* Removes the line break and blanks before it from the end of TEXT, and checks the rest. */
 static int check_text(
 	char *text, size_t min_bytes, const char *what, const char *path, char why[TOKEN_WHY_SIZE])
@@ -124,7 +115,7 @@ int secret_value_read(const char *what, const char *path, char **out, char why[T
 	if (size < SECRET_VALUE_MIN_BYTES || size > SECRET_VALUE_MAX_BYTES) {
 		snprintf(why, TOKEN_WHY_SIZE, "%s %s: a string of %zu bytes; accepted: %d to %d",
 			what, path, size, SECRET_VALUE_MIN_BYTES, SECRET_VALUE_MAX_BYTES);
-	} else if (!is_utf8(text, size)) {
+	} else if (!utf8_is_text(text, size)) {
 		snprintf(why, TOKEN_WHY_SIZE, "%s %s: is not text; accepted: UTF-8", what, path);
 	} else {
 		*out = mem_strdup(text);

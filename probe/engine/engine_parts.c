@@ -85,7 +85,8 @@ void engine_leave_parts(struct run *run)
 
 /* ---- for check types */
 
-const struct sockaddr *check_pinned_address(const struct check *check)
+/* The one address at which CHECK has to reach the target's host, borrowed; NULL: any. */
+static const struct sockaddr *check_pinned_address(const struct check *check)
 {
 	return ((const struct run *)check)->address;
 }

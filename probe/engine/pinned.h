@@ -6,9 +6,7 @@
 
 #include "probe/engine/check.h"
 
-/* The one address at which CHECK has to reach the target's host, borrowed; NULL: any. */
-const struct sockaddr *check_pinned_address(const struct check *check);
-/* Whether CHECK has such an address, and HOST is the target's host. If so, FOUND receives it. */
+/* Whether CHECK has to reach the target at one address, and HOST is the target's host. If so, FOUND receives it. */
 bool check_pinned(const struct check *check, const char *host, struct addresses *found);
 
 #endif

@@ -3,17 +3,9 @@
 #include "probe/http/http_trail.h"
 
 #include "quorate/attr.h"
+#include "quorate/id.h"
 
 #include <string.h>
-
-/* FNV-1a is sufficient: a site that creates a collision only harms its own check. */
-static uint64_t hash(const char *text, size_t n)
-{
-	uint64_t h = UINT64_C(0xcbf29ce484222325);
-	for (size_t i = 0; i < n; i++)
-		h = (h ^ (unsigned char)text[i]) * UINT64_C(0x100000001b3);
-	return h;
-}
 
 /* libcurl lists a cookie as seven fields with tabs between them. The fifth is its expiry, which
  * changes each time the cookie is set, so it is left out. */
@@ -23,11 +15,11 @@ static uint64_t hash_of_cookie(const char *line)
 	for (int i = 0; i < 4; i++) {
 		expires += strcspn(line + expires, "\t");
 		if (line[expires] == '\0')
-			return hash(line, expires);
+			return hash_bytes(line, expires);
 		expires++;
 	}
 	const char *name = line + expires + strcspn(line + expires, "\t");
-	return hash(line, expires) ^ 3 * hash(name, strlen(name));
+	return hash_bytes(line, expires) ^ 3 * hash_bytes(name, strlen(name));
 }
 
 /* The hash of all cookies, whatever their order is. */
@@ -69,7 +61,7 @@ bool http_trail_add(
 	struct http_trail *trail, const char *url, int method, bool with_body, CURL *easy)
 {
 	const struct http_step next = {
-		hash(url, strlen(url)), hash_of_cookies(easy), method, with_body};
+		hash_bytes(url, strlen(url)), hash_of_cookies(easy), method, with_body};
 	for (int i = 0; i < trail->n; i++)
 		if (is_same(&trail->step[i], &next))
 			return true;

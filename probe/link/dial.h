@@ -16,8 +16,7 @@
 
 #define DIAL_MS 15000 /* limit for name, proxy, TCP and TLS together */
 /* The connection ends when sent bytes are not acknowledged for this time. */
-#define DIAL_SILENCE_MS   20000
-#define DIAL_PORT_DEFAULT 443
+#define DIAL_SILENCE_MS 20000
 /* Subject of certificates that coordinators create themselves. */
 #define DIAL_OWN_SUBJECT "CN = quorate"
 

@@ -50,7 +50,8 @@ static bool uses(const struct program *p, const char *wanted)
 	return false;
 }
 
-bool program_has_host(const struct program *p)
+/* Whether the command of P has {host} or {address}. */
+static bool program_has_host(const struct program *p)
 {
 	return uses(p, HOST) || uses(p, ADDRESS);
 }

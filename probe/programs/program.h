@@ -21,8 +21,6 @@ extern const struct schema program_schema;
 
 /* The one of PROGRAMS (struct program) called NAME; NULL: there is none. */
 const struct program *program_find(const struct list *programs, const char *name);
-/* Whether the command of P has {host} or {address}. */
-bool program_has_host(const struct program *p);
 
 /* What a monitor fills in. */
 struct program_values {

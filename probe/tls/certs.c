@@ -272,11 +272,8 @@ static void info_cb(const SSL *ssl, int where, int value)
 		told_before(ssl, where, value);
 	if ((where & SSL_CB_ALERT) == 0 || value >> 8 != SSL3_AL_FATAL)
 		return;
-	struct cert_check *check = check_of(ssl);
 	if ((where & SSL_CB_READ) != 0)
-		check->alert_received = value & 0xff;
-	else
-		check->alert_sent = value & 0xff;
+		check_of(ssl)->alert_received = value & 0xff;
 }
 
 /* ---- connections */
@@ -288,7 +285,7 @@ void cert_check_init(struct cert_check *check, const char *host, bool verify)
 	check->verify = verify;
 	check->oldest_version = TLS_VERSION_1_2;
 	check->facts = CERTIFICATE_NONE;
-	check->alert_received = check->alert_sent = UNSET;
+	check->alert_received = UNSET;
 }
 
 void cert_check_clear(struct cert_check *check)

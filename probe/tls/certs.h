@@ -68,7 +68,7 @@ struct cert_check {
 	/* of the handshake */
 	bool client_certificate;                               /* the server asked for one */
 	int64_t identity_from_wall_ms, identity_until_wall_ms; /* of the one sent; 0: none was */
-	int alert_received, alert_sent; /* the number of a fatal TLS alert; UNSET: none */
+	int alert_received; /* the number of a fatal TLS alert; UNSET: none */
 	/* inside */
 	struct certs *certs;
 	struct cert_key key; /* of the chain, in the memo */

@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "proto/base/escape.h"
+#include "proto/base/encoding.h"
 
 #include <string.h>
-
-static int digit_of(char c)
-{
-	static const char digits[] = "0123456789abcdef";
-	const char *at = c != '\0' ? strchr(digits, c >= 'A' && c <= 'F' ? c + 32 : c) : NULL;
-
-	return at != NULL ? (int)(at - digits) : -1;
-}
 
 /* Reads the escape at TEXT, which begins with a backslash, into *BYTE. Returns its length; 0: it is
  * unknown. */
@@ -22,8 +15,8 @@ static size_t read_escape(const char *text, char *byte)
 		*byte = bytes[at - letters];
 		return 2;
 	}
-	int high = text[1] == 'x' ? digit_of(text[2]) : -1;
-	int low = high != -1 ? digit_of(text[3]) : -1;
+	int high = text[1] == 'x' ? hex_digit(text[2]) : -1;
+	int low = high != -1 ? hex_digit(text[3]) : -1;
 	if (low == -1)
 		return 0;
 	*byte = (char)(high << 4 | low);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <unistd.h>
 
 #define LAST_COLUMNS_MIN 20
 
@@ -57,6 +58,13 @@ enum style style_of(const char *word)
 		if (strcmp(styles[i].word, word) == 0)
 			return styles[i].style;
 	return STYLE_PLAIN;
+}
+
+bool style_has_color(FILE *out)
+{
+	const char *no = getenv("NO_COLOR");
+
+	return isatty(fileno(out)) && !(no && *no);
 }
 
 void style_print(FILE *out, bool color, enum style style, const char *text)

@@ -14,6 +14,8 @@ enum style { STYLE_PLAIN, STYLE_GOOD, STYLE_WARNING, STYLE_BAD, STYLE_FAINT, STY
 /* The colour for a state, verdict, severity or fate, chosen by its name ("down", "up", "critical",
  * "lost", …). */
 enum style style_of(const char *word);
+/* Whether OUT is a terminal, and NO_COLOR is not set. */
+bool style_has_color(FILE *out);
 /* Prints TEXT, made safe for a terminal. Without COLOR there are no escape sequences. */
 void style_print(FILE *out, bool color, enum style style, const char *text);
 

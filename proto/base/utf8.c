@@ -80,6 +80,14 @@ static size_t control_bytes(const char *s)
 	return first == 0xc2 && second >= 0x80 && second < 0xa0 ? 2 : 0;
 }
 
+bool utf8_is_text(const char *data, size_t n)
+{
+	for (size_t i = 0, length; i < n; i += length)
+		if (data[i] == '\0' || (length = utf8_length(data + i, n - i)) == 0)
+			return false;
+	return true;
+}
+
 bool utf8_has_control(const char *text)
 {
 	for (; *text != '\0'; text++)

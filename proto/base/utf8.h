@@ -18,6 +18,8 @@ size_t utf8_whole(const char *data, size_t n);
 /* Returns a copy of at most MAX_BYTES, with '?' for each NUL and each byte that is not UTF-8. The
  * caller frees it. */
 char *utf8_clean(const char *data, size_t size_bytes, size_t max_bytes);
+/* Whether the N bytes at DATA are UTF-8 without a NUL. */
+bool utf8_is_text(const char *data, size_t n);
 /* Whether TEXT has a control character (C0, DEL or C1). Line breaks count. */
 bool utf8_has_control(const char *text);
 

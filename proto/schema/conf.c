@@ -42,11 +42,6 @@ static int load(const char *path, bool missing_ok, const struct schema *schema,
 	return result;
 }
 
-int conf_load(const char *path, bool missing_ok, const struct schema *schema, void *object)
-{
-	return load(path, missing_ok, schema, NULL, object, stderr);
-}
-
 int conf_load_to(
 	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out)
 {

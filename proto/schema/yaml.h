@@ -58,15 +58,12 @@ void yaml_write(const json_t *value, FILE *out);
 
 /*
  * Reads the configuration file PATH into OBJECT, which SCHEMA describes. With MISSING_OK a missing
- * file results in the defaults. On failure prints every problem to standard error, clears OBJECT
+ * file results in the defaults. On failure prints every problem to OUT, clears OBJECT
  * and returns -1.
  */
-MUST_CHECK int conf_load(
-	const char *path, bool missing_ok, const struct schema *schema, void *object);
-/* Like conf_load(), but prints the problems to OUT. */
 MUST_CHECK int conf_load_to(
 	const char *path, bool missing_ok, const struct schema *schema, void *object, FILE *out);
-/* Like conf_load(). PREPARE may change the document before it is decoded; if it adds problems, these are the failure. */
+/* The same, with standard error. PREPARE may change the document before it is decoded; if it adds problems, these are the failure. */
 typedef void (*conf_prepare_fn)(json_t *root, struct problems *problems);
 MUST_CHECK int conf_load_prepared(const char *path, bool missing_ok, const struct schema *schema,
 	conf_prepare_fn prepare, void *object);

@@ -2,20 +2,13 @@
 /* Plain scalars according to the core schema of YAML 1.2, section 10.3.2: null, true, 12, 0x1f,
  * 0o17, 1.5e3. Everything else is a text. */
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/schema/yaml_internal.h"
 
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-
-static bool is_one_of(const char *text, const char *const *words)
-{
-	for (size_t i = 0; words[i] != NULL; i++)
-		if (strcmp(text, words[i]) == 0)
-			return true;
-	return false;
-}
 
 /*
  * Whether S has this form; *INTEGER: it has neither a dot nor an exponent.
@@ -78,11 +71,11 @@ json_t *yaml_plain(const char *text, const char **why)
 	json_t *out;
 
 	*why = "not UTF-8";
-	if (is_one_of(text, nulls))
+	if (name_index(nulls, text, -1) != -1)
 		return json_null();
-	if (is_one_of(text, trues))
+	if (name_index(trues, text, -1) != -1)
 		return json_true();
-	if (is_one_of(text, falses))
+	if (name_index(falses, text, -1) != -1)
 		return json_false();
 	if (strncmp(text, "0x", 2) == 0 && text[2] != '\0' &&
 		text[2 + strspn(text + 2, "0123456789abcdefABCDEF")] == '\0')

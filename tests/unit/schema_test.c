@@ -395,7 +395,7 @@ static int load(const char *text, bool missing_ok, struct thing *t)
 
 	assert_true(fd != -1 && write(fd, text, strlen(text)) == (ssize_t)strlen(text));
 	close(fd);
-	result = conf_load(path, missing_ok, &schema, t);
+	result = conf_load_to(path, missing_ok, &schema, t, stderr);
 	unlink(path);
 	return result;
 }
@@ -412,8 +412,8 @@ static void configuration_comes_from_a_file(void **state)
 	assert_null(t.name); /* cleared */
 	assert_int_equal(load("name: [\n", true, &t), -1);
 	assert_int_equal(load("", true, &t), -1); /* the name is required */
-	assert_int_equal(conf_load("/tmp/no/such/file", false, &schema, &t), -1);
-	assert_int_equal(conf_load("/tmp/no/such/file", true, &part_schema, &t.part), 0);
+	assert_int_equal(conf_load_to("/tmp/no/such/file", false, &schema, &t, stderr), -1);
+	assert_int_equal(conf_load_to("/tmp/no/such/file", true, &part_schema, &t.part, stderr), 0);
 	assert_int_equal(t.part.size, 3);
 	schema_clear(&part_schema, &t.part);
 }
