@@ -15,7 +15,6 @@
 #include "proto/base/mem.h"
 #include "proto/fence.h"
 
-#include <arpa/inet.h>
 #include <inttypes.h>
 
 /* With a larger difference to the coordinator's clock, the dates of certificates cannot be

@@ -16,7 +16,6 @@
 #include "proto/base/args.h"
 #include "proto/base/mem.h"
 #include "proto/base/version.h"
-#include "proto/schema/yaml.h"
 #include "proto/options/private_args.h"
 
 #include <getopt.h>

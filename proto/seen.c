@@ -7,7 +7,6 @@
 #include "proto/base/utf8.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 bool seen_is_empty(const struct seen_value *seen)
 {

@@ -7,7 +7,6 @@
 #include "quorate/duration.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define RETRY_AFTER_MAX_S 60
 

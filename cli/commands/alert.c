@@ -3,17 +3,14 @@
  * stream. */
 #include "cli/commands/alert_picture.h"
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "coordinator/explain/bulletin_words.h"
 #include "proto/alert_view.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
-#include "proto/base/buf.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define LIST_DEFAULT 50
 

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* quorate alert ack, comment, close and reopen: what people do with an alert. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
-#include "cli/commands/evidence.h"
 #include "proto/alert_view.h"
 #include "proto/base/text.h"
-
-#include <stdlib.h>
 
 /* Posts VERB for the alert of the first operand. Returns the changed alert, or NULL after an error. */
 static json_t *act(struct cli *cli, const char *verb, const char *comment)

@@ -5,7 +5,6 @@
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/buf.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <errno.h>

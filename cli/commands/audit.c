@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate audit: who changed what. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
-#include "proto/base/buf.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"

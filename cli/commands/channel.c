@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* quorate channel test: whether the receivers of messages can be reached. quorate template preview: what they would get. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "proto/base/file.h"
 #include "proto/base/text.h"
 
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define TEMPLATE_MAX_BYTES 65536 /* as the coordinator accepts */

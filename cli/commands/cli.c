@@ -14,7 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 const struct cli_option global_options[] = {
 	{"output", 'o', "FORMAT", "table (default), json or yaml"},

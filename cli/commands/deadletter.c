@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* quorate deadletter: messages that no channel could deliver. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
-#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 static void add_row(struct table *t, const json_t *letter)
 {

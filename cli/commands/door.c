@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate door: shows the pin by which probes recognize the coordinator's certificate. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/text.h"
 

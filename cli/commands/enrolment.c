@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* quorate enrolment: keys with which probes register themselves. */
-#include "cli/client/client.h"
 #include "cli/commands/cli.h"
 #include "cli/commands/enrolment.h"
-#include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
-#include "quorate/duration.h"
 
 #include <stdlib.h>
 

@@ -5,8 +5,6 @@
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/table.h"
-#include "proto/base/buf.h"
-#include "proto/base/mem.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* quorate graph: links that show the graph of a monitor without a login. */
-#include "cli/client/client.h"
 #include "cli/commands/cli.h"
 #include "proto/base/clock.h"
 #include "proto/base/table.h"

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: MIT
 /* quorate history: verdicts and response times of a monitor in steps, and the states that it was in. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #define ROWS_WANTED 60
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate invitation and quorate session: who can get into the dashboard, and who is logged in. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 

@@ -2,14 +2,10 @@
 /* quorate key: API keys. A secret is shown once, when the key is made, and is never an argument. */
 #include "cli/commands/cli.h"
 #include "proto/base/nearest.h"
-#include "cli/client/client.h"
-#include "proto/base/clock.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/schema/schema.h"
-#include "quorate/duration.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,6 @@
 #include "cli/client/client.h"
 #include "cli/client/login_file.h"
 #include "proto/base/input.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <errno.h>

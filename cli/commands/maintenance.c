@@ -2,7 +2,6 @@
 /* quorate maintenance: times in which no alert opens. They begin now or later, once or
  * regularly. */
 #include "cli/commands/change.h"
-#include "cli/client/client.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/table.h"

@@ -2,7 +2,6 @@
 /* Options that choose monitors: for lists, and for commands about many monitors at once. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
-#include "proto/base/buf.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 

@@ -3,8 +3,6 @@
 #include "cli/commands/change.h"
 #include "cli/commands/monitor_flags.h"
 
-#include <stdlib.h>
-
 static int set_cb(struct cli *cli, json_t *monitor, void *options)
 {
 	int status = change_unset(cli, monitor);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate mute: stops the notifications about monitors for a time, and nothing else. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* quorate org: organizations, whose monitors are apart from each other. */
 #include "cli/commands/change.h"
-#include "cli/client/client.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/table.h"

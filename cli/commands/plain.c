@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Runs the commands that are one request and need no function of their own. */
 #include "cli/commands/cli.h"
-#include "proto/base/mem.h"
-#include "proto/base/table.h"
 #include "proto/base/text.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static void print_list(struct cli *cli, const struct command *command, const json_t *items)

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* quorate probe: registers probes, and shows how they are. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
-#include "cli/commands/evidence.h"
 #include "cli/commands/region.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 
-#include "proto/base/mem.h"
 #include "proto/joinstring.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Such a line works for a probe on the coordinator's own machine only. */

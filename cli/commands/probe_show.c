@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* quorate probe show: how a probe is, and what it has reported about itself. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/text.h"
-
-#include "proto/base/buf.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,14 +12,12 @@
 #include "cli/commands/rehearse_history.h"
 #include "coordinator/core/watch.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
 #include "proto/monitor/monitor_warnings.h"
 #include "quorate/duration.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define FROM_DEFAULT_MS (INT64_C(7) * 86400000)

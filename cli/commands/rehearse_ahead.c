@@ -3,7 +3,6 @@
 
 #include "coordinator/explain/forecast_facts.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 

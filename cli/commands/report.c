@@ -4,8 +4,6 @@
 #include "cli/client/client.h"
 #include "cli/commands/csv.h"
 #include "cli/commands/seal.h"
-#include "proto/base/buf.h"
-#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 

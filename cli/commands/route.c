@@ -3,9 +3,7 @@
  * Routes and rotas themselves are registered in receivers.c. */
 #include "cli/commands/change.h"
 #include "cli/commands/cli.h"
-#include "proto/base/buf.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"

@@ -2,7 +2,6 @@
 /* quorate report seal, sealed and unseal, and the corrections in the report of a sealed month. */
 #include "cli/commands/seal.h"
 
-#include "cli/client/client.h"
 #include "cli/commands/change.h"
 #include "proto/base/table.h"
 #include "proto/base/text.h"

@@ -2,7 +2,6 @@
 /* quorate secret: named values for the credentials of monitors. A value is read from standard
  * input, never from the command line, and is not shown again. */
 #include "cli/commands/cli.h"
-#include "cli/client/client.h"
 #include "proto/base/input.h"
 #include "proto/base/mem.h"
 #include "proto/base/table.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "cli/commands/site.h"
 
-#include "proto/base/buf.h"
 #include "proto/base/file.h"
 #include "proto/base/mem.h"
 

@@ -4,9 +4,7 @@
 #include "cli/client/client.h"
 #include "cli/commands/evidence.h"
 #include "proto/base/table.h"
-#include "proto/base/buf.h"
 #include "proto/base/mem.h"
-#include "quorate/verdict.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

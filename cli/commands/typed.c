@@ -3,7 +3,6 @@
 #include "cli/commands/cli.h"
 #include "proto/base/file.h"
 
-#include <errno.h>
 #include <termios.h>
 #include <unistd.h>
 

@@ -4,11 +4,9 @@
  * which accepted them and must keep working in existing scripts: there it is a warning.
  */
 #include "cli/commands/cli.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* The commands of version 0.1. This table never grows. */

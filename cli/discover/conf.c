@@ -3,13 +3,11 @@
 #include "cli/discover/conf.h"
 
 #include "cli/discover/template.h"
-#include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/schema/yaml.h"
 #include "proto/monitor/monitor.h"
 #include "quorate/limits.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define SOURCES_MAX     100

@@ -3,7 +3,6 @@
 #include "cli/discover/discover.h"
 
 #include "proto/base/dump.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/id.h"
 

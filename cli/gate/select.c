@@ -8,8 +8,6 @@
 #include "proto/monitor/files.h"
 #include "proto/monitor/monitor.h"
 
-#include <stdlib.h>
-
 static bool is_of_kind(const json_t *monitor, enum check_kind kind)
 {
 	return value_at(monitor, check_kind_names[kind]) ||

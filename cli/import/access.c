@@ -3,7 +3,6 @@
 #include "cli/import/import_internal.h"
 
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "proto/monitor/client_certificate.h"
 #include "quorate/limits.h"

@@ -2,12 +2,10 @@
 /* When Gatus tells people, and when it does not: thresholds of failures in a row, and windows. */
 #include "cli/import/gatus_internal.h"
 
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define FAILURES  3 /* the defaults of Gatus */
 #define SUCCESSES 2

@@ -5,11 +5,9 @@
  */
 #include "cli/import/kuma_internal.h"
 
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

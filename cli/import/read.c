@@ -9,7 +9,6 @@
 #include "proto/base/buf.h"
 #include "proto/base/file.h"
 #include "proto/base/input.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/schema/yaml.h"
 

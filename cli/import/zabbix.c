@@ -8,8 +8,6 @@
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
-#include <string.h>
-
 static json_t *find_template(const struct import *im, const char *name)
 {
 	const json_t *root;

@@ -9,7 +9,6 @@
 #include "probe/checks/browser_order.h"
 #include "probe/engine/browsers.h"
 #include "probe/engine/screenshots.h"
-#include "proto/base/mem.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -5,13 +5,11 @@
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
 #include "proto/base/lists.h"
-#include "proto/base/mem.h"
 #include "proto/monitor/dns_record.h"
 
 #include <arpa/inet.h>
 #include <arpa/nameser.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

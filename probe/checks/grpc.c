@@ -12,7 +12,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define METHOD "/grpc.health.v1.Health/Check"
 

@@ -6,7 +6,6 @@
 #include "proto/base/slot.h"
 #include "proto/base/utf8.h"
 #include "proto/monitor/credential_hosts.h"
-#include "proto/monitor/journey.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -14,7 +14,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

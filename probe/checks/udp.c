@@ -16,7 +16,6 @@
 #include "proto/base/pattern.h"
 #include "proto/base/utf8.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -15,7 +15,6 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 static const char *const states[] = {"OK", "WARNING", "CRITICAL", "UNKNOWN"};
 

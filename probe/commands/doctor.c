@@ -10,8 +10,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
-#include "probe/conf/token.h"
-
 #include <pwd.h>
 #include <stdarg.h>
 #include <stdlib.h>

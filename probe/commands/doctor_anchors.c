@@ -8,7 +8,6 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 struct doctor_anchor {
 	struct doctor *d;

@@ -3,7 +3,6 @@
 #include "probe/commands/doctor_internal.h"
 
 #include "proto/browser/message.h"
-#include "quorate/monitor.h"
 
 #include <errno.h>
 #include <inttypes.h>

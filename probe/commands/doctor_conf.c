@@ -6,7 +6,6 @@
 #include "probe/conf/enrolment.h"
 #include "probe/conf/join_state.h"
 #include "probe/conf/token.h"
-#include "proto/base/buf.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 

@@ -6,7 +6,6 @@
 #include "probe/engine/check.h"
 #include "probe/net/pinger.h"
 #include "proto/base/mem.h"
-#include "quorate/monitor.h"
 
 #include <errno.h>
 #include <inttypes.h>

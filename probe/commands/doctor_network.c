@@ -9,7 +9,6 @@
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <netinet/in.h>
-#include <stdio.h>
 
 /* Finds the first address of FAMILY that other machines can reach. Returns false if there is
  * none. */

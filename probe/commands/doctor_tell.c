@@ -7,9 +7,7 @@
 #include "proto/base/text.h"
 #include "proto/base/version.h"
 
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define STEP_COLUMNS 9 /* the longest name, "protocol", and a blank */
 #define MARK_COLUMNS 6

@@ -15,7 +15,6 @@
 #include "proto/link/link.h"
 #include "proto/proxy/proxy.h"
 #include "quorate/limits.h"
-#include "quorate/monitor.h"
 
 #include <stdbool.h>
 #include <string.h>

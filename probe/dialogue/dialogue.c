@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "probe/dialogue/dialogue.h"
 
-#include "proto/base/mem.h"
 #include "proto/base/pattern.h"
 #include "proto/base/utf8.h"
 

@@ -20,7 +20,6 @@
 #include "probe/engine/curl_handles.h"
 #include "probe/engine/lag.h"
 #include "probe/tls/openssl_trim.h"
-#include "probe/engine/memory.h"
 #include "probe/engine/pace.h"
 #include "probe/net/net.h"
 #include "probe/net/pinger.h"
@@ -38,7 +37,6 @@
 #include "quorate/duration.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <utlist.h>
 
 #define WALL_AGE_US 10000

@@ -12,7 +12,6 @@
 #include "proto/monitor/monitor.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static void add(struct parts *parts, struct run *run, enum address_family family)
 {

@@ -16,7 +16,6 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 #include <uthash.h>
 
 #define JITTER_PER_MILLE 20

@@ -11,7 +11,6 @@
 #include "proto/policy.h"
 #include "proto/trace.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utlist.h>

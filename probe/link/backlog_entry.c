@@ -8,7 +8,6 @@
 #include "proto/schema/wire.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* ---- memory */
 

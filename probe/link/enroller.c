@@ -11,7 +11,6 @@
 #include "proto/http_request.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define RESPONSE_MAX_BYTES 16384
 #define REQUEST_MS         (DIAL_MS + 5000)

@@ -5,7 +5,6 @@
 #include "proto/base/mem.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* Reflected CRC-32 with the polynomial 0x04c11db7. */
 static uint32_t crc_add(uint32_t crc, const void *data, size_t size_bytes)

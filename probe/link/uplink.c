@@ -20,7 +20,6 @@
 #include "proto/base/rand.h"
 #include "proto/link/thin_stream.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -15,7 +15,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #define FOLDER_MAX 80 /* an ipc:// path may have 100 bytes */

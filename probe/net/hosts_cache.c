@@ -3,7 +3,6 @@
 
 #include "proto/base/file.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define KEPT_MAX_BYTES 65536

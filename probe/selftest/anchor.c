@@ -4,8 +4,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* The type of A's check, or -1 when A has no target or several. */

@@ -9,9 +9,7 @@
 #include "proto/monitor/monitor.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 struct slot {
 	struct job *job;

@@ -6,7 +6,6 @@
 #include "proto/policy.h"
 
 #include <arpa/inet.h>
-#include <string.h>
 
 /* RFC 5737, RFC 3849 and RFC 9637. */
 static bool is_example_address(const char *host)

@@ -6,7 +6,6 @@
 #include "proto/base/utc.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>

@@ -7,7 +7,6 @@
 #include "quorate/duration.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <time.h>
 

@@ -5,7 +5,6 @@
 #include "proto/base/url.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define BETWEEN " \t\r\n\"'<>" /* characters that end an address */

@@ -3,7 +3,6 @@
 #include "quorate/monitor.h"
 
 #include "proto/base/mem.h"
-#include "quorate/attr.h"
 
 #include <ctype.h>
 #include <string.h>

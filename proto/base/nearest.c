@@ -3,7 +3,6 @@
 #include "proto/base/i18n.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <string.h>
 
 #define NEAREST_MAX_BYTES 64

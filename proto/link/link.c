@@ -10,7 +10,6 @@
 #include <nanomsg/nn.h>
 #include <nanomsg/reqrep.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define IPC_PATH_MAX 100 /* one past 107 aborts the process inside nanomsg */

@@ -21,7 +21,6 @@
 #include <nanomsg/nn.h>
 #include <nanomsg/reqrep.h>
 #include <stdlib.h>
-#include <string.h>
 
 struct stream {
 	struct link_client *client;

@@ -9,7 +9,6 @@
 #include "proto/base/url.h"
 
 #include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -6,7 +6,6 @@
 #include "proto/options/monitor_options.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

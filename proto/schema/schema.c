@@ -11,7 +11,6 @@
 #include "quorate/duration.h"
 #include "quorate/id.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>

@@ -12,8 +12,6 @@
 #include "quorate/limits.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 static void decode_object(const struct decoder *d, const struct schema *schema, struct scope scope,

@@ -6,7 +6,6 @@
 #include "proto/schema/schema_internal.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static json_t *describe_object(const struct schema *schema, const struct field *selector);
 

@@ -2,8 +2,6 @@
 /* Objects with several forms: which form an input has, and which members belong to it. */
 #include "proto/schema/schema_internal.h"
 
-#include <string.h>
-
 struct schema_form *form_at(const struct schema *schema, const void *object)
 {
 	if (schema->form == NULL)

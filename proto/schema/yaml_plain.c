@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Plain scalars according to the core schema of YAML 1.2, section 10.3.2: null, true, 12, 0x1f,
  * 0o17, 1.5e3. Everything else is a text. */
-#include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/schema/yaml_internal.h"
 
