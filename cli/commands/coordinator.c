@@ -19,7 +19,7 @@ static void add_row(struct table *t, const json_t *one)
 
 	table_add(t, value_text(one, "address", NULL));
 	table_add(t, value_text(one, "version", NULL));
-	table_add_styled(t, works ? STYLE_GOOD : STYLE_PLAIN, works ? "works" : "stands by");
+	table_add_styled(t, works ? STYLE_GOOD : STYLE_PLAIN, works ? "active" : "standby");
 	table_add_ago(t, value_text(one, "since", NULL));
 	table_add_ago(t, value_text(one, "heard_at", NULL));
 	table_add(t, value_text(one, "obstacle", NULL));

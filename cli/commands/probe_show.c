@@ -72,7 +72,7 @@ static void print_number(
 	char text[TEXT_SIZE];
 
 	snprintf(text, sizeof(text), "%lld %s", (long long)n, unit);
-	print_line(cli, label, n < 0 ? "not said" : text);
+	print_line(cli, label, n < 0 ? "not reported" : text);
 }
 
 static bool is_true(const json_t *x, const char *member)

@@ -99,7 +99,7 @@ static void add_row(struct table *t, const json_t *item)
 static void print_table(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = {"NAME", "ORG", ">AVAILABLE", ">OBSERVED", ">DOWN",
-		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT WATCHED", ">EXCLUDED", NULL};
+		">UNDETERMINED", ">MAINTENANCE", ">PAUSED", ">NOT MONITORED", ">EXCLUDED", NULL};
 
 	cli_print_table(cli, headers, value_at(list, "items"), add_row);
 	seal_print_corrections(cli, list);

@@ -73,7 +73,7 @@ static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
 	const struct standby *s = arg;
 	const char *working = cluster_working_address(s->c->cluster);
 
-	snprintf(text, SERVICE_STATUS_SIZE, "stands by%s%.200s", working[0] ? "; working: " : "",
+	snprintf(text, SERVICE_STATUS_SIZE, "standby%s%.200s", working[0] ? "; active: " : "",
 		working);
 }
 

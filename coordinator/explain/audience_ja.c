@@ -82,13 +82,15 @@ static void replace(json_t *object, const char *name, char *text)
 	free(text);
 }
 
-/* "2 of 3 answered by …" in Japanese; NULL: DETAIL is not about pings. The caller frees it. */
+/* "2 of 3 replies from …" ("answered by" up to version 0.2) in Japanese; NULL: DETAIL is not about
+ * pings. The caller frees it. */
 static char *count_answers(const char *detail)
 {
 	size_t got = strspn(detail, "0123456789"), sent = strspn(detail + got, " of0123456789");
 
 	if (got == 0 || strncmp(detail + got, " of ", 4) != 0 ||
-		strncmp(detail + got + sent, "answered by ", 12) != 0)
+		(strncmp(detail + got + sent, "replies from ", 13) != 0 &&
+			strncmp(detail + got + sent, "answered by ", 12) != 0))
 		return NULL;
 	return mem_printf(
 		"%.*s 回中 %.*s 回応答", (int)(sent - 5), detail + got + 4, (int)got, detail);

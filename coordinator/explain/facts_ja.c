@@ -47,7 +47,10 @@ static const struct form sentences[] = {
 	{"the chain ends with status * at *", "ステータスコード $1、$2"},
 	{"connection refused by *", "$1"},
 	{"connection reset by *", "$1"},
-	{"no answer from *", "$1"},
+	{"no response from * to * queries", "$1、クエリ $2 回"},
+	{"no response from * to * datagram*", "$1、データグラム $2 個"},
+	{"no response from *", "$1"},
+	{"no answer from *", "$1"}, /* probes up to version 0.2 */
 	{"* took * ms, * from * ms", "@1 $2 ms、@3のしきい値 $4 ms"},
 	{"the certificate of * depends on *, which expires in *, * below *", "$1 が依存する $2、残り @3、@4のしきい値 @5"},
 	{"the certificate of * expires in *, * below *", "$1、残り @2、@3のしきい値 @4"},

@@ -12,8 +12,8 @@
 // clang-format off
 static const struct words english = {
 	.language = "en",
-	.condition = {"Works", "Slower than usual", "Not watched", "Maintenance", "Not known", "Does not work"},
-	.partly = {"Works", "Partly slower than usual", "Partly not watched", "Partly in maintenance", "Partly not known", "Works only in part"},
+	.condition = {"Works", "Slower than usual", "Not monitored", "Maintenance", "Not known", "Does not work"},
+	.partly = {"Works", "Partly slower than usual", "Partly not monitored", "Partly in maintenance", "Partly not known", "Works only in part"},
 	.since = "since %s",
 	.as_of = "As of %s.",
 	.checked = "Checked from %s places; an outage is shown when enough of them agree.",
@@ -93,7 +93,7 @@ struct sentence {
 static const struct sentence sentences[2][CONDITION_COUNT] = {
 	{{"", "", "Everything works"},
 		{"%s is slower than usual", "%s are slower than usual", "Everything works, but slower than usual"},
-		{"Not watched now: %s", "Not watched now: %s", "Nothing is watched now"},
+		{"Not monitored now: %s", "Not monitored now: %s", "Nothing is monitored now"},
 		{"Maintenance: %s", "Maintenance: %s", "Maintenance"},
 		{"Not known now: %s", "Not known now: %s", "The present state is not known"},
 		{"%s does not work", "%s do not work", "Nothing works"}},

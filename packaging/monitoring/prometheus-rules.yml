@@ -47,7 +47,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: No second coordinator stands by
+          summary: There is no standby coordinator
           description: If this one fails, nobody takes over. Look at the other machine; docs/high-availability.md says how it is set up.
 
       - alert: QuorateChannelFailing

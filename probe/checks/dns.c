@@ -102,7 +102,7 @@ static enum reason explain_way(
 	*detail = mem_printf("%s: %s%s%s%s", s->base.at,
 		reason == REASON_DNS_UNREACHABLE ? "no DNS server is listening there"
 						 : reason_text_en(reason),
-		by != NULL ? ", says " : "", by != NULL ? by : "",
+		by != NULL ? ", reported by " : "", by != NULL ? by : "",
 		s->truncated ? "; its UDP response was truncated" : "");
 	return s->truncated && reason_class(reason) == REASON_CLASS_DOWN ? REASON_DNS_TRUNCATED
 									 : reason;

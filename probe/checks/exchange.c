@@ -36,7 +36,7 @@ static void fail_with(struct exchange_attempt *a, int error)
 	race_fail(&a->base, reason,
 		mem_printf("%s: %s%s%s", a->base.at,
 			reason == REASON_UDP_NO_ANSWER ? strerror(error) : reason_text_en(reason),
-			reported ? ", says " : "", reported ? by : ""));
+			reported ? ", reported by " : "", reported ? by : ""));
 }
 
 static enum reason explain_silence(struct race_attempt *base, char **detail)

@@ -177,7 +177,7 @@ static char *describe_error(const struct series *s)
 	char by[NET_ADDRESS_SIZE];
 	if (s->error != REASON_L3_FRAGMENTATION_NEEDED || s->error_mtu == 0)
 		return mem_printf(
-			"%s: %s, says %s", s->at, reason_text_en(s->error), teller(s, by));
+			"%s: %s, reported by %s", s->at, reason_text_en(s->error), teller(s, by));
 	int headers = s->packet.to->sa_family == AF_INET6 ? 48 : 28;
 	return mem_printf(
 		"%s: a packet of %d bytes (%d of payload) must be fragmented to fit into %lld, according to %s",
@@ -185,13 +185,13 @@ static char *describe_error(const struct series *s)
 		teller(s, by));
 }
 
-/* Returns, for example, "5 of 5 answered by 192.0.2.1, 1.234 ms on average". Each check does this,
+/* Returns, for example, "5 of 5 replies from 192.0.2.1, 1.234 ms on average". Each check does this,
  * so it avoids printf(). */
 static char *describe_success(const struct series *s)
 {
 	char text[RESULT_DETAIL_MAX_BYTES], *end;
 	end = stpcpy(text_put_number(text, s->received), " of ");
-	end = stpcpy(text_put_number(end, counted(s)), " answered by ");
+	end = stpcpy(text_put_number(end, counted(s)), " replies from ");
 	end = stpcpy(stpcpy(end, s->at), ", ");
 	end = stpcpy(text_put_ms(end, s->check->result.ping.avg_us), " ms on average");
 	if (s->under_way > 0)
@@ -310,7 +310,7 @@ static void on_error(void *arg, int index, const struct ping_error *error)
 		s->each[index].rtt_us = REFUSED;
 	s->error = error->reason;
 	s->error_mtu = error->mtu;
-	check_trace(s->check, "%s, says %s", reason_text_en(s->error), teller(s, by));
+	check_trace(s->check, "%s, reported by %s", reason_text_en(s->error), teller(s, by));
 	end_if_all_answered(s, 0);
 }
 

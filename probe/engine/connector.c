@@ -20,11 +20,11 @@ struct attempt {
 static char *describe(const char *at, enum reason reason, const char *by)
 {
 	const char *verb = reason == REASON_TCP_REFUSED   ? "connection refused by"
-			   : reason == REASON_TCP_TIMEOUT ? "no answer from"
+			   : reason == REASON_TCP_TIMEOUT ? "no response from"
 			   : reason == REASON_TCP_RESET   ? "connection reset by"
 							  : NULL;
 	if (by != NULL)
-		return mem_printf("%s: %s, says %s", at, reason_text_en(reason), by);
+		return mem_printf("%s: %s, reported by %s", at, reason_text_en(reason), by);
 	if (verb != NULL)
 		return mem_printf("%s %s", verb, at);
 	return mem_printf("%s: %s", at, reason_text_en(reason));

@@ -302,7 +302,7 @@ void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out,
 		snprintf(out, room, "connection refused by %s", hop->tried);
 		break;
 	case REASON_TCP_TIMEOUT:
-		snprintf(out, room, "no answer from %s", hop->tried);
+		snprintf(out, room, "no response from %s", hop->tried);
 		break;
 	case REASON_TCP_RESET:
 		snprintf(out, room, "connection reset by %s", hop->tried);

@@ -91,7 +91,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: quorate, instance: c}
             exp_annotations:
-              summary: No second coordinator stands by
+              summary: There is no standby coordinator
               description: If this one fails, nobody takes over. Look at the other machine; docs/high-availability.md says how it is set up.
 
   - name: One of two channels cannot deliver, and a message was given up.

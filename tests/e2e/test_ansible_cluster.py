@@ -71,7 +71,7 @@ def kill_during_outage(fleet: Pair) -> None:
     wait_for(lambda: len(told(fleet, before)) > 1, "its end", 60)
     fleet.wait_states("up")
     equal(set(told(fleet, before)), {("alert.opened", case), ("alert.closed", case)}, "all alerts")
-    wait_for(lambda: "stands by" in host.sh("systemctl show -p StatusText quorate-coordinator"), f"{name} to stand by", 30)
+    wait_for(lambda: "standby" in host.sh("systemctl show -p StatusText quorate-coordinator"), f"{name} to stand by", 30)
 
 
 def upgrade(fleet: Pair) -> None:
@@ -92,7 +92,7 @@ def test_ansible_cluster(lab: Lab) -> None:
     fleet.deploy("deploy")
     fleet.connect().wait_states("up")
     equal(fleet.working(), "coordinator-1", "the coordinator that works")
-    check("stands by" in fleet.hosts["coordinator-2"].sh("systemctl show -p StatusText quorate-coordinator"), "the second one stands by")
+    check("standby" in fleet.hosts["coordinator-2"].sh("systemctl show -p StatusText quorate-coordinator"), "the second one stands by")
     for options in ((), ("--check", "--diff")):
         recap = fleet.play("site", *options, log="again")
         equal((recap.code, recap.sum("failed"), recap.sum("changed")), (0, 0, 0), recap.text[-3000:])

@@ -111,7 +111,7 @@ def test_report(lab: Lab) -> None:
     equal(items["shop"]["available"], good * 100000 // (good + seconds["down"]) / 1000, "the figure")
     equal(items["worked"]["available"], 100, "a maintenance does not count")
     check(items["paused"]["seconds"]["paused"] > 0 and items["worked"]["seconds"]["maintenance"] > 0, f"what stands beside it: {items}")
-    check("only " in run(*report) and "NOT WATCHED" in run(*report), "the table says that little was observed")
+    check("only " in run(*report) and "NOT MONITORED" in run(*report), "the table says that little was observed")
     rows = list(csv.DictReader(io.StringIO(run(*report, "--by", "service", "--csv"))))
     equal([(r["name"], r["monitors"]) for r in rows], [("'=checkout", "1"), ("", "2")], "text stays text in a spreadsheet")
     check("team=web" in run(*report, "--by", "label"), "by label")

@@ -111,7 +111,7 @@ def test_status_page_unknown(lab: Lab) -> None:
     cli(lab, coordinator, "set", "acme", *components[:2])
     equal(headline(page(coordinator, "acme")), "Everything works", "the headline")
     coordinator.api.must("POST", f"{V1}/monitors/acme%2Ffront-7.internal/pause")
-    wait_for(lambda: headline(page(coordinator, "acme")) == "Not watched now: Shop" or None, "the pause on the page")
+    wait_for(lambda: headline(page(coordinator, "acme")) == "Not monitored now: Shop" or None, "the pause on the page")
     coordinator.api.must("POST", f"{V1}/monitors/acme%2Ffront-7.internal/resume")
     wait_for(lambda: headline(page(coordinator, "acme")) == "Everything works" or None, "the end of the pause", 20)
     probes = [child for child in lab.children if child.name.startswith("probe") or child.name.endswith("-1")]

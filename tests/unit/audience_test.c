@@ -170,7 +170,7 @@ static void test_japanese(void **state UNUSED)
 		       "\"ok\",\"detail\":\"200\"},{\"reason\":\"ok\",\"detail\":\"connected to "
 		       "x\"},{\"reason\":\"program.warning\",\"detail\":"
 		       "\"DISK 9%\"},{\"reason\":\"ok\",\"detail\":\"2 of 13 answered by x, 1 "
-		       "ms\"},"
+		       "ms\"},{\"reason\":\"ok\",\"detail\":\"4 of 5 replies from x\"},"
 		       "{\"reason\":\"tcp.refused\",\"detail\":\"step 'log in': by x\"}],"
 		       "\"holding\":[{\"why\":\"after\",\"until\":\"12:00\",\"words\":\"w\"}]}"),
 	       *shown = audience_japanese(x);
@@ -180,6 +180,7 @@ static void test_japanese(void **state UNUSED)
 	assert_says(shown, "\"detail\":\"200\"");
 	assert_says(shown, "\"detail\":\"接続しました\"");
 	assert_says(shown, "\"detail\":\"13 回中 2 回応答\"");
+	assert_says(shown, "\"detail\":\"5 回中 4 回応答\"");
 	assert_says(shown, "\"detail\":\"プログラムが警告を出しています：DISK 9%\"");
 	assert_says(shown, "\"detail\":\"ステップ 'log in'：接続が拒否されました\"");
 	assert_says(shown, "\"words\":\"停止が続くと、アラートが発生します（12:00 まで）\"");

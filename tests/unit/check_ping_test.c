@@ -159,8 +159,8 @@ static void a_router_tells_its_mtu_and_the_end_of_the_ttl(void **state)
 		{"2001:db8:5::2", 1453, UNSET, true, "l3.fragmentation_needed",
 			"a packet of 1501 bytes (1453 of payload) must be fragmented to fit into "
 			"1500, according to this machine"},
-		{"198.18.9.1", UNSET, 1, false, "l3.ttl_exceeded", "says 198.18.5.2"},
-		{"2001:db8:9::1", UNSET, 1, false, "l3.ttl_exceeded", "says 2001:db8:5::2"},
+		{"198.18.9.1", UNSET, 1, false, "l3.ttl_exceeded", "reported by 198.18.5.2"},
+		{"2001:db8:9::1", UNSET, 1, false, "l3.ttl_exceeded", "reported by 2001:db8:5::2"},
 		{"198.18.5.2", 1472, UNSET, true, "ok", "2 of 2"},
 		{"2001:db8:5::2", 1452, UNSET, true, "ok", "2 of 2"},
 		{"198.18.5.2", PING_SIZE_MAX, UNSET, false, "ok", "2 of 2"},
@@ -441,7 +441,7 @@ static void a_packet_under_way_is_not_lost(void **state)
 	assert_true(r->ping.avg_us >= 400000);
 	assert_bound("round trip, us", r->ping.avg_us, 799999);
 	char told[64];
-	snprintf(told, sizeof(told), "1 of 1 answered by 127.0.0.1, %d",
+	snprintf(told, sizeof(told), "1 of 1 replies from 127.0.0.1, %d",
 		(int)(r->ping.avg_us / 1000));
 	assert_non_null(strstr(r->detail, told));
 	assert_non_null(strstr(r->detail, "; 1 more were outstanding at the timeout"));

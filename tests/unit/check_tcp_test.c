@@ -173,7 +173,7 @@ static void silence_is_a_timeout(void **state)
 	assert_true(kit.starting_us + r->phases.connect_us >= 299000);
 	assert_bound("timeout not spent on connecting, us", 300000 - r->phases.connect_us, 10000);
 	assert_non_null(r->address);
-	assert_non_null(strstr(r->detail, "no answer from 127.0.0.1:"));
+	assert_non_null(strstr(r->detail, "no response from 127.0.0.1:"));
 	r = kit_run(&kit, tcp("127.0.0.1", s.port, PORT_CLOSED, 300));
 	assert_reason(r, "ok");
 	assert_int_equal(r->verdict, VERDICT_UP);

@@ -86,8 +86,8 @@ static void the_headline_names_what_is_wrong(void **state UNUSED)
 		{"nu", "All monitored services work", "監視中のサービスはすべて利用できます"},
 		{"n-", "All monitored services work", "監視中のサービスはすべて利用できます"},
 		{"ns", "B is slower than usual", "Bの応答が遅くなっています"},
-		{"n", "Not watched now: A", "Aを現在監視していません"},
-		{"nn", "Nothing is watched now", "現在何も監視していません"},
+		{"n", "Not monitored now: A", "Aを現在監視していません"},
+		{"nn", "Nothing is monitored now", "現在何も監視していません"},
 		{"us", "B is slower than usual", "Bの応答が遅くなっています"},
 		{"?D", "B does not work", "Bが利用できません"},
 	};
