@@ -38,7 +38,8 @@ WARN   := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpoin
 HARDEN := -fstack-protector-strong -fPIC -fno-semantic-interposition $(if $(SANITIZE),,-D_FORTIFY_SOURCE=2)
 SAN    := $(if $(SANITIZE),-fsanitize=$(SANITIZE:fuzzer=address$(comma)fuzzer-no-link)$(if $(filter address fuzzer,$(SANITIZE)),$(comma)undefined) \
 	-fno-sanitize-recover=all -fno-omit-frame-pointer)
-CFLAGS ?= $(if $(SANITIZE),-O1 -g1,-O2 -g)
+# With ASan, most of the run time is spent in its allocator and in libraries, so -O1 costs more in the compiler than it saves.
+CFLAGS ?= $(if $(SANITIZE),$(if $(filter address,$(SANITIZE)),-Og,-O1) -g1 -pipe,-O2 -g)
 ALL_CFLAGS  = -std=c11 -D_GNU_SOURCE -DQUORATE_VERSION='"$(RELEASE_VERSION)"' -Iinclude -I. $(WARN) $(HARDEN) $(CFLAGS) $(SAN) $(PKG_CFLAGS)
 ALL_LDFLAGS = -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN) $(and $(SANITIZE),$(shell command -v ld.gold),-fuse-ld=gold) $(LDFLAGS)
 

@@ -8,7 +8,7 @@ LIMIT_S=600 # catches a hang, and says nothing about speed
 isolated() {
     local in_namespace=()
     # shellcheck disable=SC2016
-    ! unshare --net ip link set lo up 2>/dev/null || in_namespace=(unshare --net sh -c 'ip link set lo up && exec "$0"')
+    [ -z "$CAN_ISOLATE" ] || in_namespace=(unshare --net sh -c 'ip link set lo up && exec "$0"')
     timeout --verbose --kill-after=10 $LIMIT_S "${in_namespace[@]}" "$1"
 }
 
@@ -42,6 +42,8 @@ fi
 [ $# -gt 0 ] || { echo "run.sh: no such test program; T is the name of a file in tests/unit or tests/prop, without .c" >&2; exit 2; }
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
+export CAN_ISOLATE=
+! unshare --net ip link set lo up 2>/dev/null || CAN_ISOLATE=1
 jobs=$((2 * $(nproc)))
 [ -z "${BOUNDS:-}" ] || jobs=1
 printf '%s\n' "$@" | LC_NUMERIC=C xargs -P $jobs -n 1 bash "$0" --one "$out"

@@ -41,15 +41,16 @@ deps: build/deps/build build/deps/check
 # ---- test programs
 # One shared library saves linking 300 programs after each edit. A test replaces a function of it by defining the same name.
 SHARED := $(BUILD)/libquorate-test.so
-$(SHARED): $(call obj,$(foreach part,$(PARTS),$(SRC_$(part))) build/web/none.c)
+$(SHARED): $(call obj,$(foreach part,$(PARTS),$(SRC_$(part))) build/web/none.c tests/shared/no_sync.c)
 	$(call link,$^,-shared -Wl$(comma)-soname$(comma)$(@F))
 USE_SHARED = $(SHARED) -Wl,-rpath,$(abspath $(BUILD))
 STATIC    := $(call obj,build/web/none.c) $(call lib,$(PARTS))
 USE_STATIC = -Wl,--start-group $(STATIC) -Wl,--end-group
 
 $(call obj,$(UNIT_SRC)): | build/deps/check
-# Code that only calls the code under test needs no optimization.
+# Code that only calls the code under test needs no optimization. UBSan's checks of each pointer would take a third of its compile time.
 $(call obj,$(wildcard tests/unit/*.c tests/fuzz/*.c)): private CFLAGS += $(if $(SANITIZE),-O0)
+$(call obj,$(wildcard tests/unit/*.c)): private SAN += $(if $(SANITIZE),-fno-sanitize=null$(comma)alignment$(comma)pointer-overflow)
 $(call obj,tests/unit/store_postgres_test.c): OWN_CFLAGS = $(LIBPQ_CFLAGS)
 $(UNIT): $(BUILD)/%: $(BUILD)/obj/%.o | $(SHARED)
 	$(call link,$< $(USE_SHARED) -lcmocka)
@@ -102,10 +103,11 @@ year: $(BUILD)/tests/unit/store_year_test | $(SHARED)
 
 # ---- suites: they run under ASan and UBSan, and end with a summary
 suite = $(Q)bash tests/summary.sh $@ $(MAKE) SANITIZE=address $(1)
-# End-to-end tests mostly wait, so they run in the background while the other tests are compiled and run.
+# End-to-end tests mostly wait, so they run in the background while the other tests are compiled and run. Of those, the ones that
+# use one processor start first, so that both are busy until the end.
 beside_e2e = $(Q)$(MAKE) e2e SET=$(1) & e2e=$$!; $(MAKE) --keep-going $(2); failed=$$?; wait $$e2e && exit $$failed
 check-parts: all | build/deps/check build/deps/peers-basic
-	+$(call beside_e2e,check,unit sim whole fuzz-replay)
+	+$(call beside_e2e,check,whole sim fuzz-replay unit)
 check-e2e:
 	+$(call suite,check-e2e-parts)
 check-e2e-parts:
