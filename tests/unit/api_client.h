@@ -91,12 +91,22 @@ static inline void client_turn(struct client *c)
 		c->closed = true; /* reset */
 }
 
+/* With CLIENT_ON_VIRTUAL_TIME, a wait moves the virtual clock, since a response may depend on a timer. */
+#ifdef CLIENT_ON_VIRTUAL_TIME
+#include "tests/unit/virtual_time.h"
+
+static inline void client_rest(struct client *c)
+{
+	test_advance(c->loop, 1);
+}
+#else
 static inline void client_rest(struct client *c)
 {
 	struct pollfd p = {.fd = c->fd, .events = POLLIN};
 
 	(void)poll(&p, 1, 1);
 }
+#endif
 
 /* Turns until CONDITION (an expression that may use the client) or too late; then it is false. */
 #define client_wait(c, condition)                                                                  \

@@ -5,6 +5,7 @@
  *
  * The outbox and the ledger are fakes of the kit, so the rows of dead letters, calls and the handover cover their handlers only.
  */
+#define CLIENT_ON_VIRTUAL_TIME
 #include "tests/unit/api_kit.h"
 
 #include "coordinator/registry/enrolment.h"
@@ -422,7 +423,6 @@ static void committed_cb(void *arg, enum store_error error)
 	*(int *)arg = error == STORE_OK ? 1 : -1;
 }
 
-/* The writer tries again a second after a failure. */
 static bool commits(void)
 {
 	int outcome = 0;
@@ -432,10 +432,13 @@ static bool commits(void)
 	return outcome == 1;
 }
 
+#define RETRY_MS 1000 /* of the writer, after a failure */
+
 static void repair_store(void)
 {
 	break_store(false);
-	assert_true(client_wait(&c, commits()));
+	test_advance(co.loop, RETRY_MS);
+	assert_true(commits());
 }
 
 /* Reads everything from the store again, as the next coordinator would. */

@@ -277,7 +277,7 @@ static void slack_blocks_keep_the_limits(void **state UNUSED)
 {
 	static const char *const fillers[] = {"a", "&", "😀", "https://w.example/1 "};
 	for (size_t i = 0; i < ARRAY_LEN(fillers); i++) {
-		char *filler = repeat(fillers[i], 3500);
+		char *filler = repeat(fillers[i], 3500 / (int)chars_of(fillers[i]));
 		json_t *message = slack_layout(
 			"alert.opened", json_pack("{s:{s:s, s:s+}, s:{s:s}}", "monitor", "name",
 						filler, "memo", "https://w.example/1 ", filler,

@@ -126,9 +126,10 @@ static char *with_option(const char *line, const struct cli_option *o, int n)
 
 static int compared, ignored;
 
-static void expect_difference(const char *without, const char *with)
+/* A has the effects of the line WITHOUT. */
+static void expect_difference(const char *without, const char *a, const char *with)
 {
-	char *a = effects_of(without), *b = effects_of(with);
+	char *b = effects_of(with);
 
 	compared++;
 	/* An error that both have may hide the option, and then nothing was done without it. */
@@ -137,19 +138,21 @@ static void expect_difference(const char *without, const char *with)
 		print_error("'%s' does the same as '%s'\n", with, without);
 		ignored++;
 	}
-	free(a);
 	free(b);
 }
 
-static void try_option(const char *line, const struct cli_option *o)
+static void try_option(const char *line, const char *effects, const struct cli_option *o)
 {
 	char *once = with_option(line, o, 0), *twice = with_option(once, o, 1),
 	     *last = with_option(line, o, 1);
 
 	if (o->value || !strstr(line, o->name))
-		expect_difference(line, once);
-	if (o->value)
-		expect_difference(last, twice);
+		expect_difference(line, effects, once);
+	if (o->value) {
+		char *of_last = effects_of(last);
+		expect_difference(last, of_last, twice);
+		free(of_last);
+	}
 	free(once);
 	free(twice);
 	free(last);
@@ -166,11 +169,11 @@ static void every_option_has_an_effect_or_is_reported(void **state UNUSED)
 		if (strncmp(first, "status 2", 8) == 0 || strstr(first, "no effect"))
 			fail_msg("'%s' needs a row in arguments[]:\n%s", line, first);
 		for (const struct cli_option *o = c->options; o && o->name; o++)
-			try_option(line, o);
+			try_option(line, first, o);
 		for (const struct cli_option *o = global_options; o->name; o++)
 			if (strcmp(o->name, "watch") != 0 ||
 				!watch_accepts(c)) /* it would not end */
-				try_option(line, o);
+				try_option(line, first, o);
 		free(first);
 		free(again);
 		free(line);
@@ -270,6 +273,16 @@ static int remove_directory(void **state)
 	free(*state);
 	return rc;
 }
+
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/asan_interface.h>
+
+/* Some commands fork, which copies the page tables of all freed memory that ASan holds back. */
+const char *__asan_default_options(void)
+{
+	return "quarantine_size_mb=8";
+}
+#endif
 
 int main(void)
 {

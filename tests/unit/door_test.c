@@ -12,6 +12,7 @@
 #include "coordinator/door/internal.h"
 #include "door_world.h"
 #include "tests/unit/pki.h"
+#include "tests/unit/size.h"
 
 #include <sys/stat.h>
 
@@ -222,17 +223,17 @@ static void visit(struct world *w, int i)
 	client_close(&c);
 }
 
-static void two_thousand_strangers_leave_nothing(void **state)
+static void many_strangers_leave_nothing(void **state)
 {
 	struct world *w = *state;
-	int before = open_descriptors();
+	int before = open_descriptors(), visits = test_size(200, 2000);
 	int64_t accepted;
 
 	loop_lag_us(w->c.loop);
-	for (int i = 0; i < 2000; i++)
+	for (int i = 0; i < visits; i++)
 		visit(w, i);
 	accepted = world_counts(w).accepted;
-	assert_true(accepted >= 1800); /* a reset may come before accept() */
+	assert_true(accepted >= visits * 9 / 10); /* a reset may come before accept() */
 	assert_true(world_wait(w, world_counts(w).strangers + world_counts(w).api == 0));
 	assert_true(world_wait(w, open_descriptors() == before));
 }
@@ -865,7 +866,7 @@ int main(void)
 		WORLD(slow_prefaces_end_in_time),
 		SMALL_WORLD(places_are_counted),
 		SMALL_WORLD(known_probes_keep_their_places),
-		WORLD(two_thousand_strangers_leave_nothing),
+		WORLD(many_strangers_leave_nothing),
 		SMALL_WORLD(a_fronts_clients_are_told_apart),
 		WORLD(a_link_comes_through_a_front),
 		WORLD(a_front_has_to_say_whom_it_brings),

@@ -11,6 +11,7 @@
 #include "coordinator/store/ledger.h"
 #include "quorate/duration.h"
 #include "tests/prop/rng.h"
+#include "tests/unit/size.h"
 
 #include <sys/syscall.h>
 #include <time.h>
@@ -253,10 +254,11 @@ static void later_changes_leave_the_past_alone(void **state UNUSED)
 
 int main(void)
 {
-	struct CMUnitTest tests[SEEDS];
+	const struct CMUnitTest tests[] = {cmocka_unit_test_setup_teardown(
+		later_changes_leave_the_past_alone, set_up, tear_down)};
+	int failed = 0;
 
-	for (int i = 0; i < SEEDS; i++)
-		tests[i] = (struct CMUnitTest)cmocka_unit_test_setup_teardown(
-			later_changes_leave_the_past_alone, set_up, tear_down);
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	for (int i = 0; i < test_size(1, SEEDS); i++)
+		failed += cmocka_run_group_tests(tests, NULL, NULL);
+	return failed;
 }

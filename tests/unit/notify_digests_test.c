@@ -2,6 +2,7 @@
 /* Digests: people get the first message at once, and then one message in each window, in which nothing is missing. */
 #include "tests/unit/notify_kit.h"
 #include "tests/unit/bound.h"
+#include "tests/unit/size.h"
 #include "tests/unit/virtual_time.h"
 
 #include "proto/base/text.h"
@@ -392,7 +393,7 @@ static void a_change_of_the_configuration_gathers_what_waits(void **state)
 
 /* ---- ten thousand at once */
 
-#define STORM 10000
+#define STORM (bounds_enforced() ? 10000 : test_size(1500, 10000))
 #ifdef __SANITIZE_ADDRESS__
 #define TURN_MAX_MS 1000
 #else

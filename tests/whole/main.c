@@ -14,7 +14,7 @@
 #include "tests/unit/size.h"
 #include "tests/whole/world.h"
 
-#define HISTORIES      12
+#define HISTORIES      6
 #define HISTORIES_FULL 400
 
 static void print_ruling(const struct ruling *r)
