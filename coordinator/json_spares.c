@@ -40,8 +40,6 @@ static void release(void *block)
 
 void json_spares_start(void)
 {
-#ifndef __SANITIZE_ADDRESS__ /* the sanitizer has to see each use after free */
 	room_bytes = SPARE_BYTES;
-#endif
 	json_set_alloc_funcs(obtain, release);
 }

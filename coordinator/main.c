@@ -564,7 +564,9 @@ int main(int argc, char **argv)
 	raise_limits();
 	make_state_dir(p.c.conf.state_dir);
 	json_object_seed(0); /* before the store's thread begins */
+#ifndef __SANITIZE_ADDRESS__ /* the sanitizer has to see each use after free */
 	json_spares_start();
+#endif
 	curl_global_init(CURL_GLOBAL_DEFAULT);
 	do {
 		status = open_parts(&p);
