@@ -6,7 +6,6 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include <stdio.h>
 #include <string.h>
 
 struct note {
@@ -33,11 +32,6 @@ static const struct field note_fields[] = {
 const struct schema alert_note_schema = {.name = "note", .fields = note_fields, .n_fields = ARRAY_LEN(note_fields),
 	.size_bytes = sizeof(struct note)};
 // clang-format on
-
-static void context_free(void *context)
-{
-	json_decref(context);
-}
 
 static void reply_alert(struct api_request *r, const json_t *alert)
 {
@@ -135,8 +129,7 @@ static void act(struct api_request *r, enum alert_verb verb, const struct note *
 	enum alert_outcome outcome =
 		alerts_act(r->coordinator->alerts, r->params[0], &what, &alert, why, acted_cb, r);
 
-	r->context = alert;
-	r->context_free = context_free;
+	api_keep_json(r, alert);
 	switch (outcome) {
 	case ALERT_ACTED:
 		break;

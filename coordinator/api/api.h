@@ -79,6 +79,13 @@ const struct translation *api_catalog(const struct api_request *r);
 /* To be called before the answer. Names and values come from our own code, not from the client. */
 void api_set_header(struct api_request *r, const char *name, const char *value);
 
+/* Makes CONTEXT that of R, and returns it. An earlier one is released. RELEASE may be NULL. */
+void *api_keep(struct api_request *r, void *context, void (*release)(void *context));
+/* The same for SIZE_BYTES of new zeroed memory, which is wiped before it is freed. */
+void *api_keep_secret(struct api_request *r, size_t size_bytes);
+/* The same for a JSON value, which is taken. */
+void api_keep_json(struct api_request *r, json_t *take);
+
 /* To be called now and then by a handler that works for long: the client's patience begins anew. */
 void api_still_working(struct api_request *r);
 

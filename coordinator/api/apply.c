@@ -551,7 +551,7 @@ static void handle_apply(struct api_request *r)
 
 	if (!read_body(r, &monitors, &source) || !check_size(r, monitors, n_objects))
 		return;
-	a = mem_alloc(sizeof(*a));
+	a = api_keep(r, mem_alloc(sizeof(*a)), request_free);
 	a->r = r;
 	a->monitors = monitors;
 	a->n_objects = n_objects;
@@ -564,8 +564,6 @@ static void handle_apply(struct api_request *r)
 	a->inputs = json_array();
 	buf_init(&a->answer, APPLY_ANSWER_MAX_BYTES);
 	DL_APPEND(r->coordinator->applying, a);
-	r->context = a;
-	r->context_free = request_free;
 	begin(a);
 	api_start_chore(r, &a->chore, apply_step, a);
 }

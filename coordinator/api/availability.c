@@ -443,7 +443,7 @@ static void handle_availability(struct api_request *r)
 		.done = take_ledger,
 		.failed = ledger_failed,
 		.arg = p};
-	ledger_keep(&p->listing, r);
+	listing_keep(&p->listing, r);
 	api_start_chore(r, &p->listing.chore, look, p);
 }
 

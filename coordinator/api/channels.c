@@ -220,13 +220,11 @@ static void handle_call(struct api_request *r)
 			"the request does not have the signature of the Twilio account", NULL);
 		return;
 	}
-	struct call *call = mem_alloc(sizeof(*call));
+	struct call *call = api_keep(r, mem_alloc(sizeof(*call)), call_free);
 	bool acts = verdict == CALLBACK_GENUINE && reaction.act != CALLBACK_NOTHING;
 
 	call->r = r;
 	call->reaction = reaction;
-	r->context = call;
-	r->context_free = call_free;
 	if (acts && reaction.alert)
 		carry_out(call, reaction.alert);
 	if (reaction.more)

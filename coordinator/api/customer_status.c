@@ -56,10 +56,8 @@ static bool count_next(void *arg)
 
 void reply_customer_status(struct api_request *r)
 {
-	struct customer_status *s = mem_alloc(sizeof(*s));
+	struct customer_status *s = api_keep(r, mem_alloc(sizeof(*s)), release);
 
 	s->r = r;
-	r->context = s;
-	r->context_free = release;
 	api_start_chore(r, &s->chore, count_next, s);
 }

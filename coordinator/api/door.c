@@ -117,14 +117,12 @@ static void await_keys(void *arg)
 static void announce(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
-	struct rotation *rotation = mem_alloc(sizeof(*rotation));
+	struct rotation *rotation = api_keep(r, mem_alloc(sizeof(*rotation)), rotation_free);
 
 	coordinator_set_join(c);
 	fleet_tell_pins(c->fleet);
 	rotation->at_ms = clock_now_ms();
 	timer_init(&rotation->timer, c->loop, await_keys, r);
-	r->context = rotation;
-	r->context_free = rotation_free;
 	await_keys(r);
 }
 

@@ -4,7 +4,6 @@
 
 #include "coordinator/door/enrolment_line.h"
 #include "coordinator/registry/enrolment.h"
-#include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,12 +21,6 @@ static json_t *key_json(struct api_request *r, const void *key, bool listed UNUS
 	json_object_set_new(
 		out, "probes", json_integer(enrolment_count_probes(r->coordinator->registry, key)));
 	return out;
-}
-
-static void free_issued(void *issued)
-{
-	explicit_bzero(issued, sizeof(struct issued));
-	free(issued);
 }
 
 static void created_cb(void *arg, enum store_error error, const struct id *id)
@@ -79,8 +72,7 @@ static void handle_create(struct api_request *r)
 			"'door' in quorate-coordinator(8)");
 		return;
 	}
-	r->context = issued = mem_alloc(sizeof(*issued));
-	r->context_free = free_issued;
+	issued = api_keep_secret(r, sizeof(*issued));
 	enrolment_secret_make(issued->secret);
 	issued->latest_wall_ms = r->key->expires_wall_ms;
 	object_put(r,

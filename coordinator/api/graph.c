@@ -10,7 +10,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define STEPS_MAX 400
@@ -179,7 +178,7 @@ void graph_reply(struct api_request *r, const struct graph_query *q)
 		threshold_json(limits->critical_ms), "regions", "phases");
 	if ((g->in_flight = q->in_flight))
 		(*g->in_flight)++;
-	ledger_keep(&g->listing, r);
+	listing_keep(&g->listing, r);
 	read_series(g, now_s - g->from_s > HOURS_KEPT * HOUR_S ? DAY_S : m->interval_ms / 1000);
 }
 

@@ -53,6 +53,8 @@ struct listing {
 	void (*clear)(struct listing *l);
 };
 #define LIST_MAX_BYTES (1 << 30) /* larger than any list can be */
+/* Lets R keep L while the store is read, before listing_start(). */
+void listing_keep(struct listing *l, struct api_request *r);
 /* Takes L. Calls NEXT, which looks at one object and may add it to `items`, until it returns false. Then the
  * list is the answer. */
 void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct listing *l));

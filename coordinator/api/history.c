@@ -226,7 +226,7 @@ static void read_history(struct api_request *r, const struct id *monitor)
 		.at_s = filter.from_wall_s,
 		.to_s = filter.to_wall_s};
 	packed_begin(&a->packed, r);
-	ledger_keep(&a->listing, r);
+	listing_keep(&a->listing, r);
 	store_query_history(r->coordinator->store, &a->filter, steps_cb, a);
 }
 

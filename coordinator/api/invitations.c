@@ -225,9 +225,8 @@ static void pending_free(void *context)
 
 static struct pending *pending_new(struct api_request *r, json_t *take_invitation)
 {
-	struct pending *pending = r->context = mem_alloc(sizeof(*pending));
+	struct pending *pending = api_keep(r, mem_alloc(sizeof(*pending)), pending_free);
 
-	r->context_free = pending_free;
 	pending->invitation = take_invitation;
 	return pending;
 }

@@ -95,8 +95,7 @@ static void enrol(struct api_request *r, const struct join_request *request)
 
 static void join(struct api_request *r, const struct join_request *request)
 {
-	r->context = mem_strdup(request->probe);
-	r->context_free = free;
+	api_keep(r, mem_strdup(request->probe), free);
 	if (strncmp(request->secret, ENROLMENT_SECRET_PREFIX, strlen(ENROLMENT_SECRET_PREFIX)) == 0)
 		enrol(r, request);
 	else

@@ -7,7 +7,6 @@
 #include "coordinator/api/people.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,12 +23,6 @@ struct new_key {
 	char secret[KEY_TEXT_SIZE];
 	bool inherits_expiry;
 };
-
-static void free_new_key(void *context)
-{
-	explicit_bzero(context, sizeof(struct new_key));
-	free(context);
-}
 
 static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
@@ -131,11 +124,9 @@ json_t *key_request_within(const struct api_key *creator, const json_t *body, bo
 static void handle_keys_create(struct api_request *r)
 {
 	struct problems problems = {0};
-	struct new_key *made = mem_alloc(sizeof(*made));
+	struct new_key *made = api_keep_secret(r, sizeof(*made));
 	json_t *in = key_request_within(r->key, r->body, &made->inherits_expiry, &problems);
 
-	r->context = made;
-	r->context_free = free_new_key;
 	registry_key_text(made->secret);
 	if (problems.total > 0)
 		reply_invalid(r, &problems);

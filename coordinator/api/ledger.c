@@ -6,28 +6,10 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
-#include <stdlib.h>
-
 void ledger_failed(void *listing)
 {
 	api_problem(
 		((struct listing *)listing)->r, 503, "store", "the store cannot be read now", NULL);
-}
-
-static void forget(void *arg)
-{
-	struct listing *l = arg;
-
-	chore_stop(&l->chore);
-	l->clear(l);
-	free(l);
-}
-
-void ledger_keep(struct listing *l, struct api_request *r)
-{
-	l->r = r;
-	r->context = l;
-	r->context_free = forget;
 }
 
 /* ---- the entries of an answer */
@@ -113,7 +95,7 @@ static void read_ledger(struct api_request *r, const struct id *monitor)
 					       .arg = l},
 		.at_s = from_ms / 1000,
 		.to_s = (to_ms < now_ms ? to_ms : now_ms) / 1000};
-	ledger_keep(&l->listing, r);
+	listing_keep(&l->listing, r);
 	ledger_read(&l->walk.reading, monitor, l->walk.at_s, l->walk.to_s);
 }
 

@@ -6,9 +6,6 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/reports/ledger_reading.h"
 
-/* Lets R keep L while the store is read, before listing_start(). `clear` of L has to be set. */
-void ledger_keep(struct listing *l, struct api_request *r);
-
 /* For a reading whose `arg` is a listing: answers that the store cannot be read. */
 void ledger_failed(void *listing);
 

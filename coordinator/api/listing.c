@@ -21,6 +21,12 @@ static void listing_free(void *arg)
 	free(l);
 }
 
+void listing_keep(struct listing *l, struct api_request *r)
+{
+	l->r = r;
+	api_keep(r, l, listing_free);
+}
+
 /* Each step writes what it has found. To write everything at the end would hold the loop. */
 static void write_items(struct listing *l)
 {
@@ -54,14 +60,12 @@ static bool listing_step(void *arg)
 
 void listing_start(struct listing *l, struct api_request *r, bool (*next)(struct listing *l))
 {
-	l->r = r;
+	listing_keep(l, r);
 	l->next = next;
 	l->items = json_array();
 	buf_init(&l->text, LIST_MAX_BYTES);
 	ensure(buf_printf(&l->text, "{\"items\":[") == 0);
 	l->scope = mem_strdup(caller_scope(r));
-	r->context = l;
-	r->context_free = listing_free;
 	api_start_chore(r, &l->chore, listing_step, l);
 }
 

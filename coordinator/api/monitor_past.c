@@ -31,9 +31,7 @@ static void former_cb(void *arg, enum store_error error UNUSED, const json_t *li
 	struct api_request *r = arg;
 	const struct lookup lookup = *(struct lookup *)r->context;
 
-	free(r->context);
-	r->context = NULL;
-	r->context_free = NULL;
+	api_keep(r, NULL, NULL);
 	if (!list)
 		api_problem(r, 503, "store", "the store cannot be read now", NULL);
 	else if (!is_visible(r, json_array_get(list, 0), &lookup.id))
@@ -60,11 +58,8 @@ void find_monitor_past(struct api_request *r, monitor_past_fn then)
 	} else if (id_parse(r->params[0], &id) == -1) {
 		then(r, NULL);
 	} else {
-		struct lookup *lookup = mem_alloc(sizeof(*lookup));
-
-		*lookup = (struct lookup){id, then};
-		r->context = lookup;
-		r->context_free = free;
+		*(struct lookup *)api_keep(r, mem_alloc(sizeof(struct lookup)), free) =
+			(struct lookup){id, then};
 		store_query_object(r->coordinator->store, STORE_FORMER, &id, former_cb, r);
 	}
 }

@@ -6,7 +6,6 @@
  */
 #include "coordinator/api/openapi.h"
 
-#include "coordinator/api/handlers.h"
 #include "proto/base/aside.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
@@ -343,8 +342,7 @@ static void handle_openapi(struct api_request *r)
 		answer(r);
 		return;
 	}
-	r->context = aside_start(r->coordinator->loop, write_text_once, answer, r);
-	r->context_free = wait_for_thread;
+	api_keep(r, aside_start(r->coordinator->loop, write_text_once, answer, r), wait_for_thread);
 }
 
 static const struct route routes[] = {

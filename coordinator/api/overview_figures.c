@@ -220,7 +220,7 @@ static void handle_figures(struct api_request *r)
 			.done = reading_ended,
 			.failed = reading_failed,
 			.arg = f};
-	ledger_keep(&f->listing, r);
+	listing_keep(&f->listing, r);
 	if (query_ids(r, f) && query_bool(r, "ledger", &f->with_ledger))
 		listing_start(&f->listing, r, next_monitors);
 }

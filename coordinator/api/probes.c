@@ -114,12 +114,6 @@ struct issued {
 	bool shortened; /* to the lifetime of the key */
 };
 
-static void free_secrets(void *context)
-{
-	explicit_bzero(context, sizeof(struct issued));
-	free(context);
-}
-
 /* A join string does not outlive the key that creates it. At least 1, since 0 means that there is no join string. */
 static int64_t key_remaining_ms(const struct api_key *key)
 {
@@ -151,13 +145,11 @@ static struct probe_secrets *new_secrets(struct api_request *r)
 		reply_invalid(r, &problems);
 		return NULL;
 	}
-	issued = mem_alloc(sizeof(*issued));
+	issued = api_keep_secret(r, sizeof(*issued));
 	if (r->coordinator->join) {
 		issued->shortened = key_ms < valid_ms;
 		issued->secrets.valid_ms = issued->shortened ? key_ms : valid_ms;
 	}
-	r->context = issued;
-	r->context_free = free_secrets;
 	return &issued->secrets;
 }
 

@@ -200,9 +200,6 @@ void reach_reply(struct api_request *r, json_t *status)
 	reach->r = r;
 	reach->source = source;
 	reach->status = status;
-	if (r->context_free)
-		r->context_free(r->context);
-	r->context = reach;
-	r->context_free = reach_free;
+	api_keep(r, reach, reach_free);
 	api_start_chore(r, &reach->chore, count_next, reach);
 }

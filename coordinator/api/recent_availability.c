@@ -76,7 +76,7 @@ static void handle_recent_availability(struct api_request *r)
 		.done = reply,
 		.failed = ledger_failed,
 		.arg = a};
-	ledger_keep(&a->listing, r);
+	listing_keep(&a->listing, r);
 	ledger_read(&a->reading, &found->m.id, begin_s(&a->reading, ARRAY_LEN(periods_days) - 1),
 		a->reading.now_s);
 }

@@ -169,13 +169,11 @@ static void results_cb(void *arg, enum store_error error, const json_t *list)
 
 void rehearsal_answer(struct api_request *r, struct plan *take, const struct id *stored)
 {
-	struct rehearsing *re = mem_alloc(sizeof(*re));
+	struct rehearsing *re = api_keep(r, mem_alloc(sizeof(*re)), release);
 
 	re->r = r;
 	re->plan = take;
 	re->filter = (struct result_filter){
 		.monitor = *stored, .from_wall_ms = clock_wall_ms() - BACK_MS, .limit = PAGE};
-	r->context = re;
-	r->context_free = release;
 	store_query_results(r->coordinator->store, &re->filter, results_cb, re);
 }

@@ -211,9 +211,7 @@ static void handle_heartbeat_renew(struct api_request *r)
 
 	if (!found)
 		return;
-	r->context = mem_alloc(sizeof(struct id));
-	memcpy(r->context, &found->m.id, sizeof(struct id));
-	r->context_free = free;
+	*(struct id *)api_keep(r, mem_alloc(sizeof(struct id)), free) = found->m.id;
 	if (jobs_renew(r->coordinator->jobs, &found->m.id, renewed, r) == -1)
 		describe(r, r->context);
 }

@@ -256,21 +256,17 @@ static void handle_rota_cancel(struct api_request *r)
 
 /* ---- the calendar */
 
-struct new_feed {
-	char secret[LINK_SECRET_SIZE];
-};
-
 static void feed_cb(void *arg, enum store_error error)
 {
 	struct api_request *r = arg;
-	const struct new_feed *feed = r->context;
+	const char *secret = r->context;
 	if (error != STORE_OK)
 		reply_not_stored(r);
 	else
 		api_reply_json(r, 201,
 			json_pack("{s:o}", "url",
-				json_sprintf("%s/calendar/%s.ics", r->coordinator->conf.url,
-					feed->secret)));
+				json_sprintf(
+					"%s/calendar/%s.ics", r->coordinator->conf.url, secret)));
 }
 
 /* The address that the rota had before ends. */
@@ -284,11 +280,9 @@ static void handle_rota_feed(struct api_request *r)
 		"{s:s, s:s}", "organization", f.receivers->organization, "rota", f.rota->name);
 	const struct link_use use = {"calendar", details, UNSET, f.receivers->organization};
 	struct store_batch *b = store_batch_new(c->store);
-	struct new_feed *feed = mem_alloc(sizeof(*feed));
-	r->context = feed;
-	r->context_free = free;
+	char *secret = api_keep_secret(r, LINK_SECRET_SIZE);
 	links_remove(c->links, b, "calendar", details);
-	if (links_add(c->links, b, &use, feed->secret)) {
+	if (links_add(c->links, b, &use, secret)) {
 		/* Only this batch removes the former link from the store. */
 		store_submit(c->store, b, STORE_EVENTUALLY, feed_cb, r);
 	} else {

@@ -10,7 +10,6 @@
 #include "quorate/limits.h"
 
 #include <openssl/crypto.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -54,8 +53,7 @@ static bool name_secret(struct api_request *r)
 		reply_not_found(r, "secret");
 		return false;
 	}
-	r->context = name;
-	r->context_free = free;
+	api_keep(r, name, free);
 	return true;
 }
 

@@ -10,11 +10,7 @@
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/rand.h"
-
-#include <stdlib.h>
-#include <string.h>
 
 #define VIEW_EVERY_MS INT64_C(2000)
 #define VIEWS_BURST   30
@@ -30,12 +26,6 @@ static json_t *shared_graph_json(struct api_request *r UNUSED, const void *g, bo
 
 	json_object_del(out, "hash");
 	return out;
-}
-
-static void free_secret(void *secret)
-{
-	explicit_bzero(secret, LINK_SECRET_SIZE);
-	free(secret);
 }
 
 static void created_cb(void *arg, enum store_error error, const struct id *id)
@@ -58,11 +48,9 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 
 static void handle_create(struct api_request *r)
 {
-	char *secret = mem_alloc(LINK_SECRET_SIZE);
+	char *secret = api_keep_secret(r, LINK_SECRET_SIZE);
 
 	rand_hex(secret, LINK_SECRET_BYTES);
-	r->context = secret;
-	r->context_free = free_secret;
 	object_put(r,
 		&(struct put){
 			.type = &shared_graph_type, .in = r->body, .name = secret, .fresh = true},

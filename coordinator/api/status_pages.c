@@ -124,11 +124,9 @@ static void wait_for(
 	struct visitor *v = r->context;
 
 	if (!v) {
-		v = mem_alloc(sizeof(*v));
+		v = api_keep(r, mem_alloc(sizeof(*v)), visitor_free);
 		*v = (struct visitor){
 			.wait = {.ready = serve_again, .arg = v}, .r = r, .serve = serve};
-		r->context = v;
-		r->context_free = visitor_free;
 	}
 	statuspages_wait(r->coordinator->statuspages, page, &v->wait);
 }

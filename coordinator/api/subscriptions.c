@@ -31,12 +31,10 @@ static void prepare(
 	struct api_request *r, const struct status_page *page, enum subscription_state state)
 {
 	struct statuspages *s = r->coordinator->statuspages;
-	struct reply *reply = mem_alloc(sizeof(*reply));
+	struct reply *reply = api_keep(r, mem_alloc(sizeof(*reply)), reply_free);
 
 	reply->html = subscription_page(s, page, state, r->params[0], api_prefers_japanese(r));
 	reply->policy = status_page_policy(s, page, false);
-	r->context = reply;
-	r->context_free = reply_free;
 }
 
 static void send_page(struct api_request *r, int status)

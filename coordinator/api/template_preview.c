@@ -128,13 +128,11 @@ static json_t *complete(const struct api_request *r)
 
 static void handle_template_preview(struct api_request *r)
 {
-	struct preview *p = mem_alloc(sizeof(*p));
+	struct preview *p = api_keep(r, mem_alloc(sizeof(*p)), forget);
 	struct problems problems = {0};
 	json_t *in = complete(r), *open;
 	int result =
 		in ? schema_decode(&template_preview_schema, SCHEMA_STRICT, in, p, &problems) : -1;
-	r->context = p;
-	r->context_free = forget;
 	json_decref(in);
 	if (!in) {
 		reply_not_found(r, "channel");

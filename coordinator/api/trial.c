@@ -154,14 +154,12 @@ static void audit_secrets(struct api_request *r, const struct monitor *m, const 
 static void begin(struct api_request *r, bool japanese, struct plan *plan)
 {
 	struct monitor *m = &plan->item[0].m;
-	struct trying *t = mem_alloc(sizeof(*t));
+	struct trying *t = api_keep(r, mem_alloc(sizeof(*t)), release);
 	const struct id planned = m->id;
 
 	m->id = id_new(); /* also of a registered one, whose probes go on checking it */
 	*t = (struct trying){.r = r, .plan = plan, .results = json_array(), .japanese = japanese};
 	timer_init(&t->wait, r->coordinator->loop, wait_on, t);
-	r->context = t;
-	r->context_free = release;
 	t->trial = trial_start(r->coordinator->fleet, m, result_cb, t);
 	if (!t->trial) {
 		api_set_header(r, "Retry-After", "5");

@@ -34,8 +34,7 @@ static void handle_usual_times(struct api_request *r)
 	if (!require_monitor(r, found ? &found->m.id : NULL) ||
 		!query_time(r, "at", clock_wall_ms(), &at_ms))
 		return;
-	r->context = span = mem_alloc(sizeof(*span));
-	r->context_free = free;
+	span = api_keep(r, mem_alloc(sizeof(*span)), free);
 	*span = unusual_span_at(&found->m, at_ms);
 	baselines_query(r->coordinator->store, &found->m, at_ms, read_cb, r);
 }

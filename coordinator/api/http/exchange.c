@@ -20,7 +20,6 @@
 #include <event2/event.h>
 #include <event2/http.h>
 #include <event2/http_struct.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -34,10 +33,49 @@ struct exchange *exchange_of(const struct api_request *r)
 	return (struct exchange *)r->private_data;
 }
 
+struct secret_context {
+	size_t size_bytes;
+	max_align_t memory[];
+};
+
+static void release_secret(void *memory)
+{
+	struct secret_context *s =
+		(void *)((char *)memory - offsetof(struct secret_context, memory));
+
+	explicit_bzero(memory, s->size_bytes);
+	free(s);
+}
+
+static void release_json(void *value)
+{
+	json_decref(value);
+}
+
+void *api_keep(struct api_request *r, void *context, void (*release)(void *context))
+{
+	if (r->context_free && r->context != context)
+		r->context_free(r->context);
+	r->context_free = release;
+	return r->context = context;
+}
+
+void *api_keep_secret(struct api_request *r, size_t size_bytes)
+{
+	struct secret_context *s = mem_alloc(sizeof(*s) + size_bytes);
+
+	s->size_bytes = size_bytes;
+	return api_keep(r, s->memory, release_secret);
+}
+
+void api_keep_json(struct api_request *r, json_t *take)
+{
+	api_keep(r, take, release_json);
+}
+
 void exchange_free(struct exchange *rq)
 {
-	if (rq->r.context_free)
-		rq->r.context_free(rq->r.context);
+	api_keep(&rq->r, NULL, NULL);
 	if (rq->conn)
 		rq->conn->request = NULL;
 	else if (rq->ev) /* evhttp leaves the request to us when the client has gone */

@@ -14,7 +14,6 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define STRIDE 32 /* monitors, or alerts, in one step: well below a millisecond */
 
@@ -207,14 +206,12 @@ static bool write_monitors(void *arg)
 static void handle_overview(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
-	struct overview *o = mem_alloc(sizeof(*o));
+	struct overview *o = api_keep(r, mem_alloc(sizeof(*o)), release);
 	int64_t now_ms = clock_wall_ms();
 	int64_t idle_ms = clock_now_ms() - verdicts_worked_at_ms(c->verdicts);
 	char at[TIME_TEXT_SIZE], judged[TIME_TEXT_SIZE], text[160];
 
 	o->r = r;
-	r->context = o;
-	r->context_free = release;
 	packed_begin(&o->packed, r);
 	buf_init(&o->row, SIZE_MAX / 2);
 	reading_begin(

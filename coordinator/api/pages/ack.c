@@ -4,7 +4,6 @@
  * links, too: a person has to press the button, which sends a form. The address is the permission, so it is sent to no other site.
  */
 #include "coordinator/api/pages/ack_page.h"
-#include "coordinator/api/pages/pages.h"
 
 #include "coordinator/api/pages/picture.h"
 #include "coordinator/registry/links.h"
@@ -14,11 +13,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-static void context_free(void *context)
-{
-	json_decref(context);
-}
 
 /* Answers with PAGE, of which only what it is about is set. The link's details are the request's context. */
 static void reply_html(struct api_request *r, struct ack_page *page)
@@ -78,13 +72,10 @@ static void found_cb(void *arg, enum store_error error, const json_t *list)
 static bool knows_link(struct api_request *r)
 {
 	json_t *details = links_find(r->coordinator->links, "ack", r->params[0]);
-	if (!details) {
+	api_keep_json(r, details);
+	if (!details)
 		reply_page(r, NULL);
-		return false;
-	}
-	r->context = details;
-	r->context_free = context_free;
-	return true;
+	return details != NULL;
 }
 
 static void handle_ack_page(struct api_request *r)

@@ -6,7 +6,6 @@
 #include "proto/base/member.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static void reply_none(struct api_request *r)
 {
@@ -44,9 +43,6 @@ void reply_alert_picture(struct api_request *r, const char *id)
 		reply_none(r);
 		return;
 	}
-	if (r->context_free)
-		r->context_free(r->context);
-	r->context = memcpy(mem_alloc(sizeof(parsed)), &parsed, sizeof(parsed));
-	r->context_free = free;
+	*(struct id *)api_keep(r, mem_alloc(sizeof(parsed)), free) = parsed;
 	store_query_object(r->coordinator->store, STORE_PICTURE, &parsed, picture_cb, r);
 }

@@ -17,7 +17,6 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/base/text.h"
 #include "proto/base/url.h"
 
 #include <stdlib.h>
@@ -184,9 +183,8 @@ static void redirect(struct api_request *r, char *take_url)
 /* Returns NULL after responding. */
 static struct attempt *attempt_begin(struct api_request *r)
 {
-	struct attempt *a = r->context = mem_alloc(sizeof(*a));
+	struct attempt *a = api_keep(r, mem_alloc(sizeof(*a)), attempt_free);
 
-	r->context_free = attempt_free;
 	a->ticket.page[0] = '/';
 	if (oidc_is_enabled(r->coordinator->oidc))
 		return a;
