@@ -17,7 +17,6 @@ static json_t *key_json(struct api_request *r, const void *key, bool listed UNUS
 {
 	json_t *out = schema_encode(&enrolment_key_schema, SCHEMA_REDACT | SCHEMA_FULL, key);
 
-	json_object_del(out, "hash");
 	json_object_set_new(
 		out, "probes", json_integer(enrolment_count_probes(r->coordinator->registry, key)));
 	return out;
@@ -27,14 +26,10 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
 	const struct issued *issued = r->context;
-	const struct enrolment_key *key =
-		error == STORE_OK ? objects_get(r->coordinator->registry, &enrolment_key_type, id)
-				  : NULL;
+	const struct enrolment_key *key = object_stored(r, error, id);
 
-	if (!key) {
-		reply_store_error(r);
+	if (!key)
 		return;
-	}
 	json_t *out = key_json(r, key, false);
 	char *line = enrolment_line(r->coordinator->join, &(struct join_who){.probe = key->name,
 								  .organization = key->organization,

@@ -11,14 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static json_t *key_json(struct api_request *r UNUSED, const void *key, bool listed UNUSED)
-{
-	json_t *out = schema_encode(&api_key_schema, SCHEMA_REDACT | SCHEMA_FULL, key);
-
-	json_object_del(out, "hash");
-	return out;
-}
-
 struct new_key {
 	char secret[KEY_TEXT_SIZE];
 	bool inherits_expiry;
@@ -27,17 +19,14 @@ struct new_key {
 static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
-	const struct api_key *key =
-		error == STORE_OK ? objects_get(r->coordinator->registry, &key_type, id) : NULL;
+	const struct api_key *key = object_stored(r, error, id);
 	const struct new_key *made = r->context;
 	char at[TIME_TEXT_SIZE];
 	json_t *out;
 
-	if (!key) {
-		reply_store_error(r);
+	if (!key)
 		return;
-	}
-	out = key_json(r, key, false);
+	out = object_json(r, key, false);
 	json_object_set_new(out, "secret", json_string(made->secret));
 	if (made->inherits_expiry)
 		json_object_set_new(out, "warnings",
@@ -167,7 +156,7 @@ static void handle_key_delete(struct api_request *r)
 			"the key is being changed by another request; try again", NULL);
 }
 
-static const struct object_view view = {.type = &key_type, .to_json = key_json};
+static const struct object_view view = {.type = &key_type, .full = true};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/keys", "listKeys", ROLE_ADMIN, object_list, .by_organization = true,

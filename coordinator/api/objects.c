@@ -94,10 +94,20 @@ bool object_check_if_match(
 
 /* ---- handlers */
 
+json_t *object_json(struct api_request *r, const void *object, bool listed)
+{
+	const struct object_view *view = r->view;
+
+	if (view->to_json)
+		return view->to_json(r, object, listed);
+	return schema_encode(
+		view->type->schema, SCHEMA_REDACT | (view->full ? SCHEMA_FULL : 0), object);
+}
+
 static void reply_object(struct api_request *r, int status, const void *object)
 {
 	object_set_etag(r, r->view->type, object);
-	api_reply_json(r, status, r->view->to_json(r, object, false));
+	api_reply_json(r, status, object_json(r, object, false));
 }
 
 static json_t *list_item(struct listing *l, const struct id *id)
@@ -105,7 +115,7 @@ static json_t *list_item(struct listing *l, const struct id *id)
 	const struct object_view *view = l->r->view;
 	const void *object = objects_get(l->r->coordinator->registry, view->type, id);
 
-	return object ? view->to_json(l->r, object, true) : NULL;
+	return object ? object_json(l->r, object, true) : NULL;
 }
 
 void object_list(struct api_request *r)
@@ -139,27 +149,30 @@ void object_get(struct api_request *r)
 		reply_object(r, 200, object);
 }
 
-static void reply_stored(
-	struct api_request *r, int status, enum store_error error, const struct id *id)
+const void *object_stored(struct api_request *r, enum store_error error, const struct id *id)
 {
-	const struct object_view *view = r->view;
 	const void *object =
-		error == STORE_OK ? objects_get(r->coordinator->registry, view->type, id) : NULL;
+		error == STORE_OK ? objects_get(r->coordinator->registry, r->view->type, id) : NULL;
 
-	if (object)
-		reply_object(r, status, object);
-	else
+	if (!object)
 		reply_store_error(r);
+	return object;
 }
 
 void object_created_cb(void *request, enum store_error error, const struct id *id)
 {
-	reply_stored(request, 201, error, id);
+	const void *object = object_stored(request, error, id);
+
+	if (object)
+		reply_object(request, 201, object);
 }
 
 void object_changed_cb(void *request, enum store_error error, const struct id *id)
 {
-	reply_stored(request, 200, error, id);
+	const void *object = object_stored(request, error, id);
+
+	if (object)
+		reply_object(request, 200, object);
 }
 
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done)

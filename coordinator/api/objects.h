@@ -8,9 +8,10 @@
 
 struct object_view {
 	const struct object_type *type;
-	/* Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
+	/* Optional, for more than the schema has. Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
 	json_t *(*to_json)(struct api_request *r, const void *object, bool listed);
-	/* Members that `to_json` adds to those of the schema; a PUT ignores them. */
+	bool full; /* without `to_json`: members are shown also when they have their default */
+		   /* Members that `to_json` adds to those of the schema; a PUT ignores them. */
 	const char *computed[6];
 	/* Optional. An object that has expired is not listed while it waits for its deletion by the retention clock. */
 	bool (*has_expired)(const void *object, int64_t wall_ms);
@@ -23,6 +24,10 @@ void object_delete(struct api_request *r);
 
 /* The object that the first parameter of the path names; NULL after responding with 404. */
 void *object_of_path(struct api_request *r);
+/* OBJECT as the view of R shows it; a new reference. */
+json_t *object_json(struct api_request *r, const void *object, bool listed);
+/* In a completion: the object that was stored; NULL after responding with 503. */
+const void *object_stored(struct api_request *r, enum store_error error, const struct id *id);
 /* Completions that respond with the stored object, with the status 201 or 200. */
 void object_created_cb(void *request, enum store_error error, const struct id *id);
 void object_changed_cb(void *request, enum store_error error, const struct id *id);

@@ -235,11 +235,6 @@ bool query_organization(struct api_request *r, const char **out)
 	return false;
 }
 
-static json_t *organization_json(struct api_request *r UNUSED, const void *o, bool listed UNUSED)
-{
-	return schema_encode(&organization_schema, SCHEMA_REDACT, o);
-}
-
 static void handle_organization_get(struct api_request *r)
 {
 	struct registry *registry = r->coordinator->registry;
@@ -292,7 +287,7 @@ static void handle_organization_delete(struct api_request *r)
 	}
 }
 
-static const struct object_view view = {.type = &organization_type, .to_json = organization_json};
+static const struct object_view view = {.type = &organization_type};
 
 // clang-format off
 static const struct route routes[] = {

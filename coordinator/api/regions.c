@@ -6,11 +6,6 @@
 
 #include <stdlib.h>
 
-static json_t *region_json(struct api_request *r UNUSED, const void *region, bool listed UNUSED)
-{
-	return schema_encode(&region_schema, SCHEMA_REDACT, region);
-}
-
 static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
@@ -30,7 +25,7 @@ static void handle_regions_create(struct api_request *r)
 		r, &(struct put){.type = &region_type, .in = r->body, .fresh = true}, created_cb);
 }
 
-static const struct object_view view = {.type = &region_type, .to_json = region_json};
+static const struct object_view view = {.type = &region_type};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/regions", "listRegions", ROLE_VIEWER, object_list, .by_organization = true,

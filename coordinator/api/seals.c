@@ -4,12 +4,7 @@
 
 #include "coordinator/registry/seals.h"
 
-static json_t *seal_json(struct api_request *r UNUSED, const void *object, bool listed UNUSED)
-{
-	return schema_encode(&sealed_month_schema, 0, object);
-}
-
-static const struct object_view view = {.type = &seal_type, .to_json = seal_json};
+static const struct object_view view = {.type = &seal_type};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/seals", "listSeals", ROLE_VIEWER, object_list, .by_organization = true,

@@ -20,27 +20,15 @@ static size_t views_in_flight;
 
 /* ---- with a key */
 
-static json_t *shared_graph_json(struct api_request *r UNUSED, const void *g, bool listed UNUSED)
-{
-	json_t *out = schema_encode(&shared_graph_schema, SCHEMA_REDACT, g);
-
-	json_object_del(out, "hash");
-	return out;
-}
-
 static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
-	const struct shared_graph *g =
-		error == STORE_OK ? objects_get(r->coordinator->registry, &shared_graph_type, id)
-				  : NULL;
+	const struct shared_graph *g = object_stored(r, error, id);
 	json_t *out;
 
-	if (!g) {
-		reply_store_error(r);
+	if (!g)
 		return;
-	}
-	out = shared_graph_json(r, g, false);
+	out = object_json(r, g, false);
 	json_object_set_new(out, "url",
 		json_sprintf("%s/shared/%s", r->coordinator->conf.url, (const char *)r->context));
 	api_reply_json(r, 201, out);
@@ -120,8 +108,7 @@ static bool has_expired(const void *object, int64_t wall_ms)
 	return g->expires_wall_ms != UNSET && g->expires_wall_ms <= wall_ms;
 }
 
-static const struct object_view view = {
-	.type = &shared_graph_type, .to_json = shared_graph_json, .has_expired = has_expired};
+static const struct object_view view = {.type = &shared_graph_type, .has_expired = has_expired};
 
 // clang-format off
 static const struct route routes[] = {
