@@ -2,14 +2,12 @@
 #include "coordinator/acme/conf.h"
 
 #include "coordinator/acme/crypto.h"
-#include "proto/base/mem.h"
 #include "proto/base/secret.h"
 #include "proto/base/url.h"
 
 #include <ctype.h>
 #include <openssl/evp.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define OF(member)      offsetof(struct acme_conf, member)

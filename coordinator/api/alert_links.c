@@ -10,7 +10,6 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define CASE_SIZE 7 /* K7F-2QX */
 

@@ -9,7 +9,6 @@
 
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
 enum { WANT_OPEN, WANT_CLOSED, WANT_ANY };
 const char *const alert_choice_names[] = {"open", "closed", "any", NULL};

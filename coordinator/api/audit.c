@@ -4,7 +4,6 @@
  */
 #include "coordinator/api/handlers.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 

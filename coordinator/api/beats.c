@@ -10,7 +10,6 @@
 #include "quorate/limits.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

@@ -4,7 +4,6 @@
 
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/maintenance.h"
-#include "proto/base/mem.h"
 
 #include <string.h>
 

@@ -5,8 +5,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 
-#include <stdio.h>
-
 #define PAUSE_MIN_MS INT64_C(1000)
 #define PAUSE_MAX_MS (INT64_C(366) * 86400000)
 #define REASON_MAX   500

@@ -3,9 +3,7 @@
 #include "coordinator/api/objects.h"
 
 #include "coordinator/reports/objectives.h"
-#include "proto/base/mem.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static json_t *objective_json(struct api_request *r, const void *object, bool listed UNUSED)

@@ -8,7 +8,6 @@
 #include "coordinator/api/openapi.h"
 
 #include "coordinator/core/outlook.h"
-#include "coordinator/core/probe_health.h"
 #include "coordinator/core/quorum.h"
 #include "coordinator/core/second_opinion.h"
 #include "coordinator/explain/paths.h"

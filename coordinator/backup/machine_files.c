@@ -5,7 +5,6 @@
 #include "proto/schema/yaml.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <fts.h>
 #include <glob.h>
 #include <stdio.h>

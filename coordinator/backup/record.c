@@ -11,7 +11,6 @@
 #include "quorate/duration.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

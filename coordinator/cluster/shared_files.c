@@ -5,7 +5,6 @@
 #include "proto/base/mem.h"
 
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -13,7 +13,6 @@
 #include <event2/bufferevent_ssl.h>
 #include <event2/event.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define CONNECT_MS 3000 /* until the other coordinator has accepted the client */

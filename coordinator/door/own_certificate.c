@@ -11,13 +11,11 @@
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
-#include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #define NEXT_KEY       "door.next.key"

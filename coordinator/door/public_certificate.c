@@ -9,7 +9,6 @@
 #include "proto/base/credential_file.h"
 #include "proto/base/log.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 

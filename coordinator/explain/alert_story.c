@@ -8,10 +8,8 @@
 #include "coordinator/explain/rule_words.h"
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
-#include "proto/base/clock.h"
 #include "proto/base/member.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define WORDS_MAX_BYTES ((size_t)16 * 1024)

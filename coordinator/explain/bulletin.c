@@ -15,7 +15,6 @@
 #include "proto/base/utf8.h"
 #include "proto/monitor/monitor.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -8,7 +8,6 @@
 #include "proto/monitor/monitor.h"
 #include "quorate/reason.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

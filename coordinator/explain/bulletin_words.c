@@ -9,7 +9,6 @@
 #include "quorate/reason.h"
 
 #include <stdio.h>
-#include <string.h>
 
 const char *const bulletin_languages[] = {"en", "ja", NULL};
 const char *const bulletin_audiences[] = {"operator", "customer", NULL};

@@ -7,7 +7,6 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
-#include "quorate/attr.h"
 
 #include <stdbool.h>
 #include <stdlib.h>

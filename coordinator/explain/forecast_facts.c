@@ -8,9 +8,7 @@
 #include "quorate/duration.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define MIDDLE_MAX 64 /* of more values, the first ones say enough */
 

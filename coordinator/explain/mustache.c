@@ -9,7 +9,6 @@
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,6 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /*
  * The number of orders to try first; it is halved until the message fits. One monitor takes at

@@ -9,7 +9,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/rand.h"
-#include "proto/base/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>

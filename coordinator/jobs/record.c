@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/jobs/record.h"
 
-#include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/jobs/schedule.h"
 
-#include "quorate/attr.h"
 #include "quorate/duration.h"
 
 #define DAYS_AHEAD                                                                                 \

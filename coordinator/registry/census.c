@@ -7,7 +7,6 @@
 #include "coordinator/store/store_clock.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "quorate/duration.h"

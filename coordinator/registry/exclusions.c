@@ -2,7 +2,6 @@
 #include "coordinator/registry/exclusions.h"
 
 #include "coordinator/registry/seals.h"
-#include "proto/base/mem.h"
 
 #define REASON_MAX       500
 #define EXCLUSION_MAX_MS (INT64_C(366) * 86400000)

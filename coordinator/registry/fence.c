@@ -11,7 +11,6 @@
 #include "proto/base/text.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define NAMED_MAX 3 /* probes that a refusal names */

@@ -7,7 +7,6 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define KEEP_MS    (INT64_C(7) * 86400000) /* one that is over, for people who look back */

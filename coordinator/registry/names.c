@@ -5,7 +5,6 @@
 #include "proto/base/mem.h"
 
 #include <glib.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -10,7 +10,6 @@
 
 #include <ctype.h>
 #include <openssl/sha.h>
-#include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 

@@ -12,9 +12,7 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/dump.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
-#include "proto/fence.h"
 #include "proto/monitor/files.h"
 
 #include <stdlib.h>

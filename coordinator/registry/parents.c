@@ -7,11 +7,9 @@
 #include "proto/base/nearest.h"
 #include "coordinator/registry/names.h"
 
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 const struct registered *registry_parent(

@@ -11,7 +11,6 @@
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 // clang-format off
 static const struct field pause_fields[] = {

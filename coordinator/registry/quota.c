@@ -8,7 +8,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uthash.h>

@@ -6,13 +6,10 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/fence.h"
 #include "quorate/limits.h"
-#include "quorate/verdict.h"
 
 #include <stdlib.h>
 #include <string.h>

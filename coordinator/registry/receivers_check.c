@@ -8,7 +8,6 @@
 
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "quorate/limits.h"
 
 #include <stdio.h>
 #include <stdlib.h>

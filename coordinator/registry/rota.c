@@ -9,7 +9,6 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "quorate/duration.h"
 
 #include <stdio.h>

@@ -2,7 +2,6 @@
 #include "coordinator/registry/route_reasons.h"
 
 #include "proto/base/i18n.h"
-#include "proto/base/mem.h"
 #include "proto/base/nearest.h"
 #include "quorate/reason.h"
 

@@ -12,13 +12,11 @@
 #include "coordinator/registry/references.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/i18n.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "quorate/limits.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

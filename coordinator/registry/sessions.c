@@ -3,7 +3,6 @@
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 

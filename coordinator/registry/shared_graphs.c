@@ -4,7 +4,6 @@
 #include "coordinator/registry/internal.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/mem.h"
-#include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 

@@ -9,7 +9,6 @@
 #include "proto/base/url.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define NAME_MAX_TEXT  80

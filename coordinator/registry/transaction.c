@@ -10,7 +10,6 @@
 #include "proto/base/text.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <utlist.h>
 
 struct transaction *transaction_new(struct registry *r, const struct actor *actor)

@@ -5,7 +5,6 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
-#include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 

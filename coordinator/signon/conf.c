@@ -2,7 +2,6 @@
 #include "coordinator/signon/conf.h"
 
 #include "coordinator/registry/registry.h"
-#include "proto/base/mem.h"
 #include "proto/base/secret.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"

@@ -10,7 +10,6 @@
 #include "proto/base/utf8.h"
 
 #include <openssl/sha.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define DIGEST_BYTES   16

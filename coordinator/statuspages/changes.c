@@ -8,13 +8,11 @@
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static json_t *document_of(const struct status_page *page)

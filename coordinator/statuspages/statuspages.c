@@ -7,7 +7,6 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
-#include "proto/base/text.h"
 #include "proto/base/url.h"
 
 #include <stdlib.h>

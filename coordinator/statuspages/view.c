@@ -6,7 +6,6 @@
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,6 @@
 #include "coordinator/statuspages/markup.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define NAMED_MAX 2 /* components in the headline */
 

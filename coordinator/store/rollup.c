@@ -4,7 +4,6 @@
 #include "coordinator/store/pack/bits.h"
 #include "proto/base/mem.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

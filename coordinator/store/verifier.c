@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/verifier.h"
 
-#include "coordinator/store/history.h"
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/writer.h"
 

@@ -5,7 +5,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
-#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,6 @@
 #include "coordinator/store/postgres/results.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static void take_reason(void *history, const PGresult *row)
 {

@@ -9,7 +9,6 @@
 
 #include "proto/base/mem.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uthash.h>

@@ -6,9 +6,6 @@
 #include "coordinator/store/postgres/results.h"
 #include "coordinator/store/result_page.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 static void take_pack(void *page, const PGresult *row)
 {
 	struct result_page *p = page;

@@ -5,7 +5,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum {
 	COLUMN_DOCUMENT = PACKED_MEMBER_COUNT,

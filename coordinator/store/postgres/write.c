@@ -7,10 +7,7 @@
  * So the next session can see what became of it, and nothing is written twice. A number that is lower than that of a confirmed
  * commit shows that the database went backwards: the transactions after it are then made again from the journal, with their old numbers.
  */
-#include "coordinator/store/postgres/libpq.h"
 #include "coordinator/store/postgres/postgres.h"
-
-#include <string.h>
 
 #define TRIES_MAX 3    /* of one commit, when the connection breaks */
 #define COMMITTED (-1) /* the value of attempt in a batch that an earlier attempt has committed */

@@ -12,8 +12,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
-#include <stdlib.h>
-
 #define RESULTS_KEPT "20000"
 
 static int open_database(struct sqlite_store *s, enum queue_kind queue,

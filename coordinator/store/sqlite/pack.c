@@ -4,7 +4,6 @@
  * pack is what readers see. The rows stay for an hour after the results came, and are removed in the order of their numbers, which
  * costs least. What remains of them besides the packs are ranges of sequence numbers, so that a probe's repeat is still known.
  */
-#include "coordinator/store/history.h"
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
@@ -12,7 +11,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define SWEEP_ROWS 1000
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* Removes what is kept no longer from both databases of the SQLite backend, some hundred rows at a time. */
-#include "coordinator/store/history.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include <stdio.h>

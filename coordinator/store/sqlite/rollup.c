@@ -4,7 +4,6 @@
  * in one transaction. The row of the table `roll` says how far this has come. It changes together with the roll-ups, so each result is
  * counted exactly once, whenever the program is killed. Results that were stored before there were roll-ups are the first ones.
  */
-#include "coordinator/store/history.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include "proto/base/mem.h"

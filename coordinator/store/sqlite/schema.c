@@ -7,7 +7,6 @@
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define APPLICATION_ID 0x51724154 /* "QrAT" */
 

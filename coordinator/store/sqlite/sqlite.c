@@ -11,7 +11,6 @@
 #include "coordinator/store/sqlite/archive.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
-#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 

@@ -6,7 +6,6 @@
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 
 #include <stdio.h>
 
