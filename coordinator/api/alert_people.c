@@ -82,29 +82,20 @@ static bool is_callers(const struct api_request *r, const json_t *alert)
 	return seen != NULL;
 }
 
-static const json_t *found_in(struct api_request *r, enum store_error error, const json_t *list)
+static void refused_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	if (error == STORE_FAILED || !list)
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
-	else if (json_array_size(list) == 0 || !is_callers(r, json_array_get(list, 0)))
-		reply_not_found(r, "alert");
-	else
-		return json_array_get(list, 0);
-	return NULL;
-}
+	const json_t *alert = alert_found(arg, list);
 
-static void refused_cb(void *arg, enum store_error error, const json_t *list)
-{
-	const json_t *alert = found_in(arg, error, list);
-
-	if (alert)
+	if (alert && is_callers(arg, alert))
 		refuse_closed(arg, alert);
+	else if (alert)
+		reply_not_found(arg, "alert");
 }
 
 /* Closing a closed alert is no error. */
-static void closed_cb(void *arg, enum store_error error, const json_t *list)
+static void closed_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	const json_t *alert = found_in(arg, error, list);
+	const json_t *alert = alert_found(arg, list);
 
 	if (alert)
 		reply_alert(arg, alert);

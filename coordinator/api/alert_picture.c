@@ -4,20 +4,12 @@
 #include "coordinator/api/pages/picture.h"
 #include "proto/base/member.h"
 
-static void reply_of(struct api_request *r, const json_t *alert)
-{
-	if (alert && alert_is_of(alert, caller_scope(r)))
-		reply_alert_picture(r, member_text_or_empty(alert, "id"));
-	else
-		reply_not_found(r, "alert");
-}
-
 static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	if (list)
-		reply_of(arg, json_array_get(list, 0));
-	else
-		api_problem(arg, 503, "store", "the store cannot be read now", NULL);
+	const json_t *alert = alert_found(arg, list);
+
+	if (alert)
+		reply_alert_picture(arg, member_text_or_empty(alert, "id"));
 }
 
 static void handle_picture(struct api_request *r)

@@ -83,7 +83,7 @@ static void reply_page(struct api_request *r, const json_t *list, int limit)
 	size_t i;
 	int n = 0, language; /* it was validated before */
 
-	json_array_foreach ((json_t *)(uintptr_t)list, i, alert) {
+	json_array_foreach (list, i, alert) {
 		if (n++ == limit) {
 			cursor = json_string_value(json_object_get(last, "id"));
 			break;
@@ -190,45 +190,28 @@ static json_t *shown(const json_t *alert, int how)
 }
 
 /* For a customer, alerts about shared probes do not exist. */
-static void reply_alert(struct api_request *r, const json_t *alert)
+static void one_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	json_t *out = alert_is_of(alert, caller_scope(r)) ? shown(alert, (int)(intptr_t)r->context)
-							  : NULL;
+	struct api_request *r = arg;
+	const json_t *alert = alert_found(r, list);
+	json_t *out = alert ? shown(alert, (int)(intptr_t)r->context) : NULL;
 
 	if (out)
 		api_reply_json(r, 200, out);
-	else
+	else if (alert)
 		reply_not_found(r, "alert");
-}
-
-static void one_cb(void *arg, enum store_error error, const json_t *list)
-{
-	struct api_request *r = arg;
-
-	if (error == STORE_FAILED || !list)
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
-	else if (json_array_size(list) == 0)
-		reply_not_found(r, "alert");
-	else
-		reply_alert(r, json_array_get(list, 0));
 }
 
 static void give_alert(struct api_request *r, int how)
 {
 	struct api_view view;
-	json_t *open;
 
 	if (!query_view(r, &view))
 		return;
 	how |= (view.customer ? SHOW_CUSTOMER : 0) | (view.japanese ? SHOW_JAPANESE : 0);
 	how |= caller_scope(r) ? SHOW_OWN : 0;
 	r->context = (void *)(intptr_t)how;
-	open = alert_find_open(r->coordinator->alerts, r->params[0]);
-	if (open)
-		reply_alert(r, open);
-	else
-		alert_query(r, one_cb);
-	json_decref(open);
+	alert_fetch(r, one_cb);
 }
 
 static void handle_alert_get(struct api_request *r)
@@ -257,6 +240,28 @@ void alert_query(struct api_request *r, store_list_fn fn)
 		for (size_t i = 0; r->params[0][i]; i++)
 			text[i] = (char)toupper((unsigned char)r->params[0][i]);
 	store_query_alert(r->coordinator->store, text, fn, r);
+}
+
+void alert_fetch(struct api_request *r, store_list_fn fn)
+{
+	json_t *open = json_pack("[o*]", alert_find_open(r->coordinator->alerts, r->params[0]));
+
+	if (json_array_size(open) > 0)
+		fn(r, STORE_OK, open);
+	else
+		alert_query(r, fn);
+	json_decref(open);
+}
+
+const json_t *alert_found(struct api_request *r, const json_t *list)
+{
+	const json_t *alert = json_array_get(list, 0);
+
+	if (alert && alert_is_of(alert, caller_scope(r)))
+		return alert;
+	if (require_rows(r, list))
+		reply_not_found(r, "alert");
+	return NULL;
 }
 
 static const struct route routes[] = {

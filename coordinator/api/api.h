@@ -111,6 +111,8 @@ void api_refuse(struct api_request *r, int status, const char *type, const char 
 
 /* 503: the change is in effect and waits for the store (STORE_EVENTUALLY), so a restart or a failover would lose it. */
 void reply_not_stored(struct api_request *r);
+/* ROWS is the result of a query to the store. Returns false after responding with 503 if that has failed. */
+bool require_rows(struct api_request *r, const json_t *rows);
 /*
  * Calls DONE with R when everything that was submitted to the store so far is committed, or cannot be committed now. A request
  * that finds its change in memory already needs this before it succeeds, since the first attempt may still be uncommitted.

@@ -21,19 +21,17 @@ static json_t *entry_for(const struct api_request *r, const json_t *row)
 }
 
 /* The list holds one more than the page if there is a next page. */
-static void list_cb(void *arg, enum store_error error, const json_t *list)
+static void list_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	size_t limit = (size_t)(intptr_t)r->context, i;
 	char cursor[24] = "";
 	json_t *items, *row;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
 	items = json_array();
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row) {
+	json_array_foreach (list, i, row) {
 		if (i == limit)
 			snprintf(cursor, sizeof(cursor), "%" JSON_INTEGER_FORMAT,
 				json_integer_value(json_object_get(

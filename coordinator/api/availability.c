@@ -317,14 +317,12 @@ static bool wants(const struct availability_report *p, const char *organization)
 
 static void look_at_formers(struct availability_report *p);
 
-static void take_formers(void *arg, enum store_error error, const json_t *list)
+static void take_formers(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct availability_report *p = arg;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(p->listing.r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(p->listing.r, list))
 		return;
-	}
 	json_decref(p->formers);
 	p->formers = json_incref((json_t *)(uintptr_t)list);
 	p->next_former = 0;

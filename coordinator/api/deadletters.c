@@ -44,19 +44,17 @@ static void read_cursor(const char *text, struct dead_filter *f)
 }
 
 /* The answer has one dead letter more than was asked for, if there is a next page. */
-static void dead_cb(void *arg, enum store_error error, const json_t *list)
+static void dead_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	size_t limit = (size_t)(intptr_t)r->context, i;
-	json_t *items = json_array(), *letter;
+	json_t *items, *letter;
 	char *cursor = NULL;
 
-	if (error == STORE_FAILED || !list) {
-		json_decref(items);
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
-	json_array_foreach ((json_t *)(uintptr_t)list, i, letter)
+	items = json_array();
+	json_array_foreach (list, i, letter)
 		if (i < limit)
 			json_array_append_new(items, letter_json(letter));
 	if (json_array_size(list) > limit)
@@ -182,49 +180,35 @@ static json_t *delivery_json(const struct api_request *r, const json_t *row)
 		confirmed ? NULL : problem_of(r, row));
 }
 
-static void deliveries_cb(void *arg, enum store_error error, const json_t *list)
+static void deliveries_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	json_t *items, *row;
 	size_t i;
-	if (error == STORE_FAILED || !list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
 	items = json_array();
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+	json_array_foreach (list, i, row)
 		if (may_see(r, json_string_value(json_object_get(row, "channel"))))
 			json_array_append_new(items, delivery_json(r, row));
 	reply_list(r, items, NULL);
 }
 
-/* ALERT: its document; NULL: there is none. */
-static void reply_deliveries(struct api_request *r, const json_t *alert)
+static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	const char *text = json_string_value(json_object_get(alert, "id"));
+	struct api_request *r = arg;
+	const json_t *alert = alert_found(r, list);
 	struct id id;
-	if (!text || id_parse(text, &id) == -1 || !alert_is_of(alert, caller_scope(r)))
-		reply_not_found(r, "alert");
-	else
-		store_query_deliveries(r->coordinator->store, &id, SHOWN_MAX, deliveries_cb, r);
-}
 
-static void alert_cb(void *arg, enum store_error error, const json_t *list)
-{
-	if (error == STORE_FAILED || !list)
-		api_problem(arg, 503, "store", "the store cannot be read now", NULL);
-	else
-		reply_deliveries(arg, json_array_get(list, 0));
+	if (alert && id_parse(member_text_or_empty(alert, "id"), &id) == 0)
+		store_query_deliveries(r->coordinator->store, &id, SHOWN_MAX, deliveries_cb, r);
+	else if (alert)
+		reply_not_found(r, "alert");
 }
 
 static void handle_alert_deliveries(struct api_request *r)
 {
-	json_t *open = alert_find_open(r->coordinator->alerts, r->params[0]);
-	if (open)
-		reply_deliveries(r, open);
-	else
-		alert_query(r, alert_cb);
-	json_decref(open);
+	alert_fetch(r, alert_cb);
 }
 
 // clang-format off

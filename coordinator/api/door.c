@@ -69,7 +69,7 @@ static void refuse_unaware(struct api_request *r, const json_t *unaware)
 	json_t *name;
 
 	buf_init(&names, NAMES_MAX_BYTES);
-	json_array_foreach ((json_t *)(uintptr_t)unaware, i, name)
+	json_array_foreach (unaware, i, name)
 		if (buf_printf(&names, "%s%s", i ? ", " : "", json_string_value(name)))
 			break;
 	detail = mem_printf(

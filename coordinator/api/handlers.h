@@ -76,6 +76,10 @@ void reply_store_error(struct api_request *r);
 void reply_removed(void *request, enum store_error error, const struct id *id);
 /* Looks up an alert that is not in memory, by id or case id: FN gets a list of one or none. */
 void alert_query(struct api_request *r, store_list_fn fn);
+/* The same, but an open alert comes from memory, and then FN is called at once. */
+void alert_fetch(struct api_request *r, store_list_fn fn);
+/* The alert in the LIST that FN gets, if it is of the caller's organizations. NULL after responding. */
+const json_t *alert_found(struct api_request *r, const json_t *list);
 /* The open alert with this id or case, a new reference; NULL: there is none. */
 json_t *alert_find_open(struct alerts *alerts, const char *text);
 bool alert_is_of(const json_t *alert, const char *scope);

@@ -192,14 +192,12 @@ static void begin(void *arg)
 	api_start_chore(a->listing.r, &a->listing.chore, write_step, a);
 }
 
-static void steps_cb(void *arg, enum store_error error, const json_t *list)
+static void steps_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct answer *a = arg;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(a->listing.r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(a->listing.r, list))
 		return;
-	}
 	a->steps = json_incref((json_t *)(uintptr_t)list);
 	ledger_read(
 		&a->states.reading, &a->filter.monitor, a->filter.from_wall_s, a->filter.to_wall_s);

@@ -64,7 +64,7 @@ static json_t *within_scope(const char *scope, const json_t *body, struct proble
 		problems_add(p, "user", "only a key for all organizations can grant this");
 	check_given(scope, "organization", one, p);
 	check_given(scope, "organizations", several, p); /* one text is taken as a list, too */
-	json_array_foreach ((json_t *)(uintptr_t)several, i, name)
+	json_array_foreach (several, i, name)
 		check_given(scope, "organizations", name, p);
 	if (json_is_string(one) || json_is_string(several) || json_array_size(several) > 0)
 		return out;

@@ -8,8 +8,7 @@
 
 void ledger_failed(void *listing)
 {
-	api_problem(
-		((struct listing *)listing)->r, 503, "store", "the store cannot be read now", NULL);
+	(void)require_rows(((struct listing *)listing)->r, NULL);
 }
 
 /* ---- the entries of an answer */

@@ -32,12 +32,9 @@ static void former_cb(void *arg, enum store_error error UNUSED, const json_t *li
 	const struct lookup lookup = *(struct lookup *)r->context;
 
 	api_keep(r, NULL, NULL);
-	if (!list)
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
-	else if (!is_visible(r, json_array_get(list, 0), &lookup.id))
-		lookup.then(r, NULL);
-	else
-		lookup.then(r, &lookup.id);
+	if (require_rows(r, list))
+		lookup.then(
+			r, is_visible(r, json_array_get(list, 0), &lookup.id) ? &lookup.id : NULL);
 }
 
 bool require_monitor(struct api_request *r, const struct id *monitor)

@@ -51,19 +51,17 @@ static json_t *mentions_of(struct coordinator *c, const char *person)
 	return mentions;
 }
 
-static void person_cb(void *arg, enum store_error error, const json_t *list)
+static void person_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
-	json_t *alerts = json_array(), *changes = json_array(), *row, *found;
+	json_t *alerts, *changes, *row, *found;
 	size_t i;
 
-	if (error == STORE_FAILED || !list) {
-		json_decref(alerts);
-		json_decref(changes);
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row) {
+	alerts = json_array();
+	changes = json_array();
+	json_array_foreach (list, i, row) {
 		if ((found = json_object_get(row, "alert"))) {
 			json_array_append(alerts, found);
 			continue;

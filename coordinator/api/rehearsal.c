@@ -105,14 +105,12 @@ static void answer(void *arg)
 
 static void read_limits_or_play(struct rehearsing *re);
 
-static void usual_times_cb(void *arg, enum store_error error, const json_t *list)
+static void usual_times_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct rehearsing *re = arg;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(re->r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(re->r, list))
 		return;
-	}
 	api_still_working(re->r);
 	re->n_limited = played_votes_set_limits(&re->votes, re->r->coordinator->registry,
 		&re->plan->item[0].m, re->n_limited, list);
@@ -143,18 +141,16 @@ static void begin(struct rehearsing *re)
 	read_limits_or_play(re);
 }
 
-static void results_cb(void *arg, enum store_error error, const json_t *list)
+static void results_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct rehearsing *re = arg;
 	json_t *row = NULL;
 	size_t i;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(re->r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(re->r, list))
 		return;
-	}
 	api_still_working(re->r);
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+	json_array_foreach (list, i, row)
 		played_votes_add(&re->votes, &re->plan->item[0].m, row);
 	if (json_array_size(list) < PAGE || re->votes.n >= PLAYED_VOTES_MAX) {
 		begin(re);

@@ -74,7 +74,7 @@ static bool read_cursor(struct api_request *r, struct result_filter *f)
 }
 
 /* The list holds one more than the page if there is a next page. */
-static void results_cb(void *arg, enum store_error error, const json_t *list)
+static void results_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	size_t limit = (size_t)(intptr_t)r->context, i;
@@ -82,12 +82,10 @@ static void results_cb(void *arg, enum store_error error, const json_t *list)
 	json_t *items, *row;
 	int language; /* it was read before */
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
 	items = json_array();
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row) {
+	json_array_foreach (list, i, row) {
 		if (i == limit) {
 			cursor_of(json_array_get(list, limit - 1), cursor);
 			break;

@@ -236,7 +236,7 @@ static void replay_cb(void *arg, enum store_error error, const json_t *list)
 		follower_free(f);
 		return;
 	}
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row) {
+	json_array_foreach (list, i, row) {
 		f->after = json_integer_value(json_object_get(row, "sequence"));
 		send_event(f, f->after, json_object_get(row, "document"));
 	}

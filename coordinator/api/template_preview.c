@@ -78,8 +78,7 @@ static void answer(struct api_request *r, const json_t *alert)
 {
 	const struct preview *p = r->context;
 	char *message = make_message(alert, r->coordinator->registry);
-	struct bulletin *b =
-		alert_is_of(alert, caller_scope(r)) ? bulletin_new(message, &p->style) : NULL;
+	struct bulletin *b = bulletin_new(message, &p->style);
 	free(message);
 	if (!b) {
 		reply_not_found(r, "alert");
@@ -96,15 +95,12 @@ static void answer(struct api_request *r, const json_t *alert)
 	bulletin_free(b);
 }
 
-static void alert_cb(void *arg, enum store_error error, const json_t *list)
+static void alert_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	struct api_request *r = arg;
-	if (error == STORE_FAILED || !list)
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
-	else if (json_array_size(list) == 0)
-		reply_not_found(r, "alert");
-	else
-		answer(r, json_array_get(list, 0));
+	const json_t *alert = alert_found(arg, list);
+
+	if (alert)
+		answer(arg, alert);
 }
 
 /* The request with what it leaves out from its channel; a new reference. NULL: the caller has no such channel. */
@@ -130,7 +126,7 @@ static void handle_template_preview(struct api_request *r)
 {
 	struct preview *p = api_keep(r, mem_alloc(sizeof(*p)), forget);
 	struct problems problems = {0};
-	json_t *in = complete(r), *open;
+	json_t *in = complete(r);
 	int result =
 		in ? schema_decode(&template_preview_schema, SCHEMA_STRICT, in, p, &problems) : -1;
 	json_decref(in);
@@ -147,12 +143,7 @@ static void handle_template_preview(struct api_request *r)
 			caller_scope(r) ? BULLETIN_FOR_CUSTOMERS : BULLETIN_FOR_OPERATORS;
 	if (p->style.language == UNSET)
 		p->style.language = BULLETIN_ENGLISH;
-	open = alert_find_open(r->coordinator->alerts, r->params[0]);
-	if (open)
-		answer(r, open);
-	else
-		alert_query(r, alert_cb);
-	json_decref(open);
+	alert_fetch(r, alert_cb);
 }
 
 static const struct route routes[] = {

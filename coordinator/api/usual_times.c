@@ -9,15 +9,13 @@
 
 #include <stdlib.h>
 
-static void read_cb(void *arg, enum store_error error, const json_t *list)
+static void read_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
 	const struct unusual_span *span = r->context;
 
-	if (error == STORE_FAILED || !list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
 	api_reply_json(r, 200,
 		json_pack("{s:o, s:o, s:o, s:O}", "from", json_time(span->from_wall_s * 1000), "to",
 			json_time(span->to_wall_s * 1000), "valid_until",

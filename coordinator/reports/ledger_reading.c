@@ -59,7 +59,7 @@ static void rows_cb(void *arg, enum store_error error, const json_t *list)
 		g->failed(g->arg);
 		return;
 	}
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+	json_array_foreach (list, i, row)
 		take_row(g, row);
 	if (n == ROWS_AT_ONCE) {
 		g->filter.after =

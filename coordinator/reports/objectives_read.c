@@ -138,7 +138,7 @@ static void formers_cb(void *arg, enum store_error error, const json_t *list)
 		fail(os);
 		return;
 	}
-	json_array_foreach ((json_t *)(uintptr_t)list, i, row)
+	json_array_foreach (list, i, row)
 		take_former(os, row);
 	if (json_array_size(list) == FORMERS_AT_ONCE) {
 		store_query_objects(os->c->store, STORE_FORMER, &os->last_former, FORMERS_AT_ONCE,

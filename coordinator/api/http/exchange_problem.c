@@ -120,6 +120,13 @@ void reply_not_stored(struct api_request *r)
 		NULL);
 }
 
+bool require_rows(struct api_request *r, const json_t *rows)
+{
+	if (!rows)
+		api_refuse(r, 503, "store", "the store cannot be read now");
+	return rows != NULL;
+}
+
 /* Batches are committed in their order, so an empty one follows all that wait. */
 void when_stored(struct api_request *r, store_done_fn done)
 {

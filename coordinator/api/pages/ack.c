@@ -60,11 +60,9 @@ static void reply_digest(struct api_request *r, const json_t *cases)
 	json_decref(list);
 }
 
-static void found_cb(void *arg, enum store_error error, const json_t *list)
+static void found_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
-	if (error == STORE_FAILED || !list)
-		api_problem(arg, 503, "store", "the store cannot be read now", NULL);
-	else
+	if (require_rows(arg, list))
 		reply_page(arg, json_array_get(list, 0));
 }
 

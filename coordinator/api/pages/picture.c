@@ -21,10 +21,8 @@ static void picture_cb(void *arg, enum store_error error UNUSED, const json_t *l
 	struct buf jpeg;
 	struct id id;
 
-	if (!list) {
-		api_problem(r, 503, "store", "the store cannot be read now", NULL);
+	if (!require_rows(r, list))
 		return;
-	}
 	if (alerts_read_picture(json_object_get(row, "document"), &jpeg) == 0 &&
 		id_parse(member_text_or_empty(row, "id"), &id) == 0 && id_equal(&id, r->context)) {
 		api_set_header(r, "Content-Security-Policy", "default-src 'none'; sandbox");
