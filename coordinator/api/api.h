@@ -100,6 +100,8 @@ void api_reply_text(struct api_request *r, int status, const char *content_type,
 void api_reply_parts(
 	struct api_request *r, int status, const char *content_type, struct buf *parts, size_t n);
 void api_reply_empty(struct api_request *r, int status);
+/* LOCATION is taken. The address may hold a secret, so the browser is told to send no referrer. */
+void api_redirect(struct api_request *r, int status, char *location);
 /* RFC 9457 problem document: TYPE is a short word ("not-found") that becomes a URI; DETAIL is a
  * sentence; PROBLEMS (may be NULL) become "errors": [{"path", "message"}]. DETAIL is translated
  * if the client's catalog has it. PROBLEMS are in the client's language already (proto/base/i18n.h). */

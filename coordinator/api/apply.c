@@ -18,6 +18,7 @@
 #include "proto/base/chore.h"
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 #include "quorate/limits.h"
 
 #include <stdio.h>
@@ -494,11 +495,6 @@ static bool apply_step(void *arg)
 	return true;
 }
 
-static bool same_text(const char *a, const char *b)
-{
-	return a == b || (a && b && strcmp(a, b) == 0);
-}
-
 /* Whether N more objects have to wait. An organization waits for its own requests, and hardly ever for those of others. */
 static bool is_busy(const struct api_request *r, size_t n)
 {
@@ -508,7 +504,7 @@ static bool is_busy(const struct api_request *r, size_t n)
 	DL_FOREACH (r->coordinator->applying, a) {
 		size_t more = json_array_size(a->monitors) + a->n_objects;
 		all += more;
-		own += same_text(a->scope, caller_scope(r)) ? more : 0;
+		own += text_same(a->scope, caller_scope(r)) ? more : 0;
 	}
 	return (own > 0 && own + n > APPLY_MAX) || (all > 0 && all + n > 4 * APPLY_MAX);
 }

@@ -35,16 +35,6 @@ static char *whole_name(const struct api_request *r)
 				 name);
 }
 
-/* Whether NAME, "ORGANIZATION/…", is for the caller. */
-static bool may_use(const struct api_request *r, const char *name)
-{
-	char *owner = mem_strndup(name, strcspn(name, "/"));
-	bool own = registry_owns(caller_scope(r), owner);
-
-	free(owner);
-	return own;
-}
-
 static void add_secret(void *names, const char *member UNUSED, const char *name)
 {
 	json_array_append_new(names, json_string(name));
@@ -77,7 +67,7 @@ static void audit_secrets(struct registry *registry, const char *name)
 /* False: the caller has no channel NAME. */
 static bool try_registered(struct api_request *r, const char *name)
 {
-	if (!may_use(r, name))
+	if (!registry_owns_named(caller_scope(r), name, NULL))
 		return false;
 	audit_secrets(r->coordinator->registry, name);
 	return notify_try(r->coordinator->notify, name, tried_cb, r);
@@ -124,7 +114,7 @@ static void list_channel(void *arg, const struct channel_facts *facts)
 {
 	const struct channel_listing *l = arg;
 
-	if (strchr(facts->name, '/') ? !may_use(l->r, facts->name) : caller_scope(l->r) != NULL)
+	if (!registry_owns_named(caller_scope(l->r), facts->name, NULL))
 		return;
 	json_array_append_new(l->items,
 		json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b, s:o*}", "name", facts->name, "type",

@@ -58,7 +58,7 @@ static void handle_coordinators_list(struct api_request *r)
 		json_array_append_new(items, alone_json(c));
 	for (int i = 0; i < members.n; i++)
 		json_array_append_new(items, member_json(&members.one[i]));
-	api_reply_json(r, 200, json_pack("{s:o, s:n}", "items", items, "next_cursor"));
+	reply_list(r, items, NULL);
 }
 
 /* ---- handing over */

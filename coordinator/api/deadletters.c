@@ -137,16 +137,6 @@ static const char *const state_words[] = {[OUTBOX_PENDING] = "waiting",
 	[OUTBOX_DEAD] = "given up",
 	[OUTBOX_CLAIMED] = "sending"};
 
-/* An organization sees its own channels only, "ORGANIZATION/NAME". */
-static bool may_see(const struct api_request *r, const char *channel)
-{
-	const char *slash = strchr(channel, '/');
-	char *owner = slash ? mem_strndup(channel, (size_t)(slash - channel)) : NULL;
-	bool own = !caller_scope(r) || (owner && registry_owns(caller_scope(r), owner));
-	free(owner);
-	return own;
-}
-
 struct search {
 	const char *channel, *trouble;
 };
@@ -180,6 +170,7 @@ static json_t *delivery_json(const struct api_request *r, const json_t *row)
 		confirmed ? NULL : problem_of(r, row));
 }
 
+/* An organization sees its own channels only. */
 static void deliveries_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 {
 	struct api_request *r = arg;
@@ -189,7 +180,7 @@ static void deliveries_cb(void *arg, enum store_error error UNUSED, const json_t
 		return;
 	items = json_array();
 	json_array_foreach (list, i, row)
-		if (may_see(r, json_string_value(json_object_get(row, "channel"))))
+		if (registry_owns_named(caller_scope(r), member_text(row, "channel"), NULL))
 			json_array_append_new(items, delivery_json(r, row));
 	reply_list(r, items, NULL);
 }

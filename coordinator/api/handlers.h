@@ -104,6 +104,11 @@ struct registered *find_monitor(struct api_request *r);
 json_t *monitor_input(struct registry *registry, const char *scope, const json_t *in,
 	const struct monitor *stored, const char *path, struct problems *problems);
 bool monitor_input_has_redacted(const json_t *in);
+/* Plans the monitor in the body of R, which replaces STORED (NULL: a new one). NULL after responding with the problems. */
+struct plan *monitor_plan_body(struct api_request *r, const struct monitor *stored);
+/* The same for INPUT, which is taken, and already has PROBLEMS. */
+struct plan *monitor_plan(struct api_request *r, json_t *input, const struct monitor *stored,
+	struct problems *problems);
 
 /* ---- secrets.c */
 /* In an organization only its admins change secrets. Returns false after responding. */

@@ -281,29 +281,31 @@ static void reply_collision(struct api_request *r)
 		NULL);
 }
 
-/*
- * Plans the change for the one monitor in the body, which replaces STORED (NULL: a new one).
- * Returns NULL after answering with what is wrong.
- */
-static struct plan *plan_one(struct api_request *r, const struct monitor *stored)
+struct plan *monitor_plan(struct api_request *r, json_t *input, const struct monitor *stored,
+	struct problems *problems)
 {
-	struct problems problems = {0};
-	json_t *inputs = json_pack("[o]", monitor_input(r->coordinator->registry, caller_scope(r),
-						  r->body, stored, "", &problems));
+	json_t *inputs = json_pack("[o]", input);
 	struct plan *plan = NULL;
 
-	if (problems.total || registry_plan(r->coordinator->registry, inputs,
-				      stored ? &stored->id : NULL, "", &plan, &problems) == -1) {
-		reply_invalid(r, &problems);
-		plan = NULL;
-	}
+	if (problems->total || registry_plan(r->coordinator->registry, inputs,
+				       stored ? &stored->id : NULL, "", &plan, problems) == -1)
+		reply_invalid(r, problems);
 	json_decref(inputs);
 	return plan;
 }
 
+struct plan *monitor_plan_body(struct api_request *r, const struct monitor *stored)
+{
+	struct problems problems = {0};
+	json_t *input = monitor_input(
+		r->coordinator->registry, caller_scope(r), r->body, stored, "", &problems);
+
+	return monitor_plan(r, input, stored, &problems);
+}
+
 static void handle_monitors_create(struct api_request *r)
 {
-	struct plan *plan = plan_one(r, NULL);
+	struct plan *plan = monitor_plan_body(r, NULL);
 	struct problems problems = {0};
 	const struct monitor *m;
 
@@ -508,7 +510,7 @@ static void handle_monitor_put(struct api_request *r)
 	if (!found || !check_if_match(r, &found->m))
 		return;
 	id = found->m.id;
-	plan = plan_one(r, &found->m);
+	plan = monitor_plan_body(r, &found->m);
 	if (!plan)
 		return;
 	if (plan->item[0].kind == PLAN_UNCHANGED) {
@@ -523,7 +525,7 @@ static void handle_monitor_put(struct api_request *r)
 static void handle_monitor_dry_run(struct api_request *r)
 {
 	struct registered *found = find_monitor(r);
-	struct plan *plan = found ? plan_one(r, &found->m) : NULL;
+	struct plan *plan = found ? monitor_plan_body(r, &found->m) : NULL;
 	json_t *out;
 
 	if (!plan)

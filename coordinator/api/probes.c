@@ -169,18 +169,11 @@ static void set_join(json_t *out, const struct coordinator *c, const struct prob
 	free(line);
 }
 
-static struct probe *probe_by_id(struct registry *registry, const struct id *id)
-{
-	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
-		if (id_equal(&p->id, id))
-			return p;
-	return NULL;
-}
-
 static void answer_token(
 	struct api_request *r, enum store_error error, const struct id *id, int status)
 {
-	struct probe *probe = error == STORE_OK ? probe_by_id(r->coordinator->registry, id) : NULL;
+	struct probe *probe =
+		error == STORE_OK ? registry_probe_by_id(r->coordinator->registry, id) : NULL;
 	const struct issued *issued = r->context;
 	const struct probe_secrets *secrets = &issued->secrets;
 	char *location, at[TIME_TEXT_SIZE];
@@ -244,7 +237,7 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
 	const struct probe *probe =
-		error == STORE_OK ? probe_by_id(r->coordinator->registry, id) : NULL;
+		error == STORE_OK ? registry_probe_by_id(r->coordinator->registry, id) : NULL;
 
 	if (probe)
 		api_reply_json(r, 200, probe_json(r->coordinator, probe));

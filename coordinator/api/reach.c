@@ -88,12 +88,8 @@ struct channel_walk {
 static void add_channel(void *arg, const struct channel_facts *facts)
 {
 	struct channel_walk *w = arg;
-	const char *slash = strchr(facts->name, '/');
-	char *owner = slash ? mem_strndup(facts->name, (size_t)(slash - facts->name)) : NULL;
-	bool own = registry_owns(w->scope, owner);
 
-	free(owner);
-	if (!own)
+	if (!registry_owns_named(w->scope, facts->name, NULL))
 		return;
 	w->found |= facts->type != NULL;
 	if (facts->trouble && json_array_size(w->failing) < NAMED_MAX)

@@ -140,9 +140,10 @@ static int by_end(const void *a, const void *b)
 /* A probe that was removed has a failure domain of its own, unless it was enrolled with a key that still exists. */
 static uint64_t domain_of(struct registry *registry, const struct id *id, enum failure_domain level)
 {
-	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
-		if (id_equal(&p->id, id))
-			return registry_domain(registry, p, level);
+	const struct probe *p = registry_probe_by_id(registry, id);
+
+	if (p)
+		return registry_domain(registry, p, level);
 	OBJECTS_FOREACH (registry, &enrolment_key_type, const struct enrolment_key, key) {
 		const struct probe former = {
 			.id = *id, .region = key->region, .enrolment_key = key->name};
@@ -189,15 +190,6 @@ int played_votes_seat(struct played_votes *p, struct registry *registry, const s
 
 /* ---- limits */
 
-/* "": the probe was removed. */
-static const char *region_of(struct registry *registry, const struct id *id)
-{
-	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
-		if (id_equal(&p->id, id))
-			return p->region;
-	return "";
-}
-
 size_t played_votes_set_limits(struct played_votes *p, struct registry *registry,
 	const struct monitor *m, size_t first, const json_t *regions)
 {
@@ -205,8 +197,11 @@ size_t played_votes_set_limits(struct played_votes *p, struct registry *registry
 	const char *region[PLAYED_PROBES_MAX];
 	size_t i;
 
-	for (i = 0; i < p->n_probes; i++)
-		region[i] = region_of(registry, &p->probes[i]);
+	for (i = 0; i < p->n_probes; i++) {
+		const struct probe *probe = registry_probe_by_id(registry, &p->probes[i]);
+
+		region[i] = probe ? probe->region : ""; /* it was removed */
+	}
 	for (i = first; i < p->n && p->votes[i].ended_at_ms < until_ms; i++)
 		usual_times_set_limit(
 			&p->votes[i], &m->alert.unusual, regions, region[p->votes[i].key - 1]);

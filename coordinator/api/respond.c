@@ -3,6 +3,7 @@
 #include "coordinator/api/handlers.h"
 
 #include "proto/base/i18n.h"
+#include "proto/base/member.h"
 #include "proto/base/nearest.h"
 #include "proto/base/clock.h"
 
@@ -65,12 +66,9 @@ bool query_enum(struct api_request *r, const char *name, const char *const *name
 	*out = -1;
 	if (!text)
 		return true;
-	for (int i = 0; names[i]; i++) {
-		if (strcmp(names[i], text) == 0) {
-			*out = i;
-			return true;
-		}
-	}
+	*out = name_index(names, text, -1);
+	if (*out != -1)
+		return true;
 	join_names(accepted, sizeof(accepted), names, &n);
 	near = nearest_name(text, names, n);
 	api_refuse(r, 400, "bad-query", "query parameter %s: '%.64s'%s; accepted: %s", name, text,

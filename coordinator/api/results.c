@@ -24,10 +24,7 @@ static const struct probe *probe_by_id(struct registry *registry, const char *te
 		return NULL;
 	if (id_equal(&verdicts_witness_probe.id, &id))
 		return &verdicts_witness_probe;
-	for (struct probe *p = NULL; (p = registry_next_probe(registry, p));)
-		if (id_equal(&p->id, &id))
-			return p;
-	return NULL;
+	return registry_probe_by_id(registry, &id);
 }
 
 /* The stored row as an object: the result itself, with the names of its probe and region. */

@@ -25,13 +25,7 @@ static json_t *secret_json(const struct secret *secret)
 
 static bool sees(const struct api_request *r, const char *name)
 {
-	const char *slash = strchr(name, '/');
-	char *owner = slash ? mem_strndup(name, (size_t)(slash - name))
-			    : mem_strdup(ORGANIZATION_DEFAULT);
-	bool own = registry_owns(caller_scope(r), owner);
-
-	free(owner);
-	return own;
+	return registry_owns_named(caller_scope(r), name, ORGANIZATION_DEFAULT);
 }
 
 /* The whole name of the secret that the address names; NULL: the caller does not see it. A new text. */

@@ -7,6 +7,7 @@
 
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -153,11 +154,6 @@ static void serve_files(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
-static void handle_status_page_files(struct api_request *r)
-{
-	serve_files(r);
-}
-
 /* ---- previews: the dashboard shows them in a frame, since its policy forbids HTML from strings */
 
 static void handle_preview_create(struct api_request *r)
@@ -238,25 +234,13 @@ static void reply_copy(struct api_request *r, const char *type, const struct sta
 	api_reply_parts(r, 200, type, &copy, 1);
 }
 
-/* The file with the name in the address; -1: there is none. */
-static int file_of(const struct api_request *r)
-{
-	int file = 0;
-
-	if (!r->params[1])
-		return STATUS_HTML;
-	while (status_file_names[file] && strcmp(status_file_names[file], r->params[1]) != 0)
-		file++;
-	return status_file_names[file] ? file : -1;
-}
-
 static void serve_visitor(struct api_request *r)
 {
 	struct statuspages *s = r->coordinator->statuspages;
 	const struct status_page *page = s ? statuspages_at(s, r->params[0]) : NULL;
 	const char *known = api_header(r, "If-None-Match");
 	const struct status_made *made;
-	int file = file_of(r);
+	int file = r->params[1] ? name_index(status_file_names, r->params[1], -1) : STATUS_HTML;
 
 	if (!page || file < 0) {
 		api_problem(r, 404, "not-found", "there is no status page at this URL", NULL);
@@ -274,25 +258,14 @@ static void serve_visitor(struct api_request *r)
 		reply_copy(r, status_file_types[file], made);
 }
 
-static void handle_status_visitor(struct api_request *r)
-{
-	serve_visitor(r);
-}
-
 /* The addresses of the files are relative to the page's own, which ends with a slash. */
 static void handle_status_address(struct api_request *r)
 {
-	char *to = mem_printf("%s/", r->params[0]);
-
 	if (r->coordinator->statuspages &&
-		statuspages_at(r->coordinator->statuspages, r->params[0])) {
-		api_set_header(r, "Location", to);
-		api_set_header(r, "Referrer-Policy", "no-referrer");
-		api_reply_empty(r, 301);
-	} else {
+		statuspages_at(r->coordinator->statuspages, r->params[0]))
+		api_redirect(r, 301, mem_printf("%s/", r->params[0]));
+	else
 		serve_visitor(r);
-	}
-	free(to);
 }
 
 static const struct object_view view = {.type = &status_page_type, .to_json = page_json};
@@ -315,7 +288,7 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/status-pages/{page}/address", "moveStatusPage", ROLE_EDITOR, handle_status_page_move,
 		.by_organization = true, .gives = "status_page", .statuses = "422 503", .view = &view,
 		.summary = "Issues a new URL for a private status page, and revokes the old one immediately."},
-	{"GET", API_V1 "/status-pages/{page}/files", "getStatusFiles", ROLE_VIEWER, handle_status_page_files,
+	{"GET", API_V1 "/status-pages/{page}/files", "getStatusFiles", ROLE_VIEWER, serve_files,
 		.by_organization = true, .gives = "status_files", .view = &view,
 		.summary = "The files of a status page, for another host: each field is the content of one file."},
 	{"POST", API_V1 "/status-pages/{page}/notices", "writeNotice", ROLE_RESPONDER, handle_status_notice,
@@ -333,9 +306,9 @@ static const struct route routes[] = {
 		.gives = "page", .summary = "One of the latest previews, as HTML."},
 	{"GET", "/s/{address}", "findStatusPage", NO_KEY, handle_status_address, .query = ANY_QUERY, .gives = "status_file",
 		.statuses = "301", .summary = "Redirects to a status page, whose URL ends with a slash."},
-	{"GET", "/s/{address}/", "showStatusPage", NO_KEY, handle_status_visitor, .query = ANY_QUERY, .gives = "status_file",
+	{"GET", "/s/{address}/", "showStatusPage", NO_KEY, serve_visitor, .query = ANY_QUERY, .gives = "status_file",
 		.statuses = "304", .summary = "A status page, without a login."},
-	{"GET", "/s/{address}/{file}", "getStatusFile", NO_KEY, handle_status_visitor, .query = ANY_QUERY, .gives = "status_file",
+	{"GET", "/s/{address}/{file}", "getStatusFile", NO_KEY, serve_visitor, .query = ANY_QUERY, .gives = "status_file",
 		.statuses = "304", .summary = "A file beside a status page: feed.atom, status.json or badge.svg."},
 	{0},
 };

@@ -2,6 +2,7 @@
 /* Subscriptions to status pages. Mail scanners open the links in mails, so only a POST changes a subscription. */
 #include "coordinator/api/objects.h"
 
+#include "coordinator/api/people.h"
 #include "coordinator/door/client_network.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "proto/base/mem.h"
@@ -123,14 +124,6 @@ static void handle_list(struct api_request *r)
 		reply_list(r, subscribers_list(r->coordinator->statuspages, page), NULL);
 }
 
-static void removed_cb(void *r, enum store_error error)
-{
-	if (error == STORE_OK)
-		api_reply_empty(r, 204);
-	else
-		reply_not_stored(r);
-}
-
 static void handle_remove(struct api_request *r)
 {
 	const struct status_page *page = object_of_path(r);
@@ -143,7 +136,7 @@ static void handle_remove(struct api_request *r)
 		return;
 	}
 	subscribers_remove(r->coordinator->statuspages, page, &id);
-	when_stored(r, removed_cb);
+	when_stored(r, reply_revoked);
 }
 
 static const struct object_view view = {.type = &status_page_type};

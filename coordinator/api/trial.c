@@ -114,22 +114,6 @@ static void result_cb(
 		timer_set(&t->wait, 0); /* not from inside of the fleet */
 }
 
-/* Returns NULL after answering with what is wrong. INPUT is taken; ID: of the registered monitor that it is, or NULL. */
-static struct plan *plan_trial(
-	struct api_request *r, json_t *input, const struct id *id, struct problems *problems)
-{
-	json_t *inputs = json_pack("[o]", input);
-	struct plan *plan = NULL;
-
-	if (problems->total ||
-		registry_plan(r->coordinator->registry, inputs, id, "", &plan, problems) == -1) {
-		reply_invalid(r, problems);
-		plan = NULL;
-	}
-	json_decref(inputs);
-	return plan;
-}
-
 static void add_secret(void *names, const struct credential_place *at)
 {
 	if (at->secret)
@@ -175,16 +159,10 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 
 static void handle_trial(struct api_request *r)
 {
-	struct problems problems = {0};
+	struct plan *plan;
 	int language;
 
-	if (!query_enum(r, "lang", language_names, &language))
-		return;
-	json_t *input = monitor_input(
-		r->coordinator->registry, caller_scope(r), r->body, NULL, "", &problems);
-	struct plan *plan = plan_trial(r, input, NULL, &problems);
-
-	if (plan)
+	if (query_enum(r, "lang", language_names, &language) && (plan = monitor_plan_body(r, NULL)))
 		begin(r, language == 1, plan);
 }
 
@@ -197,7 +175,7 @@ static void handle_monitor_check(struct api_request *r)
 
 	if (!query_enum(r, "lang", language_names, &language) || !(found = find_monitor(r)))
 		return;
-	plan = plan_trial(r, monitor_encode(&found->m, SCHEMA_FULL), &found->m.id, &problems);
+	plan = monitor_plan(r, monitor_encode(&found->m, SCHEMA_FULL), &found->m, &problems);
 	if (plan)
 		begin(r, language == 1, plan);
 }
@@ -247,14 +225,11 @@ static void handle_monitor_trial(struct api_request *r)
 	const struct registered *found;
 	struct problems problems = {0};
 	struct plan *plan;
-	json_t *input;
 	int language;
 
 	if (!query_enum(r, "lang", language_names, &language) || !(found = find_monitor(r)))
 		return;
-	input = monitor_input(
-		r->coordinator->registry, caller_scope(r), r->body, &found->m, "", &problems);
-	plan = plan_trial(r, input, &found->m.id, &problems);
+	plan = monitor_plan_body(r, &found->m);
 	if (!plan)
 		return;
 	if (monitor_input_has_redacted(r->body))
@@ -270,15 +245,8 @@ static void handle_monitor_trial(struct api_request *r)
 static void handle_monitor_rehearsal(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
-	struct problems problems = {0};
-	struct plan *plan;
-	json_t *input;
+	struct plan *plan = found ? monitor_plan_body(r, &found->m) : NULL;
 
-	if (!found)
-		return;
-	input = monitor_input(
-		r->coordinator->registry, caller_scope(r), r->body, &found->m, "", &problems);
-	plan = plan_trial(r, input, &found->m.id, &problems);
 	if (plan)
 		rehearsal_answer(r, plan, &found->m.id);
 }

@@ -243,19 +243,6 @@ json_t *audience_own_alert(const json_t *alert)
 
 /* ---- events and messages */
 
-/* Whether CHANNEL, a name such as "acme/chat", belongs to an organization in SCOPE. */
-static bool owns_channel(const char *scope, const char *channel)
-{
-	char owner[ORGANIZATION_MAX_BYTES + 1];
-	size_t n = strcspn(channel, "/");
-
-	if (channel[n] != '/' || n >= sizeof(owner))
-		return false;
-	memcpy(owner, channel, n);
-	owner[n] = '\0';
-	return registry_owns(scope, owner);
-}
-
 /* Whether the instant at PATH in DATA is less than a second from WALL_MS. */
 static bool is_near(const json_t *data, const char *path, int64_t wall_ms)
 {
@@ -283,9 +270,10 @@ bool audience_is_comment(const json_t *event)
 bool audience_may_read(const json_t *event, const char *scope)
 {
 	struct event_view view = event_view_of(event);
+	const char *channel = member_text_or_empty(view.data, "channel");
 
 	if (view.topic == TOPIC_COORDINATOR)
-		return owns_channel(scope, member_text_or_empty(view.data, "channel"));
+		return strchr(channel, '/') && registry_owns_named(scope, channel, NULL);
 	return view.topic == TOPIC_ALERT && !audience_is_comment(event) &&
 	       registry_owns(scope, member_text(view.data, "organization")) &&
 	       !is_about_shared_probe(view.data);

@@ -74,13 +74,10 @@ static bool is_slot_taken(struct registry *r, const struct enrolment_key *key, i
 	const struct id id = slot_id(key, slot);
 	const struct change *change;
 
-	for (const struct probe *probe = r->probes; probe; probe = probe->hh.next)
-		if (id_equal(&probe->id, &id))
-			return true;
 	DL_FOREACH (r->changes, change)
 		if (id_equal(&change->id, &id))
 			return true;
-	return false;
+	return registry_probe_by_id(r, &id) != NULL;
 }
 
 const struct enrolment_key *enrolment_key_of(struct registry *r, const struct probe *probe)

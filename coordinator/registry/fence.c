@@ -27,6 +27,16 @@ bool registry_owns(const char *scope, const char *owner)
 	return !scope || (owner && text_has_line(scope, owner));
 }
 
+bool registry_owns_named(const char *scope, const char *name, const char *otherwise)
+{
+	const char *slash = strchr(name, '/');
+	char *owner = slash ? mem_strndup(name, (size_t)(slash - name)) : NULL;
+	bool owns = registry_owns(scope, owner ? owner : otherwise);
+
+	free(owner);
+	return owns;
+}
+
 bool scope_is_wide(const char *scope)
 {
 	return !scope || strchr(scope, '\n');

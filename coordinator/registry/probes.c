@@ -62,6 +62,15 @@ bool registry_token_fits(const struct probe *probe, const char *token)
 	return fits;
 }
 
+struct probe *registry_probe_by_id(struct registry *r, const struct id *id)
+{
+	struct probe *probe = r->probes;
+
+	while (probe && !id_equal(&probe->id, id))
+		probe = probe->hh.next;
+	return probe;
+}
+
 /* ---- probes */
 
 void registry_store_probe(struct registry *r, const struct probe *probe)

@@ -182,6 +182,7 @@ uint64_t registry_count_changes(const struct registry *r);
 struct region *registry_region(struct registry *r, const char *name);
 struct probe *registry_probe(struct registry *r, const char *name);
 struct probe *registry_probe_by_key(struct registry *r, uint32_t key);
+struct probe *registry_probe_by_id(struct registry *r, const struct id *id);
 struct registered *registry_monitor(struct registry *r, const struct id *id);
 /* In the organizations of SCOPE, see registry_sees(). Nothing is found if several of them have such a monitor. */
 /* With exactly this name, else with one that is the same by names.h. */
@@ -441,6 +442,8 @@ void registry_end_pauses(struct registry *r, int64_t wall_ms);
 bool registry_sees(const char *scope, const char *owner);
 /* The same for an object that belongs to all organizations together if OWNER is NULL. */
 bool registry_owns(const char *scope, const char *owner);
+/* The same for the organization in NAME, "ORGANIZATION/…". A name without a slash is of OTHERWISE, which may be NULL. */
+bool registry_owns_named(const char *scope, const char *name, const char *otherwise);
 /* Whether SCOPE is more than one organization. */
 bool scope_is_wide(const char *scope);
 /* SCOPE for people: "acme, globex". */

@@ -4,6 +4,7 @@
 #include "coordinator/api/http/cookie.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -16,11 +17,6 @@ void access_grant(struct access *a, const struct api_request *r)
 	a->client = r->client;
 }
 
-static bool same_scope(const char *a, const char *b)
-{
-	return a && b ? strcmp(a, b) == 0 : a == b;
-}
-
 bool access_holds(const struct access *a, const struct coordinator *c)
 {
 	int64_t now_wall_ms = clock_wall_ms();
@@ -30,7 +26,7 @@ bool access_holds(const struct access *a, const struct coordinator *c)
 	if (!a->key_hash)
 		return true;
 	key = registry_key_by_hash(c->registry, a->key_hash);
-	if (!key || key->rights < a->rights || !same_scope(key->scope, a->scope) ||
+	if (!key || key->rights < a->rights || !text_same(key->scope, a->scope) ||
 		!registry_key_permits(key, &a->client, now_wall_ms, why))
 		return false;
 	return !a->session ||

@@ -272,6 +272,14 @@ void api_reply_empty(struct api_request *r, int status)
 	exchange_answer(exchange_of(r), status, NULL, NULL);
 }
 
+void api_redirect(struct api_request *r, int status, char *location)
+{
+	api_set_header(r, "Location", location);
+	api_set_header(r, "Referrer-Policy", "no-referrer");
+	api_reply_empty(r, status);
+	free(location);
+}
+
 /* ---- what holds for every request; each returns false after having answered */
 
 static const char *method_name(enum evhttp_cmd_type type)

@@ -97,11 +97,7 @@ static void handle_ack_page(struct api_request *r)
 /* The page says what has become of the alert, also when somebody else was faster. */
 static void show_result(struct api_request *r)
 {
-	char *path = mem_printf("/ack/%s", r->params[0]);
-	api_set_header(r, "Location", path);
-	api_set_header(r, "Referrer-Policy", "no-referrer");
-	api_reply_empty(r, 303);
-	free(path);
+	api_redirect(r, 303, mem_printf("/ack/%s", r->params[0]));
 }
 
 /* The id or the case of the alert that R acknowledges. */

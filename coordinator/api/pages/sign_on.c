@@ -170,14 +170,6 @@ static void refuse(struct api_request *r, const struct oidc_error *error)
 		refuse((r), &error_);                                                              \
 	} while (0)
 
-static void redirect(struct api_request *r, char *take_url)
-{
-	api_set_header(r, "Location", take_url);
-	api_set_header(r, "Referrer-Policy", "no-referrer");
-	api_reply_empty(r, 303);
-	free(take_url);
-}
-
 /* ---- both requests */
 
 /* Returns NULL after responding. */
@@ -212,7 +204,7 @@ static void send_to_provider(struct api_request *r)
 	char *back = redirect_uri(r);
 
 	set_ticket(r, a->ticket.text);
-	redirect(r, oidc_authorization_url(r->coordinator->oidc, &a->ticket, back));
+	api_redirect(r, 303, oidc_authorization_url(r->coordinator->oidc, &a->ticket, back));
 	free(back);
 }
 
@@ -256,7 +248,7 @@ static void handle_start(struct api_request *r)
 		char *url = start_url(r->coordinator->conf.url, page);
 
 		oidc_form_add(&url, "moved", "1");
-		redirect(r, url);
+		api_redirect(r, 303, url);
 		return;
 	}
 	rand_hex(random, TICKET_RANDOM_BYTES);
