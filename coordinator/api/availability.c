@@ -436,12 +436,7 @@ static void handle_availability(struct api_request *r)
 	p->month = api_query(r, "month");
 	p->by = by < 0 ? BY_MONITOR : (enum by)by;
 	p->organization = mem_strdup(organization);
-	p->reading = (struct ledger_reading){.store = r->coordinator->store,
-		.now_s = now_s,
-		.done = take_ledger,
-		.failed = ledger_failed,
-		.arg = p};
-	listing_keep(&p->listing, r);
+	p->reading = ledger_reading_for(&p->listing, r, now_s, take_ledger);
 	api_start_chore(r, &p->listing.chore, look, p);
 }
 

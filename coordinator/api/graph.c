@@ -167,18 +167,13 @@ void graph_reply(struct api_request *r, const struct graph_query *q)
 	g->filter = (struct history_filter){
 		.monitor = m->id, .to_wall_s = q->to_wall_ms / 1000, .columns = true};
 	snprintf(g->filter.region, sizeof(g->filter.region), "%s", region ? region : "");
-	g->states = (struct ledger_reading){.store = r->coordinator->store,
-		.now_s = now_s,
-		.done = reply,
-		.failed = ledger_failed,
-		.arg = g};
+	g->states = ledger_reading_for(&g->listing, r, now_s, reply);
 	g->out = json_pack("{s:s*, s:o, s:o, s:o, s:o, s:[], s:[]}", "title", q->title, "from",
 		json_time(g->from_s * 1000), "to", json_time(g->filter.to_wall_s * 1000),
 		"warning_us", threshold_json(limits->warning_ms), "critical_us",
 		threshold_json(limits->critical_ms), "regions", "phases");
 	if ((g->in_flight = q->in_flight))
 		(*g->in_flight)++;
-	listing_keep(&g->listing, r);
 	read_series(g, now_s - g->from_s > HOURS_KEPT * HOUR_S ? DAY_S : m->interval_ms / 1000);
 }
 

@@ -33,9 +33,8 @@ struct answer {
 	struct listing listing; /* only its chore is used */
 	struct ledger_walk states;
 	struct history_filter filter;
-	json_t *steps;      /* rows of the store */
-	size_t next_step;   /* that is not written yet */
-	const char *before; /* what stands before the next entry: nothing, or a comma */
+	json_t *steps;    /* rows of the store */
+	size_t next_step; /* that is not written yet */
 	struct packed packed;
 };
 
@@ -138,13 +137,6 @@ static json_t *step_json(const json_t *row)
 	return out;
 }
 
-static void add_entry(struct answer *a, json_t *take)
-{
-	packed_add(&a->packed, a->before);
-	packed_add_json(&a->packed, take);
-	a->before = ",";
-}
-
 static bool write_state(void *arg)
 {
 	struct answer *a = arg;
@@ -152,7 +144,7 @@ static bool write_state(void *arg)
 
 	api_still_working(a->listing.r);
 	if (state) {
-		add_entry(a, state);
+		packed_add_json(&a->packed, state);
 		return true;
 	}
 	packed_add(&a->packed, "]}\n");
@@ -167,11 +159,10 @@ static bool write_step(void *arg)
 
 	api_still_working(a->listing.r);
 	if (row) {
-		add_entry(a, step_json(row));
+		packed_add_json(&a->packed, step_json(row));
 		return true;
 	}
 	packed_add(&a->packed, "],\"states\":[");
-	a->before = "";
 	api_start_chore(a->listing.r, &a->listing.chore, write_state, a);
 	return false;
 }
@@ -188,7 +179,6 @@ static void begin(void *arg)
 
 	packed_add(&a->packed, head);
 	free(head);
-	a->before = "";
 	api_start_chore(a->listing.r, &a->listing.chore, write_step, a);
 }
 
@@ -216,15 +206,11 @@ static void read_history(struct api_request *r, const struct id *monitor)
 	a = mem_alloc(sizeof(*a));
 	a->listing.clear = clear;
 	a->filter = filter;
-	a->states = (struct ledger_walk){.reading = {.store = r->coordinator->store,
-						 .now_s = now_ms / 1000,
-						 .done = begin,
-						 .failed = ledger_failed,
-						 .arg = a},
+	a->states = (struct ledger_walk){
+		.reading = ledger_reading_for(&a->listing, r, now_ms / 1000, begin),
 		.at_s = filter.from_wall_s,
 		.to_s = filter.to_wall_s};
 	packed_begin(&a->packed, r);
-	listing_keep(&a->listing, r);
 	store_query_history(r->coordinator->store, &a->filter, steps_cb, a);
 }
 

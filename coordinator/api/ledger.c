@@ -11,6 +11,17 @@ void ledger_failed(void *listing)
 	(void)require_rows(((struct listing *)listing)->r, NULL);
 }
 
+struct ledger_reading ledger_reading_for(
+	struct listing *l, struct api_request *r, int64_t now_s, void (*done)(void *listing))
+{
+	listing_keep(l, r);
+	return (struct ledger_reading){.store = r->coordinator->store,
+		.now_s = now_s,
+		.done = done,
+		.failed = ledger_failed,
+		.arg = l};
+}
+
 /* ---- the entries of an answer */
 
 static json_t *entry(const struct ledger_walk *w, const struct span *span)
@@ -87,14 +98,10 @@ static void read_ledger(struct api_request *r, const struct id *monitor)
 		return;
 	l = mem_alloc(sizeof(*l));
 	l->listing.clear = clear;
-	l->walk = (struct ledger_walk){.reading = {.store = r->coordinator->store,
-					       .now_s = now_ms / 1000,
-					       .done = begin_list,
-					       .failed = ledger_failed,
-					       .arg = l},
+	l->walk = (struct ledger_walk){
+		.reading = ledger_reading_for(&l->listing, r, now_ms / 1000, begin_list),
 		.at_s = from_ms / 1000,
 		.to_s = (to_ms < now_ms ? to_ms : now_ms) / 1000};
-	listing_keep(&l->listing, r);
 	ledger_read(&l->walk.reading, monitor, l->walk.at_s, l->walk.to_s);
 }
 

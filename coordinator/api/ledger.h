@@ -6,6 +6,9 @@
 #include "coordinator/api/handlers.h"
 #include "coordinator/reports/ledger_reading.h"
 
+/* A reading for L, which R keeps from now on. It calls DONE with L, or responds that the store cannot be read. */
+struct ledger_reading ledger_reading_for(
+	struct listing *l, struct api_request *r, int64_t now_s, void (*done)(void *listing));
 /* For a reading whose `arg` is a listing: answers that the store cannot be read. */
 void ledger_failed(void *listing);
 

@@ -71,12 +71,7 @@ static void handle_recent_availability(struct api_request *r)
 	a = mem_alloc(sizeof(*a));
 	a->listing.clear = clear;
 	a->listing.last = found->m.id;
-	a->reading = (struct ledger_reading){.store = r->coordinator->store,
-		.now_s = clock_wall_ms() / 1000,
-		.done = reply,
-		.failed = ledger_failed,
-		.arg = a};
-	listing_keep(&a->listing, r);
+	a->reading = ledger_reading_for(&a->listing, r, clock_wall_ms() / 1000, reply);
 	ledger_read(&a->reading, &found->m.id, begin_s(&a->reading, ARRAY_LEN(periods_days) - 1),
 		a->reading.now_s);
 }

@@ -37,6 +37,15 @@ void packed_add(struct packed *p, const char *text)
 		gzip_add(p->gzip, text, strlen(text));
 	else
 		ensure(buf_add(&p->text, text, strlen(text)) == 0);
+	p->in_list = false;
+}
+
+void packed_add_entry(struct packed *p, const char *text)
+{
+	if (p->in_list)
+		packed_add(p, ",");
+	packed_add(p, text);
+	p->in_list = true;
 }
 
 void packed_add_json(struct packed *p, json_t *value)
@@ -44,7 +53,7 @@ void packed_add_json(struct packed *p, json_t *value)
 	char *text = dump_json(value, JSON_COMPACT | JSON_ENCODE_ANY);
 
 	ensure(text);
-	packed_add(p, text);
+	packed_add_entry(p, text);
 	free(text);
 	json_decref(value);
 }

@@ -10,11 +10,14 @@
 struct packed {
 	struct gzip *gzip; /* NULL: the client does not accept it */
 	struct buf text;   /* what was written, unless it is compressed */
+	bool in_list;      /* the next entry needs a comma before it */
 };
 
 void packed_begin(struct packed *p, const struct api_request *r);
 void packed_add(struct packed *p, const char *text);
-/* Adds VALUE as JSON, and takes it. */
+/* Adds TEXT as an entry of a list. Any packed_add() ends the list. */
+void packed_add_entry(struct packed *p, const char *text);
+/* The same with VALUE as JSON, which is taken. */
 void packed_add_json(struct packed *p, json_t *value);
 /* Ends the request with what was written. P is empty afterwards. */
 void packed_reply(struct packed *p, struct api_request *r);

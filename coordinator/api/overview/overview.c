@@ -25,8 +25,7 @@ struct overview {
 	struct id last; /* the monitor that was looked at last */
 	struct buf row; /* the text of one monitor; its memory serves all of them */
 	int64_t total;
-	const char *before; /* what stands before the next entry: nothing, or a comma */
-	json_t *alerts;     /* all that are open */
+	json_t *alerts; /* all that are open */
 	size_t next_alert;
 	struct attention attention;
 };
@@ -45,23 +44,10 @@ static void release(void *arg)
 	free(o);
 }
 
-static void begin_entry(struct overview *o)
-{
-	packed_add(&o->packed, o->before);
-	o->before = ",";
-}
-
-static void add_entry(struct overview *o, json_t *take)
-{
-	begin_entry(o);
-	packed_add_json(&o->packed, take);
-}
-
 /* Begins the next part of the answer, which STEP writes. */
 static void go_on(struct overview *o, const char *text, bool (*step)(void *arg))
 {
 	packed_add(&o->packed, text);
-	o->before = "";
 	api_start_chore(o->r, &o->chore, step, o);
 }
 
@@ -79,8 +65,7 @@ static void add_monitor(struct overview *o, const struct monitor *m)
 	if (!reading_wants(&o->reading, &m->id, overview_row_hash(&row)))
 		return;
 	overview_row_write(&row, &o->row);
-	begin_entry(o);
-	packed_add(&o->packed, buf_text(&o->row));
+	packed_add_entry(&o->packed, buf_text(&o->row));
 }
 
 /* ---- alerts */
@@ -116,26 +101,16 @@ static json_t *alert_json(const json_t *alert)
 	return out;
 }
 
-/* ALERT as the reader may see it, a new reference; NULL: not at all. */
-static json_t *shown(const char *scope, const json_t *alert)
-{
-	const char *owner = json_string_value(json_object_get(alert, "organization"));
-
-	if (!scope)
-		return json_incref((json_t *)(uintptr_t)alert);
-	return registry_owns(scope, owner) ? audience_own_alert(alert) : NULL;
-}
-
 static void add_alert(struct overview *o, json_t *item)
 {
 	json_t *alert = alerts_read_item(o->r->coordinator->alerts, item);
-	json_t *seen = alert ? shown(o->r->scope, alert) : NULL;
+	json_t *seen = alert ? alert_for_caller(o->r, alert) : NULL;
 
 	json_decref(alert);
 	if (!seen)
 		return;
 	attention_add_alert(&o->attention, seen);
-	add_entry(o, alert_json(seen));
+	packed_add_json(&o->packed, alert_json(seen));
 	json_decref(seen);
 }
 
@@ -148,7 +123,7 @@ static bool write_attention(void *arg)
 
 	api_still_working(o->r);
 	if (next) {
-		add_entry(o, next);
+		packed_add_json(&o->packed, next);
 		return true;
 	}
 	packed_add(&o->packed, "]}\n");
