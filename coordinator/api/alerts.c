@@ -106,8 +106,8 @@ static void list_cb(void *arg, enum store_error error, const json_t *list)
 	struct api_request *r = arg;
 
 	if (error == STORE_FAILED || !list)
-		api_problem(r, 503, "store",
-			"the store cannot be read now; ?state=open is served from memory", NULL);
+		api_refuse(r, 503, "store",
+			"the store cannot be read now; ?state=open is served from memory");
 	else
 		reply_page(r, list, (int)(intptr_t)r->context);
 }
@@ -119,9 +119,8 @@ static bool digest_filter(struct api_request *r, struct id *out)
 
 	if (!text || id_parse(text, out) == 0)
 		return true;
-	api_problem(r, 400, "bad-query",
-		"query parameter digest: not accepted; accepted: the id in the link of a digest",
-		NULL);
+	api_refuse(r, 400, "bad-query",
+		"query parameter digest: not accepted; accepted: the id in the link of a digest");
 	return false;
 }
 

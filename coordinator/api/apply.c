@@ -324,9 +324,8 @@ static void set_author(struct apply *a)
 
 static void reply_conflict(struct apply *a)
 {
-	api_problem(a->r, 409, "conflict",
-		"another request is changing one of these objects; nothing was stored: try again",
-		NULL);
+	api_refuse(a->r, 409, "conflict",
+		"another request is changing one of these objects; nothing was stored: try again");
 }
 
 /* Returns false after answering that this is not possible now. */
@@ -530,8 +529,7 @@ static bool check_size(struct api_request *r, const json_t *monitors, size_t n_o
 	}
 	if (is_busy(r, n + n_objects)) {
 		api_set_header(r, "Retry-After", "5");
-		api_problem(
-			r, 503, "busy", "other large requests are being applied; try again", NULL);
+		api_refuse(r, 503, "busy", "other large requests are being applied; try again");
 		return false;
 	}
 	return true;

@@ -55,10 +55,9 @@ static bool query_monitor(struct api_request *r, struct id *out)
 	if (found)
 		*out = found->m.id;
 	else if (id_parse(text, out) == -1) {
-		api_problem(r, 400, "bad-query",
+		api_refuse(r, 400, "bad-query",
 			"query parameter monitor: there is no monitor with this name or "
-			"external_id; for a removed monitor, give its id",
-			NULL);
+			"external_id; for a removed monitor, give its id");
 		return false;
 	}
 	return true;

@@ -99,16 +99,14 @@ static void handle_beat(struct api_request *r)
 		.token = r->params[0], .output = r->text, .output_bytes = r->text_bytes};
 
 	if (is_preview(r)) {
-		api_problem(r, 403, "forbidden",
-			"a link preview is not a job report; accepted: another User-Agent, or POST",
-			NULL);
+		api_refuse(r, 403, "forbidden",
+			"a link preview is not a job report; accepted: another User-Agent, or POST");
 		return;
 	}
 	if (!read_event(r->params[1], &report)) {
-		api_problem(r, 400, "bad-event",
+		api_refuse(r, 400, "bad-event",
 			"unknown job event; accepted: start, fail, log, an exit status from 0 to "
-			"255, or nothing for a success",
-			NULL);
+			"255, or nothing for a success");
 		return;
 	}
 	read_query(r, &report);
@@ -120,16 +118,14 @@ static void handle_beat(struct api_request *r)
 			log_warning(
 				"heartbeat.unknown client=%s msg=\"a job reports to an unknown URL\"",
 				r->client_text);
-		api_problem(r, 404, "not-found",
+		api_refuse(r, 404, "not-found",
 			"no heartbeat monitor has this URL; 'quorate monitor heartbeat NAME' "
-			"shows the current one",
-			NULL);
+			"shows the current one");
 		break;
 	case JOB_TOO_OFTEN:
 		api_set_header(r, "Retry-After", "5");
-		api_problem(r, 429, "too-many",
-			"this job reports too often; accepted: one report per second, with bursts of 30",
-			NULL);
+		api_refuse(r, 429, "too-many",
+			"this job reports too often; accepted: one report per second, with bursts of 30");
 		break;
 	}
 }

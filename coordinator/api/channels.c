@@ -82,11 +82,10 @@ static void handle_channel_test(struct api_request *r)
 	if (!(!caller_scope(r) && !strchr(r->params[0], '/') &&
 		    notify_try(notify, r->params[0], tried_cb, r)) &&
 		!try_registered(r, name))
-		api_problem(r, 404, "not-found",
+		api_refuse(r, 404, "not-found",
 			caller_scope(r) ? "your organization has no channel with this name"
 					: "no channel of coordinator.yml or of an organization has "
-					  "this name",
-			NULL);
+					  "this name");
 	free(name);
 }
 
@@ -206,8 +205,8 @@ static void handle_call(struct api_request *r)
 	enum callback_verdict verdict = notify_answer(r->coordinator->notify, &callback, &reaction);
 
 	if (verdict == CALLBACK_FORGED) {
-		api_problem(r, 403, "wrong-signature",
-			"the request does not have the signature of the Twilio account", NULL);
+		api_refuse(r, 403, "wrong-signature",
+			"the request does not have the signature of the Twilio account");
 		return;
 	}
 	struct call *call = api_keep(r, mem_alloc(sizeof(*call)), call_free);

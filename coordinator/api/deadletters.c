@@ -85,10 +85,9 @@ static void treated_cb(void *arg, enum store_error error, int64_t n)
 	if (error != STORE_OK)
 		reply_store_error(r);
 	else if (n == 0 && r->context)
-		api_problem(r, 404, "not-found",
+		api_refuse(r, 404, "not-found",
 			"no existing channel has a dead letter with this key; 'quorate "
-			"deadletter list' shows them",
-			NULL);
+			"deadletter list' shows them");
 	else
 		api_reply_json(r, 200, json_pack("{s:I}", "messages", (json_int_t)n));
 }
@@ -98,16 +97,15 @@ static void treat(struct api_request *r, enum dead_verb verb)
 	struct dead_choice choice = {api_query(r, "channel"), api_query(r, "key")};
 
 	if (!choice.channel == !choice.key) {
-		api_problem(r, 400, "bad-query",
-			"one of the query parameters channel and key is required", NULL);
+		api_refuse(r, 400, "bad-query",
+			"one of the query parameters channel and key is required");
 		return;
 	}
 	r->context = (void *)(intptr_t)(choice.key != NULL);
 	if (!notify_treat_dead(r->coordinator->notify, verb, &choice, treated_cb, r))
-		api_problem(r, 409, "busy",
+		api_refuse(r, 409, "busy",
 			"other dead letters are being resent or removed; try again in a few "
-			"seconds",
-			NULL);
+			"seconds");
 }
 
 static void handle_deadletters_send(struct api_request *r)
@@ -115,10 +113,9 @@ static void handle_deadletters_send(struct api_request *r)
 	const char *channel = api_query(r, "channel");
 
 	if (channel && !notify_has_channel(r->coordinator->notify, channel))
-		api_problem(r, 404, "not-found",
+		api_refuse(r, 404, "not-found",
 			"no channel of coordinator.yml has this name; if it was renamed, the new "
-			"one needs the key 'formerly'",
-			NULL);
+			"one needs the key 'formerly'");
 	else
 		treat(r, DEAD_SEND);
 }

@@ -40,8 +40,8 @@ static json_t *door_json(struct api_request *r)
 	json_t *out;
 
 	if (!c->door) {
-		api_problem(r, 404, "not-found",
-			"this coordinator has no door; see 'door' in quorate-coordinator(8)", NULL);
+		api_refuse(r, 404, "not-found",
+			"this coordinator has no door; see 'door' in quorate-coordinator(8)");
 		return NULL;
 	}
 	(void)door_pins(c->door, pins);
@@ -108,10 +108,9 @@ static void await_keys(void *arg)
 	else if (clock_now_ms() < rotation->at_ms + PATIENCE_MS)
 		timer_set(&rotation->timer, POLL_MS);
 	else
-		api_problem(r, 503, "door",
+		api_refuse(r, 503, "door",
 			"the key was rotated, but the database does not have it yet, so a standby "
-			"would use the former one; do not rotate again",
-			NULL);
+			"would use the former one; do not rotate again");
 }
 
 static void announce(struct api_request *r)
@@ -142,8 +141,7 @@ static void rotate(void *arg, enum store_error error)
 	else if (error != STORE_OK)
 		reply_store_error(r);
 	else if (door_rotate(c->door, &c->conf) == -1)
-		api_problem(
-			r, 503, "door", "the new key could not be installed; see the log", NULL);
+		api_refuse(r, 503, "door", "the new key could not be installed; see the log");
 	else
 		announce(r);
 	json_decref(before);

@@ -189,8 +189,8 @@ bool graph_query_period(struct api_request *r, struct graph_query *q)
 	length_ms = q->to_wall_ms - q->from_wall_ms;
 	if (q->from_wall_ms >= 0 && length_ms >= GRAPH_MIN_MS && length_ms <= GRAPH_MAX_MS)
 		return true;
-	api_problem(r, 400, "bad-query",
-		"query parameters from and to: accepted: a period of 1m to 366d, after 1970", NULL);
+	api_refuse(r, 400, "bad-query",
+		"query parameters from and to: accepted: a period of 1m to 366d, after 1970");
 	return false;
 }
 

@@ -396,9 +396,8 @@ static struct pending *find_usable(struct api_request *r)
 	if (problems.total)
 		reply_invalid(r, &problems);
 	else if (!valid)
-		api_problem(r, 403, "forbidden",
-			"the invitation was already used, has expired or was revoked; ask for a new one",
-			NULL);
+		api_refuse(r, 403, "forbidden",
+			"the invitation was already used, has expired or was revoked; ask for a new one");
 	else
 		return pending;
 	return NULL;

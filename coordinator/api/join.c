@@ -128,7 +128,7 @@ static void handle(struct api_request *r,
 		api_set_header(r, "Retry-After", "1");
 		if (log_ratelimit("join.too_many", 10000) >= 0)
 			log_warning("join.too_many client=%s", r->client_text);
-		api_problem(r, 429, "too-many", "too many probes are joining; try again", NULL);
+		api_refuse(r, 429, "too-many", "too many probes are joining; try again");
 		return;
 	}
 	if (schema_decode(&join_request_schema, SCHEMA_STRICT, r->body, &request, &problems) == -1)

@@ -147,13 +147,12 @@ static void handle_key_delete(struct api_request *r)
 	if (!key || !object_check_if_match(r, &key_type, key))
 		return;
 	if (is_last_operator(registry, key))
-		api_problem(r, 422, "last-admin-key",
+		api_refuse(r, 422, "last-admin-key",
 			"this is the last key of role operator that does not expire; create "
-			"another one first",
-			NULL);
+			"another one first");
 	else if (registry_remove(registry, &key_type, &key->id, &problems, reply_removed, r) == -1)
-		api_problem(r, 409, "conflict",
-			"the key is being changed by another request; try again", NULL);
+		api_refuse(r, 409, "conflict",
+			"the key is being changed by another request; try again");
 }
 
 static const struct object_view view = {.type = &key_type, .full = true};

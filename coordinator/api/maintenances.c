@@ -100,10 +100,9 @@ static struct maintenance *find(struct api_request *r)
 	if (!mt)
 		mt = find_by_monitor(r, r->params[0]);
 	if (!mt)
-		api_problem(r, 404, "not-found",
+		api_refuse(r, 404, "not-found",
 			"there is no maintenance with that id, and none in progress for only the "
-			"monitor of that name; 'quorate maintenance list' shows their ids",
-			NULL);
+			"monitor of that name; 'quorate maintenance list' shows their ids");
 	return mt;
 }
 
@@ -127,12 +126,11 @@ static void handle_maintenance_end(struct api_request *r)
 		return;
 	if (registry_end_maintenance(
 		    r->coordinator->registry, &mt->id, r->key->name, object_changed_cb, r) == -1)
-		api_problem(r, 409, "not-under-way",
+		api_refuse(r, 409, "not-under-way",
 			mt->more
 				? "no window of this maintenance is in progress; remove it if it is no "
 				  "longer needed"
-				: "this maintenance has already ended",
-			NULL);
+				: "this maintenance has already ended");
 }
 
 static const struct object_view view = {.type = &maintenance_type,

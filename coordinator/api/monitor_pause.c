@@ -88,10 +88,9 @@ static void handle_monitor_resume(struct api_request *r)
 	if (!found)
 		return;
 	if (!found->m.enabled && found->pause.at_wall_ms == UNSET)
-		api_problem(r, 409, "disabled",
+		api_refuse(r, 409, "disabled",
 			"the monitor is not paused but disabled in its definition: set 'enabled' "
-			"to true there",
-			NULL);
+			"to true there");
 	else if (registry_resume(
 			 r->coordinator->registry, &found->m.id, r->key->name, changed_cb, r) == -1)
 		ensure(!"the monitor was just found");

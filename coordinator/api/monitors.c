@@ -275,10 +275,9 @@ static void replaced_cb(void *arg, enum store_error error, const struct id *id)
 
 static void reply_collision(struct api_request *r)
 {
-	api_problem(r, 409, "conflict",
+	api_refuse(r, 409, "conflict",
 		"another request is changing the same monitor; nothing was stored: try "
-		"again",
-		NULL);
+		"again");
 }
 
 struct plan *monitor_plan(struct api_request *r, json_t *input, const struct monitor *stored,

@@ -257,7 +257,7 @@ static void handle_organization_put(struct api_request *r)
 	if (strcmp(r->params[0], json_string_value(json_object_get(in, "name"))
 					 ? json_string_value(json_object_get(in, "name"))
 					 : "") != 0)
-		api_problem(r, 422, "invalid", "name: an organization cannot be renamed", NULL);
+		api_refuse(r, 422, "invalid", "name: an organization cannot be renamed");
 	else
 		object_put(
 			r, &(struct put){.type = &organization_type, .in = in}, object_changed_cb);
@@ -279,9 +279,8 @@ static void handle_organization_delete(struct api_request *r)
 				-1)
 			reply_invalid(r, &problems);
 	} else if (past_has(registry, r->params[0])) {
-		api_problem(r, 404, "not-found",
-			"the organization is removed already; 'quorate org remove --purge' deletes its history",
-			NULL);
+		api_refuse(r, 404, "not-found",
+			"the organization is removed already; 'quorate org remove --purge' deletes its history");
 	} else {
 		refuse_unknown(r);
 	}

@@ -96,9 +96,8 @@ static void handle_person_delete(struct api_request *r)
 	struct store_batch *b;
 
 	if (is_key(c->registry, person)) {
-		api_problem(r, 409, "conflict",
-			"an API key has this name, and would write it again; remove the key first",
-			NULL);
+		api_refuse(r, 409, "conflict",
+			"an API key has this name, and would write it again; remove the key first");
 		return;
 	}
 	log_info("person.forgotten by=%s", log_quote(r->by));

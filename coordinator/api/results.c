@@ -174,10 +174,9 @@ static void describe(struct api_request *r, const struct id *monitor)
 				json_string_value(json_object_get(job, "address"))));
 		api_reply_json(r, 200, job);
 	} else {
-		api_problem(r, 409, "no-heartbeat",
+		api_refuse(r, 409, "no-heartbeat",
 			"this is not a heartbeat monitor: probes check it, and no job reports to "
-			"it",
-			NULL);
+			"it");
 	}
 	free(url);
 }

@@ -238,8 +238,8 @@ static void handle_rota_cancel(struct api_request *r)
 		return;
 	const struct rota_exception *e = find_take_over(f.rota, r->params[1], now_wall_ms);
 	if (!e) {
-		api_problem(r, 404, "not-found",
-			"the rota has no current or future override with this id", NULL);
+		api_refuse(r, 404, "not-found",
+			"the rota has no current or future override with this id");
 		return;
 	}
 	size_t number = (size_t)(e - (const struct rota_exception *)f.rota->exceptions.item);
@@ -287,7 +287,7 @@ static void handle_rota_feed(struct api_request *r)
 		store_submit(c->store, b, STORE_EVENTUALLY, feed_cb, r);
 	} else {
 		store_batch_free(b);
-		api_problem(r, 503, "links", "there are too many links now; try again later", NULL);
+		api_refuse(r, 503, "links", "there are too many links now; try again later");
 	}
 	json_decref(details);
 }

@@ -55,8 +55,8 @@ bool may_change_secrets(struct api_request *r)
 {
 	if (!caller_scope(r) || r->key->rights >= ROLE_ADMIN)
 		return true;
-	api_problem(r, 403, "forbidden",
-		"changing the secrets of an organization needs a key of role admin", NULL);
+	api_refuse(r, 403, "forbidden",
+		"changing the secrets of an organization needs a key of role admin");
 	return false;
 }
 

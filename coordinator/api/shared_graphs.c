@@ -71,8 +71,8 @@ static void handle_view(struct api_request *r)
 	const struct registered *found = g ? shared_graph_monitor(registry, g, now_ms) : NULL;
 
 	if (!found) {
-		api_problem(r, 404, "not-found",
-			"this link is not valid: it was revoked, or it has expired", NULL);
+		api_refuse(r, 404, "not-found",
+			"this link is not valid: it was revoked, or it has expired");
 		return;
 	}
 	shared_graph_hide_target(g, &found->m); /* older versions stored the whole URL */
@@ -84,8 +84,8 @@ static void handle_view(struct api_request *r)
 		return;
 	if (!admit(g, clock_now_ms())) {
 		api_set_header(r, "Retry-After", "2");
-		api_problem(r, 429, "too-many",
-			"this graph is requested too often; try again in a few seconds", NULL);
+		api_refuse(r, 429, "too-many",
+			"this graph is requested too often; try again in a few seconds");
 		return;
 	}
 	/* Visitors can zoom in, but not leave the period of the link. */
@@ -98,7 +98,7 @@ static void handle_page(struct api_request *r)
 {
 	api_set_header(r, "X-Robots-Tag", "noindex");
 	if (!page_answers(r))
-		api_problem(r, 404, "not-found", "a shared graph is a page for browsers", NULL);
+		api_refuse(r, 404, "not-found", "a shared graph is a page for browsers");
 }
 
 static bool has_expired(const void *object, int64_t wall_ms)

@@ -89,7 +89,7 @@ static void handle_status_notice_delete(struct api_request *r)
 	if (!page)
 		return;
 	if (id_parse(r->params[1], &id) == -1)
-		api_problem(r, 404, "not-found", "the id of a notice is a UUID", NULL);
+		api_refuse(r, 404, "not-found", "the id of a notice is a UUID");
 	else if (statuspages_remove_notice(r->coordinator->statuspages, page, &id, &problems,
 			 object_changed_cb, r) == -1)
 		api_problem(r, 404, "not-found", problems.item[0].message, NULL);
@@ -243,7 +243,7 @@ static void serve_visitor(struct api_request *r)
 	int file = r->params[1] ? name_index(status_file_names, r->params[1], -1) : STATUS_HTML;
 
 	if (!page || file < 0) {
-		api_problem(r, 404, "not-found", "there is no status page at this URL", NULL);
+		api_refuse(r, 404, "not-found", "there is no status page at this URL");
 		return;
 	}
 	made = statuspages_file(s, page, (enum status_file)file);

@@ -272,10 +272,9 @@ static void follow(struct api_request *r, bool beats)
 	int64_t last;
 
 	if (read_last_id(r, &last) == -1) {
-		api_problem(r, 400, "bad-query",
+		api_refuse(r, 400, "bad-query",
 			"Last-Event-ID (or ?last_event_id=): accepted: the id of an event of this "
-			"stream, a whole number",
-			NULL);
+			"stream, a whole number");
 		return;
 	}
 	f = mem_alloc(sizeof(*f));

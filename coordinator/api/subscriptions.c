@@ -83,8 +83,8 @@ static void handle_subscribe(struct api_request *r)
 			subscription_request(
 				s, page, member_text_or_empty(r->body, "email"), &network));
 	else
-		api_problem(r, 404, "not-found",
-			"there is no status page with subscriptions at this URL", NULL);
+		api_refuse(r, 404, "not-found",
+			"there is no status page with subscriptions at this URL");
 }
 
 static void handle_show(struct api_request *r)

@@ -147,8 +147,8 @@ static void begin(struct api_request *r, bool japanese, struct plan *plan)
 	t->trial = trial_start(r->coordinator->fleet, m, result_cb, t);
 	if (!t->trial) {
 		api_set_header(r, "Retry-After", "5");
-		api_problem(r, 503, "too-many-trials",
-			"too many trials are running; try again in a few seconds", NULL);
+		api_refuse(r, 503, "too-many-trials",
+			"too many trials are running; try again in a few seconds");
 		return;
 	}
 	t->votes = trial_votes_new(r->coordinator->registry, m, t->trial);

@@ -114,10 +114,9 @@ void exchange_refuse(struct exchange *rq, int status, const char *type, const ch
 
 void reply_not_stored(struct api_request *r)
 {
-	api_problem(r, 503, "not-stored",
+	api_refuse(r, 503, "not-stored",
 		"this is in effect, but the store could not commit it yet, so a restart or a "
-		"failover would lose it; repeat the request until it succeeds",
-		NULL);
+		"failover would lose it; repeat the request until it succeeds");
 }
 
 bool require_rows(struct api_request *r, const json_t *rows)

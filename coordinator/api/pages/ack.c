@@ -21,7 +21,7 @@ static void reply_html(struct api_request *r, struct ack_page *page)
 	bool found = page->alert || page->list;
 	int status = page->not_stored ? 503 : found ? 200 : 404;
 	if (!found && !api_is_browser(r)) {
-		api_problem(r, 404, "not-found", "there is no such link, or it has expired", NULL);
+		api_refuse(r, 404, "not-found", "there is no such link, or it has expired");
 		return;
 	}
 	page->language = api_prefers_japanese(r) ? BULLETIN_JAPANESE : BULLETIN_ENGLISH;

@@ -120,9 +120,8 @@ static void handle_calendar(struct api_request *r)
 		api_reply_text(r, 200, "text/calendar; charset=utf-8", text);
 		free(text);
 	} else {
-		api_problem(r, 404, "not-found",
-			"there is no such calendar; 'quorate rota feed NAME' creates a new URL",
-			NULL);
+		api_refuse(r, 404, "not-found",
+			"there is no such calendar; 'quorate rota feed NAME' creates a new URL");
 	}
 	json_decref(details);
 	free(secret);

@@ -59,7 +59,7 @@ bool page_not_found(struct api_request *r)
 		return false;
 	/* Visitors of a status page are not shown the login. A page's own host has no other paths than these. */
 	if (strncmp(r->path, "/s/", 3) == 0 || strncmp(r->path, "/subscription/", 14) == 0) {
-		api_problem(r, 404, "not-found", "there is no status page at this URL", NULL);
+		api_refuse(r, 404, "not-found", "there is no status page at this URL");
 		return true;
 	}
 	return strcmp(r->method, "GET") == 0 && reply_page(r, 404);
@@ -68,8 +68,8 @@ bool page_not_found(struct api_request *r)
 static void handle_page(struct api_request *r)
 {
 	if (!reply_page(r, 200))
-		api_problem(r, 404, "not-found",
-			"this coordinator was built without the dashboard (make WEB=0)", NULL);
+		api_refuse(r, 404, "not-found",
+			"this coordinator was built without the dashboard (make WEB=0)");
 }
 
 /* The names of all files but the icon change with their content. */
@@ -82,7 +82,7 @@ static void handle_web_file(struct api_request *r)
 			strcmp(f->name, "icon.svg") == 0 ? "max-age=86400"
 							 : "max-age=31536000, immutable");
 	else
-		api_problem(r, 404, "not-found", "the dashboard has no file of this name", NULL);
+		api_refuse(r, 404, "not-found", "the dashboard has no file of this name");
 }
 
 // clang-format off

@@ -9,9 +9,8 @@
 
 static void reply_none(struct api_request *r)
 {
-	api_problem(r, 404, "not-found",
-		"this alert has no screenshot; only outages of browser monitors have one, for 30 days",
-		NULL);
+	api_refuse(r, 404, "not-found",
+		"this alert has no screenshot; only outages of browser monitors have one, for 30 days");
 }
 
 static void picture_cb(void *arg, enum store_error error UNUSED, const json_t *list)

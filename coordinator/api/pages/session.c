@@ -98,8 +98,8 @@ static void handle_session_link(struct api_request *r)
 	char *url;
 
 	if (web_files_n == 0) {
-		api_problem(r, 409, "no-dashboard",
-			"this coordinator was built without the dashboard (make WEB=0)", NULL);
+		api_refuse(r, 409, "no-dashboard",
+			"this coordinator was built without the dashboard (make WEB=0)");
 		return;
 	}
 	if (r->body &&
@@ -212,9 +212,8 @@ static void log_in(struct api_request *r, const struct api_key *key, bool stay)
 	char why[KEY_WHY_SIZE];
 
 	if (!key) {
-		api_problem(r, 403, "forbidden",
-			"the key is unknown, or the link was already used, is older than two minutes, or was replaced by a newer link of the same key",
-			NULL);
+		api_refuse(r, 403, "forbidden",
+			"the key is unknown, or the link was already used, is older than two minutes, or was replaced by a newer link of the same key");
 	} else if (!registry_key_permits(key, &r->client, clock_wall_ms(), why)) {
 		api_problem(r, 403, "forbidden", why, NULL);
 	} else if (cookie_is_locked(r->coordinator->links, key)) {
