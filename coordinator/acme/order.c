@@ -4,6 +4,7 @@
 #include "coordinator/acme/crypto.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"
 #include "quorate/attr.h"
@@ -49,16 +50,9 @@ static bool is_token(const char *text)
 	return text && *text && !text[strspn(text, BASE64URL)] && strlen(text) <= TOKEN_MAX_BYTES;
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
-
 static bool has(const json_t *object, const char *name, const char *value)
 {
-	return strcmp(text_of(object, name), value) == 0;
+	return strcmp(member_text_or_empty(object, name), value) == 0;
 }
 
 /* ---- the two ways in which the step changes */
@@ -107,13 +101,13 @@ static json_t *contact_of(const struct acme_order *o)
 
 static void take_directory(struct acme_order *o, json_t *body)
 {
-	const char *base = text_of(body, "renewalInfo");
+	const char *base = member_text_or_empty(body, "renewalInfo");
 
 	o->directory = json_incref(body);
 	if (!*base)
 		mem_set(&o->certificate_id, NULL);
 	if (!o->query) {
-		request(o, ACME_NONCE, text_of(body, "newNonce"), NULL);
+		request(o, ACME_NONCE, member_text_or_empty(body, "newNonce"), NULL);
 	} else if (!o->certificate_id) {
 		o->step = ACME_INFORMED;
 	} else {
@@ -130,15 +124,15 @@ static void take_renewal_info(struct acme_order *o, const json_t *body)
 	const json_t *window = json_object_get(body, "suggestedWindow");
 	struct acme_window w;
 
-	if (time_parse(text_of(window, "start"), &w.start_wall_ms) == -1 ||
-		time_parse(text_of(window, "end"), &w.end_wall_ms) == -1 ||
+	if (time_parse(member_text_or_empty(window, "start"), &w.start_wall_ms) == -1 ||
+		time_parse(member_text_or_empty(window, "end"), &w.end_wall_ms) == -1 ||
 		w.start_wall_ms >= w.end_wall_ms) {
 		fail(o, "the response has no valid suggestedWindow");
 		return;
 	}
 	o->window = w;
-	if (acme_is_url(text_of(body, "explanationURL")))
-		mem_set(&o->explanation_url, text_of(body, "explanationURL"));
+	if (acme_is_url(member_text_or_empty(body, "explanationURL")))
+		mem_set(&o->explanation_url, member_text_or_empty(body, "explanationURL"));
 	o->step = ACME_INFORMED;
 }
 
@@ -146,7 +140,7 @@ static void take_renewal_info(struct acme_order *o, const json_t *body)
  * key may have been valid only once (section 7.3.1). */
 static void register_account(struct acme_order *o)
 {
-	const char *url = text_of(o->directory, "newAccount");
+	const char *url = member_text_or_empty(o->directory, "newAccount");
 
 	request(o, ACME_ACCOUNT, url,
 		json_pack("{s:b, s:o*, s:o*}", "termsOfServiceAgreed", 1, "contact", contact_of(o),
@@ -157,7 +151,7 @@ static void register_account(struct acme_order *o)
 
 static void place_order(struct acme_order *o)
 {
-	request(o, ACME_NEW_ORDER, text_of(o->directory, "newOrder"),
+	request(o, ACME_NEW_ORDER, member_text_or_empty(o->directory, "newOrder"),
 		json_pack("{s:[{s:s, s:s}], s:s*}", "identifiers", "type", "dns", "value", o->name,
 			"replaces", o->certificate_id));
 }
@@ -182,7 +176,8 @@ static void finalize(struct acme_order *o, const json_t *order)
 	char *csr = acme_csr(o->certificate_key, o->name);
 
 	o->finalized = true;
-	request(o, ACME_FINALIZE, text_of(order, "finalize"), json_pack("{s:s}", "csr", csr));
+	request(o, ACME_FINALIZE, member_text_or_empty(order, "finalize"),
+		json_pack("{s:s}", "csr", csr));
 	free(csr);
 }
 
@@ -200,10 +195,10 @@ static void take_order(struct acme_order *o, const json_t *body)
 	} else if (pending || ready || has(body, "status", "processing")) {
 		poll_later(o, ACME_ORDER, o->order_url);
 	} else if (has(body, "status", "valid")) {
-		request(o, ACME_DOWNLOAD, text_of(body, "certificate"), NULL);
+		request(o, ACME_DOWNLOAD, member_text_or_empty(body, "certificate"), NULL);
 	} else {
-		fail(o, "the order is '%.20s': %s", text_of(body, "status"),
-			text_of(json_object_get(body, "error"), "detail"));
+		fail(o, "the order is '%.20s': %s", member_text_or_empty(body, "status"),
+			member_text_or_empty(json_object_get(body, "error"), "detail"));
 	}
 }
 
@@ -225,16 +220,16 @@ static void take_authorization(struct acme_order *o, const json_t *body)
 		request(o, ACME_ORDER, o->order_url, NULL);
 	} else if (!has(body, "status", "pending")) {
 		fail(o, "the CA must reach the door at port 443 of this name; it reports '%.20s': %s",
-			text_of(body, "status"),
-			text_of(json_object_get(challenge, "error"), "detail"));
+			member_text_or_empty(body, "status"),
+			member_text_or_empty(json_object_get(challenge, "error"), "detail"));
 	} else if (o->step == ACME_VALIDATION) {
 		poll_later(o, ACME_VALIDATION, o->authorization_url);
-	} else if (!is_token(text_of(challenge, "token"))) {
+	} else if (!is_token(member_text_or_empty(challenge, "token"))) {
 		fail(o, "the CA offers no valid challenge of the type tls-alpn-01");
 	} else {
-		o->key_authorization =
-			acme_key_authorization(o->account_key, text_of(challenge, "token"));
-		request(o, ACME_CHALLENGE, text_of(challenge, "url"), json_object());
+		o->key_authorization = acme_key_authorization(
+			o->account_key, member_text_or_empty(challenge, "token"));
+		request(o, ACME_CHALLENGE, member_text_or_empty(challenge, "url"), json_object());
 	}
 }
 
@@ -301,7 +296,8 @@ static void take_error(struct acme_order *o, long status, const json_t *body)
 	} else {
 		o->temporary = status >= 500;
 		fail(o, "HTTP status %ld: %s", status,
-			*text_of(body, "detail") ? text_of(body, "detail") : "no details");
+			*member_text_or_empty(body, "detail") ? member_text_or_empty(body, "detail")
+							      : "no details");
 	}
 }
 

@@ -6,6 +6,8 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "proto/base/member.h"
+
 #include <string.h>
 
 struct note {
@@ -65,12 +67,12 @@ static const char *closed_how(const json_t *alert)
 static void refuse_closed(struct api_request *r, const json_t *alert)
 {
 	const char *at = json_string_value(json_object_get(alert, "closed_at"));
-	const char *case_id = json_string_value(json_object_get(alert, "case"));
 
 	api_refuse(r, 409, "alert-closed",
 		"alert %s was closed %s%s (%.80s); a new alert opens if the problem "
 		"recurs",
-		case_id ? case_id : "", at ? "at " : "just now", at ? at : "", closed_how(alert));
+		member_text_or_empty(alert, "case"), at ? "at " : "just now", at ? at : "",
+		closed_how(alert));
 }
 
 /* Customers have nothing to do with alerts of others, nor with those about probes. */

@@ -18,16 +18,14 @@ static json_t *letter_json(const json_t *letter)
 {
 	json_t *out = json_copy((json_t *)(uintptr_t)letter);
 
-	json_object_set_new(out, "created_at",
-		json_time(json_integer_value(json_object_get(letter, "created_wall_ms"))));
+	json_object_set_new(out, "created_at", json_time(member_int(letter, "created_wall_ms")));
 	return out;
 }
 
 /* A cursor is "SEQUENCE~KEY", so that it stays valid when its dead letter is removed. */
 static char *cursor_of(const json_t *letter)
 {
-	return mem_printf("%" JSON_INTEGER_FORMAT "~%s",
-		json_integer_value(json_object_get(letter, "sequence")),
+	return mem_printf("%" JSON_INTEGER_FORMAT "~%s", member_int(letter, "sequence"),
 		member_text(letter, "key"));
 }
 
@@ -148,23 +146,22 @@ static void compare_channel(void *arg, const struct channel_facts *facts)
 /* Why the message ROW is not delivered: what its last attempt led to, or what is wrong with its channel. */
 static const char *problem_of(const struct api_request *r, const json_t *row)
 {
-	const char *error = json_string_value(json_object_get(row, "last_error"));
-	struct search search = {.channel = json_string_value(json_object_get(row, "channel"))};
-	if (!error && json_integer_value(json_object_get(row, "state")) == OUTBOX_PENDING)
+	const char *error = member_text(row, "last_error");
+	struct search search = {.channel = member_text(row, "channel")};
+	if (!error && member_int(row, "state") == OUTBOX_PENDING)
 		notify_each_channel(r->coordinator->notify, compare_channel, &search);
 	return error ? error : search.trouble;
 }
 
 static json_t *delivery_json(const struct api_request *r, const json_t *row)
 {
-	bool confirmed = json_integer_value(json_object_get(row, "state")) == OUTBOX_SENT &&
-			 notify_is_confirmed(json_string_value(json_object_get(row, "last_error")));
+	bool confirmed = member_int(row, "state") == OUTBOX_SENT &&
+			 notify_is_confirmed(member_text(row, "last_error"));
 	return json_pack("{s:O, s:O, s:o, s:s, s:b, s:O, s:s?}", "channel",
 		json_object_get(row, "channel"), "event", json_object_get(row, "type"), "at",
-		json_time(json_integer_value(json_object_get(row, "created_wall_ms"))), "state",
-		state_words[json_integer_value(json_object_get(row, "state"))], "confirmed",
-		confirmed, "attempts", json_object_get(row, "attempts"), "error",
-		confirmed ? NULL : problem_of(r, row));
+		json_time(member_int(row, "created_wall_ms")), "state",
+		state_words[member_int(row, "state")], "confirmed", confirmed, "attempts",
+		json_object_get(row, "attempts"), "error", confirmed ? NULL : problem_of(r, row));
 }
 
 /* An organization sees its own channels only. */

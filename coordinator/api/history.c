@@ -10,6 +10,7 @@
 #include "coordinator/store/history.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -126,14 +127,12 @@ static bool query_measure(struct api_request *r, struct history_filter *f)
 
 static json_t *step_json(const json_t *row)
 {
-	const char *region = json_string_value(json_object_get(row, "region"));
+	const char *region = member_text(row, "region");
 	json_t *out = json_copy((json_t *)(uintptr_t)row);
 
 	json_set_text(out, "region", region && region[0] ? region : NULL);
-	json_object_set_new(
-		out, "from", json_time(1000 * json_integer_value(json_object_get(row, "from"))));
-	json_set_text(
-		out, "verdict", verdict_names[json_integer_value(json_object_get(row, "verdict"))]);
+	json_object_set_new(out, "from", json_time(1000 * member_int(row, "from")));
+	json_set_text(out, "verdict", verdict_names[member_int(row, "verdict")]);
 	return out;
 }
 

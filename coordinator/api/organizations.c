@@ -9,6 +9,7 @@
 #include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -254,9 +255,7 @@ static void handle_organization_put(struct api_request *r)
 
 	if (json_is_object(in) && !json_object_get(in, "name"))
 		json_object_set_new(in, "name", json_string(r->params[0]));
-	if (strcmp(r->params[0], json_string_value(json_object_get(in, "name"))
-					 ? json_string_value(json_object_get(in, "name"))
-					 : "") != 0)
+	if (strcmp(r->params[0], member_text_or_empty(in, "name")) != 0)
 		api_refuse(r, 422, "invalid", "name: an organization cannot be renamed");
 	else
 		object_put(

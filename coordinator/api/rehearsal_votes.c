@@ -95,7 +95,7 @@ static struct rehearsal_vote *room_for_one(struct played_votes *p)
 static void add(
 	struct played_votes *p, const struct monitor *m, const json_t *row, const json_t *result)
 {
-	int64_t started_ms = json_integer_value(json_object_get(row, "started_wall_ms"));
+	int64_t started_ms = member_int(row, "started_wall_ms");
 	enum reason reason = reason_find(member_text_or_empty(result, "reason"));
 	uint32_t key = key_of(p, row);
 	struct rehearsal_vote *v;
@@ -104,14 +104,13 @@ static void add(
 		return;
 	v = room_for_one(p);
 	*v = (struct rehearsal_vote){.started_at_ms = started_ms,
-		.ended_at_ms =
-			started_ms + json_integer_value(json_object_get(result, "duration_ms")),
-		.round = json_integer_value(json_object_get(result, "round")),
+		.ended_at_ms = started_ms + member_int(result, "duration_ms"),
+		.round = member_int(result, "round"),
 		.key = key,
 		.verdict = name_index(
 			verdict_names, member_text_or_empty(result, "verdict"), VERDICT_NONE),
 		.reason = reason == REASON_COUNT ? REASON_OK : (int)reason,
-		.refusal = refusal_of_status(json_integer_value(json_object_get(result, "status"))),
+		.refusal = refusal_of_status(member_int(result, "status")),
 		.sample.response_us = usual_times_response_us(result)};
 	if (v->verdict == VERDICT_UP || v->verdict == VERDICT_WARNING)
 		judge(v, m, result);
@@ -123,7 +122,7 @@ void played_votes_add(struct played_votes *p, const struct monitor *m, const jso
 	json_t *result = json_is_string(document) ? json_loads(json_string_value(document), 0, NULL)
 						  : json_incref((json_t *)(uintptr_t)document);
 
-	if (result && !json_is_true(json_object_get(row, "late")) && p->n < PLAYED_VOTES_MAX)
+	if (result && !member_is_true(row, "late") && p->n < PLAYED_VOTES_MAX)
 		add(p, m, row, result);
 	json_decref(result);
 }

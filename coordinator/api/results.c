@@ -7,6 +7,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/jobs/jobs.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/url.h"
 
 #include <inttypes.h>
@@ -31,7 +32,7 @@ static const struct probe *probe_by_id(struct registry *registry, const char *te
 static json_t *result_json(struct registry *registry, const json_t *row)
 {
 	const json_t *document = json_object_get(row, "document");
-	const char *probe_id = json_string_value(json_object_get(row, "probe"));
+	const char *probe_id = member_text(row, "probe");
 	const struct probe *probe = probe_by_id(registry, probe_id);
 	json_t *out = json_is_string(document) ? json_loads(json_string_value(document), 0, NULL)
 					       : json_copy((json_t *)(uintptr_t)document);
@@ -44,8 +45,7 @@ static json_t *result_json(struct registry *registry, const json_t *row)
 		probe ? probe->name : probe_id); /* a removed probe has only its id left */
 	json_set_text(out, "region", probe ? probe->region : NULL);
 	json_object_set(out, "late", json_object_get(row, "late"));
-	json_object_set_new(out, "started_at",
-		json_time(json_integer_value(json_object_get(row, "started_wall_ms"))));
+	json_object_set_new(out, "started_at", json_time(member_int(row, "started_wall_ms")));
 	return out;
 }
 
@@ -53,8 +53,7 @@ static json_t *result_json(struct registry *registry, const json_t *row)
 static void cursor_of(const json_t *row, char out[CURSOR_SIZE])
 {
 	snprintf(out, CURSOR_SIZE, "%" JSON_INTEGER_FORMAT "-%" JSON_INTEGER_FORMAT,
-		json_integer_value(json_object_get(row, "started_wall_ms")),
-		json_integer_value(json_object_get(row, "row")));
+		member_int(row, "started_wall_ms"), member_int(row, "row"));
 }
 
 static bool read_cursor(struct api_request *r, struct result_filter *f)
@@ -170,8 +169,7 @@ static void describe(struct api_request *r, const struct id *monitor)
 		json_object_set_new(job, "pins", pins_json(r->coordinator, url));
 		json_object_set_new(job, "door_pins", door_pins_json(r->coordinator));
 		json_object_set_new(job, "alternatives",
-			alternatives_json(r->coordinator, url,
-				json_string_value(json_object_get(job, "address"))));
+			alternatives_json(r->coordinator, url, member_text(job, "address")));
 		api_reply_json(r, 200, job);
 	} else {
 		api_refuse(r, 409, "no-heartbeat",

@@ -301,8 +301,7 @@ const struct receivers *registry_next_receivers(struct registry *r, const struct
 
 static const char *secret_in(const json_t *value)
 {
-	return json_object_size(value) == 1 ? json_string_value(json_object_get(value, "secret"))
-					    : NULL;
+	return json_object_size(value) == 1 ? member_text(value, "secret") : NULL;
 }
 
 void channel_each_secret(const json_t *channel,

@@ -3,6 +3,7 @@
 
 #include "coordinator/registry/seals.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -27,15 +28,14 @@ static bool is_known(int state)
 static void take_row(struct ledger_reading *g, const json_t *row)
 {
 	const json_t *to = json_object_get(row, "to");
-	const char *alert_case = json_string_value(json_object_get(row, "case"));
-	int state = (int)json_integer_value(json_object_get(row, "state"));
-	struct span span = {.from_s = json_integer_value(json_object_get(row, "from")),
+	int state = (int)member_int(row, "state");
+	struct span span = {.from_s = member_int(row, "from"),
 		.to_s = json_is_null(to) ? g->now_s : json_integer_value(to),
 		.state = (enum ledger_state)state};
 
 	if (!is_known(state))
 		return;
-	snprintf(span.alert_case, sizeof(span.alert_case), "%s", alert_case ? alert_case : "");
+	snprintf(span.alert_case, sizeof(span.alert_case), "%s", member_text_or_empty(row, "case"));
 	ledger_append(g, &span);
 }
 
@@ -62,8 +62,7 @@ static void rows_cb(void *arg, enum store_error error, const json_t *list)
 	json_array_foreach (list, i, row)
 		take_row(g, row);
 	if (n == ROWS_AT_ONCE) {
-		g->filter.after =
-			json_integer_value(json_object_get(json_array_get(list, n - 1), "number"));
+		g->filter.after = member_int(json_array_get(list, n - 1), "number");
 		store_query_spans(g->store, &g->filter, rows_cb, g);
 		return;
 	}
@@ -107,8 +106,7 @@ static size_t take_range(struct ledger_reading *g, const json_t *list)
 			     *spans = json_object_get(item, "spans");
 		struct id monitor;
 
-		ensure(id_parse(json_string_value(json_object_get(item, "monitor")), &monitor) ==
-			0);
+		ensure(id_parse(member_text(item, "monitor"), &monitor) == 0);
 		while (at + 1 < g->n_range && id_compare(&g[at].filter.monitor, &monitor) < 0)
 			at++;
 		if (id_equal(&g[at].filter.monitor, &monitor))

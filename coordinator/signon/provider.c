@@ -13,6 +13,7 @@
 #include "proto/base/log.h"
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "proto/base/secret.h"
 #include "proto/base/text.h"
@@ -58,11 +59,6 @@ struct oidc_exchange {
 	void *arg;
 	struct oidc_exchange *prev, *next;
 };
-
-static const char *text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
-}
 
 /* PROBLEM is NULL when the provider works. */
 static void set_problem(struct oidc_provider *p, const char *problem)
@@ -139,8 +135,8 @@ static int blame_credentials(struct oidc_exchange *x)
 
 static int check_response(struct oidc_exchange *x, const struct oidc_response *response)
 {
-	const char *code = text_of(response->body, "error");
-	const char *description = text_of(response->body, "error_description");
+	const char *code = member_text(response->body, "error");
+	const char *description = member_text(response->body, "error_description");
 
 	if (response->failure)
 		return oidc_fail(&x->error, OIDC_UNAVAILABLE,
@@ -183,7 +179,7 @@ static int request(struct oidc_exchange *x, struct oidc_request_setup setup, ste
 static int request_keys(struct oidc_exchange *x, step_fn step)
 {
 	return request(
-		x, (struct oidc_request_setup){.url = text_of(x->discovery, "jwks_uri")}, step);
+		x, (struct oidc_request_setup){.url = member_text(x->discovery, "jwks_uri")}, step);
 }
 
 /* Makes KEYS current, together with the discovery document that named them. */
@@ -193,7 +189,7 @@ static int take_keys(struct oidc_exchange *x, json_t *keys)
 
 	if (json_array_size(json_object_get(keys, "keys")) == 0)
 		return oidc_fail(&x->error, OIDC_UNAVAILABLE, "the response of %.200s has no keys",
-			text_of(x->discovery, "jwks_uri"));
+			member_text(x->discovery, "jwks_uri"));
 	json_decref(p->discovery);
 	json_decref(p->keys);
 	p->discovery = json_incref(x->discovery);
@@ -221,7 +217,7 @@ static bool is_bearer_token(const char *token)
 static int complete_claims(struct oidc_exchange *x)
 {
 	const struct sign_on_conf *conf = x->provider->conf;
-	const char *url = text_of(x->discovery, "userinfo_endpoint");
+	const char *url = member_text(x->discovery, "userinfo_endpoint");
 
 	if (!url || !claims_are_incomplete(x->claims, conf->user_claim,
 			    x->needs_groups(x->arg, x->claims) ? conf->groups_claim : NULL))
@@ -256,8 +252,8 @@ static int tokens_step(struct oidc_exchange *x, json_t *body)
 
 	mem_set(&p->credentials_problem, NULL);
 	set_problem(p, NULL);
-	x->id_token = mem_strdup(text_of(body, "id_token"));
-	x->access_token = mem_strdup(text_of(body, "access_token"));
+	x->id_token = mem_strdup(member_text(body, "id_token"));
+	x->access_token = mem_strdup(member_text(body, "access_token"));
 	if (!x->id_token)
 		return oidc_fail(&x->error, OIDC_REFUSED, "the token endpoint sent no valid '%s'",
 			"id_token");
@@ -297,7 +293,7 @@ static bool wants_secret_in_form(const json_t *discovery)
 static int request_tokens(struct oidc_exchange *x)
 {
 	const struct sign_on_conf *conf = x->provider->conf;
-	struct oidc_request_setup setup = {.url = text_of(x->discovery, "token_endpoint")};
+	struct oidc_request_setup setup = {.url = member_text(x->discovery, "token_endpoint")};
 	char secret[CLIENT_SECRET_SIZE], why[256], *form = NULL;
 
 	if (check_issuer_parameter(x) == -1)
@@ -341,14 +337,14 @@ static int discovery_step(struct oidc_exchange *x, json_t *body)
 		bool optional;
 	} endpoints[] = {{"authorization_endpoint", false}, {"token_endpoint", false},
 		{"jwks_uri", false}, {"userinfo_endpoint", true}};
-	const char *issuer = text_of(body, "issuer");
+	const char *issuer = member_text(body, "issuer");
 
 	if (!text_same(issuer, x->provider->conf->issuer))
 		return oidc_fail(&x->error, OIDC_UNAVAILABLE,
 			"the provider's issuer is '%.200s', and single_sign_on.issuer is '%.200s'; they must be identical",
 			issuer ? issuer : "", x->provider->conf->issuer);
 	for (size_t i = 0; i < ARRAY_LEN(endpoints); i++) {
-		const char *url = text_of(body, endpoints[i].name);
+		const char *url = member_text(body, endpoints[i].name);
 
 		if (url ? !sign_on_is_https_url(url) : !endpoints[i].optional)
 			return oidc_fail(&x->error, OIDC_UNAVAILABLE,
@@ -534,7 +530,7 @@ static char *scope_text(const struct strings *scopes)
 char *oidc_authorization_url(
 	const struct oidc_provider *p, const struct ticket *ticket, const char *redirect_uri)
 {
-	const char *endpoint = text_of(p->discovery, "authorization_endpoint");
+	const char *endpoint = member_text(p->discovery, "authorization_endpoint");
 	char *scope = scope_text(&p->conf->scopes), *query = NULL, *url;
 
 	oidc_form_add(&query, "response_type", "code");

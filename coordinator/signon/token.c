@@ -2,6 +2,7 @@
 #include "coordinator/signon/token.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/utf8.h"
 
 #include <openssl/core_names.h>
@@ -63,19 +64,11 @@ static json_t *decode_object(const char *text, size_t n)
 	return NULL;
 }
 
-/* The member NAME of OBJECT; "" if it is missing or no text. */
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
-
 /* ---- keys (RFC 7518, section 6) */
 
 static bool decode_member(const json_t *jwk, const char *name, struct bytes *out)
 {
-	const char *text = text_of(jwk, name);
+	const char *text = member_text_or_empty(jwk, name);
 
 	return decode(text, strlen(text), out) && out->size > 0;
 }
@@ -126,7 +119,7 @@ static EVP_PKEY *p256_key(const json_t *jwk, OSSL_PARAM_BLD *build)
 	struct bytes x = {0}, y = {0};
 	EVP_PKEY *key = NULL;
 
-	if (strcmp(text_of(jwk, "crv"), "P-256") == 0 && decode_member(jwk, "x", &x) &&
+	if (strcmp(member_text_or_empty(jwk, "crv"), "P-256") == 0 && decode_member(jwk, "x", &x) &&
 		decode_member(jwk, "y", &y) && x.size == P256_BYTES && y.size == P256_BYTES) {
 		memcpy(point + 1, x.data, P256_BYTES);
 		memcpy(point + 1 + P256_BYTES, y.data, P256_BYTES);
@@ -189,14 +182,15 @@ static bool split(const char *token, struct parts *out)
 
 static bool is_absent_or(const json_t *object, const char *name, const char *text)
 {
-	return !json_object_get(object, name) || strcmp(text_of(object, name), text) == 0;
+	return !json_object_get(object, name) ||
+	       strcmp(member_text_or_empty(object, name), text) == 0;
 }
 
 static bool is_candidate(const json_t *jwk, const json_t *header, const struct algorithm *algorithm)
 {
-	return strcmp(text_of(jwk, "kty"), algorithm->key_type) == 0 &&
+	return strcmp(member_text_or_empty(jwk, "kty"), algorithm->key_type) == 0 &&
 	       is_absent_or(jwk, "use", "sig") && is_absent_or(jwk, "alg", algorithm->name) &&
-	       is_absent_or(header, "kid", text_of(jwk, "kid"));
+	       is_absent_or(header, "kid", member_text_or_empty(jwk, "kid"));
 }
 
 static bool is_signed_by(
@@ -231,7 +225,7 @@ static enum token_verdict check_signature(struct parts *t, const struct algorith
 	if (tried == 0) {
 		oidc_fail(error, OIDC_REFUSED,
 			"the ID token is signed with the key '%.64s', which the provider does not publish for %s",
-			text_of(t->header, "kid"), algorithm->name);
+			member_text_or_empty(t->header, "kid"), algorithm->name);
 		return TOKEN_UNKNOWN_KEY;
 	}
 	oidc_fail(error, OIDC_REFUSED,
@@ -243,7 +237,7 @@ static enum token_verdict check_signature(struct parts *t, const struct algorith
 /* NULL: the header is not accepted. */
 static const struct algorithm *check_header(const json_t *header, struct oidc_error *error)
 {
-	const char *name = text_of(header, "alg");
+	const char *name = member_text_or_empty(header, "alg");
 
 	if (json_object_get(header, "crit")) {
 		oidc_fail(error, OIDC_REFUSED,
@@ -300,17 +294,17 @@ static int check_times(const json_t *claims, int64_t now_wall_ms, struct oidc_er
 static int check_claims(
 	const json_t *claims, const struct token_rules *rules, struct oidc_error *error)
 {
-	size_t subject_bytes = strlen(text_of(claims, "sub"));
+	size_t subject_bytes = strlen(member_text_or_empty(claims, "sub"));
 
-	if (strcmp(text_of(claims, "iss"), rules->issuer) != 0)
+	if (strcmp(member_text_or_empty(claims, "iss"), rules->issuer) != 0)
 		return oidc_fail(error, OIDC_REFUSED,
 			"the ID token has the issuer '%.200s'; accepted: %.200s",
-			text_of(claims, "iss"), rules->issuer);
+			member_text_or_empty(claims, "iss"), rules->issuer);
 	if (!is_for(claims, rules->client_id))
 		return oidc_fail(error, OIDC_REFUSED,
 			"the ID token was not issued to the client '%.200s' (claims 'aud' and 'azp')",
 			rules->client_id);
-	if (strcmp(text_of(claims, "nonce"), rules->nonce) != 0)
+	if (strcmp(member_text_or_empty(claims, "nonce"), rules->nonce) != 0)
 		return oidc_fail(error, OIDC_REFUSED,
 			"the ID token belongs to another login (claim 'nonce')");
 	if (subject_bytes == 0 || subject_bytes > SUBJECT_MAX_BYTES)
@@ -361,7 +355,7 @@ bool claims_omit_groups(const json_t *claims, const char *groups_claim)
 
 int claims_merge(json_t *claims, json_t *userinfo, struct oidc_error *error)
 {
-	if (strcmp(text_of(userinfo, "sub"), text_of(claims, "sub")) != 0)
+	if (strcmp(member_text_or_empty(userinfo, "sub"), member_text_or_empty(claims, "sub")) != 0)
 		return oidc_fail(error, OIDC_REFUSED,
 			"the userinfo endpoint describes another subject than the ID token");
 	/* `email_verified` is about the address beside it, so both must come from one source. */
@@ -380,10 +374,10 @@ int claims_merge(json_t *claims, json_t *userinfo, struct oidc_error *error)
 
 const char *claims_user(const json_t *claims, const char *user_claim, struct oidc_error *error)
 {
-	const char *user = text_of(claims, user_claim);
+	const char *user = member_text_or_empty(claims, user_claim);
 	/* Amazon Cognito sends the flag as a text. */
 	bool verified = json_is_true(json_object_get(claims, "email_verified")) ||
-			strcmp(text_of(claims, "email_verified"), "true") == 0;
+			strcmp(member_text_or_empty(claims, "email_verified"), "true") == 0;
 
 	if (!user[0] || strlen(user) > USER_MAX_BYTES || utf8_has_control(user))
 		oidc_fail(error, OIDC_REFUSED,

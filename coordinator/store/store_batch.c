@@ -8,6 +8,7 @@
 #include "coordinator/store/expect.h"
 
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/schema/wire.h"
 
 #include <stdlib.h>
@@ -123,8 +124,7 @@ void store_put_alert(struct store_batch *b, const struct id *id, const char *cas
 	op->u.alert.opened_wall_ms = opened_wall_ms;
 	op->u.alert.kind = op_text(op, kind);
 	op->u.alert.monitor_id = op_text(op, monitor_id);
-	op->u.alert.organization =
-		op_text(op, json_string_value(json_object_get(document, "organization")));
+	op->u.alert.organization = op_text(op, member_text(document, "organization"));
 	op->u.alert.document = op_json(op, document);
 }
 
@@ -136,8 +136,7 @@ void store_add_event(struct store_batch *b, const char *type, const struct id *a
 	op->u.event.type = op_text(op, type);
 	if (alert)
 		op->u.event.alert = *alert;
-	const char *organization = json_string_value(
-		json_object_get(json_object_get(document, "data"), "organization"));
+	const char *organization = member_text(json_object_get(document, "data"), "organization");
 	op->u.event.organization =
 		op_text(op, organization && !id_is_zero(&op->u.event.alert) ? organization : "");
 	op->u.event.document = op_json(op, document);

@@ -4,6 +4,7 @@
 #define QUORATE_BASE_MEMBER_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <string.h>
 
 /* The member NAME of OBJECT, borrowed. NULL if it is absent or no string, or if OBJECT is no object. */
@@ -35,6 +36,17 @@ static inline json_t *item_with(const json_t *list, const char *name, const char
 		if (strcmp(member_text_or_empty(json_array_get(list, i), name), text) == 0)
 			return json_array_get(list, i);
 	return NULL;
+}
+
+/* 0 if the member is no integer. */
+static inline json_int_t member_int(const json_t *object, const char *name)
+{
+	return json_integer_value(json_object_get(object, name));
+}
+
+static inline bool member_is_true(const json_t *object, const char *name)
+{
+	return json_is_true(json_object_get(object, name));
 }
 
 /* The index of NAME in NAMES, which NULL ends. OTHERWISE if NAME is NULL or not among them. */

@@ -53,8 +53,7 @@ void attention_consider(struct attention *a, const struct id *monitor, enum moni
 
 void attention_add_alert(struct attention *a, const json_t *alert)
 {
-	const char *text =
-		json_string_value(json_object_get(json_object_get(alert, "monitor"), "id"));
+	const char *text = member_text(json_object_get(alert, "monitor"), "id");
 	struct ill_monitor m = {.rank = RANK_ALERT};
 
 	if (!text || id_parse(text, &m.id) == -1)
