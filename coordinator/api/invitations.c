@@ -269,10 +269,7 @@ static void created_cb(void *arg, enum store_error error)
 	json_t *out;
 
 	if (error != STORE_OK) {
-		struct store_batch *b = store_batch_new(c->store);
-
-		links_remove_id(c->links, b, &id);
-		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
+		links_revoke(c->links, &id, NULL, NULL);
 		reply_store_error(r);
 		return;
 	}
@@ -504,11 +501,9 @@ static void handle_invitation_accept(struct api_request *r)
 
 	if (!pending)
 		return;
-	struct store_batch *b = store_batch_new(r->coordinator->store);
 	struct id id = id_at(pending->invitation, "id");
 
-	links_remove_id(r->coordinator->links, b, &id);
-	store_submit(r->coordinator->store, b, STORE_EVENTUALLY, spent_cb, r);
+	links_revoke(r->coordinator->links, &id, spent_cb, r);
 }
 
 /* ---- personal data */

@@ -64,7 +64,6 @@ static void missing_cb(void *request, enum store_error error)
 static void handle_sessions_delete(struct api_request *r)
 {
 	struct coordinator *c = r->coordinator;
-	struct store_batch *b;
 	struct browser_session s;
 	struct id id;
 
@@ -74,9 +73,7 @@ static void handle_sessions_delete(struct api_request *r)
 		return;
 	}
 	log_info("session.ended id=%s by=%s", r->params[0], log_quote(r->by));
-	b = store_batch_new(c->store);
-	links_remove_id(c->links, b, &id);
-	store_submit(c->store, b, STORE_EVENTUALLY, reply_revoked, r);
+	links_revoke(c->links, &id, reply_revoked, r);
 }
 
 static const struct route routes[] = {

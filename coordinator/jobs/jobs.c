@@ -56,8 +56,7 @@ static void save(struct heartbeat *h, store_done_fn done, void *arg)
 	struct store_batch *b = store_batch_new(h->jobs->c->store);
 	json_t *doc = schema_encode(&job_record_schema, SCHEMA_WIRE, &h->record);
 
-	store_put(b, STORE_JOB, &h->id, "", doc);
-	json_decref(doc);
+	store_put_new(b, STORE_JOB, &h->id, "", doc);
 	store_submit(h->jobs->c->store, b, STORE_EVENTUALLY, done, arg);
 }
 

@@ -202,17 +202,14 @@ static void store(struct registry *r, const struct census *c)
 /* What people of an organization did is kept only as long as it wants. */
 static void expire_people(struct registry *r)
 {
-	struct store_batch *b = NULL;
+	struct store_batch *b = store_batch_new(r->store);
 
-	OBJECTS_FOREACH (r, &organization_type, const struct organization, o) {
-		if (o->people_days == UNSET)
-			continue;
-		b = b ? b : store_batch_new(r->store);
-		store_expire_people(b, o->name,
-			store_clock_cutoff(store_clock_of(r->store), o->people_days * DAY_MS));
-	}
-	if (b)
-		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+	OBJECTS_FOREACH (r, &organization_type, const struct organization, o)
+		if (o->people_days != UNSET)
+			store_expire_people(b, o->name,
+				store_clock_cutoff(
+					store_clock_of(r->store), o->people_days * DAY_MS));
+	store_submit_later(r->store, b);
 }
 
 /* Nothing is written unless there are screenshots. */

@@ -115,9 +115,8 @@ void object_store(const struct object_type *type, const void *object, struct sto
 		     : type->name         ? mem_strdup(object_title(type, object))
 					  : mem_strdup(text_at(object, type->personal[0].offset));
 
-	store_put(b, type->kind, object, name ? name : "", document);
+	store_put_new(b, type->kind, object, name, document);
 	free(name);
-	json_decref(document);
 }
 
 /* ---- a collection */

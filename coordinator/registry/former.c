@@ -51,15 +51,13 @@ void former_store(struct store_batch *b, const struct registered *entry)
 	struct former_monitor former = former_of(entry);
 
 	former.removed_wall_ms = clock_wall_ms();
-	json_t *doc = schema_encode(&former_monitor_schema, SCHEMA_WIRE, &former);
-
 	store_remove(b, STORE_MONITOR, &m->id);
 	store_remove(b, STORE_PAUSE, &m->id);
 	for (size_t i = 0; i < entry->tenures.n; i++)
 		store_remove(b, STORE_TENURE, &tenure[i].id);
-	store_put(b, STORE_FORMER, &m->id, m->name, doc);
+	store_put_new(b, STORE_FORMER, &m->id, m->name,
+		schema_encode(&former_monitor_schema, SCHEMA_WIRE, &former));
 	/* The ledger notes this up to a second later. A crash in between would cut the last span back to the previous beat. */
 	store_begin_span(b, &(struct store_span){.monitor = m->id,
 				    .from_wall_s = former.removed_wall_ms / 1000});
-	json_decref(doc);
 }

@@ -247,11 +247,11 @@ static void applied(struct registry *r, void *key, bool removed)
 	char owner[ID_TEXT_SIZE];
 	struct store_batch *b;
 
-	if (!removed || !r->links || links_count(r->links, id_format(key, owner)) == 0)
+	if (!removed || !r->links)
 		return;
 	b = store_batch_new(r->store);
-	links_remove_owned(r->links, b, owner);
-	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+	links_remove_owned(r->links, b, id_format(key, owner));
+	store_submit_later(r->store, b);
 }
 
 const struct object_type key_type = {

@@ -117,6 +117,12 @@ static void forget(struct links *links, struct link *link)
 	free(link);
 }
 
+static void drop(struct links *links, struct store_batch *b, struct link *link)
+{
+	store_remove(b, STORE_LINK, &link->id);
+	forget(links, link);
+}
+
 static struct link *insert(
 	struct links *links, const char *hash, const struct id *id, const struct link_use *use)
 {
@@ -147,8 +153,7 @@ void links_put(struct links *links, struct store_batch *b, const struct id *id,
 		"details", use->details, "until", (json_int_t)use->until_wall_ms, "owner",
 		owner_name(use));
 	ensure(document);
-	store_put(b, STORE_LINK, id, use->what, document);
-	json_decref(document);
+	store_put_new(b, STORE_LINK, id, use->what, document);
 }
 
 void links_note(
@@ -168,10 +173,16 @@ static struct link *find_id(const struct links *links, const struct id *id)
 void links_remove_id(struct links *links, struct store_batch *b, const struct id *id)
 {
 	struct link *link = find_id(links, id);
-	if (!link)
-		return;
-	store_remove(b, STORE_LINK, id);
-	forget(links, link);
+	if (link)
+		drop(links, b, link);
+}
+
+void links_revoke(struct links *links, const struct id *id, store_done_fn done, void *arg)
+{
+	struct store_batch *b = store_batch_new(links->store);
+
+	links_remove_id(links, b, id);
+	store_submit(links->store, b, STORE_EVENTUALLY, done, arg);
 }
 
 bool links_add(struct links *links, struct store_batch *b, const struct link_use *use,
@@ -194,12 +205,9 @@ void links_remove(
 	char *text = dump_json(details, JSON_COMPACT | JSON_SORT_KEYS);
 	struct link *link, *next;
 	ensure(text);
-	HASH_ITER (hh, links->all, link, next) {
-		if (strcmp(link->what, what) != 0 || strcmp(link->details, text) != 0)
-			continue;
-		store_remove(b, STORE_LINK, &link->id);
-		forget(links, link);
-	}
+	HASH_ITER (hh, links->all, link, next)
+		if (strcmp(link->what, what) == 0 && strcmp(link->details, text) == 0)
+			drop(links, b, link);
 	free(text);
 }
 
@@ -215,12 +223,9 @@ void links_remove_older(
 	struct link *link, *next;
 	if (!found)
 		return;
-	DL_FOREACH_SAFE (found->links, link, next) {
-		if (id_wall_ms(&link->id) > until_wall_ms)
-			continue;
-		store_remove(b, STORE_LINK, &link->id);
-		forget(links, link);
-	}
+	DL_FOREACH_SAFE (found->links, link, next)
+		if (id_wall_ms(&link->id) <= until_wall_ms)
+			drop(links, b, link);
 }
 
 /* ---- finding */
@@ -274,14 +279,10 @@ static void sweep(void *arg)
 	HASH_ITER (hh, links->all, link, next) {
 		if (n == SWEEP_MAX || !has_ended(link, cutoff_wall_ms))
 			continue;
-		store_remove(b, STORE_LINK, &link->id);
-		forget(links, link);
+		drop(links, b, link);
 		n++;
 	}
-	if (n > 0)
-		store_submit(links->store, b, STORE_EVENTUALLY, NULL, NULL);
-	else
-		store_batch_free(b);
+	store_submit_later(links->store, b);
 	timer_set(&links->sweep, n == SWEEP_MAX ? SWEEP_MORE_MS : SWEEP_MS);
 }
 

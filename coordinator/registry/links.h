@@ -43,6 +43,8 @@ size_t links_owned_ids(
 	const struct links *links, const char *what, const char *owner, struct buf *ids);
 /* Ends the link with ID, if there is one. */
 void links_remove_id(struct links *links, struct store_batch *b, const struct id *id);
+/* The same in a batch of its own, as STORE_EVENTUALLY. DONE may be NULL. */
+void links_revoke(struct links *links, const struct id *id, store_done_fn done, void *arg);
 /* The details of the link with SECRET, a new reference. NULL: there is no such link for WHAT, or it has ended. */
 json_t *links_find(const struct links *links, const char *what, const char *secret);
 /* Ends all links for WHAT whose details are DETAILS. */

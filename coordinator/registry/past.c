@@ -138,10 +138,8 @@ void past_each(struct registry *r, past_fn fn, void *arg)
 
 static void put_former(struct store_batch *b, const struct former_organization *former)
 {
-	json_t *doc = schema_encode(&former_schema, SCHEMA_WIRE, former);
-
-	store_put(b, STORE_FORMER_ORGANIZATION, &former->id, former->name, doc);
-	json_decref(doc);
+	store_put_new(b, STORE_FORMER_ORGANIZATION, &former->id, former->name,
+		schema_encode(&former_schema, SCHEMA_WIRE, former));
 }
 
 static struct former_organization *former_new(

@@ -123,7 +123,6 @@ int registry_pause(struct registry *r, const struct id *id, struct pause *take,
 	struct change *change;
 	struct store_batch *b;
 	struct pause *pause;
-	json_t *doc;
 
 	if (!entry)
 		return -1;
@@ -136,9 +135,8 @@ int registry_pause(struct registry *r, const struct id *id, struct pause *take,
 	change->apply = apply_pause;
 	change->drop = drop_pause;
 	b = store_batch_new(r->store);
-	doc = schema_encode(&pause_schema, SCHEMA_WIRE, pause);
-	store_put(b, STORE_PAUSE, id, entry->m.name, doc);
-	json_decref(doc);
+	store_put_new(b, STORE_PAUSE, id, entry->m.name,
+		schema_encode(&pause_schema, SCHEMA_WIRE, pause));
 	change_submit(change, b);
 	return 0;
 }

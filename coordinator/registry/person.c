@@ -158,13 +158,11 @@ void registry_forget_person(
 	}
 	for (struct registered *e = r->monitors; e; e = e->hh.next) {
 		struct pause *pause = e->lapsed ? e->lapsed : &e->pause;
-		json_t *doc;
 
 		if (!text_same(pause->by, person))
 			continue;
 		mem_set(&pause->by, somebody);
-		doc = schema_encode(&pause_schema, SCHEMA_WIRE, pause);
-		store_put(b, STORE_PAUSE, &e->m.id, e->m.name, doc);
-		json_decref(doc);
+		store_put_new(b, STORE_PAUSE, &e->m.id, e->m.name,
+			schema_encode(&pause_schema, SCHEMA_WIRE, pause));
 	}
 }

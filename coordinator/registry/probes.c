@@ -75,16 +75,12 @@ struct probe *registry_probe_by_id(struct registry *r, const struct id *id)
 
 void registry_store_probe(struct registry *r, const struct probe *probe)
 {
-	struct store_batch *b;
-	json_t *doc;
-
 	if (change_reserves(r, STORE_PROBE, probe->name)) /* what is on its way must stand last */
 		return;
-	b = store_batch_new(r->store);
-	doc = schema_encode(&probe_schema, SCHEMA_WIRE, probe);
-	store_put(b, STORE_PROBE, &probe->id, probe->name, doc);
-	json_decref(doc);
-	store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+	struct store_batch *b = store_batch_new(r->store);
+
+	object_store(&probe_type, probe, b);
+	store_submit_later(r->store, b);
 }
 
 /* What the probe itself brought about meanwhile is newer than in the copy that was changed. */
@@ -129,14 +125,12 @@ static void submit_probe(struct registry *r, struct probe *take, registry_done_f
 {
 	struct change *change = change_new(r, STORE_PROBE, &take->id, done, arg);
 	struct store_batch *b = store_batch_new(r->store);
-	json_t *doc = schema_encode(&probe_schema, SCHEMA_WIRE, take);
 
 	change->object = take;
 	change->name = mem_strdup(take->name);
 	change->apply = apply_probe;
 	change->drop = drop_probe;
-	store_put(b, STORE_PROBE, &take->id, take->name, doc);
-	json_decref(doc);
+	object_store(&probe_type, take, b);
 	change_submit(change, b);
 }
 

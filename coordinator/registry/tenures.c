@@ -120,8 +120,7 @@ static struct tenure *tenure_store(struct store_batch *b, const struct tenure *t
 	struct tenure *copy = tenure_read(document, &(struct problems){0});
 
 	ensure(copy);
-	store_put(b, STORE_TENURE, &tenure->id, tenure->name, document);
-	json_decref(document);
+	store_put_new(b, STORE_TENURE, &tenure->id, tenure->name, document);
 	return copy;
 }
 

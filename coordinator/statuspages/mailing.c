@@ -86,8 +86,7 @@ void subscriber_store(const struct subscriber *one, struct store_batch *b)
 		"access", one->access, "confirmed", one->confirmed, "created_wall_ms",
 		(json_int_t)one->created_wall_ms);
 
-	store_put(b, STORE_SUBSCRIBER, &one->id, "", document);
-	json_decref(document);
+	store_put_new(b, STORE_SUBSCRIBER, &one->id, "", document);
 }
 
 static void subscriber_free(struct statuspages *s, struct subscriber *one)
@@ -144,8 +143,7 @@ void mailing_store(const struct mailing *m, struct store_batch *b)
 	json_t *document = json_pack("{s:O, s:I}", "announced", m->announced, "debt_wall_ms",
 		(json_int_t)m->mail_debt_wall_ms);
 
-	store_put(b, STORE_MAILING, &m->page, "", document);
-	json_decref(document);
+	store_put_new(b, STORE_MAILING, &m->page, "", document);
 }
 
 static void mailing_free(struct statuspages *s, struct mailing *m)

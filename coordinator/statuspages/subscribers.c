@@ -23,11 +23,6 @@
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
-static void commit(struct statuspages *s, struct store_batch *b)
-{
-	store_submit(s->coordinator->store, b, STORE_EVENTUALLY, NULL, NULL);
-}
-
 /* ---- requests of visitors */
 
 /* Stricter than RFC 5322: '%' and '!' would let a mail server route the mail elsewhere, and a name without a dot is a local one. */
@@ -100,7 +95,7 @@ enum subscription_state subscription_request(struct statuspages *s, const struct
 	const struct subscriber *one = find_obstacle(s->mailings, m, address);
 	if (one) {
 		subscriber_store(one, b); /* so that this response waits for the disk, too */
-		commit(s, b);
+		store_submit_later(s->coordinator->store, b);
 		return SUBSCRIPTION_REQUESTED;
 	}
 	rand_hex(token, TOKEN_BYTES);
@@ -151,7 +146,7 @@ enum subscription_state subscription_confirm(struct statuspages *s, const char *
 		m->announced = news_baseline(mailing_page(s, m));
 		mailing_store(m, b);
 	}
-	commit(s, b);
+	store_submit_later(s->coordinator->store, b);
 	return SUBSCRIPTION_ACTIVE;
 }
 
@@ -160,7 +155,7 @@ static void remove_one(struct statuspages *s, struct subscriber *one)
 	struct store_batch *b = store_batch_new(s->coordinator->store);
 
 	subscriber_remove(s, one, b);
-	commit(s, b);
+	store_submit_later(s->coordinator->store, b);
 }
 
 void subscription_cancel(struct statuspages *s, const char *token)

@@ -351,6 +351,14 @@ void store_submit(struct store *store, struct store_batch *b, enum store_mode mo
 	worker_submit(store->worker, b);
 }
 
+void store_submit_later(struct store *store, struct store_batch *b)
+{
+	if (store_batch_is_empty(b))
+		store_batch_free(b);
+	else
+		store_submit(store, b, STORE_EVENTUALLY, NULL, NULL);
+}
+
 void store_submit_event(struct store *store, struct store_batch *b, enum store_mode mode,
 	store_event_fn done, void *arg)
 {

@@ -158,6 +158,9 @@ void store_batch_free(struct store_batch *b); /* of one that is not submitted */
 bool store_batch_is_empty(const struct store_batch *b);
 void store_put(struct store_batch *b, enum store_kind kind, const struct id *id, const char *name,
 	const json_t *document);
+/* The same, but DOCUMENT is taken. */
+void store_put_new(struct store_batch *b, enum store_kind kind, const struct id *id,
+	const char *name, json_t *document);
 void store_remove(struct store_batch *b, enum store_kind kind, const struct id *id);
 void store_put_alert(struct store_batch *b, const struct id *id, const char *case_id, bool open,
 	int64_t opened_wall_ms, const char *kind, const char *monitor_id, const json_t *document);
@@ -224,6 +227,8 @@ typedef void (*store_done_fn)(void *arg, enum store_error error);
 /* Takes B and commits it. A batch has results or state, never both. DONE may be NULL. */
 void store_submit(struct store *store, struct store_batch *b, enum store_mode mode,
 	store_done_fn done, void *arg);
+/* Submits B as STORE_EVENTUALLY and without a callback, or frees it if it is empty. */
+void store_submit_later(struct store *store, struct store_batch *b);
 /* The same. DONE also gets the number of the last event in B, or 0 with STORE_DEGRADED, when the event has none yet. */
 typedef void (*store_event_fn)(void *arg, enum store_error error, int64_t sequence);
 void store_submit_event(struct store *store, struct store_batch *b, enum store_mode mode,

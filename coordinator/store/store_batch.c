@@ -107,6 +107,13 @@ void store_put(struct store_batch *b, enum store_kind kind, const struct id *id,
 	op->u.object.document = op_json(op, document);
 }
 
+void store_put_new(struct store_batch *b, enum store_kind kind, const struct id *id,
+	const char *name, json_t *document)
+{
+	store_put(b, kind, id, name, document);
+	json_decref(document);
+}
+
 void store_remove(struct store_batch *b, enum store_kind kind, const struct id *id)
 {
 	struct op *op = batch_add(b, OP_REMOVE);

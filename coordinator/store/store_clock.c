@@ -73,8 +73,7 @@ static void save(struct store_clock *c)
 	struct store_batch *b = store_batch_new(c->store);
 	json_t *document = retention_clock_encode(&clock);
 
-	store_put(b, STORE_CLOCK_KIND, &(struct id){{0}}, NULL, document);
-	json_decref(document);
+	store_put_new(b, STORE_CLOCK_KIND, &(struct id){{0}}, NULL, document);
 	store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
 	c->save_at_ms = clock_now_ms() + SAVE_MS;
 }

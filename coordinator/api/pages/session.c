@@ -167,12 +167,8 @@ static void stored_cb(void *arg, enum store_error error)
 	struct coordinator *c = g->r->coordinator;
 	bool ok = error == STORE_OK;
 
-	if (!ok) {
-		struct store_batch *b = store_batch_new(c->store);
-
-		links_remove_id(c->links, b, &g->id);
-		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
-	}
+	if (!ok)
+		links_revoke(c->links, &g->id, NULL, NULL);
 	api_set_header(g->r, "Set-Cookie", ok ? g->stored.cookie : g->unstored.cookie);
 	json_decref(ok ? g->unstored.session : g->stored.session);
 	g->done(g->r, ok ? g->stored.session : g->unstored.session);
