@@ -226,6 +226,22 @@ void objects_unlink(struct registry *r, const struct object_type *type, void *ob
 	collection_count_add(c, object_owner(type, object), -1);
 }
 
+void objects_expire(struct registry *r, const struct object_type *type, int64_t cutoff_wall_ms,
+	bool (*has_ended)(struct registry *r, const void *object, int64_t wall_ms))
+{
+	struct store_batch *b = store_batch_new(r->store);
+
+	for (void *object = objects_next(r, type, NULL), *next; object; object = next) {
+		next = objects_next(r, type, object);
+		if (!has_ended(r, object, cutoff_wall_ms) || staged_in_flight(r, type, object))
+			continue;
+		store_remove(b, type->kind, object);
+		objects_unlink(r, type, object);
+		object_free(type, object);
+	}
+	store_submit_later(r->store, b);
+}
+
 /* ---- lookups */
 
 static const struct collection *staged_of(const struct registry *r, const struct object_type *type)

@@ -54,6 +54,9 @@ void collection_count_add(struct collection *c, const char *owner, int n);
 void *objects_insert(struct registry *r, const struct object_type *type, void *take);
 /* The caller owns OBJECT afterwards. */
 void objects_unlink(struct registry *r, const struct object_type *type, void *object);
+/* Removes the objects for which HAS_ENDED holds at CUTOFF_WALL_MS from memory and from the store, unless a change of them is in flight. */
+void objects_expire(struct registry *r, const struct object_type *type, int64_t cutoff_wall_ms,
+	bool (*has_ended)(struct registry *r, const void *object, int64_t wall_ms));
 /* Adds OBJECT to B as it is now. */
 void object_store(const struct object_type *type, const void *object, struct store_batch *b);
 

@@ -129,29 +129,25 @@ static void tell(struct registry *r, struct maintenance *mt, const char *what)
 	registry_tell(r, CHANGED_MAINTENANCE, mt);
 }
 
+static bool has_ended(struct registry *r UNUSED, const void *object, int64_t wall_ms)
+{
+	const struct maintenance *mt = object;
+
+	return !mt->more && !recurs(mt) && mt->to_wall_ms < wall_ms;
+}
+
 void registry_step_maintenances(struct registry *r, int64_t wall_ms)
 {
-	int64_t cutoff_wall_ms = store_clock_cutoff(store_clock_of(r->store), KEEP_MS);
-
-	for (struct maintenance *mt = objects_next(r, &maintenance_type, NULL), *next; mt;
-		mt = next) {
+	OBJECTS_FOREACH (r, &maintenance_type, struct maintenance, mt) {
 		bool was_on = mt->on;
 
-		next = objects_next(r, &maintenance_type, mt);
-		if (is_due(mt, wall_ms)) {
+		if (is_due(mt, wall_ms))
 			place(mt, wall_ms);
-			if (mt->on != was_on)
-				tell(r, mt, mt->on ? "begun" : "over");
-		}
-		if (!mt->more && !recurs(mt) && mt->to_wall_ms < cutoff_wall_ms &&
-			!staged_in_flight(r, &maintenance_type, &mt->id)) {
-			struct store_batch *b = store_batch_new(r->store);
-			store_remove(b, STORE_MAINTENANCE, &mt->id);
-			store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
-			objects_unlink(r, &maintenance_type, mt);
-			object_free(&maintenance_type, mt);
-		}
+		if (mt->on != was_on)
+			tell(r, mt, mt->on ? "begun" : "over");
 	}
+	objects_expire(r, &maintenance_type, store_clock_cutoff(store_clock_of(r->store), KEEP_MS),
+		has_ended);
 }
 
 /* ---- what people write */

@@ -95,21 +95,12 @@ struct mute *mute_after_move(
 	return mute;
 }
 
+static bool has_ended(struct registry *r UNUSED, const void *mute, int64_t wall_ms)
+{
+	return ((const struct mute *)mute)->to_wall_ms <= wall_ms;
+}
+
 void registry_expire_mutes(struct registry *r)
 {
-	int64_t cutoff_wall_ms = store_clock_cutoff(store_clock_of(r->store), 0);
-	struct store_batch *b = NULL;
-
-	for (struct mute *mute = objects_next(r, &mute_type, NULL), *next; mute; mute = next) {
-		next = objects_next(r, &mute_type, mute);
-		if (mute->to_wall_ms > cutoff_wall_ms || staged_in_flight(r, &mute_type, &mute->id))
-			continue;
-		if (!b)
-			b = store_batch_new(r->store);
-		store_remove(b, STORE_MUTE, &mute->id);
-		objects_unlink(r, &mute_type, mute);
-		object_free(&mute_type, mute);
-	}
-	if (b)
-		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+	objects_expire(r, &mute_type, store_clock_cutoff(store_clock_of(r->store), 0), has_ended);
 }

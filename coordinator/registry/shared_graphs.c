@@ -135,22 +135,13 @@ struct shared_graph *shared_graph_find(struct registry *r, const char *secret)
 	return g;
 }
 
+static bool has_ended(struct registry *r, const void *graph, int64_t wall_ms)
+{
+	return !shared_graph_monitor(r, graph, wall_ms);
+}
+
 void registry_expire_shared_graphs(struct registry *r)
 {
-	int64_t cutoff_wall_ms = store_clock_cutoff(store_clock_of(r->store), 0);
-	const struct object_type *type = &shared_graph_type;
-	struct store_batch *b = NULL;
-
-	for (struct shared_graph *g = objects_next(r, type, NULL), *next; g; g = next) {
-		next = objects_next(r, type, g);
-		if (shared_graph_monitor(r, g, cutoff_wall_ms) || staged_in_flight(r, type, &g->id))
-			continue;
-		if (!b)
-			b = store_batch_new(r->store);
-		store_remove(b, type->kind, &g->id);
-		objects_unlink(r, type, g);
-		object_free(type, g);
-	}
-	if (b)
-		store_submit(r->store, b, STORE_EVENTUALLY, NULL, NULL);
+	objects_expire(
+		r, &shared_graph_type, store_clock_cutoff(store_clock_of(r->store), 0), has_ended);
 }
