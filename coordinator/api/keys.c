@@ -8,7 +8,6 @@
 
 #include "proto/base/clock.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 struct new_key {
@@ -40,13 +39,9 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 /* Whether a caller with SCOPE may give a key for the organization NAME. */
 static void check_given(const char *scope, const char *path, const json_t *name, struct problems *p)
 {
-	char *words;
-
-	if (!json_is_string(name) || registry_sees(scope, json_string_value(name)))
-		return; /* what is no text is refused later */
-	words = scope_words(scope);
-	problems_add(p, path, "this key is for organization '%s' only", words);
-	free(words);
+	/* What is no text is refused later. */
+	if (json_is_string(name) && !registry_sees(scope, json_string_value(name)))
+		scope_refuse(scope, false, "", path, p);
 }
 
 /* What a caller with SCOPE asked for. Without a word about organizations, the new key has the caller's. A new reference. */

@@ -416,21 +416,11 @@ static void set_organization(const char *scope, json_t *out, const struct monito
 	const json_t *given = json_object_get(out, "organization");
 	const char *says = json_string_value(given), *owner = owner_of(scope, stored);
 	bool missing = !given || json_is_null(given);
-	char at[160], *words;
 
-	if (missing && owner) {
+	if (missing && owner)
 		json_object_set_new(out, "organization", json_string(owner));
-		return;
-	}
-	if (!scope || (says && registry_sees(scope, says)))
-		return;
-	snprintf(at, sizeof(at), "%s%sorganization", path, path[0] ? "." : "");
-	words = scope_words(scope);
-	problems_add(problems, at,
-		missing ? "missing; this key is for several organizations: %s"
-			: "this key is for organization '%s' only",
-		words);
-	free(words);
+	else if (scope && !(says && registry_sees(scope, says)))
+		scope_refuse(scope, missing, path, "organization", problems);
 }
 
 bool monitor_input_has_redacted(const json_t *in)

@@ -67,7 +67,6 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 	const char *scope = a->request.source->scope, *owner = member_text(item, "organization");
 	const json_t *given = json_object_get(item, "organization");
 	bool missing = !given || json_is_null(given);
-	char *words;
 
 	if (!member_text(item, "name") || (!missing && !owner)) {
 		problems_add(&a->problems, path,
@@ -78,16 +77,11 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 		owner = scope_is_wide(scope) ? ORGANIZATION_DEFAULT : scope;
 	if (registry_owns(scope, owner))
 		return owner;
-	words = scope_words(scope);
-	problems_add_at(&a->problems, path, "organization",
-		missing ? "missing; this key is for several organizations: %s"
-			: "this key is for organization '%s' only",
-		words);
-	free(words);
+	scope_refuse(scope, missing, path, "organization", &a->problems);
 	return NULL;
 }
 
-static json_t *member_or_new(json_t *object, const char *name, json_t *(*make)(void))
+static json_t *member_or_add(json_t *object, const char *name, json_t *(*make)(void))
 {
 	if (!json_object_get(object, name))
 		json_object_set_new(object, name, make());
@@ -107,14 +101,14 @@ static json_t *index_organizations(struct applying *a)
 			const char *owner = owner_of(a, item, path);
 			if (owner)
 				json_array_append_new(
-					member_or_new(member_or_new(index, owner, json_object),
+					member_or_add(member_or_add(index, owner, json_object),
 						list->name, json_array),
 					json_integer((json_int_t)i));
 		}
 	OBJECTS_FOREACH (a->registry, &receivers_type, const struct receivers, rc)
 		if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
 			registry_owns(a->request.source->scope, rc->organization))
-			member_or_new(index, rc->organization, json_object);
+			member_or_add(index, rc->organization, json_object);
 	return index;
 }
 

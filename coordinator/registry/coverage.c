@@ -277,18 +277,10 @@ static void resolve_monitors(
 /* What is written with a key of some organizations belongs to one of them. */
 static void check_owner(struct coverage *c, const char *scope, struct problems *p)
 {
-	char *words;
-
 	if (!c->organization && !scope_is_wide(scope))
 		mem_set(&c->organization, scope);
-	if (!scope || (c->organization && registry_sees(scope, c->organization)))
-		return;
-	words = scope_words(scope);
-	problems_add(p, "organization",
-		c->organization ? "this key is for organization '%s' only"
-				: "missing; this key is for several organizations: %s",
-		words);
-	free(words);
+	if (scope && !(c->organization && registry_sees(scope, c->organization)))
+		scope_refuse(scope, !c->organization, "", "organization", p);
 }
 
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p)

@@ -8,12 +8,8 @@
 #include "coordinator/registry/internal.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/base/mem.h"
-#include "proto/base/rand.h"
-#include "proto/base/text.h"
 #include "proto/enrolment_string.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 
@@ -108,19 +104,11 @@ void enrolment_secret_make(char secret[JOIN_TEXT_SIZE])
 static void decode(const struct draft *d, struct problems *p)
 {
 	struct enrolment_key *key = d->object;
-	const struct region *region;
 
 	if (schema_decode(&enrolment_key_schema, SCHEMA_STRICT, d->in, key, p) == -1)
 		return;
 	key->hash = registry_secret_hash(d->name);
-	region = registry_region(d->registry, key->region);
-	if (!region || registry_is_leaving(d->registry, STORE_REGION, &region->id))
-		registry_region_problem(d->registry, "region", key->region, NULL, p);
-	else if (region->organization && !key->organization)
-		key->organization = mem_strdup(region->organization);
-	else if (region->organization && !text_same(region->organization, key->organization))
-		problems_add(p, "organization", "region '%s' is private to '%s'", region->name,
-			region->organization);
+	registry_check_place(d->registry, key->region, &key->organization, p);
 }
 
 static void check(const struct draft *d, struct problems *p)
@@ -183,13 +171,10 @@ const struct object_type enrolment_key_type = {
 static const struct enrolment_key *key_with_secret(struct registry *r, const char *secret)
 {
 	const struct enrolment_key *found = NULL;
-	char *hash = registry_secret_hash(secret);
 
 	OBJECTS_FOREACH (r, &enrolment_key_type, const struct enrolment_key, key)
-		if (key->hash && strlen(key->hash) == strlen(hash) &&
-			bytes_equal(hash, key->hash, strlen(hash)))
+		if (registry_secret_fits(key->hash, secret))
 			found = key;
-	free(hash);
 	return found && !registry_is_leaving(r, STORE_ENROLMENT_KEY, &found->id) ? found : NULL;
 }
 

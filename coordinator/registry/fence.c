@@ -51,6 +51,18 @@ char *scope_words(const char *scope)
 	return out;
 }
 
+void scope_refuse(
+	const char *scope, bool missing, const char *path, const char *member, struct problems *p)
+{
+	char *words = scope_words(scope);
+
+	problems_add_at(p, path, member,
+		missing ? "missing; this key is for several organizations: %s"
+			: "this key is for organization '%s' only",
+		words);
+	free(words);
+}
+
 /* Whether one of the region names of M ("*", "@set", a name) takes in the region NAME. */
 static bool is_in_regions(struct registry *r, const struct monitor *m, const char *name)
 {

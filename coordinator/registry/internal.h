@@ -187,6 +187,17 @@ int registry_check_name(const void *value, const char **why);
 /* 176 random bits in hex behind PREFIX; being random, they need no slow hash. */
 void registry_secret_make(const char *prefix, char *out, size_t room);
 char *registry_secret_hash(const char *secret); /* hex SHA-256, allocated */
+/* Whether HASH is that of SECRET. It takes the same time if HASH is NULL. */
+bool registry_secret_fits(const char *hash, const char *secret);
+/* For a probe or an enrolment key in the region NAME. In a private region it is private, too, so *ORGANIZATION may be set. */
+void registry_check_place(
+	struct registry *r, const char *name, char **organization, struct problems *p);
+/* A rule for fields: the days of a recurrence. */
+int registry_check_days(const void *value, const char **why);
+/* For custom fields that hold a json_t. */
+json_t *json_field_encode(const void *in);
+void json_field_unset(void *out);
+void json_field_clear(void *out);
 /* Of a probe or a monitor. */
 void registry_submit_removal(struct registry *r, enum store_kind kind, const struct id *id,
 	const char *name, registry_done_fn done, void *arg);

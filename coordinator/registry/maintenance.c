@@ -7,21 +7,8 @@
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 
-#include <string.h>
-
 #define KEEP_MS    (INT64_C(7) * 86400000) /* one that is over, for people who look back */
 #define REASON_MAX 500
-
-static int check_every(const void *value, const char **why)
-{
-	const struct strings *every = value;
-
-	*why = RECURRENCE_DAYS;
-	for (size_t i = 0; i < every->n; i++)
-		if (!recurrence_day_known(every->item[i]))
-			return -1;
-	return 0;
-}
 
 static int check_at(const void *value, const char **why)
 {
@@ -40,7 +27,7 @@ static const struct field fields[] = {
 		.doc = "When it ends. With every: no window begins then or later."},
 	{.name = "for", .type = FIELD_DURATION, .offset = OF(for_ms), .min = MAINTENANCE_FOR_MIN_MS, .max = MAINTENANCE_FOR_MAX_MS,
 		.doc = "Or its duration. With every: that of each window."},
-	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = check_every,
+	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = registry_check_days,
 		.doc = "It recurs on these days: " RECURRENCE_DAYS "."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 		.doc = "With every: the time of day, such as 02:00."},

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Regions, and the rules for names and tokens that several kinds of objects share. */
+/* Regions, and the rules for fields and tokens that several kinds of objects share. */
+#include "coordinator/calendar/recurrence.h"
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/references.h"
@@ -7,9 +8,11 @@
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/base/text.h"
 
 #include <ctype.h>
 #include <openssl/sha.h>
+#include <stdlib.h>
 #include <string.h>
 #include <utlist.h>
 
@@ -27,6 +30,32 @@ int registry_check_name(const void *value, const char **why)
 			return -1;
 	}
 	return 0;
+}
+
+int registry_check_days(const void *value, const char **why)
+{
+	const struct strings *every = value;
+
+	*why = RECURRENCE_DAYS;
+	for (size_t i = 0; i < every->n; i++)
+		if (!recurrence_day_known(every->item[i]))
+			return -1;
+	return 0;
+}
+
+json_t *json_field_encode(const void *in)
+{
+	return json_deep_copy(*(json_t *const *)in);
+}
+
+void json_field_unset(void *out)
+{
+	*(json_t **)out = NULL;
+}
+
+void json_field_clear(void *out)
+{
+	json_decref(*(json_t **)out);
 }
 
 // clang-format off
@@ -73,6 +102,18 @@ char *registry_secret_hash(const char *secret)
 	return hex;
 }
 
+bool registry_secret_fits(const char *hash, const char *secret)
+{
+	static const char nobody[] =
+		"----------------------------------------------------------------";
+	const char *known = hash ? hash : nobody;
+	char *given = registry_secret_hash(secret);
+	bool fits = strlen(known) == strlen(given) && bytes_equal(given, known, strlen(given));
+
+	free(given);
+	return fits;
+}
+
 /* ---- regions */
 
 struct region *registry_region(struct registry *r, const char *name)
@@ -98,6 +139,20 @@ void registry_region_problem(struct registry *r, const char *path, const char *n
 			registry_next_region(r, NULL)
 				? "'quorate region list' shows them"
 				: "none is registered yet: 'quorate region add NAME'");
+}
+
+void registry_check_place(
+	struct registry *r, const char *name, char **organization, struct problems *p)
+{
+	const struct region *region = registry_region(r, name);
+
+	if (!region || registry_is_leaving(r, STORE_REGION, &region->id))
+		registry_region_problem(r, "region", name, NULL, p);
+	else if (region->organization && !*organization)
+		*organization = mem_strdup(region->organization);
+	else if (region->organization && !text_same(region->organization, *organization))
+		problems_add(p, "organization", "region '%s' is private to '%s'", region->name,
+			region->organization);
 }
 
 static void check(const struct draft *d, struct problems *p)

@@ -36,26 +36,11 @@ static int defaults_decode(const json_t *in, void *out, const char **why)
 	return fits ? 0 : -1;
 }
 
-static json_t *defaults_encode(const void *in)
-{
-	return json_deep_copy(*(json_t *const *)in);
-}
-
-static void defaults_unset(void *out)
-{
-	*(json_t **)out = NULL;
-}
-
-static void defaults_clear(void *out)
-{
-	json_decref(*(json_t **)out);
-}
-
 static const struct field_custom defaults_custom = {
 	.decode = defaults_decode,
-	.encode = defaults_encode,
-	.unset = defaults_unset,
-	.clear = defaults_clear,
+	.encode = json_field_encode,
+	.unset = json_field_unset,
+	.clear = json_field_clear,
 	.json_schema = "{\"type\":\"object\",\"additionalProperties\":true}",
 };
 

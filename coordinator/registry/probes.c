@@ -13,7 +13,6 @@
 #include "proto/base/text.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 // clang-format off
 static const struct field probe_fields[] = {
@@ -54,12 +53,7 @@ const struct schema probe_schema = {.name = "probe", .fields = probe_fields, .n_
 
 bool registry_token_fits(const struct probe *probe, const char *token)
 {
-	char *hash = registry_secret_hash(token);
-	bool fits = probe->token_hash && strlen(probe->token_hash) == strlen(hash) &&
-		    bytes_equal(hash, probe->token_hash, strlen(hash));
-
-	free(hash);
-	return fits;
+	return registry_secret_fits(probe->token_hash, token);
 }
 
 struct probe *registry_probe_by_id(struct registry *r, const struct id *id)
@@ -171,20 +165,6 @@ static void check_taken(const struct probe *old, const struct probe *probe, stru
 			probe->name);
 }
 
-/* A probe in a private region is private, too. */
-static void check_place(struct registry *r, struct probe *probe, struct problems *p)
-{
-	const struct region *region = registry_region(r, probe->region);
-
-	if (!region || registry_is_leaving(r, STORE_REGION, &region->id))
-		registry_region_problem(r, "region", probe->region, NULL, p);
-	else if (region->organization && !probe->organization)
-		probe->organization = mem_strdup(region->organization);
-	else if (region->organization && !text_same(region->organization, probe->organization))
-		problems_add(p, "organization", "region '%s' is private to '%s'", region->name,
-			region->organization);
-}
-
 static int read_new(struct registry *r, const json_t *in, struct probe *probe, struct problems *p)
 {
 	const struct probe *old;
@@ -196,7 +176,7 @@ static int read_new(struct registry *r, const json_t *in, struct probe *probe, s
 		check_taken(old, probe, p);
 	if (change_reserves(r, STORE_PROBE, probe->name))
 		problems_add(p, "name", "'%s' is being registered right now", probe->name);
-	check_place(r, probe, p);
+	registry_check_place(r, probe->region, &probe->organization, p);
 	probe->id = id_new();
 	probe->created_wall_ms = clock_wall_ms();
 	probe->joined_wall_ms = UNSET;
@@ -306,25 +286,13 @@ int registry_drain_probe(struct registry *r, const char *name, bool drained, str
 	return 0;
 }
 
-/* The same work for a name that nobody has as for a wrong secret. */
-static bool join_fits(const struct probe *probe, const char *secret)
-{
-	static const char nobody[] =
-		"----------------------------------------------------------------";
-	char *hash = registry_secret_hash(secret);
-	const char *known = probe && probe->join_hash ? probe->join_hash : nobody;
-	bool fits = strlen(known) == strlen(hash) && bytes_equal(hash, known, strlen(hash));
-
-	free(hash);
-	return fits;
-}
-
 enum join_outcome registry_join_probe(
 	struct registry *r, const struct join_request *request, registry_done_fn done, void *arg)
 {
 	struct probe *probe = registry_probe(r, request->probe), *changed;
 
-	if (!join_fits(probe, request->secret))
+	/* A name that nobody has takes the same work as a wrong secret. */
+	if (!registry_secret_fits(probe ? probe->join_hash : NULL, request->secret) || !probe)
 		return JOIN_REFUSED;
 	if (change_reserves(r, STORE_PROBE, probe->name))
 		return JOIN_BUSY;

@@ -39,16 +39,6 @@ static int check_severities(const void *value, const char **why)
 	return 0;
 }
 
-static int check_every(const void *value, const char **why)
-{
-	const struct strings *every = value;
-	*why = RECURRENCE_DAYS;
-	for (size_t i = 0; i < every->n; i++)
-		if (!recurrence_day_known(every->item[i]))
-			return -1;
-	return 0;
-}
-
 static int check_at(const void *value, const char **why)
 {
 	const char *at = *(char *const *)value;
@@ -72,26 +62,11 @@ static int channels_decode(const json_t *in, void *out, const char **why)
 	return 0;
 }
 
-static json_t *channels_encode(const void *in)
-{
-	return json_deep_copy(*(json_t *const *)in);
-}
-
-static void channels_unset(void *out)
-{
-	*(json_t **)out = NULL;
-}
-
-static void channels_clear(void *out)
-{
-	json_decref(*(json_t **)out);
-}
-
 static const struct field_custom channels_custom = {
 	.decode = channels_decode,
-	.encode = channels_encode,
-	.unset = channels_unset,
-	.clear = channels_clear,
+	.encode = json_field_encode,
+	.unset = json_field_unset,
+	.clear = json_field_clear,
 	.json_schema = "{\"type\":\"array\",\"items\":{\"type\":\"object\",\"required\":[\"name\"],"
 		       "\"properties\":{\"name\":{\"type\":\"string\"}},"
 		       "\"additionalProperties\":true}}",
@@ -106,9 +81,9 @@ static int senders_decode(const json_t *in, void *out, const char **why)
 
 static const struct field_custom senders_custom = {
 	.decode = senders_decode,
-	.encode = channels_encode,
-	.unset = channels_unset,
-	.clear = channels_clear,
+	.encode = json_field_encode,
+	.unset = json_field_unset,
+	.clear = json_field_clear,
 	.json_schema =
 		"{\"type\":\"array\",\"items\":{\"type\":\"object\",\"required\":[\"name\"],"
 		"\"properties\":{\"name\":{\"type\":\"string\",\"enum\":[\"email\",\"twilio\"]}},"
@@ -128,9 +103,9 @@ static int sources_decode(const json_t *in, void *out, const char **why)
 
 static const struct field_custom sources_custom = {
 	.decode = sources_decode,
-	.encode = channels_encode,
-	.unset = channels_unset,
-	.clear = channels_clear,
+	.encode = json_field_encode,
+	.unset = json_field_unset,
+	.clear = json_field_clear,
 	.json_schema = "{\"type\":\"object\"}",
 };
 
@@ -176,7 +151,7 @@ static const struct field route_fields[] = {
 	{.name = "reasons", .type = FIELD_STRINGS, .offset = OF(reasons), .max = RECEIVERS_MAX,
 	 .doc = "Only alerts that opened for one of these reasons: codes such as dns.timeout, classes such as dns.*, "
 	        "and blocked for a target that refuses all seats."},
-	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = check_every,
+	{.name = "every", .type = FIELD_STRINGS, .offset = OF(every), .max = RECURRENCE_DAYS_MAX, .check = registry_check_days,
 	 .doc = "Only at certain times, which begin on these days: " RECURRENCE_DAYS "."},
 	{.name = "at", .type = FIELD_STRING, .offset = OF(at), .min = 1, .max = 5, .check = check_at,
 	 .doc = "With every: when the time begins, such as 18:00."},

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* What has to hold between the channels, groups and routes of an organization. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
-#include "coordinator/calendar/recurrence.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -244,16 +244,6 @@ static void check_groups(const struct receivers *rc, struct problems *p)
 	free(visits);
 }
 
-/* ---- time zones */
-
-static void check_zone(const char *zone, const char *path, struct problems *p)
-{
-	if (zone && !recurrence_zone_known(zone))
-		problems_add_at(p, path, "zone",
-			"'%.64s' is not a time zone of this system; accepted: an IANA name such as Asia/Tokyo",
-			zone);
-}
-
 /* ---- rotas */
 
 static void check_exceptions(
@@ -279,7 +269,7 @@ static void check_rotas(const struct receivers *rc, struct problems *p)
 		snprintf(path, sizeof(path), "rotas[%zu]", i);
 		snprintf(members, sizeof(members), "%s.members", path);
 		check_names_known(rc, &rota->members, false, members, p);
-		check_zone(rota->zone, path, p);
+		zones_check_name(rota->zone, path, "zone", p);
 		check_exceptions(rc, rota, path, p);
 	}
 }
@@ -298,7 +288,7 @@ static void check_hours(const struct alert_route *route, const char *path, struc
 	if (recurs && route->for_ms == UNSET)
 		problems_add_at(p, path, "for",
 			"missing; accepted: the duration of the period, such as 14h");
-	check_zone(route->zone, path, p);
+	zones_check_name(route->zone, path, "zone", p);
 }
 
 static bool has_conditions(const struct alert_route *route)

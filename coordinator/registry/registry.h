@@ -448,6 +448,9 @@ bool registry_owns_named(const char *scope, const char *name, const char *otherw
 bool scope_is_wide(const char *scope);
 /* SCOPE for people: "acme, globex". */
 char *scope_words(const char *scope);
+/* Adds the problem that the organization in MEMBER of the object at PATH is not in SCOPE, or is MISSING. */
+void scope_refuse(
+	const char *scope, bool missing, const char *path, const char *member, struct problems *p);
 /* Whether PROBE serves M's organization and stands in one of its regions. */
 bool registry_serves(struct registry *r, const struct probe *probe, const struct monitor *m);
 /*

@@ -173,18 +173,12 @@ static void stamp(
 
 static void check_owner(const struct object_type *type, const struct draft *d, struct problems *p)
 {
-	char *words;
-
-	if (!object_is_owned(type, d->object, d->scope)) {
-		words = scope_words(d->scope);
-		problems_add(p, "organization", "this key is for organization '%s' only", words);
-		free(words);
-	} else if (d->old &&
-		   !text_same(object_owner(type, d->old), object_owner(type, d->object))) {
+	if (!object_is_owned(type, d->object, d->scope))
+		scope_refuse(d->scope, false, "", "organization", p);
+	else if (d->old && !text_same(object_owner(type, d->old), object_owner(type, d->object)))
 		problems_add(p, "organization",
 			"%s '%s' cannot move to another organization; remove it first", type->noun,
 			label(type, d->old));
-	}
 }
 
 static void validate(

@@ -11,7 +11,7 @@
 #define LISTED_MAX 20
 #define AS_UTC     "UTC is used instead"
 
-static void check_zone(const char *zone, const char *path, const char *member, struct problems *p)
+void zones_check_name(const char *zone, const char *path, const char *member, struct problems *p)
 {
 	if (zone && *zone && !recurrence_zone_known(zone))
 		problems_add_at(p, path, member,
@@ -26,10 +26,10 @@ void zones_check_monitor(const struct monitor *m, const char *path, struct probl
 
 	if (!check_traits(m->type)->witnessed)
 		return;
-	check_zone(m->expect->time_zone, path, "expect.time_zone", p);
+	zones_check_name(m->expect->time_zone, path, "expect.time_zone", p);
 	if (calendar_event_parse(m->target, &event, &why) == -1)
 		return;
-	check_zone(event.zone, path, "target", p);
+	zones_check_name(event.zone, path, "target", p);
 	struct zone *zone = zone_or_utc(event.zone[0] ? event.zone : m->expect->time_zone);
 	if (calendar_event_next(&event, zone_local_s(zone, clock_wall_ms())) == INT64_MAX)
 		problems_add_at(p, path, "target",
