@@ -4,7 +4,7 @@
 #include "coordinator/core/assign.h"
 #include "coordinator/explain/usual_times.h"
 #include "coordinator/registry/enrolment.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 #include "proto/base/member.h"
 #include "quorate/reason.h"
 #include "proto/base/clock.h"
@@ -85,10 +85,7 @@ static void judge(struct rehearsal_vote *v, const struct monitor *m, const json_
 
 static struct rehearsal_vote *room_for_one(struct played_votes *p)
 {
-	if (p->n == p->room) {
-		p->room = p->room ? 2 * p->room : 1024;
-		p->votes = mem_resize(p->votes, p->room, sizeof(*p->votes));
-	}
+	p->votes = mem_grow(p->votes, p->n, &p->room, 1024, sizeof(*p->votes));
 	return &p->votes[p->n++];
 }
 

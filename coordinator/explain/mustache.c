@@ -5,7 +5,7 @@
  */
 #include "coordinator/explain/mustache.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
 
@@ -82,10 +82,7 @@ static bool refuse(
 static void add_piece(struct reader *r, enum piece_kind kind, char *text, const char *at)
 {
 	struct mustache *t = r->out;
-	if (t->n == t->room) {
-		t->room = t->room ? 2 * t->room : 16;
-		t->piece = mem_resize(t->piece, t->room, sizeof(*t->piece));
-	}
+	t->piece = mem_grow(t->piece, t->n, &t->room, 16, sizeof(*t->piece));
 	locate(r, at);
 	t->piece[t->n++] =
 		(struct piece){.kind = kind, .text = text, .line = r->line, .column = r->column};

@@ -2,7 +2,7 @@
 /* Monitors that their source does not have any more. A plan removes them together with its other changes. */
 #include "coordinator/registry/internal.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,10 +18,8 @@ bool prune_concerns(const struct plan_source *source, const struct monitor *m)
 
 void prune_add(struct pruning *pruning, const struct monitor *m)
 {
-	if (pruning->n == pruning->room) {
-		pruning->room = pruning->room ? 2 * pruning->room : 16;
-		pruning->item = mem_resize(pruning->item, pruning->room, sizeof(*pruning->item));
-	}
+	pruning->item =
+		mem_grow(pruning->item, pruning->n, &pruning->room, 16, sizeof(*pruning->item));
 	pruning->item[pruning->n++] = (struct plan_item){.kind = PLAN_REMOVE,
 		.m = {.id = m->id,
 			.name = mem_strdup(m->name),

@@ -2,7 +2,7 @@
 #include "coordinator/reports/ledger_reading.h"
 
 #include "coordinator/registry/seals.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 #include "proto/base/member.h"
 
 #include <stdio.h>
@@ -13,10 +13,7 @@
 
 void ledger_append(struct ledger_reading *g, const struct span *span)
 {
-	if (g->n == g->room) {
-		g->room = g->room ? 2 * g->room : 16;
-		g->span = mem_resize(g->span, g->room, sizeof(*g->span));
-	}
+	g->span = mem_grow(g->span, g->n, &g->room, 16, sizeof(*g->span));
 	g->span[g->n++] = *span;
 }
 

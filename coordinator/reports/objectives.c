@@ -11,7 +11,7 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -194,10 +194,8 @@ static void gather(void *arg, const struct registered *entry)
 	if (t->gathered == os->count)
 		return;
 	t->gathered = os->count;
-	if (os->n_covered == os->room_covered) {
-		os->room_covered = os->room_covered ? 2 * os->room_covered : AT_ONCE;
-		os->covered = mem_resize(os->covered, os->room_covered, sizeof(*os->covered));
-	}
+	os->covered = mem_grow(
+		os->covered, os->n_covered, &os->room_covered, AT_ONCE, sizeof(*os->covered));
 	os->covered[os->n_covered++] = entry->m.id;
 }
 

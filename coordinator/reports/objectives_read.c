@@ -10,7 +10,7 @@
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 
@@ -38,10 +38,8 @@ void objectives_drop_timeline(struct timeline **table, struct timeline *t)
 
 void objectives_miss(struct objectives *os, const struct id *monitor)
 {
-	if (os->n_missing == os->room_missing) {
-		os->room_missing = os->room_missing ? 2 * os->room_missing : 16;
-		os->missing = mem_resize(os->missing, os->room_missing, sizeof(*os->missing));
-	}
+	os->missing =
+		mem_grow(os->missing, os->n_missing, &os->room_missing, 16, sizeof(*os->missing));
 	os->missing[os->n_missing++] = *monitor;
 }
 

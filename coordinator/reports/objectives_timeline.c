@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/reports/objectives_internal.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,10 +17,7 @@ void timeline_add(struct timeline *t, int64_t from_s, enum ledger_state state)
 		t->n--;
 	if (t->n > 0 && t->at[t->n - 1].state == state)
 		return;
-	if (t->n == t->room) {
-		t->room = t->room ? 2 * t->room : 4;
-		t->at = mem_resize(t->at, t->room, sizeof(*t->at));
-	}
+	t->at = mem_grow(t->at, t->n, &t->room, 4, sizeof(*t->at));
 	t->at[t->n++] = (struct moment){from, (uint8_t)state};
 }
 

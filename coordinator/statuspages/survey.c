@@ -11,7 +11,7 @@
 #include "coordinator/calendar/recurrence.h"
 #include "coordinator/store/history.h"
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 #include "quorate/check_kind.h"
 
 #include <stdlib.h>
@@ -322,10 +322,8 @@ static void add_member(struct survey *g, const struct monitor *m)
 	places = registry_count_seats(g->all->coordinator->registry, m);
 	if (g->past->n_members == 0 || places < g->past->places)
 		g->past->places = places;
-	if (g->past->n_members == g->room) {
-		g->room = g->room ? 2 * g->room : 16;
-		g->past->member = mem_resize(g->past->member, g->room, sizeof(member));
-	}
+	g->past->member =
+		mem_grow(g->past->member, g->past->n_members, &g->room, 16, sizeof(member));
 	g->past->member[g->past->n_members++] = member;
 }
 

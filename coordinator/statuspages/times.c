@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/statuspages/times.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 
@@ -14,10 +14,7 @@ static void add(struct intervals *all, int64_t from_s, int64_t to_s, bool recove
 		last->recovered = recovered;
 		return;
 	}
-	if (!all->item || all->n == all->room) {
-		all->room = all->room ? 2 * all->room : 8;
-		all->item = mem_resize(all->item, all->room, sizeof(*all->item));
-	}
+	all->item = mem_grow(all->item, all->n, &all->room, 8, sizeof(*all->item));
 	all->item[all->n++] = (struct interval){from_s, to_s, recovered};
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/result_page.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 
@@ -19,10 +19,7 @@ void result_page_add(void *page, const struct packed_result *r)
 
 	if (!fits(p->filter, started_wall_ms, row))
 		return;
-	if (p->n == p->room) {
-		p->room = p->room ? 2 * p->room : 512;
-		p->found = mem_resize(p->found, p->room, sizeof(*p->found));
-	}
+	p->found = mem_grow(p->found, p->n, &p->room, 512, sizeof(*p->found));
 	p->found[p->n++] = (struct found_result){.started_wall_ms = started_wall_ms,
 		.row = row,
 		.source = r->member[PACKED_SOURCE],

@@ -2,7 +2,7 @@
 #include "coordinator/store/rollup.h"
 
 #include "coordinator/store/pack/bits.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,10 +41,7 @@ static void add(struct rollup *r, uint32_t key, int64_t n)
 		r->count[at].n += n;
 		return;
 	}
-	if (r->n == r->room) {
-		r->room = r->room ? 2 * r->room : 16;
-		r->count = mem_resize(r->count, r->room, sizeof(*r->count));
-	}
+	r->count = mem_grow(r->count, r->n, &r->room, 16, sizeof(*r->count));
 	memmove(&r->count[at + 1], &r->count[at], (r->n - at) * sizeof(*r->count));
 	r->count[at] = (struct rollup_count){key, n};
 	r->n++;

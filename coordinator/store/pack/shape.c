@@ -6,7 +6,7 @@
 #include "coordinator/store/pack/shape.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <inttypes.h>
 #include <stdbool.h>
@@ -38,10 +38,7 @@ static void put_mark(struct buf *out, enum mark mark)
 
 static void add_number(struct numbers *out, uint64_t n)
 {
-	if (out->n == out->room) {
-		out->room = out->room ? 2 * out->room : 64;
-		out->item = mem_resize(out->item, out->room, sizeof(*out->item));
-	}
+	out->item = mem_grow(out->item, out->n, &out->room, 64, sizeof(*out->item));
 	out->item[out->n++] = n;
 }
 

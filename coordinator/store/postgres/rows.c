@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/postgres/results.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,10 +18,7 @@ void result_rows_take(void *arg, const PGresult *row)
 {
 	struct result_rows *rows = arg;
 
-	if (rows->n == rows->room) {
-		rows->room = rows->room ? 2 * rows->room : 256;
-		rows->row = mem_resize(rows->row, rows->room, sizeof(*rows->row));
-	}
+	rows->row = mem_grow(rows->row, rows->n, &rows->room, 256, sizeof(*rows->row));
 	struct result_row *r = &rows->row[rows->n++];
 	*r = (struct result_row){.monitor = pg_id(row, COLUMN_MONITOR),
 		.probe = pg_id(row, COLUMN_PROBE),

@@ -7,7 +7,7 @@
 #include "coordinator/store/pack/pack.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
-#include "proto/base/mem.h"
+#include "proto/base/grow.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,10 +18,7 @@
 
 void sqlite_pack_add(struct sqlite_packing *p, sqlite3_stmt *row)
 {
-	if (p->n == p->room) {
-		p->room = p->room ? 2 * p->room : 512;
-		p->result = mem_resize(p->result, p->room, sizeof(*p->result));
-	}
+	p->result = mem_grow(p->result, p->n, &p->room, 512, sizeof(*p->result));
 	struct packed_result *r = &p->result[p->n++];
 	for (int m = 0; m < PACKED_MEMBER_COUNT; m++)
 		r->member[m] = sqlite3_column_int64(row, m);
