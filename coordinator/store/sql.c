@@ -6,6 +6,26 @@
 
 #include <stdlib.h>
 
+struct sql_value sql_int(int64_t number)
+{
+	return (struct sql_value){.type = SQL_INT, .number = number};
+}
+
+struct sql_value sql_text(const char *text)
+{
+	return (struct sql_value){.type = SQL_TEXT, .data = text};
+}
+
+struct sql_value sql_bytes(const void *bytes, size_t size_bytes)
+{
+	return (struct sql_value){.type = SQL_BYTES, .data = bytes, .size_bytes = size_bytes};
+}
+
+struct sql_value sql_id(const struct id *id)
+{
+	return sql_bytes(id, sizeof(*id));
+}
+
 static int add(struct sql_args *a, struct sql_value value)
 {
 	ensure(a->n < SQL_ARGS_MAX);
@@ -15,12 +35,12 @@ static int add(struct sql_args *a, struct sql_value value)
 
 int sql_add_int(struct sql_args *a, int64_t number)
 {
-	return add(a, (struct sql_value){.type = SQL_INT, .number = number});
+	return add(a, sql_int(number));
 }
 
 int sql_add_text(struct sql_args *a, const char *text)
 {
-	return add(a, (struct sql_value){.type = SQL_TEXT, .data = text});
+	return add(a, sql_text(text));
 }
 
 int sql_take_text(struct sql_args *a, char *taken)
@@ -33,7 +53,7 @@ int sql_take_text(struct sql_args *a, char *taken)
 
 int sql_add_id(struct sql_args *a, const struct id *id)
 {
-	return add(a, (struct sql_value){.type = SQL_BYTES, .data = id, .size_bytes = sizeof(*id)});
+	return add(a, sql_id(id));
 }
 
 void sql_args_clear(struct sql_args *a)

@@ -202,8 +202,7 @@ static void add_sealed(struct sql_args *a, const struct op *op, const struct sea
 
 	a->owned[a->n] = sql_seal_object(
 		key, op->u.object.kind, &op->u.object.id, op->u.object.document, size_bytes);
-	a->value[a->n] = (struct sql_value){
-		.type = SQL_BYTES, .data = a->owned[a->n], .size_bytes = size_bytes + SEAL_ROOM};
+	a->value[a->n] = sql_bytes(a->owned[a->n], size_bytes + SEAL_ROOM);
 	a->n++;
 }
 

@@ -103,17 +103,11 @@ static int copy_all(struct export *ex)
 	return rc == 0 ? sqlite_load_commit(ex->to, clock_wall_ms()) : -1;
 }
 
-static void take_found(void *found, const PGresult *row)
-{
-	(void)row;
-	*(bool *)found = true;
-}
-
 static int check_used(struct pg_session *s, char why[WHY_SIZE])
 {
-	bool used = false;
+	int64_t used = 0;
 
-	if (pg_ask(s, "SELECT 1 FROM object LIMIT 1", NULL, take_found, &used, why) != PG_DONE)
+	if (pg_ask(s, "SELECT 1 FROM object LIMIT 1", NULL, pg_take_number, &used, why) != PG_DONE)
 		return -1;
 	if (!used)
 		snprintf(why, WHY_SIZE, "no coordinator has used this database");

@@ -54,27 +54,21 @@ static void take_pack(void *unpacking, const PGresult *row)
 	(void)pack_decode(content, size_bytes, take_packed, unpacking);
 }
 
-static void add_between(struct pg_args *args, const struct history *h, int64_t from, int64_t to)
-{
-	(void)pg_add_id(args, &h->filter->monitor);
-	(void)pg_add_int(args, from);
-	(void)pg_add_int(args, to);
-}
-
 static enum pg_end add_packs(
 	struct pg_session *s, struct history *h, int64_t end_wall_s, char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
 	struct unpacking u = {h, json_object()};
 
 	enum pg_end end =
 		pg_ask(s, "SELECT id, region FROM source", NULL, take_region, u.regions, why);
-	add_between(&args, h, h->filter->from_wall_s * 1000, end_wall_s * 1000);
+	const struct sql_value args[] = {sql_id(&h->filter->monitor),
+		sql_int(h->filter->from_wall_s * 1000), sql_int(end_wall_s * 1000)};
+
 	if (end == PG_DONE)
 		end = pg_ask(s,
 			"SELECT content FROM pack WHERE monitor = $1 AND to_wall_ms >= $2 "
 			"AND from_wall_ms < $3",
-			&args, take_pack, &u, why);
+			args, take_pack, &u, why);
 	json_decref(u.regions);
 	return end;
 }
@@ -84,14 +78,13 @@ static enum pg_end add_packs(
 static enum pg_end add_rows(
 	struct pg_session *s, struct history *h, int64_t end_wall_s, char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
 	struct result_rows rows = {0};
-
-	add_between(&args, h, h->filter->from_wall_s * 1000, end_wall_s * 1000);
+	const struct sql_value args[] = {sql_id(&h->filter->monitor),
+		sql_int(h->filter->from_wall_s * 1000), sql_int(end_wall_s * 1000)};
 	enum pg_end end = pg_ask(s,
 		SELECT_RESULTS
 		"AND r.monitor = $1 AND r.started_wall_ms >= $2 AND r.started_wall_ms < $3",
-		&args, result_rows_take, &rows, why);
+		args, result_rows_take, &rows, why);
 	if (end == PG_DONE)
 		end = result_rows_drop_packed(s, &rows, why);
 	for (size_t i = 0; end == PG_DONE && i < rows.n; i++) {
@@ -110,21 +103,21 @@ static enum pg_end add_all(struct pg_session *s, struct history *h, char why[WHY
 	int64_t unit_s = source == HISTORY_DAYS ? DAY_S : HOUR_S,
 		steps = (f->to_wall_s - f->from_wall_s + f->step_s - 1) / f->step_s,
 		end_wall_s = f->from_wall_s + steps * f->step_s;
-	struct pg_args args = {0};
 
 	enum pg_end end = pg_run(s, "BEGIN ISOLATION LEVEL REPEATABLE READ", why);
 	if (end == PG_DONE)
 		end = pg_ask(s, "SELECT number, code FROM reason", NULL, take_reason, h, why);
 	if (end == PG_DONE && source == HISTORY_RAW)
 		end = add_packs(s, h, end_wall_s, why);
-	add_between(&args, h, f->from_wall_s / unit_s, end_wall_s / unit_s);
-	(void)pg_add_int(&args, source == HISTORY_DAYS);
-	(void)pg_add_int(&args, unit_s);
+	const struct sql_value args[] = {sql_id(&h->filter->monitor),
+		sql_int(f->from_wall_s / unit_s), sql_int(end_wall_s / unit_s),
+		sql_int(source == HISTORY_DAYS), sql_int(unit_s)};
+
 	if (end == PG_DONE && source != HISTORY_RAW)
 		end = pg_ask(s,
 			"SELECT region, number, $5::bigint, counts FROM rollup WHERE monitor = $1 "
 			"AND number >= $2 AND number < $3 AND daily = $4",
-			&args, take_rollup, h, why);
+			args, take_rollup, h, why);
 	if (end == PG_DONE)
 		end = add_rows(s, h, end_wall_s, why);
 	return end;

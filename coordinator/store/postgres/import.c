@@ -162,11 +162,11 @@ static int make_partitions(struct import *im)
 static bool take_beat(void *import, const struct export_value *beat)
 {
 	const struct import *im = import;
-	struct pg_args args = {0};
 
-	(void)pg_add_int(&args, beat->number);
+	const struct sql_value args[] = {sql_int(beat->number)};
+
 	return pg_ask(&im->to->writer[QUEUE_STATE], "UPDATE node SET beat_wall_s = $1 WHERE id = 0",
-		       &args, NULL, NULL, im->why) == PG_DONE;
+		       args, NULL, NULL, im->why) == PG_DONE;
 }
 
 /* What is new gets higher numbers than everything that was imported. */
@@ -195,17 +195,12 @@ static int copy_all(struct import *im, import_fn told, void *arg)
 	return rc;
 }
 
-static void take_bool(void *value, const PGresult *row)
-{
-	*(bool *)value = pg_int(row, 0) != 0;
-}
-
 static int check_empty(struct pg_session *s, char why[WHY_SIZE])
 {
-	bool used = true;
+	int64_t used = 1;
 
 	if (pg_ask(s, "SELECT EXISTS(SELECT 1 FROM object) OR EXISTS(SELECT 1 FROM event)", NULL,
-		    take_bool, &used, why) != PG_DONE)
+		    pg_take_number, &used, why) != PG_DONE)
 		return -1;
 	if (used)
 		snprintf(why, WHY_SIZE,

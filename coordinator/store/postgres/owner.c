@@ -43,11 +43,8 @@ static void take_holder(void *holder, const PGresult *row)
 static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	struct pg_args args = {0};
 	char *mine = mem_printf("quorate-coordinator %.8s %s", s->place.boot, session->part);
-
-	(void)pg_add_text(&args, mine);
-	(void)pg_add_int(&args, s->node ? OWN_LOCK + s->node : 0);
+	const struct sql_value args[] = {sql_text(mine), sql_int(s->node ? OWN_LOCK + s->node : 0)};
 	enum pg_end end = pg_ask(session,
 		"WITH mine AS MATERIALIZED (SELECT pg_try_advisory_lock(" TEXT(
 			LOCKS) ", $2::int) AS free) SELECT free, format('%s from %s', "
@@ -61,7 +58,7 @@ static int try_lock(struct postgres_store *s, struct holder *out, char why[WHY_S
 						"objsubid = 2 AND pid <> "
 						"pg_backend_pid()) l ON true LEFT JOIN "
 						"pg_stat_activity a ON a.pid = l.pid",
-		&args, take_holder, out, why);
+		args, take_holder, out, why);
 	free(mine);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -114,11 +111,9 @@ static void take_start(void *start, const PGresult *row)
 int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	struct pg_args args = {0};
 	struct start start = {.store = s};
+	const struct sql_value args[] = {sql_id(&s->boot), sql_int(s->node)};
 
-	(void)pg_add_id(&args, &s->boot);
-	(void)pg_add_int(&args, s->node);
 	if (lock(s, OWN_MS, why) != LOCK_TAKEN)
 		return -1;
 	if (s->node == 0 && (postgres_migrate(&s->opener, why) == -1 ||
@@ -129,7 +124,7 @@ int postgres_own(struct postgres_store *s, char why[WHY_SIZE])
 		    "UPDATE node SET boot = $1 WHERE id = $2 AND (id = 0 OR boot = $1) "
 		    "RETURNING (SELECT boot FROM node WHERE id = $2), attempt, " SCHEMA_STEPS
 		    ", (SELECT n FROM counter WHERE name = 'event')",
-		    &args, take_start, &start, why) != PG_DONE)
+		    args, take_start, &start, why) != PG_DONE)
 		return -1;
 	if (!start.found || session->not_replicated)
 		snprintf(why, WHY_SIZE,
@@ -155,14 +150,10 @@ static void take_settled(void *settled, const PGresult *row)
 int postgres_return(struct postgres_store *s, struct journal_point *now, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	struct pg_args args = {0};
 	struct settled settled = {0};
+	const struct sql_value args[] = {sql_id(&s->boot), sql_int(s->node), sql_id(&s->found.boot),
+		sql_int(s->found.attempt), sql_int(s->found.schema_steps)};
 
-	(void)pg_add_id(&args, &s->boot);
-	(void)pg_add_int(&args, s->node);
-	(void)pg_add_id(&args, &s->found.boot);
-	(void)pg_add_int(&args, s->found.attempt);
-	(void)pg_add_int(&args, s->found.schema_steps);
 	enum lock locked = lock(s, PATIENCE_MS / 2, why);
 	if (locked == LOCK_OF_ANOTHER)
 		postgres_end_replaced();
@@ -174,7 +165,7 @@ int postgres_return(struct postgres_store *s, struct journal_point *now, char wh
 		"UPDATE node SET boot = $1 WHERE id = $2 AND (boot = $1 OR id = 0 AND "
 		"coalesce(boot, " NO_BOOT ") = $3 AND attempt <= $4 AND " SCHEMA_STEPS " = $5) "
 		"RETURNING attempt, last_event",
-		&args, take_settled, &settled, why);
+		args, take_settled, &settled, why);
 	if (end == PG_DONE && !settled.found)
 		postgres_end_replaced();
 	if (end != PG_DONE || session->not_replicated) {

@@ -80,16 +80,15 @@ static enum pg_end number_reason(
 	struct postgres_store *s, const char *code, int *number, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_RESULTS];
-	struct pg_args args = {0};
 
 	*number = find_reason(s, code);
 	if (*number)
 		return PG_DONE;
-	(void)pg_add_text(&args, code);
+	const struct sql_value args[] = {sql_text(code)};
 	enum pg_end end = pg_ask(session,
 		"INSERT INTO reason SELECT 1 + coalesce(max(number), 0), $1::text FROM reason "
 		"HAVING coalesce(max(number), 0) < 4095 ON CONFLICT(code) DO NOTHING",
-		&args, NULL, NULL, why);
+		args, NULL, NULL, why);
 	if (end == PG_DONE)
 		end = pg_ask(session, "SELECT number, code FROM reason", NULL, take_reason, s, why);
 	*number = find_reason(s, code);
@@ -115,14 +114,6 @@ static enum pg_end count_row(struct postgres_store *s, struct bin **bins,
 
 /* ---- what is stored already is added to what was read */
 
-static void add_bin_key(struct pg_args *args, const struct bin *bin)
-{
-	(void)pg_add_id(args, &bin->key.monitor);
-	(void)pg_add_int(args, bin->key.daily);
-	(void)pg_add_int(args, bin->key.number);
-	(void)pg_add_text(args, bin->key.region);
-}
-
 /* A stored roll-up that is damaged counts nothing. */
 static void add_stored(void *rollup, const PGresult *row)
 {
@@ -143,12 +134,13 @@ static enum pg_end read_stored(struct pg_session *s, struct bin *bins, char why[
 	if (rc == -1)
 		return PG_LOST;
 	for (struct bin *bin = bins; bin && rc == 0; bin = bin->hh.next) {
-		struct pg_args args = {0};
-		add_bin_key(&args, bin);
+		const struct sql_value args[] = {sql_id(&bin->key.monitor), sql_int(bin->key.daily),
+			sql_int(bin->key.number), sql_text(bin->key.region)};
+
 		rc = pg_send(s,
 			"SELECT counts FROM rollup WHERE monitor = $1 AND daily = $2 AND number = "
 			"$3 AND region = $4",
-			&args);
+			args);
 	}
 	if (rc == -1 || pg_sent(s) == -1) {
 		pg_lose(s, why);
@@ -163,16 +155,14 @@ static enum pg_end read_stored(struct pg_session *s, struct bin *bins, char why[
 
 static int send_bin(struct pg_session *s, const struct bin *bin)
 {
-	struct pg_args args = {0};
 	size_t size_bytes;
 	uint8_t *counts = rollup_encode(&bin->rollup, &size_bytes);
-
-	add_bin_key(&args, bin);
-	(void)pg_add_bytes(&args, counts, size_bytes);
+	const struct sql_value args[] = {sql_id(&bin->key.monitor), sql_int(bin->key.daily),
+		sql_int(bin->key.number), sql_text(bin->key.region), sql_bytes(counts, size_bytes)};
 	int rc = pg_send(s,
 		"INSERT INTO rollup VALUES($1, $2, $3, $4, $5) "
 		"ON CONFLICT(monitor, daily, number, region) DO UPDATE SET counts = $5",
-		&args);
+		args);
 	free(counts);
 	return rc;
 }
@@ -181,18 +171,16 @@ static int send_bin(struct pg_session *s, const struct bin *bin)
 static int send_pack(struct pg_session *s, int64_t day, const struct result_row *row, size_t n)
 {
 	struct packed_result *results = mem_array(n, sizeof(*results));
-	struct pg_args args = {0};
 	size_t size_bytes;
 
 	for (size_t i = 0; i < n; i++)
 		results[i] = row[i].result;
 	uint8_t *content = pack_encode(results, n, &size_bytes);
-	(void)pg_add_int(&args, day);
-	(void)pg_add_id(&args, &row->monitor);
-	(void)pg_add_int(&args, results[0].member[PACKED_STARTED_WALL_MS]);
-	(void)pg_add_int(&args, results[n - 1].member[PACKED_STARTED_WALL_MS]);
-	(void)pg_add_bytes(&args, content, size_bytes);
-	int rc = pg_send(s, "INSERT INTO pack VALUES($1, $2, $3, $4, $5)", &args);
+	const struct sql_value args[] = {sql_int(day), sql_id(&row->monitor),
+		sql_int(results[0].member[PACKED_STARTED_WALL_MS]),
+		sql_int(results[n - 1].member[PACKED_STARTED_WALL_MS]),
+		sql_bytes(content, size_bytes)};
+	int rc = pg_send(s, "INSERT INTO pack VALUES($1, $2, $3, $4, $5)", args);
 	free(content);
 	free(results);
 	return rc;
@@ -207,17 +195,13 @@ struct progress {
 
 static int send_progress(struct pg_session *s, const struct progress *p)
 {
-	struct pg_args args = {0};
+	const struct sql_value args[] = {sql_int(p->hour), sql_int(p->done), sql_id(&p->monitor),
+		sql_int(p->started_wall_ms), sql_int(p->id)};
 
-	(void)pg_add_int(&args, p->hour);
-	(void)pg_add_int(&args, p->done);
-	(void)pg_add_id(&args, &p->monitor);
-	(void)pg_add_int(&args, p->started_wall_ms);
-	(void)pg_add_int(&args, p->id);
 	return pg_send(s,
 		"UPDATE packing SET done = $2, monitor = $3, started_wall_ms = $4, id = $5 WHERE "
 		"hour = $1",
-		&args);
+		args);
 }
 
 static size_t end_of_monitor(const struct result_rows *rows, size_t i)
@@ -267,14 +251,11 @@ static void take_progress(void *progress, const PGresult *row)
 static enum pg_end read_rows(
 	struct pg_session *s, struct progress *p, struct result_rows *rows, char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
-
-	(void)pg_add_int(&args, p->hour);
-	(void)pg_add_int(&args, ROWS_AT_ONCE);
+	const struct sql_value args[] = {sql_int(p->hour), sql_int(ROWS_AT_ONCE)};
 	enum pg_end end = pg_ask(s,
 		SELECT_RESULTS "AND p.hour = $1 AND r.hour = $1 "
 			       "ORDER BY r.monitor, r.started_wall_ms, r.id LIMIT $2",
-		&args, result_rows_take, rows, why);
+		args, result_rows_take, rows, why);
 	p->done = rows->n < ROWS_AT_ONCE;
 	if (end != PG_DONE || rows->n == 0)
 		return end;
@@ -310,18 +291,19 @@ bool postgres_roll_up(void *backend, int64_t now_wall_ms)
 	struct pg_session *session = &s->writer[QUEUE_RESULTS];
 	int64_t day = now_wall_ms / 1000 / DAY_S;
 	struct progress next = {0};
-	struct pg_args args = {0};
 	char why[WHY_SIZE];
 
 	if (postgres_open_results(s, why) == -1)
 		return false;
 	if (now_wall_ms / HOUR_MS > s->hour)
 		s->hour_ends_at_ms = 0; /* the next result begins another partition */
-	(void)pg_add_int(&args, s->hour_ends_at_ms ? s->hour : now_wall_ms / HOUR_MS);
+	const struct sql_value args[] = {
+		sql_int(s->hour_ends_at_ms ? s->hour : now_wall_ms / HOUR_MS)};
+
 	if (pg_ask(session,
 		    "SELECT hour, monitor, started_wall_ms, id FROM packing WHERE NOT done AND "
 		    "hour < $1 ORDER BY hour LIMIT 1",
-		    &args, take_progress, &next, why) != PG_DONE ||
+		    args, take_progress, &next, why) != PG_DONE ||
 		next.hour == 0)
 		return false;
 	if (day != s->day &&

@@ -23,19 +23,15 @@ static enum pg_end read_rows(struct pg_session *s, struct result_page *p, char w
 {
 	const struct result_filter *f = p->filter;
 	struct result_rows rows = {0};
-	struct pg_args args = {0};
 
-	(void)pg_add_id(&args, &f->monitor);
-	(void)pg_add_int(&args, f->from_wall_ms);
-	(void)pg_add_int(&args, f->to_wall_ms);
-	(void)pg_add_int(&args, f->after_started_wall_ms);
-	(void)pg_add_int(&args, f->after_row);
-	(void)pg_add_int(&args, (int64_t)p->limit);
+	const struct sql_value args[] = {sql_id(&f->monitor), sql_int(f->from_wall_ms),
+		sql_int(f->to_wall_ms), sql_int(f->after_started_wall_ms), sql_int(f->after_row),
+		sql_int((int64_t)p->limit)};
 	enum pg_end end = pg_ask(s,
 		SELECT_RESULTS "AND r.monitor = $1 AND r.started_wall_ms BETWEEN $2 AND $3 "
 			       "AND (r.started_wall_ms, r.id) < ($4, $5) "
 			       "ORDER BY r.started_wall_ms DESC, r.id DESC LIMIT $6",
-		&args, result_rows_take, &rows, why);
+		args, result_rows_take, &rows, why);
 	if (end == PG_DONE)
 		end = result_rows_drop_packed(s, &rows, why);
 	for (size_t i = 0; i < rows.n; i++)
@@ -49,17 +45,15 @@ static enum pg_end read_rows(struct pg_session *s, struct result_page *p, char w
 static enum pg_end read_packs(struct pg_session *s, struct result_page *p, char why[WHY_SIZE])
 {
 	const struct result_filter *f = p->filter;
-	struct pg_args args = {0};
 	int64_t to_wall_ms =
 		f->to_wall_ms < f->after_started_wall_ms ? f->to_wall_ms : f->after_started_wall_ms;
+	const struct sql_value args[] = {
+		sql_id(&f->monitor), sql_int(f->from_wall_ms), sql_int(to_wall_ms)};
 
-	(void)pg_add_id(&args, &f->monitor);
-	(void)pg_add_int(&args, f->from_wall_ms);
-	(void)pg_add_int(&args, to_wall_ms);
 	return pg_ask(s,
 		"SELECT content, to_wall_ms FROM pack WHERE monitor = $1 AND to_wall_ms >= $2 "
 		"AND from_wall_ms <= $3 ORDER BY to_wall_ms DESC",
-		&args, take_pack, p, why);
+		args, take_pack, p, why);
 }
 
 /* ---- the answer names probes */
@@ -85,13 +79,13 @@ static enum pg_end read_probes(
 	char number[24];
 
 	for (size_t i = 0; end == PG_DONE && i < p->n; i++) {
-		struct pg_args args = {0};
 		snprintf(number, sizeof(number), "%lld", (long long)p->found[i].source);
 		if (json_object_get(out->of_source, number))
 			continue;
-		(void)pg_add_int(&args, p->found[i].source);
-		end = pg_ask(s, "SELECT id, probe FROM source WHERE id = $1", &args, take_probe,
-			out, why);
+		const struct sql_value args[] = {sql_int(p->found[i].source)};
+
+		end = pg_ask(s, "SELECT id, probe FROM source WHERE id = $1", args, take_probe, out,
+			why);
 	}
 	return end;
 }

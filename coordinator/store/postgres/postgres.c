@@ -80,11 +80,11 @@ static void take_seal(void *sealed, const PGresult *row)
 static int write_seal(struct postgres_store *s, char why[WHY_SIZE])
 {
 	uint8_t sealed[sizeof(known) + SEAL_ROOM];
-	struct pg_args args = {0};
 
 	seal(&s->key, "seal", 4, known, sizeof(known), sealed);
-	(void)pg_add_bytes(&args, sealed, sizeof(sealed));
-	return pg_ask(&s->opener, "INSERT INTO seal VALUES(1, $1)", &args, NULL, NULL, why) ==
+	const struct sql_value args[] = {sql_bytes(sealed, sizeof(sealed))};
+
+	return pg_ask(&s->opener, "INSERT INTO seal VALUES(1, $1)", args, NULL, NULL, why) ==
 			       PG_DONE
 		       ? 0
 		       : -1;

@@ -82,11 +82,6 @@ static void take_region(void *search, const PGresult *row)
 	json_decref(document);
 }
 
-static void take_number(void *number, const PGresult *row)
-{
-	*(int64_t *)number = pg_int(row, 0);
-}
-
 /* The region is where the probe is now, and stays with what it reports until its next start. It is remembered, because a database that
  * went backwards may lack the probe for a moment. */
 static int add_source(struct postgres_store *s, struct pg_source *source, char why[WHY_SIZE])
@@ -95,24 +90,21 @@ static int add_source(struct postgres_store *s, struct pg_source *source, char w
 	struct pg_session *session = &s->writer[QUEUE_RESULTS];
 	static const struct id witness = STORE_WITNESS_ID;
 	struct region_search search = {.store = s, .probe = &key[0]};
-	struct pg_args find = {0}, args = {0};
-
-	(void)pg_add_int(&find, STORE_PROBE);
-	(void)pg_add_id(&find, &key[0]);
+	const struct sql_value find[] = {sql_int(STORE_PROBE), sql_id(&key[0])};
 	enum pg_end end = pg_ask(session, "SELECT document FROM object WHERE kind = $1 AND id = $2",
-		&find, take_region, &search, why);
+		find, take_region, &search, why);
 	if (id_equal(&key[0], &witness))
 		mem_set(&search.region, STORE_WITNESS_REGION);
 	if (!source->region)
 		mem_set(&source->region, search.region);
-	(void)pg_add_id(&args, &key[0]);
-	(void)pg_add_id(&args, &key[1]);
-	(void)pg_add_text(&args, source->region ? source->region : "");
+	const struct sql_value args[] = {
+		sql_id(&key[0]), sql_id(&key[1]), sql_text(source->region ? source->region : "")};
+
 	if (end == PG_DONE)
 		end = pg_ask(session,
 			"INSERT INTO source(probe, boot, region) VALUES($1, $2, $3) "
 			"ON CONFLICT(probe, boot) DO UPDATE SET boot = excluded.boot RETURNING id",
-			&args, take_number, &source->number, why);
+			args, pg_take_number, &source->number, why);
 	free(search.region);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -157,13 +149,12 @@ static void put_result(struct buf *b, int64_t hour, int64_t source, const struct
 /* This is a transaction of its own, which may be repeated. */
 static int purge(struct postgres_store *s, const struct id *monitor, char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
+	const struct sql_value args[] = {sql_id(monitor)};
 
-	(void)pg_add_id(&args, monitor);
 	return pg_ask(&s->writer[QUEUE_RESULTS],
 		       "WITH results AS (DELETE FROM result WHERE monitor = $1), "
 		       "packs AS (DELETE FROM pack WHERE monitor = $1) DELETE FROM rollup WHERE monitor = $1",
-		       &args, NULL, NULL, why) == PG_DONE
+		       args, NULL, NULL, why) == PG_DONE
 		       ? 0
 		       : -1;
 }
@@ -219,7 +210,7 @@ static int begin_hour(struct postgres_store *s, char why[WHY_SIZE])
 	if (pg_ask(session,
 		    "SELECT coalesce(max(hour + CASE WHEN done OR id > 0 THEN 1 ELSE 0 END), 0) "
 		    "FROM packing",
-		    NULL, take_number, &free_hour, why) != PG_DONE)
+		    NULL, pg_take_number, &free_hour, why) != PG_DONE)
 		return -1;
 	free_hour = s->hour + 1 > free_hour && s->hour ? s->hour + 1 : free_hour;
 	hour = free_hour > hour ? free_hour : hour;

@@ -15,21 +15,15 @@ static void count_rows(void *n, const PGresult *row)
 	++*(int *)n;
 }
 
-static void take_number(void *number, const PGresult *row)
-{
-	*(int64_t *)number = pg_int(row, 0);
-}
-
 /* The first column of the only row that SQL gives for its parameter $1; -1: there is none. A failure is not reported here: the next commit
  * does this. */
 static int64_t number_of(struct pg_session *s, const char *sql, int64_t parameter)
 {
-	struct pg_args args = {0};
 	int64_t number = -1;
 	char why[WHY_SIZE];
+	const struct sql_value args[] = {sql_int(parameter)};
 
-	(void)pg_add_int(&args, parameter);
-	return pg_ask(s, sql, &args, take_number, &number, why) == PG_DONE ? number : -1;
+	return pg_ask(s, sql, args, pg_take_number, &number, why) == PG_DONE ? number : -1;
 }
 
 /* ---- state */
@@ -46,10 +40,9 @@ static bool prune_state(struct postgres_store *s, const struct expiry *expiry)
 	int n = 0;
 
 	for (size_t i = 0; n == 0 && i < ARRAY_LEN(sql); i++) {
-		struct pg_args args = {0};
-		(void)pg_add_int(&args, PRUNE_ROWS);
-		(void)pg_add_int(&args, cutoff_wall_ms[i]);
-		if (pg_ask(&s->writer[QUEUE_STATE], sql[i], &args, count_rows, &n, why) != PG_DONE)
+		const struct sql_value args[] = {sql_int(PRUNE_ROWS), sql_int(cutoff_wall_ms[i])};
+
+		if (pg_ask(&s->writer[QUEUE_STATE], sql[i], args, count_rows, &n, why) != PG_DONE)
 			return false;
 	}
 	return n > 0;

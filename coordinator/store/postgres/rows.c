@@ -85,7 +85,6 @@ static enum pg_end search_packs(
 {
 	struct search search = {rows->row, i, end};
 	int64_t from_wall_ms = INT64_MAX, to_wall_ms = 0;
-	struct pg_args args = {0};
 
 	for (size_t k = i; k < end; k++) {
 		int64_t started = rows->row[k].result.member[PACKED_STARTED_WALL_MS];
@@ -96,13 +95,13 @@ static enum pg_end search_packs(
 	}
 	if (to_wall_ms == 0)
 		return PG_DONE;
-	(void)pg_add_id(&args, &rows->row[i].monitor);
-	(void)pg_add_int(&args, from_wall_ms);
-	(void)pg_add_int(&args, to_wall_ms);
+	const struct sql_value args[] = {
+		sql_id(&rows->row[i].monitor), sql_int(from_wall_ms), sql_int(to_wall_ms)};
+
 	return pg_ask(s,
 		"SELECT content FROM pack WHERE monitor = $1 AND to_wall_ms >= $2 AND from_wall_ms "
 		"<= $3",
-		&args, search_pack, &search, why);
+		args, search_pack, &search, why);
 }
 
 enum pg_end result_rows_drop_packed(

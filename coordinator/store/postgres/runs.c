@@ -32,12 +32,10 @@ static void take_node(void *node, const PGresult *row)
 
 static int add_run(struct runs *r, const char *address, char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
+	const struct sql_value args[] = {
+		sql_id(&r->me.boot), sql_text(address), sql_text(version_of_build)};
 
-	(void)pg_add_id(&args, &r->me.boot);
-	(void)pg_add_text(&args, address);
-	(void)pg_add_text(&args, version_of_build);
-	return pg_ask(&r->session, "SELECT join_runs($1, $2, $3)", &args, take_node, &r->me.node,
+	return pg_ask(&r->session, "SELECT join_runs($1, $2, $3)", args, take_node, &r->me.node,
 		       why) == PG_DONE
 		       ? 0
 		       : -1;
@@ -76,13 +74,13 @@ int runs_join(
 void runs_leave(struct runs *r)
 {
 	char ignored[WHY_SIZE];
-	struct pg_args args = {0};
 
-	(void)pg_add_id(&args, &r->me.boot);
+	const struct sql_value args[] = {sql_id(&r->me.boot)};
+
 	r->session.may_open =
 		false; /* a program that ends does not wait for a database that is away */
 	if (r->me.node)
-		(void)!pg_ask(&r->session, "SELECT leave_runs($1)", &args, NULL, NULL, ignored);
+		(void)!pg_ask(&r->session, "SELECT leave_runs($1)", args, NULL, NULL, ignored);
 	pg_close(&r->session);
 	postgres_free(r->store);
 	free(r);
@@ -124,18 +122,15 @@ static void take_row(void *answer, const PGresult *row)
 int runs_beat(struct runs *r, bool raises, const char *obstacle, struct runs_answer *out,
 	char why[WHY_SIZE])
 {
-	struct pg_args args = {0};
-
 	memset(out, 0, sizeof(*out));
-	(void)pg_add_id(&args, &r->me.boot);
-	(void)pg_add_text(&args, obstacle);
-	(void)pg_add_int(&args, raises);
+	const struct sql_value args[] = {sql_id(&r->me.boot), sql_text(obstacle), sql_int(raises)};
+
 	return pg_ask(&r->session,
 		       "WITH me AS (UPDATE run SET beat = beat + $3, obstacle = $2 WHERE boot = $1 "
 		       "RETURNING *) SELECT " RUN_FACTS " FROM me "
 		       "UNION ALL SELECT " RUN_FACTS " FROM run WHERE boot <> $1 "
 		       "UNION ALL SELECT id, owner, epoch, " SINCE ", NULL, NULL, NULL FROM slot",
-		       &args, take_row, out, why) == PG_DONE
+		       args, take_row, out, why) == PG_DONE
 		       ? 0
 		       : -1;
 }
@@ -147,17 +142,16 @@ static int send_moves(struct runs *r, const struct lease_moves *m)
 	int rc = 0;
 
 	for (int i = 0; rc == 0 && i < m->n_gone; i++) {
-		struct pg_args args = {0};
-		(void)pg_add_id(&args, &m->gone[i].boot);
-		(void)pg_add_int(&args, m->gone[i].beat);
-		rc = pg_send(&r->session, "SELECT replace_run($1, $2)", &args);
+		const struct sql_value args[] = {
+			sql_id(&m->gone[i].boot), sql_int(m->gone[i].beat)};
+
+		rc = pg_send(&r->session, "SELECT replace_run($1, $2)", args);
 	}
 	for (int i = 0; rc == 0 && i < m->n_slots; i++) {
-		struct pg_args args = {0};
-		(void)pg_add_int(&args, m->slot[i].number);
-		(void)pg_add_int(&args, m->slot[i].epoch);
-		(void)pg_add_id(&args, &m->to);
-		rc = pg_send(&r->session, "SELECT move_slot($1::int, $2, $3)", &args);
+		const struct sql_value args[] = {
+			sql_int(m->slot[i].number), sql_int(m->slot[i].epoch), sql_id(&m->to)};
+
+		rc = pg_send(&r->session, "SELECT move_slot($1::int, $2, $3)", args);
 	}
 	return rc == 0 ? pg_sent(&r->session) : -1;
 }
@@ -182,16 +176,15 @@ int runs_put_file(struct runs *r, const char *name, const char *text, char why[W
 {
 	size_t size_bytes = strlen(text);
 	uint8_t *sealed = mem_alloc(size_bytes + SEAL_ROOM);
-	struct pg_args args = {0};
 
 	seal(&r->store->key, name, strlen(name), text, size_bytes, sealed);
-	(void)pg_add_text(&args, name);
-	(void)pg_add_bytes(&args, sealed, size_bytes + SEAL_ROOM);
+	const struct sql_value args[] = {sql_text(name), sql_bytes(sealed, size_bytes + SEAL_ROOM)};
+
 	/* Unlike a beat, a file must survive a crash of the server. Waiting for its standby could delay the next beat. */
 	enum pg_end end = pg_ask(&r->session,
 		"INSERT INTO shared_file VALUES($1, $2) ON CONFLICT(name) DO UPDATE SET document = "
 		"$2 RETURNING set_config('synchronous_commit', 'local', true)",
-		&args, NULL, NULL, why);
+		args, NULL, NULL, why);
 	free(sealed);
 	return end == PG_DONE ? 0 : -1;
 }
@@ -221,11 +214,10 @@ static void take_file(void *file, const PGresult *row)
 char *runs_get_file(struct runs *r, const char *name)
 {
 	struct sealed_file file = {.key = &r->store->key, .name = name};
-	struct pg_args args = {0};
 	char ignored[WHY_SIZE];
+	const struct sql_value args[] = {sql_text(name)};
 
-	(void)pg_add_text(&args, name);
-	(void)!pg_ask(&r->session, "SELECT document FROM shared_file WHERE name = $1", &args,
+	(void)!pg_ask(&r->session, "SELECT document FROM shared_file WHERE name = $1", args,
 		take_file, &file, ignored);
 	return file.text;
 }

@@ -171,8 +171,8 @@ static enum pg_end finish(struct pg_session *s, pg_row_fn fn, void *arg, char wh
 
 /* ---- statements */
 
-enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct pg_args *args, pg_row_fn fn,
-	void *arg, char why[WHY_SIZE])
+enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct sql_value *args,
+	pg_row_fn fn, void *arg, char why[WHY_SIZE])
 {
 	if (pg_open(s, why) == -1)
 		return PG_LOST;
@@ -244,14 +244,50 @@ enum pg_end pg_copy(struct pg_session *s, const char *sql, const char *rows, siz
 
 /* ---- flights */
 
-int pg_send(struct pg_session *s, const char *sql, const struct pg_args *args)
-{
-	static const struct pg_args none;
-	const struct pg_args *a = args ? args : &none;
+/* Parameters as libpq takes them. */
+struct parameters {
+	int n;
+	const char *value[SQL_ARGS_MAX];
+	int length[SQL_ARGS_MAX], binary[SQL_ARGS_MAX];
+	char number[SQL_ARGS_MAX][24];
+};
 
-	return libpq.PQsendQueryParams(s->conn, sql, a->n, NULL, a->value, a->length, a->format, 1)
+/* The server refuses more parameters than SQL has. */
+static void convert(struct parameters *out, const char *sql, const struct sql_value *args)
+{
+	out->n = 0;
+	for (const char *at = sql; (at = strchr(at, '$'));) {
+		int number = (int)strtol(++at, NULL, 10);
+
+		out->n = number > out->n ? number : out->n;
+	}
+	ensure(out->n <= (args ? SQL_ARGS_MAX : 0));
+	for (int i = 0; args && i < out->n; i++) {
+		snprintf(out->number[i], sizeof(out->number[i]), "%" PRId64, args[i].number);
+		out->value[i] = args[i].type == SQL_INT ? out->number[i] : args[i].data;
+		out->length[i] = (int)args[i].size_bytes;
+		out->binary[i] = args[i].type == SQL_BYTES;
+	}
+}
+
+int pg_send(struct pg_session *s, const char *sql, const struct sql_value *args)
+{
+	struct parameters p;
+
+	convert(&p, sql, args);
+	return libpq.PQsendQueryParams(s->conn, sql, p.n, NULL, p.value, p.length, p.binary, 1)
 		       ? 0
 		       : -1;
+}
+
+int pg_send_prepared(
+	struct pg_session *s, const char *name, const char *sql, const struct sql_value *args)
+{
+	struct parameters p;
+
+	convert(&p, sql, args);
+	return libpq.PQsendQueryPrepared(s->conn, name, p.n, p.value, p.length, p.binary, 1) ? 0
+											     : -1;
 }
 
 int pg_begin(struct pg_session *s, char why[WHY_SIZE])
@@ -364,14 +400,9 @@ int pg_open(struct pg_session *s, char why[WHY_SIZE])
 	return -1;
 }
 
-static void take_process(void *process, const PGresult *row)
-{
-	*(int64_t *)process = pg_int(row, 0);
-}
-
 static int ask_process(struct pg_session *s, int64_t *process, char why[WHY_SIZE])
 {
-	return pg_ask(s, "SELECT pg_backend_pid()", NULL, take_process, process, why) == PG_DONE
+	return pg_ask(s, "SELECT pg_backend_pid()", NULL, pg_take_number, process, why) == PG_DONE
 		       ? 0
 		       : -1;
 }
@@ -411,37 +442,7 @@ void pg_close(struct pg_session *s)
 	s->not_replicated = false;
 }
 
-/* ---- parameters and columns */
-
-static int add(struct pg_args *a, const char *value, size_t size_bytes, bool binary)
-{
-	ensure(a->n < PG_ARGS_MAX);
-	a->value[a->n] = value;
-	a->length[a->n] = (int)size_bytes;
-	a->format[a->n] = binary;
-	return ++a->n;
-}
-
-int pg_add_text(struct pg_args *a, const char *text)
-{
-	return add(a, text, 0, false);
-}
-
-int pg_add_int(struct pg_args *a, int64_t value)
-{
-	snprintf(a->number[a->n], sizeof(a->number[0]), "%" PRId64, value);
-	return add(a, a->number[a->n], 0, false);
-}
-
-int pg_add_id(struct pg_args *a, const struct id *id)
-{
-	return add(a, (const char *)id->byte, sizeof(id->byte), true);
-}
-
-int pg_add_bytes(struct pg_args *a, const void *bytes, size_t size_bytes)
-{
-	return add(a, bytes, size_bytes, true);
-}
+/* ---- columns */
 
 const void *pg_bytes(const PGresult *row, int column, size_t *size_bytes)
 {
@@ -458,6 +459,11 @@ int64_t pg_int(const PGresult *row, int column)
 	for (size_t i = 0; i < size_bytes; i++)
 		value = value << 8 | byte[i];
 	return (int64_t)value;
+}
+
+void pg_take_number(void *number, const PGresult *row)
+{
+	*(int64_t *)number = pg_int(row, 0);
 }
 
 const char *pg_text(const PGresult *row, int column)

@@ -9,7 +9,7 @@
 #ifndef QUORATE_STORE_POSTGRES_SESSION_H
 #define QUORATE_STORE_POSTGRES_SESSION_H
 
-#include "coordinator/store/backend.h"
+#include "coordinator/store/sql.h"
 
 #define PATIENCE_MS 10000
 
@@ -51,20 +51,6 @@ void pg_lose(struct pg_session *s, char why[WHY_SIZE]);
 /* False and WHY: the server has ended a commit of S without its standby, so a failover may forget it. The session is closed then. */
 MUST_CHECK bool pg_replicated(struct pg_session *s, char why[WHY_SIZE]);
 
-/* ---- parameters of a statement. Texts and ids are borrowed until the statement is sent. The struct has pointers into itself: it is never copied. */
-#define PG_ARGS_MAX 14
-struct pg_args {
-	int n;
-	const char *value[PG_ARGS_MAX];
-	int length[PG_ARGS_MAX], format[PG_ARGS_MAX];
-	char number[PG_ARGS_MAX][24];
-};
-/* Each returns the number by which the SQL calls the parameter: 1 for $1. */
-int pg_add_text(struct pg_args *a, const char *text); /* NULL: NULL */
-int pg_add_int(struct pg_args *a, int64_t value);
-int pg_add_id(struct pg_args *a, const struct id *id);
-int pg_add_bytes(struct pg_args *a, const void *bytes, size_t size_bytes);
-
 /* ---- statements */
 enum pg_end {
 	PG_DONE,
@@ -75,8 +61,10 @@ enum pg_end {
 };
 /* ROW is a result with one row. */
 typedef void (*pg_row_fn)(void *arg, const PGresult *row);
-/* Runs one statement, and calls FN (NULL: nothing) for each row that it returns. */
-MUST_CHECK enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct pg_args *args,
+/* A pg_row_fn that stores the first column in an int64_t. */
+void pg_take_number(void *number, const PGresult *row);
+/* Runs one statement, whose parameters $1 to $N are the first N of ARGS, and calls FN (NULL: nothing) for each row that it returns. */
+MUST_CHECK enum pg_end pg_ask(struct pg_session *s, const char *sql, const struct sql_value *args,
 	pg_row_fn fn, void *arg, char why[WHY_SIZE]);
 /* Runs statements without parameters, in one transaction unless they say otherwise. */
 MUST_CHECK enum pg_end pg_run(struct pg_session *s, const char *sql, char why[WHY_SIZE]);
@@ -94,7 +82,10 @@ MUST_CHECK enum pg_end pg_copy(struct pg_session *s, const char *sql, const char
  * pg_take() has to be called for each statement in its order, until one fails; BEGIN and COMMIT are sent and taken by themselves.
  */
 MUST_CHECK int pg_begin(struct pg_session *s, char why[WHY_SIZE]);
-MUST_CHECK int pg_send(struct pg_session *s, const char *sql, const struct pg_args *args);
+MUST_CHECK int pg_send(struct pg_session *s, const char *sql, const struct sql_value *args);
+/* The same for SQL that was prepared as NAME. */
+MUST_CHECK int pg_send_prepared(
+	struct pg_session *s, const char *name, const char *sql, const struct sql_value *args);
 /* Nothing more is sent. */
 MUST_CHECK int pg_sent(struct pg_session *s);
 MUST_CHECK enum pg_end pg_take(struct pg_session *s, pg_row_fn fn, void *arg, char why[WHY_SIZE]);

@@ -4,23 +4,6 @@
 #include "coordinator/store/postgres/results.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-/* The server refuses more parameters than SQL has. */
-static void add_args(struct pg_args *out, const char *sql, const struct sql_args *a)
-{
-	long used = 0;
-
-	for (const char *at = sql; (at = strchr(at, '$'));) {
-		long number = strtol(++at, NULL, 10);
-		used = number > used ? number : used;
-	}
-	for (const struct sql_value *v = a->value; v < a->value + used; v++)
-		(void)(v->type == SQL_INT     ? pg_add_int(out, v->number)
-			: v->type == SQL_TEXT ? pg_add_text(out, v->data)
-					      : pg_add_bytes(out, v->data, v->size_bytes));
-}
 
 /* ---- reading */
 
@@ -42,11 +25,9 @@ static int select_rows(void *backend, bool at_start, const char *sql, const stru
 	struct postgres_store *s = backend;
 	struct pg_session *session = at_start ? &s->opener : &s->reader[QUEUE_STATE];
 	struct row_target to = {fn, arg};
-	struct pg_args own = {0};
 	char why[WHY_SIZE];
 
-	add_args(&own, sql, args);
-	return pg_ask(session, sql, &own, pass_row, &to, why) == PG_DONE ? 0 : -1;
+	return pg_ask(session, sql, args->value, pass_row, &to, why) == PG_DONE ? 0 : -1;
 }
 
 static int64_t column_integer(const void *row, int column)
@@ -174,18 +155,14 @@ int postgres_send_op(struct postgres_store *s, const struct op *op, bool after_e
 	struct sql_args args = {0};
 	char name[NAME_SIZE];
 	const char *sql;
-	int sent = 1;
+	int rc = 0;
 
 	sql_add_op(&args, op, &s->key, after_event);
 	if (op->kind == OP_BEAT)
 		sql_add_int(&args, s->node);
-	for (int i = 0; sent && (sql = sql_statement(&dialect, op->kind, i)); i++) {
-		struct pg_args a = {0};
-		add_args(&a, sql, &args);
-		sent = libpq.PQsendQueryPrepared(s->writer[QUEUE_STATE].conn,
-			statement_name(name, (int)op->kind, i), a.n, a.value, a.length, a.format,
-			1);
-	}
+	for (int i = 0; rc == 0 && (sql = sql_statement(&dialect, op->kind, i)); i++)
+		rc = pg_send_prepared(&s->writer[QUEUE_STATE],
+			statement_name(name, (int)op->kind, i), sql, args.value);
 	sql_args_clear(&args);
-	return sent ? 0 : -1;
+	return rc;
 }

@@ -79,14 +79,14 @@ int postgres_verify(void *backend, struct verification *v)
 
 	for (int64_t before = -1;
 		end == PG_DONE && scan.oid != before && !verification_is_over(v);) {
-		struct pg_args args = {0};
 		before = scan.oid;
 		scan.pages = 0;
-		(void)pg_add_int(&args, before);
+		const struct sql_value args[] = {sql_int(before)};
+
 		end = pg_ask(&s,
 			"SELECT oid::bigint, quote_ident(relname), pg_relation_size(oid) / current_setting('block_size')::int FROM pg_class "
 			"WHERE relnamespace = 'quorate'::regnamespace AND relkind = 'r' AND oid::bigint > $1 ORDER BY 1 LIMIT 1",
-			&args, take_table, &scan, why);
+			args, take_table, &scan, why);
 		/* Other errors are no damage: a partition may have been dropped meanwhile. */
 		if (end == PG_DONE && check_table(&s, &scan) == PG_LOST)
 			end = PG_LOST;

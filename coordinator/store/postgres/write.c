@@ -33,23 +33,16 @@ static int send_batch(struct postgres_store *s, const struct store_batch *b)
 static int send_all(struct postgres_store *s, const struct store_batch *first, int64_t attempt)
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	struct pg_args args = {0};
 	int rc = 0;
 
 	for (const struct store_batch *b = first; rc == 0 && b; b = b->next)
 		if (takes_part(b))
 			rc = send_batch(s, b);
-	(void)pg_add_id(&args, &s->boot);
-	(void)pg_add_int(&args, attempt);
-	(void)pg_add_int(&args, s->node);
-	return rc == 0 && pg_send(session, "SELECT settle($3::int, $1, $2)", &args) == 0
+	const struct sql_value args[] = {sql_id(&s->boot), sql_int(attempt), sql_int(s->node)};
+
+	return rc == 0 && pg_send(session, "SELECT settle($3::int, $1, $2)", args) == 0
 		       ? pg_sent(session)
 		       : -1;
-}
-
-static void take_number(void *number, const PGresult *row)
-{
-	*(int64_t *)number = pg_int(row, 0);
 }
 
 static enum pg_end take_batch(struct pg_session *s, struct store_batch *b, char why[WHY_SIZE])
@@ -59,7 +52,7 @@ static enum pg_end take_batch(struct pg_session *s, struct store_batch *b, char 
 	b->sequence = 0;
 	for (size_t i = 0; i < b->n_ops; i++)
 		for (int n = postgres_count_statements(&b->ops[i]); n > 0 && end == PG_DONE; n--)
-			end = pg_take(s, b->ops[i].kind == OP_EVENT ? take_number : NULL,
+			end = pg_take(s, b->ops[i].kind == OP_EVENT ? pg_take_number : NULL,
 				&b->sequence, why);
 	return end;
 }
@@ -96,10 +89,10 @@ static enum pg_end fly(
 static int skip_events(struct postgres_store *s, int64_t last_event, char why[WHY_SIZE])
 {
 	struct pg_session *session = &s->writer[QUEUE_STATE];
-	struct pg_args args = {0};
 
-	(void)pg_add_int(&args, last_event);
-	return pg_ask(session, "UPDATE counter SET n = $1 WHERE name = 'event' AND n < $1", &args,
+	const struct sql_value args[] = {sql_int(last_event)};
+
+	return pg_ask(session, "UPDATE counter SET n = $1 WHERE name = 'event' AND n < $1", args,
 		       NULL, NULL, why) == PG_DONE &&
 			       pg_replicated(session, why)
 		       ? 0
