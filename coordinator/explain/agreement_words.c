@@ -2,7 +2,6 @@
 #include "coordinator/explain/agreement_words.h"
 
 #include "proto/base/buf.h"
-#include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/seen.h"
 
@@ -72,9 +71,7 @@ static char *list_values(json_t *groups, const json_t *except)
 		free(value);
 	}
 	(void)!buf_printf(&out, "%s", n > NAMED_MAX ? ", …" : "");
-	char *text = mem_strdup(buf_text(&out));
-	buf_clear(&out);
-	return text;
+	return buf_take(&out);
 }
 
 json_t *agreement_sentence(const json_t *list, int seats)

@@ -9,6 +9,7 @@
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
 #include "proto/base/member.h"
+#include "proto/base/text.h"
 
 #include <string.h>
 
@@ -21,9 +22,7 @@ static int int_of(const json_t *object, const char *name)
 
 static bool is(const json_t *object, const char *name, const char *text)
 {
-	const char *value = member_text(object, name);
-
-	return value && strcmp(value, text) == 0;
+	return text_same(member_text(object, name), text);
 }
 
 /* A text that does not fit is cut; names and reasons have ceilings of their own. */
@@ -180,54 +179,49 @@ static void say_why(struct buf *words, const json_t *e)
 
 /* ---- the story */
 
-static void add(json_t *story, const char *at, const struct buf *words)
+struct story {
+	json_t *entries;
+	struct buf words; /* of the next entry */
+};
+
+/* Makes the words an entry if the event has happened, that is if AT is set. */
+static void add(struct story *s, const char *at)
 {
 	if (at)
-		json_array_append_new(
-			story, json_pack("{s:s, s:s}", "at", at, "words", buf_text(words)));
+		json_array_append_new(s->entries,
+			json_pack("{s:s, s:s}", "at", at, "words", buf_text(&s->words)));
+	buf_reset(&s->words);
 }
 
-static void tell_opening(json_t *story, const json_t *alert, const json_t *opening)
+static void tell_opening(struct story *s, const json_t *alert, const json_t *opening)
 {
 	int64_t held_ms = json_integer_value(json_object_get(alert, "held_ms"));
-	struct buf words;
 
-	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "the first check that showed it began");
-	add(story, member_text(alert, "started_at"), &words);
-	buf_clear(&words);
-	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "opened: %s %s", member_text(opening, "severity"),
+	say(&s->words, "the first check that showed it began");
+	add(s, member_text(alert, "started_at"));
+	say(&s->words, "opened: %s %s", member_text(opening, "severity"),
 		member_text(opening, "kind"));
 	if (held_ms >= 1000)
-		say(&words, ", after it had been held back for %lld s",
+		say(&s->words, ", after it had been held back for %lld s",
 			(long long)(held_ms / 1000));
-	add(story, member_text(alert, "opened_at"), &words);
-	buf_clear(&words);
+	add(s, member_text(alert, "opened_at"));
 }
 
-static void tell_change(json_t *story, const json_t *alert)
+static void tell_change(struct story *s, const json_t *alert)
 {
-	struct buf words;
-
-	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "changed, now %s %s, because ", member_text(alert, "severity"),
+	say(&s->words, "changed, now %s %s, because ", member_text(alert, "severity"),
 		member_text(alert, "kind"));
-	say_why(&words, alert);
-	add(story, member_text(alert, "changed_at"), &words);
-	buf_clear(&words);
+	say_why(&s->words, alert);
+	add(s, member_text(alert, "changed_at"));
 }
 
 static void tell_act(
-	json_t *story, const json_t *alert, const char *at, const char *by, const char *what)
+	struct story *s, const json_t *alert, const char *at, const char *by, const char *what)
 {
 	const char *who = by ? member_text(alert, by) : NULL;
-	struct buf words;
 
-	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "%s%s%s", what, who ? " by " : "", who ? who : "");
-	add(story, member_text(alert, at), &words);
-	buf_clear(&words);
+	say(&s->words, "%s%s%s", what, who ? " by " : "", who ? who : "");
+	add(s, member_text(alert, at));
 }
 
 /* A close by hand while the cause of the alert goes on. */
@@ -240,49 +234,41 @@ static void say_closed_by(struct buf *words, const json_t *alert, const char *by
 }
 
 /* What people did before the alert was reopened. */
-static void tell_past_acts(json_t *story, const json_t *alert)
+static void tell_past_acts(struct story *s, const json_t *alert)
 {
 	json_t *act;
 	size_t i;
 
 	json_array_foreach (json_object_get(alert, "past_acts"), i, act) {
-		struct buf words;
-		buf_init(&words, WORDS_MAX_BYTES);
 		if (is(act, "what", "closed"))
-			say_closed_by(&words, alert, member_text(act, "by"));
+			say_closed_by(&s->words, alert, member_text(act, "by"));
 		else
-			say(&words, "%s by %s", member_text(act, "what"), member_text(act, "by"));
-		add(story, member_text(act, "at"), &words);
-		buf_clear(&words);
+			say(&s->words, "%s by %s", member_text(act, "what"),
+				member_text(act, "by"));
+		add(s, member_text(act, "at"));
 	}
 }
 
-static void tell_comments(json_t *story, const json_t *alert)
+static void tell_comments(struct story *s, const json_t *alert)
 {
 	json_t *comment;
 	size_t i;
 
 	json_array_foreach (json_object_get(alert, "comments"), i, comment) {
-		struct buf words;
-		buf_init(&words, WORDS_MAX_BYTES);
-		say(&words, "%s: %s", member_text(comment, "by"), member_text(comment, "text"));
-		add(story, member_text(comment, "at"), &words);
-		buf_clear(&words);
+		say(&s->words, "%s: %s", member_text(comment, "by"), member_text(comment, "text"));
+		add(s, member_text(comment, "at"));
 	}
 }
 
-static void tell_reminders(json_t *story, const json_t *alert)
+static void tell_reminders(struct story *s, const json_t *alert)
 {
 	int n = int_of(alert, "reminders");
-	struct buf words;
 
-	buf_init(&words, WORDS_MAX_BYTES);
 	if (n == 1)
-		say(&words, "the reminder was sent");
+		say(&s->words, "the reminder was sent");
 	else
-		say(&words, "the last of %d reminders was sent", n);
-	add(story, member_text(alert, "reminded_at"), &words);
-	buf_clear(&words);
+		say(&s->words, "the last of %d reminders was sent", n);
+	add(s, member_text(alert, "reminded_at"));
 }
 
 static void say_recovery(struct buf *words, const json_t *alert)
@@ -299,21 +285,18 @@ static void say_recovery(struct buf *words, const json_t *alert)
 	say_rounds(words, int_of(quorum, "rounds"));
 }
 
-static void tell_close(json_t *story, const json_t *alert)
+static void tell_close(struct story *s, const json_t *alert)
 {
 	const char *by = member_text(alert, "closed_by"),
 		   *because = member_text(alert, "closed_because");
-	struct buf words;
 
-	buf_init(&words, WORDS_MAX_BYTES);
 	if (by)
-		say_closed_by(&words, alert, by);
+		say_closed_by(&s->words, alert, by);
 	else if (because)
-		say(&words, "closed, because %s", because);
+		say(&s->words, "closed, because %s", because);
 	else
-		say_recovery(&words, alert);
-	add(story, member_text(alert, "closed_at"), &words);
-	buf_clear(&words);
+		say_recovery(&s->words, alert);
+	add(s, member_text(alert, "closed_at"));
 }
 
 /* All times have the same format, so they can be compared as texts. */
@@ -410,30 +393,30 @@ void alert_keep_opening(json_t *alert)
 
 json_t *alert_story(const json_t *alert)
 {
-	json_t *kept = json_object_get(alert, "opening"), *story = json_array(), *opening;
+	json_t *kept = json_object_get(alert, "opening"), *opening;
 	bool changed = member_text(alert, "changed_at") != NULL;
-	struct buf words;
+	struct story s = {.entries = json_array()};
 
 	opening = kept ? json_incref(kept) : evidence_of(alert, "opened_at");
-	tell_opening(story, alert, opening);
-	tell_change(story, alert);
-	tell_act(story, alert, "acknowledged_at", "acknowledged_by", "acknowledged");
-	tell_act(story, alert, "action_requested_at", "action_requested_by", "action requested");
-	tell_past_acts(story, alert);
-	tell_comments(story, alert);
-	tell_reminders(story, alert);
-	tell_act(story, alert, "reopened_at", "reopened_by", "reopened");
-	tell_close(story, alert);
-	sort(story);
-	buf_init(&words, WORDS_MAX_BYTES);
-	say(&words, "It opened because ");
-	say_why(&words, opening);
-	say(&words, ".");
+	buf_init(&s.words, WORDS_MAX_BYTES);
+	tell_opening(&s, alert, opening);
+	tell_change(&s, alert);
+	tell_act(&s, alert, "acknowledged_at", "acknowledged_by", "acknowledged");
+	tell_act(&s, alert, "action_requested_at", "action_requested_by", "action requested");
+	tell_past_acts(&s, alert);
+	tell_comments(&s, alert);
+	tell_reminders(&s, alert);
+	tell_act(&s, alert, "reopened_at", "reopened_by", "reopened");
+	tell_close(&s, alert);
+	sort(s.entries);
+	say(&s.words, "It opened because ");
+	say_why(&s.words, opening);
+	say(&s.words, ".");
 	json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o, s:O?}", "alert", head_of(alert),
-		"sentence", buf_text(&words), "story", story, "outlook", outlook_of(opening),
+		"sentence", buf_text(&s.words), "story", s.entries, "outlook", outlook_of(opening),
 		"opening", opening, "latest",
 		changed ? evidence_of(alert, "changed_at") : json_null(), "closing",
 		json_object_get(alert, "recovery"));
-	buf_clear(&words);
+	buf_clear(&s.words);
 	return out;
 }

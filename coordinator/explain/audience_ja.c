@@ -143,8 +143,7 @@ static void say_wait(json_t *object)
 			continue;
 		char *words = until ? mem_printf("%s（%s まで）", reasons[i][1], until)
 				    : mem_strdup(reasons[i][1]);
-		json_object_set_new(object, "words", json_string(words));
-		free(words);
+		replace(object, "words", words);
 		return;
 	}
 }
