@@ -52,11 +52,10 @@ struct commit {
 	bool done, stored;
 };
 
-static void on_committed(void *arg, enum store_error error, const struct id *id)
+static void on_committed(void *arg, enum store_error error, const struct id *id UNUSED)
 {
 	struct commit *commit = arg;
 
-	(void)id;
 	if (error == STORE_OK)
 		log_info("admin_key.made file=%s", log_quote(commit->path));
 	else

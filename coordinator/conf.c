@@ -312,11 +312,10 @@ static void check_channel(const struct list *channels, size_t i, struct problems
 				c->formerly.item[k]);
 }
 
-static void check_conf(const void *object, const char *path, struct problems *problems)
+static void check_conf(const void *object, const char *path UNUSED, struct problems *problems)
 {
 	const struct coordinator_conf *conf = object;
 
-	(void)path;
 	if (conf->store && has_password(conf->store))
 		problems_add(problems, "store",
 			"has a password; accepted: an address without it, and the password in the "

@@ -276,11 +276,10 @@ static void reload(struct program *p)
 		conf.channels.n);
 }
 
-static void on_hangup(void *arg, int signal_number)
+static void on_hangup(void *arg, int signal_number UNUSED)
 {
 	struct program *p = arg;
 
-	(void)signal_number;
 	service_reloading();
 	reload(p);
 	service_reloaded(&p->service);

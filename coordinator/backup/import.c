@@ -14,9 +14,8 @@
 #define SQLITE     "sqlite:"
 #define POSTGRESQL "postgresql:"
 
-static void told(void *arg, const char *what, int64_t n)
+static void told(void *arg UNUSED, const char *what, int64_t n)
 {
-	(void)arg;
 	printf("%10lld  %s\n", (long long)n, what);
 	fflush(stdout);
 }

@@ -76,9 +76,8 @@ static void fill(void *arg, const struct credential_place *at)
 	*at->value = secret ? secret->value : NULL;
 }
 
-static void empty(void *arg, const struct credential_place *at)
+static void empty(void *arg UNUSED, const struct credential_place *at)
 {
-	(void)arg;
 	if (at->secret)
 		*at->value = NULL;
 }

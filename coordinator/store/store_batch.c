@@ -16,9 +16,8 @@
 
 #define DOCUMENT_BYTES 1024 /* few results have more */
 
-struct store_batch *store_batch_new(struct store *store)
+struct store_batch *store_batch_new(struct store *store UNUSED)
 {
-	(void)store;
 	struct store_batch *b = mem_alloc(sizeof(*b));
 	b->owners = mem_alloc(sizeof(*b->owners));
 	*b->owners = 1;

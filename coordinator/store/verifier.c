@@ -108,10 +108,8 @@ bool verification_is_over(const struct verification *v)
 	return v->stop || v->damage[0];
 }
 
-static void ignore_result(void *arg, const struct packed_result *result)
+static void ignore_result(void *arg UNUSED, const struct packed_result *result UNUSED)
 {
-	(void)arg;
-	(void)result;
 }
 
 bool verification_decode(struct verification *v, bool is_pack, const void *bytes, size_t size_bytes)

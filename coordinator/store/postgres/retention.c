@@ -9,9 +9,8 @@
 
 #define PRUNE_ROWS 500
 
-static void count_rows(void *n, const PGresult *row)
+static void count_rows(void *n, const PGresult *row UNUSED)
 {
-	(void)row;
 	++*(int *)n;
 }
 
@@ -120,9 +119,8 @@ bool postgres_prune(void *backend, enum queue_kind queue, const struct expiry *e
 /* ---- room */
 
 /* The disk is the server's, and nobody here can see it. */
-int postgres_space(void *backend, struct disk_space *out)
+int postgres_space(void *backend UNUSED, struct disk_space *out)
 {
-	(void)backend;
 	*out = (struct disk_space){0};
 	return 0;
 }

@@ -114,10 +114,8 @@ bad:
 	return NULL;
 }
 
-static void count_object(void *arg, const struct id *id, const json_t *document)
+static void count_object(void *arg, const struct id *id UNUSED, const json_t *document UNUSED)
 {
-	(void)id;
-	(void)document;
 	++*(int64_t *)arg;
 }
 

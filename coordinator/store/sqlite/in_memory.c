@@ -27,11 +27,10 @@ static int open_database(struct sqlite_store *s, enum queue_kind queue,
 	return -1;
 }
 
-static int memory_open(void **out, const struct store_place *place, char why[WHY_SIZE])
+static int memory_open(void **out, const struct store_place *place UNUSED, char why[WHY_SIZE])
 {
 	struct sqlite_store *s = mem_alloc(sizeof(*s));
 
-	(void)place;
 	s->lock_fd = -1;
 	rand_bytes(s->key.byte, sizeof(s->key.byte));
 	if (open_database(s, QUEUE_STATE, &sqlite_state_schema, why) == -1 ||

@@ -158,9 +158,8 @@ json_t *sqlite_query(void *backend, const struct query *q)
 	return list;
 }
 
-static void take_region(void *region, const struct id *id, const json_t *probe)
+static void take_region(void *region, const struct id *id UNUSED, const json_t *probe)
 {
-	(void)id;
 	mem_set(region, json_string_value(json_object_get(probe, "region")));
 }
 
