@@ -228,19 +228,14 @@ static json_t *seconds_json(const struct availability *a)
 	return out;
 }
 
-static json_t *percent(int64_t thousandths)
-{
-	return thousandths < 0 ? json_null() : json_real((double)thousandths / 1000);
-}
-
 static json_t *seal_json(const struct sealed_month *seal, const struct group *g)
 {
 	json_t *corrected =
 		json_object_size(g->corrections) == 0
 			? NULL
 			: json_pack("{s:o, s:o, s:o}", "available",
-				  percent(availability_share(&g->corrected)), "observed",
-				  percent(availability_observed(&g->corrected)), "seconds",
+				  json_percent(availability_share(&g->corrected)), "observed",
+				  json_percent(availability_observed(&g->corrected)), "seconds",
 				  seconds_json(&g->corrected));
 
 	return json_pack("{s:o, s:o?, s:o}", "at", json_time(seal->created_wall_ms), "corrected",
@@ -259,15 +254,15 @@ static json_t *group_json(const struct availability_report *p, const struct grou
 		g->removed_wall_ms ? json_time(g->removed_wall_ms) : json_null(), "monitors",
 		(json_int_t)g->monitors, "time_zone", zone_of(p, g->organization), "hours",
 		p->period.hours_text, "from", json_time(from_s * 1000), "to",
-		json_time(to_s * 1000), "available", percent(availability_share(&g->sum)),
-		"observed", percent(availability_observed(&g->sum)), "seconds",
+		json_time(to_s * 1000), "available", json_percent(availability_share(&g->sum)),
+		"observed", json_percent(availability_observed(&g->sum)), "seconds",
 		seconds_json(&g->sum));
 	if (p->by == BY_MONITOR)
 		json_set_text(out, "monitor_id", id_format(&g->first, id));
 	if (p->by == BY_OBJECTIVE) {
 		int64_t share = availability_share(&g->sum);
 
-		json_object_set_new(out, "target", percent(g->target));
+		json_object_set_new(out, "target", json_percent(g->target));
 		json_object_set_new(
 			out, "met", share < 0 ? json_null() : json_boolean(share >= g->target));
 	}

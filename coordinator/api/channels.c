@@ -9,6 +9,7 @@
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/chore.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -101,11 +102,7 @@ static json_t *recipients_json(const struct api_request *r, const struct channel
 {
 	if (!facts->recipients || !strchr(facts->name, '/') || r->key->rights < ROLE_EDITOR)
 		return NULL;
-	json_t *out = json_array();
-
-	for (size_t i = 0; i < facts->recipients->n; i++)
-		json_array_append_new(out, json_string(facts->recipients->item[i]));
-	return out;
+	return json_strings(facts->recipients);
 }
 
 /* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */

@@ -4,6 +4,7 @@
 
 #include "coordinator/door/enrolment_line.h"
 #include "coordinator/registry/enrolment.h"
+#include "proto/base/json_edit.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,9 +40,8 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 	explicit_bzero(line, strlen(line));
 	free(line);
 	if (key->expires_wall_ms != UNSET && key->expires_wall_ms == issued->latest_wall_ms)
-		json_object_set_new(out, "warnings",
-			json_pack("[{s:s, s:s}]", "path", "expires_at", "message",
-				"the enrolment key expires with the API key that created it"));
+		json_add_warning(out, "expires_at",
+			json_string("the enrolment key expires with the API key that created it"));
 	api_reply_json(r, 201, out);
 }
 

@@ -11,7 +11,7 @@
 #include "coordinator/api/pages/pages.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -186,11 +186,7 @@ static json_t *invitations_of(struct coordinator *c, const char *person)
 
 static json_t *texts_json(const struct strings *texts)
 {
-	json_t *out = texts->n ? json_array() : NULL;
-
-	for (size_t i = 0; i < texts->n; i++)
-		json_array_append_new(out, json_string(texts->item[i]));
-	return out;
+	return texts->n ? json_strings(texts) : NULL;
 }
 
 /* Returns KEY within the rights of INVITER, as a new reference, and adds the problems that creating it would have. */
@@ -520,23 +516,12 @@ void invitations_mention(struct coordinator *c, const char *person, json_t *ment
 	json_decref(found);
 }
 
-/* "name":"NAME", as an audit entry has it. The caller frees it. */
-static char *name_member(const char *name)
-{
-	json_t *value = json_string(name);
-	char *text = dump_json(value, JSON_ENCODE_ANY),
-	     *out = mem_printf("\"name\":%s", text ? text : "\"\"");
-
-	free(text);
-	json_decref(value);
-	return out;
-}
-
 void invitations_forget(
 	struct coordinator *c, const char *person, const char *somebody, struct store_batch *b)
 {
 	json_t *found = invitations_of(c, person), *invitation;
-	char *from = name_member(person), *to = name_member(somebody);
+	char *from = json_quote("\"name\":", person, ""),
+	     *to = json_quote("\"name\":", somebody, "");
 	size_t i;
 
 	json_array_foreach (found, i, invitation) {

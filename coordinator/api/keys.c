@@ -7,6 +7,7 @@
 #include "coordinator/api/people.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 
 #include <string.h>
 
@@ -28,11 +29,9 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 	out = object_json(r, key, false);
 	json_object_set_new(out, "secret", json_string(made->secret));
 	if (made->inherits_expiry)
-		json_object_set_new(out, "warnings",
-			json_pack("[{s:s, s:o}]", "path", "expires_at", "message",
-				json_sprintf(
-					"the new key expires at %s, with the key that created it",
-					time_format(key->expires_wall_ms, at))));
+		json_add_warning(out, "expires_at",
+			json_sprintf("the new key expires at %s, with the key that created it",
+				time_format(key->expires_wall_ms, at)));
 	api_reply_json(r, 201, out);
 }
 
@@ -47,8 +46,7 @@ static void check_given(const char *scope, const char *path, const json_t *name,
 /* What a caller with SCOPE asked for. Without a word about organizations, the new key has the caller's. A new reference. */
 static json_t *within_scope(const char *scope, const json_t *body, struct problems *p)
 {
-	json_t *out = json_is_object(body) ? json_copy((json_t *)(uintptr_t)body)
-					   : json_incref((json_t *)(uintptr_t)body);
+	json_t *out = json_copy((json_t *)(uintptr_t)body);
 	const json_t *one = json_object_get(out, "organization"),
 		     *several = json_object_get(out, "organizations"), *name;
 	size_t i;

@@ -48,8 +48,7 @@ static void handle_objective_put(struct api_request *r)
 {
 	const char *text = r->params[0], *slash = strchr(text, '/'),
 		   *name = slash ? slash + 1 : text;
-	json_t *body = json_is_object(r->body) ? json_copy((json_t *)(uintptr_t)r->body)
-					       : json_incref((json_t *)(uintptr_t)r->body);
+	json_t *body = json_copy((json_t *)(uintptr_t)r->body);
 	const struct put put = {.type = &objective_type, .in = body};
 	struct problems problems = {0};
 	bool dry_run;

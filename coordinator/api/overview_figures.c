@@ -80,9 +80,7 @@ static void add_availability(
 		ledger_exclude(g, f->listing.r->coordinator->registry, &w);
 		availability_add(&sum, g->span, g->n, w.begin_s, w.end_s);
 	}
-	int64_t share = availability_share(&sum);
-	json_object_set_new(
-		out, "available", share < 0 ? json_null() : json_real((double)share / 1000));
+	json_object_set_new(out, "available", json_percent(availability_share(&sum)));
 }
 
 /* G is NULL without ?ledger=true. */

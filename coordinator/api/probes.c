@@ -4,6 +4,7 @@
 
 #include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
@@ -24,11 +25,9 @@ static json_t *shared_json(json_t *whole)
 {
 	static const char *const shown[] = {"id", "name", "region", "provider", "drained",
 		"standing", "excluded_because", "heard_at", "software", "self_test", "created_at",
-		"joined_at"};
-	json_t *out = json_object();
+		"joined_at", NULL};
+	json_t *out = json_pick(whole, shown);
 
-	for (size_t i = 0; i < ARRAY_LEN(shown); i++)
-		json_object_set(out, shown[i], json_object_get(whole, shown[i]));
 	json_decref(whole);
 	return out;
 }
@@ -187,11 +186,9 @@ static void answer_token(
 	json_object_set_new(out, "token", json_string(secrets->token));
 	set_join(out, r->coordinator, probe, secrets);
 	if (issued->shortened)
-		json_object_set_new(out, "warnings",
-			json_pack("[{s:s, s:o}]", "path", "valid", "message",
-				json_sprintf(
-					"the join string expires at %s, with the key that created it",
-					time_format(secrets->expires_wall_ms, at))));
+		json_add_warning(out, "valid",
+			json_sprintf("the join string expires at %s, with the key that created it",
+				time_format(secrets->expires_wall_ms, at)));
 	if (status == 201) {
 		location = mem_printf("/api/v1/probes/%s", probe->name);
 		api_set_header(r, "Location", location);

@@ -10,6 +10,7 @@
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
@@ -28,8 +29,7 @@ static json_t *show(
 	static const char *const lists[] = {
 		"channels", "groups", "routes", "rotas", "people", "senders"};
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		if (!json_object_get(out, lists[i]))
-			json_object_set_new(out, lists[i], json_array());
+		(void)json_list_at(out, lists[i]);
 	json_object_del(out, "id");
 	if (r->key->rights < ROLE_EDITOR)
 		people_redact(json_object_get(out, "people"));

@@ -2,6 +2,7 @@
 /* The availability of one monitor in the last 1, 7, 30 and 90 days, counted as in reports: excluded times are left out. */
 #include "coordinator/api/ledger.h"
 
+#include "coordinator/explain/json.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
@@ -16,11 +17,6 @@ struct recent {
 static void clear(struct listing *base)
 {
 	ledger_clear(&((struct recent *)base)->reading);
-}
-
-static json_t *percent(int64_t thousandths)
-{
-	return thousandths < 0 ? json_null() : json_real((double)thousandths / 1000);
 }
 
 static int64_t begin_s(const struct ledger_reading *g, size_t period)
@@ -51,12 +47,12 @@ static void reply(void *arg)
 		struct availability sum = {0};
 
 		availability_add(&sum, g->span, g->n, begin_s(g, i), g->now_s);
-		json_array_append_new(
-			items, json_pack("{s:i, s:o, s:o, s:I}", "days", periods_days[i],
-				       "available", percent(availability_share(&sum)), "observed",
-				       percent(availability_observed(&sum)), "down_s",
-				       (json_int_t)(sum.seconds[LEDGER_DOWN] +
-						    sum.seconds[LEDGER_DOWN_UNSEEN])));
+		json_array_append_new(items,
+			json_pack("{s:i, s:o, s:o, s:I}", "days", periods_days[i], "available",
+				json_percent(availability_share(&sum)), "observed",
+				json_percent(availability_observed(&sum)), "down_s",
+				(json_int_t)(sum.seconds[LEDGER_DOWN] +
+					     sum.seconds[LEDGER_DOWN_UNSEEN])));
 	}
 	reply_list(a->listing.r, items, NULL);
 }

@@ -9,6 +9,7 @@
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 #include "quorate/duration.h"
@@ -169,13 +170,9 @@ static json_t *editable(const struct found *f, json_t **exceptions)
 {
 	json_t *document = schema_encode(&receivers_schema, SCHEMA_FULL, f->receivers);
 	size_t number = (size_t)(f->rota - (const struct rota *)f->receivers->rotas.item);
-	json_t *rota = json_array_get(json_object_get(document, "rotas"), number),
-	       *list = json_object_get(rota, "exceptions");
-	if (!list) {
-		list = json_array();
-		json_object_set_new(rota, "exceptions", list);
-	}
-	*exceptions = list;
+	json_t *rota = json_array_get(json_object_get(document, "rotas"), number);
+
+	*exceptions = json_list_at(rota, "exceptions");
 	json_object_del(document, "id");
 	json_object_del(document, "organization");
 	return document;

@@ -8,6 +8,7 @@
 #include "coordinator/explain/rule_words.h"
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
 
@@ -322,13 +323,9 @@ static json_t *evidence_of(const json_t *alert, const char *at)
 {
 	static const char *const members[] = {
 		"kind", "severity", "reason", "quorum", "votes", NULL};
-	json_t *out = json_object(), *value = json_object_get(alert, at);
+	json_t *out = json_pack("{s:O*}", "at", json_object_get(alert, at));
 
-	if (value)
-		json_object_set(out, "at", value);
-	for (int i = 0; members[i]; i++)
-		if ((value = json_object_get(alert, members[i])))
-			json_object_set(out, members[i], value);
+	json_object_update_new(out, json_pick(alert, members));
 	return out;
 }
 
@@ -362,31 +359,23 @@ static json_t *head_of(const json_t *alert)
 		"severity", "monitor", "probe", "objective", "reason", "started_at", "opened_at",
 		"closed_at", "url", "paths", "picture", "reaches_nobody", "follows_outages",
 		"muted_until", "delayed_until", NULL};
-	json_t *out = json_object(), *value;
 
-	for (int i = 0; members[i]; i++)
-		if ((value = json_object_get(alert, members[i])))
-			json_object_set(out, members[i], value);
-	return out;
+	return json_pick(alert, members);
 }
 
 void alert_keep_opening(json_t *alert)
 {
 	static const char *const kept[] = {"probe", "region", "seat", "verdict", "reason", "at",
 		"age_ms", "fate", "why", "second_opinion", NULL};
-	json_t *opening, *slim, *vote, *out, *value;
+	json_t *opening, *slim, *vote;
 	size_t i;
 
 	if (json_object_get(alert, "opening"))
 		return;
 	opening = evidence_of(alert, "opened_at");
 	slim = json_array();
-	json_array_foreach (json_object_get(alert, "votes"), i, vote) {
-		json_array_append_new(slim, out = json_object());
-		for (int k = 0; kept[k]; k++)
-			if ((value = json_object_get(vote, kept[k])))
-				json_object_set(out, kept[k], value);
-	}
+	json_array_foreach (json_object_get(alert, "votes"), i, vote)
+		json_array_append_new(slim, json_pick(vote, kept));
 	json_object_set_new(opening, "votes", slim);
 	json_object_set_new(alert, "opening", opening);
 }

@@ -11,3 +11,8 @@ json_t *json_time(int64_t wall_ms)
 
 	return wall_ms == UNSET ? json_null() : json_string(time_format(wall_ms, text));
 }
+
+json_t *json_percent(int64_t thousandths)
+{
+	return thousandths < 0 ? json_null() : json_real((double)thousandths / 1000);
+}

@@ -8,5 +8,7 @@
 
 /* RFC 3339 text, or null for UNSET. */
 json_t *json_time(int64_t wall_ms);
+/* THOUSANDTHS of a percent as a percentage; null if it is negative. */
+json_t *json_percent(int64_t thousandths);
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "proto/base/dump.h"
 #include "proto/base/i18n.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -103,19 +104,6 @@ static json_t *add_object_result(struct applying *a, const struct object_type *t
 	return result;
 }
 
-void apply_warn(json_t *result, const char *path, const char *message)
-{
-	if (!json_object_get(result, "warnings"))
-		json_object_set_new(result, "warnings", json_array());
-	json_array_append_new(json_object_get(result, "warnings"),
-		json_pack("{s:s, s:s}", "path", path, "message", message));
-}
-
-static void warn(json_t *result, const char *path, const char *message)
-{
-	apply_warn(result, path, tr(message));
-}
-
 const json_t *apply_results(const struct applying *a)
 {
 	return a->results;
@@ -196,10 +184,8 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 		if (!object_is_owned(type, object, a->request.source->scope))
 			continue;
 		char *identity = identity_of(type, object);
-		if (!json_object_get(index, identity))
-			json_object_set_new(index, identity, json_array());
 		json_array_append_new(
-			json_object_get(index, identity), json_string(id_format(object, id)));
+			json_list_at(index, identity), json_string(id_format(object, id)));
 		free(identity);
 	}
 	return index;
@@ -249,8 +235,8 @@ static bool match(struct applying *a, struct put *put, struct problems *p)
 	if (stages && type->check_in_file)
 		type->check_in_file(written, put->path, p);
 	if (stages && type->is_over && type->is_over(written, old)) {
-		warn(add_object_result(a, type, PLAN_UNCHANGED, written, NULL), "to",
-			"has ended, and can be removed from the file");
+		json_add_warning(add_object_result(a, type, PLAN_UNCHANGED, written, NULL), "to",
+			json_string(tr("has ended, and can be removed from the file")));
 		if (old)
 			keep(a, old);
 		stages = false;
@@ -275,9 +261,7 @@ static json_t *index_names(const json_t *list)
 
 	json_array_foreach (list, i, in) {
 		char *name = written_name(in);
-		if (!json_object_get(index, name))
-			json_object_set_new(index, name, json_array());
-		json_array_append_new(json_object_get(index, name), json_integer((json_int_t)i));
+		json_array_append_new(json_list_at(index, name), json_integer((json_int_t)i));
 		free(name);
 	}
 	return index;
@@ -355,7 +339,8 @@ static void stage(struct applying *a, const struct object_type *type, const json
 	result = add_object_result(a, type, staged->kind, staged->now,
 		staged->kind == PLAN_UPDATE ? staged_changes(staged) : NULL);
 	if (definitions > 1)
-		warn(result, "name", "is defined more than once; the last definition applies");
+		json_add_warning(result, "name",
+			json_string(tr("is defined more than once; the last definition applies")));
 }
 
 /* ---- selectors without an organization */
@@ -412,7 +397,7 @@ static void warn_of_owner(json_t *result, enum ownership ownership, const json_t
 			"missing, so only monitors of 'default' are selected, of those that match in %.512s; accepted: an organization, or '*' for all",
 			words);
 	if (ownership == OWNER_NONE || has_others(organizations))
-		apply_warn(result, "organization", message);
+		json_add_warning(result, "organization", json_string(message));
 	free(words);
 }
 

@@ -20,8 +20,6 @@ struct applying {
 /* Adds a result, and returns it (borrowed). CHANGES is taken; NULL: there are none. */
 json_t *apply_add_result(struct applying *a, const char *noun, enum plan_kind kind,
 	const char *organization, const char *name, json_t *changes);
-/* Adds MESSAGE, which is translated already, to the warnings of RESULT. */
-void apply_warn(json_t *result, const char *path, const char *message);
 /* With `own_only`, a stored object whose SOURCE is another one is a problem. */
 void apply_check_source(const struct applying *a, const char *name, const char *source,
 	const char *path, struct problems *p);

@@ -10,6 +10,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/i18n.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 #include "proto/base/text.h"
@@ -81,11 +82,11 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 	return NULL;
 }
 
-static json_t *member_or_add(json_t *object, const char *name, json_t *(*make)(void))
+static json_t *positions_of(json_t *index, const char *organization)
 {
-	if (!json_object_get(object, name))
-		json_object_set_new(object, name, make());
-	return json_object_get(object, name);
+	if (!json_object_get(index, organization))
+		json_object_set_new(index, organization, json_object());
+	return json_object_get(index, organization);
 }
 
 /* {ORGANIZATION: {LIST: [position in the request]}}; for pruning, also the organizations that the request does not name. */
@@ -101,14 +102,13 @@ static json_t *index_organizations(struct applying *a)
 			const char *owner = owner_of(a, item, path);
 			if (owner)
 				json_array_append_new(
-					member_or_add(member_or_add(index, owner, json_object),
-						list->name, json_array),
+					json_list_at(positions_of(index, owner), list->name),
 					json_integer((json_int_t)i));
 		}
 	OBJECTS_FOREACH (a->registry, &receivers_type, const struct receivers, rc)
 		if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
 			registry_owns(a->request.source->scope, rc->organization))
-			member_or_add(index, rc->organization, json_object);
+			positions_of(index, rc->organization);
 	return index;
 }
 
@@ -283,7 +283,7 @@ static void warn_of_overrides(const struct merge *m, const char *name, json_t *r
 			"the override by '%s' until %s is removed with the rota; "
 			"`quorate rota take` adds it to another one",
 			e->who, time_format(e->to_wall_ms, until));
-		apply_warn(result, "exceptions", text);
+		json_add_warning(result, "exceptions", json_string(text));
 	}
 }
 
@@ -304,7 +304,7 @@ static void warn_of_services(struct merge *m, const json_t *route, json_t *resul
 		tr_format(message, sizeof(message),
 			"no monitor of organization '%s' has the service '%s'", m->organization,
 			service);
-		apply_warn(result, "services", message);
+		json_add_warning(result, "services", json_string(message));
 	}
 	transaction_leave(m->a->request.transaction);
 }

@@ -5,6 +5,7 @@
 #include "coordinator/registry/internal.h"
 #include "proto/base/buf.h"
 #include "proto/base/i18n.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <string.h>
@@ -55,9 +56,9 @@ void coverage_warn(const struct coverage *c, json_t *out)
 {
 	if (!coverage_is_union(c))
 		return;
-	json_object_set_new(out, "warnings",
-		json_pack("[{s:s, s:s}]", "path", "match", "message",
-			tr("a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
+	json_add_warning(out, "match",
+		json_string(tr(
+			"a monitor is selected if it matches any one of monitors, services and labels; 'match: all' (--match all) requires all of them")));
 }
 
 /* The name of the monitor with the id TEXT; TEXT itself if it was removed, or belongs to another organization now. */

@@ -6,6 +6,7 @@
 #include "coordinator/registry/receivers.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -86,13 +87,6 @@ static void add_kept_turn(json_t *out, const struct rota *rota, const struct rec
 
 /* ---- the lists */
 
-static void append(json_t *lists, const char *name, json_t *take)
-{
-	if (!json_object_get(lists, name))
-		json_object_set_new(lists, name, json_array());
-	json_array_append_new(json_object_get(lists, name), take);
-}
-
 static void add_receivers(json_t *lists, const struct receivers *rc, const json_t *document)
 {
 	json_t *item;
@@ -107,7 +101,7 @@ static void add_receivers(json_t *lists, const struct receivers *rc, const json_
 			json_object_update_missing(out, item);
 			if (rota && strcmp(list->name, "rotas") == 0)
 				add_kept_turn(out, rota, rc);
-			append(lists, list->name, out);
+			json_array_append_new(json_list_at(lists, list->name), out);
 		}
 }
 
@@ -124,7 +118,7 @@ static void add_object(
 	if (type == &receivers_type)
 		add_receivers(lists, registry_receivers(r, object_owner(type, object)), document);
 	else
-		append(lists, type->list, json_incref(document));
+		json_array_append_new(json_list_at(lists, type->list), json_incref(document));
 	json_decref(document);
 }
 
@@ -180,7 +174,7 @@ static void declare_owners(struct registry *r, json_t *lists, json_t *owners, co
 	json_object_foreach (owners, name, value)
 		if (registry_owns(scope, name) && strcmp(name, ORGANIZATION_DEFAULT) != 0 &&
 			!registry_organization(r, name))
-			append(lists, organization_type.list,
+			json_array_append_new(json_list_at(lists, organization_type.list),
 				json_pack("{s:s, s:b}", "name", name, "registered", false));
 }
 

@@ -2,7 +2,7 @@
 /* Where the registry names a person: in the `personal` members of objects, and as the author of pauses. */
 #include "coordinator/registry/internal.h"
 
-#include "proto/base/dump.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -89,17 +89,6 @@ static void forget_in(struct registry *r, const struct object_type *type, const 
 				object_store(type, s->now, b);
 }
 
-static char *quoted(const char *before, const char *name, const char *after)
-{
-	json_t *value = json_string(name);
-	char *text = dump_json(value, JSON_ENCODE_ANY),
-	     *out = mem_printf("%s%s%s", before, text ? text : "\"\"", after);
-
-	free(text);
-	json_decref(value);
-	return out;
-}
-
 struct scrub {
 	struct store_batch *batch;
 	const char *person, *somebody;
@@ -108,7 +97,8 @@ struct scrub {
 
 static void replace_between(const struct scrub *s, const char *before, const char *after)
 {
-	char *from = quoted(before, s->person, after), *to = quoted(before, s->somebody, after);
+	char *from = json_quote(before, s->person, after),
+	     *to = json_quote(before, s->somebody, after);
 
 	store_replace_in_audit(s->batch, s->marker, from, to);
 	free(from);
@@ -131,7 +121,7 @@ static void scrub_member(
 	}
 	while (field->offset != member->offset)
 		field++;
-	before = quoted("", field->name, ":");
+	before = json_quote("", field->name, ":");
 	replace_between(s, before, "");
 	free(before);
 }
@@ -140,7 +130,7 @@ static void scrub_member(
 static void forget_in_audit(const struct object_type *type, const char *person,
 	const char *somebody, struct store_batch *b)
 {
-	struct scrub s = {b, person, somebody, quoted("\"what\":", type->noun, "")};
+	struct scrub s = {b, person, somebody, json_quote("\"what\":", type->noun, "")};
 
 	for (size_t k = 0; k < ARRAY_LEN(type->personal); k++)
 		if (type->personal[k].offset && type->personal[k].kind != PERSONAL_AUTHOR)

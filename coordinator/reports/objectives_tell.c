@@ -5,6 +5,7 @@
 #include "coordinator/alerts/alerts.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/explain/json.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -94,11 +95,6 @@ static json_t *budget_json(const struct error_budget *b)
 		percent(left_s(b), b->whole_s));
 }
 
-static json_t *share_json(int64_t share)
-{
-	return share < 0 ? json_null() : json_real((double)share / 1000);
-}
-
 json_t *objectives_describe(const struct objectives *os, const struct objective *o)
 {
 	const struct objective_period *period;
@@ -115,8 +111,8 @@ json_t *objectives_describe(const struct objectives *os, const struct objective 
 		json_time(s->at_wall_s * 1000), "from", json_time(period->from_s * 1000), "to",
 		json_time((period->to_s ? period->to_s : period->now_s) * 1000), "monitors",
 		(json_int_t)s->monitors, "available",
-		share_json(availability_share(&s->sums.period)), "observed",
-		share_json(availability_observed(&s->sums.period)), "budget", budget_json(&b),
+		json_percent(availability_share(&s->sums.period)), "observed",
+		json_percent(availability_observed(&s->sums.period)), "budget", budget_json(&b),
 		"paces", paces_json(s, &b), "alert",
 		alerts_case(os->c->alerts, ALERT_OBJECTIVE, &o->id), "sentence",
 		json_sprintf("%s %s", share, budget));
@@ -126,15 +122,6 @@ json_t *objectives_describe(const struct objectives *os, const struct objective 
 }
 
 /* ---- the alert */
-
-static json_t *strings_json(const struct strings *list)
-{
-	json_t *out = json_array();
-
-	for (size_t i = 0; i < list->n; i++)
-		json_array_append_new(out, json_string(list->item[i]));
-	return out;
-}
 
 static json_t *labels_json(const struct pairs *labels)
 {
@@ -179,7 +166,7 @@ static void tell(struct objectives *os, const struct objective *o, const struct 
 	       *about = json_pack("{s:s, s:s, s:f, s:s, s:o, s:b}", "id", id_format(&o->id, id),
 		       "name", o->name, "target", o->target, "period",
 		       objective_range_names[o->period], "services",
-		       strings_json(&o->about.services), "exhausted", s->exhausted);
+		       json_strings(&o->about.services), "exhausted", s->exhausted);
 	struct alert_facts facts = {.kind = ALERT_OBJECTIVE,
 		.severity = s->slot.severity,
 		.subject = o->id,

@@ -5,6 +5,7 @@
 #include "coordinator/signon/token.h"
 #include "proto/base/clock.h"
 #include "proto/base/encoding.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "proto/base/utf8.h"
@@ -78,15 +79,13 @@ static int renew_key(struct grant *g)
 static json_t *key_document(const struct grant *g)
 {
 	const char *user = g->person->user;
-	json_t *organizations = json_array();
 	char until[TIME_TEXT_SIZE];
 
-	for (size_t i = 0; i < g->row->organizations.n; i++)
-		json_array_append_new(organizations, json_string(g->row->organizations.item[i]));
 	return json_pack("{s:s%, s:s, s:s, s:s, s:o, s:s}", "name", user,
 		utf8_whole(user, strnlen(user, NAME_MAX_BYTES)), "user", user, "purpose",
-		"single sign-on", "role", role_names[g->row->role], "organizations", organizations,
-		"expires_at", time_format(clock_wall_ms() + SIGN_ON_MS, until));
+		"single sign-on", "role", role_names[g->row->role], "organizations",
+		json_strings(&g->row->organizations), "expires_at",
+		time_format(clock_wall_ms() + SIGN_ON_MS, until));
 }
 
 /* These members cannot be written in a document. */

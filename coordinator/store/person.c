@@ -5,21 +5,12 @@
  */
 #include "coordinator/store/backend.h"
 
-#include "proto/base/dump.h"
-#include "proto/base/mem.h"
-
-#include <stdlib.h>
+#include "proto/base/json_edit.h"
 
 static const char *const members[PERSON_MEMBERS] = {
-	"acknowledged_by", "closed_by", "reopened_by", "by"};
+	"\"acknowledged_by\":", "\"closed_by\":", "\"reopened_by\":", "\"by\":"};
 
 char *person_text(int i, const char *person)
 {
-	json_t *name = json_string(person);
-	char *text = name ? dump_json(name, JSON_ENCODE_ANY) : mem_strdup("\"\"");
-	char *out = mem_printf("\"%s\":%s", members[i], text);
-
-	free(text);
-	json_decref(name);
-	return out;
+	return json_quote(members[i], person, "");
 }

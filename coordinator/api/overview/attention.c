@@ -2,6 +2,7 @@
 #include "coordinator/api/overview/attention.h"
 
 #include "coordinator/explain/audience.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/member.h"
 #include "quorate/reason.h"
 
@@ -83,14 +84,9 @@ static void add_japanese(json_t *out, const json_t *vote)
 static json_t *vote_json(const json_t *vote)
 {
 	static const char *const members[] = {
-		"probe", "region", "verdict", "fate", "detail", "why", "at"};
-	json_t *out = json_object();
+		"probe", "region", "verdict", "fate", "detail", "why", "at", NULL};
+	json_t *out = json_pick(vote, members);
 
-	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
-		json_t *value = json_object_get(vote, members[i]);
-		if (value)
-			json_object_set(out, members[i], value);
-	}
 	add_japanese(out, vote);
 	return out;
 }

@@ -11,6 +11,7 @@
 
 #include "coordinator/explain/audience.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -83,11 +84,9 @@ static json_t *alert_json(const json_t *alert)
 	const json_t *monitor = json_object_get(alert, "monitor");
 	const json_t *reason = json_object_get(alert, "reason");
 	const json_t *objective = json_object_get(alert, "objective");
-	const char *members[] = {"id", "case", "kind", "severity", "state", "opened_at"};
-	json_t *out = json_object();
+	const char *members[] = {"id", "case", "kind", "severity", "state", "opened_at", NULL};
+	json_t *out = json_pick(alert, members);
 
-	for (size_t i = 0; i < ARRAY_LEN(members); i++)
-		json_object_set(out, members[i], json_object_get(alert, members[i]));
 	put_text(out, "monitor", monitor, "id");
 	put_text(out, "acknowledged_by", alert, "acknowledged_by");
 	put_text(out, "text", reason, "text");

@@ -3,7 +3,7 @@
 #include "coordinator/api/overview/row.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -44,13 +44,10 @@ static bool needs_escapes(const char *text)
 
 static void put_escaped(struct buf *out, const char *text)
 {
-	json_t *string = json_string(text);
-	char *quoted = dump_json(string, JSON_ENCODE_ANY);
+	char *quoted = json_quote("", text, "");
 
-	ensure(quoted);
 	put(out, quoted);
 	free(quoted);
-	json_decref(string);
 }
 
 /* Writes BEFORE as it is, and TEXT as a JSON string. */

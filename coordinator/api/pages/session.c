@@ -8,6 +8,7 @@
 #include "coordinator/api/http/cookie.h"
 #include "coordinator/registry/object.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
 
@@ -129,14 +130,9 @@ static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, js
 	json_t *organizations = json_null();
 	char at[TIME_TEXT_SIZE];
 
-	if (key->scope) {
-		organizations = json_array();
-		for (size_t i = 0; i < key->organizations.n; i++)
-			json_array_append_new(
-				organizations, json_string(key->organizations.item[i]));
-		if (key->organizations.n == 0)
-			json_array_append_new(organizations, json_string(key->organization));
-	}
+	if (key->scope)
+		organizations = key->organizations.n > 0 ? json_strings(&key->organizations)
+							 : json_pack("[s]", key->organization);
 	return json_pack("{s:s, s:s, s:o, s:s?, s:o*}", "name", key->name, "role",
 		role_names[key->rights], "organizations", organizations, "until",
 		until_wall_ms == UNSET ? NULL : time_format(until_wall_ms, at), "log_out", log_out);

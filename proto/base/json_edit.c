@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MIT
+#include "proto/base/json_edit.h"
+
+#include "proto/base/dump.h"
+#include "proto/base/mem.h"
+
+#include <stdlib.h>
+
+json_t *json_strings(const struct strings *list)
+{
+	json_t *out = json_array();
+
+	for (size_t i = 0; i < list->n; i++)
+		json_array_append_new(out, json_string(list->item[i]));
+	return out;
+}
+
+json_t *json_pick(const json_t *from, const char *const *names)
+{
+	json_t *out = json_object(), *value;
+
+	for (; *names; names++)
+		if ((value = json_object_get(from, *names)))
+			json_object_set(out, *names, value);
+	return out;
+}
+
+json_t *json_list_at(json_t *object, const char *name)
+{
+	if (!json_object_get(object, name))
+		json_object_set_new(object, name, json_array());
+	return json_object_get(object, name);
+}
+
+void json_add_warning(json_t *object, const char *path, json_t *message)
+{
+	json_array_append_new(json_list_at(object, "warnings"),
+		json_pack("{s:s, s:o}", "path", path, "message", message));
+}
+
+char *json_quote(const char *before, const char *text, const char *after)
+{
+	json_t *value = json_string(text);
+	char *quoted = value ? dump_json(value, JSON_ENCODE_ANY) : NULL;
+	char *out = mem_printf("%s%s%s", before, quoted ? quoted : "\"\"", after);
+
+	free(quoted);
+	json_decref(value);
+	return out;
+}
