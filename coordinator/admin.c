@@ -19,7 +19,7 @@
 
 static bool has_admin(struct registry *r)
 {
-	for (const struct api_key *key = NULL; (key = registry_next_key(r, key));) {
+	OBJECTS_FOREACH (r, &key_type, const struct api_key, key) {
 		if (key->rights == ROLE_OPERATOR)
 			return true;
 	}

@@ -123,7 +123,7 @@ static bool is_last_operator(struct registry *registry, const struct api_key *ke
 {
 	if (key->rights != ROLE_OPERATOR)
 		return false;
-	for (const struct api_key *other = NULL; (other = registry_next_key(registry, other));)
+	OBJECTS_FOREACH (registry, &key_type, const struct api_key, other)
 		if (other != key && other->rights == ROLE_OPERATOR &&
 			other->expires_wall_ms == UNSET &&
 			!registry_is_leaving(registry, STORE_KEY, &other->id))

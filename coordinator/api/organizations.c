@@ -138,12 +138,12 @@ static void add_others(struct organization_listing *l)
 	struct registry *registry = l->listing.r->coordinator->registry;
 	struct overview *o;
 
-	for (struct organization *e = NULL; (e = registry_next_organization(registry, e));)
+	OBJECTS_FOREACH (registry, &organization_type, struct organization, e)
 		(void)overview_of(l, e->name);
 	for (struct probe *probe = NULL; (probe = registry_next_probe(registry, probe));)
 		if (probe->organization && (o = overview_of(l, probe->organization)))
 			o->probes++;
-	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
+	OBJECTS_FOREACH (registry, &key_type, const struct api_key, key)
 		add_key(l, key);
 }
 

@@ -83,7 +83,7 @@ static void handle_person_get(struct api_request *r)
 
 static bool is_key(struct registry *registry, const char *name)
 {
-	for (const struct api_key *key = NULL; (key = registry_next_key(registry, key));)
+	OBJECTS_FOREACH (registry, &key_type, const struct api_key, key)
 		if (strcmp(key->name, name) == 0)
 			return true;
 	return false;

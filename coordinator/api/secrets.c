@@ -90,7 +90,7 @@ static bool list_secrets(struct listing *l)
 {
 	struct registry *registry = l->r->coordinator->registry;
 
-	for (const struct secret *s = NULL; (s = registry_next_secret(registry, s));)
+	OBJECTS_FOREACH (registry, &secret_type, const struct secret, s)
 		if (sees(l->r, s->name))
 			json_array_append_new(l->items, secret_json_counted(registry, s));
 	return false;

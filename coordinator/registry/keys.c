@@ -60,11 +60,6 @@ const struct api_key *registry_key_by_hash(struct registry *r, const char *hash)
 	return objects_named(r, &key_type, hash);
 }
 
-const struct api_key *registry_next_key(struct registry *r, const struct api_key *after)
-{
-	return objects_next(r, &key_type, after);
-}
-
 /* Finding by the hash of a random secret tells an attacker nothing useful by its timing. */
 const struct api_key *registry_key(struct registry *r, const char *secret)
 {

@@ -121,11 +121,6 @@ struct region *registry_region(struct registry *r, const char *name)
 	return objects_named(r, &region_type, name);
 }
 
-struct region *registry_next_region(struct registry *r, const struct region *after)
-{
-	return objects_next(r, &region_type, after);
-}
-
 void registry_region_problem(struct registry *r, const char *path, const char *name,
 	const char *organization, struct problems *p)
 {
@@ -136,7 +131,7 @@ void registry_region_problem(struct registry *r, const char *path, const char *n
 			p, path, "'%s' is not a registered region; did you mean '%s'?", name, near);
 	else
 		problems_add(p, path, "'%s' is not a registered region; %s", name,
-			registry_next_region(r, NULL)
+			objects_next(r, &region_type, NULL)
 				? "'quorate region list' shows them"
 				: "none is registered yet: 'quorate region add NAME'");
 }

@@ -78,12 +78,6 @@ struct organization *registry_organization(struct registry *r, const char *name)
 	return objects_named(r, &organization_type, name);
 }
 
-struct organization *registry_next_organization(
-	struct registry *r, const struct organization *after)
-{
-	return objects_next(r, &organization_type, after);
-}
-
 /* Calls FN with the name of each organization that something belongs to, perhaps several times, until it returns true. */
 static bool each_named(struct registry *r, bool (*fn)(void *arg, const char *name), void *arg)
 {
@@ -147,7 +141,8 @@ void registry_organization_problem(
 void registry_check_organization(
 	struct registry *r, const char *path, const char *name, struct problems *p)
 {
-	if (name && registry_next_organization(r, NULL) && !registry_knows_organization(r, name))
+	if (name && objects_next(r, &organization_type, NULL) &&
+		!registry_knows_organization(r, name))
 		registry_organization_problem(r, path, name, p);
 }
 

@@ -246,7 +246,7 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 {
 	const struct receivers *rc = registry_receivers(r, name);
 
-	for (const struct secret *s = NULL; (s = registry_next_secret(r, s));)
+	OBJECTS_FOREACH (r, &secret_type, const struct secret, s)
 		if (secret_is_of(s->name, name) && s->changed_wall_ms <= until_wall_ms)
 			(void)!registry_remove(
 				r, &secret_type, &s->id, &(struct problems){0}, NULL, NULL);
@@ -259,7 +259,7 @@ static void remove_leftovers(struct registry *r, const char *name, int64_t until
 			mute->created_wall_ms <= until_wall_ms)
 			(void)!registry_remove(
 				r, &mute_type, &mute->id, &(struct problems){0}, NULL, NULL);
-	for (const struct region *region = NULL; (region = registry_next_region(r, region));) {
+	OBJECTS_FOREACH (r, &region_type, const struct region, region) {
 		struct problems in_use = {0};
 
 		if (text_same(region->organization, name) &&

@@ -209,13 +209,8 @@ const struct api_key *registry_key_of_user(struct registry *r, const char *user)
 const struct secret *registry_secret(struct registry *r, const char *name);
 
 /* ---- walking, in order of name (monitors: of id, from AFTER; NULL: the first). */
-struct region *registry_next_region(struct registry *r, const struct region *after);
 struct probe *registry_next_probe(struct registry *r, const struct probe *after);
 struct registered *registry_next_monitor(struct registry *r, const struct id *after);
-const struct api_key *registry_next_key(struct registry *r, const struct api_key *after);
-struct organization *registry_next_organization(
-	struct registry *r, const struct organization *after); /* in no order */
-const struct secret *registry_next_secret(struct registry *r, const struct secret *after);
 /* The same for a walk within one turn of the loop, which needs no search. */
 struct registered *registry_follow_monitor(struct registry *r, const struct registered *after);
 size_t registry_count_monitors(const struct registry *r);

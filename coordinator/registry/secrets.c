@@ -52,11 +52,6 @@ const struct secret *registry_secret(struct registry *r, const char *name)
 	return objects_named(r, &secret_type, secret_name_short(name));
 }
 
-const struct secret *registry_next_secret(struct registry *r, const struct secret *after)
-{
-	return objects_next(r, &secret_type, after);
-}
-
 /* ---- monitors with their values */
 
 struct filling {

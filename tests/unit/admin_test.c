@@ -55,7 +55,7 @@ static int count_keys(struct world *w)
 	const struct api_key *key = NULL;
 	int n = 0;
 
-	while ((key = registry_next_key(w->registry, key)))
+	while ((key = objects_next(w->registry, &key_type, key)))
 		n++;
 	return n;
 }

@@ -31,12 +31,6 @@ const struct api_key *registry_key_of_user(struct registry *r UNUSED, const char
 	return NULL;
 }
 
-const struct api_key *registry_next_key(
-	struct registry *r UNUSED, const struct api_key *after UNUSED)
-{
-	return NULL;
-}
-
 bool registry_key_permits(const struct api_key *key UNUSED, const struct in6_addr *client UNUSED,
 	int64_t wall_ms UNUSED, char why[KEY_WHY_SIZE] UNUSED)
 {

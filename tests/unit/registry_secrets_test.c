@@ -227,7 +227,7 @@ static void test_what_is_no_value_or_name(void **state)
 		assert_null(strstr(p.item[0].message, "1234"));
 		json_decref(in);
 	}
-	assert_null(registry_next_secret(w->registry, NULL));
+	assert_null(objects_next(w->registry, &secret_type, NULL));
 }
 
 /* The value at the header of M as its voters get it; NULL: none. Freed by the caller. */
