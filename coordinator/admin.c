@@ -33,8 +33,7 @@ static int write_file(const char *path, const char *secret)
 
 	if (rc == -1)
 		log_errno("admin_key.unwritable path=%s", log_quote(path));
-	explicit_bzero(line, strlen(line));
-	free(line);
+	mem_free_secret(line);
 	return rc;
 }
 

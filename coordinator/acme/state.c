@@ -71,8 +71,7 @@ int acme_state_save(const struct acme_state *state, const char *folder, char why
 
 	if (rc == -1)
 		snprintf(why, ACME_WHY_SIZE, "cannot write %s: %s", path, strerror(errno));
-	explicit_bzero(text, strlen(text));
-	free(text);
+	mem_free_secret(text);
 	free(path);
 	return rc;
 }

@@ -5,9 +5,7 @@
 #include "coordinator/door/enrolment_line.h"
 #include "coordinator/registry/enrolment.h"
 #include "proto/base/json_edit.h"
-
-#include <stdlib.h>
-#include <string.h>
+#include "proto/base/mem.h"
 
 struct issued {
 	char secret[JOIN_TEXT_SIZE];
@@ -37,8 +35,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 								  .secret = issued->secret});
 
 	json_object_set_new(out, "join", json_string(line));
-	explicit_bzero(line, strlen(line));
-	free(line);
+	mem_free_secret(line);
 	if (key->expires_wall_ms != UNSET && key->expires_wall_ms == issued->latest_wall_ms)
 		json_add_warning(out, "expires_at",
 			json_string("the enrolment key expires with the API key that created it"));

@@ -164,8 +164,7 @@ static void set_join(json_t *out, const struct coordinator *c, const struct prob
 						.secret = secrets->join,
 						.expires_wall_ms = secrets->expires_wall_ms});
 	json_object_set_new(out, "join", json_string(line));
-	explicit_bzero(line, strlen(line));
-	free(line);
+	mem_free_secret(line);
 }
 
 static void answer_token(

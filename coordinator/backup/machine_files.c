@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/backup/machine_files.h"
 
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/schema/yaml.h"
 
@@ -119,12 +120,6 @@ void machine_files_remove(const char *folder)
 
 /* ---- out of a backup */
 
-static void append(struct strings *list, const char *path)
-{
-	list->item = mem_resize(list->item, list->n + 1, sizeof(*list->item));
-	list->item[list->n++] = mem_strdup(path);
-}
-
 static bool same_content(const char *a, const char *b)
 {
 	FILE *one = fopen(a, "re"), *two = fopen(b, "re");
@@ -177,10 +172,10 @@ static int consider(const char *from, const char *path, bool is_config, const st
 	if (same_content(from, path))
 		return 0;
 	if (backup_is_there(path) && !(is_config && same_content(path, EXAMPLE))) {
-		append(&out->different, path);
+		strings_add(&out->different, mem_strdup(path));
 		return 0;
 	}
-	append(&out->placed, path);
+	strings_add(&out->placed, mem_strdup(path));
 	return put(from, path, is_config, owner);
 }
 
@@ -222,15 +217,8 @@ int machine_files_put(
 	return rc;
 }
 
-static void clear(struct strings *list)
-{
-	for (size_t i = 0; i < list->n; i++)
-		free(list->item[i]);
-	free(list->item);
-}
-
 void machine_files_clear(struct machine_files *files)
 {
-	clear(&files->placed);
-	clear(&files->different);
+	strings_clear(&files->placed);
+	strings_clear(&files->different);
 }

@@ -14,18 +14,16 @@
 static const char *const names[SHARED_FILES] = {"door.key", "door.next.key", "acme.json"};
 #define REQUIRED_FILES 2
 
-static void forget(struct shared_files *f, int i)
+static void replace(struct shared_files *f, int i, char *take)
 {
-	if (f->text[i])
-		explicit_bzero(f->text[i], strlen(f->text[i]));
-	free(f->text[i]);
-	f->text[i] = NULL;
+	mem_free_secret(f->text[i]);
+	f->text[i] = take;
 }
 
 void shared_files_clear(struct shared_files *f)
 {
 	for (int i = 0; i < SHARED_FILES; i++)
-		forget(f, i);
+		replace(f, i, NULL);
 }
 
 /* NULL: there is no such file, or it is empty. The caller frees the text. */
@@ -54,8 +52,7 @@ bool shared_files_give(struct shared_files *f, struct runs *runs)
 		free(path);
 		if (text && !same(text, f->text[i]) &&
 			runs_put_file(runs, names[i], text, why) == 0) {
-			forget(f, i);
-			f->text[i] = text;
+			replace(f, i, text);
 		} else {
 			complete = complete &&
 				   (same(text, f->text[i]) || (!text && i >= REQUIRED_FILES));
@@ -72,11 +69,9 @@ static bool take_one(struct shared_files *f, int i, char *text)
 
 	free(own);
 	free(path);
-	if (!written)
-		return false;
-	forget(f, i);
-	f->text[i] = text;
-	return true;
+	if (written)
+		replace(f, i, text);
+	return written;
 }
 
 bool shared_files_take(struct shared_files *f, struct runs *runs)

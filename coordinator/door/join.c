@@ -9,6 +9,7 @@
 
 #include "coordinator/door/client_network.h"
 #include "coordinator/door/enrolment_line.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"
 #include "proto/enrolment_string.h"
@@ -21,24 +22,17 @@ struct join_place {
 	char *ca_name;
 };
 
-static void append(struct strings *list, char *take)
-{
-	list->item = mem_resize(list->item, list->n + 1, sizeof(*list->item));
-	list->item[list->n++] = take;
-}
-
 struct join_place *join_place_new(
 	const struct strings *addresses, const char *url, int port, const struct strings *pins)
 {
 	struct join_place *place = mem_alloc(sizeof(*place));
 	const struct url own = url_split(url);
 
-	for (size_t i = 0; i < addresses->n; i++)
-		append(&place->addresses, mem_strdup(addresses->item[i]));
+	strings_set(&place->addresses, addresses);
 	if (addresses->n == 0)
-		append(&place->addresses, mem_printf("%.*s:%d", URL_PART(own.written_host), port));
-	for (size_t i = 0; i < pins->n; i++)
-		append(&place->pins, mem_strdup(pins->item[i]));
+		strings_add(
+			&place->addresses, mem_printf("%.*s:%d", URL_PART(own.written_host), port));
+	strings_set(&place->pins, pins);
 	const struct url first = url_split(place->addresses.item[0]);
 	if (pins->n == 0)
 		place->ca_name = mem_strndup(first.written_host.at, first.written_host.n);
@@ -50,19 +44,12 @@ const char *join_place_address(const struct join_place *place)
 	return place->addresses.item[0];
 }
 
-static void clear_strings(struct strings *list)
-{
-	for (size_t i = 0; i < list->n; i++)
-		free(list->item[i]);
-	free(list->item);
-}
-
 void join_place_free(struct join_place *place)
 {
 	if (!place)
 		return;
-	clear_strings(&place->addresses);
-	clear_strings(&place->pins);
+	strings_clear(&place->addresses);
+	strings_clear(&place->pins);
 	free(place->ca_name);
 	free(place);
 }
@@ -80,10 +67,9 @@ static char *make_line(const struct join_place *place, const struct join_who *wh
 	char *line = encode(&j);
 
 	ensure(line); /* the configuration limits each part */
-	explicit_bzero(j.secret, strlen(j.secret));
 	free(j.probe);
 	free(j.organization);
-	free(j.secret);
+	mem_free_secret(j.secret);
 	return line;
 }
 

@@ -3,6 +3,7 @@
 #include "coordinator/fleet/orders.h"
 
 #include "coordinator/core/assign.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>
@@ -209,8 +210,7 @@ static void add_drop(struct orders *orders, const struct order *order)
 {
 	char text[ID_TEXT_SIZE];
 
-	orders->drop.item = mem_resize(orders->drop.item, orders->drop.n + 1, sizeof(char *));
-	orders->drop.item[orders->drop.n++] = mem_strdup(id_format(&order->monitor, text));
+	strings_add(&orders->drop, mem_strdup(id_format(&order->monitor, text)));
 }
 
 static void clear_orders(struct orders *orders)
@@ -219,10 +219,8 @@ static void clear_orders(struct orders *orders)
 
 	for (size_t i = 0; i < orders->assign.n; i++)
 		json_decref(a[i].monitor);
-	for (size_t i = 0; i < orders->drop.n; i++)
-		free(orders->drop.item[i]);
 	free(orders->assign.item);
-	free(orders->drop.item);
+	strings_clear(&orders->drop);
 }
 
 /* At most LIMIT changes after SINCE. Returns NULL when the message would be too large. */

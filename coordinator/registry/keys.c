@@ -144,13 +144,8 @@ void registry_key_used(struct registry *r, const struct api_key *key, int64_t wa
 
 static void add_line(char **lines, const char *line)
 {
-	char *longer;
-
-	if (!line || (*lines && text_has_line(*lines, line)))
-		return;
-	longer = *lines ? mem_printf("%s\n%s", *lines, line) : mem_strdup(line);
-	free(*lines);
-	*lines = longer;
+	if (line && !(*lines && text_has_line(*lines, line)))
+		mem_append(lines, "%s%s", *lines ? "\n" : "", line);
 }
 
 /* What follows from the fields of KEY, which may have been stored by an older version. */

@@ -4,6 +4,7 @@
 #include "coordinator/calendar/period.h"
 #include "coordinator/registry/past.h"
 #include "proto/base/clock.h"
+#include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 
@@ -95,8 +96,7 @@ static void list_exclusions(struct registry *r, struct sealed_month *seal)
 	OBJECTS_FOREACH (r, &exclusion_type, const struct excluded_period, e) {
 		if (!overlaps(seal, e) || !may_cover(r, &e->about, seal->organization))
 			continue;
-		ids->item = mem_resize(ids->item, ids->n + 1, sizeof(*ids->item));
-		ids->item[ids->n++] = mem_strdup(id_format(&e->id, id));
+		strings_add(ids, mem_strdup(id_format(&e->id, id)));
 	}
 }
 

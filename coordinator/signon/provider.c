@@ -79,9 +79,9 @@ static void exchange_free(struct oidc_exchange *x)
 {
 	json_decref(x->discovery);
 	json_decref(x->claims);
-	oidc_secret_free(x->code);
-	oidc_secret_free(x->id_token);
-	oidc_secret_free(x->access_token);
+	mem_free_secret(x->code);
+	mem_free_secret(x->id_token);
+	mem_free_secret(x->access_token);
 	free(x->redirect_uri);
 	free(x->issuer);
 	explicit_bzero(x->verifier, sizeof(x->verifier));
@@ -316,7 +316,7 @@ static int request_tokens(struct oidc_exchange *x)
 	}
 	setup.form = form;
 	request(x, setup, tokens_step);
-	oidc_secret_free(form);
+	mem_free_secret(form);
 	explicit_bzero(secret, sizeof(secret));
 	return 0;
 }
@@ -472,7 +472,7 @@ void oidc_provider_free(struct oidc_provider *p)
 	ensure(!p->exchanges);
 	timer_clear(&p->refresh_timer);
 	forget(p);
-	oidc_secret_free(p->ticket_secret);
+	mem_free_secret(p->ticket_secret);
 	free(p);
 }
 
@@ -516,14 +516,9 @@ static char *scope_text(const struct strings *scopes)
 {
 	char *text = mem_strdup("openid");
 
-	for (size_t i = 0; i < scopes->n; i++) {
-		if (strcmp(scopes->item[i], "openid") == 0)
-			continue;
-		char *longer = mem_printf("%s %s", text, scopes->item[i]);
-
-		free(text);
-		text = longer;
-	}
+	for (size_t i = 0; i < scopes->n; i++)
+		if (strcmp(scopes->item[i], "openid") != 0)
+			mem_append(&text, " %s", scopes->item[i]);
 	return text;
 }
 

@@ -18,13 +18,6 @@ struct oidc_request {
 	void *arg;
 };
 
-void oidc_secret_free(char *text)
-{
-	if (text)
-		explicit_bzero(text, strlen(text));
-	free(text);
-}
-
 static char *escape(const char *text)
 {
 	char *escaped = curl_easy_escape(NULL, text, 0), *out = mem_strdup(escaped);
@@ -40,8 +33,8 @@ void oidc_form_add(char **text, const char *name, const char *value)
 	char *escaped = escape(value);
 	char *longer = mem_printf("%s%s%s=%s", *text ? *text : "", *text ? "&" : "", name, escaped);
 
-	oidc_secret_free(escaped);
-	oidc_secret_free(*text);
+	mem_free_secret(escaped);
+	mem_free_secret(*text);
 	*text = longer;
 }
 
@@ -49,7 +42,7 @@ static void request_free(struct oidc_request *q)
 {
 	curl_easy_cleanup(q->easy);
 	curl_slist_free_all(q->headers);
-	oidc_secret_free(buf_take(&q->response.body));
+	mem_free_secret(buf_take(&q->response.body));
 	free(q->url);
 	free(q);
 }
@@ -82,7 +75,7 @@ static void set_credentials(CURL *easy, const struct oidc_request_setup *setup)
 		CURL_SET(easy, USERNAME, user);
 		CURL_SET(easy, PASSWORD, password);
 		free(user);
-		oidc_secret_free(password);
+		mem_free_secret(password);
 	}
 }
 

@@ -37,7 +37,5 @@ void oidc_request_cancel(struct oidc_request *request);
 
 /* Appends NAME=VALUE, URL-encoded, to the query or form *TEXT, which is owned and may be NULL. */
 void oidc_form_add(char **text, const char *name, const char *value);
-/* Overwrites and frees TEXT, which may be NULL. */
-void oidc_secret_free(char *text);
 
 #endif

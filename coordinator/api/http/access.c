@@ -7,7 +7,6 @@
 #include "proto/base/text.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 void access_grant(struct access *a, const struct api_request *r)
 {
@@ -36,9 +35,7 @@ bool access_holds(const struct access *a, const struct coordinator *c)
 
 void access_clear(struct access *a)
 {
-	if (a->session)
-		explicit_bzero(a->session, strlen(a->session));
-	free(a->session);
+	mem_free_secret(a->session);
 	free(a->key_hash);
 	free(a->scope);
 	*a = (struct access){0};

@@ -189,9 +189,7 @@ void postgres_free(struct postgres_store *s)
 		pg_close(&s->writer[k]);
 		pg_close(&s->reader[k]);
 	}
-	if (s->place.password)
-		explicit_bzero(s->place.password, strlen(s->place.password));
-	free(s->place.password);
+	mem_free_secret(s->place.password);
 	free(s->place.address);
 	free(s->place.boot);
 	free(s->place.check);
