@@ -3,7 +3,7 @@
  * The SQL of the state, written once for all backends: statements.c writes, queries.c reads. Results, retention and
  * transactions differ between the databases, and are left to each backend.
  *
- * Statements are written for PostgreSQL, in the subset that SQLite understands after sqlite_prepare_shared() has translated
+ * Statements are written for PostgreSQL, in the subset that SQLite understands after sqlite/state.c has translated
  * parameters and a few words. The parameters of a statement are $1 to $N without a gap.
  */
 #ifndef QUORATE_STORE_SQL_H

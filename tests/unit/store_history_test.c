@@ -423,9 +423,8 @@ static void add_https_results(void *backend, int monitor, int hour, int seats)
 
 static double table_bytes(struct sqlite_store *s, const char *pattern)
 {
-	char sql[120];
-	snprintf(sql, sizeof(sql), "SELECT sum(pgsize) FROM dbstat WHERE name LIKE '%s'", pattern);
-	return (double)sqlite_number(s->db[QUEUE_RESULTS], sql);
+	return (double)sqlite_number(s->db[QUEUE_RESULTS],
+		"SELECT sum(pgsize) FROM dbstat WHERE name LIKE '%s'", pattern);
 }
 
 /* docs/benchmarks.md has the printed figures. */

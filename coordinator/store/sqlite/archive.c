@@ -99,8 +99,7 @@ static sqlite3 *open_whole(
 		snprintf(why, WHY_SIZE, "state.db is empty");
 		goto bad;
 	}
-	if (sqlite3_prepare_v2(db, "PRAGMA integrity_check(1)", -1, &stmt, NULL) == SQLITE_OK &&
-		sqlite3_step(stmt) == SQLITE_ROW)
+	if ((stmt = sqlite_first_row(db, "PRAGMA integrity_check(1)")))
 		found = (const char *)sqlite3_column_text(stmt, 0);
 	if (found && strcmp(found, "ok") == 0) {
 		sqlite3_finalize(stmt);

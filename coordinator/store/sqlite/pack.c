@@ -9,7 +9,6 @@
 
 #include "proto/base/grow.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #define SWEEP_ROWS 1000
@@ -102,13 +101,10 @@ static int note_ranges(struct sqlite_store *s, int64_t last_id)
 /* The newest result that is packed and came more than an hour ago. */
 static int64_t newest_to_sweep(sqlite3 *db, int64_t now_wall_ms)
 {
-	char sql[240];
-
-	snprintf(sql, sizeof(sql),
+	return sqlite_number(db,
 		"SELECT min(done, coalesce((SELECT last_id FROM received WHERE wall_ms < %lld "
 		"ORDER BY wall_ms DESC LIMIT 1), 0)) FROM roll",
 		(long long)(now_wall_ms - HOUR_S * 1000));
-	return sqlite_number(db, sql);
 }
 
 bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms)
@@ -116,7 +112,6 @@ bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms)
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 	int64_t first = sqlite_number(db, "SELECT min(id) FROM result"),
 		newest = newest_to_sweep(db, now_wall_ms), last = first + SWEEP_ROWS - 1;
-	char sql[80];
 
 	if (first == 0 || first > newest)
 		return false;
@@ -124,9 +119,8 @@ bool sqlite_sweep(struct sqlite_store *s, int64_t now_wall_ms)
 	int rc = sqlite_run(db, "BEGIN IMMEDIATE");
 	if (rc == SQLITE_OK)
 		rc = note_ranges(s, last);
-	snprintf(sql, sizeof(sql), "DELETE FROM result WHERE id <= %lld", (long long)last);
 	if (rc == SQLITE_OK)
-		rc = sqlite_run(db, sql);
+		rc = sqlite_runf(db, "DELETE FROM result WHERE id <= %lld", (long long)last);
 	return sqlite_end(db, rc) == SQLITE_OK && last < newest;
 }
 

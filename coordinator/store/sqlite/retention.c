@@ -2,8 +2,6 @@
 /* Removes what is kept no longer from both databases of the SQLite backend, some hundred rows at a time. */
 #include "coordinator/store/sqlite/sqlite.h"
 
-#include <stdio.h>
-
 #define PRUNE_ROWS  500
 #define PRUNE_PACKS 20
 
@@ -14,13 +12,11 @@
 static int64_t age_limit(sqlite3 *db, int64_t cutoff_wall_ms)
 {
 	long long step_wall_ms = cutoff_wall_ms - RECEIVED_STEP_MS;
-	char sql[280];
 
-	snprintf(sql, sizeof(sql),
+	return sqlite_number(db,
 		"SELECT max(last_id) FROM received WHERE wall_ms < %lld AND last_id <= coalesce("
 		"(SELECT last_id FROM received WHERE wall_ms >= %lld ORDER BY wall_ms LIMIT 1), last_id)",
 		step_wall_ms, step_wall_ms);
-	return sqlite_number(db, sql);
 }
 
 /* A pack has results of an hour, and their sources are needed as
@@ -29,37 +25,34 @@ void sqlite_prune_unused(struct sqlite_store *s, const struct expiry *expiry)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 	int64_t limit = age_limit(db, expiry->results_wall_ms - 2 * HOUR_S * 1000);
-	char sql[900];
-	snprintf(sql, sizeof(sql),
-		"DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= "
-		"%lld;DELETE FROM ident WHERE NOT EXISTS (SELECT 1 FROM result WHERE source = "
-		"ident.id) AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) AND NOT "
-		"EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) AND NOT "
-		"EXISTS " SQLITE_RESULTS_OF("ident.id", "(SELECT min(id) - 1 FROM result)",
-			"(SELECT max(id) FROM result)", ""),
-		(long long)limit, (long long)limit);
-	if (sqlite_run(db, sql) == SQLITE_OK && sqlite3_changes(db) > 0) /* of the last statement */
+	if (sqlite_runf(db,
+		    "DELETE FROM received WHERE last_id <= %lld; DELETE FROM packed WHERE last_id <= "
+		    "%lld;DELETE FROM ident WHERE NOT EXISTS (SELECT 1 FROM result WHERE source = "
+		    "ident.id) AND NOT EXISTS (SELECT 1 FROM packed WHERE source = ident.id) AND NOT "
+		    "EXISTS (SELECT 1 FROM pack WHERE monitor = ident.id) AND NOT "
+		    "EXISTS " SQLITE_RESULTS_OF("ident.id", "(SELECT min(id) - 1 FROM result)",
+			    "(SELECT max(id) FROM result)", ""),
+		    (long long)limit, (long long)limit) == SQLITE_OK &&
+		sqlite3_changes(db) > 0) /* of the last statement */
 		sqlite_forget_numbers(s);
 }
 
 static bool prune_messages(sqlite3 *db, const struct expiry *expiry)
 {
-	char sql[240];
-	snprintf(sql, sizeof(sql),
-		"DELETE FROM message WHERE key IN (SELECT key FROM message WHERE state = %d "
-		"ORDER BY sequence LIMIT %d) AND created_wall_ms < %lld",
-		OUTBOX_SENT, PRUNE_ROWS, (long long)expiry->results_wall_ms);
-	return sqlite_run(db, sql) == SQLITE_OK && sqlite3_changes(db) > 0;
+	return sqlite_runf(db,
+		       "DELETE FROM message WHERE key IN (SELECT key FROM message WHERE state = %d "
+		       "ORDER BY sequence LIMIT %d) AND created_wall_ms < %lld",
+		       OUTBOX_SENT, PRUNE_ROWS, (long long)expiry->results_wall_ms) == SQLITE_OK &&
+	       sqlite3_changes(db) > 0;
 }
 
 static bool prune_audit(sqlite3 *db, const struct expiry *expiry)
 {
-	char sql[200];
-	snprintf(sql, sizeof(sql),
-		"DELETE FROM audit WHERE number IN (SELECT number FROM audit ORDER BY number LIMIT "
-		"%d) AND wall_ms < %lld",
-		PRUNE_ROWS, (long long)expiry->audit_wall_ms);
-	return sqlite_run(db, sql) == SQLITE_OK && sqlite3_changes(db) > 0;
+	return sqlite_runf(db,
+		       "DELETE FROM audit WHERE number IN (SELECT number FROM audit ORDER BY number LIMIT "
+		       "%d) AND wall_ms < %lld",
+		       PRUNE_ROWS, (long long)expiry->audit_wall_ms) == SQLITE_OK &&
+	       sqlite3_changes(db) > 0;
 }
 
 /* Gives free pages of the file back to the disk. IN_NEED: the log is made smaller, too. */
@@ -73,12 +66,10 @@ static void give_back(sqlite3 *db, bool in_need)
 /* Removes some of the oldest packs, if all of their results have numbers up to LIMIT. */
 static int remove_packs(sqlite3 *db, int64_t limit, int *deleted)
 {
-	char sql[200];
-	snprintf(sql, sizeof(sql),
+	int rc = sqlite_runf(db,
 		"DELETE FROM pack WHERE last_id <= %lld "
 		"AND id IN (SELECT id FROM pack ORDER BY id LIMIT %d)",
 		(long long)limit, PRUNE_PACKS);
-	int rc = sqlite_run(db, sql);
 	*deleted = rc == SQLITE_OK ? sqlite3_changes(db) : 0;
 	return rc;
 }
@@ -88,14 +79,12 @@ static int remove_results(struct sqlite_store *s, int64_t limit, int *deleted)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
 	int64_t last = sqlite_number(db, "SELECT min(id) FROM result") + PRUNE_ROWS - 1;
-	char sql[80];
 	last = last < limit ? last : limit;
 	int rc = sqlite_run(db, "BEGIN IMMEDIATE");
 	if (rc == SQLITE_OK)
 		rc = sqlite_roll_up_slice(s, last);
-	snprintf(sql, sizeof(sql), "DELETE FROM result WHERE id <= %lld", (long long)last);
 	if (rc == SQLITE_OK)
-		rc = sqlite_run(db, sql);
+		rc = sqlite_runf(db, "DELETE FROM result WHERE id <= %lld", (long long)last);
 	*deleted = rc == SQLITE_OK ? sqlite3_changes(db) : 0;
 	rc = sqlite_end(db, rc);
 	if (rc != SQLITE_OK)

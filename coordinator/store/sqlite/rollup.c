@@ -281,25 +281,19 @@ static struct pass read_pass(sqlite3 *db)
 
 static int write_pass(sqlite3 *db, const struct pass *p)
 {
-	char sql[240];
-
-	snprintf(sql, sizeof(sql),
+	return sqlite_runf(db,
 		"UPDATE roll SET done = %lld, top = %lld, monitor = %lld, reached = %lld, bytes = "
 		"%lld",
 		(long long)p->done, (long long)p->top, (long long)p->monitor, (long long)p->reached,
 		(long long)p->bytes);
-	return sqlite_run(db, sql);
 }
 
 /* Idents are monitors and sources. Some monitors may have no results in this pass. */
 static void next_monitor(sqlite3 *db, struct pass *p)
 {
-	char sql[120];
-
-	snprintf(sql, sizeof(sql),
+	p->monitor = sqlite_number(db,
 		"SELECT id FROM ident WHERE id > %lld AND length(key) = %zu ORDER BY id LIMIT 1",
 		(long long)p->monitor, sizeof(struct id));
-	p->monitor = sqlite_number(db, sql);
 	if (p->monitor == 0)
 		p->done = p->top;
 	p->reached = p->done;
@@ -335,18 +329,15 @@ static int roll_some(struct sqlite_store *s, struct pass *p)
 /* The newest result that came before the present hour. */
 static int64_t newest_of_past_hours(sqlite3 *db, int64_t now_wall_ms)
 {
-	char sql[160];
-
-	snprintf(sql, sizeof(sql),
+	return sqlite_number(db,
 		"SELECT last_id FROM received WHERE wall_ms < %lld ORDER BY wall_ms DESC LIMIT 1",
 		(long long)(now_wall_ms / (HOUR_S * 1000) * (HOUR_S * 1000)));
-	return sqlite_number(db, sql);
 }
 
 void sqlite_forget_old_hours(struct sqlite_store *s, int64_t cutoff_wall_ms)
 {
 	sqlite3 *db = s->db[QUEUE_RESULTS];
-	char old[240], sql[600];
+	char old[240];
 
 	snprintf(old, sizeof(old),
 		"FROM series CROSS JOIN rollup ON series = id AND daily = 0 AND number < %lld "
@@ -356,16 +347,15 @@ void sqlite_forget_old_hours(struct sqlite_store *s, int64_t cutoff_wall_ms)
 	s->series_tidied += SERIES_AT_ONCE;
 	if (s->series_tidied >= sqlite_number(db, "SELECT max(id) FROM series"))
 		s->series_tidied = 0;
-	snprintf(sql, sizeof(sql), "SELECT sum((%d + length(counts)) * 4 / 3) %s", ROLLUP_ROW_BYTES,
-		old);
-	int64_t bytes = sqlite_number(db, sql);
+	int64_t bytes = sqlite_number(
+		db, "SELECT sum((%d + length(counts)) * 4 / 3) %s", ROLLUP_ROW_BYTES, old);
 	if (bytes == 0 || sqlite_run(db, "BEGIN IMMEDIATE") != SQLITE_OK)
 		return;
-	snprintf(sql, sizeof(sql),
-		"UPDATE roll SET bytes = bytes - %lld; DELETE FROM rollup "
-		"WHERE (series, daily, number) IN (SELECT series, daily, number %s)",
-		(long long)bytes, old);
-	(void)sqlite_end(db, sqlite_run(db, sql));
+	(void)sqlite_end(
+		db, sqlite_runf(db,
+			    "UPDATE roll SET bytes = bytes - %lld; DELETE FROM rollup "
+			    "WHERE (series, daily, number) IN (SELECT series, daily, number %s)",
+			    (long long)bytes, old));
 }
 
 int sqlite_end(sqlite3 *db, int rc)
@@ -401,12 +391,9 @@ int64_t sqlite_rollup_bytes(sqlite3 *db)
 
 int sqlite_measure_rollups(sqlite3 *db)
 {
-	char sql[160];
-
-	snprintf(sql, sizeof(sql),
+	return sqlite_runf(db,
 		"UPDATE roll SET bytes = (SELECT coalesce(sum((%d + length(counts)) * 4 / 3), 0) FROM rollup)",
 		ROLLUP_ROW_BYTES);
-	return sqlite_run(db, sql);
 }
 
 int sqlite_roll_up_slice(struct sqlite_store *s, int64_t last_id)

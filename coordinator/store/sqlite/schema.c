@@ -155,14 +155,13 @@ void sqlite_index_results(sqlite3 *db)
 
 static int read_number(sqlite3 *db, const char *sql, int64_t *out)
 {
-	sqlite3_stmt *stmt = NULL;
-	int rc = sqlite3_prepare_v2(db, sql, -1, &stmt, NULL);
-	if (rc == SQLITE_OK)
-		rc = sqlite3_step(stmt);
-	if (rc == SQLITE_ROW)
-		*out = sqlite3_column_int64(stmt, 0);
-	sqlite3_finalize(stmt);
-	return rc == SQLITE_ROW ? 0 : -1;
+	sqlite3_stmt *row = sqlite_first_row(db, sql);
+
+	if (!row)
+		return -1;
+	*out = sqlite3_column_int64(row, 0);
+	sqlite3_finalize(row);
+	return 0;
 }
 
 int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY_SIZE])
@@ -190,16 +189,14 @@ int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY
 
 static int run_steps(sqlite3 *db, const struct sqlite_schema *schema, int version)
 {
-	char pragma[80];
-	int rc = sqlite3_exec(db, "BEGIN IMMEDIATE", NULL, NULL, NULL);
+	int rc = sqlite_run(db, "BEGIN IMMEDIATE");
 	for (int i = version; rc == SQLITE_OK && i < schema->n_steps; i++)
-		rc = sqlite3_exec(db, schema->steps[i], NULL, NULL, NULL);
-	snprintf(pragma, sizeof(pragma), "PRAGMA user_version=%d; PRAGMA application_id=%d",
-		schema->n_steps, APPLICATION_ID);
+		rc = sqlite_run(db, schema->steps[i]);
 	if (rc == SQLITE_OK)
-		rc = sqlite3_exec(db, pragma, NULL, NULL, NULL);
+		rc = sqlite_runf(db, "PRAGMA user_version=%d; PRAGMA application_id=%d",
+			schema->n_steps, APPLICATION_ID);
 	if (rc == SQLITE_OK)
-		rc = sqlite3_exec(db, "COMMIT", NULL, NULL, NULL);
+		rc = sqlite_run(db, "COMMIT");
 	return rc;
 }
 
@@ -214,6 +211,6 @@ int sqlite_migrate(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY
 		return 0;
 	sqlite_why(why, schema->file, db);
 	if (!sqlite3_get_autocommit(db))
-		(void)sqlite3_exec(db, "ROLLBACK", NULL, NULL, NULL);
+		(void)sqlite_run(db, "ROLLBACK");
 	return -1;
 }

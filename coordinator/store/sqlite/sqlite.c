@@ -48,6 +48,19 @@ int sqlite_run(sqlite3 *db, const char *sql)
 	return sqlite3_exec(db, sql, NULL, NULL, NULL);
 }
 
+int sqlite_runf(sqlite3 *db, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	char *sql = mem_vprintf(format, args);
+	va_end(args);
+	int rc = sqlite_run(db, sql);
+
+	free(sql);
+	return rc;
+}
+
 void sqlite_lock(sqlite3 *db)
 {
 	sqlite3_mutex_enter(sqlite3_db_mutex(db));
@@ -58,15 +71,29 @@ void sqlite_unlock(sqlite3 *db)
 	sqlite3_mutex_leave(sqlite3_db_mutex(db));
 }
 
-int64_t sqlite_number(sqlite3 *db, const char *sql)
+sqlite3_stmt *sqlite_first_row(sqlite3 *db, const char *sql)
 {
 	sqlite3_stmt *stmt = NULL;
-	int64_t n = 0;
 
 	if (sqlite3_prepare_v2(db, sql, -1, &stmt, NULL) == SQLITE_OK &&
 		sqlite3_step(stmt) == SQLITE_ROW)
-		n = sqlite3_column_int64(stmt, 0);
+		return stmt;
 	sqlite3_finalize(stmt);
+	return NULL;
+}
+
+int64_t sqlite_number(sqlite3 *db, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	char *sql = mem_vprintf(format, args);
+	va_end(args);
+	sqlite3_stmt *row = sqlite_first_row(db, sql);
+	int64_t n = row ? sqlite3_column_int64(row, 0) : 0;
+
+	sqlite3_finalize(row);
+	free(sql);
 	return n;
 }
 
@@ -212,12 +239,9 @@ static int keep_old(struct sqlite_store *s, sqlite3 *db, char why[WHY_SIZE])
  */
 static void check_journal(sqlite3 *db, const char *file)
 {
-	sqlite3_stmt *stmt = NULL;
-	const char *mode = NULL;
+	sqlite3_stmt *stmt = sqlite_first_row(db, "PRAGMA journal_mode");
+	const char *mode = stmt ? (const char *)sqlite3_column_text(stmt, 0) : NULL;
 
-	if (sqlite3_prepare_v2(db, "PRAGMA journal_mode", -1, &stmt, NULL) == SQLITE_OK &&
-		sqlite3_step(stmt) == SQLITE_ROW)
-		mode = (const char *)sqlite3_column_text(stmt, 0);
 	if (mode && strcmp(mode, "wal") != 0)
 		log_warning(
 			"store.slow_journal file=%s mode=%s msg=\"this file system has no shared "
@@ -355,11 +379,11 @@ static const char known[] = "quorate"; /* stands encrypted in the only row of th
 
 int sqlite_key_fits(sqlite3 *db, const struct seal_key *key)
 {
-	sqlite3_stmt *stmt = NULL;
+	sqlite3_stmt *stmt = sqlite_first_row(db, "SELECT document FROM seal");
 	char text[sizeof(known)];
 	int fits = -1;
-	if (sqlite3_prepare_v2(db, "SELECT document FROM seal", -1, &stmt, NULL) == SQLITE_OK &&
-		sqlite3_step(stmt) == SQLITE_ROW)
+
+	if (stmt)
 		fits = sqlite3_column_bytes(stmt, 0) == sizeof(known) + SEAL_ROOM &&
 		       unseal(key, "seal", 4, sqlite3_column_blob(stmt, 0),
 			       sizeof(known) + SEAL_ROOM, text) == sizeof(known);

@@ -105,10 +105,14 @@ sqlite3 *sqlite_open_reader(const struct sqlite_store *s, enum queue_kind queue)
 void sqlite_why(char why[WHY_SIZE], const char *file, sqlite3 *db);
 
 int sqlite_run(sqlite3 *db, const char *sql);
+/* The same with a statement made from FORMAT. No argument may be text from outside. */
+int sqlite_runf(sqlite3 *db, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Commits the open transaction if RC is SQLITE_OK, or rolls it back. Returns RC, or the error of the commit. */
 int sqlite_end(sqlite3 *db, int rc);
-/* The first column of the first row that SQL gives, as a number; 0 when there is none. */
-int64_t sqlite_number(sqlite3 *db, const char *sql);
+/* The statement SQL at its first row, which the caller finalizes; NULL: it has none, or has failed. */
+sqlite3_stmt *sqlite_first_row(sqlite3 *db, const char *sql);
+/* The first column of the first row, as a number; 0 when there is none. FORMAT is as for sqlite_runf(). */
+int64_t sqlite_number(sqlite3 *db, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Whether the documents in state.db were encrypted with KEY: 1 yes, 0 no, -1 unknown. */
 int sqlite_key_fits(sqlite3 *db, const struct seal_key *key);
 
@@ -194,8 +198,6 @@ bool sqlite_release_reserve(struct sqlite_store *s);
 int sqlite_verify(void *backend, struct verification *v);
 
 /* ---- state.c */
-/* Prepares a statement of sql.h. Returns SQLite's code. */
-MUST_CHECK int sqlite_prepare_shared(sqlite3 *db, const char *sql, sqlite3_stmt **out);
 MUST_CHECK int sqlite_prepare_state(struct sqlite_store *s);
 /* Writes OP, which is a part of B. Returns SQLite's code. */
 MUST_CHECK int sqlite_apply_state(

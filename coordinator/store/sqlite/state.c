@@ -30,7 +30,8 @@ static const char *translate(struct buf *out, const char *sql)
 	return sql + 1;
 }
 
-int sqlite_prepare_shared(sqlite3 *db, const char *sql, sqlite3_stmt **out)
+/* Prepares a statement of sql.h. Returns SQLite's code. */
+static int sqlite_prepare_shared(sqlite3 *db, const char *sql, sqlite3_stmt **out)
 {
 	struct buf own;
 

@@ -7,8 +7,6 @@
 
 #include "proto/base/clock.h"
 
-#include <stdio.h>
-
 /* Each statement opens the table and its indexes, and updates sqlite_sequence, which takes a third of the time for a single row.
  * With OR FAIL a statement keeps no journal of its own; the savepoint of the batch undoes it. */
 #define ADD(rows)                                                                                  \
@@ -155,14 +153,12 @@ static int apply_batch(struct sqlite_store *s, enum queue_kind queue, struct sto
 /* Notes the number of the newest result with the present time, for the retention. */
 static int note_received(sqlite3 *db)
 {
-	char sql[200];
 	int64_t step_wall_ms = clock_wall_ms() / RECEIVED_STEP_MS * RECEIVED_STEP_MS;
-	snprintf(sql, sizeof(sql),
+	return sqlite_runf(db,
 		"INSERT INTO received SELECT %lld, id FROM result WHERE id = (SELECT max(id) FROM "
 		"result) " /* by the index; max() with HAVING would read all rows */
 		"ON CONFLICT(wall_ms) DO UPDATE SET last_id = excluded.last_id",
 		(long long)step_wall_ms);
-	return sqlite_run(db, sql);
 }
 
 /* Returns SQLite's code; WHY is set unless it is SQLITE_OK. */
