@@ -439,9 +439,6 @@ int door_open_standby(struct door **out, struct coordinator *c, const struct han
 	struct door *d = door_new(c);
 
 	d->handover = handover;
-	d->partner_tls = SSL_CTX_new(TLS_client_method());
-	ensure(d->partner_tls &&
-		SSL_CTX_set_min_proto_version(d->partner_tls, TLS1_3_VERSION) == 1);
 	if (door_tls_load_own(&d->tls, &c->conf) == -1 || listen_for_api(d) == -1 ||
 		listen_at(d, c->conf.door_listen) == -1) {
 		door_close(d);
@@ -469,7 +466,6 @@ void door_close(struct door *d)
 	for (size_t i = 0; i < ARRAY_LEN(d->local); i++)
 		if (d->local[i])
 			evconnlistener_free(d->local[i]);
-	SSL_CTX_free(d->partner_tls);
 	DL_FOREACH_SAFE (d->visitors, v, next)
 		visitor_end(v, DOOR_END_CLOSED);
 	for (int i = 0; i < LINK_STREAM_COUNT; i++)

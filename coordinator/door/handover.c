@@ -42,7 +42,7 @@ void handover_late(struct visitor *v)
 	turn_back(v, "the other coordinator timed out");
 }
 
-static void take_answer(struct visitor *v, const char *line, size_t size_bytes)
+bool handover_is_accepted(const char *line, size_t size_bytes)
 {
 	struct problems problems = {0};
 	struct preface_answer answer;
@@ -50,25 +50,20 @@ static void take_answer(struct visitor *v, const char *line, size_t size_bytes)
 		preface_answer_decode(line, size_bytes, &answer, &problems) == 0 && answer.accepted;
 
 	preface_answer_clear(&answer);
-	if (accepted)
-		(void)visitor_splice(v, VISITOR_API, NULL);
-	else
-		turn_back(v, "the other coordinator rejects the connection");
+	return accepted;
 }
 
 static void answer_cb(struct bufferevent *far, void *arg)
 {
-	struct evbuffer *in = bufferevent_get_input(far);
-	char line[PREFACE_MAX_BYTES], *end;
-	ev_ssize_t n = evbuffer_copyout(in, line, sizeof(line));
+	char line[PREFACE_MAX_BYTES];
+	int size = link_read_line(far, line);
 
-	end = n > 0 ? memchr(line, '\n', (size_t)n) : NULL;
-	if (end) {
-		evbuffer_drain(in, (size_t)(end + 1 - line));
-		take_answer(arg, line, (size_t)(end + 1 - line));
-	} else if (n == (ev_ssize_t)sizeof(line)) {
+	if (size == -1)
 		turn_back(arg, "the other coordinator sent an unexpected response");
-	}
+	else if (size > 0 && handover_is_accepted(line, (size_t)size))
+		(void)visitor_splice(arg, VISITOR_API, NULL);
+	else if (size > 0)
+		turn_back(arg, "the other coordinator rejects the connection");
 }
 
 bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin)
@@ -110,17 +105,18 @@ static void far_event_cb(struct bufferevent *far UNUSED, short what, void *arg)
 		introduce(v);
 }
 
-static void near_event_cb(struct bufferevent *near UNUSED, short what UNUSED, void *arg)
+struct bufferevent *handover_client(const struct door *d)
 {
-	visitor_end(arg, DOOR_END_CLOSED);
-}
+	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
 
-static SSL *new_client(const struct door *d)
-{
-	SSL *ssl = SSL_new(d->partner_tls);
-
+	ensure(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1);
+	SSL *ssl = SSL_new(context);
+	SSL_CTX_free(context);
 	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);
-	return ssl;
+	struct bufferevent *far = bufferevent_openssl_socket_new(
+		loop_base(d->c->loop), -1, ssl, BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
+	ensure(far);
+	return far;
 }
 
 void handover_begin(struct visitor *v)
@@ -135,10 +131,8 @@ void handover_begin(struct visitor *v)
 		turn_back(v, "nobody works");
 		return;
 	}
-	v->far = bufferevent_openssl_socket_new(loop_base(d->c->loop), -1, new_client(d),
-		BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
-	ensure(v->far);
-	bufferevent_setcb(v->near, NULL, NULL, near_event_cb, v);
+	v->far = handover_client(d);
+	bufferevent_setcb(v->near, NULL, NULL, visitor_gone_cb, v);
 	bufferevent_setcb(v->far, answer_cb, NULL, far_event_cb, v);
 	bufferevent_enable(v->far, EV_READ | EV_WRITE);
 	if (bufferevent_socket_connect(v->far, (struct sockaddr *)&address, (int)size_bytes) == -1)

@@ -197,6 +197,7 @@ void visitor_new_local(struct door *d, int fd);
 void visitor_begin_handshake(struct visitor *v);
 /* The funnel: every visitor ends here, once, and is freed. May be called from its own callbacks. */
 void visitor_end(struct visitor *v, enum door_end why);
+void visitor_gone_cb(struct bufferevent *near, short what, void *visitor);
 void visitor_set_phase(struct visitor *v, enum visitor_phase phase);
 /*
  * To be called when a client has ended the connection because of our certificate. If it is a probe, the
@@ -229,6 +230,8 @@ void door_set_former_ports(struct door *d, const struct strings *ports);
 /* ---- link.c: a link, from its handshake to its splice */
 
 void link_await_preface(struct visitor *v);
+/* Takes a preface, or the response to one, from FROM. Returns its size; 0: it is incomplete; -1: it is too long. */
+int link_read_line(struct bufferevent *from, char line[PREFACE_MAX_BYTES]);
 /* The deadline of a link: how long its peer has been silent. */
 void link_look(struct visitor *v);
 /* Reads nothing from it for WAIT_MS. */
@@ -261,7 +264,6 @@ struct door {
 	/* Only while the coordinator stands by. */
 	/* where clients of the API are handed over to; NULL: it works */
 	const struct handover *handover;
-	SSL_CTX *partner_tls;
 	struct evconnlistener *local[2]; /* the places of the API */
 };
 
@@ -271,6 +273,10 @@ void handover_begin(struct visitor *v);
 void handover_late(struct visitor *v);
 /* Whether the door at the other end of FAR shows the key PIN or NEXT_PIN. */
 bool handover_is_partner(struct bufferevent *far, const char *pin, const char *next_pin);
+/* A TLS client for the door of another coordinator. It is not connected yet. */
+struct bufferevent *handover_client(const struct door *d);
+/* Whether LINE is a response to a preface, and accepts it. */
+bool handover_is_accepted(const char *line, size_t size_bytes);
 
 /* ---- memo_link.c */
 /* V is another coordinator, whose line of memos follows. */

@@ -59,11 +59,20 @@ static const struct {
 	{DOOR_END_STANDBY, PREFACE_STANDBY, STANDBY_DETAIL},
 };
 
+static void leave_with(struct visitor *v, const struct preface_answer *answer, enum door_end why)
+{
+	char line[PREFACE_MAX_BYTES + 1];
+	int size = preface_answer_encode(answer, line, sizeof(line));
+
+	ensure(size > 0);
+	visitor_leave(v, line, (size_t)size, why);
+}
+
 static void refuse(struct visitor *v, enum door_end why)
 {
-	char code[16], detail[160], line[PREFACE_MAX_BYTES + 1];
+	char code[16], detail[160];
 	struct preface_answer answer = {.code = code, .detail = detail};
-	int size, skipped = why == DOOR_END_STANDBY ? -1 : log_ratelimit("door.refused", 10000);
+	int skipped = why == DOOR_END_STANDBY ? -1 : log_ratelimit("door.refused", 10000);
 
 	for (size_t i = 0; i < ARRAY_LEN(refusals); i++) {
 		if (refusals[i].end != why)
@@ -74,9 +83,7 @@ static void refuse(struct visitor *v, enum door_end why)
 	if (skipped >= 0)
 		log_warning("door.refused probe=%s address=%s code=%s skipped=%d",
 			log_quote(v->probe), visitor_address(v), code, skipped);
-	size = preface_answer_encode(&answer, line, sizeof(line));
-	ensure(size > 0);
-	visitor_leave(v, line, (size_t)size, why);
+	leave_with(v, &answer, why);
 }
 
 /* ---- joining nanomsg's end */
@@ -144,18 +151,24 @@ static bool meter(void *arg, struct evbuffer *in)
 	return true;
 }
 
-static void accept_link(struct visitor *v)
+static void write_accepted(struct visitor *v)
 {
 	struct preface_answer yes = {.accepted = true, .facts = {.now_wall_ms = UNSET}};
-	struct fleet *f = v->door->c->fleet;
 	char line[PREFACE_MAX_BYTES + 1];
 	int size = preface_answer_encode(&yes, line, sizeof(line));
 
 	ensure(size > 0);
+	bufferevent_write(v->near, line, (size_t)size);
+}
+
+static void accept_link(struct visitor *v)
+{
+	struct fleet *f = v->door->c->fleet;
+
 	replace_older(v);
 	if (v->stream == LINK_REPORT)
 		thin_stream_set(bufferevent_getfd(v->near));
-	bufferevent_write(v->near, line, (size_t)size);
+	write_accepted(v);
 	v->linked_at_ms = v->heard_at_ms = clock_now_ms();
 	log_info("door.linked probe=%s stream=%s address=%s", log_quote(v->probe),
 		link_stream_names[v->stream], visitor_address(v));
@@ -221,16 +234,13 @@ static void join(struct visitor *v)
 static void answer_doctor(struct visitor *v, const struct probe *probe)
 {
 	struct fleet_facts facts;
-	char standing[32], line[PREFACE_MAX_BYTES + 1];
+	char standing[32];
 	struct preface_answer yes = {.accepted = true};
-	int size;
 
 	fleet_facts(v->door->c->fleet, probe, &facts);
 	snprintf(standing, sizeof(standing), "%s", standing_names[facts.standing]);
 	yes.facts = (struct preface_facts){.now_wall_ms = clock_wall_ms(), .standing = standing};
-	size = preface_answer_encode(&yes, line, sizeof(line));
-	ensure(size > 0);
-	visitor_leave(v, line, (size_t)size, DOOR_END_CLOSED);
+	leave_with(v, &yes, DOOR_END_CLOSED);
 }
 
 /* ---- a client of the API, from the door of a coordinator that stands by */
@@ -254,17 +264,12 @@ static enum door_end judge_partner(struct visitor *v, const struct preface *pref
 
 static void join_api(struct visitor *v)
 {
-	struct preface_answer yes = {.accepted = true, .facts = {.now_wall_ms = UNSET}};
-	char line[PREFACE_MAX_BYTES + 1];
-	int size = preface_answer_encode(&yes, line, sizeof(line));
-
-	ensure(size > 0);
 	v->far = visitor_connect(v, v->door->api_path);
 	if (!v->far) {
 		refuse(v, DOOR_END_BUSY);
 		return;
 	}
-	bufferevent_write(v->near, line, (size_t)size);
+	write_accepted(v);
 	(void)visitor_splice(v, VISITOR_API, NULL);
 }
 
@@ -333,20 +338,27 @@ static void take_preface(struct visitor *v, const char *line, size_t size_bytes)
 	preface_clear(&preface);
 }
 
+int link_read_line(struct bufferevent *from, char line[PREFACE_MAX_BYTES])
+{
+	struct evbuffer *in = bufferevent_get_input(from);
+	ev_ssize_t n = evbuffer_copyout(in, line, PREFACE_MAX_BYTES);
+	const char *end = n > 0 ? memchr(line, '\n', (size_t)n) : NULL;
+
+	if (!end)
+		return n == PREFACE_MAX_BYTES ? -1 : 0;
+	evbuffer_drain(in, (size_t)(end + 1 - line));
+	return (int)(end + 1 - line);
+}
+
 static void preface_cb(struct bufferevent *near, void *arg)
 {
-	struct visitor *v = arg;
-	struct evbuffer *in = bufferevent_get_input(near);
-	char line[PREFACE_MAX_BYTES], *end;
-	ev_ssize_t n = evbuffer_copyout(in, line, sizeof(line));
+	char line[PREFACE_MAX_BYTES];
+	int size = link_read_line(near, line);
 
-	end = n > 0 ? memchr(line, '\n', (size_t)n) : NULL;
-	if (end) {
-		evbuffer_drain(in, (size_t)(end + 1 - line));
-		take_preface(v, line, (size_t)(end + 1 - line));
-	} else if (n == (ev_ssize_t)sizeof(line)) {
-		refuse(v, DOOR_END_MALFORMED);
-	}
+	if (size > 0)
+		take_preface(arg, line, (size_t)size);
+	else if (size == -1)
+		refuse(arg, DOOR_END_MALFORMED);
 	explicit_bzero(line, sizeof(line)); /* the token */
 }
 

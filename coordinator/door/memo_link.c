@@ -42,15 +42,10 @@ static void line_cb(struct bufferevent *near, void *arg)
 	free(line);
 }
 
-static void gone_cb(struct bufferevent *near UNUSED, short what UNUSED, void *arg)
-{
-	visitor_end(arg, DOOR_END_CLOSED);
-}
-
 /* The deadline of the preface also limits the line. */
 void memo_link_receive(struct visitor *v)
 {
-	bufferevent_setcb(v->near, line_cb, NULL, gone_cb, v);
+	bufferevent_setcb(v->near, line_cb, NULL, visitor_gone_cb, v);
 	bufferevent_setwatermark(v->near, EV_READ, 0, MEMO_LINE_MAX_BYTES);
 	line_cb(v->near, v);
 }
@@ -97,16 +92,12 @@ static void deadline_cb(void *arg)
 static void response_cb(struct bufferevent *far, void *arg)
 {
 	struct evbuffer *in = bufferevent_get_input(far);
-	struct problems problems = {0};
-	struct preface_answer answer;
 	size_t size_bytes;
 	char *line = evbuffer_readln(in, &size_bytes, EVBUFFER_EOL_LF);
 
 	if (!line) /* the watermark and the deadline end a response that is too long */
 		return;
-	bool accepted =
-		preface_answer_decode(line, size_bytes, &answer, &problems) == 0 && answer.accepted;
-	preface_answer_clear(&answer);
+	bool accepted = handover_is_accepted(line, size_bytes);
 	free(line);
 	finish(arg, accepted);
 }
@@ -122,19 +113,6 @@ static void event_cb(struct bufferevent *far, short what, void *arg)
 	}
 	bufferevent_write(far, l->preface, strlen(l->preface));
 	bufferevent_write(far, l->line, strlen(l->line));
-}
-
-static SSL *client_new(void)
-{
-	static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
-	SSL_CTX *context = SSL_CTX_new(TLS_client_method());
-	SSL *ssl;
-
-	ensure(context && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1);
-	ssl = SSL_new(context);
-	SSL_CTX_free(context);
-	ensure(ssl && SSL_set_alpn_protos(ssl, alpn, sizeof(alpn) - 1) == 0);
-	return ssl;
 }
 
 struct memo_link *memo_link_start(const struct door *d, const struct sockaddr_storage *address,
@@ -155,9 +133,7 @@ struct memo_link *memo_link_start(const struct door *d, const struct sockaddr_st
 	l->arg = arg;
 	timer_init(&l->deadline, d->c->loop, deadline_cb, l);
 	timer_set(&l->deadline, SEND_MS);
-	l->far = bufferevent_openssl_socket_new(loop_base(d->c->loop), -1, client_new(),
-		BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
-	ensure(l->far);
+	l->far = handover_client(d);
 	bufferevent_setcb(l->far, response_cb, NULL, event_cb, l);
 	bufferevent_setwatermark(l->far, EV_READ, 0, PREFACE_MAX_BYTES);
 	bufferevent_enable(l->far, EV_READ | EV_WRITE);

@@ -108,6 +108,11 @@ void visitor_end(struct visitor *v, enum door_end why)
 		fleet_disconnected(d->c->fleet, key);
 }
 
+void visitor_gone_cb(struct bufferevent *near UNUSED, short what UNUSED, void *visitor)
+{
+	visitor_end(visitor, DOOR_END_CLOSED);
+}
+
 static void deadline_cb(void *arg)
 {
 	struct visitor *v = arg;
