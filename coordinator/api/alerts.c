@@ -48,7 +48,7 @@ static bool monitor_filter(struct api_request *r, char id[ID_TEXT_SIZE], const c
 	return true;
 }
 
-bool alert_is_of(const json_t *alert, const char *scope)
+static bool alert_is_of(const json_t *alert, const char *scope)
 {
 	return registry_owns(scope, json_string_value(json_object_get(alert, "organization")));
 }

@@ -82,7 +82,6 @@ void alert_fetch(struct api_request *r, store_list_fn fn);
 const json_t *alert_found(struct api_request *r, const json_t *list);
 /* The open alert with this id or case, a new reference; NULL: there is none. */
 json_t *alert_find_open(struct alerts *alerts, const char *text);
-bool alert_is_of(const json_t *alert, const char *scope);
 /* ALERT as the caller may see it, a new reference; NULL: not at all. */
 json_t *alert_for_caller(const struct api_request *r, const json_t *alert);
 /* The scope of the caller's key, see registry_sees(); NULL: all organizations. */

@@ -15,12 +15,6 @@
 
 #define USED_BY_MAX 100
 
-/* Of the fields only the value is of the wire's kind: it is not encoded here. */
-static json_t *secret_json(const struct secret *secret)
-{
-	return schema_encode(&secret_schema, SCHEMA_FULL, secret);
-}
-
 /* ---- whose it is */
 
 static bool sees(const struct api_request *r, const char *name)
@@ -64,7 +58,7 @@ bool may_change_secrets(struct api_request *r)
 
 static json_t *secret_json_counted(struct registry *registry, const struct secret *secret)
 {
-	json_t *out = secret_json(secret);
+	json_t *out = schema_encode(&secret_schema, SCHEMA_FULL, secret);
 
 	json_object_set_new(out, "monitors",
 		json_integer(

@@ -311,6 +311,16 @@ static int open_endpoints(struct door *d)
 	return rc;
 }
 
+/* Ends every connection of the probe, and so its session, counted as WHY. */
+static void cut(struct door *d, uint32_t probe_key, enum door_end why)
+{
+	struct visitor *v, *next;
+
+	DL_FOREACH_SAFE (d->visitors, v, next)
+		if (v->probe_key == probe_key)
+			visitor_end(v, why);
+}
+
 static void on_registry(void *arg, enum registry_change change, void *object)
 {
 	struct door *d = arg;
@@ -318,7 +328,7 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 	struct visitor *v, *next;
 
 	if (change == REMOVED_PROBE)
-		door_cut(d, probe->key, DOOR_END_CUT);
+		cut(d, probe->key, DOOR_END_CUT);
 	if (change != CHANGED_PROBE)
 		return;
 	DL_FOREACH_SAFE (d->visitors, v, next)
@@ -327,14 +337,20 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 			visitor_end(v, DOOR_END_CUT);
 }
 
-static void hold_hook(void *arg, uint32_t key, int64_t wait_ms)
+/* Reads nothing from the probe for WAIT_MS. */
+static void hold_hook(void *arg, uint32_t probe_key, int64_t wait_ms)
 {
-	door_hold(arg, key, wait_ms);
+	const struct door *d = arg;
+	struct visitor *v;
+
+	DL_FOREACH (d->visitors, v)
+		if (v->phase == VISITOR_LINKED && v->probe_key == probe_key)
+			link_hold(v, wait_ms);
 }
 
 static void cut_silent_hook(void *arg, uint32_t key)
 {
-	door_cut(arg, key, DOOR_END_SILENT);
+	cut(arg, key, DOOR_END_SILENT);
 }
 
 bool door_asks_authority(const struct door *d, uint32_t probe_key)
@@ -496,28 +512,6 @@ int door_reload(struct door *d, const struct coordinator_conf *conf)
 			    "cannot connect again\"",
 			before, d->tls.pin);
 	return 0;
-}
-
-void door_cut(struct door *d, uint32_t probe_key, enum door_end why)
-{
-	struct visitor *v, *next;
-
-	if (!d)
-		return;
-	DL_FOREACH_SAFE (d->visitors, v, next)
-		if (v->probe_key == probe_key)
-			visitor_end(v, why);
-}
-
-void door_hold(struct door *d, uint32_t probe_key, int64_t wait_ms)
-{
-	struct visitor *v;
-
-	if (!d)
-		return;
-	DL_FOREACH (d->visitors, v)
-		if (v->phase == VISITOR_LINKED && v->probe_key == probe_key)
-			link_hold(v, wait_ms);
 }
 
 /* ---- for people */

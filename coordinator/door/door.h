@@ -65,11 +65,6 @@ void door_close(struct door *d);
  * Returns -1 after logging why: the old ones stay. D may be NULL. */
 int door_reload(struct door *d, const struct coordinator_conf *conf);
 
-/* Ends every connection of the probe, and so its session, counted as WHY. D may be NULL. */
-void door_cut(struct door *d, uint32_t probe_key, enum door_end why);
-/* Reads nothing from the probe for WAIT_MS. D may be NULL. */
-void door_hold(struct door *d, uint32_t probe_key, int64_t wait_ms);
-
 /* What probes pin (proto/pin.h): the key that the door made for itself. Valid until the next reload. */
 const char *door_pin(const struct door *d);
 /* The certificate with that key as PEM text, owned by the caller. */

@@ -236,7 +236,7 @@ int link_read_line(struct bufferevent *from, char line[PREFACE_MAX_BYTES]);
 void link_look(struct visitor *v);
 /* Reads nothing from it for WAIT_MS. */
 void link_hold(struct visitor *v, int64_t wait_ms);
-void link_go_on(struct visitor *v);
+void link_go_on(void *visitor);
 
 /* The open door; door_open() makes it, and it lives as long as the coordinator. */
 struct door {

@@ -105,8 +105,10 @@ void link_hold(struct visitor *v, int64_t wait_ms)
 	timer_set(&v->hold, wait_ms);
 }
 
-void link_go_on(struct visitor *v)
+void link_go_on(void *visitor)
 {
+	struct visitor *v = visitor;
+
 	v->heard_at_ms = clock_now_ms();
 	splice_hold(&v->splice, false);
 }

@@ -125,11 +125,6 @@ static void deadline_cb(void *arg)
 		visitor_end(v, v->phase == VISITOR_LEAVING ? v->why : DOOR_END_LATE);
 }
 
-static void hold_over_cb(void *arg)
-{
-	link_go_on(arg);
-}
-
 /* ---- last words */
 
 static void discard_cb(struct bufferevent *bev, void *arg UNUSED)
@@ -429,7 +424,7 @@ static struct visitor *add_visitor(struct door *d, const struct in6_addr *addres
 	d->counts.strangers++;
 	DL_APPEND(d->visitors, v);
 	timer_init(&v->deadline, d->c->loop, deadline_cb, v);
-	timer_init(&v->hold, d->c->loop, hold_over_cb, v);
+	timer_init(&v->hold, d->c->loop, link_go_on, v);
 	return v;
 }
 

@@ -37,6 +37,8 @@ void fleet_drop_requests(struct member *m)
 		free(all[i].host);
 	free(all);
 	m->traces = (struct list){0};
+	free(m->bursts.item);
+	m->bursts = (struct list){0};
 	free(m->pictures.item);
 	m->pictures = (struct list){0};
 }
@@ -66,8 +68,6 @@ static void send_orders(struct member *m)
 		along.door_addresses = c->conf.door_addresses;
 	text = order_log_encode(&m->orders, c->registry, m->poll_revision, &along, &m->snapshot,
 		clock_wall_ms(), &size_bytes);
-	free(m->bursts.item);
-	m->bursts = (struct list){0};
 	fleet_drop_requests(m);
 	if (!text) { /* impossible: the ceiling for one monitor is below that of a message */
 		log_error("orders.too_large probe_key=%u revision=%lld", m->key,
@@ -119,7 +119,6 @@ static void free_member(struct member *m)
 	tenure_clear(m);
 	order_log_clear(&m->orders);
 	schema_clear(&hello_schema, &m->hello);
-	free(m->bursts.item);
 	fleet_drop_requests(m);
 	free(m->token_hash);
 	free(m->pins_told);
@@ -130,64 +129,71 @@ static void free_member(struct member *m)
 
 /* ---- orders from the verdicts */
 
-void fleet_assign(struct fleet *f, uint32_t probe_key, const struct id *monitor, int seat,
-	int n_seats, int64_t early_in_ms)
+void fleet_assign(void *fleet, uint32_t probe_key, const struct id *monitor, int seat, int n_seats,
+	int64_t early_in_ms)
 {
-	struct member *m = fleet_member(f, probe_key);
+	struct member *m = fleet_member(fleet, probe_key);
 
 	order_log_assign(&m->orders, monitor, seat, n_seats);
 	order_log_delay_early(&m->orders, monitor, early_in_ms);
 	fleet_wake(m);
 }
 
-void fleet_drop(struct fleet *f, uint32_t probe_key, const struct id *monitor)
+void fleet_drop(void *fleet, uint32_t probe_key, const struct id *monitor)
 {
-	struct member *m = fleet_find(f, probe_key);
+	struct member *m = fleet_find(fleet, probe_key);
 	int64_t revision;
 
 	if (!m)
 		return;
 	if (order_log_has(&m->orders, monitor, &revision) &&
-		registry_monitor(f->c->registry, monitor)) /* others have no history */
+		registry_monitor(m->fleet->c->registry, monitor)) /* others have no history */
 		tenure_add(m, monitor);
 	order_log_drop(&m->orders, monitor);
 	fleet_wake(m);
 }
 
-void fleet_burst(struct fleet *f, uint32_t probe_key, const struct burst_order *burst)
+/* Appends a copy of ORDER to LIST, which belongs to M, and returns it. NULL: M has no session, or LIST has MOST already. */
+static void *queue(
+	struct member *m, struct list *list, size_t most, const void *order, size_t size_bytes)
 {
-	struct member *m = fleet_find(f, probe_key);
-	struct burst_order *all;
-
-	if (!m || !m->session[0] || m->bursts.n >= BURSTS_MAX)
-		return;
-	if (m->bursts.n == 0)
-		m->burst_at_ms = clock_now_ms();
-	all = mem_resize(m->bursts.item, m->bursts.n + 1, sizeof(*all));
-	all[m->bursts.n++] = *burst;
-	m->bursts.item = all;
+	if (!m->session[0] || list->n >= most)
+		return NULL;
+	list->item = mem_resize(list->item, list->n + 1, size_bytes);
 	fleet_wake(m);
+	return memcpy((char *)list->item + list->n++ * size_bytes, order, size_bytes);
 }
 
-void fleet_trace(struct fleet *f, uint32_t probe_key, const struct trace_order *order)
+static void burst_hook(void *arg, uint32_t key, const struct burst_order *order)
 {
-	struct member *m = fleet_find(f, probe_key);
-	struct trace_order *all;
+	struct member *m = fleet_find(arg, key);
 
-	if (!m || !m->session[0] || m->traces.n >= TRACES_MAX)
-		return;
-	all = mem_resize(m->traces.item, m->traces.n + 1, sizeof(*all));
-	all[m->traces.n] = *order;
-	all[m->traces.n++].host = mem_strdup(order->host);
-	m->traces.item = all;
-	fleet_wake(m);
+	if (m && queue(m, &m->bursts, BURSTS_MAX, order, sizeof(*order)) && m->bursts.n == 1)
+		m->burst_at_ms = clock_now_ms();
+}
+
+static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
+{
+	struct member *m = fleet_find(arg, key);
+	struct trace_order *copy =
+		m ? queue(m, &m->traces, TRACES_MAX, order, sizeof(*order)) : NULL;
+
+	if (copy)
+		copy->host = mem_strdup(order->host);
+}
+
+static void picture_hook(void *arg, uint32_t key, const struct picture_order *order)
+{
+	struct member *m = fleet_find(arg, key);
+
+	if (m)
+		(void)queue(m, &m->pictures, PICTURE_ORDERS_MAX, order, sizeof(*order));
 }
 
 const char *fleet_probe_address(const struct fleet *f, uint32_t probe_key)
 {
-	struct member *m;
+	const struct member *m = fleet_find(f, probe_key);
 
-	HASH_FIND(hh, f->members, &probe_key, sizeof(probe_key), m);
 	return m ? m->address : NULL;
 }
 
@@ -337,27 +343,6 @@ static void on_registry(void *arg, enum registry_change change, void *object)
 
 /* ---- what the verdicts ask */
 
-static void assign_hook(void *arg, uint32_t key, const struct id *monitor, int seat, int n_seats,
-	int64_t early_in_ms)
-{
-	fleet_assign(arg, key, monitor, seat, n_seats, early_in_ms);
-}
-
-static void drop_hook(void *arg, uint32_t key, const struct id *monitor)
-{
-	fleet_drop(arg, key, monitor);
-}
-
-static void burst_hook(void *arg, uint32_t key, const struct burst_order *order)
-{
-	fleet_burst(arg, key, order);
-}
-
-static void trace_hook(void *arg, uint32_t key, const struct trace_order *order)
-{
-	fleet_trace(arg, key, order);
-}
-
 static void check_once_hook(void *arg, uint32_t key, struct monitor *monitor)
 {
 	struct member *m = fleet_member(arg, key);
@@ -371,24 +356,6 @@ static bool connected_hook(void *arg, uint32_t key)
 	const struct member *m = fleet_find(arg, key);
 
 	return m && m->session[0];
-}
-
-static void picture_hook(void *arg, uint32_t key, const struct picture_order *order)
-{
-	struct member *m = fleet_find(arg, key);
-	struct picture_order *all;
-
-	if (!m || !m->session[0] || m->pictures.n >= PICTURE_ORDERS_MAX)
-		return;
-	all = mem_resize(m->pictures.item, m->pictures.n + 1, sizeof(*all));
-	all[m->pictures.n++] = *order;
-	m->pictures.item = all;
-	fleet_wake(m);
-}
-
-static bool floods_hook(void *arg, uint32_t key)
-{
-	return fleet_floods(arg, key);
 }
 
 static bool not_judged_hook(void *arg, uint32_t key)
@@ -424,14 +391,14 @@ struct fleet *fleet_open(struct coordinator *c)
 		return NULL;
 	}
 	registry_listen(c->registry, on_registry, f);
-	verdicts_set_hooks(c->verdicts, &(struct verdicts_hooks){.assign = assign_hook,
-						.drop = drop_hook,
+	verdicts_set_hooks(c->verdicts, &(struct verdicts_hooks){.assign = fleet_assign,
+						.drop = fleet_drop,
 						.burst = burst_hook,
 						.trace = trace_hook,
 						.check_once = check_once_hook,
 						.connected = connected_hook,
 						.picture = picture_hook,
-						.floods = floods_hook,
+						.floods = fleet_floods,
 						.not_judged = not_judged_hook,
 						.hung_up = hung_up_hook,
 						.arg = f});

@@ -77,16 +77,13 @@ void fleet_charge(struct fleet *f, uint32_t probe_key, int64_t messages, int64_t
 /* How long it is held back from now on. */
 int64_t fleet_wait_ms(const struct fleet *f, uint32_t probe_key);
 /* Whether the probe has exceeded its limits for a long time. To be called once a second. */
-bool fleet_floods(struct fleet *f, uint32_t probe_key);
+bool fleet_floods(void *fleet, uint32_t probe_key);
 
 /* ---- orders (called by the verdicts); they reach the probe with the next reply, at once if one is
  * held */
-void fleet_assign(struct fleet *f, uint32_t probe_key, const struct id *monitor, int seat,
-	int n_seats, int64_t early_in_ms);
-void fleet_drop(struct fleet *f, uint32_t probe_key, const struct id *monitor);
-void fleet_burst(struct fleet *f, uint32_t probe_key, const struct burst_order *burst);
-
-void fleet_trace(struct fleet *f, uint32_t probe_key, const struct trace_order *order);
+void fleet_assign(void *fleet, uint32_t probe_key, const struct id *monitor, int seat, int n_seats,
+	int64_t early_in_ms);
+void fleet_drop(void *fleet, uint32_t probe_key, const struct id *monitor);
 
 /* To be called after the door's keys have changed: every probe gets the new pins at once. */
 void fleet_tell_pins(struct fleet *f);

@@ -87,9 +87,9 @@ void fleet_link_closed(struct fleet *f, uint32_t probe_key)
 		m->links--;
 }
 
-bool fleet_floods(struct fleet *f, uint32_t probe_key)
+bool fleet_floods(void *fleet, uint32_t probe_key)
 {
-	struct member *m = fleet_find(f, probe_key);
+	struct member *m = fleet_find(fleet, probe_key);
 
 	return m && allowance_persists(&m->allowance, clock_now_ms());
 }

@@ -17,12 +17,7 @@
 /* Answers that the session is over, so that the probe opens a new one. */
 void session_say_stale(struct link_held *held)
 {
-	struct orders orders = {.stale_session = true};
-	size_t size_bytes;
-	char *text = message_encode(MESSAGE_ORDERS, &orders, &size_bytes);
-
-	link_reply(held, text, size_bytes);
-	free(text);
+	session_reply(held, MESSAGE_ORDERS, &(struct orders){.stale_session = true});
 }
 
 void session_end(struct member *m)
@@ -98,8 +93,6 @@ static void begin_session(struct member *m, struct hello *take)
 	m->reset = m->snapshot = true;
 	timer_set(&m->silence, SESSION_SILENT_MS);
 	order_log_forget(&m->orders, m->orders.revision);
-	free(m->bursts.item);
-	m->bursts = (struct list){0};
 	fleet_drop_requests(m);
 }
 

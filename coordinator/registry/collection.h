@@ -65,8 +65,6 @@ void object_store(const struct object_type *type, const void *object, struct sto
 /* The version of an object that a change in flight is about to commit; NULL: none is. */
 const struct staged *staged_in_flight(
 	const struct registry *r, const struct object_type *type, const struct id *id);
-/* Adds the staged objects and their audit entries to B. */
-void transaction_write(struct transaction *t, struct store_batch *b);
 /* After the commit: applies in memory what monitors may refer to; then, after the monitors, the rest, which frees T. */
 void transaction_apply_early(struct transaction *t);
 void transaction_apply(struct transaction *t);

@@ -105,7 +105,8 @@ struct strings person_members(const struct receiver_person *person)
 	return out;
 }
 
-bool person_has_name(const struct receiver_person *person, const char *name)
+/* Whether NAME is that of PERSON, or of the channel for one of the person's addresses. */
+static bool person_has_name(const struct receiver_person *person, const char *name)
 {
 	size_t n = strlen(person->name);
 

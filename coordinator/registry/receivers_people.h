@@ -40,8 +40,6 @@ json_t *receivers_channels(const struct receivers *rc);
 
 /* The names of the channels of PERSON. The caller frees the list and its items. */
 struct strings person_members(const struct receiver_person *person);
-/* Whether NAME is that of PERSON, or of the channel for one of the person's addresses. */
-bool person_has_name(const struct receiver_person *person, const char *name);
 /* The same for the first N people of RC. */
 bool people_have_name(const struct receivers *rc, size_t n, const char *name);
 

@@ -43,7 +43,8 @@ const struct referrer referrers[] = {
 };
 // clang-format on
 
-void referrer_each_name(const struct referrer *row, const void *object,
+/* Calls FN with each name that OBJECT, of the type ROW->from, has in the member of ROW. */
+static void referrer_each_name(const struct referrer *row, const void *object,
 	void (*fn)(void *arg, const char *name), void *arg)
 {
 	const struct list *list = row->list ? OBJECT_MEMBER(object, row->list) : NULL;

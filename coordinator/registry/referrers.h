@@ -22,10 +22,6 @@ struct referrer {
 };
 extern const struct referrer referrers[]; /* ends with from NULL */
 
-/* Calls FN with each name that OBJECT, of the type ROW->from, has in the member of ROW. */
-void referrer_each_name(const struct referrer *row, const void *object,
-	void (*fn)(void *arg, const char *name), void *arg);
-
 /* ---- each of these adds a problem for each reference that prevents the change */
 
 /* The removal of the registered monitor M alone. */

@@ -333,7 +333,8 @@ int transaction_check(struct transaction *t, struct problems *p)
 
 /* ---- the commit */
 
-void transaction_write(struct transaction *t, struct store_batch *b)
+/* Adds the staged objects and their audit entries to B. */
+static void transaction_write(struct transaction *t, struct store_batch *b)
 {
 	const struct entry *e;
 

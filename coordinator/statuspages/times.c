@@ -18,7 +18,7 @@ static void add(struct intervals *all, int64_t from_s, int64_t to_s, bool recove
 	all->item[all->n++] = (struct interval){from_s, to_s, recovered};
 }
 
-void intervals_clear(struct intervals *all)
+static void intervals_clear(struct intervals *all)
 {
 	free(all->item);
 	*all = (struct intervals){0};

@@ -20,7 +20,6 @@ struct intervals {
 	struct interval *item; /* owned */
 	size_t n, room;
 };
-void intervals_clear(struct intervals *all);
 
 /* What was found of a component. Zeroed at first. */
 struct times {

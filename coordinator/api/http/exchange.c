@@ -389,7 +389,8 @@ bool exchange_key_permits(struct exchange *rq, const struct api_key *key, char w
 	return permits;
 }
 
-bool exchange_refuse_key(struct exchange *rq, const char *detail)
+/* Answers that nobody is known who may do this. Returns false. */
+static bool exchange_refuse_key(struct exchange *rq, const char *detail)
 {
 	int held_back = log_ratelimit("api.unauthorized", 10000);
 

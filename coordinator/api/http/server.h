@@ -188,8 +188,6 @@ void exchange_handle(struct exchange *rq);
  * change something. False after answering.
  */
 bool exchange_from_own_page(struct exchange *rq);
-/* Answers that nobody is known who may do this. Returns false. */
-bool exchange_refuse_key(struct exchange *rq, const char *detail);
 /* Like registry_key_permits(), for this request and in its language. */
 bool exchange_key_permits(struct exchange *rq, const struct api_key *key, char why[KEY_WHY_SIZE]);
 /* Answers with a problem (exchange_problem.c). */

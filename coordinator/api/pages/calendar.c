@@ -3,10 +3,10 @@
  * The turns of a rota as a calendar (RFC 5545), for the calendar programs of the people on call. These cannot log in, so the address
  * is the permission. It shows this one rota.
  */
-#include "coordinator/api/pages/calendar.h"
 #include "coordinator/api/pages/pages.h"
 
 #include "coordinator/registry/links.h"
+#include "coordinator/registry/receivers.h"
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -24,6 +24,12 @@
 #define CALENDAR_BYTES (1u << 20)
 
 /* ---- lines */
+
+struct rota_calendar {
+	const struct rota *rota;
+	const char *zone, *organization;
+	int64_t now_wall_ms;
+};
 
 /* Adds the content line NAME:VALUE, divided where it would be longer than 75 bytes, but not within a character. */
 static void put_line(struct buf *out, const char *name, const char *value)
@@ -84,7 +90,8 @@ static void put_shift(struct buf *out, const struct rota_calendar *c, const stru
 	free(uid);
 }
 
-char *rota_calendar_text(const struct rota_calendar *c)
+/* The turns of a rota as iCalendar text, from a month ago until half a year from now. The caller frees it. */
+static char *rota_calendar_text(const struct rota_calendar *c)
 {
 	struct buf out;
 	buf_init(&out, CALENDAR_BYTES);
