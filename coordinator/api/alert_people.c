@@ -141,8 +141,9 @@ static void act(struct api_request *r, enum alert_verb verb, const struct note *
 	}
 }
 
-static void act_with_note(struct api_request *r, enum alert_verb verb)
+static void handle_act(struct api_request *r)
 {
+	enum alert_verb verb = (enum alert_verb)r->variant;
 	struct problems problems = {0};
 	struct note note = {0};
 
@@ -161,41 +162,21 @@ static void act_with_note(struct api_request *r, enum alert_verb verb)
 	schema_clear(&alert_note_schema, &note);
 }
 
-static void handle_alert_acknowledge(struct api_request *r)
-{
-	act_with_note(r, VERB_ACKNOWLEDGE);
-}
-
-static void handle_alert_comment(struct api_request *r)
-{
-	act_with_note(r, VERB_COMMENT);
-}
-
-static void handle_alert_close(struct api_request *r)
-{
-	act_with_note(r, VERB_CLOSE);
-}
-
-static void handle_alert_reopen(struct api_request *r)
-{
-	act_with_note(r, VERB_REOPEN);
-}
-
 // clang-format off
 static const struct route routes[] = {
-	{"POST", API_V1 "/alerts/{alert}/ack", "acknowledgeAlert", ROLE_RESPONDER, handle_alert_acknowledge,
+	{"POST", API_V1 "/alerts/{alert}/ack", "acknowledgeAlert", ROLE_RESPONDER, handle_act,
 		.by_organization = true, .takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true,
-		.gives = "alert", .statuses = "409 422 503", .summary = "Acknowledges an alert; the channels are notified once."},
-	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER, handle_alert_comment, .by_organization = true,
-		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+		.variant = VERB_ACKNOWLEDGE, .gives = "alert", .statuses = "409 422 503", .summary = "Acknowledges an alert; the channels are notified once."},
+	{"POST", API_V1 "/alerts/{alert}/comment", "commentAlert", ROLE_RESPONDER, handle_act, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .variant = VERB_COMMENT, .gives = "alert",
 		.statuses = "409 422 503",
 		.summary = "Adds a comment to an alert that is open, or was closed manually while its cause persists."},
-	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_alert_close, .by_organization = true,
-		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+	{"POST", API_V1 "/alerts/{alert}/close", "closeAlert", ROLE_RESPONDER, handle_act, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .variant = VERB_CLOSE, .gives = "alert",
 		.statuses = "409 422 503",
 		.summary = "Closes an alert manually; a new one opens when its cause ends and recurs, or gets worse."},
-	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER, handle_alert_reopen, .by_organization = true,
-		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "alert",
+	{"POST", API_V1 "/alerts/{alert}/reopen", "reopenAlert", ROLE_RESPONDER, handle_act, .by_organization = true,
+		.takes = "alert_note", .body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .variant = VERB_REOPEN, .gives = "alert",
 		.statuses = "409 422 503", .summary = "Reverts an acknowledgement, or a manual close while the cause persists."},
 	{0},
 };

@@ -201,8 +201,9 @@ static void one_cb(void *arg, enum store_error error UNUSED, const json_t *list)
 		reply_not_found(r, "alert");
 }
 
-static void give_alert(struct api_request *r, int how)
+static void handle_alert(struct api_request *r)
 {
+	int how = r->variant;
 	struct api_view view;
 
 	if (!query_view(r, &view))
@@ -211,16 +212,6 @@ static void give_alert(struct api_request *r, int how)
 	how |= caller_scope(r) ? SHOW_OWN : 0;
 	r->context = (void *)(intptr_t)how;
 	alert_fetch(r, one_cb);
-}
-
-static void handle_alert_get(struct api_request *r)
-{
-	give_alert(r, 0);
-}
-
-static void handle_alert_explain(struct api_request *r)
-{
-	give_alert(r, SHOW_STORY);
 }
 
 void alert_query(struct api_request *r, store_list_fn fn)
@@ -267,14 +258,14 @@ static const struct route routes[] = {
 	{"GET", API_V1 "/alerts", "listAlerts", ROLE_VIEWER, handle_alerts_list,
 		.by_organization = true, .query = "state kind monitor digest lang limit cursor",
 		.gives = "[alert]", .statuses = "503", .summary = "Alerts, newest first."},
-	{"GET", API_V1 "/alerts/{alert}", "getAlert", ROLE_VIEWER, handle_alert_get,
+	{"GET", API_V1 "/alerts/{alert}", "getAlert", ROLE_VIEWER, handle_alert,
 		.by_organization = true, .query = "audience lang", .gives = "alert",
 		.statuses = "503",
 		.summary = "One alert, by id or case; ?audience=customer leaves out probes, "
 			   "people and other tenants."},
-	{"GET", API_V1 "/alerts/{alert}/explain", "explainAlert", ROLE_VIEWER, handle_alert_explain,
-		.by_organization = true, .query = "audience lang", .gives = "story",
-		.statuses = "503",
+	{"GET", API_V1 "/alerts/{alert}/explain", "explainAlert", ROLE_VIEWER, handle_alert,
+		.by_organization = true, .query = "audience lang", .variant = SHOW_STORY,
+		.gives = "story", .statuses = "503",
 		.summary =
 			"Why an alert opened, what happened since and why it closed, from stored data."},
 	{0},

@@ -60,6 +60,7 @@ struct api_request {
 	const char *by;                 /* name of the key */
 	const char *user;               /* who it is by single sign-on; NULL: that says nothing */
 	const struct object_view *view; /* of the route */
+	int variant;                    /* of the route */
 	void *private_data;             /* the server's */
 	void *context;                  /* the handler's own while it keeps the request … */
 	void (*context_free)(void *context); /* … released with the request, also when the server
@@ -171,6 +172,7 @@ struct route {
 	const char *statuses;
 	const char *tag;                /* NULL: that of its resource */
 	const struct object_view *view; /* for the handlers of objects.h */
+	int variant;                    /* for a handler that serves several routes */
 };
 
 struct api_resource {

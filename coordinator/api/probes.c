@@ -241,23 +241,14 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 		reply_store_error(r);
 }
 
-static void set_drained(struct api_request *r, bool drained)
+/* The variant says whether the probe is to be drained. */
+static void handle_drain(struct api_request *r)
 {
 	struct problems problems = {0};
 
-	if (find_probe(r) && registry_drain_probe(r->coordinator->registry, r->params[0], drained,
-				     &problems, changed_cb, r) == -1)
+	if (find_probe(r) && registry_drain_probe(r->coordinator->registry, r->params[0],
+				     r->variant, &problems, changed_cb, r) == -1)
 		reply_invalid(r, &problems);
-}
-
-static void handle_probe_drain(struct api_request *r)
-{
-	set_drained(r, true);
-}
-
-static void handle_probe_undrain(struct api_request *r)
-{
-	set_drained(r, false);
 }
 
 static void handle_probe_revoke(struct api_request *r)
@@ -293,10 +284,10 @@ static const struct route routes[] = {
 	{"POST", API_V1 "/probes/{probe}/revoke", "revokeProbe", ROLE_OPERATOR, handle_probe_revoke, .gives = "probe",
 		.statuses = "422 503",
 		.summary = "Revokes a probe's token and join string: it is disconnected, and its votes no longer count."},
-	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_probe_drain, .gives = "probe",
+	{"POST", API_V1 "/probes/{probe}/drain", "drainProbe", ROLE_OPERATOR, handle_drain, .variant = true, .gives = "probe",
 		.statuses = "422 503",
 		.summary = "Takes a probe out of service: other probes take over its seats, and its absence raises no alert."},
-	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR, handle_probe_undrain, .gives = "probe",
+	{"POST", API_V1 "/probes/{probe}/undrain", "undrainProbe", ROLE_OPERATOR, handle_drain, .variant = false, .gives = "probe",
 		.statuses = "422 503", .summary = "Puts a drained probe back into service."},
 	{"DELETE", API_V1 "/probes/{probe}", "deleteProbe", ROLE_OPERATOR, handle_probe_delete,
 		.statuses = "422 503", .summary = "Removes a probe."},

@@ -265,8 +265,9 @@ static int read_last_id(struct api_request *r, int64_t *out)
 	return errno == 0 && *end == '\0' && *out >= 0 ? 0 : -1;
 }
 
-static void follow(struct api_request *r, bool beats)
+static void handle_follow(struct api_request *r)
 {
+	bool beats = r->variant;
 	struct coordinator *c = r->coordinator;
 	struct follower *f;
 	int64_t last;
@@ -301,23 +302,13 @@ static void follow(struct api_request *r, bool beats)
 	replay(f);
 }
 
-static void handle_alert_stream(struct api_request *r)
-{
-	follow(r, false);
-}
-
-static void handle_stream(struct api_request *r)
-{
-	follow(r, true);
-}
-
 static const struct route routes[] = {
-	{"GET", API_V1 "/alerts/stream", "streamAlerts", ROLE_VIEWER, handle_alert_stream,
+	{"GET", API_V1 "/alerts/stream", "streamAlerts", ROLE_VIEWER, handle_follow,
 		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
 		.statuses = "503", .summary = "Alert events as they happen (server-sent events)."},
-	{"GET", API_V1 "/stream", "streamEvents", ROLE_VIEWER, handle_stream,
-		.by_organization = true, .query = "last_event_id", .gives = "event-stream",
-		.statuses = "503",
+	{"GET", API_V1 "/stream", "streamEvents", ROLE_VIEWER, handle_follow,
+		.by_organization = true, .query = "last_event_id", .variant = true,
+		.gives = "event-stream", .statuses = "503",
 		.summary =
 			"Alert events, and every 5 s a beat event with the time at which monitors were last evaluated."},
 	{0},

@@ -543,6 +543,7 @@ void exchange_handle(struct exchange *rq)
 		registry_set_author(registry, &(struct author){rq->by, rq->client_text, rq->scope});
 	const struct translation *previous = i18n_use(api_catalog(&rq->r));
 	rq->r.view = rq->route->view;
+	rq->r.variant = rq->route->variant;
 	rq->route->handle(&rq->r);
 	i18n_use(previous);
 	registry_set_author(registry, NULL);
