@@ -7,6 +7,7 @@
 #include "coordinator/api/objects.h"
 #include "coordinator/api/pages/pages.h"
 
+#include "coordinator/debt.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "proto/base/clock.h"
@@ -47,17 +48,6 @@ static void handle_create(struct api_request *r)
 
 /* ---- without a key */
 
-static bool admit(struct shared_graph *g, int64_t now_ms)
-{
-	int64_t rested_at_ms =
-		(g->rested_at_ms > now_ms ? g->rested_at_ms : now_ms) + VIEW_EVERY_MS;
-
-	if (views_in_flight >= VIEWS_AT_ONCE || rested_at_ms - now_ms > VIEWS_BURST * VIEW_EVERY_MS)
-		return false;
-	g->rested_at_ms = rested_at_ms;
-	return true;
-}
-
 static int64_t clamp(int64_t value, int64_t least, int64_t most)
 {
 	return value < least ? least : value > most ? most : value;
@@ -82,7 +72,8 @@ static void handle_view(struct api_request *r)
 
 	if (!graph_query_period(r, &q))
 		return;
-	if (!admit(g, clock_now_ms())) {
+	if (views_in_flight >= VIEWS_AT_ONCE ||
+		!debt_admit(&g->rested_at_ms, clock_now_ms(), VIEWS_BURST, VIEW_EVERY_MS)) {
 		api_set_header(r, "Retry-After", "2");
 		api_refuse(r, 429, "too-many",
 			"this graph is requested too often; try again in a few seconds");

@@ -4,6 +4,7 @@
  * reload.
  */
 #include "coordinator/coordinator.h"
+#include "coordinator/debt.h"
 #include "coordinator/door/door.h"
 #include "coordinator/door/join.h"
 
@@ -101,19 +102,6 @@ void coordinator_set_join(struct coordinator *c)
 	c->join = join_place_new(&c->conf.door_addresses, c->conf.url, door_port(c->door), &pins);
 }
 
-/* Each call adds to a debt, which time pays off. */
-static bool admit(struct join_caller *c, int64_t burst, int64_t per_second, int64_t now_ms)
-{
-	const int64_t visit_ms = 1000 / per_second;
-
-	if (c->debt_until_ms < now_ms)
-		c->debt_until_ms = now_ms;
-	if (c->debt_until_ms - now_ms > (burst - 1) * visit_ms)
-		return false;
-	c->debt_until_ms += visit_ms;
-	return true;
-}
-
 /* The entry of the network of CLIENT; when there is none, a new one replaces the entry with the smallest debt. */
 static struct join_caller *caller_from(struct join_gate *gate, const struct in6_addr *client)
 {
@@ -134,6 +122,8 @@ static struct join_caller *caller_from(struct join_gate *gate, const struct in6_
 /* A client over its own limit does not use up the limit of all clients together. */
 bool join_gate_admit(struct join_gate *gate, const struct in6_addr *client, int64_t now_ms)
 {
-	return admit(caller_from(gate, client), JOIN_BURST, JOIN_PER_SECOND, now_ms) &&
-	       admit(&gate->all, JOIN_ALL_BURST, JOIN_ALL_PER_SECOND, now_ms);
+	return debt_admit(&caller_from(gate, client)->debt_until_ms, now_ms, JOIN_BURST,
+		       1000 / JOIN_PER_SECOND) &&
+	       debt_admit(&gate->all.debt_until_ms, now_ms, JOIN_ALL_BURST,
+		       1000 / JOIN_ALL_PER_SECOND);
 }

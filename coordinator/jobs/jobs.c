@@ -2,6 +2,7 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/alerts/alerts.h"
+#include "coordinator/debt.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
@@ -336,16 +337,6 @@ void jobs_free(struct jobs *jobs)
 
 /* ---- reports */
 
-static bool allow(int64_t *full_at_ms)
-{
-	int64_t now_ms = clock_now_ms(), from_ms = *full_at_ms > now_ms ? *full_at_ms : now_ms;
-
-	if (from_ms - now_ms > (REPORTS_MAX - 1) * REPORT_MS)
-		return false;
-	*full_at_ms = from_ms + REPORT_MS;
-	return true;
-}
-
 static void take(struct heartbeat *h, const struct job_report *report)
 {
 	char *output = report->output ? output_keep(report->output, report->output_bytes) : NULL;
@@ -369,7 +360,8 @@ enum job_answer jobs_report(
 	HASH_FIND(hh_token, jobs->by_token, report->token, strlen(report->token), h);
 	if (!h)
 		return JOB_UNKNOWN;
-	if (!allow(report->output_only ? &h->output_allowance_full_ms : &h->allowance_full_ms))
+	if (!debt_admit(report->output_only ? &h->output_allowance_full_ms : &h->allowance_full_ms,
+		    clock_now_ms(), REPORTS_MAX, REPORT_MS))
 		return JOB_TOO_OFTEN;
 	take(h, report);
 	save(h, done, arg);

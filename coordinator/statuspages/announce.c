@@ -3,6 +3,7 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/debt.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/news.h"

@@ -2,6 +2,7 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/debt.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/statuspages/news.h"
