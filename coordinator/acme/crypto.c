@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/acme/crypto.h"
 
+#include "coordinator/explain/json.h"
 #include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
@@ -157,12 +158,8 @@ char *acme_sign(EVP_PKEY *key, const char *account, const char *url, const char 
 {
 	json_t *header = json_pack("{s:s, s:s, s:s, s:o}", "alg", "ES256", "nonce", nonce, "url",
 		url, account ? "kid" : "jwk", account ? json_string(account) : jwk_of(key));
-	json_t *jws = jws_of(key, header, payload);
-	char *body = dump_json(jws, JSON_COMPACT);
 
-	ensure(body);
-	json_decref(jws);
-	return body;
+	return json_text(jws_of(key, header, payload), 0);
 }
 
 json_t *acme_eab(EVP_PKEY *eab_key, const char *key_id, const char *url, EVP_PKEY *account_key)
@@ -177,14 +174,12 @@ json_t *acme_eab(EVP_PKEY *eab_key, const char *key_id, const char *url, EVP_PKE
 
 char *acme_key_authorization(EVP_PKEY *account_key, const char *token)
 {
-	json_t *jwk = jwk_of(account_key);
-	char *text = dump_json(jwk, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = json_text(jwk_of(account_key), JSON_SORT_KEYS);
 	unsigned char digest[SHA256_DIGEST_LENGTH];
 	char thumbprint[BASE64_SIZE(SHA256_DIGEST_LENGTH)];
 
-	ensure(text && SHA256((const unsigned char *)text, strlen(text), digest));
+	ensure(SHA256((const unsigned char *)text, strlen(text), digest));
 	base64url_encode(thumbprint, digest, sizeof(digest));
-	json_decref(jwk);
 	free(text);
 	return mem_printf("%s.%s", token, thumbprint);
 }

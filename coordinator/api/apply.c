@@ -10,6 +10,7 @@
 
 #include "coordinator/api/objects.h"
 #include "coordinator/api/omissions.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/apply.h"
 #include "coordinator/verdicts/browser_load.h"
@@ -31,10 +32,9 @@ static json_t *item_json(struct registry *registry, const struct plan_item *item
 {
 	const struct registered *old =
 		item->kind == PLAN_UPDATE ? registry_monitor(registry, &item->m.id) : NULL;
-	char id[ID_TEXT_SIZE];
-	json_t *out = json_pack("{s:s, s:s, s:s, s:s, s:o}", "kind", plan_kind_names[item->kind],
+	json_t *out = json_pack("{s:s, s:s, s:s, s:o, s:o}", "kind", plan_kind_names[item->kind],
 		"name", item->m.name, "organization", item->m.organization, "id",
-		id_format(&item->m.id, id), "changes",
+		json_id(&item->m.id), "changes",
 		old ? monitor_changes(&old->m, &item->m) : json_array());
 
 	if (item->kind == PLAN_REMOVE)
@@ -257,14 +257,12 @@ static void show_one(struct apply *a)
 
 	if (check_traits(item->m.type)->needs_browser && item->kind != PLAN_REMOVE)
 		plan_browser(a, &item->m, shown);
-	char *text = dump_json(shown, JSON_COMPACT);
-	ensure(text);
+	char *text = json_text(shown, 0);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;
 	if (buf_printf(&a->answer, "%s%s", a->shown > 0 ? "," : "", text) == -1)
 		refuse_size(a);
 	a->shown++;
 	free(text);
-	json_decref(shown);
 }
 
 static void end_answer(struct apply *a)

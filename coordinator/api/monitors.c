@@ -12,7 +12,6 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"
@@ -123,13 +122,10 @@ static void set_warnings_of_request(
  */
 static void format_etag(const struct monitor *m, char etag[ETAG_SIZE])
 {
-	json_t *document = monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL);
-	char *text = dump_json(document, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = json_text(monitor_encode(m, SCHEMA_REDACT | SCHEMA_FULL), JSON_SORT_KEYS);
 
-	snprintf(etag, ETAG_SIZE, "\"%" PRId64 "-%016" PRIx64 "\"", m->revision,
-		hash_text(text ? text : ""));
+	snprintf(etag, ETAG_SIZE, "\"%" PRId64 "-%016" PRIx64 "\"", m->revision, hash_text(text));
 	free(text);
-	json_decref(document);
 }
 
 static void set_etag(struct api_request *r, const struct monitor *m)

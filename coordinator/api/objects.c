@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/objects.h"
 
+#include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <inttypes.h>
@@ -42,11 +42,10 @@ struct actor api_actor(const struct api_request *r)
 static void format_etag(const struct object_type *type, const void *object, char etag[ETAG_SIZE])
 {
 	json_t *document = schema_encode(type->schema, SCHEMA_REDACT | SCHEMA_FULL, object);
-	char *text = dump_json(document, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = json_text(document, JSON_SORT_KEYS);
 
-	snprintf(etag, ETAG_SIZE, "\"%016" PRIx64 "\"", hash_text(text ? text : ""));
+	snprintf(etag, ETAG_SIZE, "\"%016" PRIx64 "\"", hash_text(text));
 	free(text);
-	json_decref(document);
 }
 
 void object_set_etag(struct api_request *r, const struct object_type *type, const void *object)

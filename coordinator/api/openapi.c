@@ -6,8 +6,8 @@
  */
 #include "coordinator/api/openapi.h"
 
+#include "coordinator/explain/json.h"
 #include "proto/base/aside.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 
 #include <ctype.h>
@@ -306,11 +306,8 @@ static char *_Atomic document_text; /* NULL: it is not written yet */
 
 static void write_text(void)
 {
-	json_t *document = openapi_document();
-	char *text = dump_json(document, JSON_COMPACT);
+	char *text = json_text(openapi_document(), 0);
 
-	ensure(text);
-	json_decref(document);
 	document_text = mem_printf("%s\n", text);
 	free(text);
 }

@@ -186,12 +186,11 @@ static void add_exception(
 	if (p->total)
 		return;
 	const struct id id = id_new();
-	char text[ID_TEXT_SIZE];
 	json_t *list, *document = editable(f, &list);
 	forget_old(list);
 	json_array_append_new(list,
-		json_pack("{s:s, s:o, s:o, s:s}", "who", t->who, "from", json_time(from_wall_ms),
-			"to", json_time(to_wall_ms), "id", id_format(&id, text)));
+		json_pack("{s:s, s:o, s:o, s:o}", "who", t->who, "from", json_time(from_wall_ms),
+			"to", json_time(to_wall_ms), "id", json_id(&id)));
 	(void)!registry_set_receivers(r->coordinator->registry, f->receivers->organization,
 		document, false, p, taken_over_cb, r);
 	json_decref(document);

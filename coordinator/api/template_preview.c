@@ -3,9 +3,9 @@
 #include "coordinator/api/handlers.h"
 
 #include "coordinator/explain/bulletin_template.h"
+#include "coordinator/explain/json.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
@@ -58,14 +58,11 @@ static char *make_message(const json_t *alert, struct registry *registry)
 	static const enum event_type types[] = {[ALERT_OPEN] = EVENT_OPENED,
 		[ALERT_ACKNOWLEDGED] = EVENT_ACKNOWLEDGED,
 		[ALERT_CLOSED] = EVENT_CLOSED};
-	char now[TIME_TEXT_SIZE];
-	json_t *message = json_pack("{s:s, s:s, s:o}", "type",
+	json_t *message = json_pack("{s:s, s:o, s:o}", "type",
 		event_type_names[types[alert_view_of(alert).state]], "timestamp",
-		time_format(clock_wall_ms(), now), "data", bulletin_with_zone(alert, registry));
-	char *text = dump_json(message, JSON_COMPACT);
-	ensure(text);
-	json_decref(message);
-	return text;
+		json_time(clock_wall_ms()), "data", bulletin_with_zone(alert, registry));
+
+	return json_text(message, 0);
 }
 
 static void forget(void *arg)

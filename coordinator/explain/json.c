@@ -3,6 +3,8 @@
 #include "coordinator/explain/json.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/dump.h"
+#include "proto/base/mem.h"
 #include "quorate/monitor.h"
 
 json_t *json_time(int64_t wall_ms)
@@ -10,6 +12,22 @@ json_t *json_time(int64_t wall_ms)
 	char text[TIME_TEXT_SIZE];
 
 	return wall_ms == UNSET ? json_null() : json_string(time_format(wall_ms, text));
+}
+
+json_t *json_id(const struct id *id)
+{
+	char text[ID_TEXT_SIZE];
+
+	return json_string(id_format(id, text));
+}
+
+char *json_text(json_t *take, size_t flags)
+{
+	char *text = dump_json(take, JSON_COMPACT | flags);
+
+	ensure(text);
+	json_decref(take);
+	return text;
 }
 
 json_t *json_percent(int64_t thousandths)

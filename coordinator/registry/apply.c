@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* Stages the objects of a request type by type, and the removal of those that their source no longer has. */
+#include "coordinator/explain/json.h"
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
 
-#include "proto/base/dump.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -161,15 +161,9 @@ static void refuse_change(const struct object_type *type, const char *path, stru
 /* The values of the members that identify OBJECT, as one allocated text. */
 static char *identity_of(const struct object_type *type, const void *object)
 {
-	json_t *document = schema_encode(type->schema, 0, object), *members = json_object();
-	char *text;
+	json_t *document = schema_encode(type->schema, 0, object);
+	char *text = json_text(json_pick(document, type->identity), JSON_SORT_KEYS);
 
-	for (const char *const *name = type->identity; *name; name++)
-		if (json_object_get(document, *name))
-			json_object_set(members, *name, json_object_get(document, *name));
-	text = dump_json(members, JSON_COMPACT | JSON_SORT_KEYS);
-	ensure(text);
-	json_decref(members);
 	json_decref(document);
 	return text;
 }
@@ -178,14 +172,12 @@ static char *identity_of(const struct object_type *type, const void *object)
 static json_t *index_identities(struct applying *a, const struct object_type *type)
 {
 	json_t *index = json_object();
-	char id[ID_TEXT_SIZE];
 
 	OBJECTS_FOREACH (a->registry, type, const void, object) {
 		if (!object_is_owned(type, object, a->request.source->scope))
 			continue;
 		char *identity = identity_of(type, object);
-		json_array_append_new(
-			json_list_at(index, identity), json_string(id_format(object, id)));
+		json_array_append_new(json_list_at(index, identity), json_id(object));
 		free(identity);
 	}
 	return index;

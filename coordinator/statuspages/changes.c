@@ -3,6 +3,7 @@
 #include "coordinator/statuspages/internal.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/notify/notify.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/referrers.h"
@@ -121,9 +122,7 @@ static void make_room(json_t *notices)
 static json_t *begin_notice(json_t *notices, const char *title)
 {
 	struct id id = id_new();
-	char text[ID_TEXT_SIZE];
-	json_t *notice =
-		json_pack("{s:s, s:s, s:[]}", "id", id_format(&id, text), "title", title, "texts");
+	json_t *notice = json_pack("{s:o, s:s, s:[]}", "id", json_id(&id), "title", title, "texts");
 
 	make_room(notices);
 	json_array_append_new(notices, notice);

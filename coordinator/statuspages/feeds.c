@@ -6,8 +6,6 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
-#include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 
 #include <inttypes.h>
@@ -245,11 +243,9 @@ void status_json_write(struct buf *out, const struct view *v)
 		v->url, "made_at", json_time(v->now_wall_ms / 1000 * 1000), "time_zone", v->zone,
 		"state", condition_names[v->worst], "components", components, "notices", notices,
 		"maintenances", planned);
-	text = dump_json(whole, JSON_COMPACT);
-	ensure(text);
+	text = json_text(whole, 0);
 	markup_put(out, "%s\n", text);
 	free(text);
-	json_decref(whole);
 }
 
 /* ---- the badge */

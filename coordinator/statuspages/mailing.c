@@ -3,6 +3,7 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/store/store_clock.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
@@ -80,9 +81,8 @@ struct subscriber *subscriber_add(struct statuspages *s, struct mailing *m, cons
 
 void subscriber_store(const struct subscriber *one, struct store_batch *b)
 {
-	char page[ID_TEXT_SIZE];
-	json_t *document = json_pack("{s:s, s:s, s:s, s:s*, s:b, s:I}", "page",
-		id_format(&one->mailing->page, page), "address", one->address, "token", one->token,
+	json_t *document = json_pack("{s:o, s:s, s:s, s:s*, s:b, s:I}", "page",
+		json_id(&one->mailing->page), "address", one->address, "token", one->token,
 		"access", one->access, "confirmed", one->confirmed, "created_wall_ms",
 		(json_int_t)one->created_wall_ms);
 

@@ -173,12 +173,11 @@ json_t *subscribers_list(struct statuspages *s, const struct status_page *page)
 {
 	const struct mailing *m = mailing_find(s, &page->id);
 	json_t *out = json_array();
-	char id[ID_TEXT_SIZE];
 
 	for (const struct subscriber *one = m ? m->subscribers : NULL; one; one = one->next)
 		if (one->confirmed)
 			json_array_append_new(
-				out, json_pack("{s:s, s:s, s:o}", "id", id_format(&one->id, id),
+				out, json_pack("{s:o, s:s, s:o}", "id", json_id(&one->id),
 					     "address", one->address, "created_at",
 					     json_time(one->created_wall_ms)));
 	return out;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/http/packed.h"
 
-#include "proto/base/dump.h"
+#include "coordinator/explain/json.h"
 #include "proto/base/gzip.h"
 #include "proto/base/mem.h"
 
@@ -50,12 +50,10 @@ void packed_add_entry(struct packed *p, const char *text)
 
 void packed_add_json(struct packed *p, json_t *value)
 {
-	char *text = dump_json(value, JSON_COMPACT | JSON_ENCODE_ANY);
+	char *text = json_text(value, JSON_ENCODE_ANY);
 
-	ensure(text);
 	packed_add_entry(p, text);
 	free(text);
-	json_decref(value);
 }
 
 void packed_reply(struct packed *p, struct api_request *r)

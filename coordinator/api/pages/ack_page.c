@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/pages/ack_page.h"
 
+#include "coordinator/explain/json.h"
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
-#include "proto/base/dump.h"
 #include "proto/base/encoding.h"
 #include "proto/base/html.h"
 #include "proto/base/mem.h"
@@ -208,11 +208,9 @@ static struct bulletin *describe(const struct ack_page *page, const json_t *aler
 	json_t *message = json_pack("{s:s, s:o}", "type",
 		event_type_names[is_in_state(alert, ALERT_CLOSED) ? EVENT_CLOSED : EVENT_OPENED],
 		"data", bulletin_with_zone(alert, page->registry));
-	char *body = dump_json(message, JSON_COMPACT);
-	ensure(body);
+	char *body = json_text(message, 0);
 	struct bulletin *b = bulletin_new(body, &how);
 	free(body);
-	json_decref(message);
 	return b;
 }
 

@@ -6,6 +6,7 @@
 #include "coordinator/api/pages/pages.h"
 
 #include "coordinator/api/http/cookie.h"
+#include "coordinator/explain/json.h"
 #include "coordinator/registry/object.h"
 #include "proto/base/clock.h"
 #include "proto/base/json_edit.h"
@@ -128,14 +129,13 @@ static void handle_session_link(struct api_request *r)
 static json_t *session_json(const struct api_key *key, int64_t until_wall_ms, json_t *log_out)
 {
 	json_t *organizations = json_null();
-	char at[TIME_TEXT_SIZE];
 
 	if (key->scope)
 		organizations = key->organizations.n > 0 ? json_strings(&key->organizations)
 							 : json_pack("[s]", key->organization);
-	return json_pack("{s:s, s:s, s:o, s:s?, s:o*}", "name", key->name, "role",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "name", key->name, "role",
 		role_names[key->rights], "organizations", organizations, "until",
-		until_wall_ms == UNSET ? NULL : time_format(until_wall_ms, at), "log_out", log_out);
+		json_time(until_wall_ms), "log_out", log_out);
 }
 
 /* A session on its way into the store. Its key may be removed meanwhile, so both outcomes are prepared. */
