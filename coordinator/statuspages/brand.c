@@ -61,11 +61,8 @@ void brand_put(struct buf *out, const struct view *v)
 	markup_put(out, "<div class=b><p>");
 	if (page->home)
 		open_link(out, "", page->home);
-	if (page->logo) {
-		markup_put(out, "<img alt=\"\" src=\"");
-		markup_text(out, page->logo);
-		markup_put(out, "\">");
-	}
+	if (page->logo)
+		markup_between(out, "<img alt=\"\" src=\"", page->logo, "\">");
 	markup_put(out, "<bdi>");
 	markup_text(out, v->title);
 	markup_put(out, "</bdi>%s</p>", page->home ? "</a>" : "");

@@ -106,9 +106,7 @@ static void put_planned(struct buf *out, const struct view *v, const struct plan
 	markup_put(out, "<id>tag:quorate,2026:%s/%s/%" PRId64 "</id>",
 		id_format(&v->page->id, page), id_format(&one->id, id), one->from_wall_ms / 1000);
 	put_element(out, "title", buf_text(&title));
-	markup_put(out, "<content type=\"text\">");
-	markup_text(out, one->text);
-	markup_put(out, "</content>");
+	markup_between(out, "<content type=\"text\">", one->text, "</content>");
 	buf_clear(&title);
 	buf_clear(&times);
 }
@@ -161,9 +159,7 @@ void status_atom_write(struct buf *out, const struct view *v)
 		time_format(n > 0 ? entry[0].at_wall_ms : v->page->created_wall_ms, at));
 	markup_put(out, "<author>");
 	put_element(out, "name", v->title);
-	markup_put(out, "</author><link href=\"");
-	markup_text(out, v->url);
-	markup_put(out, "\"/><link rel=\"self\" href=\"");
+	markup_between(out, "</author><link href=\"", v->url, "\"/><link rel=\"self\" href=\"");
 	markup_text(out, v->url);
 	markup_put(out, "feed.atom\"/>\n");
 	for (size_t i = 0; i < n; i++) {

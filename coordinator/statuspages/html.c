@@ -44,13 +44,6 @@ struct writer {
 	struct wall_time date[STATUS_DAYS];
 };
 
-static void put_text(struct writer *p, const char *before, const char *text, const char *after)
-{
-	markup_put(p->out, "%s", before);
-	markup_text(p->out, text);
-	markup_put(p->out, "%s", after);
-}
-
 /* A time with WORDS around it, for people and for programs. */
 static void put_time(struct writer *p, const char *words, int64_t wall_ms,
 	void (*write)(struct buf *out, const struct view *v, int64_t wall_ms))
@@ -192,7 +185,7 @@ static void put_titles(struct writer *p, int64_t from_s, int64_t to_s)
 		if (first->at_wall_ms / 1000 < to_s &&
 			(notice[i].ended_wall_ms == UNSET ||
 				notice[i].ended_wall_ms / 1000 >= from_s)) {
-			put_text(p, " · ", notice[i].title, "");
+			markup_between(p->out, " · ", notice[i].title, "");
 			n++;
 		}
 	}
@@ -322,7 +315,7 @@ static void put_component(struct writer *p, size_t i)
 	const struct view_component *c = &p->v->component[i];
 
 	markup_put(p->out, "<li class=%s>", condition_names[c->condition]);
-	put_text(p, "<h3><bdi>", c->name, "</bdi></h3><b>");
+	markup_between(p->out, "<h3><bdi>", c->name, "</bdi></h3><b>");
 	markup_put(p->out, "%s", (c->partly ? p->w->partly : p->w->condition)[c->condition]);
 	if (c->condition > SLOW && c->since_wall_ms != UNSET) {
 		markup_put(p->out, "<small>");
@@ -365,7 +358,7 @@ static void put_notice(struct writer *p, const struct status_notice *notice, boo
 	size_t oldest =
 		p->less >= OMIT_DAYS || notice->ended_wall_ms != UNSET ? notice->texts.n - 1 : 0;
 
-	put_text(p, "<article><h3>", notice->title, "</h3>");
+	markup_between(p->out, "<article><h3>", notice->title, "</h3>");
 	if (notice->ended_wall_ms != UNSET) {
 		markup_put(p->out, "<p class=q>");
 		put_time(p, p->w->ended, notice->ended_wall_ms, words_clock);
@@ -374,7 +367,7 @@ static void put_notice(struct writer *p, const struct status_notice *notice, boo
 	for (size_t i = notice->texts.n; with_text && i-- > oldest;) {
 		markup_put(p->out, "<p>");
 		put_time(p, "%s", text[i].at_wall_ms, words_clock);
-		put_text(p, "", text[i].text, "</p>");
+		markup_between(p->out, "", text[i].text, "</p>");
 	}
 	markup_put(p->out, "</article>");
 }
@@ -408,7 +401,7 @@ static void put_planned(struct writer *p)
 			markup_put(p->out, "<section><h2>%s</h2>", p->w->planned);
 		markup_put(p->out, "<article><h3>");
 		words_span(p->out, p->v, one->from_wall_ms, one->to_wall_ms);
-		put_text(p, "</h3><p>", one->text, "</p></article>");
+		markup_between(p->out, "</h3><p>", one->text, "</p></article>");
 	}
 	markup_put(p->out, "%s", p->v->n_planned > 0 ? "</section>\n" : "");
 }
@@ -430,7 +423,7 @@ static void put_places(struct writer *p)
 /* The URL is absolute, so that the form of an exported page works, too. */
 static void put_form(struct writer *p)
 {
-	put_text(p, "<section><form method=post action=\"", p->v->url, "subscribe\">");
+	markup_between(p->out, "<section><form method=post action=\"", p->v->url, "subscribe\">");
 	markup_put(p->out,
 		"<label for=email>%s</label><input id=email name=email type=email autocomplete=email maxlength=254 required><button>%s</button></form></section>\n",
 		p->w->subscribe_label, p->w->subscribe);
@@ -450,8 +443,8 @@ static void put_head(struct writer *p)
 		p->v->page->hidden ? "<meta name=robots content=noindex><meta name=referrer "
 				     "content=no-referrer>"
 				   : "");
-	put_text(p, "<title>", buf_text(&headline), " – ");
-	put_text(p, "", p->v->title,
+	markup_between(p->out, "<title>", buf_text(&headline), " – ");
+	markup_between(p->out, "", p->v->title,
 		"</title><link rel=alternate type=application/atom+xml href=feed.atom><style>");
 	ensure(buf_add(p->out, status_html_style, strlen(status_html_style)) == 0);
 	markup_put(p->out,
@@ -460,7 +453,7 @@ static void put_head(struct writer *p)
 	brand_put(p->out, p->v);
 	markup_put(p->out, "<div class=\"h %s\">",
 		condition_names[words_headline_notice(p->v) ? SLOW : p->v->worst]);
-	put_text(p, "<h1>", buf_text(&headline), "</h1><p class=q>");
+	markup_between(p->out, "<h1>", buf_text(&headline), "</h1><p class=q>");
 	put_time(p, p->w->as_of, p->v->now_wall_ms, words_time);
 	put_places(p);
 	markup_put(p->out, "</p></div></header>\n<main>");

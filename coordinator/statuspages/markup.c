@@ -35,6 +35,13 @@ void markup_text(struct buf *out, const char *text)
 	}
 }
 
+void markup_between(struct buf *out, const char *before, const char *text, const char *after)
+{
+	markup_put(out, "%s", before);
+	markup_text(out, text);
+	markup_put(out, "%s", after);
+}
+
 void markup_fill(struct buf *out, const char *format, const char *first, const char *second)
 {
 	for (const char *at; (at = strstr(format, "%s")); format = at + 2) {

@@ -12,6 +12,8 @@ void markup_put(struct buf *out, const char *format, ...) PRINTF_LIKE(2, 3);
  * them are left out, and so are control characters, which XML does not allow.
  */
 void markup_text(struct buf *out, const char *text);
+/* The same between two pieces of our own markup. */
+void markup_between(struct buf *out, const char *before, const char *text, const char *after);
 /* Adds FORMAT, a sentence of ours with up to two %s, in whose places FIRST and SECOND come. Nothing is escaped. */
 void markup_fill(struct buf *out, const char *format, const char *first, const char *second);
 
