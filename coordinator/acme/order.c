@@ -202,19 +202,10 @@ static void take_order(struct acme_order *o, const json_t *body)
 	}
 }
 
-static const json_t *find_challenge(const json_t *authorization)
-{
-	const json_t *all = json_object_get(authorization, "challenges");
-
-	for (size_t i = 0; i < json_array_size(all); i++)
-		if (has(json_array_get(all, i), "type", "tls-alpn-01"))
-			return json_array_get(all, i);
-	return NULL;
-}
-
 static void take_authorization(struct acme_order *o, const json_t *body)
 {
-	const json_t *challenge = find_challenge(body);
+	const json_t *challenge =
+		item_with(json_object_get(body, "challenges"), "type", "tls-alpn-01");
 
 	if (has(body, "status", "valid")) {
 		request(o, ACME_ORDER, o->order_url, NULL);

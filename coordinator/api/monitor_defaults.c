@@ -5,6 +5,7 @@
  */
 #include "coordinator/api/handlers.h"
 
+#include "proto/base/member.h"
 #include "proto/monitor/files.h"
 #include "quorate/certificate_days.h"
 
@@ -37,13 +38,10 @@ static void restate(json_t *shown, const json_t *whole, const json_t *defaults)
 
 	json_object_foreach ((json_t *)(uintptr_t)defaults, name, value) {
 		json_t *is = json_object_get(whole, name);
-		if (json_is_object(value) && json_is_object(is)) {
-			if (!json_object_get(shown, name))
-				json_object_set_new(shown, name, json_object());
-			restate(json_object_get(shown, name), is, value);
-		} else if (!json_object_get(shown, name)) {
+		if (json_is_object(value) && json_is_object(is))
+			restate(member_or_add(shown, name, json_object), is, value);
+		else if (!json_object_get(shown, name))
 			json_object_set_new(shown, name, is ? json_deep_copy(is) : json_null());
-		}
 	}
 }
 

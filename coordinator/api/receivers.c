@@ -10,8 +10,8 @@
 #include "coordinator/registry/receivers_people.h"
 #include "coordinator/registry/route_reasons.h"
 #include "proto/base/clock.h"
-#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/monitor.h"
 #include "quorate/reason.h"
 #include "quorate/verdict.h"
@@ -29,7 +29,7 @@ static json_t *show(
 	static const char *const lists[] = {
 		"channels", "groups", "routes", "rotas", "people", "senders"};
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
-		(void)json_list_at(out, lists[i]);
+		(void)member_or_add(out, lists[i], json_array);
 	json_object_del(out, "id");
 	if (r->key->rights < ROLE_EDITOR)
 		people_redact(json_object_get(out, "people"));

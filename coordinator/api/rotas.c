@@ -9,8 +9,8 @@
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/receivers.h"
 #include "proto/base/clock.h"
-#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "proto/base/rand.h"
 #include "quorate/duration.h"
 #include "quorate/monitor.h"
@@ -172,7 +172,7 @@ static json_t *editable(const struct found *f, json_t **exceptions)
 	size_t number = (size_t)(f->rota - (const struct rota *)f->receivers->rotas.item);
 	json_t *rota = json_array_get(json_object_get(document, "rotas"), number);
 
-	*exceptions = json_list_at(rota, "exceptions");
+	*exceptions = member_or_add(rota, "exceptions", json_array);
 	json_object_del(document, "id");
 	json_object_del(document, "organization");
 	return document;

@@ -2,6 +2,7 @@
 #include "coordinator/calendar/recurrence.h"
 
 #include "coordinator/calendar/zone.h"
+#include "proto/base/member.h"
 #include "quorate/duration.h"
 
 #include <ctype.h>
@@ -11,19 +12,11 @@
 #define DAYS_AHEAD 70 /* two months without a 31st lie between two of them at most */
 
 static const char *const weekdays[] = {
-	"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"};
+	"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday", NULL};
 static const char *const ordinals[] = {"first", "second", "third", "fourth", "last"};
 #define LAST 4
 
 /* ---- days */
-
-static int weekday_of(const char *word)
-{
-	for (int i = 0; i < 7; i++)
-		if (strcmp(word, weekdays[i]) == 0)
-			return i;
-	return -1;
-}
 
 /* "first-monday": 0 … 4 and the weekday; -1: it is none. */
 static int ordinal_of(const char *word, int *weekday)
@@ -33,7 +26,7 @@ static int ordinal_of(const char *word, int *weekday)
 	for (int i = 0; dash && i <= LAST; i++) {
 		if (strlen(ordinals[i]) == (size_t)(dash - word) &&
 			memcmp(word, ordinals[i], (size_t)(dash - word)) == 0) {
-			*weekday = weekday_of(dash + 1);
+			*weekday = name_index(weekdays, dash + 1, -1);
 			return *weekday >= 0 ? i : -1;
 		}
 	}
@@ -56,8 +49,9 @@ bool recurrence_day_known(const char *word)
 {
 	int weekday;
 
-	return strcmp(word, "day") == 0 || strcmp(word, "last") == 0 || weekday_of(word) >= 0 ||
-	       month_day_of(word) > 0 || ordinal_of(word, &weekday) >= 0;
+	return strcmp(word, "day") == 0 || strcmp(word, "last") == 0 ||
+	       name_index(weekdays, word, -1) >= 0 || month_day_of(word) > 0 ||
+	       ordinal_of(word, &weekday) >= 0;
 }
 
 static bool means(const char *word, const struct day *day)
@@ -70,7 +64,7 @@ static bool means(const char *word, const struct day *day)
 		return weekday == day->weekday && (day->month_day - 1) / 7 == ordinal;
 	if (strcmp(word, "last") == 0)
 		return day->month_day == day->month_days;
-	return strcmp(word, "day") == 0 || weekday_of(word) == day->weekday ||
+	return strcmp(word, "day") == 0 || name_index(weekdays, word, -1) == day->weekday ||
 	       month_day_of(word) == day->month_day;
 }
 

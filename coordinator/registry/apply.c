@@ -177,7 +177,7 @@ static json_t *index_identities(struct applying *a, const struct object_type *ty
 		if (!object_is_owned(type, object, a->request.source->scope))
 			continue;
 		char *identity = identity_of(type, object);
-		json_array_append_new(json_list_at(index, identity), json_id(object));
+		json_array_append_new(member_or_add(index, identity, json_array), json_id(object));
 		free(identity);
 	}
 	return index;
@@ -253,7 +253,8 @@ static json_t *index_names(const json_t *list)
 
 	json_array_foreach (list, i, in) {
 		char *name = written_name(in);
-		json_array_append_new(json_list_at(index, name), json_integer((json_int_t)i));
+		json_array_append_new(
+			member_or_add(index, name, json_array), json_integer((json_int_t)i));
 		free(name);
 	}
 	return index;

@@ -36,13 +36,7 @@ struct merge {
 
 static json_t *find_item(const json_t *list, const char *name)
 {
-	json_t *item;
-	size_t i;
-
-	json_array_foreach (list, i, item)
-		if (text_same(member_text(item, "name"), name))
-			return item;
-	return NULL;
+	return item_with(list, "name", name);
 }
 
 static char *source_key(const struct receivers_list *list, const char *name)
@@ -82,13 +76,6 @@ static const char *owner_of(struct applying *a, const json_t *item, const char *
 	return NULL;
 }
 
-static json_t *positions_of(json_t *index, const char *organization)
-{
-	if (!json_object_get(index, organization))
-		json_object_set_new(index, organization, json_object());
-	return json_object_get(index, organization);
-}
-
 /* {ORGANIZATION: {LIST: [position in the request]}}; for pruning, also the organizations that the request does not name. */
 static json_t *index_organizations(struct applying *a)
 {
@@ -102,13 +89,14 @@ static json_t *index_organizations(struct applying *a)
 			const char *owner = owner_of(a, item, path);
 			if (owner)
 				json_array_append_new(
-					json_list_at(positions_of(index, owner), list->name),
+					member_or_add(member_or_add(index, owner, json_object),
+						list->name, json_array),
 					json_integer((json_int_t)i));
 		}
 	OBJECTS_FOREACH (a->registry, &receivers_type, const struct receivers, rc)
 		if (a->request.source->prune && json_object_size(rc->sources) > 0 &&
 			registry_owns(a->request.source->scope, rc->organization))
-			positions_of(index, rc->organization);
+			member_or_add(index, rc->organization, json_object);
 	return index;
 }
 

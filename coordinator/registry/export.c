@@ -7,7 +7,6 @@
 #include "coordinator/registry/receivers.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -100,7 +99,7 @@ static void add_receivers(json_t *lists, const struct receivers *rc, const json_
 			json_object_update_missing(out, item);
 			if (rota && strcmp(list->name, "rotas") == 0)
 				add_kept_turn(out, rota, rc);
-			json_array_append_new(json_list_at(lists, list->name), out);
+			json_array_append_new(member_or_add(lists, list->name, json_array), out);
 		}
 }
 
@@ -117,7 +116,8 @@ static void add_object(
 	if (type == &receivers_type)
 		add_receivers(lists, registry_receivers(r, object_owner(type, object)), document);
 	else
-		json_array_append_new(json_list_at(lists, type->list), json_incref(document));
+		json_array_append_new(
+			member_or_add(lists, type->list, json_array), json_incref(document));
 	json_decref(document);
 }
 
@@ -173,7 +173,8 @@ static void declare_owners(struct registry *r, json_t *lists, json_t *owners, co
 	json_object_foreach (owners, name, value)
 		if (registry_owns(scope, name) && strcmp(name, ORGANIZATION_DEFAULT) != 0 &&
 			!registry_organization(r, name))
-			json_array_append_new(json_list_at(lists, organization_type.list),
+			json_array_append_new(
+				member_or_add(lists, organization_type.list, json_array),
 				json_pack("{s:s, s:b}", "name", name, "registered", false));
 }
 

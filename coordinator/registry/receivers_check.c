@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What has to hold between the channels, groups and routes of an organization. */
+#include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/internal.h"
 #include "coordinator/registry/zones.h"
 #include "proto/base/nearest.h"
@@ -57,12 +58,10 @@ static bool has_rota(const struct receivers *rc, size_t n, const char *name)
 	return i < n;
 }
 
-static bool has_channel(const struct receivers *rc, size_t n, const char *name)
+bool receivers_have(const struct receivers *rc, const char *name)
 {
-	size_t i = 0;
-	while (i < n && strcmp(channel_name(rc, i), name) != 0)
-		i++;
-	return i < n;
+	return item_with(rc->channels, "name", name) || find_group(rc, name) < rc->groups.n ||
+	       people_have_name(rc, rc->people.n, name);
 }
 
 static void refuse_name(struct problems *p, const char *list, size_t i, const char *name)
@@ -75,18 +74,18 @@ static void refuse_name(struct problems *p, const char *list, size_t i, const ch
 static void check_names(const struct receivers *rc, struct problems *p)
 {
 	for (size_t i = 0; i < json_array_size(rc->channels); i++)
-		if (has_channel(rc, i, channel_name(rc, i)))
+		if (item_with(rc->channels, "name", channel_name(rc, i)) !=
+			json_array_get(rc->channels, i))
 			refuse_name(p, "channels", i, channel_name(rc, i));
 	for (size_t i = 0; i < rc->groups.n; i++) {
 		const char *name = group_at(rc, i)->name;
-		if (find_group(rc, name) < i ||
-			has_channel(rc, json_array_size(rc->channels), name))
+		if (find_group(rc, name) < i || item_with(rc->channels, "name", name))
 			refuse_name(p, "groups", i, name);
 	}
 	for (size_t i = 0; i < rc->rotas.n; i++) {
 		const char *name = rota_number(rc, i)->name;
 		if (has_rota(rc, i, name) || find_group(rc, name) < rc->groups.n ||
-			has_channel(rc, json_array_size(rc->channels), name))
+			item_with(rc->channels, "name", name))
 			refuse_name(p, "rotas", i, name);
 	}
 	for (size_t i = 0; i < rc->routes.n; i++)
@@ -122,10 +121,7 @@ static void check_names_known(const struct receivers *rc, const struct strings *
 			      : "is empty; accepted: names of people, channels and groups");
 	for (size_t i = 0; i < to->n; i++) {
 		const char *name = to->item[i];
-		if (!has_channel(rc, json_array_size(rc->channels), name) &&
-			find_group(rc, name) == rc->groups.n &&
-			!people_have_name(rc, rc->people.n, name) &&
-			!(rotas && has_rota(rc, rc->rotas.n, name)))
+		if (!receivers_have(rc, name) && !(rotas && has_rota(rc, rc->rotas.n, name)))
 			problems_add(p, path,
 				rotas ? "the organization has no person, no channel, no rota and no group '%.64s'%s"
 				      : "the organization has no person, no channel and no group '%.64s'%s",
@@ -160,8 +156,7 @@ static void check_person_name(
 	const struct receivers *rc, size_t i, const char *name, struct problems *p)
 {
 	if (people_have_name(rc, i, name) || has_rota(rc, rc->rotas.n, name) ||
-		find_group(rc, name) < rc->groups.n ||
-		has_channel(rc, json_array_size(rc->channels), name))
+		find_group(rc, name) < rc->groups.n || item_with(rc->channels, "name", name))
 		refuse_name(p, "people", i, name);
 }
 
@@ -195,7 +190,7 @@ static void check_person(const struct receivers *rc, size_t i, struct problems *
 			ways++;
 		}
 	for (size_t k = 0; k < person->channels.n; k++)
-		if (!has_channel(rc, json_array_size(rc->channels), person->channels.item[k]))
+		if (!item_with(rc->channels, "name", person->channels.item[k]))
 			problems_add_at(p, path, "channels",
 				"the organization has no channel '%.64s'",
 				person->channels.item[k]);

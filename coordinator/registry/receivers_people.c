@@ -39,13 +39,9 @@ const struct schema receiver_person_schema = {.name = "person",
 
 const json_t *receivers_sender(const struct receivers *rc, const struct way *way)
 {
-	const json_t *sender;
-	size_t i;
+	json_t *sender = item_with(rc ? rc->senders : NULL, "name", way->sender);
 
-	json_array_foreach (rc ? rc->senders : NULL, i, sender)
-		if (text_same(member_text(sender, "name"), way->sender))
-			return !way->needs || json_object_get(sender, way->needs) ? sender : NULL;
-	return NULL;
+	return !way->needs || json_object_get(sender, way->needs) ? sender : NULL;
 }
 
 json_t *receivers_complete_channel(const struct receivers *rc, const json_t *channel)

@@ -14,7 +14,6 @@
 #include "proto/base/i18n.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
-#include "proto/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -209,16 +208,12 @@ void referrers_check_removal(struct registry *r, const struct monitor *m, struct
 
 bool referrers_find_email(const struct receivers *rc, const char *name)
 {
-	size_t n = rc ? strlen(rc->organization) : 0, i;
-	const json_t *channel;
+	size_t n = rc ? strlen(rc->organization) : 0;
 
 	if (!rc || strncmp(name, rc->organization, n) != 0 || name[n] != '/')
 		return false;
 	name = receivers_present_name(rc, name + n + 1);
-	json_array_foreach (rc->channels, i, channel)
-		if (text_same(member_text(channel, "name"), name))
-			return json_object_get(channel, "email") != NULL;
-	return false;
+	return json_object_get(item_with(rc->channels, "name", name), "email") != NULL;
 }
 
 static void check_channel(void *arg, const char *name)

@@ -17,20 +17,6 @@
 
 /* ---- renames */
 
-static bool has_receiver(const struct receivers *rc, const char *name)
-{
-	const struct channel_group *groups = rc->groups.item;
-	const json_t *channel;
-	size_t i;
-	json_array_foreach (rc->channels, i, channel)
-		if (strcmp(member_text(channel, "name"), name) == 0)
-			return true;
-	for (i = 0; i < rc->groups.n; i++)
-		if (strcmp(groups[i].name, name) == 0)
-			return true;
-	return people_have_name(rc, rc->people.n, name);
-}
-
 static bool was_called(const json_t *channel, const char *name)
 {
 	const json_t *formerly = json_object_get(channel, "formerly"), *one;
@@ -45,7 +31,7 @@ const char *receivers_present_name(const struct receivers *rc, const char *name)
 {
 	const json_t *channel;
 	size_t i;
-	json_array_foreach (has_receiver(rc, name) ? NULL : rc->channels, i, channel)
+	json_array_foreach (receivers_have(rc, name) ? NULL : rc->channels, i, channel)
 		if (was_called(channel, name))
 			return member_text(channel, "name");
 	return name;
@@ -159,7 +145,7 @@ static void drop_take_overs(
 {
 	struct rota_exception *e = rota->exceptions.item;
 	for (size_t i = rota->exceptions.n; i-- > 0;) {
-		bool orphaned = e[i].to_wall_ms <= wall_ms && !has_receiver(rc, e[i].who),
+		bool orphaned = e[i].to_wall_ms <= wall_ms && !receivers_have(rc, e[i].who),
 		     adopted = defines(rota, &e[i]) && !defines(old, &e[i]);
 		if (id_is_zero(&e[i].id) || !(orphaned || adopted))
 			continue;

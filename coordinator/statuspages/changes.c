@@ -9,6 +9,7 @@
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
+#include "proto/base/member.h"
 #include "proto/base/text.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
@@ -132,14 +133,10 @@ static json_t *begin_notice(json_t *notices, const char *title)
 /* Adds what NOTE says to the page of DOCUMENT. */
 static void add_note(json_t *document, const struct status_note *note, struct problems *p)
 {
-	json_t *notices = json_object_get(document, "notices"), *notice;
+	json_t *notices = member_or_add(document, "notices", json_array), *notice;
 	char at[TIME_TEXT_SIZE];
 	int open;
 
-	if (!notices) {
-		notices = json_array();
-		json_object_set_new(document, "notices", notices);
-	}
 	notice = open_notice(notices, note->title, &open);
 	if (!notice && open >= STATUS_NOTICES_OPEN)
 		problems_add(p, "title",

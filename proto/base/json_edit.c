@@ -3,6 +3,7 @@
 
 #include "proto/base/dump.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 
 #include <stdlib.h>
 
@@ -25,16 +26,9 @@ json_t *json_pick(const json_t *from, const char *const *names)
 	return out;
 }
 
-json_t *json_list_at(json_t *object, const char *name)
-{
-	if (!json_object_get(object, name))
-		json_object_set_new(object, name, json_array());
-	return json_object_get(object, name);
-}
-
 void json_add_warning(json_t *object, const char *path, json_t *message)
 {
-	json_array_append_new(json_list_at(object, "warnings"),
+	json_array_append_new(member_or_add(object, "warnings", json_array),
 		json_pack("{s:s, s:o}", "path", path, "message", message));
 }
 

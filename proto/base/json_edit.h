@@ -11,8 +11,6 @@
 json_t *json_strings(const struct strings *list);
 /* A new object with those members of FROM that are in NAMES, which NULL ends, in that order. */
 json_t *json_pick(const json_t *from, const char *const *names);
-/* The array NAME of OBJECT, borrowed. It is created if it is missing. */
-json_t *json_list_at(json_t *object, const char *name);
 /* Adds to the array "warnings" of OBJECT. MESSAGE is taken. */
 void json_add_warning(json_t *object, const char *path, json_t *message);
 /* TEXT as a JSON string between BEFORE and AFTER; invalid UTF-8 becomes "". The caller frees the result. */
