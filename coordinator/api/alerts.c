@@ -93,11 +93,8 @@ static void reply_page(struct api_request *r, const json_t *list, int limit)
 		if (seen)
 			json_array_append_new(items, seen);
 	}
-	if (query_enum(r, "lang", language_names, &language) && language == 1) {
-		json_t *english = items;
-		items = audience_japanese(english);
-		json_decref(english);
-	}
+	if (query_enum(r, "lang", language_names, &language) && language == 1)
+		items = json_convert(items, audience_japanese);
 	reply_list(r, items, cursor);
 }
 
@@ -173,19 +170,10 @@ static json_t *shown(const json_t *alert, int how)
 	json_t *out = how & SHOW_OWN        ? audience_own_alert(alert)
 		      : how & SHOW_CUSTOMER ? audience_alert(alert)
 					    : with_votes(alert);
-	json_t *before;
 
-	if (out && (how & SHOW_JAPANESE)) {
-		before = out;
-		out = audience_japanese(before);
-		json_decref(before);
-	}
-	if (out && (how & SHOW_STORY)) {
-		before = out;
-		out = alert_story(before);
-		json_decref(before);
-	}
-	return out;
+	if (how & SHOW_JAPANESE)
+		out = json_convert(out, audience_japanese);
+	return how & SHOW_STORY ? json_convert(out, alert_story) : out;
 }
 
 /* For a customer, alerts about shared probes do not exist. */

@@ -105,6 +105,16 @@ static json_t *recipients_json(const struct api_request *r, const struct channel
 	return json_strings(facts->recipients);
 }
 
+json_t *channel_json(const struct channel_facts *facts)
+{
+	json_t *since =
+		facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms) : json_null();
+
+	return json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b}", "name", facts->name, "type",
+		facts->type, "pending", (json_int_t)facts->pending, "problem", facts->trouble,
+		"since", since, "stopped", facts->stopped);
+}
+
 /* A name without an organization is that of a channel in coordinator.yml, which only keys without a scope see. */
 static void list_channel(void *arg, const struct channel_facts *facts)
 {
@@ -112,13 +122,11 @@ static void list_channel(void *arg, const struct channel_facts *facts)
 
 	if (!registry_owns_named(caller_scope(l->r), facts->name, NULL))
 		return;
-	json_array_append_new(l->items,
-		json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b, s:o*}", "name", facts->name, "type",
-			facts->type, "pending", (json_int_t)facts->pending, "problem",
-			facts->trouble, "since",
-			facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms)
-				       : json_null(),
-			"stopped", facts->stopped, "recipients", recipients_json(l->r, facts)));
+	json_t *out = channel_json(facts), *recipients = recipients_json(l->r, facts);
+
+	if (recipients)
+		json_object_set_new(out, "recipients", recipients);
+	json_array_append_new(l->items, out);
 }
 
 static void handle_channels_list(struct api_request *r)

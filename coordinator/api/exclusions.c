@@ -4,16 +4,8 @@
 
 #include "coordinator/registry/exclusions.h"
 
-static json_t *exclusion_json(struct api_request *r, const void *object, bool listed UNUSED)
-{
-	const struct excluded_period *e = object;
-	json_t *out = schema_encode(&exclusion_schema, 0, e);
-
-	coverage_describe(r->coordinator->registry, &e->about, out);
-	return out;
-}
-
-static const struct object_view view = {.type = &exclusion_type, .to_json = exclusion_json};
+static const struct object_view view = {
+	.type = &exclusion_type, .about = offsetof(struct excluded_period, about)};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/exclusions", "listExclusions", ROLE_VIEWER, object_list,

@@ -88,6 +88,10 @@ json_t *alert_for_caller(const struct api_request *r, const json_t *alert);
 const char *caller_scope(const struct api_request *r);
 /* Sets NAME to TEXT, null for NULL. */
 void json_set_text(json_t *object, const char *name, const char *text);
+struct channel_facts;
+json_t *channel_json(const struct channel_facts *facts);
+/* CONVERT(TAKE), such as audience_japanese(); NULL if TAKE is NULL. */
+json_t *json_convert(json_t *take, json_t *(*convert)(const json_t *document));
 
 /* ---- monitors.c */
 /* As answers show it; a new reference. */

@@ -165,6 +165,17 @@ static void audit(
 	json_decref(in);
 }
 
+static void withdraw(struct api_request *r, const json_t *invitation, store_done_fn done)
+{
+	struct coordinator *c = r->coordinator;
+	struct store_batch *b = store_batch_new(c->store);
+	const struct id id = id_at(invitation, "id");
+
+	links_remove_id(c->links, b, &id);
+	audit(c, b, invitation, true);
+	store_submit(c->store, b, STORE_EVENTUALLY, done, r);
+}
+
 /* The open invitations of PERSON; a new reference. */
 static json_t *invitations_of(struct coordinator *c, const char *person)
 {
@@ -332,15 +343,10 @@ static void handle_invitation_delete(struct api_request *r)
 	json_t *invitation =
 		id_parse(r->params[0], &id) == 0 ? links_details(c->links, WHAT, &id) : NULL;
 
-	if (invitation && is_within(invitation, r->scope)) {
-		struct store_batch *b = store_batch_new(c->store);
-
-		links_remove_id(c->links, b, &id);
-		audit(c, b, invitation, true);
-		store_submit(c->store, b, STORE_EVENTUALLY, reply_revoked, r);
-	} else {
+	if (invitation && is_within(invitation, r->scope))
+		withdraw(r, invitation, reply_revoked);
+	else
 		when_stored(r, missing_cb);
-	}
 	json_decref(invitation);
 }
 
@@ -441,16 +447,9 @@ static void revoke_duplicates(struct api_request *r, const struct api_key *key)
 	size_t i;
 
 	registry_set_author(c->registry, &(struct author){key->name, r->client_text, key->scope});
-	json_array_foreach (found, i, invitation) {
-		if (!has_organizations_of(invitation, key))
-			continue;
-		struct store_batch *b = store_batch_new(c->store);
-		struct id id = id_at(invitation, "id");
-
-		links_remove_id(c->links, b, &id);
-		audit(c, b, invitation, true);
-		store_submit(c->store, b, STORE_EVENTUALLY, NULL, NULL);
-	}
+	json_array_foreach (found, i, invitation)
+		if (has_organizations_of(invitation, key))
+			withdraw(r, invitation, NULL);
 	registry_set_author(c->registry, NULL);
 	json_decref(found);
 }

@@ -542,7 +542,7 @@ static void handle_monitor_explain(struct api_request *r)
 {
 	struct registered *found;
 	struct api_view view;
-	json_t *explanation, *shown;
+	json_t *explanation;
 
 	if (!query_view(r, &view) || !(found = find_monitor(r)))
 		return;
@@ -551,14 +551,11 @@ static void handle_monitor_explain(struct api_request *r)
 		reply_not_found(r, "monitor");
 		return;
 	}
-	shown = view.customer ? audience_explanation(explanation) : json_incref(explanation);
-	json_decref(explanation);
-	if (view.japanese) {
-		explanation = shown;
-		shown = audience_japanese(explanation);
-		json_decref(explanation);
-	}
-	api_reply_json(r, 200, shown);
+	if (view.customer)
+		explanation = json_convert(explanation, audience_explanation);
+	if (view.japanese)
+		explanation = json_convert(explanation, audience_japanese);
+	api_reply_json(r, 200, explanation);
 }
 
 // clang-format off

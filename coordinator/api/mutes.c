@@ -4,22 +4,13 @@
 
 #include "coordinator/registry/mutes.h"
 
-static json_t *mute_json(struct api_request *r, const void *object, bool listed UNUSED)
-{
-	const struct mute *mute = object;
-	json_t *out = schema_encode(&mute_schema, 0, mute);
-
-	coverage_describe(r->coordinator->registry, &mute->about, out);
-	return out;
-}
-
 static bool has_expired(const void *mute, int64_t wall_ms)
 {
 	return ((const struct mute *)mute)->to_wall_ms <= wall_ms;
 }
 
 static const struct object_view view = {
-	.type = &mute_type, .to_json = mute_json, .has_expired = has_expired};
+	.type = &mute_type, .about = offsetof(struct mute, about), .has_expired = has_expired};
 
 static const struct route routes[] = {
 	{"GET", API_V1 "/mutes", "listMutes", ROLE_VIEWER, object_list, .by_organization = true,

@@ -30,18 +30,9 @@ static void set_from_address(
 	json_object_set_new(body, name, value);
 }
 
-static void reply_dry_run(struct api_request *r, const struct put *put)
+static json_t *staged_json(struct api_request *r, const struct staged *staged)
 {
-	const struct actor actor = api_actor(r);
-	struct transaction *t = transaction_new(r->coordinator->registry, &actor);
-	struct problems problems = {0};
-	const struct staged *staged = transaction_put(t, put, &problems);
-
-	if (transaction_check(t, &problems) == 0)
-		api_reply_json(r, 200, objective_json(r, staged->now, false));
-	else
-		reply_invalid(r, &problems);
-	transaction_free(t);
+	return objective_json(r, staged->now, false);
 }
 
 static void handle_objective_put(struct api_request *r)
@@ -66,7 +57,7 @@ static void handle_objective_put(struct api_request *r)
 	if (problems.total)
 		reply_invalid(r, &problems);
 	else if (dry_run)
-		reply_dry_run(r, &put);
+		object_dry_run(r, &put, staged_json);
 	else
 		object_put(r, &put, object_changed_cb);
 	json_decref(body);

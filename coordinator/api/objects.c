@@ -99,8 +99,13 @@ json_t *object_json(struct api_request *r, const void *object, bool listed)
 
 	if (view->to_json)
 		return view->to_json(r, object, listed);
-	return schema_encode(
+	json_t *out = schema_encode(
 		view->type->schema, SCHEMA_REDACT | (view->full ? SCHEMA_FULL : 0), object);
+
+	if (view->about)
+		coverage_describe(r->coordinator->registry,
+			(const void *)((const char *)object + view->about), out);
+	return out;
 }
 
 static void reply_object(struct api_request *r, int status, const void *object)
@@ -198,6 +203,21 @@ void object_put(struct api_request *r, const struct put *put, registry_done_fn d
 		ensure(transaction_commit(t, done, r) == 0);
 		return;
 	}
+	transaction_free(t);
+}
+
+void object_dry_run(struct api_request *r, const struct put *put,
+	json_t *(*show)(struct api_request *r, const struct staged *staged))
+{
+	const struct actor actor = api_actor(r);
+	struct transaction *t = transaction_new(r->coordinator->registry, &actor);
+	struct problems problems = {0};
+	const struct staged *staged = transaction_put(t, put, &problems);
+
+	if (transaction_check(t, &problems) == 0)
+		api_reply_json(r, 200, show(r, staged));
+	else
+		reply_invalid(r, &problems);
 	transaction_free(t);
 }
 

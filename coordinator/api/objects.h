@@ -10,8 +10,9 @@ struct object_view {
 	const struct object_type *type;
 	/* Optional, for more than the schema has. Returns a new reference. In a list (LISTED), members that are expensive may be left out. */
 	json_t *(*to_json)(struct api_request *r, const void *object, bool listed);
-	bool full; /* without `to_json`: members are shown also when they have their default */
-		   /* Members that `to_json` adds to those of the schema; a PUT ignores them. */
+	bool full;    /* without `to_json`: members are shown also when they have their default */
+	size_t about; /* without `to_json`: the offset of a coverage that is described; 0: none */
+		      /* Members that `to_json` adds to those of the schema; a PUT ignores them. */
 	const char *computed[6];
 	/* Optional. An object that has expired is not listed while it waits for its deletion by the retention clock. */
 	bool (*has_expired)(const void *object, int64_t wall_ms);
@@ -33,6 +34,9 @@ void object_created_cb(void *request, enum store_error error, const struct id *i
 void object_changed_cb(void *request, enum store_error error, const struct id *id);
 /* Stores the object that IN describes, or responds with the problems. A PUT has to meet its If-Match. */
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done);
+/* Checks PUT without storing it, and replies with what SHOW makes of the result. */
+void object_dry_run(struct api_request *r, const struct put *put,
+	json_t *(*show)(struct api_request *r, const struct staged *staged));
 
 /* ---- conditional requests; OBJECT may be NULL */
 

@@ -201,6 +201,14 @@ void json_set_text(json_t *object, const char *name, const char *text)
 	json_object_set_new(object, name, text ? json_string(text) : json_null());
 }
 
+json_t *json_convert(json_t *take, json_t *(*convert)(const json_t *document))
+{
+	json_t *out = take ? convert(take) : NULL;
+
+	json_decref(take);
+	return out;
+}
+
 const char *caller_scope(const struct api_request *r)
 {
 	return r->scope;

@@ -133,25 +133,14 @@ static bool have_same_value(const struct secret *a, const struct secret *b)
 }
 
 /* Values cannot be read, so a client needs this to find out whether it has anything to change. */
-static void reply_dry_run(struct api_request *r, const struct put *put)
+static json_t *staged_json(struct api_request *r, const struct staged *staged)
 {
-	struct registry *registry = r->coordinator->registry;
-	const struct actor actor = api_actor(r);
-	struct transaction *t = transaction_new(registry, &actor);
-	struct problems problems = {0};
-	const struct staged *staged = transaction_put(t, put, &problems);
+	bool same = staged->old && have_same_value(staged->old, staged->now);
+	const char *kind = !staged->old ? "create" : same ? "unchanged" : "update";
+	json_t *out = secret_json_whole(r->coordinator->registry, same ? staged->old : staged->now);
 
-	if (transaction_check(t, &problems) == 0) {
-		bool same = staged->old && have_same_value(staged->old, staged->now);
-		const char *kind = !staged->old ? "create" : same ? "unchanged" : "update";
-		json_t *out = secret_json_whole(registry, same ? staged->old : staged->now);
-
-		json_object_set_new(out, "kind", json_string(kind));
-		api_reply_json(r, 200, out);
-	} else {
-		reply_invalid(r, &problems);
-	}
-	transaction_free(t);
+	json_object_set_new(out, "kind", json_string(kind));
+	return out;
 }
 
 static void handle_secret_put(struct api_request *r)
@@ -163,7 +152,7 @@ static void handle_secret_put(struct api_request *r)
 	const struct put put = {
 		.type = &secret_type, .in = r->body, .name = r->context, .force = true};
 	if (dry_run)
-		reply_dry_run(r, &put);
+		object_dry_run(r, &put, staged_json);
 	else
 		object_put(r, &put, set_cb);
 }

@@ -15,7 +15,6 @@
 #include "coordinator/registry/zones.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/store/store_clock.h"
-#include "proto/base/clock.h"
 #include "proto/base/version.h"
 #include "quorate/duration.h"
 
@@ -124,13 +123,7 @@ static json_t *store_json(struct coordinator *c)
 
 static void add_channel(void *list, const struct channel_facts *facts)
 {
-	json_t *since =
-		facts->trouble ? json_time(clock_wall_ms() - facts->trouble_ms) : json_null();
-
-	json_array_append_new(
-		list, json_pack("{s:s, s:s?, s:I, s:s?, s:o, s:b}", "name", facts->name, "type",
-			      facts->type, "pending", (json_int_t)facts->pending, "problem",
-			      facts->trouble, "since", since, "stopped", facts->stopped));
+	json_array_append_new(list, channel_json(facts));
 }
 
 static json_t *outbox_json(struct coordinator *c)

@@ -3,10 +3,10 @@
 
 #include "coordinator/core/rule.h"
 #include "coordinator/registry/registry.h"
+#include "proto/base/encoding.h"
 #include "proto/base/text.h"
 #include "proto/monitor/monitor.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define NO_PROBE "no probe may run this check"
@@ -61,8 +61,7 @@ static json_t *value_json(const struct seen_value *seen)
 	char hash[2 * sizeof(seen->hash.byte) + 1];
 	bool has_hash = seen_hash_is_set(&seen->hash);
 
-	for (size_t i = 0; i < sizeof(seen->hash.byte); i++)
-		snprintf(hash + 2 * i, 3, "%02x", seen->hash.byte[i]);
+	hex_encode(hash, seen->hash.byte, sizeof(seen->hash.byte));
 	return json_pack("{s:s?, s:s?, s:b}", "hash", has_hash ? hash : NULL, "text", seen->text,
 		"mixed", seen->mixed);
 }

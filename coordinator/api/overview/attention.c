@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/overview/attention.h"
 
+#include "coordinator/api/handlers.h"
 #include "coordinator/explain/audience.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
@@ -103,13 +104,9 @@ static json_t *votes_json(const json_t *explanation)
 
 static json_t *explain(struct verdicts *verdicts, const struct id *monitor, const char *scope)
 {
-	json_t *all = verdicts_explain(verdicts, monitor), *seen;
+	json_t *all = verdicts_explain(verdicts, monitor);
 
-	if (!all || !scope)
-		return all;
-	seen = audience_explanation(all);
-	json_decref(all);
-	return seen;
+	return scope ? json_convert(all, audience_explanation) : all;
 }
 
 json_t *attention_next(struct attention *a, struct verdicts *verdicts, const char *scope)
