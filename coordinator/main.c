@@ -463,8 +463,7 @@ static void close_parts(struct program *p)
 	memos_close(p->memos);
 	p->memos = NULL;
 	join_place_free(c->join);
-	if (c->api)
-		api_close(c->api);
+	api_close(c->api);
 	oidc_provider_free(c->oidc);
 	hand_over_free(c->handing_over);
 	versions_free_all(c->overviews);

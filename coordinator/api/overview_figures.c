@@ -9,13 +9,13 @@
 #include "coordinator/verdicts/measured.h"
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
+#include "quorate/duration.h"
 
 #include <string.h>
 
 #define IDS_MAX  100
 #define AT_ONCE  100 /* ledgers */
 #define HOURS    24
-#define HOUR_S   INT64_C(3600)
 #define PERIOD_S (30 * HOURS * HOUR_S)
 
 struct figures {

@@ -2,31 +2,19 @@
 #include "coordinator/calendar/month.h"
 
 #include "proto/base/clock.h"
+#include "quorate/duration.h"
 
 #include <stdio.h>
 
-/* A month begins in no zone more than this before it begins in UTC. */
-#define EAST_MAX_MS (INT64_C(16) * 3600 * 1000)
-
 static bool first_instant(const char *zone, int year, int month, int64_t *out_wall_ms)
 {
-	static char first[] = "1";
-	char *days[] = {first};
-	struct recurrence midnight = {.every = {.item = days, .n = 1},
-		.for_ms = 1,
-		.elapsed = true,
-		.zone = zone,
-		.from_wall_ms = -1,
-		.to_wall_ms = -1};
-	struct window window;
 	char text[48];
 	int64_t utc_wall_ms;
 
 	snprintf(text, sizeof(text), "%04d-%02d-01T00:00:00Z", year, month);
-	if (time_parse(text, &utc_wall_ms) == -1 ||
-		!recurrence_window(&midnight, utc_wall_ms - EAST_MAX_MS, &window))
+	if (time_parse(text, &utc_wall_ms) == -1 || !recurrence_zone_known(zone))
 		return false;
-	*out_wall_ms = window.from_wall_ms;
+	*out_wall_ms = recurrence_instant(zone, utc_wall_ms / DAY_MS, 0);
 	return true;
 }
 

@@ -14,7 +14,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/unix_socket.h"
 #include "proto/link/thin_stream.h"
-#include "proto/policy.h"
 
 #include <ctype.h>
 #include <event2/listener.h>
@@ -81,19 +80,6 @@ int64_t door_count_from(const struct door *d, const struct in6_addr *address)
 	return n;
 }
 
-static bool is_front(const struct door *d, const struct in6_addr *address)
-{
-	const struct strings *networks = &d->c->conf.door_proxy_from;
-	const char *why;
-	struct cidr network;
-
-	for (size_t i = 0; i < networks->n; i++)
-		if (cidr_parse(networks->item[i], &network, &why) == 0 &&
-			cidr_has(&network, address))
-			return true;
-	return false;
-}
-
 static bool make_room(struct door *d, const struct in6_addr *address, bool front)
 {
 	const struct coordinator_conf *conf = &d->c->conf;
@@ -148,7 +134,7 @@ static void accept_cb(
 {
 	struct door *d = arg;
 	struct in6_addr address = address_of(peer);
-	bool front = is_front(d, &address);
+	bool front = networks_have(&d->c->conf.door_proxy_from, &address);
 
 	d->counts.accepted++;
 	if (!make_room(d, &address, front)) {

@@ -3,7 +3,6 @@
 #include "coordinator/registry/coverage.h"
 
 #include "coordinator/registry/internal.h"
-#include "proto/base/buf.h"
 #include "proto/base/i18n.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
@@ -74,24 +73,22 @@ static const char *name_of(struct registry *r, const struct coverage *c, char *t
 char *coverage_title(struct registry *r, const struct coverage *c)
 {
 	size_t n = c->monitors.n + c->services.n + c->labels.n;
-	struct buf out;
+	char *out = NULL;
 
 	if (n == 0)
 		return mem_strdup("all monitors");
-	buf_init(&out, SIZE_MAX / 2);
 	for (size_t i = 0; i < n && i < TITLE_PARTS_MAX; i++) {
-		ensure(buf_printf(&out, "%s", i > 0 ? ", " : "") == 0);
+		mem_append(&out, "%s", i > 0 ? ", " : "");
 		if (i < c->monitors.n) {
-			ensure(buf_printf(&out, "%s", name_of(r, c, c->monitors.item[i])) == 0);
+			mem_append(&out, "%s", name_of(r, c, c->monitors.item[i]));
 		} else if (i < c->monitors.n + c->services.n) {
-			ensure(buf_printf(&out, "service %s",
-				       c->services.item[i - c->monitors.n]) == 0);
+			mem_append(&out, "service %s", c->services.item[i - c->monitors.n]);
 		} else {
 			const struct pair *label =
 				&c->labels.item[i - c->monitors.n - c->services.n];
-			ensure(buf_printf(&out, "label %s=%s", label->name, label->value) == 0);
+			mem_append(&out, "label %s=%s", label->name, label->value);
 		}
 	}
-	ensure(buf_printf(&out, "%s", n > TITLE_PARTS_MAX ? ", …" : "") == 0);
-	return buf_take(&out);
+	mem_append(&out, "%s", n > TITLE_PARTS_MAX ? ", …" : "");
+	return out;
 }

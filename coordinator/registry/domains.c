@@ -190,12 +190,9 @@ static const char *domains_word(enum failure_domain level, int n)
 static void check_share(const struct monitor *m, const struct share *share, const char *member,
 	int n, const char *base, struct problems *p)
 {
-	char path[REGISTRY_PATH_BYTES];
-
 	if (share->kind != SHARE_NUMBER || share->value <= n)
 		return;
-	registry_path(path, base, member);
-	problems_add(p, path,
+	problems_add_at(p, base, member,
 		"%d seats can never agree: there are %d %s with a registered probe that may check "
 		"it, and so %d seat%s; accepted: at most %d, or register more probes first",
 		share->value, n, domains_word((enum failure_domain)m->domain, n), n,
@@ -207,13 +204,11 @@ void registry_check_policy(struct registry *r, const struct monitor *m, bool sea
 {
 	enum failure_domain level = (enum failure_domain)m->domain;
 	int n = registry_count_seats(r, m);
-	char path[REGISTRY_PATH_BYTES];
 
 	if (n == 0) /* nobody is registered yet */
 		return;
 	if (seats_given && n < m->quorum.seats) {
-		registry_path(path, base, "quorum.seats");
-		problems_add(p, path,
+		problems_add_at(p, base, "quorum.seats",
 			"%d seats need as many %s; %d %s with a registered probe that may check it; accepted: at most %d, or no number, which uses all",
 			(int)m->quorum.seats, domains_word(level, 2), n,
 			n == 1 ? "is there" : "are there", n);

@@ -10,7 +10,6 @@
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define NAMED_MAX 3 /* probes that a refusal names */
@@ -177,7 +176,7 @@ void registry_judge(
 	struct registry *r, const struct monitor *m, const char *base, struct problems *p)
 {
 	struct refusals all = {.n = 0};
-	char path[160], more[32] = "";
+	char more[32] = "";
 
 	for (const struct probe *probe = NULL; (probe = registry_next_probe(r, probe));) {
 		if (!registry_serves(r, probe, m))
@@ -191,7 +190,7 @@ void registry_judge(
 		return;
 	if (all.n > NAMED_MAX)
 		tr_format(more, sizeof(more), ", and %d more", all.n - NAMED_MAX);
-	snprintf(path, sizeof(path), "%s%s%s", base, base[0] ? "." : "", field_of(all.fence));
-	problems_add(p, path, "no probe of its regions would check it: %s%s%s%s", all.text, more,
+	problems_add_at(p, base, field_of(all.fence),
+		"no probe of its regions would check it: %s%s%s%s", all.text, more,
 		all.remedy[0] ? tr("; their probe.yml would need: ") : "", all.remedy);
 }

@@ -95,16 +95,16 @@ const struct api_key *registry_key_of_user(struct registry *r, const char *user)
 
 /* ---- who may use a key */
 
-static bool is_from(const struct strings *networks, const struct in6_addr *client)
+bool networks_have(const struct strings *networks, const struct in6_addr *address)
 {
 	struct cidr network;
 	const char *why;
 
 	for (size_t i = 0; i < networks->n; i++)
 		if (cidr_parse(networks->item[i], &network, &why) == 0 &&
-			cidr_has(&network, client))
+			cidr_has(&network, address))
 			return true;
-	return networks->n == 0;
+	return false;
 }
 
 bool registry_key_permits(const struct api_key *key, const struct in6_addr *client, int64_t wall_ms,
@@ -115,7 +115,7 @@ bool registry_key_permits(const struct api_key *key, const struct in6_addr *clie
 	if (key->expires_wall_ms != UNSET && wall_ms >= key->expires_wall_ms)
 		tr_format(why, KEY_WHY_SIZE, "the API key '%.128s' has expired at %s", key->name,
 			time_format(key->expires_wall_ms, at));
-	else if (!is_from(&key->networks, client))
+	else if (key->networks.n > 0 && !networks_have(&key->networks, client))
 		tr_format(why, KEY_WHY_SIZE,
 			"the API key '%.128s' may not be used from this address", key->name);
 	else

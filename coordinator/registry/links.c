@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* The links in memory, which the store mirrors. A secret is random, so that its hash needs no salt and need not be slow. */
+#include "coordinator/registry/internal.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/store/store_clock.h"
 
 #include "proto/base/buf.h"
 #include "proto/base/clock.h"
 #include "proto/base/dump.h"
-#include "proto/base/encoding.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -14,7 +14,6 @@
 #include "proto/monitor/monitor.h"
 #include "quorate/monitor.h"
 
-#include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uthash.h>
@@ -51,15 +50,6 @@ struct links {
 	struct link_owner *owners;
 	struct timer sweep;
 };
-
-static void hash_secret(const char *secret, char out[HASH_SIZE])
-{
-	unsigned char digest[EVP_MAX_MD_SIZE];
-	unsigned size = 0;
-	ensure(EVP_Digest(secret, strlen(secret), digest, &size, EVP_sha256(), NULL) == 1 &&
-		size == HASH_BYTES);
-	hex_encode(out, digest, size);
-}
 
 /* ---- owners */
 
@@ -146,14 +136,15 @@ static struct link *insert(
 void links_put(struct links *links, struct store_batch *b, const struct id *id,
 	const struct link_use *use, const char *secret)
 {
-	char hash[HASH_SIZE];
-	hash_secret(secret, hash);
+	char *hash = registry_secret_hash(secret);
+
 	(void)insert(links, hash, id, use);
 	json_t *document = json_pack("{s:s, s:s, s:O, s:I, s:s}", "hash", hash, "what", use->what,
 		"details", use->details, "until", (json_int_t)use->until_wall_ms, "owner",
 		owner_name(use));
 	ensure(document);
 	store_put_new(b, STORE_LINK, id, use->what, document);
+	free(hash);
 }
 
 void links_note(
@@ -261,9 +252,10 @@ size_t links_owned_ids(
 json_t *links_find(const struct links *links, const char *what, const char *secret)
 {
 	struct link *link;
-	char hash[HASH_SIZE];
-	hash_secret(secret, hash);
+	char *hash = registry_secret_hash(secret);
+
 	HASH_FIND_STR(links->all, hash, link);
+	free(hash);
 	return is_valid_for(link, what) ? json_loads(link->details, 0, NULL) : NULL;
 }
 

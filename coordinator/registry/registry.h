@@ -276,6 +276,8 @@ bool registry_is_leaving(const struct registry *r, enum store_kind kind, const s
 #define KEY_WHY_SIZE 256
 bool registry_key_permits(const struct api_key *key, const struct in6_addr *client, int64_t wall_ms,
 	char why[KEY_WHY_SIZE]);
+/* Whether ADDRESS is in one of NETWORKS, which are texts for cidr_parse(). */
+bool networks_have(const struct strings *networks, const struct in6_addr *address);
 /* Remembers that KEY was used; stored at most once in KEY_USE_MS. */
 #define KEY_USE_MS INT64_C(3600000)
 void registry_key_used(struct registry *r, const struct api_key *key, int64_t wall_ms);

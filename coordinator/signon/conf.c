@@ -56,8 +56,7 @@ static int check_log_out(const void *value, const char **why)
 
 /* ---- an OpenID provider */
 
-/* Whether TEXT has only visible ASCII characters, and none of EXCEPT. */
-static bool is_visible(const char *text, const char *except)
+bool sign_on_is_visible(const char *text, const char *except)
 {
 	for (const char *p = text; *p; p++)
 		if ((unsigned char)*p <= ' ' || (unsigned char)*p > '~' || strchr(except, *p))
@@ -67,7 +66,8 @@ static bool is_visible(const char *text, const char *except)
 
 bool sign_on_is_https_url(const char *url)
 {
-	return url_is_https(url) && is_visible(url, "#\\") && url_has_host_without_user(url);
+	return url_is_https(url) && sign_on_is_visible(url, "#\\") &&
+	       url_has_host_without_user(url);
 }
 
 static int check_issuer(const void *value, const char **why)
@@ -86,7 +86,7 @@ static int check_scopes(const void *value, const char **why)
 
 	*why = "a list of scopes without spaces, for example [email, groups]";
 	for (size_t i = 0; i < scopes->n; i++)
-		if (!scopes->item[i][0] || !is_visible(scopes->item[i], "\"\\"))
+		if (!scopes->item[i][0] || !sign_on_is_visible(scopes->item[i], "\"\\"))
 			return -1;
 	return 0;
 }

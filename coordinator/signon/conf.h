@@ -11,5 +11,7 @@ extern const struct schema sign_on_schema; /* of struct sign_on_conf */
 
 /* Whether URL is https://, of visible ASCII, and has neither credentials nor a fragment. */
 bool sign_on_is_https_url(const char *url);
+/* Whether TEXT has only visible ASCII characters, and none of EXCEPT. */
+bool sign_on_is_visible(const char *text, const char *except);
 
 #endif

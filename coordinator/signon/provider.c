@@ -208,10 +208,7 @@ static int userinfo_step(struct oidc_exchange *x, json_t *body)
 /* An access token goes into a header, so it must be visible ASCII. */
 static bool is_bearer_token(const char *token)
 {
-	for (const char *p = token; p && *p; p++)
-		if ((unsigned char)*p <= ' ' || (unsigned char)*p > '~')
-			return false;
-	return token && token[0];
+	return token && token[0] && sign_on_is_visible(token, "");
 }
 
 static int complete_claims(struct oidc_exchange *x)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/signon/ticket.h"
 
+#include "coordinator/signon/conf.h"
 #include "proto/base/encoding.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
@@ -44,11 +45,9 @@ static void sign(struct ticket *t, const char *secret)
 /* Browsers read a backslash as a slash and drop tabs and line breaks, so "/\host" would be another site. */
 bool ticket_accepts_page(const char *page)
 {
-	for (const char *p = page; *p; p++)
-		if ((unsigned char)*p <= ' ' || (unsigned char)*p > '~' || *p == '\\')
-			return false;
-	return page[0] == '/' && page[1] != '/' && strlen(page) <= TICKET_PAGE_MAX_BYTES &&
-	       strncmp(page, "/sign-on", 8) != 0 && strncmp(page, "/api/", 5) != 0;
+	return sign_on_is_visible(page, "\\") && page[0] == '/' && page[1] != '/' &&
+	       strlen(page) <= TICKET_PAGE_MAX_BYTES && strncmp(page, "/sign-on", 8) != 0 &&
+	       strncmp(page, "/api/", 5) != 0;
 }
 
 void ticket_make(struct ticket *out, const char *secret, const char *random, const char *page,
