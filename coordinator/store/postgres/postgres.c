@@ -182,8 +182,10 @@ static struct postgres_store *new_store(const struct store_place *place)
 	return s;
 }
 
-void postgres_free(struct postgres_store *s)
+void postgres_free(void *backend)
 {
+	struct postgres_store *s = backend;
+
 	pg_close(&s->opener);
 	for (int k = 0; k < QUEUE_COUNT; k++) {
 		pg_close(&s->writer[k]);
@@ -234,14 +236,9 @@ static int postgres_open(void **out, const struct store_place *place, char why[W
 	return 0;
 }
 
-static void postgres_close(void *backend)
-{
-	postgres_free(backend);
-}
-
 const struct backend_ops postgres_backend = {
 	.open = postgres_open,
-	.close = postgres_close,
+	.close = postgres_free,
 	.commit = postgres_commit,
 	.take_loss = postgres_take_loss,
 	.prune = postgres_prune,

@@ -41,7 +41,7 @@ struct postgres_store {
 /* ---- postgres.c */
 /* A store at PLACE that has not read or written anything yet. NULL and WHY: libpq, the address, the password or the server cannot be used. */
 struct postgres_store *postgres_new(const struct store_place *place, char why[WHY_SIZE]);
-void postgres_free(struct postgres_store *s);
+void postgres_free(void *backend);
 /* Reads the key of the database from FILE, or makes it with a new database. */
 MUST_CHECK int postgres_open_key(struct postgres_store *s, const char *file, char why[WHY_SIZE]);
 
