@@ -2,8 +2,10 @@
 #ifndef QUORATE_DEBT_H
 #define QUORATE_DEBT_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 /* Admits BURST events at once, and one more every INTERVAL_MS. *DEBT_MS is the instant at which the whole burst is available again. */
 static inline bool debt_admit(int64_t *debt_ms, int64_t now_ms, int64_t burst, int64_t interval_ms)
@@ -16,6 +18,26 @@ static inline bool debt_admit(int64_t *debt_ms, int64_t now_ms, int64_t burst, i
 		return false;
 	*debt_ms += interval_ms;
 	return true;
+}
+
+struct debtor {
+	struct in6_addr network;
+	int64_t debt_until_ms;
+};
+
+/* The debt of NETWORK among the N entries of ALL. A new network replaces the one with the smallest debt. */
+static inline int64_t *debt_of(struct debtor *all, size_t n, const struct in6_addr *network)
+{
+	struct debtor *least = all;
+
+	for (struct debtor *d = all; d < all + n; d++) {
+		if (memcmp(&d->network, network, sizeof(*network)) == 0)
+			return &d->debt_until_ms;
+		if (d->debt_until_ms < least->debt_until_ms)
+			least = d;
+	}
+	*least = (struct debtor){.network = *network};
+	return &least->debt_until_ms;
 }
 
 #endif

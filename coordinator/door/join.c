@@ -102,27 +102,12 @@ void coordinator_set_join(struct coordinator *c)
 	c->join = join_place_new(&c->conf.door_addresses, c->conf.url, door_port(c->door), &pins);
 }
 
-/* The entry of the network of CLIENT; when there is none, a new one replaces the entry with the smallest debt. */
-static struct join_caller *caller_from(struct join_gate *gate, const struct in6_addr *client)
-{
-	struct in6_addr network = client_network(client);
-	struct join_caller *least = &gate->caller[0];
-
-	for (size_t i = 0; i < JOIN_CALLERS_MAX; i++) {
-		struct join_caller *c = &gate->caller[i];
-		if (c->debt_until_ms && memcmp(&c->network, &network, sizeof(network)) == 0)
-			return c;
-		if (c->debt_until_ms < least->debt_until_ms)
-			least = c;
-	}
-	*least = (struct join_caller){.network = network};
-	return least;
-}
-
 /* A client over its own limit does not use up the limit of all clients together. */
 bool join_gate_admit(struct join_gate *gate, const struct in6_addr *client, int64_t now_ms)
 {
-	return debt_admit(&caller_from(gate, client)->debt_until_ms, now_ms, JOIN_BURST,
+	struct in6_addr network = client_network(client);
+
+	return debt_admit(debt_of(gate->caller, JOIN_CALLERS_MAX, &network), now_ms, JOIN_BURST,
 		       1000 / JOIN_PER_SECOND) &&
 	       debt_admit(&gate->all.debt_until_ms, now_ms, JOIN_ALL_BURST,
 		       1000 / JOIN_ALL_PER_SECOND);

@@ -3,6 +3,7 @@
 #ifndef QUORATE_JOIN_H
 #define QUORATE_JOIN_H
 
+#include "coordinator/debt.h"
 #include "quorate/list.h"
 
 #include <netinet/in.h>
@@ -45,12 +46,8 @@ char *join_place_line(const struct join_place *place, const struct join_who *who
 #define JOIN_ALL_PER_SECOND 50
 #define JOIN_CALLERS_MAX    1024
 
-struct join_caller {
-	struct in6_addr network; /* client_network() of the caller */
-	int64_t debt_until_ms;   /* 0: the entry is free */
-};
 struct join_gate {
-	struct join_caller all, caller[JOIN_CALLERS_MAX];
+	struct debtor all, caller[JOIN_CALLERS_MAX];
 };
 bool join_gate_admit(struct join_gate *gate, const struct in6_addr *client, int64_t now_ms);
 

@@ -3,6 +3,7 @@
 #ifndef QUORATE_STATUSPAGES_MAILING_H
 #define QUORATE_STATUSPAGES_MAILING_H
 
+#include "coordinator/debt.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "coordinator/statuspages/words.h"
 
@@ -37,10 +38,7 @@ struct mailing {
 struct mailings {
 	struct mailing *by_page;
 	struct subscriber *by_id;
-	struct form_client {
-		struct in6_addr network;
-		int64_t debt_at_ms;
-	} client[FORM_CLIENTS_MAX];
+	struct debtor client[FORM_CLIENTS_MAX];
 	struct timer tick;
 	struct chore chore;
 	struct mailing *next; /* of the chore */

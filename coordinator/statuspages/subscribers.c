@@ -37,21 +37,6 @@ static bool is_address(const char *text)
 	       strchr(domain, '.') && domain[0] != '.' && text[n - 1] != '.' && !strstr(text, "..");
 }
 
-/* A new client replaces the one with the smallest debt. */
-static int64_t *debt_of(struct mailings *all, const struct in6_addr *network)
-{
-	struct form_client *least = &all->client[0];
-
-	for (size_t i = 0; i < FORM_CLIENTS_MAX; i++) {
-		if (memcmp(&all->client[i].network, network, sizeof(*network)) == 0)
-			return &all->client[i].debt_at_ms;
-		if (all->client[i].debt_at_ms < least->debt_at_ms)
-			least = &all->client[i];
-	}
-	*least = (struct form_client){.network = *network};
-	return &least->debt_at_ms;
-}
-
 /* The subscriber because of whom ADDRESS gets no mail from M now; NULL: there is none. */
 static const struct subscriber *find_obstacle(
 	const struct mailings *all, const struct mailing *m, const char *address)
@@ -87,8 +72,8 @@ enum subscription_state subscription_request(struct statuspages *s, const struct
 		return SUBSCRIPTION_FULL;
 	/* Anybody can use the form, so it must leave a part of the budget to the news. */
 	if (direct_budget_is_low(s->coordinator->notify, page->email_channel) ||
-		!debt_admit(
-			debt_of(s->mailings, network), now_ms, CLIENT_BURST, CLIENT_INTERVAL_MS) ||
+		!debt_admit(debt_of(s->mailings->client, FORM_CLIENTS_MAX, network), now_ms,
+			CLIENT_BURST, CLIENT_INTERVAL_MS) ||
 		!debt_admit(&m->form_debt_at_ms, now_ms, PAGE_BURST, PAGE_INTERVAL_MS))
 		return SUBSCRIPTION_LIMITED;
 
