@@ -10,7 +10,6 @@
 #include "coordinator/registry/transaction.h"
 #include "proto/base/clock.h"
 #include "proto/base/member.h"
-#include "proto/base/text.h"
 #include "proto/base/rand.h"
 #include "proto/base/text.h"
 #include "proto/base/url.h"

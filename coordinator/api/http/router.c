@@ -34,16 +34,6 @@ const char *target_error_text(enum target_error error)
 	return "the URL cannot be parsed";
 }
 
-static bool is_utf8(const char *text)
-{
-	size_t left = strlen(text), n;
-
-	for (; left > 0; text += n, left -= n)
-		if ((n = utf8_length(text, left)) == 0)
-			return false;
-	return true;
-}
-
 /* Decodes N bytes of IN into a new text. A '+' is a space in queries only. */
 static enum target_error decode(const char *in, size_t n, bool plus, char **out)
 {
@@ -70,7 +60,7 @@ static enum target_error decode(const char *in, size_t n, bool plus, char **out)
 		text[used++] = c;
 	}
 	text[used] = '\0';
-	return is_utf8(text) ? TARGET_OK : TARGET_NOT_UTF8;
+	return utf8_is_text(text, strlen(text)) ? TARGET_OK : TARGET_NOT_UTF8;
 }
 
 static enum target_error parse_path(const char *path, struct target *out)
