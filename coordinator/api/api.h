@@ -61,6 +61,7 @@ struct api_request {
 	const char *user;               /* who it is by single sign-on; NULL: that says nothing */
 	const struct object_view *view; /* of the route */
 	int variant;                    /* of the route */
+	int status;                     /* of success, as the route says */
 	void *private_data;             /* the server's */
 	void *context;                  /* the handler's own while it keeps the request … */
 	void (*context_free)(void *context); /* … released with the request, also when the server

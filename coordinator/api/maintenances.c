@@ -115,7 +115,7 @@ static void handle_maintenance_put(struct api_request *r)
 	if (id)
 		object_put(r,
 			&(struct put){.type = &maintenance_type, .in = r->body, .replaces = id},
-			object_changed_cb);
+			object_stored_cb);
 }
 
 static void handle_maintenance_end(struct api_request *r)
@@ -125,7 +125,7 @@ static void handle_maintenance_end(struct api_request *r)
 	if (!mt)
 		return;
 	if (registry_end_maintenance(
-		    r->coordinator->registry, &mt->id, r->key->name, object_changed_cb, r) == -1)
+		    r->coordinator->registry, &mt->id, r->key->name, object_stored_cb, r) == -1)
 		api_refuse(r, 409, "not-under-way",
 			mt->more
 				? "no window of this maintenance is in progress; remove it if it is no "

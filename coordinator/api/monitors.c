@@ -236,9 +236,9 @@ static void handle_monitor_get(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
-static void answer_monitor(
-	struct api_request *r, enum store_error error, const struct id *id, int status)
+static void stored_cb(void *arg, enum store_error error, const struct id *id)
 {
+	struct api_request *r = arg;
 	struct registered *found =
 		error == STORE_OK ? registry_monitor(r->coordinator->registry, id) : NULL;
 	char location[64], text[ID_TEXT_SIZE];
@@ -248,7 +248,7 @@ static void answer_monitor(
 		reply_store_error(r);
 		return;
 	}
-	if (status == 201) {
+	if (r->status == 201) {
 		snprintf(location, sizeof(location), "/api/v1/monitors/%s", id_format(id, text));
 		api_set_header(r, "Location", location);
 	}
@@ -256,17 +256,7 @@ static void answer_monitor(
 	out = monitor_json(r->coordinator, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	set_warnings_of_request(r, out, &found->m);
-	api_reply_json(r, status, out);
-}
-
-static void created_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer_monitor(arg, error, id, 201);
-}
-
-static void replaced_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer_monitor(arg, error, id, 200);
+	api_reply_json(r, r->status, out);
 }
 
 static void reply_collision(struct api_request *r)
@@ -319,7 +309,7 @@ static void handle_monitors_create(struct api_request *r)
 		reply_invalid(r, &problems);
 		return;
 	}
-	if (registry_commit(r->coordinator->registry, plan, created_cb, r) == -1)
+	if (registry_commit(r->coordinator->registry, plan, stored_cb, r) == -1)
 		reply_collision(r);
 }
 
@@ -500,10 +490,10 @@ static void handle_monitor_put(struct api_request *r)
 		return;
 	if (plan->item[0].kind == PLAN_UNCHANGED) {
 		registry_plan_free(plan);
-		answer_monitor(r, STORE_OK, &id, 200);
+		stored_cb(r, STORE_OK, &id);
 		return;
 	}
-	if (registry_commit(r->coordinator->registry, plan, replaced_cb, r) == -1)
+	if (registry_commit(r->coordinator->registry, plan, stored_cb, r) == -1)
 		reply_collision(r);
 }
 

@@ -59,7 +59,7 @@ static void handle_objective_put(struct api_request *r)
 	else if (dry_run)
 		object_dry_run(r, &put, staged_json);
 	else
-		object_put(r, &put, object_changed_cb);
+		object_put(r, &put, object_stored_cb);
 	json_decref(body);
 }
 

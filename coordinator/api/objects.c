@@ -163,20 +163,13 @@ const void *object_stored(struct api_request *r, enum store_error error, const s
 	return object;
 }
 
-void object_created_cb(void *request, enum store_error error, const struct id *id)
+void object_stored_cb(void *request, enum store_error error, const struct id *id)
 {
-	const void *object = object_stored(request, error, id);
+	struct api_request *r = request;
+	const void *object = object_stored(r, error, id);
 
 	if (object)
-		reply_object(request, 201, object);
-}
-
-void object_changed_cb(void *request, enum store_error error, const struct id *id)
-{
-	const void *object = object_stored(request, error, id);
-
-	if (object)
-		reply_object(request, 200, object);
+		reply_object(r, r->status, object);
 }
 
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done)
@@ -224,7 +217,7 @@ void object_dry_run(struct api_request *r, const struct put *put,
 void object_create(struct api_request *r)
 {
 	object_put(r, &(struct put){.type = r->view->type, .in = r->body, .fresh = true},
-		object_created_cb);
+		object_stored_cb);
 }
 
 void object_delete(struct api_request *r)

@@ -29,9 +29,8 @@ void *object_of_path(struct api_request *r);
 json_t *object_json(struct api_request *r, const void *object, bool listed);
 /* In a completion: the object that was stored; NULL after responding with 503. */
 const void *object_stored(struct api_request *r, enum store_error error, const struct id *id);
-/* Completions that respond with the stored object, with the status 201 or 200. */
-void object_created_cb(void *request, enum store_error error, const struct id *id);
-void object_changed_cb(void *request, enum store_error error, const struct id *id);
+/* A completion that responds with the stored object. */
+void object_stored_cb(void *request, enum store_error error, const struct id *id);
 /* Stores the object that IN describes, or responds with the problems. A PUT has to meet its If-Match. */
 void object_put(struct api_request *r, const struct put *put, registry_done_fn done);
 /* Checks PUT without storing it, and replies with what SHOW makes of the result. */

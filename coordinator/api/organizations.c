@@ -259,7 +259,7 @@ static void handle_organization_put(struct api_request *r)
 		api_refuse(r, 422, "invalid", "name: an organization cannot be renamed");
 	else
 		object_put(
-			r, &(struct put){.type = &organization_type, .in = in}, object_changed_cb);
+			r, &(struct put){.type = &organization_type, .in = in}, object_stored_cb);
 	json_decref(in);
 }
 

@@ -167,9 +167,9 @@ static void set_join(json_t *out, const struct coordinator *c, const struct prob
 	mem_free_secret(line);
 }
 
-static void answer_token(
-	struct api_request *r, enum store_error error, const struct id *id, int status)
+static void token_cb(void *arg, enum store_error error, const struct id *id)
 {
+	struct api_request *r = arg;
 	struct probe *probe =
 		error == STORE_OK ? registry_probe_by_id(r->coordinator->registry, id) : NULL;
 	const struct issued *issued = r->context;
@@ -188,22 +188,12 @@ static void answer_token(
 		json_add_warning(out, "valid",
 			json_sprintf("the join string expires at %s, with the key that created it",
 				time_format(secrets->expires_wall_ms, at)));
-	if (status == 201) {
+	if (r->status == 201) {
 		location = mem_printf("/api/v1/probes/%s", probe->name);
 		api_set_header(r, "Location", location);
 		free(location);
 	}
-	api_reply_json(r, status, out);
-}
-
-static void created_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer_token(arg, error, id, 201);
-}
-
-static void renewed_cb(void *arg, enum store_error error, const struct id *id)
-{
-	answer_token(arg, error, id, 200);
+	api_reply_json(r, r->status, out);
 }
 
 static void handle_probes_create(struct api_request *r)
@@ -212,7 +202,7 @@ static void handle_probes_create(struct api_request *r)
 	struct problems problems = {0};
 
 	if (secrets && registry_admit_probe(r->coordinator->registry, r->body, secrets, &problems,
-			       created_cb, r) == -1)
+			       token_cb, r) == -1)
 		reply_invalid(r, &problems);
 }
 
@@ -223,7 +213,7 @@ static void handle_probe_token(struct api_request *r)
 	struct problems problems = {0};
 
 	if (secrets && registry_renew_probe(r->coordinator->registry, probe->name, secrets,
-			       &problems, renewed_cb, r) == -1)
+			       &problems, token_cb, r) == -1)
 		reply_invalid(r, &problems);
 }
 

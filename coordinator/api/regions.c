@@ -16,7 +16,7 @@ static void created_cb(void *arg, enum store_error error, const struct id *id)
 		api_set_header(r, "Location", location);
 		free(location);
 	}
-	object_created_cb(r, error, id);
+	object_stored_cb(r, error, id);
 }
 
 static void handle_regions_create(struct api_request *r)

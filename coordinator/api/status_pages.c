@@ -55,8 +55,7 @@ static void handle_status_page_put(struct api_request *r)
 	if (problems.total)
 		reply_invalid(r, &problems);
 	else
-		object_put(
-			r, &(struct put){.type = &status_page_type, .in = in}, object_changed_cb);
+		object_put(r, &(struct put){.type = &status_page_type, .in = in}, object_stored_cb);
 	json_decref(in);
 }
 
@@ -65,8 +64,8 @@ static void handle_status_page_move(struct api_request *r)
 	const struct status_page *page = object_of_path(r);
 	struct problems problems = {0};
 
-	if (page && statuspages_move(r->coordinator->statuspages, page, &problems,
-			    object_changed_cb, r) == -1)
+	if (page && statuspages_move(r->coordinator->statuspages, page, &problems, object_stored_cb,
+			    r) == -1)
 		reply_invalid(r, &problems);
 }
 
@@ -76,7 +75,7 @@ static void handle_status_notice(struct api_request *r)
 	struct problems problems = {0};
 
 	if (page && statuspages_note(r->coordinator->statuspages, page, r->body, &problems,
-			    object_changed_cb, r) == -1)
+			    object_stored_cb, r) == -1)
 		reply_invalid(r, &problems);
 }
 
@@ -91,7 +90,7 @@ static void handle_status_notice_delete(struct api_request *r)
 	if (id_parse(r->params[1], &id) == -1)
 		api_refuse(r, 404, "not-found", "the id of a notice is a UUID");
 	else if (statuspages_remove_notice(r->coordinator->statuspages, page, &id, &problems,
-			 object_changed_cb, r) == -1)
+			 object_stored_cb, r) == -1)
 		api_problem(r, 404, "not-found", problems.item[0].message, NULL);
 }
 

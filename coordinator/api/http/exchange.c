@@ -544,6 +544,7 @@ void exchange_handle(struct exchange *rq)
 	const struct translation *previous = i18n_use(api_catalog(&rq->r));
 	rq->r.view = rq->route->view;
 	rq->r.variant = rq->route->variant;
+	rq->r.status = rq->route->status;
 	rq->route->handle(&rq->r);
 	i18n_use(previous);
 	registry_set_author(registry, NULL);
