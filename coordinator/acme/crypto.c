@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/acme/crypto.h"
 
-#include "coordinator/explain/json.h"
 #include "proto/base/dump.h"
 #include "proto/base/encoding.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"
 

@@ -18,6 +18,7 @@
 #include "proto/base/buf.h"
 #include "proto/base/chore.h"
 #include "proto/base/dump.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/limits.h"

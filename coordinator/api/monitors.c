@@ -12,6 +12,7 @@
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
 #include "coordinator/verdicts/browser_load.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/utf8.h"
 #include "quorate/limits.h"

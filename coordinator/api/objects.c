@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/objects.h"
 
-#include "coordinator/explain/json.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/statuspages/statuspages.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <inttypes.h>

@@ -6,8 +6,8 @@
  */
 #include "coordinator/api/openapi.h"
 
-#include "coordinator/explain/json.h"
 #include "proto/base/aside.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <ctype.h>

@@ -7,10 +7,10 @@
 #include "coordinator/api/objects.h"
 #include "coordinator/api/pages/pages.h"
 
-#include "coordinator/debt.h"
 #include "coordinator/registry/links.h"
 #include "coordinator/registry/shared_graphs.h"
 #include "proto/base/clock.h"
+#include "proto/base/debt.h"
 #include "proto/base/rand.h"
 
 #define VIEW_EVERY_MS INT64_C(2000)

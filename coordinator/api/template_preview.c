@@ -6,6 +6,7 @@
 #include "coordinator/explain/json.h"
 #include "proto/alert_view.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 

@@ -4,12 +4,12 @@
  * reload.
  */
 #include "coordinator/coordinator.h"
-#include "coordinator/debt.h"
 #include "coordinator/door/door.h"
 #include "coordinator/door/join.h"
 
 #include "coordinator/door/client_network.h"
 #include "coordinator/door/enrolment_line.h"
+#include "proto/base/debt.h"
 #include "proto/base/lists.h"
 #include "proto/base/mem.h"
 #include "proto/base/url.h"

@@ -3,7 +3,7 @@
 #ifndef QUORATE_JOIN_H
 #define QUORATE_JOIN_H
 
-#include "coordinator/debt.h"
+#include "proto/base/debt.h"
 #include "quorate/list.h"
 
 #include <netinet/in.h>

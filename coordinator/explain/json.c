@@ -3,8 +3,6 @@
 #include "coordinator/explain/json.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/dump.h"
-#include "proto/base/mem.h"
 #include "quorate/monitor.h"
 
 json_t *json_time(int64_t wall_ms)
@@ -19,15 +17,6 @@ json_t *json_id(const struct id *id)
 	char text[ID_TEXT_SIZE];
 
 	return json_string(id_format(id, text));
-}
-
-char *json_text(json_t *take, size_t flags)
-{
-	char *text = dump_json(take, JSON_COMPACT | flags);
-
-	ensure(text);
-	json_decref(take);
-	return text;
 }
 
 json_t *json_percent(int64_t thousandths)

@@ -11,8 +11,6 @@
 /* RFC 3339 text, or null for UNSET. */
 json_t *json_time(int64_t wall_ms);
 json_t *json_id(const struct id *id);
-/* TAKE as compact text, with more FLAGS of jansson. The caller frees it. */
-char *json_text(json_t *take, size_t flags);
 /* THOUSANDTHS of a percent as a percentage; null if it is negative. */
 json_t *json_percent(int64_t thousandths);
 

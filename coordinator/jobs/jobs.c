@@ -2,10 +2,10 @@
 #include "coordinator/jobs/internal.h"
 
 #include "coordinator/alerts/alerts.h"
-#include "coordinator/debt.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/verdicts/verdicts.h"
 #include "proto/base/clock.h"
+#include "proto/base/debt.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* Stages the objects of a request type by type, and the removal of those that their source no longer has. */
-#include "coordinator/explain/json.h"
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
@@ -171,13 +170,15 @@ static char *identity_of(const struct object_type *type, const void *object)
 /* For each identity, the ids of the stored objects that have it, the oldest first. */
 static json_t *index_identities(struct applying *a, const struct object_type *type)
 {
+	char id[ID_TEXT_SIZE];
 	json_t *index = json_object();
 
 	OBJECTS_FOREACH (a->registry, type, const void, object) {
 		if (!object_is_owned(type, object, a->request.source->scope))
 			continue;
 		char *identity = identity_of(type, object);
-		json_array_append_new(member_or_add(index, identity, json_array), json_id(object));
+		json_array_append_new(member_or_add(index, identity, json_array),
+			json_string(id_format(object, id)));
 		free(identity);
 	}
 	return index;

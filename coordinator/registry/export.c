@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* Writes objects as files have them, in an order that depends on their content only, so that two exports can be compared. */
-#include "coordinator/explain/json.h"
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
@@ -76,11 +75,13 @@ static void to_written(
 /* Adds the member who keeps the running turn of ROTA, so that the same person is on call after a move. */
 static void add_kept_turn(json_t *out, const struct rota *rota, const struct receivers *rc)
 {
+	char at[TIME_TEXT_SIZE];
+
 	if (!rota->kept_member ||
 		!rota_same_turn(rota, rota_zone(rota, rc), rota->kept_wall_ms, clock_wall_ms()))
 		return;
 	json_object_set_new(out, "kept_member", json_string(rota->kept_member));
-	json_object_set_new(out, "kept_at", json_time(rota->kept_wall_ms));
+	json_object_set_new(out, "kept_at", json_string(time_format(rota->kept_wall_ms, at)));
 }
 
 /* ---- the lists */

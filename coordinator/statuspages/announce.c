@@ -3,11 +3,11 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
-#include "coordinator/debt.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/statuspages/markup.h"
 #include "coordinator/statuspages/news.h"
 #include "proto/base/clock.h"
+#include "proto/base/debt.h"
 #include "proto/base/log.h"
 #include "proto/base/mem.h"
 #include "quorate/duration.h"

@@ -6,6 +6,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/calendar/recurrence.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/utf8.h"
 
 #include <inttypes.h>

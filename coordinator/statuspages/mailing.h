@@ -3,9 +3,9 @@
 #ifndef QUORATE_STATUSPAGES_MAILING_H
 #define QUORATE_STATUSPAGES_MAILING_H
 
-#include "coordinator/debt.h"
 #include "coordinator/statuspages/subscribers.h"
 #include "coordinator/statuspages/words.h"
+#include "proto/base/debt.h"
 
 #define TOKEN_BYTES     16
 #define MAILING_TICK_MS 3000

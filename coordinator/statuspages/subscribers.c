@@ -2,7 +2,6 @@
 #include "coordinator/statuspages/mailing.h"
 
 #include "coordinator/coordinator.h"
-#include "coordinator/debt.h"
 #include "coordinator/notify/direct.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/statuspages/news.h"

@@ -42,3 +42,12 @@ char *json_quote(const char *before, const char *text, const char *after)
 	json_decref(value);
 	return out;
 }
+
+char *json_text(json_t *take, size_t flags)
+{
+	char *text = dump_json(take, JSON_COMPACT | flags);
+
+	ensure(text);
+	json_decref(take);
+	return text;
+}

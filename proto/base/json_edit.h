@@ -15,5 +15,7 @@ json_t *json_pick(const json_t *from, const char *const *names);
 void json_add_warning(json_t *object, const char *path, json_t *message);
 /* TEXT as a JSON string between BEFORE and AFTER; invalid UTF-8 becomes "". The caller frees the result. */
 char *json_quote(const char *before, const char *text, const char *after);
+/* TAKE as compact text, with more FLAGS of jansson. The caller frees it. */
+char *json_text(json_t *take, size_t flags);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/http/packed.h"
 
-#include "coordinator/explain/json.h"
 #include "proto/base/gzip.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 
 #include <stdlib.h>

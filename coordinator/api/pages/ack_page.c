@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/pages/ack_page.h"
 
-#include "coordinator/explain/json.h"
 #include "proto/alert_view.h"
 #include "proto/base/buf.h"
 #include "proto/base/encoding.h"
 #include "proto/base/html.h"
+#include "proto/base/json_edit.h"
 #include "proto/base/mem.h"
 #include "proto/base/text.h"
 #include "quorate/attr.h"

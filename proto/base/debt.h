@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#ifndef QUORATE_DEBT_H
-#define QUORATE_DEBT_H
+#ifndef QUORATE_BASE_DEBT_H
+#define QUORATE_BASE_DEBT_H
 
 #include <netinet/in.h>
 #include <stdbool.h>
