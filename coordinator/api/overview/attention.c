@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/api/overview/attention.h"
 
-#include "coordinator/api/handlers.h"
 #include "coordinator/explain/audience.h"
 #include "proto/base/json_edit.h"
 #include "proto/base/member.h"
@@ -104,9 +103,13 @@ static json_t *votes_json(const json_t *explanation)
 
 static json_t *explain(struct verdicts *verdicts, const struct id *monitor, const char *scope)
 {
-	json_t *all = verdicts_explain(verdicts, monitor);
+	json_t *all = verdicts_explain(verdicts, monitor), *seen;
 
-	return scope ? json_convert(all, audience_explanation) : all;
+	if (!all || !scope)
+		return all;
+	seen = audience_explanation(all);
+	json_decref(all);
+	return seen;
 }
 
 json_t *attention_next(struct attention *a, struct verdicts *verdicts, const char *scope)

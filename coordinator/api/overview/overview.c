@@ -100,10 +100,20 @@ static json_t *alert_json(const json_t *alert)
 	return out;
 }
 
+/* ALERT as the reader may see it, a new reference; NULL: not at all. */
+static json_t *shown(const char *scope, const json_t *alert)
+{
+	const char *owner = json_string_value(json_object_get(alert, "organization"));
+
+	if (!scope)
+		return json_incref((json_t *)(uintptr_t)alert);
+	return registry_owns(scope, owner) ? audience_own_alert(alert) : NULL;
+}
+
 static void add_alert(struct overview *o, json_t *item)
 {
 	json_t *alert = alerts_read_item(o->r->coordinator->alerts, item);
-	json_t *seen = alert ? alert_for_caller(o->r, alert) : NULL;
+	json_t *seen = alert ? shown(o->r->scope, alert) : NULL;
 
 	json_decref(alert);
 	if (!seen)
