@@ -19,8 +19,8 @@ struct new_key {
 static void created_cb(void *arg, enum store_error error, const struct id *id)
 {
 	struct api_request *r = arg;
+	const struct new_key *made = r->context; /* first: a response frees R */
 	const struct api_key *key = object_stored(r, error, id);
-	const struct new_key *made = r->context;
 	char at[TIME_TEXT_SIZE];
 	json_t *out;
 
