@@ -490,9 +490,22 @@ static void the_average_is_of_answers(void **state)
 	peer_stop(&peer);
 }
 
+static void the_wait_for_a_greeting_counts_if_the_loop_is_late(void **state)
+{
+	static const struct script script = {{{SAY, "220 mx\r\n"}, {WAIT, NULL}}, NULL, 0};
+	struct kit_lag lag;
+	(void)state;
+	kit_lag_start(&lag, &kit, 10);
+	const struct result *r = run(&script, STEPS("{\"expect\":\"220\"}"));
+	kit_lag_stop(&lag);
+	assert_reason(r, "ok");
+	assert_int_equal(r->phases.total_us / 1000, r->duration_ms);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_wait_for_a_greeting_counts_if_the_loop_is_late),
 		cmocka_unit_test(servers_are_judged),
 		cmocka_unit_test(phases_and_facts_are_told),
 		cmocka_unit_test(a_fingerprint_is_compared_as_openssl_prints_it),
