@@ -920,7 +920,8 @@ static void serve_busy_loop(int fd, void *arg UNUSED)
 	release_loop(fd);
 	if (busy.until_close)
 		usleep(2 * PAUSE_US);
-	else if (busy.tls) /* newer versions of libcurl close only after the reply to close_notify */
+	else if (
+		busy.tls) /* newer versions of libcurl close only after the reply to close_notify */
 		ensure(SSL_read(ssl, request, sizeof(request)) <= 0);
 	else
 		peer_wait_for_end(fd);
