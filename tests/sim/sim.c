@@ -214,6 +214,7 @@ int main(int argc, char **argv)
 	bool verbose = false;
 	uint64_t seed = 0;
 
+	setlinebuf(stdout); /* other tests write to the same pipe */
 	while ((option = getopt(argc, argv, "vs:")) != -1) {
 		if (option == 'v')
 			verbose = true;
