@@ -143,7 +143,8 @@ class Bench:
         self.tell(what, f"{rounded(loop)} s ({rounded(time.monotonic() - began)} s)")
 
     def tell_longest_turn(self, during: str) -> None:
-        self.tell(f"longest turn of the loop: {during}", f"{self.turns.take_longest_ms():.0f} ms")
+        ms = self.turns.take_longest_ms()
+        self.tell(f"longest turn of the loop: {during}", f"{ms:.0f} ms" if ms >= 1 else "< 1 ms")
 
     def add_monitors(self) -> None:
         """By `quorate apply`, as people do."""

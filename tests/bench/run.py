@@ -134,6 +134,8 @@ def https(g, name, title, limit, stretch=None):
     })
     table(f"{title}, new connection, full handshake ({handshake})", found)
     cost(title, f"an HTTPS check ({title.partition(', ')[2]})", found)
+    if name == "p256" and not COUNTED:
+        figure("… as a multiple of a bare handshake with one request", f"{ratio(found, 'quorate', 'bare OpenSSL handshake'):.2f}")
     goal(f"{title} ÷ blackbox", ratio(found, "quorate", "blackbox"), limit)
     if stretch:
         print(f"            stretch ≤ {stretch}: {'reached' if ratio(found, 'quorate', 'blackbox') <= stretch else 'not reached'}")
@@ -154,7 +156,7 @@ def https_le(g):  # P-256, P-384, RSA-4096
 def by_name(_):
     for title, found in resolved.measure_in_namespaces().items():
         table(f"{title}, by host name", found)
-        for name, column in (("quorate", "by host name"), ("… by address", "by address"), ("blackbox", "blackbox_exporter, by host name")):
+        for name, column in (("quorate", "by host name"), ("blackbox", "blackbox_exporter, by host name")):
             figure(title, f"{middle(found[name], 'cpu_us'):,.0f} µs", column, "by name")
         figure(title, f"{ratio(found, 'quorate', '… by address'):.2f}", "name ÷ address", "by name")
         goal(f"{title}: by host name ÷ by address", ratio(found, "quorate", "… by address"), 1.15)
