@@ -48,9 +48,6 @@ static void on_connected(void *arg, int fd)
 	struct check *check = s->check;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (!must_be_closed(check) && tcp_session_is_wanted(check->monitor)) {
-		if (!check->monitor->request
-				->tls) /* a server that speaks first has worked while the loop was late */
-			check->lost_us = s->connect.connector.race.lost_us;
 		s->session = tcp_session_start(check, fd, check->monitor->request->tls,
 			s->connect.host, s->connect.connector.at);
 		return;

@@ -74,13 +74,19 @@ static void lose(struct race_attempt *a)
 	conclude(c, a, -1);
 }
 
+/* A server that speaks first works while the loop is late, so that delay stays in the response time. */
+static bool may_greet(const struct request *r)
+{
+	return !r->tls && (r->starttls >= 0 || r->dialogue.n > 0);
+}
+
 static void win(struct connector *c, struct attempt *a)
 {
 	int fd = a->fd;
 	/* The loop may notice the connection later than the kernel did. */
 	int64_t took_us = clock_now_us() - a->base.began_at_us, kernel_us = net_connected_in_us(fd);
 	c->took_us = kernel_us != -1 && kernel_us < took_us ? kernel_us : took_us;
-	if (!c->race.is_concurrent)
+	if (!c->race.is_concurrent && !may_greet(c->race.check->monitor->request))
 		c->race.check->lost_us += took_us - c->took_us;
 	a->fd = -1;
 	if (a->base.to->sa_family == AF_INET6 && !c->says_nothing)

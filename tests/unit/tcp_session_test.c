@@ -492,14 +492,30 @@ static void the_average_is_of_answers(void **state)
 
 static void the_wait_for_a_greeting_counts_if_the_loop_is_late(void **state)
 {
-	static const struct script script = {{{SAY, "220 mx\r\n"}, {WAIT, NULL}}, NULL, 0};
-	struct kit_lag lag;
+	static const struct script script = {{{SAY, "554 no service\r\n"}}, NULL, 0};
+	static const struct {
+		const char *monitor;
+		bool counts;
+	} kinds[] = {{STEPS("{\"expect\":\"554\"}"), true},
+		{TCP(",\"request\":{\"starttls\":\"smtp\"}"), true},
+		{TLS(",\"request\":{\"starttls\":\"smtp\"}"), true}, {TLS(""), false},
+		{"\"http\":\"http://127.0.0.1:PORT/\"", false}};
 	(void)state;
-	kit_lag_start(&lag, &kit, 10);
-	const struct result *r = run(&script, STEPS("{\"expect\":\"220\"}"));
-	kit_lag_stop(&lag);
-	assert_reason(r, "ok");
-	assert_int_equal(r->phases.total_us / 1000, r->duration_ms);
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		int port, fd = peer_listen(&port);
+		struct monitor m = monitor_of(kinds[i].monitor, port);
+		struct job *job = job_new(&m, 1);
+		engine_run(kit.engine, job, 0, kit_done_cb, &kit);
+		job_unref(job);
+		int accepted = accept(fd, NULL, NULL);
+		usleep(10000);
+		serve(accepted, (void *)(uintptr_t)&script);
+		loop_run(kit.loop);
+		assert_int_equal(kit.result.phases.total_us / 1000 == kit.result.duration_ms,
+			kinds[i].counts);
+		close(accepted);
+		close(fd);
+	}
 }
 
 int main(void)
