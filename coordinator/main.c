@@ -294,12 +294,10 @@ static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
 
 static void listen_to_the_world(struct program *p)
 {
-	signal(SIGPIPE, SIG_IGN);
 	watch_signal_start(&p->term, p->c.loop, SIGTERM, on_stop, p);
 	watch_signal_start(&p->interrupt, p->c.loop, SIGINT, on_stop, p);
 	watch_signal_start(&p->hangup, p->c.loop, SIGHUP, on_hangup, p);
 	log_switch_start(&p->log_switch, p->c.loop, &p->c.conf.log_level);
-	signals_keep(false);
 }
 
 /* ---- start and end */
@@ -518,7 +516,7 @@ static void run(struct program *p)
 	standby_watch_stop(&p->others);
 	without_database_stop(&p->without_database);
 	if (p->c.drained)
-		signals_keep(true);
+		signals_keep();
 	else
 		service_stopping();
 	service_stop(&p->service);

@@ -165,6 +165,7 @@ int wait_for_join_run(const char *path, const char *join_file, struct probe_conf
 	timer_set(&w.look, join_file ? 0 : LOOK_MS);
 	service_start(&w.service, w.loop, status_cb, &w);
 	loop_run(w.loop);
+	signals_keep();
 	end_join(&w);
 	service_stop(&w.service);
 	timer_clear(&w.look);

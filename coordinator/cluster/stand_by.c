@@ -77,17 +77,6 @@ static void on_status(void *arg, char text[SERVICE_STATUS_SIZE])
 		working);
 }
 
-void signals_keep(bool keep)
-{
-	static const int signals[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2};
-	sigset_t set;
-
-	sigemptyset(&set);
-	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
-		sigaddset(&set, signals[i]);
-	sigprocmask(keep ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
-}
-
 static void wait_for_turn(struct standby *s)
 {
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
@@ -98,10 +87,9 @@ static void wait_for_turn(struct standby *s)
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)
 		watch_signal_start(&watch[i], s->c->loop, signals[i], on_signal, s);
 	log_switch_start(&log_switch, s->c->loop, &s->c->conf.log_level);
-	signals_keep(false);
 	service_start(&service, s->c->loop, on_status, s);
 	loop_run(s->c->loop);
-	signals_keep(true); /* for the coordinator that works now, which watches them again */
+	signals_keep();
 	service_stop(&service);
 	log_switch_stop(&log_switch);
 	for (size_t i = 0; i < ARRAY_LEN(signals); i++)

@@ -19,9 +19,6 @@ enum stand_by_turn {
  */
 MUST_CHECK enum stand_by_turn stand_by(struct coordinator *c, const struct store_place *place);
 
-/* Signals that come while KEEP is set are handled when it is not set any more: between two turns, nobody watches them. */
-void signals_keep(bool keep);
-
 /* While this coordinator works: tells the operator when no other one has stood by for a minute. */
 struct standby_watch {
 	struct coordinator *c;

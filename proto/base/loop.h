@@ -86,9 +86,8 @@ void watch_once_start(struct watch_once *w, struct loop *loop, int fd, int what,
 void watch_once_again(struct watch_once *w, int what);
 void watch_once_stop(struct watch_once *w); /* does nothing if the socket is not watched */
 
-/* Handles a signal in the loop. */
+/* Handles a signal in the loop. A signal has at most one watcher. */
 struct watch_signal {
-	struct event *event;
 	void (*run)(void *arg, int signal);
 	void *arg;
 	int signal;
@@ -96,6 +95,8 @@ struct watch_signal {
 void watch_signal_start(struct watch_signal *w, struct loop *loop, int signal,
 	void (*run)(void *arg, int signal), void *arg);
 void watch_signal_stop(struct watch_signal *w);
+/* For a program that goes on with other watchers: a signal whose watcher is stopped now waits for the next one. */
+void signals_keep(void);
 
 /* Calls RUN in the thread of the loop, soon after any thread has called loop_waker_wake(). Several
  * calls may lead to a single one of RUN. */

@@ -3,7 +3,10 @@
 #include "proto/base/loop.h"
 #include "proto/base/mem.h"
 
+#include <errno.h>
 #include <event2/event.h>
+#include <signal.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -15,30 +18,54 @@ struct loop_waker {
 	int fd;
 };
 
-/* ---- signals */
+/* ---- signals. libevent's own handler loses a signal that arrives in the last turn before its watcher is stopped. */
 
-static void signal_cb(evutil_socket_t fd, short what, void *arg)
+static atomic_bool arrived[NSIG];
+static struct loop_waker *_Atomic wakers[NSIG];
+static bool keeping;
+
+static void catch_signal(int number)
+{
+	struct loop_waker *waker = wakers[number];
+	int error = errno;
+
+	arrived[number] = true;
+	if (waker)
+		loop_waker_wake(waker);
+	errno = error;
+}
+
+static void signal_cb(void *arg)
 {
 	struct watch_signal *w = arg;
 
-	(void)fd;
-	(void)what;
-	w->run(w->arg, w->signal);
+	if (atomic_exchange(&arrived[w->signal], false))
+		w->run(w->arg, w->signal);
 }
 
 void watch_signal_start(struct watch_signal *w, struct loop *loop, int signal_number,
 	void (*run)(void *arg, int signal), void *arg)
 {
+	const struct sigaction action = {.sa_handler = catch_signal, .sa_flags = SA_RESTART};
+
 	*w = (struct watch_signal){.run = run, .arg = arg, .signal = signal_number};
-	w->event = evsignal_new(loop_base(loop), signal_number, signal_cb, w);
-	ensure(w->event != NULL && event_add(w->event, NULL) == 0);
+	wakers[signal_number] = loop_waker_new(loop, signal_cb, w);
+	keeping = false;
+	ensure(sigaction(signal_number, &action, NULL) == 0);
+	if (arrived[signal_number])
+		loop_waker_wake(wakers[signal_number]);
 }
 
 void watch_signal_stop(struct watch_signal *w)
 {
-	if (w->event != NULL)
-		event_free(w->event);
-	w->event = NULL;
+	if (!keeping)
+		signal(w->signal, SIG_DFL);
+	loop_waker_free(atomic_exchange(&wakers[w->signal], NULL));
+}
+
+void signals_keep(void)
+{
+	keeping = true;
 }
 
 /* ---- wakers */

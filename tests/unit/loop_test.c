@@ -321,6 +321,27 @@ static void a_signal_comes_through_the_loop(void **state)
 	watch_signal_stop(&w);
 }
 
+/* The first signal arrives in the last turn of its watcher, the second one between two watchers. */
+static void a_kept_signal_reaches_the_next_watcher(void **state)
+{
+	struct watch_signal w;
+
+	(void)state;
+	for (int late = 0; late < 2; late++) {
+		watch_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "1");
+		if (!late)
+			raise(SIGUSR1);
+		signals_keep();
+		watch_signal_stop(&w);
+		if (late)
+			raise(SIGUSR1);
+		watch_signal_start(&w, loop, SIGUSR1, signal_cb, (void *)(uintptr_t) "2");
+		loop_run(loop);
+		watch_signal_stop(&w);
+	}
+	assert_string_equal(order, "22");
+}
+
 static void a_stop_before_the_run_is_kept(void **state)
 {
 	(void)state;
@@ -499,6 +520,7 @@ int main(void)
 		TEST(a_waker_wakes_from_another_thread),
 		TEST(a_descriptor_is_level_triggered),
 		TEST(a_signal_comes_through_the_loop),
+		TEST(a_kept_signal_reaches_the_next_watcher),
 		TEST(a_stop_before_the_run_is_kept),
 		TEST(one_look_is_told_once),
 		TEST(one_look_may_ask_again),

@@ -8,8 +8,10 @@
 #include <cmocka.h>
 
 #include "probe/wait_for_join.h"
+#include "proto/base/loop.h"
 #include "proto/base/mem.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,12 +94,37 @@ static void a_damaged_file_is_for_the_start_to_tell(void **state)
 	schema_clear(&probe_conf_schema, &conf);
 }
 
+static void stop_loop(void *arg, int signal_number)
+{
+	assert_int_equal(signal_number, SIGTERM);
+	loop_stop(arg);
+}
+
+/* `quorate setup` restarts the probe right after the join. */
+static void a_stop_at_the_end_of_the_wait_reaches_the_daemon(void **state)
+{
+	struct probe_conf conf;
+	struct watch_signal term;
+	(void)state;
+	load(&conf, "tokyo-1");
+	put(token, "x\n");
+	assert_int_equal(wait_for_join_run(file, joined, &conf), 0);
+	raise(SIGTERM);
+	struct loop *loop = loop_new();
+	watch_signal_start(&term, loop, SIGTERM, stop_loop, loop);
+	loop_run(loop);
+	watch_signal_stop(&term);
+	loop_free(loop);
+	schema_clear(&probe_conf_schema, &conf);
+}
+
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		CASE(it_takes_a_token_and_a_name),
 		CASE(a_damaged_file_is_for_the_start_to_tell),
+		CASE(a_stop_at_the_end_of_the_wait_reaches_the_daemon),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
