@@ -76,6 +76,7 @@ struct alerts {
 	struct alert_listener *listeners;
 	/* Given to the store; listeners get them after the commit. */
 	struct publication *publications;
+	size_t n_publications;
 	bool ahead_of_store; /* the last event was published without a commit */
 };
 
@@ -161,6 +162,7 @@ struct open_alert *alert_find_named(const struct alerts *a, const char *id_or_ca
 void alert_lapse_acknowledgement(struct open_alert *alert);
 
 /* ---- publish.c */
+#define EVENT_TREES_MAX 1000 /* further events wait for their commit as text */
 struct transition {
 	enum event_type type;
 	int64_t wall_ms;    /* when it happens */

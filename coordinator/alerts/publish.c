@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/mem.h"
 #include "proto/base/rand.h"
+#include "proto/schema/wire.h"
 
 #include <stdlib.h>
 #include <utlist.h>
@@ -24,7 +25,8 @@ struct publication {
 	struct alerts *alerts;
 	/* to the channels, for each type of message; borrowed until they are released */
 	struct notify_posting *postings[MESSAGE_TYPES];
-	json_t *event;
+	json_t *event; /* NULL: TEXT has it */
+	char *text;
 	alert_done_fn done; /* NULL: nobody waits for the commit */
 	void *arg;
 	struct publication *prev, *next;
@@ -35,11 +37,20 @@ static void publish(struct publication *p, int64_t sequence)
 	struct alert_listener *l, *next;
 
 	p->alerts->ahead_of_store = sequence == 0;
+	if (!p->event)
+		ensure((p->event = json_loads(p->text, JSON_ALLOW_NUL, NULL)));
 	DL_FOREACH_SAFE (p->alerts->listeners, l, next)
 		l->fn(l->arg, sequence, p->event);
 	for (size_t i = 0; i < MESSAGE_TYPES; i++)
 		if (p->postings[i])
 			notify_release(p->alerts->notify, p->postings[i]);
+}
+
+static void publication_free(struct publication *p)
+{
+	json_decref(p->event);
+	free(p->text);
+	free(p);
 }
 
 static void publication_done(void *arg, enum store_error error, int64_t sequence)
@@ -48,11 +59,11 @@ static void publication_done(void *arg, enum store_error error, int64_t sequence
 
 	/* A broken store does not hold an alert back: it goes on from memory. */
 	DL_DELETE(p->alerts->publications, p);
+	p->alerts->n_publications--;
 	publish(p, sequence);
 	if (p->done)
 		p->done(p->arg, error);
-	json_decref(p->event);
-	free(p);
+	publication_free(p);
 }
 
 /* What DATA says now. An alert replaces the members of its document, which can be shared therefore, except for a few lists
@@ -115,6 +126,12 @@ void alerts_publish(struct alerts *a, struct store_batch *b, const struct transi
 	else
 		p->postings[MESSAGE_UPDATE] =
 			notify_add(a->notify, b, key, t->kind, p->event, NULL);
+	/* In a large outage the disk can be many thousand events behind, and a tree takes several times as much as its text. */
+	if (a->n_publications++ >= EVENT_TREES_MAX) {
+		p->text = wire_tree(p->event);
+		json_decref(p->event);
+		p->event = NULL;
+	}
 	DL_APPEND(a->publications, p);
 	store_submit_event(a->store, b, STORE_EVENTUALLY, publication_done, p);
 }
@@ -156,10 +173,8 @@ void alerts_publish_end(struct alerts *a)
 	struct publication *p, *p_next;
 	struct alert_listener *l, *l_next;
 
-	DL_FOREACH_SAFE (a->publications, p, p_next) {
-		json_decref(p->event);
-		free(p);
-	}
+	DL_FOREACH_SAFE (a->publications, p, p_next)
+		publication_free(p);
 	DL_FOREACH_SAFE (a->listeners, l, l_next)
 		free(l);
 }

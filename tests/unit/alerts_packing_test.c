@@ -239,6 +239,28 @@ static void test_few_alerts_are_unpacked(void **state UNUSED)
 	stop();
 }
 
+static void note_event(void *seen, int64_t sequence UNUSED, const json_t *event)
+{
+	note(seen, json_deep_copy(json_object_get(event, "data")));
+	if (json_array_size(seen) > EVENT_TREES_MAX)
+		loop_stop(loop);
+}
+
+static void test_an_event_that_waits_as_text_is_unchanged(void **state UNUSED)
+{
+	json_t *seen = json_array();
+
+	start();
+	(void)alerts_listen(alerts, note_event, seen);
+	raise_many(EVENT_TREES_MAX);
+	loop_run(loop);
+	assert_int_equal(alerts->n_publications, 0);
+	stop();
+	blur(seen);
+	assert_true(json_equal(json_array_get(seen, 0), json_array_get(seen, EVENT_TREES_MAX)));
+	json_decref(seen);
+}
+
 static struct alert_condition condition;
 static size_t n_compared;
 
@@ -292,6 +314,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_packing_changes_nothing),
 		cmocka_unit_test(test_few_alerts_are_unpacked),
+		cmocka_unit_test(test_an_event_that_waits_as_text_is_unchanged),
 		cmocka_unit_test(test_many_alerts_are_reviewed_less_often),
 		cmocka_unit_test(test_the_beginning_of_a_recovery_unpacks_nothing),
 	};
