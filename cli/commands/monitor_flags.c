@@ -8,7 +8,6 @@
 #include "proto/monitor/monitor.h"
 #include "proto/options/monitor_options.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -153,20 +152,6 @@ static const struct {
 	{"closed", "expect.port", IS_CLOSED},
 };
 
-/* Returns TEXT as a number if it is one. Otherwise returns the text, for which the decoder has a
- * message. */
-static json_t *number_or_text(const char *text)
-{
-	char *end;
-
-	errno = 0;
-	long long number = strtoll(text, &end, 10);
-	if (*text && !*end && errno == 0)
-		return json_integer(number);
-	json_t *real = *end == '.' ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
-	return real ? real : json_string(text);
-}
-
 /* Adds the VALUE of an option to BEFORE, the earlier value of its member. Returns NULL when VALUE
  * does not have the form of the option. */
 static json_t *make_value(enum form form, const char *value, json_t *before)
@@ -199,7 +184,7 @@ static json_t *make_value(enum form form, const char *value, json_t *before)
 	case NUMBER:
 	case SHARE:
 		json_decref(made);
-		return number_or_text(value);
+		return schema_number_or_text(value);
 	case IS_TRUE:
 	case IS_FALSE:
 		json_decref(made);

@@ -12,7 +12,6 @@
 #include "proto/monitor/monitor_internal.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -177,19 +176,6 @@ int foreign_hosts_check(const void *value, const char **why)
 
 /* ---- short forms */
 
-static json_t *number_or_text(const char *text)
-{
-	char *end;
-
-	errno = 0;
-	long long number = strtoll(text, &end, 10);
-	if (*text != '\0' && *end == '\0' && errno == 0)
-		return json_integer(number);
-	double real = strtod(text, &end);
-	bool digit = isdigit((unsigned char)text[strspn(text, "+-")]) != 0;
-	return digit && *end == '\0' && isfinite(real) ? json_real(real) : json_string(text);
-}
-
 /* TEXT as JSON says it ("true", "5", "\"5\""), else as a text. */
 static json_t *scalar_of(const char *text)
 {
@@ -240,7 +226,7 @@ json_t *json_rule_word(const char *text)
 		json_object_set_new(rule, forms[i].member,
 			i == 1  ? json_string(value)
 			: i < 3 ? scalar_of(value)
-				: number_or_text(value));
+				: schema_number_or_text(value));
 		break;
 	}
 	return rule;

@@ -7,7 +7,6 @@
 #include "proto/monitor/monitor.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -309,20 +308,6 @@ struct cli_option *monitor_options_of(const struct monitor_options *o, int kind)
 
 /* ---- from words to values */
 
-/* The number that TEXT is, else the text itself. */
-static json_t *number_or_text(const char *text)
-{
-	char *end;
-
-	errno = 0;
-	long long number = strtoll(text, &end, 10);
-	if (*text && !*end && errno == 0)
-		return json_integer(number);
-	double real = strtod(text, &end);
-	bool digit = isdigit((unsigned char)text[strspn(text, "-")]) != 0;
-	return *text && !*end && digit ? json_real(real) : json_string(text);
-}
-
 /* TEXT as YAML ("status: 301, location: …" needs no braces); what is none stays a text. */
 static json_t *yaml_or_text(const char *text)
 {
@@ -358,12 +343,12 @@ static json_t *list_or_number(const char *text)
 	json_t *list;
 
 	if (!strchr(text, ','))
-		return number_or_text(text);
+		return schema_number_or_text(text);
 	list = json_array();
 	for (size_t n; *text; text += n + (text[n] != '\0')) {
 		n = strcspn(text, ",");
 		char *item = mem_strndup(text, n);
-		json_array_append_new(list, number_or_text(item));
+		json_array_append_new(list, schema_number_or_text(item));
 		free(item);
 	}
 	return list;
@@ -410,7 +395,7 @@ static json_t *value_of(const struct field *f, json_t *before, const char *text)
 	case FIELD_INT:
 	case FIELD_NUMBER:
 	case FIELD_PERCENT:
-		return number_or_text(text);
+		return schema_number_or_text(text);
 	case FIELD_CUSTOM:
 		return *text ? more_of(f, before, list_or_number(text)) : json_true();
 	case FIELD_CREDENTIAL:

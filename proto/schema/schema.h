@@ -201,6 +201,9 @@ void schema_clear(const struct schema *schema, void *object);
 void schema_release(const struct schema *schema, void *object);
 /* Sets every field to its default, or to "not set". */
 void schema_defaults(const struct schema *schema, void *object);
+/* For an option or a short form: TEXT as a number if it is one, otherwise as a string. A new reference. */
+json_t *schema_number_or_text(const char *text);
+
 /* ---- credentials: what all fields of this type have in common */
 
 struct credential_place {

@@ -8,11 +8,27 @@
 #include "quorate/duration.h"
 #include "quorate/id.h"
 
+#include <ctype.h>
+#include <errno.h>
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define EXACT_MAX 9007199254740992.0 /* doubles represent all integers up to this one exactly */
+
+json_t *schema_number_or_text(const char *text)
+{
+	char *end;
+
+	errno = 0;
+	long long number = strtoll(text, &end, 10);
+	if (*text != '\0' && *end == '\0' && errno == 0)
+		return json_integer(number);
+	double real = strtod(text, &end);
+	bool digit = isdigit((unsigned char)text[strspn(text, "+-")]) != 0;
+	return digit && *end == '\0' && isfinite(real) ? json_real(real) : json_string(text);
+}
 
 static int decode_bool(const struct decoder *d, const struct schema_place *at, bool *out)
 {

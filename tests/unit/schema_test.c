@@ -418,6 +418,21 @@ static void configuration_comes_from_a_file(void **state)
 	schema_clear(&part_schema, &t.part);
 }
 
+static void a_word_is_a_number_or_stays_text(void **state)
+{
+	static const char *const rows[][2] = {{"-7", "-7"}, {"+1.5", "1.5"}, {"1e3", "1000.0"},
+		{"", "\"\""}, {"5s", "\"5s\""}, {"inf", "\"inf\""}, {"1e999", "\"1e999\""}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		json_t *found = schema_number_or_text(rows[i][0]),
+		       *wanted = json_loads(rows[i][1], JSON_DECODE_ANY, NULL);
+		assert_true(json_equal(found, wanted));
+		json_decref(found);
+		json_decref(wanted);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -427,6 +442,7 @@ int main(void)
 		cmocka_unit_test(the_wire_skips_what_it_does_not_know),
 		cmocka_unit_test(tells_all_problems_up_to_a_ceiling),
 		cmocka_unit_test(encodes),
+		cmocka_unit_test(a_word_is_a_number_or_stays_text),
 		cmocka_unit_test(describes),
 		cmocka_unit_test(finds_the_nearest_name),
 		cmocka_unit_test(configuration_comes_from_a_file),
