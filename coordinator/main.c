@@ -26,7 +26,6 @@
 #include "coordinator/cluster/cluster.h"
 #include "coordinator/coordinator.h"
 #include "coordinator/incidents.h"
-#include "coordinator/json_spares.h"
 #include "coordinator/cluster/stand_by.h"
 #include "coordinator/signon/provider.h"
 #include "coordinator/status_line.h"
@@ -37,6 +36,7 @@
 
 #include "proto/base/args.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_spares.h"
 #include "proto/base/log.h"
 #include "proto/base/log_switch.h"
 #include "proto/base/mem.h"

@@ -142,6 +142,7 @@ void alerts_forget_outages(struct alerts *a, bool all);
 /* The inputs of so many alerts are compared in a second, and those of each alert at least every REVIEW_MAX_S. */
 #define REVIEWS_PER_S 2000
 #define REVIEW_MAX_S  10
+#define SPARES_FROM   500 /* alerts, see json_spares.h */
 #define MESSAGE_TYPES (MESSAGE_CLOSING + 1)
 /* What a run of the planner has found. */
 struct alert_plan {

@@ -10,6 +10,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/registry/objectives.h"
 #include "proto/base/clock.h"
+#include "proto/base/json_spares.h"
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
 
@@ -416,6 +417,7 @@ bool alerts_review(struct alerts *a, int64_t wall_ms)
 	}
 	if (a->next_look)
 		return true;
+	json_spares_keep(HASH_CNT(hh_id, a->ids) >= SPARES_FROM);
 	drop_old_routings(a, wall_ms);
 	alerts_forget_outages(a, false);
 	return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "coordinator/json_spares.h"
+#include "proto/base/json_spares.h"
 
 #include <jansson.h>
 #include <malloc.h>
@@ -11,6 +11,7 @@
 /* A spare block begins with the address of the next one. */
 static _Thread_local void *first[CLASSES];
 static _Thread_local size_t room_bytes; /* 0 in other threads */
+static bool keeping;
 
 static void *obtain(size_t size_bytes)
 {
@@ -40,6 +41,16 @@ static void release(void *block)
 
 void json_spares_start(void)
 {
-	room_bytes = SPARE_BYTES;
 	json_set_alloc_funcs(obtain, release);
+}
+
+void json_spares_keep(bool keep)
+{
+	if (keep == keeping)
+		return;
+	for (size_t n = 0; n < CLASSES; n++)
+		for (void **block; (block = first[n]); free(block))
+			first[n] = *block;
+	keeping = keep;
+	room_bytes = keep ? SPARE_BYTES : 0;
 }
