@@ -85,7 +85,8 @@ static bool review_some(void *arg)
 {
 	const struct stage *s = arg;
 
-	return alerts_review(s->alerts, clock_wall_ms());
+	/* With many alerts, a review leaves out those that were reviewed in the last seconds. */
+	return alerts_review(s->alerts, clock_wall_ms() + MINUTE_MS);
 }
 
 /* ---- the configuration */
