@@ -97,5 +97,5 @@ echo "the images were built after $((SECONDS - began)) s"
 unshare --net bash -euc 'first_alert "$1"' "$0" "${steps#cd packaging/containers}" >"$HERE/log" 2>&1 || { tail -20 "$HERE/log"; exit 1; }
 grep '^decision' "$HERE/log"
 echo "Compose: the first alert after $((SECONDS - began)) s"
-[ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"containers, Compose": {"first alert after": "%s s", "processor time": "–", "load": %s}}}\n' \
-    $((SECONDS - began)) "$(cut -d' ' -f2 /proc/loadavg)"
+[ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"containers, Compose": {"first alert after": "%s s", "processor time": "–"}}}\n' \
+    $((SECONDS - began))

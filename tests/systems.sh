@@ -58,8 +58,8 @@ try() { # SUITE
     grep '^decision' "$cache/$suite.log" | tail -1
     echo "$suite: installed after $installed s, the first alert after $((SECONDS - began)) s"
     times >"$cache/times"
-    [ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"%s, %s": {"first alert after": "%s s", "processor time": "%s s", "load": %s}}}\n' \
-        "$way" "$suite" $((SECONDS - began)) "$(awk -F '[ms ]+' 'END { printf "%.0f", 60 * ($1 + $3) + $2 + $4 }' "$cache/times")" "$(cut -d' ' -f2 /proc/loadavg)"
+    [ -z "${FIGURES:-}" ] || printf 'figures: {"table": "first alert", "rows": {"%s, %s": {"first alert after": "%s s", "processor time": "%s s"}}}\n' \
+        "$way" "$suite" $((SECONDS - began)) "$(awk -F '[ms ]+' 'END { printf "%.0f", 60 * ($1 + $3) + $2 + $4 }' "$cache/times")"
 }
 first_alert() { # ROOT     in a network of its own; the site is a server that ends when the monitor is up
     ip link set lo up
