@@ -8,9 +8,11 @@ objects=${1:?usage: calls.sh FOLDER}
 # the plugs for new ones.
 plug='^(check_type_find|channel_types|sqlite_backend|memory_backend|postgres_backend)$'
 
-# The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U).
+# The lines "FOLDER NAME" of the functions and variables that the objects define (D) or need (U). The sources select the objects,
+# because that of a moved file stays behind.
 names() {
-    (cd "$objects" && find probe coordinator cli proto -name '*.o' ! -name main.o -exec nm -A -g "$2" {} +) |
+    find probe coordinator cli proto -name '*.c' ! -name main.c | sed 's/c$/o/' |
+        (cd "$objects" && while read -r object; do [ ! -e "$object" ] || echo "$object"; done | xargs -r nm -A -g "$2") |
         awk -v plug="$plug" '{ sub(/:.*/, "", $1); sub(/\/[^\/]*$/, "", $1) } $NF !~ plug && $NF !~ /^_/ { print $1, $NF }' | sort -u >"$1"
 }
 dir=$(mktemp -d)
