@@ -8,7 +8,8 @@ cd "$dir"
 
 object() { # FILE SOURCE
     mkdir -p "$(dirname "$1")"
-    echo "$2" | cc -x c -c -o "$1" -
+    echo "$2" >"${1%.o}.c"
+    cc -c -o "$1" "${1%.o}.c"
 }
 expect() { # SENTENCE: what calls.sh has to say of the objects; no SENTENCE: it has to pass
     if out=$(sh "$rules" .); then
@@ -29,6 +30,7 @@ object coordinator/core/core.o 'int core(void) { return 1; }'
 expect ''
 object probe/net/back.o 'int high(void); int back(void) { return high(); }'
 expect 'call each other in a circle'
-rm probe/net/back.o
+rm probe/net/back.c # its object stays behind
+expect ''
 object cli/core.o 'int core(void) { return 2; }'
 expect 'Two libraries define these names: core'
