@@ -7,7 +7,7 @@ usage: churn.py SECONDS        run, write the samples to BUILD/churn.jsonl, and 
 
 The first third of a run is the warm-up. The rest is split into four windows, and each is represented by its minimum: a leak raises the
 minimum, and a request in progress does not. A figure is flat if the last window exceeds the first by no more than its tolerance.
-The largest step of memory does not count: the first roll-up after the full hour takes about 400 KiB once, and a leak raises every window.
+The first roll-up after the full hour takes about 400 KiB once. If it would fall into a window, the run starts later.
 
 Stored history is expected to grow. It is separated in three ways:
 - The bytes of the databases are shown, but not judged. Those of all other files are.
@@ -35,7 +35,7 @@ JUDGED_FROM_S = 900  # in a shorter run, the caches are still filling after the 
 HISTORY = {"alert closed", "message sent", "object former", "event", "audit", "span",
            "result", "ident", "received", "place", "series", "rollup", "reason", "pack", "packed"}
 # By the last word of a figure's name. The population varies a little, because the steps of the lives are not exactly on time.
-TOLERANCE = {"KiB": 128, "descriptors": 2, "threads": 0, "files": 1, "rows": 10}
+TOLERANCE = {"KiB": 256, "descriptors": 2, "threads": 0, "files": 1, "rows": 10}
 
 Sample = dict[str, float]
 
@@ -129,10 +129,9 @@ def judge(samples: list[dict[str, Any]]) -> list[str]:
     growing = []
     for name in dict.fromkeys(name for sample in steady for name in sample if name != "at_s"):
         lows = [min(sample.get(name, 0) for sample in window) for window in windows]
-        once = max(0, *(b - a for a, b in zip(lows, lows[1:]))) if "memory" in name else 0
         if "databases" in name or name.removesuffix(", rows").partition(" ")[2] in HISTORY:
             verdict = "history"
-        elif lows[-1] - lows[0] - once <= TOLERANCE[name.split()[-1]]:
+        elif lows[-1] - lows[0] <= TOLERANCE[name.split()[-1]]:
             verdict = "flat"
         else:
             verdict = "GROWS"
@@ -142,9 +141,18 @@ def judge(samples: list[dict[str, Any]]) -> list[str]:
     return growing
 
 
+def delay_s(seconds: int, now_s: float) -> float:
+    """How long a run of SECONDS waits, so that the next full hour is early in its warm-up or after its end."""
+    hour_in_s, early_s = -now_s % 3600, seconds / 6
+    return hour_in_s - early_s if seconds >= JUDGED_FROM_S and early_s < hour_in_s < seconds + 60 else 0
+
+
 def main(given: str = "") -> int:
     if given.isdigit() and int(given) >= 60:
-        path = os.path.join(BUILD, "churn.jsonl")
+        path, delay = os.path.join(BUILD, "churn.jsonl"), delay_s(int(given), time.time())
+        if delay:
+            print(f"starting in {delay:.0f} s, so that the full hour is in the warm-up", flush=True)
+            time.sleep(delay)
         errors = run(int(given), path)
     elif given.endswith(".jsonl"):
         path, errors = given, []
