@@ -150,6 +150,7 @@ static void go_alone(struct bundle *b)
 
 	free(m->topic);
 	m->topic = NULL;
+	m->gathered = true;
 	bundle_free(b);
 }
 

@@ -65,7 +65,8 @@ static void linger(struct bundle *b)
 /* Whether the head of QUEUE can wait for others. After a restart, more messages may stand behind it. */
 static bool is_patient(const struct delivery_queue *queue)
 {
-	return queue->first->content->delayed && !queue->first->next;
+	const struct queued_message *head = queue->first;
+	return head->content->delayed && !head->gathered && !head->next;
 }
 
 void digests_follow(const struct queued_message *m)

@@ -45,6 +45,7 @@ struct queued_message {
 	int64_t give_up_at_ms; /* the message becomes a dead letter at this instant */
 	int64_t held_ms;       /* how long a mass flip held the alert back */
 	bool from_memory;      /* it may be sent while the database does not answer */
+	bool gathered;         /* it has waited for other messages once, and none came */
 	bool repeated; /* the last run ended while the message was being sent, so its receiver may have it */
 	char *link; /* SECRET: that of the link which acknowledges the alert; NULL: the message has none (yet) */
 	char *topic; /* of a mass flip: "TYPE ORGANIZATION"; messages with the same topic can be told together. NULL: none */

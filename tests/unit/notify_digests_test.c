@@ -126,19 +126,28 @@ static void tell_regional(struct stage *s, int n)
 
 static void a_failing_region_is_one_message(void **state)
 {
+	static const int monitors[] = {1, 2, 5, 1};
 	struct stage *s = *state;
+	int n = 0;
 
 	digest(s);
 	SCRIPT(s, OK200);
-	for (int n = 1; n <= 5; n++) {
-		tell_regional(s, n);
-		test_advance(s->f->loop, WINDOW / 2);
+	for (size_t i = 0; i < ARRAY_LEN(monitors); i++) {
+		for (int k = 0; k < monitors[i]; k++) {
+			tell_regional(s, ++n);
+			test_advance(s->f->loop, WINDOW / 2);
+		}
+		assert_int_equal(s->receiver.n, i);
+		test_advance(s->f->loop, WINDOW);
+		assert_null(digest_gathering(s->notify->channels));
+		fixture_wait(s->f, has_ended, s);
+		assert_int_equal(s->receiver.n, i + 1);
+		json_t *body = request_body(
+			s, (int)i, monitors[i] == 1 ? "alert.opened" : "alerts.digest");
+		assert_int_equal(value_int(body, "data.count", 1), monitors[i]);
+		json_decref(body);
+		test_advance(s->f->loop, WINDOW);
 	}
-	fixture_wait(s->f, has_ended, s);
-	assert_int_equal(s->receiver.n, 1);
-	json_t *body = request_body(s, 0, "alerts.digest");
-	assert_int_equal(value_int(body, "data.count", 0), 5);
-	json_decref(body);
 }
 
 static void an_outage_does_not_wait_for_regional_alerts(void **state)
