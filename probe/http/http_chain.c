@@ -554,7 +554,10 @@ void http_chain_stop(struct http_chain *chain)
 		free(chain->hops[i].certificate_subject);
 	}
 	free(chain->hops);
-	curl_share_cleanup(chain->shared);
+	if (chain->keeps_connections)
+		http_socket_free_shared(chain->shared);
+	else
+		curl_share_cleanup(chain->shared);
 }
 
 static void expired_done(struct check *check UNUSED, struct http_chain *chain UNUSED,

@@ -125,6 +125,24 @@ static void trace_connection(const struct http_hop *hop)
 	check_trace(hop->check, "connected to %s; sending the request", hop->address);
 }
 
+/* Makes the guard of the connection to which `cert` is attached work for this hop. */
+static void take_guard(struct http_hop *hop)
+{
+	hop->guard = tls_guard_of(hop->cert.ctx);
+	*hop->guard = (struct tls_guard){.turn = curl_loop_turn(engine_curl(hop->check->engine)),
+		.fd = hop->fd,
+		.timed = hop->fd != -1};
+}
+
+/* Returns NULL if the transfer has no TLS. */
+static SSL *ssl_of(const struct http_hop *hop)
+{
+	struct curl_tlssessioninfo *tls = NULL;
+	if (!hop->https || curl_easy_getinfo(hop->easy, CURLINFO_TLS_SSL_PTR, &tls) != CURLE_OK)
+		return NULL;
+	return tls != NULL ? tls->internals : NULL;
+}
+
 /* Notes that an earlier request of this check has opened the connection. */
 static void see_reuse(struct http_hop *hop)
 {
@@ -135,13 +153,18 @@ static void see_reuse(struct http_hop *hop)
 	memcpy(hop->tried, hop->address, sizeof(hop->tried));
 	if (curl_easy_getinfo(hop->easy, CURLINFO_ACTIVESOCKET, &fd) == CURLE_OK)
 		http_socket_adopt(hop, fd);
+	const SSL *ssl = ssl_of(hop);
+	if (ssl != NULL && tls_guard_of(SSL_get_SSL_CTX(ssl)) != NULL) {
+		tls_setup_reuse(engine_certs(hop->check->engine), ssl, &hop->cert);
+		take_guard(hop);
+	}
 }
 
 /* The connection is open, including TLS, and the request will be sent next. */
 static int connected(void *arg, char *ip, char *local_ip UNUSED, int port, int local_port UNUSED)
 {
 	struct http_hop *hop = hop_of(arg);
-	struct curl_tlssessioninfo *tls = NULL;
+	SSL *ssl = ssl_of(hop);
 	struct sockaddr_storage to;
 	if (hop->stands_at_us == 0)
 		hop->stands_at_us = hop->opened_at_us;
@@ -154,20 +177,18 @@ static int connected(void *arg, char *ip, char *local_ip UNUSED, int port, int l
 	see_reuse(hop);
 	if (http_hop_library_fault(hop, CURLE_OK) != NULL)
 		return CURL_PREREQFUNC_ABORT; /* credentials must not go to an unverified server */
-	if (hop->https && !hop->reused &&
-		curl_easy_getinfo(hop->easy, CURLINFO_TLS_SSL_PTR, &tls) == CURLE_OK &&
-		tls != NULL && tls->internals != NULL) {
-		tls_setup_established(&hop->cert, tls->internals);
-		same_take_certificate(hop->check, tls->internals);
-		if (hop->asked_at_us == 0 && hop->guard.came_at_us >= hop->tls_at_us) {
-			hop->tls_unread_us = hop->guard.unread_us;
+	if (ssl != NULL && !hop->reused) {
+		tls_setup_established(&hop->cert, ssl);
+		same_take_certificate(hop->check, ssl);
+		if (hop->asked_at_us == 0 && hop->guard != NULL &&
+			hop->guard->came_at_us >= hop->tls_at_us) {
+			hop->tls_unread_us = hop->guard->unread_us;
 			hop->check->lost_us += hop->tls_unread_us;
 		}
 	}
 	if (hop->https)
 		timer_set(&hop->long_wait, LONG_WAIT_MS);
-	hop->guard.fd = hop->fd;
-	hop->guard.timed = hop->fd != -1;
+	hop->asked_fd = hop->fd;
 	trace_connection(hop);
 	hop->first_at_us = 0; /* earlier bytes belonged to TLS or the proxy */
 	hop->asked_at_us = clock_now_us();
@@ -180,10 +201,9 @@ static CURLcode prepare_tls(CURL *easy UNUSED, void *ctx, void *arg)
 	hop->tls_at_us = clock_now_us();
 	if (hop->stands_at_us == 0)
 		hop->stands_at_us = hop->tls_at_us;
-	hop->guard.fd = hop->fd;
-	hop->guard.timed = hop->fd != -1;
 	check_trace(hop->check, "connected; starting TLS");
-	tls_setup_attach(engine_certs(hop->check->engine), ctx, &hop->cert, &hop->guard);
+	tls_setup_attach(engine_certs(hop->check->engine), ctx, &hop->cert);
+	take_guard(hop);
 	return CURLE_OK;
 }
 
@@ -399,7 +419,6 @@ static int prepare(struct http_hop *hop)
 	set_hop(hop);
 	if (!hop->usual)
 		set_unusual(hop);
-	hop->guard.turn = curl_loop_turn(engine_curl(hop->check->engine));
 	if (http_request_prepare(hop) != 0) {
 		http_hop_finish(
 			hop, REASON_INTERNAL_ERROR, "a header has a line break or a bad name");
@@ -435,8 +454,7 @@ static void on_connection(void *arg, int fd)
 	struct http_hop *hop = arg;
 	char detail[RESULT_DETAIL_MAX_BYTES];
 	if (fd != -1) {
-		hop->fd = fd;
-		hop->offers_fd = true;
+		http_socket_offer(hop, fd);
 		strcpy(hop->tried, hop->connector.at);
 		transfer(hop);
 		return;
@@ -456,7 +474,6 @@ static void connect_after_all(struct http_hop *hop)
 	hop->header_bytes = hop->header_lines = 0;
 	hop->asked_at_us = hop->received_before = hop->tls_unread_us = 0;
 	hop->address[0] = hop->error[0] = '\0';
-	hop->guard = (struct tls_guard){.turn = hop->guard.turn};
 	timer_stop(&hop->long_wait);
 	timer_stop(&hop->go_on);
 	curl_easy_setopt(hop->easy, CURLOPT_FRESH_CONNECT, 1L);
@@ -550,7 +567,7 @@ void http_hop_start(struct http_hop *hop, struct check *check, const struct http
 	hop->lost_before_us = check->lost_us;
 	hop->phases = (struct phases){UNSET, UNSET, UNSET, UNSET, UNSET, UNSET};
 	hop->status = hop->bytes = UNSET;
-	hop->fd = -1;
+	hop->fd = hop->asked_fd = -1;
 	http_hop_begin_body(hop);
 	hop->https = http_url_is_https(request->url);
 	hop->url = http_url_parse(request->url, hop->host, &hop->port);
@@ -586,6 +603,7 @@ void http_hop_clear(struct http_hop *hop)
 	timer_clear(&hop->long_wait);
 	if (hop->easy != NULL) {
 		curl_loop_cancel(engine_curl(hop->check->engine), hop->easy);
+		curl_easy_setopt(hop->easy, CURLOPT_ERRORBUFFER, NULL);
 		if (hop->usual && hop->went_well)
 			curl_handles_keep(handles_of(hop), hop->handle);
 		else
@@ -610,6 +628,7 @@ void http_hop_clear(struct http_hop *hop)
 	hop->decoder = NULL;
 	http_body_clear(&hop->body);
 	connector_stop(&hop->connector);
+	hop->guard = NULL;
 	cert_check_clear(&hop->cert);
 }
 

@@ -93,11 +93,12 @@ struct http_hop {
 	size_t header_bytes, header_lines;
 	struct http_body body;
 	bool headers_ended;
-	bool talks;         /* the protocol has changed: http_talk.h */
-	bool talk_ended;    /* by us */
-	bool reused;        /* an earlier request of the check has opened the connection */
-	struct timer go_on; /* makes libcurl look at the transfer */
-	struct tls_guard guard;
+	bool talks;              /* the protocol has changed: http_talk.h */
+	bool talk_ended;         /* by us */
+	bool reused;             /* an earlier request of the check has opened the connection */
+	struct timer go_on;      /* makes libcurl look at the transfer */
+	struct tls_guard *guard; /* that of `cert.ctx`; NULL: TLS has not begun */
+	int asked_fd;            /* the socket of the request, also after it was closed */
 	/* When the first bytes of the answer arrived, by the kernel's clock; 0: unknown. */
 	int64_t first_at_us;
 	unsigned turns; /* how often libcurl has reported its progress */
@@ -206,9 +207,13 @@ void http_hop_explain(const struct http_hop *hop, enum reason reason, char *out,
 
 /* To be called once for each handle. */
 void http_socket_set(CURL *easy);
+/* The connector has connected FD. libcurl gets it when it opens a socket. */
+void http_socket_offer(struct http_hop *hop, int fd);
 /* To be called for each transfer when it has its handle, and after the handle was given back. */
 void http_socket_attach(struct http_hop *hop);
 void http_socket_clear(struct http_hop *hop);
+/* Cleans up SHARED, and ends the connections that were kept in it. */
+void http_socket_free_shared(CURLSH *shared);
 /* The connection FD was opened by an earlier request of the check. */
 void http_socket_adopt(struct http_hop *hop, int fd);
 /* For libcurl's callbacks: when the bytes of the response arrived that it has read last, by the kernel's clock. 0: unknown. */

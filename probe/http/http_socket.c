@@ -2,6 +2,9 @@
 /*
  * The socket of a transfer. libcurl opens none itself: it gets the one that the connector has connected. So it cannot
  * bypass the address policy, and all received bytes can be counted.
+ *
+ * A socket can outlive its hop: a journey keeps it for the next step, and libcurl 8.9 and later closes connections in the
+ * background. So the callback that closes it gets no pointer to a hop, and finds the current one by the descriptor.
  */
 #include "probe/http/http_hop.h"
 #include "proto/base/clock.h"
@@ -9,6 +12,7 @@
 #include "proto/curl_loop.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -19,6 +23,42 @@
 /* libcurl 7.88 does not notice the end of an answer by HTTP/2 that comes before the request's body is
  * sent, and may stop with the rest of a body in its own buffer. So it has to look at the transfer again. */
 #define LOOK_EVERY_US 50000
+
+/* Who uses an open socket; both are NULL if nobody does. */
+struct user {
+	struct http_hop *hop; /* whose `fd` it is */
+	const CURLSH *shared; /* the journey that keeps it */
+};
+static struct user *users; /* indexed by the descriptor */
+static size_t n_users;
+
+/* libcurl would wait 2 s or longer for the server's close_notify, with a descriptor that no check accounts for. After this
+ * call, it reads the end of the stream instead, and closes the socket. */
+static void end_connection(int fd)
+{
+	users[fd] = (struct user){0};
+	(void)shutdown(fd, SHUT_RDWR);
+}
+
+/* Makes FD, which may be -1, the socket of HOP. */
+static void use(struct http_hop *hop, int fd)
+{
+	if (hop->fd != -1 && hop->request.keeps_connection)
+		users[hop->fd] = (struct user){.shared = hop->request.shared};
+	else if (hop->fd != -1)
+		end_connection(hop->fd);
+	hop->fd = fd;
+	if (fd == -1)
+		return;
+	if ((size_t)fd >= n_users) {
+		size_t n = 2 * (size_t)fd + 1;
+		users = reallocarray(users, n, sizeof(*users));
+		ensure(users != NULL);
+		memset(users + n_users, 0, (n - n_users) * sizeof(*users));
+		n_users = n;
+	}
+	users[fd] = (struct user){.hop = hop};
+}
 
 /* Opens another socket for the address that won, and for no other. libcurl connects it. This happens when the server
  * closes the connection between the two requests of a digest login. */
@@ -47,7 +87,7 @@ static curl_socket_t open_socket(
 		hop->opened_at_us = clock_now_us();
 		hop->check->lost_us += hop->opened_at_us - hop->transfer_at_us;
 	} else if (hop->opened_at_us != 0) {
-		hop->fd = open_again(hop, &address->addr);
+		use(hop, open_again(hop, &address->addr));
 	} else {
 		hop->wants_fd = true;
 		return CURL_SOCKET_BAD;
@@ -108,9 +148,9 @@ void http_socket_go_on(struct http_hop *hop, int64_t delay_us)
 
 int64_t http_socket_arrival_us(const struct http_hop *hop)
 {
-	int64_t at_us =
-		hop->https ? hop->guard.came_at_us
-			   : curl_loop_arrival_us(engine_curl(hop->check->engine), hop->guard.fd);
+	int64_t at_us = hop->guard != NULL ? hop->guard->came_at_us
+					   : curl_loop_arrival_us(engine_curl(hop->check->engine),
+						     hop->asked_fd);
 	return hop->asked_at_us != 0 && at_us >= hop->asked_at_us ? at_us : 0;
 }
 
@@ -129,18 +169,37 @@ bool http_socket_must_rest(struct http_hop *hop)
 	return true;
 }
 
-/* A connection of a journey outlives its hop, but the next hop has the same address in memory. */
-static int close_socket(void *arg, curl_socket_t fd)
+static int close_socket(void *arg UNUSED, curl_socket_t fd)
 {
-	struct http_hop *hop = arg;
-	if (hop->fd == fd)
-		hop->fd = -1;
+	if ((size_t)fd < n_users) {
+		if (users[fd].hop != NULL)
+			users[fd].hop->fd = -1;
+		users[fd] = (struct user){0};
+	}
 	return close(fd);
+}
+
+void http_socket_offer(struct http_hop *hop, int fd)
+{
+	use(hop, fd);
+	hop->offers_fd = true;
+}
+
+void http_socket_free_shared(CURLSH *shared)
+{
+	uintptr_t journey = (uintptr_t)shared;
+	if (shared == NULL)
+		return;
+	curl_share_cleanup(
+		shared); /* first, so that the idle connections send their close_notify */
+	for (size_t fd = 0; fd < n_users; fd++)
+		if ((uintptr_t)users[fd].shared == journey)
+			end_connection((int)fd);
 }
 
 void http_socket_adopt(struct http_hop *hop, int fd)
 {
-	hop->fd = fd;
+	use(hop, fd);
 	hop->received_before = net_bytes_read(fd);
 }
 
@@ -160,13 +219,14 @@ void http_socket_attach(struct http_hop *hop)
 {
 	curl_easy_setopt(hop->easy, CURLOPT_OPENSOCKETDATA, hop);
 	curl_easy_setopt(hop->easy, CURLOPT_SOCKOPTDATA, hop);
-	curl_easy_setopt(hop->easy, CURLOPT_CLOSESOCKETDATA, hop);
 }
 
 void http_socket_clear(struct http_hop *hop)
 {
 	timer_clear(&hop->go_on);
 	if (hop->offers_fd)
-		close(hop->fd);
+		close_socket(NULL, hop->fd);
 	hop->offers_fd = false;
+	if (hop->check != NULL) /* otherwise HOP is zeroed memory */
+		use(hop, -1);
 }

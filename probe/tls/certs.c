@@ -122,6 +122,7 @@ struct crl_cache *certs_crls(struct certs *certs)
 
 static int index_in_ssl = -1, index_in_ctx = -1; /* of a check in their ex data */
 
+/* NULL: the connection has outlived its check. It then gets no further handshake, and no client certificate. */
 static struct cert_check *check_of(const SSL *ssl)
 {
 	struct cert_check *check = SSL_get_ex_data(ssl, index_in_ssl);
@@ -189,6 +190,8 @@ static int verify_cb(X509_STORE_CTX *ctx, void *arg UNUSED)
 	const SSL *ssl = X509_STORE_CTX_get_ex_data(ctx, SSL_get_ex_data_X509_STORE_CTX_idx());
 	struct cert_check *check = check_of(ssl);
 	X509 *leaf = X509_STORE_CTX_get0_cert(ctx);
+	if (check == NULL)
+		return 0;
 	if (leaf == NULL)
 		return check->verify ? 0 : 1;
 	recall_or_examine(check, ctx);
@@ -238,6 +241,8 @@ static int staple_cb(SSL *ssl, void *arg UNUSED)
 	struct cert_check *check = check_of(ssl);
 	const unsigned char *der = NULL;
 	long n_bytes = SSL_get_tlsext_status_ocsp_resp(ssl, &der);
+	if (check == NULL)
+		return 0;
 	if (n_bytes <= 0 || der == NULL || !check->seen || check->certs->store == NULL)
 		return 1;
 	read_staple(check, ssl, der, n_bytes);
@@ -251,6 +256,8 @@ static int client_certificate_cb(SSL *ssl, void *arg UNUSED)
 {
 	struct cert_check *check = check_of(ssl);
 	const char *why;
+	if (check == NULL)
+		return 1;
 	check->client_certificate = true;
 	if (check->identity == NULL || SSL_get_certificate(ssl) != NULL)
 		return 1;
@@ -272,8 +279,9 @@ static void info_cb(const SSL *ssl, int where, int value)
 		told_before(ssl, where, value);
 	if ((where & SSL_CB_ALERT) == 0 || value >> 8 != SSL3_AL_FATAL)
 		return;
-	if ((where & SSL_CB_READ) != 0)
-		check_of(ssl)->alert_received = value & 0xff;
+	struct cert_check *check = check_of(ssl);
+	if ((where & SSL_CB_READ) != 0 && check != NULL)
+		check->alert_received = value & 0xff;
 }
 
 /* ---- connections */
@@ -288,8 +296,18 @@ void cert_check_init(struct cert_check *check, const char *host, bool verify)
 	check->alert_received = UNSET;
 }
 
+static void detach(struct cert_check *check)
+{
+	if (check->ctx == NULL)
+		return;
+	SSL_CTX_set_ex_data(check->ctx, index_in_ctx, NULL);
+	SSL_CTX_free(check->ctx);
+	check->ctx = NULL;
+}
+
 void cert_check_clear(struct cert_check *check)
 {
+	detach(check);
 	cert_facts_clear(&check->facts);
 }
 
@@ -323,7 +341,9 @@ void certs_verify_context(struct certs *certs, SSL_CTX *ctx, struct cert_check *
 	begin(certs, check);
 	if (certs->store != NULL)
 		SSL_CTX_set1_verify_cert_store(ctx, certs->store);
-	SSL_CTX_set_ex_data(ctx, index_in_ctx, check);
+	detach(check); /* from an earlier connection of the same transfer */
+	ensure(SSL_CTX_up_ref(ctx) == 1 && SSL_CTX_set_ex_data(ctx, index_in_ctx, check) == 1);
+	check->ctx = ctx;
 	SSL_CTX_set_verify(ctx, check->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
 }
 

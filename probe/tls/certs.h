@@ -50,7 +50,7 @@ struct crl_question {
 /* The lists of the issuers that were seen; borrowed. */
 struct crl_cache *certs_crls(struct certs *certs);
 
-/* One handshake: embedded, filled by it. Has to outlive the connection. */
+/* One handshake: embedded, filled by it. Has to outlive a connection of a shared context. */
 struct cert_check {
 	const char *host; /* borrowed: the name, or a literal address (brackets allowed), that it
 			     must be for */
@@ -71,6 +71,7 @@ struct cert_check {
 	int alert_received; /* the number of a fatal TLS alert; UNSET: none */
 	/* inside */
 	struct certs *certs;
+	SSL_CTX *ctx;        /* a reference to the context that points to this check; NULL: none */
 	struct cert_key key; /* of the chain, in the memo */
 	bool keyed;
 };

@@ -11,7 +11,7 @@
 
 /* Installs the callbacks in a client's CTX. An info callback that is there already is still called. */
 void certs_set_callbacks(SSL_CTX *ctx);
-/* Makes these callbacks verify for CHECK: on every connection of CTX, or on SSL alone. */
+/* Makes these callbacks verify for CHECK: on every connection of CTX until cert_check_clear(), or on SSL alone. */
 void certs_verify_context(struct certs *certs, SSL_CTX *ctx, struct cert_check *check);
 void certs_verify_connection(struct certs *certs, SSL *ssl, struct cert_check *check);
 /* The place of the context that all connections with this OLDEST_VERSION share. It holds NULL at first; CERTS frees it. */

@@ -11,6 +11,7 @@
 #include "quorate/attr.h"
 
 #include <openssl/bio.h>
+#include <stdlib.h>
 
 static BIO_METHOD *method;
 static int type;
@@ -32,7 +33,7 @@ static int guard_read(BIO *bio, char *data, int n)
 {
 	struct tls_guard *guard = BIO_get_data(bio);
 	BIO_clear_retry_flags(bio);
-	if (guard->turn == NULL) { /* no transfer is running: the connection is being closed */
+	if (guard->turn == NULL) {
 		guard->taken = 0;
 	} else if (guard->seen != *guard->turn) {
 		guard->seen = *guard->turn;
@@ -88,7 +89,7 @@ void tls_guard_filter(SSL *ssl, struct tls_guard *guard)
  * read. Test: a_turn_has_its_share in tls_guard_test.c. */
 static void on_info(const SSL *ssl, int where, int ret UNUSED)
 {
-	struct tls_guard *guard = SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), index_of_guard);
+	struct tls_guard *guard = tls_guard_of(SSL_get_SSL_CTX(ssl));
 	const BIO *from = SSL_get_rbio(ssl);
 	if ((where & SSL_CB_HANDSHAKE_START) != 0 && guard != NULL && from != NULL &&
 		BIO_method_type(from) != type)
@@ -110,14 +111,27 @@ static int judge(
 	return others(ssl, ctx, op, bits, nid, other, ex);
 }
 
-void tls_guard_attach(SSL_CTX *ctx, struct tls_guard *guard)
+static void free_guard(void *ctx UNUSED, void *guard, CRYPTO_EX_DATA *all UNUSED, int index UNUSED,
+	long number UNUSED, void *pointer UNUSED)
+{
+	free(guard);
+}
+
+struct tls_guard *tls_guard_of(const SSL_CTX *ctx)
+{
+	return method != NULL ? SSL_CTX_get_ex_data(ctx, index_of_guard) : NULL;
+}
+
+void tls_guard_attach(SSL_CTX *ctx)
 {
 	if (method == NULL) {
 		make_method();
-		index_of_guard = SSL_CTX_get_ex_new_index(0, NULL, NULL, NULL, NULL);
+		index_of_guard = SSL_CTX_get_ex_new_index(0, NULL, NULL, NULL, free_guard);
 		others = SSL_CTX_get_security_callback(ctx);
 	}
-	ensure(SSL_CTX_set_ex_data(ctx, index_of_guard, guard) == 1);
+	if (tls_guard_of(ctx) == NULL)
+		ensure(SSL_CTX_set_ex_data(
+			       ctx, index_of_guard, mem_alloc(sizeof(struct tls_guard))) == 1);
 	SSL_CTX_set_info_callback(ctx, on_info);
 	SSL_CTX_set_security_callback(ctx, judge);
 	SSL_CTX_set_max_cert_list(ctx, TLS_CERTIFICATES_BYTES);

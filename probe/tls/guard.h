@@ -16,9 +16,9 @@
 #define TLS_TURN_BYTES         16384  /* off the wire in one turn of the loop */
 #define TLS_CERTIFICATES_BYTES 102400 /* of all that a server sends, as in BoringSSL */
 
-/* Embedded; zeroed at first. */
+/* Zeroed at first. */
 struct tls_guard {
-	/* borrowed: another number with every turn; NULL: nothing is waited for */
+	/* borrowed: another number with every turn; NULL: there is no limit */
 	const uint64_t *turn;
 	uint64_t seen;
 	size_t taken;       /* in the turn SEEN */
@@ -30,9 +30,11 @@ struct tls_guard {
 };
 
 /* Connections of CTX offer no DHE; and to them it is after TLS_TURN_BYTES in a turn as if nothing more had come yet.
- * GUARD is borrowed for as long as they live. It is NULL for a shared CTX. */
-void tls_guard_attach(SSL_CTX *ctx, struct tls_guard *guard);
-/* Gives SSL, a connection of a shared CTX that has its BIO, a GUARD of its own. */
+ * CTX owns the guard, because libcurl may read from a connection after its transfer has ended. */
+void tls_guard_attach(SSL_CTX *ctx);
+/* Returns the guard that CTX owns; NULL: it has none. */
+struct tls_guard *tls_guard_of(const SSL_CTX *ctx);
+/* Gives SSL, a connection of a shared CTX that has its BIO, a GUARD of its own, which has to outlive SSL. */
 void tls_guard_filter(SSL *ssl, struct tls_guard *guard);
 
 #endif

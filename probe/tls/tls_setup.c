@@ -48,7 +48,7 @@ static void use_default_ciphers(SSL_CTX *ctx)
 }
 
 /* Sets every value in which libcurl's contexts, OpenSSL's defaults and the host's openssl.cnf could differ. */
-static void configure(SSL_CTX *ctx, int oldest, struct tls_guard *guard)
+static void configure(SSL_CTX *ctx, int oldest)
 {
 	SSL_CTX_set_min_proto_version(ctx, TLS1_VERSION + oldest);
 	SSL_CTX_set_max_proto_version(ctx, 0);
@@ -66,15 +66,19 @@ static void configure(SSL_CTX *ctx, int oldest, struct tls_guard *guard)
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	/* A TLS 1.3 server may ask for the client certificate only when it knows the request. */
 	SSL_CTX_set_post_handshake_auth(ctx, 1);
-	tls_guard_attach(ctx, guard);
+	tls_guard_attach(ctx);
 }
 
-void tls_setup_attach(
-	struct certs *certs, SSL_CTX *ctx, struct cert_check *check, struct tls_guard *guard)
+void tls_setup_attach(struct certs *certs, SSL_CTX *ctx, struct cert_check *check)
 {
-	configure(ctx, check->oldest_version, guard);
+	configure(ctx, check->oldest_version);
 	certs_set_callbacks(ctx);
 	certs_verify_context(certs, ctx, check);
+}
+
+void tls_setup_reuse(struct certs *certs, const SSL *ssl, struct cert_check *check)
+{
+	certs_verify_context(certs, SSL_get_SSL_CTX(ssl), check);
 }
 
 /* Sends the name as browsers and libcurl do: in lower case and without the root's dot, and never an address (RFC 6066). */
@@ -115,7 +119,7 @@ SSL *tls_setup_client(struct certs *certs, struct cert_check *check)
 	if (*ctx == NULL) {
 		*ctx = SSL_CTX_new(TLS_client_method());
 		ensure(*ctx != NULL);
-		configure(*ctx, check->oldest_version, NULL);
+		configure(*ctx, check->oldest_version);
 		certs_set_callbacks(*ctx);
 	}
 	SSL *ssl = SSL_new(*ctx);

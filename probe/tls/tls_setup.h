@@ -22,10 +22,11 @@
  * may see it. M and HOST are borrowed. */
 void tls_setup_init(
 	struct cert_check *check, const struct monitor *m, const char *host, bool with_identity);
-/* Configures CTX, which serves only CHECK's connection. libcurl adds SNI and the ALPN names of HTTP. GUARD is borrowed,
- * and may be NULL. */
-void tls_setup_attach(
-	struct certs *certs, SSL_CTX *ctx, struct cert_check *check, struct tls_guard *guard);
+/* Configures CTX, which serves only CHECK's connection. libcurl adds SNI and the ALPN names of HTTP. The connection may
+ * outlive CHECK: cert_check_clear() separates them. */
+void tls_setup_attach(struct certs *certs, SSL_CTX *ctx, struct cert_check *check);
+/* Makes SSL, whose context was attached to an earlier check, report to CHECK. */
+void tls_setup_reuse(struct certs *certs, const SSL *ssl, struct cert_check *check);
 /* Returns a connection in the connect state and without a BIO. The caller frees it with SSL_free(). */
 SSL *tls_setup_client(struct certs *certs, struct cert_check *check);
 /* To be called after a successful handshake. Adds version, cipher and ALPN to CHECK's facts. */

@@ -64,7 +64,7 @@ static bool handshake_as(bool own, struct certs *certs, struct cert_check *check
 	unsigned long error;
 	SSL_CTX *client = SSL_CTX_new(TLS_client_method()), *server = tls_server(leaf, via);
 	if (own)
-		tls_setup_attach(certs, client, check, NULL);
+		tls_setup_attach(certs, client, check);
 	SSL *c = own ? SSL_new(client) : tls_setup_client(certs, check), *s = SSL_new(server);
 	tls_join(c, s);
 	bool done = tls_handshake(c, s, &error);

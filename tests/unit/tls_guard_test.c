@@ -23,7 +23,6 @@ struct world {
 	SSL *near, *far;
 	int fd[2];
 	uint64_t turn;
-	struct tls_guard guard;
 };
 
 static void open_world(struct world *w, bool guarded)
@@ -36,9 +35,10 @@ static void open_world(struct world *w, bool guarded)
 	assert_int_equal(SSL_CTX_use_certificate(w->far_ctx, cert.x509), 1);
 	assert_int_equal(SSL_CTX_use_PrivateKey(w->far_ctx, cert.key), 1);
 	pki_free(&cert);
-	w->guard.turn = &w->turn;
-	if (guarded)
-		tls_guard_attach(w->near_ctx, &w->guard);
+	if (guarded) {
+		tls_guard_attach(w->near_ctx);
+		tls_guard_of(w->near_ctx)->turn = &w->turn;
+	}
 	w->near = SSL_new(w->near_ctx);
 	w->far = SSL_new(w->far_ctx);
 	SSL_set_fd(w->near, w->fd[0]);
