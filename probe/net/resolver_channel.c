@@ -238,6 +238,12 @@ static enum reason reason_of(int status)
 	}
 }
 
+/* c-ares 1.27 also reports ARES_ETIMEOUT when all tries were refused. TIMEOUTS is 0 then. */
+static int true_status(int status, size_t timeouts)
+{
+	return status == ARES_ETIMEOUT && timeouts == 0 ? ARES_ECONNREFUSED : status;
+}
+
 /* Frees Q, which has ended with STATUS. Returns its request, for which RECORDS is initialized; or NULL
  * if nobody waits for Q. */
 static struct resolver_request *end_query(
@@ -286,7 +292,7 @@ static void add_record(struct address_records *records, const ares_dns_rr_t *rr)
 }
 
 static void on_response(
-	void *arg, ares_status_t status, size_t timeouts UNUSED, const ares_dns_record_t *response)
+	void *arg, ares_status_t status, size_t timeouts, const ares_dns_record_t *response)
 {
 	struct channel_query *q = arg;
 	const struct resolver_channel *c = q->channel;
@@ -299,7 +305,7 @@ static void on_response(
 	for (size_t i = 0; i < n; i++)
 		add_record(
 			&records, ares_dns_record_rr_get_const(response, ARES_SECTION_ANSWER, i));
-	complete(c, request, (int)status, &records.found);
+	complete(c, request, true_status((int)status, timeouts), &records.found);
 }
 
 static void send_query(struct resolver_channel *c, struct channel_query *q)
@@ -312,7 +318,7 @@ static void send_query(struct resolver_channel *c, struct channel_query *q)
 #else
 
 static void on_response(
-	void *arg, int status, int timeouts UNUSED, unsigned char *response, int size_bytes)
+	void *arg, int status, int timeouts, unsigned char *response, int size_bytes)
 {
 	struct channel_query *q = arg;
 	const struct resolver_channel *c = q->channel;
@@ -323,7 +329,7 @@ static void on_response(
 	if (status == ARES_SUCCESS &&
 		address_records_add_message(&records, response, (size_t)size_bytes) == -1)
 		status = ARES_EBADRESP;
-	complete(c, request, status, &records.found);
+	complete(c, request, true_status(status, (size_t)timeouts), &records.found);
 }
 
 static void send_query(struct resolver_channel *c, struct channel_query *q)

@@ -5,6 +5,7 @@
 
 #include "tests/unit/bound.h"
 
+#include <ares.h>
 #include <sys/resource.h>
 
 static const struct dns_entry names[] = {
@@ -82,9 +83,17 @@ static int teardown(void **state)
 	return 0;
 }
 
+/* c-ares 1.21 to 1.33 discards a datagram that it cannot parse, and waits for another one. */
+static const char *reason_of_garbage(void)
+{
+	int version;
+	ares_version(&version);
+	return version >= 0x011500 && version < 0x012200 ? "dns.timeout" : "dns.bad_response";
+}
+
 static void answers(void **state)
 {
-	static const struct {
+	const struct {
 		const char *host;
 		enum address_family family;
 		const char *reason, *addresses; /* joined by a blank */
@@ -105,7 +114,7 @@ static void answers(void **state)
 		{"gone.test", FAMILY_AUTO, "dns.nxdomain", ""},
 		{"failing.test", FAMILY_AUTO, "dns.servfail", ""},
 		{"refusing.test", FAMILY_AUTO, "dns.refused", ""},
-		{"garbage.test", FAMILY_AUTO, "dns.bad_response", ""},
+		{"garbage.test", FAMILY_AUTO, reason_of_garbage(), ""},
 		{"drops6.test", FAMILY_AUTO, "ok", "127.0.0.4"},
 		{"fails6.test", FAMILY_AUTO, "ok", "127.0.0.4"},
 		{"denies6.test", FAMILY_AUTO, "ok", "127.0.0.4"},
