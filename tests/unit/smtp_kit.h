@@ -12,7 +12,7 @@
 
 /* What the server answers; NULL: it agrees. */
 struct script {
-	const char *greeting, *from, *data, *dot;
+	const char *greeting, *hello, *from, *data, *dot;
 	const char *rcpt, *rcpt_boss; /* for the first and the second recipient */
 	bool mute;                    /* it does not answer QUIT */
 };
@@ -60,7 +60,7 @@ static inline const struct script *now(void)
 static inline bool on_command(const char *line)
 {
 	if (strncmp(line, "EHLO", 4) == 0)
-		return answer(NULL, "250-mail.test\r\n250 SIZE 100000\r\n");
+		return answer(now()->hello, "250-mail.test\r\n250 SIZE 100000\r\n");
 	if (strncmp(line, "MAIL", 4) == 0)
 		return answer(now()->from, "250 fine\r\n");
 	if (strncmp(line, "RCPT", 4) == 0) {

@@ -28,8 +28,9 @@ const char *const submission_auth_names[] = {
  * libcurl tries one mechanism, and prefers those that often fail with a plain account, such as GSSAPI at Exchange Server. So
  * `auto` permits the next group only if the server offers none of the group before. Each list ends with NULL.
  */
-#define AUTH_USUAL "AUTH=PLAIN;AUTH=LOGIN", "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM"
-static const char *const mechanisms[][4] = {[AUTH_AUTO] = {AUTH_USUAL, "AUTH=GSSAPI"},
+#define GROUPS_MAX 4
+#define AUTH_USUAL "AUTH=PLAIN;AUTH=LOGIN", "AUTH=CRAM-MD5;AUTH=DIGEST-MD5", "AUTH=NTLM"
+static const char *const mechanisms[][GROUPS_MAX + 1] = {[AUTH_AUTO] = {AUTH_USUAL, "AUTH=GSSAPI"},
 	[AUTH_PLAIN] = {"AUTH=PLAIN"},
 	[AUTH_LOGIN] = {"AUTH=LOGIN"},
 	[AUTH_CRAM_MD5] = {"AUTH=CRAM-MD5"},
@@ -38,6 +39,16 @@ static const char *const mechanisms[][4] = {[AUTH_AUTO] = {AUTH_USUAL, "AUTH=GSS
 	[AUTH_GSSAPI] = {"AUTH=GSSAPI"}};
 static const char *const mechanisms_without_ticket[] = {AUTH_USUAL, NULL};
 static const char *const mechanisms_for_token[] = {"AUTH=XOAUTH2", NULL};
+
+/* Whether the loaded libcurl has the mechanisms of GROUP. NTLM is optional since 8.20, and due to be removed. */
+static bool is_available(const char *group)
+{
+	int features = curl_version_info(CURLVERSION_NOW)->features;
+	if (strcmp(group, mechanisms[AUTH_NTLM][0]) == 0)
+		return (features & CURL_VERSION_NTLM) != 0;
+	return strcmp(group, mechanisms[AUTH_GSSAPI][0]) != 0 ||
+	       (features & CURL_VERSION_KERBEROS5) != 0;
+}
 
 /* The thread alone uses the handles and the members below `stop` until it has ended. */
 struct smtp_session {
@@ -54,6 +65,7 @@ struct smtp_session {
 	char *mail;
 	size_t size_bytes, sent_bytes;
 	const char *const *mechanisms;   /* the group that is permitted, and those after it */
+	const char *unavailable;         /* the value of `auth` if libcurl lacks it, or NULL */
 	bool tried_login;                /* AUTH was sent */
 	enum smtp_stage stage;           /* of the last command */
 	size_t n_rcpt;                   /* how many RCPT commands were sent */
@@ -216,8 +228,9 @@ static void transfer(void *arg)
 		d->code = perform(d);
 	}
 	while (has_no_mechanism(d) && d->mechanisms[1] && !atomic_load(&d->stop)) {
+		if (!is_available(*++d->mechanisms))
+			continue;
 		curl_multi_remove_handle(d->multi, d->easy);
-		d->mechanisms++;
 		CURL_SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
 		d->code = perform(d);
 	}
@@ -289,6 +302,10 @@ static void explain(const struct smtp_session *d, char out[CHANNEL_WHY_SIZE])
 		snprintf(out, CHANNEL_WHY_SIZE, "%s", CHANNEL_NOT_PERMITTED);
 	else if (d->proxy_status >= 300)
 		snprintf(out, CHANNEL_WHY_SIZE, CHANNEL_PROXY_REFUSES, d->proxy_status);
+	else if (d->unavailable && (has_no_mechanism(d) || d->code == CURLE_URL_MALFORMAT))
+		snprintf(out, CHANNEL_WHY_SIZE,
+			"auth is %s, which this system's libcurl does not support; use auto or another mechanism",
+			d->unavailable);
 	else if (has_no_mechanism(d))
 		snprintf(out, CHANNEL_WHY_SIZE,
 			"the mail server offers no login mechanism that the keys auth and oauth permit");
@@ -344,6 +361,8 @@ static void set_login(struct smtp_session *d, const struct submission *s)
 		d->mechanisms = mechanisms[s->auth];
 	if (!s->user)
 		return;
+	if (!is_available(d->mechanisms[0]))
+		d->unavailable = submission_auth_names[s->auth];
 	CURL_SET(d->easy, LOGIN_OPTIONS, d->mechanisms[0]);
 	CURL_SET(d->easy, USERNAME, s->user);
 	if (s->token)
