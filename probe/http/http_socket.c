@@ -203,8 +203,11 @@ void http_socket_adopt(struct http_hop *hop, int fd)
 	hop->received_before = net_bytes_read(fd);
 }
 
+/* Not every kernel counts the bytes of a connection (gVisor does not), so TLS has its own count. */
 long long http_socket_received(const struct http_hop *hop)
 {
+	if (hop->guard != NULL)
+		return (long long)hop->guard->total;
 	return net_bytes_read(hop->fd) - hop->received_before;
 }
 

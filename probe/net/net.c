@@ -406,7 +406,8 @@ long long net_bytes_read(int fd)
 	if (fd == -1 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &n) == -1 ||
 		ioctl(fd, FIONREAD, &unread) == -1)
 		return 0;
-	return (long long)info.tcpi_bytes_received - unread;
+	long long received = (long long)info.tcpi_bytes_received;
+	return received > unread ? received - unread : 0;
 }
 
 int net_split_door(const char *address, char host[NET_HOST_SIZE], int *port, const char **why)

@@ -74,7 +74,8 @@ bool net_read_icmp_error(int fd, enum reason *reason, char by[NET_ADDRESS_SIZE])
  * sent. -1: FD is not connected, or needed more than one attempt. */
 int64_t net_connected_in_us(int fd);
 /* The number of bytes read from the TCP connection FD, framing included; 0 when FD is no
- * connection. Bytes that wait in the kernel's buffer, which can hold megabytes, do not count. */
+ * connection, or the kernel does not count (gVisor). Bytes that wait in the kernel's buffer, which
+ * can hold megabytes, do not count. */
 long long net_bytes_read(int fd);
 /* Makes the kernel queue ICMP errors for net_read_icmp_error(). */
 void net_want_icmp_errors(int fd, int family);

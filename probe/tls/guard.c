@@ -50,12 +50,19 @@ static int guard_read(BIO *bio, char *data, int n)
 	if (got == 0 || read > guard->looked_at) /* the end of the stream, or newer bytes */
 		guard->came_at_us = 0;
 	guard->taken += read;
+	guard->total += read;
+	guard->ended = got == 0 && n > 0 && !BIO_should_retry(bio);
 	guard->looked_at -= read < guard->looked_at ? read : guard->looked_at;
 	return got;
 }
 
+/* The BIO of libcurl 8.5 does not report the end of the stream. OpenSSL 3.2 and later would then make an error of a missing
+ * close_notify, despite SSL_OP_IGNORE_UNEXPECTED_EOF. */
 static long guard_control(BIO *bio, int what, long number, void *pointer)
 {
+	const struct tls_guard *guard = BIO_get_data(bio);
+	if (what == BIO_CTRL_EOF && guard->ended)
+		return 1;
 	return BIO_next(bio) != NULL ? BIO_ctrl(BIO_next(bio), what, number, pointer) : 0;
 }
 

@@ -22,6 +22,8 @@ struct tls_guard {
 	const uint64_t *turn;
 	uint64_t seen;
 	size_t taken;       /* in the turn SEEN */
+	size_t total;       /* in all turns */
+	bool ended;         /* the end of the stream was read */
 	bool timed;         /* it matters when bytes come: */
 	int fd;             /* from here; borrowed */
 	int64_t came_at_us; /* those that were read last, by the kernel's clock; 0: not known */
