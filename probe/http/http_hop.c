@@ -322,8 +322,6 @@ static void set_common(struct curl_handle *handle)
 	 * error. */
 	curl_easy_setopt(easy, CURLOPT_MAXFILESIZE_LARGE, (curl_off_t)INT64_MAX);
 	curl_easy_setopt(easy, CURLOPT_NETRC, (long)CURL_NETRC_IGNORED);
-	/* The smallest that libcurl accepts; the default is 64 kB. */
-	curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, 16384L);
 	curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, HTTP_READ_BYTES);
 	/* No CA file, because prepare_tls() sets the common store and checks the names. */
 	curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);

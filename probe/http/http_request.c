@@ -9,6 +9,12 @@
 #include <string.h>
 #include <strings.h>
 
+/* The range that libcurl accepts; its default is 64 KiB. */
+#define UPLOAD_BUFFER_MIN 16384
+#define UPLOAD_BUFFER_MAX 2097152
+#define HEAD_BYTES_MORE                                                                            \
+	12288 /* for what libcurl adds to a request, such as 8,190 bytes of cookies */
+
 /* ---- headers */
 
 bool http_header_is_harmless(const char *name)
@@ -127,6 +133,27 @@ static void set_version(struct http_hop *hop)
 	curl_easy_setopt(hop->easy, CURLOPT_HTTP_VERSION, asked);
 }
 
+static size_t length_of(const char *text)
+{
+	return text != NULL ? strlen(text) : 0;
+}
+
+/* libcurl 7.88 and 8.5 stop sending a request without a body if the rest of its head does not fit into the upload buffer.
+ * Each TLS transfer has such a buffer, so it is no larger than needed. */
+static void set_upload_buffer(struct http_hop *hop)
+{
+	const struct auth *auth = &hop->check->monitor->request->auth;
+	/* A digest login repeats the URL, and Base64 enlarges the others. */
+	size_t n = HEAD_BYTES_MORE + 2 * (strlen(hop->request.url) + length_of(auth->user) +
+						 length_of(auth->password.value));
+	for (const struct curl_slist *header = hop->headers; header != NULL; header = header->next)
+		n += strlen(header->data) + strlen("\r\n");
+	n = n < UPLOAD_BUFFER_MIN   ? UPLOAD_BUFFER_MIN
+	    : n > UPLOAD_BUFFER_MAX ? UPLOAD_BUFFER_MAX
+				    : n;
+	curl_easy_setopt(hop->easy, CURLOPT_UPLOAD_BUFFERSIZE, (long)n);
+}
+
 bool http_request_is_usual(const struct http_hop *hop)
 {
 	const struct request *r = hop->check->monitor->request;
@@ -141,8 +168,10 @@ int http_request_prepare(struct http_hop *hop)
 	set_version(hop);
 	hop->unfolds = asks_for_compression(hop) || http_body_reads(&hop->body);
 	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, &usual);
-	if (hop->usual)
+	if (hop->usual) {
+		set_upload_buffer(hop);
 		return 0;
+	}
 	set_method(hop);
 	if (set_headers(hop) != 0 || set_auth(hop) != 0)
 		return -1;
@@ -158,5 +187,6 @@ int http_request_prepare(struct http_hop *hop)
 		curl_easy_setopt(hop->easy, CURLOPT_FORBID_REUSE, 0L);
 	}
 	curl_easy_setopt(hop->easy, CURLOPT_HTTPHEADER, hop->headers);
+	set_upload_buffer(hop);
 	return 0;
 }

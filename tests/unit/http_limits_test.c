@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 /* Large but healthy responses of nginx are up with the default limits, and a result names the limit that was reached. */
 #include "tests/unit/nginx_kit.h"
+#include "tests/unit/pki.h"
 
 #include "probe/conf/bounds.h"
 #include "proto/schema/yaml.h"
 
 static struct kit kit;
 static struct nginx nginx;
-static int port;
+static int port, tls_port;
+static bool https; /* check() uses `tls_port` */
 
 /* Writes BEGIN, N times PART, and END. Returns the path, which is valid until the next call. */
 static const char *write_file(
@@ -50,13 +52,20 @@ static int group_setup(void **state UNUSED)
 	const char *d = nginx.dir;
 	nginx_dir(&nginx);
 	write_files();
+	struct pki_cert leaf = pki_make("a.test", "DNS:a.test", NULL, -PKI_DAY, 90 * PKI_DAY);
+	pki_write(d, "site.crt", leaf.x509, NULL);
+	pki_write(d, "site.key", NULL, leaf.key);
+	pki_free(&leaf);
 	port = free_port();
+	tls_port = free_port();
 	snprintf(servers, sizeof(servers),
 		"server { listen 127.0.0.1:%d; root %s; include %s/kilobyte.conf;\n"
+		" listen 127.0.0.1:%d ssl; ssl_certificate %s/site.crt; ssl_certificate_key %s/site.key;\n"
 		" default_type text/html; large_client_header_buffers 4 128k;\n"
 		" location /open { return 200; }\n"
 		" location /sign-on { return 302 /signed?$k10$k10$k10$k10$k10$k10; }\n"
 		" location /signed { if ($args != $k10$k10$k10$k10$k10$k10) { return 400; } return 200; }\n"
+		" location /long { return 302 /open?$k10$k10$k10$k10$k10$k10$k10$k10$k10$k10; }\n"
 		" location /submit { if ($http_referer ~ signed) { return 400; } return 200; }\n"
 		" location /loop { return 302 /loop?$k10; }\n"
 		" location /further { return 302 /further?${args}x; }\n"
@@ -69,7 +78,7 @@ static int group_setup(void **state UNUSED)
 		"   add_header Set-Cookie c=$k$k$k; return 302 /denied; }\n"
 		" location /denied { return 403; }\n"
 		" location /gzip/ { gzip on; alias %s/; } }\n",
-		port, d, d, d, d, d, d, d);
+		port, d, d, tls_port, d, d, d, d, d, d, d);
 	nginx_start(&nginx, servers, port);
 	return 0;
 }
@@ -94,6 +103,7 @@ static void open_probe(const char *settings)
 
 static int teardown(void **state UNUSED)
 {
+	https = false;
 	kit_close(&kit);
 	return 0;
 }
@@ -106,8 +116,8 @@ static void check(const char *type, const char *path, const char *options, const
 	struct yaml_doc *doc;
 	struct problems problems = {0};
 	struct monitor m;
-	snprintf(text, sizeof(text), "name: x\n%s: http://127.0.0.1:%d%s\ntimeout: 60s\n%s\n", type,
-		port, path, options);
+	snprintf(text, sizeof(text), "name: x\n%s: %s://127.0.0.1:%d%s\ntimeout: 60s\n%s\n", type,
+		https ? "https" : "http", https ? tls_port : port, path, options);
 	assert_int_equal(yaml_load_text("", text, strlen(text), &doc, &error), 0);
 	if (monitor_decode(yaml_root(doc), SCHEMA_STRICT, "", &m, &problems) != 0)
 		fail_msg("%s: %s %s", options, problems.item[0].path, problems.item[0].message);
@@ -153,6 +163,20 @@ static void urls_and_headers_have_the_same_limits_on_every_type(void **state UNU
 	}
 	check("journey", "/sign-on",
 		"steps: [{name: page}, {name: form, url: /submit, form: {a: b}}]", "ok", "");
+}
+
+/* libcurl sends such a request in several parts. */
+static void long_requests_are_sent_over_tls(void **state UNUSED)
+{
+	open_probe("");
+	https = true;
+	check("http", "/sign-on", "request: {verify: false}\nexpect: {follow: 1}", "ok", "");
+	check("http", "/long", "request: {verify: false}\nexpect: {follow: 1}", "ok", "");
+	check("redirect", "/long", "request: {verify: false}", "ok", "");
+	check("journey", "/form.html",
+		"request: {verify: false}\nsteps: [{name: page, save: [{name: s, regex: 'state=(a+)'}]},\n"
+		" {name: next, url: /open, headers: {X-A: '{{s}}', X-B: '{{s}}', X-C: '{{s}}'}}]",
+		"ok", "");
 }
 
 static void bodies_of_3_mb_are_evaluated(void **state UNUSED)
@@ -210,6 +234,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(
 			urls_and_headers_have_the_same_limits_on_every_type, teardown),
+		cmocka_unit_test_teardown(long_requests_are_sent_over_tls, teardown),
 		cmocka_unit_test_teardown(bodies_of_3_mb_are_evaluated, teardown),
 		cmocka_unit_test_teardown(journeys_save_large_values, teardown),
 		cmocka_unit_test_teardown(a_configured_body_max_is_never_exceeded, teardown),
