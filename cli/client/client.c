@@ -39,6 +39,7 @@ void client_close(struct client *c)
 	if (!c)
 		return;
 	curl_easy_cleanup(c->curl);
+	tls_owner_detach(&c->tls);
 	mem_free_secret(c->key);
 	free(c->key_from);
 	free(c->url);

@@ -8,6 +8,7 @@
 #include "cli/client/login_file.h"
 #include "proto/base/buf.h"
 #include "proto/pin.h"
+#include "proto/tls_owner.h"
 
 #include <curl/curl.h>
 #include <stdbool.h>
@@ -30,6 +31,7 @@ struct client {
 	char *pins;         /* of the keys that are believed, separated by ";"; NULL: any */
 	char *ca;           /* file of the authorities that are believed; NULL: the system's */
 	char seen_pin[PIN_SIZE]; /* of the server of the last handshake; "": there was none */
+	struct tls_owner tls;
 	char problem[CURL_ERROR_SIZE + 128];
 };
 

@@ -67,9 +67,11 @@ int client_take_trust(struct client *c, const struct client_options *options)
 static int look_at_certificate(int believed, X509_STORE_CTX *store)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	struct client *c = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+	struct client *c = tls_owner_data(ssl);
 	X509 *certificate = X509_STORE_CTX_get0_cert(store);
 
+	if (!c)
+		return 0;
 	if (certificate)
 		pin_of_key(X509_get0_pubkey(certificate), c->seen_pin);
 	return believed;
@@ -77,11 +79,11 @@ static int look_at_certificate(int believed, X509_STORE_CTX *store)
 
 static CURLcode on_ssl_ctx(CURL *curl UNUSED, void *context, void *arg)
 {
-	const struct client *c = arg;
+	struct client *c = arg;
 
 	if (c->pins && !c->ca && pin_ask(context, c->pins) == -1)
 		return CURLE_SSL_CONNECT_ERROR;
-	SSL_CTX_set_app_data(context, arg);
+	tls_owner_attach(&c->tls, context, c);
 	SSL_CTX_set_verify(context, SSL_CTX_get_verify_mode(context), look_at_certificate);
 	return CURLE_OK;
 }

@@ -49,6 +49,7 @@ void pool_post(struct pool *pool, const char *path, const json_t *body, void *ar
 	t->arg = arg;
 	t->client = *pool->client;
 	t->client.curl = curl;
+	t->client.tls = (struct tls_owner){0};
 	t->client.err = open_memstream(&t->messages, &t->messages_bytes);
 	ensure(text && curl && t->client.err);
 	t->headers = curl_slist_append(
@@ -84,6 +85,7 @@ static void finish(struct pool *pool, struct transfer *t, CURLcode code, struct 
 		(retry_s < RETRY_AFTER_MAX_S ? retry_s : RETRY_AFTER_MAX_S) * SECOND_MS;
 	curl_multi_remove_handle(pool->multi, curl);
 	curl_easy_cleanup(curl);
+	tls_owner_detach(&t->client.tls);
 	curl_slist_free_all(t->headers);
 	buf_clear(&t->received);
 	free(t->messages);

@@ -128,7 +128,7 @@ static void trace_connection(const struct http_hop *hop)
 /* Makes the guard of the connection to which `cert` is attached work for this hop. */
 static void take_guard(struct http_hop *hop)
 {
-	hop->guard = tls_guard_of(hop->cert.ctx);
+	hop->guard = tls_guard_of(hop->cert.owner.ctx);
 	*hop->guard = (struct tls_guard){.turn = curl_loop_turn(engine_curl(hop->check->engine)),
 		.fd = hop->fd,
 		.timed = hop->fd != -1};

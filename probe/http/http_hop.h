@@ -97,7 +97,7 @@ struct http_hop {
 	bool talk_ended;         /* by us */
 	bool reused;             /* an earlier request of the check has opened the connection */
 	struct timer go_on;      /* makes libcurl look at the transfer */
-	struct tls_guard *guard; /* that of `cert.ctx`; NULL: TLS has not begun */
+	struct tls_guard *guard; /* valid while `cert` is attached; NULL: TLS has not begun */
 	int asked_fd;            /* the socket of the request, also after it was closed */
 	/* When the first bytes of the answer arrived, by the kernel's clock; 0: unknown. */
 	int64_t first_at_us;

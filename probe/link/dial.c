@@ -14,6 +14,7 @@
 #include "proto/link/preface.h"
 #include "proto/link/thin_stream.h"
 #include "proto/proxy/proxy.h"
+#include "proto/tls_owner.h"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -36,6 +37,7 @@ struct dial {
 	void *arg;
 	bool spoken_to; /* the server has chosen quorate's protocol */
 	CURLcode code;
+	struct tls_owner owner;
 	struct dial_facts seen; /* facts from the handshake and about the proxy */
 	char error[CURL_ERROR_SIZE];
 };
@@ -176,7 +178,9 @@ static void write_name(const X509_NAME *name, char *out, size_t size)
 static int on_certificate(int believed, X509_STORE_CTX *store)
 {
 	SSL *ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	struct dial *d = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+	struct dial *d = tls_owner_data(ssl);
+	if (!d)
+		return 0;
 	struct dial_facts *seen = &d->seen;
 	X509 *certificate = X509_STORE_CTX_get0_cert(store);
 	if (!believed && !seen->verify)
@@ -193,7 +197,9 @@ static void on_handshake(const SSL *ssl, int where, int result UNUSED)
 {
 	const unsigned char *chosen;
 	unsigned n;
-	struct dial *d = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
+	struct dial *d = tls_owner_data(ssl);
+	if (!d)
+		return;
 	if (where & SSL_CB_HANDSHAKE_START)
 		d->seen.connected = true;
 	if (!(where & SSL_CB_HANDSHAKE_DONE))
@@ -207,12 +213,13 @@ static CURLcode on_ssl_ctx(CURL *easy UNUSED, void *ssl_ctx, void *arg)
 {
 	static const unsigned char alpn[] = "\x09" PREFACE_ALPN;
 	SSL_CTX *ctx = ssl_ctx;
+	struct dial *d = arg;
 	_Static_assert(sizeof PREFACE_ALPN - 1 == 9, "the length byte of alpn");
 	if (SSL_CTX_set_alpn_protos(ctx, alpn, sizeof alpn - 1) != 0)
 		return CURLE_SSL_CONNECT_ERROR;
 	/* Data that waits to be sent may move in its buffer and grow. */
 	SSL_CTX_set_mode(ctx, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-	SSL_CTX_set_app_data(ctx, arg);
+	tls_owner_attach(&d->owner, ctx, d);
 	SSL_CTX_set_info_callback(ctx, on_handshake);
 	SSL_CTX_set_verify(ctx, SSL_CTX_get_verify_mode(ctx), on_certificate);
 	return CURLE_OK;
@@ -288,6 +295,7 @@ void dial_free(struct dial *d)
 		return;
 	curl_loop_cancel(d->cl, d->easy);
 	curl_easy_cleanup(d->easy);
+	tls_owner_detach(&d->owner);
 	curl_slist_free_all(d->scratch);
 	free(d);
 }

@@ -120,13 +120,13 @@ struct crl_cache *certs_crls(struct certs *certs)
 
 /* ---- what OpenSSL calls during a handshake */
 
-static int index_in_ssl = -1, index_in_ctx = -1; /* of a check in their ex data */
+static int index_in_ssl = -1; /* of a check in its ex data */
 
 /* NULL: the connection has outlived its check. It then gets no further handshake, and no client certificate. */
 static struct cert_check *check_of(const SSL *ssl)
 {
 	struct cert_check *check = SSL_get_ex_data(ssl, index_in_ssl);
-	return check != NULL ? check : SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), index_in_ctx);
+	return check != NULL ? check : tls_owner_data(ssl);
 }
 
 int64_t certs_now_wall_ms(const struct certs *certs)
@@ -296,27 +296,16 @@ void cert_check_init(struct cert_check *check, const char *host, bool verify)
 	check->alert_received = UNSET;
 }
 
-static void detach(struct cert_check *check)
-{
-	if (check->ctx == NULL)
-		return;
-	SSL_CTX_set_ex_data(check->ctx, index_in_ctx, NULL);
-	SSL_CTX_free(check->ctx);
-	check->ctx = NULL;
-}
-
 void cert_check_clear(struct cert_check *check)
 {
-	detach(check);
+	tls_owner_detach(&check->owner);
 	cert_facts_clear(&check->facts);
 }
 
 void certs_set_callbacks(SSL_CTX *ctx)
 {
-	if (index_in_ssl == -1) {
+	if (index_in_ssl == -1)
 		index_in_ssl = SSL_get_ex_new_index(0, NULL, NULL, NULL, NULL);
-		index_in_ctx = SSL_CTX_get_ex_new_index(0, NULL, NULL, NULL, NULL);
-	}
 	SSL_CTX_set_cert_verify_callback(ctx, verify_cb, NULL);
 	SSL_CTX_set_tlsext_status_type(ctx, TLSEXT_STATUSTYPE_ocsp);
 	SSL_CTX_set_tlsext_status_cb(ctx, staple_cb);
@@ -341,9 +330,7 @@ void certs_verify_context(struct certs *certs, SSL_CTX *ctx, struct cert_check *
 	begin(certs, check);
 	if (certs->store != NULL)
 		SSL_CTX_set1_verify_cert_store(ctx, certs->store);
-	detach(check); /* from an earlier connection of the same transfer */
-	ensure(SSL_CTX_up_ref(ctx) == 1 && SSL_CTX_set_ex_data(ctx, index_in_ctx, check) == 1);
-	check->ctx = ctx;
+	tls_owner_attach(&check->owner, ctx, check);
 	SSL_CTX_set_verify(ctx, check->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
 }
 

@@ -12,6 +12,7 @@
 #ifndef QUORATE_PROBE_CERTS_H
 #define QUORATE_PROBE_CERTS_H
 
+#include "proto/tls_owner.h"
 #include "quorate/attr.h"
 #include "quorate/limits.h"
 #include "quorate/reason.h"
@@ -71,8 +72,8 @@ struct cert_check {
 	int alert_received; /* the number of a fatal TLS alert; UNSET: none */
 	/* inside */
 	struct certs *certs;
-	SSL_CTX *ctx;        /* a reference to the context that points to this check; NULL: none */
-	struct cert_key key; /* of the chain, in the memo */
+	struct tls_owner owner; /* of a context that serves only this check */
+	struct cert_key key;    /* of the chain, in the memo */
 	bool keyed;
 };
 void cert_check_init(struct cert_check *check, const char *host, bool verify);
