@@ -46,6 +46,7 @@ enum op_kind {
 	OP_PURGE_CHANNELS,
 	OP_PURGE_LEDGER,
 	OP_EXPIRE_PICTURES,
+	OP_MIN_VERSION,
 	OP_RESULT,
 	OP_PURGE_RESULTS,
 	OP_KIND_COUNT
@@ -105,6 +106,7 @@ struct op {
 		} organization; /* RENAME; PURGE_RECORDS and PURGE_CHANNELS have only the name */
 		struct store_span span; /* SPAN_x; BEAT has only its time */
 		struct store_result result;
+		int min_version; /* see min_version.h */
 	} u;
 	char *owned[OP_OWNED_MAX];
 	size_t n_owned;
@@ -120,6 +122,7 @@ struct store_batch {
 	size_t *owners; /* how many batches share ops; the last one frees them */
 	char *spare;    /* room for the documents of further results, which an earlier op owns */
 	size_t spare_bytes;
+	int min_version; /* the highest of its OP_MIN_VERSION */
 	enum queue_kind queue;
 	enum store_mode mode;
 	store_done_fn done; /* at most one of the two */

@@ -176,6 +176,7 @@ static const struct {
 		{"DELETE FROM " PICTURES " AND (id < $1 OR name = $2 AND id NOT IN "
 		 "(SELECT id FROM " PICTURES " AND name = $2 ORDER BY id DESC LIMIT 200))"},
 		{ID(object.id), TEXT(object.name)}},
+	[OP_MIN_VERSION] = {{of_backend}, {INT(min_version)}},
 	[OP_BEAT] = {{of_backend}, {INT(span.from_wall_s)}},
 	[OP_SPANS_END] = {{of_backend}, {{P_END, 0}}},
 };

@@ -6,6 +6,7 @@
 #include "coordinator/store/backend.h"
 #include "coordinator/store/store_clock.h"
 #include "coordinator/store/expect.h"
+#include "coordinator/store/min_version.h"
 
 #include "proto/base/mem.h"
 #include "proto/base/member.h"
@@ -28,8 +29,11 @@ struct store_batch *store_batch_share(const struct store_batch *b)
 {
 	struct store_batch *twin = mem_alloc(sizeof(*twin));
 
-	*twin = (struct store_batch){
-		.ops = b->ops, .n_ops = b->n_ops, .owners = b->owners, .queue = b->queue};
+	*twin = (struct store_batch){.ops = b->ops,
+		.n_ops = b->n_ops,
+		.owners = b->owners,
+		.min_version = b->min_version,
+		.queue = b->queue};
 	++*b->owners;
 	return twin;
 }
@@ -95,10 +99,20 @@ static const char *op_json(struct op *op, const json_t *document)
 	return op_keep(op, wire_tree(document));
 }
 
+/* Each batch repeats this, since an earlier one may fail, or be lost in a failover of the database. */
+static void require_version(struct store_batch *b, enum store_kind kind, const json_t *document)
+{
+	int version = (int)min_version_of(kind, document);
+
+	if (version > b->min_version)
+		batch_add(b, OP_MIN_VERSION)->u.min_version = b->min_version = version;
+}
+
 void store_put(struct store_batch *b, enum store_kind kind, const struct id *id, const char *name,
 	const json_t *document)
 {
 	ensure(kind < STORE_KIND_COUNT || kind == STORE_CLOCK_KIND);
+	require_version(b, kind, document);
 	struct op *op = batch_add(b, OP_PUT);
 	op->u.object.kind = kind;
 	op->u.object.id = *id;
@@ -123,6 +137,7 @@ void store_remove(struct store_batch *b, enum store_kind kind, const struct id *
 void store_put_alert(struct store_batch *b, const struct id *id, const char *case_id, bool open,
 	int64_t opened_wall_ms, const char *kind, const char *monitor_id, const json_t *document)
 {
+	require_version(b, STORE_ALERT_KIND, document);
 	struct op *op = batch_add(b, OP_ALERT);
 	op->u.alert.id = *id;
 	op->u.alert.case_id = op_text(op, case_id);

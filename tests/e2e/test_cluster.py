@@ -14,7 +14,7 @@ from lab import Coordinator, Lab, Probe, check, equal, free_port, read, wait_for
 from needs import needs
 from peers import Receiver, Site, without_promotions
 from postgresql import Postgresql
-from released import NOW, Released, each_version, joined
+from released import NOW, Programs, Released, each_version, joined
 from test_join import Joined, add
 from test_postgresql import coordinator_on
 
@@ -24,7 +24,8 @@ TAKES_MS = 20000  # the promise is 10 s on a machine that has nothing else to do
 class Pair:
     """Coordinators on one database. The first one works at the beginning."""
 
-    def __init__(self, lab: Lab, alone: bool = False, patience_ms: int = 0, server: Postgresql | None = None, **options: object) -> None:
+    def __init__(self, lab: Lab, alone: bool = False, patience_ms: int = 0, server: Postgresql | None = None, programs: Programs = NOW,
+                 **options: object) -> None:
         """ALONE: only the first one runs, and says nothing of the second. PATIENCE_MS: outages are told without the database after this time."""
         self.lab, self.server = lab, server or Postgresql(lab).start()
         self.addresses = [f"127.0.0.1:{free_port()}" for _ in range(2)]
@@ -33,6 +34,7 @@ class Pair:
                     for name, address in zip(("first", "second"), self.addresses)]
         self.first, self.second = self.all
         for coordinator in self.all:
+            programs.run(coordinator)
             coordinator.ends = (*coordinator.ends, 1)  # one that was replaced ends with 1
             if patience_ms:
                 coordinator.env = {**coordinator.env, "QUORATE_TEST_WITHOUT_DATABASE_MS": str(patience_ms)}

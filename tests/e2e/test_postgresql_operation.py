@@ -64,7 +64,7 @@ def test_postgresql_dump(lab):
     wait_for(lambda: not has_old_partition(), "the old partition to be dropped", 90)
     coordinator.stop()
 
-    server.ask("DELETE FROM quorate.schema_step WHERE version = 7")
+    server.ask("DELETE FROM quorate.schema_step WHERE version >= 7")
     dump = start_dump(lab, server)
     check("not possible while pg_dump reads them" in refusal(coordinator), "why an upgrade of the tables fails")
     end_dump(dump)

@@ -716,6 +716,9 @@ static void newer_tables_can_be_used(void **state)
 				 why),
 		PG_DONE);
 	assert_int_equal(postgres_migrate(&s->opener, why), 0);
+	assert_int_equal(pg_run(&s->opener, "UPDATE min_version SET version = 1000", why), PG_DONE);
+	assert_int_equal(postgres_migrate(&s->opener, why), -1);
+	assert_non_null(strstr(why, "its documents have the version 1000"));
 	assert_int_equal(
 		pg_run(&s->opener, "INSERT INTO schema_step VALUES(1001, now(), 1001)", why),
 		PG_DONE);

@@ -4,6 +4,7 @@
  * retention, and kill -9 in the middle of commits. The program runs itself as the victim of the
  * last (argument "--writer FOLDER").
  */
+#include "coordinator/store/min_version.h"
 #include "quorate/duration.h"
 #include "tests/unit/store_sqlite_kit.h"
 #include "tests/unit/size.h"
@@ -12,6 +13,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -457,6 +459,114 @@ static void a_newer_store_is_refused(void **state)
 	run_sql(db, ours);
 	sqlite3_close(db);
 	fixture_open(f);
+}
+
+static int64_t number_of_file(const struct fixture *f, const char *name, const char *sql)
+{
+	sqlite3 *db = open_file(path_in(f, name));
+	int64_t n = ask_number(db, sql);
+	sqlite3_close(db);
+	return n;
+}
+
+/* A batch with a mute whose `match` counts as a field of VERSION. */
+static struct store_batch *mute_of_version(struct fixture *f, int n, int version)
+{
+	struct store_batch *b = store_batch_new(f->store);
+	struct id id = id_of(n);
+	store_put_new(b, STORE_MUTE, &id, "", json_pack("{s:s}", "match", "all"));
+	assert_int_equal(b->ops[0].kind, OP_MIN_VERSION);
+	b->ops[0].u.min_version = b->min_version = version;
+	return b;
+}
+
+#define VERSION     "PRAGMA user_version"
+#define COUNT_MUTES "SELECT count(*) FROM object WHERE kind = 24"
+_Static_assert(STORE_MUTE == 24, "the kind in COUNT_MUTES");
+
+static const char *copy_name(void)
+{
+	static char name[32];
+	snprintf(name, sizeof(name), "state.db.schema-%d", sqlite_state_schema.n_steps);
+	return name;
+}
+
+static void a_new_field_raises_the_version_after_a_copy(void **state)
+{
+	struct fixture *f = *state;
+	const char *copy = copy_name();
+	const int old = sqlite_state_schema.n_steps;
+
+	assert_int_equal(fixture_commit(f, mute_of_version(f, 1, old), STORE_OR_FAIL), STORE_OK);
+	assert_int_equal(number_of_file(f, "state.db", VERSION), old);
+	assert_int_equal(access(path_in(f, copy), F_OK), -1);
+	for (int n = 2; n <= 3; n++) {
+		assert_int_equal(
+			fixture_commit(f, mute_of_version(f, n, SINCE_THIS_VERSION), STORE_OR_FAIL),
+			STORE_OK);
+		assert_int_equal(
+			fixture_commit(f, mute_of_version(f, n, old), STORE_OR_FAIL), STORE_OK);
+		fixture_close(f);
+		fixture_open(f);
+		assert_int_equal(number_of_file(f, "state.db", VERSION), SINCE_THIS_VERSION);
+		assert_int_equal(number_of_file(f, copy, VERSION), old);
+		assert_int_equal(number_of_file(f, copy, COUNT_MUTES), 1);
+	}
+}
+
+static void a_refused_batch_raises_no_version(void **state)
+{
+	struct fixture *f = *state;
+	struct store_batch *b = mute_of_version(f, 1, SINCE_THIS_VERSION);
+	const struct store_message twice = {.sequence = 1, .channel = "a", .key = "a", .body = "a"};
+
+	store_add_message(b, &twice);
+	store_add_message(b, &twice);
+	assert_int_equal(fixture_commit(f, b, STORE_OR_FAIL), STORE_FAILED);
+	assert_int_equal(number_of_file(f, "state.db", VERSION), sqlite_state_schema.n_steps);
+}
+
+static void a_failed_copy_is_reported_and_stops_no_writes(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(mkdir(path_in(f, "rollback.partial"), 0700), 0);
+	assert_int_equal(
+		fixture_commit(f, mute_of_version(f, 1, SINCE_THIS_VERSION), STORE_EVENTUALLY),
+		STORE_DEGRADED);
+	fixture_wait_count(f, &f->health_good[STORE_PART_STATE], 1);
+	assert_non_null(strstr(f->detail[STORE_PART_STATE], "cannot be copied for a rollback"));
+	assert_int_equal(number_of_file(f, "state.db", COUNT_MUTES), 1);
+	assert_int_equal(number_of_file(f, "state.db", VERSION), SINCE_THIS_VERSION);
+	assert_int_equal(access(path_in(f, copy_name()), F_OK), -1);
+}
+
+/* The limit on the size of files ends the copy in its middle, as a full disk does. */
+static void a_migration_leaves_no_partial_copy(void **state)
+{
+	struct fixture *f = *state;
+	struct rlimit usual;
+	char why[WHY_SIZE] = "";
+	void *backend;
+
+	fixture_close(f);
+	sqlite3 *db = open_file(path_in(f, "state.db"));
+	run_sql(db, "PRAGMA user_version=12; PRAGMA wal_checkpoint(TRUNCATE)");
+	sqlite3_close(db);
+	assert_int_equal(getrlimit(RLIMIT_FSIZE, &usual), 0);
+	signal(SIGXFSZ, SIG_IGN);
+	assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){65536, usual.rlim_max}), 0);
+	int rc = sqlite_backend.open(&backend, &(struct store_place){.location = f->folder}, why);
+	assert_int_equal(setrlimit(RLIMIT_FSIZE, &usual), 0);
+	assert_int_equal(rc, -1);
+	assert_int_equal(access(path_in(f, "state.db.schema-12"), F_OK), -1);
+	assert_int_equal(access(path_in(f, "rollback.partial"), F_OK), -1);
+	assert_non_null(strstr(why, "cannot be copied for a rollback"));
+	assert_int_equal(number_of_file(f, "state.db", VERSION), 12);
+
+	write_bytes(path_in(f, "rollback.partial"), 0, "left by a crash", 1);
+	fixture_open(f);
+	assert_int_equal(number_of_file(f, "state.db.schema-12", VERSION), 12);
 }
 
 static bool file_has(const char *path, const char *text)
@@ -997,6 +1107,13 @@ int main(int argc, char **argv)
 		cmocka_unit_test_setup_teardown(bad_locations_are_refused, setup, teardown),
 		cmocka_unit_test_setup_teardown(files_are_for_their_owner_only, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_newer_store_is_refused, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_new_field_raises_the_version_after_a_copy, setup, teardown),
+		cmocka_unit_test_setup_teardown(a_refused_batch_raises_no_version, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_failed_copy_is_reported_and_stops_no_writes, setup, teardown),
+		cmocka_unit_test_setup_teardown(
+			a_migration_leaves_no_partial_copy, setup, teardown),
 		cmocka_unit_test_setup_teardown(documents_are_sealed_on_disk, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 			damaged_results_are_put_aside_damaged_state_stops, setup, teardown),

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * An older program would lose members of documents that it does not know. So a store has another number as soon as its
- * documents change, not only its tables, and an older program refuses it. tests/stored-documents has the members and the
- * number that belong together.
+ * Every field that the latest release does not store needs a row in coordinator/store/min_version.c, which says whether older versions
+ * may ignore it. tests/stored-documents lists the fields of that release; RECORD=VERSION rewrites it after a release.
  */
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,88 +9,403 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "coordinator/api/openapi.h"
+#include "coordinator/jobs/record.h"
+#include "coordinator/notify/notify.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/object.h"
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/sqlite/sqlite.h"
+#include "coordinator/store/store_clock.h"
 #include "proto/base/buf.h"
 #include "proto/base/mem.h"
+#include "quorate/alert_kind.h"
 
+#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define PATH "tests/stored-documents"
+#define RECORD    "tests/stored-documents"
+#define TEXT_SIZE (1 << 20)
+#define IN_SOURCE                                                                                  \
+	"name" /* the type of a field that was found in a source file, where its depth is unknown */
 
-static void list(struct buf *out, const char *path, const struct schema *schema)
+/* Documents without a public table of fields: the C definition that contains START names their fields. NULL: the whole file. */
+// clang-format off
+static const struct {
+	enum store_kind kind;
+	const char *file, *start;
+} writers[] = {
+	{STORE_HUSHED, "alerts/alerts.c", "void alert_put_hush_mark("},
+	{STORE_NOTIFIED, "alerts/history.c", "json_t *cover_json("},
+	{STORE_NOTIFIED, "alerts/history.c", "json_t *recipient_json("},
+	{STORE_NOTIFIED, "alerts/history.c", "json_t *history_encode("},
+	{STORE_PICTURE, "alerts/pictures.c", "void store_picture("},
+	{STORE_INCIDENT, "incidents.c", NULL},
+	{STORE_DIGEST_WINDOW, "notify/digests.c", "void digests_hold("},
+	{STORE_MAIL_BUDGET, "notify/mail_budget.c", "void mail_budget_spend("},
+	{STORE_CENSUS, "registry/census.c", NULL},
+	{STORE_LINK, "registry/links.c", "void links_put("},
+	{STORE_FORMER_ORGANIZATION, "registry/past.c", "struct field former_fields[]"},
+	{STORE_SUBSCRIBER, "statuspages/mailing.c", "void subscriber_store("},
+	{STORE_MAILING, "statuspages/mailing.c", "void mailing_store("},
+	{STORE_CLOCK_KIND, "store/retention_clock.c", "json_t *retention_clock_encode("},
+	{STORE_ACCEPTED, "verdicts/agreements.c", "void accept_value("},
+	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *case_json("},
+	{STORE_QUARANTINE, "verdicts/quarantine_state.c", "json_t *quarantine_json("},
+};
+// clang-format on
+
+static char *read_text(const char *path)
 {
-	for (size_t i = 0; i < schema->n_fields; i++) {
-		const struct field *f = &schema->fields[i];
-		char *inner = mem_printf("%s.%s", path, f->name);
+	char *text = mem_alloc(TEXT_SIZE);
+	FILE *f = fopen(path, "r");
 
-		ensure(buf_printf(out, "%s %d\n", inner, (int)f->type) == 0);
-		if (f->sub)
-			list(out, inner, f->sub);
-		free(inner);
-	}
-}
-
-/* The number in the first line, and all members of all documents behind it. */
-static char *present(void)
-{
-	struct buf out;
-
-	buf_init(&out, 1 << 20);
-	ensure(buf_printf(&out, "%d\n", sqlite_state_schema.n_steps) == 0);
-	for (const struct object_type *const *type = object_types; *type; type++)
-		list(&out, (*type)->schema->name, (*type)->schema);
-	list(&out, pause_schema.name, &pause_schema);
-	list(&out, former_monitor_schema.name, &former_monitor_schema);
-	return buf_take(&out);
-}
-
-static char *read_kept(void)
-{
-	char *text = mem_alloc(1 << 20);
-	FILE *f = fopen(PATH, "r");
-
-	if (f) {
-		text[fread(text, 1, (1 << 20) - 1, f)] = '\0';
-		fclose(f);
-	}
+	assert_non_null(f);
+	text[fread(text, 1, TEXT_SIZE - 1, f)] = '\0';
+	fclose(f);
 	return text;
 }
 
-static void write_kept(const char *text)
-{
-	FILE *f = fopen(PATH, "w");
+/* ---- the fields of this version: {"KIND:PATH": TYPE}, with paths as in struct stored_field */
 
-	ensure(f && fputs(text, f) >= 0 && fclose(f) == 0);
+static char *key_of(enum store_kind kind, const char *path)
+{
+	/* The number of STORE_ALERT_KIND changes with each new kind. */
+	return kind == STORE_ALERT_KIND ? mem_printf("alert:%s", path)
+					: mem_printf("%d:%s", (int)kind, path);
 }
 
-static void other_documents_have_another_number(void **state)
+/* Returns the key of the new field, which the caller frees. */
+static char *add(json_t *fields, const char *parent, const char *separator, const char *name,
+	const char *type)
 {
-	char *now = present(), *kept = read_kept();
-	bool same = strcmp(now, kept) == 0, same_number = atoi(now) == atoi(kept);
+	char *key = mem_printf(
+		"%s%s%s", parent, parent[strlen(parent) - 1] == ':' ? "" : separator, name);
 
-	(void)state;
-	if (!same && getenv("PAGES") && strcmp(getenv("PAGES"), "write") == 0)
-		write_kept(now);
-	else if (!same && same_number)
+	json_object_set_new(fields, key, json_string(type));
+	return key;
+}
+
+static void add_values(json_t *fields, const char *key, const char *const *names)
+{
+	for (; names && *names; names++)
+		free(add(fields, key, "=", *names, "value"));
+}
+
+static void add_schema(json_t *fields, const char *parent, const struct schema *schema)
+{
+	for (const struct field *f = schema->fields; f < schema->fields + schema->n_fields; f++) {
+		char type[16];
+
+		snprintf(type, sizeof(type), "%d", (int)f->type);
+		char *key = add(fields, parent, ".", f->name, type);
+		add_values(fields, key, f->names);
+		if (f->sub)
+			add_schema(fields, key, f->sub);
+		free(key);
+	}
+	for (size_t i = 0; schema->form && schema->form(i); i++)
+		add_schema(fields, parent, schema->form(i));
+}
+
+static char *add_kind(json_t *fields, enum store_kind kind)
+{
+	char *key = key_of(kind, "");
+
+	json_object_set_new(fields, key, json_string("kind"));
+	return key;
+}
+
+static void add_document(
+	json_t *fields, enum store_kind kind, const char *path, const struct schema *schema)
+{
+	char *key = key_of(kind, path);
+
+	free(add_kind(fields, kind));
+	add_schema(fields, key, schema);
+	free(key);
+}
+
+/* An alert is stored as the API shows it, and the end-to-end tests compare each response with this description. */
+static void add_described(json_t *fields, const char *parent, const struct object *object)
+{
+	for (const struct openapi_member *m = object->members; m->name; m++) {
+		const char *type = m->type + strspn(m->type, "[");
+		char *name = mem_printf("%.*s", (int)strcspn(m->name, "?"), m->name);
+		char *inner = mem_printf("%.*s", (int)strcspn(type, "]|"), type);
+		char *key = add(fields, parent, ".", name, "member");
+
+		if (openapi_find_object(inner))
+			add_described(fields, key, openapi_find_object(inner));
+		free(name);
+		free(inner);
+		free(key);
+	}
+}
+
+static void add_literals(json_t *fields, const char *parent, const char *file, const char *start)
+{
+	char *path = mem_printf("coordinator/%s", file), *text = read_text(path);
+	char *at = start ? strstr(text, start) : text;
+	regex_t literal;
+	regmatch_t match[2];
+
+	if (!at)
+		fail_msg("%s has no '%s': update writers[]", path, start);
+	if (start)
+		*strstr(at, "\n}") = '\0';
+	assert_int_equal(regcomp(&literal, "\"([a-z][a-z0-9_]*)\"", REG_EXTENDED), 0);
+	for (; regexec(&literal, at, 2, match, 0) == 0; at += match[0].rm_eo) {
+		at[match[1].rm_eo] = '\0';
+		free(add(fields, parent, ".", at + match[1].rm_so, IN_SOURCE));
+	}
+	regfree(&literal);
+	free(text);
+	free(path);
+}
+
+static json_t *present_fields(void)
+{
+	json_t *fields = json_object();
+
+	for (const struct object_type *const *type = object_types; *type; type++)
+		add_document(fields, (*type)->kind, "", (*type)->schema);
+	add_document(fields, STORE_RECEIVERS, "channels", &channel_conf_schema);
+	add_document(fields, STORE_PAUSE, "", &pause_schema);
+	add_document(fields, STORE_FORMER, "", &former_monitor_schema);
+	add_document(fields, STORE_TENURE, "", &tenure_schema);
+	add_document(fields, STORE_JOB, "", &job_record_schema);
+	for (size_t i = 0; i < ARRAY_LEN(writers); i++) {
+		char *key = add_kind(fields, writers[i].kind);
+		add_literals(fields, key, writers[i].file, writers[i].start);
+		free(key);
+	}
+	add_described(fields, "alert:", openapi_find_object("alert"));
+	add_values(fields, "alert:kind", alert_kind_names);
+	add_values(fields, "alert:state", alert_state_names);
+	add_values(fields, "alert:severity", severity_names);
+	return fields;
+}
+
+/* ---- comparison with the record */
+
+static json_int_t number_in(const json_t *record, const char *name)
+{
+	return json_integer_value(json_object_get(record, name));
+}
+
+static bool is_released(const json_t *record, const char *key, const json_t *type)
+{
+	return json_equal(json_object_get(json_object_get(record, "fields"), key), type);
+}
+
+/* Whether ROW is about the field KEY, or about a new field that contains it. */
+static bool declares(
+	const struct stored_field *row, const json_t *record, const char *key, const json_t *type)
+{
+	char *own = key_of(row->kind, row->path);
+	size_t length = strlen(own), kind_length = strcspn(key, ":") + 1;
+	const char *last = strrchr(own, '.');
+	bool found = strcmp(own, key) == 0;
+
+	if (!found && strncmp(own, key, length) == 0 &&
+		(!row->path[0] || strchr(".=", key[length])))
+		found = !json_object_get(json_object_get(record, "fields"), own);
+	if (!found && last && strcmp(json_string_value(type), IN_SOURCE) == 0)
+		found = strncmp(own, key, kind_length) == 0 &&
+			strcmp(last + 1, key + kind_length) == 0;
+	free(own);
+	return found && (row->since == SINCE_ANY || row->since > number_in(record, "version"));
+}
+
+/* The keys of the FIELDS that are neither in RECORD nor declared by ROWS, each after a space. */
+static char *undeclared(
+	json_t *fields, const json_t *record, const struct stored_field *rows, size_t n)
+{
+	struct buf out;
+	const char *key;
+	json_t *type;
+
+	buf_init(&out, TEXT_SIZE);
+	json_object_foreach (fields, key, type) {
+		bool known = is_released(record, key, type);
+		for (size_t i = 0; !known && i < n; i++)
+			known = declares(&rows[i], record, key, type);
+		if (!known)
+			ensure(buf_printf(&out, " %s", key) == 0);
+	}
+	char *text = mem_strdup(buf_text(&out));
+	buf_clear(&out);
+	return text;
+}
+
+static json_t *read_record(void)
+{
+	json_t *record = json_load_file(RECORD, 0, NULL);
+
+	assert_non_null(record);
+	return record;
+}
+
+static void write_record(const char *release)
+{
+	json_t *record =
+		json_pack("{s:s, s:i, s:i, s:o}", "release", release, "version", SINCE_THIS_VERSION,
+			"sqlite_steps", sqlite_state_schema.n_steps, "fields", present_fields());
+
+	ensure(json_dump_file(record, RECORD, JSON_INDENT(1)) == 0);
+	json_decref(record);
+}
+
+/* ---- tests */
+
+static void new_fields_have_a_version(void **state UNUSED)
+{
+	json_t *fields = present_fields(), *record = read_record();
+	char *missing = undeclared(fields, record, stored_fields, stored_fields_n);
+
+	if (missing[0])
 		fail_msg(
-			"the documents of the store have changed, and its number is still %d. If a "
-			"release has that number, add a step to state_steps in "
-			"coordinator/store/sqlite/schema.c (\"\" will do); then run this test with "
-			"PAGES=write",
-			atoi(now));
-	else if (!same)
-		fail_msg(PATH " is not up to date: run this test with PAGES=write");
-	free(now);
-	free(kept);
+			"these stored fields (enum store_kind:path) are new, and need a row in coordinator/store/min_version.c with "
+			"the next release, or with SINCE_ANY if older versions may ignore them:%s",
+			missing);
+	free(missing);
+	json_decref(fields);
+	json_decref(record);
+}
+
+static void only_a_fitting_row_declares_a_field(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		const char *key, *type;
+		struct stored_field row;
+		bool declared;
+	} cases[] = {
+		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_0_4_0}, true},
+		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_ANY}, true},
+		{"2:old.new", "1", {STORE_MONITOR, "old.new", SINCE_0_3_0}, false},
+		{"2:old.new", "1", {STORE_PROBE, "old.new", SINCE_ANY}, false},
+		{"2:old.new", "1", {STORE_MONITOR, "old", SINCE_ANY}, false},
+		{"2:old.new", "1", {STORE_MONITOR, "", SINCE_ANY}, false},
+		{"2:old=new", "value", {STORE_MONITOR, "old", SINCE_ANY}, false},
+		{"2:old", "2", {STORE_MONITOR, "other", SINCE_ANY}, false},
+		{"2:new.inner", "1", {STORE_MONITOR, "new", SINCE_0_4_0}, true},
+		{"2:newer", "1", {STORE_MONITOR, "new", SINCE_0_4_0}, false},
+		{"2:new", IN_SOURCE, {STORE_MONITOR, "old.new", SINCE_0_4_0}, true},
+		{"1:new", "1", {STORE_PROBE, "", SINCE_0_4_0}, true},
+	};
+	// clang-format on
+	json_t *record = json_pack("{s:i, s:{s:s, s:s}}", "version", SINCE_0_3_0, "fields",
+		"2:", "kind", "2:old", "1");
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		json_t *fields = json_pack("{s:s}", cases[i].key, cases[i].type);
+		char *missing = undeclared(fields, record, &cases[i].row, 1);
+		if ((missing[0] == '\0') != cases[i].declared)
+			fail_msg("case %zu: %s", i, cases[i].key);
+		free(missing);
+		json_decref(fields);
+	}
+	json_decref(record);
+}
+
+static void every_kind_is_examined(void **state UNUSED)
+{
+	json_t *fields = present_fields();
+
+	for (enum store_kind kind = 0; kind < STORE_KIND_COUNT; kind++) {
+		char *key = key_of(kind, "");
+		if (!json_object_get(fields, key))
+			fail_msg("the kind %d is missing in present_fields() and writers[]",
+				(int)kind);
+		free(key);
+	}
+	json_decref(fields);
+}
+
+/* A row with a mistyped path would never raise the version. */
+static void rows_name_existing_fields(void **state UNUSED)
+{
+	json_t *fields = present_fields();
+
+	for (const struct stored_field *row = stored_fields; row < stored_fields + stored_fields_n;
+		row++) {
+		char *key = key_of(row->kind, row->path);
+		const char *last = strrchr(row->path, '.');
+		char *flat = key_of(row->kind, last ? last + 1 : row->path);
+
+		key[strcspn(key, "=")] = '\0';
+		const char *type = json_string_value(json_object_get(fields, flat));
+		if (!json_object_get(fields, key) && !(type && strcmp(type, IN_SOURCE) == 0))
+			fail_msg("no document has the field %s", key);
+		assert_true(row->since <= SINCE_THIS_VERSION);
+		free(key);
+		free(flat);
+	}
+	json_decref(fields);
+}
+
+static void the_record_is_of_the_latest_release(void **state UNUSED)
+{
+	json_t *record = read_record();
+	char *releases = read_text("tests/released");
+	int steps = sqlite_state_schema.n_steps;
+
+	*strrchr(releases, ' ') = '\0';
+	assert_string_equal(
+		json_string_value(json_object_get(record, "release")), strrchr(releases, '\n') + 1);
+	if (steps != number_in(record, "sqlite_steps") && steps <= number_in(record, "version"))
+		fail_msg(
+			"a released state.db can have the version %d, and would skip that step: insert empty steps before it",
+			steps);
+	free(releases);
+	json_decref(record);
+}
+
+static void a_document_needs_its_newest_field(void **state UNUSED)
+{
+	// clang-format off
+	static const struct {
+		enum store_kind kind;
+		enum min_version version;
+		const char *document;
+	} cases[] = {
+		{STORE_MUTE, SINCE_ANY, "{\"services\": [\"match\"]}"},
+		{STORE_MUTE, SINCE_0_3_0, "{\"match\": \"all\"}"},
+		{STORE_REGION, SINCE_ANY, "{\"match\": \"all\"}"},
+		{STORE_MONITOR, SINCE_ANY, "{\"type\": \"http\", \"retargeted_at\": 1, \"quorum\": {\"dispute\": null}}"},
+		{STORE_MONITOR, SINCE_0_2_1, "{\"type\": \"browser\"}"},
+		{STORE_MONITOR, SINCE_0_3_0, "{\"type\": \"browser\", \"steps\": [{}, {\"optional\": true}]}"},
+		{STORE_RECEIVERS, SINCE_ANY, "{\"people\": [], \"routes\": [{\"kinds\": [\"down\"]}]}"},
+		{STORE_RECEIVERS, SINCE_0_2_1, "{\"routes\": [{\"kinds\": [\"down\", \"differs\"]}]}"},
+		{STORE_ALERT_KIND, SINCE_0_2_1, "{\"kind\": \"changed\"}"},
+	};
+	// clang-format on
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		json_t *document = json_loads(cases[i].document, 0, NULL);
+		assert_non_null(document);
+		if (min_version_of(cases[i].kind, document) != cases[i].version)
+			fail_msg("%s", cases[i].document);
+		json_decref(document);
+	}
 }
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(other_documents_have_another_number)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(new_fields_have_a_version),
+		cmocka_unit_test(only_a_fitting_row_declares_a_field),
+		cmocka_unit_test(every_kind_is_examined),
+		cmocka_unit_test(rows_name_existing_fields),
+		cmocka_unit_test(the_record_is_of_the_latest_release),
+		cmocka_unit_test(a_document_needs_its_newest_field),
+	};
 
+	if (getenv("RECORD"))
+		write_record(getenv("RECORD"));
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -93,7 +93,8 @@ static int copy_state_table(struct export *ex, const struct move_table *forth)
 
 static int copy_all(struct export *ex)
 {
-	int rc = 0;
+	int version = postgres_min_version(ex->from, ex->why);
+	int rc = version == -1 ? -1 : sqlite_load_version(ex->to, version);
 
 	for (size_t i = 0; rc == 0 && i < import_tables_n; i++)
 		if (import_tables[i].queue == QUEUE_STATE)

@@ -2,6 +2,7 @@
 /* The tables of both databases have nearly the same columns, so each is a row here: what is read, and into what it is copied. */
 #include "coordinator/store/postgres/import.h"
 
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/copy.h"
 #include "coordinator/store/postgres/results.h"
 #include "coordinator/store/sqlite/export.h"
@@ -169,6 +170,17 @@ static bool take_beat(void *import, const struct export_value *beat)
 		       args, NULL, NULL, im->why) == PG_DONE;
 }
 
+/* The first start on SQLite raises user_version to that of 0.3.0, so only a higher one says something about the documents. */
+static bool take_version(void *import, const struct export_value *version)
+{
+	const struct import *im = import;
+	struct sql_reader content = sqlite_backend.start_reader(im->from);
+
+	return postgres_require_version(&im->to->writer[QUEUE_STATE], &content,
+		       version->number > SINCE_0_3_0 ? (int)version->number : SINCE_ANY,
+		       im->why) == 0;
+}
+
 /* What is new gets higher numbers than everything that was imported. */
 #define CONTINUE_NUMBERS                                                                           \
 	"UPDATE counter SET n = (SELECT coalesce(max(sequence), 0) FROM event) WHERE name = "      \
@@ -190,6 +202,8 @@ static int copy_all(struct import *im, import_fn told, void *arg)
 	if (rc == 0 &&
 		(sqlite_export(im->from, QUEUE_STATE, "SELECT wall_s FROM beat", 1, take_beat, im,
 			 im->why) == -1 ||
+			sqlite_export(im->from, QUEUE_STATE, "PRAGMA user_version", 1, take_version,
+				im, im->why) == -1 ||
 			pg_run(&im->to->writer[QUEUE_STATE], CONTINUE_NUMBERS, im->why) != PG_DONE))
 		rc = -1;
 	return rc;

@@ -217,6 +217,15 @@ struct postgres_store *postgres_new(const struct store_place *place, char why[WH
 	return NULL;
 }
 
+/* A standby opens the store long after it has joined, so the minimum version is checked again. */
+static int settle_version(struct postgres_store *s, char why[WHY_SIZE])
+{
+	struct sql_reader content = postgres_start_reader(s);
+	int recorded = postgres_min_version(&s->opener, why);
+
+	return recorded == -1 ? -1 : postgres_require_version(&s->opener, &content, recorded, why);
+}
+
 static int postgres_open(void **out, const struct store_place *place, char why[WHY_SIZE])
 {
 	if (!place->key_file) {
@@ -227,6 +236,7 @@ static int postgres_open(void **out, const struct store_place *place, char why[W
 	if (!s)
 		return -1;
 	if (postgres_own(s, why) == -1 || postgres_open_key(s, place->key_file, why) == -1 ||
+		settle_version(s, why) == -1 ||
 		pg_ask(&s->opener, "SELECT current_setting('synchronous_standby_names') = ''", NULL,
 			take_standby, why, why) != PG_DONE) {
 		postgres_free(s);

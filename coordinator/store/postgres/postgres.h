@@ -48,6 +48,11 @@ MUST_CHECK int postgres_open_key(struct postgres_store *s, const char *file, cha
 /* ---- schema.c */
 /* Makes the tables, or adds what an older version lacks. */
 MUST_CHECK int postgres_migrate(struct pg_session *s, char why[WHY_SIZE]);
+/* The minimum version of the database (min_version.h). -1 and WHY: this program is older, or the query failed. */
+MUST_CHECK int postgres_min_version(struct pg_session *s, char why[WHY_SIZE]);
+/* Raises it to RECORDED, or to what CONTENT needs: versions up to 0.3.0 wrote documents without raising it. */
+MUST_CHECK int postgres_require_version(
+	struct pg_session *s, const struct sql_reader *content, int recorded, char why[WHY_SIZE]);
 
 /* ---- owner.c: which coordinator may write */
 /* Makes sure that this run may write. -1 and WHY: another coordinator works on this database. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "coordinator/store/postgres/runs.h"
 
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/postgres.h"
 
 #include "proto/base/encoding.h"
@@ -32,11 +33,13 @@ static void take_node(void *node, const PGresult *row)
 
 static int add_run(struct runs *r, const char *address, char why[WHY_SIZE])
 {
-	const struct sql_value args[] = {
-		sql_id(&r->me.boot), sql_text(address), sql_text(version_of_build)};
+	const struct sql_value args[] = {sql_id(&r->me.boot), sql_text(address),
+		sql_text(version_of_build), sql_int(SINCE_THIS_VERSION)};
 
-	return pg_ask(&r->session, "SELECT join_runs($1, $2, $3)", args, take_node, &r->me.node,
-		       why) == PG_DONE
+	/* The setting is for the trigger admit, see schema.c. */
+	return pg_ask(&r->session,
+		       "SELECT join_runs($1, $2, $3) FROM set_config('quorate.reads', $4::int::text, true)",
+		       args, take_node, &r->me.node, why) == PG_DONE
 		       ? 0
 		       : -1;
 }

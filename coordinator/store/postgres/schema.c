@@ -6,6 +6,7 @@
  * The tables know no single owner: what a coordinator notes about itself has its number as a key. Text that is compared has the
  * collation "C", so that the order does not depend on the database.
  */
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/postgres/postgres.h"
 
 #include <stdio.h>
@@ -172,14 +173,43 @@ static const char *const steps[] = {
 	"CREATE INDEX audit_organization ON audit(organization, number);"
 	"CREATE INDEX audit_removal ON audit(number) WHERE strpos(substr(document, 1, 100), "
 	"'\"what\":\"organization\",\"verb\":\"removed\"') > 0;",
+
+	/*
+	 * 8: the minimum version (min_version.h). Programs up to 0.3.0 do not read it, and are rejected in two other ways:
+	 * - They compare schema_step.needed with their steps. But 0.2.0 to 0.3.0 all have 7, so this rejects 0.3.0 together with 0.2.
+	 * - They name their version when they join other coordinators. Where the database is shared and 0.3.0 can read it, only this
+	 *   is used, so that a rolling upgrade from 0.3.0 works.
+	 * A standby has passed these checks at its start, so it is removed when the minimum rises above its version.
+	 */
+	"CREATE TABLE min_version(id smallint PRIMARY KEY CHECK(id = 1), version int NOT NULL);"
+	"INSERT INTO min_version VALUES(1, 0);"
+	"ALTER TABLE run ADD reads int;"
+	/* 0.2.1 calls itself 0.2.0. */
+	"CREATE FUNCTION version_read_by(r run) RETURNS int LANGUAGE sql AS $$"
+	" SELECT coalesce(r.reads, CASE WHEN r.version LIKE '0.3.%' THEN 13 ELSE 11 END) $$;"
+	"CREATE FUNCTION admit_run() RETURNS trigger LANGUAGE plpgsql SET search_path = quorate AS $$"
+	" BEGIN NEW.reads = nullif(current_setting('quorate.reads', true), '')::int;"
+	" IF version_read_by(NEW) < (SELECT version FROM min_version FOR SHARE) THEN"
+	"  RAISE EXCEPTION 'the database was written by a newer quorate, and version % would "
+	"misread it: use the newer version, or restore a dump from before the upgrade', NEW.version;"
+	" END IF; RETURN NEW; END $$;"
+	"CREATE TRIGGER admit BEFORE INSERT ON run FOR EACH ROW EXECUTE FUNCTION admit_run();"
+	"CREATE FUNCTION require_version(wanted int) RETURNS void LANGUAGE plpgsql"
+	" SET search_path = quorate AS $$ BEGIN"
+	" UPDATE min_version SET version = wanted WHERE version < wanted;"
+	" IF FOUND THEN PERFORM leave_runs(boot) FROM run WHERE version_read_by(run) < wanted; END IF;"
+	" IF wanted > 13 OR wanted > 11 AND NOT EXISTS(SELECT FROM run) THEN"
+	"  UPDATE schema_step SET needed = 8 WHERE version = 8 AND needed < 8;"
+	" END IF; END $$;",
 };
 
 /*
  * The number of steps that a program has to know so that it can work with the tables after the last step. Steps only add, so this is lower
  * than the number of all steps: while coordinators are upgraded one after the other, those of the release before go on. Raise it only in the
- * release after the one that has stopped to use what a step removes.
+ * release after the one that has stopped to use what a step removes. 0.1, with 6 steps, is rejected whatever the documents contain, since
+ * min_version.c begins after 0.2.0.
  */
-#define STEPS_NEEDED 6
+#define STEPS_NEEDED 7
 
 /* How many steps the database has, and how many of them a program has to know. */
 struct version {
@@ -254,11 +284,42 @@ static int run_steps(struct pg_session *s, char why[WHY_SIZE])
 	return 0;
 }
 
+int postgres_min_version(struct pg_session *s, char why[WHY_SIZE])
+{
+	int64_t version = 0;
+
+	if (pg_ask(s, "SELECT version FROM min_version", NULL, pg_take_number, &version, why) !=
+		PG_DONE)
+		return -1;
+	if (version <= SINCE_THIS_VERSION)
+		return (int)version;
+	snprintf(why, WHY_SIZE,
+		"the database was written by a newer quorate (its documents have the version %d, this program "
+		"knows up to %d): use that version, or restore a dump from before the upgrade",
+		(int)version, SINCE_THIS_VERSION);
+	return -1;
+}
+
+int postgres_require_version(
+	struct pg_session *s, const struct sql_reader *content, int recorded, char why[WHY_SIZE])
+{
+	int found = recorded >= SINCE_0_3_0 ? recorded : min_version_of_store(content);
+	const struct sql_value args[] = {sql_int(found > recorded ? found : recorded)};
+
+	if (found == -1) {
+		snprintf(why, WHY_SIZE, "the stored objects and alerts cannot be read");
+		return -1;
+	}
+	return pg_ask(s, "SELECT require_version($1::int)", args, NULL, NULL, why) == PG_DONE ? 0
+											      : -1;
+}
+
 /* Two coordinators that start at the same time do this one after the other. */
 int postgres_migrate(struct pg_session *s, char why[WHY_SIZE])
 {
 	if (pg_run(s, "BEGIN; SELECT pg_advisory_xact_lock(1366442324, 1)", why) == PG_DONE &&
-		run_steps(s, why) == 0 && pg_run(s, "COMMIT", why) == PG_DONE)
+		run_steps(s, why) == 0 && postgres_min_version(s, why) != -1 &&
+		pg_run(s, "COMMIT", why) == PG_DONE)
 		return 0;
 	pg_roll_back(s);
 	return -1;

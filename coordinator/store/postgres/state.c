@@ -61,6 +61,7 @@ static const struct sql_dialect dialect = {
 		"WITH ORDINALITY AS member(key, value, n) WHERE key NOT IN (" PERSONAL_MEMBERS ")) "
 		"WHERE organization = $1 AND NOT open AND opened_wall_ms < $2 "
 		"AND document::jsonb ?| ARRAY[" PERSONAL_MEMBERS "]",
+	.write[OP_MIN_VERSION][0] = "SELECT require_version($1::int)",
 	/* postgres_send_op() adds $2. */
 	.write[OP_BEAT][0] = "UPDATE node SET beat_wall_s = $1 WHERE id = $2",
 	.write[OP_SPANS_END][0] =

@@ -78,6 +78,17 @@ out:
 	return rc;
 }
 
+void archive_remove(const char *path)
+{
+	static const char *const suffix[] = {"", "-journal", "-wal", "-shm"};
+
+	for (size_t i = 0; i < ARRAY_LEN(suffix); i++) {
+		char *file = mem_printf("%s%s", path, suffix[i]);
+		(void)unlink(file);
+		free(file);
+	}
+}
+
 /* ---- what is in it */
 
 /* Opens the database in FOLDER if it is not damaged, and has SCHEMA or an older version of it. */

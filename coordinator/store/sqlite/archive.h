@@ -28,6 +28,8 @@ struct archive_results {
 /* Copies the database FROM, which may be in use, to the new file TO (mode 0600). The copy shows one moment, and is safe on
  * the disk when the function returns. */
 MUST_CHECK int archive_copy(const char *from, const char *to, char why[WHY_SIZE]);
+/* Removes the database PATH, if it exists, and the files that SQLite keeps beside it. */
+void archive_remove(const char *path);
 
 /* As archive_copy() for a results.db, but only its roll-ups. 1: it has none, and no file was made. */
 MUST_CHECK int archive_copy_history(const char *from, const char *to, char why[WHY_SIZE]);

@@ -71,6 +71,12 @@ void sqlite_load_close(struct sqlite_load *load)
 	free(load);
 }
 
+int sqlite_load_version(struct sqlite_load *load, int version)
+{
+	return check(
+		load, QUEUE_STATE, sqlite_require_version(load->store->db[QUEUE_STATE], version));
+}
+
 static int bind_value(sqlite3_stmt *stmt, int number, char type, const struct export_value *value)
 {
 	if (value->null)

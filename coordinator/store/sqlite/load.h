@@ -18,5 +18,7 @@ MUST_CHECK int sqlite_load_row(struct sqlite_load *load, enum queue_kind queue, 
 MUST_CHECK int sqlite_load_pack(struct sqlite_load *load, const struct export_value *row);
 /* Derives the tables that only SQLite has, and commits. The rows of the table result are those that are not summed up yet. */
 MUST_CHECK int sqlite_load_commit(struct sqlite_load *load, int64_t now_wall_ms);
+/* Raises the minimum version of the new store (min_version.h). */
+MUST_CHECK int sqlite_load_version(struct sqlite_load *load, int version);
 
 #endif

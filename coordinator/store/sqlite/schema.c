@@ -2,8 +2,10 @@
 /*
  * The tables of both databases, as a list of steps. A step that was released is never changed. A change of the schema is a
  * new step at the end, and the text of the new schema goes into tests/unit/store_sqlite_test.c. PRAGMA user_version has the
- * number of steps that were applied.
+ * number of steps that were applied. In state.db it is also the minimum version (min_version.h), which can be higher than the
+ * number of steps: the steps in between count as empty.
  */
+#include "coordinator/store/min_version.h"
 #include "coordinator/store/sqlite/sqlite.h"
 
 #include <stdio.h>
@@ -94,6 +96,8 @@ static const char *const state_steps[] = {
 	"",
 };
 
+_Static_assert(ARRAY_LEN(state_steps) <= SINCE_THIS_VERSION, "raise it in min_version.h");
+
 static const char *const results_steps[] = {
 	/* A number stands for each long key: the id of a monitor (16 bytes), or probe and boot of a source (32 bytes). */
 	"CREATE TABLE ident(id INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE NOT NULL) STRICT;"
@@ -166,6 +170,7 @@ static int read_number(sqlite3 *db, const char *sql, int64_t *out)
 
 int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY_SIZE])
 {
+	int newest = schema == &sqlite_state_schema ? SINCE_THIS_VERSION : schema->n_steps;
 	int64_t version, application, tables;
 	if (read_number(db, "PRAGMA user_version", &version) == -1 ||
 		read_number(db, "PRAGMA application_id", &application) == -1 ||
@@ -177,14 +182,23 @@ int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY
 		snprintf(why, WHY_SIZE, "%s is a database, but not one of quorate's", schema->file);
 		return -1;
 	}
-	if (version > schema->n_steps) {
+	if (version > newest) {
 		snprintf(why, WHY_SIZE,
 			"%s was written by a newer quorate (its schema is %d, this program knows "
 			"up to %d): use that version, or restore a backup",
-			schema->file, (int)version, schema->n_steps);
+			schema->file, (int)version, newest);
 		return -1;
 	}
 	return (int)version;
+}
+
+int sqlite_require_version(sqlite3 *db, int version)
+{
+	int64_t present;
+
+	if (read_number(db, "PRAGMA user_version", &present) == -1)
+		return SQLITE_IOERR;
+	return present >= version ? SQLITE_OK : sqlite_runf(db, "PRAGMA user_version=%d", version);
 }
 
 static int run_steps(sqlite3 *db, const struct sqlite_schema *schema, int version)
@@ -205,7 +219,7 @@ int sqlite_migrate(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY
 	int version = sqlite_version(db, schema, why);
 	if (version == -1)
 		return -1;
-	if (version == schema->n_steps)
+	if (version >= schema->n_steps)
 		return 0;
 	if (run_steps(db, schema, version) == SQLITE_OK)
 		return 0;

@@ -215,22 +215,55 @@ static int check_state_file(const struct sqlite_store *s, char why[WHY_SIZE])
 	return size_bytes > 0 ? 0 : check_new(s, size_bytes == 0 ? "empty" : "missing", why);
 }
 
-/* Copies state.db before its schema is changed, so that an operator can go back to the older version. */
-static int keep_old(struct sqlite_store *s, sqlite3 *db, char why[WHY_SIZE])
+/* Makes sure that new files are still in the folder after a power cut. */
+static void sync_folder(const char *folder)
 {
-	int version = sqlite_version(db, &sqlite_state_schema, why);
-	if (version ==
-		0) /* no tables: the first start was interrupted, or the log that had them is lost */
-		return check_new(s, "empty", why);
-	if (version == -1 || version == sqlite_state_schema.n_steps)
-		return version == -1 ? -1 : 0;
+	int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd == -1)
+		return;
+	(void)fsync(fd);
+	close(fd);
+}
+
+/* The copy gets its name when it is complete, since a rollback replaces state.db with it. */
+static int copy_state(const struct sqlite_store *s, int version, char why[WHY_SIZE])
+{
 	char *from = mem_printf("%s/state.db", s->folder);
+	char *partial = mem_printf("%s/rollback.partial", s->folder);
 	char *to = mem_printf("%s/state.db.schema-%d", s->folder, version);
-	(void)unlink(to); /* of an earlier attempt */
-	int rc = archive_copy(from, to, why);
+
+	(void)unlink(to); /* that of an earlier upgrade would restore an outdated state */
+	archive_remove(partial);
+	int rc = archive_copy(from, partial, why);
+	if (rc == 0 && (rc = rename(partial, to)) == -1)
+		snprintf(why, WHY_SIZE, "%s: %s", to, strerrordesc_np(errno));
+	archive_remove(partial);
+	sync_folder(s->folder);
 	free(from);
+	free(partial);
 	free(to);
 	return rc;
+}
+
+int sqlite_copy_for_rollback(struct sqlite_store *s, int version, char why[WHY_SIZE])
+{
+	char cause[WHY_SIZE];
+	int present = sqlite_version(s->db[QUEUE_STATE], &sqlite_state_schema, why);
+
+	if (present == -1)
+		return -1;
+	if (present >= version || copy_state(s, present, cause) == 0)
+		return 0;
+	snprintf(why, WHY_SIZE, "state.db cannot be copied for a rollback: %.250s", cause);
+	return -1;
+}
+
+static int keep_old(struct sqlite_store *s, sqlite3 *db, char why[WHY_SIZE])
+{
+	/* No tables: the first start was interrupted, or the log that had them is lost. */
+	if (sqlite_version(db, &sqlite_state_schema, why) == 0)
+		return check_new(s, "empty", why);
+	return sqlite_copy_for_rollback(s, sqlite_state_schema.n_steps, why);
 }
 
 /*
@@ -445,16 +478,6 @@ void sqlite_close(void *backend)
 	sqlite_forget_numbers(s);
 	free(s->folder);
 	free(s);
-}
-
-/* Makes sure that new files are still in the folder after a power cut. */
-static void sync_folder(const char *folder)
-{
-	int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd == -1)
-		return;
-	(void)fsync(fd);
-	close(fd);
 }
 
 /* Refuses a folder into which a backup was restored only in part. */

@@ -26,6 +26,8 @@ MUST_CHECK int sqlite_version(sqlite3 *db, const struct sqlite_schema *schema, c
 /* Migrates DB to SCHEMA, with all steps in one transaction. -1 and WHY: as sqlite_version(), or a step has failed; DB is
  * unchanged then. */
 MUST_CHECK int sqlite_migrate(sqlite3 *db, const struct sqlite_schema *schema, char why[WHY_SIZE]);
+/* Raises the minimum version of state.db, within the caller's transaction. Returns SQLite's code. */
+MUST_CHECK int sqlite_require_version(sqlite3 *db, int version);
 
 /*
  * The numbers of the results of a monitor, as a part of a query. MONITOR is SQL for its number in the table ident, AFTER and
@@ -88,6 +90,7 @@ struct sqlite_store {
 	sqlite3_stmt *result[RESULT_STATEMENT_COUNT];
 	sqlite3_stmt *roll[ROLL_STATEMENT_COUNT];
 	struct sqlite_numbers numbers;
+	bool copy_failed; /* the copy for a rollback could not be made, and is not tried again */
 	bool results_indexed;  /* sqlite_index_results() was called */
 	int64_t series_tidied; /* up to here, old hours were removed a short time ago */
 	/* of the readers */
@@ -99,6 +102,8 @@ void sqlite_lock(sqlite3 *db);
 void sqlite_unlock(sqlite3 *db);
 /* The size of the file NAME in the folder of the store; -1: there is no such file. */
 int64_t sqlite_file_bytes(const struct sqlite_store *s, const char *name);
+/* Copies state.db to state.db.schema-N if its version N is below VERSION, so that an operator can roll back. */
+MUST_CHECK int sqlite_copy_for_rollback(struct sqlite_store *s, int version, char why[WHY_SIZE]);
 /* A connection for reading only; NULL on failure. */
 sqlite3 *sqlite_open_reader(const struct sqlite_store *s, enum queue_kind queue);
 /* Puts a sentence about the last error of DB into WHY. */

@@ -123,6 +123,7 @@ static const struct sql_dialect dialect = {
 		"json_extract(document, '$.comments'), json_extract(document, '$.past_acts'), "
 		"json_extract(document, '$.acknowledged_by'), json_extract(document, '$.closed_by'), "
 		"json_extract(document, '$.reopened_by')) NOT NULL",
+	.write[OP_MIN_VERSION][0] = "", /* a pragma has no parameters: see sqlite_require_version() */
 	.write[OP_BEAT][0] = "UPDATE beat SET wall_s = $1",
 	.write[OP_SPANS_END][0] =
 		"UPDATE span SET to_wall_s = max(from_wall_s, (SELECT wall_s FROM beat)) "
@@ -195,6 +196,8 @@ int sqlite_apply_state(struct sqlite_store *s, struct store_batch *b, const stru
 	struct sql_args args = {0};
 	int rc = SQLITE_OK;
 
+	if (op->kind == OP_MIN_VERSION)
+		return sqlite_require_version(s->db[QUEUE_STATE], op->u.min_version);
 	sql_add_op(&args, op, &s->key, b->sequence != 0);
 	for (int i = 0; rc == SQLITE_OK && i < OP_STATEMENTS_MAX && s->write[op->kind][i]; i++)
 		if ((rc = bind_args(s->write[op->kind][i], &args)) == SQLITE_OK)

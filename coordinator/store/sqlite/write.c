@@ -185,6 +185,23 @@ static int commit_once(struct sqlite_store *s, enum queue_kind queue, struct sto
 	return rc;
 }
 
+/*
+ * Makes the copy for a rollback before a batch raises the minimum version. A failure fails one commit, which reports it. Later
+ * commits go without the copy, since alerts must not stay unsaved for its sake.
+ */
+static int keep_readable(
+	struct sqlite_store *s, const struct store_batch *first, char why[WHY_SIZE])
+{
+	int version = 0;
+
+	for (const struct store_batch *b = first; b; b = b->next)
+		version = b->min_version > version ? b->min_version : version;
+	if (version <= sqlite_state_schema.n_steps || !s->folder || s->copy_failed)
+		return 0;
+	s->copy_failed = sqlite_copy_for_rollback(s, version, why) == -1;
+	return s->copy_failed ? -1 : 0;
+}
+
 int sqlite_commit(
 	void *backend, enum queue_kind queue, struct store_batch *first, char why[WHY_SIZE])
 {
@@ -193,6 +210,8 @@ int sqlite_commit(
 		sqlite_index_results(s->db[queue]);
 		s->results_indexed = true;
 	}
+	if (keep_readable(s, first, why) == -1)
+		return -1;
 	int rc = commit_once(s, queue, first, why);
 	if ((rc & 0xff) == SQLITE_FULL && queue == QUEUE_STATE && s->folder) {
 		/* The writer of results may have given the reserve back a moment ago: there is room then, too. */

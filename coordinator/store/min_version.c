@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MIT
+#include "coordinator/store/min_version.h"
+
+#include "coordinator/store/sql.h"
+
+#include <string.h>
+
+/* What was added to stored documents after 0.2.0. stored_documents_test fails for an addition without a row. */
+// clang-format off
+const struct stored_field stored_fields[] = {
+	{STORE_ORGANIZATION, "quotas.browser_checks", SINCE_0_2_1},
+	{STORE_PROBE, "announced.compares", SINCE_ANY},
+	{STORE_PROBE, "announced.browser_checks_per_minute", SINCE_ANY},
+
+	{STORE_MONITOR, "type=browser", SINCE_0_2_1},
+	{STORE_MONITOR, "retargeted_at", SINCE_ANY},
+	{STORE_MONITOR, "quorum.second_opinion", SINCE_0_2_1},
+	{STORE_MONITOR, "quorum.dispute", SINCE_0_3_0},
+	{STORE_MONITOR, "alert.differs_after", SINCE_0_2_1},
+	{STORE_MONITOR, "alert.changed", SINCE_0_2_1},
+	{STORE_MONITOR, "alert.unusual", SINCE_0_2_1},
+	{STORE_MONITOR, "request.credential_hosts", SINCE_0_3_0},
+	{STORE_MONITOR, "expect.same", SINCE_0_2_1},
+	{STORE_MONITOR, "expect.allow_downgrade", SINCE_0_3_0}, /* 0.2 has it for some types only */
+	{STORE_MONITOR, "expect.early", SINCE_0_3_0},
+	{STORE_MONITOR, "steps.optional", SINCE_0_3_0},
+
+	{STORE_MAINTENANCE, "match", SINCE_0_3_0},
+	{STORE_EXCLUSION, "match", SINCE_0_3_0},
+	{STORE_OBJECTIVE, "match", SINCE_0_3_0},
+	{STORE_MUTE, "match", SINCE_0_3_0},
+	{STORE_SEAL, "since_creation", SINCE_0_3_0},
+
+	{STORE_RECEIVERS, "people", SINCE_0_3_0},
+	{STORE_RECEIVERS, "senders", SINCE_0_3_0},
+	{STORE_RECEIVERS, "channels.subscribers_a_day", SINCE_0_3_0},
+	{STORE_RECEIVERS, "channels.kinds=differs", SINCE_0_2_1},
+	{STORE_RECEIVERS, "channels.kinds=changed", SINCE_0_2_1},
+	{STORE_RECEIVERS, "routes.kinds=differs", SINCE_0_2_1},
+	{STORE_RECEIVERS, "routes.kinds=changed", SINCE_0_2_1},
+
+	{STORE_STATUS_PAGE, "components.match", SINCE_0_3_0},
+	{STORE_STATUS_PAGE, "components.show_response_time", SINCE_0_3_0},
+	{STORE_STATUS_PAGE, "components.other_organizations", SINCE_0_3_0},
+
+	{STORE_ALERT_KIND, "kind=differs", SINCE_0_2_1},
+	{STORE_ALERT_KIND, "kind=changed", SINCE_0_2_1},
+	{STORE_NOTIFIED, "quiet_wall_ms", SINCE_ANY},
+
+	{STORE_PICTURE, "", SINCE_ANY},
+	{STORE_ACCEPTED, "", SINCE_ANY},
+	{STORE_MAIL_BUDGET, "", SINCE_ANY},
+};
+// clang-format on
+const size_t stored_fields_n = ARRAY_LEN(stored_fields);
+
+/* Whether VALUE has PATH. Null and an empty list count as absent. */
+static bool has(const json_t *value, const char *path)
+{
+	if (json_is_array(value)) {
+		for (size_t i = 0; i < json_array_size(value); i++)
+			if (has(json_array_get(value, i), path))
+				return true;
+		return false;
+	}
+	if (!value || json_is_null(value))
+		return false;
+	if (path[0] == '\0')
+		return true;
+	if (path[0] == '=')
+		return json_is_string(value) && strcmp(json_string_value(value), path + 1) == 0;
+	path += path[0] == '.';
+	size_t length = strcspn(path, ".=");
+
+	return has(json_object_getn(value, path, length), path + length);
+}
+
+enum min_version min_version_of(enum store_kind kind, const json_t *document)
+{
+	enum min_version version = SINCE_ANY;
+
+	for (const struct stored_field *f = stored_fields; f < stored_fields + stored_fields_n; f++)
+		if (f->kind == kind && f->since > version && has(document, f->path))
+			version = f->since;
+	return version;
+}
+
+struct scan {
+	enum store_kind kind;
+	enum min_version version;
+};
+
+static void scan_document(void *arg, const struct id *id UNUSED, const json_t *document)
+{
+	struct scan *scan = arg;
+	enum min_version version = min_version_of(scan->kind, document);
+
+	if (version > scan->version)
+		scan->version = version;
+}
+
+static bool can_raise(const struct scan *scan)
+{
+	for (size_t i = 0; i < stored_fields_n; i++)
+		if (stored_fields[i].kind == scan->kind && stored_fields[i].since > scan->version)
+			return true;
+	return false;
+}
+
+int min_version_of_store(const struct sql_reader *reader)
+{
+	struct scan scan = {0};
+
+	for (; scan.kind < STORE_KIND_COUNT; scan.kind++)
+		if (can_raise(&scan) &&
+			sql_each_object(reader, scan.kind, NULL, scan_document, &scan) == -1)
+			return -1;
+	scan.kind = STORE_ALERT_KIND;
+	return sql_each_open_alert(reader, scan_document, &scan) == -1 ? -1 : (int)scan.version;
+}

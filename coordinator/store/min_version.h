@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The oldest version that may use a store. A store raises it in the transaction that first writes something that an older version
+ * would misread or drop, and never lowers it. Until then the previous release keeps working, as a rolling upgrade requires.
+ */
+#ifndef QUORATE_STORE_MIN_VERSION_H
+#define QUORATE_STORE_MIN_VERSION_H
+
+#include "coordinator/store/store.h"
+
+/* The values are stored. Each is the highest user_version of state.db that this release accepts. */
+enum min_version {
+	SINCE_ANY = 0, /* older versions may ignore it, and drop it when they write the document */
+	SINCE_0_2_1 = 12,
+	SINCE_0_3_0 = 13,
+	SINCE_0_4_0 = 14,
+	SINCE_THIS_VERSION = SINCE_0_4_0
+};
+
+/* Alerts have a table of their own, and so no kind of object. */
+#define STORE_ALERT_KIND STORE_KIND_COUNT
+
+struct stored_field {
+	enum store_kind kind;
+	/* "a.b": the field b of a, or of any item if a is a list; "a.b=text": only with this value; "": any document of the kind */
+	const char *path;
+	enum min_version since;
+};
+extern const struct stored_field stored_fields[];
+extern const size_t stored_fields_n;
+
+/* The oldest version that reads DOCUMENT correctly. */
+enum min_version min_version_of(enum store_kind kind, const json_t *document);
+
+/* The same for all objects and open alerts of a store, since versions up to 0.3.0 did not record it. -1: they cannot be read. */
+struct sql_reader;
+int min_version_of_store(const struct sql_reader *reader);
+
+#endif

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: MIT
+"""A released coordinator starts on a store of the current one only while it would read everything correctly."""
+import os
+import subprocess
+
+from lab import check, equal
+from needs import needs
+from postgresql import Postgresql
+from released import NOW, Released
+from test_pages import blocks
+from test_postgresql import coordinator_on
+from test_postgresql_operation import refusal
+
+NEWER = "written by a newer quorate"
+
+
+def mute(coordinator, **more):
+    """With match="all", 0.2.1 would mute more monitors."""
+    coordinator.api.must("POST", "/api/v1/mutes", {"services": ["shop"], "labels": {"env": "staging"}, "for": "1d", **more})
+
+
+def count_mutes(programs, coordinator):
+    """Starts and stops COORDINATOR as this version."""
+    programs.run(coordinator).start(60)
+    n = len(coordinator.api.items("/api/v1/mutes"))
+    coordinator.stop()
+    return n
+
+
+def rejects(version, coordinator):
+    error = refusal(Released(version).run(coordinator))
+    check(NEWER in error, f"why {version} does not start: {error}")
+
+
+def with_monitor(coordinator):
+    coordinator.api.must("POST", "/api/v1/regions", {"name": "tokyo"})
+    coordinator.api.must("POST", "/api/v1/monitors", {"name": "shop", "type": "heartbeat", "target": "1d", "service": "shop", "labels": {"env": "staging"}})
+    return coordinator
+
+
+def follow_manual(lab, server, program):
+    """Runs the command of docs/postgresql.md that begins with PROGRAM."""
+    [command] = [text for _, _, text in blocks("docs/postgresql.md") if text.startswith(program + " ")]
+    done = subprocess.run([*server.inside, "sh", "-c", f"cd {server.folder} && {server.programs}{command}"], capture_output=True, text=True, timeout=60,
+                          env={**lab.env, "URL": server.address, "PGPASSWORD": server.password})
+    equal(done.returncode, 0, f"{program}: {done.stderr}")
+
+
+def administer(programs, coordinator, command, *argv, status=0):
+    program, *options = programs.run(coordinator).argv
+    done = subprocess.run([program, command, *options, *argv], env=coordinator.env, capture_output=True, text=True, timeout=60)
+    equal(done.returncode, status, f"{command}: {done.stderr}")
+    return done.stderr
+
+
+@needs("netns", "root", "servers", "released", seconds=15)
+def test_rollback_postgresql(lab):
+    """Released versions use an upgraded database until it holds a new field. The manual's commands then bring back the dump."""
+    server = Postgresql(lab).start()
+    c = with_monitor(Released("0.2.1").run(coordinator_on(lab, server)).start(60))
+    follow_manual(lab, server, "pg_dump")
+    c.stop()
+    mute(NOW.run(c).start(60))
+    c.stop()
+    equal([count_mutes(Released(version), c) for version in ("0.2.1", "0.3.0")], [1, 1], "mutes before a new feature is used")
+    mute(NOW.run(c).start(60), match="all")
+    c.stop()
+    rejects("0.2.1", c)
+
+    follow_manual(lab, server, "psql")
+    equal([m["name"] for m in c.start(60).api.items("/api/v1/monitors")], ["shop"], "monitors after the rollback")
+    c.stop()
+    equal(count_mutes(NOW, c), 0, "mutes after another upgrade")
+
+
+@needs("netns", "root", "servers", "released", seconds=10)
+def test_rollback_after_unmarked_version(lab):
+    """0.3.0 stored its new fields without a minimum version. The upgrade finds them."""
+    c = with_monitor(Released("0.3.0").run(coordinator_on(lab, Postgresql(lab).start())).start(60))
+    mute(c, match="all")
+    c.stop()
+    equal(count_mutes(NOW, c), 1, "mutes")
+    rejects("0.2.1", c)
+
+
+@needs("netns", "root", "servers", "released", seconds=15)
+def test_rollback_import_and_backup(lab):
+    """The minimum version follows the content from SQLite to PostgreSQL, back again, and through a backup."""
+    server = Postgresql(lab).start()
+    folder = lab.file("store")
+    c = with_monitor(lab.coordinator(store="sqlite:" + folder).start(60))
+    mute(c, match="all")
+    c.stop()
+    equal(count_mutes(Released("0.3.0"), c), 1, "mutes in SQLite, for the previous version")
+    rejects("0.2.1", c)
+
+    c.configure(store=server.address, store_password_file=server.password_file)
+    administer(NOW, c, "import", "sqlite:" + folder)
+    rejects("0.2.1", c)
+
+    server.ask("SELECT quorate.require_version(14)")
+    c.configure(store="sqlite:" + lab.file("again"))
+    administer(NOW, c, "import", server.address)
+    rejects("0.3.0", c)
+    backup = lab.file("backup")
+    administer(NOW, c, "backup", backup)
+    error = administer(Released("0.3.0"), c, "restore", "--replace", backup, status=1)
+    check(NEWER in error, f"why 0.3.0 does not restore the backup: {error}")
+    check(os.path.exists(lab.file("again/state.db")), "the store stays in place")
+
+    server.ask("DROP SCHEMA quorate CASCADE")
+    c.configure(store=server.address)
+    administer(NOW, c, "import", "sqlite:" + lab.file("again"))
+    equal(server.ask("SELECT version FROM quorate.min_version"), [["14"]], "the minimum version after a second import")
+    equal(count_mutes(NOW, c), 1, "mutes in the end")
