@@ -2,6 +2,7 @@
 /* quorate monitor list, show, heartbeat, pause, move and remove. */
 #include "cli/commands/cli.h"
 #include "cli/client/client.h"
+#include "cli/commands/pauses.h"
 #include "cli/commands/change.h"
 #include "cli/commands/evidence.h"
 #include "cli/commands/job_script.h"
@@ -9,6 +10,7 @@
 #include "proto/base/table.h"
 #include "proto/base/text.h"
 #include "proto/base/mem.h"
+#include "proto/base/member.h"
 #include "quorate/duration.h"
 
 #include <stdlib.h>
@@ -34,7 +36,8 @@ static const char *state_of(const json_t *m)
 static void add_row(struct table *t, const json_t *m, bool organizations)
 {
 	const char *state = state_of(m);
-	const char *until = value_text(m, "pause.until", value_text(m, "maintenance.until", NULL));
+	const char *until =
+		pauses_get(m, 0) ? pauses_end(m) : value_text(m, "maintenance.until", NULL);
 	char text[TEXT_SIZE], *words;
 
 	if (organizations)
@@ -138,15 +141,17 @@ static void print_recipients(struct cli *cli, const json_t *routing)
 /* M has all defaults. */
 static void print_summary(struct cli *cli, const json_t *m, const json_t *routing)
 {
-	const json_t *warning;
+	const json_t *warning, *pause;
 	size_t i;
 
 	evidence_line(cli, "name", value_text(m, "name", NULL));
 	evidence_line(cli, "state", state_of(m));
 	print_moment(cli, "since", m, "since");
-	evidence_line(cli, "paused by", value_text(m, "pause.by", NULL));
-	print_moment(cli, "until", m, "pause.until");
-	evidence_line(cli, "reason", value_text(m, "pause.reason", NULL));
+	for (i = 0; (pause = pauses_get(m, i)); i++) {
+		evidence_line(cli, "paused by", value_text(pause, "by", NULL));
+		print_moment(cli, "until", pause, "until");
+		evidence_line(cli, "reason", value_text(pause, "reason", NULL));
+	}
 	evidence_line(cli, "", value_text(m, "maintenance.words", NULL));
 	evidence_line(cli, "type", value_text(m, "type", NULL));
 	evidence_line(cli, "target", value_text(m, "target", NULL));
@@ -245,6 +250,48 @@ static int command_monitor_heartbeat(struct cli *cli, const struct args *args)
 
 /* ---- pause, resume, remove */
 
+/* A coordinator up to 0.3.0 holds one pause for each monitor, so a second one could shorten it. Takes BODY. */
+static json_t *pause_unless_paused(struct cli *cli, json_t *body, const char *monitor)
+{
+	json_t *m = cli_call(cli, NULL, "GET /monitors/%s", monitor);
+
+	if (m && !pauses_get(m, 0)) {
+		json_decref(m);
+		json_object_del(body, "keep_longer");
+		return cli_call(cli, body, "POST /monitors/%s/pause", monitor);
+	}
+	if (m)
+		cli_note(cli,
+			"Monitor %s keeps its pause: this coordinator cannot add a second one.",
+			value_text(m, "name", "?"));
+	json_decref(body);
+	return m;
+}
+
+/* Pauses one of many monitors, without shortening a pause that it has. Takes BODY. */
+static json_t *pause_in_bulk(struct cli *cli, json_t *body, const char *monitor)
+{
+	struct client *client = cli_client(cli);
+	char *path = client_path("/api/v1/monitors/%s/pause", monitor);
+	json_t *response = NULL;
+	int status;
+
+	json_object_set_new(body, "keep_longer", json_true());
+	status = client_request(client, "POST", path, body, &response);
+	free(path);
+	if (status == 422 && item_with(value_at(response, "errors"), "path", "keep_longer")) {
+		json_decref(response);
+		return pause_unless_paused(cli, body, monitor);
+	}
+	json_decref(body);
+	if (status == 200)
+		return response;
+	if (status != -1)
+		client_print_problem(client, status, response);
+	json_decref(response);
+	return NULL;
+}
+
 static int pause_one(
 	struct cli *cli, const struct args *args, const char *monitor, const char *name UNUSED)
 {
@@ -254,8 +301,13 @@ static int pause_one(
 
 	if (!body)
 		return cli_usage(cli, "--for or --reason is not accepted; accepted: UTF-8 text");
-	json_t *m = cli_call(cli, body, "POST /monitors/%s/pause", monitor);
-	const char *until = value_text(m, "pause.until", NULL);
+	json_t *m = args->n_operands > 0 ? cli_call(cli, body, "POST /monitors/%s/pause", monitor)
+					 : pause_in_bulk(cli, body, monitor);
+	const char *until = pauses_end(m);
+	if (pauses_get(m, 1))
+		cli_note(cli,
+			"Monitor %s has other pauses, which stay; 'quorate monitor show' lists them.",
+			value_text(m, "name", "?"));
 	if (until)
 		return cli_confirm(cli, m, "Monitor %s is paused until %s (%s).",
 			value_text(m, "name", "?"), text_local(local, until), text_ago(ago, until));
@@ -372,7 +424,7 @@ const struct command monitor_commands[] = {
 		.summary = "Stop checking a monitor, for a period or until it is resumed",
 		.details = "Its open alerts are closed. The pause survives 'quorate apply' and restarts."},
 	{"monitor", "resume", "[MONITOR]", 0, 1, .options = monitor_choice_options,
-		.run = command_monitor_resume, .summary = "Resume the checks of a paused monitor"},
+		.run = command_monitor_resume, .summary = "End all pauses of a monitor, and resume its checks"},
 	{"monitor", "move", "MONITOR ORG", 2, 2, .call = "PUT /monitors/%s", .run = command_monitor_move,
 		.summary = "Move a monitor to another organization",
 		.details = "  quorate monitor move acme/shop globex\n\n"

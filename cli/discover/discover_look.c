@@ -9,6 +9,7 @@
  */
 #include "cli/discover/discover.h"
 
+#include "cli/commands/pauses.h"
 #include "cli/discover/monitors.h"
 #include "cli/discover/plan.h"
 #include "proto/base/clock.h"
@@ -37,28 +38,38 @@ static const char *gone_reason(const struct look *look, char text[128])
 	return text;
 }
 
+static void read_pauses(const struct look *look, const json_t *item, struct known_monitor *known)
+{
+	const json_t *pause;
+	char reason[128];
+
+	gone_reason(look, reason);
+	for (size_t i = 0; (pause = pauses_get(item, i)); i++) {
+		if (strcmp(value_text(pause, "reason", ""), reason) != 0) {
+			known->held |= !value_at(pause, "until");
+			known->held_for_now |= value_at(pause, "until") != NULL;
+		} else if (time_parse(value_text(pause, "at", ""), &known->gone_wall_ms) == -1) {
+			known->gone_wall_ms = look->now_wall_ms;
+		}
+	}
+}
+
 static void read_known(struct look *look)
 {
 	const json_t *items = value_at(look->list, "items"), *item;
 	const char *owner = look->source->conf->organization;
-	char reason[128];
 	size_t i;
 
-	gone_reason(look, reason);
 	look->known = mem_array(json_array_size(items) + 1, sizeof(*look->known));
 	json_array_foreach (items, i, item) {
-		const json_t *pause = json_object_get(item, "pause");
-		bool ours = strcmp(value_text(pause, "reason", ""), reason) == 0;
 		struct known_monitor *known = &look->known[look->n_known++];
 
 		*known = (struct known_monitor){
 			.id = json_string_value(json_object_get(item, "id")),
 			.name = json_string_value(json_object_get(item, "name")),
 			.external_id = json_string_value(json_object_get(item, "external_id")),
-			.gone_wall_ms = UNSET,
-			.held = pause && !ours};
-		if (ours && time_parse(value_text(pause, "at", ""), &known->gone_wall_ms) == -1)
-			known->gone_wall_ms = look->now_wall_ms;
+			.gone_wall_ms = UNSET};
+		read_pauses(look, item, known);
 		known->moved = owner && strcmp(value_text(item, "organization", owner), owner) != 0;
 	}
 }
@@ -74,7 +85,7 @@ static int carry_out(
 		[STEP_REMOVE] = {"DELETE", ""}};
 	char *path = mem_printf("/api/v1/monitors/%s%s", known->id, requests[known->step].suffix);
 	char reason[128];
-	json_t *body = known->step == STEP_PAUSE
+	json_t *body = known->step != STEP_REMOVE
 			       ? json_pack("{s:s}", "reason", gone_reason(look, reason))
 			       : NULL,
 	       *answer = NULL;
@@ -83,6 +94,11 @@ static int carry_out(
 			     : talk_request(look->options->talk, requests[known->step].method, path,
 				       body, &answer, why);
 
+	/* A coordinator up to 0.3.0 rejects the body. Its monitors have one pause, which is ours. */
+	if (status == 400 && known->step == STEP_RESUME) {
+		json_decref(answer);
+		status = talk_request(look->options->talk, "POST", path, NULL, &answer, why);
+	}
 	json_decref(answer);
 	json_decref(body);
 	free(path);
@@ -156,7 +172,8 @@ static void note_next_removal(struct look *look)
 		int64_t left_ms = look->source->conf->remove_after_ms - gone_ms;
 
 		if (known->step != STEP_PAUSE &&
-			(known->step != STEP_KEEP || known->gone_wall_ms == UNSET))
+			(known->step != STEP_KEEP || known->gone_wall_ms == UNSET || known->held ||
+				known->held_for_now))
 			continue;
 		wait_ms = left_ms < wait_ms ? left_ms : wait_ms;
 	}

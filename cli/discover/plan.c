@@ -91,6 +91,8 @@ static enum discover_step step_of(
 		return STEP_KEEP;
 	if (!gone)
 		return STEP_PAUSE;
+	if (known->held_for_now)
+		return STEP_KEEP;
 	return now_wall_ms - known->gone_wall_ms >= remove_after_ms ? STEP_REMOVE : STEP_KEEP;
 }
 

@@ -24,7 +24,8 @@ enum discover_step {
 struct known_monitor {
 	const char *id, *name, *external_id; /* external_id: NULL, if somebody has taken it away */
 	int64_t gone_wall_ms; /* since when it is paused for want of a target; UNSET: it is not */
-	bool held;            /* a person has paused it: then it stays as it is */
+	bool held; /* somebody else has paused it without an end: it needs no pause, and stays */
+	bool held_for_now; /* the same with an end, which only postpones its removal */
 	bool moved;  /* the targets belong to another organization now, so this one has none */
 	bool wanted; /* set by plan_match() */
 	enum discover_step step;

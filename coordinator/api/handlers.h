@@ -140,7 +140,8 @@ extern const struct schema take_over_schema; /* {"who", "from", "to", "for"} */
 bool query_organization(struct api_request *r, const char **out);
 
 /* ---- monitor_pause.c */
-extern const struct schema pause_request_schema; /* {"for", "until", "reason"} */
+extern const struct schema pause_request_schema; /* {"for", "until", "reason", "keep_longer"} */
+extern const struct schema resume_request_schema;
 
 /* ---- maintenances.c */
 struct coverage;

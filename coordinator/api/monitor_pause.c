@@ -3,7 +3,6 @@
 #include "coordinator/api/handlers.h"
 
 #include "proto/base/clock.h"
-#include "proto/base/mem.h"
 
 #define PAUSE_MIN_MS INT64_C(1000)
 #define PAUSE_MAX_MS (INT64_C(366) * 86400000)
@@ -11,6 +10,11 @@
 
 struct pause_request {
 	int64_t for_ms, until_wall_ms;
+	char *reason;
+	bool keep_longer;
+};
+
+struct resume_request {
 	char *reason;
 };
 
@@ -20,10 +24,19 @@ static const struct field request_fields[] = {
 		.max = PAUSE_MAX_MS, .doc = "How long; the default is until it is resumed."},
 	{.name = "until", .type = FIELD_TIME, .offset = offsetof(struct pause_request, until_wall_ms), .doc = "Or until when."},
 	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct pause_request, reason), .min = 1, .max = REASON_MAX,
-		.doc = "What for."},
+		.doc = "What for. The pause replaces one that a key of the same name made with the same reason; other pauses stay."},
+	{.name = "keep_longer", .type = FIELD_BOOL, .offset = offsetof(struct pause_request, keep_longer), .fallback = "false",
+		.doc = "Keep the end of the replaced pause if it is later. Set this when pausing many monitors."},
 };
 const struct schema pause_request_schema = {.name = "pause request", .fields = request_fields,
 	.n_fields = ARRAY_LEN(request_fields), .size_bytes = sizeof(struct pause_request)};
+
+static const struct field resume_fields[] = {
+	{.name = "reason", .type = FIELD_STRING, .offset = offsetof(struct resume_request, reason), .min = 1, .max = REASON_MAX,
+		.doc = "End only the pauses with this reason; the default is all."},
+};
+const struct schema resume_request_schema = {.name = "resume request", .fields = resume_fields,
+	.n_fields = ARRAY_LEN(resume_fields), .size_bytes = sizeof(struct resume_request)};
 // clang-format on
 
 static void check_end(struct pause_request *q, struct problems *problems)
@@ -54,12 +67,24 @@ static void changed_cb(void *arg, enum store_error error, const struct id *id)
 		reply_store_error(r);
 }
 
+static void add_pause(struct api_request *r, const struct registered *entry,
+	const struct pause_request *q, struct problems *problems)
+{
+	const struct pause pause = {
+		.until_wall_ms = q->until_wall_ms, .by = r->key->name, .reason = q->reason};
+
+	if (registry_pause(
+		    r->coordinator->registry, entry, &pause, q->keep_longer, changed_cb, r) == -1)
+		problems_add(problems, "reason",
+			"the monitor already has %d pauses; resume it first, or use the key and reason of one of them",
+			PAUSES_MAX);
+}
+
 static void handle_monitor_pause(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
 	struct pause_request q = {.for_ms = UNSET, .until_wall_ms = UNSET};
 	struct problems problems = {0};
-	struct pause pause;
 
 	if (!found)
 		return;
@@ -67,33 +92,32 @@ static void handle_monitor_pause(struct api_request *r)
 		(void)!schema_decode(&pause_request_schema, SCHEMA_STRICT, r->body, &q, &problems);
 	if (problems.total == 0)
 		check_end(&q, &problems);
-	if (problems.total) {
+	if (problems.total == 0)
+		add_pause(r, found, &q, &problems);
+	if (problems.total)
 		reply_invalid(r, &problems);
-	} else {
-		pause = (struct pause){.until_wall_ms = q.until_wall_ms,
-			.by = mem_strdup(r->key->name),
-			.reason = q.reason};
-		q.reason = NULL;
-		if (registry_pause(r->coordinator->registry, &found->m.id, &pause, changed_cb, r) ==
-			-1)
-			ensure(!"the monitor was just found");
-	}
 	schema_clear(&pause_request_schema, &q);
 }
 
 static void handle_monitor_resume(struct api_request *r)
 {
 	const struct registered *found = find_monitor(r);
+	struct resume_request q = {0};
+	struct problems problems = {0};
 
 	if (!found)
 		return;
-	if (!found->m.enabled && found->pause.at_wall_ms == UNSET)
+	if (r->body &&
+		schema_decode(&resume_request_schema, SCHEMA_STRICT, r->body, &q, &problems) == -1)
+		reply_invalid(r, &problems);
+	else if (!found->m.enabled && !registry_longest_pause(found))
 		api_refuse(r, 409, "disabled",
 			"the monitor is not paused but disabled in its definition: set 'enabled' "
 			"to true there");
-	else if (registry_resume(
-			 r->coordinator->registry, &found->m.id, r->key->name, changed_cb, r) == -1)
-		ensure(!"the monitor was just found");
+	else
+		registry_resume(
+			r->coordinator->registry, found, r->key->name, q.reason, changed_cb, r);
+	schema_clear(&resume_request_schema, &q);
 }
 
 static const struct route routes[] = {
@@ -102,10 +126,12 @@ static const struct route routes[] = {
 		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "monitor",
 		.statuses = "409 422 503",
 		.summary =
-			"Pauses a monitor, for a time or until it is resumed; its open alerts are closed."},
+			"Adds a pause to a monitor, for a time or until it is resumed; its open alerts are closed."},
 	{"POST", API_V1 "/monitors/{monitor}/resume", "resumeMonitor", ROLE_EDITOR,
-		handle_monitor_resume, .by_organization = true, .gives = "monitor",
-		.statuses = "409 503", .summary = "Ends a pause."},
+		handle_monitor_resume, .by_organization = true, .takes = "resume_request",
+		.body_max_bytes = BODY_SMALL_BYTES, .body_optional = true, .gives = "monitor",
+		.statuses = "409 422 503",
+		.summary = "Ends all pauses of a monitor, or those with a given reason."},
 	{0},
 };
 const struct api_resource monitor_pause_resource = {"monitors", routes};

@@ -84,8 +84,8 @@ json_t *monitor_json(struct coordinator *c, const struct registered *entry, bool
 		monitor_restate(c->registry, m, out);
 	json_object_set_new(out, "state", json_string(monitor_state_names[state]));
 	json_object_set_new(out, "since", json_time(since_wall_ms));
-	if (entry->pause.at_wall_ms != UNSET)
-		json_object_set_new(out, "pause", schema_encode(&pause_schema, 0, &entry->pause));
+	if (registry_longest_pause(entry))
+		json_object_set_new(out, "pause", registry_pauses_json(entry));
 	if (state == STATE_MAINTENANCE)
 		json_object_set_new(out, "maintenance", verdicts_maintenance(c->verdicts, &m->id));
 	set_schedule_warnings(out, m);

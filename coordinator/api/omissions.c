@@ -83,7 +83,7 @@ static void add_monitor(json_t *found, const struct registered *entry)
 
 	add(found, "heartbeat URLs", m->type == CHECK_HEARTBEAT, owner, m->name);
 	add(found, "inline credentials", has_inline_credentials(m), owner, m->name);
-	add(found, "pauses", entry->pause.at_wall_ms != UNSET, owner, m->name);
+	add(found, "pauses", registry_longest_pause(entry) != NULL, owner, m->name);
 	add(found, "sources of monitors", m->source != NULL, owner, m->name);
 	/* A coordinator that has no probes yet chooses regions, which may give the monitor fewer seats. */
 	add(found, "automatic failure domains",

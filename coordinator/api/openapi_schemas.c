@@ -142,6 +142,7 @@ static const struct {
 	{"alert_note", &alert_note_schema, NULL, NULL},
 	{"template_preview", &template_preview_schema, NULL, NULL},
 	{"pause_request", &pause_request_schema, NULL, NULL},
+	{"resume_request", &resume_request_schema, NULL, NULL},
 	{"login", &login_schema, NULL, NULL},
 	{"link_request", &link_request_schema, NULL, NULL},
 	{"invitation_request", &invitation_request_schema, NULL, NULL},
@@ -179,7 +180,8 @@ static json_t *pause_described(void)
 
 	json_object_set_new(out, "readOnly", json_true());
 	json_object_set_new(out, "description",
-		json_string("Who paused it, and until when; absent while it is checked."));
+		json_string(
+			"The newest pause, with the older ones in 'others'; absent while the monitor has none."));
 	return out;
 }
 

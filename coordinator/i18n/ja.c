@@ -296,6 +296,8 @@ const struct translation catalog_ja[] = {
 		"非表示の認証情報は、保存済みの送信先にのみ送信されます。認証情報を再入力するか、先にこの変更を保存してください"},
 	{"too many trials are running; try again in a few seconds",
 		"ほかの確認が進行中です。数秒後にもう一度お試しください"},
+	{"the monitor already has %d pauses; resume it first, or use the key and reason of one of them",
+		"このモニターにはすでに%d件の一時停止があります。先に再開するか、いずれかと同じキーと理由を使ってください"},
 	{"the monitor is not paused but disabled in its definition: set 'enabled' to true there",
 		"手動の一時停止ではなく、定義で無効になっています。定義の 'enabled' を true にしてください"},
 

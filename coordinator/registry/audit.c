@@ -72,19 +72,17 @@ void audit_object(
 	note(r, author, b, &s, any, staged_changes(staged));
 }
 
-/* A pause, or its end. */
-static void note_pause(const struct change *change, struct store_batch *b)
+void audit_pause(const struct change *change, struct store_batch *b, const struct monitor *m,
+	const struct pause *old, const struct pause *now)
 {
-	const struct registered *entry = registry_monitor(change->registry, &change->id);
-	struct subject s = {.what = "pause"};
+	struct subject s = {.what = "pause",
+		.name = m->name,
+		.organization = m->organization,
+		.old = old,
+		.now = now};
 
-	if (!entry)
-		return;
-	s.name = entry->m.name;
-	s.organization = entry->m.organization;
-	s.old = entry->pause.at_wall_ms != UNSET ? &entry->pause : NULL;
-	s.now = s.old ? NULL : &entry->pause;
-	note(change->registry, change->author, b, &s, &change->id, json_array());
+	if (change->author && (old || now))
+		note(change->registry, change->author, b, &s, &m->id, json_array());
 }
 
 void audit_change(const struct change *change, struct store_batch *b)
@@ -95,8 +93,6 @@ void audit_change(const struct change *change, struct store_batch *b)
 		return;
 	if (change->kind == STORE_MONITOR)
 		audit_monitor(change, b, NULL, &change->id);
-	else if (change->kind == STORE_PAUSE)
-		note_pause(change, b);
 	else if (change->kind == STORE_PROBE)
 		audit_object(r, change->author, b,
 			&(struct staged){.type = &probe_type,

@@ -41,7 +41,7 @@ struct registry {
 	struct loop *loop;        /* for work that is too long for one turn; NULL: none is */
 	struct change *committed; /* the oldest that is not in memory yet, or not as a whole */
 	struct chore applying;
-	int n_pauses;
+	int n_pauses; /* monitors that have any */
 	uint32_t last_key;
 	struct listener listener[REGISTRY_LISTENERS_MAX];
 	int n_listeners;
@@ -156,13 +156,22 @@ void audit_object(
 /* The same for the monitor ID, which becomes NOW (NULL: it is removed). To be called before it is in the registry. */
 void audit_monitor(const struct change *change, struct store_batch *b, const struct monitor *now,
 	const struct id *id);
+/* The same for a pause of M. OLD or NOW is NULL if it is added or ended; without both, nothing has changed. */
+void audit_pause(const struct change *change, struct store_batch *b, const struct monitor *m,
+	const struct pause *old, const struct pause *now);
 
 /* ---- pause.c */
-/* PAUSE as ENTRY's (its content is taken; all UNSET and NULL: none). */
-void registry_set_pause(struct registry *r, struct registered *entry, struct pause *take);
-/* Keeps the pause of ENTRY without its effect, if its time is over at WALL_MS. Returns whether it is. */
-bool pause_lapse(struct registered *entry, int64_t wall_ms);
-extern const struct pause pause_none;
+/* Gives ENTRY the pauses of its stored document DOC. */
+MUST_CHECK int pauses_load(
+	struct registry *r, struct registered *entry, const json_t *doc, struct problems *problems);
+void pauses_clear(struct registry *r, struct registered *entry);
+/* A moved monitor keeps the pauses of FROM: in the store, and after the commit in memory. */
+void pauses_store_moved(struct registry *r, const struct registered *from, const struct monitor *to,
+	struct store_batch *b);
+void pauses_copy(struct registry *r, const struct registered *from, struct registered *to);
+bool pauses_have_author(const struct registered *entry, const char *person);
+void pauses_forget_author(
+	struct registry *r, const char *person, const char *somebody, struct store_batch *b);
 
 /* ---- secrets.c */
 /* Whether NAME is a secret of ORGANIZATION. */

@@ -13,19 +13,26 @@ struct loading {
 	int failed;
 };
 
+static void report_unreadable(struct loading *l, const struct schema *schema, const struct id *id,
+	const struct problems *problems)
+{
+	char text[ID_TEXT_SIZE];
+
+	log_error("store.unreadable object=%s id=%s path=%s why=%s", schema->name,
+		id_format(id, text), log_quote(problems->item[0].path),
+		log_quote(problems->item[0].message));
+	l->failed++;
+}
+
 static bool decode(struct loading *l, const struct schema *schema, const struct id *id,
 	const json_t *doc, void *out)
 {
 	struct problems problems = {0};
-	char text[ID_TEXT_SIZE];
 
 	if (schema_decode(schema, SCHEMA_WIRE, doc, out, &problems) == 0)
 		return true;
-	log_error("store.unreadable object=%s id=%s path=%s why=%s", schema->name,
-		id_format(id, text), log_quote(problems.item[0].path),
-		log_quote(problems.item[0].message));
+	report_unreadable(l, schema, id, &problems);
 	schema_clear(schema, out);
-	l->failed++;
 	return false;
 }
 
@@ -60,12 +67,10 @@ static void load_pause(void *arg, const struct id *id, const json_t *doc)
 {
 	struct loading *l = arg;
 	struct registered *entry = registry_monitor(l->r, id);
-	struct pause pause = pause_none;
+	struct problems problems = {0};
 
-	if (entry && decode(l, &pause_schema, id, doc, &pause)) {
-		registry_set_pause(l->r, entry, &pause);
-		(void)pause_lapse(entry, clock_wall_ms());
-	}
+	if (entry && pauses_load(l->r, entry, doc, &problems) == -1)
+		report_unreadable(l, &pause_schema, id, &problems);
 }
 
 static void load_census(void *arg, const struct id *id, const json_t *doc)

@@ -37,7 +37,7 @@ json_t *registry_person(struct registry *r, const char *person)
 					add(out, type->personal[k].role,
 						object_title(type, object));
 	for (const struct registered *e = r->monitors; e; e = e->hh.next)
-		if (text_same(e->lapsed ? e->lapsed->by : e->pause.by, person))
+		if (pauses_have_author(e, person))
 			add(out, "paused the monitor", e->m.name);
 	return out;
 }
@@ -146,13 +146,5 @@ void registry_forget_person(
 		forget_in(r, object_types[i], person, somebody, b);
 		forget_in_audit(object_types[i], person, somebody, b);
 	}
-	for (struct registered *e = r->monitors; e; e = e->hh.next) {
-		struct pause *pause = e->lapsed ? e->lapsed : &e->pause;
-
-		if (!text_same(pause->by, person))
-			continue;
-		mem_set(&pause->by, somebody);
-		store_put_new(b, STORE_PAUSE, &e->m.id, e->m.name,
-			schema_encode(&pause_schema, SCHEMA_WIRE, pause));
-	}
+	pauses_forget_author(r, person, somebody, b);
 }

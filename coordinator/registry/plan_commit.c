@@ -10,21 +10,11 @@
 #include <string.h>
 #include <utlist.h>
 
-/* A moved monitor stays paused. The removal of its former self follows it in the plan. */
-static json_t *pause_to_keep(struct registry *r, const struct plan_item *item)
-{
-	const struct registered *from = registry_monitor(r, &item->moved_from);
-
-	return from && from->pause.at_wall_ms != UNSET
-		       ? schema_encode(&pause_schema, SCHEMA_WIRE, &from->pause)
-		       : NULL;
-}
-
 static void apply_item(struct registry *r, struct plan_item *item)
 {
 	struct registered *entry = registry_insert_monitor(r, &item->m);
-	json_t *kept = pause_to_keep(r, item);
-	struct pause pause;
+	/* The removal of a moved monitor's former self follows it in the plan. */
+	const struct registered *from = registry_monitor(r, &item->moved_from);
 
 	if (item->ended)
 		tenure_keep(r, item->ended);
@@ -32,12 +22,8 @@ static void apply_item(struct registry *r, struct plan_item *item)
 	if (item->mute)
 		(void)objects_insert(r, &mute_type, item->mute);
 	item->mute = NULL;
-	if (kept) {
-		ensure(schema_decode(&pause_schema, SCHEMA_WIRE, kept, &pause,
-			       &(struct problems){0}) == 0);
-		registry_set_pause(r, entry, &pause);
-		json_decref(kept);
-	}
+	if (from)
+		pauses_copy(r, from, entry);
 	registry_tell(r, CHANGED_MONITOR, entry);
 }
 
@@ -184,9 +170,8 @@ static void put_item(struct change *change, struct plan_item *item)
 		item->ended = tenure_of_move(b, from, &item->m);
 	if (from && (item->mute = mute_after_move(change->registry, &from->m, &item->m)))
 		object_store(&mute_type, item->mute, b);
-	if ((doc = pause_to_keep(change->registry, item)))
-		store_put(b, STORE_PAUSE, &item->m.id, item->m.name, doc);
-	json_decref(doc);
+	if (from)
+		pauses_store_moved(change->registry, from, &item->m, b);
 	doc = monitor_encode(&item->m, SCHEMA_WIRE);
 	store_put(b, STORE_MONITOR, &item->m.id, item->m.name, doc);
 	json_decref(doc);

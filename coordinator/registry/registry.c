@@ -63,7 +63,6 @@ struct registered *registry_insert_monitor(struct registry *r, struct monitor *t
 	} else {
 		entry = mem_alloc(sizeof(*entry));
 		entry->m = *take;
-		entry->pause = pause_none;
 		HASH_ADD(hh, r->monitors, m.id, sizeof(entry->m.id), entry);
 	}
 	memset(take, 0, sizeof(*take));
@@ -83,9 +82,7 @@ void registry_forget_probe(struct registry *r, struct probe *probe)
 
 void registry_forget_monitor(struct registry *r, struct registered *entry)
 {
-	struct pause none = pause_none;
-
-	registry_set_pause(r, entry, &none);
+	pauses_clear(r, entry);
 	tenures_clear(r, entry);
 	HASH_DELETE(hh, r->monitors, entry);
 	unindex_monitor(r, entry);

@@ -61,19 +61,20 @@ extern const struct schema probe_schema;
  * again does not end it.
  */
 struct pause {
-	int64_t at_wall_ms;    /* UNSET: it is not paused */
+	int64_t at_wall_ms;
 	int64_t until_wall_ms; /* UNSET: until somebody resumes it */
 	char *by;              /* name of an API key */
 	char *reason;          /* NULL: none given */
+	bool lapsed;           /* over by the wall clock, but not yet by the retention clock */
 };
+#define PAUSES_MAX 100 /* of one monitor */
+/* All pauses of a monitor, as they are stored and as the API shows them. */
 extern const struct schema pause_schema;
 
 /* A registered monitor; `m` is what operators wrote. */
 struct registered {
 	struct monitor m;
-	struct pause pause;
-	struct pause *
-		lapsed; /* over by the wall clock, but not yet by the retention clock; owned; NULL: none */
+	struct list pauses;                             /* struct pause, oldest first */
 	struct list tenures;                            /* struct tenure, see former.h */
 	struct registered *prev_changed, *next_changed; /* those with tenures */
 	struct reference *references;                   /* see references.h */
@@ -416,13 +417,21 @@ void registry_audit_trial(
 
 /* Whether the monitor is checked: it is neither disabled in its definition nor paused. */
 bool registry_is_checked(const struct registered *entry);
-/* Takes the content of PAUSE (at_wall_ms is set here); another pause before is replaced. -1: there is
- * no such monitor. */
-MUST_CHECK int registry_pause(struct registry *r, const struct id *id, struct pause *take,
-	registry_done_fn done, void *arg);
-/* DONE comes also when it was not paused. -1: there is no such monitor. */
-MUST_CHECK int registry_resume(
-	struct registry *r, const struct id *id, const char *by, registry_done_fn done, void *arg);
+/* Of the pauses in effect, the one that ends last; NULL: ENTRY is not paused. */
+const struct pause *registry_longest_pause(const struct registered *entry);
+/* The start of the oldest pause in effect, or UNSET. */
+int64_t registry_paused_since(const struct registered *entry);
+/* The pauses in effect, as pause_schema describes them. A new reference, or NULL. */
+json_t *registry_pauses_json(const struct registered *entry);
+/*
+ * Adds a copy of PAUSE that starts now. It replaces a pause with the same author and reason; with KEEP_LONGER, the later of their
+ * ends applies. -1: ENTRY already has PAUSES_MAX other pauses.
+ */
+MUST_CHECK int registry_pause(struct registry *r, const struct registered *entry,
+	const struct pause *pause, bool keep_longer, registry_done_fn done, void *arg);
+/* Ends the pauses with REASON (NULL: all). DONE is called even if there was none. */
+void registry_resume(struct registry *r, const struct registered *entry, const char *by,
+	const char *reason, registry_done_fn done, void *arg);
 /*
  * Ends the pauses whose time is over at WALL_MS. They end at once even when the store is broken,
  * since a monitor must not stay unwatched because of a disk. They are deleted by the retention clock, and

@@ -25,6 +25,8 @@ const struct stored_field stored_fields[] = {
 	{STORE_MONITOR, "expect.early", SINCE_0_3_0},
 	{STORE_MONITOR, "steps.optional", SINCE_0_3_0},
 
+	{STORE_PAUSE, "others", SINCE_0_4_0}, /* 0.3 would end all pauses with the newest */
+
 	{STORE_MAINTENANCE, "match", SINCE_0_3_0},
 	{STORE_EXCLUSION, "match", SINCE_0_3_0},
 	{STORE_OBJECTIVE, "match", SINCE_0_3_0},

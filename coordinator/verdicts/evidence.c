@@ -510,10 +510,10 @@ static json_t *explain_hushed(const struct verdicts *v, const struct id *monitor
 /* Says why a paused monitor is not checked. */
 static json_t *paused_sentence(const struct registered *entry)
 {
-	const struct pause *p = &entry->pause;
+	const struct pause *p = registry_longest_pause(entry);
 	char until[TIME_TEXT_SIZE] = "it is resumed";
 
-	if (p->at_wall_ms == UNSET)
+	if (!p)
 		return json_string("PAUSED by its definition (enabled: false): it is not checked.");
 	if (p->until_wall_ms != UNSET)
 		time_format(p->until_wall_ms, until);

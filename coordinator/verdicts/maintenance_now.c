@@ -216,8 +216,8 @@ enum monitor_state verdicts_state(
 	const struct registered *entry = wd ? NULL : registry_monitor(v->c->registry, monitor);
 
 	*since_wall_ms = wd ? wd->state_since_wall_ms : v->c->started_wall_ms;
-	if (entry && entry->pause.at_wall_ms != UNSET)
-		*since_wall_ms = entry->pause.at_wall_ms;
+	if (entry && registry_longest_pause(entry))
+		*since_wall_ms = registry_paused_since(entry);
 	if (wd && (mt = maintenance_of(wd))) {
 		*since_wall_ms = mt->window.from_wall_ms;
 		return STATE_MAINTENANCE;

@@ -10,6 +10,7 @@ from typing import Any
 
 from lab import BUILD, ROOT, Child, Coordinator, Lab, check, equal, read, wait_for, write
 from needs import needs
+from released import Released
 from test_clock import WallClock
 
 DAY = 86400
@@ -109,6 +110,63 @@ def test_discover(lab: Lab) -> None:
     check("! pause      g" in d.look("--any-loss"), "a loss that is true")
     equal(lab.cli(coordinator, "monitor", "remove", "--source", "discover/fleet", "--yes").returncode, 0, "all monitors of a source")
     equal([m["name"] for m in coordinator.api.items("/api/v1/monitors")], ["mine"], "what is left")
+
+
+@needs()
+def test_discover_pauses(lab: Lab) -> None:
+    """A timed pause of all monitors revives neither a retired one nor one whose target is gone, and discovery ends only its own pause."""
+    clock = WallClock(lab, "coordinator")
+    coordinator = lab.coordinator(prefix=clock.prefix).start()
+    lab.regions(coordinator, ["tokyo"])
+    d = Discovery(lab, coordinator, max_loss="100%", remove_after="1h")
+
+    def run(*argv: str) -> str:
+        done = lab.cli(coordinator, "monitor", *argv)
+        equal(done.returncode, 0, done.stderr)
+        return done.stdout + done.stderr
+
+    d.list("live", "retired", "gone", "leaves", "returns")
+    d.look()
+    run("pause", "retired")
+    d.list("live", "retired", "leaves")
+    d.look()
+    run("pause", "--source", "discover/fleet", "--for", "1d", "--yes")
+    shown = run("show", "gone")
+    check(shown.count("paused by") == 2 and GONE in shown, shown)
+    equal({line.split()[0] for line in run("list").splitlines() if "ends in" in line}, {"live", "leaves"}, "monitors that resume by themselves")
+    d.list("live", "retired", "returns")
+    check("1 resumed, 1 paused" in d.look(), "one target returns, and one leaves")
+    equal(d.monitors(), {"live": "?", "retired": "?", "gone": "?", "leaves": GONE, "returns": "?"}, "the newest pauses")
+    clock.set(DAY // 2)
+    check("0 paused, 0 removed" in d.look(), "a pause postpones the removal")
+    coordinator.kill()
+    coordinator.start()
+    clock.set(2 * DAY)
+    wait_for(lambda: d.monitors()["live"] == "on", "the end of the timed pause")
+    equal(d.monitors(), {"live": "on", "retired": "?", "gone": GONE, "leaves": GONE, "returns": "on"}, "the other pauses")
+    check("2 removed" in d.look(), "the removal, counted from discovery's own pause")
+    run("pause", "retired", "--reason", "a second one")
+    run("resume", "retired")
+    equal(d.monitors()["retired"], "on", "resume ends all pauses")
+
+
+@needs("released")
+def test_discover_pauses_released(lab: Lab) -> None:
+    """At a released coordinator, which has one pause for each monitor, a bulk pause shortens none and discovery resumes its own."""
+    coordinator = lab.coordinator()
+    Released("0.3.0").run(coordinator)
+    coordinator.start()
+    lab.regions(coordinator, ["tokyo"])
+    d = Discovery(lab, coordinator)
+    for names in ("ab", "a"):
+        d.list(*names)
+        d.look()
+    done = lab.cli(coordinator, "monitor", "pause", "--source", "discover/fleet", "--for", "1d", "--reason", "work", "--yes")
+    check(done.returncode == 0 and "Monitor b keeps its pause" in done.stderr, done.stderr)
+    equal(d.monitors(), {"a": "work", "b": GONE}, "the pauses")
+    d.list("a", "b")
+    d.look()
+    equal(d.monitors(), {"a": "work", "b": "on"}, "the target has returned")
 
 
 @needs()

@@ -1059,7 +1059,8 @@ static void test_pausing(void **state UNUSED)
 	assert_non_null(strstr(client_body(&c), "\"pause\""));
 	free(text);
 	json_decref(m);
-	expect_status(200, ask("POST", path, NULL)); /* without an end, instead */
+	/* the same key and reason without an end, instead */
+	expect_status(200, ask_as(ROLE_EDITOR, "POST", path, "", "{\"reason\":\"rack 7\"}"));
 	assert_null(strstr(client_body(&c), "\"until\""));
 	expect_status(200, ask("POST", "/api/v1/monitors/acme%2F1/resume", NULL));
 	assert_null(strstr(client_body(&c), "\"pause\""));

@@ -358,12 +358,22 @@ static void test_the_last_region_of_a_set_in_use_stays(void **state)
 	assert_non_null(strstr(p.item[0].message, "monitor 'a' uses the set '@japan'"));
 }
 
+static int try_pause(struct world *w, const char *name, struct pause pause, bool keep_longer)
+{
+	return registry_pause(w->registry, registry_monitor_by_name(w->registry, NULL, name),
+		&pause, keep_longer, on_done, w);
+}
+
+static struct pause pause_by(const char *by, const char *reason, int64_t until_wall_ms)
+{
+	return (struct pause){.until_wall_ms = until_wall_ms,
+		.by = (char *)(uintptr_t)by,
+		.reason = (char *)(uintptr_t)reason};
+}
+
 static void pause_it(struct world *w, const char *name, int64_t until_wall_ms)
 {
-	struct pause pause = {
-		.until_wall_ms = until_wall_ms, .by = strdup("anna"), .reason = strdup("rack 7")};
-
-	assert_int_equal(registry_pause(w->registry, &monitor(w, name)->id, &pause, on_done, w), 0);
+	assert_int_equal(try_pause(w, name, pause_by("anna", "rack 7", until_wall_ms), false), 0);
 	settle(w);
 	assert_int_equal(w->last_change, CHANGED_MONITOR);
 }
@@ -375,7 +385,6 @@ static void test_a_pause_ends_by_its_time_or_by_hand(void **state)
 	struct world *w = *state;
 	struct registered *entry;
 	struct registry *again;
-	struct id none = {{1}};
 	int told;
 
 	three_regions(w);
@@ -393,9 +402,9 @@ static void test_a_pause_ends_by_its_time_or_by_hand(void **state)
 
 	again = registry_open(w->store, 1000);
 	entry = registry_monitor_by_name(again, NULL, "m");
-	assert_true(entry->pause.until_wall_ms == until_wall_ms);
-	assert_string_equal(entry->pause.by, "anna");
-	assert_string_equal(entry->pause.reason, "rack 7");
+	assert_true(registry_longest_pause(entry)->until_wall_ms == until_wall_ms);
+	assert_string_equal(registry_longest_pause(entry)->by, "anna");
+	assert_string_equal(registry_longest_pause(entry)->reason, "rack 7");
 	registry_end_pauses(again, until_wall_ms - 1);
 	assert_false(registry_is_checked(entry));
 	registry_end_pauses(again, until_wall_ms);
@@ -408,15 +417,14 @@ static void test_a_pause_ends_by_its_time_or_by_hand(void **state)
 	assert_int_equal(w->told, told + 1);
 	pause_it(w, "m", until_wall_ms);
 	entry = registry_monitor_by_name(w->registry, NULL, "m");
-	assert_int_equal(registry_resume(w->registry, &entry->m.id, "ben", on_done, w), 0);
+	registry_resume(w->registry, entry, "ben", NULL, on_done, w);
 	settle(w);
 	assert_true(registry_is_checked(entry));
-	assert_int_equal(registry_resume(w->registry, &entry->m.id, "ben", on_done, w), 0);
+	registry_resume(w->registry, entry, "ben", NULL, on_done, w);
 	settle(w); /* so it is already */
 	again = registry_open(w->store, 1000);
 	assert_true(registry_is_checked(registry_monitor_by_name(again, NULL, "m")));
 	registry_close(again);
-	assert_int_equal(registry_resume(w->registry, &none, "ben", on_done, w), -1);
 }
 
 static void count_object(void *arg, const struct id *id, const json_t *document)
@@ -455,7 +463,7 @@ static void test_a_wrong_clock_deletes_no_pause(void **state)
 	store_submit(w->store, b, STORE_EVENTUALLY, NULL, NULL);
 	registry_end_pauses(w->registry, now_wall_ms);
 	assert_false(registry_is_checked(entry));
-	assert_string_equal(entry->pause.by, "somebody");
+	assert_string_equal(registry_longest_pause(entry)->by, "somebody");
 
 	store_clock_skip(store_clock_of(w->store), 2 * day_ms);
 	registry_end_pauses(w->registry, now_wall_ms + 2 * day_ms);

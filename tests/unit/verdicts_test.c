@@ -177,20 +177,20 @@ static void test_a_paused_monitor_is_not_watched(void **state)
 	struct world *w = *state;
 	struct registry *r = w->k.c.registry;
 	const struct registered *entry = registry_monitor_by_name(r, NULL, "monitor 7");
-	struct pause pause = {.until_wall_ms = clock_wall_ms() - 1, .by = mem_strdup("anna")};
+	struct pause pause = {.until_wall_ms = clock_wall_ms() - 1, .by = (char[]){"anna"}};
 	struct verdict_counts counts;
 	int64_t since_wall_ms;
 	json_t *explained;
 
 	say_all_down(w);
 	wait_for_alerts(w, MONITORS);
-	assert_int_equal(registry_pause(r, &entry->m.id, &pause, kit_done, &w->k), 0);
+	assert_int_equal(registry_pause(r, entry, &pause, false, kit_done, &w->k), 0);
 	loop_run(w->k.c.loop);
 	assert_null(alerts_case(w->k.c.alerts, ALERT_DOWN, &entry->m.id));
 	assert_int_equal(alerts_count_open(w->k.c.alerts), MONITORS - 1);
 	assert_int_equal(
 		verdicts_state(w->k.c.verdicts, &entry->m.id, &since_wall_ms), STATE_PAUSED);
-	assert_true(since_wall_ms == entry->pause.at_wall_ms);
+	assert_true(since_wall_ms == registry_longest_pause(entry)->at_wall_ms);
 	explained = verdicts_explain(w->k.c.verdicts, &entry->m.id);
 	assert_non_null(strstr(json_string_value(json_object_get(explained, "sentence")),
 		"PAUSED by anna until "));

@@ -35,7 +35,10 @@ async function ask(id) {
 
 /** The decision and its rule in words. @param {Explanation} e @param {Registered} m */
 function decision(e, m) {
-  if (m.state === 'paused' || !e.tally) return t('d_paused', { why: m.pause?.reason ?? '–' });
+  if (m.state === 'paused' || !e.tally) {
+    const reasons = [...(m.pause?.others ?? []), m.pause].map((pause) => pause?.reason).filter(Boolean);
+    return t('d_paused', { why: reasons.join('; ') || '–' });
+  }
   if (m.type === 'heartbeat') return t(m.state === 'pending' ? 'd_no_job' : 'd_job');
   const { seats, down, up } = e.rule,
     c = e.tally,

@@ -34,7 +34,7 @@ export interface Monitor {
   interval?: string;
   timeout?: string;
   labels?: Record<string, string>;
-  pause?: { reason?: string };
+  pause?: { reason?: string; others?: { reason?: string }[] };
   expect?: { response_time?: { warning?: string }; rtt?: { warning?: string } };
 }
 export interface Hop {

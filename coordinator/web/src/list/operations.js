@@ -58,7 +58,7 @@ export const OPERATIONS = [
     role: 'editor',
     times: ['1h', '8h', '1d', '7d', ''],
     hint: 'bulk_pause_hint',
-    run: ([m], { time, reason }) => send('POST', `/monitors/${m.id}/pause`, { for: time || undefined, reason }),
+    run: ([m], { time, reason }) => send('POST', `/monitors/${m.id}/pause`, { for: time || undefined, reason, keep_longer: true }),
   },
   { title: 'resume', role: 'editor', run: ([m]) => send('POST', `/monitors/${m.id}/resume`) },
   {
