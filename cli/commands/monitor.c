@@ -335,13 +335,30 @@ static int command_monitor_resume(struct cli *cli, const struct args *args)
 	return monitor_each(cli, args, "checked again", resume_one);
 }
 
+/* An error response has no warnings: a coordinator up to 0.3.0 lacks the route, and the removal reports any other problem. */
+static int read_removal_warnings(struct client *client, const char *monitor, json_t **warnings)
+{
+	char *path = client_path("/api/v1/monitors/%s/removal-warnings", monitor);
+	int status = client_request(client, "GET", path, NULL, warnings);
+
+	free(path);
+	return status == -1 ? -1 : 0;
+}
+
 static int remove_one(
 	struct cli *cli, const struct args *args UNUSED, const char *monitor, const char *name)
 {
-	json_t *response = cli_call(cli, NULL, "DELETE /monitors/%s", monitor);
+	struct client *client = cli_client(cli);
+	json_t *warnings = NULL, *response;
 
-	if (response)
+	if (!client || read_removal_warnings(client, monitor, &warnings) == -1)
+		return CLI_FAILED;
+	response = cli_call(cli, NULL, "DELETE /monitors/%s", monitor);
+	if (response) {
 		cli_note(cli, "Monitor %s is removed.", name);
+		cli_print_warnings(cli, name, warnings);
+	}
+	json_decref(warnings);
 	return cli_finish(response);
 }
 
@@ -395,6 +412,7 @@ static int print_moved(struct cli *cli, const json_t *monitor)
 		text_printf(cli->out, "%s\n", value_text(monitor, "id", "?"));
 	cli_note(cli, "%s belongs to %s now.", value_text(monitor, "name", "?"),
 		value_text(monitor, "organization", "?"));
+	cli_print_warnings(cli, value_text(monitor, "name", "?"), monitor);
 	if (text_same(value_text(monitor, "type", NULL), "heartbeat"))
 		cli_note(cli,
 			"Its job must report to the URL that 'quorate monitor heartbeat' shows now.");

@@ -58,7 +58,7 @@ struct look_options {
 struct look_counts {
 	int64_t targets;
 	int created, updated, resumed, paused, removed;
-	int refused; /* targets that are no monitors, because something is wrong with them */
+	int refused; /* invalid targets, and monitors whose step the coordinator has rejected */
 };
 
 /* Looks once. -1 when something is to be reported, which has been done. Then nothing was lost: the next
@@ -97,6 +97,10 @@ void look_report(const struct look *look, const char *why);
 void look_report_success(const struct look *look);
 /* Counts and reports a target that becomes no monitor. ARG: the look. */
 void look_refuse_target(void *arg, const char *name, const char *why);
+/* The same for a monitor that could not be removed, paused or resumed. */
+void look_refuse_step(struct look *look, const struct known_monitor *known, const char *why);
+/* Reports the warnings in RESPONSE (may be NULL) about the monitor NAME. */
+void look_warn(const struct look *look, const char *name, const json_t *response);
 /* With --once: a line for a monitor that changes. */
 void look_show(const struct look *look, enum style style, const char *mark, const char *name);
 

@@ -74,9 +74,9 @@ static void read_known(struct look *look)
 	}
 }
 
-/* One monitor. Somebody may have removed it meanwhile, which is no problem. */
-static int carry_out(
-	struct look *look, const struct known_monitor *known, char why[DISCOVER_WHY_SIZE])
+/* Sends the step of KNOWN. Returns the status, or -1. */
+static int send_step(struct look *look, const struct known_monitor *known, json_t **answer,
+	char why[DISCOVER_WHY_SIZE])
 {
 	static const struct {
 		const char *method, *suffix;
@@ -87,37 +87,85 @@ static int carry_out(
 	char reason[128];
 	json_t *body = known->step != STEP_REMOVE
 			       ? json_pack("{s:s}", "reason", gone_reason(look, reason))
-			       : NULL,
-	       *answer = NULL;
-	int status = look->options->dry_run
-			     ? 200
-			     : talk_request(look->options->talk, requests[known->step].method, path,
-				       body, &answer, why);
+			       : NULL;
+	int status = talk_request(
+		look->options->talk, requests[known->step].method, path, body, answer, why);
 
 	/* A coordinator up to 0.3.0 rejects the body. Its monitors have one pause, which is ours. */
 	if (status == 400 && known->step == STEP_RESUME) {
-		json_decref(answer);
-		status = talk_request(look->options->talk, "POST", path, NULL, &answer, why);
+		json_decref(*answer);
+		status = talk_request(look->options->talk, "POST", path, NULL, answer, why);
 	}
-	json_decref(answer);
 	json_decref(body);
 	free(path);
-	return (status >= 200 && status <= 299) || status == 404 ? 0 : -1;
+	return status;
 }
 
+/* A response with `warnings`. Errors are left to the removal; a coordinator up to 0.3.0 lacks the route. */
+static json_t *read_removal_warnings(struct look *look, const struct known_monitor *known)
+{
+	char *path = mem_printf("/api/v1/monitors/%s/removal-warnings", known->id),
+	     why[DISCOVER_WHY_SIZE];
+	json_t *answer = NULL;
+
+	(void)!talk_request(look->options->talk, "GET", path, NULL, &answer, why);
+	free(path);
+	return answer;
+}
+
+enum outcome { DONE, REJECTED, FAILED };
+
+/* One monitor. Somebody may have removed it meanwhile, which is no problem. WHY is set unless it is DONE. */
+static enum outcome carry_out(struct look *look, const struct known_monitor *known,
+	const char *mark, char why[DISCOVER_WHY_SIZE])
+{
+	json_t *warnings = known->step == STEP_REMOVE ? read_removal_warnings(look, known) : NULL,
+	       *answer = NULL;
+	int status = look->options->dry_run ? 200 : send_step(look, known, &answer, why);
+	enum outcome outcome = FAILED;
+
+	if ((status >= 200 && status <= 299) || status == 404) {
+		outcome = DONE;
+		look_show(look, known->step == STEP_RESUME ? STYLE_GOOD : STYLE_BAD, mark,
+			known->name);
+		look_warn(look, known->name, warnings);
+	} else if (status == 422) {
+		outcome = REJECTED;
+		snprintf(why, DISCOVER_WHY_SIZE, "%s",
+			value_text(json_array_get(value_at(answer, "errors"), 0), "message", "?"));
+	}
+	json_decref(warnings);
+	json_decref(answer);
+	return outcome;
+}
+
+/*
+ * A rejected monitor does not keep the others from their steps. A parent can be removed once its children are, so the rejected ones are
+ * tried again for as long as others succeed.
+ */
 static int take_steps(struct look *look, enum discover_step step, int *count, const char *mark,
 	char why[DISCOVER_WHY_SIZE])
 {
-	for (size_t i = 0; i < look->n_known; i++) {
-		if (look->known[i].step != step)
-			continue;
-		if (carry_out(look, &look->known[i], why) == -1)
-			return -1;
-		(*count)++;
-		look_show(look, step == STEP_RESUME ? STYLE_GOOD : STYLE_BAD, mark,
-			look->known[i].name);
+	char **rejected = mem_array(look->n_known + 1, sizeof(*rejected)); /* the reasons */
+	enum outcome outcome = DONE;
+
+	for (int round = 0, before = -1; *count > before && outcome != FAILED; round++) {
+		before = *count;
+		for (size_t i = 0; i < look->n_known && outcome != FAILED; i++) {
+			if (look->known[i].step != step || (round > 0 && !rejected[i]))
+				continue;
+			outcome = carry_out(look, &look->known[i], mark, why);
+			mem_set(&rejected[i], outcome == REJECTED ? why : NULL);
+			*count += outcome == DONE;
+		}
 	}
-	return 0;
+	for (size_t i = 0; i < look->n_known; i++) {
+		if (rejected[i])
+			look_refuse_step(look, &look->known[i], rejected[i]);
+		free(rejected[i]);
+	}
+	free(rejected);
+	return outcome == FAILED ? -1 : 0;
 }
 
 /* What is removed makes room in the quota for what is new. A monitor whose target is back is watched

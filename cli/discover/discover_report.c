@@ -61,6 +61,38 @@ void look_refuse_target(void *arg, const char *name, const char *why)
 			log_quote(look->source->conf->name), log_quote(name), log_quote(why));
 }
 
+void look_refuse_step(struct look *look, const struct known_monitor *known, const char *why)
+{
+	static const char *const verbs[] = {
+		[STEP_RESUME] = "resume", [STEP_PAUSE] = "pause", [STEP_REMOVE] = "remove"};
+	const char *source = look->source->conf->name;
+
+	if (look->counts->refused++ >= COMPLAINTS_MAX)
+		return;
+	if (look->options->once)
+		cli_fail(look->options->cli, "%s: cannot %s monitor '%s': %s", source,
+			verbs[known->step], known->name, why);
+	else
+		log_warning("discover.refused source=%s monitor=%s action=%s why=%s",
+			log_quote(source), log_quote(known->name), verbs[known->step],
+			log_quote(why));
+}
+
+void look_warn(const struct look *look, const char *name, const json_t *response)
+{
+	const json_t *warning;
+	size_t i;
+
+	if (look->options->once) {
+		cli_print_warnings(look->options->cli, name, response);
+		return;
+	}
+	json_array_foreach (value_at(response, "warnings"), i, warning)
+		log_warning("discover.warning source=%s monitor=%s why=%s",
+			log_quote(look->source->conf->name), log_quote(name),
+			log_quote(value_text(warning, "message", "?")));
+}
+
 void look_show(const struct look *look, enum style style, const char *mark, const char *name)
 {
 	const struct cli *cli = look->options->cli;

@@ -13,6 +13,7 @@
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
 #include "coordinator/registry/apply.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/verdicts/browser_load.h"
 #include "coordinator/registry/receivers_people.h"
 #include "proto/base/buf.h"
@@ -250,13 +251,25 @@ static void plan_browser(struct apply *a, const struct monitor *m, json_t *shown
 	browser_load_plan(v, m, a->browser_load, shown);
 }
 
+/* The same request may change or remove the objects that list the monitor. */
+static void warn_of_listings(struct apply *a, const struct monitor *m, json_t *shown)
+{
+	if (a->transaction)
+		transaction_enter(a->transaction);
+	listings_warn(a->r->coordinator->registry, &m->id, "prune", shown);
+	if (a->transaction)
+		transaction_leave(a->transaction);
+}
+
 static void show_one(struct apply *a)
 {
 	const struct plan_item *item = &a->plan->item[a->shown];
 	json_t *shown =
 		item_json(a->r->coordinator->registry, item, json_array_get(a->inputs, a->shown));
 
-	if (check_traits(item->m.type)->needs_browser && item->kind != PLAN_REMOVE)
+	if (item->kind == PLAN_REMOVE)
+		warn_of_listings(a, &item->m, shown);
+	else if (check_traits(item->m.type)->needs_browser)
 		plan_browser(a, &item->m, shown);
 	char *text = json_text(shown, 0);
 	a->changes = a->changes || item->kind != PLAN_UNCHANGED;

@@ -7,28 +7,24 @@
 
 #include <string.h>
 
-/* The names of the monitors. Removed ones are left out, and those that belong to another organization now. */
+/* The id of a removed monitor stays, because clients send the list back: without it, the selector would lose its past or widen. */
 static json_t *names_of(struct registry *r, const struct coverage *c)
 {
 	json_t *out = json_array();
 
 	for (size_t i = 0; i < c->monitors.n; i++) {
-		const struct registered *found =
-			registry_monitor_find(r, NULL, c->monitors.item[i]);
-		if (found)
-			json_array_append_new(out, json_string(found->m.name));
+		const char *id = c->monitors.item[i];
+		const struct registered *found = registry_monitor_find(r, c->organization, id);
+
+		json_array_append_new(out, json_string(found ? found->m.name : id));
 	}
 	return out;
 }
 
 void coverage_describe(struct registry *r, const struct coverage *c, json_t *out)
 {
-	json_t *names = names_of(r, c);
-
-	/* The ids stay if nothing else is left: without them, OUT would select more monitors. */
-	if (c->monitors.n > 0 && (json_array_size(names) > 0 || coverage_is_union(c)))
-		json_object_set(out, "monitors", names);
-	json_decref(names);
+	if (c->monitors.n > 0)
+		json_object_set_new(out, "monitors", names_of(r, c));
 	coverage_report(r, c, out);
 	coverage_warn(c, out);
 }

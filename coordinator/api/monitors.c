@@ -8,6 +8,7 @@
 #include "coordinator/explain/audience.h"
 #include "coordinator/explain/json.h"
 #include "coordinator/explain/rule_words.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/registry/referrers.h"
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/zones.h"
@@ -237,9 +238,10 @@ static void handle_monitor_get(struct api_request *r)
 	api_reply_json(r, 200, out);
 }
 
-static void stored_cb(void *arg, enum store_error error, const struct id *id)
+static void reply_stored(
+	struct api_request *r, enum store_error error, const struct id *id, bool moved)
 {
-	struct api_request *r = arg;
+	struct id former;
 	struct registered *found =
 		error == STORE_OK ? registry_monitor(r->coordinator->registry, id) : NULL;
 	char location[64], text[ID_TEXT_SIZE];
@@ -257,7 +259,24 @@ static void stored_cb(void *arg, enum store_error error, const struct id *id)
 	out = monitor_json(r->coordinator, found, false);
 	json_object_set_new(out, "rule", rule_of_monitor(r->coordinator->registry, &found->m));
 	set_warnings_of_request(r, out, &found->m);
+	if (moved && tenures_former_id(found, &former))
+		listings_warn(r->coordinator->registry, &former, "organization", out);
 	api_reply_json(r, r->status, out);
+}
+
+static void stored_cb(void *arg, enum store_error error, const struct id *id)
+{
+	reply_stored(arg, error, id, false);
+}
+
+static void moved_cb(void *arg, enum store_error error, const struct id *id)
+{
+	reply_stored(arg, error, id, true);
+}
+
+static bool is_move(const struct plan *plan, const struct registered *old)
+{
+	return id_equal(&plan->item[0].moved_from, &old->m.id);
 }
 
 static void reply_collision(struct api_request *r)
@@ -494,7 +513,8 @@ static void handle_monitor_put(struct api_request *r)
 		stored_cb(r, STORE_OK, &id);
 		return;
 	}
-	if (registry_commit(r->coordinator->registry, plan, stored_cb, r) == -1)
+	if (registry_commit(r->coordinator->registry, plan,
+		    is_move(plan, found) ? moved_cb : stored_cb, r) == -1)
 		reply_collision(r);
 }
 
@@ -508,6 +528,8 @@ static void handle_monitor_dry_run(struct api_request *r)
 		return;
 	out = json_pack("{s:o}", "changes", monitor_changes(&found->m, &plan->item[0].m));
 	set_warnings_of_request(r, out, &plan->item[0].m);
+	if (is_move(plan, found))
+		listings_warn(r->coordinator->registry, &found->m.id, "organization", out);
 	registry_plan_free(plan);
 	api_reply_json(r, 200, out);
 }
@@ -527,6 +549,19 @@ static void handle_monitor_delete(struct api_request *r)
 	else if (registry_remove_monitor(
 			 r->coordinator->registry, &found->m.id, reply_removed, r) == -1)
 		reply_collision(r);
+}
+
+/* The removal itself responds with 204, which cannot carry warnings. */
+static void handle_removal_warnings(struct api_request *r)
+{
+	const struct registered *found = find_monitor(r);
+	json_t *out;
+
+	if (!found)
+		return;
+	out = json_pack("{s:[]}", "warnings");
+	listings_warn(r->coordinator->registry, &found->m.id, "name", out);
+	api_reply_json(r, 200, out);
 }
 
 static void handle_monitor_explain(struct api_request *r)
@@ -568,7 +603,10 @@ static const struct route routes[] = {
 		.by_organization = true, .takes = "monitor", .body_max_bytes = API_MONITOR_MAX_BYTES, .gives = "dry_run",
 		.statuses = "409 422", .summary = "What replacing the monitor would change. Nothing is stored."},
 	{"DELETE", API_V1 "/monitors/{monitor}", "deleteMonitor", ROLE_EDITOR, handle_monitor_delete, .by_organization = true,
-		.statuses = "409 412 422 503", .summary = "Removes a monitor, unless it is in use."},
+		.statuses = "409 412 422 503", .summary = "Removes a monitor, unless it is a parent. Selectors that list it keep its id."},
+	{"GET", API_V1 "/monitors/{monitor}/removal-warnings", "getMonitorRemovalWarnings", ROLE_VIEWER, handle_removal_warnings,
+		.by_organization = true, .gives = "removal_warnings", .statuses = "409",
+		.summary = "The status pages and objectives that would lose the monitor if it were removed."},
 	{"GET", API_V1 "/monitors/{monitor}/explain", "explainMonitor", ROLE_VIEWER, handle_monitor_explain,
 		.by_organization = true, .query = "audience lang", .gives = "explanation", .statuses = "409",
 		.summary = "The votes, whether they count, the rule, the decision and what would change it."},

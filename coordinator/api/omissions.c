@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* A viewer may export. So only monitors and status pages are named, and all other objects are counted. */
+/* A viewer may export. So only monitors, status pages and objectives are named, and all other objects are counted. */
 #include "coordinator/api/omissions.h"
 
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/links.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/registry/receivers.h"
 #include "coordinator/registry/status_page.h"
 #include "coordinator/statuspages/subscribers.h"
@@ -50,18 +51,23 @@ static void add_type(
 {
 	bool in_files = type->list || type == &receivers_type;
 	char *others = mem_printf("%s without an organization", type->plural);
+	char *former = mem_printf("removed monitors of %s", type->plural);
 
 	OBJECTS_FOREACH (r, type, const char, object) {
 		if (type->is_over && type->is_over(object, NULL))
 			continue;
-		if (object_is_owned(type, object, scope))
+		if (object_is_owned(type, object, scope)) {
 			add(found, type->plural, !in_files, NULL, NULL);
-		else if (type->coverage && !object_owner(type, object))
+			add(found, former, in_files && listings_count_former(r, type, object) > 0,
+				object_owner(type, object), object_name(type, object));
+		} else if (type->coverage && !object_owner(type, object)) {
 			add(found, others,
 				covers_any(r, (const void *)(object + type->coverage), scope), NULL,
 				NULL);
+		}
 	}
 	free(others);
+	free(former);
 }
 
 /* ---- parts of exported objects */

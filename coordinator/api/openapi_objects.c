@@ -333,6 +333,7 @@ OBJECT(applied_one) = {
 	{"warnings?", "[mistake]", NULL},
 	END};
 OBJECT(dry_run) = {{"changes", "[change]", NULL}, {"warnings?", "[mistake]", NULL}, END};
+OBJECT(removal_warnings) = {{"warnings", "[mistake]", "One for each status page and objective that lists the monitor."}, END};
 OBJECT(yaml_text) = {{"text", "text", NULL}, END};
 OBJECT(yaml_value) = {{"value", "any", NULL}, END};
 OBJECT(yaml_input) = {
@@ -855,6 +856,7 @@ static const struct object objects[] = {
 	{"applied", applied, "The outcome for each object, or what it would be."},
 	{"dry_run", dry_run, "What replacing a monitor would change."},
 	{"yaml_input", yaml_input, "YAML to be parsed."},
+	{"removal_warnings", removal_warnings, "What the removal of a monitor would affect."},
 	{"yaml_text", yaml_text, "A YAML document."},
 	{"yaml_value", yaml_value, "The content of a YAML document."},
 	{"audit_entry", audit_entry, "Who changed what."},

@@ -3,6 +3,7 @@
 #include "coordinator/registry/apply_internal.h"
 #include "coordinator/registry/coverage.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/registry/maintenance.h"
 #include "coordinator/registry/objectives.h"
 
@@ -92,6 +93,8 @@ static json_t *add_object_result(struct applying *a, const struct object_type *t
 	result = apply_add_result(a, type->noun, kind, object_owner(type, object), title, changes);
 	if (c && (kind == PLAN_CREATE || kind == PLAN_UPDATE))
 		coverage_report(a->registry, c, result);
+	if (kind != PLAN_REMOVE)
+		listings_warn_of_former(a->registry, type, object, result);
 	transaction_leave(a->request.transaction);
 	if (c && kind != PLAN_REMOVE)
 		coverage_warn(c, result);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* A change is validated, given to the store, applied in memory once it is committed, and passed on to the listeners. Commits and changes have the same order (there is one worker), so a later change never reads an older state than an earlier one has written. */
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 
 #include "coordinator/registry/former.h"
 #include "proto/base/mem.h"
@@ -134,6 +135,7 @@ void registry_drop_monitor(struct registry *r, const struct id *id)
 
 	if (!entry)
 		return;
+	listings_note_removal(r, &entry->m);
 	registry_tell(r, REMOVED_MONITOR, entry);
 	registry_forget_monitor(r, entry);
 }

@@ -2,6 +2,7 @@
 /* The objects of all kinds in memory. Lookups see the staged objects of a transaction while it is entered. */
 #include "coordinator/registry/enrolment.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/registry/mutes.h"
 #include "coordinator/registry/seals.h"
 #include "coordinator/registry/shared_graphs.h"
@@ -203,6 +204,7 @@ void *objects_insert(struct registry *r, const struct object_type *type, void *t
 	struct entry *e = collection_get(c, take);
 
 	r->version++;
+	listings_add(r, type, take);
 	if (!e) {
 		collection_add(c, type, take, type->sorted);
 		collection_count_add(c, object_owner(type, take), 1);

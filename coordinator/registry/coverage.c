@@ -3,6 +3,7 @@
 
 #include "proto/base/nearest.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 #include "coordinator/registry/names.h"
 #include "coordinator/registry/references.h"
 #include "proto/base/mem.h"
@@ -245,9 +246,11 @@ static bool is_former_monitor(struct registry *r, const char *scope, const char 
 	       (scope || !registry_monitor(r, &id));
 }
 
-static void resolve_monitors(
-	struct registry *r, struct coverage *c, const char *scope, struct problems *p)
+static void resolve_monitors(const struct draft *d, const struct object_type *type,
+	struct coverage *c, struct problems *p)
 {
+	struct registry *r = d->registry;
+	const char *scope = d->scope, *former;
 	const char *within = c->organization ? c->organization : scope;
 
 	for (size_t i = 0; i < c->monitors.n; i++) {
@@ -256,6 +259,10 @@ static void resolve_monitors(
 
 		if (found && registry_sees(scope, found->organization)) {
 			mem_set(name, id_format(&found->id, id));
+			continue;
+		}
+		if (d->old && (former = listings_find_former(r, type, d->old, *name))) {
+			mem_set(name, former);
 			continue;
 		}
 		if (is_former_monitor(r, scope, *name))
@@ -283,12 +290,18 @@ static void check_owner(struct coverage *c, const char *scope, struct problems *
 		scope_refuse(scope, !c->organization, "", "organization", p);
 }
 
-void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p)
+void coverage_check_draft(const struct draft *d, const struct object_type *type, struct coverage *c,
+	struct problems *p)
 {
 	if (!c->organization && !names_any(c))
 		problems_add(p, "monitors",
 			"nothing is selected; accepted: monitors, services, labels, or a whole "
 			"organization");
-	check_owner(c, scope, p);
-	resolve_monitors(r, c, scope, p);
+	check_owner(c, d->scope, p);
+	resolve_monitors(d, type, c, p);
+}
+
+void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p)
+{
+	coverage_check_draft(&(struct draft){.registry = r, .scope = scope}, NULL, c, p);
 }

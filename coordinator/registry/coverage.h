@@ -60,6 +60,11 @@ char *coverage_audience(struct registry *r, const struct coverage *c, struct pro
 /* Looks up what somebody with SCOPE (see registry_sees()) has written. Monitors are remembered by their ids, since they may be
  * renamed. */
 void coverage_check(struct registry *r, struct coverage *c, const char *scope, struct problems *p);
+/* The same for a selector of the object in DRAFT. It may keep the removed monitors of the version that it replaces. */
+struct draft;
+struct object_type;
+void coverage_check_draft(const struct draft *draft, const struct object_type *type,
+	struct coverage *c, struct problems *p);
 
 /* ---- coverage_report.c: what people are told about a selector */
 

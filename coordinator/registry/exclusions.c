@@ -31,7 +31,7 @@ static void check(const struct draft *d, struct problems *p)
 	struct excluded_period *e = d->object;
 	const struct excluded_period *old = d->old;
 
-	coverage_check(d->registry, &e->about, d->scope, p);
+	coverage_check_draft(d, &exclusion_type, &e->about, p);
 	if ((e->to_wall_ms == UNSET) == (e->for_ms == UNSET))
 		problems_add(p, "to", "accepted: either 'to' (the end) or 'for' (the duration)");
 	else if (e->to_wall_ms == UNSET)

@@ -42,6 +42,7 @@ struct registry {
 	struct change *committed; /* the oldest that is not in memory yet, or not as a whole */
 	struct chore applying;
 	int n_pauses; /* monitors that have any */
+	json_t *listed; /* by id, the monitors of listings.h; the value is the last name of one that is gone */
 	uint32_t last_key;
 	struct listener listener[REGISTRY_LISTENERS_MAX];
 	int n_listeners;

@@ -196,7 +196,7 @@ static void check(const struct draft *d, struct problems *p)
 	struct maintenance *mt = d->object;
 
 	mt->ended_wall_ms = old ? old->ended_wall_ms : UNSET;
-	coverage_check(d->registry, &mt->about, d->scope, p);
+	coverage_check_draft(d, &maintenance_type, &mt->about, p);
 	if (mt->announce && !p->total)
 		mt->announced_to = coverage_audience(d->registry, &mt->about, p);
 	if (recurs(mt))

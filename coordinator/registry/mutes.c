@@ -31,7 +31,7 @@ static void check(const struct draft *d, struct problems *p)
 {
 	struct mute *mute = d->object;
 
-	coverage_check(d->registry, &mute->about, d->scope, p);
+	coverage_check_draft(d, &mute_type, &mute->about, p);
 	if ((mute->to_wall_ms == UNSET) == (mute->for_ms == UNSET))
 		problems_add(p, "to", "accepted: either 'to' (the end) or 'for' (the duration)");
 	else if (mute->to_wall_ms == UNSET)

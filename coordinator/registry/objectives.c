@@ -2,9 +2,12 @@
 #include "coordinator/registry/objectives.h"
 
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 #include "proto/base/mem.h"
+#include "proto/base/text.h"
 
 #include <math.h>
+#include <string.h>
 
 const char *const objective_range_names[] = {"month", "28d", "30d", NULL};
 
@@ -40,6 +43,27 @@ int64_t objective_target(const struct objective *o)
 	return llround(o->target * 1000);
 }
 
+/* The stored objective that O replaces, or NULL. If O names no organization, that is the only one that lists its first monitor. */
+static const struct objective *find_replaced(const struct draft *d, const struct objective *o)
+{
+	const struct coverage *c = &o->about;
+	const struct objective *found = NULL;
+	int n = 0;
+
+	OBJECTS_FOREACH (d->registry, &objective_type, const struct objective, old) {
+		if (strcmp(old->name, o->name) != 0 ||
+			!object_is_owned(&objective_type, old, d->scope))
+			continue;
+		if (c->organization ? text_same(c->organization, old->about.organization)
+				    : listings_find_former(d->registry, &objective_type, old,
+					      c->monitors.item[0]) != NULL) {
+			found = old;
+			n++;
+		}
+	}
+	return n == 1 ? found : NULL;
+}
+
 /* An objective belongs to one organization. If nobody says to which, its first monitor does. */
 static void decode(const struct draft *d, struct problems *p)
 {
@@ -48,6 +72,8 @@ static void decode(const struct draft *d, struct problems *p)
 	struct objective *o = d->object;
 	struct coverage *c = &o->about;
 	const struct monitor *first = NULL;
+	struct draft with_old =
+		*d; /* the transaction finds the old version only after this function */
 
 	if (schema_decode(&objective_schema, SCHEMA_STRICT, d->in, o, p) == -1)
 		return;
@@ -55,9 +81,13 @@ static void decode(const struct draft *d, struct problems *p)
 		first = staged_monitor(r, scope, c->monitors.item[0]);
 	if (first)
 		mem_set(&c->organization, first->organization);
+	if (c->monitors.n > 0)
+		with_old.old = find_replaced(d, o);
+	if (with_old.old)
+		mem_set(&c->organization, object_owner(&objective_type, with_old.old));
 	else if (!c->organization && scope_is_wide(scope) && (c->services.n || c->labels.n))
 		mem_set(&c->organization, ORGANIZATION_DEFAULT);
-	coverage_check(r, c, scope, p);
+	coverage_check_draft(&with_old, &objective_type, c, p);
 	if (c->organization)
 		registry_check_organization(r, "organization", c->organization, p);
 }

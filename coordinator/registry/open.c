@@ -2,6 +2,7 @@
 /* Loads the registry from the store, at the start of the coordinator. */
 #include "coordinator/registry/former.h"
 #include "coordinator/registry/internal.h"
+#include "coordinator/registry/listings.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -88,8 +89,10 @@ struct registry *registry_open(struct store *store, int64_t per_target)
 	r->store = store;
 	r->per_target = per_target;
 	r->quotas = quotas_none;
+	r->listed = json_object();
 	if (load_objects(&l) == -1 || store_each(store, STORE_CENSUS, load_census, &l) == -1 ||
-		store_each(store, STORE_PAUSE, load_pause, &l) == -1 || tenures_load(r) == -1) {
+		store_each(store, STORE_PAUSE, load_pause, &l) == -1 || tenures_load(r) == -1 ||
+		listings_load(r) == -1) {
 		registry_close(r);
 		return NULL;
 	}

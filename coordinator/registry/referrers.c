@@ -18,15 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LEAVING (FATE_REMOVED | FATE_MOVED)
-
 /* Only parents and channels are stored by name. The others hold ids, which a rename keeps and a move does not. */
 // clang-format off
 const struct referrer referrers[] = {
-	{&monitor_type, &monitor_type, "parents", offsetof(struct monitor, parents), .prevents = LEAVING | FATE_RENAMED},
-	{&objective_type, &monitor_type, "monitors", offsetof(struct objective, about.monitors), .prevents = LEAVING},
+	{&monitor_type, &monitor_type, "parents", offsetof(struct monitor, parents), .prevents = FATE_REMOVED | FATE_MOVED | FATE_RENAMED},
+	{&objective_type, &monitor_type, "monitors", offsetof(struct objective, about.monitors), .shows_past = true},
 	{&status_page_type, &monitor_type, "components", offsetof(struct status_component, about.monitors),
-	 .list = offsetof(struct status_page, components), .item_bytes = sizeof(struct status_component), .prevents = LEAVING},
+	 .list = offsetof(struct status_page, components), .item_bytes = sizeof(struct status_component), .shows_past = true},
 	/* A site is often removed during its maintenance. A moved one would alert, although the window goes on. */
 	{&maintenance_type, &monitor_type, "monitors", offsetof(struct maintenance, about.monitors), .prevents = FATE_MOVED},
 	/* The reports have the past of a former monitor under its id. */
@@ -42,8 +40,7 @@ const struct referrer referrers[] = {
 };
 // clang-format on
 
-/* Calls FN with each name that OBJECT, of the type ROW->from, has in the member of ROW. */
-static void referrer_each_name(const struct referrer *row, const void *object,
+void referrer_each_name(const struct referrer *row, const void *object,
 	void (*fn)(void *arg, const char *name), void *arg)
 {
 	const struct list *list = row->list ? OBJECT_MEMBER(object, row->list) : NULL;

@@ -19,8 +19,12 @@ struct referrer {
 	bool single;
 	size_t list, item_bytes; /* if not 0, `names` is within each item of this struct list */
 	unsigned prevents;       /* of enum referent_fate */
+	bool shows_past;         /* see listings.h */
 };
 extern const struct referrer referrers[]; /* ends with from NULL */
+/* Calls FN with each name that OBJECT, of the type ROW->from, has in the member of ROW. */
+void referrer_each_name(const struct referrer *row, const void *object,
+	void (*fn)(void *arg, const char *name), void *arg);
 
 /* ---- each of these adds a problem for each reference that prevents the change */
 

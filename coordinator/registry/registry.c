@@ -113,6 +113,7 @@ void registry_close(struct registry *r)
 	load_clear(&r->loads);
 	uses_clear(&r->uses);
 	json_decref(r->author);
+	json_decref(r->listed);
 	past_close(r);
 	census_clear(r);
 	free(r);

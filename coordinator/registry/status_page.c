@@ -180,9 +180,9 @@ bool status_component_has(const struct status_page *page, const struct status_co
 	return coverage_has(&about, m);
 }
 
-static void check_component(struct registry *r, const struct status_page *page, size_t i,
-	const char *scope, struct problems *p)
+static void check_component(const struct draft *d, size_t i, struct problems *p)
 {
+	const struct status_page *page = d->object;
 	const struct status_component *component =
 		(struct status_component *)page->components.item + i;
 	struct coverage about = within(page, component);
@@ -195,19 +195,20 @@ static void check_component(struct registry *r, const struct status_page *page, 
 			"missing: the monitors of '%.80s'; accepted: monitors, services or labels",
 			component->name);
 	else
-		coverage_check(r, &about, scope, &own);
+		coverage_check_draft(d, &status_page_type, &about, &own);
 	for (size_t k = 0; k < own.n; k++)
 		problems_add_at(p, path, own.item[k].path, "%s", own.item[k].message);
 }
 
-static void check_components(
-	struct registry *r, struct status_page *page, const char *scope, struct problems *p)
+static void check_components(const struct draft *d, struct problems *p)
 {
+	const struct status_page *page = d->object;
+
 	if (page->components.n == 0)
 		problems_add(p, "components",
 			"missing; accepted: the components of the page, for example {name: Shop, services: shop}; customers see nothing else");
 	for (size_t i = 0; i < page->components.n; i++)
-		check_component(r, page, i, scope, p);
+		check_component(d, i, p);
 }
 
 /* The host decides what every visitor of it gets, so only those who manage what all organizations share may set it. */
@@ -260,7 +261,7 @@ static void check(const struct draft *d, struct problems *p)
 		return; /* refused for every kind */
 	registry_check_organization(d->registry, "organization", page->organization, p);
 	check_host_is_free(d, p);
-	check_components(d->registry, page, d->scope, p);
+	check_components(d, p);
 	keep(page, old);
 }
 

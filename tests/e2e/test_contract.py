@@ -101,6 +101,7 @@ def use_alerts(lab: Lab, c: Coordinator, shop: str) -> None:
     must("PUT", f"{V1}/objectives/shop", {"monitors": ["shop"], "target": 99, "period": "30d"})
     wait_for(lambda: must("GET", f"{V1}/objectives/shop")["standing"], "the objective to be counted", 30)
     must("GET", f"{V1}/objectives")
+    check(must("GET", f"{V1}/monitors/{shop}/removal-warnings")["warnings"], "the objective that lists the monitor")
     must("DELETE", f"{V1}/objectives/shop")
     stream = Stream(c, last_id=0)
     stream.wait("the first event", lambda event: event[1] == "alert.opened")

@@ -128,9 +128,12 @@ def test_editor_keeps(lab: Lab) -> None:
     press(browser, "Create monitor")
     copy = wait_for(lambda: [m for m in c.api.items(f"{V1}/monitors") if m["id"] != shop], "the copy")[0]
     equal((copy["name"], copy["expect"], copy.get("external_id")), ("store (copy)", before["expect"], None), "the copy")
+    c.api.must("POST", f"{V1}/objectives", {"name": "copied", "monitors": [copy["id"]], "target": "99%"})
     visit(browser, f"/monitors/{copy['id']}/edit")
     press(browser, "Remove")
     press(browser, "Remove: really?")
+    browser.wait_text("p.t-degraded", "objective 'copied' lists this monitor")
+    press(browser, "Remove anyway")
     wait_for(lambda: [m["id"] for m in c.api.items(f"{V1}/monitors")] == [shop], "the removal")
 
 

@@ -149,10 +149,12 @@ def test_dashboard_bulk(lab: Lab) -> None:
     # In the order of the list, each parent comes before its dependent. The dependent of p9 is not selected.
     chain = [{"name": f"p{i}", "tcp": "127.0.0.1:9", "service": "chain", "parents": [f"p{i - 1}"] if 0 < i < 9 else []} for i in (0, 1, 2, 3, 4, 9)]
     must("POST", f"{V1}/apply", {"monitors": [*chain, {"name": "kept", "tcp": "127.0.0.1:9", "parents": ["p9"]}]})
+    must("POST", f"{V1}/objectives", {"name": "chain", "monitors": ["p4"], "target": "99%"})
     browser.open(f"http://127.0.0.1:{coordinator.port}/?sort=name&group=service")
     select(browser, "chain")
     act(browser, "Remove", {}, "5 of 6 done. 1 failed")
     browser.wait_text(".bulk li", "'p9' is in use")
+    browser.wait_text(".bulk", "objective 'chain' lists this monitor")
     equal(having("service", "chain"), ["p9"], "what is left of the chain")
     check(all("422" in message for message in browser.messages()), "the browser complains only of the refusals")
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The page that changes or removes a monitor.
+import { useState } from 'preact/hooks';
 import { useAnswer } from '../answer.js';
 import { get, may, send } from '../api.js';
 import { Problem } from '../form.jsx';
@@ -22,6 +23,29 @@ function Stored({ schema, stored, saved }) {
   );
 }
 
+/**
+ * Duplicates or removes the monitor. If status pages or SLOs list it, they are named before the removal.
+ * @param {{ id: string }} props
+ */
+function Tools({ id }) {
+  const [warnings, warn] = useState(/** @type {Json[]} */ ([]));
+  async function remove() {
+    const found = warnings.length ? [] : (await get(`/monitors/${id}/removal-warnings`)).warnings;
+    if (found.length) return warn(found);
+    await send('DELETE', `/monitors/${id}`);
+    go('/');
+  }
+  return (
+    <>
+      <p class="tools">
+        <a href={`/new?from=${id}`}>{t('editor_duplicate')}</a>
+        <Do sure={!warnings.length} text={t(warnings.length ? 'editor_remove_anyway' : 'remove')} act={remove} />
+      </p>
+      <Warnings warnings={warnings} />
+    </>
+  );
+}
+
 /** @param {{ id: string }} props */
 export function Edit({ id }) {
   const { value: m, replace, error } = useAnswer(() => get(`/monitors/${encodeURIComponent(id)}`), [id]);
@@ -36,10 +60,7 @@ export function Edit({ id }) {
         </a>
       </p>
       <h1>{t('editor_title')}</h1>
-      <p class="tools">
-        <a href={`/new?from=${m.id}`}>{t('editor_duplicate')}</a>
-        <Do sure text={t('remove')} act={() => send('DELETE', `/monitors/${m.id}`).then(() => go('/'))} />
-      </p>
+      <Tools key={`tools ${m.id}`} id={m.id} />
       <SourceNotice source={m.source} />
       <Stored key={m.id} schema={schemas.value.monitor} stored={m} saved={replace} />
     </>

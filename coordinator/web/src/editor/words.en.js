@@ -15,6 +15,7 @@ export default {
   editor_exists: 'Another monitor has this name or external ID.',
   editor_planned: 'Dry run: {create} to create, {update} to update, {unchanged} unchanged. Nothing was saved.',
   editor_applied: 'Applied: {create} created, {update} updated, {unchanged} unchanged.',
+  editor_remove_anyway: 'Remove anyway',
   editor_duplicate: 'Duplicate',
   mute_about: 'Stops notifications. Checks continue, and an outage still counts.',
   pause_about: 'Stops the checks of this monitor.',

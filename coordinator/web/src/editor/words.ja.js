@@ -15,6 +15,7 @@ export default {
   editor_exists: 'この名前または外部 ID はほかのモニターが使っています。',
   editor_planned: 'ドライラン：作成 {create} 件、更新 {update} 件、変更なし {unchanged} 件。何も保存していません。',
   editor_applied: '適用しました：作成 {create} 件、更新 {update} 件、変更なし {unchanged} 件。',
+  editor_remove_anyway: 'このまま削除',
   editor_duplicate: '複製',
   mute_about: '通知を止めます。チェックは続き、障害は集計されます。',
   pause_about: 'このモニターのチェックを止めます。',

@@ -100,7 +100,7 @@ export function Bulk({ chosen, deselect }) {
   /** @param {Operation} operation @param {Values} values */
   async function run(operation, values) {
     /** @type {Progress} */
-    const progress = { total: chosen.length, done: [], failures: [], stopped: false };
+    const progress = { total: chosen.length, done: [], failures: [], notes: [], stopped: false };
     const report = (running = true) => show({ title: operation.title, progress, running });
     choose(null);
     report();
@@ -132,6 +132,16 @@ export function Bulk({ chosen, deselect }) {
             </li>
           ))}
           {progress.failures.length > FAILURES_SHOWN && <li>…</li>}
+        </ul>
+      )}
+      {progress && progress.notes.length > 0 && (
+        <ul class="plain">
+          {progress.notes.slice(0, FAILURES_SHOWN).map(({ m, why }) => (
+            <li key={m.id + why}>
+              <bdi>{m.name}</bdi>: <bdi>{why}</bdi>
+            </li>
+          ))}
+          {progress.notes.length > FAILURES_SHOWN && <li>…</li>}
         </ul>
       )}
       <div class="l-buttons">

@@ -19,7 +19,7 @@ const COVERED_MAX = 1000; // monitors of one mute or maintenance
  * @property {boolean} [together] One request covers many monitors of an organization.
  * @property {boolean} [edits] The next apply of a file would undo it.
  * @property {boolean} [retried] A monitor that the API rejects may be accepted after the others are done.
- * @property {(batch: Monitor[], values: Values) => Promise<unknown>} run
+ * @property {(batch: Monitor[], values: Values, note: (m: Monitor, why: string) => void) => Promise<unknown>} run
  */
 
 /** The definition of M, unless it comes from a file that the user wants to respect. @param {Monitor} m @param {Values} values */
@@ -86,7 +86,12 @@ export const OPERATIONS = [
     edits: true,
     // A parent cannot be removed before its dependents. Only the API knows which monitors the names of parents refer to.
     retried: true,
-    run: async ([m], values) => send('DELETE', `/monitors/${m.id}`, undefined, undefined, unlessChanged(await read(m, values))),
+    async run([m], values, note) {
+      const stored = await read(m, values),
+        { warnings } = await get(`/monitors/${m.id}/removal-warnings`);
+      await send('DELETE', `/monitors/${m.id}`, undefined, undefined, unlessChanged(stored));
+      for (const { message } of warnings) note(m, message);
+    },
   },
 ];
 
@@ -102,7 +107,7 @@ function batchesOf(operation, list) {
   );
 }
 
-/** @typedef {{ total: number, done: Monitor[], failures: Failure[], stopped: boolean }} Progress */
+/** @typedef {{ total: number, done: Monitor[], failures: Failure[], notes: Failure[], stopped: boolean }} Progress */
 
 /**
  * Runs OPERATION on LIST until PROGRESS is stopped. PROGRESS is updated in place, and then CHANGED is called.
@@ -113,11 +118,12 @@ export async function runOn(operation, list, values, progress, changed) {
     doneBefore = progress.done.length;
   /** @type {Failure[]} */
   const rejected = [];
+  const note = (/** @type {Monitor} */ m, /** @type {string} */ why) => progress.notes.push({ m, why });
   let next = 0;
   const work = async () => {
     while (next < batches.length && !progress.stopped) {
       const batch = batches[next++];
-      await operation.run(batch, values).then(
+      await operation.run(batch, values, note).then(
         () => progress.done.push(...batch),
         (x) => (operation.retried && x.mistakes?.length ? rejected : progress.failures).push(...batch.map((m) => ({ m, why: x.message }))),
       );
