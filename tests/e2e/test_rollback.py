@@ -3,10 +3,11 @@
 import os
 import subprocess
 
-from lab import check, equal
+from lab import check, equal, wait_for
 from needs import needs
 from postgresql import Postgresql
 from released import NOW, Released
+from test_cluster import Pair, coordinators
 from test_pages import blocks
 from test_postgresql import coordinator_on
 from test_postgresql_operation import refusal
@@ -81,6 +82,30 @@ def test_rollback_after_unmarked_version(lab):
     c.stop()
     equal(count_mutes(NOW, c), 1, "mutes")
     rejects("0.2.1", c)
+
+
+@needs("netns", "root", "servers", "released", seconds=30)
+def test_rollback_rolling_upgrade(lab):
+    """0.3.0 shares a database that has its own features. When it would misread the database, it is removed as a standby and cannot return."""
+    pair = Pair(lab, alone=True, programs=Released("0.3.0"))
+    old, new = pair.all
+    mute(with_monitor(old), match="all")
+    pair.stand_by(NOW.run(new))
+    wait_for(lambda: coordinators(old).get(pair.addresses[1]) == (False, None), "the new version to be ready", 30)
+    old.api.must("POST", "/api/v1/coordinators/drain", timeout=40)
+    wait_for(lambda: "coordinator.started" in new.text() and new.api.answers(), "the new version to take over", 60)
+    wait_for(lambda: coordinators(new) == {pair.addresses[0]: (False, None), pair.addresses[1]: (True, None)}, "the exchange of roles", 30)
+    old.stop()
+    rejects("0.2.1", old)
+    pair.stand_by(Released("0.3.0").run(old))
+
+    pair.server.ask("SELECT quorate.require_version(14)")
+    wait_for(lambda: NEWER in old.text(), "the old standby to log why it cannot join again", 30)
+    wait_for(lambda: list(coordinators(new)) == [pair.addresses[1]], "a list without the old standby", 30)
+    old.stop()
+    rejects("0.3.0", old)
+    pair.stand_by(NOW.run(old))
+    equal(len(new.api.items("/api/v1/mutes")), 1, "mutes")
 
 
 @needs("netns", "root", "servers", "released", seconds=15)
