@@ -55,7 +55,7 @@ e2e-upgrade: hosts
 	$(Q)$(PYTHON) tests/e2e/run.py hosts_upgrade
 e2e-ansible: hosts static
 	+$(Q)MAKE="$(MAKE)" sh tests/released.sh --packages
-	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart hosts_upgrade ansible_first_time
+	$(Q)$(PYTHON) tests/e2e/run.py --jobs 1 ansible ansible_after_quickstart ansible_changes ansible_browser ansible_released ansible_cluster ansible_move hosts_follow_manual hosts_quickstart hosts_upgrade ansible_first_time
 e2e-ansible-current: hosts static
 	$(Q)[ -e build/ansible/bin/ansible-playbook ] || \
 		micromamba create --quiet --yes --prefix $(CURDIR)/build/ansible --override-channels --channel conda-forge ansible-core=2.20

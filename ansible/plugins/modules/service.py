@@ -29,6 +29,19 @@ options:
       owner: {description: Its owner., type: str, default: root}
       group: {description: Its group., type: str, default: root}
       mode: {description: Its permissions in octal., type: str, default: "0644"}
+  review:
+    description:
+      - What the filter C(quorate.quorate.review) found for each of the files that an operator may have written.
+      - These files are recorded in C(/var/lib/NAME.ansible). One that differs from its record is copied there before it is replaced.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.4.0
+    suboptions:
+      path: {description: One of I(files)., type: path, required: true}
+      keep: {description: Leave the file as it is., type: bool, default: false}
+      changes: {description: "The changed keys, which are the diff of a YAML file.", type: list, elements: str, default: []}
+      warning: {description: A warning for when the file is replaced., type: str}
   validate:
     description: A command that validates the configuration. The path of a copy is appended. It also runs in check mode.
     type: list
@@ -58,6 +71,11 @@ paths:
   returned: success
   type: list
   elements: str
+copies:
+  description: The copies of replaced files that had an operator's changes.
+  returned: success
+  type: list
+  elements: str
 restarted:
   description: Whether the service was started or restarted, or would be.
   returned: success
@@ -73,6 +91,7 @@ import tempfile
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorate.quorate.plugins.module_utils.record import Record
 from ansible_collections.quorate.quorate.plugins.module_utils.systemd import File, Service, ServiceError, read, write
 
 
@@ -116,26 +135,39 @@ def validate(service: Service, command: list[str], path: str) -> None:
                            *done.stdout.decode(errors="replace").replace(copy, path).splitlines())
 
 
-def diff_of(service: Service, option: dict[str, str]) -> dict[str, str]:
+def diff_of(service: Service, option: dict[str, str], review: dict[str, Any] | None) -> dict[str, str]:
     path = option["path"]
     before = service.previous[path]
+    if review and path.endswith(".yml"):
+        return {"prepared": "\n".join([f"{path} changes; values are not shown", *review["changes"], ""])}
     if option["secret"] or (before and not before.mode & 0o004):
-        return {"prepared": f"{path} changes; its content is not shown"}
+        return {"prepared": f"{path} changes; its content is not shown\n"}
     return {"before_header": path, "after_header": path, "before": before.content.decode(errors="replace") if before else "", "after": option["content"]}
 
 
 def configure(module: Any) -> dict[str, Any]:
     name, files = module.params["name"], module.params["files"]
-    service = Service(module, name, {f["path"]: file_of(f) for f in files})
+    kept = [r["path"] for r in module.params["review"] if r["keep"]]
+    reviews = {r["path"]: r for r in module.params["review"] if not r["keep"]}
+    service, record = Service(module, name, {f["path"]: file_of(f) for f in files if f["path"] not in kept}), Record(name)
+    replaced = [path for path in reviews if path in service.previous]
     restart = bool(service.previous) or module.params["restart"] or service.property("ActiveState") != "active"
     enable = service.property("UnitFileState") != "enabled"
-    result = dict(changed=restart or enable, restarted=restart, paths=sorted(service.previous),
-                  diff=[diff_of(service, f) for f in files if f["path"] in service.previous])
+    result: dict[str, Any] = dict(changed=restart or enable, restarted=restart, paths=sorted(service.previous), copies=[],
+                                  diff=[diff_of(service, f, reviews.get(f["path"])) for f in files if f["path"] in service.previous])
     if restart:
         validate(service, module.params["validate"], files[0]["path"])
-    if restart and not module.check_mode:
+    for path in replaced:
+        if reviews[path]["warning"]:
+            module.warn(reviews[path]["warning"])
+    if module.check_mode:
+        return result
+    result["copies"] = list(filter(None, (record.keep_copy(path, service.previous[path]) for path in replaced)))
+    if restart:
         service.commit()
-    if enable and not module.check_mode:
+    for path in reversed(list(reviews)):  # the configuration's entry comes last, because it marks the record as complete
+        record.update(path, service.wanted[path])
+    if enable:
         service.run("systemctl", "enable", name)
     return result
 
@@ -149,9 +181,16 @@ def main() -> None:
         group=dict(type="str", default="root"),
         mode=dict(type="str", default="0644"),
     )
+    review = dict(
+        path=dict(type="path", required=True),
+        keep=dict(type="bool", default=False),
+        changes=dict(type="list", elements="str", default=[]),
+        warning=dict(type="str"),
+    )
     spec = dict(
         name=dict(type="str", required=True),
         files=dict(type="list", elements="dict", required=True, options=file),
+        review=dict(type="list", elements="dict", default=[], options=review),
         validate=dict(type="list", elements="str", required=True),
         restart=dict(type="bool", default=False),
     )

@@ -12,6 +12,7 @@ quorate_coordinator_cluster_address: >-
   {{ quorate_coordinator_doors[quorate_coordinator_hosts.index(inventory_hostname)] if quorate_coordinator_hosts | length > 1 else '' }}
 quorate_coordinator_channels: []
 quorate_coordinator_settings: {}
+quorate_coordinator_discard: []
 quorate_coordinator_monitors: []
 quorate_coordinator_objects: {}
 quorate_coordinator_source: ""

@@ -59,6 +59,13 @@ argument_specs:
         description: 'Further keys of C(coordinator.yml), for example C({retention_days: 30}).'
         type: dict
         default: {}
+      quorate_coordinator_discard:
+        description:
+          - Keys on the host that may be removed although Ansible did not write them. Without this, the role stops and names them.
+          - The name of a file, such as C(coordinator.yml), stands for all its keys.
+        type: list
+        elements: str
+        default: []
       quorate_coordinator_monitors:
         description:
           - Files on the controller with monitors and other objects, as C(quorate apply) takes them. Relative to the inventory's folder.

@@ -15,6 +15,7 @@
     owner: quorate-coordinator
     group: quorate-coordinator
     mode: "0600"
+    backup: true # the data and the backups of an adopted host are encrypted with its previous key
   loop: "{{ quorate_coordinator_keys.results }}"
   no_log: true
   register: quorate_coordinator_new_keys

@@ -7,6 +7,9 @@
       set quorate_coordinator_store to its address, postgresql://…
     quiet: true
 
+- name: Compare the host's files with the inventory
+  ansible.builtin.import_tasks: review.yml
+
 - name: Install the packages
   ansible.builtin.include_role:
     name: quorate.quorate.packages
@@ -17,13 +20,6 @@
 - name: The rest, when the package is there (in check mode it may not be)
   when: not (ansible_check_mode and "none" in quorate_packages_plan.diff.before.values())
   block:
-    - name: Read the installed configuration
-      ansible.builtin.slurp:
-        src: /etc/quorate/coordinator.yml
-      register: quorate_coordinator_installed
-      failed_when: false # a coordinator needs no file
-      no_log: true # it may contain secrets of channels
-
     - name: Prepare the common store
       ansible.builtin.include_tasks: store.yml
       when: quorate_coordinator_store | length > 0

@@ -4,6 +4,7 @@
   quorate.quorate.service:
     name: quorate-coordinator
     files: "{{ quorate_coordinator_files }}"
+    review: "{{ quorate_coordinator_review.files }}"
     validate: [quorate-coordinator, --check-config, -c]
     restart: "{{ quorate_coordinator_new_keys.changed | default(false) }}"
   check_mode: "{{ ansible_check_mode or quorate_coordinator_planning | default(false) }}"

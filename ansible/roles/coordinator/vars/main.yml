@@ -50,6 +50,9 @@ quorate_coordinator_files:
     content: "{{ lookup('ansible.builtin.template', 'store.conf.j2') if quorate_coordinator_store_password else '' }}"
   - path: "{{ quorate_coordinator_drop_ins }}/port.conf"
     content: "{{ lookup('ansible.builtin.template', 'port.conf.j2') if quorate_coordinator_lowest_port | int < 1024 else '' }}"
+quorate_coordinator_review: >-
+  {{ quorate_coordinator_files
+     | quorate.quorate.review(quorate_coordinator_found, quorate_coordinator_discard, 'quorate_coordinator_discard', inventory_hostname) }}
 quorate_coordinator_libraries: "{{ ['libpq5'] if quorate_coordinator_store else [] }}"
 # The files of each transaction. Files alone are applied one after the other, so that two of them may have the same monitor.
 quorate_coordinator_transactions: >-

@@ -9,6 +9,7 @@ quorate_probe_allow_addresses: []
 quorate_probe_egress: []
 quorate_probe_browser: false
 quorate_probe_settings: {}
+quorate_probe_discard: []
 quorate_probe_coordinator: "{{ groups['quorate_coordinator'] | first }}"
 quorate_probe_patience: 60
 quorate_probe_install: auto

@@ -56,6 +56,13 @@ argument_specs:
         description: 'Further keys of C(probe.yml), for example C({min_interval: 30s}).'
         type: dict
         default: {}
+      quorate_probe_discard:
+        description:
+          - Keys on the host that may be removed although Ansible did not write them. Without this, the role stops and names them.
+          - The name of a file, such as C(probe.yml), stands for all its keys.
+        type: list
+        elements: str
+        default: []
       quorate_probe_coordinator:
         description: The host of the inventory that the coordinator runs on, and that is asked to register the probe.
         type: str

@@ -20,6 +20,7 @@
   quorate.quorate.service:
     name: quorate-probe
     files: "{{ quorate_probe_files + ([quorate_probe_readdressed] if quorate_probe_moves | bool else []) }}"
+    review: "{{ quorate_probe_review.files }}"
     validate: [quorate-probe, --wait, --check-config, -c]
   check_mode: "{{ ansible_check_mode or quorate_probe_planning | default(false) }}"
   register: quorate_probe_configured

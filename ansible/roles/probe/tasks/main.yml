@@ -10,6 +10,9 @@
   register: quorate_probe_before
   when: quorate_probe_turn | default('') | length > 0
 
+- name: Compare the host's files with the inventory
+  ansible.builtin.import_tasks: review.yml
+
 - name: Install the probe
   ansible.builtin.import_tasks: install.yml
 

@@ -3,6 +3,9 @@
 - name: See which version it has, and which one it would get
   ansible.builtin.import_tasks: plan.yml
 
+- name: Compare the host's files with the inventory
+  ansible.builtin.import_tasks: review.yml
+
 - name: Check the configuration that it would get
   ansible.builtin.include_tasks: configure.yml
   vars:

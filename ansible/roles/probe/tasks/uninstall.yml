@@ -6,6 +6,7 @@
   loop:
     - /etc/quorate/proxy.password
     - /etc/systemd/system/quorate-probe.service.d
+    - /var/lib/quorate-probe.ansible
 
 - name: Remove the package, with configuration and state
   ansible.builtin.include_role:

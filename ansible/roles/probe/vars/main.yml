@@ -20,6 +20,9 @@ quorate_probe_files:
     content: "{{ lookup('ansible.builtin.template', 'proxy-password.conf.j2') if quorate_probe_proxy_password else '' }}"
   - path: "{{ quorate_probe_drop_ins }}/egress.conf"
     content: "{{ lookup('ansible.builtin.template', 'egress.conf.j2') if quorate_probe_egress else '' }}"
+quorate_probe_review: >-
+  {{ quorate_probe_files
+     | quorate.quorate.review(quorate_probe_found, quorate_probe_discard, 'quorate_probe_discard', inventory_hostname) }}
 
 # A probe learns new addresses from the coordinator. If it has not, because the old address is gone or its version is too old, they are
 # written into its state. Joining again would revoke its token before the new address is known to work.
