@@ -254,6 +254,7 @@ static void list_messages(
 			continue;
 		if (!to->item)
 			to->item = mem_array(h->n_recipients, sizeof(*to->item));
+		// NOLINTNEXTLINE(clang-analyzer-unix.Malloc): OUT owns the array
 		to->item[to->n++] = (char *)(uintptr_t)member_text(
 			json_array_get(json_object_get(stored, "recipients"), i), "channel");
 	}

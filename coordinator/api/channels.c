@@ -47,7 +47,12 @@ static void audit_secrets(struct registry *registry, const char *name)
 	size_t slash = strcspn(name, "/"), i;
 	char *owner = mem_strndup(name, slash);
 	const struct receivers *rc = registry_receivers(registry, owner);
-	json_t *names = json_array(), *channels = rc ? receivers_channels(rc) : NULL, *channel;
+
+	if (!rc) {
+		free(owner);
+		return;
+	}
+	json_t *names = json_array(), *channels = receivers_channels(rc), *channel;
 
 	json_array_foreach (channels, i, channel) {
 		if (strcmp(value_text(channel, "name", ""), name + slash + 1) != 0)

@@ -31,8 +31,10 @@ static void reply(void *arg)
 	struct registry *registry = a->listing.r->coordinator->registry;
 	const struct registered *found = registry_monitor(registry, &a->listing.last);
 
-	if (!require_monitor(a->listing.r, found ? &found->m.id : NULL)) /* removed meanwhile */
+	if (!found) { /* removed meanwhile */
+		reply_not_found(a->listing.r, "monitor");
 		return;
+	}
 	const struct former_monitor subject = former_of(found);
 	struct tenure_walk w = {.of = &subject,
 		.id = found->m.id,

@@ -60,7 +60,8 @@ static bool find_rota(struct api_request *r, struct found *out)
 	*out = (struct found){NULL, NULL};
 	if (registry_owns(scope, owner))
 		out->receivers = registry_receivers(r->coordinator->registry, owner);
-	out->rota = rota_find(out->receivers, slash ? slash + 1 : name);
+	if (out->receivers)
+		out->rota = rota_find(out->receivers, slash ? slash + 1 : name);
 	free(owner);
 	if (!out->rota)
 		reply_not_found(r, "rota");

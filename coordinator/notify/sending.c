@@ -387,8 +387,10 @@ static void claim_free(struct claim *claim)
 
 void claims_free(struct notify *n)
 {
-	while (n->claims)
-		claim_free(n->claims);
+	struct claim *claim, *next;
+
+	DL_FOREACH_SAFE (n->claims, claim, next)
+		claim_free(claim);
 }
 
 /* The message that QUEUE sends: its head, or the bundle that it leads. FROM_MEMORY: the database does not know of it yet. */

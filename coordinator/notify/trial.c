@@ -58,9 +58,11 @@ static void trial_free(struct trial *t)
 
 void trials_free(struct notify *n)
 {
-	while (n->trials) {
-		n->trials->type->cancel(n->trials->delivery);
-		trial_free(n->trials);
+	struct trial *t, *next;
+
+	DL_FOREACH_SAFE (n->trials, t, next) {
+		t->type->cancel(t->delivery);
+		trial_free(t);
 	}
 }
 

@@ -507,10 +507,12 @@ int past_open(struct registry *r)
 
 void past_close(struct registry *r)
 {
+	struct removal *removal, *next;
+
 	if (!r->past)
 		return;
-	while (r->past->removals)
-		removal_free(r->past->removals);
+	DL_FOREACH_SAFE (r->past->removals, removal, next)
+		removal_free(removal);
 	while (r->past->formers)
 		past_forget(r, r->past->formers);
 	while (r->past->names)

@@ -246,7 +246,7 @@ static struct probe *copy_to_change(struct registry *r, const char *name, struct
 		problems_add(p, "name", "'%s' is not a registered probe", name);
 	else if (change_reserves(r, STORE_PROBE, name))
 		problems_add(p, "name", "'%s' is being changed right now; try again", name);
-	return p->total ? NULL : copy_probe(probe);
+	return !probe || p->total ? NULL : copy_probe(probe);
 }
 
 int registry_renew_probe(struct registry *r, const char *name, struct probe_secrets *secrets,

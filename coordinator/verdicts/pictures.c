@@ -139,6 +139,8 @@ void pictures_restore(struct watched_monitor *wd, enum alert_kind kind, const js
 
 void pictures_clear(struct verdicts *v)
 {
-	while (v->picture_requests)
-		forget(v->picture_requests);
+	struct picture_request *q, *next;
+
+	DL_FOREACH_SAFE (v->picture_requests, q, next)
+		forget(q);
 }

@@ -52,6 +52,7 @@ static size_t keep_reaching(const struct watched_monitor *wd, struct candidate *
 {
 	size_t kept = 0;
 
+	ensure(c != NULL || n == 0);
 	for (size_t i = 0; i < n; i++) {
 		if (!unreachable_has(wd, c[i].key))
 			c[kept++] = c[i];

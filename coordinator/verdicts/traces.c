@@ -139,6 +139,8 @@ void traces_ask(struct watched_monitor *wd, const struct monitor *m, const json_
 
 void traces_clear(struct verdicts *v)
 {
-	while (v->inquiries)
-		forget(v->inquiries);
+	struct inquiry *q, *next;
+
+	DL_FOREACH_SAFE (v->inquiries, q, next)
+		forget(q);
 }

@@ -25,7 +25,7 @@ static void send_and_clear(int probe_fd, struct browser_message *m)
 	if (browser_message_send(probe_fd, m, -1) == -1)
 		log_debug("browser.unsent type=%c", m->type);
 	browser_message_clear(m);
-}
+} // NOLINT(clang-analyzer-unix.Malloc): the analyzer loses the pointers in M's union
 
 static struct browser_message new_outcome(void)
 {

@@ -219,7 +219,7 @@ static enum reason failure_of(struct series *s, char **detail)
 	return REASON_L3_NO_REPLY;
 }
 
-/* Ends the check with the findings of S. DETAIL is taken, and is NULL with REASON_OK. */
+/* Ends the check with the findings of S. DETAIL is taken, and is not used with REASON_OK. */
 static void end_check(struct series *s, enum reason reason, char *detail)
 {
 	bool is_judged = reason_class(reason) != REASON_CLASS_INTERNAL;
@@ -229,6 +229,7 @@ static void end_check(struct series *s, enum reason reason, char *detail)
 		judge_loss(s);
 	if (reason == REASON_OK) {
 		judge_times(s);
+		free(detail);
 		detail = describe_success(s);
 	}
 	check_end_taking(s->check, reason, detail);

@@ -225,9 +225,8 @@ static int check_names(struct check_command *o, const json_t *monitors)
 	size_t n = json_array_size(monitors), i;
 	const char **names = mem_array(n + 1, sizeof(*names));
 	int status = -1;
-	json_t *m;
-	json_array_foreach ((json_t *)(uintptr_t)monitors, i, m)
-		names[i] = json_string_value(json_object_get(m, "name"));
+	for (i = 0; i < n; i++)
+		names[i] = json_string_value(json_object_get(json_array_get(monitors, i), "name"));
 	for (int k = o->names; k < o->args.n_operands && status == -1; k++) {
 		const char *word = o->args.operand[k];
 		for (i = 0; i < n && strcmp(names[i], word) != 0; i++)

@@ -92,6 +92,7 @@ static int new_token(struct joining *j)
 	rand_hex(hex, TOKEN_HEX_BYTES);
 	j->token = mem_printf("qpt_%s", hex);
 	explicit_bzero(hex, sizeof hex);
+	// NOLINTNEXTLINE(clang-analyzer-unix.Malloc): J owns the token
 	return private_write(j->pending, j->token, j->why);
 }
 

@@ -36,6 +36,7 @@ void engine_split_by_family(struct run *run)
 
 struct run *engine_split_by_address(const struct run *lookup, const struct addresses *addresses)
 {
+	ensure(addresses->n > 0);
 	struct parts *parts = mem_alloc(sizeof(*parts));
 	parts->addresses = mem_alloc(sizeof(*parts->addresses));
 	*parts->addresses = *addresses;

@@ -271,7 +271,9 @@ void tracer_free(struct tracer *t)
 {
 	if (t == NULL)
 		return;
-	while (t->paths != NULL)
-		path_free(t->paths);
+	for (struct path *p = t->paths, *next; p != NULL; p = next) {
+		next = p->next_path;
+		path_free(p);
+	}
 	free(t);
 }

@@ -92,6 +92,7 @@ static void drop_oldest(struct backlog *b)
 	struct backlog_entry *w = b->waiting ? b->waiting->prev : NULL;
 	struct backlog_entry *s = b->seen ? b->seen->prev : NULL;
 	struct backlog_entry *e = !s || (w && w->result->sequence < s->result->sequence) ? w : s;
+	ensure(e != NULL);
 	if (e == w) {
 		wait_delete(b, e);
 	} else {

@@ -490,12 +490,14 @@ static struct resolver_query *find(struct resolver *r, const char *host, enum ad
 		q->config = r->config;
 		q->config->queries++;
 		q->give_up_at_ms = clock_now_ms() + CHANNEL_PATIENCE_MS;
+		// NOLINTBEGIN(clang-analyzer-unix.Malloc): Q is not freed while `in_call` is set
 		if (family != FAMILY_IPV6)
 			ask(q, &q->v4, AF_INET);
 		if (family != FAMILY_IPV4)
 			ask(q, &q->v6, AF_INET6);
 	}
 	q->in_call = false;
+	// NOLINTEND(clang-analyzer-unix.Malloc)
 	if (wait_ms(q) >= 0)
 		timer_set(&q->timer, wait_ms(q));
 	return q;
