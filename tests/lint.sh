@@ -48,7 +48,7 @@ unique_tags() { # no two headers of the programs define the same struct, union o
         END { exit faults }'
 }
 # shellcheck disable=SC2086
-tidy() { /usr/bin/python3 tests/tidy.py $sources; }
+tidy() { sh tests/tidy_test.sh && /usr/bin/python3 tests/tidy.py $sources; }
 cppcheck_all() {
     ours=$(printf '%s\n' $sources | grep -v '^tests/') || return 0 # tests only
     cppcheck --quiet --std=c11 --enable=warning,performance,portability --inline-suppr --error-exitcode=1 -j2 \
@@ -102,7 +102,7 @@ step "figures of the README" python3 tests/bench/page.py --check
 if [ "${LINT:-}" != quick ]; then
     step "ansible collection" sh tests/ansible.sh
     step "cppcheck" cppcheck_all
-    step "clang-tidy" tidy
+    step "clang-tidy, and its test" tidy
 fi
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

@@ -31,7 +31,7 @@ UNIT        := $(call program,$(UNIT_SRC))
 UNIT_PLAIN  := $(filter-out $(call needing,),$(UNIT))
 FUZZ        := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/%,$(wildcard tests/fuzz/fuzz_*.c))
 SIMULATORS  := $(addprefix $(BUILD)/tests/,sim fleet lease planner)
-SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch])
+SOURCES      = $(wildcard include/quorate/*.h $(foreach top,proto probe coordinator cli,$(top)/*.[ch] $(top)/*/*.[ch] $(top)/*/*/*.[ch]) tests/*/*.[ch] tests/analyzer/*/*/*.h)
 
 .PHONY: deps check check-parts check-e2e check-e2e-parts check-services check-next check-all check-chroot test-programs unit unit-namespaces sim \
 	fleet year leases planner fuzz fuzz-run fuzz-replay lint format pages

@@ -2,8 +2,8 @@
 """usage: tidy.py SOURCE…   runs clang-tidy over the C files that changed since it found nothing in them.
 
 Called by lint.sh, with the compiler's flags in LINT_CFLAGS. LINT_NODES is how far the analyzer looks into each function.
-A stamp below build/lint/ holds the checksum of a clean file, of our headers that it includes, of the flags, and of the versions of all
-others' headers.
+A stamp below build/lint/ holds the checksum of a clean file, of our headers that it includes, of the models in tests/analyzer/, of the
+flags, and of the versions of all others' headers.
 """
 import concurrent.futures
 import functools
@@ -22,11 +22,12 @@ BUILDS = [*pathlib.Path("build").glob("obj"), *pathlib.Path("build").glob("*/obj
 HEADERS = subprocess.run(["dpkg-query", "-W", "*-dev"], capture_output=True, text=True).stdout
 FILES_AT_ONCE = 8  # for each clang-tidy, whose start costs as much as a small file
 
-# The analyzer does not understand the macros of cmocka, and reports a use after free at each DL_DELETE of uthash. The
-# sanitizers judge these files.
+# Headers that take the place of those with the same name, and describe their macros and functions to the analyzer.
+MODELS = pathlib.Path("tests/analyzer")
+MODEL_FILES = sorted(str(header) for header in MODELS.rglob("*.h"))
+WITH_MODELS = f"--extra-arg-before=-I{MODELS}"
+# The analyzer does not understand the macros of cmocka. The sanitizers check the tests.
 NO_ANALYZER = "--checks=-clang-analyzer-*"
-NO_MEMORY = "--checks=" + ",".join("-clang-analyzer-" + name for name in (
-    "unix.Malloc", "core.NullDereference", "core.UndefinedBinaryOperatorResult", "core.uninitialized.Assign"))
 
 
 def in_parts(items: list[str], size: int) -> list[list[str]]:
@@ -66,24 +67,17 @@ def digest(file: str) -> bytes:
     return hashlib.sha256(pathlib.Path(file).read_bytes()).digest()
 
 
-@functools.cache
-def has_macros(file: str) -> bool:
-    """Whether FILE includes uthash or utlist itself."""
-    text = pathlib.Path(file).read_text()
-    return "#include <uthash.h>" in text or "#include <utlist.h>" in text
-
-
 def checksum(files: list[str]) -> str:
     whole = hashlib.sha256("\0".join([NODES, CONFIG, *CFLAGS, HEADERS]).encode())
-    for file in files:
+    for file in files + MODEL_FILES:
         whole.update(digest(file))
     return whole.hexdigest()
 
 
-def checks(files: list[str]) -> str:
-    if files[0].startswith("tests/"):
+def option_for(source: str) -> str:
+    if source.startswith("tests/"):
         return NO_ANALYZER
-    return NO_MEMORY if any(has_macros(file) for file in files) else ""
+    return "" if source == "proto/base/mem.c" else WITH_MODELS  # it defines the functions that a model replaces
 
 
 def stamp(source: str) -> pathlib.Path:
@@ -102,11 +96,11 @@ def tidy(option: str, sources: list[str]) -> str:
     return "" if ran.returncode == 0 else ran.stdout.strip() or ran.stderr.strip()
 
 
-def work_on(changed: list[str], files: dict[str, list[str]]) -> list[tuple[str, list[str]]]:
-    """(checks, sources) for each clang-tidy, the slow ones first."""
+def work_on(changed: list[str]) -> list[tuple[str, list[str]]]:
+    """(option, sources) for each clang-tidy, the slow ones first."""
     work = []
-    for option in (NO_MEMORY, "", NO_ANALYZER):
-        same = [source for source in changed if checks(files[source]) == option]
+    for option in (WITH_MODELS, "", NO_ANALYZER):
+        same = [source for source in changed if option_for(source) == option]
         work += [(option, part) for part in in_parts(same, FILES_AT_ONCE)]
     return work
 
@@ -119,7 +113,7 @@ def main(sources: list[str]) -> int:
         for found in pool.map(dependencies, in_parts(others, 50)):
             files.update(found)
         checksums = {source: checksum(files[source]) for source in sources}
-        work = work_on([source for source in sources if not is_clean(source, checksums)], files)
+        work = work_on([source for source in sources if not is_clean(source, checksums)])
         for (_, part), said in zip(work, pool.map(lambda one: tidy(*one), work)):
             if said:
                 print(said)
