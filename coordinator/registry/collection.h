@@ -75,6 +75,8 @@ void transaction_apply(struct transaction *t);
 const struct monitor *staged_monitor(struct registry *r, const char *scope, const char *text);
 /* Whether the transaction replaces or removes the registered monitor M. */
 bool staged_supersedes(const struct registry *r, const struct monitor *m);
+/* Whether the monitor ID exists after the transaction that is entered, if any. */
+bool staged_has_monitor(struct registry *r, const char *id);
 /* Calls FN for each monitor that the transaction has, and (IN_FLIGHT) for those of plans that are being committed. */
 void staged_each_monitor(struct registry *r,
 	void (*fn)(const struct monitor *m, bool in_flight, const char *name, struct problems *p),

@@ -129,7 +129,7 @@ static bool is_former(const struct walk *w, const char *id, const char **name)
 		return true;
 	}
 	*name = entry ? entry->m.name : member_text(w->registry->listed, id);
-	return !entry || !staged_monitor(w->registry, NULL, id);
+	return !staged_has_monitor(w->registry, id);
 }
 
 static struct walk walk(struct walk w, const struct object_type *type, const void *object,

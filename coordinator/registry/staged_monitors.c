@@ -29,6 +29,13 @@ bool staged_supersedes(const struct registry *r, const struct monitor *m)
 	return plan_marked(marks_of(r->entered), 'i', NULL, id_format(&m->id, id)) != NULL;
 }
 
+bool staged_has_monitor(struct registry *r, const char *id)
+{
+	const struct plan_item *item = plan_marked(marks_of(r->entered), 'i', NULL, id);
+
+	return item ? item->kind != PLAN_REMOVE : registry_monitor_find(r, NULL, id) != NULL;
+}
+
 static bool is_called(const struct monitor *m, const char *text)
 {
 	size_t n = strlen(m->organization);

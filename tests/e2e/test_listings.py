@@ -30,6 +30,7 @@ def leave(lab: Lab, way: str) -> None:
         return [(one["monitors"], one["covers"]) for one in found]
 
     apply = ["apply", "-f", "-", "--source", "git" if way == "prune beside them" else "pages"]
+    check("is removed" not in run(*PRUNE, "--dry-run", file={"monitors": [WEB, DB], **FILE}).stderr, "monitors that the same file creates")
     run(*PRUNE, file={"monitors": [WEB, DB]})
     run(*apply, file=FILE)
     web = c.api.must("GET", f"{V1}/monitors/web")["id"]
