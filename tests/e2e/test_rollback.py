@@ -3,6 +3,7 @@
 import os
 import subprocess
 
+import lab as laboratory
 from lab import check, equal, wait_for
 from needs import needs
 from postgresql import Postgresql
@@ -18,6 +19,13 @@ NEWER = "written by a newer quorate"
 def mute(coordinator, **more):
     """With match="all", 0.2.1 would mute more monitors."""
     coordinator.api.must("POST", "/api/v1/mutes", {"services": ["shop"], "labels": {"env": "staging"}, "for": "1d", **more})
+
+
+def pause(coordinator, *reasons):
+    """0.3.0 would drop all pauses but the newest."""
+    [monitor] = coordinator.api.items("/api/v1/monitors")
+    for reason in reasons:
+        coordinator.api.must("POST", f"/api/v1/monitors/{monitor['id']}/pause", {"reason": reason})
 
 
 def count_mutes(programs, coordinator):
@@ -52,6 +60,25 @@ def administer(programs, coordinator, command, *argv, status=0):
     done = subprocess.run([program, command, *options, *argv], env=coordinator.env, capture_output=True, text=True, timeout=60)
     equal(done.returncode, status, f"{command}: {done.stderr}")
     return done.stderr
+
+
+@needs("released")
+def test_rollback_sqlite(lab):
+    """0.3.0 uses state.db until it holds a new field, and then the copy from just before that."""
+    old, folder = Released("0.3.0"), lab.file("store")
+    c = with_monitor(old.run(lab.coordinator(store="sqlite:" + folder)).start(60))
+    c.stop()
+    mute(NOW.run(c).start(60))
+    pause(c, "retired")
+    c.stop()
+    equal(count_mutes(old, c), 1, "mutes before a new feature is used")
+    pause(NOW.run(c).start(60), "moving")
+    c.stop()
+    rejects("0.3.0", c)
+
+    [move] = [line for _, _, text in blocks("docs/operate.md") for line in text.splitlines() if line.startswith("mv state.db")]
+    subprocess.run(move.replace("schema-N", "schema-13"), shell=True, cwd=folder, check=True)
+    equal([m["pause"]["reason"] for m in c.start(60).api.items("/api/v1/monitors")], ["retired"], "pauses after the rollback")
 
 
 @needs("netns", "root", "servers", "released", seconds=15)
@@ -95,11 +122,13 @@ def test_rollback_rolling_upgrade(lab):
     old.api.must("POST", "/api/v1/coordinators/drain", timeout=40)
     wait_for(lambda: "coordinator.started" in new.text() and new.api.answers(), "the new version to take over", 60)
     wait_for(lambda: coordinators(new) == {pair.addresses[0]: (False, None), pair.addresses[1]: (True, None)}, "the exchange of roles", 30)
+    del laboratory.watcher.programs[new.port]  # as a standby, it had passed on the openapi.json of 0.3.0
+    laboratory.watcher.started(new)
     old.stop()
     rejects("0.2.1", old)
     pair.stand_by(Released("0.3.0").run(old))
 
-    pair.server.ask("SELECT quorate.require_version(14)")
+    pause(new, "retired", "moving")
     wait_for(lambda: NEWER in old.text(), "the old standby to log why it cannot join again", 30)
     wait_for(lambda: list(coordinators(new)) == [pair.addresses[1]], "a list without the old standby", 30)
     old.stop()
@@ -123,7 +152,8 @@ def test_rollback_import_and_backup(lab):
     administer(NOW, c, "import", "sqlite:" + folder)
     rejects("0.2.1", c)
 
-    server.ask("SELECT quorate.require_version(14)")
+    pause(NOW.run(c).start(60), "retired", "moving")
+    c.stop()
     c.configure(store="sqlite:" + lab.file("again"))
     administer(NOW, c, "import", server.address)
     rejects("0.3.0", c)
